@@ -47,12 +47,13 @@ func (c *Conn) answers() error {
 	}
 }
 
-// take hands an answer to whoever waits for it, if somebody still does.
+// take hands an answer to its request, unless that was forgotten.
 func (c *Conn) take(a *Answer) {
 	if a.ID == 0 {
 		c.fail(errLeaving)
 		return
 	}
+	c.answered.Add(1)
 	if q := c.remove(a.ID); q != nil {
 		q.done(a, nil)
 	}

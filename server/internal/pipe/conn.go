@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"runtime"
 	"sync"
+	"sync/atomic"
 
 	"github.com/coder/websocket"
 
@@ -20,11 +21,13 @@ type Conn struct {
 
 	mu       sync.Mutex
 	weight   int64         // of all requests without an answer
-	freed    chan struct{} // closed when that falls; nil if no request waits for it
+	queued   int           // bytes in frames, including requests that were forgotten
+	freed    chan struct{} // closed when either falls; nil if no request waits for it
 	frames   []frame       // that wait to be sent; requests are added to the last one
 	spare    []byte        // a sent frame, for its memory
 	last     uint64        // the ID of the newest request
 	left     uint64        // requests up to this one may have left
+	answered atomic.Uint64 // how many answers have come, including those to forgotten requests
 	together int           // how many answers the last frame had
 	waiting  map[uint64]*call
 	err      error // why the pipe is closed
@@ -127,7 +130,7 @@ func (c *Conn) Send(ctx context.Context, kind Kind, body []byte, done Done) (id 
 	q := &call{done, min(int64(len(body))+perRequest, maxWeight)}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for c.err == nil && c.weight+q.weight > maxWeight {
+	for c.err == nil && (c.weight+q.weight > maxWeight || c.queued >= maxWeight) {
 		if err := c.wait(ctx); err != nil {
 			return 0, fmt.Errorf("%w: too many others wait: %w", ErrUnsent, err)
 		}
@@ -150,7 +153,9 @@ func (c *Conn) Send(ctx context.Context, kind Kind, body []byte, done Done) (id 
 		c.spare = nil
 	}
 	f := &c.frames[len(c.frames)-1]
+	before := len(f.bytes)
 	f.bytes, f.last = AppendRequest(f.bytes, &r), id
+	c.queued += len(f.bytes) - before
 	select {
 	case c.wake <- struct{}{}:
 	default:
@@ -161,10 +166,11 @@ func (c *Conn) Send(ctx context.Context, kind Kind, body []byte, done Done) (id 
 // mostDirect bounds the requests that are written without the help of another goroutine, in bytes.
 const mostDirect = 16 << 10
 
-// single reports whether the request that was just added is the only one, and the last answer came
-// alone, too: then no others are about to follow that should share its frame.
+// single reports whether the request that was just added is the only one without an answer, and
+// the last answer came alone, too: then no others are about to follow that should share its frame.
+// Forgotten requests count, because they may still fill the connection.
 func (c *Conn) single() bool {
-	return len(c.waiting) == 1 && len(c.frames) == 0 && c.together <= 1
+	return c.answered.Load() == c.last-1 && c.together <= 1
 }
 
 // direct writes a request at once. That does not wait for the network, because everything that was
@@ -179,7 +185,7 @@ func (c *Conn) direct(r *Request) {
 	}
 }
 
-// wait waits until a request gets its answer. The caller holds the lock, which is free meanwhile.
+// wait waits until there may be room again. The caller holds the lock, which is free meanwhile.
 func (c *Conn) wait(ctx context.Context) error {
 	if c.freed == nil {
 		c.freed = make(chan struct{})
@@ -195,7 +201,7 @@ func (c *Conn) wait(ctx context.Context) error {
 	}
 }
 
-// free gives the room of a request to those that wait for it. The caller holds the lock.
+// free releases the weight of a request, and wakes waiting senders. The caller holds the lock.
 func (c *Conn) free(weight int64) {
 	c.weight -= weight
 	if c.freed != nil {
@@ -268,6 +274,8 @@ func (c *Conn) next() []byte {
 	}
 	f := c.frames[0]
 	c.left = f.last
+	c.queued -= len(f.bytes)
+	c.free(0)
 	c.frames[0] = frame{}
 	if c.frames = c.frames[1:]; len(c.frames) == 0 {
 		c.frames = nil

@@ -147,3 +147,47 @@ func TestAFarewellGivesRequestsBack(t *testing.T) {
 		t.Errorf("the second one failed with %v", err)
 	}
 }
+
+// TestSendDoesNotWaitBehindForgottenRequests gives up one request after the other, as a client does
+// whose contexts end, while the server reads nothing. Together they exceed the buffers of the
+// connection. A Send that waited for the network would return only after the pipe was closed.
+func TestSendDoesNotWaitBehindForgottenRequests(t *testing.T) {
+	c := other(t, func(*websocket.Conn) { <-t.Context().Done() })
+	body := string(make([]byte, mostDirect-1))
+	for n := range 512 {
+		id, _, _ := ask(t, c, body)
+		if !c.Forget(id) {
+			t.Fatalf("request %d waited until the pipe was closed: %v", n, c.Err())
+		}
+	}
+}
+
+// TestForgottenRequestsDoNotPileUp gives up large requests until the pipe takes no more. When the
+// server reads again, there is room again, although it answers nothing.
+func TestForgottenRequestsDoNotPileUp(t *testing.T) {
+	stalled, resume := context.WithCancel(t.Context())
+	defer resume()
+	c := other(t, func(conn *websocket.Conn) {
+		<-stalled.Done()
+		for {
+			if _, _, err := conn.Read(context.Background()); err != nil {
+				return
+			}
+		}
+	})
+	ended, cancel := context.WithCancel(t.Context())
+	cancel()
+	body := make([]byte, 1<<20)
+	for taken := 0; ; taken += len(body) {
+		id, err := c.Send(ended, Append, body, func(*Answer, error) {})
+		if errors.Is(err, ErrUnsent) && errors.Is(err, context.Canceled) {
+			break
+		}
+		if err != nil || taken > 4*maxWeight {
+			t.Fatalf("the pipe took %d bytes that the server did not read: %v", taken, err)
+		}
+		c.Forget(id)
+	}
+	resume()
+	ask(t, c, "there is room again")
+}
