@@ -41,6 +41,9 @@ func (n *Node) commitAsLeader() {
 		return
 	}
 	n.setCommit(index, WhyQuorumSaved).Count = uint32(count)
+	if n.cfg.LazyInterval > 0 {
+		n.chooseLazy()
+	}
 	if forgot { // some may count from now on
 		n.settleDoubt()
 		n.commitAsLeader()

@@ -36,6 +36,12 @@ type Config struct {
 	// them for dead, and steps down.
 	PromptBeats bool
 
+	// LazyInterval is the least time between two appends to a follower that the last commit did not
+	// need; at most Heartbeat. It saves messages and syncs when writes come more often than that. A
+	// commit is late by up to this time when a server that it needs stalls. With 0 every follower
+	// gets each entry at once.
+	LazyInterval Time
+
 	// LeaseReads lets a leader answer reads without a round as long as no other can have been
 	// elected, given clocks that drift apart by at most MaxDrift parts per million (thesis 6.4.1).
 	// It needs PreVote and CheckQuorum.
@@ -129,6 +135,9 @@ func (c *Config) Validate() error {
 	case c.RestBeat != 0 && (c.RestBeat < c.Heartbeat || c.RestBeat > c.ElectionMin/3):
 		return say.Errorf("raft: RestBeat %d us must be 0, or from Heartbeat, %d us, to a third "+
 			"of ElectionMin, %d us", int64(c.RestBeat), int64(c.Heartbeat), int64(c.ElectionMin))
+	case c.LazyInterval < 0 || c.LazyInterval > c.Heartbeat:
+		return say.Errorf("raft: LazyInterval %d us must be from 0 to Heartbeat, %d us",
+			int64(c.LazyInterval), int64(c.Heartbeat))
 	case c.LeaseReads && !(c.PreVote && c.CheckQuorum):
 		return say.Errorf("raft: LeaseReads needs PreVote and CheckQuorum")
 	case c.MaxDrift > 500_000:

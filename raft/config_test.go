@@ -30,6 +30,8 @@ func TestConfigIsValidated(t *testing.T) {
 		{"ElectionMin", func(c *raft.Config) { c.ElectionMax = c.ElectionMin - 1 }},
 		{"Heartbeat", func(c *raft.Config) { c.Heartbeat = 0 }},
 		{"Heartbeat", func(c *raft.Config) { c.Heartbeat = c.ElectionMin/3 + 1 }},
+		{"LazyInterval", func(c *raft.Config) { c.LazyInterval = -1 }},
+		{"LazyInterval", func(c *raft.Config) { c.LazyInterval = c.Heartbeat + 1 }},
 		{"RestBeat", func(c *raft.Config) { c.RestBeat = c.Heartbeat - 1 }},
 		{"RestBeat", func(c *raft.Config) { c.RestBeat = c.ElectionMin/3 + 1 }},
 		{"LeaseReads", func(c *raft.Config) { c.LeaseReads, c.PreVote = true, false }},

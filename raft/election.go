@@ -196,7 +196,8 @@ func (n *Node) hearsQuorum() bool {
 	return n.rules.Agree(n.tallyPeers((*progress).alive))
 }
 
-// voteRequested answers a request for a vote or a pre-vote. A pre-vote changes nothing here.
+// voteRequested answers a request for a vote or a pre-vote. A pre-vote changes neither term nor
+// vote.
 func (n *Node) voteRequested(m *Message, r *RequestVote) {
 	n.hearLog(m.From, Mark{Index: r.LastIndex, Term: r.LastTerm}, !r.Pre)
 	alive := n.leaderAlive(m.From, r)
@@ -220,6 +221,9 @@ func (n *Node) voteRequested(m *Message, r *RequestVote) {
 		}
 		if why != WhyStaleTerm || n.rules.AnswersStaleVote() {
 			n.send(m.From, reply, n.hardWrite)
+		}
+		if r.Pre && n.standsInstead(why) {
+			n.electionAt = n.now
 		}
 		return
 	}

@@ -405,7 +405,7 @@ func (n *Node) wake() Time {
 	case n.toHandOut() > n.applying:
 		return n.now
 	case n.role == Leader:
-		at = min(n.heartbeatAt, n.quorumAt)
+		at = n.lazyWake(min(n.heartbeatAt, n.quorumAt))
 	case n.stopping:
 		at = never
 	}

@@ -39,6 +39,11 @@ type progress struct {
 	inflight []sentRun
 	window   int // bytes of bodies among them
 
+	// Replicate, with Config.LazyInterval: see lazy.go.
+	lazy      bool // the last commit did not need it
+	postponed bool // it has entries that wait until lazyUntil
+	lazyUntil Time // the end of the interval that began with its last append
+
 	// Snapshot: what is being sent, and from where.
 	snapshot SnapshotRef
 	offset   uint64

@@ -126,9 +126,12 @@ func (n *Node) sendAll() {
 	}
 	for i := range n.peers {
 		p := &n.peers[i]
+		due := p.dirty || p.postponed
+		p.postponed = false
 		if p.id != n.cfg.ID && !n.toldToStand(p) {
 			n.cause = p.cause
-			if !(p.dirty && n.sendEntries(p)) && p.ping {
+			p.postponed = due && p.lazy && n.postpones(p)
+			if sent := due && !p.postponed && n.sendEntries(p); !sent && p.ping {
 				n.sendHeartbeat(p)
 			}
 		}
@@ -169,7 +172,7 @@ func (n *Node) sendEntries(p *progress) bool {
 			end := n.batchEnd(p.next)
 			n.sendAppend(p, p.next, end)
 			p.sent(end, n.log.bytes(p.next, end))
-			p.next = end + 1
+			p.next, p.lazyUntil = end+1, n.now+n.cfg.LazyInterval
 			sent = true
 		}
 	}

@@ -98,6 +98,8 @@ func raftTimes() []setting {
 			func(c *sim.Config) *raft.Time { return &c.Raft.Heartbeat }),
 		timed("restBeat", "the same while all servers have the whole log; 0ms for no difference",
 			func(c *sim.Config) *raft.Time { return &c.Raft.RestBeat }),
+		timed("lazyInterval", "the least time between appends to a follower beyond the majority",
+			func(c *sim.Config) *raft.Time { return &c.Raft.LazyInterval }),
 		onOff("preVote", "ask before standing for election (thesis 9.6)",
 			func(c *sim.Config) *bool { return &c.Raft.PreVote }),
 		onOff("checkQuorum", "a leader that hears from no quorum steps down (thesis 6.2)",

@@ -48,6 +48,7 @@ func (c *Config) knobs(f func(k int, v uint64) uint64) {
 	knob(f, 42, &r.KeepBytes)
 	knob(f, 43, &r.MaxApply)
 	knob(f, 44, &r.RestBeat)
+	knob(f, 45, &r.LazyInterval)
 }
 
 // mostKnobs is above every number.

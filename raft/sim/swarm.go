@@ -14,7 +14,8 @@ import (
 //     at once, stopped gracefully, or find another disk than they had; heartbeats may be prompt.
 //   - 2: servers that join may begin in doubt.
 //   - 3: the machine may get few entries in each step.
-const NewestReach = 3
+//   - 4: replication may be lazy.
+const NewestReach = 4
 
 // Swarm returns the configuration of a seed, with the newest reach: the size of the cluster, its
 // options, its load and its accidents are all drawn, so that each seed goes where the others do
@@ -35,6 +36,10 @@ func SwarmWithin(reach int, seed uint64, until raft.Time) Config {
 	if reach > 2 {
 		d := drawer{rng.New(seed).Split("applying", 0)}
 		cfg.Raft.MaxApply = int(d.one(0, 0, 1, 3, 20))
+	}
+	if reach > 3 {
+		d := drawer{rng.New(seed).Split("lazy", 0)}
+		cfg.Raft.LazyInterval = cfg.Raft.Heartbeat * raft.Time(d.one(0, 0, 1, 6)) / 6
 	}
 	return cfg
 }

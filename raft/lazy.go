@@ -1,0 +1,59 @@
+package raft
+
+// Lazy replication. A commit needs only a majority, but every follower spends a message, a sync and
+// an answer on every append. With Config.LazyInterval, a follower that the last commit did not need
+// gets at most one append in that interval, with all entries that are new by then.
+//
+// The followers that acknowledge first get each entry at once. If one of them stalls, a lazy
+// follower gets the entry within the interval, completes the majority and takes its place. This
+// only delays messages, so the rules for commits and votes are the same.
+
+// chooseLazy marks the followers that the newest commit did not need.
+func (n *Node) chooseLazy() {
+	for i := range n.peers {
+		p := &n.peers[i]
+		p.lazy = p.match < n.commit
+	}
+}
+
+// postpones reports whether the new entries for a lazy follower can wait until p.lazyUntil.
+func (n *Node) postpones(p *progress) bool {
+	last := n.log.lastIndex()
+	switch {
+	case n.now >= p.lazyUntil || p.state != Replicate:
+		return false
+	case p.next > last || p.next <= n.log.base.Index:
+		return false // it lacks nothing, or needs a snapshot
+	case n.transfer.active() || n.change != nil || !p.member || n.rank(p.id) < n.rank(n.cfg.ID):
+		return false // the leader may be waiting for it to catch up
+	}
+	// Waiting saves nothing once the entries fill an append.
+	return int(last-p.next)+1 < n.cfg.MaxBatch && n.log.bytes(p.next, last) < n.cfg.MaxBytes
+}
+
+// lazyWake returns when the first postponed entries are due, or latest if that is earlier.
+func (n *Node) lazyWake(latest Time) Time {
+	for i := range n.peers {
+		if p := &n.peers[i]; p.postponed {
+			latest = min(latest, p.lazyUntil)
+		}
+	}
+	return latest
+}
+
+// hurry lets the next append to a follower leave at once, because a read there waits for it.
+func (n *Node) hurry(id NodeID) {
+	if p := n.peer(id); p != nil {
+		p.lazyUntil = 0
+	}
+}
+
+// standsInstead reports whether this follower should end its election time-out early, after it has
+// refused a pre-vote. When a leader fails, the log of a lazy follower is mostly too short to win.
+// Of three voters, only this one can win then, so its random wait prevents no split vote. It still
+// waits for ElectionMin, on which leases rely.
+func (n *Node) standsInstead(refusal Reason) bool {
+	return n.cfg.LazyInterval > 0 && refusal == WhyLogBehindIndex && n.cfg.PreVote &&
+		n.role == Follower && n.leader != 0 && len(n.conf().Voters) == 3 &&
+		n.now >= max(n.heardAt+n.cfg.ElectionMin, n.promisedTo)
+}
