@@ -66,8 +66,9 @@ type Config struct {
 	AllowOrigins []string // pages of other origins that may use it, see PageOrigins
 
 	// Raft holds time-outs and limits. If ElectionMin is 0 they are those of raft.DefaultConfig,
-	// except for Rules, LeaseReads, Preferred, Patch and KeepBytes. KeepBytes is 8 MiB if it is 0;
-	// older bodies are read from the store.
+	// except for Rules, LeaseReads, Preferred, Patch, KeepBytes and LazyInterval. KeepBytes is
+	// 8 MiB if it is 0; older bodies are read from the store. LazyInterval is 5 ms if it is 0, or
+	// Heartbeat if that is shorter.
 	Raft          raft.Config
 	SnapshotEvery uint64        // applied entries between snapshots; 10,000 when 0; not of a ledger
 	Timeout       time.Duration // of a client's request; 5 s when 0
@@ -76,6 +77,10 @@ type Config struct {
 	MaxBytes      int64         // of memory for the bodies of open requests; 256 MiB when 0
 	Withhold      bool          // leave values out of the stream of events
 	Build         string        // the program's version, for people
+
+	// EagerReplication makes this server, when it leads, send each entry to all followers at once.
+	// Raft.LazyInterval is then ignored.
+	EagerReplication bool
 
 	// RetainBytes and RetainAge limit how much of a ledger is kept: at least so many bytes of
 	// bodies, and what this server applied within that time since it started. The limit that cuts
@@ -142,11 +147,15 @@ func (c Config) complete() (Config, error) {
 		c.Raft = raft.DefaultConfig()
 		c.Raft.Rules, c.Raft.LeaseReads = given.Rules, given.LeaseReads
 		c.Raft.Preferred, c.Raft.Patch = given.Preferred, given.Patch
-		c.Raft.KeepBytes = given.KeepBytes
+		c.Raft.KeepBytes, c.Raft.LazyInterval = given.KeepBytes, given.LazyInterval
 	}
 	c.Raft.KeepBytes = cmp.Or(c.Raft.KeepBytes, 8<<20)
 	c.Raft.MaxApply = cmp.Or(c.Raft.MaxApply, 1<<12)
 	c.Raft.PromptBeats = true
+	c.Raft.LazyInterval = cmp.Or(c.Raft.LazyInterval, min(5*raft.Millisecond, c.Raft.Heartbeat))
+	if c.EagerReplication {
+		c.Raft.LazyInterval = 0
+	}
 	c.Raft.ID, c.Raft.Group = c.ID, GroupOf(c.Cluster)
 	c.Raft.Members = slices.Sorted(maps.Keys(c.Members))
 	c.Raft.Seed = randomSeed()

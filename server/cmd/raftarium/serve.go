@@ -30,6 +30,7 @@ type serveOptions struct {
 	peers        string
 	joined       string
 	leaseReads   bool
+	eager        bool
 	preferred    nodeList
 	cluster      string
 	listen       string
@@ -83,6 +84,8 @@ func (o *serveOptions) flags(cmd *cobra.Command) {
 		"1=host:port,2=host:port; write 2= for one that was removed for good")
 	f.StringVar(&o.joined, "joined", "", "`servers` that were added later, as 4=host:port")
 	leaseFlag(cmd, &o.leaseReads)
+	f.BoolVar(&o.eager, "eager-replication", false, "send each write to all followers at once; "+
+		"without it, followers beyond the fastest majority get writes in batches, up to 5 ms later")
 	preferredFlag(cmd, &o.preferred)
 	f.StringVar(&o.cluster, "cluster", "", "`UUID` of the cluster, as from uuidgen")
 	f.StringVar(&o.listen, "listen", "",
