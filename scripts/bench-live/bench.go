@@ -13,8 +13,10 @@ const (
 	sizeWrites = 50_000
 	// fillClients is how many clients write them.
 	fillClients = 64
-	// fewRounds is the most rounds of the cases that are not loads.
-	fewRounds = 3
+	// restRounds is the most rounds of the case rest, and restTime the length of each. The system
+	// counts processor time in steps of 10 ms, so an idle cluster needs a long one.
+	restRounds = 3
+	restTime   = 5 * time.Second
 )
 
 // bench has both clusters and the results so far.
@@ -81,8 +83,8 @@ func (b *bench) measure(ctx context.Context) error {
 			}
 		}
 	}
-	for round := range min(b.opt.rounds, fewRounds) {
-		if b.has(rest) {
+	for round := range b.opt.rounds {
+		if b.has(rest) && round < restRounds {
 			if err := b.rest(ctx); err != nil {
 				return err
 			}
@@ -169,7 +171,7 @@ func (b *bench) load(ctx context.Context, one benchCase, round int, c *cluster) 
 	if b.opt.profile != "" && round == b.opt.rounds-1 {
 		profiled = b.startProfile(ctx, one, c, leader)
 	}
-	used, err := b.use(ctx, c)
+	used, err := c.use(ctx, b.opt.length)
 	if err != nil {
 		return err
 	}
@@ -201,7 +203,7 @@ func (b *bench) record(one, system string, times []time.Duration, used usage) {
 // rest records the processor time that idle clusters use.
 func (b *bench) rest(ctx context.Context) error {
 	for _, c := range b.clusters {
-		used, err := b.use(ctx, c)
+		used, err := c.use(ctx, restTime)
 		if err != nil {
 			return err
 		}

@@ -60,9 +60,9 @@ func parse(args []string) (*options, error) {
 	f := flag.NewFlagSet("bench-live", flag.ContinueOnError)
 	cases := f.String("cases", "size,writes1,writes64,writes256,reads64,rest,failover",
 		"what to measure: writesN and readsN with N clients, size, rest, failover")
-	f.IntVar(&o.rounds, "rounds", 5, "how often to measure each case; rest and failover 3 times "+
-		"at most, size once")
-	seconds := f.Float64("seconds", 5, "how long to measure each system in a round")
+	f.IntVar(&o.rounds, "rounds", 25, "how often to measure each case; rest 3 times at most, "+
+		"size once")
+	seconds := f.Float64("seconds", 1, "how long to measure each system's load in a round")
 	f.IntVar(&o.keys, "keys", 10_000, "how many keys are written and read")
 	f.BoolVar(&o.json, "json", false, "print JSON, with the figures of each round")
 	f.StringVar(&o.profile, "profile", "",

@@ -15,11 +15,11 @@ type usage struct {
 }
 
 // use waits for the length of a measurement, and returns the processor time used meanwhile.
-func (b *bench) use(ctx context.Context, c *cluster) (u usage, err error) {
+func (c *cluster) use(ctx context.Context, length time.Duration) (u usage, err error) {
 	begun := time.Now()
 	servers, err := c.processor()
 	client, err2 := ownProcessor()
-	if err := errors.Join(err, err2, pause(ctx, b.opt.length)); err != nil {
+	if err := errors.Join(err, err2, pause(ctx, length)); err != nil {
 		return u, err
 	}
 	u.at = time.Now()
