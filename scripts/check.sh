@@ -62,6 +62,8 @@ fi
 step "the race detector, where there are goroutines"
 if command -v gcc >/dev/null; then
 	CGO_ENABLED=1 go test -vet=off -count=1 -race -timeout 10m ./server/... ./store/...
+	# Builds with the race detector have no raw system calls.
+	go test -vet=off -count=1 -timeout 5m ./server/internal/rawtcp ./server/client
 else
 	echo "no C compiler: the race detector was left out"
 fi

@@ -15,6 +15,7 @@ import (
 	"github.com/raftarium/raftarium/server/internal/disk"
 	"github.com/raftarium/raftarium/server/internal/peers"
 	"github.com/raftarium/raftarium/server/internal/proof"
+	"github.com/raftarium/raftarium/server/internal/rawtcp"
 	"github.com/raftarium/raftarium/store"
 )
 
@@ -161,7 +162,8 @@ func (s *Server) connect(st store.Store) *peers.Peers {
 // serve answers requests until the port is closed.
 func (s *Server) serve() {
 	defer close(s.served)
-	if err := s.http.Serve(s.encrypted(s.listener)); !errors.Is(err, http.ErrServerClosed) {
+	listener := s.encrypted(rawtcp.Listener{Listener: s.listener})
+	if err := s.http.Serve(listener); !errors.Is(err, http.ErrServerClosed) {
 		s.cfg.Log.Error("the server has stopped listening", "node", s.cfg.ID.String(), "err",
 			err.Error())
 	}
