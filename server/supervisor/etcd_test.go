@@ -128,11 +128,15 @@ func (v *page) partitioned(leader raft.NodeID) {
 		}
 		return lost[leader] && (lost[a] || lost[b])
 	})
-	sent := map[trace.EventID]bool{}
+	// Relays report through a queue, so a message that passed before the cut may be reported after
+	// the answer to the command. The first dropped message marks the cut in that queue.
+	sent, cut := map[trace.EventID]bool{}, false
 	for _, ev := range v.events[began:] {
 		switch e := ev.Body.(type) {
+		case trace.Dropped:
+			cut = cut || e.Why == trace.DropCut
 		case trace.Sent:
-			sent[ev.ID] = (e.Message.From == leader) != (e.Message.To == leader)
+			sent[ev.ID] = cut && (e.Message.From == leader) != (e.Message.To == leader)
 		case trace.Delivered:
 			if sent[e.Msg] {
 				v.t.Errorf("message %v has passed the cut", e.Msg)
