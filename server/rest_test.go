@@ -2,9 +2,11 @@ package server_test
 
 import (
 	"fmt"
+	"log/slog"
 	"testing"
 	"time"
 
+	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server"
 )
 
@@ -20,7 +22,11 @@ func (c *cluster) rests(name string) {
 func TestAClusterRestsUntilItIsNeeded(t *testing.T) {
 	t.Parallel()
 	const resting = "resting"
-	c := newCluster(t, 3, nil)
+	c := newCluster(t, 3, func(cfg *server.Config) {
+		// No election may happen, also when other tests hold up the processors or the disk.
+		cfg.Raft.ElectionMin, cfg.Raft.ElectionMax = raft.Second, 2*raft.Second
+		cfg.Log = slog.With("test", t.Name()) // it has the reason if one does
+	})
 	leader := c.leader()
 	c.must(leader, "PUT", "/v1/kv/x", "1")
 	term := c.metric(leader, "term")
