@@ -25,7 +25,8 @@ export async function speak(code) {
 // space within is the sign 31.
 const any = (next, word) => [word, ...next.sought(word)].join("|").replaceAll(" ", "\x1f");
 
-const FILES = ["page", "events", "checks", "scenarios", "museum"];
+const FILES = ["shell", "page", "features", "stage", "events", "checks", "lessons", "scenarios",
+	"museum", "course"];
 
 async function texts() {
 	const files = await Promise.all(FILES.map(async name => {
