@@ -1,6 +1,7 @@
 // A scenario, caption by caption: what one sees, and a step on.
 
 import { fill, html, setAttr, setText } from "../../text/html.js";
+import { complete } from "../../page/progress.js";
 import { define, Panel } from "../panel.js";
 import { section, source } from "../../text/format.js";
 import { ASTRAY, stepAt, strayed } from "./tour-progress.js";
@@ -111,6 +112,7 @@ class TourCard extends Panel {
 		const asks = waits && Boolean(steps[step].question);
 		next.classList.toggle("filled", !asks); // an answer is the next thing to do
 		const last = step === steps.length - 1 && !astray;
+		if (last) complete(this.#tour.name);
 		const after = last && this.#tour.next;
 		this.#close(next, last && !after, this.find(".back"));
 		setText(next, astray ? "Back to the scenario"
