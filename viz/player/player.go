@@ -61,6 +61,8 @@ type Player struct {
 	speed   float64
 	tempo   tempo
 
+	captions []raft.Time // sorted times at which the captions of a lesson change
+
 	seek stretch
 	step stepping
 	hunt *hunt
@@ -246,7 +248,7 @@ func (p *Player) drive(wall raft.Time) {
 	p.opening(wall)
 	if p.back {
 		if p.playing && !p.frozen {
-			p.advance(float64(wall) * p.speed)
+			p.advance(min(float64(wall)*p.speedAt(p.head), p.maxAdvance(p.head)))
 		}
 		if p.head >= p.reached {
 			p.head, p.back, p.exact = p.reached, false, false
@@ -256,14 +258,19 @@ func (p *Player) drive(wall raft.Time) {
 	if moving {
 		// At most one frame of play is asked for and not here yet. Where a machine needs several
 		// frames to simulate one, the next request makes up for the time between.
-		due := min(float64(wall)*p.speed+p.owed, float64(owedMost)*p.speed+1)
+		from := min(p.aim, p.reached)
+		speed := p.speedAt(from)
+		due := min(float64(wall)*speed+p.owed, float64(owedMost)*speed+1, p.maxAdvance(from))
 		whole := raft.Time(due)
 		if p.stop > 0 {
-			whole = min(whole, max(p.stop-min(p.aim, p.reached), 0))
+			whole = min(whole, max(p.stop-from, 0))
 		}
 		was := p.aim
-		p.aim = max(min(p.aim, p.reached)+whole, p.aim)
+		p.aim = max(from+whole, p.aim)
 		p.owed = due - float64(p.aim-was)
+		if p.paced() && p.atCaption(p.aim) && p.aim > from {
+			p.owed = 0 // the next step must not make up for this one
+		}
 	} else {
 		p.owed = 0
 	}

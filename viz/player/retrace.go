@@ -23,24 +23,28 @@ func (p *Player) Retrace(from, to, frame raft.Time, most int) []Moment {
 	to = min(to, p.edge())
 	at := float64(max(from, p.line.Start()))
 	q := &Player{header: p.header, line: p.line, cursor: p.line.Cursor(), started: true,
-		playing: true, speed: p.speed}
+		playing: true, speed: p.speed, captions: p.captions}
+	q.tempo.chosen = p.tempo.chosen
 	if q.tempo.on = p.tempo.on; q.tempo.on {
 		q.speed = SimulationSpeed
 		q.cursor.SeekTime(raft.Time(at))
 		q.tempo.seen = q.cursor.Ordinal()
 	}
 	var all []Moment
-	for ; at < float64(to); at += float64(frame) * q.speed {
+	for at < float64(to) {
 		if len(all)+1 >= most {
 			return nil
 		}
+		q.head = raft.Time(at)
 		if q.tempo.on {
-			q.cursor.Forward(raft.Time(at))
+			q.cursor.Forward(q.head)
 			q.pace(frame)
 		}
-		all = append(all, Moment{raft.Time(at), q.speed})
+		speed := q.speedAt(q.head)
+		all = append(all, Moment{q.head, speed})
+		at = min(at+float64(frame)*speed, float64(q.head)+q.maxAdvance(q.head))
 	}
-	return append(all, Moment{to, q.speed})
+	return append(all, Moment{to, q.speedAt(to - 1)})
 }
 
 // RetraceLast returns the moments of the frames in the given wall time before a moment.
@@ -54,6 +58,7 @@ func (p *Player) RetraceLast(to, wall, frame raft.Time) []Moment {
 	}
 	n := int(wall / frame)
 	from := to - raft.Time(math.Ceil(float64(wall)*fastest))
-	all := p.Retrace(from, to, frame, int(float64(n)*fastest/slowest)+8)
+	slowed := len(p.captions) * int(MinStepWall/frame+1) // frames that captions can add
+	all := p.Retrace(from, to, frame, int(float64(n)*fastest/slowest)+slowed+8)
 	return all[max(len(all)-n, 0):]
 }

@@ -65,6 +65,9 @@ func (p *Player) pace(wall raft.Time) {
 	if p.notable() {
 		t.left = linger
 	}
+	if p.atCaption(p.head) {
+		p.speed, t.left = SimulationSpeed, linger
+	}
 	if !p.playing || p.frozen || p.seek.on || p.step.left > 0 {
 		return
 	}

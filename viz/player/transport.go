@@ -73,7 +73,7 @@ type Clock struct {
 // Clock gives where the play-head stands.
 func (p *Player) Clock() Clock {
 	c := Clock{At: p.head, Edge: p.reached, Goal: p.head, Live: !p.back, Playing: p.playing,
-		Frozen: p.frozen, Speed: p.speed, Auto: p.tempo.on}
+		Frozen: p.frozen, Speed: p.shownSpeed(), Auto: p.tempo.on}
 	if p.started {
 		c.Start, c.Folded = p.line.Start(), p.line.First() > 0
 	}
