@@ -19,9 +19,17 @@ const (
 // parts are packages that make up the page or the workshop, and are not for import.
 var parts = regexp.MustCompile(`^- (\./|package .*/raftarium/)(viz|wasm|scripts)\b`)
 
-// testdata/aa2e095.api.gz is what 'apidiff -m -w FILE MODULE' wrote in a checkout of that commit.
+// testdata/COMMIT.api.gz is what 'apidiff -m -w FILE MODULE' wrote in a checkout of that commit.
+// That is a zip file, from which packages that are not for import may be removed.
 func TestExportedNamesKeepWorking(t *testing.T) {
-	f, err := os.Open(filepath.Join("testdata", "aa2e095.api.gz"))
+	for _, r := range releases {
+		t.Run(r.name(), func(t *testing.T) { compareAPI(t, r) })
+	}
+}
+
+// compareAPI reports each change that breaks a program written against a release.
+func compareAPI(t *testing.T, r *release) {
+	f, err := os.Open(filepath.Join("testdata", r.name()+".api.gz"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -47,7 +55,7 @@ func TestExportedNamesKeepWorking(t *testing.T) {
 	for line := range strings.Lines(string(out)) {
 		if strings.HasPrefix(line, "- ") && !parts.MatchString(line) &&
 			!isAlias(line) {
-			t.Errorf("a program written against the first release breaks: %s", line[2:])
+			t.Errorf("a program written against %s breaks: %s", r.name(), line[2:])
 		}
 	}
 }

@@ -18,6 +18,10 @@ import (
 // patience bounds each wait; machines may be busy.
 const patience = 40 * time.Second
 
+// poll is the pause between two requests of a wait. Without it the wait would take the processor
+// from the servers that it waits for.
+const poll = 5 * time.Millisecond
+
 // secret is what the members of a cluster share.
 const secret = "0123456789abcdefXYZ"
 
@@ -27,6 +31,7 @@ type cluster struct {
 	dir       string // holds a data directory for each server, named by its id
 	machine   string
 	addresses []string // of S1, S2, ...
+	flags     []string // more flags of serve, which override those of start
 	founders  int      // the first servers, that the cluster began with
 	processes []*exec.Cmd
 	logs      []*bytes.Buffer
@@ -71,7 +76,7 @@ func (c *cluster) start(program string, id int) {
 	if len(joined) > 0 {
 		args = append(args, "--joined", strings.Join(joined, ","))
 	}
-	cmd := exec.Command(program, args...)
+	cmd := exec.Command(program, append(args, c.flags...)...)
 	cmd.Stdout, cmd.Stderr = c.logs[id-1], c.logs[id-1]
 	if err := cmd.Start(); err != nil {
 		c.t.Fatal(err)
@@ -104,7 +109,7 @@ func (c *cluster) do(id int, method, path, body string) string {
 	c.t.Helper()
 	var last string
 	url := "http://" + c.addresses[id-1] + path
-	for end := time.Now().Add(patience); time.Now().Before(end); {
+	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(poll) {
 		req, err := http.NewRequest(method, url, strings.NewReader(body))
 		if err != nil {
 			c.t.Fatal(err)

@@ -12,9 +12,6 @@ import (
 	"testing"
 )
 
-// first is the commit of the first release.
-const first = "aa2e095f984d5d19c85125181560987aabdf0c6e"
-
 // today is the path of the program as it is now.
 var today string
 

@@ -4,11 +4,13 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 )
 
 func TestDataDirectoriesOpenWhole(t *testing.T) {
+	t.Parallel()
 	dir := unpack(t, "aa2e095.tar.gz")
 	t.Run("key-value cluster with a snapshot and a server that joined", func(t *testing.T) {
 		c := newCluster(t, filepath.Join(dir, "kv"), "kv", 4, 3)
@@ -41,8 +43,77 @@ func TestDataDirectoriesOpenWhole(t *testing.T) {
 	})
 }
 
+// No flag names the groups: the servers must find them in their data directories.
+func TestDataDirectoriesWithGroupsOpenWhole(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, filepath.Join(unpack(t, "ce07934.tar.gz"), "groups"), "kv", 3, 3)
+	for id := 1; id <= 3; id++ {
+		c.start(today, id)
+	}
+	for id := 1; id <= 3; id++ {
+		c.hasFirstGroup(id)
+		c.hasLedger(id, "/v1/groups/log")
+		for i := range 50 {
+			path, want := fmt.Sprintf("/v1/groups/orders/kv/key%d", i), fmt.Sprintf("last %d", i)
+			if got := c.do(id, "GET", path, ""); got != want {
+				t.Errorf("%s at S%d is %q, want %q", path, id, got, want)
+			}
+		}
+	}
+	if got := c.do(1, "GET", "/v1/groups/orders/kv?prefix=gone", ""); strings.Contains(got, "soon") {
+		t.Errorf("a deleted key is back: %s", got)
+	}
+	c.do(2, "PUT", "/v1/groups/orders/kv/new", "written by this version")
+	c.do(3, "POST", "/v1/groups/log/ledger", "appended by this version")
+}
+
+func TestBackupsAreRestored(t *testing.T) {
+	t.Parallel()
+	dir := unpack(t, "ce07934.tar.gz")
+	restored := func(backup, machine string) *cluster {
+		c := newCluster(t, t.TempDir(), machine, 1, 1)
+		out := run(t, "restore", filepath.Join(dir, backup), "--data", filepath.Join(c.dir, "1"))
+		c.flags = strings.Fields(regexp.MustCompile(`--cluster \S+`).FindString(out))
+		if len(c.flags) == 0 {
+			t.Fatalf("restore does not name the new cluster:\n%s", out)
+		}
+		c.start(today, 1)
+		return c
+	}
+	kv, ledger := restored("first.backup", "kv"), restored("log.backup", "ledger")
+	kv.hasFirstGroup(1)
+	ledger.hasLedger(1, "/v1")
+}
+
+// hasFirstGroup checks that a server has exactly the keys that ce07934 wrote to the first group.
+func (c *cluster) hasFirstGroup(id int) {
+	c.t.Helper()
+	const want = `{"keys":[{"key":"colour","value":"blue"},{"key":"jobs/1","value":"done"},` +
+		`{"key":"jobs/2","value":"new"},{"key":"owner","value":"bob"}]}`
+	if got := strings.TrimSpace(c.do(id, "GET", "/v1/kv", "")); got != want {
+		c.t.Errorf("the keys at S%d are %s, want %s", id, got, want)
+	}
+}
+
+// hasLedger checks that a server has the bodies that ce07934 appended, at their indexes.
+func (c *cluster) hasLedger(id int, prefix string) {
+	c.t.Helper()
+	for i := range 20 {
+		path, want := fmt.Sprintf("%s/ledger/%d", prefix, i+2), fmt.Sprintf("body %d", i)
+		if got := c.do(id, "GET", path, ""); got != want {
+			c.t.Errorf("%s at S%d is %q, want %q", path, id, got, want)
+		}
+	}
+}
+
 func TestRecordingsOpenWhole(t *testing.T) {
-	dir := unpack(t, "aa2e095.tar.gz")
+	for _, r := range releases {
+		t.Run(r.name(), func(t *testing.T) { readRecordings(t, unpack(t, r.name()+".tar.gz")) })
+	}
+}
+
+// readRecordings checks both forms of the recording in an unpacked archive.
+func readRecordings(t *testing.T, dir string) {
 	text, err := os.ReadFile(filepath.Join(dir, "run.ndjson"))
 	if err != nil {
 		t.Fatal(err)

@@ -3,24 +3,35 @@ package released
 import (
 	"context"
 	"fmt"
-	"os/exec"
-	"path/filepath"
 	"sync/atomic"
 	"testing"
 
 	"github.com/raftarium/raftarium/server/client"
 )
 
-// Three servers of the first release are replaced by today's, one after the other, and back again,
-// while a client writes. Each version leads for a while.
+// Three servers of a release are replaced by today's, one after the other, and back again, while a
+// client writes. Each version leads for a while.
 func TestServersAreUpgradedOneByOne(t *testing.T) {
-	old := buildFirst(t)
+	t.Run(first.name(), func(t *testing.T) { upgrade(t, first, "") })
+	t.Run(latest.name(), func(t *testing.T) { upgrade(t, latest, "") })
+	t.Run(latest.name()+" with a second group", func(t *testing.T) { upgrade(t, latest, "orders") })
+}
+
+// upgrade upgrades and downgrades a cluster of a release. The client writes to the named group, or
+// to the first group if the name is empty.
+func upgrade(t *testing.T, from *release, group string) {
+	old := from.program(t)
+	t.Parallel()
 	c := newCluster(t, t.TempDir(), "kv", 3, 3)
+	keys := "/v1/kv/"
+	if group != "" {
+		c.flags, keys = []string{"--groups", group}, "/v1/groups/"+group+"/kv/"
+	}
 	for id := 1; id <= 3; id++ {
 		c.start(old, id)
 	}
-	c.do(1, "PUT", "/v1/kv/first", "0")
-	cl, err := client.New(c.addresses, client.Options{})
+	c.do(1, "PUT", keys+"first", "0")
+	cl, err := client.New(c.addresses, client.Options{Group: group})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -44,9 +55,9 @@ func TestServersAreUpgradedOneByOne(t *testing.T) {
 		before := written.Load()
 		c.start(program, id)
 		// It takes part again once it answers a read of what was written while it was down.
-		c.do(id, "GET", fmt.Sprintf("/v1/kv/key%d", max(before, 1)), "")
+		c.do(id, "GET", fmt.Sprintf("%skey%d", keys, max(before, 1)), "")
 		for written.Load() < before+20 && len(done) == 0 {
-			c.do(id, "GET", "/v1/kv/first", "")
+			c.do(id, "GET", keys+"first", "")
 		}
 	}
 	for _, program := range []string{today, old} {
@@ -59,28 +70,9 @@ func TestServersAreUpgradedOneByOne(t *testing.T) {
 		t.Fatal(err)
 	}
 	for i := int64(1); i <= written.Load(); i++ {
-		got := c.do(int(i%3)+1, "GET", fmt.Sprintf("/v1/kv/key%d", i), "")
+		got := c.do(int(i%3)+1, "GET", fmt.Sprintf("%skey%d", keys, i), "")
 		if got != fmt.Sprint(i) {
 			t.Fatalf("key%d is %q after the upgrade", i, got)
 		}
 	}
-}
-
-// buildFirst compiles the first release from the history of this checkout.
-func buildFirst(t *testing.T) string {
-	t.Helper()
-	if exec.Command("git", "cat-file", "-e", first).Run() != nil {
-		t.Skip("this checkout has no history to build the first release from")
-	}
-	dir := t.TempDir()
-	out, err := exec.Command("sh", "-c", `git -C ../.. archive "$0" | tar -x -C "$1"`, first, dir).
-		CombinedOutput()
-	if err != nil {
-		t.Fatalf("reading the first release: %v\n%s", err, out)
-	}
-	program := filepath.Join(dir, "raftarium-first")
-	if err := build(program, dir); err != nil {
-		t.Fatal(err)
-	}
-	return program
 }

@@ -10,7 +10,7 @@ import (
 // Servers of the first release skip writes that they do not know. So today's leader refuses those
 // until the last server is upgraded, and then all servers have the same data.
 func TestNewWritesWaitForTheLastUpgrade(t *testing.T) {
-	old := buildFirst(t)
+	old := first.program(t)
 	c := newCluster(t, t.TempDir(), "kv", 3, 3)
 	for id := 1; id <= 3; id++ {
 		c.start(old, id)
@@ -25,7 +25,7 @@ func TestNewWritesWaitForTheLastUpgrade(t *testing.T) {
 			t.Fatalf("with S%d upgraded the write is taken: %s", id, answer)
 		}
 	}
-	for end := time.Now().Add(patience); ; {
+	for end := time.Now().Add(patience); ; time.Sleep(poll) {
 		status, _, answer := c.ask("POST", "/v1/kv", write)
 		if status == http.StatusConflict && strings.Contains(answer, "older version") {
 			break
