@@ -1,7 +1,7 @@
 // A scenario, caption by caption: what one sees, and a step on.
 
 import { fill, html, setAttr, setText } from "../../text/html.js";
-import { complete } from "../../page/progress.js";
+import { complete } from "../progress.js";
 import { define, Panel } from "../panel.js";
 import { section, source } from "../../text/format.js";
 import { ASTRAY, stepAt, strayed } from "./tour-progress.js";
