@@ -331,7 +331,7 @@ func wording(c *trace.Command) string {
 	case trace.CommandTransfer:
 		return "hand over to " + c.Node.String()
 	case trace.CommandChange:
-		return "change of members"
+		return "membership change"
 	case trace.CommandMessage:
 		return handWords(c)
 	}

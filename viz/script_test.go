@@ -29,7 +29,7 @@ func TestNothingIsForetoldThatAScriptDecides(t *testing.T) {
 		}
 		return link
 	}
-	const foretold = "tries to become leader in"
+	const foretold = "will try to become leader in"
 	for _, c := range []struct {
 		uri  string
 		want bool

@@ -26,8 +26,8 @@ func (c *Checker) ackLeaves(n *node, m *raft.Message, match raft.Index) {
 			n.id, match, leader.id, leader.log.last().Index), []raft.NodeID{leader.id},
 			leader.ledBy)
 	case own != theirs:
-		c.violate(acksTrue, n, say.Textf("%v told %v that it has entry %d, but its entry is of "+
-			"term %d and the leader's is of term %d.", n.id, leader.id, match, own, theirs),
+		c.violate(acksTrue, n, say.Textf("%v told %v that it has entry %d, but its entry is from "+
+			"term %d and the leader's is from term %d.", n.id, leader.id, match, own, theirs),
 			[]raft.NodeID{leader.id}, leader.ledBy)
 	}
 }

@@ -40,7 +40,7 @@ func (c *Checker) appendLeaves(n *node, m *raft.Message, a *raft.AppendEntries) 
 
 func (c *Checker) notItsOwn(n *node, to raft.NodeID, i raft.Index, t raft.Term) {
 	c.violate(appendsTrue, n, say.Textf("%v leads term %d and told %v of an entry of term %d at "+
-		"index %d, which does not stand in its own log, at that place.", n.id, n.term, to, t, i),
+		"index %d, which is not in its own log at that index.", n.id, n.term, to, t, i),
 		[]raft.NodeID{to}, n.ledBy)
 }
 

@@ -335,7 +335,7 @@ func (c *Checker) sent(n *node, m *raft.Message) {
 		c.voteRequestLeaves(n, m, b)
 	case *raft.RequestVoteReply:
 		if b.Granted && !b.Doubtful {
-			c.stillDoubts(n, "gave its vote without a word of that")
+			c.stillDoubts(n, "voted without reporting that")
 		}
 		if b.Granted && !b.Pre {
 			c.voteLeaves(n, m.Term, m.To)

@@ -14,7 +14,7 @@ func (c *Checker) counted(n *node, note *raft.Note) {
 	}
 	if note.LogTerm != n.term {
 		c.violate(commitRule, n, say.Textf("%v leads term %d and committed entry %d because a "+
-			"majority has it, but that entry is of term %d.", n.id, n.term, note.Index,
+			"majority has it, but that entry is from term %d.", n.id, n.term, note.Index,
 			note.LogTerm), nil, n.ledBy)
 		return
 	}
@@ -33,7 +33,7 @@ func (c *Checker) counted(n *node, note *raft.Note) {
 		half = n.conf.Outgoing
 	}
 	have := c.holders(half, saved)
-	c.violate(commitRule, n, say.Textf("%v committed index %d of term %d, and %s; %d of %d "+
-		"are a majority.", n.id, note.Index, note.LogTerm, only(have, "saved it"),
+	c.violate(commitRule, n, say.Textf("%v committed index %d of term %d, but %s; %d of %d are a "+
+		"majority.", n.id, note.Index, note.LogTerm, only(have, "saved it"),
 		quorum.Majority(len(half)), len(half)), have, n.ledBy)
 }

@@ -65,7 +65,7 @@ func (c *Checker) configFollows(n *node, f *confFact) {
 	}
 	if !overlap(&n.conf, &next) {
 		c.violate(configsOverlap, n, say.Textf("%v went from configuration %s to %s: some of "+
-			"their majorities have nobody in common.", n.id, configText(n.conf.Pack()),
+			"their majorities have no server in common.", n.id, configText(n.conf.Pack()),
 			configText(f.text)), next.Voters, n.confBy)
 	}
 }
@@ -179,7 +179,7 @@ func (c *Checker) standing(n *node) {
 		}
 		at = f.index
 	}
-	c.violate(votersOnly, n, say.Textf("%v stands for election and has no vote in "+
+	c.violate(votersOnly, n, say.Textf("%v is a candidate but has no vote in "+
 		"configuration %s.", n.id, configText(n.confText)), nil, n.confBy)
 }
 

@@ -31,7 +31,7 @@ func doubting() *story { return damaged(trace.DamageTail).tell(2, short(), doubt
 func trusted(why raft.Reason) trace.Body { return kind(raft.NoteTrusted, raft.Note{Why: why, Peer: 1}) }
 
 func damageStories() []storyTest {
-	const silent = "damageTold: The last that S2 had written cannot be read, and it goes on as"
+	const silent = "damageTold: The last write of S2 cannot be read, but it continues as"
 	vote := &raft.RequestVoteReply{ForTerm: 2, Granted: true}
 	open := &raft.RequestVoteReply{ForTerm: 2, Granted: true, Doubtful: true}
 	tail := trace.DiskSet{Node: 2, Disk: trace.Disk{Damage: trace.DamageTail}}
@@ -65,11 +65,11 @@ func damageStories() []storyTest {
 		{"what was saved is not known", led().tell(2, trace.Missed{Count: 1}).tell(trace.Network,
 			tail).tell(2, back(), forgot()), ""},
 		{"starts with a damaged log", damaged(trace.DamageLog).tell(2, back()),
-			"damageTold: The log of S2 is damaged in its middle, and it has started with what"},
+			"damageTold: The log of S2 is corrupt in the middle, but it started as if"},
 		{"starts with a disk that takes no writes", damaged(trace.DamageReadOnly).tell(2, back()),
-			"damageTold: The disk of S2 takes no writes, and it has started."},
+			"damageTold: The disk of S2 is read-only, but the server started."},
 		{"starts with the disk of another", damaged(trace.DamageForeign).tell(2, back()),
-			"damageTold: The disk of S2 is that of another server, and it has started."},
+			"damageTold: The disk of S2 belongs to another server, but the server started."},
 		{"an empty disk in silence", damaged(trace.DamageEmpty).tell(2,
 			trace.Started{Members: ids(1, 2, 3)}, forgot()),
 			"restartsTrue: S2 had saved its log up to index 1 and came back with a log that"},
@@ -87,7 +87,7 @@ func damageStories() []storyTest {
 		{"trusts when it has all", later, ""},
 		{"is elected by all", doubting().tell(2, trusted(raft.WhyAllGranted)), ""},
 		{"a vote in doubt", doubting().tell(2, at(2), granted(2, 3), saved(2, 3, 0, 0),
-			sent(2, 3, 2, vote)), "damageTold: S2 may have lost what it acknowledged, and gave its"},
+			sent(2, 3, 2, vote)), "damageTold: S2 may have lost what it acknowledged, and voted"},
 		{"a vote that tells of doubt", doubting().tell(2, at(2), granted(2, 3), saved(2, 3, 0, 0),
 			sent(2, 3, 2, open)), ""},
 		{"a read in doubt", read,

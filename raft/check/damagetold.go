@@ -47,16 +47,16 @@ func (h *harm) mustDoubt() bool {
 func (c *Checker) startsDamaged(n *node) {
 	c.mustStay(n)
 	if n.harm.damage == trace.DamageLog {
-		c.violate(damageTold, n, say.Textf("The log of %v is damaged in its middle, and it has "+
-			"started with what is left as if that were all.", n.id), nil, n.harm.by)
+		c.violate(damageTold, n, say.Textf("The log of %v is corrupt in the middle, but it "+
+			"started as if the rest were the whole log.", n.id), nil, n.harm.by)
 	}
 }
 
 // saysNothing takes a start without a word of doubt.
 func (c *Checker) saysNothing(n *node) {
 	if n.harm.mustDoubt() {
-		c.violate(damageTold, n, say.Textf("The last that %v had written cannot be read, and it "+
-			"goes on as if nothing could be lost.", n.id), nil, n.harm.by)
+		c.violate(damageTold, n, say.Textf("The last write of %v cannot be read, but it "+
+			"continues as if nothing could have been lost.", n.id), nil, n.harm.by)
 	}
 }
 

@@ -37,9 +37,9 @@ func (c *Checker) mustStay(n *node) {
 	text := ""
 	switch n.harm.damage {
 	case trace.DamageReadOnly:
-		text = say.Textf("The disk of %v takes no writes, and it has started.", n.id)
+		text = say.Textf("The disk of %v is read-only, but the server started.", n.id)
 	case trace.DamageForeign:
-		text = say.Textf("The disk of %v is that of another server, and it has started.", n.id)
+		text = say.Textf("The disk of %v belongs to another server, but the server started.", n.id)
 	default:
 		return
 	}

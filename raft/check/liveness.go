@@ -53,15 +53,15 @@ type openRequest struct {
 // The names of what Liveness judges, in the order of its Report.
 var livenessSpecs = [...]Property{
 	{Name: "leaderElected", Section: "5.2", Title: "A leader is elected",
-		Text: "Within ten election time-outs there is a leader."},
+		Text: "Within ten election timeouts there is a leader."},
 	{Name: "termsSettle", Section: "5.2", Title: "Elections end",
 		Text: "After that there are no more elections."},
 	{Name: "entriesCommit", Section: "5.3", Title: "New entries are committed",
 		Text: "An entry that the leader creates is committed."},
 	{Name: "logsConverge", Section: "5.3", Title: "All servers catch up",
 		Text: "All running servers learn which entries are committed."},
-	{Name: "jointLeft", Section: "6", Title: "Changes of members end",
-		Text: "A joint configuration does not stay."},
+	{Name: "jointLeft", Section: "6", Title: "Membership changes finish",
+		Text: "A joint configuration is only temporary."},
 	{Name: "requestsAnswered", Section: "8", Title: "Requests are answered",
 		Text: "Every request is answered.", Needs: needsRequests},
 }

@@ -29,7 +29,7 @@ func (c *Checker) committed(n *node, to raft.Index) {
 func (c *Checker) applied(n *node, from, to raft.Index) {
 	switch {
 	case from != n.applied+1 || to < from:
-		c.violate(marksInOrder, n, say.Textf("%v applied index %d behind index %d: each entry is "+
+		c.violate(marksInOrder, n, say.Textf("%v applied index %d after index %d: each entry is "+
 			"applied once, in order.", n.id, from, n.applied), nil)
 	case to > n.commit:
 		c.violate(marksInOrder, n, say.Textf("%v applied up to index %d and had committed only "+

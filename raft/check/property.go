@@ -104,18 +104,18 @@ var propertySpecs = [properties]Property{
 		Needs: needsConfigs},
 	votesKept: {Name: "votesKept", Section: "5.2",
 		Title: "One vote per term",
-		Text: "A server votes for one candidate in a term, and saves its vote before it sends " +
-			"it. A restart does not change this.",
+		Text: "A server votes for at most one candidate in a term, and saves its vote before it " +
+			"sends it. A restart does not change this.",
 		Needs: needsSaves},
 	votesLawful: {Name: "votesLawful", Section: "5.4.1",
-		Title: "No vote for an older log",
+		Title: "No vote for an outdated log",
 		Text: "A candidate reports its log truthfully, and a server votes only for a candidate " +
-			"whose log is at least as new as its own.",
+			"whose log is at least as up to date as its own.",
 		Needs: needsMessages},
 	termsGrow: {Name: "termsGrow", Section: "5.1",
-		Title: "Terms never go back",
-		Text: "The term of a server never gets lower, and neither do the terms in its log and " +
-			"its messages."},
+		Title: "Terms never decrease",
+		Text: "A server's term never decreases, and neither do the terms in its log and its " +
+			"messages."},
 	termsUndisturbed: {Name: "termsUndisturbed", Section: "thesis 4.2.3",
 		Title: "No needless elections",
 		Text: "With pre-votes, a server that hears from its leader does not move to a new term " +
@@ -123,7 +123,7 @@ var propertySpecs = [properties]Property{
 		Needs: NeedsTimes},
 	timeoutsLawful: {Name: "timeoutsLawful", Section: "5.2",
 		Title: "Only leaders and votes delay elections",
-		Text: "A server restarts its election time-out only when it hears from its leader, " +
+		Text: "A server resets its election timeout only when it hears from its leader, " +
 			"votes, or starts an election.",
 		Needs: NeedsTimes},
 	leaderAppendOnly: {Name: "leaderAppendOnly", Section: "5.3",
@@ -132,29 +132,29 @@ var propertySpecs = [properties]Property{
 			"Leader Append-Only."},
 	logMatching: {Name: "logMatching", Section: "5.3",
 		Title: "Matching logs",
-		Text: "If two logs have an entry with the same index and term, they are equal up to " +
-			"there. The paper calls this Log Matching."},
+		Text: "If two logs have an entry with the same index and term, they are identical up to " +
+			"that entry. The paper calls this Log Matching."},
 	leaderMakesEntries: {Name: "leaderMakesEntries", Section: "5.3",
 		Title: "Only leaders create entries",
 		Text: "Only the leader of a term creates entries of that term, and it adds them at the " +
 			"end of its log."},
 	appendsTrue: {Name: "appendsTrue", Section: "5.3",
 		Title: "Leaders send their own log",
-		Text:  "The entries that a leader sends are those of its own log.",
+		Text:  "A leader sends only entries that are in its own log.",
 		Needs: needsMessages},
 	acksTrue: {Name: "acksTrue", Section: "5.3",
 		Title: "Acknowledged entries are saved",
-		Text: "A server acknowledges only entries that it has saved and that are equal to " +
-			"those of the leader.",
+		Text:  "A server acknowledges only entries that it has saved and that match the leader's.",
 		Needs: needsMessages},
 	matchTrue: {Name: "matchTrue", Section: "5.3",
 		Title: "Leaders count only saved entries",
 		Text: "When a leader counts an entry for a server, that server has saved it. The count " +
-			"never gets lower.",
+			"never decreases during its term.",
 		Needs: needsSaves},
 	commitRule: {Name: "commitRule", Section: "5.4.2",
 		Title: "Committed by a majority",
-		Text:  "A leader commits an entry of its own term when a majority has saved it.",
+		Text: "A leader commits an entry only if it is from its own term and a majority has " +
+			"saved it. All earlier entries are committed with it.",
 		Needs: needsConfigs},
 	quorumKeeps: {Name: "quorumKeeps", Section: "5.4",
 		Title: "A majority keeps committed entries",
@@ -174,8 +174,8 @@ var propertySpecs = [properties]Property{
 			"committed ones."},
 	marksInOrder: {Name: "marksInOrder", Section: "5.3",
 		Title: "Applied once and in order",
-		Text: "A server applies each entry once, in order, and only after it is committed. The " +
-			"indexes of its applied and committed entries never go back."},
+		Text: "A server applies each entry once, in order, and only after it is committed. While " +
+			"it runs, its commit index and applied index never decrease."},
 	restartsTrue: {Name: "restartsTrue", Section: "thesis 3.8",
 		Title: "Restarts keep the log",
 		Text:  "After a restart a server has the log that it had saved.",
@@ -195,8 +195,8 @@ var propertySpecs = [properties]Property{
 		Needs: needsStates},
 	configsOverlap: {Name: "configsOverlap", Section: "6",
 		Title: "Old and new majorities overlap",
-		Text: "The members change again only after the last change is committed, and the old and " +
-			"new majorities always share a server.",
+		Text: "A membership change starts only after the previous one is committed, and the " +
+			"majorities of two consecutive configurations always share a server.",
 		Needs: needsConfigs},
 	configInForce: {Name: "configInForce", Section: "6",
 		Title: "The newest configuration counts",
@@ -224,11 +224,11 @@ var propertySpecs = [properties]Property{
 		Needs: needsRequests},
 	writesKept: {Name: "writesKept", Section: "8",
 		Title: "Acknowledged writes are kept",
-		Text:  "A write that was acknowledged to a client is committed and stays.",
+		Text:  "A write that was acknowledged to a client is committed and is never lost.",
 		Needs: needsRequests},
 	oneOutcome: {Name: "oneOutcome", Section: "8",
 		Title: "One outcome per request",
-		Text: "A request is carried out and answered once, and a refused request is not " +
+		Text: "A request is carried out and answered at most once, and a refused request is not " +
 			"carried out.",
 		Needs: needsRequests},
 }

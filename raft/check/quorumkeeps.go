@@ -32,7 +32,7 @@ func (c *Checker) quorumHolds(n *node) {
 		half = q.conf.Outgoing
 	}
 	have := c.holders(half, saved)
-	c.violate(quorumKeeps, n, say.Textf("Index %d of term %d is committed, and %s; %d of %d are a "+
-		"majority.", q.index, q.term, only(have, "kept it on disk"),
+	c.violate(quorumKeeps, n, say.Textf("Index %d of term %d is committed, but %s; %d of %d are "+
+		"a majority.", q.index, q.term, only(have, "kept it on disk"),
 		quorum.Majority(len(half)), len(half)), have, q.event)
 }

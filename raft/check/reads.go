@@ -52,7 +52,8 @@ func (c *Checker) readBegins(n *node, note *raft.Note) {
 func (c *Checker) knowsCommitted(n *node) {
 	if t, held := n.log.term(n.commit); n.role != raft.Leader || held && t != n.term {
 		c.violate(readsProven, n, say.Textf("%v serves reads as %v of term %d, and the entry at "+
-			"its commit index %d is of term %d.", n.id, n.role.String(), n.term, n.commit, t), nil,
+			"its commit index %d is from term %d.", n.id, n.role.String(), n.term, n.commit, t),
+			nil,
 			n.ledBy)
 	}
 }
@@ -84,7 +85,7 @@ func (c *Checker) readConfirmed(n *node, note *raft.Note) {
 	}
 	if !c.agree(&n.conf, answered) {
 		have := c.holders(n.conf.Members(), answered)
-		c.violate(readsProven, n, say.Textf("%v took reads for proven by round %d, and %s.",
+		c.violate(readsProven, n, say.Textf("%v treated reads as confirmed by round %d, but %s.",
 			n.id, note.Round, only(have, "answered it")), have, n.ledBy)
 	}
 }
@@ -98,8 +99,8 @@ func (c *Checker) leaseHolds(n *node) {
 			continue
 		}
 		if t, held := m.log.term(m.commit); held && t == m.term {
-			c.violate(readsProven, n, say.Textf("%v served a read by its lease of term %d, and %v "+
-				"leads term %d and has committed.", n.id, n.term, m.id, m.term),
+			c.violate(readsProven, n, say.Textf("%v served a read under its lease of term %d, "+
+				"but %v leads term %d and has committed.", n.id, n.term, m.id, m.term),
 				[]raft.NodeID{m.id}, m.ledBy)
 		}
 	}
@@ -109,8 +110,8 @@ func (c *Checker) leaseHolds(n *node) {
 func (c *Checker) readAnswered(n *node, r *request, index raft.Index) {
 	c.stillDoubts(n, "answered a read")
 	if index < r.floor {
-		c.violate(readsFresh, n, say.Textf("%v answered a read with what was there at index %d, "+
-			"and before it was asked for somebody had been told of index %d.", n.id, index,
+		c.violate(readsFresh, n, say.Textf("%v answered a read as of index %d, but before the "+
+			"read was requested a client had been told of index %d.", n.id, index,
 			r.floor), []raft.NodeID{r.floorBy.Node}, r.floorBy, c.own(n, r.n))
 	}
 	if n.role == raft.Leader && n.provenFrom < r.n {

@@ -90,7 +90,8 @@ func (c *Checker) entryOf(n *node, note *raft.Note) {
 		return
 	}
 	if r.made != 0 {
-		c.violate(oneOutcome, n, say.Textf("%v made the entries %d and %d of one request.", n.id,
+		c.violate(oneOutcome, n, say.Textf("%v created entries %d and %d for the same request.",
+			n.id,
 			r.made, note.From), nil, c.own(n, r.n))
 	}
 	r.made, r.term = note.From, note.Term
@@ -105,20 +106,20 @@ func (c *Checker) answered(n *node, cause trace.EventID, b *trace.Answered) {
 	r := n.request(cause.N)
 	if r == nil || r.done {
 		if !n.requestsLost && (r != nil || n.heardFrom < cause.N) {
-			c.violate(oneOutcome, n, say.Textf("%v answered a request that it does not have, or a "+
-				"second time.", n.id), nil, cause)
+			c.violate(oneOutcome, n, say.Textf("%v answered an unknown request, or answered one "+
+				"twice.", n.id), nil, cause)
 		}
 		return
 	}
 	r.done = true
 	switch {
 	case b.Outcome == raft.OutcomeRefused && r.made != 0:
-		c.violate(oneOutcome, n, say.Textf("%v refused a request of which it had made the entry "+
-			"at index %d.", n.id, r.made), nil, cause)
+		c.violate(oneOutcome, n, say.Textf("%v refused a request for which it had created the "+
+			"entry at index %d.", n.id, r.made), nil, cause)
 	case b.Outcome != raft.OutcomeOK:
 	case r.made != 0 && (b.Index != r.made || b.Term != r.term):
 		c.violate(writesKept, n, say.Textf("%v answered a request with index %d of term %d, and "+
-			"its entry stands at index %d in term %d.", n.id, b.Index, b.Term, r.made, r.term),
+			"its entry is at index %d in term %d.", n.id, b.Index, b.Term, r.made, r.term),
 			nil, cause)
 	case r.made == 0 && r.op == opRead:
 		c.readAnswered(n, r, b.Index)

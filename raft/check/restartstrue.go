@@ -114,8 +114,8 @@ func (c *Checker) logIsWhole(n *node, s *trace.Started) {
 		}
 	}
 	if s.Base.Index > s.Snapshot.Index {
-		c.violate(snapshotsTrue, n, say.Textf("%v came back with a log that begins behind index "+
-			"%d and a snapshot up to %d: what lies between is gone.", n.id, s.Base.Index,
+		c.violate(snapshotsTrue, n, say.Textf("%v came back with a log that begins after index "+
+			"%d and a snapshot up to %d: the entries in between are lost.", n.id, s.Base.Index,
 			s.Snapshot.Index), nil)
 	}
 }

@@ -28,7 +28,7 @@ func (c *Checker) snapshotInstalled(n *node, note *raft.Note) {
 func (c *Checker) compacted(n *node, note *raft.Note) {
 	if note.Index > n.snapshot {
 		c.violate(snapshotsTrue, n, say.Textf("%v dropped its log up to index %d, and its newest "+
-			"snapshot stands for no more than %d.", n.id, note.Index, n.snapshot), nil)
+			"snapshot covers only up to %d.", n.id, note.Index, n.snapshot), nil)
 	}
 	n.log.compact(markOf(note))
 }

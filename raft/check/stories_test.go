@@ -55,7 +55,7 @@ var stories = []storyTest{
 		"logMatching: S2 took entries from index 3 on while its log ended at 1."},
 	{"terms go back", three().tell(2, granted(6, 1), appended(1, 1, 5),
 		appended(2, 2, 4)),
-		"termsGrow: S2 has an entry of term 4 at index 2 behind one of term 5"},
+		"termsGrow: S2 has an entry of term 4 at index 2 after one of term 5"},
 	{"a leader cuts its log", led().tell(1, created(2, 1), truncated(2, 2, 1)),
 		"leaderAppendOnly: S1 leads term 1 and dropped entries 2 to 2"},
 	{"a leader without it", second(),
@@ -77,7 +77,7 @@ var stories = []storyTest{
 	{"applied before committed", led().tell(2, trace.Applied{From: 1, To: 1}),
 		"marksInOrder: S2 applied up to index 1 and had committed only up to 0."},
 	{"applied twice", led().tell(1, trace.Applied{From: 1, To: 1}),
-		"marksInOrder: S1 applied index 1 behind index 1"},
+		"marksInOrder: S1 applied index 1 after index 1"},
 	{"cut below the commit index", led().tell(2, told(1, 1), truncated(1, 1, 0)),
 		"committedStays: S2 dropped entries from index 1 on although it had committed up to " +
 			"1."},
@@ -98,7 +98,7 @@ var stories = []storyTest{
 		"votesKept: S1 had saved term 4 and came back with term 3."},
 	{"a vote leaves unsaved", three().tell(2, granted(1, 1),
 		sent(2, 1, 1, &raft.RequestVoteReply{ForTerm: 1, Granted: true})),
-		"votesKept: S2 sent its vote for S1 in term 1, and had saved term 0 with a vote for " +
+		"votesKept: S2 sent its vote for S1 in term 1, but had saved term 0 with a vote for " +
 			"nobody."},
 	{"a pre-vote leaves unsaved", three().tell(2,
 		sent(2, 1, 0, &raft.RequestVoteReply{Pre: true, ForTerm: 1, Granted: true})), ""},
@@ -109,31 +109,32 @@ var stories = []storyTest{
 	{"old term by counting", led().tell(3, appended(1, 1, 1), candidate(2), saved(2, 3, 1, 1)).
 		tell(2, granted(2, 3), saved(2, 3, 1, 1)).tell(3, leader(2), counted(1, 1)),
 		"commitRule: S3 leads term 2 and committed entry 1 because a majority has it, but that " +
-			"entry is of term 1."},
+			"entry is from term 1."},
 	{"a quorum that has not saved", led().tell(1, created(2, 1), saved(1, 1, 2, 1)).
 		tell(2, appended(2, 2, 1)).tell(1, counted(2, 1)),
-		"commitRule: S1 committed index 2 of term 1, and only S1 has saved it"},
+		"commitRule: S1 committed index 2 of term 1, but only S1 has saved it"},
 	{"an ack leaves unsaved", led().tell(1, created(2, 1)).tell(2, appended(2, 2, 1),
 		sent(2, 1, 1, &raft.AppendEntriesReply{Success: true, Match: 2})),
 		"acksTrue: S2 acknowledged index 2 to S1 and had saved its log only up to 1."},
 	{"an ack of another entry", led().tell(1, created(2, 1)).tell(3, at(1),
 		appended(1, 1, 1), appended(2, 2, 3), saved(3, 0, 2, 3),
 		sent(3, 1, 1, &raft.AppendEntriesReply{Success: true, Match: 2})),
-		"acksTrue: S3 told S1 that it has entry 2, but its entry is of term 3 and the " +
+		"acksTrue: S3 told S1 that it has entry 2, but its entry is from term 3 and the " +
 			"leader's"},
 	{"answered before committed", led().tell(1, created(2, 1),
 		trace.Answered{Outcome: raft.OutcomeOK, Index: 2, Term: 1}),
-		"writesKept: A client was told that entry 2 of term 1 is saved, but nothing after entry 1"},
+		"writesKept: A client was told that entry 2 of term 1 is committed, but nothing after " +
+			"entry 1"},
 	{"answered, another is there", led().tell(1, trace.Answered{Outcome: raft.OutcomeOK, Index: 1,
 		Term: 3}), "but S1 had committed an entry of term 1 in its place"},
 	{"an answered write is lost", led().tell(1, answeredOK).tell(3, candidate(2), saved(2, 3, 0,
 		0)).
 		tell(2, granted(2, 3)).tell(3, leader(2)),
-		"writesKept: A client was told that entry 1 of term 1 is saved, but S3 leads term 2 " +
+		"writesKept: A client was told that entry 1 of term 1 is committed, but S3 leads term 2 " +
 			"without"},
 	{"an answered write is overwritten", led().tell(1, answeredOK).tell(3, appended(1, 1, 2),
 		told(1, 2)),
-		"writesKept: A client was told that entry 1 of term 1 is saved, but S3 committed"},
+		"writesKept: A client was told that entry 1 of term 1 is committed, but S3 committed"},
 	{"a log that was forgotten", led().tell(2, trace.Started{Members: []raft.NodeID{1, 2, 3},
 		Term: 1, Vote: 1}, forgot()), "restartsTrue: S2 had saved its log up to index 1 and came back with " +
 		"a log"},

@@ -12,7 +12,7 @@ func (c *Checker) termTo(n *node, term raft.Term, fresh bool) {
 		c.violate(termsGrow, n, say.Textf("%v went from term %d back to term %d.", n.id, n.term,
 			term), nil)
 	case fresh && term == n.term:
-		c.violate(termsGrow, n, say.Textf("%v began term %d, in which it was already.", n.id,
+		c.violate(termsGrow, n, say.Textf("%v began term %d a second time.", n.id,
 			term), nil)
 	}
 	n.term = term
@@ -22,8 +22,8 @@ func (c *Checker) termTo(n *node, term raft.Term, fresh bool) {
 func (c *Checker) termOfEntries(n *node, from raft.Index, term raft.Term) {
 	switch last := n.log.last(); {
 	case term < last.Term:
-		c.violate(termsGrow, n, say.Textf("%v has an entry of term %d at index %d behind one of "+
-			"term %d: terms in a log never go back.", n.id, term, from, last.Term), nil)
+		c.violate(termsGrow, n, say.Textf("%v has an entry of term %d at index %d after one of "+
+			"term %d: terms in a log never decrease.", n.id, term, from, last.Term), nil)
 	case term > n.term:
 		c.violate(termsGrow, n, say.Textf("%v took an entry of term %d at index %d in term %d.",
 			n.id, term, from, n.term), nil)

@@ -15,16 +15,16 @@ func (c *Checker) timeoutBegins(n *node, note *raft.Note) {
 		n.heard = word{note.Peer, n.term, c.now}
 		switch l := c.facts.leaderOf(n.term); {
 		case l == nil && !c.facts.forgotten(n.term):
-			c.violate(timeoutsLawful, n, say.Textf("%v began its election time-out anew for %v, "+
+			c.violate(timeoutsLawful, n, say.Textf("%v reset its election timeout for %v, "+
 				"and nobody leads term %d.", n.id, note.Peer, n.term), []raft.NodeID{note.Peer})
 		case l != nil && l.id != note.Peer && !c.alsoLeads(note.Peer, n.term):
-			c.violate(timeoutsLawful, n, say.Textf("%v began its election time-out anew for %v, "+
+			c.violate(timeoutsLawful, n, say.Textf("%v reset its election timeout for %v, "+
 				"and %v leads term %d.", n.id, note.Peer, l.id, n.term),
 				[]raft.NodeID{note.Peer, l.id}, l.event)
 		}
 	case raft.WhyGrantedVote:
 		if n.votedAt != c.now {
-			c.violate(timeoutsLawful, n, say.Textf("%v began its election time-out anew for %v, "+
+			c.violate(timeoutsLawful, n, say.Textf("%v reset its election timeout for %v, "+
 				"and has not given it a vote.", n.id, note.Peer), []raft.NodeID{note.Peer})
 		}
 	case raft.WhyPromised: // it was asked to stand, and has to wait
@@ -32,7 +32,7 @@ func (c *Checker) timeoutBegins(n *node, note *raft.Note) {
 	default:
 		if c.mustWait(n, was) {
 			left := int64((was - c.now) / raft.Millisecond)
-			c.violate(timeoutsLawful, n, say.Textf("%v began its election time-out anew %d ms "+
+			c.violate(timeoutsLawful, n, say.Textf("%v reset its election timeout %d ms "+
 				"before its end because %s.", n.id, left, note.Why.String()), nil)
 		}
 	}

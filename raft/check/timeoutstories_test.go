@@ -41,17 +41,17 @@ func timeoutStories() []storyTest {
 			Kind: raft.NoteTransferBegun, Peer: 3}), note(raft.Note{Kind: raft.NoteTransferSent,
 			Peer: 3}), word), true).tell(2, advanced(2), refused), ""},
 		{"no time-out of its own", hears().tell(2, deadline(raft.WhyLogBehindIndex, 3)),
-			"timeoutsLawful: S2 began its election time-out anew 199 ms before its end because the " +
+			"timeoutsLawful: S2 reset its election timeout 199 ms before its end because the " +
 				"candidate's log is shorter."},
 		{"a fast clock ends it early", led().tell(trace.Network,
 			trace.ClockSet{Node: 2, Clock: trace.NodeClock{Drift: 100_000}}).
 			tell(2, deadline(raft.WhyHeardLeader, 1)).
 			later(182*raft.Millisecond, 2, deadline(raft.WhyInstalling, 0)), ""},
 		{"a stranger's word", led().tell(2, deadline(raft.WhyHeardLeader, 3)),
-			"timeoutsLawful: S2 began its election time-out anew for S3, and S1 leads term 1."},
+			"timeoutsLawful: S2 reset its election timeout for S3, and S1 leads term 1."},
 		{"nobody's word", three().tell(2, advanced(1), deadline(raft.WhyHeardLeader, 3)),
-			"timeoutsLawful: S2 began its election time-out anew for S3, and nobody leads term 1."},
+			"timeoutsLawful: S2 reset its election timeout for S3, and nobody leads term 1."},
 		{"no vote", led().tell(2, deadline(raft.WhyGrantedVote, 3)),
-			"timeoutsLawful: S2 began its election time-out anew for S3, and has not given it a vote."},
+			"timeoutsLawful: S2 reset its election timeout for S3, and has not given it a vote."},
 	}
 }

@@ -44,7 +44,7 @@ func (c *Checker) transferSent(n *node, note *raft.Note) {
 // proposalTaken and leaseTaken hold what a leader does against a transfer under way.
 func (c *Checker) proposalTaken(n *node, note *raft.Note) {
 	if n.handingTo != 0 && n.role == raft.Leader {
-		c.violate(transferClean, n, say.Textf("%v took a proposal at index %d while it hands over "+
+		c.violate(transferClean, n, say.Textf("%v accepted a write at index %d while handing over "+
 			"to %v.", n.id, note.From, n.handingTo), []raft.NodeID{n.handingTo}, n.handingBy)
 	}
 }
@@ -52,11 +52,11 @@ func (c *Checker) proposalTaken(n *node, note *raft.Note) {
 func (c *Checker) leaseTaken(n *node) {
 	switch {
 	case n.handingTo != 0 && n.role == raft.Leader:
-		c.violate(transferClean, n, say.Textf("%v served a read by its lease while it hands over "+
-			"to %v.", n.id, n.handingTo), []raft.NodeID{n.handingTo}, n.handingBy)
+		c.violate(transferClean, n, say.Textf("%v served a read under its lease while handing "+
+			"over to %v.", n.id, n.handingTo), []raft.NodeID{n.handingTo}, n.handingBy)
 	case n.commit < n.leaseFrom:
-		c.violate(transferClean, n, say.Textf("%v served a read by its lease behind a handing "+
-			"over that failed: whoever was told to stand may still win, until index %d is "+
+		c.violate(transferClean, n, say.Textf("%v served a read under its lease after a failed "+
+			"hand-over: the chosen server may still win, until index %d is "+
 			"committed.", n.id, n.leaseFrom), nil, n.handingBy)
 	}
 }
@@ -65,7 +65,7 @@ func (c *Checker) leaseTaken(n *node) {
 // before.
 func (c *Checker) standsByWord(n *node, r *raft.RequestVote) {
 	if r.Transfer && n.wordFrom+1 != r.ForTerm && !c.facts.gap {
-		c.violate(transferClean, n, say.Textf("%v stands for term %d by the word of a leader, and "+
-			"no leader of term %d gave it.", n.id, r.ForTerm, r.ForTerm-1), nil)
+		c.violate(transferClean, n, say.Textf("%v started an election for term %d as a "+
+			"hand-over, but no leader of term %d asked it to.", n.id, r.ForTerm, r.ForTerm-1), nil)
 	}
 }

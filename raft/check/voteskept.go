@@ -27,7 +27,7 @@ func (c *Checker) voteLeaves(n *node, term raft.Term, candidate raft.NodeID) {
 		return
 	}
 	v, _ := n.votedFor(term)
-	c.violate(votesKept, n, say.Textf("%v sent its vote for %v in term %d, and had saved term %d "+
+	c.violate(votesKept, n, say.Textf("%v sent its vote for %v in term %d, but had saved term %d "+
 		"with a vote for %v.", n.id, candidate, term, n.savedTerm, n.savedVote),
 		[]raft.NodeID{candidate}, v.event)
 }
@@ -37,7 +37,7 @@ func (c *Checker) ownVoteCounts(n *node) {
 	n.voteLeft(n.term)
 	if !n.voteSaved(n.term, n.id) {
 		c.violate(votesKept, n, say.Textf("%v became leader of term %d before its own vote was "+
-			"saved: saved is term %d with a vote for %v.", n.id, n.term, n.savedTerm,
+			"saved: its disk has term %d with a vote for %v.", n.id, n.term, n.savedTerm,
 			n.savedVote), nil)
 	}
 }

@@ -56,6 +56,6 @@ func (c *Checker) voteIsLawful(n *node, term raft.Term, candidate raft.NodeID) {
 		return
 	}
 	c.violate(votesLawful, n, say.Textf("%v voted in term %d for %v, whose log ends at index %d "+
-		"of term %d, and its own ends at index %d of term %d.", n.id, term, candidate, a.index,
+		"of term %d, although its own ends at index %d of term %d.", n.id, term, candidate, a.index,
 		a.lastTerm, own.Index, own.Term), []raft.NodeID{candidate}, a.event)
 }

@@ -26,11 +26,12 @@ func (c *Checker) acknowledged(o raft.Outcome, i raft.Index, t raft.Term, by raf
 	switch {
 	case k < 0 && i > c.facts.high() && !c.facts.gap:
 		c.violate(writesKept, n, say.Textf("A client was told that entry %d of term %d is "+
-			"saved, but nothing after entry %d is committed.", i, t, c.facts.high()), nil)
+			"committed, but nothing after entry %d is committed.", i, t, c.facts.high()), nil)
 	case k >= 0 && c.facts.chosen[k].term != 0 && c.facts.chosen[k].term != t:
 		r := &c.facts.chosen[k]
 		c.violate(writesKept, n, say.Textf("A client was told that entry %d of term %d is "+
-			"saved, but %v had committed an entry of term %d in its place.", i, t, r.by, r.term),
+			"committed, but %v had committed an entry of term %d in its place.", i, t, r.by,
+			r.term),
 			[]raft.NodeID{r.by}, r.event)
 	}
 	c.facts.acknowledge(ackFact{i, t, c.at})
@@ -42,7 +43,7 @@ func (c *Checker) ackedOverwritten(n *node, at raft.Index, term raft.Term) {
 	for k := range slices.Backward(c.facts.acked) {
 		if a := &c.facts.acked[k]; a.index == at && a.term != term {
 			c.violate(writesKept, n, say.Textf("A client was told that entry %d of term %d is "+
-				"saved, but %v committed an entry of term %d in its place.", at, a.term, n.id,
+				"committed, but %v committed an entry of term %d in its place.", at, a.term, n.id,
 				term), nil, a.event)
 			return
 		}
@@ -63,7 +64,7 @@ func (c *Checker) ackedLost(n *node, r *chosenRun) {
 	if lost == nil {
 		return
 	}
-	c.violate(writesKept, n, say.Textf("A client was told that entry %d of term %d is "+
-		"saved, but %v leads term %d without it.", lost.index, lost.term, n.id, n.term),
+	c.violate(writesKept, n, say.Textf("A client was told that entry %d of term %d is committed, "+
+		"but %v leads term %d without it.", lost.index, lost.term, n.id, n.term),
 		[]raft.NodeID{r.by}, []trace.EventID{lost.event, n.ledBy}...)
 }

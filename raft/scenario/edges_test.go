@@ -283,8 +283,9 @@ func TestFailedExpectationTellsWhatIsBroken(t *testing.T) {
 func TestTextOfTrouble(t *testing.T) {
 	r := played(t, parsed(t, "nodes 3\nkill S1\npause S2\nrun 10ms\ncut S1 S2\nheal S1 S2\n"+
 		"expect leader"))
-	for _, want := range []string{"S1 down, term", "S2 follower, paused, term", "S1 is cut off from S2",
-		"S1 is connected again to S2", "    FAILED: it is not so\n",
+	for _, want := range []string{"S1 down, term", "S2 follower, paused, term", "S1 is cut off " +
+		"from S2",
+		"S1 is reconnected to S2", "    FAILED: it is not so\n",
 		"x.txt:8: expect leader: it is not so (at 10ms)"} {
 		if !strings.Contains(r.Text(), want) {
 			t.Errorf("there is no %q in\n%s", want, r.Text())

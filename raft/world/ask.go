@@ -85,16 +85,9 @@ func (w *why) unheard() (ids []raft.NodeID) {
 func (w *why) hides() bool {
 	fog := w.unheard()
 	if len(fog) > 0 {
-		w.say("", "What %s %s is not known here.", namesOrCount(fog), do(len(fog)))
+		w.say("", "The state of %s is not known here.", namesOrCount(fog))
 	}
 	return len(fog) > 0
-}
-
-func do(n int) string {
-	if n == 1 {
-		return "does"
-	}
-	return "do"
 }
 
 // noLeader tells why nobody leads, and of each server that could stand why it would not win.
@@ -155,7 +148,8 @@ func (w *why) cannotWin(n *trace.NodeState) string {
 	case n:
 		return say.Textf("%v leads term %d", n.ID, n.Term)
 	default:
-		w.say("5.2", "It starts one only when it has not heard from the leader %v for a time-out.",
+		w.say("5.2", "It starts one only if it does not hear from the leader %v before its "+
+			"timeout expires.",
 			l.ID)
 	}
 	return say.Textf("%v can win an election", n.ID)
@@ -178,7 +172,7 @@ func (w *why) obstacle(n *trace.NodeState) (text, section string) {
 		if voters.enough(append(ids, w.unheard()...)) {
 			return notSeen, ""
 		}
-		return say.Textf("It reaches %s, itself included, and %s are needed",
+		return say.Textf("It reaches %s, counting itself, and %s are needed",
 			voters.share(ids, "servers"), voters.needed("")), "5.2"
 	}
 	var ahead, behind, sure []raft.NodeID

@@ -39,14 +39,14 @@ func (w *why) notCommitted(i raft.Index) string {
 	last := l.Log.Last().Index
 	switch {
 	case i > last:
-		w.say("5.3", "The log of %v, the leader of term %d, ends at %d. It replaces the entries "+
-			"that others have after that.", l.ID, l.Term, last)
+		w.say("5.3", "The log of %v, the leader of term %d, ends at %d. Entries that other "+
+			"servers have beyond that may be overwritten.", l.ID, l.Term, last)
 		return say.Textf("The leader has no entry %d", i)
 	case i <= l.Commit && (i > 0 || l.Commit == last):
 		w.say("5.3", "%v, the leader of term %d, knows that all entries up to %d are committed.",
 			l.ID, l.Term, l.Commit)
 		if i == 0 {
-			return "No entry waits to be committed"
+			return "No entry is waiting to be committed"
 		}
 		return say.Textf("Entry %d is committed", i)
 	}
@@ -103,19 +103,19 @@ func (w *why) notTaken(r *trace.Request, what string) string {
 		w.say("8", "%v refused it: %s.", r.Node, r.Why)
 		return what + " was refused"
 	case r.Outcome != 0:
-		w.say("8", "No answer came from %v. If the client repeats it with the same number, it is "+
-			"still done only once.", r.Node)
+		w.say("8", "No answer came from %v. If the client retries with the same serial number, "+
+			"the request is applied at most once.", r.Node)
 		return what + " has no answer"
 	case !up(n):
 		w.say("", "It was sent to %v, which is %s.", r.Node, w.absence(r.Node, 0))
 	case !r.Taken && w.s.At >= r.Due && r.Due > 0:
-		w.say("8", "%v has restarted since and has forgotten it.", r.Node)
+		w.say("8", "%v has since restarted and forgotten it.", r.Node)
 	case !r.Taken:
 		w.say("", "It is still on its way to %v.", r.Node)
 	default:
 		w.say("", "%v has received it and has not answered yet.", r.Node)
 	}
-	return what + " waits"
+	return what + " is waiting"
 }
 
 // entryWaits tells what an entry of a leader's log waits for, and of each voter why it is not among
@@ -125,12 +125,12 @@ func (w *why) entryWaits(l *trace.NodeState, i raft.Index) {
 	if term, held := l.Log.TermAt(i); held && term < l.Term {
 		own := first(&l.Log, l.Term)
 		if own == 0 {
-			w.say("5.4.2", "Entry %d is of term %d. %v will know that it is committed when it has "+
-				"committed an entry of term %d, and there is none yet.", i, term, l.ID, l.Term)
+			w.say("5.4.2", "Entry %d is from term %d. %v can commit it only together with an "+
+				"entry from term %d, and there is none yet.", i, term, l.ID, l.Term)
 			return
 		}
-		w.say("5.4.2", "Entry %d is of term %d. %v will know that it is committed when it has "+
-			"committed entry %d, the first of term %d.", i, term, l.ID, own, l.Term)
+		w.say("5.4.2", "Entry %d is from term %d. %v can commit it only together with entry %d, "+
+			"the first of term %d.", i, term, l.ID, own, l.Term)
 		i = own
 	}
 	w.goesOver()
@@ -139,7 +139,7 @@ func (w *why) entryWaits(l *trace.NodeState, i raft.Index) {
 	if len(on) > 0 {
 		where = namesOrCount(on)
 	}
-	w.say("5.3", "Entry %d is saved on %s; %s must have saved it.", i, where, w.voters.least(""))
+	w.say("5.3", "Entry %d is saved on %s; %s must save it.", i, where, w.voters.least(""))
 	if w.voters.enough(on) {
 		w.say("", "That is enough: %v will commit it now.", l.ID)
 		return

@@ -53,7 +53,7 @@ func TestWhyNobodyLeads(t *testing.T) {
 				"needs 3 votes. (5.2)\nS1 and S2 are down, S3 is paused."},
 		{"the leader is gone", 5, func(l *live) { l.each(trace.CommandKill, l.leader) },
 			world.AskLeader, 0, "S1, the leader of term 1, is down\nIf nothing else happens, S4 " +
-				"tries to become leader in 155 ms. (5.2)"},
+				"will try to become leader in 155 ms. (5.2)"},
 		{"the cut leaves nobody", 5, func(l *live) {
 			l.parts([]raft.NodeID{l.leader, l.rest[0]}, l.rest[1:3], l.rest[3:])
 			l.run(3000)
@@ -66,7 +66,7 @@ func TestWhyNobodyLeads(t *testing.T) {
 			l.heal()
 			l.each(trace.CommandKill, l.leader)
 		}, world.AskLeader, 0, "S1, the leader of term 1, is down\nIf nothing else happens, S3 " +
-			"tries to become leader in 31 ms. (5.2)\nS3 cannot win. Its log " +
+			"will try to become leader in 31 ms. (5.2)\nS3 cannot win. Its log " +
 			"ends with entry 1 of term 1, and the log of S2 is newer. (5.4.1)"},
 		{"two have lost what they promised", 3, func(l *live) {
 			l.write(l.leader)
@@ -77,22 +77,23 @@ func TestWhyNobodyLeads(t *testing.T) {
 			}
 			l.each(trace.CommandKill, 1, 2, 3)
 			l.each(trace.CommandRestart, l.rest...)
-		}, world.AskLeader, 0, "There is no leader\nIf nothing else happens, S3 tries to become " +
-			"leader in 149 ms. (5.2)\nS2 cannot win. After a disk fault some " +
+		}, world.AskLeader, 0, "There is no leader\nIf nothing else happens, S3 will try to " +
+			"become leader in 149 ms. (5.2)\nS2 cannot win. After a disk fault some " +
 			"votes are in doubt: they count only if all members vote for the " +
 			"same candidate.\nS3 cannot win. After a disk fault some votes are " +
 			"in doubt: they count only if all members vote for the same " +
 			"candidate."},
 		{"somebody leads", 3, func(*live) {}, world.AskLeader, 0,
 			"S1 leads term 1\nIt won with the votes of S1 and S3 (2 of 3). " +
-				"(5.2)\nAll servers follow it, and all entries up to 1 are " +
-				"committed."},
+				"(5.2)\nAll servers follow it. It commits a new entry once 2 of 3 servers have " +
+				"saved it."},
 		{"whoever leads is not heard of", 3, func(l *live) { l.s.Node(l.leader).Silent = true },
-			world.AskLeader, 0, "No leader is known here\nIf nothing else happens, S2 tries to " +
-				"become leader in 170 ms. (5.2)\nWhat S1 does is not known here."},
+			world.AskLeader, 0, "No leader is known here\nIf nothing else happens, S2 will try " +
+				"to become leader in 170 ms. (5.2)\nThe state of S1 is not known here."},
 		{"little is known", 3, func(l *live) {
 			l.s.Node(l.leader).Silent, l.s.Node(l.rest[0]).Known = true, false
-		}, world.AskLeader, 0, "No leader is known here\nWhat S1 and S2 do is not known here."},
+		}, world.AskLeader, 0, "No leader is known here\nThe state of S1 and S2 is not known " +
+			"here."},
 	} {
 		a.check(t)
 	}
@@ -101,12 +102,12 @@ func TestWhyNobodyLeads(t *testing.T) {
 func TestWhyAWriteIsNotCommitted(t *testing.T) {
 	for _, a := range []asked{
 		{"it is on its way to the leader", 3, func(l *live) { l.write(l.leader) },
-			world.AskCommit, 0, "x = 9 waits\n" +
+			world.AskCommit, 0, "x = 9 is waiting\n" +
 				"It is still on its way to S1."},
 		{"it is on its way to the others", 3, func(l *live) { l.write(l.leader); l.run(10) },
 			world.AskCommit, 0, "x = 9 is not committed\nIt is entry 2 in the log of S1, the " +
-				"leader of term 1.\nEntry 2 is saved on S1; 2 of 3 must have " +
-				"saved it. (5.3)\nIt has not reached S2 and S3 yet."},
+				"leader of term 1.\nEntry 2 is saved on S1; 2 of 3 must save it. (5.3)\nIt has " +
+				"not reached S2 and S3 yet."},
 		{"the others are away", 5, func(l *live) {
 			l.each(trace.CommandKill, l.rest[1])
 			l.parts([]raft.NodeID{l.leader, l.rest[0], l.rest[1]}, l.rest[2:])
@@ -114,8 +115,8 @@ func TestWhyAWriteIsNotCommitted(t *testing.T) {
 			l.run(50)
 		}, world.AskCommit, 0,
 			"x = 9 is not committed\nIt is entry 2 in the log of S1, the leader " +
-				"of term 1.\nEntry 2 is saved on S1 and S2; 3 of 5 must have saved " +
-				"it. (5.3)\nS3 is down, S4 and S5 are cut off from S1."},
+				"of term 1.\nEntry 2 is saved on S1 and S2; 3 of 5 must save it. (5.3)\nS3 is " +
+				"down, S4 and S5 are cut off from S1."},
 		{"it was taken by one who leads no more", 5, func(l *live) {
 			l.parts([]raft.NodeID{l.leader, l.rest[0]}, l.rest[1:])
 			l.write(l.leader)
@@ -129,8 +130,8 @@ func TestWhyAWriteIsNotCommitted(t *testing.T) {
 			})
 		}, world.AskCommit, 0,
 			"x = 9 is not committed\nIt is entry 2 in the log of S1, the leader " +
-				"of term 1.\nEntry 2 is saved on S1 and S2; 3 of 5 must have saved " +
-				"it. (5.3)\nS3, S4 and S5 are cut off from S1.\nS4 already leads " +
+				"of term 1.\nEntry 2 is saved on S1 and S2; 3 of 5 must save it. (5.3)\nS3, S4 " +
+				"and S5 are cut off from S1.\nS4 already leads " +
 				"term 2: S1 will follow it when it hears of this. (5.1)"},
 		{"all disks are stuck", 3, func(l *live) {
 			for id := range raft.NodeID(3) {
@@ -141,8 +142,8 @@ func TestWhyAWriteIsNotCommitted(t *testing.T) {
 			l.run(50)
 		}, world.AskCommit, 0,
 			"x = 9 is not committed\nIt is entry 2 in the log of S1, the leader " +
-				"of term 1.\nEntry 2 is saved on no server; 2 of 3 must have saved " +
-				"it. (5.3)\nIt is being saved on S1, S2 and S3."},
+				"of term 1.\nEntry 2 is saved on no server; 2 of 3 must save it. (5.3)\nIt is " +
+				"being saved on S1, S2 and S3."},
 		{"nobody leads", 3, func(l *live) {
 			l.each(trace.CommandKill, l.leader, l.rest[0])
 			l.write(l.rest[1])
@@ -174,13 +175,13 @@ func TestWhyAnEntryIsNotCommitted(t *testing.T) {
 			"Entry 1 is committed\nS1, the leader of term 1, knows that all " +
 				"entries up to 1 are committed. (5.3)"},
 		{"all are", 3, func(*live) {}, world.AskCommit, 0,
-			"No entry waits to be committed\nS1, the leader of term 1, knows " +
+			"No entry is waiting to be committed\nS1, the leader of term 1, knows " +
 				"that all entries up to 1 are committed. (5.3)"},
 		{"there is none", 3, func(*live) {}, world.AskCommit, 9,
 			"The leader has no entry 9\nThe log of S1, the leader of term 1, " +
-				"ends at 1. It replaces the entries that others have after that. " +
+				"ends at 1. Entries that other servers have beyond that may be overwritten. " +
 				"(5.3)"},
-		{"it is of an earlier term", 3, func(l *live) {
+		{"it is from an earlier term", 3, func(l *live) {
 			l.parts([]raft.NodeID{l.leader}, l.rest)
 			l.write(l.leader)
 			l.run(20)
@@ -192,10 +193,10 @@ func TestWhyAnEntryIsNotCommitted(t *testing.T) {
 			})
 			l.run(2)
 		}, world.AskCommit, 2,
-			"S1 does not know whether entry 2 is committed\nEntry 2 is of term " +
-				"1. S1 will know that it is committed when it has committed entry " +
-				"3, the first of term 2. (5.4.2)\nEntry 3 is saved on S1; 2 of 3 " +
-				"must have saved it. (5.3)\nS3 is down.\nIt has not reached S2 yet."},
+			"S1 does not know whether entry 2 is committed\nEntry 2 is from term " +
+				"1. S1 can commit it only together with entry 3, the first of term 2. " +
+				"(5.4.2)\nEntry 3 is saved on S1; 2 of 3 " +
+				"must save it. (5.3)\nS3 is down.\nIt has not reached S2 yet."},
 		{"a learner does not count", 3, func(l *live) {
 			l.change(raft.Change{Learn: nodes(4)})
 			l.run(500)
@@ -203,7 +204,7 @@ func TestWhyAnEntryIsNotCommitted(t *testing.T) {
 			l.write(l.leader)
 			l.run(60)
 		}, world.AskCommit, 3, "Entry 3 is not committed\n" +
-			"Entry 3 is saved on S1; 2 of 3 must have saved it. (5.3)\n" +
+			"Entry 3 is saved on S1; 2 of 3 must save it. (5.3)\n" +
 			"S2 and S3 are paused."},
 		{"both halves must have it", 3, func(l *live) {
 			l.change(raft.Change{Vote: nodes(4, 5), Remove: l.rest, Joint: true})
@@ -215,9 +216,9 @@ func TestWhyAnEntryIsNotCommitted(t *testing.T) {
 			l.run(60)
 		}, world.AskCommit, 0,
 			"Entry 3 is not committed\nThe voters change from S1, S2 and S3 to " +
-				"S1, S4 and S5: until this is finished, a majority of each is " +
-				"needed. (6)\nEntry 3 is saved on S1, S2 and S3; 2 of 3 old and 2 " +
-				"of 3 new voters must have saved it. (5.3)\nS4 and S5 are paused."},
+				"S1, S4 and S5: until the change is complete, a majority of each is needed. " +
+				"(6)\nEntry 3 is saved on S1, S2 and S3; 2 of 3 old and 2 " +
+				"of 3 new voters must save it. (5.3)\nS4 and S5 are paused."},
 	} {
 		a.check(t)
 	}
@@ -225,31 +226,32 @@ func TestWhyAnEntryIsNotCommitted(t *testing.T) {
 
 func TestWhyAReadWaits(t *testing.T) {
 	for _, a := range []asked{
-		{"none does", 3, func(*live) {}, world.AskRead, 0, "No read waits"},
+		{"none does", 3, func(*live) {}, world.AskRead, 0, "No read is waiting"},
 		{"the leader asks whether it still leads", 3, func(l *live) { l.read(l.leader); l.run(11) },
-			world.AskRead, 0, "The read of x waits at S1\nFirst, 2 of 3 servers must confirm " +
-				"that S1 still leads: they answer heartbeats that it sends " +
-				"after the read arrived. (thesis 6.4)"},
+			world.AskRead, 0, "The read of x is waiting at S1\nFirst, 2 of 3 servers must " +
+				"confirm that S1 still leads: they must answer a heartbeat sent after the read " +
+				"arrived. " +
+				"(thesis 6.4)"},
 		{"a follower asks the leader", 3, func(l *live) { l.read(l.rest[0]); l.run(11) },
-			world.AskRead, 0, "The read of x waits at S2\nS2 asks the leader S1 how far the " +
+			world.AskRead, 0, "The read of x is waiting at S2\nS2 asks the leader S1 how far the " +
 				"log is committed. (thesis 6.4)\nFirst, 2 of 3 servers must " +
-				"confirm that S1 still leads: they answer heartbeats that it " +
-				"sends after the read arrived. (thesis 6.4)"},
+				"confirm that S1 still leads: they must answer a heartbeat sent after the read " +
+				"arrived. (thesis 6.4)"},
 		{"a follower cannot ask it", 3, func(l *live) {
 			l.parts([]raft.NodeID{l.leader, l.rest[0]}, l.rest[1:])
 			l.read(l.rest[1])
 			l.run(30)
-		}, world.AskRead, 0, "The read of x waits at S3\nS3 asks the leader S1 how far the log " +
-			"is committed. (thesis 6.4)\nS1 is cut off from S3, so no answer " +
+		}, world.AskRead, 0, "The read of x is waiting at S3\nS3 asks the leader S1 how far the " +
+			"log is committed. (thesis 6.4)\nS1 is cut off from S3, so no answer " +
 			"comes."},
 		{"the leader is alone", 3, func(l *live) {
 			l.parts([]raft.NodeID{l.leader}, l.rest)
 			l.read(l.leader)
 			l.run(30)
-		}, world.AskRead, 0, "The read of x waits at S1\nFirst, 2 of 3 servers must confirm that " +
-			"S1 still leads: they answer heartbeats that it sends after the " +
-			"read arrived. (thesis 6.4)\nIt reaches only 1 of 3 servers, itself " +
-			"included."},
+		}, world.AskRead, 0, "The read of x is waiting at S1\nFirst, 2 of 3 servers must confirm " +
+			"that S1 still leads: they must answer a heartbeat sent after the read arrived. " +
+			"(thesis " +
+			"6.4)\nIt reaches only 1 of 3 servers, counting itself."},
 		{"the leader is new", 3, func(l *live) {
 			l.each(trace.CommandKill, l.leader)
 			l.until("another leads", func(s *trace.State) bool {
@@ -257,16 +259,16 @@ func TestWhyAReadWaits(t *testing.T) {
 			})
 			l.read(0)
 			l.run(9)
-		}, world.AskRead, 0, "The read of x waits at S2\nS2 has not committed an entry of its " +
+		}, world.AskRead, 0, "The read of x is waiting at S2\nS2 has not committed an entry in " +
 			"term 2 yet, so it cannot know which entries are committed. " +
-			"(thesis 6.4)\nEntry 2 is saved on S2; 2 of 3 must have saved it. " +
+			"(thesis 6.4)\nEntry 2 is saved on S2; 2 of 3 must save it. " +
 			"(5.3)\nS1 is down.\nIt has not reached S3 yet."},
 		{"nobody leads", 3, func(l *live) {
 			l.each(trace.CommandKill, l.leader, l.rest[0])
 			l.read(l.rest[1])
 			l.run(300)
-		}, world.AskRead, 0, "The read of x waits\nIt is still on its way to S3.\nA server that " +
-			"answers reads needs a leader, and there is none. (thesis 6.4)"},
+		}, world.AskRead, 0, "The read of x is waiting\nIt is still on its way to S3.\nReads " +
+			"need a leader, and there is none. (thesis 6.4)"},
 	} {
 		a.check(t)
 	}
@@ -276,15 +278,15 @@ func TestWhyAServerCannotWin(t *testing.T) {
 	for _, a := range []asked{
 		{"it leads", 3, func(*live) {}, world.AskWin, 1, "S1 leads term 1"},
 		{"it can", 3, func(*live) {}, world.AskWin, 2,
-			"S2 can win an election\nIt starts one only when it has not heard " +
-				"from the leader S1 for a time-out. (5.2)"},
+			"S2 can win an election\nIt starts one only if it does not hear from the leader S1 " +
+				"before its timeout expires. (5.2)"},
 		{"there is no such server", 3, func(*live) {}, world.AskWin, 9, ""},
 		{"it is down", 3, func(l *live) { l.each(trace.CommandKill, 2) }, world.AskWin, 2,
 			"S2 cannot win an election\n" +
 				"S2 is down. (5.2)"},
 		{"it is alone", 3, func(l *live) { l.parts(nodes(2), nodes(1, 3)) }, world.AskWin, 2,
-			"S2 cannot win an election\nIt reaches 1 of 3 servers, itself " +
-				"included, and 2 are needed. (5.2)"},
+			"S2 cannot win an election\nIt reaches 1 of 3 servers, counting itself, and 2 are " +
+				"needed. (5.2)"},
 		{"it only learns", 3, func(l *live) {
 			l.change(raft.Change{Learn: nodes(4)})
 			l.run(500)
@@ -292,8 +294,8 @@ func TestWhyAServerCannotWin(t *testing.T) {
 			"S4 has no vote. (thesis 4.2.1)"},
 		{"the others are not heard of", 3, func(l *live) {
 			l.s.Node(1).Silent, l.s.Node(3).Known = true, false
-		}, world.AskWin, 2, "Whether S2 would win is not known here\nWhat S1 and S3 do is not " +
-			"known here."},
+		}, world.AskWin, 2, "Whether S2 would win is not known here\nThe state of S1 and S3 is " +
+			"not known here."},
 	} {
 		a.check(t)
 	}

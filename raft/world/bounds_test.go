@@ -256,7 +256,7 @@ func TestCutTextOfOneDirectionTwice(t *testing.T) {
 	for i := range twice {
 		twice[i].Link.Cut = false
 	}
-	if got, want := world.CutText(twice), "S1 is connected again to S2"; got != want {
+	if got, want := world.CutText(twice), "S1 is reconnected to S2"; got != want {
 		t.Errorf("it says %q, not %q", got, want)
 	}
 }

@@ -107,7 +107,7 @@ func TestWhatACommitMakesSafe(t *testing.T) {
 			st.takes(1, 1, 3, 2)
 			st.saves(2)
 			counted(st)
-		}, later, "commits entry 1: it is of this term and saved on S1 and S2 (5.4.2)"},
+		}, later, "commits entry 1: it is from this term and saved on S1 and S2 (5.4.2)"},
 		{"another entry stands there, and its answer is from long ago", func(st *story) {
 			asked := first(st)
 			st.takes(1, 1, 1, 2)
@@ -128,15 +128,15 @@ func TestWhatACommitMakesSafe(t *testing.T) {
 			st.leads(1, 3, nodes(1, 2), 2, 3)
 			st.note(1, raft.Note{Kind: raft.NoteCreated, Why: raft.WhyNewTerm, Term: 3, From: 1, To: 1})
 			counted(st)
-		}, later, "commits entry 1: it is of this term and saved on S1 and S2 (5.4.2)"},
+		}, later, "commits entry 1: it is from this term and saved on S1 and S2 (5.4.2)"},
 		{"an entry of an earlier term", func(st *story) {
 			first(st)
 			st.takes(1, 1, 1, 2)
 			st.saves(2)
 			st.note(1, raft.Note{Kind: raft.NoteTermAdvanced, Term: 4})
 			counted(st)
-		}, commit, "commits entry 1: entry 1 is saved on S1 and S2, but it is of term " +
-			"1, and this is term 4 (5.4.2)"},
+		}, commit, "commits entry 1: entry 1 is saved on S1 and S2, but it is from term " +
+			"1, and the current term is 4 (5.4.2)"},
 	} {
 		st := of(3)
 		c.tell(st)

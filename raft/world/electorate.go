@@ -123,12 +123,12 @@ func (e electorate) say(now, old int, plain string) string {
 }
 
 // needed says how many are needed where the whole was just named: 3 votes, where plain is the noun
-// or empty; of a joint configuration, 2 of the old and 2 of the new.
+// or empty; of a joint configuration, majorities of both.
 func (e electorate) needed(plain string) string {
-	now, old := majority(len(e.now)), majority(len(e.old))
+	now := majority(len(e.now))
 	switch {
 	case e.joint():
-		return say.Textf("%d of the old and %d of the new", old, now)
+		return "majorities of both"
 	case plain == "":
 		return strconv.Itoa(now)
 	}

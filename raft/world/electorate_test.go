@@ -39,8 +39,8 @@ func joins(st *story) {
 	st.goes(raft.Configuration{Voters: nodes(3, 4, 5), Outgoing: nodes(1, 2, 3)}, 1, 1, 1, 2, 3, 4, 5)
 }
 
-const changes = "The voters change from S1, S2 and S3 to S3, S4 and S5: until this is " +
-	"finished, a majority of each is needed. "
+const changes = "The voters change from S1, S2 and S3 to S3, S4 and S5: until the change is " +
+	"complete, a majority of each is needed. "
 
 // While the configuration is joint both halves count.
 func TestWhyWhileJoint(t *testing.T) {
@@ -55,14 +55,12 @@ func TestWhyWhileJoint(t *testing.T) {
 		{"the new ones have it, the old ones not", 5, func(st *story) {
 			st.acknowledged(1, 1, 4, 5)
 		}, led + "Entry 1 is not committed yet: as far as S1 knows, it is saved on " +
-			"0 of 3 old and 2 of 3 new voters, and 2 of the old and 2 of the " +
-			"new are needed. (6, 5.3)"},
+			"0 of 3 old and 2 of 3 new voters, and majorities of both are needed. (6, 5.3)"},
 		{"the old ones have it, the new ones not", 5, func(st *story) {
 			st.tell(1, 1, saved)
 			st.acknowledged(1, 1, 2, 3)
 		}, led + "Entry 1 is not committed yet: as far as S1 knows, it is saved on " +
-			"3 of 3 old and 1 of 3 new voters, and 2 of the old and 2 of the " +
-			"new are needed. (6, 5.3)"},
+			"3 of 3 old and 1 of 3 new voters, and majorities of both are needed. (6, 5.3)"},
 		{"both have it", 5, func(st *story) {
 			st.tell(1, 1, saved)
 			st.acknowledged(1, 1, 3, 4)
@@ -72,27 +70,25 @@ func TestWhyWhileJoint(t *testing.T) {
 			st.commits(1, 1)
 			crash(st, 4, 5)
 		}, "S1 leads term 1 but cannot commit: It won with the votes of S1 and S2. " + changes +
-			"It reaches only S2 and S3; with itself, that makes 3 of 3 old and " +
-			"1 of 3 new voters, and 2 of the old and 2 of the new are needed. " +
-			"(5.2, 6, 5.3)"},
+			"It reaches only S2 and S3. Old voters: 3 of 3. New voters: 1 of 3. It needs a " +
+			"majority of each. (5.2, 6, 5.3)"},
 		{"the old half is gone", 5, func(st *story) {
 			st.commits(1, 1)
 			crash(st, 2, 3)
 		}, "S1 leads term 1 but cannot commit: It won with the votes of S1 and S2. " + changes +
-			"It reaches only S4 and S5; with itself, that makes 1 of 3 old and " +
-			"2 of 3 new voters, and 2 of the old and 2 of the new are needed. " +
-			"(5.2, 6, 5.3)"},
+			"It reaches only S4 and S5. Old voters: 1 of 3. New voters: 2 of 3. It needs a " +
+			"majority of each. (5.2, 6, 5.3)"},
 		{"it reaches nobody", 5, func(st *story) { st.commits(1, 1); st.cutOff(5, 1) },
 			"S1 leads term 1 but cannot commit: It won with the votes of S1 and S2. " + changes +
 				"It reaches no other server, and 2 of 3 old and 2 of 3 new " +
 				"voters are needed. (5.2, 6, 5.3)"},
 		{"one of each may be away", 5, func(st *story) { st.commits(1, 1); crash(st, 2, 5) },
-			led + "S2 and S5 are down; 2 of 3 old and 2 of 3 new voters remain, and 2 of the old " +
-				"and 2 of the new are enough. (6, 5.3)"},
+			led + "S2 and S5 are down; 2 of 3 old and 2 of 3 new voters remain, and majorities " +
+				"of both are enough. (6, 5.3)"},
 		{"too few of the old ones are at work", 5, func(st *story) { crash(st, 1, 2) },
 			"No server can become leader: " + changes +
 				"1 of 3 old and 3 of 3 new voters can vote; an " +
-				"election needs 2 of the old and 2 of the new. (6, 5.2)"},
+				"election needs majorities of both. (6, 5.2)"},
 		{"the cut leaves nobody with both", 5, func(st *story) {
 			st.note(1, raft.Note{Kind: raft.NoteBecameFollower, Why: raft.WhyNoQuorum, Term: 1})
 			st.cutOff(5, 1, 2)
@@ -104,7 +100,7 @@ func TestWhyWhileJoint(t *testing.T) {
 			st.asks(4, raft.NoteBecameCandidate, 2, 3, 4, 5)
 		}, "S4 is a candidate in term 2: " + changes +
 			"It has 1 of 3 old and 3 of 3 new voters (S3, S4 " +
-			"and S5); 2 of the old and 2 of the new are needed. (6, 5.2)"},
+			"and S5); majorities of both are needed. (6, 5.2)"},
 	} {
 		c.tell = func(more func(*story)) func(*story) {
 			return func(st *story) { joins(st); more(st) }
@@ -127,7 +123,7 @@ func TestWhyLeavesOutTheRemoved(t *testing.T) {
 			removed(st)
 			st.tell(trace.Supervisor, 1, trace.Crashed{Node: 1})
 		}, "S2 leads term 1: It won with the votes of S2 and S3. All servers " +
-			"follow it, and all entries up to 1 are committed. (5.2)"},
+			"follow it. It commits a new entry once 2 of 3 servers have saved it. (5.2)"},
 		{"another voter is away", 4, func(st *story) {
 			removed(st)
 			st.tell(trace.Supervisor, 1, trace.Crashed{Node: 1})
@@ -145,8 +141,8 @@ func TestWhyLeavesOutTheRemoved(t *testing.T) {
 			st.tell(trace.Supervisor, 1, trace.Crashed{Node: 2})
 			st.note(1, raft.Note{Kind: raft.NoteDeadlineSet, Left: 10 * raft.Millisecond})
 			st.note(3, raft.Note{Kind: raft.NoteDeadlineSet, Left: 90 * raft.Millisecond})
-		}, "S2, the leader of term 1, is down: If nothing else happens, S3 " +
-			"tries to become leader in 90 ms. (5.2)"},
+		}, "S2, the leader of term 1, is down: If nothing else happens, S3 will try to become " +
+			"leader in 90 ms. (5.2)"},
 		{"it stands in a term of its own", 4, func(st *story) {
 			removed(st)
 			st.tell(trace.Supervisor, 1, trace.Crashed{Node: 2})

@@ -43,9 +43,10 @@ func (w *why) leaderless() (string, string, string) {
 	case n == nil || n.Deadline >= w.next:
 		w.say("5.2", "A server needs %s to become leader.", w.voters.least("votes"))
 	case n.Deadline-w.s.At > soon:
-		w.say("5.2", "No election is near: the first time-out ends in %s.", span(n.Deadline-w.s.At))
+		w.say("5.2", "No election is due soon: the first timeout expires in %s.",
+			span(n.Deadline-w.s.At))
 	default:
-		w.say("5.2", "If nothing else happens, %v tries to become leader in %s.", n.ID,
+		w.say("5.2", "If nothing else happens, %v will try to become leader in %s.", n.ID,
 			span(n.Deadline-w.s.At))
 	}
 	return w.done(title)

@@ -47,7 +47,7 @@ func measuredText(m *trace.Measured, s *trace.State) string {
 	if f, is := alarm(m, s); is {
 		return say.Textf("reports: %s", f.Value)
 	}
-	return "reports how it is"
+	return "reports its status"
 }
 
 // factOf returns what a server says of itself under a name; empty for nothing.

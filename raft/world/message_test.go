@@ -25,11 +25,11 @@ func TestMessages(t *testing.T) {
 			"entry 1 of term 1, at the start of the log; no committed " +
 				"entry known", "append"},
 		{&raft.AppendEntriesReply{Success: true, Match: 9},
-			"yes: I have saved the same log up to entry 9", "append reply"},
+			"yes: my saved log matches yours up to entry 9", "append reply"},
 		{&raft.AppendEntriesReply{Why: raft.WhyStaleTerm},
-			"no: the message is of an earlier term", "append reply"},
+			"no: the message is from an earlier term", "append reply"},
 		{&raft.AppendEntriesReply{Rejected: 9, Hint: 4, Why: raft.WhyLogConflict},
-			"no, not after entry 9: its entry there is of another term; " +
+			"no, not after entry 9: its entry there is from another term; " +
 				"try after entry 4",
 			"append reply"},
 		{&raft.RequestVote{Pre: true, ForTerm: 4, LastIndex: 9, LastTerm: 3},
@@ -62,7 +62,7 @@ func TestMessages(t *testing.T) {
 			"start an election now: your log ends with entry 9, as mine does",
 			"hand-over request"},
 		{&raft.ReadIndex{}, "which entry must be applied before a read is answered?",
-			"read question"},
+			"read index request"},
 		{&raft.ReadIndexReply{Granted: true, Index: 9}, "answer the read when entry 9 is applied",
 			"read reply"},
 		{&raft.ReadIndexReply{Why: raft.WhyNotLeader},
@@ -90,7 +90,7 @@ func TestMessages(t *testing.T) {
 func TestCarried(t *testing.T) {
 	st := led()
 	msg := st.tell(1, 1, trace.Sent{Message: raft.Message{From: 1, To: 2, Body: &raft.ReadIndex{}}})
-	known, not := "The read question from S1 to S2 ", fmt.Sprintf("Message %d of S1 ", msg.N)
+	known, not := "The read index request from S1 to S2 ", fmt.Sprintf("Message %d from S1 ", msg.N)
 	dropped := func(w trace.DropWhy) trace.Body { return trace.Dropped{Msg: msg, Why: w} }
 	cases := []struct {
 		who  raft.NodeID
@@ -128,7 +128,7 @@ func TestCarried(t *testing.T) {
 	}{
 		{trace.Delivered{Msg: msg}, 2,
 			"S2  receives from S1: which entry must be applied before a read is answered?",
-			fmt.Sprintf("S2  receives message %d of S1", msg.N)},
+			fmt.Sprintf("S2  receives message %d from S1", msg.N)},
 		{trace.Flow{From: 1, To: 2, Class: trace.ClassHeartbeat, Count: 30, Bytes: 4_100_000}, 0,
 			"    S1 sends S2 30 messages of the class heartbeat, 4.1 MB in all, not shown one " +
 				"by one",

@@ -10,7 +10,7 @@ import (
 // knows: after a restart or an election, entries of earlier terms may have been committed long ago.
 func (w *why) waits(l *trace.NodeState) bool {
 	last := l.Log.Last().Index
-	if last <= l.Commit || l.CommitUntold() {
+	if last <= l.Commit || l.CommitUntold() || w.routine(l) {
 		return false
 	}
 	next, own := l.Commit+1, first(&l.Log, l.Term)
@@ -27,29 +27,40 @@ func (w *why) waits(l *trace.NodeState) bool {
 	return true
 }
 
+// overdue is how long a write may wait for its commit before that needs an explanation.
+const overdue = 100 * raft.Millisecond
+
+// routine reports whether the oldest uncommitted entry of a leader is a write that has only just
+// arrived. A healthy cluster has those all the time, and mentioning them would make the text
+// flicker.
+func (w *why) routine(l *trace.NodeState) bool {
+	if term, _ := l.Log.TermAt(l.Commit); term != l.Term {
+		return false
+	}
+	r := requestAt(w.s, l.ID, l.Commit+1)
+	return r != nil && w.s.At-r.At < overdue
+}
+
 // earlier tells of entries of earlier terms. A leader learns that they are committed together with
 // the first entry of its own term (section 5.4.2). What others know already stays so.
 func (w *why) earlier(l *trace.NodeState, from, to raft.Index) {
 	known := knownCommitted(w.s, l)
 	if known >= from {
 		known = min(known, to)
-		stay := "stays"
-		if from < known {
-			stay = "stay"
-		}
-		w.say("5.4", "%s, and %s so.", upper(areCommitted(from, known)), stay)
+		w.say("5.4", "%s and will stay committed.", upper(areCommitted(from, known)))
 	}
 	on := savedOn(l, to)
 	term, held := l.Log.TermAt(to)
 	switch {
 	case known >= to:
-		w.say("5.4.2", "%v will know this when it commits an entry of term %d.", l.ID, l.Term)
+		w.say("5.4.2", "%v will learn this when it commits an entry from term %d.", l.ID, l.Term)
 	case held && w.voters.enough(on):
-		w.say("5.4.2", "Entry %d is saved on %s, but it is of term %d: %v cannot know whether it "+
-			"is committed until it commits an entry of term %d.", to, w.voters.share(on, "servers"),
+		w.say("5.4.2", "Entry %d is saved on %s, but it is from term %d: %v cannot know whether "+
+			"it is committed until it commits an entry from term %d.", to, w.voters.share(on,
+			"servers"),
 			term, l.ID, l.Term)
 	default:
-		w.say("5.4.2", "%v cannot know whether %s until it commits an entry of term %d.", l.ID,
+		w.say("5.4.2", "%v cannot know whether %s until it commits an entry from term %d.", l.ID,
 			areCommitted(max(from, known+1), to), l.Term)
 	}
 }
@@ -60,6 +71,11 @@ func (w *why) unsaved(l *trace.NodeState, next, last raft.Index) {
 	what, which := say.Textf("Entry %d is", next), "it"
 	if next < last {
 		what, which = say.Textf("Entries %d to %d are", next, last), say.Textf("entry %d", next)
+	}
+	if len(on) == 0 {
+		w.say("5.3", "%s not committed yet: %v is waiting for %s to save %s.", what, l.ID,
+			w.voters.least("servers"), which)
+		return
 	}
 	enough := say.Textf("and %s are needed", w.voters.needed(""))
 	if w.voters.enough(on) {

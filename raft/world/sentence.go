@@ -120,11 +120,11 @@ func lifeText(ev *trace.Event) string {
 	case trace.Paused:
 		return "is paused: it keeps its memory but does nothing"
 	case trace.Resumed:
-		return "continues where it was paused"
+		return "resumes where it was paused"
 	case trace.Stopped:
 		return "has shut down cleanly"
 	}
-	return "has gone silent: it may run or not"
+	return "is not responding: it may or may not be running"
 }
 
 func startedText(b *trace.Started) string {
@@ -165,13 +165,13 @@ func crashedText(b *trace.Crashed) string {
 	case "power lost":
 		text = "loses power"
 	case "disk error":
-		text = "stops, because its disk has failed"
+		text = "stops because its disk has failed"
 	case "damaged log":
-		text, back = "cannot start, because its log is damaged", false
+		text, back = "cannot start because its log is damaged", false
 	case "wiped":
 		text, back = "loses its disk with all data", false
 	case "broken":
-		text, back = "is stopped, because an invariant is broken", false
+		text, back = "is stopped because an invariant is broken", false
 	}
 	switch {
 	case b.Losing > 0:
@@ -224,7 +224,7 @@ func diskWay(d *trace.Disk) string {
 
 // exchanged tells what a server will find at its next start instead of its disk.
 var exchanged = [...]string{"is replaced by an empty one", "is replaced by an older copy",
-	"has become read-only", "is replaced by that of another server"}
+	"has become read-only", "is replaced by another server's disk"}
 
 // clockWay tells how a clock goes from now on.
 func clockWay(c trace.NodeClock) string {
@@ -236,7 +236,7 @@ func clockWay(c trace.NodeClock) string {
 	case c.Drift > 0:
 		return share("runs ", uint32(c.Drift)) + " too fast"
 	case c.Drift < 0:
-		return share("runs ", uint32(-int64(c.Drift))) + " too slowly"
+		return share("runs ", uint32(-int64(c.Drift))) + " too slow"
 	}
 	return "is correct"
 }
@@ -265,7 +265,7 @@ func besideText(ev *trace.Event) string {
 	case trace.Refused:
 		return "Refused: " + b.Why
 	case nil:
-		return "an event without content"
+		return "an empty event"
 	}
 	return say.Textf("an event of a kind that this version does not know (%d)",
 		uint8(ev.Body.Kind()))
@@ -323,7 +323,7 @@ func CutText(links []trace.LinkSet) string {
 	}
 	verb := "cut off from"
 	if !isCut {
-		verb = "connected again to"
+		verb = "reconnected to"
 	}
 	if len(links) == 1 {
 		return linkText(&links[0], nil)

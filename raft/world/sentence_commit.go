@@ -76,17 +76,18 @@ func countedText(n *raft.Note, s *trace.State, me *trace.NodeState, from raft.In
 		return say.Textf("%s: it counts %s, but %s are not known to have saved entry %d", text,
 			where, namesOrCount(lacks), n.Index)
 	case n.LogTerm != 0 && n.LogTerm != me.Term:
-		return say.Textf("%s: entry %d is saved on %s, but it is of term %d, and this is term %d",
+		return say.Textf("%s: entry %d is saved on %s, but it is from term %d, and the current "+
+			"term is %d",
 			text, n.Index, where, n.LogTerm, me.Term)
 	case from < own && own <= n.Index:
-		return say.Textf("commits %s, and now knows that %s: entry %d is of this term and saved "+
+		return say.Textf("commits %s, and now knows that %s: entry %d is from this term and saved "+
 			"on %s", entries(own, n.Index), areCommitted(from, own-1), n.Index, where)
 	case from < n.Index:
 		return say.Textf("%s: they are saved on %s", text, where)
 	case r != nil && r.Index == n.Index:
 		return say.Textf("%s: %s is saved on %s", text, command(r.Op, r.Key, r.Value), where)
 	}
-	return say.Textf("%s: it is of this term and saved on %s", text, where)
+	return say.Textf("%s: it is from this term and saved on %s", text, where)
 }
 
 // savedOn gives the servers of which a leader knows that they have saved the log up to an index.

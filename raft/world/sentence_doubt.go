@@ -11,7 +11,7 @@ func doubtText(n *raft.Note) string {
 	case n.Kind == raft.NoteTrusted:
 		return trustedText(n)
 	case n.Kind == raft.NoteForgot && n.Index == 0:
-		return say.Textf("learns from %v that it ran after this data was saved: its data was "+
+		return say.Textf("learns from %v that it has run since this data was saved: its data was "+
 			"probably restored from an older copy", n.Peer)
 	case n.Kind == raft.NoteForgot:
 		return say.Textf("had acknowledged entries up to %d to %v, but its log ends at %d: its "+

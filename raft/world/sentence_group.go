@@ -24,16 +24,16 @@ func groupText(n *raft.Note) string {
 		}
 		return "is a learner: it has no vote"
 	case raft.NoteCatchUp:
-		return say.Textf("waits until %v has the log up to entry %d before it gives it a vote: "+
+		return say.Textf("waits until %v has the log up to entry %d before giving it a vote: "+
 			"round %d", n.Peer, n.Index, n.Count)
 	}
 	switch {
 	case n.Why == raft.WhyTooSlow:
-		return say.Textf("gives up making %v a voter: %s", n.Peer, n.Why)
+		return say.Textf("gives up on making %v a voter: %s", n.Peer, n.Why)
 	case n.Why == raft.WhyNotLeader && n.Peer != 0:
-		return say.Textf("refuses a change of members: %v is the leader", n.Peer)
+		return say.Textf("refuses a membership change: %v is the leader", n.Peer)
 	}
-	return "refuses a change of members: " + n.Why.String()
+	return "refuses a membership change: " + n.Why.String()
 }
 
 // configText names who votes and who learns.
@@ -86,7 +86,7 @@ func readText(n *raft.Note, s *trace.State) string {
 func transferText(n *raft.Note) string {
 	switch n.Kind {
 	case raft.NoteTransferBegun:
-		text := say.Textf("hands leadership over to %v: it accepts no writes, and waits until %v "+
+		text := say.Textf("hands over leadership to %v: it accepts no writes, and waits until %v "+
 			"has entry %d", n.Peer, n.Peer, n.Index)
 		if n.Why == raft.WhyPreferred {
 			text += "; " + n.Why.String()
@@ -98,13 +98,13 @@ func transferText(n *raft.Note) string {
 	}
 	switch {
 	case n.Kind == raft.NoteTransferRefused && n.Peer == 0:
-		return "does not hand leadership over: " + n.Why.String()
+		return "does not hand over leadership: " + n.Why.String()
 	case n.Kind == raft.NoteTransferRefused:
-		return say.Textf("does not hand leadership over to %v: %s", n.Peer, n.Why)
+		return say.Textf("does not hand over leadership to %v: %s", n.Peer, n.Why)
 	case n.Why == raft.WhyLeaderFound:
-		return say.Textf("has handed leadership over: %v leads now", n.Peer)
+		return say.Textf("has handed over leadership: %v leads now", n.Peer)
 	case n.Why == raft.WhyLeaderKnown:
-		return say.Textf("no longer hands leadership over: %v leads now", n.Peer)
+		return say.Textf("is no longer handing over leadership: %v leads now", n.Peer)
 	}
-	return say.Textf("stops handing leadership over to %v: %s", n.Peer, n.Why)
+	return say.Textf("stops handing over leadership to %v: %s", n.Peer, n.Why)
 }

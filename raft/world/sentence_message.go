@@ -114,7 +114,7 @@ func appendReplyText(b *raft.AppendEntriesReply) string {
 	case b.Success && b.Match == 0:
 		return "yes"
 	case b.Success:
-		return say.Textf("yes: I have saved the same log up to entry %d", b.Match)
+		return say.Textf("yes: my saved log matches yours up to entry %d", b.Match)
 	case b.Why == raft.WhyStaleTerm:
 		return "no: " + b.Why.String()
 	}
@@ -164,7 +164,7 @@ func thing(m *raft.Message) string {
 	case trace.ClassTransfer:
 		return "hand-over request"
 	case trace.ClassRead:
-		return "read question"
+		return "read index request"
 	case trace.ClassReadReply:
 		return "read reply"
 	}
@@ -184,7 +184,7 @@ func carriedText(ev *trace.Event, s *trace.State) string {
 		if m := messageOf(s, b.Msg); m != nil {
 			return say.Textf("receives from %v: %s", m.From, MessageText(m))
 		}
-		return say.Textf("receives message %d of %v", b.Msg.N, b.Msg.Node)
+		return say.Textf("receives message %d from %v", b.Msg.N, b.Msg.Node)
 	case trace.Dropped:
 		return message(s, b.Msg) + " " + droppedText(b.Why)
 	case trace.Duplicated:
@@ -279,7 +279,7 @@ func message(s *trace.State, id trace.EventID) string {
 	if m := messageOf(s, id); m != nil {
 		return say.Textf("The %s from %v to %v", thing(m), m.From, m.To)
 	}
-	return say.Textf("Message %d of %v", id.N, id.Node)
+	return say.Textf("Message %d from %v", id.N, id.Node)
 }
 
 // clientText tells of a client's request.

@@ -55,7 +55,7 @@ func roleText(ev *trace.Event, n *raft.Note, s *trace.State, me *trace.NodeState
 		return followerText(n, me)
 	case raft.NoteBecamePreCand:
 		if me != nil && me.Role == raft.PreCandidate {
-			return say.Textf("asks again for pre-votes for term %d: it had %s", n.Term,
+			return say.Textf("asks again for pre-votes for term %d: it got %s", n.Term,
 				electorateFor(s, me).share(granted(me), ""))
 		}
 		return "asks whether the others would vote for it (pre-vote): " + sinceText(ev, n, me)
@@ -67,7 +67,7 @@ func roleText(ev *trace.Event, n *raft.Note, s *trace.State, me *trace.NodeState
 	case raft.NoteDeadlineSet:
 		return deadlineText(n)
 	case raft.NoteQuorumLost:
-		return say.Textf("has heard from only %s within a time-out, itself included",
+		return say.Textf("has heard from only %s within a timeout, counting itself",
 			ofAll(n.Count, s, "server", "servers"))
 	}
 	return "stops permanently: " + n.Why.String()
@@ -116,7 +116,7 @@ func candidateText(ev *trace.Event, n *raft.Note, s *trace.State, me *trace.Node
 		return say.Textf("%s%s would vote for it", text,
 			electorateFor(s, me).share(granted(me), ""))
 	case n.Why == raft.WhyElectionTimeout && me != nil && me.Role == raft.Candidate:
-		return say.Textf("%sterm %d has no leader yet, and it had %s", text, me.Term,
+		return say.Textf("%sterm %d elected no leader, and it got %s", text, me.Term,
 			electorateFor(s, me).share(granted(me), "votes"))
 	}
 	return text + sinceText(ev, n, me)
@@ -132,7 +132,7 @@ func followerText(n *raft.Note, me *trace.NodeState) string {
 				was = say.Textf("steps down as leader of term %d: ", me.Term)
 			}
 		case raft.Candidate:
-			was = "is no longer a candidate: "
+			was = "stops being a candidate: "
 		case raft.PreCandidate:
 			was = "stops asking for pre-votes: "
 		}
@@ -151,7 +151,7 @@ func followerText(n *raft.Note, me *trace.NodeState) string {
 	case was != "":
 		return was + n.Why.String()
 	case me != nil && me.Role == raft.Learner:
-		return "has a vote from now on"
+		return "becomes a voter"
 	}
 	return "steps down: " + n.Why.String()
 }
@@ -164,7 +164,7 @@ func deadlineText(n *raft.Note) string {
 	case n.Why == raft.WhyGrantedVote && n.Peer != 0:
 		why = "it has voted for " + n.Peer.String()
 	}
-	return say.Textf("restarts its election time-out, now %s: %s", span(n.Left), why)
+	return say.Textf("resets its election timeout to %s: %s", span(n.Left), why)
 }
 
 // grantedText tells of a vote that is given. What the candidate's log holds is known from the state
@@ -250,8 +250,8 @@ func ballotText(ev *trace.Event, n *raft.Note, s *trace.State) string {
 // createdText tells of entries that a leader made, and what the client wanted.
 func createdText(n *raft.Note, s *trace.State, id raft.NodeID) string {
 	if n.Why == raft.WhyNewTerm {
-		return say.Textf("appends %s, which is empty: to commit, a leader needs an entry of its "+
-			"own term", entries(n.From, n.To))
+		return say.Textf("appends %s, a no-op: a leader needs an entry from its own term before "+
+			"it can commit", entries(n.From, n.To))
 	}
 	text := "appends " + entries(n.From, n.To)
 	r := requestAt(s, id, n.From)
@@ -272,9 +272,9 @@ func createdText(n *raft.Note, s *trace.State, id raft.NodeID) string {
 	if can := reach(s, voters, id); !voters.enough(can) {
 		others := without(can, id)
 		if len(others) == 0 {
-			return text + "; it cannot commit this, as it reaches no other server"
+			return text + "; it cannot commit this because it reaches no other server"
 		}
-		return text + "; it cannot commit this, as it reaches only " + namesOrCount(others)
+		return text + "; it cannot commit this because it reaches only " + namesOrCount(others)
 	}
 	return text
 }
@@ -286,14 +286,14 @@ func snapshotText(n *raft.Note) string {
 		return say.Textf("sends %v its snapshot up to entry %d, %s: the entries that %v needs are "+
 			"no longer in its log", n.Peer, n.Index, size(n.Size), n.Peer)
 	case raft.NoteSnapshotProgress:
-		return say.Textf("has received %s of %s of the snapshot of %v up to entry %d",
+		return say.Textf("has received %s of %s of the snapshot from %v up to entry %d",
 			size(n.Offset), size(n.Size), n.Peer, n.Index)
 	case raft.NoteSnapshotInstalled:
 		if n.Why == raft.WhySnapshotKeepsLog {
-			return say.Textf("installs the snapshot of %v up to entry %d and keeps the entries "+
+			return say.Textf("installs the snapshot from %v up to entry %d and keeps the entries "+
 				"after it", n.Peer, n.Index)
 		}
-		return say.Textf("installs the snapshot of %v up to entry %d in place of its log", n.Peer,
+		return say.Textf("installs the snapshot from %v up to entry %d in place of its log", n.Peer,
 			n.Index)
 	case raft.NoteCompacted:
 		return say.Textf("removes the entries up to %d from its log: a snapshot contains them",
@@ -310,22 +310,23 @@ func logText(n *raft.Note, me *trace.NodeState) string {
 	case raft.NoteTruncated:
 		return truncatedText(n, me)
 	case raft.NoteAppendRefused:
-		text := say.Textf("rejects an append of %v after entry %d: ", n.Peer, n.Index)
+		text := say.Textf("rejects %v's entries after entry %d: ", n.Peer, n.Index)
 		switch {
 		case n.Why == raft.WhyLogTooShort && n.To == 0:
 			return text + "its own log is empty"
 		case n.Why == raft.WhyLogTooShort:
 			return say.Textf("%sits own log ends with entry %d", text, n.To)
 		case n.Why == raft.WhyLogConflict:
-			return say.Textf("%sits own entry %d is of term %d, that of %v of term %d", text,
-				n.Index, n.Term, n.Peer, n.LogTerm)
+			return say.Textf("rejects %v's entries: they disagree at entry %d (term %d here, "+
+				"term %d there)", n.Peer, n.Index, n.Term, n.LogTerm)
 		}
 		return text + n.Why.String()
 	case raft.NoteProgress:
 		return progressText(n)
 	case raft.NoteMessageIgnored:
 		if n.Why == raft.WhyStaleTerm && me != nil {
-			return say.Textf("ignores a message from %v: it is of term %d, and this is term %d",
+			return say.Textf("ignores a message from %v: it is from term %d, and the current "+
+				"term is %d",
 				n.Peer, n.Term, me.Term)
 		}
 		return say.Textf("ignores a message from %v: %s", n.Peer, n.Why)
@@ -351,7 +352,7 @@ func truncatedText(n *raft.Note, me *trace.NodeState) string {
 	case n.From == n.To:
 		what = say.Textf("%s of term %d", what, n.LogTerm)
 	}
-	return say.Textf("removes %s: its leader %v has another entry %d", what, n.Peer, n.From)
+	return say.Textf("removes %s: its leader %v has a different entry %d", what, n.Peer, n.From)
 }
 
 func progressText(n *raft.Note) string {
@@ -365,5 +366,5 @@ func progressText(n *raft.Note) string {
 	case raft.Snapshot:
 		return match + ", and sends it a snapshot"
 	}
-	return say.Textf("%s, and sends entries from %d on", match, n.Next)
+	return say.Textf("%s, and sends entries starting at %d", match, n.Next)
 }

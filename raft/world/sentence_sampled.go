@@ -32,7 +32,7 @@ func foundText(n *raft.Note) string {
 	case raft.NoteTransferBegun:
 		return say.Textf("hands over to %v", n.Peer)
 	case raft.NoteTransferEnded:
-		return "no longer hands over"
+		return "is no longer handing over leadership"
 	case raft.NoteCommitAdvanced:
 		return say.Textf("knows that the entries up to %d are committed", n.Index)
 	case raft.NoteAppended:
@@ -42,5 +42,5 @@ func foundText(n *raft.Note) string {
 	case raft.NoteConfigured:
 		return "knows these members: " + configText(n.Config)
 	}
-	return "is not as it was"
+	return "has changed"
 }

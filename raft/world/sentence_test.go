@@ -73,24 +73,24 @@ func TestSentences(t *testing.T) {
 			"steps down as leader: it has seen a higher term, 2 (5.1)",
 			"is a follower in term 2 and knows no leader yet (5.1)"},
 		{1, note(raft.Note{Kind: raft.NoteCreated, Why: raft.WhyNewTerm, Term: 1, From: 2, To: 2}),
-			"appends entry 2, which is empty: to commit, a leader needs an " +
-				"entry of its own term (8)", ""},
+			"appends entry 2, a no-op: a leader needs an entry from its own term before it can " +
+				"commit (8)", ""},
 		{1, note(raft.Note{Kind: raft.NoteCommitAdvanced, Why: raft.WhyQuorumSaved, Index: 1,
-			LogTerm: 1, Count: 3}), "commits entry 1: it is of this term and saved on S1, S2 and " +
-			"S3 (5.4.2)",
+			LogTerm: 1, Count: 3}), "commits entry 1: it is from this term and saved on S1, S2 " +
+			"and S3 (5.4.2)",
 			"commits entries up to 1: they are saved on 3 servers (5.4.2)"},
 		{2, note(raft.Note{Kind: raft.NoteCommitAdvanced, Why: raft.WhyLeaderCommitted, Index: 3,
 			Peer: 1}), "learns from S1 that entries 1 to 3 are committed (5.3)", ""},
 		{2, note(raft.Note{Kind: raft.NoteTruncated, Why: raft.WhyLogConflict, Peer: 3, LogTerm: 1,
 			From: 1, To: 2}),
-			"removes entries 1 to 2: its leader S3 has another entry 1 " +
+			"removes entries 1 to 2: its leader S3 has a different entry 1 " +
 				"(5.3)", ""},
 		{2, note(raft.Note{Kind: raft.NoteAppendRefused, Why: raft.WhyLogTooShort, Peer: 1,
-			Index: 9, To: 1}), "rejects an append of S1 after entry 9: its own log ends with " +
+			Index: 9, To: 1}), "rejects S1's entries after entry 9: its own log ends with " +
 			"entry 1 (5.3)", ""},
 		{1, note(raft.Note{Kind: raft.NoteQuorumLost, Term: 1, Count: 1}),
-			"has heard from only 1 of 3 servers within a time-out, itself " +
-				"included (thesis 6.2)", ""},
+			"has heard from only 1 of 3 servers within a timeout, counting itself (thesis 6.2)",
+			""},
 		{1, note(raft.Note{Kind: raft.NoteSnapshotOffered, Peer: 3, Index: 4812, Size: 56_300}),
 			"sends S3 its snapshot up to entry 4812, 56.3 KB: the entries " +
 				"that S3 needs are no longer in its log (7)", ""},
@@ -246,7 +246,7 @@ func TestCutText(t *testing.T) {
 		want  string
 	}{
 		{cuts(true, both...), "S1 and S2 are cut off from S3, S4 and S5"},
-		{cuts(false, both...), "S1 and S2 are connected again to S3, S4 and S5"},
+		{cuts(false, both...), "S1 and S2 are reconnected to S3, S4 and S5"},
 		{cuts(true, both[:5]...), "4 links among S1, S2, S3 and S4 are cut"},
 		{cuts(true, both[0]), "The link from S1 to S3 is cut"},
 		{cuts(true, [2]raft.NodeID{2, 1}, [2]raft.NodeID{1, 2}), "S1 is cut off from S2"},
@@ -282,8 +282,8 @@ func TestWhy(t *testing.T) {
 	}{
 		{"calm", func(*story) {},
 			"S1 leads term 1: It won with the votes of S1 and S2 (2 of 3). " +
-				"All servers follow it, and all entries up to 1 are committed. " +
-				"(5.2)"},
+				"All servers follow it. It commits a new entry once 2 of 3 servers have saved " +
+				"it. (5.2)"},
 		{"an entry waits", func(st *story) {
 			st.note(1, raft.Note{Kind: raft.NoteCreated, Why: raft.WhyProposed, Term: 1, From: 2,
 				To: 3})
@@ -295,8 +295,7 @@ func TestWhy(t *testing.T) {
 				"5.3)"},
 		{"one is down", func(st *story) { st.tell(trace.Supervisor, 1, trace.Crashed{Node: 3}) },
 			"S1 leads term 1: It won with the votes of S1 and S2 (2 of 3). S3 is down; 2 of 3 remain, and 2 " +
-				"are " +
-				"enough. (5.2, 5.3)"},
+				"are enough. (5.2, 5.3)"},
 		{"one link is cut one way", func(st *story) {
 			st.tell(trace.Network, 1, cuts(true, [2]raft.NodeID{1, 3})[0])
 		},
@@ -324,15 +323,15 @@ func TestWhy(t *testing.T) {
 		},
 			"S2 leads term 2: S1 still believes that it leads term 1, but " +
 				"it reaches no other server, so it cannot commit anything. " +
-				"Entry 1 is committed, and stays so. S2 will know this when it " +
-				"commits an entry of term 2. S1 is cut off; 2 of 3 remain, and " +
+				"Entry 1 is committed and will stay committed. S2 will learn this when it " +
+				"commits an entry from term 2. S1 is cut off; 2 of 3 remain, and " +
 				"2 are enough. (5.3, 5.4, 5.4.2)"},
 		{"the leader has died", func(st *story) {
 			st.note(2, raft.Note{Kind: raft.NoteDeadlineSet, Left: 120 * raft.Millisecond})
 			st.tell(trace.Supervisor, 1, trace.Crashed{Node: 1})
 		},
-			"S1, the leader of term 1, is down: If nothing else happens, " +
-				"S2 tries to become leader in 119 ms. (5.2)"},
+			"S1, the leader of term 1, is down: If nothing else happens, S2 will try to become " +
+				"leader in 119 ms. (5.2)"},
 		{"a candidate", func(st *story) {
 			st.tell(trace.Supervisor, 1, trace.Crashed{Node: 1})
 			st.note(2, raft.Note{Kind: raft.NoteBecameCandidate, Term: 2})

@@ -36,12 +36,13 @@ func TestLives(t *testing.T) {
 			"S2  dies; it stays down until it is restarted"},
 		{super, trace.Crashed{Node: 2, Why: "killed", Stays: true}, "S2  is killed"},
 		{super, trace.Crashed{Node: 2, Why: "broken", Losing: 2},
-			"S2  is stopped, because an invariant is broken; 2 unfinished " +
+			"S2  is stopped because an invariant is broken; 2 unfinished " +
 				"writes may be lost"},
 		{super, trace.Paused{Node: 2}, "S2  is paused: it keeps its memory but does nothing"},
-		{super, trace.Resumed{Node: 2}, "S2  continues where it was paused"},
+		{super, trace.Resumed{Node: 2}, "S2  resumes where it was paused"},
 		{2, trace.Stopped{}, "S2  has shut down cleanly"},
-		{trace.FirstHub, trace.Silent{Node: 2}, "S2  has gone silent: it may run or not"},
+		{trace.FirstHub, trace.Silent{Node: 2}, "S2  is not responding: it may or may not be " +
+			"running"},
 		{2, trace.Saved{Term: 3, Last: raft.Mark{Index: 9}},
 			"S2  has saved term 3 and its log up to entry 9"},
 		{2, trace.Saved{Term: 3, Vote: 1, Last: raft.Mark{Index: 9}},
@@ -68,7 +69,7 @@ func TestBeside(t *testing.T) {
 			"    7 events of S2 are missing here: a slow page"},
 		{hub, trace.Accepted{Command: 7}, "    Command 7 was accepted"},
 		{hub, trace.Refused{Why: "S9 is not there"}, "    Refused: S9 is not there"},
-		{2, nil, "S2  an event without content"},
+		{2, nil, "S2  an empty event"},
 		{2, trace.Other{Code: 201}, "S2  an event of a kind that this version does not know (201)"},
 		{trace.Network, trace.LinkSet{From: 1, To: 2, Link: trace.Link{Delay: 500, Jitter: 3500}},
 			"    The link from S1 to S2 takes 0 to 4 ms"},
@@ -188,15 +189,14 @@ func TestGroupSentences(t *testing.T) {
 		{1, note(raft.Note{Kind: raft.NoteBecameLearner}),
 			"S1  is a learner: it has no vote (thesis 4.2.1)"},
 		{1, note(raft.Note{Kind: raft.NoteCatchUp, Peer: 4, Index: 9, Count: 2}),
-			"S1  waits until S4 has the log up to entry 9 before it gives " +
-				"it a vote: round 2 (thesis 4.2.1)"},
+			"S1  waits until S4 has the log up to entry 9 before giving it a vote: round 2 " +
+				"(thesis 4.2.1)"},
 		{1, note(raft.Note{Kind: raft.NoteChangeRefused, Why: raft.WhyTooSlow, Peer: 4}),
-			"S1  gives up making S4 a voter: it did not catch up in time (thesis 4.2.1)"},
+			"S1  gives up on making S4 a voter: it did not catch up in time (thesis 4.2.1)"},
 		{1, note(raft.Note{Kind: raft.NoteChangeRefused, Why: raft.WhyNotLeader, Peer: 2}),
-			"S1  refuses a change of members: S2 is the leader (8)"},
+			"S1  refuses a membership change: S2 is the leader (8)"},
 		{1, note(raft.Note{Kind: raft.NoteChangeRefused, Why: raft.WhyChanging}),
-			"S1  refuses a change of members: the members are being " +
-				"changed (thesis 4.1)"},
+			"S1  refuses a membership change: a membership change is in progress (thesis 4.1)"},
 		{1, note(raft.Note{Kind: raft.NoteReadBegun, Index: 9, Round: 6}),
 			"S1  accepts a read as of entry 9, and asks the others whether " +
 				"it still leads: round 6 (thesis 6.4)"},
@@ -216,28 +216,28 @@ func TestGroupSentences(t *testing.T) {
 		{1, note(raft.Note{Kind: raft.NoteReadRefused, Why: raft.WhyTooMany}),
 			"S1  refuses a read: too many requests are waiting"},
 		{1, note(raft.Note{Kind: raft.NoteTransferBegun, Why: raft.WhyAsked, Peer: 2, Index: 9}),
-			"S1  hands leadership over to S2: it accepts no writes, and " +
+			"S1  hands over leadership to S2: it accepts no writes, and " +
 				"waits until S2 has entry 9 (thesis 3.10)"},
 		{1, note(raft.Note{Kind: raft.NoteTransferBegun, Why: raft.WhyPreferred, Peer: 2,
 			Index: 9}),
-			"S1  hands leadership over to S2: it accepts no writes, and " +
+			"S1  hands over leadership to S2: it accepts no writes, and " +
 				"waits until S2 has entry 9; a preferred server has caught up " +
 				"(thesis 3.10)"},
 		{1, note(raft.Note{Kind: raft.NoteTransferSent, Peer: 2, Index: 9}),
 			"S1  tells S2 to start an election now: both logs end with " +
 				"entry 9 (thesis 3.10)"},
 		{1, note(raft.Note{Kind: raft.NoteTransferEnded, Why: raft.WhyLeaderFound, Peer: 2}),
-			"S1  has handed leadership over: S2 leads now (5.2)"},
+			"S1  has handed over leadership: S2 leads now (5.2)"},
 		{1, note(raft.Note{Kind: raft.NoteTransferEnded, Why: raft.WhyLeaderKnown, Peer: 2}),
-			"S1  no longer hands leadership over: S2 leads now (5.2)"},
+			"S1  is no longer handing over leadership: S2 leads now (5.2)"},
 		{1, note(raft.Note{Kind: raft.NoteTransferEnded, Why: raft.WhyTimeout, Peer: 2}),
-			"S1  stops handing leadership over to S2: it took too long " +
+			"S1  stops handing over leadership to S2: it took too long " +
 				"(thesis 3.10)"},
 		{1, note(raft.Note{Kind: raft.NoteTransferRefused, Why: raft.WhyNotVoter, Peer: 4}),
-			"S1  does not hand leadership over to S4: it has no vote " +
+			"S1  does not hand over leadership to S4: it has no vote " +
 				"(thesis 4.2.1)"},
 		{1, note(raft.Note{Kind: raft.NoteTransferRefused, Why: raft.WhyUnreachable}),
-			"S1  does not hand leadership over: it has not been heard from " +
+			"S1  does not hand over leadership: it has not been heard from " +
 				"recently (thesis 3.10)"},
 		{1, note(raft.Note{Kind: raft.NoteTrusted, Why: raft.WhyCaughtUp, Peer: 2, Index: 9}),
 			"S1  is no longer in doubt: it has all entries up to 9, where " +
@@ -284,37 +284,34 @@ func TestDecisions(t *testing.T) {
 				"itself (5.2)"}},
 		{nil, telling{3, note(raft.Note{Kind: raft.NoteSnapshotProgress, Peer: 1, Index: 30,
 			Offset: 4096, Size: 70_000}),
-			"S3  has received 4.0 KB of 70.0 KB of the snapshot of S1 up " +
-				"to entry 30 (7)"}},
+			"S3  has received 4.0 KB of 70.0 KB of the snapshot from S1 up to entry 30 (7)"}},
 		{nil, telling{3, note(raft.Note{Kind: raft.NoteSnapshotInstalled, Peer: 1, Index: 30,
 			Why: raft.WhySnapshotKeepsLog}),
-			"S3  installs the snapshot of S1 up to entry 30 and keeps the " +
+			"S3  installs the snapshot from S1 up to entry 30 and keeps the " +
 				"entries after it (7)"}},
 		{nil, telling{3, note(raft.Note{Kind: raft.NoteSnapshotInstalled, Peer: 1, Index: 30,
 			Why: raft.WhySnapshotResets}),
-			"S3  installs the snapshot of S1 up to entry 30 in place of " +
+			"S3  installs the snapshot from S1 up to entry 30 in place of " +
 				"its log (7)"}},
 		{nil, telling{1, progress(raft.Probe, 0),
 			"S1  does not know yet which entries S3 has, and tries entry 9 " +
 				"next (5.3)"}},
 		{nil, telling{1, progress(raft.Replicate, 8),
-			"S1  knows that S3 has saved entries up to 8, and sends " +
-				"entries from 9 on (5.3)"}},
+			"S1  knows that S3 has saved entries up to 8, and sends entries starting at 9 (5.3)"}},
 		{nil, telling{1, progress(raft.Snapshot, 8),
 			"S1  knows that S3 has saved entries up to 8, and sends it a " +
 				"snapshot (5.3)"}},
 		{nil, telling{2, note(raft.Note{Kind: raft.NoteMessageIgnored, Why: raft.WhyStaleTerm,
 			Peer: 3, Term: 0}),
-			"S2  ignores a message from S3: it is of term 0, and this is " +
-				"term 1 (5.1)"}},
+			"S2  ignores a message from S3: it is from term 0, and the current term is 1 (5.1)"}},
 		{nil, telling{2, note(raft.Note{Kind: raft.NoteMessageIgnored, Why: raft.WhyNoCampaign,
 			Peer: 3}),
 			"S2  ignores a message from S3: the answer belongs to an " +
 				"election that is over (5.2)"}},
 		{nil, telling{2, note(raft.Note{Kind: raft.NoteAppendRefused, Why: raft.WhyLogConflict,
 			Peer: 1, Index: 9, Term: 2, LogTerm: 3}),
-			"S2  rejects an append of S1 after entry 9: its own entry 9 is " +
-				"of term 2, that of S1 of term 3 (5.3)"}},
+			"S2  rejects S1's entries: they disagree at entry 9 (term 2 here, term 3 " +
+				"there) (5.3)"}},
 		{nil, telling{2, note(raft.Note{Kind: raft.NoteProposalRefused, Why: raft.WhyNotLeader,
 			Peer: 1}), "S2  refuses a request: S1 is the leader (8)"}},
 		{nil, telling{2, note(raft.Note{Kind: raft.NoteOther, Code: 99}),
@@ -357,31 +354,31 @@ func TestRoleSentences(t *testing.T) {
 			"S2  asks whether the others would vote for it (pre-vote): it " +
 				"has not heard from a leader for 200 ms (thesis 9.6)"}},
 		{asks, telling{2, note(role(raft.NoteBecamePreCand, raft.WhyElectionTimeout, 2)),
-			"S2  asks again for pre-votes for term 2: it had 2 of 3 " +
+			"S2  asks again for pre-votes for term 2: it got 2 of 3 " +
 				"(thesis 9.6)"}},
 		{asks, telling{2, note(role(raft.NoteBecameCandidate, raft.WhyPreVoteWon, 2)),
 			"S2  becomes a candidate in term 2: 2 of 3 would vote for it " +
 				"(5.2)"}},
 		{stands, telling{2, note(role(raft.NoteBecameCandidate, raft.WhyElectionTimeout, 3)),
-			"S2  becomes a candidate in term 3: term 2 has no leader yet, " +
-				"and it had 1 of 3 votes (5.2)"}},
+			"S2  becomes a candidate in term 3: term 2 elected no leader, and it got 1 of 3 " +
+				"votes (5.2)"}},
 		{nil, telling{2, note(role(raft.NoteBecameCandidate, raft.WhyTransfer, 2)),
-			"S2  becomes a candidate in term 2: the leader hands " +
-				"leadership over to it (5.2)"}},
+			"S2  becomes a candidate in term 2: the leader is handing over leadership to it " +
+				"(5.2)"}},
 		{nil, telling{1, follower(raft.WhyNoQuorum, 1, 0),
-			"S1  steps down as leader of term 1: it did not hear from a " +
-				"majority within a time-out (thesis 6.2)"}},
+			"S1  steps down as leader of term 1: it did not hear from a majority within a " +
+				"timeout (thesis 6.2)"}},
 		{stands, telling{2, follower(raft.WhyLeaderFound, 2, 3),
-			"S2  is no longer a candidate: it follows S3, the leader of " +
+			"S2  stops being a candidate: it follows S3, the leader of " +
 				"term 2 (5.2)"}},
 		{stands, telling{2, follower(raft.WhyHigherTerm, 3, 0),
-			"S2  is no longer a candidate: it has seen a higher term, 3 " +
+			"S2  stops being a candidate: it has seen a higher term, 3 " +
 				"(5.1)"}},
 		{asks, telling{2, follower(raft.WhyAsked, 1, 0),
-			"S2  stops asking for pre-votes: it was told to (5.2)"}},
+			"S2  stops asking for pre-votes: this election was started on request (5.2)"}},
 		{func(st *story) { st.note(2, raft.Note{Kind: raft.NoteBecameLearner, Term: 1}) },
 			telling{2, follower(raft.WhyChanging, 1, 0),
-				"S2  has a vote from now on (thesis 4.1)"}},
+				"S2  becomes a voter (thesis 4.1)"}},
 		{nil, telling{2, follower(raft.WhyStarted, 1, 0),
 			"S2  steps down: it has just started (5.2)"}},
 		{func(st *story) {
@@ -455,5 +452,5 @@ func TestCommitSentences(t *testing.T) {
 	st.note(1, raft.Note{Kind: raft.NoteCreated, Why: raft.WhyNewTerm, Term: 3, From: 3, To: 3})
 	(&telling{1, commit(3, 3),
 		"S1  commits entry 3, and now knows that entry 2 is committed: entry 3 " +
-			"is of this term and saved on 2 of 3 servers (5.4.2)"}).check(t, st)
+			"is from this term and saved on 2 of 3 servers (5.4.2)"}).check(t, st)
 }

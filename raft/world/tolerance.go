@@ -151,15 +151,18 @@ func (t *Tolerance) say(e electorate, group []raft.NodeID) {
 	case t.More == 0 && len(t.Critical) == 1:
 		t.Text = say.Textf("%v must not fail: without it nothing can be committed.", t.Critical[0])
 	case t.More == 0:
-		t.Text = say.Textf("No more servers may fail: %s are connected, and %s are needed.",
+		t.Text = say.Textf("The cluster cannot survive another failure: %s are connected, and %s "+
+			"are needed.",
 			e.share(group, "servers"), e.needed(""))
 	case t.Least:
-		t.Text = "Any one more server may fail, perhaps more: some links are cut."
+		t.Text = "The cluster can survive at least one more failure; some links are cut."
 	case t.More == 1:
-		t.Text = say.Textf("Any one more server may fail: %s are connected, and %s are needed.",
+		t.Text = say.Textf("The cluster can survive one more failure: %s are connected, and %s "+
+			"are needed.",
 			e.share(group, "servers"), e.needed(""))
 	default:
-		t.Text = say.Textf("Any %d more servers may fail: %s are connected, and %s are needed.",
+		t.Text = say.Textf("The cluster can survive %d more failures: %s are connected, and %s "+
+			"are needed.",
 			t.More, e.share(group, "servers"), e.needed(""))
 	}
 }

@@ -51,13 +51,13 @@ func TestBears(t *testing.T) {
 		need []raft.NodeID
 	}{
 		{"all are well", five, 5, down(), 2,
-			"Any 2 more servers may fail: 5 of 5 servers are connected, and 3 " +
+			"The cluster can survive 2 more failures: 5 of 5 servers are connected, and 3 " +
 				"are needed.", nil},
 		{"one is down", five, 5, down(2), 1,
-			"Any one more server may fail: 4 of 5 servers are connected, and 3 " +
+			"The cluster can survive one more failure: 4 of 5 servers are connected, and 3 " +
 				"are needed.", nil},
 		{"two are down", five, 5, down(2, 3), 0,
-			"No more servers may fail: 3 of 5 servers are connected, and 3 are " +
+			"The cluster cannot survive another failure: 3 of 5 servers are connected, and 3 are " +
 				"needed.", nodes(1, 4, 5)},
 		{"three are down", five, 5, down(1, 2, 3), -1,
 			"Nothing can be committed: at most 2 of 5 servers are connected, " +
@@ -68,8 +68,8 @@ func TestBears(t *testing.T) {
 		{"one is alone", raft.Configuration{Voters: nodes(1)}, 1, down(), 0,
 			"S1 must not fail: without it nothing can be committed.", nodes(1)},
 		{"a learner does not count", raft.Configuration{Voters: nodes(1, 2, 3), Learners: nodes(4)},
-			4, down(3), 0, "No more servers may fail: 2 of 3 servers are connected, and 2 " +
-				"are needed.",
+			4, down(3), 0, "The cluster cannot survive another failure: 2 of 3 servers are " +
+				"connected, and 2 are needed.",
 			nodes(1, 2)},
 		{"a star hangs on its middle", five, 5, func(s *trace.State) {
 			for _, l := range [][2]raft.NodeID{{2, 3}, {2, 4}, {2, 5}, {3, 4}, {3, 5}, {4, 5}} {
@@ -82,19 +82,19 @@ func TestBears(t *testing.T) {
 					severs(s, a, b)
 				}
 			}
-		}, 0, "No more servers may fail: 3 of 5 servers are connected, and 3 are " +
-			"needed.",
+		}, 0, "The cluster cannot survive another failure: 3 of 5 servers are connected, and 3 " +
+			"are needed.",
 			nodes(3, 4, 5)},
 		{"both halves are whole", joint, 5, down(), 1,
-			"Any one more server may fail: 3 of 3 old and 3 of 3 new voters " +
-				"are connected, and 2 of the old and 2 of the new are needed.", nil},
+			"The cluster can survive one more failure: 3 of 3 old and 3 of 3 new voters " +
+				"are connected, and majorities of both are needed.", nil},
 		{"one half is at its limit", joint, 5, down(1), 0,
-			"No more servers may fail: 2 of 3 old and 3 of 3 new voters are " +
-				"connected, and 2 of the old and 2 of the new are needed.",
+			"The cluster cannot survive another failure: 2 of 3 old and 3 of 3 new voters are " +
+				"connected, and majorities of both are needed.",
 			nodes(2, 3)},
 		{"one half is lost", joint, 5, down(1, 2), -1,
 			"Nothing can be committed: at most 1 of 3 old and 3 of 3 new " +
-				"voters are connected, and 2 of the old and 2 of the new are " +
+				"voters are connected, and majorities of both are " +
 				"needed.",
 			nil},
 	} {

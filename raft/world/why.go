@@ -160,7 +160,7 @@ func (w *why) votes(l *trace.NodeState) {
 	share := w.voters.share(ids, "")
 	switch {
 	case len(ids) == 0:
-		w.say("5.2", "How it was elected was not seen here.")
+		w.say("5.2", "Its election was not observed.")
 	case len(ids) == 1 && since:
 		w.say("5.2", "It won with its own vote.")
 	case len(ids) == 1:
@@ -186,10 +186,10 @@ func changedSince(l *trace.NodeState) bool {
 // goesOver tells of a joint configuration and its two majorities.
 func (w *why) goesOver() {
 	if w.voters.joint() && slices.Equal(w.voters.old, w.voters.now) {
-		w.say("6", "The change of members is not finished: until then, two majorities are needed.")
+		w.say("6", "The membership change is not finished; until it is, two majorities are needed.")
 	} else if w.voters.joint() {
-		w.say("6", "The voters change from %s to %s: until this is finished, a majority of each "+
-			"is needed.", namesOrCount(w.voters.old), namesOrCount(w.voters.now))
+		w.say("6", "The voters change from %s to %s: until the change is complete, a majority of "+
+			"each is needed.", namesOrCount(w.voters.old), namesOrCount(w.voters.now))
 	}
 }
 
@@ -200,12 +200,17 @@ func (w *why) alone(l *trace.NodeState, ids []raft.NodeID) {
 		w.say("5.3", "It reaches no other server, and %s are needed.", w.voters.least(""))
 		return
 	}
-	with := "that makes"
-	if len(others) < len(ids) {
-		with = "with itself, that makes"
+	w.say("5.3", "It reaches only %s.", namesOrCount(others))
+	switch e := w.voters; {
+	case e.joint():
+		w.say("6", "Old voters: %d of %d. New voters: %d of %d. It needs a majority of each.",
+			among(e.old, ids), len(e.old), among(e.now, ids), len(e.now))
+	case len(others) < len(ids):
+		w.say("5.3", "Counting itself, that is %s, and %s are needed.", e.share(ids, ""),
+			e.needed(""))
+	default:
+		w.say("5.3", "That is %s, and %s are needed.", e.share(ids, ""), e.needed(""))
 	}
-	w.say("5.3", "It reaches only %s; %s %s, and %s are needed.", namesOrCount(others), with,
-		w.voters.share(ids, ""), w.voters.needed(""))
 }
 
 // oldLeaders tells of those who still think that they lead an earlier term.
@@ -252,18 +257,24 @@ func (w *why) away(l *trace.NodeState, ids []raft.NodeID) bool {
 func (w *why) snapshots(l *trace.NodeState) bool {
 	for i := range l.Progress {
 		p := &l.Progress[i]
-		if p.State == raft.Snapshot && p.Index > 0 {
-			w.say("7",
-				"%v is receiving a snapshot up to entry %d, %s of %s so far: the entries that it "+
-					"needs are no longer in the leader's log.", p.Peer, p.Index, size(p.Offset),
-				size(p.Size))
+		if p.State != raft.Snapshot || p.Index == 0 {
+			continue
+		}
+		if n := find(w.s, p.Peer); n != nil && n.Known && n.Snapshot.Index >= p.Index {
+			w.say("7", "%v has installed a snapshot up to entry %d; the leader does not know that "+
+				"yet.", p.Peer, p.Index)
 			return true
 		}
+		w.say("7", "%v is receiving a snapshot up to entry %d, %s of %s so far: the entries that "+
+			"it needs are no longer in the leader's log.", p.Peer, p.Index, size(p.Offset),
+			size(p.Size))
+		return true
 	}
 	return false
 }
 
-// calm tells that there is nothing to tell.
+// calm describes a healthy cluster. It names no index, so that the text does not change with every
+// write.
 func (w *why) calm(l *trace.NodeState, ids []raft.NodeID) {
 	var with []raft.NodeID
 	for _, id := range ids {
@@ -273,7 +284,7 @@ func (w *why) calm(l *trace.NodeState, ids []raft.NodeID) {
 	}
 	all, itself := len(w.voters.all()), ""
 	if w.voters.has(l.ID) {
-		itself = ", itself included,"
+		itself = ", counting itself,"
 	}
 	switch {
 	case len(without(with, l.ID)) == 0 && len(without(w.voters.all(), l.ID)) > 0:
@@ -281,14 +292,15 @@ func (w *why) calm(l *trace.NodeState, ids []raft.NodeID) {
 	case len(with) < all:
 		w.say("", "%s%s have heard from it so far.", w.voters.share(with, "servers"), itself)
 	case l.CommitUntold():
-		w.say("", "All servers follow it. It does not tell which entries are committed.")
+		w.say("", "All servers follow it. It does not report which entries are committed.")
 	case l.Commit == 0:
 		w.say("", "All servers follow it; its log is empty.")
 	case w.conflict(l):
 	case all == 1:
-		w.say("", "All entries up to %d are committed.", l.Commit)
+		w.say("", "It commits a new entry as soon as it has saved it.")
 	default:
-		w.say("", "All servers follow it, and all entries up to %d are committed.", l.Commit)
+		w.say("", "All servers follow it. It commits a new entry once %s have saved it.",
+			w.voters.least("servers"))
 	}
 }
 

@@ -90,7 +90,7 @@ func TestWhyOfLeaders(t *testing.T) {
 				"No other server has heard from it yet. (5.2)"},
 		{"one has heard of it", 3, func(st *story) { st.leads(1, 1, nodes(1, 2), 2) },
 			"S1 leads term 1: It won with the votes of S1 and S2 (2 of 3). " +
-				"2 of 3 servers, itself included, have heard from it so far. " +
+				"2 of 3 servers, counting itself, have heard from it so far. " +
 				"(5.2)"},
 		{"all follow, and nothing is written", 3, func(st *story) {
 			st.leads(1, 1, nodes(1, 2), 2, 3)
@@ -100,13 +100,13 @@ func TestWhyOfLeaders(t *testing.T) {
 			st.leads(1, 1, nodes(1))
 			st.note(1, raft.Note{Kind: raft.NoteCreated, Term: 1, From: 1, To: 1})
 			st.note(1, raft.Note{Kind: raft.NoteCommitAdvanced, Index: 1})
-		}, "S1 leads term 1: It won with its own vote (1 of 1). All entries " +
-			"up to 1 are committed. (5.2)"},
+		}, "S1 leads term 1: It won with its own vote (1 of 1). It commits a new entry as soon " +
+			"as it has saved it. (5.2)"},
 		{"an election that was not seen", 3, func(st *story) {
 			st.note(1, raft.Note{Kind: raft.NoteBecameLeader, Term: 4})
 			st.note(2, raft.Note{Kind: raft.NoteBecameFollower, Term: 4, Peer: 1})
 			st.note(3, raft.Note{Kind: raft.NoteBecameFollower, Term: 4, Peer: 1})
-		}, "S1 leads term 4: How it was elected was not seen here. All " +
+		}, "S1 leads term 4: Its election was not observed. All " +
 			"servers follow it; its log is empty. (5.2)"},
 		{"more votes than names", 7, func(st *story) {
 			st.leads(1, 1, nodes(1, 2, 3, 4, 5, 6), 2, 3, 4, 5, 6, 7)
@@ -155,7 +155,7 @@ func TestWhyOfLeaders(t *testing.T) {
 			st.leads(1, 1, nodes(1, 2, 3), 2, 3, 4, 5)
 			st.cutOff(5, 1, 2)
 		}, "S1 leads term 1 but cannot commit: It won with the votes of S1, " +
-			"S2 and S3 (3 of 5). It reaches only S2; with itself, that makes 2 " +
+			"S2 and S3 (3 of 5). It reaches only S2. Counting itself, that is 2 " +
 			"of 5, and 3 are needed. (5.2, 5.3)"},
 		{"an old leader with a minority", 5, func(st *story) {
 			st.leads(1, 1, nodes(1, 2, 3), 2)
@@ -211,12 +211,12 @@ func TestWhyOfElections(t *testing.T) {
 		{"the first waits", 3, func(st *story) {
 			st.note(2, raft.Note{Kind: raft.NoteDeadlineSet, Left: 90 * raft.Millisecond})
 			st.note(3, raft.Note{Kind: raft.NoteDeadlineSet, Left: 50 * raft.Millisecond})
-		}, "There is no leader: If nothing else happens, S3 tries to become " +
-			"leader in 50 ms. (5.2)"},
+		}, "There is no leader: If nothing else happens, S3 will try to become leader in 50 ms. " +
+			"(5.2)"},
 		{"the first waits long", 3, func(st *story) {
 			st.note(2, raft.Note{Kind: raft.NoteDeadlineSet, Left: 60 * raft.Second})
-		}, "There is no leader: No election is near: the first time-out ends " +
-			"in 60.0 s. (5.2)"},
+		}, "There is no leader: No election is due soon: the first timeout expires in 60.0 s. " +
+			"(5.2)"},
 		{"pre-votes", 3, func(st *story) { st.asks(2, preVote, 1, 2) },
 			"S2 asks whether it would win term 1: It has 1 of 3 pre-votes " +
 				"(S2); 2 are needed. (thesis 9.6)"},

@@ -149,7 +149,7 @@ func TestFeedback(t *testing.T) {
 	leader, _ := b.state().leader()
 	other := leader%5 + 1
 	for _, c := range []struct{ act, says string }{
-		{fmt.Sprintf(`{type: "kill", node: %d}`, other), "4 of 5 servers work, and 3 are enough"},
+		{fmt.Sprintf(`{type: "kill", node: %d}`, other), "4 of 5 servers are running, and 3 are enough"},
 		{fmt.Sprintf(`{type: "restart", node: %d}`, other), "All 5 are up; 3 of them commit"},
 		{fmt.Sprintf(`{type: "pause", node: %d}`, other), "is paused. 4 of 5"},
 		{fmt.Sprintf(`{type: "resume", node: %d}`, other), "has resumed. All 5"},
@@ -173,8 +173,9 @@ func TestFeedback(t *testing.T) {
 		b.toasts(says)
 	}
 	b.act(`{type: "healAll"}`)
-	for k, says := range []string{"3 are enough to elect a leader and to commit", "3 of 5 servers work",
-		"2 of 5 servers work, and 3 are needed: nothing can be committed"} {
+	for k, says := range []string{"3 are enough to elect a leader and to commit", "3 of 5 " +
+		"servers work",
+		"2 of 5 servers are running, and 3 are needed: nothing can be committed"} {
 		b.act(fmt.Sprintf(`{type: "kill", node: %d}`, (leader+k-1)%5+1))
 		b.toasts(says)
 	}
@@ -191,7 +192,7 @@ func TestTheTrayOfServers(t *testing.T) {
 	b.is("the tray is open", `!!document.querySelector("server-tray:not([hidden])")`)
 	b.is("it has the focus", `document.querySelector("server-tray").contains(document.activeElement)`)
 	b.is("it says how many must agree", `document.querySelector("server-tray .quorum").textContent
-		.startsWith("3 servers vote: 2 must agree.")`)
+		.startsWith("3 servers vote; a majority is 2.")`)
 	eval[any](b, `document.querySelector("server-tray [data-add=learn]").click()`)
 	b.toasts("S4 copies the log and has no vote")
 	b.act(`{type: "speed", factor: 0.2}`)
@@ -199,15 +200,15 @@ func TestTheTrayOfServers(t *testing.T) {
 		.some(li => li.textContent.includes("S4learns"))`)
 	b.shot("hands-tray")
 	eval[any](b, `document.querySelector("server-tray [data-do=promote]").click()`)
-	b.toasts("With 4 that vote, 3 must agree.")
+	b.toasts("With 4 voters, a majority is 3.")
 	b.is("4 vote", `document.querySelector("server-tray .quorum").textContent
-		.startsWith("4 servers vote: 3 must agree.")`)
+		.startsWith("4 servers vote; a majority is 3.")`)
 	const remove = `[...document.querySelectorAll("server-tray [data-do=remove]")][3]`
 	b.is("the change is committed, and another may be made", "!"+remove+`.ariaDisabled`)
 	eval[any](b, remove+`.click()`)
-	b.toasts("S4 leaves as soon as that is committed. With 3 that vote, 2 must agree.")
+	b.toasts("S4 leaves as soon as that is committed. With 3 voters, a majority is 2.")
 	b.is("3 vote", `document.querySelector("server-tray .quorum").textContent
-		.startsWith("3 servers vote: 2 must agree.")`)
+		.startsWith("3 servers vote; a majority is 2.")`)
 	b.strike("Escape")
 	b.is("the tray is closed", `document.querySelector("server-tray").hidden`)
 	b.quiet()

@@ -72,7 +72,7 @@ func TestThePageRunsUntil(t *testing.T) {
 	b.is("a step is still an event",
 		`document.querySelector("transport-bar .by").value === "event"`)
 
-	if why := b.ask(`{type: "runUntil", what: "commit", value: 1}`); why != "this is already so" {
+	if why := b.ask(`{type: "runUntil", what: "commit", value: 1}`); why != "nothing would change" {
 		t.Errorf("until an entry is committed that is: %q", why)
 	}
 	waits := `raftarium.do({type: "runUntil", what: "violation"}).then(a => a.why)`

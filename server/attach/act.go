@@ -127,7 +127,7 @@ func (c *Cluster) act(ctx context.Context, cmd trace.Command) error {
 	if c.relays == nil {
 		return errors.New("an etcd cluster takes only changes of its leader and of one member")
 	}
-	return fmt.Errorf("this etcd cluster does not take the command %v from here", cmd.Kind)
+	return fmt.Errorf("this etcd cluster does not accept the command %v from here", cmd.Kind)
 }
 
 // administer changes the leader or the members, and tells people of it.

@@ -85,19 +85,19 @@ func (c *Cluster) request(ctx context.Context, cmd *trace.Command) error {
 	at := s.urls[id]
 	switch {
 	case at == "" && cmd.Node != 0:
-		return fmt.Errorf("%v does not answer now", cmd.Node)
+		return fmt.Errorf("%v is not responding", cmd.Node)
 	case at == "":
 		for _, at = range s.urls {
 			break // any one passes it on when there is a leader
 		}
 	}
 	if at == "" {
-		return errors.New("no member answers now")
+		return errors.New("no member is responding")
 	}
 	select {
 	case c.writes <- struct{}{}:
 	default:
-		return fmt.Errorf("%d requests are waiting for answers already; try again later",
+		return fmt.Errorf("%d requests are already waiting for answers; try again later",
 			mostWrites)
 	}
 	c.wait.Go(func() {

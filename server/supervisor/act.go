@@ -68,7 +68,7 @@ func (s *Supervisor) Act(ctx context.Context, cmd trace.Command) error {
 		return errors.New("the links of a live cluster can only be cut and healed")
 	}
 	if cmd.Kind == trace.CommandMessage {
-		return errors.New("single messages of a live cluster cannot be changed")
+		return errors.New("individual messages of a live cluster cannot be changed")
 	}
 	return fmt.Errorf("a live cluster does not know the command %v", cmd.Kind)
 }
@@ -116,7 +116,7 @@ func (s *Supervisor) end(ctx context.Context, p *process) error {
 	case <-gone:
 		return nil
 	case <-ctx.Done():
-		return fmt.Errorf("%v was killed and has not ended yet; try again", p.id)
+		return fmt.Errorf("%v was killed and has not exited yet; try again", p.id)
 	}
 }
 
@@ -206,7 +206,7 @@ func (s *Supervisor) hand(id raft.NodeID, method, path, body string,
 		id, _ = s.entry()
 	}
 	if id == 0 {
-		return errors.New("no node is up")
+		return errors.New("no server is running")
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -217,7 +217,7 @@ func (s *Supervisor) hand(id raft.NodeID, method, path, body string,
 	case s.stopping:
 		return errEnding
 	case s.writes >= mostWrites:
-		return fmt.Errorf("%d requests are waiting for answers already; try again later", s.writes)
+		return fmt.Errorf("%d requests are already waiting for answers; try again later", s.writes)
 	}
 	s.writes++
 	s.wait.Add(1)

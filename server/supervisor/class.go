@@ -61,7 +61,7 @@ func (c *classes) begin(name string) (k *class, number int, no *parting) {
 	case c.closed:
 		return nil, 0, later("the server is shutting down")
 	case k == nil && len(c.named) >= mostClasses:
-		return nil, 0, later("there are " + strconv.Itoa(mostClasses) + " classes already; end " +
+		return nil, 0, later("there are already " + strconv.Itoa(mostClasses) + " classes; end " +
 			"one first")
 	case k == nil:
 		k = &class{name: name, changed: make(chan struct{})}

@@ -37,7 +37,7 @@ const (
 // errPaused and errGone say why a node that was asked gives no answer.
 var (
 	errPaused = errors.New("it was paused before it answered")
-	errGone   = errors.New("it ended before it answered")
+	errGone   = errors.New("it exited before it answered")
 )
 
 // leaderOf finds who leads, of all that say so the one of the highest term; nil for nobody.

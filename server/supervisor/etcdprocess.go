@@ -114,7 +114,7 @@ func (e *Etcd) kill(ctx context.Context, p *process) error {
 	case <-gone:
 		return nil
 	case <-ctx.Done():
-		return fmt.Errorf("%v was killed and has not ended yet; try again", p.id)
+		return fmt.Errorf("%v was killed and has not exited yet; try again", p.id)
 	}
 }
 

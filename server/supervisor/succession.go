@@ -35,7 +35,7 @@ func (s *Supervisor) wipe(ctx context.Context, id raft.NodeID, by string) error 
 		err = p.whyGone()
 	}
 	if err == nil && len(s.roster.ids()) == 1 {
-		err = fmt.Errorf("%v is the only node, so no other one has its data", id)
+		err = fmt.Errorf("%v is the only server, so no other server has its data", id)
 	}
 	if err != nil || p.cmd == nil {
 		s.mu.Unlock()
@@ -67,7 +67,7 @@ func (s *Supervisor) replace(old raft.NodeID, by string) error {
 	if err != nil {
 		return err
 	}
-	s.say("%v was removed for good by %s; %v starts with an empty store and will replace it",
+	s.say("%v was permanently removed by %s; %v starts with an empty store and will replace it",
 		old, by,
 		id)
 	return s.join(id, func() { s.settle(id) })
@@ -222,9 +222,9 @@ func (s *Supervisor) noLeader() error {
 					up++
 				}
 			}
-			return fmt.Errorf("no node leads; %d of %d voters are up, and %d are needed", up,
+			return fmt.Errorf("there is no leader; %d of %d voters are up, and %d are needed", up,
 				len(c.Voters), len(c.Voters)/2+1)
 		}
 	}
-	return errors.New("no node leads, and no running node knows the voters")
+	return errors.New("there is no leader, and no running server knows the voters")
 }

@@ -2,7 +2,7 @@
 
 import { nearestSpeed, SPEEDS } from "../text/format.js";
 
-const WATCHED = "This source can only be watched.";
+const WATCHED = "This cluster can only be watched.";
 
 /** lacking says why a source does not allow something; empty when it does. */
 export function lacking(view, cap) {
@@ -44,7 +44,7 @@ function standing(view, node) {
 }
 
 function cutting(view) {
-	return view.nodes.length < 2 ? "There is no other server to isolate it from." : lacking(view, "cut");
+	return view.nodes.length < 2 ? "There is no other server to cut it off from." : lacking(view, "cut");
 }
 
 /**
@@ -101,12 +101,12 @@ function doings(view, node) {
 				why: down(node) || pause },
 		{ type: "campaign", text: "Start an election", key: "E", icon: "vote",
 			why: standing(view, node) },
-		{ type: alone ? "rejoin" : "isolate", text: alone ? "Reconnect" : "Isolate", key: "I",
+		{ type: alone ? "rejoin" : "isolate", text: alone ? "Reconnect" : "Cut off", key: "I",
 			icon: alone ? "heal" : "cut", why: cutting(view) },
-		{ type: "links", text: "Its links", key: "J", icon: "link", why: cutting(view) },
+		{ type: "links", text: "Links", key: "J", icon: "link", why: cutting(view) },
 		{ type: "write", text: "Write here", key: "W", icon: "client",
 			why: down(node) || lacking(view, "propose") },
-		{ type: "because", text: "Why is that?", icon: "eye", why: "",
+		{ type: "because", text: "Explain", icon: "eye", why: "",
 			intent: { type: "because", of: node.name, node: node.name, signs: LIFE } },
 	];
 }
@@ -125,7 +125,7 @@ function ailments(view, node) {
 			intent: { type: "disk", node: id, slowMicros: slow ? 0 : 200000 } },
 		{ type: "clock", icon: "down", why,
 			text: wrong ? "Correct its clock" : "Make its clock run fast",
-			note: wrong ? "" : "It runs 40 % too fast, so its time-outs end early.",
+			note: wrong ? "" : "It runs 40 % too fast, so its timeouts end early.",
 			intent: { type: "clock", node: id, drift: wrong ? 0 : 400000 } },
 	];
 }
@@ -177,7 +177,7 @@ function handing(view, node, votes) {
 	const leader = leaderOf(view);
 	const leads = leader?.id === node.id;
 	const why = () => {
-		if (!leader) return "There is no leader that could hand over.";
+		if (!leader) return "There is no leader to hand over leadership.";
 		if (down(node)) return down(node);
 		if (!votes) return `${node.name} has no vote.`;
 		if (node.paused) return `${node.name} is paused.`;
@@ -187,15 +187,14 @@ function handing(view, node, votes) {
 	};
 	return { type: "transfer", icon: "transfer", why: why(),
 		text: leads ? "Hand over" : `Hand over to ${node.name}`,
-		note: leads ? "It takes no writes until another server has its whole log. Then that "
-			+ "server leads."
-			: `${leader?.name ?? "The leader"} takes no writes until the other server has the whole log. Then that server leads.`,
+		note: leads ? "It accepts no writes until another server has its whole log. Then that server becomes leader."
+			: `${leader?.name ?? "The leader"} accepts no writes until the other server has the whole log. Then that server becomes leader.`,
 		intent: { type: "transfer", node: leads ? 0 : node.id } };
 }
 
 function changing(view) {
 	if (view.group.config.outgoing.length > 0) {
-		return "The members are being changed. Wait until the change is committed.";
+		return "A membership change is in progress. Wait until the change is committed.";
 	}
 	return governing(view, "kill");
 }

@@ -491,7 +491,7 @@ test("what may be done to the members says what follows, and why not", () => {
 	assert.equal(find(view, 5, "transfer").why, "S5 has no vote.");
 	const joint = seen({ voters: [1, 2], outgoing: [1, 3] }, node(1, "leader", { handsTo: 2 }),
 		node(2, "follower"));
-	assert.match(find(joint, 2, "add").why, /being changed/);
+	assert.match(find(joint, 2, "add").why, /change is in progress/);
 	assert.equal(find(joint, 2, "transfer").why, "S1 is already handing over to S2.");
 	const alone = seen({ voters: [1] }, node(1, "leader"));
 	assert.equal(find(alone, 1, "remove").why, "S1 is the only server with a vote.");

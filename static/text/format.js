@@ -60,7 +60,7 @@ export const upper = text => text.charAt(0).toUpperCase() + text.slice(1);
 /** UNTIL is what time can run to, by the names of the page's API. */
 export const UNTIL = { moment: "anything notable", leader: "a leader is elected",
 	noLeader: "nobody leads", term: "a new term begins", commit: "an entry is committed",
-	config: "the members have changed", truncate: "a log is cut back", fault: "something fails",
+	config: "the members have changed", truncate: "a log is truncated", fault: "something fails",
 	violation: "a promise is broken" };
 
 /** nearestSpeed is the place in SPEEDS closest to a factor, by ratio. */
@@ -87,6 +87,6 @@ export const role = name => ROLES[name] ?? name;
 export function standing(node) {
 	if (!node.known) return "unknown";
 	if (!node.alive) return node.gone ? "removed" : "down";
-	const name = node.member === false ? "no member" : role(node.role);
+	const name = node.member === false ? "not a member" : role(node.role);
 	return [name, node.paused && "paused", node.doubtful && "in doubt"].filter(Boolean).join(", ");
 }

@@ -137,7 +137,7 @@ func leadership(s *trace.State) string {
 	text := lead.ID.String() + " leads"
 	for i := range s.Nodes {
 		if n := &s.Nodes[i]; n.Alive && n.Role == raft.Leader && n != lead {
-			text += ", " + n.ID.String() + " still thinks that it leads term " +
+			text += ", " + n.ID.String() + " still believes that it leads term " +
 				strconv.FormatUint(uint64(n.Term), 10)
 		}
 	}

@@ -25,7 +25,7 @@ func (c *Checks) build(h *trace.Header, s *trace.State) {
 		}
 		if h.Engine == "etcd" && p.Name == "configInForce" {
 			k.Status, k.Text = NotObservable,
-				"Not judged: etcd uses a configuration from when it is applied."
+				"Not checked: etcd uses a configuration only once it is applied."
 		}
 		c.List = append(c.List, k)
 	}

@@ -78,7 +78,7 @@ func TestCaptionsOfMembers(t *testing.T) {
 		{"in doubt: it may have lost entries that it had acknowledged",
 			func(n *trace.NodeState) { n.Doubtful = true }},
 		{"leader of term 4 · disk full", func(n *trace.NodeState) { n.Disk.Full = true }},
-		{"no member", func(n *trace.NodeState) { n.ID = 9 }},
+		{"not a member", func(n *trace.NodeState) { n.ID = 9 }},
 		{"leader of term 4", func(*trace.NodeState) {}},
 		{"leader of term 4 · no quorum", func(n *trace.NodeState) { n.Config = joint.Pack() }},
 		{"candidate in term 4: 1 of 4", func(n *trace.NodeState) {

@@ -49,10 +49,10 @@ func NewMessage(h trace.Header, s *trace.State, f *trace.Flight, now raft.Time) 
 		return v
 	}
 	if to := s.Node(m.To); to != nil && to.Paused {
-		v.Waits = v.To + " is paused: it will receive the message when it continues."
+		v.Waits = v.To + " is paused: it will receive the message when it resumes."
 	}
 	if s.Link(m.From, m.To).Clog {
-		v.Waits = "The link is clogged: the message waits at its end."
+		v.Waits = "The link is clogged: the message is waiting at its end."
 	}
 	return v
 }

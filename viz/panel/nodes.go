@@ -104,7 +104,7 @@ func standing(in *Input, s *trace.State, n *trace.NodeState) string {
 	case n.Paused:
 		return "paused"
 	case !member(in, n.ID):
-		return "no member"
+		return "not a member"
 	case n.Doubtful:
 		return "in doubt: it may have lost entries that it had acknowledged"
 	}
@@ -167,7 +167,7 @@ func restartable(h *trace.Header, n *trace.NodeState) (bool, string) {
 	case h.Caps&trace.CanKill == 0 && h.Why != "":
 		return false, h.Why
 	case h.Caps&trace.CanKill == 0:
-		return false, "this cluster does not take such commands"
+		return false, "this cluster does not accept such commands"
 	case n.Alive && n.Known:
 		return false, n.ID.String() + " is already running"
 	case n.Store == "memory" && n.Boot > 0 && n.Down != "stopped":
@@ -177,7 +177,7 @@ func restartable(h *trace.Header, n *trace.NodeState) (bool, string) {
 		return false, n.ID.String() + " lost its disk and with it its vote; a new server " +
 			"replaces it, first as a learner"
 	case n.Down == "damaged log":
-		return false, n.ID.String() + " cannot start, because its log is damaged; when its disk " +
+		return false, n.ID.String() + " cannot start because its log is damaged; when its disk " +
 			"is wiped, a new server replaces it"
 	}
 	return true, ""

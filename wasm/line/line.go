@@ -43,7 +43,7 @@ type Line struct {
 var (
 	_ trace.Source = (*Line)(nil)
 
-	errAway = errors.New("the cluster is out of reach for the moment")
+	errAway = errors.New("the cluster is unreachable at the moment")
 )
 
 // New makes a line to an address. Call begins it.

@@ -143,7 +143,7 @@ func TestALineTriesLessAndLess(t *testing.T) {
 			t.Errorf("wait %d is %d us: %v", i, w, p.waits)
 		}
 	}
-	if l.Connected() || !strings.Contains(l.Lost(), "No node of the cluster has answered") {
+	if l.Connected() || !strings.Contains(l.Lost(), "No server has answered") {
 		t.Errorf("in the end: %q", l.Lost())
 	}
 	l.Feed(header(cluster('a')))

@@ -56,7 +56,7 @@ func (l *Line) arrive() {
 func (l *Line) goOn(why string) {
 	l.connected = false
 	if l.tries++; l.tries > mostTries {
-		l.retrying, l.lost = false, why+" No node of the cluster has answered for long."
+		l.retrying, l.lost = false, why+" No server has answered for a long time."
 		l.out.HangUp(l.stream)
 		return
 	}

@@ -171,7 +171,7 @@ func (k *register) why() string {
 	case k.vague:
 		return say.Textf("The events do not say what the cas of %q expects.", k.key)
 	case k.now.full:
-		return say.Textf("Of too many requests for %q nobody knows what became.", k.key)
+		return say.Textf("Too many requests for %q have an unknown outcome.", k.key)
 	case k.now.skipped:
 		return say.Textf("At times there were too many requests for %q at once.", k.key)
 	}

@@ -17,9 +17,9 @@ func Reason(err error) string {
 	)
 	switch {
 	case errors.Is(err, syscall.ECONNREFUSED):
-		return "nothing listens at its address"
+		return "nothing is listening at its address"
 	case errors.As(err, &dns):
-		return "the name of its host is not known"
+		return "its host name cannot be resolved"
 	case errors.Is(err, context.DeadlineExceeded), isTimeout(err):
 		return "it takes too long"
 	case Unsafe(err) != "", errors.As(err, &odd) && odd.WantsTLS():

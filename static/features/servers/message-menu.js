@@ -26,7 +26,7 @@ class MessageMenu extends Card {
 			<dl class="facts"><dt>sent</dt><dd></dd><dt>arrives</dt><dd></dd><dt>number</dt><dd></dd></dl>
 			<div class="items" role="menu" aria-label="What to do with it"></div>
 			<p class="shared"></p>
-			<p class="rest">Time stands still while you read.</p>`);
+			<p class="rest">Time is paused while you read.</p>`);
 		this.listen("click", "[role=menuitem]", item => this.#act(item));
 	}
 
@@ -48,8 +48,7 @@ class MessageMenu extends Card {
 			<button type="button" role="menuitem" tabindex="-1">${icon("hand")}
 				<span class="text"></span><small></small></button>`));
 		list.forEach((handle, i) => show(items[i], handle));
-		setText(this.find(".shared"), why && "Messages can be held and dropped in a cluster of "
-			+ "this page.");
+		setText(this.find(".shared"), why && "Messages can be held and dropped only in a simulated cluster.");
 		this.find(".rest").hidden = !message.rest;
 		this.#stand(message, view.nodes);
 		if (this.#entering) this.take();
@@ -113,11 +112,11 @@ function handles(view, m) {
 				note: "It waits until you release it." },
 		{ act: "deliver", text: "Deliver it now", icon: "toNow",
 			why: inbox || (to?.alive === false ? `${m.to} is down and cannot receive anything.` : ""),
-			note: "It arrives at once, also through a cut." },
+			note: "It arrives at once, even across a cut link." },
 		{ act: "delay", text: "Delay it", icon: "late", by: LATER,
-			why: stands ? "It stands still; let it go on first." : "",
+			why: stands ? "It is being held; release it first." : "",
 			note: "It arrives 50 ms later; others overtake it." },
-		{ act: "duplicate", text: "Duplicate it", icon: "copy", note: "A copy goes on beside it." },
+		{ act: "duplicate", text: "Duplicate it", icon: "copy", note: "A copy is sent along with it." },
 		{ act: "drop", text: "Drop it", icon: "kill", note: "Neither side is told." },
 	];
 }

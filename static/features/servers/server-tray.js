@@ -14,7 +14,7 @@ class ServerTray extends Card {
 		setAttr(this, "role", "dialog");
 		setAttr(this, "aria-labelledby", "server-tray-title");
 		fill(this, html`
-			<header><b id="server-tray-title">Who takes part</b>
+			<header><b id="server-tray-title">Members</b>
 				<button type="button" class="close" aria-label="Close">${icon("close")}</button></header>
 			<p class="quorum" role="status"></p>
 			<ul class="servers" aria-label="Servers"></ul>
@@ -50,7 +50,7 @@ class ServerTray extends Card {
 		nodes.forEach((n, i) => this.#row(rows[i], n, view));
 		const why = actions(view, nodes[0] ?? { id: 0, name: "" }).find(a => a.type === "add")?.why ?? "";
 		const next = "S" + nextId(view);
-		for (const [kind, text] of [["vote", `Add ${next}, to vote`], ["learn", `Add ${next}, to learn`]]) {
+		for (const [kind, text] of [["vote", `Add ${next} as a voter`], ["learn", `Add ${next} as a learner`]]) {
 			const button = this.find(`[data-add=${kind}]`);
 			setText(button, text);
 			setAttr(button, "aria-disabled", why ? "true" : null);
@@ -97,16 +97,15 @@ export function agreement(view) {
 	const { voters, outgoing, learners } = view.group.config;
 	const of = votersOf(view).length;
 	if (outgoing.length > 0) {
-		return `The members change: ${most(outgoing.length)} of the old ${outgoing.length} and `
-			+ `${most(of)} of the new ${of} must agree, until that is committed.`;
+		return `Membership is changing: ${most(outgoing.length)} of the ${outgoing.length} old voters and ${most(of)} of the ${of} new voters must agree until the change is committed.`;
 	}
 	const known = new Set([...voters, ...learners]);
 	const joining = view.nodes.filter(n => n.alive && voters.length > 0 && !known.has(n.id)
 		&& n.lastIndex === 0); // who was removed still has a log
-	const base = `${of} servers vote: ${most(of)} must agree.`;
+	const base = `${of} servers vote; a majority is ${most(of)}.`;
 	const catching = learners.map(id => behind(view, id)).find(Boolean);
 	if (catching) return `${base} ${catching}`;
-	if (joining.length > 0) return `${base} ${joining[0].name} waits to be taken in by the leader.`;
+	if (joining.length > 0) return `${base} ${joining[0].name} is waiting for the leader to add it.`;
 	return base;
 }
 
@@ -120,14 +119,14 @@ function behind(view, id) {
 
 function standing(n, view) {
 	const { voters, outgoing, learners } = view.group.config;
-	const index = `log to ${n.lastIndex}`;
+	const index = `log up to ${n.lastIndex}`;
 	if (!n.alive) return voters.includes(n.id) ? "down, its vote is missing" : "down";
 	if (n.paused) return `paused · ${index}`;
-	if (outgoing.includes(n.id) && !voters.includes(n.id)) return `leaves · ${index}`;
-	if (outgoing.length > 0 && !outgoing.includes(n.id) && voters.includes(n.id)) return `joins · ${index}`;
-	if (learners.includes(n.id)) return `learns · ${index}`;
-	if (voters.length > 0 && !voters.includes(n.id)) return `no member · ${index}`;
-	return n.role === "leader" ? `leads · ${index}` : `votes · ${index}`;
+	if (outgoing.includes(n.id) && !voters.includes(n.id)) return `leaving · ${index}`;
+	if (outgoing.length > 0 && !outgoing.includes(n.id) && voters.includes(n.id)) return `joining · ${index}`;
+	if (learners.includes(n.id)) return `learner · ${index}`;
+	if (voters.length > 0 && !voters.includes(n.id)) return `not a member · ${index}`;
+	return n.role === "leader" ? `leader · ${index}` : `voter · ${index}`;
 }
 
 /** changes lists what the members' change can do about a server. */
@@ -139,8 +138,8 @@ function changes(n, view) {
 			intent: withoutType(a.intent) }));
 	const votes = votersOf(view).includes(n.id);
 	if (votes && view.group.config.voters.length > 1) {
-		doings.unshift({ type: "demote", text: "Demote", label: `Let ${n.name} only learn`,
-			why: list.find(a => a.type === "add").why, note: "It gives back its vote.",
+		doings.unshift({ type: "demote", text: "Demote", label: `Make ${n.name} a learner`,
+			why: list.find(a => a.type === "add").why, note: "It loses its vote.",
 			intent: { learn: [n.id] } });
 	}
 	return doings;

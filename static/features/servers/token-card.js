@@ -39,7 +39,7 @@ class TokenCard extends Card {
 
 	render({ source }) {
 		this.#address = source.uri.split("#")[0];
-		setText(this.find(".why"), source.why || "This source can only be watched.");
+		setText(this.find(".why"), source.why || "This cluster can only be watched.");
 		if (source.caps.length > 0 || source.kind !== "live") this.close();
 	}
 

@@ -3,12 +3,12 @@
 import { grouped, span, time } from "../../text/format.js";
 import { CLIENTS } from "./space-time-weave.js";
 
-const CLASS_TEXT = { heartbeat: "heartbeat", append: "entries", appendReply: "answer to entries",
-	preVote: "pre-vote asked", preVoteReply: "pre-vote answered", vote: "vote asked",
-	voteReply: "vote answered", snapshot: "snapshot", snapshotReply: "answer to a snapshot",
-	transfer: "hand-over: stand for election", read: "read: how far?", readReply: "read answered",
+const CLASS_TEXT = { heartbeat: "heartbeat", append: "entries", appendReply: "append reply",
+	preVote: "pre-vote request", preVoteReply: "pre-vote reply", vote: "vote request",
+	voteReply: "vote reply", snapshot: "snapshot", snapshotReply: "snapshot reply",
+	transfer: "hand-over request", read: "read index request", readReply: "read reply",
 	client: "a client's request", other: "message" };
-const DIED = ["", "lost", "cut", "its addressee is down", "dropped by hand", "the queue was full",
+const DIED = ["", "lost", "cut", "the receiver is down", "dropped by hand", "the queue was full",
 	"the connection was lost"];
 const THIN = ["", "Heartbeats are left out: there are too many. Zoom in to see them.",
 	"Heartbeats and answers are left out: there are too many. Zoom in to see them.",
@@ -26,7 +26,7 @@ function ofMark({ at, node, text }, nodes) {
 function ofMessage(m, nodes) {
 	const what = m.cls === "append"
 		? `${grouped(m.entries)} ${m.entries === 1 ? "entry" : "entries"}`
-		: m.beat && m.cls === "appendReply" ? "answer to a heartbeat" : CLASS_TEXT[m.cls];
+		: m.beat && m.cls === "appendReply" ? "heartbeat reply" : CLASS_TEXT[m.cls];
 	const said = m.yes ? ", yes" : m.no ? ", no" : "";
 	const term = m.term > 0 ? `, term ${m.term}` : "";
 	const fate = m.fate === "died" ? `; died: ${DIED[m.why] || "lost"}`
@@ -50,13 +50,11 @@ export function hint(cone, thin) {
 	if (cone) {
 		const { past, future, cut } = cone;
 		return `${grouped(past)} event${past === 1 ? "" : "s"} led to it, ${grouped(future)} `
-			+ `follow${future === 1 ? "s" : ""} from it${cut ? ", as far as was looked" : ""}. `
+			+ `follow${future === 1 ? "s" : ""} from it${cut ? ", in the part that was searched" : ""}. `
 			+ "Click elsewhere to deselect it.";
 	}
-	return THIN[thin] || "Click a message or a mark to see its causes and effects. Double-click "
-		+ "goes there.";
+	return THIN[thin] || "Click a message or a mark to see its causes and effects. Double-click to jump there.";
 }
 
 /** label is the diagram's own, for those who hear it. */
-export const label = ({ nodes, time: { at } }) => `${nodes.length} nodes at ${time(at)}: arrows `
-	+ "move in time, Shift and arrows go from mark to mark, plus and minus zoom, Enter goes there";
+export const label = ({ nodes, time: { at } }) => `${nodes.length} servers at ${time(at)}: arrow keys move in time, Shift and arrow keys move from mark to mark, plus and minus zoom, Enter jumps there";

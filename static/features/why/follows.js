@@ -32,7 +32,7 @@ const SINGLE = {
 	campaign: (act, view) => `${named(view, act.node)} asks the others for their votes.`,
 	transfer: (act, view) => (act.node
 		? `The leader is asked to hand over to ${named(view, act.node)}.`
-		: "The leader is asked to hand over to whoever is best."),
+		: "The leader is asked to hand over to the most up-to-date server."),
 	change: (act, view) => changed(act, view),
 	disk: act => act.text + ".",
 	clock: act => act.text + ".",
@@ -44,7 +44,7 @@ const ONE = {
 	release: "It continues.",
 	drop: "It is lost. Its sender only notices that no answer arrives.",
 	delay: "It arrives later, and others may overtake it.",
-	duplicate: "A copy travels beside it. Raft must handle both.",
+	duplicate: "A copy travels with it. Raft must cope with duplicates.",
 	deliver: "It arrives now.",
 };
 const MANY = {
@@ -52,7 +52,7 @@ const MANY = {
 	release: "They continue.",
 	drop: "They are lost. Their senders only notice that no answers arrive.",
 	delay: "They arrive later, and others may overtake them.",
-	duplicate: "Copies travel beside them. Raft must handle both.",
+	duplicate: "Copies travel with them. Raft must cope with duplicates.",
 	deliver: "They arrive now.",
 };
 
@@ -106,16 +106,16 @@ export function quorum(view) {
 	const voters = votersOf(view);
 	const up = voters.filter(id => runs(view, id));
 	if (view.group.config.outgoing.length > 0) {
-		return "While the members change, two majorities must agree.";
+		return "During a membership change, majorities of both the old and the new voters must agree.";
 	}
 	const [k, of, need] = [up.length, voters.length, most(voters.length)];
-	if (k < need) return `${k} of ${of} servers work, and ${need} are needed: nothing can be committed.`;
+	if (k < need) return `${k} of ${of} servers are running, and ${need} are needed: nothing can be committed.`;
 	const leader = leaderOf(view);
 	const near = leader ? up.filter(id => linked(view, leader.id, id)).length : k;
 	if (near < need) return `${leader.name} leads and reaches ${near} of ${of}: it cannot commit.`;
 	if (near < k) return `${leader.name} leads and reaches ${near} of ${of}: it can commit.`;
-	if (k === of) return `All ${of} are up; ${need} of them commit.`;
-	return `${k} of ${of} servers work, and ${need} are enough to elect a leader and to commit.`;
+	if (k === of) return `All ${of} servers are running; ${need} are enough to commit.`;
+	return `${k} of ${of} servers are running, and ${need} are enough to elect a leader and to commit.`;
 }
 
 function scattered(sides) {
@@ -126,7 +126,12 @@ function scattered(sides) {
 
 function side(view, s) {
 	const up = s.nodes.filter(id => runs(view, id));
-	const names = list(view, up.length > 0 ? up : s.nodes);
+	const ids = up.length > 0 ? up : s.nodes;
+	if (ids.length > MANY_NAMES) {
+		return s.can ? `The side with ${s.up} of ${s.of} servers can commit.`
+			: `The side with ${s.up} of ${s.of} servers cannot commit.`;
+	}
+	const names = list(view, ids);
 	return s.can ? `${names} (${s.up} of ${s.of} servers) can commit.`
 		: `${names} (${s.up} of ${s.of} servers) cannot commit.`;
 }
@@ -135,7 +140,7 @@ function changed({ vote, learn, remove }, view) {
 	const voters = votersOf(view);
 	const next = voters.filter(id => !remove.includes(id) && !learn.includes(id))
 		.concat(vote.filter(id => !voters.includes(id)));
-	const need = `With ${next.length} that vote, ${most(next.length)} must agree.`;
+	const need = `With ${next.length} voters, a majority is ${most(next.length)}.`;
 	if (vote.length > 0) {
 		return vote.length > 1 ? `${list(view, vote)} must catch up with the log first, then they vote. ${need}`
 			: `${list(view, vote)} must catch up with the log first, then it votes. ${need}`;
@@ -144,7 +149,7 @@ function changed({ vote, learn, remove }, view) {
 		return `${list(view, learn)} loses its vote and only copies the log. ${need}`;
 	}
 	if (learn.length > 0) {
-		return `${list(view, learn)} copies the log and has no vote, so the quorum stays the same.`;
+		return `${list(view, learn)} copies the log and has no vote, so the majority stays the same.`;
 	}
 	if (!remove.some(id => voters.includes(id))) return `${list(view, remove)} no longer receives the log.`;
 	return `${list(view, remove)} leaves as soon as that is committed. ${need}`;

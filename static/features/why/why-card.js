@@ -12,9 +12,9 @@ import { outage } from "./outage.js";
 /** What the words of the page mean, for those who have just come. */
 const WORDS = { title: "A term is a numbered period with one leader at most.", facts: [
 	{ text: "Each election begins a new term. A server that hears of a higher term moves on to it.", section: "5.1" },
-	{ text: "A quorum is a majority of the servers that vote: three of five.", section: "5.2" },
-	{ text: "When a quorum has saved a new entry of the leader, the leader commits it, and every entry before it. Committed entries are never lost.", section: "5.3" },
-	{ text: "With a pre-vote a server first asks whether it would win. Only then does it begin a new term.",
+	{ text: "A majority is more than half of the servers that vote: three of five.", section: "5.2" },
+	{ text: "When a majority has saved an entry from the leader’s current term, the leader commits it and every entry before it. Committed entries are never lost.", section: "5.3" },
+	{ text: "With pre-vote, a server first asks whether it would win, and begins a new term only if it would.",
 		section: "thesis 9.6" },
 ] };
 

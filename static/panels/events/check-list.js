@@ -16,15 +16,15 @@ export function verdict({ source }, { judged }) {
 		text: "Is there one order of all requests that explains what every client was told?" };
 	const { operations, at, evidence } = now;
 	const found = operations === 0 ? "" : now.verdict;
-	const text = operations === 0 ? "No client has been told anything yet."
-		: found === "open" ? `Up to ${time(at)} not all could be judged. ${now.text}`
+	const text = operations === 0 ? "No client has received an answer yet."
+		: found === "open" ? `Up to ${time(at)}, some requests could not be checked. ${now.text}`
 		: found !== "holds" ? now.text
 		: operations === 1 ? "One request was answered, and the answer can be explained."
-		: `Up to ${time(at)} one order of ${operations} requests explains all that clients were told.`;
+		: `Up to ${time(at)}, one order of the ${operations} requests explains every answer that the clients received.`;
 	const status = found === "holds" || found === "broken" ? found : "notObservable";
 	const word = SAID[found] ?? "";
 	return { status, sign: SIGNS[status], word, text, evidence,
-		said: word || (found ? "not all judged" : "not judged yet") };
+		said: word || (found ? "partly checked" : "not checked yet") };
 }
 
 class CheckList extends Panel {
@@ -33,7 +33,7 @@ class CheckList extends Panel {
 	build() {
 		fill(this, html`<p class="none">No checks yet.</p>
 			<div class="clients"><i aria-hidden="true"></i><div>
-				<b>Clients’ history is linearizable</b> <small>§8</small><p></p><ol></ol></div>
+				<b>The clients’ history is linearizable</b> <small>§8</small><p></p><ol></ol></div>
 				<em class="said" aria-live="polite"></em></div><ul></ul>`);
 		this.listen("click", ".because", b => this.intent("because", { of: "violation", text: b.value }));
 		this.listen("click", ".clients li button", b => {
@@ -48,7 +48,7 @@ class CheckList extends Panel {
 		this.find(".none").hidden = list.length > 0;
 		const items = pool(this.find("ul"), list.length, () => element(html`
 			<li><i aria-hidden="true"></i><div><b></b> <small></small><p></p>
-				<button type="button" class="because">Why is that?</button></div><em></em></li>`));
+				<button type="button" class="because">Explain</button></div><em></em></li>`));
 		list.forEach((check, i) => {
 			const item = items[i];
 			const what = broken.find(b => b.check === check.name);

@@ -7,8 +7,7 @@ import { clock, grouped, section, time, zone } from "../../text/format.js";
 const LATE = 8;  // rows from the end: what several nodes say at once is one row, a little back
 const NEAR = 48; // CSS pixels from the end within which the list goes on following it
 const AGAIN = 250; // milliseconds between two searches while time runs
-const HOW = "Words, S3, term:4, index:12. Enter goes to the one before, Shift and Enter to the "
-	+ "next one.";
+const HOW = "Search for words, S3, term:4 or index:12. Enter goes to the previous match, Shift+Enter to the next.";
 
 class EventList extends Panel {
 	#rows = new Map();
@@ -63,7 +62,7 @@ class EventList extends Panel {
 		this.find(".none").hidden = rows.length > 0;
 		setText(this.find(".none"), this.#found ? this.#page.hidden.size > 0
 			? "No visible event matches. Hidden events are not searched."
-			: "No event of this run matches."
+			: "No event in this run matches."
 			: view.source.looked ? "Nothing has changed since this page connected."
 			: view.source.kind === "live" ? "Only heartbeats since this page connected."
 				: "Nothing has happened yet.");
@@ -141,7 +140,7 @@ class EventList extends Panel {
 		setAttr(button, "aria-current", row.current ? "true" : null);
 		setAttr(button, "data-later", row.at > this.#view.time.at);
 		const text = row.also ? `${row.text} (${row.also} too)` : row.text;
-		setText(button.querySelector(".text"), row.times > 1 ? `${text} ×${row.times}` : text);
+		setText(button.querySelector(".text"), row.times > 1 ? `${text} (${row.times} times)` : text);
 		button.tabIndex = row.current || (this.#current < 0 && place === 0) ? 0 : -1;
 	}
 

@@ -15,10 +15,10 @@ const IN_ADDRESS = [["delayMicros", "delay", 1000], ["jitterMicros", "jitter", 1
 // What can be switched on by itself; what it sets, and how one sees that it is on.
 const FAULTS = [
 	{ name: "slow", text: "Slow", note: "100 ms more each way", set: { delayMicros: 108000 } },
-	{ name: "jitter", text: "Uneven", note: "up to 80 ms more, at random",
+	{ name: "jitter", text: "Jitter", note: "up to 80 ms more, at random",
 		set: { jitterMicros: 80000 } },
 	{ name: "loss", text: "Lossy", note: "one message in four is lost", set: { loss: 250000 } },
-	{ name: "duplicate", text: "Doubling", note: "one in three arrives twice",
+	{ name: "duplicate", text: "Duplicates", note: "one in three arrives twice",
 		set: { duplicate: 333333 } },
 	{ name: "reorder", text: "Out of order", note: "one in three is overtaken",
 		set: { reorder: 333333 } },
@@ -39,11 +39,11 @@ class LinkMenu extends Card {
 		fill(this, html`
 			<header><b class="name"></b><span class="pick"><select aria-label="The other end"></select></span>
 				<button type="button" class="close" aria-label="Close">${icon("close")}</button></header>
-			<div class="segments ways" role="group" aria-label="Which way">${WAYS.map(w => html`
+			<div class="segments ways" role="group" aria-label="Direction">${WAYS.map(w => html`
 				<button type="button" data-way="${w}"></button>`)}</div>
 			<div class="items"></div>
 			<p class="shared"></p>
-			<button type="button" class="because">Why is that?</button>`);
+			<button type="button" class="because">Explain</button>`);
 		this.listen("click", "[data-way]", b => {
 			this.#way = b.dataset.way;
 			this.render(this.#view);

@@ -32,7 +32,7 @@ class LogPanel extends Panel {
 			<header><h2>Logs</h2><p class="what"></p><p class="held"></p>
 				<button type="button" class="follow" hidden>Follow the newest committed entry</button></header>
 			<div class="sheet">
-				<div class="map" role="slider" tabindex="0" aria-label="Window on the log"
+				<div class="map" role="slider" tabindex="0" aria-label="Visible part of the log"
 					aria-valuemin="1"><div class="ribbon"></div><div class="window"></div></div>
 				<div class="indexes" aria-hidden="true"></div>
 				<div class="rows" role="list"></div>

@@ -8,7 +8,7 @@ import { grouped, span, standing, termColour, termLap } from "../../text/format.
 
 const NAME = 96;  // CSS pixels of a variable's name
 const WIDE = 64;   // and of a node's column, at least
-const STATES = { probe: "asks", replicate: "streams", snapshot: "snapshot" };
+const STATES = { probe: "probing", replicate: "streaming", snapshot: "snapshot" };
 
 const number = (n, key) => (n.known ? grouped(n[key]) : "?");
 const told = (n, key) => (n.untold ? "?" : number(n, key));
@@ -18,30 +18,30 @@ const named = (nodes, id) => nodes.find(o => o.id === id)?.name ?? (id ? "S" + i
 export const VARIABLES = [
 	{ name: "Role", text: n => standing(n), title: n => n.down },
 	{ name: "Follows", text: (n, nodes) => (n.role === "leader" ? "itself" : named(nodes, n.leader)),
-		hint: "The leader it knows of" },
+		hint: "The leader that it follows" },
 	{ name: "Term", text: n => number(n, "term"), of: n => n.term, term: n => n.term },
 	{ name: "Voted for", text: (n, nodes) => named(nodes, n.votedFor) },
 	{ name: "Committed", text: n => told(n, "commitIndex"), of: n => (n.untold ? NaN : n.commitIndex) },
 	{ name: "Applied", text: n => told(n, "lastApplied"), of: n => (n.untold ? NaN : n.lastApplied) },
-	{ name: "Log to", text: n => number(n, "lastIndex"), of: n => n.lastIndex },
-	{ name: "Its term", text: n => (n.lastIndex === 0 ? "–" : n.lastTerm > 0 ? number(n, "lastTerm") : "?"),
+	{ name: "Last entry", text: n => number(n, "lastIndex"), of: n => n.lastIndex },
+	{ name: "Last term", text: n => (n.lastIndex === 0 ? "–" : n.lastTerm > 0 ? number(n, "lastTerm") : "?"),
 		of: n => (n.lastIndex > 0 && n.lastTerm === 0 ? NaN : n.lastTerm), // it may not be known
 		hint: "The term of the last entry" },
-	{ name: "On disk to", text: n => number(n, "savedIndex"), of: n => n.savedIndex },
+	{ name: "Saved up to", text: n => number(n, "savedIndex"), of: n => n.savedIndex },
 	{ name: "Snapshot", text: n => (n.snapshotIndex > 0 ? "≤ " + grouped(n.snapshotIndex) : "–") },
 	{ name: "Match index", text: n => (n.seen ? grouped(n.seen.match) : "–"),
-		hint: "What the leader knows that it has saved" },
+		hint: "The last entry that the leader knows it has saved" },
 	{ name: "Next index", text: n => (n.seen ? grouped(n.seen.next) : "–"),
-		hint: "The entry that the leader sends it next" },
-	{ name: "Leader", text: n => (n.seen ? STATES[n.seen.state] ?? n.seen.state : "–"),
-		hint: "How the leader sends to it" },
+		hint: "The next entry that the leader will send it" },
+	{ name: "Replication", text: n => (n.seen ? STATES[n.seen.state] ?? n.seen.state : "–"),
+		hint: "How the leader is replicating to it" },
 	{ name: "Clock", text: n => (n.skewMicros ? (n.skewMicros > 0 ? "+" : "−")
-		+ span(Math.abs(n.skewMicros)) : n.drift ? n.drift + " ppm" : "right"),
+		+ span(Math.abs(n.skewMicros)) : n.drift ? n.drift + " ppm" : "correct"),
 		when: nodes => nodes.some(n => n.skewMicros || n.drift) },
-	{ name: "Lease", text: n => (n.leaseMicros ? span(n.leaseMicros) : n.leaseMicros === 0 ? "over" : "–"),
+	{ name: "Lease", text: n => (n.leaseMicros ? span(n.leaseMicros) : n.leaseMicros === 0 ? "expired" : "–"),
 		when: nodes => nodes.some(n => n.leaseMicros >= 0),
 		hint: "How long it may answer reads without asking the others" },
-	{ name: "Disk", text: n => (n.diskMicros ? "+" + span(n.diskMicros) : "as it should"),
+	{ name: "Disk", text: n => (n.diskMicros ? "+" + span(n.diskMicros) : "normal"),
 		when: nodes => nodes.some(n => n.diskMicros) },
 	{ name: "Store", text: n => n.store || "–" },
 ];
@@ -69,11 +69,11 @@ class NodeTable extends Panel {
 	build() {
 		fill(this, html`
 			<p class="bears"><b></b><span></span></p>
-			<div class="scroll" tabindex="0" role="region" aria-label="Nodes and their variables"
+			<div class="scroll" tabindex="0" role="region" aria-label="Servers and their variables"
 				><table class="values"><thead></thead><tbody></tbody></table></div>
 			<div class="foot"><p class="group"></p><button type="button" class="turn">swap rows and columns</button>
 			</div>
-			<section><h3>The leader, as each node sees it</h3><p class="two" hidden></p>
+			<section><h3>The leader, as each server sees it</h3><p class="two" hidden></p>
 				<div class="scroll"><table class="camps"><thead></thead><tbody></tbody></table></div></section>`);
 		this.listen("click", ".name", b => this.intent("select", { node: Number(b.dataset.node) }));
 		this.listen("click", ".more", b => this.intent("menu", { node: Number(b.dataset.node) }));
@@ -141,7 +141,7 @@ class NodeTable extends Panel {
 		setText(p.firstElementChild, more < 0 ? "✗" : more + (least ? "+" : ""));
 		setText(p.lastElementChild, text);
 		setAttr(p, "title", critical.length > 0
-			? `Needed, each of them: ${critical.map(id => "S" + id).join(", ")}` : null);
+			? `These must not fail: ${critical.map(id => "S" + id).join(", ")}` : null);
 	}
 
 	#title(cell, of, leader) {
@@ -178,7 +178,7 @@ class NodeTable extends Panel {
 		const how = differs(variable, node, leader);
 		setAttr(cell, "data-differs", how !== "");
 		setText(by, how);
-		setAttr(cell, "title", variable.title?.(node) || (how ? `The leader's is another: ${how}` : null));
+		setAttr(cell, "title", variable.title?.(node) || (how ? `Difference from the leader: ${how}` : null));
 	}
 
 	#camps({ camps, nodes }) {
@@ -186,7 +186,7 @@ class NodeTable extends Panel {
 		const lead = camps.filter(c => c.leads);
 		const two = this.find(".two");
 		two.hidden = lead.length < 2;
-		setText(two, lead.length < 2 ? "" : `${lead.length} nodes think that they lead: `
+		setText(two, lead.length < 2 ? "" : `${lead.length} servers believe that they are the leader: `
 			+ lead.map(c => `${named(nodes, c.leader)} in term ${c.term}`).join(", ")
 			+ ". Only the highest term can still commit.");
 		const head = pool(this.find(".camps thead"), 1, () => document.createElement("tr"))[0];
@@ -196,7 +196,7 @@ class NodeTable extends Panel {
 			const [who, how] = tops[i + 1].children;
 			setAttr(tops[i + 1], "data-stale", c.stale);
 			setText(who, c.leader ? named(nodes, c.leader) : "nobody");
-			setText(how, `term ${c.term}${c.stale ? ", overtaken" : c.leader && !c.leads
+			setText(how, `term ${c.term}${c.stale ? ", outdated" : c.leader && !c.leads
 				? ", does not lead" : ""}`);
 		});
 		const rows = pool(this.find(".camps tbody"), nodes.length, () => element(html`<tr>
@@ -215,7 +215,7 @@ class NodeTable extends Panel {
 		if (cell.dataset.is === is) return;
 		cell.dataset.is = is;
 		fill(cell, is === "leads" ? html`${icon("leader")}<span class="unseen">leads</span>`
-			: is ? html`<i>●</i><span class="unseen">believes that it leads</span>` : html``);
+			: is ? html`<i>●</i><span class="unseen">follows it</span>` : html``);
 	}
 }
 

@@ -10,7 +10,7 @@ const BUTTONS = [
 	{ act: "back", icon: "back", text: "One step back", key: "←" },
 	{ act: "toggle", icon: "play", text: "Play", key: "Space", filled: true },
 	{ act: "on", icon: "on", text: "One step forward", key: "→" },
-	{ act: "now", icon: "toNow", text: "To now", key: "End" },
+	{ act: "now", icon: "toNow", text: "Jump to now", key: "End" },
 ];
 
 // Both lists offer it: a phone shows the speeds alone.
@@ -21,7 +21,7 @@ const RUN = html`<optgroup label="Run until">${Object.entries(UNTIL).map(([what,
 const STEPS = ["event", "message", "change"];
 const BY = STEPS.map(by => html`<option value="${by}">${by}</option>`);
 
-const AUTO = "Fast while there are only heartbeats, slow when something happens";
+const AUTO = "Fast while only heartbeats are sent, slow when something happens";
 
 class TransportBar extends Panel {
 	#time = { start: 0 };
@@ -44,7 +44,7 @@ class TransportBar extends Panel {
 						<optgroup label="Step by">${BY}</optgroup>${RUN}</select></label>
 				<output></output>
 				<label class="pick unit"><span class="unseen">Step by</span>
-					<select class="by" title="What a step is, and what to run to">
+					<select class="by" title="Step size, and where to stop">
 						${BY}${RUN}</select></label>
 			</div>`);
 		this.listen("click", "[data-act]", b => this.#press(b.dataset.act));
@@ -131,7 +131,7 @@ class TransportBar extends Panel {
 		if (!STEPS.includes(by)) return false;
 		this.#by = this.find(".by").value = by;
 		this.#show(this.#time.speed, this.#time.auto);
-		this.intent("say", { text: `A step is one ${by} now.` });
+		this.intent("say", { text: `Each step is now one ${by}.` });
 		return true;
 	}
 
