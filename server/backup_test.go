@@ -172,7 +172,7 @@ func (c *cluster) values() map[string]string {
 func TestALedgerIsRestored(t *testing.T) {
 	t.Parallel()
 	ledger := func(cfg *server.Config) { cfg.Machine, cfg.RetainBytes = "ledger", 20_000 }
-	c := newCluster(t, 1, ledger)
+	c := newGrowingCluster(t, ledger)
 	c.leader()
 	appended := func(n int) (last answer) {
 		for i := range n {

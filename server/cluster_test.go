@@ -21,7 +21,7 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// patience bounds every wait for a state; it is reached only when something is broken.
+// patience is how long a wait may go without progress; it is reached only when something is broken.
 const patience = 30 * time.Second
 
 // cluster is servers in one process, on loopback, each with a directory of its own.
@@ -35,15 +35,28 @@ type cluster struct {
 	listen  map[raft.NodeID]net.Listener
 	joined  []raft.NodeID // who came later; the others know nothing of it
 	ran     map[raft.NodeID]bool
+	grows   bool // it starts with one server, and others will join
 }
 
 // newCluster makes a cluster of n servers and starts all of them.
 func newCluster(t testing.TB, n int, adjust func(*server.Config)) *cluster {
 	t.Helper()
+	return startCluster(t, n, false, adjust)
+}
+
+// newGrowingCluster starts one server that others will join. It has the timeouts of a larger
+// cluster: with those of a single server it would step down whenever a reply took 30 ms.
+func newGrowingCluster(t testing.TB, adjust func(*server.Config)) *cluster {
+	t.Helper()
+	return startCluster(t, 1, true, adjust)
+}
+
+func startCluster(t testing.TB, n int, grows bool, adjust func(*server.Config)) *cluster {
+	t.Helper()
 	c := &cluster{t: t, dir: t.TempDir(), members: map[raft.NodeID]string{},
 		uuid: uuid.MustParse("6f3b2c1a-0d4e-4f5a-8b6c-7d8e9fa0b1c2"), adjust: adjust,
 		servers: map[raft.NodeID]*server.Server{}, listen: map[raft.NodeID]net.Listener{},
-		ran: map[raft.NodeID]bool{}}
+		ran: map[raft.NodeID]bool{}, grows: grows}
 	for i := range n {
 		c.listenFor(raft.NodeID(i + 1))
 	}
@@ -71,7 +84,7 @@ func (c *cluster) config(id raft.NodeID) server.Config {
 	timing := raft.DefaultConfig()
 	timing.ElectionMin, timing.ElectionMax = 300*raft.Millisecond, 600*raft.Millisecond
 	timing.Heartbeat = 40 * raft.Millisecond
-	if len(c.members) == 1 { // it waits for nobody
+	if c.alone() { // it waits for nobody
 		timing.ElectionMin, timing.ElectionMax = 30*raft.Millisecond, 60*raft.Millisecond
 		timing.Heartbeat = 10 * raft.Millisecond
 	}
@@ -85,11 +98,17 @@ func (c *cluster) config(id raft.NodeID) server.Config {
 	cfg := server.Config{ID: id, Members: began, Joined: joined, Cluster: c.uuid, Secret: "members only",
 		Token: "a token", Dir: filepath.Join(c.dir, id.String()), Raft: timing,
 		New: !c.ran[id], Log: slog.New(slog.NewTextHandler(io.Discard, nil))}
+	if _, bench := c.t.(*testing.B); !bench {
+		cfg.Clock = serverClock().now
+	}
 	if c.adjust != nil {
 		c.adjust(&cfg)
 	}
 	return cfg
 }
+
+// alone reports whether the cluster has one server, and will never have more.
+func (c *cluster) alone() bool { return len(c.members) == 1 && !c.grows }
 
 // build gives a server that is not started, with a port that is open.
 func (c *cluster) build(id raft.NodeID) *server.Server {
@@ -125,6 +144,9 @@ func (c *cluster) start(id raft.NodeID) *server.Server {
 // join starts a server that was not there at the beginning, with nothing.
 func (c *cluster) join(id raft.NodeID) *server.Server {
 	c.t.Helper()
+	if c.alone() {
+		c.t.Fatal("a server joins a single one: start that with newGrowingCluster")
+	}
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		c.t.Fatal(err)
@@ -162,17 +184,30 @@ func (c *cluster) until(what string, so func() bool) {
 	until(c.t, what, so)
 }
 
+// until waits for a state that is one step away. For more work use untilDone.
 func until(t testing.TB, what string, so func() bool) {
 	t.Helper()
-	tick := time.NewTicker(2 * time.Millisecond)
-	defer tick.Stop()
-	end := time.After(patience)
-	for !so() {
-		select {
-		case <-tick.C:
-		case <-end:
-			t.Fatalf("waited in vain until %s", what)
+	untilDone(t, what, func() int { return 0 }, so)
+}
+
+// untilDone waits for work whose duration depends on the machine. It fails only when progress has
+// not changed for the length of patience, so progress must be finite. Without progress it polls less
+// and less often, to leave the processors to the servers.
+func untilDone(t testing.TB, what string, progress func() int, done func() bool) {
+	t.Helper()
+	for last, since := progress(), time.Now(); ; {
+		stalled := time.Since(since) // before the poll, which may itself take long
+		if done() {
+			return
 		}
+		if now := progress(); now != last {
+			last, since = now, time.Now()
+			continue
+		}
+		if stalled > patience {
+			t.Fatalf("waited in vain until %s: no progress for %v", what, patience)
+		}
+		time.Sleep(min(2*time.Millisecond+stalled/16, 100*time.Millisecond))
 	}
 }
 

@@ -40,7 +40,9 @@ func TestEachServerProposesAndReads(t *testing.T) {
 
 func TestAProposalWithoutALeaderIsRefused(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, 3, nil)
+	// Timeout bounds the wait for a leader. A deadline of the context could expire before the server
+	// has seen the proposal, and then its outcome would be unknown.
+	c := newCluster(t, 3, func(cfg *server.Config) { cfg.Timeout = 50 * time.Millisecond })
 	leader := c.leader()
 	for id := range c.members {
 		if id != leader {
@@ -48,9 +50,7 @@ func TestAProposalWithoutALeaderIsRefused(t *testing.T) {
 		}
 	}
 	c.until("the leader steps down", func() bool { return c.servers[leader].Status().Leader == 0 })
-	ctx, cancel := context.WithTimeout(context.Background(), 50*time.Millisecond)
-	defer cancel()
-	_, _, err := c.servers[leader].Propose(ctx, []byte("x"))
+	_, _, err := c.servers[leader].Propose(t.Context(), []byte("x"))
 	var p *server.Problem
 	if !errors.As(err, &p) || p.Status != http.StatusServiceUnavailable || !p.Retry {
 		t.Errorf("the error is %+v, want 503 that may be repeated", err)

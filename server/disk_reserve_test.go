@@ -178,8 +178,12 @@ func TestDeletesMakeRoomOnFullDisks(t *testing.T) {
 			for id, disk := range disks {
 				disk.Room(disk.Used() + room + int(id)<<18)
 			}
-			c.until("no majority has room", func() bool { // the third has no use for its own
-				return f.write() == "diskFull" && f.full() > 1
+			limit := f.kept + 2*(room+8<<20)/len(f.value) // twice the free space and the reserve
+			untilDone(t, "no majority has room", func() int { return f.kept }, func() bool {
+				if f.kept > limit {
+					t.Fatalf("%d writes were accepted, more than the disks can hold", f.kept)
+				}
+				return f.write() == "diskFull" && f.full() > 1 // the third has no use for its own
 			})
 			for id := range disks {
 				c.shutdown(id)
@@ -191,8 +195,10 @@ func TestDeletesMakeRoomOnFullDisks(t *testing.T) {
 			for ; gone < f.kept*3/4; gone++ {
 				f.remove(gone)
 			}
-			c.until("writes are taken again", func() bool {
-				if f.write() == "" {
+			untilDone(t, "writes are taken again", func() int { return gone }, func() bool {
+				// The servers must write snapshots now. Large writes that they can only refuse would
+				// take the processors from that.
+				if f.full() < 2 && f.write() == "" {
 					return true
 				}
 				if gone < f.kept { // it was not enough

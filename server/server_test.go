@@ -24,7 +24,8 @@ func TestMain(m *testing.M) {
 	if err := flag.Set("test.parallel", "6"); err != nil {
 		panic(err)
 	}
-	goleak.VerifyTestMain(m)
+	goleak.VerifyTestMain(m, goleak.IgnoreAnyFunction(
+		"github.com/raftarium/raftarium/server_test.(*processClock).run"))
 }
 
 // applied reports whether a server has applied what an answer's header names.
