@@ -39,8 +39,8 @@ func TestEachMessageIsToldInWords(t *testing.T) {
 			Entries: []tap.Entry{{Term: 4, Index: 10, Size: 5}}},
 			"entry 10 of term 4, after entry 9 of term 3; committed up to entry 9"},
 		{tap.Message{Type: tap.AppResp, Term: 4, Index: 10},
-			"yes: I have saved the same log up to entry 10"},
-		{tap.Message{Type: tap.AppResp, Term: 5}, "no: the message is of an earlier term"},
+			"yes: my saved log matches yours up to entry 10"},
+		{tap.Message{Type: tap.AppResp, Term: 5}, "no: the message is from an earlier term"},
 		{tap.Message{Type: tap.Heartbeat, Term: 4, Commit: 10},
 			"heartbeat, committed up to entry 10"},
 		{tap.Message{Type: tap.HeartbeatResp, Term: 4}, "yes"},
@@ -127,7 +127,7 @@ func TestThePageSaysWhyAMemberIsSilent(t *testing.T) {
 			return strings.Contains(why, want)
 		})
 	}
-	says("S3 does not answer: nothing listens at its address.")
+	says("S3 does not answer: nothing is listening at its address.")
 	m.set(1, true, follower(2, 1, 2, 8))
 	says("S2 does not answer: it takes too long.")
 	m.set(1, false, follower(2, 1, 2, 8))

@@ -69,7 +69,7 @@ func TestAnElectionIsToldAsItWasFound(t *testing.T) {
 	v.take(p.lose(1))
 	v.take(p.find(leader(2, 3, 9, 8, 9, 8)))
 	want := []string{"S1 has voted for S1 in term 2", "S1 leads term 2", "S2 has voted for S1 in term 2",
-		"S2 follows S1 in term 2", "S1 has gone silent: it may run or not",
+		"S2 follows S1 in term 2", "S1 is not responding: it may or may not be running",
 		"S2 has voted for S2 in term 3", "S2 leads term 3"}
 	if fmt.Sprint(v.lines) != fmt.Sprint(want) {
 		t.Errorf("people read\n%q\nand not\n%q", v.lines, want)

@@ -259,7 +259,7 @@ func TestClassesHaveBounds(t *testing.T) {
 		}
 		late := s.open("late?present")
 		late.say(`{"token":"please"}`)
-		late.ends(websocket.StatusTryAgainLater, "there are 16 classes already; end one first")
+		late.ends(websocket.StatusTryAgainLater, "there are already 16 classes; end one first")
 		for range mostPupils {
 			s.open("class-1").hears(`{}`)
 		}

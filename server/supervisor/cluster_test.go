@@ -441,7 +441,8 @@ func TestWithoutANodeClientsAreTold(t *testing.T) {
 	if status != http.StatusOK || !strings.Contains(body, `raftarium_up{node="S2"} 0`) {
 		t.Errorf("with no node at all the metrics are %d %q", status, body)
 	}
-	if why := v.act(trace.Command{Kind: trace.CommandPropose, Key: "x"}); why != "no node is up" {
+	if why := v.act(trace.Command{Kind: trace.CommandPropose, Key: "x"}); why != "no server is "+
+		"running" {
 		t.Errorf("a viewer's write with no node at all: %q", why)
 	}
 }

@@ -55,7 +55,7 @@ func TestAMemoryNodeThatWasKilledIsSucceeded(t *testing.T) {
 	p.says("S2 was killed by the page and has lost its data, which was in memory")
 	v.must(trace.Command{Kind: trace.CommandRestart, Node: 2})
 	v.voters(1, 3, 4)
-	p.says("S2 was removed for good by the page; S4 starts with an empty store")
+	p.says("S2 was permanently removed by the page; S4 starts with an empty store")
 	p.says("S4 has caught up and has replaced S2 as a voter")
 	v.until("viewers are told as well", func() bool {
 		return slices.ContainsFunc(v.events, func(ev trace.Event) bool {
@@ -141,8 +141,8 @@ func TestWithoutAQuorumASuccessorWaits(t *testing.T) {
 	v.leader(0)
 	v.must(trace.Command{Kind: trace.CommandKill, Node: 1})
 	v.must(trace.Command{Kind: trace.CommandRestart, Node: 1})
-	p.says("S3 cannot replace S1 yet: no node leads; 1 of 2 voters are up, and 2 are needed")
-	if n := strings.Count(p.stdout.String(), "no node leads"); n > 2 {
+	p.says("S3 cannot replace S1 yet: there is no leader; 1 of 2 voters are up, and 2 are needed")
+	if n := strings.Count(p.stdout.String(), "there is no leader;"); n > 2 {
 		t.Errorf("it says so %d times", n)
 	}
 }
@@ -216,7 +216,7 @@ func TestTheOnlyNodeIsNotWiped(t *testing.T) {
 	v.leader(0)
 	p.put("x", "kept")
 	if why := v.act(trace.Command{Kind: trace.CommandWipe, Node: 1}); !strings.Contains(why,
-		"S1 is the only node") {
+		"S1 is the only server") {
 		t.Errorf("a wipe of the only node: %q", why)
 	}
 	p.holds("x", "kept")

@@ -53,7 +53,7 @@ func TestAnElectionWithoutRefusalsNamesNone(t *testing.T) {
 		j.noted(&n)
 	}
 	wrote(t, out, `"an election ended without a majority" node=S1 `+
-		`why="it did not hear from a leader within the time-out" votes=1 noAnswer="S2, S3"`)
+		`why="it did not hear from a leader within the timeout" votes=1 noAnswer="S2, S3"`)
 }
 
 func TestTheLogTellsWhoLeadsAndWhy(t *testing.T) {
@@ -78,10 +78,10 @@ func TestTheLogTellsWhoLeadsAndWhy(t *testing.T) {
 	j.following(3, 5)
 	j.following(3, 5)
 	wrote(t, out,
-		`"an election ended without a majority" node=S1 why="it did not hear from a leader within the time-out" `+
+		`"an election ended without a majority" node=S1 why="it did not hear from a leader within the timeout" `+
 			`votes=1 refused="S2: the candidate's log is shorter" noAnswer=S3`,
-		`"this server leads" node=S1 term=4 votes=2 why="it did not hear from a leader within the time-out"`,
-		`"this server no longer leads" node=S1 term=4 why="it did not hear from a majority within a time-out"`,
+		`"this server leads" node=S1 term=4 votes=2 why="it did not hear from a leader within the timeout"`,
+		`"this server no longer leads" node=S1 term=4 why="it did not hear from a majority within a timeout"`,
 		`"another server leads" node=S1 leader=S3 term=5`)
 	metrics, err := j.meter.Registry.Gather()
 	if err != nil {
