@@ -8,6 +8,7 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
 	"github.com/raftarium/raftarium/viz/panel"
+	"github.com/raftarium/raftarium/viz/scene"
 )
 
 const (
@@ -83,7 +84,7 @@ func (g *Game) fill(in *panel.Input) {
 	*in = panel.Input{Connected: g.connected, Retrying: g.retrying, Error: g.failed,
 		Book: g.book(), Answers: answers, Branches: g.listBranches(in.Branches[:0]),
 		Selected: g.selected, Event: g.event, Chosen: g.chosen, LogFrom: g.logFrom,
-		Hidden: uint32(g.view.Hidden), Scale: g.view.Scale}
+		Hidden: uint32(g.view.Hidden &^ scene.HideParts), Scale: g.view.Scale}
 	g.board.places, g.board.sides = g.board.places[:0], g.board.sides[:0]
 	for _, p := range g.picture.Places {
 		g.board.places = append(g.board.places, panel.Place{ID: p.ID, X: p.X, Y: p.Y, R: p.R})

@@ -8,7 +8,6 @@ import (
 	"github.com/raftarium/raftarium/viz/panel"
 	"github.com/raftarium/raftarium/viz/player"
 	"github.com/raftarium/raftarium/viz/scene"
-	"github.com/raftarium/raftarium/viz/theme"
 )
 
 const (
@@ -21,8 +20,8 @@ type film struct {
 	moments []player.Moment
 	cursor  *world.Cursor
 	picture scene.Picture
-	theme   theme.Theme
-	hidden  scene.Hidden
+	view    scene.View // what all frames have in common
+	frame   raft.Time  // how long each is shown
 }
 
 // beginFilm plans a film of the run that is shown, from one moment to another at the speed shown.
@@ -31,7 +30,8 @@ type film struct {
 func (g *Game) beginFilm(from, to, frame raft.Time, last bool) []byte {
 	p := g.player
 	frame = max(frame, filmLeast)
-	f := &film{cursor: p.Line().Cursor(), theme: g.view.Theme, hidden: g.view.Hidden}
+	f := &film{cursor: p.Line().Cursor(), frame: frame, view: scene.View{Scale: 1, Playing: true,
+		Theme: g.view.Theme, Hidden: g.view.Hidden, Layout: g.view.Layout, Bodies: p.Bodies()}}
 	if last {
 		f.moments = p.RetraceLast(to, min(from, filmMost*frame), frame)
 	} else {
@@ -73,8 +73,9 @@ func (g *Game) drawFilm(k int64, width, height float32) string {
 	}
 	m := f.moments[k]
 	f.cursor.Forward(m.At)
-	v := scene.View{Width: side(width), Height: side(height), Scale: 1, Theme: f.theme,
-		Now: m.At, Speed: m.Speed, Playing: true, Hidden: f.hidden}
+	v := f.view
+	v.Width, v.Height = side(width), side(height)
+	v.Now, v.Speed, v.Wall = m.At, m.Speed, raft.Time(k+1)*f.frame
 	scene.Build(&f.picture, f.cursor.State(), v)
 	return scene.SVG(&f.picture)
 }

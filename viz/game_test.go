@@ -329,6 +329,7 @@ func TestWriteReachesTheLog(t *testing.T) {
 func TestStillPageAsksForNoFrame(t *testing.T) {
 	p := running(t)
 	p.must(input.Intent{Type: input.Hold})
+	p.until("the end of all transitions", func() bool { return !p.game.picture.Animating() })
 	p.frames(10)
 	views := len(p.views)
 	if p.frame(); p.wakes != 0 || len(p.views) != views {

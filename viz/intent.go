@@ -105,7 +105,19 @@ func (g *Game) show(in input.Intent) (why string, known bool) {
 		}
 		g.reader.Use(t)
 	case input.Filter:
-		g.view.Hidden = hidden(in.Text)
+		g.view.Hidden = scene.ParseHidden(in.Text)
+	case input.Layout:
+		layout, err := scene.ParseLayout(in.Text)
+		if err != nil {
+			return err.Error(), true
+		}
+		g.view.Layout = layout
+	case input.Spotlight:
+		spotlight, err := scene.ParseSpotlight(in.Text)
+		if err != nil {
+			return err.Error(), true
+		}
+		g.view.Spotlight = spotlight
 	case input.Branch:
 		return g.chooseBranch(whole(in.A)), true
 	case input.Focus:
@@ -188,6 +200,9 @@ func (g *Game) play(in input.Intent) (why string) {
 		why = reason(p.SeekTime(raft.Time(whole(in.A))))
 	case input.PlayTo:
 		why = reason(p.PlayTo(raft.Time(whole(in.A))))
+	case input.Captions:
+		p.SetCaptions(captionTimes(in.Text))
+		return ""
 	case input.Now:
 		p.Now()
 	case input.Step:
@@ -204,6 +219,16 @@ func (g *Game) play(in input.Intent) (why string) {
 		g.letGoOfMessage()
 	}
 	return why
+}
+
+// captionTimes parses a comma-separated list of microseconds, and skips malformed items.
+func captionTimes(text string) (times []raft.Time) {
+	for item := range strings.SplitSeq(text, ",") {
+		if t, err := strconv.ParseInt(item, 10, 64); err == nil {
+			times = append(times, raft.Time(t))
+		}
+	}
+	return times
 }
 
 // pace sets the speed, or leaves it to what happens.
@@ -232,19 +257,4 @@ func whole(f float64) int64 {
 		return 0
 	}
 	return int64(min(f, 1<<53))
-}
-
-// hidden reads the classes of message that are not drawn. What is no class hides nothing.
-func hidden(text string) (h scene.Hidden) {
-	for name := range strings.SplitSeq(text, ",") {
-		if name == "client" {
-			h |= scene.HideClients
-		}
-		for c := trace.ClassHeartbeat; c <= trace.ClassOther; c++ {
-			if c.String() == name {
-				h |= scene.Hide(c)
-			}
-		}
-	}
-	return h
 }

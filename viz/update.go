@@ -68,8 +68,10 @@ var nothing trace.State
 // compose makes the picture.
 func (g *Game) compose() {
 	v := &g.view
+	v.Wall, v.Bodies = g.now, nil
 	if p := g.player; p != nil {
 		c := p.Clock()
+		v.Bodies = p.Bodies()
 		v.Now, v.Speed = c.At, c.Speed
 		v.Playing = c.Playing && !c.Frozen
 	}
@@ -98,7 +100,8 @@ func (g *Game) target(id raft.NodeID) scene.Target {
 
 // moving reports whether the next frame will differ from this one by itself.
 func (g *Game) moving() bool {
-	if g.closer.goal > 0 || g.reader.Waiting(g.now) || g.board.due || len(g.heard) > 0 {
+	if g.closer.goal > 0 || g.reader.Waiting(g.now) || g.board.due || len(g.heard) > 0 ||
+		g.picture.Animating() {
 		return true
 	}
 	return g.next != nil || g.player != nil && g.player.Moving()

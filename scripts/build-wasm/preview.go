@@ -76,6 +76,7 @@ func (p *previewer) cluster(uri string, moments []raft.Time) (best scene.Picture
 		return best, err
 	}
 	state, checker := &trace.State{}, check.New(run.Header())
+	bodies := &trace.Bodies{}
 	for _, at := range moments {
 		for reached := raft.Time(-1); reached < at; {
 			var evs []trace.Event
@@ -83,14 +84,14 @@ func (p *previewer) cluster(uri string, moments []raft.Time) (best scene.Picture
 				return best, err
 			}
 			for i := range evs {
-				world.Apply(state, nil, &evs[i])
+				world.Apply(state, bodies, &evs[i])
 				for _, v := range checker.Observe(&evs[i]) {
 					world.Apply(state, nil, &trace.Event{At: evs[i].At, Body: v})
 				}
 			}
 		}
 		state.At = max(state.At, at)
-		if pic := p.draw(state); len(pic.Shapes) >= len(best.Shapes) {
+		if pic := p.draw(state, bodies); len(pic.Shapes) >= len(best.Shapes) {
 			best = pic
 		}
 	}
@@ -99,9 +100,10 @@ func (p *previewer) cluster(uri string, moments []raft.Time) (best scene.Picture
 
 // draw returns the picture of a state, without the shades of the stage: they would take most of
 // the file.
-func (p *previewer) draw(state *trace.State) (pic scene.Picture) {
+func (p *previewer) draw(state *trace.State, bodies *trace.Bodies) (pic scene.Picture) {
 	scene.Build(&pic, state, scene.View{Width: previewWidth - previewLeft, Height: previewHeight,
-		Scale: previewScale, Theme: p.theme, Now: state.At, Speed: 1.0 / 60})
+		Scale: previewScale, Theme: p.theme, Now: state.At, Speed: 1.0 / 60, Bodies: bodies,
+		Hidden: scene.HideValues})
 	pic.Shapes = slices.DeleteFunc(pic.Shapes, func(s scene.Shape) bool {
 		return s.Kind == scene.Stage || s.Kind == scene.Glow || s.Kind == scene.GlowBox
 	})

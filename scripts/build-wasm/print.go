@@ -11,6 +11,7 @@ import (
 	"github.com/raftarium/raftarium/raft/scenario"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
+	"github.com/raftarium/raftarium/viz/scene"
 	"github.com/raftarium/raftarium/viz/still"
 )
 
@@ -66,6 +67,7 @@ func printoutOf(s *scenario.Scenario, l *lesson) (printout, error) {
 		return nil, err
 	}
 	var state trace.State
+	var bodies trace.Bodies
 	checker, step := check.New(p.Header()), 0
 	var evs []trace.Event
 	for reached := raft.Time(-1); reached < end; {
@@ -76,29 +78,33 @@ func printoutOf(s *scenario.Scenario, l *lesson) (printout, error) {
 			ev := &evs[i]
 			_, told := ev.Body.(trace.Caption)
 			if told && step+1 < len(steps) && int64(ev.At) == steps[step+1].At {
-				to.draw(step, &state, ev.At)
+				to.draw(step, &state, &bodies, ev.At)
 				step++
 			}
-			world.Apply(&state, nil, ev)
+			world.Apply(&state, &bodies, ev)
 			for _, v := range checker.Observe(ev) {
 				world.Apply(&state, nil, &trace.Event{At: ev.At, Body: v})
 			}
 		}
 	}
-	to.draw(step, &state, end)
+	to.draw(step, &state, &bodies, end)
 	return to, nil
 }
 
 // draw makes the picture of a step.
-func (s printout) draw(step int, state *trace.State, at raft.Time) {
+func (s printout) draw(step int, state *trace.State, bodies *trace.Bodies, at raft.Time) {
 	state.At = max(state.At, at)
 	p := &s[step]
 	p.At = int64(at)
 	if step > 0 && p.At == s[step-1].At {
 		return
 	}
-	p.Picture = still.Paper(state, still.View{Width: plateWidth, Height: plateHeight})
-	p.Logs = logsOf(state)
+	v := still.View{Width: plateWidth, Height: plateHeight, Bodies: bodies,
+		Layout: scene.LayoutRows, Hidden: scene.HideValues}
+	if p.Logs = logsOf(state); p.Logs == nil {
+		v.Layout, v.Hidden = scene.LayoutRing, scene.HideValues|scene.HideLogs
+	}
+	p.Picture = still.Paper(state, v)
 }
 
 // logsOf gives the logs' ends; nil if no log has more than the first entry of a leader.

@@ -44,7 +44,7 @@ static               :
 
 viz/theme            : raft
 viz/player           : raft raft/trace raft/world raft/check
-viz/scene            : raft raft/trace raft/world viz/theme
+viz/scene            : raft raft/trace raft/world raft/machine viz/theme
 viz/scene/example    : raft raft/trace
 viz/still            : raft raft/trace raft/world viz/scene viz/theme
 viz/panel            : raft raft/trace raft/world raft/machine raft/check viz/theme

@@ -26,6 +26,7 @@ function speed(d) {
 
 const none = () => [];
 const STEPS = ["event", "message", "change"];
+const LAYOUTS = ["ring", "rows", "auto"];
 const TOOLS = ["point", "cut", "lasso", "write"];
 
 /** @type {Table} what the public API offers */
@@ -42,6 +43,7 @@ const open = {
 		oneOf("runUntil", "what", d.what, Object.keys(UNTIL))],
 	open: d => [0, 0, 0, uri("open", d.uri)],
 	undo: none,
+	layout: d => [0, 0, 0, oneOf("layout", "layout", d.layout, LAYOUTS)],
 	zoom: d => [number("zoom", "factor", d.factor, 0), // without a place around the middle
 		...[d.x ?? -1, d.y ?? -1].map(v => number("zoom", "x or y", v, -1))],
 	pan: d => [d.x, d.y].map(v => number("pan", "x or y", v, -1e6)),
@@ -60,6 +62,8 @@ const inner = {
 	selectEvent: d => [number("selectEvent", "event", d.event, 0)],
 	tool: d => [0, 0, 0, oneOf("tool", "tool", d.tool, TOOLS)],
 	filter: d => [0, 0, 0, d.hidden.join(",")],
+	spotlight: d => [0, 0, 0, d.spotlight ? text("spotlight", "spotlight", d.spotlight) : ""],
+	captions: d => [0, 0, 0, d.times.join(",")],
 	focus: d => [node("focus", d.node, 0)],
 	log: d => [number("log", "from", d.from, 0)],
 	escape: none,

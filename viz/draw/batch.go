@@ -158,6 +158,10 @@ func (b *Batch) disc(x, y, r, w float32) {
 // box draws a rounded box or its outline. Its corners are a pixel round at least; one that is
 // smaller than they wish keeps the width of its stroke.
 func (b *Batch) box(s *scene.Shape) {
+	if s.Dash > 0 && s.W > 0 {
+		b.dashedBox(s)
+		return
+	}
 	outer, inner := min(max(s.R, 1), s.X2, s.Y2), float32(0)
 	if s.W > 0 {
 		inner = max(outer-s.W, 0.01)

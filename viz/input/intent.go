@@ -16,31 +16,34 @@ type Intent struct {
 
 // The types of intent that are no commands.
 const (
-	Play     = "play"
-	Hold     = "hold"
-	Toggle   = "toggle"
-	Speed    = "speed"    // A is the factor, 1 is real time; or Text is auto
-	Seek     = "seek"     // A is a time in microseconds
-	PlayTo   = "playTo"   // A is a time at which it holds
-	Step     = "step"     // Text is event, message or change; A is 1 or -1
-	RunUntil = "runUntil" // Text is a player.Until's What, A its Node, B its Value, C says Back
-	Now      = "now"      // to the edge
-	Open     = "open"     // Text is a URI
-	Select   = "select"
-	Event    = "selectEvent" // A is the ordinal of an event
-	Sender   = "selectSent"  // A, B and C are node, boot and N of a Sent, Text which copy
-	UseTool  = "tool"        // Text is point, cut, lasso or write
-	Filter   = "filter"      // Text names the classes of message that are not drawn
-	Focus    = "focus"       // A is the node that has the keyboard's focus
-	Escape   = "escape"      // gives up the gesture that is under way
-	FixLog   = "log"         // A is the first index of the log's window; 0 lets it follow again
-	Undo     = "undo"        // the last thing that was done before the play-head
-	Branch   = "branch"      // A is the place of a branch in the list
-	Share    = "share"       // for a link to what is shown; A says to the whole run
-	Zoom     = "zoom"        // A is the factor, 0 to see all; what is at B, C stays there
-	Pan      = "pan"         // by A, B
-	Walk     = "walk"        // to the next message on its way, A is 1, or to the one before, -1
-	Card     = "card"        // A says whether the card of the message that is chosen is open
+	Play      = "play"
+	Hold      = "hold"
+	Toggle    = "toggle"
+	Speed     = "speed"    // A is the factor, 1 is real time; or Text is auto
+	Seek      = "seek"     // A is a time in microseconds
+	PlayTo    = "playTo"   // A is a time at which it holds
+	Step      = "step"     // Text is event, message or change; A is 1 or -1
+	RunUntil  = "runUntil" // Text is a player.Until's What, A its Node, B its Value, C says Back
+	Now       = "now"      // to the edge
+	Open      = "open"     // Text is a URI
+	Select    = "select"
+	Event     = "selectEvent" // A is the ordinal of an event
+	Sender    = "selectSent"  // A, B and C are node, boot and N of a Sent, Text which copy
+	UseTool   = "tool"        // Text is point, cut, lasso or write
+	Filter    = "filter"      // Text is what scene.ParseHidden accepts
+	Captions  = "captions"    // Text lists the times at which a lesson's captions change
+	Layout    = "layout"      // Text is ring, rows or auto
+	Spotlight = "spotlight"   // Text is what scene.ParseSpotlight accepts
+	Focus     = "focus"       // A is the node that has the keyboard's focus
+	Escape    = "escape"      // gives up the gesture that is under way
+	FixLog    = "log"         // A is the first index of the log's window; 0 lets it follow again
+	Undo      = "undo"        // the last thing that was done before the play-head
+	Branch    = "branch"      // A is the place of a branch in the list
+	Share     = "share"       // for a link to what is shown; A says to the whole run
+	Zoom      = "zoom"        // A is the factor, 0 to see all; what is at B, C stays there
+	Pan       = "pan"         // by A, B
+	Walk      = "walk"        // to the next message on its way, A is 1, or to the one before, -1
+	Card      = "card"        // A says whether the card of the message that is chosen is open
 )
 
 // Tool is what a stroke or a tap does.

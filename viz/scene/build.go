@@ -23,21 +23,42 @@ func Build(dst *Picture, s *trace.State, v View) {
 		moved = true
 	}
 	dst.takeSides(s, moved || changed)
+	dst.badges = v.Hidden&HideSides == 0 && len(dst.Sides) <= badgesMost
 	v.sharpen()
 	dst.Scale = v.Scale
 	b := pen{p: dst, s: s, v: &v, t: &v.Theme, k: v.Scale, spot: -1}
 	b.put(Shape{Kind: Stage, X: v.Width * 0.5, Y: v.Height * 0.46, X2: v.Width, Y2: v.Height,
 		Color: v.Theme.Centre, Second: v.Theme.Rim})
+	b.follow()
+	if b.showsLogs() {
+		b.fitWindows()
+	}
+	b.aim()
+	b.drawSets()
 	b.drawLinks()
 	b.drawCuts()
 	b.drawHandOvers()
 	b.drawNodes()
 	b.drawLinkless()
+	b.drawLogs()
+	b.drawCount()
+	b.labelSets()
+	ruled := dst.lay.rows && b.showsLogs()
+	if ruled {
+		b.drawCommitLine()
+	}
+	b.drawValues()
+	if ruled {
+		b.drawHeader()
+	}
 	b.drawCaptions()
 	b.drawRequests()
 	b.drawStrained()
-	b.drawFlights()
 	b.drawSides()
+	b.drawChanges()
+	b.drawMismatches()
+	b.drawFlights()
+	b.drawTaps()
 	b.drawDrag()
 	dst.look(v.Lens.X, v.Lens.Y)
 }

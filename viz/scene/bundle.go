@@ -15,7 +15,7 @@ const pull = 0.8
 // bend lets a way between two places of a large ring leave and reach them on the side of the
 // ring's middle.
 func (p *Picture) bend(c *course, from, to *Place, gap float32) {
-	if len(p.Places) <= linksMost || p.lay.rows {
+	if len(p.Places) <= linksMost || p.lay.grid {
 		return
 	}
 	mid := Point{(from.X + to.X) / 2, (from.Y + to.Y) / 2}
@@ -37,7 +37,7 @@ func (q Point) from(pl *Place, gap float32) Point {
 // drawBundles draws the links of those who have something to say to all.
 func (b *pen) drawBundles() {
 	p := b.p
-	if p.lay.rows {
+	if p.lay.grid {
 		if p.lay.hub >= 0 {
 			b.drawStreets(p.lay.hub)
 		}

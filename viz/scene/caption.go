@@ -1,6 +1,8 @@
 package scene
 
 import (
+	"strings"
+
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/viz/theme"
@@ -8,32 +10,106 @@ import (
 
 // drawCaptions says under or over each node what it is.
 func (b *pen) drawCaptions() {
-	if b.p.lay.rows {
+	if b.p.lay.grid {
 		return
 	}
 	for i := range b.p.Places {
-		n, pl := b.p.node(b.s, i), &b.p.Places[i]
-		text, c := b.caption(i, n)
-		if own := calledOf(n); own != "" && text != "" {
-			text = b.p.words.pair(short(own, 24), " · ", text)
+		first := len(b.p.Shapes)
+		b.drawCaption(i)
+		b.dimServer(first, i)
+	}
+}
+
+func (b *pen) drawCaption(i int) {
+	l, n, pl := &b.p.lay, b.p.node(b.s, i), &b.p.Places[i]
+	if l.rows && pl.R < 13*b.k {
+		b.label(pl.strip.x-4*b.k, pl.Y, theme.TextSmall, ToRight, b.t.Ink, b.p.words.name(n.ID))
+	}
+	nameless := n.Known && (!n.Alive || n.Paused) && !b.namedInside(pl)
+	if b.hides(HideCaptions) && !nameless {
+		return
+	}
+	text, c := b.caption(i, n)
+	if own := calledOf(n); own != "" && text != "" {
+		text = b.p.words.pair(short(own, 24), " · ", text)
+	}
+	if l.rows || l.strips == stripsBeside || l.strips == stripsBelow {
+		b.captionAtLog(i, text, c)
+		return
+	}
+	if text == "" || !l.captions && !nameless {
+		return
+	}
+	y, away := pl.Y+pl.R+29*b.k, float32(0)
+	if l.strips == stripsAround {
+		away = pl.strip.h + 4*b.k
+	}
+	above := pl.Above
+	if !l.captions {
+		if b.v.Selected.Kind == TargetNode && b.v.Selected.Node == n.ID {
+			away += 10 * b.k
 		}
-		if text == "" || !b.p.lay.captions && (!n.Known || n.Alive && !n.Paused) {
-			continue
+		if y, text = pl.Y+pl.R+11*b.k, b.p.words.name(n.ID); above {
+			y = pl.Y - pl.R - 10*b.k
 		}
-		y := pl.Y + pl.R + 29*b.k
-		if !b.p.lay.captions {
-			ring := float32(0)
-			if b.v.Selected.Kind == TargetNode && b.v.Selected.Node == n.ID {
-				ring = 10 * b.k
-			}
-			if y, text = pl.Y+pl.R+11*b.k+ring, b.p.words.name(n.ID); pl.Above {
-				y = pl.Y - pl.R - 10*b.k - ring
-			}
-		} else if pl.Above {
-			y = pl.Y - pl.R - b.headroom(n, pl)
-		}
-		x := b.aside(i, y, width(text, theme.TextPanel, false)*b.k/2)
+	} else if above {
+		y = pl.Y - pl.R - b.headroom(n, pl)
+	}
+	if above {
+		away = -away
+	}
+	y = clamp(y+away, 7*b.k, b.v.Height-7*b.k)
+	x := b.aside(i, y, width(text, theme.TextPanel, false)*b.k/2)
+	if r := b.remarkAt(x, y, theme.TextPanel, Centred, text); !b.onRemark(&r) {
 		b.label(x, y, theme.TextPanel, Centred, c, text)
+	}
+}
+
+// captionAtLog writes a caption above a server's log, or at the end of its row. The newest request
+// of a client is written above it; in a row it takes the place of an ordinary caption.
+func (b *pen) captionAtLog(i int, text string, c theme.Color) {
+	l, k, pl := &b.p.lay, b.k, &b.p.Places[i]
+	request := ""
+	if q := b.newestRequest(pl); q != nil && b.p.pinned(pl) {
+		request = b.p.words.pair(b.p.words.request(q), " · ", b.status(q))
+		if text == "" || l.rows && c == b.t.Ink2 {
+			text, c, request = request, b.t.Ink, ""
+		}
+	}
+	x, y, align := pl.X+pl.R+stripGap*l.k+2*k, pl.Y-pl.strip.h/2-11*k, FromLeft
+	switch {
+	case l.rows && l.asideWidth == 0:
+		x, y = pl.strip.x, pl.Y+pl.strip.h/2+10*k
+		if l.dy-pl.strip.h < 20*k || l.shows.logs && (c == b.t.Ink2 || l.shows.values) {
+			return
+		}
+	case l.rows:
+		if x, y = l.aside+(asideGap+2)*k, pl.Y; b.asideHasTwoLines() && b.p.valued {
+			y += 13 * k
+		}
+	case pl.strip.y > pl.Y+pl.R: // its log is below it
+		x, y, align = pl.X, pl.Y-pl.R-b.headroom(b.p.node(b.s, i), pl), Centred
+		if !l.captions && c == b.t.Ink2 {
+			return
+		}
+	case pl.strip.align > 0.5:
+		x, align = pl.X-pl.R-stripGap*l.k-2*k, ToRight
+	}
+	b.captionTail(x, y, align, c, text)
+	if !l.rows {
+		b.captionTail(x, y-17*k, align, b.t.Ink, request)
+	}
+}
+
+// captionTail writes a caption, without as many of its leading parts as it takes to fit.
+func (b *pen) captionTail(x, y float32, align Align, c theme.Color, text string) {
+	for text != "" {
+		r := b.remarkAt(x, y, theme.TextPanel, align, text)
+		if b.isFree(&r) && r.x-r.half >= b.p.lay.inset.Left {
+			b.label(x, y, theme.TextPanel, align, c, text)
+			return
+		}
+		_, text, _ = strings.Cut(text, " · ")
 	}
 }
 
@@ -89,6 +165,11 @@ func (b *pen) caption(i int, n *trace.NodeState) (string, theme.Color) {
 		return "broken promise", b.t.Broken
 	case !n.Known:
 		return "nothing is known", c
+	case !n.Alive && b.namedInside(&b.p.Places[i]):
+		if n.Down == "" {
+			return "", c
+		}
+		return w.pair("down: ", "", n.Down), c
 	case !n.Alive:
 		why := n.Down
 		if why == "" {
@@ -107,7 +188,7 @@ func (b *pen) caption(i int, n *trace.NodeState) (string, theme.Color) {
 	text, c := b.standing(i, n)
 	if fault := ailing(n); fault != "" {
 		c = b.t.Fault
-		if n.Role == raft.Leader {
+		if n.Role == raft.Leader && text != "" {
 			text = w.pair(text, " · ", fault)
 		} else {
 			text = fault // what it is its outline says
@@ -147,6 +228,10 @@ func ailing(n *trace.NodeState) string {
 func (b *pen) standing(i int, n *trace.NodeState) (string, theme.Color) {
 	w, c := &b.p.words, b.t.Ink2
 	switch {
+	case b.hides(HideRoles):
+		return "", c
+	case n.Role == raft.Leader && b.hides(HideTerms):
+		return "leader", c
 	case n.Role == raft.Leader:
 		if n.HandsTo != 0 {
 			return w.number(handsTo, uint64(n.HandsTo)), c

@@ -1,5 +1,7 @@
 package scene
 
+import "math"
+
 // course is the way of a message from the edge of one node to that of another, a little to the
 // right of the link, so that there and back are told apart. It is straight, or bends by bow at its
 // middle, or has corners.
@@ -8,6 +10,7 @@ type course struct {
 	dx, dy  float32 // unit vector
 	length  float32
 	bow     Point
+	round   bool     // the bend is half an ellipse, not a parabola
 	corners [5]Point // in the order of going; none while the first two are one
 }
 
@@ -18,6 +21,9 @@ func (b *pen) course(from, to *Place) (c course, ok bool) {
 		return c, false
 	}
 	if b.p.lay.rows {
+		return b.p.arcBetween(from, to), true
+	}
+	if b.p.lay.grid {
 		return b.p.alongStreets(from, to, 2*b.k), true
 	}
 	c.dx, c.dy = c.dx/d, c.dy/d
@@ -64,7 +70,12 @@ func (c *course) bent() bool { return c.corners[0] != c.corners[1] }
 func (c *course) at(s float32) (x, y float32) {
 	if !c.bent() {
 		t := clamp(s/c.length, 0, 1)
-		t *= 4 * (1 - t)
+		if c.round {
+			sin, cos := sincos(t * math.Pi)
+			s, t = c.length*(1-cos)/2, sin
+		} else {
+			t *= 4 * (1 - t)
+		}
 		return c.x + c.dx*s + c.bow.X*t, c.y + c.dy*s + c.bow.Y*t
 	}
 	last := len(c.corners) - 1

@@ -20,6 +20,9 @@ func Overlaps(p *Picture) (found []string) {
 		if s.Kind != Text || s.Text == "" || s.Color.A < 60 || s.Text == "?" {
 			continue
 		}
+		if s.Spot >= 0 && p.Spots[s.Spot].Target.Kind == TargetFlight && onCard(p, i) {
+			continue // it travels over other things, and hides them
+		}
 		half := width(s.Text, float32(s.Size), s.Bold) / 2
 		b := box{s.X, s.Y, half * 0.92, float32(s.Size) * 0.36, s.Text}
 		switch s.Align {
@@ -47,6 +50,18 @@ func Overlaps(p *Picture) (found []string) {
 		}
 	}
 	return found
+}
+
+// onCard reports whether a text is written on a filled box of the same target.
+func onCard(p *Picture, text int) bool {
+	t := &p.Shapes[text]
+	for i := text - 1; i >= 0 && p.Shapes[i].Spot == t.Spot; i-- {
+		s := &p.Shapes[i]
+		if s.Kind == Box && s.W == 0 && (rect{s.X, s.Y, s.X2, s.Y2}).distance(t.X, t.Y) == 0 {
+			return true
+		}
+	}
+	return false
 }
 
 func digits(s string) string {

@@ -126,7 +126,7 @@ func (b *pen) drawFlights() {
 		if from < 0 || to < 0 {
 			continue
 		}
-		c, ok := b.course(&b.p.Places[from], &b.p.Places[to])
+		c, ok := b.route(f, from, to)
 		if !ok {
 			continue
 		}
@@ -135,6 +135,10 @@ func (b *pen) drawFlights() {
 			still, t := f.Held, ease(g.t)
 			if !still && b.flights <= denseAt && b.stuck(f) {
 				still, t = true, b.queued(i, &c)
+			}
+			b.drawTrack(f, &c, t)
+			if b.drawCargo(f, from, to, &c, t, still) {
+				continue
 			}
 			if c.bow != (Point{}) {
 				c = c.near(t)

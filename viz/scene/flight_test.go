@@ -152,7 +152,7 @@ func TestWhatIsCloggedStandsInARow(t *testing.T) {
 	}
 	s.Flights[2].Due = 600 * ms // which is still on its way
 	var p Picture
-	Build(&p, s, View{Width: 800, Height: 600, Scale: 1, Now: 500 * ms})
+	Build(&p, s, View{Width: 800, Height: 600, Scale: 1, Now: 500 * ms, Hidden: HideLogs})
 	var at []Spot
 	for _, sp := range p.Spots {
 		if sp.Target.Kind == TargetFlight {

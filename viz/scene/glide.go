@@ -1,23 +1,35 @@
 package scene
 
 import (
+	"slices"
+
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/viz/theme"
 )
 
-// glide lets the places move calmly to where they belong when a node comes or goes.
+// glide lets the places move calmly to where they belong when the layout changes.
 type glide struct {
 	was, goal []Place // was is empty while nothing moves
 	since     raft.Time
 }
 
-// leave remembers the places that are about to change: a node comes or goes, or a card takes a part
-// of the stage. When the stage itself changes, or time does not run, they are simply elsewhere.
-func (p *Picture) leave(v *View) {
+// leave remembers the places that are about to change: a node comes or goes, a card takes a part of
+// the stage, or other contents are shown. They jump when the stage is resized or shows
+// another run.
+func (p *Picture) leave(v *View, shows contents) {
 	l, g := &p.lay, &p.glide
+	moving := len(g.was) > 0
 	g.was = g.was[:0]
-	if v.Playing && !v.ReducedMotion && l.w == v.Width && l.h == v.Height && l.k == v.Scale {
-		g.was, g.since = append(g.was, p.Places...), v.Now
+	if (v.Playing || moving || shows != l.shows) && v.Wall != 0 && !v.ReducedMotion &&
+		l.w == v.Width && l.h == v.Height && l.k == v.Scale && p.bodies == v.Bodies {
+		g.was, g.since = append(g.was, p.Places...), v.Wall
+	}
+}
+
+// settleGlide cancels a transition in which nothing would move.
+func (p *Picture) settleGlide() {
+	if g := &p.glide; slices.Equal(g.was, g.goal) {
+		g.was = g.was[:0]
 	}
 }
 
@@ -27,7 +39,7 @@ func (p *Picture) move(v *View) bool {
 	if len(g.was) == 0 {
 		return false
 	}
-	t := float32(float64(v.Now-g.since) / v.span(theme.GlideTime))
+	t := float32(v.Wall-g.since) / float32(theme.GlideTime)
 	if t < 0 || t >= 1 || v.ReducedMotion {
 		g.was = g.was[:0]
 		copy(p.Places, g.goal)
@@ -37,6 +49,10 @@ func (p *Picture) move(v *View) bool {
 	for i, q := range g.goal {
 		if old := placeOf(g.was, q.ID); old != nil {
 			q.X, q.Y, q.R = mix(old.X, q.X, t), mix(old.Y, q.Y, t), mix(old.R, q.R, t)
+			if a, b := &old.strip, &q.strip; a.pitch > 0 {
+				*b = strip{mix(a.x, b.x, t), mix(a.y, b.y, t), mix(a.pitch, b.pitch, t),
+					mix(a.h, b.h, t), mix(a.align, b.align, t)}
+			}
 		} else {
 			q.R *= mix(0.3, 1, t)
 		}

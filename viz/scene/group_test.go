@@ -69,7 +69,7 @@ func TestSidesGoByTheConfiguration(t *testing.T) {
 		state *trace.State
 		want  []string
 	}{
-		{cut, []string{"S1 S6 · 1 of 3 cannot commit", "S4 S5 · 2 of 3 can commit"}},
+		{cut, []string{"S1 · 1 of 3 cannot commit", "S3 S4 · 2 of 3 can commit"}},
 		{example.Joint(), []string{"S1 S2 · old 2 of 3, new 0 of 3 cannot commit",
 			"S3 S4 S5 · old 1 of 3, new 3 of 3 cannot commit"}},
 	} {
@@ -118,12 +118,13 @@ func TestPlacesGlideWhenANodeComes(t *testing.T) {
 	five, six := example.Calm(5), example.Calm(6)
 	var p, fresh scene.Picture
 	v := view(830, 670, 1)
+	v.Wall = example.Now
 	scene.Build(&p, five, v)
 	scene.Build(&fresh, six, v)
 	x0, y0, _, _ := p.Place(4)
 	x1, y1, _, _ := fresh.Place(4)
 	at := func(now raft.Time) (x, y float32) {
-		v.Now = now
+		v.Wall = now
 		scene.Build(&p, six, v)
 		x, y, _, _ = p.Place(4)
 		return x, y
@@ -149,6 +150,7 @@ func TestPlacesGlideAside(t *testing.T) {
 	five := example.Calm(5)
 	var p scene.Picture
 	v := view(830, 670, 1)
+	v.Wall = example.Now
 	scene.Build(&p, five, v)
 	x0, _, _, _ := p.Place(4)
 	v.Inset.Left = 280
@@ -156,7 +158,7 @@ func TestPlacesGlideAside(t *testing.T) {
 	if x, _, _, _ := p.Place(4); x != x0 {
 		t.Errorf("S4 jumps from %v to %v", x0, x)
 	}
-	v.Now += raft.Second
+	v.Wall += raft.Second
 	scene.Build(&p, five, v)
 	if x, _, _, _ := p.Place(4); x <= x0 {
 		t.Errorf("S4 is at %v in the end, and began at %v", x, x0)

@@ -56,12 +56,20 @@ func Near(p *Picture, t Target, x, y float32) bool {
 func Crossed(p *Picture, stroke []Point, dst []Pair) []Pair {
 	for i := range p.Places {
 		for j := i + 1; j < len(p.Places); j++ {
-			if pair, _, ok := crossing(&p.Places[i], &p.Places[j], stroke); ok {
+			if pair, _, ok := p.crossing(i, j, stroke); ok {
 				dst = append(dst, pair)
 			}
 		}
 	}
 	return dst
+}
+
+// crossing reports whether a stroke cuts the link between two places in the current layout.
+func (p *Picture) crossing(i, j int, stroke []Point) (pair Pair, at Point, ok bool) {
+	if p.lay.rows {
+		return p.crossingRows(&p.Places[i], &p.Places[j], stroke)
+	}
+	return crossing(&p.Places[i], &p.Places[j], stroke)
 }
 
 // crossing tells whether, where and which way around a stroke crosses the link of two nodes.
@@ -130,7 +138,7 @@ func (b *pen) drawDrag() {
 	b.end(f, Shape{Kind: Path, W: 2.4 * k, Color: c, Round: true})
 	for i := range b.p.Places {
 		for j := i + 1; j < len(b.p.Places) && len(b.p.Places) <= linksMost; j++ {
-			if pair, at, ok := crossing(&b.p.Places[i], &b.p.Places[j], b.v.Drag); ok {
+			if pair, at, ok := b.p.crossing(i, j, b.v.Drag); ok {
 				b.drawNick(pair, at)
 			}
 		}

@@ -9,7 +9,7 @@ import (
 	"github.com/raftarium/raftarium/viz/theme"
 )
 
-// ringMost is how many nodes stand on a ring; more stand in rows.
+// ringMost is how many nodes stand on a ring; more stand in a grid.
 const ringMost = 25
 
 // ringLeast is the least diameter, in CSS pixels, of more than nine nodes on a ring: each has room
@@ -36,10 +36,18 @@ type layout struct {
 	commits  bool    // and in every node for its commit index
 	roomy    bool    // and between two for what goes without saying
 	wide     bool    // and beside it for the words of a request
-	rows     bool    // the nodes stand in rows
-	cols     int     // so many in each
+	grid     bool    // the nodes stand in a grid
+	cols     int     // so many in each of its rows
 	dx, dy   float32 // and so far apart
 	hub      int     // the place of who leads; -1 for nobody
+
+	shows  contents
+	rows   bool       // one server per row, dy apart
+	strips stripPlace // where the logs are on a ring
+	slots  int        // the number of cells per log; 0 if no logs or values are drawn
+	mini   bool       // the cells are too small for text
+	// In rows: the width of the links, and the left edge and width of the last column.
+	arcs, aside, asideWidth float32
 }
 
 func (l *layout) find(id raft.NodeID) int {
@@ -60,7 +68,8 @@ func (p *Picture) node(s *trace.State, place int) *trace.NodeState {
 // same reports whether the places stand as they should.
 func (p *Picture) same(s *trace.State, v *View) bool {
 	l := &p.lay
-	if l.w != v.Width || l.h != v.Height || l.k != v.Scale || l.inset != v.Inset {
+	if l.w != v.Width || l.h != v.Height || l.k != v.Scale || l.inset != v.Inset ||
+		l.shows != contentsOf(s, v) {
 		return false
 	}
 	k := 0
@@ -93,7 +102,9 @@ func (p *Picture) arrange(s *trace.State, v *View) bool {
 	if p.same(s, v) {
 		return p.move(v)
 	}
-	p.leave(v)
+	shows := contentsOf(s, v)
+	p.leave(v, shows)
+	l.shows = shows
 	l.w, l.h, l.k, l.inset = v.Width, v.Height, v.Scale, v.Inset
 	l.ids, l.at, l.outer, p.Places = l.ids[:0], l.at[:0], l.outer[:0], p.Places[:0]
 	for i := range s.Nodes {
@@ -103,12 +114,12 @@ func (p *Picture) arrange(s *trace.State, v *View) bool {
 			p.Places = append(p.Places, Place{ID: n.ID})
 		}
 	}
-	l.rows = len(l.ids) > ringMost
-	if len(l.ids) > 0 && !l.rows {
-		l.rows = !p.onRing()
-	}
-	if l.rows {
-		p.inRows()
+	l.strips, l.slots, l.asideWidth, l.grid = noStrips, 0, 0, false
+	l.rows = len(l.ids) > 0 && l.wantsRows() && p.inRows()
+	if len(l.ids) > 0 && !l.rows && (len(l.ids) > ringMost || !p.onRing()) {
+		l.grid = true
+		p.inGrid()
+		p.stripsUnderGrid()
 	}
 	for i := range p.Places {
 		if l.outer[i] {
@@ -116,6 +127,7 @@ func (p *Picture) arrange(s *trace.State, v *View) bool {
 		}
 	}
 	p.glide.goal = append(p.glide.goal[:0], p.Places...)
+	p.settleGlide()
 	p.move(v)
 	return true
 }
@@ -143,14 +155,14 @@ func (l *layout) margins(w, h float32) margins {
 	return m
 }
 
-// onRing puts the nodes on an ellipse, the first at the top, clockwise; false if there is no room.
+// ring puts the nodes on an ellipse, the first at the top, clockwise; false if there is no room.
 // All is worked out in CSS pixels and scaled at the end.
-func (p *Picture) onRing() bool {
+func (p *Picture) ring(plan stripPlan) bool {
 	l := &p.lay
 	n := len(l.ids)
 	x, y, w, h := l.room()
 	m := l.margins(w, h)
-	d := clamp(0.114*min(w, 1.2*h), theme.NodeSmall, theme.NodeGreat)
+	d := p.ringDiameter(w, h)
 	l.start = -math.Pi / 2
 	if n == 2 {
 		l.start = -math.Pi
@@ -163,6 +175,7 @@ func (p *Picture) onRing() bool {
 		room = 0.72
 		m = margins{top: min(m.top, 48), side: min(m.side, 48), bottom: min(m.bottom, 26)}
 	}
+	m = l.widen(m, plan)
 	for range 3 { // the ring and the nodes' size depend on each other
 		l.rx = fit(w-2*m.side-d, hiX-loX)
 		l.ry = fit(h-m.top-m.bottom-d, hiY-loY)
@@ -176,6 +189,9 @@ func (p *Picture) onRing() bool {
 		l.cy = y + m.top + d/2 - l.ry*loY + free/2
 		if n == 1 {
 			l.rx, l.ry, l.cy = 1, 1, y+h/2
+			if plan.where == stripsBeside {
+				l.cx -= (stripGap + plan.width()) / 2
+			}
 		}
 		d = min(d, room*p.gap(n))
 	}
@@ -241,8 +257,8 @@ func (p *Picture) gap(n int) float32 {
 	return least
 }
 
-// inRows puts many nodes into rows.
-func (p *Picture) inRows() {
+// inGrid puts many nodes into a grid.
+func (p *Picture) inGrid() {
 	l := &p.lay
 	x, y, w, h := l.room()
 	h = max(h-28, 40) // a line for the badges of cuts

@@ -48,7 +48,9 @@ func TestNodeSizes(t *testing.T) {
 	}{{830, 670, 80, 96}, {390, 340, 56, 64}, {320, 280, 52, 64}, {2560, 1600, 100, 114}}
 	for _, c := range cases {
 		var p scene.Picture
-		scene.Build(&p, example.Calm(5), view(c.w, c.h, 1))
+		v := view(c.w, c.h, 1)
+		v.Layout = scene.LayoutRing
+		scene.Build(&p, example.Calm(5), v)
 		if d := 2 * p.Places[0].R; d < c.least || d > c.most {
 			t.Errorf("on %v by %v a node is %.0f wide, want %v to %v", c.w, c.h, d, c.least, c.most)
 		}
@@ -149,8 +151,9 @@ func TestCaptionsAreClear(t *testing.T) {
 func captionIsClear(t *testing.T, where string, p *scene.Picture, s *scene.Shape) {
 	t.Helper()
 	half := float64(len([]rune(s.Text))) * 3.1
+	x := s.X + map[scene.Align]float32{scene.FromLeft: 1, scene.ToRight: -1}[s.Align]*float32(half)
 	for _, n := range p.Places {
-		dx := max(near(s.X, n.X)-half, 0)
+		dx := max(near(x, n.X)-half, 0)
 		dy := max(near(s.Y, n.Y)-5, 0)
 		if math.Hypot(dx, dy) < float64(n.R) {
 			t.Errorf("%s: %q covers S%d", where, s.Text, n.ID)

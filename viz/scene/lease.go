@@ -22,7 +22,7 @@ func leased(n *trace.NodeState) bool {
 // drawLease draws how much is left of a leader's lease: each round of heartbeats that a majority
 // answers fills it, and where none does it runs out.
 func (b *pen) drawLease(n *trace.NodeState, pl *Place) {
-	if !leased(n) {
+	if !leased(n) || b.hides(HideTimers) {
 		return
 	}
 	k := b.k * b.rel(pl)
@@ -44,7 +44,7 @@ func (b *pen) drawLease(n *trace.NodeState, pl *Place) {
 // lease says in words what the gauge shows; cut is whether the leader reaches no quorum.
 func (b *pen) lease(n *trace.NodeState, cut bool) string {
 	switch {
-	case !leased(n):
+	case !leased(n) || b.hides(HideTimers):
 		return ""
 	case n.Lease <= b.v.Now:
 		return "lease over"

@@ -17,6 +17,10 @@ func (b *pen) wireEnds(x, y *Place) (x1, y1, x2, y2 float32, ok bool) {
 // drawLinks draws the hairlines; where nothing passes they fade to dots.
 func (b *pen) drawLinks() {
 	p := b.p
+	if p.lay.rows {
+		b.drawArcs()
+		return
+	}
 	if len(p.Places) > linksMost {
 		b.drawBundles()
 		return
@@ -56,7 +60,7 @@ func (b *pen) drawCuts() {
 		return
 	}
 	for i := range p.Places {
-		for j := i + 1; j < len(p.Places) && w.lone <= loneMost && !p.lay.rows; j++ {
+		for j := i + 1; j < len(p.Places) && w.lone <= loneMost && !p.lay.grid; j++ {
 			there, back := w.cut[i*w.n+j], w.cut[j*w.n+i]
 			if (there || back) && !w.apart(i, j) {
 				b.drawCut(i, j, there, back)
@@ -75,7 +79,7 @@ func (b *pen) drawCuts() {
 // one by one.
 func (b *pen) drawLinkless() {
 	p, w := b.p, &b.p.net
-	if w.lone == 0 || w.lone <= loneMost && !p.lay.rows {
+	if w.lone == 0 || w.lone <= loneMost && !p.lay.grid {
 		return
 	}
 	for i, lost := range w.lost {
@@ -140,7 +144,7 @@ func (b *pen) drawCut(i, j int, there, back bool) {
 		}
 	}
 	x1, y1, x2, y2, ok := b.wireEnds(from, to)
-	if !ok {
+	if !ok && !b.p.lay.rows {
 		return
 	}
 	k := b.k

@@ -12,7 +12,7 @@ func (b *pen) drawFlight(f *trace.Flight, class trace.Class, c *course, t float3
 	target := Target{Kind: TargetFlight, Event: f.Msg, Copy: f.Copy}
 	b.shows(target, x, y, 9*b.k)
 	defer b.done()
-	if b.flights > denseAt || b.p.lay.rows {
+	if b.flights > denseAt || b.p.lay.grid || b.p.lay.rows && b.p.lay.mini {
 		b.drawSpeck(class, x, y)
 		return
 	}
@@ -92,7 +92,7 @@ func (b *pen) drawTrain(f *trace.Flight, c *course, t float32, still bool) {
 			x, y := c.at(at)
 			fill, lap := b.t.Fog, 0
 			if i < len(entries) {
-				fill, lap = b.t.Fill(entries[i].Term)
+				fill, lap = b.fill(entries[i].Term)
 			}
 			wagon := Shape{Kind: Box, X: x, Y: y, X2: half, Y2: half, R: 3 * k, DX: c.dx, DY: c.dy,
 				Color: fill.Alpha(a)}
@@ -113,7 +113,7 @@ func (b *pen) drawTrain(f *trace.Flight, c *course, t float32, still bool) {
 	if at := tail - 11*k; len(entries) > 4 && at > 0 && at < c.length {
 		x, y := c.at(at)
 		b.remark(x-c.dy*9*k, y+c.dx*9*k, Centred, b.t.Append,
-			b.p.words.number(timesOf, uint64(len(entries))))
+			b.p.words.number(entriesOf, uint64(len(entries))))
 	}
 	b.spotAt(c, clamp(head-train/2, 0, c.length), max(train/2, 9*k))
 }

@@ -2,6 +2,7 @@ package scene
 
 import (
 	"math"
+	"slices"
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -22,8 +23,13 @@ func (b *pen) drawNodes() {
 		pl := &b.p.Places[i]
 		t := Target{Kind: TargetNode, Node: n.ID}
 		b.shows(t, pl.X, pl.Y, pl.R+arcGap*b.k*b.rel(pl))
+		if b.p.lights[i].halo {
+			b.drawHalo(pl)
+		}
 		b.drawMarks(t, n, pl)
+		first := len(b.p.Shapes)
 		b.drawNode(n, pl, b.p.lay.outer[i])
+		b.dimServer(first, i)
 		b.done()
 	}
 }
@@ -49,12 +55,13 @@ func (b *pen) drawMarks(t Target, n *trace.NodeState, pl *Place) {
 	}
 }
 
+// broke reports whether a server violated a property. The first server of a violation is the one at
+// fault and the others are only involved, except that both leaders of one term are marked.
 func (b *pen) broke(id raft.NodeID) bool {
 	for i := range b.s.Broken {
-		for _, n := range b.s.Broken[i].Nodes {
-			if n == id {
-				return true
-			}
+		v := &b.s.Broken[i]
+		if k := slices.Index(v.Nodes, id); k == 0 || k > 0 && v.Check == "electionSafety" {
+			return true
 		}
 	}
 	return false
@@ -72,11 +79,16 @@ func (b *pen) drawNode(n *trace.NodeState, pl *Place, outer bool) {
 	case !n.Alive:
 		b.disc(pl.X, pl.Y, pl.R, b.t.Fog)
 		b.ring(pl.X, pl.Y, pl.R, 1.4*k, b.t.Ink3.Alpha(0.45))
+		if b.namedInside(pl) {
+			b.twoLines(pl, b.t.Ink2, n.ID, b.t.Fault, "down")
+			b.p.Shapes[len(b.p.Shapes)-1].Bold = true
+			return
+		}
 		b.cross(pl.X, pl.Y, pl.R*0.62, 4.2*k*b.rel(pl), b.t.Fault)
 		return
 	}
 	b.glow(pl.X, pl.Y+4*k, pl.R+12*k, b.t.Shadow)
-	fill, lap := b.t.Fill(n.Term)
+	fill, lap := b.fill(n.Term)
 	if n.Silent || outer {
 		fill = fill.Mix(b.t.Fog, 0.6)
 	}
@@ -89,7 +101,7 @@ func (b *pen) drawNode(n *trace.NodeState, pl *Place, outer bool) {
 		b.outline(n, pl)
 	}
 	if n.Paused {
-		b.drawPaused(pl)
+		b.drawPaused(n.ID, pl)
 		return
 	}
 	b.words(n, pl)
@@ -105,7 +117,7 @@ func (b *pen) around(pl *Place, every float32) int {
 }
 
 func (b *pen) body(n *trace.NodeState, pl *Place, fill theme.Color) {
-	if n.Role == raft.Learner {
+	if n.Role == raft.Learner && !b.hides(HideRoles) {
 		h := pl.R * 0.9
 		b.box(pl.X, pl.Y, h, h, h*0.36, 0, fill)
 		return
@@ -137,6 +149,9 @@ func (b *pen) outline(n *trace.NodeState, pl *Place) {
 	switch {
 	case n.Silent:
 		b.dashes(pl.X, pl.Y, pl.R, 2*k, b.around(pl, 12), 0.5, b.t.Ink3)
+	case b.hides(HideRoles):
+		b.ring(pl.X, pl.Y, pl.R, 1.7*k, thin)
+		b.countdown(n, pl)
 	case n.Role == raft.Leader:
 		b.ring(pl.X, pl.Y, pl.R+0.6*k, 2.7*k, b.t.Ink)
 		b.ring(pl.X, pl.Y, pl.R+leaderGap*k, 2.7*k, b.t.Ink)
@@ -166,7 +181,7 @@ func left(n *trace.NodeState, now raft.Time) float32 {
 }
 
 func (b *pen) countdown(n *trace.NodeState, pl *Place) {
-	if n.Deadline == 0 || n.Paused {
+	if n.Deadline == 0 || n.Paused || b.hides(HideTimers) {
 		return
 	}
 	k := b.k * b.rel(pl)
@@ -194,7 +209,7 @@ func (b *pen) crown(x, y, k float32) {
 	b.end(f, Shape{Kind: Poly, X: x, Y: y + 3.5*k, Color: b.t.Ink})
 }
 
-func (b *pen) drawPaused(pl *Place) {
+func (b *pen) drawPaused(id raft.NodeID, pl *Place) {
 	k := b.k
 	step, r := 9*k, pl.R-2*k
 	c := float32(math.Sqrt2 / 2)
@@ -203,9 +218,25 @@ func (b *pen) drawPaused(pl *Place) {
 		b.line(pl.X+(d-half)*c, pl.Y+(d+half)*c, pl.X+(d+half)*c, pl.Y+(d-half)*c, 3.2*k,
 			b.t.Ink.Alpha(0.26))
 	}
-	for _, side := range [...]float32{-1, 1} {
-		b.box(pl.X+side*pl.R*0.17, pl.Y, pl.R*0.095, pl.R*0.32, 2*k, 0, b.t.Ink)
+	y, r := pl.Y, pl.R
+	if b.namedInside(pl) {
+		b.bold(pl.X, y-0.36*r, b.nameSize(pl), Centred, b.t.Ink, b.p.words.name(id))
+		y, r = y+0.36*r, 0.75*r
 	}
+	for _, side := range [...]float32{-1, 1} {
+		b.box(pl.X+side*r*0.17, y, r*0.095, r*0.32, 2*k, 0, b.t.Ink)
+	}
+}
+
+// namedInside reports whether a node has room for its name and a second line.
+func (b *pen) namedInside(pl *Place) bool { return pl.R >= 19*b.k }
+
+// twoLines writes a node's name and a smaller text below it.
+func (b *pen) twoLines(pl *Place, ink theme.Color, id raft.NodeID, c theme.Color, text string) {
+	size := float32(int(clamp(pl.R/b.k*0.34, theme.TextSmall, 17)))
+	name := b.nameSize(pl)
+	b.bold(pl.X, pl.Y-size*0.62*b.k, name, Centred, ink, b.p.words.name(id))
+	b.text(pl.X, pl.Y+name*0.54*b.k, size, Centred, c, text)
 }
 
 func (b *pen) nameSize(pl *Place) float32 {
@@ -229,17 +260,15 @@ func (b *pen) words(n *trace.NodeState, pl *Place) {
 	switch r := pl.R / k; {
 	case r < 13:
 		return
-	case r < 20:
+	case r < 20 || b.hides(HideTerms):
 		b.bold(pl.X, pl.Y, b.nameSize(pl), Centred, b.t.Ink, name)
-	case !b.p.lay.commits || r < commitsFrom/2:
-		f = pl.R / (30 * k)
-		form := termOf
-		if r < 26 {
-			form = termShort
+	case !b.p.lay.commits || r < commitsFrom/2 || b.hides(HideCommit|HideCaptions) ||
+		b.showsLogs() && b.p.last <= raft.Index(b.p.lay.slots): // the cells show it
+		text := w.number(termOf, uint64(n.Term))
+		if width(text, theme.TextSmall, false) > 1.8*r {
+			text = w.number(termShort, uint64(n.Term))
 		}
-		b.bold(pl.X, pl.Y-8*f*k, b.nameSize(pl), Centred, b.t.Ink, name)
-		b.text(pl.X, pl.Y+10*f*k, theme.TextSmall, Centred, b.t.OnTerm,
-			w.number(form, uint64(n.Term)))
+		b.twoLines(pl, b.t.Ink, n.ID, b.t.OnTerm, text)
 	default:
 		small := max(theme.TextPanel*min(f, 1.15), theme.TextSmall)
 		b.bold(pl.X, pl.Y-15*f*k, b.nameSize(pl), Centred, b.t.Ink, name)

@@ -59,6 +59,7 @@ func wordsStandFree(t *testing.T, s *scenario.Scenario) (frames int) {
 		t.Fatal(err)
 	}
 	var st trace.State
+	var bodies trace.Bodies
 	var evs []trace.Event
 	pictures, found := make([]scene.Picture, len(stages)), map[string]bool{}
 	for at := raft.Time(0); !p.Over() && at < 20*raft.Second; at += 40 * raft.Millisecond {
@@ -67,7 +68,7 @@ func wordsStandFree(t *testing.T, s *scenario.Scenario) (frames int) {
 				t.Fatal(err)
 			}
 			for i := range evs {
-				world.Apply(&st, nil, &evs[i])
+				world.Apply(&st, &bodies, &evs[i])
 			}
 			if len(evs) == 0 {
 				break
@@ -75,7 +76,7 @@ func wordsStandFree(t *testing.T, s *scenario.Scenario) (frames int) {
 		}
 		for k, size := range stages {
 			v := view(size[0], size[1], 1)
-			v.Now = at
+			v.Now, v.Bodies = at, &bodies
 			scene.Build(&pictures[k], &st, v)
 			frames++
 			for _, o := range scene.Overlaps(&pictures[k]) {

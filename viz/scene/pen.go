@@ -19,7 +19,8 @@ type pen struct {
 	k    float32
 	spot int32 // what the next shapes show
 
-	flights int // to be shown
+	flights   int  // to be shown
+	continues bool // this frame follows the last one, so changes are animated
 }
 
 func (b *pen) put(s Shape) {

@@ -115,6 +115,8 @@ type Place struct {
 	Above bool
 	Side  float32
 	Angle float32 // on the ring, radians clockwise from the right
+
+	strip strip
 }
 
 // Side is one part of a cluster that links are cut into.
@@ -165,6 +167,21 @@ type Picture struct {
 	reqs    []int16 // requests drawn per place
 	// remarks are the words said beside messages in this frame.
 	remarks []remark
+	badges  bool    // the badges of the sides are drawn
+	lights  []light // by place
+	running []bool  // by place, when the sides were counted
+	scratch []int
+
+	logs    []logView  // by place
+	last    raft.Index // the end of the longest log
+	changes []change
+	valued  bool // some server shows its values beside its log
+	// bodies, events and now identify the run and the moment of the last frame.
+	bodies    *trace.Bodies
+	events    uint64
+	now       raft.Time
+	cellTexts map[cellKey]string
+	replay    replay
 }
 
 // Reset empties the picture and keeps its memory, its layout and its strings.

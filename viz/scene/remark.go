@@ -35,7 +35,8 @@ func (b *pen) label(x, y, size float32, align Align, c theme.Color, text string)
 // stand on other words, on a node or on a badge: where many die together, one says why, and what
 // has just left its sender says it a little later.
 func (b *pen) remark(x, y float32, align Align, c theme.Color, text string) {
-	if r := b.remarkAt(x, y, theme.TextSmall, align, text); !b.said(&r) && b.isFree(&r) {
+	r := b.remarkAt(x, y, theme.TextSmall, align, text)
+	if !b.hides(HideCaptions) && !b.said(&r) && b.isFree(&r) {
 		b.p.remarks = append(b.p.remarks, r)
 		b.text(x, y, theme.TextSmall, align, c, text)
 	}
@@ -63,19 +64,44 @@ func (b *pen) isFree(r *remark) bool {
 			return false
 		}
 	}
-	for i := range b.p.remarks {
-		o := &b.p.remarks[i]
-		if overlap(o.x-r.x, o.y-r.y, o.half+r.half+4*k, 15*k) > 0 {
-			return false
-		}
-	}
+	return !b.onRemark(r) && !b.onLog(r) && !b.onBadge(r) && b.onStage(r)
+}
+
+// onBadge reports whether words would be under the badge of a side.
+func (b *pen) onBadge(r *remark) bool {
+	k := b.k
 	for i := range b.p.Sides {
 		a := &b.p.Sides[i]
-		if i < badgesMost && overlap(a.X-r.x, a.Y-r.y, a.W+r.half+3*k, a.H+9*k) > 0 {
-			return false
+		if b.p.badges && overlap(a.X-r.x, a.Y-r.y, a.W+r.half+3*k, a.H+9*k) > 0 {
+			return true
 		}
 	}
-	return r.x-r.half >= 0 && r.x+r.half <= b.v.Width
+	return false
+}
+
+func (b *pen) onStage(r *remark) bool {
+	return r.x-r.half >= 0 && r.x+r.half <= b.v.Width && r.y >= 6*b.k && r.y <= b.v.Height-6*b.k
+}
+
+// onRemark reports whether words would cover others.
+func (b *pen) onRemark(r *remark) bool {
+	for i := range b.p.remarks {
+		o := &b.p.remarks[i]
+		if overlap(o.x-r.x, o.y-r.y, o.half+r.half+4*b.k, 15*b.k) > 0 {
+			return true
+		}
+	}
+	return false
+}
+
+// onLog reports whether words would cover a log.
+func (b *pen) onLog(r *remark) bool {
+	for i := 0; i < len(b.p.Places) && b.p.lay.slots > 0; i++ {
+		if b.p.Places[i].strip.bounds(b.p.lay.slots).overlap(rect{r.x, r.y, r.half, 7 * b.k}) > 0 {
+			return true
+		}
+	}
+	return false
 }
 
 // onScar reports whether the line of a partition runs through words.
@@ -100,7 +126,7 @@ func (b *pen) remarkAround(x, y, dx, dy float32, c theme.Color, text string) {
 			align = ToRight
 		}
 		r := b.remarkAt(x+side.X, y+side.Y, theme.TextSmall, align, text)
-		if b.said(&r) {
+		if b.hides(HideCaptions) || b.said(&r) {
 			return
 		}
 		if !b.isFree(&r) {

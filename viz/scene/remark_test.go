@@ -10,7 +10,7 @@ import (
 func TestRemarks(t *testing.T) {
 	p := Picture{Places: []Place{{X: 100, Y: 200, R: 20}}}
 	light := theme.Light()
-	b := &pen{p: &p, v: &View{Width: 400}, t: &light, k: 1, spot: -1}
+	b := &pen{p: &p, v: &View{Width: 400, Height: 400}, t: &light, k: 1, spot: -1}
 	for _, r := range []struct {
 		x, y float32
 		text string

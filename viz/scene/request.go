@@ -17,27 +17,54 @@ func (b *pen) drawRequests() {
 		q := &b.s.Requests[i]
 		at := b.p.lay.find(q.Node)
 		alpha := b.fresh(q)
-		if at < 0 || alpha <= 0 {
+		if at < 0 || alpha <= 0 || b.outdated(q, at) {
 			continue
 		}
 		slot := b.p.reqs[at]
 		b.p.reqs[at]++
 		switch {
-		case b.p.lay.rows:
+		case b.p.pinned(&b.p.Places[at]):
 			b.drawPinned(q, &b.p.Places[at], slot, alpha)
 		case slot < b.p.queue(&b.p.Places[at]):
 			b.drawRequest(q, &b.p.Places[at], slot, alpha)
 		}
 	}
-	if !b.p.lay.rows {
+	if !b.hides(HideCaptions) {
 		b.tellMore()
 	}
+}
+
+// outdated reports whether a request was refused for lack of a leader by a server that now leads.
+func (b *pen) outdated(q *trace.Request, place int) bool {
+	n := b.p.node(b.s, place)
+	return q.Outcome == raft.OutcomeRefused && n.Alive && n.Role == raft.Leader &&
+		(q.Why == raft.WhyNotLeader || q.Why == raft.WhyNoLeader || q.Why == raft.WhyLostLeadership)
+}
+
+// pinned reports whether a node's clients are drawn on its edge, because there is no room beside
+// it.
+func (p *Picture) pinned(pl *Place) bool {
+	return p.lay.grid || p.lay.rows || p.lay.strips != noStrips && !p.tells(pl)
+}
+
+// newestRequest returns the last request that is shown at a node, or nil.
+func (b *pen) newestRequest(pl *Place) *trace.Request {
+	for i := len(b.s.Requests) - 1; i >= 0 && !b.hides(HideClients); i-- {
+		q := &b.s.Requests[i]
+		if q.Node == pl.ID && b.fresh(q) > 0 && !b.outdated(q, b.p.lay.find(pl.ID)) {
+			return q
+		}
+	}
+	return nil
 }
 
 // drawPinned draws a node's newest request on the node's edge, and behind it the edge of a second.
 func (b *pen) drawPinned(q *trace.Request, pl *Place, slot int16, alpha float32) {
 	r := min(theme.Diamond*b.k, max(0.42*pl.R, 5*b.k))
 	x, y := pl.X+0.8*pl.R, pl.Y+0.8*pl.R
+	if !b.p.lay.grid && pl.strip.x > pl.X {
+		x = pl.X - 0.8*pl.R // away from its log
+	}
 	switch slot {
 	case 0:
 		t := Target{Kind: TargetRequest, Node: q.Node, Event: q.ID}
@@ -61,7 +88,7 @@ func (b *pen) drawPinned(q *trace.Request, pl *Place, slot int16, alpha float32)
 func (b *pen) tellMore() {
 	for i, n := range b.p.reqs {
 		pl := &b.p.Places[i]
-		if most := b.p.queue(pl); n > most {
+		if most := b.p.queue(pl); n > most && !b.p.pinned(pl) {
 			x, y := b.p.counter(pl)
 			if b.p.tells(pl) {
 				y += (float32(most-1)*clientPitch + clientFoot - 6) * b.k
@@ -146,6 +173,9 @@ func (b *pen) drawRequest(q *trace.Request, pl *Place, slot int16, alpha float32
 		b.glow(x, y, 24*k, b.t.Accent.Alpha(0.45))
 	}
 	b.drawDiamond(q, x, y, r, alpha)
+	if b.hides(HideCaptions) {
+		return
+	}
 	if b.p.tells(pl) {
 		b.label(x, y-r-9*k, theme.TextSmall, Centred, b.t.Ink2.Alpha(alpha), b.who(q))
 		b.label(x, y+r+11*k, theme.TextSmall, Centred, b.t.Ink.Alpha(alpha), b.p.words.request(q))

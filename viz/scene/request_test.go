@@ -19,6 +19,7 @@ func TestRequestsComeAndGo(t *testing.T) {
 	// look gives how far from its client something travels, and what the client knows.
 	look := func(after raft.Time) (away float32, knows string) {
 		v := view(830, 670, 1)
+		v.Hidden = scene.HideLogs
 		v.Now = q.At + after
 		var p scene.Picture
 		scene.Build(&p, s, v)

@@ -22,6 +22,10 @@ func (p *Picture) carve() {
 		return
 	}
 	if p.lay.rows {
+		p.divideRows()
+		return
+	}
+	if p.lay.grid {
 		p.borders()
 		return
 	}

@@ -24,7 +24,9 @@ func spot(t *testing.T, p *scene.Picture, kind scene.TargetKind) *scene.Spot {
 
 func TestHit(t *testing.T) {
 	var p scene.Picture
-	scene.Build(&p, example.Partition(), view(830, 670, 2))
+	v := view(830, 670, 2)
+	v.Hidden = scene.HideLogs // beside logs, clients are on the edge of their server
+	scene.Build(&p, example.Partition(), v)
 	for _, kind := range []scene.TargetKind{scene.TargetNode, scene.TargetScar, scene.TargetFlight,
 		scene.TargetRequest} {
 		s := spot(t, &p, kind)
@@ -200,9 +202,9 @@ func TestLabels(t *testing.T) {
 	cases := []struct{ example, want string }{
 		{"partition", "leader of term 3 · no quorum"}, {"partition", "leader of term 4"},
 		{"partition", "ok at 52"}, {"partition", "waits 1.2 s"}, {"partition", "x = 9"},
-		{"partition", "cut"}, {"election", "S1 · down: killed"}, {"election", "candidate"},
+		{"partition", "cut"}, {"election", "down: killed"}, {"election", "candidate"},
 		{"election", "asks for pre-votes"}, {"election", "has voted"}, {"election", "down"},
-		{"three", "×7"}, {"three", "differs at 17"}, {"three", "not the leader"},
+		{"three", "7 entries"}, {"three", "differs at 17"}, {"three", "not the leader"},
 		{"install", "lost"}, {"roles", "S4 ?"}, {"roles", "learner"}, {"roles", "silent"},
 		{"roles", "broken promise"}, {"roles", "S2 · paused"}, {"nine", "term 12"},
 		{"learner", "learner"}, {"learner", "in doubt"}, {"learner", "S5 · no member"},
@@ -213,7 +215,9 @@ func TestLabels(t *testing.T) {
 	}
 	for _, c := range cases {
 		var p scene.Picture
-		scene.Build(&p, named(c.example), view(830, 670, 1))
+		v := view(830, 670, 1)
+		v.Hidden = scene.HideLogs
+		scene.Build(&p, named(c.example), v)
 		if !slices.ContainsFunc(p.Shapes, func(s scene.Shape) bool { return s.Text == c.want }) {
 			t.Errorf("%s does not say %q", c.example, c.want)
 		}

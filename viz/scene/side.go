@@ -28,6 +28,12 @@ func (p *Picture) takeSides(s *trace.State, changed bool) {
 	if !changed && len(p.Sides) == w.groups {
 		return
 	}
+	p.running = resize(p.running, len(p.Places))
+	for i := range p.running {
+		c, id := &p.Config, p.Places[i].ID
+		votes := len(c.Voters) == 0 || has(c.Voters, id) || has(c.Outgoing, id)
+		p.running[i] = votes && runs(p.node(s, i))
+	}
 	p.Sides = slices.Grow(p.Sides[:0], w.groups)[:w.groups]
 	for g := range p.Sides {
 		p.Sides[g] = p.side(s, g)
@@ -61,7 +67,7 @@ func (p *Picture) side(s *trace.State, g int) Side {
 		}
 		id := p.Places[i].ID
 		a.Nodes = append(a.Nodes, id)
-		if !runs(&s.Nodes[i]) && now.up > 0 {
+		if !p.counts(i, &a) {
 			continue // it is not among those that are counted
 		}
 		if named++; named <= most {
@@ -104,6 +110,10 @@ func (p *Picture) settle(g int) {
 	m := 8 * l.k
 	loX, hiX := l.inset.Left+a.W+m, l.w-l.inset.Right-a.W-m
 	loY, hiY := l.inset.Top+a.H+m, l.h-l.inset.Bottom-a.H-m
+	if l.rows {
+		p.settleInRows(g, hiX)
+		return
+	}
 	const nx, ny = 16, 28
 	best := float32(1e9)
 	for j := range ny + 1 {
@@ -118,6 +128,31 @@ func (p *Picture) settle(g int) {
 	a.X, a.Y = float32(int(a.X)), float32(int(a.Y))
 }
 
+// settleInRows puts a badge at the right end of the longest run of its rows. It prefers the gap
+// between two of them, where it covers no cell.
+func (p *Picture) settleInRows(g int, right float32) {
+	l, a := &p.lay, &p.Sides[g]
+	first, length := 0, 0
+	for i, run := 0, 0; i < len(p.Places); i++ {
+		if run++; p.net.group[i] != g {
+			run = 0
+		}
+		if run > length {
+			first, length = i-run+1, run
+		}
+	}
+	a.X = min(right, l.aside+l.asideWidth-a.W)
+	a.Y = p.Places[first+max(length/2-1, 0)].Y + l.dy/2
+	switch {
+	case length > 1:
+	case first == 0:
+		a.Y = max(a.Y-l.dy, l.inset.Top+a.H)
+	case first < len(p.Places)-1:
+		a.Y -= l.dy / 2
+	}
+	a.X, a.Y = float32(int(a.X)), float32(int(min(a.Y, l.h-l.inset.Bottom-a.H)))
+}
+
 // cost says how badly a badge would stand at a place.
 func (p *Picture) cost(g int, x, y float32) (cost float32) {
 	l, a := &p.lay, &p.Sides[g]
@@ -127,7 +162,11 @@ func (p *Picture) cost(g int, x, y float32) (cost float32) {
 	for i := range p.Places {
 		pl := &p.Places[i]
 		d := hypot(pl.X-x, pl.Y-y)
-		if p.net.group[i] == g {
+		if p.lay.slots > 0 {
+			area := p.stripArea(i)
+			cost += 30 * area.overlap(rect{x, y, a.W + 4*k, a.H + 4*k})
+		}
+		if p.net.group[i] == g && p.counts(i, a) {
 			own = min(own, d)
 			cx, cy, n = cx+pl.X, cy+pl.Y, n+1
 		} else {
@@ -135,8 +174,8 @@ func (p *Picture) cost(g int, x, y float32) (cost float32) {
 		}
 		cost += 40 * p.overNode(i, a, x, y)
 	}
-	if other < own {
-		cost += 4 * (own - other)
+	if other < 1.3*own { // or it seems to belong to that one
+		cost += 8 * (1.3*own - other)
 	}
 	for i := range g {
 		b := &p.Sides[i]
@@ -159,6 +198,10 @@ func (p *Picture) cost(g int, x, y float32) (cost float32) {
 	// Of two places that are clear the lower and outer one is the calmer.
 	return cost + 0.7*own + 0.3*hypot(cx/n-x, cy/n-y) - 0.35*hypot(l.cx-x, l.cy-y) - 0.15*y
 }
+
+// counts reports whether a badge speaks of the node at a place. It speaks of the voters that run,
+// or of all nodes if there are none.
+func (p *Picture) counts(i int, a *Side) bool { return a.Up+a.OldUp == 0 || p.running[i] }
 
 // overLinks tells by how much a badge at x, y would cover links on which messages run.
 func (p *Picture) overLinks(a *Side, x, y float32) (sum float32) {
@@ -197,7 +240,10 @@ func (p *Picture) overNode(i int, a *Side, x, y float32) float32 {
 	if pl.Above {
 		dy = -dy
 	}
-	if p.lay.captions && (len(p.Places) <= linksMost || i == p.lay.hub) {
+	if p.lay.strips == stripsBeside {
+		r := pl.strip.bounds(p.lay.slots)
+		c += 0.3 * overlap(x-r.x, y-r.y+r.hh+11*k, a.W+r.hw, a.H+8*k)
+	} else if p.lay.captions && (len(p.Places) <= linksMost || i == p.lay.hub) {
 		half := 66 * k
 		if !p.Sides[p.net.group[i]].Can {
 			half = 98 * k // a leader without a quorum has more to say
@@ -251,13 +297,16 @@ const clientGap, clientHalf, clientPitch, clientFoot = 76, 42, 82, 58
 func (p *Picture) tells(pl *Place) bool {
 	l := &p.lay
 	x := pl.X + pl.Side*(pl.R+clientGap*l.k)
+	if l.strips != noStrips && (l.mini || pl.Side > 0 || pl.strip.align > 0 || pl.Y > l.cy) {
+		return false // its log is there
+	}
 	return l.wide && x-clientHalf*l.k >= l.inset.Left && x+clientHalf*l.k <= l.w-l.inset.Right
 }
 
 // drawSides draws the badges.
 func (b *pen) drawSides() {
 	for g := range b.p.Sides {
-		if len(b.p.Sides) > badgesMost {
+		if !b.p.badges {
 			return
 		}
 		a, k := &b.p.Sides[g], b.k

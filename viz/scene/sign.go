@@ -74,6 +74,9 @@ func (b *pen) eye(x, y, r float32) {
 
 // drawHandOvers shows to whom leaders hand over.
 func (b *pen) drawHandOvers() {
+	if b.hides(HideRoles) {
+		return
+	}
 	for i := range b.p.Places {
 		n := b.p.node(b.s, i)
 		if !n.Known || !n.Alive || n.Role != raft.Leader || n.HandsTo == 0 {

@@ -38,19 +38,28 @@ func (h Hidden) Has(c trace.Class) bool { return h&(1<<c) != 0 }
 // Inset is room at the edges of the stage that something else covers, in device pixels.
 type Inset struct{ Top, Right, Bottom, Left float32 }
 
-// View is how a state is looked at. The same state and the same view give the same picture.
+// View is how a state is looked at. Apart from transitions, the same state and the same view give
+// the same picture.
 type View struct {
 	Width, Height float32 // of the stage, in device pixels
 	Scale         float32 // device pixels per CSS pixel
 	Inset         Inset
 	Lens          Lens
 	Theme         theme.Theme
+	Layout        Layout
+	Spotlight     Spotlight
+	// Bodies has the contents of the entries. If it is nil, cells show their index and servers show
+	// no values.
+	Bodies *trace.Bodies
 
 	Now     raft.Time // the play-head
 	Playing bool      // the play-head moves
 	// Speed is how fast the play-head moves, or will when it plays: 1 is real time. What fades
 	// does so in the time of people, whatever the speed. 0 counts as 1.
 	Speed float64
+	// Wall is the viewer's clock, which drives transitions; see Picture.Animating. Only differences
+	// count. If it is 0, there are no transitions.
+	Wall raft.Time
 
 	Selected, Hover, Focus Target
 	Hidden                 Hidden

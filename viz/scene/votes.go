@@ -38,7 +38,7 @@ func (b *pen) pips(n *trace.NodeState, pl *Place) {
 		members = conf.Members()
 	}
 	count := len(members)
-	if count == 0 {
+	if count == 0 || b.hides(HideVotes) {
 		return
 	}
 	if count > pipsMost {

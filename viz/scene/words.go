@@ -43,6 +43,9 @@ const (
 	handsTo
 	clientOf
 	moreAsk
+	entryAt
+	entriesOf
+	indexOf
 )
 
 // tooMany bounds the strings that are kept; beyond it all are thrown away.
@@ -101,6 +104,12 @@ func (f form) write(n uint64) string {
 		return "client " + d
 	case moreAsk:
 		return d + " more"
+	case entryAt:
+		return "entry " + d
+	case entriesOf:
+		return d + " entries"
+	case indexOf:
+		return "#" + d
 	case handsTo:
 		return "hands over to S" + d
 	}
@@ -122,6 +131,19 @@ func (w *words) pair(a, by, b string) string {
 }
 
 func (w *words) name(id raft.NodeID) string { return w.number(named, uint64(id)) }
+
+// span returns a range of indexes, such as 1–5.
+func (w *words) span(from, to raft.Index) string {
+	if from == to {
+		return w.number(plain, uint64(to))
+	}
+	return w.pair(w.number(plain, uint64(from)), "–", w.number(plain, uint64(to)))
+}
+
+// share returns a text such as "3 of 5".
+func (w *words) share(part, whole int) string {
+	return w.pair(w.number(plain, uint64(part)), " of ", w.number(plain, uint64(whole)))
+}
 
 // request says what a client asks for: x = 7, get x.
 func (w *words) request(q *trace.Request) string {
@@ -199,7 +221,7 @@ func width(s string, size float32, bold bool) float32 {
 			w += 0.40
 		case r >= 'A' && r <= 'Z':
 			w += 0.68
-		case r > 0x2e80:
+		case r > 0x2e80 || r == '…':
 			w++
 		default:
 			w += 0.585

@@ -18,6 +18,11 @@ type View struct {
 	Scale         float32 // pixels of the picture in a CSS pixel; 0 counts as 1
 	Dark          bool
 	Hidden        scene.Hidden
+	Layout        scene.Layout
+	Spotlight     scene.Spotlight
+	Bare          bool // SVG leaves out the text below the picture
+	// Bodies has the contents of the entries, for Paper. SVG collects them from the events.
+	Bodies *trace.Bodies
 }
 
 // The least and the most of a picture's sides, in CSS pixels.
@@ -35,6 +40,7 @@ const End raft.Time = 1 << 62
 func SVG(next func(*trace.Event) error, at raft.Time, events uint64, v View) (string, error) {
 	var s trace.State
 	var ev trace.Event
+	v.Bodies = &trace.Bodies{}
 	for {
 		err := next(&ev)
 		if errors.Is(err, io.EOF) {
@@ -46,15 +52,17 @@ func SVG(next func(*trace.Event) error, at raft.Time, events uint64, v View) (st
 		if ev.At > at || events > 0 && s.Events >= events && ev.Body.Kind().InRun() {
 			break
 		}
-		world.Apply(&s, nil, &ev)
+		world.Apply(&s, v.Bodies, &ev)
 	}
 	if at < End {
 		s.At = max(s.At, at)
 	}
 	p := build(&s, v)
-	t := look(v)
-	title, text, _ := world.Why(&s, nil)
-	p.Tell(&t, title, text)
+	if !v.Bare {
+		t := look(v)
+		title, text, _ := world.Why(&s, nil)
+		p.Tell(&t, title, text)
+	}
 	return scene.SVG(p), nil
 }
 
@@ -63,7 +71,8 @@ func build(s *trace.State, v View) *scene.Picture {
 	k := max(v.Scale, 1)
 	var p scene.Picture
 	scene.Build(&p, s, scene.View{Width: side(v.Width) * k, Height: side(v.Height) * k, Scale: k,
-		Theme: look(v), Now: s.At, Speed: 1.0 / 60, Hidden: v.Hidden})
+		Theme: look(v), Now: s.At, Speed: 1.0 / 60, Hidden: v.Hidden, Layout: v.Layout,
+		Spotlight: v.Spotlight, Bodies: v.Bodies})
 	return &p
 }
 

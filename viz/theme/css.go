@@ -46,6 +46,7 @@ func (t *Theme) properties() []property {
 		{"on-class", t.OnClass},
 		{"fault", t.Fault}, {"committed", t.Committed}, {"broken", t.Broken},
 		{"accent", t.Accent}, {"accent-bg", t.AccentBg}, {"on-accent", t.OnAccent},
+		{"spotlight", t.Spotlight}, {"on-spotlight", t.OnSpotlight},
 	}
 }
 

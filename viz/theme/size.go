@@ -30,13 +30,17 @@ const (
 
 // Times of the picture, as a person sees them at the speed of play.
 const (
-	BurstTime  = raft.Second            // a message that died fades within
-	PulseTime  = 350 * raft.Millisecond // a message that arrived glows within
-	AnswerTime = raft.Second            // a client's answer stays for
-	GlideTime  = 450 * raft.Millisecond // places move so long when a node comes or goes
-	LiveFlight = 260 * raft.Millisecond // a flight whose plan is not known takes about
-	LiveApart  = 120 * raft.Millisecond // of those alike one is shown within
-	LostAfter  = 4 * raft.Second        // and when nothing is heard of it is given up
+	BurstTime  = raft.Second             // a message that died fades within
+	PulseTime  = 350 * raft.Millisecond  // a message that arrived glows within
+	AnswerTime = raft.Second             // a client's answer stays for
+	DropTime   = 1100 * raft.Millisecond // a truncated entry falls out of its log
+	FoldTime   = 800 * raft.Millisecond  // compacted entries slide into the snapshot
+	CommitTime = 500 * raft.Millisecond  // a cell flashes when it is committed
+	SlideTime  = 220 * raft.Millisecond  // a log scrolls by one cell
+	GlideTime  = 550 * raft.Millisecond  // places move so long when the layout changes
+	LiveFlight = 260 * raft.Millisecond  // a flight whose plan is not known takes about
+	LiveApart  = 120 * raft.Millisecond  // of those alike one is shown within
+	LostAfter  = 4 * raft.Second         // and when nothing is heard of it is given up
 )
 
 // Transitions of the page, in milliseconds.

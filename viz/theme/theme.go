@@ -46,6 +46,9 @@ type Theme struct {
 	AccentBg Color // behind selected text
 	OnAccent Color // text on the accent
 	Shadow   Color // the one soft shadow
+
+	Spotlight   Color // the halo of what a text refers to
+	OnSpotlight Color // text on that colour
 }
 
 // Light gives the look for bright surroundings.
@@ -61,7 +64,8 @@ func Light() Theme {
 		OnClass: Hex(0xffffff),
 		Fault:   Hex(0xb34d00), Committed: Hex(0x007a58), Broken: Hex(0xc8102e),
 		Accent: Hex(0x0b5fa5), AccentBg: Hex(0xe6f0f9), OnAccent: Hex(0xffffff),
-		Shadow: Hex(0x1b2f48).Alpha(0.16),
+		Shadow:    Hex(0x1b2f48).Alpha(0.16),
+		Spotlight: Hex(0xffd84d), OnSpotlight: Hex(0x1b2430),
 	}
 }
 
@@ -79,7 +83,8 @@ func Dark() Theme {
 		OnClass: Hex(0x0d141e),
 		Fault:   Hex(0xff8a4a), Committed: Hex(0x43c9a0), Broken: Hex(0xff5c6e),
 		Accent: Hex(0x7cc0f5), AccentBg: Hex(0x1b2d40), OnAccent: Hex(0x0c1118),
-		Shadow: Hex(0x000000).Alpha(0.45),
+		Shadow:    Hex(0x000000).Alpha(0.45),
+		Spotlight: Hex(0xf2c93c), OnSpotlight: Hex(0x0c1118),
 	}
 }
 

@@ -1,0 +1,107 @@
+package scene
+
+import (
+	"fmt"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/trace"
+)
+
+// Layout selects how servers and their logs are arranged.
+type Layout uint8
+
+// The layouts. Servers that do not fit into the chosen layout are arranged in a grid.
+const (
+	LayoutAuto Layout = iota // rows on a narrow stage, such as an upright phone; else the ring
+	LayoutRing               // servers on a ring, each with its newest entries
+	LayoutRows               // one server per row, with entries aligned by index
+)
+
+var layoutNames = [...]string{"auto", "ring", "rows"}
+
+// String returns the name that ParseLayout accepts.
+func (l Layout) String() string {
+	if int(l) < len(layoutNames) {
+		return layoutNames[l]
+	}
+	return "unknown"
+}
+
+// ParseLayout parses "auto", "ring" or "rows". The empty string means "auto".
+func ParseLayout(name string) (Layout, error) {
+	for l, known := range layoutNames {
+		if name == known || name == "" {
+			return Layout(l), nil
+		}
+	}
+	return LayoutAuto, fmt.Errorf("unknown layout %q: use ring, rows or auto", name)
+}
+
+// Layout returns the layout that the picture was built with: LayoutRing or LayoutRows. A grid
+// counts as a ring.
+func (p *Picture) Layout() Layout {
+	if p.lay.rows {
+		return LayoutRows
+	}
+	return LayoutRing
+}
+
+// contents is everything besides the stage and the list of servers that the geometry depends on.
+type contents struct {
+	layout                 Layout
+	logs, values, captions bool
+	count                  bool // a row needs room for the label of a count: token
+	slots                  int  // the number of cells that a row should have room for
+}
+
+func contentsOf(s *trace.State, v *View) contents {
+	c := contents{layout: v.Layout, logs: v.Hidden&HideLogs == 0,
+		values:   v.Hidden&HideValues == 0 && v.Bodies != nil,
+		captions: v.Hidden&HideCaptions == 0, count: v.Spotlight.count.index > 0, slots: maxSlots}
+	last := raft.Index(0)
+	for i := range s.Nodes {
+		last = max(last, s.Nodes[i].Log.Last().Index)
+	}
+	for _, step := range [...]int{8, 5, 3} { // few steps, so that cells rarely change their size
+		if last <= raft.Index(step) {
+			c.slots = step
+		}
+	}
+	return c
+}
+
+// narrowStage is the width, in CSS pixels, below which a ring has no room for logs beside it.
+const narrowStage = 480
+
+// wantsRows reports whether the servers should be arranged in rows, provided that they fit.
+func (l *layout) wantsRows() bool {
+	if l.shows.layout != LayoutAuto {
+		return l.shows.layout == LayoutRows
+	}
+	_, _, _, h := l.room()
+	return l.w/l.k < narrowStage && l.h >= 0.6*l.w && h >= 48+30*float32(len(l.ids))
+}
+
+// strip is the area in which a server's log is drawn, in device pixels.
+type strip struct {
+	x, y  float32 // the middle of the left edge
+	pitch float32 // the distance between two cells
+	h     float32 // the height of a cell
+	align float32 // where the cells of a short log are: 0 at the left, 1 at the right
+}
+
+// bounds returns the area of a strip with the given number of cells.
+func (s *strip) bounds(slots int) rect {
+	hw := s.pitch * float32(slots) / 2
+	return rect{s.x + hw, s.y, hw, s.h / 2}
+}
+
+// rect is a rectangle, given by its centre and half of its size.
+type rect struct{ x, y, hw, hh float32 }
+
+func (r rect) overlap(o rect) float32 { return overlap(r.x-o.x, r.y-o.y, r.hw+o.hw, r.hh+o.hh) }
+
+// distance returns the distance to a point; 0 if the point is inside.
+func (r rect) distance(x, y float32) float32 {
+	return hypot(x-clamp(x, r.x-r.hw, r.x+r.hw), y-clamp(y, r.y-r.hh, r.y+r.hh))
+}

@@ -1,0 +1,255 @@
+package scene
+
+import (
+	"slices"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/viz/theme"
+)
+
+// Entries and snapshots travel from the sender's log to the receiver's, and look like what they
+// will become there.
+
+// maxCargo is the number of messages above which entries are drawn as small wagons instead.
+const maxCargo = 48
+
+// cargo returns the first and last index that a message carries, if it is drawn as cells.
+func (b *pen) cargo(f *trace.Flight) (first, last raft.Index, ok bool) {
+	l := &b.p.lay
+	if l.slots == 0 || l.mini || b.flights > maxCargo {
+		return 0, 0, false
+	}
+	switch m := f.Message.Body.(type) {
+	case *raft.AppendEntries:
+		if n := len(m.Entries); n > 0 {
+			// Without logs, only values are worth showing.
+			ok = l.shows.logs || l.shows.values && m.Entries[n-1].Kind == raft.EntryCommand
+			return m.PrevIndex + 1, m.PrevIndex + raft.Index(n), ok
+		}
+	case *raft.InstallSnapshot:
+		return m.Snapshot.Index, m.Snapshot.Index, l.shows.logs && m.Snapshot.Index > 0
+	}
+	return 0, 0, false
+}
+
+// route returns the course of a message. Between rows, cargo stays in its column.
+func (b *pen) route(f *trace.Flight, from, to int) (course, bool) {
+	if _, last, ok := b.cargo(f); ok && b.p.lay.rows && from != to {
+		return b.downColumn(from, to, last), true
+	}
+	return b.course(&b.p.Places[from], &b.p.Places[to])
+}
+
+// downColumn returns the course of an entry between two rows. It bends to the right, so that the
+// entry is not mistaken for one in the rows that it passes.
+func (b *pen) downColumn(from, to int, i raft.Index) course {
+	src, dst := b.slot(from, i), b.slot(to, i)
+	d := max(hypot(dst.x-src.x, dst.y-src.y), 1)
+	bend := min(src.hw*(0.5+0.3*d/b.p.lay.dy), b.v.Width-src.x-src.hw)
+	return course{x: src.x, y: src.y, dx: (dst.x - src.x) / d, dy: (dst.y - src.y) / d, length: d,
+		bow: Point{max(bend, b.k), 0}}
+}
+
+// drawCargo draws a message as cells at the part t of its course. It returns false if the message
+// is not drawn that way.
+func (b *pen) drawCargo(f *trace.Flight, from, to int, c *course, t float32, still bool) bool {
+	first, last, ok := b.cargo(f)
+	if !ok {
+		return false
+	}
+	// One cell for each column that the entries will fill, and at most three on the ring.
+	w := &b.p.logs[to].window
+	lo, hi := w.find(first), w.find(last)
+	if !b.p.lay.rows {
+		lo = max(lo, hi-2)
+	}
+	target := Target{Kind: TargetFlight, Event: f.Msg, Copy: f.Copy}
+	var r rect
+	for col := lo; col <= hi; col++ {
+		i := last
+		if col < hi {
+			i = w.ends[col]
+		}
+		r = b.cargoRect(from, to, i, c, t, float32(2*col-lo-hi)/2)
+		b.shows(target, r.x, r.y, min(r.hw, r.hh, 16*b.k))
+		shapes := len(b.p.Shapes)
+		b.drawParcel(f, r, i, from, target)
+		if !still {
+			b.fade(shapes, t*12) // it does not cover the cell that it comes from
+		}
+	}
+	if n := uint64(last-first) + 1; n > uint64(hi-lo+1) {
+		b.remark(r.x+r.hw+4*b.k, r.y, FromLeft, b.t.Append, b.p.words.number(entriesOf, n))
+	}
+	if still {
+		b.pauseSign(r.x+r.hw-13*b.k, r.y-r.hh+13*b.k)
+	}
+	b.done()
+	return true
+}
+
+// cargoRect returns where the cell of an index is at the part t of its way. On the ring it joins
+// the link, where it keeps the given offset, in cells, from the middle of its message.
+func (b *pen) cargoRect(from, to int, i raft.Index, c *course, t, offset float32) rect {
+	src, dst := b.slot(from, i), b.slot(to, i)
+	const merge = 0.3 // the part of the way over which a cell joins or leaves the link
+	leaving, landing := max(1-t/merge, 0), max(1-(1-t)/merge, 0)
+	leaving, landing = leaving*leaving, landing*landing
+	size := mix(0.86, 1, leaving+landing)
+	r := rect{hw: max(dst.hw*size, min(dst.hw, 23*b.k)), hh: dst.hh * size}
+	if b.p.lay.rows {
+		column := b.downColumn(from, to, i)
+		r.x, r.y = column.at(column.length * t)
+		return r
+	}
+	x0, y0 := c.at(0)
+	x1, y1 := c.at(c.length)
+	r.x, r.y = c.at(c.length * t)
+	r.x += (src.x-x0)*leaving + (dst.x-x1)*landing + offset*2*r.hw*(1-leaving-landing)
+	r.y += (src.y-y0)*leaving + (dst.y-y1)*landing
+	r.x = clamp(r.x, r.hw, max(b.v.Width-r.hw, r.hw))
+	return r
+}
+
+// drawParcel draws one entry, or the snapshot, of a message.
+func (b *pen) drawParcel(f *trace.Flight, r rect, i raft.Index, from int, target Target) {
+	k := b.k
+	shadow := Shape{Kind: GlowBox, X: r.x, Y: r.y + 3*k, X2: max(r.hw-6*k, 0),
+		Y2: max(r.hh-6*k, 0), R: 16 * k, Color: b.t.Shadow}
+	if b.v.Hover == target || b.v.Selected == target || b.v.Focus == target {
+		shadow.Y, shadow.R, shadow.Color = r.y, 24*k, b.t.Accent.Alpha(0.7)
+	}
+	b.put(shadow)
+	switch m := f.Message.Body.(type) {
+	case *raft.InstallSnapshot:
+		part := float32(1)
+		if m.Snapshot.Size > 0 {
+			part = float32(float64(m.Offset+uint64(f.Bytes)) / float64(m.Snapshot.Size))
+		}
+		b.drawSnapshot(r, i, part)
+	case *raft.AppendEntries:
+		at := min(uint64(i-m.PrevIndex-1), uint64(len(m.Entries)-1))
+		c := cell{index: i, term: m.Entries[at].Term, saved: true, holder: b.p.node(b.s, from)}
+		fill, _ := b.fill(c.term)
+		b.box(r.x, r.y, r.hw, r.hh, b.corner(r), 0, fill)
+		b.box(r.x, r.y, r.hw, r.hh, b.corner(r), 1.9*k, b.t.Append)
+		b.writeCell(r, c)
+	}
+}
+
+// drawTrack draws a faint line from an entry that travels between rows to its slot.
+func (b *pen) drawTrack(f *trace.Flight, c *course, t float32) {
+	if _, _, ok := b.cargo(f); !ok || !b.p.lay.rows || t > 0.9 {
+		return
+	}
+	const steps = 10
+	first := b.begin()
+	for s := range steps + 1 {
+		b.at(c.at(c.length * mix(t, 1, float32(s)/steps)))
+	}
+	b.end(first, Shape{Kind: Path, W: 1.5 * b.k, Color: b.t.Append.Alpha(0.3)})
+}
+
+// drawMismatches shows, while a follower's rejection is on its way, the two entries that it
+// compared: its own, and the one that the leader expected it to have.
+func (b *pen) drawMismatches() {
+	if !b.showsLogs() || b.p.lay.mini || b.v.Hidden.Has(trace.ClassAppendReply) ||
+		len(b.s.Flights) > busyAt {
+		return
+	}
+	shown := b.p.scratch[:0]
+	for i := range b.s.Flights {
+		f := &b.s.Flights[i]
+		m, ok := f.Message.Body.(*raft.AppendEntriesReply)
+		if !ok || m.Success || m.Why != raft.WhyLogConflict && m.Why != raft.WhyLogTooShort {
+			continue
+		}
+		follower, leader := b.p.lay.find(f.Message.From), b.p.lay.find(f.Message.To)
+		if g, visible := progress(f, b.v); !visible || g.fate != trace.Flying || follower < 0 ||
+			leader < 0 || slices.Contains(shown, follower) {
+			continue
+		}
+		shown = append(shown, follower)
+		b.drawMismatch(f, follower, leader, m.Rejected)
+	}
+	b.p.scratch = shown
+}
+
+func (b *pen) drawMismatch(f *trace.Flight, follower, leader int, i raft.Index) {
+	own, has := b.p.node(b.s, follower).Log.TermAt(i)
+	expected, known := b.p.node(b.s, leader).Log.TermAt(i)
+	if !known || has && own == expected {
+		return // a later message has repaired the log
+	}
+	k, visible := b.k, true
+	for _, place := range [...]int{leader, follower} {
+		w := &b.p.logs[place].window
+		if from, to := w.column(w.find(i)); from != i || to != i {
+			visible = false
+			continue
+		}
+		r := b.slot(place, i)
+		b.box(r.x, r.y, r.hw+2*k, r.hh+2*k, b.corner(r)+2*k, 3*k, b.t.Fault)
+	}
+	if visible && b.p.lay.rows {
+		b.joinMismatch(b.slot(leader, i), b.slot(follower, i))
+	} else {
+		b.shows(Target{Kind: TargetFlight, Event: f.Msg, Copy: f.Copy}, 0, 0, 12*k)
+		b.spellMismatch(follower, leader, i, own, expected)
+		b.done()
+	}
+}
+
+// joinMismatch connects two cells of a column with a bracket and a "not equal" sign.
+func (b *pen) joinMismatch(leader, follower rect) {
+	k := b.k
+	x, y := leader.x+leader.hw+5*k, follower.y
+	b.stroke(x, leader.y, x, y, 2.4*k, b.t.Fault)
+	b.stroke(x-4*k, leader.y, x, leader.y, 2.4*k, b.t.Fault)
+	b.notEqual(min(x, b.v.Width-11*k), y)
+}
+
+// spellMismatch draws copies of the two entries between the servers. own is 0 if the follower has
+// no entry at that index.
+func (b *pen) spellMismatch(follower, leader int, i raft.Index, own, expected raft.Term) {
+	k, f, l := b.k, &b.p.Places[follower], &b.p.Places[leader]
+	const half, side = 74, 42
+	x, y := mix(mix(f.X, l.X, 0.35), b.p.lay.cx, 0.4), mix(mix(f.Y, l.Y, 0.35), b.p.lay.cy, 0.4)
+	if b.p.lay.rows {
+		x, y = f.strip.x+f.strip.pitch*float32(b.p.lay.slots)-half*k, f.Y
+	}
+	b.spotAt(&course{x: x, y: y + 9*k, length: 1}, 0, 12*k)
+	b.box(x, y, half*k, 29*k, 9*k, 0, b.t.Card)
+	b.box(x, y, half*k, 29*k, 9*k, 1.5*k, b.t.Fault)
+	b.p.remarks = append(b.p.remarks, remark{x: x, y: y - 14*k, half: half * k},
+		remark{x: x, y: y + 14*k, half: half * k})
+	for j, term := range [...]raft.Term{expected, own} {
+		r := rect{x + float32(2*j-1)*side*k, y + 9*k, 27 * k, 14 * k}
+		id := [...]raft.NodeID{l.ID, f.ID}[j]
+		name := b.p.words.pair(b.p.words.name(id), " ", b.p.words.number(indexOf, uint64(i)))
+		b.text(r.x, y-16*k, theme.TextSmall, Centred, b.t.Ink2, short(name, 9))
+		if term == 0 {
+			b.drawEmptySlot(r)
+			continue
+		}
+		fill, _ := b.fill(term)
+		b.box(r.x, r.y, r.hw, r.hh, b.corner(r), 0, fill)
+		text := b.p.words.number(termOf, uint64(term))
+		if b.hides(HideTerms) {
+			text = b.cellText(cell{index: i, term: term, holder: b.p.node(b.s, leader)})
+		}
+		text, size := b.shrink(text, theme.TextSmall, r)
+		b.bold(r.x, r.y, size, Centred, b.t.Ink, text)
+	}
+	b.notEqual(x, y+9*k)
+}
+
+// notEqual draws the sign with strokes, because not every font has it.
+func (b *pen) notEqual(x, y float32) {
+	k := b.k
+	b.badge(x, y, 11*k, b.t.Fault)
+	b.stroke(x-5*k, y-2.3*k, x+5*k, y-2.3*k, 1.7*k, b.t.Fault)
+	b.stroke(x-5*k, y+2.3*k, x+5*k, y+2.3*k, 1.7*k, b.t.Fault)
+	b.stroke(x-2.6*k, y+6*k, x+2.6*k, y-6*k, 1.7*k, b.t.Fault)
+}

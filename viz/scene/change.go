@@ -1,0 +1,173 @@
+package scene
+
+import (
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/viz/theme"
+)
+
+// A state does not say what a log was a moment ago, so the picture compares each frame with the
+// one before and animates the difference. The animations run on View.Wall, so they finish even
+// when the play-head stops.
+
+// logView is how one server's log was drawn in the last frame.
+type logView struct {
+	id     raft.NodeID
+	window window
+	log    trace.Log // a copy of the last runs
+	commit raft.Index
+
+	// When the window scrolls, the columns from slidesFrom on start slideBy columns further right.
+	slidAt         raft.Time
+	slideBy, slide float32
+	slidesFrom     int
+}
+
+type changeKind uint8
+
+const (
+	dropped   changeKind = iota // the entry was truncated, or lost in a crash
+	folded                      // it was compacted
+	confirmed                   // its server learned that it is committed
+)
+
+var changeTimes = [...]raft.Time{dropped: theme.DropTime, folded: theme.FoldTime,
+	confirmed: theme.CommitTime}
+
+// change is the animation of one cell.
+type change struct {
+	kind  changeKind
+	id    raft.NodeID
+	index raft.Index
+	term  raft.Term
+	dx    float32 // from the left edge of the strip to the cell, in cells
+	since raft.Time
+}
+
+// maxChanges bounds the number of animations that run at once.
+const maxChanges = 96
+
+// Animating reports whether the next picture will differ from this one even if the state and the
+// play-head stay the same.
+func (p *Picture) Animating() bool {
+	for i := range p.logs {
+		if p.logs[i].slide > 0 {
+			return true
+		}
+	}
+	return len(p.glide.was) > 0 || len(p.changes) > 0 || p.replay.behind
+}
+
+// follow ends the animations that are over, and decides whether this frame continues the last
+// one. It does not after a seek, or when another run is shown.
+func (b *pen) follow() {
+	p, v := b.p, b.v
+	if p.bodies != v.Bodies {
+		p.bodies, p.cellTexts, p.replay = v.Bodies, nil, replay{}
+		p.logs = p.logs[:0]
+	}
+	b.continues = v.Wall != 0 && !v.ReducedMotion && b.showsLogs() && !p.lay.mini &&
+		b.s.Events >= p.events && v.Now >= p.now && v.Now-p.now <= raft.Second
+	p.events, p.now = b.s.Events, v.Now
+	running := p.changes[:0]
+	for _, c := range p.changes {
+		if b.continues && v.Wall >= c.since && v.Wall-c.since < changeTimes[c.kind] {
+			running = append(running, c)
+		}
+	}
+	p.changes = running
+	if len(p.logs) != len(p.Places) || !b.showsLogs() {
+		p.logs = resize(p.logs, len(p.Places))
+	}
+}
+
+// track gives a log its new window, and starts the animations of what has changed.
+func (b *pen) track(place int, w *window) {
+	n, old := b.p.node(b.s, place), &b.p.logs[place]
+	if b.continues && old.id == n.ID && n.Known {
+		b.compare(place, n)
+		old.scroll(w, b.p.Places[place].strip.align, b.v.Wall)
+	} else {
+		old.slideBy, old.slide = 0, 0
+	}
+	old.id, old.window, old.commit = n.ID, *w, n.Commit
+	if !b.p.lay.mini {
+		runs := n.Log.Runs[max(len(n.Log.Runs)-maxSlots, 0):]
+		old.log = trace.Log{Base: n.Log.Base, Runs: append(old.log.Runs[:0], runs...)}
+	}
+}
+
+// scroll starts or continues the slide that makes room for a new entry.
+func (l *logView) scroll(w *window, align float32, wall raft.Time) {
+	if w.last() == l.window.last()+1 && l.slide == 0 {
+		l.slidAt, l.slideBy, l.slidesFrom = wall, align, 0
+		if w.n == l.window.n {
+			l.slideBy = 1
+			for c := range w.n {
+				if from, to := w.column(c); from < to {
+					l.slidesFrom = c + 1
+				}
+			}
+		}
+	}
+	l.slide = l.slideBy * (1 - ease(clamp(float32(wall-l.slidAt)/float32(theme.SlideTime), 0, 1)))
+	if l.slide < 0.001 || wall < l.slidAt {
+		l.slideBy, l.slide = 0, 0
+	}
+}
+
+// compare finds the visible entries that were truncated, compacted or committed since the last
+// frame.
+func (b *pen) compare(place int, n *trace.NodeState) {
+	old, s := &b.p.logs[place], &b.p.Places[place].strip
+	for c := range old.window.n {
+		from, i := old.window.column(c)
+		was, had := old.log.TermAt(i)
+		if from < i || !had || i <= old.log.Base.Index || len(b.p.changes) >= maxChanges {
+			continue
+		}
+		ch := change{id: n.ID, index: i, term: was, since: b.v.Wall}
+		switch is, has := n.Log.TermAt(i); {
+		case i <= n.Log.Base.Index:
+			ch.kind = folded
+		case !has || is != was:
+			ch.kind = dropped
+		case i > old.commit && i <= n.Commit && !b.hides(HideCommit):
+			ch.kind = confirmed
+		default:
+			continue
+		}
+		ch.dx = (b.cellRect(place, c).x - s.x) / s.pitch
+		b.p.changes = append(b.p.changes, ch)
+	}
+}
+
+func (b *pen) drawChanges() {
+	for _, c := range b.p.changes {
+		place := b.p.lay.find(c.id)
+		if place < 0 {
+			continue
+		}
+		t := float32(b.v.Wall-c.since) / float32(changeTimes[c.kind])
+		first, s, r := len(b.p.Shapes), &b.p.Places[place].strip, b.slot(place, c.index)
+		was := cell{index: c.index, term: c.term, saved: true, holder: b.p.node(b.s, place)}
+		switch c.kind {
+		case confirmed:
+			grow := 7 * b.k * ease(t)
+			b.box(r.x, r.y, r.hw+grow, r.hh+grow, b.corner(r)+grow, 3*b.k, b.t.Committed)
+			b.fade(first, 0.7*(1-t))
+		case folded:
+			r.x = mix(s.x+c.dx*s.pitch, b.cellRect(place, 0).x, ease(t))
+			r.hh *= 1 - 0.3*t
+			was.committed = true
+			b.drawCell(r, was)
+			b.fade(first, 1-t*t*t)
+		case dropped:
+			r.x, r.y = s.x+c.dx*s.pitch+0.5*r.hw*t, r.y+r.hh*(0.6*t+t*t)
+			b.drawCell(r, was)
+			b.box(r.x, r.y, r.hw, r.hh, b.corner(r), 2.4*b.k, b.t.Fault)
+			b.stroke(r.x-r.hw*0.8, r.y+r.hh*0.6, r.x+r.hw*0.8, r.y-r.hh*0.6, 2.4*b.k, b.t.Fault)
+			b.fade(first, 1-t*t*t)
+		}
+	}
+}

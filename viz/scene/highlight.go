@@ -1,0 +1,199 @@
+package scene
+
+import (
+	"slices"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/viz/theme"
+)
+
+// light is what the spotlight does to one server.
+type light struct {
+	halo   bool // the server itself is named
+	dim    bool // nothing of it is named, but something else is
+	picked bool // some of its entries are named, so the others recede
+}
+
+// Opacities of what the spotlight leaves out.
+const (
+	dimmed  = 0.4
+	receded = 0.68
+)
+
+// aim decides which servers are lit and which are dimmed. Nothing is dimmed while the spotlight
+// matches nothing, for example before the entry that it names is created.
+func (b *pen) aim() {
+	p, sp := b.p, &b.v.Spotlight
+	p.lights = resize(p.lights, len(p.Places))
+	found := false
+	for i := range p.Places {
+		n, l := p.node(b.s, i), &p.lights[i]
+		sets := sp.setsWith(n.ID)
+		l.halo = slices.Contains(sp.servers, n.ID) || sets > 1 ||
+			n.Known && n.Alive && slices.Contains(sp.terms, n.Term)
+		l.picked = n.Known && p.lay.slots > 0 && !b.hides(HideLogs) && holdsNamed(sp, n)
+		lit := l.halo || l.picked || sets > 0 || sp.hasValues(n.ID)
+		l.dim = !lit && !slices.Contains(sp.taps, n.ID)
+		found = found || lit
+	}
+	for i := range p.lights {
+		p.lights[i].dim = p.lights[i].dim && found
+	}
+}
+
+// holdsNamed reports whether a server's log has an entry that the spotlight names.
+func holdsNamed(sp *Spotlight, n *trace.NodeState) bool {
+	for _, e := range sp.entries {
+		if t, ok := n.Log.TermAt(e.index); ok && e.matches(n.ID, e.index, t) {
+			return true
+		}
+	}
+	for _, t := range sp.terms {
+		if slices.ContainsFunc(n.Log.Runs, func(r trace.Run) bool { return r.Term == t }) {
+			return true
+		}
+	}
+	return false
+}
+
+// fade multiplies the opacity of the shapes from the given one on.
+func (b *pen) fade(first int, alpha float32) {
+	for i := first; i < len(b.p.Shapes) && alpha < 1; i++ {
+		s := &b.p.Shapes[i]
+		s.Color = s.Color.Alpha(alpha)
+	}
+}
+
+// dim is like fade, but keeps text legible.
+func (b *pen) dim(first int, alpha float32) {
+	for i := first; i < len(b.p.Shapes); i++ {
+		switch s := &b.p.Shapes[i]; s.Kind {
+		case Text:
+			s.Color = s.Color.Alpha(mix(alpha, 1, 0.45))
+		case Glow, GlowBox:
+			s.Color.A = 0 // a shadow would show through
+		default:
+			s.Color = s.Color.Alpha(alpha)
+		}
+	}
+}
+
+// dimServer dims the shapes from the given one on, if the server at a place is dimmed.
+func (b *pen) dimServer(first, place int) {
+	if b.p.lights[place].dim {
+		b.dim(first, dimmed)
+	}
+}
+
+// drawHalo draws the halo behind a server.
+func (b *pen) drawHalo(pl *Place) {
+	w := (arcGap + 4) * b.k * b.rel(pl)
+	b.ring(pl.X, pl.Y, pl.R+w, w+b.k, b.t.Spotlight)
+}
+
+// boxHalo draws the halo around a cell or the applied values.
+func (b *pen) boxHalo(r rect, corner float32) {
+	w := clamp(r.hh*0.22, 2*b.k, 5*b.k)
+	b.box(r.x, r.y, r.hw+w, r.hh+w, corner+w, w+b.k/2, b.t.Spotlight)
+}
+
+// drawTaps draws a ring and the words "tap here" on the servers that the visitor should tap.
+func (b *pen) drawTaps() {
+	for _, id := range b.v.Spotlight.taps {
+		i := b.p.lay.find(id)
+		if i < 0 {
+			continue
+		}
+		pl := &b.p.Places[i]
+		r := pl.R + (pickGap+2)*b.k*b.rel(pl)
+		b.ring(pl.X, pl.Y, r+1.5*b.k, 7*b.k, b.t.Spotlight)
+		b.dashes(pl.X, pl.Y, r-0.5*b.k, 3*b.k, b.around(pl, 13), 0.5, b.t.Accent)
+		b.tag(pl.X, pl.Y+r+2*b.k, b.t.Accent, b.t.OnAccent, "tap here")
+	}
+}
+
+// tag draws a short bold text on a filled pill, and keeps it on the stage.
+func (b *pen) tag(x, y float32, fill, ink theme.Color, text string) {
+	k, size := b.k, b.noteSize()
+	hw, hh := (width(text, size, true)/2+7)*k, (size/2+4)*k
+	x, y = clamp(x, hw, max(b.v.Width-hw, hw)), clamp(y, hh, max(b.v.Height-hh, hh))
+	b.box(x, y, hw, hh, hh, 0, fill)
+	b.p.remarks = append(b.p.remarks, remark{x: x, y: y, half: hw, text: text})
+	b.bold(x, y, size, Centred, ink, text)
+}
+
+// noteSize returns the text size of annotations, which grows with the servers.
+func (b *pen) noteSize() float32 {
+	if len(b.p.Places) == 0 {
+		return theme.TextSmall
+	}
+	return float32(int(clamp(b.p.glide.goal[0].R/b.k*0.42, theme.TextSmall, 20)))
+}
+
+// hasSaved reports whether a server's disk holds an entry, in its log or in its snapshot.
+func (b *pen) hasSaved(n *trace.NodeState, e entryName) bool {
+	if !n.Known || e.index > savedUpTo(n) {
+		return false
+	}
+	t, ok := n.Log.TermAt(e.index)
+	if !ok && e.index < n.Log.Base.Index {
+		t, ok = compactedTerm(b.v.Bodies, n.Log.Base, e.index), true
+	}
+	return ok && e.matches(n.ID, e.index, t)
+}
+
+// drawCount says on how many voters the entry of a count: token is saved.
+func (b *pen) drawCount() {
+	p, e := b.p, b.v.Spotlight.count
+	if e.index == 0 || len(p.Places) == 0 {
+		return
+	}
+	saved, voters, first, last := 0, 0, -1, -1
+	for i := range p.Places {
+		if len(p.Config.Voters) > 0 && !has(p.Config.Voters, p.Places[i].ID) {
+			continue
+		}
+		if voters++; b.hasSaved(p.node(b.s, i), e) {
+			if saved, last = saved+1, i; first < 0 {
+				first = i
+			}
+		}
+	}
+	text := p.words.pair("saved on", " ", p.words.share(saved, voters))
+	switch {
+	case !p.lay.rows && len(p.Places) == 1:
+		b.tag(p.lay.cx, p.lay.cy+p.Places[0].R+40*b.k, b.t.Spotlight, b.t.OnSpotlight, text)
+	case !p.lay.rows:
+		b.tag(p.lay.cx, p.lay.cy, b.t.Spotlight, b.t.OnSpotlight, text)
+	case saved == 0 || !b.drawBracket(e, first, last, text):
+		x := b.slot(len(p.Places)-1, e.index).x
+		b.tag(x, p.footer(), b.t.Spotlight, b.t.OnSpotlight, text)
+	}
+}
+
+// drawBracket joins the rows that have saved an entry and writes a text beside them. It returns
+// false if there is no room.
+func (b *pen) drawBracket(e entryName, first, last int, text string) bool {
+	p, k, size := b.p, b.k, b.noteSize()
+	end := raft.Index(0)
+	for i := first; i <= last; i++ {
+		end = max(end, p.node(b.s, i).Log.Last().Index)
+	}
+	cell := b.slot(first, end)
+	x := cell.x + cell.hw + 18*k
+	if x+(10+width(text, size, true))*k > p.lay.aside || b.hides(HideLogs) {
+		return false
+	}
+	top, bottom := p.Places[first].Y, p.Places[last].Y
+	for i := first; i <= last; i++ {
+		if y := p.Places[i].Y; b.hasSaved(p.node(b.s, i), e) {
+			b.stroke(x-9*k, y, x, y, 2*k, b.t.Ink2)
+		}
+	}
+	b.stroke(x, top, x, bottom, 2*k, b.t.Ink2)
+	y := (top + bottom) / 2
+	p.remarks = append(p.remarks, b.remarkAt(x+9*k, y, size*1.13, FromLeft, text))
+	b.bold(x+9*k, y, size, FromLeft, b.t.Ink, text)
+	return true
+}

@@ -1,0 +1,187 @@
+package scene
+
+import (
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/viz/theme"
+)
+
+// showsLogs reports whether the picture has cells.
+func (b *pen) showsLogs() bool { return b.p.lay.slots > 0 && b.p.lay.shows.logs }
+
+// cellRect returns the area of a column in the log of the server at a place.
+func (b *pen) cellRect(place, c int) rect {
+	s, log := &b.p.Places[place].strip, &b.p.logs[place]
+	if !b.p.lay.shows.logs {
+		return s.bounds(1) // the values are there
+	}
+	at := float32(c) + 0.5 + s.align*float32(b.p.lay.slots-log.window.n)
+	if c >= log.slidesFrom {
+		at += log.slide
+	}
+	gap := clamp(0.08*s.pitch, min(b.k, s.pitch/4), 14*b.k)
+	if b.p.lay.rows && !b.p.lay.mini {
+		gap = max(gap, 6*b.k) // the commit line runs here
+	}
+	return rect{s.x + at*s.pitch, s.y, max(s.pitch-gap, 1) / 2, s.h / 2}
+}
+
+// slot returns the area of the column that shows an index, or of the nearest column.
+func (b *pen) slot(place int, i raft.Index) rect {
+	return b.cellRect(place, b.p.logs[place].window.find(i))
+}
+
+// savedUpTo returns the last index of a server's log that is on its disk.
+func savedUpTo(n *trace.NodeState) raft.Index {
+	saved := n.SavedLast
+	t, ok := n.Log.TermAt(saved.Index)
+	if saved.Index <= n.Log.Base.Index || ok && (t == saved.Term || saved.Term == 0) {
+		return saved.Index
+	}
+	// The log was truncated and the disk still has the old suffix. The state does not record where
+	// the two diverge, so count only the runs before the one that replaced it.
+	upTo := max(min(n.Commit, saved.Index-1), n.Log.Base.Index)
+	for _, r := range n.Log.Runs {
+		if r.From <= saved.Index {
+			upTo = max(upTo, r.From-1)
+		}
+	}
+	return upTo
+}
+
+func (b *pen) drawLogs() {
+	if !b.showsLogs() {
+		return
+	}
+	for i := range b.p.Places {
+		if n := b.p.node(b.s, i); n.Known {
+			first := len(b.p.Shapes)
+			b.drawLog(i, n)
+			b.dimServer(first, i)
+		}
+	}
+}
+
+func (b *pen) drawLog(place int, n *trace.NodeState) {
+	log := &b.p.logs[place]
+	w, base, last, saved := &log.window, n.Log.Base.Index, n.Log.Last().Index, savedUpTo(n)
+	c := 0
+	for c < w.n && w.ends[c] <= base {
+		c++
+	}
+	if c > 0 {
+		left, right := b.cellRect(place, 0), b.cellRect(place, c-1)
+		left.x, left.hw = (left.x+right.x)/2, left.hw+(right.x-left.x)/2
+		b.drawCompacted(left, n)
+	}
+	for ; c < w.n; c++ {
+		first, r := len(b.p.Shapes), b.cellRect(place, c)
+		switch from, to := w.column(c); {
+		case from > last:
+			if !b.p.lay.rows || from == last+1 && from == to {
+				b.drawEmptySlot(r)
+			}
+		case from < to:
+			b.drawRange(r, n, from, to)
+		default:
+			b.drawOwnEntry(r, place, n, from, from <= saved)
+		}
+		if c == w.n-1 && log.slide > 0 {
+			b.fade(first, 1-log.slide)
+		}
+	}
+}
+
+// drawOwnEntry draws an entry in a server's log.
+func (b *pen) drawOwnEntry(r rect, place int, n *trace.NodeState, i raft.Index, saved bool) {
+	term, _ := n.Log.TermAt(i)
+	first, lit := len(b.p.Shapes), b.v.Spotlight.hasEntry(n.ID, i, term)
+	if lit {
+		b.boxHalo(r, b.corner(r))
+	}
+	b.drawCell(r, cell{index: i, term: term, saved: saved, committed: i <= n.Commit, holder: n})
+	if l := b.p.lights[place]; l.picked && !l.halo && !lit {
+		b.dim(first, receded)
+	}
+}
+
+func (b *pen) drawEmptySlot(r rect) {
+	s := Shape{Kind: Box, X: r.x, Y: r.y, X2: r.hw, Y2: r.hh, R: b.corner(r), W: b.k,
+		Color: b.t.Ink.Alpha(0.22)}
+	if !b.p.lay.mini {
+		s.Dash, s.Gap = 2*b.k, 4*b.k
+	}
+	b.put(s)
+}
+
+// drawRange draws a stack of cards for the entries that a server has in an abbreviated range.
+func (b *pen) drawRange(r rect, n *trace.NodeState, from, to raft.Index) {
+	to = min(to, n.Log.Last().Index)
+	term, _ := n.Log.TermAt(to)
+	fill, _ := b.fill(term)
+	edge := b.t.Ink3
+	if to <= n.Commit && !b.hides(HideCommit) {
+		edge = b.t.Committed
+	}
+	if b.p.lay.mini {
+		b.box(r.x, r.y, r.hw, r.hh*0.3, b.k, 0, edge.Alpha(0.6))
+		return
+	}
+	step := 3 * b.k
+	r.hw -= step
+	for _, shift := range [...]float32{-step, 0, step} {
+		back, hh := fill.Mix(b.t.Centre, 0.45), r.hh-(step-shift)/2
+		ink := edge.Alpha(0.7)
+		if shift < step && from <= n.Log.Base.Index { // the range begins in the snapshot
+			ink = b.t.Snap
+		}
+		b.box(r.x+shift, r.y, r.hw, hh, b.corner(r), 0, back)
+		b.box(r.x+shift, r.y, r.hw, hh, b.corner(r), 1.2*b.k, ink)
+	}
+	r.x += step
+	b.firstThatFits(r, b.t.OnTerm, b.p.words.span(from, to), "…")
+}
+
+// drawCompacted draws the entries before the start of a log as one block: a snapshot, or, on a
+// cluster that only reports indexes, entries of which nothing is known.
+func (b *pen) drawCompacted(r rect, n *trace.NodeState) {
+	if n.Snapshot.Index >= n.Log.Base.Index {
+		b.drawSnapshot(r, n.Log.Base.Index, 1)
+		return
+	}
+	b.box(r.x, r.y, r.hw, r.hh, b.corner(r), 0, b.t.Fog)
+	b.box(r.x, r.y, r.hw, r.hh, b.corner(r), b.k, b.t.Ink3.Alpha(0.6))
+	b.firstThatFits(r, b.t.Ink2, b.p.words.span(1, n.Log.Base.Index), "…")
+}
+
+// drawSnapshot draws a snapshot of the entries up to an index, filled to a part from 0 to 1.
+func (b *pen) drawSnapshot(r rect, upTo raft.Index, part float32) {
+	corner := min(b.corner(r), 3*b.k)
+	b.box(r.x, r.y, r.hw, r.hh, corner, 0, b.t.Card)
+	if hw := r.hw * clamp(part, 0, 1); hw > b.k {
+		b.box(r.x-r.hw+hw, r.y, hw, r.hh, corner, 0, b.t.Card.Mix(b.t.Snap, 0.26))
+	}
+	b.box(r.x, r.y, r.hw, r.hh, corner, min(2.2*b.k, r.hh/3), b.t.Snap)
+	span, size := b.p.words.span(1, upTo), b.detailSize(r)
+	if r.hh >= 16*b.k && b.fits("snapshot", size, false, r) && b.fits(span, size, true, r) {
+		b.text(r.x, r.y-size*0.6*b.k, size, Centred, b.t.Ink, "snapshot")
+		b.bold(r.x, r.y+size*0.6*b.k, size, Centred, b.t.Ink, span)
+		return
+	}
+	b.firstThatFits(r, b.t.Ink, b.p.words.pair("snapshot of", " ", span), span, "…")
+}
+
+// firstThatFits writes the first of some texts that fits into a cell.
+func (b *pen) firstThatFits(r rect, c theme.Color, texts ...string) {
+	if 2*r.hh < minTextCell*b.k {
+		return
+	}
+	for _, text := range texts {
+		for _, size := range [...]float32{b.detailSize(r), theme.TextSmall} {
+			if b.fits(text, size, false, r) {
+				b.text(r.x, r.y, size, Centred, c, text)
+				return
+			}
+		}
+	}
+}

@@ -1,0 +1,225 @@
+package scene
+
+import (
+	"slices"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/machine"
+	"github.com/raftarium/raftarium/raft/trace"
+)
+
+// Events do not carry the contents of state machines. The picture gets a server's applied values
+// by replaying its log through the real key-value machine, and checks the result against the log's
+// digest. If a body is missing or the digest differs, the values are unknown and are not shown.
+
+// Limits of the replay.
+const (
+	maxReplay      = 50_000 // entries; the values of longer logs are unknown
+	replayPerFrame = 200    // entries, so that a seek does not stall the page
+	maxHistories   = 4      // servers apply different entries only when a rule is broken
+	maxValues      = 3      // keys that are shown
+)
+
+// values is what a state machine holds: the most recently written keys, sorted.
+type values struct {
+	texts []string // "x = 5"
+	keys  int      // the number of all keys
+}
+
+// history is a log that has been replayed from its start. Servers with the same log share one.
+type history struct {
+	steps  []step // by index; step 0 is the empty log
+	kv     *machine.KV
+	recent []string // keys that have a value, the most recently written one last
+}
+
+type step struct {
+	digest raft.Digest
+	values *values
+}
+
+// replay caches the applied values of the servers.
+type replay struct {
+	histories []*history
+	servers   map[raft.NodeID]replayed
+	budget    int  // entries that may still be replayed in this frame
+	behind    bool // the budget ran out
+}
+
+// replayed is the result for one server. It is valid while the key is the same.
+type replayed struct {
+	key    replayKey
+	values *values     // nil if unknown
+	terms  []raft.Term // of the compacted entries, by index
+	base   raft.Mark   // where those end
+}
+
+// replayKey identifies the applied entries: they are a prefix of the log that ends at a mark.
+type replayKey struct {
+	applied raft.Index
+	end     raft.Mark
+}
+
+// valuesOf returns the values that a server has applied, or nil if they are not known.
+func (r *replay) valuesOf(n *trace.NodeState, bodies *trace.Bodies) *values {
+	if !n.Known || !n.Alive || !isKV(n.Machine) || n.Applied > maxReplay ||
+		n.Applied > n.Log.Last().Index {
+		return nil
+	}
+	key := replayKey{n.Applied, n.Log.Base}
+	for _, run := range n.Log.Runs {
+		if run.From <= n.Applied {
+			key.end = raft.Mark{Index: run.To, Term: run.Term, Digest: run.Digest}
+		}
+	}
+	got, ok := r.servers[n.ID]
+	if ok && got.key == key {
+		return got.values
+	}
+	if r.servers == nil {
+		r.servers = map[raft.NodeID]replayed{}
+	}
+	log := logReader{n: n, bodies: bodies, cache: &got}
+	got.key, got.values = key, r.find(&log, key)
+	if got.values == nil && r.behind {
+		got.key.applied = maxReplay + 1 // matches no state, so the next frame goes on
+	}
+	r.servers[n.ID] = got
+	return got.values
+}
+
+// find returns the values of the history that matches a log. It starts a new history if none does.
+func (r *replay) find(log *logReader, key replayKey) *values {
+	for _, h := range r.histories {
+		if known := min(key.applied, raft.Index(len(h.steps)-1)); log.continues(h, known, key) {
+			return r.extend(h, log, key.applied)
+		}
+	}
+	h := &history{steps: []step{{values: &values{}}}}
+	if !log.continues(h, 0, key) {
+		return nil
+	}
+	h.kv = machine.NewKV()
+	r.histories = append(r.histories[:min(len(r.histories), maxHistories-1)], h)
+	return r.extend(h, log, key.applied)
+}
+
+// extend replays entries up to an index and returns the values there, or nil if the budget of
+// this frame does not reach that far.
+func (r *replay) extend(h *history, log *logReader, to raft.Index) *values {
+	for i := raft.Index(len(h.steps)); i <= to; i++ {
+		if r.budget--; r.budget < 0 {
+			r.behind = true
+			return nil
+		}
+		e, _ := log.entry(i)
+		h.apply(e)
+	}
+	return h.steps[to].values
+}
+
+func (h *history) apply(e raft.Entry) {
+	s := h.steps[len(h.steps)-1]
+	s.digest = s.digest.Append(e.Term, e.Kind, e.Data)
+	h.kv.Apply(e)
+	if e.Kind == raft.EntryCommand {
+		if c, err := machine.DecodeCommand(e.Data); err == nil && c.Op != machine.OpGet {
+			h.touch(c.Key)
+		} else if batch, err := machine.DecodeBatch(e.Data); err == nil {
+			for _, w := range batch.Writes {
+				h.touch(w.Key)
+			}
+		}
+		s.values = h.values()
+	}
+	h.steps = append(h.steps, s)
+}
+
+// touch records that a key was written or deleted.
+func (h *history) touch(key string) {
+	h.recent = slices.DeleteFunc(h.recent, func(k string) bool { return k == key })
+	if _, ok := h.kv.Get(key); ok {
+		h.recent = append(h.recent[max(len(h.recent)-4*maxValues, 0):], key)
+	}
+}
+
+func (h *history) values() *values {
+	v := &values{keys: h.kv.Len(), texts: slices.Clone(h.recent[max(len(h.recent)-maxValues, 0):])}
+	slices.Sort(v.texts)
+	for i, key := range v.texts {
+		value, _ := h.kv.Get(key)
+		v.texts[i] = assignment(key, value)
+	}
+	return v
+}
+
+// logReader returns the entries of a server's log, including those that it has compacted.
+type logReader struct {
+	n      *trace.NodeState
+	bodies *trace.Bodies
+	cache  *replayed
+}
+
+func (l *logReader) entry(i raft.Index) (raft.Entry, bool) {
+	log := &l.n.Log
+	term, ok := log.TermAt(i)
+	if !ok && i < log.Base.Index {
+		c := l.cache
+		if c.base != log.Base {
+			c.base, c.terms = log.Base, append(c.terms[:0], log.Base.Term)
+		}
+		for at := log.Base.Index - raft.Index(len(c.terms)); at >= i; at-- {
+			c.terms = append(c.terms, termBefore(l.bodies, at+1, c.terms[len(c.terms)-1]))
+		}
+		term = c.terms[log.Base.Index-i]
+	}
+	return body(l.bodies, i, term)
+}
+
+// continues reports whether the log begins with the first entries of a history, and whether all
+// its further entries up to the key's mark are known. Engines that report no digests are trusted
+// to keep the Log Matching Property.
+func (l *logReader) continues(h *history, from raft.Index, key replayKey) bool {
+	if key.end.Index > 2*maxReplay {
+		return false
+	}
+	digest := h.steps[from].digest
+	if key.end.Digest == 0 && from > 0 {
+		e, ok := l.entry(from)
+		if !ok || h.steps[from-1].digest.Append(e.Term, e.Kind, e.Data) != digest {
+			return false
+		}
+	}
+	for i := from + 1; i <= key.end.Index; i++ {
+		e, ok := l.entry(i)
+		if !ok {
+			return false
+		}
+		digest = digest.Append(e.Term, e.Kind, e.Data)
+	}
+	return digest == key.end.Digest || key.end.Digest == 0
+}
+
+// termBefore returns the term of the entry that precedes the given one, or 0 if it is not known.
+// The first entry of a term can follow several entries that were created at the index before it;
+// their positions tell them apart.
+func termBefore(bodies *trace.Bodies, i raft.Index, term raft.Term) raft.Term {
+	const maxFailedElections = 1000
+	next, ok := body(bodies, i, term)
+	for t := term; ok && t > 0 && term-t < maxFailedElections; t-- {
+		e, found := body(bodies, i-1, t)
+		if found && (t == term || next.Pos == 0 || e.Pos+uint64(len(e.Data)) == next.Pos) {
+			return t
+		}
+	}
+	return 0
+}
+
+// compactedTerm returns the term of an entry before the start of a log, or 0 if it is not known.
+func compactedTerm(bodies *trace.Bodies, base raft.Mark, i raft.Index) raft.Term {
+	term := base.Term
+	for at := base.Index; at > i && term > 0; at-- {
+		term = termBefore(bodies, at, term)
+	}
+	return term
+}

@@ -1,0 +1,289 @@
+package scene
+
+import (
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/viz/theme"
+)
+
+// The rows layout, from left to right: the links as arcs, the servers, their logs, and a column
+// for applied values and captions if there is room.
+
+// Sizes of the rows layout, in CSS pixels.
+const (
+	minRowPitch = 14
+	maxRowPitch = 190
+	rowHeader   = 24 // above the rows, for indexes
+	rowFooter   = 24 // below them, for the label of the commit line
+	countWidth  = 150
+)
+
+// inRows arranges one server per row. It returns false if there are too many for that.
+func (p *Picture) inRows() bool {
+	l := &p.lay
+	n := float32(len(l.ids))
+	x, y, w, h := l.room()
+	pitch := min((h-rowHeader-rowFooter)/n, maxRowPitch)
+	if pitch < minRowPitch {
+		return false
+	}
+	d := min(0.76*pitch, 0.6*pitch+10, max(0.105*w, 52), theme.NodeGreat)
+	pitch = min(pitch, 2.3*d)
+	gap := 4 + 14*clamp(d/68, 0.4, 1.12)
+	l.arcs = clamp(0.17*w-38, 22, 130) * min(n-1, 3) / 3
+	lead := 8 + l.arcs + gap/2 + d + gap
+	if d < 26 {
+		lead, gap = lead+26, gap+26 // the name does not fit inside
+	}
+	cellH := min(0.82*d, pitch-3)
+	cellW, count, aside := l.divideRow(w-lead-8, cellH)
+	if cellH = min(cellH, 0.85*cellW); l.shows.values && l.shows.logs && aside == 0 {
+		cellH = min(cellH, max(pitch-valuesHeight-4, 0.6*cellH))
+	}
+	used := lead + cellW*float32(l.slots) + count + aside + 8
+	x += max(w-used, 0) / 2
+	top := y + rowHeader + (h-rowHeader-rowFooter-n*pitch)/2
+	for i := range p.Places {
+		pl := &p.Places[i]
+		pl.X, pl.Y = (x+lead-gap-d/2)*l.k, (top+pitch*(float32(i)+0.5))*l.k
+		pl.R, pl.Side = d/2*l.k, 1
+		pl.strip = strip{x: (x + lead) * l.k, y: pl.Y, pitch: cellW * l.k, h: cellH * l.k}
+	}
+	l.aside, l.asideWidth = (x+used-8-aside)*l.k, aside*l.k
+	if aside == 0 {
+		l.aside = l.w - l.inset.Right
+	}
+	l.arcs, l.dy = l.arcs*l.k, pitch*l.k
+	l.cx, l.cy, l.rx, l.ry = l.w/2, (top+n*pitch/2)*l.k, l.w/2, l.h/2
+	l.captions, l.commits, l.roomy = w >= 760 && pitch >= 44, false, true
+	l.wide, l.mini = false, cellH < minTextCell
+	return true
+}
+
+// divideRow shares the width to the right of the servers between the cells, the label of a count
+// and the column of values and captions. It sets the number of slots.
+func (l *layout) divideRow(w, cellH float32) (cellW, count, aside float32) {
+	c := &l.shows
+	if !c.logs {
+		l.slots = 1
+		if c.captions && w >= 300 {
+			aside = min(w/2, 240)
+		}
+		return min(w-aside, 3.2*cellH), 0, aside
+	}
+	least := max(minCellPitch, 1.15*cellH)
+	if cellH < minTextCell {
+		least = 22
+	}
+	spare := w - min(least, 64)*float32(min(c.slots, 5))
+	switch {
+	case cellH < minTextCell:
+	case c.captions && spare >= 240:
+		aside = clamp(0.3*w, 170, 300)
+	case c.values && spare >= 84:
+		aside = clamp(0.2*w, 84, 200)
+	}
+	if c.count && spare-aside >= countWidth {
+		count = min(countWidth*max(cellH/56, 1), spare-aside)
+	}
+	w -= aside + count
+	l.slots = min(max(int(w/least), min(int(w/minCellPitch), 5), 1), c.slots)
+	return max(min(w/float32(l.slots), 2.1*cellH), 1), count, aside
+}
+
+// footer returns the height of the line of text below the last row.
+func (p *Picture) footer() float32 {
+	pl := &p.Places[len(p.Places)-1]
+	y := pl.Y + min(p.lay.dy/2, pl.R+16*p.lay.k) + rowFooter/2*p.lay.k
+	return min(y, p.lay.h-p.lay.inset.Bottom-11*p.lay.k)
+}
+
+// drawHeader writes the indexes above the first row.
+func (b *pen) drawHeader() {
+	p, k := b.p, b.k
+	pl, w := &p.Places[0], &p.logs[0].window
+	size := min(b.noteSize(), 16)
+	y := pl.Y - pl.strip.h/2 - (size/2+9)*k
+	if p.lay.asideWidth > 0 && p.lay.shows.values && p.valued {
+		x := p.lay.aside + asideGap*k
+		if r := b.remarkAt(x, y, size, FromLeft, "values"); b.isFree(&r) {
+			b.label(x, y, size, FromLeft, b.t.Ink2, r.text)
+		}
+	}
+	form := plain
+	if width(p.words.number(entryAt, uint64(w.last())), size, false)*k < pl.strip.pitch-6*k {
+		form = entryAt
+	}
+	for c := w.n - 1; c >= 0 && len(b.v.Spotlight.sets) == 0; c-- { // an outline runs there
+		from, to := w.column(c)
+		text := p.words.number(form, uint64(to))
+		if from < to {
+			text = p.words.span(from, to)
+			if width(text, size, false)*k > pl.strip.pitch {
+				continue
+			}
+		}
+		x := b.cellRect(0, c).x
+		if r := b.remarkAt(x, y, size, Centred, text); !b.onRemark(&r) && !b.onBadge(&r) &&
+			b.onStage(&r) {
+			b.label(x, y, size, Centred, b.t.Ink2, text)
+		}
+	}
+}
+
+// drawCommitLine draws a line after the last entry that any server knows to be committed.
+func (b *pen) drawCommitLine() {
+	p, k := b.p, b.k
+	commit := raft.Index(0)
+	for i := range p.Places {
+		if n := p.node(b.s, i); n.Known {
+			commit = max(commit, min(n.Commit, n.Log.Last().Index))
+		}
+	}
+	w, first, last := &p.logs[0].window, &p.Places[0], &p.Places[len(p.Places)-1]
+	if commit == 0 || b.hides(HideCommit) || w.n == 0 || w.ends[w.find(commit)] != commit {
+		return
+	}
+	x := b.slot(0, commit).x + first.strip.pitch/2
+	size := min(b.noteSize(), 16)
+	b.stroke(x, first.Y-first.strip.h/2-6*k, x, last.Y+last.strip.h/2+8*k, 2.4*k, b.t.Committed)
+	r := b.remarkAt(x+4*k, p.footer(), size*1.13, ToRight, "committed")
+	if r.x = max(r.x, r.half); !b.onRemark(&r) && !b.onBadge(&r) {
+		p.remarks = append(p.remarks, r)
+		b.bold(r.x, r.y, size, Centred, b.t.Committed, r.text)
+	}
+}
+
+// arcBetween returns the link between two rows: half an ellipse to the left of the servers.
+func (p *Picture) arcBetween(from, to *Place) (c course) {
+	l := &p.lay
+	air := 3*l.k + arcGap*l.k*clamp(from.R/(34*l.k), 0.4, 1.12)
+	c.x, c.y = from.X-from.R-air, from.Y
+	dx, dy := to.X-to.R-air-c.x, to.Y-c.y
+	c.length = max(hypot(dx, dy), 1)
+	c.dx, c.dy = dx/c.length, dy/c.length
+	span := c.length / (l.dy * float32(max(len(p.Places)-1, 1)))
+	c.bow, c.round = Point{-max(l.arcs-4*l.k, 1) * mix(0.25, 1, min(span, 1)), 0}, true
+	return c
+}
+
+// arcSteps is the number of straight pieces of an arc.
+const arcSteps = 20
+
+// drawArcs draws the links between rows. Those of leaders and candidates stand out. Among many
+// servers only those and the cut ones are drawn.
+func (b *pen) drawArcs() {
+	p, w := b.p, &b.p.net
+	for i := range p.Places {
+		for j := i + 1; j < len(p.Places); j++ {
+			busy := speaks(p.node(b.s, i)) || speaks(p.node(b.s, j))
+			lone := (w.cut[i*w.n+j] || w.cut[j*w.n+i]) && !w.apart(i, j) && w.lone <= loneMost
+			if !p.lay.outer[i] && !p.lay.outer[j] && (busy || lone || len(p.Places) <= 5) {
+				b.drawArc(i, j, busy || lone || b.hides(HideRoles))
+			}
+		}
+	}
+}
+
+func (b *pen) drawArc(i, j int, strong bool) {
+	from, to := &b.p.Places[i], &b.p.Places[j]
+	c := b.p.arcBetween(from, to)
+	t := Target{Kind: TargetLink, Node: from.ID, To: to.ID}
+	first := b.begin()
+	for s := range arcSteps + 1 {
+		b.at(c.at(c.length * float32(s) / arcSteps))
+	}
+	// The ends are left out: all arcs of a server meet there.
+	for s := first + 2; s+4 <= first+arcSteps-2; s += 4 {
+		a, e := b.p.Points[s], b.p.Points[s+4]
+		b.shows(t, a.X, a.Y, 4*b.k)
+		b.p.Spots[b.spot].X2, b.p.Spots[b.spot].Y2 = e.X, e.Y
+	}
+	line := b.hairline(i, j)
+	switch {
+	case b.v.Hover == t || b.v.Selected == t || b.v.Focus == t:
+		line = Shape{Kind: Path, W: 3 * b.k, Color: b.t.Accent.Alpha(0.55)}
+	case strong && line.Dash == 0:
+		line.Color = b.t.Ink.Alpha(0.2)
+	case !strong:
+		line.Color = line.Color.Alpha(0.55)
+	}
+	b.end(first, line)
+	b.done()
+}
+
+// divideRows makes a scar between each two adjacent rows that are cut from each other.
+func (p *Picture) divideRows() {
+	l := &p.lay
+	for i := 1; i < len(p.Places); i++ {
+		if !p.net.apart(i-1, i) {
+			continue
+		}
+		pl, y := &p.Places[i], (p.Places[i-1].Y+p.Places[i].Y)/2
+		left := pl.X - pl.R - l.arcs - 16*l.k
+		right := min(l.aside+l.asideWidth, l.w-l.inset.Right) - (theme.HandleSize+4)*l.k
+		p.rifts = append(p.rifts, line(Point{left, y}, Point{right, y}))
+		for j := i + 1; j < len(p.Places); j++ {
+			if !p.net.apart(i-1, j) {
+				left = pl.X - pl.R // links that work pass on the left
+			}
+		}
+		for j := range i - 1 {
+			if !p.net.apart(j, i) {
+				left = pl.X - pl.R
+			}
+		}
+		end := Point{right, y}
+		p.scars = append(p.scars, scar{pts: line(Point{max(left, l.inset.Left), y}, end),
+			handle: end, held: len(p.scars) == 0})
+	}
+}
+
+// line returns evenly spaced points from a to b.
+func line(a, b Point) []Point {
+	const steps = 32
+	pts := make([]Point, steps+1)
+	for i := range pts {
+		t := float32(i) / steps
+		pts[i] = Point{mix(a.X, b.X, t), mix(a.Y, b.Y, t)}
+	}
+	return pts
+}
+
+// crossingRows reports whether, where and in which direction a stroke cuts the link of two rows. A
+// stroke between the servers or between their logs divides the cluster there. A stroke that stays
+// to the left of the servers cuts the arcs that it crosses.
+func (p *Picture) crossingRows(x, y *Place, stroke []Point) (pair Pair, at Point, ok bool) {
+	if len(stroke) < 2 {
+		return pair, at, false
+	}
+	lo, hi := stroke[0].X, stroke[0].X
+	for _, q := range stroke {
+		lo, hi = min(lo, q.X), max(hi, q.X)
+	}
+	arc := p.arcBetween(x, y)
+	if hi < x.X-x.R {
+		for s := 0; s < arcSteps && !ok; s++ {
+			a, b := *x, *y
+			a.X, a.Y = arc.at(arc.length * float32(s) / arcSteps)
+			b.X, b.Y = arc.at(arc.length * float32(s+1) / arcSteps)
+			pair, at, ok = crossing(&a, &b, stroke)
+		}
+		return pair, at, ok
+	}
+	if hi-lo < 30*p.lay.k {
+		return pair, at, false
+	}
+	a, b := *x, *y
+	a.X = clamp(x.X, lo+p.lay.k, hi-p.lay.k)
+	b.X = a.X
+	for s := 1; s < len(stroke); s++ {
+		// A stroke that goes around the rows between the two crosses twice, and cuts nothing.
+		if (stroke[s-1].X < a.X) == (stroke[s].X < a.X) {
+			continue
+		}
+		if crossed, where, met := crossing(&a, &b, stroke[s-1:s+1]); met {
+			pair, at, ok = crossed, where, !ok
+		}
+	}
+	return pair, at, ok
+}

@@ -1,0 +1,153 @@
+package scene
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/raftarium/raftarium/raft"
+)
+
+// maxSets is the number of server sets that can be outlined at once, each in its own style.
+const maxSets = 2
+
+// Spotlight names the things that get a halo while the rest of the picture is dimmed. The zero
+// Spotlight changes nothing.
+type Spotlight struct {
+	servers []raft.NodeID
+	entries []entryName
+	terms   []raft.Term
+	values  []raft.NodeID // 0 stands for every server
+	count   entryName     // index 0 for none
+	sets    [][]raft.NodeID
+	taps    []raft.NodeID
+}
+
+// entryName selects the entries at an index. A zero server or term matches any.
+type entryName struct {
+	server raft.NodeID
+	index  raft.Index
+	term   raft.Term
+}
+
+func (e entryName) matches(id raft.NodeID, i raft.Index, t raft.Term) bool {
+	return e.index == i && (e.server == 0 || e.server == id) && (e.term == 0 || e.term == t)
+}
+
+// ParseSpotlight parses a space-separated list of tokens:
+//
+//	S2            a server
+//	e2, e2@3      the entry at index 2 on every server; only where it has term 3
+//	S3:e2         the same on one server
+//	t2            the servers in term 2 and the entries of term 2
+//	v, S3:v       the applied values of every server, or of one
+//	count:e2@2    the entry, with the number of servers that have saved it
+//	set:S1,S2,S3  an outline around servers; at most two sets
+//	tap:S1        a ring that invites a tap; it dims nothing
+func ParseSpotlight(text string) (Spotlight, error) {
+	var s Spotlight
+	for token := range strings.FieldsSeq(text) {
+		if !s.add(token) {
+			return Spotlight{}, fmt.Errorf("cannot parse spotlight %q: use S2, e2, e2@3, S3:e2, "+
+				"t2, v, S3:v, count:e2@2, tap:S1 or at most two of set:S1,S2", token)
+		}
+	}
+	return s, nil
+}
+
+// add parses one token and reports whether it is valid.
+func (s *Spotlight) add(token string) bool {
+	head, rest, qualified := strings.Cut(token, ":")
+	switch server := raft.NodeID(numberAfter("S", head)); {
+	case head == "count":
+		s.count = parseEntry(0, rest)
+		s.entries = append(s.entries, s.count)
+		return s.count.index > 0
+	case head == "set":
+		var set []raft.NodeID
+		for name := range strings.SplitSeq(rest, ",") {
+			set = append(set, raft.NodeID(numberAfter("S", name)))
+		}
+		slices.Sort(set)
+		s.sets = append(s.sets, slices.Compact(set))
+		return set[0] > 0 && len(s.sets) <= maxSets
+	case head == "tap":
+		id := raft.NodeID(numberAfter("S", rest))
+		s.taps = append(s.taps, id)
+		return id > 0
+	case qualified:
+		return server > 0 && s.addPart(server, rest)
+	case server > 0:
+		s.servers = append(s.servers, server)
+		return true
+	case numberAfter("t", head) > 0:
+		s.terms = append(s.terms, raft.Term(numberAfter("t", head)))
+		return true
+	}
+	return s.addPart(0, head)
+}
+
+// addPart parses the name of an entry or of the applied values.
+func (s *Spotlight) addPart(server raft.NodeID, name string) bool {
+	if name == "v" {
+		s.values = append(s.values, server)
+		return true
+	}
+	e := parseEntry(server, name)
+	s.entries = append(s.entries, e)
+	return e.index > 0
+}
+
+// parseEntry parses e2 or e2@3. It returns index 0 for anything else.
+func parseEntry(server raft.NodeID, name string) entryName {
+	index, term, hasTerm := strings.Cut(name, "@")
+	e := entryName{server, raft.Index(numberAfter("e", index)), raft.Term(numberAfter("", term))}
+	if hasTerm && e.term == 0 {
+		return entryName{}
+	}
+	return e
+}
+
+// numberAfter returns the number that follows a prefix, or 0 if the text has another form.
+func numberAfter(prefix, text string) uint64 {
+	digits, ok := strings.CutPrefix(text, prefix)
+	n, err := strconv.ParseUint(digits, 10, 31)
+	if !ok || err != nil {
+		return 0
+	}
+	return n
+}
+
+func (s *Spotlight) hasEntry(id raft.NodeID, i raft.Index, t raft.Term) bool {
+	for _, e := range s.entries {
+		if e.matches(id, i, t) {
+			return true
+		}
+	}
+	return slices.Contains(s.terms, t)
+}
+
+func (s *Spotlight) hasValues(id raft.NodeID) bool {
+	return slices.Contains(s.values, 0) || slices.Contains(s.values, id)
+}
+
+// setsWith returns the number of sets that contain a server.
+func (s *Spotlight) setsWith(id raft.NodeID) (n int) {
+	for _, set := range s.sets {
+		if has(set, id) {
+			n++
+		}
+	}
+	return n
+}
+
+// focus returns the lowest index that is named, or 0.
+func (s *Spotlight) focus() (first raft.Index) {
+	for _, e := range s.entries {
+		if first == 0 || e.index < first {
+			first = e.index
+		}
+	}
+	return first
+}

@@ -1,0 +1,185 @@
+package scene
+
+import "github.com/raftarium/raftarium/viz/theme"
+
+// stripPlan is one way to place the logs around the ring. Lengths are CSS pixels.
+type stripPlan struct {
+	where    stripPlace
+	slots    int
+	pitch, h float32
+}
+
+type stripPlace uint8
+
+const (
+	noStrips     stripPlace = iota
+	stripsBeside            // on the outer side of each server
+	stripsBelow             // under each server; only that of the topmost one is beside it
+	stripsAround            // cells without text, pointing away from the centre
+)
+
+// Sizes of cells, in CSS pixels.
+const (
+	minCellPitch = 48 // the least that fits "no-op" in the smallest text size
+	minTextCell  = 17 // lower cells have no text
+	valuesHeight = 20 // of the applied values under a log
+	stripGap     = 18 // between a server and its log
+)
+
+func (s stripPlan) width() float32 { return s.pitch * float32(s.slots) }
+
+// onRing arranges the servers on a ring, with as much of their logs as fits. It returns false if
+// the servers do not fit.
+func (p *Picture) onRing() bool {
+	l := &p.lay
+	_, _, w, h := l.room()
+	d := p.ringDiameter(w, h)
+	pitch := clamp(min(0.7*d, w/17), minCellPitch+2, 84)
+	plans := []stripPlan{
+		{stripsBeside, 5, pitch, 0.62 * pitch}, {stripsBeside, 4, pitch, 0.62 * pitch},
+		{stripsBeside, 3, pitch, 0.62 * pitch}, {stripsBeside, 3, minCellPitch, 30},
+		{stripsBelow, 3, minCellPitch, 28}, {stripsBeside, 2, minCellPitch, 28},
+		{stripsBelow, 2, minCellPitch, 24}, {stripsAround, 4, clamp(w/70, 8, 13), 11},
+	}
+	switch {
+	case !l.shows.logs && !l.shows.values:
+		plans = nil
+	case !l.shows.logs: // the values take the place of the log
+		plans = []stripPlan{{stripsBeside, 1, 1.5 * d, 0.62 * d}, {stripsBeside, 1, 96, 42},
+			{stripsBelow, 1, 96, 40}, {stripsBelow, 1, 64, 26}}
+	}
+	for _, plan := range plans {
+		if len(l.ids) > linksMost && plan.where != stripsAround || !p.ring(plan) {
+			continue
+		}
+		p.placeStrips(plan)
+		if plan.where == stripsAround || p.ringIsRoomy(plan, d) && p.stripsFit() {
+			return true
+		}
+	}
+	fits := p.ring(stripPlan{})
+	p.placeStrips(stripPlan{})
+	return fits
+}
+
+// ringDiameter returns the diameter of a server on a ring that has enough room.
+func (p *Picture) ringDiameter(w, h float32) float32 {
+	d := 0.114 * min(w, 1.2*h)
+	if len(p.Places) <= 3 {
+		d = max(1.25*d, min(0.2*min(w, h), 80))
+	}
+	return clamp(d, theme.NodeSmall, theme.NodeGreat)
+}
+
+// widen returns the margins that a ring needs for its logs.
+func (l *layout) widen(m margins, plan stripPlan) margins {
+	switch plan.where {
+	case stripsBeside:
+		return margins{top: 34, side: stripGap + plan.width() + 4, bottom: 20}
+	case stripsBelow:
+		return margins{top: 28, side: 16, bottom: 16 + plan.h + l.underStrip()}
+	case stripsAround:
+		return margins{top: m.top + plan.h, side: max(m.side, plan.width()+16),
+			bottom: m.bottom + plan.h}
+	}
+	return m
+}
+
+// underStrip returns the height that the applied values take under a log.
+func (l *layout) underStrip() float32 {
+	if l.shows.logs && l.shows.values {
+		return valuesHeight + 3
+	}
+	return 0
+}
+
+// ringIsRoomy reports whether the logs have left enough of the ring for messages to be seen. d is
+// the diameter that the servers should have.
+func (p *Picture) ringIsRoomy(plan stripPlan, d float32) bool {
+	l, n := &p.lay, len(p.Places)
+	_, _, _, h := l.room()
+	got, gap := 2*p.Places[0].R/l.k, p.gap(n)/l.k
+	switch {
+	case n == 1:
+		return true
+	case plan.slots > 3:
+		return got >= 0.9*d && 2*l.rx/l.k >= min(0.85*(h-54-d), 5*d)
+	case n > 5:
+		return got >= 0.7*d
+	}
+	return got >= 0.9*d && gap >= got+50
+}
+
+func (p *Picture) placeStrips(plan stripPlan) {
+	l := &p.lay
+	k := l.k
+	l.strips, l.slots, l.mini = plan.where, plan.slots, plan.where == stripsAround
+	w := plan.width() * k
+	for i := range p.Places {
+		pl := &p.Places[i]
+		s := strip{y: pl.Y, pitch: plan.pitch * k, h: plan.h * k}
+		sin, cos := sincos(pl.Angle)
+		central := cos > -0.01 && cos < 0.01
+		switch {
+		case plan.where == stripsAround:
+			away := pl.R + 24*k*clamp(pl.R/(34*k), 0.4, 1.12)
+			s.x, s.y, s.align = pl.X+cos*(away+w/2)-w/2, pl.Y+sin*(away+s.h/2), (1-cos)/2
+		case plan.where == stripsBelow && (!central || len(p.Places) == 1):
+			s.x = clamp(pl.X+pl.Side*min(w/4, max(pl.X-l.cx, l.cx-pl.X))-w/2,
+				l.inset.Left+2*k, l.w-l.inset.Right-w-2*k)
+			s.y, s.align = pl.Y+pl.R+12*k+s.h/2, clamp((pl.X-s.x)/w, 0, 1)
+		case pl.Side < 0:
+			s.x, s.align = pl.X-pl.R-stripGap*k-w, 1
+		default:
+			s.x = pl.X + pl.R + stripGap*k
+		}
+		if central && (plan.where == stripsBeside || plan.where == stripsBelow) {
+			pl.Side = -1 // its clients are opposite its log
+		}
+		pl.strip = s
+	}
+}
+
+// stripArea returns the area of a server's log, including the values under it.
+func (p *Picture) stripArea(i int) rect {
+	r := p.Places[i].strip.bounds(p.lay.slots)
+	if !p.lay.mini && p.lay.asideWidth == 0 {
+		under := p.lay.underStrip() * p.lay.k / 2
+		r.y, r.hh = r.y+under, r.hh+under
+	}
+	return r
+}
+
+// stripsFit reports whether all logs are on the stage and clear of the servers and of each other.
+func (p *Picture) stripsFit() bool {
+	l := &p.lay
+	for i := range p.Places {
+		r := p.stripArea(i)
+		if r.x-r.hw < l.inset.Left || r.x+r.hw > l.w-l.inset.Right ||
+			r.y+r.hh > l.h-l.inset.Bottom {
+			return false
+		}
+		for j := range p.Places {
+			o := &p.Places[j]
+			if j != i && (r.distance(o.X, o.Y) < o.R+10*l.k || r.overlap(p.stripArea(j)) > 0) {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// stripsUnderGrid places a few cells without text under each server of the grid.
+func (p *Picture) stripsUnderGrid() {
+	l := &p.lay
+	l.mini, l.slots = true, 0
+	h := min(0.5*(l.dy-2*p.Places[0].R)-2*l.k, 10*l.k)
+	if !l.shows.logs || h < 3*l.k {
+		return
+	}
+	l.slots = 4
+	for i := range p.Places {
+		pl := &p.Places[i]
+		pl.strip = strip{x: pl.X - pl.R, y: pl.Y + pl.R + 2*l.k + h/2, pitch: pl.R / 2, h: h}
+	}
+}

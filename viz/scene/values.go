@@ -1,0 +1,111 @@
+package scene
+
+import (
+	"math"
+
+	"github.com/raftarium/raftarium/viz/theme"
+)
+
+// asideGap is the distance, in CSS pixels, from the logs to the column of values and captions.
+const asideGap = 12
+
+// drawValues draws what each server has applied: in place of its log if logs are hidden, else
+// under the log or at the end of its row.
+func (b *pen) drawValues() {
+	p := b.p
+	p.replay.behind, p.replay.budget, p.valued = false, replayPerFrame, false
+	if b.v.Wall == 0 {
+		p.replay.budget = math.MaxInt // there is no next frame to finish in
+	}
+	if !p.lay.shows.values || p.lay.slots == 0 || p.lay.mini {
+		return
+	}
+	for i := range p.Places {
+		n := p.node(b.s, i)
+		v := p.replay.valuesOf(n, b.v.Bodies)
+		lit, first := b.v.Spotlight.hasValues(n.ID), len(p.Shapes)
+		switch {
+		case v == nil:
+		case !p.lay.shows.logs:
+			b.drawLargeValues(p.Places[i].strip.bounds(1), v, lit)
+		case v.keys > 0 || lit:
+			b.drawSmallValues(i, v, lit)
+			p.valued = true
+		}
+		b.dimServer(first, i)
+	}
+}
+
+// listValues joins as many values as fit into a width, and says how many more there are.
+func (b *pen) listValues(v *values, size float32, bold bool, room float32) string {
+	if v.keys == 0 {
+		return "empty"
+	}
+	w, best, list := &b.p.words, "", ""
+	for i, text := range v.texts {
+		if i > 0 {
+			text = w.pair(list, ", ", text)
+		}
+		list = text
+		if more := v.keys - i - 1; more > 0 {
+			text = w.pair(list, " ", w.number(moreOf, uint64(more)))
+		}
+		if i == 0 || width(text, size, bold)*b.k <= room {
+			best = text
+		}
+	}
+	return best
+}
+
+func (b *pen) valuesCard(r rect, lit bool) {
+	corner := min(r.hh, 14*b.k)
+	if lit {
+		b.boxHalo(r, corner)
+	}
+	b.box(r.x, r.y, r.hw, r.hh, corner, 0, b.t.Card)
+	b.box(r.x, r.y, r.hw, r.hh, corner, b.k, b.t.Ink3.Alpha(0.45))
+}
+
+func (b *pen) drawLargeValues(r rect, v *values, lit bool) {
+	s := &b.p.Places[0].strip
+	size := float32(int(clamp(0.5*s.h/b.k, theme.TextSmall, 36)))
+	b.valuesCard(r, lit)
+	r.hw -= 4 * b.k
+	text, size := b.shrink(b.listValues(v, theme.TextSmall, true, 2*r.hw-2*b.k), size, r)
+	if v.keys == 0 {
+		b.text(r.x, r.y, max(size*0.8, theme.TextSmall), Centred, b.t.Ink3, text)
+		return
+	}
+	b.bold(r.x, r.y, size, Centred, b.t.Ink, text)
+}
+
+func (b *pen) drawSmallValues(place int, v *values, lit bool) {
+	l, k, s := &b.p.lay, b.k, &b.p.Places[place].strip
+	area, size, align := s.bounds(l.slots), float32(theme.TextSmall), s.align
+	area.y += area.hh + (valuesHeight/2+2)*l.k
+	switch {
+	case l.asideWidth > 0:
+		area.hw = (l.asideWidth - asideGap*k) / 2
+		area.x, area.y = l.aside+asideGap*k+area.hw, s.y
+		if size = min(b.noteSize(), 17); b.asideHasTwoLines() {
+			area.y -= 9 * k
+		}
+	case l.rows && l.dy-s.h < valuesHeight*k:
+		return
+	}
+	area.hw -= 7 * k
+	text := b.listValues(v, size, true, 2*area.hw-2*k)
+	text, size = b.shrink(text, size, area)
+	hw := (width(text, size, true)/2 + 5) * k
+	r := rect{area.x + (2*align-1)*(area.hw+5*k-hw), area.y, hw, (size/2 + 3) * k}
+	b.valuesCard(r, lit)
+	b.p.remarks = append(b.p.remarks, remark{x: r.x, y: r.y, half: r.hw})
+	b.text(r.x, r.y, size, Centred, b.t.Ink, text)
+}
+
+// asideHasTwoLines reports whether a row shows both its values and its caption at its end.
+func (b *pen) asideHasTwoLines() bool {
+	l := &b.p.lay
+	return l.shows.values && l.shows.logs && l.shows.captions && l.asideWidth >= 170*l.k &&
+		l.dy >= 44*l.k
+}
