@@ -205,7 +205,7 @@ func asked(q *scenario.Question, texts map[string]bool) {
 	}
 	texts["✓ You were right. "+q.Why] = true
 	right := q.Answers[q.Right]
-	texts["✗ Not right: the answer is “"+right+"”. "+q.Why], texts[right+". "+q.Why] = true, true
+	texts["✗ Not quite: the answer is “"+right+"”. "+q.Why], texts[right+". "+q.Why] = true, true
 }
 
 func play(t *testing.T, s *scenario.Scenario, texts map[string]bool) {

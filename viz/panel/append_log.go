@@ -14,6 +14,7 @@ func (l *Logs) write(w *writer) {
 	w.textAt("commitText", l.CommitText)
 	w.textAt("foot", l.Foot)
 	w.textAt("holdText", l.HoldText)
+	numberAt(w, "holdIndex", l.HoldIndex)
 	w.list("minimap")
 	for _, s := range l.Minimap {
 		w.open('{')
@@ -46,6 +47,7 @@ func (r *LogRow) write(w *writer) {
 		numberAt(w, "i", c.Index)
 		numberAt(w, "t", c.Term)
 		w.textAt("c", c.Label)
+		w.textAt("w", c.Text)
 		numberAt(w, "s", c.Marks)
 		w.close('}')
 	}

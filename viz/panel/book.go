@@ -25,6 +25,7 @@ type Book struct {
 	reads      []Read
 	cuts       []erased
 	acks       []ack
+	deposed    depositions
 }
 
 type violation struct {
@@ -38,6 +39,7 @@ func NewBook(h trace.Header) *Book { return &Book{header: h} }
 // Write takes the k-th event of the timeline in words; before is the state just before it. It keeps
 // neither.
 func (b *Book) Write(k uint64, ev *trace.Event, before *trace.State) {
+	b.deposed.observe(k, ev, before)
 	switch body := ev.Body.(type) {
 	case trace.LinkSet:
 		b.link(k, ev, body, before)

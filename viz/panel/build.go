@@ -89,6 +89,9 @@ func Build(v *View, in *Input) {
 		v.Violations = in.Book.violationsUpTo(v.Violations, in.Ordinal)
 		v.Reads = in.Book.readsUpTo(v.Reads, in.Clock.At)
 		v.Log.Lost = in.Book.lost(in, s)
+		if v.Why.ofState && len(s.Broken) == 0 {
+			in.Book.deposed.explain(&v.Why, in)
+		}
 	}
 }
 

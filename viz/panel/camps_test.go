@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -44,12 +45,49 @@ func TestWhoHoldsTheLastCommittedEntry(t *testing.T) {
 	in := s.input()
 	var v View
 	Build(&v, in)
-	if v.Log.HoldText != "saved on S1 S2: 2 of 3" || !v.Log.Rows[1].Holds || v.Log.Rows[2].Holds {
+	if v.Log.HoldText != "saved on S1 and S2 (2 of "+
+		"3)" || !v.Log.Rows[1].Holds || v.Log.Rows[2].Holds {
 		t.Errorf("%q, %+v", v.Log.HoldText, v.Log.Rows)
 	}
 	in.Config = raft.Configuration{Voters: []raft.NodeID{2, 3}, Outgoing: []raft.NodeID{1, 2, 3}}
-	if Build(&v, in); v.Log.HoldText != "saved on S1 S2: 2 of 3 old and 1 of 2 new voters" {
+	if Build(&v, in); v.Log.HoldText != "saved on S1 and S2 (2 of 3 old and 1 of 2 new voters)" {
 		t.Errorf("while joint: %q", v.Log.HoldText)
+	}
+}
+
+func TestTheLogPanelCountsTheFirstUncommittedEntry(t *testing.T) {
+	s := newStory(3)
+	s.lead(100*ms, 1, 1, "x=7")
+	expect := func(index raft.Index, text string) {
+		t.Helper()
+		var v View
+		if Build(&v, s.input()); v.Log.HoldIndex != index || v.Log.HoldText != text {
+			t.Errorf("entry %d is %q, want entry %d %q", v.Log.HoldIndex, v.Log.HoldText, index,
+				text)
+		}
+	}
+	s.note(120*ms, 1, raft.Note{Kind: raft.NoteCommitAdvanced, Index: 1, LogTerm: 1, Count: 2})
+	expect(2, "saved on S1 (1 of 3)")
+	for id := raft.NodeID(2); id <= 3; id++ {
+		s.note(130*ms, id, raft.Note{Kind: raft.NoteAppended, Peer: 1, LogTerm: 1, From: 1, To: 2})
+		s.add(130*ms, id, trace.Saved{Term: 1, Last: raft.Mark{Index: 2, Term: 1}})
+	}
+	expect(2, "saved on all 3 servers")
+}
+
+func TestEntriesAreWrittenOut(t *testing.T) {
+	put := machine.Command{Op: machine.OpPut, Key: "x", Value: "5"}
+	long := machine.Command{Op: machine.OpPut, Key: "account", Value: "a very long value"}
+	one := machine.Batch{Writes: []machine.Write{{Key: "y", Delete: true}}}
+	two := machine.Batch{Writes: []machine.Write{{Key: "x"}, {Key: "y"}}}
+	for want, e := range map[string]raft.Entry{
+		"no-op": {Kind: raft.EntryNoop}, "config": {Kind: raft.EntryConfig}, "": {},
+		"x = 5": {Data: put.Encode()}, "account = a very lo…": {Data: long.Encode()},
+		"delete y": {Data: one.Encode()}, "2 writes": {Data: two.Encode()},
+	} {
+		if got := entryText(&e, "kv"); got != want {
+			t.Errorf("an entry is written as %q, want %q", got, want)
+		}
 	}
 }
 

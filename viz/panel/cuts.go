@@ -57,33 +57,67 @@ func holds(n *trace.NodeState, i raft.Index, t raft.Term) bool {
 	return ok && have == t && n.SavedLast.Index >= i
 }
 
-// hold says on whose disks the last committed entry is, and marks their rows.
+// hold marks the rows that have the last committed entry on disk, and says who has saved the entry
+// that matters most: the first uncommitted one if there is one, or else the last committed one.
 func (l *Logs) hold(in *Input, s *trace.State) {
-	l.HoldText = ""
 	var term raft.Term
 	for i := range s.Nodes {
 		if t, ok := s.Nodes[i].Log.TermAt(l.Commit); ok && s.Nodes[i].Commit == l.Commit {
 			term = t
 		}
 	}
-	var ids []raft.NodeID
 	for i := range s.Nodes {
-		if n := &s.Nodes[i]; holds(n, l.Commit, term) {
-			l.Rows[i].Holds = true
+		l.Rows[i].Holds = holds(&s.Nodes[i], l.Commit, term)
+	}
+	l.HoldIndex, l.HoldText = l.Commit, ""
+	ids := holders(s, l.Commit, term)
+	if next := nextHolders(s, l.Commit+1); len(next) > 0 {
+		l.HoldIndex, ids = l.Commit+1, next
+	}
+	if len(ids) > 0 {
+		l.HoldText = savedOn(ids, electors(in, s), in.Config.Outgoing)
+	}
+}
+
+// holders returns the servers that have the entry of an index and a term on disk.
+func holders(s *trace.State, i raft.Index, t raft.Term) (ids []raft.NodeID) {
+	for k := range s.Nodes {
+		if n := &s.Nodes[k]; holds(n, i, t) {
 			ids = append(ids, n.ID)
 		}
 	}
-	if l.Commit == 0 || len(ids) == 0 {
-		return
+	return ids
+}
+
+// nextHolders returns the servers that have saved an uncommitted entry. Where the logs differ at
+// that index it counts the leader's entry, or without a leader the one that most servers have.
+func nextHolders(s *trace.State, i raft.Index) (most []raft.NodeID) {
+	leader := leads(s)
+	for k := range s.Nodes {
+		n := &s.Nodes[k]
+		t, held := n.Log.TermAt(i)
+		if !held || i <= n.Log.Base.Index || leader != nil && n != leader {
+			continue
+		}
+		if ids := holders(s, i, t); len(ids) > len(most) {
+			most = ids
+		}
 	}
-	who := ""
-	for _, id := range ids {
-		who += " " + id.String()
+	return most
+}
+
+// savedOn names a few servers that have saved an entry, and counts many.
+func savedOn(ids, voters, outgoing []raft.NodeID) string {
+	switch share := quorum(voters, outgoing, ids); {
+	case len(outgoing) == 0 && len(ids) > 2 && slices.Equal(ids, voters):
+		return "saved on all " + count(len(ids), "server")
+	case len(ids) <= mostNames:
+		return "saved on " + names(ids) + " (" + share + ")"
+	case len(outgoing) == 0:
+		return "saved on " + share + " servers"
+	default:
+		return "saved on " + share
 	}
-	if len(ids) > mostNames {
-		who = " " + count(len(ids), "node")
-	}
-	l.HoldText = "saved on" + who + ": " + quorum(electors(in, s), in.Config.Outgoing, ids)
 }
 
 // quorum says how many of the voters are among ids: 3 of 5; of a joint configuration, of each half.

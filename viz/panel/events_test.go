@@ -44,9 +44,9 @@ func TestLaggards(t *testing.T) {
 		want string
 	}{
 		{[]raft.Index{5, 5, 5}, ""},
-		{[]raft.Index{5, 4, 4}, "S2, S3 know of 4"},
-		{[]raft.Index{4, 4, 4, 4, 5}, "S1–S4 know of 4"},
-		{[]raft.Index{4, 5, 4, 4, 4, 3}, "S1, S3–S5 know of 4 · S6 knows of 3"},
+		{[]raft.Index{5, 4, 4}, "S2, S3 only know up to 4"},
+		{[]raft.Index{4, 4, 4, 4, 5}, "S1–S4 only know up to 4"},
+		{[]raft.Index{4, 5, 4, 4, 4, 3}, "S1, S3–S5 only know up to 4 · S6 only knows up to 3"},
 	} {
 		s := trace.State{}
 		for i, at := range c.at {

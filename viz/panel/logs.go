@@ -13,6 +13,7 @@ const (
 	ahead        = 8   // columns that are kept free behind the commit index
 	minimapLimit = 200 // stretches
 	labelLimit   = 3   // characters of common width in a cell
+	textLimit    = 10  // and of a key or a value that is written out
 )
 
 func (l *Logs) build(in *Input, s *trace.State) {
@@ -94,8 +95,56 @@ func cell(n *trace.NodeState, i raft.Index, t raft.Term, bodies *trace.Bodies) C
 	if e.Kind == raft.EntryNoop {
 		c.Marks |= Noop
 	}
-	c.Label = label(&e, n.Machine)
+	c.Label, c.Text = label(&e, n.Machine), entryText(&e, n.Machine)
 	return c
+}
+
+// entryText describes an entry in words: x = 7, no-op. It is empty if the content is not known.
+func entryText(e *raft.Entry, kind string) string {
+	switch {
+	case e.Kind == raft.EntryNoop:
+		return "no-op"
+	case e.Kind == raft.EntryConfig:
+		return "config"
+	case len(e.Data) == 0:
+		return ""
+	}
+	if kind == "kv" || kind == "" {
+		if c, err := machine.DecodeCommand(e.Data); err == nil {
+			return commandText(c)
+		}
+		if b, err := machine.DecodeBatch(e.Data); err == nil && len(b.Writes) > 1 {
+			return count(len(b.Writes), "write")
+		} else if err == nil && len(b.Writes) == 1 {
+			return commandText(commandOf(b.Writes[0]))
+		}
+	}
+	return shorten(printable(e.Data))
+}
+
+func commandText(c machine.Command) string {
+	switch c.Op {
+	case machine.OpGet:
+		return "read " + shorten(c.Key)
+	case machine.OpDelete:
+		return "delete " + shorten(c.Key)
+	}
+	return shorten(c.Key) + " = " + shorten(c.Value)
+}
+
+// shorten limits a key or a value to textLimit characters.
+func shorten(s string) string {
+	if cut(s, textLimit) == s {
+		return s
+	}
+	return cut(s, textLimit-1) + "…"
+}
+
+func commandOf(w machine.Write) machine.Command {
+	if w.Delete {
+		return machine.Command{Op: machine.OpDelete, Key: w.Key}
+	}
+	return machine.Command{Op: machine.OpPut, Key: w.Key, Value: w.Value}
 }
 
 // label shortens an entry to what fits into a cell: x7 for the put of 7 at x.
@@ -131,11 +180,7 @@ func commandLabel(c machine.Command) string {
 
 // batchLabel shows the first of several writes, and a plus for the others.
 func batchLabel(all []machine.Write) string {
-	c := machine.Command{Op: machine.OpPut, Key: all[0].Key, Value: all[0].Value}
-	if all[0].Delete {
-		c.Op = machine.OpDelete
-	}
-	first := commandLabel(c)
+	first := commandLabel(commandOf(all[0]))
 	if len(all) == 1 {
 		return first
 	}
@@ -184,10 +229,10 @@ func commitText(i raft.Index) string {
 	if i == 0 {
 		return "no committed entry is known"
 	}
-	return "committed to " + index(i)
+	return "committed up to entry " + index(i)
 }
 
-// laggards says which servers do not know of all that is committed: S1, S2 know of 48.
+// laggards says which servers do not know of all that is committed: S1, S2 only know up to 48.
 func laggards(s *trace.State, top raft.Index) string {
 	var b []byte
 	var done []raft.Index
@@ -201,13 +246,22 @@ func laggards(s *trace.State, top raft.Index) string {
 			b = append(b, " · "...)
 		}
 		b = appendWho(b, s, at)
-		verb := " know of "
-		if alone(s, at) {
-			verb = " knows of "
-		}
-		b = append(append(b, verb...), index(at)...)
+		b = append(b, knowledge(at, alone(s, at))...)
 	}
 	return string(b)
+}
+
+// knowledge completes the names of one or several servers whose commit index is at.
+func knowledge(at raft.Index, one bool) string {
+	switch {
+	case at == 0 && one:
+		return " does not know yet"
+	case at == 0:
+		return " do not know yet"
+	case one:
+		return " only knows up to " + index(at)
+	}
+	return " only know up to " + index(at)
 }
 
 // knowsOf reports whether a server is known to have that commit index.

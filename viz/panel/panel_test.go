@@ -188,7 +188,7 @@ func TestPartitionView(t *testing.T) {
 	in.Selected = 3
 	in.Sides = []Side{{Nodes: []raft.NodeID{1}, Up: 1, Of: 3, Text: "S1 · 1 of 3",
 		Verdict: "cannot commit"}}
-	in.Why = Why{"S3 leads", "because of \"this\"\n", "5.2"}
+	in.Why = Why{Title: "S3 leads", Text: "because of \"this\"\n", Section: "5.2"}
 	in.Answers = []Answer{{Ticket: 7, Accepted: true}, {Ticket: 8, Why: "S2 is down"}}
 	var v View
 	Build(&v, in)

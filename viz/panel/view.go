@@ -154,7 +154,11 @@ type Violation struct {
 }
 
 // Why is the sentence that names the reason and the section.
-type Why struct{ Title, Text, Section string }
+type Why struct {
+	Title, Text, Section string
+
+	ofState bool // it explains the state of the cluster, not a single event
+}
 
 // Logs is a window of the logs, side by side.
 type Logs struct {
@@ -162,8 +166,9 @@ type Logs struct {
 	Rows           []LogRow
 	Commit         raft.Index // the highest
 	CommitText     string
-	Foot           string // who is behind it
-	HoldText       string // on whose disks the last committed entry is
+	Foot           string     // who is behind it
+	HoldText       string     // which servers have saved the entry at HoldIndex
+	HoldIndex      raft.Index // the first uncommitted entry, or else the last committed one
 	Minimap        []Stretch
 	Fixed          bool // the window does not follow the commit index
 	Lost           Lost
@@ -192,7 +197,8 @@ type Cut struct {
 type Cell struct {
 	Index raft.Index
 	Term  raft.Term
-	Label string
+	Label string // at most three characters: x7
+	Text  string // in full: x = 7
 	Marks Mark
 }
 

@@ -72,10 +72,21 @@ func (n *Node) tellLeaderless(st *raft.Status, gone time.Duration) {
 		return // the core vouches for it
 	}
 	log := n.Log.With("node", st.ID.String(), "for", gone)
+	// An injected cut drops messages and leaves the connections open, so they look healthy.
+	cut := map[raft.NodeID]bool{}
+	if !n.await(n.quit, letterLook, func(raft.Time) {
+		for _, id := range conf.Members() {
+			cut[id] = n.Peers.Cut[id] || n.cutFrom[id]
+		}
+	}) {
+		return
+	}
 	var reached, missing []string
 	for _, id := range conf.Members() {
 		switch m := peers.Status(n.Peers.Book, n.id, id); {
 		case id == st.ID:
+		case cut[id]:
+			missing = append(missing, m.Name+": the link is cut")
 		case m.Unreachable == "":
 			reached = append(reached, m.Name)
 		case m.Address == "":

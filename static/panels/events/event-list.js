@@ -28,7 +28,7 @@ class EventList extends Panel {
 				<output></output><button type="button" class="zone" title="Times of day: yours, or UTC"
 					></button></form>
 			<p class="folded"></p><p class="none"></p>
-			<ol role="log" aria-label="Events"></ol>`);
+			<div role="log" aria-label="Events"><ol></ol></div>`);
 		this.#list = this.find("ol");
 		const box = this.find("input");
 		box.addEventListener("input", () => this.#search(true));
@@ -58,7 +58,7 @@ class EventList extends Panel {
 		setAttr(this, "data-wall", Boolean(epoch));
 		setText(this.find(".zone"), epoch ? zone.utc ? "UTC" : "local time" : "");
 		// While time runs, reading each event aloud would be noise; step by step it is the story.
-		setAttr(this.#list, "aria-live", view.time.playing ? "off" : "polite");
+		setAttr(this.#list.parentElement, "aria-live", view.time.playing ? "off" : "polite");
 		this.find(".none").hidden = rows.length > 0;
 		setText(this.find(".none"), this.#found ? this.#page.hidden.size > 0
 			? "No visible event matches. Hidden events are not searched."

@@ -6,10 +6,12 @@ import { simOf } from "../../addresses/uri.js";
 import { grouped, termColour, termLap } from "../../text/format.js";
 
 const COMMITTED = 1, APPLIED = 2, NOOP = 4, SAVED = 8;
-const MARKS = ["data-term", "data-lap", "data-committed", "data-applied"];
-const NARROWEST = 29; // CSS pixels of a column
+const MARKS = ["data-term", "data-lap", "data-committed", "data-applied", "data-unsaved",
+	"data-text", "data-noop"];
+const NARROWEST = 47; // CSS pixels of a column: "x = 12" and "no-op" fit
+const LETTER = 6.2;   // and of a character in a cell
 const MOST = 40;      // columns
-const MANY = 7;       // nodes; with more the rows are lower
+const MANY = 5;       // nodes; with more the rows are lower
 
 /** windowOf is which indexes are shown when there is room for `room` columns. */
 export function windowOf({ from, to, commit, last = to }, room) {
@@ -21,6 +23,8 @@ export function windowOf({ from, to, commit, last = to }, room) {
 
 class LogPanel extends Panel {
 	#room = 16;
+	#letters = 6; // that fit into a cell
+	#width = 0;   // of all columns
 	#count = 0;
 	#total = 16;
 	#view = null;
@@ -57,9 +61,10 @@ class LogPanel extends Panel {
 	// How many columns there is room for depends on the panel's width alone.
 	#fit() {
 		const width = this.find(".indexes").offsetWidth;
-		const room = Math.max(8, Math.min(MOST, Math.floor(width / NARROWEST)));
-		if (room === this.#room) return;
-		this.#room = room;
+		if (width === this.#width) return;
+		this.#width = width;
+		this.#room = Math.max(6, Math.min(MOST, Math.floor(width / NARROWEST)));
+		this.#letters = Math.floor((width / this.#room - 3) / LETTER);
 		if (this.#view) this.render(this.#view);
 	}
 
@@ -91,23 +96,28 @@ class LogPanel extends Panel {
 	#head(log, from, to) {
 		const empty = to < from || log.last === 0;
 		const [first, last, all] = [from, Math.min(to, log.last), log.last].map(grouped);
-		this.#what = empty ? "no entries yet" : `index ${first} to ${last} of ${all}`;
+		const whole = from === 1 && to >= log.last;
+		this.#what = empty ? "no entries yet" : !whole ? `entries ${first}–${last} of ${all}`
+			: log.last === 1 ? "1 entry" : `${all} entries`;
 		setText(this.find(".what"), this.#what);
 		const held = this.find(".held");
-		setText(held, log.holdText && `Entry ${grouped(log.commit)} is ${log.holdText}`);
-		setAttr(held, "title", log.holdText
-			? "The last committed entry, and the servers that have it on disk (the brackets at "
-				+ "the line)" : null);
+		setText(held, log.holdText && `Entry ${grouped(log.holdIndex)} is ${log.holdText}`);
+		const pending = log.holdIndex > log.commit;
+		setAttr(held, "data-pending", pending);
+		setAttr(held, "title", !log.holdText ? null : pending
+			? "The first entry that is not known to be committed"
+			: "The last committed entry. A bracket at the green line marks each server that has saved it.");
 		this.find(".follow").hidden = !log.fixed;
 		setText(this.find(".foot"), log.foot);
-		setAttr(this.find(".foot"), "title", log.foot ? "Behind: what these servers know to be committed" : null);
+		setAttr(this.find(".foot"), "title", log.foot
+			? "These servers have not yet heard how far the log is committed" : null);
 	}
 
 	#indexes(log, from, columns) {
 		const labels = pool(this.find(".indexes"), columns, () => document.createElement("span"));
 		for (let i = 0; i < columns; i++) {
 			const index = from + i;
-			const said = log.rows.length > 0 && index > 0 && index % 2 === 0;
+			const said = log.rows.length > 0 && index > 0 && (index < 1e4 || index % 2 === 0);
 			setText(labels[i], said ? String(index) : "");
 		}
 	}
@@ -119,20 +129,20 @@ class LogPanel extends Panel {
 		setAttr(element, "data-down", node ? !node.alive : false);
 		setAttr(element, "data-selected", Boolean(node?.selected));
 		setAttr(element, "data-holds", row.holds);
-		setAttr(element, "aria-label", !node ? null : node.untold ? `${node.name}: log to ${node.lastIndex}`
-			: `${node.name}: log to ${node.lastIndex}, committed to ${node.commitIndex}`);
+		setAttr(element, "aria-label", !node ? null : node.untold ? `${node.name}: log up to entry ${node.lastIndex}`
+			: `${node.name}: log up to entry ${node.lastIndex}, committed up to entry ${node.commitIndex}`);
 		const cells = pool(element.querySelector(".cells"), columns, newCell);
 		const blocked = Math.min(columns, Math.max(0, row.base - from + 1));
 		const byIndex = new Map(row.cells.map(c => [c.i, c]));
 		for (let i = 0; i < columns; i++) {
 			if (i < blocked) this.#block(cells[i], row, i, blocked);
-			else paint(cells[i], byIndex.get(from + i), from + i);
+			else paint(cells[i], byIndex.get(from + i), from + i, this.#letters);
 		}
 		row.cuts.forEach(cut => erased(cells, cut, from, blocked, byIndex));
 		const away = row.cuts.find(cut => cut.to < from);
 		const gone = element.querySelector(".gone");
 		gone.hidden = !away;
-		setText(gone, away ? `−${grouped(away.to - away.from + 1)} t${away.t}` : "");
+		setText(gone, away ? `${grouped(away.to - away.from + 1)} removed` : "");
 		setAttr(gone, "title", away ? `${node?.name ?? "It"} ${away.text}` : null);
 		sending(element.querySelector(".sent"), node, from, columns);
 		const short = node?.known && blocked < 1 && node.lastIndex < from;
@@ -142,15 +152,15 @@ class LogPanel extends Panel {
 	// All before the log's start is one block: the snapshot has it.
 	#block(cell, row, i, blocked) {
 		const at = row.base;
-		const term = row.snapshot === at ? ` @ t${row.snapshotTerm}` : "";
-		const short = blocked < 4 ? `≤${grouped(at)}` : `≤ ${grouped(at)}${term}`;
+		const range = `1–${grouped(at)}`;
+		const text = fitting([`snapshot of ${range}`, range, "…"], blocked * this.#letters);
 		setAttr(cell, "data-s", i === 0 ? "snapshot" : "none");
 		setAttr(cell, "data-cut", null);
 		setAttr(cell, "data-t", termColour(row.snapshotTerm));
 		for (const mark of MARKS) setAttr(cell, mark, null);
 		setAttr(cell, "data-i", at);
 		cell.style.gridColumn = i === 0 ? "1 / span " + blocked : "";
-		setText(cell, i === 0 ? (blocked < 2 ? "≤" : short) : "");
+		setText(cell, i === 0 ? text : "");
 	}
 
 	#commitLine(log, from, columns) {
@@ -173,6 +183,9 @@ class LogPanel extends Panel {
 			setAttr(parts[i], "data-t", termColour(run.t));
 			setAttr(parts[i], "data-lap", termLap(run.t));
 			parts[i].style.flexGrow = run.to - run.from + 1;
+			// The strip is also the legend of the colours.
+			const letters = this.#width * (run.to - run.from + 1) / total / LETTER;
+			setText(parts[i], run.t > 0 ? fitting([`term ${run.t}`, String(run.t), ""], letters) : "");
 		});
 		const { style } = this.find(".window");
 		this.find(".window").hidden = log.last <= columns;
@@ -216,15 +229,16 @@ class LogPanel extends Panel {
 	}
 
 	#tell(cell) {
-		const { i, s, term, cut } = cell.dataset;
+		const { i, s, term, cut, text } = cell.dataset;
 		if (cut) return cut;
 		if (s === "snapshot") return this.#view.source.looked ? `Not seen here: entries up to ${i}`
-			: `In the snapshot up to ${i}`;
+			: `The snapshot replaces entries 1 to ${i}`;
 		if (!term) return "";
 		const how = Number(s);
-		const marks = [how & NOOP && "no-op", how & COMMITTED ? "committed" : "not committed",
-			how & APPLIED && "applied", !(how & SAVED) && "not yet on its disk"];
-		return `${i}, ${term === "0" ? "term not known" : `term ${term}`}: ${[!(how & NOOP) && cell.textContent, ...marks].filter(Boolean).join(", ")}`;
+		const marks = [text, how & SAVED ? "saved on its disk" : "not yet on its disk",
+			how & COMMITTED ? "committed" : "not committed", how & APPLIED && "applied"];
+		return `Entry ${i} of ${term === "0" ? "an unknown term" : `term ${term}`}: `
+			+ marks.filter(Boolean).join(", ");
 	}
 }
 
@@ -257,15 +271,22 @@ function ended(cell, last) {
 function erased(cells, { from: first, to, t, text }, from, blocked, byIndex) {
 	for (let i = Math.max(first - from, blocked, 0); i <= to - from && i < cells.length; i++) {
 		const cell = cells[i];
-		setAttr(cell, "data-cut", `${from + i}, term ${t}, was erased: ${text}`);
+		setAttr(cell, "data-cut", `Entry ${from + i} of term ${t} was removed. The server ${text}`);
 		if (byIndex.has(from + i)) continue;
 		setAttr(cell, "data-s", "cut");
 		setAttr(cell, "data-t", termColour(t));
-		setText(cell, "t" + t);
+		setText(cell, "");
 	}
 }
 
-function paint(cell, entry, index) {
+/** fitting returns the first text that has at most so many letters, or else the last one. */
+const fitting = (texts, letters) => texts.find(text => text.length <= letters) ?? texts.at(-1);
+
+/** cellText is what a cell with room for so many letters says: "x = 5", "x=512" or "name…". */
+export const cellText = ({ w = "" }, letters) =>
+	fitting([w, w.replace(" = ", "="), [...w].slice(0, letters - 2).join("").trimEnd() + "…"], letters);
+
+function paint(cell, entry, index, letters) {
 	setAttr(cell, "data-cut", null);
 	setAttr(cell, "data-s", entry ? entry.s : "none");
 	setAttr(cell, "data-i", index);
@@ -280,7 +301,10 @@ function paint(cell, entry, index) {
 	setAttr(cell, "data-lap", termLap(entry.t));
 	setAttr(cell, "data-committed", (entry.s & COMMITTED) !== 0);
 	setAttr(cell, "data-applied", (entry.s & APPLIED) !== 0);
-	setText(cell, entry.s & NOOP ? "t" + entry.t : entry.c);
+	setAttr(cell, "data-unsaved", (entry.s & SAVED) === 0);
+	setAttr(cell, "data-noop", (entry.s & NOOP) !== 0);
+	setAttr(cell, "data-text", entry.w || null);
+	setText(cell, cellText(entry, letters));
 }
 
 define("log-panel", LogPanel);

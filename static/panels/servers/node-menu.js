@@ -112,7 +112,11 @@ class NodeMenu extends Card {
 		const key = [node.x, node.y, this.offsetHeight, this.parentElement.clientWidth].join();
 		if (key === this.#place) return;
 		this.#place = key;
-		this.stand(node, nodes.filter(n => n !== node));
+		setAttr(this, "data-left", node.x > this.parentElement.clientWidth / 2);
+		const others = nodes.filter(n => n !== node);
+		// The leader is listed several times, so that covering it costs more than covering another.
+		const leaders = others.filter(n => n.role === "leader" && n.alive);
+		this.stand(node, [...others, ...leaders, ...leaders, ...leaders]);
 	}
 }
 

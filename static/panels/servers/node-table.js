@@ -73,7 +73,7 @@ class NodeTable extends Panel {
 				><table class="values"><thead></thead><tbody></tbody></table></div>
 			<div class="foot"><p class="group"></p><button type="button" class="turn">swap rows and columns</button>
 			</div>
-			<section><h3>The leader, as each server sees it</h3><p class="two" hidden></p>
+			<section><h2>The leader, as each server sees it</h2><p class="two" hidden></p>
 				<div class="scroll"><table class="camps"><thead></thead><tbody></tbody></table></div></section>`);
 		this.listen("click", ".name", b => this.intent("select", { node: Number(b.dataset.node) }));
 		this.listen("click", ".more", b => this.intent("menu", { node: Number(b.dataset.node) }));

@@ -1,0 +1,33 @@
+package server_test
+
+import (
+	"log/slog"
+	"strings"
+	"testing"
+
+	"github.com/raftarium/raftarium/server"
+)
+
+// TestACutOffServerReportsThatItReachesNobody cuts one link in each direction. The connections stay
+// open, so only the node loop knows that no message passes.
+func TestACutOffServerReportsThatItReachesNobody(t *testing.T) {
+	t.Parallel()
+	var log lockedBuffer
+	c := newCluster(t, 3, func(cfg *server.Config) {
+		cfg.AllowFaults = true
+		if cfg.ID == 1 {
+			cfg.Log = slog.New(slog.NewTextHandler(&log, nil))
+		}
+	})
+	c.leader()
+	c.cut(1, `{"to":[2],"from":[2,3]}`)
+	var line string
+	c.until("S1 logs that it has no leader", func() (found bool) {
+		_, line, found = strings.Cut(log.String(), `msg="there is no leader"`)
+		return found
+	})
+	want := `reached=none unreachable="S2: the link is cut; S3: the link is cut"`
+	if !strings.Contains(line, want) {
+		t.Errorf("the log says %s, want %s", line, want)
+	}
+}

@@ -1,0 +1,102 @@
+package panel
+
+import (
+	"math"
+	"slices"
+	"strconv"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/raft/world"
+)
+
+const (
+	deposedLimit = 64              // depositions that are kept
+	deposedShown = 2 * raft.Second // how long one is explained in a simulation
+	deposedLive  = 8 * raft.Second // and in a source that runs in real time
+)
+
+// depositions finds the moments at which a healthy leader stepped down because another server had
+// raised its term while it was cut off. The state does not show this afterwards, and without an
+// explanation it looks as if healing the network had broken the cluster.
+type depositions struct {
+	raised raft.Term   // the highest term that goes back to a cut-off server
+	by     raft.NodeID // that server
+	all    []deposition
+}
+
+// deposition is explained after event k, and until the next fault, which is event end.
+type deposition struct {
+	k, end uint64
+	at     raft.Time
+	text   string
+}
+
+// observe takes the k-th event and the state just before it.
+func (d *depositions) observe(k uint64, ev *trace.Event, before *trace.State) {
+	switch body := ev.Body.(type) {
+	case trace.Crashed, trace.Paused:
+		d.fault(k)
+	case trace.LinkSet:
+		if body.Link.Fault() != "" {
+			d.fault(k)
+		}
+	case trace.Decided:
+		// With pre-vote, the reason of a candidacy is never the timeout.
+		switch n := &body.Note; {
+		case n.Kind == raft.NoteBecameCandidate && n.Why == raft.WhyElectionTimeout:
+			d.campaigned(ev.ID.Node, n.Term, before)
+		case n.Kind == raft.NoteBecameFollower && n.Why == raft.WhyHigherTerm:
+			d.steppedDown(k, ev, n.Term, before)
+		}
+	}
+}
+
+func (d *depositions) fault(k uint64) {
+	if last := len(d.all) - 1; last >= 0 {
+		d.all[last].end = min(d.all[last].end, k)
+	}
+}
+
+func (d *depositions) campaigned(id raft.NodeID, term raft.Term, before *trace.State) {
+	leader := leads(before)
+	switch {
+	case leader == nil || term <= d.raised || !world.TakesWrites(before):
+	case before.Link(leader.ID, id).Cut:
+		d.raised, d.by = term, id
+	case d.raised > leader.Term && term == d.raised+1:
+		d.raised = term // it timed out again after the heal, before it heard from the leader
+	}
+}
+
+func (d *depositions) steppedDown(k uint64, ev *trace.Event, term raft.Term, before *trace.State) {
+	leader := leads(before)
+	if leader == nil || leader.ID != ev.ID.Node || term > d.raised || !world.TakesWrites(before) {
+		return
+	}
+	if len(d.all) >= deposedLimit {
+		d.all = append(d.all[:0], d.all[deposedLimit/4:]...)
+	}
+	text := leader.ID.String() + " stepped down because it saw a higher term, " +
+		strconv.FormatUint(uint64(term), 10) + ". " + d.by.String() +
+		" had raised its term while it was cut off. Pre-vote prevents this."
+	d.all = append(d.all, deposition{k: k, end: math.MaxUint64, at: ev.At, text: text})
+	d.raised = 0
+}
+
+// explain replaces the text of why if a leader was deposed shortly before the play-head.
+func (d *depositions) explain(why *Why, in *Input) {
+	shown := raft.Time(deposedShown)
+	if in.Header.Clock == trace.Running {
+		shown = deposedLive
+	}
+	for _, e := range slices.Backward(d.all) {
+		if e.k >= in.Ordinal {
+			continue
+		}
+		if in.Ordinal <= e.end && in.Clock.At < e.at+shown {
+			why.Text, why.Section = e.text, "5.1, thesis 9.6"
+		}
+		return
+	}
+}
