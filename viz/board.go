@@ -48,6 +48,8 @@ func (g *Game) publish() {
 	g.fill(&b.in)
 	panel.Build(&b.view, &b.in)
 	b.next = b.view.Append(b.next[:0])
+	b.next = append(b.next[:len(b.next)-1], `,"layout":"`...) // in place of the closing brace
+	b.next = append(append(b.next, g.picture.Layout().String()...), `"}`...)
 	if b.once && bytes.Equal(b.next, b.last) {
 		return
 	}

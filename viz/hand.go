@@ -189,10 +189,12 @@ func (g *Game) causeOf(f *trace.Flight) panel.Why {
 
 // purposes says what messages are for that have no reason of their own.
 var purposes = map[trace.Class]string{
-	trace.ClassHeartbeat:   "A leader sends these all the time: who hears none stands for election",
-	trace.ClassAppend:      "A leader sends each server the entries that it lacks",
-	trace.ClassAppendReply: "The leader counts the answers: what most have saved is committed",
-	trace.ClassVote:        "A candidate leads once most have given it their votes",
+	trace.ClassHeartbeat: "The leader sends these regularly. Without them, a server starts an " +
+		"election",
+	trace.ClassAppend: "A leader sends each server the entries that it lacks",
+	trace.ClassAppendReply: "The leader counts the answers. An entry of its term is committed " +
+		"once a majority has saved it",
+	trace.ClassVote: "A candidate becomes the leader once a majority has voted for it",
 }
 
 // Hit tells what the picture shows at a place, in device pixels.

@@ -98,6 +98,8 @@ func (b *pen) drawBurst(i int, class trace.Class, c *course, from, to int, g sta
 	}
 	t := ease(g.t)
 	switch {
+	case f.Why == trace.DropDown && b.p.lay.rows:
+		t = clamp(1-b.p.lay.dy/2/c.length, 0.5, 1) // between two rows, not on a cell
 	case f.Why == trace.DropDown:
 		t = 1
 	case f.Why == trace.DropCut && b.p.net.apart(from, to):
@@ -142,12 +144,15 @@ func (b *pen) rays(x, y, age float32, c theme.Color) {
 
 // cause says beside a death why, and of how many.
 func (b *pen) cause(f *trace.Flight, c *course, x, y float32, count int, alpha float32) {
-	text := f.Why.String()
+	text := "lost"
 	if count > 9 {
 		count -= count % 10 // a number that runs is no calmer than sparks
 	}
 	if count > 1 {
-		text = b.p.words.pair(text, " ", b.p.words.number(timesOf, uint64(count)))
+		text = b.p.words.number(lostOf, uint64(count))
+	}
+	if f.Why != trace.DropLoss {
+		text = b.p.words.pair(text, " · ", lossReason(f.Why))
 	}
 	dx, dy := 15*b.k, -14*b.k
 	if c.dy > 0.35 && count > 1 { // on the scar's other side, where nothing comes
@@ -162,6 +167,17 @@ func (b *pen) cause(f *trace.Flight, c *course, x, y float32, count int, alpha f
 		}
 	}
 	b.remarkAround(x, y, dx, dy, b.t.Fault.Alpha(alpha), text)
+}
+
+// lossReason returns why a message was lost, for a reason other than chance.
+func lossReason(why trace.DropWhy) string {
+	switch why {
+	case trace.DropCut:
+		return "link cut"
+	case trace.DropDown:
+		return "server down"
+	}
+	return why.String()
 }
 
 // scarAt tells where on the way from one node to another the scar of a single cut link is.

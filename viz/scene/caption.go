@@ -164,7 +164,7 @@ func (b *pen) caption(i int, n *trace.NodeState) (string, theme.Color) {
 	case b.broke(n.ID):
 		return "broken promise", b.t.Broken
 	case !n.Known:
-		return "nothing is known", c
+		return "state unknown", c
 	case !n.Alive && b.namedInside(&b.p.Places[i]):
 		if n.Down == "" {
 			return "", c
@@ -179,9 +179,9 @@ func (b *pen) caption(i int, n *trace.NodeState) (string, theme.Color) {
 	case n.Paused:
 		return w.pair(w.name(n.ID), " · ", "paused"), c
 	case n.Silent:
-		return "silent", c
+		return "not responding", c
 	case b.p.lay.outer[i]:
-		return w.pair(w.name(n.ID), " · ", "no member"), c
+		return w.pair(w.name(n.ID), " · ", "not a member"), c
 	case n.Doubtful:
 		return "in doubt", b.t.Fault
 	}
@@ -198,13 +198,13 @@ func (b *pen) caption(i int, n *trace.NodeState) (string, theme.Color) {
 	case by == 0:
 		return text, c
 	case text == "" && by > 0:
-		return "joins", c
+		return "joining", c
 	case text == "":
-		return "leaves", c
+		return "leaving", c
 	case by > 0:
-		return w.pair(text, " · ", "joins"), c
+		return w.pair(text, " · ", "joining"), c
 	}
-	return w.pair(text, " · ", "leaves"), c
+	return w.pair(text, " · ", "leaving"), c
 }
 
 // ailing says what is wrong with a server's disk or clock.
@@ -247,7 +247,7 @@ func (b *pen) standing(i int, n *trace.NodeState) (string, theme.Color) {
 	case len(b.p.Places) > linksMost:
 		return "", c // there is room for one name, and outlines say the rest
 	case n.Role == raft.PreCandidate:
-		return "asks for pre-votes", c
+		return "asking for pre-votes", c
 	case n.Role == raft.Candidate:
 		return "candidate", c
 	case n.Role == raft.Learner:

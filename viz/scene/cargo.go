@@ -72,6 +72,9 @@ func (b *pen) drawCargo(f *trace.Flight, from, to int, c *course, t float32, sti
 			i = w.ends[col]
 		}
 		r = b.cargoRect(from, to, i, c, t, float32(2*col-lo-hi)/2)
+		if _, ok := f.Message.Body.(*raft.InstallSnapshot); ok {
+			r.hw, r.hh = max(r.hw, 34*b.k), max(r.hh, 17*b.k) // room for the word "snapshot"
+		}
 		b.shows(target, r.x, r.y, min(r.hw, r.hh, 16*b.k))
 		shapes := len(b.p.Shapes)
 		b.drawParcel(f, r, i, from, target)
@@ -158,7 +161,7 @@ func (b *pen) drawMismatches() {
 		len(b.s.Flights) > busyAt {
 		return
 	}
-	shown := b.p.scratch[:0]
+	shown, spelled := b.p.scratch[:0], false
 	for i := range b.s.Flights {
 		f := &b.s.Flights[i]
 		m, ok := f.Message.Body.(*raft.AppendEntriesReply)
@@ -171,16 +174,18 @@ func (b *pen) drawMismatches() {
 			continue
 		}
 		shown = append(shown, follower)
-		b.drawMismatch(f, follower, leader, m.Rejected)
+		spelled = b.drawMismatch(f, follower, leader, m.Rejected, spelled)
 	}
 	b.p.scratch = shown
 }
 
-func (b *pen) drawMismatch(f *trace.Flight, follower, leader int, i raft.Index) {
+// drawMismatch marks the two entries at an index. There is room to spell out only one mismatch;
+// spelled says whether that has happened, and the result whether it has now.
+func (b *pen) drawMismatch(f *trace.Flight, follower, leader int, i raft.Index, spelled bool) bool {
 	own, has := b.p.node(b.s, follower).Log.TermAt(i)
 	expected, known := b.p.node(b.s, leader).Log.TermAt(i)
 	if !known || has && own == expected {
-		return // a later message has repaired the log
+		return spelled // a later message has repaired the log
 	}
 	k, visible := b.k, true
 	for _, place := range [...]int{leader, follower} {
@@ -192,13 +197,19 @@ func (b *pen) drawMismatch(f *trace.Flight, follower, leader int, i raft.Index) 
 		r := b.slot(place, i)
 		b.box(r.x, r.y, r.hw+2*k, r.hh+2*k, b.corner(r)+2*k, 3*k, b.t.Fault)
 	}
-	if visible && b.p.lay.rows {
-		b.joinMismatch(b.slot(leader, i), b.slot(follower, i))
-	} else {
+	switch r := b.slot(follower, i); {
+	case visible && b.p.lay.rows:
+		b.joinMismatch(b.slot(leader, i), r)
+		return spelled
+	case visible:
+		b.notEqual(r.x, r.y+r.hh+6*k)
+	}
+	if !spelled {
 		b.shows(Target{Kind: TargetFlight, Event: f.Msg, Copy: f.Copy}, 0, 0, 12*k)
 		b.spellMismatch(follower, leader, i, own, expected)
 		b.done()
 	}
+	return true
 }
 
 // joinMismatch connects two cells of a column with a bracket and a "not equal" sign.
@@ -210,12 +221,13 @@ func (b *pen) joinMismatch(leader, follower rect) {
 	b.notEqual(min(x, b.v.Width-11*k), y)
 }
 
-// spellMismatch draws copies of the two entries between the servers. own is 0 if the follower has
+// spellMismatch draws copies of the two entries in the middle of the ring, or at the end of the
+// follower's row. own is 0 if the follower has
 // no entry at that index.
 func (b *pen) spellMismatch(follower, leader int, i raft.Index, own, expected raft.Term) {
 	k, f, l := b.k, &b.p.Places[follower], &b.p.Places[leader]
 	const half, side = 74, 42
-	x, y := mix(mix(f.X, l.X, 0.35), b.p.lay.cx, 0.4), mix(mix(f.Y, l.Y, 0.35), b.p.lay.cy, 0.4)
+	x, y := b.p.lay.cx, b.p.lay.cy
 	if b.p.lay.rows {
 		x, y = f.strip.x+f.strip.pitch*float32(b.p.lay.slots)-half*k, f.Y
 	}

@@ -47,9 +47,9 @@ func (b *pen) lease(n *trace.NodeState, cut bool) string {
 	case !leased(n) || b.hides(HideTimers):
 		return ""
 	case n.Lease <= b.v.Now:
-		return "lease over"
+		return "lease expired"
 	case cut:
-		return "lease runs out"
+		return "lease expiring"
 	}
 	return "lease"
 }

@@ -27,7 +27,11 @@ func (b *pen) remarkAt(x, y, size float32, align Align, text string) remark {
 
 // label writes words that have a fixed place. Remarks keep clear of them.
 func (b *pen) label(x, y, size float32, align Align, c theme.Color, text string) {
-	b.p.remarks = append(b.p.remarks, b.remarkAt(x, y, size, align, text))
+	r := b.remarkAt(x, y, size, align, text)
+	if b.onScar(&r) { // the line passes behind the words
+		b.box(r.x, r.y, r.half+2*b.k, (size/2+3)*b.k, 5*b.k, 0, b.t.Centre)
+	}
+	b.p.remarks = append(b.p.remarks, r)
 	b.text(x, y, size, align, c, text)
 }
 

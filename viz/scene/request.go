@@ -267,7 +267,7 @@ func (b *pen) status(q *trace.Request) string {
 	}
 	switch q.Outcome {
 	case raft.OutcomeOK:
-		if q.Index == 0 {
+		if q.Index == 0 || q.Op == "get" || q.Op == "read" {
 			return "ok"
 		}
 		return b.p.words.number(okAt, uint64(q.Index))

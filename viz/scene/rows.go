@@ -86,7 +86,7 @@ func (l *layout) divideRow(w, cellH float32) (cellW, count, aside float32) {
 		count = min(countWidth*max(cellH/56, 1), spare-aside)
 	}
 	w -= aside + count
-	l.slots = min(max(int(w/least), min(int(w/minCellPitch), 5), 1), c.slots)
+	l.slots = min(max(int(w/least), min(int(w/minCellPitch), 8), 1), c.slots)
 	return max(min(w/float32(l.slots), 2.1*cellH), 1), count, aside
 }
 

@@ -246,7 +246,7 @@ func (p *Picture) overNode(i int, a *Side, x, y float32) float32 {
 	} else if p.lay.captions && (len(p.Places) <= linksMost || i == p.lay.hub) {
 		half := 66 * k
 		if !p.Sides[p.net.group[i]].Can {
-			half = 98 * k // a leader without a quorum has more to say
+			half = 106 * k // a leader without a quorum has more to say
 		}
 		c += overlap(x-pl.X, y-pl.Y-dy, a.W+half, a.H+12*k)
 	} else if !p.lay.captions {
@@ -291,7 +291,7 @@ func (p *Picture) counter(pl *Place) (x, y float32) {
 
 // What a client with its words takes, in CSS pixels: how far from its node it stands, half the
 // width of its words, how far below it the next one stands, and how far its words reach below it.
-const clientGap, clientHalf, clientPitch, clientFoot = 76, 42, 82, 58
+const clientGap, clientHalf, clientPitch, clientFoot = 84, 54, 82, 58
 
 // tells reports whether there is room beside a node for a client with its words.
 func (p *Picture) tells(pl *Place) bool {

@@ -75,7 +75,7 @@ func (p *Picture) ringDiameter(w, h float32) float32 {
 func (l *layout) widen(m margins, plan stripPlan) margins {
 	switch plan.where {
 	case stripsBeside:
-		return margins{top: 34, side: stripGap + plan.width() + 4, bottom: 20}
+		return margins{top: 34, side: stripGap + plan.width() + 8, bottom: 20}
 	case stripsBelow:
 		return margins{top: 28, side: 16, bottom: 16 + plan.h + l.underStrip()}
 	case stripsAround:

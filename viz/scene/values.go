@@ -36,7 +36,7 @@ func (b *pen) drawValues() {
 	}
 }
 
-// listValues joins as many values as fit into a width, and says how many more there are.
+// listValues joins as many values as fit into a width, with an ellipsis if there are more.
 func (b *pen) listValues(v *values, size float32, bold bool, room float32) string {
 	if v.keys == 0 {
 		return "empty"
@@ -47,8 +47,8 @@ func (b *pen) listValues(v *values, size float32, bold bool, room float32) strin
 			text = w.pair(list, ", ", text)
 		}
 		list = text
-		if more := v.keys - i - 1; more > 0 {
-			text = w.pair(list, " ", w.number(moreOf, uint64(more)))
+		if v.keys > i+1 {
+			text = w.pair(list, ", ", "…")
 		}
 		if i == 0 || width(text, size, bold)*b.k <= room {
 			best = text
@@ -92,6 +92,8 @@ func (b *pen) drawSmallValues(place int, v *values, lit bool) {
 		}
 	case l.rows && l.dy-s.h < valuesHeight*k:
 		return
+	case l.rows && b.p.badges: // they are at the right end of the same gap
+		area.x, area.hw = area.x-0.3*area.hw, 0.7*area.hw
 	}
 	area.hw -= 7 * k
 	text := b.listValues(v, size, true, 2*area.hw-2*k)

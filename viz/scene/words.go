@@ -28,7 +28,7 @@ const (
 	named
 	termOf
 	termShort
-	timesOf
+	lostOf
 	leads
 	leadsAlone
 	follows
@@ -36,7 +36,6 @@ const (
 	waits
 	differs
 	endsAt
-	votedFor
 	fogged
 	percent
 	moreOf
@@ -73,27 +72,25 @@ func (f form) write(n uint64) string {
 		return "term " + d
 	case termShort:
 		return "t" + d
-	case timesOf:
-		return "×" + d
+	case lostOf:
+		return d + " lost"
 	case leads:
 		return "leader of term " + d
 	case leadsAlone:
-		return "leader of term " + d + " · no quorum"
+		return "leader of term " + d + " · no majority"
 	case follows:
 		return "follower of S" + d
 	case okAt:
-		return "ok at " + d
+		return "saved as entry " + d
 	case waits:
 		if n == 0 {
-			return "waits"
+			return "waiting"
 		}
-		return "waits " + strconv.FormatUint(n/10, 10) + "." + strconv.FormatUint(n%10, 10) + " s"
+		return "waiting " + strconv.FormatUint(n/10, 10) + "." + strconv.FormatUint(n%10, 10) + " s"
 	case differs:
-		return "differs at " + d
+		return "differs at entry " + d
 	case endsAt:
-		return "ends at " + d
-	case votedFor:
-		return "voted S" + d
+		return "log ends at entry " + d
 	case fogged:
 		return "S" + d + " ?"
 	case percent:
@@ -111,7 +108,7 @@ func (f form) write(n uint64) string {
 	case indexOf:
 		return "#" + d
 	case handsTo:
-		return "hands over to S" + d
+		return "handing over to S" + d
 	}
 	return d
 }
@@ -162,9 +159,9 @@ func (w *words) request(q *trace.Request) string {
 		return w.pair("hand over to ", "", key)
 	case "change":
 		if len(q.Value) > len("+S10") { // there is no room for many names
-			return "members"
+			return "change members"
 		}
-		return w.pair("members ", "", q.Value)
+		return w.pair("change ", "", q.Value)
 	}
 	return w.pair(short(q.Op, 8), " ", key)
 }
@@ -181,19 +178,19 @@ func short(s string, n int) string {
 }
 
 var shortReasons = [...]string{
-	raft.WhyStaleTerm: "stale term", raft.WhyAlreadyVoted: "has voted",
-	raft.WhyLeaderAlive: "hears a leader", raft.WhyLogBehindTerm: "log is older",
-	raft.WhyLogBehindIndex: "log is shorter", raft.WhyLeaderKnown: "knows a leader",
-	raft.WhyLogTooShort: "too short", raft.WhyLogConflict: "differs",
+	raft.WhyStaleTerm: "stale term", raft.WhyAlreadyVoted: "already voted",
+	raft.WhyLeaderAlive: "leader is alive", raft.WhyLogBehindTerm: "log is older",
+	raft.WhyLogBehindIndex: "log is shorter", raft.WhyLeaderKnown: "has a leader",
+	raft.WhyLogTooShort: "log too short", raft.WhyLogConflict: "logs differ",
 	raft.WhyLogCompacted: "compacted", raft.WhyNotLeader: "not the leader",
-	raft.WhyLostLeadership: "lost the lead", raft.WhyUnknownMember: "no member",
+	raft.WhyLostLeadership: "no longer leader", raft.WhyUnknownMember: "not a member",
 	raft.WhyTooLarge: "too large", raft.WhyTooMany: "too many", raft.WhyStopping: "stopping",
 	raft.WhyInstalling: "installing", raft.WhySaveFailed: "disk failed",
-	raft.WhyWaitsForDisk: "waits for disk", raft.WhyTransferring: "hands over",
-	raft.WhyChanging: "changes", raft.WhyNoVoters: "no voters", raft.WhyTooSlow: "too slow",
-	raft.WhyRemoved: "removed", raft.WhyDoubtful: "in doubt", raft.WhyPromised: "has promised",
-	raft.WhyNoLeader: "no leader", raft.WhyTimeout: "took too long", raft.WhyNotVoter: "no vote",
-	raft.WhyUnreachable: "not reached", raft.WhyUnreadable: "cannot read it",
+	raft.WhyWaitsForDisk: "waiting for disk", raft.WhyTransferring: "handing over",
+	raft.WhyChanging: "change pending", raft.WhyNoVoters: "no voters", raft.WhyTooSlow: "too slow",
+	raft.WhyRemoved: "removed", raft.WhyDoubtful: "in doubt", raft.WhyPromised: "lease promised",
+	raft.WhyNoLeader: "no leader", raft.WhyTimeout: "timed out", raft.WhyNotVoter: "not a voter",
+	raft.WhyUnreachable: "unreachable", raft.WhyUnreadable: "unreadable",
 	raft.WhyWouldStall: "would stall", raft.WhyDiskFull: "disk full",
 }
 
@@ -205,7 +202,7 @@ func reason(r raft.Reason) string {
 	if r == raft.WhyNone {
 		return ""
 	}
-	return "no"
+	return "refused"
 }
 
 // width tells about how wide a string is, in the unit of size. It errs to the wide side.

@@ -2,6 +2,7 @@ package theme
 
 import (
 	"flag"
+	"math"
 	"os"
 	"strings"
 	"testing"
@@ -41,6 +42,20 @@ func TestInkIsReadable(t *testing.T) {
 			check("sign "+c.CSS()+" on the stage", th.Centre, c, 3)
 		}
 		check("text on accent", th.Accent, th.OnAccent, 4.5)
+	}
+}
+
+// No term may look like a fault, a broken promise, a vote or the spotlight, whose hues go from red
+// to yellow. A colour that is nearly grey has no hue to speak of.
+func TestTermsAvoidTheHuesOfAlarms(t *testing.T) {
+	for name, th := range looks() {
+		for i, c := range th.Term {
+			_, a, b := c.oklab()
+			hue, chroma := math.Atan2(b, a)*180/math.Pi, math.Hypot(a, b)
+			if hue > -5 && hue < 105 && chroma > 0.05 {
+				t.Errorf("%s: term %d has hue %.0f and chroma %.3f", name, i+1, hue, chroma)
+			}
+		}
 	}
 }
 

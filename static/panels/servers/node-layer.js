@@ -7,7 +7,8 @@ import { standing } from "../../text/format.js";
 const stands = n => (/andidate/.test(n.role) && n.alive ? n.caption : standing(n));
 
 const sentence = n => !n.known ? `${n.name}: unknown` :
-	`${n.name}: ${stands(n)}, term ${n.term}, ${n.untold ? "" : `committed to ${n.commitIndex}, `}log to ${n.lastIndex}`;
+	`${n.name}: ${stands(n)}, term ${n.term}, ${n.untold ? "" : `committed up to entry ${n.commitIndex}, `}`
+	+ `log up to entry ${n.lastIndex}`;
 
 class NodeLayer extends Panel {
 	#places = new WeakMap();
@@ -15,7 +16,7 @@ class NodeLayer extends Panel {
 	#clients;
 
 	build() {
-		this.#list = element(html`<ul aria-label="Nodes"></ul>`);
+		this.#list = element(html`<ul aria-label="Servers"></ul>`);
 		this.#clients = element(html`<ul class="unseen" aria-label="Clients"></ul>`);
 		this.append(this.#list, this.#clients);
 		this.listen("click", "button", b => this.intent("menu", { node: Number(b.dataset.node) }));
@@ -25,6 +26,7 @@ class NodeLayer extends Panel {
 	}
 
 	render(view) {
+		setAttr(document.querySelector("#stage"), "data-layout", view.layout);
 		const items = [...this.#list.children];
 		const nodes = view.nodes.filter(n => !n.gone);
 		items.slice(nodes.length).forEach(item => item.remove());

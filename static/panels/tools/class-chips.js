@@ -14,9 +14,11 @@ export const CHIPS = [
 	{ name: "client", text: "clients", icon: "client", classes: ["client"] },
 ];
 
+const VALUES = { name: "values", classes: ["values"] };
+
 /** classesOf lists the classes that stand behind hidden chips. */
 export const classesOf = hidden =>
-	CHIPS.filter(c => hidden.has(c.name)).flatMap(c => c.classes);
+	[...CHIPS, VALUES].filter(c => hidden.has(c.name)).flatMap(c => c.classes);
 
 class ClassChips extends Panel {
 	build() {

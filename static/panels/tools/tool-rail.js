@@ -5,13 +5,21 @@ import { define, Panel } from "../panel.js";
 import { anyCut, lacking } from "../../commands/actions.js";
 
 const TOOLS = [
-	{ tool: "point", icon: "point", text: "Point: select, open a node's menu", key: "V" },
+	{ tool: "point", icon: "point", text: "Point: select, open a server's menu", key: "V" },
 	{ tool: "cut", icon: "knife", text: "Cut: draw across links; Shift cuts one way", key: "X",
 		cap: "cut" },
-	{ tool: "lasso", icon: "lasso", text: "Lasso: draw around nodes to isolate them", key: "L",
+	{ tool: "lasso", icon: "lasso", text: "Lasso: draw around servers to cut them off", key: "L",
 		cap: "cut" },
 	{ tool: "write", icon: "write", text: "Write a value", key: "W", cap: "propose" },
 ];
+
+const sign = (name, path) => html`<svg class="icon ${name}" viewBox="0 0 16 16" aria-hidden="true"
+	fill="none" stroke="currentColor" stroke-width="1.5" stroke-linecap="round"><path d="${path}"/></svg>`;
+const dot = (x, y) => `M${x - 2} ${y}a2 2 0 1 0 4 0a2 2 0 1 0-4 0`;
+const RING = sign("ring", `${dot(8, 3)}${dot(3, 12)}${dot(13, 12)}M6.4 5.9 4.6 9.1m5-3.2 1.8 3.2M6.4 12h3.2`);
+const ROWS = sign("rows", "M1.5 3h1.5M6 3h8.5M1.5 8h1.5M6 8h8.5M1.5 13h1.5M6 13h5");
+const VALUES = sign("", "m1.5 5 5 6m0-6-5 6M10 6.5h4.5M10 9.5h4.5");
+const SWITCHES = { ring: "Show one server per row", rows: "Show the servers in a ring" };
 
 class ToolRail extends Panel {
 	build() {
@@ -28,10 +36,16 @@ class ToolRail extends Panel {
 					aria-keyshortcuts="H">${icon("heal")}</button>
 				<button type="button" class="button only-icon undo" aria-label="Undo your last action"
 					aria-keyshortcuts="U">${icon("undo")}</button>
+				<button type="button" class="button only-icon layout">${ROWS}${RING}</button>
+				<button type="button" class="button only-icon values" aria-label="Show applied values"
+					title="Show applied values">${VALUES}</button>
 			</div>`);
 		this.listen("click", "[data-tool]",
 			b => this.#take(b, { type: "tool", tool: b.dataset.tool }));
 		this.listen("click", ".servers", () => this.intent("servers"));
+		this.listen("click", ".layout",
+			b => this.intent("layout", { layout: b.dataset.layout === "rows" ? "ring" : "rows" }));
+		this.listen("click", ".values", () => this.intent("toggleClass", { name: "values" }));
 		this.listen("click", ".undo", b => this.#take(b, { type: "undo" }));
 		this.listen("click", ".heal", b => this.#take(b, { type: "healAll" }));
 	}
@@ -48,6 +62,11 @@ class ToolRail extends Panel {
 		const forks = view.source.caps.includes("fork");
 		this.#allow(this.find(".undo"), forks ? "" : "Actions on a live cluster cannot be undone.",
 			"Undo your last action (U)");
+		const layout = this.find(".layout");
+		setAttr(layout, "data-layout", view.layout);
+		for (const name of ["title", "aria-label"]) setAttr(layout, name, SWITCHES[view.layout] ?? SWITCHES.ring);
+		setAttr(this.find(".values"), "aria-pressed", String(!page.hidden.has("values")));
+		setAttr(this.find(".values"), "hidden", view.source.looked); // such a cluster only reports indexes
 	}
 
 	#allow(button, why, title) {
