@@ -21,6 +21,8 @@ const (
 	runKey    = "run="
 	bugKey    = "bug="
 	atKey     = "at=" // a moment to look at first, for whoever opens the link
+
+	minActionLength = 6 // characters that a command takes in a link, at least
 )
 
 // link is what an address holds behind run=.
@@ -43,6 +45,19 @@ func (r *Run) Link(at trace.Position) (string, error) {
 	return Say(r.cluster.Config(), r.bug, at, sim.Redo{
 		Actions: askedBetween(r.cluster.Actions(), 0, at.Events),
 		Rungs:   append(rungs(b.stops), b.began)})
+}
+
+// Checkpoint returns a link that repeats every command so far, including those whose events Next
+// has not returned yet. Unlike Link it does not replay the run, so it is cheap enough to call after
+// each command.
+func (r *Run) Checkpoint() (string, error) {
+	actions := askedBetween(r.cluster.Actions(), 0, ^uint64(0))
+	if len(actions) > mostLink/minActionLength {
+		return "", say.Errorf("%d commands do not fit into a link", len(actions))
+	}
+	events, _ := r.cluster.Run()
+	return Say(r.cluster.Config(), r.bug, trace.Position{Events: events, At: r.cluster.Now()},
+		sim.Redo{Actions: actions, Rungs: rungs(r.stops)})
 }
 
 // Say gives the link to a place of a run: how the cluster is, the historical bug that it has, empty

@@ -9,11 +9,21 @@ import (
 // for its configuration. Such a run is a function of them too, so no address holds it: what was
 // done in another run cannot be done again here, and Link is the caller's to refuse.
 func Revive(address string, kept func(*sim.Config) ([]sim.Disk, error)) (*Run, error) {
+	return revive(address, kept, false)
+}
+
+// Resume is Revive for a caller that has the very disks with which the address's run began. The
+// address may then be a Checkpoint of that run, whose commands are repeated.
+func Resume(address string, kept func(*sim.Config) ([]sim.Disk, error)) (*Run, error) {
+	return revive(address, kept, true)
+}
+
+func revive(address string, kept func(*sim.Config) ([]sim.Disk, error), redo bool) (*Run, error) {
 	cfg, l, err := configured(address)
 	if err != nil {
 		return nil, err
 	}
-	if len(l.redo.Actions) > 0 || l.bug != "" {
+	if len(l.redo.Actions) > 0 && !redo || l.bug != "" {
 		return nil, say.Errorf("a cluster that is kept can neither begin with what was done in " +
 			"another run nor have a bug: choose the file store for that")
 	}
@@ -26,6 +36,9 @@ func Revive(address string, kept func(*sim.Config) ([]sim.Disk, error)) (*Run, e
 		return nil, err
 	}
 	c.KeepActions()
+	if redo {
+		c.Redo(l.redo)
+	}
 	return watch(c, ""), nil
 }
 

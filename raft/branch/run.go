@@ -126,6 +126,9 @@ func (r *Run) Header() trace.Header {
 	return h
 }
 
+// RaftConfig returns the settings that the servers run with.
+func (r *Run) RaftConfig() raft.Config { return r.cluster.Config().Raft }
+
 // Do implements trace.Source.
 func (r *Run) Do(cmd trace.Command) error { return r.watched.Do(cmd) }
 

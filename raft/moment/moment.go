@@ -4,7 +4,7 @@
 //
 // What is known of a cluster is not all that its disks hold, so a simulation begins like this:
 //
-//   - All servers start anew, as after a power cut. The server that led stands for election at
+//   - All servers start anew, as after a power cut. The server that led starts an election at
 //     once.
 //   - Their logs begin with a snapshot of the same index. It has those keys whose writes are known.
 //   - A server whose log ended before that index begins empty, and gets the snapshot from its
@@ -16,6 +16,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/branch"
@@ -41,13 +42,14 @@ var (
 	_ trace.Sharer = (*Run)(nil)
 )
 
-// Open opens the simulation of an address with the moment that a key frame tells.
+// Open opens the simulation of an address with the moment that a key frame tells. The address may
+// be a Checkpoint of an earlier simulation of the same moment.
 func Open(address string, k *trace.KeyFrame) (*Run, error) {
 	m := moment{state: k.State}
 	if err := m.read(k.Bodies); err != nil {
 		return nil, err
 	}
-	r, err := branch.Revive(address, func(cfg *sim.Config) ([]sim.Disk, error) {
+	r, err := branch.Resume(address, func(cfg *sim.Config) ([]sim.Disk, error) {
 		if last := m.members[len(m.members)-1]; int(last) != cfg.Nodes {
 			return nil, say.Errorf("the moment has servers up to %v, and the address %d", last,
 				cfg.Nodes)
@@ -56,6 +58,9 @@ func Open(address string, k *trace.KeyFrame) (*Run, error) {
 	})
 	if err != nil {
 		return nil, err
+	}
+	if strings.Contains(address, "&run=") {
+		return &Run{r, k.Bodies}, nil // a checkpoint repeats the commands below itself
 	}
 	for _, c := range m.commands() {
 		if err := r.Do(c); err != nil {
@@ -93,8 +98,8 @@ func (r *Run) Fork(at trace.Position) (trace.Source, error) {
 
 // Link implements trace.Sharer: it refuses.
 func (r *Run) Link(trace.Position) (string, error) {
-	return "", say.Errorf("this run begins with a moment of another cluster, which no link can " +
-		"hold: save it as a file")
+	return "", say.Errorf("this run is a copy of another cluster, which does not fit into a " +
+		"link: save it as a file")
 }
 
 // moment is what is known of a cluster.

@@ -78,16 +78,36 @@ func TestASimulationGoesOnFromAMoment(t *testing.T) {
 					}
 				}
 				is.pass(5 * raft.Second)
-				was.do(trace.CommandRestart, 2)
 				is.do(trace.CommandRestart, 2)
 				is.pass(10 * raft.Second)
 				if n := is.state.Node(2); !n.Alive || n.Commit <= was.state.Node(2).Commit {
 					t.Errorf("S2 has not caught up: %+v", n)
 				}
+				resumes(t, next, &was)
 				if _, err := next.Link(trace.Position{}); err == nil {
 					t.Error("a link claims to hold the moment")
 				}
 			})
 		}
+	}
+}
+
+// resumes checks that a checkpoint of a copy leads to the same run.
+func resumes(t *testing.T, r *moment.Run, original *watched) {
+	t.Helper()
+	link, err := r.Checkpoint()
+	if err != nil {
+		t.Fatal(err)
+	}
+	again, err := moment.Open(link, &trace.KeyFrame{State: original.state.Clone(),
+		Bodies: original.bodies.Newest(1 << 20)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	(&watched{t: t, source: again}).pass(10 * raft.Second)
+	wantEvents, want := r.Run.Run()
+	if events, hash := again.Run.Run(); hash != want {
+		t.Errorf("the resumed run has %d events and hash %x, want %d and %x", events, hash,
+			wantEvents, want)
 	}
 }

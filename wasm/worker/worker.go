@@ -31,6 +31,7 @@ type Worker struct {
 	clock   js.Value // the browser's; package time would weigh 37 kB
 	ask     func(wish js.Value)
 	clients told.Follower
+	changed simulation // since the last checkpoint; nil if none
 }
 
 // Serve serves sources for ever. open makes a source of what the page asks for. ask takes what else
@@ -38,7 +39,7 @@ type Worker struct {
 func Serve(open func(uri string) (trace.Source, error), ask func(wish js.Value)) {
 	w := &Worker{wished: make(chan struct{}, 1), resumed: make(chan struct{}, 1),
 		clock: js.Global().Get("performance"), ask: ask}
-	w.session = wire.NewSession(open, post)
+	w.session = wire.NewSession(w.track(open), post)
 	w.takeTurns()
 	js.Global().Set("raftariumEngine", map[string]any{"take": js.FuncOf(w.take)})
 	for {
@@ -96,6 +97,7 @@ func (w *Worker) drain() (any bool) {
 		}
 		any = true
 	}
+	w.checkpoint()
 	return any
 }
 

@@ -1,0 +1,78 @@
+//go:build js
+
+package worker
+
+import (
+	"syscall/js"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/trace"
+)
+
+// simulation is a source that the page can restore after a reload, such as a branch.Run.
+type simulation interface {
+	trace.Source
+	trace.Forker
+	Checkpoint() (string, error)
+	RaftConfig() raft.Config
+}
+
+// tracked is a simulation that marks itself as changed with each command and fork.
+type tracked struct {
+	simulation
+	worker *Worker
+}
+
+// track wraps open. For each simulation that is opened it sends {run: {settings}} to the page.
+func (w *Worker) track(open func(string) (trace.Source, error)) func(string) (trace.Source, error) {
+	return func(uri string) (trace.Source, error) {
+		src, err := open(uri)
+		s, ok := src.(simulation)
+		if err != nil || !ok {
+			return src, err
+		}
+		cfg := s.RaftConfig()
+		postRun("settings", map[string]any{"preVote": cfg.PreVote,
+			"checkQuorum": cfg.CheckQuorum, "leaseReads": cfg.LeaseReads})
+		return tracked{s, w}, nil
+	}
+}
+
+// Unwrap lets wire.Session find the simulation's other interfaces.
+func (t tracked) Unwrap() trace.Source { return t.simulation }
+
+// Do implements trace.Source.
+func (t tracked) Do(c trace.Command) error {
+	t.worker.changed = t.simulation
+	return t.simulation.Do(c)
+}
+
+// Fork implements trace.Forker. The page shows a branch as soon as it exists.
+func (t tracked) Fork(at trace.Position) (trace.Source, error) {
+	src, err := t.simulation.Fork(at)
+	s, ok := src.(simulation)
+	if err != nil || !ok {
+		return src, err
+	}
+	t.worker.changed = s
+	return tracked{s, t.worker}, nil
+}
+
+// checkpoint sends {run: {link}} for the simulation that changed last; the link is null if the
+// commands do not fit into one. It is called before the commands' events are sent, so the page can
+// restore everything that it has shown, however slow the machine is.
+func (w *Worker) checkpoint() {
+	if w.changed == nil {
+		return
+	}
+	if link, err := w.changed.Checkpoint(); err == nil {
+		postRun("link", link)
+	} else {
+		postRun("link", nil)
+	}
+	w.changed = nil
+}
+
+func postRun(key string, value any) {
+	js.Global().Call("postMessage", map[string]any{"run": map[string]any{key: value}})
+}
