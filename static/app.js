@@ -6,15 +6,16 @@ import { beforeReload, keepForReload } from "./addresses/reload.js";
 import { linkedTour, liveUri, placeOf, tourIn } from "./addresses/uri.js";
 import { args } from "./commands/intents.js";
 import { Carrier } from "./connection/carrier.js";
+import { report, reported, settingsOf } from "./page/checkpoint.js";
 import { takeDrops } from "./page/file-drops.js";
 import { passKey, press, putAway, tapped } from "./page/gestures.js";
-import { carryOut, comeBackTo, files, guide, noteActs, place, stand, stays } from "./page/page-intents.js";
+import { carryOut, comeBackTo, files, guide, noteLink, place, stand } from "./page/page-intents.js";
 import { acts, answers, ask, board, find, notice, page, send, stage, stageBox, tellLook, tellSize, toast }
 	from "./page/page.js";
 import * as theme from "./page/theme.js";
 import { Panel } from "./panels/panel.js";
 import { adopt, drawable } from "./stage/canvas.js";
-import { install, wake } from "./stage/frames.js";
+import { install, raf, wake } from "./stage/frames.js";
 import { label } from "./stage/labels.js";
 import { listen } from "./stage/pointer.js";
 import { watchZoom } from "./stage/zoom.js";
@@ -53,7 +54,11 @@ const carrier = new Carrier(built, {
 	lost: (text, stream) => stage.disconnected(text, stream),
 	file: uri => files().then(desk => desk.bytes(uri)),
 	told: (uri, about) => files().then(desk => desk.told(uri, about)),
-	moment: uri => fetched("what-if/what-if", false).then(m => m.momentOf(uri)),
+	run: report,
+	moment(uri) {
+		carryOut({ type: "copyNote" });
+		return fetched("what-if/what-if", false).then(m => m.momentOf(uri));
+	},
 	aside(uri, told) {
 		if (told.groups) page.groups = { of: placeOf(uri), names: told.groups };
 		fetched("incident/past", false).then(m => m.take(uri, told, page, board))
@@ -82,6 +87,9 @@ async function begin() {
 	const { bare, site } = document.documentElement.dataset;
 	if (bare) await stand(bare);
 	const canvas = adopt(stageBox, tellSize);
+	const card = find("tour-card"); // on a phone the stage gets the height that the card leaves
+	new ResizeObserver(() => raf(() => document.body.style.setProperty("--lesson",
+		card.offsetHeight + "px"))).observe(card);
 	const clear = new ResizeObserver(tellSize); // the ring keeps clear of what comes and goes
 	for (const name of ["tour-card", "alert-banner"]) clear.observe(find(name));
 	install({ before: canvas.check, after: turns => drawn(turns) });
@@ -98,9 +106,10 @@ async function begin() {
 	setText(find("#load-text"), isSim ? "Starting the cluster" : "Connecting");
 	if (!isSim) reveal(); // for another choice, while nobody answers
 	watchBack(place, comeBackTo);
-	keepForReload(stays);
-	acts.done = () => noteActs().catch(() => {}); // a run that cannot be shared begins anew
+	page.switched = noteLink;
+	acts.done = () => reported(page.uri)?.settings || noteLink();
 	await firstSource(isSim ? page.uri : liveUri(page.uri));
+	keepForReload(place); // not earlier: a reload while the page starts keeps what was stored before
 	carryOut({ type: "bar", act: "begin" });
 	if (/[?&](follow|teach)=/.test(location.search)) carryOut({ type: "class", act: "begin" });
 	guide().then(g => g.offer()).catch(error => toast.say(error.message));
@@ -118,16 +127,11 @@ async function keepSite() {
 /** firstSource opens what the address names; when that is nothing, it is not ready ever. */
 async function firstSource(uri) {
 	const named = tourIn(location.search), before = beforeReload();
-	if (named) {
-		const { lead } = await guide();
-		if (!await lead(named)) reveal();
-		else if (before?.name === named) ask({ type: "seek", time: before.at });
-		return;
-	}
 	const dare = /[?&]dare\b/.test(location.search) && await fetched("dare/dare", false);
-	if (before?.link && !dare) {
-		const { accepted } = await send("open", args({ type: "open", uri: before.link }));
-		if (accepted) return void (before.playing && ask({ type: "play" }));
+	if (!dare && (before?.name || before?.link || before?.lost) && await comeBackTo(before)) return;
+	if (named) {
+		if (!await (await guide()).lead(named)) reveal();
+		return;
 	}
 	const left = linkedTour(location.search);
 	if (left) guide().then(g => g.comeBack(left, uri)).catch(error => toast.say(error.message));
@@ -149,6 +153,7 @@ function offer() {
 		label,
 		cursor: name => { stageBox.style.cursor = name; },
 		died,
+		settings: () => settingsOf(page.uri), // for the page that compares two runs
 	};
 }
 
@@ -174,13 +179,13 @@ class Notice extends Error {
 }
 
 function cannotBegin(error) {
-	console.error("raftarium:", error);
+	if (drawable()) console.error("raftarium:", error);
 	api.fail(error.message);
 	const unread = new Notice("The page could not start",
 		"A part of it could not be loaded or compiled. Check the connection and reload the page.",
 		String(error.stack ?? error));
 	const { title, message, details } = error instanceof Notice ? error : unread;
-	notice.show({ title, text: message, details });
+	notice.show({ title, text: message, details, undrawable: !drawable() });
 }
 
 let dead = false;
@@ -193,8 +198,8 @@ function died(text) {
 	carrier.close();
 	answers.refuse("The picture has stopped.");
 	if (!drawable()) return cannotBegin(new Notice("The picture cannot be drawn here",
-		"Raftarium draws with WebGL 2, which this browser does not offer now. Switch on hardware "
-		+ "acceleration, or open the page in a current Firefox, Chrome, Edge or Safari."));
+		"The animated cluster needs WebGL 2, which is not available in this browser. Turn on hardware "
+		+ "acceleration to see it. The course and the printable lessons work without it."));
 	api.fail("The picture has stopped.");
 	notice.show({ title: "The picture has stopped",
 		text: "This is a bug in the page, not in your cluster. Reload the page to continue. The "
@@ -206,8 +211,8 @@ function keepContext() {
 	stageBox.addEventListener("webglcontextlost", e => {
 		e.stopImmediatePropagation();
 		e.preventDefault();
-		notice.show({ title: "The graphics driver has stopped the picture",
-			text: "This can happen after sleep or when memory is short. Reload the page. A "
-				+ "simulated run starts again from its seed; a live cluster is not affected." });
+		notice.show({ title: "The graphics driver was reset",
+			text: "This can happen after sleep or when memory is low. Reload the page to continue. "
+				+ "A live cluster is not affected." });
 	}, true);
 }

@@ -1,7 +1,8 @@
 // The engine: the whole simulated cluster, in a thread of its own. The page sends {engine: url}
 // first; after that both sides send frames as ArrayBuffers, and to the kit (wasm/kit) the page sends
 // {file}, {export} and {question} too. Each of them takes {clients}: what those were told, to be judged.
-// Says {ready: true} and {died: text}. {engine: url, glue: url} starts an engine of an earlier version
+// Says {ready: true}, {died: text} and {run} (wasm/worker/checkpoint.go).
+// {engine: url, glue: url} starts an engine of an earlier version
 // (static/earlier), which is gzipped, with the wasm_exec.js of the Go that built it. So what this file
 // and a program call of each other may only grow.
 

@@ -37,8 +37,8 @@ func (s *store) open() ([]sim.Disk, error) {
 			"it to begin anew", bad)
 	}
 	if best.cut {
-		s.tell("The end of what this browser has kept cannot be read. The nodes start with what " +
-			"they had a moment before.")
+		s.tell("The last data stored in this browser cannot be read. The servers start from a " +
+			"slightly earlier state.")
 	}
 	return best.disks, nil
 }

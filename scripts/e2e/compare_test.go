@@ -3,6 +3,8 @@ package e2e
 import (
 	"strings"
 	"testing"
+
+	"github.com/chromedp/chromedp"
 )
 
 // TestTwoRunsSideBySide shows a scenario with and without pre-votes: the same faults, two ends. They
@@ -50,7 +52,7 @@ func TestTwoRunsSideBySide(t *testing.T) {
 // TestWhatCanStandBeside opens the card that offers it, with a branch among it.
 func TestWhatCanStandBeside(t *testing.T) {
 	a := served(t)
-	b := visit(t, a, "?nodes=3&seed=5")
+	b := visit(t, a, "?nodes=3&seed=5&preVote=off&theme=dark")
 	b.elected()
 	b.act(`{type: "hold"}`)
 	b.act(`{type: "kill", node: 1}`)
@@ -59,11 +61,26 @@ func TestWhatCanStandBeside(t *testing.T) {
 	b.is("the card is there", `!!document.querySelector("compare-card:not([hidden])")`)
 	b.shot("compare-card")
 	links := eval[[]string](b, `[...document.querySelectorAll("compare-card a")].map(a => a.search)`)
-	if len(links) != 6 {
+	// Lease reads need pre-vote, so they are not offered.
+	others := []string{"preVote%3Don", "checkQuorum%3Doff", "engine%3Detcd", "at%3D"}
+	if len(links) != len(others) {
 		t.Fatalf("%d links: %v", len(links), links)
 	}
+	for i, other := range others {
+		if !strings.Contains(links[i], "compare="+other) || !strings.HasSuffix(links[i], "&theme=dark") {
+			t.Errorf("link %d is %s, want compare=%s and the theme", i, links[i], other)
+		}
+	}
+	at := b.state().Time
 	b.quiet()
-	b = open(t, a.url+"/"+links[5], 1280, 800)
+	b.run(chromedp.Navigate(a.url + "/" + links[0]))
+	b.is("the halves are labelled by their settings", `[...document.querySelectorAll("h2")]
+		.map(h => h.textContent).join() === "Without pre-vote,With pre-vote"`)
+	b.waitFor("both stand at the moment that was shown", `[...document.querySelectorAll("iframe")]
+		.every(f => f.contentWindow.raftarium.state().time === %d)`, at)
+	b.waitFor("the example has the other setting", `document.querySelector(".watch a").search === %q`,
+		"?scenario=returning&compare=preVote%3Doff&theme=dark")
+	b.run(chromedp.Navigate(a.url + "/" + links[3]))
 	eventually(t, b.ctx, "one run has lost S1, the other one has not", func() bool {
 		return eval[string](b, `[...document.querySelectorAll("iframe")].map(f => f.contentWindow
 			.raftarium?.state().nodes.filter(n => n.alive).length ?? 0).join()`) == "3,2"

@@ -34,6 +34,10 @@ func TestAPageThatOpensInAnIncidentSaysHowItBegan(t *testing.T) {
 	b.is("each server has its curves, and one still runs", `
 		[...document.querySelectorAll("incident-view article")].filter(a =>
 			/process \d+/.test(a.textContent) && a.querySelector("path")?.getAttribute("d")).length === 1`)
+	b.is("the outage is counted", `/^1 outage since \d\d:\d\d:\d\d, lasting \d/.test(
+		document.querySelector("incident-view .summary").textContent)`)
+	b.is("the charts have a time axis", `[...document.querySelectorAll("incident-view .axis:not([hidden])")]
+		.some(axis => /^(\d\d:\d\d:\d\d){2}$/.test(axis.textContent))`)
 	b.shot("incident")
 	time := `document.querySelector("incident-view .past time").textContent`
 	local := eval[string](b, time)
@@ -43,6 +47,11 @@ func TestAPageThatOpensInAnIncidentSaysHowItBegan(t *testing.T) {
 
 	b.act(fmt.Sprintf(`{type: "restart", node: %d}`, leader))
 	b.is("it is over", `document.querySelector("incident-view h3").textContent === "Writes can be committed"`)
+	b.act(fmt.Sprintf(`{type: "kill", node: %d}`, leader))
+	b.is("the fault is marked on the charts", `!!document.querySelector("incident-view .faults[d^=M]")`)
+	b.is("both outages are named", `/^2 outages since .*, lasting \d.* and \d/.test(
+		document.querySelector("incident-view .summary").textContent)`)
+	b.shot("incident-over")
 	b.strike("Escape")
 	b.is("the picture is back", `document.querySelector("incident-view").hidden`)
 	b.quiet()

@@ -25,6 +25,19 @@ func TestKeysFindTheirNode(t *testing.T) {
 			{ key: %q, code: %q, bubbles: true })), 1`, key[0], key[1])
 	}
 	b.until("S2 is up again", func(s state) bool { return s.Nodes[1].Alive && !s.Nodes[2].Alive })
+
+	// Enter follows the selection, also while a button has the focus.
+	const focusButton = `document.querySelector("tab-set [role=tab]").focus()`
+	eval[any](b, focusButton)
+	b.strike("1")
+	b.strike("Enter")
+	b.is("S1's menu is open", `document.querySelector("node-menu:not([hidden]) .name")?.textContent === "S1"`)
+	b.strike("Escape")
+	eval[any](b, focusButton)
+	for _, key := range []string{"l", "1", "2", "Enter"} {
+		b.strike(key)
+	}
+	b.until("S1 and S2 are cut off from S3", func(s state) bool { return cuts(s) == 4 })
 	b.quiet()
 }
 

@@ -96,7 +96,7 @@ func TestThePageIsReadable(t *testing.T) {
 			b.act(partitioned)
 			b.act(`{type: "propose", key: "x", value: "7"}`)
 			b.standAt(1_200_000)
-			for _, tab := range []string{"Nodes", "Checks", "Events"} {
+			for _, tab := range []string{"Servers", "Checks", "Events"} {
 				eval[any](b, `[...document.querySelectorAll("[role=tab]")].find(x =>
 					x.textContent.trim() === %q)?.click()`, tab)
 				b.readable(tab)

@@ -1,29 +1,66 @@
 package e2e
 
-import "testing"
+import (
+	"context"
+	"fmt"
+	"testing"
 
-// TestAReloadKeepsTheRun kills a server, goes on for a while and loads the page anew: the server is
-// still down, at the same moment. A scenario stands where it stood.
+	"github.com/chromedp/cdproto/cdp"
+	"github.com/chromedp/cdproto/emulation"
+	"github.com/chromedp/chromedp"
+)
+
+// TestAReloadKeepsTheRun kills a server on a slow machine and reloads the page in the very frame that
+// shows it: the server is still down, at the same moment. A lesson keeps its step, and its branch.
 func TestAReloadKeepsTheRun(t *testing.T) {
 	a := served(t)
 	b := visit(t, a, "?nodes=3&seed=5")
-	b.elected()
-	b.act(`{type: "kill", node: 2}`)
-	b.until("S2 is down", func(s state) bool { return !s.Nodes[1].Alive })
-	b.act(`{type: "hold"}`)
-	at := b.state().Time
-	eval[any](b, `new Promise(done => setTimeout(done, 800))`) // a link of it is made meanwhile
-	b.reload()
+	b.standAt(1_000_000)
+	b.throttle(4)
+	b.reloadWhenDown(2)
+	b.throttle(1)
 	b.until("the same moment, with S2 down", func(s state) bool {
-		return s.Time == at && len(s.Nodes) == 3 && !s.Nodes[1].Alive
+		return s.Time == 1_000_000 && len(s.Nodes) == 3 && !s.Nodes[1].Alive
 	})
+	b.quiet()
 
-	b = open(t, a.url+"/?scenario=figure8", 1280, 800)
-	eval[any](b, `raftarium.ready.then(() => 1)`)
-	b.act(`{type: "seek", time: 250000}`)
-	b.until("a later step", func(s state) bool { return s.Time == 250000 })
+	b = visit(t, a, "?scenario=figure8")
+	b.standAt(250_000)
+	b.is("the card has left the first step", `document.querySelector("tour-card meter").value > 1`)
 	step := b.card("output")
 	b.reload()
-	b.until("the same step", func(s state) bool { return s.Time == 250000 && b.card("output") == step })
+	b.until("the same step", func(s state) bool { return s.Time == 250_000 && b.card("output") == step })
+	b.reloadWhenDown(3)
+	b.until("the same branch", func(s state) bool {
+		return s.Time == 250_000 && len(s.Nodes) == 5 && !s.Nodes[2].Alive
+	})
+	b.is("the card leads back to the lesson", `document.querySelector("tour-card").checkVisibility()`)
 	b.quiet()
+}
+
+// reloadWhenDown kills a server and reloads the page as soon as it shows that. No frame is drawn in
+// between, so the page has only what it knew at that moment.
+func (b *browser) reloadWhenDown(id int) {
+	b.t.Helper()
+	eval[any](b, `window.before = true;
+		raftarium.on("view", s => {
+			if (s.nodes[%[1]d - 1].alive) return;
+			window.requestAnimationFrame = () => 0;
+			location.reload();
+		});
+		raftarium.do({type: "kill", node: %[1]d}), 1`, id)
+	eventually(b.t, b.ctx, fmt.Sprintf("the page reloads after S%d went down", id), func() bool {
+		loaded, err := tried[bool](b, `!window.before && !!window.raftarium`)
+		return err == nil && loaded
+	})
+}
+
+// throttle makes the page's processor slower by a factor.
+func (b *browser) throttle(rate float64) {
+	b.t.Helper()
+	b.do(func(ctx context.Context, tab *chromedp.Target) error {
+		_, err := cdp.Call(ctx, tab, emulation.SetCPUThrottlingRate,
+			emulation.SetCPUThrottlingRateParams{Rate: rate})
+		return err
+	})
 }

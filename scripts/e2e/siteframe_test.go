@@ -68,6 +68,12 @@ func TestAFrameShowsAPartOfARun(t *testing.T) {
 			fmt.Sprintf("?scenario=figure8&at=%d&edition=", at))
 	})
 	shotsOf(b, "embed", [2]int{720, 480}, [2]int{360, 420})
+
+	// The code that Share gives names a moment; a lesson's settings stay in the address.
+	b.run(chromedp.Navigate(a.url + "/?scenario=figure8&at=688024&checkQuorum=off&embed"))
+	eval[any](b, `raftarium.ready.then(() => 1)`)
+	b.until("it opens at that moment", func(s state) bool { return s.Time == 688_024 })
+	b.is("with its setting", `location.search === "?scenario=figure8&checkQuorum=off&embed"`)
 	b.quiet()
 }
 

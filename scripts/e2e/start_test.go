@@ -69,11 +69,21 @@ func TestWithoutWebGLThePageSaysSo(t *testing.T) {
 		HTMLCanvasElement.prototype.getContext = function (type, ...more) {
 			return /webgl/.test(type) ? null : getContext.call(this, type, ...more);
 		}`)
-	b.run(chromedp.Navigate(a.url + "/?nodes=3&seed=1"))
+	b.run(chromedp.Navigate(a.url + "/?nodes=3&seed=1&theme=dark"))
 	if why := b.unready(); !strings.Contains(why, "WebGL 2") {
 		t.Errorf("raftarium.ready was rejected with %q", why)
 	}
 	if !eval[bool](b, `document.querySelector("stage-notice").textContent.includes("WebGL 2")`) {
 		t.Error("the notice does not say what is missing")
 	}
+	links := eval[string](b, `[...document.querySelectorAll("stage-notice a:not([hidden])")]
+		.map(a => a.getAttribute("href")).join(" ")`)
+	if want := "?course&theme=dark ?print&theme=dark"; links != want {
+		t.Errorf("the notice offers %q, want %q", links, want)
+	}
+	// The listeners of the program that has exited are still there.
+	eval[any](b, `for (const type of ["resize", "blur", "focus", "gamepadconnected"]) {
+		dispatchEvent(new Event(type));
+	}`)
+	b.quiet()
 }

@@ -11,6 +11,9 @@ import { loadAnew } from "./reload.js";
  * @property {string} [name] of a scenario
  * @property {number} [at] where in it
  * @property {boolean} [playing]
+ * @property {string} [dare] the level of the dare
+ * @property {{name: string, left: number}} [left] the lesson that the run branched from, and when
+ * @property {boolean} [lost] the run's commands do not fit into a link
  */
 
 /** @type {Map<number, Place>} by the number of the entry, which its state holds */
@@ -40,12 +43,12 @@ export function turnTo(address) {
 /**
  * chosen does something by which a person chooses what to watch.
  * @template T
- * @param {() => Promise<Place>} place tells what is watched now
+ * @param {() => Place} place tells what is watched now
  * @param {() => Promise<T>} act
  * @returns {Promise<T>}
  */
 export async function chosen(place, act) {
-	places.set(shown, await place());
+	places.set(shown, place());
 	const mine = choice = { entered: false };
 	try {
 		return await act();
@@ -56,22 +59,21 @@ export async function chosen(place, act) {
 
 /**
  * watchBack shows again what was watched before when the browser goes back, or forward.
- * @param {() => Promise<Place>} place tells what is watched now
+ * @param {() => Place} place tells what is watched now
  * @param {(place: Place) => void} show
  */
 export function watchBack(place, show) {
 	shown = entered() ?? Date.now();
 	history.replaceState({ entry: shown }, "");
-	addEventListener("popstate", async () => {
+	addEventListener("popstate", () => {
 		const to = entered();
 		if (to === undefined) return history.replaceState({ entry: shown }, ""); // a part of the page
 		if (to === shown) return;
 		const from = shown;
 		shown = to;
 		choice = null;
-		places.set(from, await place());
+		places.set(from, place());
 		const known = places.get(to);
-		if (shown !== to) return; // it has gone on
 		if (known) show(known);
 		else loadAnew(); // the page was loaded anew since then, and knows the address alone
 	});

@@ -2,7 +2,7 @@
 
 export const SCENARIOS = [
 	{ name: "first", title: "A plain cluster" },
-	{ name: "away", title: "A node was away" },
+	{ name: "away", title: "A server was away" },
 ];
 
 /** The engine's own, which have no captions: those two, a cluster without clients, and the swarm's. */
@@ -39,7 +39,7 @@ function parts(search, keys) {
 
 /** scenarioQuery is the page's query that asks for a scenario or a historical bug, with its engine. */
 export const scenarioQuery = ({ museum, name, uri }) => withEngine(
-	`?${museum ? "museum" : "scenario"}=${encodeURIComponent(name)}`, engineOf(uri));
+	`?${museum ? "museum" : "scenario"}=${encodeURIComponent(name)}`, engineOf(uri)) + switchesIn(uri);
 
 /** variedUri is the run of a scenario with what a query switches on or off, and with its engine.
  * Historical bugs are in Raftarium's alone. */
@@ -67,12 +67,15 @@ export function fromPage(search) {
 }
 
 /** What an address may ask of the page itself, whatever it shows. */
-const MANNERS = ["embed", "present", "theme", "lang", "start", "end", "follow", "teach"];
+const MANNERS = ["embed", "present", "theme", "lang", "layout", "start", "end", "follow", "teach"];
+
+/** LOOKS are those of them that also apply to a link to another page. */
+export const LOOKS = ["theme", "lang", "layout"];
 
 /** mannered adds to a query what the page's own says of these, so that it stays in the address. */
-export function mannered(query, search) {
+export function mannered(query, search, keys = MANNERS) {
 	const asked = new URLSearchParams(search);
-	return query + MANNERS.filter(k => asked.has(k))
+	return query + keys.filter(k => asked.has(k))
 		.map(k => `&${k}${asked.get(k) ? "=" + encodeURIComponent(asked.get(k)) : ""}`).join("");
 }
 
@@ -84,12 +87,16 @@ export function mannered(query, search) {
 export function sharedQuery(link, tour, { time, branches }) {
 	if (!tour) return toQuery(link);
 	const name = withEngine(encodeURIComponent(tour.name), engineOf(tour.uri));
+	const left = leftAt(tour, branches);
+	return left === Infinity
+		? `?scenario=${name}&at=${Math.round(time.at)}&edition=${editionOf(tour.uri)}${switchesIn(tour.uri)}`
+		: `${toQuery(link)}&tour=${name}&left=${left}`;
+}
+
+/** leftAt is the time at which the branch that is shown left a lesson; Infinity if it has not. */
+export function leftAt(tour, branches) {
 	const on = branches.findIndex(b => b.on);
-	const lefts = branches.slice(1, on + 1).map(b => b.at);
-	if (tour.left !== undefined) lefts.push(tour.left);
-	return lefts.length === 0
-		? `?scenario=${name}&at=${Math.round(time.at)}&edition=${editionOf(tour.uri)}`
-		: `${toQuery(link)}&tour=${name}&left=${Math.round(Math.min(...lefts))}`;
+	return Math.round(Math.min(tour.left ?? Infinity, ...branches.slice(1, on + 1).map(b => b.at)));
 }
 
 /** editionOf tells the run of a scenario from what another build makes of it: the checksum of its
@@ -178,9 +185,9 @@ const isHere = address => /^(?:https?:\/\/|ws:\/\/)?(?:localhost|127\.\d+\.\d+\.
 
 /** barred says why a page like this one may not connect to an address; empty if it may. */
 export const barred = address => (isSecure() && /^ws:/.test(address) && !isHere(address)
-	? "This page came by https: its browser lets it connect to wss:// addresses alone, and to "
-		+ "ws:// on this very machine. For a cluster elsewhere let it run behind a proxy with TLS, "
-		+ "or open the page that “raftarium run” serves."
+	? "This page was loaded over https, so the browser only allows wss:// addresses, and ws:// on "
+		+ "this machine. Put a remote cluster behind a proxy with TLS, or open the page that "
+		+ "“raftarium run” serves."
 	: "");
 
 /**

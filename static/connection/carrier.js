@@ -24,7 +24,8 @@ export class Carrier {
 	#to;         // {open(stream), frame(bytes, stream), lost(text, stream), and of a recording
 	             // file(uri), a Promise<ArrayBuffer>, and told(uri, about); moment(uri), the same for
 	             // what a simulation begins with; aside(uri, told), what a live cluster tells beside
-	             // the events; and earlier(rules, programs), which gives the engine of an earlier
+	             // the events; run(uri, {settings} or {link}), what an engine reports of its
+	             // simulation; and earlier(rules, programs), which gives the engine of an earlier
 	             // version}
 	#transports = new Map();
 	#warm = null; // {uri, engine}
@@ -76,6 +77,7 @@ export class Carrier {
 		transport.start({
 			open: ifMine(() => this.#to.open(stream)),
 			frame: ifMine(bytes => this.#to.frame(bytes, stream)),
+			run: ifMine(report => this.#to.run(uri, report)),
 			lost: ifMine(text => {
 				this.close(stream);
 				this.#to.lost(text, stream);
@@ -149,7 +151,7 @@ class Engine {
 		Promise.all([program(), given]).then(([found, wish]) => {
 			this.#worker.postMessage(found);
 			if (wish) this.#worker.postMessage(wish, Object.values(wish));
-		}).catch(error => this.#hear({ died: error.message }));
+		}).catch(error => this.#hear({ failed: error.message }));
 	}
 
 	start(to) {
@@ -162,6 +164,8 @@ class Engine {
 		else if (!this.#to) this.#early.push(message);
 		else if (message instanceof ArrayBuffer) this.#to.frame(new Uint8Array(message));
 		else if (message.ready) this.#to.open();
+		else if (message.run) this.#to.run(message.run);
+		else if (message.failed) this.#to.lost(message.failed);
 		else if (message.died !== undefined) this.#to.lost("The engine has stopped. " + message.died);
 	}
 
@@ -203,7 +207,7 @@ class Socket {
 		const wait = most => {
 			clearTimeout(this.#timer);
 			this.#timer = setTimeout(() => (reach.asks && !opened ? wait(most) : lost(opened
-				? `${host} says nothing: it may not be a cluster.` : none())), most);
+				? `${host} does not respond. It may not be a Raftarium cluster.` : none())), most);
 		};
 		socket.onopen = () => {
 			opened = true;

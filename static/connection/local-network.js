@@ -56,12 +56,12 @@ export class Reach {
 	get why() {
 		if (this.#near === 0) return "";
 		if (this.#state === "denied") return `Your browser does not let this page connect to ${this.#host}. `
-			+ "Allow it in the settings of this site, beside the address, and reload; or open the page "
+			+ "Allow it in the site settings next to the address bar and reload, or open the page "
 			+ "that “raftarium run” serves.";
 		if (this.#state === "prompt") return "Your browser asks whether this page may connect to "
-			+ `${this.#host}. Allow it and try again; or open the page that “raftarium run” serves.`;
-		if (navigator.vendor?.startsWith("Apple") && location.protocol === "https:") return "Safari lets "
-			+ `no page that came by https connect to ${this.#host}. Open the page that “raftarium run” `
+			+ `${this.#host}. Allow it and try again, or open the page that “raftarium run” serves.`;
+		if (navigator.vendor?.startsWith("Apple") && location.protocol === "https:") return "Safari does "
+			+ `not let an https page connect to ${this.#host}. Open the page that “raftarium run” `
 			+ "serves.";
 		return "";
 	}

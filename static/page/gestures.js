@@ -67,20 +67,29 @@ export function press(e) {
 		e.preventDefault();
 		return carryOut(page.keys[key]);
 	}
-	if (lassoed(key)) return e.preventDefault();
+	if (lassoed(key)) {
+		focusCluster();
+		return e.preventDefault();
+	}
 	const row = rowFor(key);
 	if (!row) return passKey(e, 1);
 	e.preventDefault();
 	const { view } = board;
 	const node = chosen();
-	if (row.needsNode && !node) return toast.say("Select a node first: 1 to 9, or tap it.");
+	if (row.needsNode && !node) return toast.say("Select a server first: press 1 to 9, or tap it.");
 	const detail = typeof row.intent === "function" ? row.intent(view, key, node) : row.intent;
 	const refusal = node && row.needsNode
 		&& actions(view, node).find(a => a.type === detail.type)?.why;
 	if (refusal) return toast.say(refusal);
 	if (row.needsNode) menu.close(); // it would hide what comes of it
+	if (detail.type === "select" || detail.type === "walk") focusCluster();
 	if (detail.type === "select") choose(detail.node);
 	else carryOut(detail);
+}
+
+// A key that selects something is usually followed by Enter, which a focused button would take.
+function focusCluster() {
+	if (!focused()) stageBox.focus({ preventScroll: true });
 }
 
 const lasso = new Set(); // who was put into it by number

@@ -11,8 +11,9 @@ import { acts, ask, board, choose, find, help, links, menu, page, send, stage, s
 	tellSize, toast } from "./page.js";
 import { chosen } from "../addresses/history.js";
 import { isolated } from "../commands/actions.js";
-import { asks, ASKS_FIRST } from "../panels/help/tour-progress.js";
-import { liveUri, mannered } from "../addresses/uri.js";
+import { report, reported } from "./checkpoint.js";
+import { asks, ASKS_FIRST, strayed } from "../panels/help/tour-progress.js";
+import { editionOf, engineOf, leftAt, liveUri, LOOKS, mannered } from "../addresses/uri.js";
 
 /** carryOut does what a panel or a key asks. */
 export function carryOut(detail) {
@@ -24,8 +25,8 @@ export function carryOut(detail) {
 
 /** What to do with a tool that is taken in the hand. */
 const HINTS = {
-	cut: "Draw a line across links to cut them; with Shift one way only.",
-	lasso: "Draw around servers to cut them off from the others; or press their numbers, then Enter.",
+	cut: "Draw a line across links to cut them. Hold Shift to cut one direction only.",
+	lasso: "Draw around servers to cut them off from the others, or press their numbers and then Enter.",
 };
 
 const own = {
@@ -35,7 +36,8 @@ const own = {
 	help: () => help.toggle(),
 
 	// Scenarios
-	async tour({ name, search }) {
+	// A lesson keeps the engine of the run before it, but not its settings.
+	async tour({ name, search = "?engine=" + engineOf(location.search) }) {
 		const { leave, take } = await guide();
 		if (name) await chosen(place, () => take(name, 0, "", search));
 		else leave();
@@ -43,6 +45,7 @@ const own = {
 	},
 	dare: ({ level = "" }) => chosen(place, async () => (await fetched("dare/dare", false)).begin(level)),
 	museum: () => location.assign(mannered("?museum", location.search)), // a page of its own
+	course: () => location.assign(mannered("?course", location.search, LOOKS)),
 	tourNext: async () => (await guide()).next(),
 	questions: () => summon("scenarios/tour-question", find("tour-card .told"), board),
 	stepOn: () => (find("tour-card").hidden ? ask({ type: "step", by: "change" })
@@ -51,8 +54,8 @@ const own = {
 		: find("tour-card").back()),
 
 	// A run that is left for a live cluster is there again behind it.
-	open: detail => sharedIn(detail.uri) || chosen(async () => {
-		const left = await place();
+	open: detail => sharedIn(detail.uri) || chosen(() => {
+		const left = place();
 		if (page.uri.startsWith("sim:") && detail.uri.startsWith("ws")) page.aside = left;
 		return left;
 	}, () => ask(detail)),
@@ -85,6 +88,7 @@ const own = {
 		const { begin } = await fetched("what-if/what-if", false);
 		return own.open({ type: "open", uri: begin(board.view, moment) });
 	},
+	copyNote: () => summon("what-if/copy-note", find("#foot"), board),
 	class: async ({ act }) => (await summon("classroom/class-bar", document.body, board))[act](),
 	share: async () => (await guide()).share(),
 	clients: async () => (await fetched("why/clients", false)).follow(page, board, stage, await built),
@@ -95,7 +99,7 @@ const own = {
 		const row = found.findLast(r => r.at <= board.view.time.at && (!node || r.node === node)
 			&& (!signs || signs.includes(r.icon)) && (!text || r.text === text));
 		if (row) ask({ type: "selectEvent", event: row.k });
-		else toast.say("No event of this run matches.");
+		else toast.say("No event in this run matches.");
 	},
 
 	// How the page stands and looks
@@ -195,43 +199,44 @@ function sharedIn(uri) {
 	return query;
 }
 
-/** place is what is watched now (history.js). */
-export async function place() {
-	const { uri } = page;
+/** place is what is watched now (history.js). It waits for nothing, so it works in pagehide. */
+export function place() {
+	const { uri, tour } = page;
 	const { at, playing } = board.view.time;
-	if (page.tour) return { uri, name: page.tour.name, at };
+	if (tour && !strayed(board.view, tour)) return { uri, name: tour.name, at };
 	if (page.dare?.uri === uri) return { uri, dare: page.dare.level.bug };
-	if (!uri.startsWith("sim:")) return { uri, playing };
-	const late = new Promise(done => setTimeout(done, 1000, {})); // nobody waits for a run that hangs
-	const { link } = await Promise.race([send("share", args({ type: "share", whole: true })), late]);
-	return { uri, link, playing };
+	const restorable = uri.startsWith("sim:") && !uri.includes("store=browser");
+	if (!restorable || board.view.nodes.length === 0) return { uri, playing };
+	const { link = uri } = reported(uri) ?? {};
+	if (link === null) return { uri, playing, lost: true };
+	const query = new URLSearchParams(link.replace(/^sim:/, ""));
+	query.set("at", String(at));
+	const left = tour && { name: tour.name, left: leftAt(tour, board.view.branches) };
+	return { uri, link: "sim:?" + query, playing, left };
 }
 
-const done = { uri: "", link: "" }; // the last link that has all that was done
-
-/** noteActs remembers a run with what was just done in it, for a reload of the page. */
-export async function noteActs() {
-	const { uri, link } = await place();
-	if (link) Object.assign(done, { uri, link });
+/**
+ * noteLink asks the stage for the link of the branch that is shown. The engine reports links itself,
+ * but it does not know which branch was chosen, and engines of earlier versions report none.
+ */
+export async function noteLink() {
+	const { uri } = page, before = reported(uri);
+	if (!uri.startsWith("sim:")) return;
+	const original = uri.includes("run=") && board.view.branches[0]?.on !== false;
+	const { link } = original ? { link: uri } : await send("share", args({ type: "share", whole: true }));
+	if (link && reported(uri) === before) report(uri, { link });
 }
 
-/** stays is what a reload shows again. Disks that the browser keeps go on from what they hold. */
-export function stays() {
-	const { uri } = page;
-	const { at, playing } = board.view.time;
-	if (page.tour) return { uri, name: page.tour.name, at };
-	if (!uri.startsWith("sim:") || /store=(browser|moment)/.test(uri)) return { uri: "" };
-	const link = new URLSearchParams((done.uri === uri ? done.link : uri).replace(/^(sim:)?\?/, ""));
-	link.set("at", String(at));
-	return { uri, link: "sim:?" + link, playing };
-}
-
-/** comeBackTo shows again what was watched. */
-export async function comeBackTo({ uri, name, at, dare, link, playing }) {
-	if (name) return (await guide()).take(name, at);
+/** comeBackTo shows again what was watched, and reports whether that worked. */
+export async function comeBackTo({ uri, name, at, dare, link, playing, left, lost }) {
+	if (name) return (await guide()).take(name, at, editionOf(uri), uri.replace(/^sim:/, ""));
 	if (dare !== undefined) return own.dare({ level: dare });
-	await ask({ type: "open", uri: link ?? (/^(sim|rec):/.test(uri) ? uri : liveUri(uri)) });
+	const opened = await ask({ type: "open", uri: link ?? (/^(sim|rec):/.test(uri) ? uri : liveUri(uri)) });
+	if (!opened) return false;
+	if (left) await (await guide()).comeBack(left, link);
+	if (lost) toast.say("This run had too many actions to be restored, so it starts again.");
 	if (playing) ask({ type: "play" });
+	return true;
 }
 
 /** guide is who knows the scenarios, fetched when first asked for. */

@@ -29,6 +29,7 @@ zone.utc = "utc" in document.documentElement.dataset;
 export const page = { tool: "point", hidden: new Set(), theme: theme.chosen(), tab: "Events",
 	uri: fromPage(location.search), tour: null, left: null, dare: null, tours: [], zoom: 1, keys: {}, recordings: {},
 	judged: null, acts: 0, aside: {}, groups: { of: "", names: [] }, past: () => [], down: view => view.service.down,
+	switched: () => {}, // the visitor has chosen another of the branches
 	ask: (...question) => stage.ask(...question),
 	why: async (question, about) => (await fetched("why/explain", false))
 		.explain((await built).kit.url, stage.now(), question, about) };
@@ -49,13 +50,14 @@ export function send(type, values) {
 	return answers.wait(ticket);
 }
 
-/** ask sends an intent to the stage and says why it was refused. */
+/** ask sends an intent to the stage, says why it was refused, and reports whether it was accepted. */
 export async function ask(detail) {
 	page.asked?.(detail);
 	const { accepted, why } = await send(detail.type, args(detail));
 	const told = detail.type === "open" && why === board.view.source.error // by the banner
 		|| detail.type === "runUntil" && why === "Stopped before that happened."; // by another key
 	if (!accepted && why && !told) toast.say(why);
+	return accepted;
 }
 
 let picked = 0; // the node that was chosen last, until the stage has answered
@@ -102,7 +104,12 @@ function urgent(view) {
 	if (view.source.uri) follow(view.source.uri);
 	narrate(view.summary);
 	acts.take(view);
+	const on = view.branches.findIndex(b => b.on);
+	if (on !== branch.on && view.branches.length === branch.of) page.switched();
+	Object.assign(branch, { on, of: view.branches.length });
 }
+
+const branch = { on: -1, of: 0 }; // the index of the branch that is shown, and how many there are
 
 // The page's address asks for what is shown, so that reloading or sharing it gives the same.
 function follow(uri) {

@@ -32,7 +32,7 @@
 	// A page whose modules do not come would say for ever that it is loading.
 	addEventListener("error", ({ target }) => {
 		const said = target.localName === "script" && document.querySelector("#load-text");
-		if (said) said.textContent = "A part of this page could not be loaded. Reload it, or see what the "
-			+ "server or a proxy refuses.";
+		if (said) said.textContent = "A part of this page could not be loaded. Reload it, or check whether a "
+			+ "proxy blocks it.";
 	}, true);
 }

@@ -31,8 +31,8 @@ export async function summon(name, parent, board) {
 }
 
 const why = () => (navigator.onLine
-	? "This part of the page could not be fetched. Reload the page and try again."
-	: "This part of the page was never fetched, and there is no network now.");
+	? "This part of the page could not be loaded. Reload the page and try again."
+	: "This part of the page is not available offline.");
 
 function styled(name) {
 	return new Promise((done, failed) => {

@@ -45,9 +45,17 @@ export async function start(program, ended) {
 	await import("../dist/wasm_exec.js");
 	const last = lastWords();
 	const go = new globalThis.Go();
+	ignoreAfterExit(go);
 	const instance = await WebAssembly.instantiate(await program, go.importObject);
 	go.run(instance).then(() => ended(last.join("")), error => ended(String(error)));
 	return appeared();
+}
+
+// The program's timers and event listeners outlive it, and each would throw "Go program has already
+// exited". wasm_exec.js retries a timer for as long as it is listed, so the list is cleared.
+function ignoreAfterExit(go) {
+	const resume = go._resume.bind(go);
+	go._resume = () => (go.exited ? go._scheduledTimeouts.clear() : resume());
 }
 
 async function load(url) {

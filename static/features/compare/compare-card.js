@@ -4,23 +4,19 @@
 import { Card } from "../../panels/card.js";
 import { fill, html, icon } from "../../text/html.js";
 import { define } from "../../panels/panel.js";
-import { engineOf, toQuery } from "../../addresses/uri.js";
-
-const SWITCHES = [
-	["preVote=off", "Without pre-vote", "A server that was away returns with a higher term."],
-	["checkQuorum=off", "Without check-quorum", "A leader that is cut off never steps down."],
-	["preVote=off&checkQuorum=off", "Without both", "Raft as in Figure 2 of the paper."],
-	["leaseReads=on", "With lease reads", "The leader answers reads without asking the others first."],
-];
+import { engineOf, LOOKS, mannered, toQuery } from "../../addresses/uri.js";
+import { settingsOf } from "../../page/checkpoint.js";
+import { choices } from "./choices.js";
 
 /** OTHER is what the other engine is called, by the one that plays the run. */
 const OTHER = {
-	"": ["engine=etcd", "With etcd’s engine", "The same faults meet the Raft core of etcd."],
-	etcd: ["engine=", "With Raftarium’s engine", "The same faults meet Raftarium’s own core."],
+	"": ["engine=etcd", "With etcd’s engine", "Replay these faults on etcd’s Raft library."],
+	etcd: ["engine=", "With Raftarium’s engine", "Replay these faults on Raftarium’s own Raft core."],
 };
 
 /** beside is the page's query that shows a run and one with something else. */
-const beside = (query, other) => `${query}&compare=${encodeURIComponent(other)}`;
+const beside = (query, other) => mannered(`${query}&compare=${encodeURIComponent(other)}`,
+	location.search, LOOKS);
 
 /** own keeps of a link what tells it from others of the same cluster. */
 function own(link) {
@@ -61,13 +57,18 @@ class CompareCard extends Card {
 		fill(this, html`<section role="dialog" aria-labelledby="compare-title">
 			<header><h2 id="compare-title">The same faults, side by side</h2>
 				<button type="button" class="close" aria-label="Close">${icon("close")}</button></header>
-			${SWITCHES.map(([other, name, note]) => offer(beside(query, other), name, note))}
+			${this.#switches(query).map(({ other, name, note }) => offer(beside(query, other), name, note))}
 			${this.#other(query)}
 			${this.#twin()}
 			${branches.map((b, i) => others[i].link && offer(beside(query, own(others[i].link)
 				+ `&from=${parting(branches, i)}`),
-				b.what ? `Branch: ${b.what}` : "The run, without a branch", ""))}</section>`);
+				b.what ? `Branch: ${b.what}` : "The original run", ""))}</section>`);
 		this.enter(this.find("a"));
+	}
+
+	// The swarm chooses its settings by the seed, whatever an address says.
+	#switches(query) {
+		return query.includes("scenario=swarm") ? [] : choices(settingsOf(this.#page.uri), engineOf(query));
 	}
 
 	#other(query) {
@@ -80,7 +81,7 @@ class CompareCard extends Card {
 	#twin() {
 		const { tour } = this.#page;
 		return tour?.twin && offer(beside("?scenario=" + tour.name, "scenario=" + tour.twin),
-			tour.bug ? "With the right rule" : "With the historical bug", "");
+			tour.bug ? "With the correct rule" : "With the bug", "");
 	}
 }
 

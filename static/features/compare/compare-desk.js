@@ -4,6 +4,8 @@
 import { element, fill, html, icon, pool, setAttr, setIcon, setText } from "../../text/html.js";
 import { stepAt } from "../../panels/help/tour-progress.js";
 import { speed, time } from "../../text/format.js";
+import { LOOKS, mannered } from "../../addresses/uri.js";
+import { labels } from "./choices.js";
 import { tourNamed } from "../scenarios/library.js";
 
 const OFTEN = 100;   // milliseconds between two looks at both runs
@@ -13,37 +15,27 @@ const PACES = [1 / 100, 1 / 30, 1 / 10, 1 / 3, 1, 3];
 const PARTS = ["role", "term", "votedFor", "lastIndex", "commitIndex", "alive"];
 const STANDING = ["role", "term", "alive"]; // who differs in one of these is ringed
 
-/** Words for what the second run has of its own. */
-const OWN = {
-	preVote: v => `pre-vote ${v}`,
-	checkQuorum: v => `check-quorum ${v}`,
-	leaseReads: v => `lease reads ${v}`,
-	engine: v => (v ? `${v}’s engine` : "Raftarium’s engine"),
-	bug: () => "the historical bug",
-	scenario: () => "the other rule",
-	run: () => "another branch",
-	seed: v => `seed ${v}`,
-	nodes: v => `${v} servers`,
-};
+/** The keys that compare= may set for the second run. */
+const OWN = ["preVote", "checkQuorum", "leaseReads", "engine", "bug", "scenario", "run", "seed", "nodes"];
 
 /** When the difference is to be seen, by what the second run has of its own. */
 const WATCH = {
-	preVote: "The difference shows after a server was away: without pre-votes it returns with a "
-		+ "higher term, and the leader steps down.",
-	checkQuorum: "The difference shows when a leader is cut off: without check-quorum it does not "
+	preVote: "The difference shows when a server is cut off and reconnected: without pre-vote it "
+		+ "returns with a higher term, and the leader steps down.",
+	checkQuorum: "The difference shows when a leader is cut off: without CheckQuorum it does not "
 		+ "step down.",
 	leaseReads: "The difference shows when clients read: with a lease the leader answers at once.",
-	engine: "Both keep the promises of Raft. etcd’s leader announces a commit at once, Raftarium’s with "
-		+ "its next message.",
-	scenario: "The difference shows at the end, where the historical bug breaks a promise of Raft.",
+	engine: "Both are safe. etcd’s leader announces a commit at once; Raftarium’s waits for its next "
+		+ "message.",
+	scenario: "The difference shows at the end, where the bug breaks a promise of Raft.",
 };
-/** Scenarios in which it is sure to be seen. */
-const SHOWN_IN = { preVote: "returning", checkQuorum: "check-quorum", leaseReads: "read" };
+/** Lessons that show the difference, each with the setting that it does not have. */
+const SHOWN_IN = { preVote: ["returning", "preVote=off"], checkQuorum: ["check-quorum", "checkQuorum=off"],
+	leaseReads: ["read", "leaseReads=on"] };
 const SAME = "The same faults at the same moments. A ring marks servers that differ.";
 const PARTED_WAYS = "Two branches of one run. A ring marks servers that differ.";
 
-/** both reads the addresses of the two runs, in words what the second has of its own, and what
- * there is to see. */
+/** both reads the addresses of the two runs, and what there is to see. */
 export function both(search) {
 	const first = new URLSearchParams(search);
 	const own = new URLSearchParams(first.get("compare"));
@@ -54,32 +46,31 @@ export function both(search) {
 		else second.delete(key);
 	}
 	if (first.has("run") && !own.has("run")) second.set("varied", "1");
-	const words = [...own].map(([key, value]) => OWN[key]?.(value)).filter(Boolean);
 	const watch = WATCH[[...own.keys()].find(key => WATCH[key])] ?? "";
-	const scenario = SHOWN_IN[[...own.keys()].find(key => SHOWN_IN[key])];
+	const [scenario, compare] = SHOWN_IN[[...own.keys()].find(key => SHOWN_IN[key])] ?? [];
 	const better = scenario && first.get("scenario") !== scenario
-		? "?" + new URLSearchParams({ scenario, compare: String(own) }) : "";
+		? mannered("?" + new URLSearchParams({ scenario, compare }), search, LOOKS) : "";
 	const from = Number(own.get("from")) || 0; // where two branches part
 	second.delete("from");
-	return { first: "?" + first, second: "?" + second, words: [...new Set(words)].join(", "), watch, better,
-		from, branches: own.has("run") };
+	return { first: "?" + first, second: "?" + second, watch, better, from,
+		differs: OWN.some(key => own.has(key)), branches: own.has("run") };
 }
 
 /** lay replaces the page by both runs. */
 export async function lay() {
-	const { first, second, words, watch, better, from, branches } = both(location.search);
+	const { first, second, differs, watch, better, from, branches } = both(location.search);
 	const main = document.createElement("main");
 	main.className = "compare-desk";
-	if (!words) return nothing(main, first);
+	if (!differs) return nothing(main, first);
 	fill(main, html`<header><a class="brand" href="${first}">Raftarium</a><h1></h1>
 			<p class="watch">${branches ? PARTED_WAYS : SAME} <b>${watch}</b>${better && html`
 				<a href="${better}">Show a run in which it matters</a>`}</p>
 			<p class="caption" aria-live="polite"></p></header>
-		<section class="one"><h2>${branches ? "The branch that was shown" : "As it was"}</h2><p class="leads"></p></section>
-		<section class="two"><h2>With ${words}</h2><p class="leads"></p></section>
+		<section class="one"><h2>First run</h2><p class="leads"></p></section>
+		<section class="two"><h2>Second run</h2><p class="leads"></p></section>
 		<footer><div class="row" role="group" aria-label="Time">
-			<button type="button" class="button only-icon back" title="To the beginning"
-				aria-label="To the beginning">${icon("restart")}</button>
+			<button type="button" class="button only-icon back" title="Go to the start"
+				aria-label="Go to the start">${icon("restart")}</button>
 			<button type="button" class="button only-icon filled play">${icon("play")}</button>
 			<input type="range" min="0" value="0" aria-label="Time"><output></output>
 			<select aria-label="Speed">${PACES.map(v =>
@@ -90,20 +81,38 @@ export async function lay() {
 	document.documentElement.dataset.ready = "";
 	const runs = await Promise.all([shown(main.querySelector(".one"), first),
 		shown(main.querySelector(".two"), second)]);
+	if (!label(main, [first, second], branches)) {
+		setText(main.querySelector(".watch"), "Both runs have the same settings, so they will not differ.");
+	}
 	const name = new URLSearchParams(first).get("scenario") ?? "";
 	const tour = await tourNamed(name).catch(() => null);
 	const title = tour ? tour.title : "Side by side";
 	document.title = `${title} – Raftarium`;
-	main.querySelector("h1").textContent = title;
+	setText(main.querySelector("h1"), title);
 	new Desk(main, runs, tour, from).begin();
+}
+
+/** label heads each half with the settings that it really runs with; false if nothing differs. */
+function label(main, queries, branches) {
+	const frames = [...main.querySelectorAll("iframe")];
+	const own = labels(queries.map((query, i) =>
+		({ query, settings: frames[i].contentWindow.raftariumPage.settings() })));
+	if (branches) ["This branch", "The other branch"].forEach((name, i) => own[i].unshift(name));
+	const lessons = new Set(queries.map(query => new URLSearchParams(query).get("scenario")));
+	if (own[0].length === 0) return lessons.size > 1;
+	main.querySelectorAll("h2").forEach((heading, i) => {
+		fill(heading, html`${own[i].map((text, k) => html`${k > 0 && " · "}<span>${text}</span>`)}`);
+		frames[i].title = heading.textContent;
+	});
+	return true;
 }
 
 // An address that names nothing that could be different is told what it may name.
 function nothing(main, first) {
 	fill(main, html`<header><a class="brand" href="${first}">Raftarium</a>
 		<h1>There is nothing to compare</h1>
-		<p>Behind compare= stands what the second run has of its own: ${Object.keys(OWN).join(", ")};
-			compare=preVote%3Doff, say.</p></header>`);
+		<p>Set compare= to what is different in the second run, for example compare=preVote%3Doff.</p>
+		<p translate="no">${OWN.join(", ")}</p></header>`);
 	document.body.replaceChildren(main);
 	document.documentElement.dataset.ready = "";
 }
@@ -149,9 +158,10 @@ class Desk {
 		this.#find(".back").addEventListener("click", () => this.#go(0));
 		document.addEventListener("keydown", e => this.#key(e));
 		await this.#pace(this.#speed);
-		await this.#go(this.#from);
+		await this.#go(this.#from || at);
 		setInterval(() => this.#look(), OFTEN);
-		if (!matchMedia("(prefers-reduced-motion: reduce)").matches) this.#toggle();
+		const placed = at > 0 && !this.#from; // it stays at the moment that the address names
+		if (!placed && !matchMedia("(prefers-reduced-motion: reduce)").matches) this.#toggle();
 	}
 
 	#find(what) { return this.#main.querySelector(what); }
@@ -234,8 +244,9 @@ class Desk {
 	}
 
 	#table(rows) {
-		fill(this.#find("thead"), rows.length > 0 && html`<tr><th></th><th>as it was</th>
-			<th>on the other side</th></tr>` || html``);
+		const names = [...this.#main.querySelectorAll("h2")].map(heading => heading.textContent);
+		fill(this.#find("thead"), rows.length > 0 && html`<tr translate="no"><td></td>
+			${names.map(name => html`<th>${name}</th>`)}</tr>` || html``);
 		const lines = pool(this.#find("tbody"), rows.length, () => element(html`
 			<tr><th scope="row"></th><td></td><td></td></tr>`));
 		rows.forEach(([n, m], i) => {
@@ -251,7 +262,7 @@ class Desk {
 /** leads says who leads the newest term that has a leader. */
 function leads(nodes) {
 	const [leader] = nodes.filter(n => n.alive && n.role === "leader").sort((a, b) => b.term - a.term);
-	return leader ? `${leader.name} leads term ${leader.term}` : "Nobody leads";
+	return leader ? `${leader.name} leads term ${leader.term}` : "No leader";
 }
 
 /** ring marks nodes of the run in a frame. */
@@ -266,7 +277,7 @@ const said = (part, n) => ({
 	role: n.alive ? { preCandidate: "pre-candidate" }[n.role] ?? n.role : "down",
 	term: `term ${n.term}`,
 	votedFor: n.votedFor ? `voted for S${n.votedFor}` : "has not voted",
-	lastIndex: `log up to ${n.lastIndex}`,
-	commitIndex: `committed up to ${n.commitIndex}`,
+	lastIndex: `log ends at entry ${n.lastIndex}`,
+	commitIndex: `committed up to entry ${n.commitIndex}`,
 	alive: n.alive ? "up" : "down",
 })[part];

@@ -33,7 +33,7 @@ class FileDesk {
 	/** bytes gives what a recording that was opened holds. */
 	async bytes(uri) {
 		const file = this.#files.get(uri);
-		if (!file) throw new Error("This page does not have that file any more: open it again.");
+		if (!file) throw new Error("This page no longer has that file. Open it again.");
 		return file.arrayBuffer();
 	}
 
@@ -53,7 +53,7 @@ class FileDesk {
 		const file = await this.#recording();
 		const binary = !/\.(nd)?jsonl?$/i.test(file.name ?? "");
 		give(binary ? file : await this.#made(file, { export: "trace" }), this.#name() + ".raftrace");
-		this.#say("Saved: open the file again here, or judge it with “raftarium check”.");
+		this.#say("Saved. Open the file here again, or check it with “raftarium check”.");
 	}
 
 	/** recording is the run that is shown, from its first event to the edge. */
@@ -107,10 +107,10 @@ class FileDesk {
 			const { still } = await fetched("film/still", false);
 			return give(await still(as), `${this.#name()}.${as}`);
 		}
-		this.#say("Making the file …");
+		this.#say("Creating the file …");
 		const made = await this.#made(await this.#recording(), { export: as });
 		give(made, this.#name() + SUFFIXES[as]);
-		this.#say("The file is with your downloads.");
+		this.#say("The file is in your downloads.");
 	}
 
 	async #made(file, wish) {
@@ -152,7 +152,7 @@ class FileDesk {
 function unfit(file) {
 	if (file.size === 0) return `“${file.name}” is empty, or a folder.`;
 	const size = Math.ceil(file.size / 1048576);
-	return size > MOST ? `“${file.name}” has ${size} MB, and this page opens ${MOST} MB at most. `
+	return size > MOST ? `“${file.name}” is ${size} MB, and this page opens files up to ${MOST} MB. `
 		+ "“raftarium check” reads larger ones." : "";
 }
 

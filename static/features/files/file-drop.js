@@ -6,7 +6,7 @@ import { define, Panel } from "../../panels/panel.js";
 class FileDrop extends Panel {
 	build() {
 		this.hidden = true;
-		fill(this, html`<div role="status">${icon("file")}<p><b>Drop it to watch it</b>
+		fill(this, html`<div role="status">${icon("file")}<p><b>Drop the file to open it</b>
 			<span>A recording: .raftrace or .ndjson. It stays on this machine.</span></p></div>`);
 	}
 

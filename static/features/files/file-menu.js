@@ -15,15 +15,15 @@ const EXPORTS = [
 	{ as: "film", name: "Film", note: "The last ten seconds, or another part, for chats and slides." },
 	{ as: "png", name: "Picture, PNG", note: "What you see now, with its caption." },
 	{ as: "svg", name: "Picture, SVG", note: "The same moment as a drawing, for papers and slides." },
-	{ as: "scenario", name: "Scenario", again: true,
-		note: "All actions with their times, as a text for “raftarium scenario”." },
+	{ as: "scenario", name: "Scenario file", again: true,
+		note: "All actions with their times, as a script for “raftarium scenario”." },
 	{ as: "gotest", name: "Go test", again: true,
 		note: "Repeats the run in your tests and expects the same hash." },
 	{ as: "perfetto", name: "Perfetto", note: "Roles, faults and messages over time, for "
 		+ "ui.perfetto.dev." },
 	{ as: "shiviz", name: "ShiViz", note: "A log with vector clocks, which shows what could "
 		+ "influence what." },
-	{ as: "ndjson", name: "ndjson", note: "One event a line, for jq and scripts." },
+	{ as: "ndjson", name: "ndjson", note: "One event per line, for jq and scripts." },
 ];
 
 const NOT_AGAIN = "Only a simulation can be run again.";

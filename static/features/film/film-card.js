@@ -5,15 +5,14 @@ import { stepAt } from "../../panels/help/tour-progress.js";
 import { define } from "../../panels/panel.js";
 import { fill, html, icon, setText } from "../../text/html.js";
 import { give } from "../files/file-desk.js";
-import { film, SECONDS, videos } from "./film.js";
+import { captions, film, SECONDS, videos } from "./film.js";
 
 /** @typedef {import("./film.js").Film} Film */
 
 /** @param {Blob} blob */
 const size = blob => `${(blob.size / 1e6).toFixed(1)} MB`;
 
-const NOTE = "A moving picture of the cluster, with its explanation below it, for chats and "
-	+ "slides.";
+const NOTE = "An animation of the servers and their logs, with captions, for chats and slides.";
 const GIF_ONLY = "This browser can make a GIF, but no video.";
 
 class FilmCard extends Card {
@@ -37,22 +36,24 @@ class FilmCard extends Card {
 			<p class="gif-only" hidden>${GIF_ONLY}</p>
 			<label class="pick"><select name="part" aria-label="Part of the run">
 				<option value="last">The last ${SECONDS} seconds, as you saw them</option>
-				<option value="step">This step of the scenario</option>
-				<option value="span">A part that I choose</option></select></label>
+				<option value="lesson">The whole lesson</option>
+				<option value="step">This step of the lesson</option>
+				<option value="span">A time range</option></select></label>
 			<div class="span" hidden>
-				<label for="film-from">Begins at</label>
+				<label for="film-from">Starts at</label>
 				<input class="field" id="film-from" name="from" type="number" min="0"
 					step="any">
 				<button type="button" class="button" value="from">This moment</button>
 				<label for="film-to">Ends at</label>
 				<input class="field" id="film-to" name="to" type="number" min="0" step="any">
 				<button type="button" class="button" value="to">This moment</button>
-				<small>In seconds of the run. “This moment” is the one that you see.</small>
+				<small>Times are in seconds of the run.</small>
 			</div>
 			<button class="button filled make">Make the film</button>
 			<div class="work" hidden>
 				<progress max="1" aria-label="The film is being made"></progress>
 				<button type="button" class="button stop">Cancel</button></div>
+			<p class="estimate"></p>
 			<p class="told" role="status"></p>
 			<div class="made" hidden><img alt="The film">
 				<div class="ways">
@@ -78,14 +79,19 @@ class FilmCard extends Card {
 	render(view, page) {
 		this.#view = view;
 		this.#page = page;
-		const step = this.find("[value=step]"), chosen = this.find("select");
-		step.hidden = step.disabled = !page.tour;
-		if (step.disabled && chosen.value === "step") chosen.value = "last";
+		const chosen = this.find("select");
+		for (const part of ["lesson", "step"]) {
+			const option = this.find(`[value=${part}]`);
+			option.hidden = option.disabled = captions().length < 2;
+			if (option.disabled && chosen.value === part) chosen.value = "last";
+		}
 	}
 
 	/** toggle opens the card or closes it. */
 	toggle() {
 		if (this.open) return this.close();
+		const part = this.find("select");
+		if (part.value === "last" && captions().length > 1) part.value = "lesson";
 		this.enter(this.find(".make"));
 		videos().then(can => { this.find(".gif-only").hidden = can; });
 	}
@@ -106,16 +112,16 @@ class FilmCard extends Card {
 
 	/** part is what is to be filmed, as film takes it. */
 	#part() {
-		const { time } = this.#view, { tour } = this.#page;
 		const part = this.find("select").value;
 		if (part === "span") {
 			const [from, to] = ["from", "to"].map(name => this.find(`[name=${name}]`).value * 1e6);
 			return { from, to };
 		}
-		if (part !== "step") return { seconds: SECONDS };
-		const step = stepAt(tour.steps, time.at);
-		const next = tour.steps[step + 1]?.at ?? time.edge;
-		return { from: tour.steps[step].at, to: Math.min(next, time.edge) };
+		if (part === "last") return { seconds: SECONDS };
+		const steps = captions(), last = steps.length - 1;
+		if (part === "lesson") return { from: steps[0].at, to: steps[last].at };
+		const step = Math.min(stepAt(steps, this.#view.time.at), last - 1); // the last one is an ending
+		return { from: steps[step].at, to: steps[step + 1].at };
 	}
 
 	async #make() {
@@ -126,8 +132,7 @@ class FilmCard extends Card {
 		this.#name = "raftarium-" + (this.#page.tour?.name
 			?? (source.kind === "simulation" ? `seed-${source.seed}` : source.kind));
 		try {
-			this.#made = await film({ ...this.#part(), signal: this.#work.signal,
-				told: part => { this.find("progress").value = part; } });
+			this.#made = await film({ ...this.#part(), signal: this.#work.signal, told: this.#meter() });
 			await this.#show(this.#made);
 		} catch (error) {
 			const stopped = this.#work.signal.aborted;
@@ -139,13 +144,28 @@ class FilmCard extends Card {
 		}
 	}
 
+	/** meter returns a function that shows the progress, and the time left at the rate so far. */
+	#meter() {
+		/** @type {{at: number, part: number} | null} */
+		let first = null;
+		return (/** @type {number} */ part, /** @type {number} */ seconds) => {
+			this.find("progress").value = part;
+			first ??= { at: performance.now(), part };
+			const spent = (performance.now() - first.at) / 1000;
+			const left = 5 * Math.ceil(spent * (1 - part) / (part - first.part) / 5);
+			setText(this.find(".estimate"), `The film will last ${seconds.toFixed(0)} s.`
+				+ (spent > 1 && left > 0 ? ` It will be ready in about ${left} s.` : ""));
+		};
+	}
+
 	/** @param {boolean} on */
 	#working(on) {
+		setText(this.find(".estimate"), "");
 		this.find("progress").value = 0;
 		this.find(".work").hidden = !on;
 		this.find(".make").hidden = on;
 		if (on) this.find(".made").hidden = true;
-		if (on) setText(this.find(".told"), "You can use the page meanwhile.");
+		if (on) setText(this.find(".told"), "You can keep using the page.");
 		if (!this.open) return;
 		this.find(on ? ".stop" : this.find(".made").hidden ? ".make" : ".save").focus();
 	}

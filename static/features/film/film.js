@@ -1,8 +1,8 @@
 // Makes films: a part of the run, drawn frame by frame from the timeline while the page goes on. So
 // a film plays smoothly, however long its making takes.
 
-import { board, page, stage } from "../../page/page.js";
-import { stepAt } from "../../panels/help/tour-progress.js";
+import { ask, board, page, stage } from "../../page/page.js";
+import { stepAt, strayed } from "../../panels/help/tour-progress.js";
 import { Gif } from "./gif.js";
 import { painted, Press } from "./picture.js";
 import { encodes, Video } from "./video.js";
@@ -17,7 +17,7 @@ const SMALL = 960; // pixels across of the animated picture
 const LARGE = 1920; // and of the video
 const SAMPLES = 6; // pictures that the colours are chosen from
 const SHADES = 24;
-const LINES = 3; // of a caption, and of why
+const READING = 45; // milliseconds for each letter of a new caption, for which its picture stands
 
 /** What must keep its colour in 256 of them (tokens.css). */
 const COLOURS = ["card", "ink", "append", "vote", "snapshot", "read", "fault", "committed",
@@ -26,9 +26,10 @@ const COLOURS = ["card", "ink", "append", "vote", "snapshot", "read", "fault", "
 
 /**
  * What to film: from one moment to another in microseconds, or the last seconds of watching before
- * the moment that is shown. told receives the part that is done, from 0 to 1; signal cancels.
- * @typedef {{from?: number, to?: number, seconds?: number, told?: (part: number) => void,
- *	signal?: AbortSignal}} Wish
+ * the moment that is shown. told receives the part that is done, from 0 to 1, and the film's length
+ * in seconds; signal cancels.
+ * @typedef {{from?: number, to?: number, seconds?: number,
+ *	told?: (part: number, seconds: number) => void, signal?: AbortSignal}} Wish
  */
 
 /** A film as it was made. @typedef {{film: Blob, video: Blob | null, seconds: number}} Film */
@@ -40,7 +41,7 @@ export const videos = () => encodes({ width: LARGE, height: LARGE * HIGH / WIDE 
 
 /** film makes an animated picture, and a video where the browser can. @param {Wish} wish */
 export async function film(wish) {
-	if (busy) throw new Error("A film is being made already.");
+	if (busy) throw new Error("A film is already being made.");
 	busy = true;
 	try {
 		return await made(wish);
@@ -51,7 +52,9 @@ export async function film(wish) {
 
 /** @param {Wish} wish @returns {Promise<Film>} */
 async function made({ from, to, seconds = SECONDS, told = () => {}, signal }) {
-	const { at } = board.view.time;
+	const { at } = board.view.time, steps = captions();
+	if (from !== undefined && (to ?? at) <= from) throw new Error("The end must be after the start.");
+	if (steps.length > 0 && to) await simulate(Math.min(to, steps[steps.length - 1].at), signal);
 	const plan = from === undefined ? stage.ask("film", seconds * 1e6, at, 1000 * FRAME, "last")
 		: stage.ask("film", from, to ?? at, 1000 * FRAME);
 	if (!plan) throw new Error("There is nothing to see yet.");
@@ -60,9 +63,12 @@ async function made({ from, to, seconds = SECONDS, told = () => {}, signal }) {
 		throw new Error("At this speed the film would last more than two minutes: choose a shorter "
 			+ "part, or a higher speed.");
 	}
-	if (frames < 2) throw new Error("Nothing happens in that part: choose a longer one.");
-	const tour = /** @type {any} */ (page.tour);
-	const reel = new Reel(plan, tour?.steps ?? []);
+	if (frames < 2) {
+		throw new Error((from ?? 0) >= board.view.time.edge ? "The run has not reached that part yet."
+			: "That part is too short for a film. Choose a longer one, or a lower speed.");
+	}
+	const reel = new Reel(plan, steps);
+	const length = reel.delays.reduce((sum, delay) => sum + delay) / 1000;
 	const [large, small] = [LARGE, SMALL].map(width =>
 		Object.assign(document.createElement("canvas"), { width }));
 	/** @type {ImageData[]} */
@@ -79,19 +85,41 @@ async function made({ from, to, seconds = SECONDS, told = () => {}, signal }) {
 	try {
 		for (let i = 0; i < frames; i++) {
 			signal?.throwIfAborted();
-			const delay = i + 1 < frames ? FRAME : LAST;
+			const delay = reel.delays[i];
 			await painted(reel.picture(i), video ? large : small);
 			if (video) pen(small).drawImage(large, 0, 0, small.width, small.height);
 			await Promise.all([gif.add(pixels(small), delay), video?.add(delay)]);
-			told((i + 1) / frames);
+			told((i + 1) / frames, length);
 		}
-		return { film: await gif.end(), video: await video?.end() ?? null,
-			seconds: ((frames - 1) * FRAME + LAST) / 1000 };
+		return { film: await gif.end(), video: await video?.end() ?? null, seconds: length };
 	} finally {
 		gif.close();
 		await video?.close();
 		stage.ask("frame", frames); // there is none: the stage lets go of the film
 	}
+}
+
+/** captions returns the steps of the lesson that is shown. @returns {{at: number, text: string}[]} */
+export function captions() {
+	const tour = /** @type {any} */ (page.tour);
+	return tour && !strayed(board.view, tour) ? tour.steps : [];
+}
+
+/**
+ * simulate runs a lesson up to a moment that was not played yet, and then returns the play-head.
+ * @param {number} until @param {AbortSignal} [signal]
+ */
+async function simulate(until, signal) {
+	const { time: { at, edge }, source: { uri } } = board.view;
+	if (edge >= until) return;
+	await ask({ type: "hold" });
+	while (board.view.time.edge < until && !signal?.aborted) {
+		// Asking again resumes a seek that the visitor has interrupted.
+		const sought = board.view.source.uri === uri && await ask({ type: "seek", time: until });
+		if (!sought || board.view.source.error) throw new Error("The lesson was closed before it was filmed.");
+		await new Promise(done => setTimeout(done, 200));
+	}
+	await ask({ type: "seek", time: at });
 }
 
 /**
@@ -119,16 +147,20 @@ class Reel {
 
 	/**
 	 * @param {{moments: number[], texts: [number, string, string][]}} plan see viz/film.go
-	 * @param {{at: number, text: string}[]} steps of the scenario; none without one
+	 * @param {{at: number, text: string}[]} steps of the lesson, in place of the WHY line
 	 */
 	constructor({ moments, texts }, steps) {
 		let k = 0;
 		this.#told = moments.map((at, i) => {
 			while (texts[k + 1]?.[0] <= i) k++;
 			const [, title, text] = texts[k];
-			return { caption: steps[stepAt(steps, at)]?.text ?? "", title, text };
+			return steps.length > 0 ? { caption: steps[stepAt(steps, at)].text, title: "", text: "" }
+				: { caption: "", title, text };
 		});
-		this.press.reserve(this.#told, LINES);
+		this.press.reserve(this.#told);
+		/** How long each picture stands, in milliseconds. */
+		this.delays = this.#told.map(({ caption }, i, all) => Math.max(i + 1 < all.length ? FRAME : LAST,
+			caption === all[i - 1]?.caption ? 0 : FRAME * Math.round(READING * caption.length / FRAME)));
 	}
 
 	/** colours are those that must not be missing: with so many shades the ground is smooth. */
@@ -143,7 +175,7 @@ class Reel {
 	/** picture draws a frame. @param {number} i */
 	picture(i) {
 		const svg = stage.ask("frame", i, WIDE, HIGH);
-		if (!svg) throw new Error("There is too much in the picture for a film.");
+		if (!svg) throw new Error("The picture is too complex for a film.");
 		return this.press.print({ svg, width: WIDE, height: HIGH }, this.#told[i]);
 	}
 }

@@ -3,6 +3,7 @@
 // Chat programs take files of this size, in bytes. What would become larger has fewer pictures.
 const MOST = 8e6;
 const HEAD = 1e6; // of it, for the first picture, which is stored whole
+const PAUSE = 500; // milliseconds from which a picture is there to be read, and is never left out
 
 /** Gif takes pictures one after the other and becomes a file. */
 export class Gif {
@@ -39,7 +40,7 @@ export class Gif {
 		await this.#last;
 		this.#count++;
 		const part = this.#count / this.#frames;
-		if (this.#held && part < 1 && this.#size > HEAD + (MOST - HEAD) * part) {
+		if (this.#held && delay < PAUSE && this.#size > HEAD + (MOST - HEAD) * part) {
 			this.#held.delay += delay;
 			return;
 		}

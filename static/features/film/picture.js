@@ -12,7 +12,6 @@ const BRAND = 100; // what the name takes at the right
 const GAP = 7;
 const CAPTION = { size: 16, high: 22 };
 const WHY = { size: 14, high: 20 };
-const NO_END = { caption: Infinity, why: Infinity }; // as many lines as it takes
 
 const pen = /** @type {CanvasRenderingContext2D} */ (
 	document.createElement("canvas").getContext("2d"));
@@ -44,11 +43,10 @@ export class Press {
 	/**
 	 * reserve keeps room for whatever is said in a film, so that its pictures have one size.
 	 * @param {Told[]} all
-	 * @param {number} most lines of each kind
 	 */
-	reserve(all, most) {
+	reserve(all) {
 		for (const told of all) {
-			const { caption, why } = this.#lines(told, { caption: most, why: most });
+			const { caption, why } = this.#lines(told);
 			this.#room.caption = Math.max(this.#room.caption, caption.length);
 			this.#room.why = Math.max(this.#room.why, why.length);
 		}
@@ -62,10 +60,11 @@ export class Press {
 	 * @returns {Drawing}
 	 */
 	print(stage, told) {
-		const { caption, why } = this.#lines(told, this.#room.why > 0 ? this.#room : NO_END);
-		const rows = this.#room.why > 0 ? this.#room : { caption: caption.length, why: why.length };
+		const { caption, why } = this.#lines(told);
+		const rows = { caption: Math.max(this.#room.caption, caption.length),
+			why: Math.max(this.#room.why, why.length) };
 		const first = EDGE * 0.7;
-		const second = first + rows.caption * CAPTION.high + (rows.caption > 0 ? GAP : 0);
+		const second = first + rows.caption * CAPTION.high + (rows.caption * rows.why > 0 ? GAP : 0);
 		const below = 10 * Math.ceil((second + rows.why * WHY.high + first) * this.#scale / 10);
 		const said = [
 			...caption.map((line, i) => this.#line(line, EDGE, first + i * CAPTION.high, CAPTION)),
@@ -117,22 +116,21 @@ export class Press {
 		return pen.measureText(spoken.text("WHY")).width + 28;
 	}
 
-	/** @param {Told} told @param {{caption: number, why: number}} most */
-	#lines({ caption, title, text }, most) {
+	/** @param {Told} told */
+	#lines({ caption, title, text }) {
 		const room = this.#width / this.#scale - 2 * EDGE - BRAND;
 		const joint = title && text && !title.endsWith("?") && !/^[a-z]/.test(text) ? ":" : "";
 		const why = [...words(title && spoken.text(title) + joint + " ", true),
 			...words(spoken.text(text), false)];
-		return { why: this.#broken(why, room - this.#indent, WHY.size, most.why),
-			caption: this.#broken(words(spoken.text(caption), false), room, CAPTION.size,
-				most.caption) };
+		return { why: this.#broken(why, room - this.#indent, WHY.size),
+			caption: this.#broken(words(spoken.text(caption), false), room, CAPTION.size) };
 	}
 
 	/**
-	 * broken puts words into lines; what there is no room for is left out, and "…" says so.
-	 * @param {Word[]} all @param {number} room @param {number} size @param {number} most
+	 * broken puts words into lines.
+	 * @param {Word[]} all @param {number} room @param {number} size
 	 */
-	#broken(all, room, size, most) {
+	#broken(all, room, size) {
 		/** @type {Word[][]} */
 		const lines = [];
 		let left = 0;
@@ -140,10 +138,6 @@ export class Press {
 			this.#font(size, word.bold);
 			const wide = pen.measureText(word.text.trimEnd()).width;
 			if (wide > left || lines.length === 0) {
-				if (lines.length >= most) {
-					lines[most - 1].push({ text: "…", bold: false });
-					break;
-				}
 				lines.push([]);
 				left = room;
 			}

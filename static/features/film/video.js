@@ -18,14 +18,14 @@ export class Video {
 	#output = new Output({ format: new Mp4OutputFormat(), target: new BufferTarget() });
 	#source;
 	#at = 0;
-	#failed = false; // an encoder may give up in the middle of a film
+	#failed = false; // Firefox's encoder can claim support and then fail at any point
 
 	/** begin returns a video of a canvas; null where the browser cannot encode one.
 	 * @param {HTMLCanvasElement} canvas */
 	static async begin(canvas) {
 		if (!await encodes(canvas)) return null;
 		const video = new Video(canvas);
-		await video.#output.start();
+		await video.#try(() => video.#output.start());
 		return video;
 	}
 
@@ -37,23 +37,30 @@ export class Video {
 
 	/** add takes what the canvas holds, for so many milliseconds. @param {number} delay */
 	async add(delay) {
+		await this.#try(() => this.#source.add(this.#at / 1000, delay / 1000));
+		this.#at += delay;
+	}
+
+	/** end returns the file; null if the encoder has failed. */
+	async end() {
+		await this.#try(() => this.#output.finalize());
+		if (this.#failed) return null;
+		const bytes = /** @type {ArrayBuffer} */ (this.#output.target.buffer);
+		return new Blob([bytes], { type: "video/mp4" });
+	}
+
+	async close() {
+		if (this.#output.state === "started") await this.#output.cancel().catch(() => {});
+	}
+
+	/** A failure costs the video, but not the GIF. @param {() => Promise<unknown>} step */
+	async #try(step) {
 		if (this.#failed) return;
 		try {
-			await this.#source.add(this.#at / 1000, delay / 1000);
-			this.#at += delay;
+			await step();
 		} catch (error) {
 			this.#failed = true;
 			console.info("raftarium: no video:", error);
 		}
 	}
-
-	/** end returns the file; null if the encoder has failed. */
-	async end() {
-		if (this.#failed) return null;
-		await this.#output.finalize();
-		const bytes = /** @type {ArrayBuffer} */ (this.#output.target.buffer);
-		return new Blob([bytes], { type: "video/mp4" });
-	}
-
-	async close() { if (this.#output.state === "started") await this.#output.cancel(); }
 }

@@ -22,16 +22,26 @@ const seconds = (/** @type {number} */ s) => span(Math.round(s * 1e6));
  * @type {{name: string, text: string, hint: string, say: (n: number) => string}[]}
  */
 export const CURVES = [
-	{ name: "writes", text: "Writes a second", hint: "That clients sent to this server",
+	{ name: "writes", text: "Writes/s", hint: "Writes that clients sent to this server",
 		say: n => grouped(Math.round(n)) },
-	{ name: "latency", text: "Time of a write", hint: "99 of 100 writes took no longer", say: seconds },
-	{ name: "fsync", text: "Time of a sync", hint: "99 of 100 syncs of the disk took no longer", say: seconds },
-	{ name: "lag", text: "Entries behind", hint: "What it has not saved yet, as the leader knows",
+	{ name: "latency", text: "Write latency", hint: "99th percentile", say: seconds },
+	{ name: "fsync", text: "fsync time", hint: "99th percentile", say: seconds },
+	{ name: "lag", text: "Entries behind", hint: "Entries that this server has not confirmed to the leader",
 		say: n => grouped(n) },
-	{ name: "free", text: "Free on the disk", hint: "Of an etcd: until its quota", say: bytes },
-	{ name: "memory", text: "Memory", hint: "Of its process", say: bytes },
-	{ name: "cpu", text: "Processor", hint: "100 % is one whole processor", say: n => Math.round(n * 100) + " %" },
+	{ name: "free", text: "Disk free", hint: "For etcd, the space left in its quota", say: bytes },
+	{ name: "memory", text: "Memory", hint: "Memory used by the process", say: bytes },
+	{ name: "cpu", text: "CPU", hint: "100 % is one core", say: n => Math.round(n * 100) + " %" },
 ];
+
+/**
+ * axis returns the time range that all charts share, in microseconds since 1970, and x, which maps
+ * a time to 0 to 100.
+ * @param {Measured[]} measured
+ */
+export function axis(measured) {
+	const from = measured[0]?.at ?? 0, length = Math.max(6e7, (measured.at(-1)?.at ?? 0) - from);
+	return { from, to: from + length, x: (/** @type {number} */ at) => 100 * (at - from) / length };
+}
 
 /**
  * curves returns those of a server that are known: the last value in words, and points from 0 to 100
@@ -40,12 +50,12 @@ export const CURVES = [
  * @param {number} node
  */
 export function curves(measured, node) {
-	const from = measured[0]?.at ?? 0, length = Math.max(6e7, (measured.at(-1)?.at ?? 0) - from);
+	const { x } = axis(measured);
 	return CURVES.flatMap(curve => {
 		const own = measured.filter(m => m.node === node && curve.name in m.values);
 		if (own.length === 0) return [];
 		const top = Math.max(...measured.map(m => m.values[curve.name] ?? 0)) || 1;
-		const points = own.map(m => [100 * (m.at - from) / length, m.values[curve.name] / top]);
+		const points = own.map(m => [x(m.at), m.values[curve.name] / top]);
 		const last = own[own.length - 1], old = last.at < measured[measured.length - 1].at - STALE;
 		return [{ ...curve, points, now: old ? "–" : curve.say(last.values[curve.name]) }];
 	});

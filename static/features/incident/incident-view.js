@@ -3,9 +3,9 @@
 import { clock, section, standing, zone } from "../../text/format.js";
 import { element, fill, html, icon, pool, setAttr, setIcon, setText } from "../../text/html.js";
 import { define, Panel } from "../../panels/panel.js";
-import { curves } from "./curves.js";
-import { incident } from "./incident.js";
-import { measured, rows } from "./past.js";
+import { axis, curves } from "./curves.js";
+import { incident, second, summary } from "./incident.js";
+import { CAUSES, measured, rows } from "./past.js";
 
 /** @import { Row } from "./past.js" */
 
@@ -20,16 +20,18 @@ class IncidentView extends Panel {
 		this.hidden = true;
 		setAttr(this, "role", "region");
 		setAttr(this, "aria-label", "Incident");
-		fill(this, html`<header><h2>Incident</h2>
-				<button type="button" class="button zone" title="Times of day: yours, or UTC"></button>
+		fill(this, html`<div class="top"><h2>Incident</h2>
+				<button type="button" class="button zone" title="Switch between local time and UTC"></button>
 				<a class="metrics" target="_blank" rel="noopener">All metrics ↗</a>
 				<button type="button" class="button only-icon close" aria-label="Close">${icon("close")}</button>
-			</header>
+			</div>
 			<div class="parts">
 				<section class="told" aria-live="polite"><h3></h3><p class="since"></p>
-					<div class="before"><p></p><ol></ol></div><p class="helps"></p></section>
+					<div class="before"><p></p><ol></ol></div><p class="helps"></p>
+					<p class="summary" aria-live="off"></p></section>
 				<section class="past"><h3>What happened</h3><ol tabindex="0"></ol><p class="none"></p></section>
-				<section class="servers"><h3>Servers</h3><div></div><p class="none"></p></section>
+				<section class="servers"><h3>Servers</h3><p class="legend">A dashed line marks a fault.</p>
+					<div></div><p class="none"></p></section>
 			</div>`);
 		this.listen("click", ".close", () => this.toggle());
 		this.listen("click", ".zone", () => this.intent("zone"));
@@ -69,10 +71,11 @@ class IncidentView extends Panel {
 		link.hidden = looked;
 		setAttr(link, "href", uri.split("#")[0].replace(/^ws/, "http").replace(/\/?$/, "/metrics"));
 		this.#tell(incident(view, told), epoch);
+		setText(this.#one(".summary"), summary(view));
 		this.#events(this.#one(".past ol"), told, epoch);
 		setText(this.#one(".past .none"), told.length > 0 ? ""
-			: "The servers have told nothing: they may be of an older version.");
-		this.#servers(view);
+			: "The servers reported no events. They may run an older version.");
+		this.#servers(view, told.filter(r => CAUSES.has(r.icon)).map(r => epoch + r.at));
 		if (this.#follows) this.#one(".past ol").scrollTop = 1e6;
 	}
 
@@ -82,7 +85,7 @@ class IncidentView extends Panel {
 		setText(this.#one(".since"), since);
 		setText(this.#one(".helps"), helps);
 		setText(this.#one(".before p"), !helps ? "" : before.length > 0 ? "Just before that:"
-			: "The servers have told of nothing just before that.");
+			: "The servers reported no fault just before that.");
 		this.#events(this.#one(".before ol"), before, epoch);
 	}
 
@@ -100,31 +103,40 @@ class IncidentView extends Panel {
 		});
 	}
 
-	#servers(/** @type {any} */ { nodes, source: { uri, looked } }) {
+	#servers(/** @type {any} */ { nodes, source: { uri, looked } }, /** @type {number[]} */ faults) {
 		const all = measured(uri), there = nodes.filter((/** @type {any} */ n) => !n.gone);
-		setText(this.#one(".servers .none"), all.length > 0 ? "" : "No metrics have come from the servers yet.");
+		const { from, to, x } = axis(all);
+		// The newest fault can be later than the newest sample.
+		const marks = faults.filter(at => at >= from).map(at => `M${Math.min(100, x(at)).toFixed(1)} -0.05v1.1`).join("");
+		this.#one(".legend").hidden = all.length === 0 || marks === "";
+		setText(this.#one(".servers .none"), all.length > 0 ? "" : "The servers have not sent any metrics yet.");
 		const cards = pool(this.#one(".servers div"), there.length, () => element(html`<article>
-			<h4></h4><p class="facts"></p><a target="_blank" rel="noopener">Metrics ↗</a><dl></dl></article>`));
+			<h4></h4><p class="facts"></p><a target="_blank" rel="noopener">Metrics ↗</a><dl></dl>
+			<p class="axis"><time></time><time></time></p></article>`));
 		there.forEach((/** @type {any} */ n, /** @type {number} */ i) => {
-			const [title, facts, link, list] = cards[i].children;
+			const [title, facts, link, list, times] = cards[i].children;
 			const of = (/** @type {string} */ name) => n.facts?.find((/** @type {any} */ f) => f.name === name)?.value;
 			setText(title, `${n.name}: ${n.silent ? "silent" : standing(n)}`);
 			setAttr(cards[i], "data-down", !n.alive || n.silent);
 			setText(facts, [of("Address"), n.alive && of("Process") && `process ${of("Process")}`].filter(Boolean).join(" · "));
 			link.hidden = !looked || !of("Address");
 			setAttr(link, "href", `http://${of("Address")}/metrics`);
-			this.#curves(list, curves(all, n.id));
+			this.#curves(list, curves(all, n.id), marks);
+			times.hidden = list.children.length === 0;
+			[from, to].forEach((at, k) => setText(times.children[k], second(at)));
 		});
 	}
 
-	#curves(/** @type {Element} */ list, /** @type {ReturnType<typeof curves>} */ all) {
+	#curves(/** @type {Element} */ list, /** @type {ReturnType<typeof curves>} */ all,
+		/** @type {string} */ marks) {
 		const lines = pool(list, all.length, () => element(html`<div><dt></dt><dd><svg viewBox="0 -0.05 100 1.1"
-			preserveAspectRatio="none" aria-hidden="true"><path></path></svg></dd><dd class="now"></dd></div>`));
+			preserveAspectRatio="none" aria-hidden="true"><path></path><path class="faults"></path></svg></dd><dd class="now"></dd></div>`));
 		all.forEach(({ text, hint, now, points }, i) => {
 			const [name, , value] = lines[i].children;
 			setText(name, text);
 			setAttr(lines[i], "title", hint);
 			setText(value, now);
+			setAttr(lines[i].querySelector(".faults"), "d", marks);
 			setAttr(lines[i].querySelector("path"), "d",
 				"M" + points.map(([x, y]) => `${x.toFixed(1)} ${(1 - y).toFixed(3)}`).join("L") + "h0");
 		});

@@ -10,6 +10,8 @@ import { beginning, CAUSES } from "./past.js";
 const JUST = 30e6;  // microseconds before the beginning
 const AFTER = 1e6;  // and after it: clocks differ
 const MOST = 5;     // events that are named
+const LISTED = 4;   // outages whose lengths are named
+const CONNECTING = 1e5; // microseconds
 
 /**
  * incident tells what there is to tell at the moment that is shown.
@@ -27,3 +29,25 @@ export function incident(view, told) {
 		since: began === null ? `This began before ${clock(epoch + start)}, when this page was opened.`
 			: `This began at ${clock(epoch + began)}, ${span(Math.max(0, at - began))} ago.` };
 }
+
+/**
+ * summary counts the outages on the timeline, up to the moment that is shown.
+ * @param {any} view panels/view.js
+ */
+export function summary({ lanes, time: { at, start }, source: { epoch } }) {
+	const from = Math.max(lanes.from, start), since = second(epoch + from);
+	// One that ends right after the page has connected only means that the leader was not known yet.
+	const lengths = /** @type {[number, number][]} */ (lanes.outages)
+		.filter(([began, ended]) => began <= at && ended > start + CONNECTING)
+		.map(([began, ended]) => Math.min(ended, at) - began);
+	if (lengths.length === 0) return `No outage since ${since}.`;
+	if (lengths.length === 1) return `1 outage since ${since}, lasting ${span(lengths[0])}.`;
+	if (lengths.length > LISTED) {
+		return `${lengths.length} outages since ${since}. The longest lasted ${span(Math.max(...lengths))}.`;
+	}
+	const spans = lengths.map(length => span(length));
+	return `${lengths.length} outages since ${since}, lasting ${spans.slice(0, -1).join(", ")} and ${spans.at(-1)}.`;
+}
+
+/** second formats a time of day without fractions. @param {number} micros since 1970 */
+export const second = micros => clock(micros).replace(/\.\d+/, "");

@@ -4,13 +4,12 @@
 const FOLDER = "raftarium-disks";
 
 const LOST = {
-	QuotaExceededError: "This browser’s storage is full. The run goes on, but from now on nothing is "
-		+ "kept.",
-	InvalidStateError: "These disks were wiped, or another page goes on with them. The run goes on, "
-		+ "but from now on nothing is kept.",
+	QuotaExceededError: "This browser’s storage is full. The run continues, but is no longer saved.",
+	InvalidStateError: "These disks were wiped, or another tab is using them. The run continues, "
+		+ "but is no longer saved.",
 };
-const NEVER = "This browser keeps nothing for this page, as in some private windows. The run goes on, "
-	+ "but a reload begins anew.";
+const NEVER = "This browser does not let the page store data, as in some private windows. "
+	+ "The run continues, but a reload starts it again.";
 
 /** open gives the two files of a cluster. Write gives why it has failed, a sentence; empty if not. */
 export async function open(name) {

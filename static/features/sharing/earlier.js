@@ -26,7 +26,7 @@ export function engine(rules, programs, toast) {
 		toast.say(`This link was made with version ${rules} of the simulation, which this page does not have. Version ${programs.rules} plays it up to the first difference.`, 12000);
 		return null;
 	}
-	toast.say(`Version ${rules} of the simulation plays this run, because it also made it.`);
+	toast.say(`This run is played by version ${rules} of the simulation, which created it.`);
 	return { engine: at(rules, "kit.bin"), glue: at(rules, "wasm_exec.js") };
 }
 

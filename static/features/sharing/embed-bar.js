@@ -1,8 +1,9 @@
 // In a frame of another page: the picture, what the scenario says of it, and time on one line.
 
+import { beforeReload } from "../../addresses/reload.js";
 import { fill, html, icon, setAttr, setIcon, setText } from "../../text/html.js";
 import { define, Panel } from "../../panels/panel.js";
-import { stepAt } from "../../panels/help/tour-progress.js";
+import { stepAt, strayed } from "../../panels/help/tour-progress.js";
 import { time } from "../../text/format.js";
 
 const FINE = 1000; // places of the slider
@@ -12,13 +13,16 @@ export function partOf(search) {
 	const query = new URLSearchParams(search);
 	const micros = key => (query.get(key) > 0 ? Math.round(1e6 * query.get(key)) : 0);
 	const from = micros("start");
-	return { from, to: Math.max(micros("end"), from) };
+	return { from, to: micros("end") > from ? micros("end") : 0 };
 }
 
 class EmbedBar extends Panel {
-	#part = partOf(location.search);
+	// The address is read at once: opening a lesson removes at= from it.
+	#asked = partOf(location.search);
+	#placed = new URLSearchParams(location.search).has("at") || beforeReload() !== null;
+	#part = this.#asked;
 	#view = null;
-	#tour = null;
+	#page = null;
 	#shared = null; // asks for what leads to this very run
 	#dragging = false;
 
@@ -33,7 +37,7 @@ class EmbedBar extends Panel {
 				<button type="button" class="button only-icon on">${icon("on")}</button>
 				<input type="range" min="0" max="${FINE}" value="0" aria-label="Time">
 				<span class="at"></span>
-				<a target="_blank" rel="noopener">open in Raftarium ↗</a>
+				<a target="_blank" rel="noopener">Open in Raftarium ↗</a>
 			</div>`);
 		this.listen("click", ".play", () => this.toggle());
 		this.listen("click", ".back", () => this.intent("stepBack"));
@@ -47,24 +51,26 @@ class EmbedBar extends Panel {
 
 	/** enter is told what the page knows, and who gives a link to what is seen. */
 	enter(page, shared) {
+		this.#page = page;
 		this.#shared = shared;
 		page.keys = { " ": { type: "bar", act: "toggle" } };
 	}
 
-	/** begin stands at the beginning of what is to be seen; a plain cluster just runs. */
+	/** begin goes to the start of the part, unless the run is on its way to a moment: that of at=,
+	 * or a lesson's first step. Holding would stop it on the way. A plain cluster just runs. */
 	begin() {
-		const own = new URLSearchParams(location.search).has("at"); // the run is on its way there
-		if ((own || !this.#tour) && this.#part.to === 0 && this.#part.from === 0) return;
+		const { from, to } = this.#asked;
+		if (this.#placed || from === 0 && (to === 0 || this.#page.tour)) return;
 		this.intent("hold");
-		if (this.#part.from > 0) this.intent("seek", { time: this.#part.from });
+		if (from > 0) this.intent("seek", { time: from });
 	}
 
 	render(view, page) {
 		this.#view = view;
-		this.#tour = page.tour;
-		const steps = page.tour?.steps;
-		if (steps && this.#part.to === 0) this.#part.to = steps.at(-1).at;
-		this.#caption(page.tour, view.time.at);
+		const tour = page.tour && !strayed(view, page.tour) ? page.tour : null;
+		const steps = tour?.steps;
+		this.#part = { from: this.#asked.from, to: this.#asked.to || (steps?.at(-1).at ?? 0) };
+		this.#caption(tour, view.time.at);
 		const { at, playing } = view.time;
 		const ended = this.#ended();
 		if (playing && this.#part.to > 0 && at > this.#part.to) this.intent("hold");
@@ -86,8 +92,8 @@ class EmbedBar extends Panel {
 	}
 
 	#label(steps) {
-		const [back, on] = steps ? ["The step before", "The next step"]
-			: ["Back to the last change", "On to the next change"];
+		const [back, on] = steps ? ["Previous step", "Next step"]
+			: ["Previous change", "Next change"];
 		setAttr(this.find(".back"), "aria-label", back);
 		setAttr(this.find(".back"), "title", back);
 		setAttr(this.find(".on"), "aria-label", on);

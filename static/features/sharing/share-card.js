@@ -29,8 +29,8 @@ class ShareCard extends Card {
 			<div class="ways">
 				<button type="button" class="button frame">Copy embed code</button>
 				<button type="button" class="button film">Make a film</button>
-				<button type="button" class="button large">Present, in large type <kbd>F</kbd></button>
-				<a class="button paper" target="_blank" rel="noopener">Print the scenario</a>
+				<button type="button" class="button large">Present full screen <kbd>F</kbd></button>
+				<a class="button paper" target="_blank" rel="noopener">Print the lesson</a>
 			</div>
 			<div class="follow"><h3>Let a class follow your page</h3><p></p>
 				<div class="ways"><button type="button" class="button teach">Begin</button></div></div>
@@ -54,8 +54,8 @@ class ShareCard extends Card {
 		setText(this.find(".follow p"), can
 			? "Their pages show what you do here. Anyone can try something else and return with "
 				+ "one press."
-			: "This needs the program. Start “raftarium run --class” and share from the page that "
-				+ "it serves.");
+			: "This needs the Raftarium program. Run “raftarium run --class” and share from the "
+				+ "page that it serves.");
 	}
 
 	render(view, page) {

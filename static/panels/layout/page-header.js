@@ -1,17 +1,25 @@
 // The header: what is watched, how it is set up, whether its promises hold.
 
-import { span } from "../../text/format.js";
+import { completed } from "../progress.js";
 import { element, fill, html, icon, setAttr, setIcon, setText } from "../../text/html.js";
 import { define, Panel } from "../panel.js";
 import { engineOf, fromPage, groupOf, home, inGroup, liveUri, placeOf, SCENARIOS, simOf, simUri, switchesIn }
 	from "../../addresses/uri.js";
 
-const nodes = n => (n === 1 ? "1 node" : n + " nodes");
+const nodes = n => (n === 1 ? "1 server" : n + " servers");
 const option = (value, text) => html`<option value="${value}">${text}</option>`;
+// The comment keeps the title a text node of its own, so that it is translated.
+const tick = name => completed(name) && html`✓ <!---->`;
 const tourOption = t => html`
-	<option value="tour:${t.name}" data-tour="${t.name}">${t.title}<!-- a text of its own, to be
-	translated --> · ${span(t.seconds * 1e6)}</option>`;
+	<option value="tour:${t.name}" data-tour="${t.name}">${tick(t.name)}${t.title}</option>`;
 const counts = [1, 2, 3, 4, 5, 6, 7, 8, 9, 15, 25, 101];
+
+/** What the page says when an engine is chosen. */
+const ENGINES = {
+	"": "The servers now run Raftarium’s own Raft core.",
+	etcd: "The servers now run etcd’s Raft library, with the same network, disks and checks. Its leader "
+		+ "announces each commit at once, so you will see more messages. “Compare” shows both engines.",
+};
 
 const { languages: codes } = document.querySelector("[data-languages]").dataset; // start/before-paint.js
 const languages = codes.split(" ");
@@ -25,34 +33,35 @@ class PageHeader extends Panel {
 	#lesson = false;   // a scenario of the library is shown
 	#tour = "";        // its name, as long as its captions are there
 	#seen = "";
+	#listed = "";      // the lessons in the menu, and which of them have a tick
 
 	build() {
 		fill(this, html`
-			<div class="brand"><svg aria-hidden="true"><use href="#i-logo"></use></svg>
-				<b>Raftarium</b></div>
+			<h1 class="brand"><svg aria-hidden="true"><use href="#i-logo"></use></svg>
+				<b>Raftarium</b></h1>
 			<div class="settings">
 				<div class="segments" role="group" aria-label="Where the cluster runs">
 					<button type="button" data-mode="sim">In this page</button>
 					<button type="button" data-mode="live">Live cluster</button>
 				</div>
 				<div class="setup sim">
-					<label class="pick"><span class="unseen">Scenario</span>
-						<select name="scenario">
-							${SCENARIOS.map(s => option(s.name, s.title))}</select></label>
-					<label class="pick"><span class="unseen">Nodes</span>
+					<label class="button over pick lessons"><span>Lessons</span>
+						<select name="scenario"></select></label>
+					<b class="copy" hidden>What if? A simulated copy</b>
+					<label class="pick own"><span class="unseen">Servers</span>
 						<select name="nodes">
 							${counts.map(n => option(n, nodes(n)))}</select></label>
-					<label class="pick"><span class="unseen">Store</span>
+					<label class="pick own"><span class="unseen">Store</span>
 						<select name="store">${option("file", "file store")}
 							${option("memory", "memory store")}
-							${option("browser", "browser store")}<option value="moment" hidden>What if?</option></select></label>
-					<label class="button over engine waits" title="The Raft engine that the servers run">
-						${icon("core")}<b translate="no"></b><span class="word">Raft engine</span>
+							${option("browser", "browser store")}</select></label>
+					<label class="button over pick engine waits" title="The Raft engine that the servers run">
+						<span>Engine</span><b translate="no"></b>
 						<select name="engine" translate="no">${option("", "Raftarium")}
 							${option("etcd", "etcd")}</select></label>
 					<button type="button" class="button wipe" hidden
-						title="Empty all disks that this browser keeps, and begin anew">Wipe</button>
-					<button type="button" class="button seed" title="Another seed: a new run. The browser’s Back returns to this one.">
+						title="Erase the disks stored in this browser and start again">Wipe</button>
+					<button type="button" class="button seed" title="Start a new run with another seed. The browser’s Back button returns to this one.">
 						${icon("dice")}<span></span></button>
 					<span class="hint rules" title="The version of the simulation that made this run"
 						hidden></span>
@@ -60,7 +69,7 @@ class PageHeader extends Panel {
 				<form class="setup live">
 					<input class="field" name="address" placeholder="localhost:7000"
 						autocomplete="off" spellcheck="false" autocapitalize="off"
-						aria-label="Address of a node">
+						aria-label="Address of a server">
 					<button class="button">Connect</button>
 					<label class="pick groups" title="The Raft group that is shown" hidden>
 						<span class="unseen">Group</span><select name="group" translate="no"></select></label>
@@ -69,13 +78,13 @@ class PageHeader extends Panel {
 				<div class="setup rec" hidden>
 					<span class="hint">Recording</span> <b class="file-name"></b>
 					<button type="button" class="button again"
-						title="Open the recorded simulation, in which you can change things">
+						title="Run the recorded simulation again, so that you can change it">
 						${icon("restart")}<span>Run it again</span></button>
 				</div>
 				<button type="button" class="button theme inside">
 					<span class="word">Theme</span></button>
 				<button type="button" class="button share inside">${icon("share")}
-					<span>A link to what you see</span></button>
+					<span>Share</span></button>
 				<button type="button" class="button files inside">${icon("file")}
 					<span>Save and open</span></button>
 				<label class="button over language" title="Language"><b aria-hidden="true"></b>
@@ -91,13 +100,13 @@ class PageHeader extends Panel {
 					<span class="safe"></span>
 					<span class="judged"><span class="count"></span> <span class="words"></span></span>
 					<span class="available"></span></button>
-				<button type="button" class="button share" title="A link to what you see (S)">
+				<button type="button" class="button share" title="Share a link to what you see (S)">
 					${icon("share")}<span class="word">Share</span></button>
 				<button type="button" class="button only-icon files" aria-label="Save and open"
 					title="Save, open, export (O)">${icon("file")}</button>
 				<button type="button" class="button only-icon theme">${icon("auto")}</button>
 				<button type="button" class="button more" aria-expanded="false"
-					title="Scenarios and settings">${icon("menu")}<span class="word">Scenarios</span></button>
+					title="Lessons and settings">${icon("menu")}<span class="word">Lessons</span></button>
 				<button type="button" class="button only-icon help" aria-label="Help and keys"
 					title="Help and keys (?)">?</button>
 			</div>`);
@@ -112,8 +121,8 @@ class PageHeader extends Panel {
 		}
 		setAttr(button, "data-sure", true);
 		setText(button, "Wipe all?");
-		this.intent("say", { text: "This empties the disks of all clusters that this browser keeps. "
-			+ "Press again to do it." });
+		this.intent("say", { text: "This erases the disks of all clusters stored in this browser. "
+			+ "Press again to confirm." });
 	}
 
 	#spare(button) {
@@ -126,7 +135,8 @@ class PageHeader extends Panel {
 		this.listen("change", "[name=language]", s => this.intent("language", { code: s.value }));
 		this.listen("change", "[name=group]", s => this.intent("open", { uri: inGroup(this.#seen, s.value) }));
 		this.listen("change", ".setup.sim select", s => {
-			if (s.value === "museum" || s.value === "dare") {
+			if (s.name === "engine") this.intent("say", { text: ENGINES[s.value] });
+			if (["course", "museum", "dare"].includes(s.value)) {
 				this.#seen = ""; // it is no run: what was chosen before stays so
 				this.fold();
 				return this.intent(s.value);
@@ -139,7 +149,7 @@ class PageHeader extends Panel {
 		});
 		this.listen("click", ".seed", () => {
 			this.#open({ seed: aSeed() });
-			this.intent("say", { text: "This is a new run. The browser’s Back returns to the last one." });
+			this.intent("say", { text: "This is a new run. The browser’s Back button returns to the previous one." });
 		});
 		this.listen("click", ".wipe", b => this.#wipe(b));
 		this.listen("focusout", ".wipe", b => this.#spare(b));
@@ -190,18 +200,21 @@ class PageHeader extends Panel {
 		this.find("[name=language]").value = lang;
 	}
 
-	// The library stands behind the clusters that one plays with freely.
+	// The menu: the course, clusters to play with freely, then the lessons by group.
 	#offer(tours) {
-		const select = this.find("[name=scenario]");
-		if (tours.length === 0 || select.querySelector("optgroup")) return;
+		const listed = [{ name: "course" }, ...tours].map(t => completed(t.name)).join();
+		if (listed === this.#listed) return;
+		this.#listed = listed;
 		const groups = [...new Set(tours.filter(t => !t.bug).map(t => t.group))];
-		fill(select, html`<optgroup label="Free play">
+		fill(this.find("[name=scenario]"), html`
+			<option value="course">${tick("course")}Learn Raft in 10 minutes</option>
+			<optgroup label="Free play">
 			${SCENARIOS.map(s => option(s.name, s.title))}${option("dare", "Make it lose a write")}</optgroup>
 			${groups.map(group => html`<optgroup label="${group}">
 				${tours.filter(t => !t.bug && t.group === group).map(tourOption)}</optgroup>`)}
 			<optgroup label="Museum of bugs">${tours.filter(t => t.bug).map(tourOption)}
-				<option value="museum">All historical bugs…</option></optgroup>`);
-		this.#seen = "";
+				<option value="museum">All bugs…</option></optgroup>`);
+		this.find("[name=scenario]").value = "";
 	}
 
 	// A scenario whose captions were put away is still named, and can be chosen again; and so is one
@@ -228,7 +241,7 @@ class PageHeader extends Panel {
 	}
 
 	#theme(name) {
-		const text = `Theme: ${name === "auto" ? "as the system" : name}`;
+		const text = `Theme: ${name === "auto" ? "system" : name}`;
 		const button = this.find(".end .theme");
 		setIcon(button, name);
 		setAttr(button, "aria-label", text);
@@ -244,6 +257,9 @@ class PageHeader extends Panel {
 			this.#sim = simOf(uri);
 			for (const s of this.querySelectorAll(".sim select")) this.#choose(s, this.#sim[s.name]);
 			setText(this.find(".seed span"), "seed " + this.#sim.seed);
+			const copy = this.#sim.store === "moment";
+			this.find(".copy").hidden = !copy;
+			for (const pick of this.querySelectorAll(".own")) pick.hidden = copy;
 			this.find(".wipe").hidden = this.#sim.store !== "browser";
 		} else if (modeOf(uri) === "live") {
 			this.find("[name=address]").value = inGroup(uri, "first").split("#")[0].replace(/^ws:\/\//, "");
@@ -254,8 +270,8 @@ class PageHeader extends Panel {
 	#real({ connected, caps, looked, title }) {
 		const hint = this.find(".real");
 		hint.hidden = !connected || !looked && !caps.includes("kill");
-		setText(hint, looked ? title : HERE.test(this.#seen) ? "Real servers on this machine: you may break them"
-			: "Real servers: you may break them");
+		setText(hint, looked ? title : HERE.test(this.#seen) ? "Real servers on this machine: you can break them"
+			: "Real servers: you can break them");
 	}
 
 	// A live cluster may have several Raft groups, of which one is shown.
@@ -322,7 +338,7 @@ class PageHeader extends Panel {
 		setAttr(button, "data-down", judged && !writes && began);
 		setAttr(button, "data-new", judged && !writes && !began);
 		setAttr(button.querySelector(".available"), "title",
-			judged && !writes ? "Why can nothing be written?" : null);
+			judged && !writes ? "Why are writes failing?" : null);
 		// Of a cluster that is only looked at nearly nothing can be judged.
 		setText(button.querySelector(".safe"), broken.length > 0 ? `✗ ${broken.length} broken`
 			: judged && !view.source.looked ? "✓ safe" : "");

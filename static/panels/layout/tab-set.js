@@ -11,9 +11,9 @@ class TabSet extends Panel {
 		for (const panel of [...this.children]) bar.append(this.#tab(panel));
 		const top = element(html`<div class="top"><span class="more"><button type="button" class="wide compare"
 			title="The same faults with another setting, side by side (C)">Compare</button><button
-			type="button" class="wide incident" title="What is wrong, what happened, and how each server is"
+			type="button" class="wide incident" title="Outages, recent events and the metrics of each server"
 			>Incident</button><button
-			type="button" class="wide what-if" title="Simulate what can follow from the moment that is shown"
+			type="button" class="wide what-if" title="Try faults on a simulated copy of this cluster"
 			>What if?</button><button
 			type="button" class="wide diagram" title="Messages over time, with causes and effects (D)"
 			>Space-time ↗</button></span></div>`);
@@ -28,12 +28,12 @@ class TabSet extends Panel {
 	}
 
 	#tab(panel) {
-		const name = panel.dataset.tab;
+		const { tab: name, label = name } = panel.dataset;
 		panel.id ||= "panel-" + name.toLowerCase();
 		setAttr(panel, "role", "tabpanel");
-		setAttr(panel, "aria-label", name);
+		setAttr(panel, "aria-label", label);
 		const tab = element(html`<button type="button" role="tab" data-name="${name}"
-			aria-controls="${panel.id}"><span>${name}</span><i></i></button>`);
+			aria-controls="${panel.id}"><span>${label}</span><i></i></button>`);
 		this.#tabs.set(name, { tab, panel });
 		return tab;
 	}

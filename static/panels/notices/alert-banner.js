@@ -64,8 +64,8 @@ class AlertBanner extends Panel {
 		// was done is done at its times, and no rung is held against it.
 		this.#uri = sim ? (never ? "sim:" : page.uri + (strayed ? "&varied=1" : "")) : liveUri(page.uri);
 		const gone = page.uri.startsWith("rec:") ? "The rest of the recording cannot be read."
-			: never ? "No cluster is open." : sim ? "The run cannot go on." : "The cluster is no longer reachable.";
-		setText(this.find("b"), retrying ? "Looking for the cluster." : gone);
+			: never ? "No cluster is open." : sim ? "The run cannot continue." : "The cluster is no longer reachable.";
+		setText(this.find("b"), retrying ? "Reconnecting to the cluster." : gone);
 		const said = error.replace(/^sim: /, "");
 		setText(this.find("span"), " " + (/^\w+=/.test(said) ? said : upper(said))); // a key as it is
 		this.find("button").hidden = retrying;

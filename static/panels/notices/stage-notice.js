@@ -1,7 +1,10 @@
 // What stands in the stage's place when there can be no picture: a plain sentence and what to do.
 
+import { LOOKS, mannered } from "../../addresses/uri.js";
 import { fill, html, setText } from "../../text/html.js";
 import { define, Panel } from "../panel.js";
+
+const to = query => mannered(query, location.search, LOOKS);
 
 class StageNotice extends Panel {
 	build() {
@@ -10,10 +13,12 @@ class StageNotice extends Panel {
 			<div role="alert">
 				<h2></h2>
 				<p></p>
-				<details><summary>What the program said</summary><pre tabindex="0"></pre></details>
+				<details><summary>Details</summary><pre tabindex="0"></pre></details>
 				<div class="row">
+					<a class="button filled still" href="${to("?course")}">Learn Raft in 10 minutes</a>
+					<a class="button still" href="${to("?print")}">Read the printable lessons</a>
 					<button type="button" class="button reload">Reload the page</button>
-					<a class="button" href="?">Open a plain cluster</a>
+					<a class="button plain" href="${to("?")}">Open a plain cluster</a>
 					<button type="button" class="button copy">Copy the details</button>
 				</div>
 			</div>`);
@@ -23,9 +28,12 @@ class StageNotice extends Panel {
 
 	/**
 	 * show says what happened.
-	 * @param {{title: string, text: string, details?: string}} notice
+	 * @param {{title: string, text: string, details?: string, undrawable?: boolean}} notice if the
+	 * browser cannot draw the stage at all, the notice offers the pages that work without it
 	 */
-	show({ title, text, details = "" }) {
+	show({ title, text, details = "", undrawable = false }) {
+		for (const link of this.querySelectorAll(".still")) link.hidden = !undrawable;
+		this.find(".plain").hidden = undrawable || to("?") === (location.search || "?");
 		setText(this.find("h2"), title);
 		setText(this.find("p"), text);
 		setText(this.find("pre"), details);
