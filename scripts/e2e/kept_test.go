@@ -125,7 +125,7 @@ func TestTheLastPageHasTheDisks(t *testing.T) {
 	})
 	b.act(`{type: "propose", key: "town", value: "Oslo"}`)
 	eventually(t, b.ctx, "this page says that it keeps nothing", func() bool {
-		return strings.Contains(b.banner(), "another page goes on with them")
+		return strings.Contains(b.banner(), "another tab is using them")
 	})
 }
 
@@ -184,7 +184,7 @@ func TestABrowserThatKeepsNothing(t *testing.T) {
 	defer s.Close()
 	b := visit(t, &aquarium{url: s.URL}, keptRun)
 	b.until("a leader leads all the same", hasLeader)
-	if said := b.banner(); !strings.Contains(said, "keeps nothing for this page") {
+	if said := b.banner(); !strings.Contains(said, "does not let the page store data") {
 		t.Errorf("the page says %q", said)
 	}
 }

@@ -258,7 +258,7 @@ func TestABrokenHistoryIsShown(t *testing.T) {
 	eval[any](b, `document.dispatchEvent(new CustomEvent("intent", { detail: { type: "file",
 		wish: "open", file: { name: "huge.raftrace", size: 3e8 } } }))`)
 	eventually(t, b.ctx, "a huge file is refused", func() bool {
-		return strings.Contains(b.toast(), "“huge.raftrace” has 287 MB")
+		return strings.Contains(b.toast(), "“huge.raftrace” is 287 MB")
 	})
 	b.quiet()
 }

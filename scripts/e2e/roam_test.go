@@ -121,7 +121,7 @@ func TestThePageGoesOnAtTheNextNode(t *testing.T) {
 	close(first.end)
 	eventually(t, b.ctx, "the page says that it goes on at the second node", func() bool {
 		said := banner()
-		return strings.Contains(said, "Looking for the cluster.") &&
+		return strings.Contains(said, "Reconnecting to the cluster.") &&
 			strings.Contains(said, "Going on at S2, "+header.Members[1].Address)
 	})
 	if why := b.ask(`{type: "kill", node: 1}`); !strings.Contains(why, "Going on at S2") {
