@@ -2,7 +2,6 @@ package e2e
 
 import (
 	"bufio"
-	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -118,21 +117,3 @@ func (a *aquarium) end() error {
 
 // host gives the address without its scheme.
 func (a *aquarium) host() string { return strings.TrimPrefix(a.url, "http://") }
-
-// eventually waits for a state, and says what was missing when it does not come.
-func eventually(t testing.TB, ctx context.Context, what string, holds func() bool) {
-	t.Helper()
-	deadline := time.Now().Add(patience)
-	for !holds() {
-		if time.Now().After(deadline) || ctx.Err() != nil {
-			t.Fatalf("waited %v in vain until %s", patience, what)
-		}
-		select {
-		case <-time.After(30 * time.Millisecond):
-		case <-ctx.Done():
-		}
-	}
-}
-
-// patience bounds every waiting for a state; a slow machine needs more than a fast one.
-const patience = 60 * time.Second

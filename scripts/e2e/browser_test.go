@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -28,6 +29,7 @@ type browser struct {
 	ctx context.Context
 
 	close func()
+	steps atomic.Int64 // frames and requests, by which waits measure progress
 
 	mu       sync.Mutex
 	problems []string // what the console said that is no good
@@ -35,13 +37,27 @@ type browser struct {
 
 // common is the one browser of all tests; each has a profile of its own in it.
 var common = sync.OnceValue(func() context.Context {
-	ctx, stop := launch(context.Background(), 1280, 800)
+	ctx, stop := launch(context.Background(), 1280, 800, economical...)
 	atEnd(stop)
 	if err := chromedp.Do(ctx); err != nil { // it begins with the first thing that is asked of it
 		panic(err)
 	}
 	return ctx
 })
+
+// economical turns off work of the browser that no test looks at, about 40 % of the processor time
+// of a short test. Benchmarks do not use it.
+var economical = []chromedp.ExecAllocatorOption{
+	// For each new window Chromium starts renderers for its own address bar. The first two features
+	// are those that chromedp disables.
+	chromedp.Flag("disable-features", "Translate,BlinkGenPropertyTrees,WebUIOmniboxPopup,"+
+		"WebUIOmniboxAimPopup,WebUIOmniboxFullPopup,PreloadTopChromeWebUI,InitialWebUI,"+
+		"WebUIReloadButton,SpareRendererForSitePerProcess"),
+	// Few tests last long enough to gain from optimizing WebAssembly that is only moderately hot.
+	chromedp.Flag("js-flags", "--wasm-tiering-budget=1000000000"),
+	// The software compositor is faster than a GPU compositor on an emulated GPU.
+	chromedp.Flag("disable-gpu-compositing", true),
+}
 
 // ends are what is to be done after all tests, in the reverse order.
 var ends struct {
@@ -89,8 +105,8 @@ func open(t testing.TB, url string, width, height int) *browser {
 	case bench:
 		ctx, stop = launch(t.Context(), width, height)
 	case strings.HasPrefix(url, "https://"): // no browser knows the authority of a test
-		ctx, stop = launch(t.Context(), width, height, chromedp.Flag("ignore-certificate-errors",
-			true))
+		ctx, stop = launch(t.Context(), width, height, append(slices.Clip(economical),
+			chromedp.Flag("ignore-certificate-errors", true))...)
 	default:
 		ctx, stop = chromedp.NewContext(common(), chromedp.WithNewBrowserContext())
 	}
@@ -110,6 +126,10 @@ func open(t testing.TB, url string, width, height int) *browser {
 		return err
 	})
 	if !bench {
+		b.do(func(ctx context.Context, tab *chromedp.Target) error {
+			_, err := cdp.Call(ctx, tab, runtime.AddBinding, runtime.AddBindingParams{Name: "testFrame"})
+			return err
+		})
 		b.beforePage(fewFrames)
 	}
 	b.run(chromedp.Navigate(url))
@@ -124,13 +144,21 @@ func newBrowser(t testing.TB, ctx context.Context, stop context.CancelFunc) *bro
 	if err := chromedp.Do(ctx); err != nil {
 		t.Fatal(err)
 	}
-	return &browser{t: t, ctx: ctx, close: stop}
+	b := &browser{t: t, close: stop}
+	b.ctx = context.WithValue(ctx, stepsKey{}, &b.steps)
+	return b
 }
 
 // fewFrames lets animation frames come ten times a second: here a processor does what a GPU should, and
-// tests look at states.
-const fewFrames = `(raf => { window.requestAnimationFrame = f => setTimeout(() => raf(f), 85); })(
-	window.requestAnimationFrame.bind(window));`
+// tests look at states. It counts the frames that were asked for and those that have come, and reports
+// each to the test.
+const fewFrames = `(raf => {
+	const frames = window.testFrames = { asked: 0, come: 0 };
+	window.requestAnimationFrame = f => {
+		frames.asked++;
+		return setTimeout(() => raf(t => { frames.come++; window.testFrame?.(""); f(t); }), 85);
+	};
+})(window.requestAnimationFrame.bind(window));`
 
 // witness keeps what there is to see of a test that has failed.
 func (b *browser) witness() {
@@ -165,7 +193,10 @@ func (b *browser) hear(ev any) {
 			}
 			b.problems = append(b.problems, string(ev.Type)+": "+strings.Join(words, " "))
 		}
+	case *runtime.EventBindingCalled:
+		b.steps.Add(1)
 	case *network.EventRequestWillBeSent:
+		b.steps.Add(1)
 		b.reached(ev.Request.URL)
 	case *network.EventWebSocketCreated:
 		b.reached(ev.URL)
@@ -195,13 +226,13 @@ func (b *browser) quiet() {
 	b.problems = nil
 }
 
-// call runs an action in the tab. It has a time limit, except in a benchmark, because a page that is
+// call runs an action in the tab. It has a deadline, except in a benchmark, because a page that is
 // replaced before it answers never does.
 func call[T any](b *browser, a chromedp.Action[T]) (T, error) {
 	ctx := b.ctx
 	if _, bench := b.t.(*testing.B); !bench {
 		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, 2*patience)
+		ctx, cancel = withDeadline(ctx, 2*patience)
 		defer cancel()
 	}
 	return chromedp.Run(ctx, a)

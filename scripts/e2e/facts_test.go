@@ -40,18 +40,23 @@ func TestAStillPageDrawsNoFrame(t *testing.T) {
 	b := visit(t, a, "?nodes=3&seed=1")
 	b.elected()
 	b.act(`{type: "hold"}`)
-	b.is("the library of scenarios has come", `document.querySelector("page-header optgroup") !== null`)
 	frames := func() int { return eval[int](b, `raftariumStage.frames()`) }
-	eventually(t, b.ctx, "no frame is drawn any more", func() bool {
-		before := frames() // a busy machine may need half a second for one that is under way
-		eval[any](b, `new Promise(f => setTimeout(f, 2500))`)
-		return frames() == before
+	held := frames()
+	// That no frame is drawn for a while proves nothing: the browser may be too busy for those that
+	// the page has asked for. The page is still when it has had all of them and asks for no more.
+	eventually(t, b.ctx, "no frame is asked for in 4 seconds", func() bool {
+		// The page draws 60 frames at its start whatever happens, and two for each late reply.
+		if n := frames() - held; n > 120 {
+			t.Fatalf("%d frames were drawn in a page where nothing moves", n)
+		}
+		return eval[bool](b, `(async () => {
+			const { come } = testFrames, drawn = raftariumStage.frames();
+			const still = () => testFrames.asked === come && raftariumStage.frames() === drawn;
+			for (let i = 0; i < 40 && still(); i++) await new Promise(f => setTimeout(f, 100));
+			return still();
+		})()`)
 	})
 	before := frames()
-	eval[any](b, `new Promise(f => setTimeout(f, 1500))`)
-	if after := frames(); after != before {
-		t.Errorf("%d frames were drawn in a page where nothing moves", after-before)
-	}
 	b.act(`{type: "step", by: "event"}`)
 	eventually(t, b.ctx, "a step is drawn", func() bool { return frames() > before })
 }

@@ -1,0 +1,96 @@
+package e2e
+
+import (
+	"context"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+// A page advances with its frames, so a slow machine needs more time for the same steps. A wait
+// therefore fails when the page has taken no step for the length of patience, or when that time is
+// over and the page has taken as many steps as it takes in that time on a fast machine.
+const (
+	patience = 60 * time.Second
+	maxSteps = 600 // fewFrames allows ten frames a second
+)
+
+// stepsKey is the context key of a tab's *atomic.Int64, which counts its frames and requests.
+type stepsKey struct{}
+
+// deadline decides when a wait has failed.
+type deadline struct {
+	steps          *atomic.Int64
+	limit          time.Duration
+	first, last    int64     // steps at the start, and at the last poll
+	began, stepped time.Time // when these were counted
+}
+
+// newDeadline starts a wait. In a context without a tab it is a plain timeout.
+func newDeadline(ctx context.Context, limit time.Duration) *deadline {
+	steps, ok := ctx.Value(stepsKey{}).(*atomic.Int64)
+	if !ok {
+		steps = &atomic.Int64{}
+	}
+	n, now := steps.Load(), time.Now()
+	return &deadline{steps: steps, limit: limit, first: n, last: n, began: now, stepped: now}
+}
+
+func (d *deadline) expired() bool {
+	if n := d.steps.Load(); n != d.last {
+		d.last, d.stepped = n, time.Now()
+	}
+	return time.Since(d.stepped) > d.limit ||
+		time.Since(d.began) > d.limit && d.last-d.first >= maxSteps
+}
+
+// withDeadline returns a context that is cancelled when a deadline expires.
+func withDeadline(parent context.Context, limit time.Duration) (context.Context, func()) {
+	ctx, cancel := context.WithCancel(parent)
+	go func(d *deadline) {
+		defer cancel()
+		for ctx.Err() == nil && !d.expired() {
+			sleep(ctx, time.Second)
+		}
+	}(newDeadline(ctx, limit))
+	return ctx, cancel
+}
+
+// eventually waits for a state, and says what was missing when it does not come.
+func eventually(t testing.TB, ctx context.Context, what string, holds func() bool) {
+	t.Helper()
+	for d := newDeadline(ctx, patience); !holds(); sleep(ctx, 30*time.Millisecond) {
+		if d.expired() || ctx.Err() != nil {
+			t.Fatalf("waited %v and %d frames or requests in vain until %s",
+				time.Since(d.began).Round(time.Second), d.last-d.first, what)
+		}
+	}
+}
+
+func sleep(ctx context.Context, d time.Duration) {
+	select {
+	case <-time.After(d):
+	case <-ctx.Done():
+	}
+}
+
+func TestASlowPageIsWaitedForAndAStalledOneIsNot(t *testing.T) {
+	for _, test := range []struct{ stepEvery, want time.Duration }{
+		{10 * time.Millisecond, patience}, {time.Second, maxSteps * time.Second},
+		{time.Hour, patience},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			steps, began := &atomic.Int64{}, time.Now()
+			ctx, cancel := withDeadline(context.WithValue(t.Context(), stepsKey{}, steps), patience)
+			defer cancel()
+			for sleep(ctx, test.stepEvery); ctx.Err() == nil; sleep(ctx, test.stepEvery) {
+				steps.Add(1)
+			}
+			if got := time.Since(began); got < test.want || got > test.want+time.Second {
+				t.Errorf("with a step every %v the wait ends after %v, want %v", test.stepEvery, got,
+					test.want)
+			}
+		})
+	}
+}
