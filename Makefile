@@ -2,10 +2,18 @@
 GO ?= go
 export CGO_ENABLED ?= 0
 
-.PHONY: help run build page dev-page site release test quick e2e bench bench-live fuzz soak soak-live crash simtest swarm museum clean
+.PHONY: help need-go run build page dev-page site release test quick e2e bench bench-live fuzz soak soak-live crash simtest swarm museum clean
 
 help: ## what there is
 	@grep -hE '^[a-z0-9-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 14
+
+# Go 1.21 and later fetch the version that go.mod names. Older ones, like that of Debian 12, cannot
+# even read the file.
+need-go:
+	@$(GO) list -m >/dev/null || { echo "Raftarium needs Go 1.26: install it from https://go.dev/dl" \
+		"and add its bin directory to PATH" >&2; exit 1; }
+
+build page dev-page site test quick: need-go
 
 run: dev-page build ## build the page and the program, start the page and a real local cluster
 	./bin/raftarium run
@@ -14,25 +22,25 @@ build: ## the program, at bin/raftarium
 	$(GO) build -trimpath -o bin/raftarium ./server/cmd/raftarium
 
 page: ## the page into static/dist, with .br and .gz beside each file
-	$(GO) run ./scripts/build-wasm -release
+	$(GO) run -trimpath ./scripts/build-wasm -release
 
 dev-page: ## the same page without them, for now
-	$(GO) run ./scripts/build-wasm
+	$(GO) run -trimpath ./scripts/build-wasm
 
 release: ## archives, packages and the site, for others, into dist/
 	bash scripts/release.sh
 
 site: ## the page as files for any web host, no server needed, in the folder SITE (default _site)
-	$(GO) run ./scripts/build-wasm -release -site $(or $(SITE),_site) $(if $(URL),-address $(URL))
+	$(GO) run -trimpath ./scripts/build-wasm -release -site $(or $(SITE),_site) $(if $(URL),-address $(URL))
 
-test: ## everything that CI judges; installs Chromium where it is missing and may
+test: ## everything that CI judges; as root on Debian it installs what is missing
 	bash scripts/check.sh
 
 quick: ## what needs no browser: format, vet, layers, style, unit tests
 	bash scripts/check.sh --quick
 
 e2e: dev-page build ## the page in a real browser
-	$(GO) test -count=1 -timeout 25m ./scripts/e2e
+	$(GO) run -trimpath ./scripts/internal/gotest -trimpath -count=1 -parallel 3 ./scripts/e2e
 
 bench: ## the figures of docs/benchmarks.md
 	bash scripts/bench.sh

@@ -34,6 +34,6 @@ fi
 
 echo "== the page"
 go build -trimpath -o bin/raftarium ./server/cmd/raftarium
-bash scripts/chromium.sh
+bash scripts/prerequisites.sh chromium
 go test -run '^$' -bench 'Start|Frame' -benchtime 5x -timeout 20m ./scripts/e2e
 go test -run '^$' -bench 'Rest|Hour' -benchtime 1x -timeout 20m ./scripts/e2e

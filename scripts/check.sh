@@ -5,15 +5,33 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 quick=${1:-}
 export CGO_ENABLED=0
-
-# What the race detector runs need not run without it too. No test asks for a vet of its own: all is
-# vetted at once.
-elsewhere='/scripts/(tidy|e2e)$'
-if [ "$quick" != "--quick" ] && command -v gcc >/dev/null; then
-	elsewhere+='|/raftarium/(server|store)(/|$)'
-fi
+# With the same flags everywhere, also in the builds that tests start, each package is compiled once.
+# -trimpath lets the cache serve other checkouts too, such as those of earlier releases.
+GOFLAGS="$(go env GOFLAGS) -trimpath"
+export GOFLAGS
 
 step() { printf '\n== %s (after %d:%02d)\n' "$*" $((SECONDS / 60)) $((SECONDS % 60)); }
+
+# gotest is go test with a watchdog in place of the timeout. All is vetted in a step of its own.
+gotest() { "$root/bin/gotest" -vet=off -count=1 "$@"; }
+root=$PWD
+
+step "what this machine needs"
+if [ "$quick" = "--quick" ]; then
+	bash scripts/prerequisites.sh curl --optional git node
+else
+	bash scripts/prerequisites.sh curl chromium --optional git node gcc nginx ip
+fi
+go build -o bin/gotest ./scripts/internal/gotest
+
+# What the race detector runs need not run without it too. It would find nothing in server/wire and
+# store/simtest, which start no goroutines, and would make them ten times slower.
+packages=$(go list ./... | grep -vE '/scripts/(tidy|e2e)$')
+raced=
+if [ "$quick" != "--quick" ] && CGO_ENABLED=1 go build runtime/cgo 2>/dev/null; then
+	raced=$(grep -E '/raftarium/(server|store)(/|$)' <<<"$packages" | grep -vE '/(wire|simtest)$')
+	packages=$(grep -vxF "$raced" <<<"$packages")
+fi
 
 step "format"
 unformatted=$(gofmt -l raft store server viz wasm static scripts)
@@ -34,25 +52,25 @@ step "linters, for files that are newer than the first release"
 bash scripts/lint.sh
 
 step "layers, nevers, style"
-go test -vet=off -count=1 ./scripts/tidy
+GOROOT=$(go env GOROOT) gotest ./scripts/tidy # it reads the sources of the standard library
 
 step "an etcd, for the tests that attach to one"
 go build -C scripts/bench-live -o "$PWD/bin/etcd" go.etcd.io/etcd/server/v3
 export ETCD="$PWD/bin/etcd"
 
 step "unit tests"
-go test -vet=off -count=1 -timeout 10m $(go list ./... | grep -vE "$elsewhere")
+gotest $packages
 
 step "the same schedules through etcd's core (a module of its own)"
-(cd server/engine/etcd && go vet . && GOOS=js GOARCH=wasm go vet ./page && go test -vet=off -count=1 -timeout 5m .)
+(cd server/engine/etcd && go vet . && GOOS=js GOARCH=wasm go vet ./page && gotest .)
 
 step "programs that use other Raft libraries, and their adapters (modules of their own)"
 for module in etcdraft hashicorpraft example; do
-	(cd server/adapter/$module && go vet ./... && go test -vet=off -count=1 -timeout 5m ./...)
+	(cd server/adapter/$module && go vet ./... && gotest ./...)
 done
 
 step "what make bench-live calculates (a module of its own)"
-(cd scripts/bench-live && go vet . && go test -vet=off -count=1 -timeout 5m .)
+(cd scripts/bench-live && go vet . && gotest .)
 
 if [ "$quick" = "--quick" ]; then
 	step "quick: the browser and the race detector were left out"
@@ -60,10 +78,11 @@ if [ "$quick" = "--quick" ]; then
 fi
 
 step "the race detector, where there are goroutines"
-if command -v gcc >/dev/null; then
-	CGO_ENABLED=1 go test -vet=off -count=1 -race -timeout 10m ./server/... ./store/...
+if [ -n "$raced" ]; then
+	# By default each process sleeps for a second before it exits, and the tests start hundreds.
+	CGO_ENABLED=1 GORACE="atexit_sleep_ms=0 ${GORACE:-}" gotest -race $raced
 	# Builds with the race detector have no raw system calls.
-	go test -vet=off -count=1 -timeout 5m ./server/internal/rawtcp ./server/client
+	gotest ./server/internal/rawtcp ./server/client
 else
 	echo "no C compiler: the race detector was left out"
 fi
@@ -80,7 +99,6 @@ bash scripts/fuzz.sh 1 raft raft/trace server/wire store
 
 step "the page and the program"
 go run ./scripts/build-wasm
-# Without the -trimpath of make build, which would compile all again that the tests have compiled.
 go build -o bin/raftarium ./server/cmd/raftarium
 
 step "a real cluster under faults, for two minutes"
@@ -89,6 +107,7 @@ trap - EXIT
 cat bin/soak.log
 
 step "the page in a browser"
-bash scripts/chromium.sh
 # A page waits for its frames much of the time: three at once keep two processors busy.
-go test -vet=off -count=1 -timeout 25m -parallel 3 -v ./scripts/e2e
+gotest -parallel 3 ./scripts/e2e
+
+step "all checks have passed"

@@ -38,7 +38,7 @@ fail_on() { # linter, files, output
 lint_go() {
 	local files dirs root out
 	files=$(added '*.go')
-	GOBIN=$tools GOFLAGS= go install "$staticcheck"
+	GOBIN=$tools GOFLAGS=-trimpath go install "$staticcheck"
 	while read -r root; do # each module is linted from its own folder
 		dirs=$(for f in $files; do
 			d=$(dirname "$f")
@@ -59,6 +59,10 @@ lint_js() {
 		return 0
 	fi
 	if [ "$(cat "$tools/installed" 2>/dev/null)" != "${npm[*]}" ]; then
+		if ! command -v npm >/dev/null; then
+			echo "the page's modules were left out: there is no npm to fetch ESLint"
+			return 0
+		fi
 		npm install --prefix "$tools" --no-save --no-package-lock --silent --no-audit "${npm[@]}"
 		echo "${npm[*]}" >"$tools/installed"
 	fi

@@ -23,7 +23,8 @@ type user struct {
 }
 
 // newUser gives the user a home in which the project's address leads to a bare clone of this
-// checkout. Other modules come from the cache of this machine, so that nothing is fetched twice.
+// checkout. Other modules come from the cache of this machine, so that nothing is fetched twice,
+// and -trimpath lets the build cache serve them although they are in another directory.
 func newUser(t *testing.T) *user {
 	u := &user{t: t, home: t.TempDir()}
 	clone := filepath.Join(u.home, "raftarium.git")
@@ -37,7 +38,7 @@ func newUser(t *testing.T) *user {
 	proxy := output(t, exec.Command("go", "env", "GOPROXY"))
 	u.env = append(os.Environ(), "HOME="+u.home, "XDG_CACHE_HOME=", "CGO_ENABLED=0",
 		"GOPATH="+filepath.Join(u.home, "go"), "GOMODCACHE=", "GOCACHE="+build, "GOBIN=",
-		"GOFLAGS=-modcacherw", "GOPRIVATE="+module,
+		"GOFLAGS=-modcacherw -trimpath", "GOPRIVATE="+module,
 		"GOPROXY=file://"+filepath.Join(cache, "cache", "download")+","+proxy)
 	return u
 }
@@ -62,6 +63,11 @@ func output(t *testing.T, cmd *exec.Cmd) string {
 }
 
 func TestAnInstalledProgramHasAPage(t *testing.T) {
+	// Go cannot fetch a module from a shallow clone, nor from a directory that is no repository.
+	shallow, _ := exec.Command("git", "rev-parse", "--is-shallow-repository").Output()
+	if strings.TrimSpace(string(shallow)) != "false" {
+		t.Skip("go install needs git and a clone with its whole history")
+	}
 	u := newUser(t)
 	commit := output(t, exec.Command("git", "rev-parse", "HEAD"))
 	output(t, u.command("go", "install", module+"/server/cmd/raftarium@"+commit))

@@ -39,9 +39,11 @@ func TestMain(m *testing.M) {
 	dir, err := os.MkdirTemp("", "raftarium")
 	if err == nil {
 		built.path, built.starter = filepath.Join(dir, "raftarium"), newStarter()
+		build := exec.Command("go", "build", "-o", built.path,
+			"github.com/raftarium/raftarium/server/cmd/raftarium")
+		build.Env = append(os.Environ(), "CGO_ENABLED=0") // as it is shipped, and already compiled
 		var out []byte
-		out, err = exec.Command("go", "build", "-o", built.path,
-			"github.com/raftarium/raftarium/server/cmd/raftarium").CombinedOutput()
+		out, err = build.CombinedOutput()
 		if err != nil {
 			err = fmt.Errorf("%w: %s", err, out)
 		}

@@ -1,0 +1,91 @@
+//go:build unix
+
+package main
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+)
+
+// slowSeconds is the duration from which a test that passes is listed.
+const slowSeconds = 20
+
+// event is a line of 'go test -json'.
+type event struct {
+	Action, Package, Test, Output string
+	Elapsed                       float64
+}
+
+// report turns events into text.
+type report struct {
+	w        io.Writer
+	packages int                            // that are running
+	output   map[string]map[string][]string // of running tests, by package and test
+}
+
+func newReport(w io.Writer) *report {
+	return &report{w: w, output: map[string]map[string][]string{}}
+}
+
+// add handles a line, and reports whether it shows progress. Output does not: a test that hangs may
+// log for ever.
+func (r *report) add(line []byte) (progress bool) {
+	var ev event
+	if json.Unmarshal(line, &ev) != nil {
+		ev = event{Action: "build-output", Output: string(line)}
+	}
+	if r.output[ev.Package] == nil {
+		r.output[ev.Package] = map[string][]string{}
+	}
+	tests := r.output[ev.Package]
+	switch ev.Action {
+	case "build-output":
+		r.print(ev.Output)
+		return false
+	case "output":
+		if !strings.HasPrefix(ev.Output, "=== ") {
+			tests[ev.Test] = append(tests[ev.Test], ev.Output)
+		}
+		return false
+	case "start":
+		r.packages++
+	case "pass", "fail", "skip":
+		if ev.Test == "" {
+			r.endPackage(ev, tests)
+		} else if ev.Action != "pass" {
+			r.print(tests[ev.Test]...)
+		} else if ev.Elapsed >= slowSeconds {
+			r.print(fmt.Sprintf("--- PASS: %s (%.0fs)\n", ev.Test, ev.Elapsed))
+		}
+		delete(tests, ev.Test)
+	}
+	return true
+}
+
+// endPackage prints the result of a package. After a panic or a signal, the stack traces are in the
+// output of a test that never ended.
+func (r *report) endPackage(ev event, tests map[string][]string) {
+	r.packages--
+	own := tests[""]
+	if ev.Action == "pass" {
+		r.print(own[max(len(own)-1, 0):]...)
+	}
+	if ev.Action != "fail" {
+		return
+	}
+	for _, name := range slices.Sorted(maps.Keys(tests)) {
+		if name != "" {
+			r.print("--- UNFINISHED: " + name + "\n")
+			r.print(tests[name]...)
+		}
+	}
+	r.print(own...)
+}
+
+func (r *report) print(texts ...string) {
+	_, _ = io.WriteString(r.w, strings.Join(texts, "")) // the exit status has the result
+}
