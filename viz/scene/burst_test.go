@@ -42,7 +42,7 @@ func TestManyDeathsAtOneCutAreOneBurst(t *testing.T) {
 		return spots, rings, words
 	}
 	die(8, 1, trace.DropCut)
-	if spots, rings, words := bursts(); spots != 1 || rings != 1 || words != "cut" {
+	if spots, rings, words := bursts(); spots != 1 || rings != 1 || words != "lost · link cut" {
 		t.Errorf("the first death is %d things, %d rings, and says %q", spots, rings, words)
 	}
 	for range 3 {
@@ -50,7 +50,8 @@ func TestManyDeathsAtOneCutAreOneBurst(t *testing.T) {
 			die(8, to, trace.DropCut)
 		}
 	}
-	if spots, rings, words := bursts(); spots != 4 || rings != 1 || words != "cut ×10" {
+	if spots, rings, words := bursts(); spots != 4 || rings != 1 ||
+		words != "10 lost · link cut" {
 		t.Errorf("13 deaths on 4 links are %d things, %d rings, and say %q", spots, rings, words)
 	}
 	die(4, 5, trace.DropLoss)

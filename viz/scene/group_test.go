@@ -30,7 +30,7 @@ func TestWhoHasAPlace(t *testing.T) {
 	}
 	for _, sp := range p.Spots {
 		if l := sp.Target; l.Kind == scene.TargetLink && (l.Node == 5 || l.To == 5) {
-			t.Errorf("the link %v-%v is drawn: S5 is no member", l.Node, l.To)
+			t.Errorf("the link %v-%v is drawn: S5 is not a member", l.Node, l.To)
 		}
 	}
 	s.Node(2).Alive = true

@@ -148,7 +148,7 @@ func (l *layout) margins(w, h float32) margins {
 		m.top, m.bottom = 62, 50
 	}
 	if w >= 640 {
-		m.side = 120
+		m.side = clientGap + clientHalf + 2
 	} else if w >= 420 {
 		m.side = 70
 	}

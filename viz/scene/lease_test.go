@@ -34,8 +34,8 @@ func TestTheLeaseRunsOut(t *testing.T) {
 		left raft.Time
 		says string
 	}{
-		{100, "leader of term 2 · lease runs out"}, {40, "leader of term 2 · lease runs out"},
-		{0, "leader of term 2 · lease over"},
+		{100, "leader of term 2 · lease expiring"}, {40, "leader of term 2 · lease expiring"},
+		{0, "leader of term 2 · lease expired"},
 	} {
 		lead.Lease = example.Now + c.left*raft.Millisecond
 		lead.LeaseFrom = lead.Lease - 130*raft.Millisecond
@@ -46,7 +46,7 @@ func TestTheLeaseRunsOut(t *testing.T) {
 		last = around
 	}
 	lead.Lease, lead.LeaseFrom = 0, 0
-	if around, says := gauge(); around != 0 || says != "leader of term 2 · no quorum" {
+	if around, says := gauge(); around != 0 || says != "leader of term 2 · no majority" {
 		t.Errorf("without leases the gauge goes %v around, and %q is said", around, says)
 	}
 }

@@ -30,7 +30,7 @@ func TestRequestsComeAndGo(t *testing.T) {
 				away = client.X - sh.X2
 				away = max(away, -away)
 			}
-			if sh.Text == "waits" || sh.Text == "ok at 18" {
+			if sh.Text == "waiting" || sh.Text == "saved as entry 18" {
 				knows = sh.Text
 			}
 		}
@@ -43,15 +43,15 @@ func TestRequestsComeAndGo(t *testing.T) {
 		t.Errorf("on its way the request is %v and then %v away from its client", a, b)
 	}
 	q.Taken, q.Outcome = true, raft.OutcomeOK
-	if at, knows := look(20 * ms); at != 0 || knows != "waits" {
+	if at, knows := look(20 * ms); at != 0 || knows != "waiting" {
 		t.Errorf("while the node works something travels at %v, and the client %q", at, knows)
 	}
 	c, _ := look(32 * ms)
 	d, knows := look(36 * ms)
-	if d == 0 || c <= d || knows != "waits" {
+	if d == 0 || c <= d || knows != "waiting" {
 		t.Errorf("on its way back the answer is %v and then %v away, and the client %q", c, d, knows)
 	}
-	if _, knows := look(39 * ms); knows != "ok at 18" {
+	if _, knows := look(39 * ms); knows != "saved as entry 18" {
 		t.Errorf("with the answer the client says %q", knows)
 	}
 }

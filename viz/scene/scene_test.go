@@ -200,18 +200,19 @@ func TestHiddenClasses(t *testing.T) {
 
 func TestLabels(t *testing.T) {
 	cases := []struct{ example, want string }{
-		{"partition", "leader of term 3 · no quorum"}, {"partition", "leader of term 4"},
-		{"partition", "ok at 52"}, {"partition", "waits 1.2 s"}, {"partition", "x = 9"},
-		{"partition", "cut"}, {"election", "down: killed"}, {"election", "candidate"},
-		{"election", "asks for pre-votes"}, {"election", "has voted"}, {"election", "down"},
-		{"three", "7 entries"}, {"three", "differs at 17"}, {"three", "not the leader"},
-		{"install", "lost"}, {"roles", "S4 ?"}, {"roles", "learner"}, {"roles", "silent"},
+		{"partition", "leader of term 3 · no majority"}, {"partition", "leader of term 4"},
+		{"partition", "saved as entry 52"}, {"partition", "waiting 1.2 s"}, {"partition", "x = 9"},
+		{"partition", "lost · link cut"}, {"election", "down: killed"}, {"election", "candidate"},
+		{"election", "asking for pre-votes"}, {"election", "already voted"}, {"election", "down"},
+		{"election", "lost · server down"},
+		{"three", "7 entries"}, {"three", "differs at entry 17"}, {"three", "not the leader"},
+		{"install", "lost"}, {"roles", "S4 ?"}, {"roles", "learner"}, {"roles", "not responding"},
 		{"roles", "broken promise"}, {"roles", "S2 · paused"}, {"nine", "term 12"},
-		{"learner", "learner"}, {"learner", "in doubt"}, {"learner", "S5 · no member"},
-		{"learner", "get x"}, {"joint", "leader of term 2 · no quorum · leaves"},
-		{"joint", "follower of S1 · joins"}, {"transfer", "hands over to S4"},
+		{"learner", "learner"}, {"learner", "in doubt"}, {"learner", "S5 · not a member"},
+		{"learner", "get x"}, {"joint", "leader of term 2 · no majority · leaving"},
+		{"joint", "follower of S1 · joining"}, {"transfer", "handing over to S4"},
 		{"transfer", "hand over to S4"}, {"asked", "client 2"}, {"asked", "x = 7"},
-		{"asked", "waits"},
+		{"asked", "waiting"},
 	}
 	for _, c := range cases {
 		var p scene.Picture

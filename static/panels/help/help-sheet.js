@@ -6,28 +6,39 @@ import { KEYS } from "../../commands/keys.js";
 
 const SIGNS = [
 	["leader", "Leader", "a double ring and a crown; an arc outside is its lease"],
-	["follower", "Follower", "the arc runs down to its election time-out"],
+	["follower", "Follower", "the arc counts down to its election timeout"],
 	["preVote", "Candidate", "a dashed ring with a mark for each vote: filled for yes, a cross for no, "
 		+ "hollow while there is no answer"],
 	["learner", "Learner", "a square: it gets the log and has no vote"],
 	["doubt", "In doubt", "a disk fault may have lost what it acknowledged"],
 	["heartbeat", "Heartbeat", "a hollow circle; a button below the picture hides all heartbeats"],
-	["append", "Entries", "a box for each entry, in the colour of its term"],
+	["append", "Entries", "boxes with a blue outline that travel from the leader's log to the others"],
+	[html`<i class="answer" aria-hidden="true">✓</i>`, "Answer", "a blue tick: the follower's log matches and is saved. "
+		+ "A cross is a rejection"],
 	["preVote", "Pre-vote", "would you vote for me? The term stays the same"],
 	["vote", "Vote", "a triangle; the answer is a tick or a cross"],
-	["snapshot", "Snapshot", "a crate that fills"],
+	["snapshot", "Snapshot", "a block that replaces old entries; it fills while it is being sent"],
 	["transfer", "Hand-over", "a bolt: the leader asks a server to replace it"],
-	["eye", "Read", "an eye: a server asks the leader how far it must be to answer a read"],
+	["eye", "Read", "an eye: a server asks the leader which entries it must apply before it answers a read"],
 	["client", "Client", "filled when answered, hollow while it waits"],
-	["cut", "Cut, crash", "faults are vermillion"],
+	["cut", "Cut, crash", "faults are dark orange"],
 	["violation", "Broken promise", "the only red on the page"],
 ];
 
 const LOGS = [
-	"Dashed entries can still be lost. Solid entries are committed, underlined ones also applied.",
-	"A leader begins its term with an empty entry. It shows the term alone: t2.",
+	["unsaved", "x = 5", "Hollow: the server has the entry, but has not saved it to disk yet."],
+	["saved", "x = 5", "Filled, with a dashed outline: saved, but this server does not know it to be committed."],
+	["committed", "x = 5", "Solid green outline: committed. Only a committed entry cannot be lost."],
+	["committed", "no-op", "A new leader starts its term with an entry that changes nothing."],
+	["range", "3–9", "Several entries, abbreviated."],
+	["values", "x = 5", "The values that the server has applied."],
+	["mismatch", "≠", "A follower rejected entries because its log differs from the leader's here."],
+];
+
+const LOG_PANEL = [
 	"The green line marks the last committed entry. A bracket at the line: that server has the "
 		+ "entry on disk.",
+	"In the log panel, underlined entries have been applied.",
 	"A blue line below a row: entries on their way to that server.",
 	"An orange corner: another entry was here and was removed.",
 ];
@@ -36,12 +47,11 @@ const TRIES = [
 	["Kill the leader.", "Click it and choose Kill. The others miss its heartbeats, and one of them starts an election."],
 	["Cut the network.", "Press X and draw a line across the links. The smaller side can no "
 		+ "longer commit."],
-	["Spoil a link.", "Tap it to make it slow, lossy or clogged, in one direction or both."],
-	["Write a value.", "Take the diamond tool and write x = 7. The value is safe once a majority "
-		+ "has it on disk."],
+	["Degrade a link.", "Tap it to make it slow, lossy or clogged, in one direction or both."],
+	["Write a value.", "Take the diamond tool and write x = 7. The value is safe once its entry is committed."],
 	["Go back.", "Drag the line at the bottom. Everything you see is computed from the recorded "
 		+ "events."],
-	["Change the past.", "Go back and kill another node. That starts a branch and keeps the "
+	["Change the past.", "Go back and kill another server. That starts a branch and keeps the "
 		+ "original run. Share copies a link to it."],
 ];
 
@@ -61,11 +71,14 @@ class HelpSheet extends Panel {
 						<h3>The signs</h3>
 						<p><b>A term is a numbered period with one leader at most.</b> Each election begins a
 							new one.</p>
-						<p>The colour of a node or an entry shows its term. The outline of a node shows its role.</p>
+						<p>The colour of a server or an entry shows its term. The outline of a server shows its role.</p>
 						<ul>${SIGNS.map(([sign, name, text]) => html`
-							<li>${icon(sign)}<span><b>${name}</b>: ${text}</span></li>`)}</ul>
+							<li>${typeof sign === "string" ? icon(sign) : sign}<span><b>${name}</b>: ${text}</span></li>`)}</ul>
 						<h3>The logs</h3>
-						<ul class="plain">${LOGS.map(text => html`<li>${text}</li>`)}</ul>
+						<ul>${LOGS.map(([look, sample, text]) => html`
+							<li><i class="cell ${look}" aria-hidden="true" translate="no">${sample}</i>
+								<span>${text}</span></li>`)}</ul>
+						<ul class="plain">${LOG_PANEL.map(text => html`<li>${text}</li>`)}</ul>
 					</section>
 					<section>${groups.map(g => html`<h3>${g}</h3>
 						<dl>${KEYS.filter(k => k.group === g).map(row)}</dl>`)}</section>
