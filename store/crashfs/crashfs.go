@@ -311,8 +311,8 @@ func tear(data []byte, p piece, rng *rand.Rand) []byte {
 func overlay(data []byte, at int64, b []byte) []byte {
 	end := int(at) + len(b)
 	if end > cap(data) {
-		// Doubling copies a large file a third as often as append would. That matters under the race
-		// detector, where copies are most of the cost of a test that fills a disk.
+		// Doubling copies a large file a third as often as append would. That matters under the
+		// race detector, where copies are most of the cost of a test that fills a disk.
 		data = append(make([]byte, 0, max(end, 2*len(data))), data...)
 	}
 	data = data[:max(end, len(data))] // files never shrink, so the spare capacity is still zero
