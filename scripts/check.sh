@@ -40,6 +40,17 @@ if [ -n "$unformatted" ]; then
 	exit 1
 fi
 
+# The cluster under faults mostly waits, so the next steps run beside it. None of them listens on a
+# port, which could be that of a server that is down at the moment.
+if [ "$quick" != "--quick" ]; then
+	step "start a real cluster under faults"
+	go build -o bin/soak ./scripts/soak
+	go build -o bin/soaked ./server/cmd/raftarium
+	bin/soak -program bin/soaked -for 2m >bin/soak.log 2>&1 &
+	soak=$!
+	trap 'kill $soak 2>/dev/null || true' EXIT
+fi
+
 step "vet, for the server and for the page"
 go vet ./...
 GOOS=js GOARCH=wasm go vet ./wasm/... ./viz/... # raft/... has tests that need what no page links
@@ -58,19 +69,29 @@ step "an etcd, for the tests that attach to one"
 go build -C scripts/bench-live -o "$PWD/bin/etcd" go.etcd.io/etcd/server/v3
 export ETCD="$PWD/bin/etcd"
 
-step "unit tests"
-gotest $packages
-
 step "the same schedules through etcd's core (a module of its own)"
 (cd server/engine/etcd && go vet . && GOOS=js GOARCH=wasm go vet ./page && gotest .)
+
+step "what make bench-live calculates (a module of its own)"
+(cd scripts/bench-live && go vet . && gotest .)
+
+if [ "$quick" != "--quick" ]; then
+	step "a second of fuzzing for what takes in bytes (make fuzz takes its time)"
+	bash scripts/fuzz.sh 1 raft raft/trace server/wire store
+
+	step "the result of two minutes of a real cluster under faults"
+	wait $soak || { cat bin/soak.log; exit 1; }
+	trap - EXIT
+	cat bin/soak.log
+fi
+
+step "unit tests"
+gotest $packages
 
 step "programs that use other Raft libraries, and their adapters (modules of their own)"
 for module in etcdraft hashicorpraft example; do
 	(cd server/adapter/$module && go vet ./... && gotest ./...)
 done
-
-step "what make bench-live calculates (a module of its own)"
-(cd scripts/bench-live && go vet . && gotest .)
 
 if [ "$quick" = "--quick" ]; then
 	step "quick: the browser and the race detector were left out"
@@ -87,24 +108,9 @@ else
 	echo "no C compiler: the race detector was left out"
 fi
 
-# Its servers wait for the disk and for each other most of the time, so something else runs beside it.
-go build -o bin/soak ./scripts/soak
-go build -o bin/soaked ./server/cmd/raftarium
-bin/soak -program bin/soaked -for 2m >bin/soak.log 2>&1 &
-soak=$!
-trap 'kill $soak 2>/dev/null || true' EXIT
-
-step "a second of fuzzing for what takes in bytes (make fuzz takes its time)"
-bash scripts/fuzz.sh 1 raft raft/trace server/wire store
-
 step "the page and the program"
 go run ./scripts/build-wasm
 go build -o bin/raftarium ./server/cmd/raftarium
-
-step "a real cluster under faults, for two minutes"
-wait $soak || { cat bin/soak.log; exit 1; }
-trap - EXIT
-cat bin/soak.log
 
 step "the page in a browser"
 # A page waits for its frames much of the time: three at once keep two processors busy.
