@@ -99,7 +99,7 @@ func (h *Hub) tellUntold(ev *trace.Event, s *trace.Started) {
 	if term, ok := now.TermAt(saved.Index); !ok || term != saved.Term {
 		h.take(&trace.Event{ID: trace.EventID{Node: old.ID, Boot: old.Boot, N: old.LastN + 1},
 			At: h.given, Body: trace.Missed{Count: 1,
-				Why: "the last words of " + old.ID.String() + " were not heard"}})
+				Why: "the last events of " + old.ID.String() + " were not received"}})
 	}
 }
 

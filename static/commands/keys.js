@@ -58,6 +58,8 @@ export const KEYS = [
 		{ type: "zoom", factor: 1.5 }),
 	row("Page", ["shift+z"], "Shift Z", "Zoom out", { type: "zoom", factor: 1 / 1.5 }),
 	row("Page", ["0"], "0", "Zoom out to the whole cluster", { type: "zoom", factor: 0 }),
+	row("Page", ["shift+l"], "Shift L", "Switch between the ring and the rows", () => ({ type: "layout",
+		layout: document.querySelector("#stage").dataset.layout === "rows" ? "ring" : "rows" })),
 	row("Page", ["s"], "S", "Share: a link to what you see", { type: "share" }),
 	row("Page", ["f"], "F", "Presenter mode: full screen, in large type, one key for each step", { type: "present" }),
 	row("Page", ["q"], "Q", "The tree of branches, with a picture of each", { type: "tree" }),
@@ -107,7 +109,7 @@ export function keyName(e) {
 	const given = e.key.toLowerCase();
 	const known = /^([a-z]|(?!process|unidentified).{2,})$/.test(given) || rowFor(given);
 	const key = known ? given : placed(e) || given;
-	return e.shiftKey && (key.startsWith("arrow") || key === "m" || key === "z") ? "shift+" + key : key;
+	return e.shiftKey && (key.startsWith("arrow") || rowFor("shift+" + key)) ? "shift+" + key : key;
 }
 
 /** What the keys with signs give on an American keyboard, without Shift and with it.

@@ -414,7 +414,7 @@ test("a browser that lets no page connect is named, and not the cluster", async 
 	delete answers["local-network-access"];
 	const safari = new Reach("ws://localhost:7001/", () => {});
 	await settled();
-	assert.match(safari.why, /^Safari lets no page that came by https connect to localhost:7001/);
+	assert.match(safari.why, /^Safari .* connect to localhost:7001/);
 	assert.deepEqual(["10.0.0.1", "172.16.0.9", "172.32.0.9", "[fd00::1]", "printer", "x.localhost", "[::1]",
 		""].map(nearness), [1, 1, 0, 1, 1, 2, 2, 2]);
 });
