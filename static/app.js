@@ -9,7 +9,7 @@ import { Carrier } from "./connection/carrier.js";
 import { report, reported, settingsOf } from "./page/checkpoint.js";
 import { takeDrops } from "./page/file-drops.js";
 import { passKey, press, putAway, tapped } from "./page/gestures.js";
-import { carryOut, comeBackTo, files, guide, noteLink, place, stand } from "./page/page-intents.js";
+import { carryOut, comeBackTo, files, guide, noteLink, place, stand, tellLayout } from "./page/page-intents.js";
 import { acts, answers, ask, board, find, notice, page, send, stage, stageBox, tellLook, tellSize, toast }
 	from "./page/page.js";
 import * as theme from "./page/theme.js";
@@ -101,6 +101,7 @@ async function begin() {
 	keepContext();
 	tellSize();
 	tellLook();
+	if ("layout" in document.documentElement.dataset) tellLayout();
 	watchZoom(stageBox, ask);
 	listen(stageBox, stage, tapped);
 	setText(find("#load-text"), isSim ? "Starting the cluster" : "Connecting");

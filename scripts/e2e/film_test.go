@@ -64,6 +64,14 @@ func TestAFilmShowsTheRun(t *testing.T) {
 		!bytes.Contains(video, []byte("avc1")) {
 		t.Errorf("the video begins with %q", video[:64])
 	}
+	if why := b.ask(`{type: "film", from: 900000, to: 100000}`); why != "The end must be after the start." {
+		t.Errorf("a film that ends before its start is refused with %q", why)
+	}
+	eval[any](b, `VideoEncoder.prototype.flush = () => Promise.reject(new Error("a broken encoder"));
+		raftarium.do({type: "film", from: 1, to: 90000}).then(answer => { window.made = answer; })`)
+	if !eval[bool](b, `made.accepted && made.film.size > 0 && made.video === null`) {
+		t.Errorf("with an encoder that fails at the end: %s", eval[string](b, `JSON.stringify(made)`))
+	}
 	b.quiet()
 }
 
@@ -193,5 +201,16 @@ func TestAPictureHasTheCaptionOfItsScenario(t *testing.T) {
 		!strings.Contains(text, ` width="1920"`) {
 		t.Errorf("the picture lacks %q, or is too small: %.200s", words, text)
 	}
+
+	// The whole lesson can be filmed before it was played, and the page stays at its step.
+	at := b.state().Time
+	b.act(`{type: "speed", factor: 1}`)
+	b.choose("[data-as=film]")
+	b.is("the whole lesson is offered", `document.querySelector("film-card select")?.value === "lesson"`)
+	eval[any](b, `document.querySelector("film-card .make").click()`)
+	b.is("the film has time for all captions", `/The film will last (\d+) s. It will be ready in about \d+ s/
+		.exec(document.querySelector("film-card .estimate").textContent)?.[1] > 30`)
+	eval[any](b, `document.querySelector("film-card .stop").click()`)
+	b.until("the play-head is back", func(s state) bool { return s.Time == at })
 	b.quiet()
 }

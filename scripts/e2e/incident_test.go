@@ -34,7 +34,7 @@ func TestAPageThatOpensInAnIncidentSaysHowItBegan(t *testing.T) {
 	b.is("each server has its curves, and one still runs", `
 		[...document.querySelectorAll("incident-view article")].filter(a =>
 			/process \d+/.test(a.textContent) && a.querySelector("path")?.getAttribute("d")).length === 1`)
-	b.is("the outage is counted", `/^1 outage since \d\d:\d\d:\d\d, lasting \d/.test(
+	b.is("the outage is counted", `/^1 outage since \d\d:\d\d:\d\d, lasting at least \d/.test(
 		document.querySelector("incident-view .summary").textContent)`)
 	b.is("the charts have a time axis", `[...document.querySelectorAll("incident-view .axis:not([hidden])")]
 		.some(axis => /^(\d\d:\d\d:\d\d){2}$/.test(axis.textContent))`)
@@ -49,7 +49,7 @@ func TestAPageThatOpensInAnIncidentSaysHowItBegan(t *testing.T) {
 	b.is("it is over", `document.querySelector("incident-view h3").textContent === "Writes can be committed"`)
 	b.act(fmt.Sprintf(`{type: "kill", node: %d}`, leader))
 	b.is("the fault is marked on the charts", `!!document.querySelector("incident-view .faults[d^=M]")`)
-	b.is("both outages are named", `/^2 outages since .*, lasting \d.* and \d/.test(
+	b.is("both outages are named", `/^2 outages since .*, lasting .* and at least \d/.test(
 		document.querySelector("incident-view .summary").textContent)`)
 	b.shot("incident-over")
 	b.strike("Escape")

@@ -60,11 +60,39 @@ func TestNarrowPagesDoNotOverlap(t *testing.T) {
 			t.Errorf("%v: %s", size, strings.Join(bad, "; "))
 		}
 	}
+
+	b.act(`{type: "kill", node: 2}`)
+	b.toasts("S2 is down")
+	eval[any](b, `document.querySelector("quick-toast").say("A message that stays.", 1e9)`)
+	for _, size := range [][2]int{{844, 390}, {360, 740}, {1200, 625}, {1366, 625}} {
+		b.size(size[0], size[1], 1)
+		b.waitFor(fmt.Sprintf("in %v the header and the first steps can be pressed", size),
+			`innerWidth === %d && %s.length === 0 && %s`, size[0], overlaps, uncovered)
+	}
+
+	b.size(360, 740, 1)
+	b.pick("scenario", "tour:figure8")
+	b.is("the stage and the lesson fill a phone", `(([stage, card]) => card.height > 0 &&
+		stage.height > 380 && stage.top >= 48 && card.bottom <= innerHeight)(["#stage", "tour-card"]
+		.map(part => document.querySelector(part).getBoundingClientRect()))`)
+	eval[any](b, `import("./panels/progress.js").then(m => m.complete("election"))`)
+	b.strike("b") // the menu is drawn again
+	b.is("the menu starts with the course and ticks a finished lesson", `(options =>
+		options[0].value === "course" && options.filter(o => o.text.startsWith("✓")).map(o => o.value)
+			.join() === "tour:election")([...document.querySelector("[name=scenario]").options])`)
 }
+
+// uncovered is a script: whether the buttons of the header and the first steps are on the screen, with
+// nothing over them, and the toast leaves the header free.
+const uncovered = `[...document.querySelectorAll("page-header button, first-steps [data-step]")]
+	.filter(e => e.checkVisibility({ visibilityProperty: true })).every(e => {
+		const r = e.getBoundingClientRect();
+		return e.contains(document.elementFromPoint(r.x + r.width / 2, r.bottom - 3));
+	}) && document.querySelector("quick-toast").getBoundingClientRect().top > 52`
 
 const overlaps = `(() => {
 	const bad = [];
-	for (const parts of ["page-header .brand, page-header .end > *", "first-steps button",
+	for (const parts of ["page-header :is(.brand, .segments, .setup > *, .language, .end > *)", "first-steps button",
 		"transport-bar button, transport-bar select, transport-bar input, transport-bar output"]) {
 		const seen = [...document.querySelectorAll(parts)].filter(e => e.checkVisibility())
 			.map(e => [e.className + " " + e.textContent.trim().slice(0, 12), e.getBoundingClientRect()])

@@ -89,8 +89,12 @@ func TestThePageAroundAFrameKeepsItsFocusAndItsWheel(t *testing.T) {
 	h := &host{t: t, addr: "127.0.0.1:0"}
 	dir := writeSite(t, ".")
 	h.start(dir)
-	b := open(t, h.url("?nodes=3&seed=5"), 1280, 800)
+	b := open(t, h.url("?nodes=3&seed=5&layout=ring"), 1280, 800)
 	eval[any](b, `raftarium.ready.then(() => 1)`)
+	eval[any](b, `document.querySelector("tool-rail .layout").click()`)
+	b.is("the choice of a layout replaces the address's", `location.search.endsWith("&layout=rows") &&
+		document.querySelector("#stage").dataset.layout === "rows"`)
+	eval[any](b, `localStorage.clear()`) // the frame must get it from its address
 	eval[any](b, `navigator.clipboard.writeText = text => { window.copied = text; return Promise.resolve(); },
 		document.querySelector(".end .share").click()`)
 	eventually(t, b.ctx, "the card is there", func() bool {
@@ -103,7 +107,7 @@ func TestThePageAroundAFrameKeepsItsFocusAndItsWheel(t *testing.T) {
 	eval[any](b, `document.querySelector("share-card .frame").click()`)
 	code := eval[string](b, `window.copied ?? ""`)
 	if !strings.HasPrefix(code, "<iframe src=\""+html.EscapeString(h.url("?"))) ||
-		!strings.Contains(code, "&amp;embed\"") {
+		!strings.Contains(code, "&amp;layout=rows&amp;embed\"") {
 		t.Fatalf("the code is %s", code)
 	}
 	around := `<!doctype html><link rel="icon" href="data:,"><title>around</title><input autofocus><p>` +
@@ -117,6 +121,8 @@ func TestThePageAroundAFrameKeepsItsFocusAndItsWheel(t *testing.T) {
 		return eval[bool](b, `(document.querySelector("iframe").contentWindow.raftarium?.state()
 			.nodes.length ?? 0) === 3`)
 	})
+	b.waitFor("in rows", `document.querySelector("iframe").contentDocument.querySelector("#stage")
+		.dataset.layout === "rows"`)
 	if at := eval[string](b, `document.activeElement.localName`); at != "input" {
 		t.Errorf("the frame has taken the focus: %s has it", at)
 	}

@@ -6,6 +6,7 @@ import { built } from "../start/ready.js";
 import { fetched, summon } from "../start/on-demand.js";
 import { nearestSpeed, SPEEDS } from "../text/format.js";
 import { args, known } from "../commands/intents.js";
+import * as layouts from "./layout.js";
 import * as theme from "./theme.js";
 import { acts, ask, board, choose, find, help, links, menu, page, send, stage, stageBox, tellLook,
 	tellSize, toast } from "./page.js";
@@ -18,9 +19,18 @@ import { editionOf, engineOf, leftAt, liveUri, LOOKS, mannered } from "../addres
 /** carryOut does what a panel or a key asks. */
 export function carryOut(detail) {
 	if (page.dare?.takes(detail)) return;
+	if (detail.type === "layout") return chooseLayout(detail.layout);
 	if (own[detail.type]) {
 		Promise.resolve(own[detail.type](detail)).catch(error => toast.say(error.message));
 	} else if (known(detail.type)) ask(detail);
+}
+
+/** tellLayout asks the stage for the layout that was chosen or suggested. */
+export const tellLayout = () => ask({ type: "layout", layout: layouts.wanted() });
+
+function chooseLayout(layout) {
+	layouts.choose(layout);
+	tellLayout();
 }
 
 /** What to do with a tool that is taken in the hand. */
@@ -125,6 +135,10 @@ const own = {
 		page.theme = theme.next(page.theme);
 		theme.choose(page.theme);
 		tellLook();
+	},
+	suggestLayout({ layout }) {
+		layouts.suggest(layout);
+		tellLayout();
 	},
 	showTab({ name }) {
 		page.tab = name;

@@ -16,6 +16,7 @@ export function complete(v) {
 	const lanes = v.lanes ?? {};
 	return {
 		serial: v.serial ?? 0,
+		layout: v.layout ?? "ring",
 		source: { kind: "", title: "", uri: "", engine: "", seed: "", store: "", machine: "", epoch: 0, why: "",
 			looked: false, tapped: false, connected: false, retrying: false, error: "", ...v.source, caps: list(v.source?.caps) },
 		time: { at: 0, edge: 0, start: 0, folded: false, live: true, playing: false, speed: 1, auto: false, lag: 0,

@@ -17,6 +17,8 @@
 	};
 	const chosen = query.get("theme") ?? kept("theme");
 	if (chosen === "light" || chosen === "dark") dataset.theme = chosen;
+	const layout = query.get("layout") ?? kept("layout");
+	if (layout === "ring" || layout === "rows") dataset.layout = layout;
 	const tongue = query.get("lang") ?? kept("language") ?? navigator.language;
 	document.documentElement.lang = document.currentScript.dataset
 		.languages.split(" ").find(code => tongue.startsWith(code)) ?? "en";

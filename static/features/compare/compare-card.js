@@ -4,8 +4,9 @@
 import { Card } from "../../panels/card.js";
 import { fill, html, icon } from "../../text/html.js";
 import { define } from "../../panels/panel.js";
-import { engineOf, LOOKS, mannered, toQuery } from "../../addresses/uri.js";
+import { engineOf, mannered, toQuery } from "../../addresses/uri.js";
 import { settingsOf } from "../../page/checkpoint.js";
+import { withLayout } from "../../page/layout.js";
 import { choices } from "./choices.js";
 
 /** OTHER is what the other engine is called, by the one that plays the run. */
@@ -15,8 +16,8 @@ const OTHER = {
 };
 
 /** beside is the page's query that shows a run and one with something else. */
-const beside = (query, other) => mannered(`${query}&compare=${encodeURIComponent(other)}`,
-	location.search, LOOKS);
+const beside = (query, other) => withLayout(mannered(`${query}&compare=${encodeURIComponent(other)}`,
+	location.search, ["theme", "lang"]));
 
 /** own keeps of a link what tells it from others of the same cluster. */
 function own(link) {

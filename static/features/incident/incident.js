@@ -37,16 +37,20 @@ export function incident(view, told) {
 export function summary({ lanes, time: { at, start }, source: { epoch } }) {
 	const from = Math.max(lanes.from, start), since = second(epoch + from);
 	// One that ends right after the page has connected only means that the leader was not known yet.
-	const lengths = /** @type {[number, number][]} */ (lanes.outages)
+	const outages = /** @type {[number, number][]} */ (lanes.outages)
 		.filter(([began, ended]) => began <= at && ended > start + CONNECTING)
-		.map(([began, ended]) => Math.min(ended, at) - began);
-	if (lengths.length === 0) return `No outage since ${since}.`;
-	if (lengths.length === 1) return `1 outage since ${since}, lasting ${span(lengths[0])}.`;
-	if (lengths.length > LISTED) {
-		return `${lengths.length} outages since ${since}. The longest lasted ${span(Math.max(...lengths))}.`;
+		.map(([began, ended]) => {
+			const length = Math.min(ended, at) - began, partial = began <= from + CONNECTING || ended >= at;
+			return { length, text: partial ? `at least ${span(length)}` : span(length) };
+		});
+	const count = outages.length, texts = outages.map(o => o.text);
+	if (count === 0) return `No outage since ${since}.`;
+	if (count === 1) return `1 outage since ${since}, lasting ${texts[0]}.`;
+	if (count > LISTED) {
+		const longest = outages.reduce((a, b) => (b.length > a.length ? b : a));
+		return `${count} outages since ${since}. The longest lasted ${longest.text}.`;
 	}
-	const spans = lengths.map(length => span(length));
-	return `${lengths.length} outages since ${since}, lasting ${spans.slice(0, -1).join(", ")} and ${spans.at(-1)}.`;
+	return `${count} outages since ${since}, lasting ${texts.slice(0, -1).join(", ")} and ${texts.at(-1)}.`;
 }
 
 /** second formats a time of day without fractions. @param {number} micros since 1970 */

@@ -1,6 +1,7 @@
 // What leads others to what is seen: a link, a frame for their own page, a class that follows.
 
 import { Card } from "../../panels/card.js";
+import { withLayout } from "../../page/layout.js";
 import { copied } from "../../text/clipboard.js";
 import { escaped, fill, html, icon, setAttr, setText } from "../../text/html.js";
 import { define } from "../../panels/panel.js";
@@ -86,7 +87,7 @@ class ShareCard extends Card {
 
 	#frame() {
 		const own = this.#page.tour?.title;
-		const code = frameFor(this.#url("&embed"), own ? `Raftarium: ${own}` : "Raftarium");
+		const code = frameFor(this.#url(withLayout("") + "&embed"), own ? `Raftarium: ${own}` : "Raftarium");
 		const { site } = document.documentElement.dataset;
 		this.#copy(code, site === undefined
 			? "Copied, but other sites cannot reach this machine. Run “make site”, publish the "
