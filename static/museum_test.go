@@ -20,7 +20,7 @@ func TestTheMuseumIsTranslated(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		texts = append(texts, m.Room, tale.Heading, m.Title, tale.Wrong)
+		texts = append(texts, m.Room, tale.Heading, m.Title, tale.Risk, tale.Rule)
 	}
 	for _, x := range runs {
 		end, err := x.End()

@@ -18,6 +18,8 @@ var tales string
 type Tale struct {
 	Heading string   // a few words
 	Wrong   string   // what the software did wrong, and what followed from it
+	Risk    string   // what can follow from the bug; the run need not show it
+	Rule    string   // the rule that the bug violates, in one sentence
 	Seen    []Report // where it was seen; empty if nobody has reported it in public
 
 	// The rest is about the run, and empty for a bug with a scenario in the library.
@@ -26,6 +28,10 @@ type Tale struct {
 	Watch  string    // what is visible then, and what to watch for
 	Check  string    // the name of the check that finds the broken promise
 	Broken string    // what is visible when it has found it
+
+	// Before and After are conditions in the language of package scenario. They assert what Watch
+	// and Broken say, and tests check them against the state that is shown with each.
+	Before, After []string
 }
 
 // Report is a public report of a bug, or of its correction.
@@ -61,7 +67,7 @@ func TaleOf(m *mutant.Mutant) (t Tale, err error) {
 	if t.Heading == "" {
 		return t, say.Errorf("museum: there is no tale of %s", m.Name)
 	}
-	t.Wrong = m.Title + " " + t.Wrong
+	t.Wrong = m.Title + " " + t.Risk
 	return t, nil
 }
 
@@ -75,7 +81,13 @@ func (t *Tale) add(line string) error {
 	case key == "name":
 		t.Heading = text
 	case key == "then":
-		t.Wrong = text
+		t.Risk = text
+	case key == "rule":
+		t.Rule = text
+	case key == "before":
+		t.Before = append(t.Before, text)
+	case key == "after":
+		t.After = append(t.After, text)
 	case key == "seen":
 		system, url, _ := strings.Cut(text, " https://")
 		if url != "" {

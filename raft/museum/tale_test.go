@@ -16,6 +16,14 @@ func TestEachBugHasATale(t *testing.T) {
 			t.Error(err)
 			continue
 		}
+		if !strings.HasSuffix(tale.Rule, ".") || strings.Contains(tale.Rule, ". ") {
+			t.Errorf("%s: the rule must be one sentence, not %q", m.Name, tale.Rule)
+		}
+		for _, r := range tale.Seen {
+			if r.URL == "" && r.System != "Raftarium" {
+				t.Errorf("%s: there is no link to a report that %s had it", m.Name, r.System)
+			}
+		}
 		if told := tale.Check != ""; told != (m.Scenario == "") || told != (tale.Watch != "") {
 			t.Errorf("%s: either a scenario of the library shows a bug, or its tale says what to "+
 				"watch and what is broken", m.Name)

@@ -13,8 +13,8 @@ func commits() []Mutant { return append(indexes(), majorities()...) }
 func indexes() []Mutant {
 	return []Mutant{
 		{Name: "commit-beyond-proven", Section: "5.3",
-			Title: "A follower committed as far as the leader had, also entries that it had not " +
-				"compared with the leader's.",
+			Title: "A follower committed as far as the leader had, even entries that it had " +
+				"not compared with the leader's.",
 			Source: "copycat 2017, #265; RabbitMQ ra 2025, #508; tikv #1084; etcd #21178; " +
 				"CockroachDB #30260; dragonboat #393",
 			Rule: "FollowerCommit", Catches: []string{"stateMachineSafety"},
@@ -24,7 +24,7 @@ func indexes() []Mutant {
 				}
 			}},
 		{Name: "commit-beyond-end", Section: "5.3",
-			Title: "A follower set its commit position to the leader's, even beyond the end of " +
+			Title: "A follower set its commit index to the leader's, even beyond the end of " +
 				"its own log.",
 			Source: "DLedger S8, D2 (#278), D3 (#316)", Rule: "FollowerCommit",
 			Catches: []string{"broken"},
@@ -55,8 +55,8 @@ func indexes() []Mutant {
 func majorities() []Mutant {
 	return []Mutant{
 		{Name: "union-commits", Section: "6",
-			Title: "While servers were replaced, a majority of the old and new ones together " +
-				"could commit an entry.",
+			Title: "While servers were being replaced, one majority of the old and new servers " +
+				"together could commit an entry.",
 			Source: "CCF 2022, #3837, #3948; async-raft 2021 (6c0ccaf)", Rule: "Reached",
 			Catches: []string{"commitRule"}, stage: changing,
 			change: func(r *raft.Rules) {

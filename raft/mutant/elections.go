@@ -16,7 +16,7 @@ func elections() []Mutant {
 func votes() []Mutant {
 	return []Mutant{
 		{Name: "votes-for-everyone", Section: "5.2",
-			Title:  "A server voted for every candidate that asked, also twice in the same term.",
+			Title:  "A server voted for every candidate that asked, even twice in the same term.",
 			Source: "ClickHouse Keeper 2021, NuRaft #185", Rule: "MayVote",
 			Catches: []string{"votesKept", "electionSafety"},
 			change: func(r *raft.Rules) {
@@ -49,8 +49,7 @@ func votes() []Mutant {
 			Catches: []string{"votesKept"},
 			change:  func(r *raft.Rules) { r.OwnVoteNeedsSave = no }},
 		{Name: "any-vote-counts", Section: "5.2",
-			Title: "A candidate counted every yes, also one that was an answer to another " +
-				"question.",
+			Title:  "A candidate counted every yes, even one that answered a different request.",
 			Source: "eliben/raft 2026, #27; canonical/raft 2021, #196", Rule: "VoteCounts",
 			Catches: []string{"electionQuorum"},
 			change: func(r *raft.Rules) {
@@ -117,7 +116,7 @@ func comparisons() []Mutant {
 func candidates() []Mutant {
 	return []Mutant{
 		{Name: "old-term-again", Section: "5.2", NoPreVote: true,
-			Title: "A server stood for election again in a term in which it had already voted " +
+			Title: "A server started an election again in a term in which it had already voted " +
 				"for itself.",
 			Source: "Kafka KRaft 2020, KAFKA-10527; DLedger S5", Rule: "NextTerm",
 			Catches: []string{"termsGrow"},
@@ -130,8 +129,8 @@ func candidates() []Mutant {
 				}
 			}},
 		{Name: "union-elects", Section: "6",
-			Title: "While servers were replaced, a majority of the old and new ones together " +
-				"could elect a leader.",
+			Title: "While servers were being replaced, one majority of the old and new servers " +
+				"together could elect a leader.",
 			Source: "CCF 2022, #3837, #3948", Rule: "Wins", Catches: []string{"electionQuorum"},
 			stage: changing,
 			change: func(r *raft.Rules) {
@@ -142,7 +141,7 @@ func candidates() []Mutant {
 				}
 			}},
 		{Name: "learner-stands", Section: "thesis 4.2.1",
-			Title:  "A server that has no vote stood for election.",
+			Title:  "A server that has no vote started an election.",
 			Source: "redpanda 2023, #8495", Rule: "Stands", Catches: []string{"votersOnly"},
 			stage:  changing,
 			change: func(r *raft.Rules) { r.Stands = func(bool) bool { return true } }},
@@ -164,7 +163,7 @@ func candidates() []Mutant {
 func terms() []Mutant {
 	return []Mutant{
 		{Name: "old-term-unanswered", Section: "5.1",
-			Title: "A server did not answer a candidate of an older term.",
+			Title: "A server did not answer a candidate from an older term.",
 			Source: "etcd 2017, #8501; CockroachDB #18151; openraft 2026, #1796; " +
 				"canonical/raft 2022, #279",
 			Rule: "AnswersStaleVote", Catches: []string{"leaderElected"}, stage: parted,
@@ -180,13 +179,13 @@ func terms() []Mutant {
 				}
 			}},
 		{Name: "time-out-by-success", Section: "5.2",
-			Title: "A follower that had to refuse the leader's entries did not count them as a " +
+			Title: "A follower that had to reject the leader's entries did not count them as a " +
 				"sign of life.",
 			Source: "redpanda 2026, #30815", Rule: "HeardByRefused",
 			Catches: []string{"termsSettle"}, stage: starving,
 			change: func(r *raft.Rules) { r.HeardByRefused = no }},
 		{Name: "leads-with-stuck-disk", Section: "thesis 6.2",
-			Title:  "A leader whose disk was stuck went on sending heartbeats.",
+			Title:  "A leader whose disk was stuck kept sending heartbeats.",
 			Source: "hashicorp/raft #683; DLedger #287", Rule: "Stuck", Scenario: "stuck-disk-bug",
 			Catches: []string{"requestsAnswered"},
 			change: func(r *raft.Rules) {

@@ -11,8 +11,8 @@ func membership() []Mutant { return append(configurations(), joints()...) }
 func configurations() []Mutant {
 	return []Mutant{
 		{Name: "change-before-own-term", Section: "thesis 4.1",
-			Title: "A new leader changed the members before it had committed an entry of its " +
-				"own.",
+			Title: "A new leader changed the membership before it had committed an entry of " +
+				"its own.",
 			Source: "Raft itself (raft-dev, July 2015); old raft-rs #41; jgroups-raft #38",
 			Rule:   "MayChange", Catches: []string{"configsOverlap"}, stage: changing,
 			change: func(r *raft.Rules) {
@@ -24,14 +24,14 @@ func configurations() []Mutant {
 				}
 			}},
 		{Name: "change-upon-change", Section: "thesis 4.1",
-			Title:  "A leader changed the members while an earlier change was not committed.",
+			Title:  "A leader changed the membership while an earlier change was not committed.",
 			Source: "etcd 2017, #7280", Rule: "MayChange",
 			Catches: []string{"configsOverlap"}, stage: changing,
 			change: func(r *raft.Rules) {
 				r.MayChange = func(_, _ bool) raft.Reason { return raft.WhyNone }
 			}},
 		{Name: "configuration-not-popped", Section: "6",
-			Title: "A server dropped an entry that changed the members, but went on using the " +
+			Title: "A server dropped an entry that changed the membership, but kept using the " +
 				"change.",
 			Source: "canonical/raft 2021, #250, #354; LogCabin's ConfigurationManager is " +
 				"there for it",
@@ -40,7 +40,7 @@ func configurations() []Mutant {
 				r.PopsConfig = func(_, _ raft.Index) bool { return false }
 			}},
 		{Name: "configuration-outlives-snapshot", Section: "6",
-			Title: "A server installed a snapshot, but kept a change of members that had never " +
+			Title: "A server installed a snapshot, but kept a membership change that had never " +
 				"been committed.",
 			Source: "openraft 2026, #1808; dragonboat 2026, matrixone #24966", Rule: "KeepsConfig",
 			Catches: []string{"configInForce"}, stage: snapshotChanging,
@@ -66,15 +66,15 @@ func configurations() []Mutant {
 func joints() []Mutant {
 	return []Mutant{
 		{Name: "joint-left-early", Section: "6",
-			Title: "A leader ended the time in which two majorities are needed before its " +
-				"beginning was committed.",
+			Title: "A leader ended the phase in which two majorities are needed before the " +
+				"entry that began it was committed.",
 			Source: "camunda 2026, #60086", Rule: "LeavesJoint",
 			Catches: []string{"configsOverlap"}, stage: changing,
 			change: func(r *raft.Rules) {
 				r.LeavesJoint = func(_, _, _ bool) bool { return true }
 			}},
 		{Name: "joint-not-left", Section: "6",
-			Title:  "Only the leader that had begun a change of members could end it.",
+			Title:  "Only the leader that had begun a membership change could end it.",
 			Source: "etcd 2020, #12136; raft-rs", Rule: "LeavesJoint",
 			Catches: []string{"jointLeft"}, stage: joining,
 			change: func(r *raft.Rules) {

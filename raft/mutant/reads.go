@@ -18,7 +18,7 @@ func rounds() []Mutant {
 				r.MayRead = func(_, _ raft.Term) bool { return true }
 			}},
 		{Name: "read-proven-by-old-round", Section: "thesis 6.4",
-			Title:  "A leader took answers to an earlier question as proof that it still led.",
+			Title:  "A leader took answers to an earlier heartbeat as proof that it still led.",
 			Source: "etcd 2025, #20418, #21399; antfly #599", Rule: "ReadConfirmed",
 			Catches: []string{"readsProven"}, stage: reading,
 			change: func(r *raft.Rules) {
@@ -32,7 +32,7 @@ func rounds() []Mutant {
 				r.ReadConfirmed = func(_, _ uint64) bool { return true }
 			}},
 		{Name: "read-numbers-repeat", Section: "thesis 6.4",
-			Title:  "After a restart a server used the same numbers for its questions again.",
+			Title:  "After a restart a server reused the numbers of its read requests.",
 			Source: "this core, until the museum found it; etcd 2025, #20418, is of its kind",
 			Rule:   "FirstQuestion", Catches: []string{"readsFresh"}, stage: asking,
 			change: func(r *raft.Rules) { r.FirstQuestion = func(uint32) uint64 { return 0 } }},
@@ -58,15 +58,15 @@ func leases() []Mutant {
 				r.LeaseSpan = func(raft.Time, uint32) raft.Time { return raft.Second }
 			}},
 		{Name: "lease-without-drift", Section: "thesis 6.4.1",
-			Title: "A leader's lease lasted for a whole election time-out, as if all clocks ran " +
-				"equally fast.",
+			Title: "A leader's lease lasted for a whole election timeout, as if all clocks ran " +
+				"at the same speed.",
 			Source: "TiKV 2016, #964; raft-rs 2018, #140", Rule: "LeaseSpan",
 			Catches: []string{"readsProven"}, stage: drifting,
 			change: func(r *raft.Rules) {
 				r.LeaseSpan = func(shortest raft.Time, _ uint32) raft.Time { return shortest }
 			}},
 		{Name: "lease-outlives-transfer", Section: "thesis 6.4.1",
-			Title: "A leader kept its lease after it had told another server to stand for " +
+			Title: "A leader kept its lease after it had told another server to start an " +
 				"election.",
 			Source: "raft-rs 2019, #234; TiKV 2017, #1593; etcd #12704, raft #99",
 			Rule:   "LeaseSurvives", Catches: []string{"transferClean", "readsProven"},

@@ -24,8 +24,8 @@ func cutBehind(prev raft.Index, _ []raft.Entry, last raft.Index,
 func cuts() []Mutant {
 	return []Mutant{
 		{Name: "previous-term-not-compared", Section: "5.3",
-			Title: "A follower added entries without checking that the entry before them was " +
-				"the same.",
+			Title: "A follower appended entries without checking that the entry before them " +
+				"matched the leader's.",
 			Source: "async-raft 2021 (6202138)", Rule: "Matches",
 			Catches: []string{"acksTrue", "logMatching"},
 			change: func(r *raft.Rules) {
@@ -37,7 +37,7 @@ func cuts() []Mutant {
 				}
 			}},
 		{Name: "never-truncates", Section: "5.3",
-			Title:  "A follower kept its own entries where the leader had others.",
+			Title:  "A follower kept its own entries where the leader had different ones.",
 			Source: "qdrant 2023, #1329; openraft 2022, #559", Rule: "CutFrom",
 			Catches: []string{"acksTrue"},
 			change: func(r *raft.Rules) {
@@ -47,13 +47,13 @@ func cuts() []Mutant {
 				}
 			}},
 		{Name: "truncate-always", Section: "5.3",
-			Title: "A follower dropped everything after the place that a message named, also " +
+			Title: "A follower dropped everything after the index that a message named, even " +
 				"entries that it shared with the leader.",
 			Source: "willemt/raft #37; async-raft 2021 (9540c90); CCF 2024, #5991", Rule: "CutFrom",
 			Catches: []string{"committedStays"},
 			change:  func(r *raft.Rules) { r.CutFrom = cutBehind }},
 		{Name: "truncate-by-hint", Section: "5.3",
-			Title: "After a refusal the leader went back too far, and the follower dropped " +
+			Title: "After a rejection the leader went back too far, and the follower dropped " +
 				"everything from there.",
 			Source: "DLedger S1", Rule: "CutFrom, NextAfterRefusal",
 			Catches: []string{"committedStays"},
@@ -62,7 +62,7 @@ func cuts() []Mutant {
 				r.CutFrom = cutBehind
 			}},
 		{Name: "truncate-to-start", Section: "5.3",
-			Title: "A new leader compared logs only up to where its own had ended when it was " +
+			Title: "A new leader compared logs only up to where its own had ended when it " +
 				"started.",
 			Source: "DLedger S2", Rule: "CutFrom, FirstNext", Catches: []string{"committedStays"},
 			change: func(r *raft.Rules) {
@@ -89,8 +89,8 @@ func acknowledgements() []Mutant {
 			Catches: []string{"acksTrue"},
 			change:  func(r *raft.Rules) { r.AckNeedsSave = no }},
 		{Name: "older-write-counts", Section: "5.3",
-			Title: "When the disk finished saving entries that had been dropped meanwhile, the " +
-				"new entries in their place counted as saved.",
+			Title: "When the disk finished saving entries that had since been dropped, the new " +
+				"entries in their place counted as saved.",
 			Source: "redpanda 2021, #3114; etcd 2022, raft #8; RabbitMQ ra 2025, #516",
 			Rule:   "SavedWith", Catches: []string{"acksTrue"}, stage: slowDisks,
 			change: func(r *raft.Rules) {
@@ -125,7 +125,7 @@ func leaders() []Mutant {
 				}
 			}},
 		{Name: "leader-takes-appends", Section: "5.3",
-			Title:  "A leader accepted entries from another leader and went on leading.",
+			Title:  "A leader accepted entries from another leader and kept leading.",
 			Source: "NATS 2023, #4056, of two leaders in one term",
 			Rule:   "HearsFrom, GivesWay, StaleCounts", Catches: []string{"leaderAppendOnly"},
 			stage: overlapping,
@@ -146,15 +146,15 @@ func leaders() []Mutant {
 			}},
 		{Name: "silent-when-full", Section: "5.3",
 			Title: "A leader sent nothing at all to a follower while too many of its messages " +
-				"seemed to be on their way.",
+				"seemed to be in flight.",
 			Source: "etcd, maybeSendAppend; CockroachDB 2023, #103827", Rule: "BeatsWhenFull",
 			Catches: []string{"logsConverge"}, stage: lossy,
 			change: func(r *raft.Rules) {
 				r.BeatsWhenFull = func(full bool) bool { return !full }
 			}},
 		{Name: "proposals-during-transfer", Section: "thesis 3.10",
-			Title: "A leader went on taking writes after it had told another server to stand " +
-				"for election.",
+			Title: "A leader kept accepting writes after it had told another server to start " +
+				"an election.",
 			Source: "hashicorp/raft 2022, #487; redpanda 2021, #2606", Rule: "MayPropose",
 			Catches: []string{"transferClean"},
 			stage:   func(cfg *sim.Config) { cfg.Nemesis.Transfer = 12 },
@@ -162,7 +162,7 @@ func leaders() []Mutant {
 				r.MayPropose = func(bool) raft.Reason { return raft.WhyNone }
 			}},
 		{Name: "no-entry-of-its-own", Section: "8",
-			Title:  "A new leader did not add an entry of its own to the log.",
+			Title:  "A new leader did not append an entry of its own to the log.",
 			Source: "DLedger D19 (#305); rredis #22", Rule: "BeginsTerm",
 			Catches: []string{"logsConverge"},
 			change:  func(r *raft.Rules) { r.BeginsTerm = no }},

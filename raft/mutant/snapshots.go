@@ -9,7 +9,7 @@ import (
 func snapshots() []Mutant {
 	return []Mutant{
 		{Name: "snapshot-with-newest-configuration", Section: "7",
-			Title: "A server saved its newest list of members in a snapshot, also when that " +
+			Title: "A server saved its newest configuration in a snapshot, even when that " +
 				"change came after the snapshot's last entry.",
 			Source: "dragonboat 2025, matrixone #23281; braft 2024, pikiwidb #385",
 			Rule:   "SnapshotConfig", Catches: []string{"snapshotsTrue"}, stage: snapshotChanging,
@@ -19,8 +19,8 @@ func snapshots() []Mutant {
 				}
 			}},
 		{Name: "log-kept-behind-snapshot", Section: "7",
-			Title: "A server installed a snapshot and kept the entries after it, even if they " +
-				"did not fit.",
+			Title: "A server installed a snapshot and kept its own entries, even if they " +
+				"conflicted with it.",
 			Source: "openraft 2022, #559", Rule: "KeepsLog",
 			Catches: []string{"entriesCommit", "votesLawful"},
 			stage: func(cfg *sim.Config) {
@@ -32,13 +32,13 @@ func snapshots() []Mutant {
 				r.KeepsLog = func(held bool, _, _ raft.Term) bool { return held }
 			}},
 		{Name: "sessions-not-in-snapshot", Section: "8",
-			Title: "A snapshot did not contain the numbers of the requests that had already " +
-				"been done.",
+			Title: "A snapshot did not contain the serial numbers of the requests that had " +
+				"already been applied.",
 			Source: "thesis 6.3 warns of it", Rule: "Flaw: ForgetsSessions",
 			Catches: []string{"sameState", "linearizable"}, stage: repeating,
 			flaw: sim.ForgetsSessions},
 		{Name: "entry-not-applied", Section: "7",
-			Title: "A server saved its data and the number of the last applied entry at " +
+			Title: "A server saved its data and the index of the last applied entry at " +
 				"different times.",
 			Source: "etcd 2022, #13766, #13854", Rule: "Flaw: SkipsEntry",
 			Catches: []string{"sameState"}, stage: repeating, flaw: sim.SkipsEntry},

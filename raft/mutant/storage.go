@@ -16,18 +16,18 @@ func storage() []Mutant {
 			stage: crashing, flaw: sim.ResetsLogEarly},
 		{Name: "compacted-early", Section: "7",
 			Title: "A server deleted old entries although the snapshot that replaces them was " +
-				"not safe on the disk.",
+				"not safely on disk.",
 			Source: "etcd 2014, #1795; etcd 2026, #22340; rredis 2020, #43",
 			Rule:   "Flaw: CompactsEarly", Catches: []string{"broken"},
 			stage: crashing, flaw: sim.CompactsEarly},
 		{Name: "any-tail-is-torn", Section: "thesis 3.8",
-			Title: "A server took a damaged end of its log for a write that had not been " +
-				"finished, and cut it off.",
+			Title: "A server mistook a corrupt last record in its log for an unfinished disk " +
+				"write, and discarded it.",
 			Source: "LogCabin and ZooKeeper (FAST 2018)", Rule: "Flaw: AnyTailIsTorn",
 			Catches: []string{"restartsTrue", "damageTold"}, stage: damaging,
 			flaw: sim.AnyTailIsTorn},
 		{Name: "log-ends-at-damage", Section: "thesis 3.8",
-			Title:  "A server read its log up to a damaged place and took that for the end.",
+			Title:  "A server read its log up to a corrupt record and treated that as the end.",
 			Source: "unistore 2021, #567; RocksDB #7271; NATS 2025, #7556",
 			Rule:   "Flaw: EndsAtDamage", Catches: []string{"damageTold", "restartsTrue"},
 			stage: damaging, flaw: sim.EndsAtDamage},
@@ -40,17 +40,17 @@ func storage() []Mutant {
 				r.FirstContact = func(_, _ uint32) bool { return true }
 			}},
 		{Name: "sync-tried-again", Section: "thesis 3.8",
-			Title: "When the disk reported an error, the program tried again, and the second " +
-				"try seemed to succeed.",
+			Title: "When the disk reported an error, the program retried, and the second " +
+				"attempt seemed to succeed.",
 			Source: "PostgreSQL 2018 (fsyncgate); rostam 2026, #94", Rule: "Flaw: RetriesSync",
 			Catches: []string{"restartsTrue"}, stage: failing, flaw: sim.RetriesSync},
-		{Name: "empty-disk-trusted", Section: "5.1", remembers: true,
+		{Name: "empty-disk-trusted", Section: "thesis 3.8", remembers: true,
 			Title: "A server whose disk was replaced by an empty one voted as if it had never " +
 				"run.",
 			Source: "this project's first release", Rule: "Flaw: TrustsEmpty",
 			Catches: []string{"restartsTrue", "damageTold"}, stage: exchanging,
 			flaw: sim.TrustsEmpty},
-		{Name: "older-copy-trusted", Section: "5.1", remembers: true,
+		{Name: "older-copy-trusted", Section: "thesis 3.8", remembers: true,
 			Title:  "A server was started with an older copy of its disk, and nobody noticed.",
 			Source: "this project's first release", Rule: "HasAcked",
 			Catches: []string{"damageTold"}, stage: exchanging,

@@ -9,7 +9,7 @@ import (
 func timeouts() []Mutant {
 	return []Mutant{
 		{Name: "leader-not-heeded", Section: "thesis 4.2.3", remembers: true,
-			Title: "A server took over the new term of a candidate although it had just heard " +
+			Title: "A server adopted the new term of a candidate although it had just heard " +
 				"from its leader.",
 			Source: "LogCabin 2014, #56; hashicorp/raft 2014, #12, and 2022, #524", Rule: "Sticky",
 			Catches: []string{"termsUndisturbed"}, stage: disturbing,
@@ -22,7 +22,7 @@ func timeouts() []Mutant {
 				}
 			}},
 		{Name: "refusal-restarts-time-out", Section: "5.2", remembers: true,
-			Title: "A server restarted its election time-out whenever it was asked for its " +
+			Title: "A server restarted its election timeout whenever it was asked for its " +
 				"vote, even when it refused.",
 			Source: "goraft 2013, #58; raft-rs 2018, #14", Rule: "RefusalRestarts",
 			Catches: []string{"timeoutsLawful"},

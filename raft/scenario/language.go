@@ -16,6 +16,7 @@ func Language() string {
 	row("lesson TEXT", "what it teaches, in a sentence")
 	row("section 5.2", "of the paper or thesis")
 	row("bug NAME", "a rule is broken: one of the list at the end")
+	row("layout rows", "how the page arranges the servers: ring or rows")
 	plain := defaults()
 	for _, s := range settings() {
 		row(s.name+" "+s.write(&plain), s.text)
@@ -26,6 +27,7 @@ func Language() string {
 	row("- TEXT", "a wrong answer; there are 2 to 4 answers")
 	row("+ TEXT", "the right answer")
 	row("= TEXT", "why it is right, in a sentence")
+	row("spotlight S2 e2@3", "directly after a caption or its question: what the page highlights")
 	row("run 50ms", "time passes")
 	row("run until CONDITION [within 5s]", "time passes until it holds; it fails if that takes "+
 		"longer, or 10 s if it does not say")

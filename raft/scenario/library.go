@@ -24,8 +24,8 @@ type Group struct {
 var course = [...]Group{
 	{"Basics", []string{"election", "leader-killed", "entry", "minority", "all-restart"}},
 	{"Elections", []string{"split-vote", "vote-kept", "held-vote", "newer-log"}},
-	{"Replication", []string{"slow-follower", "log-conflict", "figure7", "figure8", "late-answer",
-		"duplicates"}},
+	{"Replication", []string{"slow-follower", "log-conflict", "figure7", "figure8", "figure8-safe",
+		"late-answer", "duplicates"}},
 	{"Reads and clients", []string{"answer-lost", "read", "lease"}},
 	{"Networks", []string{"two-cuts", "even-split", "check-quorum", "returning", "one-way",
 		"star"}},

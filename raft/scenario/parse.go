@@ -89,6 +89,9 @@ func (p *parser) line(text string) error {
 	}
 	l := &line{file: p.file, number: p.number, words: strings.Fields(text),
 		nodes: max(p.nodes, p.s.Config.Nodes)}
+	if l.peek() == "spotlight" {
+		return p.spotlight(l)
+	}
 	if len(p.s.Steps) == 0 {
 		if done, err := p.setting(l, text); done || err != nil {
 			return err
@@ -159,6 +162,8 @@ func (p *parser) setting(l *line, text string) (done bool, err error) {
 		read = func() error { return set(&p.s.Lesson, rest, l) }
 	case "section":
 		read = func() error { return set(&p.s.Section, rest, l) }
+	case "layout":
+		read = func() error { return p.layout(l) }
 	case "bug":
 	default:
 		all := settings()
@@ -257,7 +262,7 @@ func (p *parser) words() []string {
 		words = append(words, v.word())
 	}
 	if len(p.s.Steps) == 0 {
-		words = append(words, "title", "lesson", "section", "bug")
+		words = append(words, "title", "lesson", "section", "bug", "layout")
 		for _, s := range settings() {
 			words = append(words, s.name)
 		}

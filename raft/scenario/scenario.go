@@ -48,6 +48,7 @@ type Scenario struct {
 	Lesson  string // what it teaches, in a sentence
 	Section string // of the paper ("5.2") or thesis ("thesis 9.6"); may be empty
 	Bug     string // the name of the mutant that it shows; empty for Raft as it should be
+	Layout  string // in which the page opens it: "ring" or "rows"; empty for the page's choice
 	Config  sim.Config
 	Steps   []Step
 
@@ -75,6 +76,9 @@ type Step struct {
 	Refused  bool            // what is done must be refused
 	Span     raft.Time       // how long it runs; with a condition, at most
 	Question *Question       // that a caption asks; nil for none
+	// Spotlight is what the page highlights during a caption, as in "S2 e2@3". If it is empty, the
+	// page highlights the servers, entries and terms that the caption names.
+	Spotlight string
 
 	until conditions // run until, expect
 }

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"path/filepath"
+	"regexp"
 	"strings"
 
 	"github.com/raftarium/raftarium/raft/museum"
@@ -21,12 +22,16 @@ type exhibit struct {
 	Heading string   `json:"heading"` // a few words
 	Title   string   `json:"title"`   // what the software did wrong, in a sentence
 	Wrong   string   `json:"wrong"`   // the same, and what followed from it
+	Risk    string   `json:"risk"`    // what can follow from it
+	Rule    string   `json:"rule"`    // the right rule, in a sentence
+	Origin  string   `json:"origin"`  // originReported, originCommon or originOwn
 	Section string   `json:"section"`
 	Seen    []report `json:"seen"`   // which systems had it; empty if no report is public
 	Source  string   `json:"source"` // the same in one line
 	// Scenario of the library that shows it; if there is one all else is empty.
 	Scenario string `json:"scenario,omitempty"`
 	URI      string `json:"uri,omitempty"`
+	Layout   string `json:"layout,omitempty"`
 	Seconds  int    `json:"seconds,omitempty"` // of watching
 	// Steps are where one begins to watch, and the broken promise.
 	Steps []caption `json:"steps,omitempty"`
@@ -42,8 +47,16 @@ type report struct {
 	URL    string `json:"url,omitempty"`
 }
 
-// unreported stands for the systems if no public report of a bug is known.
-const unreported = "A known mistake of implementations"
+// The origins of a bug. The museum claims that a real system had a bug only if it can link to a
+// report.
+const (
+	originReported = "reported" // there is a public report about another system
+	originCommon   = "common"   // no report is known
+	originOwn      = "own"      // it was found in Raftarium
+)
+
+// aboutLogs matches the captions of exhibits that are best seen with the logs in rows.
+var aboutLogs = regexp.MustCompile(`\b([Ee]ntry|[Ee]ntries|logs?|snapshot|x = \d)\b`)
 
 // exhibits plays the museum.
 func exhibits() ([]exhibit, error) {
@@ -62,7 +75,8 @@ func exhibits() ([]exhibit, error) {
 			return nil, err
 		}
 		x := exhibit{Name: m.Name, Room: m.Room, Heading: tale.Heading, Title: m.Title,
-			Wrong: tale.Wrong, Section: m.Section, Scenario: m.Scenario}
+			Wrong: tale.Wrong, Risk: tale.Risk, Rule: tale.Rule, Section: m.Section,
+			Scenario: m.Scenario}
 		x.report(tale.Seen)
 		if run := shown[m.Name]; run != nil {
 			if err := x.play(run); err != nil {
@@ -74,16 +88,23 @@ func exhibits() ([]exhibit, error) {
 	return all, nil
 }
 
-// report says which systems had the bug.
+// report sets where the bug was seen.
 func (x *exhibit) report(seen []museum.Report) {
-	x.Seen, x.Source = []report{}, unreported
+	x.Seen = []report{}
 	var names []string
 	for _, r := range seen {
 		x.Seen = append(x.Seen, report{r.System, r.Issue(), r.URL})
-		names = append(names, strings.TrimSpace(r.System+" "+r.Issue()))
+		if r.URL != "" {
+			names = append(names, strings.TrimSpace(r.System+" "+r.Issue()))
+		}
 	}
-	if len(names) > 0 {
-		x.Source = strings.Join(names, "; ")
+	switch {
+	case len(names) > 0:
+		x.Origin, x.Source = originReported, strings.Join(names, "; ")
+	case len(seen) > 0:
+		x.Origin, x.Source = originOwn, "Found in Raftarium itself"
+	default:
+		x.Origin, x.Source = originCommon, "A common mistake, with no public report"
 	}
 }
 
@@ -103,6 +124,10 @@ func (x *exhibit) play(e *museum.Exhibit) error {
 	x.At, x.Check, x.Text = int64(end.At), end.Check, end.Text
 	x.Steps = []caption{{At: int64(e.Tale.Start), Text: e.Tale.Watch},
 		{At: x.At, Text: e.Tale.Broken}}
+	nameSubjects(x.Steps)
+	if aboutLogs.MatchString(e.Tale.Watch + " " + e.Tale.Broken) {
+		x.Layout = "rows"
+	}
 	x.Seconds, err = watched(x.URI, x.Steps, ofExhibits)
 	return err
 }
@@ -117,5 +142,8 @@ func writeMuseum(dist string) error {
 	if err != nil {
 		return err
 	}
-	return writeChanged(filepath.Join(dist, museumName), append(b, '\n'))
+	if err := writeChanged(filepath.Join(dist, museumName), append(b, '\n')); err != nil {
+		return err
+	}
+	return writeStarters(dist, all)
 }

@@ -90,7 +90,8 @@ func cacheIn(cache string) (string, error) {
 func onDemand(name string) bool {
 	base := path.Base(name)
 	return strings.HasPrefix(base, "kit-") || base == scenariosName ||
-		base == printoutsName || base == museumName || strings.Contains(name, "/features/") ||
+		base == printoutsName || base == museumName || base == startersName ||
+		strings.Contains(name, "/features/") ||
 		strings.Contains(name, "/"+earlierDir+"/")
 }
 

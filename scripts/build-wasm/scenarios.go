@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"path/filepath"
@@ -21,6 +22,7 @@ type lesson struct {
 	Lesson  string    `json:"lesson"`
 	Section string    `json:"section,omitempty"`
 	Bug     string    `json:"bug,omitempty"`
+	Layout  string    `json:"layout,omitempty"`
 	Seconds int       `json:"seconds"` // of watching, without the time to read
 	URI     string    `json:"uri"`
 	Steps   []caption `json:"steps"`
@@ -35,6 +37,10 @@ type caption struct {
 	Question *question `json:"question,omitempty"` // of what comes up to the next one
 	// Skip is from when to when the page passes over what comes, because it is long and all alike.
 	Skip []int64 `json:"skip,omitempty"`
+	// Named lists what the text names, which is highlighted while the reader has not pressed Play.
+	Named string `json:"named,omitempty"`
+	// Spotlight replaces Named, and stays highlighted during the whole step.
+	Spotlight string `json:"spotlight,omitempty"`
 }
 
 // question is what people are asked at a caption.
@@ -75,17 +81,20 @@ func lessonOf(s *scenario.Scenario) (lesson, error) {
 		return lesson{}, err
 	}
 	l := lesson{Name: s.Name, Title: s.Title, Lesson: s.Lesson, Section: s.Section, Bug: s.Bug,
-		URI: uri}
+		Layout: s.Layout, URI: uri}
 	for _, v := range r.Verdicts {
 		if v.Step.Kind == scenario.Caption {
 			l.add(int64(v.At-scenario.Turn), v.Step.Text)
 			l.told = int64(v.At)
+			step := &l.Steps[len(l.Steps)-1]
+			step.Spotlight = cmp.Or(v.Step.Spotlight, step.Spotlight)
 			if q := v.Step.Question; q != nil {
-				l.Steps[len(l.Steps)-1].Question = &question{q.Text, q.Answers, q.Right, q.Why}
+				step.Question = &question{q.Text, q.Answers, q.Right, q.Why}
 			}
 		}
 	}
 	l.add(int64(r.At), s.Lesson) // what the last caption tells happens before
+	nameSubjects(l.Steps)
 	l.Seconds, err = watched(uri, l.Steps, ofLessons)
 	return l, err
 }

@@ -10,6 +10,7 @@ import (
 	"html/template"
 	"os"
 	"path/filepath"
+	"regexp"
 	"runtime"
 	"slices"
 	"strings"
@@ -191,16 +192,27 @@ func pictureOf(name, address string) string {
 	return strings.TrimSuffix(address, "/") + "/" + showDir + "/" + name + ".png"
 }
 
-// withPreview puts into the site's index.html what chat programs read of it.
+// withPreview sets the tags that chat programs read in the site's index.html. It replaces the
+// picture that index.html names, which has no absolute address, and adds the tags that it lacks.
 func withPreview(index, address string) string {
 	picture := pictureOf(front.Name, address)
 	if address == "" {
 		picture = showDir + "/" + picture
 	}
+	index = imageTag.ReplaceAllString(index, "")
 	const end = "</head>"
-	return strings.Replace(index, end, fmt.Sprintf(`<meta property="og:title" content="%s">
-<meta property="og:description" content="%s">
-<meta property="og:image" content="%s">
-<meta name="twitter:card" content="summary_large_image">
-`, front.Title, front.Description, html.EscapeString(picture))+end, 1)
+	for _, tag := range [...]struct{ key, content string }{
+		{`property="og:title"`, front.Title},
+		{`property="og:description"`, front.Description},
+		{`property="og:image"`, picture},
+		{`name="twitter:card"`, "summary_large_image"},
+	} {
+		if !strings.Contains(index, tag.key) {
+			meta := "<meta " + tag.key + ` content="` + html.EscapeString(tag.content) + `">`
+			index = strings.Replace(index, end, meta+"\n"+end, 1)
+		}
+	}
+	return index
 }
+
+var imageTag = regexp.MustCompile(`<meta (property="og|name="twitter):image[^>]*>\n?`)

@@ -3,6 +3,7 @@ package main
 import (
 	"bytes"
 	"image/png"
+	"os"
 	"strings"
 	"testing"
 )
@@ -41,6 +42,23 @@ func TestASiteHasAPageAndAPictureForEachScenarioAndBug(t *testing.T) {
 		c, err := png.DecodeConfig(bytes.NewReader(body))
 		if err != nil || c.Width != 1200 || c.Height != 630 {
 			t.Errorf("%s.png has %d x %d pixels: %v", name, c.Width, c.Height, err)
+		}
+	}
+}
+
+func TestTheFrontPageOfASiteHasOneAbsolutePicture(t *testing.T) {
+	index, err := os.ReadFile("../../static/index.html")
+	if err != nil {
+		t.Fatal(err)
+	}
+	const relative = `<head><meta property="og:image" content="dist/x.png"></head>`
+	for _, page := range []string{string(index), relative, "<head></head>"} {
+		got := withPreview(page, "https://example.org/raft")
+		for _, once := range []string{`"og:title"`, `"og:description"`, `"twitter:card"`, `:image"`,
+			`"og:image" content="https://example.org/raft/show/raftarium.png"`} {
+			if n := strings.Count(got, once); n != 1 {
+				t.Errorf("%.60q... has %s %d times, want once", page, once, n)
+			}
 		}
 	}
 }

@@ -31,17 +31,8 @@ var (
 // watched plays the steps of a link as the page does, at the speed that goes by what happens. It
 // returns how many seconds people watch, and marks what the page passes over.
 func watched(uri string, steps []caption, keep kept) (seconds int, err error) {
-	run, err := branch.OpenIn(uri, mutant.Break)
+	p, err := openAtFirstStep(uri, steps)
 	if err != nil {
-		return 0, err
-	}
-	p := player.New(run, player.NewDesk(0))
-	p.Hold()
-	p.Tick(0)
-	if err := p.SeekTime(raft.Time(steps[0].At)); err != nil {
-		return 0, err
-	}
-	if _, err := arrive(p); err != nil {
 		return 0, err
 	}
 	total := raft.Time(0)
@@ -61,6 +52,27 @@ func watched(uri string, steps []caption, keep kept) (seconds int, err error) {
 		total += raft.Time(len(seen)) * frame
 	}
 	return int((total + raft.Second - 1) / raft.Second), nil
+}
+
+// openAtFirstStep opens a link as the page opens a lesson, and holds at its first caption.
+func openAtFirstStep(uri string, steps []caption) (*player.Player, error) {
+	run, err := branch.OpenIn(uri, mutant.Break)
+	if err != nil {
+		return nil, err
+	}
+	times := make([]raft.Time, len(steps))
+	for i := range steps {
+		times[i] = raft.Time(steps[i].At)
+	}
+	p := player.New(run, player.NewDesk(0))
+	p.SetCaptions(times)
+	p.Hold()
+	p.Tick(0)
+	if err := p.SeekTime(times[0]); err != nil {
+		return nil, err
+	}
+	_, err = arrive(p)
+	return p, err
 }
 
 // arrive lets a player go on until it holds, and returns where it stood in each frame.

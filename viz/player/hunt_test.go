@@ -102,7 +102,7 @@ func TestRunUntil(t *testing.T) {
 				ev, why)
 		}
 	}
-	if _, why := runs(t, p, Until{What: "commit", Value: 2}); why != "this is already so" {
+	if _, why := runs(t, p, Until{What: "commit", Value: 2}); why != "nothing would change" {
 		t.Errorf("an index that is committed: %q", why)
 	}
 	if _, why := runs(t, p, Until{What: "rain"}); !strings.Contains(why, "not known what") {

@@ -13,8 +13,8 @@ var (
 	errNotReady     = errors.New("nothing is open yet")
 	errNothingNewer = errors.New("there is nothing newer yet")
 	errNothingOlder = errors.New("the history begins here")
-	errNoUntil      = errors.New("it is not known what to run until")
-	errAlready      = errors.New("this is already so")
+	errNoUntil      = errors.New("the condition to run until is unknown")
+	errAlready      = errors.New("nothing would change")
 	errOwnPace      = errors.New("a live cluster runs at its own speed: choose a fixed one instead")
 )
 

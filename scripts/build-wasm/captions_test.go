@@ -1,0 +1,206 @@
+package main
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/museum"
+	"github.com/raftarium/raftarium/raft/scenario"
+	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/viz/player"
+	"github.com/raftarium/raftarium/viz/scene"
+)
+
+// shownEvents seeks to a time as the page does, and returns the events that make up the picture.
+func shownEvents(t *testing.T, p *player.Player, at int64) []trace.Event {
+	t.Helper()
+	if err := p.SeekTime(raft.Time(at)); err != nil {
+		t.Fatal(err)
+	}
+	p.Tick(0)
+	if _, err := arrive(p); err != nil {
+		t.Fatal(err)
+	}
+	events := make([]trace.Event, p.Ordinal())
+	for k := range events {
+		var ok bool
+		if events[k], ok = p.Event(uint64(k)); !ok {
+			t.Fatalf("event %d is no longer kept", k)
+		}
+	}
+	return events
+}
+
+// verifyStep checks claims against what the page shows together with the caption steps[i].
+func verifyStep(t *testing.T, name string, p *player.Player, steps []caption, i int,
+	claims []string) {
+	t.Helper()
+	if len(claims) == 0 {
+		t.Errorf("%s, step %d: nothing asserts what the caption says", name, i+1)
+	}
+	for _, spotlight := range []string{steps[i].Named, steps[i].Spotlight} {
+		if _, err := scene.ParseSpotlight(spotlight); err != nil {
+			t.Errorf("%s, step %d: %v", name, i+1, err)
+		}
+	}
+	since := raft.Time(-1)
+	if i > 0 {
+		since = raft.Time(steps[i-1].At)
+	}
+	events := shownEvents(t, p, steps[i].At)
+	for _, claim := range claims {
+		if err := scenario.Verify(claim, p.Header(), events, since); err != nil {
+			t.Errorf("%s, step %d (%.40s...): %v", name, i+1, steps[i].Text, err)
+		}
+	}
+}
+
+// claimsByStep returns the conditions for each step of the page: those next to its captions, with
+// no command and no passing time in between. The end of the scenario counts as a caption.
+func claimsByStep(r *scenario.Result, steps []caption) [][]string {
+	claims := make([][]string, len(steps))
+	var pending []string
+	step := -1 // whose caption came last; -1 once something has happened since
+	now := raft.Time(0)
+	for _, v := range r.Verdicts {
+		switch kind := v.Step.Kind; {
+		case kind == scenario.Caption:
+			step = slices.IndexFunc(steps, func(c caption) bool { return c.At >= int64(v.At) }) - 1
+			if step < 0 {
+				step = len(steps) - 1
+			}
+		case kind == scenario.Do || v.At > now:
+			pending, step = nil, -1
+		}
+		now = v.At
+		if c := v.Step.Conditions(); c != "" {
+			pending = append(pending, c)
+		}
+		if step >= 0 {
+			claims[step], pending = append(claims[step], pending...), nil
+		}
+	}
+	claims[len(steps)-1] = append(claims[len(steps)-1], pending...)
+	return claims
+}
+
+// The page plays a link and not the scenario, and merges captions. So what a scenario expects at
+// a caption is checked again, at the time that scenarios.json gives the page.
+func TestLessonCaptionsDescribeWhatIsShown(t *testing.T) {
+	ls, err := lessons()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, l := range ls {
+		s, err := scenario.Named(l.Name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		r, err := s.Run()
+		if err != nil {
+			t.Fatal(err)
+		}
+		p, err := openAtFirstStep(l.URI, l.Steps)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for i, claims := range claimsByStep(r, l.Steps) {
+			verifyStep(t, l.Name, p, l.Steps, i, claims)
+		}
+	}
+}
+
+func TestExhibitCaptionsDescribeWhatIsShown(t *testing.T) {
+	all, err := museum.All()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, e := range all {
+		var x exhibit
+		if err := x.play(&e); err != nil {
+			t.Fatal(err)
+		}
+		p, err := openAtFirstStep(x.URI, x.Steps)
+		if err != nil {
+			t.Fatal(err)
+		}
+		verifyStep(t, e.Bug.Name, p, x.Steps, 0, e.Tale.Before)
+		verifyStep(t, e.Bug.Name, p, x.Steps, 1, e.Tale.After)
+	}
+}
+
+// Every step lasts at least two seconds: played alone as in the card and in presenter mode, played
+// without a stop as in an embed, and in a film.
+func TestEveryStepLastsTwoSeconds(t *testing.T) {
+	ls, err := lessons()
+	if err != nil {
+		t.Fatal(err)
+	}
+	xs, err := exhibits()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, x := range xs {
+		if x.URI != "" {
+			ls = append(ls, lesson{Name: x.Name, URI: x.URI, Steps: x.Steps})
+		}
+	}
+	for _, l := range ls {
+		for manner, frames := range framesOf(t, &l) {
+			for i, next := range l.Steps[1:] {
+				from, _ := slices.BinarySearch(frames, raft.Time(l.Steps[i].At))
+				to, _ := slices.BinarySearch(frames, raft.Time(next.At))
+				if wall := raft.Time(to-from) * frame; wall < 2*raft.Second {
+					t.Errorf("%s, %s: step %d lasts %d ms", l.Name, manner, i+1,
+						wall/raft.Millisecond)
+				}
+			}
+		}
+	}
+}
+
+// framesOf returns the time that each frame shows, for each manner of watching a lesson.
+func framesOf(t *testing.T, l *lesson) map[string][]raft.Time {
+	t.Helper()
+	p, err := openAtFirstStep(l.URI, l.Steps)
+	if err != nil {
+		t.Fatal(err)
+	}
+	frames := map[string][]raft.Time{}
+	play := func(manner string, to int64) {
+		if err := p.PlayTo(raft.Time(to)); err != nil {
+			t.Fatal(err)
+		}
+		seen, err := arrive(p)
+		if err != nil {
+			t.Fatal(err)
+		}
+		frames[manner] = append(frames[manner], seen...)
+	}
+	first, last := l.Steps[0].At, l.Steps[len(l.Steps)-1].At
+	for _, s := range l.Steps[1:] {
+		play("step by step", s.At)
+	}
+	play("rewind", first)
+	delete(frames, "rewind")
+	play("without a stop", last)
+	frames["film"] = nil
+	for _, m := range p.Retrace(raft.Time(first), raft.Time(last), frame, 1<<20) {
+		frames["film"] = append(frames["film"], m.At)
+	}
+	return frames
+}
+
+func TestSpotlightOfACaption(t *testing.T) {
+	for caption, want := range map[string]string{
+		"Three servers have just started.":                   "",
+		"S2 has entry 3 of term 2. Then S2 asks S10.":        "S2 S10 e3 t2",
+		"Entries 3 to 5 are lost in terms 2 and 4.":          "e3 e4 e5 t2 t4",
+		"S4 to S6 restart with entries 1 and 3, and x = 12.": "S4 S5 S6 e1 e3",
+	} {
+		if got := spotlightOf(caption); got != want {
+			t.Errorf("spotlightOf(%q) = %q, want %q", caption, got, want)
+		}
+	}
+}

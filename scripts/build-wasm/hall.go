@@ -1,0 +1,84 @@
+package main
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"path/filepath"
+	"slices"
+
+	"github.com/raftarium/raftarium/raft/scenario"
+	"github.com/raftarium/raftarium/viz/scene"
+	"github.com/raftarium/raftarium/viz/still"
+)
+
+// startersName is the file with the pictures for "Start here" in the museum's hall.
+const startersName = "starters.json"
+
+// starter is an exhibit that the hall recommends, with an SVG of its end for each theme.
+type starter struct {
+	Name  string `json:"name"`
+	Light string `json:"light"`
+	Dark  string `json:"dark"`
+}
+
+// starterNames lists exhibits that need little knowledge of Raft and whose end is plain to see.
+var starterNames = [...]string{"votes-for-everyone", "never-truncates", "empty-disk-trusted",
+	"commit-old-term-by-counting"}
+
+// starters draws the last step of each exhibit in starterNames.
+func starters(all []exhibit) ([]starter, error) {
+	var drawn []starter
+	for _, name := range starterNames {
+		i := slices.IndexFunc(all, func(x exhibit) bool { return x.Name == name })
+		if i < 0 {
+			return nil, fmt.Errorf("the museum has no exhibit %s to start with", name)
+		}
+		s, err := drawStarter(&all[i])
+		if err != nil {
+			return nil, fmt.Errorf("drawing the exhibit %s: %w", name, err)
+		}
+		drawn = append(drawn, s)
+	}
+	return drawn, nil
+}
+
+func drawStarter(x *exhibit) (starter, error) {
+	l := lesson{URI: x.URI, Steps: x.Steps, Layout: x.Layout}
+	if x.Scenario != "" {
+		s, err := scenario.Named(x.Scenario)
+		if err != nil {
+			return starter{}, err
+		}
+		if l, err = lessonOf(s); err != nil {
+			return starter{}, err
+		}
+	}
+	p, err := openAtFirstStep(l.URI, l.Steps[len(l.Steps)-1:])
+	if err != nil {
+		return starter{}, err
+	}
+	view := still.View{Width: 380, Height: 280, Bodies: p.Bodies(), Layout: scene.LayoutRing,
+		Hidden: scene.HideValues | scene.HideLogs}
+	if l.Layout == "rows" {
+		view.Layout, view.Hidden = scene.LayoutRows, scene.HideValues
+	}
+	light := still.Paper(p.State(), view)
+	view.Dark = true
+	return starter{Name: x.Name, Light: light, Dark: still.Paper(p.State(), view)}, nil
+}
+
+// writeStarters writes the file startersName.
+func writeStarters(dist string, all []exhibit) error {
+	drawn, err := starters(all)
+	if err != nil {
+		return err
+	}
+	var b bytes.Buffer
+	to := json.NewEncoder(&b)
+	to.SetEscapeHTML(false) // escaping would double the size of the pictures
+	if err := to.Encode(drawn); err != nil {
+		return err
+	}
+	return writeChanged(filepath.Join(dist, startersName), b.Bytes())
+}

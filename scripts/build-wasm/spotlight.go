@@ -1,0 +1,50 @@
+package main
+
+import (
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+var (
+	serverName = regexp.MustCompile(`\bS(\d+)(?: to S(\d+))?\b`)
+	entryName  = regexp.MustCompile(`\b[Ee]ntr(?:y|ies) (\d+)(?: (to|and) (\d+))?\b`)
+	termName   = regexp.MustCompile(`\b[Tt]erms? (\d+)(?: (to|and) (\d+))?\b`)
+)
+
+// spotlightOf returns the servers, entries and terms that an English caption names, in the syntax
+// of the stage's spotlight: "S1 S2 e3 t2".
+func spotlightOf(caption string) string {
+	var names []string
+	add := func(prefix, first, last string, isRange bool) {
+		from, _ := strconv.Atoi(first) // the patterns match digits only
+		to, err := strconv.Atoi(last)
+		if err != nil {
+			to = from
+		}
+		for n := from; n <= to; n++ {
+			name := prefix + strconv.Itoa(n)
+			if (isRange || n == from || n == to) && !slices.Contains(names, name) {
+				names = append(names, name)
+			}
+		}
+	}
+	for _, m := range serverName.FindAllStringSubmatch(caption, -1) {
+		add("S", m[1], m[2], true)
+	}
+	for _, m := range entryName.FindAllStringSubmatch(caption, -1) {
+		add("e", m[1], m[3], m[2] == "to")
+	}
+	for _, m := range termName.FindAllStringSubmatch(caption, -1) {
+		add("t", m[1], m[3], m[2] == "to")
+	}
+	return strings.Join(names, " ")
+}
+
+// nameSubjects sets Named for each caption.
+func nameSubjects(steps []caption) {
+	for i := range steps {
+		steps[i].Named = spotlightOf(steps[i].Text)
+	}
+}
