@@ -37,7 +37,7 @@ func TestAScenarioAsksWhatWillCome(t *testing.T) {
 		})
 	}
 	answer(0)
-	if told := b.asked(".verdict"); !strings.HasPrefix(told, "✗ Not right: the answer is “Nobody”. A majority") {
+	if told := b.asked(".verdict"); !strings.HasPrefix(told, "✗ Not quite: the answer is “Nobody”. A majority") {
 		t.Errorf("a wrong answer is told %q", told)
 	}
 	if !eval[bool](b, `document.activeElement.matches("tour-card .next")`) {

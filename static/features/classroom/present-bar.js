@@ -3,7 +3,7 @@
 import { fill, html, setAttr, setText } from "../../text/html.js";
 import { define, Panel } from "../../panels/panel.js";
 import { section } from "../../text/format.js";
-import { ASTRAY, stepAt, strayed } from "../../panels/help/tour-progress.js";
+import { ASTRAY, stepAt, strayed, whyIsSilent } from "../../panels/help/tour-progress.js";
 import { why } from "../../panels/events/why-line.js";
 
 // What clickers send, and what hands find in the dark.
@@ -45,7 +45,7 @@ class PresentBar extends Panel {
 	enter(page) {
 		this.#page = page;
 		page.keys = Object.fromEntries(Object.entries(KEYS).map(([k, type]) => [k, { type }]));
-		Object.assign(page.keys, { escape: LEAVE, f: LEAVE });
+		Object.assign(page.keys, { escape: LEAVE, f: LEAVE, r: { type: "bar", act: "replay" } });
 		for (const [of, letter] of [..."abcde"].entries()) { // f leaves
 			page.keys[letter] = { type: "bar", act: "mark", of };
 		}
@@ -74,6 +74,9 @@ class PresentBar extends Panel {
 		if (document.fullscreenElement) document.exitFullscreen().catch(() => {});
 		this.intent("bared");
 	}
+
+	/** replay plays the last step again. */
+	replay() { document.querySelector("tour-card").replay(); }
 
 	/** mark shows which answer the class has chosen, by its place. */
 	mark(of) {
@@ -113,10 +116,11 @@ class PresentBar extends Panel {
 		setAttr(meter, "max", steps?.length ?? 1);
 		setAttr(meter, "value", step + 1);
 		const told = steps && !astray ? answered(steps, step, view.time) : "";
-		const reason = question || told
+		const reason = question || told || whyIsSilent(view, page.tour)
 			? { title: "", text: `${told} ${question ? steps[step].text : ""}`.trim(), section: "" } : why(view);
 		const last = steps && step === steps.length - 1 && !astray;
-		setText(this.find("small"), last ? "This is the end · Esc: leave" : "Space: next step · Esc: leave");
+		setText(this.find("small"), last ? "This is the end · R: replay · Esc: leave"
+			: steps ? "Space: next step · R: replay · Esc: leave" : "Space: next step · Esc: leave");
 		const mark = reason.title.endsWith("?") ? " " : ": ";
 		setText(this.find(".why b"), reason.title);
 		setText(this.find(".why span"), (reason.title && reason.text ? mark : "") + reason.text);

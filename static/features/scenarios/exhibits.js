@@ -15,21 +15,27 @@ export function exhibitNamed(all, name, library = []) {
 	const bug = right ? name.slice(0, -RIGHT.length) : name;
 	const place = all.findIndex(x => x.name === bug);
 	if (place < 0) return undefined;
-	const { title, section, source, seen, scenario, uri, at, text } = all[place];
-	const next = all[place + 1]?.name ?? "";
+	const { room, title, risk, rule, section, origin, source, seen, scenario, layout, uri, at, text } = all[place];
+	const neighbours = all.filter(x => x.room === room);
+	const shared = { name, museum: true, group: room, number: neighbours.indexOf(all[place]) + 1, of: neighbours.length,
+		next: all[place + 1]?.name ?? "" };
+	const about = { risk, rule, origin, source, seen };
 	if (scenario) {
 		const tour = !right && library.find(t => t.name === scenario);
-		return tour ? { ...tour, name, museum: true, source, seen, next } : undefined;
+		return tour ? { ...tour, ...shared, ...about, section } : undefined;
 	}
-	// Those of the first version have neither a heading nor steps.
+	// Those of the first version have neither a heading nor steps, and no rule.
 	const { heading = title, wrong = title, steps = [{ at: 0, text: "" }, { at, text }] } = all[place];
 	const [first, last] = steps;
-	const base = { name, title: heading, lesson: wrong, section, museum: true, next };
+	const base = { ...shared, title: heading, lesson: wrong, section, layout };
 	if (!right) {
-		return { ...base, bug, source, seen, uri, twin: name + RIGHT,
-			steps: [{ ...first, text: `${wrong} ${first.text}`.trim() }, last] };
+		return { ...base, ...about, bug, uri, twin: name + RIGHT,
+			steps: [{ ...first, text: `${title} ${first.text}`.trim() }, last] };
 	}
+	// The captions state the rule, because they are all that an embed or a film shows.
+	const stating = (/** @type {string} */ caption) => `${caption} ${rule ?? ""}`.trim();
 	return { ...base, uri: uri.replace(`&bug=${bug}`, "") + "&varied=1", twin: bug, steps: [
-		{ ...first, text: "This is the same run with the right rule: the same faults at the same moments." },
-		{ at: last.at, text: "At this moment the bug broke a promise. With the right rule no promise is broken." }] };
+		{ at: first.at, skip: first.skip,
+			text: stating("This is the same run, with the same faults, but with the right rule.") },
+		{ at: last.at, text: stating("At this moment the bug broke a promise. The right rule prevents that.") }] };
 }

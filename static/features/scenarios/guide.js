@@ -11,7 +11,7 @@ import { editionOf, engineOf, scenarioQuery, sharedQuery, variedUri } from "../.
 import { carryOut } from "../../page/page-intents.js";
 import { missing, tourNamed, tours } from "./library.js";
 
-const OTHERWISE = "The link comes from another version, which plays this scenario differently. "
+const OTHERWISE = "The link comes from another version, which plays this lesson differently. "
 	+ "You may not see what the sender saw.";
 
 /** offer shows the library in the header, once there is time for it. */
@@ -61,6 +61,8 @@ export async function take(name, at = 0, edition = "", search = location.search)
 		toast.say(why);
 		return false;
 	}
+	page.tour = { ...tour }; // a new object makes the card set up the player that was just opened
+	board.refresh();
 	notice.hidden = true;
 	carryOut({ type: "tool", tool: "point" }); // what was in the hand is of another run
 	addressTo(scenarioQuery(tour));
@@ -83,7 +85,7 @@ export function next() {
 	if (page.tour) return; // it is on its way
 	page.tour = here();
 	if (page.tour) return board.refresh();
-	toast.say("The next step of a scenario. Choose one at the top, next to “In this page”.");
+	toast.say("No lesson is open. Choose one from the menu at the top.");
 }
 
 /** leave puts the captions away; the page still knows whose run it is. */

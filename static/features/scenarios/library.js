@@ -17,19 +17,26 @@ function read(name, make) {
 	return asked.get(name);
 }
 
-/** tours reads the library: [{name, group, title, lesson, section, seconds, uri, steps: [{at, text,
- * question, skip}], twin, next}]. A question is {text, answers, right, why}, or nothing; skip is from when
- * to when nothing new happens, or nothing. twin names the scenario that shows the same with the other
- * rule, the right one or that of a historical bug; next the one behind it. */
+/** tours reads the library: [{name, group, number, of, title, lesson, section, layout, seconds, uri, steps:
+ * [{at, text, question, skip, named, spotlight}], twin, next, nextGroup}]. A lesson is the number-th of
+ * `of` in its group. A question is {text, answers, right, why}, or nothing; skip is from when
+ * to when nothing new happens, or nothing. twin names the lesson that shows the same with the other
+ * rule, the right one or that of a historical bug; next names the one after it. */
 export const tours = () => read("scenarios", all => all.map((tour, i) => {
 	const other = tour.bug ? tour.name.replace(/-bug$/, "") : tour.name + "-bug";
-	return { ...tour, twin: all.find(t => t.name === other)?.name ?? "", next: all[i + 1]?.name ?? "" };
+	const group = all.filter(t => t.group === tour.group);
+	return { ...tour, number: group.indexOf(tour) + 1, of: group.length,
+		twin: all.find(t => t.name === other && t !== tour)?.name ?? "",
+		next: all[i + 1]?.name ?? "", nextGroup: all[i + 1]?.group ?? "" };
 }));
 
-/** museum reads all historical bugs: [{name, room, heading, title, wrong, section, source, seen: [{system,
- * issue, url}], scenario, uri, seconds, steps, at, check, text}]; those with a scenario of the library have
- * no run of their own. */
+/** museum reads all historical bugs: [{name, room, heading, title, wrong, risk, rule, section, origin, source,
+ * seen: [{system, issue, url}], scenario, layout, uri, seconds, steps, at, check, text}]; those with a
+ * lesson of the library have no run of their own. */
 export const museum = () => read("museum", all => all);
+
+/** starters reads the exhibits that the hall recommends, with their pictures: [{name, light, dark}]. */
+export const starters = () => read("starters", all => all);
 
 /** printouts reads what the scenarios have on paper: {NAME: [{at, picture, logs}]}. */
 export const printouts = () => read("printouts", all => all);
@@ -41,12 +48,12 @@ export const tourNamed = async name =>
 /** missing says that there is no scenario of a name, and which may have been meant. */
 export async function missing(name) {
 	const all = await tours().catch(() => null);
-	if (!all) return { title: "The scenarios could not be fetched.",
-		text: "Is there a network? Reload the page to try again." };
+	if (!all) return { title: "The lessons could not be loaded.",
+		text: "Check your connection, and reload the page." };
 	const near = all.map(t => [distance(name, t.name), t.name]).sort(([a], [b]) => a - b)
 		.slice(0, 4).map(([, n]) => n);
-	return { title: `There is no scenario “${name.slice(0, 60)}”.`,
-		text: `Did you mean ${near.slice(0, -1).join(", ")} or ${near.at(-1)}? The list at the top, next to “In this page”, shows all ${all.length}.` };
+	return { title: `There is no lesson “${name.slice(0, 60)}”.`,
+		text: `Did you mean ${near.slice(0, -1).join(", ")} or ${near.at(-1)}? The menu at the top lists all ${all.length}.` };
 }
 
 // distance counts what must be changed to make one name of another; a name that begins as another

@@ -1,33 +1,54 @@
-// The museum of bugs as a page of its own (?museum): what went wrong in real systems. Each card leads to
-// the run that shows the bug.
+// The museum of bugs as a page of its own (?museum). Each card leads to the run that shows the bug.
 
 import { mannered } from "../../addresses/uri.js";
-import { fill, html } from "../../text/html.js";
+import { fill, html, spoken } from "../../text/html.js";
 import { section } from "../../text/format.js";
-import { museum } from "./library.js";
+import { museum, starters } from "./library.js";
+
+/** @typedef {Record<string, string>} Bug an exhibit of museum.json */
+/** @typedef {{name: string, light: string, dark: string}} Starter */
 
 /** @param {string} query */
 const to = query => mannered(query, location.search);
 
 /** lay replaces the page by the museum. */
 export async function lay() {
-	/** @type {Record<string, string>[]} */
-	const all = await museum();
+	/** @type {[Bug[], Starter[]]} */
+	const [all, first] = await Promise.all([museum(), starters()]);
+	/** @param {string} origin */
+	const count = origin => all.filter(bug => bug.origin === origin).length;
 	const main = document.createElement("main");
 	main.className = "museum-hall";
 	fill(main, html`<header><a href="${to("?")}"><b>Raftarium</b></a><h1>The museum of bugs</h1>
-		<p>Real systems had these ${all.length} bugs. Choose one to see a short run in which it breaks a
-			promise of Raft, and then the same run without the bug.</p>
+		<p><span>Here are ${all.length} ways to get Raft wrong.</span>
+			<span>${count("reported")} come from public reports about real systems, ${count("common")} are
+				common mistakes without such a report, and ${count("own")} were found in Raftarium itself.</span>
+			<span>Each exhibit rebuilds one bug in Raftarium, shows a short run in which it breaks a promise
+				of Raft, and states the right rule.</span></p>
 		<p><a class="button filled" href="${to("?dare")}">Make a cluster lose a write</a></p>
 		<input class="field" type="search" placeholder="Search, for example etcd" aria-label="Search the bugs">
 		</header>
-		${[...new Set(all.map(({ room }) => room))].map(room => html`<section><h3>${room}</h3>
-			<ul>${all.filter(b => b.room === room).map(card)}</ul></section>`)}`);
+		<section class="start"><h2>Start here</h2>
+			<ul>${first.flatMap(s => all.filter(b => b.name === s.name)).map(b => card(b, true))}</ul></section>
+		${[...new Set(all.map(({ room }) => room))].map(room => html`<section><h2>${room}</h2>
+			<ul>${all.filter(b => b.room === room).map(b => card(b, false))}</ul></section>`)}`);
+	main.querySelectorAll("figure").forEach((figure, i) => draw(figure, first[i]));
 	main.querySelector("input")?.addEventListener("input", e =>
 		sift(main, /** @type {HTMLInputElement} */ (e.target).value));
 	document.title = "The museum of bugs \u2013 Raftarium";
 	document.body.replaceChildren(main);
 	document.documentElement.dataset.ready = "";
+}
+
+/** draw inserts the pictures for both themes; CSS shows one. They are parsed as XML, never as markup.
+ * @param {HTMLElement} figure @param {Starter} starter */
+function draw(figure, starter) {
+	for (const theme of /** @type {const} */ (["light", "dark"])) {
+		const svg = new DOMParser().parseFromString(starter[theme], "image/svg+xml").documentElement;
+		svg.classList.add(theme);
+		figure.append(document.importNode(svg, true));
+	}
+	/** @type {(root: Element) => void} */ (spoken.markup)(figure);
 }
 
 /** sift shows only the cards that have all words. @param {HTMLElement} main @param {string} words */
@@ -39,11 +60,14 @@ function sift(main, words) {
 			const text = li.textContent?.toLowerCase() ?? "";
 			li.hidden = !all.every(word => text.includes(word));
 		}
-		section.hidden = cards.every(li => li.hidden);
+		const repeats = section.matches(".start") && words.trim() !== ""; // the rooms have these cards too
+		section.hidden = repeats || cards.every(li => li.hidden);
 	}
 }
 
-/** @param {Record<string, string>} bug */
-const card = ({ name, heading, title, section: where, source }) => html`<li>
-	<a href="${to(`?museum=${name}`)}"><b>${heading}</b><span>${title}</span>
-		<small>${section(where)} · <i translate="no">${source}</i></small></a></li>`;
+/** @param {Bug} bug @param {boolean} pictured */
+const card = ({ name, heading, title, rule, section: where, source, origin }, pictured) => html`<li>
+	<a href="${to(`?museum=${name}`)}">${pictured && html`<figure aria-hidden="true"></figure>`}
+		<b>${heading}</b><span>${title}</span>
+		<span class="rule"><b>The rule:</b> <span>${rule}</span></span>
+		<small>${section(where)} · <i translate="${origin === "reported" ? "no" : "yes"}">${source}</i></small></a></li>`;

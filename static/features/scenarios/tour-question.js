@@ -43,7 +43,7 @@ class TourQuestion extends Panel {
 		const { answers, right, why } = question;
 		const hit = this.#given.answer === right;
 		setAttr(verdict, "data-right", hit);
-		setText(verdict, `${hit ? "✓ You were right." : `✗ Not right: the answer is “${answers[right]}”.`} ${why}`);
+		setText(verdict, `${hit ? "✓ You were right." : `✗ Not quite: the answer is “${answers[right]}”.`} ${why}`);
 	}
 
 	#ask(question) {

@@ -37,7 +37,7 @@ function sheet(main, { name, title, lesson, section: where, bug, steps }) {
 				<label><input type="checkbox" name="blank"> without the answers</label></p></header>
 		<ol>${steps.map(step)}</ol>
 		<footer><p>${signs(bug, steps.flatMap(s => s.logs?.rows ?? []))}</p>
-			<p>See it move, and change it: <a href="${back}">${back}</a></p></footer>`);
+			<p>Watch it and experiment: <a href="${back}">${back}</a></p></footer>`);
 	main.querySelector("button").addEventListener("click", () => print());
 	const blank = main.querySelector("[name=blank]");
 	const hide = () => main.toggleAttribute("data-blank", blank.checked);
@@ -55,10 +55,10 @@ function sheet(main, { name, title, lesson, section: where, bug, steps }) {
 // signs tells those that the sheet has.
 const signs = (bug, rows) => ["Each picture shows the result of its step. The server with the "
 	+ "crown is the leader.",
-	bug && "A red ring says that a promise of Raft is broken there.",
-	rows.length > 0 && "In the logs a box is an entry, with its term; the server knows those with a "
-		+ "solid edge to be committed.",
-	rows.some(r => r.terms.includes(0)) && "A dot is an entry that a snapshot stands for.",
+	bug && "A red ring marks a server that has broken a promise of Raft.",
+	rows.length > 0 && "In the logs, each box is an entry with its term. A solid border means "
+		+ "that the server knows the entry is committed.",
+	rows.some(r => r.terms.includes(0)) && "A dot is an entry that has been compacted into a snapshot.",
 ].filter(Boolean).join(" ");
 
 const source = where => where && (where.startsWith("thesis") ? "Ongaro’s " : "The Raft paper, ")
@@ -98,7 +98,7 @@ function cell({ terms, commit }, i) {
 // Who names no scenario, or none that there is, may choose one.
 function choice(main, name, all) {
 	fill(main, html`<header><p class="brand">Raftarium</p>
-			<h1>${name ? `There is no scenario “${name.slice(0, 60)}”` : "Scenarios for paper"}</h1>
+			<h1>${name ? `There is no lesson “${name.slice(0, 60)}”` : "Lessons to print"}</h1>
 			<p class="lesson">Each of these has a sheet with a picture of every step.</p></header>
 		<ul>${all.map(t => html`<li><a href="?print&scenario=${t.name}">${t.title}</a>
 			<span>${t.lesson}</span></li>`)}</ul>`);

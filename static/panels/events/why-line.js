@@ -3,11 +3,11 @@
 import { element, fill, html, pool, setAttr, setText } from "../../text/html.js";
 import { define, Panel } from "../panel.js";
 import { section, source, upper } from "../../text/format.js";
-import { asks as waitsFor, ASKS_FIRST } from "../help/tour-progress.js";
+import { asks as waitsFor, ASKS_FIRST, whyIsSilent } from "../help/tour-progress.js";
 
 /** ASKS are the questions that features/why/why-card.js answers, as they stand on buttons. */
-export const ASKS = { leader: "No leader?", commit: "Not committed?", read: "Read waits?",
-	words: "What is a term?" };
+export const ASKS = { leader: "Why no leader?", commit: "Why not committed?",
+	read: "Why is the read waiting?", words: "What is a term?" };
 
 class WhyLine extends Panel {
 	build() {
@@ -23,9 +23,12 @@ class WhyLine extends Panel {
 	}
 
 	render(view, page) {
-		const asks = open(view, page);
+		const silent = whyIsSilent(view, page.tour);
+		setAttr(this, "data-silent", silent);
+		const asks = silent ? [] : open(view, page);
 		for (const b of this.querySelectorAll(".asks button")) b.hidden = !asks.includes(b.value);
-		const { title, text, section: place, before = [] } = waitsFor(page.tour, view.time) ? waits : why(view);
+		const { title, text, section: place, before = [] } = silent ? hint
+			: waitsFor(page.tour, view.time) ? waits : why(view);
 		if (this.find("b").textContent !== title) setAttr(this, "data-whole", false);
 		setText(this.find("b"), title);
 		const told = title.endsWith("?") || /^[a-z]/.test(text); // what a server does, and no reason
@@ -73,6 +76,8 @@ const where = place => (place.startsWith("thesis") ? upper(section(place)) : "Ra
 
 // What the scenario asks is not to be answered here.
 const waits = { title: "What do you think?", text: ASKS_FIRST, section: "" };
+
+const hint = { title: "", text: "For an explanation, press WHY, or select a server or an event.", section: "" };
 
 const nothing = { title: "Nothing to explain yet", section: "",
 	text: "“raftarium run” starts a cluster on this machine; “In this page” simulates one." };

@@ -1,10 +1,12 @@
 // A scenario, caption by caption: what one sees, and a step on.
 
-import { fill, html, setAttr, setText } from "../../text/html.js";
+import { fill, html, icon, setAttr, setText } from "../../text/html.js";
 import { complete } from "../progress.js";
 import { define, Panel } from "../panel.js";
 import { section, source } from "../../text/format.js";
 import { ASTRAY, stepAt, strayed } from "./tour-progress.js";
+import { endsGroup, notesOf, placeOf } from "./tour-notes.js";
+import { TourStage } from "./tour-stage.js";
 
 class TourCard extends Panel {
 	#tour = null;
@@ -14,22 +16,27 @@ class TourCard extends Panel {
 	#astray = false; // what is shown is a branch, and none of this
 	#asks = false;   // the panel of its questions is wished for
 	#then = null;    // a part of the step in which nothing happens is left out
+	#noted = "";     // the lesson and the step for which the notes were made
+	#stage = new TourStage((type, detail) => this.intent(type, detail));
 
 	build() {
 		fill(this, html`<section aria-labelledby="tour-title">
-			<header><h2 id="tour-title"></h2>
+			<header><hgroup><div class="place"></div><h2 id="tour-title"></h2></hgroup>
 				<button type="button" class="button twin"></button><a class="section" target="_blank"
 					rel="noopener"></a><a class="paper" target="_blank" rel="noopener"
-					title="The whole scenario with a picture of each step, for paper">Print</a>
+					title="The whole lesson with a picture of each step, ready to print">Print</a>
 				<button type="button" class="because present" title="Full screen, in large type (F)">Present</button>
-				<button type="button" class="close" aria-label="Leave this scenario" title="Leave"
+				<button type="button" class="close" aria-label="Leave this lesson" title="Leave"
 					>×</button></header>
 			<footer><button type="button" class="button back">Back</button>
+				<button type="button" class="button replay" aria-label="Replay" title="Play the last step again"
+					>${icon("restart")}<span>Replay</span></button>
 				<meter min="0"></meter><output></output>
 				<button type="button" class="button filled next">Next</button></footer>
-			<div class="told"><p aria-live="polite"></p><small translate="no"></small></div>
+			<div class="told"><p aria-live="polite"></p><div class="notes" aria-live="polite"></div></div>
 			</section>`); // the buttons stay where they are, however long the captions are
 		this.listen("click", ".back", () => this.back());
+		this.listen("click", ".replay", () => this.replay());
 		this.listen("click", ".next", () => this.next());
 		this.listen("click", ".twin", b => this.intent("tour", { name: b.dataset.name }));
 		this.listen("click", ".present", () => this.intent("present"));
@@ -38,7 +45,12 @@ class TourCard extends Panel {
 
 	render(view, page) {
 		const here = page.tour?.uri === view.source.uri.split("#")[0];
+		const before = this.#tour;
 		this.#tour = here ? page.tour : null;
+		this.#stage.update(this.#tour, view);
+		if (!here && this.contains(document.activeElement)) {
+			document.querySelector("#stage").focus({ preventScroll: true });
+		}
 		this.hidden = !here;
 		if (!here) return;
 		const { title, steps, section: where, museum } = page.tour;
@@ -55,22 +67,31 @@ class TourCard extends Panel {
 		setText(link, section(where));
 		setAttr(link, "href", where ? source(where) : null);
 		this.#twin(page.tour);
-		this.#systems(page.tour);
+		this.#notes(page.tour, !this.#astray && step === steps.length - 1);
 		this.#keepRoom(steps);
 		this.#say(steps, step);
+		if (before?.name !== page.tour.name) this.#takeFocus();
 		if (this.#asks || !steps.some(s => s.question)) return;
 		this.#asks = true;
 		this.intent("questions");
 	}
 
-	// Which systems had the bug, with the reports of it.
-	#systems({ name, source: line = "", seen = [] }) {
-		const small = this.find("small");
-		if (small.dataset.of === name) return;
-		small.dataset.of = name;
-		fill(small, seen.some(s => s.url) ? html`${seen.map(({ system, issue = "", url }) => (url
-			? html`<a href="${url}" target="_blank" rel="noopener">${system} ${issue} ↗</a> ` : html`${system} `))}`
-			: html`${line}`);
+	#notes(tour, last) {
+		const key = `${tour.name} ${last}`;
+		if (key === this.#noted) return;
+		this.#noted = key;
+		fill(this.find(".place"), html`${placeOf(tour) || ""}`);
+		fill(this.find(".notes"), notesOf(tour, last));
+	}
+
+	// The control that opened a lesson may be gone, and the card of the lesson before may have lost the
+	// focus while this one loaded. A page that the visitor has not touched yet is left alone.
+	#takeFocus() {
+		const active = document.activeElement;
+		const lost = active === document.body || active.id === "stage" || active.getClientRects().length === 0;
+		if (lost && navigator.userActivation?.hasBeenActive !== false) {
+			this.find(".next").focus({ preventScroll: true });
+		}
 	}
 
 	#leaveOut() {
@@ -106,27 +127,27 @@ class TourCard extends Panel {
 		setText(this.find("output"), `step ${step + 1} of ${steps.length}`);
 		setAttr(this.find("meter"), "max", steps.length);
 		setAttr(this.find("meter"), "value", step + 1);
-		for (const part of ["meter", "output", ".back"]) this.find(part).hidden = astray;
+		for (const part of ["meter", "output", ".back", ".replay"]) this.find(part).hidden = astray;
 		const first = step === 0 && this.#at <= steps[0].at;
 		this.#close(this.find(".back"), first, next);
+		this.#close(this.find(".replay"), first && !this.#playing && this.#tour.played !== 0, next);
 		const asks = waits && Boolean(steps[step].question);
 		next.classList.toggle("filled", !asks); // an answer is the next thing to do
 		const last = step === steps.length - 1 && !astray;
-		if (last) complete(this.#tour.name);
+		setAttr(this, "data-last", last);
+		if (last && !this.#tour.museum) complete(this.#tour.name);
 		const after = last && this.#tour.next;
-		this.#close(next, last && !after, this.find(".back"));
-		setText(next, astray ? "Back to the scenario"
-			: after ? this.#tour.museum ? "Next bug" : "Next scenario"
-			: last ? "Next" : this.#playing ? "Skip"
+		setText(next, astray ? "Back to the lesson"
+			: after ? this.#tour.museum ? "Next bug" : endsGroup(this.#tour) ? "Next group" : "Next lesson"
+			: last ? "Done" : this.#playing ? "Skip"
 			: asks ? "Skip question" : "Play");
 	}
 
-	// Who has come to an end by the keyboard stands at the way back.
+	// #close disables a button, and moves the focus to another one if it had it.
 	#close(button, closed, other) {
 		const focused = closed && document.activeElement === button;
 		setAttr(button, "disabled", closed);
 		if (!focused) return;
-		other.disabled = false;
 		other.focus({ preventScroll: true });
 	}
 
@@ -150,18 +171,32 @@ class TourCard extends Panel {
 		if (step === steps.length - 1) {
 			// Before a class the next scenario would tell how it ends.
 			const alone = "bare" in document.documentElement.dataset;
-			return next && !alone && this.intent("tour", { name: next });
+			return !alone && this.intent("tour", { name: next }); // no name leaves the last lesson
 		}
+		if (!this.#playing) return this.#play(step, this.#at);
 		this.#tour.played = step;
 		this.#then = null;
-		const time = steps[step + 1].at, [pause, on] = steps[step].skip ?? [];
-		if (!this.#playing && pause > this.#at) {
-			this.#then = { pause, on, time };
-			return this.intent("playTo", { time: pause });
-		}
-		if (!this.#playing) return this.intent("playTo", { time });
 		this.intent("hold");
-		this.intent("seek", { time });
+		this.intent("seek", { time: steps[step + 1].at });
+	}
+
+	/** replay plays the step that is under way, or the one that has just ended, from its start. */
+	replay() {
+		if (!this.#tour || this.#astray) return;
+		const { steps } = this.#tour;
+		const current = stepAt(steps, this.#at);
+		const begun = this.#at > steps[current].at && current < steps.length - 1;
+		const step = begun ? current : Math.max(0, current - 1);
+		this.intent("seek", { time: steps[step].at });
+		this.#play(step, steps[step].at);
+	}
+
+	#play(step, from) {
+		const { steps } = this.#tour;
+		const time = steps[step + 1].at, [pause, on] = steps[step].skip ?? [];
+		this.#tour.played = step;
+		this.#then = pause > from ? { pause, on, time } : null;
+		this.intent("playTo", { time: this.#then?.pause ?? time });
 	}
 
 	/** back goes to the beginning of this step, or of the one before. */

@@ -20,9 +20,14 @@ export const asks = (tour, { at, playing }) => {
 export const ASKS_FIRST = "Guess before you see it.";
 
 /** ASTRAY is told then. */
-export const ASTRAY = "You changed something, so this is a branch of your own. The scenario's "
-	+ "later steps do not happen here. The scenario itself is unchanged.";
+export const ASTRAY = "You changed something, so this is a branch of your own. The lesson's "
+	+ "later steps do not happen here. The lesson itself is unchanged.";
 
 /** strayed says that what is shown is a branch, and none of the scenario. */
 export const strayed = ({ branches, time }, { left }) => branches.length > 1 && !branches[0].on
 	|| time.at > left;
+
+/** whyIsSilent reports whether explanations are left out so that they do not compete with a lesson's
+ * captions. Selecting a server, an event or a message asks for one. */
+export const whyIsSilent = (view, tour) => Boolean(tour) && !strayed(view, tour)
+	&& view.events.chosen < 0 && !view.message && !view.nodes.some(n => n.selected);
