@@ -46,7 +46,7 @@ func TestAHeartbeatHasItsOwnReason(t *testing.T) {
 	told := 0
 	for i := range a.game.state().Flights {
 		f := &a.game.state().Flights[i]
-		want := map[trace.Class]string{trace.ClassHeartbeat: "A leader sends these all the time",
+		want := map[trace.Class]string{trace.ClassHeartbeat: "The leader sends these regularly",
 			trace.ClassAppendReply: "The leader counts the answers"}[trace.ClassOf(&f.Message)]
 		if why := a.game.causeOf(f); want != "" && !strings.HasPrefix(why.Text, want) {
 			t.Errorf("why %v was sent: %s %s", f.Msg, why.Title, why.Text)

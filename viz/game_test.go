@@ -325,6 +325,24 @@ func TestWriteReachesTheLog(t *testing.T) {
 	p.until("the entry", func() bool { return strings.Contains(string(p.raw), `"c":"q42"`) })
 }
 
+func TestLayoutAndSpotlightOutliveTheSource(t *testing.T) {
+	p := running(t)
+	p.must(input.Intent{Type: input.Layout, Text: "rows"})
+	p.must(input.Intent{Type: input.Spotlight, Text: "tap:S1"})
+	p.must(input.Intent{Type: input.Filter, Text: "terms"})
+	for _, bad := range []string{input.Layout, input.Spotlight} {
+		if why, _ := p.game.show(input.Intent{Type: bad, Text: "grid"}); why == "" {
+			t.Errorf("%s accepts grid", bad)
+		}
+	}
+	p.must(input.Intent{Type: input.Open, Text: "sim:?nodes=3&seed=2"})
+	p.until("three servers", func() bool { return len(p.at("nodes").([]any)) == 3 })
+	if svg := p.game.preview(0, 0, 0); p.at("layout") != "rows" ||
+		!strings.Contains(svg, "tap here") || strings.Contains(svg, "term ") {
+		t.Errorf("the layout is %v, and the picture %s", p.at("layout"), svg)
+	}
+}
+
 // A held page draws no frame, and a hidden tab's minute does not count.
 func TestStillPageAsksForNoFrame(t *testing.T) {
 	p := running(t)

@@ -1,18 +1,21 @@
 package trace
 
 import (
+	"bytes"
 	"maps"
+	"slices"
 
 	"github.com/raftarium/raftarium/raft"
 )
 
 // Bodies is what is known of the entries themselves: a table that only grows, shared by all
 // moments of a run, as an entry of one index and term has one body for ever. When two differ (a
-// broken rule) the first stays.
+// broken rule) Get returns the first, and Rivals the others.
 type Bodies struct {
-	table map[bodyKey]raft.Entry
-	order []bodyKey
-	bytes int
+	table  map[bodyKey]raft.Entry
+	rivals map[bodyKey][]raft.Entry
+	order  []bodyKey
+	bytes  int
 }
 
 type bodyKey struct {
@@ -26,7 +29,8 @@ const BodiesLimit = 8 << 20
 // Put keeps an entry.
 func (b *Bodies) Put(e raft.Entry) {
 	k := bodyKey{e.Index, e.Term}
-	if _, known := b.table[k]; known {
+	if first, known := b.table[k]; known {
+		b.putRival(k, first, e)
 		return
 	}
 	if b.table == nil {
@@ -38,9 +42,32 @@ func (b *Bodies) Put(e raft.Entry) {
 	for b.bytes > BodiesLimit && len(b.order) > 1 {
 		b.bytes -= len(b.table[b.order[0]].Data) + 64
 		delete(b.table, b.order[0])
+		delete(b.rivals, b.order[0])
 		b.order = b.order[1:]
 	}
 }
+
+// Limits of the rivals that are kept: in all, for one index and term, and the size of one.
+const maxRivalKeys, maxRivals, maxRivalBytes = 256, 4, 1024
+
+// putRival keeps an entry if it differs from those with the same index and term. An empty command
+// is no rival: its body may only have been left out.
+func (b *Bodies) putRival(k bodyKey, first, e raft.Entry) {
+	same := func(o raft.Entry) bool { return o.Kind == e.Kind && bytes.Equal(o.Data, e.Data) }
+	if same(first) || e.Kind == raft.EntryCommand && len(e.Data) == 0 ||
+		len(e.Data) > maxRivalBytes || len(b.rivals) >= maxRivalKeys ||
+		len(b.rivals[k]) >= maxRivals || slices.ContainsFunc(b.rivals[k], same) {
+		return
+	}
+	if b.rivals == nil {
+		b.rivals = map[bodyKey][]raft.Entry{}
+	}
+	b.rivals[k] = append(slices.Clip(b.rivals[k]), e) // a copy of the table may share the slice
+}
+
+// Rivals returns the entries with an index and a term that differ from the one that Get returns.
+// There are none unless a term had two leaders, or a leader lost a part of its log.
+func (b *Bodies) Rivals(i raft.Index, t raft.Term) []raft.Entry { return b.rivals[bodyKey{i, t}] }
 
 // Get finds an entry; false if its body is not known.
 func (b *Bodies) Get(i raft.Index, t raft.Term) (raft.Entry, bool) {
@@ -61,10 +88,13 @@ func (b *Bodies) Newest(limit int) []raft.Entry {
 
 // Without gives a copy that lacks some entries.
 func (b *Bodies) Without(entries []raft.Entry) Bodies {
-	c := Bodies{table: maps.Clone(b.table), bytes: b.bytes}
+	c := Bodies{table: maps.Clone(b.table), rivals: maps.Clone(b.rivals), bytes: b.bytes}
 	for _, e := range entries {
 		k := bodyKey{e.Index, e.Term}
 		if known, ok := c.table[k]; ok {
+			if len(c.rivals[k]) > 0 && !bytes.Equal(known.Data, e.Data) {
+				continue // it is a rival that goes; keeping it does no harm
+			}
 			c.bytes -= len(known.Data) + 64
 			delete(c.table, k)
 		}

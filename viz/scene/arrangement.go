@@ -12,7 +12,7 @@ type Layout uint8
 
 // The layouts. Servers that do not fit into the chosen layout are arranged in a grid.
 const (
-	LayoutAuto Layout = iota // rows on a narrow stage, such as an upright phone; else the ring
+	LayoutAuto Layout = iota // the ring, or rows if it has no room for logs, as on a phone
 	LayoutRing               // servers on a ring, each with its newest entries
 	LayoutRows               // one server per row, with entries aligned by index
 )
@@ -73,13 +73,36 @@ func contentsOf(s *trace.State, v *View) contents {
 // narrowStage is the width, in CSS pixels, below which a ring has no room for logs beside it.
 const narrowStage = 480
 
+// choose arranges the servers in the layout that the view asks for, or in the next one that fits.
+func (p *Picture) choose() {
+	l, n := &p.lay, len(p.Places)
+	l.strips, l.slots, l.asideWidth, l.grid, l.rows = noStrips, 0, 0, false, false
+	switch {
+	case n == 0:
+	case l.wantsRows() && p.inRows():
+	case n <= ringMost && p.onRing():
+		if l.shows.layout == LayoutAuto && l.mini && n <= 5 && l.rowsAreLegible() {
+			p.inRows() // the ring has no room for text in its cells
+		}
+	default:
+		l.grid = true
+		p.inGrid()
+		p.stripsUnderGrid()
+	}
+}
+
+// rowsAreLegible reports whether rows would be high enough for text in their cells.
+func (l *layout) rowsAreLegible() bool {
+	_, _, _, h := l.room()
+	return h >= rowHeader+rowFooter+30*float32(len(l.ids))
+}
+
 // wantsRows reports whether the servers should be arranged in rows, provided that they fit.
 func (l *layout) wantsRows() bool {
 	if l.shows.layout != LayoutAuto {
 		return l.shows.layout == LayoutRows
 	}
-	_, _, _, h := l.room()
-	return l.w/l.k < narrowStage && l.h >= 0.6*l.w && h >= 48+30*float32(len(l.ids))
+	return l.w/l.k < narrowStage && l.h >= 0.6*l.w && l.rowsAreLegible()
 }
 
 // strip is the area in which a server's log is drawn, in device pixels.

@@ -22,7 +22,7 @@ func (b *pen) drawCaptions() {
 
 func (b *pen) drawCaption(i int) {
 	l, n, pl := &b.p.lay, b.p.node(b.s, i), &b.p.Places[i]
-	if l.rows && pl.R < 13*b.k {
+	if l.rows && pl.R < 13*b.k && pl.strip.x-pl.X-pl.R > 28*b.k {
 		b.label(pl.strip.x-4*b.k, pl.Y, theme.TextSmall, ToRight, b.t.Ink, b.p.words.name(n.ID))
 	}
 	nameless := n.Known && (!n.Alive || n.Paused) && !b.namedInside(pl)

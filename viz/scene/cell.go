@@ -114,29 +114,37 @@ func (b *pen) shrink(text string, size float32, r rect) (string, float32) {
 	return b.p.words.pair(text, "", "…"), theme.TextSmall
 }
 
-// cellKey identifies the body of an entry.
+// cellKey identifies the body of an entry. Entries with the same index and term can differ when a
+// rule is broken, so it includes the address of the data.
 type cellKey struct {
 	index raft.Index
 	term  raft.Term
+	data  *byte
 }
 
 // cellText returns what an entry does, or its index if its body is not known.
 func (b *pen) cellText(c cell) string {
-	key := cellKey{c.index, c.term}
-	if text, ok := b.p.cellTexts[key]; ok {
-		return text
-	}
-	e, ok := body(b.v.Bodies, c.index, c.term)
+	e, ok := b.p.replay.rivals.body(b.v.Bodies, c.holder, c.index, c.term)
 	if !ok {
 		return b.p.words.number(indexOf, uint64(c.index))
 	}
-	if b.p.cellTexts == nil || len(b.p.cellTexts) >= tooMany {
-		b.p.cellTexts = map[cellKey]string{}
+	key := cellKey{index: c.index, term: c.term}
+	if len(e.Data) > 0 {
+		key.data = &e.Data[0]
 	}
-	text := describe(&e, c.holder.Machine)
-	b.p.cellTexts[key] = text
+	text, ok := b.p.cellTexts[key]
+	if !ok {
+		if b.p.cellTexts == nil || len(b.p.cellTexts) >= maxCellTexts {
+			b.p.cellTexts = map[cellKey]string{}
+		}
+		text = describe(&e, c.holder.Machine)
+		b.p.cellTexts[key] = text
+	}
 	return text
 }
+
+// maxCellTexts bounds the cache, whose keys keep bodies from being collected.
+const maxCellTexts = 512
 
 // body returns an entry if its contents are known. Servers leave large and secret commands out of
 // their events.

@@ -2,7 +2,11 @@ package scene
 
 import (
 	"fmt"
+	"math"
 	"strings"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/trace"
 )
 
 // Overlaps lists words that stand on other words, on a node, or beyond the stage.
@@ -50,6 +54,28 @@ func Overlaps(p *Picture) (found []string) {
 		}
 	}
 	return found
+}
+
+// LogArea returns the centre and half the size of a server's log.
+func LogArea(p *Picture, id raft.NodeID) (x, y, hw, hh float32) {
+	r := p.Places[p.lay.find(id)].strip.bounds(p.lay.slots)
+	return r.x, r.y, r.hw, r.hh
+}
+
+// SlotAt returns the centre of the column that shows an index in a server's log.
+func SlotAt(p *Picture, id raft.NodeID, i raft.Index) (x, y float32) {
+	b := pen{p: p, k: p.Scale}
+	r := b.slot(p.lay.find(id), i)
+	return r.x, r.y
+}
+
+// ValuesOf returns the values that a server would show and the number of its keys.
+func ValuesOf(p *Picture, n *trace.NodeState, b *trace.Bodies) (texts []string, keys int, ok bool) {
+	p.replay.budget = math.MaxInt
+	if v := p.replay.valuesOf(n, b); v != nil {
+		return v.texts, v.keys, true
+	}
+	return nil, 0, false
 }
 
 // onCard reports whether a text is written on a filled box of the same target.

@@ -114,13 +114,7 @@ func (p *Picture) arrange(s *trace.State, v *View) bool {
 			p.Places = append(p.Places, Place{ID: n.ID})
 		}
 	}
-	l.strips, l.slots, l.asideWidth, l.grid = noStrips, 0, 0, false
-	l.rows = len(l.ids) > 0 && l.wantsRows() && p.inRows()
-	if len(l.ids) > 0 && !l.rows && (len(l.ids) > ringMost || !p.onRing()) {
-		l.grid = true
-		p.inGrid()
-		p.stripsUnderGrid()
-	}
+	p.choose()
 	for i := range p.Places {
 		if l.outer[i] {
 			p.Places[i].R *= theme.OuterSize
@@ -162,7 +156,7 @@ func (p *Picture) ring(plan stripPlan) bool {
 	n := len(l.ids)
 	x, y, w, h := l.room()
 	m := l.margins(w, h)
-	d := p.ringDiameter(w, h)
+	d := plan.d
 	l.start = -math.Pi / 2
 	if n == 2 {
 		l.start = -math.Pi
@@ -182,7 +176,11 @@ func (p *Picture) ring(plan stripPlan) bool {
 		if many {
 			l.rx, l.ry = min(l.rx, 1.6*l.ry), min(l.ry, 1.4*l.rx)
 		} else {
-			l.rx, l.ry = min(l.rx, 1.32*l.ry, 4.4*d), min(l.ry, 1.2*l.rx, 4.4*d)
+			widest := 1.32 * l.ry
+			if plan.where == stripsBeside { // a low ring is flatter, to keep the logs apart
+				widest = max(widest, min(2.1*l.ry, 3*d))
+			}
+			l.rx, l.ry = min(l.rx, widest, 4.4*d), min(l.ry, 1.2*l.rx, 4.4*d)
 		}
 		l.cx = x + w/2 - l.rx*(hiX+loX)/2
 		free := h - m.top - m.bottom - d - l.ry*(hiY-loY)

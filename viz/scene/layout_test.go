@@ -49,7 +49,7 @@ func TestNodeSizes(t *testing.T) {
 	for _, c := range cases {
 		var p scene.Picture
 		v := view(c.w, c.h, 1)
-		v.Layout = scene.LayoutRing
+		v.Layout, v.Hidden = scene.LayoutRing, scene.HideLogs
 		scene.Build(&p, example.Calm(5), v)
 		if d := 2 * p.Places[0].R; d < c.least || d > c.most {
 			t.Errorf("on %v by %v a node is %.0f wide, want %v to %v", c.w, c.h, d, c.least, c.most)
@@ -165,7 +165,8 @@ func captionIsClear(t *testing.T, where string, p *scene.Picture, s *scene.Shape
 func TestAnythingGoes(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	var p scene.Picture
-	for range 400 {
+	var bodies trace.Bodies
+	for range 800 {
 		s := example.Crowd(1+r.IntN(30), r.IntN(40))
 		for range r.IntN(60) {
 			l := trace.LinkState{From: raft.NodeID(r.IntN(34)), To: raft.NodeID(r.IntN(34))}
@@ -178,6 +179,11 @@ func TestAnythingGoes(t *testing.T) {
 			n.Term, n.Deadline = raft.Term(r.Uint64()), raft.Time(r.Int64())
 			n.DeadlineFrom, n.Commit = raft.Time(-r.Int64()), raft.Index(r.Uint64())
 			n.Pre, n.Paused, n.Silent = r.IntN(2) == 0, r.IntN(5) == 0, r.IntN(5) == 0
+			index := func() raft.Index { return raft.Index(r.Uint64() >> r.IntN(65)) }
+			n.Applied, n.SavedLast.Index, n.Log.Base.Index = index(), index(), index()
+			for range r.IntN(3) {
+				n.Log.Runs = append(n.Log.Runs, trace.Run{From: index(), To: index(), Term: 1})
+			}
 		}
 		for i := range s.Flights {
 			f := &s.Flights[i]
@@ -189,6 +195,10 @@ func TestAnythingGoes(t *testing.T) {
 			}
 		}
 		v := view(r.Float32()*900, r.Float32()*900, r.Float32()*3)
+		v.Layout, v.Hidden = scene.Layout(r.IntN(3)), scene.Hidden(r.Uint32()&r.Uint32())
+		v.Bodies, v.Wall = &bodies, raft.Time(r.IntN(1e6))
+		v.Spotlight, _ = scene.ParseSpotlight([]string{"", "count:e2 v tap:S3",
+			"set:S1 set:S2,S5,S40 t1 e99"}[r.IntN(3)])
 		scene.Build(&p, s, v)
 		for i := range p.Shapes {
 			q := &p.Shapes[i]

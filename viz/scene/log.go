@@ -74,6 +74,13 @@ func (b *pen) drawLog(place int, n *trace.NodeState) {
 		left.x, left.hw = (left.x+right.x)/2, left.hw+(right.x-left.x)/2
 		b.drawCompacted(left, n)
 	}
+	if c == 0 && w.first > 1 && last > 0 && !b.p.lay.rows { // the edges of earlier entries
+		r := b.cellRect(place, 0)
+		for _, back := range [...]float32{3 * b.k, 6 * b.k} {
+			x, hh := r.x-r.hw-back, r.hh-back
+			b.stroke(x, r.y-hh, x, r.y+hh, 1.2*b.k, b.t.Ink3.Alpha(1-log.slide))
+		}
+	}
 	for ; c < w.n; c++ {
 		first, r := len(b.p.Shapes), b.cellRect(place, c)
 		switch from, to := w.column(c); {

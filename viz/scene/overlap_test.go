@@ -61,7 +61,7 @@ func wordsStandFree(t *testing.T, s *scenario.Scenario) (frames int) {
 	var st trace.State
 	var bodies trace.Bodies
 	var evs []trace.Event
-	pictures, found := make([]scene.Picture, len(stages)), map[string]bool{}
+	pictures, found := make([][3]scene.Picture, len(stages)), map[string]bool{}
 	for at := raft.Time(0); !p.Over() && at < 20*raft.Second; at += 40 * raft.Millisecond {
 		for reached := at - 1; reached < at; {
 			if evs, reached, err = p.Next(at, make([]trace.Event, 0, 256)); err != nil {
@@ -77,10 +77,14 @@ func wordsStandFree(t *testing.T, s *scenario.Scenario) (frames int) {
 		for k, size := range stages {
 			v := view(size[0], size[1], 1)
 			v.Now, v.Bodies = at, &bodies
-			scene.Build(&pictures[k], &st, v)
+			if at/(40*raft.Millisecond)%2 == 1 {
+				v.Layout = scene.LayoutRows
+			}
+			pic := &pictures[k][v.Layout]
+			scene.Build(pic, &st, v)
 			frames++
-			for _, o := range scene.Overlaps(&pictures[k]) {
-				if o = fmt.Sprintf("on %v by %v pixels, %s", size[0], size[1], o); !found[o] {
+			for _, o := range scene.Overlaps(pic) {
+				if o = fmt.Sprintf("%v on %v, %s", pic.Layout(), size, o); !found[o] {
 					found[o] = true
 					t.Errorf("after %d ms, %s", at/raft.Millisecond, o)
 				}

@@ -14,7 +14,7 @@ import (
 
 // Limits of the replay.
 const (
-	maxReplay      = 50_000 // entries; the values of longer logs are unknown
+	maxReplay      = 20_000 // entries; the values of longer logs are unknown
 	replayPerFrame = 200    // entries, so that a seek does not stall the page
 	maxHistories   = 4      // servers apply different entries only when a rule is broken
 	maxValues      = 3      // keys that are shown
@@ -42,6 +42,7 @@ type step struct {
 type replay struct {
 	histories []*history
 	servers   map[raft.NodeID]replayed
+	rivals    rivals
 	budget    int  // entries that may still be replayed in this frame
 	behind    bool // the budget ran out
 }
@@ -62,7 +63,8 @@ type replayKey struct {
 
 // valuesOf returns the values that a server has applied, or nil if they are not known.
 func (r *replay) valuesOf(n *trace.NodeState, bodies *trace.Bodies) *values {
-	if !n.Known || !n.Alive || !isKV(n.Machine) || n.Applied > maxReplay ||
+	if !n.Known || !n.Alive || !isKV(n.Machine) || max(n.Applied, n.Log.Base.Index) > maxReplay ||
+
 		n.Applied > n.Log.Last().Index {
 		return nil
 	}
@@ -79,7 +81,7 @@ func (r *replay) valuesOf(n *trace.NodeState, bodies *trace.Bodies) *values {
 	if r.servers == nil {
 		r.servers = map[raft.NodeID]replayed{}
 	}
-	log := logReader{n: n, bodies: bodies, cache: &got}
+	log := logReader{n: n, bodies: bodies, cache: &got, rivals: &r.rivals}
 	got.key, got.values = key, r.find(&log, key)
 	if got.values == nil && r.behind {
 		got.key.applied = maxReplay + 1 // matches no state, so the next frame goes on
@@ -90,32 +92,40 @@ func (r *replay) valuesOf(n *trace.NodeState, bodies *trace.Bodies) *values {
 
 // find returns the values of the history that matches a log. It starts a new history if none does.
 func (r *replay) find(log *logReader, key replayKey) *values {
-	for _, h := range r.histories {
-		if known := min(key.applied, raft.Index(len(h.steps)-1)); log.continues(h, known, key) {
-			return r.extend(h, log, key.applied)
+	for k := range maxHistories {
+		if k == len(r.histories) {
+			r.histories = append(r.histories, &history{steps: []step{{values: &values{}}},
+				kv: machine.NewKV()})
 		}
-	}
-	h := &history{steps: []step{{values: &values{}}}}
-	if !log.continues(h, 0, key) {
-		return nil
-	}
-	h.kv = machine.NewKV()
-	r.histories = append(r.histories[:min(len(r.histories), maxHistories-1)], h)
-	return r.extend(h, log, key.applied)
-}
-
-// extend replays entries up to an index and returns the values there, or nil if the budget of
-// this frame does not reach that far.
-func (r *replay) extend(h *history, log *logReader, to raft.Index) *values {
-	for i := raft.Index(len(h.steps)); i <= to; i++ {
-		if r.budget--; r.budget < 0 {
-			r.behind = true
+		h := r.histories[k]
+		known := min(key.applied, raft.Index(len(h.steps)-1))
+		// Checking a log takes as long as replaying it, so a history that is far behind catches up
+		// first. If the log does not continue it, the check fails once it has.
+		if key.applied-known > raft.Index(r.budget) {
+			r.behind = r.extend(h, log, known+raft.Index(r.budget)) || r.behind
 			return nil
 		}
-		e, _ := log.entry(i)
-		h.apply(e)
+		if log.continues(h, known, key) && r.extend(h, log, key.applied) {
+			return h.steps[key.applied].values
+		}
+		if len(h.steps) == 1 {
+			break // it fails from the start, so it would with any other history
+		}
 	}
-	return h.steps[to].values
+	return nil
+}
+
+// extend replays entries up to an index. It returns false if one of them is not known.
+func (r *replay) extend(h *history, log *logReader, to raft.Index) bool {
+	for i := raft.Index(len(h.steps)); i <= to; i++ {
+		e, ok := log.entry(i)
+		if !ok {
+			return false
+		}
+		h.apply(e)
+		r.budget--
+	}
+	return true
 }
 
 func (h *history) apply(e raft.Entry) {
@@ -158,6 +168,7 @@ type logReader struct {
 	n      *trace.NodeState
 	bodies *trace.Bodies
 	cache  *replayed
+	rivals *rivals
 }
 
 func (l *logReader) entry(i raft.Index) (raft.Entry, bool) {
@@ -173,7 +184,10 @@ func (l *logReader) entry(i raft.Index) (raft.Entry, bool) {
 		}
 		term = c.terms[log.Base.Index-i]
 	}
-	return body(l.bodies, i, term)
+	if i <= log.Base.Index {
+		return body(l.bodies, i, term)
+	}
+	return l.rivals.body(l.bodies, l.n, i, term)
 }
 
 // continues reports whether the log begins with the first entries of a history, and whether all

@@ -61,9 +61,10 @@ func (b *pen) newestRequest(pl *Place) *trace.Request {
 // drawPinned draws a node's newest request on the node's edge, and behind it the edge of a second.
 func (b *pen) drawPinned(q *trace.Request, pl *Place, slot int16, alpha float32) {
 	r := min(theme.Diamond*b.k, max(0.42*pl.R, 5*b.k))
-	x, y := pl.X+0.8*pl.R, pl.Y+0.8*pl.R
+	off := max(0.8*pl.R, 0.71*pl.R+0.5*r)
+	x, y := pl.X+off, pl.Y+off
 	if !b.p.lay.grid && pl.strip.x > pl.X {
-		x = pl.X - 0.8*pl.R // away from its log
+		x = pl.X - off // away from its log
 	}
 	switch slot {
 	case 0:
@@ -267,7 +268,7 @@ func (b *pen) status(q *trace.Request) string {
 	}
 	switch q.Outcome {
 	case raft.OutcomeOK:
-		if q.Index == 0 || q.Op == "get" || q.Op == "read" {
+		if q.Index == 0 || q.Op == "get" {
 			return "ok"
 		}
 		return b.p.words.number(okAt, uint64(q.Index))

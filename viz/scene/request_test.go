@@ -30,7 +30,7 @@ func TestRequestsComeAndGo(t *testing.T) {
 				away = client.X - sh.X2
 				away = max(away, -away)
 			}
-			if sh.Text == "waiting" || sh.Text == "saved as entry 18" {
+			if sh.Text == "waiting" || sh.Text == "ok" {
 				knows = sh.Text
 			}
 		}
@@ -51,7 +51,7 @@ func TestRequestsComeAndGo(t *testing.T) {
 	if d == 0 || c <= d || knows != "waiting" {
 		t.Errorf("on its way back the answer is %v and then %v away, and the client %q", c, d, knows)
 	}
-	if _, knows := look(39 * ms); knows != "saved as entry 18" {
+	if _, knows := look(39 * ms); knows != "ok" {
 		t.Errorf("with the answer the client says %q", knows)
 	}
 }

@@ -55,7 +55,7 @@ func (p *Picture) inRows() bool {
 	l.arcs, l.dy = l.arcs*l.k, pitch*l.k
 	l.cx, l.cy, l.rx, l.ry = l.w/2, (top+n*pitch/2)*l.k, l.w/2, l.h/2
 	l.captions, l.commits, l.roomy = w >= 760 && pitch >= 44, false, true
-	l.wide, l.mini = false, cellH < minTextCell
+	l.rows, l.strips, l.wide, l.mini = true, noStrips, false, cellH < minTextCell
 	return true
 }
 

@@ -134,7 +134,7 @@ func (p *Picture) settleInRows(g int, right float32) {
 	l, a := &p.lay, &p.Sides[g]
 	first, length := 0, 0
 	for i, run := 0, 0; i < len(p.Places); i++ {
-		if run++; p.net.group[i] != g {
+		if run++; p.net.group[i] != g || !p.counts(i, a) {
 			run = 0
 		}
 		if run > length {
@@ -174,8 +174,10 @@ func (p *Picture) cost(g int, x, y float32) (cost float32) {
 		}
 		cost += 40 * p.overNode(i, a, x, y)
 	}
-	if other < 1.3*own { // or it seems to belong to that one
-		cost += 8 * (1.3*own - other)
+	if l.grid {
+		cost += 4 * max(own-other, 0)
+	} else { // well nearer to its own nodes, or it seems to belong to another
+		cost += 8 * max(1.3*own-other, 0)
 	}
 	for i := range g {
 		b := &p.Sides[i]

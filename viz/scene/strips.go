@@ -6,7 +6,8 @@ import "github.com/raftarium/raftarium/viz/theme"
 type stripPlan struct {
 	where    stripPlace
 	slots    int
-	pitch, h float32
+	pitch, h float32 // of a cell
+	d        float32 // the diameter of a server
 }
 
 type stripPlace uint8
@@ -31,35 +32,45 @@ func (s stripPlan) width() float32 { return s.pitch * float32(s.slots) }
 // onRing arranges the servers on a ring, with as much of their logs as fits. It returns false if
 // the servers do not fit.
 func (p *Picture) onRing() bool {
-	l := &p.lay
-	_, _, w, h := l.room()
+	_, _, w, h := p.lay.room()
 	d := p.ringDiameter(w, h)
-	pitch := clamp(min(0.7*d, w/17), minCellPitch+2, 84)
-	plans := []stripPlan{
-		{stripsBeside, 5, pitch, 0.62 * pitch}, {stripsBeside, 4, pitch, 0.62 * pitch},
-		{stripsBeside, 3, pitch, 0.62 * pitch}, {stripsBeside, 3, minCellPitch, 30},
-		{stripsBelow, 3, minCellPitch, 28}, {stripsBeside, 2, minCellPitch, 28},
-		{stripsBelow, 2, minCellPitch, 24}, {stripsAround, 4, clamp(w/70, 8, 13), 11},
-	}
-	switch {
-	case !l.shows.logs && !l.shows.values:
-		plans = nil
-	case !l.shows.logs: // the values take the place of the log
-		plans = []stripPlan{{stripsBeside, 1, 1.5 * d, 0.62 * d}, {stripsBeside, 1, 96, 42},
-			{stripsBelow, 1, 96, 40}, {stripsBelow, 1, 64, 26}}
-	}
-	for _, plan := range plans {
-		if len(l.ids) > linksMost && plan.where != stripsAround || !p.ring(plan) {
+	for _, plan := range p.stripPlans(w, d) {
+		if len(p.Places) > linksMost && plan.where != stripsAround || !p.ring(plan) {
 			continue
 		}
 		p.placeStrips(plan)
-		if plan.where == stripsAround || p.ringIsRoomy(plan, d) && p.stripsFit() {
+		if plan.where == stripsAround || p.ringIsRoomy(plan) && p.stripsFit() {
 			return true
 		}
 	}
-	fits := p.ring(stripPlan{})
+	fits := p.ring(stripPlan{d: d})
 	p.placeStrips(stripPlan{})
 	return fits
+}
+
+// stripPlans returns the ways to place the logs on a stage of width w, the best one first. d is the
+// diameter that the servers should have.
+func (p *Picture) stripPlans(w, d float32) []stripPlan {
+	const least = minCellPitch
+	pitch, small := clamp(min(0.7*d, w/17), least+4, 84), max(0.75*d, 46)
+	h := 0.62 * pitch
+	switch c := &p.lay.shows; {
+	case !c.logs && !c.values:
+		return nil
+	case !c.logs: // the values take the place of the log
+		return []stripPlan{{stripsBeside, 1, 1.5 * d, 0.62 * d, d}, {stripsBeside, 1, 96, 42, d},
+			{stripsBelow, 1, 96, 40, d}, {stripsBeside, 1, 76, 32, small},
+			{stripsBelow, 1, 64, 26, small}}
+	}
+	return []stripPlan{
+		{stripsBeside, 5, pitch, h, d}, {stripsBeside, 4, pitch, h, d},
+		{stripsBeside, 4, least + 2, 30, d}, {stripsBeside, 3, pitch, h, d},
+		{stripsBeside, 3, least, 30, d}, {stripsBeside, 4, least + 2, 28, small},
+		{stripsBeside, 3, least, 26, small}, {stripsBelow, 3, least, 28, d},
+		{stripsBeside, 2, least, 28, d}, {stripsBeside, 2, least, 26, small},
+		{stripsBelow, 2, least, 24, d}, {stripsBelow, 2, least, 24, small},
+		{stripsAround, 4, clamp(w/70, 8, 13), 11, d},
+	}
 }
 
 // ringDiameter returns the diameter of a server on a ring that has enough room.
@@ -79,8 +90,9 @@ func (l *layout) widen(m margins, plan stripPlan) margins {
 	case stripsBelow:
 		return margins{top: 28, side: 16, bottom: 16 + plan.h + l.underStrip()}
 	case stripsAround:
-		return margins{top: m.top + plan.h, side: max(m.side, plan.width()+16),
-			bottom: m.bottom + plan.h}
+		if m.side = max(m.side, plan.width()+16); len(l.ids) <= linksMost {
+			m.top, m.bottom = m.top+plan.h, m.bottom+plan.h
+		}
 	}
 	return m
 }
@@ -93,21 +105,20 @@ func (l *layout) underStrip() float32 {
 	return 0
 }
 
-// ringIsRoomy reports whether the logs have left enough of the ring for messages to be seen. d is
-// the diameter that the servers should have.
-func (p *Picture) ringIsRoomy(plan stripPlan, d float32) bool {
+// ringIsRoomy reports whether the logs have left enough of the ring for messages to be seen.
+func (p *Picture) ringIsRoomy(plan stripPlan) bool {
 	l, n := &p.lay, len(p.Places)
 	_, _, _, h := l.room()
-	got, gap := 2*p.Places[0].R/l.k, p.gap(n)/l.k
+	d, gap := 2*p.Places[0].R/l.k, p.gap(n)/l.k
 	switch {
 	case n == 1:
 		return true
-	case plan.slots > 3:
-		return got >= 0.9*d && 2*l.rx/l.k >= min(0.85*(h-54-d), 5*d)
+	case plan.slots > 3 && 2*l.rx/l.k < min(0.85*(h-54-d), 5*d):
+		return false
 	case n > 5:
-		return got >= 0.7*d
+		return d >= 0.7*plan.d
 	}
-	return got >= 0.9*d && gap >= got+50
+	return d >= 0.9*plan.d && gap >= 2*d
 }
 
 func (p *Picture) placeStrips(plan stripPlan) {
@@ -135,6 +146,9 @@ func (p *Picture) placeStrips(plan stripPlan) {
 		}
 		if central && (plan.where == stripsBeside || plan.where == stripsBelow) {
 			pl.Side = -1 // its clients are opposite its log
+			if len(p.Places) > 3 && sin < 0 && l.ry < 130*k {
+				s.y -= 14 * k // on a low ring it would touch its neighbour
+			}
 		}
 		pl.strip = s
 	}
@@ -161,7 +175,7 @@ func (p *Picture) stripsFit() bool {
 		}
 		for j := range p.Places {
 			o := &p.Places[j]
-			if j != i && (r.distance(o.X, o.Y) < o.R+10*l.k || r.overlap(p.stripArea(j)) > 0) {
+			if j != i && (r.distance(o.X, o.Y) < o.R+8*l.k || r.overlap(p.stripArea(j)) > 0) {
 				return false
 			}
 		}

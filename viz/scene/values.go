@@ -100,8 +100,12 @@ func (b *pen) drawSmallValues(place int, v *values, lit bool) {
 	text, size = b.shrink(text, size, area)
 	hw := (width(text, size, true)/2 + 5) * k
 	r := rect{area.x + (2*align-1)*(area.hw+5*k-hw), area.y, hw, (size/2 + 3) * k}
+	taken := remark{x: r.x, y: r.y, half: r.hw}
+	if b.onBadge(&taken) {
+		return
+	}
 	b.valuesCard(r, lit)
-	b.p.remarks = append(b.p.remarks, remark{x: r.x, y: r.y, half: r.hw})
+	b.p.remarks = append(b.p.remarks, taken)
 	b.text(r.x, r.y, size, Centred, b.t.Ink, text)
 }
 

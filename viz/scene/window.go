@@ -36,6 +36,16 @@ func (w *window) last() raft.Index {
 	return w.ends[w.n-1]
 }
 
+// newest returns the first index of the run of single entries at the end of the window.
+func (w *window) newest() raft.Index {
+	for c := w.n - 1; c >= 0; c-- {
+		if from, to := w.column(c); from < to {
+			return to + 1
+		}
+	}
+	return w.first
+}
+
 // column returns the first and last index of a column.
 func (w *window) column(c int) (from, to raft.Index) {
 	if c == 0 {
@@ -60,14 +70,14 @@ func (w *window) fit(last, focus raft.Index, slots int) {
 	switch {
 	case last <= room:
 		w.addEach(1, int(last))
-	case slots < 3: // too few columns to spend one on an abbreviation
+	case slots < 4: // too few columns to spend one on an abbreviation
 		if w.first = last - room + 1; focus > 0 {
 			w.first = min(w.first, focus)
 		}
 		w.addEach(w.first, slots)
 	case focus == 0 || focus > last-room+1:
 		w.addEach(last-room+2, slots-1)
-	case slots < 5:
+	case slots == 4:
 		w.addEach(focus, 1)
 		w.addEach(w.last()+1, slots-1-w.n)
 		w.add(last)
@@ -133,7 +143,7 @@ func (b *pen) fitWindows() {
 		w := shared
 		own := p.node(b.s, i).Log.Last().Index
 		if !p.lay.rows && !p.lay.mini && focus == 0 && last > raft.Index(slots) &&
-			own <= last-raft.Index(max(slots-1, 2)) {
+			own < shared.newest() {
 			w.fit(own+1, 0, slots)
 		}
 		b.track(i, &w)

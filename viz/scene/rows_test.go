@@ -1,0 +1,139 @@
+package scene_test
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/viz/scene"
+	"github.com/raftarium/raftarium/viz/scene/example"
+	"github.com/raftarium/raftarium/viz/theme"
+)
+
+func inRows(s *trace.State, w, h float32) *scene.Picture {
+	v := view(w, h, 1)
+	v.Layout = scene.LayoutRows
+	var p scene.Picture
+	scene.Build(&p, s, v)
+	return &p
+}
+
+func TestTheAutomaticLayoutIsRowsOnAnUprightPhone(t *testing.T) {
+	for size, want := range map[[2]float32]scene.Layout{{360, 430}: scene.LayoutRows,
+		{390, 340}: scene.LayoutRows, {500, 345}: scene.LayoutRing, {600, 320}: scene.LayoutRing,
+		{940, 575}: scene.LayoutRing} {
+		var p scene.Picture
+		scene.Build(&p, example.Calm(5), view(size[0], size[1], 2))
+		if got := p.Layout(); got != want {
+			t.Errorf("on %v the layout is %v", size, got)
+		}
+	}
+}
+
+func TestRowsStandFree(t *testing.T) {
+	for _, size := range sizes {
+		for n := 1; n <= 40; n++ {
+			standFree(t, fmt.Sprintf("%d rows on %v", n, size), inRows(example.Calm(n), size[0], size[1]))
+		}
+		for _, e := range []string{"partition", "nine", "oneway", "star", "islands"} {
+			p := inRows(named(e), size[0], size[1])
+			for i, a := range p.Sides {
+				badgeIsClear(t, fmt.Sprintf("%s on %v: badge %q", e, size, a.Text), p, &a, i)
+			}
+		}
+	}
+}
+
+func TestTheLayoutChangesSmoothlyWhileThePlayHeadHolds(t *testing.T) {
+	s, goal := example.Calm(5), inRows(example.Calm(5), 940, 575).Places[1]
+	for _, reduced := range []bool{false, true} {
+		v := view(940, 575, 1)
+		v.Playing, v.Wall, v.ReducedMotion = false, raft.Second, reduced
+		var p scene.Picture
+		scene.Build(&p, s, v)
+		from := p.Places[1].X
+		v.Layout = scene.LayoutRows
+		scene.Build(&p, s, v)
+		v.Wall += theme.GlideTime / 2
+		scene.Build(&p, s, v)
+		if x := p.Places[1].X; (x > goal.X && x < from) == reduced || p.Animating() == reduced {
+			t.Errorf("reduced motion %v: from %v to %v, S2 is at %v", reduced, from, goal.X, x)
+		}
+		v.Wall += theme.GlideTime / 2
+		if scene.Build(&p, s, v); p.Places[1] != goal || p.Animating() {
+			t.Errorf("S2 ends at %v, want %v", p.Places[1], goal)
+		}
+	}
+}
+
+func TestStrokesCutRows(t *testing.T) {
+	p := inRows(example.Calm(4), 940, 575)
+	x, r := p.Places[0].X, p.Places[0].R
+	below := func(i int) float32 { return (p.Places[i].Y + p.Places[i+1].Y) / 2 }
+	halves := []scene.Pair{{From: 1, To: 3}, {From: 1, To: 4}, {From: 2, To: 3}, {From: 2, To: 4}}
+	for _, c := range []struct {
+		name   string
+		stroke []scene.Point
+		want   []scene.Pair
+	}{
+		{"between servers", []scene.Point{{X: x - r, Y: below(1)}, {X: x + r, Y: below(1)}}, halves},
+		{"between logs", []scene.Point{{X: 500, Y: below(1)}, {X: 700, Y: below(1) + 9}}, halves},
+		{"around S2", []scene.Point{{X: x - r, Y: below(0)}, {X: 600, Y: below(0)},
+			{X: 600, Y: below(1)}, {X: x - r, Y: below(1)}},
+			[]scene.Pair{{From: 1, To: 2}, {From: 3, To: 2}, {From: 4, To: 2}}},
+		{"over the outer arc", []scene.Point{{X: 0, Y: below(1)}, {X: x - r - 115, Y: below(1)}},
+			[]scene.Pair{{From: 1, To: 4}}},
+		{"down the logs", []scene.Point{{X: 500, Y: 0}, {X: 505, Y: 575}}, nil},
+	} {
+		if got := scene.Crossed(p, c.stroke, nil); !slices.Equal(got, c.want) {
+			t.Errorf("a stroke %s cuts %v, want %v", c.name, got, c.want)
+		}
+	}
+}
+
+func TestEverythingInRowsCanBeHit(t *testing.T) {
+	hit := map[scene.TargetKind]bool{}
+	for _, s := range []*trace.State{example.Partition(), example.Single()} {
+		p := inRows(s, 940, 575)
+		for _, sp := range p.Spots {
+			if scene.Hit(p, (sp.X+sp.X2)/2, (sp.Y+sp.Y2)/2) == sp.Target {
+				hit[sp.Target.Kind] = true
+			} else if sp.Target.Kind == scene.TargetNode || sp.Target.Kind == scene.TargetScar {
+				t.Errorf("%+v cannot be hit", sp.Target)
+			}
+		}
+	}
+	if len(hit) != int(scene.TargetRequest) {
+		t.Errorf("only these kinds can be hit: %v", hit)
+	}
+}
+
+// A badge that counts S4 must not stand by S1, which is on the same side but down.
+func TestABadgeStandsByTheServersThatItCounts(t *testing.T) {
+	s := example.Calm(5)
+	s.Node(1).Alive = false
+	for _, a := range []raft.NodeID{1, 4} {
+		for _, b := range []raft.NodeID{2, 3, 5} {
+			s.Links = append(s.Links, trace.LinkState{From: a, To: b, Link: trace.Link{Cut: true}},
+				trace.LinkState{From: b, To: a, Link: trace.Link{Cut: true}})
+		}
+	}
+	for _, layout := range []scene.Layout{scene.LayoutRing, scene.LayoutRows} {
+		for _, size := range [][2]float32{{360, 330}, {360, 430}, {500, 345}, {940, 575}} {
+			v := view(size[0], size[1], 1)
+			v.Layout = layout
+			var p scene.Picture
+			scene.Build(&p, s, v)
+			a := p.Sides[0]
+			nearest := slices.MinFunc(p.Places, func(m, n scene.Place) int {
+				return int((m.X-a.X)*(m.X-a.X) + (m.Y-a.Y)*(m.Y-a.Y) -
+					(n.X-a.X)*(n.X-a.X) - (n.Y-a.Y)*(n.Y-a.Y))
+			})
+			if nearest.ID != 4 {
+				t.Errorf("%v on %v: %q stands by %v", layout, size, a.Text, nearest.ID)
+			}
+		}
+	}
+}

@@ -1,0 +1,136 @@
+//go:build !js
+
+package scene_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/viz/scene"
+	"github.com/raftarium/raftarium/viz/scene/example"
+)
+
+func TestMalformedSpotlightsAreRefused(t *testing.T) {
+	for _, text := range []string{"S", "S0", "x", "e0", "e2@", "e2@0", "e-1", "t", "S1:", "S1:t2",
+		"S0:e1", "v:S1", "count:", "count:S1", "set:", "set:S1,", "set:S1,x", "tap:", "tap:e1",
+		"set:S1 set:S2 set:S3", "S99999999999"} {
+		if _, err := scene.ParseSpotlight("S1 " + text); err == nil {
+			t.Errorf("%q was accepted", text)
+		}
+	}
+}
+
+// figure8c returns Figure 8 (c): S1, S2 and S3 have saved entry 2 of term 2, and S5, which is down,
+// that of term 3.
+func figure8c(t *testing.T, layout scene.Layout) *playback {
+	p := lesson(t, "figure8", layout)
+	p.until("S3 has saved entry 2", func() bool {
+		return p.state.Node(3) != nil && p.state.Node(3).SavedLast.Index == 2
+	})
+	return p
+}
+
+func TestTheSpotlightLightsWhatItNamesAndDimsTheRest(t *testing.T) {
+	bothLayouts(t, func(t *testing.T, layout scene.Layout) {
+		p := figure8c(t, layout)
+		for _, c := range []struct {
+			spotlight string
+			halos     int
+			dimmed    string
+		}{
+			{"", 0, ""}, {"S2", 1, "S1 S3 S4 S5"}, {"e2", 4, "S4"}, {"e2@3", 1, "S1 S2 S3 S4"},
+			{"S3:e2 S4", 2, "S1 S2 S5"}, {"t3", 1, "S1 S2 S3 S4"}, {"S3:v", 1, "S1 S2 S4 S5"},
+			{"tap:S1", 1, ""}, {"tap:S1 S2", 2, "S3 S4 S5"}, {"e9", 0, ""},
+			{"set:S1,S2,S3", 0, "S4 S5"}, {"set:S1,S2,S3 set:S4,S5,S1", 1, ""},
+		} {
+			pic := p.spotlight(c.spotlight)
+			halos := find(pic, func(s *scene.Shape) bool { return s.Color == p.view.Theme.Spotlight })
+			var dimmed []string
+			for _, pl := range pic.Places {
+				if saying(pic, pl.ID.String())[0].Color.A < 255 {
+					dimmed = append(dimmed, pl.ID.String())
+				}
+			}
+			if got := strings.Join(dimmed, " "); len(halos) != c.halos || got != c.dimmed {
+				t.Errorf("%q draws %d halos and dims %q, want %d and %q", c.spotlight, len(halos),
+					got, c.halos, c.dimmed)
+			}
+		}
+	})
+}
+
+func TestACountIsThatOfTheDisks(t *testing.T) {
+	bothLayouts(t, func(t *testing.T, layout scene.Layout) {
+		p := lesson(t, "figure8", layout)
+		p.until("S3 has entry 2", func() bool {
+			return p.state.Node(3) != nil && p.state.Node(3).Log.Last().Index == 2
+		})
+		expect := func(spotlight, want string) {
+			t.Helper()
+			if len(saying(p.spotlight(spotlight), want)) != 1 {
+				t.Errorf("%s does not say %q", spotlight, want)
+			}
+		}
+		expect("count:e2@2", "saved on 2 of 5")
+		p.until("it is saved", func() bool { return p.state.Node(3).SavedLast.Index == 2 })
+		expect("count:e2@2", "saved on 3 of 5")
+		expect("count:e2@3", "saved on 1 of 5") // on a server that is down
+		p.finish()
+		expect("count:e2@2", "saved on 0 of 5")
+		p = lesson(t, "snapshot", layout).finish()
+		expect("count:e2@1", "saved on 3 of 3") // in snapshots
+	})
+}
+
+func TestEachHiddenPartLeavesThePicture(t *testing.T) {
+	p := lesson(t, "entry", scene.LayoutRows).finish()
+	th := &p.view.Theme
+	election, partition := example.Election(), example.Partition()
+	for name, sign := range map[string]string{"terms": "term 1", "roles": "poly ", "timers": "arc ",
+		"logs": "no-op", "values": "values", "commit": th.Committed.CSS(), "captions": "leader of",
+		"votes": " 6 " + th.Vote.CSS() + " node", "sides": `13 "cannot commit"`} {
+		v, state := p.view, &p.state
+		switch name {
+		case "votes":
+			v, state = view(830, 670, 1), election
+		case "sides":
+			v, state = view(830, 670, 1), partition
+		}
+		for hidden, want := range map[string]bool{"client": true, "client," + name: false} {
+			v.Hidden = scene.ParseHidden(hidden)
+			var pic scene.Picture
+			scene.Build(&pic, state, v)
+			if got := strings.Contains(scene.Dump(&pic), sign); got != want {
+				t.Errorf("with %q hidden, %q is drawn: %v", hidden, sign, got)
+			}
+		}
+	}
+}
+
+func TestOnlyTheServerAtFaultIsMarked(t *testing.T) {
+	s := example.Calm(5)
+	s.Broken = slices.Clone(example.Roles().Broken)
+	s.Broken[0].Nodes = []raft.NodeID{4, 1, 3}
+	for check, want := range map[string]int{"commitRule": 1, "electionSafety": 3} {
+		s.Broken[0].Check = check
+		var p scene.Picture
+		scene.Build(&p, s, view(830, 670, 1))
+		if got := len(saying(&p, "broken promise")); got != want {
+			t.Errorf("%s marks %d servers, want %d", check, got, want)
+		}
+	}
+}
+
+func TestALeaderDoesNotSayThatItIsNone(t *testing.T) {
+	s := example.Three() // S2 has refused a write
+	for _, want := range []bool{true, false} {
+		var p scene.Picture
+		scene.Build(&p, s, view(940, 670, 1))
+		if got := strings.Contains(scene.Dump(&p), "not the leader"); got != want {
+			t.Errorf("S2 is %v, and the refusal is shown: %v", s.Node(2).Role, got)
+		}
+		s.Node(2).Role = raft.Leader
+	}
+}
