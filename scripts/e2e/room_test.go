@@ -64,7 +64,7 @@ func TestNarrowPagesDoNotOverlap(t *testing.T) {
 	b.act(`{type: "kill", node: 2}`)
 	b.toasts("S2 is down")
 	eval[any](b, `document.querySelector("quick-toast").say("A message that stays.", 1e9)`)
-	for _, size := range [][2]int{{844, 390}, {360, 740}, {1200, 625}, {1366, 625}} {
+	for _, size := range [][2]int{{844, 390}, {360, 740}, {1240, 625}, {1366, 625}} {
 		b.size(size[0], size[1], 1)
 		b.waitFor(fmt.Sprintf("in %v the header and the first steps can be pressed", size),
 			`innerWidth === %d && %s.length === 0 && %s`, size[0], overlaps, uncovered)
