@@ -67,7 +67,11 @@ func printoutOf(s *scenario.Scenario, l *lesson) (printout, error) {
 		return nil, err
 	}
 	var state trace.State
-	var bodies trace.Bodies
+	view := still.View{Width: plateWidth, Height: plateHeight, Bodies: &trace.Bodies{},
+		Layout: scene.LayoutRing, Hidden: scene.HideValues | scene.HideLogs}
+	if l.Layout == "rows" { // the other lessons have their logs in the table alone
+		view.Layout, view.Hidden = scene.LayoutRows, scene.HideValues
+	}
 	checker, step := check.New(p.Header()), 0
 	var evs []trace.Event
 	for reached := raft.Time(-1); reached < end; {
@@ -78,33 +82,28 @@ func printoutOf(s *scenario.Scenario, l *lesson) (printout, error) {
 			ev := &evs[i]
 			_, told := ev.Body.(trace.Caption)
 			if told && step+1 < len(steps) && int64(ev.At) == steps[step+1].At {
-				to.draw(step, &state, &bodies, ev.At)
+				to.draw(step, &state, view, ev.At)
 				step++
 			}
-			world.Apply(&state, &bodies, ev)
+			world.Apply(&state, view.Bodies, ev)
 			for _, v := range checker.Observe(ev) {
 				world.Apply(&state, nil, &trace.Event{At: ev.At, Body: v})
 			}
 		}
 	}
-	to.draw(step, &state, &bodies, end)
+	to.draw(step, &state, view, end)
 	return to, nil
 }
 
 // draw makes the picture of a step.
-func (s printout) draw(step int, state *trace.State, bodies *trace.Bodies, at raft.Time) {
+func (s printout) draw(step int, state *trace.State, view still.View, at raft.Time) {
 	state.At = max(state.At, at)
 	p := &s[step]
 	p.At = int64(at)
 	if step > 0 && p.At == s[step-1].At {
 		return
 	}
-	v := still.View{Width: plateWidth, Height: plateHeight, Bodies: bodies,
-		Layout: scene.LayoutRows, Hidden: scene.HideValues}
-	if p.Logs = logsOf(state); p.Logs == nil {
-		v.Layout, v.Hidden = scene.LayoutRing, scene.HideValues|scene.HideLogs
-	}
-	p.Picture = still.Paper(state, v)
+	p.Picture, p.Logs = still.Paper(state, view), logsOf(state)
 }
 
 // logsOf gives the logs' ends; nil if no log has more than the first entry of a leader.

@@ -66,12 +66,16 @@ func TestByTouchAlone(t *testing.T) {
 	b.fingerOn(`node-menu [data-type=kill]`)
 	b.until("S2 is down", func(s state) bool { return !s.Nodes[1].Alive })
 	b.fingerOn(`tool-rail [data-tool=cut]`)
-	x1, y1, _ := b.place(1)
-	x3, y3, _ := b.place(3)
-	px, py := (x1+x3)/2, (y1+y3)/2
-	dx, dy := (y3-y1)*0.2, (x1-x3)*0.2
-	b.finger(px-dx, py-dy, px, py, px+dx, py+dy)
-	b.until("S1 and S3 are cut", func(s state) bool { return cuts(s) == 2 })
+	b.is("a phone has rows", `document.querySelector("#stage").dataset.layout === "rows"`)
+	_, y3, _ := b.place(3)
+	gap := (y + y3) / 2
+	b.finger(x+50, gap, x+100, gap, x+150, gap)
+	b.until("a stroke between two logs cuts S3 off", func(s state) bool { return cuts(s) == 4 })
+	b.fingerOn(`tool-rail .layout`)
+	b.is("the servers move to a ring", `(() => {
+		const left = [...document.querySelectorAll("node-layer button")].map(e => e.getBoundingClientRect().x);
+		return document.querySelector("#stage").dataset.layout === "ring" && left[2] + 40 < left[0];
+	})()`)
 	b.quiet()
 }
 

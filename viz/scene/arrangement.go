@@ -62,7 +62,7 @@ func contentsOf(s *trace.State, v *View) contents {
 	for i := range s.Nodes {
 		last = max(last, s.Nodes[i].Log.Last().Index)
 	}
-	for _, step := range [...]int{8, 5, 3} { // few steps, so that cells rarely change their size
+	for _, step := range [...]int{8, 5, 4, 3} { // few steps, so that cells rarely change their size
 		if last <= raft.Index(step) {
 			c.slots = step
 		}

@@ -8,30 +8,31 @@ import (
 
 // The parts of the picture that can be hidden, besides messages and clients.
 const (
-	HideTerms    Hidden = 1 << (30 - iota) // term numbers and term colours
-	HideRoles                              // crowns, role outlines and role captions
-	HideTimers                             // election countdowns and leases
-	HideVotes                              // the marks that count a candidate's votes
-	HideLogs                               // log cells
-	HideValues                             // applied values
-	HideCommit                             // whether an entry is committed
-	HideCaptions                           // small texts around servers and messages
-	HideSides                              // the badges on the sides of a partition
+	HideTerms      Hidden = 1 << (30 - iota) // term numbers and term colours
+	HideRoles                                // crowns, role outlines and role captions
+	HideTimers                               // election countdowns and leases
+	HideVotes                                // the marks that count a candidate's votes
+	HideLogs                                 // log cells
+	HideValues                               // applied values
+	HideCommit                               // whether an entry is committed
+	HideCaptions                             // small texts around servers and messages
+	HideSides                                // the badges on the sides of a partition
+	HideViolations                           // the red marks of a broken promise
 
 	// HideParts is the set of all of the above.
 	HideParts = HideTerms | HideRoles | HideTimers | HideVotes | HideLogs | HideValues |
-		HideCommit | HideCaptions | HideSides
+		HideCommit | HideCaptions | HideSides | HideViolations
 )
 
 var hiddenNames = map[string]Hidden{
 	"client": HideClients, "terms": HideTerms, "roles": HideRoles, "timers": HideTimers,
 	"votes": HideVotes, "logs": HideLogs, "values": HideValues, "commit": HideCommit,
-	"captions": HideCaptions, "sides": HideSides,
+	"captions": HideCaptions, "sides": HideSides, "violations": HideViolations,
 }
 
 // ParseHidden parses a comma-separated list of message classes (see trace.Class) and of the names
-// client, terms, roles, timers, votes, logs, values, commit, captions and sides. It ignores unknown
-// names.
+// client, terms, roles, timers, votes, logs, values, commit, captions, sides and violations. It
+// ignores unknown names.
 func ParseHidden(commaSeparated string) (h Hidden) {
 	for name := range strings.SplitSeq(commaSeparated, ",") {
 		name = strings.TrimSpace(name)

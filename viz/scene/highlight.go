@@ -98,18 +98,23 @@ func (b *pen) boxHalo(r rect, corner float32) {
 	b.box(r.x, r.y, r.hw+w, r.hh+w, corner+w, w+b.k/2, b.t.Spotlight)
 }
 
-// drawTaps draws a ring and the words "tap here" on the servers that the visitor should tap.
+// tapRadius returns the radius of the ring that invites a tap.
+func (b *pen) tapRadius(pl *Place) float32 { return pl.R + (pickGap+2)*b.k*b.rel(pl) }
+
+// drawTapRing draws that ring. It lies under the server, so that a crown stays visible.
+func (b *pen) drawTapRing(pl *Place) {
+	r := b.tapRadius(pl)
+	b.ring(pl.X, pl.Y, r+1.5*b.k, 7*b.k, b.t.Spotlight)
+	b.dashes(pl.X, pl.Y, r-0.5*b.k, 3*b.k, b.around(pl, 13), 0.5, b.t.Accent)
+}
+
+// drawTaps writes "tap here" under the servers that the visitor should tap.
 func (b *pen) drawTaps() {
 	for _, id := range b.v.Spotlight.taps {
-		i := b.p.lay.find(id)
-		if i < 0 {
-			continue
+		if i := b.p.lay.find(id); i >= 0 {
+			pl := &b.p.Places[i]
+			b.tag(pl.X, pl.Y+b.tapRadius(pl)+2*b.k, b.t.Accent, b.t.OnAccent, "tap here")
 		}
-		pl := &b.p.Places[i]
-		r := pl.R + (pickGap+2)*b.k*b.rel(pl)
-		b.ring(pl.X, pl.Y, r+1.5*b.k, 7*b.k, b.t.Spotlight)
-		b.dashes(pl.X, pl.Y, r-0.5*b.k, 3*b.k, b.around(pl, 13), 0.5, b.t.Accent)
-		b.tag(pl.X, pl.Y+r+2*b.k, b.t.Accent, b.t.OnAccent, "tap here")
 	}
 }
 

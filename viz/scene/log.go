@@ -21,7 +21,7 @@ func (b *pen) cellRect(place, c int) rect {
 	}
 	gap := clamp(0.08*s.pitch, min(b.k, s.pitch/4), 14*b.k)
 	if b.p.lay.rows && !b.p.lay.mini {
-		gap = max(gap, 6*b.k) // the commit line runs here
+		gap = max(gap, min(6*b.k, s.pitch/11)) // the commit line runs here
 	}
 	return rect{s.x + at*s.pitch, s.y, max(s.pitch-gap, 1) / 2, s.h / 2}
 }

@@ -26,6 +26,9 @@ func (b *pen) drawNodes() {
 		if b.p.lights[i].halo {
 			b.drawHalo(pl)
 		}
+		if slices.Contains(b.v.Spotlight.taps, n.ID) {
+			b.drawTapRing(pl)
+		}
 		b.drawMarks(t, n, pl)
 		first := len(b.p.Shapes)
 		b.drawNode(n, pl, b.p.lay.outer[i])
@@ -58,6 +61,9 @@ func (b *pen) drawMarks(t Target, n *trace.NodeState, pl *Place) {
 // broke reports whether a server violated a property. The first server of a violation is the one at
 // fault and the others are only involved, except that both leaders of one term are marked.
 func (b *pen) broke(id raft.NodeID) bool {
+	if b.hides(HideViolations) {
+		return false
+	}
 	for i := range b.s.Broken {
 		v := &b.s.Broken[i]
 		if k := slices.Index(v.Nodes, id); k == 0 || k > 0 && v.Check == "electionSafety" {

@@ -70,23 +70,25 @@ func (l *layout) divideRow(w, cellH float32) (cellW, count, aside float32) {
 		}
 		return min(w-aside, 3.2*cellH), 0, aside
 	}
-	least := max(minCellPitch, 1.15*cellH)
+	least := max(minCellPitch+6, 1.15*cellH)
 	if cellH < minTextCell {
 		least = 22
 	}
-	spare := w - min(least, 64)*float32(min(c.slots, 5))
+	spare := w - min(least-4, 64)*float32(min(c.slots, 5))
 	switch {
 	case cellH < minTextCell:
 	case c.captions && spare >= 240:
 		aside = clamp(0.3*w, 170, 300)
 	case c.values && spare >= 84:
-		aside = clamp(0.2*w, 84, 200)
+		aside = min(clamp(0.26*w, 84, 260), spare)
 	}
 	if c.count && spare-aside >= countWidth {
 		count = min(countWidth*max(cellH/56, 1), spare-aside)
 	}
 	w -= aside + count
-	l.slots = min(max(int(w/least), min(int(w/minCellPitch), 8), 1), c.slots)
+	if l.slots = min(max(int(w/least), 1), c.slots); c.slots <= min(int(w/minCellPitch), 8) {
+		l.slots = c.slots // narrow cells are better than abbreviations
+	}
 	return max(min(w/float32(l.slots), 2.1*cellH), 1), count, aside
 }
 

@@ -72,7 +72,7 @@ func (b *pen) outlineHull(which int, set []raft.NodeID) {
 		if n == 1 {
 			turn = 2 * math.Pi
 		}
-		r, steps := pl.R+(15*b.rel(pl)+6*float32(which))*b.k, 2+int(turn*5)
+		r, steps := pl.R+(12*b.rel(pl)+4.5*float32(which))*b.k, 2+int(turn*5)
 		for s := range steps + 1 {
 			sin, cos := sincos(float32(in + turn*float64(s)/float64(steps)))
 			b.at(pl.X+r*sin, pl.Y-r*cos)

@@ -120,6 +120,11 @@ func TestOnlyTheServerAtFaultIsMarked(t *testing.T) {
 		if got := len(saying(&p, "broken promise")); got != want {
 			t.Errorf("%s marks %d servers, want %d", check, got, want)
 		}
+		v := view(830, 670, 1)
+		v.Hidden = scene.ParseHidden("violations")
+		if scene.Build(&p, s, v); strings.Contains(scene.Dump(&p), v.Theme.Broken.CSS()) {
+			t.Errorf("%s is red although violations are hidden", check)
+		}
 	}
 }
 

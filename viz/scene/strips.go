@@ -62,7 +62,11 @@ func (p *Picture) stripPlans(w, d float32) []stripPlan {
 			{stripsBelow, 1, 96, 40, d}, {stripsBeside, 1, 76, 32, small},
 			{stripsBelow, 1, 64, 26, small}}
 	}
-	return []stripPlan{
+	var plans []stripPlan
+	if large := min(d, w/12.5); p.lay.shows.slots <= 3 && large >= 60 { // a short log
+		plans = append(plans, stripPlan{stripsBeside, 3, large, 0.62 * large, d})
+	}
+	return append(plans, []stripPlan{
 		{stripsBeside, 5, pitch, h, d}, {stripsBeside, 4, pitch, h, d},
 		{stripsBeside, 4, least + 2, 30, d}, {stripsBeside, 3, pitch, h, d},
 		{stripsBeside, 3, least, 30, d}, {stripsBeside, 4, least + 2, 28, small},
@@ -70,7 +74,7 @@ func (p *Picture) stripPlans(w, d float32) []stripPlan {
 		{stripsBeside, 2, least, 28, d}, {stripsBeside, 2, least, 26, small},
 		{stripsBelow, 2, least, 24, d}, {stripsBelow, 2, least, 24, small},
 		{stripsAround, 4, clamp(w/70, 8, 13), 11, d},
-	}
+	}...)
 }
 
 // ringDiameter returns the diameter of a server on a ring that has enough room.

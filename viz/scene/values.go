@@ -82,13 +82,17 @@ func (b *pen) drawLargeValues(r rect, v *values, lit bool) {
 func (b *pen) drawSmallValues(place int, v *values, lit bool) {
 	l, k, s := &b.p.lay, b.k, &b.p.Places[place].strip
 	area, size, align := s.bounds(l.slots), float32(theme.TextSmall), s.align
+	pad := float32(3)
 	area.y += area.hh + (valuesHeight/2+2)*l.k
 	switch {
 	case l.asideWidth > 0:
 		area.hw = (l.asideWidth - asideGap*k) / 2
 		area.x, area.y = l.aside+asideGap*k+area.hw, s.y
-		if size = min(b.noteSize(), 17); b.asideHasTwoLines() {
-			area.y -= 9 * k
+		size = float32(int(clamp(0.34*s.h/k, theme.TextSmall, 26)))
+		if b.asideHasTwoLines() {
+			size, area.y = min(size, 17), area.y-9*k
+		} else {
+			pad = max(pad, 0.13*s.h/k)
 		}
 	case l.rows && l.dy-s.h < valuesHeight*k:
 		return
@@ -96,10 +100,10 @@ func (b *pen) drawSmallValues(place int, v *values, lit bool) {
 		area.x, area.hw = area.x-0.3*area.hw, 0.7*area.hw
 	}
 	area.hw -= 7 * k
-	text := b.listValues(v, size, true, 2*area.hw-2*k)
+	text := b.listValues(v, max(0.75*size, theme.TextSmall), true, 2*area.hw-2*k)
 	text, size = b.shrink(text, size, area)
 	hw := (width(text, size, true)/2 + 5) * k
-	r := rect{area.x + (2*align-1)*(area.hw+5*k-hw), area.y, hw, (size/2 + 3) * k}
+	r := rect{area.x + (2*align-1)*(area.hw+5*k-hw), area.y, hw, (size/2 + pad) * k}
 	taken := remark{x: r.x, y: r.y, half: r.hw}
 	if b.onBadge(&taken) {
 		return

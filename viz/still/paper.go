@@ -16,7 +16,10 @@ import (
 func Paper(s *trace.State, v View) string {
 	p := build(s, v)
 	p.Shapes = slices.DeleteFunc(p.Shapes, func(s scene.Shape) bool {
-		return s.Kind == scene.Stage || s.Kind == scene.Glow || s.Kind == scene.GlowBox
+		emptySlot := s.Kind == scene.Box && s.Dash > 0 && s.Color.A < 64
+		idleLink := s.Kind == scene.Path && s.Color.A < 24
+		return s.Kind == scene.Stage || s.Kind == scene.Glow || s.Kind == scene.GlowBox ||
+			emptySlot || idleLink
 	})
 	for i := range p.Shapes {
 		s := &p.Shapes[i]
@@ -27,15 +30,37 @@ func Paper(s *trace.State, v View) string {
 			*n = rounded(*n, 2)
 		}
 		s.W = rounded(s.W, 10)
+		if s.Kind == scene.Box { // most shapes are cells, and whole numbers are shorter
+			s.X, s.Y, s.R = rounded(s.X, 1), rounded(s.Y, 1), rounded(s.R, 1)+s.W/2
+			s.X2, s.Y2 = max(rounded(s.X2-s.W/2, 1), 1)+s.W/2, max(rounded(s.Y2-s.W/2, 1), 1)+s.W/2
+		} else if s.Kind == scene.Text {
+			toBaseline := 0.36 * float32(s.Size)
+			s.X, s.Y = rounded(s.X, 1), rounded(s.Y+toBaseline, 1)-toBaseline
+		}
 	}
 	for i := range p.Points {
 		p.Points[i] = scene.Point{X: rounded(p.Points[i].X, 2), Y: rounded(p.Points[i].Y, 2)}
 	}
 	_, drawn, _ := strings.Cut(scene.SVG(p), "\n")
 	drawn = strings.TrimSuffix(drawn, "\n</svg>\n")
-	svg := fmt.Sprintf(`<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 %g %g">%s</svg>`,
-		p.Width, p.Height, grouped(drawn))
+	drawn = unanchored.ReplaceAllString(drawn, `$1 text-anchor="start"$2`)
+	svg := fmt.Sprintf(`<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 %g %g"%s>%s</svg>`,
+		p.Width, p.Height, strings.Join(inherited, ""), withoutInherited(grouped(drawn)))
 	return strings.ReplaceAll(svg, `"`, "'") // which need not be escaped in JSON
+}
+
+// inherited are the attributes that most elements have. They are written once, on the root.
+var inherited = []string{` fill="none"`, ` text-anchor="middle"`, ` font-size="12"`,
+	` stroke-linejoin="round"`}
+
+// unanchored matches a text that relies on the default anchor, which the root changes.
+var unanchored = regexp.MustCompile(`( font-size="[^"]*")( font-weight| fill)`)
+
+func withoutInherited(svg string) string {
+	for _, attribute := range inherited {
+		svg = strings.ReplaceAll(svg, attribute, "")
+	}
+	return svg
 }
 
 // fadedOnPaper is how much is left of a line that shades into nothing on the stage.

@@ -93,7 +93,7 @@ func TestAPictureForPaperSaysTheSameInLess(t *testing.T) {
 		world.Apply(&s, v.Bodies, &ev)
 	}
 	paper := still.Paper(&s, v)
-	if len(paper) > len(svg)*3/4 {
+	if len(paper) > len(svg)*2/3 {
 		t.Errorf("%d bytes on paper, %d on a screen", len(paper), len(svg))
 	}
 	if strings.Contains(paper, "id=") || strings.Contains(paper, "url(") {

@@ -293,7 +293,11 @@ func Crowd(nodes, flights int) *trace.State {
 		send(s, from, to, i*37%1000, bodies[i%len(bodies)])
 	}
 	for i := range s.Nodes {
-		s.Nodes[i].Term = raft.Term(1 + i*5%11)
+		n := &s.Nodes[i]
+		n.Term = raft.Term(1 + i*5%11)
+		n.Log.Runs = []trace.Run{{From: 1, To: 12, Term: 1},
+			{From: 13, To: raft.Index(22 - i%3), Term: 2}}
+		n.SavedLast = n.Log.Last()
 	}
 	return s
 }
