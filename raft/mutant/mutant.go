@@ -67,7 +67,7 @@ func Break(name string, cfg *sim.Config) error {
 
 // Named finds a mutant; false if there is none of that name.
 func Named(name string) (Mutant, bool) {
-	for _, m := range All() {
+	for _, m := range append(All(), teaching()...) {
 		if m.Name == name {
 			return m, true
 		}

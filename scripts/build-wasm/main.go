@@ -136,6 +136,9 @@ func run(o options) error {
 	if err := writeScenarios(dist); err != nil {
 		return err
 	}
+	if err := writeCourse(dist); err != nil {
+		return err
+	}
 	if err := writeMuseum(dist); err != nil {
 		return err
 	}

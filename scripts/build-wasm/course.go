@@ -1,0 +1,69 @@
+package main
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/raftarium/raftarium/scripts/internal/course"
+	"github.com/raftarium/raftarium/viz/scene"
+	"github.com/raftarium/raftarium/viz/still"
+)
+
+// courseStills are the sets of still pictures that replace the stage in browsers without WebGL 2.
+// Each is a file of its own, so that a visitor fetches only the one that fits the window and theme.
+var courseStills = map[string]still.View{
+	"wide-light":    {Width: 640, Height: 420},
+	"wide-dark":     {Width: 640, Height: 420, Dark: true},
+	"upright-light": {Width: 360, Height: 400},
+	"upright-dark":  {Width: 360, Height: 400, Dark: true},
+}
+
+// writeCourse writes course.json and the course's still pictures.
+func writeCourse(dist string) error {
+	c, err := course.Build()
+	if err != nil {
+		return fmt.Errorf("building the course: %w", err)
+	}
+	if err := writeJSON(filepath.Join(dist, "course.json"), c); err != nil {
+		return err
+	}
+	for name, view := range courseStills {
+		pictures := map[string]string{}
+		for _, step := range c.Steps {
+			if pictures[step.ID], err = drawStep(step, c.Messages, view); err != nil {
+				return fmt.Errorf("drawing step %s of the course: %w", step.ID, err)
+			}
+		}
+		if err := writeJSON(filepath.Join(dist, "course-"+name+".json"), pictures); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func drawStep(step *course.Step, messages []string, view still.View) (svg string, err error) {
+	if view.Layout, err = scene.ParseLayout(step.Layout); err != nil {
+		return "", err
+	}
+	if view.Spotlight, err = scene.ParseSpotlight(step.Spotlight); err != nil {
+		return "", err
+	}
+	view.Hidden = scene.ParseHidden(strings.Join(slices.Concat(step.Hidden, messages), ","))
+	view.Bodies = step.Bodies
+	return still.Paper(step.State, view), nil
+}
+
+// writeJSON writes a value without escaping HTML, which would double the size of an SVG.
+func writeJSON(path string, v any) error {
+	var b bytes.Buffer
+	encoder := json.NewEncoder(&b)
+	encoder.SetEscapeHTML(false)
+	if err := encoder.Encode(v); err != nil {
+		return err
+	}
+	return writeChanged(path, b.Bytes())
+}

@@ -1,0 +1,113 @@
+package course
+
+import (
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/branch"
+	"github.com/raftarium/raftarium/raft/mutant"
+	"github.com/raftarium/raftarium/raft/scenario"
+	"github.com/raftarium/raftarium/raft/shared"
+	"github.com/raftarium/raftarium/viz/player"
+)
+
+// A step plays in slow motion, at which a message takes about a second, but for no less than
+// minSeconds and no more than maxSeconds of wall time.
+const (
+	slowMotion = 45
+	minSeconds = 2.2
+	maxSeconds = 7
+)
+
+// script is the scenario of one cluster, with the steps that show it.
+type script struct {
+	settings map[string]string
+	lines    []string
+	ruleOff  string
+	steps    []*Step
+}
+
+// captionLine is the scenario line that marks the moment of a step.
+func captionLine(id string) string { return "> " + id }
+
+// compile runs the script, which checks its expect lines, and completes its steps.
+func (s *script) compile() (Run, error) {
+	var text strings.Builder
+	for _, name := range slices.Sorted(maps.Keys(s.settings)) {
+		fmt.Fprintln(&text, name, s.settings[name])
+	}
+	text.WriteString(strings.Join(s.lines, "\n"))
+	parsed, err := scenario.Parse(s.steps[0].ID, text.String())
+	if err != nil {
+		return Run{}, err
+	}
+	result, err := parsed.Run()
+	if err != nil {
+		return Run{}, err
+	}
+	if s.ruleOff != "" {
+		result.Broken = "" // breaking a property is the point of switching a rule off
+	}
+	if err := result.Err(); err != nil {
+		return Run{}, fmt.Errorf("%w\n%s", err, result.Text())
+	}
+	uri, err := shared.Address(parsed, result)
+	if err != nil {
+		return Run{}, err
+	}
+	s.setTimes(result)
+	for _, step := range s.steps {
+		if err := step.inspect(uri); err != nil {
+			return Run{}, fmt.Errorf("step %q: %w", step.ID, err)
+		}
+	}
+	return Run{URI: uri, RuleOff: s.ruleOff}, nil
+}
+
+// setTimes sets when each step is shown and how long it plays.
+func (s *script) setTimes(result *scenario.Result) {
+	moments := map[string]raft.Time{}
+	for _, v := range result.Verdicts {
+		if v.Step.Kind == scenario.Caption {
+			moments[v.Step.Text] = v.At - scenario.Turn
+		}
+	}
+	for i, step := range s.steps {
+		step.At, step.Until = moments[step.ID], moments[step.ID]
+		if i+1 < len(s.steps) && moments[s.steps[i+1].ID] > step.At+scenario.Turn {
+			step.Until = moments[s.steps[i+1].ID]
+			seconds := float64(step.Until-step.At) / float64(raft.Second) * slowMotion
+			step.Seconds = math.Round(min(max(seconds, minSeconds), maxSeconds)*10) / 10
+		}
+	}
+}
+
+// inspect opens the link as the page does, seeks to the step, and compares the caption with the
+// state there.
+func (s *Step) inspect(uri string) error {
+	run, err := branch.OpenIn(uri, mutant.Break)
+	if err != nil {
+		return err
+	}
+	p := player.New(run, player.NewDesk(0))
+	p.Hold()
+	p.Tick(0)
+	if err := p.SeekTime(s.At); err != nil {
+		return err
+	}
+	for p.Clock().Seeking && p.Err() == nil {
+		p.Tick(20 * raft.Millisecond)
+	}
+	if err := p.Err(); err != nil {
+		return err
+	}
+	s.State, s.Bodies = p.State(), p.Bodies()
+	if err := s.checkClaims(); err != nil {
+		return err
+	}
+	return s.resolveNames()
+}
