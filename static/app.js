@@ -13,6 +13,8 @@ import { carryOut, comeBackTo, files, guide, noteLink, place, stand, tellLayout 
 import { acts, answers, ask, board, find, notice, page, send, stage, stageBox, tellLook, tellSize, toast }
 	from "./page/page.js";
 import * as theme from "./page/theme.js";
+import { welcome } from "./page/welcome.js";
+import { offerReturn } from "./panels/layout/course-return.js";
 import { Panel } from "./panels/panel.js";
 import { adopt, drawable } from "./stage/canvas.js";
 import { install, raf, wake } from "./stage/frames.js";
@@ -30,6 +32,7 @@ import "./panels/events/why-line.js";
 import "./panels/help/first-steps.js";
 import "./panels/help/help-sheet.js";
 import "./panels/help/tour-card.js";
+import "./panels/help/welcome-screen.js";
 import "./panels/layout/page-header.js";
 import "./panels/layout/tab-set.js";
 import "./panels/notices/alert-banner.js";
@@ -76,6 +79,7 @@ document.addEventListener("pointerdown", putAway, true);
 takeDrops(file => carryOut({ type: "file", wish: "open", file }),
 	() => summon("files/file-drop", document.body, board));
 theme.onChange(tellLook);
+offerReturn();
 begin().catch(cannotBegin);
 
 // Starting ---------------------------------------------------------------------------------------
@@ -85,7 +89,9 @@ async function begin() {
 	if (isSim) carrier.warm(page.uri);
 	if (tourIn(location.search)) guide().catch(() => {}); // it comes while the stage starts
 	const { bare, site } = document.documentElement.dataset;
-	if (bare) await stand(bare);
+	if (bare === "welcome") page.calm = welcome;
+	else if (bare === "course") await (await fetched("course/course", false)).start();
+	else if (bare) await stand(bare);
 	const canvas = adopt(stageBox, tellSize);
 	const card = find("tour-card"); // on a phone the stage gets the height that the card leaves
 	new ResizeObserver(() => raf(() => document.body.style.setProperty("--lesson",
@@ -127,6 +133,7 @@ async function keepSite() {
 
 /** firstSource opens what the address names; when that is nothing, it is not ready ever. */
 async function firstSource(uri) {
+	if (await page.calm?.open()) return;
 	const named = tourIn(location.search), before = beforeReload();
 	const dare = /[?&]dare\b/.test(location.search) && await fetched("dare/dare", false);
 	if (!dare && (before?.name || before?.link || before?.lost) && await comeBackTo(before)) return;

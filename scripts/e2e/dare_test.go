@@ -91,7 +91,7 @@ func TestADareIsKeptByTheRulesAndWonWithoutOne(t *testing.T) {
 	b.quiet()
 }
 
-// sent opens the link of a win as somebody else does.
+// sent opens the link of a win as a friend does: the dare comes first, and the solution on request.
 func sent(b *browser) {
 	b.t.Helper()
 	eval[any](b, `Object.defineProperty(navigator, "clipboard", { value: {
@@ -100,6 +100,13 @@ func sent(b *browser) {
 	b.is("the link is copied", `window.copied?.startsWith("I broke it in 2 moves. Can you? http")`)
 	_, link, _ := strings.Cut(eval[string](b, `window.copied`), "you? ")
 	other := open(b.t, link, 390, 844)
+	other.phase("play")
+	if title, cut := other.dare("h2"), cuts(other.state()); !strings.Contains(title, "2 moves") || cut > 0 {
+		b.t.Errorf("the friend's dare is titled %q and has %d cut links, want 2 moves and none", title, cut)
+	}
+	other.pressDare("[data-act=giveUp]")
+	other.phase("held")
+	other.pressDare("[data-act=solution]")
 	other.phase("shown")
 	other.is("the write is lost there", `document.querySelectorAll("dare-card .remains li").length === 3`)
 	other.shot("dare-shown")

@@ -78,6 +78,7 @@ export function press(e) {
 	const node = chosen();
 	if (row.needsNode && !node) return toast.say("Select a server first: press 1 to 9, or tap it.");
 	const detail = typeof row.intent === "function" ? row.intent(view, key, node) : row.intent;
+	if (page.calm && !page.calm.allowsShortcut(detail)) return;
 	const refusal = node && row.needsNode
 		&& actions(view, node).find(a => a.type === detail.type)?.why;
 	if (refusal) return toast.say(refusal);

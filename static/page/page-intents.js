@@ -18,7 +18,7 @@ import { editionOf, engineOf, leftAt, liveUri, LOOKS, mannered } from "../addres
 
 /** carryOut does what a panel or a key asks. */
 export function carryOut(detail) {
-	if (page.dare?.takes(detail)) return;
+	if (page.dare?.takes(detail) || page.calm?.takes(detail)) return;
 	if (detail.type === "layout") return chooseLayout(detail.layout);
 	if (own[detail.type]) {
 		Promise.resolve(own[detail.type](detail)).catch(error => toast.say(error.message));

@@ -27,7 +27,7 @@ zone.utc = "utc" in document.documentElement.dataset;
 
 /** What only the page knows; all else is in the view. */
 export const page = { tool: "point", hidden: new Set(), theme: theme.chosen(), tab: "Events",
-	uri: fromPage(location.search), tour: null, left: null, dare: null, tours: [], zoom: 1, keys: {}, recordings: {},
+	uri: fromPage(location.search), tour: null, left: null, dare: null, calm: null, tours: [], zoom: 1, keys: {}, recordings: {},
 	judged: null, acts: 0, aside: {}, groups: { of: "", names: [] }, past: () => [], down: view => view.service.down,
 	switched: () => {}, // the visitor has chosen another of the branches
 	ask: (...question) => stage.ask(...question),
@@ -36,7 +36,7 @@ export const page = { tool: "point", hidden: new Set(), theme: theme.chosen(), t
 
 export const answers = new Answers();
 export const board = new Board(page, urgent);
-export const acts = new Acts(board, text => toast.say(text), find("#theatre"));
+export const acts = new Acts(board, text => page.calm || toast.say(text), find("#theatre"));
 built.then(({ rules, etcd }) => { Object.assign(page, { rules, etcd }); }, () => {});
 const narrate = narrator(find("#summary"));
 
@@ -121,5 +121,6 @@ function follow(uri) {
 	addressTo(toQuery(bare));
 }
 
-/** addressTo lets the page's address ask for something else, in the same manner. */
-export const addressTo = query => turnTo(mannered(query, location.search));
+/** addressTo lets the page's address ask for something else, in the same manner. The first screen and
+ * the course (page.calm) keep their own addresses. */
+export const addressTo = query => page.calm || turnTo(mannered(query, location.search));

@@ -28,8 +28,12 @@
 	if (dataset.site) navigator.locks?.request("raftarium build " + dataset.site, { mode: "shared" },
 		() => new Promise(() => {}));
 	// The picture and little beside it: in a frame, before a class, on paper, two side by side.
-	const bare = ["embed", "present", "print", "compare"].find(name => query.has(name))
-		?? (query.get("museum") === "" ? "museum" : ""); // with a name it shows a bug
+	// The first screen is for an address that asks for nothing but a look, or only says where a visitor
+	// came from, until the visitor has chosen the full view.
+	const first = kept("view") !== "full" && !kept("tried")
+		&& [...query.keys()].every(key => /^(theme|lang|layout|ref|utm_\w+|\w+clid)$/.test(key));
+	const bare = ["embed", "present", "print", "compare", "course"].find(name => query.has(name))
+		?? (query.get("museum") === "" ? "museum" : first ? "welcome" : ""); // with a name it shows a bug
 	if (bare) dataset.bare = bare;
 	// A page whose modules do not come would say for ever that it is loading.
 	addEventListener("error", ({ target }) => {

@@ -4,17 +4,21 @@
 import { element, fill, html, icon, pool, setAttr, setText } from "../../text/html.js";
 import { section, source, termColour } from "../../text/format.js";
 import { define, Panel } from "../../panels/panel.js";
-import { lost, MOVES, remains, saviour } from "./game.js";
+import { lost, moveCount, MOVES, placeIn, remains, saviour } from "./game.js";
 import { LEVELS, MOST, nextOf } from "./levels.js";
 
 /** @typedef {import("./dare.js").Dare} Dare */
 
-const INTRO = "Clients write to these servers all the time. Make the cluster lose a write that it has confirmed. Choose a move, then click a server. To undo a move, do it again: that counts as a move too.";
+const INTRO = "These servers get writes all the time. Choose a move, then tap a server. Repeating a move undoes it.";
 const LAST = "That was your last move. Watch what happens now.";
 
 /** What each end offers; the last one is what to do next. @type {Record<string, string[]>} */
 const OFFERS = { play: ["giveUp"], wait: [], held: ["again", "next"],
 	won: ["replay", "next", "share"], shown: ["replay", "again"] };
+
+/** The same as the course's final exam. @type {Record<string, string[]>} */
+const EXAM_OFFERS = { play: ["giveUp"], wait: [], held: ["again", "finish", "next"],
+	won: ["replay", "share", "finish"] };
 
 class DareCard extends Panel {
 	/** @type {Dare | null} */ #dare = null;
@@ -22,7 +26,7 @@ class DareCard extends Panel {
 	build() {
 		this.hidden = true;
 		fill(this, html`<section aria-labelledby="dare-title">
-			<header><h2 id="dare-title"></h2><span class="left"></span>
+			<header><h2 id="dare-title" tabindex="-1"></h2><span class="left"></span>
 				<button type="button" class="close" aria-label="Leave the dare" title="Leave"
 					>×</button></header>
 			<p class="rule"><span></span> <a target="_blank" rel="noopener"></a></p>
@@ -36,8 +40,10 @@ class DareCard extends Panel {
 				<button type="button" class="button" data-act="giveUp">Give up</button>
 				<button type="button" class="button" data-act="replay">Watch it again</button>
 				<button type="button" class="button" data-act="again"></button>
+				<button type="button" class="button" data-act="solution">Show their moves</button>
 				<button type="button" class="button" data-act="next"></button>
 				<button type="button" class="button" data-act="share">Send it to a friend</button>
+				<button type="button" class="button" data-act="finish">Finish the course</button>
 			</footer></section>`);
 		this.listen("click", "[data-move]", (/** @type {HTMLElement} */ b) =>
 			this.#dare?.choose(b.dataset.move ?? ""));
@@ -55,20 +61,22 @@ class DareCard extends Panel {
 		if (!dare) return;
 		if (act === "again") this.intent("dare", { level: dare.level.bug });
 		else if (act === "next") this.intent("dare", { level: nextOf(dare.level).bug });
-		else if (act === "share" || act === "replay" || act === "giveUp") dare[act]();
+		else if (act === "finish") this.intent("courseStep", { act: "next" });
+		else if (act === "share" || act === "replay" || act === "giveUp" || act === "solution") dare[act]();
 	}
 
 	/** @param {any} view @param {any} page */
 	render(view, page) {
 		const here = page.dare?.uri === view.source.uri.split("#")[0];
 		const dare = this.#dare = here ? page.dare : null;
+		const focused = this.contains(document.activeElement) || this.hidden && page.calm;
 		this.hidden = !dare;
 		if (!dare) return;
 		dare.look(view);
-		const { level, phase, moves } = dare;
+		const { level, phase } = dare;
 		setAttr(this, "data-phase", phase);
 		setText(this.find("h2"), title(dare));
-		const left = `${MOST - moves} of ${MOST} moves left`;
+		const left = `${dare.left} of ${MOST} moves left`;
 		setText(this.find(".left"), phase === "play" ? left : "");
 		this.find(".rule").hidden = !level.rule;
 		setText(this.find(".rule span"), level.rule);
@@ -79,7 +87,14 @@ class DareCard extends Panel {
 		for (const b of this.querySelectorAll("[data-move]")) {
 			setAttr(b, "aria-pressed", String(b.getAttribute("data-move") === dare.move));
 		}
-		this.#offer(dare);
+		this.#offer(dare, page.calm ? EXAM_OFFERS : OFFERS);
+		// The focus must not fall to the body when the button that had it disappears.
+		if (focused && !(this.contains(document.activeElement) && document.activeElement?.checkVisibility())) {
+			const next = this.find(phase === "play" ? "[aria-pressed=true]" : ".filled") ?? this.find("h2");
+			next.focus({ preventScroll: true });
+		} else if (phase !== "wait" && document.activeElement === this.find("h2")) {
+			this.find(".filled")?.focus({ preventScroll: true });
+		}
 	}
 
 	// Once a write is lost, each server shows what it has in its place.
@@ -88,9 +103,8 @@ class DareCard extends Panel {
 		const gone = dare.place && lost(view);
 		const rows = dare.place && gone ? remains(view, dare.place) : [];
 		const write = rows.find(r => r.kept)?.entry;
-		setText(this.find(".told"), rows.length > 0 ? loss(rows, write) : told(dare, view));
-		setText(this.find(".referee"), referee(view, page.judged, rows.filter(r =>
-			!r.kept && r.entry && r.entry !== write)));
+		setText(this.find(".told"), rows.length > 0 ? loss(rows, write, dare.place?.index) : told(dare, view));
+		setText(this.find(".referee"), referee(view, page.judged, dare.place?.index));
 		const items = pool(this.find(".remains"), rows.length, () => element(html`
 			<li><b></b> <span class="entry"></span> <small></small></li>`));
 		rows.forEach(({ name, entry, term, kept }, i) => {
@@ -103,9 +117,9 @@ class DareCard extends Panel {
 		});
 	}
 
-	/** @param {Dare} dare */
-	#offer({ phase, level }) {
-		const offered = OFFERS[phase];
+	/** @param {Dare} dare @param {Record<string, string[]>} offers */
+	#offer({ phase, level, challenge }, offers) {
+		const offered = challenge && phase === "held" ? ["solution", "again"] : offers[phase];
 		for (const b of this.querySelectorAll("[data-act]")) {
 			const act = /** @type {HTMLElement} */ (b).dataset.act ?? "";
 			/** @type {HTMLElement} */ (b).hidden = !offered.includes(act);
@@ -118,11 +132,13 @@ class DareCard extends Panel {
 }
 
 /** @param {Dare} dare */
-function title({ phase, level, count }) {
-	if (phase === "won") return `You broke it in ${count}`;
-	if (phase === "shown") return `Somebody broke this cluster in ${count}. Can you?`;
+function title({ phase, level, moves, challenge }) {
+	if (phase === "won") return `You broke it in ${moveCount(moves)}`;
+	if (phase === "shown" || challenge && phase === "play") {
+		return `Somebody broke this cluster in ${moveCount(challenge?.moves ?? moves)}. Can you?`;
+	}
 	if (phase === "held") return level.bug ? "No write was lost this time" : "It kept every write";
-	return "Make this cluster lose a write";
+	return "Make Raft lose a confirmed write";
 }
 
 /** @param {Dare} dare @param {any} view */
@@ -133,9 +149,9 @@ function told({ phase, level, first }, view) {
 }
 
 /** loss says which write is lost. Where no value differs, it says why the servers look alike.
- * @param {ReturnType<typeof remains>} rows @param {string} [write] */
-function loss(rows, write) {
-	const told = `A client was told that ${write ?? "its write"} is saved. `;
+ * @param {ReturnType<typeof remains>} rows @param {string} [write] @param {number} [index] */
+function loss(rows, write, index) {
+	const told = `${write ?? "A write"} was confirmed as entry ${index}. `;
 	const others = rows.filter(r => !r.kept && r.term);
 	if (!write || others.length === 0 || others.some(r => r.entry !== write)) {
 		return told + "This is what the servers have in its place now:";
@@ -150,12 +166,15 @@ const names = servers => servers.map(s => s.name).join(", ");
 /**
  * @param {any} view
  * @param {any} judged what features/why/clients.js says of the clients
- * @param {{name: string}[]} wrong servers that have another value in place of a lost write
+ * @param {number} [shown] the index of the lost write that the card shows
  */
-function referee(view, judged, wrong) {
-	if (lost(view)) {
-		return wrong.length === 0 ? "✗ A confirmed write is lost."
-			: `✗ A confirmed write is lost. Reads from ${names(wrong)} can now return wrong values.`;
+function referee(view, judged, shown) {
+	const violation = lost(view);
+	if (violation) {
+		// The check reports the first loss that it finds; the card shows the one that is easiest to see.
+		const { index } = placeIn(violation.text);
+		return !shown || !index || index === shown ? "✗ A confirmed write is lost."
+			: `✗ Confirmed writes are lost, among them entries ${Math.min(index, shown)} and ${Math.max(index, shown)}.`;
 	}
 	if (view.checks.broken.length > 0) {
 		return "✗ A promise of Raft is broken, but no write is lost yet.";

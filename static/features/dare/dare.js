@@ -7,11 +7,11 @@ import { args } from "../../commands/intents.js";
 import { leaderOf } from "../../commands/actions.js";
 import { toQuery } from "../../addresses/uri.js";
 import { summon } from "../../start/on-demand.js";
-import { copied } from "../../text/clipboard.js";
 import { spoken } from "../../text/html.js";
 import { addressTo, ask, board, notice, page as plain, send, toast } from "../../page/page.js";
+import { shareLink } from "../../page/share-link.js";
 import { carryOut } from "../../page/page-intents.js";
-import { BARRED, lost, moveAt, MOVES, placeOf } from "./game.js";
+import { BARRED, lost, moveAt, moveCount, MOVES, placeOf } from "./game.js";
 import { levelOf, MOST, uriOf } from "./levels.js";
 
 const page = /** @type {any} */ (plain);
@@ -21,8 +21,8 @@ const PACE = 0.1;  // of real time: people can follow, and act
 const PAGE = document.documentElement.dataset.site ? "show/dare.html" : ""; // chat programs read it
 const BEFORE = 0.2e6; // what is seen of a shared run before the first move
 
-const TAP = "Tap a server: that is a move here.";
-const DISKS = "No rule can save what disks have lost. Choose another move.";
+const TAP = "To make a move, tap a server.";
+const DISKS = "No rule can protect data that the disks have lost. Choose another move.";
 
 /** @typedef {import("./levels.js").Level} Level */
 
@@ -37,6 +37,9 @@ export class Dare {
 	moves = 0;  // that were done
 	first = 0;  // the server that led when it began
 	/** @type {{index: number, term: number} | null} */ place = null; // of the lost write
+	/** @type {{uri: string, moves: number} | null} the win of a friend who sent this dare */
+	challenge = null;
+	#unanswered = 0; // moves that the cluster has not accepted or refused yet
 	#before = page.acts;
 	#end = 0;   // when the last move has had its effect
 	#gone = 0;  // when the write was lost
@@ -75,8 +78,8 @@ export class Dare {
 		if (this.phase === "wait" && view.time.at >= this.#end) this.phase = "held";
 	}
 
-	/** count is the number of moves in words. */
-	get count() { return this.moves === 1 ? "1 move" : `${this.moves} moves`; }
+	/** left is how many moves remain. A move counts at once, not when the cluster has accepted it. */
+	get left() { return Math.max(0, MOST - (page.acts - this.#before) - this.#unanswered); }
 
 	/** choose selects the move that the next click on a server makes. @param {string} move */
 	choose(move) {
@@ -108,20 +111,17 @@ export class Dare {
 		ask({ type: "playTo", time: this.#gone });
 	}
 
-	/** share copies a link that shows this win and offers the dare. */
+	/** solution shows how the friend who sent this dare won it. */
+	solution() {
+		if (this.challenge) showWin(this.challenge);
+	}
+
+	/** share sends a link to the same dare. It holds this win, which is shown only on request. */
 	async share() {
 		const { accepted, why, link } = await send("share", args({ type: "share" }));
 		if (!accepted) return toast.say(why);
-		const text = spoken.text(`I broke it in ${this.count}. Can you?`);
-		const query = `${toQuery(link)}&dare=${this.moves}`;
-		const url = new URL(PAGE + query, location.href).href;
-		if (matchMedia("(pointer: coarse)").matches && navigator.share) {
-			return navigator.share({ text, url }).catch(() => {}); // it was put away
-		}
-		const done = await copied(`${text} ${url}`);
-		if (!done) history.replaceState(history.state, "", query); // then the address is the link
-		toast.say(done ? "The link is copied. Paste it into a chat."
-			: "The page’s address is now the link. Send it on.");
+		const text = spoken.text(`I broke it in ${moveCount(this.moves)}. Can you?`);
+		return shareLink(text, `${PAGE}${toQuery(link)}&dare=${this.moves}&challenge`);
 	}
 
 	// The run stops at the moment at which the write was lost.
@@ -149,18 +149,21 @@ export class Dare {
 		if (type === "isolate" && server) return this.#act(moveAt("cut", server, board.view));
 		if (type === "tool" && detail.tool !== "point") return this.#say(TAP);
 		if (!isCommand(type)) return false;
-		return BARRED.includes(type) ? this.#say(DISKS) : !this.#may();
+		return BARRED.includes(type) ? this.#say(DISKS) : this.#act(detail);
 	}
 
 	/** @param {any} command */
 	#act(command) {
-		if (this.#may()) ask(command);
+		if (!this.#may()) return true;
+		this.#unanswered++;
+		board.refresh();
+		ask(command).finally(() => this.#unanswered--);
 		return true;
 	}
 
 	#may() {
-		if (this.phase === "wait") {
-			return !this.#say(`These were your ${MOST} moves. Watch what comes of them.`);
+		if (this.left === 0) {
+			return !this.#say(`Those were your ${MOST} moves. Watch what happens.`);
 		}
 		return board.view.time.live || !this.#say("This is the past. Press End to go back to now.");
 	}
@@ -201,17 +204,25 @@ async function open(dare) {
 /** begin plays a level. @param {string} name of the bug in it; empty for the first one */
 export async function begin(name) {
 	const level = levelOf(name);
-	const answer = await open(new Dare(level, uriOf(level)));
-	if (answer.accepted) addressTo("?dare" + (level.bug && "=" + level.bug));
+	const dare = new Dare(level, uriOf(level));
+	if (page.dare?.level === level) dare.challenge = page.dare.challenge; // another try at the same dare
+	const answer = await open(dare);
+	if (answer.accepted && !dare.challenge) addressTo("?dare" + (level.bug && "=" + level.bug));
 	return answer;
+}
+
+/** @param {{uri: string, moves: number}} win */
+function showWin(win) {
+	const dare = new Dare(levelOf(win.uri), win.uri);
+	return open(Object.assign(dare, { phase: "shown", moves: win.moves, challenge: page.dare?.challenge }));
 }
 
 /** enter does what the page's address asks for: it begins a level, or shows how one was won. */
 export function enter() {
 	const query = new URLSearchParams(location.search), asked = query.get("dare") ?? "";
 	if (!query.has("run")) return begin(asked);
-	const dare = new Dare(levelOf(page.uri), page.uri);
-	dare.phase = "shown";
-	dare.moves = Math.max(1, Math.min(MOST, Math.round(Number(asked)) || MOST));
-	return open(dare);
+	const win = { uri: page.uri, moves: Math.max(1, Math.min(MOST, Math.round(Number(asked)) || MOST)) };
+	if (!query.has("challenge")) return showWin(win);
+	const level = levelOf(win.uri);
+	return open(Object.assign(new Dare(level, uriOf(level)), { challenge: win }));
 }

@@ -10,7 +10,7 @@ import { isolated, leaderOf, most } from "../../commands/actions.js";
  * @property {Server[]} nodes
  * @property {any[]} links
  * @property {{check: string, text: string, at: number}[]} violations
- * @property {{rows: {id: number, cells: {i: number, t: number, c: string}[]}[],
+ * @property {{rows: {id: number, cells: {i: number, t: number, w?: string}[]}[],
  *	lost?: {index: number, term: number}}} log
  */
 
@@ -44,6 +44,9 @@ function sides(node, view) {
 	return [others, ...alone.map(id => [id])].filter(group => group.length > 0);
 }
 
+/** moveCount is a number of moves in words. @param {number} moves */
+export const moveCount = moves => (moves === 1 ? "1 move" : `${moves} moves`);
+
 /** What may not be done here: no rule saves what most disks have lost. */
 export const BARRED = ["wipe", "disk"];
 
@@ -60,11 +63,6 @@ export function placeIn(text) {
 /** placeOf is where the lost write stood whose loss is easiest to see. @param {View} view */
 export const placeOf = view => view.log.lost ?? placeIn(lost(view)?.text ?? "");
 
-/** written makes words of an entry as the logs show it: x7 is x = 7. The first entry of a term
- * writes nothing. @param {string} [label] */
-export const written = label =>
-	(label ?? "").replace("∅", "").replace(/^([a-z])(\d+)$/, "$1 = $2");
-
 /**
  * remains is what each server has at the place of a write: {name, entry, term, kept}.
  * @param {View} view
@@ -72,7 +70,7 @@ export const written = label =>
  */
 export const remains = (view, { index, term }) => view.nodes.map(({ id, name }) => {
 	const cell = view.log.rows.find(r => r.id === id)?.cells.find(c => c.i === index);
-	return { name, entry: written(cell?.c), term: cell?.t ?? 0, kept: cell?.t === term };
+	return { name, entry: cell?.w ?? "", term: cell?.t ?? 0, kept: cell?.t === term };
 });
 
 /**

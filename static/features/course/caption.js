@@ -1,0 +1,38 @@
+// Renders a caption's markup. Defined terms are bold, and the servers, entries and terms that it
+// names have the colours that they have on the stage.
+
+import { termColour } from "../../text/format.js";
+
+// The same names as namePattern in scripts/internal/course, and *definitions*.
+const MARKUP = /\[([^|\]]+)\|([^\]]+)\]|(S\d|[a-z] = \d)|(?:[Tt]erm|任期) (\d)|\*([^*]+)\*/g;
+
+/**
+ * captionNodes returns the DOM nodes of a caption that is already translated.
+ * @param {string} text
+ * @param {Record<string, number>} terms the term of each name that is on the stage; 0 while terms are
+ * hidden, and -1 for a server that is down
+ * @returns {(Node | string)[]}
+ */
+export function captionNodes(text, terms) {
+	/** @type {(Node | string)[]} */
+	const nodes = [];
+	let end = 0;
+	for (const match of text.matchAll(MARKUP)) {
+		const [whole, label, token, name, term, definition] = match;
+		nodes.push(text.slice(end, match.index));
+		end = match.index + whole.length;
+		const node = document.createElement(definition ? "dfn" : "span");
+		node.textContent = (definition ?? label ?? whole).replaceAll("*", "");
+		if (!definition) markName(node, token ?? name ?? "t" + term, terms);
+		nodes.push(node);
+	}
+	return [...nodes, text.slice(end)];
+}
+
+/** @param {HTMLElement} node @param {string} name @param {Record<string, number>} terms */
+function markName(node, name, terms) {
+	node.className = "name";
+	if (!(name in terms)) return;
+	node.dataset.kind = /^S\d$/.test(name) ? "server" : /^t\d$/.test(name) ? "term" : "entry";
+	node.dataset.t = String(terms[name] < 0 ? -1 : termColour(terms[name]));
+}

@@ -1,0 +1,77 @@
+// The course's data: the steps that scripts/internal/course compiles, and the two that end it.
+
+/**
+ * @typedef {object} Step one screen; see Step in scripts/internal/course for the fields
+ * @property {string} id
+ * @property {number} chapter
+ * @property {number} run
+ * @property {string} title
+ * @property {string} text
+ * @property {number} at
+ * @property {number} until
+ * @property {number} seconds
+ * @property {string} [button]
+ * @property {{type: string, taps: number[], groups?: number[][]}} [action]
+ * @property {string[]} [answers]
+ * @property {number} right
+ * @property {string} [verdict]
+ * @property {string} layout
+ * @property {string[]} hidden
+ * @property {string} spotlight
+ * @property {Record<string, number>} terms
+ * @property {string} [picture] the ID of the step whose picture it borrows
+ */
+
+/** @typedef {{uri: string, ruleOff?: string}} Run */
+/** @typedef {{chapters: string[], messages: string[], runs: Run[], steps: Step[]}} Data */
+
+/** EXAM is the ID of the step that plays the dare, and END that of the last step. */
+export const EXAM = "exam", END = "end";
+
+/** OPTIONAL are the lessons that follow the course. */
+export const OPTIONAL = [
+	{ name: "snapshot", title: "Snapshots" },
+	{ name: "learner", title: "Membership" },
+	{ name: "read", title: "Reads" },
+	{ name: "returning", title: "Pre-vote" },
+];
+
+/** chapterKey is a chapter's name in panels/progress.js. @param {number} chapter */
+export const chapterKey = chapter => `course-${chapter + 1}`;
+
+/** fetchJSON fetches a file that scripts/build-wasm has written. @param {string} name */
+export async function fetchJSON(name) {
+	const response = await fetch(new URL(`../../dist/${name}.json`, import.meta.url));
+	if (!response.ok) throw new Error(`fetching ${name}.json: status ${response.status}`);
+	return response.json();
+}
+
+/** loadCourse fetches the course. @returns {Promise<Data>} */
+export async function loadCourse() {
+	/** @type {Data} */
+	const data = await fetchJSON("course");
+	const last = data.steps[data.steps.length - 1];
+	const closing = { ...last, picture: last.id, spotlight: "", terms: {} };
+	data.steps.push(
+		{ ...closing, id: "exam-intro", title: "The final exam", button: "Take the exam",
+			text: "You have broken Raft four times, each time with a rule switched off. Can you make it "
+				+ "lose a confirmed write with all rules on?" },
+		{ ...closing, id: EXAM, title: "The final exam",
+			text: "The exam needs WebGL 2, which this browser does not offer. You can take it later in "
+				+ "another browser." },
+		{ ...closing, id: END, title: "You know how Raft works", button: "Send the course to a friend",
+			text: "One leader per term. Majorities overlap. Only a server with every committed entry can "
+				+ "win. These optional chapters go further:" });
+	return data;
+}
+
+/**
+ * findStep returns the index of the step that an address names by its ID or by the number of its
+ * chapter, or -1.
+ * @param {Step[]} steps
+ * @param {string} name
+ */
+export function findStep(steps, name) {
+	const wanted = name.trim().toLowerCase();
+	return steps.findIndex(s => s.id === wanted || String(s.chapter + 1) === wanted);
+}

@@ -1,0 +1,50 @@
+// Shows the course's steps as still pictures, for browsers without WebGL 2. The build draws them
+// from the same simulated runs.
+
+import { spoken } from "../../text/html.js";
+import * as theme from "../../page/theme.js";
+import { fetchJSON } from "./steps.js";
+
+/** @typedef {import("./steps.js").Step} Step */
+
+/** StillPicture has the methods of StagePicture. */
+export class StillPicture {
+	#box = document.createElement("div");
+	/** @type {Map<string, Promise<Record<string, string>>>} SVGs by step ID, for each file */
+	#files = new Map();
+	/** @type {Step | null} */ #step = null;
+
+	/** @param {Element} parent */
+	constructor(parent) {
+		this.#box.id = "still";
+		this.#box.role = "img";
+		parent.append(this.#box);
+		const redraw = () => this.#step && this.show(this.#step).catch(console.error);
+		new ResizeObserver(redraw).observe(this.#box);
+		theme.onChange(redraw);
+	}
+
+	/** @param {Step} step */
+	async show(step) {
+		this.#step = step;
+		const [dark] = theme.now();
+		const size = this.#box.clientWidth < 1.1 * this.#box.clientHeight ? "upright" : "wide";
+		const name = `course-${size}-${dark ? "dark" : "light"}`;
+		if (!this.#files.has(name)) this.#files.set(name, fetchJSON(name));
+		const pictures = await this.#files.get(name)?.catch(error => {
+			this.#files.delete(name); // the next step fetches it again
+			throw error;
+		});
+		if (this.#step !== step) return false;
+		// The SVG comes from our own build, and contains no text of a visitor.
+		this.#box.innerHTML = pictures?.[step.picture ?? step.id] ?? "";
+		this.#box.ariaLabel = spoken.text(step.title);
+		spoken.markup(this.#box);
+		return true;
+	}
+
+	/** play has nothing to animate: the next step's picture shows the result. */
+	async play() { return true; }
+
+	stop() {}
+}

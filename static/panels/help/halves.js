@@ -1,0 +1,24 @@
+// Where "Cut the network" cuts.
+
+import { votersOf } from "../../commands/actions.js";
+
+/**
+ * halves splits the servers into two groups, so that the group of one server has no majority. Servers
+ * that are down join that group first, so that the other one can still elect a leader.
+ * @param {any} view
+ * @param {{id: number}} one usually the leader
+ * @returns {number[][]}
+ */
+export function halves(view, one) {
+	/** @type {{id: number, alive: boolean}[]} */
+	const nodes = view.nodes;
+	const up = (/** @type {number} */ id) => Number(nodes.some(n => n.id === id && n.alive));
+	// Neighbours on the ring come first, so that the cut is a single line.
+	const distance = (/** @type {number} */ id) => (id - one.id + 1e6) % 1e6;
+	/** @type {number[]} */
+	const voters = votersOf(view).filter((/** @type {number} */ id) => id !== one.id);
+	voters.sort((a, b) => up(a) - up(b) || distance(a) - distance(b));
+	const others = [...voters, ...nodes.map(n => n.id).filter(id => id !== one.id && !voters.includes(id))];
+	const few = Math.max(0, Math.floor(voters.length / 2) - 1);
+	return [[one.id, ...others.slice(0, few)], others.slice(few)];
+}

@@ -1,0 +1,13 @@
+// The link back to the course, for a page that was opened from one of its steps (return=STEP).
+
+import { mannered } from "../../addresses/uri.js";
+import { element, html, icon } from "../../text/html.js";
+
+/** offerReturn puts the link in place of the header's logo, if the address asks for it. */
+export function offerReturn() {
+	const step = new URLSearchParams(location.search).get("return");
+	if (!step) return;
+	const address = mannered(`?course=${encodeURIComponent(step)}`, location.search, ["theme", "lang"]);
+	document.querySelector("page-header .brand")?.replaceWith(element(html`<a href="${address}"
+		class="button filled course-return" aria-label="Back to the course">${icon("back")}Course</a>`));
+}
