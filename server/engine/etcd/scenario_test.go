@@ -14,6 +14,7 @@ var notTheirs = map[string]string{
 	"all-restart": "etcd saves the commit index",
 	"broken-link": "with check-quorum etcd refuses its vote while it hears a leader",
 	"damaged":     "etcd does not know that its disk may have lost something",
+	"entry":       "etcd tells followers of a commit at once",
 	"joint":       "etcd uses a joint configuration from when it is applied",
 	"late-answer": "the clients' writes come to the next leader in another order",
 	"lease":       "etcd's leases are not ours",
