@@ -172,9 +172,9 @@ class Reel {
 		return [...shades, ...others];
 	}
 
-	/** picture draws a frame. @param {number} i */
+	/** picture draws a frame; one that stands is not caught in an animation. @param {number} i */
 	picture(i) {
-		const svg = stage.ask("frame", i, WIDE, HIGH);
+		const svg = stage.ask("frame", i, WIDE, HIGH, this.delays[i] > FRAME ? "settled" : "");
 		if (!svg) throw new Error("The picture is too complex for a film.");
 		return this.press.print({ svg, width: WIDE, height: HIGH }, this.#told[i]);
 	}

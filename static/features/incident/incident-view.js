@@ -26,11 +26,11 @@ class IncidentView extends Panel {
 				<button type="button" class="button only-icon close" aria-label="Close">${icon("close")}</button>
 			</div>
 			<div class="parts">
-				<section class="told" aria-live="polite"><h3></h3><p class="since"></p>
+				<section class="told" tabindex="0" aria-live="polite"><h3></h3><p class="since"></p>
 					<div class="before"><p></p><ol></ol></div><p class="helps"></p>
 					<p class="summary" aria-live="off"></p></section>
 				<section class="past"><h3>What happened</h3><ol tabindex="0"></ol><p class="none"></p></section>
-				<section class="servers"><h3>Servers</h3><p class="legend">A dashed line marks a fault.</p>
+				<section class="servers" tabindex="0"><h3>Servers</h3><p class="legend">A dashed line marks a fault.</p>
 					<div></div><p class="none"></p></section>
 			</div>`);
 		this.listen("click", ".close", () => this.toggle());
