@@ -150,7 +150,7 @@ func TestFeedback(t *testing.T) {
 	other := leader%5 + 1
 	for _, c := range []struct{ act, says string }{
 		{fmt.Sprintf(`{type: "kill", node: %d}`, other), "4 of 5 servers are running, and 3 are enough"},
-		{fmt.Sprintf(`{type: "restart", node: %d}`, other), "All 5 are up; 3 of them commit"},
+		{fmt.Sprintf(`{type: "restart", node: %d}`, other), "All 5 servers are running; 3 are enough to commit"},
 		{fmt.Sprintf(`{type: "pause", node: %d}`, other), "is paused. 4 of 5"},
 		{fmt.Sprintf(`{type: "resume", node: %d}`, other), "has resumed. All 5"},
 		{fmt.Sprintf(`{type: "partition", groups: [[%d, %d]]}`, leader, other),
@@ -173,8 +173,8 @@ func TestFeedback(t *testing.T) {
 		b.toasts(says)
 	}
 	b.act(`{type: "healAll"}`)
-	for k, says := range []string{"3 are enough to elect a leader and to commit", "3 of 5 " +
-		"servers work",
+	for k, says := range []string{"3 are enough to elect a leader and to commit",
+		"3 of 5 servers are running",
 		"2 of 5 servers are running, and 3 are needed: nothing can be committed"} {
 		b.act(fmt.Sprintf(`{type: "kill", node: %d}`, (leader+k-1)%5+1))
 		b.toasts(says)
@@ -197,7 +197,7 @@ func TestTheTrayOfServers(t *testing.T) {
 	b.toasts("S4 copies the log and has no vote")
 	b.act(`{type: "speed", factor: 0.2}`)
 	b.is("S4 learns", `[...document.querySelectorAll("server-tray li")]
-		.some(li => li.textContent.includes("S4learns"))`)
+		.some(li => li.textContent.includes("S4learner"))`)
 	b.shot("hands-tray")
 	eval[any](b, `document.querySelector("server-tray [data-do=promote]").click()`)
 	b.toasts("With 4 voters, a majority is 3.")

@@ -15,11 +15,11 @@ import (
 )
 
 // untranslated is what stays as it is in every language: names, keys of the keyboard, codes.
-var untranslated = regexp.MustCompile(`^(Raft|Raftarium|(Shift )?[←→MZ]|Esc|Enter|[a-z]{2}|` +
+var untranslated = regexp.MustCompile(`^(Raft|Raftarium|(Shift )?[←→LMZ]|Esc|Enter|[a-z]{2}|` +
 	`localhost:7000|[a-z]+://.*)$`)
 
 // TestAllThatAVisitorSeesIsTranslated elects, cuts, kills, writes and opens what can be opened, and
-// prints rows for static/features/languages/texts.txt that a translator can fill in.
+// prints rows for static/features/languages/texts that a translator can fill in.
 func TestAllThatAVisitorSeesIsTranslated(t *testing.T) {
 	a := served(t)
 	b := visit(t, a, "?nodes=5&seed=11&lang=de")

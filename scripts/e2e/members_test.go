@@ -86,7 +86,7 @@ func handOver(b *browser, to int) {
 	})
 	eventually(b.t, b.ctx, "the events tell of it", func() bool {
 		return eval[bool](b,
-			`document.querySelector("event-list").textContent.includes("hands leadership over to S%d")`, to)
+			`document.querySelector("event-list").textContent.includes("hands over leadership to S%d")`, to)
 	})
 }
 

@@ -25,7 +25,7 @@ func TestThePageAnswersWhy(t *testing.T) {
 	b.is("it is asked why the write is not committed",
 		`!document.querySelector("why-line button[value=commit]").hidden`)
 	eval[any](b, `document.querySelector("why-line button[value=commit]").click()`)
-	b.is("the card says why", `/^x = 9 is not committed.*3 of 5 must have saved it\.\s+§5.3/s.test(
+	b.is("the card says why", `/^x = 9 is not committed.*3 of 5 must save it\.\s+§5.3/s.test(
 		document.querySelector("why-card .answer")?.textContent)`)
 	eval[any](b, `document.querySelector("page-header .available").click()`)
 	b.is("the sign for writes says why there are none", `
