@@ -53,8 +53,11 @@ export function hint(cone, thin) {
 			+ `follow${future === 1 ? "s" : ""} from it${cut ? ", in the part that was searched" : ""}. `
 			+ "Click elsewhere to deselect it.";
 	}
-	return THIN[thin] || "Click a message or a mark to see its causes and effects. Double-click to jump there.";
+	return THIN[thin] || "Click a message or a mark to see its causes and effects. "
+		+ "Double-click to jump there.";
 }
 
 /** label is the diagram's own, for those who hear it. */
-export const label = ({ nodes, time: { at } }) => `${nodes.length} servers at ${time(at)}: arrow keys move in time, Shift and arrow keys move from mark to mark, plus and minus zoom, Enter jumps there";
+export const label = ({ nodes, time: { at } }) => `${nodes.length} servers at ${time(at)}: `
+	+ "arrow keys move in time, Shift and arrow keys move from mark to mark, plus and minus zoom, "
+	+ "Enter jumps there";

@@ -39,7 +39,8 @@ class SpaceTime extends Panel {
 			<header><h2>Space-time</h2><p class="what"></p>
 				<div class="segments" role="group" aria-label="What a click shows">
 					<button type="button" data-order="" title="Its direct causes, and the events that it caused">reasons</button>
-					<button type="button" data-order="all" title="Everything that could have influenced it or been influenced by it, including earlier events on the same server">influence</button>
+					<button type="button" data-order="all" title="Everything that could have influenced it or been
+						influenced by it, including earlier events on the same server">influence</button>
 				</div>
 				<button type="button" class="button beats" title="Draw heartbeats and their answers as
 					lines">${icon("heartbeat")}<span>heartbeats</span></button>

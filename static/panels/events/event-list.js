@@ -25,7 +25,7 @@ class EventList extends Panel {
 				<input type="search" class="field" placeholder="Search the whole run   /"
 					aria-label="Search the events of the whole run" title="${HOW}" maxlength="200"
 					autocomplete="off" spellcheck="false" aria-keyshortcuts="/">
-				<output></output><button type="button" class="zone" title="Times of day: yours, or UTC"
+				<output></output><button type="button" class="zone" title="Switch between local time and UTC"
 					></button></form>
 			<p class="folded"></p><p class="none"></p>
 			<div role="log" aria-label="Events"><ol></ol></div>`);
