@@ -60,8 +60,8 @@ export async function loadCourse() {
 			text: "The exam needs WebGL 2, which this browser does not offer. You can take it later in "
 				+ "another browser." },
 		{ ...closing, id: END, title: "You know how Raft works", button: "Send the course to a friend",
-			text: "One leader per term. Majorities overlap. Only a server with every committed entry can "
-				+ "win. These optional chapters go further:" });
+			text: "One leader per term, overlapping majorities, and no leader without every committed entry. "
+				+ "To go further:" });
 	return data;
 }
 
