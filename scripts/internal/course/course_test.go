@@ -145,7 +145,7 @@ func TestFalseClaimsFailTheBuild(t *testing.T) {
 func TestNamedThingsLightUpInTheirColours(t *testing.T) {
 	c := load(t)
 	s := c.Steps[slices.IndexFunc(c.Steps, func(s *Step) bool { return s.ID == "rival-entry" })]
-	if want := "S5 e2@2 e2@3 tap:S5"; s.Spotlight != want {
+	if want := "S5 e2@3 e2@2 tap:S5"; s.Spotlight != want {
 		t.Errorf("spotlight is %q, want %q", s.Spotlight, want)
 	}
 	if got, want := fmt.Sprint(s.Terms), "map[S5:3 e2@3:3 t3:3 x = 5:2]"; got != want {

@@ -43,7 +43,7 @@ func (s *Step) resolveNames() error {
 		// Lighting a whole term would drown out the entry that the caption is about, so "term 2"
 		// only gets its colour. [term 2|t2] lights it as well.
 		colourOnly := token[0] == 't' && !strings.Contains(s.Text, "|"+token+"]")
-		if !s.lightOnly && !colourOnly {
+		if !s.lightOnly && !colourOnly && !slices.Contains(tokens, token) {
 			tokens = append(tokens, token)
 		}
 	}
@@ -52,8 +52,7 @@ func (s *Step) resolveNames() error {
 			tokens = append(tokens, "tap:"+id.String())
 		}
 	}
-	slices.Sort(tokens)
-	s.Spotlight = strings.Join(slices.Compact(tokens), " ")
+	s.Spotlight = strings.Join(tokens, " ")
 	return nil
 }
 
