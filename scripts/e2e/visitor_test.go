@@ -54,6 +54,7 @@ func (v visitor) use(selector string) {
 // useServer taps or clicks a server on the stage, or presses its button for the keyboard.
 func (v visitor) useServer(id int) {
 	v.t.Helper()
+	v.waitFor("the stage is drawn", `document.querySelector("#stage[data-drawn]")`)
 	v.use(fmt.Sprintf("node-layer [data-node='%d']", id))
 }
 

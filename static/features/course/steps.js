@@ -59,7 +59,7 @@ export async function loadCourse() {
 		{ ...closing, id: EXAM, title: "The final exam",
 			text: "The exam needs WebGL 2, which this browser does not offer. You can take it later in "
 				+ "another browser." },
-		{ ...closing, id: END, title: "You know how Raft works", button: "Send the course to a friend",
+		{ ...closing, id: END, title: "You know how Raft works", button: "Send it to a friend",
 			text: "Vote once per term. Need a majority. Compare logs before voting. Count copies only in your "
 				+ "own term. To go further:" });
 	return data;
