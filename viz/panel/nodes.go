@@ -114,7 +114,7 @@ func standing(in *Input, s *trace.State, n *trace.NodeState) string {
 			return "leader of term " + term + ", hands over to " + n.HandsTo.String()
 		}
 		if !reachesQuorum(s, n) {
-			return "leader of term " + term + " · no quorum"
+			return "leader of term " + term + " · no majority"
 		}
 		return "leader of term " + term
 	case raft.Candidate, raft.PreCandidate:

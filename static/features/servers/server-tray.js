@@ -97,7 +97,8 @@ export function agreement(view) {
 	const { voters, outgoing, learners } = view.group.config;
 	const of = votersOf(view).length;
 	if (outgoing.length > 0) {
-		return `Membership is changing: ${most(outgoing.length)} of the ${outgoing.length} old voters and ${most(of)} of the ${of} new voters must agree until the change is committed.`;
+		return `Membership is changing: ${most(outgoing.length)} of the ${outgoing.length} old voters and `
+			+ `${most(of)} of the ${of} new voters must agree until the change is committed.`;
 	}
 	const known = new Set([...voters, ...learners]);
 	const joining = view.nodes.filter(n => n.alive && voters.length > 0 && !known.has(n.id)
