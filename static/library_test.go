@@ -14,6 +14,10 @@ func TestLibrary(t *testing.T) {
 	if err != nil {
 		t.Skip("there is no node")
 	}
+	const tooOld = "process.exit(+(parseInt(process.versions.node) < 20))"
+	if exec.Command(node, "-e", tooOld).Run() != nil {
+		t.Skip("these tests need Node.js 20 or later")
+	}
 	dir := t.TempDir()
 	if err := os.CopyFS(dir, files); err != nil {
 		t.Fatal(err)

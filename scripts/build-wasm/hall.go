@@ -23,8 +23,8 @@ type starter struct {
 }
 
 // starterNames lists exhibits that need little knowledge of Raft and whose end is plain to see.
-var starterNames = [...]string{"votes-for-everyone", "never-truncates", "empty-disk-trusted",
-	"commit-old-term-by-counting"}
+var starterNames = [...]string{"votes-for-everyone", "log-compared-by-length",
+	"empty-disk-trusted", "commit-old-term-by-counting"}
 
 // starters draws the last step of each exhibit in starterNames.
 func starters(all []exhibit) ([]starter, error) {

@@ -10,11 +10,12 @@ import (
 var (
 	serverName = regexp.MustCompile(`\bS(\d+)(?: to S(\d+))?\b`)
 	entryName  = regexp.MustCompile(`\b[Ee]ntr(?:y|ies) (\d+)(?: (to|and) (\d+))?\b`)
-	termName   = regexp.MustCompile(`\b[Tt]erms? (\d+)(?: (to|and) (\d+))?\b`)
+	termName   = regexp.MustCompile(`\b(from )?[Tt]erms? (\d+)(?: (to|and) (\d+))?\b`)
 )
 
 // spotlightOf returns the servers, entries and terms that an English caption names, in the syntax
-// of the stage's spotlight: "S1 S2 e3 t2".
+// of the stage's spotlight: "S1 S2 e3 t2". In "S1 leads term 2" the term is left out: S1 displays
+// it, and highlighting all that is in term 2 would usually highlight the whole picture.
 func spotlightOf(caption string) string {
 	var names []string
 	add := func(prefix, first, last string, isRange bool) {
@@ -36,8 +37,11 @@ func spotlightOf(caption string) string {
 	for _, m := range entryName.FindAllStringSubmatch(caption, -1) {
 		add("e", m[1], m[3], m[2] == "to")
 	}
+	namesServers := serverName.MatchString(caption)
 	for _, m := range termName.FindAllStringSubmatch(caption, -1) {
-		add("t", m[1], m[3], m[2] == "to")
+		if ofEntries := m[1] != ""; ofEntries || !namesServers {
+			add("t", m[2], m[4], m[3] == "to")
+		}
 	}
 	return strings.Join(names, " ")
 }

@@ -142,7 +142,7 @@ func TestLinksArePlayedByTheEngineThatMadeThem(t *testing.T) {
 	link, hash := releasedLink(t, "nodes=5&seed=3&store=file&machine=kv&scenario=quiet")
 	b := open(t, p.url+link, 1366, 768)
 	eval[any](b, `raftarium.ready.then(() => 1)`)
-	b.toasts("Version 4 of the simulation plays this run")
+	b.toasts("This run is played by version 4")
 	b.standAt(8_000_000)
 	if got := hashOf(b.state()); got != hash {
 		t.Errorf("the hash is %s, want %s", got, hash)
@@ -201,7 +201,7 @@ func earlierScenario(t *testing.T, p *earlierPage) {
 	b.media("prefers-color-scheme", "dark")
 	eval[any](b, `raftarium.ready.then(() => 1)`)
 	b.until("it stands at the moment", func(s state) bool { return s.Time == 300_000 })
-	b.toasts("Version 4 of the simulation plays this run")
+	b.toasts("This run is played by version 4")
 	b.is("its captions are there", `!document.querySelector("tour-card").hidden`)
 	b.shot("earlier-360")
 	b.quiet()

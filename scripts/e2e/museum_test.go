@@ -32,6 +32,8 @@ func TestTheMuseum(t *testing.T) {
 		&& raftarium.state().nodes.length === 3`, at))
 	eval[any](b, "history.forward()")
 	b.shows("all bugs again", all)
+	b.shows("a few to start with, each with a picture", `[...document.querySelectorAll(".start li svg")]
+		.filter(svg => svg.checkVisibility()).length === 4`)
 	b.shot("museum-hall")
 	eval[any](b, `document.querySelector(".museum-hall a[href='?museum=old-term-unanswered']").click()`)
 	b.shows("the systems that had the bug", `document.querySelector("tour-card:not([hidden]) small a")
@@ -48,6 +50,8 @@ func TestABugOfTheMuseum(t *testing.T) {
 	card := `document.querySelector("tour-card").textContent.includes`
 	b.is("it says what was wrong", card+`("sent its vote before the vote was on its disk")`)
 	b.is("and who had it", card+`("RobustMQ #2039")`)
+	const rule = `("saves its term and its vote to disk before it answers")`
+	b.is("and the rule", card+rule)
 	b.is("the list names it", `document.querySelector("page-header [name=scenario]")
 		.selectedOptions[0].textContent === "A vote is sent before it is saved"`)
 	onward := func() {
@@ -60,7 +64,7 @@ func TestABugOfTheMuseum(t *testing.T) {
 	b.is("a promise is broken", `document.querySelector("alert-banner")
 		.textContent.includes("sent its vote")`)
 	eval[any](b, `document.querySelector("tour-card .twin").click()`)
-	b.is("the right rule is shown", card+`("with the right rule")`)
+	b.is("the right rule is shown", card+`("with the right rule") && `+card+rule)
 	onward()
 	onward()
 	b.until("the same moment has come", func(s state) bool { return s.Time > 180_000 })

@@ -41,12 +41,13 @@ func TestAPhoneTellsScenarios(t *testing.T) {
 	b.quiet()
 }
 
-// TestAClassSeesTheLogs holds that before a class the logs stand beside the servers in a scenario, and
-// that the whole of a long reason can be read on a small screen.
-func TestAClassSeesTheLogs(t *testing.T) {
+// TestALongReasonCanBeRead opens the whole of a long explanation on small screens.
+func TestALongReasonCanBeRead(t *testing.T) {
 	a := served(t)
 	b := visit(t, a, "?scenario=joint&at=180000")
 	b.size(1024, 768, 1)
+	b.is("the lesson is open", `!document.querySelector("tour-card").hidden`)
+	eval[any](b, `document.querySelector("tour-card .close").click()`) // WHY is silent in a lesson
 	b.is("a reason is too long", `!document.querySelector("why-line .whole").hidden`)
 	eval[any](b, `document.querySelector("why-line .whole").click()`)
 	b.is("all of it is there", `(p => p.scrollHeight <= p.clientHeight + 1)(
@@ -58,11 +59,5 @@ func TestAClassSeesTheLogs(t *testing.T) {
 			<= document.querySelector("why-line").clientHeight + 1)(["p", "a", ".whole"].map(part =>
 		document.querySelector("why-line " + part).getBoundingClientRect()))`)
 	b.shot("whole-reason-360")
-	b.size(1280, 720, 1)
-	b.strike("f")
-	b.is("the logs are there, and large", `document.querySelector("log-panel").checkVisibility()
-		&& document.querySelector("log-panel .cell").getBoundingClientRect().width > 30`)
-	b.is("and nothing else", `!document.querySelector("event-list").checkVisibility()`)
-	b.shot("class-logs")
 	b.quiet()
 }

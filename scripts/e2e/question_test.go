@@ -36,7 +36,12 @@ func TestAScenarioAsksWhatWillCome(t *testing.T) {
 			return strings.HasPrefix(b.card("output"), "step 2") && b.asked(".verdict") != ""
 		})
 	}
+	const stage = `JSON.stringify(document.querySelector("#stage").getBoundingClientRect())`
+	before := eval[string](b, stage)
 	answer(0)
+	if after := eval[string](b, stage); after != before {
+		t.Errorf("the card moved the stage from %s to %s", before, after)
+	}
 	if told := b.asked(".verdict"); !strings.HasPrefix(told, "✗ Not quite: the answer is “Nobody”. A majority") {
 		t.Errorf("a wrong answer is told %q", told)
 	}

@@ -23,7 +23,7 @@ func TestALinkThatLeavesItsRun(t *testing.T) {
 	}
 	b.act(`{type: "play"}`)
 	b.until("the banner says where it leaves the run", func(state) bool {
-		return strings.HasPrefix(banner("p"), "The run cannot go on. This program leaves the run that was "+
+		return strings.HasPrefix(banner("p"), "The run cannot continue. This program leaves the run that was "+
 			"shared, between events ")
 	})
 	b.shot("stray")

@@ -23,6 +23,9 @@ func TestAScenarioIsTakenStepByStep(t *testing.T) {
 	if title := b.card("h2"); !strings.HasPrefix(title, "Figure 8") {
 		t.Errorf("the title is %q", title)
 	}
+	if place := b.card(".place"); place != "Replication · Lesson 4 of 7" {
+		t.Errorf("the lesson's place is %q", place)
+	}
 	b.act(`{type: "speed", factor: 10}`)
 	for _, step := range []string{"step 2 ", "step 3 ", "step 4 "} {
 		eval[any](b, `document.querySelector("tour-card .next").click()`)
@@ -51,6 +54,47 @@ func TestAScenarioIsTakenStepByStep(t *testing.T) {
 	b.until("the card is gone", func(s state) bool {
 		return eval[bool](b, `document.querySelector("tour-card").hidden`)
 	})
+	b.is("the focus is on the stage", `document.activeElement.id === "stage"`)
+	b.quiet()
+}
+
+// TestALessonStepIsSlowAndCanBeReplayed replays a step of one millisecond, asks for an explanation,
+// and goes on to the end of the first group.
+func TestALessonStepIsSlowAndCanBeReplayed(t *testing.T) {
+	b := visit(t, served(t), "?scenario=entry&at=144234")
+	step := func(n string) {
+		t.Helper()
+		b.until("step "+n+" waits", func(state) bool {
+			return strings.HasPrefix(b.card("output"), "step "+n+" ") && b.card(".next") == "Play"
+		})
+	}
+	step("5")
+	const silent = `document.querySelector("why-line").hasAttribute("data-silent")`
+	b.is("WHY is silent", silent)
+	eval[any](b, `(window.began = performance.now(), window.shown = new Set(),
+		new MutationObserver(() => {
+			shown.add(document.querySelector("tour-card output").textContent);
+			window.ended = performance.now();
+		}).observe(document.querySelector("tour-card output"), {childList: true}),
+		document.querySelector("tour-card .replay").click())`)
+	b.is("step 4 is shown again", `shown.has("step 4 of 8")`)
+	step("5")
+	if ms := eval[float64](b, `ended - began`); ms < 2000 {
+		t.Errorf("the step lasted %.0f ms", ms)
+	}
+	eval[any](b, `document.querySelector("node-layer [data-node='2']").click()`)
+	b.is("selecting a server asks for an explanation", "!"+silent)
+
+	b.pick("scenario", "all-restart")
+	b.until("the last lesson of the group is open", func(state) bool {
+		return b.card(".place") == "Basics · Lesson 5 of 5"
+	})
+	b.act(`{type: "seek", time: 1336983}`)
+	b.until("the end of the group is announced", func(state) bool {
+		return strings.Contains(b.card(".end"), "“Elections”") && b.card(".next") == "Next group"
+	})
+	b.is("the lesson is recorded, and the one that was left is not",
+		`localStorage.getItem("raftarium.completed") === "all-restart"`)
 	b.quiet()
 }
 

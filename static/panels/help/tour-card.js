@@ -68,6 +68,7 @@ class TourCard extends Panel {
 		setAttr(link, "href", where ? source(where) : null);
 		this.#twin(page.tour);
 		this.#notes(page.tour, !this.#astray && step === steps.length - 1);
+		setAttr(this, "data-tall", Boolean(museum) || steps.some(s => s.question));
 		this.#keepRoom(steps);
 		this.#say(steps, step);
 		if (before?.name !== page.tour.name) this.#takeFocus();

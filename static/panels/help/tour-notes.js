@@ -24,9 +24,9 @@ export function notesOf(tour, last) {
 	return html`${end && html`<div class="end">${nextGroup
 			? `That was the last lesson of “${group}”. The next group is “${nextGroup}”.`
 			: "That was the last lesson."}</div>`}
-		${last && risk && html`<div><b>Why it matters:</b> <span>${risk}</span></div>`}
 		${rule && html`<div class="rule"><b>The rule:</b> <span>${rule}</span>
 			<span>${section(where)}</span></div>`}
+		${last && risk && html`<div><b>Why it matters:</b> <span>${risk}</span></div>`}
 		${tour.source && html`<small>${sourceOf(tour)}</small>`}`;
 }
 
