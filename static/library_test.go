@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// TestLibrary runs testdata/lib.test.mjs, which tests modules that need no document. It
+// TestLibrary runs the tests in testdata of modules that need no document. It
 // needs Node and is skipped without; the browser tests use the same modules in a page.
 func TestLibrary(t *testing.T) {
 	node, err := exec.LookPath("node")
@@ -22,18 +22,14 @@ func TestLibrary(t *testing.T) {
 	if err := os.CopyFS(dir, files); err != nil {
 		t.Fatal(err)
 	}
-	tests, err := os.ReadFile("testdata/lib.test.mjs")
+	if err := os.CopyFS(dir, os.DirFS("testdata")); err != nil {
+		t.Fatal(err)
+	}
+	err = os.WriteFile(filepath.Join(dir, "package.json"), []byte(`{"type":"module"}`), 0o644)
 	if err != nil {
 		t.Fatal(err)
 	}
-	for name, body := range map[string][]byte{
-		"lib.test.mjs": tests, "package.json": []byte(`{"type":"module"}`),
-	} {
-		if err := os.WriteFile(filepath.Join(dir, name), body, 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	cmd := exec.Command(node, "--test", "--test-reporter=tap", "lib.test.mjs")
+	cmd := exec.Command(node, "--test", "--test-reporter=tap", "lib.test.mjs", "lessons.test.mjs")
 	cmd.Dir = dir
 	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Errorf("%v\n%s", err, out)

@@ -24,7 +24,7 @@ export const ASTRAY = "You changed something, so this is a branch of your own. T
 	+ "later steps do not happen here. The lesson itself is unchanged.";
 
 /** strayed says that what is shown is a branch, and none of the scenario. */
-export const strayed = ({ branches, time }, { left }) => branches.length > 1 && !branches[0].on
+export const strayed = ({ branches, time }, { left = Infinity }) => branches.length > 1 && !branches[0].on
 	|| time.at > left;
 
 /** whyIsSilent reports whether explanations are left out so that they do not compete with a lesson's
