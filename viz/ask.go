@@ -39,7 +39,8 @@ const (
 	// each frame. With any text, A is the length of the film, which ends at B. The answer has the
 	// moments of the frames and the texts below them (film.go).
 	AskFilm = "film"
-	// AskFrame asks for frame A of that film, as SVG of B by C CSS pixels.
+	// AskFrame asks for frame A of that film, as SVG of B by C CSS pixels. With any text, the
+	// animations in it have ended.
 	AskFrame = "frame"
 	// AskClients asks for what clients asked and were told from the event of ordinal A on, as a
 	// batch of package told and not as JSON.
@@ -87,7 +88,7 @@ func (g *Game) Ask(what string, a, b, c float64, text string) []byte {
 		return g.beginFilm(raft.Time(whole(a)), raft.Time(whole(b)), raft.Time(whole(c)),
 			text != "")
 	case AskFrame:
-		return panel.AppendText(nil, g.drawFilm(whole(a), float32(b), float32(c)))
+		return panel.AppendText(nil, g.drawFilm(whole(a), float32(b), float32(c), text != ""))
 	case AskClients:
 		return g.clients(uint64(whole(a)))
 	}

@@ -65,7 +65,7 @@ func (g *Game) beginFilm(from, to, frame raft.Time, last bool) []byte {
 
 // drawFilm returns frame k of the film that was planned last, as SVG; width and height are in CSS
 // pixels. After the last frame it returns nothing and forgets the film.
-func (g *Game) drawFilm(k int64, width, height float32) string {
+func (g *Game) drawFilm(k int64, width, height float32, settled bool) string {
 	f := g.film
 	if f == nil || k >= int64(len(f.moments)) {
 		g.film = nil // it keeps a whole run in memory
@@ -76,6 +76,7 @@ func (g *Game) drawFilm(k int64, width, height float32) string {
 	v := f.view
 	v.Width, v.Height = side(width), side(height)
 	v.Now, v.Speed, v.Wall = m.At, m.Speed, raft.Time(k+1)*f.frame
+	v.ReducedMotion = settled // a frame that stands for a while shows no animation half done
 	scene.Build(&f.picture, f.cursor.State(), v)
 	return scene.SVG(&f.picture)
 }

@@ -27,7 +27,7 @@ func TestALeaseIsTold(t *testing.T) {
 	b.shot("lease")
 	at("470000")
 	eventually(t, b.ctx, "the table says that the lease is over", func() bool {
-		return strings.Contains(row(), "over")
+		return strings.Contains(row(), "expired")
 	})
 	b.shot("lease-over")
 	b.quiet()

@@ -65,17 +65,17 @@ func TestByTouchAlone(t *testing.T) {
 	b.is("its menu is open", `!document.querySelector("node-menu").hidden`)
 	b.fingerOn(`node-menu [data-type=kill]`)
 	b.until("S2 is down", func(s state) bool { return !s.Nodes[1].Alive })
+	const lefts = `[...document.querySelectorAll("node-layer button")]
+		.map(e => e.getBoundingClientRect().x)`
+	b.fingerOn(`tool-rail .layout`)
+	b.is("the servers move from rows to a ring", `(x => x[2] + 40 < x[0])(`+lefts+`)`)
+	b.fingerOn(`tool-rail .layout`)
+	b.is("they are in rows again", `new Set(`+lefts+`).size === 1`)
 	b.fingerOn(`tool-rail [data-tool=cut]`)
-	b.is("a phone has rows", `document.querySelector("#stage").dataset.layout === "rows"`)
 	_, y3, _ := b.place(3)
 	gap := (y + y3) / 2
 	b.finger(x+50, gap, x+100, gap, x+150, gap)
 	b.until("a stroke between two logs cuts S3 off", func(s state) bool { return cuts(s) == 4 })
-	b.fingerOn(`tool-rail .layout`)
-	b.is("the servers move to a ring", `(() => {
-		const left = [...document.querySelectorAll("node-layer button")].map(e => e.getBoundingClientRect().x);
-		return document.querySelector("#stage").dataset.layout === "ring" && left[2] + 40 < left[0];
-	})()`)
 	b.quiet()
 }
 

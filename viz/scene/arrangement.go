@@ -2,6 +2,7 @@ package scene
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -51,6 +52,7 @@ type contents struct {
 	layout                 Layout
 	logs, values, captions bool
 	count                  bool // a row needs room for the label of a count: token
+	badges                 bool // a link is cut, so a row may need room for the badge of its side
 	slots                  int  // the number of cells that a row should have room for
 }
 
@@ -58,6 +60,8 @@ func contentsOf(s *trace.State, v *View) contents {
 	c := contents{layout: v.Layout, logs: v.Hidden&HideLogs == 0,
 		values:   v.Hidden&HideValues == 0 && v.Bodies != nil,
 		captions: v.Hidden&HideCaptions == 0, count: v.Spotlight.count.index > 0, slots: maxSlots}
+	c.badges = v.Hidden&HideSides == 0 &&
+		slices.ContainsFunc(s.Links, func(l trace.LinkState) bool { return l.Link.Cut })
 	last := raft.Index(0)
 	for i := range s.Nodes {
 		last = max(last, s.Nodes[i].Log.Last().Index)

@@ -105,7 +105,7 @@ func (b *pen) captionAtLog(i int, text string, c theme.Color) {
 func (b *pen) captionTail(x, y float32, align Align, c theme.Color, text string) {
 	for text != "" {
 		r := b.remarkAt(x, y, theme.TextPanel, align, text)
-		if b.isFree(&r) && r.x-r.half >= b.p.lay.inset.Left {
+		if b.isFree(&r) && r.x-r.half >= b.p.lay.inset.Left && y >= b.p.lay.inset.Top+12*b.k {
 			b.label(x, y, theme.TextPanel, align, c, text)
 			return
 		}

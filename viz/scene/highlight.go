@@ -108,12 +108,25 @@ func (b *pen) drawTapRing(pl *Place) {
 	b.dashes(pl.X, pl.Y, r-0.5*b.k, 3*b.k, b.around(pl, 13), 0.5, b.t.Accent)
 }
 
-// drawTaps writes "tap here" under the servers that the visitor should tap.
+// drawTaps writes "tap here" under the servers that the visitor should tap, where that
+// covers no other server and no log.
 func (b *pen) drawTaps() {
 	for _, id := range b.v.Spotlight.taps {
-		if i := b.p.lay.find(id); i >= 0 {
-			pl := &b.p.Places[i]
-			b.tag(pl.X, pl.Y+b.tapRadius(pl)+2*b.k, b.t.Accent, b.t.OnAccent, "tap here")
+		i := b.p.lay.find(id)
+		if i < 0 {
+			continue
+		}
+		pl, size := &b.p.Places[i], b.noteSize()
+		r := rect{pl.X, pl.Y + b.tapRadius(pl) + 2*b.k, (width("tap here", size, true)/2 + 7) * b.k,
+			(size/2 + 4) * b.k}
+		free := true
+		for j := range b.p.Places {
+			o := &b.p.Places[j]
+			free = free && (j == i || r.distance(o.X, o.Y) > o.R+2*b.k) &&
+				(b.p.lay.slots == 0 || r.overlap(o.strip.bounds(b.p.lay.slots)) == 0)
+		}
+		if free {
+			b.tag(r.x, r.y, b.t.Accent, b.t.OnAccent, "tap here")
 		}
 	}
 }

@@ -74,12 +74,8 @@ func (b *pen) drawLog(place int, n *trace.NodeState) {
 		left.x, left.hw = (left.x+right.x)/2, left.hw+(right.x-left.x)/2
 		b.drawCompacted(left, n)
 	}
-	if c == 0 && w.first > 1 && last > 0 && !b.p.lay.rows { // the edges of earlier entries
-		r := b.cellRect(place, 0)
-		for _, back := range [...]float32{3 * b.k, 6 * b.k} {
-			x, hh := r.x-r.hw-back, r.hh-back
-			b.stroke(x, r.y-hh, x, r.y+hh, 1.2*b.k, b.t.Ink3.Alpha(1-log.slide))
-		}
+	if c == 0 && w.first > 1 && last > 0 {
+		b.drawEarlier(b.cellRect(place, 0), n, min(w.first-1, last))
 	}
 	for ; c < w.n; c++ {
 		first, r := len(b.p.Shapes), b.cellRect(place, c)
@@ -96,6 +92,23 @@ func (b *pen) drawLog(place int, n *trace.NodeState) {
 		if c == w.n-1 && log.slide > 0 {
 			b.fade(first, 1-log.slide)
 		}
+	}
+}
+
+// drawEarlier draws the entries up to an index, for which there is no column, as a stack of cards
+// behind the first cell.
+func (b *pen) drawEarlier(first rect, n *trace.NodeState, upTo raft.Index) {
+	term, _ := n.Log.TermAt(upTo)
+	fill, _ := b.fill(term)
+	edge := b.t.Ink2
+	if upTo <= n.Commit && !b.hides(HideCommit) {
+		edge = b.t.Committed
+	}
+	for _, depth := range [...]float32{2, 1} {
+		r := rect{first.x - first.hw + (5-depth*earlierWidth/2)*b.k, first.y, 5 * b.k,
+			max(first.hh-2*depth*b.k, b.k)}
+		b.box(r.x, r.y, r.hw, r.hh, 3*b.k, 0, fill)
+		b.box(r.x, r.y, r.hw, r.hh, 3*b.k, 1.4*b.k, edge)
 	}
 }
 

@@ -208,6 +208,21 @@ func TestLongLogsShowWhereTheyDiffer(t *testing.T) {
 	})
 }
 
+func TestNoStaleEntryIsLeftOfTheCommitLine(t *testing.T) {
+	p := script(t, 5, diverged(), scene.LayoutRows).finish()
+	pic := p.draw()
+	for _, pl := range pic.Places {
+		lines := find(pic, func(s *scene.Shape) bool {
+			return s.Kind == scene.Line && s.Color == p.view.Theme.Committed && s.Spot < 0 &&
+				s.Y < pl.Y && s.Y2 > pl.Y
+		})
+		x, _ := scene.SlotAt(pic, pl.ID, 22)
+		if stale := pl.ID <= 2; len(lines) != 1 || (lines[0].X < x) != stale {
+			t.Errorf("entry 22 of %v is at %v, and the line is %+v", pl.ID, x, lines)
+		}
+	}
+}
+
 // An attached cluster reports indexes and terms, but no contents.
 func TestEntriesWithoutBodiesShowTheirIndex(t *testing.T) {
 	p := lesson(t, "entry", scene.LayoutRows).finish()

@@ -162,7 +162,7 @@ func (b *pen) outline(n *trace.NodeState, pl *Place) {
 		b.ring(pl.X, pl.Y, pl.R+0.6*k, 2.7*k, b.t.Ink)
 		b.ring(pl.X, pl.Y, pl.R+leaderGap*k, 2.7*k, b.t.Ink)
 		b.drawLease(n, pl)
-		b.crown(pl.X, pl.Y-pl.R-(leaderGap+9.5)*k, 1.05*k)
+		b.crown(pl, k)
 	case n.Role == raft.Candidate:
 		b.dashes(pl.X, pl.Y, pl.R+1.2*k, 3*k, b.around(pl, 15), 0.46, b.t.Vote)
 		b.pips(n, pl)
@@ -207,12 +207,19 @@ func (b *pen) countdown(n *trace.NodeState, pl *Place) {
 	b.arc(pl.X, pl.Y, r, w, 0, part*2*math.Pi, c)
 }
 
-// crown draws a leader's crown; y is its middle.
-func (b *pen) crown(x, y, k float32) {
+// crown draws a leader's crown. It tilts to the left where it would touch the row above.
+func (b *pen) crown(pl *Place, k float32) {
+	sin, cos := float32(0), float32(1)
+	if l := &b.p.lay; l.rows && pl.ID != l.ids[0] && l.dy-2*pl.R < (leaderGap+17+arcGap)*k {
+		sin, cos = sincos(-0.8)
+	}
+	r := pl.R + (leaderGap+9.5)*k
+	x, y := pl.X+r*sin, pl.Y-r*cos
+	k *= 1.05
 	f := b.begin()
-	b.turned(x, y, k, 0, Point{-10, 6.5}, Point{-10.6, -4}, Point{-5, 0.6}, Point{0, -7},
+	b.turned(x, y, k*cos, k*sin, Point{-10, 6.5}, Point{-10.6, -4}, Point{-5, 0.6}, Point{0, -7},
 		Point{5, 0.6}, Point{10.6, -4}, Point{10, 6.5})
-	b.end(f, Shape{Kind: Poly, X: x, Y: y + 3.5*k, Color: b.t.Ink})
+	b.end(f, Shape{Kind: Poly, X: x - 3.5*k*sin, Y: y + 3.5*k*cos, Color: b.t.Ink})
 }
 
 func (b *pen) drawPaused(id raft.NodeID, pl *Place) {

@@ -2,6 +2,7 @@ package scene
 
 import (
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/viz/theme"
 )
 
@@ -14,6 +15,7 @@ const (
 	maxRowPitch = 190
 	rowHeader   = 24 // above the rows, for indexes
 	rowFooter   = 24 // below them, for the label of the commit line
+	twoLineCell = 37 // the height of a cell that has room for its term
 	countWidth  = 150
 )
 
@@ -26,7 +28,7 @@ func (p *Picture) inRows() bool {
 	if pitch < minRowPitch {
 		return false
 	}
-	d := min(0.76*pitch, 0.6*pitch+10, max(0.105*w, 52), theme.NodeGreat)
+	d := min(0.78*pitch, 0.6*pitch+10, max(0.105*w, 52), theme.NodeGreat)
 	pitch = min(pitch, 2.3*d)
 	gap := 4 + 14*clamp(d/68, 0.4, 1.12)
 	l.arcs = clamp(0.17*w-38, 22, 130) * min(n-1, 3) / 3
@@ -34,8 +36,8 @@ func (p *Picture) inRows() bool {
 	if d < 26 {
 		lead, gap = lead+26, gap+26 // the name does not fit inside
 	}
-	cellH := min(0.82*d, pitch-3)
-	cellW, count, aside := l.divideRow(w-lead-8, cellH)
+	cellH := min(max(0.82*d, min(twoLineCell, pitch-9)), pitch-3)
+	cellW, count, aside := l.divideRow(w-lead-8, cellH, pitch-cellH)
 	if cellH = min(cellH, 0.85*cellW); l.shows.values && l.shows.logs && aside == 0 {
 		cellH = min(cellH, max(pitch-valuesHeight-4, 0.6*cellH))
 	}
@@ -60,8 +62,9 @@ func (p *Picture) inRows() bool {
 }
 
 // divideRow shares the width to the right of the servers between the cells, the label of a count
-// and the column of values and captions. It sets the number of slots.
-func (l *layout) divideRow(w, cellH float32) (cellW, count, aside float32) {
+// and the column of values and captions. between is the gap between two rows. It sets the number
+// of slots.
+func (l *layout) divideRow(w, cellH, between float32) (cellW, count, aside float32) {
 	c := &l.shows
 	if !c.logs {
 		l.slots = 1
@@ -81,6 +84,8 @@ func (l *layout) divideRow(w, cellH float32) (cellW, count, aside float32) {
 		aside = clamp(0.3*w, 170, 300)
 	case c.values && spare >= 84:
 		aside = min(clamp(0.26*w, 84, 260), spare)
+	case c.badges && between < 20:
+		aside = min(76, w/3)
 	}
 	if c.count && spare-aside >= countWidth {
 		count = min(countWidth*max(cellH/56, 1), spare-aside)
@@ -111,8 +116,9 @@ func (b *pen) drawHeader() {
 			b.label(x, y, size, FromLeft, b.t.Ink2, r.text)
 		}
 	}
+	const longer = 1.35 // a translation may be this much wider
 	form := plain
-	if width(p.words.number(entryAt, uint64(w.last())), size, false)*k < pl.strip.pitch-6*k {
+	if width(p.words.number(entryAt, uint64(w.last())), size, false)*k*longer < pl.strip.pitch {
 		form = entryAt
 	}
 	for c := w.n - 1; c >= 0 && len(b.v.Spotlight.sets) == 0; c-- { // an outline runs there
@@ -132,22 +138,41 @@ func (b *pen) drawHeader() {
 	}
 }
 
-// drawCommitLine draws a line after the last entry that any server knows to be committed.
+// drawCommitLine draws a line after the last entry that any server knows to be committed. In a row
+// that has other entries at committed indexes, it steps to the left of them.
 func (b *pen) drawCommitLine() {
 	p, k := b.p, b.k
+	var best *trace.NodeState
 	commit := raft.Index(0)
 	for i := range p.Places {
-		if n := p.node(b.s, i); n.Known {
-			commit = max(commit, min(n.Commit, n.Log.Last().Index))
+		if n := p.node(b.s, i); n.Known && min(n.Commit, n.Log.Last().Index) > commit {
+			best, commit = n, min(n.Commit, n.Log.Last().Index)
 		}
 	}
-	w, first, last := &p.logs[0].window, &p.Places[0], &p.Places[len(p.Places)-1]
+	w := &p.logs[0].window
 	if commit == 0 || b.hides(HideCommit) || w.n == 0 || w.ends[w.find(commit)] != commit {
 		return
 	}
-	x := b.slot(0, commit).x + first.strip.pitch/2
+	var x, y float32
+	for i := range p.Places {
+		n, s, before := p.node(b.s, i), &p.Places[i].strip, x
+		x = b.slot(i, commit).x + s.pitch/2
+		if at := firstDifference(&best.Log, &n.Log); n.Known && at > 0 &&
+			at <= min(commit, n.Log.Last().Index) {
+			x = b.slot(i, at).x - s.pitch/2
+		}
+		top, bottom := y, s.y+p.lay.dy/2-min(4*k, (p.lay.dy-s.h)/4) // clear of a cut between rows
+		if i == 0 {
+			top = s.y - s.h/2 - 6*k
+		} else if x != before {
+			b.stroke(before, y, x, y, 2.4*k, b.t.Committed)
+		}
+		if y = bottom; i == len(p.Places)-1 {
+			y = s.y + s.h/2 + 8*k
+		}
+		b.stroke(x, top, x, y, 2.4*k, b.t.Committed)
+	}
 	size := min(b.noteSize(), 16)
-	b.stroke(x, first.Y-first.strip.h/2-6*k, x, last.Y+last.strip.h/2+8*k, 2.4*k, b.t.Committed)
 	r := b.remarkAt(x+4*k, p.footer(), size*1.13, ToRight, "committed")
 	if r.x = max(r.x, r.half); !b.onRemark(&r) && !b.onBadge(&r) {
 		p.remarks = append(p.remarks, r)

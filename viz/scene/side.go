@@ -147,8 +147,10 @@ func (p *Picture) settleInRows(g int, right float32) {
 	case length > 1:
 	case first == 0:
 		a.Y = max(a.Y-l.dy, l.inset.Top+a.H)
-	case first < len(p.Places)-1:
+	case first < len(p.Places)-1 && l.asideWidth > 0:
 		a.Y -= l.dy / 2
+	case first < len(p.Places)-1: // it hangs on the lower edge of its row
+		a.Y = p.Places[first].Y + p.Places[first].strip.h/2 + a.H/2
 	}
 	a.X, a.Y = float32(int(a.X)), float32(int(min(a.Y, l.h-l.inset.Bottom-a.H)))
 }

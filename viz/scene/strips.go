@@ -15,7 +15,7 @@ type stripPlace uint8
 const (
 	noStrips     stripPlace = iota
 	stripsBeside            // on the outer side of each server
-	stripsBelow             // under each server; only that of the topmost one is beside it
+	stripsBelow             // under each server; beside the topmost one if there is room
 	stripsAround            // cells without text, pointing away from the centre
 )
 
@@ -24,6 +24,7 @@ const (
 	minCellPitch = 48 // the least that fits "no-op" in the smallest text size
 	minTextCell  = 17 // lower cells have no text
 	valuesHeight = 20 // of the applied values under a log
+	earlierWidth = 12 // of the stack of entries before the first cell
 	stripGap     = 18 // between a server and its log
 )
 
@@ -90,7 +91,7 @@ func (p *Picture) ringDiameter(w, h float32) float32 {
 func (l *layout) widen(m margins, plan stripPlan) margins {
 	switch plan.where {
 	case stripsBeside:
-		return margins{top: 34, side: stripGap + plan.width() + 8, bottom: 20}
+		return margins{top: 34, side: stripGap + plan.width() + earlierWidth, bottom: 20}
 	case stripsBelow:
 		return margins{top: 28, side: 16, bottom: 16 + plan.h + l.underStrip()}
 	case stripsAround:
@@ -139,9 +140,10 @@ func (p *Picture) placeStrips(plan stripPlan) {
 		case plan.where == stripsAround:
 			away := pl.R + 24*k*clamp(pl.R/(34*k), 0.4, 1.12)
 			s.x, s.y, s.align = pl.X+cos*(away+w/2)-w/2, pl.Y+sin*(away+s.h/2), (1-cos)/2
-		case plan.where == stripsBelow && (!central || len(p.Places) == 1):
+		case plan.where == stripsBelow && (!central || len(p.Places) == 1 ||
+			pl.X+pl.R+stripGap*k+w > l.w-l.inset.Right):
 			s.x = clamp(pl.X+pl.Side*min(w/4, max(pl.X-l.cx, l.cx-pl.X))-w/2,
-				l.inset.Left+2*k, l.w-l.inset.Right-w-2*k)
+				l.inset.Left+earlierWidth*k, l.w-l.inset.Right-w-2*k)
 			s.y, s.align = pl.Y+pl.R+12*k+s.h/2, clamp((pl.X-s.x)/w, 0, 1)
 		case pl.Side < 0:
 			s.x, s.align = pl.X-pl.R-stripGap*k-w, 1
@@ -150,7 +152,7 @@ func (p *Picture) placeStrips(plan stripPlan) {
 		}
 		if central && (plan.where == stripsBeside || plan.where == stripsBelow) {
 			pl.Side = -1 // its clients are opposite its log
-			if len(p.Places) > 3 && sin < 0 && l.ry < 130*k {
+			if len(p.Places) > 3 && s.y == pl.Y && sin < 0 && l.ry < 130*k {
 				s.y -= 14 * k // on a low ring it would touch its neighbour
 			}
 		}
