@@ -60,8 +60,8 @@ export async function loadCourse() {
 			text: "The exam needs WebGL 2, which this browser does not offer. You can take it later in "
 				+ "another browser." },
 		{ ...closing, id: END, title: "You know how Raft works", button: "Send it to a friend",
-			text: "Vote once per term. Need a majority. Compare logs before voting. Count copies only in your "
-				+ "own term. To go further:" });
+			text: "Vote once per term. Need a majority. Compare logs before voting. Count only own-term "
+				+ "entries. To go further:" });
 	return data;
 }
 

@@ -9,7 +9,7 @@ import { LEVELS, MOST, nextOf } from "./levels.js";
 
 /** @typedef {import("./dare.js").Dare} Dare */
 
-const INTRO = "Writes keep arriving. Choose a move, then tap a server. Elect forces a timeout. Kill restarts a dead server.";
+const INTRO = "Choose a move, then tap a server. Elect forces a timeout. Repeating a move restarts or reconnects that server.";
 const LAST = "That was your last move. Watch what happens now.";
 
 /** What each end offers; the last one is what to do next. @type {Record<string, string[]>} */
