@@ -68,10 +68,7 @@ func TestTheCourseIsFinishedWithOneDevice(t *testing.T) {
 			v.waitFor("the stage is drawn", `document.querySelector("#stage[data-drawn]")`)
 			v.fits("the first screen", 10)
 			v.use("welcome-screen .learn")
-			eventually(t, v.ctx, "the course has loaded", func() bool {
-				loaded, _ := tried[bool](v.browser, `Boolean(document.querySelector("course-card"))`)
-				return loaded
-			})
+			v.arrives("the course has loaded", `!!document.querySelector("course-card")`)
 			for _, s := range courseSteps(t) {
 				v.takeStep(s)
 			}
@@ -192,6 +189,9 @@ func TestTheCourseWorksWithoutWebGL(t *testing.T) {
 		HTMLCanvasElement.prototype.getContext = function (type, ...more) {
 			return /webgl/.test(type) ? null : getContext.call(this, type, ...more);
 		}`)
+	v.run(chromedp.Navigate(a.url + "/?lang=de"))
+	v.waitFor("the notice offers the course", `document.querySelector("stage-notice:not([hidden]) .still")`)
+	v.fits("the first screen", 10)
 	v.run(chromedp.Navigate(a.url + "/?course&lang=de"))
 	for _, s := range courseSteps(t) {
 		v.atStep(s.ID, "paused")
