@@ -5,6 +5,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 base=aa2e095f984d5d19c85125181560987aabdf0c6e
+moved=ce079340d2cc4252e78dfb421e7b1881a6dd193e
 staticcheck=honnef.co/go/tools/cmd/staticcheck@v0.8.2
 npm=(eslint@10.17.0 @eslint/js@10.0.1 globals@17.15.0 typescript@7.1.2)
 
@@ -17,12 +18,14 @@ if ! git cat-file -e "$base" 2>/dev/null; then
 fi
 
 # added lists the files that match a pattern and are new. One that was moved and is half as it was is
-# not new.
+# not new. Files are compared with the commit after the large moves, because a moved file that is
+# edited again would otherwise stop resembling its original and turn into a new one.
 added() {
 	{
-		git diff --name-only -M45% --diff-filter=A "$base" -- "$1"
+		git diff --name-only -M45% --diff-filter=A "$base" "$moved" -- "$1"
+		git diff --name-only -M45% --diff-filter=A "$moved" -- "$1"
 		git ls-files --others --exclude-standard -- "$1"
-	} | sort -u
+	} | sort -u | while read -r file; do [ ! -e "$file" ] || echo "$file"; done
 }
 
 # fail_on fails if a linter's output has findings (FILE:LINE or FILE(LINE) ...) in the given files.

@@ -28,7 +28,7 @@ export function html(strings, ...values) {
 }
 
 /** What people read and look for passes through these; features/languages/language.js puts another language there. */
-export const spoken = { text: text => text, markup: () => {}, sought: text => text };
+export const spoken = { text: text => text, markup: root => void root, sought: text => text };
 
 /** READ are the attributes that people read or hear. */
 export const READ = /^(title|label|placeholder|aria-(label|valuetext|roledescription))$/;

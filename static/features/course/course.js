@@ -145,7 +145,7 @@ export class Course {
 		if (view.message) ask({ type: "escape" }); // a message's card would pause the stage
 		if (["loading", "exam"].includes(this.phase) || !branched(view)) return;
 		if (hasCut(view, this.step.action?.groups)) {
-			this.#report(this.go(this.index).then(shown => shown && this.next()));
+			this.#report(this.go(this.index).then(shown => (shown ? this.next() : undefined)));
 		} else if (this.phase !== "detour" && this.#picture instanceof StagePicture) {
 			this.#setPhase("detour");
 			this.#report(this.#picture.runFreely(this.step));

@@ -8,6 +8,7 @@ export function offerReturn() {
 	const step = new URLSearchParams(location.search).get("return");
 	if (!step) return;
 	const address = mannered(`?course=${encodeURIComponent(step)}`, location.search, ["theme", "lang"]);
-	document.querySelector("page-header .brand")?.replaceWith(element(html`<a href="${address}"
+	const link = /** @type {Element} */ (element(html`<a href="${address}"
 		class="button filled course-return" aria-label="Back to the course">${icon("back")}Course</a>`));
+	document.querySelector("page-header .brand")?.replaceWith(link);
 }
