@@ -50,7 +50,7 @@ func TestAScenarioIsTakenStepByStep(t *testing.T) {
 	b.shot("tour-360")
 	b.size(1280, 800, 1)
 	seeTheBug(b)
-	eval[any](b, `document.querySelector("tour-card .close").click()`)
+	eval[any](b, `(c => (c.focus(), c.click()))(document.querySelector("tour-card .close"))`)
 	b.until("the card is gone", func(s state) bool {
 		return eval[bool](b, `document.querySelector("tour-card").hidden`)
 	})
@@ -62,6 +62,7 @@ func TestAScenarioIsTakenStepByStep(t *testing.T) {
 // and goes on to the end of the first group.
 func TestALessonStepIsSlowAndCanBeReplayed(t *testing.T) {
 	b := visit(t, served(t), "?scenario=entry&at=144234")
+	b.act(`{type: "speed", auto: true}`)
 	step := func(n string) {
 		t.Helper()
 		b.until("step "+n+" waits", func(state) bool {
