@@ -80,7 +80,7 @@ func TestCaptionsOfMembers(t *testing.T) {
 		{"leader of term 4 · disk full", func(n *trace.NodeState) { n.Disk.Full = true }},
 		{"not a member", func(n *trace.NodeState) { n.ID = 9 }},
 		{"leader of term 4", func(*trace.NodeState) {}},
-		{"leader of term 4 · no quorum", func(n *trace.NodeState) { n.Config = joint.Pack() }},
+		{"leader of term 4 · no majority", func(n *trace.NodeState) { n.Config = joint.Pack() }},
 		{"candidate in term 4: 1 of 4", func(n *trace.NodeState) {
 			n.Role, n.Config, n.Tally = raft.Candidate, joint.Pack(), []trace.Ballot{{Peer: 1,
 				Granted: true}}

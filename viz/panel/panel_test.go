@@ -337,7 +337,7 @@ func TestCaptions(t *testing.T) {
 	for _, to := range []raft.NodeID{2, 3} {
 		s.Links = append(s.Links, trace.LinkState{From: 1, To: to, Link: trace.Link{Cut: true}})
 	}
-	if got := caption(&Input{}, s, &n); got != "leader of term 4 · no quorum" {
+	if got := caption(&Input{}, s, &n); got != "leader of term 4 · no majority" {
 		t.Errorf("a leader that is cut off: %q", got)
 	}
 }
