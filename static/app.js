@@ -17,7 +17,7 @@ import { welcome } from "./page/welcome.js";
 import { offerReturn } from "./panels/layout/course-return.js";
 import { Panel } from "./panels/panel.js";
 import { adopt, drawable } from "./stage/canvas.js";
-import { install, raf, wake } from "./stage/frames.js";
+import { install, wake } from "./stage/frames.js";
 import { label } from "./stage/labels.js";
 import { listen } from "./stage/pointer.js";
 import { watchZoom } from "./stage/zoom.js";
@@ -93,9 +93,6 @@ async function begin() {
 	else if (bare === "course") await (await fetched("course/course", false)).start();
 	else if (bare) await stand(bare);
 	const canvas = adopt(stageBox, tellSize);
-	const card = find("tour-card"); // on a phone the stage gets the height that the card leaves
-	new ResizeObserver(() => raf(() => document.body.style.setProperty("--lesson",
-		card.offsetHeight + "px"))).observe(card);
 	const clear = new ResizeObserver(tellSize); // the ring keeps clear of what comes and goes
 	for (const name of ["tour-card", "alert-banner"]) clear.observe(find(name));
 	install({ before: canvas.check, after: turns => drawn(turns) });
