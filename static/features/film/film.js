@@ -174,7 +174,9 @@ class Reel {
 
 	/** picture draws a frame; one that stands is not caught in an animation. @param {number} i */
 	picture(i) {
-		const svg = stage.ask("frame", i, WIDE, HIGH, this.delays[i] > FRAME ? "settled" : "");
+		// The first frame is drawn after the colour samples, and must not animate from the last of them.
+		const settled = i === 0 || this.delays[i] > FRAME;
+		const svg = stage.ask("frame", i, WIDE, HIGH, settled ? "settled" : "");
 		if (!svg) throw new Error("The picture is too complex for a film.");
 		return this.press.print({ svg, width: WIDE, height: HIGH }, this.#told[i]);
 	}
