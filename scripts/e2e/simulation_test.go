@@ -102,7 +102,7 @@ func writeEverywhere(b *browser) {
 		return true
 	})
 	eventually(b.t, b.ctx, "the log shows the value", func() bool {
-		return eval[bool](b, `document.querySelector("log-panel").textContent.includes("q5")`)
+		return eval[bool](b, `document.querySelector("log-panel").textContent.includes("q = 5")`)
 	})
 }
 

@@ -77,7 +77,8 @@ func (d *depositions) steppedDown(k uint64, ev *trace.Event, term raft.Term, bef
 	if len(d.all) >= deposedLimit {
 		d.all = append(d.all[:0], d.all[deposedLimit/4:]...)
 	}
-	text := leader.ID.String() + " stepped down because it saw a higher term, " +
+	text := "A moment ago, " + leader.ID.String() +
+		" stepped down because it saw a higher term, " +
 		strconv.FormatUint(uint64(term), 10) + ". " + d.by.String() +
 		" had raised its term while it was cut off. Pre-vote prevents this."
 	d.all = append(d.all, deposition{k: k, end: math.MaxUint64, at: ev.At, text: text})
