@@ -92,6 +92,10 @@ func sameTerm(s state) bool {
 func writeEverywhere(b *browser) {
 	b.t.Helper()
 	before := b.state().Nodes[0].CommitIndex
+	// Other clients write too, so the entry soon scrolls out of the log panel.
+	eval[any](b, `(panel => new MutationObserver(() => {
+		window.valueShown ||= panel.textContent.includes("q = 5");
+	}).observe(panel, { childList: true, subtree: true }))(document.querySelector("log-panel"))`)
 	b.act(`{type: "propose", key: "q", value: "5"}`)
 	b.until("the value is committed everywhere", func(s state) bool {
 		for _, n := range s.Nodes {
@@ -102,7 +106,7 @@ func writeEverywhere(b *browser) {
 		return true
 	})
 	eventually(b.t, b.ctx, "the log shows the value", func() bool {
-		return eval[bool](b, `document.querySelector("log-panel").textContent.includes("q = 5")`)
+		return eval[bool](b, `window.valueShown === true`)
 	})
 }
 
