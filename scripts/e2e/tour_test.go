@@ -86,7 +86,7 @@ func TestALessonStepIsSlowAndCanBeReplayed(t *testing.T) {
 	eval[any](b, `document.querySelector("node-layer [data-node='2']").click()`)
 	b.is("selecting a server asks for an explanation", "!"+silent)
 
-	b.pick("scenario", "all-restart")
+	b.pick("scenario", "tour:all-restart")
 	b.until("the last lesson of the group is open", func(state) bool {
 		return b.card(".place") == "Basics · Lesson 5 of 5"
 	})
