@@ -13,12 +13,12 @@ const covered = `(() => {
 		.flatMap(s => [...document.querySelectorAll(s)]).filter(e => e.checkVisibility());
 	return nodes.flatMap(node => {
 		const r = node.getBoundingClientRect();
-		const bad = r.width < 36 ? [node.ariaLabel + " is " + Math.round(r.width) + " pixels wide"] : [];
+		const bad = r.width < 36 ? [node.textContent + " is " + Math.round(r.width) + " pixels wide"] : [];
 		for (const e of over) {
 			const o = e.getBoundingClientRect();
 			if (Math.min(r.right, o.right) - Math.max(r.left, o.left) > 1 &&
 				Math.min(r.bottom, o.bottom) - Math.max(r.top, o.top) > 1) {
-				bad.push(node.ariaLabel + " lies below " + e.localName);
+				bad.push(node.textContent + " lies below " + e.localName);
 			}
 		}
 		return bad;
@@ -46,7 +46,10 @@ func TestAScenarioLeavesRoomForItsCluster(t *testing.T) {
 		bad := []string{"no nodes"}
 		b.shot(fmt.Sprintf("room-%dx%d", size[0], size[1]))
 		eventually(t, b.ctx, fmt.Sprintf("all nodes are seen in %v", size), func() bool {
-			bad = eval[[]string](b, covered)
+			before := strings.Join(bad, "; ")
+			if bad = eval[[]string](b, covered); len(bad) > 0 && strings.Join(bad, "; ") != before {
+				t.Logf("%v: %s", size, strings.Join(bad, "; "))
+			}
 			return len(bad) == 0
 		})
 		if len(bad) > 0 {

@@ -107,28 +107,29 @@ func (b *Batch) bar(x, y, x2, y2, dx, dy, w, from float32, round bool) {
 		corner{x2 - nx, y2 - ny, -o, 0}, corner{x - nx, y - ny, -o, 0}, h, 0, from, 1)
 }
 
-// dashedBox draws the dashed outline of an upright box: an arc in each corner, and evenly spaced
-// dashes between them.
+// dashedBox draws the dashed outline of an upright box: a diagonal dash in each corner, and evenly
+// spaced dashes between them. Each dash is a single quad, because a log has hundreds.
 func (b *Batch) dashedBox(s *scene.Shape) {
+	const diagonal = math.Sqrt2 / 2
 	r := min(max(s.R, s.W), s.X2, s.Y2)
 	x, y, inset := s.X2-r, s.Y2-r, r-s.W/2
-	for i, c := range [...]scene.Point{{X: x, Y: -y}, {X: x, Y: y}, {X: -x, Y: y}, {X: -x, Y: -y}} {
-		corner := scene.Shape{X: s.X + c.X, Y: s.Y + c.Y, R: r, W: s.W}
-		b.arc(&corner, (float32(i)+0.1)*math.Pi/2, (float32(i)+0.9)*math.Pi/2)
+	half := max(s.Dash-s.W, 0) / 2 // without the round ends
+	for _, c := range [...]scene.Point{{X: 1, Y: -1}, {X: 1, Y: 1}, {X: -1, Y: 1}, {X: -1, Y: -1}} {
+		b.near(s.X+c.X*(x+inset*diagonal), s.Y+c.Y*(y+inset*diagonal),
+			straight{half, 0, c.X * diagonal, -c.Y * diagonal}, s.W/2, 0)
 	}
 	for _, side := range [...]float32{-1, 1} {
-		b.dashedEdge(s, s.X-x, s.Y+side*(y+inset), 1, 0, 2*x)
-		b.dashedEdge(s, s.X+side*(x+inset), s.Y-y, 0, 1, 2*y)
+		b.dashedEdge(s, s.X-x, s.Y+side*(y+inset), straight{half, 0, 1, 0}, 2*x)
+		b.dashedEdge(s, s.X+side*(x+inset), s.Y-y, straight{half, 0, 0, 1}, 2*y)
 	}
 }
 
-// dashedEdge draws dashes along the unit vector dx, dy, with half a gap at both ends.
-func (b *Batch) dashedEdge(s *scene.Shape, x, y, dx, dy, length float32) {
+// dashedEdge repeats a dash along its own direction, with half a gap at both ends.
+func (b *Batch) dashedEdge(s *scene.Shape, x, y float32, dash straight, length float32) {
 	n := min(int(length/(s.Dash+s.Gap)+0.5), 400)
 	for i := range n {
-		from := length/float32(n)*(float32(i)+0.5) - s.Dash/2
-		to := from + s.Dash
-		b.bar(x+dx*from, y+dy*from, x+dx*to, y+dy*to, dx, dy, s.W, 1, false)
+		at := length / float32(n) * (float32(i) + 0.5)
+		b.near(x+dash.ux*at, y+dash.uy*at, dash, s.W/2, 0)
 	}
 }
 

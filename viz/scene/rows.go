@@ -24,6 +24,9 @@ func (p *Picture) inRows() bool {
 	l := &p.lay
 	n := float32(len(l.ids))
 	x, y, w, h := l.room()
+	if h < 300 { // on a low stage the rows may come closer to the header and the footer
+		y, h = y-3, h+9
+	}
 	pitch := min((h-rowHeader-rowFooter)/n, maxRowPitch)
 	if pitch < minRowPitch {
 		return false
