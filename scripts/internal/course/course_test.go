@@ -3,6 +3,7 @@ package course
 import (
 	"fmt"
 	"io/fs"
+	"os"
 	"regexp"
 	"slices"
 	"strings"
@@ -150,5 +151,24 @@ func TestNamedThingsLightUpInTheirColours(t *testing.T) {
 	}
 	if got, want := fmt.Sprint(s.Terms), "map[S5:3 e2@3:3 t3:3 x = 5:2]"; got != want {
 		t.Errorf("terms are %s, want %s", got, want)
+	}
+}
+
+// Step IDs are addresses that people send to each other, so an ID may be added but never removed.
+func TestPublishedAddressesStillNameSteps(t *testing.T) {
+	ids, err := os.ReadFile("testdata/addresses.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	published := strings.Fields(string(ids))
+	for _, s := range load(t).Steps {
+		if i := slices.Index(published, s.ID); i >= 0 {
+			published = slices.Delete(published, i, i+1)
+		} else {
+			t.Errorf("add the new step %s to testdata/addresses.txt", s.ID)
+		}
+	}
+	if len(published) > 0 {
+		t.Errorf("these addresses no longer name a step: %s", published)
 	}
 }
