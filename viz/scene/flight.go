@@ -10,7 +10,7 @@ import (
 
 // Beyond these numbers of flights trails and words go, and then all but one shape a message.
 const (
-	busyAt  = 260
+	busyAt  = 120
 	denseAt = 700
 )
 
