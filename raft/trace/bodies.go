@@ -10,7 +10,7 @@ import (
 
 // Bodies is what is known of the entries themselves: a table that only grows, shared by all
 // moments of a run, as an entry of one index and term has one body for ever. When two differ (a
-// broken rule) Get returns the first, and Rivals the others.
+// broken rule) Get returns the entry that was stored first, and Rivals the others.
 type Bodies struct {
 	table  map[bodyKey]raft.Entry
 	rivals map[bodyKey][]raft.Entry

@@ -37,7 +37,7 @@ type caption struct {
 	Question *question `json:"question,omitempty"` // of what comes up to the next one
 	// Skip is from when to when the page passes over what comes, because it is long and all alike.
 	Skip []int64 `json:"skip,omitempty"`
-	// Named lists what the text names, which is highlighted while the reader has not pressed Play.
+	// Named lists the items that the text mentions. They are highlighted until Play is pressed.
 	Named string `json:"named,omitempty"`
 	// Spotlight replaces Named, and stays highlighted during the whole step.
 	Spotlight string `json:"spotlight,omitempty"`

@@ -54,7 +54,7 @@ func watched(uri string, steps []caption, keep kept) (seconds int, err error) {
 	return int((total + raft.Second - 1) / raft.Second), nil
 }
 
-// openAtFirstStep opens a link as the page opens a lesson, and holds at its first caption.
+// openAtFirstStep opens a lesson's link like the page does, and pauses at its first caption.
 func openAtFirstStep(uri string, steps []caption) (*player.Player, error) {
 	run, err := branch.OpenIn(uri, mutant.Break)
 	if err != nil {

@@ -24,8 +24,8 @@ export class Carrier {
 	#to;         // {open(stream), frame(bytes, stream), lost(text, stream), and of a recording
 	             // file(uri), a Promise<ArrayBuffer>, and told(uri, about); moment(uri), the same for
 	             // what a simulation begins with; aside(uri, told), what a live cluster tells beside
-	             // the events; run(uri, {settings} or {link}), what an engine reports of its
-	             // simulation; and earlier(rules, programs), which gives the engine of an earlier
+	             // the events; run(uri, report), which receives a simulation's settings or its
+	             // checkpoint link; and earlier(rules, programs), which gives the engine of an earlier
 	             // version}
 	#transports = new Map();
 	#warm = null; // {uri, engine}

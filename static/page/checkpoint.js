@@ -28,7 +28,8 @@ export function report(uri, update) {
 export const reported = uri => reports.get(uri);
 
 /**
- * settingsOf returns the settings of a simulation. Without a report they are those of its address.
+ * settingsOf returns the settings of a simulation. Until the engine has reported them, they are
+ * read from the URI.
  * @param {string} uri
  * @returns {Settings}
  */

@@ -65,8 +65,8 @@ func (b *pen) drawCaption(i int) {
 	}
 }
 
-// captionAtLog writes a caption above a server's log, or at the end of its row. The newest request
-// of a client is written above it; in a row it takes the place of an ordinary caption.
+// captionAtLog writes a caption above a server's log, or at the end of its row. The latest client
+// request appears above the caption or, in the Rows layout, replaces an ordinary one.
 func (b *pen) captionAtLog(i int, text string, c theme.Color) {
 	l, k, pl := &b.p.lay, b.k, &b.p.Places[i]
 	request := ""

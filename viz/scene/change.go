@@ -58,8 +58,8 @@ func (p *Picture) Animating() bool {
 	return len(p.glide.was) > 0 || len(p.changes) > 0 || p.replay.behind
 }
 
-// follow ends the animations that are over, and decides whether this frame continues the last
-// one. It does not after a seek, or when another run is shown.
+// follow removes finished animations, and decides whether this frame continues the previous one.
+// A seek or a different run breaks that continuity.
 func (b *pen) follow() {
 	p, v := b.p, b.v
 	if p.bodies != v.Bodies {

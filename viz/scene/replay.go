@@ -47,7 +47,7 @@ type replay struct {
 	behind    bool // the budget ran out
 }
 
-// replayed is the result for one server. It is valid while the key is the same.
+// replayed caches the result of replaying one server's log, until its replayKey changes.
 type replayed struct {
 	key    replayKey
 	values *values     // nil if unknown

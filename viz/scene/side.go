@@ -203,8 +203,8 @@ func (p *Picture) cost(g int, x, y float32) (cost float32) {
 	return cost + 0.7*own + 0.3*hypot(cx/n-x, cy/n-y) - 0.35*hypot(l.cx-x, l.cy-y) - 0.15*y
 }
 
-// counts reports whether a badge speaks of the node at a place. It speaks of the voters that run,
-// or of all nodes if there are none.
+// counts reports whether a side's badge counts the server at index i of Places. A badge counts the
+// running voters, or all servers if no voter is running.
 func (p *Picture) counts(i int, a *Side) bool { return a.Up+a.OldUp == 0 || p.running[i] }
 
 // overLinks tells by how much a badge at x, y would cover links on which messages run.

@@ -18,8 +18,8 @@ type window struct {
 
 func (w *window) add(end raft.Index) { w.ends[w.n], w.n = end, w.n+1 }
 
-// addEach adds a column for each of count indexes from the given one on, after one for any
-// indexes that are skipped.
+// addEach adds count columns for consecutive indexes, starting at from. If that skips indexes, one
+// gap column is added for them first.
 func (w *window) addEach(from raft.Index, count int) {
 	if from > w.last()+1 {
 		w.add(from - 1)

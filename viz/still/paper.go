@@ -53,7 +53,7 @@ func Paper(s *trace.State, v View) string {
 var inherited = []string{` fill="none"`, ` text-anchor="middle"`, ` font-size="12"`,
 	` stroke-linejoin="round"`}
 
-// unanchored matches a text that relies on the default anchor, which the root changes.
+// unanchored matches a <text> without a text-anchor, which would inherit that of the <svg>.
 var unanchored = regexp.MustCompile(`( font-size="[^"]*")( font-weight| fill)`)
 
 func withoutInherited(svg string) string {

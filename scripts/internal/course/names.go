@@ -40,8 +40,8 @@ func (s *Step) resolveNames() error {
 			term = min(term, 0)
 		}
 		s.Terms[name] = term
-		// Lighting a whole term would drown out the entry that the caption is about, so "term 2"
-		// only gets its colour. [term 2|t2] lights it as well.
+		// Highlighting all of a term's servers and entries would distract from the caption's
+		// subject, so "term 2" is only coloured in the text. [term 2|t2] also highlights them.
 		colourOnly := token[0] == 't' && !strings.Contains(s.Text, "|"+token+"]")
 		if !s.lightOnly && !colourOnly && !slices.Contains(tokens, token) {
 			tokens = append(tokens, token)

@@ -1,5 +1,5 @@
-// Renders a caption's markup. Defined terms are bold, and the servers, entries and terms that it
-// names have the colours that they have on the stage.
+// Renders a caption's markup. Words that it defines are bold. Servers, entries and Raft terms have
+// the same colours as on the stage.
 
 import { termColour } from "../../text/format.js";
 

@@ -51,7 +51,7 @@ export class Course {
 	/** open shows the first step once the stage is running. It returns true: a source is open. */
 	async open() {
 		await this.go(this.index);
-		// Runs with a rule switched off need the kit, so fetch it while the visitor reads.
+		// Runs with a rule switched off are simulated by a second program (wasm/kit), so prefetch it.
 		fetch((await built).kit.url, { priority: "low" }).then(r => r.blob()).catch(() => {});
 		return true;
 	}

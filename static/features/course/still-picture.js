@@ -36,7 +36,7 @@ export class StillPicture {
 			throw error;
 		});
 		if (this.#step !== step) return false;
-		// The SVG comes from our own build, and contains no text of a visitor.
+		// The SVG comes from our own build, and contains no user-supplied text.
 		this.#box.innerHTML = pictures?.[step.picture ?? step.id] ?? "";
 		this.#box.ariaLabel = spoken.text(step.title);
 		spoken.markup(this.#box);

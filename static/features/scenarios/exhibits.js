@@ -32,7 +32,7 @@ export function exhibitNamed(all, name, library = []) {
 		return { ...base, ...about, bug, uri, twin: name + RIGHT,
 			steps: [{ ...first, text: `${title} ${first.text}`.trim() }, last] };
 	}
-	// The captions state the rule, because they are all that an embed or a film shows.
+	// Embeds and films show only the captions, so these must state the rule.
 	const stating = (/** @type {string} */ caption) => `${caption} ${rule ?? ""}`.trim();
 	return { ...base, uri: uri.replace(`&bug=${bug}`, "") + "&varied=1", twin: bug, steps: [
 		{ at: first.at, skip: first.skip,

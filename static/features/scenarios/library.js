@@ -31,8 +31,8 @@ export const tours = () => read("scenarios", all => all.map((tour, i) => {
 }));
 
 /** museum reads all historical bugs: [{name, room, heading, title, wrong, risk, rule, section, origin, source,
- * seen: [{system, issue, url}], scenario, layout, uri, seconds, steps, at, check, text}]; those with a
- * lesson of the library have no run of their own. */
+ * seen: [{system, issue, url}], scenario, layout, uri, seconds, steps, at, check, text}]. A bug that has
+ * a lesson in the library reuses that lesson's run. */
 export const museum = () => read("museum", all => all);
 
 /** starters reads the exhibits that the hall recommends, with their pictures: [{name, light, dark}]. */

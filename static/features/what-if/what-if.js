@@ -1,5 +1,5 @@
-// Simulated copies of a live or recorded cluster (raft/moment). No address can hold the state that a
-// copy starts with, so the tab keeps it in sessionStorage.
+// Simulated copies of a live or recorded cluster (raft/moment). A copy's initial state does not fit
+// in a URL, so the tab keeps it in sessionStorage.
 
 import { simOf } from "../../addresses/uri.js";
 

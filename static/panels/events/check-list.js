@@ -17,7 +17,7 @@ export function verdict({ source }, { judged }) {
 	const { operations, at, evidence } = now;
 	const found = operations === 0 ? "" : now.verdict;
 	const text = operations === 0 ? "No client has received an answer yet."
-		: found === "open" ? `Up to ${time(at)}, some requests could not be checked. ${now.text}`
+		: found === "open" ? `Some requests before ${time(at)} could not be checked. ${now.text}`
 		: found !== "holds" ? now.text
 		: operations === 1 ? "One request was answered, and the answer can be explained."
 		: `Up to ${time(at)}, one order of the ${operations} requests explains every answer that the clients received.`;

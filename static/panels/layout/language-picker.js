@@ -4,13 +4,16 @@ import { html, setText } from "../../text/html.js";
 
 const { languages = "en" } = /** @type {HTMLElement} */ (document.querySelector("[data-languages]")).dataset;
 
-/** @param {string} code */
-const nameOf = code => new Intl.DisplayNames([code], { type: "language" }).of(code);
+/** languageCodes are the page's languages. */
+export const languageCodes = languages.split(" ");
+
+/** languageName returns a language's own name for itself. @param {string} code */
+export const languageName = code => new Intl.DisplayNames([code], { type: "language" }).of(code);
 
 /** languagePicker returns the menu's markup. The owner sends the intent "language" on a change. */
 export const languagePicker = () => html`<label class="language-picker" title="Language"><b
 	aria-hidden="true" translate="no"></b><span class="unseen">Language</span><select translate="no"
-	>${languages.split(" ").map(code => html`<option value="${code}">${nameOf(code)}</option>`)}</select></label>`;
+	>${languageCodes.map(code => html`<option value="${code}">${languageName(code)}</option>`)}</select></label>`;
 
 /** showLanguage sets the menu inside an element to the page's language. @param {Element} owner */
 export function showLanguage(owner) {

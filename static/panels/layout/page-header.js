@@ -3,6 +3,7 @@
 import { completed } from "../progress.js";
 import { element, fill, html, icon, setAttr, setIcon, setText } from "../../text/html.js";
 import { define, Panel } from "../panel.js";
+import { languageCodes, languageName } from "./language-picker.js";
 import { engineOf, fromPage, groupOf, home, inGroup, liveUri, placeOf, SCENARIOS, simOf, simUri, switchesIn }
 	from "../../addresses/uri.js";
 
@@ -21,9 +22,6 @@ const ENGINES = {
 		+ "announces each commit at once, so you will see more messages. “Compare” shows both engines.",
 };
 
-const { languages: codes } = document.querySelector("[data-languages]").dataset; // start/before-paint.js
-const languages = codes.split(" ");
-const nameOf = code => new Intl.DisplayNames([code], { type: "language" }).of(code);
 
 class PageHeader extends Panel {
 	#mode = ""; // what the reader has switched to; empty: what the source is
@@ -90,7 +88,7 @@ class PageHeader extends Panel {
 				<label class="button over language" title="Language"><b aria-hidden="true"></b>
 					<span class="word">Language</span>
 					<select name="language" translate="no">
-						${languages.map(l => option(l, nameOf(l)))}</select></label>
+						${languageCodes.map(l => option(l, languageName(l)))}</select></label>
 				<button type="button" class="button watching" aria-haspopup="dialog" hidden>
 					${icon("eye")}<span>watching only</span></button>
 			</div>

@@ -282,7 +282,7 @@ function erased(cells, { from: first, to, t, text }, from, blocked, byIndex) {
 /** fitting returns the first text that has at most so many letters, or else the last one. */
 const fitting = (texts, letters) => texts.find(text => text.length <= letters) ?? texts.at(-1);
 
-/** cellText is what a cell with room for so many letters says: "x = 5", "x=512" or "name…". */
+/** cellText returns a cell's text, shortened to a number of letters: "x = 5", "x=512" or "name…". */
 export const cellText = ({ w = "" }, letters) =>
 	fitting([w, w.replace(" = ", "="), [...w].slice(0, letters - 2).join("").trimEnd() + "…"], letters);
 
