@@ -10,5 +10,7 @@ export function offerReturn() {
 	const address = mannered(`?course=${encodeURIComponent(step)}`, location.search, ["theme", "lang"]);
 	const link = /** @type {Element} */ (element(html`<a href="${address}"
 		class="button filled course-return" aria-label="Back to the course">${icon("back")}Course</a>`));
-	document.querySelector("page-header .brand")?.replaceWith(link);
+	const brand = document.querySelector("page-header .brand");
+	brand?.classList.add("unseen"); // it stays the page's heading for screen readers
+	brand?.after(link);
 }
