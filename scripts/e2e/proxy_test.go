@@ -109,7 +109,7 @@ func TestThePageWorksBehindAProxy(t *testing.T) {
 	}
 	b.run(chromedp.Navigate(urls[4]))
 	b.waitFor("a page whose program is refused says so",
-		`/refuses/.test(document.querySelector("#load-text").textContent)`)
+		`/a proxy blocks it/.test(document.querySelector("#load-text").textContent)`)
 }
 
 func (b *browser) toLive() {

@@ -164,7 +164,7 @@ func TestAClassSeesOneStepAKey(t *testing.T) {
 	plays(kb.ArrowDown, "step 5 of 8")
 	b.until("the class is asked before it sees", func(state) bool {
 		asked := eval[string](b, `document.querySelector("present-bar .words").textContent`)
-		return strings.HasPrefix(asked, "Does S1 commit its entry of term 2?") && strings.Contains(asked, "A: Yes") &&
+		return strings.HasPrefix(asked, "Does S1 commit entry 2 then?") && strings.Contains(asked, "A: Yes") &&
 			strings.Contains(asked, "C: ")
 	})
 	b.run(chromedp.KeyEvent(kb.PageUp))

@@ -166,6 +166,8 @@ func TestTheTimelineIsDragged(t *testing.T) {
 	b.drag(0, at[0]+at[2]*0.6, at[1], at[0]+at[2]*0.3, at[1], at[0]+at[2]*0.2, at[1])
 	// The first place that it was dragged over is later than that, and so no answer.
 	back := b.until("the past is shown", func(s state) bool { return s.Time < 650_000 })
+	// Keys move from the moment that the slider shows, which is drawn a frame after the state.
+	b.waitFor("the slider shows it", `document.querySelector("time-line .track").ariaValueNow < 650000`)
 	eval[any](b, `document.querySelector("time-line .track").focus()`)
 	b.strike("PageUp")
 	b.until("it goes on a little", func(s state) bool { return s.Time > back.Time && !s.Live })

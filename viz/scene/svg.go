@@ -33,7 +33,7 @@ func (w *writer) element(p *Picture, s *Shape, n int) {
 		w.text("<rect")
 		w.rect(s.X, s.Y, s.X2+s.R/2, s.Y2+s.R/2)
 		w.attr("rx", s.R/2)
-		w.text(` style="filter:blur(`)
+		w.text(` filter="blur(`)
 		w.number(s.R / 4)
 		w.text(`px)"`)
 		w.paint("fill", s.Color)
