@@ -43,6 +43,11 @@ func TestAClassFollowsItsPresenter(t *testing.T) {
 		})
 	}
 	same("both are at the beginning")
+	if !eval[bool](teacher, `(([bar, stage]) => bar.width === innerWidth && bar.bottom <= stage.top &&
+		stage.width > innerWidth / 2)(["class-bar", "#stage"]
+		.map(part => document.querySelector(part).getBoundingClientRect()))`) {
+		t.Error("the class's bar is not across the page, above the stage")
+	}
 	teacher.act(`{type: "speed", factor: 1}`)
 	eval[any](teacher, `document.querySelector("tour-card .next").click()`)
 	teacher.until("the first step was seen", func(state) bool {
