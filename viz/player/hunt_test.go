@@ -105,7 +105,7 @@ func TestRunUntil(t *testing.T) {
 	if _, why := runs(t, p, Until{What: "commit", Value: 2}); why != "nothing would change" {
 		t.Errorf("an index that is committed: %q", why)
 	}
-	if _, why := runs(t, p, Until{What: "rain"}); !strings.Contains(why, "not known what") {
+	if _, why := runs(t, p, Until{What: "rain"}); !strings.Contains(why, "is unknown") {
 		t.Errorf("until what nobody knows: %q", why)
 	}
 }
