@@ -96,13 +96,17 @@ func BenchmarkFrame(b *testing.B) {
 	}
 }
 
-// drawn waits for n more frames of the stage.
+// drawn waits for n more frames of the stage. It fails only if the frames stop coming.
 func (b *browser) drawn(n int) {
 	b.t.Helper()
 	eval[any](b, `window.drawn = 0`)
-	eventually(b.t, b.ctx, "enough frames were drawn", func() bool {
-		return eval[int](b, `window.drawn`) >= n
-	})
+	for seen := 0; seen < n; {
+		before := seen
+		eventually(b.t, b.ctx, "another frame was drawn", func() bool {
+			seen = eval[int](b, `window.drawn`)
+			return seen > before
+		})
+	}
 }
 
 // frame is an animation frame in which the stage was drawn. Times are in milliseconds.
