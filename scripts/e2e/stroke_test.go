@@ -116,6 +116,7 @@ func TestTheKeyboardReachesTheLinks(t *testing.T) {
 	b.shot("links-by-keyboard")
 	b.strike("Escape")
 	b.strike("h")
+	b.toasts("All links work again.") // it comes with a later view, and would replace the next message
 	b.strike("l")
 	b.strike("1")
 	eval[any](b, `document.querySelector("node-layer [data-node='2']").focus()`)
