@@ -42,7 +42,7 @@ var (
 	_ trace.Sharer = (*Run)(nil)
 )
 
-// Open opens the simulation of an address with the moment that a key frame tells. The address may
+// Open opens the simulation of an address with the moment stored in a key frame. The address may
 // be a Checkpoint of an earlier simulation of the same moment.
 func Open(address string, k *trace.KeyFrame) (*Run, error) {
 	m := moment{state: k.State}

@@ -81,7 +81,7 @@ func (b *pen) follow() {
 	}
 }
 
-// track gives a log its new window, and starts the animations of what has changed.
+// track sets a log's new window, and starts the animations of what has changed.
 func (b *pen) track(place int, w *window) {
 	n, old := b.p.node(b.s, place), &b.p.logs[place]
 	if b.continues && old.id == n.ID && n.Known {

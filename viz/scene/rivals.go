@@ -6,7 +6,7 @@ import (
 )
 
 // When a rule is switched off, two leaders can create different entries with the same index and
-// term. Only the digest of a server's log tells which of them it has.
+// term. Only the digest of a server's log shows which of them it has.
 
 // maxRivalSteps bounds the search for the bodies of one run.
 const maxRivalSteps = 4096
