@@ -106,8 +106,6 @@ if [ -n "$raced" ]; then
 	# These tests run real servers with the default 150 ms election timeout. The large writes of other
 	# packages can delay an fsync by more than that, so they get the disk to themselves.
 	CGO_ENABLED=1 gotest -race ./server/cmd/raftarium
-	# Builds with the race detector have no raw system calls.
-	gotest ./server/internal/rawtcp ./server/client
 else
 	echo "no C compiler: the race detector was left out"
 fi

@@ -67,8 +67,7 @@ type Config struct {
 
 	// Raft holds time-outs and limits. If ElectionMin is 0 they are those of raft.DefaultConfig,
 	// except for Rules, LeaseReads, Preferred, Patch, KeepBytes and LazyInterval. KeepBytes is
-	// 8 MiB if it is 0; older bodies are read from the store. LazyInterval is 5 ms if it is 0, or
-	// Heartbeat if that is shorter.
+	// 8 MiB if it is 0; older bodies are read from the store.
 	Raft          raft.Config
 	SnapshotEvery uint64        // applied entries between snapshots; 10,000 when 0; not of a ledger
 	Timeout       time.Duration // of a client's request; 5 s when 0
@@ -78,8 +77,14 @@ type Config struct {
 	Withhold      bool          // leave values out of the stream of events
 	Build         string        // the program's version, for people
 
-	// EagerReplication makes this server, when it leads, send each entry to all followers at once.
-	// Raft.LazyInterval is then ignored.
+	// LazyReplication makes this server, when it leads, send entries in batches to the followers
+	// that commits do not need. The interval is Raft.LazyInterval; if that is 0, it is 5 ms or
+	// Raft.Heartbeat, whichever is shorter. Setting Raft.LazyInterval also enables it.
+	LazyReplication bool
+	// EagerReplication disables lazy replication, even if LazyReplication or Raft.LazyInterval is
+	// set.
+	//
+	// Deprecated: Lazy replication is off by default.
 	EagerReplication bool
 
 	// RetainBytes and RetainAge limit how much of a ledger is kept: at least so many bytes of
@@ -152,7 +157,9 @@ func (c Config) complete() (Config, error) {
 	c.Raft.KeepBytes = cmp.Or(c.Raft.KeepBytes, 8<<20)
 	c.Raft.MaxApply = cmp.Or(c.Raft.MaxApply, 1<<12)
 	c.Raft.PromptBeats = true
-	c.Raft.LazyInterval = cmp.Or(c.Raft.LazyInterval, min(5*raft.Millisecond, c.Raft.Heartbeat))
+	if c.LazyReplication && c.Raft.LazyInterval == 0 {
+		c.Raft.LazyInterval = min(5*raft.Millisecond, c.Raft.Heartbeat)
+	}
 	if c.EagerReplication {
 		c.Raft.LazyInterval = 0
 	}

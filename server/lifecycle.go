@@ -15,7 +15,6 @@ import (
 	"github.com/raftarium/raftarium/server/internal/disk"
 	"github.com/raftarium/raftarium/server/internal/peers"
 	"github.com/raftarium/raftarium/server/internal/proof"
-	"github.com/raftarium/raftarium/server/internal/rawtcp"
 	"github.com/raftarium/raftarium/store"
 )
 
@@ -162,7 +161,7 @@ func (s *Server) connect(st store.Store) *peers.Peers {
 // serve answers requests until the port is closed.
 func (s *Server) serve() {
 	defer close(s.served)
-	listener := s.encrypted(rawtcp.Listener{Listener: s.listener})
+	listener := s.encrypted(s.listener)
 	if err := s.http.Serve(listener); !errors.Is(err, http.ErrServerClosed) {
 		s.cfg.Log.Error("the server has stopped listening", "node", s.cfg.ID.String(), "err",
 			err.Error())

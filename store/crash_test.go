@@ -15,8 +15,7 @@ const home = "/data/n1"
 
 func openOn(disk *crashfs.FS) (*store.File, error) { return openFilled(disk, 0) }
 
-// openFilled opens a store that fills its segments ahead, or does not, depending on a number. Only
-// segments that are longer than others have room for batches that are written directly.
+// openFilled opens a store that fills its segments ahead, or does not, depending on a number.
 func openFilled(disk *crashfs.FS, n int) (*store.File, error) {
 	opt := []store.FileOptions{{SegmentSize: 900, Ahead: -1}, {SegmentSize: 900, Ahead: 700},
 		{SegmentSize: 20_000, Ahead: 12_000}}[n%3]

@@ -55,17 +55,16 @@ type File struct {
 
 	shown atomic.Pointer[view] // what is durable, for those who read
 
-	mu     sync.Mutex // all below
-	meta   meta
-	state  hardState
-	log    tail
-	segs   []*segment // oldest first; the last one is written
-	tail   Handle
-	direct direct // for small batches in tail
-	end    int64  // where the next batch goes
-	seq    uint64
-	chain  uint32 // of the newest segment's batches
-	batch  batch
+	mu    sync.Mutex // all below
+	meta  meta
+	state hardState
+	log   tail
+	segs  []*segment // oldest first; the last one is written
+	tail  Handle
+	end   int64 // where the next batch goes
+	seq   uint64
+	chain uint32 // of the newest segment's batches
+	batch batch
 	// filled is how long the newest segment is: behind end stands filler.
 	filled int64
 
@@ -156,7 +155,7 @@ func (f *File) Close() error {
 		}
 	}
 	if f.tail != nil {
-		errs = append(errs, f.direct.close(), f.tail.Close())
+		errs = append(errs, f.tail.Close())
 		f.tail = nil
 	}
 	if f.lock != nil {

@@ -240,11 +240,6 @@ func (w watched) Open(name string) (store.Handle, error) {
 	return watchedFile{f, name, w.h}, err
 }
 
-func (w watched) OpenDirect(name string) (store.Handle, int, error) {
-	f, block, err := w.FS.OpenDirect(name)
-	return watchedFile{f, name, w.h}, block, err
-}
-
 func (w watched) Rename(from, to string) error {
 	w.h.loses(from, 0, nil)
 	return w.FS.Rename(from, to)

@@ -178,7 +178,7 @@ func (f *File) resume(rec *recovery, changed bool) error {
 				f.segs[k-1].path, err)
 		}
 		if !rec.torn && !rec.anew && !changed {
-			return f.direct.open(f.fs, f.segs[k-1].path, h, f.end)
+			return nil
 		}
 	}
 	return f.begin(rec.top+1, rec.anew)
@@ -211,7 +211,7 @@ func (f *File) begin(id uint64, anew bool) error {
 	}
 	f.tail, f.end, f.filled, f.chain = file, segmentHead, segmentHead+h.ahead, seedOf(f.id, id)
 	f.segs = append(f.segs, s)
-	return f.direct.open(f.fs, s.path, file, f.end)
+	return nil
 }
 
 // leave closes a segment behind which there is another one now. It gets a pad behind its last
@@ -225,7 +225,7 @@ func (f *File) leave(s *segment) error {
 	if isFull(err) {
 		err = nil
 	}
-	if err = errors.Join(err, f.direct.close(), f.tail.Close()); err != nil {
+	if err = errors.Join(err, f.tail.Close()); err != nil {
 		return fmt.Errorf("closing segment %s: %w", s.path, err)
 	}
 	f.tail = nil

@@ -213,7 +213,6 @@ func (f *File) commit() error {
 		return err
 	}
 	f.filled = max(f.filled, f.end+int64(len(b)))
-	f.direct.wrote(f.batch.buf, f.end)
 	f.end += size
 	f.seq++
 	f.chain = f.batch.chain
@@ -226,10 +225,7 @@ func (f *File) commit() error {
 // put writes bytes after the last batch and syncs them. It returns how many were written.
 func (f *File) put(b []byte) (int, error) {
 	path := f.segs[len(f.segs)-1].path
-	n, done, err := f.direct.write(b, f.end, f.filled)
-	if !done && err == nil {
-		n, err = f.tail.WriteAt(b, f.end)
-	}
+	n, err := f.tail.WriteAt(b, f.end)
 	if err != nil {
 		return n, fmt.Errorf("writing %d bytes at %d of %s: %w", len(b), f.end, path, err)
 	}

@@ -55,10 +55,9 @@ viz/draw/screen      : viz/draw
 viz                  : raft raft/trace raft/world raft/check/told viz/player viz/scene viz/panel viz/input viz/draw viz/draw/screen viz/theme
 
 server/wire          : raft raft/say raft/trace
-server/internal/rawtcp :
 server/internal/socket :
 server/internal/pipe : raft server/internal/socket
-server/client        : raft raft/machine server/internal/pipe server/wire server/internal/rawtcp
+server/client        : raft raft/machine server/internal/pipe server/wire
 server/internal/address : raft store
 server/internal/answer : raft server/wire
 server/internal/proof :
@@ -66,7 +65,7 @@ server/internal/guard : raft/machine server/internal/address server/internal/ans
 server/internal/disk :
 server/internal/secure : store
 server/internal/metrics : raft raft/trace server/internal/answer server/internal/disk server/wire store
-server/internal/peers : raft raft/trace store server/internal/address server/internal/answer server/internal/socket server/internal/proof server/internal/secure server/internal/metrics server/wire server/internal/rawtcp
+server/internal/peers : raft raft/trace store server/internal/address server/internal/answer server/internal/socket server/internal/proof server/internal/secure server/internal/metrics server/wire
 server/internal/gauge : raft
 server/internal/past : raft raft/trace raft/world
 server/internal/past/pastfile : server/internal/past store
@@ -75,7 +74,7 @@ server/adapter       : raft raft/trace server/internal/past server/internal/sock
 server/internal/loop : raft raft/host raft/machine raft/trace store server/internal/disk server/internal/metrics server/internal/past server/internal/past/pastfile server/internal/peers server/internal/stream server/wire
 server/internal/backup : raft store
 server/internal/api : raft raft/machine raft/textfile raft/trace store server/internal/address server/internal/answer server/internal/backup server/internal/socket server/internal/guard server/internal/loop server/internal/metrics server/internal/peers server/internal/pipe server/internal/stream server/wire
-server               : raft raft/textfile raft/trace raft/machine store server/internal/proof server/internal/secure server/internal/address server/internal/answer server/internal/api server/internal/socket server/internal/disk server/internal/guard server/internal/loop server/internal/metrics server/internal/past server/internal/past/pastfile server/internal/peers server/internal/stream server/wire server/internal/rawtcp
+server               : raft raft/textfile raft/trace raft/machine store server/internal/proof server/internal/secure server/internal/address server/internal/answer server/internal/api server/internal/socket server/internal/disk server/internal/guard server/internal/loop server/internal/metrics server/internal/past server/internal/past/pastfile server/internal/peers server/internal/stream server/wire
 server/hub           : raft raft/trace raft/world raft/check server server/internal/gauge server/internal/past server/internal/proof server/internal/secure server/internal/socket server/wire
 server/internal/page : static
 server/internal/look :

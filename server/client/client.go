@@ -15,7 +15,6 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server/internal/pipe"
-	"github.com/raftarium/raftarium/server/internal/rawtcp"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -66,7 +65,7 @@ func New(addresses []string, opt Options) (*Client, error) {
 	opt.Refresh = orDefault(opt.Refresh, 3*time.Second)
 	c := &Client{opt: opt, http: &http.Client{
 		Transport: &http.Transport{
-			DialContext:         rawtcp.Dialer(&net.Dialer{Timeout: 2 * time.Second}),
+			DialContext:         (&net.Dialer{Timeout: 2 * time.Second}).DialContext,
 			MaxIdleConnsPerHost: 256,
 			IdleConnTimeout:     time.Minute,
 			TLSClientConfig:     opt.TLS,

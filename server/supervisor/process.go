@@ -98,6 +98,9 @@ func (s *Supervisor) command(id raft.NodeID) *exec.Cmd {
 	if s.nodes[id].fresh {
 		args = append(args, "--new")
 	}
+	if s.cfg.LazyReplication {
+		args = append(args, "--lazy-replication")
+	}
 	if s.cfg.LeaseReads {
 		args = append(args, "--lease-reads")
 	}

@@ -48,6 +48,8 @@ type Config struct {
 	// RetainBytes and RetainAge are as in server.Config.
 	RetainBytes uint64
 	RetainAge   time.Duration
+	// LazyReplication is as in server.Config.
+	LazyReplication bool
 	// LeaseReads and Preferred are as in raft.Config.
 	LeaseReads bool
 	Preferred  []raft.NodeID

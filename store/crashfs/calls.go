@@ -1,7 +1,6 @@
 package crashfs
 
 import (
-	"fmt"
 	"io"
 	"io/fs"
 	"path/filepath"
@@ -49,27 +48,12 @@ func (f *FS) Open(name string) (store.Handle, error) {
 	return &handle{f, n, name}, nil
 }
 
-// OpenDirect implements store.DirectFS. The blocks are small, so that short files have several.
+// OpenDirect opens a file like Open, and returns a block size of 64 bytes.
+//
+// Deprecated: The store does not use direct I/O. Use Open.
 func (f *FS) OpenDirect(name string) (store.Handle, int, error) {
 	h, err := f.Open(name)
-	return direct{h}, directBlock, err
-}
-
-const directBlock = 64
-
-// direct is a file that was opened for direct I/O. Without a sync, a power loss can undo its writes
-// like any others.
-type direct struct{ store.Handle }
-
-// WriteAt implements io.WriterAt. It panics if a real file system would refuse the write.
-func (d direct) WriteAt(b []byte, at int64) (int, error) {
-	size, err := d.Size()
-	if end := at + int64(len(b)); err == nil && (at%directBlock != 0 || end%directBlock != 0 ||
-		end > size) {
-		panic(fmt.Sprintf("crashfs: a direct write of %d bytes at %d of a file of %d", len(b), at,
-			size))
-	}
-	return d.Handle.WriteAt(b, at)
+	return h, 64, err
 }
 
 // Rename implements store.FS.

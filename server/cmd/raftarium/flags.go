@@ -29,6 +29,11 @@ func machineFlag(cmd *cobra.Command, to *string) {
 		"ledger")
 }
 
+func lazyFlag(cmd *cobra.Command, to *bool) {
+	cmd.Flags().BoolVar(to, "lazy-replication", false, "under load, send writes to followers "+
+		"beyond the fastest majority in batches, up to 5 ms later")
+}
+
 func leaseFlag(cmd *cobra.Command, to *bool) {
 	cmd.Flags().BoolVar(to, "lease-reads", false, "let the leader answer reads during its lease, "+
 		"without asking the others; clocks must not drift apart by more than 1 %")

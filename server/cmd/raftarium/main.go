@@ -42,7 +42,6 @@ func statusOf(err error) int {
 }
 
 func main() {
-	setTimerSlack()
 	cmd, err := command().ExecuteC()
 	if err == nil {
 		return

@@ -1,12 +1,22 @@
 package main
 
-import "testing"
+import (
+	"runtime/debug"
+	"testing"
+)
 
-func TestGarbageIsBounded(t *testing.T) {
-	for data, want := range map[uint64]int{0: 800, 4 << 20: 200, 16 << 20: 100, 64 << 20: 50,
-		1 << 30: 20} {
-		if got := garbagePercent(data); got != want {
-			t.Errorf("with %d bytes of data, garbage may take %d %%, not %d %%", data, got, want)
+func TestTheEnvironmentOverridesTheGCPercent(t *testing.T) {
+	const fromRuntime = 77 // stands for what the runtime has read from the environment
+	defer debug.SetGCPercent(debug.SetGCPercent(fromRuntime))
+	for _, c := range []struct {
+		gogc, limit string
+		want        int
+	}{{"", "", gcPercent}, {"77", "", fromRuntime}, {"", "1GiB", fromRuntime}} {
+		t.Setenv("GOGC", c.gogc)
+		t.Setenv("GOMEMLIMIT", c.limit)
+		setGCPercent()
+		if got := debug.SetGCPercent(fromRuntime); got != c.want {
+			t.Errorf("GOGC=%q GOMEMLIMIT=%q: the GC percent is %d, want %d", c.gogc, c.limit, got, c.want)
 		}
 	}
 }

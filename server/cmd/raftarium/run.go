@@ -78,6 +78,7 @@ func runCommand() *cobra.Command {
 	choiceFlag(cmd, &o.restart, "restart", "always", []string{"always", "never"},
 		"whether to restart nodes that end without having been killed")
 	leaseFlag(cmd, &o.cfg.LeaseReads)
+	lazyFlag(cmd, &o.cfg.LazyReplication)
 	preferredFlag(cmd, &o.preferred)
 	allowFlags(cmd, &o.cfg.AllowHosts, &o.cfg.AllowOrigins)
 	tlsFlags(cmd, &o.files, "`file` with a certificate for the page and the API, which are then "+

@@ -8,7 +8,6 @@ import (
 	"net/http"
 	"os"
 	"os/signal"
-	"sync"
 	"syscall"
 	"time"
 
@@ -30,6 +29,7 @@ type serveOptions struct {
 	peers        string
 	joined       string
 	leaseReads   bool
+	lazy         bool
 	eager        bool
 	preferred    nodeList
 	cluster      string
@@ -84,8 +84,10 @@ func (o *serveOptions) flags(cmd *cobra.Command) {
 		"1=host:port,2=host:port; write 2= for one that was removed for good")
 	f.StringVar(&o.joined, "joined", "", "`servers` that were added later, as 4=host:port")
 	leaseFlag(cmd, &o.leaseReads)
-	f.BoolVar(&o.eager, "eager-replication", false, "send each write to all followers at once; "+
-		"without it, followers beyond the fastest majority get writes in batches, up to 5 ms later")
+	lazyFlag(cmd, &o.lazy)
+	// MarkDeprecated would hide the flag, and settings files cannot contain hidden flags.
+	f.BoolVar(&o.eager, "eager-replication", false, "deprecated: send each write to all followers "+
+		"at once, which is the default; overrides --lazy-replication")
 	preferredFlag(cmd, &o.preferred)
 	f.StringVar(&o.cluster, "cluster", "", "`UUID` of the cluster, as from uuidgen")
 	f.StringVar(&o.listen, "listen", "",
@@ -143,17 +145,12 @@ func (o *serveOptions) run(out io.Writer) error {
 	if err := registerAll(s, cfg, view); err != nil {
 		return err
 	}
-	var memory sync.WaitGroup
-	defer memory.Wait()
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, os.Interrupt)
 	defer stop()
 	if o.withParent {
 		ctx = untilEOF(ctx, os.Stdin)
 	}
-	memory.Go(func() { giveBackMemory(ctx) })
-	if os.Getenv("GOGC") == "" {
-		limitGarbage(100)
-	}
+	setGCPercent()
 	if err := s.Start(ctx); err != nil {
 		return withAdvice(err, o.data)
 	}

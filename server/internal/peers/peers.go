@@ -17,7 +17,6 @@ import (
 	"github.com/raftarium/raftarium/server/internal/address"
 	"github.com/raftarium/raftarium/server/internal/metrics"
 	"github.com/raftarium/raftarium/server/internal/proof"
-	"github.com/raftarium/raftarium/server/internal/rawtcp"
 	"github.com/raftarium/raftarium/server/internal/secure"
 	"github.com/raftarium/raftarium/server/internal/socket"
 	"github.com/raftarium/raftarium/server/wire"
@@ -125,7 +124,7 @@ func Status(book *address.Book, self, id raft.NodeID) wire.MemberStatus {
 // client returns an HTTP client by which members reach each other. Its requests prove the secret if
 // there is a signer, so it follows no redirection and uses no proxy.
 func client(t *http.Transport, encrypt secure.Config, signer *proof.Signer) *http.Client {
-	t.DialContext = rawtcp.Dialer(&net.Dialer{Timeout: dialTime, Control: keepUnsentShort})
+	t.DialContext = (&net.Dialer{Timeout: dialTime, Control: keepUnsentShort}).DialContext
 	encrypt.Apply(t)
 	c := &http.Client{Transport: t, CheckRedirect: func(*http.Request, []*http.Request) error {
 		return http.ErrUseLastResponse
