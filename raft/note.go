@@ -95,6 +95,7 @@ const (
 	NoteLeaseHeld         NoteKind = 39 // as leader may answer reads without asking for Left
 	NoteForgot            NoteKind = 40 // lacks what it acknowledged to Peer, to Index: it has To
 	NoteMemberForgot      NoteKind = 41 // as leader hears that Peer lost what it had acknowledged
+	NoteCautious          NoteKind = 42 // will not campaign for Left, or because Peer is unlisted
 	NoteOther             NoteKind = 255
 )
 
