@@ -18,7 +18,7 @@ go test -run '^$' -bench . -benchmem ./store
 go test -run '^$' -bench . ./server
 
 echo "== the core against etcd's, in turns: medians"
-(cd server/engine/etcd && go test -count=1 -v -run TestSpeedRatio . -args -speed 100ms -speed-runs 9)
+(cd server/engine/etcd && go test -run '^$' -bench SpeedRatio -benchtime 9x .)
 
 echo "== the same in WebAssembly (Node)"
 if command -v node >/dev/null; then
@@ -26,8 +26,8 @@ if command -v node >/dev/null; then
 		GOOS=js GOARCH=wasm go test -exec "$goroot/lib/wasm/go_js_wasm_exec" -run '^$' \
 			-bench "${bench#*:}" "${bench%%:*}"
 	done
-	(cd server/engine/etcd && GOOS=js GOARCH=wasm go test -count=1 -v -run TestSpeedRatio \
-		-exec "$goroot/lib/wasm/go_js_wasm_exec" . -args -speed 100ms -speed-runs 5)
+	(cd server/engine/etcd && GOOS=js GOARCH=wasm go test -run '^$' -bench SpeedRatio -benchtime 5x \
+		-exec "$goroot/lib/wasm/go_js_wasm_exec" .)
 else
 	echo "there is no node; left out"
 fi

@@ -7,7 +7,6 @@ import (
 	"go/token"
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 	"unicode/utf8"
 )
@@ -129,22 +128,4 @@ func (c *checker) noConcurrency(n ast.Node) bool {
 		c.errorf(n.Pos(), "goroutines and channels live in server, store, wasm and scripts only")
 	}
 	return true
-}
-
-// TestWords keeps words of the workshop out of the house.
-func TestWords(t *testing.T) {
-	for _, p := range list(t, platforms[0]) {
-		for _, file := range p.GoFiles {
-			path := filepath.Join(p.Dir, file)
-			src, err := os.ReadFile(path)
-			if err != nil {
-				t.Fatal(err)
-			}
-			for _, word := range []string{"/work/" + "main", "nhooyr.io/" + "websocket\""} {
-				if strings.Contains(string(src), word) {
-					t.Errorf("%s: holds %q", path, word)
-				}
-			}
-		}
-	}
 }

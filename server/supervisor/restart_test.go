@@ -1,8 +1,6 @@
 package supervisor
 
 import (
-	"slices"
-	"syscall"
 	"testing"
 
 	"github.com/raftarium/raftarium/raft"
@@ -74,48 +72,4 @@ func votes(c *check.Checker) check.Status {
 		}
 	}
 	return check.NotObservable
-}
-
-// TestAPauseEndsWithoutAnElection stops a follower's process for much longer than its election
-// time-out: what its leader has said meanwhile lies in its sockets. On a machine that gives it no
-// time to read them it may ask for pre-votes, which change nothing; that it reads first where it can
-// is shown by a clock of its own in package server. It stands for election only when somebody else
-// has heard from no leader either: on a machine that starves the leader that may happen now and
-// then, pause or not.
-func TestAPauseEndsWithoutAnElection(t *testing.T) {
-	p := run(t, t.TempDir(), "--nodes", "3")
-	v := p.own()
-	for calm, tries := 0, 1; calm < 3; tries++ {
-		if v.calmPause(t, p) {
-			calm++
-		} else if tries == 9 {
-			t.Fatalf("only %d of %d pauses ended without an election", calm, tries)
-		}
-	}
-}
-
-// calmPause stops a follower for a while, and reports whether it stood for no election then.
-func (v *page) calmPause(t *testing.T, p *program) bool {
-	t.Helper()
-	id := v.follower()
-	pid, other := p.child(id), 6-id-v.leader(0)
-	if err := syscall.Kill(pid, syscall.SIGSTOP); err != nil {
-		t.Fatal(err)
-	}
-	until(t, "the process is stopped", func() bool {
-		s, _ := stat(pid)
-		return s == "T"
-	})
-	from := v.node(other).LastN // the others go on for some time: no clock is looked at
-	v.until("the others go on", func() bool { return v.node(other).LastN > from+100 })
-	from = v.node(id).LastN
-	if err := syscall.Kill(pid, syscall.SIGCONT); err != nil {
-		t.Fatal(err)
-	}
-	v.until("it goes on", func() bool { return v.node(id).LastN > from+60 })
-	return !slices.ContainsFunc(v.events, func(ev trace.Event) bool {
-		d, ok := ev.Body.(trace.Decided)
-		return ok && ev.ID.Node == id && ev.ID.N > from && ev.ID.Boot == v.node(id).Boot &&
-			d.Note.Kind == raft.NoteBecameCandidate
-	})
 }

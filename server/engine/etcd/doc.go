@@ -9,7 +9,7 @@
 // quorum are on, both cut their logs every few thousand entries. A round ends when every node has
 // applied its entries. See the ratio with
 //
-//	go test -v -run TestSpeedRatio . -args -speed 200ms
+//	go test -run '^$' -bench SpeedRatio -benchtime 9x .
 //
 // and everything with -bench Commit.
 //

@@ -1,7 +1,6 @@
 package etcd
 
 import (
-	"flag"
 	"fmt"
 	"runtime"
 	"slices"
@@ -9,35 +8,34 @@ import (
 	"time"
 )
 
-var (
-	speed     = flag.Duration("speed", 0, "measure both engines in turns of this length")
-	speedRuns = flag.Int("speed-runs", 5, "turns of each engine")
-)
+// turnLength is how long one engine runs before the other one takes its turn.
+const turnLength = 100 * time.Millisecond
 
-// TestSpeedRatio prints the medians of both engines, measured in turns so that what else the
-// machine does strikes both alike. It asserts nothing: read the ratios.
-func TestSpeedRatio(t *testing.T) {
-	if *speed <= 0 {
-		t.Skip("measures only with -speed, for example -speed 200ms")
-	}
-	fmt.Printf("%-28s %12s %12s %6s %18s %18s\n", "committed entries of 64 bytes",
-		"ours/s", "etcd/s", "ratio", "B/entry o, e", "allocs/entry o, e")
+// BenchmarkSpeedRatio measures both engines in alternating turns, so that other load on the machine
+// affects both alike. An iteration is one turn of each. It reports the medians over all turns.
+func BenchmarkSpeedRatio(b *testing.B) {
 	for _, nodes := range []int{3, 5} {
 		for _, c := range speedCases {
-			var all [2][]turn
-			var clusters [2]engine
-			for i, e := range engines {
-				clusters[i] = warm(e.make(t, nodes), c.batch, c.round)
-			}
-			for range *speedRuns {
-				for i := range engines {
-					all[i] = append(all[i], takeTurn(clusters[i], c.batch, c.round))
+			b.Run(fmt.Sprintf("n=%d/case=%s", nodes, c.name), func(b *testing.B) {
+				var all [2][]turn
+				var clusters [2]engine
+				for i, e := range engines {
+					clusters[i] = warm(e.make(b, nodes), c.batch, c.round)
 				}
-			}
-			ours, etcd := median(all[0]), median(all[1])
-			fmt.Printf("%-28s %12.0f %12.0f %6.2f %9.0f %8.0f %9.2f %8.2f\n",
-				fmt.Sprintf("%d nodes, %s", nodes, c.name), ours.rate, etcd.rate,
-				ours.rate/etcd.rate, ours.bytes, etcd.bytes, ours.allocs, etcd.allocs)
+				for b.Loop() {
+					for i := range engines {
+						all[i] = append(all[i], takeTurn(clusters[i], c.batch, c.round))
+					}
+				}
+				for i, e := range engines {
+					m := median(all[i])
+					b.ReportMetric(m.rate, e.name+"-entries/s")
+					b.ReportMetric(m.bytes, e.name+"-B/entry")
+					b.ReportMetric(m.allocs, e.name+"-allocs/entry")
+				}
+				b.ReportMetric(median(all[0]).rate/median(all[1]).rate, "ratio")
+				b.ReportMetric(0, "ns/op") // the length of a turn is fixed
+			})
 		}
 	}
 }
@@ -51,7 +49,7 @@ func takeTurn(e engine, batch int, round func(engine, [][]byte)) turn {
 	runtime.GC()
 	runtime.ReadMemStats(&from)
 	before, start := e.applied(), time.Now()
-	for time.Since(start) < *speed {
+	for time.Since(start) < turnLength {
 		for range 64 {
 			round(e, data)
 			e.settle()
