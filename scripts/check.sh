@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # The one judge: people and CI run this file. With --quick it leaves out what needs a browser or a
-# race detector.
+# race detector. A test that is skipped because the machine lacks something fails the run, except
+# with --quick or ALLOW_SKIPS=1.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 quick=${1:-}
@@ -15,12 +16,30 @@ step() { printf '\n== %s (after %d:%02d)\n' "$*" $((SECONDS / 60)) $((SECONDS % 
 # gotest is go test with a watchdog in place of the timeout. All is vetted in a step of its own.
 gotest() { "$root/bin/gotest" -vet=off -count=1 "$@"; }
 root=$PWD
+PATH=$root/bin/tools/bin:$PATH:/usr/sbin # prerequisites.sh installs some programs there
+
+# Each check that is skipped appends a line to this file, which begins with "intended" or "unexpected".
+export SKIP_LOG=$root/bin/skipped.log
+mkdir -p bin
+: >"$SKIP_LOG"
+
+# report_skips lists the skipped checks, and fails if one of them should have run.
+report_skips() {
+	step "skipped checks"
+	sort -u "$SKIP_LOG"
+	if [ -z "${ALLOW_SKIPS:-}" ] && grep -q ^unexpected "$SKIP_LOG"; then
+		echo "Checks were skipped unexpectedly. Install what they need, or set ALLOW_SKIPS=1." >&2
+		exit 1
+	fi
+}
 
 step "what this machine needs"
 if [ "$quick" = "--quick" ]; then
+	ALLOW_SKIPS=1
 	bash scripts/prerequisites.sh curl --optional git node
 else
-	bash scripts/prerequisites.sh curl chromium --optional git node gcc nginx ip
+	bash scripts/prerequisites.sh curl chromium ${ALLOW_SKIPS:+--optional} git node npm gcc nginx ip \
+		compose kubectl promtool systemd-analyze
 fi
 go build -o bin/gotest ./scripts/internal/gotest
 
@@ -94,6 +113,7 @@ for module in etcdraft hashicorpraft example; do
 done
 
 if [ "$quick" = "--quick" ]; then
+	report_skips
 	step "quick: the browser and the race detector were left out"
 	exit 0
 fi
@@ -107,7 +127,7 @@ if [ -n "$raced" ]; then
 	# packages can delay an fsync by more than that, so they get the disk to themselves.
 	CGO_ENABLED=1 gotest -race ./server/cmd/raftarium
 else
-	echo "no C compiler: the race detector was left out"
+	echo "unexpected: the race detector: there is no C compiler" | tee -a "$SKIP_LOG"
 fi
 
 step "the page and the program"
@@ -118,4 +138,5 @@ step "the page in a browser"
 # A page waits for its frames much of the time: three at once keep two processors busy.
 gotest -parallel 3 ./scripts/e2e
 
+report_skips
 step "all checks have passed"

@@ -12,8 +12,11 @@ npm=(eslint@10.17.0 @eslint/js@10.0.1 globals@17.15.0 typescript@7.1.2)
 tools=${XDG_CACHE_HOME:-$HOME/.cache}/raftarium/lint
 mkdir -p "$tools"
 
+# skipped reports a check that cannot run here. scripts/check.sh fails on such lines in SKIP_LOG.
+skipped() { echo "unexpected: $*" | tee -a "${SKIP_LOG:-/dev/null}"; }
+
 if ! git cat-file -e "$base" 2>/dev/null; then
-	echo "left out: this checkout has no history, so it cannot tell which files are new"
+	skipped "the linters: this checkout has no history, so it cannot tell which files are new"
 	exit 0
 fi
 
@@ -58,12 +61,12 @@ lint_js() {
 	files=$(added 'static/*.js' | grep -v /encoders/ || true) # which are others' libraries
 	[ -n "$files" ] || return 0
 	if ! node -e 'process.exit(parseInt(process.versions.node) < 20 ? 1 : 0)' 2>/dev/null; then
-		echo "the page's modules were left out: ESLint needs Node.js 20 or later"
+		skipped "the linters of the page's modules: ESLint needs Node.js 20 or later"
 		return 0
 	fi
 	if [ "$(cat "$tools/installed" 2>/dev/null)" != "${npm[*]}" ]; then
 		if ! command -v npm >/dev/null; then
-			echo "the page's modules were left out: there is no npm to fetch ESLint"
+			skipped "the linters of the page's modules: there is no npm to fetch ESLint"
 			return 0
 		fi
 		npm install --prefix "$tools" --no-save --no-package-lock --silent --no-audit "${npm[@]}"

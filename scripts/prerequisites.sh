@@ -1,17 +1,24 @@
 #!/usr/bin/env bash
-# Checks for the named programs before any time is spent on building. As root on Debian it installs
-# those that are missing; otherwise it fails, and prints the command that installs them.
+# Checks for the named programs before any time is spent on building, and installs those that are
+# missing where it can: Debian's packages as root, and conda-forge's into bin/tools if micromamba is
+# installed. It fails if a program is still missing.
 #
 # usage: prerequisites.sh PROGRAM... [--optional PROGRAM...]
-# A missing optional program is only reported: the checks that need it are left out.
+# A missing optional program is only reported: the checks that need it are skipped.
 set -euo pipefail
-PATH=$PATH:/usr/sbin
+tools=$(cd "$(dirname "$0")/.." && pwd)/bin/tools
+PATH=$tools/bin:$PATH:/usr/sbin
+
+# at_least reports whether the version that it reads is the given one or later.
+at_least() { sed 's/^v//' | { read -r is && printf '%s\n' "$1" "$is" | sort -VC; }; }
 
 # have reports whether a program works. The race detector needs the C library's headers beside gcc.
 have() {
 	case $1 in
 	chromium) command -v chromium || command -v chromium-browser || command -v google-chrome ;;
+	compose) { docker compose version --short || docker-compose version --short; } | at_least 2.21 ;;
 	gcc) echo '#include <stdlib.h>' | "$(go env CC)" -E -x c - ;;
+	node) node --version | at_least 20 ;;
 	*) command -v "$1" ;;
 	esac >/dev/null 2>&1
 }
@@ -20,10 +27,14 @@ have() {
 packages() {
 	for program in "$@"; do
 		case $program in
+		compose) echo docker-compose ;;
 		gcc) echo gcc libc6-dev ;;
 		ip) echo iproute2 ;;
+		kubectl) echo kubernetes-client ;;
 		nginx) echo nginx-light ;;
 		node) echo nodejs ;;
+		promtool) echo prometheus ;;
+		systemd-analyze) echo systemd ;;
 		*) echo "$program" ;;
 		esac
 	done | xargs
@@ -34,26 +45,62 @@ missing() {
 	for program in "$@"; do have "$program" || printf '%s ' "$program"; done
 }
 
+# from_conda installs those of the programs whose versions in Debian 12 are too old.
+from_conda() {
+	local program names=() verb=create
+	for program in "$@"; do
+		case $program in
+		compose) names+=(docker-compose) ;;
+		kubectl) names+=(kubernetes-client) ;;
+		node) names+=('nodejs>=20') ;;
+		esac
+	done
+	if [ ${#names[@]} = 0 ] || ! command -v micromamba >/dev/null; then return 0; fi
+	echo "installing ${names[*]} from conda-forge in $tools"
+	[ ! -d "$tools/conda-meta" ] || verb=install
+	micromamba $verb -q -y -p "$tools" -c conda-forge "${names[@]}" >/dev/null
+}
+
+# unpack_promtool takes that one program from its package, whose installation would start a
+# Prometheus server. Debian 13 has it in a package of its own.
+unpack_promtool() (
+	echo "unpacking promtool in $tools"
+	dir=$(mktemp -d) && trap 'rm -rf "$dir"' EXIT && cd "$dir" || exit
+	{ apt-get download -qq promtool || apt-get download -qq prometheus; } 2>/dev/null || exit
+	dpkg-deb -x ./*.deb . && mkdir -p "$tools/bin" && mv usr/bin/promtool "$tools/bin/"
+)
+
+# from_debian installs programs, if it runs as root on Debian.
+from_debian() {
+	if [ $# = 0 ] || [ "$(id -u)" != 0 ] || ! command -v apt-get >/dev/null; then return 0; fi
+	local program whole=()
+	export DEBIAN_FRONTEND=noninteractive
+	apt-get update -qq >/dev/null || return
+	for program in "$@"; do
+		if [ "$program" = promtool ]; then unpack_promtool || return; else whole+=("$program"); fi
+	done
+	[ ${#whole[@]} != 0 ] || return 0
+	echo "installing $(packages "${whole[@]}")"
+	apt-get install -y -qq --no-install-recommends $(packages "${whole[@]}") >/dev/null
+}
+
 required=() optional=()
 while [ $# -gt 0 ] && [ "$1" != --optional ]; do required+=("$1") && shift; done
 optional=("${@:2}")
 
 wanted=$(missing ${required[*]-} ${optional[*]-})
-if [ -n "$wanted" ] && [ "$(id -u)" = 0 ] && command -v apt-get >/dev/null; then
-	echo "installing $(packages $wanted)"
-	export DEBIAN_FRONTEND=noninteractive
-	{ apt-get update -qq && apt-get install -y -qq --no-install-recommends $(packages $wanted); } \
-		>/dev/null || echo "the installation failed" >&2
-fi
+from_conda $wanted || echo "the installation from conda-forge failed" >&2
+from_debian $(missing $wanted) || echo "the installation from Debian's packages failed" >&2
 
 wanted=$(missing ${optional[*]-})
 if [ -n "$wanted" ]; then
-	echo "not installed: ${wanted% }. The checks that need these are left out."
+	echo "missing or too old: ${wanted% }. The checks that need these are skipped."
 	echo "On Debian: sudo apt-get install $(packages $wanted)"
 fi
 wanted=$(missing ${required[*]-})
 if [ -n "$wanted" ]; then
-	echo "not installed, but required: ${wanted% }." >&2
+	echo "missing or too old, but required: ${wanted% }." >&2
 	echo "On Debian: sudo apt-get install $(packages $wanted)" >&2
+	echo "docs/testing.md lists the versions, and says how to test without these programs." >&2
 	exit 1
 fi

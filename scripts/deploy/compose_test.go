@@ -5,6 +5,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"go.yaml.in/yaml/v2"
@@ -53,6 +54,10 @@ func TestComposeKnowsEachField(t *testing.T) {
 		compose = []string{"docker", "compose"}
 	}
 	installed(t, compose[0])
+	if version := output(t, exec.Command(compose[0], append(compose[1:], "version",
+		"--short")...)); strings.HasPrefix(version, "1.") {
+		t.Skipf("compose.yaml needs Compose 2, and this is %s", version)
+	}
 	dir := t.TempDir()
 	for name, text := range map[string]string{"compose.yaml": read(t, "compose.yaml"), "secret": "",
 		"token": ""} {

@@ -3,6 +3,8 @@ package deploy
 import (
 	"encoding/json"
 	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"os/exec"
 	"strings"
 	"testing"
@@ -103,6 +105,10 @@ func TestKubectlKnowsEachField(t *testing.T) {
 	kubectl := installed(t, "kubectl")
 	_, set := manifests(t)
 	cmd := exec.Command(kubectl, "set", "image", "--local", "-f", "-", "-o", "json", "raftarium=x")
+	// Some builds of kubectl ask the server for its version first, by default at localhost:8080.
+	server := httptest.NewServer(http.NotFoundHandler())
+	defer server.Close()
+	cmd.Args = append(cmd.Args, "--server", server.URL)
 	cmd.Env = []string{"KUBECONFIG=/dev/null", "HOME=" + t.TempDir()}
 	cmd.Stdin = strings.NewReader(set)
 	var written, known any

@@ -21,9 +21,12 @@ const named = "school.localhost"
 // stands as 127.0.0.1:8080 in their configurations, and their own port as 80.
 func nginx(t *testing.T, a *aquarium, servers ...string) (urls []string) {
 	t.Helper()
-	out, err := exec.Command("bash", "../nginx.sh").Output()
+	path, err := exec.LookPath("nginx")
 	if err != nil {
-		t.Skipf("LEFT OUT: there is no nginx, and none can be installed here: %v", err)
+		path, err = exec.LookPath("/usr/sbin/nginx")
+	}
+	if err != nil {
+		t.Skip("nginx is not installed")
 	}
 	dir := t.TempDir()
 	var all strings.Builder
@@ -44,7 +47,7 @@ func nginx(t *testing.T, a *aquarium, servers ...string) (urls []string) {
 	if err := os.WriteFile(filepath.Join(dir, "nginx.conf"), []byte(conf), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	cmd := exec.Command(strings.TrimSpace(string(out)), "-p", dir, "-c", "nginx.conf")
+	cmd := exec.Command(path, "-p", dir, "-c", "nginx.conf")
 	cmd.Stderr = os.Stderr
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)

@@ -6,7 +6,8 @@
 // minutes.
 //
 // It prints the output of failed tests, each skipped test with its reason, each slow test, and the
-// result of each package.
+// result of each package. If SKIP_LOG names a file, it appends a line for each skipped test, which
+// says whether the skip is intended. scripts/check.sh fails if one is not.
 package main
 
 import (
@@ -32,6 +33,11 @@ func main() {
 
 // run runs the tests, and returns an error if one fails or if they stall.
 func run(w io.Writer, stall time.Duration, args ...string) error {
+	skips, err := openSkipLog()
+	if err != nil {
+		return err
+	}
+	defer func() { _ = skips.Close() }() // each write is checked
 	cmd := exec.Command("go", append([]string{"test", "-json", "-timeout=0"}, args...)...)
 	cmd.Stderr = os.Stderr
 	// In a process group, a signal also reaches the tests and the servers that they have started.
@@ -47,14 +53,14 @@ func run(w io.Writer, stall time.Duration, args ...string) error {
 		return err
 	}
 	kill := func(s syscall.Signal) { _ = syscall.Kill(-cmd.Process.Pid, s) } // all may have exited
-	r, lines, watchdog := newReport(w), readLines(out), time.NewTimer(stall)
+	r, lines, watchdog := newReport(w, skips), readLines(out), time.NewTimer(stall)
 	defer watchdog.Stop()
 	var stalled error
 	for {
 		select {
 		case line, ok := <-lines:
 			if !ok {
-				return errors.Join(stalled, cmd.Wait())
+				return errors.Join(stalled, r.err, cmd.Wait())
 			}
 			if r.add(line) {
 				watchdog.Reset(stall)

@@ -3,6 +3,7 @@
 package main
 
 import (
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -19,6 +20,7 @@ import (
 
 func TestPasses(t *testing.T) { t.Log("noise") }
 func TestSkips(t *testing.T)  { t.Skip("there is no tool") }
+func TestDraws(t *testing.T)  { t.Log("first"); t.Skip("only with -pictures") }
 func TestFails(t *testing.T)  { t.Error("wrong answer") }
 func TestPanics(t *testing.T) { go func() { panic("broken") }(); select {} }
 func TestHangs(t *testing.T) {
@@ -31,6 +33,7 @@ func TestHangs(t *testing.T) {
 
 func TestResultsAreReported(t *testing.T) {
 	t.Chdir(t.TempDir())
+	t.Setenv("SKIP_LOG", "skips")
 	for name, text := range map[string]string{"go.mod": "module sample\n", "a_test.go": sample,
 		"broken/a_test.go": "package broken\n\nvar _ = missing\n"} {
 		if err := os.MkdirAll(filepath.Dir(name), 0o750); err != nil {
@@ -46,7 +49,7 @@ func TestResultsAreReported(t *testing.T) {
 		err    string
 		prints []string
 	}{
-		{"-run=Passes|Skips", maxStall, "", []string{"ok  \tsample", "there is no tool"}},
+		{"-run=Passes|Skips|Draws", maxStall, "", []string{"ok  \tsample", "there is no tool"}},
 		{"-run=Passes|Fails", maxStall, "exit status 1", []string{"FAIL\tsample", "wrong answer"}},
 		{"-run=Panics", maxStall, "exit status 1", []string{"panic: broken"}},
 		{"./broken", maxStall, "exit status 1", []string{"undefined: missing"}},
@@ -63,10 +66,15 @@ func TestResultsAreReported(t *testing.T) {
 			}
 		}
 	}
+	const want = "unexpected: sample TestSkips: there is no tool\n" +
+		"intended: sample TestDraws: only with -pictures\n"
+	if got, err := os.ReadFile("skips"); string(got) != want {
+		t.Errorf("the log of skipped tests is %q, %v; want %q", got, err, want)
+	}
 }
 
 func TestOnlyStartsAndEndsAreProgress(t *testing.T) {
-	r := newReport(&strings.Builder{})
+	r := newReport(io.Discard, io.Discard)
 	for action, want := range map[string]bool{"run": true, "pass": true, "output": false} {
 		if got := r.add([]byte(`{"Action":"` + action + `","Test":"T"}`)); got != want {
 			t.Errorf("%s is progress: %v, want %v", action, got, want)

@@ -4,6 +4,7 @@ package main
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"maps"
@@ -23,12 +24,14 @@ type event struct {
 // report turns events into text.
 type report struct {
 	w        io.Writer
+	skips    io.Writer                      // receives a line for each skipped test
+	err      error                          // of writing to skips
 	packages int                            // that are running
 	output   map[string]map[string][]string // of running tests, by package and test
 }
 
-func newReport(w io.Writer) *report {
-	return &report{w: w, output: map[string]map[string][]string{}}
+func newReport(w, skips io.Writer) *report {
+	return &report{w: w, skips: skips, output: map[string]map[string][]string{}}
 }
 
 // add handles a line, and reports whether it shows progress. Output does not: a test that hangs may
@@ -60,6 +63,9 @@ func (r *report) add(line []byte) (progress bool) {
 			r.print(tests[ev.Test]...)
 		} else if ev.Elapsed >= slowSeconds {
 			r.print(fmt.Sprintf("--- PASS: %s (%.0fs)\n", ev.Test, ev.Elapsed))
+		}
+		if ev.Action == "skip" && ev.Test != "" {
+			r.err = errors.Join(r.err, recordSkip(r.skips, ev, tests[ev.Test]))
 		}
 		delete(tests, ev.Test)
 	}
