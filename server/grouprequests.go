@@ -3,6 +3,7 @@ package server
 import (
 	"context"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
@@ -39,12 +40,37 @@ func (g *group) routes() http.Handler {
 // unknownGroup answers a request to a group that this server does not have.
 func (s *Server) unknownGroup(w http.ResponseWriter, r *http.Request) {
 	name, _ := api.OfGroup(r)
+	if err := s.confirmAbsent(r.Context(), name); err != nil {
+		s.api.Meter.Refuse(w, answer.ProblemOf(err))
+		return
+	}
 	var names []string
 	for _, g := range s.groups() {
 		names = append(names, g.name)
 	}
 	s.api.Meter.Refuse(w, &answer.Problem{Status: http.StatusNotFound, Text: "there is no group " +
 		answer.Quote(name) + "; there are: " + strings.Join(names, ", ")})
+}
+
+// confirmAbsent returns nil if the cluster has no group of that name, and otherwise an error that
+// clients retry. A server starts a group only after it has applied the group's entry in the list,
+// and clients treat 404 as final, so the local state is not enough to answer.
+func (s *Server) confirmAbsent(ctx context.Context, name string) error {
+	if !s.api.HoldsGroups() || CheckGroup(name) != nil {
+		return nil
+	}
+	if !slices.Contains(s.cfg.Groups, name) {
+		ctx, cancel := context.WithTimeout(ctx, s.cfg.Timeout)
+		defer cancel()
+		if _, _, err := s.api.Read(ctx, nil); err != nil { // waits for all committed entries
+			return err
+		}
+		if list, err := s.api.KnownGroups(ctx); err != nil || list[name] == nil {
+			return err
+		}
+	}
+	return &answer.Problem{Status: http.StatusServiceUnavailable, Retry: true,
+		Text: "the group " + name + " has not started on this server yet; try again"}
 }
 
 // Groups returns the state of all groups as this server knows it, the first group first. It must
