@@ -53,7 +53,7 @@ if [ "$quick" != "--quick" ] && CGO_ENABLED=1 go build runtime/cgo 2>/dev/null; 
 fi
 
 step "format"
-unformatted=$(gofmt -l raft store server viz wasm static scripts)
+unformatted=$(gofmt -l internal raft store server viz wasm static scripts)
 if [ -n "$unformatted" ]; then
 	printf 'not formatted (gofmt -w them):\n%s\n' "$unformatted" >&2
 	exit 1

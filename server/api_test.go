@@ -143,21 +143,22 @@ func TestOtherMachinesPathsNameTheFlag(t *testing.T) {
 
 func TestAnyServerPassesOnToTheLeaderOnce(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, 3, nil)
-	c.must(c.follower(), "PUT", "/v1/kv/x", "1")
+	c := newCluster(t, 3, fixedLeader)
+	if a := c.ask(c.follower(), "PUT", "/v1/kv/x", "1"); a.status != http.StatusOK {
+		t.Fatalf("a write through a follower: %d %s", a.status, a.body)
+	}
 	a := c.must(c.follower(), "GET", "/v1/kv/x", "")
 	if a.body != "1" || a.header.Get(wire.HeaderIndex) == "" {
 		t.Errorf("a read through a follower gave %q at %v", a.body, a.header)
 	}
-	c.until("a key that is not there is 404 through a follower too", func() bool {
-		return c.ask(c.follower(), "GET", "/v1/kv/none", "").status == http.StatusNotFound
-	})
-	c.until("what was passed on is not passed on again", func() bool {
-		leader, id := c.leader(), c.follower()
-		a := c.ask(id, "PUT", "/v1/kv/x", "1", wire.HeaderForwarded, "9")
-		return a.status == http.StatusServiceUnavailable && a.problem(t).Leader == leader &&
-			a.header.Get("Retry-After") != "" && a.problem(t).Outcome == "refused"
-	})
+	if a := c.ask(2, "GET", "/v1/kv/none", ""); a.status != http.StatusNotFound {
+		t.Errorf("a missing key, through a follower: %d %s", a.status, a.body)
+	}
+	a = c.ask(2, "PUT", "/v1/kv/x", "1", wire.HeaderForwarded, "9")
+	if a.status != http.StatusServiceUnavailable || a.problem(t).Leader != 1 ||
+		a.header.Get("Retry-After") == "" || a.problem(t).Outcome != "refused" {
+		t.Errorf("a forwarded request must not be forwarded again: %d %s", a.status, a.body)
+	}
 }
 
 func TestWithoutALeaderWritesAreRefused(t *testing.T) {
@@ -179,23 +180,15 @@ func TestWithoutALeaderWritesAreRefused(t *testing.T) {
 func TestOutcomeThatIsNotKnownIsCalledSo(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3, func(cfg *server.Config) {
+		fixedLeader(cfg)
 		cfg.AllowFaults, cfg.Timeout = true, 100*time.Millisecond
 	})
-	c.until("a write to a leader that is cut off is unknown", func() bool {
-		leader := c.leader()
-		var others []string
-		for id := range c.members {
-			if id != leader {
-				others = append(others, id.String()[1:])
-			}
-		}
-		list := "[" + strings.Join(others, ",") + "]"
-		c.cut(leader, `{"from":`+list+`,"to":`+list+`}`)
-		defer c.cut(leader, `{}`)
-		a := c.ask(leader, "PUT", "/v1/kv/x", "1")
-		return a.status == http.StatusGatewayTimeout && a.problem(t).Outcome == "unknown" &&
-			strings.Contains(a.body, "unknown")
-	})
+	c.cut(c.leader(), others(1))
+	a := c.ask(1, "PUT", "/v1/kv/x", "1")
+	if p := a.problem(t); a.status != http.StatusGatewayTimeout || p.Outcome != "unknown" ||
+		!strings.Contains(p.Error, "unknown") {
+		t.Errorf("a write to a leader that is cut off: %d %s", a.status, a.body)
+	}
 }
 
 // cut sets which links a server cuts.
@@ -225,24 +218,22 @@ func TestTooManyRequestsAreRefused(t *testing.T) {
 
 func TestRequestsThatWaitAreBounded(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, 3, func(cfg *server.Config) { cfg.MaxWaiting, cfg.AllowFaults = 1, true })
-	c.until("a second request is refused while a first one waits", func() bool {
-		leader := c.leader()
-		var others []string
-		for id := range c.members {
-			if id != leader {
-				others = append(others, id.String()[1:])
-			}
-		}
-		c.cut(leader, `{"to":[`+strings.Join(others, ",")+`]}`) // so that it waits
-		defer c.cut(leader, `{}`)
-		answers := make(chan answer, 2)
-		for range 2 {
-			go func() { answers <- c.ask(leader, "PUT", "/v1/kv/x", "1") }()
-		}
-		one, two := <-answers, <-answers
-		return strings.Contains(one.body+two.body, `"tooMany"`)
+	c := newCluster(t, 3, func(cfg *server.Config) {
+		fixedLeader(cfg)
+		cfg.MaxWaiting, cfg.AllowFaults, cfg.Timeout = 1, true, patience
 	})
+	c.cut(c.leader(), `{"to":[2,3]}`) // so that the first request waits
+	answers := make(chan answer, 2)
+	for range 2 {
+		go func() { answers <- c.ask(1, "PUT", "/v1/kv/x", "1") }()
+	}
+	if a := <-answers; a.status != http.StatusServiceUnavailable || a.problem(t).Why != "tooMany" {
+		t.Errorf("the second request: %d %s", a.status, a.body)
+	}
+	c.cut(1, `{}`)
+	if a := <-answers; a.status != http.StatusOK {
+		t.Errorf("the request that waited: %d %s", a.status, a.body)
+	}
 }
 
 func TestRepeatedRequestOfASessionIsDoneOnce(t *testing.T) {
@@ -276,7 +267,7 @@ func TestRepeatedRequestOfASessionIsDoneOnce(t *testing.T) {
 
 func TestStatusHasTheNamesOfThePagesAPI(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, 3, nil)
+	c := newCluster(t, 3, fixedLeader)
 	leader := c.leader()
 	c.must(leader, "PUT", "/v1/kv/x", "1")
 	a := c.ask(leader, "GET", "/v1/status", "")
@@ -293,7 +284,7 @@ func TestStatusHasTheNamesOfThePagesAPI(t *testing.T) {
 
 func TestMetricsTellWhatHappened(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, 3, nil)
+	c := newCluster(t, 3, fixedLeader)
 	leader := c.leader()
 	c.must(leader, "PUT", "/v1/kv/x", "1")
 	c.ask(leader, "GET", "/v1/kv/none", "")
@@ -323,7 +314,7 @@ func TestSlowHandlerEndsWithTheRequest(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if resp, err := http.DefaultClient.Do(req); err == nil {
+	if resp, err := c.api.HTTP.Do(req); err == nil {
 		_, _ = io.Copy(io.Discard, resp.Body)
 		_ = resp.Body.Close()
 		t.Error("it was answered")

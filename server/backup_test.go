@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
-	"net"
 	"net/http"
 	"path/filepath"
 	"strconv"
@@ -23,10 +22,8 @@ import (
 // restored starts a new cluster of n servers on a backup.
 func restored(t *testing.T, file string, n int, adjust func(*server.Config)) *cluster {
 	t.Helper()
-	c := &cluster{t: t, dir: t.TempDir(), members: map[raft.NodeID]string{}, uuid: uuid.New(),
-		adjust: adjust, servers: map[raft.NodeID]*server.Server{},
-		listen: map[raft.NodeID]net.Listener{}, ran: map[raft.NodeID]bool{}}
-	t.Cleanup(c.stop)
+	c := newCluster(t, 0, adjust)
+	c.uuid = uuid.New()
 	target := backup.Target{Cluster: c.uuid}
 	for i := range n {
 		id := raft.NodeID(i + 1)
@@ -72,7 +69,7 @@ func TestABackupHasEveryWriteUpToItsIndex(t *testing.T) {
 	over, busy := make(chan struct{}), make(chan struct{}, writers)
 	for w := range writers {
 		load.Go(func() {
-			for i := 0; ; i++ {
+			for i, done, told := 0, 0, false; ; i++ {
 				select {
 				case <-over:
 					return
@@ -84,8 +81,13 @@ func TestABackupHasEveryWriteUpToItsIndex(t *testing.T) {
 					lock.Lock()
 					acked = append(acked, write{key, strings.Repeat(key, 50), indexOf(t, a)})
 					lock.Unlock()
+					done++
+				} else if !a.duringElection() {
+					t.Errorf("writing %s: %d %s", key, a.status, a.body)
+					done++
 				}
-				if i == atLeast {
+				if done == atLeast && !told {
+					told = true
 					busy <- struct{}{}
 				}
 			}
@@ -198,11 +200,11 @@ func TestALedgerIsRestored(t *testing.T) {
 		leader, same := r.leader(), 0
 		for i := range indexOf(t, last) {
 			path := fmt.Sprintf("/v1/ledger/%d", i+1)
-			a := r.ask(leader, "GET", path, "")
+			a := r.request(leader, "GET", path, "")
 			if a.status != http.StatusOK {
 				continue
 			}
-			was := c.ask(1, "GET", path, "")
+			was := c.request(1, "GET", path, "")
 			if was.status == http.StatusOK && (a.body != was.body ||
 				a.header.Get(wire.HeaderPos) != was.header.Get(wire.HeaderPos)) {
 				t.Errorf("%s is another body", path)

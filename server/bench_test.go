@@ -8,8 +8,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/google/uuid"
-
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server"
@@ -74,10 +72,8 @@ func sumOf(b *testing.B, metrics, name string) float64 {
 // that takes, and how much memory it has then.
 func BenchmarkLongLedger(b *testing.B) {
 	const entries, batch, size = 1_000_000, 5_000, 1 << 10
-	c := &cluster{t: b, dir: b.TempDir(), uuid: uuid.New(), servers: map[raft.NodeID]*server.Server{},
-		members: map[raft.NodeID]string{1: "127.0.0.1:0"}, adjust: func(cfg *server.Config) {
-			cfg.Machine = "ledger"
-		}}
+	c := newCluster(b, 0, func(cfg *server.Config) { cfg.Machine = "ledger" })
+	c.members[1] = "127.0.0.1:0"
 	f, err := store.OpenFile(c.config(1).Dir, store.Identity{Cluster: c.uuid, Node: 1}, store.OS())
 	if err != nil {
 		b.Fatal(err)

@@ -75,7 +75,7 @@ func TestABodyArrivesWhole(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			resp, err := http.DefaultClient.Do(req)
+			resp, err := c.api.HTTP.Do(req)
 			if err != nil {
 				t.Fatal(err)
 			}

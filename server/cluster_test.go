@@ -3,19 +3,18 @@ package server_test
 import (
 	"context"
 	"encoding/json"
-	"fmt"
 	"io"
 	"log/slog"
 	"maps"
 	"net"
 	"net/http"
 	"path/filepath"
-	"strings"
 	"testing"
 	"time"
 
 	"github.com/google/uuid"
 
+	"github.com/raftarium/raftarium/internal/apitest"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/server/wire"
@@ -35,28 +34,16 @@ type cluster struct {
 	listen  map[raft.NodeID]net.Listener
 	joined  []raft.NodeID // who came later; the others know nothing of it
 	ran     map[raft.NodeID]bool
-	grows   bool // it starts with one server, and others will join
+	api     *apitest.Client
 }
 
 // newCluster makes a cluster of n servers and starts all of them.
 func newCluster(t testing.TB, n int, adjust func(*server.Config)) *cluster {
 	t.Helper()
-	return startCluster(t, n, false, adjust)
-}
-
-// newGrowingCluster starts one server that others will join. It has the timeouts of a larger
-// cluster: with those of a single server it would step down whenever a reply took 30 ms.
-func newGrowingCluster(t testing.TB, adjust func(*server.Config)) *cluster {
-	t.Helper()
-	return startCluster(t, 1, true, adjust)
-}
-
-func startCluster(t testing.TB, n int, grows bool, adjust func(*server.Config)) *cluster {
-	t.Helper()
 	c := &cluster{t: t, dir: t.TempDir(), members: map[raft.NodeID]string{},
 		uuid: uuid.MustParse("6f3b2c1a-0d4e-4f5a-8b6c-7d8e9fa0b1c2"), adjust: adjust,
 		servers: map[raft.NodeID]*server.Server{}, listen: map[raft.NodeID]net.Listener{},
-		ran: map[raft.NodeID]bool{}, grows: grows}
+		ran: map[raft.NodeID]bool{}, api: apitest.New(t)}
 	for i := range n {
 		c.listenFor(raft.NodeID(i + 1))
 	}
@@ -65,6 +52,24 @@ func startCluster(t testing.TB, n int, grows bool, adjust func(*server.Config)) 
 		c.start(raft.NodeID(i + 1))
 	}
 	return c
+}
+
+// newGrowingCluster starts one server that others will join.
+func newGrowingCluster(t testing.TB, adjust func(*server.Config)) *cluster {
+	t.Helper()
+	return newCluster(t, 1, adjust)
+}
+
+// fixedLeader adjusts a cluster so that S1 is elected and stays the leader however long the machine
+// stalls: the others never campaign by themselves, and S1 does not step down. It is for tests that
+// look at the state of one leader. All other tests must tolerate an election at any time.
+func fixedLeader(cfg *server.Config) {
+	cfg.Raft.CheckQuorum = false
+	if cfg.ID != 1 {
+		rules := *raft.Standard()
+		rules.Stands = func(bool) bool { return false }
+		cfg.Raft.Rules = &rules
+	}
 }
 
 // listenFor opens the ports of servers that the cluster begins with.
@@ -81,13 +86,6 @@ func (c *cluster) listenFor(ids ...raft.NodeID) {
 
 // config gives the configuration of a server.
 func (c *cluster) config(id raft.NodeID) server.Config {
-	timing := raft.DefaultConfig()
-	timing.ElectionMin, timing.ElectionMax = 300*raft.Millisecond, 600*raft.Millisecond
-	timing.Heartbeat = 40 * raft.Millisecond
-	if c.alone() { // it waits for nobody
-		timing.ElectionMin, timing.ElectionMax = 30*raft.Millisecond, 60*raft.Millisecond
-		timing.Heartbeat = 10 * raft.Millisecond
-	}
 	began, joined := maps.Clone(c.members), map[raft.NodeID]string{}
 	for _, later := range c.joined {
 		if later == id {
@@ -96,19 +94,13 @@ func (c *cluster) config(id raft.NodeID) server.Config {
 		delete(began, later)
 	}
 	cfg := server.Config{ID: id, Members: began, Joined: joined, Cluster: c.uuid, Secret: "members only",
-		Token: "a token", Dir: filepath.Join(c.dir, id.String()), Raft: timing,
+		Token: "a token", Dir: filepath.Join(c.dir, id.String()), Raft: raft.DefaultConfig(),
 		New: !c.ran[id], Log: slog.New(slog.NewTextHandler(io.Discard, nil))}
-	if _, bench := c.t.(*testing.B); !bench {
-		cfg.Clock = serverClock().now
-	}
 	if c.adjust != nil {
 		c.adjust(&cfg)
 	}
 	return cfg
 }
-
-// alone reports whether the cluster has one server, and will never have more.
-func (c *cluster) alone() bool { return len(c.members) == 1 && !c.grows }
 
 // build gives a server that is not started, with a port that is open.
 func (c *cluster) build(id raft.NodeID) *server.Server {
@@ -144,9 +136,6 @@ func (c *cluster) start(id raft.NodeID) *server.Server {
 // join starts a server that was not there at the beginning, with nothing.
 func (c *cluster) join(id raft.NodeID) *server.Server {
 	c.t.Helper()
-	if c.alone() {
-		c.t.Fatal("a server joins a single one: start that with newGrowingCluster")
-	}
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		c.t.Fatal(err)
@@ -175,7 +164,7 @@ func (c *cluster) stop() {
 			_ = l.Close()
 		}
 	}
-	http.DefaultClient.CloseIdleConnections()
+	c.api.HTTP.CloseIdleConnections()
 }
 
 // until waits for a state.
@@ -260,44 +249,29 @@ func (a answer) problem(t testing.TB) wire.ErrorBody {
 	return b
 }
 
-// ask makes a request of a server. Headers come in pairs.
+// duringElection reports whether a change of leader explains why a request did not succeed.
+func (a answer) duringElection() bool {
+	r := apitest.Response{Status: a.status, Body: a.body}
+	return r.Refused() || r.Unknown()
+}
+
+// ask sends one request to a server. Headers come in pairs. In a cluster of several servers it may
+// meet an election, so use request unless the test is about such a response.
 func (c *cluster) ask(id raft.NodeID, method, path, body string, header ...string) answer {
 	c.t.Helper()
-	return ask(c.t, c.members[id], method, path, body, header...)
+	return answerOf(c.api.Once(method, "http://"+c.members[id]+path, body, header...))
 }
 
-func ask(t testing.TB, addr, method, path, body string, header ...string) answer {
-	t.Helper()
-	req, err := http.NewRequest(method, "http://"+addr+path, strings.NewReader(body))
-	if err != nil {
-		t.Fatal(err)
-	}
-	for i := 0; i < len(header); i += 2 {
-		if header[i] == "Host" {
-			req.Host = header[i+1]
-		} else {
-			req.Header.Add(header[i], header[i+1])
-		}
-	}
-	resp, err := http.DefaultClient.Do(req)
-	if err != nil {
-		return answer{body: err.Error()}
-	}
-	defer resp.Body.Close()
-	b, err := io.ReadAll(resp.Body)
-	if err != nil {
-		return answer{body: err.Error()}
-	}
-	return answer{resp.StatusCode, string(b), resp.Header}
+// request is ask with the retries of a real client across an election; see apitest.Client.Do.
+func (c *cluster) request(id raft.NodeID, method, path, body string, header ...string) answer {
+	c.t.Helper()
+	return answerOf(c.api.Do(method, "http://"+c.members[id]+path, body, header...))
 }
 
-// must makes a request until it succeeds: a cluster under load may change its leader at any time.
+// must is request, and fails the test unless the status is 200.
 func (c *cluster) must(id raft.NodeID, method, path, body string, header ...string) answer {
 	c.t.Helper()
-	var a answer
-	c.until(fmt.Sprintf("%s %s succeeds", method, path), func() bool {
-		a = c.ask(id, method, path, body, header...)
-		return a.status == http.StatusOK
-	})
-	return a
+	return answerOf(c.api.Must(method, "http://"+c.members[id]+path, body, header...))
 }
+
+func answerOf(r apitest.Response) answer { return answer{r.Status, r.Body, r.Header} }

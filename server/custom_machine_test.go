@@ -15,7 +15,7 @@ import (
 // A handler proposes commands and reads its machine at whichever server a client has asked.
 func TestEachServerProposesAndReads(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, 3, nil)
+	c := newCluster(t, 3, fixedLeader)
 	c.leader()
 	ctx := context.Background()
 	for id := range c.members {

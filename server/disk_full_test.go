@@ -10,7 +10,7 @@ import (
 // TestAFullFollowerPassesReadsOn has a follower whose disk is full while the others go on.
 func TestAFullFollowerPassesReadsOn(t *testing.T) {
 	t.Parallel()
-	c, disks := onDisksOfASize(t, 3)
+	c, disks := onDisksOfASize(t, 3, fixedLeader)
 	full := c.follower()
 	disks[full].Room(disks[full].Used() + 500_000)
 	value, last := strings.Repeat("x", 50_000), 0
@@ -22,7 +22,7 @@ func TestAFullFollowerPassesReadsOn(t *testing.T) {
 	last++
 	c.must(c.leader(), "PUT", fmt.Sprintf("/v1/kv/%d", last), value)
 	for i := 1; i <= last; i++ {
-		a := c.ask(full, "GET", fmt.Sprintf("/v1/kv/%d", i), "")
+		a := c.request(full, "GET", fmt.Sprintf("/v1/kv/%d", i), "")
 		if a.status != http.StatusOK || a.body != value {
 			t.Errorf("write %d of %d is answered with %d and %d bytes", i, last, a.status, len(a.body))
 		}

@@ -1,6 +1,7 @@
 package server_test
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"log/slog"
@@ -16,12 +17,17 @@ import (
 )
 
 // onDisksOfASize gives a cluster of which each server has a disk that can be filled.
-func onDisksOfASize(t *testing.T, n int) (*cluster, map[raft.NodeID]*crashfs.FS) {
+func onDisksOfASize(t *testing.T, n int, adjust ...func(*server.Config)) (*cluster, map[raft.NodeID]*crashfs.FS) {
 	disks := map[raft.NodeID]*crashfs.FS{}
 	for id := range raft.NodeID(n) {
 		disks[id+1] = crashfs.New(uint64(id))
 	}
-	c := newCluster(t, n, func(cfg *server.Config) { cfg.FS = disks[cfg.ID] })
+	c := newCluster(t, n, func(cfg *server.Config) {
+		cfg.FS = disks[cfg.ID]
+		for _, f := range adjust {
+			f(cfg)
+		}
+	})
 	for id, disk := range disks {
 		c.until(id.String()+" has a reserve", func() bool { return disk.Used() > 8<<20 })
 	}
@@ -82,7 +88,7 @@ func TestFullDiskOfTheLeaderGivesWayAndComesBack(t *testing.T) {
 		key := fmt.Sprintf("/v1/kv/%d", len(kept))
 		if a := c.ask(full, "PUT", key, value); a.status == http.StatusOK {
 			kept[key] = true
-		} else if p := a.problem(t); p.Outcome != "refused" && p.Why != "lostLeadership" {
+		} else if p := a.problem(t); p.Why != "diskFull" && !a.duringElection() {
 			// Of a write that was under way when another took over nobody knows what became.
 			t.Errorf("%d %s", a.status, a.body)
 		}
@@ -229,15 +235,23 @@ func (f *filled) write() string {
 		f.kept++
 		return ""
 	}
-	return a.problem(f.t).Why
+	why := a.problem(f.t).Why
+	if why != "diskFull" && !a.duringElection() {
+		f.t.Fatalf("writing key %d: %d %s", f.kept, a.status, a.body)
+	}
+	return cmp.Or(why, "unknown")
 }
 
 // remove deletes a key.
 func (f *filled) remove(i int) {
 	f.t.Helper()
-	f.until("a delete is taken", func() bool {
-		a := f.ask(f.leader(), "DELETE", f.key(i), "")
-		return a.status == http.StatusOK || a.status == http.StatusNotFound
+	f.until("a delete is accepted", func() bool {
+		// The reserve may be used up until the servers have compacted their logs.
+		a := f.request(f.leader(), "DELETE", f.key(i), "")
+		if a.status != http.StatusOK && a.problem(f.t).Why != "diskFull" {
+			f.t.Fatalf("deleting key %d: %d %s", i, a.status, a.body)
+		}
+		return a.status == http.StatusOK
 	})
 }
 
@@ -260,7 +274,7 @@ func (f *filled) check(gone int) {
 		}
 	}
 	for i := range f.kept {
-		a := f.ask(f.leader(), "GET", f.key(i), "")
+		a := f.request(f.leader(), "GET", f.key(i), "")
 		if i < gone && a.status != http.StatusNotFound || i >= gone && a.body != f.value {
 			f.t.Errorf("key %d of %d, %d of them deleted: %d, %d bytes", i, f.kept, gone, a.status,
 				len(a.body))

@@ -57,9 +57,8 @@ func singleServerAgain(t *testing.T) {
 
 func oneLeads(t *testing.T) {
 	c := newCluster(t, 3, nil)
-	leader := c.leader()
 	c.until("the others follow it", func() bool {
-		following := 0
+		leader, following := c.leader(), 0
 		for id, s := range c.servers {
 			if st := s.Status(); id != leader && st.Role == raft.Follower && st.Leader == leader {
 				following++
@@ -95,7 +94,7 @@ func resultsInOrder(t *testing.T) {
 func readsSeeWrites(t *testing.T) {
 	c := newCluster(t, 3, nil)
 	leader, follower := c.leader(), c.follower()
-	if a := c.ask(follower, "GET", "/v1/kv/x", ""); a.status != http.StatusNotFound {
+	if a := c.request(follower, "GET", "/v1/kv/x", ""); a.status != http.StatusNotFound {
 		t.Errorf("a key that was never set: %d %s", a.status, a.body)
 	}
 	for i := range 5 {

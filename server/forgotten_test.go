@@ -16,6 +16,7 @@ func TestTheLeaderNoticesAFollowerWithOlderData(t *testing.T) {
 	t.Parallel()
 	said := &lines{}
 	c := newCluster(t, 3, func(cfg *server.Config) {
+		fixedLeader(cfg) // a new leader would not know what the follower had acknowledged
 		cfg.Log = slog.New(slog.NewTextHandler(said, nil))
 	})
 	leader := c.leader()

@@ -17,6 +17,7 @@ func TestALeaderThatIsShutDownHandsOver(t *testing.T) {
 	handed := map[raft.NodeID]bool{}
 	c := &cluster{}
 	*c = *newCluster(t, 3, func(cfg *server.Config) {
+		fixedLeader(cfg)
 		id := cfg.ID
 		cfg.Observe = func(s server.Step) {
 			if s != server.StepDrain || handed[id] {

@@ -18,7 +18,7 @@ func TestReadyWhileClientsAreServed(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3, nil)
 	for id := range c.members {
-		c.until(id.String()+" is ready", func() bool { return c.ask(id, "GET", "/readyz", "").status == 200 })
+		c.ready(id)
 	}
 	c.changed(1, `{"remove":[3]}`)
 	c.unready(3, "removed", "removed")
@@ -28,7 +28,19 @@ func TestReadyWhileClientsAreServed(t *testing.T) {
 		t.Errorf("a server that waits for others would be started again: %d %s", a.status, a.body)
 	}
 	c.start(2)
-	c.must(1, "GET", "/readyz", "")
+	c.ready(1)
+}
+
+// ready waits until a server reports that it can serve clients.
+func (c *cluster) ready(id raft.NodeID) {
+	c.t.Helper()
+	c.until(id.String()+" is ready", func() bool {
+		a := c.ask(id, "GET", "/readyz", "")
+		if a.status != http.StatusOK && a.status != http.StatusServiceUnavailable {
+			c.t.Fatalf("/readyz of %v: %d %s", id, a.status, a.body)
+		}
+		return a.status == http.StatusOK
+	})
 }
 
 // unready waits until a server says that it cannot serve clients, for a reason.
@@ -63,9 +75,9 @@ func TestNotReadyInDoubt(t *testing.T) {
 // what it cannot save.
 func TestNotReadyWhenTheDiskIsFullAndOthersGoOn(t *testing.T) {
 	t.Parallel()
-	c, disks := onDisksOfASize(t, 3)
+	c, disks := onDisksOfASize(t, 3, fixedLeader)
 	id, value := c.follower(), strings.Repeat("x", 50_000)
-	c.must(id, "GET", "/readyz", "")
+	c.ready(id)
 	disks[id].Room(disks[id].Used() + 500_000)
 	for i := 0; !c.saysFull(id); i++ {
 		c.must(c.leader(), "PUT", fmt.Sprintf("/v1/kv/%d", i), value)
@@ -73,7 +85,7 @@ func TestNotReadyWhenTheDiskIsFullAndOthersGoOn(t *testing.T) {
 	c.must(c.leader(), "PUT", "/v1/kv/x", value)
 	c.unready(id, "diskFull", "the disk is full")
 	disks[id].Room(0)
-	c.must(id, "GET", "/readyz", "")
+	c.ready(id)
 }
 
 // TestProbesNeedNoNameAndNoOrigin asks as load balancers and Kubernetes do, and as a page would that
@@ -81,7 +93,7 @@ func TestNotReadyWhenTheDiskIsFullAndOthersGoOn(t *testing.T) {
 func TestProbesNeedNoNameAndNoOrigin(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 1, nil)
-	c.must(1, "GET", "/readyz", "")
+	c.ready(1)
 	for _, path := range []string{"/healthz", "/readyz"} {
 		for _, request := range []string{
 			"GET " + path + " HTTP/1.0\r\n\r\n",

@@ -40,7 +40,7 @@ func TestWritesHaveConditions(t *testing.T) {
 			{"PUT", "?if-value=%zz", "5", 400, ""},
 			{"GET", "", "", 404, ""},
 		} {
-			a := c.ask(id, test.method, key+test.query, test.body)
+			a := c.request(id, test.method, key+test.query, test.body)
 			if a.status != test.want {
 				t.Fatalf("%s, request %d: %d instead of %d: %s", name, i+1, a.status, test.want, a.body)
 			}
@@ -97,7 +97,7 @@ func TestSeveralWritesAreOne(t *testing.T) {
 		{`{"writes":[{"key":"a","value":"` + "\xff" + `"}]}`, 400, "UTF-8"},
 		{``, 400, "empty"},
 	} {
-		a := c.ask(id, "POST", "/v1/kv", test.body)
+		a := c.request(id, "POST", "/v1/kv", test.body)
 		if a.status != test.want || !strings.Contains(a.body, test.says) {
 			t.Errorf("%s: %d %s", test.body, a.status, a.body)
 		}
@@ -191,13 +191,17 @@ func TestNewWritesWaitForAllVersions(t *testing.T) {
 		for _, id := range []raft.NodeID{1, 3} {
 			var a answer
 			c.until(fmt.Sprintf("S%d answers %d", id, want), func() bool {
-				a = c.ask(id, "PUT", "/v1/kv/x"+fmt.Sprint(id)+"?if-absent", "1")
+				a = c.request(id, "PUT", "/v1/kv/x"+fmt.Sprint(id)+"?if-absent", "1")
+				if a.status == http.StatusOK { // the leader may not have seen the hello yet
+					c.must(id, "DELETE", "/v1/kv/x"+fmt.Sprint(id), "")
+				} else if a.status != http.StatusConflict {
+					t.Fatalf("S%d: %d %s", id, a.status, a.body)
+				}
 				return a.status == want
 			})
 			if !strings.Contains(a.body, says) {
 				t.Errorf("S%d: %s", id, a.body)
 			}
-			c.ask(id, "DELETE", "/v1/kv/x"+fmt.Sprint(id), "")
 		}
 	}
 	create(http.StatusOK, "") // today's version was heard before it stopped
@@ -217,7 +221,7 @@ func TestNewWritesWaitForAllVersions(t *testing.T) {
 	}
 	hello(0)
 	create(http.StatusConflict, "S2 has an older version")
-	if a := c.ask(1, "PUT", "/v1/kv/y", "1"); a.status != http.StatusOK {
+	if a := c.request(1, "PUT", "/v1/kv/y", "1"); a.status != http.StatusOK {
 		t.Errorf("a write that all versions know: %d %s", a.status, a.body)
 	}
 	hello(1)

@@ -7,7 +7,6 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
-	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -24,7 +23,7 @@ import (
 func TestLedgerIsReadByPosition(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3, func(cfg *server.Config) { cfg.Machine = "ledger" })
-	if a := c.ask(c.leader(), "POST", "/v1/ledger", "hello", wire.HeaderSession, c.uuid.String(),
+	if a := c.request(c.leader(), "POST", "/v1/ledger", "hello", wire.HeaderSession, c.uuid.String(),
 		wire.HeaderSeq, "1"); a.status != http.StatusBadRequest {
 		t.Errorf("an append that may not be repeated has a session: %d %s", a.status, a.body)
 	}
@@ -49,11 +48,11 @@ func TestLedgerIsReadByPosition(t *testing.T) {
 				t.Errorf("%v has %q at %s for %+v", id, got.body, got.header.Get(wire.HeaderPos), want)
 			}
 		}
-		c.until("a position behind all is not committed", func() bool {
-			got := c.ask(id, "GET", "/v1/ledger/at/1000000/1", "")
-			return got.status == http.StatusNotFound &&
-				strings.Contains(got.body, "has no committed body") && got.header.Get(wire.HeaderPos) != ""
-		})
+		got := c.request(id, "GET", "/v1/ledger/at/1000000/1", "")
+		if got.status != http.StatusNotFound || !strings.Contains(got.body, "has no committed body") ||
+			got.header.Get(wire.HeaderPos) == "" {
+			t.Errorf("%v answers %d %s for a position after the end", id, got.status, got.body)
+		}
 	}
 	for _, path := range []string{"x/1", "1/0", "-1/1", "1/y"} {
 		if got := c.ask(1, "GET", "/v1/ledger/at/"+path, ""); got.status != http.StatusBadRequest {
@@ -74,9 +73,11 @@ func TestLedgerKeepsWhatRetentionSays(t *testing.T) {
 	c.must(c.leader(), "POST", "/v1/ledger", "the first")
 	c.shutdown(away)
 	last := 0
-	for range 40 {
+	for i := range 40 {
 		a := c.must(c.leader(), "POST", "/v1/ledger", strings.Repeat("b", 100))
-		last, _ = strconv.Atoi(a.header.Get(wire.HeaderPos)) // an append may be made twice
+		if last = 9 + 100*i; a.header.Get(wire.HeaderPos) != fmt.Sprint(last) {
+			t.Fatalf("append %d is at position %s, want %d", i, a.header.Get(wire.HeaderPos), last)
+		}
 	}
 	for id, s := range c.servers {
 		c.until("it has cut its log", func() bool { return id == away || s.Status().Base.Pos > 2500 })
@@ -100,7 +101,7 @@ func TestLedgerKeepsWhatRetentionSays(t *testing.T) {
 			t.Errorf("%v has %q at the end", id, a.body)
 		}
 		for _, path := range []string{"at/0/9", "2"} {
-			a := c.ask(id, "GET", "/v1/ledger/"+path, "")
+			a := c.request(id, "GET", "/v1/ledger/"+path, "")
 			if a.status != http.StatusGone || !strings.Contains(a.body, "it begins with index") ||
 				a.header.Get(wire.HeaderPos) == "" {
 				t.Errorf("%v answers %d %s for %s", id, a.status, a.body, path)
@@ -151,7 +152,7 @@ func TestABodyMayHoldItsOwnPlace(t *testing.T) {
 	})
 	for i := range 6 {
 		if i == 3 {
-			c.admin(c.leader(), "transfer", `{}`)
+			c.until("another server leads", func() bool { return c.transferred(c.leader(), `{}`) })
 		}
 		a := c.must(c.follower(), "POST", "/v1/ledger", "????"+strings.Repeat("x", i))
 		want := fmt.Sprintf("%04s", a.header.Get(wire.HeaderPos)) + strings.Repeat("x", i)

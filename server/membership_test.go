@@ -21,16 +21,32 @@ func (c *cluster) admin(id raft.NodeID, what, body string) answer {
 	return c.ask(id, "POST", "/v1/admin/"+what, body, "Authorization", "Bearer a token")
 }
 
-// changed asks for a change until it is done: a cluster under load may change its leader.
+// changed changes the membership. The leader refuses to add a server that has not contacted it
+// yet, so changed waits for that.
 func (c *cluster) changed(id raft.NodeID, body string) {
 	c.t.Helper()
 	c.until("the change "+body+" is done", func() bool {
-		a := c.admin(id, "change", body)
-		if a.status == http.StatusOK && !strings.Contains(a.body, `"accepted":true`) {
+		a := c.request(id, "POST", "/v1/admin/change", body, "Authorization", "Bearer a token")
+		if a.status == http.StatusOK && strings.Contains(a.body, `"accepted":true`) {
+			return true
+		}
+		if why := a.problem(c.t).Why; why != "unreachable" && why != "wouldStall" {
 			c.t.Fatalf("%s: %d %s", body, a.status, a.body)
 		}
-		return a.status == http.StatusOK
+		return false
 	})
+}
+
+// transferred asks for a transfer of leadership, and reports whether it succeeded. On a busy
+// machine a transfer may time out or meet an election; any other error fails the test.
+func (c *cluster) transferred(id raft.NodeID, body string) bool {
+	c.t.Helper()
+	a := c.admin(id, "transfer", body)
+	if a.status != http.StatusOK && !a.duringElection() && a.problem(c.t).Why != "tooSlow" &&
+		a.problem(c.t).Why != "unreachable" {
+		c.t.Fatalf("transferring leadership with %s: %d %s", body, a.status, a.body)
+	}
+	return a.status == http.StatusOK
 }
 
 // voters waits until servers agree on who votes.
@@ -163,12 +179,11 @@ func TestTransferIsDoneWhenTheOtherLeads(t *testing.T) {
 	c := newCluster(t, 3, nil)
 	c.until("leadership is handed over, asked through a follower", func() bool {
 		to := c.follower()
-		a := c.admin(to, "transfer", fmt.Sprintf(`{"node":%d}`, to))
-		return a.status == http.StatusOK && c.leader() == to
+		return c.transferred(to, fmt.Sprintf(`{"node":%d}`, to)) && c.leader() == to
 	})
 	c.until("it is handed to whoever is best", func() bool {
 		old := c.leader()
-		return c.admin(old, "transfer", `{}`).status == http.StatusOK && c.leader() != old
+		return c.transferred(old, `{}`) && c.leader() != old
 	})
 	old := c.leader()
 	a := c.ask(old, "GET", "/metrics", "")

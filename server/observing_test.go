@@ -12,7 +12,10 @@ import (
 // them on, and as many writes as a snapshot needs.
 func TestMetricsTellOfRequestsAndSnapshots(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, 2, func(cfg *server.Config) { cfg.SnapshotEvery, cfg.Build = 5, "v1.2.3" })
+	c := newCluster(t, 2, func(cfg *server.Config) {
+		fixedLeader(cfg)
+		cfg.SnapshotEvery, cfg.Build = 5, "v1.2.3"
+	})
 	leader, id := c.leader(), c.follower()
 	for i := range 10 {
 		c.must(id, "PUT", fmt.Sprint("/v1/kv/", i), "v")

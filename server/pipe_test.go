@@ -3,7 +3,6 @@ package server_test
 import (
 	"context"
 	"fmt"
-	"maps"
 	"net/http"
 	"strconv"
 	"strings"
@@ -42,26 +41,6 @@ func (c *cluster) all(conn *websocket.Conn, requests ...pipe.Request) map[uint64
 	return answers
 }
 
-// settled is all for requests that may be made twice. Those that are refused or unknown are made
-// again, as the leader may change on a busy machine.
-func (c *cluster) settled(conn *websocket.Conn, requests ...pipe.Request) map[uint64]pipe.Answer {
-	c.t.Helper()
-	answers := c.all(conn, requests...)
-	c.until("all requests have succeeded", func() bool {
-		var again []pipe.Request
-		for _, r := range requests {
-			if answers[r.ID].Status >= http.StatusInternalServerError {
-				again = append(again, r)
-			}
-		}
-		if len(again) > 0 {
-			maps.Copy(answers, c.all(conn, again...))
-		}
-		return len(again) == 0
-	})
-	return answers
-}
-
 func command(id uint64, op machine.Op, key, value string) pipe.Request {
 	kind := pipe.Command
 	if op == machine.OpGet {
@@ -74,7 +53,7 @@ func command(id uint64, op machine.Op, key, value string) pipe.Request {
 // TestAPipeCarriesManyRequests asks the leader and a follower, which passes writes on.
 func TestAPipeCarriesManyRequests(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, 3, nil)
+	c := newCluster(t, 3, fixedLeader)
 	leader := c.leader()
 	for name, id := range map[string]raft.NodeID{"leader": leader, "follower": c.follower()} {
 		conn := c.dial(t.Context(), id, pipe.Path)
@@ -84,12 +63,12 @@ func TestAPipeCarriesManyRequests(t *testing.T) {
 			writes = append(writes, command(i, machine.OpPut, key, key))
 			reads = append(reads, command(i, machine.OpGet, key, ""))
 		}
-		for i, a := range c.settled(conn, writes...) {
+		for i, a := range c.all(conn, writes...) {
 			if a.Status != http.StatusOK || a.Index == 0 || a.Term == 0 {
 				t.Fatalf("%s: write %d: %+v %s", name, i, a, a.Body)
 			}
 		}
-		for i, a := range c.settled(conn, reads...) {
+		for i, a := range c.all(conn, reads...) {
 			res, err := machine.DecodeResult(a.Body)
 			if want := fmt.Sprint(name, i); err != nil || !res.Found || res.Value != want {
 				t.Fatalf("%s: read %d: %+v %+v, %v", name, i, a, res, err)
@@ -161,11 +140,11 @@ func TestRequestsOfAPipeAreAnsweredBeforeAShutdown(t *testing.T) {
 // TestLargeValuesPassAPipe has more of them at once than may be on their way through the log.
 func TestLargeValuesPassAPipe(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, 3, nil)
+	c := newCluster(t, 3, fixedLeader)
 	c.leader()
 	conn := c.dial(t.Context(), c.follower(), pipe.Path)
 	large := string(make([]byte, machine.MaxValue/2))
-	for i, a := range c.settled(conn, command(1, machine.OpPut, "a", large), command(2, machine.OpPut, "b", "x"),
+	for i, a := range c.all(conn, command(1, machine.OpPut, "a", large), command(2, machine.OpPut, "b", "x"),
 		command(3, machine.OpPut, "c", large), command(4, machine.OpPut, "d", large),
 		command(5, machine.OpPut, "e", large), command(6, machine.OpPut, "f", large)) {
 		if a.Status != http.StatusOK {

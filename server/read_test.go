@@ -27,7 +27,10 @@ func TestAReadIsAnsweredByTheServerThatIsAsked(t *testing.T) {
 	t.Parallel()
 	for _, m := range []string{"kv", "ledger"} {
 		t.Run(m, func(t *testing.T) {
-			c := newCluster(t, 3, func(cfg *server.Config) { cfg.Machine = m })
+			c := newCluster(t, 3, func(cfg *server.Config) {
+				fixedLeader(cfg)
+				cfg.Machine = m
+			})
 			id := c.follower()
 			path, missing, method := "/v1/kv/x", "/v1/kv/none", "PUT"
 			if m == "ledger" {
@@ -37,18 +40,18 @@ func TestAReadIsAnsweredByTheServerThatIsAsked(t *testing.T) {
 			if m == "ledger" {
 				path += "/" + a.header.Get(wire.HeaderIndex)
 			}
-			c.until("the reads leave the log as it is", func() bool {
-				last := c.servers[c.leader()].Status().Last
-				if got := c.must(id, "GET", path, ""); got.body != "written" ||
-					got.header.Get(wire.HeaderTerm) == "" {
-					t.Errorf("it reads %q at %v", got.body, got.header)
-				}
-				got := c.ask(id, "GET", missing, "")
-				if got.status != http.StatusNotFound || got.header.Get(wire.HeaderIndex) == "" {
-					return false // it lost its leader
-				}
-				return c.servers[c.leader()].Status().Last == last
-			})
+			last := c.servers[c.leader()].Status().Last
+			if got := c.must(id, "GET", path, ""); got.body != "written" ||
+				got.header.Get(wire.HeaderTerm) == "" {
+				t.Errorf("it reads %q at %v", got.body, got.header)
+			}
+			got := c.ask(id, "GET", missing, "")
+			if got.status != http.StatusNotFound || got.header.Get(wire.HeaderIndex) == "" {
+				t.Errorf("%s: %d %s %v", missing, got.status, got.body, got.header)
+			}
+			if now := c.servers[c.leader()].Status().Last; now != last {
+				t.Errorf("the reads have moved the end of the log from %v to %v", last, now)
+			}
 			if n := c.number(id, `reads_total{outcome="ok"}`); n < 1 {
 				t.Errorf("it has answered %v reads", n)
 			}
@@ -101,7 +104,7 @@ func TestReadsSeeWhatWasAcknowledgedBefore(t *testing.T) {
 				acknowledged = n
 				mu.Unlock()
 				if n%15 == 0 {
-					c.admin(1, "transfer", `{}`)
+					c.transferred(1, `{}`)
 				}
 			}
 			close(over)
@@ -123,14 +126,13 @@ func TestAReadWithoutALeaderIsRefused(t *testing.T) {
 	c := newCluster(t, 3, func(cfg *server.Config) {
 		cfg.AllowFaults, cfg.Timeout = true, 400*time.Millisecond
 	})
-	c.until("a read at a leader that is cut off gets no answer", func() bool {
-		leader := c.leader()
-		c.cut(leader, others(leader))
-		defer c.cut(leader, `{}`)
-		a := c.ask(leader, "GET", "/v1/kv/x", "")
-		return a.status == http.StatusServiceUnavailable && a.header.Get("Retry-After") != "" &&
-			a.problem(t).Outcome == "refused"
-	})
+	leader := c.leader()
+	c.cut(leader, others(leader))
+	if a := c.ask(leader, "GET", "/v1/kv/x", ""); a.status != http.StatusServiceUnavailable ||
+		a.header.Get("Retry-After") == "" || a.problem(t).Outcome != "refused" {
+		t.Errorf("a read at a leader that is cut off: %d %s", a.status, a.body)
+	}
+	c.cut(leader, `{}`)
 	c.leader()
 	c.shutdown(1)
 	c.shutdown(2)

@@ -14,7 +14,7 @@ import (
 // send makes it from the receipt.
 func TestReceiptsHoldTheMessageThatWasSent(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, 2, nil)
+	c := newCluster(t, 2, fixedLeader)
 	leader, other := c.leader(), c.follower()
 	from, to := c.stream(leader), c.stream(other)
 	c.must(leader, "PUT", "/v1/kv/x", "a value")

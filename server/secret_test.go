@@ -6,7 +6,6 @@ import (
 	"errors"
 	"io"
 	"net"
-	"net/http"
 	"net/http/httptest"
 	"regexp"
 	"slices"
@@ -162,7 +161,7 @@ func (c *cluster) throughPipe(id raft.NodeID) {
 	c.t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
-	p, err := pipe.Dial(ctx, http.DefaultClient, "http://"+c.members[id]+pipe.Path, nil)
+	p, err := pipe.Dial(ctx, c.api.HTTP, "http://"+c.members[id]+pipe.Path, nil)
 	if err != nil {
 		c.t.Fatal(err)
 	}

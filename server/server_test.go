@@ -24,8 +24,7 @@ func TestMain(m *testing.M) {
 	if err := flag.Set("test.parallel", "6"); err != nil {
 		panic(err)
 	}
-	goleak.VerifyTestMain(m, goleak.IgnoreAnyFunction(
-		"github.com/raftarium/raftarium/server_test.(*processClock).run"))
+	goleak.VerifyTestMain(m)
 }
 
 // applied reports whether a server has applied what an answer's header names.
@@ -73,7 +72,7 @@ func TestLedgerIsReadAtEveryServer(t *testing.T) {
 		}
 		// Index 1 is the first leader's own entry.
 		for _, i := range []string{"1", "999"} {
-			if got := c.ask(id, "GET", "/v1/ledger/"+i, ""); got.status != http.StatusNotFound {
+			if got := c.request(id, "GET", "/v1/ledger/"+i, ""); got.status != http.StatusNotFound {
 				t.Errorf("%v answers %d for index %s, which holds no body", id, got.status, i)
 			}
 		}

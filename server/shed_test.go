@@ -57,6 +57,7 @@ func TestAFollowerFarBehindIsSentWhatOnlyTheDiskHas(t *testing.T) {
 		c := newCluster(t, 3, func(cfg *server.Config) {
 			disks[cfg.ID] = &countedDisk{FS: store.OS()}
 			cfg.Machine, cfg.Store, cfg.FS = "ledger", kind, disks[cfg.ID]
+			fixedLeader(cfg)
 			cfg.Raft.KeepBytes, cfg.Raft.MaxBytes = 3000, 2000
 		})
 		away := c.follower()
@@ -78,10 +79,12 @@ func TestAFollowerFarBehindIsSentWhatOnlyTheDiskHas(t *testing.T) {
 		if got != wholeLedger(c, leader) {
 			t.Errorf("%v has %d bytes, and %v others", away, len(got), leader)
 		}
-		for i := range 300 { // what was asked again, as nobody knew its outcome, is there twice
-			if !strings.HasPrefix(got, "first") || !strings.Contains(got, fmt.Sprintf("%03db", i)) {
-				t.Fatalf("body %d is missing in %d bytes", i, len(got))
-			}
+		want := "first"
+		for i := range 300 {
+			want += fmt.Sprintf("%03d", i) + strings.Repeat("b", 100)
+		}
+		if got != want {
+			t.Errorf("%v has %d bytes that differ from the %d appended", away, len(got), len(want))
 		}
 		c.stop()
 	}
@@ -91,6 +94,7 @@ func TestAFollowerFarBehindIsSentWhatOnlyTheDiskHas(t *testing.T) {
 func TestWhoLacksWhatHasRottedKnowsItsLeader(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3, func(cfg *server.Config) {
+		fixedLeader(cfg)
 		cfg.Machine, cfg.Raft.KeepBytes = "ledger", 500
 	})
 	away := c.follower()

@@ -41,7 +41,10 @@ func certified(t *testing.T) (server.TLSFiles, *tls.Config) {
 func TestAClusterWithTLS(t *testing.T) {
 	t.Parallel()
 	files, trusts := certified(t)
-	c := newCluster(t, 3, func(cfg *server.Config) { cfg.TLS = files })
+	c := newCluster(t, 3, func(cfg *server.Config) {
+		fixedLeader(cfg)
+		cfg.TLS = files
+	})
 	leader := c.leader()
 	web := &http.Client{Transport: &http.Transport{TLSClientConfig: trusts}}
 	defer web.CloseIdleConnections()

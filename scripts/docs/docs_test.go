@@ -1,7 +1,6 @@
 package docs
 
 import (
-	"bytes"
 	"context"
 	_ "embed"
 	"fmt"
@@ -97,20 +96,13 @@ func runs(t *testing.T, path string, all []block) {
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
-	run := func() ([]byte, error) {
-		cmd := exec.CommandContext(ctx, "bash", "-c", script.String())
-		cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) } // it ends its servers
-		cmd.WaitDelay = 10 * time.Second
-		cmd.Dir = t.TempDir()
-		cmd.Env = append(os.Environ(), "PATH="+program+":"+os.Getenv("PATH"), "CHECKOUT="+root,
-			"LOGS="+t.TempDir(), "DEFAULT_LISTEN="+at.at("127.0.0.1:8080"))
-		return cmd.CombinedOutput()
-	}
-	out, failed := run()
-	// On an overloaded machine the leader may change between two commands, which no page shows.
-	for tries := 0; tries < 2 && bytes.Contains(out, []byte("lostLeadership")); tries++ {
-		out, failed = run()
-	}
+	cmd := exec.CommandContext(ctx, "bash", "-c", script.String())
+	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) } // it ends its servers
+	cmd.WaitDelay = 10 * time.Second
+	cmd.Dir = t.TempDir()
+	cmd.Env = append(os.Environ(), "PATH="+program+":"+os.Getenv("PATH"), "CHECKOUT="+root,
+		"LOGS="+t.TempDir(), "DEFAULT_LISTEN="+at.at("127.0.0.1:8080"))
+	out, failed := cmd.CombinedOutput()
 	printed := split(at.restore(string(out)))
 	for i, b := range shown {
 		if said, ran := printed[i]; ran && !like(b.text, said) {

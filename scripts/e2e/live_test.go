@@ -2,12 +2,12 @@ package e2e
 
 import (
 	"fmt"
-	"io"
 	"net/http"
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
+
+	"github.com/raftarium/raftarium/internal/apitest"
 )
 
 // TestAVisitorBreaksTheLiveCluster attaches the page to the cluster of processes that the same
@@ -118,19 +118,7 @@ func put(t *testing.T, a *aquarium, key, value string) {
 
 func putAt(t *testing.T, url, value string) {
 	t.Helper()
-	eventually(t, t.Context(), "a write to "+url+" is accepted", func() bool {
-		req, err := http.NewRequest(http.MethodPut, url, strings.NewReader(value))
-		if err != nil {
-			t.Fatal(err)
-		}
-		res, err := http.DefaultClient.Do(req)
-		if err != nil {
-			return false
-		}
-		defer res.Body.Close()
-		_, _ = io.Copy(io.Discard, res.Body)
-		return res.StatusCode == http.StatusOK
-	})
+	apitest.New(t).Must(http.MethodPut, url, value)
 }
 
 // TestAttachByTheAddress opens the page with ?attach=.

@@ -13,6 +13,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/raftarium/raftarium/internal/apitest"
 )
 
 // patience bounds each wait; machines may be busy.
@@ -36,11 +38,13 @@ type cluster struct {
 	processes []*exec.Cmd
 	logs      []*bytes.Buffer
 	token     string // that ask sends
+	api       *apitest.Client
 }
 
 // newCluster prepares a cluster on the data below dir. Nothing runs yet.
 func newCluster(t *testing.T, dir, machine string, servers, founders int) *cluster {
 	c := &cluster{t: t, dir: dir, machine: machine, founders: founders, token: secret,
+		api:       apitest.New(t),
 		processes: make([]*exec.Cmd, servers), logs: make([]*bytes.Buffer, servers)}
 	for i := range servers {
 		l, err := net.Listen("tcp", "127.0.0.1:0")
@@ -104,31 +108,25 @@ func (c *cluster) stopAll() {
 	}
 }
 
-// do makes a request of a server until it succeeds, and returns the answer.
+// do sends a request that must succeed, also across an election, and returns the response body.
 func (c *cluster) do(id int, method, path, body string) string {
 	c.t.Helper()
-	var last string
-	url := "http://" + c.addresses[id-1] + path
-	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(poll) {
-		req, err := http.NewRequest(method, url, strings.NewReader(body))
-		if err != nil {
-			c.t.Fatal(err)
+	return c.api.Must(method, "http://"+c.addresses[id-1]+path, body, "Authorization",
+		"Bearer "+c.token).Body
+}
+
+// awaitGroup waits until a server has started a group. Earlier releases respond with 404 until then.
+func (c *cluster) awaitGroup(id int, name string) {
+	c.t.Helper()
+	for end := time.Now().Add(patience); ; time.Sleep(poll) {
+		groups := c.do(id, "GET", "/v1/groups", "")
+		if strings.Contains(groups, `"name":"`+name+`"`) {
+			return
 		}
-		req.Header.Set("Authorization", "Bearer "+c.token)
-		resp, err := http.DefaultClient.Do(req)
-		if err != nil {
-			last = err.Error()
-			continue
+		if time.Now().After(end) {
+			c.t.Fatalf("S%d does not start the group %s: %s", id, name, groups)
 		}
-		b, err := io.ReadAll(resp.Body)
-		_ = resp.Body.Close()
-		if err == nil && resp.StatusCode == http.StatusOK {
-			return string(b)
-		}
-		last = resp.Status + ": " + string(b)
 	}
-	c.t.Fatalf("%s %s at S%d: %s", method, path, id, last)
-	return ""
 }
 
 // ask makes one request of the first server, with the token, and returns the answer.

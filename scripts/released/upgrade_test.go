@@ -30,7 +30,10 @@ func upgrade(t *testing.T, from *release, group string) {
 	for id := 1; id <= 3; id++ {
 		c.start(old, id)
 	}
-	c.do(1, "PUT", keys+"first", "0")
+	for id := 1; id <= 3 && group != ""; id++ {
+		c.awaitGroup(id, group)
+	}
+	c.do(1, "PUT", keys+"key0", "0")
 	cl, err := client.New(c.addresses, client.Options{Group: group})
 	if err != nil {
 		t.Fatal(err)
@@ -55,9 +58,9 @@ func upgrade(t *testing.T, from *release, group string) {
 		before := written.Load()
 		c.start(program, id)
 		// It takes part again once it answers a read of what was written while it was down.
-		c.do(id, "GET", fmt.Sprintf("%skey%d", keys, max(before, 1)), "")
+		c.do(id, "GET", fmt.Sprintf("%skey%d", keys, before), "")
 		for written.Load() < before+20 && len(done) == 0 {
-			c.do(id, "GET", keys+"first", "")
+			c.do(id, "GET", keys+"key0", "")
 		}
 	}
 	for _, program := range []string{today, old} {

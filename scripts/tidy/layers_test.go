@@ -55,6 +55,7 @@ viz/draw/screen      : viz/draw
 viz                  : raft raft/trace raft/world raft/check/told viz/player viz/scene viz/panel viz/input viz/draw viz/draw/screen viz/theme
 
 server/wire          : raft raft/say raft/trace
+internal/apitest     : raft server/wire
 server/internal/socket :
 server/internal/pipe : raft server/internal/socket
 server/client        : raft raft/machine server/internal/pipe server/wire

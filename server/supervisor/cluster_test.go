@@ -103,7 +103,7 @@ func (c *life) clients(t *testing.T) {
 // keys holds that a key is what was written, at the front as at a node, where a path would be
 // cleaned and the client sent elsewhere.
 func keys(t *testing.T, p *program) {
-	node := &program{t: t, addr: p.metadata().Members[0].Address}
+	node := &program{t: t, api: p.api, addr: p.metadata().Members[0].Address}
 	for _, key := range []string{"a/b", "a//b", "a/./b", "a/../b", "../b", "./b", "b/..", "b/.", "/",
 		"//", "%2e%2e/c"} {
 		p.put(key, "of "+key)
@@ -161,11 +161,11 @@ func (c *life) metrics(t *testing.T) {
 func (c *life) proposals(t *testing.T) {
 	for _, key := range []string{"seen", "a/b", "../admin/cut", ".."} {
 		c.v.must(trace.Command{Kind: trace.CommandPropose, Key: key, Value: "by " + key})
-		c.p.holds(pathOfKey(key), "by "+key)
+		c.p.awaitValue(pathOfKey(key), "by "+key)
 	}
 	follower := c.v.leader(0)%3 + 1
 	c.v.must(trace.Command{Kind: trace.CommandPropose, Node: follower, Key: "f", Value: "1"})
-	c.p.holds("f", "1")
+	c.p.awaitValue("f", "1")
 	c.v.must(trace.Command{Kind: trace.CommandCampaign, Node: follower})
 }
 

@@ -20,6 +20,7 @@ import (
 
 	"github.com/coder/websocket"
 
+	"github.com/raftarium/raftarium/internal/apitest"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
@@ -85,6 +86,7 @@ type program struct {
 	stderr *output
 	ended  chan struct{} // closed when it has ended, status says how
 	status int
+	api    *apitest.Client
 }
 
 // run starts a cluster in a directory and waits until the page is served.
@@ -92,8 +94,8 @@ func run(t *testing.T, dir string, args ...string) *program {
 	t.Helper()
 	args = append([]string{"run", "--listen", "127.0.0.1:0", "--data", dir}, args...)
 	p := &program{t: t, dir: dir, cmd: exec.Command(built.path, args...), stdout: &output{},
-		stderr: &output{},
-		ended:  make(chan struct{})}
+		stderr: &output{}, api: apitest.New(t),
+		ended: make(chan struct{})}
 	p.cmd.Stderr = p.stderr
 	stdout, err := p.cmd.StdoutPipe()
 	if err != nil {
@@ -196,24 +198,8 @@ func until(t *testing.T, what string, ok func() bool) {
 // get asks the front for something.
 func (p *program) do(method, path, body string, head ...string) (int, string, http.Header) {
 	p.t.Helper()
-	req, err := http.NewRequest(method, "http://"+p.addr+path, strings.NewReader(body))
-	if err != nil {
-		p.t.Fatal(err)
-	}
-	for i := 0; i+1 < len(head); i += 2 {
-		if head[i] == "Host" {
-			req.Host = head[i+1]
-		} else {
-			req.Header.Set(head[i], head[i+1])
-		}
-	}
-	res, err := http.DefaultClient.Do(req)
-	if err != nil {
-		return 0, err.Error(), nil
-	}
-	defer res.Body.Close()
-	b, _ := io.ReadAll(res.Body)
-	return res.StatusCode, string(b), res.Header
+	r := p.api.Once(method, "http://"+p.addr+path, body, head...)
+	return r.Status, r.Body, r.Header
 }
 
 func (p *program) metadata() (m wire.Metadata) {
@@ -239,21 +225,29 @@ func (p *program) leader(not raft.NodeID) (id raft.NodeID) {
 	return id
 }
 
-// put writes until it is answered well: an election may be under way.
+// put writes a key, also across an election.
 func (p *program) put(key, value string) {
 	p.t.Helper()
-	until(p.t, "a write", func() bool {
-		status, _, _ := p.do("PUT", "/v1/kv/"+key, value)
-		return status == http.StatusOK
-	})
+	p.api.Must("PUT", "http://"+p.addr+"/v1/kv/"+key, value)
 }
 
-// holds waits until a key has a value.
+// holds checks the value of a key. The read is linearizable, so there is nothing to wait for.
 func (p *program) holds(key, value string) {
 	p.t.Helper()
+	if got := p.api.Must("GET", "http://"+p.addr+"/v1/kv/"+key, "").Body; got != value {
+		p.t.Fatalf("%s is %q, want %q", key, got, value)
+	}
+}
+
+// awaitValue waits for the write of a viewer, which is accepted before it is committed.
+func (p *program) awaitValue(key, value string) {
+	p.t.Helper()
 	until(p.t, key+" is "+value, func() bool {
-		status, got, _ := p.do("GET", "/v1/kv/"+key, "")
-		return status == http.StatusOK && got == value
+		r := p.api.Do("GET", "http://"+p.addr+"/v1/kv/"+key, "")
+		if r.Status != http.StatusOK && r.Status != http.StatusNotFound {
+			p.t.Fatalf("reading %s: %d %s", key, r.Status, r.Body)
+		}
+		return r.Body == value
 	})
 }
 

@@ -149,7 +149,7 @@ func admins(t *testing.T, p *program) {
 		p.holds(key, cut)
 	}
 	for _, m := range p.metadata().Members {
-		status, body, _ := (&program{t: t, addr: m.Address}).do("GET", "/v1/status", "")
+		status, body, _ := (&program{t: t, api: p.api, addr: m.Address}).do("GET", "/v1/status", "")
 		if status != http.StatusOK || strings.Contains(body, `"cut"`) {
 			t.Errorf("behind all that %s says %d %s", m.Name, status, body)
 		}

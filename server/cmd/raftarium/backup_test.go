@@ -16,7 +16,7 @@ import (
 // with free ports.
 func (s *served) goOn(said string) *served {
 	s.t.Helper()
-	next := &served{t: s.t, dir: s.dir, secret: s.secret}
+	next := &served{t: s.t, dir: s.dir, secret: s.secret, api: s.api}
 	text := strings.ReplaceAll(said, "\\\n", " ")
 	found := regexp.MustCompile(`raftarium (serve .*)`).FindAllStringSubmatch(text, -1)
 	free := freeAddresses(s.t)

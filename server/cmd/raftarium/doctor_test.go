@@ -341,29 +341,15 @@ func TestANewServerTakesThePlaceOfADamagedOne(t *testing.T) {
 	s.start(4, 2, "--joined", "4="+addr)
 	change := fmt.Sprintf(`{"vote":[4],"remove":[2],"addresses":{"4":%q}}`, addr)
 	for end := time.Now().Add(patience); ; time.Sleep(50 * time.Millisecond) {
-		req, err := http.NewRequest("POST", "http://"+s.addrs[0]+"/v1/admin/change",
-			strings.NewReader(change))
-		if err != nil {
-			t.Fatal(err)
+		r := s.api.Do("POST", "http://"+s.addrs[0]+"/v1/admin/change", change, "Authorization",
+			"Bearer "+servedSecret)
+		if r.Status == http.StatusOK {
+			break
 		}
-		req.Header.Set("Authorization", "Bearer "+servedSecret)
-		res, err := http.DefaultClient.Do(req)
-		if err == nil {
-			_ = res.Body.Close()
-			if res.StatusCode == http.StatusOK {
-				break
-			}
-		}
-		if time.Now().After(end) {
-			t.Fatalf("the change: %v %v", res, err)
+		// The leader refuses the change until it has heard from S4.
+		if !strings.Contains(r.Body, `"why":"wouldStall"`) || time.Now().After(end) {
+			t.Fatalf("the change: %d %s", r.Status, r.Body)
 		}
 	}
-	res, err := http.Get("http://" + addr + "/v1/kv/x")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer res.Body.Close() //nolint:errcheck // it was only read
-	if res.StatusCode != http.StatusOK {
-		t.Errorf("S4 answers %s", res.Status)
-	}
+	s.api.Must("GET", "http://"+addr+"/v1/kv/x", "")
 }

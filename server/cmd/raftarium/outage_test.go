@@ -33,7 +33,7 @@ func TestAClusterSurvivesASilentNetwork(t *testing.T) {
 		cmd.Env = append(os.Environ(), inNamespace+"=1")
 		out, err := cmd.CombinedOutput()
 		switch {
-		case strings.Contains(string(out), "--- FAIL"):
+		case strings.Contains(string(out), "--- FAIL"), strings.Contains(string(out), "panic: "):
 			t.Errorf("%s", out)
 		case err != nil || !strings.Contains(string(out), "--- PASS"):
 			t.Skipf("there is no network namespace to test in: %v\n%s", err, out)
@@ -61,7 +61,7 @@ func TestAClusterSurvivesASilentNetwork(t *testing.T) {
 	time.Sleep(outage)
 	ip(t, append([]string{"xfrm", "policy", "del"}, silence[:6]...)...)
 	back := time.Now()
-	http.DefaultClient.CloseIdleConnections()
+	s.api.HTTP.CloseIdleConnections()
 	for node := range s.addrs {
 		s.put(node+1, "x", "after")
 	}

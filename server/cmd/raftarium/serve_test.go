@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"net"
-	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -15,6 +14,7 @@ import (
 
 	"github.com/coder/websocket"
 
+	"github.com/raftarium/raftarium/internal/apitest"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
@@ -32,6 +32,7 @@ type served struct {
 	secret string
 	addrs  []string
 	procs  []*exec.Cmd
+	api    *apitest.Client
 }
 
 // servedCluster names the cluster, and servedSecret is what its members share.
@@ -57,7 +58,7 @@ func freeAddresses(t *testing.T) (addrs []string) {
 // serveThree starts three nodes. Their standard input ends with the tests, and they with it.
 func serveThree(t *testing.T, args ...string) *served {
 	t.Helper()
-	s := &served{t: t, dir: t.TempDir(), addrs: freeAddresses(t)}
+	s := &served{t: t, dir: t.TempDir(), addrs: freeAddresses(t), api: apitest.New(t)}
 	s.secret = filepath.Join(s.dir, "secret")
 	if err := os.WriteFile(s.secret, []byte(servedSecret), 0o600); err != nil {
 		t.Fatal(err)
@@ -95,26 +96,10 @@ func (s *served) start(id, data int, args ...string) {
 	})
 }
 
-// put writes through one node until it is answered well.
+// put writes a key through one node, also across an election.
 func (s *served) put(node int, key, value string) {
 	s.t.Helper()
-	for end := time.Now().Add(patience); ; time.Sleep(10 * time.Millisecond) {
-		req, err := http.NewRequest("PUT", "http://"+s.addrs[node-1]+"/v1/kv/"+key,
-			strings.NewReader(value))
-		if err != nil {
-			s.t.Fatal(err)
-		}
-		res, err := http.DefaultClient.Do(req)
-		if err == nil {
-			_ = res.Body.Close()
-			if res.StatusCode == http.StatusOK {
-				return
-			}
-		}
-		if time.Now().After(end) {
-			s.t.Fatalf("a write through S%d: %v %v", node, res, err)
-		}
-	}
+	s.api.Must("PUT", "http://"+s.addrs[node-1]+"/v1/kv/"+key, value)
 }
 
 // visitor folds what a node shows.
