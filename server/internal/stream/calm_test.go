@@ -14,7 +14,7 @@ func TestEverydayWorkWaitsWhileNobodyWatches(t *testing.T) {
 	s := NewSubscriber()
 	r := Recorder{subs: []*Subscriber{s}}
 	woken := func(body trace.Body) bool {
-		s.put(&wire.StreamItem{Event: trace.Event{ID: trace.EventID{Node: 1, Boot: 1, N: 1}, Body: body}})
+		s.put(&wire.StreamItem{Event: trace.Event{ID: trace.EventID{Node: 1, Boot: 1, N: 1}, Body: body}}, false)
 		r.Flush()
 		select {
 		case <-s.Woken():

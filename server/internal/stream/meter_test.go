@@ -1,6 +1,7 @@
 package stream
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/raftarium/raftarium/raft"
@@ -115,16 +116,53 @@ func TestWhatIsRareIsToldUnderLoad(t *testing.T) {
 	l.record(leads, 1)
 	l.record(applied, meterEvents)
 	all := l.told()
-	if len(all) != 2+meterAfter+1 {
+	if len(all) != 3+meterAfter+1 {
 		t.Fatalf("after it %d events are told", len(all))
 	}
 	if all[1].ID.N != 3*meterEvents || all[2].ID.N != 3*meterEvents+1 ||
 		all[2].Body.Kind() != trace.KindDecided {
 		t.Errorf("after the state of event %d follows %+v", all[1].ID.N, all[2])
 	}
-	l.record(leads, 2*meterMost)
-	if n := len(l.told()); n > 3*meterMost {
+	for range 3 * meterMost {
+		l.record(trace.Decided{Note: raft.Note{Kind: raft.NoteAppendRefused}}, 1)
+		l.record(applied, 2*meterAfter)
+	}
+	if n := len(l.told()); n > meterMost*(meterAfter+3) {
 		t.Errorf("many of them bring %d events", n)
+	}
+}
+
+// TestElectionEventsAreNeverLeftOut has more elections in one period than the meter allows for
+// other rare events, with a hub that is sent a sample and with one that does not read.
+func TestElectionEventsAreNeverLeftOut(t *testing.T) {
+	const elections = 5 * meterMost
+	for _, pace := range []string{wire.StreamLive, wire.StreamAll} {
+		l := newLoad(t, pace)
+		l.record(trace.Requested{Value: strings.Repeat("x", 1<<10)}, streamLimit>>10+1)
+		for term := raft.Term(1); term <= elections; term++ {
+			l.record(trace.Decided{Note: raft.Note{Kind: raft.NoteBecameCandidate, Term: term}}, 1)
+			l.record(trace.Applied{From: 1, To: 1}, 2*meterAfter)
+			l.record(trace.Sent{Message: raft.Message{ID: l.n + 1, From: 1, FromBoot: 1, To: 2,
+				Term: term, Body: &raft.RequestVote{ForTerm: term}}}, 1)
+			l.record(trace.Applied{From: 1, To: 1}, 2*meterAfter)
+		}
+		all, received, last := l.told(), 0, uint64(0)
+		for _, ev := range all {
+			kind := ev.Body.Kind()
+			if kind == trace.KindDecided || kind == trace.KindSent {
+				received++
+				if ev.ID.N != last+1 {
+					t.Fatalf("%s: event %d follows the state of event %d", pace, ev.ID.N, last)
+				}
+			}
+			if kind != trace.KindMissed {
+				last = ev.ID.N
+			}
+		}
+		if received != 2*elections || len(all) > int(l.n/4) {
+			t.Errorf("%s: the hub got %d of %d election events, and %d of all %d events", pace,
+				received, 2*elections, len(all), l.n)
+		}
 	}
 }
 

@@ -15,12 +15,17 @@ import (
 
 // The bounds of a stream, in bytes: a hub for which streamLimit waits misses events, until it has
 // taken all that waits; then it gets a key frame. maxBody is the longest body of an entry that the
-// stream carries, keyFrameBodies what a key frame carries of them in all.
+// stream carries, keyFrameBodies what a key frame carries of them in all. Election events may use
+// electionReserve more, so that a slow hub still receives them.
 const (
-	streamLimit    = 2 << 20
-	maxBody        = 64 << 10
-	keyFrameBodies = 1 << 20
+	streamLimit     = 2 << 20
+	electionReserve = 1 << 20
+	maxBody         = 64 << 10
+	keyFrameBodies  = 1 << 20
 )
+
+// whySlow is the reason for a gap that the hub has caused.
+const whySlow = "the hub was too slow"
 
 // Recorder takes the events of a node and hands them to the hubs that listen. While no hub listens
 // it only folds what a key frame will need. The node's goroutine calls its methods.
@@ -60,7 +65,8 @@ func (r *Recorder) Receiving(m *raft.Message) { r.received = m }
 // Record takes the next event. Messages and requests are no part of what a key frame of one node
 // holds.
 func (r *Recorder) Record(ev *trace.Event) {
-	r.makeWay(ev)
+	election := r.isElection(ev)
+	r.makeWay(ev, election)
 	r.Past.Observe(ev, ev.At, &r.state)
 	switch ev.Body.(type) {
 	case trace.Sent, trace.Delivered, trace.Dropped, trace.Requested, trace.Answered, trace.LinkSet:
@@ -77,7 +83,7 @@ func (r *Recorder) Record(ev *trace.Event) {
 	}
 	r.opening.put(&it)
 	for _, s := range r.subs {
-		s.put(&it)
+		s.put(&it, election)
 	}
 }
 
@@ -122,19 +128,15 @@ func (r *Recorder) last() (trace.EventID, raft.Time) {
 	return id, now
 }
 
-// resume tells a hub how much it missed, if anything, and all that is so now. The caller holds the
-// lock.
-func (r *Recorder) resume(s *Subscriber, why string) {
+// resume tells a hub how much it missed, if anything, and all that is so now, with that many bytes
+// of the newest entries. The caller holds the lock.
+func (r *Recorder) resume(s *Subscriber, why string, bodies int) {
 	var ev trace.Event
 	ev.ID, ev.At = r.last()
 	if s.missed > 0 {
 		ev.Body = trace.Missed{Count: s.missed, Why: why}
 		s.add(&wire.StreamItem{Event: ev})
 		s.missed = 0
-	}
-	bodies := keyFrameBodies
-	if why == trace.WhySampled {
-		bodies = sampledBodies
 	}
 	ev.Body = r.keyFrame(bodies)
 	s.add(&wire.StreamItem{Event: ev})
@@ -170,7 +172,7 @@ func (r *Recorder) CatchUp(s *Subscriber) {
 	defer s.mu.Unlock()
 	if s.missed > 0 && !s.over && !s.meter.spent {
 		s.news = true
-		r.resume(s, "the hub was too slow")
+		r.resume(s, whySlow, keyFrameBodies)
 	}
 }
 
@@ -179,7 +181,7 @@ func (r *Recorder) CatchUp(s *Subscriber) {
 func (r *Recorder) Subscribe(s *Subscriber) {
 	s.mu.Lock()
 	r.opening.tell(s)
-	r.resume(s, "")
+	r.resume(s, "", keyFrameBodies)
 	s.news = true
 	s.mu.Unlock()
 	r.subs = append(r.subs, s)

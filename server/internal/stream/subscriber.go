@@ -24,16 +24,21 @@ type Subscriber struct {
 // NewSubscriber makes one that Recorder.Subscribe can take.
 func NewSubscriber() *Subscriber { return &Subscriber{wake: make(chan struct{}, 1)} }
 
-// put encodes an item for a hub that is not too far behind.
-func (s *Subscriber) put(it *wire.StreamItem) {
+// hasSpace reports whether the pending frame may grow by an event. The caller holds the lock.
+func (s *Subscriber) hasSpace(election bool) bool {
+	return len(s.frame) <= streamLimit || election && len(s.frame) <= streamLimit+electionReserve
+}
+
+// put encodes an item for a hub that is not too far behind. Election events bypass the meter.
+func (s *Subscriber) put(it *wire.StreamItem, election bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.news = true
 	if s.calm && !s.urgent {
-		s.urgent = !everyday(&it.Event)
+		s.urgent = election || !everyday(&it.Event)
 	}
 	spent := s.meter.spent
-	if s.missed > 0 || len(s.frame) > streamLimit || s.meter.full(it.Event.At) {
+	if s.missed > 0 || !s.hasSpace(election) || !election && s.meter.full(it.Event.At) {
 		if s.meter.spent && !spent {
 			gap := it.Event
 			gap.ID.N--
