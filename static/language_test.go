@@ -186,6 +186,13 @@ func told(t *testing.T) []string {
 	}
 	for _, p := range check.Properties() {
 		texts[p.Text], texts[banner(p.Text, p.Section)] = true, true
+		for limit := check.Reported; limit <= check.NoConfigs; limit <<= 1 {
+			for _, with := range []check.Limits{0, check.Reported, check.Reported | check.Sampling} {
+				if _, why := (limit | with).Status(p.Name); why != "" {
+					texts[why] = true
+				}
+			}
+		}
 	}
 	for r := raft.Reason(0); r.Name() != "" || r == 0; r++ {
 		if strings.HasPrefix(r.Name(), "reason") {

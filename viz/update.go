@@ -68,7 +68,7 @@ var nothing trace.State
 // compose makes the picture.
 func (g *Game) compose() {
 	v := &g.view
-	v.Wall, v.Bodies = g.now, nil
+	v.Wall, v.Bodies, v.Sampled = g.now, nil, g.board.view.Source.Sampled
 	if p := g.player; p != nil {
 		c := p.Clock()
 		v.Bodies = p.Bodies()

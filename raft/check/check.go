@@ -37,8 +37,12 @@ type Checker struct {
 	asksFirst bool
 	// shortest is the shortest election time-out; 0 if the source does not say.
 	shortest raft.Time
-	sampled  raft.Time // until then servers tell only a part of what happens
-	looked   bool      // servers are only looked at: their states are old
+	looked   bool // servers are only looked at: their states are old
+
+	cover       Coverage
+	orderedFrom raft.Time  // until then a gap may have left events out of causal order
+	gapUntil    raft.Time  // facts.gap is not closed before then
+	elections   []election // the newest ones whose votes may have arrived out of order
 }
 
 // hashicorp is what headers call the engine of that library.
@@ -48,17 +52,15 @@ const hashicorp = "github.com/hashicorp/raft"
 // nothing is known of it.
 func New(h trace.Header) *Checker {
 	c := &Checker{told: map[culprit]bool{}, shortest: h.ElectionMin,
-		asksFirst: h.Engine == hashicorp, looked: h.Caps&trace.Looked != 0}
+		asksFirst: h.Engine == hashicorp, looked: h.Caps&trace.Looked != 0, cover: *NewCoverage(h)}
 	for i := range h.Members {
 		c.nodeOf(h.Members[i].ID)
 	}
-	// Another engine may use a configuration from when it is applied, as etcd does.
-	late := h.Engine != "" && h.Engine != "raftarium" && h.Engine != hashicorp
+	late := c.cover.limits&LateConfigs != 0
 	for p := range propertySpecs {
 		c.spare[p] = h.Epoch != 0 && propertySpecs[p].Needs == NeedsTimes ||
 			late && property(p) == configInForce
 	}
-	c.blind = c.spare
 	return c
 }
 
@@ -70,6 +72,7 @@ func (c *Checker) Clone() *Checker {
 		d.nodes[i].clone()
 	}
 	d.facts = c.facts.clone()
+	d.cover.servers, d.elections = slices.Clone(c.cover.servers), slices.Clone(c.elections)
 	d.told, d.found = maps.Clone(c.told), nil
 	return &d
 }
@@ -112,19 +115,17 @@ func (c *Checker) nodeOf(id raft.NodeID) *node {
 func (c *Checker) Observe(ev *trace.Event) []trace.Violation {
 	c.found, c.at, c.cause, c.now = nil, ev.ID, ev.Cause, ev.At
 	n := c.nodeOf(ev.ID.Node)
-	if ev.At < c.sampled {
-		if _, missed := ev.Body.(trace.Missed); !missed {
-			return nil
-		}
+	c.cover.Observe(ev)
+	if c.facts.gap && c.now >= c.gapUntil {
+		c.closeGap()
 	}
 	switch b := ev.Body.(type) {
 	case trace.Missed:
-		c.missed(n)
-		c.sample(&b)
+		c.gapReported(n, &b)
 		return nil
 	case trace.KeyFrame:
 		c.keyFrame(b.State)
-		return nil
+		return c.found
 	case trace.Returned:
 		c.acknowledged(b.Outcome, b.Index, b.Term, ev.ID.Node)
 		return c.found
@@ -147,27 +148,34 @@ func (c *Checker) Observe(ev *trace.Event) []trace.Violation {
 		return nil
 	}
 	if ev.How == trace.Inferred {
-		c.missed(n) // what led to it was not told either: a vote, a save
+		c.inferred(n, ev.ID)
 		return nil
 	}
 	if _, asked := ev.Body.(trace.Requested); (c.looked || ev.How == trace.Sampled) && !asked {
 		c.foundLeading(n, ev.Body)
 		return c.found
 	}
+	c.ownEvent(n, ev)
+	return c.found
+}
+
+// ownEvent checks an event that a server has reported itself, as far as its state is known.
+func (c *Checker) ownEvent(n *node, ev *trace.Event) {
 	if b, ok := ev.Body.(trace.Started); ok {
 		c.started(n, ev.ID.Boot, &b)
-		return c.found
+		return
 	}
-	if ev.ID.Boot != n.boot {
-		if ev.ID.Boot > n.boot {
-			n.armed, n.boot = false, ev.ID.Boot // its start was not told
-		}
-		return nil
+	if ev.ID.Boot > n.boot { // its start was not told
+		*n = node{id: n.id, boot: ev.ID.Boot, deaf: max(n.deaf, n.term), gone: n.gone}
+	}
+	if ev.ID.Boot < n.boot {
+		return
 	}
 	if n.armed {
 		c.look(n, ev)
+	} else if b, ok := ev.Body.(trace.Decided); ok {
+		c.electionOnly(n, &b.Note)
 	}
-	return c.found
 }
 
 // look takes an event of a server of which enough is known.
@@ -218,9 +226,11 @@ func (c *Checker) decided(n *node, note *raft.Note) {
 	case raft.NoteTermAdvanced:
 		c.leaves(n)
 		c.termTo(n, note.Term, true)
+		c.settleElections()
 	case raft.NoteBecameFollower, raft.NoteBecameLearner, raft.NoteBecamePreCand,
 		raft.NoteBecameCandidate, raft.NoteBecameLeader, raft.NoteVoteGranted:
 		c.decidedElection(n, note)
+		c.settleElections()
 	case raft.NoteVoteRefused:
 		c.disturbed(n, note)
 		n.needed = n.needed || n.role == raft.Learner && (note.Why == raft.WhyLogBehindTerm ||
@@ -257,6 +267,9 @@ func (c *Checker) decidedElection(n *node, note *raft.Note) {
 		c.termTo(n, note.Term, false)
 		if n.role == raft.Leader {
 			n.ledUntil = c.now
+		}
+		if note.Peer != 0 {
+			n.followed = note.Term
 		}
 		n.role = raft.Follower
 	case raft.NoteBecameLearner:
@@ -311,6 +324,7 @@ func (c *Checker) decidedMore(n *node, note *raft.Note) {
 		n.matchOf(note.Peer).forgot = true
 	case raft.NoteDoubtful, raft.NoteForgot:
 		n.doubtful, n.harm.older = true, false
+		n.forgot = note.Kind == raft.NoteForgot || note.Why == raft.WhyForgot
 	case raft.NoteTrusted:
 		c.doubtEnds(n, note)
 	case raft.NoteOther:
@@ -355,7 +369,7 @@ func (c *Checker) sent(n *node, m *raft.Message) {
 func (c *Checker) violate(p property, n *node, text string, others []raft.NodeID,
 	facts ...trace.EventID) {
 	who := culprit{p, n.id}
-	if c.told[who] || c.spare[p] {
+	if c.told[who] || c.spare[p] || loadSpecs[p] == suspended && c.unordered() {
 		return
 	}
 	c.told[who] = true

@@ -73,25 +73,8 @@ func TestNotObservable(t *testing.T) {
 	boot := led()
 	boot.last[2] = trace.EventID{Node: 2, Boot: 5, N: 10}
 	boot.tell(2, granted(1, 3), appended(9, 9, 9))
-	if said, c := boot.judge(); len(said) != 0 || status(t, c) != check.NotObservable {
+	if said, c := boot.judge(); len(said) != 0 || status(t, c) != check.Partial {
 		t.Errorf("of a start that was not told it said: %v", said)
-	}
-}
-
-// TestABusyServerIsNotAccused has a leader that leaves out what it appends, and a follower that still
-// tells what it acknowledges. That the state of all is told in between changes nothing.
-func TestABusyServerIsNotAccused(t *testing.T) {
-	for _, sampled := range []bool{false, true} {
-		s := led()
-		if sampled {
-			s.tell(1, trace.Missed{Why: trace.WhySampled}, trace.KeyFrame{State: &trace.State{
-				Nodes: []trace.NodeState{{ID: 1, Boot: 1, Known: true, Term: 1, Role: raft.Leader}}}})
-		}
-		s.tell(2, appended(2, 2, 1), saved(2, 1, 2, 1),
-			sent(2, 1, 1, &raft.AppendEntriesReply{Success: true, Match: 2}))
-		if said, _ := s.judge(); len(said) == 0 != sampled {
-			t.Errorf("the leader leaves events out: %v; then it said: %v", sampled, said)
-		}
 	}
 }
 
@@ -118,15 +101,8 @@ func TestKeyFrameArms(t *testing.T) {
 	if len(said) != 0 {
 		t.Errorf("behind a key frame it said: %v", said)
 	}
-	properties := check.Properties()
-	for i, r := range c.Report() { // a key frame does not say who has a vote
-		want := check.Holds
-		if properties[i].Needs == "the configurations" {
-			want = check.NotObservable
-		}
-		if r.Status != want {
-			t.Errorf("behind a key frame %s is %v, not %v", r.Name, r.Status, want)
-		}
+	if got := status(t, c); got != check.Partial { // the gap hid the elections up to term 3
+		t.Errorf("after a key frame the properties are %v", got)
 	}
 	s.tell(2, truncated(5, 9, 3))
 	if said, _ = s.judge(); len(said) != 1 || !strings.Contains(said[0], "had committed up to 8") {

@@ -36,9 +36,13 @@ func (c *Checker) foundLeading(n *node, found trace.Body) {
 			term = b.Message.Term
 		}
 	}
-	if term == 0 {
-		return
+	if term != 0 {
+		c.leads(n, term)
 	}
+}
+
+// leads checks that no other server has led a term, when the election may not have been seen.
+func (c *Checker) leads(n *node, term raft.Term) {
 	switch was := c.facts.leaderOf(term); {
 	case was == nil:
 		c.facts.lead(leaderFact{term: term, id: n.id, event: c.at})

@@ -15,6 +15,8 @@ type facts struct {
 	// events begin.
 	since      raft.Term
 	sinceIndex raft.Index
+	// resumed is a term up to since whose leader has been followed from the end of the last gap on.
+	resumed raft.Term
 
 	leaders []leaderFact // by term
 	entries entryTable
@@ -104,7 +106,8 @@ func (f *facts) leaderPlace(t raft.Term) (int, bool) {
 
 // forgotten reports whether nothing may be known of a term's leader although there was one.
 func (f *facts) forgotten(t raft.Term) bool {
-	return f.gap || t <= f.since || len(f.leaders) >= maxLeaders/2 && t < f.leaders[0].term
+	return f.gap || t <= f.since && t != f.resumed ||
+		len(f.leaders) >= maxLeaders/2 && t < f.leaders[0].term
 }
 
 func (f *facts) lead(l leaderFact) {

@@ -7,36 +7,69 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
+// This file keeps the checks sound when events are missing. A gap makes the state of a server
+// unknown until a key frame reports it again. A gap also removes the receipts that order the events
+// of different servers, so one server's state may be ahead of another's for a while. During that
+// time only the checks in loadSpecs report violations.
+
 // nobodyKnows stands for facts.untold while something may be made of which nobody tells.
 const nobodyKnows = ^raft.Index(0)
 
+// reorderFor is how long after a gap the events of different servers may be out of causal order.
+const reorderFor = sampledFor
+
+// unordered reports whether the current event may be out of causal order because of a gap.
+func (c *Checker) unordered() bool { return c.now < c.orderedFrom }
+
 // missed forgets what is no longer sure: of one server when it says so itself, else of all.
 func (c *Checker) missed(n *node) {
-	c.facts.gap, c.facts.newest = true, quorumFact{}
-	c.facts.untold = nobodyKnows
+	c.openGap()
+	c.facts.newest, c.facts.untold = quorumFact{}, nobodyKnows
 	if n != nil {
 		n.armed = false
 		return
 	}
 	for i := range c.nodes {
-		c.nodes[i].armed = false
+		c.nodes[i].armed, c.nodes[i].skipping = false, false
 	}
 }
 
-// sampledFor is how long nothing is judged after a busy server has left something out. It does so
-// several times a second, and others may be busy, too.
-const sampledFor = raft.Second
+func (c *Checker) openGap() { c.facts.gap, c.gapUntil = true, c.now+reorderFor }
 
-// sample takes note of servers that tell only a part of what happens.
-func (c *Checker) sample(m *trace.Missed) {
+// gapReported handles a Missed event of a server, or of a hub if n is nil.
+func (c *Checker) gapReported(n *node, m *trace.Missed) {
+	c.missed(n)
+	if n != nil {
+		n.skipping, n.resumes = m.Count == 0, true
+	}
 	if m.Why == trace.WhySampled {
-		c.missed(nil)
-		c.sampled = c.now + sampledFor
+		c.orderedFrom = c.now + reorderFor
 	}
 }
 
-// keyFrame takes over the state of the servers whose events were missed. If the state of a server
-// has no configuration, the initial one applies until an event reports another.
+// inferred handles a message that is known only from its receipt. What led to it, such as a vote or
+// a save, was not reported either, and a key frame that ends before it is out of date.
+func (c *Checker) inferred(n *node, id trace.EventID) {
+	c.missed(n)
+	if id.Boot == n.boot && c.cover.limits&Adapted == 0 { // adapters do not number their messages
+		n.reached = max(n.reached, id.N)
+	}
+}
+
+// lostLastEvents reports whether a real server starts with a term, vote or entry that it never
+// reported. A process that is killed loses the events that it had not sent yet.
+func (c *Checker) lostLastEvents(n *node, s *trace.Started) bool {
+	if c.cover.limits&RealServers == 0 || n.boot == 0 {
+		return false
+	}
+	log := nodeLog{base: s.Base, runs: s.Runs}
+	v, _ := n.recordedVote(s.Term)
+	return s.Term > n.term || s.Vote != 0 && s.Vote != v.candidate ||
+		!n.log.agrees(log.last().Index, log.last().Term)
+}
+
+// keyFrame takes over the state of the servers whose events were missed. A hub's key frame has all
+// servers, so its state of a server that is still skipping events is out of date and is not used.
 func (c *Checker) keyFrame(s *trace.State) {
 	if s == nil {
 		return
@@ -44,26 +77,43 @@ func (c *Checker) keyFrame(s *trace.State) {
 	for i := range s.Nodes {
 		f := &s.Nodes[i]
 		n := c.nodeOf(f.ID)
-		if n == nil || n.armed || !f.Known {
+		if n == nil || n.armed || n.skipping || !f.Known ||
+			f.Boot == n.boot && f.LastN < n.reached {
 			continue
 		}
-		c.facts.gap = true
-		*n = node{id: n.id, boot: f.Boot, armed: true, restarted: true, heardFrom: f.LastN,
-			votes: n.votes, role: f.Role, term: f.Term, commit: f.Commit, applied: f.Applied,
-			snapshot:  f.Snapshot.Index,
-			log:       nodeLog{base: f.Log.Base, runs: slices.Clone(f.Log.Runs)},
-			savedTerm: f.SavedTerm, savedVote: f.SavedVote, savedBy: c.at}
-		if v, _ := n.votedFor(f.Term); f.Vote != 0 && v.candidate == 0 {
-			n.putVote(vote{term: f.Term, candidate: f.Vote, event: c.at, left: true})
+		// If a hub has missed events, it may have made this key frame during a gap of a server that
+		// was announced before a recording began.
+		if n.resumes || s.Missed > 0 {
+			c.orderedFrom = c.now + reorderFor
 		}
-		n.deaf = f.Term
-		if f.Config != "" {
-			c.takeConfig(n, f.Config, f.ConfigIndex)
-		}
-		n.save(&trace.Saved{Term: f.SavedTerm, Vote: f.SavedVote, Last: f.SavedLast})
-		c.facts.choose(n, min(f.Commit, n.log.last().Index), c.at)
+		c.openGap()
+		c.resumeElections(n, f)
+		c.resume(n, f)
 	}
 	c.toldAgain()
+	c.settleElections()
+}
+
+// resume replaces what is known of a server by its state in a key frame. Where a key frame does not
+// have something that a check needs, the value is chosen so that the check passes.
+func (c *Checker) resume(n *node, f *trace.NodeState) {
+	*n = node{id: n.id, boot: f.Boot, armed: true, restarted: true, heardFrom: f.LastN,
+		votes: n.votes, campaigns: n.campaigns, gone: n.gone, deaf: n.deaf, followed: n.followed,
+		role: f.Role, term: f.Term, commit: f.Commit, applied: f.Applied,
+		snapshot: f.Snapshot.Index, log: nodeLog{base: f.Log.Base, runs: slices.Clone(f.Log.Runs)},
+		savedTerm: f.SavedTerm, savedVote: f.SavedVote, savedBy: c.at,
+		doubtful: f.Doubtful, needed: true, echoesLost: true}
+	n.durable = min(f.SavedLast.Index, n.log.last().Index)
+	n.durableUnsure = !n.log.agrees(f.SavedLast.Index, f.SavedLast.Term)
+	config := f.Config
+	if config == "" && len(f.Members) > 0 {
+		initial := raft.Configuration{Voters: f.Members}
+		config = initial.Pack()
+	}
+	if config != "" {
+		c.takeConfig(n, config, f.ConfigIndex)
+	}
+	c.facts.choose(n, min(f.Commit, n.log.last().Index), c.at)
 }
 
 // toldAgain notes, when enough is known of every server, up to where a leader may have made a
@@ -80,4 +130,25 @@ func (c *Checker) toldAgain() {
 		last = max(last, c.nodes[i].log.last().Index)
 	}
 	c.facts.untold = last
+}
+
+// closeGap turns the checks back on that need the history of the cluster, once every member is
+// known again. They then treat the current terms and logs as the ones that the run began with.
+func (c *Checker) closeGap() {
+	c.gapUntil = c.now + reorderFor/10 // the next attempt
+	unknown := func(id raft.NodeID) bool { m := c.peek(id); return m == nil || !m.armed }
+	for i := range c.nodes {
+		if n := &c.nodes[i]; !n.armed || slices.ContainsFunc(n.conf.Members(), unknown) {
+			return
+		}
+	}
+	f := &c.facts
+	f.gap, f.confsLost, f.resumed = false, true, 0
+	for i := range c.nodes {
+		n := &c.nodes[i]
+		f.since, f.sinceIndex = max(f.since, n.term), max(f.sinceIndex, n.log.last().Index)
+		if l := f.leaderOf(n.term); n.role == raft.Leader && l != nil && l.id == n.id {
+			l.first, l.last, f.resumed = 1, n.log.last().Index, max(f.resumed, n.term)
+		}
+	}
 }

@@ -13,11 +13,15 @@ type node struct {
 	id        raft.NodeID
 	boot      uint32
 	armed     bool // enough is known of it to judge
+	skipping  bool // it has announced a gap in its events, which has not ended yet
+	resumes   bool // its own stream had a gap, so the next key frame is its own report
 	restarted bool // this is not the first incarnation that was told of
 	doubtful  bool // it may have lost what it acknowledged, and says so
+	forgot    bool // this incarnation may have lost its term and vote
 	failed    bool // its disk has failed
 	heardFrom uint64
-	starting  bool // its first words, which say whether it doubts its log, are still to come
+	reached   uint64 // the last of its events that is known only from a receipt
+	starting  bool   // its first words, which say whether it doubts its log, are still to come
 	lost      lostLog
 	harm      harm
 
@@ -33,6 +37,8 @@ type node struct {
 	savedBy   trace.EventID
 	// durable says up to where log is saved: the length of what the log and the disk share.
 	durable raft.Index
+	// durableUnsure says that durable is only an upper bound, because a gap hid a truncation.
+	durableUnsure bool
 	// ghosts are the newest stretches that were cut off, while their writes may be under way.
 	ghosts []ghost
 
@@ -51,6 +57,8 @@ type node struct {
 	gone raft.Term
 	// deaf is the last term in which votes were perhaps not heard, as there was a gap then.
 	deaf raft.Term
+	// followed is the last term in which it followed a leader.
+	followed raft.Term
 
 	// The configuration that it uses, as it has told.
 	conf      raft.Configuration
@@ -74,6 +82,7 @@ type node struct {
 	rounds       []roundFact
 	provenFrom   uint64 // what was asked before this event is proven
 	echoes       [maxEchoes]echo
+	echoesLost   bool // its last echo was before a gap
 	asking       [maxQuestions]question
 	questions    []question
 }
@@ -120,7 +129,7 @@ func (n *node) save(s *trace.Saved) {
 		return
 	}
 	if t, ok := n.log.term(s.Last.Index); ok && t == s.Last.Term {
-		n.durable = s.Last.Index
+		n.durable, n.durableUnsure = s.Last.Index, false
 		return
 	}
 	low := s.Last.Index
@@ -185,6 +194,12 @@ func (n *node) voteSaved(term raft.Term, candidate raft.NodeID) bool {
 
 // votedFor gives the server's vote in a term; known is false when that is forgotten.
 func (n *node) votedFor(t raft.Term) (v vote, known bool) {
+	v, known = n.recordedVote(t)
+	return v, known && (n.armed || v.candidate != 0)
+}
+
+// recordedVote is votedFor as of the last event that the server reported.
+func (n *node) recordedVote(t raft.Term) (v vote, known bool) {
 	if t <= n.gone {
 		return vote{}, false
 	}
@@ -193,7 +208,7 @@ func (n *node) votedFor(t raft.Term) (v vote, known bool) {
 			return n.votes[k], true
 		}
 	}
-	return vote{}, n.armed && t > n.deaf && len(n.votes) < maxVotes
+	return vote{}, t > n.deaf && len(n.votes) < maxVotes
 }
 
 // forgetVotes drops the votes that nobody knows of and that were not saved: a restart takes them

@@ -7,12 +7,13 @@ type Status uint8
 
 // The statuses.
 const (
-	Holds         Status = 0 // nothing contradicts it so far
+	Holds         Status = 0 // it was checked, and nothing contradicts it so far
 	Broken        Status = 1 // an event contradicts it
 	NotObservable Status = 2 // too little is told to judge
+	Partial       Status = 3 // nothing contradicts it, but a part of the run was not checked
 )
 
-var statusNames = [...]string{"holds", "broken", "not observable"}
+var statusNames = [...]string{"holds", "broken", "not observable", "partly checked"}
 
 // String gives the status in a word or two.
 func (s Status) String() string {
@@ -38,6 +39,7 @@ type Result struct {
 	Text    string // the property in one sentence
 	Status  Status
 	First   *trace.Violation // the first violation, when it is broken
+	Why     string           // a sentence, when it is not observable or partly checked
 }
 
 // property numbers the properties, in the order of Report.
@@ -245,22 +247,39 @@ func Names() []string {
 	return names
 }
 
+// Limits returns what restricts the checks after the last event.
+func (c *Checker) Limits() Limits {
+	l, known := c.cover.limits, 0
+	for i := range c.nodes {
+		if n := &c.nodes[i]; n.armed || n.skipping && l&Sampling != 0 {
+			known++
+		}
+	}
+	switch {
+	case known == 0:
+		l |= NothingKnown | ServerUnknown
+	case known < len(c.nodes):
+		l |= ServerUnknown
+	}
+	return l
+}
+
 // Report gives the verdict on each property.
 func (c *Checker) Report() []Result {
-	seen, configs := len(c.nodes) > 0, true
+	limits, configs := c.Limits(), true
 	for i := range c.nodes {
-		seen = seen && c.nodes[i].armed
-		configs = configs && c.nodes[i].confKnown
+		configs = configs && (c.nodes[i].confKnown || !c.nodes[i].armed)
 	}
 	results := make([]Result, 0, properties)
 	for p := range propertySpecs {
 		s := &propertySpecs[p]
 		r := Result{Name: s.Name, Section: s.Section, Text: s.Text, First: c.first[p]}
+		r.Status, r.Why = limits.status(property(p))
 		switch {
 		case r.First != nil:
-			r.Status = Broken
-		case !seen || c.blind[p] || s.Needs == needsConfigs && !configs:
-			r.Status = NotObservable
+			r.Status, r.Why = Broken, ""
+		case r.Status != NotObservable && (c.blind[p] || s.Needs == needsConfigs && !configs):
+			r.Status, r.Why = NotObservable, whyNotReported
 		}
 		results = append(results, r)
 	}

@@ -81,7 +81,7 @@ func (c *Checker) readConfirmed(n *node, note *raft.Note) {
 		return
 	}
 	answered := func(m *node) bool {
-		return m == n || !m.armed || m.echoed(n.term, n.id, note.Round)
+		return m == n || !m.armed || m.echoesLost || m.echoed(n.term, n.id, note.Round)
 	}
 	if !c.agree(&n.conf, answered) {
 		have := c.holders(n.conf.Members(), answered)
@@ -134,6 +134,7 @@ func (n *node) echoed(term raft.Term, to raft.NodeID, round uint64) bool {
 
 // echo takes an answer to a round.
 func (n *node) echo(term raft.Term, to raft.NodeID, round uint64) {
+	n.echoesLost = false
 	switch e := &n.echoes[term%maxEchoes]; {
 	case term > e.term || term == e.term && to != e.to:
 		*e = echo{term, to, round}

@@ -19,8 +19,14 @@ func (c *Checker) started(n *node, boot uint32, s *trace.Started) {
 		doubtful: n.doubtful, harm: n.harm, drift: n.drift,
 		gone: n.gone}
 	c.exchanged(n, &fresh)
-	if n.armed {
+	if c.lostLastEvents(n, s) {
+		c.openGap()
+		fresh.deaf, c.facts.untold = max(n.deaf, s.Term), nobodyKnows
+	}
+	if n.armed || c.cover.limits&SomePolled == 0 { // what was saved before a gap is a lower bound
 		c.termAndVoteKept(n, s)
+	}
+	if n.armed {
 		if fresh.lost = c.logKept(n, s); fresh.lost.text != "" && fresh.harm.owedTo < n.durable {
 			fresh.harm.owed, fresh.harm.owedTo = n.log, n.durable
 		}
@@ -54,7 +60,7 @@ type lostLog struct {
 func (c *Checker) logKept(n *node, s *trace.Started) lostLog {
 	now := nodeLog{base: s.Base, runs: s.Runs}
 	i := n.durable
-	if i <= now.base.Index || i < n.log.base.Index {
+	if i <= now.base.Index || i < n.log.base.Index || n.durableUnsure {
 		return lostLog{}
 	}
 	was, ok := n.log.term(i)

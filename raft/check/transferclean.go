@@ -64,7 +64,8 @@ func (c *Checker) leaseTaken(n *node) {
 // standsByWord looks whether a candidate that says so was told to stand by the leader of the term
 // before.
 func (c *Checker) standsByWord(n *node, r *raft.RequestVote) {
-	if r.Transfer && n.wordFrom+1 != r.ForTerm && !c.facts.gap {
+	unseen := c.facts.gap || c.facts.since > 0 && r.ForTerm <= c.facts.since+1
+	if r.Transfer && n.wordFrom+1 != r.ForTerm && !unseen {
 		c.violate(transferClean, n, say.Textf("%v started an election for term %d as a "+
 			"hand-over, but no leader of term %d asked it to.", n.id, r.ForTerm, r.ForTerm-1), nil)
 	}

@@ -59,6 +59,7 @@ func (p *pass) headerFields(h *Header) {
 	p.span("electionMax", &h.ElectionMax)
 	p.span("heartbeat", &h.Heartbeat)
 	list(p, "members", &h.Members, mostNodes, (*pass).member)
+	num(p, "checkLimits", &h.CheckLimits)
 	if p.mode == writing {
 		// A tail would not be found behind fields that were left out.
 		if len(h.Tail) > 0 {

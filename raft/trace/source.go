@@ -91,6 +91,7 @@ type Header struct {
 	Store        string // file or memory
 	Machine      string // kv or ledger
 	Why          string // why the viewer may only watch, if so
+	CheckLimits  uint32 // of a hub: the check.Limits of its checker when the viewer connected
 	Tail         []byte // what a newer minor version has put behind all this, as it was
 }
 

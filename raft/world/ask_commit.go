@@ -89,8 +89,12 @@ func Asking(s *trace.State, most int) (all []string) {
 		}
 		w.text = w.text[:0]
 		w.notTaken(r, "")
-		all = append(all, say.Textf("Client %d asks %v: %s", r.Client, r.Node,
-			command(r.Op, r.Key, r.Value))+". "+strings.Join(w.text, " "))
+		what := command(r.Op, r.Key, r.Value)
+		asks := say.Textf("Client %d asks %v: %s", r.Client, r.Node, what)
+		if r.Client == 0 { // the clients of real servers have no numbers
+			asks = say.Textf("A client asks %v: %s", r.Node, what)
+		}
+		all = append(all, asks+". "+strings.Join(w.text, " "))
 	}
 	return all
 }

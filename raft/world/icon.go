@@ -83,7 +83,8 @@ func noteIcon(n *raft.Note, me *trace.NodeState) string {
 		return "config"
 	case raft.NoteTransferBegun, raft.NoteTransferSent, raft.NoteTransferEnded:
 		return "transfer"
-	case raft.NoteDoubtful, raft.NoteTrusted, raft.NoteForgot, raft.NoteMemberForgot:
+	case raft.NoteDoubtful, raft.NoteTrusted, raft.NoteForgot, raft.NoteMemberForgot,
+		raft.NoteCautious:
 		return "doubt"
 	case raft.NoteBecamePreCand:
 		return "preVote"

@@ -249,6 +249,9 @@ func besideText(ev *trace.Event) string {
 	case trace.KeyFrame:
 		return "From here on the whole state is known again"
 	case trace.Missed:
+		if b.Count == 0 {
+			return say.Textf("From here on, events of %v are left out", ev.ID.Node)
+		}
 		text := count(b.Count, "event", "events")
 		if server(ev.ID.Node) {
 			text += " of " + ev.ID.Node.String()

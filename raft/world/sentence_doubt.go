@@ -8,6 +8,11 @@ import (
 // doubtText tells what a server may have lost, and when that is over.
 func doubtText(n *raft.Note) string {
 	switch {
+	case n.Kind == raft.NoteCautious && n.Peer != 0:
+		return say.Textf("hears from %v, which its data does not list as a member: it starts no "+
+			"election until it has heard from a leader", n.Peer)
+	case n.Kind == raft.NoteCautious:
+		return "waits before it starts an election: its data may not list all members"
 	case n.Kind == raft.NoteTrusted:
 		return trustedText(n)
 	case n.Kind == raft.NoteForgot && n.Index == 0:

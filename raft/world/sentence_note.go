@@ -37,7 +37,8 @@ func decidedText(ev *trace.Event, n *raft.Note, s *trace.State) string {
 	case raft.NoteTransferBegun, raft.NoteTransferSent, raft.NoteTransferEnded,
 		raft.NoteTransferRefused:
 		return transferText(n)
-	case raft.NoteDoubtful, raft.NoteTrusted, raft.NoteForgot, raft.NoteMemberForgot:
+	case raft.NoteDoubtful, raft.NoteTrusted, raft.NoteForgot, raft.NoteMemberForgot,
+		raft.NoteCautious:
 		return doubtText(n)
 	}
 	return logText(n, me)

@@ -12,6 +12,6 @@ import (
 // no leader has made. Viewers have missed nothing, so they are told nothing.
 func (in *ingest) noticeStart(at, came raft.Time, items []wire.StreamItem) {
 	if in.boot == 0 && len(items) > 0 && items[0].Event.At < at-came {
-		in.hub.checker.Observe(&trace.Event{Body: trace.Missed{Count: 1}})
+		in.hub.checker.Observe(&trace.Event{At: in.hub.given, Body: trace.Missed{Count: 1}})
 	}
 }

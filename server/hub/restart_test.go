@@ -21,6 +21,7 @@ func members(s *fakeStream, boot uint32, n uint64) wire.StreamItem {
 	k := s.keyFrame(boot, n)
 	st := &k.Event.Body.(trace.KeyFrame).State.Nodes[0]
 	st.Members, st.Term, st.SavedTerm, st.SavedVote = []raft.NodeID{1, 2}, 4, 3, 1
+	st.Vote = 2 // not saved yet
 	return k
 }
 

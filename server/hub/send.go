@@ -17,7 +17,7 @@ func (h *Hub) join(v *viewer) {
 		return
 	}
 	head := h.header
-	head.Why = v.why
+	head.Why, head.CheckLimits = v.why, uint32(h.checker.Limits())
 	if v.why == "" && h.cfg.Act != nil {
 		head.Caps |= cmp.Or(h.cfg.Caps, trace.CanKill|trace.CanPause|trace.CanCut|
 			trace.CanPropose|trace.CanCampaign)

@@ -73,7 +73,12 @@ func (h *Hub) take(ev *trace.Event) {
 	if b, ok := ev.Body.(trace.Crashed); ok && h.ingests[b.Node] != nil {
 		h.ingests[b.Node].buried()
 	}
-	for _, v := range h.checker.Observe(ev) {
+	h.report(h.checker.Observe(ev))
+}
+
+// report logs violations and sends them to the viewers.
+func (h *Hub) report(found []trace.Violation) {
+	for _, v := range found {
 		h.cfg.Log.Error("a property of Raft does not hold", "check", v.Check, "what", v.Text)
 		h.tell(trace.Checker, v)
 	}
@@ -148,8 +153,8 @@ func (h *Hub) keyFrame(now raft.Time, bodies []raft.Entry) {
 		})
 	}
 	ev := h.keyEvent(bodies)
-	h.checker.Observe(&ev)
 	h.put(&ev)
+	h.report(h.checker.Observe(&ev))
 }
 
 // keyEvent makes a key frame of the whole state. What would make it too long is left out: a viewer

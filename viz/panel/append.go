@@ -87,6 +87,9 @@ func (s *Source) write(w *writer) {
 	if s.Looked {
 		w.boolAt("looked", true)
 	}
+	if s.Sampled {
+		w.boolAt("sampled", true)
+	}
 	if s.Tapped {
 		w.boolAt("tapped", true)
 	}
@@ -128,6 +131,9 @@ func (c *Checks) write(w *writer) {
 	w.object("checks")
 	numberAt(w, "holds", c.Holds)
 	numberAt(w, "gravest", c.Gravest)
+	if c.Note != "" {
+		w.textAt("note", c.Note)
+	}
 	w.list("broken")
 	for i := range c.List {
 		if k := &c.List[i]; k.Status == Broken {
@@ -148,6 +154,9 @@ func (c *Checks) write(w *writer) {
 		w.textAt("section", k.Section)
 		w.textAt("text", k.Text)
 		w.textAt("status", k.Status.String())
+		if k.Why != "" {
+			w.textAt("why", k.Why)
+		}
 		w.close('}')
 	}
 	w.close(']')

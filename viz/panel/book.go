@@ -26,6 +26,7 @@ type Book struct {
 	cuts       []erased
 	acks       []ack
 	deposed    depositions
+	coverage   coverage
 }
 
 type violation struct {
@@ -40,6 +41,7 @@ func NewBook(h trace.Header) *Book { return &Book{header: h} }
 // neither.
 func (b *Book) Write(k uint64, ev *trace.Event, before *trace.State) {
 	b.deposed.observe(k, ev, before)
+	b.coverage.observe(&b.header, k, ev)
 	switch body := ev.Body.(type) {
 	case trace.LinkSet:
 		b.link(k, ev, body, before)

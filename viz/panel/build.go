@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/check"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
 )
@@ -67,6 +68,8 @@ func Build(v *View, in *Input) {
 	if s == nil {
 		s = &trace.State{}
 	}
+	limits := in.limits(s)
+	v.Source.Sampled = limits&check.Sampling != 0
 	v.Time.Events, v.Time.Hash = s.Events, s.Hash
 	v.Time.Hashed = h.Caps&trace.Hashed != 0
 	v.Links = append(v.Links, s.Links...)
@@ -77,10 +80,10 @@ func Build(v *View, in *Input) {
 	v.Camps = camps(v.Camps[:0], s)
 	v.Bears = world.Bears(s)
 	v.Sides = append(v.Sides, in.Sides...)
-	v.Summary = summary(in, s)
+	v.Summary = summary(in, s, v.Source.Sampled)
 	v.Clients = world.Asking(s, clientsShown)
 	v.Log.build(in, s)
-	v.Checks.build(&in.Header, s)
+	v.Checks.build(limits, s)
 	v.Events.build(in)
 	v.Lanes.build(in)
 	v.Service, v.Log.Lost = Service{}, Lost{}
@@ -96,7 +99,7 @@ func Build(v *View, in *Input) {
 }
 
 // summary says how the cluster is in one sentence.
-func summary(in *Input, s *trace.State) string {
+func summary(in *Input, s *trace.State, sampled bool) string {
 	if in.Error != "" {
 		return in.Error
 	}
@@ -126,6 +129,9 @@ func summary(in *Input, s *trace.State) string {
 	}
 	if k := len(in.Config.Learners); k > 0 {
 		b = append(appendCount(b, k, "learner"), ", "...)
+	}
+	if sampled {
+		return string(append(b, "only a sample of the events is shown"...))
 	}
 	b = appendCount(b, flying(s), "message")
 	return string(append(b, " in flight"...))

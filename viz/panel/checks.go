@@ -11,23 +11,19 @@ import (
 
 func index(i raft.Index) string { return strconv.FormatUint(uint64(i), 10) }
 
+var statuses = [...]Status{check.Holds: Holds, check.Broken: Broken,
+	check.NotObservable: NotObservable, check.Partial: Partial}
+
 // build says how each property stands at the play-head.
-func (c *Checks) build(h *trace.Header, s *trace.State) {
-	c.List, c.Holds = c.List[:0], 0
-	fog := len(s.Nodes) == 0 || h.Caps&trace.Looked != 0
-	for i := range s.Nodes {
-		fog = fog || (!s.Nodes[i].Known && s.Nodes[i].Boot > 0)
+func (c *Checks) build(limits check.Limits, s *trace.State) {
+	c.List, c.Holds, c.Note = c.List[:0], 0, ""
+	if limits&check.MidRun != 0 {
+		c.Note = "Checking began in the middle of the run. What happened earlier was not checked."
 	}
 	for _, p := range check.Properties() {
-		k := Check{Name: p.Name, Section: p.Section, Title: p.Title, Text: p.Text}
-		if fog && p.Name != "electionSafety" { // leaders are told apart by their own words
-			k.Status = NotObservable
-		}
-		if h.Engine == "etcd" && p.Name == "configInForce" {
-			k.Status, k.Text = NotObservable,
-				"Not checked: etcd uses a configuration only once it is applied."
-		}
-		c.List = append(c.List, k)
+		status, why := limits.Status(p.Name)
+		c.List = append(c.List, Check{Name: p.Name, Section: p.Section, Title: p.Title,
+			Text: p.Text, Status: statuses[status], Why: why})
 	}
 	c.Gravest = world.Gravest(s.Broken)
 	for i := range s.Broken {
@@ -45,7 +41,7 @@ func (c *Checks) broke(v *trace.Violation) {
 	for i := range c.List {
 		if k := &c.List[i]; k.Name == v.Check {
 			if k.Status != Broken {
-				k.Status, k.Broken = Broken, v.Text
+				k.Status, k.Broken, k.Why = Broken, v.Text, ""
 			}
 			return
 		}

@@ -48,6 +48,7 @@ type Source struct {
 	Caps      trace.Caps
 	Looked    bool   // servers are looked at again and again: what was between is not known
 	Tapped    bool   // but all their messages are
+	Sampled   bool   // busy servers report only a sample of their events at the play-head
 	Why       string // why one may only watch, if so
 	Connected bool
 	Retrying  bool   // it is lost and is being looked for
@@ -75,7 +76,8 @@ type Clock struct {
 // Checks says what is judged and how it stands.
 type Checks struct {
 	Holds   int
-	Gravest int // which of the violations says most
+	Gravest int    // which of the violations says most
+	Note    string // what the checks do not cover, if that concerns all of them
 	List    []Check
 }
 
@@ -87,6 +89,7 @@ type Check struct {
 	Text    string
 	Status  Status
 	Broken  string // what happened, if it is broken
+	Why     string // why it is not checked, or only in part
 }
 
 // Status is how a property stands.
@@ -97,12 +100,13 @@ const (
 	Holds Status = iota
 	Broken
 	NotObservable // what it speaks about cannot be seen in this source
+	Partial       // nothing contradicts it, but a part of the run was not checked
 )
 
-var statusNames = [...]string{"holds", "broken", "notObservable"}
+var statusNames = [...]string{"holds", "broken", "notObservable", "partial"}
 
 // String gives the standing as the page's contract writes it.
-func (s Status) String() string { return statusNames[s%3] }
+func (s Status) String() string { return statusNames[int(s)%len(statusNames)] }
 
 // Node is one server, with the place of its picture in CSS pixels.
 type Node struct {

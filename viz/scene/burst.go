@@ -148,7 +148,7 @@ func (b *pen) cause(f *trace.Flight, c *course, x, y float32, count int, alpha f
 	if count > 9 {
 		count -= count % 10 // a number that runs is no calmer than sparks
 	}
-	if count > 1 {
+	if count > 1 && !b.v.Sampled {
 		text = b.p.words.number(lostOf, uint64(count))
 	}
 	if f.Why != trace.DropLoss {

@@ -165,6 +165,7 @@ type Picture struct {
 	deaths  []deaths
 	words   words
 	reqs    []int16 // requests drawn per place
+	waiting []int16 // unanswered requests per place that are not drawn
 	// remarks are the words said beside messages in this frame.
 	remarks []remark
 	badges  bool    // the badges of the sides are drawn

@@ -13,6 +13,7 @@ func (b *pen) drawRequests() {
 		return
 	}
 	b.p.reqs = resize(b.p.reqs, len(b.p.Places))
+	b.p.waiting = resize(b.p.waiting, len(b.p.Places))
 	for i := len(b.s.Requests) - 1; i >= 0; i-- { // the newest are seen
 		q := &b.s.Requests[i]
 		at := b.p.lay.find(q.Node)
@@ -27,9 +28,11 @@ func (b *pen) drawRequests() {
 			b.drawPinned(q, &b.p.Places[at], slot, alpha)
 		case slot < b.p.queue(&b.p.Places[at]):
 			b.drawRequest(q, &b.p.Places[at], slot, alpha)
+		case !b.returned(q):
+			b.p.waiting[at]++
 		}
 	}
-	if !b.hides(HideCaptions) {
+	if !b.hides(HideCaptions) && !b.v.Sampled {
 		b.tellMore()
 	}
 }
@@ -85,19 +88,19 @@ func (b *pen) drawPinned(q *trace.Request, pl *Place, slot int16, alpha float32)
 	}
 }
 
-// tellMore says at each node how many requests there is no room for.
+// tellMore says at each node how many waiting requests are not drawn.
 func (b *pen) tellMore() {
-	for i, n := range b.p.reqs {
+	for i, n := range b.p.waiting {
 		pl := &b.p.Places[i]
-		if most := b.p.queue(pl); n > most && !b.p.pinned(pl) {
+		if most := b.p.queue(pl); n > 0 && !b.p.pinned(pl) {
 			x, y := b.p.counter(pl)
 			if b.p.tells(pl) {
 				y += (float32(most-1)*clientPitch + clientFoot - 6) * b.k
-				more := b.p.words.number(moreAsk, uint64(n-most))
+				more := b.p.words.number(moreAsk, uint64(n))
 				b.label(x, y, theme.TextSmall, Centred, b.t.Ink2, more)
 				continue
 			}
-			more := b.p.words.number(moreOf, uint64(n-most))
+			more := b.p.words.number(moreOf, uint64(n))
 			x += pl.Side * (theme.Diamond + 7) * b.k
 			if r := b.remarkAt(x, y, theme.TextSmall, sideways(pl), more); b.isFree(&r) {
 				b.label(x, y, theme.TextSmall, sideways(pl), b.t.Ink2, more)

@@ -1,9 +1,12 @@
 package scene_test
 
 import (
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/viz/scene"
 	"github.com/raftarium/raftarium/viz/scene/example"
 )
@@ -53,6 +56,32 @@ func TestRequestsComeAndGo(t *testing.T) {
 	}
 	if _, knows := look(39 * ms); knows != "ok" {
 		t.Errorf("with the answer the client says %q", knows)
+	}
+}
+
+// The number beside a client counts only requests that still wait, and only if all are known.
+func TestOnlyWaitingRequestsAreCounted(t *testing.T) {
+	s := example.Asked()
+	waiting := s.Requests[2]
+	waiting.Outcome = 0
+	answered := waiting
+	answered.Outcome, answered.EndAt, answered.Back = raft.OutcomeOK, waiting.At, 0
+	s.Requests = slices.Concat(slices.Repeat([]trace.Request{answered}, 500),
+		slices.Repeat([]trace.Request{waiting}, 7), []trace.Request{answered, answered})
+	for sampled, want := range map[bool][]string{false: {"7 more"}, true: nil} {
+		v := view(830, 670, 1)
+		v.Hidden, v.Now, v.Sampled = scene.HideLogs, waiting.At+raft.Millisecond, sampled
+		var p scene.Picture
+		scene.Build(&p, s, v)
+		var got []string
+		for i := range p.Shapes {
+			if text := p.Shapes[i].Text; strings.HasSuffix(text, " more") {
+				got = append(got, text)
+			}
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("sampled %v: the stage says %q, want %q", sampled, got, want)
+		}
 	}
 }
 

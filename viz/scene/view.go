@@ -52,6 +52,10 @@ type View struct {
 	// no values.
 	Bodies *trace.Bodies
 
+	// Sampled says that the state has only a sample of the messages and requests, so that they
+	// cannot be counted.
+	Sampled bool
+
 	Now     raft.Time // the play-head
 	Playing bool      // the play-head moves
 	// Speed is how fast the play-head moves, or will when it plays: 1 is real time. What fades

@@ -19,11 +19,14 @@ func checkCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "check FILE",
 		Short: "Check whether a recording violates a safety property of Raft",
-		Long: paragraphs("Check whether a recording, in the binary form or as ndjson, violates " +
-			"a safety property of Raft. The exit status is 0 when all properties hold, 3 when " +
-			"one is violated, and 4 when that cannot be decided: a part of the run is missing, " +
-			"or more data follows after the end of the recording. With --linear it also checks " +
-			"whether the answers that clients got are linearizable."),
+		Long: paragraphs("Check whether a recording, in the binary form or as ndjson, violates "+
+			"a safety property of Raft. The exit status is 0 when all properties hold, 3 when "+
+			"one is violated, and 4 when that cannot be decided: a part of the run is missing, "+
+			"or more data follows after the end of the recording. With --linear it also checks "+
+			"whether the answers that clients got are linearizable.",
+			"A property that could not be checked is listed as 'not observable', and one that was "+
+				"checked only in part as 'partly checked', each with the reason. The limits that "+
+				"all recordings of real servers have do not change the exit status."),
 		Example: `  raftarium check run.raftrace
   raftarium check run.ndjson || echo "status $?"`,
 		Args: oneArg("a recording"),
@@ -55,17 +58,18 @@ func checkFile(out io.Writer, path string, linearly bool) error {
 			return fmt.Errorf("reading %s after %d events: %w", path, f.events, err)
 		}
 		f.take(&ev, c.Observe(&ev))
-		if linearly {
+		if linearly && !f.gaps { // a write that is missing would make a correct read look wrong
 			h.Observe(&ev)
 		}
 	}
-	needs := check.Properties()
-	for i, r := range c.Report() {
-		fmt.Fprintf(out, "%-18s %-14s section %-12s %s\n", r.Name, r.Status, r.Section, r.Text)
-		f.fog = f.fog || r.Status == check.NotObservable && needs[i].Needs != check.NeedsTimes
-	}
+	f.properties(out, c)
+	midRun := c.Limits()&check.MidRun != 0
 	if linearly {
-		f.clients(out, h, !src.header.Fresh())
+		f.clients(out, h, midRun || !src.header.Fresh())
+	}
+	if midRun {
+		fmt.Fprintln(out, "The recording begins in the middle of the run. What happened earlier "+
+			"was not checked.")
 	}
 	fmt.Fprintf(out, "%d events in %s\n", f.events, path)
 	return f.verdict(out)
@@ -76,6 +80,7 @@ type findings struct {
 	path   string
 	events uint64
 	missed uint64
+	gaps   bool // events are missing, whether or not their number is known
 	broken []trace.Violation
 	whole  bool
 	lost   error // why a binary recording ends that is not whole
@@ -91,7 +96,7 @@ func (f *findings) take(ev *trace.Event, found []trace.Violation) {
 	f.events++
 	switch b := ev.Body.(type) {
 	case trace.Missed:
-		f.missed += b.Count
+		f.missed, f.gaps = f.missed+b.Count, true
 	case trace.Violation:
 		found = append(found, b)
 	}
@@ -101,6 +106,26 @@ func (f *findings) take(ev *trace.Event, found []trace.Violation) {
 		}) {
 			f.broken = append(f.broken, v)
 		}
+	}
+}
+
+// properties prints the status of each property, and the reason if it was not fully checked.
+func (f *findings) properties(out io.Writer, c *check.Checker) {
+	limits := c.Limits()
+	f.fog = limits&(check.ServerUnknown|check.Polled) != 0
+	// No recording of this kind of server could do better than these limits allow.
+	usual := limits & (check.Reported | check.RealServers | check.Adapted)
+	for _, r := range c.Report() {
+		k := slices.IndexFunc(f.broken, func(v trace.Violation) bool { return v.Check == r.Name })
+		if k >= 0 { // the violation may have been recorded, and its events left out
+			r.Status, r.Why = check.Broken, ""
+		}
+		fmt.Fprintf(out, "%-18s %-14s section %-12s %s\n", r.Name, r.Status, r.Section, r.Text)
+		if r.Why != "" {
+			fmt.Fprintf(out, "%-18s %s\n", "", r.Why)
+		}
+		best, _ := usual.Status(r.Name)
+		f.fog = f.fog || r.Status == check.NotObservable && best != check.NotObservable
 	}
 }
 
@@ -115,11 +140,19 @@ func (f *findings) clients(out io.Writer, h *told.History, anything bool) {
 		f.broken = append(f.broken, trace.Violation{Check: "linearizable", Text: r.Text})
 	case r.Verdict == linear.Unknown || h.Dropped() || r.Operations == 0:
 		status, f.vague = check.NotObservable, true
+	case f.gaps:
+		status, f.vague = check.Partial, true
 	}
 	fmt.Fprintf(out, "%-18s %-14s section %-12s One order of all %s explains every answer.\n",
 		"linearizable", status, "8", count(r.Operations, "client operation"))
-	if r.Verdict == linear.Unknown {
+	switch {
+	case r.Verdict == linear.Unknown:
 		fmt.Fprintf(out, "  %s\n", r.Text)
+	case r.Operations == 0:
+		fmt.Fprintf(out, "%-18s Not checked: the recording has no answers that clients received.\n",
+			"")
+	case status == check.Partial:
+		fmt.Fprintf(out, "%-18s Checked only up to the first missing event.\n", "")
 	}
 }
 
@@ -144,7 +177,8 @@ func (f *findings) verdict(out io.Writer) error {
 		return undecided("%s ends at byte %d, but %d more bytes follow, which were not checked; "+
 			"the recording itself violates nothing", f.path, f.end, f.behind)
 	case f.missed > 0:
-		return undecided("%s lacks %d events of the run; the others violate nothing", f.path,
+		return undecided("%s lacks %d events of the run; the others violate nothing that "+
+			"could be checked", f.path,
 			f.missed)
 	case f.fog:
 		return undecided("%s does not have enough data about every server to decide", f.path)

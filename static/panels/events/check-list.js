@@ -4,24 +4,27 @@ import { element, fill, html, pool, setAttr, setText } from "../../text/html.js"
 import { define, Panel } from "../panel.js";
 import { section, time } from "../../text/format.js";
 
-const SIGNS = { holds: "✓", broken: "✗", notObservable: "–" };
-const SAID = { holds: "holds", broken: "broken", notObservable: "not observable here" };
+const SIGNS = { holds: "✓", broken: "✗", notObservable: "–", partial: "◐" };
+const SAID = { holds: "holds", broken: "broken", notObservable: "not checked", partial: "partly checked" };
 
 /** verdict says how the clients' history stands, in parts: {status, sign, word, said, text,
  * evidence}. */
 export function verdict({ source }, { judged }) {
-	if (source.looked) return { status: "notObservable", sign: SIGNS.notObservable, word: "", evidence: [],
-		text: "What clients are told cannot be seen here.", said: SAID.notObservable };
+	// Real servers report requests, but not which client sent them or what that client received.
+	if (source.looked || source.epoch) {
+		return { status: "notObservable", sign: SIGNS.notObservable, word: "", evidence: [], said: SAID.notObservable,
+			text: "Not checked: what the clients of real servers receive cannot be seen here." };
+	}
 	const now = judged?.uri === source.uri ? judged : { evidence: [],
 		text: "Is there one order of all requests that explains what every client was told?" };
 	const { operations, at, evidence } = now;
-	const found = operations === 0 ? "" : now.verdict;
+	const found = operations === 0 ? "" : now.verdict ?? "";
 	const text = operations === 0 ? "No client has received an answer yet."
 		: found === "open" ? `Some requests before ${time(at)} could not be checked. ${now.text}`
 		: found !== "holds" ? now.text
 		: operations === 1 ? "One request was answered, and the answer can be explained."
 		: `Up to ${time(at)}, one order of the ${operations} requests explains every answer that the clients received.`;
-	const status = found === "holds" || found === "broken" ? found : "notObservable";
+	const status = found === "open" ? "partial" : found || "notObservable";
 	const word = SAID[found] ?? "";
 	return { status, sign: SIGNS[status], word, text, evidence,
 		said: word || (found ? "partly checked" : "not checked yet") };
@@ -31,7 +34,7 @@ class CheckList extends Panel {
 	#followed = false;
 
 	build() {
-		fill(this, html`<p class="none">No checks yet.</p>
+		fill(this, html`<p class="none">No checks yet.</p><p class="note" hidden></p>
 			<div class="clients"><i aria-hidden="true"></i><div>
 				<b>The clients’ history is linearizable</b> <small>§8</small><p></p><ol></ol></div>
 				<em class="said" aria-live="polite"></em></div><ul></ul>`);
@@ -44,10 +47,12 @@ class CheckList extends Panel {
 
 	render(view, page) {
 		this.#clients(view, page);
-		const { list, broken } = view.checks;
+		const { list, broken, note } = view.checks;
+		this.find(".note").hidden = !note;
+		setText(this.find(".note"), note);
 		this.find(".none").hidden = list.length > 0;
 		const items = pool(this.find("ul"), list.length, () => element(html`
-			<li><i aria-hidden="true"></i><div><b></b> <small></small><p></p>
+			<li><i aria-hidden="true"></i><div><b></b> <small></small><p></p><p class="why"></p>
 				<button type="button" class="because">Explain</button></div><em></em></li>`));
 		list.forEach((check, i) => {
 			const item = items[i];
@@ -57,6 +62,7 @@ class CheckList extends Panel {
 			setText(item.querySelector("b"), check.title);
 			setText(item.querySelector("small"), section(check.section));
 			setText(item.querySelector("p"), what ? what.text : check.text);
+			setText(item.querySelector(".why"), check.why ?? "");
 			item.querySelector(".because").hidden = !what;
 			item.querySelector(".because").value = what?.text ?? "";
 			setText(item.querySelector("em"), SAID[check.status] ?? check.status);

@@ -327,19 +327,21 @@ class PageHeader extends Panel {
 	#verdict(view, page) {
 		const button = this.find(".verdict");
 		const { writes } = view.service;
-		const { holds, broken } = view.checks;
+		const { holds, broken, list } = view.checks;
 		setAttr(button, "data-broken", broken.length > 0);
-		const judged = holds > 0 && view.nodes.length > 0;
-		const holding = judged ? ["✓ " + holds, holds === 1 ? "check holds" : "checks hold"] : ["", ""];
+		const judged = view.nodes.length > 0;
+		// The tick is only for a run in which every check was made.
+		const complete = judged && holds === list.length;
+		setAttr(button, "data-incomplete", judged && !complete);
+		const holding = complete ? ["✓ " + holds, holds === 1 ? "check holds" : "checks hold"] : ["", ""];
 		const [count, words] = broken.length > 0 ? ["✗ " + broken.length, "broken"] : holding;
 		const began = view.nodes.some(n => n.commitIndex > 0);
 		setAttr(button, "data-down", judged && !writes && began);
 		setAttr(button, "data-new", judged && !writes && !began);
 		setAttr(button.querySelector(".available"), "title",
 			judged && !writes ? "Why are writes failing?" : null);
-		// Of a cluster that is only looked at nearly nothing can be judged.
 		setText(button.querySelector(".safe"), broken.length > 0 ? `✗ ${broken.length} broken`
-			: judged && !view.source.looked ? "✓ safe" : "");
+			: complete ? "✓ safe" : judged ? `${holds}/${list.length} checked` : "");
 		setText(button.querySelector(".available"),
 			!judged ? "" : writes ? "✓ available" : began ? unavailable(page.down(view)) : "no leader yet");
 		setText(button.querySelector(".count"), count);

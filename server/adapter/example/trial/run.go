@@ -98,6 +98,7 @@ func (v *Viewer) judge() {
 }
 
 // unjudged are the properties that cannot be judged of every program: exact times are not known,
-// and etcd uses a configuration from when it is applied.
+// etcd uses a configuration from when it is applied, and adapters do not see clients' requests.
 var unjudged = map[string]bool{"termsUndisturbed": true, "timeoutsLawful": true,
-	"configInForce": true}
+	"configInForce": true, "readsFresh": true, "readsProven": true, "writesKept": true,
+	"oneOutcome": true}
