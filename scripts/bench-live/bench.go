@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"fmt"
-	"os"
 	"slices"
 	"time"
 )
@@ -19,105 +18,117 @@ const (
 	restTime   = 5 * time.Second
 )
 
-// bench has both clusters and the results so far.
+// bench has the settings and the results so far.
 type bench struct {
 	opt      *options
 	dir      string
-	clusters []*cluster // ours first
+	programs programs
 	results  results
 }
 
-// start starts both clusters, and waits until they have leaders.
-func (b *bench) start(ctx context.Context, p programs) error {
-	ours, err := newRaftarium(b.dir, p)
-	if err != nil {
-		return err
-	}
-	b.clusters = append(b.clusters, ours)
-	theirs, err := newEtcd(b.dir, p, b.opt.etcd)
-	if err != nil {
-		return err
-	}
-	b.clusters = append(b.clusters, theirs)
-	for _, c := range b.clusters {
-		if err := c.start(); err != nil {
-			return err
-		}
-	}
-	for _, c := range b.clusters {
-		if err := c.await(ctx); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// close ends both clusters.
-func (b *bench) close() {
-	for _, c := range b.clusters {
-		if err := c.end(); err != nil {
-			fmt.Fprintf(os.Stderr, "closing the client of %s: %v\n", c.name, err)
-		}
-	}
-}
-
-// measure measures all cases: size first, on new clusters, then the loads in rounds, and failover
-// last, because it restarts servers.
+// measure measures all cases. Those that compete for processors run one after the other.
 func (b *bench) measure(ctx context.Context) error {
-	for _, c := range b.clusters {
-		if err := b.size(ctx, c); err != nil {
-			return fmt.Errorf("%s: %w", c.name, err)
+	inTurns := map[condition][]benchCase{}
+	var conditions []condition
+	var failovers, counts []benchCase
+	for _, one := range b.opt.cases {
+		switch {
+		case one.kind == million:
+		case one.kind == elections:
+			counts = append(counts, one)
+			b.results.ElectionSeconds = b.opt.stableFor.Seconds()
+		case one.kind == failover && one.in != loopback:
+			failovers = append(failovers, one)
+		default:
+			if inTurns[one.in] == nil {
+				conditions = append(conditions, one.in)
+			}
+			inTurns[one.in] = append(inTurns[one.in], one)
 		}
 	}
-	for round := range b.opt.rounds {
-		if err := b.limits(); err != nil {
+	for _, in := range conditions {
+		if err := b.inTurns(ctx, in, inTurns[in]); err != nil {
 			return err
 		}
-		for _, one := range b.opt.cases {
-			if one.clients == 0 {
-				continue
-			}
-			err := b.inTurns(round, func(c *cluster) error { return b.load(ctx, one, round, c) })
-			if err != nil {
-				return fmt.Errorf("%v: %w", one, err)
+	}
+	if err := b.sideBySide(ctx, failovers, b.slowFailovers); err != nil {
+		return err
+	}
+	if b.has(million) {
+		if err := b.million(ctx); err != nil {
+			b.results.fail(string(million), ourName, err)
+		}
+	}
+	return b.sideBySide(ctx, counts, b.elections)
+}
+
+// inTurns measures cases on one cluster of each system, in turns: size first, on the new clusters,
+// then the loads in rounds, and failover last, because it restarts servers.
+func (b *bench) inTurns(ctx context.Context, in condition, cases []benchCase) error {
+	pair, err := b.newPair(in)
+	if err != nil {
+		return err
+	}
+	for _, c := range pair {
+		defer c.end()
+		if err := b.prepare(ctx, c, cases); err != nil {
+			for _, one := range cases {
+				b.results.fail(one.String(), c.name, err)
 			}
 		}
 	}
-	for round := range b.opt.rounds {
-		if b.has(rest) && round < restRounds {
-			if err := b.rest(ctx); err != nil {
-				return err
-			}
+	both := func(one benchCase, round int, f func(*cluster) error) {
+		for _, c := range []*cluster{pair[round%2], pair[1-round%2]} { // each is first in turn
+			b.try(one, c, func() error { return f(c) })
 		}
-		if b.has(failover) {
-			err := b.inTurns(round, func(c *cluster) error { return b.failover(ctx, c) })
-			if err != nil {
-				return err
+	}
+	for round := 0; round < b.opt.rounds && ctx.Err() == nil; round++ {
+		if err := b.limits(in); err != nil {
+			return err
+		}
+		for _, one := range cases {
+			if one.clients > 0 {
+				both(one, round, func(c *cluster) error { return b.load(ctx, one, round, c) })
 			}
 		}
 	}
-	return nil
+	for round := 0; round < b.opt.rounds && ctx.Err() == nil; round++ {
+		for _, one := range cases {
+			switch {
+			case one.kind == rest && round < restRounds:
+				both(one, round, func(c *cluster) error { return b.rest(ctx, c) })
+			case one.kind == failover:
+				both(one, round, func(c *cluster) error { return b.failover(ctx, one, c) })
+			}
+		}
+	}
+	return ctx.Err()
+}
+
+// try runs a measurement and records its failure. It skips a case that the system has failed before.
+func (b *bench) try(one benchCase, c *cluster, measure func() error) {
+	if b.results.failed(one.String(), c.name) {
+		return
+	}
+	if err := measure(); err != nil {
+		b.results.fail(one.String(), c.name, err)
+	}
 }
 
 func (b *bench) has(k kind) bool {
 	return slices.Contains(b.opt.cases, benchCase{kind: k})
 }
 
-// inTurns calls a function for each cluster. Each is first in every other round.
-func (b *bench) inTurns(round int, f func(c *cluster) error) error {
-	if err := f(b.clusters[round%2]); err != nil {
-		return err
+// limits measures how fast the disk and loopback are without a server, or how precise a relay is.
+func (b *bench) limits(in condition) error {
+	if in != loopback {
+		return b.relayLimit(in)
 	}
-	return f(b.clusters[1-round%2])
-}
-
-// limits measures how fast the disk and loopback are without a server.
-func (b *bench) limits() error {
 	synced, err := syncTime(b.dir)
 	if err != nil {
 		return fmt.Errorf("measuring the disk: %w", err)
 	}
-	there, err := roundTrip()
+	there, err := roundTrip(0)
 	if err != nil {
 		return fmt.Errorf("measuring loopback: %w", err)
 	}
@@ -126,19 +137,40 @@ func (b *bench) limits() error {
 	return nil
 }
 
-// size writes each key at least once. If size is one of the cases, it then records the memory and the
-// disk space that a server uses.
-func (b *bench) size(ctx context.Context, c *cluster) error {
-	number := b.opt.keys
-	if b.has(size) {
-		number = max(number, sizeWrites)
+// relayLimit measures, once, the round trip that a relay really adds.
+func (b *bench) relayLimit(in condition) error {
+	set := in.roundTrip.String()
+	if _, known := b.results.RelayMicros[set]; known || in.roundTrip == 0 {
+		return nil
 	}
-	leader, err := c.leader(ctx)
+	there, err := roundTrip(in.roundTrip)
+	if err != nil {
+		return fmt.Errorf("measuring the relay: %w", err)
+	}
+	if b.results.RelayMicros == nil {
+		b.results.RelayMicros = map[string]float64{}
+	}
+	b.results.RelayMicros[set] = micros(there)
+	return nil
+}
+
+// prepare starts a cluster and writes each key at least once. With a delay that can take long, so
+// it is then done only for reads. If size is one of the cases, prepare records the memory and the
+// disk space that a server uses.
+func (b *bench) prepare(ctx context.Context, c *cluster, cases []benchCase) error {
+	leader, err := c.start(ctx)
 	if err != nil {
 		return err
 	}
 	c.aim(leader)
-	if err := b.fill(ctx, c, number); err != nil || !b.has(size) {
+	number, sized := b.opt.keys, slices.Contains(cases, benchCase{kind: size})
+	switch reading := func(one benchCase) bool { return one.kind == reads }; {
+	case sized:
+		number = max(number, sizeWrites)
+	case c.in != loopback && !slices.ContainsFunc(cases, reading):
+		number = 0
+	}
+	if err := b.fill(ctx, c, number); err != nil || !sized {
 		return err
 	}
 	memory, err := c.memory()
@@ -157,7 +189,7 @@ func (b *bench) size(ctx context.Context, c *cluster) error {
 
 // load measures one load on one cluster.
 func (b *bench) load(ctx context.Context, one benchCase, round int, c *cluster) error {
-	leader, err := c.leader(ctx)
+	leader, err := c.await(ctx)
 	if err != nil {
 		return err
 	}
@@ -184,6 +216,9 @@ func (b *bench) load(ctx context.Context, one benchCase, round int, c *cluster) 
 		return fmt.Errorf("%s has completed no operation in %v; its errors: %v", c.name,
 			used.length, failed[:min(1, len(failed))])
 	}
+	if err := c.in.checkDelay(times[0]); err != nil && one.kind == writes {
+		return err
+	}
 	b.record(one.String(), c.name, times, used)
 	return profiled()
 }
@@ -192,7 +227,7 @@ func (b *bench) load(ctx context.Context, one benchCase, round int, c *cluster) 
 func (b *bench) record(one, system string, times []time.Duration, used usage) {
 	count := float64(len(times))
 	add := func(figure string, value float64) { b.results.add(one, figure, system, value) }
-	add("operations/s", count/used.length.Seconds())
+	add(throughputFigure, count/used.length.Seconds())
 	add("p50, ms", millis(percentile(times, 0.5)))
 	add("p99, ms", millis(percentile(times, 0.99)))
 	add("CPU of the servers, µs an operation", micros(used.servers)/count)
@@ -200,17 +235,15 @@ func (b *bench) record(one, system string, times []time.Duration, used usage) {
 	progress(one, system, count/used.length.Seconds(), "operations/s")
 }
 
-// rest records the processor time that idle clusters use.
-func (b *bench) rest(ctx context.Context) error {
-	for _, c := range b.clusters {
-		used, err := c.use(ctx, restTime)
-		if err != nil {
-			return err
-		}
-		share := 100 * used.servers.Seconds() / used.length.Seconds()
-		b.results.add("rest", "CPU of the servers, % of a core", c.name, share)
-		progress("rest", c.name, share, "% of a core")
+// rest records the processor time that an idle cluster uses.
+func (b *bench) rest(ctx context.Context, c *cluster) error {
+	used, err := c.use(ctx, restTime)
+	if err != nil {
+		return err
 	}
+	share := 100 * used.servers.Seconds() / used.length.Seconds()
+	b.results.add("rest", "CPU of the servers, % of a core", c.name, share)
+	progress("rest", c.name, share, "% of a core")
 	return nil
 }
 

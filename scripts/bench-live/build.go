@@ -13,10 +13,10 @@ import (
 // module is where this program's own go.mod is in the checkout. It names the version of etcd.
 const module = "scripts/bench-live"
 
-// programs are the paths of the servers' programs.
+// programs are the paths of the programs that a run starts.
 type programs struct {
-	raftarium, etcd string
-	etcdVersion     string
+	raftarium, etcd, million string
+	etcdVersion              string
 }
 
 // checkout returns the root of the checkout that the working directory is in.
@@ -38,11 +38,15 @@ func checkout() (string, error) {
 	}
 }
 
-// build builds both programs into bin. The go command does nothing for one that is up to date.
+// build builds the programs into bin. The go command does nothing for one that is up to date.
 func build(ctx context.Context, root string) (p programs, err error) {
 	p.raftarium = filepath.Join(root, "bin", "bench-live-raftarium")
 	p.etcd = filepath.Join(root, "bin", "bench-live-etcd")
 	if err := goBuild(ctx, root, p.raftarium, "./server/cmd/raftarium"); err != nil {
+		return p, err
+	}
+	p.million = filepath.Join(root, "bin", "bench-live-million")
+	if err := goBuild(ctx, root, p.million, "./scripts/million"); err != nil {
 		return p, err
 	}
 	err = goBuild(ctx, filepath.Join(root, module), p.etcd, "go.etcd.io/etcd/server/v3")

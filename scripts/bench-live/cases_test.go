@@ -1,20 +1,28 @@
 package main
 
 import (
+	"slices"
 	"strings"
 	"testing"
+	"time"
 )
 
 func TestCases(t *testing.T) {
-	opt, err := parse([]string{"-cases", "writes1, reads64,failover,size", "-rounds", "2"})
+	opt, err := parse([]string{"-rounds", "2", "-cases",
+		"writes1, reads64@rtt2ms,failover,size,failover,elections@sync1s"})
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := []benchCase{{writes, 1}, {reads, 64}, {failover, 0}, {size, 0}}
-	for i, c := range opt.cases {
-		if c != want[i] {
-			t.Errorf("case %d is %v, not %v", i, c, want[i])
-		}
+	want := []benchCase{{writes, 1, loopback}, {reads, 64, condition{roundTrip: 2 * time.Millisecond}},
+		{kind: failover}, {kind: size}, {elections, 0, condition{sync: time.Second}}}
+	if !slices.Equal(opt.cases, want) {
+		t.Errorf("the cases are %v, not %v", opt.cases, want)
+	}
+	all, err := parseCases(defaultCases + ",stability")
+	if err != nil || len(all) != 21 {
+		t.Errorf("the default cases and stability are %v: %v", all, err)
+	}
+	for _, c := range all {
 		if back, err := parseCase(c.String()); err != nil || back != c {
 			t.Errorf("%v is read back as %v, %v", c, back, err)
 		}
@@ -26,7 +34,9 @@ func TestCases(t *testing.T) {
 			t.Errorf("the case %q: %v", name, err)
 		}
 	}
-	for _, arg := range []string{"-rounds=0", "-seconds=0", "-seconds=-1", "-keys=0", "more"} {
+	for _, arg := range []string{"-rounds=0", "-seconds=0", "-seconds=-1", "-keys=0", "more",
+		"-for=0", "-cases=failover@", "-cases=failover@rtt0s", "-cases=failover@sync200",
+		"-cases=size@rtt2ms"} {
 		if _, err := parse([]string{arg}); err == nil {
 			t.Errorf("%s is accepted", arg)
 		}

@@ -29,17 +29,20 @@ type etcd struct {
 	next    atomic.Uint64
 }
 
-func newEtcd(dir string, p programs, opt etcdOptions) (*cluster, error) {
-	free, err := freeAddresses(2 * clusterSize)
+func newEtcd(dir string, p programs, in condition, opt etcdOptions) (*cluster, error) {
+	free, err := freeAddresses(clusterSize)
+	if err != nil {
+		return nil, err
+	}
+	r, err := newRoutes(in)
 	if err != nil {
 		return nil, err
 	}
 	s := &etcd{options: opt}
-	var peers, members []string
+	var members []string
 	for i := range clusterSize {
 		s.urls = append(s.urls, "http://"+free[i])
-		peers = append(peers, "http://"+free[clusterSize+i])
-		members = append(members, fmt.Sprintf("s%d=%s", i+1, peers[i]))
+		members = append(members, fmt.Sprintf("s%d=http://%s", i+1, r.advertised[i]))
 	}
 	for range opt.connections {
 		c, err := clientv3.New(clientv3.Config{Endpoints: s.urls, Logger: zap.NewNop()})
@@ -48,15 +51,24 @@ func newEtcd(dir string, p programs, opt etcdOptions) (*cluster, error) {
 		}
 		s.clients = append(s.clients, c)
 	}
-	return newCluster("etcd", dir, p.etcd, s, func(i int, data string) []string {
+	c, err := newCluster(etcdName, dir, p.etcd, in, s, func(i int, data string) []string {
 		return []string{"--name", fmt.Sprintf("s%d", i+1), "--data-dir", data,
 			"--listen-client-urls", s.urls[i], "--advertise-client-urls", s.urls[i],
-			"--listen-peer-urls", peers[i], "--initial-advertise-peer-urls", peers[i],
+			"--listen-peer-urls", "http://" + r.listen[i],
+			"--initial-advertise-peer-urls", "http://" + r.advertised[i],
 			"--initial-cluster", strings.Join(members, ","), "--initial-cluster-state", "new",
 			"--log-level", "error", "--enable-pprof",
 			// So that long runs do not end at the default of 2 GiB.
 			"--quota-backend-bytes", "8589934592"}
 	})
+	if err != nil {
+		return nil, errors.Join(err, s.close())
+	}
+	if err := c.slowDown(r, ""); err != nil {
+		c.end()
+		return nil, err
+	}
+	return c, nil
 }
 
 func (e *etcd) client() *clientv3.Client {
@@ -97,6 +109,14 @@ func (e *etcd) leaderOf(ctx context.Context, server int) (int, error) {
 		}
 	}
 	return 0, errNoLeader
+}
+
+func (e *etcd) termOf(ctx context.Context, server int) (uint64, error) {
+	st, err := e.clients[0].Status(ctx, e.urls[server])
+	if err != nil {
+		return 0, err
+	}
+	return st.RaftTerm, nil
 }
 
 func (e *etcd) aim(leader int) {

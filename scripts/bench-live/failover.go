@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"sync"
 	"time"
+
+	"github.com/raftarium/raftarium/scripts/internal/stable"
 )
 
 const (
@@ -13,41 +15,88 @@ const (
 	probeEvery = 5 * time.Millisecond
 	// probeTime is how long such a write may take, which bounds their number.
 	probeTime = 3 * time.Second
-	// enough is how many writes must succeed before the kill, and again after it.
+	// With a delay, failovers take seconds and many clusters run at once. So there are fewer
+	// writes, each may take as long as patience, and there are at most slowRounds rounds.
+	slowProbeEvery = 25 * time.Millisecond
+	slowRounds     = 9
+	// enough is how many writes must succeed before the failure, and again after it.
 	enough = 50
 	// failoverTime bounds how long that may take.
-	failoverTime = time.Minute
+	failoverTime = 30 * time.Second
 )
 
-// failover kills the leader and records the longest time without a successful write. Then it starts
-// the server again.
-func (b *bench) failover(ctx context.Context, c *cluster) error {
-	leader, err := c.leader(ctx)
-	if err != nil {
+// slowFailovers starts a cluster with a delay and measures its failovers. Each starts with a stable
+// leader.
+func (b *bench) slowFailovers(ctx context.Context, one benchCase, c *cluster) error {
+	if _, err := c.start(ctx); err != nil {
 		return err
 	}
 	c.aimAnywhere()
-	p := startProbes(ctx, c)
+	for range min(b.opt.rounds, slowRounds) {
+		if _, _, err := stable.Await(ctx, c); err != nil {
+			return err
+		}
+		if err := b.failover(ctx, one, c); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// failover makes the leader fail and records the longest time without a successful write. Then it
+// restarts that server. With delay between the servers the leader goes silent; otherwise it is
+// killed, which closes its connections.
+func (b *bench) failover(ctx context.Context, one benchCase, c *cluster) error {
+	every, timeout := probeEvery, probeTime
+	if c.in != loopback {
+		every, timeout = slowProbeEvery, patience
+	}
+	c.aimAnywhere()
+	p := startProbes(ctx, c, every, timeout)
 	defer p.finish() // after an error
 	if err := p.await(ctx, time.Time{}); err != nil {
-		return fmt.Errorf("%s, before its leader is killed: %w", c.name, err)
+		return fmt.Errorf("before the leader failed: %w", err)
 	}
-	killed := time.Now()
-	c.servers[leader].kill()
-	if err := p.await(ctx, killed); err != nil {
-		return fmt.Errorf("%s, after its leader was killed: %w", c.name, err)
-	}
-	gap := longestGap(p.finish(), killed)
-	b.results.add("failover", "time without a write, ms", c.name, millis(gap))
-	progress("failover", c.name, millis(gap), "ms")
-	if err := c.start(); err != nil {
+	leader, err := c.await(ctx)
+	if err != nil {
 		return err
 	}
-	return c.await(ctx)
+	failed := time.Now()
+	if c.in.roundTrip == 0 {
+		c.servers[leader].kill()
+	} else if err := c.servers[leader].freeze(); err != nil {
+		return err
+	}
+	if err := p.await(ctx, failed); err != nil {
+		return fmt.Errorf("after the leader failed: %w", err)
+	}
+	written := p.finish()
+	if err := c.in.checkDelay(fastest(written)); err != nil {
+		return err
+	}
+	var ends []time.Time
+	for _, w := range written {
+		ends = append(ends, w.ended)
+	}
+	gap := longestGap(ends, failed)
+	b.results.add(one.String(), failoverFigure, c.name, millis(gap))
+	progress(one.String(), c.name, millis(gap), "ms")
+	c.servers[leader].kill()
+	_, err = c.start(ctx)
+	return err
 }
 
 // written is a write that succeeded.
 type written struct{ begun, ended time.Time }
+
+// fastest returns the duration of the fastest of at least one write.
+func fastest(writes []written) time.Duration {
+	least := writes[0].ended.Sub(writes[0].begun)
+	for _, w := range writes {
+		least = min(least, w.ended.Sub(w.begun))
+	}
+	return least
+}
 
 // probes are writes that begin at regular times, even if earlier ones have not ended.
 type probes struct {
@@ -56,20 +105,21 @@ type probes struct {
 
 	mu      sync.Mutex
 	written []written
+	failed  int // not counting the writes that finish has cancelled
 }
 
-func startProbes(ctx context.Context, s system) *probes {
+func startProbes(ctx context.Context, s system, every, timeout time.Duration) *probes {
 	ctx, stop := context.WithCancel(ctx)
 	p := &probes{stop: stop}
 	p.wait.Go(func() {
-		t := time.NewTicker(probeEvery)
+		t := time.NewTicker(every)
 		defer t.Stop()
 		for i := 0; ; i++ {
 			select {
 			case <-ctx.Done():
 				return
 			case <-t.C:
-				p.wait.Go(func() { p.probe(ctx, s, key(i%enough)) })
+				p.wait.Go(func() { p.probe(ctx, s, key(i%enough), timeout) })
 			}
 		}
 	})
@@ -77,16 +127,18 @@ func startProbes(ctx context.Context, s system) *probes {
 }
 
 // probe makes one write. A failure is what the test expects while there is no leader.
-func (p *probes) probe(ctx context.Context, s system, key string) {
-	ctx, cancel := context.WithTimeout(ctx, probeTime)
+func (p *probes) probe(ctx context.Context, s system, key string, timeout time.Duration) {
+	limited, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	begun := time.Now()
-	if s.put(ctx, key, value()) != nil {
-		return
-	}
+	err := s.put(limited, key, value())
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.written = append(p.written, written{begun, time.Now()})
+	if err == nil {
+		p.written = append(p.written, written{begun, time.Now()})
+	} else if ctx.Err() == nil {
+		p.failed++
+	}
 }
 
 // await waits until enough writes have succeeded that began after a moment.
@@ -95,7 +147,7 @@ func (p *probes) await(ctx context.Context, since time.Time) error {
 	defer cancel()
 	for p.since(since) < enough {
 		if err := pause(ctx, probeEvery); err != nil {
-			return fmt.Errorf("waiting until %d writes have succeeded: %w", enough, err)
+			return fmt.Errorf("only %d writes succeeded within %v", p.since(since), failoverTime)
 		}
 	}
 	return nil
@@ -113,12 +165,9 @@ func (p *probes) since(moment time.Time) (n int) {
 	return n
 }
 
-// finish ends all writes, and returns when those ended that succeeded.
-func (p *probes) finish() (ended []time.Time) {
+// finish cancels all writes, and returns those that succeeded.
+func (p *probes) finish() []written {
 	p.stop()
 	p.wait.Wait()
-	for _, w := range p.written {
-		ended = append(ended, w.ended)
-	}
-	return ended
+	return p.written
 }

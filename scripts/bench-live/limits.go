@@ -10,6 +10,9 @@ import (
 	"slices"
 	"syscall"
 	"time"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/scripts/internal/relay"
 )
 
 // limitTries is how often each limit of the machine is tried in a round.
@@ -46,7 +49,7 @@ func syncTime(dir string) (median time.Duration, err error) {
 	if err := f.Sync(); err != nil {
 		return 0, err
 	}
-	return medianTime(func(i int) error {
+	return medianTime(limitTries, func(i int) error {
 		if _, err := f.WriteAt(value, int64(i*valueSize)); err != nil {
 			return err
 		}
@@ -55,8 +58,8 @@ func syncTime(dir string) (median time.Duration, err error) {
 }
 
 // roundTrip returns the median time in which a small message goes to another goroutine and back
-// over a TCP connection on loopback.
-func roundTrip() (time.Duration, error) {
+// over a TCP connection on loopback. If delay is not 0, it goes through a relay that adds that.
+func roundTrip(delay time.Duration) (time.Duration, error) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		return 0, err
@@ -71,12 +74,23 @@ func roundTrip() (time.Duration, error) {
 		}
 		echoed <- err
 	}()
-	c, err := net.Dial("tcp", l.Addr().String())
+	address, tries := l.Addr().String(), limitTries
+	if delay > 0 {
+		network := relay.New(func([]byte) raft.NodeID { return anyServer })
+		defer network.Close()
+		network.SetRoundTrip(delay)
+		front, err := network.Listen(1, "127.0.0.1:0", address)
+		if err != nil {
+			return 0, err
+		}
+		address, tries = front.Addr().String(), min(tries, 3+int(time.Second/delay))
+	}
+	c, err := net.Dial("tcp", address)
 	if err != nil {
 		return 0, err
 	}
 	message := make([]byte, valueSize)
-	median, err := medianTime(func(int) error {
+	median, err := medianTime(tries, func(int) error {
 		if _, err := c.Write(message); err != nil {
 			return err
 		}
@@ -86,9 +100,9 @@ func roundTrip() (time.Duration, error) {
 	return median, errors.Join(err, c.Close(), <-echoed)
 }
 
-// medianTime calls a function limitTries times and returns the median of its times.
-func medianTime(f func(i int) error) (time.Duration, error) {
-	times := make([]time.Duration, limitTries)
+// medianTime calls a function several times and returns the median of its times.
+func medianTime(tries int, f func(i int) error) (time.Duration, error) {
+	times := make([]time.Duration, tries)
 	for i := range times {
 		begun := time.Now()
 		if err := f(i); err != nil {

@@ -1,6 +1,7 @@
 // Command bench-live compares Raftarium with etcd over the network: three processes of each on
-// loopback, with fsync, driven through their own Go clients from this process, in turns. It builds
-// both programs, and prints a table in Markdown. It needs Linux.
+// loopback, with fsync, driven through their own Go clients from this process. Some cases add delay
+// between the servers or slow down their syncs. It builds both programs, and prints the figures and
+// their targets in Markdown. It needs Linux.
 package main
 
 import (
@@ -12,26 +13,26 @@ import (
 	"os/signal"
 	"path/filepath"
 	"runtime"
-	"strings"
 	"syscall"
 	"time"
 )
 
 // options are the settings of a run.
 type options struct {
-	cases   []benchCase
-	rounds  int
-	length  time.Duration
-	keys    int
-	json    bool
-	profile string
-	dir     string
-	etcd    etcdOptions
+	cases     []benchCase
+	rounds    int
+	length    time.Duration
+	keys      int
+	stableFor time.Duration
+	json      bool
+	profile   string
+	dir       string
+	etcd      etcdOptions
 }
 
 func main() {
-	// The kernel kills the servers when the thread that started them ends. This one ends with the
-	// program.
+	// The kernel kills scripts/million when the thread that started it ends. This one ends with
+	// the program.
 	runtime.LockOSThread()
 	opt, err := parse(os.Args[1:])
 	if errors.Is(err, flag.ErrHelp) {
@@ -58,10 +59,12 @@ func main() {
 func parse(args []string) (*options, error) {
 	var o options
 	f := flag.NewFlagSet("bench-live", flag.ContinueOnError)
-	cases := f.String("cases", "size,writes1,writes64,writes256,reads64,rest,failover",
-		"what to measure: writesN and readsN with N clients, size, rest, failover")
-	f.IntVar(&o.rounds, "rounds", 25, "how often to measure each case; rest 3 times at most, "+
-		"size once")
+	cases := f.String("cases", defaultCases, "what to measure: writesN and readsN with N clients, "+
+		"failover and elections, each optionally with a suffix like @rtt80ms or @sync200ms; size, "+
+		"rest, million; slow-failover and stability for failover and elections in all conditions")
+	f.IntVar(&o.rounds, "rounds", 15, "how often to measure each load and failover; failover with "+
+		"a delay at most 9 times, rest at most 3 times")
+	f.DurationVar(&o.stableFor, "for", 10*time.Minute, "how long to count elections")
 	seconds := f.Float64("seconds", 1, "how long to measure each system's load in a round")
 	f.IntVar(&o.keys, "keys", 10_000, "how many keys are written and read")
 	f.BoolVar(&o.json, "json", false, "print JSON, with the figures of each round")
@@ -80,20 +83,16 @@ func parse(args []string) (*options, error) {
 		return nil, fmt.Errorf("unexpected argument %q", f.Arg(0))
 	}
 	o.length = time.Duration(*seconds * float64(time.Second))
-	if o.rounds < 1 || o.length <= 0 || o.keys < 1 || o.etcd.connections < 1 {
-		return nil, errors.New("-rounds, -seconds, -keys and -etcd-connections must be above 0")
+	if o.rounds < 1 || o.length <= 0 || o.stableFor <= 0 || o.keys < 1 || o.etcd.connections < 1 {
+		return nil, errors.New("-rounds, -seconds, -for, -keys and -etcd-connections must be " +
+			"above 0")
 	}
-	for _, name := range strings.Split(*cases, ",") {
-		c, err := parseCase(strings.TrimSpace(name))
-		if err != nil {
-			return nil, err
-		}
-		o.cases = append(o.cases, c)
-	}
-	return &o, nil
+	var err error
+	o.cases, err = parseCases(*cases)
+	return &o, err
 }
 
-// run builds the programs, starts both clusters, measures, and prints the results. The servers have
+// run builds the programs, measures, and prints the results. The servers have
 // ended and their data is removed when it returns.
 func run(ctx context.Context, opt *options) (err error) {
 	root, err := checkout()
@@ -115,17 +114,18 @@ func run(ctx context.Context, opt *options) (err error) {
 	if err := onDisk(dir); err != nil {
 		return err
 	}
-	b := &bench{opt: opt, dir: dir, results: results{Etcd: programs.etcdVersion,
+	b := &bench{opt: opt, dir: dir, programs: programs, results: results{Etcd: programs.etcdVersion,
 		Processors: runtime.NumCPU(), Rounds: opt.rounds, Seconds: opt.length.Seconds()}}
-	defer b.close()
-	if err := b.start(ctx, programs); err != nil {
-		return err
-	}
 	if err := b.measure(ctx); err != nil {
 		return err
 	}
+	b.results.judge(opt.cases)
+	write := b.results.writeTable
 	if opt.json {
-		return b.results.writeJSON(os.Stdout)
+		write = b.results.writeJSON
 	}
-	return b.results.writeTable(os.Stdout)
+	if err := write(os.Stdout); err != nil || len(b.results.Failures) == 0 {
+		return err
+	}
+	return fmt.Errorf("%d measurements failed", len(b.results.Failures))
 }

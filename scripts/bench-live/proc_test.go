@@ -44,7 +44,7 @@ func TestProcessIsMeasuredAndEnds(t *testing.T) {
 	dir := t.TempDir()
 	p := &process{program: "/bin/sh", args: []string{"-c", "echo ready; exec sleep 60"},
 		log: filepath.Join(dir, "log")}
-	if err := p.start(); err != nil {
+	if err := p.start(nil); err != nil {
 		t.Fatal(err)
 	}
 	defer p.kill()

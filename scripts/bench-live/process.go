@@ -2,15 +2,16 @@ package main
 
 import (
 	"fmt"
-	"math/rand/v2"
-	"net"
 	"os"
 	"os/exec"
+	"runtime"
 	"syscall"
+
+	"github.com/raftarium/raftarium/scripts/internal/relay"
+	"github.com/raftarium/raftarium/scripts/internal/slowdisk"
 )
 
-// process is one server. It is started from the main goroutine only, because it ends with the
-// thread that started it.
+// process is one server.
 type process struct {
 	program string
 	args    []string
@@ -19,7 +20,8 @@ type process struct {
 	gone    chan struct{} // closed when the process has ended
 }
 
-func (p *process) start() error {
+// start starts the server, on the slow disk if that is not nil.
+func (p *process) start(disk *slowdisk.Disk) error {
 	log, err := os.OpenFile(p.log, os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o644)
 	if err != nil {
 		return err
@@ -29,16 +31,30 @@ func (p *process) start() error {
 	p.cmd.Stdout, p.cmd.Stderr = log, log
 	// A group of its own, so that Ctrl+C in a terminal reaches this program alone.
 	p.cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
-	if err := p.cmd.Start(); err != nil {
-		return fmt.Errorf("starting %s: %w", p.program, err)
-	}
-	p.gone = make(chan struct{})
+	started, gone := make(chan error), make(chan struct{})
 	go func() {
-		defer close(p.gone)
+		// The kernel kills the server when the thread that started it exits, so hold on to it.
+		runtime.LockOSThread()
+		defer runtime.UnlockOSThread()
+		defer close(gone)
+		if disk != nil {
+			started <- disk.Start(p.cmd)
+		} else {
+			started <- p.cmd.Start()
+		}
 		_ = p.cmd.Wait() // every server is killed in the end
 	}()
+	if err := <-started; err != nil {
+		p.gone = nil
+		return fmt.Errorf("starting %s: %w", p.program, err)
+	}
+	p.gone = gone
 	return nil
 }
+
+// freeze stops the process. It sends and answers nothing more, and its connections stay open, as
+// when its machine loses power or its network.
+func (p *process) freeze() error { return p.cmd.Process.Signal(syscall.SIGSTOP) }
 
 // kill ends the process as 'kill -9' does, and waits until it has ended.
 func (p *process) kill() {
@@ -65,24 +81,13 @@ func (p *process) ended() error {
 		text[max(0, len(text)-most):])
 }
 
-// freeAddresses returns addresses on loopback with free ports. They are below those that the system
-// uses for outgoing connections, so that a server finds its port free after a restart.
-func freeAddresses(n int) ([]string, error) {
-	var listeners []net.Listener // held until all are found, so that none comes twice
-	defer func() {
-		for _, l := range listeners {
-			_ = l.Close()
-		}
-	}()
-	var list []string
-	for range 1000 {
-		if len(list) == n {
-			return list, nil
-		}
-		l, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", 11000+rand.IntN(20000)))
-		if err == nil {
-			listeners, list = append(listeners, l), append(list, l.Addr().String())
+// freeAddresses returns n addresses on loopback with free ports.
+func freeAddresses(n int) (list []string, err error) {
+	list = make([]string, n)
+	for i := range list {
+		if list[i], err = relay.FreeAddress(); err != nil {
+			return nil, err
 		}
 	}
-	return nil, fmt.Errorf("%d free ports were not found on 127.0.0.1", n)
+	return list, nil
 }

@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"os"
@@ -23,12 +24,12 @@ type raftarium struct {
 	client    *client.Client
 }
 
-func newRaftarium(dir string, p programs) (*cluster, error) {
-	free, err := freeAddresses(clusterSize)
+func newRaftarium(dir string, p programs, in condition) (*cluster, error) {
+	r, err := newRoutes(in)
 	if err != nil {
 		return nil, err
 	}
-	s := &raftarium{addresses: free, token: uuid.NewString()}
+	s := &raftarium{addresses: r.listen, token: uuid.NewString()}
 	secretFile, tokenFile := filepath.Join(dir, "secret"), filepath.Join(dir, "token")
 	if err := os.WriteFile(secretFile, []byte(uuid.NewString()), 0o600); err != nil {
 		return nil, err
@@ -36,19 +37,27 @@ func newRaftarium(dir string, p programs) (*cluster, error) {
 	if err := os.WriteFile(tokenFile, []byte(s.token), 0o600); err != nil {
 		return nil, err
 	}
-	if s.client, err = client.New(free, client.Options{}); err != nil {
+	if s.client, err = client.New(r.listen, client.Options{Token: s.token}); err != nil {
 		return nil, err
 	}
 	var peers []string
-	for i, a := range free {
+	for i, a := range r.advertised {
 		peers = append(peers, fmt.Sprintf("%d=%s", i+1, a))
 	}
 	id := uuid.NewString()
-	return newCluster("raftarium", dir, p.raftarium, s, func(i int, data string) []string {
+	c, err := newCluster(ourName, dir, p.raftarium, in, s, func(i int, data string) []string {
 		return []string{"serve", "--id", fmt.Sprint(i + 1), "--peers", strings.Join(peers, ","),
 			"--cluster", id, "--secret-file", secretFile, "--token-file", tokenFile,
-			"--data", data, "--log-level", "error"}
+			"--listen", r.listen[i], "--data", data, "--log-level", "error"}
 	})
+	if err != nil {
+		return nil, errors.Join(err, s.close())
+	}
+	if err := c.slowDown(r, s.token); err != nil {
+		c.end()
+		return nil, err
+	}
+	return c, nil
 }
 
 func (r *raftarium) put(ctx context.Context, key string, value []byte) error {
@@ -61,25 +70,37 @@ func (r *raftarium) get(ctx context.Context, key string) ([]byte, error) {
 	return value, err
 }
 
-func (r *raftarium) leaderOf(ctx context.Context, server int) (int, error) {
+func (r *raftarium) status(ctx context.Context, server int) (st wire.Metadata, err error) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet,
 		"http://"+r.addresses[server]+"/v1/status", nil)
 	if err != nil {
-		return 0, err
+		return st, err
 	}
 	resp, err := http.DefaultClient.Do(req)
 	if err != nil {
-		return 0, err
+		return st, err
 	}
 	defer resp.Body.Close()
-	var st wire.Metadata
 	if err := json.NewDecoder(resp.Body).Decode(&st); err != nil {
-		return 0, fmt.Errorf("reading the status: %w", err)
+		return st, fmt.Errorf("reading the status: %w", err)
+	}
+	return st, nil
+}
+
+func (r *raftarium) leaderOf(ctx context.Context, server int) (int, error) {
+	st, err := r.status(ctx, server)
+	if err != nil {
+		return 0, err
 	}
 	if st.Leader == nil || *st.Leader == 0 {
 		return 0, errNoLeader
 	}
 	return int(*st.Leader) - 1, nil
+}
+
+func (r *raftarium) termOf(ctx context.Context, server int) (uint64, error) {
+	st, err := r.status(ctx, server)
+	return uint64(st.Term), err
 }
 
 func (r *raftarium) aim(int) {}

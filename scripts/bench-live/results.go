@@ -4,14 +4,19 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"maps"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"unicode/utf8"
 )
 
 // results is everything that a run has measured. Its JSON is what -json prints.
 type results struct {
+	mu sync.Mutex // for add, fail and failed, which clusters call at the same time
+
 	Etcd       string  `json:"etcd"` // its version
 	Processors int     `json:"processors"`
 	Rounds     int     `json:"rounds"`
@@ -22,6 +27,34 @@ type results struct {
 	RoundTripMicros []float64 `json:"roundTripMicros"`
 	Figures         []*figure `json:"figures"`
 	Notes           []string  `json:"notes,omitempty"` // what went wrong
+	// RelayMicros has the round trip of an idle relay, by the delay that it was set to.
+	RelayMicros map[string]float64 `json:"relayMicros,omitempty"`
+	// ElectionSeconds is how long elections were counted.
+	ElectionSeconds float64   `json:"electionSeconds,omitempty"`
+	Failures        []failure `json:"failures,omitempty"`
+	Verdicts        []verdict `json:"verdicts,omitempty"`
+}
+
+// failure says why a system did not complete a case. The figures of its earlier rounds remain.
+type failure struct {
+	Case   string `json:"case"`
+	System string `json:"system"`
+	Error  string `json:"error"`
+}
+
+func (r *results) fail(in, system string, err error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.Failures = append(r.Failures, failure{in, system, err.Error()})
+	fmt.Fprintf(os.Stderr, "%-20s %-10s failed: %v\n", in, system, err)
+}
+
+func (r *results) failed(in, system string) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return slices.ContainsFunc(r.Failures, func(f failure) bool {
+		return f.Case == in && f.System == system
+	})
 }
 
 // figure is one quantity of both systems, round by round.
@@ -33,20 +66,26 @@ type figure struct {
 	Ratio     *spread   `json:"ratio"` // Raftarium's divided by etcd's
 }
 
-// add adds the value of a round to a figure. The table has the figures in the order in which they
-// were added first.
-func (r *results) add(in, name, system string, value float64) {
-	var f *figure
-	for _, other := range r.Figures {
-		if other.Case == in && other.Name == name {
-			f = other
+// find returns a figure of a case, or nil.
+func (r *results) find(in, name string) *figure {
+	for _, f := range r.Figures {
+		if f.Case == in && f.Name == name {
+			return f
 		}
 	}
+	return nil
+}
+
+// add adds the value of a round to a figure.
+func (r *results) add(in, name, system string, value float64) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	f := r.find(in, name)
 	if f == nil {
 		f = &figure{Case: in, Name: name}
 		r.Figures = append(r.Figures, f)
 	}
-	if system == "etcd" {
+	if system == etcdName {
 		f.Etcd = append(f.Etcd, value)
 	} else {
 		f.Raftarium = append(f.Raftarium, value)
@@ -83,14 +122,30 @@ func (r *results) writeTable(w io.Writer) error {
 			row[4] = "**" + number(f.Ratio.Median) + "**"
 			row[5] = number(f.Ratio.Lowest) + " to " + number(f.Ratio.Highest)
 		}
+		for i, system := range []string{ourName, etcdName} {
+			if r.failed(f.Case, system) {
+				row[2+i], row[4], row[5] = "failed", "", ""
+			}
+		}
 		rows = append(rows, row)
 	}
 	var text strings.Builder
 	writeRows(&text, rows)
+	r.writeVerdicts(&text)
 	if len(r.SyncMicros) > 0 {
 		fmt.Fprintf(&text, "\n%d processors. A write of %d bytes with fdatasync takes %s µs, and a "+
 			"round trip over\nloopback %s µs.\n", r.Processors, valueSize,
 			number(spreadOf(r.SyncMicros).Median), number(spreadOf(r.RoundTripMicros).Median))
+	}
+	for _, set := range slices.Sorted(maps.Keys(r.RelayMicros)) {
+		fmt.Fprintf(&text, "\nAn idle relay that is set to %s has a round trip of %s ms.\n", set,
+			number(r.RelayMicros[set]/1000))
+	}
+	if r.ElectionSeconds > 0 {
+		fmt.Fprintf(&text, "\nElections were counted for %g s.\n", r.ElectionSeconds)
+	}
+	for _, f := range r.Failures {
+		fmt.Fprintf(&text, "\n%s: %s failed: %s\n", f.Case, f.System, f.Error)
 	}
 	for _, note := range r.Notes {
 		fmt.Fprintln(&text, "\n"+note)
@@ -132,5 +187,5 @@ func number(v float64) string {
 
 // progress prints a figure on standard error as soon as it is measured.
 func progress(in, system string, value float64, unit string) {
-	fmt.Fprintf(os.Stderr, "%-10s %-10s %8s %s\n", in, system, number(value), unit)
+	fmt.Fprintf(os.Stderr, "%-20s %-10s %8s %s\n", in, system, number(value), unit)
 }

@@ -9,6 +9,9 @@ import (
 	"path/filepath"
 	"strconv"
 	"time"
+
+	"github.com/raftarium/raftarium/scripts/internal/relay"
+	"github.com/raftarium/raftarium/scripts/internal/slowdisk"
 )
 
 // Both systems have the same number of servers and values of the same size.
@@ -17,11 +20,20 @@ const (
 	valueSize   = 256 // bytes
 )
 
+// The names of the systems.
+const (
+	ourName  = "raftarium"
+	etcdName = "etcd"
+)
+
+// statusTime bounds a request for the status of servers.
+const statusTime = 2 * time.Second
+
 // startTime bounds how long a cluster may take until it has a leader and all servers follow it.
 const startTime = time.Minute
 
 // poll is the pause between two questions to a cluster that is starting.
-const poll = 20 * time.Millisecond
+const poll = 100 * time.Millisecond
 
 // system is one of the stores, with its Go client. Servers are named by their position.
 type system interface {
@@ -29,6 +41,7 @@ type system interface {
 	get(ctx context.Context, key string) ([]byte, error)
 	// leaderOf returns the server that a server follows, or that server itself if it leads.
 	leaderOf(ctx context.Context, server int) (int, error)
+	termOf(ctx context.Context, server int) (uint64, error)
 	// aim makes the client ready for measurements while one server leads.
 	aim(leader int)
 	// aimAnywhere makes the client ready for the end of a leader.
@@ -46,13 +59,16 @@ type cluster struct {
 	name    string
 	dir     string // has the data of all servers
 	servers []*process
+	in      condition
+	network *relay.Network // nil without a round trip
+	disk    *slowdisk.Disk // nil without slow syncs
 }
 
 // newCluster prepares the servers of a system. arguments returns the command line of each, with its
 // own data directory.
-func newCluster(name, dir, program string, s system,
+func newCluster(name, dir, program string, in condition, s system,
 	arguments func(server int, data string) []string) (*cluster, error) {
-	c := &cluster{system: s, name: name, dir: filepath.Join(dir, name)}
+	c := &cluster{system: s, name: name, in: in, dir: filepath.Join(dir, name)}
 	if err := os.Mkdir(c.dir, 0o700); err != nil {
 		return nil, err
 	}
@@ -64,41 +80,41 @@ func newCluster(name, dir, program string, s system,
 	return c, nil
 }
 
-// start starts all servers that do not run.
-func (c *cluster) start() error {
+// start starts all servers that do not run, and then returns the result of await.
+func (c *cluster) start(ctx context.Context) (leader int, err error) {
 	for _, p := range c.servers {
 		if p.gone == nil || p.ended() != nil {
-			if err := p.start(); err != nil {
-				return err
+			if err := p.start(c.disk); err != nil {
+				return 0, err
 			}
 		}
 	}
-	return nil
+	return c.await(ctx)
 }
 
-// await waits until all servers have the same leader.
-func (c *cluster) await(ctx context.Context) error {
+// await waits until all servers have the same leader, and returns it.
+func (c *cluster) await(ctx context.Context) (int, error) {
 	ctx, cancel := context.WithTimeout(ctx, startTime)
 	defer cancel()
 	for {
-		_, err := c.leader(ctx)
+		leader, err := c.leader(ctx)
 		if err == nil {
-			return nil
+			return leader, nil
 		}
 		for _, p := range c.servers {
 			if err := p.ended(); err != nil {
-				return err
+				return 0, err
 			}
 		}
 		if pause(ctx, poll) != nil {
-			return fmt.Errorf("waiting until all servers of %s have a leader: %w", c.name, err)
+			return 0, fmt.Errorf("the servers did not agree on a leader within %v: %w", startTime, err)
 		}
 	}
 }
 
 // leader returns the server that all servers follow.
 func (c *cluster) leader(ctx context.Context) (int, error) {
-	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
+	ctx, cancel := context.WithTimeout(ctx, statusTime)
 	defer cancel()
 	var leader int
 	for i := range c.servers {
@@ -138,10 +154,18 @@ func (c *cluster) memory() (sum uint64, err error) {
 	return sum, nil
 }
 
-// end kills the servers and closes the client.
-func (c *cluster) end() error {
+// end kills the servers, closes the client and the relays, and removes the data.
+func (c *cluster) end() {
 	for _, p := range c.servers {
 		p.kill()
 	}
-	return c.close()
+	if c.network != nil {
+		c.network.Close()
+	}
+	if c.disk != nil {
+		c.disk.Close()
+	}
+	if err := errors.Join(c.close(), os.RemoveAll(c.dir)); err != nil {
+		fmt.Fprintf(os.Stderr, "cleaning up after %s: %v\n", c.name, err)
+	}
 }

@@ -105,6 +105,14 @@ func (c *cluster) printMemory(when string, data int) {
 	}
 }
 
+// peakMemory returns the most memory that any of the running processes has used, in bytes.
+func (c *cluster) peakMemory() (peak float64) {
+	for _, s := range c.servers {
+		peak = max(peak, s.memory("VmHWM:"))
+	}
+	return peak
+}
+
 // printDisk prints how large the directories of the servers are, against the data.
 func (c *cluster) printDisk(data int) {
 	for i, s := range c.servers {
@@ -158,23 +166,24 @@ func (s *server) memory(field string) (bytes float64) {
 }
 
 // restart kills each server in turn and prints how long it takes until the next start serves
-// clients.
-func (c *cluster) restart() error {
+// clients. It returns the longest of these times, in seconds.
+func (c *cluster) restart() (longest float64, err error) {
 	for i, s := range c.servers {
 		for _, how := range []syscall.Signal{syscall.SIGTERM, syscall.SIGKILL} {
 			s.end(how)
 			began := time.Now()
 			if err := c.start(s); err != nil {
-				return err
+				return 0, err
 			}
 			if err := s.ready(); err != nil {
-				return err
+				return 0, err
 			}
+			longest = max(longest, time.Since(began).Seconds())
 			fmt.Printf("S%d serves %.2f s after a start that followed a %v\n", i+1,
 				time.Since(began).Seconds(), how)
 		}
 	}
-	return nil
+	return longest, nil
 }
 
 // replace starts a server without its data, which then gets a snapshot, and prints how long it

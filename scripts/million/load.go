@@ -30,7 +30,7 @@ func (l *load) key(i int) string {
 // fill writes all keys once and prints the rate of each part, and what the servers worked for a
 // write, which other programs on the machine change less.
 func (l *load) fill(ctx context.Context, c *client.Client, w *watch,
-	processorTime func() time.Duration) error {
+	processorTime func() time.Duration, s *summary) error {
 	var all latencies
 	var rates []float64
 	for part := range parts {
@@ -51,19 +51,20 @@ func (l *load) fill(ctx context.Context, c *client.Client, w *watch,
 	}
 	fmt.Printf("slowest part against the fastest: %.0f %%\n",
 		100*slices.Min(rates)/slices.Max(rates))
-	all.print()
+	s.Rate, s.SnapshotP99 = rates[parts-1]/rates[0], all.print()
 	return nil
 }
 
 // overwrite writes random keys for a while.
-func (l *load) overwrite(ctx context.Context, c *client.Client, w *watch, d time.Duration) error {
+func (l *load) overwrite(ctx context.Context, c *client.Client, w *watch, d time.Duration,
+	s *summary) error {
 	var all latencies
 	end := time.Now().Add(d)
 	err := l.write(ctx, c, w, &all, func() (int, bool) {
 		return rand.IntN(l.keys), time.Now().Before(end)
 	})
 	fmt.Printf("random keys: %.0f writes/s\n", float64(all.count())/d.Seconds())
-	all.print()
+	s.SnapshotP99 = max(s.SnapshotP99, all.print())
 	return err
 }
 
@@ -104,8 +105,11 @@ func (l *latencies) add(took time.Duration, during bool) {
 
 func (l *latencies) count() int { return len(l.calm) + len(l.during) }
 
-func (l *latencies) print() {
-	for _, part := range []struct {
+// print prints the percentiles. It returns the p99 during snapshots divided by the p99 without, or
+// 0 if either is unknown.
+func (l *latencies) print() float64 {
+	var p99 [2]time.Duration
+	for i, part := range []struct {
 		name string
 		all  []time.Duration
 	}{{"without a snapshot", l.calm}, {"during a snapshot", l.during}} {
@@ -118,5 +122,10 @@ func (l *latencies) print() {
 		}
 		fmt.Printf("%-19s %8d writes, p50 %v, p99 %v, p99.9 %v, longest %v\n", part.name,
 			len(part.all), at(0.5), at(0.99), at(0.999), at(1))
+		p99[i] = at(0.99)
 	}
+	if p99[0] == 0 {
+		return 0
+	}
+	return float64(p99[1]) / float64(p99[0])
 }
