@@ -129,7 +129,7 @@ func (c *Client) Do(method, url, body string, header ...string) Response {
 			return r
 		}
 		if time.Since(start) > retryTime {
-			c.t.Fatalf("%s %s still fails after %v: %d %s", method, url, retryTime, r.Status, r.Body)
+			c.t.Fatalf("%s %s keeps failing: %d %s", method, url, r.Status, r.Body)
 		}
 		if r.Body != last {
 			c.t.Logf("retrying %s %s after %d %s", method, url, r.Status, r.Body)
@@ -161,9 +161,9 @@ var electionReasons = []raft.Reason{raft.WhyNotLeader, raft.WhyNoLeader, raft.Wh
 // because there was no leader to apply it.
 func (r Response) Refused() bool {
 	b := r.errorBody()
+	given := func(why raft.Reason) bool { return why.Name() == b.Why }
 	return r.unsent || r.Status == http.StatusServiceUnavailable &&
-		b.Outcome == raft.OutcomeRefused.String() &&
-		slices.ContainsFunc(electionReasons, func(why raft.Reason) bool { return why.Name() == b.Why })
+		b.Outcome == raft.OutcomeRefused.String() && slices.ContainsFunc(electionReasons, given)
 }
 
 // Unknown reports whether the server responded that the outcome is unknown, or the request was

@@ -264,7 +264,8 @@ func TestAdaptersAreSmall(t *testing.T) {
 
 // TestFolders holds the shape of the house.
 func TestFolders(t *testing.T) {
-	given := []string{"raft", "store", "server", "viz", "wasm", "static", "scripts", "docs"}
+	given := []string{"raft", "store", "server", "viz", "wasm", "static", "scripts", "docs",
+		"internal"} // test helpers that both server and scripts import
 	entries, err := os.ReadDir("../..")
 	if err != nil {
 		t.Fatal(err)
