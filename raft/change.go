@@ -187,7 +187,7 @@ func (n *Node) steerNewcomers(c *changing) {
 			n.beginCatchUp(u)
 		case !n.regained(p) && n.now-u.since <= n.cfg.CatchUp:
 			// As a voter it would be needed to commit the entry with which it counts again.
-		case p.match >= u.goal && n.now-u.began < n.cfg.ElectionMin:
+		case p.match >= u.goal && n.now-u.began < max(n.electionTimeout(), n.roundTripTo(p)):
 			u.done = true
 		case p.match >= u.goal && u.round < maxRounds:
 			n.beginCatchUp(u)

@@ -6,8 +6,8 @@ import (
 	"github.com/raftarium/raftarium/raft/say"
 )
 
-// Config is what a node is told at its start. All servers of a group have the same Group, Members,
-// time-outs and options; a Config never changes while its node lives.
+// Config holds the settings of a node, which never change while it runs. All servers of a group
+// have the same Group, Members and options. Their timeouts may differ only if Adaptive is set.
 type Config struct {
 	Group GroupID
 	ID    NodeID
@@ -24,9 +24,18 @@ type Config struct {
 	Heartbeat   Time
 
 	// RestBeat is the time between heartbeats while all members have the leader's whole log and it
-	// is committed. 0 means Heartbeat. The most is a third of ElectionMin. A host that uses MayRest
-	// does not need it; it stays for older programs and links.
+	// is committed. 0 means Heartbeat. The maximum is a third of ElectionMin. QuiesceAfter saves
+	// more; this setting stays for older programs and links.
 	RestBeat Time
+
+	// Adaptive raises the timeouts above ElectionMin while the network or the disks are too slow
+	// for it, and lowers them again afterwards (timeouts.go). Use it with PreVote and PromptBeats.
+	Adaptive bool
+
+	// QuiesceAfter is how long a group must be idle before it stops its heartbeats and election
+	// timers; 0 means never. The host must then call Unquiesce whenever it loses its connection
+	// with a member (quiesce.go).
+	QuiesceAfter Time
 
 	PreVote     bool // ask before standing (thesis 9.6)
 	CheckQuorum bool // a leader that does not hear from a quorum steps down (thesis 6.2)
@@ -138,6 +147,8 @@ func (c *Config) Validate() error {
 	case c.LazyInterval < 0 || c.LazyInterval > c.Heartbeat:
 		return say.Errorf("raft: LazyInterval %d us must be from 0 to Heartbeat, %d us",
 			int64(c.LazyInterval), int64(c.Heartbeat))
+	case c.QuiesceAfter < 0:
+		return say.Errorf("raft: QuiesceAfter %d us must not be negative", int64(c.QuiesceAfter))
 	case c.LeaseReads && !(c.PreVote && c.CheckQuorum):
 		return say.Errorf("raft: LeaseReads needs PreVote and CheckQuorum")
 	case c.MaxDrift > 500_000:

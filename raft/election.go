@@ -13,14 +13,6 @@ type ballot struct {
 	doubtful bool // it may have lost what it acknowledged
 }
 
-// setDeadline draws a new election time-out (section 5.2).
-func (n *Node) setDeadline(peer NodeID, why Reason) {
-	span := n.rand.Between(int64(n.cfg.ElectionMin), int64(n.cfg.ElectionMax))
-	n.electionAt = n.now + Time(span)
-	t := n.newNote(NoteDeadlineSet)
-	t.Why, t.Peer, t.Left = why, peer, Time(span)
-}
-
 // becomeFollower follows a leader of a term, or nobody yet. The vote is forgotten only when the
 // term really changes.
 func (n *Node) becomeFollower(term Term, leader NodeID, why Reason) {
@@ -67,9 +59,16 @@ func (n *Node) setTerm(term Term, why Reason, peer NodeID) {
 	}
 	if term > n.term {
 		n.note(Note{Kind: NoteTermAdvanced, Why: why, Term: term, Peer: peer})
+		n.termBegins()
 	}
 	n.term, n.vote = term, vote
 	n.saveHardState()
+}
+
+// termBegins resets the state that is valid for one term only.
+func (n *Node) termBegins() {
+	n.quiescence = quiescence{changedAt: n.now}
+	n.adaptation.yielded = false
 }
 
 func (n *Node) clearBallots() { n.ballots, n.learnersAsked = n.ballots[:0], false }
@@ -125,6 +124,7 @@ func (n *Node) becomeCandidate(why Reason) {
 	n.dropReads(WhyNoLeader)
 	n.dropReadies(WhyNoLeader)
 	n.term, n.vote = n.rules.NextTerm(n.term, n.vote, n.cfg.ID), n.cfg.ID
+	n.termBegins()
 	n.saveHardState()
 	n.note(Note{Kind: NoteBecameCandidate, Why: why, Term: n.term})
 	n.setDeadline(0, why)
@@ -181,6 +181,10 @@ func (n *Node) leaderAlive(asker NodeID, r *RequestVote) Reason {
 		return WhyNone
 	case n.now < n.promisedTo && n.leader != asker:
 		return n.rules.Sticky(WhyPromised)
+	case r.Pre && n.now >= n.hungAt():
+		return WhyWaitsForDisk // it could not save a real vote, so a pre-vote would mislead
+	case r.Pre && r.ForTerm > n.term && asker != n.vote && n.electing():
+		return WhyElectionRunning
 	case !n.cfg.PreVote || n.leader == 0 || n.leader == asker:
 		return WhyNone
 	case n.role == Leader && (n.cfg.CheckQuorum || n.hearsQuorum()),
@@ -199,6 +203,7 @@ func (n *Node) hearsQuorum() bool {
 // voteRequested answers a request for a vote or a pre-vote. A pre-vote changes neither term nor
 // vote.
 func (n *Node) voteRequested(m *Message, r *RequestVote) {
+	n.learnFromElection(m)
 	n.hearLog(m.From, Mark{Index: r.LastIndex, Term: r.LastTerm}, !r.Pre)
 	alive := n.leaderAlive(m.From, r)
 	behind := n.rules.LogIsCurrent(Mark{Index: r.LastIndex, Term: r.LastTerm},
@@ -230,6 +235,7 @@ func (n *Node) voteRequested(m *Message, r *RequestVote) {
 	if r.Pre {
 		n.note(Note{Kind: NoteVoteGranted, Term: r.ForTerm, Peer: m.From, Pre: true})
 		n.send(m.From, reply, n.hardWrite)
+		n.yield(m.From, Mark{Index: r.LastIndex, Term: r.LastTerm})
 		return
 	}
 	n.grant(m.From, reply)
@@ -275,6 +281,7 @@ func (n *Node) refusal(m *Message, r *RequestVote, alive, behind Reason) Reason 
 // voteAnswered counts an answer, if it is to the campaign under way. A server that has forgotten
 // its terms may have led the one that it asks about: it asks about a later one than anybody knows.
 func (n *Node) voteAnswered(m *Message, r *RequestVoteReply) {
+	n.learnFromElection(m)
 	if m.Term > n.term && (!r.Granted || n.forgot) {
 		n.becomeFollower(m.Term, 0, WhyHigherTerm)
 		return
@@ -393,57 +400,11 @@ func (n *Node) becomeLeader(votes uint32) {
 		n.doubtTerm, n.doubtFrom, n.doubtUntil = n.term, n.cfg.ID, n.log.lastIndex()+1
 		n.peer(n.cfg.ID).regain = n.doubtUntil
 	}
-	n.quorumAt = n.now + n.cfg.ElectionMin
-	n.preferAt, n.preferWait = n.now+n.cfg.ElectionMax, 0
+	n.quorumAt = n.now + n.electionTimeout()
+	n.preferAt, n.preferWait = n.now+n.longestElection(), 0
+	n.adaptation.electingUntil = 0
 	if n.rules.BeginsTerm() {
 		n.create(EntryNoop, nil, WhyNewTerm)
 	}
 	n.heartbeatAt = n.now // the first append is the announcement
-}
-
-// checkQuorum steps down when no quorum was heard within a time-out, or when its own disk has stood
-// still for so long that a leader with a working one should take over (thesis 6.2).
-func (n *Node) checkQuorum() {
-	n.quorumAt = n.now + n.cfg.ElectionMin
-	n.countRoom()
-	// Who was told to stand for election gets no word, and so has nothing to answer.
-	voters, outgoing := n.tallyPeers(func(p *progress) bool {
-		return p.contact == contactRecent || n.toldToStand(p)
-	})
-	for i := range n.peers {
-		n.peers[i].checked()
-	}
-	if !n.cfg.CheckQuorum {
-		return
-	}
-	stuck := Time(0)
-	if n.durable < n.lastWrite {
-		stuck = n.now - n.writeSince
-	}
-	switch {
-	case !n.rules.Agree(voters, outgoing):
-		n.note(Note{Kind: NoteQuorumLost, Term: n.term, Count: uint32(voters.Yes)})
-		n.becomeFollower(n.term, 0, WhyNoQuorum)
-	case n.rules.Stuck(stuck, n.cfg.ElectionMax) && len(n.conf().Voters) > 1:
-		n.becomeFollower(n.term, 0, WhyWaitsForDisk)
-	}
-}
-
-// tallyPeers counts the voters of which yes holds, in each half of the configuration; a leader is
-// always one of them, where it has a vote.
-func (n *Node) tallyPeers(yes func(*progress) bool) (voters, outgoing quorum.Tally) {
-	for i := range n.peers {
-		p := &n.peers[i]
-		add := 0
-		if p.id == n.cfg.ID || yes(p) {
-			add = 1
-		}
-		if p.voter {
-			voters.Of, voters.Yes = voters.Of+1, voters.Yes+add
-		}
-		if p.outgoing {
-			outgoing.Of, outgoing.Yes = outgoing.Of+1, outgoing.Yes+add
-		}
-	}
-	return voters, outgoing
 }

@@ -50,6 +50,12 @@ func (n *Node) appendReceived(m *Message, a *AppendEntries) {
 // meanwhile, as its match speaks for the whole prefix.
 func (n *Node) acknowledge(leader NodeID, match Index, round uint64, need WriteID) {
 	a := &n.ack
+	if n.cfg.Adaptive && (need > n.durable) != (a.need > n.durable) {
+		// The reply to a heartbeat must not wait for the disk together with that to new entries.
+		cause := n.cause
+		n.sendAck()
+		n.cause = cause
+	}
 	if a.leader != leader || a.term != n.term {
 		*a = ack{leader: leader, term: n.term}
 	}
@@ -84,6 +90,8 @@ func (n *Node) heardLeader(m *Message) bool {
 		n.becomeFollower(m.Term, m.From, WhyLeaderFound)
 		n.handedOver(m.From)
 	}
+	n.hasLeader()
+	n.learnFromLeader(m)
 	if n.rules.HeardByRefused() {
 		n.heardOf(m.From)
 	}
@@ -100,7 +108,9 @@ func (n *Node) heardOf(leader NodeID) {
 	if n.cfg.LeaseReads {
 		n.promisedTo = n.now + n.cfg.ElectionMin
 	}
-	n.setDeadline(leader, WhyHeardLeader)
+	if !n.quiescence.quiescent {
+		n.setDeadline(leader, WhyHeardLeader)
+	}
 }
 
 // beyondCommit returns an append without what is committed here: that is equal at the leader, and

@@ -23,6 +23,8 @@ const (
 	InputRoom                         // there is room on it again
 	InputUnsent                       // a message to Peer lacked bodies that nobody can read
 	InputShort                        // the disk is full, except for what frees room: see Spare
+	InputUnquiesce                    // the host needs the node to be awake
+	InputProgress                     // the pending write is not finished, but the disk is working
 )
 
 // Input is one thing that happened to a node. Each kind uses the fields named at it, and no other.
@@ -103,6 +105,10 @@ func Short(ref Ref, spare uint64) Input { return Input{Kind: InputShort, Ref: re
 // Unsent is the input that says that a message to a member never left, as bodies that it lacked
 // (Message.Lacks) cannot be read.
 func Unsent(to NodeID) Input { return Input{Kind: InputUnsent, Peer: to} }
+
+// Unquiesce returns the input that ends quiescence and restarts the idle period. The host gives it
+// when a connection with a member ends, and in every step while the node must stay awake.
+func Unquiesce() Input { return Input{Kind: InputUnquiesce} }
 
 // Saved is the input that says that all writes up to id are durable.
 func Saved(ref Ref, id WriteID) Input { return Input{Kind: InputSaved, Ref: ref, Write: id} }

@@ -14,6 +14,13 @@ type Message struct {
 	Term     Term   // the sender's current term, also for a pre-vote
 	Body     Body
 
+	// Timing has the sender's timeout settings and latency measurements; it may be nil. Like the
+	// body, it is shared and never written.
+	Timing *Timing
+	// Quiescence is the sender's quiescence counter in Term. In a heartbeat an odd value asks the
+	// follower to quiesce, and in the reply it confirms that.
+	Quiescence uint64
+
 	// Cause is the sender's input that this message follows from. It stays with the sender.
 	Cause Ref
 }

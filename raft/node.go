@@ -51,6 +51,7 @@ type Node struct {
 	round     uint64    // leader: the newest round of heartbeats
 	rounds    []roundAt // those whose answers are waited for
 	leaseFrom Time      // when the newest round that a quorum answered was sent; 0 for none
+	leaseBase Time      // the timeout from which the lease that began at leaseFrom is derived
 	leaseHold Index     // no lease before this is committed
 
 	doubtful bool // see doubt.go
@@ -75,6 +76,10 @@ type Node struct {
 	heartbeatAt Time   // leader: when to send word
 	beatLast    Index  // leader: the last index at the last heartbeat
 	quorumAt    Time   // leader: when to count who was heard
+
+	adaptation adaptation // see timeouts.go
+	latency    latency    // see latency.go
+	quiescence quiescence // see quiesce.go
 
 	lastWrite  WriteID
 	durable    WriteID
@@ -143,6 +148,9 @@ func New(cfg Config, image Image) (*Node, error) {
 	if n.rules == nil {
 		n.rules = Standard()
 	}
+	if cfg.Adaptive && cfg.ElectionMin != DefaultMinTimeout {
+		n.latency.plain = &Timing{MinTimeout: cfg.ElectionMin}
+	}
 	n.startLast, n.commit = n.log.lastIndex(), n.rules.CommitAtStart(image.Snapshot.Index)
 	n.readSeq = n.rules.FirstQuestion(cfg.Boot)
 	if err := n.restoreConfigs(&image); err != nil {
@@ -210,6 +218,9 @@ func (n *Node) Clone() *Node {
 func (n *Node) Step(now Time, in []Input, out *Output) {
 	out.Reset()
 	n.now, n.out, n.cutFrom, n.newFrom, n.formed = now, out, 0, 0, nil
+	if n.cfg.Adaptive {
+		n.detectStall()
+	}
 	if !n.started {
 		n.start()
 	}
@@ -244,6 +255,10 @@ func (n *Node) Step(now Time, in []Input, out *Output) {
 		n.checkPeers()
 	}
 	out.Wake = n.wake()
+	if n.cfg.Adaptive {
+		n.noteTimeout()
+		n.adaptation.wakeAt, n.latency.echoTo = out.Wake, 0
+	}
 	n.out = nil
 }
 
@@ -259,7 +274,7 @@ func (n *Node) start() {
 	}
 	n.beginInDoubt()
 	if n.cfg.LeaseReads { // it may have told a leader so before it went down
-		n.promisedTo = n.now + n.cfg.ElectionMin
+		n.promisedTo = n.now + n.promiseAtStart()
 	}
 	n.setDeadline(0, WhyStarted)
 }
@@ -283,6 +298,9 @@ func (n *Node) lead() {
 
 // take dispatches one input. What depends on the role is decided in the functions that it calls.
 func (n *Node) take(in *Input) {
+	if n.cfg.QuiesceAfter > 0 && n.wakes(in) {
+		n.stayAwake(WhyHasWork)
+	}
 	switch in.Kind {
 	case InputReceive:
 		n.unreadable = in.Err != ""
@@ -294,7 +312,7 @@ func (n *Node) take(in *Input) {
 	case InputSaved:
 		n.saved(in.Write)
 	case InputSaveFailed:
-		n.lastWord()
+		n.lastWord(WhySaveFailed)
 		n.stop(WhySaveFailed)
 	case InputApplied:
 		n.applied = max(n.applied, in.Index)
@@ -312,6 +330,8 @@ func (n *Node) take(in *Input) {
 		n.roomShort(in.Spare)
 	case InputUnsent:
 		n.unsent(in.Peer)
+	case InputProgress:
+		n.latency.progressAt = n.now
 	case InputRead:
 		n.readAsked()
 	case InputTransfer:
@@ -369,56 +389,6 @@ func (n *Node) newNote(kind NoteKind) *Note {
 }
 
 func (n *Node) answer(a Answer) { n.out.Answers = append(n.out.Answers, a) }
-
-// timers does what the time alone asks for.
-func (n *Node) timers() {
-	switch {
-	case n.role != Leader:
-		if n.transfer.active() {
-			n.lostTransfer()
-		}
-		if n.now >= n.electionAt && !n.stopping {
-			n.campaign(WhyElectionTimeout)
-		}
-	default:
-		if n.now >= n.quorumAt {
-			n.checkQuorum()
-		}
-		if n.role == Leader && n.full {
-			n.steerRoom()
-		} else if n.role == Leader {
-			n.steerPreference()
-		}
-		if n.role == Leader && n.now >= n.heartbeatAt {
-			n.heartbeat()
-		}
-	}
-}
-
-// wake gives the next moment at which time alone changes something; the far future for never.
-func (n *Node) wake() Time {
-	const never = Time(1) << 62
-	at := n.electionAt
-	switch {
-	case n.stopped:
-		return never
-	case n.toHandOut() > n.applying:
-		return n.now
-	case n.role == Leader:
-		at = n.lazyWake(min(n.heartbeatAt, n.quorumAt))
-	case n.stopping:
-		at = never
-	}
-	switch {
-	case n.transfer.active() && n.role == Leader:
-		at = min(at, n.transfer.deadline)
-	case n.transfer.active():
-		at = min(at, n.transfer.deadline+n.cfg.ElectionMax)
-	case len(n.asks) > 0 && n.role != Leader && n.leader != 0:
-		at = min(at, n.asks[0].sent+n.cfg.ElectionMin)
-	}
-	return at
-}
 
 // stop ends the node: it will promise nothing more.
 func (n *Node) stop(why Reason) {

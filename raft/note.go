@@ -96,6 +96,10 @@ const (
 	NoteForgot            NoteKind = 40 // lacks what it acknowledged to Peer, to Index: it has To
 	NoteMemberForgot      NoteKind = 41 // as leader hears that Peer lost what it had acknowledged
 	NoteCautious          NoteKind = 42 // will not campaign for Left, or because Peer is unlisted
+	NoteSlow              NoteKind = 43 // its fsync, or the round trip to Peer, takes Left; 0: fast
+	NoteTimeoutChanged    NoteKind = 44 // its election timeout is now at least Left
+	NoteQuiesced          NoteKind = 45 // has stopped its timers in Term, which Peer leads
+	NoteUnquiesced        NoteKind = 46 // has restarted them
 	NoteOther             NoteKind = 255
 )
 
@@ -186,6 +190,10 @@ var noteSpecs = [...]noteSpec{
 	NoteLeaseHeld:       {"leaseHeld", "thesis 6.4.1", FieldLeft | FieldRound},
 	NoteForgot:          {"forgot", "", FieldPeer | FieldIndex | FieldTo},
 	NoteMemberForgot:    {"memberForgot", "", FieldPeer | FieldIndex | FieldTo},
+	NoteSlow:            {"slow", "5.6", FieldWhy | FieldPeer | FieldLeft},
+	NoteTimeoutChanged:  {"timeoutChanged", "5.6", FieldWhy | FieldLeft},
+	NoteQuiesced:        {"quiesced", "", FieldTerm | FieldPeer},
+	NoteUnquiesced:      {"unquiesced", "", FieldWhy | FieldTerm | FieldPeer},
 	NoteOther:           {"other", "", 0},
 }
 

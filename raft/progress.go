@@ -47,6 +47,10 @@ type progress struct {
 	// Snapshot: what is being sent, and from where.
 	snapshot SnapshotRef
 	offset   uint64
+	chunkAt  Time // when the last chunk was requested from the host
+
+	peerLatency
+	quiescence uint64 // the highest quiescence counter in its replies
 
 	memory // of what the member may have forgotten
 }

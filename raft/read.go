@@ -145,7 +145,7 @@ func (n *Node) roundAnswered() {
 	round, count := n.reachedRound()
 	k := 0
 	for k < len(n.rounds) && n.rounds[k].round <= round {
-		n.leaseFrom = n.rounds[k].at
+		n.leaseFrom, n.leaseBase = n.rounds[k].at, n.leaseTimeout()
 		k++
 	}
 	n.rounds = slices.Delete(n.rounds, 0, k)
@@ -204,7 +204,7 @@ func (n *Node) finishReads() {
 	k := 0
 	for _, r := range n.readies {
 		if r.index > n.applying || n.installing {
-			if n.now >= r.since+readPatience*n.cfg.ElectionMax {
+			if n.now >= r.since+readPatience*n.longestElection() {
 				n.refuseRead(r.ref, WhyTimeout)
 				continue
 			}
@@ -248,14 +248,14 @@ func (n *Node) sendAsks() {
 	if len(n.asks) == 0 || n.role == Leader || n.leader == 0 {
 		return
 	}
-	again := n.asks[0].id != 0 && n.now-n.asks[0].sent >= n.cfg.ElectionMin
+	again := n.asks[0].id != 0 && n.now-n.asks[0].sent >= n.electionTimeout()
 	if !n.askLeader && !again {
 		return
 	}
 	n.askLeader = false
 	k := 0
 	for _, a := range n.asks {
-		if n.now-a.since > readPatience*n.cfg.ElectionMax {
+		if n.now-a.since > readPatience*n.longestElection() {
 			n.refuseRead(a.ref, WhyTimeout)
 			continue
 		}
@@ -322,5 +322,5 @@ func (n *Node) leaseLeft() Time {
 		!n.rules.LeaseSurvives(n.transfer.active() || n.commit < n.leaseHold) {
 		return 0
 	}
-	return n.leaseFrom + n.rules.LeaseSpan(n.cfg.ElectionMin, n.cfg.MaxDrift) - n.now
+	return n.leaseFrom + n.rules.LeaseSpan(n.leaseBase, n.cfg.MaxDrift) - n.now
 }

@@ -72,6 +72,16 @@ const (
 	WhyWouldStall       Reason = 61 // too few of those who would have a vote were heard of lately
 	WhyDiskFull         Reason = 62 // there is no room for what is new, here or at a quorum
 	WhyForgot           Reason = 63 // a server has lost what it had saved, term and vote included
+	WhyVoteSaved        Reason = 64 // its vote has become durable
+	WhyYielded          Reason = 65 // it lets another server campaign first
+	WhyElectionRunning  Reason = 66 // the election in which it has voted may still succeed
+	WhyElectionFailed   Reason = 67 // an election has ended without a leader
+	WhySlowDisk         Reason = 68 // fsync takes long
+	WhySlowLink         Reason = 69 // a round trip takes long
+	WhyRecovered        Reason = 70 // the configured timeout is long enough again
+	WhyHasWork          Reason = 71 // something has happened that ends quiescence
+	WhyMemberAwake      Reason = 72 // a member needs heartbeats again
+	WhyUnquiesced       Reason = 73 // it is no longer quiescent
 )
 
 type reasonSpec struct{ name, text, section string }
@@ -154,6 +164,18 @@ var reasonSpecs = [...]reasonSpec{
 		"most of the future voters have not been heard from recently", ours},
 	WhyDiskFull: {"diskFull", "the disk is full", ours},
 	WhyForgot:   {"forgot", "a member may have lost data that it had saved", ""},
+
+	WhyVoteSaved: {"voteSaved", "its vote is saved and can now be sent", ours},
+	WhyYielded:   {"yielded", "it lets another server go first", ours},
+	WhyElectionRunning: {"electionRunning",
+		"the election in which it has voted may still succeed", ours},
+	WhyElectionFailed: {"electionFailed", "an election ended without a leader", "5.6"},
+	WhySlowDisk:       {"slowDisk", "a disk is slow", "5.6"},
+	WhySlowLink:       {"slowLink", "the network is slow", "5.6"},
+	WhyRecovered:      {"recovered", "the configured timeout is long enough again", "5.6"},
+	WhyHasWork:        {"hasWork", "something needs its attention", ours},
+	WhyMemberAwake:    {"memberAwake", "a member needs heartbeats again", ours},
+	WhyUnquiesced:     {"unquiesced", "it is no longer quiescent", ours},
 }
 
 // Name gives the reason's name as encodings write it; empty for none.

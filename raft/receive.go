@@ -32,6 +32,9 @@ func (n *Node) receive(m *Message) {
 	switch b := m.Body.(type) {
 	case *AppendEntries:
 		n.appendReceived(m, b)
+		if n.leader == m.From {
+			n.quiescenceFromLeader(m.Quiescence)
+		}
 	case *AppendEntriesReply:
 		n.appendAnswered(m, b)
 	case *InstallSnapshot:
@@ -66,7 +69,8 @@ func (n *Node) admit(m *Message) Reason {
 		return WhyUnknownMember
 	case answers(m.Body) && n.stranger(m.From):
 		return WhyUnknownMember
-	case m.FromBoot == 0 || m.Term > maxTerm || m.Term == 0 && n.term == 0 && !preVote(m.Body):
+	case m.FromBoot == 0 || m.Term > maxTerm || m.Term == 0 && n.term == 0 && !preVote(m.Body),
+		m.Quiescence > uint64(maxIndex):
 		return WhyCannotBe
 	}
 	switch b := m.Body.(type) {

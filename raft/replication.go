@@ -65,7 +65,12 @@ func (n *Node) propose(data []byte) {
 // heartbeat is the leader's regular word to everyone: it keeps followers from standing for
 // election, and repeats what may have been lost.
 func (n *Node) heartbeat() {
-	n.heartbeatAt = n.now + n.cfg.Heartbeat
+	n.proposeQuiescence()
+	if n.cfg.Adaptive {
+		n.hasLeader()
+		n.combineLatencies()
+	}
+	n.heartbeatAt = n.now + n.heartbeatInterval()
 	if n.cfg.RestBeat > 0 && n.atRest() {
 		n.heartbeatAt = n.now + n.cfg.RestBeat
 	}
@@ -74,6 +79,7 @@ func (n *Node) heartbeat() {
 		n.beginRound()
 		n.roundAnswered()
 	}
+	n.latency.stamping = true
 	for i := range n.peers {
 		p := &n.peers[i]
 		if p.id == n.cfg.ID || n.toldToStand(p) {
@@ -82,7 +88,9 @@ func (n *Node) heartbeat() {
 		p.ping = false
 		repeats := n.cfg.PromptBeats && p.state == Probe && p.wait != waitNone &&
 			p.room != roomForNone
-		p.heartbeatDue()
+		if p.state != Snapshot || n.now >= p.chunkAt+n.roundTripTo(p) {
+			p.heartbeatDue()
+		}
 		if p.unread {
 			p.unread = false // its answer has the same tried once more
 			n.sendHeartbeat(p)
@@ -98,6 +106,7 @@ func (n *Node) heartbeat() {
 		}
 	}
 	n.sendPromptBeats()
+	n.latency.stamping = false
 }
 
 // atRest reports whether the log is as it was at the last heartbeat, all members have it, and no
@@ -231,6 +240,10 @@ func (n *Node) appendAnswered(m *Message, r *AppendEntriesReply) {
 	if p == nil {
 		return
 	}
+	n.quiescenceFromFollower(p, m.Quiescence)
+	if r.Why == WhyUnquiesced {
+		return // it is a notification, and says nothing about the log
+	}
 	if r.Match > n.log.lastIndex() || r.Rejected > n.log.lastIndex() {
 		n.ignore(m, WhyCannotBe)
 		return
@@ -283,6 +296,9 @@ func (n *Node) heardFollower(m *Message) *progress {
 		n.noteProgress(p)
 	}
 	p.boot = m.FromBoot
+	if n.cfg.Adaptive {
+		n.learnFromFollower(p, m)
+	}
 	return p
 }
 

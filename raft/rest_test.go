@@ -69,3 +69,16 @@ func TestWhoHasWorkDoesNotRest(t *testing.T) {
 		}
 	}
 }
+
+func TestANodeThatRestedDoesNotVouchForItsLeader(t *testing.T) {
+	r := led(t, 3, nil)
+	r.beats(2)
+	r.crash(1)
+	r.now += 3600 * raft.Second
+	r.m(3).node.Rested(3600 * raft.Second)
+	r.step(2, raft.Wake())
+	r.settle()
+	if s := r.m(2).node.Status(); s.Role != raft.Leader {
+		t.Errorf("an hour after the leader died, the first to time out is %v", s.Role)
+	}
+}

@@ -71,7 +71,7 @@ func (n *Node) takesShort(a *AppendEntries, e *Entry) bool {
 	case n.refusedAt != e.Index:
 		n.refusedAt, n.refusedSince = e.Index, n.now
 		return false
-	case a.Commit >= e.Index || n.now-n.refusedSince < n.cfg.ElectionMin:
+	case a.Commit >= e.Index || n.now-n.refusedSince < n.electionTimeout():
 		return false
 	}
 	n.takeTo = max(e.Index, a.Last)

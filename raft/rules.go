@@ -209,6 +209,10 @@ type Rules struct {
 	// KeepsLog says whether a log keeps what follows an installed snapshot: if it holds the
 	// snapshot's last entry (section 7).
 	KeepsLog func(held bool, term, snapshot Term) bool
+
+	// NewerQuiescence returns a follower's quiescence counter after a message from its leader: the
+	// higher of the two, because messages can arrive out of order (quiesce.go).
+	NewerQuiescence func(own, received uint64) uint64
 }
 
 // Standard gives the rules as the paper has them.
@@ -266,6 +270,7 @@ func Standard() *Rules {
 		ReadConfirmed:    func(round, answered uint64) bool { return answered >= round },
 		LeaseSpan:        leaseSpan,
 		LeaseSurvives:    func(transferring bool) bool { return !transferring },
+		NewerQuiescence:  func(own, received uint64) uint64 { return max(own, received) },
 		KeepsLog: func(held bool, term, snapshot Term) bool {
 			return held && term == snapshot
 		},

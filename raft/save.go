@@ -10,9 +10,13 @@ type heldMessage struct {
 // send forms a message that may leave when the write need is durable.
 func (n *Node) send(to NodeID, body Body, need WriteID) {
 	m := Message{Group: n.cfg.Group, From: n.cfg.ID, FromBoot: n.cfg.Boot, To: to, Term: n.term,
-		Body: body, Cause: n.cause}
-	if p := n.peer(to); p != nil {
+		Body: body, Quiescence: n.quiescence.counter, Cause: n.cause}
+	p := n.peer(to)
+	if p != nil {
 		m.ToBoot = p.boot
+	}
+	if n.cfg.Adaptive {
+		m.Timing = n.timingFor(p, to, body, need > n.durable)
 	}
 	if need > n.durable {
 		if k := len(n.held); k >= n.cfg.MaxHeld && k >= n.cfg.held(n.conf()) { // it counts as lost
@@ -69,6 +73,10 @@ func (n *Node) saved(id WriteID) {
 	}
 	if id > n.lastWrite {
 		n.broken("write %d is saved, and %d was the last asked for", id, n.lastWrite)
+	}
+	n.measureSync(n.now - n.writeSince)
+	if n.durable < n.hardWrite && id >= n.hardWrite {
+		n.voteSaved()
 	}
 	n.durable, n.writeSince = id, n.now
 	n.log.markSaved(id)

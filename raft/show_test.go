@@ -57,6 +57,9 @@ func (r *rig) status(out *strings.Builder) {
 // showMessage says a message in one line.
 func showMessage(m *raft.Message) string {
 	head := fmt.Sprintf("%v->%v term=%d ", m.From, m.To, m.Term)
+	if m.Quiescence != 0 {
+		head += fmt.Sprintf("quiescence=%d ", m.Quiescence)
+	}
 	switch b := m.Body.(type) {
 	case *raft.RequestVote:
 		name := "requestVote"

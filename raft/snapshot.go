@@ -76,7 +76,7 @@ func (n *Node) fetchChunk(p *progress) {
 	if p.wait != waitNone {
 		return
 	}
-	p.wait = waitAnswer
+	p.wait, p.chunkAt = waitAnswer, n.now
 	size := min(n.cfg.ChunkSize, p.snapshot.Size-p.offset)
 	n.out.Fetch = append(n.out.Fetch,
 		ChunkRef{Snapshot: p.snapshot, Offset: p.offset, Size: size, To: p.id})

@@ -23,6 +23,12 @@ type Status struct {
 	Doubtful bool
 	Full     bool // its disk is full: it takes nothing new from clients
 	Stopped  bool
+
+	Quiescent bool // its heartbeats and timers are stopped; see Config.QuiesceAfter
+	// HeartbeatTimeout and ElectionTimeout are the timeouts in force, before randomization: how
+	// long it waits for its leader, and for an election. See Config.Adaptive.
+	HeartbeatTimeout Time
+	ElectionTimeout  Time
 }
 
 // Status tells how the node stands.
@@ -33,7 +39,9 @@ func (n *Node) Status() Status {
 		Reads:  len(n.reads) + len(n.asks) + len(n.readies),
 		Config: n.packed(), Joint: n.conf().Joint(), Changing: n.change != nil,
 		Transfer: n.transfer.to,
-		Doubtful: n.doubtful, Full: n.full, Stopped: n.stopped}
+		Doubtful: n.doubtful, Full: n.full, Stopped: n.stopped,
+		Quiescent: n.quiescence.quiescent, HeartbeatTimeout: n.heartbeatTimeout(),
+		ElectionTimeout: n.electionTimeout()}
 }
 
 // MarkAt gives the mark of the prefix of the log that ends at i; false if the log does not hold it.

@@ -34,6 +34,8 @@ import (
 //	say S2 S1 term=3 append prev=1/1 ...   S1 gets a message that nobody has sent
 //	settle [S3]                 all is delivered and saved, but for those who are apart
 //	wait S1 50ms | run 50ms     time passes for S1, or for all, who notice one after the other
+//	idle 50ms                   the same for all in small steps, so that none is woken late
+//	unquiesce S1                the host of S1 has lost a connection
 //	snapshot S1 text            S1 saves a snapshot
 //	confuse S1                  S1's machine can read no snapshots; now it can again
 //	lose S1                     the bytes of S1's snapshots are gone

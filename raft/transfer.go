@@ -31,7 +31,7 @@ func (n *Node) transferAsked(to NodeID, asked Reason) {
 		n.answerTransfer(n.cause, OutcomeRefused, why)
 		return
 	}
-	n.transfer = transfer{ref: n.cause, to: to, deadline: n.now + n.cfg.ElectionMax, term: n.term}
+	n.transfer = transfer{ref: n.cause, to: to, deadline: n.now + n.longestElection(), term: n.term}
 	n.note(Note{Kind: NoteTransferBegun, Why: asked, Peer: to, Index: n.log.lastIndex()})
 	n.dropTransferReads()
 	n.peer(to).dirty = true
@@ -105,7 +105,7 @@ func (n *Node) steerTransfer() {
 		n.abortTransfer(WhyTimeout)
 	case !t.sent && p.match == n.log.lastIndex():
 		t.sent = true
-		t.deadline = n.now + n.cfg.ElectionMin
+		t.deadline = n.now + n.electionTimeout()
 		n.note(Note{Kind: NoteTransferSent, Peer: t.to, Index: p.match})
 		n.send(t.to, &TimeoutNow{LastIndex: p.match}, 0)
 	}
@@ -113,13 +113,13 @@ func (n *Node) steerTransfer() {
 
 // lastWord has the voter that is closest to this leader's log stand for election at once, as this
 // one can save nothing any more: so nobody has to wait for a time-out.
-func (n *Node) lastWord() {
+func (n *Node) lastWord(why Reason) {
 	p := n.bestPeer()
 	if p == nil || p.state != Replicate || n.mayTransfer(p.id) != WhyNone {
 		return
 	}
 	last := p.next - 1 // what is on its way arrives before the word does
-	n.note(Note{Kind: NoteTransferBegun, Why: WhySaveFailed, Peer: p.id, Index: last})
+	n.note(Note{Kind: NoteTransferBegun, Why: why, Peer: p.id, Index: last})
 	n.note(Note{Kind: NoteTransferSent, Peer: p.id, Index: last})
 	n.send(p.id, &TimeoutNow{LastIndex: last}, 0)
 }
@@ -167,7 +167,7 @@ func (n *Node) handedOver(leader NodeID) {
 // lostTransfer ends a transfer of which nothing was heard: whether the target won is not known.
 func (n *Node) lostTransfer() {
 	t := n.transfer
-	if n.now < t.deadline+n.cfg.ElectionMax {
+	if n.now < t.deadline+n.longestElection() {
 		return
 	}
 	n.transfer = transfer{}

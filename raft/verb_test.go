@@ -15,6 +15,8 @@ func verbs() map[string]func(*rig, *doing) {
 		"add":      addServer,
 		"saved":    func(r *rig, d *doing) { r.newDisk(d.id(0), readImage(d.t, d.words[1:])) },
 		"stepDown": func(r *rig, d *doing) { r.step(d.id(0), raft.StepDown()) },
+		"unquiesce": func(r *rig, d *doing) { r.step(d.id(0), raft.Unquiesce()) },
+		"idle":     idleStory,
 		"save": func(r *rig, d *doing) {
 			if len(d.words) == 0 {
 				r.saveAll()
@@ -188,6 +190,14 @@ func runStory(r *rig, d *doing) {
 	r.now += d.span(0)
 	for i := range r.members {
 		r.step(raft.NodeID(i+1), raft.Wake())
+	}
+}
+
+// idleStory lets time pass in steps of 10 ms, so that no server sees a stall.
+func idleStory(r *rig, d *doing) {
+	for range d.span(0) / (10 * ms) {
+		r.now += 10 * ms
+		r.wakeAll()
 	}
 }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/host"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server/internal/address"
 	"github.com/raftarium/raftarium/server/wire"
@@ -88,8 +89,8 @@ type Config struct {
 	EagerReplication bool
 
 	// RetainBytes and RetainAge limit how much of a ledger is kept: at least so many bytes of
-	// bodies, and what this server applied within that time since it started. The limit that cuts
-	// more decides. 0 means no limit.
+	// bodies, and what this server applied within that time, also before a restart. The limit that
+	// cuts more decides. 0 means no limit.
 	RetainBytes uint64
 	RetainAge   time.Duration
 
@@ -154,9 +155,7 @@ func (c Config) complete() (Config, error) {
 		c.Raft.Preferred, c.Raft.Patch = given.Preferred, given.Patch
 		c.Raft.KeepBytes, c.Raft.LazyInterval = given.KeepBytes, given.LazyInterval
 	}
-	c.Raft.KeepBytes = cmp.Or(c.Raft.KeepBytes, 8<<20)
-	c.Raft.MaxApply = cmp.Or(c.Raft.MaxApply, 1<<12)
-	c.Raft.PromptBeats = true
+	c.Raft = host.ServerConfig(c.Raft)
 	if c.LazyReplication && c.Raft.LazyInterval == 0 {
 		c.Raft.LazyInterval = min(5*raft.Millisecond, c.Raft.Heartbeat)
 	}

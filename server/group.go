@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net/http"
@@ -9,6 +10,7 @@ import (
 	"time"
 
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/host"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server/internal/address"
 	"github.com/raftarium/raftarium/server/internal/api"
@@ -121,7 +123,7 @@ func (g *group) newNode(st store.Store, im *raft.Image) (*loop.Node, error) {
 	c := &loop.Config{Raft: g.cfg.Raft, Store: st, Machine: g.machine, Peers: g.peers,
 		Meter: g.api.Meter, Log: g.cfg.Log, Clock: g.cfg.Clock, SnapshotEvery: g.cfg.SnapshotEvery,
 		SnapshotBytes: loop.LogBytes, RetainBytes: g.cfg.RetainBytes, RetainAge: g.cfg.RetainAge,
-		Withhold: g.cfg.Withhold, Cut: g.cfg.Cut, Dir: g.cfg.Dir, Space: g.cfg.space}
+		Withhold: g.cfg.Withhold, Cut: g.cfg.Cut, Dir: g.cfg.Dir, FS: g.cfg.FS, Space: g.cfg.space}
 	if st.Kind() == store.KindFile {
 		c.Past = &pastfile.File{Ring: &past.Ring{}, FS: g.cfg.FS, Dir: g.cfg.Dir}
 	}
@@ -129,6 +131,10 @@ func (g *group) newNode(st store.Store, im *raft.Image) (*loop.Node, error) {
 		c.SnapshotBytes = g.cfg.Memory / 4 // for the log must not fill it
 	}
 	c.Raft.Boot, c.Fatal, c.Further = g.boot, g.fatal, g.name != FirstGroup
+	c.Raft.QuiesceAfter = 0
+	if c.Further {
+		c.Raft.QuiesceAfter = cmp.Or(g.cfg.Raft.QuiesceAfter, host.QuiesceAfter)
+	}
 	return loop.New(c, im)
 }
 

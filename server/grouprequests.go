@@ -87,7 +87,7 @@ func (g *group) status() wire.GroupStatus {
 	m := g.api.Metadata()
 	return wire.GroupStatus{Name: g.name, Machine: m.Machine, Term: m.Term, Leader: m.Leader,
 		Configuration: m.Configuration, CommitIndex: m.Nodes[0].CommitIndex,
-		Resting: g.node.Resting()}
+		Resting: g.node.Quiescent()}
 }
 
 // serveGroups answers GET /v1/groups.

@@ -55,6 +55,8 @@ type File struct {
 
 	shown atomic.Pointer[view] // what is durable, for those who read
 
+	progress atomic.Uint64 // see Progress
+
 	mu    sync.Mutex // all below
 	meta  meta
 	state hardState

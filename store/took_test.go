@@ -47,6 +47,12 @@ func TestTook(t *testing.T) {
 			}
 			break
 		}
+		if f.Progress() != 0 {
+			t.Fatal("a batch with a single fsync reports progress")
+		}
+	}
+	if f.Progress() != 1 {
+		t.Errorf("a batch with a new segment reports progress %d times", f.Progress())
 	}
 	ref := storetest.Ref(raft.Mark{Index: 99, Term: 1}, []byte("far ahead"))
 	chunk := raft.Chunk{ChunkRef: raft.ChunkRef{Snapshot: ref}, Data: []byte("far")}

@@ -12,7 +12,10 @@ import (
 
 // Write implements Store.
 func (f *File) Write(ws []raft.Write) error {
-	f.mu.Lock()
+	if !f.mu.TryLock() { // a snapshot is being completed, which takes an fsync
+		f.mu.Lock()
+		f.progress.Add(1)
+	}
 	defer f.mu.Unlock()
 	if err := f.usable(); err != nil {
 		return err
@@ -39,6 +42,7 @@ func (f *File) write(ws []raft.Write) error {
 		if err := f.begin(f.segs[len(f.segs)-1].id+1, false); err != nil {
 			return err
 		}
+		f.progress.Add(1)
 	}
 	if err := f.encode(ws, finished); err != nil {
 		return err
@@ -268,6 +272,11 @@ func appendFiller(b []byte, n int) []byte {
 	}
 	return b
 }
+
+// Progress returns a counter that grows when Write has finished preparatory work that needs fsyncs
+// of its own, such as starting a segment. It lets a caller tell a slow disk from a hung one, and
+// may be called while Write runs.
+func (f *File) Progress() uint64 { return f.progress.Load() }
 
 // Took returns how long the syncs of the last batch took, which is 0 if the log had none, and how
 // long the rest took: checksums, writing, new segments and the files of snapshots.

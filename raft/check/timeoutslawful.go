@@ -28,7 +28,9 @@ func (c *Checker) timeoutBegins(n *node, note *raft.Note) {
 				"and has not given it a vote.", n.id, note.Peer), []raft.NodeID{note.Peer})
 		}
 	case raft.WhyPromised: // it was asked to stand, and has to wait
-	case raft.WhyForgot, raft.WhyInstalling: // it is over by its own clock, and it may not stand
+	case raft.WhyVoteSaved, raft.WhyYielded, raft.WhyUnquiesced: // see raft.Config.Adaptive
+	case raft.WhyForgot, raft.WhyInstalling, raft.WhyWaitsForDisk:
+		// The timeout is over by its own clock, and it may not start an election.
 	default:
 		if c.mustWait(n, was) {
 			left := int64((was - c.now) / raft.Millisecond)

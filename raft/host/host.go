@@ -24,6 +24,12 @@ type Options struct {
 	// LongestLog is how many bytes of the log since the last snapshot make the next one due,
 	// however large the machine is; 0 for no limit.
 	LongestLog uint64
+	// Batch lets a leader hold requests back while earlier ones are in progress (batch.go).
+	Batch bool
+	// RetainBytes and RetainAge limit how much of a ledger is kept (retention.go); 0 means no
+	// limit. They require the ledger machine, SnapshotEvery 0 and raft.Config.Trailing 0.
+	RetainBytes uint64
+	RetainAge   raft.Time
 	// Engine makes the core; nil for raft.New.
 	Engine Maker
 }
@@ -71,13 +77,9 @@ type Host struct {
 	broken   bool
 	applying raft.Index // the entry that the machine has just now; 0 for none
 	applied  raft.Index // the last entry that the machine has had
-}
 
-// request is what somebody asked of the node and has not been answered.
-type request struct {
-	event trace.EventID
-	kind  raft.InputKind
-	query []byte // of a read
+	batch     batch
+	retention retention
 }
 
 // write remembers what a write under way will have saved.
@@ -126,6 +128,7 @@ func (h *Host) Start(now raft.Time, im *raft.Image) {
 		Restart: h.opt.Restart, Store: h.opt.Store, Machine: h.machine.Name(),
 		Members: h.cfg.Members, Term: im.Term, Vote: im.Vote, Base: im.Base, Runs: Runs(im),
 		Snapshot: im.Snapshot})
+	h.loadAges()
 	h.Do(now)
 }
 
@@ -162,7 +165,7 @@ func (h *Host) Clone(env Env) *Host {
 	}
 	c.queue, c.writes = slices.Clone(h.queue), slices.Clone(h.writes)
 	c.requests, c.arriving, c.restore = maps.Clone(h.requests), h.arriving.clone(), nil
-	c.out = raft.Output{}
+	c.out, c.batch = raft.Output{}, h.batch.clone()
 	return &c
 }
 
@@ -208,65 +211,18 @@ func (h *Host) Deliver(now raft.Time, m raft.Message, cp uint32) {
 	h.queue = append(h.queue, h.received(raft.Ref(id.N), m))
 }
 
-// Request takes a client's request: a command for the machine, and what it says for people.
-// request names the client's event, or nothing when nobody saw the client. Do follows.
-func (h *Host) Request(now raft.Time, from trace.EventID, op, key, value string,
-	command []byte) raft.Ref {
-	return h.ask(now, from, op, key, value, raft.Input{Kind: raft.InputPropose, Data: command}, nil)
-}
-
-// Read takes a client's linearizable read: a query for the machine, which is answered when the node
-// has proven that nothing newer was acknowledged. Do follows.
-func (h *Host) Read(now raft.Time, from trace.EventID, op, key string, query []byte) raft.Ref {
-	return h.ask(now, from, op, key, "", raft.Input{Kind: raft.InputRead}, query)
-}
-
-// Transfer takes the wish that a server, or whoever is best (0), leads. Do follows.
-func (h *Host) Transfer(now raft.Time, from trace.EventID, to raft.NodeID) raft.Ref {
-	return h.ask(now, from, "transfer", to.String(), "",
-		raft.Input{Kind: raft.InputTransfer, Peer: to}, nil)
-}
-
-// Change takes the wish for another configuration. Do follows.
-func (h *Host) Change(now raft.Time, from trace.EventID, c raft.Change) raft.Ref {
-	return h.ask(now, from, "change", "", ChangeText(&c),
-		raft.Input{Kind: raft.InputChange, Change: &c}, nil)
-}
-
-// ChangeText says a change for people: +S4 gets a vote, ~S4 becomes a learner, -S1 leaves.
-func ChangeText(c *raft.Change) string {
-	var b []byte
-	for i, ids := range [...][]raft.NodeID{c.Vote, c.Learn, c.Remove} {
-		for _, id := range ids {
-			if len(b) > 0 {
-				b = append(b, ' ')
-			}
-			b = append(b, "+~-"[i])
-			b = append(b, id.String()...)
-		}
-	}
-	return string(b)
-}
-
-// ask records what somebody wants and passes it on.
-func (h *Host) ask(now raft.Time, from trace.EventID, op, key, value string, in raft.Input,
-	query []byte) raft.Ref {
-	h.now = now
-	id := h.record(from, trace.Requested{Request: from, Op: op, Key: key, Value: value})
-	in.Ref = raft.Ref(id.N)
-	if from.None() {
-		from = id
-	}
-	h.requests[in.Ref] = request{from, in.Kind, query}
-	h.queue = append(h.queue, in)
-	return in.Ref
-}
-
 // Campaign makes the node stand for election, as cause asks. Do follows.
 func (h *Host) Campaign(cause raft.Ref) { h.queue = append(h.queue, raft.Campaign(cause)) }
 
 // StepDown makes the node give up leadership, before its host stops. Do follows.
 func (h *Host) StepDown() { h.queue = append(h.queue, raft.Input{Kind: raft.InputStepDown}) }
+
+// Unquiesce ends quiescence and restarts the idle period; see raft.Unquiesce. Do follows.
+func (h *Host) Unquiesce() { h.queue = append(h.queue, raft.Unquiesce()) }
+
+// Progressed reports that the pending write has finished one of several fsyncs, so the disk is slow
+// but does not hang. Do follows.
+func (h *Host) Progressed() { h.queue = append(h.queue, raft.Input{Kind: raft.InputProgress}) }
 
 // Saved says that all writes up to id are durable. Do follows.
 func (h *Host) Saved(now raft.Time, id raft.WriteID) {
@@ -309,8 +265,20 @@ func (h *Host) Do(now raft.Time) {
 	}
 	defer h.catch()
 	h.now = now
+	if h.opt.Batch {
+		h.stepBatched()
+	} else {
+		h.step()
+	}
+	if !h.broken && (h.opt.RetainAge > 0 || h.opt.RetainBytes > 0) {
+		h.retain()
+	}
+}
+
+// step gives the queued inputs to the core and carries out its output.
+func (h *Host) step() {
 	for again := true; again; {
-		h.node.Step(now, h.queue, &h.out)
+		h.node.Step(h.now, h.queue, &h.out)
 		clear(h.queue)
 		h.queue = h.queue[:0]
 		again = h.carryOut()
@@ -415,25 +383,4 @@ func (h *Host) apply() (results [][]byte) {
 		h.save(ref, data)
 	}
 	return results
-}
-
-func (h *Host) answer(a *raft.Answer, results [][]byte) {
-	r := h.requests[a.Ref]
-	delete(h.requests, a.Ref)
-	var result []byte
-	switch {
-	case a.Outcome != raft.OutcomeOK:
-	case r.kind == raft.InputPropose && (len(results) == 0 || a.Index < h.out.Apply[0].Index ||
-		a.Index-h.out.Apply[0].Index >= raft.Index(len(results))):
-		panic(raft.Broken{Node: h.cfg.ID, What: say.Textf("it answered for entry %d, which is "+
-			"not being applied", a.Index)})
-	case r.kind == raft.InputPropose:
-		result = results[a.Index-h.out.Apply[0].Index]
-	case r.kind == raft.InputRead:
-		result = h.machine.Read(r.query)
-	}
-	body := trace.Answered{Request: r.event, Outcome: a.Outcome, Why: a.Why, Leader: a.Leader,
-		Index: a.Index, Term: a.Term}
-	body.Due = h.env.Answer(a.Ref, body, result)
-	h.record(h.own(a.Ref), body)
 }

@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 
@@ -28,7 +29,7 @@ func (s *setting) copy(to, from *sim.Config) bool {
 // settings lists what can be set of the cluster. The first lines of a scenario (title, lesson,
 // section, bug) are no settings of the cluster and stand in parse.go.
 func settings() []setting {
-	return append(clusterSettings(), append(raftSettings(), linkSettings()...)...)
+	return slices.Concat(clusterSettings(), raftSettings(), serverSettings(), linkSettings())
 }
 
 func clusterSettings() []setting {
@@ -78,6 +79,24 @@ func clusterSettings() []setting {
 			func(c *sim.Config) *uint64 { return &c.SnapshotEvery }),
 		number("snapshotBytes", "bytes of their bodies after which one is taken too; 0 for any", 0,
 			1<<30, func(c *sim.Config) *uint64 { return &c.SnapshotBytes }),
+	}
+}
+
+// serverSettings are the mechanisms that real servers add to the paper's algorithm.
+func serverSettings() []setting {
+	return []setting{
+		onOff("adaptive", "timeouts grow on slow disks and long links, and after failed elections",
+			func(c *sim.Config) *bool { return &c.Raft.Adaptive }),
+		number("timeoutFactor", "each server multiplies its timeouts by a number from 1 to this", 0,
+			100, func(c *sim.Config) *uint64 { return &c.TimeoutFactor }),
+		timed("quiesceAfter", "an idle cluster stops its heartbeats after this time; 0ms for never",
+			func(c *sim.Config) *raft.Time { return &c.Raft.QuiesceAfter }),
+		onOff("batch", "a leader holds requests back while earlier ones are in progress",
+			func(c *sim.Config) *bool { return &c.Batch }),
+		timed("retainAge", "a ledger removes entries that are older than this; 0ms for never",
+			func(c *sim.Config) *raft.Time { return &c.RetainAge }),
+		number("retainBytes", "bytes of bodies that a ledger keeps, at least; 0 for all", 0, 1<<30,
+			func(c *sim.Config) *uint64 { return &c.RetainBytes }),
 	}
 }
 

@@ -190,7 +190,9 @@ func (c *Cluster) turn(cl *client, leader raft.NodeID) {
 	default:
 		cl.target = c.anybody(&cl.rand)
 	}
-	if cl.person && (!cl.patient && c.now-cl.since > 20*c.cfg.Patient || c.tired(cl)) {
+	// After a backoff the next election may take longer than a person would wait.
+	patient := cl.patient || c.cfg.Raft.Adaptive && cl.command.Key == PeaceKey
+	if cl.person && (!patient && c.now-cl.since > 20*c.cfg.Patient || c.tired(cl)) {
 		cl.idle = true
 		return
 	}

@@ -69,5 +69,6 @@ func (c *Cluster) setClock(s *server, set trace.NodeClock) {
 	}
 	s.clock.adjust(c.now, set)
 	c.tell(trace.Network, trace.EventID{}, trace.ClockSet{Node: s.id, Clock: set})
-	s.rest()
+	s.audit = audit{}
+	c.planWake(s)
 }

@@ -108,6 +108,7 @@ func begin(cfg Config, was earlier) (*Cluster, error) {
 		c.plan(c.actions[i].at, item{kind: dueAction, write: raft.WriteID(i)})
 	}
 	c.startNemesis()
+	c.planProbe()
 	return c, nil
 }
 
@@ -119,7 +120,7 @@ func (c *Cluster) Header() trace.Header {
 		Clock: trace.Driven,
 		Caps: trace.CanKill | trace.CanPause | trace.CanCut | trace.CanLink | trace.CanPropose |
 			trace.CanCampaign | trace.CanMessage | trace.Hashed | trace.KnowsFlights,
-		ElectionMin: c.cfg.Raft.ElectionMin, ElectionMax: c.cfg.Raft.ElectionMax,
+		ElectionMin: c.cfg.Raft.ElectionMin, ElectionMax: c.cfg.longestTimeout(),
 		Heartbeat: c.cfg.Raft.Heartbeat, Store: c.cfg.Store, Machine: c.cfg.Machine,
 	}
 	if c.cfg.Engine != nil {
@@ -256,6 +257,8 @@ func (c *Cluster) happen(it *item) {
 		c.act(&c.actions[it.write])
 	case dueNemesis:
 		c.befall()
+	case dueProbe:
+		c.probe()
 	case dueBounce:
 		c.bounce(it)
 	}

@@ -46,6 +46,16 @@ type Config struct {
 	// Unsure lets servers that join begin in doubt: they cannot tell that they have never run.
 	Unsure bool
 
+	// Batch, RetainBytes and RetainAge are the options of the same names in host.Options. Retention
+	// applies only to the ledger machine.
+	Batch       bool
+	RetainBytes uint64
+	RetainAge   raft.Time
+	// TimeoutFactor gives the servers unequal settings: at each start, a server multiplies the
+	// timeouts and the heartbeat interval in Raft by a random whole number from 1 to this value.
+	// It applies only with Raft.Adaptive.
+	TimeoutFactor uint64
+
 	SnapshotEvery uint64
 	SnapshotBytes uint64      // as host.Options has it
 	Raft          raft.Config // Group, ID, Boot, Members and Seed are set by the cluster
@@ -98,6 +108,11 @@ func (c *Config) validate() error {
 		return say.Errorf("sim: think and patient must be at least 1 ms")
 	case c.Link.Delay < 0 || c.Link.Jitter < 0 || c.Fsync < 0 || c.Rest < 0 || c.Look < 0:
 		return say.Errorf("sim: delays cannot be negative")
+	case c.RetainAge < 0:
+		return say.Errorf("sim: retainAge cannot be negative")
+	case c.TimeoutFactor > maxTimeoutFactor:
+		return say.Errorf("sim: timeoutFactor=%d: the maximum is %d", c.TimeoutFactor,
+			maxTimeoutFactor)
 	case c.Reach < 0 || c.Reach > NewestReach:
 		return say.Errorf("sim: reach=%d: this version knows 0 to %d", c.Reach, NewestReach)
 	}

@@ -11,7 +11,7 @@ import (
 // The random tests are worth something only when everything happens in them.
 func TestSwarmReachesEverything(t *testing.T) {
 	seen := map[string]int{}
-	for seed := uint64(1); seed <= 80; seed++ {
+	for seed := uint64(1); seed <= 160; seed++ {
 		c := start(t, swarm(seed, 0))
 		for _, ev := range runTo(t, c, 10*raft.Second) {
 			seen["events"]++

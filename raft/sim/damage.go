@@ -21,7 +21,7 @@ func (c *Cluster) setDisk(s *server, set trace.Disk) {
 		return
 	}
 	freed := d.set.Stuck && !set.Stuck
-	d.set = set
+	d.set, s.audit = set, audit{}
 	c.tell(trace.Network, trace.EventID{}, trace.DiskSet{Node: s.id, Disk: set})
 	c.heedRoom(s)
 	if !freed {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/host"
 	"github.com/raftarium/raftarium/raft/rng"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -25,6 +26,7 @@ type disk struct {
 	chunks  []byte           // of the incoming snapshot
 	part    raft.SnapshotRef
 	pending []pendingWrite
+	ages    []host.Age // of a ledger's entries
 	// toldFull says that the node has heard of a full disk.
 	toldFull bool
 	used     uint64    // of the reserve

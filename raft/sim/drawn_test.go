@@ -38,9 +38,8 @@ var notDrawn = map[string]string{
 
 	"sim.Nemesis.Until": "it is given: how long the accidents last",
 
-	"trace.Link.Delay": "of all links at the start; accidents change it for single ones",
-	"trace.Link.Loss":  "as Delay", "trace.Link.Duplicate": "as Delay", "trace.Link.Reorder": "as Delay",
-	"trace.Link.Cut": "as Delay", "trace.Link.Clog": "as Delay",
+	"trace.Link.Loss":      "of all links at the start; accidents change it for single ones",
+	"trace.Link.Duplicate": "as Loss", "trace.Link.Cut": "as Loss", "trace.Link.Clog": "as Loss",
 }
 
 // values collects what the fields of some structs were.

@@ -22,11 +22,13 @@ const (
 	SkipsEntry           // behind a restart an entry is taken for applied that the machine lacks
 	EndsAtDamage         // what cannot be read in the middle of a log is taken for its end
 	TrustsEmpty          // a server with an empty disk votes as if it had never run
+	// NoTimersWhileQuiescent: the host of a quiescent server is not woken for its own timers.
+	NoTimersWhileQuiescent
 )
 
 var flawNames = [...]string{"NoFlaw", "ResetsLogEarly", "CompactsEarly", "AnyTailIsTorn",
 	"RetriesSync", "ForgetsSessions", "SkipsEntry", "EndsAtDamage",
-	"TrustsEmpty"}
+	"TrustsEmpty", "NoTimersWhileQuiescent"}
 
 // String gives the flaw's name.
 func (f Flaw) String() string {

@@ -33,6 +33,11 @@ type Nemesis struct {
 	Stop   uint32 // a server is stopped gracefully
 	// Exchange: a server finds an empty disk, an older copy, or one that it cannot start with.
 	Exchange uint32
+
+	// FinalDelay and FinalSlow make the cluster slow when the faults end, and it must then make
+	// progress anyway: FinalDelay replaces the delay of every link unless it is 0, and every write
+	// takes FinalSlow longer.
+	FinalDelay, FinalSlow raft.Time
 }
 
 // AllFaults gives a nemesis that does everything which befell the first swarms. What came later is

@@ -14,6 +14,8 @@ type link struct {
 	rand rng.Rand
 	last raft.Time // when the last message that keeps its order arrives
 	held []item    // what came while it was clogged
+	// connected is the sender's incarnation from which the receiver has a connection; 0 for none.
+	connected uint32
 }
 
 // buildLinks makes the links that are missing, when servers are new.
@@ -105,6 +107,7 @@ func (c *Cluster) deliver(s *server, it *item) {
 		c.drop(it)
 		return
 	}
+	c.link(it.msg.From, s.id).connected = it.msg.FromBoot
 	s.host.Deliver(s.clock.reads(c.now), it.msg, it.copy)
 	c.soon(s)
 }

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/raftarium/raftarium/raft"
@@ -41,12 +42,13 @@ func (c *Cluster) settle() {
 	c.peace = Peace{From: max(c.now, 1), Core: core}
 	l := c.cfg.Link
 	l.Loss, l.Duplicate, l.Reorder = 0, 0, 0
+	l.Delay = cmp.Or(c.cfg.Nemesis.FinalDelay, l.Delay)
 	c.setAllLinks(l)
 	c.inflict(trace.Command{Kind: trace.CommandHealAll})
 	for _, id := range c.members {
 		s := c.server(id)
 		c.inflictDisk(s, func(d *trace.Disk) {
-			*d = trace.Disk{Damage: d.Damage}
+			*d = trace.Disk{Damage: d.Damage, Slow: c.cfg.Nemesis.FinalSlow}
 			if d.Damage == trace.DamageReadOnly || d.Damage == trace.DamageForeign {
 				d.Damage = trace.DamageNone
 			}

@@ -23,6 +23,7 @@ const (
 	dueUnsent                    // a message could not leave
 	dueRoom                      // a node hears whether its disk is full
 	dueEnd                       // a server that is being stopped has taken too long
+	dueProbe                     // connections and retention are checked
 )
 
 // item is something that will happen at a time. It is plain data, so that a queue can be copied.

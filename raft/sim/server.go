@@ -23,6 +23,7 @@ type server struct {
 	inbox   []item  // what came while it was paused
 	disk    disk
 	clock   clock
+	audit   audit
 	gone    string      // why it cannot come back under its id; empty if it can
 	heir    raft.NodeID // who takes its place
 
@@ -45,7 +46,7 @@ func (c *Cluster) do(s *server) {
 	if s.leaving != staying && s.host != nil {
 		c.leave(s)
 	}
-	s.rest()
+	c.planWake(s)
 }
 
 // soon lets a server's node act on what it was told: at once, or with all else that has come when
@@ -61,8 +62,13 @@ func (c *Cluster) soon(s *server) {
 	}
 }
 
-func (s *server) rest() {
-	if s.host != nil {
+// planWake notes when a server wants to act although nothing happens.
+func (c *Cluster) planWake(s *server) {
+	switch {
+	case s.host == nil:
+	case c.cfg.Flaw == NoTimersWhileQuiescent && s.host.Status().Quiescent:
+		s.wake = never
+	default:
 		s.wake = s.clock.shows(s.host.Wake())
 	}
 }
@@ -81,7 +87,12 @@ func (c *Cluster) start(s *server) error {
 	}
 	im := s.disk.image
 	opt := host.Options{Store: c.cfg.Store, Restart: s.boot > 0,
-		SnapshotEvery: c.cfg.SnapshotEvery, SnapshotBytes: c.cfg.SnapshotBytes}
+		SnapshotEvery: c.cfg.SnapshotEvery, SnapshotBytes: c.cfg.SnapshotBytes, Batch: c.cfg.Batch}
+	if c.cfg.Machine == "ledger" && (c.cfg.RetainBytes > 0 || c.cfg.RetainAge > 0) {
+		opt.RetainBytes, opt.RetainAge = c.cfg.RetainBytes, c.cfg.RetainAge
+		opt.SnapshotEvery, cfg.Trailing = 0, 0
+	}
+	c.scaleTimeouts(&cfg)
 	if c.cfg.Engine != nil {
 		opt.Engine = host.MakerFunc(c.cfg.Engine)
 	}
@@ -91,10 +102,10 @@ func (c *Cluster) start(s *server) error {
 		return err
 	}
 	s.boot, s.host, s.paused, s.inbox, s.look = cfg.Boot, h, false, nil, 0
-	s.leaving = staying
+	s.leaving, s.audit = staying, audit{}
 	s.disk.toldFull = false
 	h.Start(s.clock.reads(c.now), &im)
-	s.rest()
+	c.planWake(s)
 	c.heedRoom(s)
 	return nil
 }
@@ -174,7 +185,7 @@ func (c *Cluster) pause(s *server) {
 
 // resume lets a server go on: what came meanwhile happens now, in order.
 func (c *Cluster) resume(s *server) {
-	s.paused = false
+	s.paused, s.audit = false, audit{}
 	c.tell(trace.Supervisor, trace.EventID{}, trace.Resumed{Node: s.id})
 	for _, it := range s.inbox {
 		c.plan(c.now, it)

@@ -23,6 +23,10 @@ func (c *Config) knobs(f func(k int, v uint64) uint64) {
 	knob(f, 11, &c.SnapshotBytes)
 	knob(f, 12, &c.Reserve)
 	turn(f, 13, &c.Unsure)
+	turn(f, 15, &c.Batch)
+	knob(f, 16, &c.RetainBytes)
+	knob(f, 17, &c.RetainAge)
+	knob(f, 18, &c.TimeoutFactor)
 	r := &c.Raft
 	knob(f, 20, &r.ElectionMin)
 	knob(f, 21, &r.ElectionMax)
@@ -49,6 +53,8 @@ func (c *Config) knobs(f func(k int, v uint64) uint64) {
 	knob(f, 43, &r.MaxApply)
 	knob(f, 44, &r.RestBeat)
 	knob(f, 45, &r.LazyInterval)
+	turn(f, 52, &r.Adaptive)
+	knob(f, 53, &r.QuiesceAfter)
 }
 
 // mostKnobs is above every number.

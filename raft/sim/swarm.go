@@ -15,7 +15,9 @@ import (
 //   - 2: servers that join may begin in doubt.
 //   - 3: the machine may get few entries in each step.
 //   - 4: replication may be lazy.
-const NewestReach = 4
+//   - 5: timeouts may adapt and differ between servers, groups may quiesce, ledgers may be trimmed,
+//     and some clusters have a real server's settings, on slow disks and long links too.
+const NewestReach = 5
 
 // Swarm returns the configuration of a seed, with the newest reach: the size of the cluster, its
 // options, its load and its accidents are all drawn, so that each seed goes where the others do
@@ -40,6 +42,10 @@ func SwarmWithin(reach int, seed uint64, until raft.Time) Config {
 	if reach > 3 {
 		d := drawer{rng.New(seed).Split("lazy", 0)}
 		cfg.Raft.LazyInterval = cfg.Raft.Heartbeat * raft.Time(d.one(0, 0, 1, 6)) / 6
+	}
+	if reach > 4 {
+		d := drawer{rng.New(seed).Split("server", 0)}
+		d.server(&cfg)
 	}
 	return cfg
 }

@@ -92,6 +92,26 @@ func (p *pass) messageFields(m *raft.Message) {
 	p.close(f)
 	num(p, "toBoot", &m.ToBoot)
 	p.memoryFields(m.Body)
+	p.timingFields(&m.Timing)
+	num(p, "quiescence", &m.Quiescence)
+}
+
+// timingFields are the fields of a message's Timing. A Timing that is all zero decodes as nil.
+func (p *pass) timingFields(timing **raft.Timing) {
+	var was raft.Timing
+	if *timing != nil {
+		was = **timing
+	}
+	is := was
+	p.span("minTimeout", &is.MinTimeout)
+	p.span("sentAt", &is.Sent)
+	p.span("echo", &is.Echo)
+	p.span("network", &is.Network)
+	p.span("sync", &is.Sync)
+	if is != was {
+		changed := is
+		*timing = &changed
+	}
 }
 
 // memoryFields are what bodies say of what a server has forgotten. They stand behind the body: one

@@ -310,6 +310,14 @@ func foldMessage(h uint64, m *raft.Message) uint64 {
 	h = fold(h, uint64(m.To)|uint64(m.ToBoot)<<32)
 	h = fold(h, uint64(m.Term))
 	h = fold(h, uint64(m.Cause))
+	if t := m.Timing; t != nil && *t != (raft.Timing{}) {
+		for _, v := range [...]raft.Time{t.MinTimeout, t.Sent, t.Echo, t.Network, t.Sync} {
+			h = fold(h, uint64(v))
+		}
+	}
+	if m.Quiescence != 0 {
+		h = fold(h, m.Quiescence)
+	}
 	if m.Body == nil {
 		return fold(h, 0)
 	}

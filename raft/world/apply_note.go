@@ -27,6 +27,8 @@ func decided(s *trace.State, b *trace.Bodies, ev *trace.Event, note *raft.Note) 
 	switch note.Kind {
 	case raft.NoteDeadlineSet:
 		n.Deadline, n.DeadlineFrom = ev.At+note.Left, ev.At
+	case raft.NoteQuiesced:
+		n.Deadline, n.DeadlineFrom = 0, 0
 	case raft.NoteLeaseHeld:
 		n.Lease, n.LeaseFrom = ev.At+note.Left, ev.At
 	case raft.NoteProgress:

@@ -7,8 +7,8 @@ import (
 
 // Icon gives the name of the sign that stands before an event in a list: preVote, vote, leader,
 // append, commit, cut, heal, kill, restart, pause, client, snapshot, down, violation, follower,
-// learner, config, transfer, doubt, hand or truncate. It is empty for what happens all the time and
-// only fills lists: heartbeats, time-outs, saves, acknowledgements.
+// learner, config, transfer, doubt, hand, truncate, late or heartbeat. It is empty for what happens
+// all the time and only fills lists: heartbeats, time-outs, saves, acknowledgements.
 func Icon(ev *trace.Event) string { return IconIn(ev, nil) }
 
 // IconIn is Icon with what the state just before the event adds: a follower that only goes to a new
@@ -86,6 +86,13 @@ func noteIcon(n *raft.Note, me *trace.NodeState) string {
 	case raft.NoteDoubtful, raft.NoteTrusted, raft.NoteForgot, raft.NoteMemberForgot,
 		raft.NoteCautious:
 		return "doubt"
+	case raft.NoteSlow:
+		if n.Left == 0 {
+			return "heal"
+		}
+		return "late"
+	case raft.NoteTimeoutChanged, raft.NoteQuiesced, raft.NoteUnquiesced:
+		return "heartbeat"
 	case raft.NoteBecamePreCand:
 		return "preVote"
 	case raft.NoteBecameCandidate:

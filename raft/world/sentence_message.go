@@ -30,8 +30,14 @@ func MessageSection(m *raft.Message) string {
 func MessageText(m *raft.Message) string {
 	switch b := m.Body.(type) {
 	case *raft.AppendEntries:
+		if m.Quiescence%2 == 1 {
+			return "heartbeat: I have nothing to send, so let us become quiescent"
+		}
 		return appendText(b)
 	case *raft.AppendEntriesReply:
+		if m.Quiescence%2 == 1 && b.Success {
+			return "yes: I am quiescent and need no heartbeats"
+		}
 		return appendReplyText(b)
 	case *raft.RequestVote:
 		if b.Pre {
@@ -115,6 +121,8 @@ func appendReplyText(b *raft.AppendEntriesReply) string {
 		return "yes"
 	case b.Success:
 		return say.Textf("yes: my saved log matches yours up to entry %d", b.Match)
+	case b.Why == raft.WhyUnquiesced:
+		return "I am no longer quiescent and need heartbeats"
 	case b.Why == raft.WhyStaleTerm:
 		return "no: " + b.Why.String()
 	}

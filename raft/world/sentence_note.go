@@ -40,6 +40,8 @@ func decidedText(ev *trace.Event, n *raft.Note, s *trace.State) string {
 	case raft.NoteDoubtful, raft.NoteTrusted, raft.NoteForgot, raft.NoteMemberForgot,
 		raft.NoteCautious:
 		return doubtText(n)
+	case raft.NoteSlow, raft.NoteTimeoutChanged, raft.NoteQuiesced, raft.NoteUnquiesced:
+		return timingText(ev.ID.Node, n)
 	}
 	return logText(n, me)
 }

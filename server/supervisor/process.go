@@ -98,6 +98,12 @@ func (s *Supervisor) command(id raft.NodeID) *exec.Cmd {
 	if s.nodes[id].fresh {
 		args = append(args, "--new")
 	}
+	// The defaults are left out, so that Program may be a release that does not have these flags.
+	if r, usual := &s.cfg.Raft, raft.DefaultConfig(); r.ElectionMin != 0 &&
+		(r.ElectionMin != usual.ElectionMin || r.Heartbeat != usual.Heartbeat) {
+		args = append(args, "--election-timeout", fmt.Sprintf("%dus", r.ElectionMin),
+			"--heartbeat-interval", fmt.Sprintf("%dus", r.Heartbeat))
+	}
 	if s.cfg.LazyReplication {
 		args = append(args, "--lazy-replication")
 	}

@@ -54,7 +54,8 @@ type Config struct {
 	LeaseReads bool
 	Preferred  []raft.NodeID
 	Build      string
-	Raft       raft.Config
+	// Raft has the timeouts: ElectionMin and Heartbeat are passed to the nodes.
+	Raft raft.Config
 
 	// TLSCert and TLSKey are files with a certificate for the page and the entry, and its key. They
 	// are read again when they change. The nodes are reached over loopback alone, without TLS.

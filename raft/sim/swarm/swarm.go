@@ -55,6 +55,10 @@ type Result struct {
 // may be unlucky: who is not well by then has that time once more, and is slow.
 const patience = 3
 
+// adaptiveGrace is the extra time for a cluster with adaptive timeouts, which may have backed off
+// to several seconds during the faults.
+const adaptiveGrace = 20 * raft.Second
+
 // Config gives what a seed runs with; its accidents last for a span.
 func Config(seed uint64, span raft.Time) sim.Config { return sim.Swarm(seed, span) }
 
@@ -85,6 +89,9 @@ func RunWith(cfg sim.Config, opt Options) (Result, error) {
 	r := runner{cluster: c, checker: check.New(c.Header()), live: check.NewLiveness(c.Header()),
 		late: check.NewLiveness(c.Header()), Options: opt,
 		result: Result{Seed: cfg.Seed, Nodes: c.Config().Nodes}}
+	if r.grace = patience * r.live.Settle(); cfg.Raft.Adaptive {
+		r.grace = max(r.grace, adaptiveGrace)
+	}
 	r.to(cfg.Nemesis.Until + cfg.Nemesis.Every)
 	if p := c.Peace(); !r.over && len(p.Core) > 0 {
 		r.result.Core = len(p.Core)
@@ -98,7 +105,7 @@ func (r *runner) inPeace(until raft.Time) {
 	r.to(until)
 	if name, _ := notWell(r.live, until); !r.over && (name != "" || !r.served) {
 		r.result.Slow, r.live = true, r.late
-		r.to(until + patience*r.live.Settle())
+		r.to(until + r.grace)
 	}
 }
 
@@ -119,6 +126,7 @@ type runner struct {
 	checker *check.Checker
 	live    *check.Liveness
 	late    *check.Liveness // is more patient
+	grace   raft.Time       // by this much
 	result  Result
 	over    bool // something is broken
 	served  bool // what was asked for in peace was done
@@ -160,7 +168,7 @@ func (r *runner) take(ev *trace.Event) {
 			if r.asked == nil {
 				r.asked = map[trace.EventID]bool{}
 				r.live.Heal(ev.At)
-				r.late.Heal(ev.At + patience*r.late.Settle())
+				r.late.Heal(ev.At + r.grace)
 			}
 			r.asked[ev.ID] = true
 		}

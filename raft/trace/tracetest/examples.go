@@ -57,6 +57,15 @@ func Message(b raft.Body) raft.Message {
 	return raft.Message{ID: 17, Group: 5, From: 1, FromBoot: 2, To: 2, ToBoot: 3, Term: 4, Body: b}
 }
 
+// timedMessage returns a heartbeat with every field that adaptive timeouts and quiescence use.
+func timedMessage() raft.Message {
+	m := Message(&raft.AppendEntries{PrevIndex: 41, PrevTerm: 3, Commit: 41})
+	m.Timing = &raft.Timing{MinTimeout: 500_000, Sent: 7_000_000, Echo: 6_900_000,
+		Network: 120_000, Sync: 410_000}
+	m.Quiescence = 3
+	return m
+}
+
 // Note is a note of a kind with every field set that the kind has.
 func Note(k raft.NoteKind) raft.Note {
 	n := raft.Note{Kind: k, Cause: 16}
@@ -217,7 +226,8 @@ func Events() []trace.Event {
 	for _, b := range bodies() {
 		add(b)
 	}
-	notes(raft.NoteLeaseHeld, raft.NoteOther) // newer ones, so that the forms of the others stay
+	// Newer examples come last, so that the encodings of the others do not change.
+	notes(raft.NoteLeaseHeld, raft.NoteMemberForgot)
 	for _, b := range newerBodies() {
 		add(trace.Sent{Message: Message(b)})
 	}
@@ -225,6 +235,8 @@ func Events() []trace.Event {
 		{Name: "Alarm", Value: "full", Bad: true}}
 	add(trace.Measured{Node: 2, Facts: facts})
 	add(trace.KeyFrame{State: &trace.State{Nodes: []trace.NodeState{{ID: 2, Facts: facts}}}})
+	add(trace.Sent{Message: timedMessage()})
+	notes(raft.NoteMemberForgot+1, raft.NoteOther)
 	return evs
 }
 

@@ -17,7 +17,8 @@ func (s *survey) judge() {
 	for i := range s.Servers {
 		r := &s.Servers[i]
 		if working[r.ID] = r.connected; r.Role != "" {
-			working[r.ID] = r.Term == s.Term && !r.DiskFull && !r.paused
+			// During an election the terms differ, and that does not mean that a server is gone.
+			working[r.ID] = (r.Term == s.Term || leader < 0) && !r.DiskFull && !r.paused
 		}
 		if !working[r.ID] && (r.Member == "voter" || r.Member == "leaving") {
 			missing = append(missing, r.ID.String())
@@ -44,6 +45,9 @@ func (s *survey) judge() {
 		s.Why = "the disk of the leader is full; delete keys, or make room"
 	default:
 		s.CanCommit = true
+	}
+	if !s.CanCommit && len(s.Slow) > 0 {
+		s.Why += "; " + strings.Join(s.Slow, ", ")
 	}
 }
 

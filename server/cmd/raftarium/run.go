@@ -19,6 +19,7 @@ import (
 
 // runOptions is what the command line says of a local cluster.
 type runOptions struct {
+	timeouts  timeoutOptions
 	cfg       supervisor.Config
 	files     secure.Files
 	restart   string
@@ -77,6 +78,7 @@ func runCommand() *cobra.Command {
 	retainFlags(cmd, &o.cfg.RetainBytes, &o.cfg.RetainAge)
 	choiceFlag(cmd, &o.restart, "restart", "always", []string{"always", "never"},
 		"whether to restart nodes that end without having been killed")
+	o.timeouts.flags(cmd)
 	leaseFlag(cmd, &o.cfg.LeaseReads)
 	lazyFlag(cmd, &o.cfg.LazyReplication)
 	preferredFlag(cmd, &o.preferred)
@@ -93,7 +95,7 @@ func (o *runOptions) check() error {
 	o.cfg.Listen = listen
 	o.cfg.TLSCert, o.cfg.TLSKey = o.files.Cert, o.files.Key
 	errs := []error{err, checkPair(&o.files), checkAllowed(o.cfg.AllowHosts, o.cfg.AllowOrigins),
-		checkRetain(o.cfg.Machine, o.cfg.RetainBytes, o.cfg.RetainAge)}
+		checkRetain(o.cfg.Machine, o.cfg.RetainBytes, o.cfg.RetainAge), o.timeouts.check()}
 	if o.cfg.Dir == "" {
 		errs = append(errs, usagef("--data is empty: name a directory for the cluster's data"))
 	}
@@ -119,7 +121,7 @@ func (o *runOptions) run(out io.Writer) error {
 		return fmt.Errorf("finding this program: %w", err)
 	}
 	o.cfg.Program, o.cfg.Restart, o.cfg.Build = program, o.restart == "always", version()
-	o.cfg.Raft, o.cfg.Log = raft.DefaultConfig(), logger(o.logLevel)
+	o.cfg.Raft, o.cfg.Log = o.timeouts.config(), logger(o.logLevel)
 	o.cfg.Preferred = o.preferred
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, os.Interrupt)
 	defer stop()

@@ -28,6 +28,7 @@ type serveOptions struct {
 	id           nodeID
 	peers        string
 	joined       string
+	timeouts     timeoutOptions
 	leaseReads   bool
 	lazy         bool
 	eager        bool
@@ -83,6 +84,7 @@ func (o *serveOptions) flags(cmd *cobra.Command) {
 	f.StringVar(&o.peers, "peers", "", "the `servers` that the cluster started with, as "+
 		"1=host:port,2=host:port; write 2= for one that was removed for good")
 	f.StringVar(&o.joined, "joined", "", "`servers` that were added later, as 4=host:port")
+	o.timeouts.flags(cmd)
 	leaseFlag(cmd, &o.leaseReads)
 	lazyFlag(cmd, &o.lazy)
 	// MarkDeprecated would hide the flag, and settings files cannot contain hidden flags.

@@ -21,17 +21,18 @@ import (
 func (o *serveOptions) config() (server.Config, error) {
 	peers, joined, wrong := o.servers()
 	cluster, err := o.clusterID()
-	errs := []error{wrong, err, o.checkStore(), o.checkTLS(),
+	errs := []error{wrong, err, o.checkStore(), o.checkTLS(), o.timeouts.check(),
 		checkAllowed(o.allowHosts, o.allowOrigins),
 		checkRetain(o.machine, o.retainBytes, o.retainAge)}
 	c := server.Config{ID: raft.NodeID(o.id), Members: peers, Joined: joined, Cluster: cluster,
-		Raft:  raft.Config{LeaseReads: o.leaseReads, Preferred: o.preferred},
+		Raft:  o.timeouts.config(),
 		Store: o.store, Dir: o.data, New: o.new, Memory: o.memory, Machine: o.machine,
 		Groups: o.groups, LazyReplication: o.lazy && !o.eager,
 		RetainBytes: o.retainBytes, RetainAge: o.retainAge, AllowFaults: o.allowFaults,
 		AllowHosts: o.allowHosts, AllowOrigins: o.allowOrigins, Withhold: o.withhold,
 		Build: version(), Log: logger(o.logLevel), TLS: server.TLSFiles{Cert: o.files.Cert,
 			Key: o.files.Key, CA: o.files.CA, RequireCert: o.requireCert}}
+	c.Raft.LeaseReads, c.Raft.Preferred = o.leaseReads, o.preferred
 	// 'raftarium run' never starts a node on the memory store twice; anybody else may.
 	c.Forgetful = o.store == store.KindMemory && !o.withParent
 	c.Cut.To = o.cut
@@ -152,7 +153,7 @@ func (o *serveOptions) address(c *server.Config) (string, error) {
 
 // ofServer are the names of what a server writes into its data directory.
 var ofServer = []string{"LOCK", "meta.a", "meta.b", "reserve", "probe.tmp", "origin", "log", "snap",
-	foundersName, "addresses", "groups", "past"}
+	foundersName, "addresses", "groups", "past", "ages"}
 
 // checkData says that a server must not start on a data directory: because it is another server's,
 // or holds somebody else's files. It returns how the cluster began, as far as the directory says.

@@ -87,7 +87,9 @@ func (s *survey) print(out io.Writer) error {
 		}
 		fmt.Fprintln(table)
 	}
-	return table.Flush()
+	err := table.Flush()
+	s.printSlowness(out)
+	return err
 }
 
 func orDash(n *uint64) string {

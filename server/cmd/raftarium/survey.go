@@ -27,7 +27,9 @@ type survey struct {
 	CanCommit bool             `json:"canCommit"`
 	Why       string           `json:"why,omitempty"` // it cannot commit
 	Servers   []surveyedServer `json:"servers"`
+	Slow      []string         `json:"slow,omitempty"` // a sentence for each slow disk or link
 
+	ids     []raft.NodeID // of all members
 	members wire.Configuration
 	local   bool // it is one of 'raftarium run'
 }
@@ -46,6 +48,8 @@ type surveyedServer struct {
 	DiskSizeBytes *uint64     `json:"diskSizeBytes"`
 	DiskFull      bool        `json:"diskFull"`
 	Problem       string      `json:"problem,omitempty"`
+	// ElectionTimeoutMillis is the timeout in force; 0 if it is not known.
+	ElectionTimeoutMillis int64 `json:"electionTimeoutMillis,omitempty"`
 
 	paused    bool
 	connected bool // the leader has a connection to it
@@ -124,6 +128,9 @@ func (a *access) survey(ctx context.Context) (*survey, error) {
 		s.Leader = *newest.Leader
 	}
 	for _, m := range newest.Members {
+		s.ids = append(s.ids, m.ID)
+	}
+	for _, m := range newest.Members {
 		s.Servers = append(s.Servers, s.server(m, newest, addresses, views))
 	}
 	s.judge()
@@ -194,6 +201,9 @@ func (s *survey) server(m wire.MemberStatus, newest *view, addresses []string,
 				r.take(&v.Nodes[j])
 				r.DiskFreeBytes = sample(v.metrics, "raftarium_disk_free_bytes", label)
 				r.DiskSizeBytes = sample(v.metrics, "raftarium_disk_size_bytes", label)
+				if r.ElectionTimeoutMillis == 0 { // two addresses may lead to the same server
+					s.readLatency(&r, v.metrics, label)
+				}
 			}
 		}
 	}
@@ -257,18 +267,24 @@ func reason(err error) error {
 
 // sample returns the value of a metric with a label, as /metrics writes it; nil if there is none.
 func sample(metrics, name, label string) *uint64 {
+	n, ok := sampleValue(metrics, name, label)
+	if !ok {
+		return nil
+	}
+	return new(uint64(n))
+}
+
+// sampleValue returns the first value of a metric that has all the labels.
+func sampleValue(metrics, name string, labels ...string) (float64, bool) {
 	for line := range strings.Lines(metrics) {
 		rest, ok := strings.CutPrefix(line, name)
+		lacks := func(label string) bool { return !strings.Contains(rest, label) }
 		if !ok || !strings.HasPrefix(rest, "{") && !strings.HasPrefix(rest, " ") ||
-			!strings.Contains(rest, label) {
+			slices.ContainsFunc(labels, lacks) {
 			continue
 		}
 		n, err := strconv.ParseFloat(strings.TrimSpace(rest[strings.LastIndex(rest, " "):]), 64)
-		if err != nil || n < 0 {
-			return nil
-		}
-		value := uint64(n)
-		return &value
+		return n, err == nil && n >= 0
 	}
-	return nil
+	return 0, false
 }

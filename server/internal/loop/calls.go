@@ -37,12 +37,8 @@ func (n *Node) Fail(err error) { n.Post(func(raft.Time) { n.fail(err) }) }
 // Do runs something on the loop and waits for its end; false when the loop is over or done is
 // closed first.
 func (n *Node) Do(done <-chan struct{}, f func(now raft.Time)) bool {
-	return n.await(done, letterDo, f)
-}
-
-func (n *Node) await(done <-chan struct{}, kind letterKind, f func(now raft.Time)) bool {
 	ran := make(chan struct{})
-	if !n.mail.put(letter{kind: kind, do: func(now raft.Time) {
+	if !n.mail.put(letter{kind: letterDo, do: func(now raft.Time) {
 		f(now)
 		close(ran)
 	}}) {
@@ -64,7 +60,7 @@ func (n *Node) Post(f func(now raft.Time)) bool { return n.mail.put(letter{kind:
 // ctx ends.
 func Look[T any](ctx context.Context, n *Node, find func(*raft.Node) T) (found T, ok bool) {
 	got := make(chan T, 1) // for it may come when nobody waits any more
-	if !n.await(ctx.Done(), letterLook, func(raft.Time) { got <- find(n.host.Node()) }) {
+	if !n.Do(ctx.Done(), func(raft.Time) { got <- find(n.host.Node()) }) {
 		return found, false
 	}
 	return <-got, true
@@ -152,7 +148,9 @@ func newReign(leader raft.NodeID) *reign {
 // it does not do so now. The cause is ErrDeposed when another one leads, and peers.ErrSilent when
 // the connections to the server have died: waiting for an answer would be in vain.
 func (n *Node) Reign(leader raft.NodeID) context.Context {
-	n.Stir() // so that it notices if the leader does not answer
+	if n.Quiescent() {
+		n.Post(n.unquiesce) // so that it notices if the leader does not answer
+	}
 	if r := n.reign.Load(); r.leader == leader {
 		return r.over
 	}

@@ -29,7 +29,6 @@ func (e env) Record(ev trace.Event) {
 // Send implements host.Env. What does not get onto its link is told behind its Sent, in step.
 func (e env) Send(m raft.Message) raft.Time {
 	e.Meter.Sent(&m)
-	e.rest.beats(e.now, &m)
 	if why := e.Peers.Send(m); why != 0 {
 		id := trace.EventID{Node: m.From, Boot: m.FromBoot, N: m.ID}
 		e.drops = append(e.drops, dropped{id, why})
@@ -80,7 +79,6 @@ func (n *Node) replace(lost raft.SnapshotRef) {
 func (e env) Answer(ref raft.Ref, a trace.Answered, result []byte) raft.Time {
 	if w := e.waiting[ref]; w != nil {
 		delete(e.waiting, ref)
-		e.replied(w)
 		e.answer(w, Reply{Answered: a, Result: result})
 	}
 	return 0

@@ -15,6 +15,7 @@ import (
 // elections that fail, snapshots, and what takes too long. It belongs to the node loop, but for the
 // methods that say otherwise.
 type journal struct {
+	id       raft.NodeID
 	log      *slog.Logger
 	meter    *metrics.Meter
 	late     time.Duration // a turn of the loop that takes longer is told: others miss a heartbeat
@@ -26,15 +27,16 @@ type journal struct {
 	config   func() raft.Packed
 	dir      string // of the data; empty for a store in memory
 
-	failures, turns, syncs, snapshots sparse
+	failures, turns, syncs, snapshots, timeouts sparse
 }
 
 func newJournal(cfg *Config, config func() raft.Packed) *journal {
-	return &journal{log: cfg.Log.With("node", cfg.Raft.ID.String()), meter: cfg.Meter,
+	return &journal{id: cfg.Raft.ID,
+		log: cfg.Log.With("node", cfg.Raft.ID.String()), meter: cfg.Meter,
 		config: config, dir: cfg.Dir, late: duration(cfg.Raft.Heartbeat),
 		slow: duration(cfg.Raft.ElectionMin), failures: sparse{pause: 10 * time.Second},
 		turns: sparse{pause: 10 * time.Second}, syncs: sparse{pause: 10 * time.Second},
-		snapshots: sparse{pause: time.Minute}}
+		snapshots: sparse{pause: time.Minute}, timeouts: sparse{pause: time.Second}}
 }
 
 func duration(t raft.Time) time.Duration { return time.Duration(t) * time.Microsecond }
@@ -149,6 +151,10 @@ func (j *journal) noted(n *raft.Note) {
 		}
 	case raft.NoteBecameLeader:
 		j.elected(n)
+	case raft.NoteSlow:
+		j.slowNoted(n)
+	case raft.NoteTimeoutChanged:
+		j.timeoutNoted(n)
 	case raft.NoteForgot:
 		j.forgot(n)
 	case raft.NoteMemberForgot:
@@ -177,6 +183,7 @@ func (j *journal) rested(n *raft.Note) {
 		j.log.Info("this server no longer leads", "term", uint64(n.Term), "why", n.Why.String())
 	}
 	j.leads = false
+	j.meter.SlowRoundTrip.Reset() // only a leader measures round trips
 }
 
 // following tells which other server leads, once for each term.

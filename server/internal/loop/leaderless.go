@@ -74,7 +74,7 @@ func (n *Node) tellLeaderless(st *raft.Status, gone time.Duration) {
 	log := n.Log.With("node", st.ID.String(), "for", gone)
 	// An injected cut drops messages and leaves the connections open, so they look healthy.
 	cut := map[raft.NodeID]bool{}
-	if !n.await(n.quit, letterLook, func(raft.Time) {
+	if !n.Do(n.quit, func(raft.Time) {
 		for _, id := range conf.Members() {
 			cut[id] = n.Peers.Cut[id] || n.cutFrom[id]
 		}

@@ -18,7 +18,6 @@ const (
 	letterRequests                   // those that a client made together
 	letterSaved                      // writes are durable, or failed
 	letterDo                         // something rare
-	letterLook                       // a look at the node, which does not end its rest
 )
 
 // letter is one thing that the node loop has to take.

@@ -43,12 +43,9 @@ type Node struct {
 	Recorder *stream.Recorder // of the events, for hubs
 	journal  *journal
 	work     work // of the present turn
-	rest     rest
-	heard    bool // a leader, in this turn
 
 	now      raft.Time
 	waiting  map[raft.Ref]*Request
-	hold     hold
 	answered []Answers // what took replies in this turn
 	drops    []dropped
 	cutFrom  map[raft.NodeID]bool
@@ -58,7 +55,8 @@ type Node struct {
 	handing  chan struct{} // closed when leadership is handed over; nil while the node works
 	draining chan struct{} // closed when all is saved; nil while the node works
 
-	retention retention // of a ledger
+	progress     progressCounter // the store, if it reports progress; else nil
+	progressSeen uint64
 }
 
 // dropped is a message that did not get onto its link.
@@ -95,10 +93,7 @@ func (n *Node) tick() { n.now = max(n.now, n.Clock()) }
 // up to a little more than whole ones.
 func (n *Node) sleep() time.Duration {
 	const most, more = time.Minute, 60 * time.Microsecond
-	if n.Resting() {
-		return most
-	}
-	left := min(max(duration(n.wake()-n.Clock()), 0), most)
+	left := min(max(duration(n.host.Wake()-n.Clock()), 0), most)
 	if left < 10*time.Millisecond {
 		return left
 	}
@@ -107,7 +102,6 @@ func (n *Node) sleep() time.Duration {
 
 // receive hands a letter to the host.
 func (n *Node) receive(l *letter) {
-	n.rest.woken = n.rest.woken || n.wakes(l)
 	switch l.kind {
 	case letterMessage:
 		n.deliver(&l.msg)
@@ -127,7 +121,7 @@ func (n *Node) receive(l *letter) {
 		}
 	case letterSaved:
 		n.saved(l.write, l.err)
-	case letterDo, letterLook:
+	case letterDo:
 		l.do(n.now)
 	}
 }
@@ -139,9 +133,7 @@ func (n *Node) early(r *Request) bool { return r.Kind == raft.InputRead && r.Cam
 // take hands a request to the host.
 func (n *Node) take(r *Request) {
 	n.work.requests++
-	if !n.back(r) {
-		n.put(r)
-	}
+	n.waiting[r.handTo(n.host, n.now)] = r
 }
 
 // deliver takes a peer's message, unless that direction is cut.
@@ -155,12 +147,8 @@ func (n *Node) deliver(m *raft.Message) {
 		return
 	}
 	n.work.messages++
-	if _, ok := m.Body.(*raft.AppendEntriesReply); ok {
-		n.rest.unanswered--
-	}
 	n.caution.heed(n, m)
 	n.Meter.Received(m)
-	n.hears(m)
 	n.pace.hear(m)
 	n.Recorder.Receiving(m)
 	n.host.Deliver(n.now, *m, 0)
@@ -181,16 +169,15 @@ func (n *Node) saved(id raft.WriteID, err error) {
 
 // step lets the core take what has come, and tells afterwards what its messages met.
 func (n *Node) step() {
-	n.letIn()
-	n.host.Do(n.now)
-	if n.letIn() {
-		n.host.Do(n.now)
+	n.reportProgress()
+	if n.Raft.QuiesceAfter > 0 && n.mustStayAwake() {
+		n.host.Unquiesce()
 	}
+	n.host.Do(n.now)
 	for _, d := range n.drops {
 		n.host.Tell(n.now, d.msg, trace.Dropped{Msg: d.msg, Why: d.why})
 	}
 	n.drops = n.drops[:0]
-	n.retain()
 	st := n.host.Node().Status()
 	if st != *n.status.Load() {
 		n.changed(n.status.Load(), &st)
@@ -211,6 +198,7 @@ func (n *Node) changed(was, is *raft.Status) {
 	n.follow(is.Leader)
 	n.journal.following(is.Leader, is.Term)
 	n.skipped(was, is)
+	n.Meter.Timeouts(was, is)
 	if was.Doubtful && !is.Doubtful {
 		n.caution = nil
 		n.tellTrusted(is)
@@ -218,6 +206,16 @@ func (n *Node) changed(was, is *raft.Status) {
 	n.Peers.Configure(n.now, is.Config)
 	n.status.Store(is)
 	n.grown.ring()
+}
+
+// skipped logs that the node was so far behind that its ledger now starts at a later entry.
+func (n *Node) skipped(was, is *raft.Status) {
+	if is.Base.Index > was.Applied && n.ledger() {
+		n.Log.Warn("the node lacked entries that the ledger no longer keeps; its ledger now "+
+			"begins after them",
+			"node", n.id.String(), "had", uint64(was.Applied), "index", uint64(is.Base.Index+1),
+			"position", is.Base.Pos)
+	}
 }
 
 // handedOver reports whether a node that was told to step down has done so.
@@ -244,7 +242,7 @@ func (n *Node) fail(err error) {
 			n.Fatal(err)
 		}
 	})
-	n.refuseHeld(raft.WhySaveFailed)
+	n.host.RefuseHeld(raft.WhySaveFailed)
 	for ref, a := range n.waiting {
 		n.answer(a, Reply{Answered: trace.Answered{Outcome: raft.OutcomeUnknown,
 			Why: raft.WhySaveFailed}})
@@ -256,6 +254,7 @@ func (n *Node) fail(err error) {
 // end is the last act of the loop: everybody who waits is told.
 func (n *Node) end() {
 	n.tick()
+	n.host.RefuseHeld(raft.WhyStopping)
 	if n.err == nil {
 		n.host.Tell(n.now, trace.EventID{}, trace.Stopped{})
 	}
@@ -269,7 +268,6 @@ func (n *Node) end() {
 			n.answer(&l.requests[i], Reply{Answered: stopping})
 		}
 	}
-	n.refuseHeld(raft.WhyStopping)
 	for _, a := range n.waiting {
 		n.answer(a, Reply{Answered: trace.Answered{Outcome: raft.OutcomeUnknown,
 			Why: raft.WhyStopping}})

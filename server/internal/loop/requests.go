@@ -18,8 +18,7 @@ type Request struct {
 	Tag            uint64         // for whoever takes the reply
 	Came           raft.Time      // when it reached the server; set when it is submitted
 
-	to  Answers
-	put raft.Time // InputRead: when the core got it
+	to Answers
 }
 
 // Age returns how long ago a request came.

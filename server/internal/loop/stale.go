@@ -14,7 +14,7 @@ func (n *Node) SubmitStale(rs []Request, to Answers) bool {
 	for i := range rs {
 		rs[i].to, rs[i].Came = to, now
 	}
-	return n.mail.put(letter{kind: letterLook, do: func(raft.Time) {
+	return n.mail.put(letter{kind: letterDo, do: func(raft.Time) {
 		st := n.host.Status()
 		for i := range rs {
 			n.answer(&rs[i], Reply{trace.Answered{Outcome: raft.OutcomeOK, Index: st.Applied,

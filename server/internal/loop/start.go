@@ -34,7 +34,8 @@ type Config struct {
 	Withhold      bool     // leave values out of the stream of events
 	Cut           wire.Cut // the links that are cut from the first message on
 
-	Dir string // the data directory; empty for a store in memory
+	Dir string   // the data directory; empty for a store in memory
+	FS  store.FS // holds Dir
 	// Past keeps the important events there; nil for a store in memory.
 	Past *pastfile.File
 	// Space returns the size of the disk that holds the data and its free space, in bytes.
@@ -48,7 +49,7 @@ type Config struct {
 func New(c *Config, im *raft.Image) (*Node, error) {
 	n := &Node{Config: c, id: c.Raft.ID, mail: newMailbox(), failed: make(chan struct{}),
 		quit: make(chan struct{}), ended: make(chan struct{}), waiting: map[raft.Ref]*Request{},
-		cutFrom: map[raft.NodeID]bool{}, retention: newRetention(c), caution: newCaution(c, im)}
+		cutFrom: map[raft.NodeID]bool{}, caution: newCaution(c, im)}
 	n.Recorder = &stream.Recorder{Withhold: c.Withhold, Past: recalled(c),
 		Core: func() *raft.Node { return n.host.Node() }, Last: func() (trace.EventID, raft.Time) {
 			return trace.EventID{Node: n.id, Boot: c.Raft.Boot, N: n.host.Events()}, n.now
@@ -56,7 +57,8 @@ func New(c *Config, im *raft.Image) (*Node, error) {
 	cfg := c.Raft
 	cfg.Rules = n.rules(cfg.Rules)
 	opt := host.Options{Store: c.Store.Kind(), Restart: im.Term > 0,
-		SnapshotEvery: c.SnapshotEvery, SnapshotBytes: c.SnapshotBytes}
+		SnapshotEvery: c.SnapshotEvery, SnapshotBytes: c.SnapshotBytes, Batch: true,
+		RetainBytes: c.RetainBytes, RetainAge: raft.Time(c.RetainAge.Microseconds())}
 	if c.Store.Kind() == store.KindMemory {
 		opt.LongestLog = c.SnapshotBytes / 4 // the store must hold two snapshots beside the log
 	}
@@ -80,11 +82,13 @@ func New(c *Config, im *raft.Image) (*Node, error) {
 	n.host = h
 	status := h.Node().Status()
 	n.status.Store(&status)
+	c.Meter.Timeouts(&raft.Status{}, &status)
+	n.progress, _ = c.Store.(progressCounter)
 	n.reign.Store(newReign(status.Leader))
 	c.Peers.Deliver = func(m raft.Message) bool {
 		return n.mail.put(letter{kind: letterMessage, msg: m})
 	}
-	c.Peers.Stir, c.Peers.Hear = n.Stir, n.hear
+	c.Peers.Disconnected = n.connectionLost
 	c.Peers.Post, c.Peers.Lost, c.Peers.Unsent, c.Peers.Silent = n.Post, n.lost, n.unsent, n.unheard
 	return n, nil
 }

@@ -61,67 +61,18 @@ func (s *still) heartbeat() {
 		FromBoot: 1, To: 1, Term: 1, Body: &raft.AppendEntries{}}})
 }
 
-// TestAfterAStallWhatWasSaidIsHeardBeforeTimeActs has the process stopped for ten seconds, while a
-// leader sends heartbeats. Its first election time-out is long over when it goes on.
-func TestAfterAStallWhatWasSaidIsHeardBeforeTimeActs(t *testing.T) {
-	for name, c := range map[string]struct {
-		at   int // the look at the clock during which it comes into the mailbox
-		late raft.Time
-	}{
-		"while the node looked at the clock":     {1, 10 * raft.Second},
-		"and the stall was short":                {1, heldUp / 2},
-		"and those who read the socket are slow": {2, 10 * raft.Second},
-	} {
-		t.Run(name, func(t *testing.T) {
-			s := newStill(t)
-			reads, now := 0, s.host.Wake()+c.late
-			s.read = func() raft.Time {
-				if reads++; reads == c.at {
-					s.heartbeat()
-				}
-				return now
-			}
-			s.turn(nil)
-			st := s.host.Node().Status()
-			if st.Role != raft.Follower || st.Leader != 2 {
-				t.Errorf("it is %v, and follows %v", st.Role, st.Leader)
-			}
-		})
-	}
-}
-
-// TestAStallDelaysClientsOnlyWhereSilenceCouldMislead has a node wake late. What it waits for then,
-// clients wait for too.
-func TestAStallDelaysClientsOnlyWhereSilenceCouldMislead(t *testing.T) {
+// The process is stopped between reading the clock and reading the mailbox, and a heartbeat arrives
+// meanwhile. The election timer has expired by a moment.
+func TestTheClockIsReadBeforeTheMailbox(t *testing.T) {
 	s := newStill(t)
-	shortest := raft.DefaultConfig().ElectionMin
-	for _, c := range []struct {
-		role  raft.Role
-		late  raft.Time
-		heard bool
-		waits bool
-	}{
-		{raft.Follower, heldUp - 1, false, false},
-		{raft.Follower, heldUp, false, true},
-		{raft.Follower, raft.Second, true, false},
-		{raft.Leader, shortest/2 - 1, false, false},
-		{raft.Leader, shortest / 2, false, true},
-	} {
-		s.status.Store(&raft.Status{Role: c.role})
-		s.heard = c.heard
-		if waits := s.mustHearOut(c.late); waits != c.waits {
-			t.Errorf("a %v that is %d us late, and has heard its leader %v, waits %v", c.role, c.late,
-				c.heard, waits)
-		}
+	now := s.host.Wake() + 1
+	s.read = func() raft.Time {
+		s.heartbeat()
+		return now
 	}
-}
-
-func TestAfterAStallInSilenceAnElectionBegins(t *testing.T) {
-	s := newStill(t)
-	s.read = func() raft.Time { return 11 * raft.Second }
 	s.turn(nil)
-	if st := s.host.Node().Status(); st.Role == raft.Follower {
-		t.Error("it is still a follower")
+	if st := s.host.Node().Status(); st.Role != raft.Follower || st.Leader != 2 {
+		t.Errorf("it is %v, and follows %v", st.Role, st.Leader)
 	}
 }
 

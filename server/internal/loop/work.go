@@ -16,7 +16,6 @@ type work struct {
 	messages  int // of peers
 	requests  int // of clients
 	applied   raft.Index
-	waited    time.Duration // for messages after a stall, see hearOut
 	snapshot  time.Duration // in which the machine gave its state
 	restoring time.Duration // in which it took another one
 }
@@ -36,7 +35,7 @@ func (j *journal) turned(w *work, applied raft.Index) {
 	for _, part := range []struct {
 		name string
 		took time.Duration
-	}{{"waitedForMessages", w.waited}, {"snapshot", w.snapshot}, {"restoring", w.restoring}} {
+	}{{"snapshot", w.snapshot}, {"restoring", w.restoring}} {
 		if part.took > 0 {
 			args = append(args, part.name, round(part.took))
 		}

@@ -1,6 +1,10 @@
 package metrics
 
-import "github.com/prometheus/client_golang/prometheus"
+import (
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/raftarium/raftarium/raft"
+)
 
 // running is the part of the metrics that tells how the node loop, elections and snapshots go.
 type running struct {
@@ -8,9 +12,12 @@ type running struct {
 	Leaders       prometheus.Counter
 	Turns         prometheus.Histogram
 	Delays        prometheus.Histogram
-	Resting       prometheus.Gauge
 	SnapshotMade  prometheus.Observer
 	SnapshotSaved prometheus.Observer
+	SlowSync      prometheus.Gauge
+	SlowRoundTrip *prometheus.GaugeVec // by peer
+
+	resting, electionTimeout, heartbeatTimeout prometheus.Gauge
 }
 
 func (m *Meter) newRunning() running {
@@ -27,9 +34,25 @@ func (m *Meter) newRunning() running {
 		Delays: m.histogram("loop_wake_delay_seconds", "How much later than planned the node "+
 			"loop woke up, because the machine was busy or the process was stopped."),
 	}
-	r.Resting = prometheus.NewGauge(prometheus.GaugeOpts{Namespace: namespace, Name: "resting",
-		Help: "1 while the group rests: it has nothing to do, and its nodes send no heartbeats."})
-	m.to.MustRegister(r.Resting)
+	gauges := func(name, help string, labels ...string) *prometheus.GaugeVec {
+		g := prometheus.NewGaugeVec(prometheus.GaugeOpts{Namespace: namespace, Name: name,
+			Help: help}, labels)
+		m.to.MustRegister(g)
+		return g
+	}
+	r.resting = gauges("resting", "1 while the group is quiescent: it is idle and sends no "+
+		"heartbeats. Always 0 for the first group.").WithLabelValues()
+	r.electionTimeout = gauges("election_timeout_seconds", "The minimum time that this node "+
+		"allows for an election. It grows above --election-timeout on slow disks and long "+
+		"links, and after failed elections.").WithLabelValues()
+	r.heartbeatTimeout = gauges("heartbeat_timeout_seconds", "The minimum time that this node "+
+		"waits for its leader before it starts an election. It grows above --election-timeout "+
+		"on long links.").WithLabelValues()
+	r.SlowSync = gauges("slow_fsync_seconds", "Roughly how long this node's fsyncs take while "+
+		"they are slow (100 ms or more); otherwise 0.").WithLabelValues()
+	r.SlowRoundTrip = gauges("slow_round_trip_seconds", "At the leader, roughly how long a "+
+		"round trip to a peer takes while it is slow (100 ms or more); otherwise 0 or absent.",
+		"peer")
 	for _, how := range []string{"won", "lost", "undecided"} {
 		r.Campaigns.WithLabelValues(how)
 	}
@@ -41,4 +64,19 @@ func (m *Meter) newRunning() running {
 	r.SnapshotMade = snapshots.WithLabelValues("make")
 	r.SnapshotSaved = snapshots.WithLabelValues("save")
 	return r
+}
+
+// Timeouts updates the gauges of the timeouts and of quiescence when a node's status has changed.
+func (r *running) Timeouts(was, is *raft.Status) {
+	if was.ElectionTimeout == is.ElectionTimeout && was.HeartbeatTimeout == is.HeartbeatTimeout &&
+		was.Quiescent == is.Quiescent {
+		return
+	}
+	r.electionTimeout.Set(float64(is.ElectionTimeout) / float64(raft.Second))
+	r.heartbeatTimeout.Set(float64(is.HeartbeatTimeout) / float64(raft.Second))
+	if is.Quiescent {
+		r.resting.Set(1)
+	} else {
+		r.resting.Set(0)
+	}
 }

@@ -96,7 +96,7 @@ func may(ev *trace.Event) bool {
 			raft.NoteBecameCandidate, raft.NoteBecameLeader, raft.NoteQuorumLost, raft.NoteStopped,
 			raft.NoteConfigured, raft.NoteChangeRefused, raft.NoteTransferBegun,
 			raft.NoteTransferEnded, raft.NoteDoubtful, raft.NoteTrusted, raft.NoteForgot,
-			raft.NoteMemberForgot:
+			raft.NoteSlow, raft.NoteMemberForgot:
 			return true
 		}
 	case trace.Started, trace.Stopped, trace.Crashed, trace.Paused, trace.Resumed, trace.Silent,

@@ -69,10 +69,10 @@ func (p *Peers) deliverToGroup(m raft.Message) {
 	}
 }
 
-// linkTo returns the link to a server that knows groups, or nil. All groups use the links of the
-// first one.
+// linkTo returns the link to a server that knows groups, or nil. It is for an additional group,
+// which uses the links of the first one.
 func (p *Peers) linkTo(id raft.NodeID) *link {
-	links := p.firstGroup().groups.links.Load()
+	links := p.groups.first.groups.links.Load()
 	level, _ := p.Book.Level(id)
 	if links == nil || level < GroupsLevel {
 		return nil
@@ -128,6 +128,16 @@ func (p *Peers) silent(id raft.NodeID) {
 	if others := p.groups.others.Load(); others != nil {
 		for _, g := range *others {
 			g.Silent(id)
+		}
+	}
+}
+
+// disconnected notifies all groups that a connection has ended.
+func (p *Peers) disconnected() {
+	p.Disconnected()
+	if others := p.groups.others.Load(); others != nil {
+		for _, g := range *others {
+			g.Disconnected()
 		}
 	}
 }

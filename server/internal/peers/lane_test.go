@@ -52,7 +52,7 @@ func TestAVoteArrivesWhileALargeMessageIsStuck(t *testing.T) {
 		log := slog.New(slog.DiscardHandler)
 		address := strings.TrimPrefix(peer.URL, "http://")
 		p := &Peers{Self: Hello{From: 1}, Log: log, Lost: nothing, Unsent: nothing,
-			Silent: func(raft.NodeID) {}, Stir: func() {}, Forward: NewForwarder(nil, nil),
+			Silent: func(raft.NodeID) {}, Disconnected: func() {}, Forward: NewForwarder(nil, nil),
 			Book: book.New(1, log, nil, "", func() {}, nil, nil)}
 		l := p.newLink(2, address)
 		ctx, stop := context.WithCancel(context.Background())

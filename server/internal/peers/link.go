@@ -24,7 +24,7 @@ const (
 	writeTime   = 10 * time.Second
 	dialFirst   = 10 * time.Millisecond
 
-	dialTime = 2 * time.Second        // how long an answer to a dial may take
+	dialTime = 2 * time.Second        // how long each round trip of a dial may take
 	DialMost = 500 * time.Millisecond // the longest pause between two dials
 )
 
@@ -49,7 +49,6 @@ type link struct {
 	queue  chan raft.Message // what must keep its order
 	prompt chan raft.Message // what may pass it
 	news   chan struct{}     // the hello has changed
-	words  chan []byte       // about resting
 	up     atomic.Bool
 	apart  atomic.Bool // the messages in prompt have a connection of their own
 	silent bool        // a failure was told, and none since has been another
@@ -61,7 +60,7 @@ type link struct {
 func (p *Peers) newLink(to raft.NodeID, address string) *link {
 	return &link{peers: p, to: to, address: address, bodies: store.Bodies{Store: p.Store},
 		queue: make(chan raft.Message, queueLength), prompt: make(chan raft.Message, queueLength),
-		news: make(chan struct{}, 1), words: make(chan []byte, queueLength)}
+		news: make(chan struct{}, 1)}
 }
 
 // renew sends the hello again, as it now says something else now.
@@ -108,7 +107,7 @@ func (l *link) run(ctx context.Context) {
 		err := l.carry(ctx)
 		was := l.up.Swap(false)
 		if was {
-			l.peers.stir()
+			l.peers.disconnected()
 		}
 		l.drain()
 		if ctx.Err() != nil {
@@ -148,7 +147,8 @@ func (l *link) failed(err error, was bool) {
 // dial connects with the peer. lane is empty for the first connection.
 func (l *link) dial(ctx context.Context, lane string) (*websocket.Conn, *socket.Heart,
 	*http.Response, error) {
-	ctx, cancel := context.WithTimeout(ctx, dialTime)
+	// TCP, TLS and HTTP each take a round trip, and all three are repeated after an HMAC challenge.
+	ctx, cancel := context.WithTimeout(ctx, 6*dialTime)
 	defer cancel()
 	heart, url := socket.Sender(), l.peers.TLS.URL(l.address, fmt.Sprintf("/v1/peer?from=%d&to=%d",
 		l.peers.Self.From, l.to))
@@ -156,8 +156,9 @@ func (l *link) dial(ctx context.Context, lane string) (*websocket.Conn, *socket.
 		url += "&lane=" + lane
 	}
 	// Each connection is a new one: one that the forwarder left idle may have died since.
-	conn, resp, err := socket.Dial(ctx, client(&http.Transport{DisableKeepAlives: true},
-		l.peers.TLS, l.peers.Signer), url, nil, heart)
+	t := &http.Transport{DisableKeepAlives: true, TLSHandshakeTimeout: dialTime,
+		ResponseHeaderTimeout: dialTime}
+	conn, resp, err := socket.Dial(ctx, client(t, l.peers.TLS, l.peers.Signer), url, nil, heart)
 	return conn, heart, resp, err
 }
 
@@ -200,9 +201,6 @@ func (l *link) carry(ctx context.Context) error {
 		case <-l.news:
 			watch.Reset(writeTime)
 			err = conn.Write(context.Background(), websocket.MessageText, l.peers.hello())
-		case w := <-l.words:
-			watch.Reset(writeTime)
-			err = conn.Write(context.Background(), websocket.MessageText, w)
 		case m := <-prompt:
 			err = l.send(conn, heart, watch, &l.buf, &m)
 		case m := <-l.queue:

@@ -69,8 +69,9 @@ type Peers struct {
 	Unsent  func(m *raft.Message) // and for one whose bodies the store does not return
 	Silent  func(id raft.NodeID)  // is called when a server has stopped answering
 
-	Hear func(from raft.NodeID, w Word) // takes what another node says about resting
-	Stir func()                         // ends the node's rest
+	// Disconnected is called when a connection with any server has ended, after the last message
+	// from that connection was delivered.
+	Disconnected func()
 	// Post runs something on the node loop, soon.
 	Post func(f func(now raft.Time)) bool
 

@@ -33,6 +33,10 @@ const (
 // helloTime bounds how long a peer may take to say who it is.
 const helloTime = 5 * time.Second
 
+// legacyQuiescence starts the text frames with which older servers negotiate quiescence. They are
+// ignored: an older leader quiesces only if every member agrees, so it keeps sending heartbeats.
+var legacyQuiescence = []byte(`{"rest":`)
+
 var errEnding = errors.New("the server is shutting down")
 
 // Greet accepts a peer's hello and learns its addresses, or returns an error that says why the peer
@@ -154,7 +158,7 @@ func (p *Peers) read(conn *websocket.Conn, heart *socket.Heart, from raft.NodeID
 	}
 	p.retune()
 	defer p.retune()
-	defer p.stir()
+	defer p.disconnected()
 	defer conns.leave(h.From, conn)
 	var buf bytes.Buffer
 	for {
@@ -167,7 +171,7 @@ func (p *Peers) read(conn *websocket.Conn, heart *socket.Heart, from raft.NodeID
 			return tooBig(err)
 		}
 		if t != websocket.MessageBinary {
-			if p.hearWord(from, buf.Bytes()) {
+			if bytes.HasPrefix(buf.Bytes(), legacyQuiescence) {
 				continue
 			}
 			if err := p.hearAgain(&h, buf.Bytes(), near); err != nil {

@@ -3,13 +3,11 @@
 package pastfile
 
 import (
-	"errors"
 	"fmt"
-	"io"
-	"io/fs"
 	"path/filepath"
 
 	"github.com/raftarium/raftarium/server/internal/past"
+	"github.com/raftarium/raftarium/server/internal/sidefile"
 	"github.com/raftarium/raftarium/store"
 )
 
@@ -26,7 +24,7 @@ type File struct {
 
 // Recall puts what was kept into the ring. The error says why nothing could be read.
 func (f *File) Recall() error {
-	text, err := f.read()
+	text, err := sidefile.Read(f.FS, filepath.Join(f.Dir, fileName), past.MostBytes)
 	if err != nil {
 		return fmt.Errorf("reading %s: %w", filepath.Join(f.Dir, fileName), err)
 	}
@@ -41,45 +39,9 @@ func (f *File) Keep() error {
 	if !news {
 		return nil
 	}
-	if err := f.write(text); err != nil {
+	if err := sidefile.Replace(f.FS, filepath.Join(f.Dir, fileName), text); err != nil {
 		f.Ring.NotSaved() // the next time may do better
 		return fmt.Errorf("writing %s: %w", filepath.Join(f.Dir, fileName), err)
 	}
 	return nil
-}
-
-func (f *File) read() ([]byte, error) {
-	file, err := f.FS.Open(filepath.Join(f.Dir, fileName))
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil
-	}
-	if err != nil {
-		return nil, err
-	}
-	size, err := file.Size()
-	if err != nil {
-		return nil, errors.Join(err, file.Close())
-	}
-	text, err := io.ReadAll(io.NewSectionReader(file, 0, min(size, past.MostBytes)))
-	return text, errors.Join(err, file.Close())
-}
-
-// write replaces the file, whole or not at all.
-func (f *File) write(text []byte) error {
-	name := filepath.Join(f.Dir, fileName)
-	file, err := f.FS.Create(name + ".tmp")
-	if err != nil {
-		return err
-	}
-	_, err = file.WriteAt(text, 0)
-	if err == nil {
-		err = file.Sync()
-	}
-	if err = errors.Join(err, file.Close()); err == nil {
-		err = f.FS.Rename(name+".tmp", name)
-	}
-	if err == nil {
-		err = f.FS.SyncDir(f.Dir)
-	}
-	return err
 }

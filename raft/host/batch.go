@@ -1,0 +1,131 @@
+package host
+
+import (
+	"slices"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/trace"
+)
+
+// Request batching (Options.Batch). While a leader's disk is busy, the host holds new writes back,
+// so that they share one fsync and one message to each follower. It holds new reads back until
+// there are as many as are already waiting for a round of heartbeats, or until those are answered.
+// A single client is never delayed.
+
+const (
+	// slowRound is the duration of a read from which the network, and not the load, is the cause.
+	// Reads are then not held back, because each would wait for an extra round trip.
+	slowRound = 5 * raft.Millisecond
+	// afterStall is how long a leader holds requests back when its process has not run for an
+	// election timeout. If it was deposed meanwhile, it learns that first and can refuse them,
+	// instead of appending entries whose outcome is unknown.
+	afterStall = 25 * raft.Millisecond
+)
+
+// batch holds the requests that have not been given to the core yet.
+type batch struct {
+	writes, reads []raft.Input
+	leads         bool      // the node was the leader after its last step
+	reading       int       // reads that the core has not answered yet
+	slow          bool      // the last read took longer than slowRound
+	stalledUntil  raft.Time // see afterStall; 0 if there was no stall
+}
+
+func (b *batch) clone() batch {
+	c := *b
+	c.writes, c.reads = slices.Clone(b.writes), slices.Clone(b.reads)
+	return c
+}
+
+// submit queues a request for the next step, or holds it back.
+func (h *Host) submit(in *raft.Input) {
+	b := &h.batch
+	h.noticeStall()
+	switch stalled := b.stalledUntil != 0; {
+	case !b.leads:
+		h.enqueue(in)
+	case in.Kind == raft.InputPropose && (stalled || len(h.writes) > 0 || len(b.writes) > 0):
+		b.writes = append(b.writes, *in)
+	case in.Kind == raft.InputRead && (stalled || b.reading > 0 && !b.slow):
+		b.reads = append(b.reads, *in)
+	default:
+		h.enqueue(in)
+	}
+}
+
+func (h *Host) enqueue(in *raft.Input) {
+	if in.Kind == raft.InputRead {
+		h.batch.reading++
+	}
+	h.queue = append(h.queue, *in)
+}
+
+// noticeStall starts or ends the period in which a leader holds requests back after a stall.
+func (h *Host) noticeStall() {
+	switch b := &h.batch; {
+	case b.stalledUntil != 0 && h.now >= b.stalledUntil:
+		b.stalledUntil = 0
+		h.wake = max(h.wake, h.now) // the same stall must not start another period
+	case b.stalledUntil == 0 && b.leads && h.now-h.wake >= h.cfg.ElectionMin:
+		b.stalledUntil = h.now + afterStall
+	}
+}
+
+// release queues the held requests that no longer have to wait, and reports whether there were any.
+func (h *Host) release() bool {
+	b, queued := &h.batch, len(h.queue)
+	if b.leads && b.stalledUntil != 0 {
+		return false
+	}
+	if !b.leads || len(h.writes) == 0 {
+		h.enqueueAll(&b.writes)
+	}
+	if !b.leads || len(b.reads) >= b.reading {
+		h.enqueueAll(&b.reads)
+	}
+	return len(h.queue) > queued
+}
+
+func (h *Host) enqueueAll(held *[]raft.Input) {
+	for i := range *held {
+		in := &(*held)[i]
+		if in.Kind == raft.InputRead {
+			r := h.requests[in.Ref]
+			r.since = h.now
+			h.requests[in.Ref] = r
+		}
+		h.enqueue(in)
+	}
+	clear(*held)
+	*held = (*held)[:0]
+}
+
+// stepBatched steps the node, and steps it again if that has let held requests through.
+func (h *Host) stepBatched() {
+	b := &h.batch
+	h.noticeStall()
+	h.release()
+	for again := true; again && !h.broken; again = h.release() {
+		h.step()
+		st := h.node.Status()
+		b.leads = st.Role == raft.Leader && !st.Stopped
+	}
+	if b.stalledUntil != 0 && !h.broken {
+		h.wake = min(h.wake, b.stalledUntil)
+	}
+}
+
+// RefuseHeld refuses the requests that were held back. Call it when the node stops serving: they
+// have not reached the core, so their outcome is certain.
+func (h *Host) RefuseHeld(why raft.Reason) {
+	held := slices.Concat(h.batch.writes, h.batch.reads)
+	h.batch.writes, h.batch.reads = nil, nil
+	for i := range held {
+		ref := held[i].Ref
+		body := trace.Answered{Request: h.requests[ref].event, Outcome: raft.OutcomeRefused,
+			Why: why}
+		delete(h.requests, ref)
+		body.Due = h.env.Answer(ref, body, nil)
+		h.record(h.own(ref), body)
+	}
+}

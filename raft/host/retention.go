@@ -1,0 +1,137 @@
+package host
+
+import (
+	"slices"
+	"sort"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/machine"
+)
+
+// Retention (Options.RetainBytes and RetainAge). Each server trims its own ledger, whether or not
+// it leads and also while it is quiescent. To trim, the host saves a snapshot of an empty ledger
+// that starts at the cut, and the core then drops the log up to there. A server may exceed either
+// limit by an eighth, so that it does not trim continuously.
+
+// trimInterval is the minimum time between two trims.
+const trimInterval = raft.Second
+
+// Age records that a server had applied its log up to Mark at the time At. The entries up to Mark
+// are therefore at least that old.
+type Age struct {
+	At   raft.Time
+	Mark raft.Mark
+}
+
+// AgeKeeper is an Env that keeps ages across restarts. Its clock must continue across restarts
+// too. Without it, all entries count as new after each start.
+type AgeKeeper interface {
+	// LoadAges returns what was last saved, or nil. Ages that do not match the log are ignored.
+	LoadAges() []Age
+	// SaveAges starts to persist the ages, and may keep the slice. If they are lost, entries are
+	// only removed later.
+	SaveAges(ages []Age)
+}
+
+// retention is the state of trimming.
+type retention struct {
+	ages   []Age     // of entries that are still in the ledger, oldest first; never modified
+	trimAt raft.Time // the earliest time for the next trim
+}
+
+// loadAges restores the saved ages of the entries that are in the log.
+func (h *Host) loadAges() {
+	keeper, ok := h.env.(AgeKeeper)
+	if !ok || h.opt.RetainAge == 0 {
+		return
+	}
+	r := &h.retention
+	for _, age := range keeper.LoadAges() {
+		mark, held := h.node.MarkAt(age.Mark.Index)
+		if held && mark == age.Mark {
+			age.At = min(age.At, h.now) // the clock may have been set back
+			r.ages = append(r.ages, age)
+		}
+	}
+}
+
+// retain trims the ledger if that is due, and schedules the next step that retention needs.
+func (h *Host) retain() {
+	st, r := h.node.Status(), &h.retention
+	if st.Stopped {
+		return
+	}
+	upTo := max(h.tooOld(st.Snapshot.Index), h.tooMuch(st.Base))
+	switch {
+	case upTo <= st.Snapshot.Index || h.saving != 0:
+	case h.now < r.trimAt:
+		h.wake = min(h.wake, r.trimAt)
+	default:
+		if mark, ok := h.node.MarkAt(upTo); ok {
+			r.trimAt = h.now + trimInterval
+			data := machine.LedgerBehind(mark).Snapshot()
+			h.save(h.SnapshotRef(mark, data), data)
+		}
+	}
+}
+
+// tooOld returns the last applied index that has exceeded RetainAge, or 0. The entries up to
+// trimmed are already gone.
+func (h *Host) tooOld(trimmed raft.Index) (upTo raft.Index) {
+	if h.opt.RetainAge == 0 {
+		return 0
+	}
+	r := &h.retention
+	for len(r.ages) > 0 && r.ages[0].Mark.Index <= trimmed {
+		r.ages = r.ages[1:]
+	}
+	if h.applied > trimmed {
+		h.recordAge()
+	}
+	for _, age := range r.ages {
+		if expires := age.At + h.opt.RetainAge; h.now < expires {
+			h.wake = min(h.wake, expires)
+			break
+		}
+		upTo = min(age.Mark.Index, h.applied)
+	}
+	return upTo
+}
+
+// recordAge records the age of newly applied entries, at most eight times within RetainAge.
+func (h *Host) recordAge() {
+	r := &h.retention
+	if len(r.ages) > 0 {
+		newest := r.ages[len(r.ages)-1]
+		if h.applied <= newest.Mark.Index {
+			return
+		}
+		if due := newest.At + h.opt.RetainAge/8; h.now < due {
+			h.wake = min(h.wake, due)
+			return
+		}
+	}
+	mark, ok := h.node.MarkAt(h.applied)
+	if !ok {
+		return
+	}
+	r.ages = append(slices.Clip(r.ages), Age{At: h.now, Mark: mark})
+	if keeper, ok := h.env.(AgeKeeper); ok {
+		keeper.SaveAges(r.ages)
+	}
+}
+
+// tooMuch returns the index up to which the log must be cut to leave RetainBytes, or 0 if it does
+// not exceed that by an eighth. Entries that are not applied do not count, because they may
+// still be replaced.
+func (h *Host) tooMuch(base raft.Mark) raft.Index {
+	limit := h.opt.RetainBytes
+	end, ok := h.node.MarkAt(h.applied)
+	if limit == 0 || !ok || end.Pos-base.Pos <= limit+limit/8 {
+		return 0
+	}
+	return base.Index + raft.Index(sort.Search(int(end.Index-base.Index), func(k int) bool {
+		m, _ := h.node.MarkAt(base.Index + raft.Index(k) + 1)
+		return end.Pos-m.Pos < limit
+	}))
+}

@@ -1,0 +1,49 @@
+package sim
+
+import (
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/host"
+	"github.com/raftarium/raftarium/raft/say"
+	"github.com/raftarium/raftarium/raft/trace"
+)
+
+// RetentionCheck is the name of the violation that the simulator reports when a healthy server
+// keeps entries for longer than Config.RetainAge allows.
+const RetentionCheck = "retention"
+
+var _ host.AgeKeeper = env{}
+
+// LoadAges implements host.AgeKeeper.
+func (e env) LoadAges() []host.Age { return e.c.server(e.id).disk.ages }
+
+// SaveAges implements host.AgeKeeper.
+func (e env) SaveAges(ages []host.Age) { e.c.server(e.id).disk.ages = ages }
+
+// audit is a sample of how far a server had applied its log, and when by its own clock. It is reset
+// by every fault that may delay trimming.
+type audit struct {
+	at      raft.Time
+	applied raft.Index // 0 for no sample
+}
+
+// auditRetention checks, independently of the host's own records, that the entries in the server's
+// last sample have been removed in time.
+func (c *Cluster) auditRetention(s *server) {
+	if c.cfg.RetainAge == 0 || c.cfg.Machine != "ledger" || s.disk.set != (trace.Disk{}) {
+		return
+	}
+	now, st := s.clock.reads(c.now), s.host.Status()
+	// A trim may have to wait for the previous one, and each needs up to two fsyncs.
+	allowed := c.cfg.RetainAge*9/8 + 2*raft.Second + 8*c.cfg.Fsync
+	switch {
+	case st.Snapshot.Index >= s.audit.applied:
+		s.audit = audit{now, st.Applied}
+	case now-s.audit.at > allowed:
+		c.tell(trace.Checker, trace.EventID{}, trace.Violation{Check: RetentionCheck,
+			Nodes: []raft.NodeID{s.id},
+			Text: say.Textf("%v still has entry %d after %d ms, although it should keep entries "+
+				"for only %d ms.", s.id, s.audit.applied, int64((now-s.audit.at)/raft.Millisecond),
+				int64(c.cfg.RetainAge/raft.Millisecond))})
+		s.audit = audit{}
+	}
+}

@@ -1,0 +1,30 @@
+package sim
+
+import "github.com/raftarium/raftarium/raft"
+
+// maxTimeoutFactor bounds Config.TimeoutFactor.
+const maxTimeoutFactor = 100
+
+// scaleTimeouts applies Config.TimeoutFactor to the settings of one incarnation.
+func (c *Cluster) scaleTimeouts(cfg *raft.Config) {
+	if c.cfg.TimeoutFactor < 2 || !cfg.Adaptive {
+		return
+	}
+	r := c.rand.Split("timeouts", uint64(cfg.ID)<<32|uint64(cfg.Boot))
+	k := raft.Time(r.Between(1, int64(c.cfg.TimeoutFactor)))
+	cfg.ElectionMin, cfg.ElectionMax = k*cfg.ElectionMin, k*cfg.ElectionMax
+	cfg.Heartbeat, cfg.RestBeat = k*cfg.Heartbeat, k*cfg.RestBeat
+	cfg.CatchUp = max(cfg.CatchUp, cfg.Heartbeat)
+}
+
+// longestTimeout returns about the longest election timeout that a healthy server needs in this
+// cluster. The liveness checks allow ten of them, which is at most 30 s on slow disks and links.
+func (c *Config) longestTimeout() raft.Time {
+	if !c.Raft.Adaptive {
+		return c.Raft.ElectionMax
+	}
+	longest := c.Raft.ElectionMax * raft.Time(max(c.TimeoutFactor, 1))
+	roundTrip := 2 * (max(c.Link.Delay, c.Nemesis.FinalDelay) + c.Link.Jitter + c.Look)
+	sync := 2*c.Fsync + c.Nemesis.FinalSlow
+	return max(longest, min(2*roundTrip+3*sync, 3*raft.Second))
+}

@@ -1,0 +1,47 @@
+package loop
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/raftarium/raftarium/raft"
+)
+
+// slowNoted logs that this server's disk or one of its links has become slow or has recovered, and
+// updates the metrics that 'raftarium status' reads.
+func (j *journal) slowNoted(n *raft.Note) {
+	took := duration(n.Left).Round(time.Millisecond)
+	what := fmt.Sprintf("fsync on %v", j.id)
+	if n.Why == raft.WhySlowLink {
+		what = fmt.Sprintf("a round trip from %v to %v", j.id, n.Peer)
+		j.meter.SlowRoundTrip.WithLabelValues(n.Peer.String()).Set(took.Seconds())
+	} else {
+		j.meter.SlowSync.Set(took.Seconds())
+	}
+	if took == 0 {
+		j.log.Info(what + " is no longer slow")
+		return
+	}
+	j.log.Warn(fmt.Sprintf("%s takes %d ms, which slows down writes and elections", what,
+		took.Milliseconds()))
+}
+
+// timeoutNoted logs a change of the election timeout.
+func (j *journal) timeoutNoted(n *raft.Note) {
+	j.timeouts.info(j.log, "the election timeout has changed", "timeout", round(duration(n.Left)),
+		"why", n.Why.String())
+}
+
+// progressCounter is a store whose writes may take several fsyncs: see store.File.Progress.
+type progressCounter interface{ Progress() uint64 }
+
+// reportProgress tells the host if the pending write has advanced since the last turn.
+func (n *Node) reportProgress() {
+	if n.progress == nil || n.durable >= n.asked {
+		return
+	}
+	if count := n.progress.Progress(); count != n.progressSeen {
+		n.progressSeen = count
+		n.host.Progressed()
+	}
+}

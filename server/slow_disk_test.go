@@ -1,0 +1,90 @@
+package server_test
+
+import (
+	"strconv"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server"
+	"github.com/raftarium/raftarium/store"
+)
+
+// slowSyncFS is the real file system with a hook before each fsync of a file.
+type slowSyncFS struct {
+	store.FS
+	beforeSync func()
+}
+
+func (f slowSyncFS) Create(path string) (store.Handle, error) {
+	h, err := f.FS.Create(path)
+	if err != nil {
+		return nil, err
+	}
+	return slowSyncFile{h, f.beforeSync}, nil
+}
+
+type slowSyncFile struct {
+	store.Handle
+	beforeSync func()
+}
+
+func (f slowSyncFile) Sync() error {
+	f.beforeSync()
+	return f.Handle.Sync()
+}
+
+func (c *cluster) seconds(id raft.NodeID, metric string) float64 {
+	c.t.Helper()
+	seconds, err := strconv.ParseFloat(c.metric(id, metric), 64)
+	if err != nil {
+		c.t.Fatal(err)
+	}
+	return seconds
+}
+
+func TestAClusterWithSlowDisksElectsAndNamesTheCause(t *testing.T) {
+	t.Parallel()
+	var delay atomic.Int64
+	c := newCluster(t, 3, func(cfg *server.Config) {
+cfg.FS = slowSyncFS{store.OS(), func() { time.Sleep(time.Duration(delay.Load())) }}
+	})
+	c.must(c.leader(), "PUT", "/v1/kv/x", "1")
+	delay.Store(int64(400 * time.Millisecond))
+	c.shutdown(c.leader())
+	leader := c.leader()
+	c.until("the metrics name the slow disk", func() bool {
+		c.must(leader, "PUT", "/v1/kv/x", "2")
+		return c.seconds(leader, "slow_fsync_seconds") >= 0.3 &&
+			c.seconds(leader, "election_timeout_seconds") >= 0.8
+	})
+	delay.Store(0)
+	c.until("the timeout has shrunk", func() bool {
+		c.must(leader, "PUT", "/v1/kv/x", "3")
+		return c.seconds(leader, "slow_fsync_seconds") == 0 &&
+			c.seconds(leader, "election_timeout_seconds") == 0.15
+	})
+}
+
+func TestALeaderWhoseDiskHangsIsReplaced(t *testing.T) {
+	t.Parallel()
+	var hung atomic.Uint32
+	released := make(chan struct{})
+	defer close(released)
+	c := newCluster(t, 3, func(cfg *server.Config) {
+		id := cfg.ID
+		cfg.FS = slowSyncFS{store.OS(), func() {
+			if raft.NodeID(hung.Load()) == id {
+				<-released
+			}
+		}}
+	})
+	c.must(c.leader(), "PUT", "/v1/kv/x", "1")
+	old := c.leader()
+	hung.Store(uint32(old))
+	c.must(old%3+1, "PUT", "/v1/kv/x", "2")
+	if leader := c.servers[old%3+1].Status().Leader; leader == old {
+		t.Errorf("%v still leads", old)
+	}
+}
