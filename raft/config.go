@@ -57,6 +57,20 @@ type Config struct {
 	LeaseReads bool
 	MaxDrift   uint32
 
+	// Caution is how long a server that starts with Image.Forgot waits before it campaigns, so that
+	// members which its store does not list can reach it first. It should exceed the time that the
+	// transport takes to reconnect. 0 turns caution off. See caution.go.
+	Caution Time
+
+	// StrictRollback applies all rules for Image.Forgot when a leader finds that this server was
+	// rolled back, also if the server is already doubtful, and lets a leader look for a rollback
+	// after every restart of a member. Turn it off only to replay simulations made without it.
+	StrictRollback bool
+
+	// Reelect lets the vote of a doubtful server count for the former leader, which cannot lack
+	// anything that the voter has lost. See reelect.go.
+	Reelect bool
+
 	// Preferred are servers that shall lead if they can, the best one first; others hand over to
 	// them when they have caught up.
 	Preferred []NodeID
@@ -99,7 +113,9 @@ type Config struct {
 	// panics with Broken if that cannot be. It is for simulations and tests.
 	SelfCheck bool
 
-	Rules *Rules // nil means Standard(); anything else is a museum piece
+	// Rules is nil for Standard(), which is what servers run. Other rules are for mutation tests
+	// and for the page's exhibits of historical bugs.
+	Rules *Rules
 }
 
 // DefaultConfig gives the settings of a live node: election time-out 150 to 300 ms, heartbeat 30
@@ -107,7 +123,7 @@ type Config struct {
 func DefaultConfig() Config {
 	return Config{
 		ElectionMin: 150 * Millisecond, ElectionMax: 300 * Millisecond, Heartbeat: 30 * Millisecond,
-		PreVote: true, CheckQuorum: true,
+		PreVote: true, CheckQuorum: true, StrictRollback: true, Reelect: true,
 		MaxDrift: 10_000, CatchUp: 30 * Second,
 		MaxBatch: 256, MaxBytes: 256 << 10, MaxInflight: 64, MaxWindow: 4 << 20,
 		MaxEntry: 2 << 20, MaxPending: 10_000, MaxReads: 10_000, MaxHeld: 10_000, MaxSnapshot: 3,
@@ -149,6 +165,8 @@ func (c *Config) Validate() error {
 			int64(c.LazyInterval), int64(c.Heartbeat))
 	case c.QuiesceAfter < 0:
 		return say.Errorf("raft: QuiesceAfter %d us must not be negative", int64(c.QuiesceAfter))
+	case c.Caution < 0:
+		return say.Errorf("raft: Caution %d us must not be negative", int64(c.Caution))
 	case c.LeaseReads && !(c.PreVote && c.CheckQuorum):
 		return say.Errorf("raft: LeaseReads needs PreVote and CheckQuorum")
 	case c.MaxDrift > 500_000:

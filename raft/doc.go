@@ -71,7 +71,25 @@
 //     leader was just heard: it hands over.
 //   - A server that may have lost acknowledged entries (doubt.go) says so with its votes; they
 //     count only in an election that every member granted. The paper has no such server. A learner
-//     whose log is ahead of the voters' that ask it stands for election itself.
+//     whose log is ahead of the voters' that ask it stands for election itself. A doubtful vote
+//     does count for the former leader, whose log cannot be behind the lost one (reelect.go).
+//   - A server that may also have lost its term and vote (forgot.go) counts towards commits only
+//     after an entry that was created since its return has been committed without it, or saved by
+//     all members. It stays out of elections for two timeouts, and may wait longer before it
+//     campaigns (caution.go). docs/failure-model.md has the safety argument for these rules.
+//   - A follower whose disk is full refuses new entries, and a leader refuses proposals that no
+//     quorum could store, or transfers leadership (room.go). Both are equivalent to lost messages.
+//   - With KeepBytes the bodies of applied entries are dropped from memory, and the host reads them
+//     from the store when it sends them (memory.go). The log itself does not change.
+//   - With LazyInterval, followers that the last commit did not need get their entries in batches,
+//     which only delays messages. Among three voters, a follower that refuses a pre-vote because
+//     the candidate's log is shorter also campaigns early, but never before ElectionMin (lazy.go).
+//   - With PromptBeats the leader also sends heartbeats at a follower's match index, which the
+//     follower can answer without waiting for its disk (prompt.go). They are ordinary appends.
+//   - With RestBeat an idle leader sends heartbeats less often. Safety does not depend on timing.
+//   - A leader transfers leadership to a Preferred server that has caught up (transfer.go), by the
+//     ordinary transfer of thesis 3.10.
+//   - With CheckQuorum a leader also steps down when its own disk is stuck, which is always safe.
 //   - Every leader appends a no-op at the start of its term (thesis 6.4).
 //   - An entry is applied only where it is committed and saved, which is later than the paper asks.
 package raft

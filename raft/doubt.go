@@ -1,5 +1,7 @@
 package raft
 
+import "github.com/raftarium/raftarium/raft/quorum"
+
 // A node is doubtful when its store cannot tell whether its log has lost what was acknowledged:
 // damage in the last batch may be a torn write, or a lost promise. It serves no reads, and its
 // votes, its own included, are marked: they count only in an election that every member granted.
@@ -7,16 +9,16 @@ package raft
 // a cluster whose nodes all lost power, or a cluster of one, elects again. Learners are asked
 // too, as what was lost may be the configuration that gave them their vote: a server is a learner
 // before it is a voter, so whoever holds the entry is a member for all who do not. Doubt ends
-// when the log has caught up with what a leader's log held at first contact.
+// when the log has caught up with what a leader's log held at first contact. reelect.go has the one
+// exception to the rule about votes, and docs/failure-model.md the safety argument.
 
 // heardInDoubt remembers what a leader's log held at first contact: in the first append that was
 // sent to this incarnation. One that was on its way before tells less than what was acknowledged
 // since; and once a leader knows of this incarnation it counts no word of the one before.
 func (n *Node) heardInDoubt(m *Message, a *AppendEntries) {
 	if n.forgot {
-		counts := a.Reminder == nil || a.Reminder.Regain == 0 // as far as the leader knows
-		n.hearLog(m.From, Mark{Index: a.Last, Term: m.Term}, !counts)
-		if !counts && n.rules.FirstContact(m.ToBoot, n.cfg.Boot) {
+		n.hearLeaderLog(m, a)
+		if a.Reminder.regains() && n.rules.FirstContact(m.ToBoot, n.cfg.Boot) {
 			n.doubtTerm, n.doubtFrom, n.doubtUntil = m.Term, m.From, a.Reminder.Regain
 		}
 		return
@@ -68,9 +70,43 @@ func (n *Node) beginInDoubt() {
 	if n.doubtful {
 		why := WhyDoubtful
 		if n.forgot {
-			why, n.listenTo = WhyForgot, n.now+2*n.cfg.ElectionMax
+			why = WhyForgot
+			n.listen()
 		}
 		n.saveHardState()
 		n.note(Note{Kind: NoteDoubtful, Why: why, Index: n.log.lastIndex()})
+		n.beginCaution()
 	}
+}
+
+// askLearners asks the members without a vote as well, once a vote is doubtful: whoever gave it may
+// have lost a configuration in which they have one.
+func (n *Node) askLearners() {
+	r, need := &RequestVote{ForTerm: n.term}, n.hardWrite
+	if n.role == PreCandidate {
+		r, need = &RequestVote{Pre: true, ForTerm: n.term + 1}, 0
+	}
+	last := n.log.last()
+	r.LastIndex, r.LastTerm = last.Index, last.Term
+	for _, id := range n.conf().Learners {
+		if id != n.cfg.ID && !n.conf().Voter(id) {
+			n.send(id, r, need)
+		}
+	}
+	n.learnersAsked = true
+}
+
+// tallyLearners counts the ballots of the members without a vote, which matter where a vote is
+// doubtful.
+func (n *Node) tallyLearners() (t quorum.Tally) {
+	for _, id := range n.conf().Learners {
+		if n.conf().Voter(id) {
+			continue
+		}
+		t.Of++
+		if n.ballotOf(id).granted {
+			t.Yes++
+		}
+	}
+	return t
 }

@@ -17,6 +17,9 @@ type ballot struct {
 // term really changes.
 func (n *Node) becomeFollower(term Term, leader NodeID, why Reason) {
 	was := n.role
+	if was == Leader {
+		n.recordLastLed()
+	}
 	n.setTerm(term, why, leader)
 	n.rest(why, leader)
 	n.clearBallots()
@@ -77,8 +80,7 @@ func (n *Node) clearBallots() { n.ballots, n.learnersAsked = n.ballots[:0], fals
 // of this server it waits until that is over.
 func (n *Node) campaignAsked() {
 	switch {
-	case n.role == Leader || n.installing || n.stopping || !n.mayCampaign(),
-		n.mustListen(n.log.last()) != WhyNone:
+	case n.role == Leader || n.installing || n.stopping || !n.mayCampaign(), n.mustWait():
 	case n.now < n.promisedTo:
 		n.electionAt = n.promisedTo
 		n.note(Note{Kind: NoteDeadlineSet, Why: WhyPromised, Left: n.electionAt - n.now})
@@ -96,7 +98,7 @@ func (n *Node) campaign(why Reason) {
 		n.setDeadline(0, WhyInstalling) // its log is not what a candidate may show
 	case !n.mayCampaign():
 		n.setDeadline(0, WhyNotVoter)
-	case n.mustListen(n.log.last()) != WhyNone:
+	case n.mustWait():
 		n.setDeadline(0, WhyForgot)
 	case n.cfg.PreVote || n.forgot:
 		n.becomePreCandidate(why)
@@ -146,23 +148,6 @@ func (n *Node) askForVotes(r *RequestVote, need WriteID) {
 			n.send(id, r, need)
 		}
 	}
-}
-
-// askLearners asks the members without a vote as well, once a vote is doubtful: whoever gave it may
-// have lost a configuration in which they have one.
-func (n *Node) askLearners() {
-	r, need := &RequestVote{ForTerm: n.term}, n.hardWrite
-	if n.role == PreCandidate {
-		r, need = &RequestVote{Pre: true, ForTerm: n.term + 1}, 0
-	}
-	last := n.log.last()
-	r.LastIndex, r.LastTerm = last.Index, last.Term
-	for _, id := range n.conf().Learners {
-		if id != n.cfg.ID && !n.conf().Voter(id) {
-			n.send(id, r, need)
-		}
-	}
-	n.learnersAsked = true
 }
 
 // countOwnVote counts a candidate's vote for itself once it is saved.
@@ -232,6 +217,7 @@ func (n *Node) voteRequested(m *Message, r *RequestVote) {
 		}
 		return
 	}
+	reply.Why = n.grantReason(r)
 	if r.Pre {
 		n.note(Note{Kind: NoteVoteGranted, Term: r.ForTerm, Peer: m.From, Pre: true})
 		n.send(m.From, reply, n.hardWrite)
@@ -298,7 +284,7 @@ func (n *Node) voteAnswered(m *Message, r *RequestVoteReply) {
 	if !r.Granted {
 		n.note(Note{Kind: NoteVoteDenied, Why: r.Why, Term: r.ForTerm, Peer: m.From, Pre: r.Pre})
 	}
-	n.count(m.From, r.Granted, r.Doubtful)
+	n.count(m.From, r.Granted, n.restricted(r))
 }
 
 // count takes one server's ballot, once, and acts when the election is decided.
@@ -335,21 +321,6 @@ func (n *Node) count(voter NodeID, granted, doubtful bool) {
 	default:
 		n.becomeLeader(votes)
 	}
-}
-
-// tallyLearners counts the ballots of the members without a vote, which matter where a vote is
-// doubtful.
-func (n *Node) tallyLearners() (t quorum.Tally) {
-	for _, id := range n.conf().Learners {
-		if n.conf().Voter(id) {
-			continue
-		}
-		t.Of++
-		if n.ballotOf(id).granted {
-			t.Yes++
-		}
-	}
-	return t
 }
 
 // ballotOf finds what a server said, or begins its ballot.

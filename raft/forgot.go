@@ -53,6 +53,20 @@ func (n *Node) hearLog(server NodeID, end Mark, saved bool) {
 	}
 }
 
+// hearLeaderLog records the end of the leader's log. The leader has saved it if the append names a
+// regain entry (see sendReminded).
+func (n *Node) hearLeaderLog(m *Message, a *AppendEntries) {
+	n.hearLog(m.From, Mark{Index: a.Last, Term: m.Term}, a.Reminder.regains())
+	n.caution.watching = false
+}
+
+// regains reports whether the leader waits for an entry to commit before it counts the receiver.
+func (r *Reminder) regains() bool { return r != nil && r.Regain != 0 }
+
+// listen starts the period in which a server that has forgotten its state takes no part in
+// elections.
+func (n *Node) listen() { n.listenTo = n.now + 2*n.cfg.ElectionMax }
+
 // mustListen says why a server that has forgotten who takes part supports no log that ends there;
 // WhyNone if it may.
 func (n *Node) mustListen(last Mark) Reason {
@@ -75,10 +89,17 @@ func (n *Node) mustListen(last Mark) Reason {
 // number is kept on the disk.
 func (n *Node) remember(m *Message, r *Reminder, agrees func() Index) {
 	lost := r != nil && r.Acked > n.commit && !n.rules.HasAcked(r.Acked, agrees())
-	if n.doubtful || m.ToBoot <= n.cfg.Boot && !lost {
+	if n.forgot || n.doubtful && !n.cfg.StrictRollback || m.ToBoot <= n.cfg.Boot && !lost {
 		return
 	}
 	n.doubtful, n.forgot = true, true
+	if n.cfg.StrictRollback {
+		n.doubtFrom = 0 // catching up, which would end the doubt about a torn batch, is not enough
+		n.listen()
+		if a, ok := m.Body.(*AppendEntries); ok {
+			n.hearLeaderLog(m, a)
+		}
+	}
 	n.saveHardState()
 	t := Note{Kind: NoteForgot, Peer: m.From, To: n.log.lastIndex()}
 	if r != nil {

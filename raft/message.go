@@ -66,9 +66,9 @@ type RequestVoteReply struct {
 	Pre     bool
 	ForTerm Term // copied from the request: an answer counts for its own campaign only
 	Granted bool
-	Why     Reason // of a refusal
+	Why     Reason // of a refusal; a granted vote may have WhyDoubtful (see reelect.go)
 	// Doubtful says that the voter may have lost what it acknowledged: its vote counts only where
-	// every member grants.
+	// every member grants, or for the former leader (Config.Reelect).
 	Doubtful bool
 }
 

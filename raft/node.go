@@ -65,6 +65,9 @@ type Node struct {
 	doubtFrom    NodeID
 	doubtUntil   Index
 	doubtProven  Index
+	caution      caution // see caution.go
+	startTerm    Term    // the term at the start of this incarnation; see reelect.go
+	lastLed      Mark    // the end of the log when this incarnation last stepped down as leader
 
 	preferAt   Time // not before this another preferred server is looked for
 	preferWait Time
@@ -143,7 +146,7 @@ func New(cfg Config, image Image) (*Node, error) {
 		rand: rng.New(cfg.Seed).Split("election", uint64(cfg.ID)<<32|uint64(cfg.Boot)),
 		term: image.Term, vote: image.Vote, log: newLog(&image),
 		applying: image.Snapshot.Index, applied: image.Snapshot.Index, snapshot: image.Snapshot,
-		doubtful: image.Doubtful || image.Forgot, forgot: image.Forgot,
+		doubtful: image.Doubtful || image.Forgot, forgot: image.Forgot, startTerm: image.Term,
 	}
 	if n.rules == nil {
 		n.rules = Standard()

@@ -190,6 +190,7 @@ var noteSpecs = [...]noteSpec{
 	NoteLeaseHeld:       {"leaseHeld", "thesis 6.4.1", FieldLeft | FieldRound},
 	NoteForgot:          {"forgot", "", FieldPeer | FieldIndex | FieldTo},
 	NoteMemberForgot:    {"memberForgot", "", FieldPeer | FieldIndex | FieldTo},
+	NoteCautious:        {"cautious", "", FieldPeer | FieldLeft},
 	NoteSlow:            {"slow", "5.6", FieldWhy | FieldPeer | FieldLeft},
 	NoteTimeoutChanged:  {"timeoutChanged", "5.6", FieldWhy | FieldLeft},
 	NoteQuiesced:        {"quiesced", "", FieldTerm | FieldPeer},

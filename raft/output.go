@@ -125,7 +125,7 @@ type Image struct {
 	Doubtful bool
 	// Forgot says that the node is doubtful and that the term and the vote that it had saved may be
 	// gone as well: its disk was replaced by an empty one or an older copy. A store that keeps only
-	// Doubtful gives it back as both.
+	// Doubtful returns it as both. AddDamage sets the two fields from what is found at a start.
 	Forgot bool
 	Commit Index // of Write.Commit
 }

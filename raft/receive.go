@@ -2,7 +2,11 @@ package raft
 
 // receive is the term check of Figure 2, "rules for all servers", and then the dispatch by body.
 func (n *Node) receive(m *Message) {
-	if why := n.admit(m); why != WhyNone {
+	why := n.admit(m)
+	if n.caution.watching && (why == WhyNone || why == WhyUnknownMember && n.addressed(m)) {
+		n.watchSender(m)
+	}
+	if why != WhyNone {
 		n.ignore(m, why)
 		return
 	}
@@ -65,7 +69,7 @@ func (n *Node) admit(m *Message) Reason {
 	switch {
 	case m.Group != n.cfg.Group:
 		return WhyWrongGroup
-	case m.To != n.cfg.ID || m.From == n.cfg.ID || m.From == 0 || m.From >= FirstOutsider:
+	case !n.addressed(m):
 		return WhyUnknownMember
 	case answers(m.Body) && n.stranger(m.From):
 		return WhyUnknownMember
@@ -92,6 +96,11 @@ func (n *Node) admit(m *Message) Reason {
 		return WhyCannotBe
 	}
 	return WhyNone
+}
+
+// addressed reports whether a message is from another server to this one.
+func (n *Node) addressed(m *Message) bool {
+	return m.To == n.cfg.ID && m.From != n.cfg.ID && m.From != 0 && m.From < FirstOutsider
 }
 
 // answers reports whether a body answers something that a candidate or leader has sent to members.

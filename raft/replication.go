@@ -293,6 +293,8 @@ func (n *Node) heardFollower(m *Message) *progress {
 		// It will say whether it has forgotten anything.
 		p.regain, p.said, p.regained, p.short = 0, 0, 0, false
 		n.forget(p)
+		// A member that was rolled back need not refuse an append: one that was in flight may fit.
+		p.remind = p.remind || n.cfg.StrictRollback && p.acked > 0
 		n.noteProgress(p)
 	}
 	p.boot = m.FromBoot

@@ -3,8 +3,10 @@ package raft
 import "github.com/raftarium/raftarium/raft/quorum"
 
 // Rules is the paper's decisions, and the small computations that real systems got wrong, as a
-// table of pure functions over values. It reads beside Figure 2. A historical bug is this table
-// with one entry changed, in another package: the core itself has no bug switches.
+// table of pure functions over values. It reads beside Figure 2. Package mutant reproduces a
+// historical bug by replacing an entry. The table therefore also serves as the core's set of bug
+// switches: an entry that returns a constant, such as AckNeedsSave, guards a branch that only a
+// mutant takes, and a few arguments, such as the cut of LastForVotes, are tracked only for mutants.
 type Rules struct {
 	// LogIsCurrent says why a candidate's log is not at least as current as the voter's: compared
 	// by the term of the last entry, then by its index (section 5.4.1). WhyNone if it is.

@@ -21,7 +21,8 @@ type Status struct {
 	Changing bool   // as leader it works on another configuration
 	Transfer NodeID // whom leadership is being handed to; 0 for nobody
 	Doubtful bool
-	Full     bool // its disk is full: it takes nothing new from clients
+	Unlisted NodeID // a sender that showed that its configuration is obsolete; see caution.go
+	Full     bool   // its disk is full: it takes nothing new from clients
 	Stopped  bool
 
 	Quiescent bool // its heartbeats and timers are stopped; see Config.QuiesceAfter
@@ -39,7 +40,7 @@ func (n *Node) Status() Status {
 		Reads:  len(n.reads) + len(n.asks) + len(n.readies),
 		Config: n.packed(), Joint: n.conf().Joint(), Changing: n.change != nil,
 		Transfer: n.transfer.to,
-		Doubtful: n.doubtful, Full: n.full, Stopped: n.stopped,
+		Doubtful: n.doubtful, Unlisted: n.caution.unlisted, Full: n.full, Stopped: n.stopped,
 		Quiescent: n.quiescence.quiescent, HeartbeatTimeout: n.heartbeatTimeout(),
 		ElectionTimeout: n.electionTimeout()}
 }

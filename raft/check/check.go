@@ -207,6 +207,7 @@ func (c *Checker) look(n *node, ev *trace.Event) {
 		n.applied = b.Snapshot.Index
 		c.stateAt(n, b.Snapshot.Index, b.Snapshot.CRC, b.Snapshot.Size)
 	case trace.Delivered:
+		n.noticeArrives(b.Msg)
 		if c.facts.asked && n.role == raft.Leader {
 			c.indexQuestion(n, b.Msg)
 		}
@@ -338,6 +339,7 @@ func (c *Checker) sent(n *node, m *raft.Message) {
 	switch b := m.Body.(type) {
 	case *raft.AppendEntries:
 		c.appendLeaves(n, m, b)
+		c.noticeLeaves(m, b)
 	case *raft.AppendEntriesReply:
 		if b.Round != 0 {
 			n.echo(m.Term, m.To, b.Round)

@@ -22,6 +22,10 @@ type harm struct {
 	copyEnd raft.Index
 	known   known // what its leader counts for it
 	told    known // and what that was when it found the copy
+	// notice is the first append with entries that was sent to the incarnation with the copy, and
+	// reached says that it or a later message has arrived.
+	notice  trace.EventID
+	reached bool
 }
 
 // diskSet takes how a server's disk works from now on. Its damage is found at the next start.

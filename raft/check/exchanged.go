@@ -29,6 +29,28 @@ func (n *node) startsOlder() {
 	if n.harm.damage == trace.DamageCopy && n.lost.text != "" {
 		n.lost, n.harm.older, n.harm.copyEnd = lostLog{}, true, n.log.last().Index
 		n.harm.told, n.harm.known = n.harm.known, known{}
+		n.harm.notice, n.harm.reached = trace.EventID{}, false
+	}
+}
+
+// noticeLeaves records the first append that can tell a server of its rollback: one that the leader
+// sent after it had heard from the new incarnation.
+func (c *Checker) noticeLeaves(m *raft.Message, a *raft.AppendEntries) {
+	if len(a.Entries) == 0 {
+		return
+	}
+	if n := c.peek(m.To); n != nil && n.harm.older && n.harm.notice.N == 0 && m.ToBoot == n.boot {
+		n.harm.notice = c.at
+	}
+}
+
+// noticeArrives takes a message to a server with an older copy. Appends that were in flight at its
+// restart may have restored some of its entries by now, and nobody can notice that those were lost.
+func (n *node) noticeArrives(msg trace.EventID) {
+	h := &n.harm
+	if h.older && !h.reached && h.notice.N != 0 && msg.Node == h.notice.Node &&
+		msg.N >= h.notice.N {
+		h.reached, h.copyEnd = true, n.log.last().Index
 	}
 }
 
@@ -62,7 +84,7 @@ func (c *Checker) olderCopy(n *node, to raft.NodeID, term raft.Term, match raft.
 		return
 	}
 	h.older = n.durable < h.owedTo
-	if k := &h.told; k.leader == to && k.term == term && k.index > h.copyEnd {
+	if k := &h.told; h.reached && k.leader == to && k.term == term && k.index > h.copyEnd {
 		c.violate(damageTold, n, say.Textf("%v came back with an older copy of its disk, which "+
 			"ends at index %d. It had told %v that it had saved index %d, and goes on as if "+
 			"nothing were lost.", n.id, h.copyEnd, to, k.index), []raft.NodeID{to}, h.by)

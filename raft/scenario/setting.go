@@ -75,6 +75,8 @@ func clusterSettings() []setting {
 			func(c *sim.Config) *uint64 { return &c.Reserve }),
 		onOff("unsure", "servers that join begin in doubt, as they cannot tell that they never ran",
 			func(c *sim.Config) *bool { return &c.Unsure }),
+		onOff("detectCopies", "a server notices at its start that its disk is a copy",
+			func(c *sim.Config) *bool { return &c.DetectCopies }),
 		number("snapshotEvery", "entries between two snapshots; 0 for none", 0, 1<<30,
 			func(c *sim.Config) *uint64 { return &c.SnapshotEvery }),
 		number("snapshotBytes", "bytes of their bodies after which one is taken too; 0 for any", 0,
@@ -100,7 +102,18 @@ func serverSettings() []setting {
 	}
 }
 
-func raftSettings() []setting { return append(raftTimes(), raftLimits()...) }
+func raftSettings() []setting { return slices.Concat(raftTimes(), raftRecovery(), raftLimits()) }
+
+func raftRecovery() []setting {
+	return []setting{
+		timed("caution", "how long a server that lost its disk waits before it campaigns",
+			func(c *sim.Config) *raft.Time { return &c.Raft.Caution }),
+		onOff("strictRollback", "a server that learns of its rollback acts as on an empty disk",
+			func(c *sim.Config) *bool { return &c.Raft.StrictRollback }),
+		onOff("reelect", "the vote of a server with a torn last write counts for the former leader",
+			func(c *sim.Config) *bool { return &c.Raft.Reelect }),
+	}
+}
 
 func raftTimes() []setting {
 	return []setting{

@@ -45,6 +45,10 @@ type Config struct {
 
 	// Unsure lets servers that join begin in doubt: they cannot tell that they have never run.
 	Unsure bool
+	// DetectCopies lets a server notice at its start that its disk is a copy, as the file store
+	// does for a copied directory. Without it a copy is like a restored disk image, which only a
+	// leader can notice.
+	DetectCopies bool
 
 	// Batch, RetainBytes and RetainAge are the options of the same names in host.Options. Retention
 	// applies only to the ledger machine.
@@ -85,6 +89,7 @@ func DefaultConfig() Config {
 	r.Trailing = 8
 	r.MaxBatch = 64
 	r.MaxInflight = 8
+	r.StrictRollback, r.Reelect = false, false // links that do not name them were made without
 	return Config{
 		Nodes: 5, Seed: 1, Store: "file", Machine: "kv", Scenario: "first",
 		Link:    trace.Link{Delay: 8 * raft.Millisecond, Jitter: 4 * raft.Millisecond},

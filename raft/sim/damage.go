@@ -83,7 +83,7 @@ func (d *disk) recover() {
 		if t := d.half.Term; t > d.image.Term || t == d.image.Term && d.image.Vote == 0 {
 			d.image.Term, d.image.Vote = t, d.half.Vote
 		}
-		d.image.Doubtful = true
+		d.image.AddDamage(raft.DamageTornBatch)
 	}
 	if d.set.Damage == trace.DamageTail && d.batch != 0 {
 		d.loseLast()
@@ -96,7 +96,8 @@ func (d *disk) recover() {
 func (d *disk) loseLast() {
 	was, im := d.image, d.before
 	im.Entries = slices.Clip(im.Entries)
-	im.Term, im.Vote, im.Doubtful, im.Snapshot = was.Term, was.Vote, true, was.Snapshot
+	im.Term, im.Vote, im.Snapshot = was.Term, was.Vote, was.Snapshot
+	im.AddDamage(raft.DamageTornBatch)
 	if s := im.Snapshot; termAt(&im, s.Index) != s.Term {
 		im.Base, im.Entries = s.Mark, nil
 	}

@@ -23,6 +23,8 @@ var notDrawn = map[string]string{
 	"raft.Config.RestBeat":  "no server sets it; it stays for older programs and links",
 	"raft.Config.Rules":     "the swarm tests the standard rules; package mutant has others",
 
+	"raft.Config.StrictRollback": "always on, as in a server; it is off only in links of earlier releases",
+
 	"host.Options.Engine":     "as sim.Config.Engine",
 	"host.Options.LongestLog": "it concerns machines of more than 1 MiB, which no simulation has",
 	"host.Options.Restart":    "the cluster sets it: all servers start, and most are restarted",

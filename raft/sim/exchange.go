@@ -39,7 +39,7 @@ func (c *Cluster) exchange(s *server, damage trace.Damage) string {
 	case trace.DamageForeign:
 		return "disk of another node"
 	case trace.DamageEmpty, trace.DamageCopy:
-		s.disk.replace(damage)
+		s.disk.replace(damage, c.cfg.DetectCopies)
 		s.conf, s.confIndex = "", 0
 		if c.cfg.Flaw == TrustsEmpty {
 			s.disk.image.Doubtful, s.disk.image.Forgot = false, false
@@ -49,7 +49,7 @@ func (c *Cluster) exchange(s *server, damage trace.Damage) string {
 }
 
 // replace puts an empty disk or an older copy in the place of this one.
-func (d *disk) replace(damage trace.Damage) {
+func (d *disk) replace(damage trace.Damage, detectCopies bool) {
 	was, older := d.end(), d.older
 	d.empty()
 	if damage == trace.DamageCopy {
@@ -57,9 +57,18 @@ func (d *disk) replace(damage trace.Damage) {
 		d.image.Entries = slices.Clip(d.image.Entries)
 	}
 	d.owes = was
-	if d.image.Term == 0 { // a server knows that its data may be gone
-		d.image.Doubtful, d.image.Forgot = true, true
+	d.image.AddDamage(noticedIn(&d.image, detectCopies))
+}
+
+// noticedIn returns what a server notices about an empty disk or a copy that holds im.
+func noticedIn(im *raft.Image, detectCopies bool) raft.Damage {
+	switch {
+	case im.Term == 0:
+		return raft.DamageEmpty
+	case detectCopies:
+		return raft.DamageCopied
 	}
+	return 0
 }
 
 // inDebt reports whether a server lacks something of what it had before its disk was exchanged.
@@ -79,7 +88,7 @@ func (c *Cluster) exchanges(id raft.NodeID) {
 		return
 	case kind == trace.DamageEmpty && !c.mayForget(id):
 		return
-	case kind == trace.DamageCopy && !c.isWatched(id):
+	case kind == trace.DamageCopy && !c.mayRollBack(id):
 		return
 	}
 	c.inflictDisk(s, func(d *trace.Disk) { d.Damage = kind })
@@ -90,6 +99,11 @@ func (c *Cluster) exchanges(id raft.NodeID) {
 	if !late || kind == trace.DamageCopy {
 		c.inflictAt(trace.CommandRestart, id)
 	}
+}
+
+// mayRollBack reports whether the cluster survives that a server gets an older copy of its disk.
+func (c *Cluster) mayRollBack(id raft.NodeID) bool {
+	return c.isWatched(id) && (c.cfg.Reach < 5 || c.staysWatched(id) || !c.revivesOldQuorum(id))
 }
 
 // noticed is after how many election time-outs a leader has noticed an older copy.
@@ -115,10 +129,8 @@ func (c *Cluster) isWatched(id raft.NodeID) bool {
 	until := c.cfg.Nemesis.Until
 	l, up := c.Status(lead)
 	st, has := c.Status(id)
-	well := trace.Link{Delay: c.cfg.Link.Delay, Jitter: c.cfg.Link.Jitter}
 	if !up || !has || lead == id || l.Role != raft.Leader || !c.mayLose(id) || c.changing() ||
-		c.link(lead, id).Link != well || c.link(id, lead).Link != well ||
-		until > 0 && until < c.now+noticed*c.cfg.Raft.ElectionMax {
+		!c.linkIsWell(lead, id) || until > 0 && until < c.now+noticed*c.cfg.Raft.ElectionMax {
 		return false
 	}
 	for _, other := range c.members {
@@ -129,4 +141,10 @@ func (c *Cluster) isWatched(id raft.NodeID) bool {
 		}
 	}
 	return true
+}
+
+// linkIsWell reports whether the link between two servers has no fault in either direction.
+func (c *Cluster) linkIsWell(a, b raft.NodeID) bool {
+	well := trace.Link{Delay: c.cfg.Link.Delay, Jitter: c.cfg.Link.Jitter}
+	return c.link(a, b).Link == well && c.link(b, a).Link == well
 }

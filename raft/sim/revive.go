@@ -26,7 +26,7 @@ func (c *Cluster) Disks() []Disk {
 			k == trace.DamageCopy {
 			read := d.clone()
 			if read.recover(); k == trace.DamageEmpty || k == trace.DamageCopy {
-				read.replace(k)
+				read.replace(k, c.cfg.DetectCopies)
 			}
 			d = &read
 		}

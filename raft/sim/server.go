@@ -200,8 +200,9 @@ func (c *Cluster) newServer() raft.NodeID {
 	c.servers = append(c.servers, server{id: id, disk: c.newDisk(id)})
 	c.members = append(slices.Clip(c.members), id)
 	c.buildLinks()
-	im := &c.server(id).disk.image
-	im.Doubtful, im.Forgot = c.cfg.Unsure, c.cfg.Unsure
+	if c.cfg.Unsure {
+		c.server(id).disk.image.AddDamage(raft.DamageEmpty)
+	}
 	c.restart(c.server(id))
 	return id
 }

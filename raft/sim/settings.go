@@ -23,6 +23,7 @@ func (c *Config) knobs(f func(k int, v uint64) uint64) {
 	knob(f, 11, &c.SnapshotBytes)
 	knob(f, 12, &c.Reserve)
 	turn(f, 13, &c.Unsure)
+	turn(f, 14, &c.DetectCopies)
 	turn(f, 15, &c.Batch)
 	knob(f, 16, &c.RetainBytes)
 	knob(f, 17, &c.RetainAge)
@@ -53,6 +54,9 @@ func (c *Config) knobs(f func(k int, v uint64) uint64) {
 	knob(f, 43, &r.MaxApply)
 	knob(f, 44, &r.RestBeat)
 	knob(f, 45, &r.LazyInterval)
+	knob(f, 46, &r.Caution)
+	turn(f, 47, &r.StrictRollback)
+	turn(f, 48, &r.Reelect)
 	turn(f, 52, &r.Adaptive)
 	knob(f, 53, &r.QuiesceAfter)
 }

@@ -115,7 +115,7 @@ func (c *Cluster) openReal(s *server, damage trace.Damage) (_ trace.Damage, down
 	switch {
 	case errors.Is(err, ErrPower):
 		d.real.Cut(nil)
-		d.image.Doubtful = true // it may be, at the next start
+		d.image.AddDamage(raft.DamageTornBatch) // it may be, at the next start
 		c.tell(trace.Supervisor, trace.EventID{},
 			trace.Crashed{Node: s.id, Why: "power lost", Stays: true})
 		return damage, true
@@ -130,8 +130,7 @@ func (c *Cluster) openReal(s *server, damage trace.Damage) (_ trace.Damage, down
 		c.broken(s, say.Textf("%v starts on a %v disk", s.id, damage))
 		return damage, true
 	case damage == trace.DamageEmpty || damage == trace.DamageCopy:
-		im.Doubtful = im.Doubtful || im.Term == 0
-		im.Forgot = im.Doubtful
+		im.AddDamage(noticedIn(&im, c.cfg.DetectCopies))
 		d.image = im
 		return damage, false
 	case !im.Doubtful && im.Last().Index < d.end():
@@ -139,8 +138,8 @@ func (c *Cluster) openReal(s *server, damage trace.Damage) (_ trace.Damage, down
 			im.Last().Index, d.end()))
 		return damage, true
 	}
-	im.Doubtful = im.Doubtful || d.image.Doubtful // not every damage that befell it can be seen
-	im.Forgot = im.Doubtful && d.image.Forgot
+	// The store cannot see all damage, and does not know whether a new server may have run before.
+	im.Doubtful, im.Forgot = im.Doubtful || d.image.Doubtful, im.Forgot || d.image.Forgot
 	d.image = im
 	return trace.DamageNone, false
 }

@@ -17,6 +17,8 @@ import (
 //   - 4: replication may be lazy.
 //   - 5: timeouts may adapt and differ between servers, groups may quiesce, ledgers may be trimmed,
 //     and some clusters have a real server's settings, on slow disks and long links too.
+//     The recovery rules of real servers are on, copies of disks may be detected, and rollbacks
+//     that no algorithm can survive are left out (see rollback.go).
 const NewestReach = 5
 
 // Swarm returns the configuration of a seed, with the newest reach: the size of the cluster, its
@@ -46,6 +48,10 @@ func SwarmWithin(reach int, seed uint64, until raft.Time) Config {
 	if reach > 4 {
 		d := drawer{rng.New(seed).Split("server", 0)}
 		d.server(&cfg)
+		d = drawer{rng.New(seed).Split("recovery", 0)}
+		cfg.Raft.StrictRollback, cfg.Raft.Reelect = true, !d.chance(4)
+		cfg.Raft.Caution = raft.Time(d.one(0, 1, 1)) * raft.Second // servers wait for a second
+		cfg.DetectCopies = d.chance(2)
 	}
 	return cfg
 }

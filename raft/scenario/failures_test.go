@@ -7,10 +7,10 @@ import (
 	"testing"
 )
 
-// The scenarios in testdata/swarm are failures that the swarm found. Each one either shows that a
-// fault is survived now, or documents a limit of the failure model.
-func TestScenariosFromTheSwarm(t *testing.T) {
-	paths, err := filepath.Glob("testdata/swarm/*.txt")
+// Each of these scenarios shows either that a fault is survived, or a limit of the failure model.
+// Those in testdata/swarm are failures that the swarm found.
+func TestFailureModel(t *testing.T) {
+	paths, err := filepath.Glob("testdata/*/*.txt")
 	if err != nil || len(paths) == 0 {
 		t.Fatalf("found no scenarios: %v", err)
 	}

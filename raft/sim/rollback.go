@@ -1,0 +1,68 @@
+package sim
+
+import (
+	"slices"
+
+	"github.com/raftarium/raftarium/raft"
+)
+
+// A server with an older copy of its disk cannot tell that from an ordinary restart. If it can then
+// form a quorum with servers that are equally out of date, and no leader reaches it first, they
+// elect a second leader under any algorithm. docs/failure-model.md has the argument. The swarm does
+// not choose a rollback for which both conditions hold.
+
+// staysWatched reports whether the leader will keep sending to a server while it restarts: the
+// server is a member, and the leader neither hands over nor is about to lose its quorum.
+func (c *Cluster) staysWatched(id raft.NodeID) bool {
+	lead := c.bestLeader()
+	st, _ := c.Status(lead)
+	conf := c.unpacked(st.Config)
+	answers := func(other raft.NodeID) bool {
+		_, up := c.Status(other)
+		return other == lead || up && c.linkIsWell(lead, other)
+	}
+	return conf.Member(id) && st.Transfer == 0 && c.server(lead).leaving == staying &&
+		majority(conf.Voters, answers) && majority(conf.Outgoing, answers)
+}
+
+// revivesOldQuorum reports whether the rollback of a server would let a candidate that it refuses
+// today win an election, in the configuration that is on that candidate's disk.
+func (c *Cluster) revivesOldQuorum(id raft.NodeID) bool {
+	rolledBack := &c.server(id).disk
+	imageOf := func(at raft.NodeID) *raft.Image {
+		if at == id {
+			return &rolledBack.older.image
+		}
+		return &c.server(at).disk.image
+	}
+	return slices.ContainsFunc(c.members, func(candidate raft.NodeID) bool {
+		im := imageOf(candidate)
+		conf, last := c.unpacked(configIn(im)), im.Last()
+		grants := func(voter raft.NodeID) bool {
+			return c.known(voter) && !c.lost(voter) && !isAhead(imageOf(voter).Last(), last)
+		}
+		if c.cfg.DetectCopies && slices.ContainsFunc(conf.Members(), func(m raft.NodeID) bool {
+			return !grants(m)
+		}) {
+			return false // the vote of a detected copy counts only if every member grants its own
+		}
+		return !c.lost(candidate) && isAhead(rolledBack.image.Last(), last) &&
+			(candidate == id || conf.Voter(id)) &&
+			majority(conf.Voters, grants) && majority(conf.Outgoing, grants)
+	})
+}
+
+// isAhead reports whether one log is more up to date than another (section 5.4.1).
+func isAhead(a, b raft.Mark) bool {
+	return a.Term > b.Term || a.Term == b.Term && a.Index > b.Index
+}
+
+// configIn returns the newest configuration on a disk; empty for that of the beginning.
+func configIn(im *raft.Image) raft.Packed {
+	for _, e := range slices.Backward(im.Entries) {
+		if e.Kind == raft.EntryConfig && e.Index > im.Snapshot.Index {
+			return raft.Packed(e.Data)
+		}
+	}
+	return im.Snapshot.Config
+}

@@ -1,0 +1,61 @@
+package sim
+
+import (
+	"testing"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/trace"
+)
+
+// The swarm skips the rollback of a removed server only if its copy would complete an old quorum.
+func TestWhichRollbacksAreSkipped(t *testing.T) {
+	for _, test := range []struct {
+		name    string
+		nodes   int
+		change  raft.Change
+		reach   int
+		allowed bool
+	}{
+		{"the former only voter", 1, raft.Change{Vote: []raft.NodeID{2}, Remove: []raft.NodeID{1}},
+			NewestReach, false},
+		{"the same in links of earlier releases", 1,
+			raft.Change{Vote: []raft.NodeID{2}, Remove: []raft.NodeID{1}}, 4, true},
+		{"the former only voter, still a member", 1,
+			raft.Change{Vote: []raft.NodeID{2}, Learn: []raft.NodeID{1}}, NewestReach, true},
+		{"a removed server that needs another vote", 3, raft.Change{Remove: []raft.NodeID{1}},
+			NewestReach, true},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			cfg := DefaultConfig()
+			cfg.Nodes, cfg.Reach, cfg.Raft.CatchUp = test.nodes, test.reach, 400*raft.Millisecond
+			cfg.Rest = 2*copyAge + copyAge/2 // the logs are equal, and no newer copy is made
+			c := start(t, cfg)
+			runTo(t, c, 2*copyAge+copyAge/2)
+			taken(t, c, trace.Command{Kind: trace.CommandChange, Change: test.change}, raft.Second)
+			if conf := c.Settled(); conf.Voter(1) || !c.isWatched(1) {
+				t.Fatalf("the configuration is %+v, and S1 is watched: %v", conf, c.isWatched(1))
+			}
+			if got := c.mayRollBack(1); got != test.allowed {
+				t.Errorf("the rollback is allowed: %v", got)
+			}
+		})
+	}
+}
+
+// A server that can detect a copy is in doubt from its start, before any leader has told it.
+func TestADetectedCopyIsForgot(t *testing.T) {
+	c, _, id := settled(t)
+	c.cfg.DetectCopies = true
+	runTo(t, c, c.Now()+2*copyAge)
+	taken(t, c, diskCommand(id, trace.Disk{Damage: trace.DamageCopy}), 0)
+	taken(t, c, trace.Command{Kind: trace.CommandKill, Node: id}, 0)
+	evs := taken(t, c, trace.Command{Kind: trace.CommandRestart, Node: id}, raft.Second)
+	forgot := count(evs, func(ev *trace.Event, d trace.Decided) bool {
+		return ev.ID.Node == id && d.Note.Kind == raft.NoteDoubtful &&
+			d.Note.Why == raft.WhyForgot && d.Note.Index > 0
+	})
+	if forgot != 1 || notes(evs, id, raft.NoteTrusted) != 1 {
+		t.Errorf("%v started as Forgot %d times, and was trusted again %d times", id, forgot,
+			notes(evs, id, raft.NoteTrusted))
+	}
+}
