@@ -35,7 +35,8 @@
 //
 // What a checksum cannot tell: damage in the very last batch looks like a torn write. Term and
 // vote survive it, for a batch that changes them holds them twice, in two sectors; its entries do
-// not. Report.Doubtful says that a tail was cut, so that the node can be careful.
+// not. Report.Doubtful says that a tail was cut. Load then returns an image that is Doubtful,
+// and also Forgot unless the remaining bytes prove that no term or vote was lost (torn.go).
 //
 // # The format
 //
@@ -43,7 +44,8 @@
 // CRC-32C (Castagnoli), and what is stored of it is (crc>>15 | crc<<17) + 0xa282ead8, in 32 bits. A
 // mark is the end of a log up to an index, in 32 bytes: index, term, position of the next body, and
 // digest (raft.Digest), each a u64. A state is 16 bytes: term u64, vote u64, whose highest bit says
-// that the node was doubtful and has not caught up since.
+// that the node was doubtful and has not caught up since. The next bit says that the only cause was
+// a torn last batch; it is valid only while the identity has flag 1.
 //
 //	LOCK         empty; held (flock) by who writes here
 //	meta.a, .b   whose it is, twice
@@ -59,7 +61,7 @@
 // the higher generation counts.
 //
 //	 0  "RFTMETA1"
-//	 8  format u32, zero u32
+//	 8  format u32; flags u32: 1 when the cause of doubt in the log's state is valid
 //	16  generation u64
 //	24  UUID of the cluster, 16 bytes
 //	40  UUID of this directory, 16 bytes

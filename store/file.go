@@ -197,7 +197,7 @@ func (f *File) Load() (raft.Image, error) {
 		return raft.Image{}, err
 	}
 	im := raft.Image{Term: f.state.term, Vote: f.state.vote, Doubtful: f.state.doubtful,
-		Base: f.log.base}
+		Forgot: f.state.forgot, Base: f.log.base}
 	var err error
 	if im.Entries, im.Digests, err = f.shown.Load().outline(f.fs); err != nil {
 		return raft.Image{}, fmt.Errorf("store: %w", err)

@@ -58,7 +58,7 @@ func (m *Memory) Load() (raft.Image, error) {
 		return raft.Image{}, m.err
 	}
 	im := raft.Image{Term: m.state.term, Vote: m.state.vote, Doubtful: m.state.doubtful,
-		Base: m.log.base, Entries: slices.Clone(m.entries)}
+		Forgot: m.state.forgot, Base: m.log.base, Entries: slices.Clone(m.entries)}
 	if k := len(m.snaps); k > 0 {
 		im.Snapshot = m.snaps[k-1]
 	}
@@ -86,7 +86,7 @@ func (m *Memory) Write(ws []raft.Write) error {
 // apply carries out one write, in the order of its fields.
 func (m *Memory) apply(w *raft.Write) error {
 	if w.HardState {
-		m.state = hardState{w.Term, w.Vote, w.Doubtful}
+		m.state = stateOf(w)
 	}
 	if w.TruncateFrom > 0 {
 		if err := m.log.truncate(w.TruncateFrom); err != nil {

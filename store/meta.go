@@ -69,13 +69,20 @@ type meta struct {
 	id         Identity
 	boot       uint32 // the highest that was given out
 	from       int    // which of the two files this was read from
+	// keepsCause says that tornBit in the log is reliable. A release that does not know tornBit
+	// clears this flag whenever it opens the directory, because it writes zero in its place.
+	keepsCause bool
 }
 
 func (m *meta) encode() []byte {
 	b := make([]byte, 0, metaSize)
 	b = append(b, metaMagic...)
 	b = le.AppendUint32(b, format)
-	b = le.AppendUint32(b, 0)
+	flags := uint32(0)
+	if m.keepsCause {
+		flags = 1
+	}
+	b = le.AppendUint32(b, flags)
 	b = le.AppendUint64(b, m.generation)
 	b = append(b, m.id.Cluster[:]...)
 	b = append(b, m.id.Data[:]...)
@@ -96,7 +103,7 @@ func readMeta(b []byte) (m meta, why string) {
 	case le.Uint32(b[metaUsed-4:]) != mask(crc32.Checksum(b[:metaUsed-4], castagnoli)):
 		return m, "the identity has a wrong checksum"
 	}
-	m.format = le.Uint32(b[8:])
+	m.format, m.keepsCause = le.Uint32(b[8:]), le.Uint32(b[12:])&1 != 0
 	m.generation, m.id.Node, m.boot = le.Uint64(b[16:]), raft.NodeID(le.Uint32(b[56:])),
 		le.Uint32(b[60:])
 	copy(m.id.Cluster[:], b[24:])

@@ -37,7 +37,7 @@ func (f *File) open() error {
 		}
 	}
 	was, anew := noted, f.report.Copied || !known
-	changed := f.judgeCopy(&noted)
+	changed := f.judgeCopy(&noted) || rec.changed
 	if err := f.resume(rec, changed); err != nil {
 		return err
 	}
@@ -57,11 +57,27 @@ func (f *File) open() error {
 			return fmt.Errorf("store: syncing directory %s: %w", d, err)
 		}
 	}
+	if err := f.keepCause(); err != nil {
+		return err
+	}
 	if noted == was && !anew {
 		return nil
 	}
 	// A doubt must be durable before the note says that this is no copy.
 	if err := writeOrigin(f.fs, f.dir, noted.copied); err != nil && !isFull(err) {
+		return fmt.Errorf("store: %w", err)
+	}
+	return nil
+}
+
+// keepCause sets meta.keepsCause once the log durably says that a torn batch is the only cause of
+// doubt. A crash before that leaves doubt of unknown cause, which is safe.
+func (f *File) keepCause() error {
+	if f.meta.keepsCause || !f.state.doubtful || f.state.forgot {
+		return nil
+	}
+	f.meta.keepsCause = true
+	if err := f.meta.write(f.fs, f.dir); err != nil {
 		return fmt.Errorf("store: %w", err)
 	}
 	return nil
@@ -150,6 +166,7 @@ func (f *File) read(rep *Report) (*recovery, []raft.SnapshotRef, []string, error
 	if err != nil {
 		return nil, nil, nil, err
 	}
+	rec.classify(f.meta.keepsCause)
 	return rec, refs, aside, nil
 }
 

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"path/filepath"
 	"strings"
+
+	"github.com/raftarium/raftarium/raft"
 )
 
 // A directory that is copied, or restored from a backup, is older than what its server has promised
@@ -132,10 +134,11 @@ func (f *File) judgeCopy(n *originNote) bool {
 	case f.report.Doubtful || !f.state.doubtful:
 		n.copied = false // there is another reason, or none
 	case n.copied && f.opt.Moved:
-		n.copied, f.state.doubtful = false, false
+		n.copied, f.state.doubtful, f.state.forgot = false, false, false
 	}
-	if f.report.Copied && !f.opt.Moved && !f.state.doubtful {
-		n.copied, f.state.doubtful = true, true
+	if f.report.Copied && !f.opt.Moved {
+		n.copied = n.copied || !f.state.doubtful
+		f.state.addDamage(raft.DamageCopied)
 	}
 	f.report.Copied = n.copied
 	return f.state != was

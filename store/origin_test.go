@@ -1,6 +1,7 @@
 package store
 
 import (
+	"errors"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -166,6 +167,38 @@ func TestWhatIsNotKnownIsNoCopy(t *testing.T) {
 	} {
 		if got := now.differs(noted); got != want {
 			t.Errorf("%+v instead of %+v: %v", now, noted, got)
+		}
+	}
+}
+
+// A copy has forgotten its vote, also if it has a torn last batch or was made during such a doubt.
+func TestACopyWithATornBatchIsForgot(t *testing.T) {
+	forgot := func(dir string) bool {
+		f, err := OpenFile(dir, Identity{Cluster: [16]byte{1}, Node: 1}, OS())
+		if err != nil {
+			t.Fatal(err)
+		}
+		im, err := f.Load()
+		if err = errors.Join(err, f.Close()); err != nil || !im.Doubtful {
+			t.Fatalf("%s: doubtful is %v, %v", dir, im.Doubtful, err)
+		}
+		return im.Forgot
+	}
+	for _, openedBefore := range []bool{false, true} {
+		dir := written(t)
+		f, err := OpenFile(dir, Identity{Cluster: [16]byte{1}, Node: 1}, OS())
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, err = f.tail.WriteAt(make([]byte, 40), f.end)
+		if err = errors.Join(err, f.Close()); err != nil {
+			t.Fatal(err)
+		}
+		if openedBefore && forgot(dir) {
+			t.Fatal("the original has only a torn batch, but Forgot is set")
+		}
+		if to := copied(t, dir); !forgot(to) || !forgot(to) {
+			t.Errorf("opened before the copy: %v; Forgot is not set for the copy", openedBefore)
 		}
 	}
 }

@@ -40,7 +40,7 @@ func (d *reader) record(data []byte) (r record, bad flaw) {
 		return r, flaw{why: fmt.Sprintf("%d bytes, too few for the header of a record", len(data))}
 	}
 	n, kind := int64(le.Uint32(data)), data[4]
-	if le.Uint16(data[6:]) != headCheck(data, d.seed) || le.Uint32(data[12:]) != uint32(d.segment) {
+	if !d.validHead(data) {
 		return r, flaw{why: "not the header of a record"}
 	}
 	size := recordHead + (n+7)/8*8
@@ -68,6 +68,12 @@ func (d *reader) record(data []byte) (r record, bad flaw) {
 		bad = r.checkBodies(d.seed)
 	}
 	return r, bad
+}
+
+// validHead reports whether data starts with the head of a record of this segment.
+func (d *reader) validHead(data []byte) bool {
+	return le.Uint16(data[6:]) == headCheck(data, d.seed) &&
+		le.Uint32(data[12:]) == uint32(d.segment)
 }
 
 // checked gives how much of the payload the record's own CRC covers; -1 if no record of that type

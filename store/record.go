@@ -176,22 +176,36 @@ type hardState struct {
 	term     raft.Term
 	vote     raft.NodeID
 	doubtful bool // it was doubtful and has not caught up since
+	forgot   bool // the cause of the doubt is more than a torn last batch, or is not known
+}
+
+// stateOf returns the state that a write with HardState sets.
+func stateOf(w *raft.Write) hardState {
+	return hardState{w.Term, w.Vote, w.Doubtful || w.Forgot, w.Forgot}
 }
 
 // doubtBit stands in the word of the vote: a doubtful node's term and vote never lack it.
 const doubtBit = 1 << 63
+
+// tornBit is set beside doubtBit if the only cause of the doubt is a torn last batch. Earlier
+// releases read only the low 32 bits as the vote, so they ignore it and never write it.
+const tornBit = 1 << 62
 
 func appendState(b []byte, s hardState) []byte {
 	vote := uint64(s.vote)
 	if s.doubtful {
 		vote |= doubtBit
 	}
+	if s.doubtful && !s.forgot {
+		vote |= tornBit
+	}
 	return le.AppendUint64(le.AppendUint64(b, uint64(s.term)), vote)
 }
 
 func readState(b []byte) hardState {
 	vote := le.Uint64(b[8:])
-	return hardState{raft.Term(le.Uint64(b)), raft.NodeID(vote &^ doubtBit), vote&doubtBit != 0}
+	return hardState{term: raft.Term(le.Uint64(b)), vote: raft.NodeID(vote),
+		doubtful: vote&doubtBit != 0, forgot: vote&(doubtBit|tornBit) == doubtBit}
 }
 
 // state adds term, vote and doubt.

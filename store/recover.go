@@ -36,6 +36,9 @@ type recovery struct {
 	chain uint32 // of its batches
 	torn  bool   // something stands behind that
 	anew  bool   // the log must begin anew at base, in a new segment
+
+	damage  raft.Damage // what was found; classify adds it to state
+	changed bool        // that has changed the state
 }
 
 // run reads the log.
@@ -259,22 +262,25 @@ func (r *recovery) stopped(s *segment, d *reader, all []byte, at int, bad flaw) 
 	r.torn, r.rep.Doubtful = true, true
 	r.rep.note("the last batch of the log, at byte %d of %s, is incomplete (at byte %d: %s); its "+
 		"%d bytes are ignored", at, s.path, at+bad.at, bad.why, len(dead))
-	if last := d.lastState(dead); last.term > r.state.term ||
+	last := d.lastState(dead)
+	if last.term > r.state.term ||
 		last.term == r.state.term && r.state.vote == 0 && last.vote != 0 {
-		r.state = last
+		r.state.term, r.state.vote = last.term, last.vote
 		r.rep.note("term %d and the vote for %v were recovered from it", last.term, last.vote)
 	}
-	r.state.doubtful = true // until the node has caught up, across further starts
+	if r.damage |= d.tailDamage(all, at, last.term != 0); last.forgot {
+		r.damage |= raft.DamageUnknown
+	}
 	return nil
 }
 
 // cut looks at a newest segment that ends where its last batch does. Behind a small batch there is
 // filler, unless the disk was full: so the file was made shorter, and what it held there is lost.
 func (r *recovery) cut(s *segment, at, size int64) {
-	if s.ahead == 0 || at >= s.full || size > s.ahead/4 || r.state.doubtful {
+	if s.ahead == 0 || at >= s.full || size > s.ahead/4 || r.state.forgot {
 		return
 	}
-	r.torn, r.rep.Doubtful, r.state.doubtful = true, true, true
+	r.torn, r.rep.Doubtful, r.damage = true, true, r.damage|raft.DamageShortened
 	r.rep.note("%s ends at byte %d, directly after a batch: the file was truncated, and entries "+
 		"may be lost", s.path, at)
 }
@@ -408,7 +414,10 @@ func (r *recovery) begin(usable []found) error {
 	}
 	switch last := r.log.last().Index; {
 	case newest.Index > last:
-		r.anew, r.rep.Doubtful, r.state.doubtful = true, true, true
+		if !r.torn || r.state.term < newest.Term { // a lost last batch does not explain it
+			r.damage |= raft.DamageShortened
+		}
+		r.anew, r.rep.Doubtful = true, true
 		r.rep.note("the log ends at %d, before this node's own snapshot %d; it begins again "+
 			"after the snapshot",
 			last, newest.Index)

@@ -100,7 +100,7 @@ func (f *File) encode(ws []raft.Write, finished []raft.SnapshotRef) error {
 	state := f.state
 	for i := range ws {
 		if ws[i].HardState {
-			state = hardState{ws[i].Term, ws[i].Vote, ws[i].Doubtful}
+			state = stateOf(&ws[i])
 		}
 	}
 	changed := state != f.state

@@ -1,0 +1,200 @@
+package store_test
+
+import (
+	"bytes"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/store"
+	"github.com/raftarium/raftarium/store/crashfs"
+)
+
+const (
+	filler = 0xa5
+	sector = 512
+)
+
+func openSmall(disk *crashfs.FS) (*store.File, error) {
+	return store.OpenFileWith(home, self(), disk, store.FileOptions{Ahead: 4000})
+}
+
+// reopened opens a store twice and returns what it holds. The doubt and its cause must be the same
+// after the restart, when the damaged bytes are no longer read.
+func reopened(t *testing.T, disk *crashfs.FS) raft.Image {
+	t.Helper()
+	var images [2]raft.Image
+	for i := range images {
+		f, err := openSmall(disk)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if images[i], err = f.Load(); err != nil {
+			t.Fatal(err)
+		}
+		disk = disk.Restart(crashfs.KeepNone)
+	}
+	if a, b := images[0], images[1]; a.Doubtful != b.Doubtful || a.Forgot != b.Forgot {
+		t.Fatalf("doubtful and forgot are %v and %v, but %v and %v after a restart", a.Doubtful,
+			a.Forgot, b.Doubtful, b.Forgot)
+	}
+	return images[0]
+}
+
+// lastWrite returns a store in term 1 after some more batches, and the extent of these batches.
+func lastWrite(t *testing.T, batches ...raft.Write) (disk *crashfs.FS, seg string, from, to int) {
+	t.Helper()
+	disk = crashfs.New(1)
+	f, err := openSmall(disk)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i, w := range append([]raft.Write{{HardState: true, Term: 1}}, batches...) {
+		if err := f.Write([]raft.Write{w}); err != nil {
+			t.Fatal(err)
+		}
+		path, end := f.Newest()
+		if seg, to = path, int(end); i == 0 {
+			from = to
+		}
+	}
+	return disk.Restart(crashfs.KeepNone), seg, from, to
+}
+
+// A power loss leaves any subset of the sectors of a write on the disk, or any prefix of it.
+func TestATornWriteIsOnlyDoubtful(t *testing.T) {
+	for _, vote := range []bool{false, true} {
+		whole, seg, from, to := lastWrite(t, raft.Write{HardState: vote, Term: 2, Vote: 3,
+			Entries: commands(raft.Mark{}, 20, 70)})
+		tear := func(unwritten func(at int) bool) raft.Image {
+			disk, b := whole.Clone(1), whole.Bytes(seg)
+			for at := from; at < to; at++ {
+				if unwritten(at) {
+					b[at] = filler
+				}
+			}
+			disk.SetBytes(seg, b)
+			return reopened(t, disk)
+		}
+		sectors := (to-1)/sector - from/sector + 1
+		for lost := 1; lost < 1<<sectors-1; lost++ {
+			im := tear(func(at int) bool { return lost>>(at/sector-from/sector)&1 != 0 })
+			if !im.Doubtful || im.Forgot {
+				t.Errorf("vote %v, sectors %b lost: doubtful %v, forgot %v", vote, lost,
+					im.Doubtful, im.Forgot)
+			}
+		}
+		for end := from + 8; end < to; end += 8 {
+			if im := tear(func(at int) bool { return at >= end }); !im.Doubtful || im.Forgot {
+				t.Errorf("vote %v, %d bytes written: doubtful %v, forgot %v", vote, end-from,
+					im.Doubtful, im.Forgot)
+			}
+		}
+	}
+}
+
+// Whatever range of the last batches is zeroed or cut off, a store that has lost a synced vote
+// never reports only a torn batch.
+func TestALostVoteIsNeverOnlyDoubtful(t *testing.T) {
+	entries := commands(raft.Mark{}, 2, 150)
+	whole, seg, from, to := lastWrite(t, raft.Write{Entries: entries[:1]},
+		raft.Write{HardState: true, Term: 2, Vote: 3}, raft.Write{Entries: entries[1:]})
+	lostVotes := 0
+	check := func(what string, start, end int, b []byte) {
+		disk := whole.Clone(1)
+		disk.SetBytes(seg, b)
+		if in, err := store.Inspect(home, disk); err != nil || in.Damage != nil || in.Vote == 3 {
+			return // the store refuses to open, or still has the vote
+		}
+		if lostVotes++; !reopened(t, disk).Forgot {
+			t.Errorf("bytes %d to %d %s: the vote is lost, but Forgot is not set", start, end, what)
+		}
+	}
+	for start := from; start < to; start += 8 {
+		check("cut off", start, to, whole.Bytes(seg)[:start])
+		for end := to; end > start; end -= 56 {
+			b := whole.Bytes(seg)
+			clear(b[start:end])
+			check("zeroed", start, end, b)
+		}
+	}
+	if lostVotes == 0 {
+		t.Error("no damage destroyed the vote")
+	}
+}
+
+// Both copies of the state can be damaged while all record heads are intact.
+func TestDamageToBothCopiesOfTheVote(t *testing.T) {
+	disk, seg, from, to := lastWrite(t, raft.Write{HardState: true, Term: 2, Vote: 3})
+	disk.Flip(seg, from+16, 0)
+	if im := reopened(t, disk.Clone(1)); im.Vote != 3 || !im.Doubtful || im.Forgot {
+		t.Errorf("with one damaged copy: %+v", im)
+	}
+	disk.Flip(seg, to-48-16, 0)
+	if im := reopened(t, disk); im.Vote != 0 || !im.Forgot {
+		t.Errorf("with two damaged copies: %+v", im)
+	}
+}
+
+// A torn batch never replaces a worse cause of doubt, and a worse cause replaces a torn batch.
+func TestTheWorstCauseOfDoubtIsKept(t *testing.T) {
+	garbage := func(disk *crashfs.FS, seg string, at int) *crashfs.FS {
+		b := disk.Bytes(seg)
+		copy(b[at:], bytes.Repeat([]byte{7}, 40))
+		disk.SetBytes(seg, b)
+		return disk
+	}
+	forgot := raft.Write{HardState: true, Term: 1, Doubtful: true, Forgot: true}
+	disk, seg, from, to := lastWrite(t, forgot)
+	if !reopened(t, garbage(disk.Clone(1), seg, to)).Forgot {
+		t.Error("a torn batch has replaced Forgot")
+	}
+	if disk.Flip(seg, from+16, 0); !reopened(t, disk).Forgot {
+		t.Error("Forgot was lost with the batch that set it")
+	}
+
+	disk, seg, _, to = lastWrite(t)
+	f, err := openSmall(garbage(disk, seg, to))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if im := reopened(t, disk.Clone(1)); !im.Doubtful || im.Forgot {
+		t.Fatalf("after 40 bytes of garbage: %+v", im)
+	}
+	seg, end := f.Newest()
+	shortened := disk.Clone(1)
+	if shortened.SetBytes(seg, shortened.Bytes(seg)[:end]); !reopened(t, shortened).Forgot {
+		t.Error("a truncated segment was not noticed after a torn batch")
+	}
+	if err := f.Write([]raft.Write{forgot}); err != nil {
+		t.Fatal(err)
+	}
+	if !reopened(t, disk.Restart(crashfs.KeepNone)).Forgot {
+		t.Error("a write of Forgot has not replaced the torn batch")
+	}
+}
+
+// testdata/doubt-ce07934 was torn and then opened by that release, which stores no cause. In
+// doubt-downgraded the cause was stored, and ce07934 has opened the directory since.
+func TestDoubtOfAnEarlierReleaseIsForgot(t *testing.T) {
+	for _, name := range []string{"doubt-ce07934", "doubt-downgraded"} {
+		dir := t.TempDir()
+		if err := os.CopyFS(dir, os.DirFS(filepath.Join("testdata", name))); err != nil {
+			t.Fatal(err)
+		}
+		for start := range 2 {
+			f, err := store.OpenFile(dir, self(), store.OS())
+			if err != nil {
+				t.Fatal(err)
+			}
+			im, err := f.Load()
+			if err != nil || im.Term != 3 || im.Vote != 2 || len(im.Entries) != 1 || !im.Forgot {
+				t.Errorf("%s, start %d: %+v, %v", name, start+1, im, err)
+			}
+			if err := f.Close(); err != nil {
+				t.Fatal(err)
+			}
+		}
+	}
+}
