@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/peers"
 	"github.com/raftarium/raftarium/server/internal/socket"
 	"github.com/raftarium/raftarium/store"
 )
@@ -17,6 +18,10 @@ import (
 // its vote could elect a leader without them. So it starts in doubt, unless Config.New says that it
 // never ran: the first leader of a new cluster needs the votes of all founders, later ones need a
 // majority.
+
+// minCaution is the least raft.Config.Caution of a server. The other members dial it at least once
+// in peers.DialMost.
+const minCaution = 2 * raft.Time(peers.DialMost/time.Microsecond)
 
 // neverWritten reports whether a store holds nothing that its server could have promised.
 func neverWritten(im *raft.Image) bool {
@@ -51,9 +56,15 @@ func (g *group) tellDoubt(st store.Store, im *raft.Image) {
 			"raftarium doctor %s --moved", g.cfg.ID, g.cfg.ID, g.cfg.ID, g.cfg.Dir))
 		return
 	}
-	g.cfg.Log.Warn("the node is in doubt: its log may lack entries that it acknowledged; until "+
-		"it has caught up with a leader, its vote counts only if every member grants its own",
-		"node", g.cfg.ID.String())
+	if !im.Forgot {
+		g.cfg.Log.Warn("the node is in doubt: the last write to its log is incomplete; until it "+
+			"has caught up with a leader, its vote counts only for the former leader, or if "+
+			"every member grants its own", "node", g.cfg.ID.String())
+		return
+	}
+	g.cfg.Log.Warn("the node is in doubt: it may have lost its vote and entries that it "+
+		"acknowledged; until it has caught up with a leader, it does not count towards commits, "+
+		"and its vote counts only if every member grants its own", "node", g.cfg.ID.String())
 }
 
 // tellEmpty says what an empty data directory means for this server.

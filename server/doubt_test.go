@@ -11,6 +11,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server"
@@ -122,7 +123,7 @@ func TestTheOnlyFounderLosesItsData(t *testing.T) {
 		t.Run(fmt.Sprintf("leaderless %v", leaderless), func(t *testing.T) {
 			t.Parallel()
 			said := &lines{}
-			c := newGrowingCluster(t, func(cfg *server.Config) {
+			c := newCluster(t, 1, func(cfg *server.Config) {
 				cfg.Log = slog.New(slog.NewTextHandler(said, nil))
 			})
 			c.leader()
@@ -192,7 +193,7 @@ func TestAllFoundersLoseTheirData(t *testing.T) {
 func TestANewcomerHasLostNothing(t *testing.T) {
 	t.Parallel()
 	said := &lines{}
-	c := newGrowingCluster(t, func(cfg *server.Config) {
+	c := newCluster(t, 1, func(cfg *server.Config) {
 		cfg.New, cfg.Log = false, slog.New(slog.NewTextHandler(said, nil))
 	})
 	c.leader()
@@ -339,7 +340,7 @@ func TestAnEmptyServerWhoseClockIsBehindCatchesUp(t *testing.T) {
 	var behind atomic.Int64
 	c := newCluster(t, 3, func(cfg *server.Config) {
 		by := raft.Time(behind.Load())
-		cfg.Clock = func() raft.Time { return serverClock().now() - by }
+		cfg.Clock = func() raft.Time { return raft.Time(time.Now().UnixMicro()) - by }
 	})
 	c.must(c.leader(), "PUT", "/v1/kv/x", "precious")
 	lost := c.follower()

@@ -58,12 +58,13 @@ func (g *group) recover(ctx context.Context, connect func(store.Store) *peers.Pe
 	if err != nil {
 		return err
 	}
-	im.Doubtful = im.Doubtful || g.mayHaveForgotten(&im)
+	if g.mayHaveForgotten(&im) {
+		im.AddDamage(raft.DamageEmpty) // the store has classified all other damage
+	}
 	bodies := store.Bodies{Store: st}
 	if err = bodies.Newest(&im, g.cfg.Raft.KeepBytes); err != nil {
 		return err
 	}
-	im.Forgot = im.Doubtful // the store does not tell how much was lost
 	g.cfg.Observe(StepLoad)
 	if im.Doubtful {
 		g.tellDoubt(st, &im)
@@ -135,6 +136,9 @@ func (g *group) newNode(st store.Store, im *raft.Image) (*loop.Node, error) {
 	if c.Further {
 		c.Raft.QuiesceAfter = cmp.Or(g.cfg.Raft.QuiesceAfter, host.QuiesceAfter)
 	}
+	// The recovery rules are not optional, also where a program fills in raft.Config itself.
+	c.Raft.StrictRollback, c.Raft.Reelect = true, true
+	c.Raft.Caution = max(c.Raft.Caution, minCaution)
 	return loop.New(c, im)
 }
 

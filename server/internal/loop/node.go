@@ -36,7 +36,6 @@ type Node struct {
 	watching sync.WaitGroup // goroutines that look after the disk and the leader
 
 	// What belongs to the loop.
-	caution  *caution // nil for none
 	host     *host.Host
 	saves    *store.Committer
 	disk     *diskWorker
@@ -147,7 +146,6 @@ func (n *Node) deliver(m *raft.Message) {
 		return
 	}
 	n.work.messages++
-	n.caution.heed(n, m)
 	n.Meter.Received(m)
 	n.pace.hear(m)
 	n.Recorder.Receiving(m)
@@ -199,8 +197,10 @@ func (n *Node) changed(was, is *raft.Status) {
 	n.journal.following(is.Leader, is.Term)
 	n.skipped(was, is)
 	n.Meter.Timeouts(was, is)
+	if was.Unlisted != is.Unlisted {
+		n.logUnlisted(is.Unlisted)
+	}
 	if was.Doubtful && !is.Doubtful {
-		n.caution = nil
 		n.tellTrusted(is)
 	}
 	n.Peers.Configure(n.now, is.Config)

@@ -49,13 +49,12 @@ type Config struct {
 func New(c *Config, im *raft.Image) (*Node, error) {
 	n := &Node{Config: c, id: c.Raft.ID, mail: newMailbox(), failed: make(chan struct{}),
 		quit: make(chan struct{}), ended: make(chan struct{}), waiting: map[raft.Ref]*Request{},
-		cutFrom: map[raft.NodeID]bool{}, caution: newCaution(c, im)}
+		cutFrom: map[raft.NodeID]bool{}}
 	n.Recorder = &stream.Recorder{Withhold: c.Withhold, Past: recalled(c),
 		Core: func() *raft.Node { return n.host.Node() }, Last: func() (trace.EventID, raft.Time) {
 			return trace.EventID{Node: n.id, Boot: c.Raft.Boot, N: n.host.Events()}, n.now
 		}}
 	cfg := c.Raft
-	cfg.Rules = n.rules(cfg.Rules)
 	opt := host.Options{Store: c.Store.Kind(), Restart: im.Term > 0,
 		SnapshotEvery: c.SnapshotEvery, SnapshotBytes: c.SnapshotBytes, Batch: true,
 		RetainBytes: c.RetainBytes, RetainAge: raft.Time(c.RetainAge.Microseconds())}
