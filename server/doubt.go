@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/server/internal/peers"
 	"github.com/raftarium/raftarium/server/internal/socket"
 	"github.com/raftarium/raftarium/store"
 )
@@ -18,10 +17,6 @@ import (
 // its vote could elect a leader without them. So it starts in doubt, unless Config.New says that it
 // never ran: the first leader of a new cluster needs the votes of all founders, later ones need a
 // majority.
-
-// minCaution is the least raft.Config.Caution of a server. The other members dial it at least once
-// in peers.DialMost.
-const minCaution = 2 * raft.Time(peers.DialMost/time.Microsecond)
 
 // neverWritten reports whether a store holds nothing that its server could have promised.
 func neverWritten(im *raft.Image) bool {

@@ -14,7 +14,9 @@ import (
 	"time"
 
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/host"
 	"github.com/raftarium/raftarium/server"
+	"github.com/raftarium/raftarium/server/internal/peers"
 )
 
 // lose shuts a server down and empties its data directory, as a new disk does.
@@ -354,5 +356,12 @@ func TestAnEmptyServerWhoseClockIsBehindCatchesUp(t *testing.T) {
 	c.until("it has caught up", func() bool { return !c.servers[lost].Status().Doubtful })
 	if a := c.must(lost, "GET", "/v1/kv/x", ""); a.body != "precious" {
 		t.Errorf("x is %q", a.body)
+	}
+}
+
+func TestCautionOutlastsTheDialBackoff(t *testing.T) {
+	if caution := time.Duration(host.MinCaution) * time.Microsecond; caution < 2*peers.DialMost {
+		t.Errorf("a server waits for %v, but its peers may dial it only every %v", caution,
+			peers.DialMost)
 	}
 }

@@ -136,9 +136,6 @@ func (g *group) newNode(st store.Store, im *raft.Image) (*loop.Node, error) {
 	if c.Further {
 		c.Raft.QuiesceAfter = cmp.Or(g.cfg.Raft.QuiesceAfter, host.QuiesceAfter)
 	}
-	// The recovery rules are not optional, also where a program fills in raft.Config itself.
-	c.Raft.StrictRollback, c.Raft.Reelect = true, true
-	c.Raft.Caution = max(c.Raft.Caution, minCaution)
 	return loop.New(c, im)
 }
 

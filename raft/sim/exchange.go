@@ -94,7 +94,7 @@ func (c *Cluster) exchanges(id raft.NodeID) {
 	c.inflictDisk(s, func(d *trace.Disk) { d.Damage = kind })
 	c.inflictAt(trace.CommandKill, id)
 	if kind == trace.DamageCopy {
-		c.nemesis.calm = c.now + noticed*c.cfg.Raft.ElectionMax
+		c.nemesis.calm = c.now + c.cfg.noticeTime()
 	}
 	if !late || kind == trace.DamageCopy {
 		c.inflictAt(trace.CommandRestart, id)
@@ -106,8 +106,14 @@ func (c *Cluster) mayRollBack(id raft.NodeID) bool {
 	return c.isWatched(id) && (c.cfg.Reach < 5 || c.staysWatched(id) || !c.revivesOldQuorum(id))
 }
 
-// noticed is after how many election time-outs a leader has noticed an older copy.
-const noticed = 4
+// noticeTime returns how long a leader may take to notice an older copy.
+func (c *Config) noticeTime() raft.Time {
+	span := 4 * c.longestTimeout()
+	if c.Raft.QuiesceAfter > 0 {
+		span += probeInterval
+	}
+	return span
+}
 
 // mayForget reports whether the cluster survives that a server forgets all. It forgets who takes
 // part, too: then each configuration counts that somebody still holds for the newest one, also that
@@ -130,7 +136,7 @@ func (c *Cluster) isWatched(id raft.NodeID) bool {
 	l, up := c.Status(lead)
 	st, has := c.Status(id)
 	if !up || !has || lead == id || l.Role != raft.Leader || !c.mayLose(id) || c.changing() ||
-		!c.linkIsWell(lead, id) || until > 0 && until < c.now+noticed*c.cfg.Raft.ElectionMax {
+		!c.linkIsWell(lead, id) || until > 0 && until < c.now+c.cfg.noticeTime() {
 		return false
 	}
 	for _, other := range c.members {

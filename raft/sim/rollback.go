@@ -11,9 +11,15 @@ import (
 // elect a second leader under any algorithm. docs/failure-model.md has the argument. The swarm does
 // not choose a rollback for which both conditions hold.
 
-// staysWatched reports whether the leader will keep sending to a server while it restarts: the
-// server is a member, and the leader neither hands over nor is about to lose its quorum.
+// staysWatched reports whether the leader reaches a restarted server before that can campaign. The
+// server must be a member, heartbeats must be frequent and never stop, and the leader must neither
+// hand over nor be about to lose its quorum.
 func (c *Cluster) staysWatched(id raft.NodeID) bool {
+	r := &c.cfg.Raft
+	gap := r.Heartbeat*raft.Time(max(c.cfg.TimeoutFactor, 1)) + c.cfg.Link.Jitter + 2*c.cfg.Look
+	if r.QuiesceAfter > 0 || gap >= r.ElectionMin {
+		return false
+	}
 	lead := c.bestLeader()
 	st, _ := c.Status(lead)
 	conf := c.unpacked(st.Config)

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/host"
 	"github.com/raftarium/raftarium/raft/rng"
 )
 
@@ -46,12 +47,10 @@ func SwarmWithin(reach int, seed uint64, until raft.Time) Config {
 		cfg.Raft.LazyInterval = cfg.Raft.Heartbeat * raft.Time(d.one(0, 0, 1, 6)) / 6
 	}
 	if reach > 4 {
-		d := drawer{rng.New(seed).Split("server", 0)}
+		d := drawer{rng.New(seed).Split("recovery", 0)}
+		d.recovery(&cfg)
+		d = drawer{rng.New(seed).Split("server", 0)}
 		d.server(&cfg)
-		d = drawer{rng.New(seed).Split("recovery", 0)}
-		cfg.Raft.StrictRollback, cfg.Raft.Reelect = true, !d.chance(4)
-		cfg.Raft.Caution = raft.Time(d.one(0, 1, 1)) * raft.Second // servers wait for a second
-		cfg.DetectCopies = d.chance(2)
 	}
 	return cfg
 }
@@ -183,4 +182,13 @@ func (d *drawer) times(cfg *Config) {
 	r.ElectionMin = max(d.millis(100, 300), election*5/4)
 	r.ElectionMax = r.ElectionMin + r.ElectionMin*raft.Time(d.one(50, 100, 100, 200))/100
 	r.Heartbeat = r.ElectionMin / raft.Time(d.one(3, 3, 5))
+}
+
+// recovery chooses the rules for damaged disks. Few rollbacks meet the conditions of mayRollBack,
+// so some seeds try many more of them.
+func (d *drawer) recovery(cfg *Config) {
+	cfg.Raft.StrictRollback, cfg.Raft.Reelect = true, !d.chance(4)
+	cfg.Raft.Caution = host.MinCaution * raft.Time(d.one(0, 1))
+	cfg.DetectCopies = d.chance(3)
+	cfg.Nemesis.Exchange *= uint32(d.one(1, 1, 4))
 }
