@@ -11,12 +11,12 @@ import (
 // verbs returns what the lines of a story do by their first word, if no scenario has that word.
 func verbs() map[string]func(*rig, *doing) {
 	return map[string]func(*rig, *doing){
-		"led":      beginLed,
-		"add":      addServer,
-		"saved":    func(r *rig, d *doing) { r.newDisk(d.id(0), readImage(d.t, d.words[1:])) },
-		"stepDown": func(r *rig, d *doing) { r.step(d.id(0), raft.StepDown()) },
+		"led":       beginLed,
+		"add":       addServer,
+		"saved":     func(r *rig, d *doing) { r.newDisk(d.id(0), readImage(d.t, d.words[1:])) },
+		"stepDown":  func(r *rig, d *doing) { r.step(d.id(0), raft.StepDown()) },
 		"unquiesce": func(r *rig, d *doing) { r.step(d.id(0), raft.Unquiesce()) },
-		"idle":     idleStory,
+		"idle":      idleStory,
 		"save": func(r *rig, d *doing) {
 			if len(d.words) == 0 {
 				r.saveAll()

@@ -277,12 +277,14 @@ func (c *Checker) decidedElection(n *node, note *raft.Note) {
 		c.termTo(n, note.Term, false)
 		n.role = raft.Learner
 	case raft.NoteBecamePreCand:
+		c.timedOutQuiescent(n, note)
 		if !n.doubtful { // one that has forgotten its terms always asks
 			c.facts.preVotes = true
 		}
 		n.role = raft.PreCandidate // the term of the note is the one that it asks about
 		c.standing(n)
 	case raft.NoteBecameCandidate:
+		c.timedOutQuiescent(n, note)
 		c.termTo(n, note.Term, true)
 		n.role = raft.Candidate
 		c.standing(n)
@@ -296,7 +298,9 @@ func (c *Checker) decidedElection(n *node, note *raft.Note) {
 		c.electedByQuorum(n)
 		c.electedComplete(n)
 	case raft.NoteVoteGranted:
-		if !note.Pre {
+		if note.Pre {
+			n.preVoted = c.now
+		} else {
 			n.votedAt = c.now
 			c.disturbed(n, note)
 			c.termTo(n, note.Term, false)
@@ -326,6 +330,8 @@ func (c *Checker) decidedMore(n *node, note *raft.Note) {
 	case raft.NoteDoubtful, raft.NoteForgot:
 		n.doubtful, n.harm.older = true, false
 		n.forgot = note.Kind == raft.NoteForgot || note.Why == raft.WhyForgot
+	case raft.NoteQuiesced, raft.NoteUnquiesced:
+		c.quiescenceChanged(n, note)
 	case raft.NoteTrusted:
 		c.doubtEnds(n, note)
 	case raft.NoteOther:
@@ -336,6 +342,9 @@ func (c *Checker) decidedMore(n *node, note *raft.Note) {
 // sent looks at what a message promises.
 func (c *Checker) sent(n *node, m *raft.Message) {
 	c.termOfMessage(n, m)
+	if m.Quiescence != 0 && m.Term == n.term {
+		n.quiescence().sent = max(n.quiescence().sent, m.Quiescence)
+	}
 	switch b := m.Body.(type) {
 	case *raft.AppendEntries:
 		c.appendLeaves(n, m, b)

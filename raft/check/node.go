@@ -48,8 +48,11 @@ type node struct {
 	leftFor  trace.EventID // the input for which it went there
 	deadline raft.Time     // when the time-out ends; 0 if that is not known
 	votedAt  raft.Time
+	preVoted raft.Time // when it last granted a pre-vote
 	ledUntil raft.Time
 	drift    int32 // of its clock, in parts per million
+
+	quiesce quiescenceFacts
 
 	votes     []vote // the newest, in order of giving
 	campaigns [maxCampaigns]campaign

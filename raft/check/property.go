@@ -77,6 +77,7 @@ const (
 	readsProven
 	writesKept
 	oneOutcome
+	quiescenceAgreed
 	properties
 )
 
@@ -233,6 +234,11 @@ var propertySpecs = [properties]Property{
 		Text: "A request is carried out and answered at most once, and a refused request is not " +
 			"carried out.",
 		Needs: needsRequests},
+	quiescenceAgreed: {Name: "quiescenceAgreed", Section: "5.2",
+		Title: "Quiescence causes no elections",
+		Text: "A follower that has agreed to do without heartbeats tells its leader when it " +
+			"needs them again.",
+		Needs: needsMessages},
 }
 
 // Properties lists all that a Checker judges, in the order of Report.

@@ -28,7 +28,12 @@ func (c *Checker) timeoutBegins(n *node, note *raft.Note) {
 				"and has not given it a vote.", n.id, note.Peer), []raft.NodeID{note.Peer})
 		}
 	case raft.WhyPromised: // it was asked to stand, and has to wait
-	case raft.WhyVoteSaved, raft.WhyYielded, raft.WhyUnquiesced: // see raft.Config.Adaptive
+	case raft.WhyYielded:
+		if n.preVoted != c.now {
+			c.violate(timeoutsLawful, n, say.Textf("%v reset its election timeout for %v, "+
+				"and has not given it a vote.", n.id, note.Peer), []raft.NodeID{note.Peer})
+		}
+	case raft.WhyVoteSaved, raft.WhyUnquiesced: // its timer was not running
 	case raft.WhyForgot, raft.WhyInstalling, raft.WhyWaitsForDisk:
 		// The timeout is over by its own clock, and it may not start an election.
 	default:

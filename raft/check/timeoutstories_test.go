@@ -27,7 +27,21 @@ func timeoutStories() []storyTest {
 	hears := func() *story { return led().tell(2, deadline(raft.WhyHeardLeader, 1)) }
 	word := trace.Body(trace.Sent{Message: raft.Message{From: 1, To: 3, Term: 1,
 		Body: &raft.TimeoutNow{}}})
+	reply := func(counter uint64) trace.Body {
+		return trace.Sent{Message: raft.Message{From: 2, To: 1, Term: 1, Quiescence: counter,
+			Body: &raft.AppendEntriesReply{}}}
+	}
+	quiescent := func() *story {
+		return led().tell(2, reply(1)).tell(1, note(raft.Note{Kind: raft.NoteQuiesced, Term: 1}))
+	}
+	timedOut := note(raft.Note{Kind: raft.NoteBecamePreCand, Term: 2, Why: raft.WhyElectionTimeout})
 	return []storyTest{
+		{"woken without a word", quiescent().tell(2, timedOut), "quiescenceAgreed: S2 timed out " +
+			"because its leader S1 is quiescent, and it never told S1 that it needs heartbeats again."},
+		{"its notification is lost", quiescent().tell(2, reply(2), timedOut), ""},
+		{"it yields without a pre-vote", hears().later(raft.Millisecond, 2,
+			deadline(raft.WhyYielded, 3)),
+			"timeoutsLawful: S2 reset its election timeout for S3, and has not given it a vote."},
 		{"disturbed", asksFor(hears(), false).tell(2, advanced(2), refused),
 			"termsUndisturbed: S2 had heard its leader S1 0 ms before, and went from term 1 to term 2 " +
 				"because S3 asked for its vote."},

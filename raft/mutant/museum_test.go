@@ -16,6 +16,7 @@ import (
 	"github.com/raftarium/raftarium/raft/check"
 	"github.com/raftarium/raftarium/raft/mutant"
 	"github.com/raftarium/raftarium/raft/scenario"
+	"github.com/raftarium/raftarium/raft/sim"
 )
 
 var rewrite = flag.Bool("rewrite", false, "write the seeds, and with MUSEUM_SEEDS the grid, anew")
@@ -32,7 +33,7 @@ func checks() []string {
 	for _, p := range check.LivenessProperties() {
 		names = append(names, p.Name)
 	}
-	return append(names, linearizable, "broken")
+	return append(names, linearizable, "broken", sim.RetentionCheck)
 }
 
 // each does something for every mutant, several at a time.

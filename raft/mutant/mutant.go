@@ -82,8 +82,8 @@ func All() []Mutant {
 		name string
 		bugs []Mutant
 	}{{"Elections", elections()}, {"Replication", replication()}, {"Commits", commits()},
-		{"Reads", reads()}, {"Membership", membership()}, {"Snapshots", snapshots()},
-		{"Storage", storage()}} {
+		{"Reads", reads()}, {"Membership", membership()},
+		{"Snapshots", append(snapshots(), idleLedgerKeepsAll())}, {"Storage", storage()}} {
 		for _, m := range room.bugs {
 			m.Room, m.Seed = room.name, seedOf(m.Name)
 			all = append(all, m)

@@ -29,6 +29,7 @@ func timeouts() []Mutant {
 			change: func(r *raft.Rules) {
 				r.RefusalRestarts = func() bool { return true }
 			}},
+		lateHeartbeatWakes(),
 	}
 }
 

@@ -40,6 +40,9 @@ func shifted(evs []trace.Event, life uint32, by raft.Time) []trace.Event {
 // damaged was found then.
 func mended(evs []trace.Event, life uint32) []trace.Event {
 	k := slices.IndexFunc(evs, func(ev trace.Event) bool { return ev.At > evs[0].At })
+	if k < 0 { // with long timeouts, a short life may consist of the starts alone
+		k = len(evs)
+	}
 	var told []trace.Event
 	for id := range raft.NodeID(mostServers) {
 		told = append(told, trace.Event{At: evs[0].At, Body: trace.DiskSet{Node: id + 1},

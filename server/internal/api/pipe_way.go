@@ -43,7 +43,9 @@ func (w *ways) to(ctx context.Context, s *Service, leader raft.NodeID) (*pipe.Co
 	case w.leader == leader && time.Since(w.failed) < noWay:
 		return nil, pipe.ErrNone
 	}
-	ctx, cancel := context.WithTimeout(ctx, wayTime)
+	// On a long link the heartbeat timeout exceeds a round trip, and opening takes up to three.
+	slow := 3 * time.Duration(s.Node.Status().HeartbeatTimeout) * time.Microsecond
+	ctx, cancel := context.WithTimeout(ctx, max(wayTime, slow))
 	defer cancel()
 	address := s.Node.Peers.TLS.URL(s.Book.Address(leader), s.path(pipe.Path))
 	way, err := pipe.Dial(ctx, s.Node.Peers.Forward, address, http.Header{

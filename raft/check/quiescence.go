@@ -1,0 +1,47 @@
+package check
+
+import (
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/say"
+	"github.com/raftarium/raftarium/raft/trace"
+)
+
+// quiescenceFacts is what one incarnation of a server has reported about quiescence in one term.
+type quiescenceFacts struct {
+	term      raft.Term
+	boot      uint32
+	quiescent bool
+	since     trace.EventID // the event by which it became quiescent
+	sent      uint64        // the highest quiescence counter in its messages
+}
+
+// quiescence returns the server's facts for its current term and incarnation.
+func (n *node) quiescence() *quiescenceFacts {
+	if q := &n.quiesce; q.term != n.term || q.boot != n.boot {
+		*q = quiescenceFacts{term: n.term, boot: n.boot}
+	}
+	return &n.quiesce
+}
+
+// quiescenceChanged records that a server has become quiescent or has woken.
+func (c *Checker) quiescenceChanged(n *node, note *raft.Note) {
+	q := n.quiescence()
+	q.quiescent, q.since = note.Kind == raft.NoteQuiesced, c.at
+}
+
+// timedOutQuiescent checks a follower whose election timeout has expired. If its leader is
+// quiescent, the follower must have withdrawn its agreement. That message may have been lost.
+func (c *Checker) timedOutQuiescent(n *node, note *raft.Note) {
+	if note.Why != raft.WhyElectionTimeout || n.role != raft.Follower ||
+		n.quiescence().sent%2 == 0 {
+		return
+	}
+	for i := range c.nodes {
+		l := &c.nodes[i]
+		if l.role == raft.Leader && l.term == n.term && l.quiescence().quiescent {
+			c.violate(quiescenceAgreed, n, say.Textf("%v timed out because its leader %v is "+
+				"quiescent, and it never told %v that it needs heartbeats again.", n.id, l.id,
+				l.id), []raft.NodeID{l.id}, l.quiescence().since)
+		}
+	}
+}

@@ -1,0 +1,36 @@
+package mutant_test
+
+import (
+	"testing"
+
+	"github.com/raftarium/raftarium/raft/mutant"
+	"github.com/raftarium/raftarium/raft/sim"
+	"github.com/raftarium/raftarium/raft/sim/swarm"
+)
+
+// These bugs were in the real server. The ordinary swarm must find them, with the settings that
+// its seeds choose and none that are made for the bug.
+func TestTheSwarmFindsTheBugsOfTheServer(t *testing.T) {
+	const seeds = 1000
+	for _, name := range []string{"late-heartbeat-wakes", "idle-ledger-keeps-all"} {
+		m, _ := mutant.Named(name)
+		found := false
+		for seed := uint64(1); seed <= seeds && !found; seed++ {
+			cfg := sim.Swarm(seed, sim.SwarmSpan)
+			if cfg.Raft.QuiesceAfter == 0 {
+				continue // neither bug can show
+			}
+			m.Break(&cfg)
+			result, err := swarm.RunConfig(cfg)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if found = result.Check == m.Catches[0]; found {
+				t.Logf("%s: seed %d: %s", name, seed, result.Text)
+			}
+		}
+		if !found {
+			t.Errorf("%s is not found in %d seeds", name, seeds)
+		}
+	}
+}
