@@ -59,7 +59,9 @@ func (d *drawer) slow(cfg *Config) {
 func (d *drawer) quiescent(cfg *Config) {
 	cfg.Raft.QuiesceAfter = raft.Time(d.one(50_000, 200_000, int64(host.QuiesceAfter)))
 	cfg.Clients, cfg.Think = int(d.one(1, 2)), d.millis(400, 2000)
-	cfg.Link.Reorder = uint32(d.one(0, 300_000))
+	if cfg.Raft.Adaptive && d.chance(2) { // heartbeats overtake each other
+		cfg.Link.Reorder, cfg.Link.Jitter = 300_000, max(cfg.Link.Jitter, cfg.Raft.Heartbeat*2/3)
+	}
 	n := &cfg.Nemesis
 	n.Every, n.Restart, n.Resume, n.Heal = 2*n.Every, 4*n.Restart, 4*n.Resume, 4*n.Heal
 }
