@@ -39,7 +39,7 @@ const (
 // latency holds a server's measurements. It stays zero without Config.Adaptive.
 type latency struct {
 	network    Time // the time allowed for a round trip, including a safety margin
-	disk       Time // this server's fsync time; follows a longer sample at once
+	disk       Time // this server's fsync time: the longer of its last two samples
 	otherDisks Time // the longest fsync time that other voters have reported
 
 	lastSync     Time // the previous fsync sample
@@ -184,7 +184,7 @@ func (n *Node) measureSync(took Time) {
 	if !n.cfg.Adaptive || !n.measurable(took) || took == 0 { // 0: it shared the previous fsync
 		return
 	}
-	l.disk = min(max(took, (l.disk+took)/2), maxSample)
+	l.disk = min(max(took, l.lastSync), maxSample)
 	// One slow fsync is common on a shared machine, so only two in a row are reported.
 	n.noteSlow(WhySlowDisk, 0, &l.reportedSync, min(took, l.lastSync), max(took, l.lastSync))
 	l.lastSync = took

@@ -14,8 +14,8 @@ import (
 	"github.com/raftarium/raftarium/raft/scenario"
 )
 
-// mostOnPaper is how many bytes all printouts may have: they lie in the binary as they are.
-const mostOnPaper = 1_000_000
+// maxPrintoutBytes bounds the average size of a lesson's printout, before compression.
+const maxPrintoutBytes = 23_500
 
 // printouts writes those of the library, and reads them.
 func printouts(t *testing.T) (map[string]printout, []lesson) {
@@ -32,7 +32,7 @@ func printouts(t *testing.T) (map[string]printout, []lesson) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if len(body) > mostOnPaper {
+	if len(body) > maxPrintoutBytes*len(ls) {
 		t.Errorf("the printouts are %d bytes", len(body))
 	}
 	var all map[string]printout
