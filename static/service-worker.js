@@ -18,7 +18,7 @@ const PAGE = OURS + "page"; // where the page of the newest build lies that is k
 const held = key => "raftarium build " + key;
 
 self.addEventListener("install", e => {
-	e.waitUntil(build ? keep() : self.skipWaiting());
+	e.waitUntil(build ? keep() : withdraw());
 });
 
 self.addEventListener("activate", e => e.waitUntil(build ? begin() : retire()));
@@ -84,6 +84,13 @@ async function sweep() {
 		const old = name.startsWith(OURS) && name !== PAGE && !page.includes(key);
 		if (old && !used.has(held(key))) await caches.delete(name);
 	}
+}
+
+/** withdraw deletes the cached page, so that the next visit gets the page of the server whichever
+ * worker handles it. This cannot be left to retire, because activation may be delayed for minutes. */
+async function withdraw() {
+	await caches.delete(PAGE);
+	self.skipWaiting();
 }
 
 async function retire() {

@@ -10,7 +10,6 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"github.com/chromedp/chromedp"
 )
@@ -148,15 +147,10 @@ func TestALiveClusterTakesThePlaceOfASite(t *testing.T) {
 			t.Error(err)
 		}
 	}()
-	visited := time.Time{}
+	// Do not wait until the page has loaded: it reloads itself when the site's service worker is
+	// removed, and then the first load may never finish.
+	eval[any](b, `void (location.href = %q)`, a.url+"/?nodes=3")
 	eventually(t, b.ctx, "the page of the cluster is shown, and nothing is kept of the site", func() bool {
-		// A busy browser may look for another service worker only at the next visit.
-		if time.Since(visited) > 15*time.Second {
-			// Do not wait until the page has loaded: it reloads itself when the site's service worker
-			// is removed, and then the first load may never finish.
-			eval[any](b, `void (location.href = %q)`, a.url+"/?nodes=3")
-			visited = time.Now()
-		}
 		own, err := tried[bool](b, `document.documentElement.dataset.site === undefined &&
 			document.readyState === "complete" &&
 			Promise.all([caches.keys(), navigator.serviceWorker.getRegistrations()])

@@ -3,7 +3,34 @@
 /** keep lets the service worker fetch this build and serve it from then on. */
 export async function keep() {
 	const { serviceWorker, connection } = navigator;
-	if (!serviceWorker || connection?.saveData) return;
-	const { active } = await serviceWorker.register("service-worker.js", { updateViaCache: "none" });
-	active?.postMessage("sweep"); // older builds that nobody looks at any more
+	const script = new URL("service-worker.js", document.baseURI).href;
+	const cached = serviceWorker?.controller?.scriptURL === script; // not a worker of another site
+	if (!serviceWorker || connection?.saveData && !cached) return;
+	const registration = await serviceWorker.register(script, { updateViaCache: "none" });
+	if (cached && await withdrawn(registration)) await leave(registration);
+	else registration.active?.postMessage("sweep"); // older builds that nobody looks at any more
 }
+
+/** withdrawn checks the server for a new service worker, which a browser may put off until a later
+ * visit. It reports whether the cached page is gone afterwards: the service worker of a live cluster
+ * at this address deletes it. */
+async function withdrawn(registration) {
+	await registration.update().catch(() => {}); // there is no network, or the worker has retired
+	while (registration.installing) {
+		const worker = registration.installing;
+		await new Promise(done => worker.addEventListener("statechange", done, { once: true }));
+	}
+	const { scope } = registration;
+	return !await caches.match(scope, { cacheName: cachePrefix(scope) + "page" });
+}
+
+/** leave removes what is left of the site, and loads the page that the server has now. */
+async function leave(registration) {
+	const ours = (await caches.keys()).filter(name => name.startsWith(cachePrefix(registration.scope)));
+	await Promise.all(ours.map(name => caches.delete(name)));
+	await registration.unregister();
+	location.reload();
+}
+
+/** cachePrefix returns how service-worker.js begins the names of its caches. */
+const cachePrefix = scope => `raftarium ${scope} `;
