@@ -122,10 +122,7 @@ step "the race detector, where there are goroutines"
 if [ -n "$raced" ]; then
 	# By default each process sleeps for a second before it exits, and the tests start hundreds.
 	export GORACE="atexit_sleep_ms=0 ${GORACE:-}"
-	CGO_ENABLED=1 gotest -race $(grep -v '/cmd/raftarium$' <<<"$raced")
-	# These tests run real servers with the default 150 ms election timeout. The large writes of other
-	# packages can delay an fsync by more than that, so they get the disk to themselves.
-	CGO_ENABLED=1 gotest -race ./server/cmd/raftarium
+	CGO_ENABLED=1 gotest -race $raced
 else
 	echo "unexpected: the race detector: there is no C compiler" | tee -a "$SKIP_LOG"
 fi

@@ -174,7 +174,7 @@ func (c *cluster) values() map[string]string {
 func TestALedgerIsRestored(t *testing.T) {
 	t.Parallel()
 	ledger := func(cfg *server.Config) { cfg.Machine, cfg.RetainBytes = "ledger", 20_000 }
-	c := newGrowingCluster(t, ledger)
+	c := newCluster(t, 1, ledger)
 	c.leader()
 	appended := func(n int) (last answer) {
 		for i := range n {

@@ -115,7 +115,7 @@ func TestWhoHasNoLeaderSaysWhomItMisses(t *testing.T) {
 func TestANewServerWaitsToBeLetIn(t *testing.T) {
 	t.Parallel()
 	var told lockedBuffer
-	c := newGrowingCluster(t, func(cfg *server.Config) {
+	c := newCluster(t, 1, func(cfg *server.Config) {
 		cfg.Log = slog.New(slog.NewTextHandler(&told, nil))
 	})
 	c.leader()
@@ -156,7 +156,7 @@ func TestTwoServersWithOneIDAreNoticed(t *testing.T) {
 // both at once: neither is told of the other.
 func TestServersThatCameLaterFindEachOther(t *testing.T) {
 	t.Parallel()
-	c := newGrowingCluster(t, nil)
+	c := newCluster(t, 1, nil)
 	c.leader()
 	c.join(2)
 	c.join(3)
