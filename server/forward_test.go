@@ -45,6 +45,10 @@ func newGate(l net.Listener, to string) *gate {
 			g.over.Go(func() { g.let(in, out) })
 			g.over.Go(func() {
 				_, _ = io.Copy(in, out)
+				g.mu.Lock()
+				open := g.open
+				g.mu.Unlock()
+				<-open // a stopped process closes no connection, even after its read timeout
 				_ = in.Close()
 			})
 		}
@@ -169,6 +173,10 @@ func TestALeaderThatIsStoppedIsNotWaitedFor(t *testing.T) {
 			}
 			if test.status == http.StatusOK && a.status != test.status && a.problem(t).Why != "" {
 				return false // the other one was asked, and lost its office before it was done
+			}
+			if now := c.servers[entry].Status().Leader; a.status != http.StatusOK &&
+				a.duringElection() && (now == 0 || now == leader) {
+				return false // the dead connection was detected before another server led
 			}
 			if a.status != test.status || !strings.Contains(a.body, test.says) {
 				t.Errorf("%s is answered with %d %s", test.name, a.status, a.body)
