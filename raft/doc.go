@@ -86,6 +86,9 @@
 //     the candidate's log is shorter also campaigns early, but never before ElectionMin (lazy.go).
 //   - With PromptBeats the leader also sends heartbeats at a follower's match index, which the
 //     follower can answer without waiting for its disk (prompt.go). They are ordinary appends.
+//   - With Adaptive, timeouts follow the measured latency and back off, and pre-votes are used to
+//     avoid split votes (timeouts.go). Leases rely on configured timeouts only.
+//   - With QuiesceAfter an idle group stops its heartbeats and election timers (quiesce.go).
 //   - With RestBeat an idle leader sends heartbeats less often. Safety does not depend on timing.
 //   - A leader transfers leadership to a Preferred server that has caught up (transfer.go), by the
 //     ordinary transfer of thesis 3.10.

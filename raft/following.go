@@ -106,7 +106,7 @@ func (n *Node) heardOf(leader NodeID) {
 	}
 	n.heardAt, n.deadlineOf = n.now, leader
 	if n.cfg.LeaseReads {
-		n.promisedTo = n.now + n.cfg.ElectionMin
+		n.promisedTo = max(n.promisedTo, n.now+max(n.cfg.ElectionMin, n.latency.leaderTimeout))
 	}
 	if !n.quiescence.quiescent {
 		n.setDeadline(leader, WhyHeardLeader)

@@ -42,6 +42,10 @@ type latency struct {
 	disk       Time // this server's fsync time: the longer of its last two samples
 	otherDisks Time // the longest fsync time that other voters have reported
 
+	// leaderTimeout is DefaultMinTimeout if the leader may have an older version, whose lease
+	// ignores this server's settings. Otherwise it is 0.
+	leaderTimeout Time
+
 	lastSync     Time // the previous fsync sample
 	reportedSync Time // in the last NoteSlow about the disk; 0 if the disk is not slow
 	progressAt   Time // when the host last reported that a long write is advancing
@@ -119,10 +123,13 @@ func (n *Node) measurable(took Time) bool { return took/4 >= n.adaptation.stall 
 // learnFromLeader adopts the measurements in a heartbeat.
 func (n *Node) learnFromLeader(m *Message) {
 	t, _ := n.timingOf(m)
+	l := &n.latency
+	if l.leaderTimeout = 0; n.cfg.Adaptive && t.MinTimeout == 0 {
+		l.leaderTimeout = DefaultMinTimeout
+	}
 	if t.Sent == 0 {
 		return
 	}
-	l := &n.latency
 	l.echoTo, l.echo, l.otherDisks = m.From, t.Sent, t.Sync
 	if t.Network != 0 {
 		l.network = t.Network

@@ -81,3 +81,28 @@ func TestARestartedServerKeepsTheLongestPossibleLeasePromise(t *testing.T) {
 		}
 	}
 }
+
+// A server's own vote counts too, so it must not campaign while it has promised a lease.
+func TestAServerDoesNotCampaignDuringItsPromise(t *testing.T) {
+	r := newRig(t, 3, func(cfg *raft.Config) {
+		cfg.LeaseReads = true
+		if cfg.ID == 2 { // the others have an older version, whose lease rests on 150 ms
+			cfg.Adaptive, cfg.ElectionMin, cfg.ElectionMax = true, 30*ms, 60*ms
+			cfg.Heartbeat = 10 * ms
+		}
+	})
+	r.wakeAll()
+	staysFollower := func(span raft.Time, after string) {
+		t.Helper()
+		for range span/ms - 1 {
+			if r.wait(2, ms); r.m(2).node.Status().Role != raft.Follower {
+				t.Fatalf("it campaigns less than %d ms after %s", span/ms, after)
+			}
+		}
+	}
+	staysFollower(raft.Second, "its start")
+	r.now += ms
+	r.lead(1)
+	r.beats(1)
+	staysFollower(150*ms, "a heartbeat")
+}

@@ -81,7 +81,8 @@ func (n *Node) setDeadline(peer NodeID, why Reason) {
 	if voted && n.cfg.Adaptive {
 		n.adaptation.electingUntil = n.now + low
 	}
-	span := Time(n.rand.Between(int64(low), int64(high)))
+	// A server that has promised not to vote for others must not vote for itself either.
+	span := Time(n.rand.Between(int64(low), int64(high))) + max(n.promisedTo-n.now-low, 0)
 	n.electionAt = n.now + span
 	t := n.newNote(NoteDeadlineSet)
 	t.Why, t.Peer, t.Left = why, peer, span
