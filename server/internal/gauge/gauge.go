@@ -21,6 +21,8 @@ import (
 //
 //	writes         writes a second
 //	latency, fsync seconds that 99 of 100 writes, and syncs, did not exceed
+//	slowFsync      seconds that an fsync takes while the disk is slow; otherwise 0
+//	slowRoundTrip  seconds that the leader's longest round trip takes while it is slow
 //	free, size     bytes on the disk with the data; of an etcd, in its quota
 //	memory         bytes of the process
 //	cpu            processors that it uses
@@ -42,6 +44,8 @@ var sources = []source{
 	{"latency", slowest, [2]string{"raftarium_append_seconds"}},
 	{"fsync", slowest, [2]string{"raftarium_fsync_seconds",
 		"etcd_disk_wal_fsync_duration_seconds"}},
+	{"slowFsync", level, [2]string{"raftarium_slow_fsync_seconds"}},
+	{"slowRoundTrip", highest, [2]string{"raftarium_slow_round_trip_seconds"}},
 	{"free", level, [2]string{"raftarium_disk_free_bytes"}},
 	{"size", level, [2]string{"raftarium_disk_size_bytes", "etcd_server_quota_backend_bytes"}},
 	{"memory", level, [2]string{"process_resident_memory_bytes"}},
@@ -118,6 +122,14 @@ func (r *Reading) Lag() map[raft.NodeID]float64 {
 
 // level is a value as it is.
 func level(_, is *dto.MetricFamily, _ float64) float64 { return sum(is) }
+
+// highest returns the largest of a metric's values.
+func highest(_, is *dto.MetricFamily, _ float64) (largest float64) {
+	for _, m := range is.GetMetric() {
+		largest = max(largest, value(m))
+	}
+	return largest
+}
 
 // rate is how much a value grows in a second; that of a histogram is its count. After a restart it
 // began anew.

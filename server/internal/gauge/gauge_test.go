@@ -66,3 +66,13 @@ func TestWhatAPageShowsOfAnEtcd(t *testing.T) {
 		t.Errorf("%v", v)
 	}
 }
+
+func TestSlowDisksAndLinksAreRead(t *testing.T) {
+	v := read(t, 100, `raftarium_slow_fsync_seconds 0.41
+raftarium_slow_round_trip_seconds{peer="S2"} 0.3
+raftarium_slow_round_trip_seconds{peer="S3"} 0.2
+`).Since(nil)
+	if v["slowFsync"] != 0.41 || v["slowRoundTrip"] != 0.3 {
+		t.Errorf("the values are %v", v)
+	}
+}

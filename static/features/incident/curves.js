@@ -44,6 +44,20 @@ export function axis(measured) {
 }
 
 /**
+ * slowness returns a sentence for each disk and link that the servers last reported as slow.
+ * @param {Measured[]} measured
+ * @param {{id: number, name: string}[]} nodes
+ */
+export function slowness(measured, nodes) {
+	const recent = measured.filter(m => m.at >= measured[measured.length - 1].at - STALE);
+	return nodes.flatMap(({ id, name }) => {
+		const { slowFsync, slowRoundTrip } = recent.findLast(m => m.node === id && "slowFsync" in m.values)?.values ?? {};
+		return [slowFsync ? `fsync on ${name} takes ${seconds(slowFsync)}.` : "",
+			slowRoundTrip ? `A round trip from ${name} takes up to ${seconds(slowRoundTrip)}.` : ""].filter(Boolean);
+	});
+}
+
+/**
  * curves returns those of a server that are known: the last value in words, and points from 0 to 100
  * to the right and from 0 to 1 up.
  * @param {Measured[]} measured

@@ -3,7 +3,7 @@
 import { clock, section, standing, zone } from "../../text/format.js";
 import { element, fill, html, icon, pool, setAttr, setIcon, setText } from "../../text/html.js";
 import { define, Panel } from "../../panels/panel.js";
-import { axis, curves } from "./curves.js";
+import { axis, curves, slowness } from "./curves.js";
 import { incident, second, summary } from "./incident.js";
 import { CAUSES, measured, rows } from "./past.js";
 
@@ -28,6 +28,7 @@ class IncidentView extends Panel {
 			<div class="parts">
 				<section class="told" tabindex="0" aria-live="polite"><h3></h3><p class="since"></p>
 					<div class="before"><p></p><ol></ol></div><p class="helps"></p>
+					<ul class="slow" aria-live="off"></ul>
 					<p class="summary" aria-live="off"></p></section>
 				<section class="past"><h3>What happened</h3><ol tabindex="0"></ol><p class="none"></p></section>
 				<section class="servers" tabindex="0"><h3>Servers</h3><p class="legend">A dashed line marks a fault.</p>
@@ -71,6 +72,9 @@ class IncidentView extends Panel {
 		link.hidden = looked;
 		setAttr(link, "href", uri.split("#")[0].replace(/^ws/, "http").replace(/\/?$/, "/metrics"));
 		this.#tell(incident(view, told), epoch);
+		const slow = slowness(measured(uri), view.nodes.filter((/** @type {any} */ n) => n.alive));
+		const lines = pool(this.#one(".slow"), slow.length, () => element(html`<li></li>`));
+		slow.forEach((text, i) => setText(lines[i], text));
 		setText(this.#one(".summary"), summary(view));
 		this.#events(this.#one(".past ol"), told, epoch);
 		setText(this.#one(".past .none"), told.length > 0 ? ""

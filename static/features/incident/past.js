@@ -39,7 +39,7 @@ import { zone } from "../../text/format.js";
  */
 
 /** The signs of what can be the cause of an outage. */
-export const CAUSES = new Set(["kill", "down", "pause", "cut", "config", "transfer", "doubt", "violation"]);
+export const CAUSES = new Set(["kill", "down", "pause", "cut", "config", "transfer", "doubt", "late", "violation"]);
 const ENDS = new Set(["kill", "down", "pause"]); // what ends a leader
 
 const OPENED = 2e6; // an outage that is as old as the page may be older
