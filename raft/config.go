@@ -29,7 +29,8 @@ type Config struct {
 	RestBeat Time
 
 	// Adaptive raises the timeouts above ElectionMin while the network or the disks are too slow
-	// for it, and lowers them again afterwards (timeouts.go). Use it with PreVote and PromptBeats.
+	// for it, and lowers them again afterwards (timeouts.go). Use it with PromptBeats. It has no
+	// effect without PreVote, because a server that is cut off would back off for no reason.
 	Adaptive bool
 
 	// QuiesceAfter is how long a group must be idle before it stops its heartbeats and election

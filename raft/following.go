@@ -49,12 +49,9 @@ func (n *Node) appendReceived(m *Message, a *AppendEntries) {
 // acknowledge sends an acknowledgement at the end of the step: one answers all that the leader sent
 // meanwhile, as its match speaks for the whole prefix.
 func (n *Node) acknowledge(leader NodeID, match Index, round uint64, need WriteID) {
-	a := &n.ack
-	if n.cfg.Adaptive && (need > n.durable) != (a.need > n.durable) {
-		// The reply to a heartbeat must not wait for the disk together with that to new entries.
-		cause := n.cause
-		n.sendAck()
-		n.cause = cause
+	a := &n.acks[0]
+	if n.cfg.Adaptive && need > n.durable {
+		a = &n.acks[1] // so that the reply to a heartbeat does not wait for the disk with this one
 	}
 	if a.leader != leader || a.term != n.term {
 		*a = ack{leader: leader, term: n.term}
@@ -63,13 +60,13 @@ func (n *Node) acknowledge(leader NodeID, match Index, round uint64, need WriteI
 	a.cause = n.cause
 }
 
-// sendAck sends the acknowledgement of this step, unless its term is over.
-func (n *Node) sendAck() {
-	a := n.ack
-	if a.leader == 0 {
+// sendAck sends an acknowledgement of this step and clears it, unless its term is over.
+func (n *Node) sendAck(pending *ack) {
+	if pending.leader == 0 {
 		return
 	}
-	n.ack = ack{}
+	a := *pending
+	*pending = ack{}
 	if a.term == n.term {
 		n.cause = a.cause
 		n.send(a.leader, place(&n.bodies.replies, repliesAtOnce, AppendEntriesReply{Success: true,

@@ -51,9 +51,10 @@ func (n *Node) hurry(id NodeID) {
 // standsInstead reports whether this follower should end its election time-out early, after it has
 // refused a pre-vote. When a leader fails, the log of a lazy follower is mostly too short to win.
 // Of three voters, only this one can win then, so its random wait prevents no split vote. It still
-// waits for ElectionMin, on which leases rely.
+// waits for ElectionMin, on which leases rely. A follower that has just left quiescence waits for
+// its whole timeout, because its leader was silent on purpose.
 func (n *Node) standsInstead(refusal Reason) bool {
 	return n.cfg.LazyInterval > 0 && refusal == WhyLogBehindIndex && n.cfg.PreVote &&
 		n.role == Follower && n.leader != 0 && len(n.conf().Voters) == 3 &&
-		n.now >= max(n.heardAt+n.cfg.ElectionMin, n.promisedTo)
+		n.quiescence.notifyAt == 0 && n.now >= max(n.heardAt+n.cfg.ElectionMin, n.promisedTo)
 }

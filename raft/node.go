@@ -103,9 +103,9 @@ type Node struct {
 	now     Time
 	out     *Output
 	cause   Ref
-	cutFrom Index // lowest index truncated in this step; 0 for none
-	newFrom Index // lowest index appended in this step; 0 for none
-	ack     ack
+	cutFrom Index          // lowest index truncated in this step; 0 for none
+	newFrom Index          // lowest index appended in this step; 0 for none
+	acks    [2]ack         // see acknowledge
 	formed  *AppendEntries // the last append of this step, for the next member that stands alike
 	matches [2][]Index     // see roomToCount
 	bodies  bodies
@@ -140,7 +140,7 @@ func New(cfg Config, image Image) (*Node, error) {
 	if err := image.validate(); err != nil {
 		return nil, say.Errorf("raft: restoring %v: %w", cfg.ID, err)
 	}
-	cfg.Members = slices.Clone(cfg.Members)
+	cfg.Members, cfg.Adaptive = slices.Clone(cfg.Members), cfg.Adaptive && cfg.PreVote
 	n := &Node{
 		cfg: cfg, rules: cfg.Rules,
 		rand: rng.New(cfg.Seed).Split("election", uint64(cfg.ID)<<32|uint64(cfg.Boot)),
@@ -239,7 +239,8 @@ func (n *Node) Step(now Time, in []Input, out *Output) {
 	if !n.stopped {
 		n.timers()
 		n.lead()
-		n.sendAck()
+		n.sendAck(&n.acks[0])
+		n.sendAck(&n.acks[1])
 		n.handOut()
 		if len(n.readies) > 0 {
 			n.finishReads()

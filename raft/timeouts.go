@@ -166,7 +166,9 @@ func (n *Node) resignAt() Time {
 
 // resign tells the most up-to-date follower to start an election, and steps down.
 func (n *Node) resign() {
-	n.lastWord(WhyWaitsForDisk)
+	if to := n.lastWord(WhyWaitsForDisk); to != 0 {
+		n.note(Note{Kind: NoteTransferEnded, Why: WhyLostLeadership, Peer: to})
+	}
 	n.becomeFollower(n.term, 0, WhyWaitsForDisk)
 }
 

@@ -112,16 +112,17 @@ func (n *Node) steerTransfer() {
 }
 
 // lastWord has the voter that is closest to this leader's log stand for election at once, as this
-// one can save nothing any more: so nobody has to wait for a time-out.
-func (n *Node) lastWord(why Reason) {
+// one can save nothing any more: so nobody has to wait for a time-out. It returns that voter, or 0.
+func (n *Node) lastWord(why Reason) NodeID {
 	p := n.bestPeer()
 	if p == nil || p.state != Replicate || n.mayTransfer(p.id) != WhyNone {
-		return
+		return 0
 	}
 	last := p.next - 1 // what is on its way arrives before the word does
 	n.note(Note{Kind: NoteTransferBegun, Why: why, Peer: p.id, Index: last})
 	n.note(Note{Kind: NoteTransferSent, Peer: p.id, Index: last})
 	n.send(p.id, &TimeoutNow{LastIndex: last}, 0)
+	return p.id
 }
 
 // abortTransfer takes leadership back. Where leases are in use an entry is appended, and the lease

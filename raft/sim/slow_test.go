@@ -177,14 +177,12 @@ func TestALeaderWhoseDiskHangsIsReplacedWithinFiveSeconds(t *testing.T) {
 	})
 }
 
-// Servers of older versions send no measurements, and without pre-votes there are none either.
+// Round trips of more than 2 s are not used as measurements, so only the backoff can help.
 func TestBackoffAloneEndsEndlessElections(t *testing.T) {
 	for _, adaptive := range []bool{false, true} {
-		p := newProduction(t, 3, 1, func(c *Config) {
-			c.Raft.PreVote, c.Raft.Adaptive = false, adaptive
-		})
-		p.slowDown(600*milli, 0)
-		p.run(30 * raft.Second)
+		p := newProduction(t, 3, 1, func(c *Config) { c.Raft.Adaptive = adaptive })
+		p.slowDown(2100*milli, 0)
+		p.run(60 * raft.Second)
 		if (p.written > 0) != adaptive {
 			t.Errorf("with adaptive timeouts %v, the last write was at %d us", adaptive, p.written)
 		}

@@ -14,7 +14,7 @@ const (
 // server chooses the settings that reach 5 adds. A third of the seeds use the configuration of a
 // real server, and half of those get slow disks, long links or both.
 func (d *drawer) server(cfg *Config) {
-	cfg.Raft.Adaptive, cfg.Batch = d.chance(2), d.chance(2)
+	cfg.Raft.Adaptive, cfg.Batch = d.chance(2) && cfg.Raft.PreVote, d.chance(2)
 	if d.chance(3) {
 		d.production(cfg)
 		if d.chance(2) {
@@ -61,6 +61,7 @@ func (d *drawer) quiescent(cfg *Config) {
 	cfg.Clients, cfg.Think = int(d.one(1, 2)), d.millis(400, 2000)
 	if cfg.Raft.Adaptive && d.chance(2) { // heartbeats overtake each other
 		cfg.Link.Reorder, cfg.Link.Jitter = 300_000, max(cfg.Link.Jitter, cfg.Raft.Heartbeat*2/3)
+		cfg.Patient = max(cfg.Patient, 2*raft.Second) // otherwise retries can overload the leader
 	}
 	n := &cfg.Nemesis
 	n.Every, n.Restart, n.Resume, n.Heal = 2*n.Every, 4*n.Restart, 4*n.Resume, 4*n.Heal
