@@ -197,6 +197,10 @@ func (f *File) resume(rec *recovery, changed bool) error {
 		if !rec.torn && !rec.anew && !changed {
 			return nil
 		}
+		// The name of this segment may not be durable either, and the next one will refer to it.
+		if err := f.fs.SyncDir(f.logDir()); err != nil {
+			return fmt.Errorf("store: syncing directory %s: %w", f.logDir(), err)
+		}
 	}
 	return f.begin(rec.top+1, rec.anew)
 }
