@@ -43,16 +43,16 @@ func (c *Cluster) revivesOldQuorum(id raft.NodeID) bool {
 	}
 	return slices.ContainsFunc(c.members, func(candidate raft.NodeID) bool {
 		im := imageOf(candidate)
-		conf, last := c.unpacked(configIn(im)), im.Last()
+		conf, last := c.unpacked(configIn(im)), lastIn(im)
 		grants := func(voter raft.NodeID) bool {
-			return c.known(voter) && !c.lost(voter) && !isAhead(imageOf(voter).Last(), last)
+			return c.known(voter) && !c.lost(voter) && !isAhead(lastIn(imageOf(voter)), last)
 		}
 		if c.cfg.DetectCopies && slices.ContainsFunc(conf.Members(), func(m raft.NodeID) bool {
 			return !grants(m)
 		}) {
 			return false // the vote of a detected copy counts only if every member grants its own
 		}
-		return !c.lost(candidate) && isAhead(rolledBack.image.Last(), last) &&
+		return !c.lost(candidate) && isAhead(lastIn(&rolledBack.image), last) &&
 			(candidate == id || conf.Voter(id)) &&
 			majority(conf.Voters, grants) && majority(conf.Outgoing, grants)
 	})
@@ -61,6 +61,15 @@ func (c *Cluster) revivesOldQuorum(id raft.NodeID) bool {
 // isAhead reports whether one log is more up to date than another (section 5.4.1).
 func isAhead(a, b raft.Mark) bool {
 	return a.Term > b.Term || a.Term == b.Term && a.Index > b.Index
+}
+
+// lastIn returns the index and term of the last entry on a disk. Image.Last also computes the
+// digest, which is not possible when a real store has kept the bodies.
+func lastIn(im *raft.Image) raft.Mark {
+	if k := len(im.Entries); k > 0 {
+		return raft.Mark{Index: im.Entries[k-1].Index, Term: im.Entries[k-1].Term}
+	}
+	return im.Base
 }
 
 // configIn returns the newest configuration on a disk; empty for that of the beginning.
