@@ -89,7 +89,7 @@ func (s *stream) keyFrame() wire.StreamItem {
 
 func TestStreamBeginsWithAllThatIsSo(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, 3, nil)
+	c := newCluster(t, 3, fixedLeader)
 	leader := c.leader()
 	c.must(leader, "PUT", "/v1/kv/x", "hello stream")
 	s := c.stream(leader)
@@ -122,7 +122,7 @@ func TestStreamBeginsWithAllThatIsSo(t *testing.T) {
 
 func TestStreamOfARestartedNodeTellsWhatItHadSaved(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, 3, nil)
+	c := newCluster(t, 3, fixedLeader)
 	id := c.follower()
 	c.must(id, "PUT", "/v1/kv/x", "1")
 	c.until("it is saved there", func() bool {
@@ -190,7 +190,7 @@ func TestAHubThatComesLateGetsAKeyFrame(t *testing.T) {
 
 func TestStreamTellsEverythingInOrder(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, 3, nil)
+	c := newCluster(t, 3, fixedLeader)
 	leader := c.leader()
 	s := c.stream(leader)
 	first := s.keyFrame()
