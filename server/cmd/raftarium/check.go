@@ -143,8 +143,12 @@ func (f *findings) clients(out io.Writer, h *told.History, anything bool) {
 	case f.gaps:
 		status, f.vague = check.Partial, true
 	}
+	operations := "client operations"
+	if r.Operations > 0 {
+		operations = count(r.Operations, "client operation")
+	}
 	fmt.Fprintf(out, "%-18s %-14s section %-12s One order of all %s explains every answer.\n",
-		"linearizable", status, "8", count(r.Operations, "client operation"))
+		"linearizable", status, "8", operations)
 	switch {
 	case r.Verdict == linear.Unknown:
 		fmt.Fprintf(out, "  %s\n", r.Text)

@@ -35,6 +35,7 @@ class CheckList extends Panel {
 
 	build() {
 		fill(this, html`<p class="none">No checks yet.</p><p class="note" hidden></p>
+			<p class="sampled" hidden>The servers are busy and report only a sample of their events.</p>
 			<div class="clients"><i aria-hidden="true"></i><div>
 				<b>The clients’ history is linearizable</b> <small>§8</small><p></p><ol></ol></div>
 				<em class="said" aria-live="polite"></em></div><ul></ul>`);
@@ -48,6 +49,7 @@ class CheckList extends Panel {
 	render(view, page) {
 		this.#clients(view, page);
 		const { list, broken, note } = view.checks;
+		this.find(".sampled").hidden = !view.source.sampled;
 		this.find(".note").hidden = !note;
 		setText(this.find(".note"), note);
 		this.find(".none").hidden = list.length > 0;

@@ -26,7 +26,8 @@ class EventList extends Panel {
 					aria-label="Search the events of the whole run" title="${HOW}" maxlength="200"
 					autocomplete="off" spellcheck="false" aria-keyshortcuts="/">
 				<output></output><button type="button" class="zone" title="Switch between local time and UTC"
-					></button></form>
+					></button>
+				<p class="sampled" hidden>The servers are busy and report only a sample of their events.</p></form>
 			<p class="folded"></p><p class="none"></p>
 			<div role="log" aria-label="Events"><ol></ol></div>`);
 		this.#list = this.find("ol");
@@ -66,6 +67,7 @@ class EventList extends Panel {
 			: view.source.looked ? "Nothing has changed since this page connected."
 			: view.source.kind === "live" ? "Only heartbeats since this page connected."
 				: "Nothing has happened yet.");
+		this.find(".sampled").hidden = !view.source.sampled;
 		const { folded, start } = view.time;
 		setText(this.find(".folded"), folded && !this.#found
 			? `Events before ${time(start, 1)} were summarised to save memory.` : "");
