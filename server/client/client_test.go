@@ -72,9 +72,7 @@ func newGroup(t *testing.T, machine string) *group {
 
 func (g *group) start(id raft.NodeID, l net.Listener) {
 	g.t.Helper()
-	timing := raft.DefaultConfig()
-	timing.ElectionMin, timing.ElectionMax = 300*raft.Millisecond, 600*raft.Millisecond
-	s, err := server.New(server.Config{ID: id, Members: g.members, Listener: l, Raft: timing, New: true,
+	s, err := server.New(server.Config{ID: id, Members: g.members, Listener: l, New: true,
 		Cluster: uuid.MustParse("6f3b2c1a-0d4e-4f5a-8b6c-7d8e9fa0b1c2"), Secret: "members only",
 		Machine: g.machine, Dir: filepath.Join(g.dir, id.String()),
 		Log: slog.New(slog.NewTextHandler(io.Discard, nil))})
