@@ -20,6 +20,8 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/scripts/internal/relay"
+	"github.com/raftarium/raftarium/scripts/internal/slowdisk"
 	"github.com/raftarium/raftarium/server/supervisor"
 	"github.com/raftarium/raftarium/server/wire"
 )
@@ -37,27 +39,29 @@ type cluster struct {
 	id       uuid.UUID
 	founders string // --peers, the same for all servers for ever
 	children *supervisor.Children
-	network  *network
+	network  *relay.Network
 	witness  *witness
 	report   *report
 
-	mu      sync.Mutex
-	servers map[raft.NodeID]*server
-	next    raft.NodeID
+	mu        sync.Mutex
+	servers   map[raft.NodeID]*server
+	next      raft.NodeID
+	slowDisks bool // every server has a disk whose syncs can be delayed
 }
 
 // server is a member of the cluster, or about to be one.
 type server struct {
 	process
-	relay  relay
+	front  front
 	busy   bool   // something is being done to it
 	backup string // an older copy of its data; empty for none
 }
 
 // newCluster makes a cluster ready. Its servers are started by start.
 func newCluster(program, dir string, founders int, r *report) (*cluster, error) {
-	c := &cluster{program: program, dir: dir, id: uuid.New(), network: newNetwork(), report: r,
-		children: supervisor.NewChildren(), servers: map[raft.NodeID]*server{}, next: 1}
+	c := &cluster{program: program, dir: dir, id: uuid.New(), network: relay.New(sender),
+		report: r, children: supervisor.NewChildren(), servers: map[raft.NodeID]*server{},
+		next: 1}
 	c.witness = &witness{cluster: c}
 	var err error
 	if c.witness.log, err = os.Create(c.path("checks.log")); err == nil {
@@ -75,7 +79,7 @@ func newCluster(program, dir string, founders int, r *report) (*cluster, error) 
 		if err != nil {
 			return nil, err
 		}
-		peers = append(peers, fmt.Sprintf("%d=%s", s.id, s.relay.address))
+		peers = append(peers, fmt.Sprintf("%d=%s", s.id, s.front.address))
 	}
 	c.founders = strings.Join(peers, ",")
 	return c, nil
@@ -86,8 +90,8 @@ func (c *cluster) path(name string) string { return filepath.Join(c.dir, name) }
 // add makes a server known that has not started yet. Each second one has a small disk of its own,
 // where the machine allows that.
 func (c *cluster) add() (*server, error) {
-	listen, err := freeAddress()
-	address, err2 := freeAddress()
+	listen, err := relay.FreeAddress()
+	address, err2 := relay.FreeAddress()
 	if err := errors.Join(err, err2); err != nil {
 		return nil, err
 	}
@@ -95,11 +99,17 @@ func (c *cluster) add() (*server, error) {
 	defer c.mu.Unlock()
 	s := &server{process: process{id: c.next, listen: listen}}
 	s.dir, s.log = c.path(s.id.String()), c.path(s.id.String()+".log")
-	s.relay = relay{network: c.network, to: s.id, address: address, process: s.listen}
+	s.front.address = address
 	if err := os.Mkdir(s.dir, 0o700); err != nil {
 		return nil, err
 	}
 	s.small = s.id%2 == 1 && mountSmall(s.dir) == nil
+	if s.disk, err = slowdisk.New(); err != nil && s.id == 1 {
+		c.report.note("slow and hung disks are left out: %v", err)
+	} else if err != nil && c.slowDisks {
+		return nil, err
+	}
+	c.slowDisks = err == nil
 	c.servers[s.id] = s
 	c.next++
 	return s, nil
@@ -121,7 +131,7 @@ func (c *cluster) start(s *server) error {
 	for s.up() { // until it listens, nobody can connect to it
 		if conn, err := net.Dial("tcp", s.listen); err == nil {
 			_ = conn.Close()
-			return s.relay.open()
+			return s.front.open(c.network, &s.process)
 		}
 		time.Sleep(10 * time.Millisecond)
 	}
@@ -134,7 +144,7 @@ func (c *cluster) joined() string {
 	defer c.mu.Unlock()
 	var list []string
 	for _, id := range slices.Sorted(maps.Keys(c.servers)) {
-		if part := fmt.Sprintf("%d=%s", id, c.servers[id].relay.address); !c.founded(part) {
+		if part := fmt.Sprintf("%d=%s", id, c.servers[id].front.address); !c.founded(part) {
 			list = append(list, part)
 		}
 	}
@@ -150,7 +160,7 @@ func (c *cluster) stop(s *server, sig syscall.Signal) {
 	if !s.up() {
 		return
 	}
-	s.relay.shut() // nobody connects to a server that has ended
+	s.front.shut() // nobody connects to a server that has ended
 	s.end(sig)
 	if sig == syscall.SIGKILL {
 		c.witness.tell(trace.Crashed{Node: s.id, Why: "killed", Stays: true})
@@ -173,6 +183,7 @@ func (c *cluster) remove(s *server) {
 	if s.small {
 		unmount(s.dir)
 	}
+	s.closeDisk()
 	_ = os.RemoveAll(s.dir) // the run's folder goes as a whole
 }
 
@@ -184,9 +195,10 @@ func (c *cluster) close() {
 	}
 	wait.Wait()
 	c.witness.close()
-	c.network.close()
+	c.network.Close()
 	c.children.Close()
 	for _, s := range c.all() {
+		s.closeDisk()
 		if s.small && c.report.isBroken() {
 			if err := os.CopyFS(c.path("kept-"+s.id.String()), os.DirFS(s.dir)); err != nil {
 				c.report.note("keeping the data of %v: %v", s.id, err)
@@ -220,7 +232,7 @@ func (c *cluster) all() (all []*server) {
 // addresses lists where clients reach the servers.
 func (c *cluster) addresses() (list []string) {
 	for _, s := range c.all() {
-		list = append(list, s.relay.address)
+		list = append(list, s.front.address)
 	}
 	return list
 }
@@ -308,20 +320,3 @@ func (c *cluster) statuses() (all []wire.Metadata) {
 	wait.Wait()
 	return all
 }
-
-// freeAddress finds a port below those that the system gives to outgoing connections, so that a
-// server that was down finds its port free. It returns none twice.
-func freeAddress() (string, error) {
-	for range 1000 {
-		port := 11000 + rand.IntN(20000)
-		if _, taken := given.LoadOrStore(port, true); taken {
-			continue
-		}
-		if l, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", port)); err == nil {
-			return l.Addr().String(), l.Close()
-		}
-	}
-	return "", errors.New("no free port was found on 127.0.0.1")
-}
-
-var given sync.Map // ports that freeAddress has returned, or found in use

@@ -33,9 +33,10 @@ type kind struct {
 	harm  func(*faults, *server) // inflicts it, and repairs what it did
 }
 
-func every(*server) bool   { return true }
-func small(s *server) bool { return s.small }
-func saved(s *server) bool { return s.backup != "" }
+func every(*server) bool      { return true }
+func small(s *server) bool    { return s.small }
+func slowable(s *server) bool { return s.disk != nil }
+func saved(s *server) bool    { return s.backup != "" }
 
 var kinds = []kind{
 	{"kill -9", 16, every, func(f *faults, s *server) { f.restart(s, syscall.SIGKILL) }},
@@ -50,7 +51,13 @@ var kinds = []kind{
 	{"full disk", 8, small, (*faults).fillDisk},
 	{"lost directory", 5, every, (*faults).loseDirectory},
 	{"older copy", 5, saved, (*faults).restoreCopy},
+	{"slow links", 5, every, (*faults).slowLinks},
+	{"slow syncs", 5, slowable, (*faults).slowSyncs},
+	{hungDisk, 3, slowable, (*faults).hangDisk},
 }
+
+// hungDisk is the kind of fault that always hits the leader.
+const hungDisk = "hung disk"
 
 // choose leaves only the named kinds; all of them if there is no name.
 func choose(names string) error {
@@ -87,7 +94,7 @@ func (f *faults) run() {
 
 // inflict brings a fault on a server, half of the time on the leader.
 func (f *faults) inflict(k *kind) {
-	leads := f.rand.IntN(2) == 0
+	leads := f.rand.IntN(2) == 0 || k.name == hungDisk
 	s := f.cluster.claim(f.rand, leads, k.fits)
 	if s == nil {
 		return
@@ -142,16 +149,16 @@ func (f *faults) cut(s *server) {
 
 // silence stops all bytes from and to a server, also those of clients.
 func (f *faults) silence(s *server) {
-	f.cluster.network.silence(func(from, to raft.NodeID) bool { return from == s.id })
+	f.cluster.network.Silence(func(from, to raft.NodeID) bool { return from == s.id })
 	f.hold(0.3, 6)
-	f.cluster.network.silence(nil)
+	f.cluster.network.Silence(nil)
 }
 
 // silenceAll stops all bytes between servers.
 func (f *faults) silenceAll(*server) {
-	f.cluster.network.silence(func(from, to raft.NodeID) bool { return from != 0 && to != 0 })
+	f.cluster.network.Silence(func(from, to raft.NodeID) bool { return from != 0 && to != 0 })
 	f.hold(1, 8)
-	f.cluster.network.silence(nil)
+	f.cluster.network.Silence(nil)
 }
 
 func (f *faults) transfer(s *server) {

@@ -52,7 +52,7 @@ func (m *members) replace() {
 	votes := is(func(c *wire.Configuration) []raft.NodeID { return c.Voters })
 	known := func(c *wire.Configuration) bool { return learns(c) || votes(c) }
 	if !m.change("learn", s, wire.ChangeRequest{Learn: []raft.NodeID{s.id},
-		Addresses: map[raft.NodeID]string{s.id: s.relay.address}}, known) ||
+		Addresses: map[raft.NodeID]string{s.id: s.front.address}}, known) ||
 		!m.change("promote", s, wire.ChangeRequest{Vote: []raft.NodeID{s.id}}, votes) {
 		m.remove(s)
 		return

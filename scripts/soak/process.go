@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/scripts/internal/slowdisk"
 	"github.com/raftarium/raftarium/server/supervisor"
 )
 
@@ -23,9 +24,10 @@ const endTime = 10 * time.Second
 // process is one server: 'raftarium serve' while it is up.
 type process struct {
 	id     raft.NodeID
-	listen string // where the process listens
-	dir    string // its data
-	small  bool   // its data is on a disk of its own, which can be filled
+	listen string         // where the process listens
+	dir    string         // its data
+	small  bool           // its data is on a disk of its own, which can be filled
+	disk   *slowdisk.Disk // delays its syncs; nil where the system does not allow that
 
 	mu    sync.Mutex
 	cmd   *exec.Cmd // nil while it is down
@@ -46,7 +48,7 @@ func (p *process) start(children *supervisor.Children, program string, args []st
 	fmt.Fprintf(log, "-- %s starts: %s\n", p.id, strings.Join(args, " "))
 	cmd := exec.Command(program, args...)
 	cmd.Stdout, cmd.Stderr = log, log
-	input, err := children.Start(cmd)
+	input, err := p.spawn(children, cmd)
 	if err != nil {
 		return fmt.Errorf("starting %v: %w", p.id, err)
 	}
@@ -66,6 +68,25 @@ func (p *process) start(children *supervisor.Children, program string, args []st
 		}
 	}()
 	return nil
+}
+
+// spawn starts a process that exits with this one, and returns its standard input.
+func (p *process) spawn(children *supervisor.Children, cmd *exec.Cmd) (io.Closer, error) {
+	if p.disk == nil {
+		return children.Start(cmd)
+	}
+	input, err := cmd.StdinPipe()
+	if err != nil {
+		return nil, err
+	}
+	return input, p.disk.Start(cmd)
+}
+
+// closeDisk releases the disk of a server that will not start again.
+func (p *process) closeDisk() {
+	if p.disk != nil {
+		p.disk.Close()
+	}
 }
 
 // signal sends a signal to the process, if it is up.

@@ -2,9 +2,7 @@ package main
 
 import (
 	"io"
-	"net"
 	"strings"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -12,66 +10,6 @@ import (
 	"github.com/raftarium/raftarium/raft/check/told"
 	"github.com/raftarium/raftarium/server/client"
 )
-
-func TestSilentNetworkKeepsBytesBack(t *testing.T) {
-	echo, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer echo.Close()
-	go func() {
-		for {
-			conn, err := echo.Accept()
-			if err != nil {
-				return
-			}
-			go func() { _, _ = io.Copy(conn, conn) }() // ends with the connection
-		}
-	}()
-	n := newNetwork()
-	defer n.close()
-	address, err := freeAddress()
-	if err != nil {
-		t.Fatal(err)
-	}
-	r := relay{network: n, to: 2, address: address, process: echo.Addr().String()}
-	if err := r.open(); err != nil {
-		t.Fatal(err)
-	}
-	conn, err := net.Dial("tcp", r.address)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer conn.Close()
-	say := func(text string) {
-		t.Helper()
-		if _, err := io.WriteString(conn, text); err != nil {
-			t.Fatal(err)
-		}
-	}
-	hear := func(text string) {
-		t.Helper()
-		b := make([]byte, len(text))
-		if _, err := io.ReadFull(conn, b); err != nil || string(b) != text {
-			t.Fatalf("%q came back as %q: %v", text, b, err)
-		}
-	}
-	say("GET /v1/peer?from=3 HTTP/1.1\r\n\r\n")
-	hear("GET /v1/peer?from=3 HTTP/1.1\r\n\r\n")
-	n.silence(func(from, to raft.NodeID) bool { return from == 1 }) // not this connection
-	say("one")
-	hear("one")
-	var over atomic.Bool
-	n.silence(func(from, to raft.NodeID) bool { return from == 3 })
-	say("two")
-	time.AfterFunc(20*time.Millisecond, func() {
-		over.Store(true)
-		n.silence(nil)
-	})
-	if hear("two"); !over.Load() {
-		t.Error("bytes passed while the network was silent")
-	}
-}
 
 func TestSenderIsKnown(t *testing.T) {
 	for head, want := range map[string]raft.NodeID{

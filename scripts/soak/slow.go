@@ -1,0 +1,125 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/raftarium/raftarium/scripts/internal/stable"
+	"github.com/raftarium/raftarium/server/client"
+)
+
+// A cluster with default flags must keep a leader and commit with any of these delays.
+var (
+	roundTrips = []time.Duration{80 * time.Millisecond, 190 * time.Millisecond,
+		300 * time.Millisecond, 600 * time.Millisecond}
+	syncDelays = []time.Duration{100 * time.Millisecond, 200 * time.Millisecond,
+		400 * time.Millisecond, time.Second}
+)
+
+// maxReplaceTime bounds how long a leader whose disk hangs may stay in office. The servers promise
+// 5 s; the rest allows for a machine that is busy with other work.
+const maxReplaceTime = 10 * time.Second
+
+// slowLinks delays all traffic between the servers.
+func (f *faults) slowLinks(*server) {
+	roundTrip := roundTrips[f.rand.IntN(len(roundTrips))]
+	f.whileHealthy(func([]*server) {
+		f.cluster.network.SetRoundTrip(roundTrip)
+		defer f.cluster.network.SetRoundTrip(0)
+		f.requireProgress(fmt.Sprintf("a round trip of %v", roundTrip))
+	})
+}
+
+// slowSyncs delays every sync, either on one server or on all.
+func (f *faults) slowSyncs(s *server) {
+	delay, everywhere := syncDelays[f.rand.IntN(len(syncDelays))], f.rand.IntN(3) > 0
+	f.whileHealthy(func(others []*server) {
+		slow, where := []*server{s}, s.id.String()
+		if everywhere {
+			slow, where = append(slow, others...), "all servers"
+		}
+		for _, s := range slow {
+			s.disk.SetDelay(delay)
+			defer s.disk.SetDelay(0)
+		}
+		f.requireProgress(fmt.Sprintf("syncs of %v on %s", delay, where))
+	})
+}
+
+// hangDisk blocks all syncs of the leader. Another server must take over and commit.
+func (f *faults) hangDisk(s *server) {
+	f.whileHealthy(func([]*server) {
+		s.disk.Hang()
+		defer s.disk.Resume()
+		start := time.Now()
+		for f.ctx.Err() == nil {
+			took := time.Since(start).Round(100 * time.Millisecond)
+			if leader := f.cluster.leader(); leader != 0 && leader != s.id {
+				f.report.note("%v leads %v after the disk of %v hung", leader, took, s.id)
+				f.requireProgress(fmt.Sprintf("a hung disk on %v", s.id))
+				return
+			}
+			if took > maxReplaceTime {
+				f.report.violation("progress", fmt.Sprintf("the disk of the leader %v has hung "+
+					"for %v, and no other server leads", s.id, took))
+				return
+			}
+			think(f.ctx, 100*time.Millisecond)
+		}
+	})
+}
+
+// whileHealthy runs a fault during which the cluster must make progress. It first waits until the
+// cluster has recovered from earlier faults, and claims the other servers so that no membership
+// change removes one of them meanwhile.
+func (f *faults) whileHealthy(fault func(others []*server)) {
+	if !f.sound() {
+		return
+	}
+	others := f.cluster.claimRest()
+	defer f.releaseAll(others)
+	fault(others)
+}
+
+// requireProgress reports a violation unless the cluster gets a stable leader that commits writes.
+func (f *faults) requireProgress(condition string) {
+	c, err := client.New(f.cluster.addresses(), client.Options{})
+	if err != nil {
+		panic(err) // the addresses are ours
+	}
+	defer c.Close()
+	probe := progressProbe{f.cluster, c}
+	before := probe.Term(f.ctx)
+	term, took, err := stable.Await(f.ctx, probe)
+	switch {
+	case f.ctx.Err() != nil: // the run is over
+	case err != nil:
+		f.report.violation("progress", fmt.Sprintf("with %s: %v", condition, err))
+	default:
+		f.report.note("with %s: stable after %v and %d elections", condition,
+			took.Round(100*time.Millisecond), term-min(term, before))
+	}
+}
+
+// progressProbe lets package stable observe the cluster.
+type progressProbe struct {
+	cluster *cluster
+	client  *client.Client
+}
+
+var _ stable.Cluster = progressProbe{}
+
+// Term implements stable.Cluster.
+func (p progressProbe) Term(context.Context) (highest uint64) {
+	for _, st := range p.cluster.statuses() {
+		highest = max(highest, uint64(st.Term))
+	}
+	return highest
+}
+
+// Write implements stable.Cluster.
+func (p progressProbe) Write(ctx context.Context) error {
+	_, err := p.client.Put(ctx, "alive", nil)
+	return err
+}
