@@ -5,7 +5,7 @@ import "github.com/raftarium/raftarium/raft/quorum"
 // checkQuorum steps down when no quorum was heard within a time-out, or when its own disk has stood
 // still for so long that a leader with a working one should take over (thesis 6.2).
 func (n *Node) checkQuorum() {
-	n.quorumAt = n.now + n.electionTimeout()
+	n.quorumAt = n.now + n.quorumInterval()
 	n.countRoom()
 	// Who was told to stand for election gets no word, and so has nothing to answer.
 	voters, outgoing := n.tallyPeers(func(p *progress) bool {

@@ -145,7 +145,7 @@ func (n *Node) restartTimers(why Reason) {
 	n.quiescence.quiescent = false
 	n.note(Note{Kind: NoteUnquiesced, Why: why, Term: n.term, Peer: n.leader})
 	if n.role == Leader {
-		n.quorumAt = n.now + n.electionTimeout()
+		n.quorumAt = n.now + n.quorumInterval()
 	} else {
 		n.setDeadline(0, WhyUnquiesced)
 	}

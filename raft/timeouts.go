@@ -61,6 +61,12 @@ func (n *Node) electionTimeout() Time {
 	return max(n.cfg.ElectionMin, min(adapted, maxElectionTimeout))
 }
 
+// quorumInterval returns the time within which a leader must hear from a quorum. A follower does
+// not reply while it saves a new term or a snapshot, so the interval covers two fsyncs.
+func (n *Node) quorumInterval() Time {
+	return max(n.cfg.ElectionMin, n.latency.network+2*n.latency.slowestDisk())
+}
+
 // longestElection returns the upper end of the range from which the election timeout is chosen.
 func (n *Node) longestElection() Time {
 	timeout := n.electionTimeout()

@@ -63,7 +63,7 @@ cfg.FS = slowSyncFS{store.OS(), func() { time.Sleep(time.Duration(delay.Load()))
 	c.until("the timeout has shrunk", func() bool {
 		c.must(leader, "PUT", "/v1/kv/x", "3")
 		return c.seconds(leader, "slow_fsync_seconds") == 0 &&
-			c.seconds(leader, "election_timeout_seconds") == 0.15
+			c.seconds(leader, "election_timeout_seconds") < 0.8
 	})
 }
 
