@@ -54,12 +54,6 @@ func newCluster(t testing.TB, n int, adjust func(*server.Config)) *cluster {
 	return c
 }
 
-// newGrowingCluster starts one server that others will join.
-func newGrowingCluster(t testing.TB, adjust func(*server.Config)) *cluster {
-	t.Helper()
-	return newCluster(t, 1, adjust)
-}
-
 // fixedLeader adjusts a cluster so that S1 is elected and stays the leader however long the machine
 // stalls: the others never campaign by themselves, and S1 does not step down. It is for tests that
 // look at the state of one leader. All other tests must tolerate an election at any time.
