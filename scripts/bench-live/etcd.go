@@ -27,6 +27,7 @@ type etcd struct {
 	urls    []string
 	clients []*clientv3.Client
 	next    atomic.Uint64
+	ids     [clusterSize]atomic.Uint64 // the member ID of each server, once it has responded
 }
 
 func newEtcd(dir string, p programs, in condition, opt etcdOptions) (*cluster, error) {
@@ -96,15 +97,9 @@ func (e *etcd) leaderOf(ctx context.Context, server int) (int, error) {
 	if err != nil {
 		return 0, err
 	}
-	if st.Leader == 0 {
-		return 0, errNoLeader
-	}
-	for i, url := range e.urls {
-		other, err := e.clients[0].Status(ctx, url)
-		if err != nil {
-			return 0, err
-		}
-		if other.Header.MemberId == st.Leader {
+	e.ids[server].Store(st.Header.MemberId)
+	for i := range e.ids {
+		if st.Leader != 0 && e.ids[i].Load() == st.Leader {
 			return i, nil
 		}
 	}

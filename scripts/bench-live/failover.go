@@ -19,28 +19,44 @@ const (
 	// writes, each may take as long as patience, and there are at most slowRounds rounds.
 	slowProbeEvery = 25 * time.Millisecond
 	slowRounds     = 9
+	// maxFailedRounds is after how many failed rounds such a case is abandoned.
+	maxFailedRounds = 3
 	// enough is how many writes must succeed before the failure, and again after it.
 	enough = 50
 	// failoverTime bounds how long that may take.
 	failoverTime = 30 * time.Second
 )
 
-// slowFailovers starts a cluster with a delay and measures its failovers. Each starts with a stable
-// leader.
+// slowFailovers starts a cluster with a delay and measures its failovers. A round that fails is
+// recorded, and the next one starts with a restart of all servers.
 func (b *bench) slowFailovers(ctx context.Context, one benchCase, c *cluster) error {
-	if _, err := c.start(ctx); err != nil {
-		return err
-	}
 	c.aimAnywhere()
-	for range min(b.opt.rounds, slowRounds) {
-		if _, _, err := stable.Await(ctx, c); err != nil {
+	for round, failed := 1, 0; round <= min(b.opt.rounds, slowRounds); round++ {
+		err := b.slowFailover(ctx, one, c)
+		if err == nil {
+			continue
+		}
+		err = fmt.Errorf("round %d: %w", round, err)
+		if failed++; failed == maxFailedRounds || ctx.Err() != nil {
 			return err
 		}
-		if err := b.failover(ctx, one, c); err != nil {
-			return err
+		b.results.fail(one.String(), c.name, err)
+		for _, p := range c.servers {
+			p.kill()
 		}
 	}
 	return nil
+}
+
+// slowFailover measures one round, which starts with a stable leader.
+func (b *bench) slowFailover(ctx context.Context, one benchCase, c *cluster) error {
+	if _, err := c.start(ctx); err != nil {
+		return err
+	}
+	if _, _, err := stable.Await(ctx, c); err != nil {
+		return err
+	}
+	return b.failover(ctx, one, c)
 }
 
 // failover makes the leader fail and records the longest time without a successful write. Then it

@@ -124,8 +124,15 @@ func run(ctx context.Context, opt *options) (err error) {
 	if opt.json {
 		write = b.results.writeJSON
 	}
-	if err := write(os.Stdout); err != nil || len(b.results.Failures) == 0 {
+	if err := write(os.Stdout); err != nil {
 		return err
 	}
-	return fmt.Errorf("%d measurements failed", len(b.results.Failures))
+	for _, one := range opt.cases {
+		// That etcd fails with a delay is a result, not an error of the run.
+		name := one.String()
+		if b.results.failed(name, ourName) || one.in == loopback && b.results.failed(name, etcdName) {
+			return fmt.Errorf("the case %s failed", name)
+		}
+	}
+	return nil
 }

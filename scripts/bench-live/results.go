@@ -35,7 +35,7 @@ type results struct {
 	Verdicts        []verdict `json:"verdicts,omitempty"`
 }
 
-// failure says why a system did not complete a case. The figures of its earlier rounds remain.
+// failure says why a system did not complete a case or a round. Its other rounds still count.
 type failure struct {
 	Case   string `json:"case"`
 	System string `json:"system"`
@@ -49,12 +49,18 @@ func (r *results) fail(in, system string, err error) {
 	fmt.Fprintf(os.Stderr, "%-20s %-10s failed: %v\n", in, system, err)
 }
 
-func (r *results) failed(in, system string) bool {
+func (r *results) failed(in, system string) bool { return r.failures(in, system) > 0 }
+
+// failures returns how often a system has failed in a case.
+func (r *results) failures(in, system string) (n int) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return slices.ContainsFunc(r.Failures, func(f failure) bool {
-		return f.Case == in && f.System == system
-	})
+	for _, f := range r.Failures {
+		if f.Case == in && f.System == system {
+			n++
+		}
+	}
+	return n
 }
 
 // figure is one quantity of both systems, round by round.
@@ -123,8 +129,8 @@ func (r *results) writeTable(w io.Writer) error {
 			row[5] = number(f.Ratio.Lowest) + " to " + number(f.Ratio.Highest)
 		}
 		for i, system := range []string{ourName, etcdName} {
-			if r.failed(f.Case, system) {
-				row[2+i], row[4], row[5] = "failed", "", ""
+			if n := r.failures(f.Case, system); n > 0 {
+				row[2+i] = strings.TrimSpace(fmt.Sprintf("%s (%d failed)", row[2+i], n))
 			}
 		}
 		rows = append(rows, row)

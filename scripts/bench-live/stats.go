@@ -41,6 +41,13 @@ func ratios(ours, theirs []float64) (list []float64) {
 	return list
 }
 
+// unpairedRatio compares rounds that were not measured in turns, so that none belongs to a round of
+// the other system. It returns the ratio of the medians, and the extremes of all pairs.
+func unpairedRatio(ours, theirs spread) spread {
+	return spread{ours.Median / theirs.Median, ours.Lowest / theirs.Highest,
+		ours.Highest / theirs.Lowest}
+}
+
 // longestGap returns the longest time without one of the given moments, from a start to the last of
 // them. They need no order.
 func longestGap(moments []time.Time, start time.Time) (longest time.Duration) {

@@ -7,7 +7,9 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
+	"sync"
 	"time"
 
 	"github.com/raftarium/raftarium/scripts/internal/relay"
@@ -26,8 +28,8 @@ const (
 	etcdName = "etcd"
 )
 
-// statusTime bounds a request for the status of servers.
-const statusTime = 2 * time.Second
+// statusTime bounds a request for the status of a server. etcd's waits for syncs in progress.
+const statusTime = 5 * time.Second
 
 // startTime bounds how long a cluster may take until it has a leader and all servers follow it.
 const startTime = time.Minute
@@ -116,18 +118,21 @@ func (c *cluster) await(ctx context.Context) (int, error) {
 func (c *cluster) leader(ctx context.Context) (int, error) {
 	ctx, cancel := context.WithTimeout(ctx, statusTime)
 	defer cancel()
-	var leader int
+	leaders, errs := make([]int, clusterSize), make([]error, clusterSize)
+	var wait sync.WaitGroup
 	for i := range c.servers {
-		l, err := c.leaderOf(ctx, i)
+		wait.Go(func() { leaders[i], errs[i] = c.leaderOf(ctx, i) })
+	}
+	wait.Wait()
+	for i, err := range errs {
 		if err != nil {
 			return 0, fmt.Errorf("asking server %d of %s for its leader: %w", i+1, c.name, err)
 		}
-		if i > 0 && l != leader {
-			return 0, fmt.Errorf("the servers of %s have several leaders", c.name)
-		}
-		leader = l
 	}
-	return leader, nil
+	if len(slices.Compact(leaders)) > 1 {
+		return 0, fmt.Errorf("the servers of %s have several leaders", c.name)
+	}
+	return leaders[0], nil
 }
 
 // processor returns the processor time that all servers have used together.

@@ -80,6 +80,9 @@ func (r *results) judge(cases []benchCase) {
 	}
 	slices.SortStableFunc(r.Figures, func(a, b *figure) int { return position(a) - position(b) })
 	for _, c := range cases {
+		if f := r.find(c.String(), failoverFigure); f != nil && f.Ratio != nil && c.in != loopback {
+			*f.Ratio = unpairedRatio(spreadOf(f.Raftarium), spreadOf(f.Etcd))
+		}
 		for _, t := range targetsOf(c) {
 			r.Verdicts = append(r.Verdicts, r.verdict(c.String(), t))
 		}
@@ -96,7 +99,7 @@ func (r *results) verdict(in string, t target) verdict {
 	case r.failed(in, ourName):
 		v.Measured, v.Result = "Raftarium failed", "not met"
 		return v
-	case t.toEtcd && r.failed(in, etcdName):
+	case t.toEtcd && r.failed(in, etcdName) && (f == nil || f.Ratio == nil):
 		v.Measured = "etcd failed"
 		return v
 	case f == nil || len(f.Raftarium) == 0 || t.toEtcd && f.Ratio == nil:

@@ -9,7 +9,8 @@ import (
 
 func TestTargets(t *testing.T) {
 	cases, err := parseCases("writes1,writes64,reads64,failover,failover@rtt80ms," +
-		"failover@rtt300ms,failover@sync400ms,elections,elections@rtt2ms,writes256")
+		"failover@rtt300ms,failover@sync200ms,failover@sync400ms,elections," +
+		"elections@rtt2ms,writes256")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -25,7 +26,10 @@ func TestTargets(t *testing.T) {
 	both("failover@rtt80ms", failoverFigure, 1000, 1000)
 	both("failover@rtt300ms", failoverFigure, 500, 1000) // a good round before the failure
 	r.fail("failover@rtt300ms", ourName, errors.New("no leader"))
-	both("failover@sync400ms", failoverFigure, 500, 1000)
+	both("failover@sync200ms", failoverFigure, 100, 1000)
+	r.fail("failover@sync200ms", etcdName, errors.New("no leader"))
+	r.add("failover@sync200ms", failoverFigure, ourName, 900)
+	r.add("failover@sync400ms", failoverFigure, ourName, 500)
 	r.fail("failover@sync400ms", etcdName, errors.New("no leader"))
 	both("elections", electionsFigure, 0, 2)
 	both("elections@rtt2ms", electionsFigure, 1, 0)
@@ -40,6 +44,7 @@ reads64: at least 5.5 times etcd's: 5.40: not met
 failover: at most 0.2 times etcd's: 0.20: met
 failover@rtt80ms: below 1 times etcd's: 1.00: not met
 failover@rtt300ms: below 1 times etcd's: Raftarium failed: not met
+failover@sync200ms: below 1 times etcd's: 0.50: met
 failover@sync400ms: below 1 times etcd's: etcd failed: unknown
 elections: at most 0: 0.00: met
 elections@rtt2ms: at most 0: 1.00: not met
