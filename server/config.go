@@ -68,7 +68,9 @@ type Config struct {
 
 	// Raft holds time-outs and limits. If ElectionMin is 0 they are those of raft.DefaultConfig,
 	// except for Rules, LeaseReads, Preferred, Patch, KeepBytes and LazyInterval. KeepBytes is
-	// 8 MiB if it is 0; older bodies are read from the store.
+	// 8 MiB if it is 0; older bodies are read from the store. The settings of host.ServerConfig,
+	// such as adaptive timeouts, are always on. QuiesceAfter applies to the additional Groups only,
+	// and is 3 s if it is 0.
 	Raft          raft.Config
 	SnapshotEvery uint64        // applied entries between snapshots; 10,000 when 0; not of a ledger
 	Timeout       time.Duration // of a client's request; 5 s when 0

@@ -47,7 +47,8 @@ func (p *pace) step(now raft.Time, st *raft.Status) {
 
 // Behind reports whether the node has not kept up.
 func (n *Node) Behind() bool {
-	p := &n.pace
-	late := n.Clock()-raft.Time(p.since.Load()) > paceTime
-	return !p.kept.Load() || late && n.Status().Applied < raft.Index(p.goal.Load())
+	p, st := &n.pace, n.status.Load()
+	// On slow disks and links a commit takes longer than paceTime, but less than an election.
+	late := n.Clock()-raft.Time(p.since.Load()) > max(paceTime, st.ElectionTimeout)
+	return !p.kept.Load() || late && st.Applied < raft.Index(p.goal.Load())
 }

@@ -99,3 +99,18 @@ func TestAReadThatComesAfterTheClockWasReadWaits(t *testing.T) {
 		t.Error("it was not taken when it had come")
 	}
 }
+
+func TestAServerWithASlowDiskIsNotBehindWhileItSyncs(t *testing.T) {
+	s := newStill(t)
+	s.pace.kept.Store(true)
+	s.pace.goal.Store(5)
+	s.pace.since.Store(int64(raft.Second))
+	s.read = func() raft.Time { return 3 * raft.Second }
+	for timeout, behind := range map[raft.Time]bool{150 * raft.Millisecond: true,
+		3 * raft.Second: false} {
+		s.status.Store(&raft.Status{Applied: 4, ElectionTimeout: timeout})
+		if s.Behind() != behind {
+			t.Errorf("after 2 s, with an election timeout of %d us, it is behind: %v", timeout, !behind)
+		}
+	}
+}
