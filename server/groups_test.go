@@ -108,7 +108,7 @@ func TestAGroupIsAddedWhileTheClusterRuns(t *testing.T) {
 	c.shutdown(away)
 	asked := away%3 + 1
 	c.until("the group is added", func() bool { return add(asked, `{"name":"a"}`).status == 200 })
-	a := c.ask(asked, "PUT", "/v1/groups/a/kv/x", "1") // it can be used at once
+	a := c.request(asked, "PUT", "/v1/groups/a/kv/x", "1") // it can be used at once
 	if a.status != http.StatusOK {
 		t.Errorf("after it was added: %d %s", a.status, a.body)
 	}
