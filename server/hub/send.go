@@ -122,8 +122,24 @@ func (h *Hub) send(now raft.Time) {
 		h.keyFrame(now, h.bodies.Newest(keyBodies))
 	}
 	// What comes from now on has a place behind here: a node that is late is lifted.
-	h.given = max(h.given, now-slack)
+	if !h.connecting(now) {
+		h.given = max(h.given, now-slack)
+	}
 	h.flush()
+}
+
+// connectGrace is how long a new hub waits for its first event before it lets time advance.
+const connectGrace = 3 * raft.Second
+
+// connecting reports whether a new hub is still waiting for its first event. Time must not advance
+// yet, or events from before the hub's start would be stamped with the time of their arrival.
+func (h *Hub) connecting(now raft.Time) bool {
+	for _, in := range h.ingests {
+		if in.boot != 0 {
+			return false
+		}
+	}
+	return len(h.ingests) > 0 && now < connectGrace
 }
 
 // flush sends the frame that has gathered.
