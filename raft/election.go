@@ -166,6 +166,9 @@ func (n *Node) leaderAlive(asker NodeID, r *RequestVote) Reason {
 		return WhyNone
 	case n.now < n.promisedTo && n.leader != asker:
 		return n.rules.Sticky(WhyPromised)
+	case n.quiescence.notifyAt != 0 && !n.conf().Voter(asker):
+		// A voter asks only after it has tried to wake the leader, but a removed server does not.
+		return WhyUnknownMember
 	case r.Pre && n.now >= n.hungAt():
 		return WhyWaitsForDisk // it could not save a real vote, so a pre-vote would mislead
 	case r.Pre && r.ForTerm > n.term && asker != n.vote && n.electing():

@@ -15,8 +15,8 @@ package raft
 //  4. A server that has work again makes its counter even. A leader then sends heartbeats. A
 //     follower notifies its leader, and repeats that until the leader has seen the new value.
 //
-// Time does not stop for a quiescent server: its leases expire, and it grants pre-votes like any
-// server that has not heard from its leader recently.
+// Time does not stop for a quiescent server: its leases expire, and it grants a voter's pre-vote
+// like any server that has not heard from its leader recently.
 
 // quiescence is a server's part of that protocol in the current term.
 type quiescence struct {

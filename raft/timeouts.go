@@ -97,6 +97,7 @@ func (n *Node) setDeadline(peer NodeID, why Reason) {
 // timedOut handles the expiry of the election timer.
 func (n *Node) timedOut() {
 	a := &n.adaptation
+	n.quiescence.notifyAt = 0 // the leader has had its chance to respond
 	if n.cfg.Adaptive && (n.durable < n.hardWrite || n.now >= n.hungAt()) {
 		n.setDeadline(0, WhyWaitsForDisk) // a new election would have to wait for the same disk
 		return
