@@ -160,7 +160,10 @@ func cutText(b []byte) (text, rest []byte, err error) {
 }
 
 // Encode returns the result's bytes.
-func (r Result) Encode() []byte {
+func (r Result) Encode() []byte { return encodeResult(r, r.Value) }
+
+// encodeResult encodes r with value in place of r.Value, so that a read need not copy it first.
+func encodeResult[T string | []byte](r Result, value T) []byte {
 	var flags byte
 	if r.Found {
 		flags |= 1
@@ -168,12 +171,22 @@ func (r Result) Encode() []byte {
 	if r.Done {
 		flags |= 2
 	}
-	b := append(make([]byte, 0, 16+len(r.Value)+len(r.Err)), flags)
-	b = appendText(appendText(b, r.Value), r.Err)
+	b := append(make([]byte, 0, 16+len(value)+len(r.Err)), flags)
+	b = appendText(appendText(b, value), r.Err)
 	if r.Failed > 0 { // else the bytes are those of all versions
 		b = binary.AppendUvarint(b, uint64(r.Failed))
 	}
 	return b
+}
+
+// Succeeded reports whether an encoded result is well formed and has no Err. Unlike DecodeResult,
+// it does not copy the value.
+func Succeeded(result []byte) bool {
+	if len(result) == 0 {
+		return false
+	}
+	_, rest, err := cutText(result[1:])
+	return err == nil && len(rest) > 0 && rest[0] == 0
 }
 
 // DecodeResult reads a result's bytes.

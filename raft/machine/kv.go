@@ -82,7 +82,8 @@ func (kv *KV) Read(query []byte) []byte {
 	case c.op != OpGet:
 		return Result{Err: say.Textf("a %s is not a read", c.op.String())}.Encode()
 	}
-	return kv.do(&c).Encode()
+	value, found := kv.values.get(c.key)
+	return encodeResult(Result{Done: true, Found: found}, value)
 }
 
 func unreadable(query error) []byte {

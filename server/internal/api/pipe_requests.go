@@ -7,6 +7,7 @@ import (
 	"net/http"
 
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server/internal/answer"
 	"github.com/raftarium/raftarium/server/internal/loop"
 	"github.com/raftarium/raftarium/server/internal/metrics"
@@ -162,6 +163,9 @@ func replyAnswer(r *loop.Request, reply *loop.Reply) *pipe.Answer {
 		return a
 	}
 	if r.Op == opList { // it has no result, and its query was checked
+		return a
+	}
+	if machine.Succeeded(reply.Result) {
 		return a
 	}
 	if _, err := resultOf(r.Command, reply.Result); err != nil {

@@ -67,6 +67,11 @@ func AppendRequest(frame []byte, r *Request) []byte {
 func ReadRequests(frame []byte) (all []Request, err error) {
 	frame = bytes.Clone(frame)
 	text := unsafe.String(unsafe.SliceData(frame), len(frame))
+	count := 0
+	for rest := frame; len(rest) > 0; count++ {
+		_, rest, _ = next(rest) // the loop below reports the error
+	}
+	all = make([]Request, 0, count)
 	for len(frame) > 0 {
 		var part []byte
 		if part, frame, err = next(frame); err != nil {
