@@ -63,11 +63,11 @@ func checkFile(out io.Writer, path string, linearly bool) error {
 		}
 	}
 	f.properties(out, c)
-	midRun := c.Limits()&check.MidRun != 0
+	f.midRun = c.Limits()&check.MidRun != 0
 	if linearly {
-		f.clients(out, h, midRun || !src.header.Fresh())
+		f.clients(out, h, f.midRun || !src.header.Fresh())
 	}
-	if midRun {
+	if f.midRun {
 		fmt.Fprintln(out, "The recording begins in the middle of the run. What happened earlier "+
 			"was not checked.")
 	}
@@ -80,6 +80,7 @@ type findings struct {
 	path   string
 	events uint64
 	missed uint64
+	midRun bool // the recording begins after the start of the cluster
 	gaps   bool // events are missing, whether or not their number is known
 	broken []trace.Violation
 	whole  bool
@@ -186,6 +187,9 @@ func (f *findings) verdict(out io.Writer) error {
 			f.missed)
 	case f.fog:
 		return undecided("%s does not have enough data about every server to decide", f.path)
+	case f.midRun:
+		return undecided("%s begins in the middle of the run; the part that is there violates "+
+			"nothing that could be checked", f.path)
 	case f.vague:
 		return undecided("%s does not have enough data about clients to decide", f.path)
 	}

@@ -26,7 +26,7 @@ func TestCheckSaysWhatItCouldNotCheck(t *testing.T) {
 		status int
 		lines  []string
 	}{
-		{"idle", 0, []trace.Body{key}, 0, []string{"electionSafety holds", "commitRule holds",
+		{"idle", 0, []trace.Body{key}, exitUndecided, []string{"electionSafety holds", "commitRule holds",
 			"timeoutsLawful not observable", "Not checked: the exact times",
 			"The recording begins in the middle of the run."}},
 		{"sampled", 0, sampled, exitUndecided, []string{"electionSafety holds",
