@@ -60,7 +60,8 @@ func (n *Node) hearLeaderLog(m *Message, a *AppendEntries) {
 	n.caution.watching = false
 }
 
-// regains reports whether the leader waits for an entry to commit before it counts the receiver.
+// regains reports whether the leader excludes this follower from quorums until its regain entry is
+// committed.
 func (r *Reminder) regains() bool { return r != nil && r.Regain != 0 }
 
 // listen starts the period in which a server that has forgotten its state takes no part in

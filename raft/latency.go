@@ -72,8 +72,8 @@ func (p *peerLatency) allowance() Time {
 	return min(p.roundTrip+max(p.roundTrip/2, 4*p.deviation), maxElectionTimeout)
 }
 
-// roundTripTo returns how long a leader allows for a member to save something and reply; 0 if that
-// has not been measured.
+// roundTripTo returns a leader's time budget for a round trip to a member plus that member's fsync,
+// or 0 if neither has been measured.
 func (n *Node) roundTripTo(p *progress) Time { return p.allowance() + 2*p.sync }
 
 // timingFor returns the Timing of a message that is about to be sent. held is true if the message

@@ -96,8 +96,9 @@ func (n *Node) quiescenceFromFollower(p *progress, counter uint64) {
 	}
 }
 
-// settleQuiescence is called after the inputs of a step, while the counter is odd. It wakes a
-// server that has work, and lets a leader quiesce when all members have agreed.
+// settleQuiescence runs after the inputs of a step, while this server is quiescent or has asked the
+// others to quiesce. It wakes a server that has work, and lets a leader quiesce when all members
+// have agreed.
 func (n *Node) settleQuiescence() {
 	if !n.idle() {
 		n.stayAwake(WhyHasWork)

@@ -173,7 +173,7 @@ var reasonSpecs = [...]reasonSpec{
 	WhySlowDisk:       {"slowDisk", "a disk is slow", "5.6"},
 	WhySlowLink:       {"slowLink", "the network is slow", "5.6"},
 	WhyRecovered:      {"recovered", "the configured timeout is long enough again", "5.6"},
-	WhyHasWork:        {"hasWork", "something needs its attention", ours},
+	WhyHasWork:        {"hasWork", "it has work to do", ours},
 	WhyMemberAwake:    {"memberAwake", "a member needs heartbeats again", ours},
 	WhyUnquiesced:     {"unquiesced", "it is no longer quiescent", ours},
 }

@@ -48,7 +48,7 @@ func TestAClusterWithSlowDisksElectsAndNamesTheCause(t *testing.T) {
 	t.Parallel()
 	var delay atomic.Int64
 	c := newCluster(t, 3, func(cfg *server.Config) {
-cfg.FS = slowSyncFS{store.OS(), func() { time.Sleep(time.Duration(delay.Load())) }}
+		cfg.FS = slowSyncFS{store.OS(), func() { time.Sleep(time.Duration(delay.Load())) }}
 	})
 	c.must(c.leader(), "PUT", "/v1/kv/x", "1")
 	delay.Store(int64(400 * time.Millisecond))

@@ -159,7 +159,8 @@ func (c *Checker) Observe(ev *trace.Event) []trace.Violation {
 	return c.found
 }
 
-// ownEvent checks an event that a server has reported itself, as far as its state is known.
+// ownEvent checks an event that a server has reported about itself. It skips the checks that need
+// state which is not known.
 func (c *Checker) ownEvent(n *node, ev *trace.Event) {
 	if b, ok := ev.Body.(trace.Started); ok {
 		c.started(n, ev.ID.Boot, &b)

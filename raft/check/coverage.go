@@ -144,7 +144,7 @@ func (c *Coverage) keyFrame(state *trace.State) {
 			continue
 		}
 		s, leads := c.server(n.ID), n.Role == raft.Leader
-		// The header has already said whether the hub saw the beginning.
+		// The stream header already records whether the hub observed the run from its start.
 		c.add(MidRun, !s.known && (!c.joining || c.limits&Reported == 0))
 		c.add(ElectionGaps, s.known && s.hadGap && (n.Term > s.term ||
 			n.Alive && (n.Term != s.term || n.Vote != s.vote || leads != s.leads)))

@@ -44,8 +44,8 @@ func (c *Checker) noticeLeaves(m *raft.Message, a *raft.AppendEntries) {
 	}
 }
 
-// noticeArrives takes a message to a server with an older copy. Appends that were in flight at its
-// restart may have restored some of its entries by now, and nobody can notice that those were lost.
+// noticeArrives handles a message that is delivered to a rolled-back server. Appends that were in
+// flight at its restart may have restored some entries, and their loss is then undetectable.
 func (n *node) noticeArrives(msg trace.EventID) {
 	h := &n.harm
 	if h.older && !h.reached && h.notice.N != 0 && msg.Node == h.notice.Node &&

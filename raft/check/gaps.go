@@ -94,8 +94,8 @@ func (c *Checker) keyFrame(s *trace.State) {
 	c.settleElections()
 }
 
-// resume replaces what is known of a server by its state in a key frame. Where a key frame does not
-// have something that a check needs, the value is chosen so that the check passes.
+// resume resets the tracked state of a server from a key frame, which is a full copy of that
+// server's state. Facts that a key frame does not contain get values that pass the checks.
 func (c *Checker) resume(n *node, f *trace.NodeState) {
 	*n = node{id: n.id, boot: f.Boot, armed: true, restarted: true, heardFrom: f.LastN,
 		votes: n.votes, campaigns: n.campaigns, gone: n.gone, deaf: n.deaf, followed: n.followed,

@@ -8,8 +8,8 @@ type Limits uint32
 
 // The limits.
 const (
-	// Reported is set in every value that a checker returns. A hub whose header lacks it has an
-	// older version, which stops all checks while servers sample their events.
+	// Reported marks a value that this version has computed. If the header of a hub lacks it, the
+	// hub has an older version, which suspends all checks while servers sample their events.
 	Reported Limits = 1 << iota
 	// Sampling means that a busy server is sending only a sample of its events right now.
 	Sampling
@@ -32,7 +32,8 @@ const (
 	RealServers
 	// Adapted means that the servers run another Raft library, whose adapter reports no requests.
 	Adapted
-	// LateConfigs means that the engine uses a configuration from when it is applied, as etcd does.
+	// LateConfigs means that a configuration takes effect when it is applied, not when it is
+	// appended, as in etcd.
 	LateConfigs
 	// NoDigests means that the servers do not report digests of their logs.
 	NoDigests
@@ -44,9 +45,9 @@ const (
 type underLoad uint8
 
 const (
-	// suspended checks compare the current states of two servers, or depend on the order of events
-	// across servers. A receipt that was sampled out no longer orders its sender's events before
-	// its receiver's, so these checks would raise false alarms. This is the default.
+	// suspended is the default class. Its checks compare the current states of two servers, or
+	// depend on the order of events across servers. When sampling drops a Delivered event, the
+	// causal order between sender and receiver is lost, so these checks would raise false alarms.
 	suspended underLoad = iota
 	// onSample checks use only a server's own events since its last key frame, and facts that do
 	// not depend on the order of events, such as the digest of an entry.

@@ -72,7 +72,8 @@ func lastIn(im *raft.Image) raft.Mark {
 	return im.Base
 }
 
-// configIn returns the newest configuration on a disk; empty for that of the beginning.
+// configIn returns the newest configuration on a disk, or an empty one if the disk still has the
+// initial configuration.
 func configIn(im *raft.Image) raft.Packed {
 	for _, e := range slices.Backward(im.Entries) {
 		if e.Kind == raft.EntryConfig && e.Index > im.Snapshot.Index {

@@ -15,8 +15,8 @@ const (
 	probeEvery = 5 * time.Millisecond
 	// probeTime is how long such a write may take, which bounds their number.
 	probeTime = 3 * time.Second
-	// With a delay, failovers take seconds and many clusters run at once. So there are fewer
-	// writes, each may take as long as patience, and there are at most slowRounds rounds.
+	// With injected latency, failovers take seconds and many clusters run at once. So writes start
+	// less often, each gets the long timeout (patience), and there are at most slowRounds rounds.
 	slowProbeEvery = 25 * time.Millisecond
 	slowRounds     = 9
 	// maxFailedRounds is after how many failed rounds such a case is abandoned.

@@ -73,7 +73,7 @@ type verdict struct {
 	Result   string `json:"result"` // met, not met, or unknown if there is nothing to compare
 }
 
-// judge compares the figures of the cases with their targets, and sorts the figures by case.
+// judge compares the benchmark results with their targets, and sorts the results by case.
 func (r *results) judge(cases []benchCase) {
 	position := func(f *figure) int {
 		return slices.IndexFunc(cases, func(c benchCase) bool { return c.String() == f.Case })

@@ -33,7 +33,7 @@ func (c *coverage) observe(h *trace.Header, k uint64, ev *trace.Event) {
 	}
 }
 
-// limits returns what restricts the checks at the play-head.
+// limits returns the limitations of the checks at the current playback position.
 func (in *Input) limits(s *trace.State) check.Limits {
 	limits := check.NewViewerCoverage(in.Header).Limits()
 	if in.Book != nil {

@@ -23,7 +23,8 @@ type response struct {
 	flags uint32
 }
 
-// New returns a Disk without delay. It fails if the kernel does not support or allow the filter.
+// New returns a Disk whose sync delay is zero. It fails if the kernel does not support or allow the
+// seccomp filter.
 func New() (*Disk, error) {
 	d := &Disk{thread: make(chan func())}
 	go func() {

@@ -40,8 +40,8 @@ func (e env) LoadAges() (ages []host.Age) {
 		err = json.Unmarshal(text, &saved)
 	}
 	if err != nil {
-		e.journal.log.Warn("could not read the ages of the ledger's entries; they count from now",
-			"file", path, "err", err.Error())
+		e.journal.log.Warn("could not read the ages of the ledger's entries; treating all "+
+			"entries as new", "file", path, "err", err.Error())
 		return nil
 	}
 	for _, a := range saved {

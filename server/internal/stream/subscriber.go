@@ -29,7 +29,7 @@ func (s *Subscriber) hasSpace(election bool) bool {
 	return len(s.frame) <= streamLimit || election && len(s.frame) <= streamLimit+electionReserve
 }
 
-// put encodes an item for a hub that is not too far behind. Election events bypass the meter.
+// put encodes an item unless the hub lags too far behind. Election events bypass the rate limiter.
 func (s *Subscriber) put(it *wire.StreamItem, election bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
