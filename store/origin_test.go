@@ -197,8 +197,12 @@ func TestACopyWithATornBatchIsForgot(t *testing.T) {
 		if openedBefore && forgot(dir) {
 			t.Fatal("the original has only a torn batch, but Forgot is set")
 		}
-		if to := copied(t, dir); !forgot(to) || !forgot(to) {
-			t.Errorf("opened before the copy: %v; Forgot is not set for the copy", openedBefore)
+		to := copied(t, dir)
+		for _, open := range []string{"first", "second"} {
+			if !forgot(to) {
+				t.Errorf("opened before the copy: %v; Forgot is not set when the copy is opened a %s time",
+					openedBefore, open)
+			}
 		}
 	}
 }
