@@ -38,7 +38,9 @@ func (c *Checker) timedOutQuiescent(n *node, note *raft.Note) {
 	}
 	for i := range c.nodes {
 		l := &c.nodes[i]
-		if l.role == raft.Leader && l.term == n.term && l.quiescence().quiescent {
+		// A leader can quiesce again, with a higher counter, without a follower that it has removed.
+		if q := l.quiescence(); l.role == raft.Leader && l.term == n.term && q.quiescent &&
+			q.sent <= n.quiescence().sent {
 			c.violate(quiescenceAgreed, n, say.Textf("%v timed out because its leader %v is "+
 				"quiescent, and it never told %v that it needs heartbeats again.", n.id, l.id,
 				l.id), []raft.NodeID{l.id}, l.quiescence().since)

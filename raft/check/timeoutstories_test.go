@@ -38,6 +38,9 @@ func timeoutStories() []storyTest {
 	return []storyTest{
 		{"woken without a word", quiescent().tell(2, timedOut), "quiescenceAgreed: S2 timed out " +
 			"because its leader S1 is quiescent, and it never told S1 that it needs heartbeats again."},
+		{"it was removed before the leader quiesced again", quiescent().tell(1, trace.Sent{
+			Message: raft.Message{From: 1, To: 2, Term: 1, Quiescence: 2, Body: &raft.AppendEntries{}},
+		}).tell(2, timedOut), ""},
 		{"its notification is lost", quiescent().tell(2, reply(2), timedOut), ""},
 		{"it yields without a pre-vote", hears().later(raft.Millisecond, 2,
 			deadline(raft.WhyYielded, 3)),
