@@ -190,7 +190,7 @@ func (c *Cluster) turn(cl *client, leader raft.NodeID) {
 	default:
 		cl.target = c.anybody(&cl.rand)
 	}
-	// The swarm decides how long a cluster may take to recover, so its final write does not give up.
+	// The swarm decides how long a cluster may take to recover, so its final write never gives up.
 	// Runs of an earlier reach must stay as they were.
 	patient := cl.patient || c.cfg.Reach >= 5 && cl.command.Key == PeaceKey
 	if cl.person && (!patient && c.now-cl.since > 20*c.cfg.Patient || c.tired(cl)) {

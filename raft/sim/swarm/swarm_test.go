@@ -50,6 +50,18 @@ func TestSeedsThatFailed(t *testing.T) {
 	}
 }
 
+func TestSeedsThatWereMisjudged(t *testing.T) {
+	for seed, what := range map[uint64]string{
+		75105: "an overloaded leader answers the final write only after many retries",
+		93553: "a leader quiesces without a follower that it has removed",
+	} {
+		r, err := RunConfig(sim.SwarmWithin(5, seed, sim.SwarmSpan))
+		if err != nil || r.Verdict != Fine {
+			t.Errorf("seed %d, in which %s: %+v, %v", seed, what, r, err)
+		}
+	}
+}
+
 // What a seed comes to does not depend on how often it is asked.
 func TestRunIsAFunctionOfItsSeed(t *testing.T) {
 	for seed := uint64(1); seed <= 5; seed++ {
