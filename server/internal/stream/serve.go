@@ -3,6 +3,7 @@ package stream
 import (
 	"context"
 	"net/http"
+	"sync"
 	"time"
 
 	"github.com/coder/websocket"
@@ -48,7 +49,7 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	defer h.Connections.Dec()
 	sub := NewSubscriber()
 	ctx := h.listen(h.Sockets.Live, conn, sub)
-	if !h.Do(ctx.Done(), func(raft.Time) { h.Recorder.Subscribe(sub) }) {
+	if !h.subscribe(ctx, sub) {
 		return
 	}
 	defer h.Recorder.Streams.Done()
@@ -64,6 +65,20 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		}
 	}
 	h.pump(ctx, conn, sub)
+}
+
+// subscribe subscribes on the node loop, and reports whether it has. If ctx ends while the loop is
+// busy, the subscription must not happen later, because nobody would end it.
+func (h *Handler) subscribe(ctx context.Context, sub *Subscriber) (subscribed bool) {
+	var once sync.Once
+	h.Do(ctx.Done(), func(raft.Time) {
+		once.Do(func() {
+			h.Recorder.Subscribe(sub)
+			subscribed = true
+		})
+	})
+	once.Do(func() {}) // prevents the subscription, or waits until it is complete
+	return subscribed
 }
 
 // pump sends what gathers until the hub goes away or the node has told its last event.
