@@ -19,6 +19,9 @@ const (
 // parts are packages that make up the page or the workshop, and are not for import.
 var parts = regexp.MustCompile(`^- (\./|package .*/raftarium/)(viz|wasm|scripts)\b`)
 
+// newestReach is a constant that is documented to grow. The runs of each reach stay the same.
+const newestReach = "- ./raft/sim.NewestReach: value changed"
+
 // testdata/COMMIT.api.gz is what 'apidiff -m -w FILE MODULE' wrote in a checkout of that commit.
 // That is a zip file, from which packages that are not for import may be removed.
 func TestExportedNamesKeepWorking(t *testing.T) {
@@ -54,7 +57,7 @@ func compareAPI(t *testing.T, r *release) {
 	}
 	for line := range strings.Lines(string(out)) {
 		if strings.HasPrefix(line, "- ") && !parts.MatchString(line) &&
-			!isAlias(line) {
+			!isAlias(line) && !strings.HasPrefix(line, newestReach) {
 			t.Errorf("a program written against %s breaks: %s", r.name(), line[2:])
 		}
 	}

@@ -19,6 +19,9 @@ var notTheirs = map[string]string{
 	"late-answer": "the clients' writes come to the next leader in another order",
 	"lease":       "etcd's leases are not ours",
 	"one-way":     "with check-quorum etcd does not answer a request for a vote that it ignores",
+
+	"slow-disks":       "etcd's election timer does not start at the same moments",
+	"slow-disks-cured": "etcd's timeouts do not adapt",
 }
 
 // The scenarios of the library go with etcd's core as they say, but for a few.

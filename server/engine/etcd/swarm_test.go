@@ -26,9 +26,9 @@ func with(f fault) func(raft.Config, raft.Image) (host.Engine, error) {
 
 // swarmOf returns what a seed of the swarm draws, without what etcd's core does not have: leases by
 // our clocks, preferred leaders, bodies that are on the disk alone, and servers that go on after
-// their disk has lost something.
+// their disk has lost something. Reach 5 would add disks and links that need adaptive timeouts.
 func swarmOf(seed uint64, f fault) sim.Config {
-	cfg := swarm.Config(seed, 10*raft.Second)
+	cfg := sim.SwarmWithin(4, seed, 10*raft.Second)
 	cfg.Engine = with(f)
 	cfg.Raft.LeaseReads, cfg.Raft.Preferred, cfg.Raft.KeepBytes = false, nil, 0
 	cfg.Nemesis.Damage, cfg.Nemesis.Exchange, cfg.Unsure = 0, 0, false
