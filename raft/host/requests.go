@@ -24,7 +24,11 @@ func (h *Host) Request(now raft.Time, from trace.EventID, op, key, value string,
 // Read takes a client's linearizable read: a query for the machine, which is answered when the node
 // has proven that nothing newer was acknowledged. Do follows.
 func (h *Host) Read(now raft.Time, from trace.EventID, op, key string, query []byte) raft.Ref {
-	return h.ask(now, from, op, key, "", raft.Input{Kind: raft.InputRead}, query)
+	in := raft.Input{Kind: raft.InputRead}
+	if _, executes := h.node.(Executor); executes {
+		in.Data = query
+	}
+	return h.ask(now, from, op, key, "", in, query)
 }
 
 // Transfer takes the wish that a server, or whoever is best (0), leads. Do follows.
@@ -76,8 +80,10 @@ func (h *Host) answer(a *raft.Answer, results [][]byte) {
 		h.batch.slow = h.now-r.since > slowRound
 	}
 	var result []byte
-	switch {
+	switch executor, executes := h.node.(Executor); {
 	case a.Outcome != raft.OutcomeOK:
+	case executes:
+		result = executor.Result(a.Ref)
 	case r.kind == raft.InputPropose && (len(results) == 0 || a.Index < h.out.Apply[0].Index ||
 		a.Index-h.out.Apply[0].Index >= raft.Index(len(results))):
 		panic(raft.Broken{Node: h.cfg.ID, What: say.Textf("it answered for entry %d, which is "+

@@ -12,7 +12,21 @@ import (
 // time, settings as they are by default, round times. It plays at most so many cases, and gives the
 // smallest that failed and how many it has played. A case that does not fail comes back as it is.
 func Shrink(k Case, judge Judge, most int) (small Case, played int) {
-	s := shrinker{judge: judge, left: most - roundings, best: k, seeds: 1}
+	return Shrinker{Fails: func(k *Case) (raft.Time, bool) { return k.Fails(judge) }}.Shrink(k, most)
+}
+
+// Shrinker is Shrink for callers that play the cases themselves.
+type Shrinker struct {
+	// Fails plays a case, and returns whether and when it has failed.
+	Fails func(*Case) (at raft.Time, failed bool)
+	// KeepSettings leaves all settings as they are, except for the seed and the number of servers.
+	KeepSettings bool
+	MinNodes     int // servers are not left out below this number
+}
+
+// Shrink is like the function Shrink.
+func (with Shrinker) Shrink(k Case, most int) (small Case, played int) {
+	s := shrinker{Shrinker: with, left: most - roundings, best: k, seeds: 1}
 	timed := s.best.clone()
 	for i := range timed.Actions {
 		timed.Actions[i].Events = 0
@@ -27,7 +41,7 @@ func Shrink(k Case, judge Judge, most int) (small Case, played int) {
 			smaller = s.fewerActions()
 			smaller = s.fewerServers() || smaller
 			smaller = s.fewerClients() || smaller
-			smaller = s.plainSettings() || smaller
+			smaller = !s.KeepSettings && s.plainSettings() || smaller
 			smaller = s.shorterWaits() || smaller
 		}
 	}
@@ -65,7 +79,7 @@ const roundings = 4
 
 // shrinker holds the smallest case so far.
 type shrinker struct {
-	judge Judge
+	Shrinker
 	left  int // cases that may still be played
 	best  Case
 	seeds uint64 // with how many each smaller case is tried
@@ -95,7 +109,7 @@ func (s *shrinker) play(k Case) bool {
 		return false
 	}
 	s.left--
-	at, failed := k.Fails(s.judge)
+	at, failed := s.Fails(&k)
 	if !failed {
 		return false
 	}
@@ -119,7 +133,7 @@ func (s *shrinker) fewerActions() bool {
 
 // fewerServers leaves the last servers out, and what is done to them.
 func (s *shrinker) fewerServers() (smaller bool) {
-	for s.best.Config.Nodes > 1 {
+	for s.best.Config.Nodes > max(s.MinNodes, 1) {
 		k := s.best.clone()
 		k.Config.Nodes--
 		k.Actions = without(k.Actions, raft.NodeID(k.Config.Nodes+1))

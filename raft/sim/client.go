@@ -146,7 +146,7 @@ func (c *Cluster) answered(cl *client, it *item) {
 	}
 	a := it.answer.answered
 	r := trace.Returned{Request: a.Request, Client: uint32(cl.number), Outcome: a.Outcome,
-		Why: a.Why, Index: a.Index, Term: a.Term, Retry: a.Outcome != raft.OutcomeOK}
+		Why: a.Why, Index: a.Index, Term: a.Term, Retry: a.Outcome != raft.OutcomeOK && !c.oneTry(cl)}
 	if res, err := machine.DecodeResult([]byte(it.answer.result)); err == nil {
 		r.Value = res.Value
 	}
@@ -156,7 +156,7 @@ func (c *Cluster) answered(cl *client, it *item) {
 		c.rest(cl)
 		return
 	}
-	if cl.person && (cl.hopeless(a.Why) || cl.once(a.Outcome)) {
+	if cl.person && (cl.hopeless(a.Why) || cl.once(a.Outcome)) || c.oneTry(cl) {
 		cl.idle = true
 		return
 	}
@@ -170,14 +170,17 @@ func (c *Cluster) impatient(cl *client, it *item) {
 		return
 	}
 	c.tell(trace.Clients, cl.request, trace.Returned{Request: cl.request, Client: uint32(cl.number),
-		Outcome: raft.OutcomeUnknown, Retry: true})
+		Outcome: raft.OutcomeUnknown, Retry: !c.oneTry(cl)})
 	cl.waiting = false
-	if cl.once(raft.OutcomeUnknown) {
+	if cl.once(raft.OutcomeUnknown) || c.oneTry(cl) {
 		cl.idle = true
 		return
 	}
 	c.turn(cl, 0)
 }
+
+// oneTry reports whether a client gives up after its first attempt.
+func (c *Cluster) oneTry(cl *client) bool { return c.cfg.OneTry && cl.person }
 
 // turn repeats a request at the leader that was named, or at another node. A person's request is
 // given up in the end.

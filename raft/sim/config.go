@@ -43,6 +43,10 @@ type Config struct {
 	ReadAnywhere bool
 	Rest         raft.Time // from then on the clients make no more requests; 0 for never
 
+	// OneTry makes a request that was made by a command end with its first outcome. It is for
+	// engines that cannot recognise a repeated write.
+	OneTry bool
+
 	// Unsure lets servers that join begin in doubt: they cannot tell that they have never run.
 	Unsure bool
 	// DetectCopies lets a server notice at its start that its disk is a copy, as the file store

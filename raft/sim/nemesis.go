@@ -68,6 +68,20 @@ func (c *Cluster) befall() {
 		c.settle()
 		return
 	}
+	if !c.Accident(n) {
+		return
+	}
+	wait := max(raft.Time(r.Between(int64(n.Every/2), int64(3*n.Every/2))), c.nemesis.calm-c.now)
+	if n.Until > 0 && c.now < n.Until {
+		wait = min(wait, n.Until-c.now)
+	}
+	c.plan(c.now+wait, item{kind: dueNemesis})
+}
+
+// Accident inflicts one random fault now, chosen by the weights in n. It returns false if all
+// weights are 0.
+func (c *Cluster) Accident(n *Nemesis) bool {
+	r := &c.nemesis.rand
 	weights := [...]uint32{n.Crash, n.Restart, n.Pause, n.Resume, n.Cut, n.OneWay, n.Partition,
 		n.Heal, n.Noise, n.Campaign, n.Shape, n.Link, n.Outage, n.Disk, n.Damage, n.Wipe, n.Clock,
 		n.Transfer, n.Change, n.Bounce, n.Stop, n.Exchange}
@@ -76,7 +90,7 @@ func (c *Cluster) befall() {
 		total += int64(w)
 	}
 	if total == 0 {
-		return
+		return false
 	}
 	pick, id := r.Below(total), c.anybody(r)
 	kind := 0
@@ -92,11 +106,7 @@ func (c *Cluster) befall() {
 		(*Cluster).reconfigures, (*Cluster).bounces, (*Cluster).leaves,
 		(*Cluster).exchanges}
 	accidents[kind](c, id)
-	wait := max(raft.Time(r.Between(int64(n.Every/2), int64(3*n.Every/2))), c.nemesis.calm-c.now)
-	if n.Until > 0 && c.now < n.Until {
-		wait = min(wait, n.Until-c.now)
-	}
-	c.plan(c.now+wait, item{kind: dueNemesis})
+	return true
 }
 
 // inflict does what a command says, if it makes sense.

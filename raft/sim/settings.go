@@ -28,6 +28,7 @@ func (c *Config) knobs(f func(k int, v uint64) uint64) {
 	knob(f, 16, &c.RetainBytes)
 	knob(f, 17, &c.RetainAge)
 	knob(f, 18, &c.TimeoutFactor)
+	turn(f, 19, &c.OneTry)
 	r := &c.Raft
 	knob(f, 20, &r.ElectionMin)
 	knob(f, 21, &r.ElectionMax)
