@@ -1,0 +1,153 @@
+package replica
+
+import (
+	"slices"
+
+	"github.com/raftarium/raftarium/raft"
+)
+
+// Kind is the method of an RPC.
+type Kind int
+
+// The methods.
+const (
+	RequestVote Kind = iota
+	PreVote
+	AppendEntries
+	InstallSnapshot
+	ReadIndex
+)
+
+// RPC is a request or a reply of any method. Methods lists which fields each one transmits.
+type RPC struct {
+	Kind Kind
+	Term int
+	From int  // the sender of a request
+	Pre  bool // the RequestVote is a pre-vote (Variant.PreVoteFlag)
+	OK   bool // the vote is granted, the entries are accepted, or the read is confirmed
+
+	// Index and LogTerm name the candidate's last entry, the entry before Entries, the snapshot's
+	// last entry, or in a rejection the last entry that may match. The reply to ReadIndex has the
+	// index to read at.
+	Index, LogTerm int
+
+	Entries []Entry
+	Commit  int
+	Match   int // Variant.MatchIndex
+	Data    []byte
+}
+
+// Entry is a log entry in an RPC.
+type Entry struct {
+	Index, Term int
+	Command     []byte // JSON; empty for a leader's no-op
+}
+
+// openRequest is a request whose reply the core may be holding back.
+type openRequest struct {
+	ref   raft.Ref
+	token any
+	kind  Kind
+	term  raft.Term    // the server's term after it handled the request
+	write raft.WriteID // the reply waits for this write at most
+}
+
+// Request handles a request from another server. Except for ReadIndex, exactly one Response with
+// the token follows.
+func (r *Replica) Request(now raft.Time, request *RPC, token any) {
+	r.queue = append(r.queue, func() {
+		ref := r.newRef()
+		m := r.message(request.From, request.Term, r.requestBody(request, ref))
+		if vote, ok := m.Body.(*raft.RequestVote); ok && vote.Pre {
+			m.Term--
+		}
+		if request.Kind == ReadIndex {
+			r.reads[ref] = token
+			r.step(raft.Receive(ref, m))
+			return
+		}
+		r.open = append(r.open, openRequest{ref: ref, token: token, kind: request.Kind})
+		r.step(raft.Receive(ref, m))
+		if last := len(r.open) - 1; last >= 0 && r.open[last].ref == ref {
+			r.open[last].term, r.open[last].write = r.node.Status().Term, r.lastWrite
+		}
+	})
+	r.Advance(now)
+}
+
+// Replied handles the reply to a call.
+func (r *Replica) Replied(now raft.Time, call *Call, reply *RPC) {
+	r.queue = append(r.queue, func() {
+		if body := r.replyBody(call, reply); body != nil {
+			r.step(raft.Receive(r.newRef(), r.message(call.To, reply.Term, body)))
+		}
+	})
+	r.Advance(now)
+}
+
+// ReadID returns the core's number for a ReadIndex request, and 0 for other requests.
+func (c *Call) ReadID() uint64 {
+	if read, ok := c.body.(*raft.ReadIndex); ok {
+		return read.ID
+	}
+	return 0
+}
+
+// closeRequests answers the requests that the core will never answer. It discards a reply that it
+// was holding back when its term changes, and such a request is rejected with the new term.
+func (r *Replica) closeRequests() {
+	if len(r.open) == 0 && len(r.reads) == 0 {
+		return
+	}
+	status, savedTerm := r.node.Status(), r.state.Image.Term
+	if status.Role != raft.Leader && len(r.writes) == 0 {
+		clear(r.reads)
+	}
+	r.open = slices.DeleteFunc(r.open, func(o openRequest) bool {
+		switch {
+		case savedTerm > o.term:
+			r.emit(Response{Token: o.token, Reply: &RPC{Kind: o.kind, Term: int(savedTerm)}})
+		case status.Term == o.term && r.durable >= o.write:
+			r.emit(Response{Token: o.token})
+		default:
+			return false
+		}
+		return true
+	})
+}
+
+func (r *Replica) message(from, term int, body raft.Body) raft.Message {
+	return raft.Message{From: nodeID(from), FromBoot: 1, To: nodeID(r.me), Term: raft.Term(term),
+		Body: body}
+}
+
+// send turns a message of the core into a Call or a Response.
+func (r *Replica) send(m *raft.Message) {
+	if request := r.requestOf(m); request != nil {
+		r.emit(&Call{To: int(m.To) - 1, Request: request, body: m.Body})
+		return
+	}
+	reply := &RPC{Term: int(m.Term)}
+	switch b := m.Body.(type) {
+	case *raft.ReadIndexReply:
+		if token, ok := r.reads[raft.Ref(b.ID)]; ok {
+			delete(r.reads, raft.Ref(b.ID))
+			reply.Kind, reply.OK, reply.Index = ReadIndex, b.Granted, r.wireIndex(b.Index)
+			r.emit(Response{Token: token, Reply: reply})
+		}
+		return
+	case *raft.RequestVoteReply:
+		reply.OK = b.Granted
+	case *raft.AppendEntriesReply:
+		if reply.OK = b.Success; b.Success {
+			reply.Match = r.wireIndex(b.Match)
+		} else {
+			reply.Index, reply.LogTerm = r.wireIndex(b.Hint), r.wireTerm(b.HintTerm)
+		}
+	}
+	if i := slices.IndexFunc(r.open, func(o openRequest) bool { return o.ref == m.Cause }); i >= 0 {
+		reply.Kind = r.open[i].kind
+		r.emit(Response{Token: r.open[i].token, Reply: reply})
+		r.open = slices.Delete(r.open, i, i+1)
+	}
+}
