@@ -186,13 +186,22 @@ func told(t *testing.T) []string {
 	}
 	for _, p := range check.Properties() {
 		texts[p.Text], texts[banner(p.Text, p.Section)] = true, true
-		for limit := check.Reported; limit <= check.NoConfigs; limit <<= 1 {
+		for limit := check.Reported; limit <= check.MessagesOnly; limit <<= 1 {
 			for _, with := range []check.Limits{0, check.Reported, check.Reported | check.Sampling} {
 				if _, why := (limit | with).Status(p.Name); why != "" {
 					texts[why] = true
 				}
 			}
 		}
+	}
+	for _, kind := range []raft.NoteKind{raft.NoteTermAdvanced, raft.NoteBecameFollower,
+		raft.NoteBecameCandidate, raft.NoteBecameLeader, raft.NoteVoteGranted, raft.NoteVoteRefused,
+		raft.NoteVoteCounted, raft.NoteVoteDenied, raft.NoteCreated, raft.NoteAppended,
+		raft.NoteTruncated, raft.NoteAppendRefused, raft.NoteProgress, raft.NoteCommitAdvanced,
+		raft.NoteSnapshotOffered, raft.NoteSnapshotInstalled, raft.NoteCompacted} {
+		text, _ := world.Sentence(&trace.Event{How: trace.Inferred,
+			Body: trace.Decided{Note: raft.Note{Kind: kind, Peer: 2}}}, nil)
+		texts[text] = true
 	}
 	for r := raft.Reason(0); r.Name() != "" || r == 0; r++ {
 		if strings.HasPrefix(r.Name(), "reason") {
@@ -287,6 +296,13 @@ func TestNamesStandWhereTheyBelong(t *testing.T) {
 	said := translate(t, catalog(t), "de", []string{won}).Said
 	if want := "Er hat mit den Stimmen von S1, S3 und S4 gewonnen (3 von 5)."; said[0] != want {
 		t.Errorf("%q is %q, want %q", won, said[0], want)
+	}
+}
+
+func TestAPrintedLineIsNeverTranslated(t *testing.T) {
+	said := translate(t, catalog(t), "de", []string{"S2 prints: refuses a request  0.5 s"}).Said
+	if want := "S2 gibt aus: refuses a request  0.5 s"; said[0] != want {
+		t.Errorf("got %q, want %q", said[0], want)
 	}
 }
 

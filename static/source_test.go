@@ -54,7 +54,7 @@ func TestWhatTheSourceSaysHasRows(t *testing.T) {
 	for _, r := range rows(t) {
 		all.WriteString(hole.ReplaceAllString(r.english, "") + "\n")
 	}
-	for _, piece := range spelt(t, "../raft/world/sentence.go", "../raft/world/sentence_[cgmn]*.go",
+	for _, piece := range spelt(t, "../raft/world/sentence.go", "../raft/world/sentence_[cgimn]*.go",
 		"../raft/world/why.go", "../raft/world/pending.go", "../raft/world/leaderless.go",
 		"../raft/world/tolerance.go", "../raft/world/electorate.go",
 		"../raft/world/ask*.go", "../raft/world/absence.go", "../viz/player/hunt.go",

@@ -111,8 +111,11 @@ func (c *Checker) nodeOf(id raft.NodeID) *node {
 }
 
 // Observe takes the next event and gives the violations that it shows, mostly none. They are the
-// caller's.
+// caller's. It finds none in a run of the lab (see MessagesOnly).
 func (c *Checker) Observe(ev *trace.Event) []trace.Violation {
+	if c.cover.limits&MessagesOnly != 0 {
+		return nil
+	}
 	c.found, c.at, c.cause, c.now = nil, ev.ID, ev.Cause, ev.At
 	n := c.nodeOf(ev.ID.Node)
 	c.cover.Observe(ev)

@@ -37,6 +37,7 @@ const sampledFor = raft.Second
 // NewCoverage returns the coverage of a source before its first event.
 func NewCoverage(h trace.Header) *Coverage {
 	c := &Coverage{limits: Reported}
+	c.add(MessagesOnly, h.Engine == trace.LabEngine)
 	c.add(Polled, h.Caps&trace.Looked != 0)
 	c.add(RealServers, h.Epoch != 0)
 	c.add(Adapted, h.Epoch != 0 && !ownEngine(h))
@@ -68,6 +69,9 @@ func (c *Coverage) add(l Limits, applies bool) {
 
 // Observe takes the next event.
 func (c *Coverage) Observe(ev *trace.Event) {
+	if c.limits&MessagesOnly != 0 {
+		return // inferred events are normal there, and do not indicate a gap
+	}
 	if c.limits&Sampling != 0 {
 		if c.joining { // the header reported it, without a time
 			c.sampledUntil = ev.At + sampledFor

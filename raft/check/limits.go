@@ -39,7 +39,19 @@ const (
 	NoDigests
 	// NoConfigs means that the contents of configurations are not reported.
 	NoConfigs
+	// MessagesOnly means that the servers run a user's program in 'raftarium lab'. Their decisions
+	// are inferred from their messages, so a Checker does not judge them. The lab does, and reports
+	// its violations as events.
+	MessagesOnly
 )
+
+// checkedByLab are the properties that the lab checks on the messages of a program.
+var checkedByLab = [properties]bool{
+	electionSafety: true, electionQuorum: true, votesKept: true, votesLawful: true, termsGrow: true,
+	logMatching: true, acksTrue: true, commitRule: true, leaderCompleteness: true,
+	stateMachineSafety: true, committedStays: true, marksInOrder: true, restartsTrue: true,
+	snapshotsTrue: true,
+}
 
 // underLoad says how much of a property can be checked while servers sample their events.
 type underLoad uint8
@@ -78,6 +90,12 @@ func (l Limits) Status(name string) (status Status, why string) {
 const whyNotReported = "Not checked: the servers do not report what this check needs."
 
 func (l Limits) status(p property) (Status, string) {
+	switch {
+	case l&MessagesOnly != 0 && checkedByLab[p]:
+		return Partial, "The lab checks this only as far as the program's messages show it."
+	case l&MessagesOnly != 0:
+		return NotObservable, "Not checked: the lab sees only the program's messages."
+	}
 	if why := l.prevents(p); why != "" {
 		return NotObservable, why
 	}

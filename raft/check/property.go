@@ -262,6 +262,7 @@ func (c *Checker) Limits() Limits {
 		}
 	}
 	switch {
+	case l&MessagesOnly != 0: // the checker keeps no state of the servers
 	case known == 0:
 		l |= NothingKnown | ServerUnknown
 	case known < len(c.nodes):

@@ -51,6 +51,9 @@ func (r *Recording) count() (t tally, err error) {
 func (r *Recording) again() (k scenario.Case, end tally, err error) {
 	h := &r.header
 	switch {
+	case h.Engine == trace.LabEngine:
+		return k, end, say.Errorf("the recording does not contain the program that it ran; to run "+
+			"it again, use 'raftarium lab' with --seed %d", h.Seed)
 	case h.Kind != trace.Simulation || !strings.HasPrefix(h.URI, "sim:"):
 		return k, end, errors.New("only a simulation can be run again, and this is a recording " +
 			"of a live cluster")

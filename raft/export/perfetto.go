@@ -139,6 +139,8 @@ func (p *perfetto) before(ev *trace.Event) {
 		p.request("b", ev, ev.At, "")
 	case trace.Returned:
 		p.returned(ev, &b)
+	case trace.Printed:
+		p.mark("prints: "+trace.PlainText(b.Text), b.Node, ev.At)
 	case trace.Violation:
 		p.event("i", "broken: "+b.Check, clusterProcess, 0, ev.At,
 			`,"s":"g","args":{"text":`+quoted(b.Text)+`}`)

@@ -40,7 +40,8 @@ func writeShiViz(w io.Writer, r *Recording) error {
 func tells(ev *trace.Event, before *trace.State) bool {
 	switch ev.Body.(type) {
 	case trace.Sent, trace.Delivered, trace.Dropped, trace.Invoked, trace.Requested,
-		trace.Answered, trace.Returned, trace.DiskSet, trace.ClockSet, trace.LinkSet:
+		trace.Answered, trace.Returned, trace.DiskSet, trace.ClockSet, trace.LinkSet,
+		trace.Printed:
 		return true
 	case trace.Duplicated, trace.Rescheduled, trace.Flow:
 		return false

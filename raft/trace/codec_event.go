@@ -225,6 +225,11 @@ func (p *pass) besideBody(k Kind, b Body) Body {
 		num(p, "node", &v.Node)
 		list(p, "facts", &v.Facts, mostItems, (*pass).fact)
 		return done(p, b, v)
+	case KindPrinted:
+		v, _ := b.(Printed)
+		num(p, "node", &v.Node)
+		p.text("text", &v.Text)
+		return done(p, b, v)
 	}
 	return nil
 }

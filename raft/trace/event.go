@@ -88,6 +88,7 @@ const (
 	KindDiskSet     Kind = 32
 	KindClockSet    Kind = 33
 	KindMeasured    Kind = 34
+	KindPrinted     Kind = 35
 )
 
 // InRun reports whether events of this kind are part of the run: counted and hashed. The others lie
@@ -95,7 +96,7 @@ const (
 func (k Kind) InRun() bool {
 	switch k {
 	case KindFlow, KindAccepted, KindRefused, KindViolation, KindCaption, KindKeyFrame, KindMissed,
-		KindSilent, KindMeasured:
+		KindSilent, KindMeasured, KindPrinted:
 		return false
 	}
 	return k <= KindLinkSet || k == KindDiskSet || k == KindClockSet

@@ -113,7 +113,7 @@ func beside(s *trace.State, b *trace.Bodies, ev *trace.Event) {
 		if n := nodeOf(s, body.Node); n != nil {
 			measured(n, &body)
 		}
-	case trace.Flow, trace.Accepted, trace.Refused, trace.Caption:
+	case trace.Flow, trace.Accepted, trace.Refused, trace.Caption, trace.Printed:
 		// They say nothing about the state.
 	case trace.Other:
 		other(s, b, ev)

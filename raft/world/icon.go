@@ -16,7 +16,12 @@ func Icon(ev *trace.Event) string { return IconIn(ev, nil) }
 func IconIn(ev *trace.Event, s *trace.State) string {
 	switch b := ev.Body.(type) {
 	case trace.Decided:
-		return noteIcon(&b.Note, find(s, ev.ID.Node))
+		me := find(s, ev.ID.Node)
+		if ev.How == trace.Inferred && b.Note.Kind == raft.NoteCommitAdvanced && me != nil &&
+			me.Role == raft.Leader {
+			return "commit" // an inferred note need not say that a majority was counted
+		}
+		return noteIcon(&b.Note, me)
 	case trace.LinkSet:
 		switch {
 		case b.Link.Cut:

@@ -122,7 +122,9 @@ func (w *why) rival(n *trace.NodeState, named bool) {
 	voters := electorateFor(w.s, n) // it counts by its own
 	yes, no := granted(n), ""
 	for i := range n.Tally {
-		if t := &n.Tally[i]; !t.Granted {
+		if t := &n.Tally[i]; !t.Granted && t.Why == raft.WhyNone {
+			no = say.Textf(" %v said no.", t.Peer)
+		} else if !t.Granted {
 			no = say.Textf(" %v said no: %s.", t.Peer, t.Why)
 		}
 	}

@@ -20,6 +20,9 @@ func Sentence(ev *trace.Event, s *trace.State) (text, section string) {
 		if ev.How == trace.Sampled {
 			return foundText(&b.Note), ""
 		}
+		if ev.How == trace.Inferred {
+			return inferredText(ev.ID.Node, &b.Note), sectionOf(&b.Note)
+		}
 		return decidedText(ev, &b.Note, s), sectionOf(&b.Note)
 	case trace.Sent, trace.Delivered, trace.Dropped, trace.Duplicated, trace.Rescheduled,
 		trace.Flow:
@@ -62,6 +65,8 @@ func Subject(ev *trace.Event) raft.NodeID {
 	case trace.Silent:
 		return b.Node
 	case trace.Measured:
+		return b.Node
+	case trace.Printed:
 		return b.Node
 	case trace.Violation, trace.Caption, trace.KeyFrame, trace.Accepted, trace.Refused,
 		trace.Missed,
@@ -246,6 +251,8 @@ func besideText(ev *trace.Event) string {
 	switch b := ev.Body.(type) {
 	case trace.Caption:
 		return b.Text
+	case trace.Printed:
+		return "prints: " + trace.PlainText(b.Text)
 	case trace.KeyFrame:
 		return "From here on the whole state is known again"
 	case trace.Missed:

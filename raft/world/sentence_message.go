@@ -125,6 +125,10 @@ func appendReplyText(b *raft.AppendEntriesReply) string {
 		return "I am no longer quiescent and need heartbeats"
 	case b.Why == raft.WhyStaleTerm:
 		return "no: " + b.Why.String()
+	case b.Why == raft.WhyNone && b.Hint == 0: // other programs do not report why
+		return say.Textf("no, not after entry %d", b.Rejected)
+	case b.Why == raft.WhyNone:
+		return say.Textf("no, not after entry %d; try after entry %d", b.Rejected, b.Hint)
 	}
 	return say.Textf("no, not after entry %d: %s; try after entry %d", b.Rejected, b.Why, b.Hint)
 }

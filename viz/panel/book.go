@@ -55,6 +55,9 @@ func (b *Book) Write(k uint64, ev *trace.Event, before *trace.State) {
 	b.read(ev, before)
 	b.acknowledge(k, ev)
 	icon := world.IconIn(ev, before)
+	if ev.Body != nil && ev.Body.Kind() == trace.KindPrinted {
+		icon = printIcon
+	}
 	if icon == "" {
 		return
 	}

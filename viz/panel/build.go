@@ -92,7 +92,11 @@ func Build(v *View, in *Input) {
 		v.Violations = in.Book.violationsUpTo(v.Violations, in.Ordinal)
 		v.Reads = in.Book.readsUpTo(v.Reads, in.Clock.At)
 		v.Log.Lost = in.Book.lost(in, s)
-		if v.Why.ofState && len(s.Broken) == 0 {
+		switch {
+		case !v.Why.ofState || len(s.Broken) > 0:
+		case h.Engine == trace.LabEngine:
+			v.Why.Text += " This is inferred from the program's messages."
+		default:
 			in.Book.deposed.explain(&v.Why, in)
 		}
 	}

@@ -1,6 +1,8 @@
 package panel
 
 import (
+	"slices"
+
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
@@ -231,6 +233,9 @@ func without(rows []row, how thin, left int) ([]row, int) {
 // marks writes what the list of events tells of a stretch: [ordinal, time, sign, node, text, term].
 func (d *Diagram) marks(w *writer, first, next uint64) {
 	rows := d.Book.rows[d.Book.find(first):d.Book.find(next)]
+	if d.Book.header.Engine == trace.LabEngine { // printed lines would cover everything else
+		rows = slices.DeleteFunc(slices.Clone(rows), func(r Row) bool { return r.Icon == printIcon })
+	}
 	every := len(rows)/diagramMarks + 1
 	w.list("marks")
 	for i := range rows {

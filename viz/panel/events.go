@@ -10,6 +10,13 @@ import (
 // HiddenClients is the bit of what clients do among those of the classes of message.
 const HiddenClients = 1 << 31
 
+// HiddenPrints is the bit that hides the lines that a program prints.
+const HiddenPrints = 1 << 20
+
+// printIcon is the icon of a printed line. Package world gives those none, so that they neither
+// slow the automatic speed nor end a step.
+const printIcon = "print"
+
 // classOf gives the bit of the class of message that a sign belongs to; 0 for what always shows.
 func classOf(icon string) uint32 {
 	switch icon {
@@ -25,6 +32,8 @@ func classOf(icon string) uint32 {
 		return 1 << trace.ClassTransfer
 	case "client":
 		return HiddenClients
+	case printIcon:
+		return HiddenPrints
 	}
 	return 0
 }

@@ -38,7 +38,7 @@ func (l *lanes) observe(ev *trace.Event, s *trace.State) {
 	switch b := ev.Body.(type) {
 	case trace.Sent, trace.Delivered, trace.Dropped, trace.Duplicated, trace.Rescheduled,
 		trace.Flow, trace.Invoked, trace.Requested, trace.Answered, trace.Returned, trace.Saved,
-		trace.Applied, trace.Accepted, trace.Refused, trace.Caption:
+		trace.Applied, trace.Accepted, trace.Refused, trace.Caption, trace.Printed:
 		return
 	case trace.LinkSet, trace.DiskSet, trace.ClockSet:
 		l.wrong(ev.At, s)

@@ -14,6 +14,8 @@ const (
 	openingStep  = 4 * raft.Millisecond
 	// openingMost is how long a simulation may take until somebody leads.
 	openingMost = 500 * raft.Millisecond
+	// labOpeningMost is the same for a user's program, whose timeouts may be seconds long.
+	labOpeningMost = 6 * raft.Second
 )
 
 // opening takes the play-head of a fresh simulation, or of the recording of one, to where its first
@@ -22,6 +24,12 @@ const (
 func (p *Player) opening(wall raft.Time) {
 	switch {
 	case p.opened || p.seek.on:
+		return
+	case p.header.Engine == trace.LabEngine && !p.back && p.playing:
+		// The timeouts of a user's program are not known, so it runs in real time until then.
+		if p.opened = led(p.line.Edge()) || p.reached > labOpeningMost; !p.opened {
+			p.aim = max(p.aim, p.reached+wall)
+		}
 		return
 	case p.header.Kind == trace.Live || p.back || !p.playing || p.reached > 0 && p.firstOut == 0:
 		p.opened = true

@@ -24,15 +24,19 @@ const (
 		HideCommit | HideCaptions | HideSides | HideViolations
 )
 
+// HidePrints hides the lines that a program prints. They are in the list of events only.
+const HidePrints Hidden = 1 << 20
+
 var hiddenNames = map[string]Hidden{
 	"client": HideClients, "terms": HideTerms, "roles": HideRoles, "timers": HideTimers,
 	"votes": HideVotes, "logs": HideLogs, "values": HideValues, "commit": HideCommit,
 	"captions": HideCaptions, "sides": HideSides, "violations": HideViolations,
+	"print": HidePrints,
 }
 
 // ParseHidden parses a comma-separated list of message classes (see trace.Class) and of the names
-// client, terms, roles, timers, votes, logs, values, commit, captions, sides and violations. It
-// ignores unknown names.
+// client, print, terms, roles, timers, votes, logs, values, commit, captions, sides and violations.
+// It ignores unknown names.
 func ParseHidden(commaSeparated string) (h Hidden) {
 	for name := range strings.SplitSeq(commaSeparated, ",") {
 		name = strings.TrimSpace(name)

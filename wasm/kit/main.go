@@ -111,7 +111,7 @@ func (k *kit) take(file js.Value) {
 	} else {
 		h := k.recording.Header()
 		about["lost"], about["kind"] = k.recording.Lost(), h.Kind.String()
-		if h.Fresh() && strings.HasPrefix(h.URI, "sim:") {
+		if h.Fresh() && h.Engine != trace.LabEngine && strings.HasPrefix(h.URI, "sim:") {
 			about["run"] = h.URI
 		}
 	}

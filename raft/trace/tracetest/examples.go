@@ -237,6 +237,7 @@ func Events() []trace.Event {
 	add(trace.KeyFrame{State: &trace.State{Nodes: []trace.NodeState{{ID: 2, Facts: facts}}}})
 	add(trace.Sent{Message: timedMessage()})
 	notes(raft.NoteMemberForgot+1, raft.NoteOther)
+	add(trace.Printed{Node: 2, Text: "log is now [1 1]"})
 	return evs
 }
 

@@ -64,8 +64,17 @@ func checkFile(out io.Writer, path string, linearly bool) error {
 	}
 	f.properties(out, c)
 	f.midRun = c.Limits()&check.MidRun != 0
-	if linearly {
+	lab := c.Limits()&check.MessagesOnly != 0
+	if linearly && lab {
+		f.vague = true
+		fmt.Fprintf(out, "%-18s %-14s section %-12s Not checked for a run of the lab.\n",
+			"linearizable", check.NotObservable, "8")
+	} else if linearly {
 		f.clients(out, h, f.midRun || !src.header.Fresh())
+	}
+	if lab {
+		fmt.Fprintln(out, "This is a run of 'raftarium lab'. It was checked while it ran, and "+
+			"only the violations that were recorded then are reported.")
 	}
 	if f.midRun {
 		fmt.Fprintln(out, "The recording begins in the middle of the run. What happened earlier "+
@@ -115,7 +124,7 @@ func (f *findings) properties(out io.Writer, c *check.Checker) {
 	limits := c.Limits()
 	f.fog = limits&(check.ServerUnknown|check.Polled) != 0
 	// No recording of this kind of server could do better than these limits allow.
-	usual := limits & (check.Reported | check.RealServers | check.Adapted)
+	usual := limits & (check.Reported | check.RealServers | check.Adapted | check.MessagesOnly)
 	for _, r := range c.Report() {
 		k := slices.IndexFunc(f.broken, func(v trace.Violation) bool { return v.Check == r.Name })
 		if k >= 0 { // the violation may have been recorded, and its events left out

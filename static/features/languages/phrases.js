@@ -6,6 +6,8 @@ const SOUGHT = 24; // parts of English that stand for a word that is looked for
 const UNITS = /\b(?:ms|us|KB|MB|ppm)\b/g;
 // Chinese has no spaces beside its own signs, nor between two characters.
 const HAN_SPACE = /(?<=[，。；：！？、（）]) +| +(?=[，。；：！？、（）])|(?<=\p{sc=Han}) +(?=\p{sc=Han})/gu;
+// A line that a user's program has printed stays exactly as it is (trace.Printed).
+const PRINTED = /^( ?(?:S\d+ )?)prints: (.*)$/s;
 const HOLES = /\{(\d)\}/;
 // Numbers of two parts have a unit behind them; sections of the paper have none.
 const HALF = "0.5"; // its row says how a language writes them
@@ -50,6 +52,8 @@ export class Phrases {
 	/** say gives a text in the language; what has no row stays as it is. */
 	say(english) {
 		if (typeof english !== "string") return english;
+		const [, server, line] = PRINTED.exec(english) ?? [];
+		if (line !== undefined) return `${server}${this.#find("prints:").text} ${line}`;
 		if (!worded(english)) return this.#numbers(english);
 		const { text, lost } = this.#find(english.replace(/[ \t\n]+/g, " "));
 		for (const part of lost) if (this.missing.size < MOST) this.missing.add(part);
