@@ -180,7 +180,11 @@ func (s *Session) fork(v *serving, f Fork) error {
 		return nil
 	}
 	s.send(Append(nil, v.id, Forked{New: f.New}))
-	return s.begin(f.New, func() (trace.Source, error) { return branch, nil })
+	err = s.begin(f.New, func() (trace.Source, error) { return branch, nil })
+	if err != nil {
+		branch.Close()
+	}
+	return err
 }
 
 func (s *Session) link(v *serving, l Link) {

@@ -1,0 +1,70 @@
+package stage
+
+import (
+	"context"
+	"net/http"
+	"sync"
+
+	"github.com/coder/websocket"
+
+	"github.com/raftarium/raftarium/server/internal/socket"
+	"github.com/raftarium/raftarium/server/wire"
+)
+
+// connection is a websocket of a page. It is read and pinged by goroutines of its own, so that it
+// stays alive while the handler waits for a slow program, and ends when the page is gone.
+type connection struct {
+	conn     *websocket.Conn
+	ctx      context.Context // ends when the connection has failed or is closed
+	cancel   context.CancelFunc
+	received chan []byte
+	running  sync.WaitGroup
+}
+
+// accept upgrades a request that the guard has admitted. On an error it has written the response.
+func accept(ctx context.Context, w http.ResponseWriter, r *http.Request) (*connection, error) {
+	heart := socket.Page(r)
+	conn, err := websocket.Accept(w, r, &websocket.AcceptOptions{
+		OnPingReceived: heart.OnPing, OnPongReceived: heart.OnPong})
+	if err != nil {
+		return nil, err
+	}
+	conn.SetReadLimit(wire.MaxUp)
+	c := &connection{conn: conn, received: make(chan []byte)}
+	c.ctx, c.cancel = context.WithCancel(ctx)
+	c.running.Go(func() { heart.Watch(c.ctx, conn) })
+	c.running.Go(func() { c.read(heart) })
+	return c, nil
+}
+
+func (c *connection) read(heart *socket.Heart) {
+	defer c.cancel()
+	for {
+		_, message, err := c.conn.Read(c.ctx)
+		if err != nil {
+			return
+		}
+		heart.Busy(true) // pongs are not read while the handler is busy
+		select {
+		case c.received <- message:
+		case <-c.ctx.Done():
+			return
+		}
+		heart.Busy(false)
+	}
+}
+
+// write sends a message. If that fails, c.ctx ends.
+func (c *connection) write(kind websocket.MessageType, message []byte) {
+	ctx, cancel := context.WithTimeout(c.ctx, writeTimeout)
+	defer cancel()
+	if c.conn.Write(ctx, kind, message) != nil {
+		c.cancel()
+	}
+}
+
+func (c *connection) close() {
+	c.cancel()
+	_ = c.conn.CloseNow() // it may be closed already
+	c.running.Wait()
+}

@@ -1,0 +1,111 @@
+package stage
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"time"
+
+	"github.com/coder/websocket"
+
+	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/server/wire"
+)
+
+const (
+	// maxSources limits the sources of all pages together, branches included. Each of them runs one
+	// instance of the user's program for every server.
+	maxSources = 16
+	// eventsPerTurn is how many events are produced before the page's frames are handled again.
+	eventsPerTurn = 1024
+	// pollInterval is how often a source that runs in real time is asked for new events.
+	pollInterval = 20 * time.Millisecond
+)
+
+var errReplaced = errors.New("the lab has replaced this run with a newer one")
+
+// serveRun serves the sources of one page until the page leaves or the Show is replaced.
+func (s *Server) serveRun(w http.ResponseWriter, r *http.Request) {
+	ctx, open := s.ctx, func() (trace.Source, error) { return nil, errReplaced }
+	s.mu.Lock()
+	if current := s.current; current.id == r.PathValue("id") && current.open != nil {
+		ctx, open = current.ctx, current.open
+		current.viewers.Add(1)
+		defer current.viewers.Done()
+	}
+	s.mu.Unlock()
+	c, err := accept(ctx, w, r)
+	if err != nil {
+		return
+	}
+	defer c.close()
+	session := wire.NewSession(func(string) (trace.Source, error) { return s.openLimited(open) },
+		func(frame []byte) { c.write(websocket.MessageBinary, frame) })
+	defer session.Close()
+	pump(c.ctx, session, c.received)
+}
+
+// pump runs a session until ctx ends or a frame is malformed, which the session has reported.
+func pump(ctx context.Context, session *wire.Session, frames <-chan []byte) {
+	poll := time.NewTicker(pollInterval)
+	defer poll.Stop()
+	immediately := make(chan time.Time)
+	close(immediately)
+	for ctx.Err() == nil {
+		next := poll.C
+		if session.Pump(eventsPerTurn) {
+			next = immediately
+		}
+		select {
+		case frame := <-frames:
+			if session.Handle(frame) != nil {
+				return
+			}
+		case <-next:
+		case <-ctx.Done():
+		}
+	}
+}
+
+// openLimited opens a source unless maxSources are open.
+func (s *Server) openLimited(open func() (trace.Source, error)) (trace.Source, error) {
+	select {
+	case s.sources <- struct{}{}:
+	default:
+		return nil, fmt.Errorf("the lab already has %d runs and branches open; close its other "+
+			"pages, or reload this one to discard its branches", maxSources)
+	}
+	src, err := open()
+	if err != nil {
+		<-s.sources
+		return nil, err
+	}
+	return &limitedSource{Source: src, server: s}, nil
+}
+
+// limitedSource holds a slot of Server.sources until it is closed, and so do its branches.
+type limitedSource struct {
+	trace.Source
+	server *Server
+}
+
+var _ trace.Forker = (*limitedSource)(nil)
+
+// Unwrap lets a wire.Session find the source's other interfaces.
+func (l *limitedSource) Unwrap() trace.Source { return l.Source }
+
+// Fork implements trace.Forker.
+func (l *limitedSource) Fork(at trace.Position) (trace.Source, error) {
+	forker, ok := l.Source.(trace.Forker)
+	if !ok {
+		return nil, errors.New("this program cannot be replayed, so its run has no branches")
+	}
+	return l.server.openLimited(func() (trace.Source, error) { return forker.Fork(at) })
+}
+
+// Close implements trace.Source. A session calls it exactly once.
+func (l *limitedSource) Close() error {
+	defer func() { <-l.server.sources }()
+	return l.Source.Close()
+}

@@ -1,0 +1,151 @@
+// Package stage shows the lab's results in the browser. It serves the page's files and two
+// websockets:
+//
+//	/v1/lab          the current Show as JSON, again after each change; "again" asks for a new run
+//	/v1/lab/runs/ID  the source of that Show, in the frames of package wire
+//
+// The page's side is in static/features/lab.
+package stage
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"net/http"
+	"sync"
+	"time"
+
+	"github.com/raftarium/raftarium/server/internal/advice"
+	"github.com/raftarium/raftarium/server/internal/answer"
+	"github.com/raftarium/raftarium/server/internal/guard"
+	"github.com/raftarium/raftarium/server/internal/page"
+	"github.com/raftarium/raftarium/static"
+)
+
+// writeTimeout is how long a page may take to accept one websocket message.
+const writeTimeout = 10 * time.Second
+
+// Server serves the page for one 'raftarium lab' command. Its methods are safe for concurrent use.
+type Server struct {
+	listener net.Listener
+	ctx      context.Context // ends when the server closes
+	cancel   context.CancelFunc
+	again    chan struct{}
+	sources  chan struct{}  // a semaphore with one slot for each open source
+	running  sync.WaitGroup // all goroutines and websocket handlers
+
+	mu      sync.Mutex
+	current *shown
+	sockets int // open websockets
+}
+
+// Listen serves the page at a host:port until ctx ends or Close is called. If the program was
+// installed without its page, Listen builds the page in the background and reports the progress to
+// tell, which may be called from another goroutine.
+func Listen(ctx context.Context, address string, tell func(line string)) (*Server, error) {
+	l, err := net.Listen("tcp", address)
+	if err != nil {
+		remedy := advice.Listen(err, "stop it, or use a free port with --listen 127.0.0.1:0")
+		if remedy != "" {
+			return nil, fmt.Errorf("--listen %s: %w; %s", address, err, remedy)
+		}
+		return nil, fmt.Errorf("--listen %s: %w", address, err)
+	}
+	s := &Server{listener: l, again: make(chan struct{}, 1),
+		sources: make(chan struct{}, maxSources)}
+	s.ctx, s.cancel = context.WithCancel(ctx)
+	s.current = newShown(s.ctx, Show{})
+	web := &http.Server{Handler: s.handler(), ReadHeaderTimeout: 5 * time.Second,
+		ReadTimeout: 30 * time.Second, IdleTimeout: 2 * time.Minute, MaxHeaderBytes: 64 << 10}
+	s.running.Go(func() {
+		if err := web.Serve(l); s.ctx.Err() == nil {
+			tell("the page is no longer served: " + err.Error())
+		}
+	})
+	s.running.Go(func() {
+		<-s.ctx.Done()
+		_ = web.Close() // the websocket handlers watch s.ctx themselves
+	})
+	s.running.Go(func() { page.Provide(s.ctx, tell) })
+	return s, nil
+}
+
+// URL returns the address at which a browser on this machine finds the page.
+func (s *Server) URL() string {
+	at := *s.listener.Addr().(*net.TCPAddr)
+	if at.IP.IsUnspecified() {
+		at.IP = net.IPv4(127, 0, 0, 1)
+	}
+	return "http://" + at.String()
+}
+
+// Again returns a channel that is signalled when somebody presses "Run again". Presses that occur
+// before the signal is received count as one.
+func (s *Server) Again() <-chan struct{} { return s.again }
+
+// Close stops the server and returns when all sources are closed. The error is always nil.
+func (s *Server) Close() error {
+	s.mu.Lock()
+	s.cancel() // under the lock, so that no handler is added to s.running afterwards
+	s.mu.Unlock()
+	s.running.Wait()
+	return nil
+}
+
+func (s *Server) handler() http.Handler {
+	mux := http.NewServeMux()
+	mux.HandleFunc("/", serveFiles)
+	mux.HandleFunc("GET /v1/lab", s.counted(s.serveShows))
+	mux.HandleFunc("GET /v1/lab/runs/{id}", s.counted(s.serveRun))
+	g := &guard.Guard{Bind: s.listener.Addr().String(), Public: static.Serves}
+	guarded := g.Wrap(mux)
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if guard.Admits(g, r) {
+			guarded.ServeHTTP(w, r)
+			return
+		}
+		// The guard's own refusal would recommend flags that the lab does not have.
+		answer.WriteProblem(w, &answer.Problem{Status: http.StatusForbidden,
+			Text: "the lab serves only its own page, by IP address or as localhost: open " +
+				s.URL()})
+	})
+}
+
+// serveFiles serves the page's files, and redirects the bare address to the lab's view.
+func serveFiles(w http.ResponseWriter, r *http.Request) {
+	if r.URL.Path == "/" && r.URL.RawQuery == "" && static.Built() {
+		w.Header().Set("Cache-Control", "no-store")
+		http.Redirect(w, r, "/?lab", http.StatusFound)
+		return
+	}
+	static.Handler().ServeHTTP(w, r)
+}
+
+// maxSockets limits the open websockets. A page uses two, and three while it changes runs.
+const maxSockets = 64
+
+// counted limits the number of concurrent calls of a websocket handler, and makes Close wait for
+// them, which http.Server does not do for hijacked connections.
+func (s *Server) counted(serve http.HandlerFunc) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		s.mu.Lock()
+		admitted := s.ctx.Err() == nil && s.sockets < maxSockets
+		if admitted {
+			s.sockets++
+			s.running.Add(1)
+		}
+		s.mu.Unlock()
+		if !admitted {
+			answer.WriteProblem(w, &answer.Problem{Status: http.StatusServiceUnavailable,
+				Text: "the lab is stopping or has too many open pages; close some of them"})
+			return
+		}
+		defer func() {
+			s.mu.Lock()
+			s.sockets--
+			s.mu.Unlock()
+			s.running.Done()
+		}()
+		serve(w, r)
+	}
+}

@@ -1,0 +1,112 @@
+package stage
+
+import (
+	"context"
+	"crypto/rand"
+	"encoding/json"
+	"net/http"
+	"slices"
+	"sync"
+
+	"github.com/coder/websocket"
+
+	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/server/internal/lab/verdict"
+)
+
+// Show is what the page displays.
+type Show struct {
+	// Title is the name of the program.
+	Title string
+	// Open starts the run from its beginning. It is called for each page, possibly concurrently,
+	// and its error is displayed. It is nil if there is only a Status.
+	Open func() (trace.Source, error)
+	// Verdict explains the run. If it is nil, the page opens the run with all controls.
+	Verdict *verdict.Verdict
+	// Status is a sentence such as "Running seed 12", or the lines of a compiler's output.
+	Status string
+}
+
+// shown is a Show while it is the current one.
+type shown struct {
+	id      string // random, so that a page that outlives the command notices the next one's runs
+	open    func() (trace.Source, error)
+	json    []byte
+	ctx     context.Context // ends when it is replaced
+	cancel  context.CancelFunc
+	viewers sync.WaitGroup // handlers that may hold its sources
+}
+
+// message is a Show as the page receives it.
+type message struct {
+	Title   string           `json:"title"`
+	Status  string           `json:"status"`
+	Run     string           `json:"run,omitempty"` // the ID in /v1/lab/runs/ID
+	Verdict *verdict.Verdict `json:"verdict,omitempty"`
+}
+
+func newShown(ctx context.Context, show Show) *shown {
+	n := &shown{id: rand.Text(), open: show.Open}
+	n.ctx, n.cancel = context.WithCancel(ctx)
+	m := message{Title: trace.PlainText(show.Title), Status: show.Status}
+	if show.Open != nil {
+		m.Run = n.id
+	}
+	if show.Verdict != nil {
+		v := *show.Verdict
+		v.Prints = slices.Clone(v.Prints)
+		for i := range v.Prints {
+			v.Prints[i].Text = trace.PlainText(v.Prints[i].Text)
+		}
+		m.Verdict = &v
+	}
+	n.json, _ = json.Marshal(m) // strings and integers cannot fail
+	return n
+}
+
+// Show replaces what all open pages display. It closes the sources of the previous Show and waits
+// until they are closed, so it must not be called from Open or from a method of a source.
+func (s *Server) Show(show Show) {
+	next := newShown(s.ctx, show)
+	s.mu.Lock()
+	previous := s.current
+	s.current = next
+	s.mu.Unlock()
+	previous.cancel()
+	previous.viewers.Wait()
+}
+
+// serveShows sends the current Show, and then each later one. A slow page skips those in between.
+func (s *Server) serveShows(w http.ResponseWriter, r *http.Request) {
+	c, err := accept(s.ctx, w, r)
+	if err != nil {
+		return
+	}
+	defer c.close()
+	var sent *shown
+	for s.ctx.Err() == nil {
+		s.mu.Lock()
+		current := s.current
+		s.mu.Unlock()
+		if current != sent {
+			c.write(websocket.MessageText, current.json)
+			sent = current
+		}
+		select {
+		case <-current.ctx.Done():
+		case text := <-c.received:
+			if string(text) == "again" {
+				s.requestAgain()
+			}
+		case <-c.ctx.Done():
+			return
+		}
+	}
+}
+
+func (s *Server) requestAgain() {
+	select {
+	case s.again <- struct{}{}:
+	default:
+	}
+}
