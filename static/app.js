@@ -85,12 +85,13 @@ begin().catch(cannotBegin);
 // Starting ---------------------------------------------------------------------------------------
 
 async function begin() {
-	const isSim = page.uri.startsWith("sim:");
+	const { bare, site } = document.documentElement.dataset;
+	const isSim = bare !== "lab" && page.uri.startsWith("sim:");
 	if (isSim) carrier.warm(page.uri);
 	if (tourIn(location.search)) guide().catch(() => {}); // it comes while the stage starts
-	const { bare, site } = document.documentElement.dataset;
 	if (bare === "welcome") page.calm = welcome;
 	else if (bare === "course") await (await fetched("course/course", false)).start();
+	else if (bare === "lab") await (await fetched("lab/lab", false)).start();
 	else if (bare) await stand(bare);
 	const canvas = adopt(stageBox, tellSize);
 	const clear = new ResizeObserver(tellSize); // the ring keeps clear of what comes and goes

@@ -127,8 +127,11 @@ export function tourIn(search) {
 	return own ? "" : name;
 }
 
+/** isLabRun reports whether a uri is a run that `raftarium lab` serves. */
+export const isLabRun = uri => /^wss?:\/\/[^?#]*\/v1\/lab\/runs\//.test(uri);
+
 /** toQuery is the page's query that asks for a uri; a token never enters it, nor does a file. */
-export const toQuery = uri => (uri.startsWith("rec:") ? "?" : uri.startsWith("sim:")
+export const toQuery = uri => (uri.startsWith("rec:") ? "?" : isLabRun(uri) ? "?lab" : uri.startsWith("sim:")
 	? uri.slice(4)
 	: "?" + new URLSearchParams({ attach: uri.split("#")[0] }));
 

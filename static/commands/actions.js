@@ -53,6 +53,7 @@ function cutting(view) {
  * that is more than {type, node}. What is rarely done comes last, and says so.
  */
 export const actions = (view, node) => (view.source.looked ? administration(view, node)
+	: view.source.lab ? doings(view, node).filter(a => a.type !== "campaign" || view.source.caps.includes("campaign"))
 	: [...doings(view, node),
 		...[...ailments(view, node), ...memberships(view, node)].map(a => ({ ...a, rare: true }))]);
 

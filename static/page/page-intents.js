@@ -56,6 +56,8 @@ const own = {
 	dare: ({ level = "" }) => chosen(place, async () => (await fetched("dare/dare", false)).begin(level)),
 	museum: () => location.assign(mannered("?museum", location.search)), // a page of its own
 	course: () => location.assign(mannered("?course", location.search, LOOKS)),
+	lab: ({ act, of }) => page.lab[act](of),
+	labIntro: () => toggle(summon("lab/lab-intro", document.body, board)),
 	tourNext: async () => (await guide()).next(),
 	questions: () => summon("scenarios/tour-question", find("tour-card .told"), board),
 	stepOn: () => (find("tour-card").hidden ? ask({ type: "step", by: "change" })
@@ -93,6 +95,7 @@ const own = {
 	incident: () => toggle(summon("incident/incident-view", document.body, board)),
 	zone: async () => (await fetched("incident/past", false)).turnZone(board),
 	async whatIf() {
+		if (board.view.source.lab) return toast.say("A copy would run Raftarium’s own Raft core, and not your program.");
 		const moment = stage.moment();
 		if (!moment) return toast.say("Nothing is shown yet.");
 		const { begin } = await fetched("what-if/what-if", false);

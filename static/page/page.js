@@ -27,7 +27,7 @@ zone.utc = "utc" in document.documentElement.dataset;
 
 /** What only the page knows; all else is in the view. */
 export const page = { tool: "point", hidden: new Set(), theme: theme.chosen(), tab: "Events",
-	uri: fromPage(location.search), tour: null, left: null, dare: null, calm: null, tours: [], zoom: 1, keys: {}, recordings: {},
+	uri: fromPage(location.search), tour: null, left: null, dare: null, calm: null, lab: null, tours: [], zoom: 1, keys: {}, recordings: {},
 	judged: null, acts: 0, aside: {}, groups: { of: "", names: [] }, past: () => [], down: view => view.service.down,
 	switched: () => {}, // the visitor has chosen another of the branches
 	ask: (...question) => stage.ask(...question),

@@ -19,7 +19,7 @@ export function complete(v) {
 		layout: v.layout ?? "ring",
 		source: { kind: "", title: "", uri: "", engine: "", seed: "", store: "", machine: "", epoch: 0, why: "",
 			looked: false, tapped: false, sampled: false, connected: false, retrying: false, error: "", ...v.source,
-			caps: list(v.source?.caps) },
+			caps: list(v.source?.caps), lab: v.source?.engine === "lab" },
 		time: { at: 0, edge: 0, start: 0, folded: false, live: true, playing: false, speed: 1, auto: false, lag: 0,
 			events: 0, hash: null, ...v.time },
 		summary: v.summary ?? "",

@@ -32,7 +32,7 @@
 	// came from, until the visitor has chosen the full view.
 	const first = kept("view") !== "full" && !kept("tried")
 		&& [...query.keys()].every(key => /^(theme|lang|layout|ref|utm_\w+|\w+clid)$/.test(key));
-	const bare = ["embed", "present", "print", "compare", "course"].find(name => query.has(name))
+	const bare = ["embed", "present", "print", "compare", "course", "lab"].find(name => query.has(name))
 		?? (query.get("museum") === "" ? "museum" : first ? "welcome" : ""); // with a name it shows a bug
 	if (bare) dataset.bare = bare;
 	// A page whose modules do not come would say for ever that it is loading.

@@ -9,6 +9,8 @@ import { settingsOf } from "../../page/checkpoint.js";
 import { withLayout } from "../../page/layout.js";
 import { choices } from "./choices.js";
 
+const NEEDS_PROGRAM = "A run of the lab cannot be compared, because the browser does not have the program.";
+
 /** OTHER is what the other engine is called, by the one that plays the run. */
 const OTHER = {
 	"": ["engine=etcd", "With etcd’s engine", "Replay these faults on etcd’s Raft library."],
@@ -47,6 +49,7 @@ class CompareCard extends Card {
 	/** toggle offers what there is, or closes. share asks for a link, of a branch by its place. */
 	async toggle(share) {
 		if (this.open) return this.close();
+		if (this.#view.source.lab) return this.intent("say", { text: NEEDS_PROGRAM });
 		if (this.#view.source.kind !== "simulation") {
 			return this.intent("say", { text: "Only simulations can be compared." });
 		}

@@ -73,6 +73,7 @@ class FileDesk {
 		const { source, time } = this.#board.view;
 		const file = this.#files.get(source.uri);
 		if (file) return file.name.replace(/\.[a-z]+$/i, "") || "raftarium";
+		if (source.lab) return `raftarium-lab-seed-${source.seed}`;
 		if (source.kind !== "simulation") return "raftarium-live";
 		return `raftarium-seed-${source.seed}-${(time.edge / 1e6).toFixed(2)}s`;
 	}

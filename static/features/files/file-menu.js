@@ -27,6 +27,7 @@ const EXPORTS = [
 ];
 
 const NOT_AGAIN = "Only a simulation can be run again.";
+const NEEDS_PROGRAM = "Only “raftarium lab” can run your program again.";
 
 class FileMenu extends Card {
 	build() {
@@ -54,12 +55,13 @@ class FileMenu extends Card {
 	}
 
 	render(view, page) {
-		const { uri, kind } = view.source;
+		const { uri, kind, lab } = view.source;
 		const nothing = view.nodes.length === 0 ? "There is nothing to save yet." : "";
 		const again = kind === "simulation" || Boolean(page.recordings[uri]?.run);
+		const notAgain = lab ? NEEDS_PROGRAM : again ? "" : NOT_AGAIN;
 		[...ITEMS, ...EXPORTS].forEach((item, i) => {
 			const button = this.querySelectorAll(".items button")[i];
-			const why = item.wish === "pick" ? "" : nothing || (item.again && !again ? NOT_AGAIN : "");
+			const why = item.wish === "pick" ? "" : nothing || (item.again ? notAgain : "");
 			setAttr(button, "aria-disabled", why ? "true" : null);
 			setText(button.querySelector("small"), why || item.note);
 		});

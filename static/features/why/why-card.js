@@ -18,6 +18,9 @@ const WORDS = { title: "A term is a numbered period with one leader at most.", f
 		section: "thesis 9.6" },
 ] };
 
+const INFERRED = { section: "",
+	text: "This is what Raft requires in the state that was inferred from the messages. Your program may differ." };
+
 const OFTEN = 200; // milliseconds between two answers while time goes on
 
 class WhyCard extends Card {
@@ -82,8 +85,9 @@ class WhyCard extends Card {
 		if (question === "words") return this.#show(WORDS);
 		this.#busy = true;
 		try {
-			this.#show(question === "leader" && outage(this.#view)
-				|| await this.#page.why(question, about));
+			const { title, facts } = question === "leader" && outage(this.#view)
+				|| await this.#page.why(question, about);
+			this.#show({ title, facts: this.#view.source.lab ? [...facts, INFERRED] : facts });
 		} catch (error) {
 			this.#show({ title: error.message, facts: [] });
 		}

@@ -10,6 +10,10 @@ const SAID = { holds: "holds", broken: "broken", notObservable: "not checked", p
 /** verdict says how the clients' history stands, in parts: {status, sign, word, said, text,
  * evidence}. */
 export function verdict({ source }, { judged }) {
+	if (source.lab) {
+		return { status: "notObservable", sign: SIGNS.notObservable, word: "", evidence: [], said: SAID.notObservable,
+			text: "Not checked: the lab sees only the program's messages." };
+	}
 	// Real servers report requests, but not which client sent them or what that client received.
 	if (source.looked || source.epoch) {
 		return { status: "notObservable", sign: SIGNS.notObservable, word: "", evidence: [], said: SAID.notObservable,
@@ -75,7 +79,7 @@ class CheckList extends Panel {
 	#clients(view, page) {
 		const box = this.find(".clients");
 		box.hidden = view.nodes.length === 0;
-		if (page.tab === "Checks" && !box.hidden && !this.#followed) {
+		if (page.tab === "Checks" && !box.hidden && !view.source.lab && !this.#followed) {
 			this.#followed = true;
 			this.intent("clients");
 		}

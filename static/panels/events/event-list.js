@@ -165,6 +165,7 @@ class EventList extends Panel {
 			<span class="what"><span class="text"></span> <small>${section(row.section)}</small></span>
 			</button></li>`);
 		setIcon(item, row.icon);
+		item.classList.toggle("print", row.icon === "print");
 		this.#rows.set(row.k, item);
 		return item;
 	}

@@ -26,6 +26,7 @@ class WelcomeScreen extends Panel {
 		this.listen("click", "[data-step]", (/** @type {HTMLElement} */ b) => this.#press(b.dataset.step ?? ""));
 		this.listen("click", "[data-view]", (/** @type {HTMLElement} */ b) =>
 			this.intent("fullView", { live: b.dataset.view === "live" }));
+		this.listen("click", ".lab", () => this.intent("labIntro"));
 		this.listen("change", "select", (/** @type {HTMLSelectElement} */ s) =>
 			this.intent("language", { code: s.value }));
 	}

@@ -4,8 +4,8 @@ import { completed } from "../progress.js";
 import { element, fill, html, icon, setAttr, setIcon, setText } from "../../text/html.js";
 import { define, Panel } from "../panel.js";
 import { languageCodes, languageName } from "./language-picker.js";
-import { engineOf, fromPage, groupOf, home, inGroup, liveUri, placeOf, SCENARIOS, simOf, simUri, switchesIn }
-	from "../../addresses/uri.js";
+import { engineOf, fromPage, groupOf, home, inGroup, isLabRun, liveUri, placeOf, SCENARIOS, simOf, simUri,
+	switchesIn } from "../../addresses/uri.js";
 
 const nodes = n => (n === 1 ? "1 server" : n + " servers");
 const option = (value, text) => html`<option value="${value}">${text}</option>`;
@@ -174,6 +174,7 @@ class PageHeader extends Panel {
 		if (uri !== this.#seen) this.#follow(uri);
 		this.#showScenario(page, uri);
 		const mode = this.#mode || modeOf(uri);
+		setAttr(this, "data-lab", mode === "lab");
 		for (const button of this.querySelectorAll("[data-mode]")) {
 			setAttr(button, "aria-pressed", String(button.dataset.mode === mode));
 		}
@@ -184,7 +185,7 @@ class PageHeader extends Panel {
 		this.#engine(page, uri);
 		this.#rules(view.source.rules, page.rules);
 		for (const button of this.querySelectorAll(".share")) {
-			const away = view.source.kind !== "simulation";
+			const away = view.source.kind !== "simulation" || view.source.lab;
 			if (button.matches(".inside")) button.hidden = away;
 			else setAttr(button, "data-away", away);
 		}
@@ -341,7 +342,7 @@ class PageHeader extends Panel {
 		setAttr(button.querySelector(".available"), "title",
 			judged && !writes ? "Why are writes failing?" : null);
 		setText(button.querySelector(".safe"), broken.length > 0 ? `✗ ${broken.length} broken`
-			: complete ? "✓ safe" : judged ? `${holds}/${list.length} checked` : "");
+			: complete ? "✓ safe" : !judged ? "" : view.source.lab ? "partly checked" : `${holds}/${list.length} checked`);
 		setText(button.querySelector(".available"),
 			!judged ? "" : writes ? "✓ available" : began ? unavailable(page.down(view)) : "no leader yet");
 		setText(button.querySelector(".count"), count);
@@ -404,7 +405,7 @@ const unavailable = micros => (micros < 1e6 ? "✗ no writes"
 
 const HERE = /^wss?:\/\/(127\.|localhost\b|\[::1\])/;
 
-const modeOf = uri => ({ sim: "sim", rec: "rec" })[uri.split(":")[0]] ?? "live";
+const modeOf = uri => ({ sim: "sim", rec: "rec" })[uri.split(":")[0]] ?? (isLabRun(uri) ? "lab" : "live");
 
 /** Who serves the page has a cluster, unless it is a host of files. */
 const OWN = document.documentElement.dataset.site === undefined ? home() : "";

@@ -45,9 +45,9 @@ class TabSet extends Panel {
 			tab.tabIndex = on ? 0 : -1;
 			panel.hidden = !on;
 		}
-		this.find(".compare").hidden = view.source.kind !== "simulation";
+		this.find(".compare").hidden = view.source.kind !== "simulation" || view.source.lab;
 		this.find(".incident").hidden = view.source.kind !== "live" || view.nodes.length === 0;
-		this.find(".what-if").hidden = view.source.kind === "simulation" || view.nodes.length === 0;
+		this.find(".what-if").hidden = view.source.kind === "simulation" || view.source.lab || view.nodes.length === 0;
 		const broken = view.checks.broken.length;
 		setText(this.#tabs.get("Checks").tab.querySelector("i"), broken > 0 ? String(broken) : "");
 	}

@@ -12,6 +12,7 @@ export const CHIPS = [
 	{ name: "snapshot", text: "snapshots", icon: "snapshot", classes: ["snapshot", "snapshotReply"] },
 	{ name: "read", text: "reads", icon: "eye", classes: ["read", "readReply"] },
 	{ name: "client", text: "clients", icon: "client", classes: ["client"] },
+	{ name: "print", text: "prints", icon: "print", classes: ["print"] },
 ];
 
 const VALUES = { name: "values", classes: ["values"] };
@@ -30,6 +31,7 @@ class ClassChips extends Panel {
 
 	render(view, page) {
 		this.hidden = view.source.looked && !view.source.tapped; // no messages are seen there
+		this.find("[data-name=print]").hidden = !view.source.lab;
 		for (const button of this.querySelectorAll("button")) {
 			setAttr(button, "aria-pressed", String(!page.hidden.has(button.dataset.name)));
 		}

@@ -1,0 +1,29 @@
+// The lab's part of the full view's header: the program, and the ways back to the verdict.
+
+import { define, Panel } from "../../panels/panel.js";
+import { fill, html, setAttr, setText } from "../../text/html.js";
+import { runSummary } from "./run-summary.js";
+
+class LabBar extends Panel {
+	/** @type {import("./lab-link.js").Show | null} */ #show = null;
+
+	build() {
+		fill(this, html`<p></p><button type="button" class="button" value="present"></button>
+			<button type="button" class="button" value="again"
+				title="Build the program and test it again">Run again</button>`);
+		this.listen("click", "button", (/** @type {HTMLButtonElement} */ b) => {
+			/** @type {any} */ (this.closest("page-header")).fold();
+			this.intent("lab", { act: b.value });
+		});
+	}
+
+	/** @param {any} _ @param {any} page */
+	render(_, { lab }) {
+		setText(this.find("[value=present]"), lab.show.verdict ? "Back to the verdict" : "Start it again");
+		for (const button of this.querySelectorAll("button")) setAttr(button, "disabled", lab.link.state !== "open");
+		if (lab.show !== this.#show) fill(this.find("p"), runSummary(lab.show));
+		this.#show = lab.show;
+	}
+}
+
+define("lab-bar", LabBar);

@@ -1,0 +1,141 @@
+// The lab's card: a verdict with its story, or the lab's status while there is no verdict.
+//
+// Texts from the lab are English and may contain the program's output. They are escaped like all
+// text, and marked translate="no".
+
+import { LOOKS, mannered } from "../../addresses/uri.js";
+import { define, Panel } from "../../panels/panel.js";
+import { section, source, time } from "../../text/format.js";
+import { fill, html, setAttr, setText } from "../../text/html.js";
+import { explanation } from "./explanation.js";
+
+/** @typedef {import("./lab-link.js").Verdict} Verdict */
+/** @typedef {import("./lab.js").Lab} Lab */
+
+const HEADINGS = { safety: "Your Raft broke a rule", liveness: "Your Raft made no progress",
+	crash: "Your program failed" };
+
+const NOTES = { connecting: "Connecting", open: "",
+	lost: "The lab has stopped. Start it again at the same address, and this page will follow.",
+	absent: "No lab is running at this address." };
+
+const ANNOUNCE_MILLIS = 700; // a status that changes faster than this is not read aloud
+
+/** @param {string} text */
+const verbatim = text => html`<span translate="no" lang="en">${text}</span>`;
+
+/** @param {import("./lab-link.js").Step} step @param {number} index */
+const stepMarkup = ({ text, wrong, inferred }, index) => html`<li><button type="button" data-act="goTo"
+	data-of="${index}">${wrong ? html`<strong>${verbatim(text)}</strong>` : verbatim(text)}${inferred
+		&& html` <i title="This was not observed. It follows from the messages that the server sent.">inferred</i>`
+	}</button></li>`;
+
+/** @param {Verdict} verdict */
+function ruleMarkup({ rule, section: place, exhibit }) {
+	const links = [];
+	if (place) links.push([source(place), section(place)]);
+	if (exhibit) {
+		links.push([mannered(`?museum=${encodeURIComponent(exhibit)}`, location.search, LOOKS),
+			"A similar bug in the museum"]);
+	}
+	return html`${verbatim(rule)} ${links.map(([href, text], i) => html`${i > 0 && " · "}<a href="${href}"
+		target="_blank" rel="noopener noreferrer">${text}</a>`)}`;
+}
+
+/** @param {Verdict} verdict */
+function verdictMarkup(verdict) {
+	const { kind, title, story, prints = [], detail } = verdict;
+	const lines = prints.map(p => `${time(p.atMicros).replace(" s", "")} S${p.server}  ${p.text}`).join("\n");
+	return html`<p class="kind">${HEADINGS[kind] ?? HEADINGS.crash}</p>
+		<h2 id="lab-title">${verbatim(title)}</h2>
+		<ol class="story">${(story ?? []).map(stepMarkup)}</ol>
+		<story-diagram></story-diagram>
+		<p class="rule">${ruleMarkup(verdict)}</p>
+		${lines && html`<pre class="prints" tabindex="0" role="group" aria-label="What the program printed"
+			>${verbatim(lines)}</pre>`}
+		${detail && html`<details ${kind === "crash" && "open"}><summary>Stack traces</summary><pre tabindex="0"
+			>${verbatim(detail)}</pre></details>`}`;
+}
+
+/** @param {import("./lab-link.js").Show} show */
+function statusMarkup({ title, status }) {
+	const output = status.trim().includes("\n");
+	return html`<h2 id="lab-title">${verbatim(title || "raftarium lab")}</h2>
+		${output ? html`<pre class="output" tabindex="0">${verbatim(status)}</pre>` : html`<p>${verbatim(status)}</p>`}`;
+}
+
+class LabCard extends Panel {
+	/** @type {object | null} the Show on the card, or the link if there is no lab */ #shown = null;
+	#announced = "";
+	#timer = 0;
+	/** @type {number | undefined} the step at the last render; undefined after a new text */ #index;
+
+	build() {
+		fill(this, html`<section class="calm-card" aria-labelledby="lab-title"><div>
+			<div class="words"></div>
+			<p class="note" role="status"></p>
+			<div class="buttons">
+				<button type="button" class="button filled" data-act="play"></button>
+				<button type="button" class="button" data-act="back">Step back</button>
+				<button type="button" class="button" data-act="again"
+					title="Build the program and test it again">Run again</button>
+			</div>
+			<p class="unseen" aria-live="polite" translate="no" lang="en"></p></div></section>`);
+		this.listen("click", "[data-act]", (/** @type {HTMLElement} */ b) =>
+			this.intent("lab", { act: b.dataset.act, of: Number(b.dataset.of) }));
+		this.addEventListener("keydown", e => { // the other keys scroll the text
+			const steps = /^Arrow(Left|Right)$/.test(e.key) && !this.find("pre:focus");
+			if (!steps) e.stopPropagation();
+		});
+	}
+
+	/** @param {any} view @param {any} page */
+	render(view, page) {
+		/** @type {Lab} */
+		const { show, story, staged, link } = page.lab;
+		const shown = link.state === "absent" ? link : show;
+		if (shown !== this.#shown) this.#showText(show, shown === link);
+		this.#shown = shown;
+		setAttr(this, "data-staged", Boolean(show.verdict && show.run));
+		setText(this.find(".note"), NOTES[link.state] || staged && view.source.error || "");
+		setText(this.find("[data-act=play]"), story?.phase === "playing" ? "Pause" : "Play it");
+		for (const button of this.querySelectorAll("[data-act=play], [data-act=back]")) {
+			setAttr(button, "hidden", !story || !show.run);
+			setAttr(button, "aria-disabled", !staged && "true");
+		}
+		this.find("[data-act=again]").hidden = link.state !== "open";
+		this.querySelectorAll(".story button").forEach((button, i) =>
+			setAttr(button, "aria-current", i === story?.index && "step"));
+		this.find("story-diagram")?.render(view, page);
+		if (story && story.index !== (this.#index ?? story.index)) this.#follow(story.steps[story.index]?.text);
+		this.#index = story?.index;
+	}
+
+	/** @param {import("./lab-link.js").Show} show @param {boolean} absent */
+	#showText(show, absent) {
+		const words = this.find(".words");
+		const focused = words.contains(document.activeElement);
+		fill(words, absent ? html`<h2 id="lab-title">Find the bug in your own Raft</h2>${explanation()}`
+			: show.verdict ? verdictMarkup(show.verdict) : statusMarkup(show));
+		words.scrollTop = 0;
+		if (focused) this.find("[data-act=again]").focus();
+		this.#index = undefined;
+		this.#announce(show.verdict?.title ?? show.status);
+	}
+
+	/** follow scrolls to the current step and reads it aloud. @param {string} [text] */
+	#follow(text = "") {
+		this.find(".story [aria-current]")?.scrollIntoView({ block: "nearest" });
+		this.#announce(text);
+	}
+
+	/** @param {string} text */
+	#announce(text) {
+		if (text === this.#announced) return;
+		this.#announced = text;
+		clearTimeout(this.#timer);
+		this.#timer = setTimeout(() => { this.find("[aria-live]").textContent = text; }, ANNOUNCE_MILLIS);
+	}
+}
+
+define("lab-card", LabCard);

@@ -1,0 +1,69 @@
+// The connection to the command `raftarium lab` that serves this page (server/internal/lab/stage).
+
+/**
+ * @typedef {object} Step one numbered sentence of a verdict's story (server/internal/lab/verdict)
+ * @property {number} atMicros
+ * @property {string} text
+ * @property {number} [server]
+ * @property {number} [from] the sender, if the step is the arrival of a message
+ * @property {number} [sentAtMicros]
+ * @property {boolean} [wrong]
+ * @property {boolean} [inferred]
+ */
+
+/**
+ * @typedef {object} Verdict all of its texts are English, and may contain the program's output
+ * @property {string} seed
+ * @property {"safety" | "liveness" | "crash"} kind
+ * @property {string} title
+ * @property {number} [server]
+ * @property {number} atMicros
+ * @property {number} endMicros
+ * @property {Step[] | null} story
+ * @property {string} rule
+ * @property {string} [section]
+ * @property {string} [exhibit]
+ * @property {{atMicros: number, server: number, text: string}[]} [prints]
+ * @property {string} [detail]
+ * @property {number} servers
+ * @property {number} messages
+ * @property {number} originalMessages
+ */
+
+/** @typedef {{title: string, status: string, run?: string, verdict?: Verdict}} Show */
+
+const RETRY_MILLIS = 2000;
+
+/** @param {string} path */
+const socketUrl = path => new URL(path, location.href).href.replace(/^http/, "ws");
+
+/** runUri returns the source of a run. The stage opens it paused if there is a verdict.
+ * @param {Show} show */
+export const runUri = ({ run, verdict }) =>
+	socketUrl(`v1/lab/runs/${run}${verdict ? `?at=${verdict.atMicros}` : ""}`);
+
+/** LabLink receives what the lab wants to show, and reconnects when the command is started again. */
+export class LabLink {
+	/** @type {"connecting" | "open" | "lost" | "absent"} absent: no lab has ever answered */
+	state = "connecting";
+	/** @type {WebSocket | null} */ #socket = null;
+
+	/** @param {(show: Show) => void} receive @param {() => void} closed */
+	connect(receive, closed) {
+		const socket = this.#socket = new WebSocket(socketUrl("v1/lab"));
+		socket.onmessage = ({ data }) => {
+			this.state = "open";
+			receive(JSON.parse(data));
+		};
+		socket.onclose = () => {
+			this.state = this.state === "connecting" ? "absent" : "lost";
+			if (this.state === "lost") setTimeout(() => this.connect(receive, closed), RETRY_MILLIS);
+			closed();
+		};
+	}
+
+	/** runAgain asks the lab to build and test the program again. */
+	runAgain() {
+		if (this.state === "open") this.#socket?.send("again");
+	}
+}

@@ -1,0 +1,14 @@
+// The line in the header that says which run is shown.
+
+import { grouped } from "../../text/format.js";
+import { html } from "../../text/html.js";
+
+/** runSummary returns markup such as "src/raft1 · seed 4 · shortened from 1 212 messages to 9".
+ * @param {import("./lab-link.js").Show} show */
+export function runSummary({ title, verdict }) {
+	const facts = verdict ? [`seed ${verdict.seed}`] : [];
+	if (verdict && verdict.originalMessages > verdict.messages) {
+		facts.push(`shortened from ${grouped(verdict.originalMessages)} messages to ${grouped(verdict.messages)}`);
+	}
+	return html`<bdi translate="no">${title}</bdi>${facts.map(fact => html` · <span>${fact}</span>`)}`;
+}

@@ -1,0 +1,99 @@
+// Moves the stage through the steps of a verdict's story.
+
+import { ask, board } from "../../page/page.js";
+import { api } from "../../start/ready.js";
+
+const LEAD_IN_MICROS = 2000;  // shown before the first step
+const WAIT_SECONDS = 0.8;     // for the time until a step's message is sent
+const STEP_SECONDS = 1.4;     // for the message's flight, or the time until a step without one
+const READING_MILLIS = 900;   // pause after each step
+const [SLOWEST, FASTEST] = [1 / 1000, 10]; // the stage's range of speeds
+
+/** StoryPlayer is at one step of a story. Each of its methods cancels the one before. */
+export class StoryPlayer {
+	/** @type {"paused" | "playing" | "interrupted"} interrupted: play continues from the step */
+	phase = "paused";
+	#call = 0;
+
+	/** @param {import("./lab-link.js").Verdict} verdict */
+	constructor(verdict) {
+		this.verdict = verdict;
+		this.steps = verdict.story ?? [];
+		const wrong = this.steps.findIndex(step => step.wrong);
+		/** the step that is shown; -1 before the first */
+		this.index = wrong >= 0 ? wrong : this.steps.length - 1;
+	}
+
+	get #start() {
+		const times = this.steps.map(step => (step.from ? step.sentAtMicros ?? 0 : step.atMicros));
+		return Math.max(0, Math.min(this.verdict.atMicros, ...times) - LEAD_IN_MICROS);
+	}
+
+	/** goTo pauses at a step, or before the first one. @param {number} index */
+	goTo(index) {
+		this.#begin("paused");
+		this.index = Math.max(-1, Math.min(index, this.steps.length - 1));
+		ask({ type: "hold" });
+		return ask({ type: "seek", time: this.steps[this.index]?.atMicros ?? this.#start });
+	}
+
+	/** toggle pauses, continues after a pause, or plays the story from its start. */
+	async toggle() {
+		if (this.phase === "playing") {
+			this.#begin("interrupted");
+			return void ask({ type: "hold" });
+		}
+		const restart = this.phase === "paused";
+		if (restart) this.goTo(-1);
+		const call = this.#begin("playing");
+		if (restart) await this.#reach(call, time => time === this.#start);
+		for (let i = Math.max(0, this.index); i < this.steps.length && call === this.#call; i++) {
+			await this.#playStep(call, i);
+		}
+		await this.#playTo(call, this.verdict.endMicros, WAIT_SECONDS);
+		if (call === this.#call) this.#begin("paused");
+	}
+
+	/** stop leaves the stage where it is. */
+	stop() { this.#begin("paused"); }
+
+	/** @param {StoryPlayer["phase"]} phase */
+	#begin(phase) {
+		this.phase = phase;
+		board.refresh();
+		return ++this.#call;
+	}
+
+	// The steps of a story may be microseconds or seconds apart, so each has a speed of its own.
+	/** @param {number} call @param {number} index */
+	async #playStep(call, index) {
+		const { atMicros, sentAtMicros = 0 } = this.steps[index];
+		this.index = index;
+		board.refresh();
+		await this.#playTo(call, sentAtMicros, WAIT_SECONDS);
+		await this.#playTo(call, atMicros, STEP_SECONDS);
+		await new Promise(resolve => setTimeout(resolve, READING_MILLIS));
+	}
+
+	/** @param {number} call @param {number} time @param {number} seconds how long it should take */
+	async #playTo(call, time, seconds) {
+		const distance = time - board.view.time.at;
+		if (call !== this.#call || distance <= 0) return;
+		ask({ type: "speed", factor: Math.max(SLOWEST, Math.min(FASTEST, distance / 1e6 / seconds)) });
+		ask({ type: "playTo", time });
+		await this.#reach(call, now => now >= time);
+	}
+
+	/** @param {number} call @param {(time: number) => boolean} arrived @returns {Promise<void>} */
+	#reach(call, arrived) {
+		return new Promise(resolve => {
+			const check = () => {
+				if (call === this.#call && !arrived(board.view.time.at)) return;
+				off();
+				resolve();
+			};
+			const off = api.on("view", check);
+			check();
+		});
+	}
+}
