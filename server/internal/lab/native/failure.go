@@ -1,0 +1,105 @@
+package native
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/raftarium/raftarium/server/internal/lab/step"
+)
+
+// maxDetail is the number of lines in step.Failure.Detail.
+const maxDetail = 60
+
+var (
+	// crashLine matches the line with which common runtimes report an uncaught error.
+	crashLine = regexp.MustCompile(`^(panic: |fatal error: |Exception in thread |` +
+		`thread .* panicked at |terminate called |[\w.]*(Error|Exception)( \[\w+\])?(: |$)|` +
+		`\S+:\d+:in .*\(\S+\)$)`)
+	outOfMemory = regexp.MustCompile(`heap out of memory|OutOfMemoryError`)
+
+	// framePlace matches the file and line in a stack frame.
+	framePlace = regexp.MustCompile(`([^\s/\\():"']+\.[a-zA-Z]{1,5})(?::|", line )(\d+)`)
+	// foreignFrame matches frames of runtimes, libraries and the shims.
+	foreignFrame = regexp.MustCompile(shimDirPrefix + `|\bnode:|node_modules|site-packages|` +
+		`/lib/(python|ruby)|/rustc/|\.cargo/|/src/runtime/|/pkg/mod/|at (java|jdk|kotlin|scala)\.`)
+)
+
+// exceeded returns the failure for one of the limits.
+func (l limits) exceeded(kind step.FailureKind) *step.Failure {
+	f := &step.Failure{Kind: kind}
+	switch kind {
+	case step.BusyLoop:
+		f.Text = fmt.Sprintf("ran for %v of processor time without waiting", l.busy)
+	case step.Memory:
+		f.Text = fmt.Sprintf("needed more than %d MiB of memory", l.memory>>20)
+	case step.Output:
+		f.Text = fmt.Sprintf("wrote more than %d MiB of output without a pause", l.output>>20)
+	}
+	return f
+}
+
+// exitFailure explains the end of a process from its status and its last prints.
+func exitFailure(status string, prints []string, l limits) *step.Failure {
+	f := &step.Failure{Kind: step.Exited, Text: "the process ended with " + status,
+		Detail: strings.Join(prints, "\n")}
+	if status == "exit status 0" {
+		return f
+	}
+	if slices.ContainsFunc(prints, outOfMemory.MatchString) {
+		f.Kind, f.Text = step.Memory, l.exceeded(step.Memory).Text
+		return f
+	}
+	for i, line := range slices.Backward(prints) {
+		if !crashLine.MatchString(line) {
+			continue
+		}
+		f.Kind, f.Text = step.Panicked, line
+		if strings.HasSuffix(line, ":") && i+1 < len(prints) { // Rust continues on the next line
+			f.Text += " " + prints[i+1]
+		}
+		// Python prints the innermost frame last, before the error. The others print it first.
+		if f.Where = userPlace(prints[i:]); f.Where == "" {
+			before := slices.Clone(prints[:i])
+			slices.Reverse(before)
+			f.Where = userPlace(before)
+		}
+		break
+	}
+	return f
+}
+
+// userPlace returns the first place in these lines of a stack trace that is in the user's code.
+func userPlace(lines []string) string {
+	for _, line := range lines {
+		if m := framePlace.FindStringSubmatch(line); m != nil && !foreignFrame.MatchString(line) {
+			return m[1] + ":" + m[2]
+		}
+	}
+	return ""
+}
+
+// addNodeStack sets Where and Detail from a JavaScript stack trace.
+func addNodeStack(f *step.Failure, lines []string) {
+	var frames []string
+	for _, line := range lines {
+		if strings.HasPrefix(line, "    at ") && !foreignFrame.MatchString(line) {
+			frames = append(frames, line)
+		}
+	}
+	f.Where, f.Detail = userPlace(frames), strings.Join(frames, "\n")
+}
+
+// bounded cuts a failure's texts, which come from the program, to the sizes that step promises.
+func bounded(f *step.Failure) *step.Failure {
+	cut := func(line string) string { return line[:min(len(line), step.MaxPrint)] }
+	text, _, _ := strings.Cut(f.Text, "\n")
+	lines := strings.SplitN(f.Detail, "\n", maxDetail+1)
+	lines = lines[:min(len(lines), maxDetail)]
+	for i, line := range lines {
+		lines[i] = cut(line)
+	}
+	return &step.Failure{Kind: f.Kind, Text: cut(text), Where: cut(f.Where),
+		Detail: strings.Join(lines, "\n")}
+}

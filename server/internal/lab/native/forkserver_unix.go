@@ -1,0 +1,146 @@
+//go:build unix
+
+package native
+
+import (
+	"bufio"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"os"
+	"os/exec"
+	"strconv"
+	"strings"
+	"sync"
+	"syscall"
+	"time"
+)
+
+const canFork = true
+
+// forkServer is a Python interpreter that has loaded the shim, and forks the servers' processes.
+// forkserver.py describes the requests.
+type forkServer struct {
+	child *child
+
+	mu      sync.Mutex
+	conn    *net.UnixConn
+	answers *bufio.Reader
+}
+
+// startForkServer returns the interpreter's last line of output as the error if it does not start.
+func startForkServer(f *family, cmd *exec.Cmd, timeout time.Duration) (*forkServer, error) {
+	conn, theirs, err := socketPair()
+	if err != nil {
+		return nil, err
+	}
+	cmd.ExtraFiles = []*os.File{theirs}
+	child, err := f.start(cmd)
+	closeAll(theirs)
+	if err != nil {
+		_ = conn.Close()
+		return nil, err
+	}
+	s := &forkServer{child: child, conn: conn, answers: bufio.NewReader(conn)}
+	go func() {
+		child.wait()
+		_ = conn.Close()
+	}()
+	timer := time.AfterFunc(timeout, child.kill)
+	defer timer.Stop()
+	if _, err := s.answer(); err != nil {
+		status := child.status()
+		text, _ := io.ReadAll(child.stderr)
+		child.close()
+		lines := strings.Split(strings.TrimSpace(status+"\n"+string(text)), "\n")
+		return nil, errors.New(lines[len(lines)-1])
+	}
+	return s, nil
+}
+
+func socketPair() (*net.UnixConn, *os.File, error) {
+	syscall.ForkLock.RLock() // so that no other child inherits the descriptors
+	fds, err := syscall.Socketpair(syscall.AF_UNIX, syscall.SOCK_STREAM, 0)
+	if err == nil {
+		syscall.CloseOnExec(fds[0])
+		syscall.CloseOnExec(fds[1])
+	}
+	syscall.ForkLock.RUnlock()
+	if err != nil {
+		return nil, nil, err
+	}
+	ours, theirs := os.NewFile(uintptr(fds[0]), "lab"), os.NewFile(uintptr(fds[1]), "fork server")
+	defer closeAll(ours)
+	conn, err := net.FileConn(ours)
+	if err != nil {
+		closeAll(theirs)
+		return nil, nil, err
+	}
+	return conn.(*net.UnixConn), theirs, nil
+}
+
+func (s *forkServer) fork() (*child, error) {
+	return s.child.family.create(func(stdio [3]*os.File) (*group, func() string, error) {
+		rights := syscall.UnixRights(int(stdio[0].Fd()), int(stdio[1].Fd()), int(stdio[2].Fd()))
+		pid, err := s.ask(map[string]bool{"fork": true}, rights)
+		if err != nil {
+			return nil, nil, err
+		}
+		return &group{pid: pid}, func() string { return s.wait(pid) }, nil
+	}, false)
+}
+
+func (s *forkServer) wait(pid int) string {
+	answer, err := s.ask(map[string]int{"wait": pid}, nil)
+	switch status := syscall.WaitStatus(answer); {
+	case err != nil:
+		return "an unknown status"
+	case status.Signaled():
+		return "signal: " + status.Signal().String()
+	default:
+		return "exit status " + strconv.Itoa(status.ExitStatus())
+	}
+}
+
+// preload imports and compiles what the program has loaded, so that later children need not.
+func (s *forkServer) preload(l loaded) error {
+	_, err := s.ask(l, nil)
+	return err
+}
+
+func (s *forkServer) close() { s.child.close() }
+
+func (s *forkServer) ask(request any, rights []byte) (int, error) {
+	line, err := json.Marshal(request)
+	if err != nil {
+		return 0, err
+	}
+	line = append(line, '\n')
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	n, _, err := s.conn.WriteMsgUnix(line, rights, nil)
+	if err == nil && n < len(line) {
+		_, err = s.conn.Write(line[n:])
+	}
+	answer := 0
+	if err == nil {
+		answer, err = s.answer()
+	}
+	switch {
+	case err == nil:
+		return answer, nil
+	case s.child.family.isClosed():
+		return 0, errClosed
+	}
+	return 0, fmt.Errorf("the Python process that starts the servers has ended: %w", err)
+}
+
+func (s *forkServer) answer() (int, error) {
+	line, err := s.answers.ReadString('\n')
+	if err != nil {
+		return 0, err
+	}
+	return strconv.Atoi(strings.TrimSpace(line))
+}

@@ -1,0 +1,149 @@
+// Package native runs a command, such as "python3 raft.py", as a step.Program. The command has the
+// user's rights; there is no sandbox.
+//
+// There are three ways to run it:
+//
+//   - A program that implements the step protocol (docs/step-protocol.md) takes its clock and its
+//     random seed from the lab. See stepped.go.
+//   - A Python or Node.js program for Maelstrom is loaded after a shim, which replaces the clock,
+//     the timers and the standard streams and implements the step protocol for it. See shim.go.
+//   - Any other program for Maelstrom runs in real time. See realtime.go.
+//
+// Open chooses among them by trying the program (probe.go).
+package native
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/raftarium/raftarium/server/internal/lab/step"
+)
+
+// Options say how a command is run.
+type Options struct {
+	Step     bool // the program implements the step protocol
+	RealTime bool // use real time even if there is a shim
+	// CacheDir is where the shims are unpacked. If it is empty, a temporary directory is used.
+	CacheDir string
+}
+
+// limits are those of one process. Tests lower them.
+type limits struct {
+	busy   time.Duration // of processor time in one step
+	silent time.Duration // of real time in one step, without a reply and without using the processor
+	start  time.Duration // of real time until the first reply or message
+	memory int64
+	output int
+}
+
+var defaultLimits = limits{busy: step.MaxBusy, silent: 10 * time.Second, start: 30 * time.Second,
+	memory: step.MaxMemory, output: step.MaxOutput}
+
+// runtimeMemory is the limit for a program without a shim. Runtimes such as the JVM size their heap
+// by the machine's memory, so the resident size says little about what the program needs.
+func (l limits) runtimeMemory() int64 { return 8 * l.memory }
+
+// program implements step.Program. The fields above mu do not change after Open.
+type program struct {
+	command command
+	limits  limits
+	mode    mode
+	info    step.Info
+	shim    *shim  // nil if there is none
+	temp    string // contains the processes' working directories
+	family  *family
+	stop    func() bool // cancels the call of Close at the end of the context
+
+	mu     sync.RWMutex // Start holds it for reading
+	closed bool
+}
+
+var _ step.Program = (*program)(nil)
+
+// Open prepares a command, and tries it once to choose between virtual and real time. The program
+// is closed when ctx ends.
+//
+// If a shimmed program later uses something that the shim cannot virtualize, its process fails with
+// step.Protocol. That is no fault of the program, which can be opened again with RealTime.
+func Open(ctx context.Context, command []string, opt Options) (step.Program, error) {
+	p, err := open(ctx, command, opt, defaultLimits)
+	if err != nil {
+		return nil, err
+	}
+	return p, nil
+}
+
+func open(ctx context.Context, words []string, opt Options, limits limits) (*program, error) {
+	if opt.Step && opt.RealTime {
+		return nil, errors.New("a program that implements the step protocol has no real-time " +
+			"mode: leave out one of the two flags")
+	}
+	command, err := resolve(words)
+	if err != nil {
+		return nil, err
+	}
+	p := &program{command: command, limits: limits,
+		info: step.Info{Name: strings.Join(words, " "), Native: true, Sources: command.sources()}}
+	if p.family, err = newFamily(); err != nil {
+		return nil, err
+	}
+	if p.temp, err = os.MkdirTemp("", "raftarium-lab-"); err != nil {
+		p.family.close()
+		return nil, fmt.Errorf("creating a directory for the program: %w", err)
+	}
+	p.family.removeAtEnd(p.temp)
+	p.stop = context.AfterFunc(ctx, func() { _ = p.release() })
+	err = p.chooseMode(opt)
+	if ctx.Err() != nil {
+		err = ctx.Err()
+	}
+	if err != nil {
+		_ = p.Close()
+		return nil, err
+	}
+	return p, nil
+}
+
+func (p *program) Info() step.Info { return p.info }
+
+func (p *program) Start(boot step.Boot) (step.Process, error) { return p.start(p.mode, boot) }
+
+func (p *program) start(m mode, boot step.Boot) (step.Process, error) {
+	p.mu.RLock()
+	defer p.mu.RUnlock()
+	if p.closed {
+		return nil, errClosed
+	}
+	dir := ""
+	if m.private {
+		var err error
+		if dir, err = os.MkdirTemp(p.temp, ""); err != nil {
+			return nil, fmt.Errorf("creating a working directory: %w", err)
+		}
+	}
+	switch m.clock {
+	case realClock:
+		return &realProcess{program: p, dir: dir}, nil
+	case steppedClock:
+		return &steppedProcess{program: p, dir: dir, boot: boot}, nil
+	}
+	return startShimmed(p, m, dir, boot)
+}
+
+func (p *program) Close() error {
+	p.stop()
+	return p.release()
+}
+
+func (p *program) release() error {
+	p.family.close() // first, because a call of Start may be waiting for the fork server
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.closed = true
+	return os.RemoveAll(p.temp)
+}

@@ -1,0 +1,291 @@
+package native
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/lab/step"
+)
+
+// clock says where a process gets its time.
+type clock uint8
+
+const (
+	realClock clock = iota
+	steppedClock
+	shimClock
+)
+
+// mode says how the processes of a program are started.
+type mode struct {
+	clock clock
+	// private gives each process an empty working directory, so that files which it writes cannot
+	// affect other runs. Programs that do not start there use the lab's directory.
+	private bool
+	// preempt makes the Python shim count executed lines, so that it can suspend any loop.
+	preempt bool
+}
+
+// The probe of a shimmed program is long enough for the election timeouts of Maelstrom's guide.
+const (
+	probeTime  = 8 * raft.Second
+	probeSteps = 5000
+)
+
+// trial is the outcome of running a program in one mode.
+type trial struct {
+	answered    bool // a server sent a message
+	failure     *step.Failure
+	prints      []string // the last ones
+	unsupported string
+	spins       bool
+	loaded      loaded
+}
+
+// crashed reports whether the program ended before it had answered init.
+func (t *trial) crashed() bool {
+	return !t.answered && t.failure != nil &&
+		(t.failure.Kind == step.Panicked || t.failure.Kind == step.Exited)
+}
+
+func (p *program) chooseMode(opt Options) error {
+	switch {
+	case opt.Step:
+		p.info.Mode = "with the step protocol in virtual time"
+		return p.require(mode{clock: steppedClock})
+	case opt.RealTime:
+		return p.useRealTime("")
+	case p.command.language != "":
+		return p.chooseShim(cmp.Or(opt.CacheDir, p.temp))
+	case languageOf(p.command.path) != "":
+		return p.useRealTime("the shim cannot run this command line")
+	}
+	return p.useRealTime("only Python and Node.js scripts have a shim for virtual time")
+}
+
+func (p *program) useRealTime(reason string) error {
+	if p.shim != nil && p.shim.server != nil {
+		p.shim.server.close()
+	}
+	p.setRealTime(reason)
+	return p.require(mode{clock: realClock})
+}
+
+func (p *program) setRealTime(reason string) {
+	p.info.RealTime, p.info.Mode = true, "in real time"
+	if reason != "" {
+		p.info.Mode += ", because " + reason
+	}
+}
+
+// require selects a mode, or returns an error if the program does not start in it.
+func (p *program) require(m mode) error {
+	t, err := p.try(m)
+	switch {
+	case err != nil:
+		return err
+	case t.answered || m.clock == steppedClock && t.failure == nil:
+		return nil
+	}
+	return p.startError(t)
+}
+
+func (p *program) startError(t trial) error {
+	var text string
+	switch {
+	case t.crashed():
+		text = "ended before it answered init"
+		if t.failure.Kind == step.Exited {
+			text += " (" + strings.TrimPrefix(t.failure.Text, "the process ended with ") + ")"
+		}
+	case t.failure != nil:
+		text = t.failure.Text
+	default:
+		text = fmt.Sprintf("did not answer init within %v: write each message to standard output "+
+			"as one line of JSON with src, dest and body, and flush it", p.limits.start)
+	}
+	if len(t.prints) > 0 {
+		text += ". It printed:\n" + strings.Join(t.prints, "\n")
+	}
+	return fmt.Errorf("%s %s", p.info.Name, text)
+}
+
+// chooseShim selects virtual time, unless the program works only without the shim.
+func (p *program) chooseShim(cache string) error {
+	dir, err := unpackShims(cache)
+	if err != nil {
+		return fmt.Errorf("unpacking the shims to %s: %w", cache, err)
+	}
+	p.shim = &shim{dir: dir}
+	if p.command.language == python && canFork {
+		if p.shim.server, err = startForkServer(p.family, p.shimCommand(true), p.limits.start); err != nil {
+			return p.useRealTime("the shim did not start: " + err.Error())
+		}
+	}
+	p.info.Mode = fmt.Sprintf("under the %s shim in virtual time", p.command.language)
+	t, err := p.try(mode{clock: shimClock})
+	if err == nil && t.spins {
+		t, err = p.try(mode{clock: shimClock, preempt: true})
+	}
+	switch {
+	case err != nil:
+		return err
+	case t.unsupported != "":
+		return p.useRealTime("it uses " + t.unsupported)
+	case !t.answered:
+		return p.compareWithRealTime(t)
+	case t.loaded.Files == nil:
+		return nil
+	}
+	for _, file := range t.loaded.Files {
+		if file, err := filepath.Abs(file); err == nil && !slices.Contains(p.info.Sources, file) {
+			p.info.Sources = append(p.info.Sources, file)
+		}
+	}
+	if p.shim.server == nil {
+		return nil
+	}
+	return p.shim.server.preload(t.loaded)
+}
+
+// compareWithRealTime finds out whether the shim is the reason why a program did not answer init.
+// If it is not, a crash is reported in the interpreter's own words.
+func (p *program) compareWithRealTime(shimmed trial) error {
+	if f := shimmed.failure; f != nil && (f.Kind == step.Memory || f.Kind == step.Output) {
+		return nil
+	}
+	virtual, start := p.mode, p.limits.start
+	p.limits.start /= 3 // an interpreter starts quickly
+	defer func() { p.limits.start = start }()
+	t, err := p.try(mode{clock: realClock})
+	switch {
+	case err != nil:
+		return err
+	case t.answered && shimmed.failure != nil:
+		p.setRealTime("it failed under the shim: " + shimmed.failure.Text)
+	case t.answered:
+		p.setRealTime("it did not answer init under the shim")
+	case t.crashed() || shimmed.failure == nil:
+		return p.startError(t)
+	default:
+		p.mode = virtual // its first run will report the deadlock or the busy loop
+	}
+	return nil
+}
+
+// try selects a mode and runs the program in it, if possible in private working directories.
+func (p *program) try(m mode) (t trial, err error) {
+	for _, m.private = range []bool{true, false} {
+		p.mode = m
+		if t, err = p.probe(); err != nil || !t.crashed() {
+			break
+		}
+	}
+	return t, err
+}
+
+// probe runs the program without faults. A shimmed program runs as a cluster with a client, so that
+// it reaches the code of a leader. Any other only gets init.
+func (p *program) probe() (trial, error) {
+	c := probeCluster{names: []string{"n0", "n1", "n2"}}
+	size, end := 1, raft.Time(0)
+	if p.mode.clock == shimClock {
+		size, end = len(c.names), probeTime
+	}
+	for i := range size {
+		process, err := p.Start(step.Boot{Node: i, Seed: uint64(i + 1)})
+		if err != nil {
+			return trial{}, err
+		}
+		defer process.Close()
+		c.servers = append(c.servers, &probeServer{process: process})
+		c.post("c0", i, map[string]any{"type": "init", "node_id": c.names[i], "node_ids": c.names})
+	}
+	c.run(end)
+	if s, ok := c.servers[0].process.(*steppedProcess); ok && c.failure == nil &&
+		p.command.language == python && s.shim != nil {
+		s.report = true
+		s.Step(c.now, nil)
+		c.loaded = s.loaded
+	}
+	return c.trial, nil
+}
+
+// probeCluster delivers each message after a millisecond. The simulator cannot be used for this,
+// because it needs to know the program's message types.
+type probeCluster struct {
+	trial
+	names   []string
+	servers []*probeServer
+	now     raft.Time
+	lastID  int
+}
+
+type probeServer struct {
+	process step.Process
+	inbox   [][]byte
+	wake    raft.Time
+}
+
+func (c *probeCluster) post(from string, to int, body map[string]any) {
+	c.lastID++
+	body["msg_id"] = c.lastID
+	line, _ := json.Marshal(map[string]any{"id": c.lastID, "src": from, "dest": c.names[to],
+		"body": body})
+	c.servers[to].inbox = append(c.servers[to].inbox, line)
+}
+
+func (c *probeCluster) run(end raft.Time) {
+	nextWrite := raft.Second
+	for steps := 0; steps < probeSteps; {
+		if c.now >= nextWrite {
+			for i := range c.servers {
+				c.post("c1", i, map[string]any{"type": "write", "key": 0, "value": i})
+			}
+			nextWrite += raft.Second
+		}
+		for _, s := range c.servers {
+			if s.wake <= c.now || len(s.inbox) > 0 {
+				if steps++; !c.step(s) {
+					return
+				}
+			}
+		}
+		next := nextWrite
+		for _, s := range c.servers {
+			if next = min(next, s.wake); len(s.inbox) > 0 {
+				next = min(next, c.now+raft.Millisecond)
+			}
+		}
+		if next > end {
+			return
+		}
+		c.now = next
+	}
+}
+
+// step returns false if the server has failed.
+func (c *probeCluster) step(s *probeServer) bool {
+	r := s.process.Step(c.now, s.inbox)
+	s.inbox, s.wake = nil, r.Wake
+	c.prints = append(c.prints, r.Prints...)
+	c.prints = c.prints[max(0, len(c.prints)-maxRecent):]
+	for _, line := range r.Messages {
+		c.answered = true
+		var m struct{ Dest string }
+		_ = json.Unmarshal(line, &m) // a message with another type of dest is dropped
+		if i := slices.Index(c.names[:len(c.servers)], m.Dest); i >= 0 {
+			c.servers[i].inbox = append(c.servers[i].inbox, line)
+		}
+	}
+	c.failure = r.Failure
+	if stepped, ok := s.process.(*steppedProcess); ok {
+		c.unsupported, c.spins = stepped.unsupported, stepped.spins
+	}
+	return r.Failure == nil
+}

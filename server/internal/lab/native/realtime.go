@@ -1,0 +1,251 @@
+package native
+
+import (
+	"io"
+	"os"
+	"sync"
+	"time"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/lab/step"
+)
+
+const (
+	// pollInterval is how often a process in real time asks to be stepped.
+	pollInterval = 2 * raft.Millisecond
+	// maxLag is how far the simulation may fall behind the real clock and still catch up.
+	maxLag = 10 * time.Millisecond
+	// suspendAfter is how long a process may go without a step before it is suspended.
+	suspendAfter = 200 * time.Millisecond
+	// maxQueued is the number of steps whose input may wait for a process that does not read it.
+	maxQueued = 1 << 13
+)
+
+// realProcess is a Maelstrom program that uses the real clock.
+//
+// The lab measures liveness in simulated time, so that must not pass faster than the program's
+// time. Each step therefore waits until the real clock has reached it. If the simulation falls
+// behind, it gives up the lost time instead of hurrying through it; to the program, the network
+// has stalled for a moment.
+type realProcess struct {
+	program *program
+	dir     string // its private working directory, if it has one
+
+	child    *child // nil before the first step
+	output   output
+	input    chan []byte
+	answered chan struct{} // closed at its first message
+	ended    chan struct{} // closed when all of its output has been read
+	workers  sync.WaitGroup
+
+	greeted bool      // it has been sent a message
+	zero    time.Time // the real time that corresponds to simulated time 0
+	second  raft.Time // the start of the period in which its output is limited
+
+	mu        sync.Mutex
+	idleSince time.Time // the end of the last step; zero during a step
+	suspended bool
+	tooLarge  bool
+}
+
+func (r *realProcess) Step(now raft.Time, messages [][]byte) step.Result {
+	if r.child == nil {
+		if err := r.start(); err != nil {
+			return step.Result{Wake: step.Never,
+				Failure: &step.Failure{Kind: step.Exited, Text: err.Error()}}
+		}
+	}
+	r.setIdle(time.Time{})
+	failure := r.send(messages)
+	r.waitUntil(now)
+	r.setIdle(time.Now())
+	if failure == nil {
+		failure = r.failure()
+	}
+	result := r.output.take()
+	result.Wake = now + pollInterval
+	if failure != nil {
+		r.child.kill()
+		result.Failure = bounded(failure)
+	}
+	if now-r.second >= raft.Second {
+		r.second = now
+		r.output.resetSize()
+	}
+	return result
+}
+
+func (r *realProcess) start() error {
+	c, err := r.program.family.start(r.program.command.in(r.dir))
+	if err != nil {
+		return err
+	}
+	r.child, r.output.limit = c, r.program.limits.output
+	r.input = make(chan []byte, maxQueued)
+	r.answered, r.ended = make(chan struct{}), make(chan struct{})
+	r.workers.Go(r.read)
+	r.workers.Go(r.write)
+	r.workers.Go(r.watch)
+	return nil
+}
+
+// send queues input. After the first input it waits for an answer, so that the time which the
+// program needs to start does not count as simulated time.
+func (r *realProcess) send(messages [][]byte) *step.Failure {
+	if len(messages) == 0 {
+		return nil
+	}
+	select {
+	case r.input <- joinLines(messages):
+	default:
+		return &step.Failure{Kind: step.Deadlock, Text: "has stopped reading its standard input"}
+	}
+	if !r.greeted {
+		r.greeted = true
+		select {
+		case <-r.answered:
+		case <-r.ended:
+		case <-time.After(r.program.limits.start):
+		}
+		r.zero = time.Time{}
+	}
+	return nil
+}
+
+func (r *realProcess) waitUntil(now raft.Time) {
+	elapsed := time.Duration(now) * time.Microsecond
+	if r.zero.IsZero() {
+		r.zero = time.Now().Add(-elapsed)
+	}
+	wait := time.Until(r.zero.Add(elapsed))
+	if wait < -maxLag {
+		r.zero = r.zero.Add(-wait - maxLag)
+	}
+	if wait > 0 {
+		select {
+		case <-time.After(wait):
+		case <-r.ended:
+		}
+	}
+}
+
+func (r *realProcess) failure() *step.Failure {
+	select {
+	case <-r.ended:
+	default:
+		return nil
+	}
+	l := r.program.limits
+	l.memory = l.runtimeMemory()
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	switch {
+	case r.program.family.isClosed():
+		return &step.Failure{Kind: step.Exited, Text: errClosed.Error()}
+	case r.output.overflowed():
+		return l.exceeded(step.Output)
+	case r.tooLarge:
+		return l.exceeded(step.Memory)
+	}
+	return exitFailure(r.child.wait(), r.output.tail(), l)
+}
+
+// read collects the output until the process has ended.
+func (r *realProcess) read() {
+	defer close(r.ended)
+	answer := sync.OnceFunc(func() { close(r.answered) })
+	var streams sync.WaitGroup
+	for s, pipe := range map[stream]io.Reader{stdout: r.child.stdout, stderr: r.child.stderr} {
+		streams.Go(func() {
+			copyStream(pipe, func(data []byte) bool {
+				if !r.output.write(s, data) {
+					r.child.kill()
+					return false
+				}
+				if r.output.hasMessages() {
+					answer()
+				}
+				return true
+			})
+		})
+	}
+	streams.Wait()
+	r.child.status()
+	r.output.flush()
+}
+
+// copyStream passes what it reads to write, until the stream ends or write returns false.
+func copyStream(from io.Reader, write func([]byte) bool) {
+	buffer := make([]byte, 32<<10)
+	for {
+		n, err := from.Read(buffer)
+		if n > 0 && !write(buffer[:n]) || err != nil {
+			return
+		}
+	}
+}
+
+func (r *realProcess) write() {
+	for {
+		select {
+		case lines := <-r.input:
+			_, _ = r.child.stdin.Write(lines) // if the process has ended, read notices it
+		case <-r.ended:
+			return
+		}
+	}
+}
+
+// watch limits the memory, and suspends the process while it is not stepped. A paused server, or
+// one in a paused simulation, would otherwise start election after election.
+func (r *realProcess) watch() {
+	ticker := time.NewTicker(sampleInterval)
+	defer ticker.Stop()
+	for {
+		select {
+		case <-r.ended:
+			return
+		case <-ticker.C:
+		}
+		if r.suspendIfIdle() {
+			continue
+		}
+		if use, _ := r.child.usage(); use.memory > r.program.limits.runtimeMemory() {
+			r.mu.Lock()
+			r.tooLarge = true
+			r.mu.Unlock()
+			r.child.kill()
+		}
+	}
+}
+
+// suspendIfIdle reports whether the process is suspended.
+func (r *realProcess) suspendIfIdle() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if !r.suspended && !r.idleSince.IsZero() && time.Since(r.idleSince) > suspendAfter {
+		r.suspended = true
+		r.child.with((*group).suspend)
+	}
+	return r.suspended
+}
+
+func (r *realProcess) setIdle(since time.Time) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.idleSince = since
+	if r.suspended {
+		r.suspended = false
+		r.child.with((*group).resume)
+	}
+}
+
+func (r *realProcess) Close() {
+	if r.child != nil {
+		r.child.close()
+		r.workers.Wait()
+	}
+	if r.dir != "" {
+		_ = os.RemoveAll(r.dir)
+	}
+}

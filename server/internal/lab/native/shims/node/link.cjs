@@ -1,0 +1,80 @@
+// The connection to the lab: one request and one reply for each step. This is the step protocol
+// with the additional fields that stepped.go describes.
+"use strict";
+const { readSync, writeSync } = require("node:fs");
+const { inspect } = require("node:util");
+
+/** @typedef {{dir: string, wallStart: number, pid: number, maxOutput: number}} Settings */
+/** @typedef {{time: number, input?: string, seed?: number, shim?: Settings}} Request */
+
+const buffer = Buffer.allocUnsafe(1 << 16);
+/** @type {string[]} Each piece of text starts with the number of its stream. */
+let output = [];
+let outputSize = 0;
+let maxOutput = 0;
+
+/** Ends the process without running the program's exit handlers. @returns {never} */
+function quit() {
+	process.removeAllListeners("exit");
+	return exit(0);
+}
+const exit = process.exit.bind(process);
+
+/** Waits for the next request. The lab sends nothing more until it has the reply. */
+function receive() {
+	const chunks = [];
+	for (;;) {
+		const size = readSync(0, buffer);
+		if (size === 0) quit();
+		chunks.push(Buffer.from(buffer.subarray(0, size)));
+		if (buffer[size - 1] === 10) break;
+	}
+	return /** @type {Request} */ (JSON.parse(Buffer.concat(chunks).toString()));
+}
+
+/** @param {number | null} wake @param {object} [failure] */
+function send(wake, failure) {
+	const data = Buffer.from(JSON.stringify({ wake, output, failure }) + "\n");
+	output = [];
+	outputSize = 0;
+	for (let done = 0; done < data.length; ) done += writeSync(1, data, done);
+}
+
+/** Collects the program's output. @param {number} stream @param {string} text */
+function write(stream, text) {
+	output.push(stream + text);
+	outputSize += text.length;
+	if (outputSize > maxOutput) {
+		output = [];
+		fail("output", "", stack());
+	}
+}
+
+/** Returns the caller's stack. The lab finds the user's frames in it. */
+function stack() {
+	Error.stackTraceLimit = 40;
+	return (new Error().stack ?? "").replace(/^.*\n/, "");
+}
+
+/**
+ * Reports a failure and ends the process.
+ * @param {string} kind @param {string} text @param {string} detail @returns {never}
+ */
+function fail(kind, text, detail) {
+	send(null, { kind, text, detail });
+	return quit();
+}
+
+/** Reports uncaught exceptions and the end of the process. @param {Settings} settings */
+function start(settings) {
+	maxOutput = settings.maxOutput;
+	process.on("uncaughtExceptionMonitor", (/** @type {unknown} */ error) => {
+		if (process.listenerCount("uncaughtException") > 0) return;
+		if (process.hasUncaughtExceptionCaptureCallback()) return;
+		if (error instanceof Error) fail("panic", String(error), error.stack ?? "");
+		fail("panic", "uncaught " + inspect(error, { breakLength: Infinity }), "");
+	});
+	process.on("exit", (status) => fail("exit", `exit status ${status}`, stack()));
+}
+
+module.exports = { receive, send, write, stack, fail, start };

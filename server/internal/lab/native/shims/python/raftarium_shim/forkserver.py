@@ -1,0 +1,84 @@
+"""Creates the servers' processes by forking, which is much faster than starting an interpreter.
+
+The lab sends one JSON object a line on descriptor 3, and each is answered with a number:
+
+    {"fork": true}                     with three descriptors; the answer is the child's PID
+    {"wait": PID}                      the answer is the child's wait status
+    {"modules": [...], "files": [...]} imports and compiles these once for all later children
+"""
+
+from __future__ import annotations
+
+import array
+import contextlib
+import gc
+import importlib
+import json
+import os
+import socket
+from importlib.machinery import SourceFileLoader
+from types import CodeType
+from typing import Any
+
+from . import patch
+
+_compiled: dict[str, CodeType] = {}
+
+
+def compile_file(path: str) -> CodeType:
+    """Compiles one of the user's files, without writing bytecode to the user's directory."""
+    if path not in _compiled:
+        with open(path, "rb") as file:
+            _compiled[path] = compile(file.read(), path, "exec", dont_inherit=True)
+    return _compiled[path]
+
+
+def _preload(modules: list[str], files: list[str]) -> None:
+    # Whatever fails here fails again in the child, which reports it.
+    for name in modules:
+        with contextlib.suppress(Exception):
+            importlib.import_module(name)
+    for path in files:
+        with contextlib.suppress(Exception):
+            compile_file(path)
+    get_code = SourceFileLoader.get_code
+    patch(
+        SourceFileLoader,
+        get_code=lambda loader, name: _compiled.get(loader.path) or get_code(loader, name),
+    )
+
+
+def _receive(lab: socket.socket) -> tuple[dict[str, Any], list[int]]:
+    line, descriptors = b"", array.array("i")
+    while not line.endswith(b"\n"):
+        data, controls, _, _ = lab.recvmsg(1 << 16, socket.CMSG_SPACE(3 * descriptors.itemsize))
+        if not data:
+            os._exit(0)
+        line += data
+        for _, _, control in controls:
+            descriptors.frombytes(control)
+    return json.loads(line), list(descriptors)
+
+
+def serve() -> None:
+    """Answers the lab's requests. It returns only in the children."""
+    with socket.socket(fileno=3) as lab:
+        lab.sendall(b"0\n")
+        while True:
+            request, descriptors = _receive(lab)
+            answer = 0
+            if "fork" in request:
+                gc.freeze()  # so that the child's collector does not copy the shared pages
+                answer = os.fork()
+                for target, descriptor in enumerate(descriptors):
+                    if answer == 0:
+                        os.dup2(descriptor, target)
+                    os.close(descriptor)
+                if answer == 0:
+                    return
+                os.setpgid(answer, answer)  # the child runs nothing before its first step
+            elif "wait" in request:
+                answer = os.waitpid(request["wait"], 0)[1]
+            else:
+                _preload(request["modules"], request["files"])
+            lab.sendall(b"%d\n" % answer)

@@ -1,0 +1,195 @@
+"""Runs one thread at a time, in first-in first-out order, and advances the virtual clock.
+
+A thread runs until it waits. A polling loop never waits, so it would stop the clock. The scheduler
+therefore counts the calls that such loops make, and suspends a thread that makes many of them
+without waiting or sending a message. An operating system may preempt a thread in the same way.
+"""
+
+from __future__ import annotations
+
+import itertools
+import math
+import random
+from _thread import allocate_lock, get_ident, start_new_thread
+from collections import deque
+from heapq import heappop, heappush
+from typing import Any, Callable, NoReturn
+
+from . import stacks
+from .link import link
+
+POLL_BUDGET = 256  # a clock reading or a lock operation costs 1
+EMPTY_POLL = 32  # the cost of checking for input that has not arrived
+IDLE_MICROS = (4000, 8000)  # the range of times for which a polling thread is suspended
+FOREVER = 1e9  # seconds; a longer timeout is none
+
+
+class Task:
+    """The scheduler's state of one thread."""
+
+    def __init__(self, number: int, name: str) -> None:
+        self.number = number  # replaces the thread's identifier
+        self.name = name
+        self.real_ident = 0
+        self.gate = allocate_lock()  # released to let the thread run
+        self.gate.acquire()
+        self.ticket = 0  # identifies the current wait; 0 if the thread is not waiting
+        self.queue: list[Task] | None = None  # the list in which it waits
+        self.timed_out = False
+        self.joiners: list[Task] = []
+        self.done = False
+        self.polls = 0
+        self.locks_held = 0
+        self.has_read_clock = False  # since it last slept
+        self.handles_input = False  # it has read standard input or run an event loop
+
+
+class Scheduler:
+    """Owns the clock, the unread input and the threads. Times are in microseconds."""
+
+    def __init__(self) -> None:
+        self.now = 0  # the lab's time
+        self.clock = 0  # the program's time, which every reading moves a little ahead of now
+        self.last_activity = 0  # when input last arrived or a message was sent
+        self.input = bytearray()
+        self.current = Task(1, "MainThread")
+        self.tasks = {1: self.current}
+        self.ready: deque[Task] = deque()
+        self.timers: list[tuple[int, int, Task]] = []  # a heap of deadline, ticket and task
+        self.readers: list[Task] = []  # waiting for input
+        self.idlers: list[Task] = []  # suspended polling loops
+        self.idlers_due = False  # something happened that they may be polling for
+        self.numbers = itertools.count(2)
+        self.tickets = itertools.count(1)
+        self.jitter = random.Random(0)
+        self.report: Callable[[], dict[str, Any]] | None = None  # more fields for the next reply
+
+    def spawn(self, name: str, work: list[Callable[[], object]]) -> Task:
+        """Starts a thread that removes the function from work and calls it.
+
+        The thread must drop its references to the program's objects before it passes the turn on,
+        because their finalizers would otherwise run concurrently with the next thread.
+        """
+        task = Task(next(self.numbers), name)
+
+        def run() -> None:
+            task.gate.acquire()
+            task.real_ident = get_ident()
+            try:
+                work.pop()()
+            finally:
+                self.finish(task)
+                self.next_task().gate.release()
+
+        start_new_thread(run, ())
+        self.tasks[task.number] = task
+        self.ready.append(task)
+        return task
+
+    def finish(self, task: Task) -> None:
+        task.done = True
+        del self.tasks[task.number]
+        self.wake_all(task.joiners)
+
+    def wait(self, queue: list[Task] | None, seconds: float | None = None) -> bool:
+        """Suspends the current thread in queue. Returns False if the time ran out."""
+        task = self.current
+        task.ticket, task.queue, task.timed_out = next(self.tickets), queue, False
+        task.polls = 0
+        if queue is not None:
+            queue.append(task)
+        if seconds is not None and seconds < FOREVER:
+            deadline = self.clock + max(1, math.ceil(seconds * 1e6))
+            heappush(self.timers, (deadline, task.ticket, task))
+        self.switch()
+        return not task.timed_out
+
+    def wake(self, task: Task) -> None:
+        if task.ticket:
+            task.ticket = 0
+            if task.queue is not None:
+                task.queue.remove(task)
+            self.ready.append(task)
+
+    def wake_all(self, queue: list[Task]) -> None:
+        while queue:
+            self.wake(queue[0])
+
+    def poll(self, cost: int = 1) -> None:
+        """Counts a call that a polling loop would make, and suspends the thread after many."""
+        task = self.current
+        task.polls += cost
+        # Suspending the holder of a lock would delay the other threads, so it is a last resort.
+        if task.polls >= POLL_BUDGET * (50 if task.locks_held else 1):
+            self.idle()
+
+    def idle(self) -> None:
+        """Suspends the current thread for a few milliseconds, or until something happens."""
+        low, high = IDLE_MICROS
+        if not self.wait(self.idlers, (low + (high - low) * self.jitter.random()) / 1e6):
+            self.current.polls = POLL_BUDGET * 3 // 4
+
+    def give_way(self, cost: int = EMPTY_POLL) -> None:
+        """Lets the other runnable threads run first. It stands for a wait with a zero timeout."""
+        if self.ready:
+            self.ready.append(self.current)
+            self.switch()
+        self.poll(cost)
+
+    def note_activity(self) -> None:
+        self.last_activity = self.now
+        self.idlers_due = True
+
+    def switch(self) -> None:
+        task = self.current
+        if self.next_task() is not task:
+            self.current.gate.release()
+            task.gate.acquire()
+
+    def next_task(self) -> Task:
+        while not self.ready:
+            if self.idlers_due:
+                self.idlers_due = False
+                self.wake_all(self.idlers)
+            else:
+                self.end_step()
+                self.begin_step(link.receive())
+        self.current = self.ready.popleft()
+        return self.current
+
+    def end_step(self) -> None:
+        timers = self.timers
+        while timers and timers[0][1] != timers[0][2].ticket:
+            heappop(timers)
+        if not timers and not self.readers:
+            self.deadlock("every thread waits, and none waits for input or a timeout", None)
+        reply = self.report() if self.report else {}
+        reply["wake"] = timers[0][0] if timers else None
+        self.report = None
+        link.send(reply)
+
+    def begin_step(self, request: dict[str, Any]) -> None:
+        self.now = request["time"]
+        self.clock = max(self.clock, self.now)
+        while self.timers and self.timers[0][0] <= self.now:
+            _, ticket, task = heappop(self.timers)
+            if ticket == task.ticket:
+                task.timed_out = True
+                self.wake(task)
+        if "input" in request:
+            self.input += request["input"].encode()
+            self.note_activity()
+            self.wake_all(self.readers)
+        if "report" in request:
+            self.report = stacks.loaded_modules
+
+    def deadlock(self, text: str, tasks: list[Task] | None) -> NoReturn:
+        """Reports the stacks of these threads, or of all threads with the input's reader first."""
+        tasks = tasks or sorted(self.tasks.values(), key=lambda task: not task.handles_input)
+        found = [(task.name, *stacks.describe_thread(task.real_ident)) for task in tasks]
+        found = [entry for entry in found if entry[1]]
+        detail = "\n".join(f"{name}:\n{trace}" for name, _, trace in found)
+        link.fail("deadlock", text, found[0][1] if found else "", detail)
+
+
+scheduler = Scheduler()

@@ -1,0 +1,304 @@
+package native
+
+import (
+	"bufio"
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"math"
+	"os"
+	"strings"
+	"sync"
+	"sync/atomic"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/lab/step"
+)
+
+// request is one line of input in the step protocol.
+type request struct {
+	Time     raft.Time         `json:"time"`
+	Messages []json.RawMessage `json:"messages,omitzero"`
+	// These are only in the first request.
+	Seed *uint64 `json:"seed,omitempty"`
+	Disk *string `json:"disk,omitempty"`
+
+	// The rest is for the shims. They get Input in place of Messages, so that they need not parse
+	// and encode the messages again.
+	Input  string        `json:"input,omitempty"`
+	Shim   *shimSettings `json:"shim,omitempty"`
+	Report bool          `json:"report,omitempty"` // asks Python for reply.loaded
+}
+
+// reply is the line of output that ends a step. It is recognized by its field wake.
+type reply struct {
+	Wake     json.RawMessage   `json:"wake"`
+	Messages []json.RawMessage `json:"messages"`
+	Disk     *string           `json:"disk"`
+	Prints   []string          `json:"prints"`
+
+	// The rest is for the shims. Output is what the program wrote, in pieces that each start with
+	// the number of their stream.
+	Output  []string      `json:"output"`
+	Failure *step.Failure `json:"failure"`
+	loaded
+}
+
+// The shims report these kinds of failure besides those of package step.
+const (
+	unsupportedKind step.FailureKind = "unsupported" // Text names what the program uses
+	spinKind        step.FailureKind = "spin"        // a busy loop that another thread might end
+)
+
+// maxSeed keeps the seed exact in languages that read JSON numbers as floating point.
+const maxSeed = 1<<53 - 1
+
+// steppedProcess is a process that implements the step protocol, by itself or through a shim.
+type steppedProcess struct {
+	program *program
+	dir     string // its private working directory, if it has one
+	boot    step.Boot
+	shim    *shimSettings // nil without a shim
+
+	child   *child // nil before the first step, unless there is a shim
+	replies *bufio.Reader
+	output  output
+	errors  *errorPipe
+	done    chan struct{} // closed by Close
+	workers sync.WaitGroup
+
+	turns   atomic.Uint64                // counts requests and replies, so it is odd during a step
+	aborted atomic.Pointer[step.Failure] // why the watchdog killed the process
+
+	// These are for the probe.
+	report      bool
+	loaded      loaded
+	unsupported string // what the program uses that needs real time
+	spins       bool
+}
+
+func (s *steppedProcess) attach(c *child) {
+	s.child, s.done = c, make(chan struct{})
+	s.replies = bufio.NewReaderSize(c.stdout, 32<<10)
+	s.output.limit = s.program.limits.output
+	if s.shim != nil {
+		s.output.limit *= 4 // the shim enforces the limit, and counts characters
+	}
+	s.errors = newErrorPipe(c.stderr, &s.output, c.kill)
+	s.workers.Go(s.errors.run)
+	s.workers.Go(s.watch)
+}
+
+func (s *steppedProcess) Step(now raft.Time, messages [][]byte) step.Result {
+	if s.child == nil {
+		c, err := s.program.family.start(s.program.command.in(s.dir))
+		if err != nil {
+			return step.Result{Wake: step.Never,
+				Failure: &step.Failure{Kind: step.Exited, Text: err.Error()}}
+		}
+		s.attach(c)
+	}
+	r, failure := s.exchange(now, messages)
+	wake := step.Never
+	if failure == nil {
+		wake, failure = s.accept(now, r)
+	}
+	if failure != nil {
+		s.child.kill()
+		s.output.flush()
+		failure = bounded(failure)
+	}
+	result := s.output.take()
+	s.output.resetSize()
+	result.Wake, result.Failure = wake, failure
+	if failure == nil && r.Disk != nil {
+		result.Disk = append([]byte{}, *r.Disk...)
+	}
+	return result
+}
+
+func (s *steppedProcess) request(now raft.Time, messages [][]byte) ([]byte, error) {
+	r := request{Time: now, Report: s.report}
+	if s.turns.Load() == 0 {
+		r.Seed, r.Shim = new((s.boot.Seed^s.boot.Seed>>53)&maxSeed), s.shim
+		if s.boot.Disk != nil && s.shim == nil {
+			r.Disk = new(string(s.boot.Disk))
+		}
+	}
+	if s.shim != nil {
+		r.Input = string(joinLines(messages))
+	} else {
+		r.Messages = make([]json.RawMessage, len(messages))
+		for i, m := range messages {
+			r.Messages[i] = m
+		}
+	}
+	line, err := json.Marshal(r)
+	return append(line, '\n'), err
+}
+
+// joinLines returns the messages as a Maelstrom program reads them.
+func joinLines(messages [][]byte) []byte {
+	var lines []byte
+	for _, m := range messages {
+		lines = append(append(lines, bytes.TrimSpace(m)...), '\n')
+	}
+	return lines
+}
+
+// exchange sends a request and reads the output up to the reply.
+func (s *steppedProcess) exchange(now raft.Time, messages [][]byte) (*reply, *step.Failure) {
+	line, err := s.request(now, messages)
+	if err != nil {
+		return nil, violation("could not be sent a message: %v", err)
+	}
+	s.turns.Add(1)
+	defer s.turns.Add(1)
+	// If the process has ended, the write fails, and its output says why.
+	_, _ = s.child.stdin.Write(line)
+	for {
+		line, err := readLine(s.replies, 2*s.output.limit)
+		if errors.Is(err, errLongLine) {
+			return nil, s.program.limits.exceeded(step.Output)
+		}
+		var r reply
+		if isObject(line) && err == nil {
+			invalid := json.Unmarshal(line, &r)
+			if r.Wake != nil && invalid != nil {
+				return nil, violation("sent a reply with a field of the wrong type: %s", line)
+			}
+		}
+		if r.Wake != nil {
+			return &r, nil
+		}
+		if !s.output.write(stdout, line) {
+			return nil, s.program.limits.exceeded(step.Output)
+		}
+		if err != nil {
+			return nil, s.explainEnd()
+		}
+	}
+}
+
+var errLongLine = errors.New("line too long")
+
+// readLine returns a line with its end. The line is valid until the next read.
+func readLine(r *bufio.Reader, limit int) ([]byte, error) {
+	var long []byte
+	for {
+		part, err := r.ReadSlice('\n')
+		if !errors.Is(err, bufio.ErrBufferFull) {
+			if long != nil {
+				part = append(long, part...)
+			}
+			return part, err
+		}
+		if long = append(long, part...); len(long) > limit {
+			return nil, errLongLine
+		}
+	}
+}
+
+// accept adds a reply to the output, and returns its wake time.
+func (s *steppedProcess) accept(now raft.Time, r *reply) (raft.Time, *step.Failure) {
+	if s.shim == nil {
+		s.errors.drain()
+	}
+	for _, piece := range r.Output {
+		if piece != "" && (piece[0] == '1' || piece[0] == '2') {
+			s.output.write(stream(piece[0]-'0'), []byte(piece[1:]))
+		}
+	}
+	for _, text := range r.Prints {
+		s.output.write(stderr, []byte(text+"\n"))
+	}
+	for _, m := range r.Messages {
+		if !isMessage(m) {
+			return step.Never, violation("sent a message without dest and body: %s", m)
+		}
+		s.output.write(stdout, append(m, '\n'))
+	}
+	if r.Files != nil {
+		s.loaded = r.loaded
+	}
+	if r.Failure != nil && s.shim != nil {
+		return step.Never, s.translate(r.Failure)
+	}
+	if s.output.overflowed() {
+		return step.Never, s.program.limits.exceeded(step.Output)
+	}
+	wake := math.Inf(1) // null leaves it unchanged
+	if json.Unmarshal(r.Wake, &wake) != nil || wake <= float64(now) {
+		return step.Never, violation("replied with wake %s at time %d, but wake must be null or a "+
+			"later time in microseconds", r.Wake, now)
+	}
+	return raft.Time(min(math.Ceil(wake), float64(step.Never))), nil
+}
+
+func violation(format string, args ...any) *step.Failure {
+	return &step.Failure{Kind: step.Protocol, Text: fmt.Sprintf(format, args...)}
+}
+
+// translate completes a failure that a shim has reported.
+func (s *steppedProcess) translate(f *step.Failure) *step.Failure {
+	if s.program.command.language == nodeJS {
+		addNodeStack(f, strings.Split(f.Detail, "\n"))
+	}
+	switch f.Kind {
+	case step.BusyLoop, step.Memory, step.Output:
+		f.Text = s.program.limits.exceeded(f.Kind).Text
+	case step.Exited:
+		f.Text = "the process ended with " + f.Text
+	case spinKind:
+		s.spins = true
+		return s.needsRealTime(f, "a loop that never waits, beside other threads")
+	case unsupportedKind:
+		return s.needsRealTime(f, f.Text)
+	}
+	return f
+}
+
+func (s *steppedProcess) needsRealTime(f *step.Failure, feature string) *step.Failure {
+	s.unsupported = feature
+	if f.Where != "" {
+		s.unsupported += " (" + f.Where + ")"
+	}
+	f.Kind, f.Text = step.Protocol, "uses "+feature+", which works only in real time"
+	return f
+}
+
+// explainEnd returns the failure of a process whose output has ended.
+func (s *steppedProcess) explainEnd() *step.Failure {
+	status := s.child.status()
+	s.errors.waitForEnd()
+	s.output.flush()
+	f := s.aborted.Load()
+	switch {
+	case s.program.family.isClosed():
+		return &step.Failure{Kind: step.Exited, Text: errClosed.Error()}
+	case s.output.overflowed():
+		return s.program.limits.exceeded(step.Output)
+	case f == nil:
+		return exitFailure(status, s.output.tail(), s.program.limits)
+	case f.Kind == unsupportedKind:
+		return s.needsRealTime(f, f.Text)
+	case s.shim != nil && s.program.command.language == nodeJS:
+		addNodeStack(f, s.output.take().Prints) // from --trace-sigint
+	default:
+		f.Detail = strings.Join(s.output.tail(), "\n")
+	}
+	return f
+}
+
+func (s *steppedProcess) Close() {
+	if s.done != nil {
+		close(s.done)
+		s.child.close()
+		s.workers.Wait()
+		s.done = nil
+	}
+	if s.dir != "" {
+		_ = os.RemoveAll(s.dir)
+	}
+}

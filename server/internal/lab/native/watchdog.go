@@ -1,0 +1,93 @@
+package native
+
+import (
+	"time"
+
+	"github.com/raftarium/raftarium/server/internal/lab/step"
+)
+
+// watch kills the process if it exceeds a limit, which ends a step that is waiting for its reply.
+//
+// Busy time is processor time, and silence is counted in samples, so a loaded or suspended machine
+// does not make a process fail.
+func (s *steppedProcess) watch() {
+	l := s.watchLimits()
+	ticker := time.NewTicker(sampleInterval)
+	defer ticker.Stop()
+	var turn uint64
+	var start, last time.Duration // processor time at the step's first sample, and at the previous
+	var silence time.Duration
+	for {
+		select {
+		case <-s.done:
+			return
+		case <-ticker.C:
+		}
+		previous := turn
+		if turn = s.turns.Load(); turn == previous && turn%2 == 0 {
+			continue
+		}
+		use, alive := s.child.usage()
+		if !alive {
+			return
+		}
+		if turn != previous {
+			start, silence = use.cpu, 0
+		}
+		if use.cpu-last < sampleInterval/5 {
+			silence += sampleInterval
+		}
+		last = use.cpu
+		busy, silent := l.busy, l.silent
+		if turn == 1 && s.shim == nil { // the command may start a JVM or a compiler
+			busy, silent = l.start, l.start
+		}
+		switch {
+		case use.memory > l.memory:
+			s.abort(s.reportedLimits().exceeded(step.Memory))
+		case use.cpu-start > busy:
+			s.abort(s.reportedLimits().exceeded(step.BusyLoop))
+		case silence > silent && s.shim != nil:
+			s.abort(&step.Failure{Kind: unsupportedKind, Text: "a blocking system call"})
+		case silence > silent:
+			s.abort(violation("did not reply to a step within %v: write one line with the field "+
+				"wake for each request, and flush standard output", silent))
+		default:
+			continue
+		}
+		return
+	}
+}
+
+// reportedLimits returns the limits that a failure names.
+func (s *steppedProcess) reportedLimits() limits {
+	l := s.program.limits
+	if s.shim == nil {
+		l.memory = l.runtimeMemory()
+	}
+	return l
+}
+
+// watchLimits returns the limits at which the process is killed.
+func (s *steppedProcess) watchLimits() limits {
+	l := s.reportedLimits()
+	switch {
+	case s.shim == nil:
+	case s.program.command.language == python:
+		// The shim has its own watchdog, which knows the line. It cannot run while C code holds the
+		// interpreter's lock.
+		l.busy, l.memory = 2*l.busy+time.Second, 3*l.memory
+	default:
+		l.memory += 128 << 20 // for Node.js itself, and for garbage that it has not collected
+	}
+	return l
+}
+
+func (s *steppedProcess) abort(f *step.Failure) {
+	s.aborted.Store(f)
+	if s.shim != nil && s.program.command.language == nodeJS {
+		s.child.with((*group).interrupt)
+		s.child.status()
+	}
+	s.child.kill()
+}
