@@ -89,6 +89,9 @@ server/internal/tap :
 server/internal/advice :
 server/internal/qrcode :
 server/internal/lab/step : raft
+server/internal/lab/wasi : raft server/internal/lab/step
+server/internal/lab/mit/guest/codec :
+server/internal/lab/mit : server/internal/lab/step server/internal/lab/wasi
 server/internal/lab/verdict :
 server/internal/lab/subject/replica : raft raft/mutant raft/rng
 server/internal/lab/subject : raft raft/mutant server/internal/lab/step server/internal/lab/subject/replica

@@ -1,0 +1,144 @@
+package mit
+
+import (
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"maps"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/raftarium/raftarium/server/internal/lab/wasi"
+)
+
+// standIns has the directory in guest for each package of the course.
+var standIns = map[string]string{
+	"labrpc": "labrpc", "labgob": "labgob", "tester1": "tester", "raftapi": "raftapi"}
+
+// checkout is the module around the student's package, and the overlay that is being built for it.
+type checkout struct {
+	wasi.Source
+	root, module string      // the directory and the path of the module
+	parsed       []*ast.File // the student's files, including those of imported packages
+}
+
+// findModule uses the nearest go.mod. If there is none, or the package cannot belong to it, the
+// parent of the package becomes the root of a module with the path that the imports suggest.
+func (c *checkout) findModule(p *raftPackage) {
+	prefix := path.Dir(p.importOf("labrpc"))
+	isLocal := prefix == "." || prefix == ".." || strings.HasPrefix(prefix, "../")
+	for dir := c.Dir; !isLocal && dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
+		goMod, err := os.ReadFile(filepath.Join(dir, "go.mod"))
+		if err != nil {
+			continue
+		}
+		c.root, c.module = dir, wasi.ModulePath(goMod)
+		if strings.HasPrefix(prefix+"/", c.module+"/") {
+			return
+		}
+		break
+	}
+	c.root, c.module = filepath.Dir(c.Dir), prefix
+	if isLocal {
+		c.module = "course"
+	}
+	c.Root, c.Module = c.root, c.module
+	if _, err := os.Stat(filepath.Join(c.Dir, "go.mod")); err == nil {
+		c.Overlay[filepath.Join(c.Dir, "go.mod")] = nil
+	}
+}
+
+func (c *checkout) importPath(dir string) string {
+	relative, _ := filepath.Rel(c.root, dir) // both are absolute
+	return path.Join(c.module, filepath.ToSlash(relative))
+}
+
+// locate returns the directory of a package that a file in dir imports, or "" if it is not a part
+// of the checkout. Until 2020 the course used relative imports, and before that GOPATH.
+func (c *checkout) locate(dir, imported string) string {
+	if rest, ok := strings.CutPrefix(imported+"/", c.module+"/"); ok {
+		return filepath.Join(c.root, rest)
+	}
+	if strings.HasPrefix(imported, ".") {
+		return filepath.Join(dir, imported)
+	}
+	if standIns[imported] != "" {
+		return filepath.Join(c.root, imported)
+	}
+	return ""
+}
+
+// resolveImports follows the imports of the package in dir through the checkout. It adds the
+// stand-ins that are needed, and rewrites imports that are not valid in a module.
+func (c *checkout) resolveImports(dir string, visited map[string]bool) error {
+	if visited[dir] {
+		return nil
+	}
+	visited[dir] = true
+	// The student's raftapi is kept, because it has only types and may have been extended.
+	if name := standIns[filepath.Base(dir)]; name != "" &&
+		(name != "raftapi" || len(goFiles(dir)) == 0) {
+		c.addGuest(name, dir)
+		return nil
+	}
+	for _, file := range c.filesIn(dir) {
+		text := c.Overlay[file]
+		if text == nil {
+			var err error
+			if text, err = os.ReadFile(file); err != nil {
+				return err
+			}
+		}
+		fset := token.NewFileSet()
+		parsed, _ := parser.ParseFile(fset, file, text, parser.SkipObjectResolution)
+		c.parsed = append(c.parsed, parsed) // the compiler reports syntax errors
+		for _, spec := range slices.Backward(parsed.Imports) {
+			imported, _ := strconv.Unquote(spec.Path.Value)
+			target := c.locate(dir, imported)
+			if target == "" {
+				continue
+			}
+			if canonical := c.importPath(target); canonical != imported {
+				start := fset.File(spec.Pos()).Offset(spec.Path.Pos())
+				text = slices.Concat(text[:start], []byte(strconv.Quote(canonical)),
+					text[start+len(spec.Path.Value):])
+				c.Overlay[file] = text
+			}
+			if err := c.resolveImports(target, visited); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// filesIn returns the files of a package as the overlay shows them, without tests.
+func (c *checkout) filesIn(dir string) []string {
+	files := slices.AppendSeq(goFiles(dir), maps.Keys(c.Overlay))
+	slices.Sort(files)
+	return slices.DeleteFunc(slices.Compact(files), func(file string) bool {
+		text, replaced := c.Overlay[file]
+		return filepath.Dir(file) != dir || replaced && text == nil ||
+			strings.HasSuffix(file, "_test.go")
+	})
+}
+
+// handlerNames returns the sorted names of the methods that have the signature of an RPC handler.
+func handlerNames(files []*ast.File) []string {
+	var names []string
+	for _, file := range files {
+		for _, declaration := range file.Decls {
+			f, ok := declaration.(*ast.FuncDecl)
+			if ok && f.Recv != nil && f.Name.IsExported() && f.Type.Params.NumFields() == 2 &&
+				f.Type.Results.NumFields() == 0 {
+				names = append(names, f.Name.Name)
+			}
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}

@@ -1,0 +1,222 @@
+//go:build wasip1 && go1.21
+
+// Package harness is compiled into the student's module. It plays the service on top of one Raft
+// server, and exchanges the messages that are defined in step/course.go with the lab.
+package harness
+
+import (
+	"bufio"
+	"os"
+	"reflect"
+	"runtime"
+	"strconv"
+	"unsafe"
+
+	"github.com/raftarium/raftarium/server/internal/lab/mit/guest/codec"
+)
+
+//go:wasmimport raftarium send
+//go:noescape
+func hostSend(message unsafe.Pointer, size, notify int32)
+
+//go:wasmimport raftarium load
+//go:noescape
+func hostLoad(part int32, buffer unsafe.Pointer, size int32) int32
+
+//go:wasmimport raftarium watch
+func hostWatch(state, snapshot unsafe.Pointer)
+
+// Program is what the generated main package knows about the student's package.
+type Program struct {
+	// Make is the student's function, whose types differ between years.
+	Make any
+	// Persister points to a new persister. If it is nil, Run creates one.
+	Persister any
+	// Methods returns the methods of a Raft value that may be RPC handlers. It names them with
+	// constants, which lets the linker remove the unused methods of all other types.
+	Methods func(raft reflect.Value) map[string]reflect.Value
+	// CondInstall is true if the course's tester of that year calls CondInstallSnapshot.
+	CondInstall bool
+}
+
+// server is the state of the harness. Goroutines in a WebAssembly module are not preempted, so it
+// needs no lock.
+type server struct {
+	Program
+	name  string        // as "n0"
+	ready chan struct{} // closed when Make has returned
+	raft  any
+	rpc
+	service
+	watchdog
+}
+
+// message is the envelope of a message and the fields of its body that belong to the lab.
+type message struct {
+	src, kind     string
+	id, inReplyTo int64
+	body          []byte // from the start of the body to the end of the line
+}
+
+// Run serves the lab's messages, and never returns.
+func Run(program Program) {
+	s := &server{Program: program, ready: make(chan struct{})}
+	if s.Persister == nil {
+		s.Persister = reflect.New(reflect.TypeOf(s.Make).In(2).Elem()).Interface()
+	}
+	input := bufio.NewReaderSize(os.Stdin, 32<<10)
+	for {
+		line, err := input.ReadBytes('\n')
+		if err != nil {
+			panic(err)
+		}
+		if len(line) == 1 {
+			s.idle()
+		} else {
+			s.dispatch(parse(line))
+		}
+		if input.Buffered() > 0 {
+			runtime.Gosched() // so that handlers start in the order of their messages
+		}
+	}
+}
+
+func parse(line []byte) (m message) {
+	in := codec.NewScanner(line)
+	for in.Enter('{'); (m.src == "" || m.body == nil) && in.More(); {
+		switch string(in.Raw()) {
+		case "src":
+			m.src = in.Text()
+		case "body":
+			if m.body = in.Rest(); m.src == "" {
+				in.Skip()
+			}
+		default:
+			in.Skip()
+		}
+	}
+	in = codec.NewScanner(m.body)
+	for in.Enter('{'); (m.kind == "" || m.id == 0 && m.inReplyTo == 0) && in.More(); {
+		switch string(in.Raw()) {
+		case "type":
+			m.kind = in.Text()
+		case "msg_id":
+			m.id = in.Int()
+		case "in_reply_to":
+			m.inReplyTo = in.Int()
+		default:
+			in.Skip()
+		}
+	}
+	return m
+}
+
+// find positions a scanner at a field of the body.
+func (m message) find(name string) (in codec.Scanner, ok bool) {
+	in = codec.NewScanner(m.body)
+	for in.Enter('{'); in.More(); in.Skip() {
+		if string(in.Raw()) == name {
+			return in, true
+		}
+	}
+	return in, false
+}
+
+func (m message) number(name string) int {
+	if in, ok := m.find(name); ok {
+		return int(in.Int())
+	}
+	return 0
+}
+
+func (s *server) dispatch(m message) {
+	switch {
+	case m.kind == "init" && s.name == "":
+		s.start(m)
+	case m.kind == "fail":
+		s.complete(m.id, nil)
+	case m.kind == "start":
+		s.spawn(func() { s.startCommand(m.number("command")) })
+	case m.inReplyTo != 0:
+		s.complete(m.inReplyTo, m.body)
+	default:
+		s.spawn(func() { s.serve(m) })
+	}
+}
+
+func (s *server) start(init message) {
+	in, _ := init.find("node_id")
+	s.name = in.Text()
+	var peers []*ClientEnd
+	me := 0
+	in, _ = init.find("node_ids")
+	for in.Enter('['); in.More(); {
+		peer := &ClientEnd{server: s, endname: in.Text()}
+		if peer.endname == s.name {
+			me = len(peers)
+		}
+		peers = append(peers, peer)
+	}
+	s.snapshotEvery = init.number("snapshot_every")
+	s.initCalls()
+	s.restore()
+	go s.watch()
+	go func() {
+		applyCh := s.callMake(peers, me)
+		s.handlers = s.Methods(reflect.ValueOf(s.raft))
+		close(s.ready)
+		s.send(appendInt(s.begin(init.src, "init_ok"), "in_reply_to", init.id), true)
+		go s.reportState()
+		s.apply(applyCh)
+	}()
+}
+
+// callMake passes each parameter what its type asks for, and returns the apply channel.
+func (s *server) callMake(peers []*ClientEnd, me int) (applyCh reflect.Value) {
+	function := reflect.ValueOf(s.Make)
+	args := make([]reflect.Value, function.Type().NumIn())
+	if function.Type().IsVariadic() {
+		args = args[:len(args)-1]
+	}
+	unused := []any{peers, me, s.Persister}
+	for i := range args {
+		typ := function.Type().In(i)
+		switch {
+		case len(unused) > 0 && reflect.TypeOf(unused[0]).AssignableTo(typ):
+			args[i], unused = reflect.ValueOf(unused[0]), unused[1:]
+		case typ.Kind() == reflect.Chan && !applyCh.IsValid():
+			applyCh = reflect.MakeChan(reflect.ChanOf(reflect.BothDir, typ.Elem()), 0)
+			args[i] = applyCh
+		default:
+			args[i] = reflect.Zero(typ)
+		}
+	}
+	if len(unused) > 0 || !applyCh.IsValid() {
+		panic("Make must take peers, me, persister and applyCh, but is " + function.Type().String())
+	}
+	defer s.leave(s.enter("Make"))
+	s.raft = function.Call(args)[0].Interface()
+	return applyCh
+}
+
+// begin returns the start of a message, up to the type in its body.
+func (s *server) begin(dest, kind string) []byte {
+	out := append(append(make([]byte, 0, 256), `{"src":"`...), s.name...)
+	out = append(append(out, `","dest":"`...), dest...)
+	return append(append(append(out, `","body":{"type":"`...), kind...), '"')
+}
+
+func appendInt(out []byte, name string, value int64) []byte {
+	out = append(append(append(out, ',', '"'), name...), '"', ':')
+	return strconv.AppendInt(out, value, 10)
+}
+
+// send completes and sends a message. If notify is set, idle is called at the end of the step.
+func (s *server) send(out []byte, notify bool) {
+	out = append(out, '}', '}')
+	flag := int32(0)
+	if notify {
+		flag = 1
+	}
+	hostSend(unsafe.Pointer(&out[0]), int32(len(out)), flag)
+}

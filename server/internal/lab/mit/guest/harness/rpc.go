@@ -1,0 +1,122 @@
+//go:build wasip1 && go1.21
+
+package harness
+
+import (
+	"fmt"
+	"reflect"
+	"strings"
+	"time"
+
+	"github.com/raftarium/raftarium/server/internal/lab/mit/guest/codec"
+)
+
+// rpc is the part of the server that sends and serves RPCs.
+type rpc struct {
+	lastID   int64
+	calls    map[int64]chan []byte // receives the body of the reply, or nil if the call failed
+	handlers map[string]reflect.Value
+	// workers are goroutines that wait for the next request. Reusing them avoids growing a new
+	// stack for each request, which is slow in WebAssembly.
+	workers []chan func()
+}
+
+// ClientEnd is the connection to one peer.
+type ClientEnd struct {
+	endname string
+	server  *server
+}
+
+func (s *server) initCalls() {
+	s.calls = map[int64]chan []byte{}
+	// A reply to an earlier process of this server must not match a call of this one.
+	s.lastID = time.Now().UnixMicro() % 1e8 * 1e6
+}
+
+// Call sends a request and waits for the reply. It returns false if the lab reports that either
+// was lost. The part of the name before the dot is ignored.
+func (e *ClientEnd) Call(name string, args any, reply any) bool {
+	s, method := e.server, name[strings.LastIndexByte(name, '.')+1:]
+	if s.handlers != nil && !isHandler(s.handlers[method]) {
+		panic(fmt.Sprintf("labrpc: unknown method %q: a handler must be an exported method "+
+			"with two parameters, of which the second is a pointer, and no results", name))
+	}
+	s.lastID++
+	id := s.lastID
+	request, err := codec.AppendFields(appendInt(s.begin(e.endname, method), "msg_id", id), args)
+	if err != nil {
+		panic(fmt.Sprintf("encoding the arguments of %s: %v", name, err))
+	}
+	done := make(chan []byte, 1)
+	s.calls[id], s.quietTicks = done, 0
+	if e.endname == s.name {
+		s.spawn(func() { // a call to the server itself does not use the network
+			response := s.handle(parse(append(request, '}')))
+			s.complete(id, parse(append(response, '}')).body)
+		})
+	} else {
+		s.send(request, true)
+	}
+	body := <-done
+	if body == nil {
+		return false
+	}
+	if err := codec.DecodeFields(body, reply); err != nil {
+		panic(fmt.Sprintf("decoding the reply of %s: %v", name, err))
+	}
+	return true
+}
+
+func (s *server) complete(id int64, body []byte) {
+	if done := s.calls[id]; done != nil {
+		delete(s.calls, id)
+		s.quietTicks = 0
+		done <- body
+	}
+}
+
+func isHandler(method reflect.Value) bool {
+	if !method.IsValid() {
+		return false
+	}
+	typ := method.Type()
+	return typ.NumIn() == 2 && typ.NumOut() == 0 && typ.In(1).Kind() == reflect.Pointer
+}
+
+func (s *server) serve(request message) { s.send(s.handle(request), true) }
+
+// handle calls the handler of a request, and returns the reply without its closing braces.
+func (s *server) handle(request message) []byte {
+	handler := s.handlers[request.kind]
+	if !isHandler(handler) {
+		panic(fmt.Sprintf("labrpc: unknown method %q", request.kind))
+	}
+	args, reply := reflect.New(handler.Type().In(0)), reflect.New(handler.Type().In(1).Elem())
+	if err := codec.DecodeFields(request.body, args.Interface()); err != nil {
+		panic(fmt.Sprintf("decoding the arguments of %s: %v", request.kind, err))
+	}
+	handler.Call([]reflect.Value{args.Elem(), reply})
+	out := appendInt(s.begin(request.src, request.kind+"Reply"), "in_reply_to", request.id)
+	out, err := codec.AppendFields(out, reply.Interface())
+	if err != nil {
+		panic(fmt.Sprintf("encoding the reply of %s: %v", request.kind, err))
+	}
+	return out
+}
+
+// spawn runs a task in a goroutine that does nothing else meanwhile, once Make has returned.
+func (s *server) spawn(task func()) {
+	if last := len(s.workers) - 1; last >= 0 {
+		worker := s.workers[last]
+		s.workers = s.workers[:last]
+		worker <- task
+		return
+	}
+	go func() {
+		<-s.ready
+		for tasks := make(chan func(), 1); ; task = <-tasks {
+			task()
+			s.workers = append(s.workers, tasks)
+		}
+	}()
+}

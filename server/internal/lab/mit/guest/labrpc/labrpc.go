@@ -1,0 +1,9 @@
+//go:build wasip1 && go1.21
+
+// Package labrpc replaces the course's package of that name.
+package labrpc
+
+import "github.com/raftarium/raftarium/server/internal/lab/mit/guest/harness"
+
+// ClientEnd is the connection to one peer.
+type ClientEnd = harness.ClientEnd

@@ -1,0 +1,216 @@
+package mit
+
+import (
+	"encoding/json"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/lab/step"
+)
+
+// server drives one process of the toy.
+type server struct {
+	t       testing.TB
+	process step.Process
+	now     raft.Time
+	last    step.Result
+	disk    []byte
+}
+
+func startServer(t testing.TB, open func() (step.Program, error), boot step.Boot) *server {
+	t.Helper()
+	program, err := open()
+	if err != nil {
+		t.Fatal(err)
+	}
+	process, err := program.Start(boot)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(process.Close)
+	s := &server{t: t, process: process}
+	return s.step(fmt.Sprintf(`{"body":{"msg_id":1,"node_id":"n%d","node_ids":["n0","n1"],`+
+		`%q:2,"type":"init"},"dest":"n%[1]d","src":"lab"}`, boot.Node, step.SnapshotEvery))
+}
+
+func (s *server) step(messages ...string) *server {
+	var input [][]byte
+	for _, m := range messages {
+		input = append(input, []byte(m))
+	}
+	if s.last = s.process.Step(s.now, input); s.last.Disk != nil {
+		s.disk = s.last.Disk
+	}
+	return s
+}
+
+func fromLab(body step.CourseBody) string {
+	text, _ := json.Marshal(body)
+	return fmt.Sprintf(`{"src":"lab","dest":"n0","body":%s}`, text)
+}
+
+func start(command int64) string {
+	return fromLab(step.CourseBody{Type: step.CourseStart, Command: command})
+}
+
+// request returns the last RPC that was sent in the latest step, and the message that fails it.
+func (s *server) request() (request, fail string) {
+	for _, line := range s.last.Messages {
+		var m struct{ Body step.CourseBody }
+		if _ = json.Unmarshal(line, &m); m.Body.MsgID != 0 {
+			request = string(line)
+			fail = fromLab(step.CourseBody{Type: step.CourseFail, MsgID: m.Body.MsgID})
+		}
+	}
+	return request, fail
+}
+
+// wait steps the process for some time, or until it fails.
+func (s *server) wait(duration raft.Time) *step.Failure {
+	end := s.now + duration
+	for s.last.Failure == nil && s.last.Wake <= end {
+		s.now = s.last.Wake
+		s.step()
+	}
+	s.now = end
+	return s.last.Failure
+}
+
+var envelope = regexp.MustCompile(`^\{"src":"n\d","dest":"\w+","body":\{"type":|\}\}$|"|` +
+	`,"(msg_id|in_reply_to)":\d+`)
+
+// expect compares the messages and then the prints of the latest step, in a short form.
+func (s *server) expect(want ...string) *server {
+	s.t.Helper()
+	var have []string
+	for _, m := range s.last.Messages {
+		if !json.Valid(m) {
+			s.t.Errorf("not JSON: %s", m)
+		}
+		have = append(have, envelope.ReplaceAllString(string(m), ""))
+	}
+	if have = append(have, s.last.Prints...); !slices.Equal(have, want) || s.last.Failure != nil {
+		s.t.Fatalf("want %q\nhave %q\n%+v", want, have, s.last.Failure)
+	}
+	return s
+}
+
+func inBothLayouts(t *testing.T, test func(t *testing.T, open func() (step.Program, error))) {
+	t.Run("new", func(t *testing.T) { test(t, newLayout) })
+	t.Run("old", func(t *testing.T) { test(t, oldLayout) })
+}
+
+func TestCallsAreRepliedToOrFailed(t *testing.T) {
+	inBothLayouts(t, func(t *testing.T, open func() (step.Program, error)) {
+		a := startServer(t, open, step.Boot{}).expect("init_ok")
+		b := startServer(t, open, step.Boot{Node: 1})
+		a.step(start(100))
+		a.step(start(1)).expect("started,command:1,index:1,term:1,leader:true",
+			"Copy,Entries:[{Term:1,Command:100}]")
+		request, _ := a.request()
+		b.step(request).expect("CopyReply,Count:1,Hidden:0", "state,term:1,leader:true")
+		reply := string(b.last.Messages[0])
+		a.step(reply).expect("true {1 9}") // neither the unexported field nor the zero arrives
+		a.step(reply).expect()
+
+		_, fail := a.step(start(1)).request()
+		a.step(fail).expect("false {0 9}")
+		a.step(start(2)).expect("started,command:2,index:1,term:1,leader:true", "true {1 9}")
+
+		restarted := startServer(t, open, step.Boot{Seed: 1})
+		restarted.step(start(1)).step(reply).expect()
+	})
+}
+
+func TestServiceAppliesSnapshotsAndRestores(t *testing.T) {
+	inBothLayouts(t, func(t *testing.T, open func() (step.Program, error)) {
+		s := startServer(t, open, step.Boot{})
+		s.step(start(100)).expect("started,command:100,index:1,term:1,leader:true",
+			"applied,index:1,command:100", "state,term:1,leader:true")
+		s.step(start(101)).expect("started,command:101,index:2,term:1,leader:true",
+			"applied,index:2,command:101", "snapshot,index:2", "snapshotSaved,holds:2",
+			"state,term:2,leader:true")
+		if s.step(start(1)); s.last.Disk != nil {
+			t.Error("a step without Save wrote the disk")
+		}
+		s = startServer(t, open, step.Boot{Disk: s.disk})
+		s.expect("restored,holds:2", "init_ok", "state,term:2,leader:true")
+		want := []string{"started,command:4,index:2,term:1,leader:true",
+			"installed,index:0,holds:-1", "installed,index:2,holds:2"}
+		if strings.HasSuffix(t.Name(), "old") { // CondInstallSnapshot refuses the first
+			want = slices.Delete(want, 1, 2)
+		}
+		s.step(start(4)).expect(want...)
+	})
+}
+
+func TestPrintsAreNeverMessagesAndConstantSeedsDiffer(t *testing.T) {
+	inBothLayouts(t, func(t *testing.T, open func() (step.Program, error)) {
+		a := startServer(t, open, step.Boot{}).step(start(3)).last
+		b := startServer(t, open, step.Boot{Node: 1}).step(start(3)).last
+		if len(a.Messages) != 1 || len(a.Prints) != 3 || a.Prints[1] != "n0: note: help" ||
+			a.Prints[2] == b.Prints[2] {
+			t.Errorf("%q, %q and %q", a.Messages, a.Prints, b.Prints)
+		}
+	})
+}
+
+func TestFailuresNameTheMostTellingLine(t *testing.T) {
+	for _, c := range []struct {
+		marker  string
+		command int64
+		kind    step.FailureKind
+		within  raft.Time
+		text    string
+	}{
+		{"apply", 5, step.Deadlock, 5, "Start has not returned for 4 s: (*Raft).apply waits to send"},
+		{"leak", 6, step.Deadlock, 5, "no goroutine was found that holds it"},
+		{"call", 7, step.Deadlock, 13, "waits for the reply to an RPC at raft.go:"},
+		{"missing", 9, step.Panicked, 0, `unknown method "Raft.Missing"`},
+		{"spin", 10, step.BusyLoop, 5, "(*Raft).Start loops without waiting"},
+	} {
+		before, _, _ := strings.Cut(toySource(), "// "+c.marker+"\n")
+		where := fmt.Sprint("raft.go:", strings.Count(before, "\n")+1)
+		f := startServer(t, newLayout, step.Boot{}).step(start(c.command)).wait(c.within * raft.Second)
+		if f == nil || f.Kind != c.kind || f.Where != where || !strings.Contains(f.Text, c.text) {
+			t.Errorf("%s: want %s at %s, have %+v", c.marker, c.kind, where, f)
+		}
+	}
+}
+
+func TestSlowHolderOfTheLockIsNoDeadlock(t *testing.T) {
+	s := startServer(t, newLayout, step.Boot{}).step(start(7))
+	for range 3 {
+		_, fail := s.request()
+		if f := s.wait(8 * raft.Second); f != nil {
+			t.Fatalf("across calls: %+v", f)
+		}
+		s.step(fail)
+	}
+	s.step(start(8), start(8), start(8), start(8), start(8), start(8))
+	if f := s.wait(20 * raft.Second); f != nil {
+		t.Fatalf("across sleeps: %+v", f)
+	}
+	s.step(start(7))
+	s.now += 60 * raft.Second
+	if f := s.step().wait(raft.Second); f != nil {
+		t.Fatalf("across a pause: %+v", f)
+	}
+}
+
+// BenchmarkCall measures one RPC with ten entries, which the receiver persists.
+func BenchmarkCall(b *testing.B) {
+	sender, receiver := startServer(b, newLayout, step.Boot{}),
+		startServer(b, newLayout, step.Boot{Node: 1})
+	for i := range int64(10) {
+		sender.step(start(100 + i))
+	}
+	for b.Loop() {
+		request, _ := sender.step(start(1)).request()
+		sender.step(string(receiver.step(request).last.Messages[0]))
+	}
+}

@@ -1,0 +1,141 @@
+// Package mit runs a solution of the Raft lab of MIT's course 6.5840 (formerly 6.824) unchanged.
+//
+// The student's package is built by package wasi with an overlay. The overlay replaces the course's
+// packages labrpc, labgob and tester1 with the stand-ins in the directory guest, hides the course's
+// test harness inside the student's package, and adds a main package that runs our own harness.
+// That harness speaks the messages in step/course.go.
+package mit
+
+import (
+	"bytes"
+	"context"
+	"embed"
+	"fmt"
+	"io/fs"
+	"path"
+	"path/filepath"
+
+	"github.com/raftarium/raftarium/server/internal/lab/step"
+	"github.com/raftarium/raftarium/server/internal/lab/wasi"
+)
+
+//go:embed guest/codec/plan.go guest/codec/encode.go guest/codec/decode.go guest/codec/scanner.go
+//go:embed guest/harness guest/labgob guest/labrpc guest/raftapi guest/tester
+var guest embed.FS
+
+const (
+	// guestImport is the import path of the directory guest in this repository.
+	guestImport = "github.com/raftarium/raftarium/server/internal/lab/mit/guest"
+	// supportDir is the directory that the overlay adds to the student's module and package.
+	supportDir = "raftariumlab"
+)
+
+// Open builds the Raft package that Find returns for dir. Machine code is cached in cacheDir,
+// unless that is empty. If the package does not compile, the error is a *wasi.CompileError.
+func Open(ctx context.Context, dir, cacheDir string) (step.Program, error) {
+	found, ok := Find(dir)
+	if !ok {
+		return nil, fmt.Errorf("%s has no package with the lab's func Make: name a checkout of "+
+			"the course, or its raft directory", dir)
+	}
+	found, err := wasi.Resolve(found)
+	if err != nil {
+		return nil, err
+	}
+	source, err := prepare(found)
+	if err != nil {
+		return nil, fmt.Errorf("reading the package in %s: %w", found, err)
+	}
+	return wasi.Load(ctx, source, cacheDir)
+}
+
+// prepare returns the description of the build of the package in dir.
+func prepare(dir string) (wasi.Source, error) {
+	p, err := readPackage(dir)
+	if err != nil {
+		return wasi.Source{}, err
+	}
+	c := &checkout{Source: wasi.Source{
+		Dir:       dir,
+		Main:      filepath.Join(dir, supportDir, "main"),
+		Overlay:   p.withoutCourseFiles(),
+		Support:   map[string][]byte{},
+		Name:      path.Join(filepath.Base(filepath.Dir(dir)), filepath.Base(dir)),
+		Interface: step.Course,
+	}}
+	c.findModule(p)
+	if err := c.resolveImports(dir, map[string]bool{}); err != nil {
+		return wasi.Source{}, err
+	}
+	c.addGuest("codec", filepath.Join(c.root, supportDir, "codec"))
+	c.addGuest("harness", filepath.Join(c.root, supportDir, "harness"))
+	c.addMain(p)
+	return c.Source, nil
+}
+
+// addGuest adds one of our packages to the overlay as dir, and hides the files that are there.
+func (c *checkout) addGuest(name, dir string) {
+	for _, existing := range goFiles(dir) {
+		c.Overlay[existing] = nil
+	}
+	entries, _ := fs.ReadDir(guest, "guest/"+name) // embedded files can always be read
+	for _, entry := range entries {
+		c.Support[filepath.Join(dir, entry.Name())] = c.guestFile(name + "/" + entry.Name())
+	}
+}
+
+func (c *checkout) guestFile(name string) []byte {
+	text, _ := guest.ReadFile("guest/" + name)
+	return bytes.ReplaceAll(text, []byte(guestImport), []byte(c.module+"/"+supportDir))
+}
+
+const mainTemplate = `//go:build go1.21
+
+package main
+
+import (
+	"reflect"
+
+	%q
+	raft %q
+)
+
+func main() {
+	harness.Run(harness.Program{
+		Make:        raft.Make,
+		Persister:   %s,
+		CondInstall: %t,
+		Methods: func(rf reflect.Value) map[string]reflect.Value {
+			return map[string]reflect.Value{%s}
+		},
+	})
+}
+`
+
+// seedSetting makes rand.Seed do nothing, where Go supports that. In the course's tester all
+// servers share one generator, so a constant seed still gives them different timeouts.
+const seedSetting = `//go:build go1.24
+
+//go:debug randseednop=1
+package main
+`
+
+func (c *checkout) addMain(p *raftPackage) {
+	persister := "nil"
+	switch {
+	case p.declares("MakePersister"):
+		persister = "raft.MakePersister()"
+	case !p.declares("Persister") && !p.imports("tester1"):
+		c.Support[filepath.Join(c.Dir, supportDir+"_persister.go")] = bytes.Replace(
+			c.guestFile("tester/persister.go"), []byte("package tester"),
+			[]byte("package "+p.name), 1)
+	}
+	var methods []byte
+	for _, name := range handlerNames(c.parsed) {
+		methods = fmt.Appendf(methods, "%q: rf.MethodByName(%[1]q), ", name)
+	}
+	c.Support[filepath.Join(c.Main, "main.go")] = fmt.Appendf(nil, mainTemplate,
+		c.module+"/"+supportDir+"/harness", c.importPath(c.Dir), persister,
+		p.usesCondInstall(), methods)
+	c.Support[filepath.Join(c.Main, "seed.go")] = []byte(seedSetting)
+}

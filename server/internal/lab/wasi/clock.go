@@ -1,0 +1,67 @@
+package wasi
+
+import (
+	"math/rand/v2"
+	"time"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/lab/step"
+)
+
+const (
+	// epoch is the earliest date that a program sees: 2026-01-01, in Unix nanoseconds.
+	epoch = 1767225600 * int64(time.Second)
+	// minSleep is the shortest time for which a process waits. Go rounds up in the same way on
+	// Linux, and a program that sleeps for microseconds would otherwise need too many steps.
+	minSleep = raft.Millisecond
+	// maxSleep is the timeout from which a process is taken to wait only for input.
+	maxSleep = 100 * time.Hour
+	// After spinReads readings in one step, the program is assumed to be waiting for the clock in a
+	// loop without hooks, and each further reading advances the clock by spinNanos.
+	spinReads = 200_000
+	spinNanos = 10_000
+)
+
+// clock is the time of one process. Like a real clock it never returns the same value twice, and
+// its low digits are noise. Its date differs between processes, because programs seed their random
+// numbers with the time in seconds or nanoseconds.
+type clock struct {
+	now   raft.Time // of the current step
+	nanos int64     // the latest reading, on the scale of now
+	date  int64     // the Unix time at which now is 0
+	reads int       // in the current step
+	noise *rand.PCG
+}
+
+func newClock(random rand.Source) clock {
+	return clock{date: epoch + int64(random.Uint64()%uint64(24*time.Hour)),
+		noise: rand.NewPCG(random.Uint64(), random.Uint64())}
+}
+
+// advance begins a step, and returns the time since the previous one.
+func (c *clock) advance(now raft.Time) raft.Time {
+	elapsed := now - c.now
+	c.now, c.reads = now, 0
+	c.nanos = max(c.nanos, int64(now)*1000+int64(c.noise.Uint64()%1000))
+	return elapsed
+}
+
+// read returns the wall clock or the monotonic clock, in nanoseconds.
+func (c *clock) read(monotonic bool) int64 {
+	c.nanos += 1 + int64(c.noise.Uint64()%64)
+	if c.reads++; c.reads > spinReads {
+		c.nanos += spinNanos
+	}
+	if monotonic {
+		return c.nanos + int64(time.Second) // the Go runtime rejects a clock that starts at 0
+	}
+	return c.nanos + c.date
+}
+
+// after returns the time of the step in which a timeout has expired.
+func (c *clock) after(timeoutNanos uint64) raft.Time {
+	if timeoutNanos >= uint64(maxSleep) {
+		return step.Never
+	}
+	return max(raft.Time((c.nanos+int64(timeoutNanos)+999)/1000), c.now+minSleep)
+}

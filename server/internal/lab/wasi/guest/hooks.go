@@ -1,0 +1,111 @@
+//go:build wasip1 && go1.21
+
+// Package raftariumhooks is compiled into the user's module. It lets the host suspend loops that
+// poll, and sends stack traces to the host when the program exits or makes no progress.
+package raftariumhooks
+
+import (
+	"math/rand"
+	"os"
+	"runtime"
+	"runtime/debug"
+	"time"
+	"unsafe"
+)
+
+// The reasons for a report. The host has the same constants.
+const (
+	reportExit    = 0 // os.Exit was called
+	reportAbort   = 1 // the host is ending the process because it exceeded a limit
+	reportRequest = 2 // the host asked for all stacks
+	reportSample  = 3 // a call has been blocked for some time
+	reportBlocked = 4 // it is still blocked
+)
+
+// requestFD becomes readable when the host wants all stacks.
+const requestFD = 4
+
+// loop returns how many nanoseconds the calling goroutine must sleep, or -1 to abort.
+//
+//go:wasmimport raftarium loop
+func loop(site int32) int64
+
+//go:wasmimport raftarium report
+//go:noescape
+func report(reason, value int32, text unsafe.Pointer, size int32)
+
+var (
+	iterations, polls uint32
+	salt              = rand.Int63()
+)
+
+// Keep prevents the linker from removing exit, to which the host redirects syscall.Exit.
+var Keep func(int)
+
+func init() {
+	Keep = exit
+	debug.SetMaxStack(4 << 20)
+	go func() {
+		requests := os.NewFile(requestFD, "requests")
+		for {
+			if _, err := requests.Read(make([]byte, 1)); err != nil {
+				return
+			}
+			send(reportRequest, 0, "", true)
+		}
+	}()
+}
+
+// Salt makes a seed that the program has chosen depend on the seed of the process.
+func Salt(seed int64) int64 { return seed ^ salt }
+
+// Count is called in every iteration of a loop that computes something.
+func Count() {
+	iterations++
+	if iterations%256 == 0 {
+		Poll(-1)
+	}
+}
+
+// Due returns true in every 64th call. It serves loops that cannot have a counter of their own.
+func Due() bool {
+	polls++
+	return polls%64 == 0
+}
+
+// Poll is called in every 64th iteration of a loop that may be polling for a condition.
+//
+//go:noinline
+func Poll(site int32) {
+	switch nanos := loop(site); {
+	case nanos > 0:
+		time.Sleep(time.Duration(nanos))
+	case nanos < 0:
+		send(reportAbort, 0, "", false)
+	}
+}
+
+// Blocked tells the host that a call of the named method has not returned. The host ends the
+// process if final is set and no goroutine has acquired a lock since the previous report.
+func Blocked(method string, seconds int, final bool) {
+	reason := int32(reportSample)
+	if final {
+		reason = reportBlocked
+	}
+	send(reason, int32(seconds), method+"\n", true)
+}
+
+//go:noinline
+func exit(code int) { send(reportExit, int32(code), "", false) }
+
+func send(reason, value int32, prefix string, all bool) {
+	for size := 64 << 10; ; size *= 8 {
+		text := make([]byte, size)
+		n := copy(text, prefix)
+		n += runtime.Stack(text[n:], all)
+		if n < size || size >= 4<<20 {
+			report(reason, value, unsafe.Pointer(&text[0]), int32(n))
+			return
+		}
+	}
+}

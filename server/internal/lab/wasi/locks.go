@@ -1,0 +1,101 @@
+package wasi
+
+import (
+	"go/ast"
+	"go/token"
+	"go/types"
+	"maps"
+	"strings"
+)
+
+// lockedLines returns, for each line that appears to run while its function holds a lock, the line
+// that acquired the lock. Go does not record the holder of a mutex, so this estimate is used to
+// explain a deadlock. It never decides whether there is one.
+func lockedLines(fset *token.FileSet, file *ast.File) map[int]int {
+	w := lockWalker{fset: fset, lockedAt: map[int]int{}}
+	// Outer functions are visited first, so a function literal overwrites the marks of its lines.
+	ast.Inspect(file, func(node ast.Node) bool {
+		switch f := node.(type) {
+		case *ast.FuncDecl:
+			if f.Body != nil {
+				w.block(f.Body.List, heldLocks{})
+			}
+		case *ast.FuncLit:
+			w.block(f.Body.List, heldLocks{})
+		}
+		return true
+	})
+	return w.lockedAt
+}
+
+// heldLocks has the line that acquired each lock, by the expression that names the lock.
+type heldLocks map[string]int
+
+type lockWalker struct {
+	fset     *token.FileSet
+	lockedAt map[int]int
+}
+
+// block marks the lines of consecutive statements. What a nested block does to the locks is assumed
+// to end with that block, as in `if done { mu.Unlock(); return }`.
+func (w *lockWalker) block(statements []ast.Stmt, held heldLocks) {
+	held = maps.Clone(held)
+	for _, statement := range statements {
+		first := w.fset.Position(statement.Pos()).Line
+		w.mark(first, w.fset.Position(statement.End()).Line, held)
+		switch lock, method := methodCall(statement); {
+		case strings.HasSuffix(method, "unlock"):
+			delete(held, lock)
+		case strings.HasSuffix(method, "lock"):
+			held[lock] = first
+		}
+		ast.Inspect(statement, func(node ast.Node) bool {
+			switch n := node.(type) {
+			case *ast.BlockStmt:
+				w.block(n.List, held)
+			case *ast.CaseClause:
+				w.block(n.Body, held)
+			case *ast.CommClause:
+				w.block(n.Body, held)
+			case *ast.FuncLit:
+			default:
+				return true
+			}
+			return false
+		})
+	}
+}
+
+func (w *lockWalker) mark(first, last int, held heldLocks) {
+	acquired := 0
+	for _, line := range held {
+		acquired = max(acquired, line)
+	}
+	for line := first; line <= last; line++ {
+		delete(w.lockedAt, line)
+		if acquired != 0 {
+			w.lockedAt[line] = acquired
+		}
+	}
+}
+
+// methodCall returns the receiver and the lower-case name of a statement that locks or unlocks.
+func methodCall(statement ast.Stmt) (receiver, method string) {
+	expression, ok := statement.(*ast.ExprStmt)
+	if !ok {
+		return "", ""
+	}
+	call, ok := expression.X.(*ast.CallExpr)
+	if !ok {
+		return "", ""
+	}
+	selector, ok := call.Fun.(*ast.SelectorExpr)
+	if !ok {
+		return "", ""
+	}
+	switch name := strings.ToLower(selector.Sel.Name); name {
+	case "lock", "rlock", "unlock", "runlock":
+		return types.ExprString(selector.X), name
+	}
+	return "", ""
+}

@@ -1,0 +1,154 @@
+package wasi
+
+import (
+	"context"
+	"encoding/binary"
+	"iter"
+	"math/rand/v2"
+	"sync"
+
+	"github.com/tetratelabs/wazero"
+	"github.com/tetratelabs/wazero/api"
+	"github.com/tetratelabs/wazero/experimental"
+	"github.com/tetratelabs/wazero/sys"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/lab/step"
+)
+
+// process is one instance of a module. The module runs in a coroutine, which Step resumes and
+// which yields when the Go scheduler inside it has nothing to run and calls poll_oneoff.
+type process struct {
+	program *program
+	// mu lets the program close a process that another goroutine is stepping.
+	mu     sync.Mutex
+	resume func() (struct{}, bool) // nil before the first step
+	stop   func()
+	yield  func(struct{}) bool
+	closed bool
+
+	memory memory
+	fuel   api.MutableGlobal
+	random *rand.ChaCha8
+	clock  clock
+	input  []byte // what the program has not read yet
+	files  int    // the number of files that it has opened
+
+	output   output
+	loops    map[int32]*pollingLoop
+	watchdog watchdog
+	harness  harness
+
+	result  step.Result   // of the current step
+	failure *step.Failure // set as soon as it is known that the process must end
+}
+
+var _ step.Process = (*process)(nil)
+
+func newProcess(owner *program, boot step.Boot) *process {
+	var seed [32]byte
+	binary.LittleEndian.PutUint64(seed[:], boot.Seed)
+	binary.LittleEndian.PutUint64(seed[8:], uint64(boot.Node))
+	p := &process{program: owner, random: rand.NewChaCha8(seed), loops: map[int32]*pollingLoop{}}
+	p.clock = newClock(p.random)
+	p.harness.disk = append([]byte(nil), boot.Disk...)
+	return p
+}
+
+func (p *process) isCourse() bool { return p.program.info.Interface == step.Course }
+
+func (p *process) Step(now raft.Time, messages [][]byte) step.Result {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.closed && p.failure == nil {
+		p.failure = &step.Failure{Kind: step.Exited, Text: "the process was closed"}
+	}
+	if p.failure != nil {
+		return step.Result{Wake: step.Never, Failure: p.failure}
+	}
+	elapsed := p.clock.advance(now)
+	for _, message := range messages {
+		p.input = appendLine(p.input, message)
+	}
+	p.output.written = 0
+	if p.isCourse() {
+		p.harness.active = len(messages) > 0
+	} else {
+		p.watchdog.beginStep(elapsed, len(messages) > 0)
+	}
+	if p.resume == nil {
+		p.resume, p.stop = iter.Pull(p.run)
+	} else {
+		p.fuel.Set(maxFuel)
+	}
+	if _, running := p.resume(); running {
+		p.flushCrash()
+		p.result.Wake = min(p.result.Wake, p.watchdog.wake(now))
+	} else {
+		p.flushLines()
+		p.result.Wake, p.result.Failure = step.Never, p.failure
+	}
+	result := p.result
+	p.result = step.Result{}
+	return result
+}
+
+// appendLine appends a message as one line. Line ends in valid JSON are only white space.
+func appendLine(input, message []byte) []byte {
+	start := len(input)
+	input = append(input, message...)
+	for i, c := range input[start:] {
+		if c == '\n' {
+			input[start+i] = ' '
+		}
+	}
+	return append(input, '\n')
+}
+
+// run is the coroutine. When it returns, p.failure is set, unless the process is being closed.
+func (p *process) run(yield func(struct{}) bool) {
+	p.yield = yield
+	p.memory.data = p.program.memories.get()
+	ctx := experimental.WithMemoryAllocator(context.Background(), &p.memory)
+	engine := p.program.engine
+	module, err := engine.runtime.InstantiateModule(ctx, engine.module,
+		wazero.NewModuleConfig().WithName("").WithStartFunctions())
+	if err != nil {
+		p.failure = &step.Failure{Kind: step.Memory, Text: "could not start: " + firstLine(err)}
+		return
+	}
+	defer module.Close(ctx)
+	p.fuel = module.ExportedGlobal(fuelExport).(api.MutableGlobal)
+	p.fuel.Set(maxFuel)
+	_, err = module.ExportedFunction("_start").Call(context.WithValue(ctx, processKey{}, p))
+	if p.failure == nil && !p.closed {
+		p.failure = p.explainEnd(err)
+	}
+}
+
+// suspend ends the step. It is called by a host function, and returns in the next step.
+func (p *process) suspend(wake raft.Time) {
+	p.result.Wake = wake
+	if p.failure != nil || !p.yield(struct{}{}) {
+		p.exit(0)
+	}
+}
+
+// exit unwinds the module from inside a host function.
+func (p *process) exit(code uint32) { panic(sys.NewExitError(code)) }
+
+func (p *process) Close() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.closed {
+		return
+	}
+	p.closed = true
+	if p.stop != nil {
+		p.stop()
+	}
+	p.program.memories.put(p.memory.data)
+	p.memory.data, p.input, p.output = nil, nil, output{}
+	p.fuel, p.resume, p.stop, p.yield = nil, nil, nil, nil
+	p.program.forget(p)
+}

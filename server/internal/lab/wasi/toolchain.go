@@ -1,0 +1,168 @@
+package wasi
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"go/version"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"time"
+)
+
+// minGo is the first release that has the wasip1 port.
+const minGo = "go1.21"
+
+// toolchain runs the user's go command so that it does not write to the user's directory.
+type toolchain struct {
+	path  string
+	dir   string
+	env   []string
+	flags []string // for go list and go build
+}
+
+// goEnv is the part of `go env` that the build needs.
+type goEnv struct{ GOVERSION, GOMOD, GOWORK string }
+
+func findToolchain(ctx context.Context, dir string) (*toolchain, goEnv, error) {
+	path, err := exec.LookPath("go")
+	if err != nil {
+		return nil, goEnv{}, errors.New("the go command is needed to build this program, but " +
+			"is not in PATH: install Go 1.21 or later from https://go.dev/dl")
+	}
+	t := &toolchain{path: path, dir: dir, env: []string{"GO111MODULE=on", "CGO_ENABLED=0"}}
+	// GOOS is set only afterwards, because an old toolchain would reject it.
+	out, err := t.run(ctx, "env", "-json", "GOVERSION", "GOMOD", "GOWORK")
+	if err != nil {
+		return nil, goEnv{}, err
+	}
+	var env goEnv
+	if err := json.Unmarshal(out, &env); err != nil {
+		return nil, env, fmt.Errorf("reading the output of %s env: %w", path, err)
+	}
+	release, _, _ := strings.Cut(env.GOVERSION, " ")
+	if release == "" || version.IsValid(release) && version.Compare(release, minGo) < 0 {
+		return nil, env, fmt.Errorf("%s is too old to build WASI modules: install Go 1.21 or "+
+			"later from https://go.dev/dl", strings.TrimSpace(path+" "+release))
+	}
+	env.GOVERSION = release
+	// The user's GOFLAGS are replaced, because -race or -mod would conflict with this build.
+	t.env = append(t.env, "GOOS=wasip1", "GOARCH=wasm", "GOFLAGS=-buildvcs=false")
+	t.flags = []string{"-trimpath"}
+	return t, env, nil
+}
+
+// run returns the standard output of the go command. If the command fails with a message, the
+// error is a *CompileError.
+func (t *toolchain) run(ctx context.Context, args ...string) ([]byte, error) {
+	cmd := exec.CommandContext(ctx, t.path, args...)
+	cmd.Dir = t.dir
+	cmd.Env = append(cmd.Environ(), t.env...)
+	cmd.WaitDelay = time.Second
+	var stderr bytes.Buffer
+	cmd.Stderr = &stderr
+	out, err := cmd.Output()
+	switch {
+	case err == nil:
+		return out, nil
+	case ctx.Err() != nil:
+		return nil, ctx.Err()
+	case stderr.Len() > 0:
+		return nil, &CompileError{Output: stderr.String()}
+	}
+	return nil, fmt.Errorf("running %s %s: %w", t.path, args[0], err)
+}
+
+// useModule makes the go command update a copy of go.mod and go.sum in temp.
+func (t *toolchain) useModule(root string, goMod []byte, temp string) error {
+	t.env = append(t.env, "GOWORK=off")
+	if isVendored(root) {
+		return nil // the go command does not update a vendored module
+	}
+	modFile := filepath.Join(temp, "go.mod")
+	t.flags = append(t.flags, "-mod=mod", "-modfile="+modFile)
+	if err := copyIfExists(filepath.Join(root, "go.sum"), temp); err != nil {
+		return err
+	}
+	return os.WriteFile(modFile, bytes.TrimPrefix(goMod, byteOrderMark), 0o600)
+}
+
+// useWorkspace makes the go command use a copy of go.work in temp, because it may add checksums to
+// go.work.sum. It reports false if the module in root is not a part of the workspace.
+func (t *toolchain) useWorkspace(ctx context.Context, goWork, root, temp string) (bool, error) {
+	out, err := t.run(ctx, "work", "edit", "-json", goWork)
+	if err != nil {
+		return false, err
+	}
+	type module struct{ Path, Version string }
+	var work struct {
+		Go      string
+		Use     []struct{ DiskPath string }
+		Replace []struct{ Old, New module }
+	}
+	if err := json.Unmarshal(out, &work); err != nil {
+		return false, fmt.Errorf("reading %s: %w", goWork, err)
+	}
+	absolute := func(path string) string {
+		if filepath.IsAbs(path) {
+			return filepath.Clean(path)
+		}
+		return filepath.Join(filepath.Dir(goWork), path)
+	}
+	var text []byte
+	if work.Go != "" {
+		text = fmt.Appendf(text, "go %s\n", work.Go)
+	}
+	used := false
+	for _, use := range work.Use {
+		used = used || absolute(use.DiskPath) == root
+		text = fmt.Appendf(text, "use %q\n", absolute(use.DiskPath))
+	}
+	for _, r := range work.Replace {
+		if r.New.Version == "" {
+			r.New.Path = absolute(r.New.Path)
+		}
+		text = fmt.Appendf(text, "replace %q %s => %q %s\n",
+			r.Old.Path, r.Old.Version, r.New.Path, r.New.Version)
+	}
+	if !used || isVendored(filepath.Dir(goWork)) {
+		return used, nil
+	}
+	t.env = append(t.env, "GOWORK="+filepath.Join(temp, "go.work"))
+	if err := copyIfExists(filepath.Join(filepath.Dir(goWork), "go.work.sum"), temp); err != nil {
+		return false, err
+	}
+	return true, os.WriteFile(filepath.Join(temp, "go.work"), text, 0o600)
+}
+
+var byteOrderMark = []byte("\uFEFF")
+
+func isVendored(root string) bool {
+	_, err := os.Stat(filepath.Join(root, "vendor", "modules.txt"))
+	return err == nil
+}
+
+func copyIfExists(path, dir string) error {
+	data, err := os.ReadFile(path)
+	if errors.Is(err, os.ErrNotExist) {
+		return nil
+	} else if err != nil {
+		return err
+	}
+	return os.WriteFile(filepath.Join(dir, filepath.Base(path)), data, 0o600)
+}
+
+// ModulePath returns the path that a go.mod file declares, or "" if it declares none.
+func ModulePath(goMod []byte) string {
+	for line := range strings.Lines(string(bytes.TrimPrefix(goMod, byteOrderMark))) {
+		line, _, _ = strings.Cut(line, "//")
+		if words := strings.Fields(line); len(words) == 2 && words[0] == "module" {
+			return strings.Trim(words[1], "\"`")
+		}
+	}
+	return ""
+}
