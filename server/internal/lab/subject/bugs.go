@@ -66,7 +66,7 @@ var planted = []struct {
 		"refused-and-done", "read-before-own-term", "read-proven-by-old-round",
 		"read-without-round"}},
 	{step.Maelstrom, Variant{FollowerReads: true}, []string{"read-numbers-repeat"}},
-	// Maelstrom's clients never retry, but the network can duplicate a forwarded request.
+	// Maelstrom's clients never retry, but a follower that forwards their requests does.
 	{step.Maelstrom, Variant{Forward: true}, []string{"sessions-not-in-snapshot"}},
 }
 

@@ -64,7 +64,7 @@ func (c checkout) write(dir string, names ...string) error {
 	}
 	root, err := exec.Command("go", "list", "-m", "-f", "{{.Dir}}", ourModule).Output()
 	if err != nil {
-		return fmt.Errorf("finding %s, which must contain the working directory: %w", ourModule, err)
+		return fmt.Errorf("finding %s from the working directory: %w", ourModule, err)
 	}
 	c.Root, c.Schema = strings.TrimSpace(string(root)), replica.CourseSchema(c.Variant)
 	files := map[string][]byte{}

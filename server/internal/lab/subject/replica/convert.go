@@ -117,6 +117,6 @@ func (r *Replica) replyBody(call *Call, reply *RPC) raft.Body {
 		return &raft.InstallSnapshotReply{Snapshot: b.Snapshot, Next: b.Snapshot.Size,
 			Installed: true}
 	}
-	return &raft.ReadIndexReply{ID: call.ReadID(), Granted: reply.OK,
+	return &raft.ReadIndexReply{ID: call.body.(*raft.ReadIndex).ID, Granted: reply.OK,
 		Index: r.coreIndex(reply.Index)}
 }

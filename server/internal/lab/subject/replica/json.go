@@ -57,13 +57,17 @@ type token struct {
 	method *Method
 }
 
-const (
-	// maxCalls bounds the calls that wait for a reply, since Maelstrom never reports a lost one.
-	maxCalls = 4096
-	// firstReadID separates the message IDs of ReadIndex requests from all others. The core
-	// chooses them, so that the mutant that repeats them after a restart gets stale replies.
-	firstReadID = 1 << 50
-)
+// maxCalls bounds the calls that wait for a reply, since Maelstrom never reports a lost one.
+const maxCalls = 4096
+
+// idFields returns the fields that pair a request with its reply. ReadIndex has the core's own
+// number instead of a message ID, so that the mutant that repeats those gets stale replies.
+func idFields(kind Kind) (request, reply string) {
+	if kind == ReadIndex {
+		return "id", "id"
+	}
+	return "msg_id", "in_reply_to"
+}
 
 // NewNetwork returns the network of the server that an init message names. The IDs of its requests
 // start after lastID.
@@ -85,13 +89,13 @@ func (n *Network) Self() (name string, me, servers int) { return n.names[n.me], 
 func (n *Network) Request(call *Call) []byte {
 	n.lastID++
 	delete(n.calls, n.lastID-maxCalls)
-	id := n.lastID
-	if read := call.ReadID(); read != 0 {
-		id = firstReadID + int64(read)
+	id, m := n.lastID, n.schema.method(call.Request.Kind)
+	if read, ok := call.body.(*raft.ReadIndex); ok {
+		id = -int64(read.ID) // negative, to differ from all message IDs
 	}
 	n.calls[id] = call
-	m := n.schema.method(call.Request.Kind)
-	return n.encode(call.To, m.Name, "msg_id", id, m.Args, call.Request)
+	idField, _ := idFields(m.Kind)
+	return n.encode(call.To, m.Name, idField, id, m.Args, call.Request)
 }
 
 // Reply returns the message for a response. If the core ignored the request, it returns nil in
@@ -104,7 +108,8 @@ func (n *Network) Reply(response Response) []byte {
 		}
 		reply = &RPC{}
 	}
-	return n.encode(to.server, to.method.ReplyName, "in_reply_to", to.id, to.method.Reply, reply)
+	_, idField := idFields(to.method.Kind)
+	return n.encode(to.server, to.method.ReplyName, idField, to.id, to.method.Reply, reply)
 }
 
 // Forget discards a call that has failed.
@@ -114,7 +119,8 @@ func (n *Network) Forget(id int64) { delete(n.calls, id) }
 func (n *Network) Receive(now raft.Time, r *Replica, kind string, e *Envelope) error {
 	from := slices.Index(n.names, e.Src)
 	for i := range n.schema.Methods {
-		switch m := &n.schema.Methods[i]; {
+		m := &n.schema.Methods[i]
+		switch requestID, replyID := idFields(m.Kind); {
 		case from < 0:
 		case kind == m.Name:
 			request, err := n.decode(m.Kind, m.Args, e)
@@ -122,15 +128,12 @@ func (n *Network) Receive(now raft.Time, r *Replica, kind string, e *Envelope) e
 				return err
 			}
 			request.From = from
-			r.Request(now, request, &token{server: from, id: e.Int("msg_id"), method: m})
+			r.Request(now, request, &token{server: from, id: e.Int(requestID), method: m})
 		case kind == m.ReplyName:
-			id := e.Int("in_reply_to")
+			id := e.Int(replyID)
 			call := n.calls[id]
-			if call == nil {
+			if call == nil || call.To != from || call.Request.Kind != m.Kind {
 				return nil
-			}
-			if call.To != from || call.Request.Kind != m.Kind {
-				return fmt.Errorf("%s from %s does not answer the request %d", kind, e.Src, id)
 			}
 			delete(n.calls, id)
 			reply, err := n.decode(m.Kind, m.Reply, e)

@@ -40,8 +40,8 @@ func (op *operation) failure(code int, text string) result {
 // store is the state machine. Its JSON encoding is its snapshot.
 type store struct {
 	Values map[string]json.RawMessage
-	// Sessions has the result of each client's latest operation. The network can duplicate a
-	// forwarded request, which must not be executed twice.
+	// Sessions has the result of each client's latest operation. A follower repeats a
+	// forwarded request that gets no result, and it must not be executed twice.
 	Sessions map[string]result
 }
 

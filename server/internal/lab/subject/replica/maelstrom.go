@@ -20,22 +20,14 @@ type Maelstrom struct {
 	store   *store
 
 	waiting   map[raft.Ref]waiter
-	results   map[int]result   // by index, of the entries that the current call has applied
-	forwarded map[string]int64 // by client, the ID of the request that is with the leader
+	results   map[int]result // by index, of the entries that the current call has applied
+	forwarded []forwarding   // in the order of their retries
 }
 
 // waiter is an operation whose raft.Answer is outstanding.
 type waiter struct {
 	op  *operation
 	via string // the server that forwarded it; empty if it came from the client
-}
-
-// forwardBody carries an operation to the leader, or its result back.
-type forwardBody struct {
-	Type   string     `json:"type"`
-	Op     *operation `json:"op,omitempty"`
-	Client string     `json:"client,omitempty"`
-	Result *result    `json:"result,omitempty"`
 }
 
 const (
@@ -48,13 +40,16 @@ const (
 // and print with each line of its log, both without a line end.
 func NewMaelstrom(v Variant, seed uint64, send, print func([]byte)) *Maelstrom {
 	return &Maelstrom{variant: v.withDefaults(), seed: seed, send: send, print: print,
-		waiting: map[raft.Ref]waiter{}, results: map[int]result{}, forwarded: map[string]int64{}}
+		waiting: map[raft.Ref]waiter{}, results: map[int]result{}}
 }
 
 // Wake returns the time at which Advance must be called next.
 func (m *Maelstrom) Wake() raft.Time {
 	if m.replica == nil {
 		return never
+	}
+	if len(m.forwarded) > 0 {
+		return min(m.replica.Wake(), m.forwarded[0].retryAt)
 	}
 	return m.replica.Wake()
 }
@@ -65,6 +60,7 @@ func (m *Maelstrom) Advance(now raft.Time) error {
 		return nil
 	}
 	m.replica.Advance(now)
+	m.retry(now)
 	return m.drain(now)
 }
 
@@ -88,13 +84,7 @@ func (m *Maelstrom) Receive(now raft.Time, line []byte) (err error) {
 			m.submit(now, w)
 		}
 	case kind == "forwarded":
-		var r result
-		client := e.Text("client")
-		err = json.Unmarshal(e.Body["result"], &r)
-		if id, ok := m.forwarded[client]; err == nil && ok && id == r.InReplyTo {
-			delete(m.forwarded, client)
-			m.send(Encode(m.name, client, r))
-		}
+		err = m.relay(&e)
 	default:
 		err = m.network.Receive(now, m.replica, kind, &e)
 	}
@@ -145,8 +135,7 @@ func (m *Maelstrom) submit(now raft.Time, w waiter) {
 		}
 		m.waiting[m.replica.Propose(now, command)] = w
 	case v.Forward && leader >= 0 && w.via == "":
-		m.forwarded[w.op.Client] = w.op.ID
-		m.send(Encode(m.name, m.network.names[leader], forwardBody{Type: "forward", Op: w.op}))
+		m.forward(now, forwarding{op: w.op})
 	default:
 		m.respond(w, w.op.failure(codeUnavailable, "not the leader"))
 	}
@@ -157,10 +146,11 @@ func (m *Maelstrom) respond(w waiter, r result) {
 		m.send(Encode(m.name, w.op.Client, r))
 		return
 	}
-	if r.Code == codeUnavailable {
-		r.Code = codeCrash // a duplicate of the forwarded request may have been executed
+	// A refusal is not final, because another copy of the request may be executed.
+	if r.Code != codeUnavailable && r.Code != codeCrash {
+		m.send(Encode(m.name, w.via,
+			forwardBody{Type: "forwarded", Client: w.op.Client, Result: &r}))
 	}
-	m.send(Encode(m.name, w.via, forwardBody{Type: "forwarded", Client: w.op.Client, Result: &r}))
 }
 
 // drain carries out the replica's effects.

@@ -85,14 +85,6 @@ func (r *Replica) Replied(now raft.Time, call *Call, reply *RPC) {
 	r.Advance(now)
 }
 
-// ReadID returns the core's number for a ReadIndex request, and 0 for other requests.
-func (c *Call) ReadID() uint64 {
-	if read, ok := c.body.(*raft.ReadIndex); ok {
-		return read.ID
-	}
-	return 0
-}
-
 // closeRequests answers the requests that the core will never answer. It discards a reply that it
 // was holding back when its term changes, and such a request is rejected with the new term.
 func (r *Replica) closeRequests() {

@@ -45,7 +45,7 @@ type Variant struct {
 
 	// The remaining options apply only to Maelstrom's interface.
 
-	Forward       bool // a follower forwards requests to the leader instead of refusing them
+	Forward       bool // a follower forwards requests to the leader, and retries them
 	LogReads      bool // reads go through the log instead of using ReadIndex
 	FollowerReads bool // a follower serves reads after it has asked the leader for its index
 }
