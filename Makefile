@@ -2,7 +2,7 @@
 GO ?= go
 export CGO_ENABLED ?= 0
 
-.PHONY: help need-go run build page dev-page site release test quick e2e bench bench-live fuzz soak soak-live crash simtest swarm museum clean
+.PHONY: help need-go run build page dev-page site release test quick e2e bench bench-live bench-lab fuzz soak soak-live crash simtest swarm museum clean
 
 help: ## what there is
 	@grep -hE '^[a-z0-9-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 14
@@ -48,6 +48,10 @@ bench: ## the figures of docs/benchmarks.md
 bench-live: ## Raftarium and etcd, three processes each, compared: ARGS="-cases writes64 -rounds 3"
 	$(GO) build -C scripts/bench-live -o ../../bin/bench-live .
 	./bin/bench-live $(ARGS)
+
+bench-lab: build ## raftarium lab on planted bugs and correct programs: ARGS="-parts bugs -only vote"
+	$(GO) build -trimpath -o bin/bench-lab ./scripts/bench-lab
+	./bin/bench-lab $(ARGS)
 
 fuzz: ## every decoder for FOR seconds (default 60) each
 	bash scripts/fuzz.sh $(or $(FOR),60)

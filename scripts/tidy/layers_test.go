@@ -97,6 +97,7 @@ server/internal/lab/subject/replica : raft raft/mutant raft/rng
 server/internal/lab/subject : raft raft/mutant server/internal/lab/step server/internal/lab/subject/replica
 server/internal/lab/stage : raft/trace server/internal/advice server/internal/answer server/internal/guard server/internal/lab/verdict server/internal/page server/internal/socket server/wire static
 server/internal/lab/native : raft server/internal/lab/step
+server/internal/lab/subject/write-subject : server/internal/lab/step server/internal/lab/subject
 server/attach        : raft raft/trace raft/world server server/adapter server/hub server/internal/address server/internal/advice server/internal/answer server/internal/etcd server/internal/look server/internal/consul server/internal/vault server/internal/rqlite server/internal/tap server/wire static
 server/supervisor    : raft raft/textfile raft/trace server server/attach server/internal/secure server/internal/address server/internal/advice server/internal/answer server/internal/api server/internal/socket server/internal/peers server/internal/qrcode server/hub server/wire store static
 server/cmd/raftarium : raft raft/textfile raft/trace raft/trace/ndjson raft/world raft/sim raft/sim/swarm raft/branch raft/mutant raft/scenario raft/export raft/shared raft/check raft/check/linear raft/check/told raft/machine viz/scene viz/still store server server/attach server/hub server/supervisor server/client server/internal/address server/internal/advice server/internal/backup server/internal/lab/stage server/internal/secure server/internal/page server/internal/qrcode server/wire static
@@ -123,6 +124,7 @@ scripts/internal/course : raft raft/trace raft/machine raft/sim raft/branch raft
 scripts/build-wasm   : scripts/internal/course static raft raft/trace raft/world raft/check raft/sim raft/branch raft/mutant raft/scenario raft/museum raft/shared viz/player viz/scene viz/draw viz/draw/face viz/still viz/theme
 scripts/bench        : raft raft/trace raft/sim raft/check raft/world viz/scene viz/draw viz/theme
 scripts/soak         : scripts/internal/relay scripts/internal/slowdisk scripts/internal/stable raft raft/trace raft/check/linear raft/check/told server/wire server/client server/hub server/supervisor
+scripts/bench-lab    :
 scripts/million      : server/client server/supervisor
 scripts/e2e          : raft raft/trace raft/sim server/wire
 `

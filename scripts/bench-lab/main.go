@@ -1,0 +1,135 @@
+// Command bench-lab measures 'raftarium lab' against its targets, and prints Markdown tables. It
+// runs the real command on the test subject (server/internal/lab/subject), compiled to WASI
+// modules. Run it from the root of the repository, on Linux:
+//
+//	make bench-lab ARGS="-parts bugs -only vote"
+//
+// Further arguments are paths of other programs, which get a table of their own.
+package main
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"os"
+	"os/signal"
+	"regexp"
+	"slices"
+	"strings"
+	"syscall"
+	"time"
+)
+
+// options has the flags and arguments.
+type options struct {
+	program string
+	parts   []string
+	only    *regexp.Regexp
+	seconds int
+	seeds   int
+	paths   []string
+}
+
+// bench is one run of the benchmark.
+type bench struct {
+	options
+	ctx      context.Context
+	out, log io.Writer
+	dir      string // temporary
+	goCache  string // the user's
+	subjects struct{ Correct, Bugs []subject }
+	summary  [][]string // what was measured, the result, and the target
+}
+
+// parts are the measurements, in their order.
+var parts = []struct {
+	name    string
+	measure func(*bench) error
+}{
+	{"latency", (*bench).latency},
+	{"speed", (*bench).speed},
+	{"repeat", (*bench).repeat},
+	{"bugs", (*bench).bugs},
+	{"correct", (*bench).correct},
+	{"paths", (*bench).otherPrograms},
+}
+
+func main() {
+	var o options
+	var names []string
+	for _, p := range parts {
+		names = append(names, p.name)
+	}
+	flag.StringVar(&o.program, "program", "bin/raftarium", "the program to measure")
+	chosen := flag.String("parts", strings.Join(names, ","), "the measurements to make")
+	only := flag.String("only", "", "a `regexp` for the names in the parts bugs and correct")
+	flag.IntVar(&o.seconds, "seconds", 60, "how long each search for a bug may take")
+	flag.IntVar(&o.seeds, "seeds", 1000, "seeds for each correct program")
+	limit := flag.Duration("limit", 2*time.Hour, "stop after this time, and print what is measured")
+	flag.Parse()
+	o.parts, o.paths = strings.Split(*chosen, ","), flag.Args()
+	var err error
+	o.only, err = regexp.Compile(*only)
+	for _, name := range o.parts {
+		if !slices.Contains(names, name) {
+			err = fmt.Errorf("-parts: %q is not one of %s", name, strings.Join(names, ", "))
+		}
+	}
+	if o.seconds < 1 || o.seeds < 1 {
+		err = errors.New("-seconds and -seeds must be at least 1")
+	}
+	if err == nil {
+		err = run(o, *limit)
+	}
+	if err != nil {
+		fmt.Fprintln(os.Stderr, "bench-lab:", err)
+		os.Exit(1)
+	}
+}
+
+func run(o options, limit time.Duration) error {
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	defer stop()
+	ctx, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
+	dir, err := os.MkdirTemp("", "bench-lab-")
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(dir)
+	b := &bench{options: o, ctx: ctx, out: os.Stdout, log: os.Stderr, dir: dir}
+	err = b.prepare()
+	for _, p := range parts {
+		if err == nil && slices.Contains(o.parts, p.name) {
+			err = p.measure(b)
+		}
+	}
+	b.table("Summary", []string{"what", "measured", "target"}, b.summary)
+	if ctx.Err() != nil {
+		return errors.New("stopped early, so the tables are incomplete: raise -limit")
+	}
+	return err
+}
+
+// table prints a Markdown table under a heading, unless it has no rows.
+func (b *bench) table(title string, header []string, rows [][]string) {
+	if len(rows) == 0 {
+		return
+	}
+	fmt.Fprintf(b.out, "### %s\n\n| %s |\n|%s\n", title, strings.Join(header, " | "),
+		strings.Repeat("---|", len(header)))
+	escape := strings.NewReplacer("|", `\|`, "\n", " ")
+	for _, row := range rows {
+		for _, cell := range row {
+			fmt.Fprintf(b.out, "| %s ", escape.Replace(cell))
+		}
+		fmt.Fprintln(b.out, "|")
+	}
+	fmt.Fprintln(b.out)
+}
+
+func (b *bench) summarize(what, target, format string, args ...any) {
+	b.summary = append(b.summary, []string{what, fmt.Sprintf(format, args...), target})
+}

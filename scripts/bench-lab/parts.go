@@ -1,0 +1,190 @@
+package main
+
+import (
+	"fmt"
+	"path/filepath"
+	"strconv"
+	"strings"
+)
+
+const (
+	commonBug = "truncate-always"
+	// The layout of the MIT lab that is used unless a part goes through all of them.
+	latestYear = 2026
+	// speedSeconds is how long the search runs whose speed is measured.
+	speedSeconds = "10"
+	repeatSeeds  = "40"
+)
+
+// typical has a correct subject for each interface.
+var typical = []string{"course/plain", "maelstrom/plain"}
+
+// latency measures the time from the command to a shrunk verdict. Cold caches are empty, so Go
+// compiles its standard library too.
+func (b *bench) latency() error {
+	dir, err := b.write(commonBug, latestYear)
+	if err != nil {
+		return err
+	}
+	build, lab := filepath.Join(b.dir, "cold-build"), filepath.Join(b.dir, "cold-lab")
+	for _, row := range []struct {
+		what, target string
+		caches
+	}{
+		{"cold caches", "90 s", caches{build, lab}},
+		{"warm caches", "20 s", caches{build, lab}},
+		{"only Go's cache warm, as after an edit", "", caches{build, lab + "-2"}},
+	} {
+		r, err := b.lab(row.caches, dir, "--seconds", strconv.Itoa(b.seconds))
+		if err != nil {
+			return err
+		}
+		if r.Verdict == nil {
+			return fmt.Errorf("%s was not found within %d s", commonBug, b.seconds)
+		}
+		b.summarize("from the command to a shrunk verdict, "+row.what, row.target, "%s",
+			seconds(r.wall))
+	}
+	return nil
+}
+
+// speed measures simulated seconds per CPU second. It subtracts the cost of a run of the command
+// with a single seed, which is mostly that of loading the program.
+func (b *bench) speed() error {
+	for _, name := range typical {
+		var runs [3]*result // the first one fills the caches
+		for i, flags := range [][]string{{"--seeds", "1"}, {"--seeds", "1"},
+			{"--seconds", speedSeconds}} {
+			r, err := b.labOn(name, latestYear, append(flags, "--nodes", "3", "--jobs", "1")...)
+			if err != nil {
+				return err
+			}
+			if runs[i] = r; r.Verdict != nil {
+				return fmt.Errorf("the correct program %s was accused: %s", name, r.finding())
+			}
+		}
+		short, long := runs[1], runs[2]
+		b.summarize("simulated seconds per CPU second, three servers, "+name, "30", "%.0f",
+			(long.SimulatedSeconds-short.SimulatedSeconds)/(long.cpu-short.cpu).Seconds())
+	}
+	return nil
+}
+
+// repeat compares the hashes of the same seeds in processes with different numbers of jobs.
+func (b *bench) repeat() error {
+	for _, name := range typical {
+		var hashes []string
+		for _, jobs := range []string{"1", "2"} {
+			r, err := b.labOn(name, latestYear, "--seeds", repeatSeeds, "--jobs", jobs)
+			if err != nil {
+				return err
+			}
+			hashes = append(hashes, r.Hash)
+		}
+		same := "yes"
+		if hashes[0] != hashes[1] || hashes[0] == "" {
+			same = "NO: " + strings.Join(hashes, " and ")
+		}
+		b.summarize(repeatSeeds+" seeds give the same runs in another process, "+name, "yes", "%s",
+			same)
+	}
+	return nil
+}
+
+// bugs searches for each planted bug.
+func (b *bench) bugs() error {
+	var rows, excluded [][]string
+	found, crashes := 0, 0
+	defer func() {
+		b.table("Planted bugs", []string{"bug", "search", "whole command", "runs", "verdict"}, rows)
+		b.table("Excluded bugs", []string{"bug", "reason"}, excluded)
+		b.summarize(fmt.Sprintf("planted bugs found within %d s each", b.seconds), "9 in 10",
+			"%d of %d, %d by a panic; %d excluded", found, len(rows), crashes, len(excluded))
+	}()
+	for _, bug := range b.subjects.Bugs {
+		if !b.only.MatchString(bug.Name) {
+			continue
+		}
+		if bug.Excluded != "" {
+			excluded = append(excluded, []string{bug.Name, bug.Excluded})
+			continue
+		}
+		r, err := b.labOn(bug.Name, latestYear, "--seconds", strconv.Itoa(b.seconds))
+		if err != nil {
+			return err
+		}
+		if r.Verdict != nil {
+			found++
+			if r.Verdict.Kind == "crash" {
+				crashes++
+			}
+		}
+		rows = append(rows, r.row(bug.Name))
+	}
+	return nil
+}
+
+func (r *result) row(name string) []string {
+	return []string{name, fmt.Sprintf("%.1f s", r.SearchSeconds), seconds(r.wall),
+		strconv.Itoa(r.Runs), r.finding()}
+}
+
+// correct looks for false accusations, and goes through the layouts of the MIT lab.
+func (b *bench) correct() error {
+	var rows [][]string
+	accused, runs := 0, 0
+	defer func() {
+		b.table("Correct programs", []string{"program", "search", "whole command", "runs",
+			"verdict"}, rows)
+		b.summarize(fmt.Sprintf("correct programs accused in %d seeds each", b.seeds), "0",
+			"%d of %d, in %d runs", accused, len(rows), runs)
+	}()
+	for i, s := range b.subjects.Correct {
+		if !b.only.MatchString(s.Name) {
+			continue
+		}
+		r, err := b.labOn(s.Name, []int{latestYear, 2024, 2021}[i%3], "--seeds",
+			strconv.Itoa(b.seeds))
+		if err != nil {
+			return err
+		}
+		if runs += r.Runs; r.Verdict != nil {
+			accused++
+		}
+		rows = append(rows, r.row(s.Name))
+	}
+	return nil
+}
+
+// otherPrograms tests the programs on the command line. It numbers them, so that the table can be
+// published without their names.
+func (b *bench) otherPrograms() error {
+	if len(b.paths) == 0 {
+		return nil
+	}
+	var rows [][]string
+	recognized := 0
+	defer func() {
+		b.table("Other programs", []string{"program", "search", "whole command", "runs", "verdict"},
+			rows)
+		b.summarize("other programs that run without a change or a mapping", "9 in 10", "%d of %d",
+			recognized, len(rows))
+	}()
+	for i, path := range b.paths {
+		name := strconv.Itoa(i + 1)
+		r, err := b.lab(b.usualCaches(), path, "--seconds", strconv.Itoa(b.seconds))
+		switch {
+		case b.ctx.Err() != nil:
+			return b.ctx.Err()
+		case err != nil:
+			fmt.Fprintln(b.log, err)
+			rows = append(rows, []string{name, "", "", "", "does not build or start"})
+		case len(r.Unsure) > 0:
+			rows = append(rows, r.row(name+" (needs a mapping)"))
+		default:
+			recognized++
+			rows = append(rows, r.row(name))
+		}
+	}
+	return nil
+}
