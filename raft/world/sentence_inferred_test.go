@@ -33,3 +33,19 @@ func TestAPrintedLineBelongsToItsServerAndChangesNoState(t *testing.T) {
 		t.Errorf("the state has changed: %+v", s)
 	}
 }
+
+func TestAnAnswerWithoutAReasonOrIndexMentionsNone(t *testing.T) {
+	for want, body := range map[string]trace.Body{
+		"refuses its request": trace.Answered{Outcome: raft.OutcomeRefused},
+		"Client 1 learns that its request was refused": trace.Returned{Client: 1,
+			Outcome: raft.OutcomeRefused},
+		"Client 1 gets its answer: its request returns 5": trace.Returned{Client: 1,
+			Outcome: raft.OutcomeOK, Value: "5"},
+		"sends S2: no, not after entry 3": trace.Sent{Message: raft.Message{To: 2,
+			Body: &raft.AppendEntriesReply{Rejected: 3}}},
+	} {
+		if got, _ := world.Sentence(&trace.Event{Body: body}, nil); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}

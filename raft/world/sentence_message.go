@@ -302,7 +302,8 @@ func clientText(ev *trace.Event, s *trace.State) string {
 	case trace.Requested:
 		return "receives the request: " + command(b.Op, b.Key, b.Value)
 	case trace.Answered:
-		if r := findOrNil(s, b.Request); r != nil && r.Op == "get" && b.Outcome == raft.OutcomeOK {
+		r := findOrNil(s, b.Request)
+		if r != nil && r.Op == "get" && b.Outcome == raft.OutcomeOK && b.Index > 0 {
 			return say.Textf("answers %s from its state machine, which includes entry %d",
 				command(r.Op, r.Key, r.Value), b.Index)
 		}
@@ -342,9 +343,17 @@ func answeredText(b *trace.Answered, what string) string {
 		if b.Why == raft.WhyNotLeader && b.Leader != 0 {
 			return say.Textf("refuses %s: %v is the leader", what, b.Leader)
 		}
-		return say.Textf("refuses %s: %s", what, b.Why)
+		return withReason(say.Textf("refuses %s", what), b.Why)
 	}
-	return say.Textf("answers that the outcome of %s is unknown: %s", what, b.Why)
+	return withReason(say.Textf("answers that the outcome of %s is unknown", what), b.Why)
+}
+
+// withReason appends a reason to a sentence. Other programs may report none.
+func withReason(text string, why raft.Reason) string {
+	if why == raft.WhyNone {
+		return text
+	}
+	return text + ": " + why.String()
 }
 
 // returnedText tells what a client learns: done, refused, or unknown, which is not refused.
@@ -352,6 +361,8 @@ func returnedText(b *trace.Returned, what string, read bool) string {
 	text := say.Textf("Client %d gets no answer in time: the outcome of %s is unknown", b.Client,
 		what)
 	switch {
+	case b.Outcome == raft.OutcomeOK && b.Value != "" && b.Index == 0:
+		text = say.Textf("Client %d gets its answer: %s returns %s", b.Client, what, short(b.Value))
 	case b.Outcome == raft.OutcomeOK && b.Value != "":
 		text = say.Textf("Client %d gets its answer: %s returns %s as of entry %d", b.Client, what,
 			short(b.Value), b.Index)
@@ -364,7 +375,7 @@ func returnedText(b *trace.Returned, what string, read bool) string {
 		text = say.Textf("Client %d gets its answer: %s is committed as entry %d", b.Client, what,
 			b.Index)
 	case b.Outcome == raft.OutcomeRefused:
-		text = say.Textf("Client %d learns that %s was refused: %s", b.Client, what, b.Why)
+		text = withReason(say.Textf("Client %d learns that %s was refused", b.Client, what), b.Why)
 	case b.Why != raft.WhyNone:
 		text = say.Textf("Client %d learns that the outcome of %s is unknown: %s", b.Client, what,
 			b.Why)
