@@ -90,7 +90,8 @@ const own = {
 	tree: () => toggle(summon("compare/branch-tree", find("#foot"), board)),
 	why: ({ question }) => (asks(page.tour, board.view.time) ? toast.say(ASKS_FIRST)
 		: toggle(summon("why/why-card", find("#foot"), board), question)),
-	servers: () => toggle(summon("servers/server-tray", find("#theatre"), board)),
+	servers: () => (board.view.source.lab ? toast.say("The lab cannot change the members of a cluster.")
+		: toggle(summon("servers/server-tray", find("#theatre"), board))),
 	spaceTime: () => toggle(summon("space-time/space-time", document.body, board)),
 	incident: () => toggle(summon("incident/incident-view", document.body, board)),
 	zone: async () => (await fetched("incident/past", false)).turnZone(board),

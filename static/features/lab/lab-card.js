@@ -49,8 +49,8 @@ function verdictMarkup(verdict) {
 	return html`<p class="kind">${HEADINGS[kind] ?? HEADINGS.crash}</p>
 		<h2 id="lab-title">${verbatim(title)}</h2>
 		<ol class="story">${(story ?? []).map(stepMarkup)}</ol>
-		<story-diagram></story-diagram>
 		<p class="rule">${ruleMarkup(verdict)}</p>
+		<story-diagram></story-diagram>
 		${lines && html`<pre class="prints" tabindex="0" role="group" aria-label="What the program printed"
 			>${verbatim(lines)}</pre>`}
 		${detail && html`<details ${kind === "crash" && "open"}><summary>Stack traces</summary><pre tabindex="0"

@@ -4,7 +4,7 @@
 import { mannered } from "../../addresses/uri.js";
 import { isCommand } from "../../commands/commands.js";
 import { tellLayout } from "../../page/page-intents.js";
-import { ask, board, find, page as untypedPage, stageBox, tellSize, toast } from "../../page/page.js";
+import { ask, board, find, page as untypedPage, stageBox, tellSize } from "../../page/page.js";
 import { classesOf } from "../../panels/tools/class-chips.js";
 import { fetched, summon } from "../../start/on-demand.js";
 import { api } from "../../start/ready.js";
@@ -66,9 +66,7 @@ export class Lab {
 		this.staged = true;
 		this.#acts = page.acts;
 		board.refresh();
-		if (show.verdict) return;
-		this.fullView();
-		if (show.status) toast.say(show.status);
+		if (!show.verdict) this.fullView();
 	}
 
 	/** fullView shows all controls, at the same moment of the same run. */

@@ -5,10 +5,11 @@ import { html } from "../../text/html.js";
 
 /** runSummary returns markup such as "src/raft1 · seed 4 · shortened from 1 212 messages to 9".
  * @param {import("./lab-link.js").Show} show */
-export function runSummary({ title, verdict }) {
+export function runSummary({ title, status, run, verdict }) {
 	const facts = verdict ? [`seed ${verdict.seed}`] : [];
 	if (verdict && verdict.originalMessages > verdict.messages) {
 		facts.push(`shortened from ${grouped(verdict.originalMessages)} messages to ${grouped(verdict.messages)}`);
 	}
-	return html`<bdi translate="no">${title}</bdi>${facts.map(fact => html` · <span>${fact}</span>`)}`;
+	const words = run && status && html` · <bdi translate="no" lang="en">${status}</bdi>`; // else the card has it
+	return html`<bdi translate="no">${title}</bdi>${facts.map(fact => html` · <span>${fact}</span>`)}${words}`;
 }

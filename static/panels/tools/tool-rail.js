@@ -60,8 +60,10 @@ class ToolRail extends Panel {
 		const why = anyCut(view) ? lacking(view, "cut") : "Nothing is cut.";
 		this.#allow(this.find(".heal"), why, "Heal all cuts (H)");
 		const forks = view.source.caps.includes("fork");
-		this.#allow(this.find(".undo"), forks ? "" : "Actions on a live cluster cannot be undone.",
-			"Undo your last action (U)");
+		this.#allow(this.find(".undo"), forks ? "" : view.source.lab
+			? "This program cannot be replayed, so actions cannot be undone."
+			: "Actions on a live cluster cannot be undone.", "Undo your last action (U)");
+		this.find(".servers").hidden = view.source.lab;
 		const layout = this.find(".layout");
 		setAttr(layout, "data-layout", view.layout);
 		for (const name of ["title", "aria-label"]) setAttr(layout, name, SWITCHES[view.layout] ?? SWITCHES.ring);
