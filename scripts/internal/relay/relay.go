@@ -10,7 +10,9 @@ import (
 	"io"
 	"math/rand/v2"
 	"net"
+	"runtime"
 	"sync"
+	"syscall"
 	"time"
 
 	"github.com/raftarium/raftarium/raft"
@@ -130,6 +132,11 @@ var usedPorts sync.Map
 // FreeAddress returns a loopback address with a free port, and never the same one twice. The port
 // is below the ephemeral range, so that it is still free when its server restarts.
 func FreeAddress() (string, error) {
+	if runtime.GOOS == "linux" { // elsewhere net.Listen may take this lock itself
+		// A child that is forked now would inherit the probe's socket, and keep the port until exec.
+		syscall.ForkLock.RLock()
+		defer syscall.ForkLock.RUnlock()
+	}
 	for range 1000 {
 		port := 11000 + rand.IntN(20000)
 		if _, used := usedPorts.LoadOrStore(port, true); used {
