@@ -1,0 +1,125 @@
+package dialect
+
+import "slices"
+
+// calibrateLog measures how the program numbers its log. Programs start at 0 or 1, may count a
+// dummy entry, and may send a length where the paper has an index.
+func (c *calibration) calibrateLog() {
+	lowest, found := int64(maxNumber), false
+	for _, name := range c.typesOf(Append) {
+		s := c.Mapping[name]
+		if !slices.ContainsFunc(c.requests[name], func(m *Sample) bool {
+			return mayCarryEntries(m.Body)
+		}) {
+			continue // heartbeats only
+		}
+		if s.PrevIndex == "" || s.PrevTerm == "" || s.EntryTerm == "" {
+			c.doubt("The entries in %s, or the entry before them, were not found.", name)
+			return
+		}
+		c.findValue(name)
+		if !c.indexesAgree(name) {
+			c.doubt("%s in %s is not the index before the entries.", s.PrevIndex, name)
+			return
+		}
+		if base, ok := c.baseOf(name); ok {
+			lowest, found = min(lowest, base), true
+		}
+	}
+	if found {
+		c.Logs, c.indexOffset = true, lowest
+		c.calibrateCommit()
+		c.calibrateClaims()
+	}
+}
+
+// eachEntry calls f with every entry in the appends of a type, and with the program's index for it.
+func (c *calibration) eachEntry(name string, f func(m *Sample, index int64, entry any)) {
+	s := c.Mapping[name]
+	for _, m := range c.requests[name] {
+		entries, _ := lookup(m.Body, s.Entries).([]any)
+		for k, e := range entries {
+			f(m, number(m.Body, s.PrevIndex)+1+int64(k), e)
+		}
+	}
+}
+
+// findValue looks for the place in an entry that has the value which a client wrote.
+func (c *calibration) findValue(name string) {
+	s := c.Mapping[name]
+	c.eachEntry(name, func(_ *Sample, _ int64, entry any) {
+		if s.entryValue == "" {
+			f := fields{}
+			f.add("", entry)
+			s.entryValue = first[float64](f, func(p string) bool {
+				return slices.Contains(c.written, number(entry, p))
+			})
+		}
+	})
+	c.Values = s.entryValue != ""
+}
+
+func (c *calibration) hasClientValue(s *Shape, entries []any) bool {
+	return !c.Values || slices.ContainsFunc(entries, func(e any) bool { return s.valueOf(e) != 0 })
+}
+
+// indexesAgree reports whether each value has one index in the healthy phase, and each index one
+// value.
+func (c *calibration) indexesAgree(name string) bool {
+	indexOf, valueAt, agree := map[int64]int64{}, map[int64]int64{}, true
+	c.eachEntry(name, func(m *Sample, index int64, entry any) {
+		v := c.Mapping[name].valueOf(entry)
+		if m.Phase != Healthy || v == 0 {
+			return
+		}
+		known, seen := indexOf[v]
+		agree = agree && (!seen || known == index) && (valueAt[index] == 0 || valueAt[index] == v)
+		indexOf[v], valueAt[index] = index, v
+	})
+	return agree
+}
+
+// baseOf returns the index before the first entry that a leader created, and sets lastRaw.
+func (c *calibration) baseOf(name string) (base int64, ok bool) {
+	base = maxNumber
+	c.eachEntry(name, func(m *Sample, index int64, entry any) {
+		if m.Phase == Healthy && number(entry, c.Mapping[name].EntryTerm)-c.termOffset > 0 {
+			base, c.lastRaw, ok = min(base, index-1), max(c.lastRaw, index), true
+		}
+	})
+	return base, ok
+}
+
+// calibrateCommit compares the commit index of the idle cluster with its last index. A commit index
+// that lags is no offset: a smaller offset would make the leader seem to commit too much.
+func (c *calibration) calibrateCommit() {
+	c.commitOffset = c.indexOffset
+	for _, name := range c.typesOf(Append) {
+		s := c.Mapping[name]
+		for _, m := range c.requests[name] {
+			if m.Phase == Healthy && s.Commit != "" {
+				ahead := number(m.Body, s.Commit) - c.lastRaw
+				c.commitOffset = max(c.commitOffset, c.indexOffset+ahead)
+				c.commits = c.commits || ahead >= 0
+			}
+		}
+	}
+	c.commits = c.commits && c.commitOffset <= c.indexOffset+1
+}
+
+// calibrateClaims compares the last entry in a vote request with the log that the candidate has.
+func (c *calibration) calibrateClaims() {
+	for _, name := range c.typesOf(Vote, PreVote) {
+		s := c.Mapping[name]
+		k := slices.IndexFunc(c.requests[name], func(m *Sample) bool { return m.Phase == Campaign })
+		if k < 0 {
+			continue
+		}
+		ahead := number(c.requests[name][k].Body, s.LastIndex) - c.lastRaw
+		c.Claims = s.LastIndex != "" && s.LastTerm != "" && ahead >= -1 && ahead <= 1
+		if c.lastOffset = c.indexOffset + ahead; !c.Claims {
+			c.doubt("The index and term of the candidate's last entry were not found in %s.", name)
+		}
+		return
+	}
+}

@@ -1,0 +1,174 @@
+package dialect
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+)
+
+// Kind is the purpose of a request.
+type Kind string
+
+// The kinds of request.
+const (
+	Other    Kind = "other"
+	Vote     Kind = "vote"
+	PreVote  Kind = "preVote"
+	Append   Kind = "append" // also a heartbeat
+	Snapshot Kind = "snapshot"
+)
+
+// Mapping has the shape of each type of request. As JSON it is the mapping file.
+type Mapping map[string]*Shape
+
+// Shape has the paths of the fields of one type of request; "" for a field that it lacks.
+type Shape struct {
+	Is   Kind   `json:"is"`
+	Term string `json:"term,omitempty"`
+	// Pre is a boolean that marks a vote request as a pre-vote.
+	Pre string `json:"pre,omitempty"`
+	// LastIndex and LastTerm describe the last entry of a candidate's log, or of a snapshot.
+	LastIndex string `json:"lastIndex,omitempty"`
+	LastTerm  string `json:"lastTerm,omitempty"`
+
+	PrevIndex string `json:"prevIndex,omitempty"`
+	PrevTerm  string `json:"prevTerm,omitempty"`
+	Entries   string `json:"entries,omitempty"`
+	EntryTerm string `json:"entryTerm,omitempty"` // within an entry
+	Commit    string `json:"commit,omitempty"`
+
+	Reply ReplyShape `json:"reply,omitzero"`
+
+	entryValue  string // where an entry has the value that a client wrote
+	match       string // a field of the reply with the last index that it acknowledges
+	matchOffset int64
+}
+
+// ReplyShape has the paths of the fields of a reply.
+type ReplyShape struct {
+	// Type is needed only for replies that have no in_reply_to.
+	Type string `json:"type,omitempty"`
+	Term string `json:"term,omitempty"`
+	// OK is the field that grants the vote or accepts the entries, by having the value Yes.
+	OK  string `json:"ok,omitempty"`
+	Yes any    `json:"yes,omitempty"` // true if missing
+}
+
+// placeholder stands in a draft for a field that the user must name.
+const placeholder = "?"
+
+// ParseMapping decodes a mapping file that is already UTF-8.
+func ParseMapping(text []byte) (Mapping, error) {
+	var m Mapping
+	dec := json.NewDecoder(bytes.NewReader(text))
+	dec.DisallowUnknownFields()
+	if err := dec.Decode(&m); err != nil {
+		return nil, fmt.Errorf("not a JSON object with a shape for each message type: %w", err)
+	}
+	for _, name := range slices.Sorted(maps.Keys(m)) {
+		if err := m[name].validate(); err != nil {
+			return nil, fmt.Errorf("message type %q: %w", name, err)
+		}
+	}
+	return m, nil
+}
+
+func (s *Shape) validate() error {
+	if s == nil || !slices.Contains([]Kind{Other, Vote, PreVote, Append, Snapshot}, s.Is) {
+		return fmt.Errorf(`"is" must be vote, preVote, append, snapshot or other`)
+	}
+	switch s.Reply.Yes.(type) {
+	case nil, bool, float64, string:
+	default:
+		return fmt.Errorf(`"yes" must be a boolean, a number or a string`)
+	}
+	for _, f := range s.required() {
+		if *f.path == placeholder {
+			return fmt.Errorf("%q is still %q: name the field, or delete the line", f.name,
+				placeholder)
+		}
+	}
+	if s.Is != Other && s.Term == "" {
+		return fmt.Errorf(`"term" is missing: name the field that has the sender's term`)
+	}
+	return nil
+}
+
+type namedPath struct {
+	name string
+	path *string
+}
+
+// required returns the fields that the rules need from this kind of request.
+func (s *Shape) required() []namedPath {
+	term, ok := namedPath{"term", &s.Term}, namedPath{"ok", &s.Reply.OK}
+	switch s.Is {
+	case Vote:
+		return []namedPath{term, {"lastIndex", &s.LastIndex}, {"lastTerm", &s.LastTerm}, ok}
+	case Append:
+		return []namedPath{term, {"prevIndex", &s.PrevIndex}, {"prevTerm", &s.PrevTerm},
+			{"entries", &s.Entries}, {"entryTerm", &s.EntryTerm}, {"commit", &s.Commit}, ok}
+	case PreVote, Snapshot:
+		return []namedPath{term}
+	}
+	return nil
+}
+
+// Draft returns a mapping file with what was recognised, and placeholders for the rest.
+func (d *Dialect) Draft() []byte {
+	draft := Mapping{}
+	for name, shape := range d.Mapping {
+		s := *shape
+		for _, f := range s.required() {
+			if *f.path == "" {
+				*f.path = placeholder
+			}
+		}
+		draft[name] = &s
+	}
+	text, _ := json.MarshalIndent(draft, "", "  ") // it has only strings, numbers and booleans
+	return append(text, '\n')
+}
+
+// Describe returns one line for each type of request, with the fields that are used.
+func (d *Dialect) Describe() []string {
+	var lines []string
+	for _, name := range slices.Sorted(maps.Keys(d.Mapping)) {
+		s := d.Mapping[name]
+		if isClientType(name) {
+			continue
+		}
+		line := name + " is " + kindNames[s.Is]
+		if used := joinPaths(s.Term, s.Pre, s.LastIndex, s.LastTerm, s.PrevIndex, s.PrevTerm,
+			s.Entries, s.Commit); used != "" {
+			line += " (" + used + ")"
+		}
+		if s.Reply.OK != "" {
+			line += fmt.Sprintf(", accepted if %s is %v", s.Reply.OK, s.Reply.yes())
+		}
+		lines = append(lines, line)
+	}
+	return lines
+}
+
+var kindNames = map[Kind]string{Other: "not recognised", Vote: "a vote request",
+	PreVote: "a pre-vote request", Append: "an append", Snapshot: "a snapshot"}
+
+func joinPaths(paths ...string) (text string) {
+	for _, p := range paths {
+		if p != "" && text != "" {
+			text += ", "
+		}
+		text += p
+	}
+	return text
+}
+
+func (r *ReplyShape) yes() any {
+	if r.Yes == nil {
+		return true
+	}
+	return r.Yes
+}

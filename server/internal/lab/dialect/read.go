@@ -1,0 +1,232 @@
+package dialect
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/raftarium/raftarium/raft"
+)
+
+// Dialect is how one program writes its messages. It does not change after Calibrate.
+type Dialect struct {
+	Mapping Mapping
+	// Unsure has a sentence for each thing that could not be recognised or verified.
+	Unsure []string
+
+	// What can be relied on.
+	Votes  bool // vote requests, as distinct from pre-votes
+	Logs   bool // the indexes and terms in appends
+	Claims bool // the last entry in vote requests
+	Values bool // the clients' values in entries
+
+	commits bool
+	// The offsets are subtracted from the program's numbers, so that terms and indexes start at 1.
+	termOffset, indexOffset, lastOffset, commitOffset int64
+}
+
+// Mark identifies an entry, and with it the log up to that entry. The zero Mark is the empty log.
+type Mark struct {
+	Index raft.Index
+	Term  raft.Term
+}
+
+// Entry is an entry in an append.
+type Entry struct {
+	Mark
+	Value int64 // that a client wrote; 0 if it has none, or if that is not known
+}
+
+// Answer is what a reply says.
+type Answer uint8
+
+// The answers.
+const (
+	Unknown Answer = iota
+	Yes
+	No
+)
+
+// Meaning is a message in Raft's terms. Terms and indexes start at 1.
+type Meaning struct {
+	Name  string // the program's name for the type
+	Kind  Kind   // of a reply: that of its request
+	Reply bool
+	Term  raft.Term
+
+	Last    Mark // of a vote request or a snapshot
+	HasLast bool
+
+	Prev    Mark // of an append. A Term of 0 after index 0 is unknown
+	HasPrev bool
+	Entries []Entry
+	Commit  raft.Index // 0 if it is not known
+
+	Answer Answer
+	// Match limits what a reply acknowledges, if HasMatch is set.
+	Match    raft.Index
+	HasMatch bool
+
+	// Opaque is set if the message may carry entries that could not be read.
+	Opaque bool
+	// Forwarded is set for a client's request, or the response to it, between two servers.
+	Forwarded bool
+}
+
+// End returns the last entry of an append, or the preceding one if it has no entries.
+func (m *Meaning) End() Mark {
+	if len(m.Entries) > 0 {
+		return m.Entries[len(m.Entries)-1].Mark
+	}
+	return m.Prev
+}
+
+// Reader translates the messages of one run. It recognises types that the calibration did not see
+// when they first appear.
+type Reader struct {
+	*Dialect
+	shapes   Mapping
+	examined map[string]bool // the new types whose reply has been recognised
+}
+
+// NewReader returns a Reader for one run.
+func (d *Dialect) NewReader() *Reader {
+	r := &Reader{Dialect: d, shapes: Mapping{}, examined: map[string]bool{}}
+	maps.Copy(r.shapes, d.Mapping)
+	return r
+}
+
+// RequestType returns the type of request that a message without in_reply_to replies to, or "" if
+// it is no reply.
+func (r *Reader) RequestType(m *Raw) string {
+	name := m.Type()
+	if r.shapes[name] != nil {
+		return ""
+	}
+	best := ""
+	for _, request := range slices.Sorted(maps.Keys(r.shapes)) {
+		s := r.shapes[request]
+		if s.Reply.Type == name {
+			return request
+		}
+		if s.Is != Other && isReplyName(name) && kindByName(name) == s.Is &&
+			(best == "" || strings.HasPrefix(squash(name), squash(request))) {
+			best = request
+		}
+	}
+	return best
+}
+
+// Term translates a term as the program numbers it.
+func (d *Dialect) Term(term int64) raft.Term { return raft.Term(max(term-d.termOffset, 0)) }
+
+func (r *Reader) term(body any, path string) raft.Term {
+	if path == "" {
+		return 0
+	}
+	return r.Term(number(body, path))
+}
+
+func (r *Reader) mark(body any, index, term string, offset int64) Mark {
+	if i := number(body, index) - offset; i > 0 {
+		return Mark{raft.Index(i), r.term(body, term)}
+	}
+	return Mark{}
+}
+
+// Request translates a message that is not a reply.
+func (r *Reader) Request(m *Raw) Meaning {
+	name := m.Type()
+	s := r.shapes[name]
+	if s == nil {
+		s = recognizeRequest(name, []*Raw{m})
+		r.shapes[name] = s
+	}
+	out := Meaning{Name: name, Kind: s.Is, Term: r.term(m.Body, s.Term)}
+	switch s.Is {
+	case Vote, PreVote:
+		if lookup(m.Body, s.Pre) == true {
+			out.Kind = PreVote
+		}
+		out.Last, out.HasLast = r.mark(m.Body, s.LastIndex, s.LastTerm, r.lastOffset), r.Claims
+		if out.Last.Term == 0 {
+			out.Last = Mark{}
+		}
+	case Snapshot:
+		out.Last = r.mark(m.Body, s.LastIndex, s.LastTerm, r.indexOffset)
+		out.HasLast = r.Logs && out.Last.Term != 0
+	case Append:
+		r.readAppend(m, s, &out)
+	default:
+		out.Forwarded = isClientType(name)
+		out.Opaque = !out.Forwarded && mayCarryEntries(m.Body)
+	}
+	return out
+}
+
+func (r *Reader) readAppend(m *Raw, s *Shape, out *Meaning) {
+	if r.commits && s.Commit != "" {
+		out.Commit = raft.Index(max(number(m.Body, s.Commit)-r.commitOffset, 0))
+	}
+	entries, _ := lookup(m.Body, s.Entries).([]any)
+	if !r.Logs || s.PrevIndex == "" || s.PrevTerm == "" ||
+		s.EntryTerm == "" && mayCarryEntries(m.Body) {
+		out.Opaque = mayCarryEntries(m.Body)
+		return
+	}
+	out.Prev, out.HasPrev = r.mark(m.Body, s.PrevIndex, s.PrevTerm, r.indexOffset), true
+	index := number(m.Body, s.PrevIndex) - r.indexOffset
+	for _, e := range entries {
+		if index++; index > 0 { // the others are dummy entries
+			out.Entries = append(out.Entries, Entry{
+				Mark{raft.Index(index), r.term(e, s.EntryTerm)}, s.valueOf(e)})
+		}
+	}
+}
+
+// valueOf returns the value that a client wrote in an entry. A cas has it in the field "to".
+func (s *Shape) valueOf(entry any) int64 {
+	if v := number(entry, s.entryValue); v > 0 {
+		return v
+	}
+	if parent, ok := strings.CutSuffix(s.entryValue, "value"); ok {
+		return max(number(entry, parent+"to"), 0)
+	}
+	return 0
+}
+
+// Reply translates the reply to a request of the given type.
+func (r *Reader) Reply(m *Raw, requestType string) Meaning {
+	out := Meaning{Name: m.Type(), Kind: Other, Reply: true, Forwarded: isClientType(requestType)}
+	s := r.shapes[requestType]
+	if s == nil || s.Is == Other || out.Name == "error" {
+		out.Opaque = !out.Forwarded && mayCarryEntries(m.Body) && out.Name != "error"
+		return out
+	}
+	if r.Mapping[requestType] == nil && !r.examined[requestType] {
+		s.Reply, r.examined[requestType] = recognizeReply([]*Raw{m}), true
+	}
+	out.Kind, out.Term = s.Is, r.term(m.Body, s.Reply.Term)
+	if s.Reply.OK != "" {
+		out.Answer = No
+		if s.Reply.accepts(m) {
+			out.Answer = Yes
+		}
+	}
+	if s.match != "" {
+		out.Match = raft.Index(max(number(m.Body, s.match)-s.matchOffset-r.indexOffset, 0))
+		out.HasMatch = true
+	}
+	return out
+}
+
+// accepts reports whether a reply has the value Yes. A missing field has its type's zero value.
+func (r *ReplyShape) accepts(m *Raw) bool {
+	switch v := lookup(m.Body, r.OK).(type) {
+	case nil:
+		return r.yes() == false || r.yes() == 0.0 || r.yes() == ""
+	case bool, float64, string:
+		return v == r.yes()
+	}
+	return false
+}

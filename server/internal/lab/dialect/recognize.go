@@ -1,0 +1,176 @@
+package dialect
+
+import (
+	"slices"
+	"strings"
+	"unicode"
+)
+
+// stems is a list of word parts, in lower case.
+type stems []string
+
+var (
+	termStems  = stems{"term", "trem", "epoch"}
+	indexStems = stems{"index", "idx", "length", "len", "size", "indx"}
+	// entryStems distinguish the term of an entry from the term of the sender.
+	entryStems = stems{"prev", "prel", "pret", "last", "before", "prefix", "log", "includ", "snap",
+		"conflict", "xterm", "first", "hint", "commit", "match", "entry", "next", "args", "req"}
+	prevStems    = stems{"prev", "pre", "before", "last"}
+	entriesStems = stems{"entr", "log", "suffix", "command", "cmd"}
+	replyEndings = stems{"reply", "res", "resp", "response", "ok", "ack", "result", "rsp", "answer"}
+	yesStems     = stems{"grant", "succ", "sucess", "vote", "accept", "agree", "ok"}
+	noStems      = stems{"reject", "refus", "denied"}
+)
+
+// in reports whether a name contains one of the stems, ignoring case and punctuation.
+func (s stems) in(name string) bool {
+	name = squash(name)
+	return slices.ContainsFunc(s, func(stem string) bool { return strings.Contains(name, stem) })
+}
+
+func squash(name string) string {
+	return strings.Map(func(r rune) rune {
+		if unicode.IsLetter(r) || unicode.IsDigit(r) {
+			return unicode.ToLower(r)
+		}
+		return -1
+	}, name)
+}
+
+// isClientType reports whether a type belongs to lin-kv. Servers forward such messages.
+func isClientType(name string) bool {
+	return slices.Contains([]string{"read", "write", "cas", "error"},
+		strings.TrimSuffix(name, "_ok"))
+}
+
+// isReplyName reports whether a type is named like a reply.
+func isReplyName(name string) bool {
+	return slices.ContainsFunc(replyEndings, func(ending string) bool {
+		return strings.HasSuffix(squash(name), ending)
+	})
+}
+
+// kindByName returns the kind of request that a type's name suggests.
+func kindByName(name string) Kind {
+	switch {
+	case isClientType(name):
+		return Other
+	case stems{"prevot", "preelect", "prerequest", "precand", "votepre"}.in(name):
+		return PreVote
+	case stems{"vote", "elect", "ballot", "campaign"}.in(name):
+		return Vote
+	case stems{"snap"}.in(name):
+		return Snapshot
+	case stems{"append", "entr", "replic", "heart", "beat", "log"}.in(name):
+		return Append
+	}
+	return Other
+}
+
+// first returns the shortest path that has a value of type T and is accepted by ok.
+func first[T any](f fields, ok func(path string) bool) string {
+	for _, p := range f.paths() {
+		if _, is := f[p].(T); is && ok(p) {
+			return p
+		}
+	}
+	return ""
+}
+
+func lastPart(path string) string { return path[strings.LastIndexByte(path, '.')+1:] }
+
+// senderTerm returns the path of the sender's own term.
+func senderTerm(f fields) string {
+	return first[float64](f, func(p string) bool {
+		// A pre-vote request may call the term that it asks about the next one.
+		return termStems.in(lastPart(p)) && (!entryStems.in(p) || squash(p) == "nextterm" &&
+			first[float64](f, func(p string) bool { return squash(p) == "term" }) == "")
+	})
+}
+
+// entryFields returns the paths of the index and the term of the one entry that a request names.
+func entryFields(f fields, term string, preferred stems) (index, entryTerm string) {
+	pick := func(kind stems) string {
+		fits := func(p string) bool {
+			return p != term && kind.in(lastPart(p)) && !stems{"commit", "applied"}.in(p)
+		}
+		for _, stem := range preferred {
+			p := first[float64](f, func(p string) bool { return fits(p) && stems{stem}.in(p) })
+			if p != "" {
+				return p
+			}
+		}
+		return first[float64](f, fits)
+	}
+	return pick(indexStems), pick(termStems)
+}
+
+// recognizeRequest guesses the shape of a type of request from examples of it.
+func recognizeRequest(name string, examples []*Raw) *Shape {
+	f := fieldsOf(examples)
+	s := &Shape{Is: kindByName(name), Term: senderTerm(f)}
+	if s.Term == "" || isClientType(name) {
+		return &Shape{Is: Other}
+	}
+	switch s.Is {
+	case Vote, PreVote:
+		s.LastIndex, s.LastTerm = entryFields(f, s.Term, stems{"last", "log"})
+		s.Pre = first[bool](f, func(p string) bool { return stems{"pre"}.in(p) })
+	case Snapshot:
+		s.LastIndex, s.LastTerm = entryFields(f, s.Term, stems{"includ", "snap", "last"})
+	case Append:
+		s.recognizeAppend(f)
+	default:
+		return &Shape{Is: Other}
+	}
+	return s
+}
+
+func (s *Shape) recognizeAppend(f fields) {
+	s.PrevIndex, s.PrevTerm = entryFields(f, s.Term, prevStems)
+	s.Commit = first[float64](f, func(p string) bool {
+		return stems{"commit", "comit"}.in(p) && !termStems.in(p)
+	})
+	if s.Entries = first[[]any](f, entriesStems.in); s.Entries == "" {
+		s.Entries = first[[]any](f, func(string) bool { return true })
+	}
+	entries, _ := f[s.Entries].([]any)
+	inner := fields{}
+	for _, e := range entries {
+		inner.add("", e)
+	}
+	s.EntryTerm = first[float64](inner, func(p string) bool { return termStems.in(lastPart(p)) })
+}
+
+// recognizeReply guesses the shape of a reply. It sets OK only for a boolean with a clear name.
+func recognizeReply(examples []*Raw) ReplyShape {
+	f := fieldsOf(examples)
+	r := ReplyShape{Term: senderTerm(f)}
+	for _, stem := range yesStems {
+		r.OK = first[bool](f, func(p string) bool { return stems{stem}.in(p) && !noStems.in(p) })
+		if r.OK != "" {
+			return r
+		}
+	}
+	if r.OK = first[bool](f, noStems.in); r.OK != "" {
+		r.Yes = false
+	}
+	return r
+}
+
+// mayCarryEntries reports whether a message has an array or a long string.
+func mayCarryEntries(v any) bool {
+	switch value := v.(type) {
+	case map[string]any:
+		for _, child := range value {
+			if mayCarryEntries(child) {
+				return true
+			}
+		}
+	case []any:
+		return len(value) > 0
+	case string:
+		return len(value) > 40
+	}
+	return false
+}

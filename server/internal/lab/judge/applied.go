@@ -1,0 +1,131 @@
+package judge
+
+import (
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/lab/dialect"
+)
+
+// The indexes in this file are those that a program gives its service. They can differ from the
+// indexes in its messages, for example if it hides empty entries.
+
+// application is the first time that some server applied an index.
+type application struct {
+	server raft.NodeID
+	at     raft.Time
+	value  int64
+}
+
+// service is what a server's state machine has got since the server started.
+type service struct {
+	index int64 // the last one that it has applied or loaded
+	at    raft.Time
+	how   string // completes a sentence that begins with the server's name
+	// applies is false until its first entry, which after a restart may be one in the snapshot.
+	applies bool
+}
+
+// Applied checks an entry that a server gives its service. value is 0 if no client wrote it.
+func (j *Judge) Applied(id raft.NodeID, index, value int64) {
+	s := j.servers[id]
+	if value == 0 && index <= 0 {
+		return // a dummy entry
+	}
+	how := textf("applies entry %d", index)
+	if value != 0 {
+		how += textf(" (%d)", value)
+		j.commitsValue(s, value, how)
+	}
+	acts := wrong(j.at(id, "%v %s.", id, how))
+	first, seen := j.applied[index]
+	switch {
+	case seen && first.value != value:
+		j.find(&sameEntries, id, textf("%v and %v applied different entries at index %d",
+			first.server, id, index), stepAt(first.at, first.server, "%v applies entry %d (%s).",
+			first.server, index, valueText(first.value)), acts)
+	case s.service.applies && index <= s.service.index:
+		j.find(&inOrder, id, textf("%v applied entry %d again, or out of order", id, index),
+			j.serviceStep(s), acts)
+	case index > s.service.index+1:
+		j.checkSkipped(s, index, value, acts)
+	}
+	if !seen {
+		j.applied[index] = application{id, j.now, value}
+	}
+	s.service = service{index: index, at: j.now, how: how, applies: true}
+	j.progress.done(j.now, id, value, index)
+}
+
+func valueText(value int64) string {
+	if value == 0 {
+		return "empty"
+	}
+	return textf("%d", value)
+}
+
+func (j *Judge) serviceStep(s *server) step {
+	if s.service.how == "" {
+		return stepAt(s.bootedAt, s.id, "%v starts with an empty state machine.", s.id)
+	}
+	return stepAt(s.service.at, s.id, "%v %s.", s.id, s.service.how)
+}
+
+// checkSkipped checks a server that does not apply the next index. It may leave out empty entries.
+func (j *Judge) checkSkipped(s *server, index, value int64, acts step) {
+	for i := s.service.index + 1; i < min(index, s.service.index+1000); i++ {
+		skipped := j.applied[i].value
+		if places := j.History.places[value]; skipped == 0 && len(places) == 1 &&
+			places[0].Index == raft.Index(index) {
+			e, _ := j.History.At(places[0], raft.Index(i))
+			skipped = j.History.Value(e)
+		}
+		if skipped != 0 && !j.appliedBelow(skipped, i) {
+			rule := &inOrder
+			if s.bootedAt > 0 && !s.service.applies {
+				rule = &snapshotSaved
+			}
+			acts.Text += textf(" Its state machine has never had entry %d (%d).", i, skipped)
+			j.find(rule, s.id, textf("%v skipped entry %d", s.id, i), j.serviceStep(s), acts)
+			return
+		}
+	}
+}
+
+// appliedBelow reports whether a value was applied at a lower index, so that the program's two
+// numberings differ.
+func (j *Judge) appliedBelow(value, index int64) bool {
+	for i, a := range j.applied {
+		if i < index && a.value == value {
+			return true
+		}
+	}
+	return false
+}
+
+// Installed checks a snapshot that a server gives its service. holds is the last index in its
+// bytes, or -1 if they are no snapshot.
+func (j *Judge) Installed(id raft.NodeID, index, holds int64) {
+	s := j.servers[id]
+	how := textf("gives its service a snapshot up to entry %d", index)
+	if holds != index {
+		has := "Its bytes are not a snapshot that any service made."
+		if holds >= 0 {
+			has = textf("Its bytes end at entry %d.", holds)
+		}
+		j.find(&snapshotMatches, id, textf("%v loaded a snapshot that does not match its index", id),
+			j.serviceStep(s), wrong(j.at(id, "%v %s. %s", id, how, has)))
+	}
+	s.service = service{index: holds, at: j.now, how: how, applies: s.service.applies}
+}
+
+// Restored records the snapshot that a server's service finds when the server starts.
+func (j *Judge) Restored(id raft.NodeID, holds int64) {
+	holds = max(holds, 0)
+	j.servers[id].service = service{index: holds, at: j.now,
+		how: textf("starts from its saved snapshot, which ends at entry %d", holds)}
+}
+
+// TookSnapshot records that a server's service has called Snapshot.
+func (j *Judge) TookSnapshot(id raft.NodeID) { j.servers[id].snapshotAt = j.now }
+
+// Committed returns the last entry that some server has rightly treated as committed.
+func (j *Judge) Committed() dialect.Mark { return j.committed }

@@ -1,0 +1,206 @@
+package judge
+
+import (
+	"slices"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/lab/dialect"
+)
+
+// holding returns the last entry of a leader's log that a follower may have taken from that leader,
+// whether or not the leader has heard of it.
+func (j *Judge) holding(s *server, term raft.Term) dialect.Mark {
+	var last dialect.Mark
+	if s.mayAnything {
+		return dialect.Mark{Index: unlimited, Term: term}
+	}
+	for _, d := range s.requests {
+		if d.Term == term && d.fits && d.answer != dialect.No && behind(last, d.End()) {
+			last = d.End()
+		}
+	}
+	return last
+}
+
+// holders returns the servers that may have taken an entry from the leader of a term, and the leader.
+func (j *Judge) holders(term raft.Term, e dialect.Mark) []raft.NodeID {
+	var ids []raft.NodeID
+	for _, s := range j.servers[1:] {
+		if s.id == j.leaders[term].id || j.History.mayContain(j.holding(s, term), e) {
+			ids = append(ids, s.id)
+		}
+	}
+	return ids
+}
+
+// committedIn returns the last entry that the leader of a term is entitled to commit: one of its own
+// term that a majority may have (section 5.4.2).
+func (j *Judge) committedIn(term raft.Term) dialect.Mark {
+	indexes := []raft.Index{unlimited}
+	for _, s := range j.servers[1:] {
+		if last := j.holding(s, term); s.id != j.leaders[term].id && last.Term == term {
+			indexes = append(indexes, last.Index)
+		}
+	}
+	if len(indexes) < j.majority() {
+		return dialect.Mark{}
+	}
+	slices.Sort(indexes)
+	return dialect.Mark{Index: indexes[len(indexes)-j.majority()], Term: term}
+}
+
+// committedBefore reports whether the leader of a term before limit was entitled to commit an entry.
+func (j *Judge) committedBefore(e dialect.Mark, limit raft.Term) bool {
+	for term := range j.leaders {
+		if term >= e.Term && term < limit && j.History.mayContain(j.committedIn(term), e) {
+			return true
+		}
+	}
+	return false
+}
+
+// isCommitted reports whether an entry can rightly be treated as committed.
+func (j *Judge) isCommitted(e dialect.Mark) bool {
+	return j.History.Contains(j.committed, e) || j.committedBefore(e, unlimited)
+}
+
+// mayCommit is isCommitted for an entry that some server treats as committed. It also allows an
+// entry that all servers have, as the paper does.
+func (j *Judge) mayCommit(e dialect.Mark) bool {
+	if !j.isCommitted(e) && slices.ContainsFunc(j.servers[1:], func(s *server) bool {
+		return !j.mayHave(s, e)
+	}) {
+		return false
+	}
+	if e.Index > j.committed.Index {
+		j.committed = e
+	}
+	return true
+}
+
+// leaderCommits checks the commit index in a leader's message.
+func (j *Judge) leaderCommits(s *server, l *leadership, m *Message) {
+	e, known := j.History.At(dialect.Mark{Index: unlimited, Term: m.Term}, m.Commit)
+	// A message that was put together after its sender stepped down may have a later commit index.
+	if !known || s.heardTerm > m.Term || j.History.Contains(j.committed, e) {
+		return
+	}
+	j.commits(s, e, textf("tells %v that entry %d is committed", m.To, m.Commit))
+}
+
+// commits checks a server that treats an entry as committed. how completes a sentence that begins
+// with its name.
+func (j *Judge) commits(s *server, e dialect.Mark, how string) {
+	term := j.latestLeadership(s)
+	leader := term >= e.Term && term > s.heardTerm
+	if j.mayCommit(e) {
+		if leader && e.Term == term && len(j.holders(term, e)) == j.majority() &&
+			behind(s.acked.last, e) {
+			s.acked = promise{last: e, at: j.now, term: term} // it has counted its own copy
+		}
+		return
+	}
+	acts := wrong(j.at(s.id, "%v %s.", s.id, how))
+	if !leader {
+		j.find(&followerCommit, s.id, textf("%v applied an entry that is not committed", s.id),
+			append(j.followerSteps(s, e), acts)...)
+		return
+	}
+	holders := j.holders(term, e)
+	story := []step{stepAt(j.leaders[term].since, s.id, "%v becomes the leader of term %d.", s.id,
+		term)}
+	if len(holders) >= j.majority() {
+		story = append(story, j.creation(e))
+		j.find(&ownTermCommit, s.id, textf("%v committed an entry of an earlier term by counting "+
+			"copies", s.id), append(story, j.at(s.id, "%s have %s, but no entry of term %d is on a "+
+			"majority.", Names(holders), j.entry(e), term), acts)...)
+		return
+	}
+	rule := &majorityCommit
+	if d := j.misleadingReply(s, term, holders); d != nil {
+		text := textf("%v gets %v's reply to %s.", s.id, d.From, j.describe(d.Request.Message))
+		if d.Request.Term < term {
+			rule, text = &currentReplies, textf("%v gets %v's delayed reply to %s of term %d.", s.id,
+				d.From, j.describe(d.Request.Message), d.Request.Term)
+		}
+		story = append(story, j.arrival(d, "%s", text))
+	}
+	j.find(rule, s.id, textf("%v committed an entry that no majority has", s.id), append(story,
+		j.at(s.id, "In term %d, %s is only on %s.", term, j.entry(e), Names(holders)), acts)...)
+}
+
+// latestLeadership returns the last term that a server has led, or 0.
+func (j *Judge) latestLeadership(s *server) (latest raft.Term) {
+	for term, l := range j.leaders {
+		if l.id == s.id {
+			latest = max(latest, term)
+		}
+	}
+	return latest
+}
+
+// misleadingReply returns the last reply that a leader got from a server without the entry,
+// preferring one from an earlier term.
+func (j *Judge) misleadingReply(s *server, term raft.Term, holders []raft.NodeID) (found *Delivery) {
+	for _, d := range slices.Backward(s.replies) {
+		if d.At < j.leaders[term].since {
+			break
+		}
+		if d.Kind != dialect.Append || d.Request == nil || d.Answer == dialect.No ||
+			slices.Contains(holders, d.From) {
+			continue
+		}
+		if d.Request.Term < term {
+			return d
+		}
+		if found == nil {
+			found = d
+		}
+	}
+	return found
+}
+
+// creation describes where an entry that is not committed comes from.
+func (j *Judge) creation(e dialect.Mark) step {
+	l := j.leaders[e.Term]
+	if l == nil {
+		return j.firstSending(e)
+	}
+	return stepAt(l.since, l.id, "%v leads term %d. It creates %s, which does not reach a majority "+
+		"in that term.", l.id, e.Term, j.entry(e))
+}
+
+// followerSteps describes how a follower came to apply an entry that is not committed.
+func (j *Judge) followerSteps(s *server, e dialect.Mark) []step {
+	story := []step{j.creation(e)}
+	if d := s.latest(promise{}, func(d *Delivery) bool { return d.Commit >= e.Index }); d != nil {
+		story = append(story, j.arrival(d, "%v gets %s from %v, whose own log is committed up to "+
+			"entry %d.", s.id, j.describe(d.Message), d.From, d.Commit))
+	}
+	return story
+}
+
+// Acknowledged checks a server that tells a client that its write is done. The value of a cas may
+// be in a field of its entry that is not known.
+func (j *Judge) Acknowledged(id raft.NodeID, value int64, cas bool) {
+	j.progress.done(j.now, id, value, 0)
+	if _, seen := j.History.Place(value); seen || !cas {
+		j.commitsValue(j.servers[id], value, textf("tells the client that %d is written", value))
+	}
+}
+
+// commitsValue checks a server that treats a client's write as committed.
+func (j *Judge) commitsValue(s *server, value int64, how string) {
+	places := j.History.places[value]
+	if !j.Dialect.Logs || !j.Dialect.Values || j.Servers == 1 ||
+		slices.ContainsFunc(j.servers[1:], func(s *server) bool { return s.mayAnything }) {
+		return
+	}
+	if len(places) == 0 {
+		j.find(&majorityCommit, s.id, textf("%v committed an entry that no other server has", s.id),
+			j.at(0, "No message has carried the value %d.", value), wrong(j.at(s.id, "%v %s.", s.id,
+				how)))
+		return
+	}
+	j.commits(s, places[max(slices.IndexFunc(places, j.isCommitted), 0)], how)
+}

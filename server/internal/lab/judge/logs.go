@@ -1,0 +1,272 @@
+package judge
+
+import (
+	"slices"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/lab/dialect"
+)
+
+// promise is a prefix of the log that a server must have.
+type promise struct {
+	last dialect.Mark
+	at   raft.Time
+	term raft.Term // in which it was made
+	by   *Delivery // the append that it acknowledged; nil if it was the leader
+}
+
+// required returns the longest prefix that the server must have now.
+func (s *server) required() promise {
+	if behind(s.acked.last, s.sent.last) {
+		return s.sent
+	}
+	return s.acked
+}
+
+// mayHave reports whether a server can have an entry.
+func (j *Judge) mayHave(s *server, e dialect.Mark) bool {
+	if l := j.leaders[e.Term]; e.Index == 0 || s.mayAnything || l != nil && l.id == s.id {
+		return true
+	}
+	for term, index := range s.may {
+		if j.History.mayContain(dialect.Mark{Index: index, Term: term}, e) {
+			return true
+		}
+	}
+	return s.maySnapshot && j.isCommitted(e)
+}
+
+// bestPossible returns the most up-to-date log that a server can have.
+func (j *Judge) bestPossible(s *server) dialect.Mark {
+	var best dialect.Mark
+	consider := func(m dialect.Mark) {
+		if behind(best, m) {
+			best = m
+		}
+	}
+	if s.mayAnything {
+		return dialect.Mark{Index: unlimited, Term: unlimited}
+	}
+	for term, index := range s.may {
+		consider(dialect.Mark{Index: index, Term: term})
+	}
+	for term, l := range j.leaders {
+		if l.id == s.id { // it may have created entries that it never sent
+			consider(dialect.Mark{Index: unlimited, Term: term})
+		} else if s.maySnapshot {
+			consider(j.committedIn(term))
+		}
+	}
+	return best
+}
+
+// unlimited is larger than any index or term.
+const unlimited = 1 << 40
+
+// replicates checks an append or a snapshot that a leader sends.
+func (j *Judge) replicates(s *server, m *Message) {
+	l := j.leaders[m.Term]
+	if l == nil || l.id != s.id {
+		return
+	}
+	if e, changed := j.History.learn(&m.Meaning); changed {
+		j.find(&oneEntry, s.id, textf("%v sent two different entries %d of term %d", s.id, e.Index,
+			e.Term), j.firstSending(e.Mark), wrong(j.at(s.id, "%v sends %v as entry %d of term %d.",
+			s.id, e.Value, e.Index, e.Term)))
+		return
+	}
+	if end := m.End(); len(m.Entries) > 0 {
+		if behind(l.last, end) {
+			l.last = end
+		}
+		if s.heardTerm < m.Term && l.since >= s.bootedAt && behind(s.sent.last, end) {
+			s.sent = promise{last: end, at: j.now, term: m.Term}
+		}
+	}
+	if m.Commit > 0 {
+		j.leaderCommits(s, l, m)
+	}
+}
+
+// firstSending describes the first append that had an entry.
+func (j *Judge) firstSending(e dialect.Mark) step {
+	for _, s := range j.servers[1:] {
+		for _, d := range s.requests {
+			if slices.ContainsFunc(d.Entries, func(o dialect.Entry) bool { return o.Mark == e }) {
+				return stepAt(d.SentAt, d.From, "%v sends %s.", d.From, j.entry(e))
+			}
+		}
+	}
+	return j.at(0, "An earlier message had %s.", j.entry(e))
+}
+
+// hearsLeader updates the bounds on a server's log when an append or a snapshot arrives.
+func (j *Judge) hearsLeader(s *server, d *Delivery) {
+	s.heardTerm = max(s.heardTerm, d.Term)
+	if d.Kind == dialect.Snapshot {
+		s.maySnapshot = true
+	}
+	if l := j.leaders[d.Term]; l != nil && d.Term >= d.floor.term {
+		// From now on the server may delete whatever this leader does not have.
+		s.acked.last = j.sharedWith(l, d.Term, s.acked.last)
+		s.sent.last = j.sharedWith(l, d.Term, s.sent.last)
+	}
+	if !d.HasPrev || !j.fit(s, d) {
+		return
+	}
+	// A program may hold an append back until the one before it has arrived.
+	for again := true; again; {
+		again = false
+		for _, waiting := range s.requests[max(len(s.requests)-64, 0):] {
+			if waiting.HasPrev && !waiting.fits && !waiting.answered && j.fit(s, waiting) {
+				again = true
+			}
+		}
+	}
+}
+
+// sharedWith returns the part of a log that the leader of a term is known to have.
+func (j *Judge) sharedWith(l *leadership, term raft.Term, last dialect.Mark) dialect.Mark {
+	if last.Term >= term {
+		return last
+	}
+	return j.History.common(last, l.last)
+}
+
+// fit adds the entries of an append to what a server may have, if it may have the one before them.
+func (j *Judge) fit(s *server, d *Delivery) bool {
+	if d.fits = d.Prev.Term == 0 || j.mayHave(s, d.Prev); d.fits {
+		if end := d.End(); len(d.Entries) > 0 {
+			s.may[end.Term] = max(s.may[end.Term], end.Index)
+		}
+	}
+	return d.fits
+}
+
+// accepts checks an append that a server has accepted. A heartbeat promises nothing, because a
+// correct program need not compare logs in one.
+func (j *Judge) accepts(s *server, d *Delivery, reply *Message) {
+	if len(d.Entries) == 0 {
+		return
+	}
+	end := d.End()
+	if reply.HasMatch && reply.Match < end.Index {
+		if reply.Match <= d.Prev.Index {
+			return
+		}
+		end = d.Entries[reply.Match-d.Prev.Index-1].Mark
+	}
+	if !d.fits && !j.mayHave(s, d.Prev) {
+		j.acceptsGap(s, d)
+		return
+	}
+	s.promised.raise(d.Term, j.now, func() string {
+		return textf("accepts entries of %v in term %d", d.From, d.Term)
+	})
+	// A newer leader may have replaced the entries between the delivery and this reply.
+	if s.heardTerm == d.Term && !j.History.Contains(s.acked.last, end) {
+		s.acked = promise{last: end, at: j.now, term: d.Term, by: d}
+	}
+}
+
+func (j *Judge) acceptsGap(s *server, d *Delivery) {
+	var story []step
+	if p := s.required(); p.last.Index > 0 {
+		story = append(story, j.promiseStep(s, p))
+	}
+	j.find(&matching, s.id, textf("%v accepted entries although its log did not match", s.id),
+		append(story, stepAt(d.SentAt, d.From, "%v sends %s to %v. The entry before is entry %d of "+
+			"term %d, which %v has never received.", d.From, j.describe(d.Message), s.id, d.Prev.Index,
+			d.Prev.Term, s.id), wrong(j.arrival(d, "%v replies with success.", s.id)))...)
+}
+
+// rejects notes a server that refuses an append which fits the entries that it has acknowledged.
+func (j *Judge) rejects(s *server, d *Delivery, reply *Message) {
+	if reply.Term > d.Term || !d.HasPrev {
+		return
+	}
+	j.progress.rejected(j.now, d)
+	if p := d.required.last; d.Prev.Index > 0 && d.End().Index >= p.Index &&
+		j.History.Contains(p, d.Prev) {
+		j.suspect = s.id
+	}
+}
+
+// checkClaim compares the log that a candidate reports with what it must have.
+func (j *Judge) checkClaim(s *server, m *Message) {
+	p := s.required()
+	if !behind(m.Last, p.last) {
+		return
+	}
+	reveals := j.at(s.id, "%v asks for votes, and says that its log %s.", s.id, endsAt(m.Last))
+	rule, title, cause := j.explainLoss(s, p, m.Last)
+	if rule == nil {
+		j.find(&reportsLog, s.id, textf("%v reported a log without an entry that it must have", s.id),
+			j.promiseStep(s, p), wrong(reveals))
+		return
+	}
+	last := &cause[len(cause)-1]
+	last.Wrong, last.Inferred = true, true
+	story := append(cause, j.promiseStep(s, p), reveals)
+	if f := j.find(rule, s.id, title, story...); m.Last.Index < p.last.Index {
+		f.Loss = &Loss{Server: s.id, At: f.At, Last: m.Last}
+	}
+}
+
+// explainLoss looks for the event at which a server's log shrank from p to last. The last of the
+// steps describes it. The rule is nil if nothing explains the loss.
+func (j *Judge) explainLoss(s *server, p promise, last dialect.Mark) (*Rule, string, []step) {
+	lost := "an entry that it had acknowledged"
+	if p.by == nil {
+		lost = "an entry that it had sent as leader"
+	}
+	cut := textf("cuts its log after entry %d", last.Index)
+	if last.Index == 0 {
+		cut = "empties its log"
+	}
+	if d := s.latest(p, func(d *Delivery) bool {
+		return d.HasPrev && d.End() == last && d.answer != dialect.No ||
+			d.Kind == dialect.Snapshot && d.Last == last && d.HasLast
+	}); d != nil {
+		rule := &keepsEntries
+		if d.Kind == dialect.Snapshot {
+			rule = &keepsSuffix
+		}
+		return rule, textf("%v deleted %s", s.id, lost), j.lateRequest(d, p, cut)
+	}
+	if s.bootedAt > p.at {
+		return &logSaved, textf("%v lost an acknowledged entry in a restart", s.id), []step{stepAt(s.bootedAt,
+			s.id, "%v starts without entry %d.", s.id, p.last.Index)}
+	}
+	if d := s.latest(p, func(d *Delivery) bool {
+		return d.HasPrev && (d.answer == dialect.No || d.End().Index < p.last.Index)
+	}); d != nil && s.snapshotAt < p.at {
+		return &keepsOnRefusal, textf("%v deleted %s", s.id, lost), j.lateRequest(d, p, cut)
+	}
+	return nil, "", nil
+}
+
+// latest returns the last request since a promise for which match is true, or nil.
+func (s *server) latest(p promise, match func(*Delivery) bool) *Delivery {
+	for _, d := range slices.Backward(s.requests) {
+		if d == p.by || d.At < p.at {
+			break
+		}
+		if match(d) {
+			return d
+		}
+	}
+	return nil
+}
+
+// lateRequest describes a request after which entries are missing.
+func (j *Judge) lateRequest(d *Delivery, p promise, cut string) []step {
+	if d.SentAt >= p.at {
+		return []step{j.arrival(d, "%v gets %s from %v, and %s.", d.To, j.describe(d.Message), d.From,
+			cut)}
+	}
+	return []step{
+		stepAt(d.SentAt, d.From, "%v sends %s to %v. The message is delayed.", d.From,
+			j.describe(d.Message), d.To),
+		j.arrival(d, "The delayed message arrives, and %v %s.", d.To, cut)}
+}

@@ -1,0 +1,135 @@
+package judge
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/lab/dialect"
+	"github.com/raftarium/raftarium/server/internal/lab/verdict"
+)
+
+type step = verdict.Step
+
+func textf(format string, args ...any) string { return fmt.Sprintf(format, args...) }
+
+func stepAt(at raft.Time, id raft.NodeID, format string, args ...any) step {
+	return step{At: int64(at), Server: uint32(id), Text: textf(format, args...)}
+}
+
+// at returns a step that happens now.
+func (j *Judge) at(id raft.NodeID, format string, args ...any) step {
+	return stepAt(j.now, id, format, args...)
+}
+
+// arrival returns a step that happens when a message arrives.
+func (j *Judge) arrival(d *Delivery, format string, args ...any) step {
+	s := stepAt(d.At, d.To, format, args...)
+	s.From, s.SentAt = uint32(d.From), int64(d.SentAt)
+	return s
+}
+
+func wrong(s step) step {
+	s.Wrong = true
+	return s
+}
+
+// find reports a finding and returns it. One step of the story must be marked as wrong.
+func (j *Judge) find(rule *Rule, id raft.NodeID, title string, story ...step) *Finding {
+	slices.SortStableFunc(story, func(a, b step) int { return cmp.Compare(a.At, b.At) })
+	k := slices.IndexFunc(story, func(s step) bool { return s.Wrong })
+	f := &Finding{Rule: rule, Server: id, Title: title, At: raft.Time(story[k].At), Story: story}
+	j.Report(f)
+	return f
+}
+
+// promiseStep describes why a server must have a prefix of the log.
+func (j *Judge) promiseStep(s *server, p promise) step {
+	if p.by == nil {
+		return stepAt(p.at, s.id, "%v, the leader of term %d, has %s.", s.id, p.term, j.entry(p.last))
+	}
+	return j.arrival(p.by, "%v gets %s from %v, and acknowledges it. So it has entry %d of term %d.",
+		s.id, j.describe(p.by.Message), p.by.From, p.last.Index, p.last.Term)
+}
+
+// describe names a request, as in "an append with entries 2 to 4".
+func (j *Judge) describe(m *Message) string {
+	switch n := len(m.Entries); {
+	case m.Kind == dialect.Snapshot && m.HasLast:
+		return textf("a snapshot up to entry %d", m.Last.Index)
+	case m.Kind == dialect.Snapshot:
+		return "a snapshot"
+	case m.Kind != dialect.Append:
+		return "a vote request"
+	case m.Opaque:
+		return "an append"
+	case n == 0 && m.Prev.Index == 0:
+		return "a heartbeat"
+	case n == 0:
+		return textf("a heartbeat after entry %d", m.Prev.Index)
+	case n == 1:
+		return textf("an append with entry %d", m.End().Index)
+	}
+	return textf("an append with entries %d to %d", m.Entries[0].Index, m.End().Index)
+}
+
+// entry names an entry, as in "entry 3 (103) of term 1".
+func (j *Judge) entry(e dialect.Mark) string {
+	if v := j.History.Value(e); v != 0 {
+		return textf("entry %d (%d) of term %d", e.Index, v, e.Term)
+	}
+	return textf("entry %d of term %d", e.Index, e.Term)
+}
+
+// endsAt completes "its log ...".
+func endsAt(last dialect.Mark) string {
+	switch last.Index {
+	case 0:
+		return "is empty"
+	case unlimited:
+		return textf("ends with an entry of term %d", last.Term)
+	}
+	return textf("ends at entry %d of term %d", last.Index, last.Term)
+}
+
+func capital(s string) string { return strings.ToUpper(s[:1]) + s[1:] }
+
+func count(n int, noun string) string {
+	if n == 1 {
+		return "1 " + noun
+	}
+	return textf("%d %ss", n, noun)
+}
+
+func seconds(t raft.Time) string { return textf("%.1f s", float64(t)/float64(raft.Second)) }
+
+// Names lists servers, as in "S1, S2 and S3".
+func Names(ids []raft.NodeID) string {
+	text := ""
+	for i, id := range ids {
+		switch {
+		case i > 0 && i == len(ids)-1:
+			text += " and "
+		case i > 0:
+			text += ", "
+		}
+		text += id.String()
+	}
+	return text
+}
+
+// Arrival returns a step that says that a server gets a message.
+func (j *Judge) Arrival(d *Delivery) verdict.Step {
+	switch {
+	case d.Kind == dialect.Other:
+		return j.arrival(d, "%v gets %s from %v.", d.To, d.Name, d.From)
+	case d.Reply && d.Request != nil:
+		return j.arrival(d, "%v gets %v's reply to %s of term %d.", d.To, d.From,
+			j.describe(d.Request.Message), d.Request.Term)
+	case d.Reply:
+		return j.arrival(d, "%v gets a reply from %v.", d.To, d.From)
+	}
+	return j.arrival(d, "%v gets %s of term %d from %v.", d.To, j.describe(d.Message), d.Term, d.From)
+}
