@@ -98,9 +98,14 @@ server/internal/lab/subject : raft raft/mutant server/internal/lab/step server/i
 server/internal/lab/stage : raft/trace server/internal/advice server/internal/answer server/internal/guard server/internal/lab/verdict server/internal/page server/internal/socket server/wire static
 server/internal/lab/native : raft server/internal/lab/step
 server/internal/lab/subject/write-subject : server/internal/lab/step server/internal/lab/subject
+server/internal/lab/dialect : raft
+server/internal/lab/judge : raft server/internal/lab/dialect server/internal/lab/verdict
+server/internal/lab/engine : raft raft/check/told raft/host raft/machine raft/rng raft/sim raft/trace server/internal/lab/dialect server/internal/lab/judge server/internal/lab/step server/internal/lab/verdict
+server/internal/lab/report : raft/trace server/internal/lab/verdict
+server/internal/lab : raft raft/rng raft/scenario raft/sim raft/trace server/internal/lab/dialect server/internal/lab/engine server/internal/lab/judge server/internal/lab/mit server/internal/lab/native server/internal/lab/step server/internal/lab/verdict server/internal/lab/wasi
 server/attach        : raft raft/trace raft/world server server/adapter server/hub server/internal/address server/internal/advice server/internal/answer server/internal/etcd server/internal/look server/internal/consul server/internal/vault server/internal/rqlite server/internal/tap server/wire static
 server/supervisor    : raft raft/textfile raft/trace server server/attach server/internal/secure server/internal/address server/internal/advice server/internal/answer server/internal/api server/internal/socket server/internal/peers server/internal/qrcode server/hub server/wire store static
-server/cmd/raftarium : raft raft/textfile raft/trace raft/trace/ndjson raft/world raft/sim raft/sim/swarm raft/branch raft/mutant raft/scenario raft/export raft/shared raft/check raft/check/linear raft/check/told raft/machine viz/scene viz/still store server server/attach server/hub server/supervisor server/client server/internal/address server/internal/advice server/internal/backup server/internal/lab/stage server/internal/secure server/internal/page server/internal/qrcode server/wire static
+server/cmd/raftarium : raft raft/textfile raft/trace raft/trace/ndjson raft/world raft/sim raft/sim/swarm raft/branch raft/mutant raft/scenario raft/export raft/shared raft/check raft/check/linear raft/check/told raft/machine viz/scene viz/still store server server/attach server/hub server/supervisor server/client server/internal/address server/internal/advice server/internal/backup server/internal/lab server/internal/lab/dialect server/internal/lab/native server/internal/lab/report server/internal/lab/step server/internal/lab/stage server/internal/secure server/internal/page server/internal/qrcode server/wire static
 
 wasm/line            : raft raft/trace server/wire
 wasm/stage           : raft raft/trace server/wire wasm/line viz viz/player viz/scene viz/panel viz/input viz/draw viz/theme

@@ -1,0 +1,38 @@
+package lab
+
+// Stage returns a sentence about what the program implements so far.
+func (l *Lab) Stage() string {
+	switch {
+	case !l.Replicates:
+		return "It replicates no entries yet, so it is judged on elections only."
+	case !l.Persists:
+		return "It has elections and replication, and saves no state, so it is never restarted."
+	case l.course() && !l.Snapshots:
+		return "It has elections, replication and persistence, and no snapshots yet."
+	case l.course():
+		return "It has elections, replication, persistence and snapshots."
+	}
+	return "It has elections, replication and persistence."
+}
+
+// NotChecked lists what a search says nothing about.
+func (l *Lab) NotChecked() []string {
+	var list []string
+	add := func(missing bool, text string) {
+		if missing {
+			list = append(list, text)
+		}
+	}
+	d := l.Dialect
+	add(!d.Votes, "votes, because no vote request was recognised")
+	add(!l.Replicates, "replication and commits, because no message carried an entry")
+	add(l.Replicates && !d.Logs, "logs and acknowledgements, because the appends could not be read")
+	add(d.Logs && !d.Claims, "lost entries, because vote requests do not show where a log ends")
+	add(d.Logs && !d.Values, "which write an entry holds, because no entry showed its value")
+	add(!l.Persists && l.course(), "restarts, because the persister was never given any state")
+	add(!l.Persists && !l.course(), "restarts, because the program saves nothing")
+	add(l.course() && l.Replicates && !l.Snapshots, "snapshots, because none was saved")
+	add(l.Replicates && !l.course(), "what followers apply, which their messages do not show")
+	add(!l.realTime(), "data races, because one thread runs at a time")
+	return append(list, "when election timers are reset", "membership changes")
+}

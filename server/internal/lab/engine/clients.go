@@ -1,0 +1,214 @@
+package engine
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strconv"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/machine"
+	"github.com/raftarium/raftarium/server/internal/lab/dialect"
+	"github.com/raftarium/raftarium/server/internal/lab/step"
+)
+
+// FirstValue is the first value that the lab writes. A program sees each write as a different
+// number, by which the write is recognised in its entries.
+const FirstValue = 101
+
+// initClient is the sender of init.
+const initClient = "c0"
+
+// clients translates the requests of the simulator's clients for the program.
+type clients struct {
+	byName  map[string]*request
+	byValue map[int64]*request
+	keys    []string         // a program sees a key as its position here
+	latest  map[string]int64 // the last value that was acknowledged for each key
+	spare   int64            // the last value that was chosen for a write with another text
+
+	savesByMessage bool // the program saves its state with a message to "disk"
+	lastReader     raft.NodeID
+}
+
+// request is a client's read or write.
+type request struct {
+	server  *server // that it was sent to
+	ref     raft.Ref
+	command machine.Command
+	value   int64 // of a write
+	cas     bool
+	ended   bool
+	done    bool // it was applied or acknowledged somewhere
+}
+
+func newClients() clients {
+	return clients{byName: map[string]*request{}, byValue: map[int64]*request{},
+		latest: map[string]int64{}, spare: 1_000_000}
+}
+
+// Done reports whether a write has been applied or acknowledged by some server.
+func (s *Session) Done(value int64) bool {
+	r := s.clients.byValue[value]
+	return r != nil && r.done
+}
+
+// request gives a client's request to the process.
+func (e *server) request(in *raft.Input) {
+	c := &e.clients
+	command, _ := machine.DecodeCommand(in.Data) // the simulator has encoded it
+	r := &request{server: e, ref: in.Ref, command: command}
+	if in.Kind == raft.InputPropose {
+		if r.value, _ = strconv.ParseInt(command.Value, 10, 32); r.value < FirstValue ||
+			c.byValue[r.value] != nil {
+			c.spare++
+			r.value = c.spare
+		}
+		c.byValue[r.value] = r
+	}
+	switch {
+	case !e.course:
+		e.sendKV(r)
+	case r.value != 0:
+		e.tell(step.Service, step.CourseBody{Type: step.CourseStart, Command: r.value})
+	default: // the course's Raft has no reads
+		r.end(raft.OutcomeRefused, raft.WhyNone, machine.Result{})
+	}
+}
+
+// sendKV sends a request of lin-kv. Every fourth write is a cas that should succeed.
+func (e *server) sendKV(r *request) {
+	c := &e.clients
+	if !slices.Contains(c.keys, r.command.Key) {
+		c.keys = append(c.keys, r.command.Key)
+	}
+	number := len(c.byName) + 1
+	body := map[string]any{"type": "read", "msg_id": number, "key": slices.Index(c.keys,
+		r.command.Key)}
+	from := c.latest[r.command.Key]
+	if r.cas = r.value%4 == 0 && r.value != 0 && from != 0; r.cas {
+		body["type"], body["from"], body["to"] = "cas", from, r.value
+	} else if r.value != 0 {
+		body["type"], body["value"] = "write", r.value
+		e.Judge.Offered(e.id, r.value)
+	}
+	name := "c" + strconv.Itoa(number)
+	c.byName[name] = r
+	e.tell(name, body)
+}
+
+// end answers a request at the server that it was sent to, in that server's next step.
+func (r *request) end(outcome raft.Outcome, why raft.Reason, result machine.Result) {
+	if r.ended {
+		return
+	}
+	e := r.server
+	if r.ended = true; e.results == nil {
+		e.results = map[raft.Ref][]byte{}
+	}
+	answer := raft.Answer{Ref: r.ref, Outcome: outcome, Why: why}
+	if at, ok := e.Judge.History.Place(r.value); ok && outcome == raft.OutcomeOK {
+		answer.Index, answer.Term = at.Index, at.Term
+	}
+	e.results[r.ref], e.answers = result.Encode(), append(e.answers, answer)
+}
+
+// Result implements host.Executor.
+func (e *server) Result(ref raft.Ref) []byte { return e.results[ref] }
+
+// Maelstrom's error codes. All others mean that the request was certainly not carried out.
+const (
+	codeTimeout     = 0
+	codeUnavailable = 11
+	codeCrash       = 13
+	codeNoSuchKey   = 20
+	firstCustomCode = 1000
+)
+
+// respond handles the response to a request of lin-kv, which may come from any server.
+func (e *server) respond(raw *dialect.Raw) {
+	c := &e.clients
+	r := c.byName[raw.Dest]
+	code, _ := raw.Body["code"].(float64)
+	switch kind := raw.Type(); {
+	case r.ended:
+	case r.value == 0 && (kind == "read_ok" || kind == "error" && code == codeNoSuchKey):
+		c.lastReader = e.id
+		text := c.textOf(raw.Body["value"])
+		r.end(raft.OutcomeOK, raft.WhyNone, machine.Result{Found: text != "", Value: text})
+	case r.value != 0 && (kind == "write_ok" || kind == "cas_ok"):
+		r.done, e.Acknowledges, e.Acknowledger = true, true, r.server.id
+		c.latest[r.command.Key] = r.value
+		e.Judge.Acknowledged(e.id, r.value, r.cas)
+		e.picture.committed(r.value)
+		r.end(raft.OutcomeOK, raft.WhyNone, machine.Result{Done: true})
+	case kind != "error" || code == codeTimeout || code == codeCrash || code >= firstCustomCode:
+		r.end(raft.OutcomeUnknown, raft.WhyNone, machine.Result{})
+	case code == codeUnavailable:
+		r.end(raft.OutcomeRefused, raft.WhyNotLeader, machine.Result{})
+	default:
+		r.end(raft.OutcomeRefused, raft.WhyNone, machine.Result{})
+	}
+}
+
+// textOf returns the text that a client wrote, given the value that the program has read.
+func (c *clients) textOf(value any) string {
+	text := fmt.Sprint(value)
+	if f, ok := value.(float64); ok {
+		text = strconv.FormatFloat(f, 'f', -1, 64)
+	}
+	n, _ := strconv.ParseInt(text, 10, 64)
+	switch r := c.byValue[n]; {
+	case value == nil:
+		return ""
+	case r != nil:
+		return r.command.Value
+	}
+	return text[:min(len(text), 100)]
+}
+
+// fromService handles a message of the harness around the course's Raft.
+func (e *server) fromService(line []byte) {
+	var m struct{ Body step.CourseBody }
+	if json.Unmarshal(line, &m) != nil {
+		return
+	}
+	b := &m.Body
+	r := e.clients.byValue[b.Command]
+	term := e.Dialect.Term(b.Term)
+	switch b.Type {
+	case step.CourseState:
+		e.Judge.State(e.id, term, b.Leader)
+		e.picture.state(term, b.Leader)
+	case step.CourseStarted:
+		if !b.Leader {
+			r.end(raft.OutcomeRefused, raft.WhyNotLeader, machine.Result{})
+		} else if b.Index > 0 {
+			e.Judge.Offered(e.id, b.Command)
+			e.picture.created(raft.Index(b.Index), term, b.Command)
+		}
+	case step.CourseApplied:
+		e.applied(r, b)
+	case step.CourseInstalled:
+		e.Judge.Installed(e.id, b.Index, b.Holds)
+	case step.CourseRestored:
+		e.Judge.Restored(e.id, b.Holds)
+	case step.CourseSnapshot:
+		e.Judge.TookSnapshot(e.id)
+	case step.CourseSnapshotSaved:
+		e.Snapshots = e.Snapshots || b.Holds > 0
+	}
+}
+
+func (e *server) applied(r *request, b *step.CourseBody) {
+	if r == nil {
+		e.Judge.Applied(e.id, b.Index, 0)
+		return
+	}
+	r.done, e.Applies = true, true
+	e.Judge.Applied(e.id, b.Index, b.Command)
+	e.picture.committed(b.Command)
+	if r.server == e {
+		r.end(raft.OutcomeOK, raft.WhyNone, machine.Result{Done: true})
+	}
+}

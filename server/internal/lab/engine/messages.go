@@ -1,0 +1,164 @@
+package engine
+
+import (
+	"slices"
+	"strconv"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/lab/dialect"
+	"github.com/raftarium/raftarium/server/internal/lab/judge"
+	"github.com/raftarium/raftarium/server/internal/lab/step"
+)
+
+// envelope is a message between two servers, as the program wrote it and as the judge sees it.
+type envelope struct {
+	judge.Message
+	sample  dialect.Sample
+	line    []byte
+	sender  *server
+	request *envelope // of a reply, if it is known
+
+	delivered bool
+	// Of a request:
+	answered bool      // its sender has got a reply, or has been told that there will be none
+	lost     bool      // the request or its reply was dropped
+	checkAt  raft.Time // when its sender next looks whether it was lost
+}
+
+// arrival is one delivery of a message.
+type arrival struct {
+	envelope *envelope
+	delivery *judge.Delivery
+}
+
+// requestKey identifies a request at its receiver.
+type requestKey struct{ src, id string }
+
+// The course's Call returns false soon after its request or reply was dropped, and at the latest
+// after maxCall.
+const (
+	minCallCheck = 10 * raft.Millisecond
+	maxCallCheck = 100 * raft.Millisecond
+	maxCall      = 4 * raft.Second
+)
+
+func (m *envelope) lose() {
+	if m.request != nil {
+		m = m.request
+	}
+	m.lost = true
+}
+
+// send hands a message of the process to the judge and to the network.
+func (e *server) send(raw *dialect.Raw, line []byte, to raft.NodeID) {
+	if e.floods() {
+		return
+	}
+	m := &envelope{line: line, sender: e, sample: dialect.Sample{Raw: raw},
+		Message: judge.Message{From: e.id, To: to, SentAt: e.now}}
+	if a := e.requestOf(raw, to); a != nil {
+		m.request, m.Request = a.envelope, a.delivery
+		m.sample.Request, m.sample.RequestType = &a.envelope.sample, a.envelope.Name
+	} else if m.sample.RequestType = e.reader.RequestType(raw); raw.InReplyTo() != "" &&
+		m.sample.RequestType == "" {
+		m.sample.RequestType = raw.Type()
+	}
+	if m.sample.RequestType != "" {
+		m.Meaning = e.reader.Reply(raw, m.sample.RequestType)
+		if m.request != nil && m.Kind != dialect.Other {
+			m.Kind = m.request.Kind // one type may serve for votes and pre-votes
+		}
+	} else {
+		m.Meaning = e.reader.Request(raw)
+		e.campaigned = e.campaigned || m.Kind == dialect.Vote || m.Kind == dialect.PreVote
+		e.Entries = e.Entries || m.Opaque || len(m.Entries) > 0
+		if e.course {
+			m.checkAt = e.now + raft.Time(e.chance.Between(int64(minCallCheck), int64(maxCallCheck)))
+			e.calls = append(e.calls, m)
+		}
+	}
+	if e.Messages++; e.Sample != nil {
+		e.Sample(&m.sample)
+	}
+	e.Judge.Sent(&m.Message)
+	e.picture.sent(&m.Message)
+	body := e.picture.body(&m.Message)
+	e.byBody[body], e.unnumbered = m, append(e.unnumbered, m)
+	term := m.Term
+	if m.Reply || m.Kind == dialect.Other || m.Kind == dialect.PreVote {
+		term = e.picture.term
+	}
+	e.out.Send = append(e.out.Send, raft.Message{From: e.id, FromBoot: e.boot, To: to, Term: term,
+		Body: body, Cause: e.cause})
+}
+
+// requestOf returns the request that a message answers, or nil. A reply without in_reply_to is
+// paired only with a request that has arrived in the same step.
+func (e *server) requestOf(raw *dialect.Raw, to raft.NodeID) *arrival {
+	if id := raw.InReplyTo(); id != "" {
+		key := requestKey{raw.Dest, id}
+		waiting := e.open[key]
+		if len(waiting) == 0 {
+			return nil
+		}
+		if e.open[key] = waiting[1:]; len(waiting) == 1 {
+			delete(e.open, key)
+		}
+		return waiting[0]
+	}
+	a := e.newest
+	if a == nil || a.envelope.From != to || e.Program.Info().RealTime ||
+		e.reader.RequestType(raw) != a.envelope.Name {
+		return nil
+	}
+	return a
+}
+
+// receive queues a message for the process.
+func (e *server) receive(m *envelope) {
+	if !e.takes(m) {
+		return
+	}
+	m.delivered = true
+	e.last = &arrival{m, e.Judge.Delivered(&m.Message)}
+	if !m.Reply {
+		e.newest = e.last
+		if key := (requestKey{m.sample.Src, m.sample.ID()}); key.id != "" {
+			e.open[key] = append(e.open[key], e.last)
+		}
+	}
+	e.picture.delivered(&m.Message)
+	e.inbox = append(e.inbox, m.line)
+}
+
+// takes reports whether a message reaches the process. As with any RPC library, a request gets at
+// most one reply, and only in the process that sent it. Only Raft's own messages are duplicated,
+// because a forwarded write would be carried out twice.
+func (e *server) takes(m *envelope) bool {
+	if m.request == nil || m.sample.InReplyTo() == "" {
+		return !m.delivered || m.Kind != dialect.Other && m.sample.InReplyTo() == ""
+	}
+	if m.request.answered || m.request.sender != e {
+		return false
+	}
+	m.request.answered = true
+	e.calls = slices.DeleteFunc(e.calls, func(call *envelope) bool { return call.answered })
+	return true
+}
+
+// failLostCalls makes those Calls return false that will get no reply.
+func (e *server) failLostCalls() {
+	e.calls = slices.DeleteFunc(e.calls, func(m *envelope) bool {
+		if e.now < m.checkAt {
+			return false
+		}
+		if !m.lost && e.now < m.SentAt+maxCall {
+			m.checkAt = e.now + maxCallCheck
+			return false
+		}
+		id, _ := strconv.ParseInt(m.sample.ID(), 10, 64)
+		m.answered = true
+		e.tell(step.Service, step.CourseBody{Type: step.CourseFail, MsgID: id})
+		return true
+	})
+}

@@ -1,0 +1,209 @@
+package engine
+
+import (
+	"slices"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/lab/dialect"
+	"github.com/raftarium/raftarium/server/internal/lab/judge"
+)
+
+// picture is the best guess at a server's state: what a server that follows the paper would have
+// after the same messages. It records the changes as notes, for the page. The judge does not use it.
+type picture struct {
+	e      *server
+	role   raft.Role
+	term   raft.Term
+	vote   raft.NodeID
+	leader raft.NodeID
+	votes  []raft.NodeID
+	match  map[raft.NodeID]raft.Index
+
+	log     []raft.Entry
+	marks   []raft.Mark // by index, from 0
+	commit  raft.Index
+	applied raft.Index // as far as it was given to the host
+	applyTo raft.Index
+
+	saved     raft.Write // the last write
+	savedLast raft.Index // how much of the log is unchanged since then
+	savedLen  raft.Index
+}
+
+func newPicture(e *server, im *raft.Image) *picture {
+	p := &picture{e: e, term: im.Term, vote: im.Vote, log: slices.Clone(im.Entries),
+		marks: []raft.Mark{{}}, saved: raft.Write{Term: im.Term, Vote: im.Vote}}
+	for _, entry := range p.log {
+		p.marks = append(p.marks, p.last().After(entry))
+	}
+	p.savedLast, p.savedLen = p.last().Index, p.last().Index
+	return p
+}
+
+func (p *picture) status() raft.Status {
+	return raft.Status{ID: p.e.id, Boot: p.e.boot, Role: p.role, Term: p.term, Vote: p.vote,
+		Leader: p.leader, Commit: p.commit, Applied: p.applied, Last: p.last(), Saved: p.savedLast}
+}
+
+func (p *picture) note(n raft.Note) {
+	n.Cause = p.e.cause
+	p.e.out.Notes = append(p.e.out.Notes, n)
+}
+
+// reach moves to a term, and reports whether that is the current one.
+func (p *picture) reach(term raft.Term) bool {
+	if term > p.term {
+		p.term, p.vote, p.leader = term, 0, 0
+		p.note(raft.Note{Kind: raft.NoteTermAdvanced, Term: term})
+		p.follow(0)
+	}
+	return term == p.term
+}
+
+func (p *picture) follow(leader raft.NodeID) {
+	if p.role != raft.Follower || p.leader != leader {
+		p.role, p.leader = raft.Follower, leader
+		p.note(raft.Note{Kind: raft.NoteBecameFollower, Term: p.term, Peer: leader})
+	}
+}
+
+func (p *picture) lead(term raft.Term) bool {
+	if p.reach(term) && p.role != raft.Leader {
+		p.role, p.leader, p.match = raft.Leader, p.e.id, map[raft.NodeID]raft.Index{}
+		p.note(raft.Note{Kind: raft.NoteBecameLeader, Term: term, Count: uint32(len(p.votes))})
+	}
+	return term == p.term
+}
+
+func (p *picture) state(term raft.Term, leader bool) {
+	if leader {
+		p.lead(term)
+	} else if p.reach(term) && p.role == raft.Leader {
+		p.follow(0)
+	}
+}
+
+func (p *picture) campaign(m *judge.Message) {
+	switch {
+	case m.Kind == dialect.PreVote && m.Term >= p.term && p.role != raft.PreCandidate:
+		p.role, p.leader = raft.PreCandidate, 0
+		p.note(raft.Note{Kind: raft.NoteBecamePreCand, Term: p.term + 1})
+	case m.Kind == dialect.Vote && (m.Term > p.term || m.Term == p.term && p.vote == 0):
+		if m.Term > p.term {
+			p.note(raft.Note{Kind: raft.NoteTermAdvanced, Term: m.Term})
+		}
+		p.role, p.term, p.vote, p.leader, p.votes = raft.Candidate, m.Term, p.e.id, 0, nil
+		p.note(raft.Note{Kind: raft.NoteBecameCandidate, Term: m.Term})
+		p.count(p.e.id)
+	default:
+		return
+	}
+	if m.HasLast {
+		p.showExactly(m.Last)
+	}
+}
+
+func (p *picture) count(voter raft.NodeID) {
+	if !slices.Contains(p.votes, voter) {
+		p.votes = append(p.votes, voter)
+		p.note(raft.Note{Kind: raft.NoteVoteCounted, Term: p.term, Peer: voter,
+			Count: uint32(len(p.votes))})
+	}
+}
+
+// sent updates the picture for a message that the server sends.
+func (p *picture) sent(m *judge.Message) {
+	switch {
+	case m.Kind == dialect.Other:
+	case m.Reply && m.Request != nil:
+		p.replied(m, m.Request)
+	case m.Reply:
+		p.reach(m.Term)
+	case m.Kind == dialect.Vote || m.Kind == dialect.PreVote:
+		p.campaign(m)
+	case p.lead(m.Term):
+		if len(m.Entries) > 0 {
+			p.show(m.End(), 0)
+		}
+		p.advanceCommit(m.Commit, 0)
+	}
+}
+
+func (p *picture) replied(m *judge.Message, d *judge.Delivery) {
+	if d.Kind == dialect.PreVote {
+		return
+	}
+	p.reach(m.Term)
+	if (m.Answer == dialect.No && d.Term > p.term) || !p.reach(d.Term) {
+		return
+	}
+	switch {
+	case d.Kind == dialect.Vote && d.Accepted() && p.vote != d.From:
+		p.follow(p.leader)
+		p.vote = d.From
+		p.note(raft.Note{Kind: raft.NoteVoteGranted, Term: p.term, Peer: d.From})
+	case d.Kind == dialect.Snapshot:
+		if p.follow(d.From); d.HasLast {
+			p.show(d.Last, d.From)
+			p.advanceCommit(d.Last.Index, d.From)
+		}
+	case d.Kind == dialect.Append:
+		if p.follow(d.From); d.Accepted() && len(d.Entries) > 0 {
+			p.show(d.End(), d.From)
+		}
+		if d.Accepted() && d.HasPrev && p.has(d.End()) {
+			p.advanceCommit(min(d.Commit, d.End().Index), d.From)
+		}
+	}
+}
+
+// delivered updates the picture for a reply that the server gets.
+func (p *picture) delivered(m *judge.Message) {
+	d := m.Request
+	if d == nil || d.Term != p.term || !d.Accepted() {
+		return
+	}
+	switch end := d.End().Index; {
+	case d.Kind == dialect.Vote && p.role == raft.Candidate:
+		p.count(m.From)
+	case d.Kind == dialect.Append && p.role == raft.Leader && end > p.match[m.From]:
+		p.match[m.From] = end
+		p.note(raft.Note{Kind: raft.NoteProgress, Peer: m.From, State: raft.Replicate, Match: end,
+			Next: end + 1})
+	}
+}
+
+// body returns the message as the page draws it.
+func (p *picture) body(m *judge.Message) raft.Body {
+	d := m.Request
+	switch {
+	case m.Kind == dialect.Other || m.Opaque:
+		return &raft.Foreign{Name: m.Name, Class: "other", Text: m.Name}
+	case m.Reply && d != nil && d.Kind == dialect.Snapshot:
+		return &raft.InstallSnapshotReply{Snapshot: snapshotAt(d.Last), Installed: m.Term <= d.Term}
+	case m.Reply && (d == nil || m.Answer == dialect.Unknown):
+		return &raft.Foreign{Name: m.Name, Class: "reply", Text: m.Name}
+	case m.Reply && d.Kind == dialect.Append && d.Accepted():
+		return &raft.AppendEntriesReply{Success: true, Match: d.End().Index}
+	case m.Reply && d.Kind == dialect.Append:
+		return &raft.AppendEntriesReply{Rejected: d.Prev.Index}
+	case m.Reply:
+		return &raft.RequestVoteReply{Pre: d.Kind == dialect.PreVote, ForTerm: d.Term,
+			Granted: d.Accepted()}
+	case m.Kind == dialect.Snapshot:
+		return &raft.InstallSnapshot{Snapshot: snapshotAt(m.Last), Done: true}
+	case m.Kind == dialect.Append:
+		body := &raft.AppendEntries{PrevIndex: m.Prev.Index, PrevTerm: m.Prev.Term, Commit: m.Commit,
+			Last: p.last().Index}
+		for _, e := range m.Entries {
+			body.Entries = append(body.Entries, p.e.entry(e.Mark, e.Value))
+		}
+		return body
+	}
+	return &raft.RequestVote{Pre: m.Kind == dialect.PreVote, ForTerm: m.Term,
+		LastIndex: m.Last.Index, LastTerm: m.Last.Term}
+}
+
+func snapshotAt(last dialect.Mark) raft.SnapshotRef {
+	return raft.SnapshotRef{Mark: raft.Mark{Index: last.Index, Term: last.Term}}
+}

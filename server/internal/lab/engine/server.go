@@ -1,0 +1,268 @@
+package engine
+
+import (
+	"encoding/json"
+	"fmt"
+	"strconv"
+	"strings"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/host"
+	"github.com/raftarium/raftarium/raft/rng"
+	"github.com/raftarium/raftarium/server/internal/lab/dialect"
+	"github.com/raftarium/raftarium/server/internal/lab/step"
+	"github.com/raftarium/raftarium/server/internal/lab/verdict"
+)
+
+// server is one process of one server.
+type server struct {
+	*Session
+	id      raft.NodeID
+	boot    uint32
+	process step.Process // nil after it has ended
+	chance  rng.Rand
+	picture *picture
+
+	now     raft.Time
+	out     *raft.Output
+	cause   raft.Ref  // the input of this step
+	initAt  raft.Time // when it gets init; 0 before its first step
+	running bool      // it has got init
+	ahead   raft.Time // how far its clock has been put forward
+	wake    raft.Time // by its own clock
+	inbox   [][]byte  // for the next step of the process
+	failure *step.Failure
+
+	unnumbered []*envelope // sent, but not yet seen as events
+	calls      []*envelope // requests for which the course's Call is waiting
+	open       map[requestKey][]*arrival
+	newest     *arrival // the request that was delivered in this step
+	last       *arrival // the last message that it has received
+	answers    []raft.Answer
+	results    map[raft.Ref][]byte
+	campaigned bool
+	traffic    traffic
+}
+
+var (
+	_ host.Engine   = (*server)(nil)
+	_ host.Executor = (*server)(nil)
+)
+
+// maxStagger is how much later than the others a server may start. Real servers do not start in the
+// same microsecond, and their periodic timers would otherwise run in lockstep.
+const maxStagger = 20 * raft.Millisecond
+
+// loopbackDelay is how long a message to the sender itself takes.
+const loopbackDelay = 100 * raft.Microsecond
+
+// Step implements host.Engine.
+func (e *server) Step(now raft.Time, in []raft.Input, out *raft.Output) {
+	out.Reset()
+	e.now, e.out, e.cause, e.newest = now, out, 0, nil
+	e.Judge.Advance(now)
+	if e.failure != nil { // the step before has shown what the process did until it failed
+		panic(raft.Broken{Node: e.id, What: e.failure.Text})
+	}
+	if e.initAt == 0 {
+		e.begin()
+	}
+	campaign := false
+	for i := range in {
+		switch input := &in[i]; input.Kind {
+		case raft.InputReceive:
+			e.cause = input.Ref
+			e.receive(e.byBody[input.Message.Body])
+		case raft.InputPropose, raft.InputRead:
+			e.cause = input.Ref
+			e.request(input)
+		case raft.InputCampaign:
+			campaign = true
+		}
+	}
+	e.failLostCalls()
+	if e.running = e.running || now >= e.initAt; e.running {
+		if len(e.inbox) > 0 || now+e.ahead >= e.wake {
+			e.run()
+		}
+		if campaign {
+			e.expireTimeout()
+		}
+	}
+	e.picture.finishStep()
+	out.Answers, e.answers = append(out.Answers, e.answers...), e.answers[:0]
+	out.Wake = e.nextWake()
+}
+
+// begin queues init for a new process.
+func (e *server) begin() {
+	body := map[string]any{"type": "init", "msg_id": 1, "node_id": nodeName(e.id)}
+	var ids []string
+	for id := 1; id < len(e.servers); id++ {
+		ids = append(ids, nodeName(raft.NodeID(id)))
+	}
+	body["node_ids"] = ids
+	if e.course {
+		body[step.SnapshotEvery] = e.SnapshotEvery
+	} else if e.clients.savesByMessage && e.disks[e.id] != nil {
+		body["disk"] = string(e.disks[e.id])
+	}
+	e.tell(initClient, body)
+	if e.initAt = e.now; e.boot == 1 {
+		e.initAt += 1 + raft.Time(e.chance.Below(int64(maxStagger)))
+	} else {
+		e.Judge.Restarted(e.id)
+	}
+}
+
+func (e *server) nextWake() raft.Time {
+	switch {
+	case e.failure != nil:
+		return e.now + 1
+	case !e.running:
+		return e.initAt
+	case len(e.inbox) > 0:
+		return e.now + loopbackDelay
+	}
+	wake := max(e.wake-e.ahead, e.now+1)
+	for _, m := range e.calls {
+		wake = min(wake, m.checkAt)
+	}
+	return wake
+}
+
+// tell queues a message from the lab for the process.
+func (e *server) tell(src string, body any) {
+	line, _ := json.Marshal(map[string]any{"src": src, "dest": nodeName(e.id), "body": body})
+	e.inbox = append(e.inbox, line)
+}
+
+// run steps the process once.
+func (e *server) run() {
+	inbox := e.inbox
+	e.inbox = nil
+	result := e.process.Step(e.now+e.ahead, inbox)
+	e.wake = result.Wake
+	if result.Disk != nil {
+		e.disks[e.id], e.Saves = result.Disk, true
+	}
+	for _, text := range result.Prints {
+		e.print(text)
+	}
+	for _, line := range result.Messages {
+		if raw := dialect.Parse(line); raw == nil {
+			e.print(string(line[:min(len(line), step.MaxPrint)]))
+		} else if e.failure == nil {
+			e.route(raw, line)
+		}
+	}
+	if result.Failure != nil {
+		e.fail(result.Failure)
+	}
+}
+
+func (e *server) print(text string) {
+	if e.Print != nil {
+		e.Print(verdict.Print{At: int64(e.now), Server: uint32(e.id), Text: text})
+	}
+}
+
+// route handles a message that the process has written.
+func (e *server) route(raw *dialect.Raw, line []byte) {
+	to := e.nodeNamed(raw.Dest)
+	switch {
+	case raw.Type() == "init_ok":
+		e.Initialized = true
+	case to == e.id:
+		e.inbox = append(e.inbox, line)
+	case to != 0:
+		e.send(raw, line, to)
+	case e.course && raw.Dest == step.Service:
+		e.fromService(line)
+	case raw.Dest == "disk" && raw.Type() == "save":
+		data, _ := raw.Body["data"].(string)
+		e.disks[e.id], e.Saves, e.clients.savesByMessage = []byte(data), true, true
+	case e.clients.byName[raw.Dest] != nil:
+		e.respond(raw)
+	default:
+		e.Stray = raw.Dest
+	}
+}
+
+// expireTimeout puts the process's clock forward until it asks for votes. Raft's safety does not
+// depend on clocks, but reads under a lease do, so reads are no longer checked afterwards.
+func (e *server) expireTimeout() {
+	if e.picture.role == raft.Leader {
+		return
+	}
+	e.reads, e.campaigned = nil, false
+	for limit := e.ahead + 4*e.Timeout; !e.campaigned && e.failure == nil &&
+		e.wake-e.now <= limit; e.run() {
+		e.ahead = max(e.ahead, e.wake-e.now)
+	}
+}
+
+// stop ends the process.
+func (e *server) stop() {
+	if e.process != nil {
+		e.process.Close()
+		e.process = nil
+	}
+}
+
+// crashed ends the process, and with it the requests that it has not answered.
+func (e *server) crashed() {
+	e.stop()
+	for _, arrivals := range e.open {
+		for _, a := range arrivals {
+			a.envelope.lose()
+		}
+	}
+}
+
+func nodeName(id raft.NodeID) string { return "n" + strconv.Itoa(int(id)-1) }
+
+// nodeNamed returns the server with a name, or 0.
+func (s *Session) nodeNamed(name string) raft.NodeID {
+	digits, ok := strings.CutPrefix(name, "n")
+	if n, err := strconv.Atoi(digits); ok && err == nil && n >= 0 && n+1 < len(s.servers) {
+		return raft.NodeID(n + 1)
+	}
+	return 0
+}
+
+// Status implements host.Engine.
+func (e *server) Status() raft.Status { return e.picture.status() }
+
+// MarkAt implements host.Engine.
+func (e *server) MarkAt(i raft.Index) (raft.Mark, bool) {
+	if int(i) >= len(e.picture.marks) {
+		return raft.Mark{}, false
+	}
+	return e.picture.marks[i], true
+}
+
+// ConfigAt implements host.Engine. The members never change.
+func (e *server) ConfigAt(raft.Index) raft.Packed { return "" }
+
+// traffic counts a server's messages in the current second.
+type traffic struct {
+	since raft.Time
+	count int
+}
+
+// maxTraffic is how many messages a server may send in a simulated second.
+const maxTraffic = 10_000
+
+// floods counts a message, and fails the process if it sends too many.
+func (e *server) floods() bool {
+	t := &e.traffic
+	if e.now >= t.since+raft.Second {
+		*t = traffic{since: e.now}
+	}
+	if t.count++; t.count > maxTraffic {
+		e.fail(&step.Failure{Kind: step.Output,
+			Text: fmt.Sprintf("it sent more than %d messages within a second", maxTraffic)})
+	}
+	return e.failure != nil
+}

@@ -1,0 +1,141 @@
+package lab
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/scenario"
+	"github.com/raftarium/raftarium/raft/sim"
+	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/server/internal/lab/engine"
+	"github.com/raftarium/raftarium/server/internal/lab/judge"
+	"github.com/raftarium/raftarium/server/internal/lab/step"
+	"github.com/raftarium/raftarium/server/internal/lab/verdict"
+)
+
+// Failure is a failing run that has been shrunk and explained.
+type Failure struct {
+	Verdict verdict.Verdict
+	lab     *Lab
+	outcome *Outcome
+}
+
+const (
+	maxShrinkRuns = 400
+	// maxPrints is how many of a run's last printed lines are kept, and shownPrints how many of
+	// them a verdict has.
+	maxPrints, shownPrints = 20_000, 8
+)
+
+// Explain shrinks a failing run for at most the given time, and describes it.
+func (l *Lab) Explain(ctx context.Context, failed *Outcome, limit time.Duration) (*Failure, error) {
+	o := *failed
+	// Each replay of an exceeded limit would take seconds.
+	slow := slices.Contains([]step.FailureKind{step.BusyLoop, step.Memory, step.Output},
+		step.FailureKind(o.Finding.Rule.Check))
+	if !l.Program.Info().RealTime {
+		if !slow {
+			budget, cancel := context.WithTimeout(ctx, limit)
+			l.findEarlierLoss(budget, &o)
+			l.shrink(budget, &o)
+			cancel()
+		}
+		c, err := l.replayed(ctx, &o.Run, engine.Config{Print: func(p verdict.Print) {
+			o.prints = keepRecent(o.prints, p)
+		}})
+		if err != nil {
+			return nil, err
+		}
+		if f := c.finding(); f != nil {
+			o.Finding, o.Messages = f, c.session.Messages
+		}
+	}
+	f := o.Finding
+	story := l.withFaults(f, &o.Run)
+	return &Failure{lab: l, outcome: &o, Verdict: verdict.Verdict{
+		Program: l.Program.Info().Name, Seed: o.Seed, Kind: f.Rule.Kind, Check: f.Rule.Check,
+		Title: f.Title, Server: uint32(f.Server), At: int64(f.At), End: int64(o.Run.End.At),
+		Story: story, Rule: f.Rule.Text, Section: f.Rule.Section, Exhibit: f.Rule.Exhibit,
+		Prints: printsAround(o.prints, f), Detail: f.Detail, Servers: o.Run.Config.Nodes,
+		Faults: len(faultsOf(&o.Run)), Messages: o.Messages, OriginalMessages: failed.Messages,
+	}}, ctx.Err()
+}
+
+// replayed plays a run, and returns its cluster after the processes have ended.
+func (l *Lab) replayed(ctx context.Context, r *Run, cfg engine.Config) (*cluster, error) {
+	c, err := l.start(r, cfg)
+	if err != nil {
+		return nil, err
+	}
+	defer c.session.Close()
+	c.replay(ctx, r)
+	return c, nil
+}
+
+// findEarlierLoss tells two causes of a wrong vote apart. It replays the run and lets the voter
+// campaign just before the vote. If that shows that entries were missing, the loss is the finding.
+func (l *Lab) findEarlierLoss(ctx context.Context, o *Outcome) {
+	f, r := o.Finding, o.Run
+	if !f.Ambiguous {
+		return
+	}
+	r.Actions = slices.DeleteFunc(slices.Clone(r.Actions), func(a sim.Action) bool {
+		return a.At > f.At
+	})
+	r.Actions = append(r.Actions, sim.Action{Position: trace.Position{At: f.At},
+		Command: trace.Command{Kind: trace.CommandCampaign, Node: f.Server}})
+	if c, err := l.replayed(ctx, &r, engine.Config{}); err == nil && c.finding() != nil &&
+		!c.finding().Ambiguous && c.finding().Server == f.Server {
+		r.End.At = c.Now() + 1
+		o.Run, o.Finding = r, c.finding()
+	}
+}
+
+// shrink replaces a run with the smallest one that it finds in which the same rule is broken.
+func (l *Lab) shrink(ctx context.Context, o *Outcome) {
+	want := o.Finding.Rule
+	fails := func(r Run) (raft.Time, bool) {
+		if ctx.Err() != nil {
+			return 0, false
+		}
+		c, err := l.replayed(ctx, &r, engine.Config{})
+		if err != nil || c.finding() == nil {
+			return 0, false
+		}
+		got := c.finding().Rule
+		return c.Now(), got.Check == want.Check && got.Text == want.Text
+	}
+	if without := (Run{Case: o.Run.Case}); o.Run.snapshotEvery != 0 {
+		if _, failed := fails(without); failed {
+			o.Run = without
+		}
+	}
+	o.Run.Case, _ = scenario.Shrinker{KeepSettings: true, MinNodes: 3,
+		Fails: func(k *scenario.Case) (raft.Time, bool) {
+			return fails(Run{Case: *k, snapshotEvery: o.Run.snapshotEvery})
+		}}.Shrink(o.Run.Case, maxShrinkRuns)
+}
+
+func keepRecent(prints []verdict.Print, p verdict.Print) []verdict.Print {
+	if len(prints) == maxPrints {
+		prints = slices.Delete(prints, 0, maxPrints/2)
+	}
+	return append(prints, p)
+}
+
+// printsAround returns the last lines that the culprit printed up to its wrong decision.
+func printsAround(all []verdict.Print, f *judge.Finding) []verdict.Print {
+	const recent = 200 * raft.Millisecond
+	var prints []verdict.Print
+	for _, p := range all {
+		at := raft.Time(p.At)
+		if (f.Server == 0 || p.Server == uint32(f.Server)) && at <= f.At &&
+			(at >= f.At-recent || f.Rule.Kind == verdict.Liveness) {
+			p.Text = trace.PlainText(p.Text)
+			prints = append(prints, p)
+		}
+	}
+	return prints[max(len(prints)-shownPrints, 0):]
+}

@@ -1,0 +1,161 @@
+package lab
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/raftarium/raftarium/raft/mutant"
+	"github.com/raftarium/raftarium/server/internal/lab/engine"
+	"github.com/raftarium/raftarium/server/internal/lab/step"
+	"github.com/raftarium/raftarium/server/internal/lab/subject"
+	"github.com/raftarium/raftarium/server/internal/lab/verdict"
+)
+
+func labFor(t *testing.T, v subject.Variant, i step.Interface) *Lab {
+	t.Helper()
+	l, err := New(t.Context(), subject.InProcess(v, i), Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return l
+}
+
+// search plays the seeds from 1 to last.
+func search(t *testing.T, l *Lab, last uint64) (*Outcome, Totals) {
+	t.Helper()
+	seed := uint64(0)
+	failed, totals, err := l.Search(t.Context(), Search{Jobs: 2, Next: func() (uint64, bool) {
+		seed++
+		return seed, seed <= last
+	}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return failed, totals
+}
+
+// failureOf finds and explains a bug of the museum.
+func failureOf(t *testing.T, bug string) *Failure {
+	t.Helper()
+	l := labFor(t, subject.Variant{Bug: bug, NoNoop: true}, step.Course)
+	failed, _ := search(t, l, 200)
+	if failed == nil {
+		t.Fatalf("%s was not found", bug)
+	}
+	f, err := l.Explain(t.Context(), failed, time.Hour)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return f
+}
+
+func TestCorrectProgramsAreNotAccused(t *testing.T) {
+	for _, c := range subject.Correct() {
+		t.Run(c.Name, func(t *testing.T) {
+			l := labFor(t, c.Variant, c.Interface)
+			d, replicates := l.Dialect, c.Variant.Stage != subject.ElectionsOnly
+			if len(d.Unsure) > 0 || !d.Votes || l.Replicates != replicates || d.Logs != replicates ||
+				d.Claims != replicates || d.Values != replicates {
+				t.Errorf("recognised %+v, %q", d, d.Describe())
+			}
+			if failed, _ := search(t, l, 100); failed != nil {
+				t.Errorf("seed %d, %v: %s", failed.Seed, failed.Traps, failed.Finding.Title)
+			}
+		})
+	}
+}
+
+func TestWorkInProgressIsJudgedOnWhatItHas(t *testing.T) {
+	for _, c := range []struct {
+		v              subject.Variant
+		stage, omitted string
+	}{
+		{subject.Variant{Stage: subject.ElectionsOnly}, "elections only", "Figure 8"},
+		{subject.Variant{Stage: subject.NoPersistence}, "never restarted", "a crash right after a vote"},
+		{subject.Variant{Stage: subject.NoSnapshots}, "no snapshots yet", "a stale snapshot"},
+	} {
+		l := labFor(t, c.v, step.Course)
+		_, totals := search(t, l, 30)
+		if !strings.Contains(l.Stage(), c.stage) || totals.Traps[c.omitted] > 0 ||
+			totals.Traps["two candidates in one term"] == 0 {
+			t.Errorf("want %q without %q; got %q with %v", c.stage, c.omitted, l.Stage(), totals.Traps)
+		}
+	}
+}
+
+func TestTheVerdictNamesTheFirstWrongDecision(t *testing.T) {
+	for bug, title := range map[string]string{
+		"truncate-always":             "deleted an entry that it had acknowledged",
+		"vote-forgotten":              "voted for two candidates in term",
+		"vote-not-saved":              "forgot its vote in a restart",
+		"any-vote-counts":             "without a majority",
+		"log-compared-by-length":      "voted for a candidate whose log is behind its own",
+		"log-told-by-term":            "asked for votes with a log that it does not have",
+		"previous-term-not-compared":  "accepted entries although its log did not match",
+		"ack-not-saved":               "lost an acknowledged entry in a restart",
+		"commit-old-term-by-counting": "committed an entry of an earlier term by counting",
+		"entry-not-applied":           "skipped entry",
+	} {
+		v := failureOf(t, bug).Verdict
+		if !strings.Contains(v.Title, title) || v.Exhibit != bug || v.Kind != verdict.Safety {
+			t.Errorf("%s: got %q with exhibit %q, want %q", bug, v.Title, v.Exhibit, title)
+		}
+		if _, ok := mutant.Named(v.Exhibit); !ok || v.Messages > v.OriginalMessages {
+			t.Errorf("%s: %+v", bug, v)
+		}
+	}
+}
+
+func TestADeletionIsToldAtItsMomentWithThePrintsOfThen(t *testing.T) {
+	v := failureOf(t, "truncate-always").Verdict
+	k := slices.IndexFunc(v.Story, func(s verdict.Step) bool { return s.Wrong })
+	wrong, print := v.Story[k], v.Prints[len(v.Prints)-1]
+	if !wrong.Inferred || !strings.HasPrefix(wrong.Text, "The delayed message arrives") ||
+		k == len(v.Story)-1 || v.Servers != 3 {
+		t.Errorf("story: %+v", v.Story)
+	}
+	if !strings.Contains(print.Text, "deleting entries") || print.At != v.At ||
+		print.Server != v.Server {
+		t.Errorf("the decision is at %d, and the last print is %+v", v.At, print)
+	}
+}
+
+func TestALivenessFailureIsExplained(t *testing.T) {
+	v := failureOf(t, "term-hidden-by-log").Verdict
+	explains := func(s verdict.Step) bool { return strings.Contains(s.Text, "vote requests: it grants") }
+	if v.Kind != verdict.Liveness || v.Check != "leaderElected" ||
+		!slices.ContainsFunc(v.Story, explains) {
+		t.Errorf("%+v", v)
+	}
+}
+
+func TestASeedGivesTheSameRun(t *testing.T) {
+	for _, i := range []step.Interface{step.Course, step.Maelstrom} {
+		_, first := search(t, labFor(t, subject.Variant{}, i), 40)
+		_, second := search(t, labFor(t, subject.Variant{}, i), 40)
+		if first.Hash != second.Hash || first.Runs != 40 || first.Messages < 1000 {
+			t.Errorf("first %+v, then %+v", first, second)
+		}
+	}
+}
+
+// The shrinker and the page see a run only as its list of commands.
+func TestARunIsRepeatedFromItsCommands(t *testing.T) {
+	l := labFor(t, subject.Variant{}, step.Course)
+	for seed := uint64(1); seed <= 60; seed++ {
+		o, err := l.Try(t.Context(), seed)
+		if err != nil {
+			t.Fatal(err)
+		}
+		c, err := l.replayed(t.Context(), &o.Run, engine.Config{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if c.session.Messages != o.Messages {
+			t.Errorf("seed %d, %v: %d messages, and %d in the replay", seed, o.Traps, o.Messages,
+				c.session.Messages)
+		}
+	}
+}

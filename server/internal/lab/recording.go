@@ -1,0 +1,63 @@
+package lab
+
+import (
+	"bytes"
+	"cmp"
+	"io"
+	"slices"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/trace"
+)
+
+// Open returns the failing run for a viewer: a replay, or for a program in real time a recording.
+func (f *Failure) Open() (trace.Source, error) {
+	if !f.lab.realTime() {
+		return f.lab.open(&f.outcome.Run, f.outcome.Finding.Loss)
+	}
+	var recording bytes.Buffer
+	if err := f.Record(&recording); err != nil {
+		return nil, err
+	}
+	return trace.OpenRecording(recording.Bytes())
+}
+
+// Record writes the failing run as a recording. It has the messages and the program's prints, and
+// no source code.
+func (f *Failure) Record(w io.Writer) error {
+	header, events, err := f.events()
+	if err != nil {
+		return err
+	}
+	writer, err := trace.NewWriter(w, header)
+	if err != nil {
+		return err
+	}
+	for i := range events {
+		if err := writer.Append(&events[i]); err != nil {
+			return err
+		}
+	}
+	return writer.Close()
+}
+
+func (f *Failure) events() (trace.Header, []trace.Event, error) {
+	o := f.outcome
+	if f.lab.realTime() {
+		s := source{outbox: slices.Clone(o.events)}
+		for _, p := range o.prints {
+			s.tell(raft.Time(p.At), printEvent(p))
+		}
+		s.tell(o.Run.End.At, violation(o.Finding))
+		slices.SortStableFunc(s.outbox, func(a, b trace.Event) int { return cmp.Compare(a.At, b.At) })
+		return o.header, s.outbox, nil
+	}
+	s, err := f.lab.open(&o.Run, o.Finding.Loss)
+	if err != nil {
+		return trace.Header{}, nil, err
+	}
+	defer s.Close()
+	for s.advance(o.Run.End.At) {
+	}
+	return s.Header(), s.outbox, nil
+}

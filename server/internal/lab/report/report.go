@@ -1,0 +1,93 @@
+// Package report writes the result of the lab as text, as JSON and as JUnit XML.
+package report
+
+import (
+	"encoding/json"
+	"encoding/xml"
+	"io"
+	"strings"
+
+	"github.com/raftarium/raftarium/server/internal/lab/verdict"
+)
+
+// Report is the result of testing one build of a program.
+type Report struct {
+	Program    string   `json:"program"`
+	Mode       string   `json:"mode"`
+	Repeatable bool     `json:"repeatable"`
+	Stage      string   `json:"stage"`
+	Recognised []string `json:"recognised"`
+	Unsure     []string `json:"unsure,omitempty"`
+	Draft      string   `json:"mappingDraft,omitempty"` // the file
+
+	Shard            string         `json:"shard"`
+	Runs             int            `json:"runs"`
+	SimulatedSeconds float64        `json:"simulatedSeconds"`
+	Messages         int            `json:"messages"`
+	Tried            map[string]int `json:"tried"` // how many runs had each kind of fault
+	NotChecked       []string       `json:"notChecked"`
+	// Hash summarises the events of all runs. In virtual time the same seeds give the same hash.
+	Hash          string  `json:"hash"`
+	SearchSeconds float64 `json:"searchSeconds"`
+	Seconds       float64 `json:"seconds"`
+
+	Verdict   *verdict.Verdict `json:"verdict,omitempty"` // nil if nothing was found
+	Repeat    string           `json:"repeat,omitempty"`  // the command that repeats it
+	Recording string           `json:"recording,omitempty"`
+}
+
+// WriteJSON writes the report as one line.
+func (r *Report) WriteJSON(w io.Writer) error { return json.NewEncoder(w).Encode(r) }
+
+type junitSuite struct {
+	XMLName  xml.Name  `xml:"testsuite"`
+	Name     string    `xml:"name,attr"`
+	Tests    int       `xml:"tests,attr"`
+	Failures int       `xml:"failures,attr"`
+	Errors   int       `xml:"errors,attr"`
+	Time     float64   `xml:"time,attr"`
+	Case     junitCase `xml:"testcase"`
+}
+
+type junitCase struct {
+	Class   string        `xml:"classname,attr"`
+	Name    string        `xml:"name,attr"`
+	Time    float64       `xml:"time,attr"`
+	Failure *junitProblem `xml:"failure"`
+	Error   *junitProblem `xml:"error"`
+	Output  string        `xml:"system-out,omitempty"`
+}
+
+type junitProblem struct {
+	Type    string `xml:"type,attr"`
+	Message string `xml:"message,attr"`
+	Text    string `xml:",chardata"`
+}
+
+// WriteJUnit writes the report as a suite with one test. problem is why the program could not be
+// tested, or nil.
+func (r *Report) WriteJUnit(w io.Writer, problem error) error {
+	suite := junitSuite{Name: "raftarium lab", Tests: 1, Time: r.Seconds,
+		Case: junitCase{Class: r.Program, Name: "shard " + r.Shard, Time: r.Seconds}}
+	var text strings.Builder
+	switch v := r.Verdict; {
+	case problem != nil:
+		first, _, _ := strings.Cut(problem.Error(), "\n")
+		suite.Errors, suite.Case.Error = 1, &junitProblem{"error", first, problem.Error()}
+	case v != nil:
+		r.WriteResult(&text, plain)
+		suite.Failures, suite.Case.Failure = 1, &junitProblem{v.Check, v.Title, text.String()}
+	default:
+		r.WriteProgram(&text)
+		r.WriteResult(&text, plain)
+		suite.Case.Output = text.String()
+	}
+	document, err := xml.MarshalIndent(suite, "", "  ")
+	if err != nil {
+		return err
+	}
+	_, err = io.WriteString(w, xml.Header+string(document)+"\n")
+	return err
+}
+
+func plain(text string) string { return text }

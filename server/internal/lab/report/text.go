@@ -1,0 +1,132 @@
+package report
+
+import (
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/server/internal/lab/verdict"
+)
+
+// columns is the width of the text.
+const columns = 100
+
+// paragraph writes a text in lines. The first line starts with lead, and the others are indented as
+// far. Control characters are removed, because the text may contain the program's.
+func paragraph(w io.Writer, lead, text string, style func(string) string) {
+	line, indent := "", utf8.RuneCountInString(lead)
+	for word := range strings.FieldsSeq(trace.PlainText(text)) {
+		if line != "" && indent+utf8.RuneCountInString(line+word) >= columns {
+			fmt.Fprintln(w, lead+style(line))
+			line, lead = "", strings.Repeat(" ", indent)
+		}
+		line = strings.TrimPrefix(line+" "+word, " ")
+	}
+	fmt.Fprintln(w, lead+style(line))
+}
+
+// WriteProgram writes what was recognised.
+func (r *Report) WriteProgram(w io.Writer) {
+	paragraph(w, "", r.Program+" runs "+r.Mode+". "+r.Stage, plain)
+	for _, line := range r.Recognised {
+		paragraph(w, "  ", line, plain)
+	}
+	for _, line := range r.Unsure {
+		paragraph(w, "  ? ", line, plain)
+	}
+	if r.Draft != "" {
+		fmt.Fprintf(w, "Some rules cannot be checked without a mapping. Complete this draft, and "+
+			"pass it with --mapping:\n  %s\n", r.Draft)
+	}
+}
+
+// WriteResult writes the verdict, or what was tried. emphasise marks the wrong decision.
+func (r *Report) WriteResult(w io.Writer, emphasise func(string) string) {
+	if r.Verdict != nil {
+		r.writeVerdict(w, emphasise)
+		return
+	}
+	fmt.Fprintf(w, "\nNo broken rule was found in %s (%.0f simulated seconds, %s). That is no proof.\n",
+		count(r.Runs, "run"), r.SimulatedSeconds, count(r.Messages, "message"))
+	fmt.Fprintln(w, "\nTried:")
+	for _, name := range slices.Sorted(maps.Keys(r.Tried)) {
+		fmt.Fprintf(w, "  %s (%s)\n", name, count(r.Tried[name], "run"))
+	}
+	fmt.Fprintln(w, "\nNot checked:")
+	for _, text := range r.NotChecked {
+		paragraph(w, "  ", text, plain)
+	}
+}
+
+var headings = map[verdict.Kind]string{verdict.Safety: "Your Raft broke a rule",
+	verdict.Liveness: "Your Raft made no progress", verdict.Crash: "A server failed"}
+
+func (r *Report) writeVerdict(w io.Writer, emphasise func(string) string) {
+	v := r.Verdict
+	fmt.Fprintln(w)
+	paragraph(w, "", headings[v.Kind]+": "+v.Title, emphasise)
+	size := count(v.Messages, "message")
+	if v.Messages < v.OriginalMessages {
+		size = fmt.Sprintf("shortened from %s to %d", count(v.OriginalMessages, "message"), v.Messages)
+	}
+	fmt.Fprintf(w, "Seed %d, %s, %s, %s. S1 is your server 0.\n\n", v.Seed, count(v.Servers, "server"),
+		count(v.Faults, "fault"), size)
+	for i, s := range v.Story {
+		mark, text, style := " ", s.Text, plain
+		if s.Wrong {
+			mark, style = ">", emphasise
+		}
+		if s.Inferred {
+			text += " (Inferred from what it did later.)"
+		}
+		paragraph(w, fmt.Sprintf("%s%2d. %7s  ", mark, i+1, clock(s.At)), text, style)
+	}
+	rule := "The rule: " + v.Rule
+	if v.Section != "" {
+		rule = fmt.Sprintf("The rule (section %s of the paper): %s", v.Section, v.Rule)
+	}
+	fmt.Fprintln(w)
+	paragraph(w, "", rule, plain)
+	if v.Exhibit != "" {
+		fmt.Fprintf(w, "A similar bug in the museum of the page: /?museum=%s\n", v.Exhibit)
+	}
+	if len(v.Prints) > 0 {
+		fmt.Fprintln(w, "\nPrinted at that moment:")
+	}
+	for _, p := range v.Prints {
+		fmt.Fprintf(w, "  %7s S%d  %s\n", clock(p.At), p.Server, trace.PlainText(p.Text))
+	}
+	if v.Detail != "" {
+		fmt.Fprintln(w)
+	}
+	for line := range strings.Lines(v.Detail) {
+		line = strings.ReplaceAll(strings.TrimSuffix(line, "\n"), "\t", "    ")
+		fmt.Fprintln(w, "  "+trace.PlainText(line))
+	}
+	r.writeNextSteps(w)
+}
+
+func (r *Report) writeNextSteps(w io.Writer) {
+	fmt.Fprintln(w)
+	if r.Repeatable {
+		fmt.Fprintln(w, "Repeat it:", r.Repeat)
+	} else {
+		fmt.Fprintln(w, "This run was in real time, so it was not shortened and cannot be repeated.")
+	}
+	if r.Recording != "" {
+		fmt.Fprintln(w, "Recording:", r.Recording)
+	}
+}
+
+func clock(micros int64) string { return fmt.Sprintf("%.3f s", float64(micros)/1e6) }
+
+func count(n int, noun string) string {
+	if n == 1 {
+		return "1 " + noun
+	}
+	return fmt.Sprintf("%d %ss", n, noun)
+}

@@ -1,0 +1,185 @@
+package lab
+
+import (
+	"context"
+	"slices"
+	"sync"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/rng"
+	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/server/internal/lab/engine"
+	"github.com/raftarium/raftarium/server/internal/lab/judge"
+	"github.com/raftarium/raftarium/server/internal/lab/step"
+	"github.com/raftarium/raftarium/server/internal/lab/verdict"
+)
+
+// Outcome is the result of one seed.
+type Outcome struct {
+	Seed     uint64
+	Run      Run
+	Traps    []string
+	Finding  *judge.Finding // nil if nothing was found
+	Messages int
+	Hash     uint64 // of the run's events
+
+	// A run in real time cannot be repeated, so its events and prints are kept.
+	events []trace.Event
+	header trace.Header
+	prints []verdict.Print
+}
+
+// usableTraps returns the traps that the program is ready for.
+func (l *Lab) usableTraps() []trap {
+	var has needs
+	for need, ok := range map[needs]bool{needsLog: l.Replicates, needsDisk: l.Persists,
+		needsSnapshots: l.Snapshots, needsReads: l.Program.Info().Interface == step.Maelstrom} {
+		if ok {
+			has |= need
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(traps), func(t trap) bool {
+		return t.needs&^has != 0 || l.nodes != 0 && t.nodes > max(l.nodes, 3)
+	})
+}
+
+// plan returns the run and the traps of a seed. The first seeds try each trap by itself, so that
+// common bugs are found early and in short runs. Later seeds also combine traps.
+func (l *Lab) plan(seed uint64) (Run, []trap) {
+	usable, r := l.usableTraps(), rng.New(seed).Split("plan", 0)
+	count := uint64(len(usable))
+	chosen, nodes := []trap{usable[(seed+count-2)%count]}, 3
+	if seed > 2*count {
+		for range r.Below(3) {
+			chosen = append(chosen, usable[r.Below(int64(count))])
+		}
+		nodes += 2 * int(r.Below(4)/3)
+	}
+	snapshots := seed > count && r.Below(2) == 0
+	for _, t := range chosen {
+		nodes, snapshots = max(nodes, t.nodes), snapshots || t.needs&needsSnapshots != 0
+	}
+	if l.nodes != 0 {
+		nodes = l.nodes
+	}
+	run := l.newRun(seed, nodes)
+	if snapshots && l.Snapshots {
+		run.snapshotEvery = int(r.Between(3, 10))
+	}
+	return run, chosen
+}
+
+// Try plays one seed. If ctx ends first, the outcome has no finding.
+func (l *Lab) Try(ctx context.Context, seed uint64) (*Outcome, error) {
+	run, chosen := l.plan(seed)
+	if seed == trialSeed {
+		run, chosen = l.newRun(seed, max(l.nodes, 3)), nil
+		if l.nodes != 0 {
+			run.Config.Nodes = l.nodes
+		}
+		run.snapshotEvery = 3
+	}
+	o, cfg := &Outcome{Seed: seed}, engine.Config{}
+	if l.Program.Info().RealTime {
+		cfg.Print = func(p verdict.Print) { o.prints = keepRecent(o.prints, p) }
+	}
+	c, err := l.start(&run, cfg)
+	if err != nil {
+		return nil, err
+	}
+	defer c.session.Close()
+	if l.Program.Info().RealTime {
+		o.header = l.header(c)
+		c.observe = func(ev *trace.Event) { o.events = append(o.events, marked(ev)) }
+	}
+	d := l.newDriver(ctx, c, &run)
+	if seed == trialSeed {
+		o.Traps = []string{"a change of leader"}
+		(&trial{driver: d}).play()
+	}
+	for i, t := range chosen {
+		if o.Traps = append(o.Traps, t.name); i > 0 {
+			d.endFaults()
+		}
+		if leader := d.awaitLeader(0); leader != 0 || !l.Dialect.Votes {
+			d.wait(flightTime)
+			t.play(d, max(leader, 1))
+		}
+	}
+	d.recover()
+	if d.finish(); ctx.Err() != nil { // a process that was stopped looks like one that has failed
+		return o, nil
+	}
+	o.Run, o.Finding, o.Messages = run, c.finding(), c.session.Messages
+	_, o.Hash = c.Run()
+	return o, nil
+}
+
+// Totals describes the seeds that were played to their end.
+type Totals struct {
+	Runs      int
+	Simulated raft.Time
+	Messages  int
+	Traps     map[string]int // how many runs had each
+	Hash      uint64         // the sum of the runs' hashes
+}
+
+// Search says which seeds to play.
+type Search struct {
+	// Next returns the next seed, or false if there is none. It is not called concurrently.
+	Next func() (uint64, bool)
+	Jobs int
+	// Progress, if set, is called after each run. It is not called concurrently.
+	Progress func(*Totals)
+}
+
+// Search plays seeds until one has a finding or ctx ends. Of several failing seeds it returns the
+// earliest, so the result does not depend on the number of jobs.
+func (l *Lab) Search(ctx context.Context, s Search) (failed *Outcome, totals Totals, err error) {
+	var mu sync.Mutex
+	var taken, failedAt int
+	totals.Traps = map[string]int{}
+	take := func() (seed uint64, place int, ok bool) {
+		mu.Lock()
+		defer mu.Unlock()
+		if failed != nil || err != nil || ctx.Err() != nil {
+			return 0, 0, false
+		}
+		taken++
+		seed, ok = s.Next()
+		return seed, taken, ok
+	}
+	var jobs sync.WaitGroup
+	for range max(s.Jobs, 1) {
+		jobs.Go(func() {
+			for seed, place, ok := take(); ok; seed, place, ok = take() {
+				o, tryErr := l.Try(ctx, seed)
+				mu.Lock()
+				switch {
+				case tryErr != nil:
+					err = tryErr
+				case o.Finding != nil && (failed == nil || place < failedAt):
+					failed, failedAt = o, place
+					fallthrough
+				case ctx.Err() == nil:
+					if totals.add(o); s.Progress != nil {
+						s.Progress(&totals)
+					}
+				}
+				mu.Unlock()
+			}
+		})
+	}
+	jobs.Wait()
+	return failed, totals, err
+}
+
+func (t *Totals) add(o *Outcome) {
+	t.Runs++
+	t.Hash += o.Hash
+	t.Simulated += o.Run.End.At
+	t.Messages += o.Messages
+	for _, name := range slices.Compact(slices.Sorted(slices.Values(o.Traps))) {
+		t.Traps[name]++
+	}
+}

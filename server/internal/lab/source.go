@@ -1,0 +1,263 @@
+package lab
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/sim"
+	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/server/internal/lab/engine"
+	"github.com/raftarium/raftarium/server/internal/lab/judge"
+	"github.com/raftarium/raftarium/server/internal/lab/verdict"
+)
+
+// source plays a run for a viewer. A process cannot be copied, so a branch replays the run from
+// its start. The run's own faults and writes go on in a branch.
+type source struct {
+	lab  *Lab
+	run  *Run
+	loss *judge.Loss
+	*cluster
+
+	script   int             // how many of the run's actions were done
+	given    []viewerCommand // what the viewer has done
+	outbox   []trace.Event
+	beside   uint64 // the number of the last event that is not the simulator's
+	printed  int    // lines in this step
+	reported bool
+
+	events, hash uint64 // of the events in the run that Next has returned
+	began        sim.Rung
+}
+
+// viewerCommand is a command with its exact place in the run.
+type viewerCommand struct {
+	trace.Command
+	steps  uint64
+	script int
+	at     raft.Time
+}
+
+var (
+	_ trace.Source = (*source)(nil)
+	_ trace.Forker = (*source)(nil)
+	_ trace.Placed = (*source)(nil)
+)
+
+// maxPrintsInStep limits the lines that one step adds to the events.
+const maxPrintsInStep = 40
+
+// besideBoot sets the IDs of prints and violations apart from the simulator's own.
+const besideBoot = 3
+
+func (l *Lab) open(r *Run, loss *judge.Loss) (*source, error) {
+	s := &source{lab: l, run: r, loss: loss}
+	c, err := l.start(r, engine.Config{Loss: loss, Print: func(p verdict.Print) {
+		if s.printed++; s.printed <= maxPrintsInStep {
+			s.tell(raft.Time(p.At), printEvent(p))
+		}
+	}})
+	if err != nil {
+		return nil, err
+	}
+	s.cluster = c
+	c.observe = func(ev *trace.Event) { s.outbox = append(s.outbox, marked(ev)) }
+	c.flush()
+	return s, nil
+}
+
+// Play returns a healthy cluster of the program, in which a client writes now and then.
+func (l *Lab) Play(seed uint64) (trace.Source, error) {
+	const writes = 1000
+	r := l.newRun(seed, max(l.nodes, 3))
+	if l.nodes != 0 {
+		r.Config.Nodes = l.nodes
+	}
+	if l.Snapshots {
+		r.snapshotEvery = 10
+	}
+	for i := 0; i < writes && l.Replicates; i++ {
+		r.Actions = append(r.Actions, sim.Action{
+			Position: trace.Position{At: raft.Time(i+2) * l.Timeout},
+			Command: trace.Command{Kind: trace.CommandPropose, Key: key,
+				Value: strconv.Itoa(engine.FirstValue + i)}})
+	}
+	return l.open(&r, nil)
+}
+
+// marked returns an event as a viewer gets it: a server's decisions are inferred.
+func marked(ev *trace.Event) trace.Event {
+	out := *ev
+	if ev.Body.Kind() == trace.KindDecided {
+		out.How = trace.Inferred
+	}
+	return out
+}
+
+func printEvent(p verdict.Print) trace.Body {
+	return trace.Printed{Node: raft.NodeID(p.Server), Text: trace.PlainText(p.Text)}
+}
+
+// violation returns the event for a finding; nil for a crash, which the simulator reports itself.
+func violation(f *judge.Finding) trace.Body {
+	if f.Rule.Kind == verdict.Crash {
+		return nil
+	}
+	v := trace.Violation{Check: f.Rule.Check, Section: f.Rule.Section, Text: f.Title + "."}
+	if f.Server != 0 {
+		v.Nodes = []raft.NodeID{f.Server}
+	}
+	return v
+}
+
+func (s *source) tell(at raft.Time, body trace.Body) {
+	if s.beside++; body != nil {
+		s.outbox = append(s.outbox, trace.Event{At: at, Body: body,
+			ID: trace.EventID{Node: trace.Checker, Boot: besideBoot, N: s.beside}})
+	}
+}
+
+func (l *Lab) header(c *cluster) trace.Header {
+	h := c.Header()
+	h.Title, h.URI, h.Heartbeat = l.Program.Info().Name, "", l.Timeout/4
+	if h.Caps |= trace.CanFork; l.Program.Info().RealTime {
+		h.Caps &^= trace.CanFork | trace.CanCampaign
+	}
+	return h
+}
+
+// Header implements trace.Source.
+func (s *source) Header() trace.Header { return s.lab.header(s.cluster) }
+
+// Began implements trace.Placed.
+func (s *source) Began() (events, hash uint64) { return s.began.Events, s.began.Hash }
+
+// advance lets one thing happen that is due up to a time; false if there is none.
+func (s *source) advance(until raft.Time) bool {
+	s.printed = 0
+	happened := true
+	if s.script < len(s.run.Actions) && s.run.Actions[s.script].At <= until {
+		if a := &s.run.Actions[s.script]; !s.step(a.At) {
+			s.script++
+			s.do(a.Command)
+		}
+	} else {
+		happened = s.stepTo(until)
+	}
+	if f := s.finding(); f != nil && !s.reported {
+		s.reported = true
+		s.tell(s.Now(), violation(f))
+	}
+	return happened
+}
+
+// Next implements trace.Source.
+func (s *source) Next(until raft.Time, dst []trace.Event) ([]trace.Event, raft.Time, error) {
+	if len(dst) == cap(dst) {
+		dst = slices.Grow(dst, 256)
+	}
+	for more := true; ; more = s.advance(until) {
+		for len(s.outbox) > 0 && len(dst) < cap(dst) {
+			dst = append(dst, s.take())
+		}
+		if len(dst) == cap(dst) {
+			return dst, max(s.Now()-1, 0), nil
+		}
+		if !more {
+			return dst, s.Now(), nil
+		}
+	}
+}
+
+// take removes the next event from the outbox.
+func (s *source) take() trace.Event {
+	ev := s.outbox[0]
+	if s.outbox = s.outbox[1:]; ev.Body.Kind().InRun() {
+		s.events, s.hash = s.events+1, trace.HashEvent(s.hash, &ev)
+	}
+	return ev
+}
+
+// Do implements trace.Source.
+func (s *source) Do(cmd trace.Command) error {
+	if why := s.refusal(&cmd); why != "" {
+		s.tell(s.Now(), trace.Refused{Command: cmd.ID, Why: why})
+		return nil
+	}
+	s.given = append(s.given, viewerCommand{cmd, s.steps, s.script, s.Now()})
+	s.do(cmd)
+	return nil
+}
+
+func (s *source) refusal(cmd *trace.Command) string {
+	switch cmd.Kind {
+	case trace.CommandRestart:
+		if !s.lab.Persists {
+			return "this program does not save its state, so a server cannot be restarted"
+		}
+	case trace.CommandRead:
+		if s.lab.course() {
+			return "the Raft of the MIT lab has no reads"
+		}
+	case trace.CommandCampaign:
+		if s.lab.realTime() {
+			return "this program runs in real time, so its timeouts cannot be forced"
+		}
+	case trace.CommandTransfer, trace.CommandChange, trace.CommandWipe, trace.CommandStop,
+		trace.CommandDisk, trace.CommandClock:
+		return fmt.Sprintf("the lab does not have the command %v", cmd.Kind)
+	}
+	return ""
+}
+
+// Fork implements trace.Forker.
+func (s *source) Fork(at trace.Position) (trace.Source, error) {
+	if s.lab.realTime() || at.Events > s.events || at.At > s.Now() {
+		return nil, fmt.Errorf("this run cannot be replayed up to event %d", at.Events)
+	}
+	b, err := s.lab.open(s.run, s.loss)
+	if err != nil {
+		return nil, err
+	}
+	if !b.replayTo(at, s.given) {
+		b.Close()
+		return nil, fmt.Errorf("the program behaved differently when its run was replayed")
+	}
+	b.began = sim.Rung{Events: b.events, Hash: b.hash}
+	return b, nil
+}
+
+// replayTo repeats a run with the viewer's commands, and discards its events up to a position.
+func (s *source) replayTo(at trace.Position, given []viewerCommand) bool {
+	for s.events < at.Events {
+		switch {
+		case len(s.outbox) > 0:
+			s.take()
+		case len(given) > 0 && given[0].steps == s.steps && given[0].script == s.script:
+			cmd := given[0].Command
+			s.Wait(given[0].at)
+			cmd.ID, given = 0, given[1:] // nobody waits for its answer
+			_ = s.Do(cmd)
+		case !s.advance(at.At) && len(s.outbox) == 0:
+			return false
+		}
+	}
+	if len(s.outbox) == 0 && (s.script == len(s.run.Actions) || s.run.Actions[s.script].At > at.At) {
+		s.idleTo(at.At)
+	}
+	return true
+}
+
+// idleTo lets time pass up to a moment, and stops early at the first step that has events.
+func (s *source) idleTo(at raft.Time) {
+	for len(s.outbox) == 0 && s.step(at) {
+	}
+}
+
+// Close implements trace.Source.
+func (s *source) Close() error {
+	s.session.Close()
+	return nil
+}

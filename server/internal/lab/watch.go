@@ -1,0 +1,67 @@
+package lab
+
+import (
+	"context"
+	"fmt"
+	"hash/fnv"
+	"io/fs"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+)
+
+// sourceEndings are those of the files in a directory that are watched. A program may write other
+// files, such as logs, while it is tested.
+var sourceEndings = []string{".go", ".mod", ".py", ".js", ".mjs", ".cjs"}
+
+const (
+	watchInterval = 250 * time.Millisecond
+	maxWatched    = 20_000 // files and directories
+)
+
+// Fingerprint summarises the names, sizes and modification times of some source files, and of the
+// source files in some directories.
+func Fingerprint(paths []string) uint64 {
+	sum, left := fnv.New64a(), maxWatched
+	for _, root := range paths {
+		if resolved, err := filepath.EvalSymlinks(root); err == nil {
+			root = resolved
+		}
+		_ = filepath.WalkDir(root, func(path string, d fs.DirEntry, err error) error {
+			switch left--; {
+			case left < 0:
+				return fs.SkipAll
+			case err != nil: // an editor may be replacing the file
+			case d.IsDir() && path != root && (strings.HasPrefix(d.Name(), ".") ||
+				d.Name() == "node_modules"):
+				return fs.SkipDir
+			case !d.IsDir() && (path == root || slices.Contains(sourceEndings, filepath.Ext(path))):
+				if info, err := d.Info(); err == nil {
+					fmt.Fprintln(sum, path, info.Size(), info.ModTime().UnixNano())
+				}
+			}
+			return nil
+		})
+	}
+	return sum.Sum64()
+}
+
+// AwaitChange returns when the fingerprint of the paths differs from the given one and has stopped
+// changing, or when ctx ends.
+func AwaitChange(ctx context.Context, paths []string, was uint64) {
+	tick := time.NewTicker(watchInterval)
+	defer tick.Stop()
+	for previous := was; ; {
+		select {
+		case <-ctx.Done():
+			return
+		case <-tick.C:
+		}
+		now := Fingerprint(paths)
+		if now != was && now == previous {
+			return
+		}
+		previous = now
+	}
+}
