@@ -87,6 +87,7 @@ func command() *cobra.Command {
 		{"Operating a cluster", []*cobra.Command{statusCommand(), eventsCommand(),
 			recordCommand(), membersCommand(), groupsCommand(), transferCommand(), backupCommand(),
 			restoreCommand(), benchCommand()}},
+		{"Your own Raft", []*cobra.Command{labCommand()}},
 		{"Simulations", []*cobra.Command{simCommand(), scenarioCommand(), swarmCommand()}},
 		{"Recordings", []*cobra.Command{checkCommand(), exportCommand()}},
 		{"Data directories", []*cobra.Command{doctorCommand(), walCommand()}},

@@ -64,15 +64,24 @@ func swarmCommand() *cobra.Command {
 	return cmd
 }
 
-// parse checks the options.
-func (o *swarmOptions) parse() error {
-	i, n, ok := strings.Cut(o.shard, "/")
+// parseShard parses the value of --shard.
+func parseShard(shard string) (index, of uint64, err error) {
+	i, n, ok := strings.Cut(shard, "/")
 	var errs [2]error
-	o.index, errs[0] = strconv.ParseUint(strings.TrimSpace(i), 10, 32)
-	o.of, errs[1] = strconv.ParseUint(strings.TrimSpace(n), 10, 32)
+	index, errs[0] = strconv.ParseUint(strings.TrimSpace(i), 10, 32)
+	of, errs[1] = strconv.ParseUint(strings.TrimSpace(n), 10, 32)
+	if !ok || errs[0] != nil || errs[1] != nil || index >= of {
+		return 0, 0, usagef("--shard %q: must be i/n with i from 0 to n-1, as 0/4", shard)
+	}
+	return index, of, nil
+}
+
+// parse checks the options.
+func (o *swarmOptions) parse() (err error) {
+	if o.index, o.of, err = parseShard(o.shard); err != nil {
+		return err
+	}
 	switch {
-	case !ok || errs[0] != nil || errs[1] != nil || o.index >= o.of:
-		return usagef("--shard %q: must be i/n with i from 0 to n-1, as 0/4", o.shard)
 	case o.seeds == 0 && o.seconds == 0:
 		return usage(errors.New("--seeds or --seconds is missing: say when to stop"))
 	case o.seconds > 1<<31:
