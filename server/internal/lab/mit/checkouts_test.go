@@ -1,3 +1,5 @@
+//go:build unix
+
 package mit
 
 import (
@@ -8,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"syscall"
 	"testing"
 	"time"
 
@@ -32,13 +35,15 @@ func BenchmarkCheckouts(b *testing.B) {
 			}
 			defer program.Close()
 			opening, applied, seed := time.Since(began), 0, uint64(0)
+			before := processorTime()
 			for b.Loop() {
 				seed++
 				c := cluster{b: b, program: program, random: rand.New(rand.NewPCG(seed, 0))}
 				c.run()
 				applied += c.applied
 			}
-			b.ReportMetric(float64(b.N)*runSeconds/b.Elapsed().Seconds(), "simulated-s/s")
+			b.ReportMetric(float64(b.N)*runSeconds/(processorTime()-before).Seconds(),
+				"simulated-s/cpu-s")
 			b.ReportMetric(float64(applied)/float64(b.N), "applied/op")
 			b.ReportMetric(opening.Seconds(), "open-s")
 		})
@@ -46,6 +51,12 @@ func BenchmarkCheckouts(b *testing.B) {
 }
 
 const runSeconds = 5
+
+func processorTime() time.Duration {
+	var usage syscall.Rusage
+	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &usage)
+	return time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
+}
 
 // cluster is a minimal network without faults.
 type cluster struct {

@@ -20,7 +20,7 @@ import (
 )
 
 //go:embed guest/codec/plan.go guest/codec/encode.go guest/codec/decode.go guest/codec/scanner.go
-//go:embed guest/harness guest/labgob guest/labrpc guest/raftapi guest/tester
+//go:embed guest/codec/gob.go guest/harness guest/labgob guest/labrpc guest/raftapi guest/tester
 var guest embed.FS
 
 const (

@@ -157,11 +157,29 @@ func (b *builder) build(ctx context.Context) (*built, error) {
 		return nil, err
 	}
 	result.binary, err = b.compile(ctx, hooked)
-	if failed := (*CompileError)(nil); errors.As(err, &failed) {
+	var failed *CompileError
+	if errors.As(err, &failed) && failedInDependency(failed, packages) {
+		// Libraries that predate wasip1, such as logrus, have portable code behind this tag.
+		b.tool.flags = append(b.tool.flags, "-tags=appengine")
+		result.binary, err = b.compile(ctx, hooked)
+	}
+	if errors.As(err, &failed) {
 		// The hooks have moved columns, so the message must come from the unchanged files.
 		result.binary, err = b.compile(ctx, b.files)
 	}
 	return result, err
+}
+
+// failedInDependency reports whether a package that is not the user's has failed to compile.
+func failedInDependency(failed *CompileError, own []listedPackage) bool {
+	for line := range strings.Lines(failed.Output) {
+		path, isHeading := strings.CutPrefix(strings.TrimSpace(line), "# ")
+		if isHeading &&
+			!slices.ContainsFunc(own, func(p listedPackage) bool { return p.ImportPath == path }) {
+			return true
+		}
+	}
+	return false
 }
 
 // list returns the packages of the user's modules that the program needs. The last is Main.

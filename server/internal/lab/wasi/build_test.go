@@ -56,9 +56,10 @@ func TestLayoutsBuildWithoutChanges(t *testing.T) {
 		"no go.mod, CRLF and BOM": {tree{
 			"app/main.go": "\uFEFF" + strings.ReplaceAll(main, "\n", "\r\n"), "app/x/x.go": lib,
 		}, []string{"main.go", "x/x.go"}},
-		"go.mod lacks a requirement": {tree{
-			"go.mod":      "module app\ngo 1.15\nreplace example.com/lib => ./lib\n",
-			"app/main.go": main, "lib/go.mod": "module example.com/lib\n", "lib/x/x.go": lib,
+		"go.mod lacks a library that predates wasip1": {tree{
+			"lib/x/unix.go": "//go:build !appengine\n\npackage x\n\nvar _ = isTerminal\n",
+			"go.mod":        "module app\ngo 1.15\nreplace example.com/lib => ./lib\n",
+			"app/main.go":   main, "lib/go.mod": "module example.com/lib\n", "lib/x/x.go": lib,
 		}, []string{"main.go"}},
 		"workspace": {tree{
 			"go.work":    "go 1.21\nuse ./app\nuse ./lib\n",

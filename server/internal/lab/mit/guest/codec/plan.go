@@ -39,7 +39,7 @@ type field struct {
 
 var (
 	mu    sync.Mutex
-	plans = map[reflect.Type]*plan{}
+	plans []*plan                     // there are few, and hashing a type is slow
 	names = map[reflect.Type]string{} // of the registered types, without pointers
 	types = map[string]reflect.Type{} // as they were registered
 
@@ -82,15 +82,13 @@ func planOf(typ reflect.Type) *plan {
 }
 
 func makePlan(typ reflect.Type) *plan {
-	if p := plans[typ]; p != nil {
-		return p
+	for _, p := range plans {
+		if p.typ == typ {
+			return p
+		}
 	}
-	p := &plan{typ: typ, kind: typ.Kind()}
-	plans[typ] = p // before the parts, because the type may be recursive
-	if p.kind != reflect.Pointer && p.kind != reflect.Interface && typ.PkgPath() != "" {
-		pointer := reflect.PointerTo(typ)
-		p.opaque = pointer.Implements(gobEncoder) || pointer.Implements(binaryMarshaler)
-	}
+	p := &plan{typ: typ, kind: typ.Kind(), opaque: encodesItself(typ)}
+	plans = append(plans, p) // before the parts, because the type may be recursive
 	switch {
 	case p.opaque:
 	case p.kind == reflect.Map:
@@ -101,6 +99,15 @@ func makePlan(typ reflect.Type) *plan {
 		p.addFields()
 	}
 	return p
+}
+
+func encodesItself(typ reflect.Type) bool {
+	if typ.Kind() == reflect.Pointer || typ.Kind() == reflect.Interface ||
+		typ.PkgPath() == "" && typ.Kind() != reflect.Struct {
+		return false
+	}
+	pointer := reflect.PointerTo(typ)
+	return pointer.Implements(gobEncoder) || pointer.Implements(binaryMarshaler)
 }
 
 func (p *plan) addFields() {

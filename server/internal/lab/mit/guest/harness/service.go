@@ -7,6 +7,8 @@ import (
 	"encoding/gob"
 	"reflect"
 	"unsafe"
+
+	"github.com/raftarium/raftarium/server/internal/lab/mit/guest/codec"
 )
 
 // lab is the name of the lab in messages.
@@ -184,7 +186,7 @@ func (s *server) load(snapshot []byte) int64 {
 // encodeSnapshot uses the format of the course's tester, because some programs look inside.
 func encodeSnapshot(index int, commands []any) []byte {
 	var out bytes.Buffer
-	encoder := gob.NewEncoder(&out)
+	encoder := codec.NewGobEncoder(&out)
 	if encoder.Encode(index) != nil || encoder.Encode(commands) != nil {
 		panic("integers could not be encoded")
 	}

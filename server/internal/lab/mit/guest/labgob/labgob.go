@@ -12,13 +12,13 @@ import (
 )
 
 // LabEncoder writes values in the gob format.
-type LabEncoder = gob.Encoder
+type LabEncoder = codec.GobEncoder
 
 // LabDecoder reads values in the gob format.
 type LabDecoder = gob.Decoder
 
 // NewEncoder returns an encoder that writes to w.
-func NewEncoder(w io.Writer) *LabEncoder { return gob.NewEncoder(w) }
+func NewEncoder(w io.Writer) *LabEncoder { return codec.NewGobEncoder(w) }
 
 // NewDecoder returns a decoder that reads from r.
 func NewDecoder(r io.Reader) *LabDecoder { return gob.NewDecoder(r) }
