@@ -51,7 +51,7 @@ func toySource() string {
 // build fails unless they are left out.
 var newLayout = sync.OnceValues(func() (step.Program, error) {
 	return Open(context.Background(), tree{
-		"src/go.mod":           "module 6.5840\n\ngo 1.22\n",
+		"src/go.mod":           "module 6.5840\n\ngo 1.21\n",
 		"src/labrpc/labrpc.go": "package labrpc\nvar _ = broken\n",
 		"src/tester1/net.go":   "package tester\nvar _ = broken\n",
 		"src/raft1/raft.go":    toySource(),
