@@ -43,7 +43,7 @@ var planted = []struct {
 	names   []string
 }{
 	{step.Course, Variant{NoNoop: true}, []string{
-		"votes-for-everyone", "vote-forgotten", "vote-not-saved", "own-vote-not-saved",
+		"votes-for-everyone", "vote-forgotten", "vote-not-saved",
 		"any-vote-counts", "log-not-compared", "log-compared-by-length",
 		"log-compared-by-term-alone", "log-told-by-term", "log-told-as-it-was", "old-term-again",
 		"term-hidden-by-log", "refusal-restarts-time-out", "previous-term-not-compared",
@@ -52,8 +52,11 @@ var planted = []struct {
 		"loss-not-repaired", "commit-old-term-by-counting", "commit-forgotten",
 		"log-kept-behind-snapshot", "entry-not-applied", "log-reset-early", "compacted-early"}},
 	// These need an AppendEntries that ends before the leader's log does.
-	{step.Course, Variant{NoNoop: true, MaxBatch: 1, MaxInflight: 2}, []string{
-		"commit-beyond-proven", "commit-beyond-end", "silent-when-full", "time-out-by-success"}},
+	{step.Course, Variant{NoNoop: true, MaxBatch: 1, CoarseHints: true}, []string{
+		"commit-beyond-proven", "commit-beyond-end", "time-out-by-success"}},
+	// Without pre-votes, a follower that hears nothing forces an election, which repairs its log.
+	{step.Course, Variant{NoNoop: true, PreVote: true, MaxBatch: 1, MaxInflight: 2}, []string{
+		"silent-when-full"}},
 	// This one needs a reply that says how much it acknowledges.
 	{step.Course, Variant{NoNoop: true, MaxBatch: 1, MatchIndex: true}, []string{
 		"ack-own-last-index"}},
@@ -61,7 +64,7 @@ var planted = []struct {
 	{step.Course, Variant{NoNoop: true, PreVote: true}, []string{"old-term-unanswered"}},
 	// These need a save that is still in progress after a round trip.
 	{step.Course, Variant{NoNoop: true, Overlap: true, SaveTime: slowSave}, []string{
-		"older-write-counts", "own-entry-counts-unsaved"}},
+		"own-vote-not-saved", "older-write-counts", "own-entry-counts-unsaved"}},
 	{step.Maelstrom, Variant{}, []string{
 		"refused-and-done", "read-before-own-term", "read-proven-by-old-round",
 		"read-without-round"}},

@@ -52,6 +52,7 @@ func Correct() []Case {
 		course("zero-based", Variant{Shift: -1, NoNoop: true}),
 		course("dummy-entry", Variant{Shift: 1, MatchIndex: true}),
 		course("small-batches", Variant{MaxBatch: 1, MaxInflight: 2, NoNoop: true}),
+		course("coarse-hints", Variant{MaxBatch: 1, CoarseHints: true, NoNoop: true}),
 		course("prefixed", Variant{Style: Prefixed, MatchIndex: true, NoNoop: true}),
 		course("slow-disk", Variant{Overlap: true, SaveTime: slowSave, NoNoop: true}),
 		course("no-snapshots", Variant{Stage: NoSnapshots, NoNoop: true}),

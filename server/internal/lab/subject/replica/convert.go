@@ -91,6 +91,23 @@ func (r *Replica) coreEntries(prev raft.Index, entries []Entry) []raft.Entry {
 	return converted
 }
 
+// hint returns the entry from which a leader should continue after a rejection.
+func (r *Replica) hint(rejection *raft.AppendEntriesReply) raft.Mark {
+	hint := raft.Mark{Index: rejection.Hint, Term: rejection.HintTerm}
+	if !r.variant.CoarseHints || rejection.Why != raft.WhyLogConflict {
+		return hint
+	}
+	conflict, _ := r.node.MarkAt(rejection.Rejected)
+	for hint.Index > 0 && hint.Term == conflict.Term {
+		before, held := r.node.MarkAt(hint.Index - 1)
+		if !held {
+			break
+		}
+		hint = before
+	}
+	return hint
+}
+
 // replyBody returns what the core is given for a reply, or nil if the reply tells it nothing.
 func (r *Replica) replyBody(call *Call, reply *RPC) raft.Body {
 	if vote, ok := call.body.(*raft.RequestVote); ok {
@@ -112,6 +129,8 @@ func (r *Replica) replyBody(call *Call, reply *RPC) raft.Body {
 		if r.variant.MatchIndex {
 			match = r.coreIndex(reply.Match)
 		}
+		// The core ignores an acknowledgement beyond its log, where a student's Raft counts it.
+		match = min(match, r.node.Status().Last.Index)
 		return &raft.AppendEntriesReply{Success: true, Match: match, Round: b.Round}
 	case *raft.InstallSnapshot:
 		return &raft.InstallSnapshotReply{Snapshot: b.Snapshot, Next: b.Snapshot.Size,

@@ -134,7 +134,8 @@ func (r *Replica) send(m *raft.Message) {
 		if reply.OK = b.Success; b.Success {
 			reply.Match = r.wireIndex(b.Match)
 		} else {
-			reply.Index, reply.LogTerm = r.wireIndex(b.Hint), r.wireTerm(b.HintTerm)
+			hint := r.hint(b)
+			reply.Index, reply.LogTerm = r.wireIndex(hint.Index), r.wireTerm(hint.Term)
 		}
 	}
 	if i := slices.IndexFunc(r.open, func(o openRequest) bool { return o.ref == m.Cause }); i >= 0 {

@@ -27,6 +27,9 @@ type Variant struct {
 	CheckQuorum bool // a leader steps down when it does not hear from a majority
 	NoNoop      bool // a new leader appends no empty entry; implies LogReads
 	MatchIndex  bool // a successful AppendEntries reply has the index that it acknowledges
+	// CoarseHints makes a rejection skip the follower's whole conflicting term (section 5.3), so
+	// that the leader may go back further than the logs differ.
+	CoarseHints bool
 
 	// Shift is added to all log indexes in RPCs: 1 is a dummy entry at index 1, and -1 is a log
 	// that starts at index 0, whose empty prefix has the term -1. Start and ApplyMsg count from 1.
