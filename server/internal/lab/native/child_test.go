@@ -95,7 +95,7 @@ const labRole = "RAFTARIUM_TEST_LAB"
 
 // playLab starts a server with a child, prints their IDs, and waits to be killed.
 func playLab() {
-	p, err := open(context.Background(), []string{"sh", "testdata/server.sh"}, Options{}, defaultLimits)
+	p, err := Open(context.Background(), []string{"sh", "testdata/server.sh"}, Options{})
 	if err != nil {
 		panic(err)
 	}

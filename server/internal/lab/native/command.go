@@ -39,7 +39,9 @@ var (
 	// are missing because they make Python ignore PYTHONHASHSEED.
 	pythonFlag = regexp.MustCompile(`^-([bBOqsSu]+|[WX].+)$`)
 
-	interpreterOf = map[string]string{".py": "python3", ".js": "node", ".mjs": "node", ".cjs": "node"}
+	interpreterOf = map[string]string{
+		".py": "python3", ".js": "node", ".mjs": "node", ".cjs": "node",
+	}
 )
 
 func languageOf(executable string) language {
@@ -99,8 +101,8 @@ func interpreterFor(name string) ([]string, error) {
 	}
 	if executable && len(line) > 0 {
 		if _, err := exec.LookPath(line[0]); err != nil {
-			return nil, fmt.Errorf("the first line of %s asks for %s, which was not found: install "+
-				"it, or name an interpreter before the script", name, line[0])
+			return nil, fmt.Errorf("the first line of %s asks for %s, which was not found: "+
+				"install it, or name an interpreter before the script", name, line[0])
 		}
 	}
 	return nil, nil

@@ -193,7 +193,8 @@ func (s *server) wantFailure(kind step.FailureKind, text, file, mark string) {
 		where = marked(s.t, file, mark)
 	}
 	if f == nil || f.Kind != kind || !strings.Contains(f.Text, text) || f.Where != where {
-		s.t.Fatalf("failure %+v, want %s with %q at %q\nprints %.1000q", f, kind, text, where, s.prints)
+		s.t.Fatalf("failure %+v, want %s with %q at %q\nprints %.1000q",
+			f, kind, text, where, s.prints)
 	}
 	if strings.Contains(f.Detail, shimDirPrefix) {
 		s.t.Errorf("the shim's frames are in the detail:\n%s", f.Detail)

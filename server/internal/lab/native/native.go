@@ -35,7 +35,7 @@ type Options struct {
 // limits are those of one process. Tests lower them.
 type limits struct {
 	busy   time.Duration // of processor time in one step
-	silent time.Duration // of real time in one step, without a reply and without using the processor
+	silent time.Duration // of real time in one step without using the processor
 	start  time.Duration // of real time until the first reply or message
 	memory int64
 	output int

@@ -45,7 +45,8 @@ func TestCommandsAreMatchedWithShims(t *testing.T) {
 		"./shell":                       ": shell |",
 	} {
 		c, err := resolve(strings.Fields(line))
-		words := slices.Concat([]string{string(c.language) + ":", c.path}, c.flags, []string{"|"}, c.target)
+		words := slices.Concat([]string{string(c.language) + ":", c.path}, c.flags,
+			[]string{"|"}, c.target)
 		for i, word := range words {
 			words[i] = filepath.Base(word)
 		}
@@ -74,7 +75,8 @@ func TestAMissingCommandGetsOneSentenceWithTheRemedy(t *testing.T) {
 		"correct the path of the script":      {interpreter, "missing.py"},
 	} {
 		_, err := Open(t.Context(), command, Options{})
-		if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "\n") {
+		if err == nil || !strings.Contains(err.Error(), want) ||
+			strings.Contains(err.Error(), "\n") {
 			t.Errorf("%q: got %v, want %q", command, err, want)
 		}
 	}
@@ -86,10 +88,13 @@ func TestAProgramThatDoesNotStartIsAnErrorInTheInterpretersWords(t *testing.T) {
 		opt                        Options
 		want                       []string
 	}{
-		{python3(), "a.py", "\ndef f(:\n", Options{}, []string{`a.py", line 2`, "^", "SyntaxError"}},
+		{python3(), "a.py", "\ndef f(:\n", Options{},
+			[]string{`a.py", line 2`, "^", "SyntaxError"}},
 		{"node", "a.mjs", "\nlet let\n", Options{}, []string{"a.mjs:2", "^", "SyntaxError"}},
-		{"sh", "a.sh", "exit 4", Options{}, []string{"before it answered init (exit status 4)"}},
-		{"sh", "a.sh", "echo hello; read a; read b", Options{}, []string{"one line of JSON", "hello"}},
+		{"sh", "a.sh", "echo hello; exit 4", Options{},
+			[]string{"before it answered init (exit status 4)", "hello"}},
+		{"sh", "a.sh", "echo hello; read a; read b", Options{},
+			[]string{"one line of JSON"}},
 		{"sh", "a.sh", "read a; read b", Options{Step: true}, []string{"the field wake"}},
 	} {
 		l := defaultLimits
@@ -97,9 +102,11 @@ func TestAProgramThatDoesNotStartIsAnErrorInTheInterpretersWords(t *testing.T) {
 			l.start = 500 * time.Millisecond
 		}
 		c.opt.CacheDir = cacheDir
-		_, err := open(t.Context(), []string{c.interpreter, writeFile(t, c.file, c.content, 0o600)}, c.opt, l)
+		command := []string{c.interpreter, writeFile(t, c.file, c.content, 0o600)}
+		_, err := open(t.Context(), command, c.opt, l)
 		for _, want := range c.want {
-			if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "shim") {
+			if err == nil || !strings.Contains(err.Error(), want) ||
+				strings.Contains(err.Error(), "shim") {
 				t.Errorf("%q: got %v, want %q", c.content, err, want)
 			}
 		}

@@ -123,7 +123,8 @@ func (p *program) chooseShim(cache string) error {
 	}
 	p.shim = &shim{dir: dir}
 	if p.command.language == python && canFork {
-		if p.shim.server, err = startForkServer(p.family, p.shimCommand(true), p.limits.start); err != nil {
+		p.shim.server, err = startForkServer(p.family, p.shimCommand(true), p.limits.start)
+		if err != nil {
 			return p.useRealTime("the shim did not start: " + err.Error())
 		}
 	}

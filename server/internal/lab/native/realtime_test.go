@@ -46,9 +46,11 @@ func TestCrashesOfOtherRuntimesAreRecognized(t *testing.T) {
 		{"thread 'main' panicked at src/log.rs:41:9:\nindex out of bounds",
 			"log.rs:41:9: index out of bounds", "log.rs:41"},
 		{"Exception in thread \"main\" java.lang.IndexOutOfBoundsException: Index 3\n" +
-			"\tat java.base/java.util.ArrayList.get(ArrayList.java:427)\n\tat app.Log.get(Log.java:12)",
+			"\tat java.base/java.util.ArrayList.get(ArrayList.java:427)\n" +
+			"\tat app.Log.get(Log.java:12)",
 			"Index 3", "Log.java:12"},
-		{"log.rb:7:in `get': undefined method `[]' for nil (NoMethodError)\n\tfrom main.rb:3:in `<main>'",
+		{"log.rb:7:in `get': undefined method `[]' for nil (NoMethodError)\n" +
+			"\tfrom main.rb:3:in `<main>'",
 			"undefined method", "log.rb:7"},
 		{"panic: bad index\n\ngoroutine 1 [running]:\nmain.get()\n\t/home/u/log.go:9 +0x1d",
 			"panic: bad index", "log.go:9"},

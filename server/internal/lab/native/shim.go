@@ -57,7 +57,8 @@ func unpackShims(cache string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	dir, err := filepath.Abs(filepath.Join(cache, fmt.Sprintf("%s%.8x", shimDirPrefix, hash.Sum(nil))))
+	name := fmt.Sprintf("%s%.8x", shimDirPrefix, hash.Sum(nil))
+	dir, err := filepath.Abs(filepath.Join(cache, name))
 	if err != nil {
 		return "", err
 	}
@@ -97,11 +98,13 @@ func (p *program) shimCommand(fork bool) *exec.Cmd {
 		env = []string{"PYTHONHASHSEED=0"}
 	} else {
 		// With --trace-sigint, Node.js prints the stack of a busy loop when it is interrupted.
-		args = slices.Concat([]string{"--trace-sigint",
+		// --single-threaded saves processor time, because the processes are short-lived.
+		args = slices.Concat([]string{"--trace-sigint", "--single-threaded",
 			fmt.Sprintf("--max-old-space-size=%d", 2*p.limits.memory>>20),
 			"--require", filepath.Join(p.shim.dir, "shims", "node", "boot.cjs")}, c.flags, c.target)
-		// With one thread in the pool, file operations finish in the order of their calls.
-		env = []string{"RAFTARIUM_SHIM=1", "UV_THREADPOOL_SIZE=1"}
+		// With one thread in the pool, file operations finish in the order of their calls. A
+		// shimmed program opens no connections, and extra certificates would slow its start.
+		env = []string{"RAFTARIUM_SHIM=1", "UV_THREADPOOL_SIZE=1", "NODE_EXTRA_CA_CERTS="}
 	}
 	return c.with(args, env...)
 }

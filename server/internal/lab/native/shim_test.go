@@ -61,7 +61,7 @@ func TestPollingLoopsLetTimePassInFewSteps(t *testing.T) {
 		for _, loop := range loops {
 			s := boot(t, p, step.Boot{}).send(loop).run(995 * raft.Millisecond)
 			s.wantSent()
-			if s.run(15 * raft.Millisecond); len(s.sent) != 1 || s.steps > 250 {
+			if s.run(45 * raft.Millisecond); len(s.sent) != 1 || s.steps > 250 {
 				t.Errorf("%s: sent %q in %d steps, failure %+v", loop, s.sent, s.steps, s.failure)
 			}
 		}
@@ -198,7 +198,8 @@ func TestAPackageRunsWithItsImportsAsSources(t *testing.T) {
 		t.Fatal("could not write the package")
 	}
 	p := openShimmed(t, []string{interpreter, "-u", "-m", "pkg"}, defaultLimits)
-	if got := slices.Sorted(slices.Values(p.Info().Sources)); !slices.Equal(got, []string{main, echo}) {
+	got := slices.Sorted(slices.Values(p.Info().Sources))
+	if !slices.Equal(got, []string{main, echo}) {
 		t.Errorf("sources %q", got)
 	}
 	// An edit during a search must not change the program that is being searched.
@@ -223,13 +224,14 @@ threading.Timer(0.1, lambda: globals().update(due=True)).start()
 `+pythonEcho, 0o600)
 	s := boot(t, openShimmed(t, []string{python3(), path}, tight()), step.Boot{})
 	s.run(99 * raft.Millisecond).wantSent()
-	if s.run(10 * raft.Millisecond); len(s.sent) != 1 {
+	if s.run(15 * raft.Millisecond); len(s.sent) != 1 {
 		t.Errorf("sent %q, failure %+v", s.sent, s.failure)
 	}
 }
 
 func TestSkeletonsAnswerInVirtualAndRealTime(t *testing.T) {
-	for language, interpreter := range map[string]string{"python": python3(), "javascript": "node"} {
+	interpreters := map[string]string{"python": python3(), "javascript": "node"}
+	for language, interpreter := range interpreters {
 		name, content, ok := Skeleton(language)
 		if !ok {
 			t.Fatalf("no skeleton for %s", language)
@@ -258,7 +260,8 @@ func TestSkeletonsHaveWorkingTimersCallsAndSaves(t *testing.T) {
 		name, content, _ := Skeleton(language)
 		text := strings.NewReplacer("# TODO: the state", code, "// TODO: the state", code,
 			"Math.random() *", "0 *").Replace(string(content))
-		s := boot(t, openShimmed(t, []string{writeFile(t, name, text, 0o600)}, defaultLimits), step.Boot{})
+		p := openShimmed(t, []string{writeFile(t, name, text, 0o600)}, defaultLimits)
+		s := boot(t, p, step.Boot{})
 		response := message(`"type":"answer","in_reply_to":1`)
 		s.step(response, response)
 		s.run(raft.Second).wantSent("0 ask", "0 asked", "20 save")

@@ -54,7 +54,8 @@ func TestASteppedProgramThatMisbehavesFails(t *testing.T) {
 			if p.limits = tight(); c.message == "silent" {
 				p.limits.silent = 200 * time.Millisecond
 			}
-			boot(t, p, step.Boot{}).send(c.message).wantFailure(c.kind, c.text, "stepper.py", c.mark)
+			s := boot(t, p, step.Boot{}).send(c.message)
+			s.wantFailure(c.kind, c.text, "stepper.py", c.mark)
 		})
 	}
 }

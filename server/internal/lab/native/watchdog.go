@@ -6,6 +6,10 @@ import (
 	"github.com/raftarium/raftarium/server/internal/lab/step"
 )
 
+// minProgress is the processor time that shows that a process is running. One that is blocked still
+// uses a little, for its runtime's timers.
+const minProgress = 100 * time.Millisecond
+
 // watch kills the process if it exceeds a limit, which ends a step that is waiting for its reply.
 //
 // Busy time is processor time, and silence is counted in samples, so a loaded or suspended machine
@@ -15,8 +19,9 @@ func (s *steppedProcess) watch() {
 	ticker := time.NewTicker(sampleInterval)
 	defer ticker.Stop()
 	var turn uint64
-	var start, last time.Duration // processor time at the step's first sample, and at the previous
-	var silence time.Duration
+	var start time.Duration   // processor time at the step's first sample
+	var mark time.Duration    // processor time when the process last made progress
+	var silence time.Duration // since then
 	for {
 		select {
 		case <-s.done:
@@ -32,12 +37,11 @@ func (s *steppedProcess) watch() {
 			return
 		}
 		if turn != previous {
-			start, silence = use.cpu, 0
+			start = use.cpu
 		}
-		if use.cpu-last < sampleInterval/5 {
-			silence += sampleInterval
+		if silence += sampleInterval; turn != previous || use.cpu-mark >= minProgress {
+			mark, silence = use.cpu, 0
 		}
-		last = use.cpu
 		busy, silent := l.busy, l.silent
 		if turn == 1 && s.shim == nil { // the command may start a JVM or a compiler
 			busy, silent = l.start, l.start

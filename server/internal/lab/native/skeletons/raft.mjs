@@ -124,7 +124,8 @@ class Node {
 	 * @param {unknown} state
 	 */
 	save(state) {
-		if (process.env.RAFTARIUM_LAB) this.send("disk", { type: "save", data: JSON.stringify(state) });
+		if (!process.env.RAFTARIUM_LAB) return;
+		this.send("disk", { type: "save", data: JSON.stringify(state) });
 	}
 
 	/**

@@ -14,7 +14,8 @@ function install(wallStart) {
 	Date.now = now;
 	globalThis.Date = new Proxy(Date, {
 		apply: (real) => new real(now()).toString(),
-		construct: (real, args, type) => Reflect.construct(real, args.length ? args : [now()], type),
+		construct: (real, args, type) =>
+			Reflect.construct(real, args.length ? args : [now()], type),
 	});
 	Date.prototype.constructor = Date;
 

@@ -17,7 +17,10 @@ function generator(seed) {
 	return next;
 }
 
-/** Returns the result, or passes it to the callback. @param {any} callback @param {unknown} result */
+/**
+ * Returns the result, or passes it to the callback if there is one.
+ * @param {any} callback @param {unknown} result
+ */
 function deliver(callback, result) {
 	return typeof callback === "function" ? process.nextTick(callback, null, result) : result;
 }

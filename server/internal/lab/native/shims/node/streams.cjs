@@ -64,7 +64,8 @@ function redirect(name, descriptors, replacement) {
 		return descriptors.includes(fd) ? replacement(fd, ...args) : real(file, ...args);
 	};
 	// The copied properties include the symbols that util.promisify looks for.
-	Reflect.set(fs, name, Object.defineProperties(redirected, Object.getOwnPropertyDescriptors(real)));
+	Object.defineProperties(redirected, Object.getOwnPropertyDescriptors(real));
+	Reflect.set(fs, name, redirected);
 }
 
 function install() {
@@ -76,9 +77,10 @@ function install() {
 	});
 	loop.reader = {
 		// A paused stream counts, because readline pauses it when its iterator lags behind.
-		listening: () =>
-			!stdin.destroyed &&
-			(stdin.readableFlowing || stdin.listenerCount("data") + stdin.listenerCount("readable") > 0),
+		listening() {
+			const listeners = stdin.listenerCount("data") + stdin.listenerCount("readable");
+			return !stdin.destroyed && (stdin.readableFlowing || listeners > 0);
+		},
 		deliver: (line) => void stdin.push(line),
 	};
 

@@ -106,7 +106,7 @@ def install() -> None:
         process_time=monotonic,
         process_time_ns=_time.monotonic_ns,
         clock_gettime=lambda which: wall() if which == realtime else monotonic(),
-        clock_gettime_ns=lambda which: _time.wall_ns() if which == realtime else time.monotonic_ns(),
+        clock_gettime_ns=lambda which: time.time_ns() if which == realtime else time.monotonic_ns(),
         localtime=_default_to_now(time.localtime),
         gmtime=_default_to_now(time.gmtime),
         ctime=_default_to_now(time.ctime),

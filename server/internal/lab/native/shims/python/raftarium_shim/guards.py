@@ -48,7 +48,7 @@ def _fail(kind: str, text: str = "") -> NoReturn:
 
 
 def _watch(max_busy: float, max_memory: int) -> None:
-    """Runs in a real thread, outside the scheduler. It counts ticks, so a suspension is harmless."""
+    """Runs outside the scheduler. It counts ticks, so a suspended machine causes no failure."""
     step, ticks, start = 0, 0, 0.0
     while True:
         sleep(TICK)

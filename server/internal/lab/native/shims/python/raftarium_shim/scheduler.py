@@ -20,7 +20,9 @@ from .link import link
 
 POLL_BUDGET = 256  # a clock reading or a lock operation costs 1
 EMPTY_POLL = 32  # the cost of checking for input that has not arrived
-IDLE_MICROS = (4000, 8000)  # the range of times for which a polling thread is suspended
+# A polling thread is suspended for at most a tenth of the time since the last message, within these
+# bounds, so its timeouts are late by about that fraction.
+MIN_IDLE, MAX_IDLE = 8_000, 40_000
 FOREVER = 1e9  # seconds; a longer timeout is none
 
 
@@ -125,8 +127,9 @@ class Scheduler:
 
     def idle(self) -> None:
         """Suspends the current thread for a few milliseconds, or until something happens."""
-        low, high = IDLE_MICROS
-        if not self.wait(self.idlers, (low + (high - low) * self.jitter.random()) / 1e6):
+        longest = min(max((self.now - self.last_activity) / 10, MIN_IDLE), MAX_IDLE)
+        # Without jitter, the servers' timeouts would expire at the same moments.
+        if not self.wait(self.idlers, self.jitter.uniform(longest / 2, longest) / 1e6):
             self.current.polls = POLL_BUDGET * 3 // 4
 
     def give_way(self, cost: int = EMPTY_POLL) -> None:

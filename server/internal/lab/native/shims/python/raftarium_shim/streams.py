@@ -133,7 +133,7 @@ class Text(io.TextIOBase):
     def detach(self) -> Any:
         return self.buffer
 
-    def readline(self, size: int = -1) -> Any:
+    def readline(self, size: int | None = -1) -> Any:
         return _read_line(size).decode("utf-8", "replace")
 
     def read(self, size: int | None = -1) -> str:
