@@ -36,19 +36,21 @@ report_skips() {
 step "what this machine needs"
 if [ "$quick" = "--quick" ]; then
 	ALLOW_SKIPS=1
-	bash scripts/prerequisites.sh curl --optional git node
+	bash scripts/prerequisites.sh curl python3 node --optional git ruff mypy
 else
-	bash scripts/prerequisites.sh curl chromium ${ALLOW_SKIPS:+--optional} git node npm gcc nginx ip \
-		compose kubectl promtool systemd-analyze
+	bash scripts/prerequisites.sh curl chromium python3 node ${ALLOW_SKIPS:+--optional} git npm gcc \
+		nginx ip compose kubectl promtool systemd-analyze ruff mypy
 fi
 go build -o bin/gotest ./scripts/internal/gotest
 
 # What the race detector runs need not run without it too. It would find nothing in server/wire and
-# store/simtest, which start no goroutines, and would make them ten times slower.
+# store/simtest, which start no goroutines, and would make them ten times slower. The lab's tests run
+# without it too, because they compile WebAssembly, which takes ten times as long under it.
 packages=$(go list ./... | grep -vE '/scripts/(tidy|e2e)$')
 raced=
 if [ "$quick" != "--quick" ] && CGO_ENABLED=1 go build runtime/cgo 2>/dev/null; then
-	raced=$(grep -E '/raftarium/(server|store)(/|$)' <<<"$packages" | grep -vE '/(wire|simtest)$')
+	raced=$(grep -E '/raftarium/(server|store)(/|$)' <<<"$packages" |
+		grep -vE '/(wire|simtest)$|/server/internal/lab(/|$)')
 	packages=$(grep -vxF "$raced" <<<"$packages")
 fi
 

@@ -1,13 +1,17 @@
 #!/usr/bin/env bash
-# Lints the files that were added after the first release: Go with staticcheck, the page's modules
-# with ESLint and the TypeScript compiler, which checks their JSDoc types. Older files are left alone.
-# The linters are fetched, at the versions below, into the user's cache.
+# Lints the files that were added after the first release: Go with staticcheck, JavaScript with ESLint
+# and the TypeScript compiler, which checks its JSDoc types, and Python with ruff and mypy. Older files
+# are left alone. prerequisites.sh installs ruff and mypy; the other linters are fetched, at the
+# versions below, into the user's cache.
+#
+# usage: lint.sh [go] [js] [python]
 set -euo pipefail
 cd "$(dirname "$0")/.."
 base=aa2e095f984d5d19c85125181560987aabdf0c6e
 moved=ce079340d2cc4252e78dfb421e7b1881a6dd193e
 staticcheck=honnef.co/go/tools/cmd/staticcheck@v0.8.2
-npm=(eslint@10.17.0 @eslint/js@10.0.1 globals@17.15.0 typescript@7.1.2)
+npm=(eslint@10.17.0 @eslint/js@10.0.1 globals@17.15.0 typescript@7.1.2 @types/node@20.19.0)
+PATH=$PWD/bin/tools/bin:$PATH
 
 tools=${XDG_CACHE_HOME:-$HOME/.cache}/raftarium/lint
 mkdir -p "$tools"
@@ -81,7 +85,30 @@ lint_js() {
 		--module esnext --moduleResolution bundler --lib es2023,dom,dom.iterable,webworker \
 		--skipLibCheck --types "" $files 2>&1) || true
 	fail_on tsc "$files" "$out"
+	lint_node
 }
 
-lint_go
-lint_js
+# lint_node checks the JavaScript that runs in Node.js: the lab's shim and its starter program.
+lint_node() {
+	local files
+	files=$(added 'server/*.[cm]js' | grep -v /testdata/)
+	"$tools/node_modules/.bin/eslint" -c "$tools/eslint.config.js" $files
+	"$tools/node_modules/.bin/tsc" --noEmit --allowJs --checkJs --strict --target es2023 \
+		--module nodenext --lib es2023 --skipLibCheck --typeRoots "$tools/node_modules/@types" \
+		--types node $files
+}
+
+lint_python() {
+	local files
+	files=$(added '*.py' | grep -v /testdata/)
+	if ! command -v ruff >/dev/null || ! command -v mypy >/dev/null; then
+		skipped "the linters of Python: ruff or mypy is missing"
+		return 0
+	fi
+	ruff check --quiet --no-cache --config scripts/lint/ruff.toml $files
+	ruff format --quiet --no-cache --config scripts/lint/ruff.toml --diff $files
+	mypy --strict --no-error-summary --cache-dir "$tools/mypy" $files
+}
+
+[ $# -gt 0 ] || set -- go js python
+for language in "$@"; do "lint_$language"; done

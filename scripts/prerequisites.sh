@@ -18,6 +18,9 @@ have() {
 	chromium) command -v chromium || command -v chromium-browser || command -v google-chrome ;;
 	compose) { docker compose version --short || docker-compose version --short; } | at_least 2.21 ;;
 	gcc) echo '#include <stdlib.h>' | "$(go env CC)" -E -x c - ;;
+	mypy) mypy --version | cut -d' ' -f2 | at_least 1.15 ;;
+	python3) python3 --version | cut -d' ' -f2 | at_least 3.8 ;;
+	ruff) ruff --version | cut -d' ' -f2 | at_least 0.9 ;;
 	node) node --version | at_least 20 ;;
 	*) command -v "$1" ;;
 	esac >/dev/null 2>&1
@@ -33,6 +36,7 @@ packages() {
 		kubectl) echo kubernetes-client ;;
 		nginx) echo nginx-light ;;
 		node) echo nodejs ;;
+		mypy | ruff) ;; # from conda-forge only
 		promtool) echo prometheus ;;
 		systemd-analyze) echo systemd ;;
 		*) echo "$program" ;;
@@ -40,19 +44,29 @@ packages() {
 	done | xargs
 }
 
+# advise prints how to install programs.
+advise() {
+	[ -z "$(packages "$@")" ] || echo "On Debian: sudo apt-get install $(packages "$@")"
+	case " $* " in
+	*" mypy "* | *" ruff "*) echo "For ruff and mypy: install micromamba, or both with pipx." ;;
+	esac
+}
+
 # missing prints those of the programs that are missing.
 missing() {
 	for program in "$@"; do have "$program" || printf '%s ' "$program"; done
 }
 
-# from_conda installs those of the programs whose versions in Debian 12 are too old.
+# from_conda installs those of the programs that Debian 12 lacks or has in too old a version.
 from_conda() {
 	local program names=() verb=create
 	for program in "$@"; do
 		case $program in
 		compose) names+=(docker-compose) ;;
 		kubectl) names+=(kubernetes-client) ;;
+		mypy) names+=('mypy=2.3') ;;
 		node) names+=('nodejs>=20') ;;
+		ruff) names+=('ruff=0.16') ;;
 		esac
 	done
 	if [ ${#names[@]} = 0 ] || ! command -v micromamba >/dev/null; then return 0; fi
@@ -79,7 +93,7 @@ from_debian() {
 	for program in "$@"; do
 		if [ "$program" = promtool ]; then unpack_promtool || return; else whole+=("$program"); fi
 	done
-	[ ${#whole[@]} != 0 ] || return 0
+	[ -n "$(packages ${whole[*]-})" ] || return 0
 	echo "installing $(packages "${whole[@]}")"
 	apt-get install -y -qq --no-install-recommends $(packages "${whole[@]}") >/dev/null
 }
@@ -95,12 +109,12 @@ from_debian $(missing $wanted) || echo "the installation from Debian's packages 
 wanted=$(missing ${optional[*]-})
 if [ -n "$wanted" ]; then
 	echo "missing or too old: ${wanted% }. The checks that need these are skipped."
-	echo "On Debian: sudo apt-get install $(packages $wanted)"
+	advise $wanted
 fi
 wanted=$(missing ${required[*]-})
 if [ -n "$wanted" ]; then
 	echo "missing or too old, but required: ${wanted% }." >&2
-	echo "On Debian: sudo apt-get install $(packages $wanted)" >&2
+	advise $wanted >&2
 	echo "docs/testing.md lists the versions, and says how to test without these programs." >&2
 	exit 1
 fi

@@ -1,11 +1,11 @@
-// What ESLint asks of the page's modules: its own recommendations, and the names that browsers have.
+// What ESLint asks of our JavaScript: its own recommendations, and only the globals of the runtime.
+// The page's modules end in .js, and the files for Node.js in .cjs or .mjs.
 import js from "@eslint/js";
 import globals from "globals";
 
 export default [
 	js.configs.recommended,
-	{
-		languageOptions: { globals: { ...globals.browser, ...globals.worker } },
-		rules: { eqeqeq: "error", "no-var": "error", "prefer-const": "error" },
-	},
+	{ rules: { eqeqeq: "error", "no-var": "error", "prefer-const": "error" } },
+	{ files: ["**/*.js"], languageOptions: { globals: { ...globals.browser, ...globals.worker } } },
+	{ files: ["**/*.cjs", "**/*.mjs"], languageOptions: { globals: globals.node } },
 ];
