@@ -234,7 +234,8 @@ func without(rows []row, how thin, left int) ([]row, int) {
 func (d *Diagram) marks(w *writer, first, next uint64) {
 	rows := d.Book.rows[d.Book.find(first):d.Book.find(next)]
 	if d.Book.header.Engine == trace.LabEngine { // printed lines would cover everything else
-		rows = slices.DeleteFunc(slices.Clone(rows), func(r Row) bool { return r.Icon == printIcon })
+		printed := func(r Row) bool { return r.Icon == printIcon }
+		rows = slices.DeleteFunc(slices.Clone(rows), printed)
 	}
 	every := len(rows)/diagramMarks + 1
 	w.list("marks")

@@ -1,6 +1,8 @@
 package scene
 
 import (
+	"slices"
+
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/viz/theme"
@@ -80,6 +82,8 @@ func (b *pen) drawLog(place int, n *trace.NodeState) {
 	for ; c < w.n; c++ {
 		first, r := len(b.p.Shapes), b.cellRect(place, c)
 		switch from, to := w.column(c); {
+		case from > last && slices.Contains(b.v.Spotlight.deleted, entryName{n.ID, from, 0}):
+			b.drawDeleted(r)
 		case from > last:
 			if !b.p.lay.rows || from == last+1 && from == to {
 				b.drawEmptySlot(r)
@@ -132,6 +136,18 @@ func (b *pen) drawEmptySlot(r rect) {
 		s.Dash, s.Gap = 2*b.k, 4*b.k
 	}
 	b.put(s)
+}
+
+// drawDeleted marks the place of an entry that a server should still have.
+func (b *pen) drawDeleted(r rect) {
+	b.put(Shape{Kind: Box, X: r.x, Y: r.y, X2: r.hw, Y2: r.hh, R: b.corner(r), W: 2 * b.k,
+		Dash: 3 * b.k, Gap: 3 * b.k, Color: b.t.Broken})
+	const word = "deleted"
+	if size := b.detailSize(r); b.fits(word, size, true, r) {
+		b.bold(r.x, r.y, size, Centred, b.t.Broken, word)
+	} else {
+		b.cross(r.x, r.y, min(r.hw, r.hh)/2, 2*b.k, b.t.Broken)
+	}
 }
 
 // drawRange draws a stack of cards for the entries that a server has in an abbreviated range.

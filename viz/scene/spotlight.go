@@ -22,6 +22,7 @@ type Spotlight struct {
 	count   entryName     // index 0 for none
 	sets    [][]raft.NodeID
 	taps    []raft.NodeID
+	deleted []entryName
 }
 
 // entryName selects the entries at an index. A zero server or term matches any.
@@ -45,12 +46,13 @@ func (e entryName) matches(id raft.NodeID, i raft.Index, t raft.Term) bool {
 //	count:e2@2    the entry, with the number of servers that have saved it
 //	set:S1,S2,S3  an outline around servers; at most two sets
 //	tap:S1        a ring that invites a tap; it dims nothing
+//	lost:S2:e3    marks the empty place of an entry that was wrongly deleted; it dims nothing
 func ParseSpotlight(text string) (Spotlight, error) {
 	var s Spotlight
 	for token := range strings.FieldsSeq(text) {
 		if !s.add(token) {
 			return Spotlight{}, fmt.Errorf("cannot parse spotlight %q: use S2, e2, e2@3, S3:e2, "+
-				"t2, v, S3:v, count:e2@2, tap:S1 or at most two of set:S1,S2", token)
+				"t2, v, S3:v, count:e2@2, tap:S1, lost:S2:e3 or at most two of set:S1,S2", token)
 		}
 	}
 	return s, nil
@@ -76,6 +78,11 @@ func (s *Spotlight) add(token string) bool {
 		id := raft.NodeID(numberAfter("S", rest))
 		s.taps = append(s.taps, id)
 		return id > 0
+	case head == "lost":
+		name, entry, _ := strings.Cut(rest, ":")
+		e := parseEntry(raft.NodeID(numberAfter("S", name)), entry)
+		s.deleted = append(s.deleted, e)
+		return e.server > 0 && e.index > 0 && e.term == 0
 	case qualified:
 		return server > 0 && s.addPart(server, rest)
 	case server > 0:

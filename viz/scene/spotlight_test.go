@@ -15,7 +15,7 @@ import (
 func TestMalformedSpotlightsAreRefused(t *testing.T) {
 	for _, text := range []string{"S", "S0", "x", "e0", "e2@", "e2@0", "e-1", "t", "S1:", "S1:t2",
 		"S0:e1", "v:S1", "count:", "count:S1", "set:", "set:S1,", "set:S1,x", "tap:", "tap:e1",
-		"set:S1 set:S2 set:S3", "S99999999999"} {
+		"set:S1 set:S2 set:S3", "S99999999999", "lost:S1", "lost:e1", "lost:S1:e1@2"} {
 		if _, err := scene.ParseSpotlight("S1 " + text); err == nil {
 			t.Errorf("%q was accepted", text)
 		}
@@ -30,6 +30,18 @@ func figure8c(t *testing.T, layout scene.Layout) *playback {
 		return p.state.Node(3) != nil && p.state.Node(3).SavedLast.Index == 2
 	})
 	return p
+}
+
+func TestOnlyAMissingEntryIsMarkedAsDeleted(t *testing.T) {
+	p := figure8c(t, scene.LayoutRows)
+	for text, want := range map[string]bool{"": false, "lost:S4:e2": true, "lost:S1:e2": false} {
+		red := find(p.spotlight(text), func(s *scene.Shape) bool {
+			return s.Color == p.view.Theme.Broken
+		})
+		if len(red) > 0 != want {
+			t.Errorf("%q draws %d red shapes", text, len(red))
+		}
+	}
 }
 
 func TestTheSpotlightLightsWhatItNamesAndDimsTheRest(t *testing.T) {

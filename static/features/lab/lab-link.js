@@ -15,6 +15,7 @@
  * @typedef {object} Verdict all of its texts are English, and may contain the program's output
  * @property {string} seed
  * @property {"safety" | "liveness" | "crash"} kind
+ * @property {string} check the name of the property
  * @property {string} title
  * @property {number} [server]
  * @property {number} atMicros

@@ -26,6 +26,19 @@ const SHORTCUTS = ["select", "menu", "dismiss", "theme"];
 const key = act => ({ type: "lab", act });
 const KEYS = { " ": key("play"), arrowleft: key("back"), arrowright: key("forward") };
 
+/** With other verdicts, a recent truncation may have been correct. */
+const ABOUT_LOST_ENTRIES = ["committedStays", "restartsTrue", "snapshotsTrue"];
+const MAX_MARKED = 16; // the stage shows no more columns of a log
+
+/** deletedEntries returns the stage's spotlight for the entries that the wrong decision has removed.
+ * @param {import("./lab-link.js").Verdict} verdict @param {any} view */
+function deletedEntries({ check, server, atMicros }, view) {
+	const cut = view.log.rows.find((/** @type {any} */ row) => row.id === server)?.cuts[0];
+	if (!ABOUT_LOST_ENTRIES.includes(check) || view.time.at < atMicros || !cut) return "";
+	return Array.from({ length: Math.min(cut.to - cut.from + 1, MAX_MARKED) },
+		(_, i) => `lost:S${server}:e${cut.from + i}`).join(" ");
+}
+
 /** Lab is page.lab, and also page.calm while the card is shown. The intent "lab" calls its methods. */
 export class Lab {
 	link = new LabLink();
@@ -34,6 +47,7 @@ export class Lab {
 	/** whether the stage shows the run of this.show */ staged = false;
 	#stageRuns = false;
 	#calls = 0; // of present
+	#spotlight = "";
 	#acts = 0;  // page.acts when the run was opened
 
 	/** open is called once the stage is running. It returns true, so that no simulation is opened. */
@@ -65,6 +79,7 @@ export class Lab {
 		if (!opened || call !== this.#calls) return;
 		this.staged = true;
 		this.#acts = page.acts;
+		this.observe();
 		board.refresh();
 		if (!show.verdict) this.fullView();
 	}
@@ -79,6 +94,7 @@ export class Lab {
 		delete root.dataset.bare;
 		ask({ type: "filter", hidden: classesOf(page.hidden) });
 		if (this.story) ask({ type: "speed", auto: true });
+		this.observe();
 		tellLayout();
 		tellSize();
 		board.refresh();
@@ -101,6 +117,10 @@ export class Lab {
 	/** observe leaves the verdict when the user changes the run, which the story then no longer describes. */
 	observe() {
 		if (page.acts > this.#acts) this.fullView();
+		const { verdict } = this.show;
+		const spotlight = page.calm === this && this.staged && verdict ? deletedEntries(verdict, board.view) : "";
+		if (spotlight !== this.#spotlight) ask({ type: "spotlight", spotlight });
+		this.#spotlight = spotlight;
 	}
 
 	#enterCalm() {
