@@ -1,0 +1,96 @@
+package e2e
+
+import (
+	"bufio"
+	"io"
+	"os/exec"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/chromedp/chromedp"
+)
+
+// startLab runs 'raftarium lab' until the test ends, and returns the address of its page.
+func startLab(t *testing.T, command ...string) string {
+	t.Helper()
+	beside(t)
+	a := &aquarium{cmd: exec.Command(program, append([]string{"lab", "--listen", "127.0.0.1:0",
+		"--nodes", "3", "--jobs", "1", "--"}, command...)...)}
+	log, err := a.cmd.StderrPipe()
+	if err == nil {
+		err = a.cmd.Start()
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		if err := a.end(); err != nil {
+			t.Error(err)
+		}
+	})
+	for lines := bufio.NewScanner(log); lines.Scan(); {
+		t.Log(lines.Text())
+		if url := regexp.MustCompile(`http://\S+`).FindString(lines.Text()); url != "" {
+			go func() { _, _ = io.Copy(io.Discard, log) }()
+			return url
+		}
+	}
+	t.Fatal("raftarium lab printed no address")
+	return ""
+}
+
+const markup = "<img src=x onerror=hacked()>"
+
+// hostileVerdict appends markup to the texts of a verdict in which the lab may quote the program,
+// and keeps the verdict for the test.
+const hostileVerdict = `(parse => {
+	JSON.parse = text => {
+		const value = parse(text), v = value?.verdict;
+		if (!v?.story) return value;
+		window.verdict = v;
+		value.title += "` + markup + `";
+		v.title += "` + markup + `";
+		v.story[0].text += "` + markup + `";
+		v.detail = "` + markup + `";
+		return value;
+	};
+})(JSON.parse)`
+
+// TestAVerdictIsShownAndItsRunBranches uses German, to show that prints are not translated.
+func TestAVerdictIsShownAndItsRunBranches(t *testing.T) {
+	url := startLab(t, "node", "testdata/generous.cjs")
+	v := newVisitor(t, "about:blank", "keyboard", 1000, 600)
+	v.beforePage(hostileVerdict)
+	v.run(chromedp.Navigate(url + "/?lab&lang=de"))
+	v.waitFor("the stage is at the wrong decision", `window.verdict &&
+		raftarium.state().time === verdict.atMicros && document.querySelector(
+		"lab-card [aria-current] strong") && !document.querySelector("lab-card [aria-disabled]")`)
+	const printed = markup + " votes for S1 in term"
+	for selector, want := range map[string]string{"lab-header p": markup, "lab-card h2": markup,
+		"lab-card .story": markup, "lab-card details": markup, "lab-card .prints": printed,
+		"lab-card .kind": "Dein Raft hat eine Regel verletzt"} {
+		got := eval[string](v.browser, `document.querySelector(%q).textContent`, selector)
+		if !strings.Contains(got, want) {
+			t.Errorf("%s has %q, want %q", selector, got, want)
+		}
+	}
+
+	v.use("lab-header button")
+	v.waitFor("a print is among the events", `[...document.querySelectorAll("event-list .print")]
+		.some(row => row.textContent.includes(%q))`, printed)
+	if eval[bool](v.browser, `!!document.querySelector("img, check-list [data-status=holds]")`) {
+		t.Error("the page has an image from the program's text, or a check with a tick")
+	}
+	v.standAt(eval[int64](v.browser, `verdict.atMicros`) - 1000)
+	v.act(`{type: "kill", node: 1}`)
+	v.until("S1 is down", func(s state) bool { return !s.Nodes[0].Alive })
+	v.waitFor("the run has a branch", `document.querySelectorAll("branch-list [data-index]").length === 2`)
+
+	eval[any](v.browser, `document.querySelector("lab-bar [value=present]").click()`)
+	v.waitFor("the verdict is back", `raftarium.state().time === verdict.atMicros &&
+		raftarium.state().nodes[0].alive && !document.querySelector("lab-card [aria-disabled]")`)
+	v.use("lab-card .story button")
+	v.waitFor("the stage is at the first step", `raftarium.state().time === verdict.story[0].atMicros`)
+	v.quiet()
+}
