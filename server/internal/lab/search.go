@@ -31,7 +31,7 @@ type Outcome struct {
 
 // usableTraps returns the traps that the program is ready for.
 func (l *Lab) usableTraps() []trap {
-	var has needs
+	has := atStart
 	for need, ok := range map[needs]bool{needsLog: l.Replicates, needsDisk: l.Persists,
 		needsSnapshots: l.Snapshots, needsReads: l.Program.Info().Interface == step.Maelstrom} {
 		if ok {
@@ -101,7 +101,9 @@ func (l *Lab) Try(ctx context.Context, seed uint64) (*Outcome, error) {
 		if o.Traps = append(o.Traps, t.name); i > 0 {
 			d.endFaults()
 		}
-		if leader := d.awaitLeader(0); leader != 0 || !l.Dialect.Votes {
+		if t.needs&atStart != 0 {
+			t.play(d, 0)
+		} else if leader := d.awaitLeader(0); leader != 0 || !l.Dialect.Votes {
 			d.wait(flightTime)
 			t.play(d, max(leader, 1))
 		}

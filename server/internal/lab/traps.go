@@ -5,8 +5,9 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// trap is a script of faults that aims at one kind of bug. It starts with a leader and no faults.
-// A program may react otherwise than the script hopes; the run is then still a valid one.
+// trap is a script of faults that aims at one kind of bug. It starts with no faults, and with a
+// leader unless it is atStart. A program may react otherwise than the script hopes; the run is then
+// still a valid one.
 type trap struct {
 	name  string
 	needs needs
@@ -22,8 +23,11 @@ const (
 	needsDisk
 	needsSnapshots
 	needsReads
+	// atStart asks nothing of the program: the trap does not wait for the first leader.
+	atStart
 )
 
+// traps is in the order in which the first seeds try them: those for common bugs come first.
 var traps = []trap{
 	{"delayed and duplicated appends", needsLog, 3, lateAppend},
 	{"two candidates in one term", 0, 3, splitElection},
@@ -36,10 +40,22 @@ var traps = []trap{
 	{"a stale snapshot", needsSnapshots, 3, staleSnapshot},
 	{"reads at a deposed leader", needsLog | needsReads, 3, staleRead},
 	{"appends from an earlier term", needsLog, 3, oldLeader},
-	{"random faults", 0, 3, randomFaults},
-	{"acknowledgements from an earlier term", needsLog, 5, oldAcks},
 	{"a candidate with an outdated log", needsLog, 3, outdatedCandidate},
+	{"acknowledgements from an earlier term", needsLog, 5, oldAcks},
+	{"random faults", 0, 3, randomFaults},
+	{"a split vote", atStart, 3, splitVote},
+	{"a delayed reply from a conflicting log", needsLog, 3, divergedAck},
+	{"a snapshot over a conflicting log", needsSnapshots, 3, snapshotOverConflict},
+	{"a stale snapshot after a restart", needsSnapshots, 3, snapshotAfterRestart},
+	{"a crash right after a commit", needsLog | needsDisk, 3, crashAfterCommit},
+	{"a read at a new leader", needsLog | needsReads, 3, earlyRead},
+	{"a write whose leader is deposed", needsLog | needsReads, 3, deposedWrite},
 	{"frequent elections", 0, 3, frequentElections},
+	{"several lost appends in a row", needsLog, 3, lostAppends},
+	{"a candidate whose log was truncated", needsLog, 3, truncatedCandidate},
+	{"a forwarded write whose result is lost", needsLog | needsReads, 3, lostResult},
+	{"a read's reply from before a restart", needsLog | needsReads | needsDisk, 3, oldReadReply},
+	{"appends of two leaders at once", needsLog | needsDisk, 5, twoLeadersAtOnce},
 }
 
 var appends = []trace.Class{trace.ClassAppend, trace.ClassHeartbeat}
@@ -61,7 +77,11 @@ func (d *driver) lastIndex(id raft.NodeID) raft.Index {
 
 // replicate writes at a leader, and waits until a follower has acknowledged that.
 func (d *driver) replicate(leader, follower raft.NodeID, n int) bool {
-	last := max(d.lastIndex(leader), d.lastIndex(follower))
+	status, _ := d.Status(leader)
+	last := status.Last.Index
+	if other, _ := d.Status(follower); other.Last.Term == status.Term { // else it may conflict
+		last = max(last, other.Last.Index)
+	}
 	for range n {
 		d.write(leader)
 	}
@@ -79,72 +99,6 @@ func (d *driver) holdNext(from, to raft.NodeID, duplicate bool, classes ...trace
 	return sent != nil
 }
 
-// lateAppend delivers an append after a later one has been acknowledged.
-func lateAppend(d *driver, leader raft.NodeID) {
-	follower := d.other(leader)
-	d.commit(leader, d.between(0, 1))
-	classes := appends
-	if d.rand.Below(3) > 0 {
-		d.write(leader)
-		classes = appends[:1]
-	}
-	if d.holdNext(leader, follower, d.chance(), classes...) && d.replicate(leader, follower, 1) {
-		d.release(follower)
-		d.audit(follower)
-	}
-}
-
-// twoCandidates lets two followers campaign in the same term. The voter gets the request of the
-// first, and that of the second is held.
-func twoCandidates(d *driver, voter raft.NodeID) (first, second raft.NodeID) {
-	first = d.other(voter)
-	second = d.other(voter, first)
-	d.await(d.timeout/2, sends(voter, 0, appends...))
-	d.wait(flightTime)
-	d.campaign(second)
-	d.messages(trace.HandHold, second, 0, trace.ClassVote)
-	d.campaign(first)
-	d.await(d.timeout, sends(voter, first, trace.ClassVoteReply))
-	return first, second
-}
-
-func splitElection(d *driver, leader raft.NodeID) {
-	first, _ := twoCandidates(d, leader)
-	if d.chance() { // the request arrives after the winner's first heartbeat
-		d.await(d.timeout, sends(leader, first, trace.ClassAppendReply))
-	}
-	d.release(0)
-}
-
-func crashAfterVote(d *driver, leader raft.NodeID) {
-	first, _ := twoCandidates(d, leader)
-	voter := leader
-	if d.rand.Below(4) == 0 {
-		voter = first
-		d.awaitLeader(leader)
-	}
-	d.mute(first, voter)
-	d.bounce(voter)
-	d.release(voter)
-}
-
-// crashAfterAck restarts a follower that has just acknowledged an entry, or a leader that has just
-// committed one.
-func crashAfterAck(d *driver, leader raft.NodeID) {
-	victim := d.other(leader)
-	d.commit(leader, d.between(0, 4))
-	if d.rand.Below(3) == 0 {
-		d.isolate(victim)
-		d.commit(leader, 1)
-		victim = leader
-	} else if !d.replicate(leader, victim, 1) {
-		return
-	}
-	d.isolate(victim)
-	d.bounce(victim)
-	d.audit(victim)
-}
-
 // diverge leaves a deposed leader with entries that conflict with those of its successor.
 func diverge(d *driver, old raft.NodeID) (leader raft.NodeID) {
 	d.commit(old, d.between(0, 2))
@@ -156,190 +110,14 @@ func diverge(d *driver, old raft.NodeID) (leader raft.NodeID) {
 	return leader
 }
 
-func divergingLogs(d *driver, old raft.NodeID) {
-	leader := diverge(d, old)
-	if leader == 0 {
-		return
-	}
-	if d.chance() { // a third leader starts its search in the middle of the conflict
-		if next := d.other(old, leader); d.elect(next) {
-			leader = next
-		}
-	}
-	d.writes(leader, d.between(0, 1))
-	d.heal()
-	d.await(d.timeout, sends(old, leader, trace.ClassAppendReply))
-	d.commit(leader, 1)
-	d.wait(d.timeout / 2)
-	d.audit(old)
-}
-
-// outdatedCandidate lets a server campaign whose log is longer but older, or just shorter.
-func outdatedCandidate(d *driver, old raft.NodeID) {
-	candidate, leader := old, old
-	if d.chance() {
-		leader = diverge(d, old)
-		d.campaign(d.other(old, leader)) // its vote request will depose the old leader
-	} else {
-		candidate = d.other(old)
-		d.commit(old, d.between(0, 2))
-		d.wait(flightTime)
-		d.isolate(candidate)
-		d.commit(old, d.between(1, 2))
-	}
-	d.isolate(leader)
-	d.wait(d.timeout / 2)
-	d.elect(candidate)
-}
-
-// figure8 makes a leader replicate an entry of its own earlier term, without any new write.
-func figure8(d *driver, leader raft.NodeID) {
-	d.commit(leader, d.between(0, 1))
+// abandon cuts off a leader, gives it n writes that it cannot replicate, and returns its successor
+// or 0.
+func abandon(d *driver, old raft.NodeID, n int) raft.NodeID {
+	d.commit(old, d.between(0, 1))
 	d.wait(flightTime)
-	d.isolate(leader)
-	d.writes(leader, d.between(1, 3))
-	away := d.servers(leader)[:(d.run.Config.Nodes-1)/2]
-	d.isolate(away...)
-	rival := d.other(append(away, leader)...)
-	d.mute(leader, d.servers(leader)...)
-	d.campaign(rival)
-	d.wait(flightTime)
-	d.isolate(away...)
-	if d.elect(leader) {
-		d.wait(d.timeout)
-	}
-}
-
-// lateVotes delivers the votes of one term while their candidate campaigns for the next.
-func lateVotes(d *driver, leader raft.NodeID) {
-	candidate := d.other(leader)
-	d.await(d.timeout/2, sends(leader, 0, appends...))
-	d.wait(flightTime)
-	d.campaign(candidate)
-	for range d.run.Config.Nodes / 2 {
-		if !d.holdNext(0, candidate, false, trace.ClassVoteReply) {
-			break
-		}
-	}
-	d.mute(candidate, d.servers(candidate)...)
-	d.wait(flightTime / 4)
-	d.messages(trace.HandHold, 0, candidate, trace.ClassVoteReply)
-	d.campaign(candidate)
-	d.messages(trace.HandRelease, 0, candidate)
-	d.wait(d.timeout / 3)
-}
-
-// lateAcks delivers acknowledgements after the leader has taken entries that it could not send.
-func lateAcks(d *driver, leader raft.NodeID) {
-	d.commit(leader, d.between(0, 1))
-	if d.chance() {
-		d.write(leader)
-		d.await(d.timeout, sends(leader, 0, trace.ClassAppend))
-	}
-	for range d.run.Config.Nodes / 2 {
-		d.holdNext(0, leader, false, trace.ClassAppendReply)
-	}
-	d.mute(leader, d.servers(leader)...)
-	d.writes(leader, d.between(1, 2))
-	d.messages(trace.HandRelease, 0, leader)
-	d.wait(d.timeout / 2)
-}
-
-// oldAcks delivers an acknowledgement to a leader whose log has been replaced since, in a later
-// term that it leads too.
-func oldAcks(d *driver, leader raft.NodeID) {
-	follower := d.other(leader)
-	d.isolate(leader, follower)
-	d.mute(leader, follower)
-	d.writes(leader, 6)
-	d.isolate(leader, follower)
-	if d.await(2*d.timeout, acknowledges(follower, d.lastIndex(follower))) == nil {
-		return
-	}
-	d.messages(trace.HandHold, follower, leader, trace.ClassAppendReply)
-	next := d.replace(leader, d.other(leader, follower))
-	if next == 0 {
-		return
-	}
-	d.isolate(follower)
-	if !d.replicate(next, leader, 1) || !d.elect(leader) {
-		return
-	}
-	d.wait(flightTime)
-	d.isolate(leader, next)
-	d.replicate(leader, next, 1)
-	d.command(trace.Command{Kind: trace.CommandHeal, From: follower, To: leader})
-	d.messages(trace.HandRelease, follower, leader)
-	d.wait(d.timeout / 2)
-}
-
-// oldLeader delivers a deposed leader's append to a follower that has moved on.
-func oldLeader(d *driver, old raft.NodeID) {
-	follower := d.other(old)
-	d.write(old)
-	if d.await(d.timeout, sends(old, follower, trace.ClassAppend)) == nil {
-		return
-	}
-	d.messages(trace.HandHold, old, 0, appends...)
 	d.isolate(old)
-	leader := d.replace(old, d.other(old, follower))
-	if leader == 0 {
-		return
-	}
-	if d.chance() {
-		d.replicate(leader, follower, 1)
-	} else {
-		d.mute(leader, follower)
-		d.bounce(follower)
-	}
-	d.heal()
-	d.release(follower)
-	d.audit(follower)
-}
-
-// staleSnapshot delivers a copy of a snapshot after the follower has gone on from it.
-func staleSnapshot(d *driver, leader raft.NodeID) {
-	follower := d.other(leader)
-	d.isolate(follower)
-	for left := d.run.snapshotEvery + 2; left > 0; left -= 3 {
-		d.commit(leader, 3)
-	}
-	d.heal()
-	if !d.holdNext(0, follower, true, trace.ClassSnapshot) {
-		return
-	}
-	if leader = d.awaitLeader(0); leader == 0 || !d.replicate(leader, follower, 1) {
-		return
-	}
-	if d.chance() {
-		d.commit(leader, 1)
-		d.wait(d.timeout / 2)
-	}
-	d.release(follower)
-	d.wait(flightTime)
-	if d.chance() {
-		d.isolate(follower)
-		d.bounce(follower)
-	}
-	d.audit(follower)
-}
-
-// staleRead reads at a leader that has been replaced. It forces no election, because a program may
-// rely on its clock for reads.
-func staleRead(d *driver, old raft.NodeID) {
-	d.commit(old, 1)
-	d.isolate(old)
-	leader := d.awaitLeader(old)
-	if leader == 0 {
-		return
-	}
-	d.read(leader)
-	d.commit(leader, 1)
-	d.wait(clientDelay)
-	for _, id := range d.servers() {
-		d.read(id)
-	}
-	d.wait(d.timeout / 2)
+	d.writes(old, n)
+	return d.replace(old, d.other(old))
 }
 
 // randomFaults inflicts the simulator's random faults while clients write and read.

@@ -29,6 +29,7 @@ type clients struct {
 
 	savesByMessage bool // the program saves its state with a message to "disk"
 	lastReader     raft.NodeID
+	lastRead       *request // the write whose value it returned, or nil
 }
 
 // request is a client's read or write.
@@ -39,6 +40,7 @@ type request struct {
 	value   int64 // of a write
 	cas     bool
 	ended   bool
+	refused bool
 	done    bool // it was applied or acknowledged somewhere
 }
 
@@ -103,6 +105,7 @@ func (r *request) end(outcome raft.Outcome, why raft.Reason, result machine.Resu
 		return
 	}
 	e := r.server
+	r.refused = outcome == raft.OutcomeRefused
 	if r.ended = true; e.results == nil {
 		e.results = map[raft.Ref][]byte{}
 	}
@@ -151,14 +154,16 @@ func (e *server) respond(raw *dialect.Raw) {
 	}
 }
 
-// textOf returns the text that a client wrote, given the value that the program has read.
+// textOf returns the text that a client wrote, given the value that the program has read. It
+// sets lastRead.
 func (c *clients) textOf(value any) string {
 	text := fmt.Sprint(value)
 	if f, ok := value.(float64); ok {
 		text = strconv.FormatFloat(f, 'f', -1, 64)
 	}
 	n, _ := strconv.ParseInt(text, 10, 64)
-	switch r := c.byValue[n]; {
+	c.lastRead = c.byValue[n]
+	switch r := c.lastRead; {
 	case value == nil:
 		return ""
 	case r != nil:

@@ -30,6 +30,9 @@ func (e *server) fail(failure *step.Failure) {
 	}
 	e.failure = failure
 	known := failures[failure.Kind]
+	if e.traffic.count > maxTraffic {
+		known.did = "floods the network with messages"
+	}
 	f := &judge.Finding{Server: e.id, At: e.now, Detail: failure.Detail,
 		Rule:  &judge.Rule{Kind: verdict.Crash, Check: string(failure.Kind), Text: known.rule},
 		Title: fmt.Sprintf("%v %s", e.id, known.did)}

@@ -234,6 +234,12 @@ func (j *Judge) explainLoss(s *server, p promise, last dialect.Mark) (*Rule, str
 		}
 		return rule, textf("%v deleted %s", s.id, lost), j.lateRequest(d, p, cut)
 	}
+	if d := s.latest(p, func(d *Delivery) bool {
+		return len(d.Entries) > 0 && d.End() == last && d.Term < d.floor.term
+	}); d != nil && s.bootedAt <= p.at {
+		return &oldTerm, textf("%v deleted %s, for a leader of an earlier term", s.id, lost),
+			j.lateRequest(d, p, cut)
+	}
 	if s.bootedAt > p.at {
 		return &logSaved, textf("%v lost an acknowledged entry in a restart", s.id), []step{stepAt(s.bootedAt,
 			s.id, "%v starts without entry %d.", s.id, p.last.Index)}

@@ -87,6 +87,10 @@ var (
 var Linearizable = safety("linearizable", "8", "read-without-round",
 	"Each read returns the value of the latest write that was done before it.")
 
+// TrueRefusal is the rule for the errors that clients get.
+var TrueRefusal = safety("oneOutcome", "8", "refused-and-done",
+	"A server reports a definite failure only for a write that can never be committed.")
+
 // The rules of progress.
 var (
 	leaderElected = liveness("leaderElected", "5.2",

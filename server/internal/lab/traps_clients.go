@@ -1,0 +1,104 @@
+package lab
+
+// This file has the traps for the results that clients get.
+
+import (
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/trace"
+)
+
+// staleRead reads at a leader that has been replaced. It forces no election, because a program may
+// rely on its clock for reads.
+func staleRead(d *driver, old raft.NodeID) {
+	d.commit(old, 1)
+	d.isolate(old)
+	leader := d.awaitLeader(old)
+	if leader == 0 {
+		return
+	}
+	d.read(leader)
+	d.commit(leader, 1)
+	d.wait(clientDelay)
+	for _, id := range d.servers() {
+		d.read(id)
+	}
+	d.wait(d.timeout / 2)
+}
+
+// earlyRead reads at a leader that has not committed any entry yet, and has not heard that the last
+// write is committed. Like the other traps with reads, it forces no election.
+func earlyRead(d *driver, old raft.NodeID) {
+	d.commit(old, 1)
+	d.isolate(old)
+	leader := d.awaitLeader(old)
+	if leader == 0 {
+		return
+	}
+	d.messages(trace.HandHold, leader, 0, trace.ClassAppend)
+	d.read(leader)
+	d.wait(d.timeout / 2)
+}
+
+// oldReadReply delivers the leader's reply for one read while its follower, which has restarted
+// since, waits for the reply for another.
+func oldReadReply(d *driver, leader raft.NodeID) {
+	follower := d.other(leader)
+	d.commit(leader, 1)
+	d.wait(flightTime)
+	if d.read(follower); !d.holdNext(leader, follower, false, trace.ClassOther) {
+		return
+	}
+	d.bounce(follower)
+	d.await(d.timeout, sends(follower, leader, trace.ClassAppendReply))
+	d.mute(leader, follower)
+	d.commit(leader, 1)
+	d.wait(clientDelay)
+	d.read(follower)
+	d.wait(clientDelay + 2*flightTime)
+	d.heal()
+	d.messages(trace.HandRelease, leader, follower)
+	d.wait(2 * flightTime)
+}
+
+// deposedWrite deposes a leader whose write is on a majority, without its knowing that.
+func deposedWrite(d *driver, old raft.NodeID) {
+	d.commit(old, d.between(1, 2))
+	d.wait(flightTime)
+	for _, id := range d.servers(old) {
+		d.mute(id, old)
+	}
+	d.writes(old, 1)
+	d.wait(flightTime)
+	d.isolate(old)
+	if leader := d.awaitLeader(old); leader != 0 {
+		d.heal()
+		d.wait(d.timeout / 2)
+		d.read(leader)
+		d.wait(d.timeout / 4)
+	}
+}
+
+// lostResult cuts off a follower whose forwarded write is being committed. If it retries, the write
+// reaches servers that have restarted since, and possibly from a snapshot.
+func lostResult(d *driver, leader raft.NodeID) {
+	follower := d.other(leader)
+	d.commit(leader, 1)
+	d.wait(flightTime)
+	if d.write(follower); d.await(d.timeout/2, sends(leader, 0, trace.ClassAppend)) == nil {
+		return
+	}
+	d.isolate(follower)
+	d.wait(d.timeout / 4)
+	d.read(leader)
+	for range 4 {
+		d.commit(leader, 3)
+	}
+	d.wait(d.timeout / 2)
+	for _, id := range d.servers(follower) {
+		d.bounce(id)
+	}
+	d.heal()
+	d.wait(4 * d.timeout)
+	d.read(max(d.leader(), 1))
+	d.wait(d.timeout / 4)
+}

@@ -1,0 +1,105 @@
+package lab
+
+// This file has the traps for elections.
+
+import (
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/trace"
+)
+
+// twoCandidates lets two followers campaign in the same term. The voter gets the request of the
+// first, and that of the second is held.
+func twoCandidates(d *driver, voter raft.NodeID) (first, second raft.NodeID) {
+	first = d.other(voter)
+	second = d.other(voter, first)
+	d.await(d.timeout/2, sends(voter, 0, appends...))
+	d.wait(flightTime)
+	d.campaign(second)
+	d.messages(trace.HandHold, second, 0, trace.ClassVote)
+	d.campaign(first)
+	d.await(d.timeout, sends(voter, first, trace.ClassVoteReply))
+	return first, second
+}
+
+func splitElection(d *driver, leader raft.NodeID) {
+	first, _ := twoCandidates(d, leader)
+	if d.chance() { // the request arrives after the winner's first heartbeat
+		d.await(d.timeout, sends(leader, first, trace.ClassAppendReply))
+	}
+	d.release(0)
+}
+
+// splitVote cuts all links until every server has voted for itself.
+func splitVote(d *driver, _ raft.NodeID) {
+	var groups [][]raft.NodeID
+	for _, id := range d.servers() {
+		groups = append(groups, []raft.NodeID{id})
+	}
+	d.command(trace.Command{Kind: trace.CommandPartition, Groups: groups})
+	d.wait(2 * d.timeout)
+}
+
+func crashAfterVote(d *driver, leader raft.NodeID) {
+	first, _ := twoCandidates(d, leader)
+	voter := leader
+	if d.chance() {
+		voter = first
+		d.awaitLeader(leader)
+	}
+	d.mute(first, voter)
+	d.bounce(voter)
+	d.release(voter)
+}
+
+// lateVotes delivers the votes of one term while their candidate campaigns for the next.
+func lateVotes(d *driver, leader raft.NodeID) {
+	candidate := d.other(leader)
+	d.await(d.timeout/2, sends(leader, 0, appends...))
+	d.wait(flightTime)
+	d.campaign(candidate)
+	for range d.run.Config.Nodes / 2 {
+		if !d.holdNext(0, candidate, false, trace.ClassVoteReply) {
+			break
+		}
+	}
+	d.mute(candidate, d.servers(candidate)...)
+	d.wait(flightTime / 4)
+	d.messages(trace.HandHold, 0, candidate, trace.ClassVoteReply)
+	d.campaign(candidate)
+	d.messages(trace.HandRelease, 0, candidate)
+	d.wait(d.timeout / 3)
+}
+
+// outdatedCandidate lets a server campaign whose log is longer but older, or just shorter.
+func outdatedCandidate(d *driver, old raft.NodeID) {
+	candidate, leader := old, old
+	if d.chance() {
+		leader = diverge(d, old)
+		d.campaign(d.other(old, leader)) // its vote request will depose the old leader
+	} else {
+		candidate = d.other(old)
+		d.commit(old, d.between(0, 2))
+		d.wait(flightTime)
+		d.isolate(candidate)
+		d.commit(old, d.between(1, 2))
+	}
+	d.isolate(leader)
+	d.wait(d.timeout / 2)
+	d.elect(candidate)
+}
+
+// truncatedCandidate lets a server campaign whose log was once longer than the voter's, and is now
+// shorter.
+func truncatedCandidate(d *driver, old raft.NodeID) {
+	leader := abandon(d, old, 5)
+	if leader == 0 {
+		return
+	}
+	d.heal()
+	d.commit(leader, 1)
+	d.wait(d.timeout / 2)
+	d.isolate(old)
+	d.commit(leader, 1)
+	d.isolate(leader)
+	d.elect(old)
+}

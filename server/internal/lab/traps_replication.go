@@ -1,0 +1,221 @@
+package lab
+
+// This file has the traps for replication and commits.
+
+import (
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/trace"
+)
+
+// lateAppend delivers an append after a later one has been acknowledged.
+func lateAppend(d *driver, leader raft.NodeID) {
+	follower := d.other(leader)
+	d.commit(leader, d.between(0, 1))
+	classes := appends
+	if d.rand.Below(3) > 0 {
+		d.write(leader)
+		classes = appends[:1]
+	}
+	if d.holdNext(leader, follower, d.chance(), classes...) && d.replicate(leader, follower, 1) {
+		d.release(follower)
+		d.audit(follower)
+	}
+}
+
+// lostAppends loses a burst of appends to a follower, too quickly for an election.
+func lostAppends(d *driver, leader raft.NodeID) {
+	d.commit(leader, 1)
+	d.wait(flightTime)
+	d.mute(leader, d.other(leader))
+	d.writes(leader, d.between(3, 8))
+}
+
+func divergingLogs(d *driver, old raft.NodeID) {
+	leader := diverge(d, old)
+	if leader == 0 {
+		return
+	}
+	if d.rand.Below(3) > 0 { // a third leader starts its search in the middle of the conflict
+		if next := d.other(old, leader); d.elect(next) {
+			leader = next
+		}
+	}
+	d.writes(leader, d.between(0, 1))
+	d.heal()
+	d.await(d.timeout, sends(old, leader, trace.ClassAppendReply))
+	d.commit(leader, 1)
+	d.wait(d.timeout / 2)
+	d.audit(old)
+}
+
+// figure8 makes a leader replicate an entry of its own earlier term, without any new write.
+func figure8(d *driver, leader raft.NodeID) {
+	d.commit(leader, d.between(0, 1))
+	d.wait(flightTime)
+	d.isolate(leader)
+	d.writes(leader, d.between(1, 3))
+	away := d.servers(leader)[:(d.run.Config.Nodes-1)/2]
+	d.isolate(away...)
+	rival := d.other(append(away, leader)...)
+	d.mute(leader, d.servers(leader)...)
+	d.campaign(rival)
+	d.wait(flightTime)
+	d.isolate(away...)
+	if d.elect(leader) {
+		d.wait(d.timeout)
+	}
+}
+
+// lateAcks delivers acknowledgements after the leader has taken entries that it could not send.
+func lateAcks(d *driver, leader raft.NodeID) {
+	d.commit(leader, d.between(0, 1))
+	if d.chance() {
+		d.write(leader)
+		d.await(d.timeout, sends(leader, 0, trace.ClassAppend))
+	}
+	for range d.run.Config.Nodes / 2 {
+		d.holdNext(0, leader, false, trace.ClassAppendReply)
+	}
+	d.mute(leader, d.servers(leader)...)
+	d.writes(leader, d.between(1, 2))
+	d.messages(trace.HandRelease, 0, leader)
+	d.wait(d.timeout / 2)
+}
+
+// divergedAck delivers a reply from a follower with a long, conflicting log after the leader has
+// taken entries that it could not send.
+func divergedAck(d *driver, old raft.NodeID) {
+	leader := abandon(d, old, 3)
+	if d.heal(); leader == 0 || !d.holdNext(old, leader, false, trace.ClassAppendReply) {
+		return
+	}
+	d.mute(leader, d.servers(leader)...)
+	d.writes(leader, 3)
+	d.messages(trace.HandRelease, old, leader)
+	d.wait(d.timeout / 2)
+}
+
+// oldAcks delivers an acknowledgement to a leader whose log has been replaced since, in a later
+// term that it leads too.
+func oldAcks(d *driver, leader raft.NodeID) {
+	follower := d.other(leader)
+	d.isolate(leader, follower)
+	d.mute(leader, follower)
+	d.writes(leader, 6)
+	d.isolate(leader, follower)
+	if d.await(2*d.timeout, acknowledges(follower, d.lastIndex(follower))) == nil {
+		return
+	}
+	d.messages(trace.HandHold, follower, leader, trace.ClassAppendReply)
+	next := d.replace(leader, d.other(leader, follower))
+	if next == 0 {
+		return
+	}
+	d.isolate(follower)
+	if !d.replicate(next, leader, 1) || !d.elect(leader) {
+		return
+	}
+	d.wait(flightTime)
+	d.isolate(leader, next)
+	d.replicate(leader, next, 1)
+	d.command(trace.Command{Kind: trace.CommandHeal, From: follower, To: leader})
+	d.messages(trace.HandRelease, follower, leader)
+	d.wait(d.timeout / 2)
+}
+
+// oldLeader delivers a deposed leader's append to a follower that has moved on.
+func oldLeader(d *driver, old raft.NodeID) {
+	follower := d.other(old)
+	d.write(old)
+	if d.await(d.timeout, sends(old, follower, trace.ClassAppend)) == nil {
+		return
+	}
+	d.messages(trace.HandHold, old, 0, appends...)
+	d.isolate(old)
+	leader := d.replace(old, d.other(old, follower))
+	if leader == 0 {
+		return
+	}
+	if d.chance() {
+		d.replicate(leader, follower, 1)
+	} else {
+		d.mute(leader, follower)
+		d.bounce(follower)
+	}
+	d.heal()
+	d.release(follower)
+	d.audit(follower)
+}
+
+// crashAfterAck restarts a follower that has just acknowledged an entry, or a leader that has just
+// committed one.
+func crashAfterAck(d *driver, leader raft.NodeID) {
+	victim := d.other(leader)
+	d.commit(leader, d.between(0, 4))
+	if d.rand.Below(3) == 0 {
+		d.isolate(victim)
+		d.commit(leader, 1)
+		victim = leader
+	} else if !d.replicate(leader, victim, 1) {
+		return
+	}
+	d.isolate(victim)
+	d.bounce(victim)
+	d.audit(victim)
+}
+
+// crashAfterCommit restarts a leader as soon as it announces a commit for which it needed its own
+// copy. The stream of writes makes it send appends often.
+func crashAfterCommit(d *driver, leader raft.NodeID) {
+	d.isolate(d.servers(leader)[:(d.run.Config.Nodes-1)/2]...)
+	d.commit(leader, 1)
+	last := d.lastIndex(leader)
+	announces := func(ev *trace.Event) bool {
+		b, _ := ev.Body.(trace.Sent)
+		a, ok := b.Message.Body.(*raft.AppendEntries)
+		return ok && b.Message.From == leader && a.Commit > last
+	}
+	for n := 0; n < 12 && len(d.written) < maxWrites; n++ {
+		if d.write(leader); d.await(flightTime/2, announces) != nil {
+			d.isolate(leader)
+			d.bounce(leader)
+			d.audit(leader)
+			return
+		}
+	}
+}
+
+// twoLeadersAtOnce delivers an old leader's entry and then its successor's conflicting one within a
+// few milliseconds, and restarts the follower when it has acknowledged the second.
+func twoLeadersAtOnce(d *driver, old raft.NodeID) {
+	follower := d.other(old)
+	leader := d.other(old, follower)
+	d.commit(old, 1)
+	d.wait(d.timeout / 4)
+	last := d.lastIndex(old)
+	d.isolate(old, follower)
+	if d.write(old); !d.holdNext(old, follower, false, trace.ClassAppend) {
+		return
+	}
+	d.isolate(old)
+	d.campaign(leader)
+	d.messages(trace.HandHold, leader, follower, trace.ClassVote)
+	if d.awaitLeader(old) != leader {
+		return
+	}
+	d.messages(trace.HandHold, leader, follower, appends...)
+	if d.write(leader); !d.holdNext(leader, follower, false, trace.ClassAppend) {
+		return
+	}
+	d.heal()
+	d.messages(trace.HandRelease, old, follower)
+	d.wait(flightTime / 2)
+	d.messages(trace.HandRelease, leader, follower, trace.ClassVote)
+	d.wait(flightTime / 2)
+	d.messages(trace.HandRelease, leader, follower)
+	if d.await(d.timeout, acknowledges(follower, last)) != nil {
+		d.isolate(follower)
+		d.bounce(follower)
+		d.audit(follower)
+	}
+}

@@ -1,0 +1,74 @@
+package lab
+
+// This file has the traps for snapshots.
+
+import (
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/trace"
+)
+
+// commitSnapshot commits enough entries for the service to take a snapshot.
+func (d *driver) commitSnapshot(leader raft.NodeID) {
+	for left := d.run.snapshotEvery + 2; left > 0; left -= 3 {
+		d.commit(leader, 3)
+	}
+}
+
+// staleSnapshot delivers a copy of a snapshot after the follower has gone on from it.
+func staleSnapshot(d *driver, leader raft.NodeID) {
+	follower := d.other(leader)
+	d.isolate(follower)
+	d.commitSnapshot(leader)
+	d.heal()
+	if !d.holdNext(0, follower, true, trace.ClassSnapshot) {
+		return
+	}
+	if leader = d.awaitLeader(0); leader == 0 || !d.replicate(leader, follower, 1) {
+		return
+	}
+	if d.chance() {
+		d.commit(leader, 1)
+		d.wait(d.timeout / 2)
+	}
+	d.release(follower)
+	d.wait(flightTime)
+	if d.chance() {
+		d.isolate(follower)
+		d.bounce(follower)
+	}
+	d.audit(follower)
+}
+
+// snapshotAfterRestart delivers a copy of a snapshot to a follower that has just restarted from a
+// later one.
+func snapshotAfterRestart(d *driver, leader raft.NodeID) {
+	follower := d.other(leader)
+	d.isolate(follower)
+	d.commitSnapshot(leader)
+	d.heal()
+	if !d.holdNext(0, follower, true, trace.ClassSnapshot) {
+		return
+	}
+	if leader = d.awaitLeader(0); leader == 0 {
+		return
+	}
+	d.commitSnapshot(leader)
+	d.wait(d.timeout / 2)
+	d.bounce(follower)
+	d.release(follower)
+	d.wait(flightTime)
+	d.audit(follower)
+}
+
+// snapshotOverConflict sends a snapshot to a follower whose conflicting log goes beyond it.
+func snapshotOverConflict(d *driver, old raft.NodeID) {
+	leader := abandon(d, old, d.run.snapshotEvery+6)
+	if leader == 0 {
+		return
+	}
+	d.commitSnapshot(leader)
+	d.heal()
+	d.await(d.timeout, sends(old, leader, trace.ClassSnapshotReply))
+	d.commit(leader, 1)
+	d.wait(d.timeout / 2)
+}
