@@ -93,7 +93,7 @@ func TestTheVerdictNamesTheFirstWrongDecision(t *testing.T) {
 		"any-vote-counts":             "without a majority",
 		"log-compared-by-length":      "voted for a candidate whose log is behind its own",
 		"log-told-by-term":            "asked for votes with a log that it does not have",
-		"previous-term-not-compared":  "accepted entries although its log did not match",
+		"previous-term-not-compared":  "although its log did not match",
 		"ack-not-saved":               "lost an acknowledged entry in a restart",
 		"commit-old-term-by-counting": "committed an entry of an earlier term by counting",
 		"entry-not-applied":           "skipped entry",

@@ -132,8 +132,9 @@ func randomFaults(d *driver, _ raft.NodeID) {
 		d.requests()
 		d.wait(raft.Time(d.rand.Below(int64(d.timeout / 2))))
 		if d.rand.Below(4) == 0 {
-			d.command(trace.Command{Kind: trace.CommandMessage, From: d.other(), Hand: trace.Handling{
-				Act: trace.HandDelay, By: 1 + raft.Time(d.rand.Below(int64(2*d.timeout)))}})
+			from, by := d.other(), 1+raft.Time(d.rand.Below(int64(2*d.timeout)))
+			d.command(trace.Command{Kind: trace.CommandMessage, From: from,
+				Hand: trace.Handling{Act: trace.HandDelay, By: by}})
 		}
 	}
 }

@@ -156,7 +156,7 @@ func (s *Session) checkReads(ev *trace.Event) {
 		Title: "A client read a value that was out of date"}
 	if w := s.clients.lastRead; w != nil && w.refused {
 		f.Rule, f.Server = &judge.TrueRefusal, w.server.id
-		f.Title = w.server.id.String() + " told a client that a write had failed, but it took effect"
+		f.Title = f.Server.String() + " told a client that a write had failed, but it took effect"
 	}
 	for _, e := range ruling.Evidence {
 		f.Story = append(f.Story, verdict.Step{At: int64(e.At), Text: e.Text})

@@ -102,8 +102,13 @@ func (j *Judge) commits(s *server, e dialect.Mark, how string) {
 	}
 	acts := wrong(j.at(s.id, "%v %s.", s.id, how))
 	if !leader {
-		j.find(&followerCommit, s.id, textf("%v applied an entry that is not committed", s.id),
-			append(j.followerSteps(s, e), acts)...)
+		rule, title := &followerCommit, textf("%v applied an entry that is not committed", s.id)
+		d := s.latest(promise{}, func(d *Delivery) bool { return d.Commit >= e.Index })
+		if d != nil && d.HasPrev && !d.fits && d.answer != dialect.No {
+			rule, title = &matching, textf("%v took a commit index although its log did not match",
+				s.id)
+		}
+		j.find(rule, s.id, title, append(j.followerSteps(s, e), acts)...)
 		return
 	}
 	holders := j.holders(term, e)

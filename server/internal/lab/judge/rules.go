@@ -59,7 +59,8 @@ var (
 	oneEntry = safety("logMatching", "5.3", "leader-takes-appends",
 		"An index and a term identify one entry, which never changes.")
 	matching = safety("acksTrue", "5.3", "previous-term-not-compared",
-		"A follower accepts entries only if its log has the entry before them, with the same term.")
+		"A follower accepts entries or a commit index only if its log has the preceding entry "+
+			"that the request names, with the same term.")
 	keepsEntries   = safety("committedStays", "5.3", "truncate-always", keepsText)
 	keepsOnRefusal = safety("committedStays", "5.3", "truncate-by-hint", keepsText)
 	keepsSuffix    = safety("snapshotsTrue", "7", "log-reset-early",
