@@ -127,14 +127,14 @@ func (c *checkout) filesIn(dir string) []string {
 	})
 }
 
-// handlerNames returns the sorted names of the methods that have the signature of an RPC handler.
-func handlerNames(files []*ast.File) []string {
+// methodNames returns the sorted names of the exported methods with a number of parameters.
+func methodNames(files []*ast.File, parameters int) []string {
 	var names []string
 	for _, file := range files {
 		for _, declaration := range file.Decls {
 			f, ok := declaration.(*ast.FuncDecl)
-			if ok && f.Recv != nil && f.Name.IsExported() && f.Type.Params.NumFields() == 2 &&
-				f.Type.Results.NumFields() == 0 {
+			if ok && f.Recv != nil && f.Name.IsExported() &&
+				f.Type.Params.NumFields() == parameters {
 				names = append(names, f.Name.Name)
 			}
 		}

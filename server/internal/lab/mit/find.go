@@ -15,9 +15,28 @@ const (
 	maxDirectories = 3000
 )
 
-// makeDeclaration matches the lab's constructor. It differs from those of the other labs in its
-// name, and from that of the earlier Paxos lab in its first parameter.
-var makeDeclaration = regexp.MustCompile(`(?m)^func Make\([^)]*ClientEnd`)
+var (
+	// makeDeclaration matches the lab's constructor. It differs from those of the other labs in its
+	// name, and from that of the earlier Paxos lab in its first parameter.
+	makeDeclaration = regexp.MustCompile(`(?m)^func Make\([^)]*ClientEnd`)
+	// renamedMake matches a function that has the parameters of Make under another name.
+	renamedMake = regexp.MustCompile(
+		`(?m)^func ([A-Z]\w*)\(\s*\w+ \[\]\*labrpc\.ClientEnd[^)]*Persister[^)]*chan[^)]*ApplyMsg`)
+)
+
+// constructorIn returns the name of the lab's constructor if a file declares it, and "" if not.
+func constructorIn(text []byte) string {
+	if !bytes.Contains(text, []byte("ClientEnd")) {
+		return ""
+	}
+	if makeDeclaration.Match(text) {
+		return "Make"
+	}
+	if match := renamedMake.FindSubmatch(text); match != nil {
+		return string(match[1])
+	}
+	return ""
+}
 
 // Find returns the directory of the Raft package in or below path, which may be a checkout of the
 // course, its src directory, the package itself, or a directory a few levels above a checkout. If
@@ -83,7 +102,7 @@ func packageSize(dir string) int {
 		}
 		text, _ := os.ReadFile(path)
 		size += len(text)
-		found = found || bytes.Contains(text, []byte("func Make(")) && makeDeclaration.Match(text)
+		found = found || constructorIn(text) != ""
 	}
 	if !found {
 		return 0

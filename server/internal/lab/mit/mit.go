@@ -8,12 +8,15 @@ package mit
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"embed"
+	"errors"
 	"fmt"
 	"io/fs"
 	"path"
 	"path/filepath"
+	"slices"
 
 	"github.com/raftarium/raftarium/server/internal/lab/step"
 	"github.com/raftarium/raftarium/server/internal/lab/wasi"
@@ -42,18 +45,28 @@ func Open(ctx context.Context, dir, cacheDir string) (step.Program, error) {
 	if err != nil {
 		return nil, err
 	}
-	source, err := prepare(found)
+	c, err := prepare(found)
 	if err != nil {
 		return nil, fmt.Errorf("reading the package in %s: %w", found, err)
 	}
-	return wasi.Load(ctx, source, cacheDir)
+	program, err := wasi.Load(ctx, c.Source, cacheDir)
+	if err != nil {
+		return nil, err
+	}
+	// This is checked after the build, because a syntax error can hide methods from the parser.
+	if !slices.Contains(methodNames(c.parsed, 0), "GetState") ||
+		!slices.Contains(methodNames(c.parsed, 1), "Start") {
+		return nil, errors.Join(fmt.Errorf("the package in %s lacks the method GetState() or "+
+			"Start(command): keep these as the course declares them", found), program.Close())
+	}
+	return program, nil
 }
 
 // prepare returns the description of the build of the package in dir.
-func prepare(dir string) (wasi.Source, error) {
+func prepare(dir string) (*checkout, error) {
 	p, err := readPackage(dir)
 	if err != nil {
-		return wasi.Source{}, err
+		return nil, err
 	}
 	c := &checkout{Source: wasi.Source{
 		Dir:       dir,
@@ -65,12 +78,12 @@ func prepare(dir string) (wasi.Source, error) {
 	}}
 	c.findModule(p)
 	if err := c.resolveImports(dir, map[string]bool{}); err != nil {
-		return wasi.Source{}, err
+		return nil, err
 	}
 	c.addGuest("codec", filepath.Join(c.root, supportDir, "codec"))
 	c.addGuest("harness", filepath.Join(c.root, supportDir, "harness"))
 	c.addMain(p)
-	return c.Source, nil
+	return c, nil
 }
 
 // addGuest adds one of our packages to the overlay as dir, and hides the files that are there.
@@ -102,7 +115,7 @@ import (
 
 func main() {
 	harness.Run(harness.Program{
-		Make:        raft.Make,
+		Make:        raft.%s,
 		Persister:   %s,
 		CondInstall: %t,
 		Methods: func(rf reflect.Value) map[string]reflect.Value {
@@ -131,11 +144,11 @@ func (c *checkout) addMain(p *raftPackage) {
 			[]byte("package "+p.name), 1)
 	}
 	var methods []byte
-	for _, name := range handlerNames(c.parsed) {
+	for _, name := range methodNames(c.parsed, 2) {
 		methods = fmt.Appendf(methods, "%q: rf.MethodByName(%[1]q), ", name)
 	}
 	c.Support[filepath.Join(c.Main, "main.go")] = fmt.Appendf(nil, mainTemplate,
-		c.module+"/"+supportDir+"/harness", c.importPath(c.Dir), persister,
-		p.usesCondInstall(), methods)
+		c.module+"/"+supportDir+"/harness", c.importPath(c.Dir), cmp.Or(p.constructor, "Make"),
+		persister, p.usesCondInstall(), methods)
 	c.Support[filepath.Join(c.Main, "seed.go")] = []byte(seedSetting)
 }

@@ -64,10 +64,11 @@ var newLayout = sync.OnceValues(func() (step.Program, error) {
 })
 
 // oldLayout is the toy with relative imports, without go.mod, and with a persister and a harness
-// in its own package. Its config.go is the student's.
+// in its own package. Its config.go is the student's, and it has renamed Make.
 var oldLayout = sync.OnceValues(func() (step.Program, error) {
 	source := strings.NewReplacer(`"6.5840/raftapi"`, "", `"6.5840/tester1"`, `"./notes"`,
-		"6.5840", "..", "raftapi.", "", "tester.P", "P", "tester.", "notes.").Replace(toySource())
+		"6.5840", "..", "raftapi.", "", "tester.P", "P", "tester.", "notes.",
+		"func Make", "func New", "&reply) // call", `&reply, "extra")`).Replace(toySource())
 	return Open(context.Background(), tree{
 		"my lab/src/raft/raft.go": source,
 		"my lab/src/raft/config.go": `package raft
@@ -97,7 +98,9 @@ func TestFind(t *testing.T) {
 		"a/raft-old/raft.go":       lab,
 		"renamed/myraft/x.go":      lab,
 		"hidden/.git/raft/raft.go": lab,
-		"other/raft/raft.go":       "package main\nfunc main() {}\n",
+		"other/kvraft/server.go": "package kvraft\n" +
+			"func StartKVServer(servers []*labrpc.ClientEnd, p *raft.Persister) {}\n",
+		"other/raft/raft.go": "package main\nfunc main() {}\n",
 	}.write(t.TempDir())
 	for path, want := range map[string]string{
 		".": "a/b/src/raft1", "a/b": "a/b/src/raft1", "a/b/src/raft": "a/b/src/raft",

@@ -22,9 +22,10 @@ var courseDeclaration = regexp.MustCompile(`(?m)^(func (make_config|[mM]akeConfi
 
 // raftPackage is the parsed directory of the student's package.
 type raftPackage struct {
-	name  string
-	fset  *token.FileSet
-	files []*sourceFile
+	name        string
+	constructor string // normally Make
+	fset        *token.FileSet
+	files       []*sourceFile
 }
 
 type sourceFile struct {
@@ -50,10 +51,10 @@ func readPackage(dir string) (*raftPackage, error) {
 		// The compiler reports syntax errors. The parser still returns what it has understood.
 		syntax, _ := parser.ParseFile(p.fset, file, text, parser.SkipObjectResolution)
 		f := &sourceFile{path: file, text: text, syntax: syntax}
-		if f.isTest() || !makeDeclaration.Match(text) {
+		if constructor := constructorIn(text); f.isTest() || constructor == "" {
 			f.isHarness = f.isTest() || courseDeclaration.Match(text)
-		} else {
-			p.name = syntax.Name.Name
+		} else if p.constructor != "Make" {
+			p.name, p.constructor = syntax.Name.Name, constructor
 		}
 		p.files = append(p.files, f)
 	}

@@ -3,6 +3,7 @@ package wasi
 import (
 	"encoding/binary"
 	"slices"
+	"strings"
 )
 
 // The Go compiler has no structured control flow for WebAssembly. It splits a function into
@@ -51,13 +52,14 @@ func findDispatch(body []instruction) (d dispatch, ok bool) {
 
 // directJumps replaces forward jumps with direct branches. It then removes the segments that can no
 // longer be reached through the table from it, which simplifies register allocation.
-func (w *rewriter) directJumps(body []instruction) []instruction {
+func (w *rewriter) directJumps(name string, body []instruction) []instruction {
 	d, ok := findDispatch(body)
 	if !ok {
 		return body
 	}
 	needed := make([]bool, d.segments+1)
 	needed[0] = true
+	loops := false
 	segment, depth := 0, 0 // depth counts the blocks that were opened inside the segment
 	for i := d.at + 2; i < len(body) && segment < d.segments; i++ {
 		switch in := body[i]; in.op {
@@ -87,7 +89,7 @@ func (w *rewriter) directJumps(body []instruction) []instruction {
 			}
 			target := int(d.targets[min(constant.value, uint64(len(d.targets)-1))])
 			if target <= segment {
-				needed[target] = true
+				needed[target], loops = true, true
 				break
 			}
 			branchDirectly(body, i, uint64(depth+target-segment-1))
@@ -101,7 +103,17 @@ func (w *rewriter) directJumps(body []instruction) []instruction {
 		table = binary.AppendUvarint(table, target)
 	}
 	body[d.at].code = table
+	if !loops && !mayRecurse(name) {
+		// Nothing branches to the loop any more. As a block, it consumes no fuel.
+		body[d.at-d.segments-2] = instruction{op: opBlock, code: []byte{opBlock, typeNone}}
+	}
 	return body
+}
+
+// mayRecurse returns false for the most frequently called packages, whose recursion always ends.
+func mayRecurse(function string) bool {
+	return !slices.ContainsFunc([]string{"runtime.", "internal_", "reflect.", "sync.", "time."},
+		func(prefix string) bool { return strings.HasPrefix(function, prefix) })
 }
 
 // branchDirectly replaces the jump that ends at body[i] with a branch to a label. If the jump is

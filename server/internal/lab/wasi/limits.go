@@ -14,8 +14,8 @@ import (
 
 const (
 	// maxFuel is the work that one step may do. A unit is a function call or an iteration of a
-	// loop, and this many take about step.MaxBusy. Counting makes the verdict repeatable, and
-	// independent of the load on the machine.
+	// loop, and this many take in the order of step.MaxBusy. Counting makes the verdict repeatable
+	// and independent of the load on the machine.
 	maxFuel = 300_000_000
 	// reserveFuel is the part of maxFuel that is left for the process to report its stack.
 	reserveFuel = 30_000_000
@@ -30,7 +30,7 @@ const (
 	// pollMemory is how long after its last sleep a loop is still known to be polling.
 	pollMemory = 10 * raft.Millisecond
 
-	busyText = "ran for seconds of processor time without waiting"
+	busyText = "computed for too long without waiting"
 )
 
 // The reasons for which the hooks call report.

@@ -46,6 +46,10 @@ func (h *loopHooks) insert(fset *token.FileSet, file *ast.File, text []byte) []b
 				add(s.Lparen+1, "raftariumHooks.Salt(")
 				add(s.Args[0].End(), ")")
 			}
+		case *ast.SelectorExpr:
+			if s.Sel.Name == "LoadLocation" { // there are no files from which to load time zones
+				add(file.Name.End(), `; import _ "time/tzdata"`)
+			}
 		case *ast.BranchStmt:
 			if s.Tok == token.GOTO {
 				add(s.Pos(), count)
@@ -72,6 +76,7 @@ func (h *loopHooks) insert(fset *token.FileSet, file *ast.File, text []byte) []b
 		return nil
 	}
 	add(file.Name.End(), fmt.Sprintf("; import raftariumHooks %q", h.importPath))
+	add(file.FileEnd, "\nvar _ = raftariumHooks.Count\n")
 	slices.SortStableFunc(insertions, func(a, b insertion) int { return a.offset - b.offset })
 	var out []byte
 	done := 0

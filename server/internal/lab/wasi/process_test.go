@@ -133,7 +133,7 @@ func TestOnlyJSONOnStandardOutputIsAMessage(t *testing.T) {
 
 func TestProgramHasNoFilesAndNoEnvironment(t *testing.T) {
 	r := startToy(t, step.Boot{}).Step(0, ask("world"))
-	if !slices.Equal(texts(r), []string{"true <nil> 0"}) ||
+	if !slices.Equal(texts(r), []string{"true <nil> 0 Asia/Tokyo"}) ||
 		!slices.Equal(r.Prints, []string{"logged"}) {
 		t.Errorf("%q %+v", texts(r), r)
 	}

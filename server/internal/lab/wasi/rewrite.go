@@ -121,7 +121,7 @@ func (w *rewriter) code(r *reader) []byte {
 			// Both functions take their argument from the Go stack, so this is a tail call.
 			body = append(appendOp(append(body, opLocalGet, 0), opCall, w.exit), opEnd)
 		} else {
-			body = w.appendBody(body, name, w.directJumps(instructions))
+			body = w.appendBody(body, name, w.directJumps(name, instructions))
 		}
 		out = appendVector(out, body)
 	}

@@ -102,6 +102,8 @@ func (g goroutine) isPolling() bool { return g.isInside(hooksPackage + ".Poll") 
 // activity describes what a goroutine is doing.
 func (g goroutine) activity() string {
 	switch {
+	case g.state == "running":
+		return "is running"
 	case g.waitsForLock():
 		return "waits for a lock"
 	case g.isPolling():

@@ -34,12 +34,13 @@ func (s *server) initCalls() {
 }
 
 // Call sends a request and waits for the reply. It returns false if the lab reports that either
-// was lost. The part of the name before the dot is ignored.
-func (e *ClientEnd) Call(name string, args any, reply any) bool {
+// was lost. The part of the name before the dot is ignored, and so are further arguments, which
+// some students add to the course's Call for their logs.
+func (e *ClientEnd) Call(name string, args any, reply any, _ ...any) bool {
 	s, method := e.server, name[strings.LastIndexByte(name, '.')+1:]
 	if s.handlers != nil && !isHandler(s.handlers[method]) {
 		panic(fmt.Sprintf("labrpc: unknown method %q: a handler must be an exported method "+
-			"with two parameters, of which the second is a pointer, and no results", name))
+			"with two parameters, of which the second is a pointer", name))
 	}
 	s.lastID++
 	id := s.lastID
@@ -80,7 +81,7 @@ func isHandler(method reflect.Value) bool {
 		return false
 	}
 	typ := method.Type()
-	return typ.NumIn() == 2 && typ.NumOut() == 0 && typ.In(1).Kind() == reflect.Pointer
+	return typ.NumIn() == 2 && typ.In(1).Kind() == reflect.Pointer
 }
 
 func (s *server) serve(request message) { s.send(s.handle(request), true) }

@@ -66,7 +66,8 @@ var actions = map[string]func(){
 		_, err := os.ReadFile("main.go")
 		file, createErr := os.Create("raft.log")
 		fmt.Fprintln(file, "logged")
-		reply("%v %v %d", os.IsNotExist(err), createErr, len(os.Environ()))
+		zone, _ := time.LoadLocation("Asia/Tokyo")
+		reply("%v %v %d %v", os.IsNotExist(err), createErr, len(os.Environ()), zone)
 	},
 	"recover": func() {
 		defer func() { reply("%v", recover()) }()
