@@ -10,7 +10,7 @@ import (
 
 // A compiled program manages 10 to 30 runs a second, so a bug must show in the first seeds.
 func TestPlantedBugsAreFoundEarly(t *testing.T) {
-	// These only delay or add elections, and a cluster without faults recovers from them.
+	// These delay or add elections, and a cluster without faults almost always recovers.
 	missed := []string{"old-term-unanswered", "time-out-by-success", "refusal-restarts-time-out"}
 	// The core panics with the first, and the second makes it send messages without end.
 	crashes := []string{"commit-beyond-end", "loss-not-repaired"}
