@@ -101,8 +101,8 @@ func (b *bench) lab(c caches, path string, flags ...string) (*result, error) {
 	if err := json.Unmarshal(stdout.Bytes(), r); err != nil {
 		return nil, fmt.Errorf("reading the report on %s: %w", path, err)
 	}
-	fmt.Fprintf(b.log, "%s: %d runs, %s, %s\n", filepath.Base(path), r.Runs, seconds(r.wall),
-		r.finding())
+	fmt.Fprintf(b.log, "%s: %d runs, %s, %s\n", strings.TrimPrefix(path, b.dir+"/subjects/"),
+		r.Runs, seconds(r.wall), r.finding())
 	return r, nil
 }
 
