@@ -64,7 +64,8 @@ func (d *driver) until(limit raft.Time, done func() bool) bool {
 	deadline, reached := d.Now()+limit, done()
 	for !reached && !d.over() && d.step(deadline) {
 		reached = done()
-		if id := d.session.Judge.TakeSuspect(); id != 0 && !reached && d.audits < 2 && !d.onlyCrashes {
+		id := d.session.Judge.TakeSuspect()
+		if id != 0 && !reached && d.audits < 2 && !d.onlyCrashes {
 			d.audits++
 			d.until(0, func() bool { return true })
 			d.audit(id)
@@ -286,7 +287,8 @@ func (d *driver) endFaults() {
 		d.at(trace.CommandRestart, id)
 	}
 	for _, link := range d.session.AbnormalLinks() {
-		d.command(trace.Command{Kind: trace.CommandLink, From: link[0], To: link[1], Link: normalLink})
+		d.command(trace.Command{Kind: trace.CommandLink, From: link[0], To: link[1],
+			Link: normalLink})
 	}
 	d.messages(trace.HandRelease, 0, 0)
 }
@@ -315,7 +317,9 @@ func (d *driver) recover() {
 	}
 	d.read(d.other())
 	if !d.course() && d.Replicates {
-		d.await(d.timeout, func(ev *trace.Event) bool { return ev.Body.Kind() == trace.KindReturned })
+		d.await(d.timeout, func(ev *trace.Event) bool {
+			return ev.Body.Kind() == trace.KindReturned
+		})
 	}
 }
 
