@@ -49,11 +49,12 @@ func (l *Lab) Explain(ctx context.Context, failed *Outcome, limit time.Duration)
 			return nil, err
 		}
 		if f := c.finding(); f != nil {
-			o.Finding, o.Messages = f, c.session.Messages
+			// The shrinker may have left commands that no longer have any effect.
+			o.Finding, o.Messages, o.Run.Actions = f, c.session.Messages, c.Actions()
 		}
 	}
 	f := o.Finding
-	story := l.withFaults(f, &o.Run)
+	story := withFaults(f, &o.Run)
 	return &Failure{lab: l, outcome: &o, Verdict: verdict.Verdict{
 		Program: l.Program.Info().Name, Seed: o.Seed, Kind: f.Rule.Kind, Check: f.Rule.Check,
 		Title: f.Title, Server: uint32(f.Server), At: int64(f.At), End: int64(o.Run.End.At),
@@ -70,6 +71,7 @@ func (l *Lab) replayed(ctx context.Context, r *Run, cfg engine.Config) (*cluster
 		return nil, err
 	}
 	defer c.session.Close()
+	c.KeepActions()
 	c.replay(ctx, r)
 	return c, nil
 }

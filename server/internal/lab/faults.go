@@ -16,6 +16,8 @@ import (
 // maxFaultSteps is how many faults a story tells.
 const maxFaultSteps = 7
 
+const healed = "The network heals."
+
 // faultsOf returns the commands of a run that begin a fault.
 func faultsOf(r *Run) []sim.Action {
 	return slices.DeleteFunc(slices.Clone(r.Actions), func(a sim.Action) bool {
@@ -29,13 +31,19 @@ func faultsOf(r *Run) []sim.Action {
 }
 
 // withFaults returns the story of a finding, together with the last commands before its end.
-func (l *Lab) withFaults(f *judge.Finding, r *Run) []verdict.Step {
+func withFaults(f *judge.Finding, r *Run) []verdict.Step {
 	var steps []verdict.Step
-	// The story of a broken rule already tells of the writes and messages that matter.
-	all := f.Rule.Kind != verdict.Safety
+	// The other stories already tell of the writes and messages that matter.
+	all, partitioned := f.Rule.Kind == verdict.Crash, false
 	for i := range r.Actions {
 		a := &r.Actions[i]
 		text := describe(&a.Command, all)
+		if kind := a.Command.Kind; kind == trace.CommandPartition || kind == trace.CommandHealAll {
+			was := partitioned
+			if partitioned = text != healed; was && partitioned {
+				text = "The partition changes: " + text
+			}
+		}
 		if f.Rule.Kind == verdict.Liveness && int64(a.At) > f.Story[0].At || text == "" {
 			continue
 		}
@@ -76,13 +84,16 @@ func describe(c *trace.Command, all bool) string {
 	case trace.CommandResume:
 		return fmt.Sprintf("%v resumes.", c.Node)
 	case trace.CommandHealAll:
-		return "The network heals."
+		return healed
 	case trace.CommandPartition:
 		smallest := slices.MinFunc(c.Groups, func(a, b []raft.NodeID) int { return len(a) - len(b) })
 		if len(smallest) == 0 || len(c.Groups) == 1 {
-			return "The network heals."
+			return healed
 		}
-		return "The network now cuts off only " + judge.Names(smallest) + "."
+		if len(smallest) == 1 {
+			return smallest[0].String() + " is cut off from the others."
+		}
+		return judge.Names(smallest) + " are cut off from the others."
 	case trace.CommandCut, trace.CommandHeal, trace.CommandLink:
 		return describeLink(c)
 	}

@@ -89,6 +89,7 @@ func (c *cluster) step(before raft.Time) bool {
 	happened := c.stepTo(before - 1)
 	if !happened {
 		c.Wait(before)
+		c.session.Tick(c.Now())
 	}
 	return happened
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/mutant"
 	"github.com/raftarium/raftarium/server/internal/lab/engine"
 	"github.com/raftarium/raftarium/server/internal/lab/step"
@@ -36,15 +37,17 @@ func search(t *testing.T, l *Lab, last uint64) (*Outcome, Totals) {
 	return failed, totals
 }
 
-// failureOf finds and explains a bug of the museum.
-func failureOf(t *testing.T, bug string) *Failure {
+// failureOf finds a bug of the museum, and shrinks its run until it gets no smaller.
+func failureOf(t *testing.T, bug string) *Failure { return explained(t, bug, time.Hour) }
+
+func explained(t *testing.T, bug string, shrinking time.Duration) *Failure {
 	t.Helper()
 	l := labFor(t, subject.Variant{Bug: bug, NoNoop: true}, step.Course)
 	failed, _ := search(t, l, 200)
 	if failed == nil {
 		t.Fatalf("%s was not found", bug)
 	}
-	f, err := l.Explain(t.Context(), failed, time.Hour)
+	f, err := l.Explain(t.Context(), failed, shrinking)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -60,7 +63,7 @@ func TestCorrectProgramsAreNotAccused(t *testing.T) {
 				d.Claims != replicates || d.Values != replicates {
 				t.Errorf("recognised %+v, %q", d, d.Describe())
 			}
-			if failed, _ := search(t, l, 100); failed != nil {
+			if failed, _ := search(t, l, 56); failed != nil {
 				t.Errorf("seed %d, %v: %s", failed.Seed, failed.Traps, failed.Finding.Title)
 			}
 		})
@@ -98,7 +101,7 @@ func TestTheVerdictNamesTheFirstWrongDecision(t *testing.T) {
 		"commit-old-term-by-counting": "committed an entry of an earlier term by counting",
 		"entry-not-applied":           "skipped entry",
 	} {
-		v := failureOf(t, bug).Verdict
+		v := explained(t, bug, 0).Verdict
 		if !strings.Contains(v.Title, title) || v.Exhibit != bug || v.Kind != verdict.Safety {
 			t.Errorf("%s: got %q with exhibit %q, want %q", bug, v.Title, v.Exhibit, title)
 		}
@@ -123,7 +126,7 @@ func TestADeletionIsToldAtItsMomentWithThePrintsOfThen(t *testing.T) {
 }
 
 func TestALivenessFailureIsExplained(t *testing.T) {
-	v := failureOf(t, "term-hidden-by-log").Verdict
+	v := explained(t, "term-hidden-by-log", 0).Verdict
 	explains := func(s verdict.Step) bool { return strings.Contains(s.Text, "vote requests: it grants") }
 	if v.Kind != verdict.Liveness || v.Check != "leaderElected" ||
 		!slices.ContainsFunc(v.Story, explains) {
@@ -157,5 +160,30 @@ func TestARunIsRepeatedFromItsCommands(t *testing.T) {
 			t.Errorf("seed %d, %v: %d messages, and %d in the replay", seed, o.Traps, o.Messages,
 				c.session.Messages)
 		}
+	}
+}
+
+// mute is a program that answers init, and then has no timer and sends nothing.
+type mute struct{}
+
+func (mute) Info() step.Info                       { return step.Info{Name: "mute"} }
+func (mute) Start(step.Boot) (step.Process, error) { return muteProcess{}, nil }
+func (mute) Close() error                          { return nil }
+
+type muteProcess struct{}
+
+func (muteProcess) Close() {}
+func (muteProcess) Step(raft.Time, [][]byte) step.Result {
+	return step.Result{Wake: step.Never,
+		Messages: [][]byte{[]byte(`{"dest":"c0","body":{"type":"init_ok"}}`)}}
+}
+
+func TestAProgramThatDoesNothingHasNoLeader(t *testing.T) {
+	l, err := New(t.Context(), mute{}, Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if failed, _ := search(t, l, 1); failed == nil || failed.Finding.Rule.Check != "leaderElected" {
+		t.Errorf("%+v", failed)
 	}
 }

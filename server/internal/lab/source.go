@@ -145,6 +145,7 @@ func (s *source) advance(until raft.Time) bool {
 		}
 	} else {
 		happened = s.stepTo(until)
+		s.session.Tick(s.Now())
 	}
 	if f := s.finding(); f != nil && !s.reported {
 		s.reported = true

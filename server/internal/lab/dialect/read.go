@@ -149,7 +149,7 @@ func (r *Reader) Request(m *Raw) Meaning {
 			out.Kind = PreVote
 		}
 		out.Last, out.HasLast = r.mark(m.Body, s.LastIndex, s.LastTerm, r.lastOffset), r.Claims
-		if out.Last.Term == 0 {
+		if out.Last.Term == 0 && out.Last.Index <= 1 { // a dummy entry
 			out.Last = Mark{}
 		}
 	case Snapshot:

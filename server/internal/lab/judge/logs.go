@@ -201,7 +201,7 @@ func (j *Judge) checkClaim(s *server, m *Message) {
 	reveals := j.at(s.id, "%v asks for votes, and says that its log %s.", s.id, endsAt(m.Last))
 	rule, title, cause := j.explainLoss(s, p, m.Last)
 	if rule == nil {
-		j.find(&reportsLog, s.id, textf("%v reported a log without an entry that it must have", s.id),
+		j.find(&reportsLog, s.id, textf("%v reported a log that is behind what it must have", s.id),
 			j.promiseStep(s, p), wrong(reveals))
 		return
 	}
@@ -240,7 +240,12 @@ func (j *Judge) explainLoss(s *server, p promise, last dialect.Mark) (*Rule, str
 		return &oldTerm, textf("%v deleted %s, for a leader of an earlier term", s.id, lost),
 			j.lateRequest(d, p, cut)
 	}
-	if s.bootedAt > p.at {
+	if !j.History.Contains(p.last, last) {
+		return nil, "", nil // the log did not simply shrink
+	}
+	if s.bootedAt > p.at && s.latest(promise{at: s.bootedAt}, func(d *Delivery) bool {
+		return d.Kind == dialect.Snapshot || d.Accepted() && len(d.Entries) > 0
+	}) == nil {
 		return &logSaved, textf("%v lost an acknowledged entry in a restart", s.id), []step{stepAt(s.bootedAt,
 			s.id, "%v starts without entry %d.", s.id, p.last.Index)}
 	}
