@@ -23,7 +23,8 @@ const canFork = true
 // forkServer is a Python interpreter that has loaded the shim, and forks the servers' processes.
 // forkserver.py describes the requests.
 type forkServer struct {
-	child *child
+	child  *child
+	ending func() string // calls explainEnd once
 
 	mu      sync.Mutex
 	conn    *net.UnixConn
@@ -44,6 +45,7 @@ func startForkServer(f *family, cmd *exec.Cmd, timeout time.Duration) (*forkServ
 		return nil, err
 	}
 	s := &forkServer{child: child, conn: conn, answers: bufio.NewReader(conn)}
+	s.ending = sync.OnceValue(s.explainEnd)
 	go func() {
 		child.wait()
 		_ = conn.Close()
@@ -51,13 +53,18 @@ func startForkServer(f *family, cmd *exec.Cmd, timeout time.Duration) (*forkServ
 	timer := time.AfterFunc(timeout, child.kill)
 	defer timer.Stop()
 	if _, err := s.answer(); err != nil {
-		status := child.status()
-		text, _ := io.ReadAll(child.stderr)
-		child.close()
-		lines := strings.Split(strings.TrimSpace(status+"\n"+string(text)), "\n")
-		return nil, errors.New(lines[len(lines)-1])
+		return nil, errors.New(s.ending())
 	}
 	return s, nil
+}
+
+// explainEnd returns the last line that the ended server printed, or else its exit status.
+func (s *forkServer) explainEnd() string {
+	status := s.child.status()
+	text, _ := io.ReadAll(s.child.stderr)
+	s.child.close()
+	lines := strings.Split(strings.TrimSpace(status+"\n"+string(text)), "\n")
+	return lines[len(lines)-1]
 }
 
 func socketPair() (*net.UnixConn, *os.File, error) {
@@ -134,7 +141,7 @@ func (s *forkServer) ask(request any, rights []byte) (int, error) {
 	case s.child.family.isClosed():
 		return 0, errClosed
 	}
-	return 0, fmt.Errorf("the Python process that starts the servers has ended: %w", err)
+	return 0, fmt.Errorf("the Python process that starts the servers has ended: %s", s.ending())
 }
 
 func (s *forkServer) answer() (int, error) {

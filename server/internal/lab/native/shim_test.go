@@ -68,6 +68,17 @@ func TestPollingLoopsLetTimePassInFewSteps(t *testing.T) {
 	}
 }
 
+func TestALoopThatResendsUntilItGetsAResponseIsNoFailure(t *testing.T) {
+	for _, file := range []string{"cases.py", "cases.cjs"} {
+		s := boot(t, openShimmed(t, script(file, "iterate"), defaultLimits), step.Boot{})
+		s.send("resend").run(100 * raft.Millisecond).send("ping").run(raft.Second)
+		n := len(s.sent)
+		if s.failure != nil || n < 20 || n > 500 || !strings.HasSuffix(s.sent[n-1], "pong") {
+			t.Errorf("%s: %d messages, failure %+v", file, n, s.failure)
+		}
+	}
+}
+
 func TestShimsSupportTheUsualWaysToReadInput(t *testing.T) {
 	for file, ways := range map[string][]string{
 		"cases.py": {"input", "buffer", "wrapper", "open", "fileinput", "select", "selector",
@@ -170,6 +181,22 @@ func TestAnESModuleRunsInVirtualTime(t *testing.T) {
 	}
 	b.wantSent(a.sent...)
 	a.send("raises").wantFailure(step.Panicked, "TypeError: thrown", "module.mjs", "raises")
+}
+
+// The fork server takes the standard library's locks at each fork, which must leave no trace.
+func TestARunDoesNotDependOnTheRunsBeforeIt(t *testing.T) {
+	p := openShimmed(t, script("cases.py", "iterate"), defaultLimits)
+	var first []string
+	for i := range 300 {
+		s := boot(t, p, step.Boot{}).send("readings").run(raft.Second)
+		s.process.Close()
+		if i == 0 {
+			first = s.sent
+		}
+		if len(s.sent) != 1 || !slices.Equal(s.sent, first) {
+			t.Fatalf("run %d sent %q, the first %q; failure %+v", i, s.sent, first, s.failure)
+		}
+	}
 }
 
 // Windows has no fork.

@@ -54,6 +54,11 @@ const on = {
 		if (Date.now() < deadline) setImmediate(on.poll_immediate, _, deadline);
 		else send("deadline");
 	},
+	resend() {
+		send("again");
+		const next = setImmediate(on.resend);
+		on.ping = () => (clearImmediate(next), send("pong"));
+	},
 	prints() {
 		console.log("plain");
 		console.error(JSON.stringify({ dest: "n1", body: {} }));

@@ -155,6 +155,18 @@ def on_poll_sleep():
     poll_until_deadline(lambda: sleep(0.001))
 
 
+def on_readings():
+    start, count = time.monotonic(), 0
+    while time.monotonic() < start + 0.002:
+        count += 1
+    send("readings", count)
+
+
+def on_resend():
+    while not select.select([sys.stdin], [], [], 0)[0]:
+        send("again")
+
+
 def on_count_sleeps():
     for _ in range(200):
         sleep(0.001)

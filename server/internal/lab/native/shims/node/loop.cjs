@@ -7,9 +7,10 @@ const link = require("./link.cjs");
 
 /** @typedef {{due: number, referenced: boolean, fire: () => void}} Timer */
 
-// A chain of setImmediate calls that sends no message is a polling loop, which would stop the
-// clock. After MAX_ROUNDS rounds, the next round waits for input or for IDLE_MICROS.
+// An endless chain of setImmediate calls is a polling loop, which would stop the clock. After
+// MAX_ROUNDS rounds it therefore gets only IDLE_ROUNDS in every IDLE_MICROS.
 const MAX_ROUNDS = 64;
+const IDLE_ROUNDS = 8;
 const IDLE_MICROS = 5000;
 
 const loop = {
@@ -23,8 +24,6 @@ const loop = {
 	timers: new Set(),
 	/** @type {Set<Timer>} */
 	immediates: new Set(),
-	/** Rounds of immediates since the last message. */
-	rounds: 0,
 	/** @type {{listening: () => boolean, deliver: (line: string) => void} | undefined} */
 	reader: undefined,
 	start,
@@ -34,12 +33,18 @@ const loop = {
 /** @type {Timer[]} What is left of the current round of timers or immediates. */
 let batch = [];
 let callbacks = 0;
+/** The rounds of immediates that may still run, and when more are allowed. */
+let rounds = 0;
+let nextRounds = 0;
 
 /** @param {import("./link.cjs").Request} request */
 function beginStep(request) {
 	loop.now = request.time;
 	loop.clock = Math.max(loop.clock, loop.now);
-	loop.rounds = request.input ? 0 : Math.min(loop.rounds, MAX_ROUNDS - 2);
+	if (loop.immediates.size === 0 || loop.now >= nextRounds) {
+		rounds = loop.immediates.size === 0 ? MAX_ROUNDS : IDLE_ROUNDS;
+		nextRounds = loop.now + IDLE_MICROS;
+	}
 	for (const line of request.input?.split("\n").slice(0, -1) ?? []) loop.input.push(line + "\n");
 }
 
@@ -60,12 +65,12 @@ function runNext() {
 			if (loop.timers.delete(timer) || loop.immediates.delete(timer)) return timer.fire();
 			continue;
 		}
-		if (loop.immediates.size > 0 && loop.rounds < MAX_ROUNDS) {
-			loop.rounds++;
+		if (loop.immediates.size > 0 && rounds > 0) {
+			rounds--;
 			batch = [...loop.immediates].reverse();
 			continue;
 		}
-		let wake = loop.immediates.size > 0 ? loop.now + IDLE_MICROS : Infinity;
+		let wake = loop.immediates.size > 0 ? nextRounds : Infinity;
 		let alive = loop.immediates.size > 0;
 		for (const timer of loop.timers) {
 			if (timer.due <= loop.now) batch.push(timer);

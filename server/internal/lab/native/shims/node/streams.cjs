@@ -8,7 +8,6 @@ const loop = require("./loop.cjs");
 /** @param {number} fd @param {string | Uint8Array} data */
 function write(fd, data) {
 	const text = typeof data === "string" ? data : Buffer.from(data).toString();
-	if (fd === 1 && text.startsWith("{")) loop.rounds = 0;
 	link.write(fd, text);
 	return Buffer.byteLength(data);
 }

@@ -28,8 +28,7 @@ def _begin() -> None:
     clock.wall_start = settings["wallStart"]
     streams.max_output = settings["maxOutput"]
     entropy.start(request["seed"], settings["pid"])
-    scheduler.jitter.seed(request["seed"] + 1)
-    scheduler.begin_step(request)
+    scheduler.start(request)
     guards.start(settings["maxBusyMillis"] / 1000, settings["maxMemory"])
     threads.start(settings["preempt"])
     patch(os, _exit=_exit)
@@ -73,6 +72,7 @@ def _run(command: list[str]) -> NoReturn:
 
 def main() -> None:
     mode, *command = sys.argv[1:]
+    real_stderr = sys.stderr
     clock.install()
     entropy.install()
     threads.install()
@@ -82,6 +82,11 @@ def main() -> None:
     home = os.getcwd() if command[0] == "-m" else os.path.dirname(os.path.realpath(command[0]))
     sys.path[0] = home
     if mode == "fork":
-        forkserver.serve()
+        try:
+            forkserver.serve()
+        except Exception:
+            traceback.print_exc(file=real_stderr)
+            raise
+        link.output.clear()  # the warnings of the modules that were preloaded
     _begin()
     _run(command)

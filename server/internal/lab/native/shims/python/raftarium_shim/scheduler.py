@@ -2,7 +2,7 @@
 
 A thread runs until it waits. A polling loop never waits, so it would stop the clock. The scheduler
 therefore counts the calls that such loops make, and suspends a thread that makes many of them
-without waiting or sending a message. An operating system may preempt a thread in the same way.
+without waiting or reading input. An operating system may preempt a thread in the same way.
 """
 
 from __future__ import annotations
@@ -41,6 +41,8 @@ class Task:
         self.joiners: list[Task] = []
         self.done = False
         self.polls = 0
+        self.has_sent = False  # a message, since it last used up its polls
+        self.keeps_sending = False  # it had also sent one the time before
         self.locks_held = 0
         self.has_read_clock = False  # since it last slept
         self.handles_input = False  # it has read standard input or run an event loop
@@ -50,6 +52,7 @@ class Scheduler:
     """Owns the clock, the unread input and the threads. Times are in microseconds."""
 
     def __init__(self) -> None:
+        self.started = False  # the fork server also takes locks and reads the clock
         self.now = 0  # the lab's time
         self.clock = 0  # the program's time, which every reading moves a little ahead of now
         self.last_activity = 0  # when input last arrived or a message was sent
@@ -65,6 +68,13 @@ class Scheduler:
         self.tickets = itertools.count(1)
         self.jitter = random.Random(0)
         self.report: Callable[[], dict[str, Any]] | None = None  # more fields for the next reply
+
+    def start(self, request: dict[str, Any]) -> None:
+        """Begins the first step, from a state that does not depend on the fork server's past."""
+        self.started = True
+        self.clock, self.current.has_read_clock = 0, False
+        self.jitter.seed(request["seed"] + 1)
+        self.begin_step(request)
 
     def spawn(self, name: str, work: list[Callable[[], object]]) -> Task:
         """Starts a thread that removes the function from work and calls it.
@@ -119,11 +129,22 @@ class Scheduler:
 
     def poll(self, cost: int = 1) -> None:
         """Counts a call that a polling loop would make, and suspends the thread after many."""
+        if not self.started:
+            return
         task = self.current
         task.polls += cost
         # Suspending the holder of a lock would delay the other threads, so it is a last resort.
-        if task.polls >= POLL_BUDGET * (50 if task.locks_held else 1):
+        if task.polls < POLL_BUDGET * (50 if task.locks_held else 1):
+            return
+        if not task.has_sent:
             self.idle()
+        elif task.keeps_sending:
+            # The loop resends until it gets a response. If responses ended this wait, each would
+            # cause another burst, and the number of messages would grow exponentially.
+            self.wait(None, MIN_IDLE / 1e6)
+        else:
+            task.polls = 0
+        task.keeps_sending, task.has_sent = task.has_sent, False
 
     def idle(self) -> None:
         """Suspends the current thread for a few milliseconds, or until something happens."""

@@ -13,7 +13,7 @@ from . import patch, stacks
 from .link import link
 from .scheduler import scheduler
 
-max_output = 0  # bytes in one step, from the first request
+max_output = sys.maxsize  # bytes in one step, from the first request
 _DEVICES = {"/dev/stdin": 0, "/dev/stdout": 1, "/dev/stderr": 2}
 
 
@@ -53,7 +53,7 @@ def _read(size: int | None) -> bytes:
 def _write(stream: str, text: str) -> None:
     link.write(stream, text)
     if stream == "1" and text[:1] == "{":
-        scheduler.current.polls = 0
+        scheduler.current.has_sent = True
         scheduler.note_activity()
     if link.output_size > max_output:
         link.output.clear()
