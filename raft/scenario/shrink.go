@@ -12,7 +12,8 @@ import (
 // time, settings as they are by default, round times. It plays at most so many cases, and gives the
 // smallest that failed and how many it has played. A case that does not fail comes back as it is.
 func Shrink(k Case, judge Judge, most int) (small Case, played int) {
-	return Shrinker{Fails: func(k *Case) (raft.Time, bool) { return k.Fails(judge) }}.Shrink(k, most)
+	fails := func(k *Case) (raft.Time, bool) { return k.Fails(judge) }
+	return Shrinker{Fails: fails}.Shrink(k, most)
 }
 
 // Shrinker is Shrink for callers that play the cases themselves.

@@ -146,7 +146,8 @@ func (c *Cluster) answered(cl *client, it *item) {
 	}
 	a := it.answer.answered
 	r := trace.Returned{Request: a.Request, Client: uint32(cl.number), Outcome: a.Outcome,
-		Why: a.Why, Index: a.Index, Term: a.Term, Retry: a.Outcome != raft.OutcomeOK && !c.oneTry(cl)}
+		Why: a.Why, Index: a.Index, Term: a.Term, Retry: a.Outcome != raft.OutcomeOK &&
+			!c.oneTry(cl)}
 	if res, err := machine.DecodeResult([]byte(it.answer.result)); err == nil {
 		r.Value = res.Value
 	}

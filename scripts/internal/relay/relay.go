@@ -133,7 +133,8 @@ var usedPorts sync.Map
 // is below the ephemeral range, so that it is still free when its server restarts.
 func FreeAddress() (string, error) {
 	if runtime.GOOS == "linux" { // elsewhere net.Listen may take this lock itself
-		// A child that is forked now would inherit the probe's socket, and keep the port until exec.
+		// A child that is forked now would inherit the probe's socket, and keep the port until
+		// exec.
 		syscall.ForkLock.RLock()
 		defer syscall.ForkLock.RUnlock()
 	}

@@ -45,7 +45,8 @@ func labCommand() *cobra.Command {
 		Long: paragraphs("Run your own Raft, unchanged, in a simulated cluster with faults. If it "+
 			"breaks a rule, the run is shortened, explained and shown on the page.",
 			"PATH is a checkout of the MIT 6.5840 labs, or a Go program that speaks Maelstrom's "+
-				"lin-kv protocol. These run in a sandbox, without files or network. COMMAND is any "+
+				"lin-kv protocol. These run in a sandbox, without files or network. COMMAND is "+
+				"any "+
 				"other program that speaks that protocol. It runs with your rights.",
 			"The exit status is 0 if nothing was found, and 3 if a rule was broken."),
 		Example: `  raftarium lab ~/6.5840
@@ -77,7 +78,8 @@ func labCommand() *cobra.Command {
 	f.StringVar(&o.mapping, "mapping", "", "`file` that names the fields of the program's messages")
 	f.BoolVar(&o.target.Step, "step", false, "COMMAND speaks the step protocol")
 	f.BoolVar(&o.target.RealTime, "real-time", false, "run COMMAND in real time, without a shim")
-	f.StringVar(&o.listen, "listen", "127.0.0.1:0", "`address` of the page; port 0 is any free port")
+	f.StringVar(&o.listen, "listen", "127.0.0.1:0", "`address` of the page; port 0 is any free "+
+		"port")
 	f.BoolVar(&o.noPage, "no-page", false, "exit after a verdict, instead of serving the page")
 	f.StringVar(&o.skeleton, "new", "", "write a starter program in a `language`: python or "+
 		"javascript")

@@ -11,15 +11,12 @@ import (
 	"os"
 	"os/signal"
 	"path/filepath"
-	"slices"
-	"strconv"
 	"strings"
 	"syscall"
 	"time"
 
 	"github.com/spf13/cobra"
 
-	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/internal/lab"
 	"github.com/raftarium/raftarium/server/internal/lab/report"
@@ -38,9 +35,6 @@ type labSession struct {
 	sources  []string      // the files that --watch monitors
 	failing  []uint64      // the seeds that have failed, newest first
 }
-
-// shrinkTime is how long a failing run is shrunk at most.
-const shrinkTime = 8 * time.Second
 
 func runLab(cmd *cobra.Command, o *labOptions) error {
 	ctx, stop := signal.NotifyContext(cmd.Context(), os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
@@ -61,8 +55,10 @@ func runLab(cmd *cobra.Command, o *labOptions) error {
 		}
 		err := s.round(ctx, round)
 		s.progress.clear()
-		if statusOf(err) != exitUsage && (o.watch || s.page != nil) {
-			s.idle(round, err)
+		if statusOf(err) != exitUsage && (o.watch || s.page != nil) && round.Err() == nil {
+			if s.idle(round, err); statusOf(err) == exitFailed { // which idle has printed
+				err = fmt.Errorf("%s could not be tested", s.name())
+			}
 		}
 		again()
 		if ctx.Err() != nil || statusOf(err) == exitUsage || !o.watch && s.page == nil {
@@ -76,9 +72,6 @@ func runLab(cmd *cobra.Command, o *labOptions) error {
 
 // idle waits until the sources change, the page asks for another round, or the command ends.
 func (s *labSession) idle(round context.Context, err error) {
-	if round.Err() != nil {
-		return
-	}
 	if statusOf(err) == exitFailed {
 		fmt.Fprintln(s.log, "raftarium:", err)
 		s.status(err.Error())
@@ -196,7 +189,8 @@ func (s *labSession) prepare(ctx context.Context, r *report.Report) (l *lab.Lab,
 	info := program.Info()
 	s.sources = append([]string{s.mapping}, info.Sources...)
 	if s.progress.clear(); info.Native {
-		fmt.Fprintf(s.log, "%s is not sandboxed: it runs with your rights.\n", trace.PlainText(info.Name))
+		fmt.Fprintf(s.log, "%s is not sandboxed: it runs with your rights.\n",
+			trace.PlainText(info.Name))
 	}
 	s.progress.now("Making a trial run of %s", info.Name)
 	if l, err = lab.New(ctx, program, s.choices); err != nil {
@@ -227,88 +221,4 @@ func (s *labSession) writeDraft(draft []byte) string {
 		return ""
 	}
 	return path
-}
-
-// nextSeed returns a function that returns the seeds of a search: first those that failed before.
-func (s *labSession) nextSeed() func() (uint64, bool) {
-	first, next := slices.Clone(s.failing), 1+s.index
-	if s.oneSeed {
-		first = []uint64{s.seed}
-	}
-	return func() (seed uint64, ok bool) {
-		if len(first) > 0 {
-			seed, first = first[0], first[1:]
-			return seed, true
-		}
-		seed, next = next, next+s.of
-		return seed, !s.oneSeed && (s.seeds == 0 || seed <= s.seeds)
-	}
-}
-
-// search plays seeds, and explains the first that fails. It returns nil if none does.
-func (s *labSession) search(ctx context.Context, l *lab.Lab, r *report.Report) (*lab.Failure, error) {
-	limited, began, reported := ctx, time.Now(), time.Now()
-	if s.timed {
-		var cancel context.CancelFunc
-		limited, cancel = context.WithTimeout(ctx, time.Duration(s.seconds)*time.Second)
-		defer cancel()
-	}
-	failed, totals, err := l.Search(limited, lab.Search{Next: s.nextSeed(), Jobs: s.jobs,
-		Progress: func(t *lab.Totals) {
-			text := fmt.Sprintf("Searching: %s and %d simulated seconds in %.0f s", count(t.Runs, "run"),
-				t.Simulated/raft.Second, time.Since(began).Seconds())
-			if s.progress.now("%s", text); !isTerminal(s.log) && time.Since(reported) > 15*time.Second {
-				reported = time.Now()
-				fmt.Fprintln(s.log, text)
-			}
-		}})
-	r.Runs, r.Messages, r.Tried = totals.Runs, totals.Messages, totals.Traps
-	r.SimulatedSeconds = float64(totals.Simulated) / float64(raft.Second)
-	r.Hash, r.SearchSeconds = fmt.Sprintf("%016x", totals.Hash), time.Since(began).Seconds()
-	switch err = firstError(ctx.Err(), err); {
-	case err != nil:
-		return nil, err
-	case failed == nil && totals.Runs == 0:
-		return nil, fmt.Errorf("no run of %s ended within %d s: raise --seconds", r.Program, s.seconds)
-	case failed == nil:
-		return nil, nil
-	}
-	s.failing = append([]uint64{failed.Seed}, slices.DeleteFunc(s.failing, func(seed uint64) bool {
-		return seed == failed.Seed
-	})...)
-	s.progress.now("Seed %d failed. Shortening its run", failed.Seed)
-	failure, err := l.Explain(ctx, failed, shrinkTime)
-	if err != nil {
-		return nil, err
-	}
-	r.Verdict, r.Repeat = &failure.Verdict, s.repeatCommand(failed.Seed)
-	if s.record != "" {
-		var recording bytes.Buffer
-		if err := firstError(failure.Record(&recording),
-			os.WriteFile(s.record, recording.Bytes(), 0o666)); err != nil {
-			fmt.Fprintln(s.log, "raftarium: writing the recording:", err)
-		} else {
-			r.Recording = s.record
-		}
-	}
-	return failure, nil
-}
-
-// repeatCommand returns the command that runs one seed again.
-func (s *labSession) repeatCommand(seed uint64) string {
-	words := []string{"raftarium", "lab", "--seed", strconv.FormatUint(seed, 10)}
-	if s.choices.Nodes != 0 {
-		words = append(words, "--nodes", strconv.Itoa(s.choices.Nodes))
-	}
-	if s.mapping != "" {
-		words = append(words, "--mapping", s.mapping)
-	}
-	if s.target.Step {
-		words = append(words, "--step")
-	}
-	words = append(append(words, cmp.Or(s.target.Path, "--")), s.target.Command...)
-	for i, w := range words {
-		words[i] = shellWord(w)
-	}
-	return strings.Join(words, " ")
 }

@@ -42,9 +42,11 @@ func (t *Target) Build(ctx context.Context) (step.Program, error) {
 		return mit.Open(ctx, course, t.CacheDir)
 	}
 	files, _ := os.ReadDir(dir)
-	if !slices.ContainsFunc(files, func(f os.DirEntry) bool { return filepath.Ext(f.Name()) == ".go" }) {
-		return nil, fmt.Errorf("%s has neither the MIT lab's raft directory nor a Go program: name "+
-			"one of those, or put a command after --, as in 'raftarium lab -- python3 raft.py'", dir)
+	isGo := func(f os.DirEntry) bool { return filepath.Ext(f.Name()) == ".go" }
+	if !slices.ContainsFunc(files, isGo) {
+		return nil, fmt.Errorf("%s has neither the MIT lab's raft directory nor a Go program: "+
+			"name one of those, or put a command after --, as in "+
+			"'raftarium lab -- python3 raft.py'", dir)
 	}
 	return wasi.Open(ctx, dir, t.CacheDir)
 }

@@ -140,6 +140,7 @@ func (t *trial) check() error {
 		return fmt.Errorf("%s did not answer Maelstrom's init: make it reply with init_ok on "+
 			"standard output, and flush after each line", name)
 	}
-	return fmt.Errorf("%s did not answer Maelstrom's init, and printed %.120q, which is not a JSON "+
+	return fmt.Errorf("%s did not answer Maelstrom's init, and printed %.120q, which is not a "+
+		"JSON "+
 		"message: make it write one object with src, dest and body on each line", name, t.output[k])
 }

@@ -49,7 +49,10 @@ func (f *Failure) events() (trace.Header, []trace.Event, error) {
 			s.tell(raft.Time(p.At), printEvent(p))
 		}
 		s.tell(o.Run.End.At, violation(o.Finding))
-		slices.SortStableFunc(s.outbox, func(a, b trace.Event) int { return cmp.Compare(a.At, b.At) })
+		slices.SortStableFunc(s.outbox, func(a, b trace.Event) int {
+			return cmp.Compare(a.At,
+				b.At)
+		})
 		return o.header, s.outbox, nil
 	}
 	s, err := f.lab.open(&o.Run, o.Finding.Loss)

@@ -245,7 +245,8 @@ func (s *source) replayTo(at trace.Position, given []viewerCommand) bool {
 			return false
 		}
 	}
-	if len(s.outbox) == 0 && (s.script == len(s.run.Actions) || s.run.Actions[s.script].At > at.At) {
+	if len(s.outbox) == 0 && (s.script == len(s.run.Actions) ||
+		s.run.Actions[s.script].At > at.At) {
 		s.idleTo(at.At)
 	}
 	return true

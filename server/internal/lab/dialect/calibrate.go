@@ -245,7 +245,8 @@ func (c *calibration) calibrateMatch(s *Shape, f fields, accepted []*Sample) {
 		return number(m.Body, path) - number(m.Request.Body, s.PrevIndex) - int64(len(entries))
 	}
 	s.match = first[float64](f, func(p string) bool {
-		named := stems{"match", "ack", "next", "index", "idx"}.in(p) && !stems{"prev", "commit"}.in(p)
+		named := stems{"match", "ack", "next", "index", "idx"}.in(p) && !stems{"prev",
+			"commit"}.in(p)
 		differs := func(m *Sample) bool { return offset(m, p) != offset(accepted[0], p) }
 		return named && len(accepted) > 2 && !slices.ContainsFunc(accepted, differs)
 	})

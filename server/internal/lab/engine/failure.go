@@ -10,7 +10,8 @@ import (
 
 // failures has, for each kind of failure, what the server did and what the lab requires.
 var failures = map[step.FailureKind]struct{ did, rule string }{
-	step.Panicked: {"crashed", "A server copes with messages that are lost, late or repeated."},
+	step.Panicked: {"crashed", "A server does not crash by itself, whatever the timing of its " +
+		"messages and timers."},
 	step.Exited:   {"exited", "A server keeps running until it is killed."},
 	step.Deadlock: {"is deadlocked", "A server keeps responding to messages and to its service."},
 	step.BusyLoop: {"is in a busy loop", "A server waits for time or input when it has nothing " +
@@ -33,7 +34,8 @@ func (e *server) fail(failure *step.Failure) {
 	if e.traffic.count > maxTraffic {
 		known.did = "floods the network with messages"
 	}
-	f := &judge.Finding{Server: e.id, At: e.now, Detail: failure.Detail,
+	at := e.now + 1 // the simulator takes the server down in its next step
+	f := &judge.Finding{Server: e.id, At: at, Detail: failure.Detail,
 		Rule:  &judge.Rule{Kind: verdict.Crash, Check: string(failure.Kind), Text: known.rule},
 		Title: fmt.Sprintf("%v %s", e.id, known.did)}
 	if failure.Where != "" {
@@ -42,7 +44,7 @@ func (e *server) fail(failure *step.Failure) {
 	if a := e.last; a != nil {
 		f.Story = append(f.Story, e.Judge.Arrival(a.delivery))
 	}
-	f.Story = append(f.Story, verdict.Step{At: int64(e.now), Server: uint32(e.id), Wrong: true,
+	f.Story = append(f.Story, verdict.Step{At: int64(at), Server: uint32(e.id), Wrong: true,
 		Text: f.Title + ": " + failure.Text})
 	e.Judge.Report(f)
 }

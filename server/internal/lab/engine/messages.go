@@ -73,7 +73,8 @@ func (e *server) send(raw *dialect.Raw, line []byte, to raft.NodeID) {
 		e.campaigned = e.campaigned || m.Kind == dialect.Vote || m.Kind == dialect.PreVote
 		e.Entries = e.Entries || m.Opaque || len(m.Entries) > 0
 		if e.course {
-			m.checkAt = e.now + raft.Time(e.chance.Between(int64(minCallCheck), int64(maxCallCheck)))
+			m.checkAt = e.now + raft.Time(e.chance.Between(int64(minCallCheck),
+				int64(maxCallCheck)))
 			e.calls = append(e.calls, m)
 		}
 	}

@@ -9,7 +9,8 @@ import (
 )
 
 // picture is the best guess at a server's state: what a server that follows the paper would have
-// after the same messages. It records the changes as notes, for the page. The judge does not use it.
+// after the same messages. It records the changes as notes, for the page. The judge does not use
+// it.
 type picture struct {
 	e      *server
 	role   raft.Role
@@ -193,8 +194,9 @@ func (p *picture) body(m *judge.Message) raft.Body {
 	case m.Kind == dialect.Snapshot:
 		return &raft.InstallSnapshot{Snapshot: snapshotAt(m.Last), Done: true}
 	case m.Kind == dialect.Append:
-		body := &raft.AppendEntries{PrevIndex: m.Prev.Index, PrevTerm: m.Prev.Term, Commit: m.Commit,
-			Last: p.last().Index}
+		body := &raft.AppendEntries{PrevIndex: m.Prev.Index, PrevTerm: m.Prev.Term,
+			Commit: m.Commit,
+			Last:   p.last().Index}
 		for _, e := range m.Entries {
 			body.Entries = append(body.Entries, p.e.entry(e.Mark, e.Value))
 		}

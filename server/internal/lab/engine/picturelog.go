@@ -21,7 +21,8 @@ func (s *Session) entry(at dialect.Mark, value int64) raft.Entry {
 	e = raft.Entry{Index: at.Index, Term: at.Term, Kind: raft.EntryNoop}
 	if r := s.clients.byValue[value]; r != nil {
 		e.Kind = raft.EntryCommand
-		e.Data = machine.Command{Op: machine.OpPut, Key: r.command.Key, Value: r.command.Value}.Encode()
+		e.Data = machine.Command{Op: machine.OpPut, Key: r.command.Key,
+			Value: r.command.Value}.Encode()
 	}
 	s.entries[at] = e
 	return e

@@ -196,6 +196,7 @@ func (e *server) expireTimeout() {
 		return
 	}
 	e.reads, e.campaigned = nil, false
+	e.Judge.Forced(e.id)
 	for limit := e.ahead + 4*e.Timeout; !e.campaigned && e.failure == nil &&
 		e.wake-e.now <= limit; e.run() {
 		e.ahead = max(e.ahead, e.wake-e.now)

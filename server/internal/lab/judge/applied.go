@@ -111,7 +111,8 @@ func (j *Judge) Installed(id raft.NodeID, index, holds int64) {
 		if holds >= 0 {
 			has = textf("Its bytes end at entry %d.", holds)
 		}
-		j.find(&snapshotMatches, id, textf("%v loaded a snapshot that does not match its index", id),
+		j.find(&snapshotMatches, id, textf("%v loaded a snapshot that does not match its index",
+			id),
 			j.serviceStep(s), wrong(j.at(id, "%v %s. %s", id, how, has)))
 	}
 	s.service = service{index: holds, at: j.now, how: how, applies: s.service.applies}

@@ -22,7 +22,8 @@ func (j *Judge) holding(s *server, term raft.Term) dialect.Mark {
 	return last
 }
 
-// holders returns the servers that may have taken an entry from the leader of a term, and the leader.
+// holders returns the servers that may have taken an entry from the leader of a term, and the
+// leader.
 func (j *Judge) holders(term raft.Term, e dialect.Mark) []raft.NodeID {
 	var ids []raft.NodeID
 	for _, s := range j.servers[1:] {
@@ -33,8 +34,8 @@ func (j *Judge) holders(term raft.Term, e dialect.Mark) []raft.NodeID {
 	return ids
 }
 
-// committedIn returns the last entry that the leader of a term is entitled to commit: one of its own
-// term that a majority may have (section 5.4.2).
+// committedIn returns the last entry that the leader of a term is entitled to commit: one of its
+// own term that a majority may have (section 5.4.2).
 func (j *Judge) committedIn(term raft.Term) dialect.Mark {
 	indexes := []raft.Index{unlimited}
 	for _, s := range j.servers[1:] {
@@ -49,7 +50,8 @@ func (j *Judge) committedIn(term raft.Term) dialect.Mark {
 	return dialect.Mark{Index: indexes[len(indexes)-j.majority()], Term: term}
 }
 
-// committedBefore reports whether the leader of a term before limit was entitled to commit an entry.
+// committedBefore reports whether the leader of a term before limit was entitled to commit an
+// entry.
 func (j *Judge) committedBefore(e dialect.Mark, limit raft.Term) bool {
 	for term := range j.leaders {
 		if term >= e.Term && term < limit && j.History.mayContain(j.committedIn(term), e) {
@@ -117,7 +119,8 @@ func (j *Judge) commits(s *server, e dialect.Mark, how string) {
 	if len(holders) >= j.majority() {
 		story = append(story, j.creation(e))
 		j.find(&ownTermCommit, s.id, textf("%v committed an entry of an earlier term by counting "+
-			"copies", s.id), append(story, j.at(s.id, "%s have %s, but no entry of term %d is on a "+
+			"copies", s.id), append(story, j.at(s.id, "%s have %s, but no entry of term %d is on "+
+			"a "+
 			"majority.", Names(holders), j.entry(e), term), acts)...)
 		return
 	}
@@ -125,7 +128,8 @@ func (j *Judge) commits(s *server, e dialect.Mark, how string) {
 	if d := j.misleadingReply(s, term, holders); d != nil {
 		text := textf("%v gets %v's reply to %s.", s.id, d.From, j.describe(d.Request.Message))
 		if d.Request.Term < term {
-			rule, text = &currentReplies, textf("%v gets %v's delayed reply to %s of term %d.", s.id,
+			rule, text = &currentReplies, textf("%v gets %v's delayed reply to %s of term %d.",
+				s.id,
 				d.From, j.describe(d.Request.Message), d.Request.Term)
 		}
 		story = append(story, j.arrival(d, "%s", text))
@@ -146,7 +150,8 @@ func (j *Judge) latestLeadership(s *server) (latest raft.Term) {
 
 // misleadingReply returns the last reply that a leader got from a server without the entry,
 // preferring one from an earlier term.
-func (j *Judge) misleadingReply(s *server, term raft.Term, holders []raft.NodeID) (found *Delivery) {
+func (j *Judge) misleadingReply(s *server, term raft.Term,
+	holders []raft.NodeID) (found *Delivery) {
 	for _, d := range slices.Backward(s.replies) {
 		if d.At < j.leaders[term].since {
 			break
@@ -171,7 +176,8 @@ func (j *Judge) creation(e dialect.Mark) step {
 	if l == nil {
 		return j.firstSending(e)
 	}
-	return stepAt(l.since, l.id, "%v leads term %d. It creates %s, which does not reach a majority "+
+	return stepAt(l.since, l.id, "%v leads term %d. It creates %s, which does not reach a "+
+		"majority "+
 		"in that term.", l.id, e.Term, j.entry(e))
 }
 

@@ -45,7 +45,8 @@ func (j *Judge) campaigns(s *server, m *Message) {
 		return
 	}
 	if v, voted := j.binding(s, m.Term); voted && v.candidate != s.id {
-		j.votesTwice(s, m.Term, v, j.at(s.id, "%v becomes a candidate in term %d, and so votes for "+
+		j.votesTwice(s, m.Term, v, j.at(s.id, "%v becomes a candidate in term %d, and so votes "+
+			"for "+
 			"itself.", s.id, m.Term))
 	} else if !voted {
 		s.votes[m.Term] = vote{candidate: s.id, at: j.now, last: m.Last, hasLast: m.HasLast}
@@ -67,7 +68,8 @@ func (j *Judge) claimIsFresh(s *server, m *Message) bool {
 }
 
 // binding returns the vote that a server has given in a term and must still honour. A candidate may
-// ask for votes before it has saved its own, so that one binds it over a restart only if it has won.
+// ask for votes before it has saved its own, so that one binds it over a restart only if it has
+// won.
 func (j *Judge) binding(s *server, term raft.Term) (vote, bool) {
 	v, voted := s.votes[term]
 	if voted && v.request == nil && v.at < s.bootedAt {
@@ -99,7 +101,8 @@ func (j *Judge) votesTwice(s *server, term raft.Term, first vote, second step) {
 	story := []step{stepAt(first.at, s.id, "%v becomes a candidate in term %d, and so votes for "+
 		"itself.", s.id, term)}
 	if first.request != nil {
-		story[0] = j.arrival(first.request, "%v votes for %v in term %d.", s.id, first.candidate, term)
+		story[0] = j.arrival(first.request, "%v votes for %v in term %d.", s.id, first.candidate,
+			term)
 	}
 	rule, title := &oneVote, textf("%v voted for two candidates in term %d", s.id, term)
 	if first.at < s.bootedAt {
@@ -130,7 +133,8 @@ func (j *Judge) checkRestriction(s *server, d *Delivery) {
 			best = d.Last
 		}
 		f := j.find(restrictionRule(best, p.last), s.id,
-			textf("%v voted for a candidate whose log is behind its own", s.id), j.promiseStep(s, p),
+			textf("%v voted for a candidate whose log is behind its own", s.id), j.promiseStep(s,
+				p),
 			stepAt(d.SentAt, d.From, "%v asks for votes in term %d. Its log %s.", d.From, d.Term,
 				endsAt(best)),
 			wrong(j.arrival(d, "%v votes for %v.", s.id, d.From)))
@@ -138,7 +142,8 @@ func (j *Judge) checkRestriction(s *server, d *Delivery) {
 	case d.HasLast && behind(best, p.last):
 		j.find(&honestClaim, d.From, textf("%v asked for votes with a log that it does not have",
 			d.From), j.promiseStep(s, p),
-			wrong(stepAt(d.SentAt, d.From, "%v asks for votes in term %d, and says that its log %s. "+
+			wrong(stepAt(d.SentAt, d.From, "%v asks for votes in term %d, and says that its log "+
+				"%s. "+
 				"At best it %s.", d.From, d.Term, endsAt(d.Last), endsAt(best))),
 			j.arrival(d, "%v believes that, and votes for %v.", s.id, d.From))
 	}

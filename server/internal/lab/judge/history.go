@@ -5,8 +5,9 @@ import (
 	"github.com/raftarium/raftarium/server/internal/lab/dialect"
 )
 
-// History records the logs of all leaders. A leader's log is a prefix from earlier terms followed by
-// its own entries, so the last entry of any log determines all others (the Log Matching property).
+// History records the logs of all leaders. A leader's log is a prefix from earlier terms followed
+// by its own entries, so the last entry of any log determines all others (the Log Matching
+// property).
 type History struct {
 	starts map[raft.Term]termStart
 	values map[dialect.Mark]int64

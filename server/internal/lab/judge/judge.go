@@ -93,6 +93,7 @@ type Judge struct {
 type server struct {
 	id       raft.NodeID
 	bootedAt raft.Time // 0 before its first restart
+	forcedAt raft.Time // when the lab last made its election timeout expire
 	votes    map[raft.Term]vote
 	asked    map[campaign]bool
 	// shown is the highest term that it has had since it started, and promised the highest in which
@@ -161,6 +162,9 @@ func (j *Judge) Restarted(id raft.NodeID) {
 	s.bootedAt, s.shown, s.sent, s.service = j.now, termFloor{}, promise{}, service{}
 	clear(s.asked)
 }
+
+// Forced records that the lab is making a server's election timeout expire.
+func (j *Judge) Forced(id raft.NodeID) { j.servers[id].forcedAt = j.now }
 
 // Sent checks a message that a server sends.
 func (j *Judge) Sent(m *Message) {

@@ -175,8 +175,10 @@ func (j *Judge) acceptsGap(s *server, d *Delivery) {
 		story = append(story, j.promiseStep(s, p))
 	}
 	j.find(&matching, s.id, textf("%v accepted entries although its log did not match", s.id),
-		append(story, stepAt(d.SentAt, d.From, "%v sends %s to %v. The entry before is entry %d of "+
-			"term %d, which %v has never received.", d.From, j.describe(d.Message), s.id, d.Prev.Index,
+		append(story, stepAt(d.SentAt, d.From, "%v sends %s to %v. The entry before is entry %d "+
+			"of "+
+			"term %d, which %v has never received.", d.From, j.describe(d.Message), s.id,
+			d.Prev.Index,
 			d.Prev.Term, s.id), wrong(j.arrival(d, "%v replies with success.", s.id)))...)
 }
 
@@ -199,6 +201,9 @@ func (j *Judge) checkClaim(s *server, m *Message) {
 		return
 	}
 	reveals := j.at(s.id, "%v asks for votes, and says that its log %s.", s.id, endsAt(m.Last))
+	if s.forcedAt == j.now {
+		reveals.Text = textf("The lab lets %v's election timeout expire. %s", s.id, reveals.Text)
+	}
 	rule, title, cause := j.explainLoss(s, p, m.Last)
 	if rule == nil {
 		j.find(&reportsLog, s.id, textf("%v reported a log that is behind what it must have", s.id),
@@ -246,8 +251,9 @@ func (j *Judge) explainLoss(s *server, p promise, last dialect.Mark) (*Rule, str
 	if s.bootedAt > p.at && s.latest(promise{at: s.bootedAt}, func(d *Delivery) bool {
 		return d.Kind == dialect.Snapshot || d.Accepted() && len(d.Entries) > 0
 	}) == nil {
-		return &logSaved, textf("%v lost an acknowledged entry in a restart", s.id), []step{stepAt(s.bootedAt,
-			s.id, "%v starts without entry %d.", s.id, p.last.Index)}
+		return &logSaved, textf("%v lost an acknowledged entry in a restart", s.id),
+			[]step{stepAt(s.bootedAt,
+				s.id, "%v starts without entry %d.", s.id, p.last.Index)}
 	}
 	if d := s.latest(p, func(d *Delivery) bool {
 		return d.HasPrev && (d.answer == dialect.No || d.End().Index < p.last.Index)
@@ -273,7 +279,8 @@ func (s *server) latest(p promise, match func(*Delivery) bool) *Delivery {
 // lateRequest describes a request after which entries are missing.
 func (j *Judge) lateRequest(d *Delivery, p promise, cut string) []step {
 	if d.SentAt >= p.at {
-		return []step{j.arrival(d, "%v gets %s from %v, and %s.", d.To, j.describe(d.Message), d.From,
+		return []step{j.arrival(d, "%v gets %s from %v, and %s.", d.To, j.describe(d.Message),
+			d.From,
 			cut)}
 	}
 	return []step{

@@ -101,5 +101,6 @@ var (
 	entriesCommit = liveness("entriesCommit", "5.3",
 		"When all servers run and can reach each other, a new entry becomes committed.")
 	logsConverge = liveness("logsConverge", "5.3",
-		"When all servers run and can reach each other, each of them applies every committed entry.")
+		"When all servers run and can reach each other, each of them applies every committed "+
+			"entry.")
 )

@@ -106,7 +106,8 @@ func (j *Judge) leftBehind(s *server) {
 		last = textf("%v has applied only up to entry %d", s.id, s.service.index)
 	}
 	j.find(&logsConverge, s.id, title, j.healthyStep(),
-		stepAt(c.at, c.server, "The write %d is committed.", c.value), j.replicationStep(s, c.value),
+		stepAt(c.at, c.server, "The write %d is committed.", c.value), j.replicationStep(s,
+			c.value),
 		wrong(j.at(s.id, "After %s, %s.", seconds(j.now-c.at), last)))
 }
 

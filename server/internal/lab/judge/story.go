@@ -48,9 +48,11 @@ func (j *Judge) find(rule *Rule, id raft.NodeID, title string, story ...step) *F
 // promiseStep describes why a server must have a prefix of the log.
 func (j *Judge) promiseStep(s *server, p promise) step {
 	if p.by == nil {
-		return stepAt(p.at, s.id, "%v, the leader of term %d, has %s.", s.id, p.term, j.entry(p.last))
+		return stepAt(p.at, s.id, "%v, the leader of term %d, has %s.", s.id, p.term,
+			j.entry(p.last))
 	}
-	return j.arrival(p.by, "%v gets %s from %v, and acknowledges it. So it has entry %d of term %d.",
+	return j.arrival(p.by, "%v gets %s from %v, and acknowledges it. So it has entry %d of term "+
+		"%d.",
 		s.id, j.describe(p.by.Message), p.by.From, p.last.Index, p.last.Term)
 }
 
@@ -131,5 +133,6 @@ func (j *Judge) Arrival(d *Delivery) verdict.Step {
 	case d.Reply:
 		return j.arrival(d, "%v gets a reply from %v.", d.To, d.From)
 	}
-	return j.arrival(d, "%v gets %s of term %d from %v.", d.To, j.describe(d.Message), d.Term, d.From)
+	return j.arrival(d, "%v gets %s of term %d from %v.", d.To, j.describe(d.Message), d.Term,
+		d.From)
 }

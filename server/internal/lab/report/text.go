@@ -50,7 +50,8 @@ func (r *Report) WriteResult(w io.Writer, emphasise func(string) string) {
 		r.writeVerdict(w, emphasise)
 		return
 	}
-	fmt.Fprintf(w, "\nNo broken rule was found in %s (%.0f simulated seconds, %s). That is no proof.\n",
+	fmt.Fprintf(w, "\nNo broken rule was found in %s (%.0f simulated seconds, %s). That is no "+
+		"proof.\n",
 		count(r.Runs, "run"), r.SimulatedSeconds, count(r.Messages, "message"))
 	fmt.Fprintln(w, "\nTried:")
 	for _, name := range slices.Sorted(maps.Keys(r.Tried)) {
@@ -71,9 +72,11 @@ func (r *Report) writeVerdict(w io.Writer, emphasise func(string) string) {
 	paragraph(w, "", headings[v.Kind]+": "+v.Title, emphasise)
 	size := count(v.Messages, "message")
 	if v.Messages < v.OriginalMessages {
-		size = fmt.Sprintf("shortened from %s to %d", count(v.OriginalMessages, "message"), v.Messages)
+		size = fmt.Sprintf("shortened from %s to %d", count(v.OriginalMessages, "message"),
+			v.Messages)
 	}
-	fmt.Fprintf(w, "Seed %d, %s, %s, %s. S1 is your server 0.\n\n", v.Seed, count(v.Servers, "server"),
+	fmt.Fprintf(w, "Seed %d, %s, %s, %s. S1 is your server 0.\n\n", v.Seed, count(v.Servers,
+		"server"),
 		count(v.Faults, "fault"), size)
 	for i, s := range v.Story {
 		mark, text, style := " ", s.Text, plain
@@ -115,7 +118,8 @@ func (r *Report) writeNextSteps(w io.Writer) {
 	if r.Repeatable {
 		fmt.Fprintln(w, "Repeat it:", r.Repeat)
 	} else {
-		fmt.Fprintln(w, "This run was in real time, so it was not shortened and cannot be repeated.")
+		fmt.Fprintln(w, "This run was in real time, so it was not shortened and cannot be "+
+			"repeated.")
 	}
 	if r.Recording != "" {
 		fmt.Fprintln(w, "Recording:", r.Recording)
