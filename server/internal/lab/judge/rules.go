@@ -21,8 +21,8 @@ func liveness(check, section, text string) Rule {
 
 const (
 	oneVoteText     = "A server votes for at most one candidate in a term."
-	restrictionText = "A server votes only for a candidate whose log is at least as up to date as " +
-		"its own."
+	restrictionText = "A server votes only for a candidate whose log is at least as up to " +
+		"date as its own."
 	keepsText    = "A follower may delete entries only if they conflict with the leader's."
 	majorityText = "An entry is committed only when a majority of the servers has it."
 )
