@@ -157,7 +157,8 @@ func (s *labSession) round(ctx, round context.Context) error {
 			fmt.Fprintln(s.log, "raftarium: the page cannot be shown:", err)
 		}
 	}
-	return exitError{exitViolation, fmt.Errorf("seed %d failed", r.Verdict.Seed)}
+	return exitError{exitViolation, fmt.Errorf("the lab found a failure with seed %d",
+		r.Verdict.Seed)}
 }
 
 func (s *labSession) show(ctx context.Context, what stage.Show) (err error) {

@@ -13,7 +13,7 @@ import (
 	"github.com/raftarium/raftarium/server/internal/lab/verdict"
 )
 
-// Options are the user's choices.
+// Options configures a Lab.
 type Options struct {
 	Nodes   int             // 0 lets each seed choose 3 or 5
 	Mapping dialect.Mapping // replaces what would be recognised; may be nil

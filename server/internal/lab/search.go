@@ -69,7 +69,8 @@ func (l *Lab) plan(seed uint64) (Run, []trap) {
 	return run, chosen
 }
 
-// Try plays one seed. If ctx ends first, the outcome has no finding.
+// Try runs the simulation of one seed. If ctx is cancelled first, the outcome is incomplete and
+// must be ignored.
 func (l *Lab) Try(ctx context.Context, seed uint64) (*Outcome, error) {
 	run, chosen := l.plan(seed)
 	if seed == trialSeed {

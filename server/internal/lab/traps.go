@@ -60,7 +60,8 @@ var traps = []trap{
 
 var appends = []trace.Class{trace.ClassAppend, trace.ClassHeartbeat}
 
-// acknowledges matches a follower's acknowledgement of entries after an index.
+// acknowledges returns a predicate for a follower's successful replies to appends that end at an
+// index greater than after.
 func acknowledges(follower raft.NodeID, after raft.Index) func(*trace.Event) bool {
 	return func(ev *trace.Event) bool {
 		b, _ := ev.Body.(trace.Sent)

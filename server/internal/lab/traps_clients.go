@@ -39,8 +39,8 @@ func earlyRead(d *driver, old raft.NodeID) {
 	d.wait(d.timeout / 2)
 }
 
-// oldReadReply delivers the leader's reply for one read while its follower, which has restarted
-// since, waits for the reply for another.
+// oldReadReply delays the leader's reply to a follower's read, restarts the follower, and delivers
+// the stale reply during a new read.
 func oldReadReply(d *driver, leader raft.NodeID) {
 	follower := d.other(leader)
 	d.commit(leader, 1)

@@ -14,7 +14,8 @@ func (d *driver) commitSnapshot(leader raft.NodeID) {
 	}
 }
 
-// staleSnapshot delivers a copy of a snapshot after the follower has gone on from it.
+// staleSnapshot delivers a duplicate snapshot after the follower's log has grown past its last
+// index.
 func staleSnapshot(d *driver, leader raft.NodeID) {
 	follower := d.other(leader)
 	d.isolate(follower)

@@ -146,7 +146,7 @@ func (d *Dialect) Describe() []string {
 			line += " (" + used + ")"
 		}
 		if s.Reply.OK != "" {
-			line += fmt.Sprintf(", accepted if %s is %v", s.Reply.OK, s.Reply.yes())
+			line += fmt.Sprintf("; its reply means yes if %s is %v", s.Reply.OK, s.Reply.yes())
 		}
 		lines = append(lines, line)
 	}

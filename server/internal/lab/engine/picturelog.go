@@ -119,7 +119,8 @@ func (p *picture) committed(value int64) {
 	}
 }
 
-// finishStep asks the host to save and apply what has changed, so that the page shows it so.
+// finishStep asks the host to save and apply the changes of this step, so that the page draws the
+// entries as saved and applied.
 func (p *picture) finishStep() {
 	e := p.e
 	if l := e.Loss; l != nil && l.Server == e.id && l.At == e.now {

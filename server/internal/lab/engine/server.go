@@ -255,7 +255,8 @@ type traffic struct {
 // maxTraffic is how many messages a server may send in a simulated second.
 const maxTraffic = 10_000
 
-// floods counts a message, and fails the process if it sends too many.
+// floods counts a sent message, and reports whether the process has failed. It fails the process
+// when that exceeds maxTraffic.
 func (e *server) floods() bool {
 	t := &e.traffic
 	if e.now >= t.since+raft.Second {

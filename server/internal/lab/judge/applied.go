@@ -19,7 +19,7 @@ type application struct {
 type service struct {
 	index int64 // the last one that it has applied or loaded
 	at    raft.Time
-	how   string // completes a sentence that begins with the server's name
+	how   string // a verb phrase for the story, such as "applies entry 3"
 	// applies is false until its first entry, which after a restart may be one in the snapshot.
 	applies bool
 }

@@ -90,8 +90,8 @@ func (j *Judge) leaderCommits(s *server, l *leadership, m *Message) {
 	j.commits(s, e, textf("tells %v that entry %d is committed", m.To, m.Commit))
 }
 
-// commits checks a server that treats an entry as committed. how completes a sentence that begins
-// with its name.
+// commits checks that s may treat e as committed. The argument how is a verb phrase for the story,
+// such as "applies entry 3".
 func (j *Judge) commits(s *server, e dialect.Mark, how string) {
 	term := j.latestLeadership(s)
 	leader := term >= e.Term && term > s.heardTerm

@@ -86,8 +86,8 @@ func (j *Judge) grants(s *server, d *Delivery) {
 		return
 	}
 	if voted {
-		j.votesTwice(s, d.Term, v, j.arrival(d, "%v gets %v's request for term %d, and votes for "+
-			"it too.", s.id, d.From, d.Term))
+		j.votesTwice(s, d.Term, v, j.arrival(d, "%v also votes for %v in term %d.", s.id, d.From,
+			d.Term))
 		return
 	}
 	s.votes[d.Term] = vote{candidate: d.From, at: j.now, request: d}

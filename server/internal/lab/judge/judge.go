@@ -119,7 +119,7 @@ type server struct {
 type termFloor struct {
 	term raft.Term
 	at   raft.Time
-	how  string // completes a sentence that begins with the server's name
+	how  string // a verb phrase for the story, such as "leads term 3"
 }
 
 // New returns a judge for a cluster that has not started yet.

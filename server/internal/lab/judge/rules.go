@@ -64,7 +64,7 @@ var (
 	keepsEntries   = safety("committedStays", "5.3", "truncate-always", keepsText)
 	keepsOnRefusal = safety("committedStays", "5.3", "truncate-by-hint", keepsText)
 	keepsSuffix    = safety("snapshotsTrue", "7", "log-reset-early",
-		"A follower that has the last entry of a snapshot keeps the entries after it.")
+		"If a follower's log has the last entry of a snapshot, it must keep the entries after it.")
 	logSaved = safety("restartsTrue", "5.3", "ack-not-saved",
 		"An entry that a server has acknowledged, or has counted as leader, survives its restart.")
 	majorityCommit = safety("commitRule", "5.3", "ack-own-last-index", majorityText)

@@ -45,7 +45,7 @@ func (j *Judge) find(rule *Rule, id raft.NodeID, title string, story ...step) *F
 	return f
 }
 
-// promiseStep describes why a server must have a prefix of the log.
+// promiseStep returns the story step that explains why s must keep its log up to p.last.
 func (j *Judge) promiseStep(s *server, p promise) step {
 	if p.by == nil {
 		return stepAt(p.at, s.id, "%v, the leader of term %d, has %s.", s.id, p.term,

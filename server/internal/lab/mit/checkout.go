@@ -127,7 +127,8 @@ func (c *checkout) filesIn(dir string) []string {
 	})
 }
 
-// methodNames returns the sorted names of the exported methods with a number of parameters.
+// methodNames returns the sorted names of the exported methods that take exactly the given number
+// of parameters.
 func methodNames(files []*ast.File, parameters int) []string {
 	var names []string
 	for _, file := range files {

@@ -78,8 +78,8 @@ func (s *steppedProcess) watchLimits() limits {
 	switch {
 	case s.shim == nil:
 	case s.program.command.language == python:
-		// The shim has its own watchdog, which knows the line. It cannot run while C code holds the
-		// interpreter's lock.
+		// Raise the limits so that the shim's watchdog, which reports the source line, fires first.
+		// This one is the fallback for when C code holds the interpreter's lock.
 		l.busy, l.memory = 2*l.busy+time.Second, 3*l.memory
 	default:
 		l.memory += 128 << 20 // for Node.js itself, and for garbage that it has not collected

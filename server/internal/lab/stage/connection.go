@@ -11,8 +11,8 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// connection is a websocket of a page. It is read and pinged by goroutines of its own, so that it
-// stays alive while the handler waits for a slow program, and ends when the page is gone.
+// connection is a websocket to one browser tab. Separate goroutines read and ping it, so that it
+// stays alive while the handler waits for a slow program, and is closed when the tab disconnects.
 type connection struct {
 	conn     *websocket.Conn
 	ctx      context.Context // ends when the connection has failed or is closed

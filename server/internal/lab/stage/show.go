@@ -21,7 +21,8 @@ type Show struct {
 	// Open starts the run from its beginning. It is called for each page, possibly concurrently,
 	// and its error is displayed. It is nil if there is only a Status.
 	Open func() (trace.Source, error)
-	// Verdict explains the run. If it is nil, the page opens the run with all controls.
+	// Verdict explains a failure. If it is nil, the page opens its full view instead of the
+	// verdict.
 	Verdict *verdict.Verdict
 	// Status is a sentence such as "Running seed 12", or the lines of a compiler's output.
 	Status string

@@ -7,7 +7,7 @@ type Verdict struct {
 	Program string `json:"program"`
 	Seed    uint64 `json:"seed,string"`
 	Kind    Kind   `json:"kind"`
-	// Check is the name of the property, as package check has it, or the kind of a crash.
+	// Check is the violated property's name, as defined in package check, or the kind of crash.
 	Check string `json:"check"`
 	// Title names the first wrong decision: "S2 deleted an entry that it had acknowledged".
 	Title  string `json:"title"`

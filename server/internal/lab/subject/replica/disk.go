@@ -20,8 +20,8 @@ type Save struct {
 	Snapshot []byte
 }
 
-// disk delays the core's writes. Without that delay, a server that replies before it has saved
-// would be as safe as one that waits.
+// disk simulates write latency. Without it no crash could fall between a reply and its write, so a
+// server that replies before it has saved would never be caught.
 type disk struct {
 	rand      rng.Rand
 	state     State  // what is saved

@@ -57,7 +57,7 @@ type Variant struct {
 // before it in this list lack.
 type Stage int
 
-// The stages.
+// The stages of an implementation, which lack the features that a student adds later.
 const (
 	Complete      Stage = iota
 	NoSnapshots         // the log is never compacted

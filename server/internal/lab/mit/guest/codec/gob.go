@@ -56,7 +56,8 @@ func (e *GobEncoder) EncodeValue(v reflect.Value) error {
 	return e.slow.EncodeValue(v)
 }
 
-// encodeSimple returns nil if the value is not simple.
+// encodeSimple is the fast path of Encode. It returns the encoding of v, or nil if v needs the
+// real gob encoder.
 func (e *GobEncoder) encodeSimple(v reflect.Value) []byte {
 	if v = reflect.Indirect(v); !v.IsValid() || !v.CanInterface() {
 		return nil
