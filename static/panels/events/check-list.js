@@ -9,8 +9,12 @@ const SAID = { holds: "holds", broken: "broken", notObservable: "not checked", p
 
 /** verdict says how the clients' history stands, in parts: {status, sign, word, said, text,
  * evidence}. */
-export function verdict({ source }, { judged }) {
+export function verdict({ source, checks }, { judged }) {
 	if (source.lab) {
+		const found = checks.broken.find(b => b.check === "linearizable");
+		if (found) {
+			return { status: "broken", sign: SIGNS.broken, word: SAID.broken, evidence: [], said: SAID.broken, text: found.text };
+		}
 		return { status: "notObservable", sign: SIGNS.notObservable, word: "", evidence: [], said: SAID.notObservable,
 			text: "Not checked: the lab sees only the program's messages." };
 	}

@@ -24,7 +24,8 @@ class BranchList extends Panel {
 		this.listen("click", "[data-index]", b => this.intent("branch", { index: Number(b.dataset.index) }));
 	}
 
-	render({ branches }) {
+	render({ branches, source }) {
+		this.find(".compare").hidden = source.lab;
 		this.hidden = branches.length < 2;
 		const text = JSON.stringify(branches);
 		if (text === this.#shown) return;
