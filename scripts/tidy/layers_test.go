@@ -95,7 +95,7 @@ server/internal/lab/mit : server/internal/lab/step server/internal/lab/wasi
 server/internal/lab/verdict :
 server/internal/lab/subject/replica : raft raft/mutant raft/rng
 server/internal/lab/subject : raft raft/mutant server/internal/lab/step server/internal/lab/subject/replica
-server/internal/lab/stage : raft/trace server/internal/advice server/internal/answer server/internal/guard server/internal/lab/verdict server/internal/page server/internal/socket server/wire static
+server/internal/lab/stage : raft raft/trace server/internal/advice server/internal/answer server/internal/guard server/internal/lab/verdict server/internal/page server/internal/socket server/wire static
 server/internal/lab/native : raft server/internal/lab/step
 server/internal/lab/subject/write-subject : server/internal/lab/step server/internal/lab/subject
 server/internal/lab/dialect : raft

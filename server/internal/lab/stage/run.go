@@ -81,7 +81,7 @@ func (s *Server) openLimited(open func() (trace.Source, error)) (trace.Source, e
 		<-s.sources
 		return nil, err
 	}
-	return &limitedSource{Source: src, server: s}, nil
+	return &limitedSource{Source: paced(src), server: s}, nil
 }
 
 // limitedSource holds a slot of Server.sources until it is closed, and so do its branches.

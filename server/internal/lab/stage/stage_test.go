@@ -19,11 +19,12 @@ import (
 // printer is a source that prints one line. Its branches report to the same channel.
 type printer struct {
 	printed bool
+	caps    trace.Caps
 	closed  chan struct{} // receives one value for each source that is closed
 }
 
-func (*printer) Header() trace.Header {
-	return trace.Header{Major: trace.Major, Engine: trace.LabEngine}
+func (p *printer) Header() trace.Header {
+	return trace.Header{Major: trace.Major, Engine: trace.LabEngine, Caps: p.caps}
 }
 
 func (p *printer) Next(until raft.Time, dst []trace.Event) ([]trace.Event, raft.Time, error) {
@@ -41,7 +42,7 @@ func (p *printer) Close() error {
 }
 
 func (p *printer) Fork(trace.Position) (trace.Source, error) {
-	return &printer{closed: p.closed}, nil
+	return &printer{caps: p.caps, closed: p.closed}, nil
 }
 
 // fixture is a server that shows a printer, and a page's connection to /v1/lab.
@@ -64,7 +65,9 @@ func newFixture(t *testing.T) *fixture {
 	}
 	t.Cleanup(func() { s.Close() })
 	f := &fixture{Server: s, t: t, ctx: ctx, closed: make(chan struct{}, 2*maxSources)}
-	s.Show(Show{Open: func() (trace.Source, error) { return &printer{closed: f.closed}, nil }})
+	s.Show(Show{Open: func() (trace.Source, error) {
+		return &printer{caps: trace.CanFork, closed: f.closed}, nil
+	}})
 	f.shows = f.dial("/v1/lab")
 	f.run = f.nextShow().Run
 	return f
@@ -153,6 +156,22 @@ func TestShowReplacesTheRunOfOpenPages(t *testing.T) {
 	}
 	if _, got := f.openRun(); got != (wire.End{Why: errReplaced.Error()}) {
 		t.Errorf("opening the previous run: %+v", got)
+	}
+}
+
+func TestARunThatCannotBeReplayedFollowsTheWallClock(t *testing.T) {
+	f := newFixture(t)
+	f.Show(Show{Open: func() (trace.Source, error) { return &printer{closed: f.closed}, nil }})
+	f.run = f.nextShow().Run
+	began := time.Now()
+	conn, got := f.openRun()
+	if h, _ := got.(wire.Header); h.Header.Clock != trace.Running {
+		t.Fatalf("got %+v, want a header with a running clock", got)
+	}
+	events, _ := f.nextFrame(conn).(wire.Events) // without an Advance
+	elapsed := time.Since(began)
+	if events.N != 1 || int64(events.Reached) > elapsed.Microseconds() {
+		t.Errorf("after %v it sent %d events up to %d us", elapsed, events.N, events.Reached)
 	}
 }
 
