@@ -32,6 +32,9 @@ func paragraph(w io.Writer, lead, text string, style func(string) string) {
 // WriteProgram writes what was recognised.
 func (r *Report) WriteProgram(w io.Writer) {
 	paragraph(w, "", r.Program+" runs "+r.Mode+". "+r.Stage, plain)
+	if len(r.Recognised) > 0 {
+		fmt.Fprintln(w, "Messages that were recognised in the trial run:")
+	}
 	for _, line := range r.Recognised {
 		paragraph(w, "  ", line, plain)
 	}
@@ -50,10 +53,9 @@ func (r *Report) WriteResult(w io.Writer, emphasise func(string) string) {
 		r.writeVerdict(w, emphasise)
 		return
 	}
-	fmt.Fprintf(w, "\nNo broken rule was found in %s (%.0f simulated seconds, %s). That is no "+
-		"proof.\n",
+	fmt.Fprintf(w, "\nNo broken rule was found in %s (%.0f simulated seconds, %s).\n",
 		count(r.Runs, "run"), r.SimulatedSeconds, count(r.Messages, "message"))
-	fmt.Fprintln(w, "\nTried:")
+	fmt.Fprintln(w, "That does not rule out a bug.\n\nTried (a run may have several):")
 	for _, name := range slices.Sorted(maps.Keys(r.Tried)) {
 		fmt.Fprintf(w, "  %s (%s)\n", name, count(r.Tried[name], "run"))
 	}
@@ -75,9 +77,9 @@ func (r *Report) writeVerdict(w io.Writer, emphasise func(string) string) {
 		size = fmt.Sprintf("shortened from %s to %d", count(v.OriginalMessages, "message"),
 			v.Messages)
 	}
-	fmt.Fprintf(w, "Seed %d, %s, %s, %s. S1 is your server 0.\n\n", v.Seed, count(v.Servers,
-		"server"),
+	fmt.Fprintf(w, "Seed %d, %s, %s, %s.\n", v.Seed, count(v.Servers, "server"),
 		count(v.Faults, "fault"), size)
+	fmt.Fprint(w, "S1 is your server 0, S2 your server 1, and so on.\n\n")
 	for i, s := range v.Story {
 		mark, text, style := " ", s.Text, plain
 		if s.Wrong {
@@ -95,7 +97,8 @@ func (r *Report) writeVerdict(w io.Writer, emphasise func(string) string) {
 	fmt.Fprintln(w)
 	paragraph(w, "", rule, plain)
 	if v.Exhibit != "" {
-		fmt.Fprintf(w, "A similar bug in the museum of the page: /?museum=%s\n", v.Exhibit)
+		fmt.Fprintf(w, "A similar bug is in the museum, at /?museum=%s of Raftarium's page.\n",
+			v.Exhibit)
 	}
 	if len(v.Prints) > 0 {
 		fmt.Fprintln(w, "\nPrinted at that moment:")
