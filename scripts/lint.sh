@@ -47,7 +47,8 @@ fail_on() { # linter, files, output
 
 lint_go() {
 	local files dirs root out
-	files=$(added '*.go')
+	# The programs in testdata have faults on purpose, and import packages that only the lab provides.
+	files=$(added '*.go' | grep -v /testdata/)
 	GOBIN=$tools GOFLAGS=-trimpath go install "$staticcheck"
 	while read -r root; do # each module is linted from its own folder
 		dirs=$(for f in $files; do
