@@ -35,6 +35,7 @@ var notDrawn = map[string]string{
 	"sim.Config.Reach":      "it says what is drawn",
 	"sim.Config.Storage":    "a function cannot be said in a link; package store/simtest has real stores",
 	"sim.Config.Engine":     "a function cannot be said in a link; server/engine/etcd has another core",
+	"sim.Config.OneTry":     "it is for programs in the lab, which have no sessions",
 	"sim.Config.EngineName": "as sim.Config.Engine",
 	"sim.Config.Flaw":       "the swarm tests stores without a flaw; package mutant has others",
 

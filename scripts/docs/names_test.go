@@ -87,7 +87,11 @@ func TestTheNamesOfThePagesExist(t *testing.T) {
 // command checks the flags before it, and does nothing.
 func TestTheFlagsOfSkippedCommandsExist(t *testing.T) {
 	const only = `command_not_found_handle() { :; }
-raftarium() { command raftarium "$@" --help >/dev/null 2>>wrong; }
+raftarium() {
+	local own=()
+	for word; do [ "$word" != -- ] || break; own+=("$word"); done # another command follows --
+	command raftarium "${own[@]}" --help >/dev/null 2>>wrong
+}
 source() { :; }
 `
 	for _, path := range pages(t) {
