@@ -31,8 +31,10 @@ func TestRequestsAreRecognisedByTheStemsOfTheirNames(t *testing.T) {
 			Entries: "Logs", EntryTerm: "CommandTerm"},
 		`{"type":"InstallSnapshot","Term":2,"Snapshot":{"Index":4,"Term":1}}`: {Is: Snapshot,
 			Term: "Term", LastIndex: "Snapshot.Index", LastTerm: "Snapshot.Term"},
-		`{"type":"write","key":1,"value":2,"term":1}`: {Is: Other},
-		`{"type":"append_log","key":1}`:               {Is: Other},
+		`{"type":"write","key":1,"value":2,"term":1}`:        {Is: Other},
+		`{"type":"request_entries","term":1,"from_index":3}`: {Is: Other},
+		`{"type":"FetchSnapshot","Term":1}`:                  {Is: Other},
+		`{"type":"append_log","key":1}`:                      {Is: Other},
 	} {
 		raw := message(t, body)
 		if got := recognizeRequest(raw.Type(), []*Raw{raw}); *got != want {
@@ -91,6 +93,17 @@ func TestAWrongTermInAVoteRequestIsNoEmptyLog(t *testing.T) {
 	got := r.Request(message(t, `{"type":"vote","term":5,"last_index":11,"last_term":0}`))
 	if got.Last != (Mark{10, 0}) {
 		t.Errorf("the last entry is %+v", got.Last)
+	}
+}
+
+// Otherwise their senders would count as leaders or candidates.
+func TestRepliesWithoutInReplyToAreNoRequests(t *testing.T) {
+	r := Calibrate(trial(t, "append"), []int64{101}, nil).NewReader()
+	for name, request := range map[string]string{"append_nack": "append", "AppendFailed": "append",
+		"ReplyAppendEntries": "append", "vote_granted": "vote", "VoteRes": "vote", "append": ""} {
+		if got := r.RequestType(message(t, `{"type":"`+name+`","term":1}`)); got != request {
+			t.Errorf("%s replies to %q, want %q", name, got, request)
+		}
 	}
 }
 

@@ -148,7 +148,8 @@ func (r *Reader) Request(m *Raw) Meaning {
 		if lookup(m.Body, s.Pre) == true {
 			out.Kind = PreVote
 		}
-		out.Last, out.HasLast = r.mark(m.Body, s.LastIndex, s.LastTerm, r.lastOffset), r.Claims
+		out.Last = r.mark(m.Body, s.LastIndex, s.LastTerm, r.lastOffset)
+		out.HasLast = r.Claims && s.LastIndex != "" && s.LastTerm != ""
 		if out.Last.Term == 0 && out.Last.Index <= 1 { // a dummy entry
 			out.Last = Mark{}
 		}

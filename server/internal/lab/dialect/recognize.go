@@ -17,9 +17,13 @@ var (
 		"conflict", "xterm", "first", "hint", "commit", "match", "entry", "next", "args", "req"}
 	prevStems    = stems{"prev", "pre", "before", "last"}
 	entriesStems = stems{"entr", "log", "suffix", "command", "cmd"}
-	replyEndings = stems{"reply", "res", "resp", "response", "ok", "ack", "result", "rsp", "answer"}
-	yesStems     = stems{"grant", "succ", "sucess", "vote", "accept", "agree", "ok"}
-	noStems      = stems{"reject", "refus", "denied"}
+	replyStems   = stems{"reply", "resp", "result", "answer", "grant", "denied", "reject", "refus",
+		"fail", "succe", "confirm"}
+	replyEndings = stems{"res", "ok", "ack", "rsp", "ret", "accept", "accepted"}
+	// pullStems are in the names of requests that a follower sends to its leader.
+	pullStems = stems{"get", "fetch", "pull", "forward", "missing", "catchup"}
+	yesStems  = stems{"grant", "succ", "sucess", "vote", "accept", "agree", "ok"}
+	noStems   = stems{"reject", "refus", "denied"}
 )
 
 // in reports whether a name contains one of the stems, ignoring case and punctuation.
@@ -45,7 +49,7 @@ func isClientType(name string) bool {
 
 // isReplyName reports whether a type is named like a reply.
 func isReplyName(name string) bool {
-	return slices.ContainsFunc(replyEndings, func(ending string) bool {
+	return replyStems.in(name) || slices.ContainsFunc(replyEndings, func(ending string) bool {
 		return strings.HasSuffix(squash(name), ending)
 	})
 }
@@ -53,7 +57,7 @@ func isReplyName(name string) bool {
 // kindByName returns the kind of request that a type's name suggests.
 func kindByName(name string) Kind {
 	switch {
-	case isClientType(name):
+	case isClientType(name), pullStems.in(name):
 		return Other
 	case stems{"prevot", "preelect", "prerequest", "precand", "votepre"}.in(name):
 		return PreVote
@@ -120,7 +124,11 @@ func recognizeRequest(name string, examples []*Raw) *Shape {
 		s.LastIndex, s.LastTerm = entryFields(f, s.Term, stems{"includ", "snap", "last"})
 	case Append:
 		s.recognizeAppend(f)
-	default:
+	}
+	// The sender of an append or a snapshot counts as a leader, so a vague name is not enough.
+	vague := !stems{"append", "heart", "beat", "install"}.in(name)
+	if s.Is == Other || vague && (s.Is == Append && (s.PrevTerm == "" || s.Commit == "") ||
+		s.Is == Snapshot && s.LastTerm == "") {
 		return &Shape{Is: Other}
 	}
 	return s

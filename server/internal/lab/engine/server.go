@@ -108,8 +108,8 @@ func (e *server) begin() {
 		body["disk"] = string(e.disks[e.id])
 	}
 	e.tell(initClient, body)
-	if e.initAt = e.now; e.boot == 1 {
-		e.initAt += 1 + raft.Time(e.chance.Below(int64(maxStagger)))
+	if e.initAt = max(e.now, 1); e.boot == 1 {
+		e.initAt += raft.Time(e.chance.Below(int64(maxStagger)))
 	} else {
 		e.Judge.Restarted(e.id)
 	}
