@@ -57,6 +57,7 @@ func (h *Host) enqueue(in *raft.Input) {
 	if in.Kind == raft.InputRead {
 		h.batch.reading++
 	}
+	h.proposed = h.proposed || in.Kind == raft.InputPropose
 	h.queue = append(h.queue, *in)
 }
 

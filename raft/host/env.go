@@ -25,7 +25,8 @@ type Env interface {
 	// Load reads a durable snapshot.
 	Load(ref raft.SnapshotRef) ([]byte, error)
 	// Answer tells whoever made a request what became of it, and gives the time at which the answer
-	// is planned to arrive; 0 when that is not known. result is the machine's, when it is OK.
+	// is planned to arrive; 0 when that is not known. result is the machine's, when it is OK
+	// or the write's session has expired (machine.IsSessionExpired).
 	Answer(ref raft.Ref, a trace.Answered, result []byte) (due raft.Time)
 	// Broken takes a node out of service: an invariant does not hold, or what was saved cannot be
 	// loaded.

@@ -26,6 +26,9 @@ type Options struct {
 	LongestLog uint64
 	// Batch lets a leader hold requests back while earlier ones are in progress (batch.go).
 	Batch bool
+	// FirstAnswers makes the answer to a retried write name the index and term at which the write
+	// took effect, and not those of the retry's own entry (admission.go).
+	FirstAnswers bool
 	// RetainBytes and RetainAge limit how much of a ledger is kept (retention.go); 0 means no
 	// limit. They require the ledger machine, SnapshotEvery 0 and raft.Config.Trailing 0.
 	RetainBytes uint64
@@ -62,6 +65,7 @@ type Host struct {
 	opt     Options
 	node    Engine
 	machine machine.StateMachine
+	kv      *machine.KV // see KV
 	env     Env
 
 	now      raft.Time
@@ -74,12 +78,14 @@ type Host struct {
 	arriving arriving   // a snapshot on its way in
 	restore  func()     // makes the machine go on from the one that is being installed; or nil
 	wake     raft.Time
+	proposed bool // the queue has a proposal
 	broken   bool
 	applying raft.Index // the entry that the machine has just now; 0 for none
 	applied  raft.Index // the last entry that the machine has had
 
 	batch     batch
 	retention retention
+	expirer   expirer
 }
 
 // write remembers what a write under way will have saved.
@@ -108,6 +114,7 @@ func New(cfg raft.Config, opt Options, im raft.Image, snapshot []byte, m machine
 	}
 	h := &Host{cfg: cfg, opt: opt, node: node, machine: m, env: env, applied: im.Snapshot.Index,
 		requests: map[raft.Ref]request{}}
+	h.kv = h.KV()
 	if im.Snapshot.Index > 0 {
 		if _, streams := env.(SnapshotStreamer); streams && snapshot == nil {
 			err = h.load(im.Snapshot)
@@ -166,6 +173,7 @@ func (h *Host) Clone(env Env) *Host {
 	c.queue, c.writes = slices.Clone(h.queue), slices.Clone(h.writes)
 	c.requests, c.arriving, c.restore = maps.Clone(h.requests), h.arriving.clone(), nil
 	c.out, c.batch = raft.Output{}, h.batch.clone()
+	c.kv, c.expirer = c.KV(), h.expirer.clone()
 	return &c
 }
 
@@ -265,10 +273,12 @@ func (h *Host) Do(now raft.Time) {
 	}
 	defer h.catch()
 	h.now = now
-	if h.opt.Batch {
-		h.stepBatched()
-	} else {
-		h.step()
+	for again := true; again; again = h.expire() {
+		if h.opt.Batch {
+			h.stepBatched()
+		} else {
+			h.step()
+		}
 	}
 	if !h.broken && (h.opt.RetainAge > 0 || h.opt.RetainBytes > 0) {
 		h.retain()
@@ -278,6 +288,7 @@ func (h *Host) Do(now raft.Time) {
 // step gives the queued inputs to the core and carries out its output.
 func (h *Host) step() {
 	for again := true; again; {
+		h.admit()
 		h.node.Step(h.now, h.queue, &h.out)
 		clear(h.queue)
 		h.queue = h.queue[:0]
@@ -363,16 +374,26 @@ func (h *Host) send(m raft.Message) {
 	h.record(h.own(m.Cause), trace.Sent{Message: cut, Bytes: bytes, Due: due})
 }
 
+// result is what the machine returned for an entry.
+type result struct {
+	data  []byte
+	first raft.Index // see machine.KV.FirstApplied
+}
+
 // apply gives the machine its entries and collects the results, in the order of the entries.
-func (h *Host) apply() (results [][]byte) {
+func (h *Host) apply() (results []result) {
 	es := h.out.Apply
 	if len(es) == 0 {
 		return nil
 	}
-	results = make([][]byte, len(es))
+	results = make([]result, len(es))
 	for i := range es {
 		h.applying = es[i].Index
-		results[i] = h.machine.Apply(es[i])
+		results[i].data = h.machine.Apply(es[i])
+		if h.kv != nil {
+			results[i].first = h.kv.FirstApplied()
+			h.reschedule()
+		}
 	}
 	last := es[len(es)-1].Index
 	h.applying, h.applied = 0, last

@@ -72,29 +72,33 @@ func (h *Host) ask(now raft.Time, from trace.EventID, op, key, value string, in 
 	return in.Ref
 }
 
-func (h *Host) answer(a *raft.Answer, results [][]byte) {
+func (h *Host) answer(a *raft.Answer, results []result) {
 	r := h.requests[a.Ref]
 	delete(h.requests, a.Ref)
 	if r.kind == raft.InputRead {
 		h.batch.reading--
 		h.batch.slow = h.now-r.since > slowRound
 	}
-	var result []byte
+	var res result
 	switch executor, executes := h.node.(Executor); {
 	case a.Outcome != raft.OutcomeOK:
 	case executes:
-		result = executor.Result(a.Ref)
+		res.data = executor.Result(a.Ref)
 	case r.kind == raft.InputPropose && (len(results) == 0 || a.Index < h.out.Apply[0].Index ||
 		a.Index-h.out.Apply[0].Index >= raft.Index(len(results))):
 		panic(raft.Broken{Node: h.cfg.ID, What: say.Textf("it answered for entry %d, which is "+
 			"not being applied", a.Index)})
 	case r.kind == raft.InputPropose:
-		result = results[a.Index-h.out.Apply[0].Index]
+		res = results[a.Index-h.out.Apply[0].Index]
 	case r.kind == raft.InputRead:
-		result = h.machine.Read(r.query)
+		res.data = h.machine.Read(r.query)
 	}
 	body := trace.Answered{Request: r.event, Outcome: a.Outcome, Why: a.Why, Leader: a.Leader,
 		Index: a.Index, Term: a.Term}
-	body.Due = h.env.Answer(a.Ref, body, result)
+	sent := body
+	if r.kind == raft.InputPropose {
+		sent = h.forClient(body, &res)
+	}
+	body.Due = h.env.Answer(a.Ref, sent, res.data)
 	h.record(h.own(a.Ref), body)
 }

@@ -3,6 +3,7 @@ package machine
 import (
 	"encoding/binary"
 
+	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/say"
 )
 
@@ -18,6 +19,7 @@ type Batch struct {
 	Writes  []Write
 	Session [16]byte // as in Command
 	Seq     uint64
+	TTL     raft.Time // as in Command; it applies to every key that the batch sets
 }
 
 // Write is one write of a batch. All conditions are checked before the first write is made.
@@ -52,7 +54,8 @@ func (b Batch) Encode() []byte {
 		w := &b.Writes[i]
 		size += 10 + len(w.Key) + len(w.Value) + len(w.Expect)
 	}
-	to := binary.AppendUvarint(append(make([]byte, 0, size), byte(OpBatch)), uint64(len(b.Writes)))
+	to := append(appendTTL(make([]byte, 0, size), b.TTL), byte(OpBatch))
+	to = binary.AppendUvarint(to, uint64(len(b.Writes)))
 	for i := range b.Writes {
 		to = b.Writes[i].append(to)
 	}
@@ -74,9 +77,13 @@ func (w *Write) append(b []byte) []byte {
 	return b
 }
 
-// DecodeBatch reads a batch's bytes.
+// DecodeBatch reads a batch's bytes. It ignores a guard.
 func DecodeBatch(from []byte) (b Batch, err error) {
-	if len(from) == 0 {
+	e, err := open(from)
+	if err != nil {
+		return b, err
+	}
+	if from, b.TTL = e.write, e.ttl; len(from) == 0 {
 		return b, errShort
 	}
 	if Op(from[0]) != OpBatch {
@@ -142,9 +149,9 @@ func (kv *KV) writeAll(b *Batch) Result {
 	}
 	for i := range b.Writes {
 		if w := &b.Writes[i]; w.Delete {
-			kv.values.delete([]byte(w.Key))
+			kv.remove([]byte(w.Key), ChangeDelete)
 		} else {
-			kv.values.set([]byte(w.Key), []byte(w.Value))
+			kv.put([]byte(w.Key), []byte(w.Value), b.TTL)
 		}
 	}
 	return Result{Done: true}

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 
+	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/say"
 )
 
@@ -19,9 +20,15 @@ const (
 	OpCreate Op = 5 // put if the key has no value
 	OpBatch  Op = 6 // several writes, see Batch
 	OpList   Op = 7 // read keys in order, see List
+
+	OpGuard  Op = 8  // a prefix of a write, see Guard
+	OpTTL    Op = 9  // a prefix of a write, see Command.TTL
+	OpRenew  Op = 10 // restart the key's TTL; unless Expect is empty, only if the value is Expect
+	OpExpire Op = 11 // see ExpireCommand
 )
 
-var opNames = [...]string{"", "get", "put", "delete", "cas", "create", "batch", "list"}
+var opNames = [...]string{"", "get", "put", "delete", "cas", "create", "batch", "list",
+	"guard", "ttl", "renew", "expire"}
 
 // String returns the operation's name.
 func (o Op) String() string {
@@ -31,16 +38,22 @@ func (o Op) String() string {
 	return "unknown"
 }
 
+// hasKey reports whether the operation is that of a Command.
+func (o Op) hasKey() bool { return o >= OpGet && o <= OpCreate || o == OpRenew }
+
 // Command is one request to the key-value machine that concerns one key.
 type Command struct {
 	Op     Op
 	Key    string
 	Value  string
-	Expect string // OpCAS
+	Expect string // OpCAS and OpRenew
 	// Session and Seq make a repeated request harmless (section 8): a session's highest Seq is
 	// answered from memory when it comes again. The zero Session is none.
 	Session [16]byte
 	Seq     uint64
+	// TTL makes the key expire that long after the write, at most MaxTTL. With 0, a put, cas or
+	// create makes the key permanent, and a renewal uses the TTL that the key already has.
+	TTL raft.Time
 }
 
 // Result is what the key-value machine answers to a Command or a Batch.
@@ -52,6 +65,9 @@ type Result struct {
 	// Failed is the number of the first write of a batch whose condition did not hold, counted from
 	// 1; 0 for none. Found and Value are those of its key.
 	Failed int
+	// SessionExpired is set, together with Err, if this attempt was not applied because its session
+	// may have been evicted. Whether an earlier attempt was applied is unknown. See Guard.
+	SessionExpired bool
 }
 
 // The limits of the key-value machine, and of its sessions: the oldest go first.
@@ -70,20 +86,20 @@ var (
 // Encode returns the command's bytes for the log.
 func (c Command) Encode() []byte {
 	b := make([]byte, 0, 32+len(c.Key)+len(c.Value)+len(c.Expect))
-	b = append(b, byte(c.Op))
+	b = append(appendTTL(b, c.TTL), byte(c.Op))
 	b = appendText(b, c.Key)
 	b = appendText(b, c.Value)
-	if c.Op == OpCAS {
+	if c.Op == OpCAS || c.Op == OpRenew {
 		b = appendText(b, c.Expect)
 	}
 	return appendSession(b, c.Session, c.Seq)
 }
 
-// DecodeCommand reads a command's bytes.
+// DecodeCommand reads a command's bytes. It ignores a guard.
 func DecodeCommand(b []byte) (Command, error) {
 	c, err := readCommand(b)
 	return Command{Op: c.op, Key: string(c.key), Value: string(c.value), Expect: string(c.expect),
-		Session: c.session, Seq: c.seq}, err
+		Session: c.session, Seq: c.seq, TTL: c.ttl}, err
 }
 
 // command is a Command as it is read. Its texts are parts of what it was read from.
@@ -92,14 +108,19 @@ type command struct {
 	key, value, expect []byte
 	session            [16]byte
 	seq                uint64
+	ttl                raft.Time
 }
 
 func readCommand(b []byte) (c command, err error) {
-	if len(b) == 0 {
+	e, err := open(b)
+	if err != nil {
+		return c, err
+	}
+	if b = e.write; len(b) == 0 {
 		return c, errShort
 	}
-	c.op = Op(b[0])
-	if c.op < OpGet || c.op > OpCreate {
+	c.op, c.ttl = Op(b[0]), e.ttl
+	if !c.op.hasKey() {
 		return c, say.Errorf("operation %d is unknown", b[0])
 	}
 	if c.key, b, err = cutText(b[1:]); err != nil {
@@ -108,7 +129,7 @@ func readCommand(b []byte) (c command, err error) {
 	if c.value, b, err = cutText(b); err != nil {
 		return c, say.Errorf("reading the value: %w", err)
 	}
-	if c.op == OpCAS {
+	if c.op == OpCAS || c.op == OpRenew {
 		if c.expect, b, err = cutText(b); err != nil {
 			return c, say.Errorf("reading the expected value: %w", err)
 		}
@@ -159,6 +180,9 @@ func cutText(b []byte) (text, rest []byte, err error) {
 	return b[n : n+int(size)], b[n+int(size):], nil
 }
 
+// flagExpired is the bit for SessionExpired in the first byte of an encoded result.
+const flagExpired = 4
+
 // Encode returns the result's bytes.
 func (r Result) Encode() []byte { return encodeResult(r, r.Value) }
 
@@ -170,6 +194,9 @@ func encodeResult[T string | []byte](r Result, value T) []byte {
 	}
 	if r.Done {
 		flags |= 2
+	}
+	if r.SessionExpired {
+		flags |= flagExpired
 	}
 	b := append(make([]byte, 0, 16+len(value)+len(r.Err)), flags)
 	b = appendText(appendText(b, value), r.Err)
@@ -194,7 +221,7 @@ func DecodeResult(b []byte) (r Result, err error) {
 	if len(b) == 0 {
 		return r, errShort
 	}
-	r.Found, r.Done = b[0]&1 != 0, b[0]&2 != 0
+	r.Found, r.Done, r.SessionExpired = b[0]&1 != 0, b[0]&2 != 0, IsSessionExpired(b)
 	if r.Value, b, err = takeText(b[1:]); err != nil {
 		return r, err
 	}

@@ -7,14 +7,26 @@ import (
 
 // KV is a map of keys to values, with sessions that make a repeated command harmless.
 type KV struct {
+	replicated
+
+	eviction     eviction
+	changes      recorder
+	firstApplied raft.Index // see FirstApplied
+	rescheduled  []string   // see Rescheduled
+}
+
+// replicated is the part of a KV that is the same on every server, and that snapshots contain.
+type replicated struct {
 	values   *sorted
 	sessions *sorted    // by the bytes of their ids
+	expiries *sorted    // by key: the TTL and the index of the last renewal
 	applied  raft.Index // orders sessions by their last use
 }
 
 // NewKV returns an empty map.
 func NewKV() *KV {
-	return &KV{values: newSorted(), sessions: newSorted()}
+	return &KV{replicated: replicated{newSorted(), newSorted(), newSorted(), 0},
+		eviction: eviction{limit: MaxSessions}}
 }
 
 // Name implements StateMachine.
@@ -30,37 +42,57 @@ func (kv *KV) Get(key string) (value string, found bool) {
 }
 
 // Clone implements StateMachine.
-func (kv *KV) Clone() StateMachine { return kv.copy() }
+func (kv *KV) Clone() StateMachine {
+	c := kv.copy()
+	c.eviction, c.changes = kv.eviction.clone(), kv.changes.clone()
+	return c
+}
 
+// copy returns a copy of the replicated state.
 func (kv *KV) copy() *KV {
-	return &KV{values: kv.values.copy(), sessions: kv.sessions.copy(), applied: kv.applied}
+	return &KV{replicated: replicated{kv.values.copy(), kv.sessions.copy(), kv.expiries.copy(),
+		kv.applied}}
 }
 
 // Apply implements StateMachine. All versions must return the same text for a command that cannot
 // be read, because results are compared between servers.
 func (kv *KV) Apply(e raft.Entry) []byte {
-	kv.applied = e.Index
+	kv.applied, kv.firstApplied, kv.rescheduled = e.Index, 0, kv.rescheduled[:0]
 	if e.Kind != raft.EntryCommand {
 		return nil
 	}
-	if len(e.Data) > 0 && Op(e.Data[0]) == OpBatch {
-		b, err := DecodeBatch(e.Data)
-		if err != nil {
-			return Result{Err: say.Textf("entry %d: %v", e.Index, err)}.Encode()
-		}
-		return kv.once(b.Session, b.Seq, func() Result { return kv.writeAll(&b) })
-	}
-	c, err := readCommand(e.Data)
+	result, err := kv.apply(e.Data)
 	if err != nil {
 		return Result{Err: say.Textf("entry %d: %v", e.Index, err)}.Encode()
 	}
-	return kv.once(c.session, c.seq, func() Result { return kv.do(&c) })
+	return result
 }
 
-// Frees implements Freer: a delete does, and a batch that only deletes.
+func (kv *KV) apply(data []byte) ([]byte, error) {
+	e, err := open(data)
+	switch {
+	case err != nil:
+		return nil, err
+	case e.is(OpExpire):
+		return Result{Done: true}.Encode(), kv.expire(e.write)
+	case e.is(OpBatch):
+		b, err := DecodeBatch(data)
+		if err != nil {
+			return nil, err
+		}
+		return kv.once(&e, b.Session, b.Seq, func() Result { return kv.writeAll(&b) }), nil
+	}
+	c, err := readCommand(data)
+	if err != nil {
+		return nil, err
+	}
+	return kv.once(&e, c.session, c.seq, func() Result { return kv.do(&c) }), nil
+}
+
+// Frees implements Freer: a delete does, an expiry, and a batch that only deletes.
 func (*KV) Frees(command []byte) bool {
-	if len(command) == 0 || Op(command[0]) != OpBatch {
-		return len(command) > 0 && Op(command[0]) == OpDelete
+	if op := OpOf(command); op != OpBatch {
+		return op == OpDelete || op == OpExpire
 	}
 	b, err := DecodeBatch(command)
 	return err == nil && b.frees()
@@ -94,10 +126,10 @@ func (kv *KV) do(c *command) Result {
 	r := Result{Done: true}
 	switch c.op {
 	case OpPut:
-		r.Found = kv.values.set(c.key, c.value)
+		r.Found = kv.put(c.key, c.value, c.ttl)
 		return r
 	case OpDelete:
-		r.Found = kv.values.delete(c.key)
+		r.Found = kv.remove(c.key, ChangeDelete)
 		return r
 	}
 	value, found := kv.values.get(c.key)
@@ -105,13 +137,31 @@ func (kv *KV) do(c *command) Result {
 	switch c.op {
 	case OpGet:
 		return r
+	case OpRenew:
+		return kv.renew(c, r)
 	case OpCAS:
 		r.Done = r.Found && r.Value == string(c.expect)
 	case OpCreate:
 		r.Done = !r.Found
 	}
 	if r.Done {
-		kv.values.set(c.key, c.value)
+		kv.put(c.key, c.value, c.ttl)
 	}
 	return r
+}
+
+// put sets a key, and reports whether it had a value.
+func (kv *KV) put(key, value []byte, ttl raft.Time) (found bool) {
+	kv.setExpiry(key, ttl)
+	kv.changes.add(kv.applied, ChangePut, key, value)
+	return kv.values.set(key, value)
+}
+
+// remove deletes a key, and reports whether it had a value.
+func (kv *KV) remove(key []byte, why ChangeKind) (found bool) {
+	if found = kv.values.delete(key); found {
+		kv.setExpiry(key, 0)
+		kv.changes.add(kv.applied, why, key, nil)
+	}
+	return found
 }

@@ -13,6 +13,13 @@ var (
 	_ Preparer = (*KV)(nil)
 )
 
+// The formats of a snapshot. The second has a table of expiries after the sessions. It is written
+// only while a key has a TTL, because releases up to ce07934 cannot read it.
+const (
+	formatPlain    = "kv1"
+	formatExpiries = "kv2"
+)
+
 // Snapshot implements StateMachine. Keys and sessions stand in order, so that equal states have
 // equal bytes.
 func (kv *KV) Snapshot() []byte {
@@ -37,7 +44,11 @@ func (kv *KV) Stream() func(to io.Writer) error {
 
 // write writes a snapshot, piece by piece. With last the machine is not used any more.
 func (kv *KV) write(p *pieces, last bool) {
-	p.buf = append(p.buf, "kv1"...)
+	format := formatPlain
+	if kv.expiries.len() > 0 {
+		format = formatExpiries
+	}
+	p.buf = append(p.buf, format...)
 	p.number(uint64(kv.applied))
 	p.number(uint64(kv.values.len()))
 	kv.values.each(last, func(entries []byte) bool {
@@ -49,6 +60,13 @@ func (kv *KV) write(p *pieces, last bool) {
 		p.buf = append(append(p.buf, id...), session...)
 		return p.next()
 	})
+	if format == formatExpiries {
+		p.number(uint64(kv.expiries.len()))
+		kv.expiries.each(last, func(entries []byte) bool {
+			p.buf = append(p.buf, entries...)
+			return p.next()
+		})
+	}
 }
 
 // Restore implements StateMachine.
@@ -64,7 +82,7 @@ func (kv *KV) RestoreFrom(snapshot io.Reader) error {
 func (kv *KV) restore(r *reader) error {
 	fresh, err := readKV(r)
 	if err == nil {
-		*kv = *fresh
+		kv.replace(fresh)
 	}
 	return err
 }
@@ -75,22 +93,46 @@ func (kv *KV) Prepare(snapshot io.Reader) (restore func(), err error) {
 	if err != nil {
 		return nil, err
 	}
-	return func() { *kv = *fresh }, nil
+	return func() { kv.replace(fresh) }, nil
+}
+
+// replace switches to the state of a snapshot. Tombstones stay, because they remain true.
+func (kv *KV) replace(fresh *replicated) {
+	kv.replicated, kv.eviction.oldest = *fresh, 0
+	kv.changes.restart(kv.applied)
 }
 
 // readKV reads a snapshot.
-func readKV(r *reader) (*KV, error) {
-	r.kind("kv1")
-	kv := &KV{applied: raft.Index(r.number())}
+func readKV(r *reader) (*replicated, error) {
+	format := formatPlain
+	if r.fill(3) && string(r.rest[:3]) == formatExpiries {
+		format = formatExpiries
+	}
+	r.kind(format)
+	kv := &replicated{expiries: newSorted(), applied: raft.Index(r.number())}
 	kv.values = r.sorted(r.text, r.text)
 	kv.sessions = r.sorted(func() []byte { return r.raw(16) }, func() []byte {
 		s := session{seq: r.number(), used: raft.Index(r.number()), result: r.text()}
 		return s.append(nil)
 	})
+	if format == formatExpiries {
+		if kv.expiries = r.sorted(r.text, r.expiry); kv.expiries.len() == 0 {
+			r.fail(errKind)
+		}
+	}
 	if err := r.end(); err != nil {
 		return nil, say.Errorf("restoring the kv machine: %w", err)
 	}
 	return kv, nil
+}
+
+// expiry reads the encoded TTL and renewal index of a key, and validates them.
+func (r *reader) expiry() []byte {
+	b := r.text()
+	if ttl := decodeExpiry(nil, b).TTL; ttl <= 0 || ttl > MaxTTL {
+		r.fail(errTTL)
+	}
+	return b
 }
 
 // sorted reads a map: how many entries it has, and then the key and the value of each.

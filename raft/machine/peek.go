@@ -1,16 +1,32 @@
 package machine
 
 import (
+	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/say"
 )
 
-// Peek reads the operation, the key and the value of an encoded Command. They are parts of the
-// text, so that nothing is copied. It does not read what comes after them.
+// Peek reads the operation, the TTL, the key and the value of an encoded Command. The strings
+// are parts of the text, so that nothing is copied. It does not read what comes after them.
 func Peek(command string) (c Command, err error) {
+	for _, prefix := range [...]Op{OpGuard, OpTTL} {
+		if command == "" || Op(command[0]) != prefix {
+			continue
+		}
+		v, n := uvarint(command[1:])
+		if n == 0 {
+			return c, errShort
+		}
+		if command = command[1+n:]; prefix != OpTTL {
+			continue
+		}
+		if c.TTL = raft.Time(v); v == 0 || v > uint64(MaxTTL) {
+			return c, errTTL
+		}
+	}
 	if command == "" {
 		return c, errShort
 	}
-	if c.Op = Op(command[0]); c.Op < OpGet || c.Op > OpCreate {
+	if c.Op = Op(command[0]); !c.Op.hasKey() {
 		return c, say.Errorf("operation %d is unknown", command[0])
 	}
 	rest := command[1:]

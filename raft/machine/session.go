@@ -30,42 +30,40 @@ func decodeSession(b []byte) (s session) {
 }
 
 // once carries out a request unless its session has made it before.
-func (kv *KV) once(id [16]byte, seq uint64, do func() Result) []byte {
+func (kv *KV) once(e *envelope, id [16]byte, seq uint64, do func() Result) []byte {
 	if seq == 0 {
 		return do().Encode()
 	}
-	b, _ := kv.sessions.get(id[:])
+	b, known := kv.sessions.get(id[:])
 	s := decodeSession(b)
 	switch {
 	case seq == s.seq:
+		kv.firstApplied = s.used
 		return slices.Clone(s.result)
 	case seq < s.seq:
 		return Result{Err: "the session has gone on; this request was answered before"}.Encode()
+	case !known && e.guarded && kv.mayHaveEvicted(e.since):
+		return SessionExpired().Encode()
+	}
+	if s.used == kv.eviction.oldest {
+		kv.eviction.oldest = 0
 	}
 	s = session{seq: seq, used: kv.applied, result: do().Encode()}
 	var memory [64]byte
 	kv.sessions.set(id[:], s.append(memory[:0]))
-	kv.forgetSessions()
+	kv.evictSessions()
 	return s.result
 }
 
-// forgetSessions keeps the table bounded: the eighth that was used least recently goes, on every
-// server the same.
-func (kv *KV) forgetSessions() {
-	if kv.sessions.len() <= MaxSessions {
-		return
-	}
-	type use struct {
-		id string
-		at raft.Index
-	}
-	var uses []use
-	kv.sessions.ascend(nil, func(id, s []byte) bool {
-		uses = append(uses, use{string(id), decodeSession(s).used})
-		return true
-	})
-	slices.SortStableFunc(uses, func(a, b use) int { return int(int64(a.at) - int64(b.at)) })
-	for _, u := range uses[:MaxSessions/8] {
-		kv.sessions.delete([]byte(u.id))
-	}
+// SessionExpired returns the result of a write whose session may have been evicted.
+func SessionExpired() Result {
+	return Result{SessionExpired: true, Err: "the cluster no longer remembers the session, so it " +
+		"cannot tell whether an earlier attempt of this write was applied"}
 }
+
+// IsSessionExpired reports whether an encoded Result has SessionExpired set.
+func IsSessionExpired(result []byte) bool { return len(result) > 0 && result[0]&flagExpired != 0 }
+
+// FirstApplied returns the index at which the write of the last call of Apply took effect, if that
+// call was for a retry of it. Otherwise it returns 0.
+func (kv *KV) FirstApplied() raft.Index { return kv.firstApplied }

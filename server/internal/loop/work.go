@@ -67,6 +67,9 @@ func newHosted(m machine.StateMachine, st store.Store, w *work) hosted {
 	return h
 }
 
+// Unwrap implements host.Wrapper.
+func (h hosted) Unwrap() machine.StateMachine { return h.StateMachine }
+
 // Apply implements machine.StateMachine. What cannot be read cannot be applied: its panic ends the
 // node, as that of any machine does.
 func (h hosted) Apply(e raft.Entry) []byte {

@@ -1,0 +1,87 @@
+package host
+
+import (
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/machine"
+	"github.com/raftarium/raftarium/raft/trace"
+)
+
+// Retries of writes to the key-value machine. The machine recognises a retry by its session
+// (raft/machine/eviction.go). The host rejects a write whose session may have been evicted, and
+// answers a retry with the position of the first attempt.
+
+// Wrapper is a state machine that delegates to another one. The host looks through it to find a
+// machine.KV, whose sessions and expiries it manages.
+type Wrapper interface {
+	// Unwrap returns the machine that is wrapped.
+	Unwrap() machine.StateMachine
+}
+
+// KV returns the key-value machine, to be read. It returns nil if the host has another machine.
+func (h *Host) KV() *machine.KV {
+	m := h.machine
+	for {
+		w, wraps := m.(Wrapper)
+		if !wraps {
+			kv, _ := m.(*machine.KV)
+			return kv
+		}
+		m = w.Unwrap()
+	}
+}
+
+// admit passes the queued proposals through machine.KV.Admit, immediately before the core appends
+// them, when their positions in the log are bounded.
+func (h *Host) admit() {
+	if h.kv == nil || !h.proposed {
+		return
+	}
+	h.proposed = false
+	st := h.node.Status()
+	// A server that appends a proposal in this step has not taken entries from another one in it,
+	// but it may add a no-op and a configuration of its own.
+	pending := int(st.Last.Index-min(h.applied, st.Last.Index)) + len(h.queue) + 2
+	n := 0
+	for i := range h.queue {
+		if in := &h.queue[i]; in.Kind == raft.InputPropose {
+			var expired bool
+			if in.Data, expired = h.kv.Admit(in.Data, pending); expired {
+				h.rejectExpired(in.Ref, st.Leader)
+				continue
+			}
+		}
+		if n != i {
+			h.queue[n] = h.queue[i]
+		}
+		n++
+	}
+	clear(h.queue[n:])
+	h.queue = h.queue[:n]
+}
+
+// rejectExpired answers a write whose session may have been evicted. The answer has the applied
+// index, which a client can use in its next guard.
+func (h *Host) rejectExpired(ref raft.Ref, leader raft.NodeID) {
+	body := trace.Answered{Request: h.requests[ref].event, Outcome: raft.OutcomeUnknown,
+		Leader: leader, Index: h.applied}
+	delete(h.requests, ref)
+	body.Due = h.env.Answer(ref, body, machine.SessionExpired().Encode())
+	h.record(h.own(ref), body)
+}
+
+// forClient returns the answer to a committed write as its client must see it. The trace keeps the
+// original, because the checks compare that with the log.
+func (h *Host) forClient(a trace.Answered, r *result) trace.Answered {
+	switch {
+	case h.kv != nil && machine.IsSessionExpired(r.data):
+		a.Outcome = raft.OutcomeUnknown
+	case h.opt.FirstAnswers && r.first != 0:
+		// The term of an entry that was compacted is not stored. The snapshot's is an upper bound.
+		mark, held := h.node.MarkAt(r.first)
+		if !held {
+			mark = h.node.Status().Base
+		}
+		a.Index, a.Term = r.first, mark.Term
+	}
+	return a
+}

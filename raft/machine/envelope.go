@@ -1,0 +1,88 @@
+package machine
+
+import (
+	"encoding/binary"
+	"errors"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/say"
+)
+
+// An encoded Command or Batch can have two prefixes, in this order. Releases up to ce07934 know
+// neither, and skip such a write.
+//
+//	OpGuard  index          see Guard
+//	OpTTL    microseconds   see Command.TTL
+//	the write itself
+
+var errTTL = errors.New("its TTL is not between one microsecond and ten years")
+
+// envelope is an encoded write, split into its prefixes and the rest.
+type envelope struct {
+	guarded bool
+	since   raft.Index
+	ttl     raft.Time
+	write   []byte
+}
+
+// open splits the prefixes off an encoded write.
+func open(b []byte) (e envelope, err error) {
+	if len(b) > 0 && Op(b[0]) == OpGuard {
+		since, n := binary.Uvarint(b[1:])
+		if n <= 0 {
+			return e, say.Errorf("reading the guard: %w", errShort)
+		}
+		e.guarded, e.since, b = true, raft.Index(since), b[1+n:]
+	}
+	if len(b) > 0 && Op(b[0]) == OpTTL {
+		ttl, n := binary.Uvarint(b[1:])
+		if n <= 0 || ttl == 0 || ttl > uint64(MaxTTL) {
+			return e, errTTL
+		}
+		e.ttl, b = raft.Time(ttl), b[1+n:]
+	}
+	e.write = b
+	return e, nil
+}
+
+// is reports whether the write inside the envelope is of the given operation.
+func (e *envelope) is(op Op) bool { return len(e.write) > 0 && Op(e.write[0]) == op }
+
+// appendTTL adds the prefix for a TTL, unless ttl is 0.
+func appendTTL(b []byte, ttl raft.Time) []byte {
+	if ttl == 0 {
+		return b
+	}
+	return binary.AppendUvarint(append(b, byte(OpTTL)), uint64(ttl))
+}
+
+// Guard protects an encoded write that has a session against being applied twice after the session
+// was evicted. since is a committed index that the client saw before its first attempt, and must be
+// the same in every retry. If the machine cannot tell whether an earlier attempt was applied, it
+// changes nothing and returns a Result with SessionExpired set.
+func Guard(since raft.Index, write []byte) []byte {
+	b := append(make([]byte, 0, 1+binary.MaxVarintLen64+len(write)), byte(OpGuard))
+	return append(binary.AppendUvarint(b, uint64(since)), write...)
+}
+
+// Unguard is the inverse of Guard. It returns a write that has no guard unchanged.
+func Unguard(b []byte) (write []byte, since raft.Index, guarded bool) {
+	if len(b) == 0 || Op(b[0]) != OpGuard {
+		return b, 0, false
+	}
+	index, n := binary.Uvarint(b[1:])
+	if n <= 0 {
+		return b, 0, false
+	}
+	return b[1+n:], raft.Index(index), true
+}
+
+// OpOf returns the operation of an encoded request, without its guard and TTL. It returns 0 if the
+// request is empty or its prefixes are malformed.
+func OpOf(b []byte) Op {
+	e, err := open(b)
+	if err != nil || len(e.write) == 0 {
+		return 0
+	}
+	return Op(e.write[0])
+}
