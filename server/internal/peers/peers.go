@@ -29,7 +29,7 @@ const Version = 1
 // Level grows by one when a later version puts commands into the log that earlier ones cannot
 // apply; levelOf in package api names them. From GroupsLevel on a server can have several groups.
 const (
-	Level       = 2
+	Level       = 3
 	GroupsLevel = 2
 )
 
