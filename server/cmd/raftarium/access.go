@@ -1,18 +1,17 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"net/http"
-	"strconv"
 	"strings"
 	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
 
-	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/server/client"
 	"github.com/raftarium/raftarium/server/internal/secure"
 )
@@ -29,15 +28,45 @@ type access struct {
 	files  secure.Files          // of --tls-ca and its like
 	secure bool                  // --endpoints has https://
 	link   func() (*link, error) // is made once
+	known  *knownServers
 }
 
-// flags adds the flags that all commands for a running cluster have.
-func (a *access) flags(cmd *cobra.Command) {
+// defaultTimeout is the default of --timeout.
+const defaultTimeout = 10 * time.Second
+
+// flags adds the flags that all commands for a running cluster have, and wraps cmd.RunE so that the
+// process ends at once on SIGINT, on SIGTERM, and when the reader of its output exits.
+func (a *access) flags(cmd *cobra.Command) { a.register(cmd, false) }
+
+// longFlags replaces flags for a command that streams, or that must clean up. A signal or a closed
+// pipe cancels cmd.Context(), and the command returns its own result. The arguments are those of
+// timeoutMeans.
+func (a *access) longFlags(cmd *cobra.Command, timeout time.Duration, usage string) {
+	a.register(cmd, true)
+	a.timeoutMeans(cmd, timeout, usage)
+}
+
+// timeoutMeans changes the default and the help text of --timeout. A default of 0 means no limit,
+// and only then may the user give 0.
+func (a *access) timeoutMeans(cmd *cobra.Command, timeout time.Duration, usage string) {
+	f := cmd.Flags().Lookup("timeout")
+	a.timeout, f.DefValue, f.Usage = timeout, timeout.String(), usage
+}
+
+func (a *access) register(cmd *cobra.Command, graceful bool) {
+	body := cmd.RunE
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		if err := a.checkTimeout(cmd); err != nil {
+			return err
+		}
+		return runUntilStopped(cmd, graceful, func() error { return body(cmd, args) })
+	}
 	if cmd.ValidArgsFunction == nil {
 		cmd.ValidArgsFunction = cobra.NoFileCompletions
 	}
 	a.token = sync.OnceValues(a.readToken)
-	a.link = sync.OnceValues(a.makeLink)
+	a.link = sync.OnceValues(a.pinnedLink)
+	a.known = &knownServers{}
 	f := cmd.Flags()
 	f.StringVar(&a.endpoints, "endpoints", "127.0.0.1:8080", "`addresses` of servers of the "+
 		"cluster, or of 'raftarium run', as host:port,host:port")
@@ -45,42 +74,27 @@ func (a *access) flags(cmd *cobra.Command) {
 		"and so do changes of the members and of the leader")
 	f.StringVar(&a.group, "group", "", "`name` of the Raft group; without it the first one, see "+
 		"'raftarium groups'")
+	f.DurationVar(&a.timeout, "timeout", defaultTimeout, "how long to wait for the cluster, as "+
+		"500ms or 1m")
 	tlsFlags(cmd, &a.files, "`file` with a certificate for servers that ask clients for one",
 		"`file` with the certificate of the authority that has signed those of the servers; turns "+
 			"TLS on")
 }
 
-// timeoutFlag adds the flag that says how long to wait for an answer.
-func (a *access) timeoutFlag(cmd *cobra.Command) {
-	cmd.Flags().DurationVar(&a.timeout, "timeout", 10*time.Second, "how long to wait for the "+
-		"cluster, as 500ms or 1m")
-}
-
 // checkTimeout refuses a time that is over at once.
-func (a *access) checkTimeout() error {
-	if a.timeout <= 0 {
+func (a *access) checkTimeout(cmd *cobra.Command) error {
+	optional := cmd.Flags().Lookup("timeout").DefValue == "0" // as tolerate writes it
+	switch {
+	case optional && a.timeout < 0:
+		return usagef("--timeout %v: must not be negative", a.timeout)
+	case !optional && a.timeout <= 0:
 		return usagef("--timeout %v: must be more than 0", a.timeout)
 	}
 	return nil
 }
 
-// addresses reads --endpoints.
-func (a *access) addresses() (all []string, err error) {
-	text := strings.TrimSuffix(strings.TrimSpace(a.endpoints), ",")
-	for part := range strings.SplitSeq(text, ",") {
-		addr, encrypted := strings.CutPrefix(strings.TrimSpace(part), "https://")
-		a.secure = a.secure || encrypted
-		addr = strings.TrimSuffix(strings.TrimPrefix(addr, "http://"), "/")
-		if _, err := strconv.ParseUint(addr, 10, 16); err == nil {
-			addr = "127.0.0.1:" + addr
-		}
-		if err := server.CheckAddress(addr); err != nil {
-			return nil, usagef("--endpoints: the address %q %w", strings.TrimSpace(part), err)
-		}
-		all = append(all, addr)
-	}
-	return all, nil
-}
+// patience returns how long to wait for the first response of any server.
+func (a *access) patience() time.Duration { return cmp.Or(a.timeout, defaultTimeout) }
 
 func (a *access) readToken() (string, error) {
 	if a.tokenFile == "" {
@@ -111,29 +125,40 @@ func (a *access) client() (*client.Client, error) {
 		TLS: l.tls, Give: a.timeout})
 }
 
-// lostTime is how long a request goes on when no server of the cluster can be reached.
-const lostTime = time.Second
+// connect returns a client after it has checked the endpoints as responsive does.
+func (a *access) connect(ctx context.Context) (*client.Client, error) {
+	if _, err := a.responsive(ctx); err != nil {
+		return nil, err
+	}
+	return a.client()
+}
 
-// call makes a request of the cluster. It ends after --timeout, and sooner if no server can be
-// reached. what names the request in the error.
+// call makes a request of the cluster. It ends after --timeout, and sooner if all endpoints refuse
+// the connection. what names the request in the error.
 func (a *access) call(cmd *cobra.Command, what string,
 	ask func(context.Context, *client.Client) error) error {
-	if err := a.checkTimeout(); err != nil {
-		return err
-	}
-	c, err := a.client()
-	if err != nil {
-		return err
-	}
-	defer c.Close()
 	ctx, cancel := context.WithTimeout(cmd.Context(), a.timeout)
 	defer cancel()
-	defer time.AfterFunc(lostTime, func() {
-		if _, err := c.Status(ctx); err != nil {
-			cancel()
-		}
-	}).Stop()
-	return a.failure(what, ask(ctx, c))
+	return a.callMany(ctx, what, ask)
+}
+
+// callMany is call for any number of requests. --timeout applies to each of them.
+func (a *access) callMany(ctx context.Context, what string,
+	ask func(context.Context, *client.Client) error) error {
+	c, err := a.connect(ctx)
+	switch {
+	case errors.As(err, new(exitError)): // a flag is wrong, whatever the request is
+		return err
+	case errors.As(err, new(tokenError)):
+		return a.needsToken(what)
+	case err != nil:
+		return fmt.Errorf("%s: %w", what, err)
+	}
+	defer c.Close()
+	if err = ask(ctx, c); err != nil && interrupted(ctx) {
+		return fmt.Errorf("%s: %w", what, errInterrupted)
+	}
+	return a.failure(what, err)
 }
 
 // failure turns an error of the client into one that says what to do.
@@ -162,9 +187,17 @@ func (a *access) failure(what string, err error) error {
 	return fmt.Errorf("%s: %s", what, refused.Text)
 }
 
+// diagnosis returns the context for finding out why a request has failed, which happens after
+// --timeout and must therefore be short.
+func (a *access) diagnosis() (context.Context, context.CancelFunc) {
+	return context.WithTimeout(context.Background(), min(viewTime, a.patience()))
+}
+
 // stalled says why the cluster cannot commit. If it can by now, err stays the reason of a failure.
 func (a *access) stalled(err error) error {
-	if _, why := a.surveyFor(context.Background(), 0); why != nil {
+	ctx, cancel := a.diagnosis()
+	defer cancel()
+	if _, why := a.surveyFor(ctx, 0); why != nil {
 		return why
 	}
 	return err
@@ -172,18 +205,24 @@ func (a *access) stalled(err error) error {
 
 // unreachable says why no server of --endpoints can be reached; nil if one can.
 func (a *access) unreachable() error {
-	addresses, err := a.addresses()
+	ctx, cancel := a.diagnosis()
+	defer cancel()
+	addresses, err := a.checked()
 	if err == nil {
-		_, err = a.newest(addresses, a.views(context.Background(), addresses))
+		_, err = a.newest(addresses, a.askAll(ctx, addresses, 0, false, a.metadata))
 	}
 	return err
 }
 
+// tokenError reports that a server refused the token, or wants one.
+type tokenError struct{ error }
+
 // needsToken says where to find the token that a server wants.
 func (a *access) needsToken(what string) error {
 	if a.tokenFile != "" {
-		return fmt.Errorf("%s: the token in %s is not that of the cluster", what, a.tokenFile)
+		return tokenError{fmt.Errorf("%s: the token in %s is not that of the cluster", what,
+			a.tokenFile)}
 	}
-	return fmt.Errorf("%s: this needs the token of the cluster: name its file with --token-file; "+
-		"'raftarium run' keeps it in DATA/token, as data/token", what)
+	return tokenError{fmt.Errorf("%s: this needs the token of the cluster: name its file with "+
+		"--token-file; 'raftarium run' keeps it in DATA/token, as data/token", what)}
 }

@@ -7,8 +7,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
@@ -114,6 +114,8 @@ func (a *access) administer(ctx context.Context, what, path string, wish any) er
 		switch {
 		case err == nil:
 			return nil
+		case isClusterError(err):
+			return fmt.Errorf("%s: %w", what, reason(err))
 		case !sent:
 			return fmt.Errorf("%s: %w", what, err)
 		case !errors.As(err, &r):
@@ -124,7 +126,7 @@ func (a *access) administer(ctx context.Context, what, path string, wish any) er
 		case r.status == http.StatusGatewayTimeout:
 			return exitError{exitUndecided, fmt.Errorf("%s: %w", what, err)}
 		case time.Since(begun) > r.insist() || !rest(ctx, 200*time.Millisecond):
-			if r.status == http.StatusServiceUnavailable {
+			if r.status == http.StatusServiceUnavailable && !interrupted(ctx) {
 				err = a.stalled(err)
 			}
 			return fmt.Errorf("%s: %w", what, err)
@@ -140,8 +142,13 @@ func (a *access) leaderFirst(ctx context.Context) ([]string, error) {
 		return nil, err
 	}
 	s, err := a.survey(ctx)
-	if err != nil || s.local {
-		return addresses, err
+	if err != nil {
+		return nil, err
+	}
+	// A change cannot be retried once it is sent, so it must not go to a frozen server.
+	addresses = slices.DeleteFunc(addresses, a.known.isSilent)
+	if s.local {
+		return addresses, nil
 	}
 	for i := range s.Servers {
 		if r := &s.Servers[i]; r.ID == s.Leader && r.Role != "" {
@@ -154,17 +161,15 @@ func (a *access) leaderFirst(ctx context.Context) ([]string, error) {
 // askAny sends a request to the first server that can be reached. sent reports whether one got it.
 func (a *access) askAny(ctx context.Context, addresses []string, path string,
 	body []byte) (sent bool, err error) {
-	var errs []error
+	var errs endpointErrors
 	for _, address := range addresses {
 		_, err := a.ask(ctx, http.MethodPost, address, path, body)
-		var dial *net.OpError
-		if !errors.As(err, &dial) || dial.Op != "dial" {
+		if !isDialError(err) {
 			return true, err
 		}
-		errs = append(errs, fmt.Errorf("%s does not answer: %w", address, reason(err)))
+		errs.add(address, err)
 	}
-	return false, fmt.Errorf("%w; start the cluster, or name running servers with --endpoints",
-		errors.Join(errs...))
+	return false, errs.err()
 }
 
 // rest waits; false if the context ends before.

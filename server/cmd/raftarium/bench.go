@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"io"
 	"math/rand/v2"
-	"os"
-	"os/signal"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -47,14 +45,14 @@ func benchCommand() *cobra.Command {
 			return o.run(cmd)
 		},
 	}
-	o.flags(cmd)
+	o.longFlags(cmd, defaultTimeout, "how long to wait for each request, as 500ms or 1m")
 	f := cmd.Flags()
 	f.IntVar(&o.clients, "clients", 64, "`number` of clients, 1 to 10000")
 	f.IntVar(&o.size, "size", 100, "`bytes` of a value, 1 to 1000000")
 	f.IntVar(&o.reads, "reads", 0, "`percent` of the requests that read")
 	f.DurationVar(&o.span, "for", 10*time.Second, "how long to go on, as 30s or 5m")
 	f.BoolVar(&o.append, "append", false, "append to the ledger of the cluster, for good")
-	f.BoolVar(&o.json, "json", false, "print the result as JSON")
+	jsonFlag(cmd, &o.json)
 	return cmd
 }
 
@@ -78,7 +76,7 @@ func (o *benchOptions) run(cmd *cobra.Command) error {
 	if err := o.check(); err != nil {
 		return err
 	}
-	c, err := o.client()
+	c, err := o.connect(cmd.Context())
 	if err != nil {
 		return err
 	}
@@ -97,24 +95,32 @@ func (o *benchOptions) run(cmd *cobra.Command) error {
 	for i := range b.value {
 		b.value[i] = byte('a' + rand.IntN(26)) // does not compress well
 	}
-	ctx, stop := signal.NotifyContext(cmd.Context(), os.Interrupt)
-	defer stop()
+	ctx, abort := context.WithCancelCause(cmd.Context())
+	defer abort(nil)
+	b.abort = abort
 	r := b.measure(ctx, cmd.ErrOrStderr())
+	if err := context.Cause(ctx); isClusterError(err) {
+		return o.failure("measuring", err)
+	}
 	if o.json {
 		err = printJSON(cmd.OutOrStdout(), r)
 	} else {
 		r.print(cmd.OutOrStdout())
 	}
-	if err == nil && r.Writes.Count+r.Reads.Count == 0 {
-		err = fmt.Errorf("no request succeeded: %w", o.failure("the first one", b.first))
+	switch {
+	case err != nil || r.Writes.Count+r.Reads.Count > 0:
+		return err
+	case b.first == nil || ctx.Err() != nil:
+		return errors.New("no request succeeded before the measurement ended")
 	}
-	return err
+	return fmt.Errorf("no request succeeded: %w", o.failure("the first one", b.first))
 }
 
 // bench is a load under way.
 type bench struct {
 	*benchOptions
 	client *client.Client
+	abort  context.CancelCauseFunc // ends the load early
 	value  []byte
 	done   atomic.Uint64
 	failed atomic.Uint64
@@ -130,18 +136,13 @@ func (b *bench) measure(ctx context.Context, remarks io.Writer) *benchResult {
 	begun := time.Now()
 	var wait sync.WaitGroup
 	for i := range all {
-		wait.Go(func() { all[i].work(timed, b, fmt.Sprintf("raftarium-bench/%d", i)) })
+		wait.Go(func() { all[i].work(ctx, timed, b, fmt.Sprintf("raftarium-bench/%d", i)) })
 	}
 	b.show(timed, begun, remarks)
 	wait.Wait()
 	took := time.Since(begun)
 	if !b.append {
-		for i := range all {
-			wait.Go(func() {
-				_, _ = b.client.Delete(context.Background(), fmt.Sprintf("raftarium-bench/%d", i))
-			})
-		}
-		wait.Wait()
+		b.deleteKeys(ctx)
 	}
 	r := &benchResult{Clients: b.clients, ValueBytes: b.size, Seconds: took.Seconds(),
 		Errors: b.failed.Load()}
@@ -155,6 +156,21 @@ func (b *bench) measure(ctx context.Context, remarks io.Writer) *benchResult {
 	}
 	r.Writes, r.Reads = resultOf(writes, took), resultOf(reads, took)
 	return r
+}
+
+// deleteTime is how long the keys are still being deleted after the command was interrupted.
+const deleteTime = 700 * time.Millisecond
+
+// deleteKeys deletes the keys of all clients, also if ctx has ended.
+func (b *bench) deleteKeys(ctx context.Context) {
+	deleting, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	defer cancel()
+	defer context.AfterFunc(ctx, func() { rest(deleting, deleteTime); cancel() })()
+	var wait sync.WaitGroup
+	for i := range b.clients {
+		wait.Go(func() { _, _ = b.client.Delete(deleting, fmt.Sprintf("raftarium-bench/%d", i)) })
+	}
+	wait.Wait()
 }
 
 // show shows the rate of each second on a terminal.
@@ -172,27 +188,36 @@ func (b *bench) show(ctx context.Context, begun time.Time, remarks io.Writer) {
 // benchClient is one client of a load.
 type benchClient struct{ writes, reads latencies }
 
-// work makes one request after the other until the context ends. The last one is finished.
-func (w *benchClient) work(ctx context.Context, b *bench, key string) {
+// work makes one request after the other until timed ends. The last one is finished, unless ctx
+// ends too.
+func (w *benchClient) work(ctx, timed context.Context, b *bench, key string) {
+	ctx, cancel := context.WithCancel(ctx) // clients would contend for a shared Done channel
+	defer cancel()
 	written := false
-	for ctx.Err() == nil {
+	for timed.Err() == nil {
 		begun := time.Now()
 		to := &w.writes
 		var err error
 		switch {
 		case b.append:
-			_, err = b.client.Append(context.Background(), b.value)
+			_, err = b.client.Append(ctx, b.value)
 		case written && rand.IntN(100) < b.reads:
-			_, _, err = b.client.Get(context.Background(), key)
+			_, _, err = b.client.Get(ctx, key)
 			to = &w.reads
 		default:
-			_, err = b.client.Put(context.Background(), key, b.value)
+			_, err = b.client.Put(ctx, key, b.value)
 			written = written || err == nil
+		}
+		if isClusterError(err) {
+			b.abort(err)
+		}
+		if err != nil && ctx.Err() != nil {
+			return
 		}
 		if err != nil {
 			b.failed.Add(1)
 			b.once.Do(func() { b.first = err })
-			rest(ctx, 10*time.Millisecond) // a refusal may come at once
+			rest(timed, 10*time.Millisecond) // a refusal may come at once
 			continue
 		}
 		to.add(time.Since(begun))

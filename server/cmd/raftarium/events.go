@@ -3,9 +3,6 @@ package main
 import (
 	"fmt"
 	"io"
-	"os"
-	"os/signal"
-	"syscall"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -20,24 +17,24 @@ func eventsCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:        "events",
 		Short:      "Print what happens in a running cluster, with the reasons",
-		SuggestFor: []string{"watch", "watch-log", "logs"},
+		SuggestFor: []string{"watch-log", "logs"},
 		Long: paragraphs("Print what happens in a running cluster as it happens: elections, "+
 			"changes of the members, lost servers, writes. Each line has the time, the server, "+
 			"what it did and why, and the section of the Raft paper, as the page shows them. "+
 			"Ctrl-C ends it.",
 			"It may begin with what the servers still remember, marked 'earlier'.",
-			"If the connection is lost, it goes on at the next of --endpoints."),
+			"If the connection is lost, it goes on at the next of --endpoints. To follow the "+
+				"values of keys, use 'raftarium watch'."),
 		Example: `  raftarium events
   raftarium events --endpoints 10.0.0.1:7001,10.0.0.2:7001`,
 		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			e.out, e.remarks, e.take = cmd.OutOrStdout(), cmd.ErrOrStderr(), e.printAll
-			ctx, stop := signal.NotifyContext(cmd.Context(), os.Interrupt, syscall.SIGTERM)
-			defer stop()
-			return e.run(ctx)
+			return e.run(cmd.Context())
 		},
 	}
-	e.flags(cmd)
+	e.longFlags(cmd, defaultTimeout, streamTimeout)
+	cmd.Flags().BoolVar(&e.json, "json", false, "print each event as a line of JSON")
 	cmd.Flags().BoolVar(&e.all, "all", false, "print every event: heartbeats, messages and "+
 		"saves, too. This slows down busy servers")
 	return cmd
@@ -47,6 +44,7 @@ func eventsCommand() *cobra.Command {
 type follower struct {
 	watcher
 	out    io.Writer
+	json   bool
 	state  trace.State
 	bodies trace.Bodies
 }
@@ -57,7 +55,9 @@ func (e *follower) printAll() error {
 	for {
 		events, _, err := e.remote.Next(world.Never, buf[:0])
 		for i := range events {
-			e.print(&events[i])
+			if err := e.print(&events[i]); err != nil {
+				return outputError{err}
+			}
 			world.Apply(&e.state, &e.bodies, &events[i])
 		}
 		if err != nil || len(events) == 0 {
@@ -66,28 +66,42 @@ func (e *follower) printAll() error {
 	}
 }
 
-func (e *follower) print(ev *trace.Event) {
+// eventLine is an event in the output of --json.
+type eventLine struct {
+	Time    time.Time   `json:"time,omitzero"` // absent for what happened before the first viewer
+	Server  raft.NodeID `json:"server,omitempty"`
+	Kind    string      `json:"kind"`
+	Text    string      `json:"text"`
+	Section string      `json:"section,omitempty"` // of the Raft paper
+}
+
+func (e *follower) print(ev *trace.Event) error {
 	if !e.all && world.IconIn(ev, &e.state) == "" {
-		return
+		return nil
 	}
-	text, section := world.Sentence(ev, &e.state)
-	if text == "" {
-		return
+	line := eventLine{Server: world.Subject(ev), Kind: ev.Body.Kind().String()}
+	if line.Text, line.Section = world.Sentence(ev, &e.state); line.Text == "" {
+		return nil
 	}
-	if section != "" {
-		text += " (" + section + ")"
+	at := "earlier"
+	if ev.At > 0 { // what the servers still knew when the first viewer came has no time
+		line.Time = time.UnixMicro(e.remote.Header().Epoch + int64(ev.At/raft.Microsecond))
+		at = line.Time.Format("15:04:05.000")
+	}
+	if e.json {
+		return printJSONLine(e.out, line)
+	}
+	text := line.Text
+	if line.Section != "" {
+		text += " (" + line.Section + ")"
 	}
 	if _, broken := ev.Body.(trace.Violation); broken {
 		text = coloured(e.out, red, text)
 	}
 	name := ""
-	if id := world.Subject(ev); id != 0 {
-		name = id.String()
+	if line.Server != 0 {
+		name = line.Server.String()
 	}
-	at := "earlier"
-	if ev.At > 0 { // what the servers still knew when the first viewer came has no time
-		at = time.UnixMicro(e.remote.Header().Epoch + int64(ev.At/raft.Microsecond)).
-			Format("15:04:05.000")
-	}
-	fmt.Fprintf(e.out, "%-12s  %-3s %s\n", at, name, text)
+	_, err := fmt.Fprintf(e.out, "%-12s  %-3s %s\n", at, name, text)
+	return err
 }

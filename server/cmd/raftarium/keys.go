@@ -44,7 +44,6 @@ func putCommand() *cobra.Command {
 		},
 	}
 	a.flags(cmd)
-	a.timeoutFlag(cmd)
 	return cmd
 }
 
@@ -81,7 +80,6 @@ func getCommand() *cobra.Command {
 		},
 	}
 	a.flags(cmd)
-	a.timeoutFlag(cmd)
 	cmd.Flags().BoolVar(&stale, "stale", false, "take the value that one server has, which may be "+
 		"an older one; this works without a majority, too")
 	return cmd
@@ -108,7 +106,6 @@ func delCommand() *cobra.Command {
 		},
 	}
 	a.flags(cmd)
-	a.timeoutFlag(cmd)
 	return cmd
 }
 

@@ -4,10 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
-	"os/signal"
 	"strconv"
-	"syscall"
 
 	"github.com/spf13/cobra"
 
@@ -45,7 +42,6 @@ func appendCommand() *cobra.Command {
 		},
 	}
 	a.flags(cmd)
-	a.timeoutFlag(cmd)
 	return cmd
 }
 
@@ -74,8 +70,8 @@ func readCommand() *cobra.Command {
 			return a.read(cmd, raft.Index(n))
 		},
 	}
-	a.flags(cmd)
-	a.timeoutFlag(cmd)
+	a.longFlags(cmd, defaultTimeout, "how long to wait for the cluster, as 500ms or 1m; with "+
+		"--follow, for the first connection")
 	cmd.Flags().BoolVar(&follow, "follow", false, "go on with all later bodies, and wait for new "+
 		"ones")
 	return cmd
@@ -98,16 +94,13 @@ func (a *access) read(cmd *cobra.Command, index raft.Index) error {
 
 // follow prints the bodies of the ledger from an index on, until the user ends it.
 func (a *access) follow(cmd *cobra.Command, index raft.Index) error {
-	c, err := a.client()
+	ctx := cmd.Context()
+	c, err := a.connect(ctx)
 	if err != nil {
-		return err
+		return unlessStopped(ctx, err)
 	}
 	defer c.Close()
-	ctx, stop := signal.NotifyContext(cmd.Context(), os.Interrupt, syscall.SIGTERM)
-	defer stop()
-	if _, err := c.Status(ctx); err != nil {
-		return firstError(a.unreachable(), err)
-	}
+	_, _ = c.Status(ctx) // lets the client learn which servers are frozen before it picks one
 	for entry, err := range c.Follow(ctx, index) {
 		if ctx.Err() != nil {
 			return nil

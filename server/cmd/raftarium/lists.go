@@ -49,7 +49,6 @@ func listCommand() *cobra.Command {
 		},
 	}
 	a.flags(cmd)
-	a.timeoutFlag(cmd)
 	cmd.Flags().BoolVar(&values, "values", false, "print the value after each key and a tab")
 	return cmd
 }
@@ -102,7 +101,6 @@ func casCommand() *cobra.Command {
 		},
 	}
 	a.flags(cmd)
-	a.timeoutFlag(cmd)
 	cmd.Flags().BoolVar(&absent, "absent", false, "set the value only if the key has none")
 	return cmd
 }

@@ -29,6 +29,12 @@ func (e exitError) Error() string { return e.err.Error() }
 
 func (e exitError) Unwrap() error { return e.err }
 
+// reported is an outcome that the command has already explained on standard output. It sets the
+// exit status, but is not printed as an error.
+type reported struct{ error }
+
+func (r reported) Unwrap() error { return r.error }
+
 // statusOf returns the exit status for how a command ended.
 func statusOf(err error) int {
 	var e exitError
@@ -46,7 +52,13 @@ func main() {
 	if err == nil {
 		return
 	}
-	fmt.Fprintln(os.Stderr, "raftarium:", strings.TrimPrefix(err.Error(), "raftarium "))
+	var stopped signalError
+	if errors.As(err, &stopped) {
+		stopped.exit()
+	}
+	if !errors.As(err, new(reported)) {
+		fmt.Fprintln(os.Stderr, "raftarium:", strings.TrimPrefix(err.Error(), "raftarium "))
+	}
 	status := statusOf(err)
 	if status == exitUsage {
 		if cmd.Name() == "help" {

@@ -27,6 +27,7 @@ func membersCommand() *cobra.Command {
 
 func membersListCommand() *cobra.Command {
 	var a access
+	asJSON := false
 	cmd := &cobra.Command{
 		Use:     "list",
 		Short:   "List the members with their addresses",
@@ -37,17 +38,32 @@ func membersListCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			table := tabwriter.NewWriter(cmd.OutOrStdout(), 0, 0, 2, ' ', 0)
+			members := []listedMember{}
 			for i := range s.Servers {
 				if r := &s.Servers[i]; r.Member != "none" {
-					fmt.Fprintf(table, "%v\t%s\t%s\n", r.ID, r.Member, r.Address)
+					members = append(members, listedMember{r.ID, r.Member, r.Address})
 				}
+			}
+			if asJSON {
+				return printJSON(cmd.OutOrStdout(), members)
+			}
+			table := tabwriter.NewWriter(cmd.OutOrStdout(), 0, 0, 2, ' ', 0)
+			for _, m := range members {
+				fmt.Fprintf(table, "%v\t%s\t%s\n", m.ID, m.Member, m.Address)
 			}
 			return table.Flush()
 		},
 	}
 	a.flags(cmd)
+	jsonFlag(cmd, &asJSON)
 	return cmd
+}
+
+// listedMember is one member in the output of 'members list'.
+type listedMember struct {
+	ID      raft.NodeID `json:"id"`
+	Member  string      `json:"member"` // voter, learner or leaving
+	Address string      `json:"address"`
 }
 
 func membersAddCommand() *cobra.Command {

@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
-	"os/signal"
 	"slices"
 	"strings"
 	"time"
@@ -21,14 +19,14 @@ type membership struct {
 	access
 	progress
 	changed wire.ChangeRequest // what was asked for last
+	json    bool
 }
 
 // run runs a change until it is done, the user ends it, or --timeout is over. Then it prints the
 // members.
 func (m *membership) run(cmd *cobra.Command, do func(context.Context) error) error {
 	m.out = cmd.ErrOrStderr()
-	ctx, stop := signal.NotifyContext(cmd.Context(), os.Interrupt)
-	defer stop()
+	ctx := cmd.Context()
 	if m.timeout > 0 {
 		limited, cancel := context.WithTimeout(ctx, m.timeout)
 		defer cancel()
@@ -42,6 +40,9 @@ func (m *membership) run(cmd *cobra.Command, do func(context.Context) error) err
 	s, err := m.result(ctx)
 	if err != nil {
 		return err
+	}
+	if m.json {
+		return printJSON(cmd.OutOrStdout(), s.members)
 	}
 	text := fmt.Sprintf("%s: %s", count(len(s.members.Voters), "voter"), names(s.members.Voters))
 	if len(s.members.Learners) > 0 {
@@ -68,9 +69,8 @@ func (m *membership) result(ctx context.Context) (*survey, error) {
 }
 
 func (m *membership) flags(cmd *cobra.Command) {
-	m.access.flags(cmd)
-	cmd.Flags().DurationVar(&m.timeout, "timeout", 0, "give up after this time, as 5m; 0 waits "+
-		"for as long as it takes")
+	m.longFlags(cmd, 0, "give up after this time, as 5m; 0 waits for as long as it takes")
+	jsonFlag(cmd, &m.json)
 }
 
 // names lists servers.
@@ -188,7 +188,7 @@ func (m *membership) catchUp(ctx context.Context, id raft.NodeID) error {
 	said, begun := "", time.Now()
 	for {
 		s, err := m.survey(ctx)
-		if err != nil && ctx.Err() == nil {
+		if err != nil && (ctx.Err() == nil || isClusterError(err)) {
 			return err
 		}
 		why := "there is no leader"

@@ -5,10 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/signal"
 	"path/filepath"
 	"strings"
-	"syscall"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -43,7 +41,7 @@ func recordCommand() *cobra.Command {
 		ValidArgsFunction: cobra.FixedCompletions([]string{"raftrace"},
 			cobra.ShellCompDirectiveFilterFileExt),
 	}
-	r.flags(cmd)
+	r.longFlags(cmd, defaultTimeout, streamTimeout)
 	f := cmd.Flags()
 	f.DurationVar(&r.span, "for", 0, "how long to record, as 30s or 5m; 0 for until Ctrl-C")
 	f.DurationVar(&r.last, "last", 0, "how much to keep at least, as 1h; 0 keeps all")
@@ -84,8 +82,6 @@ func (r *recorder) record(ctx context.Context) error {
 			return fmt.Errorf("%s exists; name another file, or replace it with --force", file)
 		}
 	}
-	ctx, stop := signal.NotifyContext(ctx, os.Interrupt, syscall.SIGTERM)
-	defer stop()
 	if r.span > 0 {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, r.span)
@@ -98,7 +94,7 @@ func (r *recorder) record(ctx context.Context) error {
 		err = context.Cause(ctx)
 	}
 	if r.file == nil {
-		if err == nil {
+		if err == nil && !interrupted(ctx) {
 			err = r.unreachable()
 		}
 		if err == nil {

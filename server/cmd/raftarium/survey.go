@@ -2,14 +2,12 @@ package main
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/raftarium/raftarium/raft"
@@ -28,6 +26,8 @@ type survey struct {
 	Why       string           `json:"why,omitempty"` // it cannot commit
 	Servers   []surveyedServer `json:"servers"`
 	Slow      []string         `json:"slow,omitempty"` // a sentence for each slow disk or link
+	// Others are the surveys of further clusters, if the endpoints do not all belong to one.
+	Others []*survey `json:"otherClusters,omitempty"`
 
 	ids     []raft.NodeID // of all members
 	members wire.Configuration
@@ -62,53 +62,60 @@ type view struct {
 	err     error
 }
 
-// viewTime is how long a server may take to answer for a survey.
+// viewTime is how long a server may take to answer for a survey after another one has.
 const viewTime = 2 * time.Second
 
-// views asks several addresses at once.
-func (a *access) views(ctx context.Context, addresses []string) []view {
-	ctx, cancel := context.WithTimeout(ctx, viewTime)
-	defer cancel()
-	all := make([]view, len(addresses))
-	var wait sync.WaitGroup
-	for i, address := range addresses {
-		wait.Go(func() { all[i] = a.view(ctx, address) })
+func (a *access) view(ctx context.Context, address string) view {
+	v := a.metadata(ctx, address)
+	if v.err == nil {
+		metrics, _ := a.ask(ctx, http.MethodGet, address, "/metrics", nil) // gaps stay null
+		v.metrics = ofGroup(string(metrics), a.group)
 	}
-	wait.Wait()
-	return all
-}
-
-func (a *access) view(ctx context.Context, address string) (v view) {
-	b, err := a.ask(ctx, http.MethodGet, address, "/v1/status", nil)
-	if err == nil {
-		err = json.Unmarshal(b, &v.Metadata)
-	}
-	if err != nil {
-		v.err = err
-		return v
-	}
-	metrics, _ := a.ask(ctx, http.MethodGet, address, "/metrics", nil) // what is missing stays null
-	v.metrics = ofGroup(string(metrics), a.group)
 	return v
 }
 
-// survey asks the servers that --endpoints names, and those of which they know.
+// survey asks the servers that --endpoints names, and those of which they know. If the endpoints
+// belong to several clusters, it returns a survey of all of them together with a *clusterError.
 func (a *access) survey(ctx context.Context) (*survey, error) {
-	addresses, err := a.addresses()
-	if err == nil {
-		_, err = a.token()
-	}
-	if err == nil {
-		_, err = a.link()
-	}
+	addresses, err := a.checked()
 	if err != nil {
 		return nil, err
 	}
-	views := a.views(ctx, addresses)
-	newest, err := a.newest(addresses, views)
-	if err != nil {
+	views := a.askAll(ctx, addresses, viewTime, false, a.view)
+	if interrupted(ctx) {
+		return nil, errInterrupted
+	}
+	if _, err := a.newest(addresses, views); err != nil {
 		return nil, err
 	}
+	mixed := a.pin(addresses, views)
+	var all []*survey
+	for _, cluster := range clustersOf(views) {
+		all = append(all, a.surveyOf(ctx, cluster, slices.Clone(addresses), slices.Clone(views)))
+	}
+	all[0].Others = all[1:]
+	return all[0], mixed
+}
+
+// foreignError is the problem of a member whose address is used by a server of another cluster.
+type foreignError string
+
+// Error implements error.
+func (e foreignError) Error() string { return "its address belongs to cluster " + string(e) }
+
+// surveyOf surveys one cluster. At least one of the views is of that cluster.
+func (a *access) surveyOf(ctx context.Context, cluster string, addresses []string,
+	views []view) *survey {
+	newestOfCluster := func() *view {
+		for i := range views {
+			if v := &views[i]; v.err == nil && v.Cluster != cluster {
+				v.err = foreignError(v.Cluster)
+			}
+		}
+		v, _ := a.newest(addresses, views) // there is one, so there is no error
+		return v
+	}
+	newest := newestOfCluster()
 	if newest.ID != 0 { // a server knows only itself, unlike 'raftarium run'
 		var more []string
 		for _, m := range newest.Members {
@@ -117,10 +124,8 @@ func (a *access) survey(ctx context.Context) (*survey, error) {
 			}
 		}
 		addresses = append(addresses, more...)
-		views = append(views, a.views(ctx, more)...)
-		if newest, err = a.newest(addresses, views); err != nil {
-			return nil, err
-		}
+		views = append(views, a.askAll(ctx, more, viewTime, true, a.view)...)
+		newest = newestOfCluster()
 	}
 	s := &survey{Cluster: newest.Cluster, Machine: newest.Machine, Store: newest.Store,
 		Term: newest.Term, members: newest.Configuration, local: newest.ID == 0}
@@ -134,13 +139,13 @@ func (a *access) survey(ctx context.Context) (*survey, error) {
 		s.Servers = append(s.Servers, s.server(m, newest, addresses, views))
 	}
 	s.judge()
-	return s, nil
+	return s
 }
 
 // newest returns the view of the highest term, that of its leader if there is one.
 func (a *access) newest(addresses []string, views []view) (*view, error) {
 	var best *view
-	var errs []error
+	var errs endpointErrors
 	var wrong error // a server answers, but the command line is wrong
 	for i := range views {
 		v := &views[i]
@@ -150,10 +155,8 @@ func (a *access) newest(addresses []string, views []view) (*view, error) {
 			wrong = a.needsToken("asking " + addresses[i])
 		case r != nil && r.noGroup():
 			wrong = r
-		case r != nil:
-			errs = append(errs, r)
 		case v.err != nil:
-			errs = append(errs, fmt.Errorf("%s does not answer: %w", addresses[i], reason(v.err)))
+			errs.add(addresses[i], v.err)
 		case best == nil, v.Term > best.Term,
 			v.Term == best.Term && v.leads() && !best.leads():
 			best = v
@@ -163,8 +166,7 @@ func (a *access) newest(addresses []string, views []view) (*view, error) {
 		return nil, wrong
 	}
 	if best == nil {
-		return nil, fmt.Errorf("%w; start the cluster, or name running servers with --endpoints",
-			errors.Join(errs...))
+		return nil, errs.err()
 	}
 	return best, nil
 }
@@ -189,7 +191,8 @@ func (s *survey) server(m wire.MemberStatus, newest *view, addresses []string,
 	r.Problem = m.Unreachable
 	for i := range views {
 		v := &views[i]
-		if v.err != nil && addresses[i] == m.Address && r.Problem == "" {
+		if v.err != nil && addresses[i] == m.Address &&
+			(r.Problem == "" || errors.As(v.err, new(foreignError))) {
 			r.Problem = reason(v.err).Error()
 		}
 		label := ""

@@ -13,6 +13,7 @@ import (
 
 func transferCommand() *cobra.Command {
 	var a access
+	asJSON := false
 	cmd := &cobra.Command{
 		Use:        "transfer [NODE]",
 		SuggestFor: []string{"move-leader"},
@@ -37,20 +38,23 @@ func transferCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
+			if asJSON {
+				return printJSON(cmd.OutOrStdout(), struct {
+					Leader raft.NodeID `json:"leader"`
+					Term   raft.Term   `json:"term"`
+				}{s.Leader, s.Term})
+			}
 			fmt.Fprintf(cmd.OutOrStdout(), "%v leads in term %d\n", s.Leader, s.Term)
 			return nil
 		},
 	}
 	a.flags(cmd)
-	a.timeoutFlag(cmd)
+	jsonFlag(cmd, &asJSON)
 	return cmd
 }
 
 // transfer asks for another leader, and waits until it is seen to lead.
 func (a *access) transfer(ctx context.Context, to raft.NodeID) (*survey, error) {
-	if err := a.checkTimeout(); err != nil {
-		return nil, err
-	}
 	ctx, cancel := context.WithTimeout(ctx, a.timeout)
 	defer cancel()
 	before, err := a.survey(ctx)
@@ -68,6 +72,9 @@ func (a *access) transfer(ctx context.Context, to raft.NodeID) (*survey, error) 
 	}
 	for {
 		s, err := a.survey(ctx)
+		if isClusterError(err) {
+			return nil, err
+		}
 		if err == nil && s.Leader != 0 && (s.Leader == to || to == 0 && s.Term > before.Term) {
 			return s, nil
 		}

@@ -19,10 +19,11 @@ func (a *access) surveyFor(ctx context.Context, wait time.Duration) (*survey, er
 		case wait > 0:
 			err = s.incomplete()
 		}
-		if err == nil || errors.As(err, new(exitError)) || time.Now().After(end) ||
-			!rest(ctx, 200*time.Millisecond) {
+		if err == nil || errors.As(err, new(exitError)) || isClusterError(err) ||
+			time.Now().After(end) || !rest(ctx, 200*time.Millisecond) {
 			return s, err
 		}
+		a.known.forgetSilent()
 	}
 }
 
