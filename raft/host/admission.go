@@ -76,12 +76,37 @@ func (h *Host) forClient(a trace.Answered, r *result) trace.Answered {
 	case h.kv != nil && machine.IsSessionExpired(r.data):
 		a.Outcome = raft.OutcomeUnknown
 	case h.opt.FirstAnswers && r.first != 0:
-		// The term of an entry that was compacted is not stored. The snapshot's is an upper bound.
-		mark, held := h.node.MarkAt(r.first)
-		if !held {
-			mark = h.node.Status().Base
-		}
-		a.Index, a.Term = r.first, mark.Term
+		a.Index, a.Term = r.first, h.termAt(r.first)
 	}
 	return a
+}
+
+// termRun is a range of applied entries that have the same term.
+type termRun struct {
+	first, last raft.Index
+	term        raft.Term
+}
+
+// recordTerm remembers the term of an applied entry, for the last few terms.
+func (h *Host) recordTerm(e *raft.Entry) {
+	if newest := &h.terms[0]; newest.term == e.Term {
+		newest.last = e.Index
+		return
+	}
+	copy(h.terms[1:], h.terms[:])
+	h.terms[0] = termRun{e.Index, e.Index, e.Term}
+}
+
+// termAt returns the term of an applied entry. It returns 0 if the entry was compacted before this
+// server started, or many terms ago.
+func (h *Host) termAt(i raft.Index) raft.Term {
+	if mark, held := h.node.MarkAt(i); held {
+		return mark.Term
+	}
+	for _, run := range h.terms {
+		if run.first <= i && i <= run.last {
+			return run.term
+		}
+	}
+	return 0
 }

@@ -86,6 +86,7 @@ type Host struct {
 	batch     batch
 	retention retention
 	expirer   expirer
+	terms     [8]termRun // newest first; see termAt
 }
 
 // write remembers what a write under way will have saved.
@@ -392,6 +393,7 @@ func (h *Host) apply() (results []result) {
 		results[i].data = h.machine.Apply(es[i])
 		if h.kv != nil {
 			results[i].first = h.kv.FirstApplied()
+			h.recordTerm(&es[i])
 			h.reschedule()
 		}
 	}

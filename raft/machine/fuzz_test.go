@@ -26,6 +26,9 @@ func FuzzMachine(f *testing.F) {
 	f.Add(kv.Snapshot(), batch.Encode(), byte(0), uint64(1))
 	f.Add(kv.Snapshot(), Command{Op: OpCreate, Key: "x", Value: "1"}.Encode(), byte(0), uint64(1))
 	f.Add(kv.Snapshot(), List{Prefix: "x"}.Encode(), byte(0), uint64(1))
+	kv.Apply(raft.Entry{Index: 5, Data: Command{Op: OpPut, Key: "t", TTL: raft.Second}.Encode()})
+	f.Add(kv.Snapshot(), Guard(1, Command{Op: OpRenew, Key: "t", TTL: 5}.Encode()), byte(0), uint64(1))
+	f.Add(kv.Snapshot(), ExpireCommand(kv.Expiries("", 1)), byte(0), uint64(1))
 	f.Add(ledger.Snapshot(), []byte("body"), byte(0), uint64(9))
 	f.Add([]byte("kv1\x00\x02\x01a\x01b\x01a\x01c\x00"), []byte{}, byte(1), uint64(0))
 	f.Fuzz(func(t *testing.T, snapshot, command []byte, kind byte, pos uint64) {

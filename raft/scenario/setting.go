@@ -99,6 +99,12 @@ func serverSettings() []setting {
 			func(c *sim.Config) *raft.Time { return &c.RetainAge }),
 		number("retainBytes", "bytes of bodies that a ledger keeps, at least; 0 for all", 0, 1<<30,
 			func(c *sim.Config) *uint64 { return &c.RetainBytes }),
+		number("maxSessions", "sessions that are remembered, with guarded retries; 0 for 4096", 0,
+			4096, func(c *sim.Config) *int { return &c.MaxSessions }),
+		timed("keyTTL", "clients write and renew a key that expires after this time; 0ms for none",
+			func(c *sim.Config) *raft.Time { return &c.KeyTTL }),
+		number("watchHistory", "bytes of changes that are retained for a watcher; 0 for no watcher",
+			0, 1<<24, func(c *sim.Config) *int { return &c.WatchHistory }),
 	}
 }
 

@@ -29,6 +29,7 @@ type client struct {
 	request trace.EventID
 	waiting bool
 	since   raft.Time // when the request was first made
+	guard   guard
 }
 
 // request is what a client asks for.
@@ -79,6 +80,8 @@ func (c *Cluster) think(cl *client) {
 		if c.cfg.ReadAnywhere {
 			cl.target = c.anybody(&cl.rand)
 		}
+	} else if c.cfg.auditsStore() {
+		c.adaptWrite(cl)
 	}
 	cl.since = c.now
 	c.ask(cl)
@@ -88,6 +91,7 @@ func (c *Cluster) think(cl *client) {
 func (c *Cluster) ask(cl *client) {
 	cl.attempt++
 	cl.waiting = true
+	cl.guard.begin(cl.seq)
 	due := c.now + clientDelay
 	cl.request = c.tell(trace.Clients, trace.EventID{}, trace.Invoked{Client: uint32(cl.number),
 		Node: cl.target, Op: cl.op(), Key: cl.key(), Value: cl.value(), Due: due})
@@ -111,7 +115,7 @@ func (c *Cluster) arrive(s *server, it *item) {
 	case wantChange:
 		s.host.Change(now, cl.request, cl.changes[0])
 	default:
-		bytes := cmd.Encode()
+		bytes := c.guarded(cl, cmd.Encode())
 		if c.cfg.Machine == "ledger" {
 			bytes = []byte(cmd.Key + "=" + cmd.Value)
 		}
@@ -145,15 +149,20 @@ func (c *Cluster) answered(cl *client, it *item) {
 		return
 	}
 	a := it.answer.answered
+	giveUp := cl.guard.answered(&it.answer)
+	if giveUp && cl.person { // a user would make the write again, as a new one
+		cl.seq++
+		cl.command.Seq, giveUp = cl.seq, false
+	}
 	r := trace.Returned{Request: a.Request, Client: uint32(cl.number), Outcome: a.Outcome,
 		Why: a.Why, Index: a.Index, Term: a.Term, Retry: a.Outcome != raft.OutcomeOK &&
-			!c.oneTry(cl)}
+			!c.oneTry(cl) && !giveUp}
 	if res, err := machine.DecodeResult([]byte(it.answer.result)); err == nil {
 		r.Value = res.Value
 	}
 	c.tell(trace.Clients, a.Request, r)
 	cl.waiting = false
-	if a.Outcome == raft.OutcomeOK {
+	if a.Outcome == raft.OutcomeOK || giveUp {
 		c.rest(cl)
 		return
 	}
@@ -172,7 +181,7 @@ func (c *Cluster) impatient(cl *client, it *item) {
 	}
 	c.tell(trace.Clients, cl.request, trace.Returned{Request: cl.request, Client: uint32(cl.number),
 		Outcome: raft.OutcomeUnknown, Retry: !c.oneTry(cl)})
-	cl.waiting = false
+	cl.waiting, cl.guard.doubt = false, true
 	if cl.once(raft.OutcomeUnknown) || c.oneTry(cl) {
 		cl.idle = true
 		return

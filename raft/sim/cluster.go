@@ -27,6 +27,7 @@ type Cluster struct {
 	actions  []action // of the scenario, in order
 	nemesis  nemesis
 	peace    Peace
+	audit    storeAudit
 
 	conf   raft.Packed // the newest committed configuration; empty for the first
 	confAt raft.Index  // where it stands
@@ -80,6 +81,7 @@ func begin(cfg Config, was earlier) (*Cluster, error) {
 	if was.lives > 0 {
 		c.rand = c.rand.Split("life", was.lives)
 	}
+	c.audit.written, c.audit.watcher.rand = map[string]raft.Index{}, c.rand.Split("watcher", 0)
 	for i := range max(cfg.Nodes, was.servers) {
 		c.members = append(c.members, raft.NodeID(i+1))
 	}

@@ -6,6 +6,7 @@ package sim
 import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/host"
+	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -64,6 +65,13 @@ type Config struct {
 	// It applies only with Raft.Adaptive.
 	TimeoutFactor uint64
 
+	// These three apply to the key-value machine, and are off with 0. MaxSessions limits its
+	// session table, and makes clients guard their writes. KeyTTL makes clients write and renew a
+	// key that expires. WatchHistory is how many bytes of changes a server retains for a watcher.
+	MaxSessions  int
+	KeyTTL       raft.Time
+	WatchHistory int
+
 	SnapshotEvery uint64
 	SnapshotBytes uint64      // as host.Options has it
 	Raft          raft.Config // Group, ID, Boot, Members and Seed are set by the cluster
@@ -119,6 +127,8 @@ func (c *Config) validate() error {
 		return say.Errorf("sim: delays cannot be negative")
 	case c.RetainAge < 0:
 		return say.Errorf("sim: retainAge cannot be negative")
+	case c.MaxSessions < 0 || c.KeyTTL < 0 || c.KeyTTL > machine.MaxTTL || c.WatchHistory < 0:
+		return say.Errorf("sim: maxSessions, keyTTL or watchHistory is out of range")
 	case c.TimeoutFactor > maxTimeoutFactor:
 		return say.Errorf("sim: timeoutFactor=%d: the maximum is %d", c.TimeoutFactor,
 			maxTimeoutFactor)

@@ -11,12 +11,12 @@ const probeInterval = raft.Second
 
 // planProbe schedules the next probe, if any setting needs one.
 func (c *Cluster) planProbe() {
-	if c.cfg.Raft.QuiesceAfter > 0 || c.cfg.RetainAge > 0 {
+	if c.cfg.Raft.QuiesceAfter > 0 || c.cfg.RetainAge > 0 || c.cfg.WatchHistory > 0 {
 		c.plan(c.now+probeInterval, item{kind: dueProbe})
 	}
 }
 
-// probe wakes every running server that has lost a connection, and audits retention.
+// probe wakes every running server that has lost a connection, and runs the periodic audits.
 func (c *Cluster) probe() {
 	for i := range c.servers {
 		if s := &c.servers[i]; s.host != nil && !s.paused {
@@ -26,6 +26,9 @@ func (c *Cluster) probe() {
 				c.soon(s)
 			}
 		}
+	}
+	if c.cfg.WatchHistory > 0 {
+		c.auditWatch()
 	}
 	c.planProbe()
 }

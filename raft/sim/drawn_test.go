@@ -25,9 +25,10 @@ var notDrawn = map[string]string{
 
 	"raft.Config.StrictRollback": "always on, as in a server; it is off only in links of earlier releases",
 
-	"host.Options.Engine":     "as sim.Config.Engine",
-	"host.Options.LongestLog": "it concerns machines of more than 1 MiB, which no simulation has",
-	"host.Options.Restart":    "the cluster sets it: all servers start, and most are restarted",
+	"host.Options.Engine":       "as sim.Config.Engine",
+	"host.Options.LongestLog":   "it concerns machines of more than 1 MiB, which no simulation has",
+	"host.Options.FirstAnswers": "it is on with MaxSessions, KeyTTL and WatchHistory",
+	"host.Options.Restart":      "the cluster sets it: all servers start, and most are restarted",
 
 	"sim.Config.Scenario":   "it is the swarm's own",
 	"sim.Config.Readers":    "clients read and write by turns; package mutant has some that only read",

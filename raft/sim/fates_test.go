@@ -61,6 +61,9 @@ func TestEveryRequestHasOneAnswer(t *testing.T) {
 		for i := range evs {
 			switch b := evs[i].Body.(type) {
 			case trace.Requested:
+				if b.Request.None() { // a leader's own request, to expire keys
+					b.Request = evs[i].ID
+				}
 				open[b.Request] = evs[i].ID
 			case trace.Answered:
 				if answers[b.Request]++; answers[b.Request] > 1 {

@@ -58,6 +58,9 @@ type flawed struct {
 	skip bool
 }
 
+// Unwrap implements host.Wrapper.
+func (f *flawed) Unwrap() machine.StateMachine { return f.StateMachine }
+
 // Restore implements machine.StateMachine.
 func (f *flawed) Restore(snapshot []byte) error {
 	f.skip = f.flaw == SkipsEntry

@@ -227,7 +227,7 @@ func (c *Cluster) clockFault(id raft.NodeID) {
 	r := &c.nemesis.rand
 	kind, drift, skew := r.Below(4), r.Between(-100_000, 100_000), r.Between(-2000, 2000)
 	cmd := trace.Command{Kind: trace.CommandClock, Node: id, Clock: c.server(id).clock.set}
-	if c.cfg.Raft.LeaseReads { // two of them drift apart by at most MaxDrift, and none jumps
+	if c.cfg.Raft.LeaseReads || c.cfg.KeyTTL > 0 { // they differ by at most MaxDrift; none jumps
 		most := int64(c.cfg.Raft.MaxDrift) * 9 / 20
 		drift, skew = drift*most/100_000, 0
 	}

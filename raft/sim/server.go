@@ -82,12 +82,14 @@ func (c *Cluster) start(s *server) error {
 	if err != nil {
 		return err
 	}
+	m = c.cfg.auditedMachine(m)
 	if s.disk.real != nil {
 		m = whole{m, s.disk.real}
 	}
 	im := s.disk.image
 	opt := host.Options{Store: c.cfg.Store, Restart: s.boot > 0,
-		SnapshotEvery: c.cfg.SnapshotEvery, SnapshotBytes: c.cfg.SnapshotBytes, Batch: c.cfg.Batch}
+		SnapshotEvery: c.cfg.SnapshotEvery, SnapshotBytes: c.cfg.SnapshotBytes, Batch: c.cfg.Batch,
+		FirstAnswers: c.cfg.auditsStore()}
 	if c.cfg.Machine == "ledger" && (c.cfg.RetainBytes > 0 || c.cfg.RetainAge > 0) {
 		opt.RetainBytes, opt.RetainAge = c.cfg.RetainBytes, c.cfg.RetainAge
 		opt.SnapshotEvery, cfg.Trailing = 0, 0
@@ -244,6 +246,9 @@ func (e env) Record(ev trace.Event) {
 		e.c.decided(e.id, &d.Note)
 	}
 	e.c.record(ev)
+	if a, ok := ev.Body.(trace.Applied); ok && e.c.cfg.auditsStore() {
+		e.c.auditApplied(e.c.server(e.id), a.To)
+	}
 }
 
 // Send implements host.Env.

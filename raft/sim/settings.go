@@ -60,6 +60,9 @@ func (c *Config) knobs(f func(k int, v uint64) uint64) {
 	turn(f, 48, &r.Reelect)
 	turn(f, 52, &r.Adaptive)
 	knob(f, 53, &r.QuiesceAfter)
+	knob(f, 54, &c.MaxSessions)
+	knob(f, 55, &c.KeyTTL)
+	knob(f, 56, &c.WatchHistory)
 }
 
 // mostKnobs is above every number.

@@ -156,6 +156,9 @@ type whole struct {
 	real Storage
 }
 
+// Unwrap implements host.Wrapper.
+func (w whole) Unwrap() machine.StateMachine { return w.StateMachine }
+
 // Apply implements machine.StateMachine.
 func (w whole) Apply(e raft.Entry) []byte {
 	e, err := w.real.Whole(e)

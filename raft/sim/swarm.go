@@ -20,7 +20,8 @@ import (
 //     and some clusters have a real server's settings, on slow disks and long links too.
 //     The recovery rules of real servers are on, copies of disks may be detected, and rollbacks
 //     that no algorithm can survive are left out (see rollback.go).
-const NewestReach = 5
+//   - 6: sessions may be evicted, keys may expire, and a watcher may follow the changes.
+const NewestReach = 6
 
 // Swarm returns the configuration of a seed, with the newest reach: the size of the cluster, its
 // options, its load and its accidents are all drawn, so that each seed goes where the others do
@@ -51,6 +52,10 @@ func SwarmWithin(reach int, seed uint64, until raft.Time) Config {
 		d.recovery(&cfg)
 		d = drawer{rng.New(seed).Split("server", 0)}
 		d.server(&cfg)
+	}
+	if reach > 5 {
+		d := drawer{rng.New(seed).Split("store", 0)}
+		d.store(&cfg)
 	}
 	return cfg
 }

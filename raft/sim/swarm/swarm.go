@@ -103,7 +103,8 @@ func RunWith(cfg sim.Config, opt Options) (Result, error) {
 // inPeace runs a cluster that is left in peace, and if all is not well in time, for longer.
 func (r *runner) inPeace(until raft.Time) {
 	r.to(until)
-	if name, _ := notWell(r.live, until); !r.over && (name != "" || !r.served) {
+	if name, _ := notWell(r.live, until); !r.over && (name != "" || !r.served ||
+		r.cluster.Expiring()) {
 		r.result.Slow, r.live = true, r.late
 		r.to(until + r.grace)
 	}
@@ -204,6 +205,11 @@ func (r *runner) judged() Result {
 		res.Check = "served"
 		res.Text = say.Textf("a write that was asked for when peace had come was not done within "+
 			"%d ms", int64((res.At-r.cluster.Peace().From)/raft.Millisecond))
+	}
+	if res.Check == "" && r.cluster.Expiring() {
+		res.Check = "expires"
+		res.Text = say.Textf("a key with a TTL still existed %d ms after the last fault",
+			int64((res.At-r.cluster.Peace().From)/raft.Millisecond))
 	}
 	switch {
 	case res.Check == "":

@@ -1,0 +1,101 @@
+package sim
+
+import (
+	"strconv"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/machine"
+)
+
+// The workload for the store's guarantees to clients: guarded retries (Config.MaxSessions) and keys
+// that expire (Config.KeyTTL). store_audit.go checks the results.
+
+// expiringKey is the key that clients write with a TTL. They never read it, so its expiry does not
+// concern the linearizability check.
+const expiringKey = "lock"
+
+// auditsStore reports whether any of the settings for that workload is in use.
+func (c *Config) auditsStore() bool {
+	return c.Machine == "kv" && (c.MaxSessions > 0 || c.KeyTTL > 0 || c.WatchHistory > 0)
+}
+
+// store chooses the settings that reach 6 adds.
+func (d *drawer) store(cfg *Config) {
+	if cfg.Machine != "kv" || !d.chance(3) {
+		return
+	}
+	cfg.MaxSessions = int(d.one(0, 1, 2, 3))
+	cfg.KeyTTL = raft.Time(d.one(0, 100, 400, 1500)) * raft.Millisecond
+	cfg.WatchHistory = int(d.one(100, 1000, 1<<16))
+}
+
+// auditedMachine applies the settings to a new machine, and wraps it for the audit.
+func (c *Config) auditedMachine(m machine.StateMachine) machine.StateMachine {
+	kv, isKV := m.(*machine.KV)
+	if !isKV || !c.auditsStore() {
+		return m
+	}
+	if c.MaxSessions > 0 {
+		kv.LimitSessions(c.MaxSessions)
+	}
+	kv.KeepHistory(c.WatchHistory)
+	return &audited{StateMachine: kv}
+}
+
+// adaptWrite gives a client's next write a unique value, and sometimes makes it a write or a
+// renewal of the expiring key.
+func (c *Cluster) adaptWrite(cl *client) {
+	cmd := &cl.command
+	cmd.Value = strconv.Itoa(cl.number) + "." + strconv.FormatUint(cl.seq, 10)
+	if c.cfg.KeyTTL == 0 {
+		return
+	}
+	switch cl.rand.Below(8) {
+	case 0:
+		cmd.Key, cmd.TTL = expiringKey, c.cfg.KeyTTL
+	case 1:
+		cmd.Op, cmd.Key, cmd.Value = machine.OpRenew, expiringKey, ""
+	}
+}
+
+// guard is what a client knows in order to retry a write safely, as the Go client does.
+type guard struct {
+	seen  raft.Index // the highest committed index in any answer
+	seq   uint64     // of the write that the other fields describe
+	since raft.Index // see machine.Guard
+	doubt bool       // an attempt of the write may have been applied
+}
+
+// guarded returns the bytes of a client's current write, with a guard if sessions are evicted.
+func (c *Cluster) guarded(cl *client, write []byte) []byte {
+	if c.cfg.MaxSessions == 0 || c.audit.unguarded {
+		return write
+	}
+	return machine.Guard(cl.guard.since, write)
+}
+
+// begin is called before each attempt of the write seq.
+func (g *guard) begin(seq uint64) {
+	if g.seq != seq {
+		g.seq, g.since, g.doubt = seq, g.seen, false
+	}
+}
+
+// answered takes the answer to an attempt, and reports whether the client must give the write up.
+func (g *guard) answered(r *reply) (giveUp bool) {
+	expired := machine.IsSessionExpired([]byte(r.result))
+	switch {
+	case r.answered.Outcome == raft.OutcomeOK:
+		g.seen = max(g.seen, r.answered.Index)
+	case r.answered.Outcome == raft.OutcomeRefused:
+	case expired:
+		g.seen = max(g.seen, r.answered.Index)
+		if g.doubt {
+			return true
+		}
+		g.since = g.seen // nothing was applied, so the next attempt counts as the first
+	default:
+		g.doubt = true
+	}
+	return false
+}
