@@ -73,9 +73,10 @@ server/internal/sidefile : store
 server/internal/past/pastfile : server/internal/past server/internal/sidefile store
 server/internal/stream : raft raft/trace raft/world server/internal/past server/internal/socket server/wire
 server/adapter       : raft raft/trace server/internal/past server/internal/socket server/internal/stream
-server/internal/loop : raft raft/host raft/machine raft/trace store server/internal/disk server/internal/metrics server/internal/past server/internal/past/pastfile server/internal/peers server/internal/sidefile server/internal/stream server/wire
+server/internal/watch : raft raft/machine
+server/internal/loop : server/internal/watch raft raft/host raft/machine raft/trace store server/internal/disk server/internal/metrics server/internal/past server/internal/past/pastfile server/internal/peers server/internal/sidefile server/internal/stream server/wire
 server/internal/backup : raft store
-server/internal/api : raft raft/machine raft/textfile raft/trace store server/internal/address server/internal/answer server/internal/backup server/internal/socket server/internal/guard server/internal/loop server/internal/metrics server/internal/peers server/internal/pipe server/internal/stream server/wire
+server/internal/api : server/internal/watch raft raft/machine raft/textfile raft/trace store server/internal/address server/internal/answer server/internal/backup server/internal/socket server/internal/guard server/internal/loop server/internal/metrics server/internal/peers server/internal/pipe server/internal/stream server/wire
 server               : raft raft/host raft/textfile raft/trace raft/machine store server/internal/proof server/internal/secure server/internal/address server/internal/answer server/internal/api server/internal/socket server/internal/disk server/internal/guard server/internal/loop server/internal/metrics server/internal/past server/internal/past/pastfile server/internal/peers server/internal/stream server/wire
 server/hub           : raft raft/trace raft/world raft/check server server/internal/gauge server/internal/past server/internal/proof server/internal/secure server/internal/socket server/wire
 server/internal/page : static

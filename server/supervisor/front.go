@@ -62,7 +62,8 @@ func newFront(s *Supervisor) (*front, error) {
 		mux.Handle(path, pass)
 	}
 	mux.Handle("GET /metrics", f.guard.Client(http.HandlerFunc(f.metrics)))
-	f.http = &http.Server{Handler: f.guard.Wrap(f.ofGroups(pass, server.Keys(pass, mux))),
+	routes := api.KeyWatches(pass, f.ofGroups(pass, server.Keys(pass, mux)))
+	f.http = &http.Server{Handler: f.guard.Wrap(routes),
 		ReadHeaderTimeout: 5 * time.Second, ReadTimeout: readTime, IdleTimeout: 2 * time.Minute,
 		MaxHeaderBytes: 64 << 10}
 	return f, nil

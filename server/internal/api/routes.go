@@ -39,14 +39,15 @@ func (s *Service) Routes() http.Handler {
 	for _, m := range s.Mounted {
 		mux.Handle(m.Pattern, m.Handler)
 	}
-	return Keys(g.Client(s.Meter.Measured("", s.serveKV)), http.HandlerFunc(
+	watches := g.Client(http.HandlerFunc(s.serveWatch))
+	return Keys(g.Client(s.Meter.Measured("", s.serveKV)), KeyWatches(watches, http.HandlerFunc(
 		func(w http.ResponseWriter, r *http.Request) {
 			if _, pattern := mux.Handler(r); pattern == "" {
 				s.Meter.Refuse(w, NoRoute(mux, r, ""))
 				return
 			}
 			mux.ServeHTTP(w, r)
-		}))
+		})))
 }
 
 // ofServer adds the paths that have to do with the server as a whole.

@@ -12,8 +12,10 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/host"
+	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/internal/stream"
+	"github.com/raftarium/raftarium/server/internal/watch"
 	"github.com/raftarium/raftarium/store"
 )
 
@@ -35,8 +37,12 @@ type Node struct {
 	ended    chan struct{}  // closed when the loop is over
 	watching sync.WaitGroup // goroutines that look after the disk and the leader
 
+	changes       *watch.Feed  // nil unless the machine has keys
+	leaderContact atomic.Int64 // when a leader's heartbeat last arrived, or was not needed
+
 	// What belongs to the loop.
 	host     *host.Host
+	kv       *machine.KV // the host's machine, if it has keys
 	saves    *store.Committer
 	disk     *diskWorker
 	Recorder *stream.Recorder // of the events, for hubs
@@ -148,6 +154,9 @@ func (n *Node) deliver(m *raft.Message) {
 	n.work.messages++
 	n.Meter.Received(m)
 	n.pace.hear(m)
+	if _, fromLeader := m.Body.(*raft.AppendEntries); fromLeader {
+		n.leaderContact.Store(int64(n.now))
+	}
 	n.Recorder.Receiving(m)
 	n.host.Deliver(n.now, *m, 0)
 	n.Recorder.Receiving(nil)
@@ -172,6 +181,9 @@ func (n *Node) step() {
 		n.host.Unquiesce()
 	}
 	n.host.Do(n.now)
+	if n.changes != nil {
+		n.changes.Publish(n.kv)
+	}
 	for _, d := range n.drops {
 		n.host.Tell(n.now, d.msg, trace.Dropped{Msg: d.msg, Why: d.why})
 	}
@@ -202,6 +214,9 @@ func (n *Node) changed(was, is *raft.Status) {
 	}
 	if was.Doubtful && !is.Doubtful {
 		n.tellTrusted(is)
+	}
+	if needsNoLeader(was) {
+		n.leaderContact.Store(int64(n.now))
 	}
 	n.Peers.Configure(n.now, is.Config)
 	n.status.Store(is)

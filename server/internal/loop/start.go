@@ -80,6 +80,7 @@ func New(c *Config, im *raft.Image) (*Node, error) {
 		return nil, err
 	}
 	n.host = h
+	n.keepChanges()
 	status := h.Node().Status()
 	n.status.Store(&status)
 	c.Meter.Timeouts(&raft.Status{}, &status)
@@ -110,6 +111,9 @@ func (n *Node) Start(im *raft.Image) {
 	go n.run()
 	n.watching.Go(n.watchLeader)
 	n.watching.Go(n.watchSpace)
+	if n.changes != nil {
+		n.watching.Go(func() { n.changes.Run(n.quit) })
+	}
 	if r, ok := n.Store.(reserver); ok {
 		n.watching.Go(func() { n.keepRoom(r) })
 	}
