@@ -1,0 +1,155 @@
+package client
+
+import (
+	"bufio"
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/raftarium/raftarium/raft/machine"
+	"github.com/raftarium/raftarium/server/wire"
+)
+
+const (
+	// watchSilence is how long a server may send nothing before it counts as frozen. It sends a
+	// line every second.
+	watchSilence = 3 * time.Second
+	// maxWatchLine bounds the changes of one log entry. JSON needs up to 6 bytes for each of theirs.
+	maxWatchLine = 8 * machine.MaxBatchBytes
+)
+
+// errSilent is the error of a stream from a server that is frozen or unreachable.
+var errSilent = errors.New("the server sent nothing in time")
+
+// stream yields the changes that one server sends, and always returns an error. Accepted reports
+// whether the server has sent a line without an error. GiveUp limits the watch's first connection.
+func (w *watcher) stream(ctx context.Context, addr string, giveUp time.Time) (accepted bool,
+	err error) {
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	timeout := watchSilence
+	if !w.connected {
+		timeout = min(timeout, time.Until(giveUp))
+	}
+	silence := time.AfterFunc(timeout, func() { cancel(errSilent) })
+	defer silence.Stop()
+	body, err := w.open(ctx, addr)
+	if err != nil {
+		return false, err
+	}
+	defer func() { _ = body.Close() }() // the stream has no end that could be missed
+	lines := bufio.NewScanner(timedReader{body, silence})
+	lines.Buffer(make([]byte, 16<<10), maxWatchLine)
+	var line wire.WatchLine
+	for lines.Scan() && ctx.Err() == nil {
+		line = wire.WatchLine{}
+		if err := json.Unmarshal(lines.Bytes(), &line); err != nil { // also if it was cut short
+			return accepted, fmt.Errorf("%s sent a malformed line: %w", addr, err)
+		}
+		if line.Index+1 < w.opt.From {
+			return accepted, fmt.Errorf("%s went back to index %d", addr, line.Index)
+		}
+		if line.Error == "" {
+			accepted, w.connected, w.unable, w.compacted = true, true, nil, nil
+		}
+		if err := w.deliver(&line); err != nil {
+			return accepted, err
+		}
+	}
+	return accepted, fmt.Errorf("watching at %s: %w", addr,
+		cmp.Or(context.Cause(ctx), lines.Err(), io.EOF))
+}
+
+// open requests the changes from the watcher's position on, and returns the response's body.
+func (w *watcher) open(ctx context.Context, addr string) (io.ReadCloser, error) {
+	query := url.Values{"prefix": {w.opt.Prefix}}
+	if w.opt.Key != "" {
+		query = url.Values{"key": {w.opt.Key}}
+	}
+	if w.opt.From != 0 {
+		query.Set("from", strconv.FormatUint(uint64(w.opt.From), 10))
+	}
+	c := w.client
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet,
+		c.url(addr, "/v1/watch")+"?"+query.Encode(), nil)
+	if err != nil {
+		return nil, &RefusedError{Status: http.StatusBadRequest, Text: err.Error()}
+	}
+	c.authorize(req.Header)
+	resp, err := c.http.Do(req)
+	if err != nil {
+		return nil, err
+	}
+	if resp.StatusCode == http.StatusOK {
+		return resp.Body, nil
+	}
+	defer func() { _ = resp.Body.Close() }() // it has been read, or is given up
+	body, err := io.ReadAll(io.LimitReader(resp.Body, maxAnswer))
+	if err != nil {
+		return nil, err
+	}
+	r := response{status: resp.StatusCode, body: body}
+	err = r.err(&request{method: http.MethodPost}, addr) // with POST, 404 is not ErrNotFound
+	switch {
+	case r.status == http.StatusGone:
+		return nil, &CompactedError{From: w.opt.From, First: placeIn(resp.Header).Index}
+	case r.status == http.StatusUpgradeRequired, // an older server has only its websocket here
+		r.status == http.StatusNotFound && strings.Contains(err.Error(), "no such path"):
+		return nil, errOldServer
+	}
+	return nil, cmp.Or(err, fmt.Errorf("%s answered %s", addr, resp.Status))
+}
+
+var changeKinds = map[string]machine.ChangeKind{wire.ChangePut: machine.ChangePut,
+	wire.ChangeDelete: machine.ChangeDelete, wire.ChangeExpire: machine.ChangeExpire}
+
+// deliver yields the changes of a line and advances the position. A line has all changes of its
+// index, so a connection that breaks cannot split them.
+func (w *watcher) deliver(line *wire.WatchLine) error {
+	w.opt.From = line.Index + 1
+	if w.yield == nil {
+		return errEnough
+	}
+	for i, k := range line.Changes {
+		c := Change{Index: line.Index, Kind: changeKinds[k.Type], Key: string(k.KeyBase64),
+			Value: k.ValueBase64, More: i+1 < len(line.Changes)}
+		if k.Key != nil {
+			c.Key = *k.Key
+		}
+		if k.Value != nil {
+			c.Value = []byte(*k.Value)
+		}
+		if !w.yield(c, nil) {
+			return errEnough
+		}
+	}
+	switch {
+	case line.Status == http.StatusGone:
+		return &CompactedError{From: w.opt.From, First: line.FirstIndex}
+	case line.Error != "":
+		return &RefusedError{Status: line.Status, Text: line.Error}
+	}
+	return nil
+}
+
+// timedReader runs a timer only while a read is waiting, so that the time which the caller spends
+// on a change does not count as the server's silence.
+type timedReader struct {
+	reader io.Reader
+	timer  *time.Timer
+}
+
+// Read implements io.Reader.
+func (t timedReader) Read(b []byte) (int, error) {
+	t.timer.Reset(watchSilence)
+	defer t.timer.Stop()
+	return t.reader.Read(b)
+}
