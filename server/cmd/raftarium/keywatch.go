@@ -1,0 +1,135 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"strconv"
+	"strings"
+	"time"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/spf13/cobra"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/machine"
+	"github.com/raftarium/raftarium/server/client"
+	"github.com/raftarium/raftarium/server/wire"
+)
+
+func watchCommand() *cobra.Command {
+	var a access
+	var prefix, asJSON bool
+	var from uint64
+	cmd := &cobra.Command{
+		Use:         "watch KEY",
+		Annotations: map[string]string{"--rev": "--from", "--revision": "--from"},
+		Short:       "Print the changes of a key or prefix as they happen",
+		Long: paragraphs("Print each change of a key once and in order, until Ctrl-C. A line has "+
+			"the index in the log, then put, delete or expire, the key, and the value of a put. "+
+			"Text that could be misread is quoted. With --prefix, KEY is a prefix; without KEY, "+
+			"that watches all keys.", "The command moves to another server when one fails. The "+
+			"exit status is 1 if no server retains the changes that it needs.", onKeys),
+		Example: `  raftarium watch colour
+  raftarium watch --prefix config/ --from 42 --json`,
+		ValidArgsFunction: a.completeKeys,
+		Args: func(cmd *cobra.Command, args []string) error {
+			if prefix {
+				return words("[PREFIX]")(cmd, args)
+			}
+			return words("KEY")(cmd, args)
+		},
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if cmd.Flags().Changed("from") && from == 0 {
+				return usagef("--from 0: indexes start at 1; leave --from out to start with the " +
+					"next change")
+			}
+			opt := client.WatchOptions{Key: strings.Join(args, ""), From: raft.Index(from)}
+			if prefix {
+				opt.Key, opt.Prefix = "", opt.Key
+			}
+			if asJSON {
+				return a.watchKeys(cmd, opt, printChangeJSON)
+			}
+			return a.watchKeys(cmd, opt, printChange)
+		},
+	}
+	a.longFlags(cmd, 10*time.Second, "how long to wait for the first connection, as 500ms or 1m")
+	jsonFlag(cmd, &asJSON)
+	cmd.Flags().BoolVar(&prefix, "prefix", false, "watch all keys that start with KEY")
+	cmd.Flags().Uint64Var(&from, "from", 0, "start with the changes at this `index` of the log, "+
+		"instead of the next change")
+	return cmd
+}
+
+// watchKeys prints changes until the command is interrupted or the watch fails.
+func (a *access) watchKeys(cmd *cobra.Command, opt client.WatchOptions,
+	show func(io.Writer, client.Change) error) error {
+	ctx, what := cmd.Context(), "watching "+quote(opt.Key+opt.Prefix)
+	c, err := a.connect(ctx)
+	if err != nil {
+		return unlessStopped(ctx, err)
+	}
+	defer c.Close()
+	for change, err := range c.Watch(ctx, opt) {
+		var compacted *client.CompactedError
+		switch {
+		case ctx.Err() != nil:
+			return nil
+		case errors.As(err, &compacted):
+			return fmt.Errorf("%s: the changes at index %d are no longer retained, only those "+
+				"from index %d on; read the keys again with 'raftarium list --json', and watch "+
+				"from the index after its own", what, compacted.From, compacted.First)
+		case err != nil:
+			return a.failure(what, err)
+		}
+		if err := show(cmd.OutOrStdout(), change); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+var changeTypes = map[machine.ChangeKind]string{machine.ChangePut: wire.ChangePut,
+	machine.ChangeDelete: wire.ChangeDelete, machine.ChangeExpire: wire.ChangeExpire}
+
+// printChange prints a change as one line, whose fields a shell's read can split.
+func printChange(out io.Writer, c client.Change) error {
+	key := quoteIfUnclear(c.Key)
+	if strings.Contains(key, " ") {
+		key = strings.ReplaceAll(strconv.Quote(c.Key), " ", `\x20`)
+	}
+	line := fmt.Sprintf("%d %s %s", c.Index, changeTypes[c.Kind], key)
+	if c.Kind == machine.ChangePut {
+		line += " " + quoteIfUnclear(string(c.Value))
+	}
+	_, err := fmt.Fprintln(out, line)
+	return err
+}
+
+// quoteIfUnclear quotes text that would not survive as part of a line, or that looks quoted.
+func quoteIfUnclear(text string) string {
+	if text == "" || text[0] == '"' || text != strings.TrimSpace(text) || !utf8.ValidString(text) ||
+		strings.ContainsFunc(text, func(r rune) bool { return !unicode.IsPrint(r) }) {
+		return strconv.Quote(text)
+	}
+	return text
+}
+
+// changeJSON is a line of 'raftarium watch --json'.
+type changeJSON struct {
+	Index raft.Index `json:"index"`
+	wire.KeyChange
+	More bool `json:"more,omitempty"` // the next line has the same index
+}
+
+func printChangeJSON(out io.Writer, c client.Change) error {
+	line := changeJSON{Index: c.Index, More: c.More}
+	line.Type = changeTypes[c.Kind]
+	line.Key, line.KeyBase64 = wire.Text(c.Key)
+	if c.Kind == machine.ChangePut {
+		line.Value, line.ValueBase64 = wire.Text(string(c.Value))
+	}
+	return printJSONLine(out, line)
+}
