@@ -68,7 +68,7 @@ func TestStatusesOfTheAPI(t *testing.T) {
 		{"PUT", "/v1/kv/" + long[1:], big[1:], 200, ""},
 		{"PUT", "/v1/kv/x", big, 413, "1048576 bytes"},
 		{"PUT", "/v1/kv/", "1", 400, "empty"},
-		{"PATCH", "/v1/kv/x", "1", 405, "GET, HEAD, PUT, DELETE"},
+		{"POST", "/v1/kv/x", "1", 405, "GET, HEAD, PUT, PATCH, DELETE"},
 		{"POST", "/v1/ledger", "body", 409, "--machine ledger"},
 		{"GET", "/v1/ledger/1", "", 409, "--machine ledger"},
 		{"GET", "/v1/ledger/zero", "", 400, "not a number"},

@@ -132,6 +132,9 @@ func (g *group) newNode(st store.Store, im *raft.Image) (*loop.Node, error) {
 		c.SnapshotBytes = g.cfg.Memory / 4 // for the log must not fill it
 	}
 	c.Raft.Boot, c.Fatal, c.Further = g.boot, g.fatal, g.name != FirstGroup
+	if api.IsKV(g.machine) {
+		c.Raft.MaxEntry += api.MaxPrefixBytes // a guard and a TTL do not count towards the limit
+	}
 	c.Raft.QuiesceAfter = 0
 	if c.Further {
 		c.Raft.QuiesceAfter = cmp.Or(g.cfg.Raft.QuiesceAfter, host.QuiesceAfter)

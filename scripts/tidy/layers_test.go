@@ -57,8 +57,9 @@ viz                  : raft raft/trace raft/world raft/check/told viz/player viz
 server/wire          : raft raft/say raft/trace
 internal/apitest     : raft server/wire
 server/internal/socket :
-server/internal/pipe : raft server/internal/socket
-server/client        : raft raft/machine server/internal/pipe server/wire
+server/internal/ttl  : raft raft/machine
+server/internal/pipe : raft server/internal/socket server/wire
+server/client        : raft raft/machine server/internal/pipe server/internal/ttl server/wire
 server/internal/address : raft store
 server/internal/answer : raft server/wire
 server/internal/proof :
@@ -76,7 +77,7 @@ server/adapter       : raft raft/trace server/internal/past server/internal/sock
 server/internal/watch : raft raft/machine
 server/internal/loop : server/internal/watch raft raft/host raft/machine raft/trace store server/internal/disk server/internal/metrics server/internal/past server/internal/past/pastfile server/internal/peers server/internal/sidefile server/internal/stream server/wire
 server/internal/backup : raft store
-server/internal/api : server/internal/watch raft raft/machine raft/textfile raft/trace store server/internal/address server/internal/answer server/internal/backup server/internal/socket server/internal/guard server/internal/loop server/internal/metrics server/internal/peers server/internal/pipe server/internal/stream server/wire
+server/internal/api : raft/host server/internal/ttl server/internal/watch raft raft/machine raft/textfile raft/trace store server/internal/address server/internal/answer server/internal/backup server/internal/socket server/internal/guard server/internal/loop server/internal/metrics server/internal/peers server/internal/pipe server/internal/stream server/wire
 server               : raft raft/host raft/textfile raft/trace raft/machine store server/internal/proof server/internal/secure server/internal/address server/internal/answer server/internal/api server/internal/socket server/internal/disk server/internal/guard server/internal/loop server/internal/metrics server/internal/past server/internal/past/pastfile server/internal/peers server/internal/stream server/wire
 server/hub           : raft raft/trace raft/world raft/check server server/internal/gauge server/internal/past server/internal/proof server/internal/secure server/internal/socket server/wire
 server/internal/page : static

@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -22,6 +23,9 @@ import (
 type Options struct {
 	Token string // sent as Authorization: Bearer
 	Group string // the name of the Raft group; the cluster's first one by default
+	// Cluster is the UUID of the cluster, as 'raftarium status' prints it. By default the client
+	// belongs to the cluster that its addresses report when it starts. See ClusterError.
+	Cluster string
 	// TLS encrypts the connections. Its RootCAs must have signed the certificates of the servers.
 	// Nil means no encryption.
 	TLS *tls.Config
@@ -45,7 +49,8 @@ type Client struct {
 	metadata metadata
 	sessions sessions
 	pipes    pipes
-	stop     context.CancelFunc
+	life     context.Context // ends at Close, with the cause ErrClosed
+	stop     context.CancelCauseFunc
 	over     sync.WaitGroup
 }
 
@@ -75,20 +80,19 @@ func New(addresses []string, opt Options) (*Client, error) {
 		},
 	}}
 	c.metadata.init(addresses)
+	if err := c.metadata.expect(&opt); err != nil {
+		return nil, err
+	}
 	c.metadata.begun = time.Now()
-	ctx, stop := context.WithCancel(context.Background())
-	c.stop = stop
-	c.over.Add(1)
-	go func() {
-		defer c.over.Done()
-		c.update(ctx)
-	}()
+	c.life, c.stop = context.WithCancelCause(context.Background())
+	c.over.Go(func() { c.update(c.life) })
 	return c, nil
 }
 
-// Close ends the client. Requests under way end with their own contexts.
+// Close ends the client. Calls that are waiting, and all later ones, return at once with an error
+// that wraps ErrClosed. Its locks are no longer renewed, and expire.
 func (c *Client) Close() {
-	c.stop()
+	c.stop(ErrClosed)
 	c.over.Wait()
 	c.pipes.close()
 	c.http.CloseIdleConnections()
@@ -181,7 +185,19 @@ func (c *Client) Call(ctx context.Context, name string, body []byte) ([]byte, er
 
 // Status returns the members of the cluster and its leader.
 func (c *Client) Status(ctx context.Context) (wire.Metadata, error) {
-	return c.refresh(ctx)
+	if err := c.ready(ctx); err != nil {
+		return wire.Metadata{}, err
+	}
+	bound, cancel := c.bind(ctx)
+	defer cancel()
+	st, err := c.refresh(bound)
+	if conflict := c.metadata.awaitAgreement(bound); conflict != nil {
+		st, err = wire.Metadata{}, conflict
+	}
+	if err != nil {
+		err = cmp.Or(c.ready(ctx), err)
+	}
+	return st, err
 }
 
 // url returns the address of a path of a server, for the client's group.

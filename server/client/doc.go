@@ -12,6 +12,12 @@
 // again only when it surely did not happen. A call of a handler is asked again only while no server
 // can be reached.
 //
+// A write whose session the cluster may have forgotten ends with an *UnknownError, and is never
+// applied twice. A request whose context has already ended is not sent.
+//
+// A client belongs to one cluster. If its addresses lead to another one, as after a restore from a
+// backup, its requests fail with an error that wraps a *ClusterError.
+//
 // A server that stands still is not waited for. When an answer is overdue, the client asks all
 // servers how they are, and goes on with another one as soon as that one leads. What must not be
 // made twice ends with an *UnknownError then.

@@ -42,6 +42,8 @@ func FuzzAnswer(f *testing.F) {
 		}
 		c := &Client{opt: Options{Attempt: time.Second, Give: time.Millisecond}}
 		c.metadata.init([]string{"127.0.0.1:1"})
+		c.life = t.Context()
+		c.metadata.servers["127.0.0.1:1"].opaque = true // otherwise most inputs would stop at the status
 		c.http = &http.Client{Transport: says{code, http.Header{wire.HeaderIndex: {index},
 			wire.HeaderTerm: {term}, wire.HeaderPos: {pos}}, string(body)},
 			CheckRedirect: func(*http.Request, []*http.Request) error {

@@ -63,11 +63,12 @@ func (c *Client) AppendAll(ctx context.Context, bodies ...[]byte) ([]Place, erro
 // Follow returns the entries of the ledger from an index on, and waits for new ones until ctx ends.
 // Index 0 stands for the first entry that is still kept. It asks another server when one fails. It
 // ends with an error: that of ctx, or a *RefusedError, with status 410 if no server keeps the entry
-// any more.
+// any more. If the cluster is replaced, as by a restore, the refusal wraps a *ClusterError.
 func (c *Client) Follow(ctx context.Context, from raft.Index) iter.Seq2[Entry, error] {
 	return func(yield func(Entry, error) bool) {
-		gone, pause := 0, pauseFirst
-		for {
+		ctx, cancel := c.bind(ctx)
+		defer cancel()
+		for gone, pause := 0, pauseFirst; c.ended(ctx) == nil; pause = min(2*pause, pauseMost) {
 			addr, _ := c.metadata.target(true)
 			begun := from
 			err := c.stream(ctx, addr, from, func(e Entry) bool {
@@ -81,7 +82,7 @@ func (c *Client) Follow(ctx context.Context, from raft.Index) iter.Seq2[Entry, e
 				gone, pause = 0, pauseFirst
 			}
 			var refused *RefusedError
-			if errors.As(err, &refused) && refused.Status != http.StatusServiceUnavailable {
+			if isFinal(err) && errors.As(err, &refused) {
 				// A server that joined later keeps less than the others.
 				gone++
 				if refused.Status != http.StatusGone || gone >= len(c.metadata.addresses()) {
@@ -89,12 +90,9 @@ func (c *Client) Follow(ctx context.Context, from raft.Index) iter.Seq2[Entry, e
 					return
 				}
 			}
-			if !sleep(ctx, pause) {
-				yield(Entry{}, ctx.Err())
-				return
-			}
-			pause = min(2*pause, pauseMost)
+			sleep(ctx, pause)
 		}
+		yield(Entry{}, c.ended(ctx))
 	}
 }
 
@@ -108,29 +106,21 @@ func (c *Client) stream(ctx context.Context, addr string, from raft.Index,
 	defer cancel()
 	quiet := time.AfterFunc(quietTime, cancel)
 	defer quiet.Stop()
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet,
-		c.url(addr, "/v1/ledger/from/"+strconv.FormatUint(uint64(from), 10)), nil)
-	if err != nil {
-		return &RefusedError{Status: http.StatusBadRequest, Text: err.Error()}
-	}
-	c.authorize(req.Header)
-	resp, err := c.http.Do(req)
+	resp, err := c.openStream(ctx, addr, "/v1/ledger/from/"+strconv.FormatUint(uint64(from), 10))
 	if err != nil {
 		return err
 	}
 	defer func() { _ = resp.Body.Close() }() // the stream has no end that could be missed
 	if resp.StatusCode != http.StatusOK {
-		b, err := io.ReadAll(io.LimitReader(resp.Body, maxAnswer))
-		if err != nil {
-			return err
-		}
-		r := response{status: resp.StatusCode, body: b}
-		return r.err(&request{method: http.MethodPost}, addr)
+		return streamError(resp, addr)
 	}
 	lines := json.NewDecoder(awake{resp.Body, quiet})
 	for {
 		var e wire.LedgerEntry
 		if err := lines.Decode(&e); err != nil {
+			return err
+		}
+		if err := c.ended(ctx); err != nil { // the decoder may have buffered many entries
 			return err
 		}
 		body := []byte(e.BodyBase64)

@@ -2,13 +2,9 @@ package client
 
 import (
 	"context"
-	"encoding/json"
-	"errors"
-	"fmt"
-	"io"
-	"net/http"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/raftarium/raftarium/raft"
@@ -29,19 +25,21 @@ const (
 
 // metadata is what the client knows of the cluster (DLedger's MetadataUpdater).
 type metadata struct {
-	begun time.Time // when the client was made
+	begun     time.Time     // when the client was made
+	committed atomic.Uint64 // the highest index that the cluster has reported as committed
 
-	mu      sync.Mutex
+	mu sync.Mutex
+	identity
 	seeds   []string
 	known   []string           // addresses, seeds first
 	servers map[string]*server // by address
 	next    int                // which of known to ask when no leader is known
 
-	leader string      // the address at which a server said that it leads; empty for not known
-	id     raft.NodeID // that server's
-	term   raft.Term   // in which it leads
-	led    raft.Term   // the highest term of a leader that this client ever knew
-	met    raft.Term   // of the server that named the members in known
+	leader   string      // the address at which a server said that it leads; empty for not known
+	leaderID raft.NodeID // that server's
+	term     raft.Term   // in which it leads
+	led      raft.Term   // the highest term of a leader that this client ever knew
+	met      raft.Term   // of the server that named the members in known
 
 	wake chan struct{} // makes the updater ask at once
 	news chan struct{} // closed and replaced with each answer
@@ -54,6 +52,11 @@ type server struct {
 	silent   time.Time     // when it was first asked without an answer since; zero if it answered
 	answered time.Time     // when it last answered
 	took     time.Duration // how long that answer took
+
+	cluster  string    // the UUID that it last reported; empty if unknown
+	enforces bool      // its last response had wire.HeaderCluster, so it also checks that header
+	opaque   bool      // something else answers for /v1/status, and no response names a cluster
+	failed   time.Time // when a status request last failed; zero if it has responded since
 }
 
 func (m *metadata) init(seeds []string) {
@@ -63,6 +66,17 @@ func (m *metadata) init(seeds []string) {
 		m.servers[a] = &server{}
 	}
 	m.wake, m.news = make(chan struct{}, 1), make(chan struct{})
+	m.changed = make(chan struct{})
+}
+
+// sawCommitted records an index that is known to be committed.
+func (m *metadata) sawCommitted(index raft.Index) {
+	for {
+		old := m.committed.Load()
+		if uint64(index) <= old || m.committed.CompareAndSwap(old, uint64(index)) {
+			return
+		}
+	}
 }
 
 // target returns the address to send a request to: the leader's, unless any server will do, else
@@ -76,7 +90,8 @@ func (m *metadata) target(any bool) (string, raft.Term) {
 	now := time.Now()
 	for range m.known {
 		m.next++
-		if a := m.known[m.next%len(m.known)]; !m.servers[a].overdue(now, otherTime) {
+		a := m.known[m.next%len(m.known)]
+		if s := m.servers[a]; !s.overdue(now, otherTime) && !m.foreign(s.cluster) {
 			return a, m.led
 		}
 	}
@@ -89,7 +104,7 @@ func (m *metadata) doubt(addr string) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.leader == addr {
-		m.leader, m.id, m.term = "", 0, 0
+		m.leader, m.leaderID, m.term = "", 0, 0
 	}
 }
 
@@ -145,6 +160,9 @@ func (m *metadata) asked(addr string, now time.Time) {
 // learn takes in what the server at an address answered. Only a server that itself says that it
 // leads is taken for the leader: it can be reached, which a leader known by hearsay may not.
 func (m *metadata) learn(addr string, st *wire.Metadata, took time.Duration) {
+	for i := range st.Nodes {
+		m.sawCommitted(st.Nodes[i].CommitIndex)
+	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if s := m.servers[addr]; s != nil {
@@ -153,13 +171,13 @@ func (m *metadata) learn(addr string, st *wire.Metadata, took time.Duration) {
 	}
 	switch {
 	case leads(st) && st.Term >= m.term:
-		if m.leader == "" || m.id != st.ID || m.term != st.Term {
-			m.leader, m.id, m.term = addr, st.ID, st.Term
+		if m.leader == "" || m.leaderID != st.ID || m.term != st.Term {
+			m.leader, m.leaderID, m.term = addr, st.ID, st.Term
 		}
 		m.led = max(m.led, st.Term)
 		m.meet(st)
 	case m.leader == addr:
-		m.leader, m.id, m.term = "", 0, 0
+		m.leader, m.leaderID, m.term = "", 0, 0
 	case m.leader == "" && st.Term >= m.met:
 		m.meet(st)
 	}
@@ -184,6 +202,9 @@ func (m *metadata) meet(st *wire.Metadata) {
 		}
 	}
 	m.known, m.servers = known, servers
+	if m.conflict != nil {
+		m.reconsider()
+	}
 }
 
 // update keeps the metadata fresh until the context ends. It is the only one that starts questions
@@ -206,99 +227,4 @@ func (c *Client) update(ctx context.Context) {
 			return
 		}
 	}
-}
-
-// inquire asks one server for the updater.
-func (c *Client) inquire(ctx context.Context, addr string) {
-	ctx, cancel := context.WithTimeout(ctx, statusTime)
-	defer cancel()
-	_, _ = c.status(ctx, addr) // an error leaves the server silent, which is noted
-	c.metadata.mu.Lock()
-	defer c.metadata.mu.Unlock()
-	if s := c.metadata.servers[addr]; s != nil {
-		s.asking = false
-	}
-}
-
-// refresh asks all servers at once, and gives the answer of the highest term. Once one says that it
-// leads, the others have little time left to answer with a higher one.
-func (c *Client) refresh(ctx context.Context) (wire.Metadata, error) {
-	ctx, cancel := context.WithTimeout(ctx, statusTime)
-	defer cancel() // those that have not answered by then need not any more
-	addrs := c.metadata.addresses()
-	answers := make(chan said, len(addrs))
-	for _, a := range addrs {
-		go func() {
-			st, err := c.status(ctx, a)
-			answers <- said{st, err}
-		}()
-	}
-	var best *wire.Metadata
-	var errs []error
-	var grace <-chan time.Time
-	for n := 0; n < len(addrs); n++ {
-		select {
-		case s := <-answers:
-			switch {
-			case s.err != nil:
-				errs = append(errs, s.err)
-			case best == nil || better(&s.status, best):
-				best = &s.status
-			}
-		case <-grace:
-			n = len(addrs)
-		}
-		if best != nil && leads(best) && grace == nil {
-			grace = time.After(otherTime)
-		}
-	}
-	if best == nil {
-		return wire.Metadata{}, fmt.Errorf("client: no server returned the cluster's status: %w",
-			errors.Join(errs...))
-	}
-	return *best, nil
-}
-
-// said is one server's answer.
-type said struct {
-	status wire.Metadata
-	err    error
-}
-
-// leads reports whether a status is a leader's own.
-func leads(s *wire.Metadata) bool { return s.Leader != nil && s.ID != 0 && *s.Leader == s.ID }
-
-func better(a, b *wire.Metadata) bool {
-	if a.Term != b.Term {
-		return a.Term > b.Term
-	}
-	return a.Leader != nil && b.Leader == nil
-}
-
-// status asks one server, and learns what it answers.
-func (c *Client) status(ctx context.Context, addr string) (st wire.Metadata, err error) {
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, c.url(addr, "/v1/status"), nil)
-	if err != nil {
-		return st, err
-	}
-	c.authorize(req.Header)
-	begun := time.Now()
-	c.metadata.asked(addr, begun)
-	resp, err := c.http.Do(req)
-	if err != nil {
-		return st, err
-	}
-	defer func() { _ = resp.Body.Close() }() // it has been read, or is given up
-	b, err := io.ReadAll(io.LimitReader(resp.Body, maxStatus))
-	switch {
-	case err != nil:
-		return st, fmt.Errorf("asking %s: %w", addr, err)
-	case resp.StatusCode != http.StatusOK:
-		return st, fmt.Errorf("asking %s: it answered %s", addr, resp.Status)
-	}
-	if err := json.Unmarshal(b, &st); err != nil {
-		return st, fmt.Errorf("asking %s: its status is malformed: %w", addr, err)
-	}
-	c.metadata.learn(addr, &st, time.Since(begun))
-	return st, nil
 }

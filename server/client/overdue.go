@@ -45,6 +45,9 @@ func (s *server) patience() time.Duration {
 func (m *metadata) lead() (addr string, patience time.Duration) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	if m.conflict != nil {
+		return "", 0
+	}
 	return m.leader, m.servers[m.leader].patience()
 }
 
@@ -133,7 +136,7 @@ func (m *metadata) found() bool {
 	defer m.mu.Unlock()
 	for _, s := range m.servers {
 		if s.answered.IsZero() {
-			return m.leader != ""
+			return m.leader != "" || m.conflict != nil
 		}
 	}
 	return true
@@ -168,8 +171,8 @@ func (m *metadata) newest() raft.Term {
 
 // orCause returns the reason why a request was given up, where there is one.
 func orCause(ctx context.Context, err error) error {
-	if errors.Is(context.Cause(ctx), errOvertaken) {
-		return errOvertaken
+	if cause := context.Cause(ctx); cause == errOvertaken || cause == ErrClosed {
+		return cause
 	}
 	return err
 }

@@ -38,14 +38,14 @@ type way struct {
 	since time.Time // and since when there were no more
 }
 
-// errClosed is the error of a request after Close.
-var errClosed = errors.New("the client is closed")
+// errIdle closes a pipe that was not used for idleTime.
+var errIdle = errors.New("the connection was idle")
 
 func (p *pipes) way(addr string) (*way, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.closed {
-		return nil, errClosed
+		return nil, ErrClosed
 	}
 	w := p.ways[addr]
 	if w == nil {
@@ -59,16 +59,17 @@ func (p *pipes) way(addr string) (*way, error) {
 }
 
 // pipe returns the pipe to a server, and opens it if necessary; nil if it is to be asked by HTTP.
+// The error is a *RefusedError.
 func (c *Client) pipe(ctx context.Context, addr string) (*pipe.Conn, error) {
 	w, err := c.pipes.way(addr)
 	if err != nil {
-		return nil, err
+		return nil, unreached(ctx, addr, err)
 	}
 	select {
 	case w.lock <- struct{}{}:
 		defer func() { <-w.lock }()
 	case <-ctx.Done():
-		return nil, ctx.Err()
+		return nil, unreached(ctx, addr, ctx.Err())
 	}
 	switch conn := w.conn.Load(); {
 	case conn != nil && conn.Err() == nil:
@@ -77,14 +78,25 @@ func (c *Client) pipe(ctx context.Context, addr string) (*pipe.Conn, error) {
 		return nil, nil
 	}
 	head := http.Header{}
-	c.authorize(head)
+	c.addHeaders(head)
 	conn, err := pipe.Dial(ctx, c.http, c.url(addr, pipe.Path), head)
 	if errors.Is(err, pipe.ErrNone) {
+		// A server of another cluster refuses the handshake too, which says nothing about pipes.
+		if err := c.probe(ctx, addr); err != nil {
+			return nil, err
+		}
 		w.none = time.Now()
 		return nil, nil
 	}
+	if err != nil {
+		return nil, unreached(ctx, addr, err)
+	}
+	if err := c.verify(ctx, addr, conn.Cluster()); err != nil {
+		conn.Close(err)
+		return nil, err
+	}
 	w.conn.Store(conn)
-	return conn, err
+	return conn, nil
 }
 
 // open returns the pipe to a server if it is open, else nil.
@@ -119,14 +131,14 @@ func (p *pipes) sweep(now time.Time) {
 		if now.Sub(w.since) > idleTime && now.Sub(w.none) > httpTime {
 			delete(p.ways, addr)
 			if conn != nil {
-				conn.Finish(errClosed)
+				conn.Finish(errIdle)
 			}
 		}
 		<-w.lock
 	}
 }
 
-// close closes all pipes. Requests under way get their answers first.
+// close closes all pipes. Requests that wait for an answer fail with ErrClosed.
 func (p *pipes) close() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -134,7 +146,7 @@ func (p *pipes) close() {
 	for _, w := range p.ways {
 		w.lock <- struct{}{}
 		if conn := w.conn.Load(); conn != nil {
-			conn.Finish(errClosed)
+			conn.Close(ErrClosed)
 		}
 		<-w.lock
 	}

@@ -3,9 +3,11 @@ package client
 import (
 	"context"
 	"errors"
+	"net/http"
 	"sync"
 	"time"
 
+	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server/internal/pipe"
 )
 
@@ -20,9 +22,17 @@ type asked struct {
 }
 
 // send sends a request over a pipe. The error says that nothing has left.
-func send(ctx context.Context, q *request, addr string, conn *pipe.Conn) (*asked, error) {
+func (c *Client) send(ctx context.Context, q *request, addr string, conn *pipe.Conn) (*asked,
+	error) {
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
+	command := q.command
+	if since, guarded := c.guard(q); guarded && conn.TakesGuards() {
+		command = machine.Guard(since, command)
+	}
 	a := &asked{addr: addr, conn: conn, come: make(chan struct{})}
-	id, err := conn.Send(ctx, q.kind, q.command, func(got *pipe.Answer, err error) {
+	id, err := conn.Send(ctx, q.kind, command, func(got *pipe.Answer, err error) {
 		if a.err = err; err == nil {
 			a.response = response{status: got.Status, at: Place{got.Index, got.Term, got.Pos},
 				body: append([]byte(nil), got.Body...)} // the answer's memory is used again
@@ -45,7 +55,7 @@ func (c *Client) quick(ctx context.Context, q *request) *asked {
 	if conn == nil {
 		return nil
 	}
-	a, err := send(ctx, q, addr, conn)
+	a, err := c.send(ctx, q, addr, conn)
 	if err != nil {
 		return nil
 	}
@@ -75,7 +85,7 @@ func (a *asked) answered() bool {
 	}
 	select {
 	case <-a.come:
-		return a.err == nil && a.status < 500
+		return a.err == nil && a.status < 500 && a.status != http.StatusConflict
 	default:
 		return false
 	}

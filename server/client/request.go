@@ -1,15 +1,12 @@
 package client
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
-	"net/http/httptrace"
-	"strconv"
+	"regexp"
 	"strings"
 	"time"
 
@@ -30,10 +27,16 @@ type RefusedError struct {
 	Status int    // of HTTP; 0 when no server could be reached
 	Why    string // the name of the core's reason, as notLeader; may be empty
 	Text   string // a sentence for people
+
+	cause error
 }
 
 // Error implements error.
 func (e *RefusedError) Error() string { return "client: refused: " + e.Text }
+
+// Unwrap returns ErrClosed, a *ClusterError or the error of the caller's context, if one of them is
+// the reason, and otherwise nil.
+func (e *RefusedError) Unwrap() error { return e.cause }
 
 // UnknownError reports that a request may have happened, or may still happen.
 type UnknownError struct{ Err error }
@@ -66,6 +69,10 @@ type request struct {
 	encoded bool // HTTP carries command, too, and the machine's answer as it is
 	page    bool // the answer is a machine.Page, not a machine.Result
 	stale   bool // any server can answer
+
+	write   bool       // it is a write of keys, with a session
+	guarded bool       // since is set
+	since   raft.Index // see guard
 }
 
 // complete fills in what HTTP needs of a request for a key, which is made for a pipe.
@@ -102,21 +109,36 @@ const mostPiped = 64 << 10
 // maxAnswer bounds what is read of an answer, in bytes.
 const maxAnswer = 4 << 20
 
-// do makes a request, again and again where that is safe, until it has an outcome or time is up.
-// Once an attempt was unknown, only an answer of the cluster can end the doubt.
-func (c *Client) do(ctx context.Context, q *request) (response, error) {
+// do makes a request, and repeats it where that is safe, until it has an outcome or time is up.
+func (c *Client) do(ctx context.Context, q *request) (r response, err error) {
+	if err := c.ready(ctx); err != nil {
+		return r, err
+	}
+	q.write = q.kind == pipe.Command
 	if len(q.command) > mostPiped {
 		q.kind = 0 // requests behind it on the pipe would have to wait
 	}
-	first := c.quick(ctx, q)
-	if first.answered() {
-		return first.wait(ctx, q)
+	if first := c.quick(ctx, q); first.answered() {
+		r, err = first.wait(ctx, q)
+	} else {
+		r, err = c.retry(ctx, q, first)
 	}
-	ctx, cancel := context.WithTimeout(ctx, c.opt.Give)
+	if err == nil {
+		c.metadata.sawCommitted(r.at.Index)
+	}
+	return r, err
+}
+
+// retry makes attempts until one has an outcome. first is an attempt that was already sent, or nil.
+// Once an attempt was unknown, only an answer of the state machine can end the doubt.
+func (c *Client) retry(caller context.Context, q *request, first *asked) (response, error) {
+	bound, unbind := c.bind(caller)
+	defer unbind()
+	ctx, cancel := context.WithTimeout(bound, c.opt.Give)
 	defer cancel()
 	c.metadata.await(ctx)
 	var doubt error
-	for pause := pauseFirst; ; pause = min(2*pause, pauseMost) {
+	for pause, refreshed := pauseFirst, false; ; pause = min(2*pause, pauseMost) {
 		addr, led := c.metadata.target(q.stale)
 		if first != nil {
 			addr = first.addr
@@ -125,27 +147,59 @@ func (c *Client) do(ctx context.Context, q *request) (response, error) {
 		first = nil
 		var refused *RefusedError
 		var unknown *UnknownError
+		var expired expiredError
+		var other *ClusterError
 		switch {
 		case err == nil || errors.Is(err, ErrNotFound):
 			return r, err
+		case errors.As(err, &expired) && doubt == nil:
+			// No attempt can have been applied, so the next one counts as the first.
+			c.metadata.sawCommitted(r.at.Index)
+			q.guarded = false
+			err = &RefusedError{Status: r.status, Why: wire.WhySessionExpired,
+				Text: string(expired)}
+			if !refreshed {
+				refreshed = true
+				continue
+			}
+		case errors.As(err, &expired):
+			return response{}, err
+		case errors.As(err, &other) && doubt != nil && q.write:
+			return response{}, &UnknownError{other}
+		case other != nil:
+			return response{}, err
 		case errors.As(err, &unknown):
 			doubt = err
 			if q.again != always {
-				return response{}, err
+				return response{}, c.interrupted(caller, err)
 			}
 		case errors.As(err, &refused):
-			sent := refused.Status != 0
-			final := sent && refused.Status != http.StatusServiceUnavailable
-			if final || sent && q.again == ifNotSent {
+			if isFinal(err) || refused.Status != 0 && q.again == ifNotSent {
 				return r, orDoubt(doubt, err)
 			}
 		}
 		c.metadata.doubt(addr)
 		if !c.rest(ctx, pause, led) {
-			return response{}, orDoubt(doubt, err)
+			return response{}, c.interrupted(caller, orDoubt(doubt, err))
 		}
 	}
 }
+
+// guard returns the committed index that every attempt of a write carries: the highest that the
+// client knew before the first attempt. With it the cluster can tell whether it has forgotten an
+// earlier attempt. guarded is false for other requests.
+func (c *Client) guard(q *request) (since raft.Index, guarded bool) {
+	if q.write && !q.guarded {
+		q.since, q.guarded = raft.Index(c.metadata.committed.Load()), true
+	}
+	return q.since, q.guarded
+}
+
+// expiredError is the text of a response with wire.WhySessionExpired.
+type expiredError string
+
+// Error implements error.
+func (e expiredError) Error() string { return string(e) }
 
 // orDoubt gives the error that must be told when an attempt before may yet have an effect.
 func orDoubt(doubt, err error) error {
@@ -167,70 +221,24 @@ func (c *Client) attempt(ctx context.Context, q *request, addr string, done *ask
 		c.watch(watched, q, addr, giveUp)
 	})
 	defer overdue.Stop()
-	if done == nil && q.kind != 0 {
-		conn, err := c.pipe(watched, addr)
-		if conn != nil {
-			done, err = send(watched, q, addr, conn)
-		}
-		if err != nil {
-			return response{}, unreached(watched, addr, err)
-		}
-	}
 	if done != nil {
 		return done.wait(watched, q)
 	}
-	return c.overHTTP(watched, q, addr)
-}
-
-// overHTTP asks one server once, by HTTP.
-func (c *Client) overHTTP(ctx context.Context, q *request, addr string) (response, error) {
-	q.complete()
-	sent := false // without a connection nothing of it has left
-	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{
-		GotConn: func(httptrace.GotConnInfo) { sent = true }})
-	method := q.method
-	if q.encoded {
-		method = http.MethodPost
+	var conn *pipe.Conn
+	err := c.identify(watched, addr)
+	if err == nil && q.kind != 0 {
+		conn, err = c.pipe(watched, addr)
 	}
-	req, err := http.NewRequestWithContext(ctx, method, c.url(addr, q.path),
-		bytes.NewReader(q.body))
-	if err != nil {
-		return response{}, &RefusedError{Status: http.StatusBadRequest, Text: err.Error()}
+	switch {
+	case err != nil:
+		return response{}, err
+	case conn == nil:
+		return c.overHTTP(watched, q, addr)
 	}
-	c.authorize(req.Header)
-	if q.encoded {
-		req.Header.Set("Content-Type", "application/octet-stream")
+	if done, err = c.send(watched, q, addr, conn); err != nil {
+		return response{}, unreached(watched, addr, err)
 	}
-	if q.session != "" {
-		req.Header.Set(wire.HeaderSession, q.session)
-		req.Header.Set(wire.HeaderSeq, strconv.FormatUint(q.seq, 10))
-	}
-	resp, err := c.http.Do(req)
-	if err != nil && !sent {
-		return response{}, unreached(ctx, addr, err)
-	}
-	if err != nil {
-		return response{}, adrift(addr, orCause(ctx, err))
-	}
-	defer func() { _ = resp.Body.Close() }() // it has been read, or is given up
-	b, err := io.ReadAll(io.LimitReader(resp.Body, maxAnswer))
-	if err != nil {
-		return response{}, adrift(addr, orCause(ctx, err))
-	}
-	r := response{status: resp.StatusCode, at: placeIn(resp.Header), body: b}
-	if q.encoded {
-		if err := r.open(q); err != nil {
-			return response{}, adrift(addr, err)
-		}
-	}
-	return r, r.err(q, addr)
-}
-
-// authorize adds the token to the header of a request.
-func (c *Client) authorize(head http.Header) {
-	if c.opt.Token != "" {
-		head.Set("Authorization", "Bearer "+c.opt.Token)
-	}
+	return done.wait(watched, q)
 }
 
 // adrift is the error of a request of which nobody knows what became.
@@ -240,6 +248,9 @@ func adrift(addr string, err error) error {
 
 // noGroup begins the error of a server that does not have the group of a request.
 const noGroup = "there is no group "
+
+// unknownOp matches the error of a server that does not know the operation of an encoded command.
+var unknownOp = regexp.MustCompile(`^the command is malformed: operation \d+ is unknown$`)
 
 // err says what an answer of the server at addr means.
 func (r *response) err(q *request, addr string) error {
@@ -258,29 +269,20 @@ func (r *response) err(q *request, addr string) error {
 		}
 	}
 	switch {
+	case b.Why == wire.WhySessionExpired:
+		return &UnknownError{expiredError(b.Error)}
 	case b.Outcome == raft.OutcomeUnknown.String() || r.status == http.StatusGatewayTimeout,
 		r.status >= 500 && b.Outcome == "":
 		return &UnknownError{errors.New(b.Error)}
 	case strings.HasPrefix(b.Error, noGroup):
 	case q.encoded && (r.status == http.StatusNotFound || r.status == http.StatusMethodNotAllowed):
 		b.Error = "the server has an older version, which does not know this request"
+	case q.write && r.status == http.StatusBadRequest && unknownOp.MatchString(b.Error):
+		r.status = http.StatusConflict
+		b.Error = addr + " has an older version, which does not know this kind of write; upgrade " +
+			"it first"
 	case r.status == http.StatusNotFound && q.method != http.MethodPost:
 		return ErrNotFound
 	}
 	return &RefusedError{Status: r.status, Why: b.Why, Text: b.Error}
-}
-
-// placeIn returns the place that the headers of an answer name.
-func placeIn(h http.Header) (p Place) {
-	number := func(name string) uint64 {
-		n, err := strconv.ParseUint(h.Get(name), 10, 64)
-		if err != nil {
-			return 0 // it is not there
-		}
-		return n
-	}
-	p.Index = raft.Index(number(wire.HeaderIndex))
-	p.Term = raft.Term(number(wire.HeaderTerm))
-	p.Pos = number(wire.HeaderPos)
-	return p
 }

@@ -76,7 +76,7 @@ func (c *life) clients(t *testing.T) {
 		{"GET", "/healthz", "", http.StatusOK, "true"},
 		{"GET", "/readyz", "", http.StatusOK, "true"},
 		{"POST", "/readyz", "", http.StatusMethodNotAllowed, ""},
-		{"POST", "/v1/kv/x", "", http.StatusMethodNotAllowed, "GET, HEAD, PUT, DELETE"},
+		{"POST", "/v1/kv/x", "", http.StatusMethodNotAllowed, "GET, HEAD, PUT, PATCH, DELETE"},
 		{"POST", "/v1/status", "", http.StatusMethodNotAllowed, "use GET, HEAD"},
 		{"GET", "/v1/admin/change", "", http.StatusMethodNotAllowed, "use POST"},
 		{"POST", "/v1/watch", "", http.StatusMethodNotAllowed, "use GET, HEAD"},

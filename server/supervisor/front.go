@@ -49,10 +49,12 @@ func newFront(s *Supervisor) (*front, error) {
 	mux.Handle("POST /v1/attach", f.asked)
 	mux.Handle("GET /v1/class/{name}", f.classes)
 	mux.HandleFunc("GET /v1/qr", code)
-	mux.Handle("GET /v1/status", f.guard.Client(http.HandlerFunc(f.status)))
+	mux.Handle("GET /v1/status", api.OfCluster(s.cluster.UUID,
+		f.guard.Client(http.HandlerFunc(f.status))))
 	mux.HandleFunc("GET /healthz", f.health)
 	mux.HandleFunc("GET /readyz", f.ready)
-	mux.Handle("POST /v1/admin/{what}", f.guard.Admin(http.HandlerFunc(f.admin)))
+	mux.Handle("POST /v1/admin/{what}", api.OfCluster(s.cluster.UUID,
+		f.guard.Admin(http.HandlerFunc(f.admin))))
 	mux.HandleFunc(others, func(w http.ResponseWriter, r *http.Request) {
 		answer.WriteProblem(w, api.NoRoute(mux, r, others))
 	})

@@ -49,6 +49,8 @@ type KeyPage struct {
 // KeyWrites is the JSON of POST /v1/kv: writes that all take effect, or none.
 type KeyWrites struct {
 	Writes []KeyWrite `json:"writes"`
+	// TTL is a duration such as "10s", after which each key that is set expires.
+	TTL *string `json:"ttl,omitempty"`
 }
 
 // KeyWrite is one of these writes. With IfAbsent, the key must have no value, and with IfValue or

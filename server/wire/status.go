@@ -10,6 +10,19 @@ const (
 	HeaderSession   = "X-Raftarium-Session"   // a client's session, a UUID
 	HeaderSeq       = "X-Raftarium-Seq"       // the request's number in its session, from 1
 	HeaderForwarded = "X-Raftarium-Forwarded" // passed on by that member; it is not passed on again
+	HeaderSince     = "X-Raftarium-Since"     // a committed index from before the first attempt
+	// HeaderCluster is Metadata.Cluster. Responses have it, and a request that has another value is
+	// refused. Releases up to ce07934 neither send nor check it.
+	HeaderCluster = "X-Raftarium-Cluster"
+)
+
+// Values of ErrorBody.Why that are not reasons of the core.
+const (
+	// WhyWrongCluster means that the request named another cluster in HeaderCluster.
+	WhyWrongCluster = "wrongCluster"
+	// WhySessionExpired means that this attempt of a write was not applied, because the cluster can
+	// no longer tell whether an earlier one was. HeaderIndex has a recent committed index.
+	WhySessionExpired = "sessionExpired"
 )
 
 // Metadata is the JSON of GET /v1/status: the server that was asked, who leads as far as it knows,
@@ -120,7 +133,7 @@ func (c Cut) OrNil() *Cut {
 type ErrorBody struct {
 	Error   string      `json:"error"`
 	Outcome string      `json:"outcome"`          // refused or unknown
-	Why     string      `json:"why,omitempty"`    // the name of the core's reason
+	Why     string      `json:"why,omitempty"`    // the core's reason, or a Why constant
 	Leader  raft.NodeID `json:"leader,omitempty"` // who leads
 	// Present is what a key has whose condition did not hold (status 412).
 	Present *KeyValue `json:"present,omitempty"`

@@ -20,6 +20,7 @@ type Problem struct {
 	Text    string
 	Outcome raft.Outcome // OutcomeUnknown when it may yet happen; else it will never happen
 	Why     raft.Reason  // the core's reason, where there is one
+	Code    string       // replaces the name of Why in the JSON, such as wire.WhySessionExpired
 	Leader  raft.NodeID  // who leads, as far as the server knows; 0 for nobody
 	Retry   bool         // it may succeed in a moment
 	// Index and Term belong to a read that found nothing, and Pos is the byte position there in the
@@ -64,6 +65,9 @@ func ProblemOf(err error) *Problem {
 func ErrorBody(p *Problem) wire.ErrorBody {
 	b := wire.ErrorBody{Error: p.Text, Outcome: raft.OutcomeRefused.String(), Why: p.Why.Name(),
 		Leader: p.Leader, Present: p.Present}
+	if p.Code != "" {
+		b.Why = p.Code
+	}
 	if p.Outcome == raft.OutcomeUnknown {
 		b.Outcome = p.Outcome.String()
 	}
@@ -166,6 +170,10 @@ func ReadProblem(r *http.Response, body []byte) *Problem {
 	p := &Problem{Status: r.StatusCode, Text: b.Error, Leader: b.Leader,
 		Retry: r.Header.Get("Retry-After") != "", Present: b.Present}
 	p.Why, _ = raft.ReasonNamed(b.Why)
+	if b.Why == wire.WhySessionExpired {
+		index, _ := strconv.ParseUint(r.Header.Get(wire.HeaderIndex), 10, 64) // 0 if it is missing
+		p.Code, p.Index = b.Why, raft.Index(index)
+	}
 	if b.Outcome == raft.OutcomeUnknown.String() {
 		p.Outcome = raft.OutcomeUnknown
 	}

@@ -26,7 +26,7 @@ func (s *Service) readCommand(a *loop.Request, text string) error {
 	if err := s.runs("kv"); err != nil {
 		return err
 	}
-	if text != "" && machine.Op(text[0]) == machine.OpBatch {
+	if machine.OpOf(a.Command) == machine.OpBatch {
 		b, err := machine.DecodeBatch(a.Command)
 		if err != nil {
 			return malformed("batch", err)
@@ -78,8 +78,8 @@ func checkBatch(b *machine.Batch, a *loop.Request) error {
 	case len(b.Writes) > machine.MaxBatch:
 		return answer.BadRequest(fmt.Sprintf("the batch has %d writes; at most %d are allowed",
 			len(b.Writes), machine.MaxBatch))
-	case len(a.Command) > machine.MaxBatchBytes:
-		return answer.TooLarge("the batch", len(a.Command), machine.MaxBatchBytes)
+	case unprefixedSize(a.Command) > machine.MaxBatchBytes:
+		return answer.TooLarge("the batch", unprefixedSize(a.Command), machine.MaxBatchBytes)
 	}
 	for i := range b.Writes {
 		w := &b.Writes[i]
@@ -110,7 +110,7 @@ func resultOf(command, result []byte) (machine.Result, error) {
 // sessionOf returns the session of an encoded command that was read before, and the command's
 // number in it; 0 for none.
 func sessionOf(command []byte) (id uuid.UUID, seq uint64) {
-	if len(command) > 0 && machine.Op(command[0]) == machine.OpBatch {
+	if machine.OpOf(command) == machine.OpBatch {
 		b, _ := machine.DecodeBatch(command)
 		return b.Session, b.Seq
 	}
@@ -118,11 +118,17 @@ func sessionOf(command []byte) (id uuid.UUID, seq uint64) {
 	return cmd.Session, cmd.Seq
 }
 
-// setSession sets the headers with the session of an encoded command, so that the request that
-// carries it may be repeated.
-func setSession(h http.Header, command []byte) {
+// setSession prepares an encoded command for forwarding over HTTP. It sets the session headers, so
+// that the request may be repeated, and returns the command without its guard. The guard moves to
+// a header, which an older leader ignores: in the body, that leader would append it to the log.
+func setSession(h http.Header, command []byte) []byte {
+	command, since, guarded := machine.Unguard(command)
+	if guarded {
+		h.Set(wire.HeaderSince, strconv.FormatUint(uint64(since), 10))
+	}
 	if id, seq := sessionOf(command); seq != 0 {
 		h.Set(wire.HeaderSession, id.String())
 		h.Set(wire.HeaderSeq, strconv.FormatUint(seq, 10))
 	}
+	return command
 }

@@ -62,7 +62,8 @@ func condition(r *http.Request) (is machine.Condition, expect string, err error)
 	return is, expect, nil
 }
 
-// serveConditional answers PUT and DELETE of a key with a condition.
+// serveConditional answers PUT and DELETE of a key with a condition or a TTL. It forwards them as
+// encoded commands, because an older leader would ignore the parameters that it does not know.
 func (s *Service) serveConditional(w http.ResponseWriter, r *http.Request, cmd *machine.Command) {
 	body, release, err := s.body(r)
 	defer release()
@@ -122,9 +123,12 @@ func (s *Service) commit(ctx context.Context, r *http.Request, a *loop.Request) 
 	if err := s.readCommand(a, string(a.Command)); err != nil {
 		return place, nil, err
 	}
+	if a.Command, err = withGuard(r.Header, a.Command); err != nil {
+		return place, nil, err
+	}
 	pass := toMembers(r.Header)
-	setSession(pass.Header, a.Command)
-	there, err := s.anywhere(ctx, pass, a.Command, func(ctx context.Context) (err error) {
+	body := setSession(pass.Header, a.Command)
+	there, err := s.anywhere(ctx, pass, body, func(ctx context.Context) (err error) {
 		place, out, err = s.propose(ctx, a)
 		return err
 	})

@@ -23,16 +23,19 @@ const proposePath = "/v1/propose"
 // Propose is documented as server.Server.Propose.
 func (s *Service) Propose(ctx context.Context, command []byte) (place Place, out []byte,
 	err error) {
-	if len(command) > machine.MaxKey+machine.MaxValue {
-		return place, nil, answer.TooLarge("the command", len(command),
-			machine.MaxKey+machine.MaxValue)
-	}
 	r, err := http.NewRequestWithContext(ctx, http.MethodPost, proposePath, nil)
 	if err != nil {
 		return place, nil, err
 	}
+	size, body := len(command), command
+	if s.speaksKV() {
+		size, body = unprefixedSize(command), setSession(r.Header, command)
+	}
+	if size > machine.MaxKey+machine.MaxValue {
+		return place, nil, answer.TooLarge("the command", size, machine.MaxKey+machine.MaxValue)
+	}
 	err = s.withLeader(ctx, func(ctx context.Context) error {
-		there, err := s.anywhere(ctx, r, command, func(ctx context.Context) (err error) {
+		there, err := s.anywhere(ctx, r, body, func(ctx context.Context) (err error) {
 			place, out, err = s.proposeHere(ctx, command)
 			return err
 		})
@@ -103,6 +106,9 @@ func (s *Service) Read(ctx context.Context, query []byte) (place Place, out []by
 func (s *Service) servePropose(w http.ResponseWriter, r *http.Request) {
 	command, release, err := s.body(r)
 	defer release()
+	if err == nil && s.speaksKV() {
+		command, err = withGuard(r.Header, command)
+	}
 	if err != nil {
 		s.Meter.Refuse(w, err)
 		return

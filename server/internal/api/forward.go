@@ -2,6 +2,7 @@ package api
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -46,6 +47,7 @@ func (s *Service) answer(w http.ResponseWriter, r *http.Request, body []byte,
 // leader does not answer and another comes up, that one is asked, if asking twice is harmless.
 func (s *Service) anywhere(ctx context.Context, r *http.Request, body []byte,
 	do func(context.Context) error) (*elsewhere, error) {
+	var doubt error // set once a forwarded write may have been applied
 	for {
 		err := do(ctx)
 		if err == nil {
@@ -54,16 +56,29 @@ func (s *Service) anywhere(ctx context.Context, r *http.Request, body []byte,
 		p := answer.ProblemOf(err)
 		if !leaderMay(p.Why) && p.Status != http.StatusGone || p.Leader == 0 ||
 			p.Leader == s.Node.Raft.ID || r.Header.Get(wire.HeaderForwarded) != "" {
+			if doubt != nil && !fromMachine(p.Status) {
+				return nil, doubt
+			}
 			return nil, p
 		}
 		there, sent, err := s.passOn(ctx, r, p.Leader, body)
-		if err == nil {
+		switch {
+		case err == nil && doubt != nil && !fromMachine(there.StatusCode):
+			return nil, doubt
+		case err == nil:
 			return there, nil
-		}
-		if !givenUp(err) || sent && !repeatable(r) {
-			return nil, passedOnBadly(r, sent, err, p.Leader)
+		case !givenUp(err) || sent && !repeatable(r):
+			return nil, cmp.Or(doubt, passedOnBadly(r, sent, err, p.Leader))
+		case sent && !guard.Reads(r):
+			doubt = passedOnBadly(r, sent, err, p.Leader)
 		}
 	}
+}
+
+// fromMachine reports whether a status is that of a write that reached the state machine, and so
+// also settles the outcome of earlier attempts. Any other error concerns only the last attempt.
+func fromMachine(status int) bool {
+	return status == http.StatusOK || status == http.StatusNotFound
 }
 
 // leaderMay reports whether the leader may do what this server has refused for a reason.
@@ -150,6 +165,9 @@ func (s *Service) passOn(ctx context.Context, r *http.Request, leader raft.NodeI
 		return nil, sent, orCause(ctx, err)
 	}
 	defer func() { _ = resp.Body.Close() }() // it has been read, or is given up
+	if other := resp.Header.Get(wire.HeaderCluster); other != "" && other != s.cluster {
+		return nil, false, errOtherCluster // which has refused the request
+	}
 	b, err := io.ReadAll(io.LimitReader(resp.Body, maxAnswer))
 	if err != nil {
 		return nil, sent, orCause(ctx, err)
@@ -181,12 +199,14 @@ func (s *Service) askLeader(ctx context.Context, r *http.Request, leader raft.No
 	if err != nil {
 		return nil, answer.BadRequest("forwarding the request: " + err.Error())
 	}
-	for _, h := range []string{wire.HeaderSession, wire.HeaderSeq, "Content-Type"} {
+	for _, h := range []string{wire.HeaderSession, wire.HeaderSeq, wire.HeaderSince,
+		"Content-Type"} {
 		if v := r.Header.Get(h); v != "" {
 			req.Header.Set(h, v)
 		}
 	}
 	req.Header.Set(wire.HeaderForwarded, strconv.FormatUint(uint64(s.Node.Raft.ID), 10))
+	req.Header.Set(wire.HeaderCluster, s.cluster)
 	return s.Node.Peers.Forward.Do(req)
 }
 

@@ -14,6 +14,7 @@ import (
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server/internal/answer"
 	"github.com/raftarium/raftarium/server/internal/loop"
+	"github.com/raftarium/raftarium/server/internal/ttl"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -25,6 +26,10 @@ const encodedType = "application/octet-stream"
 func (s *Service) serveWrites(w http.ResponseWriter, r *http.Request) {
 	body, release, err := s.body(r)
 	defer release()
+	if _, given, _ := ttlParameter(r); err == nil && given {
+		err = answer.BadRequest(`the TTL of several writes belongs in the JSON, as in ` +
+			`{"ttl":"10s","writes":[...]}`)
+	}
 	if err == nil && r.Header.Get("Content-Type") == encodedType {
 		s.serveEncoded(w, r, body)
 		return
@@ -88,6 +93,11 @@ func batchOf(body []byte) (b machine.Batch, err error) {
 	if err != nil {
 		return b, answer.BadRequest(`the body is not {"writes":[...]}: ` +
 			strings.TrimPrefix(err.Error(), "json: "))
+	}
+	if all.TTL != nil {
+		if b.TTL, err = ttl.Parse(*all.TTL); err != nil {
+			return b, answer.BadRequest(err.Error())
+		}
 	}
 	b.Writes = make([]machine.Write, len(all.Writes))
 	for i := range all.Writes {

@@ -22,10 +22,14 @@ const (
 	ledgerPath = "/v1/ledger"
 )
 
-// serveKV answers PUT, GET and DELETE of /v1/kv/KEY.
+// serveKV answers PUT, GET, PATCH and DELETE of /v1/kv/KEY.
 func (s *Service) serveKV(w http.ResponseWriter, r *http.Request) {
 	cmd, err := kvCommand(r)
-	if err == nil && conditional(r) {
+	if err == nil && cmd.Op == machine.OpRenew {
+		s.serveRenew(w, r, &cmd)
+		return
+	}
+	if err == nil && (cmd.TTL != 0 || conditional(r)) {
 		s.serveConditional(w, r, &cmd)
 		return
 	}
@@ -40,7 +44,9 @@ func (s *Service) serveKV(w http.ResponseWriter, r *http.Request) {
 		s.Meter.Refuse(w, err)
 		return
 	}
-	do := s.Do
+	do := func(ctx context.Context, cmd machine.Command) (Place, machine.Result, error) {
+		return s.do(ctx, cmd, r.Header)
+	}
 	if cmd.Op == machine.OpGet && r.URL.Query().Has(stale) {
 		do = s.getStale
 	}
@@ -50,8 +56,7 @@ func (s *Service) serveKV(w http.ResponseWriter, r *http.Request) {
 			return err
 		}
 		if !res.Found && cmd.Op != machine.OpPut {
-			return &answer.Problem{Status: http.StatusNotFound, Text: "there is no key " +
-				answer.Quote(cmd.Key), Index: place.Index, Term: place.Term}
+			return noKey(place, cmd.Key)
 		}
 		answer.PutPlace(w, place.Index, place.Term)
 		if cmd.Op == machine.OpGet {
@@ -63,8 +68,20 @@ func (s *Service) serveKV(w http.ResponseWriter, r *http.Request) {
 	})
 }
 
+// noKey is the problem of a request for a key that does not exist.
+func noKey(at Place, key string) error {
+	return &answer.Problem{Status: http.StatusNotFound, Index: at.Index, Term: at.Term,
+		Text: "there is no key " + answer.Quote(key)}
+}
+
 // Do implements server.ClientProtocol.
 func (s *Service) Do(ctx context.Context, cmd machine.Command) (Place, machine.Result, error) {
+	return s.do(ctx, cmd, nil)
+}
+
+// do is Do for a request whose header may ask for a guard.
+func (s *Service) do(ctx context.Context, cmd machine.Command, h http.Header) (Place,
+	machine.Result, error) {
 	var res machine.Result
 	if err := s.runs("kv"); err != nil {
 		return Place{}, res, err
@@ -75,8 +92,11 @@ func (s *Service) Do(ctx context.Context, cmd machine.Command) (Place, machine.R
 	a := &loop.Request{Kind: raft.InputPropose, Op: cmd.Op.String(), Key: cmd.Key, Value: cmd.Value,
 		Command: cmd.Encode()}
 	ask := s.propose
+	var err error
 	if cmd.Op == machine.OpGet {
 		a.Kind, ask = raft.InputRead, s.read
+	} else if a.Command, err = withGuard(h, a.Command); err != nil {
+		return Place{}, res, err
 	}
 	place, b, err := ask(ctx, a)
 	if err != nil {
@@ -86,7 +106,7 @@ func (s *Service) Do(ctx context.Context, cmd machine.Command) (Place, machine.R
 	return place, res, err
 }
 
-// checkCommand returns what is wrong with the sizes of a command.
+// checkCommand returns what is wrong with the sizes or the TTL of a command.
 func checkCommand(cmd *machine.Command) error {
 	switch {
 	case cmd.Key == "":
@@ -95,6 +115,10 @@ func checkCommand(cmd *machine.Command) error {
 		return answer.TooLarge("the key", len(cmd.Key), machine.MaxKey)
 	case len(cmd.Value) > machine.MaxValue:
 		return answer.TooLarge("the value", len(cmd.Value), machine.MaxValue)
+	case cmd.TTL < 0 || cmd.TTL > machine.MaxTTL:
+		return answer.BadRequest("the TTL is negative or longer than ten years")
+	case cmd.TTL != 0 && (cmd.Op == machine.OpGet || cmd.Op == machine.OpDelete):
+		return answer.BadRequest("a " + cmd.Op.String() + " cannot have a TTL")
 	case cmd.Op != machine.OpGet:
 		return checkWritten(cmd.Key)
 	}
@@ -128,10 +152,12 @@ func kvCommand(r *http.Request) (c machine.Command, err error) {
 		c.Op = machine.OpGet
 	case http.MethodPut:
 		c.Op = machine.OpPut
+	case http.MethodPatch:
+		c.Op = machine.OpRenew
 	case http.MethodDelete:
 		c.Op = machine.OpDelete
 	default:
-		return c, answer.NotAllowed(r, "keys", "GET, HEAD, PUT, DELETE")
+		return c, answer.NotAllowed(r, "keys", "GET, HEAD, PUT, PATCH, DELETE")
 	}
 	key, err := url.PathUnescape(strings.TrimPrefix(r.URL.EscapedPath(), kvPath))
 	if err != nil {
@@ -140,6 +166,14 @@ func kvCommand(r *http.Request) (c machine.Command, err error) {
 	c.Key = key
 	if len(key) > machine.MaxKey {
 		return c, answer.TooLarge("the key", len(key), machine.MaxKey)
+	}
+	if c.Op != machine.OpGet {
+		if c.TTL, _, err = ttlParameter(r); err != nil {
+			return c, err
+		}
+	}
+	if c.TTL != 0 && c.Op == machine.OpDelete {
+		return c, answer.BadRequest("a delete cannot have a TTL; to make the key expire, use PATCH")
 	}
 	c.Session, c.Seq, err = session(r)
 	return c, err

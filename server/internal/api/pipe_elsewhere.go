@@ -26,7 +26,11 @@ func (p *piped) passAll(leader raft.NodeID, all []loop.Request) {
 	for i := range all {
 		r := &all[i]
 		if err == nil {
-			_, err = way.Send(p.live, kindOf(r), r.Command, func(a *pipe.Answer, err error) {
+			command := r.Command
+			if p.guarded(r) && !way.TakesGuards() {
+				command, _, _ = machine.Unguard(command)
+			}
+			_, err = way.Send(p.live, kindOf(r), command, func(a *pipe.Answer, err error) {
 				p.passed(r, leader, a, err)
 			})
 		}
@@ -135,15 +139,15 @@ func (p *piped) asHTTP(r *loop.Request) (*http.Request, []byte) {
 		h.URL.Path = ledgerPath
 		return h, r.Command
 	}
-	setSession(h.Header, r.Command)
-	cmd, _ := machine.DecodeCommand(r.Command) // it was read before, or is a batch
-	switch cmd.Op {
-	case machine.OpPut:
+	command := setSession(h.Header, r.Command)
+	cmd, _ := machine.DecodeCommand(command) // it was read before, or is a batch
+	switch {
+	case cmd.Op == machine.OpPut && cmd.TTL == 0:
 		h.Method = http.MethodPut
-	case machine.OpDelete:
+	case cmd.Op == machine.OpDelete:
 		h.Method = http.MethodDelete
 	default:
-		return h, r.Command
+		return h, command
 	}
 	h.URL.Path, h.URL.RawPath = kvPath+cmd.Key, kvPath+url.PathEscape(cmd.Key)
 	return h, []byte(cmd.Value)

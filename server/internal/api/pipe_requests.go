@@ -23,12 +23,15 @@ func (p *piped) submit(requests []pipe.Request) {
 	all := make([]loop.Request, len(requests))
 	var there, old []loop.Request
 	begin, answered := 0, false
+	keepsGuards := p.speaksKV() && p.keepsGuards()
 	for i := range requests {
 		a := &all[i]
 		err := p.understand(&requests[i], a)
 		a.Came = now
 		passes := a.Kind == raft.InputPropose && p.mayPass(st.Leader)
-		if err == nil && !passes {
+		if err == nil && passes {
+			err = p.tooNewFor(st.Leader, a)
+		} else if err == nil {
 			err = p.tooNew(a)
 		}
 		switch {
@@ -47,6 +50,11 @@ func (p *piped) submit(requests []pipe.Request) {
 		case a.Kind == raft.InputRead && st.Full:
 			p.again(a) // which refuses it where it could wait for ever
 		default:
+			if !keepsGuards && p.guarded(a) {
+				plain := withoutGuard(a)
+				p.bodies.Add(int64(len(plain.Command) - len(a.Command))) // see load
+				*a = *plain
+			}
 			continue
 		}
 		p.hand(all[begin:i])

@@ -49,6 +49,7 @@ func (w *ways) to(ctx context.Context, s *Service, leader raft.NodeID) (*pipe.Co
 	defer cancel()
 	address := s.Node.Peers.TLS.URL(s.Book.Address(leader), s.path(pipe.Path))
 	way, err := pipe.Dial(ctx, s.Node.Peers.Forward, address, http.Header{
+		wire.HeaderCluster:   {s.cluster},
 		wire.HeaderForwarded: {strconv.FormatUint(uint64(s.Node.Raft.ID), 10)}})
 	w.leader, w.way, w.failed = leader, way, time.Time{}
 	if err != nil {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server/internal/answer"
 	"github.com/raftarium/raftarium/server/internal/loop"
 	"github.com/raftarium/raftarium/server/internal/metrics"
@@ -41,6 +42,9 @@ func (s *Service) leave(n int) {
 func (s *Service) propose(ctx context.Context, a *loop.Request) (Place, []byte, error) {
 	if err := s.awaitVersions(ctx, a); err != nil {
 		return Place{}, nil, err
+	}
+	if s.guarded(a) && !s.keepsGuards() {
+		a = withoutGuard(a)
 	}
 	begun := time.Now()
 	if len(a.Command) > metrics.SmallBody {
@@ -106,6 +110,9 @@ func problemOf(r *loop.Reply) error {
 		return nil
 	case raft.OutcomeRefused:
 		return answer.Refused(r.Why, r.Leader)
+	}
+	if machine.IsSessionExpired(r.Result) {
+		return sessionExpired(r.Index)
 	}
 	return &answer.Problem{Status: http.StatusGatewayTimeout, Outcome: raft.OutcomeUnknown,
 		Why: r.Why, Leader: r.Leader, Text: "the outcome is unknown: " + r.Why.String() + "; the " +

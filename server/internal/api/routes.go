@@ -40,7 +40,7 @@ func (s *Service) Routes() http.Handler {
 		mux.Handle(m.Pattern, m.Handler)
 	}
 	watches := g.Client(http.HandlerFunc(s.serveWatch))
-	return Keys(g.Client(s.Meter.Measured("", s.serveKV)), KeyWatches(watches, http.HandlerFunc(
+	all := Keys(g.Client(s.Meter.Measured("", s.serveKV)), KeyWatches(watches, http.HandlerFunc(
 		func(w http.ResponseWriter, r *http.Request) {
 			if _, pattern := mux.Handler(r); pattern == "" {
 				s.Meter.Refuse(w, NoRoute(mux, r, ""))
@@ -48,6 +48,7 @@ func (s *Service) Routes() http.Handler {
 			}
 			mux.ServeHTTP(w, r)
 		})))
+	return OfCluster(s.Node.Peers.Self.Cluster, all)
 }
 
 // ofServer adds the paths that have to do with the server as a whole.
@@ -90,7 +91,7 @@ func NoPath(r *http.Request) *answer.Problem {
 // Methods is documented as server.Methods.
 func Methods(mux *http.ServeMux, r *http.Request, rest string) string {
 	var allowed []string
-	for _, method := range []string{"GET", "HEAD", "POST", "PUT", "DELETE"} {
+	for _, method := range []string{"GET", "HEAD", "POST", "PUT", "PATCH", "DELETE"} {
 		try := &http.Request{Method: method, URL: r.URL, Host: r.Host}
 		if _, pattern := mux.Handler(try); pattern != rest {
 			allowed = append(allowed, method)

@@ -51,6 +51,8 @@ type Service struct {
 	requests sync.WaitGroup
 	cut      atomic.Pointer[wire.Cut] // what is in force
 	ways     ways
+	cluster  string     // the UUID of this group, see wire.HeaderCluster
+	hostsKV  bool       // the machine is a machine.KV, whose sessions and TTLs the host manages
 	copying  sync.Mutex // held while a backup is made
 }
 
@@ -64,6 +66,7 @@ type Mount struct {
 func (s *Service) Open(n *loop.Node) {
 	s.Node, s.large, s.over = n, semaphore.NewWeighted(largeAtOnce), make(chan struct{})
 	s.cut.Store(n.Cut.OrNil())
+	s.cluster, s.hostsKV = n.Peers.Self.Cluster.String(), IsKV(n.Machine)
 }
 
 // Bodies returns how much memory the bodies of open requests take, in bytes.

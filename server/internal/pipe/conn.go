@@ -12,12 +12,15 @@ import (
 	"github.com/coder/websocket"
 
 	"github.com/raftarium/raftarium/server/internal/socket"
+	"github.com/raftarium/raftarium/server/wire"
 )
 
 // Conn is a client's end of a pipe. It is safe for concurrent use.
 type Conn struct {
 	socket *websocket.Conn
 	heart  *socket.Heart
+
+	cluster string // see Cluster
 
 	mu       sync.Mutex
 	weight   int64         // of all requests without an answer
@@ -79,7 +82,8 @@ func Dial(ctx context.Context, client *http.Client, addr string, head http.Heade
 	}
 	ws.SetReadLimit(MaxFrame)
 	c := &Conn{socket: ws, heart: heart, waiting: map[uint64]*call{},
-		wake: make(chan struct{}, 1), over: make(chan struct{})}
+		cluster: resp.Header.Get(wire.HeaderCluster),
+		wake:    make(chan struct{}, 1), over: make(chan struct{})}
 	var both sync.WaitGroup
 	both.Go(c.write)
 	both.Go(c.read)
@@ -89,6 +93,14 @@ func Dial(ctx context.Context, client *http.Client, addr string, head http.Heade
 	}()
 	return c, nil
 }
+
+// Cluster returns the identity that the server reported in the handshake. It is empty for releases
+// up to ce07934.
+func (c *Conn) Cluster() string { return c.cluster }
+
+// TakesGuards reports whether the server accepts writes with a machine.Guard. Servers have done so
+// since the release in which they began to report their cluster.
+func (c *Conn) TakesGuards() bool { return c.cluster != "" }
 
 // Close ends the pipe. What waits for an answer gets err.
 func (c *Conn) Close(err error) {
