@@ -57,8 +57,8 @@ func (e *CompactedError) Error() string {
 //
 // The first connection must succeed within Options.Give. After that, Watch moves to another server
 // whenever one fails, freezes or is cut off, and waits for the cluster as long as ctx allows. The
-// sequence ends with an error: that of ctx, a *CompactedError, a *ClusterError, or a *RefusedError,
-// which is also the error after Close.
+// sequence ends with an error: that of ctx, a *CompactedError, or a *RefusedError, which may wrap
+// ErrClosed or a *ClusterError.
 func (c *Client) Watch(ctx context.Context, opt WatchOptions) iter.Seq2[Change, error] {
 	var failed error
 	connected := false
@@ -105,16 +105,14 @@ var errOldServer = errors.New("the server has an older version, which cannot wat
 // run streams from one server after another. It returns errEnough if the caller has stopped it.
 func (w *watcher) run(ctx context.Context) error {
 	c := w.client
-	ctx, cancel := context.WithCancel(ctx)
+	ctx, cancel := c.bind(ctx)
 	defer cancel()
 	giveUp := time.Now().Add(c.opt.Give)
 	c.metadata.await(ctx)
 	last := "" // the server of the last stream that ended
 	for pause := pauseFirst; ; pause = min(2*pause, pauseMost) {
-		var err error
 		for _, addr := range c.metadata.watchOrder(last) {
-			var accepted bool
-			accepted, err = w.stream(ctx, addr, giveUp)
+			accepted, err := w.stream(ctx, addr, giveUp)
 			if final := w.failed(ctx, addr, err); final != nil {
 				return final
 			}
@@ -131,27 +129,26 @@ func (w *watcher) run(ctx context.Context) error {
 		}
 		c.metadata.stir()
 		if !sleep(ctx, pause) {
-			return w.failed(ctx, "", err)
+			return c.ended(ctx)
 		}
 	}
 }
 
 // failed records why a stream has ended. It returns an error if no other server would do better.
 func (w *watcher) failed(ctx context.Context, addr string, err error) error {
-	var refused *RefusedError
 	var compacted *CompactedError
 	switch {
 	case errors.Is(err, errEnough):
 		return err
-	case ctx.Err() != nil:
-		return ctx.Err()
+	case w.client.ended(ctx) != nil:
+		return w.client.ended(ctx)
 	case errors.As(err, &compacted):
 		if w.compacted == nil {
 			w.compacted, w.compactedAt = compacted, time.Now()
 		}
 		w.compacted.First = min(w.compacted.First, compacted.First)
 	case errors.Is(err, errOldServer):
-	case errors.As(err, &refused) && refused.Status >= 400 && refused.Status < 500:
+	case isFinal(err):
 		return err
 	default:
 		return nil
@@ -185,7 +182,7 @@ func (w *watcher) notConnected(last error) error {
 	switch {
 	case w.compacted != nil:
 		return w.compacted
-	case errors.As(last, &refused):
+	case errors.As(last, &refused) && (refused.Status != 0 || len(w.unable) == 0):
 		return last
 	case len(w.unable) > 0:
 		return &RefusedError{Status: http.StatusNotImplemented, Text: "the servers that respond " +

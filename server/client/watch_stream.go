@@ -77,14 +77,7 @@ func (w *watcher) open(ctx context.Context, addr string) (io.ReadCloser, error) 
 	if w.opt.From != 0 {
 		query.Set("from", strconv.FormatUint(uint64(w.opt.From), 10))
 	}
-	c := w.client
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet,
-		c.url(addr, "/v1/watch")+"?"+query.Encode(), nil)
-	if err != nil {
-		return nil, &RefusedError{Status: http.StatusBadRequest, Text: err.Error()}
-	}
-	c.authorize(req.Header)
-	resp, err := c.http.Do(req)
+	resp, err := w.client.openStream(ctx, addr, "/v1/watch?"+query.Encode())
 	if err != nil {
 		return nil, err
 	}
@@ -92,20 +85,15 @@ func (w *watcher) open(ctx context.Context, addr string) (io.ReadCloser, error) 
 		return resp.Body, nil
 	}
 	defer func() { _ = resp.Body.Close() }() // it has been read, or is given up
-	body, err := io.ReadAll(io.LimitReader(resp.Body, maxAnswer))
-	if err != nil {
-		return nil, err
-	}
-	r := response{status: resp.StatusCode, body: body}
-	err = r.err(&request{method: http.MethodPost}, addr) // with POST, 404 is not ErrNotFound
-	switch {
-	case r.status == http.StatusGone:
+	err = cmp.Or(streamError(resp, addr), fmt.Errorf("%s answered %s", addr, resp.Status))
+	switch status := resp.StatusCode; {
+	case status == http.StatusGone:
 		return nil, &CompactedError{From: w.opt.From, First: placeIn(resp.Header).Index}
-	case r.status == http.StatusUpgradeRequired, // an older server has only its websocket here
-		r.status == http.StatusNotFound && strings.Contains(err.Error(), "no such path"):
+	case status == http.StatusUpgradeRequired, // an older server has only its websocket here
+		status == http.StatusNotFound && strings.Contains(err.Error(), "no such path"):
 		return nil, errOldServer
 	}
-	return nil, cmp.Or(err, fmt.Errorf("%s answered %s", addr, resp.Status))
+	return nil, err
 }
 
 var changeKinds = map[string]machine.ChangeKind{wire.ChangePut: machine.ChangePut,

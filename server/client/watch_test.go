@@ -14,6 +14,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/google/uuid"
+
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server/client"
@@ -169,5 +171,40 @@ func TestWatchTriesAllServersBeforeItFails(t *testing.T) {
 			break
 		}
 		cancel()
+	}
+}
+
+func TestWatchEndsAtCloseAndInAnotherCluster(t *testing.T) {
+	t.Parallel()
+	var cluster atomic.Value
+	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set(wire.HeaderCluster, cluster.Load().(string))
+		if r.URL.Path == "/v1/status" {
+			_, _ = fmt.Fprintf(w, `{"cluster":%q}`, cluster.Load())
+			return
+		}
+		sendLines(`{"index":`+r.URL.Query().Get("from")+
+			`,"changes":[{"type":"delete","key":"a"}]}`+"\n")(w, r)
+	}))
+	t.Cleanup(s.Close)
+	afterOneChange := func(do func(*client.Client)) error {
+		cluster.Store(uuid.NewString())
+		c := dial(t, client.Options{}, s.Listener.Addr().String())
+		for change, err := range c.Watch(t.Context(), client.WatchOptions{From: 1}) {
+			if err != nil || change.Index > 1 {
+				return err
+			}
+			do(c)
+		}
+		return nil
+	}
+	if err := afterOneChange((*client.Client).Close); !errors.Is(err, client.ErrClosed) {
+		t.Errorf("after Close: %v", err)
+	}
+	if err := afterOneChange(func(*client.Client) {
+		cluster.Store(uuid.NewString())
+		s.CloseClientConnections()
+	}); !errors.As(err, new(*client.ClusterError)) {
+		t.Errorf("after the cluster was replaced: %v", err)
 	}
 }

@@ -17,6 +17,7 @@ import (
 
 // security tries the front of a cluster as somebody who has no business there.
 func security(t *testing.T, p *program) {
+	keyWatches(t, p)
 	strangers(t, p)
 	watchers(t, p)
 	admins(t, p)
