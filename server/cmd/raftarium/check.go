@@ -15,7 +15,7 @@ import (
 )
 
 func checkCommand() *cobra.Command {
-	var linearly bool
+	var linearly, asJSON bool
 	cmd := &cobra.Command{
 		Use:   "check FILE",
 		Short: "Check whether a recording violates a safety property of Raft",
@@ -26,23 +26,30 @@ func checkCommand() *cobra.Command {
 			"whether the answers that clients got are linearizable.",
 			"A property that could not be checked is listed as 'not observable', and one that was "+
 				"checked only in part as 'partly checked', each with the reason. The limits that "+
-				"all recordings of real servers have do not change the exit status."),
+				"all recordings of real servers have do not change the exit status.",
+			"A recording of a running cluster begins in the middle of the run. If it has no "+
+				"violation, the command ends with a summary of what it could check, and status 4."),
 		Example: `  raftarium check run.raftrace
   raftarium check run.ndjson || echo "status $?"`,
 		Args: oneArg("a recording"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return checkFile(cmd.OutOrStdout(), args[0], linearly)
+			return checkFile(cmd.OutOrStdout(), args[0], linearly, asJSON)
 		},
 	}
 	cmd.Flags().BoolVar(&linearly, "linear", false,
 		"also check whether the answers that clients got are linearizable")
+	jsonFlag(cmd, &asJSON)
 	return cmd
 }
 
 // mostOperations bounds how many operations of clients are looked at.
 const mostOperations = 200_000
 
-func checkFile(out io.Writer, path string, linearly bool) error {
+func checkFile(stdout io.Writer, path string, linearly, asJSON bool) error {
+	out := stdout
+	if asJSON {
+		out = io.Discard
+	}
 	src, err := openRecording(path)
 	if err != nil {
 		return err
@@ -67,6 +74,7 @@ func checkFile(out io.Writer, path string, linearly bool) error {
 	lab := c.Limits()&check.MessagesOnly != 0
 	if linearly && lab {
 		f.vague = true
+		f.note("linearizable", check.NotObservable, "8", "Not checked for a run of the lab.")
 		fmt.Fprintf(out, "%-18s %-14s section %-12s Not checked for a run of the lab.\n",
 			"linearizable", check.NotObservable, "8")
 	} else if linearly {
@@ -81,7 +89,11 @@ func checkFile(out io.Writer, path string, linearly bool) error {
 			"was not checked.")
 	}
 	fmt.Fprintf(out, "%d events in %s\n", f.events, path)
-	return f.verdict(out)
+	verdict := f.verdict(out)
+	if asJSON {
+		return firstError(f.printJSON(stdout, verdict), verdict)
+	}
+	return verdict
 }
 
 // findings is what the events of a recording come to.
@@ -98,6 +110,8 @@ type findings struct {
 	vague  bool  // clients were asked for and not enough is known of them
 	end    int   // of the recording, in bytes; behind it stand so many more
 	behind int
+
+	checked []checkedProperty
 }
 
 // take takes an event and what it shows to be broken. What was found as the run went on counts too:
@@ -130,6 +144,7 @@ func (f *findings) properties(out io.Writer, c *check.Checker) {
 		if k >= 0 { // the violation may have been recorded, and its events left out
 			r.Status, r.Why = check.Broken, ""
 		}
+		f.note(r.Name, r.Status, r.Section, r.Why)
 		fmt.Fprintf(out, "%-18s %-14s section %-12s %s\n", r.Name, r.Status, r.Section, r.Text)
 		if r.Why != "" {
 			fmt.Fprintf(out, "%-18s %s\n", "", r.Why)
@@ -153,6 +168,7 @@ func (f *findings) clients(out io.Writer, h *told.History, anything bool) {
 	case f.gaps:
 		status, f.vague = check.Partial, true
 	}
+	f.note("linearizable", status, "8", "")
 	operations := "client operations"
 	if r.Operations > 0 {
 		operations = count(r.Operations, "client operation")
@@ -190,15 +206,14 @@ func (f *findings) verdict(out io.Writer) error {
 	case f.behind > 0:
 		return undecided("%s ends at byte %d, but %d more bytes follow, which were not checked; "+
 			"the recording itself violates nothing", f.path, f.end, f.behind)
+	case f.midRun:
+		return f.summarise(out)
 	case f.missed > 0:
 		return undecided("%s lacks %d events of the run; the others violate nothing that "+
 			"could be checked", f.path,
 			f.missed)
 	case f.fog:
 		return undecided("%s does not have enough data about every server to decide", f.path)
-	case f.midRun:
-		return undecided("%s begins in the middle of the run; the part that is there violates "+
-			"nothing that could be checked", f.path)
 	case f.vague:
 		return undecided("%s does not have enough data about clients to decide", f.path)
 	}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -9,8 +10,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server/client"
+	"github.com/raftarium/raftarium/server/wire"
 )
 
 // onKeys is how the help of a command for keys explains that.
@@ -18,6 +21,8 @@ const onKeys = "This needs a cluster with --machine kv, which is the default."
 
 func putCommand() *cobra.Command {
 	var a access
+	var input valueInput
+	asJSON := false
 	cmd := &cobra.Command{
 		Use:        "put KEY [VALUE|-]",
 		SuggestFor: []string{"set"},
@@ -28,33 +33,37 @@ func putCommand() *cobra.Command {
 			"prints its index in the log.",
 			onKeys),
 		Example: `  raftarium put colour blue
-  raftarium put picture < picture.png`,
+  raftarium put picture < picture.png
+  raftarium put picture --value-file picture.png`,
 		Args:              words("KEY", "[VALUE|-]"),
 		ValidArgsFunction: a.completeKeys,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			value, err := given(cmd, args[1:], machine.MaxValue)
+			value, err := input.read(cmd, args[1:])
 			if err != nil {
 				return err
 			}
 			return a.call(cmd, "putting "+quote(args[0]), func(ctx context.Context,
 				c *client.Client) error {
 				at, err := c.Put(ctx, args[0], value)
-				return committed(cmd, at, err)
+				return committed(cmd, asJSON, at, err)
 			})
 		},
 	}
 	a.flags(cmd)
+	input.flags(cmd, "VALUE")
+	jsonFlag(cmd, &asJSON)
 	return cmd
 }
 
 func getCommand() *cobra.Command {
 	var a access
-	stale := false
+	stale, asJSON := false, false
 	cmd := &cobra.Command{
 		Use: "get KEY",
 		Annotations: map[string]string{
 			"--prefix":    "'raftarium list PREFIX --values'",
 			"--keys-only": "'raftarium list PREFIX'",
+			"--limit":     "'raftarium list PREFIX --values --limit NUMBER'",
 		},
 		Short: "Print the value of a key",
 		Long: paragraphs("Print the value of a key, byte for byte; on a terminal a line break "+
@@ -71,49 +80,40 @@ func getCommand() *cobra.Command {
 				if stale {
 					read = c.GetStale
 				}
-				value, _, err := read(ctx, args[0])
+				value, at, err := read(ctx, args[0])
 				if err != nil {
 					return noValue(err)
+				}
+				if asJSON {
+					kv := machine.KeyValue{Key: args[0], Value: string(value)}
+					return printJSON(cmd.OutOrStdout(), struct {
+						wire.KeyValue
+						Index raft.Index `json:"index"` // up to which the read saw the log
+					}{keyValueJSON(kv, true), at.Index})
 				}
 				return printBytes(cmd.OutOrStdout(), value)
 			})
 		},
 	}
 	a.flags(cmd)
+	jsonFlag(cmd, &asJSON)
 	cmd.Flags().BoolVar(&stale, "stale", false, "take the value that one server has, which may be "+
 		"an older one; this works without a majority, too")
 	return cmd
 }
 
-func delCommand() *cobra.Command {
-	var a access
-	cmd := &cobra.Command{
-		Use:        "del KEY",
-		Aliases:    []string{"delete"},
-		SuggestFor: []string{"rm"},
-		Short:      "Delete a key",
-		Long: paragraphs("Delete a key. Returns when that is committed, and prints its index in "+
-			"the log. The exit status is 1 if the key had no value.", onKeys),
-		Example:           `  raftarium del colour`,
-		Args:              words("KEY"),
-		ValidArgsFunction: a.completeKeys,
-		RunE: func(cmd *cobra.Command, args []string) error {
-			return a.call(cmd, "deleting "+quote(args[0]), func(ctx context.Context,
-				c *client.Client) error {
-				at, err := c.Delete(ctx, args[0])
-				return committed(cmd, at, noValue(err))
-			})
-		},
-	}
-	a.flags(cmd)
-	return cmd
-}
-
 // committed prints where a write is in the log, unless it failed.
-func committed(cmd *cobra.Command, at client.Place, err error) error {
-	if err == nil {
-		_, err = fmt.Fprintf(cmd.OutOrStdout(), "committed at index %d\n", at.Index)
+func committed(cmd *cobra.Command, asJSON bool, at client.Place, err error) error {
+	switch {
+	case err != nil:
+		return err
+	case asJSON:
+		return printJSON(cmd.OutOrStdout(), struct {
+			Index raft.Index `json:"index"`
+			Term  raft.Term  `json:"term"`
+		}{at.Index, at.Term})
 	}
+	_, err = fmt.Fprintf(cmd.OutOrStdout(), "committed at index %d\n", at.Index)
 	return err
 }
 
@@ -150,32 +150,12 @@ func words(names ...string) cobra.PositionalArgs {
 			}
 		}
 		if len(args) > len(names) {
-			return usagef("%s takes %s, but got %q too; put quotes around text with spaces%s",
-				cmd.CommandPath(), strings.Join(names, " "), args[len(names)],
-				hyphens(args[len(names):]...))
+			return usagef("%s takes %s, but got %q too%s", cmd.CommandPath(),
+				strings.Join(names, " "), args[len(names)], cmp.Or(strayAddress(cmd, args),
+					"; put quotes around text with spaces"+hyphens(args[len(names):]...)))
 		}
 		return nil
 	}
-}
-
-// given returns the value among the arguments of a command, or what standard input holds.
-func given(cmd *cobra.Command, args []string, most int) ([]byte, error) {
-	if len(args) > 0 && args[0] != "-" {
-		return []byte(args[0]), nil
-	}
-	in := cmd.InOrStdin()
-	if isTerminal(in) {
-		fmt.Fprintln(cmd.ErrOrStderr(), "Type the value. Ctrl-D ends it.")
-	}
-	value, err := io.ReadAll(io.LimitReader(in, int64(most)+1))
-	if err != nil {
-		return nil, fmt.Errorf("reading the value from standard input: %w", err)
-	}
-	if len(value) > most {
-		return nil, fmt.Errorf("the value on standard input has more than the %d bytes "+
-			"allowed", most)
-	}
-	return value, nil
 }
 
 // printBytes prints a value as it is. On a terminal a line break follows, so that the prompt begins

@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server/client"
+	"github.com/raftarium/raftarium/server/wire"
 )
 
 // onLedgers is how the help of a command for the ledger explains that.
@@ -18,6 +18,8 @@ const onLedgers = "This needs a cluster with --machine ledger."
 
 func appendCommand() *cobra.Command {
 	var a access
+	var input valueInput
+	asJSON := false
 	cmd := &cobra.Command{
 		Use:   "append [BODY|-]",
 		Short: "Append a body to the ledger",
@@ -28,13 +30,18 @@ func appendCommand() *cobra.Command {
   raftarium append < order.json`,
 		Args: words("[BODY|-]"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			body, err := given(cmd, args, machine.MaxValue)
+			body, err := input.read(cmd, args)
 			if err != nil {
 				return err
 			}
 			return a.call(cmd, "appending", func(ctx context.Context, c *client.Client) error {
 				at, err := c.Append(ctx, body)
-				if err == nil {
+				switch {
+				case err != nil:
+				case asJSON:
+					err = printJSON(cmd.OutOrStdout(),
+						wire.LedgerEntry{Index: at.Index, Term: at.Term, Pos: at.Pos})
+				default:
 					_, err = fmt.Fprintln(cmd.OutOrStdout(), uint64(at.Index))
 				}
 				return err
@@ -42,12 +49,14 @@ func appendCommand() *cobra.Command {
 		},
 	}
 	a.flags(cmd)
+	input.flags(cmd, "BODY")
+	jsonFlag(cmd, &asJSON)
 	return cmd
 }
 
 func readCommand() *cobra.Command {
 	var a access
-	follow := false
+	follow, asJSON := false, false
 	cmd := &cobra.Command{
 		Use:   "read INDEX",
 		Short: "Print a body of the ledger, or follow the ledger from there",
@@ -65,35 +74,39 @@ func readCommand() *cobra.Command {
 					"prints it", cmd.CommandPath(), args[0])
 			}
 			if follow {
-				return a.follow(cmd, raft.Index(n))
+				return a.follow(cmd, raft.Index(n), asJSON)
 			}
-			return a.read(cmd, raft.Index(n))
+			return a.read(cmd, raft.Index(n), asJSON)
 		},
 	}
 	a.longFlags(cmd, defaultTimeout, "how long to wait for the cluster, as 500ms or 1m; with "+
 		"--follow, for the first connection")
+	cmd.Flags().BoolVar(&asJSON, "json", false, "print each entry as a line of JSON")
 	cmd.Flags().BoolVar(&follow, "follow", false, "go on with all later bodies, and wait for new "+
 		"ones")
 	return cmd
 }
 
 // read prints one body of the ledger.
-func (a *access) read(cmd *cobra.Command, index raft.Index) error {
+func (a *access) read(cmd *cobra.Command, index raft.Index, asJSON bool) error {
 	what := fmt.Sprintf("reading index %d", index)
 	return a.call(cmd, what, func(ctx context.Context, c *client.Client) error {
-		body, _, err := c.Entry(ctx, index)
+		body, at, err := c.Entry(ctx, index)
 		if errors.Is(err, client.ErrNotFound) {
 			return errors.New("the ledger has no body there")
 		}
 		if err != nil {
 			return err
 		}
+		if asJSON {
+			return printJSONLine(cmd.OutOrStdout(), entryJSON(client.Entry{Place: at, Body: body}))
+		}
 		return printBytes(cmd.OutOrStdout(), body)
 	})
 }
 
 // follow prints the bodies of the ledger from an index on, until the user ends it.
-func (a *access) follow(cmd *cobra.Command, index raft.Index) error {
+func (a *access) follow(cmd *cobra.Command, index raft.Index, asJSON bool) error {
 	ctx := cmd.Context()
 	c, err := a.connect(ctx)
 	if err != nil {
@@ -108,7 +121,12 @@ func (a *access) follow(cmd *cobra.Command, index raft.Index) error {
 		if err != nil {
 			return a.failure("following the ledger", err)
 		}
-		if _, err := cmd.OutOrStdout().Write(append(entry.Body, '\n')); err != nil {
+		if asJSON {
+			err = printJSONLine(cmd.OutOrStdout(), entryJSON(entry))
+		} else {
+			_, err = cmd.OutOrStdout().Write(append(entry.Body, '\n'))
+		}
+		if err != nil {
 			return err
 		}
 	}

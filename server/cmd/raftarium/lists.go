@@ -1,10 +1,10 @@
 package main
 
 import (
+	"bufio"
 	"context"
-	"errors"
+	"encoding/json"
 	"fmt"
-	"io"
 	"strconv"
 	"strings"
 
@@ -14,9 +14,15 @@ import (
 	"github.com/raftarium/raftarium/server/client"
 )
 
+// listOptions holds the flags of list.
+type listOptions struct {
+	access
+	values, stale, json bool
+	limit               uint32
+}
+
 func listCommand() *cobra.Command {
-	var a access
-	values := false
+	var o listOptions
 	cmd := &cobra.Command{
 		Use: "list [PREFIX]",
 		Annotations: map[string]string{
@@ -28,38 +34,79 @@ func listCommand() *cobra.Command {
 			"their bytes, one a line. Keys and values with quotation marks, backslashes, line "+
 			"breaks, tabs or other unprintable characters are written in quotes, as in Go; "+
 			"'raftarium get' prints a value as it is.",
-			onKeys),
+			"A long list is read in pages of up to 1000 keys, so it is not a snapshot of one "+
+				"moment. --timeout applies to each page.", onKeys),
 		Example: `  raftarium list
-  raftarium list users/ --values`,
+  raftarium list users/ --values
+  raftarium list users/ --limit 10 --json`,
 		Args:              words("[PREFIX]"),
-		ValidArgsFunction: a.completeKeys,
+		ValidArgsFunction: o.completeKeys,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			l := machine.List{Prefix: strings.Join(args, ""), NoValues: !values}
-			return a.call(cmd, "listing", func(ctx context.Context, c *client.Client) error {
-				for kv, err := range c.All(ctx, l) {
-					if err != nil {
-						return err
-					}
-					if err := printKey(cmd.OutOrStdout(), kv, values); err != nil {
-						return err
-					}
-				}
-				return nil
+			return o.callMany(cmd.Context(), "listing", func(ctx context.Context,
+				c *client.Client) error {
+				return o.list(ctx, c, strings.Join(args, ""), bufio.NewWriter(cmd.OutOrStdout()))
 			})
 		},
 	}
-	a.flags(cmd)
-	cmd.Flags().BoolVar(&values, "values", false, "print the value after each key and a tab")
+	o.flags(cmd)
+	jsonFlag(cmd, &o.json)
+	f := cmd.Flags()
+	f.BoolVar(&o.values, "values", false, "print the value after each key and a tab")
+	f.Uint32Var(&o.limit, "limit", 0, "print at most this `number` of keys; 0 prints all")
+	f.BoolVar(&o.stale, "stale", false, "list what one server has, which may be older; this works "+
+		"without a majority, too")
 	return cmd
 }
 
-func printKey(out io.Writer, kv machine.KeyValue, value bool) error {
-	line := printable(kv.Key)
-	if value {
-		line += "\t" + printable(kv.Value)
+// list prints the keys page by page. It writes the JSON document piecewise too, so that a list of
+// any length needs the memory of only one page.
+func (o *listOptions) list(ctx context.Context, c *client.Client, prefix string,
+	out *bufio.Writer) error {
+	read := c.List
+	if o.stale {
+		read = c.ListStale
 	}
-	_, err := fmt.Fprintln(out, line)
-	return err
+	if o.json {
+		fmt.Fprint(out, "{\n  \"keys\": [")
+	}
+	l := machine.List{Prefix: prefix, NoValues: !o.values}
+	for printed := uint32(0); ; {
+		if o.limit > 0 {
+			l.Keys = int(min(o.limit-printed, machine.MaxPageKeys))
+		}
+		page, _, err := read(ctx, l)
+		if err != nil {
+			return err
+		}
+		for _, kv := range page.Entries {
+			o.print(out, kv, printed == 0)
+			printed++
+		}
+		l.From = page.Next
+		last := l.From == "" || o.limit > 0 && printed >= o.limit
+		if last && o.json {
+			fmt.Fprintf(out, "\n  ],\n  \"more\": %t\n}\n", l.From != "")
+		}
+		if err := out.Flush(); err != nil || last {
+			return err
+		}
+	}
+}
+
+// print writes one key. Flush reports the errors of out.
+func (o *listOptions) print(out *bufio.Writer, kv machine.KeyValue, first bool) {
+	switch {
+	case o.json:
+		b, _ := json.Marshal(keyValueJSON(kv, o.values)) // it holds only strings
+		if !first {
+			fmt.Fprint(out, ",")
+		}
+		fmt.Fprintf(out, "\n    %s", b)
+	case o.values:
+		fmt.Fprintf(out, "%s\t%s\n", printable(kv.Key), printable(kv.Value))
+	default:
+		fmt.Fprintln(out, printable(kv.Key))
+	}
 }
 
 // printable returns a text as it is if it fits into a line and cannot be taken for a quoted one.
@@ -69,56 +116,4 @@ func printable(text string) string {
 		return text
 	}
 	return quoted
-}
-
-func casCommand() *cobra.Command {
-	var a access
-	absent := false
-	cmd := &cobra.Command{
-		Use:        "cas KEY OLD NEW",
-		SuggestFor: []string{"txn"},
-		Short:      "Set the value of a key if the present value is OLD (compare and set)",
-		Long: paragraphs("Set the value of a key to NEW if the present value is OLD (compare and "+
-			"set). Otherwise nothing changes, the exit status is 1, and the error has the present "+
-			"value. With --absent leave out OLD: the key must have no value. Values that begin "+
-			"with a hyphen need -- before the key.", onKeys),
-		Example: `  raftarium cas colour blue green
-  raftarium cas --absent lock "$HOSTNAME"`,
-		ValidArgsFunction: a.completeKeys,
-		Args: func(cmd *cobra.Command, args []string) error {
-			if want := map[bool]int{false: 3, true: 2}[absent]; len(args) != want {
-				return usagef("%s takes KEY OLD NEW, or --absent KEY NEW, but got %s",
-					cmd.CommandPath(), count(len(args), "argument"))
-			}
-			return nil
-		},
-		RunE: func(cmd *cobra.Command, args []string) error {
-			return a.call(cmd, "setting "+quote(args[0]), func(ctx context.Context,
-				c *client.Client) error {
-				at, err := compareAndSet(ctx, c, args)
-				return committed(cmd, at, err)
-			})
-		},
-	}
-	a.flags(cmd)
-	cmd.Flags().BoolVar(&absent, "absent", false, "set the value only if the key has none")
-	return cmd
-}
-
-// compareAndSet takes KEY NEW, for a key without a value, or KEY OLD NEW.
-func compareAndSet(ctx context.Context, c *client.Client, args []string) (at client.Place,
-	err error) {
-	if len(args) == 2 {
-		at, err = c.Create(ctx, args[0], []byte(args[1]))
-	} else {
-		at, err = c.CompareAndSet(ctx, args[0], []byte(args[1]), []byte(args[2]))
-	}
-	var other *client.ConditionError
-	switch {
-	case !errors.As(err, &other):
-		return at, err
-	case !other.Found:
-		return at, errors.New("nothing was changed: the key has no value")
-	}
-	return at, fmt.Errorf("nothing was changed: the value is %s", quote(string(other.Value)))
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -21,7 +22,7 @@ func usagef(format string, a ...any) error { return usage(fmt.Errorf(format, a..
 func noArgs(cmd *cobra.Command, args []string) error {
 	if len(args) > 0 {
 		return usagef("%s takes no arguments, but got %q%s", cmd.CommandPath(), args[0],
-			meantFlag(cmd, args[0]))
+			cmp.Or(strayAddress(cmd, args), meantFlag(cmd, args[0])))
 	}
 	return nil
 }
@@ -79,6 +80,9 @@ func group(cmd *cobra.Command) *cobra.Command {
 
 // noCommand says that a command is not among those of a group, and which one may be meant.
 func noCommand(in *cobra.Command, name string) error {
+	if hint := etcdctlCommands[name]; hint != "" && !in.HasParent() {
+		return usagef("unknown command %q; %s", name, hint)
+	}
 	var names []string
 	for _, c := range in.Commands() {
 		if c.IsAvailableCommand() || c.Name() == "help" {
@@ -123,6 +127,8 @@ func flagError(cmd *cobra.Command, err error) error {
 		invalid *pflag.InvalidValueError
 	)
 	switch {
+	case errors.Is(err, errHelpAsValue):
+		return usage(errHelpAsValue)
 	case errors.As(err, &unknown):
 		return usage(unknownFlag(cmd, unknown))
 	case errors.As(err, &missing):
@@ -152,6 +158,13 @@ func unknownFlag(cmd *cobra.Command, e *pflag.NotExistError) error {
 	if instead := cmd.Annotations["--"+typed]; instead != "" {
 		return fmt.Errorf("unknown flag --%s; write %s", typed, instead)
 	}
+	if instead := etcdctlFlag(cmd, typed, dashes == "-"); instead != "" {
+		return fmt.Errorf("unknown flag %s%s; write %s", dashes, typed, instead)
+	}
+	if cmd.HasSubCommands() && (etcdctlFlags[typed] != "" || typed == "endpoints") {
+		return fmt.Errorf("unknown flag %s%s; name a command first, as in 'raftarium status "+
+			"--endpoints HOST:PORT'", dashes, typed)
+	}
 	if meant := closest(typed, names); meant != "" {
 		return fmt.Errorf("unknown flag %s%s; did you mean --%s?", dashes, typed, meant)
 	}
@@ -167,6 +180,8 @@ func whyInvalid(e *pflag.InvalidValueError) string {
 	value := strings.TrimSpace(e.GetValue())
 	tooLarge := errors.Is(e, strconv.ErrRange)
 	switch kind := e.GetFlag().Value.Type(); {
+	case kind == "bool" && e.GetFlag().Name == "prefix":
+		return "takes no value after =; write --prefix " + shellWord(e.GetValue())
 	case kind == "bool":
 		return "must be true or false"
 	case kind == "duration" && strings.Trim(value, "0123456789") == "" && value != "":

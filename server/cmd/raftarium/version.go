@@ -15,15 +15,30 @@ import (
 )
 
 func versionCommand() *cobra.Command {
-	return &cobra.Command{
+	asJSON := false
+	cmd := &cobra.Command{
 		Use:   "version",
 		Short: "Print the version, the commit, and the formats that this program writes",
 		Args:  noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			if asJSON {
+				return printJSON(cmd.OutOrStdout(), versionJSON())
+			}
 			printVersion(cmd.OutOrStdout())
 			return nil
 		},
 	}
+	jsonFlag(cmd, &asJSON)
+	commandLineOnly(cmd, "json") // the version must be printed also if the settings are wrong
+	return cmd
+}
+
+// versionJSON returns what printVersion prints.
+func versionJSON() map[string]any {
+	release, commit := build()
+	return map[string]any{"version": release, "commit": commit, "store": store.Format,
+		"recordings": fmt.Sprintf("%d.%d", trace.Major, trace.Minor), "links": sim.Version,
+		"go": runtime.Version(), "platform": runtime.GOOS + "/" + runtime.GOARCH}
 }
 
 // printVersion names what a report of a fault needs.

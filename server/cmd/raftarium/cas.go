@@ -1,0 +1,87 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"github.com/raftarium/raftarium/server/client"
+)
+
+// casOptions holds the flags of cas.
+type casOptions struct {
+	access
+	input        valueInput
+	absent, json bool
+}
+
+func casCommand() *cobra.Command {
+	var o casOptions
+	cmd := &cobra.Command{
+		Use:        "cas KEY OLD NEW",
+		SuggestFor: []string{"txn"},
+		Short:      "Set the value of a key if the present value is OLD (compare and set)",
+		Long: paragraphs("Set the value of a key to NEW if the present value is OLD (compare and "+
+			"set). Otherwise nothing changes, the exit status is 1, and the error has the present "+
+			"value. With --absent leave out OLD: the key must have no value. With --value-file "+
+			"leave out NEW. Values that begin with a hyphen need -- before the key; a single - is "+
+			"an ordinary value here.", onKeys),
+		Example: `  raftarium cas colour blue green
+  raftarium cas --absent lock "$HOSTNAME"`,
+		ValidArgsFunction: o.completeKeys,
+		Args:              o.checkArgs,
+		RunE:              o.run,
+	}
+	o.flags(cmd)
+	o.input.flags(cmd, "NEW")
+	jsonFlag(cmd, &o.json)
+	cmd.Flags().BoolVar(&o.absent, "absent", false, "set the value only if the key has none")
+	return cmd
+}
+
+func (o *casOptions) checkArgs(cmd *cobra.Command, args []string) error {
+	want, forms := 3, "KEY OLD NEW, or --absent KEY NEW"
+	if o.input.fromFile(cmd) {
+		want, forms = 2, "KEY OLD, or --absent KEY, with --value-file"
+	}
+	if o.absent {
+		want--
+	}
+	if len(args) != want {
+		return usagef("%s takes %s, but got %s%s", cmd.CommandPath(), forms,
+			count(len(args), "argument"), strayAddress(cmd, args))
+	}
+	return nil
+}
+
+func (o *casOptions) run(cmd *cobra.Command, args []string) (err error) {
+	var value []byte
+	if !o.input.fromFile(cmd) {
+		args, value = args[:len(args)-1], []byte(args[len(args)-1])
+	} else if value, err = o.input.read(cmd, nil); err != nil {
+		return err
+	}
+	return o.call(cmd, "setting "+quote(args[0]), func(ctx context.Context,
+		c *client.Client) error {
+		at, err := o.set(ctx, c, args, value)
+		var other *client.ConditionError
+		switch {
+		case !errors.As(err, &other):
+			return committed(cmd, o.json, at, err)
+		case !other.Found:
+			return errors.New("nothing was changed: the key has no value")
+		}
+		return fmt.Errorf("nothing was changed: the value is %s", quote(string(other.Value)))
+	})
+}
+
+// set makes the conditional write. args is KEY, for a key without a value, or KEY OLD.
+func (o *casOptions) set(ctx context.Context, c *client.Client, args []string,
+	value []byte) (client.Place, error) {
+	if len(args) == 1 {
+		return c.Create(ctx, args[0], value)
+	}
+	return c.CompareAndSet(ctx, args[0], []byte(args[1]), value)
+}

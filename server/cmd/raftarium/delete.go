@@ -1,0 +1,111 @@
+package main
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"github.com/raftarium/raftarium/raft/machine"
+	"github.com/raftarium/raftarium/server/client"
+)
+
+// deleteOptions holds the flags of del.
+type deleteOptions struct {
+	access
+	prefix, all, json bool
+}
+
+func delCommand() *cobra.Command {
+	var o deleteOptions
+	cmd := &cobra.Command{
+		Use:        "del KEY",
+		Aliases:    []string{"delete"},
+		SuggestFor: []string{"rm"},
+		Short:      "Delete a key, or all keys that begin with a prefix",
+		Long: paragraphs("Delete a key. Returns when that is committed, and prints its index in "+
+			"the log. The exit status is 1 if the key had no value.",
+			"With --prefix it deletes all keys that begin with KEY, and prints how many those "+
+				"were; none is not an error. It lists and deletes up to 1000 keys at a time. Only "+
+				"each such page is atomic: readers can see the deletion half done, and keys that "+
+				"are written meanwhile may remain. --timeout applies to each request. An empty "+
+				"prefix is refused; --all deletes every key.", onKeys),
+		Example: `  raftarium del colour
+  raftarium del --prefix sessions/`,
+		Args:              o.checkArgs,
+		ValidArgsFunction: o.completeKeys,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			switch {
+			case o.all:
+				return o.deletePrefix(cmd, "deleting all keys", "")
+			case o.prefix:
+				return o.deletePrefix(cmd, "deleting the prefix "+quote(args[0]), args[0])
+			}
+			return o.call(cmd, "deleting "+quote(args[0]), func(ctx context.Context,
+				c *client.Client) error {
+				at, err := c.Delete(ctx, args[0])
+				return committed(cmd, o.json, at, noValue(err))
+			})
+		},
+	}
+	o.flags(cmd)
+	jsonFlag(cmd, &o.json)
+	cmd.Flags().BoolVar(&o.prefix, "prefix", false, "delete all keys that begin with KEY")
+	cmd.Flags().BoolVar(&o.all, "all", false, "delete every key; give no KEY")
+	commandLineOnly(cmd, "prefix", "all")
+	return cmd
+}
+
+func (o *deleteOptions) checkArgs(cmd *cobra.Command, args []string) error {
+	switch {
+	case o.all && (o.prefix || len(args) > 0):
+		return usagef("--all deletes every key, and takes neither KEY nor --prefix; for some " +
+			"keys, write 'raftarium del --prefix PREFIX'")
+	case o.all:
+		return nil
+	case o.prefix && (len(args) == 0 || len(args) == 1 && args[0] == ""):
+		return usagef("--prefix needs a prefix that is not empty; to delete every key, write " +
+			"'raftarium del --all'")
+	}
+	return words("KEY")(cmd, args)
+}
+
+// deletePrefix deletes the keys that begin with a prefix, and prints their number.
+func (o *deleteOptions) deletePrefix(cmd *cobra.Command, what, prefix string) error {
+	deleted := 0
+	err := o.callMany(cmd.Context(), what, func(ctx context.Context, c *client.Client) error {
+		// A page has at most 1 MiB of keys, so its deletes always fit into one batch.
+		l := machine.List{Prefix: prefix, NoValues: true,
+			Keys: min(machine.MaxPageKeys, machine.MaxBatch)}
+		for {
+			page, _, err := c.List(ctx, l)
+			if err != nil || len(page.Entries) == 0 {
+				return err
+			}
+			writes := make([]machine.Write, len(page.Entries))
+			for i, kv := range page.Entries {
+				writes[i] = machine.Write{Key: kv.Key, Delete: true}
+			}
+			if _, err := c.Write(ctx, writes...); err != nil {
+				return err
+			}
+			deleted += len(writes)
+			if l.From = page.Next; l.From == "" {
+				return nil
+			}
+		}
+	})
+	switch {
+	case err != nil && deleted > 0:
+		return fmt.Errorf("%w; %s had been deleted before that, and the same command deletes "+
+			"the rest", err, count(deleted, "key"))
+	case err != nil:
+		return err
+	case o.json:
+		return printJSON(cmd.OutOrStdout(), struct {
+			Deleted int `json:"deleted"`
+		}{deleted})
+	}
+	_, err = fmt.Fprintf(cmd.OutOrStdout(), "deleted %s\n", count(deleted, "key"))
+	return err
+}

@@ -1,0 +1,80 @@
+package main
+
+import (
+	"net"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/spf13/cobra"
+)
+
+// etcdctlFlags says what to write instead of flags of etcdctl. A hint applies to the commands that
+// have the flag that it begins with.
+var etcdctlFlags = map[string]string{
+	"w":                "--json for JSON; text is the default",
+	"write-out":        "--json for JSON; text is the default",
+	"hex":              "--json, which has binary data in base64",
+	"cacert":           "--tls-ca FILE",
+	"cert":             "--tls-cert FILE",
+	"key":              "--tls-key FILE",
+	"user":             "--token-file FILE; a cluster has tokens instead of users",
+	"password":         "--token-file FILE; a cluster has tokens instead of users",
+	"command-timeout":  "--timeout TIME",
+	"dial-timeout":     "--timeout TIME",
+	"consistency":      "--stale for a serializable read; reads are linearizable by default",
+	"lease":            "--ttl TIME, as --ttl 30s; each key has its own TTL instead of a lease",
+	"cluster":          "--endpoints with any of the servers; the others are found",
+	"rev":              "--from INDEX",
+	"print-value-only": "--json to get more than the value, and no flag for the value alone",
+}
+
+// etcdctlFlag returns what to write instead of a flag of etcdctl, or "". short says that the flag
+// had one hyphen, so that its value may be attached, as in -wjson.
+func etcdctlFlag(cmd *cobra.Command, typed string, short bool) string {
+	if short && slices.Contains([]string{"wjson", "w=json"}, typed) {
+		typed = "w"
+	}
+	hint := etcdctlFlags[typed]
+	if hint == "" || cmd.Flags().Lookup(strings.Trim(strings.Fields(hint)[0], "-,")) == nil {
+		return ""
+	}
+	return hint
+}
+
+const (
+	ttlHint = "each key has its own TTL instead of a lease: write 'raftarium put KEY VALUE --ttl " +
+		"30s', and 'raftarium renew KEY' to keep the key alive"
+	lockHint = "take a lock with 'raftarium cas --absent --ttl 30s KEY OWNER', and keep it with " +
+		"'raftarium cas --ttl 30s KEY OWNER OWNER'; Go programs have Client.Lock"
+	backupHint = "'raftarium backup FILE' saves a cluster, 'raftarium backup --verify FILE' " +
+		"checks the file, and 'raftarium restore' restores it"
+	tokenHint      = "a cluster has tokens instead of users and roles; see --token-file"
+	compactionHint = "servers compact their logs by themselves, and keep no older revisions"
+)
+
+// etcdctlCommands explains commands of etcdctl that have no single counterpart.
+var etcdctlCommands = map[string]string{
+	"lease": ttlHint, "lock": lockHint, "elect": lockHint, "snapshot": backupHint,
+	"auth": tokenHint, "user": tokenHint, "role": tokenHint,
+	"compact": compactionHint, "compaction": compactionHint, "defrag": compactionHint,
+	"alarm": "'raftarium status' shows full disks and other problems of the servers",
+}
+
+// strayAddress explains an argument that is probably a second address of --endpoints, which the
+// shell has split off at a space. It returns "" if there is none.
+func strayAddress(cmd *cobra.Command, args []string) string {
+	if !cmd.Flags().Changed("endpoints") {
+		return ""
+	}
+	for _, arg := range args {
+		bare := strings.TrimPrefix(strings.TrimPrefix(arg, "https://"), "http://")
+		_, port, err := net.SplitHostPort(strings.TrimRight(bare, "/,"))
+		if _, notPort := strconv.ParseUint(port, 10, 16); err == nil && notPort == nil {
+			first := strings.TrimSuffix(cmd.Flag("endpoints").Value.String(), ",")
+			return "; put a comma and no space between addresses: --endpoints " + first + "," +
+				strings.TrimSuffix(arg, ",")
+		}
+	}
+	return ""
+}
