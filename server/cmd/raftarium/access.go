@@ -28,6 +28,7 @@ type access struct {
 	files  secure.Files          // of --tls-ca and its like
 	secure bool                  // --endpoints has https://
 	link   func() (*link, error) // is made once
+	stale  bool                  // any server may answer a read
 	known  *knownServers
 }
 
@@ -113,6 +114,11 @@ func (a *access) client() (*client.Client, error) {
 	if err != nil {
 		return nil, err
 	}
+	return a.clientOf(addresses)
+}
+
+// clientOf returns a client that starts from some of the endpoints.
+func (a *access) clientOf(addresses []string) (*client.Client, error) {
 	token, err := a.token()
 	if err != nil {
 		return nil, err
@@ -122,7 +128,7 @@ func (a *access) client() (*client.Client, error) {
 		return nil, err
 	}
 	return client.New(addresses, client.Options{Token: token, Group: l.group,
-		TLS: l.tls, Give: a.timeout})
+		TLS: l.tls, Give: a.timeout, Cluster: a.known.pinned()})
 }
 
 // connect returns a client after it has checked the endpoints as responsive does.
@@ -145,7 +151,7 @@ func (a *access) call(cmd *cobra.Command, what string,
 // callMany is call for any number of requests. --timeout applies to each of them.
 func (a *access) callMany(ctx context.Context, what string,
 	ask func(context.Context, *client.Client) error) error {
-	c, err := a.connect(ctx)
+	up, err := a.responsive(ctx)
 	switch {
 	case errors.As(err, new(exitError)): // a flag is wrong, whatever the request is
 		return err
@@ -153,6 +159,15 @@ func (a *access) callMany(ctx context.Context, what string,
 		return a.needsToken(what)
 	case err != nil:
 		return fmt.Errorf("%s: %w", what, err)
+	}
+	// The client would wait for frozen endpoints again. Only a stale read needs that: it goes to
+	// any server that the client has not found to be frozen.
+	if all, _ := a.addresses(); a.stale {
+		up = all
+	}
+	c, err := a.clientOf(up)
+	if err != nil {
+		return err
 	}
 	defer c.Close()
 	if err = ask(ctx, c); err != nil && interrupted(ctx) {
@@ -165,6 +180,7 @@ func (a *access) callMany(ctx context.Context, what string,
 func (a *access) failure(what string, err error) error {
 	var refused *client.RefusedError
 	var unknown *client.UnknownError
+	var foreign *client.ClusterError
 	switch {
 	case err == nil:
 		return nil
@@ -172,6 +188,8 @@ func (a *access) failure(what string, err error) error {
 		return exitError{exitUndecided, fmt.Errorf("%s: the outcome is unknown, it may have "+
 			"happened or may still happen: %s", what,
 			strings.TrimPrefix(unknown.Err.Error(), "the outcome is unknown: "))}
+	case errors.As(err, &foreign):
+		return fmt.Errorf("%s: %w", what, clusterChanged(foreign.Address, foreign.Want, foreign.Got))
 	case !errors.As(err, &refused):
 		return fmt.Errorf("%s: %w", what, err)
 	case refused.Status == 0, refused.Status == http.StatusBadRequest:

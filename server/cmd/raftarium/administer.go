@@ -162,12 +162,21 @@ func (a *access) leaderFirst(ctx context.Context) ([]string, error) {
 func (a *access) askAny(ctx context.Context, addresses []string, path string,
 	body []byte) (sent bool, err error) {
 	var errs endpointErrors
+	var unauthorized error
 	for _, address := range addresses {
 		_, err := a.ask(ctx, http.MethodPost, address, path, body)
-		if !isDialError(err) {
+		var r *refusal
+		switch {
+		case errors.As(err, &r) && r.status == http.StatusUnauthorized:
+			unauthorized = err // during a rotation, another server may have the token already
+		case isDialError(err):
+			errs.add(address, err)
+		default:
 			return true, err
 		}
-		errs.add(address, err)
+	}
+	if unauthorized != nil {
+		return true, unauthorized
 	}
 	return false, errs.err()
 }

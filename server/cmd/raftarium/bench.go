@@ -84,7 +84,7 @@ func (o *benchOptions) run(cmd *cobra.Command) error {
 	st, err := c.Status(cmd.Context())
 	switch {
 	case err != nil:
-		return firstError(o.unreachable(), err)
+		return firstError(o.unreachable(), o.failure("measuring", err))
 	case st.Machine == "ledger" && !o.append:
 		return errors.New("this cluster has a ledger, and what is appended stays there; use " +
 			"--append if that does no harm")

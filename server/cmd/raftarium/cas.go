@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -14,6 +15,7 @@ import (
 type casOptions struct {
 	access
 	input        valueInput
+	ttl          time.Duration
 	absent, json bool
 }
 
@@ -27,15 +29,16 @@ func casCommand() *cobra.Command {
 			"set). Otherwise nothing changes, the exit status is 1, and the error has the present "+
 			"value. With --absent leave out OLD: the key must have no value. With --value-file "+
 			"leave out NEW. Values that begin with a hyphen need -- before the key; a single - is "+
-			"an ordinary value here.", onKeys),
+			"an ordinary value here.", onExpiry, onKeys),
 		Example: `  raftarium cas colour blue green
-  raftarium cas --absent lock "$HOSTNAME"`,
+  raftarium cas --absent --ttl 30s lock "$HOSTNAME"`,
 		ValidArgsFunction: o.completeKeys,
 		Args:              o.checkArgs,
 		RunE:              o.run,
 	}
 	o.flags(cmd)
 	o.input.flags(cmd, "NEW")
+	ttlFlag(cmd, &o.ttl)
 	jsonFlag(cmd, &o.json)
 	cmd.Flags().BoolVar(&o.absent, "absent", false, "set the value only if the key has none")
 	return cmd
@@ -57,6 +60,9 @@ func (o *casOptions) checkArgs(cmd *cobra.Command, args []string) error {
 }
 
 func (o *casOptions) run(cmd *cobra.Command, args []string) (err error) {
+	if err := checkTTL(cmd, o.ttl); err != nil {
+		return err
+	}
 	var value []byte
 	if !o.input.fromFile(cmd) {
 		args, value = args[:len(args)-1], []byte(args[len(args)-1])
@@ -80,8 +86,13 @@ func (o *casOptions) run(cmd *cobra.Command, args []string) (err error) {
 // set makes the conditional write. args is KEY, for a key without a value, or KEY OLD.
 func (o *casOptions) set(ctx context.Context, c *client.Client, args []string,
 	value []byte) (client.Place, error) {
-	if len(args) == 1 {
+	switch {
+	case o.absent && o.ttl > 0:
+		return c.CreateTTL(ctx, args[0], value, o.ttl)
+	case o.absent:
 		return c.Create(ctx, args[0], value)
+	case o.ttl > 0:
+		return c.CompareAndSetTTL(ctx, args[0], []byte(args[1]), value, o.ttl)
 	}
 	return c.CompareAndSet(ctx, args[0], []byte(args[1]), value)
 }

@@ -90,6 +90,10 @@ func checkFile(stdout io.Writer, path string, linearly, asJSON bool) error {
 	}
 	fmt.Fprintf(out, "%d events in %s\n", f.events, path)
 	verdict := f.verdict(out)
+	if f.midRun && len(f.broken) == 0 && f.whole && f.behind == 0 {
+		f.summarise(out)
+		verdict = reported{verdict}
+	}
 	if asJSON {
 		return firstError(f.printJSON(stdout, verdict), verdict)
 	}
@@ -206,14 +210,15 @@ func (f *findings) verdict(out io.Writer) error {
 	case f.behind > 0:
 		return undecided("%s ends at byte %d, but %d more bytes follow, which were not checked; "+
 			"the recording itself violates nothing", f.path, f.end, f.behind)
-	case f.midRun:
-		return f.summarise(out)
 	case f.missed > 0:
 		return undecided("%s lacks %d events of the run; the others violate nothing that "+
 			"could be checked", f.path,
 			f.missed)
 	case f.fog:
 		return undecided("%s does not have enough data about every server to decide", f.path)
+	case f.midRun:
+		return undecided("%s begins in the middle of the run; the part that is there violates "+
+			"nothing that could be checked", f.path)
 	case f.vague:
 		return undecided("%s does not have enough data about clients to decide", f.path)
 	}

@@ -1,6 +1,8 @@
 package main
 
 import (
+	"encoding/json"
+	"errors"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -28,9 +30,11 @@ func TestCheckSaysWhatItCouldNotCheck(t *testing.T) {
 	}{
 		{"idle", 0, []trace.Body{key}, exitUndecided, []string{"electionSafety holds", "commitRule holds",
 			"timeoutsLawful not observable", "Not checked: the exact times",
-			"The recording begins in the middle of the run."}},
+			"The recording begins in the middle of the run.", "No violation was found. Of ",
+			"could not be checked.", "The exit status is 4"}},
 		{"sampled", 0, sampled, exitUndecided, []string{"electionSafety holds",
-			"logMatching partly checked", "commitRule not observable", "Not checked now:"}},
+			"logMatching partly checked", "commitRule not observable", "Not checked now:",
+			"lacks 9 events"}},
 		{"polled", trace.Looked, []trace.Body{key}, exitUndecided, []string{
 			"electionSafety partly checked", "votesKept not observable"}},
 		{"reported", 0, []trace.Body{key, trace.Violation{Check: "commitRule", Text: "It did."}},
@@ -47,6 +51,20 @@ func TestCheckSaysWhatItCouldNotCheck(t *testing.T) {
 		out, status, err := call("check", path)
 		if status != c.status {
 			t.Errorf("%s: status %d, want %d: %v", c.name, status, c.status, err)
+		}
+		if errors.As(err, new(reported)) != (c.status == exitUndecided) {
+			t.Errorf("%s: only a violation is printed as an error, but it is %#v", c.name, err)
+		}
+		var doc struct {
+			Verdict    string
+			MidRun     bool
+			Properties []checkedProperty
+		}
+		text, status, _ := call("check", path, "--json")
+		if err := json.Unmarshal([]byte(text), &doc); err != nil || status != c.status ||
+			!doc.MidRun || (doc.Verdict == "broken") != (status == exitViolation) ||
+			len(doc.Properties) != strings.Count(out, " section ") {
+			t.Errorf("%s with --json: status %d, %v\n%s", c.name, status, err, text)
 		}
 		out = regexp.MustCompile(` +`).ReplaceAllString(out, " ")
 		for _, line := range c.lines {

@@ -23,7 +23,7 @@ func (f *findings) note(name string, status check.Status, section, why string) {
 // summarise explains on standard output what could be checked of a recording that begins in the
 // middle of a run and has no violation. Every recording of a running cluster begins like that, so
 // the result is not an error, although the exit status remains exitUndecided.
-func (f *findings) summarise(out io.Writer) error {
+func (f *findings) summarise(out io.Writer) {
 	counts := map[string]int{}
 	for _, p := range f.checked {
 		counts[p.Status]++
@@ -48,8 +48,6 @@ func (f *findings) summarise(out io.Writer) error {
 	}
 	fmt.Fprintf(out, "The exit status is %d, undecided, because the recording covers only a part "+
 		"of the run.\n", exitUndecided)
-	return exitError{exitUndecided, reported{fmt.Errorf("%s begins in the middle of the run; the "+
-		"part that is there violates nothing that could be checked", f.path)}}
 }
 
 // printJSON prints the findings as one document. verdict is the result of the command.

@@ -25,7 +25,6 @@ var etcdctlFlags = map[string]string{
 	"consistency":      "--stale for a serializable read; reads are linearizable by default",
 	"lease":            "--ttl TIME, as --ttl 30s; each key has its own TTL instead of a lease",
 	"cluster":          "--endpoints with any of the servers; the others are found",
-	"rev":              "--from INDEX",
 	"print-value-only": "--json to get more than the value, and no flag for the value alone",
 }
 

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/raftarium/raftarium/server/client"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -69,7 +70,9 @@ type clusterError struct{ text string }
 // Error implements error.
 func (e *clusterError) Error() string { return e.text }
 
-func isClusterError(err error) bool { return errors.As(err, new(*clusterError)) }
+func isClusterError(err error) bool {
+	return errors.As(err, new(*clusterError)) || errors.As(err, new(*client.ClusterError))
+}
 
 func clusterChanged(address, was, now string) error {
 	return &clusterError{fmt.Sprintf("the cluster's identity changed: the command began with "+
@@ -139,19 +142,17 @@ func (t *pinnedTransport) RoundTrip(req *http.Request) (*http.Response, error) {
 		return t.next.RoundTrip(req)
 	}
 	req = req.Clone(req.Context())
-	req.Header.Set(headerCluster, cluster)
+	req.Header.Set(wire.HeaderCluster, cluster)
 	resp, err := t.next.RoundTrip(req)
 	if err != nil {
 		return nil, err
 	}
-	if err := t.known.pin(req.URL.Host, resp.Header.Get(headerCluster)); err != nil {
+	if err := t.known.pin(req.URL.Host, resp.Header.Get(wire.HeaderCluster)); err != nil {
 		_ = resp.Body.Close() // nothing of it is used
 		return nil, err
 	}
 	return resp, nil
 }
-
-const headerCluster = "X-Raftarium-Cluster"
 
 // covers reports whether the pin applies to a path. Each group has a UUID of its own, and the
 // status is exempt because it is how the identity of a server is found.

@@ -85,10 +85,13 @@ func (h helpBeforeArguments) Set(text string) error {
 	return h.Value.Set(text)
 }
 
+// commandLineOnlyKey is the annotation of a flag that settings leaves alone.
+const commandLineOnlyKey = "command-line-only"
+
 // commandLineOnly keeps flags from being set by the environment or by a settings file. It is for
 // flags that change what the arguments mean.
 func commandLineOnly(cmd *cobra.Command, names ...string) {
 	for _, name := range names {
-		_ = cmd.Flags().SetAnnotation(name, "command-line-only", []string{"true"}) // it exists
+		_ = cmd.Flags().SetAnnotation(name, commandLineOnlyKey, []string{"true"}) // it exists
 	}
 }

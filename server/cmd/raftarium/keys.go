@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -22,6 +23,7 @@ const onKeys = "This needs a cluster with --machine kv, which is the default."
 func putCommand() *cobra.Command {
 	var a access
 	var input valueInput
+	var ttl time.Duration
 	asJSON := false
 	cmd := &cobra.Command{
 		Use:        "put KEY [VALUE|-]",
@@ -31,19 +33,27 @@ func putCommand() *cobra.Command {
 			"from standard input, byte for byte. A value that begins with a hyphen needs -- "+
 			"before the key, as in 'put -- t -5'. Returns when the write is committed, and "+
 			"prints its index in the log.",
-			onKeys),
+			onExpiry, onKeys),
 		Example: `  raftarium put colour blue
   raftarium put picture < picture.png
-  raftarium put picture --value-file picture.png`,
+  raftarium put picture --value-file picture.png
+  raftarium put sessions/42 alice --ttl 30s`,
 		Args:              words("KEY", "[VALUE|-]"),
 		ValidArgsFunction: a.completeKeys,
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if err := checkTTL(cmd, ttl); err != nil {
+				return err
+			}
 			value, err := input.read(cmd, args[1:])
 			if err != nil {
 				return err
 			}
 			return a.call(cmd, "putting "+quote(args[0]), func(ctx context.Context,
 				c *client.Client) error {
+				if ttl > 0 {
+					at, err := c.PutTTL(ctx, args[0], value, ttl)
+					return committed(cmd, asJSON, at, err)
+				}
 				at, err := c.Put(ctx, args[0], value)
 				return committed(cmd, asJSON, at, err)
 			})
@@ -51,13 +61,14 @@ func putCommand() *cobra.Command {
 	}
 	a.flags(cmd)
 	input.flags(cmd, "VALUE")
+	ttlFlag(cmd, &ttl)
 	jsonFlag(cmd, &asJSON)
 	return cmd
 }
 
 func getCommand() *cobra.Command {
 	var a access
-	stale, asJSON := false, false
+	asJSON := false
 	cmd := &cobra.Command{
 		Use: "get KEY",
 		Annotations: map[string]string{
@@ -77,7 +88,7 @@ func getCommand() *cobra.Command {
 			return a.call(cmd, "getting "+quote(args[0]), func(ctx context.Context,
 				c *client.Client) error {
 				read := c.Get
-				if stale {
+				if a.stale {
 					read = c.GetStale
 				}
 				value, at, err := read(ctx, args[0])
@@ -97,7 +108,7 @@ func getCommand() *cobra.Command {
 	}
 	a.flags(cmd)
 	jsonFlag(cmd, &asJSON)
-	cmd.Flags().BoolVar(&stale, "stale", false, "take the value that one server has, which may be "+
+	cmd.Flags().BoolVar(&a.stale, "stale", false, "take the value that one server has, which may be "+
 		"an older one; this works without a majority, too")
 	return cmd
 }

@@ -17,8 +17,8 @@ import (
 // listOptions holds the flags of list.
 type listOptions struct {
 	access
-	values, stale, json bool
-	limit               uint32
+	values, json bool
+	limit        uint32
 }
 
 func listCommand() *cobra.Command {
@@ -66,17 +66,17 @@ func (o *listOptions) list(ctx context.Context, c *client.Client, prefix string,
 	if o.stale {
 		read = c.ListStale
 	}
-	if o.json {
-		fmt.Fprint(out, "{\n  \"keys\": [")
-	}
 	l := machine.List{Prefix: prefix, NoValues: !o.values}
 	for printed := uint32(0); ; {
 		if o.limit > 0 {
 			l.Keys = int(min(o.limit-printed, machine.MaxPageKeys))
 		}
-		page, _, err := read(ctx, l)
+		page, at, err := read(ctx, l)
 		if err != nil {
 			return err
+		}
+		if o.json && l.From == "" { // a watch after the first page's index misses no change
+			fmt.Fprintf(out, "{\n  \"index\": %d,\n  \"keys\": [", at.Index)
 		}
 		for _, kv := range page.Entries {
 			o.print(out, kv, printed == 0)

@@ -94,7 +94,7 @@ func command() *cobra.Command {
 		{"Clusters", []*cobra.Command{runCommand(), serveCommand(), attachCommand(),
 			tapCommand(), certsCommand()}},
 		{"Keys and values", []*cobra.Command{putCommand(), getCommand(), delCommand(),
-			listCommand(), casCommand(), watchCommand()}},
+			listCommand(), casCommand(), renewCommand(), watchCommand()}},
 		{"Ledger", []*cobra.Command{appendCommand(), readCommand()}},
 		{"Operating a cluster", []*cobra.Command{statusCommand(), eventsCommand(),
 			recordCommand(), membersCommand(), groupsCommand(), transferCommand(), backupCommand(),

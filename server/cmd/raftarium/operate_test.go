@@ -14,7 +14,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
+
 	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/server/wire"
 )
 
 // operate runs a command for the servers of a test, with something on standard input.
@@ -137,6 +140,11 @@ func TestALedgerIsFollowed(t *testing.T) {
 		}
 		if got := s.must("read", strings.TrimSpace(index)); got != body {
 			t.Errorf("%q came back as %q", body, got)
+		}
+		entry := decoded[wire.LedgerEntry](s, "read", strings.TrimSpace(index))
+		if text, binary := wire.Text(body); !cmp.Equal(entry.Body, text) ||
+			!bytes.Equal(entry.BodyBase64, binary) || fmt.Sprintln(entry.Index) != index {
+			t.Errorf("%q came back in JSON as %+v", body, entry)
 		}
 		want += body + "\n"
 	}

@@ -36,12 +36,19 @@ func recordCommand() *cobra.Command {
 		Args: words("FILE"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			r.path, r.remarks, r.take = args[0], cmd.ErrOrStderr(), r.write
-			return r.record(cmd.Context())
+			if err := r.record(cmd.Context()); err != nil || !r.json {
+				return err
+			}
+			return printJSON(cmd.OutOrStdout(), struct {
+				File   string `json:"file"`
+				Events int    `json:"events"`
+			}{r.path, r.events})
 		},
 		ValidArgsFunction: cobra.FixedCompletions([]string{"raftrace"},
 			cobra.ShellCompDirectiveFilterFileExt),
 	}
 	r.longFlags(cmd, defaultTimeout, streamTimeout)
+	jsonFlag(cmd, &r.json)
 	f := cmd.Flags()
 	f.DurationVar(&r.span, "for", 0, "how long to record, as 30s or 5m; 0 for until Ctrl-C")
 	f.DurationVar(&r.last, "last", 0, "how much to keep at least, as 1h; 0 keeps all")
@@ -58,6 +65,7 @@ type recorder struct {
 	span  time.Duration
 	last  time.Duration
 	force bool
+	json  bool
 
 	stop   context.CancelCauseFunc // ends the recording; its cause is what failed, if anything did
 	file   *os.File

@@ -66,7 +66,8 @@ func settings(cmd *cobra.Command) error {
 
 // settable reports whether a flag may be set elsewhere than on the command line.
 func settable(f *pflag.Flag) bool {
-	return !f.Hidden && f.Name != "help" && f.Name != "version" && f.Name != "config"
+	return !f.Hidden && f.Name != "help" && f.Name != "version" && f.Name != "config" &&
+		f.Annotations[commandLineOnlyKey] == nil
 }
 
 // set sets a flag; from names the place of the value in an error.
@@ -98,6 +99,9 @@ func fromFile(cmd *cobra.Command, path string, open map[string]*pflag.Flag) erro
 	text, err := server.ReadText(path, mostSettings)
 	if err != nil {
 		return fmt.Errorf("--config: %w", err)
+	}
+	if err := checkSpaces(path, text); err != nil {
+		return err
 	}
 	var file map[string]setting
 	if err := yaml.UnmarshalStrict(text, &file); err != nil {

@@ -41,7 +41,7 @@ func statusCommand() *cobra.Command {
 			if asJSON {
 				err = printJSON(out, s)
 			} else {
-				err = s.print(out)
+				err = s.printAll(out)
 			}
 			return firstError(err, missing)
 		},
