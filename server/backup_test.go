@@ -33,9 +33,13 @@ func restored(t *testing.T, file string, n int, adjust func(*server.Config)) *cl
 		target.Dirs = append(target.Dirs, filepath.Join(c.dir, id.String()))
 	}
 	source := func(to backup.Sink) error { return backup.Read(strings.NewReader(file), to) }
-	s, err := backup.Check(source)
+	groups, err := backup.Check(source)
+	if err != nil {
+		t.Fatal(err)
+	}
+	plan, err := backup.NewPlan([]*backup.Checked{{Source: source, Groups: groups}}, nil)
 	if err == nil {
-		err = s.Restore(t.Context(), source, &target, func(string) error { return nil })
+		err = plan.Restore(t.Context(), &target, func(string) error { return nil })
 	}
 	if err != nil {
 		t.Fatal(err)

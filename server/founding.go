@@ -10,14 +10,11 @@ import (
 	"strings"
 
 	"github.com/raftarium/raftarium/server/internal/api"
+	"github.com/raftarium/raftarium/server/internal/catalog"
 	"github.com/raftarium/raftarium/store"
 )
 
-// groupsName is a folder of the data directory with a folder for each group beside the first one,
-// and next to it a file that says how the group began.
-const groupsName = "groups"
-
-// maxFounding bounds such a file, in bytes.
+// maxFounding limits the size of a file groups/NAME.json, in bytes.
 const maxFounding = 64 << 10
 
 // foundings returns how the groups began of which there is data.
@@ -26,7 +23,7 @@ func (c *Config) foundings() (map[string]*api.Founding, error) {
 	if c.Store != store.KindFile {
 		return all, nil
 	}
-	dir := filepath.Join(c.Dir, groupsName)
+	dir := filepath.Join(c.Dir, catalog.Folder)
 	files, err := c.FS.List(dir)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err

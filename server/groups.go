@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -13,8 +12,8 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/server/internal/answer"
 	"github.com/raftarium/raftarium/server/internal/api"
+	"github.com/raftarium/raftarium/server/internal/catalog"
 	"github.com/raftarium/raftarium/server/internal/metrics"
 	"github.com/raftarium/raftarium/server/internal/peers"
 	"github.com/raftarium/raftarium/server/wire"
@@ -27,19 +26,8 @@ const FirstGroup = wire.FirstGroup
 // MaxGroups is how many groups a server can have, the first one included.
 const MaxGroups = wire.MaxGroups
 
-// maxGroupName bounds the name of a group, in bytes.
-const maxGroupName = 32
-
 // CheckGroup returns what is wrong with the name of a group.
-func CheckGroup(name string) error {
-	strange := func(r rune) bool { return (r < 'a' || r > 'z') && (r < '0' || r > '9') && r != '-' }
-	if name == "" || len(name) > maxGroupName || strings.ContainsFunc(name, strange) ||
-		name[0] < 'a' || name[0] > 'z' {
-		return fmt.Errorf("the name of a group has up to %d lower-case letters, digits and "+
-			"hyphens, and begins with a letter; %s does not", maxGroupName, answer.Quote(name))
-	}
-	return nil
-}
+func CheckGroup(name string) error { return catalog.CheckName(name) }
 
 // validateGroups returns what is wrong with the names of groups.
 func (c *Config) validateGroups() error {
@@ -186,7 +174,7 @@ func (c Config) ofGroup(name string, f *api.Founding, boot uint32) Config {
 		c.RetainBytes, c.RetainAge = 0, 0
 	}
 	if c.Store == store.KindFile {
-		c.Dir = filepath.Join(c.Dir, groupsName, name)
+		c.Dir = catalog.Dir(c.Dir, name)
 	}
 	c.Raft.Group, c.Raft.Members, c.Raft.Seed = GroupOf(c.Cluster), f.Members, randomSeed()
 	c.Log = c.Log.With("group", name)
@@ -196,9 +184,4 @@ func (c Config) ofGroup(name string, f *api.Founding, boot uint32) Config {
 
 // ClusterOf returns the UUID by which a group of a cluster is told from others: that of the cluster
 // for the first one.
-func ClusterOf(cluster uuid.UUID, group string) uuid.UUID {
-	if group == FirstGroup || group == "" {
-		return cluster
-	}
-	return uuid.NewSHA1(cluster, []byte(group))
-}
+func ClusterOf(cluster uuid.UUID, group string) uuid.UUID { return catalog.ID(cluster, group) }

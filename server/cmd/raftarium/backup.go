@@ -7,131 +7,135 @@ import (
 	"io"
 	"net/http"
 	"os"
-	"os/signal"
 	"path/filepath"
-	"strings"
-	"syscall"
-	"time"
+	"slices"
 
 	"github.com/spf13/cobra"
 
+	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/server/internal/backup"
-	"github.com/raftarium/raftarium/server/wire"
-	"github.com/raftarium/raftarium/store"
 )
 
-// keeper makes a backup of a running cluster.
-type keeper struct {
+// backupOptions are the flags of the backup command.
+type backupOptions struct {
 	access
 	progress
-	force bool
+	force  bool
+	verify bool
+	asJSON bool
 }
 
 func backupCommand() *cobra.Command {
-	var k keeper
+	var o backupOptions
 	cmd := &cobra.Command{
 		Use:        "backup FILE|-",
 		SuggestFor: []string{"snapshot", "save", "dump"},
-		Short:      "Save the data of a cluster in one file while it runs",
-		Long: paragraphs("Save the data of a cluster in one file while it runs: all keys or the "+
-			"whole ledger, and what it remembers of clients, so that a repeated write stays "+
-			"harmless. The file has every write that was acknowledged before the command. "+
-			"'raftarium restore' makes a new cluster from it.",
-			"If the cluster has several Raft groups, each needs a file of its own: see --group.",
-			"The file appears when it is complete and checked. With - the backup goes to standard "+
-				"output. Anyone who can read it can read all values."),
+		Short:      "Save the data of a running cluster in one file, or verify such a file",
+		Long: paragraphs("Save the data of a running cluster in one file: the keys or the ledger "+
+			"of every Raft group, and the client sessions that make retries safe. The file has "+
+			"every write that was acknowledged before the command started. With --group it has "+
+			"only that group. 'raftarium restore' makes a new cluster from it.",
+			"The file appears when it is complete and checked, and is gzipped if its name ends "+
+				"in .gz. With - the backup goes to standard output. Anyone who can read it can "+
+				"read all values.",
+			"--verify reads an existing backup instead, and prints what it holds. It needs no "+
+				"cluster. The exit status is 3 if the backup is damaged."),
 		Example: `  raftarium backup monday.backup
-  raftarium backup monday.backup --endpoints 10.0.0.1:7001,10.0.0.2:7001 \
+  raftarium backup monday.backup.gz --endpoints 10.0.0.1:7001,10.0.0.2:7001 \
     --token-file token
-  raftarium backup - | ssh vault 'cat > monday.backup'`,
+  raftarium backup - | ssh vault 'cat > monday.backup'
+  raftarium backup --verify monday.backup`,
 		Args: words("FILE"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			k.out = cmd.ErrOrStderr()
-			ctx, stop := signal.NotifyContext(cmd.Context(), os.Interrupt, syscall.SIGTERM)
-			defer stop()
-			if args[0] == "-" {
-				return k.print(ctx, cmd.OutOrStdout())
+			o.out = cmd.ErrOrStderr()
+			switch {
+			case o.verify:
+				return verifyBackup(cmd, args[0], o.asJSON)
+			case args[0] == "-":
+				return o.stream(cmd.Context(), cmd.OutOrStdout())
 			}
-			return k.save(ctx, cmd.OutOrStdout(), args[0])
+			return o.save(cmd.Context(), cmd.OutOrStdout(), args[0])
 		},
 	}
-	k.flags(cmd)
+	o.longFlags(cmd, defaultTimeout, "how long to wait while no server sends any data; it does "+
+		"not limit the whole backup")
 	cmd.ValidArgsFunction = nil // a shell completes files
-	cmd.Flags().BoolVar(&k.force, "force", false, "replace FILE if it exists")
+	f := cmd.Flags()
+	f.Lookup("group").Usage = "`name` of the only Raft group to save; without it, all of them"
+	f.BoolVar(&o.force, "force", false, "replace FILE if it exists")
+	f.BoolVar(&o.verify, "verify", false, "check the backup in FILE instead of making one")
+	jsonFlag(cmd, &o.asJSON)
 	return cmd
 }
 
-// print writes a backup to standard output.
-func (k *keeper) print(ctx context.Context, out io.Writer) error {
+// stream writes a backup to standard output, and its summary to standard error.
+func (o *backupOptions) stream(ctx context.Context, out io.Writer) error {
 	if isTerminal(out) {
 		return usagef("a backup is not text: name a file, or send the output to one, as in " +
 			"'raftarium backup - > monday.backup'")
 	}
-	s, err := k.fetch(ctx, out, "standard output")
-	if err == nil {
-		fmt.Fprintf(k.progress.out, "wrote the cluster up to index %d\n", s.Last)
-		k.tellGroups(ctx, k.progress.out)
+	groups, err := o.fetch(ctx, out, "standard output")
+	if err != nil {
+		return err
 	}
+	if o.asJSON {
+		return printJSON(o.out, reportOf("-", groups))
+	}
+	_, err = fmt.Fprintf(o.out, "wrote %s\n", o.extent(groups))
 	return err
 }
 
-// save writes a backup to a file, whole or not at all.
-func (k *keeper) save(ctx context.Context, out io.Writer, path string) error {
-	if err := k.mayWrite(path); err != nil {
+// save writes a backup to a file, completely or not at all.
+func (o *backupOptions) save(ctx context.Context, out io.Writer, path string) error {
+	if err := o.mayWrite(path); err != nil {
 		return err
 	}
-	f, err := os.CreateTemp(filepath.Dir(path), filepath.Base(path)+".part-")
+	f, err := backup.Create(path)
 	if err != nil {
 		return fmt.Errorf("creating %s: %w", path, reason(err))
 	}
-	s, err := k.fetch(ctx, f, path)
-	size, _ := f.Seek(0, io.SeekCurrent) // it is only shown
-	if err == nil {
-		err = written(path, f.Sync())
-	}
-	err = errors.Join(err, written(path, f.Close()))
-	if err == nil {
-		err = written(path, os.Rename(f.Name(), path))
-	}
+	groups, err := o.fetch(ctx, f, path)
 	if err != nil {
-		_ = os.Remove(f.Name()) // the first error is the one to tell
+		f.Discard()
 		return err
 	}
-	if err := store.OS().SyncDir(filepath.Dir(path)); err != nil {
+	size, err := f.Commit()
+	if err != nil {
 		return written(path, err)
 	}
-	fmt.Fprintf(out, "%s has the cluster up to index %d: %s\n", path, s.Last, sizeOf(size))
-	k.tellGroups(ctx, out)
-	return nil
+	if o.asJSON {
+		report := reportOf(path, groups)
+		report.Bytes = size
+		return printJSON(out, report)
+	}
+	_, err = fmt.Fprintf(out, "%s has %s: %s\n", path, o.extent(groups), sizeOf(size))
+	return err
 }
 
-// tellGroups names the groups that a backup of the first one lacks, unless --group has chosen it.
-func (k *keeper) tellGroups(ctx context.Context, out io.Writer) {
-	var all wire.Groups
-	if k.group != "" || k.groups(ctx, http.MethodGet, nil, &all) != nil || len(all.Groups) < 2 {
-		return // a server of an older version has no groups
+// extent describes how much of the cluster a backup holds.
+func (o *backupOptions) extent(groups []*backup.Summary) string {
+	switch {
+	case len(groups) > 1:
+		return fmt.Sprintf("the cluster with its %d groups", len(groups))
+	case o.group != "":
+		return fmt.Sprintf("the group %s up to index %d", o.group, groups[0].Last)
 	}
-	var others []string
-	for i := range all.Groups[1:] {
-		others = append(others, all.Groups[i+1].Name)
-	}
-	fmt.Fprintf(out, "It has the first group alone. For a backup of each other one use "+
-		"--group: %s\n", strings.Join(others, ", "))
+	return fmt.Sprintf("the cluster up to index %d", groups[0].Last)
 }
 
 // mayWrite refuses to replace what the user may still need.
-func (k *keeper) mayWrite(path string) error {
+func (o *backupOptions) mayWrite(path string) error {
 	info, err := os.Lstat(path)
 	switch {
 	case err != nil:
-		return nil // there is none, or creating the file tells more
+		return nil // there is none, or creating the file reports the cause
 	case info.IsDir():
 		return usagef("%s is a directory: name a file, as %s", path,
 			filepath.Join(path, "cluster.backup"))
 	case !info.Mode().IsRegular():
 		return usagef("%s is not an ordinary file; to write there, use 'raftarium backup - > %s'",
 			path, path)
-	case !k.force:
+	case !o.force:
 		return fmt.Errorf("%s exists already: choose another name, or replace it with --force",
 			path)
 	}
@@ -146,77 +150,69 @@ func written(path string, err error) error {
 	return fmt.Errorf("writing %s: %w", path, reason(err))
 }
 
-// fetch gets a backup from the first server that can make one, and checks it on its way. name is
-// that of to.
-func (k *keeper) fetch(ctx context.Context, to io.Writer, name string) (*backup.Summary, error) {
+// fetch writes a backup of the cluster to an output, which errors call name.
+func (o *backupOptions) fetch(ctx context.Context, to io.Writer,
+	name string) ([]*backup.Summary, error) {
 	const what = "making the backup"
-	addresses, err := k.addresses()
+	if err := server.CheckGroup(o.group); o.group != "" && err != nil {
+		return nil, usagef("--group: %w", err)
+	}
+	f := backup.Fetcher{Servers: backup.Servers{Get: o.get, Timeout: o.timeout}, Group: o.group,
+		Progress: func(bytes int64) { o.now("%s received", sizeOf(bytes)) },
+		Restarted: func(group string, why error) {
+			o.step("%v; saving the group %s again from another server", why, group)
+		}}
+	defer o.clear()
+	var groups []*backup.Summary
+	addresses, err := o.failoverOrder(ctx)
+	if err == nil {
+		f.Addresses = addresses
+		groups, err = f.Fetch(ctx, to)
+	}
+	switch {
+	case err == nil, errors.As(err, new(exitError)):
+		return groups, err
+	case ctx.Err() != nil:
+		return nil, fmt.Errorf("%s: %w, and nothing was kept", what, errInterrupted)
+	case errors.As(err, new(tokenError)):
+		return nil, o.needsToken(what)
+	case errors.As(err, new(backup.WriteError)):
+		return nil, written(name, err)
+	}
+	return nil, fmt.Errorf("%s: %w", what, err)
+}
+
+// failoverOrder returns all endpoints, with those that respond first, after it has checked that
+// they are one cluster. The others stay on the list because they may be back when they are needed.
+func (o *backupOptions) failoverOrder(ctx context.Context) ([]string, error) {
+	// The fetcher names the group in each path, so the link must be that of the first group.
+	group := o.group
+	o.group = ""
+	defer func() { o.group = group }()
+	ordered, err := o.responsive(ctx)
 	if err != nil {
 		return nil, err
 	}
-	var errs []error
-	for _, address := range addresses {
-		body, err := k.open(ctx, address)
-		var r *refusal
-		switch {
-		case err == nil:
-			defer func() { _ = body.Close() }() // it has been read, or is given up
-			s, err := backup.Check(func(s backup.Sink) error {
-				return backup.Read(io.TeeReader(body, &target{to, name}), s)
-			})
-			k.clear()
-			if ctx.Err() != nil {
-				err = errors.New("it was interrupted, and nothing was kept")
-			}
-			if err != nil {
-				return nil, fmt.Errorf("%s: %w", what, err)
-			}
-			return s, nil
-		case ctx.Err() != nil:
-			return nil, fmt.Errorf("%s: it was interrupted", what)
-		case errors.As(err, &r) && r.status == http.StatusUnauthorized:
-			return nil, k.needsToken(what)
-		case r != nil && r.noGroup():
-			return nil, fmt.Errorf("%s: %w", what, r)
-		case r != nil && r.status == http.StatusNotFound && r.Outcome != "":
-			err = errors.New("it has an older version, which makes no backups")
+	all, err := o.addresses()
+	for _, address := range all {
+		if !slices.Contains(ordered, address) {
+			ordered = append(ordered, address)
 		}
-		if r == nil || !strings.HasPrefix(r.Error(), address) {
-			err = fmt.Errorf("%s: %w", address, reason(err))
-		}
-		errs = append(errs, err)
 	}
-	return nil, fmt.Errorf("%s: no server could make it: %w", what, errors.Join(errs...))
+	return ordered, err
 }
 
-// target names what is written to in its errors.
-type target struct {
-	io.Writer
-	name string
-}
-
-// Write implements io.Writer.
-func (t *target) Write(b []byte) (int, error) {
-	n, err := t.Writer.Write(b)
-	return n, written(t.name, err)
-}
-
-// open asks a server for a backup.
-func (k *keeper) open(ctx context.Context, address string) (*download, error) {
-	token, err := k.token()
+// get implements backup.Servers.Get.
+func (o *backupOptions) get(ctx context.Context, address, path string) (io.ReadCloser, error) {
+	token, err := o.token()
 	if err != nil {
-		return nil, err
+		return nil, backup.Fatal(err)
 	}
-	l, err := k.link()
+	l, err := o.link()
 	if err != nil {
-		return nil, err
+		return nil, backup.Fatal(err)
 	}
-	ctx, cancel := context.WithCancelCause(ctx)
-	d := &download{progress: &k.progress, from: address, cancel: cancel, ctx: ctx}
-	d.watch = time.AfterFunc(silentTime, func() {
-		cancel(fmt.Errorf("%s has sent nothing for %v", address, silentTime))
-	})
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, l.url(address, "/v1/backup"), nil)
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, l.url(address, path), nil)
 	if err != nil {
 		return nil, err
 	}
@@ -224,64 +220,37 @@ func (k *keeper) open(ctx context.Context, address string) (*download, error) {
 		req.Header.Set("Authorization", "Bearer "+token)
 	}
 	resp, err := l.http.Do(req)
+	switch {
+	case isClusterError(err):
+		return nil, backup.Fatal(reason(err))
+	case err != nil:
+		return nil, reason(err)
+	case resp.StatusCode == http.StatusOK:
+		return resp.Body, nil
+	}
+	defer resp.Body.Close() //nolint:errcheck // it was only read
+	b, err := io.ReadAll(io.LimitReader(resp.Body, mostAnswer))
 	if err != nil {
-		d.watch.Stop()
-		return nil, d.why(err)
+		return nil, reason(err)
 	}
-	d.ReadCloser = resp.Body
-	if resp.StatusCode == http.StatusOK {
-		return d, nil
-	}
-	defer func() { _ = d.Close() }() // it has been read
-	b, err := io.ReadAll(io.LimitReader(d.ReadCloser, mostAnswer))
-	if err != nil {
-		return nil, d.why(err)
-	}
-	return nil, refused(address, resp, b)
+	return nil, o.classify(refused(address, resp, b))
 }
 
-// silentTime is how long a server may send nothing of a backup.
-const silentTime = 30 * time.Second
-
-// download is a backup that comes in.
-type download struct {
-	io.ReadCloser
-	*progress
-	from   string
-	ctx    context.Context
-	cancel context.CancelCauseFunc
-	watch  *time.Timer
-	bytes  int64
-}
-
-// Read implements io.Reader.
-func (d *download) Read(b []byte) (int, error) {
-	n, err := d.ReadCloser.Read(b)
-	d.watch.Reset(silentTime)
-	d.bytes += int64(n)
-	d.now("%s received", sizeOf(d.bytes))
-	if err != nil && !errors.Is(err, io.EOF) {
-		err = d.why(err)
-	}
-	return n, err
-}
-
-// why returns why the connection ended.
-func (d *download) why(err error) error {
-	switch cause := context.Cause(d.ctx); {
-	case cause != nil && !errors.Is(cause, context.Canceled):
-		return cause
-	case errors.Is(err, io.ErrUnexpectedEOF):
-		return fmt.Errorf("the connection to %s was lost", d.from)
+// classify marks a server's refusal so that the fetcher knows whether to try again.
+func (o *backupOptions) classify(err error) error {
+	var r *refusal
+	switch {
+	case !errors.As(err, &r):
+	case r.status == http.StatusUnauthorized:
+		return backup.Fatal(tokenError{r})
+	case r.status == http.StatusServiceUnavailable, r.status == http.StatusGatewayTimeout:
+		return backup.Busy(r)
+	case r.noGroup() && o.group != "":
+		return backup.Fatal(r)
+	case r.status == http.StatusNotFound && r.Outcome != "" && !r.noGroup():
+		return backup.ErrNoRoute
 	}
 	return err
-}
-
-// Close implements io.Closer.
-func (d *download) Close() error {
-	d.watch.Stop()
-	d.cancel(nil)
-	return d.ReadCloser.Close()
 }
 
 // sizeOf is size for the length of a file.

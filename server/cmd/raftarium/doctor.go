@@ -1,12 +1,14 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"path/filepath"
 	"slices"
+	"time"
 
 	"github.com/google/uuid"
 	"github.com/spf13/cobra"
@@ -21,6 +23,8 @@ type remedy struct {
 	moved     bool
 	id        nodeID
 	cluster   string
+	timeout   time.Duration
+	asJSON    bool
 }
 
 func doctorCommand() *cobra.Command {
@@ -29,7 +33,8 @@ func doctorCommand() *cobra.Command {
 		Use:   "doctor DIR",
 		Short: "Explain what is wrong with a server's data directory, and what to do",
 		Long: paragraphs("Explain what is wrong with a server's data directory, what that means "+
-			"for the cluster, and what you can do. Without flags it changes nothing.",
+			"for the cluster, and what you can do. It reads the stores of all Raft groups. "+
+			"Without --as-learner or --moved it changes nothing.",
 			"--as-learner moves damaged files aside and makes an empty store for a new server, "+
 				"which then replaces the damaged one. --moved confirms that the whole directory "+
 				"was moved after its server had stopped, and that no other copy is in use. The "+
@@ -46,17 +51,10 @@ func doctorCommand() *cobra.Command {
 			if r.asLearner && r.moved {
 				return usage(errors.New("--as-learner and --moved cannot be used together"))
 			}
-			v, err := verify(args[0])
-			switch {
-			case err != nil:
-				return explainEmpty(cmd.OutOrStdout(), args[0], err)
-			case r.asLearner:
-				return r.replace(cmd.OutOrStdout(), v)
-			case r.moved:
-				return v.moved(cmd.OutOrStdout())
+			if r.timeout < 0 {
+				return usagef("--timeout %v: must not be negative", r.timeout)
 			}
-			v.explain(cmd.OutOrStdout())
-			return v.err()
+			return r.run(cmd.OutOrStdout(), args[0])
 		},
 	}
 	f := cmd.Flags()
@@ -66,7 +64,111 @@ func doctorCommand() *cobra.Command {
 		"copy is in use")
 	f.Var(&r.id, "id", "`id` of the new server; one that the cluster has never used")
 	f.StringVar(&r.cluster, "cluster", "", "`UUID` of the cluster, when the directory has lost it")
+	f.DurationVar(&r.timeout, "timeout", 0, "how long reading the directory may take, in case "+
+		"its disk hangs; 0 means no limit")
+	jsonFlag(cmd, &r.asJSON)
 	return cmd
+}
+
+// diagnosis is the verdict on a data directory and on the stores of its additional groups.
+type diagnosis struct {
+	*verdict
+	Groups []*verdict `json:"groups,omitempty"`
+}
+
+func (r *remedy) run(out io.Writer, dir string) error {
+	text := out
+	if r.asJSON {
+		text = io.Discard
+	}
+	d, err := r.diagnose(dir)
+	switch {
+	case err != nil:
+		return explainEmpty(text, dir, err)
+	case r.asLearner:
+		err = r.replace(text, d.verdict)
+	case r.moved:
+		err = d.confirmMove(text)
+	default:
+		err = d.explainAll(text)
+	}
+	if !r.asJSON {
+		return err
+	}
+	if err == nil && (r.asLearner || r.moved) { // print the state after the remedy
+		if d, err = r.diagnose(dir); err != nil {
+			return err
+		}
+	}
+	return cmp.Or(printJSON(out, d), err)
+}
+
+// diagnose verifies all stores of a data directory. A read from a hung disk cannot be cancelled, so
+// at the timeout it is abandoned.
+func (r *remedy) diagnose(dir string) (*diagnosis, error) {
+	var timeout <-chan time.Time
+	if r.timeout > 0 {
+		timeout = time.After(r.timeout)
+	}
+	d, done := &diagnosis{}, make(chan error, 1)
+	go func() { done <- d.read(dir) }()
+	select {
+	case err := <-done:
+		return d, err
+	case <-timeout:
+		return nil, fmt.Errorf("reading %s took more than %v: check whether its disk responds, or "+
+			"raise --timeout", dir, r.timeout)
+	}
+}
+
+func (d *diagnosis) read(dir string) (err error) {
+	if d.verdict, err = verify(dir); err != nil {
+		return err
+	}
+	for _, group := range otherGroups(dir) {
+		v, err := verify(group)
+		if errors.Is(err, store.ErrNoStore) {
+			continue // the server creates it again
+		}
+		if err != nil {
+			return err
+		}
+		d.Groups = append(d.Groups, v)
+	}
+	return nil
+}
+
+// explainAll explains the first group's store and lists the others that are not whole. It returns
+// the error of the worst verdict.
+func (d *diagnosis) explainAll(out io.Writer) error {
+	d.explain(out)
+	worst := d.err()
+	for _, g := range d.Groups {
+		if g.Verdict == whole {
+			continue
+		}
+		chapter(out, "The group "+filepath.Base(g.Directory), "Its store is %s, which affects the "+
+			"whole server. For details:", g.Verdict)
+		fmt.Fprintf(out, "    raftarium doctor %s\n", shellWord(g.Directory))
+		if worst == nil || g.Verdict == damaged && statusOf(worst) != exitViolation {
+			worst = g.err()
+		}
+	}
+	return worst
+}
+
+// confirmMove ends the doubt of every store in a directory that was moved.
+func (d *diagnosis) confirmMove(out io.Writer) error {
+	err := d.moved(out)
+	if d.InUse || d.Verdict == damaged {
+		return err
+	}
+	for _, g := range d.Groups {
+		if g.Copied {
+			err = errors.Join(err, g.moved(out))
+		}
+	}
+	return err
 }
 
 // untilCaughtUp ends the sentences that say that a server is in doubt.
@@ -127,7 +229,6 @@ func (v *verdict) explainMajority(out io.Writer) {
 		"directory. What only the others had is lost.", len(v.known.Voters)/2+1,
 		len(v.known.Voters))
 	fmt.Fprintf(out, "    raftarium restore --from-node %s --data NEWDIR\n", v.Directory)
-	v.tellGroups(out)
 }
 
 func (v *verdict) explainDamage(out io.Writer) {

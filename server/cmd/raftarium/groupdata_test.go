@@ -1,46 +1,153 @@
 package main
 
 import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net"
+	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"testing"
 )
 
-// TestTheGroupsOfASurvivorAreRestored has two groups. A backup and a restored cluster have one, and
-// say how to get the other.
-func TestTheGroupsOfASurvivorAreRestored(t *testing.T) {
-	s := serveThree(t)
-	s.put(1, "x", "0") // it works
-	s.must("groups", "add", "orders")
-	if out := s.must("groups", "add", "orders"); !strings.Contains(out, "exists already") {
+// TestAllGroupsAreSavedAndRestored has a group from --groups and a ledger that is added later. It
+// restores them from a gzipped backup on standard input, and from the only server that is left.
+func TestAllGroupsAreSavedAndRestored(t *testing.T) {
+	t.Parallel()
+	s := serveThree(t, "--groups", "orders")
+	s.put(1, "x", "0")
+	s.must("groups", "add", "log", "--machine", "ledger")
+	if out := s.must("groups", "add", "log", "--machine", "ledger"); !strings.Contains(out,
+		"exists already") {
 		t.Errorf("a group that is there: %q", out)
 	}
 	s.must("put", "x", "1", "--group", "orders")
-	if out := s.must("backup", filepath.Join(s.dir, "b")); !strings.Contains(out, "--group: orders") {
-		t.Errorf("a backup of the first group does not name the other: %q", out)
-	}
-	until(t, "S3 has the value", func() bool {
-		out, _, err := call("get", "x", "--group", "orders", "--stale", "--endpoints", s.addrs[2])
-		return err == nil && out == "1"
-	})
-	s.kill(1)
-	s.kill(2)
-	_, _, err := s.operate("", "get", "x", "--timeout", "2s")
-	refusedWith(t, err, exitFailed, "a majority of the voters is needed")
-	s.kill(3)
-
-	dir := filepath.Join(s.dir, "3")
-	said, _, err := call("restore", "--from-node", dir, "--data", filepath.Join(s.dir, "new"))
-	group := filepath.Join(dir, "groups", "orders")
-	if err != nil || !strings.Contains(said, "restore --from-node "+group+" ") {
-		t.Fatalf("the other group is not named: %v\n%s", err, said)
-	}
-	said, _, err = call("restore", "--from-node", group, "--data", filepath.Join(s.dir, "orders"))
+	index := strings.TrimSpace(s.must("append", "body", "--group", "log"))
+	appended, err := strconv.ParseUint(index, 10, 64)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got := s.goOn(said).must("get", "x"); got != "1" {
-		t.Errorf("x is %q", got)
+	hasEverything := func(r *served) {
+		t.Helper()
+		r.put(1, "y", "0") // waits for the cluster to start
+		got := r.must("get", "x") + r.must("get", "x", "--group", "orders") +
+			r.must("read", index, "--group", "log")
+		if strings.TrimSpace(got) != "01body" {
+			t.Errorf("the three groups have %q", got)
+		}
+		// Only the first group's list makes this an error, and servers that join later need it.
+		_, _, err := r.operate("", "groups", "add", "log", "--machine", "kv")
+		refusedWith(t, err, exitFailed, "with the state machine ledger")
+	}
+
+	file := s.backUpPastAFrozenEndpoint()
+	wantVerified(t, file)
+	b, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var said strings.Builder
+	restore, dirs := command(), []string{filepath.Join(s.dir, "n1"), filepath.Join(s.dir, "n2")}
+	restore.SetArgs(append([]string{"restore", "-", "--data"}, dirs...))
+	restore.SetIn(bytes.NewBuffer(b))
+	restore.SetOut(&said)
+	if err := restore.Execute(); err != nil {
+		t.Fatal(err)
+	}
+	moveWithGroups(t, dirs[1])
+	hasEverything(s.goOn(said.String()))
+
+	until(t, "S3 has the last writes", func() bool {
+		out, _, err := call("get", "x", "--group", "orders", "--stale", "--endpoints", s.addrs[2])
+		in, _ := verify(filepath.Join(s.dir, "3", "groups", "log"))
+		return err == nil && out == "1" && in != nil && uint64(in.Last) >= appended
+	})
+	s.kill(1)
+	s.kill(2)
+	_, _, err = s.operate("", "get", "x", "--timeout", "2s")
+	refusedWith(t, err, exitFailed, "a majority of the voters is needed")
+	s.kill(3)
+	out, _, err := call("restore", "--from-node", filepath.Join(s.dir, "3"), "--data",
+		filepath.Join(s.dir, "new"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	hasEverything(s.goOn(out))
+}
+
+// backUpPastAFrozenEndpoint makes a gzipped backup while the first endpoint accepts connections and
+// never responds, and returns its path.
+func (s *served) backUpPastAFrozenEndpoint() string {
+	s.t.Helper()
+	frozen, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	defer frozen.Close()
+	file, alone := filepath.Join(s.dir, "b.gz"), *s
+	alone.addrs = []string{frozen.Addr().String()}
+	for _, args := range [][]string{{"backup", file}, {"groups", "list"}, {"groups", "add", "x"}} {
+		_, _, err = alone.operate("", append(args, "--timeout", "50ms")...)
+		refusedWith(s.t, err, exitFailed, "does not answer")
+	}
+	if left, _ := filepath.Glob(file + "*"); len(left) > 0 { // the pattern is valid
+		s.t.Errorf("a failed backup has left %v", left)
+	}
+	alone.addrs = append(alone.addrs, s.addrs...)
+	if out := alone.must("groups", "list"); !strings.Contains(out, "orders") {
+		s.t.Errorf("the groups are %s", out)
+	}
+	if out := alone.must("backup", file); !strings.Contains(out, "with its 3 groups") {
+		s.t.Errorf("backup prints %q", out)
+	}
+	return file
+}
+
+// wantVerified checks what the commands that read files report about the backup of three groups.
+func wantVerified(t *testing.T, file string) {
+	t.Helper()
+	out, _, err := call("backup", "--verify", file, "--json")
+	var report backupReport
+	if err = errors.Join(err, json.Unmarshal([]byte(out), &report)); err != nil {
+		t.Fatal(err)
+	}
+	var got []string
+	for _, g := range report.Groups {
+		got = append(got, fmt.Sprint(g.Name, " ", g.Machine, " ", g.contents()))
+	}
+	if strings.Join(got, ", ") != "first kv 1 key, log ledger 1 body, orders kv 1 key" {
+		t.Errorf("the backup holds %q", got)
+	}
+	for _, args := range [][]string{{"doctor", file}, {"wal", "verify", file}} {
+		_, _, err = call(args...)
+		refusedWith(t, err, exitFailed, "raftarium backup --verify")
+	}
+	b, err := os.ReadFile(file)
+	cut, other := file+".cut", file+".zst"
+	if err = errors.Join(err, os.WriteFile(cut, b[:len(b)-3], 0o600),
+		os.WriteFile(other, []byte("\x28\xb5\x2f\xfd"), 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	_, _, err = call("backup", "--verify", cut)
+	refusedWith(t, err, exitViolation, "the gzip data is truncated")
+	_, _, err = call("restore", file, other, "--data", file+".new")
+	refusedWith(t, err, exitFailed, "zstd -dc "+other+" | raftarium restore - --data")
+}
+
+// moveWithGroups replaces a data directory by a copy, as a move to another machine does, and checks
+// that doctor --moved ends the doubt of its groups too.
+func moveWithGroups(t *testing.T, dir string) {
+	t.Helper()
+	if err := errors.Join(os.CopyFS(dir+".copy", os.DirFS(dir)), os.RemoveAll(dir),
+		os.Rename(dir+".copy", dir)); err != nil {
+		t.Fatal(err)
+	}
+	out, _, err := call("doctor", dir, "--moved", "--json")
+	if err != nil || strings.Count(out, `"copied": false`) != 3 {
+		t.Errorf("after --moved: %v\n%s", err, out)
 	}
 }
 

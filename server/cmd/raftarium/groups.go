@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"slices"
 	"text/tabwriter"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -46,7 +47,9 @@ func groupsListCommand() *cobra.Command {
 		Args:    noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			var all wire.Groups
-			if err := a.groups(cmd.Context(), http.MethodGet, nil, &all); err != nil {
+			ctx, cancel := context.WithTimeout(cmd.Context(), a.timeout)
+			defer cancel()
+			if err := a.groups(ctx, http.MethodGet, nil, &all); err != nil {
 				return err
 			}
 			if asJSON {
@@ -57,7 +60,7 @@ func groupsListCommand() *cobra.Command {
 	}
 	a.flags(cmd)
 	_ = cmd.Flags().MarkHidden("group") // it has no effect here
-	cmd.Flags().BoolVar(&asJSON, "json", false, "print the result as JSON")
+	jsonFlag(cmd, &asJSON)
 	return cmd
 }
 
@@ -76,7 +79,7 @@ func printGroups(out io.Writer, all []wire.GroupStatus) error {
 
 func groupsAddCommand() *cobra.Command {
 	var a access
-	machine := ""
+	machine, asJSON := "", false
 	cmd := &cobra.Command{
 		Use:   "add NAME",
 		Short: "Add a group to all servers",
@@ -92,18 +95,23 @@ func groupsAddCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
+			ctx, cancel := context.WithTimeout(cmd.Context(), a.timeout)
+			defer cancel()
 			var before wire.Groups
-			if err := a.groups(cmd.Context(), http.MethodGet, nil, &before); err != nil {
+			if err := a.groups(ctx, http.MethodGet, nil, &before); err != nil {
 				return err
 			}
 			var added wire.GroupStatus
-			err = a.groups(cmd.Context(), http.MethodPost, body, &added)
+			err = a.groups(ctx, http.MethodPost, body, &added)
 			if err != nil {
 				return err
 			}
 			if added.Leader == nil {
 				return fmt.Errorf("the group %s was added, but it has no leader yet; 'raftarium "+
 					"groups list' shows when it has", args[0])
+			}
+			if asJSON {
+				return printJSON(cmd.OutOrStdout(), added)
 			}
 			how := "was added"
 			if slices.ContainsFunc(before.Groups, func(g wire.GroupStatus) bool {
@@ -120,32 +128,52 @@ func groupsAddCommand() *cobra.Command {
 	_ = cmd.Flags().MarkHidden("group") // it has no effect here
 	choiceFlag(cmd, &machine, "machine", "", machines, "the state machine of the group; that of "+
 		"the first group by default")
+	jsonFlag(cmd, &asJSON)
 	return cmd
 }
 
-// groups asks the first server that answers about the groups of the cluster.
+// groups sends a request for /v1/groups to the endpoints that respond, until one of them answers it
+// or ctx ends. Adding a group is idempotent, so that request may be repeated as well.
 func (a *access) groups(ctx context.Context, method string, body []byte, to any) error {
 	a.group = ""
-	addresses, err := a.addresses()
+	addresses, err := a.responsive(ctx)
 	if err != nil {
 		return err
 	}
-	for _, address := range addresses {
-		var b []byte
-		b, err = a.ask(ctx, method, address, "/v1/groups", body)
+	limit := a.timeout
+	if len(addresses) > 1 {
+		limit /= 3
+	}
+	var failure error
+	uncertain := false // a request may have been carried out
+	for i := 0; i == 0 || rest(ctx, 100*time.Millisecond); i++ {
+		address := addresses[i%len(addresses)]
+		attempt, cancel := context.WithTimeout(ctx, limit)
+		b, err := a.ask(attempt, method, address, "/v1/groups", body)
+		cancel()
 		var r *refusal
 		switch {
 		case err == nil:
 			return json.Unmarshal(b, to)
-		case errors.As(err, &r) && r.status == http.StatusUnauthorized:
+		case isClusterError(err):
+			return reason(err)
+		case !errors.As(err, &r):
+			uncertain = uncertain || !isDialError(err)
+			err = fmt.Errorf("%s does not answer: %w", address, reason(err))
+		case r.status == http.StatusUnauthorized:
 			return a.needsToken("asking " + address)
-		case errors.As(err, &r):
+		case r.status == http.StatusGatewayTimeout:
+			uncertain = true
+		case r.status != http.StatusServiceUnavailable:
 			return err
 		}
-		err = fmt.Errorf("%s does not answer: %w", address, reason(err))
+		if failure == nil || ctx.Err() == nil {
+			failure = err
+		}
 	}
-	if why := a.unreachable(); why != nil {
-		return why
+	if uncertain && method == http.MethodPost {
+		return exitError{exitUndecided, fmt.Errorf("adding the group: the outcome is unknown, "+
+			"and it is safe to run the command again: %w", failure)}
 	}
-	return err
+	return failure
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"os/signal"
 	"path/filepath"
@@ -14,6 +13,7 @@ import (
 
 	"github.com/google/uuid"
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/internal/advice"
@@ -21,120 +21,165 @@ import (
 	"github.com/raftarium/raftarium/server/supervisor"
 )
 
-// restorer makes a new cluster from a backup, or from the data of one server.
+// restorer makes a new cluster from backups, or from the data of one server.
 type restorer struct {
 	progress
 	data     []string
+	dataAt   *positionedFlag
+	groups   []string
 	fromNode string
 	lost     nodeList
+	asJSON   bool
 }
 
 func restoreCommand() *cobra.Command {
 	var r restorer
 	cmd := &cobra.Command{
-		Use:   "restore FILE --data DIR...",
+		Use:   "restore FILE... --data DIR...",
 		Short: "Make a new cluster from a backup, or from the only server that is left",
-		Long: paragraphs("Make a new cluster from a file of 'raftarium backup'. Each DIR becomes "+
-			"the data directory of a new server, S1, S2 and so on, so the cluster can have "+
-			"another size than before. It has an identity of its own: servers of the old cluster "+
-			"cannot mix with it. The command prints how to start it. Directories named DATA/S1, "+
-			"DATA/S2 and so on are for 'raftarium run --data DATA'.",
+		Long: paragraphs("Make a new cluster with all Raft groups in a file of 'raftarium "+
+			"backup'. Each DIR becomes the data directory of a new server, S1, S2 and so on, so "+
+			"the cluster can have another size than before. It has an identity of its own: "+
+			"servers of the old cluster cannot mix with it. The command prints how to start it. "+
+			"Directories named DATA/S1, DATA/S2 and so on are for 'raftarium run --data DATA'.",
+			"FILE may be gzipped, a pipe, or - for standard input. Several files with groups of "+
+				"the same cluster are restored as one cluster. If the command fails, it removes "+
+				"what it has created.",
 			"--from-node is for a cluster that lost a majority of its servers for good. The new "+
-				"cluster begins with all that one server had saved. What only the lost servers "+
-				"had is missing. This is refused while a majority of the old cluster can still "+
-				"be reached. The old directory stays as it is.",
-			"The new cluster has one Raft group. If the old one had more, --from-node prints how "+
-				"to restore the others."),
+				"cluster begins with all that one server had saved, in all groups. What only the "+
+				"lost servers had is missing. This is refused while a majority of the old "+
+				"cluster can still be reached. The old directory stays as it is."),
 		Example: `  raftarium restore monday.backup --data d1 d2 d3
+  ssh vault cat monday.backup.gz | raftarium restore - --data d1 d2 d3
+  raftarium restore first.backup orders.backup --data d1 d2 d3
   raftarium restore --from-node d2 --data new1`,
 		Args: func(*cobra.Command, []string) error { return nil }, // run reads them with --data
 		RunE: func(cmd *cobra.Command, args []string) error {
 			r.progress.out = cmd.ErrOrStderr()
 			ctx, stop := signal.NotifyContext(cmd.Context(), os.Interrupt, syscall.SIGTERM)
 			defer stop()
-			return r.run(ctx, cmd.OutOrStdout(), args)
+			return r.run(ctx, cmd, args)
 		},
 	}
 	f := cmd.Flags()
 	f.StringSliceVar(&r.data, "data", nil, "empty or new `directories`, one for each new server, "+
 		"as d1 d2 d3")
+	data := f.Lookup("data")
+	r.dataAt = &positionedFlag{Value: data.Value, flags: f, args: -1}
+	data.Value = r.dataAt
+	f.StringSliceVar(&r.groups, "groups", nil, "`names` of the groups in backups of earlier "+
+		"releases; needed only if the command cannot find them out")
 	f.StringVar(&r.fromNode, "from-node", "", "take the data of the server in this `directory`, "+
 		"not a backup")
 	f.Var(&r.lost, "lost", "with --from-node: `ids` of servers that are gone for good, where the "+
 		"directory does not have their addresses, as 1,3")
+	jsonFlag(cmd, &r.asJSON)
 	return cmd
 }
 
-func (r *restorer) run(ctx context.Context, out io.Writer, args []string) error {
-	file := ""
-	if r.fromNode == "" {
-		if len(args) == 0 {
-			return usagef("FILE is missing: write raftarium restore FILE --data DIR..., where " +
-				"FILE was made by 'raftarium backup'")
-		}
-		file, args = args[0], args[1:]
+// positionedFlag records how many arguments precede the first use of a flag.
+type positionedFlag struct {
+	pflag.Value
+	flags *pflag.FlagSet
+	args  int // -1 if the flag was not used
+}
+
+// Set implements pflag.Value.
+func (p *positionedFlag) Set(text string) error {
+	if p.args < 0 {
+		p.args = p.flags.NArg()
 	}
-	dirs := append(slices.Clone(r.data), args...)
-	if err := r.check(file, dirs); err != nil {
-		return err
-	}
+	return p.Value.Set(text)
+}
+
+// split separates the backups from the directories among the arguments. Those before --data are
+// backups. If there are none, the first argument is one, and so are existing files that follow it.
+func (r *restorer) split(args []string) (files, dirs []string) {
+	n := r.dataAt.args
 	if r.fromNode != "" {
-		return r.fromSurvivor(ctx, out, dirs)
-	}
-	source := func(to backup.Sink) error {
-		f, err := os.Open(file)
-		if err != nil {
-			return fmt.Errorf("opening %s: %w", file, reason(err))
+		n = 0
+	} else if n <= 0 {
+		for n = min(1, len(args)); n < len(args); n++ {
+			if info, err := os.Stat(args[n]); err != nil || info.IsDir() {
+				break
+			}
 		}
-		defer f.Close() //nolint:errcheck // it was only read
-		return backup.Read(&stoppable{ctx, f}, to)
 	}
-	r.now("checking %s", file)
-	s, err := backup.Check(source)
-	var damage *backup.DamageError
-	if errors.As(err, &damage) {
-		return exitError{exitViolation, fmt.Errorf("%s cannot be restored: %w", file, err)}
-	}
-	if err != nil {
-		r.clear()
+	return args[:n], slices.Concat(r.data, args[n:])
+}
+
+func (r *restorer) run(ctx context.Context, cmd *cobra.Command, args []string) error {
+	files, dirs := r.split(args)
+	if err := r.checkSource(files); err != nil {
 		return err
 	}
-	cluster, err := r.make(ctx, s, source, dirs)
+	if err := r.checkDirs(dirs); err != nil {
+		return err
+	}
+	defer r.clear()
+	if r.fromNode != "" {
+		return r.fromSurvivor(ctx, cmd.OutOrStdout(), dirs)
+	}
+	var inputs []*backup.Checked
+	for _, file := range files {
+		in, err := openBackup(ctx, file, cmd.InOrStdin())
+		if err != nil {
+			return err
+		}
+		defer in.Close()
+		if err := in.Spool(dirs[0]); err != nil {
+			return err
+		}
+		r.now("checking %s", inputName(file))
+		groups, err := backup.Check(in.Read)
+		if err != nil {
+			return backupError(ctx, file, "raftarium restore - --data "+shellWords(dirs), err)
+		}
+		inputs = append(inputs, &backup.Checked{Name: inputName(file), Source: in.Read,
+			Groups: groups})
+	}
+	plan, err := backup.NewPlan(inputs, r.groups)
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(out, "%s with the data of %s, up to index %d.\n", made(dirs), file, s.Last)
-	next(out, cluster, s.Machine, dirs)
+	c, err := r.make(ctx, plan, dirs)
+	if err != nil {
+		return err
+	}
+	if r.asJSON {
+		return printJSON(cmd.OutOrStdout(), c)
+	}
+	c.printOrigin(cmd.OutOrStdout(), inputs)
+	c.printGroups(cmd.OutOrStdout())
+	c.printNext(cmd.OutOrStdout())
 	return nil
 }
 
-// stoppable is an input that ends with an error when a context ends.
-type stoppable struct {
-	ctx context.Context
-	io.Reader
-}
-
-// Read implements io.Reader.
-func (s *stoppable) Read(b []byte) (int, error) {
-	if err := s.ctx.Err(); err != nil {
-		return 0, errors.New("it was interrupted, and nothing was restored")
-	}
-	return s.Reader.Read(b)
-}
-
-// check says what is wrong with the command line.
-func (r *restorer) check(file string, dirs []string) error {
-	if len(r.lost) > 0 && r.fromNode == "" {
+// checkSource returns what is wrong with the arguments that name the data to restore.
+func (r *restorer) checkSource(files []string) error {
+	switch {
+	case r.fromNode != "":
+		return nil
+	case len(files) == 0:
+		return usagef("FILE is missing: write raftarium restore FILE --data DIR..., where " +
+			"FILE was made by 'raftarium backup'")
+	case len(r.lost) > 0:
 		return usagef("--lost needs --from-node")
 	}
-	if file == "-" {
-		return usagef("a backup is read twice, so it cannot come from standard input: save it in " +
-			"a file first")
+	for i, file := range files {
+		if slices.Contains(files[:i], file) {
+			return usagef("%s is named twice", inputName(file))
+		}
+		if info, err := os.Stat(file); file != backup.Stdin && err == nil && info.IsDir() {
+			return usagef("%s is a directory, not a backup; for the data of a server write "+
+				"--from-node %s", file, file)
+		}
 	}
-	if info, err := os.Stat(file); file != "" && err == nil && info.IsDir() {
-		return usagef("%s is a directory, not a backup; for the data of a server write "+
-			"--from-node %s", file, file)
-	}
+	return nil
+}
+
+// checkDirs returns what is wrong with the new data directories.
+func (r *restorer) checkDirs(dirs []string) error {
 	if len(r.data) == 0 {
 		hint := ""
 		if len(dirs) > 0 {
@@ -156,7 +201,7 @@ func (r *restorer) check(file string, dirs []string) error {
 	seen := map[string]bool{}
 	for _, dir := range dirs {
 		whole, err := filepath.Abs(dir)
-		if dir == "" || err != nil {
+		if dir == "" || dir == backup.Stdin || err != nil {
 			return usagef("--data %q is not a directory", dir)
 		}
 		if seen[whole] {
@@ -170,30 +215,31 @@ func (r *restorer) check(file string, dirs []string) error {
 	return nil
 }
 
-// make makes the data directories of a new cluster, and returns its UUID.
-func (r *restorer) make(ctx context.Context, s *backup.Summary, source backup.Source,
-	dirs []string) (uuid.UUID, error) {
+// make creates the data directories of a new cluster.
+func (r *restorer) make(ctx context.Context, plan *backup.Plan, dirs []string) (*restored, error) {
 	t := backup.Target{Cluster: uuid.New(), Dirs: dirs}
 	for i := range dirs {
 		t.Servers = append(t.Servers, raft.NodeID(i+1))
 	}
 	r.now("writing %s", strings.Join(dirs, ", "))
 	defer r.clear()
-	now := founders{t.Servers, s.Machine}
-	err := s.Restore(ctx, source, &t, func(dir string) error {
+	now := founders{t.Servers, plan.Parts[0].Machine}
+	err := plan.Restore(ctx, &t, func(dir string) error {
 		if err := now.keep(dir); err != nil || dir != dirs[len(dirs)-1] || ofRun(dirs) == "" {
 			return err
 		}
-		return supervisor.Adopt(ofRun(dirs), t.Cluster, s.Machine, len(dirs))
+		return supervisor.Adopt(ofRun(dirs), t.Cluster, now.machine, len(dirs))
 	})
 	switch {
+	case err == nil:
+		return restoredOf(plan, &t), nil
 	case ctx.Err() != nil:
 		err = errors.New("it was interrupted, and nothing was restored")
 	case errors.Is(err, syscall.ENOSPC):
 		err = fmt.Errorf("--data %s: the disk is full, and nothing was restored",
 			strings.Join(dirs, " "))
 	}
-	return t.Cluster, err
+	return nil, err
 }
 
 // mostLocal is how many nodes 'raftarium run' starts.
@@ -212,72 +258,4 @@ func ofRun(dirs []string) string {
 		return ""
 	}
 	return parent
-}
-
-// made says which servers there are now.
-func made(dirs []string) string {
-	if len(dirs) == 1 {
-		return dirs[0] + " is the data directory of S1, the only server of a new cluster,"
-	}
-	return fmt.Sprintf("%s are the data directories of S1 to S%d, the servers of a new cluster,",
-		strings.Join(dirs, " "), len(dirs))
-}
-
-// How the servers of a new cluster are started.
-const (
-	startOne = `  2. Start its server. To run it on another machine, first move the directory, the
-     secret and the token there, and write its address into --peers.
-`
-	startMany = `  2. Start its servers. To run them on several machines, first move each directory,
-     and copies of the secret and the token, to its machine, and write the addresses
-     of your machines into --peers.
-`
-)
-
-// next says how to start the new cluster.
-func next(out io.Writer, cluster uuid.UUID, machine string, dirs []string) {
-	kind := ""
-	if machine != "kv" {
-		kind = " --machine " + machine
-	}
-	if data := ofRun(dirs); data != "" {
-		fmt.Fprintf(out, "\nNext:\n  raftarium run --nodes %d%s --data %s\n", len(dirs), kind,
-			shellWord(data))
-		return
-	}
-	fmt.Fprint(out, `
-Next:
-  1. Make a secret and a token for it. This replaces files of these names:
-       head -c 32 /dev/urandom | base64 > secret
-       head -c 32 /dev/urandom | base64 > token
-`)
-	if len(dirs) == 1 {
-		fmt.Fprint(out, startOne)
-	} else {
-		fmt.Fprint(out, startMany)
-	}
-	var peers []string
-	for i := range dirs {
-		peers = append(peers, fmt.Sprintf("%d=127.0.0.1:%d", i+1, 7001+i))
-	}
-	for i, dir := range dirs {
-		fmt.Fprintf(out, "       raftarium serve --id %d --peers %s \\\n"+
-			"         --cluster %s%s \\\n"+
-			"         --secret-file secret --token-file token --data %s\n", i+1,
-			strings.Join(peers, ","), cluster, kind, shellWord(dir))
-	}
-	if len(dirs) > 1 {
-		fmt.Fprint(out, "     After a move the first leader is elected when all servers run.\n")
-	} else {
-		fmt.Fprint(out, "     'raftarium members add' adds more servers.\n")
-	}
-}
-
-// shellWord writes a word so that a shell reads it as one.
-func shellWord(text string) string {
-	if text != "" && strings.Trim(text, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"+
-		"0123456789/._-+=:,@%") == "" {
-		return text
-	}
-	return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'"
 }

@@ -6,11 +6,13 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"path/filepath"
 	"slices"
 	"sync"
 	"time"
 
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/server/internal/address"
 	"github.com/raftarium/raftarium/server/internal/backup"
 	"github.com/raftarium/raftarium/store"
@@ -34,39 +36,68 @@ func (r *restorer) fromSurvivor(ctx context.Context, out io.Writer, dirs []strin
 	if err != nil {
 		return err
 	}
-	began, err := readFounders(r.fromNode)
+	var inputs []*backup.Checked
+	for _, dir := range append([]string{r.fromNode}, otherGroups(r.fromNode)...) {
+		in, saved, err := r.checkSaved(v, dir)
+		if err != nil && dir != r.fromNode {
+			err = fmt.Errorf("%w; to restore the other groups without this one, move %s out of "+
+				"the data directory", err, dir)
+		}
+		if errors.As(err, new(*store.DamageError)) || errors.As(err, new(*backup.DamageError)) {
+			err = exitError{exitViolation, err}
+		}
+		if err != nil {
+			return err
+		}
+		defer saved.Close() //nolint:errcheck // it was only read
+		inputs = append(inputs, in)
+	}
+	plan, err := backup.NewPlan(inputs, nil)
 	if err != nil {
 		return err
 	}
-	if began.machine == "" {
-		return fmt.Errorf("%s does not say which state machine its cluster has: start %v on it "+
-			"once, and stop it again", r.fromNode, v.Node)
-	}
-	saved, err := store.OpenSaved(r.fromNode, store.ReadOnly())
+	c, err := r.make(ctx, plan, dirs)
 	if err != nil {
 		return err
 	}
-	defer saved.Close() //nolint:errcheck // it was only read
-	source, err := backup.Saved(saved, began.machine)
-	if err != nil {
-		return err
-	}
-	r.now("checking %s", r.fromNode)
-	s, err := backup.Check(source)
-	if err != nil {
-		r.clear()
-		return err
-	}
-	cluster, err := r.make(ctx, s, source, dirs)
-	if err != nil {
-		return err
+	if r.asJSON {
+		return printJSON(out, c)
 	}
 	fmt.Fprintf(out, "%s with all that %v had saved, up to index %d (term %d).\n", made(dirs),
-		v.Node, s.Last, s.Term)
+		v.Node, plan.Parts[0].Last, plan.Parts[0].Term)
+	c.printGroups(out)
 	v.tellLoss(out, running)
-	v.tellGroups(out)
-	next(out, cluster, s.Machine, dirs)
+	c.printNext(out)
 	return nil
+}
+
+// checkSaved opens and checks the store of one group of the survivor. The caller closes the store.
+func (r *restorer) checkSaved(v *verdict, dir string) (*backup.Checked, *store.Saved, error) {
+	began, err := readFounders(dir)
+	if err != nil {
+		return nil, nil, err
+	}
+	if began.machine == "" {
+		return nil, nil, fmt.Errorf("%s does not say which state machine its cluster has: start "+
+			"%v on it once, and stop it again", dir, v.Node)
+	}
+	group := server.FirstGroup
+	if dir != r.fromNode {
+		group = filepath.Base(dir)
+	}
+	r.now("checking %s", dir)
+	saved, err := store.OpenSaved(dir, store.ReadOnly())
+	if err != nil {
+		return nil, nil, err
+	}
+	in := &backup.Checked{Name: dir}
+	if in.Source, err = backup.Saved(saved, group, began.machine); err == nil {
+		in.Groups, err = backup.Check(in.Source)
+	}
+	if err != nil {
+		return nil, nil, errors.Join(fmt.Errorf("%s: %w", dir, err), saved.Close())
+	}
+	return in, saved, nil
 }
 
 // tellLoss says what the new cluster may lack, and what it may have too much.

@@ -269,6 +269,9 @@ func inspect(dir string) (*store.Inspection, error) {
 	if err != nil {
 		return nil, fmt.Errorf("opening the data directory: %w", err)
 	}
+	if err := refuseBackup(dir); err != nil {
+		return nil, err
+	}
 	if !info.IsDir() {
 		return nil, fmt.Errorf("%s is a file, not a data directory", dir)
 	}

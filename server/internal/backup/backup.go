@@ -1,19 +1,34 @@
-// Package backup writes and reads backups: a whole cluster in one file, and makes new data
-// directories of one (restore.go).
+// Package backup saves the Raft groups of a cluster in one file, verifies such files, and restores
+// them as the data directories of a new cluster.
+//
+// A server streams one group at a time, with a Writer. A Fetcher combines those streams into one
+// backup and fails over between servers. Check verifies a backup, NewPlan decides which groups one
+// or more backups contain, and Plan.Restore writes the data directories.
 //
 // # The format
 //
-// This is format 1, to the byte. Integers are little-endian. A backup begins with "RFTBACK1". Then
-// come blocks: a kind in one byte, the length of the payload u32, the payload, and a CRC-32C u32.
-// Each CRC is taken of all that stands before it in the file, without the other CRCs. So no block
-// can be changed, left out or moved without notice. The kinds:
+// Integers are little-endian. A backup begins with "RFTBACK1" or "RFTBACK2". Blocks follow: a kind
+// in one byte, the length of the payload u32, the payload, and a CRC-32C u32. Each CRC covers all
+// earlier bytes of the file except the other CRCs, so a block cannot be changed, omitted or moved
+// unnoticed. The kinds are:
 //
-//	1  header: what the backup holds, as JSON; always the first block
+//	1  header: a Header as JSON; it begins a group
 //	2  state: a piece of the state machine's snapshot at the mark "after" of the header
 //	3  entries of the log that follow that mark, in order. Each has its term and the length of its
 //	   body as uvarints (those of protocol buffers), its kind in one byte, and its body
-//	4  end: the last block, without a payload. Without it the backup is not complete
+//	4  end: it completes a group, and has no payload
 //	5  failure: a text that says why there is no end
+//	6  contents: the cluster's UUID and the names of its groups, as JSON
+//	7  restart: the group that has begun is abandoned, and begins again with a header
+//
+// Format 1 holds one group, and format 2 holds all groups that its contents name, in that order:
+//
+//	format 1 = "RFTBACK1" group
+//	format 2 = "RFTBACK2" contents group...
+//	group    = (header state* entries* restart)* header state* entries* end
+//
+// A restart occurs only if a server failed in mid-transfer and the output was a stream, which
+// cannot be truncated. Releases up to ce07934 read format 1 without restarts.
 //
 // A snapshot of the key-value store has all keys and sessions, so no entries follow it. In a ledger
 // the entries are the data.
@@ -27,16 +42,22 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// magic begins a backup. Its last byte is the format.
-const magic = "RFTBACK1"
+// The first bytes of a backup. The last one is the format.
+const (
+	magicName = "RFTBACK"
+	magicOne  = magicName + "1"
+	magicMany = magicName + "2"
+)
 
 // The kinds of blocks.
 const (
-	kindHeader  = 1
-	kindState   = 2
-	kindEntries = 3
-	kindEnd     = 4
-	kindFailure = 5
+	kindHeader   = 1
+	kindState    = 2
+	kindEntries  = 3
+	kindEnd      = 4
+	kindFailure  = 5
+	kindContents = 6
+	kindRestart  = 7
 )
 
 // The sizes of payloads in bytes: about how much is put into a block, and how much is read.
@@ -45,12 +66,20 @@ const (
 	maxBlock  = 32 << 20
 )
 
-// Header says what a backup holds.
+// contents lists the groups in a backup of format 2.
+type contents struct {
+	Cluster uuid.UUID `json:"cluster"`
+	Groups  []string  `json:"groups"`
+}
+
+// Header describes the backup of one group.
 type Header struct {
-	Cluster uuid.UUID  `json:"cluster"` // that it was taken of
+	Cluster uuid.UUID `json:"cluster"` // the UUID of the group; see catalog.ID
+	// Group is the name of the group. It is empty in a server's response and in files of ce07934.
+	Group   string     `json:"group,omitempty"`
 	Machine string     `json:"machine"` // kv or ledger
 	Time    time.Time  `json:"time"`
-	Build   string     `json:"build,omitempty"` // of the program that made it
+	Build   string     `json:"build,omitempty"` // of the server that sent it
 	After   Mark       `json:"after"`           // the state stands for the log up to here
 	Last    raft.Index `json:"last"`            // up to which the backup holds the log
 }
@@ -69,13 +98,18 @@ type Mark struct {
 	Digest raft.Digest `json:"digest,string"`
 }
 
-// Sink takes what a backup holds: its header, the pieces of the state, and the entries. What it is
-// given is valid only during the call.
+func (m Mark) mark() raft.Mark {
+	return raft.Mark{Index: m.Index, Term: m.Term, Pos: m.Pos, Digest: m.Digest}
+}
+
+// Sink receives the contents of a backup: for each group its header, the pieces of its state, and
+// its entries. A header with the same UUID as the one before it is a restart, which replaces the
+// incomplete group. Arguments are valid only during the call.
 type Sink interface {
 	Begin(h *Header) error
 	State(piece []byte) error
 	Entries(es []raft.Entry) error
 }
 
-// Source hands all that a backup holds to a sink. Without an error the backup is complete.
+// Source sends the contents of a backup to a sink. If it returns nil, the backup is complete.
 type Source func(to Sink) error

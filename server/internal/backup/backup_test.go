@@ -108,7 +108,7 @@ func TestNoPartAndNoChangeIsTaken(t *testing.T) {
 	}
 	refused(append(bytes.Clone(b), 0), "a longer one", "1 bytes follow after its end")
 	refused([]byte("colour: blue\n"), "a text", "not a backup of Raftarium")
-	refused([]byte("RFTBACK2 and more"), "a later format", "later one")
+	refused([]byte("RFTBACK3 and more"), "a later format", "later one")
 
 	var failed bytes.Buffer
 	w := NewWriter(&failed)
@@ -120,7 +120,8 @@ func TestNoPartAndNoChangeIsTaken(t *testing.T) {
 }
 
 func FuzzRead(f *testing.F) {
-	f.Add([]byte(magic))
+	f.Add([]byte(magicOne))
+	f.Add([]byte(magicMany))
 	f.Fuzz(func(_ *testing.T, b []byte) {
 		_ = Read(bytes.NewReader(b), &kept{}) // it must return
 	})

@@ -8,8 +8,10 @@ import (
 	"fmt"
 	"hash/crc32"
 	"io"
+	"slices"
 
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/catalog"
 )
 
 // DamageError says what is wrong with a backup.
@@ -28,30 +30,82 @@ type reader struct {
 	sum  uint32
 	buf  []byte
 	to   Sink
-	last raft.Mark // where what was read ends
-	want raft.Index
+	head Header    // of the current group
+	last raft.Mark // the end of what was read of that group
 }
 
-// Read reads a backup and hands it to a sink. It returns a *DamageError if the backup is not
-// complete or was changed, and the errors of the sink and of from as they are.
+// Read reads a backup, which may be gzipped, and sends it to a sink. It returns a *DamageError if
+// the backup is incomplete or was changed, a *WrappedError if another program must unpack it first,
+// and the errors of the sink and of from as they are.
 func Read(from io.Reader, to Sink) error {
-	r := &reader{from: bufio.NewReaderSize(from, 64<<10), to: to}
-	if err := r.magic(); err != nil {
+	plain, err := decompress(from)
+	if err != nil {
 		return err
 	}
-	for first := true; ; first = false {
+	r := &reader{from: plain, to: to}
+	magic, err := r.magic()
+	switch {
+	case err != nil:
+	case magic == magicOne:
+		err = r.group(nil)
+	default:
+		err = r.groups()
+	}
+	if err != nil {
+		return err
+	}
+	extra, err := io.Copy(io.Discard, r.from)
+	if err == nil && extra > 0 {
+		err = r.damaged(fmt.Sprintf("%d bytes follow after its end", extra))
+	}
+	return err
+}
+
+const outOfOrder = "its blocks are not in order"
+
+// groups reads the blocks of format 2.
+func (r *reader) groups() error {
+	kind, payload, err := r.block()
+	if err != nil {
+		return err
+	}
+	if kind != kindContents {
+		return r.damaged(outOfOrder)
+	}
+	var c contents
+	if json.Unmarshal(payload, &c) != nil || len(c.Groups) == 0 {
+		return r.damaged("its list of groups cannot be read")
+	}
+	for i, name := range c.Groups {
+		if slices.Contains(c.Groups[:i], name) {
+			return r.damaged(fmt.Sprintf("it lists the group %q twice", name))
+		}
+		if err := r.group(&Header{Cluster: catalog.ID(c.Cluster, name), Group: name}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// group reads the blocks of one group, up to its end. If want is not nil, the header must have the
+// same UUID and name.
+func (r *reader) group(want *Header) error {
+	for previous := byte(kindRestart); ; {
 		kind, payload, err := r.block()
 		switch {
 		case err != nil:
 			return err
-		case first != (kind == kindHeader):
-			return r.damaged("its blocks are not in order")
+		case (previous == kindRestart) != (kind == kindHeader), kind == kindContents,
+			kind == kindState && (previous == kindEntries || r.head.After.Index == 0):
+			return r.damaged(outOfOrder)
 		case kind == kindHeader:
-			err = r.header(payload)
+			err = r.header(payload, want)
 		case kind == kindState:
-			err = to.State(payload)
+			err = r.to.State(payload)
 		case kind == kindEntries:
 			err = r.entries(payload)
+		case kind == kindRestart:
+			want = &Header{Cluster: r.head.Cluster, Group: r.head.Group}
 		case kind == kindFailure:
 			err = r.damaged("it is not complete: " + string(payload))
 		case kind == kindEnd:
@@ -62,6 +116,7 @@ func Read(from io.Reader, to Sink) error {
 		if err != nil {
 			return err
 		}
+		previous = kind
 	}
 }
 
@@ -78,28 +133,27 @@ func (r *reader) fill(b []byte) error {
 	return err
 }
 
-// magic reads the beginning.
-func (r *reader) magic() error {
-	b := make([]byte, len(magic))
+// magic reads and returns the first bytes, which name the format.
+func (r *reader) magic() (string, error) {
+	b := make([]byte, len(magicOne))
 	err := r.fill(b)
-	name := magic[:len(magic)-1]
-	begun := min(int(r.at), len(name)) // how much of the name has come
+	begun := min(int(r.at), len(magicName)) // how much of the name was read
 	var short *DamageError
 	switch {
 	case errors.As(err, &short) && r.at == 0:
-		return r.damaged("it is empty")
+		return "", r.damaged("it is empty")
 	case err != nil && !errors.As(err, &short):
-		return err
-	case string(b[:begun]) != name[:begun]:
-		return r.damaged("it is not a backup of Raftarium")
+		return "", err
+	case string(b[:begun]) != magicName[:begun]:
+		return "", r.damaged("it is not a backup of Raftarium")
 	case err != nil:
-		return err
-	case string(b) != magic:
-		return r.damaged(fmt.Sprintf("it has format %q, but this version reads format %q; use "+
-			"the version that made it, or a later one", b[len(name):], magic[len(name):]))
+		return "", err
+	case string(b) != magicOne && string(b) != magicMany:
+		return "", r.damaged(fmt.Sprintf("it has format %q, but this version reads formats 1 and "+
+			"2; use the version that made it, or a later one", b[len(magicName):]))
 	}
 	r.sum = crc32.Checksum(b, castagnoli)
-	return nil
+	return string(b), nil
 }
 
 // block reads the next block. The payload is valid until the next call.
@@ -129,17 +183,21 @@ func (r *reader) block() (kind byte, payload []byte, err error) {
 	return head[0], b[:size:size], nil
 }
 
-func (r *reader) header(payload []byte) error {
+func (r *reader) header(payload []byte, want *Header) error {
 	var h Header
 	if err := json.Unmarshal(payload, &h); err != nil {
 		return r.damaged("its header cannot be read: " + err.Error())
 	}
-	r.last, r.want = h.After.mark(), h.Last
+	// A restore uses the name as a path.
+	if err := catalog.CheckName(h.Group); h.Group != "" && err != nil {
+		return r.damaged("its header cannot be read: " + err.Error())
+	}
+	if want != nil && (h.Cluster != want.Cluster || h.Group != want.Group) {
+		return r.damaged(fmt.Sprintf("it has the data of another group or cluster in the place of "+
+			"the group %q", want.Group))
+	}
+	r.head, r.last = h, h.After.mark()
 	return r.to.Begin(&h)
-}
-
-func (m Mark) mark() raft.Mark {
-	return raft.Mark{Index: m.Index, Term: m.Term, Pos: m.Pos, Digest: m.Digest}
 }
 
 // entries reads a block of entries.
@@ -163,18 +221,11 @@ func (r *reader) entries(b []byte) error {
 	return r.to.Entries(es)
 }
 
-// end checks that everything has come, and that nothing follows.
+// end checks that all entries of a group were read.
 func (r *reader) end() error {
-	if r.last.Index != r.want {
+	if r.last.Index != r.head.Last {
 		return r.damaged(fmt.Sprintf("it holds the log up to index %d, but should do so up to %d",
-			r.last.Index, r.want))
-	}
-	extra, err := io.Copy(io.Discard, r.from)
-	if err != nil {
-		return err
-	}
-	if extra > 0 {
-		return r.damaged(fmt.Sprintf("%d bytes follow after its end", extra))
+			r.last.Index, r.head.Last))
 	}
 	return nil
 }

@@ -2,73 +2,57 @@ package backup
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
-	"io/fs"
-	"os"
-	"path/filepath"
+	"slices"
 
 	"github.com/google/uuid"
 
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/machine"
+	"github.com/raftarium/raftarium/server/internal/catalog"
+	"github.com/raftarium/raftarium/server/wire"
 	"github.com/raftarium/raftarium/store"
 )
 
-// Target is the new cluster that a backup is restored to. Its UUID must be a new one: servers of
-// the old cluster then refuse the new ones, and these them.
+// Target is the new cluster that a backup is restored to. Its UUID must be a new one, so that the
+// old and the new servers refuse each other.
 type Target struct {
 	Cluster uuid.UUID
 	Servers []raft.NodeID // all of them vote
 	Dirs    []string      // the data directory of each, in the same order
 }
 
-// Restore makes the data directories of a new cluster from a source that was checked before. They
-// must be empty, or not exist. Then it calls finish for each. After an error, or when ctx ends,
-// nothing is left in them.
-func (s *Summary) Restore(ctx context.Context, source Source, t *Target,
+// Restore creates the data directories of a new cluster with all groups of the plan, and then calls
+// finish for each. They must be empty or not exist. After an error, or when ctx ends, it removes
+// everything that it has created.
+func (plan *Plan) Restore(ctx context.Context, t *Target,
 	finish func(dir string) error) (err error) {
-	config := raft.Configuration{Voters: t.Servers}
-	r := &restorer{ctx: ctx, sum: s, config: config.Pack(), last: s.After.mark()}
-	if s.After.Index > 0 {
-		r.ref = raft.SnapshotRef{Mark: s.After.mark(), Size: s.StateSize, CRC: s.crc,
-			Config: r.config}
-	}
 	var before []folder
 	defer func() {
-		err = errors.Join(err, r.close())
-		for i := range before {
-			if err != nil {
-				err = errors.Join(err, before[i].clear())
-			}
+		if err != nil {
+			err = errors.Join(err, rollBack(before))
 		}
 	}()
-	for i, dir := range t.Dirs {
-		there, err := store.Holds(dir, store.ReadOnly())
-		if err == nil && there {
-			err = fmt.Errorf("%s holds data already", dir)
-		}
-		if err != nil {
-			return err
-		}
-		was, err := look(dir)
-		if err != nil {
-			return err
-		}
-		before = append(before, was)
-		f, err := store.OpenFile(dir, store.Identity{Cluster: t.Cluster, Node: t.Servers[i]},
-			store.OS())
-		if err != nil {
-			return err
-		}
-		r.stores = append(r.stores, f)
-	}
-	if err := source(r); err != nil {
+	if before, err = prepare(t.Dirs); err != nil {
 		return err
 	}
-	if err := r.end(); err != nil {
-		return err
+	var done []*Checked
+	for _, p := range plan.Parts {
+		if slices.Contains(done, p.From) {
+			continue
+		}
+		done = append(done, p.From)
+		r := &restorer{ctx: ctx, plan: plan, target: t, from: p.From}
+		if err := r.run(); err != nil {
+			return err
+		}
 	}
 	for _, dir := range t.Dirs {
+		if err := plan.writeFoundings(dir, t); err != nil {
+			return err
+		}
 		if err := finish(dir); err != nil {
 			return err
 		}
@@ -76,122 +60,107 @@ func (s *Summary) Restore(ctx context.Context, source Source, t *Target,
 	return nil
 }
 
-// restorer is a Sink that fills the stores of new servers.
-type restorer struct {
-	ctx    context.Context
-	sum    *Summary
-	config raft.Packed
-	stores []*store.File
-	ref    raft.SnapshotRef // index 0 for none
-	offset uint64           // how much of it has come
-	begun  bool             // the log begins after it
-	last   raft.Mark        // where the log ends; without its digest
+// founding returns the initial configuration of a restored group, as JSON.
+func (p *Part) founding(t *Target) []byte {
+	text, _ := json.Marshal(catalog.Founding{Machine: p.Machine, Members: t.Servers}) // never fails
+	return text
 }
 
-// write writes the same to all stores.
-func (r *restorer) write(w raft.Write) error {
-	if err := r.ctx.Err(); err != nil {
-		return err
-	}
-	for _, f := range r.stores {
-		if err := f.Write([]raft.Write{w}); err != nil {
+// writeFoundings writes the files that make a server open its additional groups.
+func (plan *Plan) writeFoundings(dir string, t *Target) error {
+	for _, p := range plan.Parts[1:] {
+		path := catalog.Dir(dir, p.Name) + ".json"
+		if err := store.WriteWhole(path, append(p.founding(t), '\n'), 0o600); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
+// listCommands returns the commands that list the groups under the new cluster's UUID. Without
+// them, a server that joins later would not start the groups.
+func (plan *Plan) listCommands(t *Target) (commands [][]byte) {
+	for _, p := range plan.Parts[1:] {
+		put := machine.Command{Op: machine.OpPut, Key: catalog.Key(t.Cluster, p.Name),
+			Value: string(p.founding(t))}
+		commands = append(commands, put.Encode())
+	}
+	return commands
+}
+
+// restorer is a Sink that restores the planned groups of one input, and skips its other groups.
+type restorer struct {
+	ctx    context.Context
+	plan   *Plan
+	target *Target
+	from   *Checked
+
+	headers int
+	group   *groupWriter // nil while a group is skipped
+}
+
+func (r *restorer) run() error {
+	err := r.from.Source(r)
+	if err == nil {
+		err = r.endGroup()
+	}
+	if err == nil && r.headers <= r.from.Groups[len(r.from.Groups)-1].ordinal {
+		err = r.changed()
+	}
+	if r.group != nil {
+		err = errors.Join(err, r.group.close())
+	}
+	return err
+}
+
+func (r *restorer) changed() error {
+	return fmt.Errorf("%s was changed while it was being restored", r.from.Name)
+}
+
 // Begin implements Sink.
-func (r *restorer) Begin(*Header) error {
-	if r.ref.Index == 0 {
+func (r *restorer) Begin(h *Header) error {
+	if err := r.endGroup(); err != nil {
+		return err
+	}
+	i := slices.IndexFunc(r.plan.Parts, func(p Part) bool {
+		return p.From == r.from && p.ordinal == r.headers
+	})
+	r.headers++
+	if i < 0 {
 		return nil
 	}
-	return r.State(nil) // the snapshot of a machine may have no bytes
+	p := &r.plan.Parts[i]
+	if h.Cluster != p.Cluster || h.After != p.After || h.Last != p.Last {
+		return r.changed()
+	}
+	r.group = &groupWriter{ctx: r.ctx, part: p}
+	if p.Name == wire.FirstGroup && p.Machine == "kv" {
+		r.group.commands = r.plan.listCommands(r.target)
+	}
+	return r.group.open(r.target)
 }
 
 // State implements Sink.
 func (r *restorer) State(piece []byte) error {
-	c := raft.Chunk{ChunkRef: raft.ChunkRef{Snapshot: r.ref, Offset: r.offset,
-		Size: uint64(len(piece))}, Data: piece}
-	r.offset += c.Size
-	return r.write(raft.Write{ID: 1, Chunk: &c})
-}
-
-// log begins the log after the snapshot.
-func (r *restorer) log() error {
-	if r.begun {
+	if r.group == nil {
 		return nil
 	}
-	r.begun = true
-	w := raft.Write{ID: 2, HardState: true, Term: r.sum.Term}
-	if r.ref.Index > 0 {
-		w.Finish = &raft.FinishedSave{Snapshot: r.ref}
-	}
-	return r.write(w)
+	return r.group.state(piece)
 }
 
 // Entries implements Sink.
 func (r *restorer) Entries(es []raft.Entry) error {
-	if len(es) == 0 {
+	if r.group == nil {
 		return nil
 	}
-	if err := r.log(); err != nil {
-		return err
-	}
-	e := &es[len(es)-1]
-	r.last = raft.Mark{Index: e.Index, Term: e.Term, Pos: e.Pos + uint64(len(e.Data))}
-	return r.write(raft.Write{ID: 3, Entries: es})
+	return r.group.entries(es)
 }
 
-// end completes the stores. Where the log names members of the old cluster, a last entry names
-// those of the new one.
-func (r *restorer) end() error {
-	if err := r.log(); err != nil || !r.sum.changed {
-		return err
+func (r *restorer) endGroup() error {
+	g := r.group
+	if g == nil {
+		return nil
 	}
-	return r.write(raft.Write{ID: 4, Entries: []raft.Entry{{Index: r.last.Index + 1,
-		Term: r.last.Term, Kind: raft.EntryConfig, Pos: r.last.Pos, Data: []byte(r.config)}}})
-}
-
-func (r *restorer) close() (err error) {
-	for _, f := range r.stores {
-		err = errors.Join(err, f.Close())
-	}
-	return err
-}
-
-// folder is a directory as it was before a store was made in it.
-type folder struct {
-	dir   string
-	names map[string]bool // nil if it did not exist
-}
-
-func look(dir string) (folder, error) {
-	f := folder{dir: dir}
-	all, err := os.ReadDir(dir)
-	if errors.Is(err, fs.ErrNotExist) {
-		return f, nil
-	}
-	if err != nil {
-		return f, err
-	}
-	f.names = map[string]bool{}
-	for _, e := range all {
-		f.names[e.Name()] = true
-	}
-	return f, nil
-}
-
-// clear removes what was made in the directory since.
-func (f *folder) clear() error {
-	if f.names == nil {
-		return os.RemoveAll(f.dir)
-	}
-	all, err := os.ReadDir(f.dir)
-	for _, e := range all {
-		if !f.names[e.Name()] {
-			err = errors.Join(err, os.RemoveAll(filepath.Join(f.dir, e.Name())))
-		}
-	}
-	return err
+	r.group = nil
+	return errors.Join(g.end(), g.close())
 }

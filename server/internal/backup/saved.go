@@ -9,16 +9,16 @@ import (
 )
 
 // Saved returns a source of what a server has saved: its newest snapshot and all entries after it,
-// committed or not, because any of them may have been acknowledged. The header names the cluster;
-// machine is the name of its state machine.
-func Saved(from *store.Saved, machine string) (Source, error) {
+// committed or not, because any of them may have been acknowledged. group is the name of the
+// group, and machine that of its state machine.
+func Saved(from *store.Saved, group, machine string) (Source, error) {
 	im, err := from.Image()
 	if err != nil {
 		return nil, err
 	}
 	last := im.Base.Index + raft.Index(len(im.Entries))
 	h := HeaderOf(im.Snapshot.Mark, max(im.Snapshot.Index, last))
-	h.Cluster, h.Machine = from.Identity().Cluster, machine
+	h.Cluster, h.Group, h.Machine = from.Identity().Cluster, group, machine
 	return func(to Sink) error {
 		if err := to.Begin(&h); err != nil {
 			return err

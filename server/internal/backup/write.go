@@ -11,11 +11,17 @@ import (
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// Writer is a Sink that writes a backup. End or Fail ends it.
+// Writer is a Sink that writes a backup. End completes a group, and Fail aborts the backup.
 type Writer struct {
-	to  io.Writer
-	sum uint32
-	buf []byte // a block that is being made
+	to io.Writer
+	position
+	buf []byte // the block that is being built
+}
+
+// position is the state of a Writer between two blocks.
+type position struct {
+	started bool // the magic has been written
+	sum     uint32
 }
 
 var _ Sink = (*Writer)(nil)
@@ -24,16 +30,24 @@ var _ Sink = (*Writer)(nil)
 func NewWriter(to io.Writer) *Writer { return &Writer{to: to} }
 
 // Begin implements Sink.
-func (w *Writer) Begin(h *Header) error {
-	text, err := json.Marshal(h)
+func (w *Writer) Begin(h *Header) error { return w.describe(magicOne, kindHeader, h) }
+
+// list starts a backup of format 2. Without it, Begin starts one of format 1.
+func (w *Writer) list(c *contents) error { return w.describe(magicMany, kindContents, c) }
+
+// describe writes a block with JSON, after the magic if it is the first block.
+func (w *Writer) describe(magic string, kind byte, v any) error {
+	text, err := json.Marshal(v)
 	if err != nil {
 		return err
 	}
-	w.sum = crc32.Checksum([]byte(magic), castagnoli)
-	if _, err := io.WriteString(w.to, magic); err != nil {
-		return err
+	if !w.started {
+		w.position = position{started: true, sum: crc32.Checksum([]byte(magic), castagnoli)}
+		if _, err := io.WriteString(w.to, magic); err != nil {
+			return err
+		}
 	}
-	return w.block(kindHeader, text)
+	return w.block(kind, text)
 }
 
 // State implements Sink.
@@ -74,7 +88,7 @@ func (w *Writer) Entries(es []raft.Entry) error {
 	return nil
 }
 
-// End completes the backup.
+// End completes the current group.
 func (w *Writer) End() error { return w.block(kindEnd, nil) }
 
 // Fail ends a backup that cannot be completed, and says why.

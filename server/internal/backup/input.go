@@ -1,0 +1,96 @@
+package backup
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"math"
+	"os"
+	"path/filepath"
+)
+
+// Stdin is the file name that stands for standard input.
+const Stdin = "-"
+
+// Input is a backup that is read from a file, a pipe or standard input.
+type Input struct {
+	ctx    context.Context
+	file   *os.File  // the input, if it was opened by name
+	stream io.Reader // what is left of an input that can be read only once
+	spool  *os.File  // a copy of that stream; see Spool
+}
+
+// Open opens a backup by its name. Opening and reading return as soon as ctx ends, even if they are
+// blocked on a pipe.
+func Open(ctx context.Context, name string, stdin io.Reader) (*Input, error) {
+	if name == Stdin {
+		return &Input{ctx: ctx, stream: stdin}, nil
+	}
+	f, err := await(ctx, func() (*os.File, error) { return os.Open(name) })
+	if err != nil {
+		return nil, err
+	}
+	in := &Input{ctx: ctx, file: f}
+	if info, err := f.Stat(); err != nil || !info.Mode().IsRegular() {
+		in.stream = f
+	}
+	return in, nil
+}
+
+// Spool allows a pipe to be read more than once: the first Read copies it to a temporary file. That
+// file is created on the disk of the directory near, which need not exist yet, because the system's
+// temporary directory is often small or in memory. Spool does nothing for a regular file.
+func (in *Input) Spool(near string) error {
+	if in.stream == nil {
+		return nil
+	}
+	const pattern = ".raftarium-restore-"
+	dir, _ := existingAncestor(near)
+	f, err := os.CreateTemp(dir, pattern)
+	if err != nil {
+		return fmt.Errorf("creating a temporary copy of the backup in %s: %w", dir,
+			errors.Unwrap(err))
+	}
+	// Where an open file can be unlinked, not even SIGKILL leaves it behind. Close handles the
+	// rest.
+	_ = os.Remove(f.Name())
+	in.spool = f
+	return nil
+}
+
+// Read is the Source of the backup.
+func (in *Input) Read(to Sink) error {
+	from := in.stream
+	switch {
+	case from != nil && in.spool != nil:
+		from, in.stream = io.TeeReader(from, in.spool), nil
+	case in.spool != nil:
+		from = io.NewSectionReader(in.spool, 0, math.MaxInt64)
+	case from == nil:
+		from = io.NewSectionReader(in.file, 0, math.MaxInt64)
+	}
+	return Read(&interruptibleReader{ctx: in.ctx, from: from}, to)
+}
+
+// Close closes the input and removes its temporary copy.
+func (in *Input) Close() {
+	if in.file != nil {
+		_ = in.file.Close() // it was only read
+	}
+	if in.spool != nil {
+		_ = in.spool.Close() // its contents are no longer needed
+		_ = os.Remove(in.spool.Name())
+	}
+}
+
+// existingAncestor returns the closest of dir and its parents that exists, and the directories
+// below that one which do not exist, deepest first.
+func existingAncestor(dir string) (existing string, missing []string) {
+	for dir = filepath.Clean(dir); ; dir = filepath.Dir(dir) {
+		if _, err := os.Lstat(dir); !errors.Is(err, os.ErrNotExist) || dir == filepath.Dir(dir) {
+			return dir, missing
+		}
+		missing = append(missing, dir)
+	}
+}
