@@ -12,20 +12,19 @@ import (
 // etcdctlFlags says what to write instead of flags of etcdctl. A hint applies to the commands that
 // have the flag that it begins with.
 var etcdctlFlags = map[string]string{
-	"w":                "--json for JSON; text is the default",
-	"write-out":        "--json for JSON; text is the default",
-	"hex":              "--json, which has binary data in base64",
-	"cacert":           "--tls-ca FILE",
-	"cert":             "--tls-cert FILE",
-	"key":              "--tls-key FILE",
-	"user":             "--token-file FILE; a cluster has tokens instead of users",
-	"password":         "--token-file FILE; a cluster has tokens instead of users",
-	"command-timeout":  "--timeout TIME",
-	"dial-timeout":     "--timeout TIME",
-	"consistency":      "--stale for a serializable read; reads are linearizable by default",
-	"lease":            "--ttl TIME, as --ttl 30s; each key has its own TTL instead of a lease",
-	"cluster":          "--endpoints with any of the servers; the others are found",
-	"print-value-only": "--json to get more than the value, and no flag for the value alone",
+	"w":               "--json for JSON; text is the default",
+	"write-out":       "--json for JSON; text is the default",
+	"hex":             "--json, which has binary data in base64",
+	"cacert":          "--tls-ca FILE",
+	"cert":            "--tls-cert FILE",
+	"key":             "--tls-key FILE",
+	"user":            "--token-file FILE; a cluster has tokens instead of users",
+	"password":        "--token-file FILE; a cluster has tokens instead of users",
+	"command-timeout": "--timeout TIME",
+	"dial-timeout":    "--timeout TIME",
+	"consistency":     "--stale for a serializable read; reads are linearizable by default",
+	"lease":           "--ttl TIME, as --ttl 30s; each key has its own TTL instead of a lease",
+	"cluster":         "--endpoints with any of the servers; the others are found",
 }
 
 // etcdctlFlag returns what to write instead of a flag of etcdctl, or "". short says that the flag

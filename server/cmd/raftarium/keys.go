@@ -72,9 +72,10 @@ func getCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "get KEY",
 		Annotations: map[string]string{
-			"--prefix":    "'raftarium list PREFIX --values'",
-			"--keys-only": "'raftarium list PREFIX'",
-			"--limit":     "'raftarium list PREFIX --values --limit NUMBER'",
+			"--prefix":           "'raftarium list PREFIX --values'",
+			"--keys-only":        "'raftarium list PREFIX'",
+			"--print-value-only": "no flag, as get prints only the value",
+			"--limit":            "'raftarium list PREFIX --values --limit NUMBER'",
 		},
 		Short: "Print the value of a key",
 		Long: paragraphs("Print the value of a key, byte for byte; on a terminal a line break "+
