@@ -188,13 +188,13 @@ func (b *bench) show(ctx context.Context, begun time.Time, remarks io.Writer) {
 // benchClient is one client of a load.
 type benchClient struct{ writes, reads latencies }
 
-// work makes one request after the other until timed ends. The last one is finished, unless ctx
-// ends too.
+// work makes one request after the other until timed ends, and at least one. The last one is
+// finished, unless ctx ends too.
 func (w *benchClient) work(ctx, timed context.Context, b *bench, key string) {
 	ctx, cancel := context.WithCancel(ctx) // clients would contend for a shared Done channel
 	defer cancel()
 	written := false
-	for timed.Err() == nil {
+	for first := true; first || timed.Err() == nil; first = false {
 		begun := time.Now()
 		to := &w.writes
 		var err error

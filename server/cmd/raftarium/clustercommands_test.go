@@ -31,12 +31,13 @@ var clusterCommands = []string{
 	"put k v", "get k", "get k --stale", "del k", "del --prefix k", "list", "cas k a b",
 	"append body", "read 1", "read 0 --follow", "status", "events", "record FILE", "bench",
 	"members list", "members add 4=127.0.0.1:1", "members promote 2", "members remove 2",
-	"members replace 2 4=127.0.0.1:1", "transfer", "renew k",
+	"members replace 2 4=127.0.0.1:1", "transfer", "groups list", "groups add orders",
+	"backup FILE", "renew k", "watch k",
 }
 
 // otherCommands are the top-level commands that are not clients of a Raftarium cluster.
 var otherCommands = strings.Fields(`run serve attach tap certs restore lab sim scenario swarm check
-	export doctor wal version licenses help completion groups backup watch`)
+	export doctor wal version licenses help completion`)
 
 func TestEveryClusterCommandHasTheCommonFlags(t *testing.T) {
 	root, listed := command(), map[*cobra.Command]bool{}

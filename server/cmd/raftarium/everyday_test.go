@@ -30,6 +30,7 @@ func TestEverydayTasks(t *testing.T) {
 	}
 	t.Run("JSON and value files are binary-safe", on(checkBinaryValues))
 	t.Run("prefixes are listed and deleted in pages", on(checkPrefixes))
+	t.Run("a backup is not taken for a recording", on(checkBackupHint))
 	t.Run("keys expire unless they are renewed", on(checkExpiry))
 	t.Run("commands move on from a frozen server", on(checkFrozenServer))
 }
@@ -129,6 +130,16 @@ func checkPrefixes(t *testing.T, s *served) {
 	}
 }
 
+func checkBackupHint(t *testing.T, s *served) {
+	file := filepath.Join(t.TempDir(), "monday.backup")
+	s.must("backup", file)
+	for _, name := range []string{"check", "export"} {
+		_, _, err := call(name, file)
+		refusedWith(t, err, exitFailed, "raftarium backup --verify")
+		refusedWith(t, err, exitFailed, "raftarium restore")
+	}
+}
+
 func checkExpiry(t *testing.T, s *served) {
 	s.must("put", "ttl/kept", "v", "--ttl", "1h")
 	s.must("renew", "ttl/kept")
@@ -162,7 +173,7 @@ func checkFrozenServer(t *testing.T, s *served) {
 	defer s.procs[leader].Process.Kill() //nolint:errcheck // the cleanup waits for its end
 	s.must("put", "after-the-freeze", "v")
 	concurrently([]string{"get x", "list --stale", "del --prefix none", "status", "members list",
-		"bench --for 50ms --clients 1", "record FILE --for 3s"},
+		"groups list", "backup FILE", "bench --for 50ms --clients 1"},
 		func(line string) {
 			if err := execute(t, io.Discard, line, "--endpoints", strings.Join(s.addrs, " "),
 				"--token-file", s.secret); err != nil {

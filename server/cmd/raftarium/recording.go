@@ -30,6 +30,9 @@ func readRecording(path string) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("opening the recording: %w", err)
 	}
+	if err := refuseBackup(path); err != nil {
+		return nil, err
+	}
 	switch {
 	case info.IsDir():
 		return nil, fmt.Errorf("opening the recording %s: this is a directory", path)
