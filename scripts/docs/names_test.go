@@ -49,9 +49,9 @@ var (
 	logged = regexp.MustCompile("(?m)^\\|[^`\n]*`([a-z]+(?: [a-z]+){3,})`")
 )
 
-// ofOthers are flags of curl, kubectl, docker and systemctl in the pages.
+// ofOthers are flags of curl, kubectl, docker, systemctl and etcdctl in the pages.
 var ofOthers = []string{"path-as-is", "fail-with-body", "from-file", "from-literal", "replicas",
-	"no-deps", "now"}
+	"no-deps", "now", "consistency", "cacert", "cert", "key"}
 
 // TestTheNamesOfThePagesExist finds flags, metrics, scenarios and lines of the log that were renamed.
 func TestTheNamesOfThePagesExist(t *testing.T) {
@@ -90,7 +90,11 @@ func TestTheFlagsOfSkippedCommandsExist(t *testing.T) {
 raftarium() {
 	local own=()
 	for word; do [ "$word" != -- ] || break; own+=("$word"); done # another command follows --
-	command raftarium "${own[@]}" --help >/dev/null 2>>wrong
+	case $1 in
+	put | cas) own=("$1" --help "${own[@]:1}") ;; # they refuse --help in the place of a value
+	*) own+=(--help) ;;
+	esac
+	command raftarium "${own[@]}" >/dev/null 2>>wrong
 }
 source() { :; }
 `

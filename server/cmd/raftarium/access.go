@@ -189,7 +189,8 @@ func (a *access) failure(what string, err error) error {
 			"happened or may still happen: %s", what,
 			strings.TrimPrefix(unknown.Err.Error(), "the outcome is unknown: "))}
 	case errors.As(err, &foreign):
-		return fmt.Errorf("%s: %w", what, clusterChanged(foreign.Address, foreign.Want, foreign.Got))
+		return fmt.Errorf("%s: %w", what,
+			clusterChanged(foreign.Address, foreign.Want, foreign.Got))
 	case !errors.As(err, &refused):
 		return fmt.Errorf("%s: %w", what, err)
 	case refused.Status == 0, refused.Status == http.StatusBadRequest:

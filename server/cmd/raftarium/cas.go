@@ -38,21 +38,31 @@ func casCommand() *cobra.Command {
 	}
 	o.flags(cmd)
 	o.input.flags(cmd, "NEW")
+	refuseHelpAsValue(cmd, func() int { return o.arguments(cmd) })
 	ttlFlag(cmd, &o.ttl)
 	jsonFlag(cmd, &o.json)
 	cmd.Flags().BoolVar(&o.absent, "absent", false, "set the value only if the key has none")
 	return cmd
 }
 
-func (o *casOptions) checkArgs(cmd *cobra.Command, args []string) error {
-	want, forms := 3, "KEY OLD NEW, or --absent KEY NEW"
+// arguments returns how many arguments the command takes with its flags.
+func (o *casOptions) arguments(cmd *cobra.Command) int {
+	n := 3
 	if o.input.fromFile(cmd) {
-		want, forms = 2, "KEY OLD, or --absent KEY, with --value-file"
+		n--
 	}
 	if o.absent {
-		want--
+		n--
 	}
-	if len(args) != want {
+	return n
+}
+
+func (o *casOptions) checkArgs(cmd *cobra.Command, args []string) error {
+	forms := "KEY OLD NEW, or --absent KEY NEW"
+	if o.input.fromFile(cmd) {
+		forms = "KEY OLD, or --absent KEY, with --value-file"
+	}
+	if len(args) != o.arguments(cmd) {
 		return usagef("%s takes %s, but got %s%s", cmd.CommandPath(), forms,
 			count(len(args), "argument"), strayAddress(cmd, args))
 	}

@@ -55,8 +55,10 @@ func TestMistakesGetTheRightHint(t *testing.T) {
 			t.Errorf("%s: status %d, %v; want %q", line, status, err, want)
 		}
 	}
-	if out, _, err := call("put", "-h"); err != nil || !strings.Contains(out, "Usage:") {
-		t.Errorf("put -h: %q, %v", out, err)
+	for _, line := range []string{"put -h", "put k v --help", "cas --absent k v -h"} {
+		if out, _, err := call(strings.Fields(line)...); err != nil || !strings.Contains(out, "Usage:") {
+			t.Errorf("%s: %q, %v", line, out, err)
+		}
 	}
 }
 

@@ -20,9 +20,6 @@ func (in *valueInput) flags(cmd *cobra.Command, argument string) {
 	cmd.Flags().StringVar(&in.file, "value-file", "", "take "+argument+" from this `file`, byte "+
 		"for byte; - is standard input")
 	commandLineOnly(cmd, "value-file")
-	cmd.InitDefaultHelpFlag()
-	help := cmd.Flags().Lookup("help")
-	help.Value = helpBeforeArguments{help.Value, cmd}
 }
 
 // fromFile reports whether --value-file was given. An empty name counts, so that an unset shell
@@ -66,20 +63,30 @@ func readValue(r io.Reader, name string) ([]byte, error) {
 	return value, nil
 }
 
-// errHelpAsValue is the reason for refusing -h or --help after an argument.
+// errHelpAsValue is the reason for refusing -h or --help in the place of a value.
 var errHelpAsValue = errors.New("-h and --help ask for help, so nothing was written; if it is a " +
 	"value, write -- before the arguments")
 
-// helpBeforeArguments is the help flag of a command that writes a value. It is refused after an
-// argument, because 'put KEY "$VALUE"' must not exit with 0 without writing if the value is -h.
-type helpBeforeArguments struct {
+// refuseHelpAsValue makes the help flag an error where a value is expected, because 'put KEY
+// "$VALUE"' must not exit with 0 without writing if the value is -h. arguments returns how many
+// arguments the command takes, given the flags that have been parsed so far.
+func refuseHelpAsValue(cmd *cobra.Command, arguments func() int) {
+	cmd.InitDefaultHelpFlag()
+	help := cmd.Flags().Lookup("help")
+	help.Value = guardedHelp{help.Value, func() bool {
+		return cmd.Flags().NArg() > 0 && cmd.Flags().NArg() < arguments()
+	}}
+}
+
+// guardedHelp is the value of such a help flag.
+type guardedHelp struct {
 	pflag.Value
-	cmd *cobra.Command
+	valueExpected func() bool
 }
 
 // Set implements pflag.Value.
-func (h helpBeforeArguments) Set(text string) error {
-	if h.cmd.Flags().NArg() > 0 {
+func (h guardedHelp) Set(text string) error {
+	if h.valueExpected() {
 		return errHelpAsValue
 	}
 	return h.Value.Set(text)

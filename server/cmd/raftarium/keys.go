@@ -61,6 +61,7 @@ func putCommand() *cobra.Command {
 	}
 	a.flags(cmd)
 	input.flags(cmd, "VALUE")
+	refuseHelpAsValue(cmd, func() int { return 2 })
 	ttlFlag(cmd, &ttl)
 	jsonFlag(cmd, &asJSON)
 	return cmd
@@ -109,8 +110,8 @@ func getCommand() *cobra.Command {
 	}
 	a.flags(cmd)
 	jsonFlag(cmd, &asJSON)
-	cmd.Flags().BoolVar(&a.stale, "stale", false, "take the value that one server has, which may be "+
-		"an older one; this works without a majority, too")
+	cmd.Flags().BoolVar(&a.stale, "stale", false, "take the value that one server has, which "+
+		"may be an older one; this works without a majority, too")
 	return cmd
 }
 
