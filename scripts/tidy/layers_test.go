@@ -59,7 +59,8 @@ internal/apitest     : raft server/wire
 server/internal/socket :
 server/internal/ttl  : raft raft/machine
 server/internal/pipe : raft server/internal/socket server/wire
-server/client        : raft raft/machine server/internal/pipe server/internal/ttl server/wire
+server/internal/watch : raft raft/machine server/wire
+server/client        : server/internal/watch raft raft/machine server/internal/pipe server/internal/ttl server/wire
 server/internal/address : raft store
 server/internal/answer : raft server/wire
 server/internal/proof :
@@ -74,7 +75,6 @@ server/internal/sidefile : store
 server/internal/past/pastfile : server/internal/past server/internal/sidefile store
 server/internal/stream : raft raft/trace raft/world server/internal/past server/internal/socket server/wire
 server/adapter       : raft raft/trace server/internal/past server/internal/socket server/internal/stream
-server/internal/watch : raft raft/machine
 server/internal/loop : server/internal/watch raft raft/host raft/machine raft/trace store server/internal/disk server/internal/metrics server/internal/past server/internal/past/pastfile server/internal/peers server/internal/sidefile server/internal/stream server/wire
 server/internal/catalog : raft server/internal/answer server/wire
 server/internal/backup : raft raft/machine store server/internal/catalog server/wire
@@ -131,7 +131,7 @@ scripts/internal/stable :
 scripts/internal/course : raft raft/trace raft/machine raft/sim raft/branch raft/mutant raft/scenario raft/shared viz/player
 scripts/build-wasm   : scripts/internal/course static raft raft/trace raft/world raft/check raft/sim raft/branch raft/mutant raft/scenario raft/museum raft/shared viz/player viz/scene viz/draw viz/draw/face viz/still viz/theme
 scripts/bench        : raft raft/trace raft/sim raft/check raft/world viz/scene viz/draw viz/theme
-scripts/soak         : scripts/internal/relay scripts/internal/slowdisk scripts/internal/stable raft raft/trace raft/check/linear raft/check/told server/wire server/client server/hub server/supervisor
+scripts/soak         : scripts/internal/relay scripts/internal/slowdisk scripts/internal/stable raft raft/machine raft/trace raft/check/linear raft/check/told server/wire server/client server/hub server/supervisor
 scripts/bench-lab    :
 scripts/million      : server/client server/supervisor
 scripts/e2e          : raft raft/trace raft/sim server/wire
@@ -167,7 +167,8 @@ var nevers = []struct {
 	{"the engine draws nothing", []string{"wasm/engine", "wasm/kit", "wasm/worker"}, nil,
 		[]string{ebiten}},
 	{"only the engine simulates", []string{"wasm/stage"}, nil, []string{module + "raft/sim"}},
-	{"only wasm speaks to the page", []string{"raft", "store", "server", "viz", "static", "scripts"},
+	{"only wasm speaks to the page", []string{"raft", "store", "server", "viz", "static",
+		"scripts"},
 		[]string{"store/browser"}, []string{"syscall/js"}},
 	{"the core says why, the host says what was done", []string{"raft/quorum", "raft/rng"}, nil,
 		[]string{module + "raft/trace"}},
@@ -220,7 +221,8 @@ func TestPurity(t *testing.T) {
 				continue
 			}
 			if !strings.HasPrefix(imp, module) && !under(imp, pure...) {
-				t.Errorf("%s may not import %s: under raft/ there is no clock, thread, chance, disk "+
+				t.Errorf("%s may not import %s: under raft/ there is no clock, thread, chance, "+
+					"disk "+
 					"or network", p.name(), imp)
 			}
 		}

@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -15,14 +14,15 @@ import (
 	"time"
 
 	"github.com/raftarium/raftarium/raft/machine"
-	"github.com/raftarium/raftarium/server/wire"
+	"github.com/raftarium/raftarium/server/internal/watch"
 )
 
 const (
 	// watchSilence is how long a server may send nothing before it counts as frozen. It sends a
 	// line every second.
 	watchSilence = 3 * time.Second
-	// maxWatchLine bounds the changes of one log entry. JSON needs up to 6 bytes for each of theirs.
+	// maxWatchLine bounds the changes of one log entry. JSON needs up to 6 bytes for each of
+	// theirs.
 	maxWatchLine = 8 * machine.MaxBatchBytes
 )
 
@@ -47,11 +47,10 @@ func (w *watcher) stream(ctx context.Context, addr string, giveUp time.Time) (ac
 	}
 	defer func() { _ = body.Close() }() // the stream has no end that could be missed
 	lines := bufio.NewScanner(timedReader{body, silence})
-	lines.Buffer(make([]byte, 16<<10), maxWatchLine)
-	var line wire.WatchLine
+	lines.Buffer(make([]byte, 32<<10), maxWatchLine)
+	var line watch.Line
 	for lines.Scan() && ctx.Err() == nil {
-		line = wire.WatchLine{}
-		if err := json.Unmarshal(lines.Bytes(), &line); err != nil { // also if it was cut short
+		if err := line.Decode(lines.Bytes()); err != nil { // also if it was cut short
 			return accepted, fmt.Errorf("%s sent a malformed line: %w", addr, err)
 		}
 		if line.Index+1 < w.opt.From {
@@ -96,26 +95,15 @@ func (w *watcher) open(ctx context.Context, addr string) (io.ReadCloser, error) 
 	return nil, err
 }
 
-var changeKinds = map[string]machine.ChangeKind{wire.ChangePut: machine.ChangePut,
-	wire.ChangeDelete: machine.ChangeDelete, wire.ChangeExpire: machine.ChangeExpire}
-
 // deliver yields the changes of a line and advances the position. A line has all changes of its
 // index, so a connection that breaks cannot split them.
-func (w *watcher) deliver(line *wire.WatchLine) error {
+func (w *watcher) deliver(line *watch.Line) error {
 	w.opt.From = line.Index + 1
 	if w.yield == nil {
 		return errEnough
 	}
-	for i, k := range line.Changes {
-		c := Change{Index: line.Index, Kind: changeKinds[k.Type], Key: string(k.KeyBase64),
-			Value: k.ValueBase64, More: i+1 < len(line.Changes)}
-		if k.Key != nil {
-			c.Key = *k.Key
-		}
-		if k.Value != nil {
-			c.Value = []byte(*k.Value)
-		}
-		if !w.yield(c, nil) {
+	for i, c := range line.Changes {
+		if !w.yield(Change{c.Index, c.Kind, string(c.Key), c.Value, i+1 < len(line.Changes)}, nil) {
 			return errEnough
 		}
 	}

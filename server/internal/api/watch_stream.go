@@ -99,30 +99,42 @@ func (s *watchStream) end(p *answer.Problem) {
 	}
 }
 
+// encoders are shared, so that an idle watcher holds no buffer.
+var encoders = sync.Pool{New: func() any { return new(watch.Encoder) }}
+
 // sendChanges writes the next chunk of changes. If there are none and progress is set, it writes a
 // progress line. It reports whether the stream can continue.
 func (s *watchStream) sendChanges(progress bool) bool {
-	e := newWatchEncoder()
-	defer e.release()
+	e := encoders.Get().(*watch.Encoder)
+	defer func() {
+		if cap(e.Lines()) <= 4*watchChunk {
+			e.Reset()
+			encoders.Put(e)
+		}
+	}()
 	var err error
-	if s.sent, err = s.watcher.Read(e.add); err != nil {
+	s.sent, err = s.watcher.Read(func(c machine.Change) bool {
+		if !bytes.HasPrefix(c.Key, []byte(listPrefix)) {
+			e.Add(c)
+		}
+		return len(e.Lines()) < watchChunk
+	})
+	switch {
+	case err != nil:
 		p := compacted(s.sent+1, s.service.Node.Changes().First())
 		s.sendLine(wire.WatchLine{Error: p.Text, Status: p.Status, FirstIndex: p.Index})
 		return false
+	case len(e.Lines()) > 0:
+		return s.write(e.Lines())
 	}
-	if e.endLine(); progress && e.out.Len() == 0 {
-		e.encode(&wire.WatchLine{Index: s.sent})
-	}
-	return e.out.Len() == 0 || s.write(e.out.Bytes())
+	return !progress || s.sendLine(wire.WatchLine{})
 }
 
 // sendLine writes a line without changes, at the current position.
 func (s *watchStream) sendLine(line wire.WatchLine) bool {
-	e := newWatchEncoder()
-	defer e.release()
 	line.Index = s.sent
-	e.encode(&line)
-	return s.write(e.out.Bytes())
+	b, err := json.Marshal(line)
+	return err == nil && s.write(append(b, '\n'))
 }
 
 // write sends lines, and reports whether the client has accepted each chunk of them in time.
@@ -134,63 +146,4 @@ func (s *watchStream) write(lines []byte) bool {
 		}
 	}
 	return s.control.Flush() == nil
-}
-
-// watchEncoder encodes changes as NDJSON, one line for each index. It copies the changes, so that
-// a blocked write does not keep the machine's history in memory.
-type watchEncoder struct {
-	out  bytes.Buffer
-	json *json.Encoder
-	line wire.WatchLine // is not encoded yet if it has changes
-}
-
-// watchEncoders are shared, so that an idle watcher holds no buffer.
-var watchEncoders = sync.Pool{New: func() any {
-	e := &watchEncoder{}
-	e.json = json.NewEncoder(&e.out)
-	e.json.SetEscapeHTML(false)
-	return e
-}}
-
-func newWatchEncoder() *watchEncoder { return watchEncoders.Get().(*watchEncoder) }
-
-func (e *watchEncoder) release() {
-	if e.out.Cap() <= 4*watchChunk {
-		e.out.Reset()
-		watchEncoders.Put(e)
-	}
-}
-
-var changeTypes = [...]string{machine.ChangePut: wire.ChangePut,
-	machine.ChangeDelete: wire.ChangeDelete, machine.ChangeExpire: wire.ChangeExpire}
-
-// add encodes a change, unless its key is hidden. It reports whether the chunk has space for more.
-func (e *watchEncoder) add(c machine.Change) bool {
-	if bytes.HasPrefix(c.Key, []byte(listPrefix)) {
-		return true
-	}
-	if c.Index != e.line.Index {
-		e.endLine()
-		e.line.Index = c.Index
-	}
-	change := wire.KeyChange{Type: changeTypes[c.Kind]}
-	change.Key, change.KeyBase64 = wire.Text(string(c.Key))
-	if c.Kind == machine.ChangePut {
-		change.Value, change.ValueBase64 = wire.Text(string(c.Value))
-	}
-	e.line.Changes = append(e.line.Changes, change)
-	return e.out.Len()+len(c.Key)+len(c.Value) < watchChunk
-}
-
-// endLine encodes the changes that were added for the last index.
-func (e *watchEncoder) endLine() {
-	if len(e.line.Changes) > 0 {
-		e.encode(&e.line)
-		clear(e.line.Changes)
-		e.line.Changes = e.line.Changes[:0]
-	}
-}
-
-func (e *watchEncoder) encode(line *wire.WatchLine) {
-	_ = e.json.Encode(line) // neither the type nor the buffer can fail
 }

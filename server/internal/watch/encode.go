@@ -1,0 +1,74 @@
+package watch
+
+import (
+	"encoding/base64"
+	"strconv"
+	"unicode/utf8"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/machine"
+	"github.com/raftarium/raftarium/server/wire"
+)
+
+// Lines with changes are encoded and decoded once for each watcher, so with many watchers the
+// reflection and the allocations of encoding/json would cost more than the writes themselves. This
+// file and decode.go handle those lines directly. The format is that of wire.WatchLine.
+
+// typeNames has the name of each kind of change in JSON.
+var typeNames = [...]string{machine.ChangePut: wire.ChangePut,
+	machine.ChangeDelete: wire.ChangeDelete,
+	machine.ChangeExpire: wire.ChangeExpire}
+
+// Encoder encodes changes as NDJSON, with one line for each index. The zero value is empty.
+type Encoder struct {
+	lines []byte     // complete after every call of Add
+	index raft.Index // of the last line
+}
+
+const lineEnd = "]}\n"
+
+// Add appends a change. It copies the key and the value.
+func (e *Encoder) Add(c machine.Change) {
+	b := e.lines
+	if len(b) > 0 && c.Index == e.index {
+		b = append(b[:len(b)-len(lineEnd)], ',')
+	} else {
+		b = strconv.AppendUint(append(b, `{"index":`...), uint64(c.Index), 10)
+		b = append(b, `,"changes":[`...)
+	}
+	b = append(append(b, `{"type":"`...), typeNames[c.Kind]...)
+	b = appendText(append(b, `","key`...), c.Key)
+	if c.Kind == machine.ChangePut {
+		b = appendText(append(b, `,"value`...), c.Value)
+	}
+	e.lines, e.index = append(b, "}"+lineEnd...), c.Index
+}
+
+// Lines returns the encoded lines, which are valid until the next call of Add or Reset.
+func (e *Encoder) Lines() []byte { return e.lines }
+
+// Reset discards the lines and keeps their memory.
+func (e *Encoder) Reset() { e.lines = e.lines[:0] }
+
+// appendText completes the name of a field and appends its value: a string for valid UTF-8, and
+// otherwise base64, as wire.Text decides.
+func appendText(b, text []byte) []byte {
+	if !utf8.Valid(text) {
+		return append(base64.StdEncoding.AppendEncode(append(b, `Base64":"`...), text), '"')
+	}
+	const hex = "0123456789abcdef"
+	b = append(b, `":"`...)
+	for _, c := range text {
+		switch {
+		case c == '"' || c == '\\':
+			b = append(b, '\\', c)
+		case c >= ' ':
+			b = append(b, c)
+		case c == '\n':
+			b = append(b, '\\', 'n')
+		default:
+			b = append(b, '\\', 'u', '0', '0', hex[c>>4], hex[c&15])
+		}
+	}
+	return append(b, '"')
+}
