@@ -1,7 +1,7 @@
 // Command soak tests a real cluster under faults: servers are processes of 'raftarium serve', and
 // clients write and read while the faults go on. All that clients saw is checked for
-// linearizability, and the events of all servers for the properties of Raft. It exits with status 1
-// when something is broken.
+// linearizability, and the events of all servers for the properties of Raft. Other clients check
+// watches, expiry and locks. It exits with status 1 when something is broken.
 package main
 
 import (
@@ -108,11 +108,13 @@ func (s *soak) run(program, dir string, servers int) error {
 	defer end()
 	l := &load{cluster: c, history: h, report: s.report, seed: s.seed, ctx: clients}
 	l.start()
+	features := startFeatures(clients, c, s.report, s.seed)
 	s.torture()
 	alive := s.answers()
 	end()
 	l.wait.Wait()
 	h.close()
+	features.finish(s.ctx, alive)
 	read := 0
 	if alive {
 		ctx, cancel := context.WithTimeout(s.ctx, settleTime)
@@ -123,6 +125,7 @@ func (s *soak) run(program, dir string, servers int) error {
 	fmt.Printf("histories judged: %d keys, %d undecided\n", h.verdicts.keys, h.verdicts.undecided)
 	fmt.Printf("events judged: %d, and %d missed\n", c.witness.events, c.witness.missed)
 	fmt.Printf("keys written once: %d, of which %d were read at the end\n", len(l.once), read)
+	fmt.Println(features.summary())
 	fmt.Printf("memory of the servers: at the start %s, at the end %s\n", before, c.memory())
 	return nil
 }
