@@ -33,7 +33,7 @@ func (b *bench) measure(ctx context.Context) error {
 	var failovers, counts []benchCase
 	for _, one := range b.opt.cases {
 		switch {
-		case one.kind == million:
+		case one.kind == million || one.kind == expiry:
 		case one.kind == elections:
 			counts = append(counts, one)
 			b.results.ElectionSeconds = b.opt.stableFor.Seconds()
@@ -57,6 +57,11 @@ func (b *bench) measure(ctx context.Context) error {
 	if b.has(million) {
 		if err := b.million(ctx); err != nil {
 			b.results.fail(string(million), ourName, err)
+		}
+	}
+	if b.has(expiry) {
+		if err := b.expiry(ctx); err != nil {
+			b.results.fail(string(expiry), ourName, err)
 		}
 	}
 	return b.sideBySide(ctx, counts, b.elections)
@@ -105,7 +110,8 @@ func (b *bench) inTurns(ctx context.Context, in condition, cases []benchCase) er
 	return ctx.Err()
 }
 
-// try runs a measurement and records its failure. It skips a case that the system has failed before.
+// try runs a measurement and records its failure. It skips a case that the system has failed
+// before.
 func (b *bench) try(one benchCase, c *cluster, measure func() error) {
 	if b.results.failed(one.String(), c.name) {
 		return
@@ -194,7 +200,16 @@ func (b *bench) load(ctx context.Context, one benchCase, round int, c *cluster) 
 		return err
 	}
 	c.aim(leader)
-	l := startLoad(ctx, one.clients, b.operation(one.kind, c))
+	operation := b.operation(one.kind, c)
+	var w *watchers
+	if one.kind == watched || one.kind == fanout {
+		if w, err = startWatchers(ctx, one.kind, c, leader); err != nil {
+			return err
+		}
+		defer w.stop()
+		operation = w.write(c, b.opt.keys)
+	}
+	l := startLoad(ctx, one.clients, operation)
 	defer l.finish(time.Time{}, time.Time{}) // after an error
 	if err := pause(ctx, warmUp); err != nil {
 		return err
@@ -209,7 +224,8 @@ func (b *bench) load(ctx context.Context, one benchCase, round int, c *cluster) 
 	}
 	times, failed := l.finish(used.at.Add(-used.length), used.at)
 	if len(failed) > 0 {
-		b.results.Notes = append(b.results.Notes, fmt.Sprintf("%v: %d operations of %s failed, the "+
+		b.results.Notes = append(b.results.Notes, fmt.Sprintf("%v: %d operations of %s failed, "+
+			"the "+
 			"first one with: %v", one, len(failed), c.name, failed[0]))
 	}
 	if len(times) == 0 {
@@ -220,6 +236,14 @@ func (b *bench) load(ctx context.Context, one benchCase, round int, c *cluster) 
 		return err
 	}
 	b.record(one.String(), c.name, times, used)
+	if w != nil {
+		delays, err := w.finish(used)
+		if err != nil {
+			return err
+		}
+		b.results.add(one.String(), arrivalFigure, c.name, millis(percentile(delays, 0.5)))
+		b.results.add(one.String(), lateArrivalFigure, c.name, millis(percentile(delays, 0.99)))
+	}
 	return profiled()
 }
 

@@ -15,6 +15,9 @@ type kind string
 const (
 	writes    kind = "writes"
 	reads     kind = "reads"
+	watched   kind = "watch"  // writes, each of which one of the watchers receives
+	fanout    kind = "fanout" // writes that all watchers receive
+	expiry    kind = "expiry"
 	failover  kind = "failover"
 	elections kind = "elections"
 	size      kind = "size"
@@ -27,10 +30,11 @@ const maxClients = 1000
 
 // defaultCases has every case with a target, except those that count elections.
 const defaultCases = "size,writes1,writes64,writes256,reads64,writes64@rtt2ms,rest,failover," +
-	"slow-failover,million"
+	"slow-failover,million,watchers,expiry"
 
 // groups are names for several cases.
 var groups = map[string]string{
+	"watchers": "watch1,watch64,fanout1,fanout64",
 	"slow-failover": "failover@rtt80ms,failover@rtt190ms,failover@rtt300ms," +
 		"failover@sync200ms,failover@sync400ms",
 	"stability": "elections,elections@rtt2ms,elections@rtt80ms,elections@rtt190ms," +
@@ -102,13 +106,13 @@ func parseCase(name string) (c benchCase, err error) {
 	switch c.kind = kind(what); c.kind {
 	case failover, elections:
 		return c, nil
-	case size, rest, million:
+	case size, rest, million, expiry:
 		if slow {
 			return c, fmt.Errorf("-cases: %q: %s is measured only without delay", name, what)
 		}
 		return c, nil
 	}
-	for _, k := range []kind{writes, reads} {
+	for _, k := range []kind{writes, reads, watched, fanout} {
 		if number, ok := strings.CutPrefix(what, string(k)); ok {
 			n, err := strconv.Atoi(number)
 			if err == nil && n >= 1 && n <= maxClients {
@@ -116,8 +120,9 @@ func parseCase(name string) (c benchCase, err error) {
 			}
 		}
 	}
-	return c, fmt.Errorf("-cases: %q is no case: choose writesN or readsN with N from 1 to %d, "+
-		"failover, slow-failover, elections, stability, size, rest or million", name, maxClients)
+	return c, fmt.Errorf("-cases: %q is no case: choose writesN, readsN, watchN or fanoutN with "+
+		"N from 1 to %d, watchers, failover, slow-failover, elections, stability, size, rest, "+
+		"million or expiry", name, maxClients)
 }
 
 // parseCondition parses rtt80ms or sync200ms.

@@ -13,13 +13,14 @@ func TestCases(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := []benchCase{{writes, 1, loopback}, {reads, 64, condition{roundTrip: 2 * time.Millisecond}},
+	want := []benchCase{{writes, 1, loopback}, {reads, 64,
+		condition{roundTrip: 2 * time.Millisecond}},
 		{kind: failover}, {kind: size}, {elections, 0, condition{sync: time.Second}}}
 	if !slices.Equal(opt.cases, want) {
 		t.Errorf("the cases are %v, not %v", opt.cases, want)
 	}
 	all, err := parseCases(defaultCases + ",stability")
-	if err != nil || len(all) != 21 {
+	if err != nil || len(all) != 26 {
 		t.Errorf("the default cases and stability are %v: %v", all, err)
 	}
 	for _, c := range all {

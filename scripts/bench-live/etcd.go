@@ -92,6 +92,30 @@ func (e *etcd) get(ctx context.Context, key string) ([]byte, error) {
 	return r.Kvs[0].Value, nil
 }
 
+func (e *etcd) watch(ctx context.Context, leader int, prefix string) (follower, error) {
+	c, err := clientv3.New(clientv3.Config{Endpoints: e.urls[leader : leader+1],
+		Logger: zap.NewNop()})
+	if err != nil {
+		return nil, err
+	}
+	responses := c.Watch(ctx, prefix, clientv3.WithPrefix(), clientv3.WithCreatedNotify())
+	if r := <-responses; !r.Created {
+		return nil, errors.Join(errors.New("etcd did not create the watch"), r.Err(), c.Close())
+	}
+	return func(receive func([]byte)) error {
+		defer c.Close()
+		for r := range responses {
+			if err := r.Err(); err != nil {
+				return err
+			}
+			for _, event := range r.Events {
+				receive(event.Kv.Value)
+			}
+		}
+		return errors.New("the watch has ended")
+	}, nil
+}
+
 func (e *etcd) leaderOf(ctx context.Context, server int) (int, error) {
 	st, err := e.clients[0].Status(ctx, e.urls[server])
 	if err != nil {

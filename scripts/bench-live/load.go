@@ -137,6 +137,17 @@ func value() []byte {
 
 // fill writes a number of values: each key once, and then from the first one on.
 func (b *bench) fill(ctx context.Context, s system, number int) error {
+	return parallel(ctx, number, func(ctx context.Context, i int) error {
+		name := key(i % b.opt.keys)
+		if err := s.put(ctx, name, value()); err != nil {
+			return fmt.Errorf("writing %s: %w", name, err)
+		}
+		return nil
+	})
+}
+
+// parallel calls write for each i below number, from fillClients goroutines, until one call fails.
+func parallel(ctx context.Context, number int, write func(ctx context.Context, i int) error) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	var begun atomic.Int64
@@ -150,9 +161,8 @@ func (b *bench) fill(ctx context.Context, s system, number int) error {
 				if i >= number {
 					return
 				}
-				name := key(i % b.opt.keys)
-				if err := s.put(w.next(ctx), name, value()); err != nil {
-					cancel(fmt.Errorf("writing %s: %w", name, err))
+				if err := write(w.next(ctx), i); err != nil {
+					cancel(err)
 				}
 			}
 		})

@@ -60,8 +60,10 @@ func parse(args []string) (*options, error) {
 	var o options
 	f := flag.NewFlagSet("bench-live", flag.ContinueOnError)
 	cases := f.String("cases", defaultCases, "what to measure: writesN and readsN with N clients, "+
-		"failover and elections, each optionally with a suffix like @rtt80ms or @sync200ms; size, "+
-		"rest, million; slow-failover and stability for failover and elections in all conditions")
+		"watchN and fanoutN with N writers and 100 watchers, failover and elections, each "+
+		"optionally with a suffix like @rtt80ms or @sync200ms; size, rest, million, expiry; "+
+		"watchers for four cases with watchers; slow-failover and stability for failover and "+
+		"elections in all conditions")
 	f.IntVar(&o.rounds, "rounds", 15, "how often to measure each load and failover; failover with "+
 		"a delay at most 9 times, rest at most 3 times")
 	f.DurationVar(&o.stableFor, "for", 10*time.Minute, "how long to count elections")
@@ -130,7 +132,8 @@ func run(ctx context.Context, opt *options) (err error) {
 	for _, one := range opt.cases {
 		// That etcd fails with a delay is a result, not an error of the run.
 		name := one.String()
-		if b.results.failed(name, ourName) || one.in == loopback && b.results.failed(name, etcdName) {
+		if b.results.failed(name, ourName) || one.in == loopback && b.results.failed(name,
+			etcdName) {
 			return fmt.Errorf("the case %s failed", name)
 		}
 	}

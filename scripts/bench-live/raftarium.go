@@ -70,6 +70,24 @@ func (r *raftarium) get(ctx context.Context, key string) ([]byte, error) {
 	return value, err
 }
 
+func (r *raftarium) watch(ctx context.Context, _ int, prefix string) (follower, error) {
+	c, err := client.New(r.addresses, client.Options{Token: r.token})
+	if err != nil {
+		return nil, err
+	}
+	changes := c.Watch(ctx, client.WatchOptions{Prefix: prefix})
+	return func(receive func([]byte)) error {
+		defer c.Close()
+		for change, err := range changes {
+			if err != nil {
+				return err
+			}
+			receive(change.Value)
+		}
+		return errors.New("the watch has ended")
+	}, nil
+}
+
 func (r *raftarium) status(ctx context.Context, server int) (st wire.Metadata, err error) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet,
 		"http://"+r.addresses[server]+"/v1/status", nil)

@@ -41,6 +41,8 @@ const poll = 100 * time.Millisecond
 type system interface {
 	put(ctx context.Context, key string, value []byte) error
 	get(ctx context.Context, key string) ([]byte, error)
+	// watch registers a watcher of a prefix at the leader, with a client of its own.
+	watch(ctx context.Context, leader int, prefix string) (follower, error)
 	// leaderOf returns the server that a server follows, or that server itself if it leads.
 	leaderOf(ctx context.Context, server int) (int, error)
 	termOf(ctx context.Context, server int) (uint64, error)
@@ -51,6 +53,10 @@ type system interface {
 	profile(server int, length time.Duration) (*http.Request, error)
 	close() error
 }
+
+// follower passes on each value that its watcher receives, until the watch ends with an error. It
+// then closes the watcher's client.
+type follower func(receive func(value []byte)) error
 
 // errNoLeader is returned by leaderOf while a server knows no leader.
 var errNoLeader = errors.New("the server knows no leader")
@@ -109,7 +115,8 @@ func (c *cluster) await(ctx context.Context) (int, error) {
 			}
 		}
 		if pause(ctx, poll) != nil {
-			return 0, fmt.Errorf("the servers did not agree on a leader within %v: %w", startTime, err)
+			return 0, fmt.Errorf("the servers did not agree on a leader within %v: %w", startTime,
+				err)
 		}
 	}
 }

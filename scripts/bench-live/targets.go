@@ -8,13 +8,15 @@ import (
 
 // The names of the figures that have targets.
 const (
-	throughputFigure = "operations/s"
-	failoverFigure   = "time without a write, ms"
-	electionsFigure  = "elections without a failure"
-	memoryFigure     = "peak memory of a server, times the data"
-	rateFigure       = "writes/s, last tenth of the load to the first"
-	snapshotFigure   = "p99 during snapshots, times that of other writes"
-	startFigure      = "restart until clients are served, s"
+	throughputFigure  = "operations/s"
+	arrivalFigure     = "from a write to its watcher, p50, ms"
+	lateArrivalFigure = "from a write to its watcher, p99, ms"
+	failoverFigure    = "time without a write, ms"
+	electionsFigure   = "elections without a failure"
+	memoryFigure      = "peak memory of a server, times the data"
+	rateFigure        = "writes/s, last tenth of the load to the first"
+	snapshotFigure    = "p99 during snapshots, times that of other writes"
+	startFigure       = "restart until clients are served, s"
 )
 
 // The ways in which a target bounds a value.
@@ -41,11 +43,15 @@ func targetsOf(c benchCase) []target {
 		return []target{{throughputFigure, atLeast, 5.5, true}}
 	case name == "writes64@rtt2ms":
 		return []target{{throughputFigure, atLeast, 3, true}}
+	case name == "watch1" || name == "fanout1":
+		return []target{{arrivalFigure, atMost, 1, true}}
+	case name == "watch64" || name == "fanout64":
+		return []target{{throughputFigure, atLeast, 3, true}, {arrivalFigure, atMost, 1, true}}
 	case name == "failover":
 		return []target{{failoverFigure, atMost, 0.2, true}}
 	case c.kind == failover:
 		return []target{{failoverFigure, below, 1, true}}
-	case c.kind == elections:
+	case c.kind == elections || c.kind == expiry:
 		return []target{{electionsFigure, atMost, 0, false}}
 	case c.kind == million:
 		return []target{{memoryFigure, atMost, 3, false}, {rateFigure, atLeast, 0.8, false},
