@@ -53,7 +53,8 @@ type File struct {
 		err error
 	}
 
-	shown atomic.Pointer[view] // what is durable, for those who read
+	shown   atomic.Pointer[view] // what is durable, for those who read
+	readers chan struct{}        // a semaphore; see maxReaders
 
 	progress atomic.Uint64 // see Progress
 
@@ -92,7 +93,7 @@ func OpenFileWith(dir string, id Identity, fsys FS, opt FileOptions) (*File, err
 	if opt.Now == nil {
 		opt.Now = time.Now
 	}
-	f := &File{dir: dir, fs: fsys, opt: opt, id: id}
+	f := &File{dir: dir, fs: fsys, opt: opt, id: id, readers: make(chan struct{}, maxReaders)}
 	f.batch.log = &f.log
 	for _, d := range []string{dir, f.logDir(), f.snapDir()} {
 		if err := fsys.MkdirAll(d); err != nil {

@@ -69,12 +69,12 @@ func (o osFS) MkdirAll(dir string) error {
 }
 
 func (osFS) Create(name string) (Handle, error) {
-	f, err := os.OpenFile(name, os.O_RDWR|os.O_CREATE|os.O_TRUNC, 0o640)
+	f, err := openFile(name, os.O_RDWR|os.O_CREATE|os.O_TRUNC, 0o640)
 	return wrap(f, err)
 }
 
 func (osFS) Open(name string) (Handle, error) {
-	f, err := os.OpenFile(name, os.O_RDWR, 0)
+	f, err := openFile(name, os.O_RDWR, 0)
 	return wrap(f, err)
 }
 
@@ -91,7 +91,7 @@ func (osFS) Rename(from, to string) error { return os.Rename(from, to) }
 func (osFS) Remove(name string) error { return os.Remove(name) }
 
 func (osFS) List(dir string) ([]string, error) {
-	all, err := os.ReadDir(dir)
+	all, err := awaitDescriptor(func() ([]os.DirEntry, error) { return os.ReadDir(dir) })
 	if err != nil {
 		return nil, err
 	}
@@ -108,7 +108,7 @@ func (osFS) List(dir string) ([]string, error) {
 func (osFS) SyncDir(dir string) error { return syncDir(dir) }
 
 func (osFS) Lock(name string) (io.Closer, error) {
-	f, err := os.OpenFile(name, os.O_RDWR|os.O_CREATE, 0o640)
+	f, err := openFile(name, os.O_RDWR|os.O_CREATE, 0o640)
 	if err != nil {
 		return nil, err
 	}

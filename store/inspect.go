@@ -59,7 +59,7 @@ func Inspect(dir string, fsys FS) (*Inspection, error) {
 
 // look reads all there is.
 func (in *Inspection) look(dir string, fsys FS) error {
-	f := &File{dir: dir, fs: fsys}
+	f := &File{dir: dir, fs: fsys, readers: make(chan struct{}, maxReaders)}
 	m, found, err := f.owner(&in.Report)
 	switch {
 	case errors.As(err, &in.Damage):

@@ -16,7 +16,7 @@ type Saved struct{ file *File }
 // server can start on it. It returns a DamageError if durable data cannot be read, ErrNoStore, or
 // ErrHeld if a server runs there.
 func OpenSaved(dir string, fsys FS) (*Saved, error) {
-	f := &File{dir: dir, fs: fsys}
+	f := &File{dir: dir, fs: fsys, readers: make(chan struct{}, maxReaders)}
 	lock, err := fsys.Lock(filepath.Join(dir, "LOCK"))
 	switch {
 	case errors.Is(err, ErrHeld):

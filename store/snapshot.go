@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"hash/crc32"
 	"io"
-	"io/fs"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -33,6 +32,8 @@ type snapshots struct {
 
 	mu   sync.Mutex
 	list []raft.SnapshotRef // oldest first, all of them good when they were opened or written
+	// postponed are the paths of snapshots that no longer count, but were open; see removal.go.
+	postponed []string
 
 	saving sync.Mutex  // one own snapshot at a time
 	yields atomic.Bool // the log needs the room that an own snapshot is about to take
@@ -122,6 +123,7 @@ func (s *snapshots) frame(f Handle, ref raft.SnapshotRef, own bool) error {
 // settle gives a complete, synced file its name, for which some file systems need room, too.
 func (s *snapshots) settle(aside string, ref raft.SnapshotRef,
 	roomy func(func() error) error) error {
+	s.cancelRemoval(s.path(ref))
 	if err := roomy(func() error { return s.fs.Rename(aside, s.path(ref)) }); err != nil {
 		return fmt.Errorf("renaming snapshot %s: %w", s.path(ref), err)
 	}
@@ -169,8 +171,8 @@ func (s *snapshots) remove(gone []raft.SnapshotRef, newest raft.SnapshotRef) err
 		if g != newest && s.path(g) == s.path(newest) {
 			continue // it has been written over
 		}
-		if err := s.fs.Remove(s.path(g)); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return fmt.Errorf("removing snapshot %s: %w", s.path(g), err)
+		if err := s.removeFile(s.path(g)); err != nil {
+			return err
 		}
 	}
 	return nil

@@ -10,7 +10,7 @@ import (
 
 // syncDir makes the names in a directory durable.
 func syncDir(dir string) error {
-	d, err := os.Open(dir)
+	d, err := openFile(dir, os.O_RDONLY, 0)
 	if err != nil {
 		return err
 	}
@@ -25,3 +25,6 @@ func syncDir(dir string) error {
 func noRoom(err error) bool {
 	return errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT)
 }
+
+// inUse reports whether a file could not be removed because it is open, as on a Windows share.
+func inUse(err error) bool { return errors.Is(err, syscall.EBUSY) }

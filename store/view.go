@@ -65,7 +65,9 @@ func (f *File) Entries(from, to raft.Index, size int) ([]raft.Entry, error) {
 			return nil, fmt.Errorf("store: %w", err)
 		}
 		es := make([]raft.Entry, n)
+		f.readers <- struct{}{}
 		done, err := v.read(f.fs, from, es)
+		<-f.readers
 		var damage *DamageError
 		switch next := from + raft.Index(done); {
 		case err == nil:

@@ -296,10 +296,14 @@ func (f *File) dropSegments() error {
 	}
 	for len(f.segs) > 1 && f.segs[0].live <= keep {
 		path := f.segs[0].path
-		if err := f.fs.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		err := f.fs.Remove(path)
+		if inUse(err) {
+			break // the next write tries again; later segments stay, so that there is no gap
+		}
+		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return fmt.Errorf("removing segment %s: %w", path, err)
 		}
 		f.segs = f.segs[1:]
 	}
-	return nil
+	return f.snaps.removePostponed()
 }
