@@ -32,7 +32,7 @@ type Config struct {
 	// be in Members or here. Servers learn other addresses from each other.
 	Joined  map[raft.NodeID]string
 	Cluster uuid.UUID // names the cluster; the same at all members
-	Secret  string    // by which members know each other; never empty
+	Secret  string    // by which members know each other; it or SecretFile must be set
 
 	// Listen is the host:port to listen on; by default this server's own address. If Listener is
 	// set it is used instead. Shutdown closes it, and so does a Start that fails.
@@ -65,6 +65,17 @@ type Config struct {
 	TLS          TLSFiles // encrypts all connections; all servers of the cluster need it, or none
 	AllowHosts   []string // further names under which the server may be reached, see HostNames
 	AllowOrigins []string // pages of other origins that may use it, see PageOrigins
+
+	// ReadToken is a second token that allows only reads, status and metrics.
+	ReadToken string
+	// SecretFile, TokenFile and ReadTokenFile are files as for ReadSecret that replace Secret,
+	// Token and ReadToken. They are read again when they change. The previous value then stays
+	// valid for RotationGrace, which is 15 minutes when 0.
+	SecretFile, TokenFile, ReadTokenFile string
+	RotationGrace                        time.Duration
+	// MaxOpenFiles is how many file descriptors the server may use; the limits on connections are
+	// derived from it. When 0, it is what New finds left of the process's limit (RLIMIT_NOFILE).
+	MaxOpenFiles int
 
 	// Raft holds time-outs and limits. If ElectionMin is 0 they are those of raft.DefaultConfig,
 	// except for Rules, LeaseReads, Preferred, Patch, KeepBytes and LazyInterval. KeepBytes is
@@ -109,7 +120,9 @@ type Config struct {
 type TLSFiles struct {
 	Cert string // the server's certificate, for clients and for the other servers
 	Key  string // its private key
-	CA   string // certificates of the authorities that have signed those of the other servers
+	// CA has the certificates of the authorities that have signed those of the other servers. If it
+	// is empty, the system's authorities apply, and members authenticate by the secret alone.
+	CA string
 	// RequireCert refuses clients without a certificate of such an authority.
 	RequireCert bool
 }
@@ -182,14 +195,18 @@ func (c *Config) validate() error {
 	case c.own() == "":
 		return fmt.Errorf("%v has no address: it is neither in Members, %v, nor in Joined, %v",
 			c.ID, c.Raft.Members, slices.Sorted(maps.Keys(c.Joined)))
-	case c.Secret == "":
+	case c.Secret == "" && c.SecretFile == "":
 		return errors.New("Secret is not set: members authenticate each other with it")
 	case c.Store != store.KindFile && c.Store != store.KindMemory:
 		return fmt.Errorf("Store is %q, but must be file or memory", c.Store)
 	case c.Store == store.KindFile && c.Dir == "":
 		return errors.New("Dir is not set: a file store needs a data directory")
-	case c.TLS != (TLSFiles{}) && (c.TLS.Cert == "" || c.TLS.Key == "" || c.TLS.CA == ""):
-		return errors.New("TLS needs Cert, Key and CA")
+	case c.TLS != (TLSFiles{}) && (c.TLS.Cert == "" || c.TLS.Key == ""):
+		return errors.New("TLS needs Cert and Key")
+	case c.TLS.RequireCert && c.TLS.CA == "":
+		return errors.New("TLS.RequireCert needs CA")
+	case c.RotationGrace < 0 || c.MaxOpenFiles < 0:
+		return errors.New("RotationGrace and MaxOpenFiles must not be negative")
 	case c.RetainAge < 0 || c.RetainBytes|uint64(c.RetainAge) != 0 && c.Machine != "ledger":
 		return errors.New("RetainBytes and RetainAge need Machine to be ledger, and RetainAge " +
 			"must not be negative")
@@ -200,7 +217,7 @@ func (c *Config) validate() error {
 	if err := c.validateGroups(); err != nil {
 		return err
 	}
-	if !address.Loopback(c.Listen) && c.Token == "" {
+	if !address.Loopback(c.Listen) && c.Token == "" && c.TokenFile == "" {
 		return fmt.Errorf("%s can be reached from other machines, so clients need a token, but "+
 			"Token is not set", c.Listen)
 	}

@@ -82,6 +82,7 @@ func (s *Server) start(ctx context.Context) (err error) {
 	keeping, settle := context.WithCancel(context.Background())
 	s.settle = settle
 	s.keepGroups(keeping)
+	s.managing.Go(func() { s.poll(keeping) })
 	return nil
 }
 
@@ -149,19 +150,19 @@ func (c *Config) space() (size, free uint64, err error) {
 // connect makes the connections with the other servers. Nothing runs yet.
 func (s *Server) connect(st store.Store) *peers.Peers {
 	s.book.Recall()
-	signer := &proof.Signer{Secret: s.cfg.Secret, NeedsSecret: s.book.NeedsSecret}
+	signer := &proof.Signer{Secrets: s.Secrets, NeedsSecret: s.book.NeedsSecret}
 	return &peers.Peers{Self: peers.Hello{Version: peers.Version, Cluster: s.cfg.Cluster,
 		Group: uint64(s.cfg.Raft.Group), From: s.cfg.ID, Boot: s.boot, Level: peers.Level,
 		Address: s.cfg.own()},
 		Signer: signer, Book: s.book, Log: s.cfg.Log, Meter: s.api.Meter, Sockets: s.sockets,
-		Forward: peers.NewForwarder(s.TLS(), signer), TLS: s.TLS(), Store: st,
-		Cut: map[raft.NodeID]bool{}}
+		Forward: peers.NewLimitedForwarder(s.TLS(), signer, &s.connections.forwards),
+		TLS:     s.TLS(), Store: st, Cut: map[raft.NodeID]bool{}}
 }
 
 // serve answers requests until the port is closed.
 func (s *Server) serve() {
 	defer close(s.served)
-	listener := s.encrypted(s.listener)
+	listener := s.encrypted(s.connections.accepted.Listener(s.listener))
 	if err := s.http.Serve(listener); !errors.Is(err, http.ErrServerClosed) {
 		s.cfg.Log.Error("the server has stopped listening", "node", s.cfg.ID.String(), "err",
 			err.Error())

@@ -14,6 +14,8 @@ import (
 	"github.com/raftarium/raftarium/server/internal/address"
 	"github.com/raftarium/raftarium/server/internal/answer"
 	"github.com/raftarium/raftarium/server/internal/api"
+	"github.com/raftarium/raftarium/server/internal/connlimit"
+	"github.com/raftarium/raftarium/server/internal/credential"
 	"github.com/raftarium/raftarium/server/internal/metrics"
 	"github.com/raftarium/raftarium/server/internal/peers"
 	"github.com/raftarium/raftarium/server/internal/secure"
@@ -43,6 +45,9 @@ type Server struct {
 	listener net.Listener
 	served   chan struct{} // closed when the port is no longer served
 	sockets  *socket.Sockets
+
+	credentials *credential.Set
+	connections connections
 }
 
 // state is how far a server's life has gone.
@@ -68,6 +73,9 @@ func New(cfg Config) (*Server, error) {
 	if err := s.encrypt(); err != nil {
 		return nil, fmt.Errorf("server: configuring %v: TLS: %w", c.ID, err)
 	}
+	if s.credentials, err = c.openCredentials(); err != nil {
+		return nil, fmt.Errorf("server: configuring %v: %w", c.ID, err)
+	}
 	var kept store.FS
 	if c.Store == store.KindFile {
 		kept = c.FS
@@ -79,8 +87,9 @@ func New(cfg Config) (*Server, error) {
 		Bodies: func() int64 { return s.api.Bodies() }, Dir: c.Dir}
 	s.api = &api.Service{Book: s.book, Meter: metrics.New(&read), Timeout: c.Timeout,
 		Guard: &Guard{Bind: c.Listen, Hosts: append([]string{address.Host(c.own())},
-			c.AllowHosts...), Origins: c.AllowOrigins, Token: c.Token, Secret: c.Secret,
-			Mutual: s.secure != nil},
+			c.AllowHosts...), Origins: c.AllowOrigins, Token: s.credentials.Token.Current(),
+			Secret: s.credentials.Secret.Current(), Credentials: s.credentials,
+			Mutual: c.TLS.CA != "", Verified: c.TLS.CA != "", ClientAuth: c.TLS.RequireCert},
 		StreamTime: c.StreamTime, MaxWaiting: c.MaxWaiting, MaxBytes: c.MaxBytes,
 		AllowFaults: c.AllowFaults, Build: c.Build,
 		Handlers: map[string]func(context.Context, []byte) ([]byte, error){}}
@@ -89,8 +98,9 @@ func New(cfg Config) (*Server, error) {
 		Handler: s.api.Guard.Client(http.HandlerFunc(s.serveGroups))}, {Pattern: "POST /v1/groups",
 		Handler: s.api.Guard.Admin(s.api.ServeAddGroup(s.checkGroup, s.added))}}
 	if s.secure != nil {
-		s.api.Meter.ExposeCertificate(s.secure.Expires)
+		s.api.Meter.ExposeCertificate(s.secure.Expires, s.secure.AuthorityExpires)
 	}
+	s.limitConnections()
 	return s, nil
 }
 
@@ -199,7 +209,8 @@ const IdleTime = 2 * time.Minute
 // newHTTP makes the server of the port.
 func (s *Server) newHTTP() *http.Server {
 	return &http.Server{
-		Handler:           s.handler(),
+		Handler:           s.connections.accepted.Handler(s.unreadyIfExpired(s.handler())),
+		ConnContext:       connlimit.ConnContext,
 		ReadHeaderTimeout: 5 * time.Second,
 		ReadTimeout:       30 * time.Second,
 		IdleTimeout:       IdleTime,

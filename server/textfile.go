@@ -6,12 +6,7 @@ import (
 	"os"
 
 	"github.com/raftarium/raftarium/raft/textfile"
-)
-
-// Bounds of a secret: its characters, and the bytes of the file that holds it.
-const (
-	leastSecret = 16
-	mostSecret  = 4 << 10
+	"github.com/raftarium/raftarium/server/internal/credential"
 )
 
 // ReadText reads a text file of up to most bytes that a person may have edited. It returns the text
@@ -30,21 +25,14 @@ func ReadText(path string, most int) ([]byte, error) {
 
 // ReadSecret reads a file that holds one line: a token, or the secret that members share. The same
 // line returns the same secret, whichever editor saved it. It refuses a file that would return
-// another one, and a secret that is too short.
+// another one, and a secret that is too short. Further lines that start with "also:" are ignored
+// here; they hold other values that a server accepts during a rotation.
 func ReadSecret(path string) (string, error) {
-	b, err := readSome(path, mostSecret)
+	values, err := credential.ReadFile(path)
 	if err != nil {
 		return "", err
 	}
-	secret, err := textfile.Word(b)
-	if err != nil {
-		return "", fmt.Errorf("%s: %w", path, err)
-	}
-	if len(secret) < leastSecret {
-		return "", fmt.Errorf("%s holds %d characters; a secret needs at least %d", path,
-			len(secret), leastSecret)
-	}
-	return secret, nil
+	return values[0], nil
 }
 
 func readSome(path string, most int) ([]byte, error) {

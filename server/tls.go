@@ -3,8 +3,10 @@ package server
 import (
 	"crypto/tls"
 	"net"
+	"net/http"
 
 	"github.com/raftarium/raftarium/server/internal/address"
+	"github.com/raftarium/raftarium/server/internal/answer"
 	"github.com/raftarium/raftarium/server/internal/secure"
 )
 
@@ -15,7 +17,7 @@ func (s *Server) encrypt() (err error) {
 		return nil
 	}
 	s.secure, err = secure.Load(secure.Files{Cert: files.Cert, Key: files.Key, CA: files.CA},
-		files.RequireCert, s.cfg.Log)
+		files.RequireCert, s.cfg.Log.With("node", s.cfg.ID.String()))
 	if err != nil {
 		return err
 	}
@@ -41,4 +43,22 @@ func (s *Server) encrypted(l net.Listener) net.Listener {
 		return l
 	}
 	return tls.NewListener(l, s.secure.Server())
+}
+
+// unreadyIfExpired fails GET /readyz while the certificate or its authority has expired. Probes do
+// not verify certificates, so they would otherwise report a server that no client can reach.
+func (s *Server) unreadyIfExpired(next http.Handler) http.Handler {
+	if s.secure == nil {
+		return next
+	}
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/readyz" {
+			if err := s.secure.Expired(); err != nil {
+				answer.WriteProblem(w, &answer.Problem{Status: http.StatusServiceUnavailable,
+					Text: err.Error()})
+				return
+			}
+		}
+		next.ServeHTTP(w, r)
+	})
 }

@@ -63,12 +63,16 @@ server/internal/watch : raft raft/machine server/wire
 server/client        : server/internal/watch raft raft/machine server/internal/pipe server/internal/ttl server/wire
 server/internal/address : raft store
 server/internal/answer : raft server/wire
+server/internal/advice :
+server/internal/credential : raft/textfile
+server/internal/connlimit : server/internal/answer
 server/internal/proof :
-server/internal/guard : raft/machine server/internal/address server/internal/answer server/internal/proof server/wire
+server/internal/guard : raft/machine server/internal/address server/internal/answer server/internal/proof server/wire server/internal/credential
 server/internal/disk :
-server/internal/secure : store
-server/internal/metrics : raft raft/trace server/internal/answer server/internal/disk server/wire store
-server/internal/peers : raft raft/trace store server/internal/address server/internal/answer server/internal/socket server/internal/proof server/internal/secure server/internal/metrics server/wire
+server/internal/secure/securetest :
+server/internal/secure : raft/textfile store
+server/internal/metrics : raft raft/trace server/internal/answer server/internal/disk server/wire store server/internal/connlimit
+server/internal/peers : raft raft/trace store server/internal/address server/internal/answer server/internal/socket server/internal/proof server/internal/secure server/internal/metrics server/wire server/internal/advice server/internal/connlimit
 server/internal/gauge : raft
 server/internal/past : raft raft/trace raft/world
 server/internal/sidefile : store
@@ -78,18 +82,17 @@ server/adapter       : raft raft/trace server/internal/past server/internal/sock
 server/internal/loop : server/internal/watch raft raft/host raft/machine raft/trace store server/internal/disk server/internal/metrics server/internal/past server/internal/past/pastfile server/internal/peers server/internal/sidefile server/internal/stream server/wire
 server/internal/catalog : raft server/internal/answer server/wire
 server/internal/backup : raft raft/machine store server/internal/catalog server/wire
-server/internal/api : raft/host server/internal/ttl server/internal/watch raft raft/machine raft/textfile raft/trace store server/internal/address server/internal/answer server/internal/backup server/internal/socket server/internal/guard server/internal/loop server/internal/metrics server/internal/peers server/internal/pipe server/internal/stream server/wire
-server               : raft raft/host raft/textfile raft/trace raft/machine store server/internal/proof server/internal/secure server/internal/address server/internal/answer server/internal/api server/internal/catalog server/internal/socket server/internal/disk server/internal/guard server/internal/loop server/internal/metrics server/internal/past server/internal/past/pastfile server/internal/peers server/internal/stream server/wire
+server/internal/api : raft/host server/internal/ttl server/internal/watch raft raft/machine raft/textfile raft/trace store server/internal/address server/internal/answer server/internal/backup server/internal/socket server/internal/guard server/internal/loop server/internal/metrics server/internal/peers server/internal/pipe server/internal/stream server/wire server/internal/connlimit
+server               : raft raft/host raft/textfile raft/trace raft/machine store server/internal/proof server/internal/secure server/internal/address server/internal/answer server/internal/api server/internal/catalog server/internal/socket server/internal/disk server/internal/guard server/internal/loop server/internal/metrics server/internal/past server/internal/past/pastfile server/internal/peers server/internal/stream server/wire server/internal/connlimit server/internal/credential
 server/hub           : raft raft/trace raft/world raft/check server server/internal/gauge server/internal/past server/internal/proof server/internal/secure server/internal/socket server/wire
 server/internal/page : static
-server/internal/look :
+server/internal/look : server/internal/advice
 server/internal/look/looktest :
-server/internal/etcd : server/internal/look
+server/internal/etcd : server/internal/look server/internal/advice
 server/internal/consul : server/internal/look
 server/internal/vault : server/internal/look
 server/internal/rqlite : server/internal/look
 server/internal/tap :
-server/internal/advice :
 server/internal/qrcode :
 server/internal/lab/step : raft
 server/internal/lab/wasi : raft server/internal/lab/step
@@ -107,8 +110,8 @@ server/internal/lab/engine : raft raft/check/told raft/host raft/machine raft/rn
 server/internal/lab/report : raft/trace server/internal/lab/verdict
 server/internal/lab : raft raft/rng raft/scenario raft/sim raft/trace server/internal/lab/dialect server/internal/lab/engine server/internal/lab/judge server/internal/lab/mit server/internal/lab/native server/internal/lab/step server/internal/lab/verdict server/internal/lab/wasi
 server/attach        : raft raft/trace raft/world server server/adapter server/hub server/internal/address server/internal/advice server/internal/answer server/internal/etcd server/internal/look server/internal/consul server/internal/vault server/internal/rqlite server/internal/tap server/wire static
-server/supervisor    : raft raft/textfile raft/trace server server/attach server/internal/secure server/internal/address server/internal/advice server/internal/answer server/internal/api server/internal/socket server/internal/peers server/internal/qrcode server/hub server/wire store static
-server/cmd/raftarium : raft raft/textfile raft/trace raft/trace/ndjson raft/world raft/sim raft/sim/swarm raft/branch raft/mutant raft/scenario raft/export raft/shared raft/check raft/check/linear raft/check/told raft/machine viz/scene viz/still store server server/attach server/hub server/supervisor server/client server/internal/address server/internal/advice server/internal/backup server/internal/catalog server/internal/lab server/internal/lab/dialect server/internal/lab/native server/internal/lab/report server/internal/lab/step server/internal/lab/stage server/internal/secure server/internal/ttl server/internal/page server/internal/qrcode server/wire static
+server/supervisor    : raft raft/textfile raft/trace server server/attach server/internal/secure server/internal/address server/internal/advice server/internal/answer server/internal/api server/internal/socket server/internal/peers server/internal/qrcode server/hub server/wire store static server/internal/connlimit server/internal/credential server/internal/guard
+server/cmd/raftarium : raft raft/textfile raft/trace raft/trace/ndjson raft/world raft/sim raft/sim/swarm raft/branch raft/mutant raft/scenario raft/export raft/shared raft/check raft/check/linear raft/check/told raft/machine viz/scene viz/still store server server/attach server/hub server/supervisor server/client server/internal/address server/internal/advice server/internal/backup server/internal/catalog server/internal/lab server/internal/lab/dialect server/internal/lab/native server/internal/lab/report server/internal/lab/step server/internal/lab/stage server/internal/secure server/internal/ttl server/internal/page server/internal/qrcode server/wire static server/internal/credential
 
 wasm/line            : raft raft/trace server/wire
 wasm/stage           : raft raft/trace server/wire wasm/line viz viz/player viz/scene viz/panel viz/input viz/draw viz/theme

@@ -8,8 +8,9 @@ import (
 	"net"
 	"net/http"
 	"strings"
-	"syscall"
 	"time"
+
+	"github.com/raftarium/raftarium/server/internal/advice"
 )
 
 // The bounds of finding out what stands at an address.
@@ -24,7 +25,7 @@ func standing(ctx context.Context, at string, err error) Standing {
 	switch {
 	case err == nil:
 		return Standing{Kind: "etcd"}
-	case errors.Is(err, syscall.ECONNREFUSED), errors.Is(err, context.DeadlineExceeded),
+	case advice.Refused(err), errors.Is(err, context.DeadlineExceeded),
 		errors.As(err, &unknown):
 		return Standing{}
 	case isRaftarium(read(ctx, at+"/v1/status")):

@@ -7,6 +7,7 @@ import (
 	"context"
 	"crypto/tls"
 	"log/slog"
+	"net"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -59,6 +60,10 @@ type Config struct {
 	Group   string          // whose events these are; empty for the first Raft group
 	Groups  func() []string // the names of all groups, for pages; nil for none
 	Secret  string          // opens the nodes' streams; it is proved, not sent
+	// Secrets replaces Secret if it is not nil, and follows rotations, as Server.Secrets does.
+	Secrets func() []string
+	// Dial opens a connection to a node, as Server.Dial does. Nil means net.Dialer.
+	Dial func(ctx context.Context, network, address string) (net.Conn, error)
 	// NeedsSecret reports whether the node at host:port has an older version, to which the secret
 	// itself must be sent, as Server.NeedsSecret does. Nil means that none has.
 	NeedsSecret func(address string) bool
@@ -92,7 +97,7 @@ type Config struct {
 	// viewer may act.
 	Act func(context.Context, trace.Command) error
 	// May returns why a viewer may not act, judged by its token and the origin of its page; empty
-	// if it may.
+	// if it may. It is asked again before each command, because tokens can be revoked.
 	May func(v Visitor) (why string)
 	Log *slog.Logger
 }
@@ -159,6 +164,7 @@ func newAt(cfg Config, epoch time.Time, most limits) *Hub {
 	h := &Hub{cfg: cfg, epoch: epoch, most: most, work: make(chan func(), 256), ctx: ctx,
 		cancel: cancel, ingests: map[raft.NodeID]*ingest{}}
 	h.signer.Secret, h.signer.NeedsSecret = cfg.Secret, cfg.NeedsSecret
+	h.signer.Secrets = cfg.Secrets
 	h.header = trace.Header{Major: trace.Major, Minor: trace.Minor, Kind: trace.Live,
 		Engine: "raftarium", Build: cfg.Build, Origin: "empty", Title: cfg.Title,
 		Cluster: cfg.Cluster, Members: cfg.Members, Clock: trace.Running, Lag: Lag,

@@ -42,6 +42,8 @@ type viewer struct {
 	asides bool   // it wants to be told what is no event, see aside
 	whole  bool   // it wants every event, whatever that costs the servers
 
+	visitor Visitor // for Config.May
+
 	from    wire.Place // it has been there
 	resumes bool       // it goes on from there
 
@@ -138,8 +140,9 @@ func (v *viewer) greet(ctx context.Context, r *http.Request) error {
 	v.credit = int64(min(hello.Credit, mostCredit))
 	v.from, v.resumes = hello.Resumes()
 	v.why = "this viewer may only watch"
+	v.visitor = Visitor{Request: r, Token: hello.Token}
 	if v.hub.cfg.May != nil {
-		v.why = v.hub.cfg.May(Visitor{Request: r, Token: hello.Token})
+		v.why = v.hub.cfg.May(v.visitor)
 	}
 	b, stream, err := v.next(ctx)
 	if err != nil {
@@ -226,6 +229,9 @@ func (v *viewer) read(ctx context.Context) error {
 // own.
 func (v *viewer) act(ctx context.Context, cmd trace.Command) {
 	why := v.why
+	if why == "" {
+		why = v.hub.cfg.May(v.visitor) // its token may have been revoked since
+	}
 	if why == "" && v.hub.cfg.Act == nil {
 		why = "this cluster cannot be changed from here"
 	}

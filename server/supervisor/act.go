@@ -269,7 +269,7 @@ func (s *Supervisor) ask(ctx context.Context, method string, id raft.NodeID, pat
 	if err != nil {
 		return r, err
 	}
-	req.Header.Set("Authorization", "Bearer "+s.cluster.secret)
+	req.Header.Set("Authorization", "Bearer "+s.secret())
 	res, err := s.asker.Do(req)
 	if err != nil {
 		return r, fmt.Errorf("sending a request to %v: %w", id, err)

@@ -10,7 +10,7 @@ import (
 )
 
 // ofCluster matches the names of what a supervisor writes into the directory of its cluster.
-var ofCluster = regexp.MustCompile(`^(cluster\.json|run\.lock|secret|token|S\d+)$`)
+var ofCluster = regexp.MustCompile(`^(cluster\.json|run\.lock|secret|token|read-token|S\d+)$`)
 
 // checkDir returns an error for a directory that has no cluster but other files. It writes nothing.
 func checkDir(dir string) error {

@@ -2,10 +2,12 @@ package supervisor
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"net"
 	"net/http"
 	"net/http/httputil"
+	"sync"
 	"time"
 
 	"github.com/raftarium/raftarium/raft"
@@ -15,6 +17,8 @@ import (
 	"github.com/raftarium/raftarium/server/hub"
 	"github.com/raftarium/raftarium/server/internal/answer"
 	"github.com/raftarium/raftarium/server/internal/api"
+	"github.com/raftarium/raftarium/server/internal/connlimit"
+	"github.com/raftarium/raftarium/server/internal/guard"
 	"github.com/raftarium/raftarium/server/wire"
 	"github.com/raftarium/raftarium/static"
 )
@@ -27,6 +31,9 @@ type front struct {
 	proxy *httputil.ReverseProxy
 	own   []string // addresses of this machine
 
+	accepted *connlimit.Limiter
+	scraping sync.Mutex // held while the nodes are asked for their metrics
+
 	classes *classes
 	asked   *attach.Asked // clusters of other programs
 }
@@ -34,8 +41,9 @@ type front struct {
 func newFront(s *Supervisor) (*front, error) {
 	f := &front{super: s, guard: &server.Guard{Bind: s.Addr(), Hosts: s.cfg.AllowHosts,
 		Origins: s.cfg.AllowOrigins, Token: s.cluster.token, Secret: s.cluster.secret,
-		Public: static.Serves}, own: ownAddresses()}
+		Credentials: s.credentials, Public: static.Serves}, own: ownAddresses()}
 	f.proxy = f.newProxy()
+	f.limitConnections()
 	f.classes = newClasses(func(v hub.Visitor) bool { return f.may(v) == "" }, f.reached)
 	mux := http.NewServeMux()
 	mux.Handle("/", static.Handler())
@@ -67,12 +75,17 @@ func newFront(s *Supervisor) (*front, error) {
 	routes := api.KeyWatches(pass, f.ofGroups(pass, server.Keys(pass, mux)))
 	f.http = &http.Server{Handler: f.guard.Wrap(routes),
 		ReadHeaderTimeout: 5 * time.Second, ReadTimeout: readTime, IdleTimeout: 2 * time.Minute,
-		MaxHeaderBytes: 64 << 10}
+		MaxHeaderBytes: 64 << 10, ConnContext: connlimit.ConnContext}
+	f.http.Handler = f.accepted.Handler(f.http.Handler)
 	return f, nil
 }
 
 // serve answers until the listener is closed.
 func (f *front) serve(l net.Listener) {
+	l = f.accepted.Listener(l)
+	if identity := f.super.identity; identity != nil {
+		l = tls.NewListener(l, identity.Server())
+	}
 	if err := f.http.Serve(l); !errors.Is(err, http.ErrServerClosed) && !f.super.isStopping() {
 		f.super.cfg.Log.Error("the page and the API are no longer served", "err", err)
 	}
@@ -82,6 +95,8 @@ func (f *front) serve(l net.Listener) {
 // a browser on the same machine may act on the cluster that it started.
 func (f *front) may(v hub.Visitor) string {
 	switch {
+	case guard.ReadOnly(f.guard, v.Request, v.Token):
+		return "this token is read-only, so you can only watch"
 	case attach.FromOwnPage(f.guard, v.Request):
 		return ""
 	case f.guard.Accepts(v.Token) || f.guard.Trusted(v.Request):

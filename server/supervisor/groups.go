@@ -46,6 +46,8 @@ func (s *Supervisor) learnGroups(ctx context.Context) {
 	if err != nil {
 		return
 	}
+	s.learning.Lock() // so that many new viewers need only one connection
+	defer s.learning.Unlock()
 	resp, err := s.asker.Do(req)
 	if err != nil {
 		return // the viewer sees the first group

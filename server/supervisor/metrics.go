@@ -24,10 +24,12 @@ func (f *front) metrics(w http.ResponseWriter, r *http.Request) {
 	ids := s.roster.ids()
 	texts := make([]string, len(ids))
 	var wait sync.WaitGroup
+	f.scraping.Lock() // so that concurrent requests need one connection to each node
 	for i, id := range ids {
 		wait.Go(func() { texts[i] = s.metricsOf(r.Context(), id) })
 	}
 	wait.Wait()
+	f.scraping.Unlock()
 	all := &families{}
 	for i, id := range ids {
 		up := 0
@@ -41,7 +43,18 @@ func (f *front) metrics(w http.ResponseWriter, r *http.Request) {
 	}
 	w.Header().Set("Content-Type", "text/plain; version=0.0.4; charset=utf-8")
 	w.Header().Set("Cache-Control", "no-store")
-	_, _ = io.WriteString(w, all.text()) // what cannot be written any more is the client's loss
+	// What cannot be written any more is the client's loss.
+	_, _ = io.WriteString(w, all.text()+s.certificateMetric())
+}
+
+// certificateMetric returns when the certificate of the page expires; empty without TLS.
+func (s *Supervisor) certificateMetric() string {
+	if s.identity == nil {
+		return ""
+	}
+	return fmt.Sprintf("# HELP %[1]s When the certificate expires, in seconds since 1970.\n"+
+		"# TYPE %[1]s gauge\n%[1]s %[2]d\n", "raftarium_certificate_expiry_timestamp_seconds",
+		s.identity.Expires().Unix())
 }
 
 // metricsOf asks a node for its metrics; empty when it does not tell them.
@@ -60,7 +73,7 @@ func (s *Supervisor) metricsOf(ctx context.Context, id raft.NodeID) string {
 	if err != nil {
 		return ""
 	}
-	req.Header.Set("Authorization", "Bearer "+s.cluster.secret)
+	req.Header.Set("Authorization", "Bearer "+s.secret())
 	res, err := s.asker.Do(req)
 	if err != nil {
 		return ""

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/credential"
 )
 
 // process is one node: a process while it is up. The supervisor's lock guards it.
@@ -103,6 +104,12 @@ func (s *Supervisor) command(id raft.NodeID) *exec.Cmd {
 		(r.ElectionMin != usual.ElectionMin || r.Heartbeat != usual.Heartbeat) {
 		args = append(args, "--election-timeout", fmt.Sprintf("%dus", r.ElectionMin),
 			"--heartbeat-interval", fmt.Sprintf("%dus", r.Heartbeat))
+	}
+	if s.cfg.ReadTokenFile != "" {
+		args = append(args, "--read-token-file", s.cfg.ReadTokenFile)
+	}
+	if grace := s.cfg.RotationGrace; grace != 0 && grace != credential.DefaultGrace {
+		args = append(args, "--rotation-grace", grace.String())
 	}
 	if s.cfg.LazyReplication {
 		args = append(args, "--lazy-replication")

@@ -1,7 +1,6 @@
 package supervisor
 
 import (
-	"crypto/tls"
 	"fmt"
 	"net"
 	"net/http"
@@ -17,24 +16,18 @@ import (
 // mostAddresses is how many addresses of this machine are told: with containers it has many.
 const mostAddresses = 3
 
-// listen opens the address of the page.
-func (c *Config) listen() (net.Listener, error) {
-	var proof *secure.Identity
+// listen opens the address of the page, and reads its certificate if it has one.
+func (c *Config) listen() (l net.Listener, identity *secure.Identity, err error) {
 	if c.TLSCert != "" {
-		var err error
 		files := secure.Files{Cert: c.TLSCert, Key: c.TLSKey}
-		if proof, err = secure.Load(files, false, c.Log); err != nil {
-			return nil, err
+		if identity, err = secure.Load(files, false, c.Log); err != nil {
+			return nil, nil, err
 		}
 	}
-	l, err := net.Listen("tcp", c.Listen)
-	if err != nil {
-		return nil, notOpened(c.Listen, err)
+	if l, err = net.Listen("tcp", c.Listen); err != nil {
+		return nil, nil, notOpened(c.Listen, err)
 	}
-	if proof != nil {
-		l = tls.NewListener(l, proof.Server())
-	}
-	return l, nil
+	return l, identity, nil
 }
 
 // Scheme returns how the addresses of the page begin: http:// or https://.

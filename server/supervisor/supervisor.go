@@ -21,7 +21,9 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/hub"
+	"github.com/raftarium/raftarium/server/internal/credential"
 	"github.com/raftarium/raftarium/server/internal/peers"
+	"github.com/raftarium/raftarium/server/internal/secure"
 	"github.com/raftarium/raftarium/store"
 )
 
@@ -61,6 +63,11 @@ type Config struct {
 	// are read again when they change. The nodes are reached over loopback alone, without TLS.
 	TLSCert, TLSKey string
 
+	// ReadTokenFile and RotationGrace are as in server.Config. The token and the secret are files
+	// in Dir, and are also read again when they change.
+	ReadTokenFile string
+	RotationGrace time.Duration
+
 	AllowHosts   []string
 	AllowOrigins []string
 	Log          *slog.Logger
@@ -76,11 +83,15 @@ type Supervisor struct {
 	hub      *hub.Hub
 	front    *front
 	groups   atomic.Pointer[[]string] // the names of all groups, see learnGroups
+	learning sync.Mutex               // held while a node is asked for them
 	starter  *starter
 	listener net.Listener
 	asker    *http.Client
 	unlock   func()
 	news     news
+
+	credentials *credential.Set
+	identity    *secure.Identity // nil without TLS
 
 	mu       sync.Mutex
 	nodes    map[raft.NodeID]*process
@@ -113,14 +124,14 @@ func Start(cfg Config) (*Supervisor, error) {
 		unlock()
 		return nil, err
 	}
-	l, err := cfg.listen()
+	l, identity, err := cfg.listen()
 	if err != nil {
 		unlock()
 		return nil, err
 	}
 	s := &Supervisor{cfg: cfg, cluster: c, roster: who, starter: newStarter(), listener: l,
 		unlock: unlock, asker: peers.NewForwarder(nil, nil), nodes: map[raft.NodeID]*process{},
-		cuts: map[direction]bool{}, news: make(news, mostNews)}
+		cuts: map[direction]bool{}, news: make(news, mostNews), identity: identity}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	if err := s.begin(); err != nil {
 		s.Stop()
@@ -131,12 +142,15 @@ func Start(cfg Config) (*Supervisor, error) {
 
 // begin starts everything that Start has made room for.
 func (s *Supervisor) begin() error {
-	var err error
+	err := s.openCredentials()
+	if err != nil {
+		return err
+	}
 	if s.front, err = newFront(s); err != nil {
 		return err
 	}
 	s.hub = hub.New(hub.Config{Cluster: s.cluster.UUID, Members: s.roster.members(),
-		Secret: s.cluster.secret, Store: s.cfg.Store, Machine: s.cfg.Machine,
+		Secrets: s.credentials.Secret.Values, Store: s.cfg.Store, Machine: s.cfg.Machine,
 		Title: "a local cluster", Build: s.cfg.Build, Raft: s.cfg.Raft, Act: s.Act,
 		Groups: s.knownGroups, May: s.front.may, Log: s.cfg.Log})
 	for _, id := range s.roster.ids() {
@@ -148,6 +162,7 @@ func (s *Supervisor) begin() error {
 		}
 	}
 	s.resume()
+	s.wait.Go(s.poll)
 	s.wait.Add(2)
 	go s.watchLeader()
 	go func() {
@@ -222,6 +237,7 @@ func (s *Supervisor) launch(id raft.NodeID, by string) error {
 	if s.stopping || p.cmd != nil {
 		return nil
 	}
+	_ = s.credentials.Secret.Reload() // the new process knows only what the file holds now
 	cmd := s.command(id)
 	pipe, err := s.starter.start(cmd)
 	if err != nil {

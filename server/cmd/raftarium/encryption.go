@@ -5,7 +5,6 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
-	"net"
 	"net/http"
 	"strings"
 
@@ -106,11 +105,13 @@ var (
 func tlsReason(err error) error {
 	var authority x509.UnknownAuthorityError
 	var record tls.RecordHeaderError
-	var remote *net.OpError // an alert of TLS that the server sent
-	switch {
-	case errors.As(err, &remote) && remote.Op == "remote error" &&
-		strings.Contains(remote.Err.Error(), "certificate required"):
+	switch alert := secure.Alert(err); {
+	case alert == "certificate required":
 		return errNoCert
+	case strings.Contains(alert, "certificate"):
+		return fmt.Errorf("it does not accept the certificate in --tls-cert (%s)", alert)
+	case secure.Explain(err) != nil:
+		return secure.Explain(err)
 	case errors.As(err, &authority):
 		return fmt.Errorf("%w; name the certificate of its authority with --tls-ca", authority)
 	case errors.Is(err, http.ErrSchemeMismatch), errors.As(err, &record):

@@ -85,6 +85,7 @@ func runCommand() *cobra.Command {
 	allowFlags(cmd, &o.cfg.AllowHosts, &o.cfg.AllowOrigins)
 	tlsFlags(cmd, &o.files, "`file` with a certificate for the page and the API, which are then "+
 		"at https://; 'raftarium certs' makes one", "")
+	rotationFlags(cmd, &o.cfg.ReadTokenFile, &o.cfg.RotationGrace)
 	logFlag(cmd, &o.logLevel, "warn")
 	return cmd
 }
@@ -95,7 +96,8 @@ func (o *runOptions) check() error {
 	o.cfg.Listen = listen
 	o.cfg.TLSCert, o.cfg.TLSKey = o.files.Cert, o.files.Key
 	errs := []error{err, checkPair(&o.files), checkAllowed(o.cfg.AllowHosts, o.cfg.AllowOrigins),
-		checkRetain(o.cfg.Machine, o.cfg.RetainBytes, o.cfg.RetainAge), o.timeouts.check()}
+		checkRetain(o.cfg.Machine, o.cfg.RetainBytes, o.cfg.RetainAge), o.timeouts.check(),
+		checkGrace(o.cfg.RotationGrace)}
 	if o.cfg.Dir == "" {
 		errs = append(errs, usagef("--data is empty: name a directory for the cluster's data"))
 	}
@@ -125,6 +127,11 @@ func (o *runOptions) run(out io.Writer) error {
 	o.cfg.Preferred = o.preferred
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, os.Interrupt)
 	defer stop()
+	// Under nohup SIGHUP is ignored from the start, and the cluster is meant to outlive the
+	// terminal.
+	attached := !signal.Ignored(syscall.SIGHUP) && hasTerminal()
+	hangup, stopHangups := hangups()
+	defer stopHangups()
 	s, err := supervisor.Start(o.cfg)
 	if err != nil {
 		return flagOf(err)
@@ -136,12 +143,34 @@ func (o *runOptions) run(out io.Writer) error {
 		defer close(provided)
 		page.Provide(ctx, func(line string) { fmt.Fprintln(out, "  "+line) })
 	}()
-	<-ctx.Done()
+	awaitStop(ctx, s, out, hangup, attached)
 	stop() // a second Ctrl-C ends it at once
 	<-provided
 	fmt.Fprintln(out, "\nstopping the cluster")
 	s.Stop()
 	return nil
+}
+
+// awaitStop returns when ctx ends, or when the terminal to which the process is attached closes.
+// Any other SIGHUP reloads the credentials and the certificate.
+func awaitStop(ctx context.Context, s *supervisor.Supervisor, out io.Writer,
+	hangup <-chan os.Signal, attached bool) {
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-hangup:
+		}
+		err := s.Reload()
+		switch {
+		case attached && terminalClosed(ctx):
+			return
+		case err != nil:
+			fmt.Fprintf(out, "  SIGHUP: could not reload all files: %v\n", err)
+		default:
+			fmt.Fprintln(out, "  SIGHUP: reloaded the secret, tokens and certificates")
+		}
+	}
 }
 
 // greet says where the page is, who else can open it, and how to act on the cluster.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"log/slog"
 	"net/http"
 	"os"
 	"os/signal"
@@ -13,6 +14,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/server/internal/advice"
@@ -44,6 +46,8 @@ type serveOptions struct {
 	retainAge    time.Duration
 	secretFile   string
 	tokenFile    string
+	readToken    string // the file
+	grace        time.Duration
 	allowFaults  bool
 	withParent   bool
 	new          bool
@@ -66,7 +70,9 @@ func serveCommand() *cobra.Command {
 			"servers in --peers run; after that a majority is enough.",
 			"A server that is added later goes into --joined and starts with an empty --data. "+
 				"'raftarium members add' makes it a member. To watch the cluster, open any "+
-				"Raftarium page and connect it to ws://host:port of any server."),
+				"Raftarium page and connect it to ws://host:port of any server.",
+			"The files of the secret, the tokens and the certificates are read again when they "+
+				"change, and on SIGHUP."),
 		Example: `  raftarium serve --id 1 --peers 1=10.0.0.1:7001,2=10.0.0.2:7001,3=10.0.0.3:7001 \
     --cluster 5b0f9a4e-6a59-4a0c-9a57-0d8b0c7a4a11 --secret-file secret --token-file token \
     --data d1`,
@@ -103,9 +109,11 @@ func (o *serveOptions) flags(cmd *cobra.Command) {
 	retainFlags(cmd, &o.retainBytes, &o.retainAge)
 	f.StringVar(&o.secretFile, "secret-file", "", "`file` with the secret that all servers share")
 	f.StringVar(&o.tokenFile, "token-file", "", "`file` with the token for administrators")
+	rotationFlags(cmd, &o.readToken, &o.grace)
 	tlsFlags(cmd, &o.files, "`file` with this server's certificate: encrypts all connections with "+
-		"TLS; needs --tls-key and --tls-ca at all servers; 'raftarium certs' makes the files",
-		"`file` with the certificate of the authority that has signed those of all servers")
+		"TLS; needs --tls-key, and TLS at all servers; 'raftarium certs' makes the files",
+		"`file` with the certificate of the authority that has signed those of all servers; "+
+			"without it, the system's authorities")
 	f.BoolVar(&o.requireCert, "tls-require-cert", false, "refuse clients without a certificate "+
 		"that the authority in --tls-ca has signed")
 	f.BoolVar(&o.allowFaults, "allow-faults", false, "allow holders of the token to cut links "+
@@ -124,6 +132,8 @@ func (o *serveOptions) flags(cmd *cobra.Command) {
 }
 
 func (o *serveOptions) run(out io.Writer) error {
+	hangup, stopHangups := hangups()
+	defer stopHangups()
 	cfg, err := o.config()
 	if err != nil {
 		return err
@@ -166,17 +176,32 @@ func (o *serveOptions) run(out io.Writer) error {
 		fmt.Fprintf(out, "%v is listening on %s; try /v1/status\n", cfg.ID,
 			(secure.Config)(s.TLS()).URL(s.Addr().String(), ""))
 	}
-	var failed error
-	select {
-	case <-ctx.Done():
-	case <-s.Failed():
-		failed = fmt.Errorf("%v has stopped: %w", cfg.ID, withAdvice(s.Err(), o.data))
-	}
+	failed := o.wait(ctx, s, cfg.Log.With("node", cfg.ID.String()), hangup)
 	stop() // a second Ctrl-C ends the process at once
 	view.close()
 	ending, cancel := context.WithTimeout(context.Background(), shutdownTime)
 	defer cancel()
 	return firstError(failed, s.Shutdown(ending))
+}
+
+// wait returns nil when ctx ends, or the error that stopped the server. Meanwhile it reloads the
+// credentials and certificates at each SIGHUP.
+func (o *serveOptions) wait(ctx context.Context, s *server.Server, log *slog.Logger,
+	hangup <-chan os.Signal) error {
+	for {
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-s.Failed():
+			return fmt.Errorf("%v has stopped: %w", raft.NodeID(o.id), withAdvice(s.Err(), o.data))
+		case <-hangup:
+			if err := s.Reload(); err != nil {
+				log.Error("SIGHUP: could not reload all files", "err", err.Error())
+			} else {
+				log.Info("SIGHUP: reloaded the secret, tokens and certificates")
+			}
+		}
+	}
 }
 
 // withAdvice adds to an error what the operator can do.

@@ -22,6 +22,7 @@ func (o *serveOptions) config() (server.Config, error) {
 	peers, joined, wrong := o.servers()
 	cluster, err := o.clusterID()
 	errs := []error{wrong, err, o.checkStore(), o.checkTLS(), o.timeouts.check(),
+		checkGrace(o.grace),
 		checkAllowed(o.allowHosts, o.allowOrigins),
 		checkRetain(o.machine, o.retainBytes, o.retainAge)}
 	c := server.Config{ID: raft.NodeID(o.id), Members: peers, Joined: joined, Cluster: cluster,
@@ -48,6 +49,13 @@ func (o *serveOptions) config() (server.Config, error) {
 			errs = append(errs, usage(err))
 		}
 	}
+	if o.readToken != "" {
+		if c.ReadToken, err = readSecret("--read-token-file", o.readToken); err != nil {
+			errs = append(errs, usage(err))
+		}
+	}
+	c.SecretFile, c.TokenFile, c.ReadTokenFile = o.secretFile, o.tokenFile, o.readToken
+	c.RotationGrace = o.grace
 	return c, errors.Join(errs...)
 }
 
@@ -66,9 +74,9 @@ func (o *serveOptions) checkTLS() error {
 		return err
 	}
 	switch {
-	case o.files.Cert != "" && o.files.CA == "":
-		return usagef("--tls-ca is missing: name the certificate of the authority that has " +
-			"signed those of the servers")
+	case o.files.Cert != "" && o.files.CA == "" && o.requireCert:
+		return usagef("--tls-ca is missing: --tls-require-cert needs the certificate of the " +
+			"authority that signs those of the clients")
 	case o.files.Cert == "" && (o.files.CA != "" || o.requireCert):
 		return usagef("--tls-cert is missing: --tls-ca and --tls-require-cert need it")
 	}
@@ -181,7 +189,8 @@ func (o *serveOptions) checkData(cfg *server.Config, now founders) (was founders
 // owns reports whether a server has written the file of a name into its data directory, or was told
 // to read it there.
 func (o *serveOptions) owns(name string) bool {
-	for _, own := range append(ofServer, filepath.Base(o.secretFile), filepath.Base(o.tokenFile)) {
+	for _, own := range append(ofServer, filepath.Base(o.secretFile), filepath.Base(o.tokenFile),
+		filepath.Base(o.readToken)) {
 		if name == own {
 			return true
 		}

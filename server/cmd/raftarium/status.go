@@ -89,6 +89,7 @@ func (s *survey) print(out io.Writer) error {
 	}
 	err := table.Flush()
 	s.printSlowness(out)
+	s.printWarnings(out)
 	return err
 }
 

@@ -26,6 +26,8 @@ type survey struct {
 	Why       string           `json:"why,omitempty"` // it cannot commit
 	Servers   []surveyedServer `json:"servers"`
 	Slow      []string         `json:"slow,omitempty"` // a sentence for each slow disk or link
+	// Warnings has a sentence for each certificate that is about to expire.
+	Warnings []string `json:"warnings,omitempty"`
 	// Others are the surveys of further clusters, if the endpoints do not all belong to one.
 	Others []*survey `json:"otherClusters,omitempty"`
 
@@ -202,6 +204,7 @@ func (s *survey) server(m wire.MemberStatus, newest *view, addresses []string,
 		for j := range v.Nodes {
 			if v.err == nil && v.Cluster == newest.Cluster && v.Nodes[j].ID == m.ID {
 				r.take(&v.Nodes[j])
+				s.readCertificates(&r, v.metrics)
 				r.DiskFreeBytes = sample(v.metrics, "raftarium_disk_free_bytes", label)
 				r.DiskSizeBytes = sample(v.metrics, "raftarium_disk_size_bytes", label)
 				if r.ElectionTimeoutMillis == 0 { // two addresses may lead to the same server

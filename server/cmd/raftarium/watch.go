@@ -82,8 +82,8 @@ func (w *watch) open() *hub.Hub {
 		return w.hub
 	}
 	w.hub = hub.New(hub.Config{Cluster: server.ClusterOf(w.cfg.Cluster, w.group),
-		Group: w.group, Groups: w.groups, Members: w.members(), Secret: w.cfg.Secret,
-		NeedsSecret: w.server.NeedsSecret, TLS: w.server.TLS(),
+		Group: w.group, Groups: w.groups, Members: w.members(), Secrets: w.server.Secrets,
+		NeedsSecret: w.server.NeedsSecret, TLS: w.server.TLS(), Dial: w.server.Dial,
 		Store: w.cfg.Store, Machine: w.machine(), Title: "seen from " + w.cfg.ID.String(),
 		Build: w.cfg.Build, Raft: raft.DefaultConfig(), May: mayWatch, Log: w.cfg.Log})
 	return w.hub

@@ -9,3 +9,11 @@ const (
 	addressInUse   = syscall.EADDRINUSE
 	addressNotHere = syscall.EADDRNOTAVAIL
 )
+
+// What the system says of a connection that fails.
+const (
+	connectionRefused  = syscall.ECONNREFUSED
+	connectionReset    = syscall.ECONNRESET
+	hostUnreachable    = syscall.EHOSTUNREACH
+	networkUnreachable = syscall.ENETUNREACH
+)

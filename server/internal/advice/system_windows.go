@@ -7,3 +7,11 @@ const (
 	addressInUse   = windows.WSAEADDRINUSE
 	addressNotHere = windows.WSAEADDRNOTAVAIL
 )
+
+// What the system says of a connection that fails.
+const (
+	connectionRefused  = windows.WSAECONNREFUSED
+	connectionReset    = windows.WSAECONNRESET
+	hostUnreachable    = windows.WSAEHOSTUNREACH
+	networkUnreachable = windows.WSAENETUNREACH
+)

@@ -4,8 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"strings"
-	"syscall"
 
+	"github.com/raftarium/raftarium/server/internal/advice"
 	"github.com/raftarium/raftarium/server/internal/look"
 )
 
@@ -44,7 +44,7 @@ func (c *Client) explainPeer(at string, err error) error {
 	case errors.As(err, &odd):
 		why = "does not answer as an etcd does where it listens for the other members: name the " +
 			"address of --listen-peer-urls"
-	case errors.Is(err, syscall.ECONNREFUSED):
+	case advice.Refused(err):
 		why = "does not answer: nothing listens there; is the member running, and does it listen " +
 			"there for the others (--listen-peer-urls)?"
 	default:

@@ -14,11 +14,11 @@ import (
 // CORS protocol).
 var (
 	sharedMethods = strings.Join([]string{http.MethodGet, http.MethodHead, http.MethodPost,
-		http.MethodPut, http.MethodDelete}, ", ")
+		http.MethodPut, http.MethodPatch, http.MethodDelete}, ", ")
 	sharedRequest = strings.Join([]string{"Authorization", "Content-Type", wire.HeaderSession,
-		wire.HeaderSeq}, ", ")
+		wire.HeaderSeq, wire.HeaderSince, wire.HeaderCluster}, ", ")
 	sharedAnswer = strings.Join([]string{wire.HeaderIndex, wire.HeaderTerm, wire.HeaderPos,
-		"Retry-After"}, ", ")
+		wire.HeaderCluster, "Retry-After"}, ", ")
 )
 
 // share lets the scripts of an allowed page read the answer. It reports whether it has answered

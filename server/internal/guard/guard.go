@@ -2,7 +2,6 @@
 package guard
 
 import (
-	"crypto/subtle"
 	"net/http"
 	"net/netip"
 	"net/url"
@@ -12,6 +11,7 @@ import (
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server/internal/address"
 	"github.com/raftarium/raftarium/server/internal/answer"
+	"github.com/raftarium/raftarium/server/internal/credential"
 	"github.com/raftarium/raftarium/server/internal/proof"
 )
 
@@ -41,8 +41,14 @@ type Guard struct {
 	Origins []string
 	// Token and Secret authorize administration and members. An empty one authorizes nothing.
 	Token, Secret string
+	// Credentials replace Token and Secret with values that can be rotated, and add a read-only
+	// token. A Server sets them.
+	Credentials *credential.Set
 	// Mutual says that members must show a certificate besides the secret.
 	Mutual bool
+	// Verified states that the listener verifies the certificates of clients itself, and accepts
+	// those for serverAuth too. Then ClientAuth restricts such certificates to members.
+	Verified, ClientAuth bool
 	// MaxBody limits the body of any request, in bytes. 0 means machine.MaxValue, and 4 MiB for
 	// batches and for requests of members, which may pass on one.
 	MaxBody int64
@@ -66,10 +72,15 @@ func (g *Guard) Wrap(next http.Handler) http.Handler {
 		if g.share(w, r) {
 			return
 		}
-		if g.Secret != "" && proof.Tried(r) {
+		if proof.Tried(r) && len(g.secrets()) > 0 {
 			if r = g.proven(w, r); r == nil {
 				return
 			}
+		}
+		if g.ClientAuth && !allowsClientAuth(r) && !g.fromMember(r) {
+			answer.WriteProblem(w, &answer.Problem{Status: http.StatusForbidden,
+				Text: "this server needs a client certificate that allows clientAuth"})
+			return
 		}
 		if r.Body != nil {
 			r.Body = http.MaxBytesReader(w, r.Body, g.maxBody(r))
@@ -129,15 +140,19 @@ func asksForHealth(r *http.Request) bool {
 }
 
 // Client returns a handler for requests of clients. They need the token unless they come from this
-// machine and the server listens only on loopback.
+// machine and the server listens only on loopback. A request with the read-only token may only
+// read, even from there.
 func (g *Guard) Client(next http.Handler) http.Handler {
 	withToken := g.Admin(next)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if g.Near(r) {
+		switch readOnly := ReadOnly(g, r, ""); {
+		case readOnly && !readableBy(r):
+			refuseReadOnly(w)
+		case readOnly || g.Near(r):
 			next.ServeHTTP(w, r)
-			return
+		default:
+			withToken.ServeHTTP(w, r)
 		}
-		withToken.ServeHTTP(w, r)
 	})
 }
 
@@ -158,6 +173,10 @@ var proxied = []string{"X-Forwarded-For", "X-Real-Ip", "Forwarded"}
 func (g *Guard) Admin(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if !g.Trusted(r) {
+			if ReadOnly(g, r, "") {
+				refuseReadOnly(w)
+				return
+			}
 			w.Header().Set("WWW-Authenticate", `Bearer realm="raftarium"`)
 			text := "missing or wrong token; send it as 'Authorization: Bearer TOKEN'"
 			if g.Token == "" {
@@ -180,7 +199,7 @@ func (g *Guard) Member(next http.Handler) http.Handler {
 				Text: "missing or wrong secret; only members of the cluster may send this request"})
 			return
 		}
-		if g.Mutual && (r.TLS == nil || len(r.TLS.VerifiedChains) == 0) {
+		if g.Mutual && !g.certified(r) {
 			answer.WriteProblem(w, &answer.Problem{Status: http.StatusForbidden,
 				Text: "members of this cluster need a certificate: start them with --tls-cert, " +
 					"--tls-key and --tls-ca"})
@@ -198,11 +217,9 @@ func (g *Guard) Trusted(r *http.Request) bool {
 	return g.proofs.Accepted(r) || g.Accepts(bearer(r))
 }
 
-// Accepts reports whether text is the token or the secret. It takes the same time for all texts of
-// the same length.
-func (g *Guard) Accepts(text string) bool {
-	return same(text, g.Token) || same(text, g.Secret)
-}
+// Accepts reports whether text is the token or the secret. The comparison takes the same time for
+// all texts of the same length.
+func (g *Guard) Accepts(text string) bool { return g.rightsOf(text) == allRights }
 
 // Own reports whether a request was made by a page that this server itself served.
 func (g *Guard) Own(r *http.Request) bool {
@@ -247,19 +264,6 @@ func sameOrigin(origin, host string) bool {
 	return err == nil && (u.Scheme == "http" || u.Scheme == "https") && u.Host != "" &&
 		u.User == nil && u.Path == "" &&
 		strings.EqualFold(withoutPort(u.Scheme, u.Host), withoutPort(u.Scheme, host))
-}
-
-func bearer(r *http.Request) string {
-	const scheme = "Bearer "
-	h := r.Header.Get("Authorization")
-	if len(h) < len(scheme) || !strings.EqualFold(h[:len(scheme)], scheme) {
-		return ""
-	}
-	return h[len(scheme):]
-}
-
-func same(given, want string) bool {
-	return want != "" && subtle.ConstantTimeCompare([]byte(given), []byte(want)) == 1
 }
 
 // Reads reports whether a request changes nothing.

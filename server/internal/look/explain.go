@@ -12,8 +12,9 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
-	"syscall"
 	"time"
+
+	"github.com/raftarium/raftarium/server/internal/advice"
 )
 
 // Explained is a sentence for an error.
@@ -134,7 +135,7 @@ func Unsafe(err error) string {
 
 // Away reports whether nothing answers, so that it may help to ask again later.
 func Away(err error) bool {
-	return errors.Is(err, syscall.ECONNREFUSED) || errors.Is(err, context.DeadlineExceeded) ||
+	return advice.Refused(err) || errors.Is(err, context.DeadlineExceeded) ||
 		isTimeout(err)
 }
 
@@ -146,7 +147,7 @@ func Unreached(at string, err error, question string) string {
 	switch {
 	case errors.As(err, &dns) && dns.IsNotFound:
 		return fmt.Sprintf("cannot be found: there is no host named %s", u.Hostname())
-	case errors.Is(err, syscall.ECONNREFUSED):
+	case advice.Refused(err):
 		return "does not answer: nothing listens there; " + question
 	case errors.Is(err, context.DeadlineExceeded), isTimeout(err):
 		return "does not answer in time"

@@ -5,7 +5,8 @@ import (
 	"errors"
 	"io"
 	"net"
-	"syscall"
+
+	"github.com/raftarium/raftarium/server/internal/advice"
 )
 
 // Reason says in a few words why a server did not answer as it should.
@@ -16,7 +17,7 @@ func Reason(err error) string {
 		op  *net.OpError
 	)
 	switch {
-	case errors.Is(err, syscall.ECONNREFUSED):
+	case advice.Refused(err):
 		return "nothing is listening at its address"
 	case errors.As(err, &dns):
 		return "its host name cannot be resolved"

@@ -6,10 +6,20 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// ExposeCertificate shows when the server's certificate expires. It is for servers with TLS.
-func (m *Meter) ExposeCertificate(expires func() time.Time) {
-	m.process.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{Namespace: namespace,
-		Name: "certificate_expiry_timestamp_seconds",
-		Help: "When the server's certificate expires, in seconds since 1970."},
-		func() float64 { return float64(expires().Unix()) }))
+// ExposeCertificate shows when the server's certificate and its authority expire. It is for servers
+// with TLS, and leaves out a time that is zero.
+func (m *Meter) ExposeCertificate(certificate, authority func() time.Time) {
+	own := prometheus.NewDesc(namespace+"_certificate_expiry_timestamp_seconds",
+		"When the server's certificate expires, in seconds since 1970.", nil, nil)
+	above := prometheus.NewDesc(namespace+"_authority_expiry_timestamp_seconds",
+		"When the authority of the server's certificate expires, in seconds since 1970.", nil, nil)
+	m.process.MustRegister(prometheus.CollectorFunc(func(out chan<- prometheus.Metric) {
+		for desc, expiry := range map[*prometheus.Desc]time.Time{own: certificate(),
+			above: authority()} {
+			if !expiry.IsZero() {
+				out <- prometheus.MustNewConstMetric(desc, prometheus.GaugeValue,
+					float64(expiry.Unix()))
+			}
+		}
+	}))
 }

@@ -3,6 +3,7 @@ package metrics
 import (
 	"runtime"
 	"strconv"
+	"sync"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
@@ -16,7 +17,7 @@ import (
 func (m *Meter) exposeUsage(r *Reader) {
 	m.process.MustRegister(
 		collectors.NewGoCollector(),
-		collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}),
+		&serialized{Collector: collectors.NewProcessCollector(collectors.ProcessCollectorOpts{})},
 		prometheus.NewGaugeFunc(prometheus.GaugeOpts{Namespace: namespace,
 			Name: "request_body_bytes", Help: "Memory used by the bodies of open requests."},
 			func() float64 { return float64(r.Bodies()) }),
@@ -24,6 +25,20 @@ func (m *Meter) exposeUsage(r *Reader) {
 	if _, _, err := disk.Space("."); err == nil && r.Dir != "" {
 		m.process.MustRegister(disk.NewCollector(namespace, r.Dir))
 	}
+}
+
+// serialized makes concurrent requests take turns at a collector that opens files, so that they
+// need only one file descriptor.
+type serialized struct {
+	prometheus.Collector
+	mu sync.Mutex
+}
+
+// Collect implements prometheus.Collector.
+func (s *serialized) Collect(out chan<- prometheus.Metric) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.Collector.Collect(out)
 }
 
 // buildInfo tells in its labels which program this is; its value is always 1.

@@ -67,6 +67,8 @@ func kindOf(kind, method string) string {
 		return kind
 	case method == http.MethodHead:
 		return "get"
+	case method == http.MethodPatch:
+		return "renew"
 	case method == http.MethodGet, method == http.MethodPut, method == http.MethodDelete:
 		return strings.ToLower(method)
 	}

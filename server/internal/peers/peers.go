@@ -15,6 +15,7 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/internal/address"
+	"github.com/raftarium/raftarium/server/internal/connlimit"
 	"github.com/raftarium/raftarium/server/internal/metrics"
 	"github.com/raftarium/raftarium/server/internal/proof"
 	"github.com/raftarium/raftarium/server/internal/secure"
@@ -122,10 +123,14 @@ func Status(book *address.Book, self, id raft.NodeID) wire.MemberStatus {
 	return m
 }
 
+var dialer = &net.Dialer{Timeout: dialTime, Control: keepUnsentShort}
+
 // client returns an HTTP client by which members reach each other. Its requests prove the secret if
 // there is a signer, so it follows no redirection and uses no proxy.
 func client(t *http.Transport, encrypt secure.Config, signer *proof.Signer) *http.Client {
-	t.DialContext = (&net.Dialer{Timeout: dialTime, Control: keepUnsentShort}).DialContext
+	if t.DialContext == nil {
+		t.DialContext = dialer.DialContext
+	}
 	encrypt.Apply(t)
 	c := &http.Client{Transport: t, CheckRedirect: func(*http.Request, []*http.Request) error {
 		return http.ErrUseLastResponse
@@ -139,8 +144,17 @@ func client(t *http.Transport, encrypt secure.Config, signer *proof.Signer) *htt
 // NewForwarder makes the HTTP client by which members pass requests on to each other. Without a
 // signer its requests need another authorization.
 func NewForwarder(encrypt secure.Config, signer *proof.Signer) *http.Client {
-	return client(&http.Transport{MaxIdleConnsPerHost: 64, IdleConnTimeout: time.Minute}, encrypt,
-		signer)
+	return NewLimitedForwarder(encrypt, signer, nil)
+}
+
+// NewLimitedForwarder is NewForwarder with a limit on its connections, unless limit is nil.
+func NewLimitedForwarder(encrypt secure.Config, signer *proof.Signer,
+	limit *connlimit.Dialer) *http.Client {
+	t := &http.Transport{MaxIdleConnsPerHost: 64, IdleConnTimeout: time.Minute}
+	if limit != nil {
+		t.DialContext = limit.Wrap(dialer.DialContext)
+	}
+	return client(t, encrypt, signer)
 }
 
 // log returns the log for lines that name this server.

@@ -12,11 +12,12 @@ import (
 	"net/http"
 	"os"
 	"strconv"
-	"syscall"
 
 	"github.com/coder/websocket"
 
+	"github.com/raftarium/raftarium/server/internal/advice"
 	"github.com/raftarium/raftarium/server/internal/proof"
+	"github.com/raftarium/raftarium/server/internal/secure"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -28,7 +29,6 @@ func inWords(err error) string {
 	var other refusedDial
 	var plain tls.RecordHeaderError
 	var authority x509.UnknownAuthorityError
-	var alert tls.AlertError
 	switch {
 	case errors.As(err, &other):
 		return other.Error()
@@ -40,17 +40,20 @@ func inWords(err error) string {
 		return ErrSilent.Error()
 	case errors.As(err, &closed) && closed.Reason != "":
 		return "it refuses this server: " + closed.Reason
-	case errors.Is(err, syscall.ECONNREFUSED):
+	case advice.Refused(err):
 		return "connection refused: no server listens there"
 	case errors.As(err, &plain), errors.Is(err, http.ErrSchemeMismatch):
 		return "it does not use TLS, and this server does"
 	case errors.As(err, &authority):
 		return "its certificate was not signed by an authority in --tls-ca"
-	case errors.As(err, &alert):
-		return "it does not accept the certificate of this server: " + alert.Error()
-	case errors.Is(err, io.EOF), errors.Is(err, syscall.ECONNRESET):
+	case secure.Explain(err) != nil:
+		return secure.Explain(err).Error()
+	case secure.Alert(err) != "":
+		return "it does not accept the certificate of this server (" + secure.Alert(err) +
+			"): check its dates, and --tls-ca there"
+	case errors.Is(err, io.EOF), advice.Reset(err):
 		return "the other end closed the connection"
-	case errors.Is(err, syscall.EHOSTUNREACH), errors.Is(err, syscall.ENETUNREACH):
+	case advice.NoRoute(err):
 		return "there is no route to it"
 	case errors.As(err, &name) && !name.IsTimeout:
 		return "the name " + strconv.Quote(name.Name) + " cannot be resolved"

@@ -17,14 +17,14 @@ func BenchmarkProof(b *testing.B) {
 	b.Run("sign", func(b *testing.B) {
 		b.ReportAllocs()
 		for b.Loop() {
-			claim := s.claim(r)
+			claim := s.claim(r, secret)
 			with(r, claim.header())
 		}
 	})
 	b.Run("sign and check", func(b *testing.B) {
 		b.ReportAllocs()
 		for b.Loop() {
-			claim := s.claim(r)
+			claim := s.claim(r, secret)
 			if c.Check(secret, with(r, claim.header())) == nil {
 				b.Fatal("a proof was refused")
 			}

@@ -5,6 +5,7 @@ import (
 	"io"
 	"maps"
 	"net/http"
+	"slices"
 	"sync"
 )
 
@@ -12,12 +13,17 @@ import (
 // use.
 type Signer struct {
 	Secret string
+	// Secrets replaces Secret if it is not nil. It returns the valid secrets, the newest first.
+	// During a rotation another server may know only one of them, so each is tried.
+	Secrets func() []string
 	// NeedsSecret reports whether the server at host:port has a version without proofs, to which
 	// the secret itself must be sent. Nil means that none does.
 	NeedsSecret func(address string) bool
 
 	mu    sync.Mutex
 	known map[string]*challenge // by host:port
+	// fallback has the secret that a server accepted after it had refused another, by host:port.
+	fallback map[string]string
 }
 
 // mostKnown bounds the servers of which the challenge is kept.
@@ -30,10 +36,10 @@ type challenge struct {
 	n      uint64 // the last number that was used with it
 }
 
-// Over returns a transport that sends requests with a proof. If a server offers a new challenge, it
-// sends the request once more. Without a secret it returns t.
+// Over returns a transport that sends requests with a proof. If a server offers a new challenge, or
+// refuses one of several secrets, it sends the request again. Without a secret it returns t.
 func (s *Signer) Over(t *http.Transport) http.RoundTripper {
-	if s.Secret == "" {
+	if s.Secret == "" && s.Secrets == nil {
 		return t
 	}
 	return &transport{t, s}
@@ -47,39 +53,97 @@ type transport struct {
 
 // RoundTrip implements http.RoundTripper.
 func (t *transport) RoundTrip(r *http.Request) (*http.Response, error) {
+	secrets := t.signer.candidates(r.URL.Host)
+	resp, err := t.send(r, secrets[0])
+	for i := 1; i < len(secrets) && refused(resp, err); i++ {
+		again := rewind(r, resp)
+		if again == nil {
+			break
+		}
+		if resp, err = t.send(again, secrets[i]); err == nil && !refused(resp, nil) {
+			t.signer.prefer(r.URL.Host, secrets[i])
+		}
+	}
+	return resp, err
+}
+
+func refused(resp *http.Response, err error) bool {
+	return err == nil && resp.StatusCode == http.StatusUnauthorized
+}
+
+// send sends a request with the proof of one secret.
+func (t *transport) send(r *http.Request, secret string) (*http.Response, error) {
 	s, addr := t.signer, r.URL.Host
-	c := s.claim(r)
+	c := s.claim(r, secret)
 	if c.challenge == "" && r.ContentLength != 0 && s.needsSecret(addr) {
 		// Such a server may close the connection before it has read the whole body, and its answer
 		// is lost. Requests without a body, which open the connections between servers, notice when
 		// it has another version.
-		return t.Transport.RoundTrip(with(r, s.bearer()))
+		return t.Transport.RoundTrip(with(r, "Bearer "+secret))
 	}
 	resp, err := t.Transport.RoundTrip(with(r, c.header()))
-	if err != nil || resp.StatusCode != http.StatusUnauthorized {
+	if !refused(resp, err) {
 		return resp, err
 	}
 	offered := Offered(resp.Header)
 	s.learn(addr, c.challenge, offered)
-	again, bare := *r, offered == "" && s.needsSecret(addr)
-	if offered == "" && !bare || r.Body != nil && r.GetBody == nil {
+	bare := offered == "" && s.needsSecret(addr)
+	if offered == "" && !bare {
 		return resp, nil
 	}
-	if r.Body != nil {
+	again := rewind(r, resp)
+	switch {
+	case again == nil:
+		return resp, nil
+	case bare:
+		return t.Transport.RoundTrip(with(again, "Bearer "+secret))
+	}
+	c = s.claim(r, secret)
+	return t.Transport.RoundTrip(with(again, c.header()))
+}
+
+// rewind returns a copy of a refused request that can be sent again, and discards the response. It
+// returns nil, and leaves the response alone, if the body cannot be read a second time.
+func rewind(r *http.Request, resp *http.Response) *http.Request {
+	again := *r
+	if r.Body != nil && r.Body != http.NoBody {
+		if r.GetBody == nil {
+			return nil
+		}
+		var err error
 		if again.Body, err = r.GetBody(); err != nil {
-			return resp, nil
+			return nil
 		}
 	}
 	_, _ = io.CopyN(io.Discard, resp.Body, 4<<10) // so that the connection can be used again
 	_ = resp.Body.Close()
-	if bare {
-		return t.Transport.RoundTrip(with(&again, s.bearer()))
-	}
-	c = s.claim(r)
-	return t.Transport.RoundTrip(with(&again, c.header()))
+	return &again
 }
 
-func (s *Signer) bearer() string { return "Bearer " + s.Secret }
+// candidates returns the valid secrets in the order in which to try them at a server.
+func (s *Signer) candidates(addr string) []string {
+	if s.Secrets == nil {
+		return []string{s.Secret}
+	}
+	secrets := s.Secrets()
+	if len(secrets) == 1 {
+		return secrets
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	i := max(slices.Index(secrets, s.fallback[addr]), 0)
+	return slices.Concat(secrets[i:], secrets[:i])
+}
+
+// prefer makes a secret the first candidate for a server.
+func (s *Signer) prefer(addr, secret string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.fallback == nil || len(s.fallback) >= mostKnown {
+		s.fallback = map[string]string{}
+	}
+	s.fallback[addr] = secret
+}
 
 func (s *Signer) needsSecret(addr string) bool {
 	return s.NeedsSecret != nil && s.NeedsSecret(addr)
@@ -98,7 +162,7 @@ func with(r *http.Request, authorization string) *http.Request {
 }
 
 // claim returns the proof for a request. It has no challenge if the server has offered none yet.
-func (s *Signer) claim(r *http.Request) (c claim) {
+func (s *Signer) claim(r *http.Request, secret string) (c claim) {
 	s.mu.Lock()
 	known := s.known[r.URL.Host]
 	if known != nil {
@@ -111,7 +175,7 @@ func (s *Signer) claim(r *http.Request) (c claim) {
 		if method == "" {
 			method = http.MethodGet
 		}
-		c.sign(s.Secret, method, r.URL.RequestURI())
+		c.sign(secret, method, r.URL.RequestURI())
 	}
 	return c
 }

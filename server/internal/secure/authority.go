@@ -40,13 +40,17 @@ func OpenAuthority(dir string) (a *Authority, made bool, err error) {
 		if !pair.Leaf.IsCA {
 			return nil, false, &FileError{"ca", files.Cert, errors.New("it is no authority")}
 		}
+		if err := checkDates("the authority", pair.Leaf); err != nil {
+			return nil, false, fmt.Errorf("%s: %w in another directory", files.Cert, err)
+		}
 		return &Authority{dir, pair.Leaf, pair.PrivateKey}, false, nil
 	}
+	unusable := err
 	_, missing := os.Stat(files.Key)
 	if _, err := os.Stat(files.Cert); !errors.Is(err, fs.ErrNotExist) ||
 		!errors.Is(missing, fs.ErrNotExist) {
-		return nil, false, fmt.Errorf("%s holds only a part of an authority, or a damaged one; "+
-			"complete it, or name another directory", dir)
+		return nil, false, fmt.Errorf("%s holds only a part of an authority, or a damaged one "+
+			"(%v); complete it, or name another directory", dir, unusable)
 	}
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, false, err

@@ -5,8 +5,6 @@ package secure
 import (
 	"crypto/tls"
 	"crypto/x509"
-	"encoding/pem"
-	"errors"
 	"fmt"
 	"log/slog"
 	"os"
@@ -44,17 +42,27 @@ type Identity struct {
 	require bool
 	log     *slog.Logger
 
-	mu     sync.Mutex
-	looked time.Time
-	stamp  string // of the files that were read last, good or not
-	now    *configs
+	reminders [2]reminder // of the certificate and of its authority; they belong to Poll
+
+	mu      sync.Mutex
+	host    string // that certificates must be for; see Names
+	looked  time.Time
+	stamp   string // of the files that were read last, good or not
+	problem string // why those cannot be used; empty if they can
+	now     *configs
 }
 
 // configs are for the two ends of connections. They are not changed.
-type configs struct{ server, client *tls.Config }
+type configs struct {
+	server          *tls.Config
+	client          func() *tls.Config // lazy, because loading the system's authorities is slow
+	leaf            *x509.Certificate
+	authorityExpiry time.Time
+}
 
-// Load reads the files of a server. Without CA nobody is asked for a certificate. With require it
-// refuses clients that have none. The error is a *FileError.
+// Load reads the files of a server. Without CA it asks no client for a certificate, and verifies
+// other servers with the system's authorities. With require it refuses clients that have no
+// certificate. The error is a *FileError.
 func Load(files Files, require bool, log *slog.Logger) (*Identity, error) {
 	i := &Identity{files: files, require: require, log: log}
 	i.looked, i.stamp = time.Now(), files.stamp()
@@ -70,37 +78,49 @@ func (i *Identity) Server() *tls.Config {
 	}}
 }
 
-// Expires returns when the present certificate expires.
-func (i *Identity) Expires() time.Time {
-	return i.present().server.Certificates[0].Leaf.NotAfter
-}
-
 // Client returns the present configuration for a connection to another server.
-func (i *Identity) Client() *tls.Config { return i.present().client }
+func (i *Identity) Client() *tls.Config { return i.present().client() }
 
-// present returns what the files hold by now. Files that are no good are reported once, and what
-// was read before stays in use.
+// present returns what the files hold by now.
 func (i *Identity) present() *configs {
 	i.mu.Lock()
 	defer i.mu.Unlock()
-	if time.Since(i.looked) < lookTime {
-		return i.now
+	if time.Since(i.looked) >= lookTime {
+		i.looked = time.Now()
+		// Files that were refused are read again, because a certificate may become valid.
+		if i.problem != "" || i.files.stamp() != i.stamp {
+			_ = i.reload() // it has logged the error
+		}
 	}
-	i.looked = time.Now()
+	return i.now
+}
+
+// Reload reads the files now. If they cannot be used, it logs that once and returns the error, and
+// the previous certificates stay in use.
+func (i *Identity) Reload() error {
+	i.mu.Lock()
+	defer i.mu.Unlock()
+	return i.reload()
+}
+
+func (i *Identity) reload() error {
 	stamp := i.files.stamp()
-	if stamp == i.stamp {
-		return i.now
-	}
+	changed := stamp != i.stamp
 	i.stamp = stamp
 	next, err := i.read()
 	if err != nil {
-		i.log.Error("the new certificates cannot be used; the server goes on with the old ones",
-			"err", err.Error())
-		return i.now
+		if changed || i.problem == "" {
+			i.log.Error("the new certificates cannot be used; the server goes on with the old ones",
+				"err", err.Error())
+		}
+		i.problem = err.Error()
+		return err
 	}
-	i.log.Info("read new certificates", "file", i.files.Cert)
-	i.now = next
-	return next
+	if changed || !next.leaf.Equal(i.now.leaf) {
+		i.log.Info("read new certificates", "file", i.files.Cert)
+	}
+	i.now, i.problem = next, ""
+	return nil
 }
 
 // stamp changes when one of the files does.
@@ -115,128 +135,87 @@ func (f *Files) stamp() (stamp string) {
 
 // read reads all files and checks that they fit together.
 func (i *Identity) read() (*configs, error) {
-	// Websockets need HTTP/1.1.
-	overHTTP := []string{"http/1.1"}
-	pair, err := i.files.pair()
+	pair, err := i.files.validPair()
 	if err != nil {
 		return nil, err
 	}
-	certs := []tls.Certificate{*pair}
-	if i.files.CA == "" {
-		return &configs{server: &tls.Config{Certificates: certs, NextProtos: overHTTP},
-			client: &tls.Config{}}, nil
+	if err := i.checkHost(pair.Leaf); err != nil {
+		return nil, err
 	}
+	certs := []tls.Certificate{*pair}
+	// Websockets need HTTP/1.1.
+	c := &configs{leaf: pair.Leaf,
+		server: &tls.Config{Certificates: certs, NextProtos: []string{"http/1.1"}}}
 	roots, err := Authorities(i.files.CA)
 	if err != nil {
 		return nil, err
 	}
-	// The certificate serves at both ends of the connections between servers.
-	for _, use := range []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth} {
-		if err := verify(pair, roots, use); err != nil {
-			return nil, &FileError{"cert", i.files.Cert, err}
+	c.client = sync.OnceValue(func() *tls.Config {
+		if roots == nil {
+			return &tls.Config{Certificates: certs, RootCAs: systemAnd(pair.Leaf)}
 		}
+		return &tls.Config{Certificates: certs, RootCAs: roots}
+	})
+	if roots == nil {
+		return c, nil
 	}
-	auth := tls.VerifyClientCertIfGiven
+	if c.authorityExpiry, err = verifyOwn(pair, roots); err != nil {
+		return nil, &FileError{"cert", i.files.Cert, err}
+	}
+	c.server.ClientCAs, c.server.VerifyConnection = roots, verifyClient(roots)
+	c.server.ClientAuth = tls.RequestClientCert
 	if i.require {
-		auth = tls.RequireAndVerifyClientCert
+		c.server.ClientAuth = tls.RequireAnyClientCert
 	}
-	return &configs{
-		server: &tls.Config{Certificates: certs, ClientCAs: roots, ClientAuth: auth,
-			NextProtos: overHTTP},
-		client: &tls.Config{Certificates: certs, RootCAs: roots},
-	}, nil
+	return c, nil
 }
 
-// pair reads the certificate and its key.
-func (f *Files) pair() (*tls.Certificate, error) {
-	cert, err := os.ReadFile(f.Cert)
+// systemAnd returns the system's authorities and the server's own certificate. Whoever presents
+// that one has its key, as when all servers share a certificate.
+func systemAnd(own *x509.Certificate) *x509.CertPool {
+	roots, err := x509.SystemCertPool()
 	if err != nil {
-		return nil, &FileError{"cert", f.Cert, cause(err)}
+		roots = x509.NewCertPool()
 	}
-	key, err := os.ReadFile(f.Key)
-	if err != nil {
-		return nil, &FileError{"key", f.Key, cause(err)}
-	}
-	if block, _ := pem.Decode(cert); block == nil {
-		return nil, &FileError{"cert", f.Cert, errNoPEM}
-	}
-	if block, _ := pem.Decode(key); block == nil {
-		return nil, &FileError{"key", f.Key, errNoPEM}
-	}
-	pair, err := tls.X509KeyPair(cert, key)
-	if err != nil {
-		return nil, &FileError{"key", f.Key, fmt.Errorf("it is not the key of the certificate in "+
-			"%s: %w", f.Cert, err)}
-	}
-	return &pair, nil
+	roots.AddCert(own)
+	return roots
 }
 
-var errNoPEM = errors.New("it must be in PEM form, which begins with -----BEGIN")
+// validPair reads the certificate and its key, and checks the certificate's dates.
+func (f *Files) validPair() (*tls.Certificate, error) {
+	pair, err := f.pair()
+	if err != nil {
+		return nil, err
+	}
+	if err := checkDates("the certificate", pair.Leaf); err != nil {
+		return nil, &FileError{"cert", f.Cert, err}
+	}
+	return pair, nil
+}
 
-// cause leaves out the path, which the error has already.
-func cause(err error) error {
-	var path *os.PathError
-	if errors.As(err, &path) {
-		return path.Err
+// Names returns an error if the certificate is not for a host, a name or an address. Otherwise
+// later certificates must be for that host too.
+func (i *Identity) Names(host string) error {
+	i.mu.Lock()
+	defer i.mu.Unlock()
+	previous := i.host
+	i.host = host
+	err := i.checkHost(i.now.leaf)
+	if err != nil {
+		i.host = previous
 	}
 	return err
 }
 
-// Authorities reads the certificates of authorities; nil, for those of the system, without a path.
-func Authorities(path string) (*x509.CertPool, error) {
-	if path == "" {
-		return nil, nil
-	}
-	text, err := os.ReadFile(path)
-	if err != nil {
-		return nil, &FileError{"ca", path, cause(err)}
-	}
-	pool := x509.NewCertPool()
-	if !pool.AppendCertsFromPEM(text) {
-		return nil, &FileError{"ca", path, errors.New("it holds no certificate in PEM form")}
-	}
-	return pool, nil
-}
-
-// verify returns an error if others would not accept a certificate.
-func verify(pair *tls.Certificate, roots *x509.CertPool, use x509.ExtKeyUsage) error {
-	between := x509.NewCertPool()
-	for _, der := range pair.Certificate[1:] {
-		if c, err := x509.ParseCertificate(der); err == nil {
-			between.AddCert(c)
-		}
-	}
-	_, err := pair.Leaf.Verify(x509.VerifyOptions{Roots: roots, Intermediates: between,
-		KeyUsages: []x509.ExtKeyUsage{use}})
-	var invalid x509.CertificateInvalidError
-	switch {
-	case errors.As(err, &invalid) && invalid.Reason == x509.IncompatibleUsage:
-		return errors.New("servers prove themselves to clients and to each other with it, so it " +
-			"must allow both serverAuth and clientAuth")
-	case errors.As(err, &invalid) && invalid.Reason == x509.Expired:
-		return fmt.Errorf("it is valid from %s to %s", day(pair.Leaf.NotBefore),
-			day(pair.Leaf.NotAfter))
-	case err != nil:
-		return fmt.Errorf("no authority in --tls-ca has signed it: %w", err)
-	}
-	return nil
-}
-
-func day(t time.Time) string { return t.UTC().Format("2006-01-02 15:04 UTC") }
-
-// Names returns an error if the certificate is not for a host, a name or an address.
-func (i *Identity) Names(host string) error {
-	leaf := i.present().server.Certificates[0].Leaf
-	if leaf.VerifyHostname(host) == nil {
+func (i *Identity) checkHost(leaf *x509.Certificate) error {
+	if i.host == "" {
 		return nil
 	}
-	var names []string
-	names = append(names, leaf.DNSNames...)
-	for _, a := range leaf.IPAddresses {
-		names = append(names, a.String())
+	if err := checkName("it", leaf, i.host); err != nil {
+		return &FileError{"cert", i.files.Cert, fmt.Errorf("%w, where others reach this server",
+			err)}
 	}
-	return &FileError{"cert", i.files.Cert, fmt.Errorf("it is for %v, and not for %s, where "+
-		"others reach this server", names, host)}
+	return nil
 }
 
 // Client returns the configuration of a client that trusts the authorities in CA, and shows its
@@ -248,7 +227,7 @@ func (f Files) Client() (*tls.Config, error) {
 	}
 	c := &tls.Config{RootCAs: roots}
 	if f.Cert != "" {
-		pair, err := f.pair()
+		pair, err := f.validPair()
 		if err != nil {
 			return nil, err
 		}

@@ -45,7 +45,7 @@ func talk(t *testing.T, server *Identity, client Config) (names []string, err er
 	}
 	s := &http.Server{ErrorLog: slog.NewLogLogger(slog.DiscardHandler, 0),
 		Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			if len(r.TLS.VerifiedChains) == 0 {
+			if len(r.TLS.PeerCertificates) == 0 {
 				w.WriteHeader(http.StatusForbidden)
 			}
 		})}
@@ -73,10 +73,11 @@ func TestCertificatesAreReadAgain(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := errors.Join(i.Names("127.0.0.1"), i.Names("db.example")); err != nil {
+	if err := errors.Join(i.Names("db.example"), i.Names("127.0.0.1")); err != nil {
 		t.Error(err)
 	}
-	if err := i.Names("10.0.0.1"); err == nil || !strings.Contains(err.Error(), "not for 10.0.0.1") {
+	if err := i.Names("10.0.0.1"); err == nil || !strings.Contains(err.Error(),
+		"not for 10.0.0.1") {
 		t.Errorf("another host: %v", err)
 	}
 	has := func(want string) {

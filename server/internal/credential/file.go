@@ -1,0 +1,73 @@
+package credential
+
+import (
+	"bytes"
+	"fmt"
+	"io"
+	"os"
+	"strings"
+
+	"github.com/raftarium/raftarium/raft/textfile"
+)
+
+const (
+	minLength   = 16      // characters of a value
+	maxFileSize = 4 << 10 // bytes
+)
+
+// alsoPrefix marks a further line whose value is accepted too. The mark is required so that a title
+// or a comment in the file never becomes a valid token.
+const alsoPrefix = "also:"
+
+// ReadFile returns the values in a credential file: the one on its first line, followed by those on
+// lines that start with "also:". The result does not depend on the editor that saved the file.
+func ReadFile(path string) ([]string, error) {
+	f, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close() //nolint:errcheck // it was only read
+	b, err := io.ReadAll(io.LimitReader(f, maxFileSize+1))
+	if err != nil {
+		return nil, err
+	}
+	if len(b) > maxFileSize {
+		return nil, fmt.Errorf("%s is longer than the %d bytes allowed", path, maxFileSize)
+	}
+	values, err := parse(b)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
+	}
+	for _, value := range values {
+		if len(value) < minLength {
+			return nil, fmt.Errorf("%s holds %d characters; a secret needs at least %d", path,
+				len(value), minLength)
+		}
+	}
+	return values, nil
+}
+
+func parse(b []byte) ([]string, error) {
+	text, err := textfile.Decode(b)
+	if err != nil {
+		return nil, err
+	}
+	var unmarked []byte
+	var also []string
+	for line := range bytes.Lines(text) {
+		word, err := textfile.Word(line)
+		if err != nil {
+			return nil, err
+		}
+		if len(word) < len(alsoPrefix) || !strings.EqualFold(word[:len(alsoPrefix)], alsoPrefix) {
+			unmarked = append(unmarked, line...)
+			continue
+		}
+		also = append(also, strings.TrimSpace(word[len(alsoPrefix):]))
+	}
+	first, err := textfile.Word(unmarked)
+	if err != nil {
+		return nil, fmt.Errorf("%w; further lines must start with %q", err, alsoPrefix)
+	}
+	return append([]string{first}, also...), nil
+}
