@@ -86,7 +86,7 @@ func (r *remedy) run(out io.Writer, dir string) error {
 	case err != nil:
 		return explainEmpty(text, dir, err)
 	case r.asLearner:
-		err = r.replace(text, d.verdict)
+		err = r.replace(text, d)
 	case r.moved:
 		err = d.confirmMove(text)
 	default:
@@ -141,8 +141,13 @@ func (d *diagnosis) read(dir string) (err error) {
 // explainAll explains the first group's store and lists the others that are not whole. It returns
 // the error of the worst verdict.
 func (d *diagnosis) explainAll(out io.Writer) error {
-	d.explain(out)
 	worst := d.err()
+	isDamaged := func(g *verdict) bool { return g.Verdict == damaged }
+	if d.Verdict != damaged && slices.ContainsFunc(d.Groups, isDamaged) {
+		d.write(out) // the explanation would claim that the server can start
+	} else {
+		d.explain(out)
+	}
 	for _, g := range d.Groups {
 		if g.Verdict == whole {
 			continue
@@ -259,7 +264,7 @@ func (v *verdict) explainDamage(out io.Writer) {
 	chapter(out, "What you can do", "Replace it with a new server, with an id that the cluster "+
 		"has never used. The damaged files are kept in a folder. Do not restore an older copy of "+
 		"the directory: it lacks what %s acknowledged later.", v.name())
-	fmt.Fprintf(out, "    raftarium doctor %s --as-learner --id ID", v.Directory)
+	fmt.Fprintf(out, "    raftarium doctor %s --as-learner --id ID", serverOf(v.Directory))
 	if v.Node == 0 {
 		fmt.Fprint(out, " --cluster UUID")
 	}
@@ -268,7 +273,7 @@ func (v *verdict) explainDamage(out io.Writer) {
 
 // supervised reports whether 'raftarium run' looks after the directory.
 func (v *verdict) supervised() bool {
-	dir, err := filepath.Abs(v.Directory)
+	dir, err := filepath.Abs(serverOf(v.Directory))
 	if err == nil {
 		_, err = os.Stat(filepath.Join(filepath.Dir(dir), "cluster.json"))
 	}
@@ -276,14 +281,22 @@ func (v *verdict) supervised() bool {
 }
 
 // refusal says why a directory is not begun anew; nil if it may be.
-func (r *remedy) refusal(v *verdict) error {
+func (r *remedy) refusal(d *diagnosis) error {
+	v := d.verdict
+	// A group with another server's id is left over from a replacement that was interrupted.
+	groupUnusable := slices.ContainsFunc(d.Groups, func(g *verdict) bool {
+		return g.Verdict == damaged || g.Node != v.Node
+	})
 	id := raft.NodeID(r.id)
 	members := slices.Concat(v.known.Voters, v.known.Outgoing, v.known.Learners)
 	unfinished := id == v.Node && v.boot == 0 // it was cut short, and is done again
 	switch {
 	case v.InUse:
 		return fmt.Errorf("%v is running on %s; stop it first", v.Node, v.Directory)
-	case v.Verdict != damaged:
+	case serverOf(v.Directory) != v.Directory:
+		return usagef("%s holds one group, but a server is replaced as a whole: name %s",
+			v.Directory, serverOf(v.Directory))
+	case v.Verdict != damaged && !groupUnusable:
 		return fmt.Errorf("%s is %s: %v can start on it and need not be replaced", v.Directory,
 			v.Verdict, v.Node)
 	case v.supervised():
@@ -303,10 +316,11 @@ func (r *remedy) refusal(v *verdict) error {
 }
 
 // replace puts the damaged files aside and begins an empty store for a new server.
-func (r *remedy) replace(out io.Writer, v *verdict) error {
-	if err := r.refusal(v); err != nil {
+func (r *remedy) replace(out io.Writer, d *diagnosis) error {
+	if err := r.refusal(d); err != nil {
 		return err
 	}
+	v := d.verdict
 	text := v.Cluster
 	if v.Node == 0 {
 		text = r.cluster
@@ -318,6 +332,9 @@ func (r *remedy) replace(out io.Writer, v *verdict) error {
 	}
 	id := raft.NodeID(r.id)
 	aside, err := store.Renew(v.Directory, store.Identity{Cluster: cluster, Node: id}, store.OS())
+	if err == nil {
+		err = moveGroups(v.Directory, aside)
+	}
 	if err != nil {
 		return err
 	}

@@ -2,12 +2,14 @@ package main
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 
 	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/server/internal/catalog"
+	"github.com/raftarium/raftarium/store"
 )
 
 // otherGroups returns the directories with the data of the groups beside the first one.
@@ -52,4 +54,16 @@ func groupFounders(dir string) (f founders, err error) {
 		return f, fmt.Errorf("reading how the group began, %s: %w", path, err)
 	}
 	return founders{began.Members, began.Machine}, nil
+}
+
+// moveGroups moves the additional groups of a data directory, if it has any, into another one.
+func moveGroups(from, to string) error {
+	err := os.Rename(filepath.Join(from, catalog.Folder), filepath.Join(to, catalog.Folder))
+	if errors.Is(err, os.ErrNotExist) {
+		return nil
+	}
+	if err != nil {
+		return fmt.Errorf("moving the groups of %s to %s: %w", from, to, reason(err))
+	}
+	return errors.Join(store.OS().SyncDir(to), store.OS().SyncDir(from))
 }

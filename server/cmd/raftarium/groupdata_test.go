@@ -76,6 +76,28 @@ func TestAllGroupsAreSavedAndRestored(t *testing.T) {
 		t.Fatal(err)
 	}
 	hasEverything(s.goOn(out))
+	replaceForADamagedGroup(t, filepath.Join(s.dir, "3"))
+}
+
+// replaceForADamagedGroup damages the group orders of a stopped server. The server cannot start
+// then, and its successor must not inherit the stores of its groups.
+func replaceForADamagedGroup(t *testing.T, dir string) {
+	t.Helper()
+	group := filepath.Join(dir, "groups", "orders")
+	for _, name := range []string{"meta.a", "meta.b"} {
+		if err := os.WriteFile(filepath.Join(group, name), []byte("damaged"), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	says(t, exitViolation, []string{"doctor", dir}, "The group orders", "raftarium doctor "+group)
+	says(t, exitViolation, []string{"doctor", group}, "raftarium doctor "+dir+" --as-learner")
+	_, _, err := call("restore", "--from-node", dir, "--data", dir+".new")
+	refusedWith(t, err, exitViolation, "move "+group+" out of the data directory")
+	says(t, 0, []string{"doctor", dir, "--as-learner", "--id", "4"}, "an empty store for S4")
+	if left, kept := otherGroups(dir), otherGroups(filepath.Join(dir, "aside-1")); len(left) > 0 ||
+		len(kept) != 2 {
+		t.Errorf("the new server has the groups %v, and %v were moved aside", left, kept)
+	}
 }
 
 // backUpPastAFrozenEndpoint makes a gzipped backup while the first endpoint accepts connections and

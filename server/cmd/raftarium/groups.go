@@ -175,5 +175,8 @@ func (a *access) groups(ctx context.Context, method string, body []byte, to any)
 		return exitError{exitUndecided, fmt.Errorf("adding the group: the outcome is unknown, "+
 			"and it is safe to run the command again: %w", failure)}
 	}
+	if method == http.MethodPost {
+		return fmt.Errorf("adding the group: %w; 'raftarium status' shows the servers", failure)
+	}
 	return failure
 }
