@@ -5,6 +5,10 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -32,6 +36,7 @@ func TestEverydayTasks(t *testing.T) {
 	t.Run("prefixes are listed and deleted in pages", on(checkPrefixes))
 	t.Run("a backup is not taken for a recording", on(checkBackupHint))
 	t.Run("keys expire unless they are renewed", on(checkExpiry))
+	t.Run("events need no status, as at raftarium attach", on(checkEventsWithoutStatus))
 	t.Run("commands move on from a frozen server", on(checkFrozenServer))
 }
 
@@ -155,6 +160,24 @@ func checkExpiry(t *testing.T, s *served) {
 	until(t, "the keys have expired", func() bool { return s.must("list", "ttl/") == "ttl/kept\n" })
 	_, _, err = s.operate("", "renew", "ttl/put")
 	refusedWith(t, err, exitFailed, "has expired")
+}
+
+func checkEventsWithoutStatus(t *testing.T, s *served) {
+	mux := http.NewServeMux()
+	mux.Handle("/v1/watch",
+		httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: s.addrs[0]}))
+	page := httptest.NewServer(mux)
+	defer page.Close()
+	s.addrs = []string{page.Listener.Addr().String()}
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	said, ended := &lines{}, make(chan error, 1)
+	go func() { ended <- s.command(ctx, said, nil, "events") }()
+	until(t, "events are printed", func() bool { return said.String() != "" || len(ended) > 0 })
+	cancel()
+	if err := <-ended; err != nil || said.String() == "" {
+		t.Errorf("events prints %q, and ends with %v", said.String(), err)
+	}
 }
 
 // checkFrozenServer stops the leader, which is the first endpoint and which 'events' is watching.
