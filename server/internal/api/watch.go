@@ -149,7 +149,7 @@ func (s *Service) noKeysToWatch() error {
 	text := "this cluster runs --machine " + name + ", which has no keys to watch"
 	if name == "ledger" {
 		text += "; follow it with 'raftarium read 0 --follow' or GET " +
-			s.path("/v1/ledger/from/0")
+			s.path("/v1/ledger/from/{index}")
 	}
 	return &answer.Problem{Status: http.StatusConflict, Text: text}
 }
