@@ -5,13 +5,15 @@ import (
 	"errors"
 	"fmt"
 	"log"
+	"time"
 
+	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server/client"
 )
 
-// Two programs want the same lock. The one that has it writes its result and gives the lock back in
-// one step.
+// Two workers claim the same job. The one that succeeds writes its result and removes its claim in
+// one step. A claim does not expire; for mutual exclusion, use Lock.
 func ExampleClient_Create() {
 	addresses, _, stop := threeServers()
 	defer stop()
@@ -22,17 +24,17 @@ func ExampleClient_Create() {
 	defer c.Close()
 
 	ctx := context.Background()
-	_, err = c.Create(ctx, "lock", []byte("alice"))
+	_, err = c.Create(ctx, "claims/1", []byte("alice"))
 	fmt.Println("alice:", err)
 
-	_, err = c.Create(ctx, "lock", []byte("bob"))
+	_, err = c.Create(ctx, "claims/1", []byte("bob"))
 	var held *client.ConditionError
 	if errors.As(err, &held) {
-		fmt.Printf("bob: %s has the lock\n", held.Value)
+		fmt.Printf("bob: %s has the job\n", held.Value)
 	}
 
 	_, err = c.Write(ctx,
-		machine.Write{Key: "lock", Delete: true, If: machine.IfEquals, Expect: "alice"},
+		machine.Write{Key: "claims/1", Delete: true, If: machine.IfEquals, Expect: "alice"},
 		machine.Write{Key: "jobs/1", Value: "done by alice"})
 	fmt.Println("alice:", err)
 
@@ -41,7 +43,40 @@ func ExampleClient_Create() {
 	}
 	// Output:
 	// alice: <nil>
-	// bob: alice has the lock
+	// bob: alice has the job
 	// alice: <nil>
 	// jobs/1 is done by alice <nil>
+}
+
+// A lock is renewed in the background, and becomes free by itself if its holder dies.
+func ExampleClient_Lock() {
+	addresses, _, stop := threeServers()
+	defer stop()
+	c, err := client.New(addresses, client.Options{})
+	if err != nil {
+		log.Fatal(err)
+	}
+	defer c.Close()
+
+	ctx := context.Background()
+	var previous raft.Index
+	for _, worker := range []string{"alice", "bob"} {
+		lock, err := c.Lock(ctx, "locks/report", time.Minute)
+		if err != nil {
+			log.Fatal(err)
+		}
+		select {
+		case <-lock.Done(): // stop working: another client may have the lock
+			log.Fatal(lock.Err())
+		default:
+			fmt.Println(worker, "has the lock; the token has grown:", lock.Token() > previous)
+		}
+		previous = lock.Token()
+		if err := lock.Unlock(ctx); err != nil {
+			log.Fatal(err)
+		}
+	}
+	// Output:
+	// alice has the lock; the token has grown: true
+	// bob has the lock; the token has grown: true
 }

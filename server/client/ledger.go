@@ -68,6 +68,7 @@ func (c *Client) Follow(ctx context.Context, from raft.Index) iter.Seq2[Entry, e
 	return func(yield func(Entry, error) bool) {
 		ctx, cancel := c.bind(ctx)
 		defer cancel()
+		c.metadata.await(ctx)
 		for gone, pause := 0, pauseFirst; c.ended(ctx) == nil; pause = min(2*pause, pauseMost) {
 			addr, _ := c.metadata.target(true)
 			begun := from

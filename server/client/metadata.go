@@ -88,11 +88,15 @@ func (m *metadata) target(any bool) (string, raft.Term) {
 		return m.leader, m.led
 	}
 	now := time.Now()
-	for range m.known {
-		m.next++
-		a := m.known[m.next%len(m.known)]
-		if s := m.servers[a]; !s.overdue(now, otherTime) && !m.foreign(s.cluster) {
-			return a, m.led
+	for _, untried := range [...]bool{false, true} { // one that has never responded may be frozen
+		for range m.known {
+			m.next++
+			a := m.known[m.next%len(m.known)]
+			s := m.servers[a]
+			if s.answered.IsZero() == untried && !s.overdue(now, otherTime) &&
+				!m.foreign(s.cluster) {
+				return a, m.led
+			}
 		}
 	}
 	m.next++

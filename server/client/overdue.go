@@ -64,6 +64,10 @@ func (c *Client) watch(ctx context.Context, q *request, addr string,
 				giveUp(errOvertaken)
 				return
 			}
+			if q.stale && c.metadata.replaceable(addr, begun) {
+				giveUp(nil)
+				return
+			}
 			select {
 			case <-news:
 				news = c.metadata.answer()
@@ -94,6 +98,22 @@ func (m *metadata) overtaken(addr string, harmless bool, since time.Time) bool {
 		return s.overdue(time.Now(), otherTime) || s.answered.After(since) && s.term < m.term
 	}
 	return s.overdue(time.Now(), silentTime)
+}
+
+// replaceable reports whether a server owes its status while another one has responded since a
+// given time. That is reason enough to send a stale read elsewhere, even without a leader.
+func (m *metadata) replaceable(addr string, since time.Time) bool {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if s := m.servers[addr]; s == nil || !s.overdue(time.Now(), otherTime) {
+		return false
+	}
+	for other, s := range m.servers {
+		if other != addr && s.answered.After(since) {
+			return true
+		}
+	}
+	return false
 }
 
 // owes reports whether a server was asked for its status and has not answered yet.

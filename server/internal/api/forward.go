@@ -70,7 +70,8 @@ func (s *Service) anywhere(ctx context.Context, r *http.Request, body []byte,
 		case !givenUp(err) || sent && !repeatable(r):
 			return nil, cmp.Or(doubt, passedOnBadly(r, sent, err, p.Leader))
 		case sent && !guard.Reads(r):
-			doubt = passedOnBadly(r, sent, err, p.Leader)
+			lost := answer.ProblemOf(passedOnBadly(r, sent, err, p.Leader))
+			lost.Why, doubt = raft.WhyNotLeader, lost
 		}
 	}
 }

@@ -1,0 +1,211 @@
+package client_test
+
+import (
+	"context"
+	"io"
+	"log/slog"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/machine"
+	"github.com/raftarium/raftarium/server"
+	"github.com/raftarium/raftarium/server/client"
+	"github.com/raftarium/raftarium/server/wire"
+)
+
+// sessionLimit is how many sessions the first group of a single remembers.
+const sessionLimit = 32
+
+// quiet discards the log of a proxy.
+var quiet = slog.NewLogLogger(slog.DiscardHandler, 0)
+
+// single is a cluster of one server, with a new identity and a second group named "g".
+type single struct {
+	*server.Server
+	addr string // that it announces, and at which clients reach it
+	id   string
+	stop func()
+}
+
+// A frontend is the way in which clients reach a server. It returns nil for a direct connection.
+type frontend func(proxy *httputil.ReverseProxy) http.Handler
+
+var frontends = map[string]frontend{
+	"pipe": nil,
+	"http": func(p *httputil.ReverseProxy) http.Handler { return hiding(p, "/pipe") },
+	"http without status": func(p *httputil.ReverseProxy) http.Handler {
+		return hiding(p, "/pipe", "/status")
+	},
+	"older pipe": func(p *httputil.ReverseProxy) http.Handler { return older(p) },
+	"older http": func(p *httputil.ReverseProxy) http.Handler { return hiding(older(p), "/pipe") },
+}
+
+// hiding responds with 404 to the paths that have one of the suffixes.
+func hiding(next http.Handler, suffixes ...string) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		for _, suffix := range suffixes {
+			if strings.HasSuffix(r.URL.Path, suffix) {
+				http.NotFound(w, r)
+				return
+			}
+		}
+		next.ServeHTTP(w, r)
+	})
+}
+
+// older makes a server look like ce07934, which neither checks nor sends the cluster header.
+func older(p *httputil.ReverseProxy) http.Handler {
+	p.ModifyResponse = func(r *http.Response) error {
+		r.Header.Del(wire.HeaderCluster)
+		return nil
+	}
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		r.Header.Del(wire.HeaderCluster)
+		p.ServeHTTP(w, r)
+	})
+}
+
+func listen(t *testing.T, addr string) net.Listener {
+	t.Helper()
+	for end := time.Now().Add(patience); ; time.Sleep(time.Millisecond) {
+		l, err := net.Listen("tcp", addr) // an outgoing connection may have the port for a moment
+		if err == nil {
+			return l
+		}
+		if time.Now().After(end) {
+			t.Fatal(err)
+		}
+	}
+}
+
+// newSingle starts a cluster at an address, which may have port 0.
+func newSingle(t *testing.T, addr, kind string, front frontend) *single {
+	t.Helper()
+	l := listen(t, addr)
+	s := &single{addr: l.Addr().String(), id: uuid.NewString()}
+	closeFront := func() {}
+	if front != nil {
+		outer := l
+		l = listen(t, "127.0.0.1:0")
+		transport := &http.Transport{}
+		proxy := httptest.NewUnstartedServer(front(&httputil.ReverseProxy{Transport: transport,
+			ErrorLog: quiet,
+			Rewrite: func(r *httputil.ProxyRequest) {
+				r.SetURL(&url.URL{Scheme: "http", Host: l.Addr().String()})
+			}}))
+		_ = proxy.Listener.Close()
+		proxy.Listener = outer
+		proxy.Start()
+		closeFront = func() { proxy.Close(); transport.CloseIdleConnections() }
+	}
+	var err error
+	s.Server, err = server.New(server.Config{ID: 1, Members: map[raft.NodeID]string{1: s.addr},
+		Listener: l, New: true, Cluster: uuid.MustParse(s.id), Secret: "members only",
+		Machine: kind, Store: "memory", Groups: []string{"g"},
+		Log: slog.New(slog.NewTextHandler(io.Discard, nil))})
+	if err == nil && kind == "kv" {
+		kv := machine.NewKV()
+		kv.LimitSessions(sessionLimit)
+		err = s.RegisterStateMachine(kv)
+	}
+	if err == nil {
+		err = s.Start(context.Background())
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	stopped := false
+	s.stop = func() {
+		if !stopped {
+			stopped = true
+			if err := s.Shutdown(context.Background()); err != nil {
+				t.Error(err)
+			}
+			closeFront()
+		}
+	}
+	t.Cleanup(s.stop)
+	return s
+}
+
+// everyCall has a call of each method that talks to a cluster.
+func everyCall(c *client.Client) map[string]func(context.Context) error {
+	type ctx = context.Context
+	one := []byte("1")
+	return map[string]func(ctx) error{
+		"Put":           func(x ctx) error { return last(c.Put(x, "k", one)) },
+		"large Put":     func(x ctx) error { return last(c.Put(x, "k", make([]byte, 1<<17))) },
+		"Delete":        func(x ctx) error { return last(c.Delete(x, "k")) },
+		"Create":        func(x ctx) error { return last(c.Create(x, "new", one)) },
+		"CompareAndSet": func(x ctx) error { return last(c.CompareAndSet(x, "k", one, one)) },
+		"Write":         func(x ctx) error { return last(c.Write(x, machine.Write{Key: "k"})) },
+		"PutTTL":        func(x ctx) error { return last(c.PutTTL(x, "k", one, time.Hour)) },
+		"Renew":         func(x ctx) error { return last(c.Renew(x, "k", time.Hour)) },
+		"Lock":          func(x ctx) error { return last(c.Lock(x, "lock", time.Hour)) },
+		"Append":        func(x ctx) error { return last(c.Append(x, one)) },
+		"AppendAll":     func(x ctx) error { return last(c.AppendAll(x, one)) },
+		"Call":          func(x ctx) error { return last(c.Call(x, "echo", one)) },
+		"Status":        func(x ctx) error { return last(c.Status(x)) },
+		"Get":           func(x ctx) error { return third(c.Get(x, "k")) },
+		"GetStale":      func(x ctx) error { return third(c.GetStale(x, "k")) },
+		"List":          func(x ctx) error { return third(c.List(x, machine.List{})) },
+		"ListStale":     func(x ctx) error { return third(c.ListStale(x, machine.List{})) },
+		"Entry":         func(x ctx) error { return third(c.Entry(x, 1)) },
+		"Bytes":         func(x ctx) error { return third(c.Bytes(x, 0, 1)) },
+		"All":           func(x ctx) error { return first(c.All(x, machine.List{})) },
+		"Follow":        func(x ctx) error { return first(c.Follow(x, 0)) },
+		"Watch": func(x ctx) error {
+			return first(c.Watch(x, client.WatchOptions{Key: "never written"}))
+		},
+	}
+}
+
+func last[T any](_ T, err error) error          { return err }
+func third[T, U any](_ T, _ U, err error) error { return err }
+
+// first returns the error of the first element of a sequence.
+func first[T any](seq func(func(T, error) bool)) error {
+	for _, err := range seq {
+		return err
+	}
+	return nil
+}
+
+// await waits for a state.
+func await(t *testing.T, what string, reached func() bool) {
+	t.Helper()
+	for end := time.Now().Add(patience); !reached(); time.Sleep(2 * time.Millisecond) {
+		if time.Now().After(end) {
+			t.Fatalf("timed out waiting until %s", what)
+		}
+	}
+}
+
+// awaitLeader commits a write, and returns the leader.
+func (g *group) awaitLeader(c *client.Client) (leader raft.NodeID) {
+	g.t.Helper()
+	if _, err := c.Put(g.t.Context(), "ready", nil); err != nil {
+		g.t.Fatal(err)
+	}
+	await(g.t, "a server leads", func() bool {
+		for id, s := range g.servers {
+			if s.Status().Role == raft.Leader {
+				leader = id
+			}
+		}
+		return leader != 0
+	})
+	return leader
+}
+
+// drain reads the body of a request, without which its context does not end with the connection.
+func drain(r *http.Request) { _, _ = io.Copy(io.Discard, r.Body) }
