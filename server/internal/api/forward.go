@@ -71,7 +71,7 @@ func (s *Service) anywhere(ctx context.Context, r *http.Request, body []byte,
 			return nil, cmp.Or(doubt, passedOnBadly(r, sent, err, p.Leader))
 		case sent && !guard.Reads(r):
 			lost := answer.ProblemOf(passedOnBadly(r, sent, err, p.Leader))
-			lost.Why, doubt = raft.WhyNotLeader, lost
+			lost.Why, doubt = raft.WhyLostLeadership, lost
 		}
 	}
 }
