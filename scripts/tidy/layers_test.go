@@ -60,7 +60,6 @@ server/internal/socket :
 server/internal/ttl  : raft raft/machine
 server/internal/pipe : raft server/internal/socket server/wire
 server/internal/watch : raft raft/machine server/wire
-server/client        : server/internal/watch raft raft/machine server/internal/pipe server/internal/ttl server/wire
 server/internal/address : raft store
 server/internal/answer : raft server/wire
 server/internal/advice :
@@ -81,8 +80,9 @@ server/internal/stream : raft raft/trace raft/world server/internal/past server/
 server/adapter       : raft raft/trace server/internal/past server/internal/socket server/internal/stream
 server/internal/loop : server/internal/watch raft raft/host raft/machine raft/trace store server/internal/disk server/internal/metrics server/internal/past server/internal/past/pastfile server/internal/peers server/internal/sidefile server/internal/stream server/wire
 server/internal/catalog : raft server/internal/answer server/wire
+server/client        : server/internal/catalog server/internal/watch raft raft/machine server/internal/pipe server/internal/ttl server/wire
 server/internal/backup : raft raft/machine store server/internal/catalog server/wire
-server/internal/api : raft/host server/internal/ttl server/internal/watch raft raft/machine raft/textfile raft/trace store server/internal/address server/internal/answer server/internal/backup server/internal/socket server/internal/guard server/internal/loop server/internal/metrics server/internal/peers server/internal/pipe server/internal/stream server/wire server/internal/connlimit
+server/internal/api : server/internal/catalog raft/host server/internal/ttl server/internal/watch raft raft/machine raft/textfile raft/trace store server/internal/address server/internal/answer server/internal/backup server/internal/socket server/internal/guard server/internal/loop server/internal/metrics server/internal/peers server/internal/pipe server/internal/stream server/wire server/internal/connlimit
 server               : raft raft/host raft/textfile raft/trace raft/machine store server/internal/proof server/internal/secure server/internal/address server/internal/answer server/internal/api server/internal/catalog server/internal/socket server/internal/disk server/internal/guard server/internal/loop server/internal/metrics server/internal/past server/internal/past/pastfile server/internal/peers server/internal/stream server/wire server/internal/connlimit server/internal/credential
 server/hub           : raft raft/trace raft/world raft/check server server/internal/gauge server/internal/past server/internal/proof server/internal/secure server/internal/socket server/wire
 server/internal/page : static

@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/raftarium/raftarium/server/internal/catalog"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -69,9 +70,9 @@ type identity struct {
 	id       string   // the pinned UUID; empty until a server has reported one
 	source   string   // see ClusterError.Source
 
-	firstAnswer time.Time // when the first status arrived
-	agreeBy     time.Time // when the client stops waiting for the other seeds
-	agreed      bool      // that wait is over
+	firstAnswer time.Time     // when the first status arrived
+	maxWait     time.Duration // how long a request waits for the other seeds
+	agreed      bool          // that wait is over
 
 	conflict  *ClusterError // while it is set, all requests fail
 	permanent bool          // the seeds disagreed from the start, so the pin is arbitrary
@@ -87,10 +88,8 @@ func (i *identity) expect(opt *Options) error {
 	if err != nil {
 		return fmt.Errorf("client: Options.Cluster %q is not a UUID: %w", opt.Cluster, err)
 	}
-	i.expected = []string{id.String()}
-	if opt.Group != "" && opt.Group != wire.FirstGroup { // as server.ClusterOf derives it
-		i.expected = append(i.expected, uuid.NewSHA1(id, []byte(opt.Group)).String())
-	}
+	// For a group, both the cluster's UUID and the group's own are accepted.
+	i.expected = []string{id.String(), catalog.ID(id, opt.Group).String()}
 	return nil
 }
 
@@ -123,7 +122,7 @@ func (m *metadata) pin(addr, cluster string, took time.Duration) error {
 	}
 	if m.firstAnswer.IsZero() {
 		m.firstAnswer = time.Now()
-		m.agreeBy = m.firstAnswer.Add(agreeTime + 2*took)
+		m.maxWait = agreeTime + 2*took
 		if slices.ContainsFunc(m.seeds, m.failedEarlier) {
 			m.stir()
 		}
@@ -225,44 +224,52 @@ func (m *metadata) failedEarlier(seed string) bool {
 	return !failed.IsZero() && failed.Before(m.firstAnswer.Add(-recentFailure))
 }
 
-// agreement returns the conflict, if any. While seeds are awaited, changed is not nil.
-func (m *metadata) agreement() (changed <-chan struct{}, deadline time.Time, err error) {
+// agreement returns the conflict, if any. While seeds are awaited, changed is not nil. waited is
+// how long the caller has waited for them.
+func (m *metadata) agreement(waited time.Duration) (changed <-chan struct{}, err error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.conflict != nil {
-		return nil, deadline, m.conflict.refusal()
+		return nil, m.conflict.refusal()
 	}
 	if m.agreed || m.firstAnswer.IsZero() {
-		return nil, deadline, nil
+		return nil, nil
 	}
 	awaited := func(seed string) bool {
 		s := m.servers[seed]
 		return s.cluster == "" && (s.failed.IsZero() || m.failedEarlier(seed))
 	}
-	if time.Now().Before(m.agreeBy) && slices.ContainsFunc(m.seeds, awaited) {
-		return m.changed, m.agreeBy, nil
+	if waited < m.maxWait && slices.ContainsFunc(m.seeds, awaited) {
+		return m.changed, nil
 	}
 	m.agreed = true
 	close(m.changed)
-	return nil, deadline, nil
+	return nil, nil
 }
 
 // awaitAgreement waits until the seeds have had their time to report their cluster. The error is a
 // refusal: it wraps a *ClusterError, or says that the context has ended.
+//
+// It counts ticks instead of reading the clock, so that a process that was paused meanwhile still
+// reads the responses that have arrived.
 func (m *metadata) awaitAgreement(ctx context.Context) error {
-	for {
-		changed, deadline, err := m.agreement()
-		if changed == nil {
-			return err
-		}
-		t := time.NewTimer(time.Until(deadline))
+	changed, err := m.agreement(0)
+	if changed == nil {
+		return err
+	}
+	const step = agreeTime / 8
+	ticks := time.NewTicker(step)
+	defer ticks.Stop()
+	for waited := time.Duration(0); changed != nil; changed, err = m.agreement(waited) {
 		select {
 		case <-changed:
-		case <-t.C:
+		case <-ticks.C:
+			waited += step
 		case <-ctx.Done():
 			return notSent(ctx)
 		}
 	}
+	return err
 }
 
 // pinned returns the UUID of the client's cluster. known is false while the server at addr may yet

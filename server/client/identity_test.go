@@ -60,6 +60,7 @@ func TestNoRequestReachesAReplacedCluster(t *testing.T) {
 			}
 			old.stop()
 			restored := newSingle(t, old.addr, "kv", front)
+			wantNoKeys(t, restored.addr, "g") // waits until the group has started
 			for method, call := range calls {
 				// A write on a connection that has just been closed has an unknown outcome.
 				var other *client.ClusterError

@@ -157,6 +157,8 @@ func (l *Lock) start() {
 func (l *Lock) renewInTime() {
 	ctx, cancel := context.WithTimeout(l.held, l.remaining())
 	defer cancel()
+	// Done must not wait for the request that is under way to return.
+	defer time.AfterFunc(l.remaining(), func() { _ = l.Err() }).Stop()
 	pause := l.ttl/3 - time.Since(*l.renewed.Load())
 	for ; sleep(ctx, pause); pause = min(l.ttl/20, pauseMost) {
 		_, err := l.renew(ctx)

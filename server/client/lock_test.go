@@ -90,7 +90,7 @@ func TestALockHasOneHolderAndGrowingTokens(t *testing.T) {
 // The holder reaches the server through a proxy that stops forwarding its writes.
 func TestALockIsRenewedAndEndsBeforeItsKeyExpires(t *testing.T) {
 	t.Parallel()
-	const ttl = 1500 * time.Millisecond
+	const ttl = 2 * time.Second
 	s := newSingle(t, "127.0.0.1:0", "kv", nil)
 	var cut atomic.Bool
 	var writes atomic.Int64

@@ -38,7 +38,7 @@ func (c *Client) probe(ctx context.Context, addr string) error {
 
 // unusable returns the refusal for a server that cannot be reached or is in another cluster.
 func (c *Client) unusable(ctx context.Context, addr string, err error) error {
-	if _, _, conflict := c.metadata.agreement(); conflict != nil {
+	if _, conflict := c.metadata.agreement(0); conflict != nil {
 		return conflict
 	}
 	return unreached(ctx, addr, err)

@@ -11,6 +11,7 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server/internal/answer"
+	"github.com/raftarium/raftarium/server/internal/catalog"
 	"github.com/raftarium/raftarium/server/internal/loop"
 	"github.com/raftarium/raftarium/server/internal/peers"
 	"github.com/raftarium/raftarium/server/wire"
@@ -22,18 +23,12 @@ import (
 // listPrefix begins the keys with the list of groups, and listEnd comes after all of them. The UUID
 // of the cluster follows: the groups of a cluster that was restored elsewhere are not here.
 const (
-	listPrefix = "\x00groups/"
+	listPrefix = catalog.KeyPrefix
 	listEnd    = "\x00groups0"
 )
 
-// Founding says how a group began. It is the same at all servers.
-type Founding struct {
-	Machine string        `json:"machine"`
-	Members []raft.NodeID `json:"members"` // the voters, sorted
-	// Boots are the incarnations of the members that ran when the group was added. In these, none
-	// of them can have lost data of it.
-	Boots map[raft.NodeID]uint32 `json:"boots,omitempty"`
-}
+// Founding is the initial configuration of a group.
+type Founding = catalog.Founding
 
 // checkWritten returns an error for a key that clients cannot write.
 func checkWritten(key string) error {
@@ -79,7 +74,7 @@ func (s *Service) KnownGroups(ctx context.Context) (map[string]*Founding, error)
 }
 
 func (s *Service) groupKey(name string) string {
-	return listPrefix + s.Node.Peers.Self.Cluster.String() + "/" + name
+	return catalog.Key(s.Node.Peers.Self.Cluster, name)
 }
 
 // AddGroup adds a group to the list, or has the leader add it. It is no error if the group is there
