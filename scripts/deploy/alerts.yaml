@@ -67,6 +67,21 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The Raftarium server {{ $labels.instance }} or its machine is too busy for heartbeats.
+      - alert: RaftariumCertificateExpires
+        expr: raftarium_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+        labels: {severity: warning}
+        annotations:
+          summary: The certificate of the Raftarium server {{ $labels.instance }} has {{ $value | humanizeDuration }} left.
+      - alert: RaftariumAuthorityExpires
+        expr: min by (job) (raftarium_authority_expiry_timestamp_seconds) - time() < 14 * 86400
+        labels: {severity: warning}
+        annotations:
+          summary: The authority of the Raftarium cluster {{ $labels.job }} has {{ $value | humanizeDuration }} left.
+      - alert: RaftariumTooManyConnections
+        expr: sum by (job, instance) (increase(raftarium_connections_shed_total[5m])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: The Raftarium server {{ $labels.instance }} closes connections because it has too many.
       - alert: RaftariumVersionsDiffer
         expr: count by (job) (count by (job, version) (raftarium_build_info)) > 1
         for: 1h

@@ -63,6 +63,7 @@ func newCluster(t *testing.T) *cluster {
 		c.addresses = append(c.addresses, l.Addr().String())
 	}
 	if err := errors.Join(os.WriteFile(c.path("secret"), []byte("secret-of-the-servers"), 0o600),
+		os.WriteFile(c.path("read-token"), []byte("token-for-prometheus"), 0o600),
 		os.WriteFile(c.path("token"), []byte("token-for-clients"), 0o600)); err != nil {
 		t.Fatal(err)
 	}

@@ -13,10 +13,9 @@ x-server: &server
   secrets: [secret, token]
   healthcheck:
     test: [CMD, /raftarium, status]
-    interval: 10s
+    interval: 5s
     timeout: 10s
     start_period: 1m
-    start_interval: 1s
 
 x-settings: &settings
   RAFTARIUM_CLUSTER: 7c1d3f52-94d8-4a26-8f0e-3b1f0f6f2c55

@@ -47,7 +47,8 @@ spec:
   serviceName: raftarium-servers
   replicas: 3
   ordinals: {start: 1}
-  # At the first start no server is ready before the others run. Upgrades still replace one pod after the other.
+  # At the first start no server is ready before the others run. Upgrades still replace one pod after the other,
+  # but do not wait for a pod that was down before: run 'raftarium status --wait' first.
   podManagementPolicy: Parallel
   selector:
     matchLabels: {app.kubernetes.io/name: raftarium}
@@ -96,6 +97,7 @@ spec:
             - {name: RAFTARIUM_DATA, value: /data}
             - {name: RAFTARIUM_SECRET_FILE, value: /etc/raftarium/secret}
             - {name: RAFTARIUM_TOKEN_FILE, value: /etc/raftarium/token}
+            - {name: RAFTARIUM_READ_TOKEN_FILE, value: /etc/raftarium/read-token}
             - {name: RAFTARIUM_TLS_CA, value: /etc/raftarium/ca.crt}
             - {name: RAFTARIUM_TLS_CERT, value: /etc/raftarium/tls.crt}
             - {name: RAFTARIUM_TLS_KEY, value: /etc/raftarium/tls.key}

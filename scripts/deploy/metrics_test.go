@@ -1,6 +1,8 @@
 package deploy
 
 import (
+	"crypto/tls"
+	"crypto/x509"
 	"encoding/json"
 	"io"
 	"net/http"
@@ -102,7 +104,7 @@ func TestQueriesNameMetricsOfTheProgram(t *testing.T) {
 }
 
 // metrics returns the labels of all metrics: of the program's own as the list of released names has
-// them, and of the process as a server tells them.
+// them, and the others as a server with TLS reports them.
 func metrics(t *testing.T) map[string][]string {
 	t.Helper()
 	all := map[string][]string{}
@@ -114,9 +116,15 @@ func metrics(t *testing.T) map[string][]string {
 	c.start(planned{command: []string{program, "serve", "--id", "1", "--peers",
 		"1=" + c.addresses[0], "--cluster", "5b0f9a4e-6a59-4a0c-9a57-0d8b0c7a4a11", "--store",
 		"memory", "--secret-file", c.path("secret")},
-		env: []string{"RAFTARIUM_ENDPOINTS=" + c.addresses[0]}})
+		env: []string{"RAFTARIUM_ENDPOINTS=" + c.addresses[0],
+			"RAFTARIUM_TLS_CA=" + c.path("ca.crt"),
+			"RAFTARIUM_TLS_CERT=" + c.path("tls.crt"), "RAFTARIUM_TLS_KEY=" + c.path("tls.key")}})
 	c.run(1, "status", "--wait", "1m")
-	resp, err := http.Get("http://" + c.addresses[0] + "/metrics")
+	roots := x509.NewCertPool()
+	roots.AppendCertsFromPEM([]byte(read(t, c.path("ca.crt"))))
+	web := http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: roots},
+		DisableKeepAlives: true}}
+	resp, err := web.Get("https://" + c.addresses[0] + "/metrics")
 	if err != nil {
 		t.Fatal(err)
 	}

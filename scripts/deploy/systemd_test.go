@@ -12,11 +12,12 @@ import (
 
 var (
 	execStart = regexp.MustCompile(`(?m)^ExecStart=((?:.*\\\n)*.*)$`)
+	execOther = regexp.MustCompile(`(?m)^Exec(StartPre|Reload)=\+?((?:.*\\\n)*.*)$`)
 	variable  = regexp.MustCompile(`(?m)^Environment=(.*)$`)
 )
 
-// TestMachinesFormACluster starts the service with the settings of three machines, and restarts it
-// on each.
+// TestMachinesFormACluster starts the service with the settings of three machines, restarts it
+// on each, and reloads a new token.
 func TestMachinesFormACluster(t *testing.T) {
 	t.Parallel()
 	service := execStart.FindStringSubmatch(read(t, "systemd/raftarium.service"))[1]
@@ -25,9 +26,22 @@ func TestMachinesFormACluster(t *testing.T) {
 		t.Error("the settings have no line ID=1, which docs/deploying.md changes")
 	}
 	c := newCluster(t)
+	run := t.TempDir()
+	// execute runs the unit's commands of one kind, as systemd would for a main process.
+	execute := func(kind string, pid int) {
+		expand := strings.NewReplacer("\\\n", " ", "$$", "$", "${RUNTIME_DIRECTORY}", run,
+			"${MAINPID}", fmt.Sprint(pid), "/etc/raftarium", c.dir)
+		for _, m := range execOther.FindAllStringSubmatch(read(t, "systemd/raftarium.service"),
+			-1) {
+			if m[1] == kind {
+				output(t, exec.Command("/bin/sh", "-c", expand.Replace(m[2])))
+			}
+		}
+	}
+	execute("StartPre", 0)
 	for id := 1; id <= 3; id++ {
 		p := planned{command: []string{"/bin/sh", "-c", "exec " + service},
-			env: []string{"CREDENTIALS_DIRECTORY=" + c.dir}}
+			env: []string{"RUNTIME_DIRECTORY=" + run}}
 		for line := range strings.Lines(strings.Replace(settings, "\nID=1\n",
 			fmt.Sprintf("\nID=%d\n", id), 1)) {
 			if line = strings.TrimSpace(line); line != "" && line[0] != '#' {
@@ -45,9 +59,18 @@ func TestMachinesFormACluster(t *testing.T) {
 			pairs = append(pairs, fmt.Sprintf("10.0.0.%d:7001", i+1), address)
 		}
 		c.start(p, append(pairs, "/usr/bin/raftarium", program, "/var/lib/raftarium",
-			c.path(fmt.Sprint(id)), "/run/credentials/raftarium.service", c.dir)...)
+			c.path(fmt.Sprint(id)), "/run/raftarium", run)...)
 	}
 	c.upgrade()
+	if err := os.WriteFile(c.path("token"), []byte("another-token-for-clients"),
+		0o600); err != nil {
+		t.Fatal(err)
+	}
+	execute("Reload", c.processes[0].Process.Pid)
+	c.run(1, "transfer", "1") // needs the new token
+	if err := c.end(1); err != nil || !strings.Contains(c.logs[0].String(), "SIGHUP: reloaded") {
+		t.Errorf("S1 was not reloaded, and ended with %v", err)
+	}
 }
 
 // TestSystemdKnowsEachSetting asks its own tool, because systemd ignores what it does not know.
@@ -56,14 +79,16 @@ func TestSystemdKnowsEachSetting(t *testing.T) {
 	dir := t.TempDir()
 	unit := filepath.Join(dir, "raftarium.service")
 	// It asks for the program at its place.
-	text := strings.ReplaceAll(read(t, "systemd/raftarium.service"), "/usr/bin/raftarium", "/bin/true")
+	text := strings.ReplaceAll(read(t, "systemd/raftarium.service"), "/usr/bin/raftarium",
+		"/bin/true")
 	if err := os.WriteFile(unit, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	if err := os.Mkdir(unit+".d", 0o700); err != nil {
 		t.Fatal(err)
 	}
-	if err := os.WriteFile(filepath.Join(unit+".d", "tls.conf"), []byte(read(t, "systemd/tls.conf")),
+	if err := os.WriteFile(filepath.Join(unit+".d", "tls.conf"), []byte(read(t,
+		"systemd/tls.conf")),
 		0o600); err != nil {
 		t.Fatal(err)
 	}

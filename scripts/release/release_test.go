@@ -85,7 +85,7 @@ func start(t *testing.T, root string) (url string, stop func()) {
 		t.Fatal(err)
 	}
 	cmd := exec.Command("sh", "-c", "exec "+line)
-	cmd.Env = []string{"CREDENTIALS_DIRECTORY=" + root + "/etc/raftarium"}
+	cmd.Env = []string{"RUNTIME_DIRECTORY=" + root + "/etc/raftarium"}
 	for l := range strings.Lines(string(settings)) {
 		if l = strings.TrimSpace(l); l != "" && l[0] != '#' {
 			cmd.Env = append(cmd.Env, l)
