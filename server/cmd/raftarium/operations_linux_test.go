@@ -162,7 +162,7 @@ func TestSIGHUPReloadsServe(t *testing.T) {
 	file := writeFile(t, filepath.Join(dir, "token"), oldToken)
 	p := serveLimited(t, dir, 1, addrs, "--token-file", file)
 	for _, step := range []struct{ token, log string }{{oldToken, "SIGHUP: reloaded"},
-		{"", "SIGHUP: could not reload"}, {newToken, "read a new token"}} {
+		{"", "SIGHUP: could not reload"}, {newToken, "read a new credential"}} {
 		writeFile(t, file, step.token)
 		if err := p.Process.Signal(syscall.SIGHUP); err != nil {
 			t.Fatal(err)

@@ -115,8 +115,8 @@ func (s *Source) Reload() error {
 		s.problem = ""
 	} else if s.problem != err.Error() {
 		s.problem = err.Error()
-		s.log.Error("the file of the "+s.name+" cannot be used; the server keeps the previous one",
-			"err", s.problem)
+		s.log.Error("a credential file cannot be used; the server keeps the previous value",
+			"kind", s.name, "err", s.problem)
 	}
 	return err
 }
@@ -143,7 +143,7 @@ func (s *Source) adopt(values []string) {
 	s.replaced = slices.DeleteFunc(s.replaced, func(r replaced) bool {
 		return slices.Contains(values, r.value)
 	})
-	about := []any{"file", s.path}
+	about := []any{"kind", s.name, "file", s.path}
 	for i, old := range s.listed {
 		switch {
 		case slices.Contains(values, old):
@@ -156,7 +156,7 @@ func (s *Source) adopt(values []string) {
 	}
 	s.listed = values
 	s.publish()
-	s.log.Info("read a new "+s.name, about...)
+	s.log.Info("read a new credential", about...)
 }
 
 // Poll reloads the file and ends the grace periods that are over at now. It returns the values that
@@ -171,7 +171,7 @@ func (s *Source) Poll(now time.Time) (revoked []string) {
 	for len(s.replaced) > 0 && !now.Before(s.replaced[0].until) {
 		s.revoked, s.replaced = append(s.revoked, s.replaced[0].value), s.replaced[1:]
 		s.publish()
-		s.log.Info("the previous "+s.name+" is no longer valid", "file", s.path)
+		s.log.Info("the previous credential is no longer valid", "kind", s.name, "file", s.path)
 	}
 	revoked, s.revoked = s.revoked, nil
 	return revoked
