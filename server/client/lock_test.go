@@ -92,6 +92,7 @@ func TestALockIsRenewedAndEndsBeforeItsKeyExpires(t *testing.T) {
 	t.Parallel()
 	const ttl = 2 * time.Second
 	s := newSingle(t, "127.0.0.1:0", "kv", nil)
+	wantNoKeys(t, s.addr, "") // waits for the election, so that no refused write is counted
 	var cut atomic.Bool
 	var writes atomic.Int64
 	holder := dial(t, patient, intercepted(t, s, func(w http.ResponseWriter, r *http.Request,

@@ -9,6 +9,7 @@ import (
 
 	"github.com/coder/websocket"
 
+	"github.com/raftarium/raftarium/server/internal/connlimit"
 	"github.com/raftarium/raftarium/server/internal/loop"
 	"github.com/raftarium/raftarium/server/internal/pipe"
 	"github.com/raftarium/raftarium/server/internal/socket"
@@ -24,6 +25,7 @@ type piped struct {
 	*Service
 	conn  *websocket.Conn
 	heart *socket.Heart
+	slot  *connlimit.Conn // learns whether the pipe is idle
 	head  http.Header     // of the request that opened the pipe
 	live  context.Context // ends with the pipe
 	room  chan struct{}   // tells the reader that fewer requests are open
@@ -69,7 +71,8 @@ func (s *Service) servePipe(w http.ResponseWriter, r *http.Request) {
 	defer done()
 	live, end := context.WithCancel(context.Background())
 	p := &piped{Service: s, conn: conn, heart: heart, head: r.Header, live: live,
-		room: make(chan struct{}, 1), ring: make(chan struct{}, 1)}
+		room: make(chan struct{}, 1), ring: make(chan struct{}, 1), slot: connlimit.Of(r)}
+	p.slot.Multiplex()
 	var writer sync.WaitGroup
 	writer.Go(p.write)
 	if err := p.take(); err != nil {
@@ -214,6 +217,7 @@ func (p *piped) release(all ...finished) {
 
 // free counts requests out.
 func (p *piped) free(l *load) {
+	p.slot.End(l.open)
 	p.leave(l.entered)
 	p.bodies.Add(-int64(l.size))
 	p.mu.Lock()

@@ -85,6 +85,7 @@ func (p *piped) admit(requests []pipe.Request) error {
 	for i := range requests {
 		size += len(requests[i].Body)
 	}
+	p.slot.Begin(len(requests))
 	p.mu.Lock()
 	p.open += len(requests)
 	p.mu.Unlock()
