@@ -53,8 +53,8 @@ func (r *Report) WriteResult(w io.Writer, emphasise func(string) string) {
 		r.writeVerdict(w, emphasise)
 		return
 	}
-	fmt.Fprintf(w, "\nNo broken rule was found in %s (%.0f simulated seconds, %s).\n",
-		count(r.Runs, "run"), r.SimulatedSeconds, count(r.Messages, "message"))
+	fmt.Fprintf(w, "\nNo broken rule was found in %s (%s, %s).\n", count(r.Runs, "run"),
+		count(int(r.SimulatedSeconds+0.5), "simulated second"), count(r.Messages, "message"))
 	fmt.Fprintln(w, "That does not rule out a bug.\n\nTried (a run may have several):")
 	for _, name := range slices.Sorted(maps.Keys(r.Tried)) {
 		fmt.Fprintf(w, "  %s (%s)\n", name, count(r.Tried[name], "run"))
