@@ -107,10 +107,13 @@ func newSingle(t *testing.T, addr, kind string, front frontend) *single {
 		proxy.Start()
 		closeFront = func() { proxy.Close(); transport.CloseIdleConnections() }
 	}
+	quick := raft.DefaultConfig() // a single server cannot lose an election
+	quick.Heartbeat, quick.ElectionMin = 5*raft.Millisecond, 20*raft.Millisecond
+	quick.ElectionMax = 40 * raft.Millisecond
 	var err error
 	s.Server, err = server.New(server.Config{ID: 1, Members: map[raft.NodeID]string{1: s.addr},
 		Listener: l, New: true, Cluster: uuid.MustParse(s.id), Secret: "members only",
-		Machine: kind, Store: "memory", Groups: []string{"g"},
+		Machine: kind, Store: "memory", Groups: []string{"g"}, Raft: quick,
 		Log: slog.New(slog.NewTextHandler(io.Discard, nil))})
 	if err == nil && kind == "kv" {
 		kv := machine.NewKV()

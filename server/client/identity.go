@@ -182,6 +182,9 @@ func (m *metadata) probeFailed(addr string, reached bool) {
 	if s := m.servers[addr]; s != nil {
 		if s.failed = time.Now(); !reached {
 			s.cluster, s.enforces, s.opaque = "", false, false
+		} else if time.Since(m.begun) < firstTime { // await need not wait for a hidden status
+			close(m.news)
+			m.news = make(chan struct{})
 		}
 		m.reconsider()
 	}

@@ -155,7 +155,7 @@ func (m *metadata) found() bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	for _, s := range m.servers {
-		if s.answered.IsZero() {
+		if s.answered.IsZero() && (s.cluster == "" || s.failed.IsZero()) {
 			return m.leader != "" || m.conflict != nil
 		}
 	}
