@@ -49,8 +49,7 @@ func (e *ClusterError) Error() string {
 			"the addresses", e.Address, e.Got, e.Want)
 	case e.Address:
 		return fmt.Sprintf("the cluster at %s has changed from %s to %s, as after a restore from "+
-			"a "+
-			"backup; its data and indexes may differ, so start again with a new client",
+			"a backup; its data and indexes may differ, so start again with a new client",
 			e.Address, e.Want, e.Got)
 	}
 	return fmt.Sprintf("the endpoints belong to different clusters: %s was found in %s, but %s is "+
