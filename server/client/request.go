@@ -153,7 +153,8 @@ func (c *Client) retry(caller context.Context, q *request, first *asked) (respon
 		case err == nil || errors.Is(err, ErrNotFound):
 			return r, err
 		case errors.As(err, &expired) && doubt == nil:
-			// No attempt can have been applied, so the next one counts as the first.
+			// No attempt was applied, so it is safe to retry with a new guard that has the more
+			// recent commit index from this response.
 			c.metadata.sawCommitted(r.at.Index)
 			q.guarded = false
 			err = &RefusedError{Status: r.status, Why: wire.WhySessionExpired,

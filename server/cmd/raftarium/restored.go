@@ -10,7 +10,7 @@ import (
 	"github.com/raftarium/raftarium/server/internal/backup"
 )
 
-// restored describes the cluster that a restore has made, also as JSON.
+// restored summarizes the cluster that a restore has created. It is printed as text or JSON.
 type restored struct {
 	Cluster     string          `json:"cluster"`     // its new UUID
 	Directories []string        `json:"directories"` // of S1, S2 and so on

@@ -64,7 +64,7 @@ type view struct {
 	err     error
 }
 
-// viewTime is how long a server may take to answer for a survey after another one has.
+// viewTime is how long a survey waits for the remaining servers after the first response.
 const viewTime = 2 * time.Second
 
 func (a *access) view(ctx context.Context, address string) view {

@@ -63,7 +63,8 @@ func (g *groupWriter) state(piece []byte) error {
 	return g.write(raft.Write{ID: 1, Chunk: &c})
 }
 
-// beginLog finishes the snapshot and saves the term, unless that has been done.
+// beginLog prepares the stores for log entries: it finishes the snapshot and saves the term. Later
+// calls do nothing.
 func (g *groupWriter) beginLog() error {
 	if g.begun {
 		return nil
