@@ -3,6 +3,7 @@ package attach
 import (
 	"errors"
 	"fmt"
+	"net"
 	"net/url"
 	"slices"
 	"strings"
@@ -51,6 +52,23 @@ func ReadURL(written string, secure bool) (string, error) {
 		u.Host += ":2379"
 	}
 	return u.Scheme + "://" + u.Host, nil
+}
+
+// ReadURL is like the function ReadURL. If the address has a scheme and no port, it also records
+// the scheme's default port (443 or 80) as the fallback for port 2379.
+func (c *Config) ReadURL(written string, secure bool) (string, error) {
+	at, err := ReadURL(written, secure)
+	if err != nil || !strings.Contains(written, "://") {
+		return at, err
+	}
+	if u, err := url.Parse(strings.TrimSpace(written)); err == nil && u.Port() == "" {
+		if c.Fallbacks == nil {
+			c.Fallbacks = map[string]string{}
+		}
+		port := map[string]string{"http": "80", "https": "443"}[u.Scheme]
+		c.Fallbacks[at] = u.Scheme + "://" + net.JoinHostPort(u.Hostname(), port)
+	}
+	return at, nil
 }
 
 // of returns the URL at which a member is asked; empty if there is none. Then others are what it

@@ -38,6 +38,9 @@ const (
 // Config says what to look at.
 type Config struct {
 	URLs []string // of members, as ReadURL returns them
+	// Fallbacks maps a URL in URLs or Members to the URL that Open uses instead if no known program
+	// responds at the first. Config.ReadURL fills it.
+	Fallbacks map[string]string
 	// Members are URLs by the name or the ID of a member, for those that are not reached where they
 	// say.
 	Members        map[string]string
