@@ -14,8 +14,9 @@ import (
 const (
 	expiringKeys   = 100_000
 	expiringPrefix = "expiring/"
-	// expiryDelay is the time from the first write to the common deadline of all keys.
-	expiryDelay = 15 * time.Second
+	// expiryDelay is the time from the first write to the common deadline of all keys. It
+	// must be long enough to write them all.
+	expiryDelay = 30 * time.Second
 )
 
 // expiry measures Raftarium alone, while many keys with the same deadline expire.
