@@ -21,6 +21,21 @@ const (
 	FactName     = "Name"      // what a server is called where it comes from
 	FactNoAnswer = "No answer" // why nothing is heard of a server
 	FactMessages = "Messages"  // some of its messages cannot be read
+
+	// FactNotVisible is set while the observer cannot reach a server, and holds the reason. It says
+	// nothing about the server's health.
+	FactNotVisible = "Not visible from here"
+	// FactRemedy says what would make such a server visible.
+	FactRemedy = "To see it"
+	// FactReported is what the leader currently reports about a server that is not visible.
+	FactReported = "Reported by the leader"
+)
+
+// The values of FactReported.
+const (
+	ReportedActive   = "active"
+	ReportedBehind   = "behind"
+	ReportedInactive = "not responding"
 )
 
 // Kind implements Body.

@@ -18,12 +18,7 @@ type electorate struct{ now, old []raft.NodeID }
 // whose term and index are highest. Who was removed goes by an older one and does not count. While
 // no configuration is known it is all servers of the state.
 func electorateOf(s *trace.State) electorate {
-	var best *trace.NodeState
-	for i := range s.Nodes {
-		if n := &s.Nodes[i]; configured(n) && (best == nil || newerConfig(n, best)) {
-			best = n
-		}
-	}
+	best := bestConfigured(s)
 	if best == nil {
 		var all []raft.NodeID
 		for i := range s.Nodes {
@@ -33,6 +28,16 @@ func electorateOf(s *trace.State) electorate {
 	}
 	c := best.Configuration()
 	return electorate{now: c.Voters, old: c.Outgoing}
+}
+
+// bestConfigured returns the server with the newest configuration, or nil if none has one.
+func bestConfigured(s *trace.State) (best *trace.NodeState) {
+	for i := range s.Nodes {
+		if n := &s.Nodes[i]; configured(n) && (best == nil || newerConfig(n, best)) {
+			best = n
+		}
+	}
+	return best
 }
 
 // electorateFor gives the electorate as a server knows it, by which it counts; the newest one where
@@ -51,6 +56,9 @@ func configured(n *trace.NodeState) bool { return len(n.Members) > 0 || n.Config
 func newerConfig(n, than *trace.NodeState) bool {
 	if n.Known != than.Known {
 		return n.Known
+	}
+	if NotVisible(n) != NotVisible(than) { // its configuration may be stale
+		return NotVisible(than)
 	}
 	a, b := configTerm(n), configTerm(than)
 	return a > b || a == b && n.ConfigIndex > than.ConfigIndex

@@ -29,6 +29,9 @@ func WhyUntil(s *trace.State, _ *trace.Bodies, next raft.Time) (title, text, sec
 	case len(s.Broken) > 0:
 		v := &s.Broken[Gravest(s.Broken)]
 		return "A promise of Raft is broken", v.Text, v.Section
+	case PartlyVisible(s):
+		title, _ = w.fromReports()
+		return w.done(title)
 	case len(w.known) == 0:
 		if text = unheard(s); text == "" {
 			text = "No server has been heard from yet."

@@ -23,8 +23,13 @@ type picture struct {
 	since  raft.Index // what was committed when config was found; 0 for the first
 	drawn  map[raft.NodeID]*drawn
 	log    line
-	// excuses say why members do not answer.
-	excuses map[raft.NodeID]string
+	// ours is set if the members' processes or relays are ours. Then excuses say why members do not
+	// answer. Otherwise such members are only not visible.
+	ours       bool
+	excuses    map[raft.NodeID]string
+	visibility map[raft.NodeID]*visibility
+	reporter   raft.NodeID         // the etcd leader whose progress is drawn; 0 for none
+	lagging    map[raft.NodeID]int // for how many of its samples each follower has lagged
 
 	// The rest is empty where no relay sees the messages.
 	begun   map[*tap.Message]trace.EventID // sent, and not all of it has passed
@@ -45,7 +50,8 @@ type drawn struct {
 func newPicture(boot uint32) *picture {
 	return &picture{boot: boot, told: map[raft.NodeID]trace.EventID{},
 		nodes: map[etcd.ID]raft.NodeID{}, drawn: map[raft.NodeID]*drawn{},
-		excuses: map[raft.NodeID]string{},
+		excuses: map[raft.NodeID]string{}, visibility: map[raft.NodeID]*visibility{},
+		lagging: map[raft.NodeID]int{},
 		begun:   map[*tap.Message]trace.EventID{}, paused: map[raft.NodeID]bool{},
 		waiting: map[raft.NodeID][]trace.EventID{}, tallies: map[raft.NodeID]tally{}}
 }
@@ -105,8 +111,11 @@ func (p *picture) find(r etcd.Raft) []trace.Event {
 			Applied: min(d.base, raft.Index(r.Applied)), Config: p.config,
 			ConfigIndex: p.since}))
 	}
+	before := d.found
 	d.found = r
-	return append(events, p.show(d, p.want(id, d))...)
+	events = append(events, p.excuse(id, "")...)
+	events = append(events, p.show(d, p.want(id, d))...)
+	return slices.Concat(events, p.visible(id), p.followProgress(&r, &before))
 }
 
 // show takes the state of a member as it was found, and returns what is new in it.

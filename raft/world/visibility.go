@@ -1,0 +1,117 @@
+package world
+
+// This file has the rule for clusters that are observed from outside: a verdict about the cluster
+// comes only from what its members report. A server that the observer cannot reach is "not visible
+// from here". That is a fact about the observer, so such a server is never counted as failed.
+
+import (
+	"slices"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/trace"
+)
+
+// NotVisible reports whether the observer cannot reach a server. It may well be healthy. If the
+// server is Known and not Silent, its state is what the leader currently reports about it.
+func NotVisible(n *trace.NodeState) bool { return factOf(n, trace.FactNotVisible) != "" }
+
+// Reported returns what the leader currently reports about a server that is not visible: one of the
+// values of trace.FactReported, or an empty string if there is no such report.
+func Reported(s *trace.State, n *trace.NodeState) string {
+	if !NotVisible(n) {
+		return ""
+	}
+	if report := factOf(n, trace.FactReported); report != "" {
+		return report
+	}
+	// Programs with an adapter send no reports, but their leader's progress is part of the state.
+	id, _ := ReportedLeader(s)
+	if l := find(s, id); up(l) {
+		for _, p := range l.Progress {
+			if p.Peer == n.ID && p.State == raft.Probe && 0 < p.Match && p.Match < l.Commit {
+				return trace.ReportedBehind
+			}
+		}
+	}
+	return ""
+}
+
+// PartlyVisible reports whether some member of the cluster is not visible.
+func PartlyVisible(s *trace.State) bool { return len(notVisible(s)) > 0 }
+
+// ReportedLeader returns the leader of the highest term according to the current reports of the
+// members, or 0 if none of them reports a leader. The leader itself need not be visible.
+func ReportedLeader(s *trace.State) (leader raft.NodeID, term raft.Term) {
+	for i := range s.Nodes {
+		n := &s.Nodes[i]
+		id := leaderOf(n)
+		if id == 0 || leader != 0 && (n.Term < term || n.Term == term && id != n.ID) {
+			continue
+		}
+		// What a visible server says about itself overrides what its followers still believe.
+		l := find(s, id)
+		if id == n.ID || NotVisible(l) || up(l) && (l.Role == raft.Leader || l.Term < n.Term) {
+			leader, term = id, n.Term
+		}
+	}
+	return leader, term
+}
+
+// leaderOf returns the leader that a server currently reports, which may be itself; 0 for none.
+func leaderOf(n *trace.NodeState) raft.NodeID {
+	switch {
+	case !up(n) || n.Role == raft.Candidate || n.Role == raft.PreCandidate:
+		return 0
+	case n.Role == raft.Leader:
+		return n.ID
+	}
+	return n.Leader
+}
+
+// notVisible returns the members that are not visible. Servers that were removed are left out.
+func notVisible(s *trace.State) (ids []raft.NodeID) {
+	for i := range s.Nodes {
+		if NotVisible(&s.Nodes[i]) {
+			ids = append(ids, s.Nodes[i].ID)
+		}
+	}
+	if len(ids) == 0 {
+		return nil
+	}
+	if best := bestConfigured(s); best != nil {
+		c := best.Configuration()
+		members := c.Members()
+		ids = slices.DeleteFunc(ids, func(id raft.NodeID) bool {
+			return !slices.Contains(members, id)
+		})
+	}
+	return ids
+}
+
+// possiblyUp returns the voters that may take part in a quorum: all except those that are known to
+// be down, that report having no leader, or that the leader reports as not responding.
+func possiblyUp(s *trace.State, voters electorate) (ids []raft.NodeID) {
+	for _, id := range voters.all() {
+		n := find(s, id)
+		if NotVisible(n) && Reported(s, n) != trace.ReportedInactive || leaderOf(n) != 0 {
+			ids = append(ids, id)
+		}
+	}
+	return ids
+}
+
+// Outage reports whether it is known that no write can be committed. While all members are visible,
+// that is the opposite of TakesWrites. Otherwise it must follow from what the members report.
+func Outage(s *trace.State) bool {
+	if !PartlyVisible(s) {
+		return !TakesWrites(s)
+	}
+	id, _ := ReportedLeader(s)
+	for i := range s.Nodes {
+		if n := &s.Nodes[i]; up(n) && (alarmed(n) || n.ID == id && diskFails(n)) {
+			return true
+		}
+	}
+	voters := electorateOf(s)
+	return !voters.enough(possiblyUp(s, voters))
+}

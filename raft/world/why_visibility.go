@@ -1,0 +1,154 @@
+package world
+
+import (
+	"slices"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/say"
+	"github.com/raftarium/raftarium/raft/trace"
+)
+
+// Summary describes a cluster of which some members are not visible.
+type Summary struct {
+	Title   string // the headline, as Why returns it; empty if all members are visible
+	Text    string
+	Trouble bool // a member reports a problem
+}
+
+// Summarize describes a cluster of which some members are not visible, from the reports of the
+// others. It returns the zero Summary if all members are visible.
+func Summarize(s *trace.State) Summary {
+	if !PartlyVisible(s) {
+		return Summary{}
+	}
+	w := whyOf(s)
+	title, trouble := w.fromReports()
+	_, text, _ := w.done(title)
+	return Summary{title, text, trouble}
+}
+
+// fromReports explains a cluster of which some members are not visible. It returns the title, and
+// whether a member reports a problem.
+func (w *why) fromReports() (title string, trouble bool) {
+	hidden := notVisible(w.s)
+	defer w.obstacles(hidden)
+	leader, term := ReportedLeader(w.s)
+	lost := w.visibleWhere(func(n *trace.NodeState) bool { return leaderOf(n) == 0 })
+	switch {
+	case leader != 0:
+		title = say.Textf("%v leads", leader)
+		if Outage(w.s) {
+			title, trouble = say.Textf("%v leads term %d but cannot commit", leader, term), true
+		}
+		w.source(leader, term)
+		if len(lost) > 0 {
+			w.say("5.2", "%s.", noLeaderText(lost))
+		}
+	case len(lost) > 0:
+		title = noLeaderText(lost)
+	case len(w.up) > 0: // they follow a leader that is known to be down
+		title, trouble = unseen, true
+	case w.reportedBy(hidden, trace.ReportedActive) != nil:
+		title = unseen
+	default:
+		w.say("", "Nothing is known about the state of the cluster.")
+		return "No server is visible from here", false
+	}
+	trouble = w.problems(hidden) || trouble || len(lost) > 0
+	if len(hidden) == 1 {
+		return say.Textf("%s; %v is not visible from here", title, hidden[0]), trouble
+	}
+	return say.Textf("%s; %s are not visible from here", title, namesOrCount(hidden)), trouble
+}
+
+func noLeaderText(ids []raft.NodeID) string {
+	if len(ids) == 1 {
+		return say.Textf("%v reports that it has no leader", ids[0])
+	}
+	return say.Textf("%s report that they have no leader", namesOrCount(ids))
+}
+
+// visibleWhere returns the running, visible servers for which a condition holds.
+func (w *why) visibleWhere(holds func(*trace.NodeState) bool) (ids []raft.NodeID) {
+	for _, n := range w.up {
+		if !NotVisible(n) && holds(n) {
+			ids = append(ids, n.ID)
+		}
+	}
+	return ids
+}
+
+// reportedBy returns those of some servers for which the leader gives a certain report.
+func (w *why) reportedBy(ids []raft.NodeID, report string) (those []raft.NodeID) {
+	for _, id := range ids {
+		if Reported(w.s, find(w.s, id)) == report {
+			those = append(those, id)
+		}
+	}
+	return those
+}
+
+// source says which members report the leader.
+func (w *why) source(leader raft.NodeID, term raft.Term) {
+	by := w.visibleWhere(func(n *trace.NodeState) bool { return leaderOf(n) == leader })
+	if slices.Contains(by, leader) {
+		w.say("5.2", "%v reports that it leads term %d.", leader, term)
+	} else if len(by) > 0 {
+		w.say("5.2", "According to %s, %v leads term %d.", namesOrCount(by), leader, term)
+	}
+}
+
+// problems lists what the members report as wrong, and reports whether there is anything.
+func (w *why) problems(hidden []raft.NodeID) bool {
+	before := len(w.text)
+	var alarms []trace.Fact
+	for _, n := range w.up {
+		if n.Role == raft.Candidate || n.Role == raft.PreCandidate {
+			w.say("5.2", "%s.", campaignText(n))
+		}
+		for _, f := range n.Facts {
+			if f.Bad && !slices.Contains(alarms, f) {
+				alarms = append(alarms, f)
+				w.say("", "%s: %s.", f.Name, f.Value)
+			}
+		}
+	}
+	if ids := w.reportedBy(hidden, trace.ReportedInactive); ids != nil {
+		w.say("5.3", "The leader reports no response from %s.", namesOrCount(ids))
+	}
+	if ids := w.reportedBy(hidden, trace.ReportedBehind); ids != nil {
+		w.say("5.3", "The leader reports %s as behind.", namesOrCount(ids))
+	}
+	down := slices.Concat(atWork(w.s, w.voters.all()), hidden)
+	for _, part := range w.absent(down, 0) {
+		w.say("", "%s.", part)
+	}
+	found := len(w.text) > before
+	leader, _ := ReportedLeader(w.s)
+	if ids := w.reportedBy(without(hidden, leader), trace.ReportedActive); ids != nil {
+		w.say("5.3", "The leader reports %s as active.", namesOrCount(ids))
+	}
+	return found
+}
+
+// obstacles says why members are not visible, and what would help. Members with the same reason are
+// named together, and only the first remedy for them is given.
+func (w *why) obstacles(hidden []raft.NodeID) {
+	for len(hidden) > 0 {
+		first := find(w.s, hidden[0])
+		reason := factOf(first, trace.FactNotVisible)
+		var same, rest []raft.NodeID
+		for _, id := range hidden {
+			if factOf(find(w.s, id), trace.FactNotVisible) == reason {
+				same = append(same, id)
+			} else {
+				rest = append(rest, id)
+			}
+		}
+		w.say("", "Not visible from here: %s (%s).", namesOrCount(same), reason)
+		if remedy := factOf(first, trace.FactRemedy); remedy != "" {
+			w.say("", "To see %v, %s.", first.ID, remedy)
+		}
+		hidden = rest
+	}
+}
