@@ -17,11 +17,21 @@ func (c *Checker) snapshotTaken(n *node, note *raft.Note) {
 
 // snapshotInstalled takes a snapshot that came from a leader.
 func (c *Checker) snapshotInstalled(n *node, note *raft.Note) {
-	c.leaderReplaces(n, note.Index)
-	c.snapshotAt(n, note)
+	if !c.restoresBackup(n, note) {
+		c.leaderReplaces(n, note.Index)
+		c.snapshotAt(n, note)
+	}
 	n.install(note)
 	n.snapshot, n.confDue = max(n.snapshot, note.Index), true
 	c.quorumHolds(n)
+}
+
+// restoresBackup reports whether an installed snapshot is a backup that an operator restores on the
+// leader, as hashicorp/raft allows. It comes from the leader itself and lies beyond the end of its
+// log, so it replaces no entry and stands for no committed prefix.
+func (c *Checker) restoresBackup(n *node, note *raft.Note) bool {
+	return c.cover.limits&Adapted != 0 && n.role == raft.Leader && note.Peer == n.id &&
+		note.Index > n.log.last().Index
 }
 
 // compacted takes a cut of the log's beginning: a snapshot holds what goes.

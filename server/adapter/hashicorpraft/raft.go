@@ -25,7 +25,7 @@ type Node struct {
 func NewRaft(conf *raft.Config, fsm raft.FSM, logs raft.LogStore, stable raft.StableStore,
 	snaps raft.SnapshotStore, trans raft.Transport) (*Node, error) {
 	w := newWatch(conf.LocalID, trans.EncodePeer(conf.LocalID, trans.LocalAddr()))
-	r, err := raft.NewRaft(conf, fsm, &logStore{logs, w}, &stableStore{stable, w},
+	r, err := raft.NewRaft(conf, fsm, w.logStore(logs), &stableStore{stable, w},
 		&snapshotStore{snaps, w}, w.transport(trans))
 	if err != nil {
 		w.stop()

@@ -81,6 +81,26 @@ type logStore struct {
 	watch *watch
 }
 
+// commitTracker has the methods that raft.CommitTrackingLogStore adds to a log store. It is
+// declared here because version 1.7 of the library does not have that interface.
+type commitTracker interface {
+	StageCommitIndex(index uint64) error
+	GetCommitIndex() (uint64, error)
+}
+
+// logStore wraps a log store. The library finds optional features by type assertions, so the
+// wrapper tracks the commit index if and only if the store does.
+func (w *watch) logStore(inner raft.LogStore) raft.LogStore {
+	l := &logStore{inner, w}
+	if tracker, ok := inner.(commitTracker); ok {
+		return &struct {
+			*logStore
+			commitTracker
+		}{l, tracker}
+	}
+	return l
+}
+
 // IsMonotonic implements raft.MonotonicLogStore.
 func (l *logStore) IsMonotonic() bool {
 	m, ok := l.LogStore.(raft.MonotonicLogStore)
@@ -208,64 +228,4 @@ func (w *watch) remove(first, last ours.Index) {
 		w.confs = w.confs[:k-1]
 		w.configure(before.index, before.packed, ours.WhyLogConflict)
 	}
-}
-
-// snapshotStore sees the snapshots that are saved.
-type snapshotStore struct {
-	raft.SnapshotStore
-	watch *watch
-}
-
-func (s *snapshotStore) Create(version raft.SnapshotVersion, index, term uint64,
-	conf raft.Configuration, confIndex uint64, trans raft.Transport) (raft.SnapshotSink, error) {
-	sink, err := s.SnapshotStore.Create(version, index, term, conf, confIndex, trans)
-	if err != nil {
-		return nil, err
-	}
-	return &snapshotSink{SnapshotSink: sink, watch: s.watch, conf: conf,
-		mark: ours.Mark{Index: ours.Index(index), Term: ours.Term(term)}}, nil
-}
-
-// snapshotSink sees the end of one.
-type snapshotSink struct {
-	raft.SnapshotSink
-	watch *watch
-	mark  ours.Mark
-	conf  raft.Configuration
-	size  uint64
-}
-
-func (s *snapshotSink) Write(b []byte) (int, error) {
-	n, err := s.SnapshotSink.Write(b)
-	s.size += uint64(n)
-	return n, err
-}
-
-func (s *snapshotSink) Close() error {
-	err := s.SnapshotSink.Close()
-	if err == nil {
-		s.watch.tell(func() { s.watch.snapshotted(s) })
-	}
-	return err
-}
-
-// snapshotted tells a snapshot that the node has taken, or that its leader has sent.
-func (w *watch) snapshotted(s *snapshotSink) {
-	w.look()
-	n := ours.Note{Kind: ours.NoteSnapshotTaken, Index: s.mark.Index, LogTerm: s.mark.Term,
-		Size: s.size}
-	if w.receives == nil {
-		w.Note(n)
-		return
-	}
-	n.Kind, n.Why, n.Peer = ours.NoteSnapshotInstalled, ours.WhySnapshotResets, w.State().Leader
-	if term, held := w.State().Log.TermAt(n.Index); held && term == n.LogTerm {
-		n.Why = ours.WhySnapshotKeepsLog
-	}
-	w.Note(n)
-	w.Note(ours.Note{Kind: ours.NoteCommitAdvanced, Why: ours.WhySnapshotHolds, Index: n.Index,
-		LogTerm: n.LogTerm})
-	w.Tell(trace.Loaded{Snapshot: ours.SnapshotRef{Mark: s.mark, Size: s.size}})
-	w.configure(n.Index, w.know(s.conf), ours.WhyNone)
-	w.saved(w.State().Vote)
 }

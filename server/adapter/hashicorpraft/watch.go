@@ -86,8 +86,22 @@ func logOf(logs raft.LogStore, snapshot ours.Mark) (log trace.Log) {
 		return log
 	}
 	if ours.Index(first) <= snapshot.Index {
-		log.Base = ours.Mark{Index: ours.Index(first - 1)}
+		// Restoring or installing a snapshot leaves older entries in the store, before a gap.
+		whole := trace.Log{Base: ours.Mark{Index: ours.Index(first - 1)},
+			Runs: runsOf(logs, first, last)}
+		missing := slices.ContainsFunc(whole.Runs, func(r trace.Run) bool { return r.Term == 0 })
+		if term, _ := whole.TermAt(snapshot.Index); !missing && term == snapshot.Term {
+			return whole
+		}
+		first = uint64(snapshot.Index) + 1
 	}
+	log.Runs = runsOf(logs, first, last)
+	return log
+}
+
+// runsOf returns the terms of a range of entries, by binary search. If it meets an entry that is
+// missing, the last run has term 0.
+func runsOf(logs raft.LogStore, first, last uint64) (runs []trace.Run) {
 	termAt := func(i uint64) uint64 {
 		var l raft.Log
 		if logs.GetLog(i, &l) != nil {
@@ -97,6 +111,9 @@ func logOf(logs raft.LogStore, snapshot ours.Mark) (log trace.Log) {
 	}
 	for from := first; from <= last; {
 		term, to, end := termAt(from), from, last
+		if term == 0 {
+			to = last
+		}
 		for to < end { // terms only grow: the last entry of this one is in between
 			if mid := to + (end-to+1)/2; termAt(mid) == term {
 				to = mid
@@ -104,11 +121,11 @@ func logOf(logs raft.LogStore, snapshot ours.Mark) (log trace.Log) {
 				end = mid - 1
 			}
 		}
-		log.Runs = append(log.Runs, trace.Run{From: ours.Index(from), To: ours.Index(to),
+		runs = append(runs, trace.Run{From: ours.Index(from), To: ours.Index(to),
 			Term: ours.Term(term)})
 		from = to + 1
 	}
-	return log
+	return runs
 }
 
 // know remembers who takes part, and returns it in our words.

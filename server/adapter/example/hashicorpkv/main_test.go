@@ -161,6 +161,7 @@ func (c *cluster) Put(i int, value string) bool {
 
 // TestTheExampleIsSeen kills, cuts and heals the example, and looks at it as the page does.
 func TestTheExampleIsSeen(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t)
 	trial.Run(t, c, c.links, c.urls[0])
 }

@@ -34,6 +34,8 @@ type Viewer struct {
 	State   trace.State
 	Checker *check.Checker
 	Seen    map[trace.Class]int // messages that arrived, by class
+	// Snapshots has the notes about snapshots that each node has taken or installed.
+	Snapshots map[raft.NodeID][]raft.Note
 
 	t      *testing.T
 	conn   *websocket.Conn
@@ -53,7 +55,8 @@ func Look(t *testing.T, urls ...string) *Viewer {
 		c.Close()
 		front.Close()
 	})
-	v := &Viewer{t: t, Seen: map[trace.Class]int{}, sent: map[trace.EventID]trace.Class{}}
+	v := &Viewer{t: t, Seen: map[trace.Class]int{}, sent: map[trace.EventID]trace.Class{},
+		Snapshots: map[raft.NodeID][]raft.Note{}}
 	v.conn, _, err = websocket.Dial(t.Context(), "ws"+strings.TrimPrefix(front.URL, "http"), nil)
 	if err != nil {
 		t.Fatal(err)
@@ -110,6 +113,11 @@ func (v *Viewer) take() {
 				v.sent[ev.ID] = trace.ClassOf(&b.Message)
 				if ev.How == trace.Inferred {
 					v.t.Logf("inferred at %d: %+v %+v", ev.At, b.Message, b.Message.Body)
+				}
+			case trace.Decided:
+				if k := b.Note.Kind; k == raft.NoteSnapshotTaken ||
+					k == raft.NoteSnapshotInstalled {
+					v.Snapshots[ev.ID.Node] = append(v.Snapshots[ev.ID.Node], b.Note)
 				}
 			case trace.Delivered:
 				if class, ok := v.sent[b.Msg]; ok {
