@@ -63,6 +63,7 @@ func output(t *testing.T, cmd *exec.Cmd) string {
 }
 
 func TestAnInstalledProgramHasAPage(t *testing.T) {
+	t.Parallel()
 	// Go cannot fetch a module from a shallow clone, nor from a directory that is no repository.
 	shallow, _ := exec.Command("git", "rev-parse", "--is-shallow-repository").Output()
 	if strings.TrimSpace(string(shallow)) != "false" {

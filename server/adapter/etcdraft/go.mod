@@ -2,10 +2,12 @@ module github.com/raftarium/raftarium/server/adapter/etcdraft
 
 go 1.26.0
 
+// Go ignores this line in programs that import the adapter. They get the version that is required
+// below, so it must be a published one: see "Make a release" in CONTRIBUTING.md.
 replace github.com/raftarium/raftarium => ../../..
 
 require (
-	github.com/raftarium/raftarium v0.0.0-00010101000000-000000000000
+	github.com/raftarium/raftarium v0.0.0-20261225055621-ce079340d2cc
 	go.etcd.io/raft/v3 v3.7.0
 )
 

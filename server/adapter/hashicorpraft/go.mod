@@ -2,12 +2,14 @@ module github.com/raftarium/raftarium/server/adapter/hashicorpraft
 
 go 1.26.0
 
+// Go ignores this line in programs that import the adapter. They get the version that is required
+// below, so it must be a published one: see "Make a release" in CONTRIBUTING.md.
 replace github.com/raftarium/raftarium => ../../..
 
 require (
 	github.com/hashicorp/go-hclog v1.6.2
 	github.com/hashicorp/raft v1.7.3
-	github.com/raftarium/raftarium v0.0.0-00010101000000-000000000000
+	github.com/raftarium/raftarium v0.0.0-20261225055621-ce079340d2cc
 )
 
 require (
