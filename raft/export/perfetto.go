@@ -265,6 +265,8 @@ func (p *perfetto) span(t *nodeTrack, at raft.Time) {
 // standing says what a server is.
 func standing(n *trace.NodeState) string {
 	switch {
+	case world.NotVisible(n) && (n.Silent || !n.Known):
+		return "not visible from here"
 	case !n.Known:
 		return ""
 	case !n.Alive && n.Down != "":

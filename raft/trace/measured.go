@@ -29,6 +29,8 @@ const (
 	FactRemedy = "To see it"
 	// FactReported is what the leader currently reports about a server that is not visible.
 	FactReported = "Reported by the leader"
+	// FactSuffrage is set only if the cluster does not report whether a server votes.
+	FactSuffrage = "Suffrage"
 )
 
 // The values of FactReported.
@@ -37,6 +39,16 @@ const (
 	ReportedBehind   = "behind"
 	ReportedInactive = "not responding"
 )
+
+// Fact returns the value of a node's fact, or an empty string if it has none of that name.
+func (n *NodeState) Fact(name string) string {
+	for i := range n.Facts {
+		if n.Facts[i].Name == name {
+			return n.Facts[i].Value
+		}
+	}
+	return ""
+}
 
 // Kind implements Body.
 func (Measured) Kind() Kind { return KindMeasured }

@@ -87,8 +87,11 @@ func (n *NodeState) Configuration() raft.Configuration {
 }
 
 // CommitUntold reports whether the node's commit index is unknown. A known one is never 0 after the
-// log was compacted, because only committed entries are compacted.
-func (n *NodeState) CommitUntold() bool { return n.Commit == 0 && n.Log.Base.Index > 0 }
+// log was compacted, because only committed entries are compacted. Nor is 0 a reported
+// value for a node that is not visible.
+func (n *NodeState) CommitUntold() bool {
+	return n.Commit == 0 && (n.Log.Base.Index > 0 || n.Fact(FactNotVisible) != "")
+}
 
 // Log is a node's log as runs of one term, from Base.Index+1 without gaps.
 type Log struct {

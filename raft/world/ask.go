@@ -36,14 +36,16 @@ func ExplainUntil(s *trace.State, question string, about uint64, next raft.Time)
 		title, text, _ := Why(s, nil)
 		return title, []Fact{{Text: text}}
 	}
-	switch question {
-	case AskLeader:
+	switch {
+	case partlyVisible(s):
+		title = w.answerFromReports(question, about)
+	case question == AskLeader:
 		title = w.noLeader()
-	case AskCommit:
+	case question == AskCommit:
 		title = w.notCommitted(raft.Index(about))
-	case AskRead:
+	case question == AskRead:
 		title = w.readWaits()
-	case AskWin:
+	case question == AskWin:
 		title = w.cannotWin(find(s, raft.NodeID(about)))
 	}
 	for i, text := range w.text {

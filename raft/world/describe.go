@@ -44,6 +44,9 @@ func Describe(s *trace.State, b *trace.Bodies) string {
 }
 
 func describeNode(s *trace.State, b *trace.Bodies, n *trace.NodeState) string {
+	if NotVisible(n) && !up(n) {
+		return column("", n.ID.String(), 4) + " not visible from here"
+	}
 	if !n.Known {
 		return column("", n.ID.String(), 4) + " unknown"
 	}

@@ -52,9 +52,12 @@ func IconIn(ev *trace.Event, s *trace.State) string {
 			return "hand"
 		}
 	case trace.Silent:
+		if NotVisible(find(s, b.Node)) {
+			return "follower" // a neutral sign, because this is no fault of the server
+		}
 		return "down"
 	case trace.Measured:
-		if _, is := alarm(&b, s); is {
+		if _, is := alarm(&b, s); is || reportedInactive(&b) {
 			return "down"
 		}
 	case trace.Violation:

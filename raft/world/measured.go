@@ -42,24 +42,35 @@ func alarm(m *trace.Measured, s *trace.State) (f trace.Fact, ok bool) {
 	return trace.Fact{}, false
 }
 
+// reportedInactive reports whether an event carries the leader's report that a server does not
+// respond.
+func reportedInactive(m *trace.Measured) bool {
+	return slices.Contains(m.Facts,
+		trace.Fact{Name: trace.FactReported, Value: trace.ReportedInactive})
+}
+
 // measuredText tells what a server says of itself.
 func measuredText(m *trace.Measured, s *trace.State) string {
 	if f, is := alarm(m, s); is {
 		return say.Textf("reports: %s", f.Value)
+	}
+	if reportedInactive(m) {
+		return "is not responding to the leader"
+	}
+	if slices.ContainsFunc(m.Facts, func(f trace.Fact) bool {
+		return f.Name == trace.FactNotVisible && f.Value != ""
+	}) {
+		return "is not visible from here"
 	}
 	return "reports its status"
 }
 
 // factOf returns what a server says of itself under a name; empty for nothing.
 func factOf(n *trace.NodeState, name string) string {
-	if n != nil {
-		for i := range n.Facts {
-			if n.Facts[i].Name == name {
-				return n.Facts[i].Value
-			}
-		}
+	if n == nil {
+		return ""
 	}
-	return ""
+	return n.Fact(name)
 }
 
 // unheard tells why nothing is heard of some servers, and whose messages cannot be read; empty

@@ -40,6 +40,9 @@ func Sentence(ev *trace.Event, s *trace.State) (text, section string) {
 	case trace.Saved, trace.SaveFailed, trace.Applied, trace.Loaded:
 		return diskText(ev), ""
 	case trace.Silent:
+		if why := factOf(find(s, b.Node), trace.FactNotVisible); why != "" {
+			return "is not visible from here: " + why, ""
+		}
 		if why := factOf(find(s, b.Node), trace.FactNoAnswer); why != "" {
 			return "does not answer: " + why, ""
 		}

@@ -9,7 +9,7 @@ import (
 // on its disk, has no alarm, and exchanges messages with a majority. If some members are not
 // visible, it is enough that the others report a leader and no outage.
 func TakesWrites(s *trace.State) bool {
-	if PartlyVisible(s) {
+	if partlyVisible(s) {
 		leader, _ := ReportedLeader(s)
 		return leader != 0 && !Outage(s)
 	}

@@ -19,6 +19,8 @@ type Tolerance struct {
 	More int
 	// Least says that it may be more than More: links are cut among too many to try all sets.
 	Least bool
+	// Unknown says that the answer depends on voters that are not visible. More is 0 then.
+	Unknown bool
 	// Critical are those whose loss alone ends it, sorted; none unless More is 0.
 	Critical []raft.NodeID
 	// Text says that and why, in one sentence.
@@ -30,6 +32,16 @@ type Tolerance struct {
 // leader counts as able to elect another one.
 func Bears(s *trace.State) Tolerance {
 	e := electorateOf(s)
+	if votersUnknown(s) {
+		return Tolerance{Unknown: true, Text: "It is not known which servers vote."}
+	}
+	if slices.ContainsFunc(e.all(), func(id raft.NodeID) bool {
+		return undecided(s, find(s,
+			id))
+	}) {
+		return Tolerance{Unknown: true, Text: "It is not known how many failures the cluster can " +
+			"survive, because not all servers are visible from here."}
+	}
 	work := atWork(s, e.all())
 	reaches := make([][]raft.NodeID, len(work)) // whom each of them reaches, itself included
 	best, whole := 0, true

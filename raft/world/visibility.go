@@ -36,8 +36,18 @@ func Reported(s *trace.State, n *trace.NodeState) string {
 	return ""
 }
 
-// PartlyVisible reports whether some member of the cluster is not visible.
-func PartlyVisible(s *trace.State) bool { return len(notVisible(s)) > 0 }
+// partlyVisible reports whether the observer cannot count a quorum itself, because some member is
+// not visible or because it is not known which members vote.
+func partlyVisible(s *trace.State) bool { return len(notVisible(s)) > 0 || votersUnknown(s) }
+
+func votersUnknown(s *trace.State) bool {
+	for i := range s.Nodes {
+		if s.Nodes[i].Fact(trace.FactSuffrage) != "" {
+			return true
+		}
+	}
+	return false
+}
 
 // ReportedLeader returns the leader of the highest term according to the current reports of the
 // members, or 0 if none of them reports a leader. The leader itself need not be visible.
@@ -100,10 +110,18 @@ func possiblyUp(s *trace.State, voters electorate) (ids []raft.NodeID) {
 	return ids
 }
 
+// undecided reports whether a server is not visible, and the leader does not report clearly whether
+// it takes part either.
+func undecided(s *trace.State, n *trace.NodeState) bool {
+	report := Reported(s, n)
+	return NotVisible(n) && report != trace.ReportedInactive &&
+		(report != trace.ReportedActive || !up(n))
+}
+
 // Outage reports whether it is known that no write can be committed. While all members are visible,
 // that is the opposite of TakesWrites. Otherwise it must follow from what the members report.
 func Outage(s *trace.State) bool {
-	if !PartlyVisible(s) {
+	if !partlyVisible(s) {
 		return !TakesWrites(s)
 	}
 	id, _ := ReportedLeader(s)
@@ -113,5 +131,5 @@ func Outage(s *trace.State) bool {
 		}
 	}
 	voters := electorateOf(s)
-	return !voters.enough(possiblyUp(s, voters))
+	return !votersUnknown(s) && !voters.enough(possiblyUp(s, voters))
 }

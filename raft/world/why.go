@@ -29,7 +29,7 @@ func WhyUntil(s *trace.State, _ *trace.Bodies, next raft.Time) (title, text, sec
 	case len(s.Broken) > 0:
 		v := &s.Broken[Gravest(s.Broken)]
 		return "A promise of Raft is broken", v.Text, v.Section
-	case PartlyVisible(s):
+	case partlyVisible(s):
 		title, _ = w.fromReports()
 		return w.done(title)
 	case len(w.known) == 0:

@@ -18,7 +18,7 @@ type Summary struct {
 // Summarize describes a cluster of which some members are not visible, from the reports of the
 // others. It returns the zero Summary if all members are visible.
 func Summarize(s *trace.State) Summary {
-	if !PartlyVisible(s) {
+	if !partlyVisible(s) {
 		return Summary{}
 	}
 	w := whyOf(s)
@@ -55,10 +55,41 @@ func (w *why) fromReports() (title string, trouble bool) {
 		return "No server is visible from here", false
 	}
 	trouble = w.problems(hidden) || trouble || len(lost) > 0
+	if votersUnknown(w.s) {
+		w.say("", "It is not known which servers vote.")
+	}
+	if len(hidden) == 0 {
+		return title, trouble
+	}
 	if len(hidden) == 1 {
 		return say.Textf("%s; %v is not visible from here", title, hidden[0]), trouble
 	}
 	return say.Textf("%s; %s are not visible from here", title, namesOrCount(hidden)), trouble
+}
+
+// answerFromReports answers a question of Explain about a cluster of which some members are not
+// visible. Whatever depends on those members is left open.
+func (w *why) answerFromReports(question string, about uint64) (title string) {
+	l := w.leader()
+	switch question {
+	case AskWin:
+		n := find(w.s, raft.NodeID(about))
+		if n == nil {
+			return ""
+		}
+		if title, _ = w.fromReports(); n != l {
+			title = say.Textf("Whether %v would win is not known here", n.ID)
+		}
+	case AskCommit:
+		if l != nil && !l.CommitUntold() && raft.Index(about) <= l.Commit &&
+			(about > 0 || l.Commit == l.Log.Last().Index) {
+			return w.notCommitted(raft.Index(about)) // the leader itself reports it as committed
+		}
+		fallthrough
+	case AskLeader, AskRead:
+		title, _ = w.fromReports()
+	}
+	return title
 }
 
 func noLeaderText(ids []raft.NodeID) string {
@@ -145,10 +176,25 @@ func (w *why) obstacles(hidden []raft.NodeID) {
 				rest = append(rest, id)
 			}
 		}
-		w.say("", "Not visible from here: %s (%s).", namesOrCount(same), reason)
-		if remedy := factOf(first, trace.FactRemedy); remedy != "" {
-			w.say("", "To see %v, %s.", first.ID, remedy)
-		}
+		w.say("", "%s", obstacleText(same, first))
 		hidden = rest
 	}
+}
+
+// NotVisibleText says why a server is not visible and what would help. It returns an empty string
+// for a visible server.
+func NotVisibleText(n *trace.NodeState) string {
+	if !NotVisible(n) {
+		return ""
+	}
+	return obstacleText([]raft.NodeID{n.ID}, n)
+}
+
+func obstacleText(ids []raft.NodeID, first *trace.NodeState) string {
+	text := say.Textf("Not visible from here: %s (%s).", namesOrCount(ids),
+		first.Fact(trace.FactNotVisible))
+	if remedy := first.Fact(trace.FactRemedy); remedy != "" {
+		text += say.Textf(" To see %v, %s.", first.ID, remedy)
+	}
+	return text
 }

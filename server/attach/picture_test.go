@@ -30,6 +30,7 @@ func (v *viewer) take(events []trace.Event) {
 			for id := raft.NodeID(len(v.state.Nodes)) + 1; id <= n.ID; id++ {
 				v.state.Nodes = append(v.state.Nodes, trace.NodeState{ID: id})
 			}
+			n.Facts = v.state.Node(n.ID).Facts
 			*v.state.Node(n.ID) = n
 			continue
 		}

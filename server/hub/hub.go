@@ -284,6 +284,7 @@ func (h *Hub) advance() {
 		}
 	}
 	h.pop(now)
+	h.updateVisibility()
 	h.send(now)
 	h.tellPast(now)
 	h.measure(now)

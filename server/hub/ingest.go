@@ -375,5 +375,8 @@ func (in *ingest) look(now raft.Time) {
 	if in.up || n == nil || n.Silent || !n.Known || !n.Alive || n.Paused || now-in.lost < silence {
 		return
 	}
+	if in.hub.cfg.Streams {
+		in.hub.setNotVisible(in.member.ID, reasonNoStream, "")
+	}
 	in.hub.tell(trace.FirstHub, trace.Silent{Node: in.member.ID})
 }

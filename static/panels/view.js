@@ -26,6 +26,7 @@ export function complete(v) {
 		checks: { holds: checks.holds ?? 0, gravest: checks.gravest ?? 0, broken: list(checks.broken),
 			note: checks.note ?? "", list: list(checks.list) },
 		service: { writes: false, down: 0, ...v.service },
+		visibility: v.visibility ?? null,
 		nodes: list(v.nodes),
 		group: { index: 0, text: "", ...v.group, config: configuration(v.group?.config) },
 		links: list(v.links),

@@ -85,7 +85,7 @@ export const role = name => ROLES[name] ?? name;
 
 /** standing is what a node is now: its role, or what keeps it from one. */
 export function standing(node) {
-	if (!node.known) return "unknown";
+	if (!node.known) return node.notVisible ? "not visible from here" : "unknown";
 	if (!node.alive) return node.gone ? "removed" : "down";
 	const name = node.member === false ? "not a member" : role(node.role);
 	return [name, node.paused && "paused", node.doubtful && "in doubt"].filter(Boolean).join(", ");

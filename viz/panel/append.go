@@ -14,12 +14,16 @@ func (v *View) Append(b []byte) []byte {
 	w.textAt("summary", v.Summary)
 	v.Checks.write(w)
 	v.Service.write(w)
+	writeVisibility(w, &v.Visibility)
 	writeNodes(w, v.Nodes)
 	v.Group.write(w)
 	writeCamps(w, v.Camps)
 	w.object("bears")
 	numberAt(w, "more", int64(v.Bears.More))
 	w.boolAt("least", v.Bears.Least)
+	if v.Bears.Unknown {
+		w.boolAt("unknown", true)
+	}
 	w.ids("critical", v.Bears.Critical)
 	w.textAt("text", v.Bears.Text)
 	w.close('}')
@@ -194,6 +198,9 @@ func (n *Node) write(w *writer) {
 	numberAt(w, "savedIndex", n.Saved)
 	numberAt(w, "leader", n.Leader)
 	w.boolAt("silent", n.Silent)
+	if n.NotVisible != "" {
+		w.textAt("notVisible", n.NotVisible)
+	}
 	if n.Followed {
 		w.object("seen")
 		w.textAt("state", n.Seen.State.String())

@@ -81,6 +81,9 @@ func Build(v *View, in *Input) {
 	v.Bears = world.Bears(s)
 	v.Sides = append(v.Sides, in.Sides...)
 	v.Summary = summary(in, s, v.Source.Sampled)
+	if v.Visibility = world.Summarize(s); v.Visibility.Title != "" && in.Error == "" {
+		v.Summary = v.Visibility.Title
+	}
 	v.Clients = world.Asking(s, clientsShown)
 	v.Log.build(in, s)
 	v.Checks.build(limits, s)
@@ -89,6 +92,9 @@ func Build(v *View, in *Input) {
 	v.Service, v.Log.Lost = Service{}, Lost{}
 	if in.Book != nil {
 		v.Service = in.Book.lanes.outages.at(in.Clock.At)
+		if v.Service.Writes && v.Visibility.Title != "" && !world.TakesWrites(s) {
+			v.Service = Service{Unknown: true}
+		}
 		v.Violations = in.Book.violationsUpTo(v.Violations, in.Ordinal)
 		v.Reads = in.Book.readsUpTo(v.Reads, in.Clock.At)
 		v.Log.Lost = in.Book.lost(in, s)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/raft/world"
 )
 
 // Camp is all nodes that think the same of who leads.
@@ -24,14 +25,18 @@ func camps(dst []Camp, s *trace.State) []Camp {
 	if lead := leads(s); lead != nil {
 		top = lead.Term
 	}
+	reported, term := world.ReportedLeader(s)
 	for i := range s.Nodes {
 		n := &s.Nodes[i]
-		if !n.Alive || !n.Known {
+		if !n.Alive || !n.Known || stale(n) {
 			continue
 		}
 		c := Camp{Leader: n.Leader, Term: n.Term}
 		if n.Role == raft.Leader {
 			c.Leader, c.Leads = n.ID, true
+		}
+		if c.Leader == reported && c.Term == term && world.NotVisible(s.Node(reported)) {
+			c.Leads = true // nothing contradicts its followers
 		}
 		if c.Leader != 0 && c.Term < top {
 			c.Stale = true

@@ -266,7 +266,7 @@ func knowledge(at raft.Index, one bool) string {
 
 // knowsOf reports whether a server is known to have that commit index.
 func knowsOf(n *trace.NodeState, at raft.Index) bool {
-	return n.Known && n.Commit == at && !n.CommitUntold()
+	return n.Known && !stale(n) && n.Commit == at && !n.CommitUntold()
 }
 
 // alone reports whether a single server has that commit index.

@@ -5,6 +5,7 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/raft/world"
 )
 
 // node makes the card of one server.
@@ -29,6 +30,9 @@ func node(in *Input, s *trace.State, n *trace.NodeState) Node {
 		v.Leased, v.Lease = n.Lease > 0, max(n.Lease-s.At, 0)
 	}
 	v.Caption = caption(in, s, n)
+	if world.NotVisible(n) {
+		v.markNotVisible(s, n)
+	}
 	v.Disk, v.Clock, v.Facts = n.Disk, n.Clock, n.Facts
 	v.CanRestart, v.WhyNot = restartable(&in.Header, n)
 	for i := range in.Places {
@@ -57,7 +61,7 @@ func seen(s *trace.State, id raft.NodeID) (p trace.Progress, ok bool) {
 func leads(s *trace.State) (lead *trace.NodeState) {
 	for i := range s.Nodes {
 		n := &s.Nodes[i]
-		if n.Alive && n.Role == raft.Leader && (lead == nil || n.Term > lead.Term) {
+		if n.Alive && !stale(n) && n.Role == raft.Leader && (lead == nil || n.Term > lead.Term) {
 			lead = n
 		}
 	}
@@ -154,8 +158,11 @@ func campaign(s *trace.State, n *trace.NodeState, term string) string {
 func reachesQuorum(s *trace.State, n *trace.NodeState) bool {
 	reached := func(id raft.NodeID) bool {
 		o := s.Node(id)
-		return id == n.ID || o != nil && o.Alive && !o.Paused && !s.Link(n.ID, id).Cut &&
-			!s.Link(id, n.ID).Cut
+		runs := o != nil && o.Alive && !o.Paused
+		if world.NotVisible(o) {
+			runs = world.Reported(s, o) != trace.ReportedInactive
+		}
+		return id == n.ID || runs && !s.Link(n.ID, id).Cut && !s.Link(id, n.ID).Cut
 	}
 	conf := electorate(s, n)
 	return majority(conf.Voters, reached) && majority(conf.Outgoing, reached)

@@ -11,6 +11,8 @@ import (
 type Service struct {
 	Writes bool
 	Down   raft.Time // for how long it has taken none
+	// Unknown is set if the visible members report neither a leader nor an outage.
+	Unknown bool
 }
 
 // outages are the times in which no write could be committed; the last one may still go on, to -1.
@@ -20,7 +22,7 @@ type outages []Stint
 func (o *outages) observe(at raft.Time, s *trace.State) {
 	k := len(*o)
 	down := k > 0 && (*o)[k-1].To < 0
-	switch can := world.TakesWrites(s); {
+	switch can := !world.Outage(s); {
 	case can && down:
 		(*o)[k-1].To = at
 	case !can && !down:
@@ -48,5 +50,8 @@ func (v *Service) write(w *writer) {
 	w.object("service")
 	w.boolAt("writes", v.Writes)
 	numberAt(w, "down", int64(v.Down))
+	if v.Unknown {
+		w.boolAt("unknown", true)
+	}
 	w.close('}')
 }

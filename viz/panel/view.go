@@ -14,6 +14,7 @@ type View struct {
 	Summary    string // one sentence for the live region of screen readers
 	Checks     Checks
 	Service    Service
+	Visibility world.Summary // of a cluster with members that are not visible; else zero
 	Nodes      []Node
 	Group      Group
 	Camps      []Camp
@@ -124,6 +125,7 @@ type Node struct {
 	Saved         raft.Index
 	Leader        raft.NodeID // whom it follows; 0 for nobody
 	Silent        bool
+	NotVisible    string // why the observer cannot reach it, and what would help; else empty
 	// Seen is what the leader knows of it, if Followed.
 	Seen       trace.Progress
 	Followed   bool

@@ -5,6 +5,7 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/raft/world"
 	"github.com/raftarium/raftarium/viz/theme"
 )
 
@@ -114,14 +115,7 @@ func (b *pen) captionTail(x, y float32, align Align, c theme.Color, text string)
 }
 
 // calledOf returns what a server of another program is called there; empty for ours.
-func calledOf(n *trace.NodeState) string {
-	for _, f := range n.Facts {
-		if f.Name == trace.FactName {
-			return f.Value
-		}
-	}
-	return ""
-}
+func calledOf(n *trace.NodeState) string { return n.Fact(trace.FactName) }
 
 // aside moves the middle of a caption, whose half width is given, so far to the side that it covers
 // no other node and stays on the stage.
@@ -148,6 +142,8 @@ func (b *pen) aside(i int, y, half float32) float32 {
 func (b *pen) headroom(n *trace.NodeState, pl *Place) float32 {
 	rel := b.rel(pl) * b.k
 	switch {
+	case world.NotVisible(n) && b.reportedAsLeader(n):
+		return (leaderGap+17)*rel + 12*b.k
 	case !n.Known || !n.Alive || n.Paused || n.Silent:
 		return 21 * b.k
 	case n.Role == raft.Leader:
@@ -163,6 +159,8 @@ func (b *pen) caption(i int, n *trace.NodeState) (string, theme.Color) {
 	switch {
 	case b.broke(n.ID):
 		return "broken promise", b.t.Broken
+	case world.NotVisible(n) && !b.p.lay.outer[i]:
+		return b.notVisibleCaption(n)
 	case !n.Known:
 		return "state unknown", c
 	case !n.Alive && b.namedInside(&b.p.Places[i]):

@@ -5,6 +5,7 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/raft/world"
 )
 
 // configsMost bounds the configurations that are kept read; beyond it all are read anew.
@@ -126,4 +127,4 @@ func (p *Picture) voters(s *trace.State, ids []raft.NodeID, g int) half {
 }
 
 // runs reports whether a node is at work.
-func runs(n *trace.NodeState) bool { return n.Alive && !n.Paused }
+func runs(n *trace.NodeState) bool { return n.Alive && !n.Paused || world.NotVisible(n) }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/raft/world"
 	"github.com/raftarium/raftarium/viz/theme"
 )
 
@@ -76,6 +77,9 @@ func (b *pen) broke(id raft.NodeID) bool {
 func (b *pen) drawNode(n *trace.NodeState, pl *Place, outer bool) {
 	k := b.k
 	switch {
+	case world.NotVisible(n) && !outer:
+		b.drawNotVisible(n, pl)
+		return
 	case !n.Known:
 		b.disc(pl.X, pl.Y, pl.R, b.t.Fog.Alpha(0.55))
 		b.dashes(pl.X, pl.Y, pl.R, 1.8*k, b.around(pl, 6), 0.06, b.t.Ink3)

@@ -84,7 +84,7 @@ class IncidentView extends Panel {
 	}
 
 	#tell(/** @type {ReturnType<typeof incident>} */ { title, since, before, helps }, /** @type {number} */ epoch) {
-		setAttr(this.#one(".told"), "data-out", helps !== "");
+		setAttr(this.#one(".told"), "data-out", helps !== "" || Boolean(this.#view.visibility?.trouble));
 		setText(this.#one(".told h3"), title);
 		setText(this.#one(".since"), since);
 		setText(this.#one(".helps"), helps);
@@ -120,8 +120,9 @@ class IncidentView extends Panel {
 		there.forEach((/** @type {any} */ n, /** @type {number} */ i) => {
 			const [title, facts, link, list, times] = cards[i].children;
 			const of = (/** @type {string} */ name) => n.facts?.find((/** @type {any} */ f) => f.name === name)?.value;
-			setText(title, `${n.name}: ${n.silent ? "silent" : standing(n)}`);
-			setAttr(cards[i], "data-down", !n.alive || n.silent);
+			setText(title, `${n.name}: ${n.notVisible ? n.caption : n.silent ? "silent" : standing(n)}`);
+			setAttr(cards[i], "data-down", n.notVisible ? of("Reported by the leader") === "not responding"
+				: !n.alive || n.silent);
 			setText(facts, [of("Address"), n.alive && of("Process") && `process ${of("Process")}`].filter(Boolean).join(" · "));
 			link.hidden = !looked || !of("Address");
 			setAttr(link, "href", `http://${of("Address")}/metrics`);

@@ -20,12 +20,15 @@ const CONNECTING = 1e5; // microseconds
  * @returns {{title: string, since: string, before: Row[], helps: string}}
  */
 export function incident(view, told) {
-	const { time: { at, start }, service: { down }, source: { epoch } } = view;
-	const out = outage(view);
+	const { time: { at, start }, service: { writes, unknown, down }, source: { epoch }, visibility } = view;
+	if (visibility && (writes || unknown)) {
+		return { title: visibility.title, since: visibility.text, before: [], helps: "" };
+	}
+	const out = visibility ?? outage(view);
 	if (!out) return { title: "Writes can be committed", since: "", before: [], helps: "" };
 	const began = beginning(view, told), then = began ?? at - down;
 	const before = told.filter(r => CAUSES.has(r.icon) && r.at > then - JUST && r.at < then + AFTER);
-	return { title: out.title, before: before.slice(-MOST), helps: out.facts[1].text,
+	return { title: out.title, before: before.slice(-MOST), helps: out.text ?? out.facts[1].text,
 		since: began === null ? `This began before ${clock(epoch + start)}, when this page was opened.`
 			: `This began at ${clock(epoch + began)}, ${span(Math.max(0, at - began))} ago.` };
 }
@@ -34,7 +37,7 @@ export function incident(view, told) {
  * summary counts the outages on the timeline, up to the moment that is shown.
  * @param {any} view panels/view.js
  */
-export function summary({ lanes, time: { at, start }, source: { epoch } }) {
+export function summary({ lanes, time: { at, start }, source: { epoch }, service }) {
 	const from = Math.max(lanes.from, start), since = second(epoch + from);
 	// One that ends right after the page has connected only means that the leader was not known yet.
 	const outages = /** @type {[number, number][]} */ (lanes.outages)
@@ -44,6 +47,7 @@ export function summary({ lanes, time: { at, start }, source: { epoch } }) {
 			return { length, text: partial ? `at least ${span(length)}` : span(length) };
 		});
 	const count = outages.length, texts = outages.map(o => o.text);
+	if (count === 0 && service?.unknown) return "";
 	if (count === 0) return `No outage since ${since}.`;
 	if (count === 1) return `1 outage since ${since}, lasting ${texts[0]}.`;
 	if (count > LISTED) {

@@ -121,6 +121,7 @@ function behind(view, id) {
 function standing(n, view) {
 	const { voters, outgoing, learners } = view.group.config;
 	const index = `log up to ${n.lastIndex}`;
+	if (n.notVisible) return n.caption;
 	if (!n.alive) return voters.includes(n.id) ? "down, its vote is missing" : "down";
 	if (n.paused) return `paused · ${index}`;
 	if (outgoing.includes(n.id) && !voters.includes(n.id)) return `leaving · ${index}`;

@@ -9,6 +9,7 @@ import { time } from "../../text/format.js";
  * @typedef {{id: number, name: string, alive: boolean, paused: boolean, silent?: boolean}} Server
  * @typedef {object} View the parts of a view (panels/view.js) that are read here
  * @property {{writes: boolean, down: number}} service
+ * @property {object | null} [visibility]
  * @property {{at: number}} time
  * @property {Server[]} nodes
  * @property {{nodes: {id: number, spans: Span[]}[]}} lanes
@@ -16,11 +17,12 @@ import { time } from "../../text/format.js";
  */
 
 /**
- * outage returns {title, facts: [{text, section}]}, or null while writes can be committed.
+ * outage returns {title, facts: [{text, section}]}, or null while writes can be committed. It also
+ * returns null if some servers are not visible, because those must not be counted as failed.
  * @param {View} view
  */
 export function outage(view) {
-	if (view.service.writes || view.nodes.length === 0) return null;
+	if (view.service.writes || view.visibility || view.nodes.length === 0) return null;
 	const leader = leaderOf({ ...view, nodes: view.nodes.filter(n => !n.silent) });
 	const title = leader ? `${leader.name} leads, but it cannot commit any write`
 		: "There is no leader, so no write can be committed";

@@ -68,7 +68,7 @@ class WhyCard extends Card {
 			() => element(html`<button type="button"></button>`));
 		asks.forEach(([question, text], i) => {
 			buttons[i].value = question;
-			setText(buttons[i], question === "leader" && !view.service.writes && leaderOf(view)
+			setText(buttons[i], question === "leader" && !view.service.writes && !view.service.unknown && leaderOf(view)
 				? "No writes?" : text);
 			setAttr(buttons[i], "aria-pressed", String(question === this.#question));
 		});

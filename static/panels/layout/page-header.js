@@ -327,7 +327,7 @@ class PageHeader extends Panel {
 	// would stand green over a cluster that takes no writes.
 	#verdict(view, page) {
 		const button = this.find(".verdict");
-		const { writes } = view.service;
+		const { writes, unknown } = view.service, trouble = view.visibility?.trouble;
 		const { holds, broken, list } = view.checks;
 		setAttr(button, "data-broken", broken.length > 0);
 		const judged = view.nodes.length > 0;
@@ -337,14 +337,15 @@ class PageHeader extends Panel {
 		const holding = complete ? ["✓ " + holds, holds === 1 ? "check holds" : "checks hold"] : ["", ""];
 		const [count, words] = broken.length > 0 ? ["✗ " + broken.length, "broken"] : holding;
 		const began = view.nodes.some(n => n.commitIndex > 0);
-		setAttr(button, "data-down", judged && !writes && began);
-		setAttr(button, "data-new", judged && !writes && !began);
+		setAttr(button, "data-down", unknown ? trouble : judged && !writes && began);
+		setAttr(button, "data-new", unknown ? !trouble : judged && !writes && !began);
 		setAttr(button.querySelector(".available"), "title",
-			judged && !writes ? "Why are writes failing?" : null);
+			judged && !writes && !unknown ? "Why are writes failing?" : null);
 		setText(button.querySelector(".safe"), broken.length > 0 ? `✗ ${broken.length} broken`
 			: complete ? "✓ safe" : !judged ? "" : view.source.lab ? "partly checked" : `${holds}/${list.length} checked`);
 		setText(button.querySelector(".available"),
-			!judged ? "" : writes ? "✓ available" : began ? unavailable(page.down(view)) : "no leader yet");
+			!judged ? "" : unknown ? (trouble ? "no leader reported" : "not visible")
+			: writes ? "✓ available" : began ? unavailable(page.down(view)) : "no leader yet");
 		setText(button.querySelector(".count"), count);
 		setText(button.querySelector(".words"), words);
 	}

@@ -145,7 +145,7 @@ class LogPanel extends Panel {
 		setText(gone, away ? `${grouped(away.to - away.from + 1)} removed` : "");
 		setAttr(gone, "title", away ? `${node?.name ?? "It"} ${away.text}` : null);
 		sending(element.querySelector(".sent"), node, from, columns);
-		const short = node?.known && blocked < 1 && node.lastIndex < from;
+		const short = node?.known && !node.untold && blocked < 1 && node.lastIndex < from;
 		if (short && view.log.last > 0) ended(cells[0], node.lastIndex);
 	}
 

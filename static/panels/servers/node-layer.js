@@ -6,7 +6,7 @@ import { standing } from "../../text/format.js";
 
 const stands = n => (/andidate/.test(n.role) && n.alive ? n.caption : standing(n));
 
-const sentence = n => !n.known ? `${n.name}: unknown` :
+const sentence = n => !n.known ? `${n.name}: ${standing(n)}` :
 	`${n.name}: ${stands(n)}, term ${n.term}, ${n.untold ? "" : `committed up to entry ${n.commitIndex}, `}`
 	+ `log up to entry ${n.lastIndex}`;
 

@@ -72,13 +72,15 @@ class NodeMenu extends Card {
 	#tell(node, view) {
 		setAttr(this.find(".items"), "aria-label", node.name);
 		setText(this.find(".name"), node.name);
+		const stale = node.notVisible && !node.known;
+		this.find(".term").hidden = Boolean(stale);
 		setText(this.find(".term"), "term " + node.term);
 		setAttr(this.find(".term"), "data-t", termColour(node.term));
 		setAttr(this.find(".term"), "data-lap", termLap(node.term));
 		setText(this.find(".role"), node.down || standing(node));
 		const values = [node.commitIndex, node.lastApplied, node.lastIndex, node.store];
-		this.querySelectorAll("dd").forEach((dd, i) => setText(dd, String(values[i] || "–")));
-		setText(this.find(".group"), membership(node, view));
+		this.querySelectorAll("dd").forEach((dd, i) => setText(dd, String(!stale && values[i] || "–")));
+		setText(this.find(".group"), node.notVisible ?? membership(node, view));
 	}
 
 	// A reason that several share stands once, below them.

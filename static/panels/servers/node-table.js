@@ -10,24 +10,30 @@ const NAME = 96;  // CSS pixels of a variable's name
 const WIDE = 64;   // and of a node's column, at least
 const STATES = { probe: "probing", replicate: "streaming", snapshot: "snapshot" };
 
-const number = (n, key) => (n.known ? grouped(n[key]) : "?");
+const SENTENCES = ["Not visible from here", "To see it"]; // facts that are shown above the table
+
+const unreported = (n, key) => n.notVisible && !n[key];
+const number = (n, key) => (n.known && !unreported(n, key) ? grouped(n[key]) : "?");
 const told = (n, key) => (n.untold ? "?" : number(n, key));
 const named = (nodes, id) => nodes.find(o => o.id === id)?.name ?? (id ? "S" + id : "–");
 
 /** Each variable: its name, what a node has, and the number that is held against the leader's. */
 export const VARIABLES = [
-	{ name: "Role", text: n => standing(n), title: n => n.down },
+	{ name: "Role", text: n => (n.notVisible && !n.known ? "not visible" : standing(n)),
+		title: n => n.notVisible ?? n.down },
 	{ name: "Follows", text: (n, nodes) => (n.role === "leader" ? "itself" : named(nodes, n.leader)),
 		hint: "The leader that it follows" },
 	{ name: "Term", text: n => number(n, "term"), of: n => n.term, term: n => n.term },
-	{ name: "Voted for", text: (n, nodes) => named(nodes, n.votedFor) },
+	{ name: "Voted for", text: (n, nodes) => (n.notVisible ? "?" : named(nodes, n.votedFor)) },
 	{ name: "Committed", text: n => told(n, "commitIndex"), of: n => (n.untold ? NaN : n.commitIndex) },
-	{ name: "Applied", text: n => told(n, "lastApplied"), of: n => (n.untold ? NaN : n.lastApplied) },
-	{ name: "Last entry", text: n => number(n, "lastIndex"), of: n => n.lastIndex },
+	{ name: "Applied", text: n => (n.notVisible ? "?" : told(n, "lastApplied")),
+		of: n => (n.untold || n.notVisible ? NaN : n.lastApplied) },
+	{ name: "Last entry", text: n => number(n, "lastIndex"), of: n => (unreported(n, "lastIndex") ? NaN : n.lastIndex) },
 	{ name: "Last term", text: n => (n.lastIndex === 0 ? "–" : n.lastTerm > 0 ? number(n, "lastTerm") : "?"),
 		of: n => (n.lastIndex > 0 && n.lastTerm === 0 ? NaN : n.lastTerm), // it may not be known
 		hint: "The term of the last entry" },
-	{ name: "Saved up to", text: n => number(n, "savedIndex"), of: n => n.savedIndex },
+	{ name: "Saved up to", text: n => number(n, "savedIndex"),
+		of: n => (unreported(n, "savedIndex") ? NaN : n.savedIndex) },
 	{ name: "Snapshot", text: n => (n.snapshotIndex > 0 ? "≤ " + grouped(n.snapshotIndex) : "–") },
 	{ name: "Match index", text: n => (n.seen ? grouped(n.seen.match) : "–"),
 		hint: "The last entry that the leader knows it has saved" },
@@ -50,7 +56,8 @@ export const VARIABLES = [
 function factsOf(nodes) {
 	const names = new Set(nodes.flatMap(n => (n.facts ?? []).map(f => f.name)));
 	const of = (node, name) => node.facts?.find(f => f.name === name)?.value ?? "–";
-	return [...names].map(name => ({ name, text: n => of(n, name), title: n => of(n, name) }));
+	for (const name of SENTENCES) names.delete(name);
+	return [...names].map(name => ({ name, fact: true, text: n => of(n, name), title: n => of(n, name) }));
 }
 
 /** differs says how a node's value is not the leader's: "", "−3" or "≠". */
@@ -68,7 +75,7 @@ class NodeTable extends Panel {
 
 	build() {
 		fill(this, html`
-			<p class="bears"><b></b><span></span></p>
+			<p class="bears"><b></b><span></span></p><div class="not-visible"></div>
 			<div class="scroll" tabindex="0" role="region" aria-label="Servers and their variables"
 				><table class="values"><thead></thead><tbody></tbody></table></div>
 			<div class="foot"><p class="group"></p><button type="button" class="turn">swap rows and columns</button>
@@ -103,6 +110,9 @@ class NodeTable extends Panel {
 		const by = index > 0 ? `, by entry ${grouped(index)}` : "";
 		setText(this.find(".group"), text && `Members: ${text}${by}.`);
 		this.#bears(bears);
+		const reasons = nodes.filter(n => n.notVisible && n.member);
+		pool(this.find(".not-visible"), reasons.length, () => element(html`<p></p>`))
+			.forEach((p, i) => setText(p, reasons[i].notVisible));
 		const facts = factsOf(nodes);
 		const variables = [...facts.splice(0, 1), ...VARIABLES.filter(v => !v.when || v.when(nodes)),
 			...facts]; // the first is what they are called elsewhere
@@ -135,10 +145,10 @@ class NodeTable extends Panel {
 		for (const part of table.children) part.replaceChildren();
 	}
 
-	#bears({ more, least, critical, text }) {
+	#bears({ more, least, unknown, critical, text }) {
 		const p = this.find(".bears");
-		setAttr(p, "data-more", Math.min(2, more));
-		setText(p.firstElementChild, more < 0 ? "✗" : more + (least ? "+" : ""));
+		setAttr(p, "data-more", unknown ? null : Math.min(2, more));
+		setText(p.firstElementChild, unknown ? "?" : more < 0 ? "✗" : more + (least ? "+" : ""));
 		setText(p.lastElementChild, text);
 		setAttr(p, "title", critical.length > 0
 			? `These must not fail: ${critical.map(id => "S" + id).join(", ")}` : null);
@@ -171,7 +181,8 @@ class NodeTable extends Panel {
 	#cell(cell, node, variable, leader, nodes) {
 		this.#node(cell, node, leader);
 		const [value, by] = cell.children;
-		setText(value, node.known || variable.name === "Role" ? variable.text(node, nodes) : "?");
+		setText(value, node.known || variable.name === "Role" || variable.fact && node.notVisible
+			? variable.text(node, nodes) : "?");
 		const term = variable.term?.(node) ?? 0;
 		setAttr(value, "data-t", term ? termColour(term) : null);
 		setAttr(value, "data-lap", term ? termLap(term) : null);

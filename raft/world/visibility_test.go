@@ -1,0 +1,167 @@
+package world
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/trace"
+)
+
+// member returns a visible server of a cluster of three, in term 2.
+func member(role raft.Role, leader raft.NodeID) trace.NodeState {
+	return trace.NodeState{Known: true, Alive: true, Role: role, Leader: leader, Term: 2, Commit: 8,
+		Log: trace.Log{Base: raft.Mark{Index: 8, Term: 2}}, Members: []raft.NodeID{1, 2, 3}}
+}
+
+// hiddenMember marks a server as not visible. Its state is stale unless the leader is in contact.
+func hiddenMember(n trace.NodeState, report string) trace.NodeState {
+	n.Facts = []trace.Fact{{Name: trace.FactNotVisible, Value: "the connection fails"},
+		{Name: trace.FactRemedy, Value: "add --member m=URL to the command"}}
+	if report != "" {
+		n.Facts = append(n.Facts, trace.Fact{Name: trace.FactReported, Value: report})
+	}
+	n.Silent = n.Known && (report == "" || report == trace.ReportedInactive)
+	return n
+}
+
+func clusterOf(members ...trace.NodeState) *trace.State {
+	for i := range members {
+		members[i].ID = raft.NodeID(i + 1)
+	}
+	return &trace.State{Nodes: members}
+}
+
+type visibilityCase struct {
+	name            string
+	state           *trace.State
+	title, text     string
+	trouble, outage bool
+}
+
+func visibilityCases() []visibilityCase {
+	leader, follower, lost := member(raft.Leader, 2), member(raft.Follower, 2),
+		member(raft.Follower, 0)
+	never := hiddenMember(trace.NodeState{}, "")
+	active, inactive := hiddenMember(follower, trace.ReportedActive),
+		hiddenMember(follower, trace.ReportedInactive)
+	newer, alarmed, probing, suffrage := member(raft.Follower, 3), follower, leader, leader
+	newer.Term = 3
+	alarmed.Facts = []trace.Fact{{Name: "Alarm", Value: "no space", Bad: true}}
+	probing.Progress = []trace.Progress{{Peer: 3, State: raft.Probe, Match: 5}}
+	suffrage.Facts = []trace.Fact{{Name: trace.FactSuffrage, Value: "unknown"}}
+	const others, rest = "; S1 and S3 are not visible from here",
+		"; S2 and S3 are not visible from here"
+	return []visibilityCase{
+		{"through a follower", clusterOf(follower, never, never), "S2 leads" + rest,
+			"According to S1, S2 leads term 2. Not visible from here: S2 and S3 (the connection " +
+				"fails). To see S2, add --member m=URL to the command.", false, false},
+		{"through a leader without progress", clusterOf(never, leader, never), "S2 leads" + others,
+			"S2 reports that it leads term 2.", false, false},
+		{"through a leader with progress", clusterOf(active, leader, active), "S2 leads" + others,
+			"The leader reports S1 and S3 as active.", false, false},
+		{"an inactive follower", clusterOf(active, leader, inactive), "S2 leads" + others,
+			"The leader reports no response from S3.", true, false},
+		{"two inactive followers", clusterOf(inactive, leader, inactive),
+			"S2 leads term 2 but cannot commit" + others, "no response from S1 and S3.", true,
+			true},
+		{"a lagging follower", clusterOf(active, leader, hiddenMember(follower,
+			trace.ReportedBehind)),
+			"S2 leads" + others, "The leader reports S3 as behind.", true, false},
+		{"a lagging follower of an adapter", clusterOf(never, probing, never), "S2 leads" + others,
+			"The leader reports S3 as behind.", true, false},
+		{"a follower without a leader", clusterOf(lost, never, never),
+			"S1 reports that it has no leader" + rest, "Not visible", true, false},
+		{"a candidate", clusterOf(member(raft.Candidate, 0), never, never),
+			"S1 reports that it has no leader" + rest, "S1 is a candidate in term 2.", true, false},
+		{"a majority without a leader", clusterOf(lost, hiddenMember(leader, ""), lost),
+			"S1 and S3 report that they have no leader; S2 is not visible from here", "", true,
+			true},
+		{"one follower without a leader", clusterOf(lost, leader, never),
+			"S2 leads; S3 is not visible from here", "S1 reports that it has no leader.", true,
+			false},
+		{"a leader that has stepped down", clusterOf(follower, lost, never),
+			"S2 reports that it has no leader; S3 is not visible from here", "", true, false},
+		{"a newer leader", clusterOf(newer, leader, never), "S3 leads; S3 is not visible from here",
+			"According to S1, S3 leads term 3.", false, false},
+		{"an alarm", clusterOf(alarmed, never, never), "S2 leads term 2 but cannot commit" + rest,
+			"Alarm: no space.", true, true},
+		{"nobody answers", clusterOf(never, never, never), "No server is visible from here",
+			"Nothing is known about the state of the cluster.", false, false},
+		{"nobody answers any more", clusterOf(never, hiddenMember(leader, ""), hiddenMember(lost,
+			"")),
+			"No server is visible from here", "", false, false},
+		{"unknown voters", clusterOf(lost, suffrage, lost), "S2 leads",
+			"It is not known which servers vote.", true, false},
+	}
+}
+
+var falseAlarm = regexp.MustCompile(
+	`can become leader|cannot|reaches|down|silent|cut off|are needed|Nothing can be`)
+
+func TestVerdictsComeOnlyFromWhatMembersReport(t *testing.T) {
+	for _, c := range visibilityCases() {
+		t.Run(c.name, func(t *testing.T) {
+			title, text, _ := Why(c.state, nil)
+			if title != c.title || !strings.Contains(text, c.text) {
+				t.Errorf("got %q: %q\nwant %q with %q", title, text, c.title, c.text)
+			}
+			if got := Summarize(c.state); got != (Summary{title, text, c.trouble}) {
+				t.Errorf("the summary is %+v, want trouble %v", got, c.trouble)
+			}
+			leader, _ := ReportedLeader(c.state)
+			if Outage(c.state) != c.outage || TakesWrites(c.state) != (leader != 0 && !c.outage) {
+				t.Errorf("outage %v, takes writes %v", Outage(c.state), TakesWrites(c.state))
+			}
+			if c.outage {
+				return
+			}
+			all := []string{title, text, Bears(c.state).Text, Describe(c.state, nil)}
+			for _, question := range []string{AskLeader, AskCommit, AskRead, AskWin} {
+				for about := range uint64(4) {
+					title, facts := Explain(c.state, question, about)
+					all = append(all, title)
+					for _, f := range facts {
+						all = append(all, f.Text)
+					}
+				}
+			}
+			for k, text := range all {
+				if falseAlarm.MatchString(text) && (k != 2 || Bears(c.state).Unknown) {
+					t.Errorf("false alarm: %q", text)
+				}
+			}
+		})
+	}
+}
+
+func TestFaultToleranceIsCountedOnlyFromReports(t *testing.T) {
+	leader, follower := member(raft.Leader, 2), member(raft.Follower, 2)
+	for report, want := range map[string]Tolerance{"": {Unknown: true},
+		trace.ReportedBehind: {Unknown: true}, trace.ReportedActive: {More: 1},
+		trace.ReportedInactive: {More: 0}} {
+		got := Bears(clusterOf(follower, leader, hiddenMember(follower, report)))
+		if got.Unknown != want.Unknown || got.More != want.More {
+			t.Errorf("with the report %q: %+v, want %+v", report, got, want)
+		}
+	}
+}
+
+func TestARemovedServerDoesNotCountAsNotVisible(t *testing.T) {
+	follower := member(raft.Follower, 2)
+	s := clusterOf(follower, member(raft.Leader, 2), follower, hiddenMember(trace.NodeState{}, ""))
+	if title, _, _ := Why(s, nil); title != "S2 leads term 2" {
+		t.Errorf("the title is %q", title)
+	}
+}
+
+func TestLosingSightOfAServerIsNoFault(t *testing.T) {
+	s := clusterOf(hiddenMember(member(raft.Follower, 2), ""))
+	ev := trace.Event{Body: trace.Silent{Node: 1}}
+	text, _ := Sentence(&ev, s)
+	if icon := IconIn(&ev, s); icon != "follower" ||
+		text != "is not visible from here: the connection fails" {
+		t.Errorf("the event has the icon %q and the text %q", icon, text)
+	}
+}

@@ -1,0 +1,123 @@
+package attach
+
+import (
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/raft/world"
+	"github.com/raftarium/raftarium/server/internal/etcd"
+)
+
+// throughOnePort returns a picture of three members, of which only one can be reached.
+func throughOnePort(t *testing.T, reached raft.NodeID) (*picture, *viewer) {
+	p, v := newPicture(7), &viewer{t: t}
+	v.state.Nodes = []trace.NodeState{{ID: 1}, {ID: 2}, {ID: 3}}
+	p.setMembers(three())
+	for _, m := range three() {
+		if id := p.node(m.ID); id != reached {
+			v.take(p.notVisible(id, "the connection fails", memberFlag(m.Name)))
+		}
+	}
+	return p, v
+}
+
+func (v *viewer) wantWhy(title, text string) {
+	v.t.Helper()
+	gotTitle, gotText, _ := world.Why(&v.state, nil)
+	if gotTitle != title || !strings.Contains(gotText, text) {
+		v.t.Errorf("got %q: %q\nwant %q with %q", gotTitle, gotText, title, text)
+	}
+}
+
+func TestAFollowerNamesTheLeaderThatIsNotVisible(t *testing.T) {
+	p, v := throughOnePort(t, 1)
+	v.take(p.find(follower(1, 2, 2, 8)))
+	v.wantWhy("S2 leads; S2 and S3 are not visible from here", "--member infra2=URL")
+	if again := p.notVisible(2, "the connection fails", memberFlag("infra2")); again != nil {
+		t.Errorf("an unchanged failure makes events: %v", again)
+	}
+	v.take(p.find(follower(1, 0, 2, 8)))
+	v.wantWhy("S1 reports that it has no leader; S2 and S3 are not visible from here", "")
+	v.take(p.find(leader(2, 3, 9, 9, 9, 9)))
+	v.take(p.find(follower(1, 2, 3, 9)))
+	v.take(p.find(follower(3, 2, 3, 9)))
+	v.wantWhy("S2 leads term 3", "All servers follow it.")
+}
+
+func TestTheLeadersProgressDrawsTheWholeCluster(t *testing.T) {
+	const title = "S2 leads; S1 and S3 are not visible from here"
+	p, v := throughOnePort(t, 2)
+	for commit := uint64(8); commit < 20; commit += 2 { // S3 trails by one entry
+		v.take(p.find(leader(2, 2, commit, commit, commit, commit-1)))
+		v.wantWhy(title, "The leader reports S1 and S3 as active.")
+	}
+	if n := v.state.Node(3); !n.Known || n.Silent || n.Leader != 2 || n.Log.Last().Index != 17 {
+		t.Errorf("S3 is %+v", n)
+	}
+	stuck := leader(2, 2, 20, 20, 20, 17)
+	for range laggingSamples {
+		v.take(p.find(stuck))
+	}
+	v.wantWhy(title, "The leader reports S3 as behind.")
+	stuck.Progress[3] = etcd.Progress{Match: 17, Next: 18, State: "StateProbe"}
+	v.take(p.find(stuck))
+	v.wantWhy(title, "The leader reports no response from S3.")
+	v.take(p.find(leader(2, 2, 20, 20, 20, 20)))
+	v.wantWhy(title, "The leader reports S1 and S3 as active.")
+}
+
+func TestProbingAfterAnElectionIsNoTrouble(t *testing.T) {
+	p, v := throughOnePort(t, 2)
+	r := leader(2, 2, 8, 0, 9, 0)
+	r.Progress[1], r.Progress[3] = etcd.Progress{State: "StateProbe"},
+		etcd.Progress{State: "StateProbe"}
+	v.take(p.find(r))
+	if s := world.Summarize(&v.state); s.Trouble || !strings.HasPrefix(s.Title, "S2 leads;") {
+		t.Errorf("the summary is %+v", s)
+	}
+}
+
+func TestReportsEndWithTheirLeader(t *testing.T) {
+	for title, end := range map[string]func(*picture) []trace.Event{
+		"No server is visible from here": func(p *picture) []trace.Event {
+			return p.notVisible(2, "it takes too long", "")
+		},
+		"S2 reports that it has no leader; S1 and S3 are not visible from here": func(
+			p *picture) []trace.Event {
+			return p.find(follower(2, 0, 2, 8))
+		},
+	} {
+		p, v := throughOnePort(t, 2)
+		v.take(p.find(leader(2, 2, 8, 8, 8, 8)))
+		v.take(end(p))
+		v.wantWhy(title, "")
+		if n := v.state.Node(1); !n.Silent || world.Reported(&v.state, n) != "" {
+			t.Errorf("%s: the report on S1 is still current: %+v", title, n)
+		}
+	}
+}
+
+func TestOurOwnMembersAreKnownToFail(t *testing.T) {
+	p, v := newPicture(7), &viewer{t: t}
+	p.ours = true
+	p.setMembers(three())
+	v.take(p.find(leader(1, 2, 8, 8, 8, 8)))
+	for _, id := range []etcd.ID{2, 3} {
+		v.take(p.find(follower(id, 1, 2, 8)))
+		v.take(p.notVisible(p.node(id), "the connection fails", ""))
+	}
+	v.wantWhy("S1 leads term 2 but cannot commit", "S2 does not answer: the connection fails.")
+}
+
+func TestAURLOfSeveralMembersIdentifiesNone(t *testing.T) {
+	shared := sharedURLs([][]string{{"http://a:2379", "http://a:2379", "http://service:2379/"},
+		{"http://b:2379", "http://service:2379", ""}, {""}})
+	want := []string{"http://service:2379", "http://service:2379/"}
+	if got := slices.Sorted(maps.Keys(shared)); !slices.Equal(got, want) {
+		t.Errorf("shared are %q, want %q", got, want)
+	}
+}

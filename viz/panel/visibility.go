@@ -1,0 +1,35 @@
+package panel
+
+import (
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/raft/world"
+)
+
+// stale reports whether a server is not visible and nobody reports its state. What was known of it
+// earlier must not be shown as current.
+func stale(n *trace.NodeState) bool { return world.NotVisible(n) && (n.Silent || !n.Known) }
+
+// markNotVisible adapts the card of a server that is not visible, so that no panel takes it for a
+// failed one or shows its stale state.
+func (v *Node) markNotVisible(s *trace.State, n *trace.NodeState) {
+	v.NotVisible, v.Caption = world.NotVisibleText(n), "not visible from here"
+	if stale(n) {
+		v.Alive, v.Silent, v.Known = true, true, false
+		v.Role, v.Leader, v.HandsTo = raft.Follower, 0, 0
+	}
+	if leader, _ := world.ReportedLeader(s); leader == n.ID {
+		v.Role, v.Leader = raft.Leader, leader
+	}
+}
+
+func writeVisibility(w *writer, v *world.Summary) {
+	if v.Title == "" {
+		return
+	}
+	w.object("visibility")
+	w.textAt("title", v.Title)
+	w.textAt("text", v.Text)
+	w.boolAt("trouble", v.Trouble)
+	w.close('}')
+}
