@@ -171,13 +171,11 @@ func TestKeysExpireInAQuiescentGroup(t *testing.T) {
 	c := newCluster(t, 3, func(cfg *server.Config) {
 		cfg.Groups, cfg.Raft.QuiesceAfter = []string{"a"}, 200*raft.Millisecond
 	})
-	c.until("the group is quiescent while it has a key that will expire", func() bool {
-		sent := time.Now()
-		c.must(1, "PUT", "/v1/groups/a/kv/x?ttl=1500ms", "1")
-		c.awaitApplied("/v1/groups/a")
-		c.groupsRest(1)
-		held := c.ask(1, "GET", "/v1/groups/a/kv/x?stale", "").status == http.StatusOK
-		c.awaitExpiry("/v1/groups/a/kv/x", sent, 1500*time.Millisecond)
-		return held
-	})
+	c.must(1, "PUT", "/v1/groups/a/kv/x?ttl=1h", "1")
+	c.groupsRest(1) // a pending expiry does not keep the group awake
+	// From here on only stale reads are made, which do not wake the group. Whether it is quiescent
+	// again before the deadline depends on the machine's speed; raft/host tests exactly that case.
+	sent := time.Now()
+	c.must(1, "PATCH", "/v1/groups/a/kv/x?ttl=1500ms", "")
+	c.awaitExpiry("/v1/groups/a/kv/x", sent, 1500*time.Millisecond)
 }

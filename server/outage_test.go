@@ -3,6 +3,7 @@ package server_test
 import (
 	"net"
 	"net/http"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -174,7 +175,10 @@ func TestRequestIsNotLeftOnADeadConnection(t *testing.T) {
 		wires[leader].silence(false)
 		select {
 		case a := <-answers:
-			if a.status != http.StatusOK && a.status != http.StatusServiceUnavailable {
+			// The write may have reached the old leader, so its outcome can be unknown.
+			unknown := a.status == http.StatusGatewayTimeout &&
+				strings.Contains(string(a.body), `"why":"lostLeadership"`)
+			if a.status != http.StatusOK && a.status != http.StatusServiceUnavailable && !unknown {
 				t.Errorf("%d %s", a.status, a.body)
 			}
 		case <-time.After(patience):

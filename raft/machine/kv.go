@@ -8,7 +8,11 @@ import (
 // KV is a map of keys to values, with sessions that make a repeated command harmless.
 type KV struct {
 	replicated
+	*local // a pointer, so that KV stays comparable
+}
 
+// local is the part of a KV that may differ between servers.
+type local struct {
 	eviction     eviction
 	changes      recorder
 	firstApplied raft.Index // see FirstApplied
@@ -26,8 +30,10 @@ type replicated struct {
 // NewKV returns an empty map.
 func NewKV() *KV {
 	return &KV{replicated: replicated{newSorted(), newSorted(), newSorted(), 0},
-		eviction: eviction{limit: MaxSessions}}
+		local: newLocal()}
 }
+
+func newLocal() *local { return &local{eviction: eviction{limit: MaxSessions}} }
 
 // Name implements StateMachine.
 func (*KV) Name() string { return "kv" }
@@ -44,7 +50,7 @@ func (kv *KV) Get(key string) (value string, found bool) {
 // Clone implements StateMachine.
 func (kv *KV) Clone() StateMachine {
 	c := kv.copy()
-	c.eviction, c.changes = kv.eviction.clone(), kv.changes.clone()
+	c.local = &local{eviction: kv.eviction.clone(), changes: kv.changes.clone()}
 	return c
 }
 

@@ -98,6 +98,9 @@ func (kv *KV) Prepare(snapshot io.Reader) (restore func(), err error) {
 
 // replace switches to the state of a snapshot. Tombstones stay, because they remain true.
 func (kv *KV) replace(fresh *replicated) {
+	if kv.local == nil { // a zero KV can be restored
+		kv.local = newLocal()
+	}
 	kv.replicated, kv.eviction.oldest = *fresh, 0
 	kv.changes.restart(kv.applied)
 }

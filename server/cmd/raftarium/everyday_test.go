@@ -189,7 +189,10 @@ func checkFrozenServer(t *testing.T, s *served) {
 	defer cancel()
 	said, ended := &lines{}, make(chan error, 1)
 	go func() { ended <- s.command(ctx, said, nil, "events", "--json") }()
-	until(t, "events are printed", func() bool { return said.String() != "" })
+	until(t, "events are printed", func() bool {
+		s.must("put", "x", "1") // only a server's first viewer receives earlier events
+		return said.String() != ""
+	})
 	if err := s.procs[leader].Process.Signal(syscall.SIGSTOP); err != nil {
 		t.Fatal(err)
 	}
