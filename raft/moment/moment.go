@@ -239,6 +239,8 @@ func (m *moment) commands() (all []trace.Command) {
 	for i := range m.state.Nodes {
 		n := &m.state.Nodes[i]
 		switch {
+		case n.Fact(trace.FactNotVisible) != "" && (n.Silent || !n.Known):
+			// It is not known to be down, and its last known role is stale.
 		case !n.Alive:
 			all = append(all, trace.Command{Kind: trace.CommandKill, Node: n.ID})
 		case n.Paused:

@@ -52,7 +52,9 @@ func IconIn(ev *trace.Event, s *trace.State) string {
 			return "hand"
 		}
 	case trace.Silent:
-		if NotVisible(find(s, b.Node)) {
+		if n := find(s, b.Node); factOf(n, trace.FactReported) == trace.ReportedInactive {
+			return "" // the leader's report has its own line
+		} else if NotVisible(n) {
 			return "follower" // a neutral sign, because this is no fault of the server
 		}
 		return "down"

@@ -8,19 +8,17 @@ import (
 	"testing"
 )
 
-// TestTheAddressOfAnEtcdIsEnough types what a person who runs etcd knows into the page of a cluster of
-// ours. The member answers as one of etcd 3.7 does.
-func TestTheAddressOfAnEtcdIsEnough(t *testing.T) {
+// etcdMember starts a server that answers as the member 7 of etcd 3.7 does, and returns its
+// address. status is its Raft status, and others continues the member list after its own entry.
+func etcdMember(t *testing.T, status, others string) string {
 	var member *httptest.Server
 	member = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		answer := map[string]string{
-			"/debug/vars": `{"raft.status":{"id":"7","term":12,"vote":"7","commit":9000,"lead":"7",` +
-				`"raftState":"StateLeader","applied":9000,"progress":{"7":{"match":9000,"next":9001,` +
-				`"state":"StateReplicate"}},"leadtransferee":"0"}}`,
+			"/debug/vars": `{"raft.status":` + status + `}`,
 			"/v3/maintenance/status": `{"header":{"cluster_id":"9","member_id":"7"},"version":"3.7.4",` +
 				`"dbSize":"20480","leader":"7","raftIndex":"9000","raftTerm":"12"}`,
 			"/v3/cluster/member/list": `{"header":{"cluster_id":"9"},"members":[{"ID":"7",` +
-				`"name":"infra0","clientURLs":["` + member.URL + `"]}]}`,
+				`"name":"infra0","clientURLs":["` + member.URL + `"]}` + others + `]}`,
 		}[r.URL.Path]
 		if answer == "" {
 			w.WriteHeader(http.StatusNotFound)
@@ -29,8 +27,17 @@ func TestTheAddressOfAnEtcdIsEnough(t *testing.T) {
 		_, _ = io.WriteString(w, answer)
 	}))
 	t.Cleanup(member.Close)
+	return strings.TrimPrefix(member.URL, "http://")
+}
+
+// TestTheAddressOfAnEtcdIsEnough types what a person who runs etcd knows into the page of a cluster
+// of ours. The member answers as one of etcd 3.7 does.
+func TestTheAddressOfAnEtcdIsEnough(t *testing.T) {
+	member := etcdMember(t, `{"id":"7","term":12,"vote":"7","commit":9000,"lead":"7",`+
+		`"raftState":"StateLeader","applied":9000,"progress":{"7":{"match":9000,"next":9001,`+
+		`"state":"StateReplicate"}},"leadtransferee":"0"}`, "")
 	a := served(t)
-	b := open(t, a.url+"/?attach="+strings.TrimPrefix(member.URL, "http://"), 1280, 800)
+	b := open(t, a.url+"/?attach="+member, 1280, 800)
 	b.until("its leader", func(s state) bool {
 		return len(s.Nodes) == 1 && s.Nodes[0].Role == "leader" && s.Nodes[0].Term == 12
 	})
@@ -38,4 +45,25 @@ func TestTheAddressOfAnEtcdIsEnough(t *testing.T) {
 		return eval[string](b, `document.querySelector("page-header .real").textContent`) ==
 			"etcd 3.7.4, sampled 4 times a second"
 	})
+}
+
+// TestAnEtcdBehindOnePortRaisesNoAlarm watches a follower whose two peers cannot be reached. It
+// uses German, so that a text without a translation is found too.
+func TestAnEtcdBehindOnePortRaisesNoAlarm(t *testing.T) {
+	others := ""
+	for _, id := range []string{"8", "9"} {
+		closed := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {
+			panic(http.ErrAbortHandler)
+		}))
+		t.Cleanup(closed.Close)
+		others += `,{"ID":"` + id + `","name":"m` + id + `","clientURLs":["` + closed.URL + `"]}`
+	}
+	member := etcdMember(t, `{"id":"7","term":12,"vote":"8","commit":9000,"lead":"8",`+
+		`"raftState":"StateFollower","applied":9000,"progress":{},"leadtransferee":"0"}`, others)
+	b := open(t, served(t).url+"/?lang=de&attach="+member, 1280, 800)
+	b.waitFor("the headline names the leader and the flag", `[
+		"S2 führt; S2 und S3 sind von hier aus nicht sichtbar", "den Befehl um --member m8=URL",
+	].every(text => document.querySelector("why-line").textContent.includes(text))`)
+	b.is("the header shows no outage", `!document.querySelector(".verdict[data-down]")`)
+	b.quiet()
 }

@@ -57,7 +57,7 @@ func (p *picture) judge(id raft.NodeID, progress etcd.Progress, committed uint64
 	p.lagging[id] = min(p.lagging[id]+1, laggingSamples)
 	switch {
 	case p.lagging[id] < laggingSamples && state == raft.Probe:
-		return reportNone
+		return p.visibilityOf(id).report // too early to change it
 	case p.lagging[id] < laggingSamples:
 		return reportActive
 	case state == raft.Probe:

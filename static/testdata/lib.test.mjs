@@ -187,6 +187,14 @@ test("a page begins with what happened before it was opened", () => {
 	assert.deepEqual(says(), []);
 });
 
+test("servers that are not visible are no incident", () => {
+	const hidden = id => ({ id, name: "S" + id, alive: true, silent: true, notVisible: "Not visible from here." });
+	const visibility = { title: "No server is visible from here", text: "Nothing is known.", trouble: false };
+	const view = complete({ source: { uri: "ws://d:1", epoch: 1.8e15 }, visibility, nodes: [1, 2, 3].map(hidden),
+		service: { writes: false, unknown: true }, group: { config: { voters: [1, 2, 3] } } });
+	assert.deepEqual(incident(view, []), { title: visibility.title, since: visibility.text, before: [], helps: "" });
+});
+
 test("an incident is told in three sentences, also when the page was opened later", () => {
 	const epoch = 1.8e15, page = {};
 	const server = (id, more) => ({ id, name: "S" + id, alive: false, role: "follower", term: 1, ...more });

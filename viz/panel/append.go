@@ -228,9 +228,20 @@ func (n *Node) write(w *writer) {
 	numberAt(w, "skewMicros", n.Clock.Skew)
 	numberAt(w, "drift", int64(n.Clock.Drift))
 	numberAt(w, "handsTo", n.HandsTo)
-	if len(n.Facts) > 0 {
+	writeFacts(w, n.Facts)
+	if n.Leased {
+		numberAt(w, "leaseMicros", n.Lease)
+	}
+	w.floatAt("x", float64(n.X))
+	w.floatAt("y", float64(n.Y))
+	w.floatAt("r", float64(n.R))
+	w.close('}')
+}
+
+func writeFacts(w *writer, facts []trace.Fact) {
+	if len(facts) > 0 {
 		w.list("facts")
-		for _, f := range n.Facts {
+		for _, f := range facts {
 			w.open('{')
 			w.textAt("name", f.Name)
 			w.textAt("value", f.Value)
@@ -239,13 +250,6 @@ func (n *Node) write(w *writer) {
 		}
 		w.close(']')
 	}
-	if n.Leased {
-		numberAt(w, "leaseMicros", n.Lease)
-	}
-	w.floatAt("x", float64(n.X))
-	w.floatAt("y", float64(n.Y))
-	w.floatAt("r", float64(n.R))
-	w.close('}')
 }
 
 func writeLinks(w *writer, ls []trace.LinkState) {

@@ -74,7 +74,7 @@ func (l *Logs) hold(in *Input, s *trace.State) {
 	if next := nextHolders(s, l.Commit+1); len(next) > 0 {
 		l.HoldIndex, ids = l.Commit+1, next
 	}
-	if len(ids) > 0 {
+	if len(ids) > 0 && !anyStale(s) { // else the count would leave out servers that may have it
 		l.HoldText = savedOn(ids, electors(in, s), in.Config.Outgoing)
 	}
 }

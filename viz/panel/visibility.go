@@ -10,6 +10,15 @@ import (
 // earlier must not be shown as current.
 func stale(n *trace.NodeState) bool { return world.NotVisible(n) && (n.Silent || !n.Known) }
 
+func anyStale(s *trace.State) bool {
+	for i := range s.Nodes {
+		if stale(&s.Nodes[i]) {
+			return true
+		}
+	}
+	return false
+}
+
 // markNotVisible adapts the card of a server that is not visible, so that no panel takes it for a
 // failed one or shows its stale state.
 func (v *Node) markNotVisible(s *trace.State, n *trace.NodeState) {

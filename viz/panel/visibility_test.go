@@ -27,7 +27,7 @@ func TestPanelsDoNotCountServersThatAreNotVisibleAsFailed(t *testing.T) {
 		}
 		return v
 	}
-	s.note(50*ms, 2, raft.Note{Kind: raft.NoteBecameLeader, Term: 1})
+	s.lead(50*ms, 2, 1, "x=1")
 	s.note(50*ms, 1, raft.Note{Kind: raft.NoteBecameFollower, Term: 1, Peer: 2})
 	hide(100*ms, 2)
 	hide(100*ms, 3)
@@ -35,6 +35,9 @@ func TestPanelsDoNotCountServersThatAreNotVisibleAsFailed(t *testing.T) {
 	if n := v.Nodes[1]; n.Role != raft.Leader || n.Known || n.Caption != "not visible from here" ||
 		!strings.Contains(n.NotVisible, "--member m=URL") {
 		t.Errorf("S2 is %+v", n)
+	}
+	if v.Log.HoldText != "" {
+		t.Errorf("the log panel counts only the visible servers: %q", v.Log.HoldText)
 	}
 	if len(v.Camps) != 1 || !v.Camps[0].Leads || len(v.Camps[0].Nodes) != 1 {
 		t.Errorf("the camps are %+v", v.Camps)

@@ -78,7 +78,9 @@ func (b *pen) captionAtLog(i int, text string, c theme.Color) {
 		}
 	}
 	x, y, align := pl.X+pl.R+stripGap*l.k+2*k, pl.Y-pl.strip.h/2-11*k, FromLeft
-	switch {
+	switch n := b.p.node(b.s, i); {
+	case l.rows && !n.Known && world.NotVisible(n): // it has no log, so its row is free
+		x, y = pl.X+pl.R+14*k, pl.Y
 	case l.rows && l.asideWidth == 0:
 		x, y = pl.strip.x, pl.Y+pl.strip.h/2+10*k
 		if l.dy-pl.strip.h < 20*k || l.shows.logs && (c == b.t.Ink2 || l.shows.values) {
@@ -89,7 +91,7 @@ func (b *pen) captionAtLog(i int, text string, c theme.Color) {
 			y += 13 * k
 		}
 	case pl.strip.y > pl.Y+pl.R: // its log is below it
-		x, y, align = pl.X, pl.Y-pl.R-b.headroom(b.p.node(b.s, i), pl), Centred
+		x, y, align = pl.X, pl.Y-pl.R-b.headroom(n, pl), Centred
 		if !l.captions && c == b.t.Ink2 {
 			return
 		}

@@ -61,7 +61,7 @@ func (b *pen) drawCell(r rect, c cell) {
 // writeCell writes what an entry does, and below that its term, or that it is not saved.
 func (b *pen) writeCell(r rect, c cell) {
 	ink, detail, small := b.t.Ink, "", b.detailSize(r)
-	if !b.hides(HideTerms) {
+	if !b.hides(HideTerms) && c.term != 0 { // term 0 means that it is not known
 		detail = b.p.words.number(termOf, uint64(c.term))
 	}
 	if !c.saved {

@@ -5,6 +5,7 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/raft/world"
 	"github.com/raftarium/raftarium/viz/theme"
 )
 
@@ -59,6 +60,9 @@ func (b *pen) drawLogs() {
 		if n := b.p.node(b.s, i); n.Known {
 			first := len(b.p.Shapes)
 			b.drawLog(i, n)
+			if n.Silent && world.NotVisible(n) { // this is only how it was last reported
+				b.dim(first, dimmed)
+			}
 			b.dimServer(first, i)
 		}
 	}

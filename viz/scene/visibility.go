@@ -26,7 +26,7 @@ func (b *pen) drawNotVisible(n *trace.NodeState, pl *Place) {
 		b.dashes(pl.X, pl.Y, pl.R+leaderGap*k, 2.7*k, b.around(pl, 6), 0.06, b.t.Ink)
 		b.crown(pl, k)
 	}
-	b.crossedEye(pl.X+0.78*pl.R, pl.Y+0.78*pl.R, max(k, 0.7*b.k))
+	b.crossedEye(pl.X+0.8*pl.R, pl.Y+0.9*pl.R, max(k, 0.7*b.k))
 }
 
 func (b *pen) reportedAsLeader(n *trace.NodeState) bool {

@@ -37,13 +37,15 @@ export function incident(view, told) {
  * summary counts the outages on the timeline, up to the moment that is shown.
  * @param {any} view panels/view.js
  */
-export function summary({ lanes, time: { at, start }, source: { epoch }, service }) {
+export function summary({ lanes, time: { at, start }, source: { epoch }, service, visibility }) {
 	const from = Math.max(lanes.from, start), since = second(epoch + from);
 	// One that ends right after the page has connected only means that the leader was not known yet.
 	const outages = /** @type {[number, number][]} */ (lanes.outages)
 		.filter(([began, ended]) => began <= at && ended > start + CONNECTING)
 		.map(([began, ended]) => {
-			const length = Math.min(ended, at) - began, partial = began <= from + CONNECTING || ended >= at;
+			// While servers are not visible, an outage may last longer than it is reported.
+			const length = Math.min(ended, at) - began;
+			const partial = began <= from + CONNECTING || ended >= at || Boolean(visibility);
 			return { length, text: partial ? `at least ${span(length)}` : span(length) };
 		});
 	const count = outages.length, texts = outages.map(o => o.text);

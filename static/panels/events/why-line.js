@@ -62,7 +62,7 @@ const PATIENCE = 1e5; // microseconds that a client waits anyway
 /** open gives the questions that make sense now; while time goes on, those that stay a while. */
 export function open({ nodes, time }, page) {
 	if (waitsFor(page.tour, time)) return [];
-	const leader = nodes.find(n => n.role === "leader" && n.alive && !n.paused && !n.silent);
+	const leader = nodes.find(n => n.role === "leader" && n.alive && !n.paused && (!n.silent || n.notVisible));
 	const [write, read] = page.ask("waits") ?? [-1, -1];
 	const patience = time.playing ? PATIENCE : 0;
 	return [nodes.some(n => n.known) && !leader && "leader",

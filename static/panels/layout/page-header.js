@@ -344,7 +344,7 @@ class PageHeader extends Panel {
 		setText(button.querySelector(".safe"), broken.length > 0 ? `✗ ${broken.length} broken`
 			: complete ? "✓ safe" : !judged ? "" : view.source.lab ? "partly checked" : `${holds}/${list.length} checked`);
 		setText(button.querySelector(".available"),
-			!judged ? "" : unknown ? (trouble ? "no leader reported" : "not visible")
+			!judged ? "" : unknown ? (trouble ? "no leader" : "not visible")
 			: writes ? "✓ available" : began ? unavailable(page.down(view)) : "no leader yet");
 		setText(button.querySelector(".count"), count);
 		setText(button.querySelector(".words"), words);

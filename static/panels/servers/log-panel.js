@@ -127,9 +127,11 @@ class LogPanel extends Panel {
 		setText(element.querySelector("b"), node?.name ?? "S" + row.id);
 		setAttr(element, "data-leader", row.leader);
 		setAttr(element, "data-down", node ? !node.alive : false);
+		setAttr(element, "data-stale", Boolean(node?.notVisible && !node.known));
 		setAttr(element, "data-selected", Boolean(node?.selected));
 		setAttr(element, "data-holds", row.holds);
-		setAttr(element, "aria-label", !node ? null : node.untold ? `${node.name}: log up to entry ${node.lastIndex}`
+		setAttr(element, "aria-label", !node ? null : node.notVisible && !node.known ? `${node.name}: ${node.caption}`
+			: node.untold ? `${node.name}: log up to entry ${node.lastIndex}`
 			: `${node.name}: log up to entry ${node.lastIndex}, committed up to entry ${node.commitIndex}`);
 		const cells = pool(element.querySelector(".cells"), columns, newCell);
 		const blocked = Math.min(columns, Math.max(0, row.base - from + 1));
