@@ -26,6 +26,7 @@ require (
 	github.com/prometheus/common v0.66.1
 	github.com/spf13/pflag v1.0.9
 	go.yaml.in/yaml/v2 v2.4.2
+	google.golang.org/protobuf v1.36.8
 	rsc.io/qr v0.2.0
 )
 
@@ -40,5 +41,4 @@ require (
 	github.com/kr/text v0.2.0 // indirect
 	github.com/munnerz/goautoneg v0.0.0-20191010083416-a7dc8b61c822 // indirect
 	github.com/prometheus/procfs v0.16.1 // indirect
-	google.golang.org/protobuf v1.36.8 // indirect
 )

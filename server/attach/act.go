@@ -61,11 +61,11 @@ func (c *Cluster) scene(ctx context.Context) (*scene, error) {
 func (c *Cluster) present(ctx context.Context) (*scene, error) {
 	found := make(chan *scene, 1)
 	c.do(func() {
-		s := &scene{members: c.members, leader: c.picture.log.leader, urls: map[etcd.ID]string{},
+		s := &scene{members: slices.Clone(c.members), leader: c.picture.log.leader, urls: map[etcd.ID]string{},
 			nodes: map[raft.NodeID]etcd.ID{}}
-		for id, w := range c.watches {
-			if w.answers {
-				s.urls[id] = w.at
+		for id, state := range c.states {
+			if state.source != nil {
+				s.urls[id] = state.source.at
 			}
 		}
 		for id, node := range c.picture.nodes {
@@ -144,7 +144,7 @@ func (c *Cluster) administer(ctx context.Context, cmd trace.Command) error {
 			to = s.heir()
 		}
 		what = "make " + s.name(to) + " the leader"
-		err = c.etcd.MoveLeader(ctx, at, to)
+		err = c.moveLeader(ctx, at, to)
 	case cmd.Kind != trace.CommandChange || len(g.Vote)+len(g.Learn)+len(g.Remove) != 1:
 		return errors.New("an etcd cluster takes only changes of its leader and of one member")
 	case len(g.Remove) == 1:
@@ -169,6 +169,20 @@ func (c *Cluster) administer(ctx context.Context, cmd trace.Command) error {
 		err = fmt.Errorf("it is not known whether this happened: %w", err)
 	default:
 		c.say("the page asked to %s: %v", what, err)
+	}
+	return err
+}
+
+// moveLeader transfers the leadership. Only the leader accepts that call, and a load balancer may
+// choose another member, so the call is repeated on new connections while it is refused for that.
+func (c *Cluster) moveLeader(ctx context.Context, at string, to etcd.ID) (err error) {
+	for range maxSearch {
+		conn := c.etcd.Fork()
+		err = conn.MoveLeader(ctx, at, to)
+		conn.Close()
+		if !etcd.NotLeader(err) {
+			break
+		}
 	}
 	return err
 }

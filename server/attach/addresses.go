@@ -3,6 +3,7 @@ package attach
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"net"
 	"net/url"
 	"slices"
@@ -16,9 +17,11 @@ import (
 // which anybody who can change the cluster has written: of these only those on a host that the
 // operator has named are used.
 type addresses struct {
-	named  []string           // URLs
-	mapped map[string]string  // URLs by the name or the ID of a member
-	heard  map[etcd.ID]string // which member has answered at a named URL
+	named    []string           // URLs
+	mapped   map[string]string  // URLs by the name or the ID of a member
+	heard    map[etcd.ID]string // the named URL at which only this member has responded
+	shared   map[string]bool    // the URLs that several members announce
+	allHosts bool               // announced URLs are used on any host
 }
 
 // ReadURL reads the address of an etcd as a person writes it: http://10.0.0.1:2379, 10.0.0.1:2379 or
@@ -71,32 +74,66 @@ func (c *Config) ReadURL(written string, secure bool) (string, error) {
 	return at, nil
 }
 
-// of returns the URL at which a member is asked; empty if there is none. Then others are what it
-// announces.
+// of returns the URL of a member's own, or "" if none may be polled. In that case others are the
+// URLs of its own that it announces.
 func (a *addresses) of(m *etcd.Member) (at string, others []string) {
-	for _, key := range []string{m.Name, m.ID.String()} {
-		if at := a.mapped[key]; at != "" && key != "" {
-			return at, nil
-		}
+	if at := a.mappedURL(m); at != "" {
+		return at, nil
 	}
-	if at := a.heard[m.ID]; at != "" {
+	if at := a.heard[m.ID]; at != "" && !a.shared[at] {
 		return at, nil
 	}
 	for _, announced := range m.Clients {
 		at, err := ReadURL(announced, false)
-		if err == nil && a.allows(at) {
+		switch {
+		case a.shared[announced]:
+		case err == nil && a.allows(at):
 			return at, nil
+		default:
+			others = append(others, announced)
 		}
-		others = append(others, announced)
 	}
 	return "", others
+}
+
+// mappedURL returns the URL that --member has set for a member, or "".
+func (a *addresses) mappedURL(m *etcd.Member) string {
+	if at := a.mapped[m.Name]; at != "" && m.Name != "" {
+		return at
+	}
+	return a.mapped[m.ID.String()]
+}
+
+// identifies reports whether a URL is known to be that of one member: --member maps a member to it,
+// or exactly one member announces it.
+func (a *addresses) identifies(at string, members []etcd.Member) bool {
+	return !a.shared[at] && slices.ContainsFunc(members, func(m etcd.Member) bool {
+		return a.mappedURL(&m) == at || slices.Contains(m.Clients, at)
+	})
+}
+
+// checkMembers returns an error if a key of mapped is neither the name nor the ID of a member.
+func checkMembers(mapped map[string]string, names, ids []string) error {
+	known := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name == "" })
+	if len(known) == 0 {
+		known = slices.Clone(ids)
+	}
+	slices.Sort(known)
+	var errs []error
+	for _, key := range slices.Sorted(maps.Keys(mapped)) {
+		if !slices.Contains(known, key) && !slices.Contains(ids, key) {
+			errs = append(errs, fmt.Errorf("--member %s: the cluster has no member with this name "+
+				"or ID; its members are %s", key, strings.Join(known, ", ")))
+		}
+	}
+	return errors.Join(errs...)
 }
 
 // allows reports whether the operator has named the host of a URL. All names of this very machine
 // are one host.
 func (a *addresses) allows(at string) bool {
 	host := hostOf(at)
-	return slices.ContainsFunc(a.named, func(named string) bool {
+	return a.allHosts || slices.ContainsFunc(a.named, func(named string) bool {
 		return host == hostOf(named) || address.Loopback(host) && address.Loopback(hostOf(named))
 	})
 }

@@ -83,14 +83,18 @@ func (a *Asked) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			"that this server gave to a browser on the same machine may ask for other addresses"})
 		return
 	}
-	at, err := ReadURL(r.URL.Query().Get("address"), false)
+	cfg := a.cfg
+	cfg.Fallbacks = nil
+	at, err := cfg.ReadURL(r.URL.Query().Get("address"), false)
 	if err != nil {
 		answer.WriteProblem(w, answer.BadRequest(err.Error()))
 		return
 	}
-	one, err := a.enter(at)
+	cfg.URLs = []string{at}
+	key := at + " " + cfg.Fallbacks[at]
+	one, err := a.enter(key, &cfg)
 	if err == nil {
-		defer a.leave(at, one)
+		defer a.leave(key, one)
 		select {
 		case <-one.ready:
 			err = one.err
@@ -113,7 +117,7 @@ func (a *Asked) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 }
 
 // enter finds the cluster at an address, or begins to look at it.
-func (a *Asked) enter(at string) (*asked, error) {
+func (a *Asked) enter(at string, cfg *Config) (*asked, error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	one := a.open[at]
@@ -132,9 +136,7 @@ func (a *Asked) enter(at string) (*asked, error) {
 		a.open[at] = one
 		go func() {
 			defer close(one.ready)
-			cfg := a.cfg
-			cfg.URLs = []string{at}
-			one.cluster, one.err = Open(context.Background(), cfg)
+			one.cluster, one.err = Open(context.Background(), *cfg)
 		}()
 	}
 	one.viewers++

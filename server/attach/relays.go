@@ -179,9 +179,9 @@ func changesLittle(m *tap.Message) bool {
 }
 
 func (c *Cluster) lookSoon(id tap.ID) {
-	if w := c.watches[etcd.ID(id)]; w != nil {
+	if s := c.states[etcd.ID(id)]; s != nil && c.watches[s.at] != nil {
 		select {
-		case w.soon <- struct{}{}:
+		case c.watches[s.at].soon <- struct{}{}:
 		default:
 		}
 	}
@@ -223,8 +223,7 @@ func (c *Cluster) listPeers() {
 		ctx, cancel := context.WithTimeout(c.ctx, lookTime)
 		cluster, members, _, err := c.etcd.Peer(ctx, "http://"+r.Peer)
 		cancel()
-		if err == nil && cluster == c.id {
-			c.do(func() { c.setMembers(members) })
+		if err == nil && c.offerMembers(cluster, members) {
 			return
 		}
 	}

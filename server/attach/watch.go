@@ -2,55 +2,68 @@ package attach
 
 import (
 	"context"
-	"errors"
-	"fmt"
-	"strings"
+	"slices"
+	"sync/atomic"
 	"time"
 
-	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/internal/etcd"
+	"github.com/raftarium/raftarium/server/internal/look"
 )
 
-// watch looks at one member, in goroutines of its own: one that hangs keeps nobody else waiting.
+// watch polls one URL in goroutines of its own, so that a URL that hangs delays no other. A response
+// is attributed to the member that it names, whichever member was expected at the URL.
 type watch struct {
-	c      *Cluster
-	member etcd.Member
-	node   raft.NodeID
-	at     string
-	ctx    context.Context
-	stop   context.CancelFunc
-	soon   chan struct{} // has something when the member has just changed
+	c    *Cluster
+	at   string
+	ctx  context.Context
+	stop context.CancelFunc
+	soon chan struct{} // is signalled when a message has just changed the member
+
+	// detailed is set while the URL serves /debug/vars, which has more than the status.
+	detailed atomic.Bool
+	// several is set if more than one member has responded at the URL.
+	several atomic.Bool
+	// want is the number of members to search for behind the URL. The loop sets it.
+	want atomic.Int64
+
 	// These belong to the loop.
-	answers bool
-	facts   []trace.Fact // that were found last
+	polled  bool      // the first round has ended
+	visible []etcd.ID // the members that respond
+	err     error     // of the last round, if no member has responded
+	foreign bool      // the last status was from another cluster
 }
 
-// When members are looked at which a message has just changed: so long after it, but not more often
-// than that.
 const (
+	// After a message has changed a member, it is polled with a delay of soonAfter, but at most
+	// once in soonRest.
 	soonAfter = 10 * time.Millisecond
 	soonRest  = 100 * time.Millisecond
+	// detailEvery is the number of measurements between two attempts to read /debug/vars at a URL
+	// that has not served it.
+	detailEvery = 30
 )
 
-func (c *Cluster) watch(m etcd.Member, node raft.NodeID, at string) *watch {
-	w := &watch{c: c, member: m, node: node, at: at, soon: make(chan struct{}, 1)}
+func (c *Cluster) watch(at string, want int) *watch {
+	w := &watch{c: c, at: at, soon: make(chan struct{}, 1)}
 	w.ctx, w.stop = context.WithCancel(c.ctx)
-	c.wait.Go(func() { w.every(lookEvery, w.soon, w.look) })
-	c.wait.Go(func() { w.every(measureEvery, nil, w.measure) })
+	w.detailed.Store(true)
+	w.want.Store(int64(want))
+	c.wait.Go(w.pollRaft)
+	c.wait.Go(w.pollFacts)
 	return w
 }
 
-// every calls f at once, and then again and again, and also when soon has something. A call that
-// takes longer than that delays the next one.
-func (w *watch) every(pause time.Duration, soon <-chan struct{}, f func(context.Context)) {
-	t := time.NewTicker(pause)
+// balanced reports whether the URL belongs to a load balancer. It is called by the loop.
+func (w *watch) balanced() bool { return w.several.Load() || w.c.addresses.shared[w.at] }
+
+// every calls f at once, then at an interval, and also when soon is signalled. A call that takes
+// longer than the interval delays the next one.
+func (w *watch) every(interval time.Duration, soon <-chan struct{}, f func()) {
+	t := time.NewTicker(interval)
 	defer t.Stop()
 	for w.ctx.Err() == nil {
 		began := time.Now()
-		ctx, cancel := context.WithTimeout(w.ctx, lookTime)
-		f(ctx)
-		cancel()
+		f()
 		select {
 		case <-t.C:
 			continue
@@ -65,62 +78,95 @@ func (w *watch) every(pause time.Duration, soon <-chan struct{}, f func(context.
 	}
 }
 
-// look asks for the status of the Raft core.
-func (w *watch) look(ctx context.Context) {
-	r, err := w.c.etcd.Raft(ctx, w.at)
-	if errors.Is(err, etcd.ErrNoRaft) {
-		var s etcd.Status
-		s, err = w.c.etcd.Status(ctx, w.at)
-		r = s.Raft()
-	}
-	if err == nil && r.ID != w.member.ID {
-		err = fmt.Errorf("another member answers at %s", w.at)
-	}
-	if w.ctx.Err() == nil {
-		w.c.do(func() { w.take(r, err) })
-	}
+// report runs f in the loop, unless the watch has been stopped by then.
+func (w *watch) report(f func()) {
+	w.c.do(func() {
+		if w.ctx.Err() == nil {
+			f()
+		}
+	})
 }
 
-// take draws how the member was found.
-func (w *watch) take(r etcd.Raft, err error) {
-	c := w.c
-	if c.watches[w.member.ID] != w {
-		return // it was removed meanwhile
-	}
-	w.answers = err == nil
-	if err != nil {
-		if !c.picture.down(w.node) {
-			c.hub.Found(c.picture.excuse(w.node, etcd.Reason(err))...)
-		}
-		lost := c.picture.lose(w.node)
-		if len(lost) > 0 || c.cfg.Host == nil { // it is known when a process of ours is down
-			c.tell(w.member.ID, "%s is silent: %v", c.name(&w.member), err)
-		}
-		c.hub.Found(lost...)
-		return
-	}
-	if c.told[w.member.ID] != "" {
-		c.tell(w.member.ID, "%s answers", c.name(&w.member))
-	}
-	c.hub.Found(c.picture.excuse(w.node, "")...)
-	c.hub.Found(c.picture.find(r)...)
-	c.hub.Found(c.picture.measure(w.node, w.facts)...)
-	if term := raft.Term(r.Term); r.State == "StateLeader" && term > c.leader {
-		c.leader = term
-		c.say("%s leads term %d", c.name(&w.member), term)
-	}
+func (w *watch) newSampler() *sampler {
+	return &sampler{client: w.c.etcd, timeout: w.c.cfg.pollTimeout(), missed: map[etcd.ID]int{}}
 }
 
-// measure asks for what is beside Raft.
-func (w *watch) measure(ctx context.Context) {
-	s, err := w.c.etcd.Status(ctx, w.at)
-	if err != nil {
-		return // look says why
+func (w *watch) readVars(ctx context.Context, client *etcd.Client) (sample, error) {
+	r, err := client.Raft(ctx, w.at)
+	return sample{raft: r}, err
+}
+
+func (w *watch) readStatus(ctx context.Context, client *etcd.Client) (sample, error) {
+	s, err := client.Status(ctx, w.at)
+	return sample{raft: s.Raft(), status: &s}, err
+}
+
+// pollRaft polls the Raft state: from /debug/vars where that is served, and otherwise the status.
+func (w *watch) pollRaft() {
+	s := w.newSampler()
+	defer s.close()
+	poll := func(f pollFunc) error {
+		return s.poll(w.ctx, int(w.want.Load()), f, func(got sample) {
+			w.several.Store(s.balanced())
+			w.report(func() { w.c.takeSample(w, got) })
+		})
 	}
-	all := append([]trace.Fact{{Name: "Address", Value: strings.TrimPrefix(w.at, "http://")}},
-		facts(&s)...)
-	if name := w.member.Name; name != w.node.String() {
-		all = append([]trace.Fact{{Name: trace.FactName, Value: name}}, all...)
-	}
-	w.c.do(func() { w.facts = all })
+	hadVars := false
+	w.every(lookEvery, w.soon, func() {
+		var err error
+		detailed := w.detailed.Load()
+		if detailed {
+			err = poll(w.readVars)
+			hadVars = hadVars || err == nil
+		}
+		// If /debug/vars has worked and now times out, the status would only time out as well.
+		if !detailed || err != nil && !(hadVars && look.Away(err)) {
+			if err = poll(w.readStatus); detailed && etcd.Responded(err) {
+				w.detailed.Store(false)
+			}
+		}
+		visible := s.visible()
+		w.several.Store(s.balanced())
+		w.report(func() {
+			w.polled, w.visible, w.err = true, visible, err
+			w.c.reconcile()
+		})
+	})
+}
+
+// pollFacts polls what pollRaft does not: the status while pollRaft reads /debug/vars, and otherwise
+// whether /debug/vars has become available.
+func (w *watch) pollFacts() {
+	s := w.newSampler()
+	defer s.close()
+	without := 0 // consecutive measurements without /debug/vars
+	w.every(measureEvery, nil, func() {
+		if !w.detailed.Load() {
+			if without++; without%detailEvery == 1 && w.servesVars() {
+				w.detailed.Store(true)
+			}
+			return
+		}
+		without = 0
+		want := 0
+		if w.several.Load() {
+			want = int(w.want.Load())
+		}
+		// pollRaft reports errors. A member whose status is denied is shown without these facts.
+		_ = s.poll(w.ctx, want, w.readStatus, func(got sample) {
+			w.report(func() { w.c.takeStatus(w, got.status) })
+		})
+	})
+}
+
+func (w *watch) servesVars() bool {
+	ctx, cancel := context.WithTimeout(w.ctx, w.c.cfg.pollTimeout())
+	defer cancel()
+	_, err := w.c.etcd.Raft(ctx, w.at)
+	return err == nil
+}
+
+// sees reports whether a member responds at the URL. It is called by the loop.
+func (w *watch) sees(id etcd.ID) bool {
+	return w.ctx.Err() == nil && !w.foreign && slices.Contains(w.visible, id)
 }

@@ -1,70 +1,170 @@
-// Package etcd asks members of an etcd cluster how they are. It uses what every etcd from 3.4 on
-// serves at its client URLs: the JSON gateway, and /debug/vars, where the whole status of its Raft
-// core is. So nothing needs to be installed there, and this program needs none of etcd's code.
+// Package etcd is a small client for the status and the membership of an etcd cluster, version 3.4
+// or later.
+//
+// It uses etcd's gRPC API, as etcdctl does, so it works with the same endpoints and credentials.
+// All calls are unary and go over net/http's HTTP/2, which needs neither etcd's nor gRPC's
+// libraries. Where gRPC cannot pass, such as through an HTTP/1 proxy, it uses etcd's JSON gateway.
+// /debug/vars and /metrics add detail on ports that serve them.
 package etcd
 
 import (
-	"bytes"
 	"context"
 	"crypto/tls"
-	"encoding/json"
 	"errors"
-	"io"
-	"mime"
-	"net/http"
-	"net/url"
+	"net"
+	"strings"
 	"sync"
-	"time"
 
 	"github.com/raftarium/raftarium/server/internal/look"
 )
 
-// mostAnswer bounds an answer, in bytes. A status has less than 10 KB.
-const mostAnswer = 1 << 20
-
-// Options say how members are asked.
+// Options configure a client.
 type Options struct {
-	TLS *tls.Config // for https; nil for what this machine trusts
-	// User and Password are those of a user of etcd. A user without any role may see the members
-	// and their status. An empty User does not log in.
+	TLS *tls.Config // for https; nil trusts the system's certificate authorities
+	// User and Password are those of an etcd user. With an empty User the client does not log in.
 	User, Password string
+	// Trusted lists the URLs that may receive the password. Client.Trust adds more.
+	Trusted []string
 }
 
-// Client asks members of one cluster. It may be used by several goroutines at once.
+// Client sends requests to the members of one cluster. It is safe for concurrent use.
 type Client struct {
-	opt  Options
-	http *http.Client
-
-	login sync.Mutex // held while one goroutine logs in for all
-	mu    sync.Mutex
-	token string
+	*shared
+	conns *connections
+	fork  bool
 }
+
+// shared is the state that a client shares with its forks.
+type shared struct {
+	opt    Options
+	auth   auth
+	routes sync.Map // the route that has last reached an etcd, by URL
+}
+
+// route is one of the two ways to call etcd's API.
+type route func(c *Client, ctx context.Context, at, token string, r *request) error
 
 // New returns a client. It connects when it is first used.
 func New(opt Options) *Client {
-	return &Client{opt: opt, http: &http.Client{
-		// Members are asked directly: a proxy or a redirection would be given the token.
-		Transport: &http.Transport{TLSClientConfig: opt.TLS, MaxIdleConnsPerHost: 2,
-			IdleConnTimeout: time.Minute, TLSHandshakeTimeout: 5 * time.Second},
-		CheckRedirect: func(*http.Request, []*http.Request) error {
-			return http.ErrUseLastResponse
-		},
-	}}
+	c := &Client{shared: &shared{opt: opt}, conns: newConnections(opt.TLS)}
+	c.auth.ctx, c.auth.cancel = context.WithCancel(context.Background())
+	for _, at := range opt.Trusted {
+		c.Trust(at)
+	}
+	return c
 }
 
-// Close closes the connections that are idle.
-func (c *Client) Close() { c.http.CloseIdleConnections() }
+// Fork returns a client that shares the login of c and has connections of its own. Behind a load
+// balancer, these may lead to another member. The fork must be closed before c.
+func (c *Client) Fork() *Client {
+	return &Client{shared: c.shared, conns: newConnections(c.opt.TLS), fork: true}
+}
 
-// codes of the JSON gateway, as gRPC has them.
+// Close closes the client's connections. The client cannot be used afterwards.
+func (c *Client) Close() {
+	if !c.fork {
+		c.auth.cancel()
+		c.auth.running.Wait()
+	}
+	c.conns.close()
+}
+
+// request is a call of etcd's API, in the encodings of both routes.
+type request struct {
+	method string // of gRPC, without the package: Maintenance/Status
+	proto  []byte
+	path   string // of the JSON gateway, without the version: maintenance/status
+	json   any
+	// response receives the result. It is nil if the result is not needed.
+	response response
+	// readOnly means that the request may be sent again by the other route.
+	readOnly bool
+	// needsLeader makes a member without a leader refuse at once, instead of waiting for one.
+	needsLeader bool
+}
+
+// response is the result of a call. The gateway's JSON is unmarshalled into the same value.
+type response interface {
+	decode(m message) error
+	// valid reports whether the response has the fields that etcd always sets.
+	valid() bool
+}
+
+// call sends a request. If etcd requires a login or a new token, it logs in and sends the request
+// again. The password is therefore only sent to a server that has responded as an etcd.
+func (c *Client) call(ctx context.Context, at string, r *request) error {
+	token := c.auth.current()
+	err := c.send(ctx, at, token, r)
+	if c.opt.User == "" || !needsLogin(err, token) {
+		return c.explain(at, err)
+	}
+	renewed, loginErr := c.renew(ctx, at, token)
+	if loginErr != nil {
+		return loginErr
+	}
+	if renewed != token {
+		err = c.send(ctx, at, renewed, r)
+	}
+	return c.explain(at, err)
+}
+
+// send sends a request by the route that is known to work for a URL, or finds one.
+func (c *Client) send(ctx context.Context, at, token string, r *request) error {
+	if known, ok := c.routes.Load(at); ok {
+		err := known.(route)(c, ctx, at, token, r)
+		var odd *look.Strange
+		if !r.readOnly || !errors.As(err, &odd) && !isOtherProtocol(err) {
+			return err
+		}
+		// The server or the proxy at this URL may have been reconfigured.
+	}
+	if r.readOnly {
+		return c.findRoute(ctx, at, token, r)
+	}
+	if err := c.findRoute(ctx, at, token, statusRequest(&Status{})); !Responded(err) {
+		return err
+	}
+	return c.send(ctx, at, token, r)
+}
+
+// findRoute sends a read-only request by gRPC, and then by the gateway if gRPC does not pass.
+func (c *Client) findRoute(ctx context.Context, at, token string, r *request) error {
+	err := c.grpc(ctx, at, token, r)
+	if Responded(err) {
+		c.routes.Store(at, route((*Client).grpc))
+		return err
+	}
+	if !isOtherProtocol(err) {
+		return err
+	}
+	gatewayErr := c.gateway(ctx, at, token, r)
+	if Responded(gatewayErr) {
+		c.routes.Store(at, route((*Client).gateway))
+		return gatewayErr
+	}
+	var no *refusal
+	if errors.As(err, &no) {
+		return err // the port does serve gRPC
+	}
+	return gatewayErr
+}
+
+// isOtherProtocol reports whether an error may mean that the server expects the other route.
+func isOtherProtocol(err error) bool {
+	var dns *net.DNSError
+	return !Responded(err) && !look.Away(err) && look.Unsafe(err) == "" &&
+		!errors.Is(err, context.Canceled) && !errors.As(err, &dns)
+}
+
+// Status codes of gRPC. The gateway uses the same.
 const (
-	codeInvalid         = 3
-	codeNotFound        = 5
-	codeDenied          = 7
-	codeUnimplemented   = 12
-	codeUnauthenticated = 16
+	codeDeadlineExceeded = 4
+	codeNotFound         = 5
+	codeUnimplemented    = 12
+	codeUnavailable      = 14
 )
 
-// refusal is the answer of a member that does not do what it was asked for.
+// refusal is an error response, from etcd or from a proxy in front of it.
 type refusal struct {
 	Code    int    `json:"code"`
 	Message string `json:"message"`
@@ -72,113 +172,43 @@ type refusal struct {
 
 func (r *refusal) Error() string { return r.Message }
 
-// call asks the gateway of a member, and logs in first where that is needed.
-func (c *Client) call(ctx context.Context, at, path string, ask, answer any) error {
-	token, err := c.tokenFor(ctx, at, "")
-	if err != nil {
-		return err
-	}
-	err = c.post(ctx, at, path, token, ask, answer)
+// The texts of etcd's errors. Its grpc-proxy keeps the texts, but not always the status codes.
+const (
+	textNoUser       = "user name is empty"
+	textInvalidToken = "invalid auth token"
+	textOldRevision  = "revision of auth store is old"
+	textWrongLogin   = "authentication failed, invalid user ID or password"
+	textAuthDisabled = "authentication is not enabled"
+	textDenied       = "permission denied"
+	textNoLeader     = "no leader"
+	textNotLeader    = "not leader"
+)
+
+// etcdText returns the text of an error that etcd has sent, and "" for any other error.
+func etcdText(err error) string {
 	var no *refusal
-	if errors.As(err, &no) && no.expired() && c.opt.User != "" {
-		if token, err = c.tokenFor(ctx, at, token); err != nil {
-			return err
-		}
-		err = c.post(ctx, at, path, token, ask, answer)
+	if !errors.As(err, &no) {
+		return ""
 	}
-	return c.explain(at, err)
+	if _, text, ok := strings.Cut(no.Message, "etcdserver: "); ok {
+		return text
+	}
+	// Some versions return the errors of their auth package as they are.
+	_, text, _ := strings.Cut(no.Message, "auth: ")
+	return text
 }
 
-// expired reports whether the token was not valid, so that another one may help.
-func (r *refusal) expired() bool {
-	return r.Code == codeUnauthenticated || r.Message == "etcdserver: invalid auth token"
-}
+// Responded reports whether the result of a call came from an etcd: a success or an etcd's error.
+func Responded(err error) bool { return err == nil || etcdText(err) != "" }
 
-// tokenFor returns the token of the user; empty without one. old is one that is refused. Each login
-// is an entry in the cluster's log, so one token serves all requests for as long as it is valid.
-func (c *Client) tokenFor(ctx context.Context, at, old string) (string, error) {
-	if c.opt.User == "" {
-		return "", nil
-	}
-	c.login.Lock()
-	defer c.login.Unlock()
-	c.mu.Lock()
-	token := c.token
-	c.mu.Unlock()
-	if token != old {
-		return token, nil
-	}
-	var answer struct{ Token string }
-	err := c.post(ctx, at, "/v3/auth/authenticate", "", map[string]string{"name": c.opt.User,
-		"password": c.opt.Password}, &answer)
-	var no *refusal
-	switch {
-	case errors.As(err, &no) && no.Message == "etcdserver: authentication is not enabled":
-		return "", nil
-	case err != nil:
-		return "", c.explain(at, err)
-	}
-	c.mu.Lock()
-	c.token = answer.Token
-	c.mu.Unlock()
-	return answer.Token, nil
-}
+// NoLeader reports whether a call, or the login for it, failed because there is no leader.
+func NoLeader(err error) bool { return etcdText(err) == textNoLeader }
 
-func (c *Client) post(ctx context.Context, at, path, token string, ask, answer any) error {
-	body, err := json.Marshal(ask)
-	if err != nil {
-		return err
-	}
-	r, err := http.NewRequestWithContext(ctx, http.MethodPost, at+path, bytes.NewReader(body))
-	if err != nil {
-		return err
-	}
-	r.Header.Set("Content-Type", "application/json")
-	if token != "" {
-		r.Header.Set("Authorization", token)
-	}
-	return c.do(r, answer)
-}
+// NotLeader reports whether a call that only the leader accepts was sent to another member.
+func NotLeader(err error) bool { return etcdText(err) == textNotLeader }
 
-// get asks for a value, and returns the header of the answer.
-func (c *Client) get(ctx context.Context, url string, answer any) (http.Header, error) {
-	r, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
-	if err != nil {
-		return nil, err
-	}
-	return c.ask(r, answer)
-}
-
-// do sends a request and reads its answer into a value.
-func (c *Client) do(r *http.Request, answer any) error {
-	_, err := c.ask(r, answer)
-	return err
-}
-
-// ask is do that also returns the header of the answer.
-func (c *Client) ask(r *http.Request, answer any) (http.Header, error) {
-	res, err := c.http.Do(r)
-	if err != nil {
-		var outer *url.Error // it repeats the URL, which is said already
-		if errors.As(err, &outer) {
-			err = outer.Err
-		}
-		return nil, err
-	}
-	defer res.Body.Close()
-	body, err := io.ReadAll(io.LimitReader(res.Body, mostAnswer+1))
-	switch {
-	case err != nil:
-		return nil, err
-	case len(body) > mostAnswer:
-		return nil, errors.New("its answer is longer than 1 MB")
-	case res.StatusCode == http.StatusOK && json.Unmarshal(body, answer) == nil:
-		return res.Header, nil
-	}
-	var no refusal
-	if json.Unmarshal(body, &no) == nil && no.Message != "" {
-		return nil, &no
-	}
-	kind, _, _ := mime.ParseMediaType(res.Header.Get("Content-Type")) // empty if there is none
-	return nil, &look.Strange{Status: res.Status, Code: res.StatusCode, Kind: kind, Body: body}
+// BadLogin reports whether a call failed because credentials are missing or wrong.
+func BadLogin(err error) bool {
+	text := etcdText(err)
+	return text == textNoUser || text == textWrongLogin
 }

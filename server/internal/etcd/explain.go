@@ -1,9 +1,10 @@
 package etcd
 
 import (
+	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
-	"strings"
 
 	"github.com/raftarium/raftarium/server/internal/advice"
 	"github.com/raftarium/raftarium/server/internal/look"
@@ -20,6 +21,9 @@ func (c *Client) explain(at string, err error) error {
 	switch {
 	case errors.As(err, &no):
 		why = c.refused(no)
+	case errors.As(err, &odd) && bytes.HasPrefix(odd.Body, []byte("CommonName of client")):
+		why = "does not serve gRPC, and etcd's JSON gateway refuses client certificates with a " +
+			"common name: name the port that etcdctl uses"
 	case errors.As(err, &odd):
 		why = odd.Explain(at, "an etcd")
 	default:
@@ -53,27 +57,41 @@ func (c *Client) explainPeer(at string, err error) error {
 	return &look.Explained{Text: at + " " + why, Err: err}
 }
 
-// refused says why a member does not do what it was asked for.
+// refused explains an error response.
 func (c *Client) refused(no *refusal) string {
-	text := strings.TrimPrefix(no.Message, "etcdserver: ")
-	switch {
-	case text == "user name is empty", no.expired() && c.opt.User == "":
+	switch text := etcdText(no); {
+	case text == textNoUser && c.opt.User == "":
 		return "wants a login: name a user of etcd with --user and --password-file"
-	case strings.HasPrefix(text, "authentication failed"):
+	case text == textWrongLogin:
 		return fmt.Sprintf("refuses the user %q: the name or the password is wrong", c.opt.User)
-	case no.Code == codeDenied:
+	case text == textNoLeader:
+		return "has no leader, and etcd needs one for a login"
+	case text == textDenied && c.opt.User == "":
+		return "does not allow this to the user in the client certificate: " + text
+	case text == textDenied:
 		return fmt.Sprintf("does not allow this to the user %q: %s", c.opt.User, text)
-	case no.Code == codeNotFound, no.Code == codeUnimplemented:
+	case text == "" && (no.Code == codeNotFound || no.Code == codeUnimplemented):
 		return "does not have what etcd has from version 3.4 on: it is older, or no etcd"
+	default:
+		return "refuses: " + cmp.Or(text, no.Message)
 	}
-	return "refuses: " + text
 }
 
-// Reason says in a few words why a member did not answer as it should.
+// Denied reports whether the user lacks the permission for a call.
+func Denied(err error) bool { return etcdText(err) == textDenied }
+
+// Reason returns a short phrase for why a member did not respond as expected.
 func Reason(err error) string {
 	var no *refusal
-	if errors.As(err, &no) {
+	switch {
+	case Denied(err):
+		return "this user may not read its status"
+	case NoLeader(err), errors.Is(err, ErrLoginPending):
+		return "a login is not possible without a leader"
+	case BadLogin(err), needsLogin(err, ""):
 		return "it refuses the login"
+	case errors.As(err, &no):
+		return "it refuses the request"
 	}
 	return look.Reason(err)
 }

@@ -4,11 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
-	"net/http"
 	"strconv"
-
-	"github.com/raftarium/raftarium/server/internal/look"
 )
 
 // ID names a member or a cluster. 0 is nobody.
@@ -45,51 +41,50 @@ type Progress struct {
 	State string `json:"state"` // StateProbe, StateReplicate or StateSnapshot
 }
 
-// Raft asks a member for the status of its Raft core. It needs no login.
+// Raft returns the status of a member's Raft core from /debug/vars. It needs no login, but a port
+// that serves only gRPC does not have it.
 func (c *Client) Raft(ctx context.Context, at string) (Raft, error) {
-	r, err := http.NewRequestWithContext(ctx, http.MethodGet, at+"/debug/vars", nil)
-	if err != nil {
-		return Raft{}, err
-	}
-	var answer struct {
+	var vars struct {
 		Raft *Raft `json:"raft.status"`
 	}
-	if err = c.do(r, &answer); err == nil && answer.Raft == nil {
+	_, err := c.getJSON(ctx, at+"/debug/vars", &vars)
+	if err == nil && (vars.Raft == nil || vars.Raft.ID == 0) {
 		err = ErrNoRaft
 	}
 	if err != nil {
 		return Raft{}, c.explain(at, err)
 	}
-	return *answer.Raft, nil
+	return *vars.Raft, nil
 }
 
-// Metrics returns the answer of a member to GET /metrics.
+// Metrics returns a member's response to GET /metrics.
 func (c *Client) Metrics(ctx context.Context, at string) ([]byte, error) {
-	r, err := http.NewRequestWithContext(ctx, http.MethodGet, at+"/metrics", nil)
+	_, body, err := c.get(ctx, at+"/metrics")
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("reading %s/metrics: %w", at, err)
 	}
-	res, err := c.http.Do(r)
-	if err != nil {
-		return nil, c.explain(at, err)
-	}
-	defer res.Body.Close()
-	if res.StatusCode != http.StatusOK {
-		return nil, fmt.Errorf("%s/metrics: %s", at, res.Status)
-	}
-	return io.ReadAll(io.LimitReader(res.Body, 2*mostAnswer))
+	return body, nil
 }
 
 // ErrNoRaft says that a member has no Raft status at /debug/vars.
 var ErrNoRaft = errors.New("/debug/vars has no raft.status")
 
-// Status is how a member stands.
+// Header identifies the member that has sent a response.
+type Header struct {
+	Cluster number `json:"cluster_id"`
+	Member  number `json:"member_id"`
+}
+
+// decode reads the header from a response, in which it is always field 1.
+func (h *Header) decode(response message) error {
+	m, err := parseMessage(response.last(1))
+	h.Cluster, h.Member = m.number(1), m.number(2)
+	return err
+}
+
+// Status is the status of a member, as 'etcdctl endpoint status' shows it.
 type Status struct {
-	Header struct {
-		Cluster  number `json:"cluster_id"`
-		Member   number `json:"member_id"`
-		Revision number `json:"revision"`
-	} `json:"header"`
+	Header    Header   `json:"header"`
 	Version   string   `json:"version"`
 	Size      number   `json:"dbSize"` // bytes of its database
 	Used      number   `json:"dbSizeInUse"`
@@ -115,12 +110,23 @@ func (n *number) UnmarshalJSON(text []byte) error {
 	return err
 }
 
-// Status asks a member how it stands.
+func (s *Status) decode(m message) error {
+	*s = Status{Version: string(m.last(2)), Size: m.number(3), Leader: m.number(4),
+		Committed: m.number(5), Term: m.number(6), Applied: m.number(7), Errors: m.strings(8),
+		Used: m.number(9), Learner: m.number(10) != 0, Quota: m.number(12)}
+	return s.Header.decode(m)
+}
+
+func (s *Status) valid() bool { return s.Header.Member != 0 }
+
+func statusRequest(into *Status) *request {
+	return &request{method: "Maintenance/Status", path: "maintenance/status", json: struct{}{},
+		response: into, readOnly: true}
+}
+
+// Status returns the status of the member that responds at a URL.
 func (c *Client) Status(ctx context.Context, at string) (s Status, err error) {
-	err = c.call(ctx, at, "/v3/maintenance/status", struct{}{}, &s)
-	if err == nil && s.Header.Member == 0 {
-		err = c.explain(at, &look.Strange{Code: http.StatusOK})
-	}
+	err = c.call(ctx, at, statusRequest(&s))
 	return s, err
 }
 
@@ -143,57 +149,54 @@ type Member struct {
 	Learner bool
 }
 
-// Members asks a member who takes part, as far as that one knows.
-func (c *Client) Members(ctx context.Context, at string) (cluster ID, all []Member, err error) {
-	var answer struct {
-		Header struct {
-			Cluster number `json:"cluster_id"`
-		} `json:"header"`
-		Members []struct {
-			ID      number   `json:"ID"`
-			Name    string   `json:"name"`
-			Peers   []string `json:"peerURLs"`
-			Clients []string `json:"clientURLs"`
-			Learner bool     `json:"isLearner"`
-		} `json:"members"`
-	}
-	err = c.call(ctx, at, "/v3/cluster/member/list", struct{}{}, &answer)
-	if err == nil && len(answer.Members) == 0 {
-		err = c.explain(at, &look.Strange{Code: http.StatusOK})
-	}
-	for _, m := range answer.Members {
-		all = append(all, Member{ID(m.ID), m.Name, m.Peers, m.Clients, m.Learner})
-	}
-	return ID(answer.Header.Cluster), all, err
+// listedMember is a member as the gateway and the peer port encode it.
+type listedMember struct {
+	ID      number   `json:"ID"`
+	Name    string   `json:"name"`
+	Peers   []string `json:"peerURLs"`
+	Clients []string `json:"clientURLs"`
+	Learner bool     `json:"isLearner"`
 }
 
-// Peer asks a member for the members and its version, at a URL where it listens for the others.
-// There it answers also before it has a leader, and without a login.
-func (c *Client) Peer(ctx context.Context, at string) (cluster ID, all []Member, version string,
-	err error) {
-	var members []struct {
-		ID      uint64   `json:"id"`
-		Name    string   `json:"name"`
-		Peers   []string `json:"peerURLs"`
-		Clients []string `json:"clientURLs"`
-		Learner bool     `json:"isLearner"`
-	}
-	var is struct {
-		Server string `json:"etcdserver"`
-	}
-	header, err := c.get(ctx, at+"/members", &members)
-	if err == nil {
-		_, err = c.get(ctx, at+"/version", &is)
-	}
-	if err == nil && (len(members) == 0 || is.Server == "") {
-		err = &look.Strange{Code: http.StatusOK}
-	}
-	if err != nil {
-		return 0, nil, "", c.explainPeer(at, err)
-	}
-	for _, m := range members {
+func membersOf(listed []listedMember) (all []Member) {
+	for _, m := range listed {
 		all = append(all, Member{ID(m.ID), m.Name, m.Peers, m.Clients, m.Learner})
 	}
-	err = cluster.UnmarshalText([]byte(header.Get("X-Etcd-Cluster-ID")))
-	return cluster, all, is.Server, err
+	return all
+}
+
+type memberList struct {
+	Header  Header         `json:"header"`
+	Members []listedMember `json:"members"`
+}
+
+func (l *memberList) decode(m message) error {
+	l.Members = nil
+	for _, encoded := range m.bytes[2] {
+		member, err := parseMessage(encoded)
+		if err != nil {
+			return err
+		}
+		l.Members = append(l.Members, listedMember{member.number(1), string(member.last(2)),
+			member.strings(3), member.strings(4), member.number(5) != 0})
+	}
+	return l.Header.decode(m)
+}
+
+func (l *memberList) valid() bool { return len(l.Members) > 0 }
+
+// Members returns the members of the cluster, as the member at a URL knows them. That member needs
+// no leader for it.
+func (c *Client) Members(ctx context.Context, at string) (cluster ID, all []Member, err error) {
+	var list memberList
+	err = c.call(ctx, at, &request{method: "Cluster/MemberList", path: "cluster/member/list",
+		json: struct{}{}, response: &list, readOnly: true})
+	if err != nil {
+		return 0, nil, err
+	}
+	if list.Members[0].ID == 0 {
+		return 0, nil, fmt.Errorf("%s is a gRPC proxy, which lists itself instead of the members",
+			at)
+	}
+	return ID(list.Header.Cluster), membersOf(list.Members), nil
 }

@@ -1,0 +1,193 @@
+package attach
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/raftarium/raftarium/server/internal/etcd"
+)
+
+const (
+	// maxMissed is the number of rounds after which a member behind a load balancer counts as not
+	// visible. Missing it in one round may be chance.
+	maxMissed = 8
+	// forgetAfter is the number of rounds after which a member no longer counts as being behind a
+	// URL, about ten minutes.
+	forgetAfter = 2400
+	// maxRetries limits the extra requests of a round for members that responded recently.
+	maxRetries = 6
+	// The first search makes maxProbes requests to detect a load balancer, and up to maxSearch to
+	// find the members behind it. A random choice among three members passes for a single member in
+	// one of 6,500 attempts.
+	maxProbes = 8
+	maxSearch = 40
+	// Later searches make one request. They are rare unless the URL is known to be balanced, because
+	// 'kubectl port-forward' prints a line for each connection.
+	searchEvery         = 15 * time.Second
+	searchBalancedEvery = time.Second
+)
+
+// sample is one response of a member.
+type sample struct {
+	raft   etcd.Raft
+	status *etcd.Status // nil if raft is from /debug/vars
+}
+
+// pollFunc requests a sample over the connections of a client.
+type pollFunc func(context.Context, *etcd.Client) (sample, error)
+
+// sampler polls the members behind one URL in rounds. Usually there is one. A load balancer chooses
+// a member for each connection or for each request, so the sampler keeps one connection for each
+// member that it has found, and makes extra requests while members are missing. It is used by one
+// goroutine.
+type sampler struct {
+	client  *etcd.Client
+	timeout time.Duration
+	conns   []*connection
+	// missed has the members that have responded, with the number of rounds since then.
+	missed   map[etcd.ID]int
+	searched time.Time
+}
+
+// connection is a client with connections of its own.
+type connection struct {
+	*etcd.Client
+	member etcd.ID // that has responded last
+	// rotating is positive if the member has changed within the last few responses. Then the load
+	// balancer probably chooses for each request, and there is no need for a new connection.
+	rotating int
+}
+
+// round holds the results of one round.
+type round struct {
+	deliver   func(sample) // is called with the first sample of each member
+	responded map[etcd.ID]bool
+	err       error // the first one
+}
+
+// poll runs one round, and returns an error if no member has responded. If fewer than want members
+// respond, it searches for more from time to time.
+func (s *sampler) poll(ctx context.Context, want int, f pollFunc, deliver func(sample)) error {
+	for id := range s.missed {
+		if s.missed[id]++; s.missed[id] > forgetAfter {
+			delete(s.missed, id)
+		}
+	}
+	r := &round{deliver: deliver, responded: map[etcd.ID]bool{}}
+	if len(s.conns) == 0 {
+		s.connect()
+	}
+	s.request(ctx, r, f, slices.Clone(s.conns)...)
+	for i := 0; i < maxRetries && len(r.responded) < len(s.visible()) && ctx.Err() == nil; i++ {
+		s.request(ctx, r, f, s.spare())
+	}
+	if len(r.responded) == 0 {
+		return r.err
+	}
+	s.search(ctx, r, f, want)
+	return nil
+}
+
+// search makes extra requests to find members that have not responded recently.
+func (s *sampler) search(ctx context.Context, r *round, f pollFunc, want int) {
+	first, since := s.searched.IsZero(), time.Since(s.searched)
+	limit := func() int {
+		switch {
+		case first && s.balanced():
+			return maxSearch
+		case first:
+			return maxProbes
+		case since > searchEvery, since > searchBalancedEvery && s.balanced():
+			return 1
+		}
+		return 0
+	}
+	// The deadline keeps a member that hangs from delaying the others' next round for long.
+	deadline := time.Now().Add(2 * s.timeout)
+	for i := 0; i < limit() && len(r.responded) < want && ctx.Err() == nil &&
+		time.Now().Before(deadline); i++ {
+		s.request(ctx, r, f, s.spare())
+		s.searched = time.Now()
+	}
+}
+
+// request polls over several connections at once, and closes those that are of no further use.
+func (s *sampler) request(ctx context.Context, r *round, f pollFunc, conns ...*connection) {
+	ctx, cancel := context.WithTimeout(ctx, s.timeout)
+	defer cancel()
+	type result struct {
+		conn   *connection
+		sample sample
+		err    error
+	}
+	results := make(chan result, len(conns))
+	for _, conn := range conns {
+		go func() {
+			got, err := f(ctx, conn.Client)
+			results <- result{conn, got, err}
+		}()
+	}
+	for range conns {
+		res := <-results
+		keep := len(s.conns) == 1 && etcd.Responded(res.err)
+		if res.err == nil {
+			keep = s.record(r, res.conn, res.sample)
+		}
+		r.err = cmp.Or(r.err, res.err)
+		if !keep {
+			res.conn.Close()
+			s.conns = slices.DeleteFunc(s.conns, func(c *connection) bool { return c == res.conn })
+		}
+	}
+}
+
+// record attributes a sample to its member, and reports whether the connection is worth keeping.
+func (s *sampler) record(r *round, conn *connection, got sample) (keep bool) {
+	id := got.raft.ID
+	conn.rotating = max(0, conn.rotating-1)
+	if conn.member != 0 && conn.member != id {
+		conn.rotating = maxMissed
+	}
+	conn.member, s.missed[id] = id, 0
+	if r.responded[id] {
+		return conn.rotating > 0
+	}
+	r.responded[id] = true
+	r.deliver(got)
+	return true
+}
+
+// spare returns a connection that may lead to another member than those polled so far.
+func (s *sampler) spare() *connection {
+	if k := slices.IndexFunc(s.conns, func(c *connection) bool { return c.rotating > 0 }); k >= 0 {
+		return s.conns[k]
+	}
+	return s.connect()
+}
+
+func (s *sampler) connect() *connection {
+	conn := &connection{Client: s.client.Fork()}
+	s.conns = append(s.conns, conn)
+	return conn
+}
+
+// balanced reports whether several members have responded at the URL.
+func (s *sampler) balanced() bool { return len(s.missed) > 1 }
+
+// visible returns the members that count as responding at the URL.
+func (s *sampler) visible() (ids []etcd.ID) {
+	for id, missed := range s.missed {
+		if missed == 0 || s.balanced() && missed < maxMissed {
+			ids = append(ids, id)
+		}
+	}
+	return ids
+}
+
+func (s *sampler) close() {
+	for _, conn := range s.conns {
+		conn.Close()
+	}
+}

@@ -1,0 +1,106 @@
+package etcd
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"io"
+	"net"
+	"net/http"
+	"net/url"
+	"sync"
+	"time"
+)
+
+// maxResponse limits the size of a response, in bytes. A status has less than 10 KB, and the metrics
+// have about 200 KB.
+const maxResponse = 2 << 20
+
+// connections holds the HTTP/1 and HTTP/2 connections of one client. It tracks them itself, because
+// a Transport can only close idle ones, and a connection with a cancelled stream is not yet idle.
+type connections struct {
+	http1, http2 *http.Transport
+
+	mu     sync.Mutex
+	open   map[*trackedConn]struct{}
+	closed bool
+}
+
+func newConnections(conf *tls.Config) *connections {
+	c := &connections{open: map[*trackedConn]struct{}{}}
+	// There is no Proxy, and roundTrip follows no redirects. Both would receive the token.
+	transport := func() *http.Transport {
+		return &http.Transport{DialContext: c.dial, TLSClientConfig: conf.Clone(),
+			Protocols: &http.Protocols{}, IdleConnTimeout: time.Minute,
+			TLSHandshakeTimeout: 5 * time.Second}
+	}
+	c.http1, c.http2 = transport(), transport()
+	c.http1.Protocols.SetHTTP1(true)
+	c.http2.Protocols.SetHTTP2(true)
+	c.http2.Protocols.SetUnencryptedHTTP2(true)
+	// A request that times out leaves its HTTP/2 connection open, so pings must detect a dead one.
+	c.http2.HTTP2 = &http.HTTP2Config{SendPingTimeout: 10 * time.Second,
+		PingTimeout: 2 * time.Second}
+	return c
+}
+
+func (c *connections) dial(ctx context.Context, network, address string) (net.Conn, error) {
+	conn, err := (&net.Dialer{Timeout: 5 * time.Second}).DialContext(ctx, network, address)
+	if err != nil {
+		return nil, err
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.closed {
+		return nil, errors.Join(net.ErrClosed, conn.Close())
+	}
+	tracked := &trackedConn{conn, c}
+	c.open[tracked] = struct{}{}
+	return tracked, nil
+}
+
+func (c *connections) close() {
+	c.http1.CloseIdleConnections() // this also cancels dials in progress
+	c.http2.CloseIdleConnections()
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.closed = true
+	for conn := range c.open {
+		_ = conn.Conn.Close() // nothing more is read or written
+	}
+}
+
+// trackedConn removes itself from its owner's set when it is closed.
+type trackedConn struct {
+	net.Conn
+	owner *connections
+}
+
+// Close implements net.Conn.
+func (t *trackedConn) Close() error {
+	t.owner.mu.Lock()
+	delete(t.owner.open, t)
+	t.owner.mu.Unlock()
+	return t.Conn.Close()
+}
+
+// roundTrip sends a request and reads the whole response, including its trailers.
+func roundTrip(t *http.Transport, r *http.Request) (*http.Response, []byte, error) {
+	client := http.Client{Transport: t, CheckRedirect: func(*http.Request, []*http.Request) error {
+		return http.ErrUseLastResponse
+	}}
+	res, err := client.Do(r)
+	if err != nil {
+		var outer *url.Error // it repeats the URL, which the caller adds
+		if errors.As(err, &outer) {
+			err = outer.Err
+		}
+		return nil, nil, err
+	}
+	defer res.Body.Close()
+	body, err := io.ReadAll(io.LimitReader(res.Body, maxResponse+1))
+	if err == nil && len(body) > maxResponse {
+		err = errors.New("its response is longer than 2 MB")
+	}
+	return res, body, err
+}
