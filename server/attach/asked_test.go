@@ -38,7 +38,7 @@ func TestWhatStandsAtAnAddressIsKnown(t *testing.T) {
 		{answering("/v1/status", `{"outcome":"refused","error":"missing token"}`), "raftarium", ""},
 		{answering("/v1/catalog/datacenters", `["dc1"]`), "", "not as Consul does"},
 		{answering("/", "hello"), "", "not as an etcd does, nor as Consul"},
-		{answering("/v3/cluster/member/list", `{"code":3, "message":"etcdserver: user name is empty"}`), "",
+		{answering("/v3/maintenance/status", `{"code":3, "message":"etcdserver: user name is empty"}`), "",
 			"--password-file. The flags are those of 'raftarium attach'."},
 	} {
 		r, err := http.NewRequest(http.MethodPost, s.URL+"?address="+url.QueryEscape(test.at), nil)

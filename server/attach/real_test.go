@@ -23,9 +23,8 @@ type realCluster struct {
 	processes []*exec.Cmd
 }
 
-// startEtcd runs the etcd that ETCD names, or the one on the PATH. The members announce the addresses
-// of relays to each other, if there are any.
-func startEtcd(t *testing.T, relays ...Relay) *realCluster {
+// etcdProgram returns the etcd that ETCD names, or the one on the PATH.
+func etcdProgram(t *testing.T) string {
 	t.Helper()
 	program := os.Getenv("ETCD")
 	if program == "" {
@@ -35,6 +34,14 @@ func startEtcd(t *testing.T, relays ...Relay) *realCluster {
 		}
 		program = found
 	}
+	return program
+}
+
+// startEtcd starts three members. They announce the addresses of the relays to each other, if there
+// are any.
+func startEtcd(t *testing.T, relays ...Relay) *realCluster {
+	t.Helper()
+	program := etcdProgram(t)
 	c := &realCluster{t: t}
 	ports := freePorts(t, 6)
 	var peers, announced []string

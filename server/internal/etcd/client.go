@@ -152,6 +152,10 @@ func (c *Client) findRoute(ctx context.Context, at, token string, r *request) er
 // isOtherProtocol reports whether an error may mean that the server expects the other route.
 func isOtherProtocol(err error) bool {
 	var dns *net.DNSError
+	var alert *net.OpError
+	if errors.As(err, &alert) && alert.Err.Error() == "tls: no application protocol" {
+		return true // the server does not offer HTTP/2; Go does not export the type of this alert
+	}
 	return !Responded(err) && !look.Away(err) && look.Unsafe(err) == "" &&
 		!errors.Is(err, context.Canceled) && !errors.As(err, &dns)
 }

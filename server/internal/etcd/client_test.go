@@ -100,6 +100,11 @@ func TestOneLoginServesUntilItsTokenEnds(t *testing.T) {
 				t.Errorf("the login is %+v", ask)
 			}
 			_, _ = w.Write([]byte(`{"token":"` + valid + `"}`))
+		case r.Method != http.MethodPost: // the preface of HTTP/2
+			http.NotFound(w, r)
+		case r.Header.Get("Authorization") == "":
+			w.WriteHeader(http.StatusBadRequest)
+			_, _ = w.Write([]byte(noUser))
 		case r.Header.Get("Authorization") != valid:
 			w.WriteHeader(http.StatusUnauthorized)
 			_, _ = w.Write([]byte(oldToken))
@@ -108,7 +113,7 @@ func TestOneLoginServesUntilItsTokenEnds(t *testing.T) {
 		}
 	}))
 	defer s.Close()
-	c := newClient(t, Options{User: "ann", Password: "x"})
+	c := newClient(t, Options{User: "ann", Password: "x", Trusted: []string{s.URL}})
 	for i, want := range []int{1, 1, 2, 2} {
 		if i == 2 {
 			valid = "token 2"

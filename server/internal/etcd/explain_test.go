@@ -48,7 +48,8 @@ func TestErrorsNameTheCause(t *testing.T) {
 		{"an old etcd", serve(t, nil).URL, Options{}, "from version 3.4 on"},
 		{"no login", serve(t, map[string]string{"/v3/maintenance/status": noUser}).URL, Options{},
 			"--user and --password-file"},
-		{"a wrong login", serve(t, map[string]string{"/v3/auth/authenticate": wrongLogin}).URL,
+		{"a wrong login", serve(t, map[string]string{"/v3/auth/authenticate": wrongLogin,
+			"/v3/maintenance/status": noUser}).URL,
 			Options{User: "ann"}, `refuses the user "ann": the name or the password is wrong`},
 		{"HTTPS to HTTP", "https" + strings.TrimPrefix(plain.URL, "http"), Options{},
 			"speaks HTTP, not HTTPS"},
@@ -61,6 +62,7 @@ func TestErrorsNameTheCause(t *testing.T) {
 		{"a good one", good.URL, Options{TLS: trust}, ""},
 	} {
 		t.Run(test.name, func(t *testing.T) {
+			test.opt.Trusted = []string{test.at}
 			_, err := newClient(t, test.opt).Status(t.Context(), test.at)
 			switch {
 			case test.want == "" && err != nil:
