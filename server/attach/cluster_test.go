@@ -15,6 +15,7 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/raft/world"
 	"github.com/raftarium/raftarium/server/internal/etcd"
 )
 
@@ -139,14 +140,14 @@ func TestAMemberThatHangsKeepsNobodyWaiting(t *testing.T) {
 	m.set(2, true, follower(3, 1, 2, 8))
 	c := begin(t, Config{URLs: []string{m.servers[0].URL}})
 	until(t, c, "two members, and a third of which nothing is known", func(s *trace.State) bool {
-		return node(s, 1).Role == raft.Leader && node(s, 2).Leader == 1 && !node(s, 3).Known
+		return node(s, 1).Role == raft.Leader && node(s, 2).Leader == 1 && notSeen(s, 3)
 	})
 	m.set(2, false, follower(3, 1, 2, 8))
-	until(t, c, "all three", func(s *trace.State) bool { return node(s, 3).Leader == 1 })
+	until(t, c, "all three", func(s *trace.State) bool { return node(s, 3).Leader == 1 && !notSeen(s, 3) })
 	m.set(0, true, leader(1, 2, 8, 8, 8, 8))
 	m.set(1, false, leader(2, 3, 9, 8, 9, 9))
-	until(t, c, "a silent leader, and the next one", func(s *trace.State) bool {
-		return node(s, 1).Silent && node(s, 2).Role == raft.Leader && node(s, 2).Term == 3
+	until(t, c, "the old leader as not visible, and the next one", func(s *trace.State) bool {
+		return notSeen(s, 1) && node(s, 2).Role == raft.Leader && node(s, 2).Term == 3
 	})
 }
 
@@ -157,6 +158,11 @@ func TestTheErrorOfEachAddressIsTold(t *testing.T) {
 	if err == nil || !strings.HasPrefix(err.Error(), none.URL+" answers \"404 Not Found\"") {
 		t.Errorf("got %v", err)
 	}
+}
+
+func notSeen(s *trace.State, id raft.NodeID) bool {
+	n := node(s, id)
+	return world.NotVisible(&n)
 }
 
 // node returns a member as viewers see it; an empty one if they see none.

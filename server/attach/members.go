@@ -20,6 +20,9 @@ func (c *Cluster) setMembers(members []etcd.Member) {
 	slices.SortFunc(members, func(x, y etcd.Member) int {
 		return cmp.Or(cmp.Compare(x.Name, y.Name), cmp.Compare(x.ID, y.ID))
 	})
+	if len(members) > 0 {
+		c.dropAnonymous()
+	}
 	before := c.members
 	c.members = members
 	if c.listed { // otherwise the configuration is unknown
@@ -32,6 +35,7 @@ func (c *Cluster) setMembers(members []etcd.Member) {
 			c.states[m.ID] = &memberState{}
 		}
 		announced = append(announced, m.Clients)
+		c.hub.Found(c.picture.measure(c.picture.node(m.ID), []trace.Fact{suffrageFact(c.listed)})...)
 	}
 	c.addresses.shared = sharedURLs(announced)
 	for _, m := range before {

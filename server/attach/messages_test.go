@@ -114,9 +114,9 @@ func TestVotesAreCountedFromMessages(t *testing.T) {
 	}
 }
 
-// TestThePageSaysWhyAMemberIsSilent asks two members in vain: one that never answered, and one that
+// TestThePageSaysWhyAMemberIsNotVisible asks two members in vain: one that never answered, and one that
 // did.
-func TestThePageSaysWhyAMemberIsSilent(t *testing.T) {
+func TestThePageSaysWhyAMemberIsNotVisible(t *testing.T) {
 	m := newMock(t, leader(1, 2, 8, 8, 8, 8), follower(2, 1, 2, 8), follower(3, 1, 2, 8))
 	m.servers[2].Close()
 	c := begin(t, Config{URLs: []string{m.servers[0].URL}})
@@ -127,12 +127,11 @@ func TestThePageSaysWhyAMemberIsSilent(t *testing.T) {
 			return strings.Contains(why, want)
 		})
 	}
-	says("S3 does not answer: nothing is listening at its address.")
+	says("S3 (nothing is listening at its address). To see S3, add --member infra3=URL")
 	m.set(1, true, follower(2, 1, 2, 8))
-	says("S2 does not answer: it takes too long.")
+	says("S2 (it takes too long).")
 	m.set(1, false, follower(2, 1, 2, 8))
 	until(t, c, "no excuse of S2", func(s *trace.State) bool {
-		n := node(s, 2)
-		return factOf(&n, trace.FactNoAnswer) == "" && !n.Silent
+		return !notSeen(s, 2) && !node(s, 2).Silent
 	})
 }

@@ -141,7 +141,7 @@ func TestARealEtcdIsSeen(t *testing.T) {
 	r.kill(k)
 	until(t, c, "the silent leader, and the next one", func(s *trace.State) bool {
 		next := leads(s)
-		return s.Node(first.ID).Silent && next != nil && next.ID != first.ID && next.Term > first.Term &&
+		return notSeen(s, first.ID) && next != nil && next.ID != first.ID && next.Term > first.Term &&
 			following(s, next.ID) >= 1
 	})
 }

@@ -73,7 +73,11 @@ func testPlain(t *testing.T) {
 		"the name or the password is wrong")
 
 	in.loseMajority()
-	in.leaderless(setup{name: "no majority with users", urls: in.clients[:1], user: "watcher"})
+	grpcOnly := listen(t)
+	grpcOnly.grpcOnly = true
+	in.leaderless(setup{name: "no majority with users", urls: in.clients[:1], user: "watcher"},
+		setup{name: "no majority with users at a gRPC-only port", user: "watcher",
+			urls: []string{grpcOnly.to(in.clients[0])}})
 }
 
 // testHidden has members with the gateway off, which cannot be reached at the URLs that they
@@ -213,7 +217,7 @@ func view(t *testing.T, cfg Config) *attached {
 		defer v.mu.Unlock()
 		v.lines = append(v.lines, line)
 	}
-	t.Cleanup(func() { t.Logf("the terminal:\n%s", strings.Join(v.terminal(), "\n")) })
+	t.Cleanup(func() { t.Logf("the terminal:\n%s", strings.Join(slices.Compact(v.terminal()), "\n")) })
 	v.Cluster = begin(t, cfg)
 	return v
 }
@@ -291,7 +295,7 @@ func (in *installation) healthy(setups ...setup) {
 
 // quiet matches the headlines that are no warning.
 var quiet = regexp.MustCompile(`^(S\d leads( term \d+)?(;.* not visible from here)?|` +
-	`No server is visible from here)$`)
+	`No server is visible from here|Nothing is known yet)$`)
 
 // watchWrites writes keys one after the other, and waits after each until the given number of
 // members shows it. It calls check with every state that it sees.

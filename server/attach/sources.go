@@ -15,6 +15,7 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/internal/address"
 	"github.com/raftarium/raftarium/server/internal/etcd"
+	"github.com/raftarium/raftarium/server/internal/look"
 )
 
 // memberState is what is known about how one member is reached.
@@ -82,8 +83,9 @@ func (c *Cluster) draw(m *etcd.Member, s *memberState, r *etcd.Raft) {
 	if m.Name != "" && m.Name != node.String() {
 		all = slices.Insert(all, 0, trace.Fact{Name: trace.FactName, Value: m.Name})
 	}
-	c.hub.Found(c.picture.find(*r)...)
-	c.hub.Found(c.picture.measure(node, append(all, s.facts...))...)
+	all = append(append(all, s.facts...), suffrageFact(c.listed))
+	events := c.picture.find(*r)
+	c.hub.Found(append(events, c.picture.measure(node, all)...)...)
 	if leader, term := c.member(r.Lead), raft.Term(r.Term); leader != nil && term > c.leader {
 		c.leader = term
 		c.say("%s leads term %d", c.name(leader), term)
@@ -122,6 +124,9 @@ func (c *Cluster) reconcile() {
 	}
 	for i := range c.members {
 		c.checkSource(&c.members[i])
+	}
+	if len(c.members) == 0 {
+		c.drawAnonymous()
 	}
 }
 
@@ -172,6 +177,8 @@ func (c *Cluster) checkSource(m *etcd.Member) {
 	switch {
 	case err != nil && c.picture.ours:
 		c.say("%s is silent: %v", c.name(m), err)
+	case look.Away(err):
+		c.say("%s %s", c.name(m), notVisibleLine(reason+" ("+cmp.Or(s.lastAt, s.at)+")", remedy))
 	case err != nil:
 		c.say("%s %s", c.name(m), notVisibleLine(err.Error(), remedy))
 	default:
