@@ -70,6 +70,7 @@ server/internal/guard : raft/machine server/internal/address server/internal/ans
 server/internal/disk :
 server/internal/secure/securetest :
 server/internal/secure : raft/textfile store
+server/internal/etcdctl : server/internal/secure
 server/internal/metrics : raft raft/trace server/internal/answer server/internal/disk server/wire store server/internal/connlimit
 server/internal/peers : raft raft/trace store server/internal/address server/internal/answer server/internal/socket server/internal/proof server/internal/secure server/internal/metrics server/wire server/internal/advice server/internal/connlimit
 server/internal/gauge : raft
@@ -111,7 +112,7 @@ server/internal/lab/report : raft/trace server/internal/lab/verdict
 server/internal/lab : raft raft/rng raft/scenario raft/sim raft/trace server/internal/lab/dialect server/internal/lab/engine server/internal/lab/judge server/internal/lab/mit server/internal/lab/native server/internal/lab/step server/internal/lab/verdict server/internal/lab/wasi
 server/attach        : raft raft/trace raft/world server server/adapter server/hub server/internal/address server/internal/advice server/internal/answer server/internal/etcd server/internal/look server/internal/consul server/internal/vault server/internal/rqlite server/internal/tap server/wire static
 server/supervisor    : raft raft/textfile raft/trace server server/attach server/internal/secure server/internal/address server/internal/advice server/internal/answer server/internal/api server/internal/socket server/internal/peers server/internal/qrcode server/hub server/wire store static server/internal/connlimit server/internal/credential server/internal/guard
-server/cmd/raftarium : raft raft/textfile raft/trace raft/trace/ndjson raft/world raft/sim raft/sim/swarm raft/branch raft/mutant raft/scenario raft/export raft/shared raft/check raft/check/linear raft/check/told raft/machine viz/scene viz/still store server server/attach server/hub server/supervisor server/client server/internal/address server/internal/advice server/internal/backup server/internal/catalog server/internal/lab server/internal/lab/dialect server/internal/lab/native server/internal/lab/report server/internal/lab/step server/internal/lab/stage server/internal/secure server/internal/ttl server/internal/page server/internal/qrcode server/wire static server/internal/credential
+server/cmd/raftarium : raft raft/textfile raft/trace raft/trace/ndjson raft/world raft/sim raft/sim/swarm raft/branch raft/mutant raft/scenario raft/export raft/shared raft/check raft/check/linear raft/check/told raft/machine viz/scene viz/still store server server/attach server/hub server/supervisor server/client server/internal/address server/internal/advice server/internal/backup server/internal/catalog server/internal/lab server/internal/lab/dialect server/internal/lab/native server/internal/lab/report server/internal/lab/step server/internal/lab/stage server/internal/etcdctl server/internal/secure server/internal/ttl server/internal/page server/internal/qrcode server/wire static server/internal/credential
 
 wasm/line            : raft raft/trace server/wire
 wasm/stage           : raft raft/trace server/wire wasm/line viz viz/player viz/scene viz/panel viz/input viz/draw viz/theme

@@ -30,18 +30,21 @@ type attachOptions struct {
 	cfg          attach.Config
 	access       attach.Access
 	members      map[string]string
-	files        secure.Files
+	preset       string
 	passwordFile string
 	tokenFile    string
 	logLevel     string
+	lines        terminal
 }
 
-func attachCommand() *cobra.Command {
-	var o attachOptions
+func attachCommand() *cobra.Command { return new(attachOptions).command() }
+
+// command returns the attach command, whose flags set o.
+func (o *attachOptions) command() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "attach URL...",
-		Annotations: map[string]string{"--ca": "--tls-ca", "--cert": "--tls-cert",
-			"--key": "--tls-key", "--endpoints": "the URLs alone, with spaces between them"},
+		Use: "attach [URL...]",
+		Annotations: map[string]string{"--ca": "--tls-ca", "--ca-file": "--tls-ca",
+			"--cert-file": "--tls-cert", "--key-file": "--tls-key"},
 		Short: "Show a running etcd, Consul, Nomad, Vault or rqlite cluster in the page",
 		Long: paragraphs("Show a running etcd cluster, version 3.4 or later, in the page. Name "+
 			"the client URL of one member. The others are found by it if they are on the same "+
@@ -50,6 +53,10 @@ func attachCommand() *cobra.Command {
 				"--allow-admin. Each member is asked for its state four times a second, which "+
 				"costs it less than a hundredth of a processor. The password is sent once, for a "+
 				"token that is used from then on.",
+			"The connection flags of etcdctl and its ETCDCTL_* variables work here, too. Flags "+
+				"override --preset, which overrides the variables. The variables are used only "+
+				"for "+
+				"an etcd. docs/etcd.md has a command for each Kubernetes distribution.",
 			"An address may also be that of a server of Consul, Nomad, Vault or rqlite, which is "+
 				"asked once a second and only watched: see docs/attaching.md.",
 			"Or it is that of your own program, if it uses go.etcd.io/raft or "+
@@ -57,24 +64,26 @@ func attachCommand() *cobra.Command {
 		Example: `  raftarium attach http://127.0.0.1:2379
   raftarium attach https://10.0.0.1:2379 https://10.0.0.2:2379 https://10.0.0.3:2379 \
     --tls-ca ca.crt --tls-cert client.crt --tls-key client.key
+  raftarium attach --endpoints 10.0.0.1:2379 --cluster --cacert ca.crt --user root
+  raftarium attach --preset k3s
   raftarium attach 2379 --member infra2=http://127.0.0.1:12379
   raftarium attach http://127.0.0.1:8500 --token-file token`,
-		Args: func(cmd *cobra.Command, args []string) error {
-			if len(args) == 0 {
-				return usagef("%s needs the client URL of an etcd, as http://127.0.0.1:2379",
-					cmd.CommandPath())
-			}
-			return nil
-		},
+		Args:              cobra.ArbitraryArgs,
 		ValidArgsFunction: cobra.NoFileCompletions,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := o.check(args); err != nil {
+			err := o.check()
+			p, planErr := o.plan(cmd, args, os.Getenv)
+			if err := errors.Join(err, planErr); err != nil {
 				return err
 			}
-			return o.run(cmd.OutOrStdout())
+			if err := p.choose(cmd); err != nil {
+				return err
+			}
+			return o.run(cmd.OutOrStdout(), &p)
 		},
 	}
 	o.flags(cmd)
+	o.addEtcdctlFlags(cmd)
 	cmd.Flags().StringVar(&o.tokenFile, "token-file", "", "`file` with the token for Consul, "+
 		"Nomad or Vault; without it, that of CONSUL_HTTP_TOKEN, NOMAD_TOKEN or VAULT_TOKEN")
 	return cmd
@@ -88,9 +97,13 @@ func (o *attachOptions) flags(cmd *cobra.Command) {
 	f.StringToStringVar(&o.members, "member", nil, "where a member is reached if not where it "+
 		"says, as `name=URL`")
 	f.Lookup("member").DefValue = "" // not []
-	tlsFlags(cmd, &o.files, "`file` with a certificate for an etcd that asks clients for one",
+	tlsFlags(cmd, new(secure.Files), "`file` with a certificate for an etcd that asks clients for "+
+		"one",
 		"`file` with the certificate of the authority that has signed those of the etcd")
-	f.StringVar(&o.cfg.User, "user", "", "`name` of a user; in an etcd it needs no role")
+	f.String("tls-server-name", "", "`name` that the certificates of the servers must have, if it "+
+		"is not the host of their URL")
+	f.String("user", "", "`name` of a user, or name:password; without a password, it is prompted "+
+		"for")
 	f.StringVar(&o.passwordFile, "password-file", "", "`file` with the password")
 	f.BoolVar(&o.cfg.AllowAdmin, "allow-admin", false, "let the page on this machine change the "+
 		"leader and the members of the etcd")
@@ -98,64 +111,31 @@ func (o *attachOptions) flags(cmd *cobra.Command) {
 	logFlag(cmd, &o.logLevel, "warn")
 }
 
-// check reads the options, and says everything that is wrong with them.
-func (o *attachOptions) check(args []string) error {
-	var errs []error
-	note := func(err error) {
-		if err != nil {
-			errs = append(errs, usage(err))
-		}
-	}
+// check reads the options that are not about the connection, and reports all that are wrong.
+func (o *attachOptions) check() error {
 	var err error
 	o.access.Listen, err = listenAt(o.access.Listen)
-	errs = append(errs, err, checkAllowed(o.access.AllowHosts, o.access.AllowOrigins))
-	encrypted := o.files != (secure.Files{})
-	for _, arg := range args {
-		for part := range strings.SplitSeq(arg, ",") {
-			at, err := attach.ReadURL(part, encrypted)
-			note(err)
-			o.cfg.URLs = append(o.cfg.URLs, at)
-		}
-	}
-	o.cfg.Members = map[string]string{}
-	for name, written := range o.members {
-		o.cfg.Members[name], err = attach.ReadURL(written, encrypted)
-		note(err)
-	}
-	if (o.cfg.User == "") != (o.passwordFile == "") {
-		note(errors.New("--user and --password-file need each other"))
-	}
-	if o.passwordFile != "" {
-		text, err := server.ReadText(o.passwordFile, mostPassword)
-		if err != nil {
-			note(fmt.Errorf("--password-file: %w", err))
-		}
-		o.cfg.Password = strings.TrimRight(string(text), "\r\n")
-	}
+	errs := []error{err, checkAllowed(o.access.AllowHosts, o.access.AllowOrigins)}
+	o.lines = newTerminal()
+	o.cfg.Build, o.cfg.Log, o.cfg.Tell = version(), logger(o.logLevel), o.lines.tell
 	token := ""
 	if o.tokenFile != "" {
 		text, err := server.ReadText(o.tokenFile, mostPassword)
 		if err != nil {
-			note(fmt.Errorf("--token-file: %w", err))
+			errs = append(errs, usagef("--token-file: %w", err))
 		}
 		token = strings.TrimSpace(string(text))
 	}
 	o.cfg.Token = func(program string) string {
 		return cmp.Or(token, strings.TrimSpace(os.Getenv(tokenVariables[program])))
 	}
-	if err = checkPair(&o.files); err == nil {
-		o.cfg.TLS, err = o.files.Client()
-	}
-	return errors.Join(append(errs, flagOf(err))...)
+	return errors.Join(errs...)
 }
 
-func (o *attachOptions) run(out io.Writer) error {
-	o.cfg.Build, o.cfg.Log = version(), logger(o.logLevel)
+func (o *attachOptions) run(out io.Writer, how *plan) error {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, os.Interrupt)
 	defer stop()
-	lines := newTerminal()
-	o.cfg.Tell = lines.tell
-	c, err := attach.Open(ctx, o.cfg)
+	c, err := how.open(ctx)
 	if err != nil && ctx.Err() != nil {
 		return nil // somebody has ended it while it waited
 	}
@@ -169,6 +149,6 @@ func (o *attachOptions) run(out io.Writer) error {
 	}
 	defer p.Close()
 	fmt.Fprintf(out, "Raftarium: http://%s\n  %s\n", p.Addr(), c.Title())
-	lines.show(ctx, stop, out)
+	o.lines.show(ctx, stop, out)
 	return nil
 }

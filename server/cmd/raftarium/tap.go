@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"net"
 	"strings"
@@ -36,16 +37,22 @@ func tapCommand() *cobra.Command {
 		},
 		ValidArgsFunction: cobra.NoFileCompletions,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := o.check(nil); err != nil {
+			err := o.check()
+			flags, flagErr := o.flagSettings(cmd, nil)
+			p := plan{chosen: o.target(flags)}
+			if err := errors.Join(err, flagErr, p.chosen.err); err != nil {
+				return err
+			}
+			if err := p.choose(cmd); err != nil {
 				return err
 			}
 			relays, err := openRelays(args)
 			if err != nil {
 				return err
 			}
-			o.cfg.Relays = relays
+			p.chosen.cfg.Relays = relays
 			fmt.Fprintln(cmd.OutOrStdout(), "waiting for a member at "+strings.Join(args, ", "))
-			return o.run(cmd.OutOrStdout())
+			return o.run(cmd.OutOrStdout(), &p)
 		},
 	}
 	o.flags(cmd)

@@ -1,0 +1,78 @@
+// Package etcdctl interprets etcdctl's connection flags and ETCDCTL_* variables as etcdctl does,
+// and knows the certificate paths of Kubernetes distributions.
+package etcdctl
+
+import (
+	"maps"
+	"strings"
+)
+
+// The names of the settings. All but ServerName are flags of etcdctl.
+const (
+	Endpoints         = "endpoints"
+	Cluster           = "cluster"
+	CACert            = "cacert"
+	Cert              = "cert"
+	Key               = "key"
+	User              = "user"
+	Password          = "password"
+	SkipVerify        = "insecure-skip-tls-verify"
+	InsecureTransport = "insecure-transport"
+	DialTimeout       = "dial-timeout"
+	CommandTimeout    = "command-timeout"
+	DiscoverySRV      = "discovery-srv"
+	JWT               = "auth-jwt-token"
+	ServerName        = "tls-server-name"
+)
+
+// Names lists the flags of etcdctl that affect the connection.
+var Names = []string{Endpoints, Cluster, CACert, Cert, Key, User, Password, SkipVerify,
+	InsecureTransport, DialTimeout, CommandTimeout, DiscoverySRV, JWT}
+
+// Setting is a value as it was written.
+type Setting struct {
+	Value  string
+	Source string // the flag or variable, for error messages
+}
+
+// Settings maps the name of each setting that was given to its value.
+type Settings map[string]Setting
+
+// FromEnvironment returns the ETCDCTL_* variables that affect the connection. Others, such as
+// ETCDCTL_API, are ignored, and an empty variable counts as unset.
+func FromEnvironment(getenv func(string) string) Settings {
+	s := Settings{}
+	for _, name := range Names {
+		variable := "ETCDCTL_" + strings.ToUpper(strings.ReplaceAll(name, "-", "_"))
+		value := strings.TrimRight(getenv(variable), "\r\n") // from a file with CRLF line ends
+		if name != User && name != Password {
+			value = strings.TrimSpace(value)
+		}
+		if value != "" {
+			s[name] = Setting{value, variable}
+		}
+	}
+	return s
+}
+
+// Over returns s, completed with the settings of defaults that s does not override.
+func (s Settings) Over(defaults Settings) Settings {
+	merged := Settings{}
+	maps.Copy(merged, defaults)
+	if _, ok := s[Endpoints]; ok {
+		delete(merged, DiscoverySRV)
+	}
+	// A password is either a setting of its own or a part of the user. Each form overrides both.
+	if user, ok := merged[User]; ok && s[Password].Value != "" && merged[Password].Value == "" {
+		user.Value, _, _ = strings.Cut(user.Value, ":")
+		merged[User] = user
+	}
+	if strings.Contains(s[User].Value, ":") {
+		delete(merged, Password)
+	}
+	if s[User].Value != "" {
+		delete(merged, JWT)
+	}
+	maps.Copy(merged, s)
+	return merged
+}
