@@ -65,5 +65,8 @@ func TestAnEtcdBehindOnePortRaisesNoAlarm(t *testing.T) {
 		"S2 führt; S2 und S3 sind von hier aus nicht sichtbar", "den Befehl um --member m8=URL",
 	].every(text => document.querySelector("why-line").textContent.includes(text))`)
 	b.is("the header shows no outage", `!document.querySelector(".verdict[data-down]")`)
+	eval[any](b, `document.querySelector('[data-name="Nodes"]').click()`)
+	b.waitFor("the table of servers names the flag",
+		`document.querySelector("node-table .not-visible")?.textContent.includes("--member m9=URL")`)
 	b.quiet()
 }

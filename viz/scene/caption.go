@@ -80,7 +80,11 @@ func (b *pen) captionAtLog(i int, text string, c theme.Color) {
 	x, y, align := pl.X+pl.R+stripGap*l.k+2*k, pl.Y-pl.strip.h/2-11*k, FromLeft
 	switch n := b.p.node(b.s, i); {
 	case l.rows && !n.Known && world.NotVisible(n): // it has no log, so its row is free
-		x, y = pl.X+pl.R+14*k, pl.Y
+		if x = pl.X + pl.R + 14*k; x+width(text, theme.TextPanel, false)*k > b.v.Width {
+			text, _ = b.notVisibleCaption(n) // without its name
+		}
+		b.label(x, pl.Y, theme.TextPanel, FromLeft, c, text)
+		return
 	case l.rows && l.asideWidth == 0:
 		x, y = pl.strip.x, pl.Y+pl.strip.h/2+10*k
 		if l.dy-pl.strip.h < 20*k || l.shows.logs && (c == b.t.Ink2 || l.shows.values) {

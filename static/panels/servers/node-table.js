@@ -111,8 +111,8 @@ class NodeTable extends Panel {
 		setText(this.find(".group"), text && `Members: ${text}${by}.`);
 		this.#bears(bears);
 		const reasons = nodes.filter(n => n.notVisible && n.member);
-		pool(this.find(".not-visible"), reasons.length, () => element(html`<p></p>`))
-			.forEach((p, i) => setText(p, reasons[i].notVisible));
+		const lines = pool(this.find(".not-visible"), reasons.length, () => element(html`<p></p>`));
+		reasons.forEach((n, i) => setText(lines[i], n.notVisible));
 		const facts = factsOf(nodes);
 		const variables = [...facts.splice(0, 1), ...VARIABLES.filter(v => !v.when || v.when(nodes)),
 			...facts]; // the first is what they are called elsewhere
