@@ -48,7 +48,8 @@ func (o *attachOptions) command() *cobra.Command {
 		Short: "Show a running etcd, Consul, Nomad, Vault or rqlite cluster in the page",
 		Long: paragraphs("Show a running etcd cluster, version 3.4 or later, in the page. Name "+
 			"the client URL of one member. The others are found by it if they are on the same "+
-			"host; members on other hosts are asked only if you name their URLs, too.",
+			"host; members on other hosts are asked only if you name their URLs too, "+
+			"or with --cluster.",
 			"Nothing is installed at the etcd, and nothing is changed there without "+
 				"--allow-admin. Each member is asked for its state four times a second, which "+
 				"costs it less than a hundredth of a processor. The password is sent once, for a "+

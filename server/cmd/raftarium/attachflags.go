@@ -27,9 +27,9 @@ func (o *attachOptions) addEtcdctlFlags(cmd *cobra.Command) {
 	f.StringSlice(etcdctl.Endpoints, nil, "`URLs` with commas between them, instead of arguments")
 	f.Bool(etcdctl.Cluster, false, "also ask the etcd members on hosts that the command does not "+
 		"name, with the same credentials")
-	f.String(etcdctl.CACert, "", "`file`; etcdctl's name for --tls-ca")
-	f.String(etcdctl.Cert, "", "`file`; etcdctl's name for --tls-cert")
-	f.String(etcdctl.Key, "", "`file`; etcdctl's name for --tls-key")
+	f.String(etcdctl.CACert, "", "`file` with the CA certificate, like --tls-ca")
+	f.String(etcdctl.Cert, "", "`file` with the client certificate, like --tls-cert")
+	f.String(etcdctl.Key, "", "`file` with the private key, like --tls-key")
 	f.String(etcdctl.Password, "", "the `password` of --user; other users of this machine can see "+
 		"it, so prefer --password-file")
 	f.Bool(etcdctl.SkipVerify, false, "use TLS, but do not verify the certificates of servers")
