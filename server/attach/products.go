@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -34,21 +35,24 @@ type product struct {
 
 	// The rest belongs to the loop.
 	numbers map[string]raft.NodeID    // by the ID of a member
-	all     []look.Member             // as the cluster was told last
+	all     []look.Member             // as they were last reported
 	servers map[string]*productServer // by URL
-	voted   raft.Packed               // the configuration that viewers know
-	said    map[string]string         // what people were told last of a member
-	hinted  map[string]bool           // URLs of which people know that they are not asked
-	term    raft.Term                 // of whose leader people were told
+	shared  map[string]bool           // the URLs that several members announce
+	voted   raft.Packed               // the configuration; empty if some suffrage is unknown
+	seen    map[string]*productMember // by the ID of a member
+	term    raft.Term                 // the highest term whose leader was drawn
+	termOf  raft.NodeID               // and that leader
 }
 
-// productServer is a server that is asked itself.
-type productServer struct {
-	at      string
-	found   look.Server
-	asked   bool
-	answers bool
-	why     error // it does not answer, or may not tell
+// productMember is what is remembered about a member between reports.
+type productMember struct {
+	leads uint64 // the term in which some server last named it as the leader
+	// glimpse is its last status that came through a load balancer, at the time glimpsed.
+	glimpse  look.Server
+	glimpsed time.Time
+	// sight and contact are the last lines for the terminal about whether we see it, and whether
+	// the other members reach it.
+	sight, contact string
 }
 
 // recognise finds out which program answers at the URLs; empty for none that is known. It asks all
@@ -96,7 +100,7 @@ func programOf(name string, cfg *Config) look.Program {
 // openProduct shows what stands at the URLs if it is known here. Otherwise both results are nil.
 func openProduct(ctx context.Context, cfg Config) (*Cluster, error) {
 	p := &product{numbers: map[string]raft.NodeID{}, servers: map[string]*productServer{},
-		said: map[string]string{}, hinted: map[string]bool{}}
+		seen: map[string]*productMember{}}
 	p.Cluster = &Cluster{cfg: cfg, work: make(chan func(), 64),
 		picture:   newPicture(uint32(time.Now().Unix())),
 		addresses: addresses{named: cfg.URLs}}
@@ -105,16 +109,19 @@ func openProduct(ctx context.Context, cfg Config) (*Cluster, error) {
 	}
 	p.program = programOf(p.name, &cfg)
 	all, version, err := p.first(ctx)
+	var names, ids []string
+	for _, m := range all {
+		names, ids = append(names, cmp.Or(m.Name, m.ID)), append(ids, m.ID)
+	}
+	if err == nil {
+		err = checkMembers(cfg.Members, names, ids)
+	}
 	if err != nil {
 		p.program.Close()
 		return nil, err
 	}
 	p.title = strings.TrimSpace(p.name+" "+version) + ", sampled once a second"
 	p.ctx, p.cancel = context.WithCancel(context.Background())
-	var ids []string
-	for _, m := range all {
-		ids = append(ids, m.ID)
-	}
 	slices.Sort(ids)
 	p.hub = hub.New(hub.Config{Cluster: uuid.NewSHA1(uuid.NameSpaceOID,
 		[]byte(p.name+" "+strings.Join(ids, " "))), Engine: "github.com/hashicorp/raft",
@@ -124,6 +131,9 @@ func openProduct(ctx context.Context, cfg Config) (*Cluster, error) {
 		},
 		May: func(hub.Visitor) string { return whyNotProduct }})
 	for _, at := range cfg.URLs {
+		p.attend(at)
+	}
+	for _, at := range cfg.Members {
 		p.attend(at)
 	}
 	p.join(all)
@@ -141,9 +151,12 @@ func (p *product) first(ctx context.Context) (all []look.Member, version string,
 		one, cancel := context.WithTimeout(ctx, lookTime)
 		all, err := p.program.Cluster(one, at)
 		if err == nil && len(all) > 0 {
-			s, _ := p.program.Server(one, at)
+			if version = all[0].Version; version == "" {
+				s, _ := p.program.Server(one, at)
+				version = s.Version
+			}
 			cancel()
-			return all, cmp.Or(s.Version, all[0].Version), nil
+			return all, version, nil
 		}
 		cancel()
 		if err == nil {
@@ -167,14 +180,12 @@ func (p *product) loop() {
 	}
 }
 
-// every calls f at once, and then again and again.
-func (p *product) every(f func(context.Context)) {
+// every calls f at once, and then at each interval.
+func (p *product) every(f func()) {
 	t := time.NewTicker(productEvery)
 	defer t.Stop()
 	for {
-		ctx, cancel := context.WithTimeout(p.ctx, lookTime)
-		f(ctx)
-		cancel()
+		f()
 		select {
 		case <-t.C:
 		case <-p.ctx.Done():
@@ -183,81 +194,107 @@ func (p *product) every(f func(context.Context)) {
 	}
 }
 
-// attend asks the server at a URL from now on, in a goroutine of its own: one that hangs keeps
-// nobody else waiting.
-func (p *product) attend(at string) {
-	if p.servers[at] != nil {
-		return
-	}
-	p.servers[at] = &productServer{at: at}
-	p.wait.Go(func() {
-		p.every(func(ctx context.Context) {
-			found, err := p.program.Server(ctx, at)
-			if p.ctx.Err() == nil {
-				p.do(func() { p.take(at, found, err) })
-			}
-		})
-	})
-}
-
-// listen asks one server for the cluster, and another one when that does not tell.
+// listen polls for the report on all members.
 func (p *product) listen() {
-	k := 0
-	p.every(func(ctx context.Context) {
+	last := ""
+	p.every(func() {
 		urls := make(chan []string, 1)
-		p.do(func() { urls <- p.urls() })
+		p.do(func() { urls <- p.urls(last) })
 		select {
 		case all := <-urls:
-			found, err := p.program.Cluster(ctx, all[k%len(all)])
-			if err != nil || len(found) == 0 {
-				k++
-				found = nil
-			}
-			if p.ctx.Err() == nil {
+			var found []look.Member
+			if found, last = p.report(all); p.ctx.Err() == nil {
 				p.do(func() { p.join(found) })
 			}
-		case <-ctx.Done():
+		case <-p.ctx.Done():
 		}
 	})
 }
 
-// urls returns where the cluster can be asked for.
-func (p *product) urls() (all []string) {
-	for at, s := range p.servers {
-		if s.answers {
-			all = append(all, at)
+// report asks two of the URLs at most, and returns the first report that names a leader, or else
+// any report. failed is the last URL that gave none with a leader. A single URL is asked twice,
+// because a load balancer may have chosen a server that is down or cut off.
+func (p *product) report(urls []string) (all []look.Member, failed string) {
+	for try := range 2 {
+		at := urls[try%len(urls)]
+		ctx, cancel := context.WithTimeout(p.ctx, lookTime)
+		found, err := p.program.Cluster(ctx, at)
+		cancel()
+		if err == nil && len(found) > 0 {
+			all = found
 		}
+		if slices.ContainsFunc(all, func(m look.Member) bool { return m.Leader }) {
+			break
+		}
+		failed = at
 	}
-	if len(all) == 0 {
-		return p.cfg.URLs
-	}
-	slices.Sort(all)
-	return all
+	return all, failed
 }
 
-// take draws what a server says of itself.
-func (p *product) take(at string, found look.Server, err error) {
-	s := p.servers[at]
-	first := !s.asked
-	s.asked, s.answers, s.why = true, err == nil, err
-	if err == nil {
-		s.found = found
+// urls returns where to ask for the report: first at a leader, then at the URLs that follow the one
+// that failed last, so that all get their turn.
+func (p *product) urls(failed string) []string {
+	var leaders, after, before []string
+	for _, at := range slices.Sorted(maps.Keys(p.servers)) {
+		switch s := p.servers[at]; {
+		case !s.running() && !look.Refused(s.err), p.foreign(s):
+		case s.found.State == look.Leader:
+			leaders = append(leaders, at)
+		case at > failed:
+			after = append(after, at)
+		default:
+			before = append(before, at)
+		}
 	}
-	if first && !p.unasked() { // now it is known which members are asked already
-		p.enter(p.all)
+	if all := slices.Concat(leaders, after, before); len(all) > 0 {
+		return all
 	}
+	k := slices.Index(p.cfg.URLs, failed) + 1
+	return slices.Concat(p.cfg.URLs[k:], p.cfg.URLs[:k])
+}
+
+// foreign reports whether the server at a URL says that it is none of the members. It was removed
+// or belongs to another cluster, so its report is of no use.
+func (p *product) foreign(s *productServer) bool {
+	return s.found.ID != "" &&
+		!slices.ContainsFunc(p.all, func(m look.Member) bool { return is(&s.found, &m) })
+}
+
+// take records what was found at a URL, and updates the picture.
+func (p *product) take(s *productServer, samples []productSample) {
+	for i := range samples {
+		s.record(&samples[i])
+		if samples[i].err == nil && !p.foreign(s) {
+			p.learn(s)
+		}
+	}
+	p.attendMembers()
+	p.draw()
+}
+
+// learn keeps what the last response at a URL says, whichever server it came from. The term of the
+// last entry confirms that the server has heard from the leader that it names in this very term.
+func (p *product) learn(s *productServer) {
+	found := &s.found
 	for i := range p.all {
-		if first || p.serverOf(&p.all[i]) == s {
-			p.draw(&p.all[i])
+		m := &p.all[i]
+		seen := p.seen[m.ID]
+		leads := found.State == look.Leader && is(found, m) ||
+			found.State == look.Follower && found.Leader != "" && found.Leader == m.Address
+		if leads && found.Term == found.LastTerm {
+			seen.leads = max(seen.leads, found.Term)
+		}
+		if is(found, m) && p.balanced(s) {
+			seen.glimpse, seen.glimpsed = *found, time.Now()
 		}
 	}
 }
 
-// join takes the members as the cluster was found. None means that nobody tells.
+// join takes a report on all members, and updates the picture. It is empty if no server gave one.
 func (p *product) join(all []look.Member) {
 	if len(all) == 0 {
 		for i := range p.all {
-			p.all[i].Heard = false
+			p.all[i].Reached, p.all[i].Leader = look.Unknown, false
 		}
 	} else {
 		slices.SortFunc(all, func(a, b look.Member) int {
@@ -265,68 +302,74 @@ func (p *product) join(all []look.Member) {
 		})
 		p.remember(all)
 		p.enter(all)
-		p.all = all
+		p.all, p.voted = all, p.configuration(all)
 	}
-	for i := range p.all {
-		p.draw(&p.all[i])
-	}
+	p.attendMembers()
+	p.draw()
 }
 
-// remember keeps what was told of members before, for when no leader tells it.
+// remember normalizes the URLs in a report, and fills in what only earlier reports had.
 func (p *product) remember(all []look.Member) {
+	var announced [][]string
 	for i := range all {
 		m := &all[i]
+		m.URL, _ = announcedURL(m.URL) // empty if there is none, or it is invalid
 		for _, old := range p.all {
 			if old.ID != m.ID {
 				continue
 			}
-			m.URL = cmp.Or(m.URL, old.URL)
-			if m.LastTerm == 0 {
+			m.URL, m.Name = cmp.Or(m.URL, old.URL), cmp.Or(m.Name, old.Name)
+			if m.LastTerm == 0 && !m.Leader {
 				m.LastIndex, m.LastTerm = old.LastIndex, old.LastTerm
 			}
 		}
+		if m.URL != "" {
+			announced = append(announced, []string{m.URL})
+		}
 	}
+	p.shared = sharedURLs(announced)
 }
 
-// enter numbers new members, and drops those that take part no more.
+// enter numbers new members, and drops those that were removed.
 func (p *product) enter(all []look.Member) {
-	var conf raft.Configuration
 	for i := range all {
 		m := &all[i]
 		if p.numbers[m.ID] == 0 {
 			p.numbers[m.ID] = raft.NodeID(len(p.numbers) + 1)
+			p.seen[m.ID] = &productMember{}
 		}
 		p.hub.Join(trace.Member{ID: p.numbers[m.ID], EngineID: cmp.Or(m.Name, m.ID)})
-		if m.Voter {
-			conf.Voters = append(conf.Voters, p.numbers[m.ID])
-		} else {
-			conf.Learners = append(conf.Learners, p.numbers[m.ID])
-		}
-		at, err := ReadURL(m.URL, false)
-		if err != nil {
-			continue
-		}
-		m.URL = at
-		switch {
-		case p.unasked() || p.serverOf(m) != nil:
-		case p.addresses.allows(at):
-			p.attend(at)
-		case !p.hinted[at]:
-			p.hinted[at] = true
-			p.say("%s announces %s. That is another host, which is only asked if you name it: "+
-				"add it to the command", p.call(m), at)
-		}
 	}
-	slices.Sort(conf.Voters)
-	slices.Sort(conf.Learners)
-	p.voted = conf.Pack()
 	for _, m := range p.all {
 		if !slices.ContainsFunc(all, func(o look.Member) bool { return o.ID == m.ID }) {
-			p.hub.Found(p.picture.lose(p.numbers[m.ID])...)
-			p.hub.Leave(p.numbers[m.ID])
+			id := p.numbers[m.ID]
+			p.hub.Found(slices.Concat(p.picture.lose(id), p.picture.visible(id))...)
+			p.hub.Leave(id)
 			p.say("%s is no member any more", p.call(&m))
 		}
 	}
+}
+
+// configuration returns the voters and learners of a report. It is empty if the suffrage of some
+// member is unknown, or if none has a vote, which no cluster can mean.
+func (p *product) configuration(all []look.Member) raft.Packed {
+	var conf raft.Configuration
+	for _, m := range all {
+		switch m.Voter {
+		case look.Yes:
+			conf.Voters = append(conf.Voters, p.numbers[m.ID])
+		case look.No:
+			conf.Learners = append(conf.Learners, p.numbers[m.ID])
+		default:
+			return ""
+		}
+	}
+	if len(conf.Voters) == 0 {
+		return ""
+	}
+	slices.Sort(conf.Voters)
+	slices.Sort(conf.Learners)
+	return conf.Pack()
 }
 
 // call names a member for people.

@@ -33,9 +33,10 @@ func glance(s *trace.State) (text string) {
 	return text
 }
 
-// TestAKilledLeaderOfConsulIsSeen repeats what the servers of a real cluster answered when their leader
-// was killed. One viewer asks all of them itself, the other only the first.
+// TestAKilledLeaderOfConsulIsSeen repeats what the servers of a real cluster answered when their
+// leader was killed. One viewer asks all of them itself, the other only the first.
 func TestAKilledLeaderOfConsulIsSeen(t *testing.T) {
+	t.Parallel()
 	played := looktest.Serve(t, 3, recorded(t, "consul/testdata/consul"))
 	var mu sync.Mutex
 	var lines []string
@@ -51,16 +52,19 @@ func TestAKilledLeaderOfConsulIsSeen(t *testing.T) {
 	})
 	until(t, one, "one server, and what it knows of the others", func(s *trace.State) bool {
 		return glance(s) == "fLf" && s.Nodes[0].Commit == 40 && !s.Nodes[0].CommitUntold() &&
-			s.Nodes[1].CommitUntold() && s.Nodes[1].Log.Last().Index == 40 && s.Nodes[1].Term == 2 &&
+			s.Nodes[1].CommitUntold() && s.Nodes[1].Log.Last().Index == 40 &&
+			s.Nodes[1].Term == 2 &&
 			factOf(&s.Nodes[2], "Health") == "healthy"
 	})
 	played.Play(recorded(t, "consul/testdata/consul-leaderless"))
 	until(t, all, "that S2 is silent", func(s *trace.State) bool { return glance(s) == "f-f" })
-	until(t, one, "that nobody tells of others", func(s *trace.State) bool { return glance(s) == "f--" })
+	until(t, one, "that nobody tells of "+
+		"others", func(s *trace.State) bool { return glance(s) == "f--" })
 	played.Play(recorded(t, "consul/testdata/consul-elected"))
 	for _, c := range []*Cluster{all, one} {
 		until(t, c, "that S3 leads", func(s *trace.State) bool {
-			return strings.HasSuffix(glance(s), "L") && s.Nodes[2].Term == 4 && s.Nodes[0].Leader == 3
+			return strings.HasSuffix(glance(s), "L") && s.Nodes[2].Term == 4 &&
+				s.Nodes[0].Leader == 3
 		})
 		if broken := c.hub.State().Broken; len(broken) > 0 {
 			t.Errorf("a promise is said to be broken: %v", broken)
@@ -73,7 +77,8 @@ func TestAKilledLeaderOfConsulIsSeen(t *testing.T) {
 	mu.Lock()
 	defer mu.Unlock()
 	told := strings.Join(lines, "\n")
-	for _, want := range []string{"S2 (consul-2) leads term 2", "S2 (consul-2) is silent: http://",
+	for _, want := range []string{"S2 (consul-2) leads term 2",
+		"S2 (consul-2) is not visible from here",
 		"S3 (consul-3) leads term 4"} {
 		if !strings.Contains(told, want) {
 			t.Errorf("people read %q, without %q", lines, want)
@@ -83,14 +88,19 @@ func TestAKilledLeaderOfConsulIsSeen(t *testing.T) {
 
 // TestAServerThatHangsDoesNotFreezeTheOthers lets the leader take requests without an answer.
 func TestAServerThatHangsDoesNotFreezeTheOthers(t *testing.T) {
+	t.Parallel()
 	played := looktest.Serve(t, 3, recorded(t, "consul/testdata/consul"))
 	played.Hang(2)
 	c := begin(t, Config{URLs: played.URLs})
-	until(t, c, "the two others", func(s *trace.State) bool { return glance(s) == "f?f" })
+	until(t, c, "the two others", func(s *trace.State) bool {
+		return glance(s) == "fLf" && hidden(s) == "S2"
+	})
 	played.Hang(0)
-	until(t, c, "all", func(s *trace.State) bool { return glance(s) == "fLf" })
+	until(t, c, "all", func(s *trace.State) bool { return glance(s) == "fLf" && hidden(s) == "" })
 	played.Hang(1)
-	until(t, c, "that S1 is silent", func(s *trace.State) bool { return glance(s) == "-Lf" })
+	until(t, c, "S1 as the leader reports it", func(s *trace.State) bool {
+		return glance(s) == "fLf" && hidden(s) == "S1"
+	})
 }
 
 // TestTermsThatServersTellCountForAll takes the terms of last entries.
@@ -101,7 +111,8 @@ func TestTermsThatServersTellCountForAll(t *testing.T) {
 		{Index: 21, Term: 9}, {Index: 10, Term: 3}} {
 		l.know(at)
 	}
-	want := []trace.Run{{From: 11, To: 11}, {From: 12, To: 15, Term: 3}, {From: 16, To: 17}, {From: 18, To: 18, Term: 4},
+	want := []trace.Run{{From: 11, To: 11}, {From: 12, To: 15, Term: 3}, {From: 16, To: 17},
+		{From: 18, To: 18, Term: 4},
 		{From: 19, To: 20}}
 	if !slices.Equal(l.runs, want) {
 		t.Errorf("the terms are %v; want %v", l.runs, want)
@@ -110,6 +121,7 @@ func TestTermsThatServersTellCountForAll(t *testing.T) {
 
 // TestAKilledLeaderOfVaultIsSeen names one server, which tells where the others are.
 func TestAKilledLeaderOfVaultIsSeen(t *testing.T) {
+	t.Parallel()
 	played := looktest.Serve(t, 3, recorded(t, "vault/testdata/vault"))
 	var program string
 	c := begin(t, Config{URLs: played.URLs[:1], Token: func(of string) string {
@@ -131,6 +143,7 @@ func TestAKilledLeaderOfVaultIsSeen(t *testing.T) {
 }
 
 func TestTheNodesOfRqliteAreSeen(t *testing.T) {
+	t.Parallel()
 	played := looktest.Serve(t, 3, recorded(t, "rqlite/testdata/rqlite"))
 	c := begin(t, Config{URLs: played.URLs[1:2]})
 	until(t, c, "three nodes, of which one has no vote", func(s *trace.State) bool {
@@ -145,17 +158,22 @@ func TestTheNodesOfRqliteAreSeen(t *testing.T) {
 
 // TestProductsCannotSendUsElsewhere lets a node announce a name that no host can have.
 func TestProductsCannotSendUsElsewhere(t *testing.T) {
+	t.Parallel()
 	r := recorded(t, "rqlite/testdata/rqlite")
 	for key, a := range r {
-		a.Body = []byte(strings.ReplaceAll(string(a.Body), "http://server-3", "http://c.invalid:4001"))
+		a.Body = []byte(strings.ReplaceAll(string(a.Body), "http://server-3",
+			"http://c.invalid:4001"))
 		r[key] = a
 	}
 	played := looktest.Serve(t, 2, r)
 	lines := make(chan string, 64)
 	c := begin(t, Config{URLs: played.URLs[:1], Tell: func(line string) { lines <- line }})
-	until(t, c, "two nodes", func(s *trace.State) bool { return glance(s) == "Lf?" })
+	until(t, c, "two nodes, and the third as they report it", func(s *trace.State) bool {
+		return glance(s) == "Lff" && hidden(s) == "S3"
+	})
 	for line := range lines {
-		if strings.Contains(line, "S3 (node3) announces http://c.invalid:4001. That is another host") {
+		if strings.Contains(line, "S3 (node3) "+notVisibleLine(reasonOtherHost,
+			nameURL("http://c.invalid:4001"))) {
 			return
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
 	"slices"
 	"strings"
@@ -29,7 +30,7 @@ type programs struct {
 	// These belong to the goroutine that asks.
 	asked  addresses
 	urls   []string            // of the programs, those first that the operator has named
-	joined map[string]string   // the streams by the name of their node
+	joined map[string]string   // the URL of its program by the name of a node; empty for none yet
 	told   map[raft.NodeID]int // what people were told last of a node
 	leader raft.Term           // of which people were told
 }
@@ -50,6 +51,11 @@ func openPrograms(ctx context.Context, cfg Config, before error) (*Cluster, erro
 			return http.ErrUseLastResponse
 		}}
 	p.numbers.to = map[raft.NodeID]raft.NodeID{}
+	for _, at := range slices.Sorted(maps.Values(cfg.Members)) {
+		if !slices.Contains(p.urls, at) {
+			p.urls = append(p.urls, at)
+		}
+	}
 	found := p.ask(ctx)
 	switch {
 	case len(found) == 0 && strings.HasSuffix(before.Error(), "as an etcd does"):
@@ -58,7 +64,11 @@ func openPrograms(ctx context.Context, cfg Config, before error) (*Cluster, erro
 	case len(found) == 0:
 		return nil, before
 	}
+	var names []string
 	for _, s := range found {
+		for _, m := range slices.Concat(s.Members, s.Nodes) {
+			names = append(names, m.Name)
+		}
 		if s.Why != "" {
 			return nil, fmt.Errorf("%s: %s", s.at, s.Why)
 		}
@@ -67,6 +77,11 @@ func openPrograms(ctx context.Context, cfg Config, before error) (*Cluster, erro
 				"version %d: update the older one", s.at, s.Raftarium, trace.Major)
 		}
 		p.engine = cmp.Or(p.engine, s.Engine)
+	}
+	slices.Sort(names)
+	if err := checkMembers(cfg.Members, slices.Compact(names), nil); err != nil {
+		p.http.CloseIdleConnections()
+		return nil, err
 	}
 	p.title = "your program, with " + p.engine
 	p.ctx, p.cancel = context.WithCancel(context.Background())
@@ -114,7 +129,7 @@ func (p *programs) ask(ctx context.Context) (found []answered) {
 		}
 		found = append(found, answered{s, p.urls[k]})
 		for _, written := range s.Peers {
-			at, err := ReadURL(written, false)
+			at, err := announcedURL(written)
 			if err == nil && len(p.urls) < mostPrograms && !slices.Contains(p.urls, at) &&
 				p.asked.allows(at) {
 				p.urls = append(p.urls, at)
@@ -162,11 +177,11 @@ func (p *programs) join(found []answered) {
 	for _, s := range found {
 		_, host, _ := strings.Cut(s.at, "://")
 		for _, n := range s.Nodes {
-			at := fmt.Sprintf("%s%s%d", host, adapter.Path, n.Number)
-			if p.joined[n.Name] == at {
+			if !p.moves(n, s.at, found) {
 				continue
 			}
-			p.joined[n.Name] = at
+			p.joined[n.Name] = s.at
+			at := fmt.Sprintf("%s%s%d", host, adapter.Path, n.Number)
 			id := p.numbers.of(n.Number)
 			p.hub.Join(trace.Member{ID: id, EngineID: n.Name, Address: at})
 			facts := []trace.Fact{{Name: "Address", Value: host}}
@@ -177,6 +192,28 @@ func (p *programs) join(found []answered) {
 				Body: trace.Measured{Node: id, Facts: facts}})
 		}
 	}
+}
+
+// moves reports whether the stream of a node is to be read from a URL at which it was just found,
+// instead of where it is read now. A stream that works is left alone, because the URL may be a load
+// balancer's, at which each node is found now and then. Otherwise the last of the node's URLs is
+// taken: the URLs that programs announce come after those that the operator has named.
+func (p *programs) moves(n adapter.Member, at string, found []answered) bool {
+	now := p.joined[n.Name]
+	if now == at {
+		return false
+	}
+	if now != "" {
+		if s := p.hub.State().Node(p.numbers.of(n.Number)); s != nil && s.Known && !s.Silent {
+			return false
+		}
+	}
+	for _, s := range slices.Backward(found) {
+		if slices.Contains(s.Nodes, n) {
+			return s.at == at
+		}
+	}
+	return false
 }
 
 // shortOf returns a number that its node keeps, and 0 for one that is made from a name.
@@ -211,7 +248,7 @@ const (
 	isSilent
 )
 
-// report tells people who leads, and who is silent.
+// report tells people who leads, and which nodes are not visible.
 func (p *programs) report(s *trace.State) {
 	for i := range s.Nodes {
 		n := &s.Nodes[i]
@@ -225,7 +262,7 @@ func (p *programs) report(s *trace.State) {
 		if was := p.told[n.ID]; now != was {
 			p.told[n.ID] = now
 			if now == isSilent {
-				p.say("%v is silent", n.ID)
+				p.say("%v %s", n.ID, notVisibleLine("the connection fails", ""))
 			} else if was != 0 {
 				p.say("%v answers", n.ID)
 			}

@@ -40,7 +40,8 @@ func newPrograms(t *testing.T, names ...string) (all []program) {
 		n.Begin()
 		n.Tell(trace.Started{Term: 1})
 		n.End()
-		all, handlers, urls = append(all, program{n, s.URL}), append(handlers, h), append(urls, s.URL)
+		all, handlers, urls = append(all, program{n, s.URL}), append(handlers, h), append(urls,
+			s.URL)
 	}
 	handlers[0].Peers(urls...)
 	return all
@@ -73,7 +74,8 @@ func TestProgramsAreSeenWithShortNumbers(t *testing.T) {
 				p.Tell(trace.Saved{Term: 1, Vote: p.ID})
 				p.Note(raft.Note{Kind: raft.NoteBecameLeader, Term: 1})
 			} else {
-				p.Note(raft.Note{Kind: raft.NoteBecameFollower, Term: 1, Peer: adapter.Number("red")})
+				p.Note(raft.Note{Kind: raft.NoteBecameFollower, Term: 1,
+					Peer: adapter.Number("red")})
 			}
 			p.Note(raft.Note{Kind: raft.NoteConfigured, Config: conf.Pack()})
 		})
@@ -81,8 +83,37 @@ func TestProgramsAreSeenWithShortNumbers(t *testing.T) {
 	until(t, c, "that red leads", func(s *trace.State) bool {
 		conf := s.Nodes[0].Configuration()
 		return s.Nodes[0].Leader == 2 && s.Nodes[1].Role == raft.Leader && s.Nodes[2].Leader == 2 &&
-			len(conf.Voters) == 3 && conf.Voters[2] == 3 && factOf(&s.Nodes[2], "Name") == "sea-green"
+			len(conf.Voters) == 3 && conf.Voters[2] == 3 && factOf(&s.Nodes[2],
+			"Name") == "sea-green"
 	})
+}
+
+func TestAMistypedMemberOfAProgramIsAnError(t *testing.T) {
+	all := newPrograms(t, "blue", "red")
+	_, err := Open(t.Context(), Config{URLs: []string{all[0].url},
+		Members: map[string]string{"rde": all[1].url}})
+	if err == nil || !strings.Contains(err.Error(), "rde") || !strings.Contains(err.Error(),
+		"red") {
+		t.Errorf("got %v", err)
+	}
+}
+
+// TestAProgramKeepsItsStreamWhenItIsFoundElsewhereToo finds a node at a second URL, as happens when
+// a load balancer is named.
+func TestAProgramKeepsItsStreamWhenItIsFoundElsewhereToo(t *testing.T) {
+	all := newPrograms(t, "1")
+	c := begin(t, Config{URLs: []string{all[0].url}})
+	until(t, c, "the node", func(s *trace.State) bool { return node(s, 1).Known })
+	n := adapter.Member{Name: "1", Number: 1}
+	balancer := []answered{{adapter.Status{Nodes: []adapter.Member{n}}, "http://balancer.invalid"}}
+	p := &programs{Cluster: c, joined: map[string]string{"1": all[0].url}}
+	if p.moves(n, balancer[0].at, balancer) {
+		t.Error("a stream that works is given up")
+	}
+	clear(p.joined)
+	if !p.moves(n, balancer[0].at, balancer) {
+		t.Error("a node without a stream is not read through the balancer")
+	}
 }
 
 // header returns what a viewer is told first.
@@ -95,7 +126,8 @@ func header(t *testing.T, c *Cluster) trace.Header {
 		t.Fatal(err)
 	}
 	defer conn.CloseNow()
-	for _, frame := range [][]byte{wire.Append(nil, 0, wire.Hello{Major: trace.Major, Credit: 1 << 20}),
+	for _, frame := range [][]byte{wire.Append(nil, 0, wire.Hello{Major: trace.Major,
+		Credit: 1 << 20}),
 		wire.Append(nil, 1, wire.Open{})} {
 		if err := conn.Write(t.Context(), websocket.MessageBinary, frame); err != nil {
 			t.Fatal(err)
@@ -177,7 +209,8 @@ func TestProgramsThatCannotBeShownSayWhy(t *testing.T) {
 		`{"raftarium":1,"why":"No way."}`: "No way.",
 	} {
 		_, err := Open(t.Context(), Config{URLs: []string{serve(status)}})
-		if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "\n") {
+		if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(),
+			"\n") {
 			t.Errorf("%s: %v; want %s", status, err, want)
 		}
 	}

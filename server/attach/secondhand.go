@@ -1,7 +1,12 @@
 package attach
 
+// This file draws the members of a product: from their own status where we have it, and otherwise
+// from what the other members report.
+
 import (
 	"cmp"
+	"errors"
+	"slices"
 	"time"
 
 	"github.com/raftarium/raftarium/raft"
@@ -20,110 +25,213 @@ func unjudged(b trace.Body) trace.Body {
 	return b
 }
 
-// serverOf returns the server that is a member, if that one is asked itself; nil if not.
-func (p *product) serverOf(m *look.Member) *productServer {
-	for _, s := range p.servers {
-		if s.found.ID == m.ID && m.ID != "" || s.found.Address == m.Address && m.Address != "" ||
-			s.at == m.URL {
-			return s
+// glimpseTime is how long a status that came through a load balancer is used.
+const glimpseTime = 10 * time.Second
+
+// reasonNoTerm is given for a member that cannot be drawn because its term is unknown.
+const reasonNoTerm = "its term is not reported"
+
+// draw updates all members in one step, so that viewers never see half of a report. The member that
+// is said to lead comes last, after its predecessor has been redrawn.
+func (p *product) draw() {
+	var events []trace.Event
+	for _, leaders := range []bool{false, true} {
+		for i := range p.all {
+			if m := &p.all[i]; m.Leader == leaders {
+				events = append(events, p.drawMember(m)...)
+			}
 		}
 	}
-	return nil
+	p.hub.Found(events...)
 }
 
-// draw tells viewers how a member is, by its own word where it can be had, and else by what the
-// others know of it.
-func (p *product) draw(m *look.Member) {
-	id := p.numbers[m.ID]
-	s := p.serverOf(m)
-	var own look.Server
-	switch {
-	case s == nil && p.unasked() || s != nil && !s.asked:
-		return // it may soon speak for itself
-	case s != nil && s.answers:
-		own = s.found
-	case s != nil && !look.Refused(s.why):
-		if lost := p.picture.lose(id); len(lost) > 0 {
-			p.tell(m, "is silent: "+s.why.Error())
-			p.hub.Found(lost...)
-		}
-		return
-	case !m.Heard:
-		if lost := p.picture.lose(id); len(lost) > 0 && !m.Leader {
-			why := "the leader does not reach it"
-			if p.leads() == 0 {
-				why = "no leader tells how it is"
-			}
-			p.tell(m, "is silent: "+why)
-			p.hub.Found(lost...)
-		}
-		return
+// drawMember returns the events that bring viewers up to date with one member.
+func (p *product) drawMember(m *look.Member) []trace.Event {
+	id, s := p.numbers[m.ID], p.serverOf(m)
+	if s == nil && p.unasked() || s != nil && !s.asked {
+		return nil // its own status may be about to arrive
 	}
-	if cmp.Or(own.Term, m.LastTerm) == 0 || cmp.Or(own.LastIndex, m.LastIndex) == 0 {
-		return
+	own := p.ownStatus(m, s)
+	if own.State == look.Changing {
+		return nil
 	}
 	want := p.state(m, &own)
-	d := p.picture.drawn[id]
-	if d == nil {
-		d = &drawn{base: want.Log.Base.Index}
-		d.state.Nodes = []trace.NodeState{{ID: id}}
-		p.picture.drawn[id] = d
-		p.hub.Found(p.picture.restate(d, trace.NodeState{ID: id, Known: true, Alive: true,
-			Log: want.Log, Commit: want.Commit, Applied: want.Applied, Config: p.voted}))
+	usable := want.Term != 0 && (own.Term != 0 || want.Role != raft.Leader || p.mayLead(&want))
+	if own.State != "" && usable {
+		events := p.show(m, &own, want)
+		if seen := p.seen[m.ID]; seen.sight != "" && s != nil {
+			p.tell(m, &seen.sight, "answers")
+			seen.contact = ""
+		}
+		return append(events, p.picture.visible(id)...)
 	}
-	d.secondHand = own.Term == 0
-	want.Boot, want.Facts = d.state.Nodes[0].Boot, d.state.Nodes[0].Facts
-	p.hub.Found(p.picture.show(d, want)...)
-	p.hub.Found(p.picture.measure(id, p.facts(m, &own))...)
-	if p.said[m.ID] != "" {
-		p.tell(m, "answers")
+
+	reason, remedy := reasonNoTerm, ""
+	if own.State == "" {
+		reason, remedy = p.obstacle(m, s)
+		p.tellUnseen(m, s, notVisibleLine(reason, remedy))
 	}
-	if want.Role == raft.Leader && want.Term > p.term {
-		p.term = want.Term
-		p.say("%s leads term %d", p.call(m), want.Term)
+	report := p.reportOn(m)
+	if report.current() && !usable {
+		report = reportNone
 	}
+	events := slices.Concat(p.picture.reported(id, report), p.picture.notVisible(id, reason,
+		remedy))
+	if report.current() {
+		events = append(events, p.show(m, &own, want)...)
+	}
+	return events
 }
 
-// unasked reports whether some of the servers have not been asked yet.
-func (p *product) unasked() bool {
-	for _, s := range p.servers {
-		if !s.asked {
-			return true
+// ownStatus returns what a member reports about itself. The state is empty if there is nothing to
+// use.
+func (p *product) ownStatus(m *look.Member, s *productServer) look.Server {
+	seen := p.seen[m.ID]
+	switch {
+	case s == nil:
+		// Each server behind a load balancer is seen only now and then. That is used only while no
+		// leader reports, because then it is all there is.
+		if p.leads() == 0 && m.Reached != look.No && seen.glimpse.State != look.Leader &&
+			seen.glimpse.State != "" && time.Since(seen.glimpsed) < glimpseTime {
+			return seen.glimpse
+		}
+	case s.found.State == "":
+	case s.err == nil:
+		return s.found
+	case errors.Is(s.err, look.ErrBusy):
+		// The last status holds for as long as the report agrees with it on the leader.
+		if leader := p.leads(); leader != 0 && leader == p.leaderOf(m, &s.found) {
+			return s.found
 		}
 	}
-	return false
+	return look.Server{}
 }
 
-// state returns how a member was found. What is not told of it stays 0.
+// reportOn converts what the last report says about a member.
+func (p *product) reportOn(m *look.Member) leaderReport {
+	switch {
+	case p.leads() == 0:
+		return reportNone
+	case m.Reached == look.No:
+		return reportInactive
+	case m.Reached == look.Yes && m.Health == look.No.Health() && !m.Leader:
+		return reportBehind
+	case m.Reached == look.Yes, m.Leader:
+		return reportActive
+	}
+	return reportNone
+}
+
+// mayLead reports whether a member may be drawn as the leader of a term that it has not reported
+// itself. Reports lag behind elections, so that the term may be its predecessor's.
+func (p *product) mayLead(n *trace.NodeState) bool {
+	if n.Term == p.term {
+		return n.ID == p.termOf
+	}
+	for id, d := range p.picture.drawn {
+		other := &d.state.Nodes[0]
+		if id != n.ID && other.Role == raft.Leader &&
+			(other.Term == n.Term || other.Term > n.Term && !other.Silent) {
+			return false
+		}
+	}
+	return true
+}
+
+// show returns the events that draw a member in a state.
+func (p *product) show(m *look.Member, own *look.Server, want trace.NodeState) []trace.Event {
+	var events []trace.Event
+	d := p.picture.drawn[want.ID]
+	if d == nil {
+		d = &drawn{base: want.Log.Base.Index}
+		p.picture.drawn[want.ID] = d
+		events = append(events, p.picture.restate(d, trace.NodeState{ID: want.ID, Known: true,
+			Alive: true, Log: want.Log, Commit: want.Commit, Applied: want.Applied, Config: p.voted,
+			Facts: p.unseenFacts(want.ID)}))
+	}
+	d.secondHand = own.Term == 0
+	events = append(events, p.picture.measure(want.ID, p.facts(m, own))...)
+	want.Boot, want.Facts = d.state.Nodes[0].Boot, d.state.Nodes[0].Facts
+	if want.Role == raft.Leader && want.Term > p.term {
+		p.term, p.termOf = want.Term, want.ID
+		p.say("%s leads term %d", p.call(m), want.Term)
+	}
+	return append(events, p.picture.show(d, want)...)
+}
+
+// unseenFacts returns the facts that viewers have about a member that is not drawn yet. Its first
+// key frame must repeat them, or the member would count as visible.
+func (p *product) unseenFacts(id raft.NodeID) []trace.Fact {
+	return slices.DeleteFunc(slices.Clone(p.picture.visibilityOf(id).sent),
+		func(f trace.Fact) bool { return f.Value == "" })
+}
+
+// state returns how a member was found. What is not reported stays 0.
 func (p *product) state(m *look.Member, own *look.Server) trace.NodeState {
 	n := trace.NodeState{ID: p.numbers[m.ID], Known: true, Alive: true, Config: p.voted,
-		Term:   raft.Term(cmp.Or(own.Term, m.LastTerm)),
+		Term: p.termFor(m, own), Leader: p.leaderOf(m, own),
 		Commit: raft.Index(own.Commit), Applied: raft.Index(own.Applied),
 		Snapshot: raft.SnapshotRef{Mark: raft.Mark{Index: raft.Index(own.Snapshot)}}}
-	state := own.State
-	if state == "" && m.Leader {
-		state = "Leader"
-	}
 	switch {
-	case state == "Leader":
-		n.Role, n.Leader = raft.Leader, n.ID
-	case state == "Candidate":
+	case own.State == look.Leader, own.State == "" && m.Leader:
+		n.Role = raft.Leader
+	case own.State == look.Candidate:
 		n.Role = raft.Candidate
-	case !m.Voter:
+	case m.Voter == look.No && p.voted != "":
 		n.Role = raft.Learner
-	}
-	if n.Role == raft.Follower || n.Role == raft.Learner {
-		n.Leader = p.leads()
 	}
 	last := raft.Mark{Index: raft.Index(cmp.Or(own.LastIndex, m.LastIndex)),
 		Term: raft.Term(cmp.Or(own.LastTerm, m.LastTerm))}
-	if n.Commit == 0 { // then nobody can say which of its entries are committed
+	if n.Commit == 0 || n.Term == 0 { // then nobody can say which of its entries are committed
 		n.Log.Base = last
 	} else {
 		n.Log = p.log(n.ID, &n, last)
 	}
 	n.SavedTerm, n.SavedLast = n.Term, n.Log.Last()
 	return n
+}
+
+// termFor returns the term of a member, or 0 if it is unknown.
+func (p *product) termFor(m *look.Member, own *look.Server) raft.Term {
+	switch d := p.picture.drawn[p.numbers[m.ID]]; {
+	case own.Term != 0:
+		return raft.Term(own.Term)
+	case own.State == look.Leader && !m.Leader:
+		// The term in the report belongs to another leader, or there is no report.
+		if d != nil && d.state.Nodes[0].Role == raft.Leader {
+			return d.state.Nodes[0].Term
+		}
+		return 0
+	case m.LastTerm != 0:
+		return raft.Term(m.LastTerm)
+	}
+	// rqlite reports no terms of other members. Those that are reached get the leader's.
+	for _, leader := range p.all {
+		if leader.Leader {
+			return raft.Term(p.seen[leader.ID].leads)
+		}
+	}
+	return 0
+}
+
+// leaderOf returns the leader that a member follows, by its own status if that says it; 0 for none.
+func (p *product) leaderOf(m *look.Member, own *look.Server) raft.NodeID {
+	switch {
+	case own.State == look.Leader:
+		return p.numbers[m.ID]
+	case own.State == look.Candidate, own.HasLeader == look.No:
+		return 0
+	}
+	leader := p.leads()
+	for _, other := range p.all {
+		if own.HasLeader == look.Yes && other.Address == own.Leader {
+			leader = p.numbers[other.ID]
+		}
+	}
+	if own.State == look.Follower && leader == p.numbers[m.ID] {
+		return 0 // it has just stepped down
+	}
+	return leader
 }
 
 // log returns the log of a member that says itself how far it is committed.
@@ -160,16 +268,37 @@ func (p *product) facts(m *look.Member, own *look.Server) []trace.Fact {
 	if d, err := time.ParseDuration(m.Contact); err == nil && !m.Leader {
 		contact = d.Round(10 * time.Millisecond).String()
 	}
+	suffrage := ""
+	if p.voted == "" {
+		suffrage = "unknown"
+	}
 	return []trace.Fact{{Name: trace.FactName, Value: cmp.Or(m.Name, m.ID)},
 		{Name: "Address", Value: m.Address},
 		{Name: "Version", Value: cmp.Or(own.Version, m.Version)},
-		{Name: "Health", Value: m.Health}, {Name: "Last contact", Value: contact}}
+		{Name: "Health", Value: m.Health}, {Name: "Last contact", Value: contact},
+		{Name: trace.FactSuffrage, Value: suffrage}}
 }
 
-// tell gives people a line about a member, unless it is the last that they were told of it.
-func (p *product) tell(m *look.Member, line string) {
-	if p.said[m.ID] != line {
-		p.said[m.ID] = line
+// tellUnseen prints why a member is not visible, and changes in whether the others reach it.
+func (p *product) tellUnseen(m *look.Member, s *productServer, line string) {
+	seen := p.seen[m.ID]
+	if s == nil || !errors.Is(s.err, look.ErrBusy) {
+		p.tell(m, &seen.sight, line)
+	}
+	switch {
+	case m.Reached == look.No:
+		p.tell(m, &seen.contact, "does not respond to the other members")
+	case m.Health == look.No.Health() && p.leads() != 0 && !m.Leader:
+		p.tell(m, &seen.contact, "is unhealthy according to the leader")
+	case m.Reached == look.Yes && seen.contact != "":
+		p.tell(m, &seen.contact, "is reported as active again")
+	}
+}
+
+// tell prints a line about a member, unless it is the same as the last one on that subject.
+func (p *product) tell(m *look.Member, last *string, line string) {
+	if *last != line {
+		*last = line
 		p.say("%s %s", p.call(m), line)
 	}
 }

@@ -30,6 +30,7 @@ func New(program string, conf *tls.Config, token string) *Client {
 	ask.Login = "name a token with --token-file or " + variables[program] +
 		"; it needs operator:read and agent:read"
 	ask.Right = "lacks operator:read"
+	ask.Identify = identify
 	if token != "" {
 		ask.Sign = func(r *http.Request) { r.Header.Set("X-"+program+"-Token", token) }
 	}
@@ -45,58 +46,91 @@ func (c *Client) Close() { c.ask.Close() }
 // Recognise returns which of the two programs answers at a URL; empty for neither. It sends no
 // token.
 func Recognise(ctx context.Context, at string, conf *tls.Config) string {
-	for _, test := range []struct{ program, path string }{
-		{Consul, "/v1/catalog/datacenters"}, {Nomad, "/v1/regions"}} {
-		ask := look.NewClient(test.program, conf)
-		var names []string
-		err := ask.Get(ctx, at, test.path, &names)
+	for _, program := range []string{Consul, Nomad} {
+		ask := look.NewClient(program, conf)
+		err := identify(ctx, ask, at)
 		ask.Close()
-		if err == nil && len(names) > 0 {
-			return test.program
+		if err == nil {
+			return program
 		}
 	}
 	return ""
 }
 
-// Cluster implements look.Program. Without a leader nobody knows how the members are.
+// publicLists are paths that only one of the programs has, and that need neither token nor leader.
+var publicLists = map[string]string{Consul: "/v1/catalog/datacenters", Nomad: "/v1/regions"}
+
+func identify(ctx context.Context, ask *look.Client, at string) error {
+	var names []string
+	err := ask.Get(ctx, at, publicLists[ask.Program], &names)
+	if err == nil && len(names) == 0 {
+		return ask.NotRecognised(at)
+	}
+	return err
+}
+
+// Cluster implements look.Program. It returns the leader's health report if there is one. Otherwise
+// it returns the configuration of the server that answers, without a leader, because that
+// configuration may still name a leader that is down.
 func (c *Client) Cluster(ctx context.Context, at string) ([]look.Member, error) {
 	var conf struct {
 		Servers []struct {
 			ID, Node, Address string
-			Leader, Voter     bool
+			Voter             look.Flag
 		}
 	}
 	if err := c.ask.Get(ctx, at, "/v1/operator/raft/configuration?stale", &conf); err != nil {
 		return nil, err
 	}
-	var health struct {
-		Servers []struct {
-			ID, SerfStatus, Version, LastContact string
-			LastIndex, LastTerm                  uint64
-			Healthy                              bool
-		}
+	if all := c.health(ctx, at); all != nil {
+		return all, nil
 	}
-	// An unhealthy cluster answers with 429. The leader answers itself: without one, the
-	// configuration may still name the last.
-	led := c.ask.Get(ctx, at, "/v1/operator/autopilot/health", &health,
-		http.StatusTooManyRequests) == nil
 	all := make([]look.Member, len(conf.Servers))
 	for i, s := range conf.Servers {
-		m := look.Member{ID: s.ID, Name: s.Node, Address: s.Address, Voter: s.Voter,
-			Leader: s.Leader && led}
-		for _, h := range health.Servers {
-			if h.ID != s.ID {
-				continue
-			}
-			m.Heard, m.LastIndex, m.LastTerm = h.SerfStatus == "alive", h.LastIndex, h.LastTerm
-			m.Contact, m.Version, m.Health = h.LastContact, h.Version, "unhealthy"
-			if h.Healthy {
-				m.Health = "healthy"
-			}
-		}
-		all[i] = m
+		all[i] = look.Member{ID: s.ID, Name: s.Node, Address: s.Address, Voter: s.Voter}
 	}
 	return all, nil
+}
+
+// reached maps the gossip states of a member to whether the others are in contact with it.
+var reached = map[look.Word]look.Flag{"alive": look.Yes, "failed": look.No, "left": look.No}
+
+// health returns the members as the leader reports them, or nil if no leader does.
+func (c *Client) health(ctx context.Context, at string) (all []look.Member) {
+	var health struct {
+		Servers []struct {
+			ID, Name, Address, Version, LastContact string
+			SerfStatus                              look.Word
+			LastIndex, LastTerm                     look.Number
+			Leader, Voter, Healthy                  look.Flag
+		}
+	}
+	// An unhealthy cluster answers with 429.
+	err := c.ask.Get(ctx, at, "/v1/operator/autopilot/health", &health, http.StatusTooManyRequests)
+	if err != nil {
+		return nil
+	}
+	leaders := 0
+	for _, h := range health.Servers {
+		if h.ID == "" {
+			return nil
+		}
+		if h.Leader == look.Yes {
+			leaders++
+		}
+		contact := reached[h.SerfStatus]
+		if contact == look.Yes && h.LastTerm == 0 { // a new leader has not heard from it yet
+			contact = look.Unknown
+		}
+		all = append(all, look.Member{ID: h.ID, Name: h.Name, Address: h.Address, Voter: h.Voter,
+			Leader: h.Leader == look.Yes, Reached: contact,
+			LastIndex: uint64(h.LastIndex), LastTerm: uint64(h.LastTerm), Contact: h.LastContact,
+			Health: h.Healthy.Health(), Version: h.Version})
+	}
+	if leaders != 1 {
+		return nil
+	}
+	return all
 }
 
 // Server implements look.Program. An agent that is no server takes no part in Raft.
@@ -105,10 +139,16 @@ func (c *Client) Server(ctx context.Context, at string) (look.Server, error) {
 		Addr string
 		Tags map[string]string
 	}
+	type view struct {
+		Leader *string `json:"leader_addr"`
+	}
 	// Consul writes these names with a capital, Nomad without. Go reads both.
 	var self struct {
 		Member member
-		Stats  struct{ Raft *look.Stats }
+		Stats  struct {
+			Raft          *look.Stats
+			Consul, Nomad view
+		}
 	}
 	err := c.ask.Get(ctx, at, "/v1/agent/self", &self)
 	if err != nil || self.Stats.Raft == nil {
@@ -118,6 +158,7 @@ func (c *Client) Server(ctx context.Context, at string) (look.Server, error) {
 	s := self.Stats.Raft.Server()
 	s.ID = tags["id"]
 	s.Address = net.JoinHostPort(cmp.Or(tags["rpc_addr"], self.Member.Addr), tags["port"])
+	s.SetLeader(cmp.Or(self.Stats.Consul.Leader, self.Stats.Nomad.Leader))
 	s.Version, _, _ = strings.Cut(tags["build"], ":")
 	return s, nil
 }

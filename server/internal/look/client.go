@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
+	"sync"
 	"time"
 )
 
@@ -25,8 +26,12 @@ type Client struct {
 	Login, Right string
 	// Sign adds the login to a request; nil for none.
 	Sign func(*http.Request)
+	// Identify returns nil if the program answers at a URL. It gets a client without the login. The
+	// login is sent to a URL only after this has succeeded there.
+	Identify func(ctx context.Context, anonymous *Client, at string) error
 
-	http *http.Client
+	http       *http.Client
+	identified sync.Map // the set of URLs at which Identify has succeeded
 }
 
 // NewClient returns a client that connects when it is first used. A proxy or a redirection would
@@ -46,7 +51,37 @@ func (c *Client) Close() { c.http.CloseIdleConnections() }
 // Get reads the answer to a path into a value. Some programs answer well with a status that is no
 // success; also names those. The error is one sentence.
 func (c *Client) Get(ctx context.Context, at, path string, answer any, also ...int) error {
-	return c.explain(at, c.get(ctx, at, path, answer, also))
+	if err := c.identify(ctx, at); err != nil {
+		return err
+	}
+	err := c.get(ctx, at, path, answer, also)
+	var odd *Strange
+	if err != nil && !errors.As(err, &odd) && ctx.Err() == nil {
+		c.identified.Delete(at) // the server is down, and another program may take its port
+	}
+	return c.explain(at, err)
+}
+
+// identify makes sure that the program answers at a URL, if there is a login to protect.
+func (c *Client) identify(ctx context.Context, at string) error {
+	if _, done := c.identified.Load(at); done || c.Sign == nil {
+		return nil
+	}
+	anonymous := &Client{Program: c.Program, Login: c.Login, http: c.http}
+	err := c.Identify(ctx, anonymous, at)
+	if Refused(err) { // a program that needs a login for this cannot be told from any other
+		return &Explained{Text: at + " does not answer as " + c.Program + " does, so the login " +
+			"is not sent there", Err: errors.New("the program is not recognised")}
+	}
+	if err == nil {
+		c.identified.Store(at, true)
+	}
+	return err
+}
+
+// NotRecognised returns the error for a URL that answers with valid JSON, but is not the program.
+func (c *Client) NotRecognised(at string) error {
+	return c.explain(at, &Strange{Status: "200 OK", Code: http.StatusOK})
 }
 
 func (c *Client) get(ctx context.Context, at, path string, answer any, also []int) error {

@@ -120,7 +120,8 @@ func Unsafe(err error) string {
 		return fmt.Sprintf("has a certificate that expired on %s: renew it",
 			until.Format(time.DateOnly))
 	case errors.As(err, &name):
-		return fmt.Sprintf("has a certificate for other names: %v", name)
+		return fmt.Sprintf("has a certificate for other names (%v): give one of its names with "+
+			"--tls-server-name", name)
 	case errors.As(err, &unknown):
 		return "has a certificate of an authority that is not trusted here: name its certificate " +
 			"with --tls-ca"

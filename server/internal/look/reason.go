@@ -2,6 +2,7 @@ package look
 
 import (
 	"context"
+	"crypto/x509"
 	"errors"
 	"io"
 	"net"
@@ -23,6 +24,10 @@ func Reason(err error) string {
 		return "its host name cannot be resolved"
 	case errors.Is(err, context.DeadlineExceeded), isTimeout(err):
 		return "it takes too long"
+	case Refused(err):
+		return "the login may not read its status"
+	case errors.As(err, new(x509.HostnameError)):
+		return "its certificate is for other names (see --tls-server-name)"
 	case Unsafe(err) != "", errors.As(err, &odd) && odd.WantsTLS():
 		return "the encrypted connection (TLS) fails"
 	case errors.As(err, &op), errors.Is(err, io.EOF):

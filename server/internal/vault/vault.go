@@ -3,6 +3,7 @@
 package vault
 
 import (
+	"bytes"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -28,6 +29,9 @@ const (
 // and still calls a member alive that is down.
 const mostContact = 10 * time.Second
 
+// ErrSealed is wrapped by the error for a server that is sealed.
+var ErrSealed = errors.New("it is sealed")
+
 // Client asks servers of one cluster.
 type Client struct {
 	ask *look.Client
@@ -45,6 +49,7 @@ func New(conf *tls.Config, token string) *Client {
 	ask.Login = "name a token with --token-file or VAULT_TOKEN; it needs to read " +
 		"sys/storage/raft/configuration"
 	ask.Right = "may not read sys/storage/raft/configuration"
+	ask.Identify = identify
 	if token != "" {
 		ask.Sign = func(r *http.Request) { r.Header.Set("X-Vault-Token", token) }
 	}
@@ -58,8 +63,16 @@ func (c *Client) Close() { c.ask.Close() }
 func Recognise(ctx context.Context, at string, conf *tls.Config) bool {
 	ask := look.NewClient(Name, conf)
 	defer ask.Close()
+	return identify(ctx, ask, at) == nil
+}
+
+func identify(ctx context.Context, ask *look.Client, at string) error {
 	var s sealStatus
-	return ask.Get(ctx, at, "/v1/sys/seal-status", &s) == nil && s.Sealed != nil
+	err := ask.Get(ctx, at, "/v1/sys/seal-status", &s)
+	if err == nil && s.Sealed == nil {
+		return ask.NotRecognised(at)
+	}
+	return err
 }
 
 type sealStatus struct {
@@ -75,13 +88,16 @@ func (c *Client) get(ctx context.Context, at, path string, answer any) error {
 	if !errors.As(err, &odd) || odd.Code < http.StatusInternalServerError {
 		return err
 	}
+	sealed := &look.Explained{Text: at + " is sealed: unseal it with 'vault operator unseal'",
+		Err: ErrSealed}
 	var s sealStatus
 	switch {
+	case bytes.Contains(odd.Body, []byte("is sealed")): // the next request may reach another server
+		return sealed
 	case c.ask.Get(ctx, at, "/v1/sys/seal-status", &s) != nil || s.Sealed == nil:
 		return err
 	case *s.Sealed:
-		return &look.Explained{Text: at + " is sealed: unseal it with 'vault operator unseal'",
-			Err: err}
+		return sealed
 	case s.Storage != "" && s.Storage != "raft":
 		return &look.Explained{Text: at + " keeps its data in " + s.Storage + " and not in " +
 			"Raft, so there is nothing to show", Err: err}
@@ -95,10 +111,10 @@ func (c *Client) Cluster(ctx context.Context, at string) ([]look.Member, error) 
 		Data struct {
 			Config struct {
 				Servers []struct {
-					ID      string `json:"node_id"`
-					Address string `json:"address"`
-					Leader  bool   `json:"leader"`
-					Voter   bool   `json:"voter"`
+					ID      string    `json:"node_id"`
+					Address string    `json:"address"`
+					Leader  look.Flag `json:"leader"`
+					Voter   look.Flag `json:"voter"`
 				} `json:"servers"`
 			} `json:"config"`
 		} `json:"data"`
@@ -108,14 +124,8 @@ func (c *Client) Cluster(ctx context.Context, at string) ([]look.Member, error) 
 	}
 	var state struct {
 		Data struct {
-			Servers map[string]struct {
-				Status    string `json:"node_status"`
-				Contact   string `json:"last_contact"`
-				LastTerm  uint64 `json:"last_term"`
-				LastIndex uint64 `json:"last_index"`
-				Healthy   bool   `json:"healthy"`
-				Version   string `json:"version"`
-			} `json:"servers"`
+			Leader  string            `json:"leader"`
+			Servers map[string]health `json:"servers"`
 		} `json:"data"`
 	}
 	// Without it the members and the leader are known, and what each one says of itself.
@@ -124,20 +134,39 @@ func (c *Client) Cluster(ctx context.Context, at string) ([]look.Member, error) 
 	var all []look.Member
 	for _, s := range conf.Data.Config.Servers {
 		h := state.Data.Servers[s.ID]
-		contact, err := time.ParseDuration(h.Contact)
 		m := look.Member{ID: s.ID, Address: s.Address, URL: places[s.Address], Voter: s.Voter,
-			Leader: s.Leader, LastIndex: h.LastIndex, LastTerm: h.LastTerm, Contact: h.Contact,
-			Version: h.Version,
-			Heard:   err == nil && h.Status == "alive" && h.LastTerm > 0 && contact < mostContact}
-		switch {
-		case h.Healthy:
-			m.Health = "healthy"
-		case h.Status != "":
-			m.Health = "unhealthy"
+			Leader: s.Leader == look.Yes, Reached: h.reached(), LastIndex: uint64(h.LastIndex),
+			LastTerm: uint64(h.LastTerm), Contact: h.Contact, Health: h.Healthy.Health(),
+			Version: h.Version}
+		if state.Data.Leader != "" { // the leader and its term must come from the same response
+			m.Leader = s.ID == state.Data.Leader
 		}
 		all = append(all, m)
 	}
 	return all, nil
+}
+
+// health is what the leader's autopilot reports about a member.
+type health struct {
+	Status    look.Word   `json:"node_status"`
+	Contact   string      `json:"last_contact"`
+	LastTerm  look.Number `json:"last_term"`
+	LastIndex look.Number `json:"last_index"`
+	Healthy   look.Flag   `json:"healthy"`
+	Version   string      `json:"version"`
+}
+
+// reached reports whether the leader is in contact with the member. A new leader reports term 0 for
+// a member that it has not heard from yet.
+func (h *health) reached() look.Flag {
+	contact, err := time.ParseDuration(h.Contact)
+	switch {
+	case h.Status == "failed", h.Status == "left", err == nil && contact >= mostContact:
+		return look.No
+	case h.Status == "alive" && err == nil && h.LastTerm > 0:
+		return look.Yes
+	}
+	return look.Unknown
 }
 
 // where returns the URLs for clients by the address in the Raft configuration, which has so many
@@ -176,17 +205,22 @@ func (c *Client) where(ctx context.Context, at string, members int) map[string]s
 // tells which one it is.
 func (c *Client) Server(ctx context.Context, at string) (look.Server, error) {
 	var l struct {
-		Self      bool   `json:"is_self"`
-		Cluster   string `json:"leader_cluster_address"`
-		Committed uint64 `json:"raft_committed_index"`
-		Applied   uint64 `json:"raft_applied_index"`
+		Self      look.Flag   `json:"is_self"`
+		Cluster   *string     `json:"leader_cluster_address"`
+		Committed look.Number `json:"raft_committed_index"`
+		Applied   look.Number `json:"raft_applied_index"`
 	}
 	if err := c.get(ctx, at, "/v1/sys/leader", &l); err != nil {
 		return look.Server{}, err
 	}
-	s := look.Server{State: "Follower", Commit: l.Committed, Applied: l.Applied}
-	if l.Self {
-		s.State, s.Address = "Leader", strings.TrimPrefix(l.Cluster, "https://")
+	s := look.Server{Commit: uint64(l.Committed), Applied: uint64(l.Applied)}
+	s.SetLeader(l.Cluster)
+	s.Leader = strings.TrimPrefix(s.Leader, "https://")
+	switch l.Self {
+	case look.Yes:
+		s.State, s.Address = look.Leader, s.Leader
+	case look.No:
+		s.State = look.Follower
 	}
 	return s, nil
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/server/internal/look"
 	"github.com/raftarium/raftarium/server/internal/look/looktest"
 )
 
@@ -18,7 +19,8 @@ func TestAClusterIsRead(t *testing.T) {
 	client := New(nil, "secret")
 	defer client.Close()
 	all, err := client.Cluster(t.Context(), c.URLs[2])
-	want := fmt.Sprintf("{vault-1  127.0.0.1:31711 %s true true true 75 3 0s healthy 2.0.1}", c.URLs[0])
+	want := fmt.Sprintf("{vault-1  127.0.0.1:31711 %s yes true yes 75 3 0s healthy 2.0.1}",
+		c.URLs[0])
 	if err != nil || len(all) != 3 || fmt.Sprint(all[0]) != want {
 		t.Errorf("the members are %v, %v; want %s", all, err, want)
 	}
@@ -31,14 +33,44 @@ func TestAClusterIsRead(t *testing.T) {
 	}
 }
 
-// TestAMemberThatIsDownIsNotHeardOf reads what the new leader says of the killed one: that it is alive.
+// TestAMemberThatIsDownIsNotHeardOf reads what the new leader says of the killed one: that it is
+// alive.
 func TestAMemberThatIsDownIsNotHeardOf(t *testing.T) {
 	c := looktest.Serve(t, 2, looktest.Read(t, "testdata/vault-elected.json"))
 	client := New(nil, "secret")
 	defer client.Close()
 	all, err := client.Cluster(t.Context(), c.URLs[1])
-	if err != nil || len(all) != 3 || all[0].Heard || !all[1].Heard || !all[1].Leader {
+	if err != nil || len(all) != 3 || all[0].Reached == look.Yes ||
+		all[1].Reached != look.Yes || !all[1].Leader {
 		t.Errorf("the members are %+v, %v", all, err)
+	}
+}
+
+// TestTheLeaderAndItsTermComeFromOneResponse has an election between the two requests.
+func TestTheLeaderAndItsTermComeFromOneResponse(t *testing.T) {
+	const state = "2 /v1/sys/storage/raft/autopilot/state"
+	r := looktest.Read(t, "testdata/vault.json")
+	r[state] = looktest.Read(t, "testdata/vault-elected.json")[state]
+	client := New(nil, "secret")
+	defer client.Close()
+	all, err := client.Cluster(t.Context(), looktest.Serve(t, 2, r).URLs[1])
+	if err != nil || len(all) != 3 || all[0].Leader || !all[1].Leader || all[1].LastTerm <= 3 {
+		t.Errorf("the members are %+v, %v", all, err)
+	}
+}
+
+func TestMissingAndNewValuesAreUnknown(t *testing.T) {
+	c := looktest.Serve(t, 1, looktest.Read(t, "testdata/vault.json").Edit(`"voter"`, `"votes"`,
+		`"healthy"`, `"well"`, `"alive"`, `"thriving"`, `"is_self"`, `"active"`))
+	client := New(nil, "secret")
+	defer client.Close()
+	all, err := client.Cluster(t.Context(), c.URLs[0])
+	if err != nil || len(all) != 3 || all[1].Voter != look.Unknown ||
+		all[1].Reached != look.Unknown || all[1].Health != "unknown" {
+		t.Errorf("the members are %+v, %v", all, err)
+	}
+	if s, err := client.Server(t.Context(), c.URLs[0]); err != nil || s.State != "" {
+		t.Errorf("the server says %+v, %v", s, err)
 	}
 }
 

@@ -22,6 +22,7 @@ type Recording map[string]Answer
 // Answer is one of them.
 type Answer struct {
 	Status int
+	Header map[string]string
 	Body   json.RawMessage
 }
 
@@ -45,8 +46,22 @@ type Cluster struct {
 	mu    sync.Mutex
 	last  http.Header // of the last request
 	plays Recording
-	hangs int // the number of the server that hangs; 0 for none
+	hangs int    // the number of the server that hangs; 0 for none
+	slow  string // the path at which all servers hang; empty for none
+	asked int    // the number of requests so far
 	over  chan struct{}
+
+	balancer string // its URL; empty for none
+}
+
+// Edit returns a copy of a recording in which texts are replaced, given in pairs of old and new.
+func (r Recording) Edit(pairs ...string) Recording {
+	edited, replacer := Recording{}, strings.NewReplacer(pairs...)
+	for key, a := range r {
+		a.Body = json.RawMessage(replacer.Replace(string(a.Body)))
+		edited[key] = a
+	}
+	return edited
 }
 
 // Serve answers as a recorded cluster of some servers, until the test ends.
@@ -67,6 +82,38 @@ func Serve(t *testing.T, count int, r Recording) *Cluster {
 		}
 	})
 	return c
+}
+
+// Balancer returns the URL of a load balancer that sends the requests for each path to the servers
+// in turn. Answers name it http://balancer.
+func (c *Cluster) Balancer(t *testing.T) string {
+	turns := map[string]int{}
+	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		c.mu.Lock()
+		server := turns[r.URL.Path]%len(c.URLs) + 1
+		turns[r.URL.Path]++
+		c.mu.Unlock()
+		c.answer(strconv.Itoa(server), w, r)
+	}))
+	t.Cleanup(s.Close)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.balancer = s.URL
+	return s.URL
+}
+
+// Requests returns how many requests the servers have received.
+func (c *Cluster) Requests() int {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.asked
+}
+
+// HangAt lets all servers take requests for a path and not answer; an empty path ends that.
+func (c *Cluster) HangAt(path string) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.slow = path
 }
 
 // Play answers from another recording from now on. A server that has nothing there closes its
@@ -93,10 +140,11 @@ func (c *Cluster) Hang(server int) {
 
 func (c *Cluster) answer(server string, w http.ResponseWriter, r *http.Request) {
 	c.mu.Lock()
-	plays, hangs := c.plays, c.hangs
+	plays, hangs, slow, balancer := c.plays, c.hangs, c.slow, c.balancer
+	c.asked++
 	c.last = r.Header
 	c.mu.Unlock()
-	if strconv.Itoa(hangs) == server {
+	if strconv.Itoa(hangs) == server || r.URL.Path == slow {
 		select {
 		case <-c.over:
 		case <-r.Context().Done():
@@ -115,13 +163,16 @@ func (c *Cluster) answer(server string, w http.ResponseWriter, r *http.Request) 
 		http.NotFound(w, r)
 		return
 	}
+	for name, value := range a.Header {
+		w.Header().Set(name, value)
+	}
 	w.WriteHeader(a.Status)
 	var text string // of a program that does not answer in JSON
-	if json.Unmarshal(a.Body, &text) == nil && a.Status != http.StatusOK {
+	if json.Unmarshal(a.Body, &text) == nil {
 		_, _ = io.WriteString(w, text)
 		return
 	}
-	body := string(a.Body)
+	body := strings.ReplaceAll(string(a.Body), "http://balancer", balancer)
 	for i, at := range c.URLs {
 		body = strings.ReplaceAll(body, fmt.Sprintf("http://server-%d", i+1), at)
 	}
