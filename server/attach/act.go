@@ -61,7 +61,8 @@ func (c *Cluster) scene(ctx context.Context) (*scene, error) {
 func (c *Cluster) present(ctx context.Context) (*scene, error) {
 	found := make(chan *scene, 1)
 	c.do(func() {
-		s := &scene{members: slices.Clone(c.members), leader: c.picture.log.leader, urls: map[etcd.ID]string{},
+		s := &scene{members: slices.Clone(c.members), leader: c.picture.log.leader,
+			urls:  map[etcd.ID]string{},
 			nodes: map[raft.NodeID]etcd.ID{}}
 		for id, state := range c.states {
 			if state.source != nil {

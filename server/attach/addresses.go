@@ -24,8 +24,8 @@ type addresses struct {
 	allHosts bool               // announced URLs are used on any host
 }
 
-// ReadURL reads the address of an etcd as a person writes it: http://10.0.0.1:2379, 10.0.0.1:2379 or
-// a port of this machine. secure means that https is meant where nothing is said.
+// ReadURL reads the address of an etcd as a person writes it: http://10.0.0.1:2379, 10.0.0.1:2379
+// or a port of this machine. secure means that https is meant where nothing is said.
 func ReadURL(written string, secure bool) (string, error) {
 	text := strings.TrimSpace(written)
 	if text != "" && strings.Trim(text, "0123456789") == "" {

@@ -1,6 +1,6 @@
 // Package attach shows a running cluster in the page ('raftarium attach'). For etcd, it polls each
-// member a few times a second at its client URL and sends the results to a hub. Nothing is installed
-// on the members, and no keys are written.
+// member a few times a second at its client URL and sends the results to a hub. Nothing is
+// installed on the members, and no keys are written.
 package attach
 
 import (
@@ -43,10 +43,11 @@ type Config struct {
 	// AllHosts polls all client URLs that the members of an etcd announce, also on hosts that URLs
 	// does not name.
 	AllHosts bool
-	// EtcdOnly makes Open fail unless an etcd responds. Set it if the credentials are meant for etcd.
+	// EtcdOnly makes Open fail unless an etcd responds. Set it if the credentials are meant for
+	// etcd.
 	EtcdOnly bool
-	// DialTimeout and CommandTimeout are etcdctl's timeouts. The first contact with an etcd may take
-	// their sum, and each poll may take CommandTimeout. Zero selects the defaults.
+	// DialTimeout and CommandTimeout are etcdctl's timeouts. The first contact with an etcd may
+	// take their sum, and each poll may take CommandTimeout. Zero selects the defaults.
 	DialTimeout, CommandTimeout time.Duration
 	// Token returns the token for a program that wants one: Consul, Nomad or Vault. It is empty for
 	// none, and Token may be nil.

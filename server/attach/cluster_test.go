@@ -68,7 +68,8 @@ func (m *mock) answer(i int, w http.ResponseWriter, r *http.Request) {
 	case "/v3/maintenance/status":
 		fmt.Fprintf(w, `{"header":{"cluster_id":"9", "member_id":"%d", "revision":"1", `+
 			`"raft_term":"2"}, "version":"3.7.4", "dbSize":"20480", "leader":"%d", "raftIndex":"%d", `+
-			`"raftTerm":"%d", "raftAppliedIndex":"%d", "dbSizeInUse":"16384"}`, found.ID, found.Lead,
+			`"raftTerm":"%d", "raftAppliedIndex":"%d", "dbSizeInUse":"16384"}`, found.ID,
+			found.Lead,
 			found.Commit, found.Term, found.Applied)
 	case "/metrics":
 		_, _ = io.WriteString(w, "process_resident_memory_bytes 5e7\n")
@@ -91,19 +92,22 @@ func (m *mock) answer(i int, w http.ResponseWriter, r *http.Request) {
 func status(r *etcd.Raft) string {
 	var progress []string
 	for id, g := range r.Progress {
-		progress = append(progress, fmt.Sprintf(`"%v":{"match":%d,"next":%d,"state":"%s"}`, id, g.Match,
+		progress = append(progress, fmt.Sprintf(`"%v":{"match":%d,"next":%d,"state":"%s"}`, id,
+			g.Match,
 			g.Next, g.State))
 	}
 	return fmt.Sprintf(`{"id":"%v","term":%d,"vote":"%v","commit":%d,"lead":"%v","raftState":"%s",`+
-		`"applied":%d,"progress":{%s},"leadtransferee":"0"}`, r.ID, r.Term, r.Vote, r.Commit, r.Lead,
+		`"applied":%d,"progress":{%s},"leadtransferee":"0"}`, r.ID, r.Term, r.Vote, r.Commit,
+		r.Lead,
 		r.State, r.Applied, strings.Join(progress, ","))
 }
 
 func (m *mock) members() string {
 	var all []string
 	for i, s := range m.servers {
-		all = append(all, fmt.Sprintf(`{"ID":"%d", "name":"infra%d", "peerURLs":[], "clientURLs":["%s"]}`,
-			m.found[i].ID, i+1, s.URL))
+		all = append(all,
+			fmt.Sprintf(`{"ID":"%d", "name":"infra%d", "peerURLs":[], "clientURLs":["%s"]}`,
+				m.found[i].ID, i+1, s.URL))
 	}
 	return strings.Join(all, ", ")
 }
@@ -143,7 +147,10 @@ func TestAMemberThatHangsKeepsNobodyWaiting(t *testing.T) {
 		return node(s, 1).Role == raft.Leader && node(s, 2).Leader == 1 && notSeen(s, 3)
 	})
 	m.set(2, false, follower(3, 1, 2, 8))
-	until(t, c, "all three", func(s *trace.State) bool { return node(s, 3).Leader == 1 && !notSeen(s, 3) })
+	until(t, c, "all three", func(s *trace.State) bool {
+		return node(s, 3).Leader == 1 &&
+			!notSeen(s, 3)
+	})
 	m.set(0, true, leader(1, 2, 8, 8, 8, 8))
 	m.set(1, false, leader(2, 3, 9, 8, 9, 9))
 	until(t, c, "the old leader as not visible, and the next one", func(s *trace.State) bool {

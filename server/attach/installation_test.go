@@ -129,8 +129,8 @@ func runEtcd(t *testing.T, args ...string) *exec.Cmd {
 	return cmd
 }
 
-// reservePort returns a free address for a process to listen on. It leaves a connection in TIME_WAIT
-// there, so that the kernel does not assign the port to another test in the meantime.
+// reservePort returns a free address for a process to listen on. It leaves a connection in
+// TIME_WAIT there, so that the kernel does not assign the port to another test in the meantime.
 func reservePort(t *testing.T) string {
 	l := listen(t)
 	defer l.Close()

@@ -35,7 +35,8 @@ func (c *Cluster) setMembers(members []etcd.Member) {
 			c.states[m.ID] = &memberState{}
 		}
 		announced = append(announced, m.Clients)
-		c.hub.Found(c.picture.measure(c.picture.node(m.ID), []trace.Fact{suffrageFact(c.listed)})...)
+		c.hub.Found(c.picture.measure(c.picture.node(m.ID),
+			[]trace.Fact{suffrageFact(c.listed)})...)
 	}
 	c.addresses.shared = sharedURLs(announced)
 	for _, m := range before {
@@ -62,7 +63,8 @@ func (c *Cluster) member(id etcd.ID) *etcd.Member {
 func (c *Cluster) inferMembers(r *etcd.Raft) {
 	members := slices.Clone(c.members)
 	for _, id := range slices.AppendSeq([]etcd.ID{r.ID, r.Lead}, maps.Keys(r.Progress)) {
-		if id != 0 && !slices.ContainsFunc(members, func(m etcd.Member) bool { return m.ID == id }) {
+		if id != 0 && !slices.ContainsFunc(members,
+			func(m etcd.Member) bool { return m.ID == id }) {
 			members = append(members, etcd.Member{ID: id})
 		}
 	}

@@ -47,7 +47,8 @@ func TestEachMessageIsToldInWords(t *testing.T) {
 		{tap.Message{Type: tap.Snap, Term: 4, Snapshot: tap.Entry{Index: 8, Term: 3}},
 			"the snapshot up to entry 8"},
 		{tap.Message{Type: tap.TimeoutNow, Term: 4}, "start an election now"},
-		{tap.Message{Type: tap.ReadIndex}, "which entry must be applied before a read is answered?"},
+		{tap.Message{Type: tap.ReadIndex},
+			"which entry must be applied before a read is answered?"},
 		{tap.Message{Type: tap.ReadIndexResp, Term: 4, Index: 10},
 			"answer the read when entry 10 is applied"},
 		{tap.Message{Type: tap.Prop}, "forwarded write: a client has sent it to a follower"},
@@ -102,7 +103,8 @@ func TestVotesAreCountedFromMessages(t *testing.T) {
 	p := newPicture(7)
 	p.setMembers(three())
 	for from, reject := range map[tap.ID]bool{2: false, 3: true} {
-		p.pass(&tap.Message{Type: tap.VoteResp, From: from, To: 1, Term: 2, Reject: reject}, tap.Passed)
+		p.pass(&tap.Message{Type: tap.VoteResp, From: from, To: 1, Term: 2, Reject: reject},
+			tap.Passed)
 	}
 	p.find(leader(1, 2, 8, 8, 8, 8))
 	granted := map[raft.NodeID]bool{}
@@ -114,8 +116,8 @@ func TestVotesAreCountedFromMessages(t *testing.T) {
 	}
 }
 
-// TestThePageSaysWhyAMemberIsNotVisible asks two members in vain: one that never answered, and one that
-// did.
+// TestThePageSaysWhyAMemberIsNotVisible asks two members in vain: one that never answered, and one
+// that did.
 func TestThePageSaysWhyAMemberIsNotVisible(t *testing.T) {
 	m := newMock(t, leader(1, 2, 8, 8, 8, 8), follower(2, 1, 2, 8), follower(3, 1, 2, 8))
 	m.servers[2].Close()

@@ -56,7 +56,8 @@ func startEtcd(t *testing.T, relays ...Relay) *realCluster {
 	for i, url := range c.urls {
 		peer := "http://" + ports[3+i]
 		cmd := exec.Command(program, "--name", fmt.Sprintf("infra%d", i+1), "--data-dir",
-			filepath.Join(t.TempDir(), "data"), "--listen-client-urls", url, "--advertise-client-urls",
+			filepath.Join(t.TempDir(), "data"), "--listen-client-urls", url,
+			"--advertise-client-urls",
 			url, "--listen-peer-urls", peer, "--initial-advertise-peer-urls", announced[i],
 			"--initial-cluster", strings.Join(peers, ","), "--log-level", "error")
 		cmd.Stderr = os.Stderr
@@ -101,7 +102,8 @@ func (c *realCluster) put(i int) bool {
 	return r.StatusCode == http.StatusOK
 }
 
-// TestARealEtcdIsSeen looks at three real members while a key is written and their leader is killed.
+// TestARealEtcdIsSeen looks at three real members while a key is written and their leader is
+// killed.
 func TestARealEtcdIsSeen(t *testing.T) {
 	r := startEtcd(t)
 	var c *Cluster
@@ -141,12 +143,14 @@ func TestARealEtcdIsSeen(t *testing.T) {
 	r.kill(k)
 	until(t, c, "the silent leader, and the next one", func(s *trace.State) bool {
 		next := leads(s)
-		return notSeen(s, first.ID) && next != nil && next.ID != first.ID && next.Term > first.Term &&
+		return notSeen(s, first.ID) && next != nil && next.ID != first.ID &&
+			next.Term > first.Term &&
 			following(s, next.ID) >= 1
 	})
 }
 
-// TestTheMessagesOfARealEtcdAreSeen puts relays between three real members, and cuts the leader off.
+// TestTheMessagesOfARealEtcdAreSeen puts relays between three real members, and cuts the leader
+// off.
 func TestTheMessagesOfARealEtcdAreSeen(t *testing.T) {
 	relays := make([]Relay, 3)
 	for i := range relays {

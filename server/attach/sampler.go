@@ -23,8 +23,8 @@ const (
 	// one of 6,500 attempts.
 	maxProbes = 8
 	maxSearch = 40
-	// Later searches make one request. They are rare unless the URL is known to be balanced, because
-	// 'kubectl port-forward' prints a line for each connection.
+	// Later searches make one request. They are rare unless the URL is known to be balanced,
+	// because 'kubectl port-forward' prints a line for each connection.
 	searchEvery         = 15 * time.Second
 	searchBalancedEvery = time.Second
 )

@@ -67,7 +67,8 @@ func testPlain(t *testing.T) {
 	in.enableUsers()
 	in.healthy(
 		setup{name: "users", urls: in.clients[:1], user: "watcher", visible: 3},
-		setup{name: "users and HTTP/1 proxy", urls: []string{http1.URL}, user: "watcher", visible: 3})
+		setup{name: "users and HTTP/1 proxy", urls: []string{http1.URL}, user: "watcher",
+			visible: 3})
 	in.refused(Config{URLs: in.clients[:1]}, "wants a login")
 	in.refused(Config{URLs: in.clients[:1], User: "watcher", Password: "wrong"},
 		"the name or the password is wrong")
@@ -183,10 +184,14 @@ func testGRPCOnly(t *testing.T) {
 	in.healthy(users)
 	t.Run("token renewal", func(t *testing.T) {
 		v := in.attach(t, users)
+		in.watchWrites(t, v, 1, 3, func(*trace.State) {})
 		root := in.post("auth/authenticate", "", `{"name":"root","password":"secret"}`)
 		// Setting a password revokes the user's tokens.
 		in.post("auth/user/changepw", root, `{"name":"watcher","password":"secret"}`)
 		in.watchWrites(t, v, 2, 3, func(*trace.State) {})
+		if v.printed("not visible") {
+			t.Error("the renewal was noticeable")
+		}
 	})
 	in.loseMajority()
 	in.leaderless(setup{name: "no majority", urls: in.clients[:1], user: "watcher"})
@@ -217,7 +222,10 @@ func view(t *testing.T, cfg Config) *attached {
 		defer v.mu.Unlock()
 		v.lines = append(v.lines, line)
 	}
-	t.Cleanup(func() { t.Logf("the terminal:\n%s", strings.Join(slices.Compact(v.terminal()), "\n")) })
+	t.Cleanup(func() {
+		t.Logf("the terminal:\n%s", strings.Join(slices.Compact(v.terminal()),
+			"\n"))
+	})
 	v.Cluster = begin(t, cfg)
 	return v
 }
@@ -275,6 +283,10 @@ func (in *installation) healthy(setups ...setup) {
 			}
 		})
 		t.Logf("the headline is %q", headline(v.hub.State()))
+		eventually(t, "a line for each member that is not visible", func() bool {
+			return s.limited ||
+				strings.Count(strings.Join(v.terminal(), "\n"), "not visible") >= 3-s.visible
+		})
 		hidden := 0
 		for _, line := range v.terminal() {
 			switch {
@@ -282,12 +294,11 @@ func (in *installation) healthy(setups ...setup) {
 			case s.visible < 3 && strings.Contains(line, "is not visible from here") &&
 				(s.limited || strings.Contains(line, "--member m")):
 				hidden++
-			case s.name == "grpc-proxy" && strings.Contains(line, "answers"):
 			default:
 				t.Errorf("a healthy cluster gets the line %q", line)
 			}
 		}
-		if !s.limited && hidden != 3-s.visible {
+		if !s.limited && hidden > 3-s.visible {
 			t.Errorf("%d lines about members that are not visible; want %d", hidden, 3-s.visible)
 		}
 	})
@@ -313,16 +324,18 @@ func (in *installation) watchWrites(t *testing.T, v *attached, writes, visible i
 		if err != nil {
 			t.Fatal(err)
 		}
-		until(t, v.Cluster, fmt.Sprintf("a write at %d members", visible), func(s *trace.State) bool {
-			check(s)
-			shown := 0
-			for i := range s.Nodes {
-				if n := &s.Nodes[i]; !world.NotVisible(n) && n.Commit >= raft.Index(status.Committed) {
-					shown++
+		until(t, v.Cluster, fmt.Sprintf("a write at %d members", visible),
+			func(s *trace.State) bool {
+				check(s)
+				shown := 0
+				for i := range s.Nodes {
+					if n := &s.Nodes[i]; !world.NotVisible(n) &&
+						n.Commit >= raft.Index(status.Committed) {
+						shown++
+					}
 				}
-			}
-			return shown == visible
-		})
+				return shown == visible
+			})
 	}
 }
 

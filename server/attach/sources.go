@@ -186,8 +186,8 @@ func (c *Cluster) checkSource(m *etcd.Member) {
 	}
 }
 
-// obstacle returns why a member is not visible, the flag that would help, and the error if a request
-// has failed.
+// obstacle returns why a member is not visible, the flag that would help, and the error if a
+// request has failed.
 func (c *Cluster) obstacle(m *etcd.Member, s *memberState) (reason, remedy string, err error) {
 	if s.lastAt == "" && c.addresses.mappedURL(m) == "" {
 		remedy = memberFlag(cmp.Or(m.Name, m.ID.String()))

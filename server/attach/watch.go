@@ -10,8 +10,8 @@ import (
 	"github.com/raftarium/raftarium/server/internal/look"
 )
 
-// watch polls one URL in goroutines of its own, so that a URL that hangs delays no other. A response
-// is attributed to the member that it names, whichever member was expected at the URL.
+// watch polls one URL in goroutines of its own, so that a URL that hangs delays no other. A
+// response is attributed to the member that it names, whichever member was expected at the URL.
 type watch struct {
 	c    *Cluster
 	at   string
@@ -134,8 +134,8 @@ func (w *watch) pollRaft() {
 	})
 }
 
-// pollFacts polls what pollRaft does not: the status while pollRaft reads /debug/vars, and otherwise
-// whether /debug/vars has become available.
+// pollFacts polls what pollRaft does not: the status while pollRaft reads /debug/vars, and
+// otherwise whether /debug/vars has become available.
 func (w *watch) pollFacts() {
 	s := w.newSampler()
 	defer s.close()

@@ -12,8 +12,8 @@ import (
 	"time"
 )
 
-// maxResponse limits the size of a response, in bytes. A status has less than 10 KB, and the metrics
-// have about 200 KB.
+// maxResponse limits the size of a response, in bytes. A status has less than 10 KB, and the
+// metrics have about 200 KB.
 const maxResponse = 2 << 20
 
 // connections holds the HTTP/1 and HTTP/2 connections of one client. It tracks them itself, because

@@ -43,7 +43,8 @@ func TestErrorsNameTheCause(t *testing.T) {
 		{"nobody listens", silentPort(t), Options{}, "nothing listens there"},
 		{"a web page", web.URL, Options{}, "answers with a web page (200 OK)"},
 		{"a redirection", away.URL, Options{}, "sends this program elsewhere (302 Found)"},
-		{"another program", serve(t, map[string]string{"/v3/maintenance/status": "{}"}).URL, Options{},
+		{"another program", serve(t, map[string]string{"/v3/maintenance/status": "{}"}).URL,
+			Options{},
 			"not as an etcd does"},
 		{"an old etcd", serve(t, nil).URL, Options{}, "from version 3.4 on"},
 		{"no login", serve(t, map[string]string{"/v3/maintenance/status": noUser}).URL, Options{},
@@ -58,7 +59,8 @@ func TestErrorsNameTheCause(t *testing.T) {
 		{"an unknown authority", good.URL, Options{}, "--tls-ca"},
 		{"an expired certificate", old.URL, Options{TLS: trustOld}, "expired on " +
 			time.Now().Add(-time.Hour).UTC().Format(time.DateOnly)},
-		{"no client certificate", strict.URL, Options{TLS: trustStrict}, "--tls-cert and --tls-key"},
+		{"no client certificate", strict.URL, Options{TLS: trustStrict},
+			"--tls-cert and --tls-key"},
 		{"a good one", good.URL, Options{TLS: trust}, ""},
 	} {
 		t.Run(test.name, func(t *testing.T) {
@@ -70,15 +72,16 @@ func TestErrorsNameTheCause(t *testing.T) {
 			case test.want == "":
 			case err == nil || !strings.Contains(err.Error(), test.want):
 				t.Errorf("got %v; want %s", err, test.want)
-			case !strings.HasPrefix(err.Error(), test.at+" ") || strings.Contains(err.Error(), "\n"):
+			case !strings.HasPrefix(err.Error(), test.at+" ") || strings.Contains(err.Error(),
+				"\n"):
 				t.Errorf("got %v; want one sentence that begins with the address", err)
 			}
 		})
 	}
 }
 
-// silentPort returns the URL of a port on which nobody listens, and nobody can while the test runs: it
-// is this side of a connection.
+// silentPort returns the URL of a port on which nobody listens, and nobody can while the test runs:
+// it is this side of a connection.
 func silentPort(t *testing.T) string {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
@@ -110,16 +113,18 @@ func TestAMemberThatHangsIsLeftInTime(t *testing.T) {
 	}
 }
 
-// secure serves a status by https, with a certificate that is valid until a moment, and returns what
-// a client needs to trust it.
-func secure(t *testing.T, until time.Time, change func(*tls.Config)) (*httptest.Server, *tls.Config) {
+// secure serves a status by https, with a certificate that is valid until a moment, and returns
+// what a client needs to trust it.
+func secure(t *testing.T, until time.Time, change func(*tls.Config)) (*httptest.Server,
+	*tls.Config) {
 	t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		t.Fatal(err)
 	}
 	made := &x509.Certificate{SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: "etcd"},
-		NotBefore: until.Add(-24 * time.Hour), NotAfter: until, IPAddresses: []net.IP{{127, 0, 0, 1}},
+		NotBefore: until.Add(-24 * time.Hour), NotAfter: until, IPAddresses: []net.IP{{127, 0, 0,
+			1}},
 		IsCA: true, BasicConstraintsValid: true, KeyUsage: x509.KeyUsageCertSign}
 	der, err := x509.CreateCertificate(rand.Reader, made, made, key.Public(), key)
 	if err != nil {
@@ -128,7 +133,8 @@ func secure(t *testing.T, until time.Time, change func(*tls.Config)) (*httptest.
 	s := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		_, _ = w.Write([]byte(statusAnswer))
 	}))
-	s.TLS = &tls.Config{Certificates: []tls.Certificate{{Certificate: [][]byte{der}, PrivateKey: key}}}
+	s.TLS = &tls.Config{Certificates: []tls.Certificate{{Certificate: [][]byte{der},
+		PrivateKey: key}}}
 	if change != nil {
 		change(s.TLS)
 	}
