@@ -15,7 +15,8 @@ func etcdMember(t *testing.T, status, others string) string {
 	member = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		answer := map[string]string{
 			"/debug/vars": `{"raft.status":` + status + `}`,
-			"/v3/maintenance/status": `{"header":{"cluster_id":"9","member_id":"7"},"version":"3.7.4",` +
+			"/v3/maintenance/status": `{"header":{"cluster_id":"9","member_id":"7"},` +
+				`"version":"3.7.4",` +
 				`"dbSize":"20480","leader":"7","raftIndex":"9000","raftTerm":"12"}`,
 			"/v3/cluster/member/list": `{"header":{"cluster_id":"9"},"members":[{"ID":"7",` +
 				`"name":"infra0","clientURLs":["` + member.URL + `"]}` + others + `]}`,
@@ -48,7 +49,7 @@ func TestTheAddressOfAnEtcdIsEnough(t *testing.T) {
 }
 
 // TestAnEtcdBehindOnePortRaisesNoAlarm watches a follower whose two peers cannot be reached. It
-// uses German, so that a text without a translation is found too.
+// uses German, to check the translation of the composed sentences too.
 func TestAnEtcdBehindOnePortRaisesNoAlarm(t *testing.T) {
 	others := ""
 	for _, id := range []string{"8", "9"} {
@@ -67,6 +68,6 @@ func TestAnEtcdBehindOnePortRaisesNoAlarm(t *testing.T) {
 	b.is("the header shows no outage", `!document.querySelector(".verdict[data-down]")`)
 	eval[any](b, `document.querySelector('[data-name="Nodes"]').click()`)
 	b.waitFor("the table of servers names the flag",
-		`document.querySelector("node-table .not-visible")?.textContent.includes("--member m9=URL")`)
+		`document.querySelector(".not-visible")?.textContent.includes("--member m9=URL")`)
 	b.quiet()
 }

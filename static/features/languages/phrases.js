@@ -3,6 +3,7 @@
 
 const MOST = 5000; // texts that are remembered; beyond it all are forgotten
 const SOUGHT = 24; // parts of English that stand for a word that is looked for
+const ARGUMENTS = /\bhttps?:\/\/\S+|--member \S+/g; // of a command
 const UNITS = /\b(?:ms|us|KB|MB|ppm)\b/g;
 // Chinese has no spaces beside its own signs, nor between two characters.
 const HAN_SPACE = /(?<=[，。；：！？、（）]) +| +(?=[，。；：！？、（）])|(?<=\p{sc=Han}) +(?=\p{sc=Han})/gu;
@@ -134,8 +135,8 @@ export class Phrases {
 	}
 }
 
-// Names, numbers, keys of one letter and units need no translation.
-const worded = text => /[a-z]{2}/i.test(text.replace(UNITS, ""));
+// Names, numbers, keys of one letter, units and arguments of commands need no translation.
+const worded = text => /[a-z]{2}/i.test(text.replace(ARGUMENTS, "").replace(UNITS, ""));
 
 const size = lost => lost.reduce((sum, text) => sum + text.length, 0);
 
