@@ -69,5 +69,4 @@ func TestAnEtcdBehindOnePortRaisesNoAlarm(t *testing.T) {
 	eval[any](b, `document.querySelector('[data-name="Nodes"]').click()`)
 	b.waitFor("the table of servers names the flag",
 		`document.querySelector(".not-visible")?.textContent.includes("--member m9=URL")`)
-	b.quiet()
 }

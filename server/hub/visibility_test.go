@@ -1,0 +1,34 @@
+package hub
+
+import (
+	"testing"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/raft/world"
+)
+
+// Members of another program's cluster do not count as failed before they have answered, whether
+// they are polled or send their events themselves.
+func TestMembersThatHaveNotAnsweredAreNotVisible(t *testing.T) {
+	for _, streams := range []bool{false, true} {
+		f := start(t, Config{Engine: "etcd", Streams: streams})
+		v := f.watch()
+		titled := func(want string) {
+			v.until(want, func() bool {
+				title, _, _ := world.Why(&v.state, nil)
+				return title == want
+			})
+		}
+		for id := range raft.NodeID(3) {
+			f.hub.Join(trace.Member{ID: id + 1})
+		}
+		titled("No server is visible from here")
+		f.hub.Found(found(1, 1, trace.KeyFrame{State: &trace.State{Nodes: []trace.NodeState{
+			{ID: 1, Boot: 1, Known: true, Alive: true, Term: 4, Leader: 2}}}})...)
+		if !streams { // whoever polls a member removes the mark
+			f.hub.Tell(trace.Measured{Node: 1, Facts: []trace.Fact{{Name: trace.FactNotVisible}}})
+		}
+		titled("S2 leads; S2 and S3 are not visible from here")
+	}
+}
