@@ -222,7 +222,8 @@ func (in *installation) enableUsers() {
 	in.post("auth/enable", "", `{}`)
 }
 
-// forwarder forwards each TCP connection to one of some URLs, chosen at random.
+// forwarder forwards each TCP connection to one of some URLs. It chooses at random, but not the
+// same one twice in a row, so that it cannot pass for a single member by chance.
 type forwarder struct {
 	net.Listener
 	grpcOnly bool // HTTP/1 connections are closed
@@ -240,12 +241,12 @@ func listen(t *testing.T) *forwarder {
 // to starts forwarding, and returns the forwarder's URL.
 func (f *forwarder) to(urls ...string) string {
 	go func() {
-		for {
+		for k := 0; ; k += 1 + rand.IntN(max(1, len(urls)-1)) {
 			conn, err := f.Accept()
 			if err != nil {
 				return
 			}
-			target, _ := url.Parse(urls[rand.IntN(len(urls))])
+			target, _ := url.Parse(urls[k%len(urls)])
 			go f.forward(conn, target.Host)
 		}
 	}()
