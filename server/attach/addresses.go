@@ -57,8 +57,8 @@ func ReadURL(written string, secure bool) (string, error) {
 	return u.Scheme + "://" + u.Host, nil
 }
 
-// ReadURL is like the function ReadURL. If the address has a scheme and no port, it also records
-// the scheme's default port (443 or 80) as the fallback for port 2379.
+// ReadURL wraps the package-level ReadURL. If the address has a scheme and no port, it also records
+// that Open should try the scheme's default port (443 or 80) after port 2379.
 func (c *Config) ReadURL(written string, secure bool) (string, error) {
 	at, err := ReadURL(written, secure)
 	if err != nil || !strings.Contains(written, "://") {

@@ -1,8 +1,8 @@
 package attach
 
-// An etcd with users and without a leader tells nothing at a gRPC-only port, not even the ID of the
-// member, except that there is no leader. This file draws that one fact on a placeholder, whose
-// number goes to a real member as soon as one is known.
+// With authentication enabled and no leader, etcd's gRPC-only port returns only a "no leader"
+// error, without a member ID. This file shows that on a placeholder node. The first member that is
+// identified takes over its NodeID.
 
 import (
 	"math"

@@ -55,8 +55,9 @@ type sampler struct {
 type connection struct {
 	*etcd.Client
 	member etcd.ID // that has responded last
-	// rotating is positive if the member has changed within the last few responses. Then the load
-	// balancer probably chooses for each request, and there is no need for a new connection.
+	// rotating is set to maxMissed when a response comes from a different member than the one
+	// before, and counts down with each response. While it is positive, the load balancer probably
+	// balances each request, so no new connection is needed to reach another member.
 	rotating int
 }
 

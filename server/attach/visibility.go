@@ -91,8 +91,8 @@ func sharedURLs(announced [][]string) map[string]bool {
 // notVisible records that we cannot reach a member or do not poll it, and returns the events for
 // what has changed. The remedy names the flag that would help, and may be empty.
 //
-// If the members' processes or relays are ours, a member that stops answering is known to be in
-// trouble, and is reported as not responding instead.
+// If we started the members or proxy their traffic, the network cannot be the cause, so a member
+// that stops answering is reported as not responding instead.
 func (p *picture) notVisible(id raft.NodeID, reason, remedy string) []trace.Event {
 	polled := reason != reasonOtherHost && reason != reasonSharedURL && reason != reasonNoURL
 	if p.ours && polled {

@@ -22,8 +22,8 @@ type target struct {
 }
 
 // plan holds the ways to connect. ETCDCTL_* variables are often exported for a whole session, and
-// they are meant for an etcd only. So the variables are used only after no other product has
-// responded without them, and then nothing but an etcd is accepted.
+// they are meant for an etcd only. So attach first probes for the other products, ignoring the
+// variables. If none responds, it tries again with the variables and accepts only an etcd.
 type plan struct {
 	chosen target
 	// bare is the target without the variables. It is nil if there are none, or if the address
@@ -121,8 +121,8 @@ func (p *plan) open(ctx context.Context) (*attach.Cluster, error) {
 	if err == nil || len(p.variables) == 0 {
 		return c, err
 	}
-	// The variables may be for another etcd than this one, which has no TLS. No login is sent here,
-	// so a failed handshake cannot cause a password to be sent unencrypted.
+	// The TLS settings in the variables may be for a different cluster, so try without them. This
+	// attempt has no login, so a failed handshake cannot cause a password to be sent unencrypted.
 	variables := strings.Join(p.variables, ", ")
 	if b := p.bare; b != nil && b.cfg.User == "" && !slices.Equal(b.cfg.URLs, p.chosen.cfg.URLs) {
 		if c, plainErr := attach.Open(ctx, b.cfg); plainErr == nil {

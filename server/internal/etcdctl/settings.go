@@ -62,7 +62,8 @@ func (s Settings) Over(defaults Settings) Settings {
 	if _, ok := s[Endpoints]; ok {
 		delete(merged, DiscoverySRV)
 	}
-	// A password is either a setting of its own or a part of the user. Each form overrides both.
+	// The password comes from --password or from --user NAME:PASSWORD. Either form in s overrides
+	// both forms in the defaults.
 	if user, ok := merged[User]; ok && s[Password].Value != "" && merged[Password].Value == "" {
 		user.Value, _, _ = strings.Cut(user.Value, ":")
 		merged[User] = user
