@@ -46,15 +46,15 @@ fail_on() { # linter, files, output
 }
 
 lint_go() {
-	local files dirs root out
+	local files modules dirs root out
 	# The programs in testdata have faults on purpose, and import packages that only the lab provides.
 	files=$(added '*.go' | grep -v /testdata/)
 	GOBIN=$tools GOFLAGS=-trimpath go install "$staticcheck"
+	modules=$(xargs dirname <<<"$files" | sort -u | while read -r dir; do
+		echo "$(go env -C "$dir" GOMOD) $PWD/$dir"
+	done)
 	while read -r root; do # each module is linted from its own folder
-		dirs=$(for f in $files; do
-			d=$(dirname "$f")
-			[ "$(cd "$d" && go env GOMOD)" != "$PWD/${root#./}go.mod" ] || echo "$PWD/$d"
-		done | sort -u)
+		dirs=$(awk -v mod="$PWD/${root#./}go.mod" '$1 == mod { print $2 }' <<<"$modules")
 		[ -n "$dirs" ] || continue
 		out=$(cd "$root" && "$tools/staticcheck" $dirs 2>&1) || true
 		fail_on staticcheck "$files" "$(sed "s|^|${root#./}|" <<<"$out")"
