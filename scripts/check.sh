@@ -52,6 +52,8 @@ if [ "$quick" != "--quick" ] && CGO_ENABLED=1 go build runtime/cgo 2>/dev/null; 
 	raced=$(grep -E '/raftarium/(server|store)(/|$)' <<<"$packages" |
 		grep -vE '/(wire|simtest)$|/server/internal/lab(/|$)')
 	packages=$(grep -vxF "$raced" <<<"$packages")
+	# Packages start in this order. The store's takes long on one processor, so it must not be last.
+	raced=$(grep /store <<<"$raced"; grep -v /store <<<"$raced")
 fi
 
 step "format"
