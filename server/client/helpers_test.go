@@ -19,6 +19,7 @@ import (
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/server/client"
+	"github.com/raftarium/raftarium/server/internal/catalog"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -137,6 +138,16 @@ func newSingle(t *testing.T, addr, kind string, front frontend) *single {
 		}
 	}
 	t.Cleanup(s.stop)
+	if kind == "kv" {
+		// The server records its group in the log, in the background. Tests that count entries must
+		// start after that.
+		get := machine.Command{Op: machine.OpGet, Key: catalog.Key(uuid.MustParse(s.id), "g")}
+		await(t, "the group is recorded", func() bool {
+			_, out, _ := s.Read(t.Context(), get.Encode())
+			r, _ := machine.DecodeResult(out)
+			return r.Found
+		})
+	}
 	return s
 }
 
