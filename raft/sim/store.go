@@ -42,7 +42,7 @@ func (c *Config) auditedMachine(m machine.StateMachine) machine.StateMachine {
 	return &audited{StateMachine: kv}
 }
 
-// adaptWrite gives a client's next write a unique value, and sometimes makes it a write or a
+// adaptWrite sets a unique value in a client's next write, and sometimes makes it a write or a
 // renewal of the expiring key.
 func (c *Cluster) adaptWrite(cl *client) {
 	cmd := &cl.command

@@ -109,7 +109,7 @@ func (w *why) visibleWhere(holds func(*trace.NodeState) bool) (ids []raft.NodeID
 	return ids
 }
 
-// reportedBy returns those of some servers for which the leader gives a certain report.
+// reportedBy returns the servers in ids for which the leader's report equals report.
 func (w *why) reportedBy(ids []raft.NodeID, report string) (those []raft.NodeID) {
 	for _, id := range ids {
 		if Reported(w.s, find(w.s, id)) == report {

@@ -54,7 +54,7 @@ type system interface {
 	close() error
 }
 
-// follower passes on each value that its watcher receives, until the watch ends with an error. It
+// follower forwards each value that its watcher receives, until the watch ends with an error. It
 // then closes the watcher's client.
 type follower func(receive func(value []byte)) error
 

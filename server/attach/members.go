@@ -12,7 +12,7 @@ import (
 	"github.com/raftarium/raftarium/server/internal/etcd"
 )
 
-// firstListEvery is how often the member list is requested until it has been available once.
+// firstListEvery is the polling interval for the member list until the first request succeeds.
 const firstListEvery = 500 * time.Millisecond
 
 // setMembers replaces the members of the etcd cluster.

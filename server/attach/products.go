@@ -330,7 +330,7 @@ func (p *product) remember(all []look.Member) {
 	p.shared = sharedURLs(announced)
 }
 
-// enter numbers new members, and drops those that were removed.
+// enter assigns a NodeID to each new member, and forgets the members that were removed.
 func (p *product) enter(all []look.Member) {
 	for i := range all {
 		m := &all[i]

@@ -186,7 +186,7 @@ func (p *product) serverOf(m *look.Member) (best *productServer) {
 	return best
 }
 
-// obstacle returns why a member gives no usable status of its own, and what would help.
+// obstacle returns why a member's own status is unavailable, and the flag that would help.
 func (p *product) obstacle(m *look.Member, s *productServer) (reason, remedy string) {
 	remedy = memberFlag(cmp.Or(m.Name, m.ID))
 	expected := cmp.Or(p.mappedURL(m), m.URL)

@@ -251,7 +251,7 @@ func TestNoLoginGoesToAnotherProgram(t *testing.T) {
 	}
 }
 
-// TestTheServerNameOfAProductIsVerified uses the certificate of httptest, which is for example.com.
+// The server names in this test follow from httptest's certificate, which is valid for example.com.
 func TestTheServerNameOfAProductIsVerified(t *testing.T) {
 	t.Parallel()
 	played := looktest.Serve(t, 1, recorded(t, "consul/testdata/consul"))

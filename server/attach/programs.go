@@ -248,7 +248,7 @@ const (
 	isSilent
 )
 
-// report tells people who leads, and which nodes are not visible.
+// report prints a line when the leader or the visibility of a node changes.
 func (p *programs) report(s *trace.State) {
 	for i := range s.Nodes {
 		n := &s.Nodes[i]

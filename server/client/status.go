@@ -25,11 +25,11 @@ func (c *Client) inquire(ctx context.Context, addr string) {
 	}
 }
 
-// refresh asks all servers at once, and gives the answer of the highest term. Once one says that it
-// leads, the others have little time left to answer with a higher one.
+// refresh requests the status of all servers concurrently, and returns the response with the
+// highest term. After a leader has responded, it waits only briefly for the others.
 func (c *Client) refresh(ctx context.Context) (wire.Metadata, error) {
 	ctx, cancel := context.WithTimeout(ctx, statusTime)
-	defer cancel() // those that have not answered by then need not any more
+	defer cancel() // cancels the requests that are still pending
 	addrs := c.metadata.addresses()
 	answers := make(chan said, len(addrs))
 	for _, a := range addrs {

@@ -6,8 +6,8 @@ import (
 	"github.com/raftarium/raftarium/raft/world"
 )
 
-// stale reports whether a server is not visible and nobody reports its state. What was known of it
-// earlier must not be shown as current.
+// stale reports whether a server is not visible and no other server reports its state. Its last
+// known state must not be shown as current.
 func stale(n *trace.NodeState) bool { return world.NotVisible(n) && (n.Silent || !n.Known) }
 
 func anyStale(s *trace.State) bool {

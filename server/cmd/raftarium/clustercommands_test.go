@@ -109,8 +109,8 @@ func frozenEndpoint(t *testing.T) net.Listener {
 
 const otherCluster = "77777777-6a59-4a0c-9a57-0d8b0c7a4a11"
 
-// mockCluster serves the status of the cluster that identity returns for each request. It counts
-// the other requests that a real server of that cluster would have carried out.
+// mockCluster starts a server whose cluster UUID is the current result of identity. It counts in
+// carriedOut the requests, other than for its status, that a real server would have executed.
 func mockCluster(t *testing.T, identity func() string, carriedOut *atomic.Int32) (address string) {
 	leader := raft.NodeID(1)
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

@@ -56,7 +56,7 @@ func (k *knownServers) setSilent(address string, silent bool) {
 	k.silent[address] = silent
 }
 
-// forgetSilent gives all servers the full time to respond again.
+// forgetSilent restores the full response timeout for servers that were unresponsive.
 func (k *knownServers) forgetSilent() {
 	k.mu.Lock()
 	defer k.mu.Unlock()

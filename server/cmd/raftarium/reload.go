@@ -46,7 +46,7 @@ func hasTerminal() bool {
 	return true
 }
 
-// terminalClosed reports whether the controlling terminal is gone, or goes within half a second.
+// terminalClosed reports whether the controlling terminal is closed now or within half a second.
 // Some terminal emulators send SIGHUP just before they close it.
 func terminalClosed(ctx context.Context) bool {
 	for range 10 {

@@ -47,8 +47,9 @@ type outputError struct{ error }
 // errFrozen is the reason for leaving a server whose connection is still open.
 var errFrozen = errors.New("it does not respond")
 
-// run receives events until the context ends. When a connection is lost it goes on with another
-// server; it gives up only if it never had one, or if the cluster is no longer the same.
+// run receives events until the context ends. When a connection is lost it reconnects to another
+// server. It fails if it could never connect, if the cluster's identity has changed, or if the
+// output cannot be written.
 func (w *watcher) run(ctx context.Context) error {
 	addresses, err := w.checked()
 	if err != nil {

@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-// How long a connection must have been in a state before it may be closed to make room.
+// How long a connection must have been in a state before it may be closed to free its slot.
 const (
 	// silentAge is for a connection that has not sent a byte. Clients send at once, and a flood of
 	// silent connections can be accepted no faster than they are closed, so it is short.

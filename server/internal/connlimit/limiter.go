@@ -19,7 +19,7 @@ const (
 	usualFiles = 8       // standard streams, the poller and files of the Go runtime
 )
 
-// retryPause is how long a newcomer waits before it looks for room again.
+// retryPause is how long a new connection waits before it checks again for a free slot.
 const retryPause = 5 * time.Millisecond
 
 // warnInterval is the shortest time between two warnings.
@@ -45,8 +45,8 @@ func Split(files, peers int) Limits {
 // Stats are the metrics of a Limiter.
 type Stats struct {
 	Clients, Limit int
-	Idle           uint64 // idle connections that were closed to make room
-	Busy           uint64 // streams and stalled requests that were closed to make room
+	Idle           uint64 // idle connections that were closed to free a slot
+	Busy           uint64 // streams and stalled requests that were closed to free a slot
 	Refused        uint64 // clients that got status 503
 }
 
@@ -122,7 +122,7 @@ func (l *listener) Close() error {
 	return l.Listener.Close()
 }
 
-// add registers a connection if there is room for it.
+// add registers a connection unless the limit has been reached.
 func (l *Limiter) add(c *Conn) bool {
 	limit := l.limits().Total
 	l.mu.Lock()
@@ -134,7 +134,7 @@ func (l *Limiter) add(c *Conn) bool {
 	return true
 }
 
-// admit gives a connection a client's slot if one is free.
+// admit assigns a client slot to a connection if one is free.
 func (l *Limiter) admit(c *Conn) bool {
 	limit := l.limits().Clients
 	l.mu.Lock()

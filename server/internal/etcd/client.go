@@ -176,7 +176,7 @@ type refusal struct {
 
 func (r *refusal) Error() string { return r.Message }
 
-// The texts of etcd's errors. Its grpc-proxy keeps the texts, but not always the status codes.
+// etcd's errors are matched by message, because its grpc-proxy may change their status codes.
 const (
 	textNoUser       = "user name is empty"
 	textInvalidToken = "invalid auth token"

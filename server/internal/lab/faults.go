@@ -33,7 +33,7 @@ func faultsOf(r *Run) []sim.Action {
 // withFaults returns the story of a finding, together with the last commands before its end.
 func withFaults(f *judge.Finding, r *Run) []verdict.Step {
 	var steps []verdict.Step
-	// The other stories already tell of the writes and messages that matter.
+	// Stories of other kinds already include the relevant writes and messages.
 	all, partitioned := f.Rule.Kind == verdict.Crash, false
 	for i := range r.Actions {
 		a := &r.Actions[i]

@@ -111,8 +111,8 @@ func diverge(d *driver, old raft.NodeID) (leader raft.NodeID) {
 	return leader
 }
 
-// abandon cuts off a leader, gives it n writes that it cannot replicate, and returns its successor
-// or 0.
+// abandon isolates a leader and sends it n writes that it cannot replicate. It returns the new
+// leader, or 0 if none is elected.
 func abandon(d *driver, old raft.NodeID, n int) raft.NodeID {
 	d.commit(old, d.between(0, 1))
 	d.wait(flightTime)

@@ -44,7 +44,7 @@ type Response struct {
 	Reply *RPC // nil if the core ignores the request, which only happens with a planted bug
 }
 
-// Apply tells the caller to give a committed entry to its state machine.
+// Apply is a committed entry that the caller must apply to its state machine.
 type Apply struct {
 	Index   int
 	Command []byte // empty for a leader's no-op
