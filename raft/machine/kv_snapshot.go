@@ -107,11 +107,7 @@ func (kv *KV) replace(fresh *replicated) {
 
 // readKV reads a snapshot.
 func readKV(r *reader) (*replicated, error) {
-	format := formatPlain
-	if r.fill(3) && string(r.rest[:3]) == formatExpiries {
-		format = formatExpiries
-	}
-	r.kind(format)
+	format := r.format()
 	kv := &replicated{expiries: newSorted(), applied: raft.Index(r.number())}
 	kv.values = r.sorted(r.text, r.text)
 	kv.sessions = r.sorted(func() []byte { return r.raw(16) }, func() []byte {
@@ -129,6 +125,16 @@ func readKV(r *reader) (*replicated, error) {
 	return kv, nil
 }
 
+// format reads the name of the format that a snapshot starts with.
+func (r *reader) format() string {
+	format := formatPlain
+	if r.fill(3) && string(r.rest[:3]) == formatExpiries {
+		format = formatExpiries
+	}
+	r.kind(format)
+	return format
+}
+
 // expiry reads the encoded TTL and renewal index of a key, and validates them.
 func (r *reader) expiry() []byte {
 	b := r.text()
@@ -141,13 +147,6 @@ func (r *reader) expiry() []byte {
 // sorted reads a map: how many entries it has, and then the key and the value of each.
 func (r *reader) sorted(key, value func() []byte) *sorted {
 	b := builder{s: newSorted()}
-	var last, next []byte
-	for i, n := uint64(0), r.number(); i < n && r.err == nil; i++ {
-		last, next = next, append(last[:0], key()...)
-		if i > 0 && string(next) <= string(last) {
-			r.fail(errOrder)
-		}
-		b.add(next, value())
-	}
+	r.scan(key, func(k []byte) { b.add(k, value()) })
 	return b.done()
 }

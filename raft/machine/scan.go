@@ -11,11 +11,7 @@ import (
 // the call, and returns the number of client sessions and of keys that have a TTL.
 func ScanKV(snapshot io.Reader, visit func(key []byte)) (sessions, expiring uint64, err error) {
 	r := &reader{from: snapshot}
-	format := formatPlain
-	if r.fill(3) && string(r.rest[:3]) == formatExpiries {
-		format = formatExpiries
-	}
-	r.kind(format)
+	format := r.format()
 	r.number() // the applied index
 	r.scan(r.text, func(key []byte) {
 		visit(key)
@@ -37,8 +33,8 @@ func ScanKV(snapshot io.Reader, visit func(key []byte)) (sessions, expiring uint
 	return sessions, expiring, nil
 }
 
-// scan reads a map like sorted but keeps nothing, and returns the number of its entries. value
-// reads the value that follows a key.
+// scan reads a map, checks the order of its keys, and returns the number of its entries. value
+// must read the value that follows a key.
 func (r *reader) scan(key func() []byte, value func(key []byte)) uint64 {
 	var last, next []byte
 	n := r.number()

@@ -7,6 +7,8 @@ import (
 	"io"
 	"slices"
 	"time"
+
+	"github.com/raftarium/raftarium/server/internal/socket"
 )
 
 // FatalError marks an error of Servers.Get that no other server would avoid, such as a wrong token.
@@ -78,7 +80,7 @@ func (s *Servers) request(ctx context.Context, path string,
 		s.demote(address)
 		if retried > 0 && retried >= len(queue) {
 			retried = 0
-			sleep(ctx, retryPause)
+			socket.Sleep(ctx, retryPause)
 		}
 	}
 	var errs []error
@@ -114,13 +116,6 @@ func (s *Servers) demote(address string) {
 		return a == address
 	})
 	s.Addresses = append(others, address)
-}
-
-func sleep(ctx context.Context, d time.Duration) {
-	select {
-	case <-time.After(d):
-	case <-ctx.Done():
-	}
 }
 
 // watchdog reads a response, and cancels the request if a read blocks for too long. Its timer runs
