@@ -24,12 +24,18 @@ if ! git cat-file -e "$base" 2>/dev/null; then
 	exit 0
 fi
 
+# current_names reads paths as of the commit $moved and prints them as they are named now.
+current_names() { # pattern
+	awk 'FILENAME != "-" { now[$2] = $3; next } { print ($0 in now) ? now[$0] : $0 }' \
+		<(git diff --name-status -M45% --diff-filter=R "$moved" -- "$1") -
+}
+
 # added lists the files that match a pattern and are new. One that was moved and is half as it was is
 # not new. Files are compared with the commit after the large moves, because a moved file that is
 # edited again would otherwise stop resembling its original and turn into a new one.
 added() {
 	{
-		git diff --name-only -M45% --diff-filter=A "$base" "$moved" -- "$1"
+		git diff --name-only -M45% --diff-filter=A "$base" "$moved" -- "$1" | current_names "$1"
 		git diff --name-only -M45% --diff-filter=A "$moved" -- "$1"
 		git ls-files --others --exclude-standard -- "$1"
 	} | sort -u | while read -r file; do [ ! -e "$file" ] || echo "$file"; done

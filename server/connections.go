@@ -4,7 +4,7 @@ import (
 	"context"
 	"net"
 
-	"github.com/raftarium/raftarium/server/internal/connlimit"
+	"github.com/raftarium/raftarium/server/internal/transport/connlimit"
 )
 
 // File descriptors that clients must leave free.

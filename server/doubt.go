@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/server/internal/socket"
+	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
 	"github.com/raftarium/raftarium/store"
 )
 
@@ -95,7 +95,7 @@ func names(ids []raft.NodeID) string {
 func newSecond(ctx context.Context, clock func() raft.Time) (uint32, error) {
 	next := clock()/raft.Second + 1
 	for left := next*raft.Second - clock(); left > 0; left = next*raft.Second - clock() {
-		socket.Sleep(ctx, time.Duration(left)*time.Microsecond)
+		wsconn.Sleep(ctx, time.Duration(left)*time.Microsecond)
 		if err := ctx.Err(); err != nil {
 			return 0, fmt.Errorf("waiting for the next second: %w", err)
 		}

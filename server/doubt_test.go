@@ -16,7 +16,7 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/host"
 	"github.com/raftarium/raftarium/server"
-	"github.com/raftarium/raftarium/server/internal/peers"
+	"github.com/raftarium/raftarium/server/internal/transport/peers"
 )
 
 // lose shuts a server down and empties its data directory, as a new disk does.

@@ -10,7 +10,7 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server"
-	"github.com/raftarium/raftarium/server/internal/pipe"
+	"github.com/raftarium/raftarium/server/internal/transport/multiplex"
 )
 
 // awaitExpiry waits until a key is gone at every server, and checks that this took at least a time.
@@ -110,8 +110,8 @@ func TestClientsCannotSubmitAnExpiry(t *testing.T) {
 			if !errors.As(err, &p) || p.Status != http.StatusBadRequest {
 				t.Errorf("%s, proposed at %v: %v", name, id, err)
 			}
-			conn := c.dial(t.Context(), id, pipe.Path)
-			piped := c.all(conn, pipe.Request{ID: 1, Kind: pipe.Command, Body: command})[1]
+			conn := c.dial(t.Context(), id, multiplex.Path)
+			piped := c.all(conn, multiplex.Request{ID: 1, Kind: multiplex.Command, Body: command})[1]
 			_ = conn.CloseNow()
 			posted := c.ask(id, "POST", "/v1/kv", string(command), "Content-Type",
 				"application/octet-stream")

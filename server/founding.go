@@ -9,8 +9,8 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/raftarium/raftarium/server/internal/api"
-	"github.com/raftarium/raftarium/server/internal/catalog"
+	"github.com/raftarium/raftarium/server/internal/node/api"
+	"github.com/raftarium/raftarium/server/internal/node/catalog"
 	"github.com/raftarium/raftarium/store"
 )
 

@@ -12,12 +12,12 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/host"
 	"github.com/raftarium/raftarium/raft/machine"
-	"github.com/raftarium/raftarium/server/internal/address"
-	"github.com/raftarium/raftarium/server/internal/api"
-	"github.com/raftarium/raftarium/server/internal/loop"
-	"github.com/raftarium/raftarium/server/internal/past"
-	"github.com/raftarium/raftarium/server/internal/past/pastfile"
-	"github.com/raftarium/raftarium/server/internal/peers"
+	"github.com/raftarium/raftarium/server/internal/events/history"
+	"github.com/raftarium/raftarium/server/internal/events/history/historyfile"
+	"github.com/raftarium/raftarium/server/internal/node/api"
+	"github.com/raftarium/raftarium/server/internal/node/loop"
+	"github.com/raftarium/raftarium/server/internal/transport/address"
+	"github.com/raftarium/raftarium/server/internal/transport/peers"
 	"github.com/raftarium/raftarium/store"
 )
 
@@ -126,7 +126,7 @@ func (g *group) newNode(st store.Store, im *raft.Image) (*loop.Node, error) {
 		SnapshotBytes: loop.LogBytes, RetainBytes: g.cfg.RetainBytes, RetainAge: g.cfg.RetainAge,
 		Withhold: g.cfg.Withhold, Cut: g.cfg.Cut, Dir: g.cfg.Dir, FS: g.cfg.FS, Space: g.cfg.space}
 	if st.Kind() == store.KindFile {
-		c.Past = &pastfile.File{Ring: &past.Ring{}, FS: g.cfg.FS, Dir: g.cfg.Dir}
+		c.Past = &historyfile.File{Ring: &history.Ring{}, FS: g.cfg.FS, Dir: g.cfg.Dir}
 	}
 	if st.Kind() == store.KindMemory {
 		c.SnapshotBytes = g.cfg.Memory / 4 // for the log must not fill it

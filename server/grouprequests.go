@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/raftarium/raftarium/raft/machine"
-	"github.com/raftarium/raftarium/server/internal/answer"
-	"github.com/raftarium/raftarium/server/internal/api"
-	"github.com/raftarium/raftarium/server/internal/socket"
+	"github.com/raftarium/raftarium/server/internal/node/api"
+	"github.com/raftarium/raftarium/server/internal/transport/respond"
+	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -41,15 +41,15 @@ func (g *group) routes() http.Handler {
 func (s *Server) unknownGroup(w http.ResponseWriter, r *http.Request) {
 	name, _ := api.OfGroup(r)
 	if err := s.confirmAbsent(r.Context(), name); err != nil {
-		s.api.Meter.Refuse(w, answer.ProblemOf(err))
+		s.api.Meter.Refuse(w, respond.ProblemOf(err))
 		return
 	}
 	var names []string
 	for _, g := range s.groups() {
 		names = append(names, g.name)
 	}
-	s.api.Meter.Refuse(w, &answer.Problem{Status: http.StatusNotFound, Text: "there is no group " +
-		answer.Quote(name) + "; there are: " + strings.Join(names, ", ")})
+	s.api.Meter.Refuse(w, &respond.Problem{Status: http.StatusNotFound, Text: "there is no group " +
+		respond.Quote(name) + "; there are: " + strings.Join(names, ", ")})
 }
 
 // confirmAbsent returns nil if the cluster has no group of that name, and otherwise an error that
@@ -69,7 +69,7 @@ func (s *Server) confirmAbsent(ctx context.Context, name string) error {
 			return err
 		}
 	}
-	return &answer.Problem{Status: http.StatusServiceUnavailable, Retry: true,
+	return &respond.Problem{Status: http.StatusServiceUnavailable, Retry: true,
 		Text: "the group " + name + " has not started on this server yet; try again"}
 }
 
@@ -92,22 +92,22 @@ func (g *group) status() wire.GroupStatus {
 
 // serveGroups answers GET /v1/groups.
 func (s *Server) serveGroups(w http.ResponseWriter, _ *http.Request) {
-	answer.WriteJSON(w, http.StatusOK, wire.Groups{Groups: s.Groups()})
+	respond.WriteJSON(w, http.StatusOK, wire.Groups{Groups: s.Groups()})
 }
 
 // checkGroup completes a request for another group, or returns what is wrong with it.
 func (s *Server) checkGroup(g *wire.GroupRequest) error {
 	if err := CheckGroup(g.Name); err != nil {
-		return answer.BadRequest(err.Error())
+		return respond.BadRequest(err.Error())
 	}
 	if g.Machine == "" {
 		g.Machine = s.machine.Name()
 	}
 	if _, err := machine.New(g.Machine); err != nil {
-		return answer.BadRequest(err.Error())
+		return respond.BadRequest(err.Error())
 	}
 	if g.Name == FirstGroup {
-		return &answer.Problem{Status: http.StatusConflict, Text: "the group " + FirstGroup +
+		return &respond.Problem{Status: http.StatusConflict, Text: "the group " + FirstGroup +
 			" is always there"}
 	}
 	return nil
@@ -115,7 +115,7 @@ func (s *Server) checkGroup(g *wire.GroupRequest) error {
 
 // added waits until a group that was added has a leader here, and returns its state.
 func (s *Server) added(ctx context.Context, name string) any {
-	for ; ; socket.Sleep(ctx, groupPause) {
+	for ; ; wsconn.Sleep(ctx, groupPause) {
 		g := s.find(name)
 		if g != nil && (g.node.Status().Leader != 0 || ctx.Err() != nil) {
 			return g.status()

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/server/internal/answer"
-	"github.com/raftarium/raftarium/server/internal/loop"
-	"github.com/raftarium/raftarium/server/internal/socket"
+	"github.com/raftarium/raftarium/server/internal/node/loop"
+	"github.com/raftarium/raftarium/server/internal/transport/respond"
+	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -55,12 +55,12 @@ func (s *Server) addConfigured(ctx context.Context) {
 			if err == nil {
 				break
 			}
-			if p := answer.ProblemOf(err); !p.Retry && p.Outcome != raft.OutcomeUnknown {
+			if p := respond.ProblemOf(err); !p.Retry && p.Outcome != raft.OutcomeUnknown {
 				s.cfg.Log.Error("could not add a group", "node", s.cfg.ID.String(), "group", name,
 					"why", err.Error())
 				break
 			}
-			socket.Sleep(ctx, listPause)
+			wsconn.Sleep(ctx, listPause)
 		}
 	}
 }
@@ -79,7 +79,7 @@ func (s *Server) followList(ctx context.Context) {
 			case <-ctx.Done():
 			}
 		}
-		socket.Sleep(ctx, listPause)
+		wsconn.Sleep(ctx, listPause)
 	}
 }
 
@@ -99,7 +99,7 @@ func (s *Server) beginListed(ctx context.Context) bool {
 			all = false
 			s.cfg.Log.Error("could not begin a group; trying again", "node", s.cfg.ID.String(),
 				"why", err.Error())
-			socket.Sleep(ctx, time.Second)
+			wsconn.Sleep(ctx, time.Second)
 			continue
 		}
 		s.cfg.Log.Info("a group was added", "node", s.cfg.ID.String(), "group", name)
@@ -152,7 +152,7 @@ func (s *Server) membersFollowed(ctx context.Context) {
 		}) {
 			return
 		}
-		socket.Sleep(ctx, groupPause)
+		wsconn.Sleep(ctx, groupPause)
 	}
 }
 

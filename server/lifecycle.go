@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/server/internal/disk"
-	"github.com/raftarium/raftarium/server/internal/peers"
-	"github.com/raftarium/raftarium/server/internal/proof"
+	"github.com/raftarium/raftarium/server/internal/auth/hmacauth"
+	"github.com/raftarium/raftarium/server/internal/node/diskspace"
+	"github.com/raftarium/raftarium/server/internal/transport/peers"
 	"github.com/raftarium/raftarium/store"
 )
 
@@ -144,13 +144,13 @@ func (c *Config) space() (size, free uint64, err error) {
 	}); ok {
 		return fs.Space(c.Dir)
 	}
-	return disk.Space(c.Dir)
+	return diskspace.Space(c.Dir)
 }
 
 // connect makes the connections with the other servers. Nothing runs yet.
 func (s *Server) connect(st store.Store) *peers.Peers {
 	s.book.Recall()
-	signer := &proof.Signer{Secrets: s.Secrets, NeedsSecret: s.book.NeedsSecret}
+	signer := &hmacauth.Signer{Secrets: s.Secrets, NeedsSecret: s.book.NeedsSecret}
 	return &peers.Peers{Self: peers.Hello{Version: peers.Version, Cluster: s.cfg.Cluster,
 		Group: uint64(s.cfg.Raft.Group), From: s.cfg.ID, Boot: s.boot, Level: peers.Level,
 		Address: s.cfg.own()},

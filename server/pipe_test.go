@@ -13,26 +13,26 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
-	"github.com/raftarium/raftarium/server/internal/pipe"
+	"github.com/raftarium/raftarium/server/internal/transport/multiplex"
 )
 
 // all sends requests in one frame to a server, and returns the answers by their IDs.
-func (c *cluster) all(conn *websocket.Conn, requests ...pipe.Request) map[uint64]pipe.Answer {
+func (c *cluster) all(conn *websocket.Conn, requests ...multiplex.Request) map[uint64]multiplex.Answer {
 	c.t.Helper()
 	var frame []byte
 	for i := range requests {
-		frame = pipe.AppendRequest(frame, &requests[i])
+		frame = multiplex.AppendRequest(frame, &requests[i])
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
 	if err := conn.Write(ctx, websocket.MessageBinary, frame); err != nil {
 		c.t.Fatal(err)
 	}
-	answers := map[uint64]pipe.Answer{}
+	answers := map[uint64]multiplex.Answer{}
 	for len(answers) < len(requests) {
 		_, b, err := conn.Read(ctx)
 		if err == nil {
-			err = pipe.ReadAnswers(b, func(a *pipe.Answer) { answers[a.ID] = *a })
+			err = multiplex.ReadAnswers(b, func(a *multiplex.Answer) { answers[a.ID] = *a })
 		}
 		if err != nil {
 			c.t.Fatalf("after %d of %d answers: %v", len(answers), len(requests), err)
@@ -41,12 +41,12 @@ func (c *cluster) all(conn *websocket.Conn, requests ...pipe.Request) map[uint64
 	return answers
 }
 
-func command(id uint64, op machine.Op, key, value string) pipe.Request {
-	kind := pipe.Command
+func command(id uint64, op machine.Op, key, value string) multiplex.Request {
+	kind := multiplex.Command
 	if op == machine.OpGet {
-		kind = pipe.Query
+		kind = multiplex.Query
 	}
-	return pipe.Request{ID: id, Kind: kind,
+	return multiplex.Request{ID: id, Kind: kind,
 		Body: machine.Command{Op: op, Key: key, Value: value}.Encode()}
 }
 
@@ -56,8 +56,8 @@ func TestAPipeCarriesManyRequests(t *testing.T) {
 	c := newCluster(t, 3, fixedLeader)
 	leader := c.leader()
 	for name, id := range map[string]raft.NodeID{"leader": leader, "follower": c.follower()} {
-		conn := c.dial(t.Context(), id, pipe.Path)
-		var writes, reads []pipe.Request
+		conn := c.dial(t.Context(), id, multiplex.Path)
+		var writes, reads []multiplex.Request
 		for i := range uint64(200) {
 			key := fmt.Sprint(name, i)
 			writes = append(writes, command(i, machine.OpPut, key, key))
@@ -81,13 +81,13 @@ func TestAPipeCarriesManyRequests(t *testing.T) {
 func TestWhatAPipeBringsIsChecked(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 1, nil)
-	conn := c.dial(t.Context(), c.leader(), pipe.Path)
+	conn := c.dial(t.Context(), c.leader(), multiplex.Path)
 	for id, a := range c.all(conn,
 		command(200, machine.OpPut, "x", "1"),
 		command(400, machine.OpPut, "", "no key"),
 		command(413, machine.OpPut, string(make([]byte, machine.MaxKey+1)), ""),
-		pipe.Request{ID: 409, Kind: pipe.Append, Body: []byte("the cluster has no ledger")},
-		pipe.Request{ID: 501, Kind: 99, Body: []byte("of a later version")},
+		multiplex.Request{ID: 409, Kind: multiplex.Append, Body: []byte("the cluster has no ledger")},
+		multiplex.Request{ID: 501, Kind: 99, Body: []byte("of a later version")},
 	) {
 		if a.Status != int(id) {
 			t.Errorf("instead of %d the answer has %d: %s", id, a.Status, a.Body)
@@ -115,8 +115,8 @@ func TestRequestsOfAPipeAreAnsweredBeforeAShutdown(t *testing.T) {
 	c := newCluster(t, 1, nil)
 	id := c.leader()
 	s, before := c.servers[id], c.servers[id].Status().Last.Index
-	conn := c.dial(t.Context(), id, pipe.Path)
-	var requests []pipe.Request
+	conn := c.dial(t.Context(), id, multiplex.Path)
+	var requests []multiplex.Request
 	for i := range uint64(2000) {
 		requests = append(requests, command(i, machine.OpPut, fmt.Sprint(i), "x"))
 	}
@@ -142,7 +142,7 @@ func TestLargeValuesPassAPipe(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3, fixedLeader)
 	c.leader()
-	conn := c.dial(t.Context(), c.follower(), pipe.Path)
+	conn := c.dial(t.Context(), c.follower(), multiplex.Path)
 	large := string(make([]byte, machine.MaxValue/2))
 	for i, a := range c.all(conn, command(1, machine.OpPut, "a", large), command(2, machine.OpPut, "b", "x"),
 		command(3, machine.OpPut, "c", large), command(4, machine.OpPut, "d", large),

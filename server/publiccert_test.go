@@ -6,12 +6,12 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/server"
-	"github.com/raftarium/raftarium/server/internal/secure"
-	"github.com/raftarium/raftarium/server/internal/secure/securetest"
+	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
+	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig/tlstest"
 )
 
 // useTLS makes the cluster's HTTP client use certificates.
-func (c *cluster) useTLS(files secure.Files) {
+func (c *cluster) useTLS(files tlsconfig.Files) {
 	c.t.Helper()
 	config, err := files.Client()
 	if err != nil {
@@ -23,13 +23,13 @@ func (c *cluster) useTLS(files secure.Files) {
 
 func TestACertificateWithoutClientAuthServesACluster(t *testing.T) {
 	t.Parallel()
-	ca := securetest.Authority(t)
-	public, both := ca.Issue(t, securetest.ServerOnly), ca.Issue(t)
+	ca := tlstest.Authority(t)
+	public, both := ca.Issue(t, tlstest.ServerOnly), ca.Issue(t)
 
 	c := newCluster(t, 2, func(cfg *server.Config) {
 		cfg.TLS = server.TLSFiles{Cert: public.Cert, Key: public.Key}
 	})
-	c.useTLS(secure.Files{CA: ca.Cert})
+	c.useTLS(tlsconfig.Files{CA: ca.Cert})
 	url := "https://" + c.members[c.follower()]
 	c.api.Must("PUT", url+"/v1/kv/x", "1")
 	if a := c.api.Once("GET", url+"/v1/peer?from=9", ""); a.Status != http.StatusUnauthorized {
@@ -40,10 +40,10 @@ func TestACertificateWithoutClientAuthServesACluster(t *testing.T) {
 		cfg.TLS = server.TLSFiles{Cert: public.Cert, Key: public.Key, CA: ca.Cert,
 			RequireCert: true}
 	})
-	c.useTLS(secure.Files{CA: ca.Cert, Cert: both.Cert, Key: both.Key})
+	c.useTLS(tlsconfig.Files{CA: ca.Cert, Cert: both.Cert, Key: both.Key})
 	url = "https://" + c.members[c.follower()]
 	c.api.Must("PUT", url+"/v1/kv/x", "1")
-	c.useTLS(secure.Files{CA: ca.Cert, Cert: public.Cert, Key: public.Key})
+	c.useTLS(tlsconfig.Files{CA: ca.Cert, Cert: public.Cert, Key: public.Key})
 	if a := c.api.Once("GET", url+"/v1/kv/x", ""); !strings.Contains(a.Body, "clientAuth") {
 		t.Errorf("a client with a server's certificate: %d %s", a.Status, a.Body)
 	}

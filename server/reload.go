@@ -5,8 +5,8 @@ import (
 	"errors"
 	"time"
 
-	"github.com/raftarium/raftarium/server/internal/credential"
-	"github.com/raftarium/raftarium/server/internal/guard"
+	"github.com/raftarium/raftarium/server/internal/auth/authz"
+	"github.com/raftarium/raftarium/server/internal/auth/credential"
 )
 
 // pollInterval is how often a server checks its credentials, certificates and connection limits.
@@ -41,7 +41,7 @@ func (s *Server) poll(ctx context.Context) {
 	defer ticker.Stop()
 	for {
 		if revoked := s.credentials.Poll(time.Now()); len(revoked) > 0 {
-			s.connections.accepted.CloseIf(guard.Carries(revoked))
+			s.connections.accepted.CloseIf(authz.Carries(revoked))
 		}
 		if s.secure != nil {
 			s.secure.Poll(time.Now())

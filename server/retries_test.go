@@ -13,7 +13,7 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server"
-	"github.com/raftarium/raftarium/server/internal/pipe"
+	"github.com/raftarium/raftarium/server/internal/transport/multiplex"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -47,12 +47,12 @@ func forgetfulCluster(t *testing.T) *cluster {
 // evictSessions writes with so many new sessions that all earlier ones are evicted.
 func (c *cluster) evictSessions() {
 	c.t.Helper()
-	var crowd []pipe.Request
+	var crowd []multiplex.Request
 	for i := range uint64(2 * fewSessions) {
-		crowd = append(crowd, pipe.Request{ID: i + 1, Kind: pipe.Command, Body: machine.Command{
+		crowd = append(crowd, multiplex.Request{ID: i + 1, Kind: multiplex.Command, Body: machine.Command{
 			Op: machine.OpPut, Key: "crowd", Session: uuid.New(), Seq: 1}.Encode()})
 	}
-	conn := c.dial(c.t.Context(), 1, pipe.Path)
+	conn := c.dial(c.t.Context(), 1, multiplex.Path)
 	defer conn.CloseNow()
 	for _, a := range c.all(conn, crowd...) {
 		if a.Status != http.StatusOK {
@@ -79,9 +79,9 @@ func (c *cluster) attempts() map[string]attempt {
 		return cmd.Encode()
 	}
 	piped := func(id raft.NodeID, cmd machine.Command, since string) (int, string, string) {
-		conn := c.dial(c.t.Context(), id, pipe.Path)
+		conn := c.dial(c.t.Context(), id, multiplex.Path)
 		defer conn.CloseNow()
-		a := c.all(conn, pipe.Request{ID: 1, Kind: pipe.Command, Body: encode(cmd, since)})[1]
+		a := c.all(conn, multiplex.Request{ID: 1, Kind: multiplex.Command, Body: encode(cmd, since)})[1]
 		return a.Status, strconv.FormatUint(uint64(a.Index), 10), string(a.Body)
 	}
 	return map[string]attempt{

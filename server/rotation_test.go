@@ -13,7 +13,7 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/server/client"
-	"github.com/raftarium/raftarium/server/internal/pipe"
+	"github.com/raftarium/raftarium/server/internal/transport/multiplex"
 )
 
 const (
@@ -69,8 +69,8 @@ func TestARetiredTokenLosesItsOpenPipe(t *testing.T) {
 		cfg.TokenFile, cfg.RotationGrace = file, time.Millisecond
 	})
 	c.leader()
-	dial := func(token string) (*pipe.Conn, error) {
-		return pipe.Dial(t.Context(), c.api.HTTP, "http://"+c.members[1]+pipe.Path,
+	dial := func(token string) (*multiplex.Conn, error) {
+		return multiplex.Dial(t.Context(), c.api.HTTP, "http://"+c.members[1]+multiplex.Path,
 			http.Header{"Authorization": {"Bearer " + token}, "X-Forwarded-For": {"192.0.2.1"}})
 	}
 	retired, err := dial(oldValue)

@@ -19,7 +19,7 @@ import (
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/hub"
-	"github.com/raftarium/raftarium/server/internal/pipe"
+	"github.com/raftarium/raftarium/server/internal/transport/multiplex"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -161,13 +161,13 @@ func (c *cluster) throughPipe(id raft.NodeID) {
 	c.t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
-	p, err := pipe.Dial(ctx, c.api.HTTP, "http://"+c.members[id]+pipe.Path, nil)
+	p, err := multiplex.Dial(ctx, c.api.HTTP, "http://"+c.members[id]+multiplex.Path, nil)
 	if err != nil {
 		c.t.Fatal(err)
 	}
 	done := make(chan error, 1)
 	write := command(1, machine.OpPut, "y", "1")
-	if _, err = p.Send(ctx, write.Kind, write.Body, func(_ *pipe.Answer, err error) {
+	if _, err = p.Send(ctx, write.Kind, write.Body, func(_ *multiplex.Answer, err error) {
 		done <- err
 	}); err == nil {
 		err = <-done

@@ -11,15 +11,15 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
-	"github.com/raftarium/raftarium/server/internal/address"
-	"github.com/raftarium/raftarium/server/internal/answer"
-	"github.com/raftarium/raftarium/server/internal/api"
-	"github.com/raftarium/raftarium/server/internal/connlimit"
-	"github.com/raftarium/raftarium/server/internal/credential"
-	"github.com/raftarium/raftarium/server/internal/metrics"
-	"github.com/raftarium/raftarium/server/internal/peers"
-	"github.com/raftarium/raftarium/server/internal/secure"
-	"github.com/raftarium/raftarium/server/internal/socket"
+	"github.com/raftarium/raftarium/server/internal/auth/credential"
+	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
+	"github.com/raftarium/raftarium/server/internal/node/api"
+	"github.com/raftarium/raftarium/server/internal/node/metrics"
+	"github.com/raftarium/raftarium/server/internal/transport/address"
+	"github.com/raftarium/raftarium/server/internal/transport/connlimit"
+	"github.com/raftarium/raftarium/server/internal/transport/peers"
+	"github.com/raftarium/raftarium/server/internal/transport/respond"
+	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
 	"github.com/raftarium/raftarium/server/wire"
 	"github.com/raftarium/raftarium/store"
 )
@@ -37,14 +37,14 @@ type Server struct {
 	mu    sync.Mutex
 	state state
 
-	others   groups             // beside the first one
-	managing sync.WaitGroup     // what looks after them
-	settle   context.CancelFunc // ends that
-	secure   *secure.Identity   // nil without TLS
+	others   groups              // beside the first one
+	managing sync.WaitGroup      // what looks after them
+	settle   context.CancelFunc  // ends that
+	secure   *tlsconfig.Identity // nil without TLS
 	http     *http.Server
 	listener net.Listener
 	served   chan struct{} // closed when the port is no longer served
-	sockets  *socket.Sockets
+	sockets  *wsconn.Sockets
 
 	credentials *credential.Set
 	connections connections
@@ -69,7 +69,7 @@ func New(cfg Config) (*Server, error) {
 		return nil, fmt.Errorf("server: configuring %v: %w", cfg.ID, err)
 	}
 	s := &Server{group: group{name: FirstGroup, cfg: c}, served: make(chan struct{}),
-		sockets: socket.NewSockets()}
+		sockets: wsconn.NewSockets()}
 	if err := s.encrypt(); err != nil {
 		return nil, fmt.Errorf("server: configuring %v: TLS: %w", c.ID, err)
 	}
@@ -118,7 +118,7 @@ func (s *Server) RegisterStateMachine(m machine.StateMachine) error {
 
 // Handle registers a handler for POST /v1/call/NAME. Each name can be registered once.
 func (s *Server) Handle(name string, h Handler) error {
-	return s.register("the handler "+answer.Quote(name), func() error {
+	return s.register("the handler "+respond.Quote(name), func() error {
 		switch {
 		case name == "" || h == nil:
 			return errors.New("a handler needs a name and a function")
@@ -137,7 +137,7 @@ func (s *Server) Handle(name string, h Handler) error {
 // If it has a method OfGroup(name string) http.Handler, that returns what serves the pattern for
 // another Raft group.
 func (s *Server) Mount(pattern string, h http.Handler) error {
-	return s.register("the pattern "+answer.Quote(pattern), func() error {
+	return s.register("the pattern "+respond.Quote(pattern), func() error {
 		if files, ok := h.(interface{ Serves(*http.Request) bool }); ok {
 			s.api.Guard.Public = files.Serves
 		}

@@ -5,9 +5,9 @@ import (
 	"strings"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/server/internal/address"
-	"github.com/raftarium/raftarium/server/internal/answer"
-	"github.com/raftarium/raftarium/server/internal/guard"
+	"github.com/raftarium/raftarium/server/internal/auth/authz"
+	"github.com/raftarium/raftarium/server/internal/transport/address"
+	"github.com/raftarium/raftarium/server/internal/transport/respond"
 )
 
 // CheckAddress returns an error if the address of a server is not host:port. The host is a name or
@@ -28,7 +28,7 @@ func (c *Config) validateServers() error {
 			}
 			if id != c.ID && !address.Dialable(addr) {
 				return fmt.Errorf("the address %s of %v can only be listened on: give one at "+
-					"which other servers can reach it", answer.Quote(addr), id)
+					"which other servers can reach it", respond.Quote(addr), id)
 			}
 			key := strings.ToLower(addr)
 			if other, twice := at[key]; twice && other != id && address.Dialable(addr) {
@@ -43,10 +43,10 @@ func (c *Config) validateServers() error {
 
 // readNames reads what the configuration allows.
 func (c *Config) readNames() (err error) {
-	if c.AllowHosts, err = guard.HostNames(c.AllowHosts); err != nil {
+	if c.AllowHosts, err = authz.HostNames(c.AllowHosts); err != nil {
 		return fmt.Errorf("AllowHosts: %w", err)
 	}
-	if c.AllowOrigins, err = guard.PageOrigins(c.AllowOrigins); err != nil {
+	if c.AllowOrigins, err = authz.PageOrigins(c.AllowOrigins); err != nil {
 		return fmt.Errorf("AllowOrigins: %w", err)
 	}
 	return nil

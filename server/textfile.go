@@ -6,7 +6,7 @@ import (
 	"os"
 
 	"github.com/raftarium/raftarium/raft/textfile"
-	"github.com/raftarium/raftarium/server/internal/credential"
+	"github.com/raftarium/raftarium/server/internal/auth/credential"
 )
 
 // ReadText reads a text file of up to most bytes that a person may have edited. It returns the text

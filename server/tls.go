@@ -5,9 +5,9 @@ import (
 	"net"
 	"net/http"
 
-	"github.com/raftarium/raftarium/server/internal/address"
-	"github.com/raftarium/raftarium/server/internal/answer"
-	"github.com/raftarium/raftarium/server/internal/secure"
+	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
+	"github.com/raftarium/raftarium/server/internal/transport/address"
+	"github.com/raftarium/raftarium/server/internal/transport/respond"
 )
 
 // encrypt reads the certificates, if there are any.
@@ -16,7 +16,7 @@ func (s *Server) encrypt() (err error) {
 	if files.Cert == "" {
 		return nil
 	}
-	s.secure, err = secure.Load(secure.Files{Cert: files.Cert, Key: files.Key, CA: files.CA},
+	s.secure, err = tlsconfig.Load(tlsconfig.Files{Cert: files.Cert, Key: files.Key, CA: files.CA},
 		files.RequireCert, s.cfg.Log.With("node", s.cfg.ID.String()))
 	if err != nil {
 		return err
@@ -54,7 +54,7 @@ func (s *Server) unreadyIfExpired(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "/readyz" {
 			if err := s.secure.Expired(); err != nil {
-				answer.WriteProblem(w, &answer.Problem{Status: http.StatusServiceUnavailable,
+				respond.WriteProblem(w, &respond.Problem{Status: http.StatusServiceUnavailable,
 					Text: err.Error()})
 				return
 			}

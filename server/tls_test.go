@@ -13,14 +13,14 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/server/client"
-	"github.com/raftarium/raftarium/server/internal/secure"
+	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
 )
 
 // certified makes certificates for servers on loopback.
 func certified(t *testing.T) (server.TLSFiles, *tls.Config) {
 	t.Helper()
 	dir := t.TempDir()
-	a, _, err := secure.OpenAuthority(dir)
+	a, _, err := tlsconfig.OpenAuthority(dir)
 	if err == nil {
 		err = a.Issue("s", []string{"127.0.0.1"}, time.Hour)
 	}
@@ -28,7 +28,7 @@ func certified(t *testing.T) (server.TLSFiles, *tls.Config) {
 		CA: filepath.Join(dir, "ca.crt")}
 	var trusts *tls.Config
 	if err == nil {
-		trusts, err = secure.Files{CA: files.CA}.Client()
+		trusts, err = tlsconfig.Files{CA: files.CA}.Client()
 	}
 	if err != nil {
 		t.Fatal(err)

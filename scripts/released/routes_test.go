@@ -17,7 +17,7 @@ import (
 // texts returns all string literals in the code of the servers, without tests.
 func texts(t *testing.T) (all []string) {
 	t.Helper()
-	for _, dir := range []string{"server", "server/internal/*", "server/wire", "server/hub",
+	for _, dir := range []string{"server", "server/internal/*/*", "server/wire", "server/hub",
 		"server/supervisor", "server/cmd/raftarium"} {
 		paths, err := filepath.Glob("../../" + dir + "/*.go")
 		if err != nil || len(paths) == 0 {

@@ -56,45 +56,45 @@ viz                  : raft raft/trace raft/world raft/check/told viz/player viz
 
 server/wire          : raft raft/say raft/trace
 internal/apitest     : raft server/wire
-server/internal/socket :
-server/internal/ttl  : raft raft/machine
-server/internal/pipe : raft server/internal/socket server/wire
-server/internal/watch : raft raft/machine server/wire
-server/internal/address : raft store
-server/internal/answer : raft server/wire
-server/internal/advice :
-server/internal/credential : raft/textfile
-server/internal/connlimit : server/internal/answer
-server/internal/proof :
-server/internal/guard : raft/machine server/internal/address server/internal/answer server/internal/proof server/wire server/internal/credential
-server/internal/disk :
-server/internal/secure/securetest :
-server/internal/secure : raft/textfile store
-server/internal/etcdctl : server/internal/secure
-server/internal/metrics : raft raft/trace server/internal/answer server/internal/disk server/wire store server/internal/connlimit
-server/internal/peers : raft raft/trace store server/internal/address server/internal/answer server/internal/socket server/internal/proof server/internal/secure server/internal/metrics server/wire server/internal/advice server/internal/connlimit
-server/internal/gauge : raft
-server/internal/past : raft raft/trace raft/world
-server/internal/sidefile : store
-server/internal/past/pastfile : server/internal/past server/internal/sidefile store
-server/internal/stream : raft raft/trace raft/world server/internal/past server/internal/socket server/wire
-server/adapter       : raft raft/trace server/internal/past server/internal/socket server/internal/stream
-server/internal/loop : server/internal/watch raft raft/host raft/machine raft/trace store server/internal/disk server/internal/metrics server/internal/past server/internal/past/pastfile server/internal/peers server/internal/sidefile server/internal/stream server/wire
-server/internal/catalog : raft server/internal/answer server/wire
-server/client        : server/internal/catalog server/internal/watch raft raft/machine server/internal/pipe server/internal/ttl server/wire
-server/internal/backup : raft raft/machine store server/internal/catalog server/internal/socket server/wire
-server/internal/api : server/internal/catalog raft/host server/internal/ttl server/internal/watch raft raft/machine raft/textfile raft/trace store server/internal/address server/internal/answer server/internal/backup server/internal/socket server/internal/guard server/internal/loop server/internal/metrics server/internal/peers server/internal/pipe server/internal/stream server/wire server/internal/connlimit
-server               : raft raft/host raft/textfile raft/trace raft/machine store server/internal/proof server/internal/secure server/internal/address server/internal/answer server/internal/api server/internal/catalog server/internal/socket server/internal/disk server/internal/guard server/internal/loop server/internal/metrics server/internal/past server/internal/past/pastfile server/internal/peers server/internal/stream server/wire server/internal/connlimit server/internal/credential
-server/hub           : raft raft/trace raft/world raft/check server server/internal/gauge server/internal/past server/internal/proof server/internal/secure server/internal/socket server/wire
-server/internal/page : static
-server/internal/look : server/internal/advice
-server/internal/look/looktest :
-server/internal/etcd : server/internal/look server/internal/advice
-server/internal/consul : server/internal/look
-server/internal/vault : server/internal/look
-server/internal/rqlite : server/internal/look
-server/internal/tap :
-server/internal/qrcode :
+server/internal/transport/wsconn :
+server/internal/node/ttl  : raft raft/machine
+server/internal/transport/multiplex : raft server/internal/transport/wsconn server/wire
+server/internal/node/watch : raft raft/machine server/wire
+server/internal/transport/address : raft store
+server/internal/transport/respond : raft server/wire
+server/internal/admin/hints :
+server/internal/auth/credential : raft/textfile
+server/internal/transport/connlimit : server/internal/transport/respond
+server/internal/auth/hmacauth :
+server/internal/auth/authz : raft/machine server/internal/transport/address server/internal/transport/respond server/internal/auth/hmacauth server/wire server/internal/auth/credential
+server/internal/node/diskspace :
+server/internal/auth/tlsconfig/tlstest :
+server/internal/auth/tlsconfig : raft/textfile store
+server/internal/foreign/etcd/etcdctl : server/internal/auth/tlsconfig
+server/internal/node/metrics : raft raft/trace server/internal/transport/respond server/internal/node/diskspace server/wire store server/internal/transport/connlimit
+server/internal/transport/peers : raft raft/trace store server/internal/transport/address server/internal/transport/respond server/internal/transport/wsconn server/internal/auth/hmacauth server/internal/auth/tlsconfig server/internal/node/metrics server/wire server/internal/admin/hints server/internal/transport/connlimit
+server/internal/events/timeseries : raft
+server/internal/events/history : raft raft/trace raft/world
+server/internal/node/metafile : store
+server/internal/events/history/historyfile : server/internal/events/history server/internal/node/metafile store
+server/internal/events/stream : raft raft/trace raft/world server/internal/events/history server/internal/transport/wsconn server/wire
+server/adapter       : raft raft/trace server/internal/events/history server/internal/transport/wsconn server/internal/events/stream
+server/internal/node/loop : server/internal/node/watch raft raft/host raft/machine raft/trace store server/internal/node/diskspace server/internal/node/metrics server/internal/events/history server/internal/events/history/historyfile server/internal/transport/peers server/internal/node/metafile server/internal/events/stream server/wire
+server/internal/node/catalog : raft server/internal/transport/respond server/wire
+server/client        : server/internal/node/catalog server/internal/node/watch raft raft/machine server/internal/transport/multiplex server/internal/node/ttl server/wire
+server/internal/admin/backup : raft raft/machine store server/internal/node/catalog server/internal/transport/wsconn server/wire
+server/internal/node/api : server/internal/node/catalog raft/host server/internal/node/ttl server/internal/node/watch raft raft/machine raft/textfile raft/trace store server/internal/transport/address server/internal/transport/respond server/internal/admin/backup server/internal/transport/wsconn server/internal/auth/authz server/internal/node/loop server/internal/node/metrics server/internal/transport/peers server/internal/transport/multiplex server/internal/events/stream server/wire server/internal/transport/connlimit
+server               : raft raft/host raft/textfile raft/trace raft/machine store server/internal/auth/hmacauth server/internal/auth/tlsconfig server/internal/transport/address server/internal/transport/respond server/internal/node/api server/internal/node/catalog server/internal/transport/wsconn server/internal/node/diskspace server/internal/auth/authz server/internal/node/loop server/internal/node/metrics server/internal/events/history server/internal/events/history/historyfile server/internal/transport/peers server/internal/events/stream server/wire server/internal/transport/connlimit server/internal/auth/credential
+server/hub           : raft raft/trace raft/world raft/check server server/internal/events/timeseries server/internal/events/history server/internal/auth/hmacauth server/internal/auth/tlsconfig server/internal/transport/wsconn server/wire
+server/internal/web/pagebuild : static
+server/internal/foreign/probe : server/internal/admin/hints
+server/internal/foreign/probe/probetest :
+server/internal/foreign/etcd : server/internal/foreign/probe server/internal/admin/hints
+server/internal/foreign/consul : server/internal/foreign/probe
+server/internal/foreign/vault : server/internal/foreign/probe
+server/internal/foreign/rqlite : server/internal/foreign/probe
+server/internal/foreign/etcd/tap :
+server/internal/web/qrcode :
 server/internal/lab/step : raft
 server/internal/lab/wasi : raft server/internal/lab/step
 server/internal/lab/mit/guest/codec :
@@ -102,7 +102,7 @@ server/internal/lab/mit : server/internal/lab/step server/internal/lab/wasi
 server/internal/lab/verdict :
 server/internal/lab/subject/replica : raft raft/mutant raft/rng
 server/internal/lab/subject : raft raft/mutant server/internal/lab/step server/internal/lab/subject/replica
-server/internal/lab/stage : raft raft/trace server/internal/advice server/internal/answer server/internal/guard server/internal/lab/verdict server/internal/page server/internal/socket server/wire static
+server/internal/lab/stage : raft raft/trace server/internal/admin/hints server/internal/transport/respond server/internal/auth/authz server/internal/lab/verdict server/internal/web/pagebuild server/internal/transport/wsconn server/wire static
 server/internal/lab/native : raft server/internal/lab/step
 server/internal/lab/subject/write-subject : server/internal/lab/step server/internal/lab/subject
 server/internal/lab/dialect : raft
@@ -110,9 +110,9 @@ server/internal/lab/judge : raft server/internal/lab/dialect server/internal/lab
 server/internal/lab/engine : raft raft/check/told raft/host raft/machine raft/rng raft/sim raft/trace server/internal/lab/dialect server/internal/lab/judge server/internal/lab/step server/internal/lab/verdict
 server/internal/lab/report : raft/trace server/internal/lab/verdict
 server/internal/lab : raft raft/rng raft/scenario raft/sim raft/trace server/internal/lab/dialect server/internal/lab/engine server/internal/lab/judge server/internal/lab/mit server/internal/lab/native server/internal/lab/step server/internal/lab/verdict server/internal/lab/wasi
-server/attach        : raft raft/trace raft/world server server/adapter server/hub server/internal/address server/internal/advice server/internal/answer server/internal/etcd server/internal/look server/internal/consul server/internal/vault server/internal/rqlite server/internal/tap server/wire static
-server/supervisor    : raft raft/textfile raft/trace server server/attach server/internal/secure server/internal/address server/internal/advice server/internal/answer server/internal/api server/internal/socket server/internal/peers server/internal/qrcode server/hub server/wire store static server/internal/connlimit server/internal/credential server/internal/guard
-server/cmd/raftarium : raft raft/textfile raft/trace raft/trace/ndjson raft/world raft/sim raft/sim/swarm raft/branch raft/mutant raft/scenario raft/export raft/shared raft/check raft/check/linear raft/check/told raft/machine viz/scene viz/still store server server/attach server/hub server/supervisor server/client server/internal/address server/internal/advice server/internal/backup server/internal/catalog server/internal/lab server/internal/lab/dialect server/internal/lab/native server/internal/lab/report server/internal/lab/step server/internal/lab/stage server/internal/etcdctl server/internal/secure server/internal/ttl server/internal/page server/internal/qrcode server/wire static server/internal/credential
+server/attach        : raft raft/trace raft/world server server/adapter server/hub server/internal/transport/address server/internal/admin/hints server/internal/transport/respond server/internal/foreign/etcd server/internal/foreign/probe server/internal/foreign/consul server/internal/foreign/vault server/internal/foreign/rqlite server/internal/foreign/etcd/tap server/wire static
+server/supervisor    : raft raft/textfile raft/trace server server/attach server/internal/auth/tlsconfig server/internal/transport/address server/internal/admin/hints server/internal/transport/respond server/internal/node/api server/internal/transport/wsconn server/internal/transport/peers server/internal/web/qrcode server/hub server/wire store static server/internal/transport/connlimit server/internal/auth/credential server/internal/auth/authz
+server/cmd/raftarium : raft raft/textfile raft/trace raft/trace/ndjson raft/world raft/sim raft/sim/swarm raft/branch raft/mutant raft/scenario raft/export raft/shared raft/check raft/check/linear raft/check/told raft/machine viz/scene viz/still store server server/attach server/hub server/supervisor server/client server/internal/transport/address server/internal/admin/hints server/internal/admin/backup server/internal/node/catalog server/internal/lab server/internal/lab/dialect server/internal/lab/native server/internal/lab/report server/internal/lab/step server/internal/lab/stage server/internal/foreign/etcd/etcdctl server/internal/auth/tlsconfig server/internal/node/ttl server/internal/web/pagebuild server/internal/web/qrcode server/wire static server/internal/auth/credential
 
 wasm/line            : raft raft/trace server/wire
 wasm/stage           : raft raft/trace server/wire wasm/line viz viz/player viz/scene viz/panel viz/input viz/draw viz/theme
@@ -270,8 +270,8 @@ func TestPageCarriesNoServer(t *testing.T) {
 
 // TestAdaptersAreSmall looks at everything that programs with another Raft library link to be seen.
 func TestAdaptersAreSmall(t *testing.T) {
-	ours := []string{"raft", "server/adapter", "server/wire", "server/internal/past",
-		"server/internal/socket", "server/internal/stream"}
+	ours := []string{"raft", "server/adapter", "server/wire", "server/internal/events/history",
+		"server/internal/transport/wsconn", "server/internal/events/stream"}
 	for _, p := range list(t, platforms[0]) {
 		if p.name() != "server/adapter" {
 			continue
@@ -280,7 +280,7 @@ func TestAdaptersAreSmall(t *testing.T) {
 			name, own := strings.CutPrefix(dep, module)
 			first, _, _ := strings.Cut(dep, "/")
 			foreign := !own && strings.Contains(first, ".") && first != "golang.org"
-			if own && !under(name, ours...) || own && name == "server/internal/past/pastfile" ||
+			if own && !under(name, ours...) || own && name == "server/internal/events/history/historyfile" ||
 				foreign && !under(dep, "github.com/coder/websocket") {
 				t.Errorf("%s depends on %s: nobody gets what is not needed", p.name(), dep)
 			}

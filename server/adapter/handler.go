@@ -11,8 +11,8 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/internal/socket"
-	"github.com/raftarium/raftarium/server/internal/stream"
+	"github.com/raftarium/raftarium/server/internal/events/stream"
+	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
 )
 
 // Path is where 'raftarium attach' looks for a Handler.
@@ -26,14 +26,14 @@ type Handler struct {
 	mu      sync.Mutex
 	nodes   map[raft.NodeID]*Node
 	peers   []string
-	sockets *socket.Sockets
+	sockets *wsconn.Sockets
 }
 
 var _ http.Handler = (*Handler)(nil)
 
 // NewHandler returns the handler of some nodes.
 func NewHandler(nodes ...*Node) *Handler {
-	h := &Handler{nodes: map[raft.NodeID]*Node{}, sockets: socket.NewSockets()}
+	h := &Handler{nodes: map[raft.NodeID]*Node{}, sockets: wsconn.NewSockets()}
 	for _, n := range nodes {
 		h.Add(n)
 	}
@@ -138,7 +138,7 @@ func (uncounted) Inc() {}
 func (uncounted) Dec() {}
 
 // serve sends the events of a node to a viewer.
-func (n *Node) serve(w http.ResponseWriter, r *http.Request, sockets *socket.Sockets) {
+func (n *Node) serve(w http.ResponseWriter, r *http.Request, sockets *wsconn.Sockets) {
 	do := func(f func(raft.Time)) bool {
 		n.mu.Lock()
 		defer n.mu.Unlock()

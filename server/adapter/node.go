@@ -13,8 +13,8 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/internal/past"
-	"github.com/raftarium/raftarium/server/internal/stream"
+	"github.com/raftarium/raftarium/server/internal/events/history"
+	"github.com/raftarium/raftarium/server/internal/events/stream"
 )
 
 // Node is one node of a program, as viewers see it. Its methods that tell something are called
@@ -39,7 +39,7 @@ type Node struct {
 func New(name, engine string) *Node {
 	n := &Node{ID: Number(name), Name: name, Engine: engine, boot: newBoot()}
 	n.names = map[raft.NodeID]string{n.ID: name}
-	n.recorder.Past = &past.Ring{}
+	n.recorder.Past = &history.Ring{}
 	n.recorder.Last = func() (trace.EventID, raft.Time) {
 		return trace.EventID{Node: n.ID, Boot: n.boot, N: n.told}, n.at
 	}

@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftarium/raftarium/server/internal/address"
-	"github.com/raftarium/raftarium/server/internal/etcd"
+	"github.com/raftarium/raftarium/server/internal/foreign/etcd"
+	"github.com/raftarium/raftarium/server/internal/transport/address"
 )
 
 // addresses knows where members may be asked. The operator has named URLs. Members announce others,

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/raftarium/raftarium/server/internal/etcd"
+	"github.com/raftarium/raftarium/server/internal/foreign/etcd"
 )
 
 func TestAddressesAreReadAsPeopleWriteThem(t *testing.T) {

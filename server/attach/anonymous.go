@@ -8,7 +8,7 @@ import (
 	"math"
 
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/internal/etcd"
+	"github.com/raftarium/raftarium/server/internal/foreign/etcd"
 )
 
 // anonymousID is the ID of the placeholder.

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/raftarium/raftarium/server"
-	"github.com/raftarium/raftarium/server/internal/address"
-	"github.com/raftarium/raftarium/server/internal/answer"
+	"github.com/raftarium/raftarium/server/internal/transport/address"
+	"github.com/raftarium/raftarium/server/internal/transport/respond"
 )
 
 // The bounds of clusters that were asked for in a page.
@@ -79,15 +79,16 @@ type Standing struct {
 // etcd there.
 func (a *Asked) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if !a.may(r) {
-		answer.WriteProblem(w, &answer.Problem{Status: http.StatusForbidden, Text: "only a page " +
-			"that this server gave to a browser on the same machine may ask for other addresses"})
+		respond.WriteProblem(w, &respond.Problem{Status: http.StatusForbidden,
+			Text: "only a page " +
+				"that this server gave to a browser on the same machine may ask for other addresses"})
 		return
 	}
 	cfg := a.cfg
 	cfg.Fallbacks = nil
 	at, err := cfg.ReadURL(r.URL.Query().Get("address"), false)
 	if err != nil {
-		answer.WriteProblem(w, answer.BadRequest(err.Error()))
+		respond.WriteProblem(w, respond.BadRequest(err.Error()))
 		return
 	}
 	cfg.URLs = []string{at}
@@ -108,9 +109,9 @@ func (a *Asked) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		if err == nil && one.cluster.etcd == nil {
 			s.Kind = "program"
 		}
-		answer.WriteJSON(w, http.StatusOK, s)
+		respond.WriteJSON(w, http.StatusOK, s)
 	case err != nil:
-		answer.WriteProblem(w, &answer.Problem{Status: http.StatusBadGateway, Text: err.Error()})
+		respond.WriteProblem(w, &respond.Problem{Status: http.StatusBadGateway, Text: err.Error()})
 	default:
 		one.cluster.ServeHTTP(w, r)
 	}

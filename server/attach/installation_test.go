@@ -19,8 +19,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftarium/raftarium/server/internal/secure"
-	"github.com/raftarium/raftarium/server/internal/secure/securetest"
+	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
+	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig/tlstest"
 )
 
 // installation is a real etcd cluster of three members, m1 to m3, with options that people use.
@@ -48,12 +48,12 @@ func (in *installation) start(t *testing.T) {
 	in.t, in.dir, in.processes = t, t.TempDir(), map[int]*exec.Cmd{}
 	scheme, transport := "http://", &http.Transport{DisableKeepAlives: true}
 	if in.tls {
-		ca := securetest.Authority(t)
+		ca := tlstest.Authority(t)
 		issue := func(commonName string) *tls.Config {
 			cert := ca.Issue(t, func(c *x509.Certificate) {
 				c.Subject = pkix.Name{CommonName: commonName}
 			})
-			conf, err := (&secure.Files{CA: ca.Cert, Cert: cert.Cert, Key: cert.Key}).Client()
+			conf, err := (&tlsconfig.Files{CA: ca.Cert, Cert: cert.Cert, Key: cert.Key}).Client()
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -6,7 +6,7 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
-	"github.com/raftarium/raftarium/server/internal/tap"
+	"github.com/raftarium/raftarium/server/internal/foreign/etcd/tap"
 )
 
 // Host runs the processes of the members, and does to them what a viewer asks for.

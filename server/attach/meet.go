@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/raftarium/raftarium/server/internal/etcd"
-	"github.com/raftarium/raftarium/server/internal/look"
+	"github.com/raftarium/raftarium/server/internal/foreign/etcd"
+	"github.com/raftarium/raftarium/server/internal/foreign/probe"
 )
 
 // etcdctl's default timeouts. One of them applies if only the other is configured.
@@ -50,7 +50,7 @@ func (c *Cluster) greet(ctx context.Context, at string) greeting {
 	}
 	pending := errors.Is(err, etcd.ErrLoginPending)
 	switch {
-	case etcd.BadLogin(err), g.member == 0 && (look.Away(err) || look.Unsafe(err) != ""):
+	case etcd.BadLogin(err), g.member == 0 && (probe.Away(err) || probe.Unsafe(err) != ""):
 		return greeting{err: err}
 	case g.member != 0 || etcd.Responded(err) && !pending:
 		cluster, members, listErr := c.etcd.Members(ctx, at)

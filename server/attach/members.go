@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/internal/etcd"
+	"github.com/raftarium/raftarium/server/internal/foreign/etcd"
 )
 
 // firstListEvery is the polling interval for the member list until the first request succeeds.

@@ -3,8 +3,8 @@ package attach
 import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/internal/etcd"
-	"github.com/raftarium/raftarium/server/internal/tap"
+	"github.com/raftarium/raftarium/server/internal/foreign/etcd"
+	"github.com/raftarium/raftarium/server/internal/foreign/etcd/tap"
 )
 
 // mostWaiting bounds how many messages to a paused member are remembered until it goes on.

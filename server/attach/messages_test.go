@@ -8,7 +8,7 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
-	"github.com/raftarium/raftarium/server/internal/tap"
+	"github.com/raftarium/raftarium/server/internal/foreign/etcd/tap"
 )
 
 // told returns events in the words that a viewer reads.

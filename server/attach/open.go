@@ -15,7 +15,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/raftarium/raftarium/server/hub"
-	"github.com/raftarium/raftarium/server/internal/etcd"
+	"github.com/raftarium/raftarium/server/internal/foreign/etcd"
 )
 
 // Open finds out which program responds at the URLs, and polls its cluster from then on. It sends a

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/raftarium/raftarium/server"
-	"github.com/raftarium/raftarium/server/internal/advice"
-	"github.com/raftarium/raftarium/server/internal/answer"
+	"github.com/raftarium/raftarium/server/internal/admin/hints"
+	"github.com/raftarium/raftarium/server/internal/transport/respond"
 	"github.com/raftarium/raftarium/static"
 )
 
@@ -34,7 +34,7 @@ type Access struct {
 func Serve(c *Cluster, to Access) (*Page, error) {
 	l, err := net.Listen("tcp", to.Listen)
 	if err != nil {
-		what := advice.Listen(err, "stop it, or use a free port with --listen 127.0.0.1:0")
+		what := hints.Listen(err, "stop it, or use a free port with --listen 127.0.0.1:0")
 		if what == "" {
 			return nil, fmt.Errorf("--listen %s: %w", to.Listen, err)
 		}
@@ -57,7 +57,7 @@ func Serve(c *Cluster, to Access) (*Page, error) {
 	mux.Handle("GET /v1/attach", p.asked)
 	mux.Handle("POST /v1/attach", p.asked)
 	mux.HandleFunc("GET /healthz", func(w http.ResponseWriter, _ *http.Request) {
-		answer.WriteJSON(w, http.StatusOK, map[string]bool{"ok": true})
+		respond.WriteJSON(w, http.StatusOK, map[string]bool{"ok": true})
 	})
 	p.http = &http.Server{Handler: guard.Wrap(mux), ReadHeaderTimeout: 5 * time.Second,
 		ReadTimeout: 30 * time.Second, IdleTimeout: 2 * time.Minute, MaxHeaderBytes: 64 << 10}

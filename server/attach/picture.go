@@ -8,8 +8,8 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
-	"github.com/raftarium/raftarium/server/internal/etcd"
-	"github.com/raftarium/raftarium/server/internal/tap"
+	"github.com/raftarium/raftarium/server/internal/foreign/etcd"
+	"github.com/raftarium/raftarium/server/internal/foreign/etcd/tap"
 )
 
 // picture turns what was found at members into the events that viewers see. It has no clock and

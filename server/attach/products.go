@@ -15,10 +15,10 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/hub"
-	"github.com/raftarium/raftarium/server/internal/consul"
-	"github.com/raftarium/raftarium/server/internal/look"
-	"github.com/raftarium/raftarium/server/internal/rqlite"
-	"github.com/raftarium/raftarium/server/internal/vault"
+	"github.com/raftarium/raftarium/server/internal/foreign/consul"
+	"github.com/raftarium/raftarium/server/internal/foreign/probe"
+	"github.com/raftarium/raftarium/server/internal/foreign/rqlite"
+	"github.com/raftarium/raftarium/server/internal/foreign/vault"
 )
 
 // productEvery is how often each server of another program is asked, and one of them for the
@@ -31,11 +31,11 @@ const whyNotProduct = "this cluster is only watched"
 type product struct {
 	*Cluster
 	name    string
-	program look.Program
+	program probe.Program
 
 	// The rest belongs to the loop.
 	numbers map[string]raft.NodeID    // by the ID of a member
-	all     []look.Member             // as they were last reported
+	all     []probe.Member            // as they were last reported
 	servers map[string]*productServer // by URL
 	shared  map[string]bool           // the URLs that several members announce
 	voted   raft.Packed               // the configuration; empty if some suffrage is unknown
@@ -48,7 +48,7 @@ type product struct {
 type productMember struct {
 	leads uint64 // the term in which some server last named it as the leader
 	// glimpse is its last status that came through a load balancer, at the time glimpsed.
-	glimpse  look.Server
+	glimpse  probe.Server
 	glimpsed time.Time
 	// sight and contact are the last lines for the terminal about whether we see it, and whether
 	// the other members reach it.
@@ -83,7 +83,7 @@ func recognise(ctx context.Context, cfg *Config) string {
 }
 
 // programOf returns a client of a program, with the login for it.
-func programOf(name string, cfg *Config) look.Program {
+func programOf(name string, cfg *Config) probe.Program {
 	if name == rqlite.Name {
 		return rqlite.New(cfg.TLS, cfg.User, cfg.Password)
 	}
@@ -143,7 +143,7 @@ func openProduct(ctx context.Context, cfg Config) (*Cluster, error) {
 }
 
 // first asks for the cluster at all URLs, one after the other, until one tells it.
-func (p *product) first(ctx context.Context) (all []look.Member, version string, err error) {
+func (p *product) first(ctx context.Context) (all []probe.Member, version string, err error) {
 	ctx, cancel := context.WithTimeout(ctx, firstTime)
 	defer cancel()
 	var errs []error
@@ -202,7 +202,7 @@ func (p *product) listen() {
 		p.do(func() { urls <- p.urls(last) })
 		select {
 		case all := <-urls:
-			var found []look.Member
+			var found []probe.Member
 			if found, last = p.report(all); p.ctx.Err() == nil {
 				p.do(func() { p.join(found) })
 			}
@@ -214,7 +214,7 @@ func (p *product) listen() {
 // report asks two of the URLs at most, and returns the first report that names a leader, or else
 // any report. failed is the last URL that gave none with a leader. A single URL is asked twice,
 // because a load balancer may have chosen a server that is down or cut off.
-func (p *product) report(urls []string) (all []look.Member, failed string) {
+func (p *product) report(urls []string) (all []probe.Member, failed string) {
 	for try := range 2 {
 		at := urls[try%len(urls)]
 		ctx, cancel := context.WithTimeout(p.ctx, lookTime)
@@ -223,7 +223,7 @@ func (p *product) report(urls []string) (all []look.Member, failed string) {
 		if err == nil && len(found) > 0 {
 			all = found
 		}
-		if slices.ContainsFunc(all, func(m look.Member) bool { return m.Leader }) {
+		if slices.ContainsFunc(all, func(m probe.Member) bool { return m.Leader }) {
 			break
 		}
 		failed = at
@@ -237,8 +237,8 @@ func (p *product) urls(failed string) []string {
 	var leaders, after, before []string
 	for _, at := range slices.Sorted(maps.Keys(p.servers)) {
 		switch s := p.servers[at]; {
-		case !s.running() && !look.Refused(s.err), p.foreign(s):
-		case s.found.State == look.Leader:
+		case !s.running() && !probe.Refused(s.err), p.foreign(s):
+		case s.found.State == probe.Leader:
 			leaders = append(leaders, at)
 		case at > failed:
 			after = append(after, at)
@@ -257,7 +257,7 @@ func (p *product) urls(failed string) []string {
 // or belongs to another cluster, so its report is of no use.
 func (p *product) foreign(s *productServer) bool {
 	return s.found.ID != "" &&
-		!slices.ContainsFunc(p.all, func(m look.Member) bool { return is(&s.found, &m) })
+		!slices.ContainsFunc(p.all, func(m probe.Member) bool { return is(&s.found, &m) })
 }
 
 // take records what was found at a URL, and updates the picture.
@@ -279,8 +279,8 @@ func (p *product) learn(s *productServer) {
 	for i := range p.all {
 		m := &p.all[i]
 		seen := p.seen[m.ID]
-		leads := found.State == look.Leader && is(found, m) ||
-			found.State == look.Follower && found.Leader != "" && found.Leader == m.Address
+		leads := found.State == probe.Leader && is(found, m) ||
+			found.State == probe.Follower && found.Leader != "" && found.Leader == m.Address
 		if leads && found.Term == found.LastTerm {
 			seen.leads = max(seen.leads, found.Term)
 		}
@@ -291,13 +291,13 @@ func (p *product) learn(s *productServer) {
 }
 
 // join takes a report on all members, and updates the picture. It is empty if no server gave one.
-func (p *product) join(all []look.Member) {
+func (p *product) join(all []probe.Member) {
 	if len(all) == 0 {
 		for i := range p.all {
-			p.all[i].Reached, p.all[i].Leader = look.Unknown, false
+			p.all[i].Reached, p.all[i].Leader = probe.Unknown, false
 		}
 	} else {
-		slices.SortFunc(all, func(a, b look.Member) int {
+		slices.SortFunc(all, func(a, b probe.Member) int {
 			return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.ID, b.ID))
 		})
 		p.remember(all)
@@ -309,7 +309,7 @@ func (p *product) join(all []look.Member) {
 }
 
 // remember normalizes the URLs in a report, and fills in what only earlier reports had.
-func (p *product) remember(all []look.Member) {
+func (p *product) remember(all []probe.Member) {
 	var announced [][]string
 	for i := range all {
 		m := &all[i]
@@ -331,7 +331,7 @@ func (p *product) remember(all []look.Member) {
 }
 
 // enter assigns a NodeID to each new member, and forgets the members that were removed.
-func (p *product) enter(all []look.Member) {
+func (p *product) enter(all []probe.Member) {
 	for i := range all {
 		m := &all[i]
 		if p.numbers[m.ID] == 0 {
@@ -341,7 +341,7 @@ func (p *product) enter(all []look.Member) {
 		p.hub.Join(trace.Member{ID: p.numbers[m.ID], EngineID: cmp.Or(m.Name, m.ID)})
 	}
 	for _, m := range p.all {
-		if !slices.ContainsFunc(all, func(o look.Member) bool { return o.ID == m.ID }) {
+		if !slices.ContainsFunc(all, func(o probe.Member) bool { return o.ID == m.ID }) {
 			id := p.numbers[m.ID]
 			p.hub.Found(slices.Concat(p.picture.lose(id), p.picture.visible(id))...)
 			p.hub.Leave(id)
@@ -352,13 +352,13 @@ func (p *product) enter(all []look.Member) {
 
 // configuration returns the voters and learners of a report. It is empty if the suffrage of some
 // member is unknown, or if none has a vote, which no cluster can mean.
-func (p *product) configuration(all []look.Member) raft.Packed {
+func (p *product) configuration(all []probe.Member) raft.Packed {
 	var conf raft.Configuration
 	for _, m := range all {
 		switch m.Voter {
-		case look.Yes:
+		case probe.Yes:
 			conf.Voters = append(conf.Voters, p.numbers[m.ID])
-		case look.No:
+		case probe.No:
 			conf.Learners = append(conf.Learners, p.numbers[m.ID])
 		default:
 			return ""
@@ -373,6 +373,6 @@ func (p *product) configuration(all []look.Member) raft.Packed {
 }
 
 // call names a member for people.
-func (p *product) call(m *look.Member) string {
+func (p *product) call(m *probe.Member) string {
 	return fmt.Sprintf("%v (%s)", p.numbers[m.ID], cmp.Or(m.Name, m.ID))
 }

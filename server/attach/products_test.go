@@ -8,11 +8,11 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/internal/look/looktest"
+	"github.com/raftarium/raftarium/server/internal/foreign/probe/probetest"
 )
 
-func recorded(t *testing.T, name string) looktest.Recording {
-	return looktest.Read(t, "../internal/"+name+".json")
+func recorded(t *testing.T, name string) probetest.Recording {
+	return probetest.Read(t, "../internal/foreign/"+name+".json")
 }
 
 // glance says of each node that is heard what it is.
@@ -37,7 +37,7 @@ func glance(s *trace.State) (text string) {
 // leader was killed. One viewer asks all of them itself, the other only the first.
 func TestAKilledLeaderOfConsulIsSeen(t *testing.T) {
 	t.Parallel()
-	played := looktest.Serve(t, 3, recorded(t, "consul/testdata/consul"))
+	played := probetest.Serve(t, 3, recorded(t, "consul/testdata/consul"))
 	var mu sync.Mutex
 	var lines []string
 	all := begin(t, Config{URLs: played.URLs, Tell: func(line string) {
@@ -89,7 +89,7 @@ func TestAKilledLeaderOfConsulIsSeen(t *testing.T) {
 // TestAServerThatHangsDoesNotFreezeTheOthers lets the leader take requests without an answer.
 func TestAServerThatHangsDoesNotFreezeTheOthers(t *testing.T) {
 	t.Parallel()
-	played := looktest.Serve(t, 3, recorded(t, "consul/testdata/consul"))
+	played := probetest.Serve(t, 3, recorded(t, "consul/testdata/consul"))
 	played.Hang(2)
 	c := begin(t, Config{URLs: played.URLs})
 	until(t, c, "the two others", func(s *trace.State) bool {
@@ -122,7 +122,7 @@ func TestTermsThatServersTellCountForAll(t *testing.T) {
 // TestAKilledLeaderOfVaultIsSeen names one server, which tells where the others are.
 func TestAKilledLeaderOfVaultIsSeen(t *testing.T) {
 	t.Parallel()
-	played := looktest.Serve(t, 3, recorded(t, "vault/testdata/vault"))
+	played := probetest.Serve(t, 3, recorded(t, "vault/testdata/vault"))
 	var program string
 	c := begin(t, Config{URLs: played.URLs[:1], Token: func(of string) string {
 		program = of
@@ -144,7 +144,7 @@ func TestAKilledLeaderOfVaultIsSeen(t *testing.T) {
 
 func TestTheNodesOfRqliteAreSeen(t *testing.T) {
 	t.Parallel()
-	played := looktest.Serve(t, 3, recorded(t, "rqlite/testdata/rqlite"))
+	played := probetest.Serve(t, 3, recorded(t, "rqlite/testdata/rqlite"))
 	c := begin(t, Config{URLs: played.URLs[1:2]})
 	until(t, c, "three nodes, of which one has no vote", func(s *trace.State) bool {
 		if glance(s) != "Lff" {
@@ -165,7 +165,7 @@ func TestProductsCannotSendUsElsewhere(t *testing.T) {
 			"http://c.invalid:4001"))
 		r[key] = a
 	}
-	played := looktest.Serve(t, 2, r)
+	played := probetest.Serve(t, 2, r)
 	lines := make(chan string, 64)
 	c := begin(t, Config{URLs: played.URLs[:1], Tell: func(line string) { lines <- line }})
 	until(t, c, "two nodes, and the third as they report it", func(s *trace.State) bool {

@@ -12,8 +12,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftarium/raftarium/server/internal/look"
-	"github.com/raftarium/raftarium/server/internal/vault"
+	"github.com/raftarium/raftarium/server/internal/foreign/probe"
+	"github.com/raftarium/raftarium/server/internal/foreign/vault"
 )
 
 const (
@@ -29,8 +29,8 @@ const (
 type productServer struct {
 	at    string
 	asked bool
-	found look.Server // the last response
-	err   error       // of the last poll
+	found probe.Server // the last response
+	err   error        // of the last poll
 	// switches counts how often consecutive responses came from different servers. From the second
 	// time on, the URL counts as that of a load balancer for good.
 	switches int
@@ -39,13 +39,13 @@ type productServer struct {
 
 // productSample is the result of one poll.
 type productSample struct {
-	found look.Server
+	found probe.Server
 	err   error
 }
 
 // running reports whether a server has responded to the last poll, if only to say that it is busy.
 func (s *productServer) running() bool {
-	return s.asked && (s.err == nil || errors.Is(s.err, look.ErrBusy))
+	return s.asked && (s.err == nil || errors.Is(s.err, probe.ErrBusy))
 }
 
 // record stores the result of a poll.
@@ -66,7 +66,7 @@ func (s *productServer) record(got *productSample) {
 
 // differentServers reports whether two responses are known to come from different servers. A
 // standby of Vault does not say which member it is, but it is not the leader that it names.
-func differentServers(a, b *look.Server) bool {
+func differentServers(a, b *probe.Server) bool {
 	switch {
 	case a.ID != "" || b.ID != "":
 		return a.ID != b.ID
@@ -160,18 +160,18 @@ func (p *product) balanced(s *productServer) bool {
 }
 
 // mappedURL returns the URL that the operator has given for a member; empty for none.
-func (p *product) mappedURL(m *look.Member) string {
+func (p *product) mappedURL(m *probe.Member) string {
 	return cmp.Or(p.cfg.Members[m.ID], p.cfg.Members[cmp.Or(m.Name, m.ID)])
 }
 
 // is reports whether a response says that it comes from a member.
-func is(found *look.Server, m *look.Member) bool {
+func is(found *probe.Server, m *probe.Member) bool {
 	return found.ID != "" && found.ID == m.ID || found.Address != "" && found.Address == m.Address
 }
 
 // serverOf returns the URL at which a member is polled, preferring one that responds; nil for none.
 // What a response says about its origin counts for more than the URL at which it was received.
-func (p *product) serverOf(m *look.Member) (best *productServer) {
+func (p *product) serverOf(m *probe.Member) (best *productServer) {
 	expected := cmp.Or(p.mappedURL(m), m.URL)
 	for _, at := range slices.Sorted(maps.Keys(p.servers)) {
 		s := p.servers[at]
@@ -187,19 +187,19 @@ func (p *product) serverOf(m *look.Member) (best *productServer) {
 }
 
 // obstacle returns why a member's own status is unavailable, and the flag that would help.
-func (p *product) obstacle(m *look.Member, s *productServer) (reason, remedy string) {
+func (p *product) obstacle(m *probe.Member, s *productServer) (reason, remedy string) {
 	remedy = memberFlag(cmp.Or(m.Name, m.ID))
 	expected := cmp.Or(p.mappedURL(m), m.URL)
 	polled := p.servers[expected]
 	switch {
-	case s != nil && errors.Is(s.err, look.ErrBusy):
+	case s != nil && errors.Is(s.err, probe.ErrBusy):
 		return s.err.Error(), ""
 	case s != nil && errors.Is(s.err, vault.ErrSealed):
 		return vault.ErrSealed.Error(), ""
-	case s != nil && look.Refused(s.err):
-		return look.Reason(s.err), "use a login that may"
+	case s != nil && probe.Refused(s.err):
+		return probe.Reason(s.err), "use a login that may"
 	case s != nil && s.err != nil:
-		return look.Reason(s.err), remedy
+		return probe.Reason(s.err), remedy
 	case s != nil:
 		return "it does not report a state that is known here", ""
 	case p.shared[expected]:

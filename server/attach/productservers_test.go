@@ -18,8 +18,8 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
-	"github.com/raftarium/raftarium/server/internal/look"
-	"github.com/raftarium/raftarium/server/internal/look/looktest"
+	"github.com/raftarium/raftarium/server/internal/foreign/probe"
+	"github.com/raftarium/raftarium/server/internal/foreign/probe/probetest"
 )
 
 // hidden lists the members that are not visible.
@@ -53,7 +53,7 @@ func (p *printed) String() string {
 
 // staysCalm waits until the cluster is drawn as wanted, and then requires that nothing changes and
 // that nothing is reported as wrong, until the servers have received some more requests.
-func staysCalm(t *testing.T, c *Cluster, played *looktest.Cluster, requests int, want,
+func staysCalm(t *testing.T, c *Cluster, played *probetest.Cluster, requests int, want,
 	unseen string) {
 	t.Helper()
 	drawn := func(s *trace.State) bool { return glance(s) == want && hidden(s) == unseen }
@@ -68,7 +68,7 @@ func staysCalm(t *testing.T, c *Cluster, played *looktest.Cluster, requests int,
 	})
 }
 
-func announcing(r looktest.Recording, at func(server string) string) looktest.Recording {
+func announcing(r probetest.Recording, at func(server string) string) probetest.Recording {
 	var pairs []string
 	for _, server := range []string{"1", "2", "3", "4"} {
 		pairs = append(pairs, "http://server-"+server, at(server))
@@ -105,7 +105,7 @@ func TestHealthyProductsAreDrawnWholeAndStayCalm(t *testing.T) {
 		all.Go(func() {
 			t.Run(test.name, func(t *testing.T) {
 				r := announcing(recorded(t, test.file), test.announces)
-				played := looktest.Serve(t, len(test.want), r)
+				played := probetest.Serve(t, len(test.want), r)
 				at := slices.Concat([]string{played.Balancer(t)}, played.URLs)[test.through]
 				var out printed
 				c := begin(t, Config{URLs: []string{at}, Tell: out.add})
@@ -121,7 +121,7 @@ func TestHealthyProductsAreDrawnWholeAndStayCalm(t *testing.T) {
 
 func TestAKilledNodeOfRqliteThatIsNotPolledIsReported(t *testing.T) {
 	t.Parallel()
-	played := looktest.Serve(t, 2, announcing(recorded(t, "rqlite/testdata/rqlite10"), elsewhere))
+	played := probetest.Serve(t, 2, announcing(recorded(t, "rqlite/testdata/rqlite10"), elsewhere))
 	var out printed
 	c := begin(t, Config{URLs: played.URLs[1:], Tell: out.add})
 	until(t, c, "three voters and a learner", func(s *trace.State) bool {
@@ -145,7 +145,7 @@ func TestAKilledNodeOfRqliteThatIsNotPolledIsReported(t *testing.T) {
 // for some time after the server was killed.
 func TestAnUnhealthyServerIsNotCalledActive(t *testing.T) {
 	t.Parallel()
-	played := looktest.Serve(t, 1, recorded(t, "consul/testdata/consul").Edit(`"Healthy":true`,
+	played := probetest.Serve(t, 1, recorded(t, "consul/testdata/consul").Edit(`"Healthy":true`,
 		`"Healthy":false`))
 	var out printed
 	until(t, begin(t, Config{URLs: played.URLs, Tell: out.add}), "trouble",
@@ -159,7 +159,7 @@ func TestAnUnhealthyServerIsNotCalledActive(t *testing.T) {
 
 func TestALongWriteOfRqliteChangesNothing(t *testing.T) {
 	t.Parallel()
-	played := looktest.Serve(t, 4, recorded(t, "rqlite/testdata/rqlite10"))
+	played := probetest.Serve(t, 4, recorded(t, "rqlite/testdata/rqlite10"))
 	c := begin(t, Config{URLs: played.URLs})
 	staysCalm(t, c, played, 0, "Lfff", "")
 	played.HangAt("/status")
@@ -168,7 +168,7 @@ func TestALongWriteOfRqliteChangesNothing(t *testing.T) {
 
 func TestUnknownSuffrageCountsNoVoters(t *testing.T) {
 	t.Parallel()
-	played := looktest.Serve(t, 4, recorded(t, "rqlite/testdata/rqlite10").Edit(`"voter":`,
+	played := probetest.Serve(t, 4, recorded(t, "rqlite/testdata/rqlite10").Edit(`"voter":`,
 		`"votes":`, `"suffrage"`, `"role"`))
 	c := begin(t, Config{URLs: played.URLs})
 	staysCalm(t, c, played, 0, "Lfff", "")
@@ -182,7 +182,7 @@ func TestUnknownSuffrageCountsNoVoters(t *testing.T) {
 
 func TestAnUnknownStateIsNotDrawnAsAFollower(t *testing.T) {
 	t.Parallel()
-	played := looktest.Serve(t, 1, recorded(t, "consul/testdata/consul-leaderless").Edit(
+	played := probetest.Serve(t, 1, recorded(t, "consul/testdata/consul-leaderless").Edit(
 		`"Follower"`, `"Observer"`))
 	c := begin(t, Config{URLs: played.URLs})
 	until(t, c, "that the state of S1 is unknown", func(s *trace.State) bool {
@@ -197,7 +197,7 @@ func TestANewLeaderOfVaultIsNotDrawnInTheOldTerm(t *testing.T) {
 	t.Parallel()
 	const self = "2 /v1/sys/leader"
 	r := recorded(t, "vault/testdata/vault")
-	played := looktest.Serve(t, 3, r)
+	played := probetest.Serve(t, 3, r)
 	c := begin(t, Config{URLs: played.URLs})
 	staysCalm(t, c, played, 0, "Lff", "")
 	r = r.Edit()
@@ -213,7 +213,7 @@ func TestANewLeaderOfVaultIsNotDrawnInTheOldTerm(t *testing.T) {
 
 func TestMembersOfAProductCanBeMapped(t *testing.T) {
 	t.Parallel()
-	played := looktest.Serve(t, 3, announcing(recorded(t, "vault/testdata/vault"), elsewhere))
+	played := probetest.Serve(t, 3, announcing(recorded(t, "vault/testdata/vault"), elsewhere))
 	cfg := Config{URLs: played.URLs[:1], Members: map[string]string{"vault-2": played.URLs[1]}}
 	staysCalm(t, begin(t, cfg), played, 0, "Lff", "S3")
 	cfg.Members = map[string]string{"valut-2": played.URLs[1]}
@@ -238,7 +238,7 @@ func TestNoLoginGoesToAnotherProgram(t *testing.T) {
 			_, _ = io.WriteString(w, "{}")
 		}))
 		t.Cleanup(other.Close)
-		played := looktest.Serve(t, 1, announcing(recorded(t, file), elsewhere))
+		played := probetest.Serve(t, 1, announcing(recorded(t, file), elsewhere))
 		c := begin(t, Config{URLs: []string{other.URL, played.URLs[0]}, User: "ann",
 			Password: "secret", Token: func(string) string { return "secret" }})
 		until(t, c, "a leader", func(s *trace.State) bool {
@@ -254,7 +254,7 @@ func TestNoLoginGoesToAnotherProgram(t *testing.T) {
 // The server names in this test follow from httptest's certificate, which is valid for example.com.
 func TestTheServerNameOfAProductIsVerified(t *testing.T) {
 	t.Parallel()
-	played := looktest.Serve(t, 1, recorded(t, "consul/testdata/consul"))
+	played := probetest.Serve(t, 1, recorded(t, "consul/testdata/consul"))
 	target, err := url.Parse(played.URLs[0])
 	if err != nil {
 		t.Fatal(err)
@@ -295,7 +295,7 @@ func TestOneChangeOfTheServerAtAURLIsForgotten(t *testing.T) {
 	var s productServer
 	answer := func(id string, times int) {
 		for range times {
-			s.record(&productSample{found: look.Server{ID: id, State: look.Follower}})
+			s.record(&productSample{found: probe.Server{ID: id, State: probe.Follower}})
 		}
 	}
 	answer("a", 1)

@@ -6,7 +6,7 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/internal/etcd"
+	"github.com/raftarium/raftarium/server/internal/foreign/etcd"
 )
 
 // laggingSamples is the number of consecutive samples of the leader in which a follower must lag

@@ -12,9 +12,9 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/internal/etcd"
-	"github.com/raftarium/raftarium/server/internal/look"
-	"github.com/raftarium/raftarium/server/internal/tap"
+	"github.com/raftarium/raftarium/server/internal/foreign/etcd"
+	"github.com/raftarium/raftarium/server/internal/foreign/etcd/tap"
+	"github.com/raftarium/raftarium/server/internal/foreign/probe"
 )
 
 // Relay passes on what the other members send to one of them.
@@ -203,7 +203,7 @@ func (c *Cluster) meetPeers(ctx context.Context) (members []etcd.Member, err err
 					"times a second", version, time.Second/lookEvery)
 				c.tellUnused(members)
 				return members, nil
-			case !look.Away(err):
+			case !probe.Away(err):
 				return nil, err
 			}
 			errs = append(errs, err)

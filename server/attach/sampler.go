@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/raftarium/raftarium/server/internal/etcd"
+	"github.com/raftarium/raftarium/server/internal/foreign/etcd"
 )
 
 const (

@@ -11,8 +11,8 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/internal/etcd"
-	"github.com/raftarium/raftarium/server/internal/look"
+	"github.com/raftarium/raftarium/server/internal/foreign/etcd"
+	"github.com/raftarium/raftarium/server/internal/foreign/probe"
 )
 
 // unjudged leaves the term out of what is told of a leader. What a server knows of another one may
@@ -46,13 +46,13 @@ func (p *product) draw() {
 }
 
 // drawMember returns the events that bring viewers up to date with one member.
-func (p *product) drawMember(m *look.Member) []trace.Event {
+func (p *product) drawMember(m *probe.Member) []trace.Event {
 	id, s := p.numbers[m.ID], p.serverOf(m)
 	if s == nil && p.unasked() || s != nil && !s.asked {
 		return nil // its own status may be about to arrive
 	}
 	own := p.ownStatus(m, s)
-	if own.State == look.Changing {
+	if own.State == probe.Changing {
 		return nil
 	}
 	want := p.state(m, &own)
@@ -85,38 +85,38 @@ func (p *product) drawMember(m *look.Member) []trace.Event {
 
 // ownStatus returns what a member reports about itself. The state is empty if there is nothing to
 // use.
-func (p *product) ownStatus(m *look.Member, s *productServer) look.Server {
+func (p *product) ownStatus(m *probe.Member, s *productServer) probe.Server {
 	seen := p.seen[m.ID]
 	switch {
 	case s == nil:
 		// Each server behind a load balancer is seen only now and then. That is used only while no
 		// leader reports, because then it is all there is.
-		if p.leads() == 0 && m.Reached != look.No && seen.glimpse.State != look.Leader &&
+		if p.leads() == 0 && m.Reached != probe.No && seen.glimpse.State != probe.Leader &&
 			seen.glimpse.State != "" && time.Since(seen.glimpsed) < glimpseTime {
 			return seen.glimpse
 		}
 	case s.found.State == "":
 	case s.err == nil:
 		return s.found
-	case errors.Is(s.err, look.ErrBusy):
+	case errors.Is(s.err, probe.ErrBusy):
 		// The last status holds for as long as the report agrees with it on the leader.
 		if leader := p.leads(); leader != 0 && leader == p.leaderOf(m, &s.found) {
 			return s.found
 		}
 	}
-	return look.Server{}
+	return probe.Server{}
 }
 
 // reportOn converts what the last report says about a member.
-func (p *product) reportOn(m *look.Member) leaderReport {
+func (p *product) reportOn(m *probe.Member) leaderReport {
 	switch {
 	case p.leads() == 0:
 		return reportNone
-	case m.Reached == look.No:
+	case m.Reached == probe.No:
 		return reportInactive
-	case m.Reached == look.Yes && m.Health == look.No.Health() && !m.Leader:
+	case m.Reached == probe.Yes && m.Health == probe.No.Health() && !m.Leader:
 		return reportBehind
-	case m.Reached == look.Yes, m.Leader:
+	case m.Reached == probe.Yes, m.Leader:
 		return reportActive
 	}
 	return reportNone
@@ -139,7 +139,7 @@ func (p *product) mayLead(n *trace.NodeState) bool {
 }
 
 // show returns the events that draw a member in a state.
-func (p *product) show(m *look.Member, own *look.Server, want trace.NodeState) []trace.Event {
+func (p *product) show(m *probe.Member, own *probe.Server, want trace.NodeState) []trace.Event {
 	var events []trace.Event
 	d := p.picture.drawn[want.ID]
 	if d == nil {
@@ -167,17 +167,17 @@ func (p *product) unseenFacts(id raft.NodeID) []trace.Fact {
 }
 
 // state returns how a member was found. What is not reported stays 0.
-func (p *product) state(m *look.Member, own *look.Server) trace.NodeState {
+func (p *product) state(m *probe.Member, own *probe.Server) trace.NodeState {
 	n := trace.NodeState{ID: p.numbers[m.ID], Known: true, Alive: true, Config: p.voted,
 		Term: p.termFor(m, own), Leader: p.leaderOf(m, own),
 		Commit: raft.Index(own.Commit), Applied: raft.Index(own.Applied),
 		Snapshot: raft.SnapshotRef{Mark: raft.Mark{Index: raft.Index(own.Snapshot)}}}
 	switch {
-	case own.State == look.Leader, own.State == "" && m.Leader:
+	case own.State == probe.Leader, own.State == "" && m.Leader:
 		n.Role = raft.Leader
-	case own.State == look.Candidate:
+	case own.State == probe.Candidate:
 		n.Role = raft.Candidate
-	case m.Voter == look.No && p.voted != "":
+	case m.Voter == probe.No && p.voted != "":
 		n.Role = raft.Learner
 	}
 	last := raft.Mark{Index: raft.Index(cmp.Or(own.LastIndex, m.LastIndex)),
@@ -192,11 +192,11 @@ func (p *product) state(m *look.Member, own *look.Server) trace.NodeState {
 }
 
 // termFor returns the term of a member, or 0 if it is unknown.
-func (p *product) termFor(m *look.Member, own *look.Server) raft.Term {
+func (p *product) termFor(m *probe.Member, own *probe.Server) raft.Term {
 	switch d := p.picture.drawn[p.numbers[m.ID]]; {
 	case own.Term != 0:
 		return raft.Term(own.Term)
-	case own.State == look.Leader && !m.Leader:
+	case own.State == probe.Leader && !m.Leader:
 		// The term in the report belongs to another leader, or there is no report.
 		if d != nil && d.state.Nodes[0].Role == raft.Leader {
 			return d.state.Nodes[0].Term
@@ -215,20 +215,20 @@ func (p *product) termFor(m *look.Member, own *look.Server) raft.Term {
 }
 
 // leaderOf returns the leader that a member follows, by its own status if that says it; 0 for none.
-func (p *product) leaderOf(m *look.Member, own *look.Server) raft.NodeID {
+func (p *product) leaderOf(m *probe.Member, own *probe.Server) raft.NodeID {
 	switch {
-	case own.State == look.Leader:
+	case own.State == probe.Leader:
 		return p.numbers[m.ID]
-	case own.State == look.Candidate, own.HasLeader == look.No:
+	case own.State == probe.Candidate, own.HasLeader == probe.No:
 		return 0
 	}
 	leader := p.leads()
 	for _, other := range p.all {
-		if own.HasLeader == look.Yes && other.Address == own.Leader {
+		if own.HasLeader == probe.Yes && other.Address == own.Leader {
 			leader = p.numbers[other.ID]
 		}
 	}
-	if own.State == look.Follower && leader == p.numbers[m.ID] {
+	if own.State == probe.Follower && leader == p.numbers[m.ID] {
 		return 0 // it has just stepped down
 	}
 	return leader
@@ -263,7 +263,7 @@ func (p *product) leads() raft.NodeID {
 }
 
 // facts returns what viewers are told of a member beside Raft.
-func (p *product) facts(m *look.Member, own *look.Server) []trace.Fact {
+func (p *product) facts(m *probe.Member, own *probe.Server) []trace.Fact {
 	contact := ""
 	if d, err := time.ParseDuration(m.Contact); err == nil && !m.Leader {
 		contact = d.Round(10 * time.Millisecond).String()
@@ -280,23 +280,23 @@ func (p *product) facts(m *look.Member, own *look.Server) []trace.Fact {
 }
 
 // tellUnseen prints why a member is not visible, and changes in whether the others reach it.
-func (p *product) tellUnseen(m *look.Member, s *productServer, line string) {
+func (p *product) tellUnseen(m *probe.Member, s *productServer, line string) {
 	seen := p.seen[m.ID]
-	if s == nil || !errors.Is(s.err, look.ErrBusy) {
+	if s == nil || !errors.Is(s.err, probe.ErrBusy) {
 		p.tell(m, &seen.sight, line)
 	}
 	switch {
-	case m.Reached == look.No:
+	case m.Reached == probe.No:
 		p.tell(m, &seen.contact, "does not respond to the other members")
-	case m.Health == look.No.Health() && p.leads() != 0 && !m.Leader:
+	case m.Health == probe.No.Health() && p.leads() != 0 && !m.Leader:
 		p.tell(m, &seen.contact, "is unhealthy according to the leader")
-	case m.Reached == look.Yes && seen.contact != "":
+	case m.Reached == probe.Yes && seen.contact != "":
 		p.tell(m, &seen.contact, "is reported as active again")
 	}
 }
 
 // tell prints a line about a member, unless it is the same as the last one on that subject.
-func (p *product) tell(m *look.Member, last *string, line string) {
+func (p *product) tell(m *probe.Member, last *string, line string) {
 	if *last != line {
 		*last = line
 		p.say("%s %s", p.call(m), line)

@@ -13,9 +13,9 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/internal/address"
-	"github.com/raftarium/raftarium/server/internal/etcd"
-	"github.com/raftarium/raftarium/server/internal/look"
+	"github.com/raftarium/raftarium/server/internal/foreign/etcd"
+	"github.com/raftarium/raftarium/server/internal/foreign/probe"
+	"github.com/raftarium/raftarium/server/internal/transport/address"
 )
 
 // memberState is what is known about how one member is reached.
@@ -177,7 +177,7 @@ func (c *Cluster) checkSource(m *etcd.Member) {
 	switch {
 	case err != nil && c.picture.ours:
 		c.say("%s is silent: %v", c.name(m), err)
-	case look.Away(err):
+	case probe.Away(err):
 		c.say("%s %s", c.name(m), notVisibleLine(reason+" ("+cmp.Or(s.lastAt, s.at)+")", remedy))
 	case err != nil:
 		c.say("%s %s", c.name(m), notVisibleLine(err.Error(), remedy))

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/raftarium/raftarium/server/internal/advice"
+	"github.com/raftarium/raftarium/server/internal/admin/hints"
 )
 
 // The bounds of finding out what stands at an address.
@@ -25,7 +25,7 @@ func standing(ctx context.Context, at string, err error) Standing {
 	switch {
 	case err == nil:
 		return Standing{Kind: "etcd"}
-	case advice.Refused(err), errors.Is(err, context.DeadlineExceeded),
+	case hints.Refused(err), errors.Is(err, context.DeadlineExceeded),
 		errors.As(err, &unknown):
 		return Standing{}
 	case isRaftarium(read(ctx, at+"/v1/status")):

@@ -6,8 +6,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/raftarium/raftarium/server/internal/etcd"
-	"github.com/raftarium/raftarium/server/internal/look"
+	"github.com/raftarium/raftarium/server/internal/foreign/etcd"
+	"github.com/raftarium/raftarium/server/internal/foreign/probe"
 )
 
 // watch polls one URL in goroutines of its own, so that a URL that hangs delays no other. A
@@ -120,7 +120,7 @@ func (w *watch) pollRaft() {
 			hadVars = hadVars || err == nil
 		}
 		// If /debug/vars has worked and now times out, the status would only time out as well.
-		if !detailed || err != nil && !(hadVars && look.Away(err)) {
+		if !detailed || err != nil && !(hadVars && probe.Away(err)) {
 			if err = poll(w.readStatus); detailed && etcd.Responded(err) {
 				w.detailed.Store(false)
 			}

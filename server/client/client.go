@@ -15,7 +15,7 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
-	"github.com/raftarium/raftarium/server/internal/pipe"
+	"github.com/raftarium/raftarium/server/internal/transport/multiplex"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -123,7 +123,7 @@ func (c *Client) Put(ctx context.Context, key string, value []byte) (Place, erro
 // Get reads a key. The read is linearizable, and its place is the index up to which it saw the log.
 // It returns ErrNotFound if the key has no value.
 func (c *Client) Get(ctx context.Context, key string) ([]byte, Place, error) {
-	r, err := c.do(ctx, &request{method: http.MethodGet, again: always, kind: pipe.Query,
+	r, err := c.do(ctx, &request{method: http.MethodGet, again: always, kind: multiplex.Query,
 		command: machine.Command{Op: machine.OpGet, Key: key}.Encode()})
 	return r.body, r.at, err
 }
@@ -140,14 +140,14 @@ func (c *Client) write(ctx context.Context, method string, cmd machine.Command) 
 	defer c.sessions.give(s)
 	s.seq++
 	cmd.Session, cmd.Seq = s.id, s.seq
-	return c.do(ctx, &request{method: method, again: always, kind: pipe.Command,
+	return c.do(ctx, &request{method: method, again: always, kind: multiplex.Command,
 		command: cmd.Encode()})
 }
 
 // Append appends a body to the ledger.
 func (c *Client) Append(ctx context.Context, body []byte) (Place, error) {
 	r, err := c.do(ctx, &request{method: http.MethodPost, path: "/v1/ledger", body: body,
-		again: ifRefused, kind: pipe.Append, command: body})
+		again: ifRefused, kind: multiplex.Append, command: body})
 	return r.at, err
 }
 

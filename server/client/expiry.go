@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/raftarium/raftarium/raft/machine"
-	"github.com/raftarium/raftarium/server/internal/ttl"
+	"github.com/raftarium/raftarium/server/internal/node/ttl"
 )
 
 // PutTTL sets a key that expires after a time to live, unless it is renewed or written before. The

@@ -8,7 +8,7 @@ import (
 	"strconv"
 
 	"github.com/raftarium/raftarium/raft/machine"
-	"github.com/raftarium/raftarium/server/internal/pipe"
+	"github.com/raftarium/raftarium/server/internal/transport/multiplex"
 )
 
 // ConditionError reports that nothing was written, because the condition of a write did not hold.
@@ -64,7 +64,7 @@ func (c *Client) commit(ctx context.Context, encode func(*session) []byte,
 	s := c.sessions.take()
 	defer c.sessions.give(s)
 	s.seq++
-	r, err := c.do(ctx, &request{method: http.MethodPost, again: always, kind: pipe.Command,
+	r, err := c.do(ctx, &request{method: http.MethodPost, again: always, kind: multiplex.Command,
 		command: encode(s), encoded: true})
 	if err != nil || r.result.Done {
 		return r.at, err
@@ -84,7 +84,7 @@ func (c *Client) commit(ctx context.Context, encode func(*session) []byte,
 // List returns a page of keys with their values, in the order of the bytes of the keys. The next
 // page begins at Page.Next. The read is linearizable.
 func (c *Client) List(ctx context.Context, l machine.List) (machine.Page, Place, error) {
-	return c.list(ctx, &request{kind: pipe.Query, command: l.Encode()})
+	return c.list(ctx, &request{kind: multiplex.Query, command: l.Encode()})
 }
 
 func (c *Client) list(ctx context.Context, q *request) (page machine.Page, at Place, err error) {
@@ -127,12 +127,12 @@ func (c *Client) All(ctx context.Context, l machine.List) iter.Seq2[machine.KeyV
 // ErrNotFound if the key has no value there.
 func (c *Client) GetStale(ctx context.Context, key string) ([]byte, Place, error) {
 	r, err := c.do(ctx, &request{method: http.MethodGet, again: always, stale: true,
-		path: keyPath(key) + "?stale", kind: pipe.Stale,
+		path: keyPath(key) + "?stale", kind: multiplex.Stale,
 		command: machine.Command{Op: machine.OpGet, Key: key}.Encode()})
 	return r.body, r.at, err
 }
 
 // ListStale is List at any server, which does not ask the leader, as with GetStale.
 func (c *Client) ListStale(ctx context.Context, l machine.List) (machine.Page, Place, error) {
-	return c.list(ctx, &request{kind: pipe.Stale, command: l.Encode(), stale: true})
+	return c.list(ctx, &request{kind: multiplex.Stale, command: l.Encode(), stale: true})
 }

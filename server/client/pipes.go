@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/raftarium/raftarium/raft/machine"
-	"github.com/raftarium/raftarium/server/internal/pipe"
+	"github.com/raftarium/raftarium/server/internal/transport/multiplex"
 )
 
 // A pipe carries all writes and reads of keys, and all appends to the ledger, that this client
@@ -32,7 +32,7 @@ type pipes struct {
 // way is the pipe to one server.
 type way struct {
 	lock  chan struct{} // holds one thing while somebody opens the pipe or looks at it
-	conn  atomic.Pointer[pipe.Conn]
+	conn  atomic.Pointer[multiplex.Conn]
 	none  time.Time // when the server was found to have none
 	asked uint64    // requests until the last sweep,
 	since time.Time // and since when there were no more
@@ -60,7 +60,7 @@ func (p *pipes) way(addr string) (*way, error) {
 
 // pipe returns the pipe to a server, and opens it if necessary; nil if it is to be asked by HTTP.
 // The error is a *RefusedError.
-func (c *Client) pipe(ctx context.Context, addr string) (*pipe.Conn, error) {
+func (c *Client) pipe(ctx context.Context, addr string) (*multiplex.Conn, error) {
 	w, err := c.pipes.way(addr)
 	if err != nil {
 		return nil, unreached(ctx, addr, err)
@@ -79,8 +79,8 @@ func (c *Client) pipe(ctx context.Context, addr string) (*pipe.Conn, error) {
 	}
 	head := http.Header{}
 	c.addHeaders(head)
-	conn, err := pipe.Dial(ctx, c.http, c.url(addr, pipe.Path), head)
-	if errors.Is(err, pipe.ErrNone) {
+	conn, err := multiplex.Dial(ctx, c.http, c.url(addr, multiplex.Path), head)
+	if errors.Is(err, multiplex.ErrNone) {
 		// A server of another cluster refuses the handshake too, which says nothing about pipes.
 		if err := c.probe(ctx, addr); err != nil {
 			return nil, err
@@ -100,7 +100,7 @@ func (c *Client) pipe(ctx context.Context, addr string) (*pipe.Conn, error) {
 }
 
 // open returns the pipe to a server if it is open, else nil.
-func (p *pipes) open(addr string) *pipe.Conn {
+func (p *pipes) open(addr string) *multiplex.Conn {
 	p.mu.Lock()
 	w := p.ways[addr]
 	p.mu.Unlock()
@@ -155,7 +155,7 @@ func (p *pipes) close() {
 
 // open takes what the state machine has returned out of the answer to a command or a query.
 func (r *response) open(q *request) error {
-	if r.status != http.StatusOK || q.kind == pipe.Append || q.page {
+	if r.status != http.StatusOK || q.kind == multiplex.Append || q.page {
 		return nil
 	}
 	res, err := machine.DecodeResult(r.body)

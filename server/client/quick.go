@@ -8,13 +8,13 @@ import (
 	"time"
 
 	"github.com/raftarium/raftarium/raft/machine"
-	"github.com/raftarium/raftarium/server/internal/pipe"
+	"github.com/raftarium/raftarium/server/internal/transport/multiplex"
 )
 
 // asked is a request that was sent over a pipe.
 type asked struct {
 	addr string
-	conn *pipe.Conn
+	conn *multiplex.Conn
 	id   uint64
 	come chan struct{} // closed when the answer has come, or an error in its place
 	response
@@ -22,7 +22,7 @@ type asked struct {
 }
 
 // send sends a request over a pipe. The error says that nothing has left.
-func (c *Client) send(ctx context.Context, q *request, addr string, conn *pipe.Conn) (*asked,
+func (c *Client) send(ctx context.Context, q *request, addr string, conn *multiplex.Conn) (*asked,
 	error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
@@ -32,7 +32,7 @@ func (c *Client) send(ctx context.Context, q *request, addr string, conn *pipe.C
 		command = machine.Guard(since, command)
 	}
 	a := &asked{addr: addr, conn: conn, come: make(chan struct{})}
-	id, err := conn.Send(ctx, q.kind, command, func(got *pipe.Answer, err error) {
+	id, err := conn.Send(ctx, q.kind, command, func(got *multiplex.Answer, err error) {
 		if a.err = err; err == nil {
 			a.response = response{status: got.Status, at: Place{got.Index, got.Term, got.Pos},
 				body: append([]byte(nil), got.Body...)} // the answer's memory is used again
@@ -102,7 +102,7 @@ func (a *asked) wait(ctx context.Context, q *request) (response, error) {
 		<-a.come
 	}
 	switch {
-	case errors.Is(a.err, pipe.ErrUnsent):
+	case errors.Is(a.err, multiplex.ErrUnsent):
 		return response{}, unreached(ctx, a.addr, a.err)
 	case a.err != nil:
 		return response{}, adrift(a.addr, a.err)

@@ -14,7 +14,7 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
-	"github.com/raftarium/raftarium/server/internal/pipe"
+	"github.com/raftarium/raftarium/server/internal/transport/multiplex"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -64,7 +64,7 @@ type request struct {
 	seq          uint64
 	again        repeat
 	// The same for a pipe; kind is 0 if only HTTP can carry it.
-	kind    pipe.Kind
+	kind    multiplex.Kind
 	command []byte
 	encoded bool // HTTP carries command, too, and the machine's answer as it is
 	page    bool // the answer is a machine.Page, not a machine.Result
@@ -114,7 +114,7 @@ func (c *Client) do(ctx context.Context, q *request) (r response, err error) {
 	if err := c.ready(ctx); err != nil {
 		return r, err
 	}
-	q.write = q.kind == pipe.Command
+	q.write = q.kind == multiplex.Command
 	if len(q.command) > mostPiped {
 		q.kind = 0 // requests behind it on the pipe would have to wait
 	}
@@ -225,7 +225,7 @@ func (c *Client) attempt(ctx context.Context, q *request, addr string, done *ask
 	if done != nil {
 		return done.wait(watched, q)
 	}
-	var conn *pipe.Conn
+	var conn *multiplex.Conn
 	err := c.identify(watched, addr)
 	if err == nil && q.kind != 0 {
 		conn, err = c.pipe(watched, addr)

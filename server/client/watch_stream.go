@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/raftarium/raftarium/raft/machine"
-	"github.com/raftarium/raftarium/server/internal/watch"
+	"github.com/raftarium/raftarium/server/internal/node/watch"
 )
 
 const (

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/server/internal/past"
+	"github.com/raftarium/raftarium/server/internal/events/history"
 )
 
 // Pages are told some things beside the events, in texts that hold JSON. Only those with ?aside in
@@ -13,8 +13,9 @@ import (
 
 // aside is such a text. Fields only come to it.
 type aside struct {
-	Past     []past.Event `json:"past,omitempty"` // important events that are new, or have changed
-	Measured []measured   `json:"measured,omitempty"`
+	// important events that are new, or have changed
+	Past     []history.Event `json:"past,omitempty"`
+	Measured []measured      `json:"measured,omitempty"`
 	// Groups are the names of the cluster's Raft groups, if it has several. A group is watched at
 	// wire.GroupPath.
 	Groups []string `json:"groups,omitempty"`

@@ -11,7 +11,7 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/internal/past"
+	"github.com/raftarium/raftarium/server/internal/events/history"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -19,7 +19,7 @@ import (
 type page struct {
 	t    *testing.T
 	conn *websocket.Conn
-	past []past.Event
+	past []history.Event
 
 	measured []measured
 }
@@ -46,10 +46,10 @@ func (f *fixture) page() *page {
 }
 
 // tells waits until the page was told an event about a server.
-func (p *page) tells(node raft.NodeID, icon string) past.Event {
+func (p *page) tells(node raft.NodeID, icon string) history.Event {
 	p.t.Helper()
 	for {
-		is := func(e past.Event) bool { return e.Node == node && e.Icon == icon }
+		is := func(e history.Event) bool { return e.Node == node && e.Icon == icon }
 		if k := slices.IndexFunc(p.past, is); k >= 0 {
 			return p.past[k]
 		}
@@ -78,7 +78,7 @@ func (p *page) step() {
 
 func TestAPageBeginsWithWhatHappenedBefore(t *testing.T) {
 	a := newFakeNode(t, 1)
-	a.past = []past.Event{{ID: past.ID{1, 1, 9}, At: 1e15, Node: 1, Icon: "restart", Text: "starts"}}
+	a.past = []history.Event{{ID: history.ID{1, 1, 9}, At: 1e15, Node: 1, Icon: "restart", Text: "starts"}}
 	f := start(t, Config{}, a)
 	one := a.next()
 	one.send(one.keyFrame(1, 1))

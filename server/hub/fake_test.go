@@ -21,7 +21,7 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
 	"github.com/raftarium/raftarium/server"
-	"github.com/raftarium/raftarium/server/internal/past"
+	"github.com/raftarium/raftarium/server/internal/events/history"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -39,9 +39,9 @@ type fakeNode struct {
 	t      *testing.T
 	id     raft.NodeID
 	header trace.Header
-	clock  time.Duration // how far its clock is ahead
-	deaf   bool          // it does not read, so it answers no ping
-	past   []past.Event  // that it has kept
+	clock  time.Duration   // how far its clock is ahead
+	deaf   bool            // it does not read, so it answers no ping
+	past   []history.Event // that it has kept
 
 	metrics string
 	asked   atomic.Int32 // for its metrics
@@ -97,7 +97,7 @@ func (n *fakeNode) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	if len(n.past) > 0 && r.Header.Get(wire.HeaderPast) != "" &&
-		conn.Write(ctx, websocket.MessageText, past.Encode(n.past)) != nil {
+		conn.Write(ctx, websocket.MessageText, history.Encode(n.past)) != nil {
 		return
 	}
 	s := &fakeStream{node: n, conn: conn, over: make(chan struct{})}

@@ -13,8 +13,8 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/internal/gauge"
-	"github.com/raftarium/raftarium/server/internal/secure"
+	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
+	"github.com/raftarium/raftarium/server/internal/events/timeseries"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -29,16 +29,16 @@ const (
 
 // measured is what a page shows of a node as curves, at a moment.
 type measured struct {
-	At     raft.Time    `json:"at"` // microseconds since 1970
-	Node   raft.NodeID  `json:"node"`
-	Values gauge.Values `json:"values"`
+	At     raft.Time         `json:"at"` // microseconds since 1970
+	Node   raft.NodeID       `json:"node"`
+	Values timeseries.Values `json:"values"`
 }
 
 // gauges belong to the hub's loop, but for a round: it is with the goroutine that asks.
 type gauges struct {
 	asking bool
 	next   raft.Time // not before this the nodes are asked again
-	last   map[raft.NodeID]*gauge.Reading
+	last   map[raft.NodeID]*timeseries.Reading
 	rounds [][]measured
 }
 
@@ -61,12 +61,12 @@ func (h *Hub) measure(now raft.Time) {
 }
 
 // readings asks all members at once. Those that do not answer are missing.
-func (h *Hub) readings(members []trace.Member) map[raft.NodeID]*gauge.Reading {
+func (h *Hub) readings(members []trace.Member) map[raft.NodeID]*timeseries.Reading {
 	ctx, cancel := context.WithTimeout(h.ctx, gaugeTime)
 	defer cancel()
 	ask := h.cfg.Metrics
 	if ask == nil {
-		transport, encrypt := h.transport(), secure.Config(h.cfg.TLS)
+		transport, encrypt := h.transport(), tlsconfig.Config(h.cfg.TLS)
 		ask = func(ctx context.Context, m trace.Member) ([]byte, error) {
 			return h.metricsOf(ctx, transport, encrypt.URL(m.Address, "/metrics?group="+
 				cmp.Or(h.cfg.Group, wire.FirstGroup)))
@@ -74,14 +74,14 @@ func (h *Hub) readings(members []trace.Member) map[raft.NodeID]*gauge.Reading {
 	}
 	var mu sync.Mutex
 	var wait sync.WaitGroup
-	all := map[raft.NodeID]*gauge.Reading{}
+	all := map[raft.NodeID]*timeseries.Reading{}
 	for _, m := range members {
 		wait.Go(func() {
 			text, err := ask(ctx, m)
 			if err != nil {
 				return // that it is silent is seen by its events
 			}
-			if r, err := gauge.Read(bytes.NewReader(text), time.Now()); err == nil {
+			if r, err := timeseries.Read(bytes.NewReader(text), time.Now()); err == nil {
 				mu.Lock()
 				defer mu.Unlock()
 				all[m.ID] = r
@@ -111,7 +111,7 @@ func (h *Hub) metricsOf(ctx context.Context, by http.RoundTripper, url string) (
 }
 
 // takeReadings keeps what a round has found, and tells the pages.
-func (h *Hub) takeReadings(readings map[raft.NodeID]*gauge.Reading) {
+func (h *Hub) takeReadings(readings map[raft.NodeID]*timeseries.Reading) {
 	g, at := &h.gauges, raft.Time(time.Now().UnixMicro())
 	lag := map[raft.NodeID]float64{}
 	if leader := leading(&h.state); leader != nil && readings[leader.ID] != nil {

@@ -29,8 +29,8 @@ type chunk struct {
 	owed    bool       // which tells what no event did
 }
 
-// history is the newest of what viewers were told, in order.
-type history struct {
+// backlog is the newest of what viewers were told, in order.
+type backlog struct {
 	chunks []*chunk
 	open   bool // the last of them takes more
 	size   int
@@ -42,7 +42,7 @@ type history struct {
 
 // add keeps an event, and lets the oldest go when there are too many. place is how far the hub has
 // come before it.
-func (h *history) add(ev *trace.Event, first uint64, place *wire.Place) {
+func (h *backlog) add(ev *trace.Event, first uint64, place *wire.Place) {
 	key := ev.Body.Kind() == trace.KindKeyFrame
 	if !h.open || key || len(h.chunks[len(h.chunks)-1].bytes) >= chunkSize {
 		h.shed()
@@ -65,7 +65,7 @@ func (h *history) add(ev *trace.Event, first uint64, place *wire.Place) {
 }
 
 // shed lets the oldest chunks go.
-func (h *history) shed() {
+func (h *backlog) shed() {
 	for h.size > historySize && len(h.chunks) > 0 {
 		old := h.chunks[0]
 		for _, id := range old.holds.Seen {
@@ -79,13 +79,13 @@ func (h *history) shed() {
 }
 
 // from gives the chunks from one on, as they are now.
-func (h *history) from(i int) []*chunk {
+func (h *backlog) from(i int) []*chunk {
 	h.close()
 	return slices.Clone(h.chunks[i:])
 }
 
 // close makes the next event begin a chunk.
-func (h *history) close() {
+func (h *backlog) close() {
 	if h.open {
 		h.chunks[len(h.chunks)-1].enc = trace.Encoder{} // its tables are not small
 	}
@@ -93,7 +93,7 @@ func (h *history) close() {
 }
 
 // reaches reports whether all that lies behind a place is kept.
-func (h *history) reaches(p *wire.Place, since raft.Time) bool {
+func (h *backlog) reaches(p *wire.Place, since raft.Time) bool {
 	for _, id := range h.base.Seen {
 		if isNode(id.Node) && !p.HasAll(id) {
 			return false
@@ -104,7 +104,7 @@ func (h *history) reaches(p *wire.Place, since raft.Time) bool {
 
 // keyAbove gives the first chunk with a key frame that takes account of all that a place does; -1
 // for none.
-func (h *history) keyAbove(p *wire.Place) int {
+func (h *backlog) keyAbove(p *wire.Place) int {
 	return slices.IndexFunc(h.chunks, func(c *chunk) bool {
 		return c.key && covers(&c.place, p)
 	})

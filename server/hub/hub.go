@@ -18,8 +18,8 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/check"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/internal/past"
-	"github.com/raftarium/raftarium/server/internal/proof"
+	"github.com/raftarium/raftarium/server/internal/auth/hmacauth"
+	"github.com/raftarium/raftarium/server/internal/events/history"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -106,7 +106,7 @@ type Config struct {
 // Close.
 type Hub struct {
 	cfg    Config
-	signer proof.Signer
+	signer hmacauth.Signer
 	most   limits
 	header trace.Header
 	epoch  time.Time
@@ -136,7 +136,7 @@ type Hub struct {
 	lastKey  raft.Time
 	sinceKey int
 	lastSent time.Time
-	history  history
+	history  backlog
 	place    wire.Place      // how far what viewers were told goes
 	keyPlace wire.Place      // how far it went at the last key frame
 	owed     bool            // the key frame that is made tells what no event did
@@ -147,7 +147,7 @@ type Hub struct {
 	pastTold uint64    // how far viewers know the past
 	pastNext raft.Time // not before this they are told more of it
 
-	past    past.Ring                   // the important events, for viewers that come later
+	past    history.Ring                // the important events, for viewers that come later
 	view    atomic.Pointer[trace.State] // a copy for those who ask for the state
 	watched atomic.Bool                 // there are viewers, or somebody waits in Settle
 	whole   atomic.Bool                 // one of them wants every event

@@ -11,8 +11,8 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/internal/past"
-	"github.com/raftarium/raftarium/server/internal/secure"
+	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
+	"github.com/raftarium/raftarium/server/internal/events/history"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -95,7 +95,7 @@ func (in *ingest) listen(ctx context.Context) error {
 			if translate := in.hub.cfg.TranslateText; translate != nil {
 				frame = translate(frame)
 			}
-			in.hub.past.Merge(past.Decode(frame))
+			in.hub.past.Merge(history.Decode(frame))
 			continue
 		}
 		if err := in.handOver(ctx, &dec, frame); err != nil {
@@ -134,7 +134,7 @@ func (in *ingest) dial(ctx context.Context) (*websocket.Conn, error) {
 		CheckRedirect: func(*http.Request, []*http.Request) error {
 			return http.ErrUseLastResponse
 		}}
-	url := secure.Config(in.hub.cfg.TLS).URL(in.member.Address,
+	url := tlsconfig.Config(in.hub.cfg.TLS).URL(in.member.Address,
 		wire.GroupPath(in.hub.cfg.Group, "/v1/stream"))
 	conn, res, err := websocket.Dial(ctx, url, &websocket.DialOptions{HTTPClient: client,
 		HTTPHeader: http.Header{wire.HeaderPast: {"1"}}})
@@ -160,7 +160,7 @@ func (in *ingest) dial(ctx context.Context) (*websocket.Conn, error) {
 // transport returns a transport for requests to the nodes, which proves the secret to them.
 func (h *Hub) transport() http.RoundTripper {
 	t := &http.Transport{DisableKeepAlives: true, DialContext: h.cfg.Dial}
-	secure.Config(h.cfg.TLS).Apply(t)
+	tlsconfig.Config(h.cfg.TLS).Apply(t)
 	return h.signer.Over(t)
 }
 

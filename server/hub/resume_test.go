@@ -375,7 +375,7 @@ func TestAChunkIsPassedOverOnlyIfAllOfItIsKnown(t *testing.T) {
 		{one(hub, 10, trace.Exact), nil, true, false},
 		{one(hub, 110, trace.Exact), []trace.EventID{hub}, true, true},
 	} {
-		var h history
+		var h backlog
 		h.add(&c.ev, 0, &wire.Place{})
 		s := sieve{since: 100, own: c.own}
 		for _, id := range c.seen {

@@ -15,8 +15,8 @@ import (
 	"github.com/raftarium/raftarium/raft/rng"
 	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/internal/socket"
-	"github.com/raftarium/raftarium/server/internal/stream"
+	"github.com/raftarium/raftarium/server/internal/events/stream"
+	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -49,7 +49,7 @@ func (s *busyServer) serve(t *testing.T) string {
 		Do:     func(_ <-chan struct{}, f func(raft.Time)) bool { return post(f) },
 		Header: func() trace.Header { return trace.Header{Major: trace.Major, Cluster: cluster} },
 		Clock:  func() raft.Time { return raft.Time(time.Now().UnixMicro()) }, Patience: patience,
-		Sockets: &socket.Sockets{Live: t.Context()}, Connections: uncounted{}})
+		Sockets: &wsconn.Sockets{Live: t.Context()}, Connections: uncounted{}})
 	t.Cleanup(web.Close)
 	return strings.TrimPrefix(web.URL, "http://")
 }

@@ -15,7 +15,7 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/internal/answer"
+	"github.com/raftarium/raftarium/server/internal/transport/respond"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -280,7 +280,7 @@ func (s *Supervisor) ask(ctx context.Context, method string, id raft.NodeID, pat
 		index, _ := strconv.ParseUint(res.Header.Get(wire.HeaderIndex), 10, 64) // 0 for none
 		return reply{string(text), raft.Index(index)}, nil
 	}
-	if p := answer.ReadProblem(res, text); p != nil {
+	if p := respond.ReadProblem(res, text); p != nil {
 		return r, p
 	}
 	return r, fmt.Errorf("%v answered %s: %s", id, res.Status, strings.TrimSpace(string(text)))

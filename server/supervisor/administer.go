@@ -11,8 +11,8 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/internal/answer"
-	"github.com/raftarium/raftarium/server/internal/api"
+	"github.com/raftarium/raftarium/server/internal/node/api"
+	"github.com/raftarium/raftarium/server/internal/transport/respond"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -149,7 +149,7 @@ func (f *front) admin(w http.ResponseWriter, r *http.Request) {
 	case "change":
 		var c wire.ChangeRequest
 		if err = decode(r, &c); err == nil && len(c.Addresses) > 0 {
-			err = answer.BadRequest("leave out addresses: 'raftarium run' chooses them itself")
+			err = respond.BadRequest("leave out addresses: 'raftarium run' chooses them itself")
 		}
 		if err == nil {
 			err = f.super.change(ctx, raft.Change{Vote: c.Vote, Learn: c.Learn, Remove: c.Remove,
@@ -161,7 +161,7 @@ func (f *front) admin(w http.ResponseWriter, r *http.Request) {
 			err = f.super.wipe(ctx, t.Node, byAdmin)
 		}
 	default:
-		answer.WriteProblem(w, api.NoPath(r))
+		respond.WriteProblem(w, api.NoPath(r))
 		return
 	}
 	f.answered(w, err)
@@ -169,15 +169,15 @@ func (f *front) admin(w http.ResponseWriter, r *http.Request) {
 
 // answered says what became of something that was asked for.
 func (f *front) answered(w http.ResponseWriter, err error) {
-	var p *answer.Problem
+	var p *respond.Problem
 	switch {
 	case err == nil:
-		answer.WriteJSON(w, http.StatusOK, wire.Accepted{Accepted: true})
+		respond.WriteJSON(w, http.StatusOK, wire.Accepted{Accepted: true})
 		return
 	case !errors.As(err, &p):
-		p = &answer.Problem{Status: http.StatusConflict, Text: err.Error()}
+		p = &respond.Problem{Status: http.StatusConflict, Text: err.Error()}
 	}
-	answer.WriteProblem(w, p)
+	respond.WriteProblem(w, p)
 }
 
 // decode reads a request's body, which must be what v is and no more.
@@ -196,7 +196,7 @@ func (s *Supervisor) read(cmd trace.Command) error {
 	}
 	return s.hand(cmd.Node, http.MethodGet, "/v1/kv/"+pathOfKey(cmd.Key), "",
 		func(r reply, err error) {
-			var p *answer.Problem
+			var p *respond.Problem
 			if errors.As(err, &p) && p.Status == http.StatusNotFound {
 				r, err = reply{index: p.Index}, nil // it has no value
 			}

@@ -11,8 +11,8 @@ import (
 	"github.com/coder/websocket"
 
 	"github.com/raftarium/raftarium/server/hub"
-	"github.com/raftarium/raftarium/server/internal/answer"
-	"github.com/raftarium/raftarium/server/internal/socket"
+	"github.com/raftarium/raftarium/server/internal/transport/respond"
+	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
 )
 
 // The bounds of classes.
@@ -60,8 +60,9 @@ func newClasses(may func(hub.Visitor) bool, host func(*http.Request) string) *cl
 func (c *classes) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	name := strings.ToLower(r.PathValue("name"))
 	if !namesClass(name) {
-		answer.WriteProblem(w, answer.BadRequest("the name of a class must have 1 to 40 letters, "+
-			"digits or hyphens"))
+		respond.WriteProblem(w, respond.BadRequest(
+			"the name of a class must have 1 to 40 letters, "+
+				"digits or hyphens"))
 		return
 	}
 	if !c.enter() {
@@ -69,7 +70,7 @@ func (c *classes) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	defer c.wait.Done()
-	heart := socket.Page(r)
+	heart := wsconn.Page(r)
 	conn, err := websocket.Accept(w, r, &websocket.AcceptOptions{InsecureSkipVerify: true,
 		OnPingReceived: heart.OnPing, OnPongReceived: heart.OnPong})
 	if err != nil {

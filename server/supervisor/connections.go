@@ -4,7 +4,7 @@ import (
 	"net"
 	"net/http"
 
-	"github.com/raftarium/raftarium/server/internal/connlimit"
+	"github.com/raftarium/raftarium/server/internal/transport/connlimit"
 )
 
 // File descriptors that clients must leave free, so that the supervisor can restart nodes and write

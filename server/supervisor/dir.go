@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"regexp"
 
-	"github.com/raftarium/raftarium/server/internal/advice"
+	"github.com/raftarium/raftarium/server/internal/admin/hints"
 )
 
 // ofCluster matches the names of what a supervisor writes into the directory of its cluster.
@@ -28,5 +28,5 @@ func checkDir(dir string) error {
 		return fmt.Errorf("--data %s: the directory belongs to a server of 'raftarium serve'; "+
 			"use another one", dir)
 	}
-	return advice.Folder(dir, ofCluster.MatchString)
+	return hints.Folder(dir, ofCluster.MatchString)
 }

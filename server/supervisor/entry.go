@@ -13,8 +13,8 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server"
-	"github.com/raftarium/raftarium/server/internal/answer"
-	"github.com/raftarium/raftarium/server/internal/api"
+	"github.com/raftarium/raftarium/server/internal/node/api"
+	"github.com/raftarium/raftarium/server/internal/transport/respond"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -97,7 +97,7 @@ func (f *front) pass(w http.ResponseWriter, r *http.Request) {
 		inner.URL.Path == backupPath || inner.URL.Path == watchPath {
 		limit = math.MaxInt64 // the time for the request must not end the answer
 		if err := http.NewResponseController(w).SetReadDeadline(time.Time{}); err != nil {
-			answer.WriteProblem(w, answer.ProblemOf(err))
+			respond.WriteProblem(w, respond.ProblemOf(err))
 			return
 		}
 	}
@@ -130,17 +130,17 @@ func (f *front) rewrite(r *httputil.ProxyRequest) {
 
 // failed answers for a node that did not.
 func (f *front) failed(w http.ResponseWriter, r *http.Request, err error) {
-	p := &answer.Problem{Status: http.StatusServiceUnavailable, Retry: true,
+	p := &respond.Problem{Status: http.StatusServiceUnavailable, Retry: true,
 		Text: "no node of the cluster can be reached"}
 	why := context.Cause(r.Context())
 	halted := errors.Is(why, errPaused) || errors.Is(why, errGone)
 	var tooLarge *http.MaxBytesError
 	switch {
 	case errors.As(err, &tooLarge):
-		p = &answer.Problem{Status: http.StatusRequestEntityTooLarge,
+		p = &respond.Problem{Status: http.StatusRequestEntityTooLarge,
 			Text: "the value is over 1 MiB"}
 	case r.Method != http.MethodGet && r.Method != http.MethodHead && !neverSent(err):
-		p = &answer.Problem{Status: http.StatusGatewayTimeout, Outcome: raft.OutcomeUnknown,
+		p = &respond.Problem{Status: http.StatusGatewayTimeout, Outcome: raft.OutcomeUnknown,
 			Text: "the node stopped before it answered; whether the request took effect is unknown"}
 		if halted {
 			p.Text = "the node got the request, but " + why.Error() +
@@ -149,7 +149,7 @@ func (f *front) failed(w http.ResponseWriter, r *http.Request, err error) {
 	case halted:
 		p.Text = "the node got the request, but " + why.Error()
 	}
-	answer.WriteProblem(w, p)
+	respond.WriteProblem(w, p)
 }
 
 // neverSent reports whether a request surely did not reach a node.

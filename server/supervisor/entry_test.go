@@ -15,7 +15,7 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/server/hub"
-	"github.com/raftarium/raftarium/server/internal/peers"
+	"github.com/raftarium/raftarium/server/internal/transport/peers"
 )
 
 // TestANodeThatIsPausedIsNotWaitedFor pauses the node to which requests were passed on.

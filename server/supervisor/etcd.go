@@ -12,7 +12,7 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/attach"
-	"github.com/raftarium/raftarium/server/internal/advice"
+	"github.com/raftarium/raftarium/server/internal/admin/hints"
 )
 
 // EtcdConfig is what a local cluster of etcd is told.
@@ -113,7 +113,7 @@ func (e *Etcd) relays() (all []attach.Relay, err error) {
 				_ = r.Listener.Close()
 			}
 			return nil, fmt.Errorf("%v has the address %s, as %s says: %w; %s", raft.NodeID(i+1),
-				at, e.dir.file(), err, advice.Listen(err, "stop it, or use another --data"))
+				at, e.dir.file(), err, hints.Listen(err, "stop it, or use another --data"))
 		}
 		all = append(all, attach.Relay{Listener: l, Peer: e.peers[i]})
 	}

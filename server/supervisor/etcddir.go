@@ -12,7 +12,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/raftarium/raftarium/server"
-	"github.com/raftarium/raftarium/server/internal/advice"
+	"github.com/raftarium/raftarium/server/internal/admin/hints"
 	"github.com/raftarium/raftarium/store"
 )
 
@@ -42,7 +42,7 @@ func openEtcdDir(dir string, nodes int) (d etcdDir, unlock func(), err error) {
 		return d, none, fmt.Errorf("--data %s: the directory belongs to a cluster of Raftarium's "+
 			"own servers; use another one", dir)
 	}
-	if err := advice.Folder(dir, ofEtcd.MatchString); err != nil {
+	if err := hints.Folder(dir, ofEtcd.MatchString); err != nil {
 		return d, none, err
 	}
 	if err := os.MkdirAll(dir, 0o700); err != nil {

@@ -15,10 +15,10 @@ import (
 	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/server/attach"
 	"github.com/raftarium/raftarium/server/hub"
-	"github.com/raftarium/raftarium/server/internal/answer"
-	"github.com/raftarium/raftarium/server/internal/api"
-	"github.com/raftarium/raftarium/server/internal/connlimit"
-	"github.com/raftarium/raftarium/server/internal/guard"
+	"github.com/raftarium/raftarium/server/internal/auth/authz"
+	"github.com/raftarium/raftarium/server/internal/node/api"
+	"github.com/raftarium/raftarium/server/internal/transport/connlimit"
+	"github.com/raftarium/raftarium/server/internal/transport/respond"
 	"github.com/raftarium/raftarium/server/wire"
 	"github.com/raftarium/raftarium/static"
 )
@@ -64,7 +64,7 @@ func newFront(s *Supervisor) (*front, error) {
 	mux.Handle("POST /v1/admin/{what}", api.OfCluster(s.cluster.UUID,
 		f.guard.Admin(http.HandlerFunc(f.admin))))
 	mux.HandleFunc(others, func(w http.ResponseWriter, r *http.Request) {
-		answer.WriteProblem(w, api.NoRoute(mux, r, others))
+		respond.WriteProblem(w, api.NoRoute(mux, r, others))
 	})
 	pass := f.guard.Client(http.HandlerFunc(f.pass))
 	for _, path := range []string{"/v1/kv", "/v1/ledger", "/v1/ledger/", "/v1/call/", backupPath,
@@ -95,7 +95,7 @@ func (f *front) serve(l net.Listener) {
 // a browser on the same machine may act on the cluster that it started.
 func (f *front) may(v hub.Visitor) string {
 	switch {
-	case guard.ReadOnly(f.guard, v.Request, v.Token):
+	case authz.ReadOnly(f.guard, v.Request, v.Token):
 		return "this token is read-only, so you can only watch"
 	case attach.FromOwnPage(f.guard, v.Request):
 		return ""
@@ -139,7 +139,7 @@ func (f *front) status(w http.ResponseWriter, _ *http.Request) {
 		c = newest.Configuration()
 	}
 	m.Configuration = wire.ConfigurationOf(&c)
-	answer.WriteJSON(w, http.StatusOK, m)
+	respond.WriteJSON(w, http.StatusOK, m)
 }
 
 func nodeStatus(n *trace.NodeState, store string) wire.NodeStatus {

@@ -7,7 +7,7 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/raftarium/raftarium/server/internal/api"
+	"github.com/raftarium/raftarium/server/internal/node/api"
 	"github.com/raftarium/raftarium/server/wire"
 )
 

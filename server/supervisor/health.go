@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/raftarium/raftarium/server/internal/answer"
+	"github.com/raftarium/raftarium/server/internal/transport/respond"
 )
 
 // readyLimit is how long a node may take to say whether it can serve clients.
@@ -17,7 +17,7 @@ func (f *front) health(w http.ResponseWriter, _ *http.Request) {
 		noNode(w)
 		return
 	}
-	answer.WriteJSON(w, http.StatusOK, map[string]bool{"ok": true})
+	respond.WriteJSON(w, http.StatusOK, map[string]bool{"ok": true})
 }
 
 // ready answers GET /readyz with what the node says to which clients are passed on.
@@ -32,6 +32,6 @@ func (f *front) ready(w http.ResponseWriter, r *http.Request) {
 }
 
 func noNode(w http.ResponseWriter) {
-	answer.WriteProblem(w, &answer.Problem{Status: http.StatusServiceUnavailable, Retry: true,
+	respond.WriteProblem(w, &respond.Problem{Status: http.StatusServiceUnavailable, Retry: true,
 		Text: "no node of the cluster is up"})
 }

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/server/internal/credential"
+	"github.com/raftarium/raftarium/server/internal/auth/credential"
 )
 
 // process is one node: a process while it is up. The supervisor's lock guards it.

@@ -3,15 +3,15 @@ package supervisor
 import (
 	"net/http"
 
-	"github.com/raftarium/raftarium/server/internal/answer"
-	"github.com/raftarium/raftarium/server/internal/qrcode"
+	"github.com/raftarium/raftarium/server/internal/transport/respond"
+	"github.com/raftarium/raftarium/server/internal/web/qrcode"
 )
 
 // code answers with the QR code of a text, for phones that are to open an address of this page.
 func code(w http.ResponseWriter, r *http.Request) {
 	svg, err := qrcode.SVG(r.URL.Query().Get("text"))
 	if err != nil {
-		answer.WriteProblem(w, answer.BadRequest(err.Error()))
+		respond.WriteProblem(w, respond.BadRequest(err.Error()))
 		return
 	}
 	w.Header().Set("Content-Type", "image/svg+xml")

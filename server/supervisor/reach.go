@@ -8,19 +8,19 @@ import (
 	"slices"
 
 	"github.com/raftarium/raftarium/server"
-	"github.com/raftarium/raftarium/server/internal/address"
-	"github.com/raftarium/raftarium/server/internal/advice"
-	"github.com/raftarium/raftarium/server/internal/secure"
+	"github.com/raftarium/raftarium/server/internal/admin/hints"
+	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
+	"github.com/raftarium/raftarium/server/internal/transport/address"
 )
 
 // mostAddresses is how many addresses of this machine are told: with containers it has many.
 const mostAddresses = 3
 
 // listen opens the address of the page, and reads its certificate if it has one.
-func (c *Config) listen() (l net.Listener, identity *secure.Identity, err error) {
+func (c *Config) listen() (l net.Listener, identity *tlsconfig.Identity, err error) {
 	if c.TLSCert != "" {
-		files := secure.Files{Cert: c.TLSCert, Key: c.TLSKey}
-		if identity, err = secure.Load(files, false, c.Log); err != nil {
+		files := tlsconfig.Files{Cert: c.TLSCert, Key: c.TLSKey}
+		if identity, err = tlsconfig.Load(files, false, c.Log); err != nil {
 			return nil, nil, err
 		}
 	}
@@ -120,7 +120,7 @@ func (c *Config) names() (err error) {
 
 // notOpened says why nothing can listen at an address, and what to do.
 func notOpened(addr string, err error) error {
-	what := advice.Listen(err, "stop it, or use a free port with --listen 127.0.0.1:0")
+	what := hints.Listen(err, "stop it, or use a free port with --listen 127.0.0.1:0")
 	if what == "" {
 		return fmt.Errorf("--listen %s: %w", addr, err)
 	}

@@ -6,8 +6,8 @@ import (
 	"os"
 	"time"
 
-	"github.com/raftarium/raftarium/server/internal/credential"
-	"github.com/raftarium/raftarium/server/internal/guard"
+	"github.com/raftarium/raftarium/server/internal/auth/authz"
+	"github.com/raftarium/raftarium/server/internal/auth/credential"
 )
 
 // pollInterval is how often the supervisor checks its credentials and its certificate.
@@ -51,7 +51,7 @@ func (s *Supervisor) poll() {
 	defer ticker.Stop()
 	for {
 		if revoked := s.credentials.Poll(time.Now()); len(revoked) > 0 {
-			s.front.accepted.CloseIf(guard.Carries(revoked))
+			s.front.accepted.CloseIf(authz.Carries(revoked))
 		}
 		if s.identity != nil {
 			s.identity.Poll(time.Now())

@@ -21,9 +21,9 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/hub"
-	"github.com/raftarium/raftarium/server/internal/credential"
-	"github.com/raftarium/raftarium/server/internal/peers"
-	"github.com/raftarium/raftarium/server/internal/secure"
+	"github.com/raftarium/raftarium/server/internal/auth/credential"
+	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
+	"github.com/raftarium/raftarium/server/internal/transport/peers"
 	"github.com/raftarium/raftarium/store"
 )
 
@@ -91,7 +91,7 @@ type Supervisor struct {
 	news     news
 
 	credentials *credential.Set
-	identity    *secure.Identity // nil without TLS
+	identity    *tlsconfig.Identity // nil without TLS
 
 	mu       sync.Mutex
 	nodes    map[raft.NodeID]*process

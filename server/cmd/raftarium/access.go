@@ -13,7 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftarium/raftarium/server/client"
-	"github.com/raftarium/raftarium/server/internal/secure"
+	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
 )
 
 // access says how a command reaches a cluster.
@@ -25,7 +25,7 @@ type access struct {
 	// token returns what --token-file holds, empty without one. It reads the file once: it may be a
 	// pipe, as in --token-file <(pass raftarium).
 	token  func() (string, error)
-	files  secure.Files          // of --tls-ca and its like
+	files  tlsconfig.Files       // of --tls-ca and its like
 	secure bool                  // --endpoints has https://
 	link   func() (*link, error) // is made once
 	stale  bool                  // any server may answer a read

@@ -15,7 +15,7 @@ import (
 
 	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/server/attach"
-	"github.com/raftarium/raftarium/server/internal/secure"
+	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
 )
 
 // mostPassword bounds the file of a password, in bytes.
@@ -98,8 +98,9 @@ func (o *attachOptions) flags(cmd *cobra.Command) {
 	f.StringToStringVar(&o.members, "member", nil, "where a member is reached if not where it "+
 		"says, as `name=URL`")
 	f.Lookup("member").DefValue = "" // not []
-	tlsFlags(cmd, new(secure.Files), "`file` with a certificate for an etcd that asks clients for "+
-		"one",
+	tlsFlags(cmd, new(tlsconfig.Files),
+		"`file` with a certificate for an etcd that asks clients for "+
+			"one",
 		"`file` with the certificate of the authority that has signed those of the etcd")
 	f.String("tls-server-name", "", "`name` that the certificates of the servers must have, if it "+
 		"is not the host of their URL")

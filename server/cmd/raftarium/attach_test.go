@@ -18,7 +18,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftarium/raftarium/server/internal/secure/securetest"
+	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig/tlstest"
 )
 
 // planOf computes how attach would connect, without connecting. env has NAME=VALUE words.
@@ -38,7 +38,7 @@ func planOf(t *testing.T, env, line string) (plan, error) {
 }
 
 func TestAttachFindsItsEndpoints(t *testing.T) {
-	ca := securetest.Authority(t)
+	ca := tlstest.Authority(t)
 	client := ca.Issue(t)
 	files := " --cacert " + ca.Cert + " --cert " + client.Cert + " --key " + client.Key
 	for _, c := range []struct {
@@ -156,7 +156,7 @@ func TestEtcdctlVariablesNeverReachAnotherProduct(t *testing.T) {
 
 // startEtcdWithLogin starts one member with a plain client port and one that requires client
 // certificates. Its own certificate has only the name etcd.test, and root's password is "hu:sh".
-func startEtcdWithLogin(t *testing.T, ca *securetest.Cert) (plain, encrypted string) {
+func startEtcdWithLogin(t *testing.T, ca *tlstest.Cert) (plain, encrypted string) {
 	program := os.Getenv("ETCD")
 	if program == "" {
 		var err error
@@ -164,7 +164,7 @@ func startEtcdWithLogin(t *testing.T, ca *securetest.Cert) (plain, encrypted str
 			t.Skip("this needs an etcd, on the PATH or named by ETCD; scripts/check.sh builds one")
 		}
 	}
-	own := ca.Issue(t, securetest.Nameless, func(c *x509.Certificate) {
+	own := ca.Issue(t, tlstest.Nameless, func(c *x509.Certificate) {
 		c.DNSNames = []string{"etcd.test"}
 	})
 	at := freeAddresses(t)
@@ -206,7 +206,7 @@ func postToEtcd(t *testing.T, at, path, body string) {
 
 func TestCommandLinesOfEtcdctlAttachToARealEtcd(t *testing.T) {
 	t.Parallel()
-	ca := securetest.Authority(t)
+	ca := tlstest.Authority(t)
 	client := ca.Issue(t)
 	plain, encrypted := startEtcdWithLogin(t, ca)
 	postToEtcd(t, plain, "auth/user/add", `{"name":"root","password":"hu:sh"}`)

@@ -13,7 +13,7 @@ import (
 	"golang.org/x/term"
 
 	"github.com/raftarium/raftarium/server"
-	"github.com/raftarium/raftarium/server/internal/etcdctl"
+	"github.com/raftarium/raftarium/server/internal/foreign/etcd/etcdctl"
 )
 
 // ownNames maps our own connection flags to the settings that they stand for.

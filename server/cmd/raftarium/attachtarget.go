@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftarium/raftarium/server/attach"
-	"github.com/raftarium/raftarium/server/internal/etcdctl"
+	"github.com/raftarium/raftarium/server/internal/foreign/etcd/etcdctl"
 )
 
 // target is a way to connect to a cluster, or the reason why the settings for it are wrong.

@@ -13,7 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftarium/raftarium/server"
-	"github.com/raftarium/raftarium/server/internal/backup"
+	"github.com/raftarium/raftarium/server/internal/admin/backup"
 )
 
 // backupOptions are the flags of the backup command.

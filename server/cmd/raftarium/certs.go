@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftarium/raftarium/server"
-	"github.com/raftarium/raftarium/server/internal/secure"
+	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
 )
 
 // issuer makes certificates.
@@ -65,7 +65,7 @@ func (i *issuer) run(out io.Writer, dir string, machines []string) error {
 		}
 		all[k] = hosts
 	}
-	authority, made, err := secure.OpenAuthority(dir)
+	authority, made, err := tlsconfig.OpenAuthority(dir)
 	if err != nil {
 		return err
 	}

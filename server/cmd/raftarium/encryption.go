@@ -11,12 +11,12 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftarium/raftarium/server"
-	"github.com/raftarium/raftarium/server/internal/secure"
+	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
 // tlsFlags adds the flags that name the files of a certificate. ca says what --tls-ca is for.
-func tlsFlags(cmd *cobra.Command, f *secure.Files, cert, ca string) {
+func tlsFlags(cmd *cobra.Command, f *tlsconfig.Files, cert, ca string) {
 	flags := cmd.Flags()
 	flags.StringVar(&f.Cert, "tls-cert", "", cert)
 	flags.StringVar(&f.Key, "tls-key", "", "`file` with the private key of --tls-cert")
@@ -27,7 +27,7 @@ func tlsFlags(cmd *cobra.Command, f *secure.Files, cert, ca string) {
 
 // flagOf names the flag of a file that cannot be used.
 func flagOf(err error) error {
-	var file *secure.FileError
+	var file *tlsconfig.FileError
 	if errors.As(err, &file) {
 		return usagef("--tls-%s %s: %w", file.Part, file.Path, file.Err)
 	}
@@ -35,7 +35,7 @@ func flagOf(err error) error {
 }
 
 // checkPair says that one of two flags is missing.
-func checkPair(f *secure.Files) error {
+func checkPair(f *tlsconfig.Files) error {
 	switch {
 	case f.Cert != "" && f.Key == "":
 		return usagef("--tls-key is missing: name the file with the private key of --tls-cert %s",
@@ -77,7 +77,7 @@ func (a *access) makeLink() (*link, error) {
 			return nil, usagef("--group: %w", err)
 		}
 	}
-	if a.secure || a.files != (secure.Files{}) {
+	if a.secure || a.files != (tlsconfig.Files{}) {
 		if err := checkPair(&a.files); err != nil {
 			return nil, err
 		}
@@ -105,13 +105,13 @@ var (
 func tlsReason(err error) error {
 	var authority x509.UnknownAuthorityError
 	var record tls.RecordHeaderError
-	switch alert := secure.Alert(err); {
+	switch alert := tlsconfig.Alert(err); {
 	case alert == "certificate required":
 		return errNoCert
 	case strings.Contains(alert, "certificate"):
 		return fmt.Errorf("it does not accept the certificate in --tls-cert (%s)", alert)
-	case secure.Explain(err) != nil:
-		return secure.Explain(err)
+	case tlsconfig.Explain(err) != nil:
+		return tlsconfig.Explain(err)
 	case errors.As(err, &authority):
 		return fmt.Errorf("%w; name the certificate of its authority with --tls-ca", authority)
 	case errors.Is(err, http.ErrSchemeMismatch), errors.As(err, &record):

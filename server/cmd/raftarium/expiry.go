@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/raftarium/raftarium/server/internal/secure"
+	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
 )
 
 // readCertificates adds a warning if a server's metrics show that its certificate, or its
@@ -24,7 +24,7 @@ func (s *survey) readCertificates(r *surveyedServer, metrics string) {
 		if !ok {
 			continue
 		}
-		warning := secure.ExpiryWarning(c.subject, time.Unix(int64(seconds), 0), time.Now())
+		warning := tlsconfig.ExpiryWarning(c.subject, time.Unix(int64(seconds), 0), time.Now())
 		if warning != "" && !slices.Contains(s.Warnings, warning) {
 			s.Warnings = append(s.Warnings, warning)
 		}

@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 
 	"github.com/raftarium/raftarium/server"
-	"github.com/raftarium/raftarium/server/internal/catalog"
+	"github.com/raftarium/raftarium/server/internal/node/catalog"
 	"github.com/raftarium/raftarium/store"
 )
 

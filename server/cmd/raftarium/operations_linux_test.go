@@ -23,7 +23,7 @@ import (
 	"github.com/raftarium/raftarium/internal/apitest"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/client"
-	"github.com/raftarium/raftarium/server/internal/secure/securetest"
+	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig/tlstest"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -182,8 +182,8 @@ func TestSIGHUPReloadsServe(t *testing.T) {
 func TestExpiringCertificatesAreReported(t *testing.T) {
 	t.Parallel()
 	dir, addrs := t.TempDir(), freeAddresses(t)[:1]
-	ca := securetest.Authority(t, securetest.Valid(-time.Hour, 100*time.Hour))
-	cert := ca.Issue(t, securetest.Valid(-time.Hour, time.Hour))
+	ca := tlstest.Authority(t, tlstest.Valid(-time.Hour, 100*time.Hour))
+	cert := ca.Issue(t, tlstest.Valid(-time.Hour, time.Hour))
 	p := serveLimited(t, dir, 1, addrs, "--tls-ca", ca.Cert, "--tls-cert", cert.Cert, "--tls-key",
 		cert.Key)
 	p.awaitOutput("the certificate expires on")
@@ -201,7 +201,7 @@ func TestExpiringCertificatesAreReported(t *testing.T) {
 	probe := &http.Client{Transport: &http.Transport{DisableKeepAlives: true,
 		TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}}
 	for life := time.Second; !strings.Contains(p.output.String(), "read new cert"); life *= 2 {
-		brief, reloads := ca.Issue(t, securetest.Valid(-time.Hour, life)),
+		brief, reloads := ca.Issue(t, tlstest.Valid(-time.Hour, life)),
 			strings.Count(p.output.String(), "SIGHUP")
 		if err := errors.Join(os.Rename(brief.Key, cert.Key), os.Rename(brief.Cert, cert.Cert),
 			p.Process.Signal(syscall.SIGHUP)); err != nil {

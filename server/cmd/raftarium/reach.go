@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftarium/raftarium/server"
-	"github.com/raftarium/raftarium/server/internal/qrcode"
+	"github.com/raftarium/raftarium/server/internal/web/qrcode"
 	"github.com/raftarium/raftarium/server/supervisor"
 )
 

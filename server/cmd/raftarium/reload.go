@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/raftarium/raftarium/server/internal/credential"
+	"github.com/raftarium/raftarium/server/internal/auth/credential"
 )
 
 // rotationFlags adds the flags for credentials that serve and run share.

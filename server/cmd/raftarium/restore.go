@@ -16,8 +16,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/server/internal/advice"
-	"github.com/raftarium/raftarium/server/internal/backup"
+	"github.com/raftarium/raftarium/server/internal/admin/backup"
+	"github.com/raftarium/raftarium/server/internal/admin/hints"
 	"github.com/raftarium/raftarium/server/supervisor"
 )
 
@@ -208,7 +208,7 @@ func (r *restorer) checkDirs(dirs []string) error {
 			return usagef("--data names %s twice: each server needs a directory of its own", dir)
 		}
 		seen[whole] = true
-		if err := advice.Folder(dir, func(string) bool { return false }); err != nil {
+		if err := hints.Folder(dir, func(string) bool { return false }); err != nil {
 			return err
 		}
 	}

@@ -7,7 +7,7 @@ import (
 	"text/tabwriter"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/server/internal/backup"
+	"github.com/raftarium/raftarium/server/internal/admin/backup"
 )
 
 // restored summarizes the cluster that a restore has created. It is printed as text or JSON.

@@ -12,8 +12,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/server/internal/page"
-	"github.com/raftarium/raftarium/server/internal/secure"
+	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
+	"github.com/raftarium/raftarium/server/internal/web/pagebuild"
 	"github.com/raftarium/raftarium/server/supervisor"
 )
 
@@ -21,7 +21,7 @@ import (
 type runOptions struct {
 	timeouts  timeoutOptions
 	cfg       supervisor.Config
-	files     secure.Files
+	files     tlsconfig.Files
 	restart   string
 	class     bool
 	preferred nodeList
@@ -141,7 +141,7 @@ func (o *runOptions) run(out io.Writer) error {
 	provided := make(chan struct{})
 	go func() {
 		defer close(provided)
-		page.Provide(ctx, func(line string) { fmt.Fprintln(out, "  "+line) })
+		pagebuild.Provide(ctx, func(line string) { fmt.Fprintln(out, "  "+line) })
 	}()
 	awaitStop(ctx, s, out, hangup, attached)
 	stop() // a second Ctrl-C ends it at once

@@ -14,7 +14,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/raftarium/raftarium/server/attach"
-	"github.com/raftarium/raftarium/server/internal/page"
+	"github.com/raftarium/raftarium/server/internal/web/pagebuild"
 	"github.com/raftarium/raftarium/server/supervisor"
 )
 
@@ -77,7 +77,7 @@ func (t terminal) show(ctx context.Context, stop func(), out io.Writer) {
 	provided := make(chan struct{})
 	go func() {
 		defer close(provided)
-		page.Provide(ctx, func(line string) { fmt.Fprintln(out, "  "+line) })
+		pagebuild.Provide(ctx, func(line string) { fmt.Fprintln(out, "  "+line) })
 	}()
 	for {
 		select {

@@ -17,8 +17,8 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server"
-	"github.com/raftarium/raftarium/server/internal/advice"
-	"github.com/raftarium/raftarium/server/internal/secure"
+	"github.com/raftarium/raftarium/server/internal/admin/hints"
+	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
 	"github.com/raftarium/raftarium/store"
 )
 
@@ -55,7 +55,7 @@ type serveOptions struct {
 	withhold     bool
 	allowHosts   []string
 	allowOrigins []string
-	files        secure.Files
+	files        tlsconfig.Files
 	requireCert  bool
 	logLevel     string
 }
@@ -174,7 +174,7 @@ func (o *serveOptions) run(out io.Writer) error {
 	}
 	if !o.withParent {
 		fmt.Fprintf(out, "%v is listening on %s; try /v1/status\n", cfg.ID,
-			(secure.Config)(s.TLS()).URL(s.Addr().String(), ""))
+			(tlsconfig.Config)(s.TLS()).URL(s.Addr().String(), ""))
 	}
 	failed := o.wait(ctx, s, cfg.Log.With("node", cfg.ID.String()), hangup)
 	stop() // a second Ctrl-C ends the process at once
@@ -216,7 +216,7 @@ func withAdvice(err error, dir string) error {
 		return fmt.Errorf("%w; the server must be able to write there: check the system's log "+
 			"for disk errors, then mount the disk writable", err)
 	}
-	if what := advice.Listen(err, "stop it, or give this server another address"); what != "" {
+	if what := hints.Listen(err, "stop it, or give this server another address"); what != "" {
 		return fmt.Errorf("%w; %s", err, what)
 	}
 	return err

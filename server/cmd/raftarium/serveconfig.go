@@ -12,7 +12,7 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server"
-	"github.com/raftarium/raftarium/server/internal/advice"
+	"github.com/raftarium/raftarium/server/internal/admin/hints"
 	"github.com/raftarium/raftarium/store"
 )
 
@@ -171,7 +171,7 @@ func (o *serveOptions) checkData(cfg *server.Config, now founders) (was founders
 			return was, fmt.Errorf("--data %s: the directory belongs to a cluster of 'raftarium "+
 				"run'; use another one", o.data)
 		}
-		if err := advice.Folder(o.data, o.owns); err != nil {
+		if err := hints.Folder(o.data, o.owns); err != nil {
 			return was, err
 		}
 	}

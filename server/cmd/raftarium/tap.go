@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftarium/raftarium/server/attach"
-	"github.com/raftarium/raftarium/server/internal/advice"
+	"github.com/raftarium/raftarium/server/internal/admin/hints"
 )
 
 func tapCommand() *cobra.Command {
@@ -91,7 +91,7 @@ func openRelay(arg string) (r attach.Relay, err error) {
 		return r, err
 	}
 	if r.Listener, err = net.Listen("tcp", at); err != nil {
-		what := advice.Listen(err, "if it is the member itself, let it listen elsewhere, with "+
+		what := hints.Listen(err, "if it is the member itself, let it listen elsewhere, with "+
 			"--listen-peer-urls")
 		return r, fmt.Errorf("listening at %s in place of a member: %w; %s", at, err, what)
 	}

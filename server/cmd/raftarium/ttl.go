@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftarium/raftarium/server/client"
-	"github.com/raftarium/raftarium/server/internal/ttl"
+	"github.com/raftarium/raftarium/server/internal/node/ttl"
 )
 
 // onExpiry is the paragraph about --ttl in the help of commands that write a value.

@@ -13,7 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/server/internal/backup"
+	"github.com/raftarium/raftarium/server/internal/admin/backup"
 )
 
 // backupReport describes a backup in the JSON of backup and backup --verify.

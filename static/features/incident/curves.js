@@ -18,7 +18,7 @@ export function bytes(/** @type {number} */ n) {
 const seconds = (/** @type {number} */ s) => span(Math.round(s * 1e6));
 
 /**
- * The quantities, by their names in server/internal/gauge.
+ * The quantities, by their names in server/internal/events/timeseries.
  * @type {{name: string, text: string, hint: string, say: (n: number) => string}[]}
  */
 export const CURVES = [

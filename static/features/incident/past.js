@@ -1,5 +1,5 @@
 // What a live cluster tells of the time before this page was opened: the important events that its
-// servers keep (server/internal/past).
+// servers keep (server/internal/events/history).
 
 import { zone } from "../../text/format.js";
 
@@ -15,7 +15,7 @@ import { zone } from "../../text/format.js";
  * @property {number} [times]
  * @property {number} [last]
  *
- * @typedef {object} Measured what a server measured (server/internal/gauge)
+ * @typedef {object} Measured what a server measured (server/internal/events/timeseries)
  * @property {number} at microseconds since 1970
  * @property {number} node
  * @property {Record<string, number>} values

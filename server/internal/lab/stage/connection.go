@@ -7,7 +7,7 @@ import (
 
 	"github.com/coder/websocket"
 
-	"github.com/raftarium/raftarium/server/internal/socket"
+	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -23,7 +23,7 @@ type connection struct {
 
 // accept upgrades a request that the guard has admitted. On an error it has written the response.
 func accept(ctx context.Context, w http.ResponseWriter, r *http.Request) (*connection, error) {
-	heart := socket.Page(r)
+	heart := wsconn.Page(r)
 	conn, err := websocket.Accept(w, r, &websocket.AcceptOptions{
 		OnPingReceived: heart.OnPing, OnPongReceived: heart.OnPong})
 	if err != nil {
@@ -37,7 +37,7 @@ func accept(ctx context.Context, w http.ResponseWriter, r *http.Request) (*conne
 	return c, nil
 }
 
-func (c *connection) read(heart *socket.Heart) {
+func (c *connection) read(heart *wsconn.Heart) {
 	defer c.cancel()
 	for {
 		_, message, err := c.conn.Read(c.ctx)

@@ -15,10 +15,10 @@ import (
 	"sync"
 	"time"
 
-	"github.com/raftarium/raftarium/server/internal/advice"
-	"github.com/raftarium/raftarium/server/internal/answer"
-	"github.com/raftarium/raftarium/server/internal/guard"
-	"github.com/raftarium/raftarium/server/internal/page"
+	"github.com/raftarium/raftarium/server/internal/admin/hints"
+	"github.com/raftarium/raftarium/server/internal/auth/authz"
+	"github.com/raftarium/raftarium/server/internal/transport/respond"
+	"github.com/raftarium/raftarium/server/internal/web/pagebuild"
 	"github.com/raftarium/raftarium/static"
 )
 
@@ -45,7 +45,7 @@ type Server struct {
 func Listen(ctx context.Context, address string, tell func(line string)) (*Server, error) {
 	l, err := net.Listen("tcp", address)
 	if err != nil {
-		remedy := advice.Listen(err, "stop it, or use a free port with --listen 127.0.0.1:0")
+		remedy := hints.Listen(err, "stop it, or use a free port with --listen 127.0.0.1:0")
 		if remedy != "" {
 			return nil, fmt.Errorf("--listen %s: %w; %s", address, err, remedy)
 		}
@@ -66,7 +66,7 @@ func Listen(ctx context.Context, address string, tell func(line string)) (*Serve
 		<-s.ctx.Done()
 		_ = web.Close() // the websocket handlers watch s.ctx themselves
 	})
-	s.running.Go(func() { page.Provide(s.ctx, tell) })
+	s.running.Go(func() { pagebuild.Provide(s.ctx, tell) })
 	return s, nil
 }
 
@@ -97,15 +97,15 @@ func (s *Server) handler() http.Handler {
 	mux.HandleFunc("/", serveFiles)
 	mux.HandleFunc("GET /v1/lab", s.counted(s.serveShows))
 	mux.HandleFunc("GET /v1/lab/runs/{id}", s.counted(s.serveRun))
-	g := &guard.Guard{Bind: s.listener.Addr().String(), Public: static.Serves}
+	g := &authz.Guard{Bind: s.listener.Addr().String(), Public: static.Serves}
 	guarded := g.Wrap(mux)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if guard.Admits(g, r) {
+		if authz.Admits(g, r) {
 			guarded.ServeHTTP(w, r)
 			return
 		}
 		// The guard's own refusal would recommend flags that the lab does not have.
-		answer.WriteProblem(w, &answer.Problem{Status: http.StatusForbidden,
+		respond.WriteProblem(w, &respond.Problem{Status: http.StatusForbidden,
 			Text: "the lab serves only its own page, by IP address or as localhost: open " +
 				s.URL()})
 	})
@@ -136,7 +136,7 @@ func (s *Server) counted(serve http.HandlerFunc) http.HandlerFunc {
 		}
 		s.mu.Unlock()
 		if !admitted {
-			answer.WriteProblem(w, &answer.Problem{Status: http.StatusServiceUnavailable,
+			respond.WriteProblem(w, &respond.Problem{Status: http.StatusServiceUnavailable,
 				Text: "the lab is stopping or has too many open pages; close some of them"})
 			return
 		}

@@ -1,0 +1,91 @@
+package backup
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/google/uuid"
+
+	"github.com/raftarium/raftarium/server/internal/node/catalog"
+	"github.com/raftarium/raftarium/server/wire"
+)
+
+// maxJSON limits the size of a JSON response, in bytes.
+const maxJSON = 4 << 20
+
+// getJSON decodes the first successful response for a path.
+func getJSON[T any](ctx context.Context, s *Servers, path string) (v T, err error) {
+	err = s.request(ctx, path, func(_ string, body io.Reader) error {
+		v = *new(T)
+		return json.NewDecoder(io.LimitReader(body, maxJSON)).Decode(&v)
+	})
+	return v, err
+}
+
+// discover returns the cluster's UUID and the groups to save: only, or all groups if only is empty.
+func (s *Servers) discover(ctx context.Context, only string) (*contents, error) {
+	status, err := getJSON[wire.Metadata](ctx, s, "/v1/status")
+	if err != nil {
+		return nil, err
+	}
+	c := &contents{Groups: []string{only}}
+	if c.Cluster, err = uuid.Parse(status.Cluster); err != nil {
+		return nil, fmt.Errorf("%s does not name its cluster, so it is not a Raftarium server",
+			s.Addresses[0])
+	}
+	if only != "" {
+		return c, nil
+	}
+	c.Groups = []string{wire.FirstGroup}
+	running, err := getJSON[wire.Groups](ctx, s, "/v1/groups")
+	if errors.Is(err, ErrNoRoute) {
+		return c, nil // releases without this path have one group
+	}
+	if err != nil {
+		return nil, err
+	}
+	for i := range running.Groups {
+		c.Groups = append(c.Groups, running.Groups[i].Name)
+	}
+	if status.Machine == "kv" {
+		listed, err := s.listedGroups(ctx, c.Cluster)
+		if err != nil {
+			return nil, err
+		}
+		c.Groups = append(c.Groups, listed...)
+	}
+	c.Groups = slices.DeleteFunc(c.Groups, func(name string) bool {
+		return catalog.CheckName(name) != nil // servers ignore such entries too
+	})
+	slices.SortFunc(c.Groups, compareGroups)
+	c.Groups = slices.Compact(c.Groups)
+	return c, nil
+}
+
+// listedGroups returns the groups in the first group's list. GET /v1/groups shows only those that
+// one server has started, and that server may lag. This read is linearizable, so it includes every
+// group that was added before the backup began.
+func (s *Servers) listedGroups(ctx context.Context, cluster uuid.UUID) (names []string, err error) {
+	type page struct {
+		Keys []struct{ Key string }
+		Next string
+	}
+	prefix := catalog.Key(cluster, "")
+	for path := "/v1/kv?prefix=" + url.QueryEscape(prefix); strings.HasPrefix(path, "/v1/kv?"); {
+		p, err := getJSON[page](ctx, s, path)
+		if err != nil {
+			return nil, err
+		}
+		for _, k := range p.Keys {
+			names = append(names, strings.TrimPrefix(k.Key, prefix))
+		}
+		path = p.Next
+	}
+	return names, nil
+}

@@ -1,0 +1,148 @@
+package backup
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"time"
+
+	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
+)
+
+// FatalError marks an error of Servers.Get that no other server would avoid, such as a wrong token.
+type FatalError struct{ error }
+
+// Fatal returns err as a FatalError.
+func Fatal(err error) error { return FatalError{err} }
+
+// Unwrap returns the marked error.
+func (e FatalError) Unwrap() error { return e.error }
+
+// BusyError marks an error of Servers.Get that may go away, such as a missing leader.
+type BusyError struct{ error }
+
+// Busy returns err as a BusyError.
+func Busy(err error) error { return BusyError{err} }
+
+// Unwrap returns the marked error.
+func (e BusyError) Unwrap() error { return e.error }
+
+// ErrNoRoute is wrapped by the error of Servers.Get if the server does not know the path.
+var ErrNoRoute = errors.New("it has an older version, which makes no backups")
+
+// retryPause is the pause before busy servers are asked again.
+const retryPause = 100 * time.Millisecond
+
+// Servers sends read requests to the servers of a cluster, and fails over between them.
+type Servers struct {
+	// Addresses are tried in order. A server that fails is moved to the end.
+	Addresses []string
+	// Get sends a GET request and returns the body of a successful response. It, and reads of the
+	// body, must return when ctx ends.
+	Get func(ctx context.Context, address, path string) (io.ReadCloser, error)
+	// Timeout limits the time in which no server sends any data. A server that is silent for a
+	// third of it is abandoned if there is another one to try.
+	Timeout time.Duration
+}
+
+// request passes the response for a path to read, and tries other servers until read succeeds. A
+// server that fails after it has begun to respond is not asked again, which bounds the number of
+// restarts. One that is busy or silent is asked again until the timeout.
+func (s *Servers) request(ctx context.Context, path string,
+	read func(address string, body io.Reader) error) error {
+	failures := map[string]error{}
+	queue, retried := slices.Clone(s.Addresses), 0
+	for deadline := time.Now().Add(s.Timeout); len(queue) > 0 && time.Now().Before(deadline); {
+		address := queue[0]
+		queue = queue[1:]
+		limit := s.Timeout
+		if len(queue) > 0 {
+			limit /= 3
+		}
+		w := &watchdog{limit: limit}
+		err := s.attempt(ctx, address, path, w, min(limit, time.Until(deadline)), read)
+		switch {
+		case err == nil, errors.As(err, new(FatalError)):
+			return err
+		case ctx.Err() != nil:
+			return ctx.Err()
+		case !w.received.IsZero():
+			deadline = w.received.Add(s.Timeout)
+		case w.expired || errors.As(err, new(BusyError)):
+			queue, retried = append(queue, address), retried+1
+		}
+		// The deadline may cut off a retry at once, which says less than the earlier error.
+		if failures[address] == nil || !w.expired || !w.received.IsZero() {
+			failures[address] = fmt.Errorf("%s: %w", address, err)
+		}
+		s.demote(address)
+		if retried > 0 && retried >= len(queue) {
+			retried = 0
+			wsconn.Sleep(ctx, retryPause)
+		}
+	}
+	var errs []error
+	for _, address := range slices.Sorted(slices.Values(s.Addresses)) {
+		errs = append(errs, failures[address])
+	}
+	return errors.Join(ctx.Err(), fmt.Errorf("no server could make it: %w", errors.Join(errs...)))
+}
+
+// attempt sends one request. The response must begin within wait.
+func (s *Servers) attempt(ctx context.Context, address, path string, w *watchdog,
+	wait time.Duration, read func(string, io.Reader) error) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	w.timer = time.AfterFunc(wait, cancel)
+	body, err := s.Get(ctx, address, path)
+	w.stop()
+	if err == nil {
+		defer body.Close() //nolint:errcheck // it was only read
+		w.body, wait = body, w.limit
+		err = read(address, w)
+	}
+	if err != nil && w.expired && !errors.As(err, new(FatalError)) {
+		return fmt.Errorf("it has sent nothing for %v; see --timeout",
+			wait.Round(100*time.Millisecond))
+	}
+	return err
+}
+
+// demote moves a server to the end of the list, so that later requests try it last.
+func (s *Servers) demote(address string) {
+	others := slices.DeleteFunc(slices.Clone(s.Addresses), func(a string) bool {
+		return a == address
+	})
+	s.Addresses = append(others, address)
+}
+
+// watchdog reads a response, and cancels the request if a read blocks for too long. Its timer runs
+// only during reads, so a slow consumer of the backup does not count against the server.
+type watchdog struct {
+	body     io.Reader
+	limit    time.Duration
+	timer    *time.Timer // cancels the request
+	expired  bool
+	received time.Time // when the last read began or returned data; zero before the first byte
+}
+
+func (w *watchdog) stop() { w.expired = !w.timer.Stop() || w.expired }
+
+// Read implements io.Reader.
+func (w *watchdog) Read(b []byte) (int, error) {
+	if !w.received.IsZero() {
+		w.received = time.Now()
+	}
+	w.timer.Reset(w.limit)
+	n, err := w.body.Read(b)
+	w.stop()
+	if n > 0 {
+		w.received = time.Now()
+	}
+	if errors.Is(err, io.ErrUnexpectedEOF) {
+		err = errors.New("the connection was lost")
+	}
+	return n, err
+}

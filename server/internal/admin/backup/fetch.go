@@ -1,0 +1,181 @@
+package backup
+
+import (
+	"context"
+	"fmt"
+	"io"
+
+	"github.com/google/uuid"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/node/catalog"
+	"github.com/raftarium/raftarium/server/wire"
+)
+
+// Fetcher makes a backup of a running cluster. It downloads the groups one after another, so each
+// group is a consistent snapshot of its own moment.
+type Fetcher struct {
+	Servers
+	// Group is the only group to save. If it is empty, all groups are saved.
+	Group string
+	// Progress, if not nil, is called with the number of bytes that have been written.
+	Progress func(written int64)
+	// Restarted, if not nil, is called when a group is downloaded again after a failure.
+	Restarted func(group string, why error)
+}
+
+// WriteError is an error of the output, which no other server would avoid.
+type WriteError struct{ error }
+
+// Unwrap returns the error of the output.
+func (e WriteError) Unwrap() error { return e.error }
+
+// Fetch writes a backup and returns a summary of each group. The backup has
+// format 1 if it holds one group. Every block is checked before it is written, and memory use does
+// not depend on the amount of data. If a server fails in mid-transfer, a *File is truncated to the
+// beginning of the group, and any other output gets a restart block.
+func (f *Fetcher) Fetch(ctx context.Context, to io.Writer) ([]*Summary, error) {
+	c, err := f.discover(ctx, f.Group)
+	if err != nil {
+		return nil, err
+	}
+	d := &download{Fetcher: f, cluster: c.Cluster, to: to}
+	if d.file, _ = to.(*File); d.file == nil {
+		d.to = interruptibleWriter{ctx, to}
+	}
+	d.out = NewWriter(d)
+	if len(c.Groups) > 1 {
+		if err := d.out.list(c); err != nil {
+			return nil, err
+		}
+	}
+	var groups []*Summary
+	for _, name := range c.Groups {
+		s, err := d.group(ctx, name)
+		if err != nil && len(c.Groups) > 1 {
+			err = fmt.Errorf("the group %s: %w", name, err)
+		}
+		if err != nil {
+			return nil, err
+		}
+		groups = append(groups, s)
+	}
+	return groups, nil
+}
+
+// download is the state of one call to Fetch.
+type download struct {
+	*Fetcher
+	cluster uuid.UUID
+	to      io.Writer
+	file    *File // the same as to, or nil if that is a stream
+	out     *Writer
+	written int64
+}
+
+// Write implements io.Writer for the Writer.
+func (d *download) Write(b []byte) (int, error) {
+	n, err := d.to.Write(b)
+	if d.written += int64(n); d.Progress != nil {
+		d.Progress(d.written)
+	}
+	return n, outputError(err)
+}
+
+func outputError(err error) error {
+	if err == nil {
+		return nil
+	}
+	return Fatal(WriteError{err})
+}
+
+// group appends one group to the backup.
+func (d *download) group(ctx context.Context, name string) (s *Summary, err error) {
+	path := "/v1/backup"
+	if name != wire.FirstGroup {
+		path = wire.GroupPath(name, path)
+	}
+	if d.file != nil {
+		if err := d.file.mark(); err != nil {
+			return nil, outputError(err)
+		}
+	}
+	r := &relay{download: d, name: name, start: d.out.position}
+	err = d.request(ctx, path, func(address string, body io.Reader) error {
+		r.address = address
+		groups, err := Check(func(check Sink) error {
+			r.check = check
+			return Read(body, r)
+		})
+		if err == nil {
+			s = groups[0]
+		} else if r.begun {
+			r.failure = fmt.Errorf("%s failed in mid-transfer", address)
+		}
+		r.begun = false
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	return s, d.out.End()
+}
+
+// relay is a Sink that copies a server's response to the backup and to the sink of Check.
+type relay struct {
+	*download
+	name    string
+	start   position // of the Writer before this group
+	failure error    // set if the output ends with an incomplete copy of this group
+
+	address string // of the current attempt
+	check   Sink
+	begun   bool // the current attempt has written a header
+}
+
+// Begin implements Sink.
+func (r *relay) Begin(h *Header) error {
+	if r.begun || h.Cluster != catalog.ID(r.cluster, r.name) {
+		return Fatal(fmt.Errorf("%s does not belong to the cluster %s, so the endpoints lead to "+
+			"different clusters; name the servers of one cluster in --endpoints", r.address,
+			r.cluster))
+	}
+	if r.failure != nil {
+		if err := r.restart(); err != nil {
+			return err
+		}
+	}
+	h.Group, r.begun = r.name, true
+	if err := r.out.Begin(h); err != nil {
+		return err
+	}
+	return r.check.Begin(h)
+}
+
+// restart abandons the incomplete copy of the group.
+func (r *relay) restart() error {
+	if r.Restarted != nil {
+		r.Restarted(r.name, r.failure)
+	}
+	if r.file == nil {
+		return r.out.block(kindRestart, nil)
+	}
+	r.out.position = r.start
+	return outputError(r.file.rewind())
+}
+
+// State implements Sink.
+func (r *relay) State(piece []byte) error {
+	if err := r.out.State(piece); err != nil {
+		return err
+	}
+	return r.check.State(piece)
+}
+
+// Entries implements Sink.
+func (r *relay) Entries(es []raft.Entry) error {
+	if err := r.out.Entries(es); err != nil {
+		return err
+	}
+	return r.check.Entries(es)
+}

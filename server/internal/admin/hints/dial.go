@@ -1,0 +1,15 @@
+package hints
+
+import "errors"
+
+// Refused reports whether a connection failed because nothing listens at its address. On Windows,
+// syscall.ECONNREFUSED and its like match no socket error, so callers must use these functions.
+func Refused(err error) bool { return errors.Is(err, connectionRefused) }
+
+// Reset reports whether the other end has reset a connection.
+func Reset(err error) bool { return errors.Is(err, connectionReset) }
+
+// NoRoute reports whether a connection failed because its host or network is unreachable.
+func NoRoute(err error) bool {
+	return errors.Is(err, hostUnreachable) || errors.Is(err, networkUnreachable)
+}

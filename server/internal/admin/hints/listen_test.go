@@ -1,0 +1,23 @@
+package hints
+
+import (
+	"net"
+	"strings"
+	"testing"
+)
+
+// TestAnAddressInUse listens twice at one address of this machine.
+func TestAnAddressInUse(t *testing.T) {
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer l.Close() //nolint:errcheck // no client connects
+	_, err = net.Listen("tcp", l.Addr().String())
+	if said := Listen(err, "stop it"); !strings.HasSuffix(said, "listens there: stop it") {
+		t.Errorf("%v: %q", err, said)
+	}
+	if said := Listen(nil, "stop it"); said != "" {
+		t.Errorf("no error: %q", said)
+	}
+}

@@ -1,0 +1,106 @@
+package authz
+
+import (
+	"errors"
+	"fmt"
+	"net/netip"
+	"net/url"
+	"strings"
+
+	"github.com/raftarium/raftarium/server/internal/transport/address"
+	"github.com/raftarium/raftarium/server/internal/transport/respond"
+)
+
+// HostNames is documented as server.HostNames.
+func HostNames(written []string) ([]string, error) { return each(written, hostNamed) }
+
+// PageOrigins is documented as server.PageOrigins.
+func PageOrigins(written []string) ([]string, error) { return each(written, originNamed) }
+
+// each reads every word of every item.
+func each(written []string, read func(string) (string, error)) (all []string, err error) {
+	for _, item := range written {
+		for _, word := range strings.FieldsFunc(item, separates) {
+			one, err := read(word)
+			if err != nil {
+				return nil, err
+			}
+			all = append(all, one)
+		}
+	}
+	return all, nil
+}
+
+func separates(r rune) bool { return r == ',' || r == ' ' || r == '\t' || r == '\n' || r == '\r' }
+
+// hostNamed reads one name or address of a host.
+func hostNamed(word string) (string, error) {
+	host := word
+	if _, rest, found := strings.Cut(host, "://"); found {
+		host = rest
+	}
+	if end := strings.IndexAny(host, "/?#"); end >= 0 {
+		host = host[:end]
+	}
+	name := address.Host(host)
+	if why := notAName(name); why != "" {
+		return "", fmt.Errorf("%s is not a host name: %s", respond.Quote(word), why)
+	}
+	return name, nil
+}
+
+// notAName says why a text cannot be the name or address of a host; empty if it can.
+func notAName(name string) string {
+	switch name = strings.ToLower(name); {
+	case isAddress(name):
+		return ""
+	case strings.Contains(name, "*"):
+		return "wildcards are not supported; write each name, such as school.example"
+	case strings.ContainsFunc(name, func(r rune) bool { return r > 127 }):
+		return "write it in ASCII, as browsers send it; such a name begins with xn--"
+	case name == "" || strings.Trim(name, "abcdefghijklmnopqrstuvwxyz0123456789-_.") != "":
+		return "write it like school.example"
+	}
+	return ""
+}
+
+var errOrigin = errors.New("write it with its scheme, such as https://school.example")
+
+// originNamed reads the origin of pages, as browsers send it: in lower case, and without the port
+// that its scheme has anyway.
+func originNamed(word string) (string, error) {
+	err := errOrigin
+	switch u, wrong := url.Parse(word); {
+	case word == "*":
+		err = errors.New("that would allow every page on the web; write each origin, such as " +
+			"https://school.example")
+	case strings.EqualFold(word, "null"):
+		err = errors.New("any page in a frame can have that origin; serve the page from a host " +
+			"and write that, such as http://127.0.0.1:8000")
+	case wrong != nil || u.Host == "" || u.User != nil || u.Scheme == "ws" || u.Scheme == "wss":
+	default:
+		host := strings.TrimSuffix(strings.ToLower(u.Host), ":")
+		why := notAName(u.Hostname())
+		if why == "" {
+			return u.Scheme + "://" + withoutPort(u.Scheme, host), nil
+		}
+		err = errors.New(why)
+	}
+	return "", fmt.Errorf("%s is not the origin of a page: %w", respond.Quote(word), err)
+}
+
+// withoutPort leaves out the port of a host that a scheme has anyway.
+func withoutPort(scheme, host string) string {
+	switch scheme {
+	case "http":
+		return strings.TrimSuffix(host, ":80")
+	case "https":
+		return strings.TrimSuffix(host, ":443")
+	}
+	return host
+}
+
+func isAddress(name string) bool {
+	_, err := netip.ParseAddr(name)
+	return err == nil
+}

@@ -1,0 +1,106 @@
+package authz
+
+import (
+	"crypto/subtle"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/raftarium/raftarium/server/internal/transport/respond"
+)
+
+// rights is what a bearer token allows.
+type rights uint8
+
+const (
+	noRights rights = iota
+	readRights
+	allRights
+)
+
+// rightsOf returns what a bearer token allows. An unknown token makes the guard reload its files,
+// so that a new one works as soon as it is on the disk.
+func (g *Guard) rightsOf(token string) rights {
+	known := g.knownRights(token)
+	if known == noRights && token != "" && g.Credentials != nil {
+		_ = g.Credentials.Reload() // it has logged the error
+		return g.knownRights(token)
+	}
+	return known
+}
+
+func (g *Guard) knownRights(token string) rights {
+	switch c := g.Credentials; {
+	case c == nil && (same(token, g.Token) || same(token, g.Secret)):
+		return allRights
+	case c == nil:
+		return noRights
+	case c.Token.Accepts(token) || c.Secret.Accepts(token):
+		return allRights
+	case c.ReadToken.Accepts(token):
+		return readRights
+	}
+	return noRights
+}
+
+// secrets returns the cluster secrets that are valid now.
+func (g *Guard) secrets() []string {
+	switch {
+	case g.Credentials != nil:
+		return g.Credentials.Secret.Values()
+	case g.Secret != "":
+		return []string{g.Secret}
+	}
+	return nil
+}
+
+// ReadOnly reports whether a request, or a token that a viewer sent later, is limited to reads.
+func ReadOnly(g *Guard, r *http.Request, token string) bool {
+	return g.Credentials != nil && g.Credentials.ReadToken.Current() != "" &&
+		(g.rightsOf(bearer(r)) == readRights || g.rightsOf(token) == readRights)
+}
+
+// Carries returns a function that reports whether an Authorization header has one of some tokens.
+func Carries(tokens []string) func(header string) bool {
+	return func(header string) bool { return slices.Contains(tokens, bearerIn(header)) }
+}
+
+// readable lists what the read-only token may GET below /v1/, by the first segment of the path. It
+// is an allow list, so that a new route is closed until it is added here. The pipe is left out
+// because it carries writes too; clients then fall back to plain HTTP.
+var readable = []string{"kv", "ledger", "watch", "status", "groups"}
+
+// readableBy reports whether the read-only token allows a request.
+func readableBy(r *http.Request) bool {
+	if !Reads(r) {
+		return false
+	}
+	path, versioned := strings.CutPrefix(r.URL.Path, "/v1/")
+	if !versioned {
+		return path == "/metrics"
+	}
+	if inGroup, ok := strings.CutPrefix(path, "groups/"); ok {
+		_, path, _ = strings.Cut(inGroup, "/")
+	}
+	first, _, _ := strings.Cut(path, "/")
+	return slices.Contains(readable, first)
+}
+
+func refuseReadOnly(w http.ResponseWriter) {
+	respond.WriteProblem(w, &respond.Problem{Status: http.StatusForbidden,
+		Text: "this token is read-only; writes, backups and administration need the full token"})
+}
+
+func bearer(r *http.Request) string { return bearerIn(r.Header.Get("Authorization")) }
+
+func bearerIn(header string) string {
+	const scheme = "Bearer "
+	if len(header) < len(scheme) || !strings.EqualFold(header[:len(scheme)], scheme) {
+		return ""
+	}
+	return header[len(scheme):]
+}
+
+func same(given, want string) bool {
+	return want != "" && subtle.ConstantTimeCompare([]byte(given), []byte(want)) == 1
+}

@@ -1,0 +1,249 @@
+package hmacauth_test
+
+import (
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/raftarium/raftarium/server/internal/auth/hmacauth"
+)
+
+const secret = "known to all members"
+
+// node is a server that lets in what proves the secret, and keeps the requests that it saw.
+type node struct {
+	checker atomic.Pointer[hmacauth.Checker]
+	refused atomic.Int64
+	mu      sync.Mutex
+	seen    []*http.Request
+	bodies  []string
+}
+
+func newNode() *node {
+	n := &node{}
+	n.restart()
+	return n
+}
+
+// restart forgets everything, as the end of a process does.
+func (n *node) restart() { n.checker.Store(&hmacauth.Checker{}) }
+
+func (n *node) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	body, _ := io.ReadAll(r.Body)
+	n.mu.Lock()
+	n.seen, n.bodies = append(n.seen, r.Clone(r.Context())), append(n.bodies, string(body))
+	n.mu.Unlock()
+	c := n.checker.Load()
+	if c.Check(secret, r) == nil {
+		n.refused.Add(1)
+		w.Header().Set("WWW-Authenticate", c.Challenge())
+		w.WriteHeader(http.StatusUnauthorized)
+	}
+}
+
+// again sends the last request once more, as somebody does who has recorded it.
+func (n *node) again(change func(r *http.Request)) int {
+	r := n.seen[len(n.seen)-1].Clone(n.seen[0].Context())
+	change(r)
+	w := httptest.NewRecorder()
+	n.ServeHTTP(w, r)
+	return w.Code
+}
+
+// serve starts a node, and returns its address and a client that proves a secret.
+func serve(t *testing.T, h http.Handler, s *hmacauth.Signer) (string, *http.Client) {
+	web := httptest.NewServer(h)
+	c := &http.Client{Transport: s.Over(&http.Transport{MaxIdleConnsPerHost: 64})}
+	t.Cleanup(func() {
+		c.CloseIdleConnections()
+		web.Close()
+	})
+	return web.URL, c
+}
+
+func post(t *testing.T, c *http.Client, url, body string) int {
+	t.Helper()
+	resp, err := c.Post(url, "text/plain", strings.NewReader(body))
+	if err != nil {
+		t.Fatal(err)
+	}
+	_ = resp.Body.Close()
+	return resp.StatusCode
+}
+
+func TestARequestIsSentAgainWithTheChallenge(t *testing.T) {
+	t.Parallel()
+	n := newNode()
+	url, c := serve(t, n, &hmacauth.Signer{Secret: secret})
+	for i, refused := range []int64{1, 1, 2, 2} {
+		if i == 2 {
+			n.restart()
+		}
+		if got := post(t, c, url+"/v1/propose?x=%2F", "a command"); got != http.StatusOK {
+			t.Errorf("request %d: %d", i, got)
+		}
+		if got := n.refused.Load(); got != refused {
+			t.Errorf("after request %d %d were refused, not %d", i, got, refused)
+		}
+	}
+	for i, r := range n.seen {
+		if n.bodies[i] != "a command" {
+			t.Errorf("request %d had the body %q", i, n.bodies[i])
+		}
+		if head := r.Header.Get("Authorization"); strings.Contains(head, secret) {
+			t.Errorf("request %d has the secret: %s", i, head)
+		}
+	}
+}
+
+func TestWhatWasRecordedOpensNothing(t *testing.T) {
+	t.Parallel()
+	n := newNode()
+	url, c := serve(t, n, &hmacauth.Signer{Secret: secret})
+	if got := post(t, c, url+"/v1/propose", ""); got != http.StatusOK {
+		t.Fatal(got)
+	}
+	for name, change := range map[string]func(r *http.Request){
+		"the same request": func(*http.Request) {},
+		"another path":     func(r *http.Request) { r.RequestURI = "/v1/admin/change" },
+		"another method":   func(r *http.Request) { r.Method = http.MethodDelete },
+		"another number": func(r *http.Request) {
+			r.Header.Set("Authorization", strings.Replace(r.Header.Get("Authorization"), "n=1", "n=2", 1))
+		},
+		"another client": func(r *http.Request) {
+			r.Header.Set("Authorization", strings.Replace(r.Header.Get("Authorization"), "client=",
+				"client=x", 1))
+		},
+		"a restarted server": func(*http.Request) { n.restart() },
+	} {
+		if got := n.again(change); got != http.StatusUnauthorized {
+			t.Errorf("%s: %d", name, got)
+		}
+		n.seen = n.seen[:len(n.seen)-1]
+	}
+}
+
+func TestAWrongSecretIsRefused(t *testing.T) {
+	t.Parallel()
+	n := newNode()
+	for _, wrong := range []string{"known to some members", ""} {
+		url, c := serve(t, n, &hmacauth.Signer{Secret: wrong})
+		if got := post(t, c, url, ""); got != http.StatusUnauthorized {
+			t.Errorf("%q: %d", wrong, got)
+		}
+	}
+	r := httptest.NewRequest(http.MethodGet, "/", nil)
+	r.Header.Set("Authorization", n.seen[len(n.seen)-1].Header.Get("Authorization"))
+	if (&hmacauth.Checker{}).Check("", r) != nil {
+		t.Error("a server without a secret takes a proof of none")
+	}
+}
+
+// aside is a transport for which a handler answers, without a network.
+type aside struct{ http.Handler }
+
+func (a aside) RoundTrip(r *http.Request) (*http.Response, error) {
+	r = r.Clone(r.Context())
+	r.RequestURI = r.URL.RequestURI()
+	if r.Body == nil {
+		r.Body = http.NoBody
+	}
+	w := httptest.NewRecorder()
+	a.ServeHTTP(w, r)
+	return w.Result(), nil
+}
+
+// TestAChallengeEnds has three requests recorded that never arrived.
+func TestAChallengeEnds(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		n, lost := newNode(), []*http.Request{}
+		for range 3 {
+			transport := &http.Transport{}
+			transport.RegisterProtocol("aside", aside{http.HandlerFunc(
+				func(w http.ResponseWriter, r *http.Request) {
+					w.Header().Set("WWW-Authenticate", n.checker.Load().Challenge())
+					w.WriteHeader(http.StatusUnauthorized)
+					lost = append(lost, r)
+				})})
+			c := &http.Client{Transport: (&hmacauth.Signer{Secret: secret}).Over(transport)}
+			if _, err := c.Get("aside://node/"); err != nil {
+				t.Fatal(err)
+			}
+		}
+		for i, minutes := range []time.Duration{4, 5, 6} {
+			<-time.After(minutes * time.Minute)
+			n.checker.Load().Challenge()
+			in := n.checker.Load().Check(secret, lost[2*i+1]) != nil
+			if in != (i < 2) {
+				t.Errorf("the challenge is valid %d minutes after the one before: %v", minutes, in)
+			}
+		}
+	})
+}
+
+// TestManyRequestsAtOnce has a server that restarts meanwhile. Each request is done once.
+func TestManyRequestsAtOnce(t *testing.T) {
+	t.Parallel()
+	n := newNode()
+	url, c := serve(t, n, &hmacauth.Signer{Secret: secret})
+	var all sync.WaitGroup
+	for i := range 64 {
+		all.Go(func() {
+			for k := range 30 {
+				if i == 0 && k == 15 {
+					n.restart()
+				}
+				if got := post(t, c, url, "x"); got != http.StatusOK {
+					t.Errorf("request %d of client %d: %d", k, i, got)
+				}
+			}
+		})
+	}
+	all.Wait()
+	if done := int64(len(n.seen)) - n.refused.Load(); done != 64*30 {
+		t.Errorf("%d requests were done, not %d", done, 64*30)
+	}
+}
+
+// TestOnlyAnOlderServerGetsTheSecret has servers that answer a proof without a challenge.
+func TestOnlyAnOlderServerGetsTheSecret(t *testing.T) {
+	t.Parallel()
+	var got []string
+	older := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		got = append(got, r.Header.Get("Authorization"))
+		if got[len(got)-1] != "Bearer "+secret {
+			w.WriteHeader(http.StatusUnauthorized)
+		}
+	})
+	for _, needs := range []bool{false, true} {
+		var asked string
+		url, c := serve(t, older, &hmacauth.Signer{Secret: secret, NeedsSecret: func(addr string) bool {
+			asked = addr
+			return needs
+		}})
+		want := http.StatusUnauthorized
+		if needs {
+			want = http.StatusOK
+		}
+		for _, body := range []string{"", "a body"} {
+			got = nil
+			if status := post(t, c, url, body); status != want {
+				t.Errorf("the body %q: %d, not %d", body, status, want)
+			}
+			if has := slices.Contains(got, "Bearer "+secret); has != needs {
+				t.Errorf("the body %q: it got %q", body, got)
+			}
+			if "http://"+asked != url {
+				t.Errorf("%s was looked up as %s", url, asked)
+			}
+		}
+	}
+}

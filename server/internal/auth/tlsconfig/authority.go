@@ -1,0 +1,121 @@
+package tlsconfig
+
+import (
+	"crypto/ecdsa"
+	"crypto/elliptic"
+	"crypto/rand"
+	"crypto/x509"
+	"crypto/x509/pkix"
+	"encoding/pem"
+	"errors"
+	"fmt"
+	"io/fs"
+	"math/big"
+	"net"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/raftarium/raftarium/store"
+)
+
+// Authority signs certificates. Its own and its key are in the files ca.crt and ca.key.
+type Authority struct {
+	dir  string
+	cert *x509.Certificate
+	key  any
+}
+
+// authorityTime is how long the certificate of a new authority is valid.
+const authorityTime = 10 * 365 * 24 * time.Hour
+
+// early is how long before it was made a certificate is valid: clocks of machines differ.
+const early = time.Hour
+
+// OpenAuthority opens the authority in a directory, or makes one. made reports which.
+func OpenAuthority(dir string) (a *Authority, made bool, err error) {
+	files := Files{Cert: filepath.Join(dir, "ca.crt"), Key: filepath.Join(dir, "ca.key")}
+	pair, err := files.pair()
+	if err == nil {
+		if !pair.Leaf.IsCA {
+			return nil, false, &FileError{"ca", files.Cert, errors.New("it is no authority")}
+		}
+		if err := checkDates("the authority", pair.Leaf); err != nil {
+			return nil, false, fmt.Errorf("%s: %w in another directory", files.Cert, err)
+		}
+		return &Authority{dir, pair.Leaf, pair.PrivateKey}, false, nil
+	}
+	unusable := err
+	_, missing := os.Stat(files.Key)
+	if _, err := os.Stat(files.Cert); !errors.Is(err, fs.ErrNotExist) ||
+		!errors.Is(missing, fs.ErrNotExist) {
+		return nil, false, fmt.Errorf("%s holds only a part of an authority, or a damaged one "+
+			"(%v); complete it, or name another directory", dir, unusable)
+	}
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		return nil, false, err
+	}
+	a = &Authority{dir: dir}
+	template := &x509.Certificate{Subject: pkix.Name{CommonName: "Raftarium authority"},
+		KeyUsage: x509.KeyUsageCertSign | x509.KeyUsageCRLSign, IsCA: true,
+		BasicConstraintsValid: true}
+	return a, true, a.issue(template, "ca", authorityTime)
+}
+
+// Issue makes a certificate for names and addresses of one machine, and its key. They are written
+// to NAME.crt and NAME.key, in place of older ones.
+func (a *Authority) Issue(name string, hosts []string, valid time.Duration) error {
+	template := &x509.Certificate{Subject: pkix.Name{CommonName: hosts[0]},
+		KeyUsage:    x509.KeyUsageDigitalSignature,
+		ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth}}
+	for _, host := range hosts {
+		if ip := net.ParseIP(host); ip != nil {
+			template.IPAddresses = append(template.IPAddresses, ip)
+		} else {
+			template.DNSNames = append(template.DNSNames, host)
+		}
+	}
+	return a.issue(template, name, valid)
+}
+
+// issue signs a certificate and writes it. The first one is that of the authority.
+func (a *Authority) issue(template *x509.Certificate, name string, valid time.Duration) error {
+	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
+	if err != nil {
+		return err
+	}
+	most := new(big.Int).Lsh(big.NewInt(1), 120)
+	if template.SerialNumber, err = rand.Int(rand.Reader, most); err != nil {
+		return err
+	}
+	now := time.Now()
+	template.NotBefore, template.NotAfter = now.Add(-early), now.Add(valid)
+	parent, signer := a.cert, a.key
+	if parent == nil {
+		parent, signer = template, key
+	}
+	der, err := x509.CreateCertificate(rand.Reader, template, parent, key.Public(), signer)
+	if err != nil {
+		return err
+	}
+	private, err := x509.MarshalPKCS8PrivateKey(key)
+	if err != nil {
+		return err
+	}
+	// The key comes first: a server that reads both between the two writes keeps the old pair.
+	for _, f := range []struct {
+		end, kind string
+		mode      os.FileMode
+		bytes     []byte
+	}{{".key", "PRIVATE KEY", 0o600, private}, {".crt", "CERTIFICATE", 0o644, der}} {
+		text := pem.EncodeToMemory(&pem.Block{Type: f.kind, Bytes: f.bytes})
+		if err := store.WriteWhole(filepath.Join(a.dir, name+f.end), text, f.mode); err != nil {
+			return err
+		}
+	}
+	if a.cert == nil {
+		a.key = key
+		a.cert, err = x509.ParseCertificate(der)
+	}
+	return err
+}

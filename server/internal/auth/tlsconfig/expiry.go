@@ -1,0 +1,81 @@
+package tlsconfig
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"time"
+)
+
+// WarnBefore is how long before its expiry a certificate causes warnings. Automatic renewal, as by
+// ACME clients, has happened by then.
+const WarnBefore = 14 * 24 * time.Hour
+
+// Expires returns when the present certificate expires.
+func (i *Identity) Expires() time.Time { return i.present().leaf.NotAfter }
+
+// AuthorityExpires returns when the first authority in the certificate's chain expires. It returns
+// the zero time if Files.CA names no such authority.
+func (i *Identity) AuthorityExpires() time.Time { return i.present().authorityExpiry }
+
+// Expired returns an error if the present certificate or its authority has expired.
+func (i *Identity) Expired() error {
+	c := i.present()
+	if at := c.authorityExpiry; !at.IsZero() && time.Now().After(at) {
+		return fmt.Errorf("the certificate of this server's authority expired on %s; renew it",
+			day(at))
+	}
+	return checkDates("the certificate of this server", c.leaf)
+}
+
+// ExpiryWarning describes a certificate that has expired at now, or will within WarnBefore. It
+// returns "" otherwise. subject starts the sentence.
+func ExpiryWarning(subject string, expiry, now time.Time) string {
+	left := expiry.Sub(now)
+	switch {
+	case expiry.IsZero() || left > WarnBefore:
+		return ""
+	case left < 0:
+		return fmt.Sprintf("%s expired on %s", subject, day(expiry))
+	case left < 48*time.Hour:
+		return fmt.Sprintf("%s expires on %s, in less than %d h", subject, day(expiry),
+			left/time.Hour+1)
+	}
+	return fmt.Sprintf("%s expires on %s, in %d days", subject, day(expiry), left/(24*time.Hour))
+}
+
+// reminder is the state of the log lines about one certificate.
+type reminder struct {
+	expiry time.Time // that the last line was about
+	next   time.Time
+}
+
+// Poll picks up changed files, and logs certificates that are about to expire: daily, then hourly
+// during the last day and after the expiry. Only one goroutine may call it.
+func (i *Identity) Poll(now time.Time) {
+	c := i.present()
+	i.remind(&i.reminders[0], "the certificate", i.files.Cert, c.leaf.NotAfter, now)
+	i.remind(&i.reminders[1], "the certificate of the authority", i.files.CA, c.authorityExpiry,
+		now)
+}
+
+func (i *Identity) remind(r *reminder, subject, path string, expiry, now time.Time) {
+	const lastDay = 24 * time.Hour
+	warning := ExpiryWarning(subject, expiry, now)
+	if warning == "" || r.expiry.Equal(expiry) && !now.After(r.next) {
+		return
+	}
+	level, left := slog.LevelWarn, expiry.Sub(now)
+	pause := time.Hour
+	switch {
+	case left < 0:
+		level = slog.LevelError
+		warning += ", and new connections fail"
+	case left > lastDay:
+		pause = min(24*time.Hour, left-lastDay)
+	default:
+		pause = min(pause, left)
+	}
+	r.expiry, r.next = expiry, now.Add(pause)
+	i.log.Log(context.Background(), level, warning+"; renew it", "file", path)
+}

@@ -1,0 +1,120 @@
+package tlsconfig
+
+import (
+	"crypto/tls"
+	"crypto/x509"
+	"encoding/pem"
+	"errors"
+	"fmt"
+	"os"
+	"strings"
+
+	"github.com/raftarium/raftarium/raft/textfile"
+)
+
+// readPEM returns the blocks of a PEM file, whichever editor saved it. It tolerates UTF-16, any
+// line ends, indentation, and the byte-order marks and missing line ends of concatenated files.
+func readPEM(part, path string) ([]*pem.Block, error) {
+	b, err := os.ReadFile(path)
+	if err != nil {
+		var pathErr *os.PathError
+		if errors.As(err, &pathErr) {
+			err = pathErr.Err // a FileError has the path already
+		}
+		return nil, &FileError{part, path, err}
+	}
+	// If decoding fails, the blocks may still be intact: comments can be in any encoding.
+	text, encodingErr := textfile.Decode(b)
+	if encodingErr != nil {
+		text = b
+	}
+	var rest []byte
+	spaced := strings.ReplaceAll(textfile.Spaces(string(text)), "-----BEGIN", "\n-----BEGIN")
+	for line := range strings.Lines(spaced) {
+		rest = append(append(rest, strings.TrimSpace(line)...), '\n')
+	}
+	var blocks []*pem.Block
+	for {
+		var block *pem.Block
+		if block, rest = pem.Decode(rest); block == nil {
+			break
+		}
+		blocks = append(blocks, block)
+	}
+	switch {
+	case len(blocks) > 0:
+		return blocks, nil
+	case strings.Contains(spaced, "-----BEGIN"):
+		err = errors.New("its PEM block is incomplete or damaged")
+	case encodingErr != nil && strings.Contains(strings.ReplaceAll(spaced, "\x00", ""), "BEGIN"):
+		err = encodingErr
+	default:
+		err = errors.New("it must be in PEM form, which begins with -----BEGIN")
+	}
+	return nil, &FileError{part, path, err}
+}
+
+func encode(blocks []*pem.Block) (text []byte) {
+	for _, block := range blocks {
+		text = append(text, pem.EncodeToMemory(block)...)
+	}
+	return text
+}
+
+var errNoCertificate = errors.New("it holds no certificate in PEM form")
+
+// pair reads the certificate and its key.
+func (f *Files) pair() (*tls.Certificate, error) {
+	certs, err := readPEM("cert", f.Cert)
+	if err != nil {
+		return nil, err
+	}
+	if !x509.NewCertPool().AppendCertsFromPEM(encode(certs)) {
+		return nil, &FileError{"cert", f.Cert, errNoCertificate}
+	}
+	keys, err := readPEM("key", f.Key)
+	if err != nil {
+		return nil, err
+	}
+	if err := checkKey(keys); err != nil {
+		return nil, &FileError{"key", f.Key, err}
+	}
+	pair, err := tls.X509KeyPair(encode(certs), encode(keys))
+	if err != nil {
+		return nil, &FileError{"key", f.Key, fmt.Errorf("it is not the key of the certificate in "+
+			"%s: %w", f.Cert, err)}
+	}
+	return &pair, nil
+}
+
+// checkKey returns an error if there is no private key, or if it is encrypted as PKCS#8 or in
+// OpenSSL's legacy format.
+func checkKey(blocks []*pem.Block) error {
+	for _, block := range blocks {
+		if !strings.HasSuffix(block.Type, "PRIVATE KEY") {
+			continue
+		}
+		if strings.Contains(block.Type+block.Headers["Proc-Type"], "ENCRYPTED") {
+			return errors.New("the key is encrypted with a passphrase; decrypt it with " +
+				"'openssl pkey -in KEY -out PLAIN'")
+		}
+		return nil
+	}
+	return errors.New("it holds no private key")
+}
+
+// Authorities reads the certificates of authorities; nil, for those of the system, without a path.
+func Authorities(path string) (*x509.CertPool, error) {
+	if path == "" {
+		return nil, nil
+	}
+	blocks, err := readPEM("ca", path)
+	if err != nil {
+		return nil, err
+	}
+	pool := x509.NewCertPool()
+	if !pool.AppendCertsFromPEM(encode(blocks)) {
+		return nil, &FileError{"ca", path, errNoCertificate}
+	}
+	return pool, nil
+}

@@ -1,0 +1,136 @@
+package tlsconfig
+
+import (
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"net"
+	"slices"
+	"strings"
+	"time"
+)
+
+// checkDates returns an error if a certificate has expired or is not valid yet. subject starts the
+// sentence.
+func checkDates(subject string, c *x509.Certificate) error {
+	switch now := time.Now(); {
+	case now.After(c.NotAfter):
+		return fmt.Errorf("%s expired on %s; renew it", subject, day(c.NotAfter))
+	case now.Before(c.NotBefore):
+		return fmt.Errorf("%s is not yet valid: it starts on %s; check the clock", subject,
+			day(c.NotBefore))
+	}
+	return nil
+}
+
+func day(t time.Time) string { return t.UTC().Format("2006-01-02 15:04 UTC") }
+
+// checkName returns an error if a certificate is not for a host, which is a name or an address.
+func checkName(subject string, c *x509.Certificate, host string) error {
+	if c.VerifyHostname(host) == nil {
+		return nil
+	}
+	names := slices.Clone(c.DNSNames)
+	for _, a := range c.IPAddresses {
+		names = append(names, a.String())
+	}
+	if len(names) == 0 {
+		return fmt.Errorf("%s has no names (subjectAltName), and a common name does not count; "+
+			"issue one for %s", subject, host)
+	}
+	return fmt.Errorf("%s is for %v, and not for %s", subject, names, host)
+}
+
+// verifyChain verifies a certificate, which is followed by its intermediates, for any of some uses.
+func verifyChain(certs []*x509.Certificate, roots *x509.CertPool,
+	uses ...x509.ExtKeyUsage) ([][]*x509.Certificate, error) {
+	intermediates := x509.NewCertPool()
+	for _, c := range certs[1:] {
+		intermediates.AddCert(c)
+	}
+	return certs[0].Verify(x509.VerifyOptions{Roots: roots, Intermediates: intermediates,
+		KeyUsages: uses})
+}
+
+// verifyOwn returns an error if clients that trust roots would refuse a server's certificate.
+// Otherwise it returns when the first of the authorities above the certificate expires.
+func verifyOwn(pair *tls.Certificate, roots *x509.CertPool) (expiry time.Time, err error) {
+	certs := []*x509.Certificate{pair.Leaf}
+	for _, der := range pair.Certificate[1:] {
+		if c, err := x509.ParseCertificate(der); err == nil {
+			certs = append(certs, c)
+		}
+	}
+	chains, err := verifyChain(certs, roots, x509.ExtKeyUsageServerAuth)
+	var invalid x509.CertificateInvalidError
+	switch {
+	case errors.As(err, &invalid) && invalid.Reason == x509.IncompatibleUsage:
+		return expiry, errors.New("it does not allow serverAuth, so clients would refuse it")
+	case errors.As(err, &invalid) && invalid.Reason == x509.Expired:
+		return expiry, Explain(err)
+	case err != nil:
+		return expiry, fmt.Errorf("no authority in --tls-ca has signed it: %w", err)
+	}
+	for _, chain := range chains { // one valid chain is enough, so the longest-lived one counts
+		if len(chain) == 1 {
+			continue // the certificate is its own authority
+		}
+		first := slices.MinFunc(chain[1:], func(a, b *x509.Certificate) int {
+			return a.NotAfter.Compare(b.NotAfter)
+		})
+		if first.NotAfter.After(expiry) {
+			expiry = first.NotAfter
+		}
+	}
+	return expiry, nil
+}
+
+// verifyClient returns a tls.Config.VerifyConnection that accepts what crypto/tls would, and also
+// certificates for serverAuth alone. Public authorities issue no others, and members present their
+// server certificates to each other. Package guard accepts those only together with the secret.
+func verifyClient(roots *x509.CertPool) func(tls.ConnectionState) error {
+	return func(state tls.ConnectionState) error {
+		if len(state.PeerCertificates) == 0 {
+			return nil // ClientAuth decides whether one is required
+		}
+		_, err := verifyChain(state.PeerCertificates, roots, x509.ExtKeyUsageClientAuth,
+			x509.ExtKeyUsageServerAuth)
+		return err
+	}
+}
+
+// Explain returns in plain words why the certificate of a server was refused, if the cause is its
+// dates or its names. It returns nil for all other errors.
+func Explain(err error) error {
+	var invalid x509.CertificateInvalidError
+	var name x509.HostnameError
+	switch {
+	case errors.As(err, &invalid) && invalid.Reason == x509.Expired && invalid.Cert != nil:
+		subject := "its certificate"
+		if invalid.Cert.IsCA {
+			subject = fmt.Sprintf("the certificate of its authority %q",
+				invalid.Cert.Subject.CommonName)
+		}
+		if why := checkDates(subject, invalid.Cert); why != nil {
+			return why
+		}
+		return invalid // it has become valid since
+	case errors.As(err, &name) && name.Certificate != nil:
+		return checkName("its certificate", name.Certificate, name.Host)
+	}
+	return nil
+}
+
+// Alert returns the text of a TLS alert that the other end sent, or "" for any other error.
+// crypto/tls uses tls.AlertError only for QUIC.
+func Alert(err error) string {
+	var remote *net.OpError
+	for errors.As(err, &remote) {
+		if remote.Op == "remote error" {
+			return strings.TrimPrefix(remote.Err.Error(), "tls: ")
+		}
+		err = remote.Err
+	}
+	return ""
+}

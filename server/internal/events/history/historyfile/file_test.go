@@ -1,0 +1,83 @@
+package historyfile
+
+import (
+	"bytes"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/server/internal/events/history"
+	"github.com/raftarium/raftarium/store"
+)
+
+func all(r *history.Ring) []history.Event {
+	events, _ := r.Since(0)
+	return events
+}
+
+// counted counts the files that are made.
+type counted struct {
+	store.FS
+	made int
+}
+
+func (c *counted) Create(name string) (store.Handle, error) { c.made++; return c.FS.Create(name) }
+
+func TestOnlyNewEventsAreWritten(t *testing.T) {
+	disk := &counted{FS: store.OS()}
+	f := File{Ring: &history.Ring{}, FS: disk, Dir: t.TempDir()}
+	n := uint64(0)
+	tell := func(body trace.Body) {
+		n++
+		f.Ring.Observe(&trace.Event{ID: trace.EventID{Node: 1, Boot: 1, N: n}, Body: body},
+			raft.Time(n)*raft.Millisecond, nil)
+	}
+	asks := trace.Decided{Note: raft.Note{Kind: raft.NoteBecamePreCand, Term: 2,
+		Why: raft.WhyTimeout}}
+	keep := func() {
+		t.Helper()
+		if err := f.Keep(); err != nil {
+			t.Fatal(err)
+		}
+	}
+	keep()
+	if disk.made != 0 {
+		t.Error("nothing was written down")
+	}
+	tell(asks)
+	for range 100 {
+		keep()
+		tell(asks) // and a server at rest does not even that
+		tell(trace.Saved{Write: 1})
+	}
+	if disk.made != 1 {
+		t.Errorf("one new event was written %d times", disk.made)
+	}
+	tell(trace.DiskSet{Node: 1, Disk: trace.Disk{Full: true}})
+	keep()
+	again := File{Ring: &history.Ring{}, FS: disk, Dir: f.Dir}
+	if err := again.Recall(); err != nil {
+		t.Fatal(err)
+	}
+	got, want := history.Encode(all(again.Ring)), history.Encode(all(f.Ring))
+	if !bytes.Equal(got, want) || len(want) == 0 {
+		t.Errorf("kept was\n%s, and read\n%s", want, got)
+	}
+}
+
+func TestADamagedFileIsReadAsFarAsItGoes(t *testing.T) {
+	f := File{Ring: &history.Ring{}, FS: store.OS(), Dir: t.TempDir()}
+	text := "\x00\x00\n" + `{"id":[1,1,1],"at":5,"icon":"leader","text":"leads","later":{"a":1}}` +
+		"\n{}\n" + `{"id":[1,1,2],"at":6,"icon":"ki`
+	if err := os.WriteFile(filepath.Join(f.Dir, fileName), []byte(text), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	if err := f.Recall(); err != nil {
+		t.Fatal(err)
+	}
+	if events := all(f.Ring); len(events) != 1 || events[0].Text != "leads" {
+		t.Errorf("%+v", events)
+	}
+}

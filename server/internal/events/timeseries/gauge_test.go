@@ -1,0 +1,78 @@
+package timeseries
+
+import (
+	"fmt"
+	"math"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/raftarium/raftarium/raft"
+)
+
+func read(t *testing.T, at int64, text string) *Reading {
+	t.Helper()
+	r, err := Read(strings.NewReader(text), time.Unix(at, 0))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return r
+}
+
+// ours is the metrics of a server after so many writes, of which some took up to 0.2 s.
+func ours(writes, slow int) string {
+	return fmt.Sprintf(`# TYPE raftarium_append_seconds histogram
+raftarium_append_seconds_bucket{le="0.1"} %d
+raftarium_append_seconds_bucket{le="0.2"} %d
+raftarium_append_seconds_bucket{le="+Inf"} %[2]d
+raftarium_append_seconds_sum 3
+raftarium_append_seconds_count %[2]d
+# TYPE raftarium_disk_free_bytes gauge
+raftarium_disk_free_bytes 5e9
+# TYPE raftarium_follower_lag_entries gauge
+raftarium_follower_lag_entries{peer="S2"} 7
+# TYPE go_goroutines gauge
+go_goroutines 9
+`, writes-slow, writes)
+}
+
+func TestWhatAPageShowsOfAServer(t *testing.T) {
+	first, then := read(t, 100, ours(1000, 0)), read(t, 110, ours(1200, 4))
+	if v := first.Since(nil); v["free"] != 5e9 || len(v) != 1 {
+		t.Errorf("the first reading says %v", v)
+	}
+	v := then.Since(first)
+	if v["writes"] != 20 || math.Abs(v["latency"]-0.15) > 1e-9 || v["free"] != 5e9 || len(v) != 3 {
+		t.Errorf("200 writes in 10 s, 4 of them slow, are %v", v)
+	}
+	if lag := then.Lag(); len(lag) != 1 || lag[raft.NodeID(2)] != 7 {
+		t.Errorf("the others are behind by %v", lag)
+	}
+	if v := first.Since(then); len(v) != 1 {
+		t.Errorf("after a restart the counters begin anew, and say %v", v)
+	}
+	if v := then.Since(then); len(v) != 1 {
+		t.Errorf("no time at all says %v", v)
+	}
+}
+
+func TestWhatAPageShowsOfAnEtcd(t *testing.T) {
+	text := func(committed int) string {
+		return fmt.Sprintf("etcd_server_proposals_committed_total %d\n"+
+			"etcd_server_quota_backend_bytes 2000\netcd_mvcc_db_total_size_in_bytes 500\n", committed)
+	}
+	v := read(t, 102, text(30)).Since(read(t, 100, text(10)))
+	if v["writes"] != 10 || v["size"] != 2000 || v["free"] != 1500 || len(v) != 3 {
+		t.Errorf("%v", v)
+	}
+}
+
+func TestSlowDisksAndLinksAreRead(t *testing.T) {
+	v := read(t, 100, `raftarium_slow_fsync_seconds 0.41
+raftarium_slow_round_trip_seconds{peer="S2"} 0.3
+raftarium_slow_round_trip_seconds{peer="S3"} 0.2
+`).Since(nil)
+	if v["slowFsync"] != 0.41 || v["slowRoundTrip"] != 0.3 {
+		t.Errorf("the values are %v", v)
+	}
+}

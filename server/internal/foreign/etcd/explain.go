@@ -1,0 +1,97 @@
+package etcd
+
+import (
+	"bytes"
+	"cmp"
+	"errors"
+	"fmt"
+
+	"github.com/raftarium/raftarium/server/internal/admin/hints"
+	"github.com/raftarium/raftarium/server/internal/foreign/probe"
+)
+
+// explain makes an error one sentence that names the member, the cause and what to do.
+func (c *Client) explain(at string, err error) error {
+	if err == nil {
+		return nil
+	}
+	var no *refusal
+	var odd *probe.Strange
+	why := ""
+	switch {
+	case errors.As(err, &no):
+		why = c.refused(no)
+	case errors.As(err, &odd) && bytes.HasPrefix(odd.Body, []byte("CommonName of client")):
+		why = "does not serve gRPC, and etcd's JSON gateway refuses client certificates with a " +
+			"common name: name the port that etcdctl uses"
+	case errors.As(err, &odd):
+		why = odd.Explain(at, "an etcd")
+	default:
+		if why = probe.Unsafe(err); why == "" {
+			why = probe.Unreached(at, err, "is the program running, and does "+
+				"it serve its clients there?")
+		}
+	}
+	if why == "" {
+		return fmt.Errorf("asking %s: %w", at, err)
+	}
+	return &probe.Explained{Text: at + " " + why, Err: err}
+}
+
+// explainPeer is explain for a URL where a member listens for the others.
+func (c *Client) explainPeer(at string, err error) error {
+	var odd *probe.Strange
+	why := ""
+	switch {
+	case errors.As(err, &odd) && odd.WantsTLS():
+		why = "speaks TLS: messages between members that use it cannot be read"
+	case errors.As(err, &odd):
+		why = "does not answer as an etcd does where it listens for the other members: name the " +
+			"address of --listen-peer-urls"
+	case hints.Refused(err):
+		why = "does not answer: nothing listens there; is the member running, and does it listen " +
+			"there for the others (--listen-peer-urls)?"
+	default:
+		return c.explain(at, err)
+	}
+	return &probe.Explained{Text: at + " " + why, Err: err}
+}
+
+// refused explains an error response.
+func (c *Client) refused(no *refusal) string {
+	switch text := etcdText(no); {
+	case text == textNoUser && c.opt.User == "":
+		return "wants a login: name a user of etcd with --user and --password-file"
+	case text == textWrongLogin:
+		return fmt.Sprintf("refuses the user %q: the name or the password is wrong", c.opt.User)
+	case text == textNoLeader:
+		return "has no leader, and etcd needs one for a login"
+	case text == textDenied && c.opt.User == "":
+		return "does not allow this to the user in the client certificate: " + text
+	case text == textDenied:
+		return fmt.Sprintf("does not allow this to the user %q: %s", c.opt.User, text)
+	case text == "" && (no.Code == codeNotFound || no.Code == codeUnimplemented):
+		return "does not have what etcd has from version 3.4 on: it is older, or no etcd"
+	default:
+		return "refuses: " + cmp.Or(text, no.Message)
+	}
+}
+
+// Denied reports whether the user lacks the permission for a call.
+func Denied(err error) bool { return etcdText(err) == textDenied }
+
+// Reason returns a short phrase for why a member did not respond as expected.
+func Reason(err error) string {
+	var no *refusal
+	switch {
+	case Denied(err):
+		return "this user may not read its status"
+	case NoLeader(err), errors.Is(err, ErrLoginPending):
+		return "a login is not possible without a leader"
+	case BadLogin(err), needsLogin(err, ""):
+		return "it refuses the login"
+	case errors.As(err, &no):
+		return "it refuses the request"
+	}
+	return probe.Reason(err)
+}

@@ -1,0 +1,37 @@
+package probe
+
+import (
+	"context"
+	"crypto/x509"
+	"errors"
+	"io"
+	"net"
+
+	"github.com/raftarium/raftarium/server/internal/admin/hints"
+)
+
+// Reason says in a few words why a server did not answer as it should.
+func Reason(err error) string {
+	var (
+		odd *Strange
+		dns *net.DNSError
+		op  *net.OpError
+	)
+	switch {
+	case hints.Refused(err):
+		return "nothing is listening at its address"
+	case errors.As(err, &dns):
+		return "its host name cannot be resolved"
+	case errors.Is(err, context.DeadlineExceeded), isTimeout(err):
+		return "it takes too long"
+	case Refused(err):
+		return "the login may not read its status"
+	case errors.As(err, new(x509.HostnameError)):
+		return "its certificate is for other names (see --tls-server-name)"
+	case Unsafe(err) != "", errors.As(err, &odd) && odd.WantsTLS():
+		return "the encrypted connection (TLS) fails"
+	case errors.As(err, &op), errors.Is(err, io.EOF):
+		return "the connection fails"
+	}
+	return "what answers there is not this server"
+}

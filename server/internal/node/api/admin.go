@@ -1,0 +1,221 @@
+package api
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/textfile"
+	"github.com/raftarium/raftarium/server/internal/node/loop"
+	"github.com/raftarium/raftarium/server/internal/transport/address"
+	"github.com/raftarium/raftarium/server/internal/transport/respond"
+	"github.com/raftarium/raftarium/server/wire"
+)
+
+// faults lets through only where the server was started to let faults in.
+func (s *Service) faults(next http.HandlerFunc) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if !s.AllowFaults {
+			s.Meter.Refuse(w, &respond.Problem{Status: http.StatusForbidden,
+				Text: "faults are disabled on this server; start it with --allow-faults to " +
+					"inject them"})
+			return
+		}
+		next(w, r)
+	})
+}
+
+// serveCut answers POST /v1/admin/cut with the cut that is in force then.
+func (s *Service) serveCut(w http.ResponseWriter, r *http.Request) {
+	var c wire.Cut
+	dec := json.NewDecoder(http.MaxBytesReader(w, r.Body, 64<<10))
+	dec.DisallowUnknownFields()
+	if err := dec.Decode(&c); err != nil {
+		s.Meter.Refuse(w, respond.BadRequest("the cut is malformed: "+err.Error()))
+		return
+	}
+	if id, ok := s.stranger(&c); ok {
+		s.Meter.Refuse(w, respond.BadRequest(fmt.Sprintf("%d is not the ID of another server in "+
+			"this cluster", id)))
+		return
+	}
+	if !s.Node.SetCut(r.Context().Done(), &c) {
+		s.Meter.Refuse(w, respond.Stopping())
+		return
+	}
+	s.cut.Store(&c)
+	respond.WriteJSON(w, http.StatusOK, c)
+}
+
+// stranger finds somebody in a cut who is no other server that is known.
+func (s *Service) stranger(c *wire.Cut) (raft.NodeID, bool) {
+	st := s.Node.Status()
+	conf, _ := st.Config.Unpack() // the core vouches for it
+	for _, id := range slices.Concat(c.From, c.To) {
+		if id == s.Node.Raft.ID || s.Book.Address(id) == "" && !conf.Member(id) {
+			return id, true
+		}
+	}
+	return 0, false
+}
+
+// serveCampaign answers POST /v1/admin/campaign: the node stands for election at once.
+func (s *Service) serveCampaign(w http.ResponseWriter, r *http.Request) {
+	if !s.Node.Campaign(r.Context().Done()) {
+		s.Meter.Refuse(w, respond.Stopping())
+		return
+	}
+	respond.WriteJSON(w, http.StatusAccepted, map[string]bool{"accepted": true})
+}
+
+// serveTransfer answers POST /v1/admin/transfer: the leader hands over, and the answer comes when
+// the other one leads.
+func (s *Service) serveTransfer(w http.ResponseWriter, r *http.Request) {
+	var t wire.TransferRequest
+	body, err := ReadJSON(r, "the transfer", &t)
+	if err != nil {
+		s.Meter.Refuse(w, err)
+		return
+	}
+	s.answer(w, r, body, func(ctx context.Context) error {
+		place, err := s.Transfer(ctx, t.Node)
+		if err == nil {
+			respond.WriteJSON(w, http.StatusOK, wire.Accepted{Accepted: true, Term: place.Term,
+				Leader: s.Node.Status().Leader})
+		}
+		return err
+	})
+}
+
+// serveChange answers POST /v1/admin/change: who takes part is changed, and the answer comes when
+// that is committed. The addresses in it are believed at once.
+func (s *Service) serveChange(w http.ResponseWriter, r *http.Request) {
+	var c wire.ChangeRequest
+	body, err := ReadJSON(r, "the change", &c)
+	for id, addr := range c.Addresses {
+		if bad := address.CheckServer(id, addr); bad != nil && err == nil {
+			err = respond.BadRequest("the change is malformed: " + bad.Error())
+		}
+	}
+	if err != nil {
+		s.Meter.Refuse(w, err)
+		return
+	}
+	if s.Group != "" {
+		s.Meter.Refuse(w, &respond.Problem{Status: http.StatusConflict, Text: "all groups have " +
+			"the members of the first one; change those"})
+		return
+	}
+	s.Book.Learn(c.Addresses, address.Administrator)
+	// A newcomer may take longer to catch up than a request to come in.
+	_ = http.NewResponseController(w).SetReadDeadline(time.Time{})
+	s.answer(w, r, body, func(ctx context.Context) error {
+		place, err := s.Change(ctx, raft.Change{Vote: c.Vote, Learn: c.Learn, Remove: c.Remove,
+			Joint: c.Joint})
+		if err == nil && s.Followed != nil {
+			s.Followed(ctx)
+		}
+		if err == nil {
+			respond.WriteJSON(w, http.StatusOK, wire.Accepted{Accepted: true, Index: place.Index,
+				Term: place.Term, Leader: s.Node.Status().Leader})
+		}
+		return err
+	})
+}
+
+// maxAdmin bounds what is administered with, in bytes.
+const maxAdmin = 64 << 10
+
+// ReadJSON reads a request's body, which must be what v is and no more.
+func ReadJSON(r *http.Request, what string, v any) ([]byte, error) {
+	b, err := io.ReadAll(io.LimitReader(r.Body, maxAdmin+1))
+	switch {
+	case err != nil:
+		return nil, respond.BadRequest("reading " + what + ": " + err.Error())
+	case len(b) > maxAdmin:
+		return nil, respond.TooLarge(what, len(b), maxAdmin)
+	}
+	if err := unmarshalStrictly(b, v); err != nil {
+		return nil, respond.BadRequest(what + " is malformed: " + err.Error())
+	}
+	return b, nil
+}
+
+// Transfer implements server.ClientProtocol.
+func (s *Service) Transfer(ctx context.Context, to raft.NodeID) (Place, error) {
+	return s.administer(ctx, &loop.Request{Kind: raft.InputTransfer, Peer: to},
+		"leadership was not transferred to "+whom(to))
+}
+
+// whom names who shall lead.
+func whom(to raft.NodeID) string {
+	if to == 0 {
+		return "anybody"
+	}
+	return to.String()
+}
+
+// Change implements server.ClientProtocol.
+func (s *Service) Change(ctx context.Context, change raft.Change) (Place, error) {
+	if s.Node.Status().Role == raft.Leader {
+		for _, id := range slices.Concat(change.Vote, change.Learn) {
+			if s.Book.Address(id) == "" {
+				return Place{}, &respond.Problem{Status: http.StatusConflict,
+					Why: raft.WhyUnreachable, Text: fmt.Sprintf("the configuration was not "+
+						"changed: the address of %v is not known; name it in addresses", id)}
+			}
+		}
+	}
+	return s.administer(ctx, &loop.Request{Kind: raft.InputChange, Change: change},
+		"the configuration was not changed")
+}
+
+// administer waits for what becomes of a wish, and says what a refusal means.
+func (s *Service) administer(ctx context.Context, a *loop.Request, not string) (Place, error) {
+	r, err := s.request(ctx, a)
+	if err != nil {
+		return Place{}, err
+	}
+	err = problemOf(&r)
+	var p *respond.Problem
+	if errors.As(err, &p) && p.Outcome == raft.OutcomeRefused {
+		p.Text = not + ": " + p.Text
+		if r.Why == raft.WhyTooSlow {
+			p.Text = "the new server did not get a vote: " + r.Why.String() +
+				"; it stays a learner until a change removes it"
+		}
+		switch r.Why {
+		case raft.WhyCannotBe:
+			p.Status, p.Retry = http.StatusBadRequest, false
+			p.Text = not + ": it names no server, a server twice, or an invalid ID"
+		case raft.WhyNotVoter, raft.WhyNoVoters, raft.WhyTooMany, raft.WhyTooSlow,
+			raft.WhyUnreachable, raft.WhyInstalling, raft.WhyWouldStall, raft.WhyDiskFull:
+			p.Status, p.Retry = http.StatusConflict, false
+		}
+	}
+	return placeOf(&r), err
+}
+
+// unmarshalStrictly reads JSON that is one value without fields that it does not have.
+func unmarshalStrictly(b []byte, v any) error {
+	text, err := textfile.Decode(b) // a person may send a file
+	if err != nil {
+		return err
+	}
+	dec := json.NewDecoder(bytes.NewReader(text))
+	dec.DisallowUnknownFields()
+	if err := dec.Decode(v); err != nil {
+		return err
+	}
+	if dec.More() {
+		return errors.New("there is more text after the JSON value")
+	}
+	return nil
+}

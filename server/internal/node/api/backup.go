@@ -1,0 +1,127 @@
+package api
+
+import (
+	"context"
+	"errors"
+	"io"
+	"net/http"
+	"strconv"
+	"time"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/admin/backup"
+	"github.com/raftarium/raftarium/server/internal/node/loop"
+	"github.com/raftarium/raftarium/server/internal/transport/respond"
+	"github.com/raftarium/raftarium/server/wire"
+	"github.com/raftarium/raftarium/store"
+)
+
+// copier writes a backup to a client.
+type copier struct {
+	*Service
+	loop.Copy
+	to      http.ResponseWriter
+	control *http.ResponseController
+	gone    <-chan struct{} // the client has
+}
+
+// serveBackup answers GET /v1/backup with a backup of the cluster: it has every write that was
+// acknowledged before the request. The values of the moment are kept in memory until the client has
+// taken them, so a server makes one backup at a time.
+func (s *Service) serveBackup(w http.ResponseWriter, r *http.Request) {
+	if !s.copying.TryLock() {
+		s.Meter.Refuse(w, &respond.Problem{Status: http.StatusServiceUnavailable, Retry: true,
+			Text: "this server is making another backup; wait for its end, or ask another server"})
+		return
+	}
+	defer s.copying.Unlock()
+	now, err := s.present(r.Context())
+	if err != nil {
+		s.Meter.Refuse(w, err)
+		return
+	}
+	c := &copier{Service: s, Copy: now, to: w, control: http.NewResponseController(w),
+		gone: r.Context().Done()}
+	// The time for the request is over soon, and the answer may take long.
+	if err := c.control.SetReadDeadline(time.Time{}); err != nil {
+		s.Meter.Refuse(w, err)
+		return
+	}
+	w.Header().Set("Content-Type", "application/octet-stream")
+	w.Header().Set("X-Content-Type-Options", "nosniff")
+	w.Header().Set("Cache-Control", "no-store")
+	w.Header().Set(wire.HeaderIndex, strconv.FormatUint(uint64(now.Last), 10))
+	out := backup.NewWriter(c)
+	if err := c.write(out); err != nil {
+		_ = out.Fail(err.Error()) // a client that is gone needs no reason
+		return
+	}
+	_ = out.End() // without it the client knows that something is missing
+}
+
+// present returns the state of this server when it has applied all that was acknowledged before.
+func (s *Service) present(ctx context.Context) (loop.Copy, error) {
+	if _, _, err := s.Read(ctx, nil); err != nil {
+		return loop.Copy{}, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, s.Timeout)
+	defer cancel()
+	now, ok := s.Node.Copy(ctx)
+	if !ok {
+		return now, &respond.Problem{Status: http.StatusServiceUnavailable, Retry: true,
+			Why: raft.WhyTooMany, Text: "the server was too busy to begin a backup"}
+	}
+	return now, nil
+}
+
+// Write implements io.Writer. A client that takes nothing for some time is cut off, and so is every
+// client when the server ends.
+func (c *copier) Write(b []byte) (int, error) {
+	select {
+	case <-c.over:
+		return 0, errors.New("the server is shutting down")
+	default:
+	}
+	_ = c.control.SetWriteDeadline(time.Now().Add(c.StreamTime)) // as a read deadline, it is there
+	return c.to.Write(b)
+}
+
+func (c *copier) write(out *backup.Writer) error {
+	h := backup.HeaderOf(c.After, c.Last)
+	h.Cluster, h.Machine = c.Node.Peers.Self.Cluster, c.Node.Machine.Name()
+	h.Time, h.Build = time.Unix(int64(c.Node.Clock()/raft.Second), 0).UTC(), c.Build
+	if err := out.Begin(&h); err != nil {
+		return err
+	}
+	if c.Copy.Write != nil {
+		if err := c.Copy.Write(out); err != nil {
+			return err
+		}
+	}
+	for next := c.After.Index + 1; next <= c.Last; {
+		grown := c.Node.Grown()
+		es, err := c.Node.Store.Entries(next, min(c.Last, next+atOnce-1), backup.BlockSize)
+		if errors.Is(err, store.ErrNotYet) { // it is committed, but this server saves it yet
+			select {
+			case <-grown:
+				continue
+			case <-c.gone:
+				return io.ErrClosedPipe
+			case <-c.Node.Failed():
+				return c.Node.Err()
+			}
+		}
+		if errors.Is(err, store.ErrGone) {
+			return errors.New("the oldest part of the ledger was removed meanwhile, as " +
+				"--retain-bytes and --retain-age ask for; make the backup again")
+		}
+		if err == nil {
+			err = out.Entries(es)
+		}
+		if err != nil {
+			return err
+		}
+		next += raft.Index(len(es))
+	}
+	return nil
+}

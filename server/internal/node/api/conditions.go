@@ -1,0 +1,159 @@
+package api
+
+import (
+	"context"
+	"net/http"
+	"net/url"
+	"strings"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/machine"
+	"github.com/raftarium/raftarium/server/internal/node/loop"
+	"github.com/raftarium/raftarium/server/internal/transport/respond"
+	"github.com/raftarium/raftarium/server/wire"
+)
+
+// The parameters by which a write of a key has a condition.
+const (
+	ifAbsent = "if-absent" // the key has no value
+	ifValue  = "if-value"  // the key has this value
+)
+
+// conditional reports whether a write has a condition, perhaps a malformed one.
+func conditional(r *http.Request) bool {
+	if r.Method != http.MethodPut && r.Method != http.MethodDelete ||
+		!strings.Contains(r.URL.RawQuery, "if-") {
+		return false
+	}
+	query, err := url.ParseQuery(r.URL.RawQuery)
+	for name := range query {
+		if strings.HasPrefix(name, "if-") {
+			return true
+		}
+	}
+	return err != nil
+}
+
+// condition reads the condition of a write. It refuses what it does not know, because the write
+// would else happen without it.
+func condition(r *http.Request) (is machine.Condition, expect string, err error) {
+	query, err := url.ParseQuery(r.URL.RawQuery)
+	if err != nil {
+		return is, "", respond.BadRequest("the query of the request is malformed: " + err.Error())
+	}
+	found := 0
+	for name, values := range query {
+		switch {
+		case name == ifAbsent && values[0] == "":
+			is = machine.IfAbsent
+		case name == ifValue:
+			is, expect = machine.IfEquals, values[0]
+		case strings.HasPrefix(name, "if-"):
+			return is, "", respond.BadRequest("the condition " + respond.Quote(name) + " is not " +
+				"known; there are " + ifAbsent + " and " + ifValue + "=VALUE")
+		default:
+			continue
+		}
+		found += len(values)
+	}
+	if found > 1 {
+		return is, "", respond.BadRequest("a write can have one condition, not several")
+	}
+	return is, expect, nil
+}
+
+// serveConditional answers PUT and DELETE of a key with a condition or a TTL. It forwards them as
+// encoded commands, because an older leader would ignore the parameters that it does not know.
+func (s *Service) serveConditional(w http.ResponseWriter, r *http.Request, cmd *machine.Command) {
+	body, release, err := s.body(r)
+	defer release()
+	is, expect, wrong := condition(r)
+	if err == nil {
+		err = wrong
+	}
+	if err != nil {
+		s.Meter.Refuse(w, err)
+		return
+	}
+	cmd.Value, cmd.Expect = string(body), expect
+	write := machine.Write{Key: cmd.Key, If: is, Expect: expect}
+	a := &loop.Request{}
+	switch {
+	case cmd.Op == machine.OpDelete:
+		write.Delete = true
+		a.Command = machine.Batch{Writes: []machine.Write{write}, Session: cmd.Session,
+			Seq: cmd.Seq}.Encode()
+	case is == machine.IfAbsent:
+		cmd.Op = machine.OpCreate
+	case is == machine.IfEquals:
+		cmd.Op = machine.OpCAS
+	}
+	if a.Command == nil {
+		a.Command = cmd.Encode()
+	}
+	s.write(w, r, a, []machine.Write{write})
+}
+
+// write answers a request that is an encoded command: where it is done, all of its writes took
+// effect. If the condition of one does not hold, the answer has status 412 and what its key has.
+func (s *Service) write(w http.ResponseWriter, r *http.Request, a *loop.Request,
+	writes []machine.Write) {
+	ctx, cancel := context.WithTimeout(r.Context(), s.Timeout)
+	defer cancel()
+	place, out, err := s.commit(ctx, r, a)
+	var res machine.Result
+	if err == nil {
+		res, err = resultOf(a.Command, out)
+	}
+	if err == nil && !res.Done {
+		err = unmet(place, &writes[max(res.Failed, 1)-1], &res)
+	}
+	if err != nil {
+		s.Meter.Refuse(w, err)
+		return
+	}
+	respond.PutPlace(w, place.Index, place.Term)
+	respond.WriteJSON(w, http.StatusOK, Written{Index: place.Index, Term: place.Term})
+}
+
+// commit checks an encoded command, and has the leader put it into the log. It returns what the
+// machine answered there.
+func (s *Service) commit(ctx context.Context, r *http.Request, a *loop.Request) (place Place,
+	out []byte, err error) {
+	if err := s.readCommand(a, string(a.Command)); err != nil {
+		return place, nil, err
+	}
+	if a.Command, err = withGuard(r.Header, a.Command); err != nil {
+		return place, nil, err
+	}
+	pass := toMembers(r.Header)
+	body := setSession(pass.Header, a.Command)
+	there, err := s.anywhere(ctx, pass, body, func(ctx context.Context) (err error) {
+		place, out, err = s.propose(ctx, a)
+		return err
+	})
+	if there != nil {
+		return s.proposed(there)
+	}
+	return place, out, err
+}
+
+// unmet is the problem of a write whose condition does not hold.
+func unmet(at Place, w *machine.Write, res *machine.Result) error {
+	p := &respond.Problem{Status: http.StatusPreconditionFailed, Outcome: raft.OutcomeRefused,
+		Index: at.Index, Term: at.Term, Present: &wire.KeyValue{}}
+	p.Present.Key, p.Present.KeyBase64 = wire.Text(w.Key)
+	p.Text = "nothing was written, because the key " + respond.Quote(w.Key)
+	switch {
+	case !res.Found:
+		p.Text += " has no value"
+	case w.If == machine.IfAbsent:
+		p.Text += " already has a value"
+	default:
+		p.Text += " has another value"
+	}
+	if res.Found {
+		p.Present.Value, p.Present.ValueBase64 = wire.Text(res.Value)
+	}
+	return p
+}

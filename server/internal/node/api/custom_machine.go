@@ -1,0 +1,168 @@
+package api
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"strconv"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/machine"
+	"github.com/raftarium/raftarium/server/internal/node/loop"
+	"github.com/raftarium/raftarium/server/internal/transport/respond"
+	"github.com/raftarium/raftarium/server/wire"
+)
+
+// What programs with a state machine of their own use: their handlers propose commands and read the
+// machine.
+
+// proposePath is where members pass such commands on to their leader.
+const proposePath = "/v1/propose"
+
+// Propose is documented as server.Server.Propose.
+func (s *Service) Propose(ctx context.Context, command []byte) (place Place, out []byte,
+	err error) {
+	r, err := http.NewRequestWithContext(ctx, http.MethodPost, proposePath, nil)
+	if err != nil {
+		return place, nil, err
+	}
+	size, body := len(command), command
+	if s.speaksKV() {
+		size, body = unprefixedSize(command), setSession(r.Header, command)
+	}
+	if size > machine.MaxKey+machine.MaxValue {
+		return place, nil, respond.TooLarge("the command", size, machine.MaxKey+machine.MaxValue)
+	}
+	err = s.withLeader(ctx, func(ctx context.Context) error {
+		there, err := s.anywhere(ctx, r, body, func(ctx context.Context) (err error) {
+			place, out, err = s.proposeHere(ctx, command)
+			return err
+		})
+		if there != nil {
+			place, out, err = s.proposed(there)
+		}
+		return err
+	})
+	return place, out, err
+}
+
+func (s *Service) proposeHere(ctx context.Context, command []byte) (Place, []byte, error) {
+	return s.propose(ctx, &loop.Request{Kind: raft.InputPropose, Op: "propose", Command: command})
+}
+
+// proposed returns what Propose returns when another member has answered.
+func (s *Service) proposed(there *elsewhere) (Place, []byte, error) {
+	if there.StatusCode == http.StatusOK {
+		index, _ := strconv.ParseUint(there.Header.Get(wire.HeaderIndex), 10, 64)
+		term, _ := strconv.ParseUint(there.Header.Get(wire.HeaderTerm), 10, 64)
+		return Place{Index: raft.Index(index), Term: raft.Term(term)}, there.body, nil
+	}
+	p := respond.ReadProblem(there.Response, there.body)
+	if p == nil || p.Status == http.StatusNotFound { // of an older version, without that path
+		p = olderLeader()
+	}
+	return Place{}, nil, p
+}
+
+// olderLeader is the problem of a request that the leader's version does not know.
+func olderLeader() *respond.Problem {
+	return &respond.Problem{Status: http.StatusConflict, Text: "the leader has an older version, " +
+		"which does not know this kind of request; upgrade it first"}
+}
+
+// withLeader calls ask, and calls it again once there is a leader if there was none.
+func (s *Service) withLeader(ctx context.Context, ask func(context.Context) error) error {
+	err := ask(ctx)
+	if !leaderless(err) {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, s.Timeout)
+	defer cancel()
+	for leaderless(err) && s.awaitLeader(ctx) {
+		err = ask(ctx)
+	}
+	return err
+}
+
+// leaderless reports whether a request was refused because there was no leader.
+func leaderless(err error) bool {
+	var p *respond.Problem
+	return errors.As(err, &p) && p.Outcome != raft.OutcomeUnknown && p.Leader == 0 &&
+		(p.Why == raft.WhyNotLeader || p.Why == raft.WhyNoLeader)
+}
+
+// Read is documented as server.Server.Read.
+func (s *Service) Read(ctx context.Context, query []byte) (place Place, out []byte, err error) {
+	err = s.withLeader(ctx, func(ctx context.Context) error {
+		place, out, err = s.read(ctx, &loop.Request{Kind: raft.InputRead, Op: "read",
+			Command: query})
+		return err
+	})
+	return place, out, err
+}
+
+// servePropose answers a command that another member has passed on.
+func (s *Service) servePropose(w http.ResponseWriter, r *http.Request) {
+	command, release, err := s.body(r)
+	defer release()
+	if err == nil && s.speaksKV() {
+		command, err = withGuard(r.Header, command)
+	}
+	if err != nil {
+		s.Meter.Refuse(w, err)
+		return
+	}
+	place, result, err := s.proposeHere(r.Context(), command)
+	if err != nil {
+		s.Meter.Refuse(w, err)
+		return
+	}
+	respond.PutPlace(w, place.Index, place.Term)
+	respond.WriteBody(w, result)
+}
+
+// serveCall answers POST /v1/call/NAME, at this node.
+func (s *Service) serveCall(w http.ResponseWriter, r *http.Request) {
+	body, release, err := s.body(r)
+	defer release()
+	if err != nil {
+		s.Meter.Refuse(w, err)
+		return
+	}
+	s.local(w, r, func(ctx context.Context) error {
+		out, err := s.Call(ctx, r.PathValue("name"), body)
+		if err == nil {
+			respond.WriteBody(w, out)
+		}
+		return err
+	})
+}
+
+// local answers here.
+func (s *Service) local(w http.ResponseWriter, r *http.Request,
+	do func(context.Context) error) {
+	ctx, cancel := context.WithTimeout(r.Context(), s.Timeout)
+	defer cancel()
+	if err := do(ctx); err != nil {
+		s.Meter.Refuse(w, err)
+	}
+}
+
+// Call implements server.ClientProtocol.
+func (s *Service) Call(ctx context.Context, name string, body []byte) (out []byte, err error) {
+	h := s.Handlers[name]
+	if h == nil {
+		return nil, &respond.Problem{Status: http.StatusNotFound,
+			Text: "no handler is registered under the name " + respond.Quote(name)}
+	}
+	if s.refusing.Load() {
+		return nil, respond.Stopping()
+	}
+	defer func() {
+		if p := recover(); p != nil {
+			err = fmt.Errorf("the handler %s panicked: %v", respond.Quote(name), p)
+		}
+	}()
+	return h(ctx, body)
+}

@@ -1,0 +1,114 @@
+package api
+
+import (
+	"context"
+	"net/http"
+	"net/url"
+	"strings"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/machine"
+	"github.com/raftarium/raftarium/server/internal/node/loop"
+	"github.com/raftarium/raftarium/server/internal/node/ttl"
+	"github.com/raftarium/raftarium/server/internal/transport/respond"
+)
+
+// ttlName is the query parameter with the time to live of a key.
+const ttlName = "ttl"
+
+// ttlParameter reads the TTL in the query of a request. Anything that resembles one is either
+// accepted or refused, because ignoring it would make the key permanent.
+func ttlParameter(r *http.Request) (t raft.Time, given bool, err error) {
+	if r.URL.RawQuery == "" {
+		return 0, false, nil
+	}
+	query, err := url.ParseQuery(r.URL.RawQuery)
+	if err != nil && strings.Contains(strings.ToLower(r.URL.RawQuery), ttlName) {
+		return 0, true, respond.BadRequest("the query of the request is malformed: " + err.Error())
+	}
+	var texts []string
+	for name, values := range query {
+		if strings.EqualFold(strings.TrimSpace(name), ttlName) {
+			texts = append(texts, values...)
+		}
+	}
+	switch {
+	case len(texts) == 0:
+		return 0, false, nil
+	case len(texts) > 1:
+		return 0, true, respond.BadRequest("a write can have one TTL, not several")
+	}
+	if t, err = ttl.Parse(texts[0]); err != nil {
+		return 0, true, respond.BadRequest(err.Error())
+	}
+	return t, true, nil
+}
+
+// checkExpiring returns why this group accepts no such write, for one that needs prefixLevel.
+func (s *Service) checkExpiring(write []byte) error {
+	switch op := machine.OpOf(write); {
+	case op == machine.OpExpire:
+		return respond.BadRequest("only the leader can expire keys; delete them instead")
+	case op == 0 || op == machine.OpGuard || op == machine.OpTTL:
+		return respond.BadRequest("the command is malformed: its guard or its TTL is not valid")
+	case !s.hostsKV:
+		return &respond.Problem{Status: http.StatusConflict, Text: "keys cannot expire here, " +
+			"because the state machine is not a *machine.KV"}
+	}
+	return nil
+}
+
+// serveRenew answers PATCH /v1/kv/KEY, which restarts the TTL of a key.
+func (s *Service) serveRenew(w http.ResponseWriter, r *http.Request, cmd *machine.Command) {
+	body, release, err := s.body(r)
+	defer release()
+	if err == nil && len(body) > 0 {
+		err = respond.BadRequest(
+			"PATCH renews a key and takes no body: give the TTL as ?ttl=10s, " +
+				"or use PUT to change the value")
+	}
+	if err == nil {
+		cmd.Expect, err = renewalCondition(r)
+	}
+	var place Place
+	if err == nil {
+		place, err = s.renew(r, cmd)
+	}
+	if err != nil {
+		s.Meter.Refuse(w, err)
+		return
+	}
+	respond.PutPlace(w, place.Index, place.Term)
+	respond.WriteJSON(w, http.StatusOK, Written{Index: place.Index, Term: place.Term})
+}
+
+// renewalCondition returns the value that a renewal requires of its key, or "" for any value.
+func renewalCondition(r *http.Request) (string, error) {
+	is, expect, err := condition(r)
+	if err == nil && is != machine.IfAny && expect == "" {
+		err = respond.BadRequest("the only condition of a renewal is " + ifValue + "=VALUE, with " +
+			"a value that is not empty")
+	}
+	return expect, err
+}
+
+// renew commits a renewal. The error says why it had no effect.
+func (s *Service) renew(r *http.Request, cmd *machine.Command) (Place, error) {
+	ctx, cancel := context.WithTimeout(r.Context(), s.Timeout)
+	defer cancel()
+	a := &loop.Request{Command: cmd.Encode()}
+	place, out, err := s.commit(ctx, r, a)
+	if err != nil {
+		return place, err
+	}
+	switch res, err := resultOf(a.Command, out); {
+	case err != nil || res.Done:
+		return place, err
+	case cmd.Expect != "" && res.Value != cmd.Expect:
+		return place, unmet(place, &machine.Write{Key: cmd.Key, If: machine.IfEquals}, &res)
+	case !res.Found:
+		return place, noKey(place, cmd.Key)
+	}
+	return place, &respond.Problem{Status: http.StatusConflict, Text: "the key " +
+		respond.Quote(cmd.Key) + " has no TTL to renew; give it one with ?ttl=10s"}
+}

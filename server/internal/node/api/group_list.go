@@ -1,0 +1,204 @@
+package api
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"strings"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/machine"
+	"github.com/raftarium/raftarium/server/internal/node/catalog"
+	"github.com/raftarium/raftarium/server/internal/node/loop"
+	"github.com/raftarium/raftarium/server/internal/transport/peers"
+	"github.com/raftarium/raftarium/server/internal/transport/respond"
+	"github.com/raftarium/raftarium/server/wire"
+)
+
+// The list of groups is in the first group's key-value store, so each server has it, and older
+// versions keep it, too. Clients can neither write these keys nor list them.
+
+// listPrefix begins the keys with the list of groups, and listEnd comes after all of them. The UUID
+// of the cluster follows: the groups of a cluster that was restored elsewhere are not here.
+const (
+	listPrefix = catalog.KeyPrefix
+	listEnd    = "\x00groups0"
+)
+
+// Founding is the initial configuration of a group.
+type Founding = catalog.Founding
+
+// checkWritten returns an error for a key that clients cannot write.
+func checkWritten(key string) error {
+	if strings.HasPrefix(key, listPrefix) {
+		return respond.BadRequest(
+			"keys that begin with " + respond.Quote(listPrefix) + " hold the " +
+				"list of groups; to add a group, use POST " + groupsPath)
+	}
+	return nil
+}
+
+// hideGroups leaves the list of groups out of a list of keys, which begins with it.
+func hideGroups(l machine.List) machine.List {
+	if !strings.HasPrefix(l.Prefix, listPrefix) && l.From < listEnd &&
+		strings.HasPrefix(listPrefix, l.Prefix) {
+		l.From = listEnd
+	}
+	return l
+}
+
+// HoldsGroups reports whether the first group's state machine can hold the list of groups.
+func (s *Service) HoldsGroups() bool { return s.Node.Machine.Name() == "kv" }
+
+// KnownGroups returns the list of groups as far as this server has applied it.
+func (s *Service) KnownGroups(ctx context.Context) (map[string]*Founding, error) {
+	query := machine.List{Prefix: s.groupKey("")}.Encode()
+	_, b, err := s.Stale(ctx, query)
+	if err != nil {
+		return nil, err
+	}
+	page, err := machine.DecodePage(b) // MaxGroups fit into one
+	if err != nil {
+		return nil, err
+	}
+	all := map[string]*Founding{}
+	for _, e := range page.Entries {
+		f := &Founding{}
+		if err := json.Unmarshal([]byte(e.Value), f); err != nil {
+			return nil, fmt.Errorf("the entry of the group %s: %w", respond.Quote(e.Key), err)
+		}
+		all[strings.TrimPrefix(e.Key, s.groupKey(""))] = f
+	}
+	return all, nil
+}
+
+func (s *Service) groupKey(name string) string {
+	return catalog.Key(s.Node.Peers.Self.Cluster, name)
+}
+
+// AddGroup adds a group to the list, or has the leader add it. It is no error if the group is there
+// already with the same machine.
+func (s *Service) AddGroup(ctx context.Context, g wire.GroupRequest) error {
+	r, err := http.NewRequestWithContext(ctx, http.MethodPost, groupsPath, nil)
+	if err != nil {
+		return err
+	}
+	body, err := json.Marshal(g)
+	if err != nil {
+		return err
+	}
+	return s.withLeader(ctx, func(ctx context.Context) error { return s.addGroup(ctx, r, body, g) })
+}
+
+func (s *Service) addGroup(ctx context.Context, r *http.Request, body []byte,
+	g wire.GroupRequest) error {
+	there, err := s.anywhere(ctx, r, body, func(ctx context.Context) error {
+		return s.addGroupHere(ctx, g)
+	})
+	if err != nil || there == nil || there.StatusCode == http.StatusOK {
+		return err
+	}
+	if p := respond.ReadProblem(there.Response, there.body); p != nil &&
+		p.Status != http.StatusNotFound {
+		return p
+	}
+	return olderLeader()
+}
+
+// addGroupHere adds a group at the leader.
+func (s *Service) addGroupHere(ctx context.Context, g wire.GroupRequest) error {
+	st := s.Node.Status()
+	if st.Role != raft.Leader {
+		return respond.Refused(raft.WhyNotLeader, st.Leader)
+	}
+	if !s.HoldsGroups() {
+		return &respond.Problem{Status: http.StatusConflict, Text: "groups can be added only if " +
+			"the first one runs --machine kv; here, name them with --groups at all servers"}
+	}
+	if _, _, err := s.read(ctx, &loop.Request{Kind: raft.InputRead, Op: opList,
+		Command: machine.List{Prefix: listPrefix}.Encode()}); err != nil { // so that all are known
+		return err
+	}
+	known, err := s.KnownGroups(ctx)
+	if err != nil {
+		return err
+	}
+	f := Founding{Machine: g.Machine}
+	if was := known[g.Name]; was != nil {
+		return sameMachine(g.Name, was, &f)
+	}
+	if len(known)+1 >= wire.MaxGroups {
+		return &respond.Problem{Status: http.StatusConflict, Text: fmt.Sprintf("the cluster has "+
+			"%d groups already, which is the most", len(known)+1)}
+	}
+	conf, err := st.Config.Unpack()
+	if err != nil {
+		return err
+	}
+	if err := s.knowGroups(conf.Members()); err != nil {
+		return err
+	}
+	f.Members, f.Boots = conf.Voters, s.Node.Peers.Boots()
+	value, err := json.Marshal(f)
+	if err != nil {
+		return err
+	}
+	command := machine.Command{Op: machine.OpCreate, Key: s.groupKey(g.Name), Value: string(value)}
+	_, out, err := s.proposeHere(ctx, command.Encode())
+	if err != nil {
+		return err
+	}
+	res, err := resultOf(nil, out)
+	if err != nil || res.Done {
+		return err
+	}
+	was := &Founding{} // another request was faster
+	return errors.Join(json.Unmarshal([]byte(res.Value), was), sameMachine(g.Name, was, &f))
+}
+
+// sameMachine returns an error if a group is there with another machine than it is wanted with.
+func sameMachine(name string, was, want *Founding) error {
+	if was.Machine == want.Machine {
+		return nil
+	}
+	return &respond.Problem{Status: http.StatusConflict, Text: fmt.Sprintf("there is a group %s "+
+		"already, with the state machine %s", name, was.Machine)}
+}
+
+// knowGroups returns an error if a member has a version that knows only one group.
+func (s *Service) knowGroups(members []raft.NodeID) error {
+	for _, id := range members {
+		level, heard := s.Book.Level(id)
+		if id != s.Node.Raft.ID && heard && level < peers.GroupsLevel {
+			return &respond.Problem{Status: http.StatusConflict, Text: id.String() + " has an " +
+				"older version, which knows only one group; upgrade it first"}
+		}
+	}
+	return nil
+}
+
+// ServeAddGroup answers POST /v1/groups. check completes the request, and added waits until the
+// group can be used here and returns the answer.
+func (s *Service) ServeAddGroup(check func(*wire.GroupRequest) error,
+	added func(context.Context, string) any) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		var g wire.GroupRequest
+		body, err := ReadJSON(r, "the group", &g)
+		if err == nil {
+			err = check(&g)
+		}
+		if err != nil {
+			s.Meter.Refuse(w, err)
+			return
+		}
+		ctx, cancel := context.WithTimeout(r.Context(), s.timeout(r))
+		defer cancel()
+		if err := s.addGroup(ctx, r, body, g); err != nil {
+			s.Meter.Refuse(w, err)
+			return
+		}
+		respond.WriteJSON(w, http.StatusOK, added(ctx, g.Name))
+	}
+}

@@ -1,0 +1,148 @@
+package api
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/raftarium/raftarium/raft/machine"
+	"github.com/raftarium/raftarium/server/internal/node/loop"
+	"github.com/raftarium/raftarium/server/internal/node/ttl"
+	"github.com/raftarium/raftarium/server/internal/transport/respond"
+	"github.com/raftarium/raftarium/server/wire"
+)
+
+// encodedType is the type of requests and answers as the key-value machine encodes them.
+const encodedType = "application/octet-stream"
+
+// serveWrites answers POST /v1/kv: several writes in JSON, or one request that is encoded as on a
+// pipe.
+func (s *Service) serveWrites(w http.ResponseWriter, r *http.Request) {
+	body, release, err := s.body(r)
+	defer release()
+	if _, given, _ := ttlParameter(r); err == nil && given {
+		err = respond.BadRequest(`the TTL of several writes belongs in the JSON, as in ` +
+			`{"ttl":"10s","writes":[...]}`)
+	}
+	if err == nil && r.Header.Get("Content-Type") == encodedType {
+		s.serveEncoded(w, r, body)
+		return
+	}
+	var b machine.Batch
+	if err == nil {
+		b, err = batchOf(body)
+	}
+	if err == nil {
+		b.Session, b.Seq, err = session(r)
+	}
+	if err != nil {
+		s.Meter.Refuse(w, err)
+		return
+	}
+	s.write(w, r, &loop.Request{Command: b.Encode()}, b.Writes)
+}
+
+// serveEncoded answers a machine.Command, Batch or List with what the machine returns.
+func (s *Service) serveEncoded(w http.ResponseWriter, r *http.Request, body []byte) {
+	ctx, cancel := context.WithTimeout(r.Context(), s.Timeout)
+	defer cancel()
+	var place Place
+	var out []byte
+	var err error
+	a := &loop.Request{Command: body}
+	if len(body) > 0 && reads(machine.Op(body[0])) {
+		if err = s.readQuery(a, string(body)); err == nil && r.URL.Query().Has(stale) {
+			place, out, err = s.Stale(ctx, body)
+		} else if err == nil {
+			place, out, err = s.read(ctx, a)
+		}
+	} else if place, out, err = s.commit(ctx, r, a); err == nil {
+		_, err = resultOf(body, out)
+	}
+	if err != nil {
+		s.Meter.Refuse(w, err)
+		return
+	}
+	respond.PutPlace(w, place.Index, place.Term)
+	respond.WriteBody(w, out)
+}
+
+func reads(op machine.Op) bool { return op == machine.OpGet || op == machine.OpList }
+
+// batchOf reads writes in JSON. It refuses fields that it does not know: one may be a condition.
+func batchOf(body []byte) (b machine.Batch, err error) {
+	if !utf8.Valid(body) {
+		return b, respond.BadRequest("the JSON is not valid UTF-8; send other bytes as keyBase64 " +
+			"and valueBase64")
+	}
+	var all wire.KeyWrites
+	d := json.NewDecoder(bytes.NewReader(body))
+	d.DisallowUnknownFields()
+	if err = d.Decode(&all); err == nil && d.More() {
+		err = errors.New("there is more after the JSON")
+	}
+	if errors.Is(err, io.EOF) {
+		err = errors.New("the body is empty")
+	}
+	if err != nil {
+		return b, respond.BadRequest(`the body is not {"writes":[...]}: ` +
+			strings.TrimPrefix(err.Error(), "json: "))
+	}
+	if all.TTL != nil {
+		if b.TTL, err = ttl.Parse(*all.TTL); err != nil {
+			return b, respond.BadRequest(err.Error())
+		}
+	}
+	b.Writes = make([]machine.Write, len(all.Writes))
+	for i := range all.Writes {
+		if b.Writes[i], err = writeOf(&all.Writes[i]); err != nil {
+			return b, respond.BadRequest(fmt.Sprintf("write %d: %v", i+1, err))
+		}
+	}
+	return b, nil
+}
+
+// writeOf reads one write in JSON.
+func writeOf(j *wire.KeyWrite) (w machine.Write, err error) {
+	var hasKey, hasValue, hasExpect bool
+	if w.Key, hasKey, err = bytesOf("key", j.Key, j.KeyBase64); err != nil {
+		return w, err
+	}
+	if w.Value, hasValue, err = bytesOf("value", j.Value, j.ValueBase64); err != nil {
+		return w, err
+	}
+	if w.Expect, hasExpect, err = bytesOf("ifValue", j.IfValue, j.IfValueBase64); err != nil {
+		return w, err
+	}
+	w.Delete = j.Delete
+	switch {
+	case !hasKey:
+		return w, errors.New("it has no key")
+	case hasValue == j.Delete:
+		return w, errors.New("it needs either a value or delete")
+	case hasExpect && j.IfAbsent:
+		return w, errors.New("it can have one condition, not ifAbsent and ifValue")
+	case j.IfAbsent:
+		w.If = machine.IfAbsent
+	case hasExpect:
+		w.If = machine.IfEquals
+	}
+	return w, nil
+}
+
+// bytesOf returns the bytes of a field that may be text or base64; has is false if it is neither.
+func bytesOf(name string, text *string, encoded wire.Base64) (b string, has bool, err error) {
+	switch {
+	case text != nil && encoded != nil:
+		return "", false, fmt.Errorf("it has both %s and %sBase64", name, name)
+	case text != nil:
+		return *text, true, nil
+	}
+	return string(encoded), encoded != nil, nil
+}

@@ -1,0 +1,198 @@
+package api
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"net/url"
+	"strconv"
+	"strings"
+
+	"github.com/google/uuid"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/machine"
+	"github.com/raftarium/raftarium/server/internal/node/loop"
+	"github.com/raftarium/raftarium/server/internal/transport/respond"
+	"github.com/raftarium/raftarium/server/wire"
+)
+
+const (
+	kvPath     = "/v1/kv/"
+	ledgerPath = "/v1/ledger"
+)
+
+// serveKV answers PUT, GET, PATCH and DELETE of /v1/kv/KEY.
+func (s *Service) serveKV(w http.ResponseWriter, r *http.Request) {
+	cmd, err := kvCommand(r)
+	if err == nil && cmd.Op == machine.OpRenew {
+		s.serveRenew(w, r, &cmd)
+		return
+	}
+	if err == nil && (cmd.TTL != 0 || conditional(r)) {
+		s.serveConditional(w, r, &cmd)
+		return
+	}
+	var body []byte
+	if err == nil && cmd.Op == machine.OpPut {
+		var release func()
+		body, release, err = s.body(r)
+		defer release()
+		cmd.Value = string(body)
+	}
+	if err != nil {
+		s.Meter.Refuse(w, err)
+		return
+	}
+	do := func(ctx context.Context, cmd machine.Command) (Place, machine.Result, error) {
+		return s.do(ctx, cmd, r.Header)
+	}
+	if cmd.Op == machine.OpGet && r.URL.Query().Has(stale) {
+		do = s.getStale
+	}
+	s.answer(w, r, body, func(ctx context.Context) error {
+		place, res, err := do(ctx, cmd)
+		if err != nil {
+			return err
+		}
+		if !res.Found && cmd.Op != machine.OpPut {
+			return noKey(place, cmd.Key)
+		}
+		respond.PutPlace(w, place.Index, place.Term)
+		if cmd.Op == machine.OpGet {
+			respond.WriteBody(w, []byte(res.Value))
+		} else {
+			respond.WriteJSON(w, http.StatusOK, Written{Index: place.Index, Term: place.Term})
+		}
+		return nil
+	})
+}
+
+// noKey is the problem of a request for a key that does not exist.
+func noKey(at Place, key string) error {
+	return &respond.Problem{Status: http.StatusNotFound, Index: at.Index, Term: at.Term,
+		Text: "there is no key " + respond.Quote(key)}
+}
+
+// Do implements server.ClientProtocol.
+func (s *Service) Do(ctx context.Context, cmd machine.Command) (Place, machine.Result, error) {
+	return s.do(ctx, cmd, nil)
+}
+
+// do is Do for a request whose header may ask for a guard.
+func (s *Service) do(ctx context.Context, cmd machine.Command, h http.Header) (Place,
+	machine.Result, error) {
+	var res machine.Result
+	if err := s.runs("kv"); err != nil {
+		return Place{}, res, err
+	}
+	if err := checkCommand(&cmd); err != nil {
+		return Place{}, res, err
+	}
+	a := &loop.Request{Kind: raft.InputPropose, Op: cmd.Op.String(), Key: cmd.Key, Value: cmd.Value,
+		Command: cmd.Encode()}
+	ask := s.propose
+	var err error
+	if cmd.Op == machine.OpGet {
+		a.Kind, ask = raft.InputRead, s.read
+	} else if a.Command, err = withGuard(h, a.Command); err != nil {
+		return Place{}, res, err
+	}
+	place, b, err := ask(ctx, a)
+	if err != nil {
+		return place, res, err
+	}
+	res, err = resultOf(a.Command, b)
+	return place, res, err
+}
+
+// checkCommand returns what is wrong with the sizes or the TTL of a command.
+func checkCommand(cmd *machine.Command) error {
+	switch {
+	case cmd.Key == "":
+		return respond.BadRequest("the key is empty")
+	case len(cmd.Key) > machine.MaxKey:
+		return respond.TooLarge("the key", len(cmd.Key), machine.MaxKey)
+	case len(cmd.Value) > machine.MaxValue:
+		return respond.TooLarge("the value", len(cmd.Value), machine.MaxValue)
+	case cmd.TTL < 0 || cmd.TTL > machine.MaxTTL:
+		return respond.BadRequest("the TTL is negative or longer than ten years")
+	case cmd.TTL != 0 && (cmd.Op == machine.OpGet || cmd.Op == machine.OpDelete):
+		return respond.BadRequest("a " + cmd.Op.String() + " cannot have a TTL")
+	case cmd.Op != machine.OpGet:
+		return checkWritten(cmd.Key)
+	}
+	return nil
+}
+
+// conflict is the problem of a command that the machine does not take. seq is its number in its
+// session; 0 for none. If the session has gone on since, it may have been applied before.
+func conflict(seq uint64, why string) *respond.Problem {
+	p := &respond.Problem{Status: http.StatusConflict, Text: why}
+	if seq != 0 {
+		p.Outcome = raft.OutcomeUnknown
+		p.Text = fmt.Sprintf("request %d was not applied now, because its session has already "+
+			"made a later one; whether it was applied before is unknown", seq)
+	}
+	return p
+}
+
+// Written is the JSON answer to a successful write.
+type Written struct {
+	Index raft.Index `json:"index"`
+	Term  raft.Term  `json:"term"`
+	// Pos is the byte position of a body that was appended to the ledger.
+	Pos *uint64 `json:"pos,omitempty,string"`
+}
+
+// kvCommand reads the command that a request is.
+func kvCommand(r *http.Request) (c machine.Command, err error) {
+	switch r.Method {
+	case http.MethodGet, http.MethodHead:
+		c.Op = machine.OpGet
+	case http.MethodPut:
+		c.Op = machine.OpPut
+	case http.MethodPatch:
+		c.Op = machine.OpRenew
+	case http.MethodDelete:
+		c.Op = machine.OpDelete
+	default:
+		return c, respond.NotAllowed(r, "keys", "GET, HEAD, PUT, PATCH, DELETE")
+	}
+	key, err := url.PathUnescape(strings.TrimPrefix(r.URL.EscapedPath(), kvPath))
+	if err != nil {
+		return c, respond.BadRequest("the key is malformed: " + err.Error())
+	}
+	c.Key = key
+	if len(key) > machine.MaxKey {
+		return c, respond.TooLarge("the key", len(key), machine.MaxKey)
+	}
+	if c.Op != machine.OpGet {
+		if c.TTL, _, err = ttlParameter(r); err != nil {
+			return c, err
+		}
+	}
+	if c.TTL != 0 && c.Op == machine.OpDelete {
+		return c, respond.BadRequest(
+			"a delete cannot have a TTL; to make the key expire, use PATCH")
+	}
+	c.Session, c.Seq, err = session(r)
+	return c, err
+}
+
+// session reads the headers by which a repeated request is known; seq is 0 if there are none.
+func session(r *http.Request) (id uuid.UUID, seq uint64, err error) {
+	inSession, inSeq := r.Header.Get(wire.HeaderSession), r.Header.Get(wire.HeaderSeq)
+	if inSession == "" && inSeq == "" {
+		return id, 0, nil
+	}
+	id, err = uuid.Parse(inSession)
+	if err != nil || id == uuid.Nil {
+		return id, 0, respond.BadRequest(wire.HeaderSession + " is not a UUID")
+	}
+	seq, err = strconv.ParseUint(inSeq, 10, 64)
+	if err != nil || seq == 0 {
+		return id, 0, respond.BadRequest(wire.HeaderSeq + " is not a number of at least 1")
+	}
+	return id, seq, nil
+}

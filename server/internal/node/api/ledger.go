@@ -1,0 +1,208 @@
+package api
+
+import (
+	"context"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"net/http"
+	"strconv"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/machine"
+	"github.com/raftarium/raftarium/server/internal/node/loop"
+	"github.com/raftarium/raftarium/server/internal/transport/respond"
+	"github.com/raftarium/raftarium/server/wire"
+	"github.com/raftarium/raftarium/store"
+)
+
+// Entry implements server.ClientProtocol. What is committed never changes, so any server that has
+// it may give it at once; that there is nothing is true only up to an index that the leader names.
+func (s *Service) Entry(ctx context.Context, i raft.Index) (Place, []byte, error) {
+	var e raft.Entry
+	what := "index " + strconv.FormatUint(uint64(i), 10)
+	at, end, err := s.fromLedger(ctx, what, func(l *ledger) (at Place, err error) {
+		e, err = l.entry(i)
+		return Place{Index: e.Index, Term: e.Term, Pos: e.Pos}, err
+	})
+	switch {
+	case err == nil && end != nil:
+		err = &respond.Problem{Status: http.StatusNotFound, Index: end.Index, Term: end.Term,
+			Text: fmt.Sprintf("the ledger has no body at index %d; it is committed up to index %d",
+				i,
+				end.Index)}
+	case err == nil && e.Kind != raft.EntryCommand:
+		err = &respond.Problem{Status: http.StatusNotFound, Index: e.Index, Term: e.Term,
+			Text: fmt.Sprintf("the ledger has no body at index %d", e.Index)}
+	}
+	return at, e.Data, err
+}
+
+// Bytes implements server.ClientProtocol. As with Entry, what is committed here is given at once,
+// and only that there is nothing yet is asked of the leader.
+func (s *Service) Bytes(ctx context.Context, pos, size uint64) (Place, []byte, error) {
+	var data []byte
+	what := "position " + strconv.FormatUint(pos, 10)
+	at, end, err := s.fromLedger(ctx, what, func(l *ledger) (at Place, err error) {
+		at, data, err = l.bytes(pos, int(min(size, machine.MaxValue)))
+		return at, err
+	})
+	if err == nil && end != nil {
+		err = &respond.Problem{Status: http.StatusNotFound, Index: end.Index, Term: end.Term,
+			Pos: end.Pos, Text: fmt.Sprintf("the ledger has no committed body from position %d "+
+				"on; it is committed up to position %d", pos, end.Pos)}
+	}
+	return at, data, err
+}
+
+// fromLedger reads something from the ledger. Where there is nothing yet it asks the leader up to
+// where it is committed, and reads once more; if there is nothing then, end says where the ledger
+// ends. The error is a *Problem.
+func (s *Service) fromLedger(ctx context.Context, what string,
+	read func(*ledger) (Place, error)) (at Place, end *Place, err error) {
+	if err := s.runs("ledger"); err != nil {
+		return at, nil, err
+	}
+	st := s.Node.Status()
+	l := s.ledger(&st)
+	if at, err = read(&l); !errors.Is(err, store.ErrNotYet) {
+		return at, nil, s.unreadable(what, err)
+	}
+	if _, _, err = s.read(ctx, &loop.Request{Kind: raft.InputRead, Op: "read",
+		Key: what}); err != nil {
+		return at, nil, err
+	}
+	type seen struct {
+		raft.Status
+		end Place
+	}
+	now, ok := loop.Look(ctx, s.Node, func(core *raft.Node) seen {
+		return seen{core.Status(), ledgerEnd(core)}
+	})
+	if !ok {
+		return at, nil, &respond.Problem{Status: http.StatusServiceUnavailable, Retry: true,
+			Text: "the server was too busy to answer in time", Why: raft.WhyTooMany}
+	}
+	l = s.ledger(&now.Status)
+	if at, err = read(&l); errors.Is(err, store.ErrNotYet) {
+		return at, &now.end, nil
+	}
+	return at, nil, s.unreadable(what, err)
+}
+
+// unreadable makes a Problem of what the store says. Another server may have what is gone here, or
+// cannot be read any more. It looks at where the ledger begins now: it may have been cut meanwhile.
+func (s *Service) unreadable(what string, err error) error {
+	st := s.Node.Status()
+	switch {
+	case err == nil:
+		return nil
+	case errors.Is(err, store.ErrGone):
+		return &respond.Problem{Status: http.StatusGone, Leader: st.Leader,
+			Index: st.Base.Index + 1,
+			Pos:   st.Base.Pos, Text: fmt.Sprintf("%s of the ledger is no longer kept; it begins "+
+				"with index %d, at position %d", what, st.Base.Index+1, st.Base.Pos)}
+	}
+	return &respond.Problem{Status: http.StatusServiceUnavailable, Retry: true, Leader: st.Leader,
+		Text: fmt.Sprintf("%s of the ledger cannot be read here: %v", what, err)}
+}
+
+// serveBytes answers GET /v1/ledger/at/POS/SIZE.
+func (s *Service) serveBytes(w http.ResponseWriter, r *http.Request) {
+	pos, err := strconv.ParseUint(r.PathValue("pos"), 10, 64)
+	if err != nil {
+		s.Meter.Refuse(w, respond.BadRequest(
+			"the position "+respond.Quote(r.PathValue("pos"))+" is "+
+				"not a number"))
+		return
+	}
+	size, err := strconv.ParseUint(r.PathValue("size"), 10, 64)
+	if err != nil || size == 0 {
+		s.Meter.Refuse(w, respond.BadRequest("the size "+respond.Quote(r.PathValue("size"))+" is "+
+			"not a number of at least 1"))
+		return
+	}
+	s.answer(w, r, nil, func(ctx context.Context) error {
+		place, b, err := s.Bytes(ctx, pos, size)
+		if err == nil {
+			respond.PutPlace(w, place.Index, place.Term)
+			w.Header().Set(wire.HeaderPos, strconv.FormatUint(place.Pos, 10))
+			respond.WriteBody(w, b)
+		}
+		return err
+	})
+}
+
+// Append implements server.ClientProtocol.
+func (s *Service) Append(ctx context.Context, body []byte) (Place, error) {
+	if err := s.runs("ledger"); err != nil {
+		return Place{}, err
+	}
+	if err := checkBody(body); err != nil {
+		return Place{}, err
+	}
+	place, b, err := s.propose(ctx, &loop.Request{Kind: raft.InputPropose, Op: "append",
+		Value: string(body[:min(len(body), loop.MaxShown)]), Command: body})
+	if err == nil {
+		place.Pos, _ = binary.Uvarint(b)
+	}
+	return place, err
+}
+
+// checkBody returns what is wrong with a body for the ledger.
+func checkBody(body []byte) error {
+	switch {
+	case len(body) == 0:
+		return respond.BadRequest("the body is empty")
+	case len(body) > machine.MaxValue:
+		return respond.TooLarge("the body", len(body), machine.MaxValue)
+	}
+	return nil
+}
+
+// serveAppend answers POST /v1/ledger.
+func (s *Service) serveAppend(w http.ResponseWriter, r *http.Request) {
+	body, release, err := s.body(r)
+	defer release()
+	if err == nil && r.Header.Get(wire.HeaderSession) != "" {
+		err = respond.BadRequest(wire.HeaderSession + " is only for writes of keys: a repeated " +
+			"append to the ledger is stored again")
+	}
+	if err != nil {
+		s.Meter.Refuse(w, err)
+		return
+	}
+	s.answer(w, r, body, func(ctx context.Context) error {
+		place, err := s.Append(ctx, body)
+		if err != nil {
+			return err
+		}
+		respond.PutPlace(w, place.Index, place.Term)
+		w.Header().Set(wire.HeaderPos, strconv.FormatUint(place.Pos, 10))
+		respond.WriteJSON(w, http.StatusOK, Written{Index: place.Index, Term: place.Term,
+			Pos: &place.Pos})
+		return nil
+	})
+}
+
+// serveEntry answers GET /v1/ledger/INDEX: from here unless it is no longer kept here.
+func (s *Service) serveEntry(w http.ResponseWriter, r *http.Request) {
+	i, err := strconv.ParseUint(r.PathValue("index"), 10, 64)
+	if err != nil || i == 0 {
+		s.Meter.Refuse(w, respond.BadRequest(
+			"the index "+respond.Quote(r.PathValue("index"))+" is "+
+				"not a number of at least 1"))
+		return
+	}
+	read := func(ctx context.Context) error {
+		place, body, err := s.Entry(ctx, raft.Index(i))
+		if err != nil {
+			return err
+		}
+		respond.PutPlace(w, place.Index, place.Term)
+		w.Header().Set(wire.HeaderPos, strconv.FormatUint(place.Pos, 10))
+		respond.WriteBody(w, body)
+		return nil
+	}
+	s.answer(w, r, nil, read)
+}

@@ -1,0 +1,176 @@
+package api
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"net/url"
+	"strconv"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/machine"
+	"github.com/raftarium/raftarium/server/internal/node/loop"
+	"github.com/raftarium/raftarium/server/internal/transport/multiplex"
+	"github.com/raftarium/raftarium/server/internal/transport/respond"
+	"github.com/raftarium/raftarium/server/wire"
+)
+
+// mayPass reports whether requests are passed on to a leader: once at most.
+func (p *piped) mayPass(leader raft.NodeID) bool {
+	return leader != 0 && leader != p.Node.Raft.ID && p.head.Get(wire.HeaderForwarded) == ""
+}
+
+// passAll passes writes on to the leader, over the pipe that this server has to it.
+func (p *piped) passAll(leader raft.NodeID, all []loop.Request) {
+	way, err := p.ways.to(p.live, p.Service, leader)
+	for i := range all {
+		r := &all[i]
+		if err == nil {
+			command := r.Command
+			if p.guarded(r) && !way.TakesGuards() {
+				command, _, _ = machine.Unguard(command)
+			}
+			_, err = way.Send(p.live, kindOf(r), command, func(a *multiplex.Answer, err error) {
+				p.passed(r, leader, a, err)
+			})
+		}
+		if err != nil {
+			p.again(r)
+		}
+	}
+}
+
+// passed takes the leader's answer.
+func (p *piped) passed(r *loop.Request, leader raft.NodeID, a *multiplex.Answer, err error) {
+	switch {
+	case errors.Is(err, multiplex.ErrUnsent):
+		p.again(r)
+		return
+	case err != nil:
+		p.refuse(r, &respond.Problem{Status: http.StatusGatewayTimeout, Leader: leader,
+			Outcome: raft.OutcomeUnknown, Text: "the outcome is unknown: the request was passed " +
+				"on to " + leader.String() + ", and no answer came back; the request may " +
+				"still be applied"})
+	default:
+		kept := *a
+		kept.ID, kept.Body = r.Tag, append([]byte(nil), a.Body...)
+		p.finish(finished{request: r, answer: &kept})
+	}
+	p.Flush()
+}
+
+func kindOf(r *loop.Request) multiplex.Kind {
+	if r.Op == "append" {
+		return multiplex.Append
+	}
+	return multiplex.Command
+}
+
+// doAgain does a request once more that the core has refused, if it can be done elsewhere or later.
+func (p *piped) doAgain(r *loop.Request, reply *loop.Reply) bool {
+	if reply.Outcome != raft.OutcomeRefused {
+		return false
+	}
+	if r.Kind == raft.InputRead {
+		if !readAgain(reply.Why, reply.Leader != 0) {
+			return false
+		}
+	} else if !leaderMay(reply.Why) || !p.mayPass(reply.Leader) {
+		return false
+	}
+	p.again(r)
+	return true
+}
+
+// again does a request by itself, as one that came by HTTP is done: it waits for a leader where
+// that is right, and passes it on to a leader that takes no pipe.
+func (p *piped) again(r *loop.Request) {
+	p.mu.Lock()
+	closed := p.closed
+	if !closed {
+		p.alone.Add(1)
+	}
+	p.mu.Unlock()
+	if closed {
+		p.release(finished{request: r})
+		return
+	}
+	go func() {
+		defer p.alone.Done()
+		ctx, cancel := context.WithTimeout(p.live, p.Timeout)
+		defer cancel()
+		p.finish(finished{request: r, answer: p.single(ctx, r)})
+		p.Flush()
+	}()
+}
+
+// single returns the answer to a request that is done by itself.
+func (p *piped) single(ctx context.Context, r *loop.Request) *multiplex.Answer {
+	mine := *r
+	var place Place
+	var out []byte
+	var there *elsewhere
+	var err error
+	if r.Kind == raft.InputRead {
+		place, out, err = p.read(ctx, &mine)
+	} else {
+		h, body := p.asHTTP(r)
+		there, err = p.anywhere(ctx, h, body, func(ctx context.Context) (err error) {
+			place, out, err = p.propose(ctx, &mine)
+			return err
+		})
+	}
+	switch {
+	case err != nil:
+		return problemAnswer(r, err)
+	case there != nil:
+		return thereAnswer(r, there)
+	}
+	reply := loop.Reply{Result: out}
+	reply.Outcome, reply.Index, reply.Term = raft.OutcomeOK, place.Index, place.Term
+	return replyAnswer(r, &reply)
+}
+
+// asHTTP returns the HTTP request that asks for the same, by which another server is asked that may
+// have an older version.
+func (p *piped) asHTTP(r *loop.Request) (*http.Request, []byte) {
+	h := toMembers(p.head)
+	if r.Op == "append" {
+		h.URL.Path = ledgerPath
+		return h, r.Command
+	}
+	command := setSession(h.Header, r.Command)
+	cmd, _ := machine.DecodeCommand(command) // it was read before, or is a batch
+	switch {
+	case cmd.Op == machine.OpPut && cmd.TTL == 0:
+		h.Method = http.MethodPut
+	case cmd.Op == machine.OpDelete:
+		h.Method = http.MethodDelete
+	default:
+		return h, command
+	}
+	h.URL.Path, h.URL.RawPath = kvPath+cmd.Key, kvPath+url.PathEscape(cmd.Key)
+	return h, []byte(cmd.Value)
+}
+
+// thereAnswer returns the answer that another server gave to the request of asHTTP.
+func thereAnswer(r *loop.Request, there *elsewhere) *multiplex.Answer {
+	number := func(name string) uint64 {
+		n, _ := strconv.ParseUint(there.Header.Get(name), 10, 64) // 0 where it is missing
+		return n
+	}
+	a := &multiplex.Answer{ID: r.Tag, Status: there.StatusCode,
+		Index: raft.Index(number(wire.HeaderIndex)), Term: raft.Term(number(wire.HeaderTerm)),
+		Pos: number(wire.HeaderPos), Body: there.body}
+	switch {
+	case r.Op == "append" && a.Status == http.StatusOK:
+		a.Body = nil
+	case r.Op == "put" && a.Status == http.StatusOK, r.Op == "delete" && a.Status == http.StatusOK:
+		a.Body = machine.Result{Found: r.Op == "delete", Done: true}.Encode()
+	case r.Op == "delete" && a.Status == http.StatusNotFound:
+		a.Status, a.Body = http.StatusOK, machine.Result{Done: true}.Encode()
+	case a.Status == http.StatusNotFound: // there is no proposePath
+		return problemAnswer(r, olderLeader())
+	}
+	return a
+}

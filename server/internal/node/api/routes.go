@@ -1,0 +1,101 @@
+package api
+
+import (
+	"net/http"
+	"net/http/pprof"
+	"strings"
+
+	"github.com/raftarium/raftarium/server/internal/events/stream"
+	"github.com/raftarium/raftarium/server/internal/transport/multiplex"
+	"github.com/raftarium/raftarium/server/internal/transport/respond"
+)
+
+// Routes returns the handler of the port, which belongs behind the Guard.
+func (s *Service) Routes() http.Handler {
+	g, mux := s.Guard, http.NewServeMux()
+	client := func(pattern string, f http.HandlerFunc) { mux.Handle(pattern, g.Client(f)) }
+	client("GET "+multiplex.Path, s.servePipe)
+	client("GET "+keysPath, s.Meter.Measured("list", s.serveList))
+	client("POST "+keysPath, s.Meter.Measured("batch", s.serveWrites))
+	client("POST "+ledgerPath, s.Meter.Measured("append", s.serveAppend))
+	client("POST /v1/ledger/batch", s.Meter.Measured("appendAll", s.serveAppendAll))
+	client("GET /v1/ledger/from/{index}", s.serveFollow)
+	client("GET /v1/ledger/{index}", s.Meter.Measured("entry", s.serveEntry))
+	client("GET /v1/ledger/at/{pos}/{size}", s.Meter.Measured("bytes", s.serveBytes))
+	client("POST /v1/call/{name}", s.Meter.Measured("call", s.serveCall))
+	client("GET /v1/status", s.serveStatus)
+	client("GET /v1/backup", s.serveBackup)
+	mux.Handle("POST "+proposePath, g.Member(http.HandlerFunc(s.servePropose)))
+	mux.Handle("GET /v1/stream", g.Member(&stream.Handler{Recorder: s.Node.Recorder, Do: s.Node.Do,
+		Post: s.Node.Post, Header: s.header, Clock: s.Node.Clock, Patience: s.StreamTime,
+		Sockets: s.Node.Peers.Sockets, Connections: s.Meter.Connections}))
+	mux.Handle("POST /v1/admin/cut", g.Admin(s.faults(s.serveCut)))
+	mux.Handle("POST /v1/admin/campaign", g.Admin(s.faults(s.serveCampaign)))
+	mux.Handle("POST /v1/admin/transfer", g.Admin(http.HandlerFunc(s.serveTransfer)))
+	mux.Handle("POST /v1/admin/change", g.Admin(http.HandlerFunc(s.serveChange)))
+	if s.Group == "" {
+		s.ofServer(mux)
+	}
+	for _, m := range s.Mounted {
+		mux.Handle(m.Pattern, m.Handler)
+	}
+	watches := g.Client(http.HandlerFunc(s.serveWatch))
+	all := Keys(g.Client(s.Meter.Measured("", s.serveKV)), KeyWatches(watches, http.HandlerFunc(
+		func(w http.ResponseWriter, r *http.Request) {
+			if _, pattern := mux.Handler(r); pattern == "" {
+				s.Meter.Refuse(w, NoRoute(mux, r, ""))
+				return
+			}
+			mux.ServeHTTP(w, r)
+		})))
+	return OfCluster(s.Node.Peers.Self.Cluster, all)
+}
+
+// ofServer adds the paths that have to do with the server as a whole.
+func (s *Service) ofServer(mux *http.ServeMux) {
+	g := s.Guard
+	mux.Handle("GET /metrics", g.Client(s.Meter.Handler()))
+	mux.HandleFunc("GET /healthz", s.serveHealth)
+	mux.HandleFunc("GET /readyz", s.serveReady)
+	mux.Handle("GET /v1/peer", g.Member(s.Node.Peers))
+	mux.Handle("GET /debug/pprof/", g.Admin(http.HandlerFunc(pprof.Index)))
+	mux.Handle("GET /debug/pprof/profile", g.Admin(http.HandlerFunc(pprof.Profile)))
+	mux.Handle("GET /debug/pprof/trace", g.Admin(http.HandlerFunc(pprof.Trace)))
+}
+
+// Keys is documented as server.Keys.
+func Keys(kv, next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if strings.HasPrefix(r.URL.EscapedPath(), kvPath) {
+			kv.ServeHTTP(w, r)
+			return
+		}
+		next.ServeHTTP(w, r)
+	})
+}
+
+// NoRoute is the problem of a request for which a mux has no pattern but rest, see Methods.
+func NoRoute(mux *http.ServeMux, r *http.Request, rest string) *respond.Problem {
+	if allowed := Methods(mux, r, rest); allowed != "" {
+		return respond.NotAllowed(r, "this path", allowed)
+	}
+	return NoPath(r)
+}
+
+// NoPath is the problem of a request for a path that does not exist.
+func NoPath(r *http.Request) *respond.Problem {
+	return &respond.Problem{Status: http.StatusNotFound, Text: "no such path: " +
+		respond.Quote(r.URL.Path)}
+}
+
+// Methods is documented as server.Methods.
+func Methods(mux *http.ServeMux, r *http.Request, rest string) string {
+	var allowed []string
+	for _, method := range []string{"GET", "HEAD", "POST", "PUT", "PATCH", "DELETE"} {
+		try := &http.Request{Method: method, URL: r.URL, Host: r.Host}
+		if _, pattern := mux.Handler(try); pattern != rest {
+			allowed = append(allowed, method)
+		}
+	}
+	return strings.Join(allowed, ", ")
+}

@@ -1,0 +1,146 @@
+package api
+
+import (
+	"net/http"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/server/internal/auth/authz"
+	"github.com/raftarium/raftarium/server/internal/transport/peers"
+	"github.com/raftarium/raftarium/server/internal/transport/respond"
+	"github.com/raftarium/raftarium/server/wire"
+)
+
+// Metadata implements server.ClientProtocol.
+func (s *Service) Metadata() wire.Metadata {
+	st := s.Node.Status()
+	m := wire.Metadata{ID: s.Node.Raft.ID, Cluster: s.Node.Peers.Self.Cluster.String(),
+		Group: s.Group, Machine: s.Node.Machine.Name(), Store: s.Node.Store.Kind(), Term: st.Term,
+		Leader: orNull(st.Leader), Cut: s.cut.Load(), Transfer: orNull(st.Transfer),
+		Nodes: []wire.NodeStatus{NodeStatusOf(&st, s.Node.Store.Kind())}}
+	conf, err := st.Config.Unpack()
+	if err == nil {
+		m.Configuration = wire.ConfigurationOf(&conf)
+	}
+	for _, id := range conf.Members() {
+		m.Members = append(m.Members, peers.Status(s.Book, s.Node.Raft.ID, id))
+	}
+	if err := s.Node.Err(); err != nil {
+		m.Failed, m.Nodes[0].Alive = err.Error(), false
+	}
+	return m
+}
+
+// NodeStatusOf converts the status of a running node for JSON.
+func NodeStatusOf(st *raft.Status, store string) wire.NodeStatus {
+	return wire.NodeStatus{ID: st.ID, Name: st.ID.String(), Role: st.Role.String(), Term: st.Term,
+		VotedFor: orNull(st.Vote), CommitIndex: st.Commit, LastApplied: st.Applied,
+		LastIndex: st.Last.Index, SnapshotIndex: st.Snapshot.Index, FirstIndex: st.Base.Index + 1,
+		FirstPos: st.Base.Pos, Alive: !st.Stopped, Doubtful: st.Doubtful, DiskFull: st.Full,
+		Store: store}
+}
+
+func orNull(id raft.NodeID) *raft.NodeID {
+	if id == 0 {
+		return nil
+	}
+	return &id
+}
+
+// serveStatus answers GET /v1/status.
+func (s *Service) serveStatus(w http.ResponseWriter, _ *http.Request) {
+	respond.WriteJSON(w, http.StatusOK, s.Metadata())
+}
+
+// header tells a hub, or a viewer, what this node is a source of.
+func (s *Service) header() trace.Header {
+	h := trace.Header{
+		Major: trace.Major, Minor: trace.Minor, Kind: trace.Live, Engine: "raftarium",
+		Build: s.Build, Origin: "empty", Title: s.Node.Raft.ID.String(),
+		Cluster: s.Node.Peers.Self.Cluster, Clock: trace.Running,
+		ElectionMin: s.Node.Raft.ElectionMin, ElectionMax: s.Node.Raft.ElectionMax,
+		Heartbeat: s.Node.Raft.Heartbeat, Store: s.Node.Store.Kind(),
+		Machine: s.Node.Machine.Name(),
+	}
+	for _, m := range s.Metadata().Members {
+		h.Members = append(h.Members, trace.Member{ID: m.ID, Name: m.Name, Address: m.Address,
+			EngineID: m.Name})
+	}
+	return h
+}
+
+// serveHealth answers GET /healthz: 200 while the process works, whether or not the cluster does. A
+// server that fails it is to be started again.
+func (s *Service) serveHealth(w http.ResponseWriter, r *http.Request) {
+	p := s.ill()
+	if p != nil && p.Why == raft.WhySaveFailed && s.tells(r) {
+		p.Text = s.Node.Err().Error()
+	}
+	s.wellOr(w, p)
+}
+
+// serveReady answers GET /readyz: 200 while clients can be served here, else 503 with the reason. A
+// server that fails it gets no clients for a while.
+func (s *Service) serveReady(w http.ResponseWriter, _ *http.Request) {
+	p := s.ill()
+	if p == nil {
+		p = s.unready()
+	}
+	s.wellOr(w, p)
+}
+
+func (s *Service) wellOr(w http.ResponseWriter, p *respond.Problem) {
+	if p != nil {
+		respond.WriteProblem(w, p)
+		return
+	}
+	respond.WriteJSON(w, http.StatusOK, map[string]bool{"ok": true})
+}
+
+// ill says why the server does not work; nil if it does.
+func (s *Service) ill() *respond.Problem {
+	switch {
+	case s.refusing.Load():
+		return respond.Stopping()
+	case s.Node.Err() != nil:
+		return &respond.Problem{Status: http.StatusServiceUnavailable, Why: raft.WhySaveFailed,
+			Text: "the server has stopped because of an error; see its log"}
+	}
+	return nil
+}
+
+// tells reports whether somebody may read an error of the disk, which names files. Strangers ask
+// for the health too.
+func (s *Service) tells(r *http.Request) bool {
+	return authz.Admits(s.Guard, r) && (s.Guard.Near(r) || s.Guard.Trusted(r))
+}
+
+// unready says why a server that works cannot serve clients now; nil if it can.
+func (s *Service) unready() *respond.Problem {
+	st := s.Node.Status()
+	no := func(why raft.Reason, text string) *respond.Problem {
+		return &respond.Problem{Status: http.StatusServiceUnavailable, Why: why, Leader: st.Leader,
+			Retry: true, Text: text}
+	}
+	conf, err := st.Config.Unpack()
+	switch {
+	case err != nil || !conf.Member(s.Node.Raft.ID):
+		return no(raft.WhyRemoved, "this server is not a member of the cluster: it was removed, "+
+			"or not added yet")
+	case st.Doubtful:
+		return no(raft.WhyDoubtful, "this server may lack entries that it acknowledged, and "+
+			"serves no clients until it has caught up")
+	case st.Leader == 0:
+		return no(raft.WhyNoLeader, "this server knows of no leader: an election is under way, or "+
+			"it cannot reach a majority of the servers")
+	}
+	switch behind := s.Node.Behind(); {
+	case behind && st.Full:
+		return no(raft.WhyDiskFull, "the disk is full, so this server cannot save what the "+
+			"others have committed")
+	case behind:
+		return no(raft.WhyCatchUp, "this server has not yet applied everything that the cluster "+
+			"has committed")
+	}
+	return nil
+}

@@ -1,0 +1,175 @@
+package api
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/machine"
+	"github.com/raftarium/raftarium/server/internal/auth/authz"
+	"github.com/raftarium/raftarium/server/internal/node/loop"
+	"github.com/raftarium/raftarium/server/internal/node/watch"
+	"github.com/raftarium/raftarium/server/internal/transport/respond"
+)
+
+const watchPath = "/v1/watch"
+
+// KeyWatches routes requests to watch keys, in any group, to watches, and all others to next. The
+// path is shared with the viewers' websocket, which is open to everyone and has other parameters.
+func KeyWatches(watches, next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if watchesKeys(r) {
+			watches.ServeHTTP(w, r)
+			return
+		}
+		next.ServeHTTP(w, r)
+	})
+}
+
+func watchesKeys(r *http.Request) bool {
+	if _, inner := OfGroup(r); inner.URL.Path != watchPath {
+		return false
+	}
+	// URL.Query would drop a malformed parameter, which must be refused with a reason.
+	for parameter := range strings.SplitSeq(r.URL.RawQuery, "&") {
+		switch name, _, _ := strings.Cut(parameter, "="); name {
+		case "key", "prefix", "from":
+			return true
+		}
+	}
+	return false
+}
+
+// serveWatch answers GET /v1/watch with a stream of changes. Any server can serve it.
+func (s *Service) serveWatch(w http.ResponseWriter, r *http.Request) {
+	watcher, from, err := s.openWatch(r)
+	if err != nil {
+		s.Meter.Refuse(w, err)
+		return
+	}
+	defer watcher.Close()
+	control := http.NewResponseController(w)
+	// The server's read timeout would otherwise cancel the request.
+	if err := control.SetReadDeadline(time.Time{}); err != nil {
+		s.Meter.Refuse(w, err)
+		return
+	}
+	w.Header().Set("Content-Type", "application/x-ndjson")
+	w.Header().Set("X-Content-Type-Options", "nosniff")
+	w.Header().Set("Cache-Control", "no-store")
+	w.Header().Set("X-Accel-Buffering", "no") // nginx buffers responses by default
+	if r.Method == http.MethodHead {
+		return
+	}
+	stream := &watchStream{service: s, to: w, control: control, watcher: watcher, sent: from - 1}
+	stream.run(r.Context())
+}
+
+// openWatch checks a request and returns its watcher, and the index at which that starts.
+func (s *Service) openWatch(r *http.Request) (*watch.Watcher, raft.Index, error) {
+	if !authz.Reads(r) {
+		return nil, 0, respond.NotAllowed(r, "this path", "GET, HEAD")
+	}
+	filter, from, err := parseWatch(r.URL.RawQuery)
+	if err != nil {
+		return nil, 0, respond.BadRequest(err.Error())
+	}
+	feed := s.Node.Changes()
+	if feed == nil {
+		return nil, 0, s.noKeysToWatch()
+	}
+	if from == 0 {
+		ctx, cancel := context.WithTimeout(r.Context(), s.Timeout)
+		defer cancel()
+		at, _, err := s.List(ctx, machine.List{Keys: 1, NoValues: true}) // for the read index
+		if err != nil {
+			return nil, 0, err
+		}
+		from = max(at.Index+1, feed.First()) // it may have installed a newer snapshot meanwhile
+	} else if p := s.cannotWatch(); p != nil {
+		return nil, 0, p
+	}
+	if first := feed.First(); from < first {
+		return nil, 0, compacted(from, first)
+	}
+	watcher, err := feed.Watch(filter, from)
+	if err != nil {
+		return nil, 0, &respond.Problem{Status: http.StatusServiceUnavailable, Retry: true,
+			Why: raft.WhyTooMany, Text: fmt.Sprintf("this server already has %d watchers; use "+
+				"another server, or watch a prefix instead of many keys", loop.MaxWatchers)}
+	}
+	return watcher, from, nil
+}
+
+// parseWatch parses the parameters of a watch. From is 0 if the request has none.
+func parseWatch(rawQuery string) (filter watch.Filter, from raft.Index, err error) {
+	query, err := url.ParseQuery(rawQuery)
+	if err != nil {
+		return filter, 0, err
+	}
+	for name, values := range query {
+		switch {
+		case len(values) > 1:
+			return filter, 0, fmt.Errorf("the parameter %s is given more than once",
+				respond.Quote(name))
+		case name == "key" || name == "prefix":
+			filter = watch.Filter{Key: values[0], Prefix: name == "prefix"}
+		case name == "from":
+			n, err := strconv.ParseUint(values[0], 10, 64)
+			if from = raft.Index(n); err != nil || n == 0 {
+				return filter, 0, fmt.Errorf("from=%s is not an index of at least 1; leave it out "+
+					"to start with the next change", respond.Quote(values[0]))
+			}
+		default:
+			return filter, 0, fmt.Errorf("the parameter %s is not known; there are key, prefix "+
+				"and from", respond.Quote(name))
+		}
+	}
+	switch {
+	case query.Has("key") == query.Has("prefix"):
+		err = errors.New("give either key=KEY or prefix=PREFIX; an empty prefix selects all keys")
+	case filter.Key == "" && !filter.Prefix:
+		err = errors.New("the key is empty; to watch all keys, use an empty prefix")
+	case len(filter.Key) > machine.MaxKey:
+		err = fmt.Errorf("the key or prefix has %d bytes; at most %d are allowed", len(filter.Key),
+			machine.MaxKey)
+	}
+	return filter, from, err
+}
+
+// noKeysToWatch returns the error for a group that does not run the key-value machine.
+func (s *Service) noKeysToWatch() error {
+	name := s.Node.Machine.Name()
+	text := "this cluster runs --machine " + name + ", which has no keys to watch"
+	if name == "ledger" {
+		text += "; follow it with 'raftarium read 0 --follow' or GET " +
+			s.path("/v1/ledger/from/{index}")
+	}
+	return &respond.Problem{Status: http.StatusConflict, Text: text}
+}
+
+// cannotWatch returns why this server may not learn of new changes, or nil if it will.
+func (s *Service) cannotWatch() *respond.Problem {
+	if p := s.ill(); p != nil {
+		return p
+	}
+	if p := s.unready(); p != nil || !s.Node.Isolated() {
+		return p
+	}
+	return &respond.Problem{Status: http.StatusServiceUnavailable, Why: raft.WhyNoLeader,
+		Retry: true, Text: "this server no longer receives messages from a leader: it is cut " +
+			"off, or was removed from the cluster"}
+}
+
+// compacted returns the error for a watch from an index that is no longer retained.
+func compacted(from, first raft.Index) *respond.Problem {
+	return &respond.Problem{Status: http.StatusGone, Index: first, Text: fmt.Sprintf("the changes "+
+		"at index %d are no longer retained; this server has those from index %d on. Read the "+
+		"keys again, and watch from the index after that read", from, first)}
+}

@@ -1,0 +1,149 @@
+package api
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"net/http"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/machine"
+	"github.com/raftarium/raftarium/server/internal/node/watch"
+	"github.com/raftarium/raftarium/server/internal/transport/respond"
+	"github.com/raftarium/raftarium/server/wire"
+)
+
+const (
+	// watchProgress is the interval of progress lines, and of checks that the server is still
+	// connected to its cluster.
+	watchProgress = time.Second
+	// watchChunk is how many bytes a stream encodes before it writes them. It exceeds that by at
+	// most the changes of one log entry.
+	watchChunk = 64 << 10
+	// watchGoodbye is how long a client may take to accept the last lines of a server that stops.
+	watchGoodbye = 100 * time.Millisecond
+)
+
+// watchStream writes the changes of one watcher to an HTTP response.
+type watchStream struct {
+	service *Service
+	to      http.ResponseWriter
+	control *http.ResponseController
+	watcher *watch.Watcher
+	sent    raft.Index // all changes up to this index have been written
+
+	mu       sync.Mutex // orders the changes of the write deadline
+	stopping bool       // the deadline is final
+}
+
+// run streams until the client disconnects, or until this server cannot continue.
+func (s *watchStream) run(ctx context.Context) {
+	var interrupter sync.WaitGroup
+	defer interrupter.Wait()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	interrupter.Go(func() { s.interruptAtShutdown(ctx) })
+
+	ticker := time.NewTicker(watchProgress)
+	defer ticker.Stop()
+	unhealthy := false // at the previous tick
+	for ok := s.sendLine(wire.WatchLine{}); ok; {
+		select {
+		case <-s.watcher.Ready():
+			ok = s.sendChanges(false)
+		case <-ticker.C:
+			// One failed check is tolerated, so that an election does not end every stream.
+			p := s.service.cannotWatch()
+			if p != nil && unhealthy {
+				s.end(p)
+				return
+			}
+			unhealthy, ok = p != nil, s.sendChanges(true)
+		case <-s.service.over:
+			s.end(respond.Stopping())
+			return
+		case <-s.service.Node.Failed():
+			s.end(s.service.ill())
+			return
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+// interruptAtShutdown keeps a write to a client that does not read from delaying a shutdown.
+func (s *watchStream) interruptAtShutdown(ctx context.Context) {
+	select {
+	case <-s.service.over:
+		s.setDeadline(watchGoodbye, true)
+	case <-ctx.Done():
+	}
+}
+
+func (s *watchStream) setDeadline(after time.Duration, final bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if !s.stopping {
+		s.stopping = final
+		_ = s.control.SetWriteDeadline(time.Now().Add(after)) // if it fails, so does the write
+	}
+}
+
+// end sends the newest position, from which another server can continue, and then the error.
+func (s *watchStream) end(p *respond.Problem) {
+	if s.sendChanges(false) {
+		s.sendLine(wire.WatchLine{Error: p.Text, Status: p.Status})
+	}
+}
+
+// encoders are shared, so that an idle watcher holds no buffer.
+var encoders = sync.Pool{New: func() any { return new(watch.Encoder) }}
+
+// sendChanges writes the next chunk of changes. If there are none and progress is set, it writes a
+// progress line. It reports whether the stream can continue.
+func (s *watchStream) sendChanges(progress bool) bool {
+	e := encoders.Get().(*watch.Encoder)
+	defer func() {
+		if cap(e.Lines()) <= 4*watchChunk {
+			e.Reset()
+			encoders.Put(e)
+		}
+	}()
+	var err error
+	s.sent, err = s.watcher.Read(func(c machine.Change) bool {
+		if !bytes.HasPrefix(c.Key, []byte(listPrefix)) {
+			e.Add(c)
+		}
+		return len(e.Lines()) < watchChunk
+	})
+	switch {
+	case err != nil:
+		p := compacted(s.sent+1, s.service.Node.Changes().First())
+		s.sendLine(wire.WatchLine{Error: p.Text, Status: p.Status, FirstIndex: p.Index})
+		return false
+	case len(e.Lines()) > 0:
+		return s.write(e.Lines())
+	}
+	return !progress || s.sendLine(wire.WatchLine{})
+}
+
+// sendLine writes a line without changes, at the current position.
+func (s *watchStream) sendLine(line wire.WatchLine) bool {
+	line.Index = s.sent
+	b, err := json.Marshal(line)
+	return err == nil && s.write(append(b, '\n'))
+}
+
+// write sends lines, and reports whether the client has accepted each chunk of them in time.
+func (s *watchStream) write(lines []byte) bool {
+	for chunk := range slices.Chunk(lines, 2*watchChunk) {
+		s.setDeadline(s.service.StreamTime, false)
+		if _, err := s.to.Write(chunk); err != nil {
+			return false
+		}
+	}
+	return s.control.Flush() == nil
+}

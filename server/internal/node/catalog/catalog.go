@@ -1,0 +1,71 @@
+// Package catalog defines how the Raft groups of a cluster are named and recorded. Servers read
+// these records when they start, and a restore writes them for a new cluster.
+//
+// Each group other than the first is recorded in two places. The data directory of every server has
+// its store in groups/NAME and its Founding in groups/NAME.json. If the first group is a key-value
+// store, that also holds the Founding under Key, which is how a new server learns of the group.
+package catalog
+
+import (
+	"fmt"
+	"path/filepath"
+	"strings"
+
+	"github.com/google/uuid"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/transport/respond"
+	"github.com/raftarium/raftarium/server/wire"
+)
+
+// Folder is the subdirectory of a data directory that holds the groups other than the first.
+const Folder = "groups"
+
+// KeyPrefix begins the keys that list groups in the first group's key-value store.
+const KeyPrefix = "\x00groups/"
+
+// MaxName is the maximum length of a group's name, in bytes.
+const MaxName = 32
+
+// Founding is the initial configuration of a group. It is the same on all servers.
+type Founding struct {
+	Machine string        `json:"machine"`
+	Members []raft.NodeID `json:"members"` // the voters, sorted
+	// Boots are the incarnations of the members that were running when the group was added. A
+	// member cannot have lost data of the group during that incarnation.
+	Boots map[raft.NodeID]uint32 `json:"boots,omitempty"`
+}
+
+// CheckName returns an error if name is not a valid name for a group.
+func CheckName(name string) error {
+	invalid := func(r rune) bool { return (r < 'a' || r > 'z') && (r < '0' || r > '9') && r != '-' }
+	if name == "" || len(name) > MaxName || strings.ContainsFunc(name, invalid) ||
+		name[0] < 'a' || name[0] > 'z' {
+		return fmt.Errorf("the name of a group has up to %d lower-case letters, digits and "+
+			"hyphens, and begins with a letter; %s does not", MaxName, respond.Quote(name))
+	}
+	return nil
+}
+
+// ID returns the UUID of a group. The first group has the cluster's UUID, and those of the others
+// are derived from it and from their names.
+func ID(cluster uuid.UUID, group string) uuid.UUID {
+	if group == wire.FirstGroup || group == "" {
+		return cluster
+	}
+	return uuid.NewSHA1(cluster, []byte(group))
+}
+
+// Key returns the key that lists a group. It contains the cluster's UUID, so a restored cluster
+// ignores the list that it inherits from the old one.
+func Key(cluster uuid.UUID, group string) string {
+	return KeyPrefix + cluster.String() + "/" + group
+}
+
+// Dir returns the directory of a group's store within a server's data directory.
+func Dir(data, group string) string {
+	if group == wire.FirstGroup {
+		return data
+	}
+	return filepath.Join(data, Folder, group)
+}

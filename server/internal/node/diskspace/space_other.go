@@ -1,0 +1,8 @@
+//go:build !(linux || darwin || freebsd || windows)
+
+package diskspace
+
+import "errors"
+
+// Space is not known on this system.
+func Space(string) (size, free uint64, err error) { return 0, 0, errors.ErrUnsupported }

@@ -1,0 +1,15 @@
+//go:build linux || darwin || freebsd
+
+package diskspace
+
+import "syscall"
+
+// Space returns the size of the disk that holds a directory, and how much of it this process may
+// still use, in bytes.
+func Space(dir string) (size, free uint64, err error) {
+	var st syscall.Statfs_t
+	if err := syscall.Statfs(dir, &st); err != nil {
+		return 0, 0, err
+	}
+	return st.Blocks * uint64(st.Bsize), uint64(max(st.Bavail, 0)) * uint64(st.Bsize), nil
+}

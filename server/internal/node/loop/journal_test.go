@@ -1,0 +1,124 @@
+package loop
+
+import (
+	"bytes"
+	"log/slog"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/node/metrics"
+)
+
+// newTestJournal returns a journal of S1 in a cluster of three, and what it writes.
+func newTestJournal() (*journal, *bytes.Buffer) {
+	var out bytes.Buffer
+	cfg := Config{Raft: raft.DefaultConfig(), Log: slog.New(slog.NewTextHandler(&out,
+		&slog.HandlerOptions{ReplaceAttr: func(_ []string, a slog.Attr) slog.Attr {
+			if a.Key == slog.TimeKey {
+				return slog.Attr{}
+			}
+			return a
+		}}))}
+	conf := raft.Configuration{Voters: []raft.NodeID{1, 2, 3}}
+	cfg.Raft.ID = 1
+	cfg.Meter = metrics.New(&metrics.Reader{Status: func() raft.Status { return raft.Status{} },
+		Lag: func() map[raft.NodeID]raft.Index { return nil }, Bodies: func() int64 { return 0 }})
+	return newJournal(&cfg, conf.Pack), &out
+}
+
+// wrote holds the lines that were written against patterns, one for each line.
+func wrote(t *testing.T, out *bytes.Buffer, patterns ...string) {
+	t.Helper()
+	lines := strings.Split(strings.TrimSpace(out.String()), "\n")
+	if len(lines) != len(patterns) {
+		t.Fatalf("there are %d lines, not %d:\n%s", len(lines), len(patterns), out)
+	}
+	for i, p := range patterns {
+		if !regexp.MustCompile("^level=INFO msg=" + p + "$").MatchString(lines[i]) {
+			t.Errorf("line %d is\n%s\nand should be like\n%s", i+1, lines[i], p)
+		}
+	}
+}
+
+func TestAnElectionWithoutRefusalsNamesNone(t *testing.T) {
+	j, out := newTestJournal()
+	for _, n := range []raft.Note{
+		{Kind: raft.NoteBecamePreCand, Why: raft.WhyElectionTimeout, Term: 4},
+		{Kind: raft.NoteVoteCounted, Peer: 1, Count: 1, Pre: true},
+		{Kind: raft.NoteBecamePreCand, Why: raft.WhyElectionTimeout, Term: 4},
+	} {
+		j.noted(&n)
+	}
+	wrote(t, out, `"an election ended without a majority" node=S1 `+
+		`why="it did not hear from a leader within the timeout" votes=1 noAnswer="S2, S3"`)
+}
+
+func TestTheLogTellsWhoLeadsAndWhy(t *testing.T) {
+	j, out := newTestJournal()
+	for _, n := range []raft.Note{
+		{Kind: raft.NoteBecameFollower, Why: raft.WhyStarted},
+		{Kind: raft.NoteBecamePreCand, Why: raft.WhyElectionTimeout, Term: 4},
+		{Kind: raft.NoteVoteCounted, Peer: 1, Count: 1, Pre: true},
+		{Kind: raft.NoteVoteDenied, Peer: 2, Why: raft.WhyLogBehindIndex, Pre: true},
+		{Kind: raft.NoteBecamePreCand, Why: raft.WhyElectionTimeout, Term: 4},
+		{Kind: raft.NoteVoteCounted, Peer: 1, Count: 1, Pre: true},
+		{Kind: raft.NoteVoteCounted, Peer: 3, Count: 2, Pre: true},
+		{Kind: raft.NoteBecameCandidate, Why: raft.WhyPreVoteWon, Term: 4},
+		{Kind: raft.NoteVoteCounted, Peer: 1, Count: 1},
+		{Kind: raft.NoteVoteCounted, Peer: 3, Count: 2},
+		{Kind: raft.NoteBecameLeader, Term: 4, Count: 2},
+		{Kind: raft.NoteBecameFollower, Term: 4, Why: raft.WhyNoQuorum},
+	} {
+		j.noted(&n)
+	}
+	j.following(0, 4)
+	j.following(3, 5)
+	j.following(3, 5)
+	wrote(t, out,
+		`"an election ended without a majority" node=S1 why="it did not hear from a leader within the timeout" `+
+			`votes=1 refused="S2: the candidate's log is shorter" noAnswer=S3`,
+		`"this server leads" node=S1 term=4 votes=2 why="it did not hear from a leader within the timeout"`,
+		`"this server no longer leads" node=S1 term=4 why="it did not hear from a majority within a timeout"`,
+		`"another server leads" node=S1 leader=S3 term=5`)
+	metrics, err := j.meter.Registry.Gather()
+	if err != nil {
+		t.Fatal(err)
+	}
+	sums := map[string]float64{}
+	for _, f := range metrics {
+		for _, m := range f.Metric {
+			sums[f.GetName()] += m.GetCounter().GetValue()
+		}
+	}
+	if n := sums["raftarium_campaigns_total"]; n != 2 {
+		t.Errorf("of two elections the metric counts %v", n)
+	}
+	if n := sums["raftarium_leader_changes_total"]; n != 2 {
+		t.Errorf("of two leaders the metric counts %v", n)
+	}
+}
+
+func TestTheLogTellsWhatTakesTooLong(t *testing.T) {
+	j, out := newTestJournal()
+	j.saved(1, 100, time.Millisecond, 100*time.Millisecond)
+	j.saved(2, 2000, time.Millisecond, time.Second)
+	w := work{messages: 2, requests: 3, applied: 5, snapshot: 40 * time.Millisecond}
+	w.began = time.Now()
+	j.turned(&w, 9)
+	for range 3 {
+		w.began = time.Now().Add(-time.Second)
+		j.turned(&w, 9)
+	}
+	j.turns.next = time.Time{} // the pause is over
+	j.turned(&w, 9)
+	ref := raft.SnapshotRef{Mark: raft.Mark{Index: 7}, Size: 99}
+	j.snapshotSaved(&ref, 1234*time.Microsecond, 98765*time.Microsecond)
+	busy := `"the node was busy for longer than a heartbeat" node=S1 took=1\S*s messages=2 requests=3 ` +
+		`applied=4 snapshot=40ms`
+	wrote(t, out, `"the disk is slow" node=S1 took=1s entries=2 bytes=2000`, busy,
+		busy+` notShown=2`,
+		`"a snapshot was taken" node=S1 index=7 bytes=99 making=1.23ms saving=98.8ms`)
+}

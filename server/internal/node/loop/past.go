@@ -1,0 +1,26 @@
+package loop
+
+import "github.com/raftarium/raftarium/server/internal/events/history"
+
+// recalled returns the ring of important events, with those from before this start.
+func recalled(c *Config) *history.Ring {
+	if c.Past == nil {
+		return &history.Ring{}
+	}
+	if err := c.Past.Recall(); err != nil {
+		c.Log.Warn("could not read the important events from before this start; the page will not "+
+			"show them", "node", c.Raft.ID.String(), "err", err.Error())
+	}
+	return c.Past.Ring
+}
+
+// keepPast writes down new important events. It may have to wait for the disk.
+func (n *Node) keepPast() {
+	if n.Past == nil {
+		return
+	}
+	if err := n.Past.Keep(); err != nil {
+		n.Log.Debug("could not save the important events; it is tried again", "node", n.id.String(),
+			"err", err.Error())
+	}
+}

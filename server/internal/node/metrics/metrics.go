@@ -1,0 +1,208 @@
+// Package metrics counts and measures what a server does, for GET /metrics.
+package metrics
+
+import (
+	"net/http"
+	"strconv"
+	"sync"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/server/internal/transport/respond"
+)
+
+// Meter counts and measures what the server does, for /metrics. Each server has a registry of its
+// own, so that several can live in one process. The arrays are indexed by the value that their
+// label tells: what runs for every message looks nothing up.
+type Meter struct {
+	Registry    *prometheus.Registry
+	to          prometheus.Registerer // puts the group's name into what is registered
+	process     *prometheus.Registry  // what concerns the process, and no group
+	groups      groups                // the metrics of other groups
+	sentBy      [trace.ClassOther + 1]prometheus.Counter
+	receivedBy  [trace.ClassOther + 1]prometheus.Counter
+	droppedBy   [trace.DropClosed + 1]prometheus.Counter
+	preVotes    prometheus.Counter    // elections that the node asked about,
+	candidacies prometheus.Counter    // stood for,
+	wins        prometheus.Counter    // and won
+	reads       [4]prometheus.Counter // by their outcome
+	byRound     prometheus.Counter    // how often reads were proven, by a round of heartbeats
+	byLease     prometheus.Counter    // or by a lease
+	begun       prometheus.Counter    // transfers of leadership that this node began,
+	handed      prometheus.Counter    // that came to the word to the other,
+	failed      prometheus.Counter    // and that ended with another leader than was meant
+	problems    *prometheus.CounterVec
+	Connections prometheus.Gauge
+	Append      prometheus.Histogram
+	write       prometheus.Histogram
+	sync        prometheus.Histogram
+	batches     prometheus.Counter
+	entries     prometheus.Counter
+	requests    *prometheus.HistogramVec // by kind, size and result
+	series      sync.Map                 // the histograms of requests, by their labels
+	running                              // how the node loop, snapshots and elections go
+}
+
+// namespace stands before the names of all metrics.
+const namespace = "raftarium"
+
+// Reader has what is read only when somebody asks for the metrics.
+type Reader struct {
+	Status func() raft.Status
+	// Lag returns how many entries each follower of this node is behind.
+	Lag    func() map[raft.NodeID]raft.Index
+	Bodies func() int64 // memory that the bodies of open requests take
+	Dir    string       // the data directory; empty for a store in memory
+	Build  string       // the version of the program
+	Peers  int          // the version of the protocol between members
+	Group  string       // the name of a group beside the first one
+}
+
+// New makes a meter for a server.
+func New(r *Reader) *Meter {
+	m := &Meter{Registry: prometheus.NewRegistry(), process: prometheus.NewRegistry()}
+	m.to = m.Registry
+	if r.Group != "" {
+		m.to = prometheus.WrapRegistererWith(prometheus.Labels{"group": r.Group}, m.Registry)
+	}
+	sent := m.counters("messages_sent_total", "Messages that the core sent.", "class")
+	received := m.counters("messages_received_total", "Messages that the core received.", "class")
+	for c := range m.sentBy {
+		m.sentBy[c] = sent.WithLabelValues(trace.Class(c).String())
+		m.receivedBy[c] = received.WithLabelValues(trace.Class(c).String())
+	}
+	dropped := m.counters("messages_dropped_total", "Messages that this node dropped.", "why")
+	for why := range m.droppedBy {
+		if why > 0 {
+			m.droppedBy[why] = dropped.WithLabelValues(trace.DropWhy(why).String())
+		}
+	}
+	elections := m.counters("elections_total", "Steps of elections: preVote when the node asked "+
+		"whether it would win, candidate when it stood for election, won. One election has up to "+
+		"three steps; campaigns_total counts each election once.", "kind")
+	m.preVotes = elections.WithLabelValues("preVote")
+	m.candidacies = elections.WithLabelValues("candidate")
+	m.wins = elections.WithLabelValues("won")
+	reads := m.counters("reads_total", "Reads that this node answered.", "outcome")
+	for o := range m.reads {
+		if o > 0 {
+			m.reads[o] = reads.WithLabelValues(raft.Outcome(o).String())
+		}
+	}
+	proofs := m.counters("read_proofs_total", "How often this node, as leader, confirmed that it "+
+		"may answer reads: by a round of heartbeats for all that wait, or by its lease.", "by")
+	m.byRound, m.byLease = proofs.WithLabelValues("round"), proofs.WithLabelValues("lease")
+	transfers := m.counters("transfers_total", "Steps of leadership transfers: begun, sent when "+
+		"the other server was told to stand for election, failed. One transfer has up to three.",
+		"kind")
+	m.begun, m.handed = transfers.WithLabelValues("begun"), transfers.WithLabelValues("sent")
+	m.failed = transfers.WithLabelValues("failed")
+	m.problems = m.counters("problems_total", "Requests that did not succeed, by their HTTP "+
+		"status.",
+		"status")
+	m.batches = m.counters("batches_total", "Batches, each written with one sync.").
+		WithLabelValues()
+	m.entries = m.counters("batch_entries_total", "Entries in all batches.").WithLabelValues()
+	m.Connections = prometheus.NewGauge(prometheus.GaugeOpts{Namespace: namespace,
+		Name: "connections", Help: "Open websockets of peers and hubs."})
+	m.to.MustRegister(m.Connections)
+	m.Append = m.histogram("append_seconds", "Time from a proposal to its answer.")
+	m.write = m.histogram("write_seconds", "Time in which the store wrote a batch, without its "+
+		"sync.")
+	m.sync = m.histogram("fsync_seconds", "Time in which a batch that changed the log was synced.")
+	m.requests = m.newRequests()
+	m.running = m.newRunning()
+	m.exposeStatus(r.Status)
+	m.to.MustRegister(lag(r.Lag))
+	if r.Group == "" {
+		m.exposeUsage(r)
+		m.process.MustRegister(buildInfo(r))
+	}
+	return m
+}
+
+func (m *Meter) counters(name, help string, labels ...string) *prometheus.CounterVec {
+	v := prometheus.NewCounterVec(prometheus.CounterOpts{Namespace: namespace, Name: name,
+		Help: help}, labels)
+	m.to.MustRegister(v)
+	return v
+}
+
+// histogram makes one whose first bucket ends at 50 microseconds, each at twice the one before.
+func (m *Meter) histogram(name, help string) prometheus.Histogram {
+	h := prometheus.NewHistogram(prometheus.HistogramOpts{Namespace: namespace, Name: name,
+		Help: help, Buckets: prometheus.ExponentialBuckets(50e-6, 2, 18)})
+	m.to.MustRegister(h)
+	return h
+}
+
+// Read counts a read that the core has answered.
+func (m *Meter) Read(o raft.Outcome) {
+	if int(o) < len(m.reads) && o > 0 {
+		m.reads[o].Inc()
+	}
+}
+
+// Sent counts a message that the core sends.
+func (m *Meter) Sent(msg *raft.Message) { m.sentBy[trace.ClassOf(msg)].Inc() }
+
+// Received counts a message that the core gets.
+func (m *Meter) Received(msg *raft.Message) { m.receivedBy[trace.ClassOf(msg)].Inc() }
+
+// Recorded counts what events tell.
+func (m *Meter) Recorded(ev *trace.Event) {
+	switch b := ev.Body.(type) {
+	case trace.Dropped:
+		if b.Why > 0 && int(b.Why) < len(m.droppedBy) {
+			m.droppedBy[b.Why].Inc()
+		}
+	case trace.Decided:
+		m.decided(&b.Note)
+	}
+}
+
+// decided counts what the core decides.
+func (m *Meter) decided(n *raft.Note) {
+	switch n.Kind {
+	case raft.NoteBecamePreCand:
+		m.preVotes.Inc()
+	case raft.NoteBecameCandidate:
+		m.candidacies.Inc()
+	case raft.NoteBecameLeader:
+		m.wins.Inc()
+	case raft.NoteReadConfirmed:
+		if n.Why == raft.WhyLease {
+			m.byLease.Inc()
+		} else {
+			m.byRound.Inc()
+		}
+	case raft.NoteTransferBegun:
+		m.begun.Inc()
+	case raft.NoteTransferSent:
+		m.handed.Inc()
+	case raft.NoteTransferEnded:
+		if n.Why != raft.WhyLeaderFound {
+			m.failed.Inc()
+		}
+	}
+}
+
+// Saved measures a batch that the disk took.
+func (m *Meter) Saved(entries, _ int, write, sync time.Duration) {
+	m.batches.Inc()
+	m.entries.Add(float64(entries))
+	m.write.Observe(write.Seconds())
+	if sync > 0 { // else it had nothing but pieces of a snapshot
+		m.sync.Observe(sync.Seconds())
+	}
+}
+
+// Refuse answers a request with the problem that err is, and counts it.
+func (m *Meter) Refuse(w http.ResponseWriter, err error) {
+	p := respond.ProblemOf(err)
+	m.problems.WithLabelValues(strconv.Itoa(p.Status)).Inc()
+	respond.WriteProblem(w, p)
+}

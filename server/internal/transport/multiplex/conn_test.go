@@ -1,0 +1,193 @@
+package multiplex
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"net/http/httptest"
+	"testing"
+
+	"github.com/coder/websocket"
+	"go.uber.org/goleak"
+)
+
+func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+
+// other serves pipes with a function, and returns one to it.
+func other(t *testing.T, serve func(*websocket.Conn)) *Conn {
+	t.Helper()
+	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		conn, err := websocket.Accept(w, r, nil)
+		if err != nil {
+			t.Error(err)
+			return
+		}
+		conn.SetReadLimit(MaxFrame)
+		serve(conn)
+		_ = conn.CloseNow()
+	}))
+	t.Cleanup(s.Close)
+	c, err := Dial(t.Context(), http.DefaultClient, s.URL+Path, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { c.Close(errors.New("the test is over")) })
+	return c
+}
+
+// ask sends a request and returns where its answer or its error comes.
+func ask(t *testing.T, c *Conn, body string) (id uint64, answer chan string, fails chan error) {
+	t.Helper()
+	answer, fails = make(chan string, 1), make(chan error, 1)
+	id, err := c.Send(t.Context(), Append, []byte(body), func(a *Answer, err error) {
+		if err != nil {
+			fails <- err
+			return
+		}
+		answer <- string(a.Body)
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return id, answer, fails
+}
+
+// TestAnswersFindTheirRequests answers in the reverse order, once three requests have come.
+func TestAnswersFindTheirRequests(t *testing.T) {
+	c := other(t, func(conn *websocket.Conn) {
+		var all []Request
+		for len(all) < 3 {
+			_, b, err := conn.Read(context.Background())
+			if err != nil {
+				return
+			}
+			some, err := ReadRequests(b)
+			if err != nil {
+				t.Error(err)
+			}
+			all = append(all, some...)
+		}
+		var frame []byte
+		for i := range all {
+			r := &all[len(all)-1-i]
+			frame = AppendAnswer(frame, &Answer{ID: r.ID, Status: 200, Body: r.Body})
+		}
+		_ = conn.Write(context.Background(), websocket.MessageBinary, frame)
+		_, _, _ = conn.Read(context.Background())
+	})
+	id, first, _ := ask(t, c, "first")
+	_, second, _ := ask(t, c, "second")
+	if !c.Forget(id) || c.Forget(id) {
+		t.Error("the first request was not forgotten once")
+	}
+	_, third, _ := ask(t, c, "third")
+	if a, b := <-second, <-third; a != "second" || b != "third" {
+		t.Errorf("the answers are %q and %q", a, b)
+	}
+	if len(first) != 0 {
+		t.Error("a request that was forgotten has got an answer")
+	}
+}
+
+// TestWhatHasNotLeftIsSaidToBeUnsent fills the connection, until a request cannot have left.
+func TestWhatHasNotLeftIsSaidToBeUnsent(t *testing.T) {
+	end := make(chan struct{})
+	c := other(t, func(conn *websocket.Conn) {
+		_, _, _ = conn.Read(context.Background())
+		<-end
+	})
+	_, _, first := ask(t, c, "it is read")
+	large := string(make([]byte, MaxRequest/2))
+	for range 5 {
+		ask(t, c, large)
+	}
+	_, _, last := ask(t, c, "it waits")
+	close(end)
+	if err := <-last; !errors.Is(err, ErrUnsent) {
+		t.Errorf("a request that has not left got %v", err)
+	}
+	if err := <-first; errors.Is(err, ErrUnsent) {
+		t.Error("a request that was read is said not to have been sent")
+	}
+	if _, err := c.Send(t.Context(), Append, nil, nil); !errors.Is(err, ErrUnsent) {
+		t.Errorf("after the end of the pipe a request got %v", err)
+	}
+}
+
+func TestAnOlderServerHasNoPipe(t *testing.T) {
+	s := httptest.NewServer(http.NotFoundHandler())
+	defer s.Close()
+	client := &http.Client{Transport: &http.Transport{}}
+	defer client.CloseIdleConnections()
+	if _, err := Dial(t.Context(), client, s.URL, nil); !errors.Is(err, ErrNone) {
+		t.Errorf("dialling it got %v", err)
+	}
+}
+
+// TestAFarewellGivesRequestsBack answers one of two requests before the farewell.
+func TestAFarewellGivesRequestsBack(t *testing.T) {
+	sent := make(chan struct{})
+	c := other(t, func(conn *websocket.Conn) {
+		<-sent
+		frame := AppendAnswer(nil, &Answer{ID: 1, Body: []byte("done")})
+		_ = conn.Write(context.Background(), websocket.MessageBinary, append(frame, Farewell...))
+		for {
+			if _, _, err := conn.Read(context.Background()); err != nil {
+				return
+			}
+		}
+	})
+	_, answer, _ := ask(t, c, "first")
+	_, _, fails := ask(t, c, "second")
+	close(sent)
+	if got := <-answer; got != "done" {
+		t.Errorf("the first request is answered %q", got)
+	}
+	if err := <-fails; !errors.Is(err, ErrUnsent) {
+		t.Errorf("the second one failed with %v", err)
+	}
+}
+
+// TestSendDoesNotWaitBehindForgottenRequests gives up one request after the other, as a client does
+// whose contexts end, while the server reads nothing. Together they exceed the buffers of the
+// connection. A Send that waited for the network would return only after the pipe was closed.
+func TestSendDoesNotWaitBehindForgottenRequests(t *testing.T) {
+	c := other(t, func(*websocket.Conn) { <-t.Context().Done() })
+	body := string(make([]byte, mostDirect-1))
+	for n := range 512 {
+		id, _, _ := ask(t, c, body)
+		if !c.Forget(id) {
+			t.Fatalf("request %d waited until the pipe was closed: %v", n, c.Err())
+		}
+	}
+}
+
+// TestForgottenRequestsDoNotPileUp gives up large requests until the pipe takes no more. When the
+// server reads again, there is room again, although it answers nothing.
+func TestForgottenRequestsDoNotPileUp(t *testing.T) {
+	stalled, resume := context.WithCancel(t.Context())
+	defer resume()
+	c := other(t, func(conn *websocket.Conn) {
+		<-stalled.Done()
+		for {
+			if _, _, err := conn.Read(context.Background()); err != nil {
+				return
+			}
+		}
+	})
+	ended, cancel := context.WithCancel(t.Context())
+	cancel()
+	body := make([]byte, 1<<20)
+	for taken := 0; ; taken += len(body) {
+		id, err := c.Send(ended, Append, body, func(*Answer, error) {})
+		if errors.Is(err, ErrUnsent) && errors.Is(err, context.Canceled) {
+			break
+		}
+		if err != nil || taken > 4*maxWeight {
+			t.Fatalf("the pipe took %d bytes that the server did not read: %v", taken, err)
+		}
+		c.Forget(id)
+	}
+	resume()
+	ask(t, c, "there is room again")
+}

@@ -1,0 +1,86 @@
+package peers
+
+import (
+	"context"
+	"log/slog"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+
+	"github.com/coder/websocket"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/trace"
+	book "github.com/raftarium/raftarium/server/internal/transport/address"
+	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
+)
+
+// TestAVoteArrivesWhileALargeMessageIsStuck has a peer that reads nothing more of its first
+// connection after the hello. An older peer knows of no second one.
+func TestAVoteArrivesWhileALargeMessageIsStuck(t *testing.T) {
+	votes, greeted := make(chan raft.Message, 1), make(chan string, 9)
+	over := make(chan struct{})
+	for _, lanes := range []string{promptLane, ""} {
+		peer := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if lanes != "" {
+				w.Header().Set(headerLanes, lanes)
+			}
+			conn, err := websocket.Accept(w, r, nil)
+			if err != nil {
+				return
+			}
+			defer conn.CloseNow()
+			conn.SetReadLimit(2 << 20)
+			_, _, _ = conn.Read(r.Context())
+			greeted <- r.URL.Query().Get("lane")
+			if lanes != "" && r.URL.Query().Get("lane") == "" {
+				<-over
+				return
+			}
+			for {
+				_, b, err := conn.Read(r.Context())
+				if err != nil {
+					return
+				}
+				if m, err := trace.DecodeMessage(b); err == nil && m.Body.Kind() == raft.KindRequestVote {
+					votes <- m
+				}
+			}
+		}))
+		nothing := func(*raft.Message) {}
+		log := slog.New(slog.DiscardHandler)
+		address := strings.TrimPrefix(peer.URL, "http://")
+		p := &Peers{Self: Hello{From: 1}, Log: log, Lost: nothing, Unsent: nothing,
+			Silent: func(raft.NodeID) {}, Disconnected: func() {}, Forward: NewForwarder(nil, nil),
+			Book: book.New(1, log, nil, "", func() {}, nil, nil)}
+		l := p.newLink(2, address)
+		ctx, stop := context.WithCancel(context.Background())
+		ended := make(chan struct{})
+		go func() { l.run(ctx); close(ended) }()
+		connections := <-greeted
+		if lanes != "" { // the second one may be greeted first
+			connections += <-greeted
+		}
+		if connections != lanes {
+			t.Errorf("the connections are for %q, not %q", connections, lanes)
+		}
+		for !l.up.Load() || l.apart.Load() != (lanes != "") {
+			wsconn.Sleep(ctx, 1)
+		}
+		for i := range 16 { // more than the kernel takes
+			e := []raft.Entry{{Index: raft.Index(i + 1), Data: make([]byte, 1<<20)}}
+			l.offer(raft.Message{Body: &raft.AppendEntries{PrevIndex: raft.Index(i), Entries: e}})
+		}
+		l.offer(raft.Message{From: 1, To: 2, Term: 7, Body: &raft.RequestVote{ForTerm: 7}})
+		if m := <-votes; m.Term != 7 {
+			t.Errorf("it got %+v", m)
+		}
+		if lanes != "" {
+			close(over)
+		}
+		stop()
+		<-ended
+		peer.Close()
+	}
+}

@@ -1,0 +1,141 @@
+package wsconn
+
+import (
+	"context"
+	"net/http"
+	"net/http/httptest"
+	"testing"
+	"time"
+
+	"github.com/coder/websocket"
+	"go.uber.org/goleak"
+)
+
+const (
+	patience = 20 * time.Second
+	quick    = 250 * time.Millisecond // a busy machine must not look dead
+)
+
+func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+
+// pair returns both ends of a websocket. No ping is answered until a test reads from them.
+func pair(t *testing.T, dials, accepts *Heart) (dialled, accepted *websocket.Conn) {
+	dials.every, accepts.every = quick, quick
+	conns, over := make(chan *websocket.Conn, 1), make(chan struct{})
+	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		conn, err := websocket.Accept(w, r, &websocket.AcceptOptions{
+			OnPingReceived: accepts.OnPing, OnPongReceived: accepts.OnPong})
+		if err != nil {
+			t.Error(err)
+		}
+		conns <- conn
+		<-over
+	}))
+	t.Cleanup(func() { close(over); s.Close() })
+	conn, _, err := websocket.Dial(context.Background(), "ws"+s.URL[len("http"):],
+		&websocket.DialOptions{OnPingReceived: dials.OnPing, OnPongReceived: dials.OnPong})
+	if err != nil {
+		t.Fatal(err)
+	}
+	accepted = <-conns
+	t.Cleanup(func() { _, _ = conn.CloseNow(), accepted.CloseNow() })
+	return conn, accepted
+}
+
+func read(conn *websocket.Conn) (over chan struct{}) {
+	over = make(chan struct{})
+	go func() {
+		defer close(over)
+		for {
+			if _, _, err := conn.Read(context.Background()); err != nil {
+				return
+			}
+		}
+	}()
+	return over
+}
+
+// await waits until n further signs have come.
+func await(t *testing.T, h *Heart, n uint64) {
+	t.Helper()
+	end := time.Now().Add(patience)
+	for from := h.signs.Load(); h.signs.Load() < from+n; time.Sleep(time.Millisecond) {
+		if time.Now().After(end) {
+			t.Fatal("no signs come")
+		}
+	}
+}
+
+func TestWhoIsNotHeardIsLetGo(t *testing.T) {
+	t.Parallel()
+	for name, h := range map[string]*Heart{"sender": Sender(), "server": Server()} {
+		conn, _ := pair(t, h, Receiver())
+		over := read(conn)
+		if !h.Watch(context.Background(), conn) {
+			t.Errorf("a %s keeps a connection on which nothing is heard", name)
+		}
+		<-over
+	}
+}
+
+// TestPongsAreEnough holds that a program which knows nothing of this package is kept.
+func TestPongsAreEnough(t *testing.T) {
+	t.Parallel()
+	h := Sender()
+	conn, other := pair(t, h, Receiver())
+	mine, its := read(conn), read(other)
+	ctx, stop := context.WithCancel(context.Background())
+	dead := make(chan bool, 1)
+	go func() { dead <- h.Watch(ctx, conn) }()
+	await(t, h, 2*few)
+	stop()
+	if <-dead {
+		t.Error("a connection whose pings are answered was closed")
+	}
+	_, _ = conn.CloseNow(), other.CloseNow()
+	<-mine
+	<-its
+}
+
+// TestPingsOfTheReceiverAreEnough holds that a sender keeps a receiver that has much to read before
+// it comes to the next ping.
+func TestPingsOfTheReceiverAreEnough(t *testing.T) {
+	t.Parallel()
+	h, receiver := Sender(), Receiver()
+	conn, other := pair(t, h, receiver)
+	receiver.Busy(true)
+	receiver.pinged.Store(true) // which it has read, and reads nothing more
+	mine := read(conn)
+	ctx, stop := context.WithCancel(context.Background())
+	dead := make(chan bool, 2)
+	go func() { dead <- h.Watch(ctx, conn) }()
+	go func() { dead <- receiver.Watch(ctx, other) }()
+	await(t, h, 2*few)
+	stop()
+	if first, second := <-dead, <-dead; first || second {
+		t.Error("a connection over which pings come was closed")
+	}
+	_, _ = conn.CloseNow(), other.CloseNow()
+	<-mine
+}
+
+func TestReceiverLeavesAloneWhoNeverPings(t *testing.T) {
+	t.Parallel()
+	for _, h := range []*Heart{Receiver(), Listener()} {
+		leavesAlone(t, h)
+	}
+}
+
+func leavesAlone(t *testing.T, receiver *Heart) {
+	conn, other := pair(t, &Heart{}, receiver)
+	ctx, stop := context.WithTimeout(context.Background(), (many+2)*quick)
+	defer stop()
+	if receiver.Watch(ctx, other) {
+		t.Error("it closed the connection of a sender that does not ping")
+	}
+	receiver.OnPing(context.Background(), nil)
+	if !receiver.Watch(context.Background(), other) {
+		t.Error("it keeps the connection of a sender that pings no more")
+	}
+	_ = conn
+}
