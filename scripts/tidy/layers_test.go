@@ -54,6 +54,7 @@ viz/draw/face        : viz/draw
 viz/draw/screen      : viz/draw
 viz                  : raft raft/trace raft/world raft/check/told viz/player viz/scene viz/panel viz/input viz/draw viz/draw/screen viz/theme
 
+server/internal/humanize :
 server/wire          : raft raft/say raft/trace
 internal/apitest     : raft server/wire
 server/internal/transport/wsconn :
