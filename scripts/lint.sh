@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Lints the files that were added after the first release: Go with staticcheck, JavaScript with ESLint
-# and the TypeScript compiler, which checks its JSDoc types, and Python with ruff and mypy. Older files
-# are left alone. prerequisites.sh installs ruff and mypy; the other linters are fetched, at the
-# versions below, into the user's cache.
+# Lints the files that were added after the first release: Go with staticcheck, JavaScript with
+# ESLint and the TypeScript compiler, which checks its JSDoc types, and Python with ruff and mypy.
+# Findings in older files are ignored. prerequisites.sh installs ruff and mypy. This script
+# downloads the other linters, at the versions below, into the user's cache directory.
 #
 # usage: lint.sh [go] [js] [python]
 set -euo pipefail
@@ -24,15 +24,17 @@ if ! git cat-file -e "$base" 2>/dev/null; then
 	exit 0
 fi
 
-# current_names reads paths as of the commit $moved and prints them as they are named now.
+# current_names reads file paths as of the commit $moved, and prints their current paths after
+# renames.
 current_names() { # pattern
 	awk 'FILENAME != "-" { now[$2] = $3; next } { print ($0 in now) ? now[$0] : $0 }' \
 		<(git diff --name-status -M45% --diff-filter=R "$moved" -- "$1") -
 }
 
-# added lists the files that match a pattern and are new. One that was moved and is half as it was is
-# not new. Files are compared with the commit after the large moves, because a moved file that is
-# edited again would otherwise stop resembling its original and turn into a new one.
+# added lists the files that match a pattern and were added after the first release. A renamed file
+# does not count as added if at least 45 % of it is unchanged. The comparison is made in two steps,
+# through the commit $moved, because a file that was moved and then edited further would otherwise
+# no longer resemble its original.
 added() {
 	{
 		git diff --name-only -M45% --diff-filter=A "$base" "$moved" -- "$1" | current_names "$1"
@@ -53,13 +55,14 @@ fail_on() { # linter, files, output
 
 lint_go() {
 	local files modules dirs root out
-	# The programs in testdata have faults on purpose, and import packages that only the lab provides.
+	# The programs in testdata contain deliberate bugs, and import packages that only the lab
+	# provides.
 	files=$(added '*.go' | grep -v /testdata/)
 	GOBIN=$tools GOFLAGS=-trimpath go install "$staticcheck"
 	modules=$(xargs dirname <<<"$files" | sort -u | while read -r dir; do
 		echo "$(go env -C "$dir" GOMOD) $PWD/$dir"
 	done)
-	while read -r root; do # each module is linted from its own folder
+	while read -r root; do # lint each module from its own directory
 		dirs=$(awk -v mod="$PWD/${root#./}go.mod" '$1 == mod { print $2 }' <<<"$modules")
 		[ -n "$dirs" ] || continue
 		out=$(cd "$root" && "$tools/staticcheck" $dirs 2>&1) || true
@@ -69,7 +72,7 @@ lint_go() {
 
 lint_js() {
 	local files out
-	files=$(added 'static/*.js' | grep -v /encoders/ || true) # which are others' libraries
+	files=$(added 'static/*.js' | grep -v /encoders/ || true) # skip vendored libraries
 	[ -n "$files" ] || return 0
 	if ! node -e 'process.exit(parseInt(process.versions.node) < 20 ? 1 : 0)' 2>/dev/null; then
 		skipped "the linters of the page's modules: ESLint needs Node.js 20 or later"
@@ -87,7 +90,8 @@ lint_js() {
 	out=$("$tools/node_modules/.bin/eslint" -c "$tools/eslint.config.js" --format \
 		"$tools/lines.js" $files 2>&1) || true
 	fail_on ESLint "$files" "$out"
-	# The compiler reads what the new modules import, too, and finds much in it that is not asked for.
+	# tsc also reports findings in the older modules that the new ones import. fail_on ignores
+	# those.
 	out=$("$tools/node_modules/.bin/tsc" --noEmit --allowJs --checkJs --strict --target es2023 \
 		--module esnext --moduleResolution bundler --lib es2023,dom,dom.iterable,webworker \
 		--skipLibCheck --types "" $files 2>&1) || true
@@ -95,7 +99,7 @@ lint_js() {
 	lint_node
 }
 
-# lint_node checks the JavaScript that runs in Node.js: the lab's shim and its starter program.
+# lint_node checks the JavaScript that runs in Node.js: the lab's shim and its skeleton program.
 lint_node() {
 	local files
 	files=$(added 'server/*.[cm]js' | grep -v /testdata/)

@@ -9,10 +9,11 @@ set -euo pipefail
 tools=$(cd "$(dirname "$0")/.." && pwd)/bin/tools
 PATH=$tools/bin:$PATH:/usr/sbin
 
-# at_least reports whether the version that it reads is the given one or later.
+# at_least reads a version from standard input, and succeeds if it is at least the given version.
 at_least() { sed 's/^v//' | { read -r is && printf '%s\n' "$1" "$is" | sort -VC; }; }
 
-# have reports whether a program works. The race detector needs the C library's headers beside gcc.
+# have succeeds if a program is installed in a usable version. For gcc it also checks for the C
+# library's headers, which the race detector needs.
 have() {
 	case $1 in
 	chromium) command -v chromium || command -v chromium-browser || command -v google-chrome ;;
@@ -26,7 +27,7 @@ have() {
 	esac >/dev/null 2>&1
 }
 
-# packages prints the Debian packages of programs.
+# packages prints the names of the Debian packages that provide the given programs.
 packages() {
 	for program in "$@"; do
 		case $program in
@@ -44,7 +45,7 @@ packages() {
 	done | xargs
 }
 
-# advise prints how to install programs.
+# advise prints instructions for installing the given programs.
 advise() {
 	[ -z "$(packages "$@")" ] || echo "On Debian: sudo apt-get install $(packages "$@")"
 	case " $* " in
@@ -52,12 +53,13 @@ advise() {
 	esac
 }
 
-# missing prints those of the programs that are missing.
+# missing prints the arguments that are not installed.
 missing() {
 	for program in "$@"; do have "$program" || printf '%s ' "$program"; done
 }
 
-# from_conda installs those of the programs that Debian 12 lacks or has in too old a version.
+# from_conda installs, from conda-forge, the given programs that Debian 12 lacks or has in too old a
+# version.
 from_conda() {
 	local program names=() verb=create
 	for program in "$@"; do
@@ -75,8 +77,8 @@ from_conda() {
 	micromamba $verb -q -y -p "$tools" -c conda-forge "${names[@]}" >/dev/null
 }
 
-# unpack_promtool takes that one program from its package, whose installation would start a
-# Prometheus server. Debian 13 has it in a package of its own.
+# unpack_promtool extracts promtool from its Debian package without installing the package, because
+# that would start a Prometheus server. Debian 13 has a separate promtool package.
 unpack_promtool() (
 	echo "unpacking promtool in $tools"
 	dir=$(mktemp -d) && trap 'rm -rf "$dir"' EXIT && cd "$dir" || exit

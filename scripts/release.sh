@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
-# Writes what others install into dist/: see scripts/release/main.go. It needs Go and git, and nothing else.
+# Builds the release archives and packages into dist/; see scripts/release/main.go. It needs only Go
+# and git.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-# Releases are built with this version of Go, on every machine: the same commit produces the same bytes, and
-# the program has no known hole of an older standard library. The go command downloads it if it is another
-# one. Raise it with each security release of Go.
+# Releases are built with this version of Go on every machine, so that builds are reproducible and
+# contain the standard library's security fixes. The go command downloads it if necessary. Update it
+# with each security release of Go.
 version=go1.27.3
 
 for tool in go git; do
@@ -26,6 +27,6 @@ if ! go version >/dev/null; then
 	echo "release.sh: releases are built with $version, and the go command could not download it" >&2
 	exit 1
 fi
-# What a user has set for other builds must not change the bytes.
+# Override the user's Go settings, which could otherwise change the output.
 export CGO_ENABLED=0 GOFLAGS=-buildvcs=auto GOAMD64=v1 GOARM64=v8.0 GOEXPERIMENT= GOFIPS140=off GOWORK=off
 exec go run ./scripts/release "$@"

@@ -1,15 +1,19 @@
-// Package docs runs the examples of the README and of the pages under docs/ as a reader types them.
+// Package docs tests the examples in the README and in the pages under docs/ by running them as a
+// reader would.
 //
-//   - All `sh` blocks of a page run in order in one shell, in an empty folder. 'raftarium run' and
-//     'raftarium serve' go on in the background until the page ends. Addresses such as
-//     127.0.0.1:8080 and 10.0.0.1:7001 become free ports on loopback.
-//   - A `text` or `json` block after a `sh` block is the output of that block. Any number matches
-//     any other number, and ... matches everything. Commands without such a block must succeed.
-//   - `sh skip` shows commands that cannot run in a test; only the flags of raftarium are checked.
-//   - A comment that begins with <!-- sh runs commands that the reader does not see. 'stop d1'
-//     there ends the server whose data is in d1.
-//   - A `go` block is a whole file, which must compile, or a part of an example_test.go.
+//   - All `sh` blocks of a page run in order in one shell, in an empty directory. 'raftarium run'
+//     and 'raftarium serve' keep running in the background until the end of the page. Addresses
+//     such as 127.0.0.1:8080 and 10.0.0.1:7001 are replaced with free loopback ports.
+//   - A `text` or `json` block after a `sh` block is the expected output of that block. Any number
+//     matches any other number, and ... matches any text. Commands without expected output must
+//     succeed.
+//   - A `sh skip` block shows commands that cannot run in a test. Only the flags that it passes to
+//     raftarium are checked.
+//   - An HTML comment that starts with <!-- sh contains commands that run but are hidden from the
+//     reader. There, 'stop d1' stops the server whose data directory is d1.
+//   - A `go` block is either a complete file, which must compile, or an excerpt of an
+//     example_test.go file.
 //
-// 'make TARGET', 'go install', 'go get', 'go run' and 'go test' only check that what they name
-// exists.
+// 'make TARGET', 'go install', 'go get', 'go run' and 'go test' are not executed. The test only
+// checks that the target or package exists.
 package docs

@@ -21,7 +21,7 @@ var prelude string
 // checkout is the root of the repository.
 const checkout = "../.."
 
-// program is the folder of the program that the examples run.
+// program is the directory that contains the raftarium binary which the examples run.
 var program string
 
 func TestMain(m *testing.M) {
@@ -62,17 +62,17 @@ func TestTheCommandsOfThePagesWork(t *testing.T) {
 		all := blocks(t, path)
 		t.Run(filepath.Base(path), func(t *testing.T) {
 			t.Parallel()
-			runs(t, path, all)
+			runPage(t, path, all)
 		})
 	}
 }
 
-// mark stands alone in a line of the output before what a block printed.
+// mark is the prefix of the separator line that the test prints before each block's output.
 const mark = "== block "
 
-// runs runs the commands of a page in one shell, and compares what they print with what the page
-// shows.
-func runs(t *testing.T, path string, all []block) {
+// runPage runs the shell blocks of a page in one shell, and compares their output with the expected
+// output on the page.
+func runPage(t *testing.T, path string, all []block) {
 	at := &ports{t: t, free: map[string]string{}}
 	shown := outputs(all)
 	script := strings.Builder{}
@@ -97,7 +97,8 @@ func runs(t *testing.T, path string, all []block) {
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, "bash", "-c", script.String())
-	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) } // it ends its servers
+	// lets the shell stop its servers
+	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
 	cmd.WaitDelay = 10 * time.Second
 	cmd.Dir = t.TempDir()
 	cmd.Env = append(os.Environ(), "PATH="+program+":"+os.Getenv("PATH"), "CHECKOUT="+root,
@@ -105,20 +106,20 @@ func runs(t *testing.T, path string, all []block) {
 	out, failed := cmd.CombinedOutput()
 	printed := split(at.restore(string(out)))
 	for i, b := range shown {
-		if said, ran := printed[i]; ran && !like(b.text, said) {
+		if said, ran := printed[i]; ran && !outputMatches(b.text, said) {
 			t.Errorf("%s: the page shows\n%s\nand the commands print\n%s", place(path, b), b.text,
 				said)
 		}
 	}
 	if failed != nil {
-		i := stopped(printed)
+		i := lastBlock(printed)
 		t.Errorf("%s: %v\n%s\n%s", place(path, all[i]), failed, all[i].text, printed[i])
 	}
 	t.Logf("%s", out)
 }
 
-// outputs returns the blocks that show what commands print, by the number of the block with the
-// commands.
+// outputs returns the blocks of expected output, keyed by the index of the shell block that each
+// belongs to.
 func outputs(all []block) map[int]block {
 	shown := map[int]block{}
 	commands := -1
@@ -135,7 +136,8 @@ func outputs(all []block) map[int]block {
 	return shown
 }
 
-// split returns what each block printed, by its number.
+// split splits the shell's output at the separator lines, and returns each part keyed by its block
+// index.
 func split(output string) map[int]string {
 	printed := map[int]string{}
 	for _, part := range strings.Split("\n"+output, "\n"+mark)[1:] {
@@ -147,8 +149,8 @@ func split(output string) map[int]string {
 	return printed
 }
 
-// stopped returns the last block that ran.
-func stopped(printed map[int]string) (last int) {
+// lastBlock returns the index of the last block that ran.
+func lastBlock(printed map[int]string) (last int) {
 	for i := range printed {
 		last = max(last, i)
 	}
@@ -160,9 +162,9 @@ var (
 	blank  = regexp.MustCompile(`\s+`)
 )
 
-// like reports whether an output is what a page shows: numbers and white space may differ, and ...
-// stands for anything.
-func like(shown, printed string) bool {
+// outputMatches reports whether the actual output matches the expected output on a page. Numbers
+// and white space may differ, and ... matches any text.
+func outputMatches(shown, printed string) bool {
 	var parts []string
 	for _, part := range strings.Split(shown, "...") {
 		part = regexp.QuoteMeta(blank.ReplaceAllString(part, " "))

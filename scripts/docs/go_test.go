@@ -8,8 +8,8 @@ import (
 	"testing"
 )
 
-// TestTheGoOfThePagesWorks builds whole programs. Other blocks must stand in an example, which runs
-// with the tests of its package.
+// TestTheGoOfThePagesWorks compiles each Go block that is a complete program. Every other Go block
+// must be an excerpt of an example_test.go file, so that it runs with the tests of its package.
 func TestTheGoOfThePagesWorks(t *testing.T) {
 	examples := examples(t)
 	for _, path := range pages(t) {
@@ -26,7 +26,7 @@ func TestTheGoOfThePagesWorks(t *testing.T) {
 				if out, err := vet.CombinedOutput(); err != nil {
 					t.Errorf("%s: %v\n%s", place(path, b), err, out)
 				}
-			case !strings.Contains(examples, fields(b.text)):
+			case !strings.Contains(examples, normalizeSpace(b.text)):
 				t.Errorf("%s: neither a whole file nor a part of an example_test.go:\n%s",
 					place(path, b), b.text)
 			}
@@ -34,7 +34,7 @@ func TestTheGoOfThePagesWorks(t *testing.T) {
 	}
 }
 
-// examples returns the text of all example_test.go files, as fields does.
+// examples returns the contents of all example_test.go files, with white space normalized.
 func examples(t *testing.T) string {
 	t.Helper()
 	var all strings.Builder
@@ -48,11 +48,11 @@ func examples(t *testing.T) string {
 			if err != nil {
 				t.Fatal(err)
 			}
-			all.WriteString(fields(string(src)) + "\n")
+			all.WriteString(normalizeSpace(string(src)) + "\n")
 		}
 	}
 	return all.String()
 }
 
-// fields returns a text with one blank wherever there is white space.
-func fields(text string) string { return strings.Join(strings.Fields(text), " ") }
+// normalizeSpace replaces each run of white space in text with a single space.
+func normalizeSpace(text string) string { return strings.Join(strings.Fields(text), " ") }

@@ -11,7 +11,7 @@ import (
 	"testing"
 )
 
-// link is a relative link of a page: a path, an anchor, or both.
+// link matches a relative Markdown link, and captures its path and its anchor.
 var link = regexp.MustCompile(`\]\(([^):#]*)(?:#([^)]*))?\)`)
 
 func TestTheLinksOfThePagesLead(t *testing.T) {
@@ -30,7 +30,7 @@ func TestTheLinksOfThePagesLead(t *testing.T) {
 	}
 }
 
-// anchors returns the names that GitHub gives to the headings of a page.
+// anchors returns the anchors that GitHub generates for the headings of a page.
 func anchors(text string) map[string]bool {
 	all := map[string]bool{}
 	for _, m := range regexp.MustCompile(`(?m)^#+ (.*)$`).FindAllStringSubmatch(text, -1) {
@@ -43,23 +43,26 @@ func anchors(text string) map[string]bool {
 var (
 	flag     = regexp.MustCompile("(?m)[ `]--([a-z][a-z-]+)")
 	metric   = regexp.MustCompile(`\braftarium_([a-z_]+)`)
-	part     = regexp.MustCompile(`_(bucket|count|sum)$`) // of a histogram
+	part     = regexp.MustCompile(`_(bucket|count|sum)$`) // suffix of a histogram series
 	scenario = regexp.MustCompile(`\bscenario=([a-z0-9-]+)`)
-	// logged is a line of the log in a table: a few words without names of servers or numbers.
+	// logged matches a log message that is quoted in a table: four or more lower-case words,
+	// without server names or numbers.
 	logged = regexp.MustCompile("(?m)^\\|[^`\n]*`([a-z]+(?: [a-z]+){3,})`")
 )
 
-// ofOthers are flags of curl, kubectl, docker, systemctl and etcdctl in the pages.
-var ofOthers = []string{"path-as-is", "fail-with-body", "from-file", "from-literal", "replicas",
+// foreignFlags lists the flags in the docs that belong to curl, kubectl, docker, systemctl or
+// etcdctl, and not to raftarium.
+var foreignFlags = []string{"path-as-is", "fail-with-body", "from-file", "from-literal", "replicas",
 	"no-deps", "now", "consistency", "cacert", "cert", "key"}
 
-// TestTheNamesOfThePagesExist finds flags, metrics, scenarios and lines of the log that were renamed.
+// TestTheNamesOfThePagesExist fails if the docs name a flag, metric, scenario or log message that
+// does not exist in the code.
 func TestTheNamesOfThePagesExist(t *testing.T) {
 	help, code := helps(t), sources(t)
 	for _, path := range pages(t) {
 		text := read(t, path)
 		for _, m := range flag.FindAllStringSubmatch(text, -1) {
-			if !strings.Contains(help, "--"+m[1]) && !slices.Contains(ofOthers, m[1]) {
+			if !strings.Contains(help, "--"+m[1]) && !slices.Contains(foreignFlags, m[1]) {
 				t.Errorf("%s: no command has the flag --%s", path, m[1])
 			}
 		}
@@ -83,8 +86,8 @@ func TestTheNamesOfThePagesExist(t *testing.T) {
 	}
 }
 
-// TestTheFlagsOfSkippedCommandsExist reads the commands that cannot run in a test: with --help a
-// command checks the flags before it, and does nothing.
+// TestTheFlagsOfSkippedCommandsExist checks the `sh skip` blocks. It appends --help to each
+// raftarium command, which makes the command parse its flags and exit without running.
 func TestTheFlagsOfSkippedCommandsExist(t *testing.T) {
 	const only = `command_not_found_handle() { :; }
 raftarium() {
@@ -105,7 +108,7 @@ source() { :; }
 			}
 			cmd := exec.Command("/bin/bash", "-c", only+b.text)
 			cmd.Dir, cmd.Env = t.TempDir(), []string{"PATH=" + program}
-			_ = cmd.Run() // nothing but raftarium is found, so most commands fail
+			_ = cmd.Run() // most commands fail, because only raftarium is on the PATH
 			wrong, err := os.ReadFile(filepath.Join(cmd.Dir, "wrong"))
 			if err == nil && len(wrong) > 0 {
 				t.Errorf("%s: %s", place(path, b), wrong)
@@ -114,7 +117,7 @@ source() { :; }
 	}
 }
 
-// helps returns the help of all commands.
+// helps returns the help text of a command and of all its subcommands.
 func helps(t *testing.T, command ...string) string {
 	ask := func(args ...string) string {
 		out, err := exec.Command(filepath.Join(program, "raftarium"), args...).Output()
@@ -133,8 +136,8 @@ func helps(t *testing.T, command ...string) string {
 	return all
 }
 
-// sources returns the code of the servers and the core, without tests and with each text in one
-// piece.
+// sources returns the non-test source code of the server and the Raft core, with concatenated
+// string literals joined.
 func sources(t *testing.T) string {
 	var all strings.Builder
 	add := func(path string, _ fs.DirEntry, err error) error {

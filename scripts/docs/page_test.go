@@ -8,14 +8,14 @@ import (
 	"testing"
 )
 
-// block is a fenced block of a page, or a comment with commands.
+// block is a fenced code block of a page, or an HTML comment with hidden commands.
 type block struct {
-	line int    // where it begins in the page, from 1
-	info string // what stands behind the fence, as "sh skip"
+	line int    // number of the first line, starting at 1
+	info string // info string after the opening fence, such as "sh skip"
 	text string
 }
 
-// is reports whether a block is in one of the languages, and not skipped.
+// is reports whether the block is in one of the given languages and is not marked "skip".
 func (b block) is(languages ...string) bool {
 	for _, l := range languages {
 		if b.info == l {
@@ -25,13 +25,13 @@ func (b block) is(languages ...string) bool {
 	return false
 }
 
-// indented is a command in a block without a fence.
+// indented matches a shell command in an indented code block without a fence.
 var indented = regexp.MustCompile(`^ {4,}(raftarium|curl|go|make|source|bash|git|apt|tar|cp) `)
 
-// comment begins commands that run and are not shown.
+// comment is the prefix of an HTML comment whose commands run but are hidden from the reader.
 const comment = "<!-- sh"
 
-// blocks returns what a page has, in order. A block within a list is indented; that is removed.
+// blocks returns the blocks of a page in order. It removes the indentation of blocks inside lists.
 func blocks(t *testing.T, path string) (all []block) {
 	t.Helper()
 	src, err := os.ReadFile(path)
@@ -63,5 +63,5 @@ func blocks(t *testing.T, path string) (all []block) {
 	return all
 }
 
-// place names a block for people.
+// place returns the position of a block as "file:line", for error messages.
 func place(path string, b block) string { return fmt.Sprintf("%s:%d", path, b.line) }

@@ -9,23 +9,24 @@ import (
 	"testing"
 )
 
-// ports maps the addresses of a page to free ports on loopback, and back in what is printed.
+// ports maps the addresses in a page's commands to free loopback ports, and maps them back in the
+// output.
 type ports struct {
 	t     *testing.T
-	free  map[string]string // from what stands in the page
+	free  map[string]string // loopback address for each address on the page
 	shown []string          // pairs for strings.NewReplacer
 }
 
-// address is a host of an example with its port. Machines are called 10.0.0.N.
+// address matches a host and port in an example. The docs use 10.0.0.N for other machines.
 var address = regexp.MustCompile(
 	`(127\.0\.0\.1|localhost|0\.0\.0\.0|10\.0\.0\.\d+|\B):([1-9]\d{3})\b`)
 
-// replace returns commands with free ports in them.
+// replace replaces each address in commands with its loopback address.
 func (p *ports) replace(commands string) string {
 	return address.ReplaceAllStringFunc(commands, p.at)
 }
 
-// at returns the address on loopback that stands for one of the page.
+// at returns the loopback address that replaces an address on the page.
 func (p *ports) at(shown string) string {
 	key := shown
 	if host, port, _ := strings.Cut(shown, ":"); !strings.HasPrefix(host, "10.") {
@@ -38,13 +39,13 @@ func (p *ports) at(shown string) string {
 	return p.free[key]
 }
 
-// restore returns an output with the addresses of the page in it.
+// restore replaces the loopback addresses in output with the addresses that the page uses.
 func (p *ports) restore(output string) string {
 	return strings.NewReplacer(p.shown...).Replace(output)
 }
 
-// unused returns an address on loopback where nothing listens. The port is below those that systems
-// give to connections and to tests that ask for port 0, so it stays free until it is used.
+// unused returns a free loopback address. The port is below the ephemeral port range, so no
+// outgoing connection and no test that listens on port 0 can take it before it is used.
 func unused(t *testing.T) string {
 	t.Helper()
 	for range 100 {

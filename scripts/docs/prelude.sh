@@ -1,4 +1,5 @@
-# Runs before the examples of a page: what a test does differently from a reader.
+# This script runs before the examples of a page. It wraps raftarium, curl, make and go so that the
+# examples can run unattended.
 set -euo pipefail
 export RAFTARIUM_ENDPOINTS=$DEFAULT_LISTEN
 servers=() # PID, URL and data directory of each server that the page has started
@@ -14,7 +15,7 @@ raftarium() {
 	esac
 }
 
-# serve_for_the_page starts a server in the background and returns when it answers.
+# serve_for_the_page starts a server in the background and returns when it responds to requests.
 serve_for_the_page() {
 	local listen='' data=data log url id='' previous='' peers='' scheme=http arg
 	for arg in "$@"; do
@@ -35,7 +36,7 @@ serve_for_the_page() {
 		listen=$(tr , '\n' <<<"$peers" | sed -n "s/^$id=//p" | tail -1)
 	fi
 	case $listen in
-	127.0.0.1:[1-9]*) ;; # an address with a variable in it would lead to another machine
+	127.0.0.1:[1-9]*) ;; # any other address could refer to another machine
 	*)
 		echo "an example needs an address that is written out, with a port, and not $listen"
 		return 1
@@ -54,7 +55,7 @@ serve_for_the_page() {
 	done
 }
 
-# settle waits until each server can serve clients, or waits to be let into the cluster.
+# settle waits until each running server is ready for clients or reports that it is not a member.
 settle() {
 	local server pid url data
 	for server in ${servers[@]+"${servers[@]}"}; do
@@ -66,7 +67,7 @@ settle() {
 	done
 }
 
-# stop ends the server with a data directory, as Ctrl-C does.
+# stop gracefully stops the server that uses the given data directory.
 stop() {
 	local i pid url data
 	for i in "${!servers[@]}"; do

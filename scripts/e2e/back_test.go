@@ -2,7 +2,7 @@ package e2e
 
 import "testing"
 
-// pick sets a field of the header, as a visitor does.
+// pick chooses a value in one of the page header's controls.
 func (b *browser) pick(name, value string) {
 	b.t.Helper()
 	eval[any](b, `(() => {
@@ -12,14 +12,15 @@ func (b *browser) pick(name, value string) {
 	})()`, name, value)
 }
 
-// entries returns how long the tab's history is.
+// entries returns the number of entries in the tab's session history.
 func (b *browser) entries() int {
 	b.t.Helper()
 	return eval[int](b, "history.length")
 }
 
-// TestBackShowsWhatWasWatchedBefore chooses another number of nodes, then a scenario, and goes back
-// and forward by the browser: what was done in the first cluster is still done.
+// TestBackShowsWhatWasWatchedBefore changes the cluster size, opens a scenario, and then uses the
+// browser's Back and Forward buttons. The commands that were issued in the first cluster must still
+// be in effect.
 func TestBackShowsWhatWasWatchedBefore(t *testing.T) {
 	a := served(t)
 	b := visit(t, a, "?nodes=3&seed=5")
@@ -37,7 +38,7 @@ func TestBackShowsWhatWasWatchedBefore(t *testing.T) {
 		return eval[bool](b, `document.querySelector("tour-card").checkVisibility()`)
 	}
 	b.until("a scenario", func(s state) bool { return len(s.Nodes) == 5 && card() })
-	b.act(`{type: "seek", time: 0}`) // a moment is no choice
+	b.act(`{type: "seek", time: 0}`) // seeking must not add a history entry
 	if n := b.entries(); n != first+2 {
 		t.Errorf("two choices made %d entries", n-first)
 	}
@@ -55,11 +56,11 @@ func TestBackShowsWhatWasWatchedBefore(t *testing.T) {
 		t.Errorf("to go back and forward made %d entries", n-first-2)
 	}
 
-	// What the page remembers is gone when it is loaded anew; the address is still there.
+	// A reload discards the page's in-memory state, so the run must be restored from the URL.
 	b.reload()
 	eval[any](b, "history.back()")
 	eventually(t, b.ctx, "the page of the address", func() bool {
-		// The page may be about to go.
+		// Ignore errors, because the page may be in the middle of navigating.
 		n, err := tried[int](b, `globalThis.raftarium?.state?.()?.nodes?.length ?? 0`)
 		return err == nil && n == 7
 	})

@@ -210,7 +210,7 @@ func (b *browser) hear(ev any) {
 // reached keeps what the page wants of another host than this one.
 func (b *browser) reached(address string) {
 	u, err := url.Parse(address)
-	if err != nil || !slices.Contains([]string{"", "127.0.0.1", "localhost", named}, u.Hostname()) {
+	if err != nil || !slices.Contains([]string{"", "127.0.0.1", "localhost", foreignHostName}, u.Hostname()) {
 		b.problems = append(b.problems, "request to another host: "+address)
 	}
 }

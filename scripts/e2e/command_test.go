@@ -9,7 +9,8 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// TestCommandsAreEncodedAlike holds that the page writes each command as Go reads it.
+// TestCommandsAreEncodedAlike checks that Go decodes each command that the page's JavaScript
+// encodes.
 func TestCommandsAreEncodedAlike(t *testing.T) {
 	b := visit(t, served(t), "?nodes=3&seed=1&scenario=quiet")
 	node := func(kind trace.CommandKind, id raft.NodeID) trace.Command {
@@ -72,7 +73,7 @@ func TestCommandsAreEncodedAlike(t *testing.T) {
 		seen[c.want.Kind] = true
 	}
 	for kind := trace.CommandKill; kind.String() != "unknown"; kind++ {
-		if !seen[kind] && kind != trace.CommandStop { // which the page does not offer
+		if !seen[kind] && kind != trace.CommandStop { // the page has no stop command
 			t.Errorf("%v is not tried", kind)
 		}
 	}

@@ -35,7 +35,7 @@ func courseSteps(t *testing.T) []courseStep {
 	return course.Steps
 }
 
-// atStep waits until the course is in a phase of a step.
+// atStep waits until the course shows the given step in the given phase, such as "paused".
 func (b *browser) atStep(id, phase string) {
 	b.t.Helper()
 	b.waitFor(fmt.Sprintf("step %s is %s", id, phase),
@@ -68,7 +68,7 @@ func TestTheCourseIsFinishedWithOneDevice(t *testing.T) {
 			v.waitFor("the stage is drawn", `document.querySelector("#stage[data-drawn]")`)
 			v.fits("the first screen", 10)
 			v.use("welcome-screen .learn")
-			v.arrives("the course has loaded", `!!document.querySelector("course-card")`)
+			v.waitForLoaded("the course has loaded", `!!document.querySelector("course-card")`)
 			for _, s := range courseSteps(t) {
 				v.takeStep(s)
 			}
@@ -138,7 +138,7 @@ func TestTheCourseCopesWithTheUnexpected(t *testing.T) {
 	v.useServer(1)
 	v.atStep("kill-leader", "playing")
 	v.act(`{type: "hold"}`)
-	v.use(nextButton) // Skip
+	v.use(nextButton) // the button now reads "Skip"
 	v.atStep("silence", "paused")
 	v.use("course-card [data-act=replay]")
 	v.atStep("kill-leader", "playing")
@@ -152,19 +152,20 @@ func TestTheCourseCopesWithTheUnexpected(t *testing.T) {
 		t.Errorf("a wrong answer gets %q", got)
 	}
 
-	// The full view opens at the same moment and leads back.
+	// Opening the full view keeps the simulated time, and the view has a link back to the course.
 	moment := v.state().Time
 	v.use("course-header .explore")
-	v.arrives("the full view shows the moment", fmt.Sprintf(
+	v.waitForLoaded("the full view shows the moment", fmt.Sprintf(
 		`!document.documentElement.dataset.bare && raftarium.state().time === %d`, moment))
 	v.use(".course-return")
-	v.arrives("the course is back", `!!document.querySelector("[data-step=candidate][data-phase=paused]")`)
+	v.waitForLoaded("the course is back", `!!document.querySelector("[data-step=candidate][data-phase=paused]")`)
 
-	// Without a step in the address, the course continues where the visitor left off.
+	// If the URL names no step, the course resumes at the last visited step.
 	v.run(chromedp.Navigate(a.url + "/?course"))
 	v.atStep("candidate", "paused")
 
-	// A cut that the visitor makes without the button counts, if it is the one that was asked for.
+	// The step also accepts the partition that it asks for when the user creates it without the
+	// step's button.
 	v.run(chromedp.Navigate(a.url + "/?course=split"))
 	v.atStep("split", "paused")
 	v.act(`{type: "partition", groups: [[3, 4, 5], [1, 2]]}`)
@@ -172,16 +173,18 @@ func TestTheCourseCopesWithTheUnexpected(t *testing.T) {
 	v.quiet()
 }
 
-// arrives waits for a condition in a page that is still to be loaded.
-func (b *browser) arrives(what, script string) {
+// waitForLoaded waits until script evaluates to true, tolerating errors while the page is still
+// loading.
+func (b *browser) waitForLoaded(what, script string) {
 	b.t.Helper()
 	eventually(b.t, b.ctx, what, func() bool {
-		holds, _ := tried[bool](b, script) // it fails while there is no page
+		holds, _ := tried[bool](b, script) // fails during navigation
 		return holds
 	})
 }
 
-// TestTheCourseWorksWithoutWebGL also checks that the longest language fits the smallest window.
+// TestTheCourseWorksWithoutWebGL takes the course with static SVG pictures. It uses German and the
+// smallest window, to check that the longest texts fit.
 func TestTheCourseWorksWithoutWebGL(t *testing.T) {
 	a := served(t)
 	v := newVisitor(t, "about:blank", "touch", 360, 740)

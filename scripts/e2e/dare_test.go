@@ -6,14 +6,14 @@ import (
 	"testing"
 )
 
-// dare returns the text of a part of the dare's card; empty if it is not shown.
+// dare returns the text of an element of the challenge card ("dare-card"), or "" if it is hidden.
 func (b *browser) dare(part string) string {
 	b.t.Helper()
 	return eval[string](b, `(e => e?.checkVisibility() ? e.innerText : "")(
 		document.querySelector("dare-card %s"))`, part)
 }
 
-// move makes a move at a server and waits until it counts.
+// move applies a fault to a server, and waits until the card shows that left moves remain.
 func (b *browser) move(name string, server, left int) {
 	b.t.Helper()
 	b.pressDare("[data-move=" + name + "]")
@@ -34,8 +34,9 @@ func (b *browser) phase(is string) {
 		`document.querySelector("dare-card:not([hidden])")?.dataset.phase === %q`, is))
 }
 
-// TestADareIsKeptByTheRulesAndWonWithoutOne makes five moves against the standard rules, then loses a
-// write where servers keep what contradicts their leader, and sends that on as a link.
+// TestADareIsKeptByTheRulesAndWonWithoutOne plays the challenge in which the user tries to lose a
+// committed write. Five faults must fail to do so under correct Raft. Two must succeed when
+// followers do not truncate conflicting entries. The test then opens the link to that solution.
 func TestADareIsKeptByTheRulesAndWonWithoutOne(t *testing.T) {
 	a := served(t)
 	b := visit(t, a, "?dare")
@@ -67,7 +68,7 @@ func TestADareIsKeptByTheRulesAndWonWithoutOne(t *testing.T) {
 	if query := eval[string](b, `location.search`); query != "?dare=never-truncates" {
 		t.Errorf("the address asks for %s", query)
 	}
-	b.standAt(3_000_000) // which write is lost depends on the moments of the two moves
+	b.standAt(3_000_000) // the timing of the two faults determines which write is lost
 	leader, _ = b.state().leader()
 	b.is("clients were answered", `document.querySelector("dare-card .referee").innerText.includes("answered")`)
 	b.move("cut", leader, 4)
@@ -87,12 +88,13 @@ func TestADareIsKeptByTheRulesAndWonWithoutOne(t *testing.T) {
 			document.querySelector("dare-card .told").innerText.includes("the same value");
 	})()`)
 	b.shot("dare-won")
-	sent(b)
+	openSharedSolution(b)
 	b.quiet()
 }
 
-// sent opens the link of a win as a friend does: the dare comes first, and the solution on request.
-func sent(b *browser) {
+// openSharedSolution opens the link to a solved challenge. The page must show the challenge first,
+// and the solution only on request.
+func openSharedSolution(b *browser) {
 	b.t.Helper()
 	eval[any](b, `Object.defineProperty(navigator, "clipboard", { value: {
 		writeText: async text => { window.copied = text; } } })`)

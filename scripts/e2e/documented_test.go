@@ -6,7 +6,8 @@ import (
 	"testing"
 )
 
-// TestTheExamplesOfThePagesAPIRun runs the scripts of docs/page-api.md in the page.
+// TestTheExamplesOfThePagesAPIRun evaluates the JavaScript examples of docs/page-api.md in the
+// page.
 func TestTheExamplesOfThePagesAPIRun(t *testing.T) {
 	text, err := os.ReadFile("../../docs/page-api.md")
 	if err != nil {

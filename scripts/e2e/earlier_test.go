@@ -17,11 +17,11 @@ import (
 	"github.com/chromedp/chromedp"
 )
 
-// first is the commit of the first release, whose simulation has version 4.
-const first = "aa2e095f984d5d19c85125181560987aabdf0c6e"
+// firstRelease is the commit of the first release, whose sim.Version is 4.
+const firstRelease = "aa2e095f984d5d19c85125181560987aabdf0c6e"
 
-// earlierPage serves the page as it will be when the simulation has version 5: with the engine of
-// version 4 that -keep builds from the first release.
+// earlierPage serves the page as if sim.Version were already 5. For links of version 4 it serves
+// the engine that 'build-wasm -keep' builds from the first release.
 type earlierPage struct {
 	url string
 
@@ -33,7 +33,7 @@ type earlierPage struct {
 
 func serveEarlier(t *testing.T) *earlierPage {
 	t.Helper()
-	if exec.Command("git", "cat-file", "-e", first).Run() != nil {
+	if exec.Command("git", "cat-file", "-e", firstRelease).Run() != nil {
 		t.Skip("this checkout has no history to build the first release from")
 	}
 	git, err := exec.Command("git", "rev-parse", "--absolute-git-dir").Output()
@@ -41,7 +41,7 @@ func serveEarlier(t *testing.T) *earlierPage {
 		t.Fatal(err)
 	}
 	root := t.TempDir()
-	keep := exec.Command("go", "run", "./scripts/build-wasm", "-root", root, "-keep", first)
+	keep := exec.Command("go", "run", "./scripts/build-wasm", "-root", root, "-keep", firstRelease)
 	keep.Dir = "../.."
 	keep.Env = append(os.Environ(), "GIT_DIR="+strings.TrimSpace(string(git)))
 	if out, err := keep.CombinedOutput(); err != nil {
@@ -71,7 +71,7 @@ func serveEarlier(t *testing.T) *earlierPage {
 	return p
 }
 
-// manifest is today's with other versions.
+// manifest writes the current build manifest with the version numbers replaced.
 func (p *earlierPage) manifest(t *testing.T, w http.ResponseWriter) {
 	m := map[string]any{}
 	body, err := os.ReadFile("../../static/dist/manifest.json")
@@ -85,7 +85,7 @@ func (p *earlierPage) manifest(t *testing.T, w http.ResponseWriter) {
 	_ = json.NewEncoder(w).Encode(m)
 }
 
-// changeElection returns the library with a different run for the scenario "election".
+// changeElection writes the scenario library with a different run for the scenario "election".
 func changeElection(t *testing.T, w http.ResponseWriter) {
 	var all []map[string]any
 	body, err := os.ReadFile("../../static/dist/scenarios.json")
@@ -100,21 +100,23 @@ func changeElection(t *testing.T, w http.ResponseWriter) {
 	_ = json.NewEncoder(w).Encode(all)
 }
 
-// as sets the versions that the page has from its next load on, and forgets what was asked for.
-func (p *earlierPage) as(rules int, earlier ...int) {
+// setVersions sets the current and the earlier simulation versions that the page reports after its next
+// load, and clears the request log.
+func (p *earlierPage) setVersions(rules int, earlier ...int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.rules, p.earlier, p.asked = rules, append([]int{}, earlier...), nil
 }
 
-// fetched reports whether the page has asked for a file whose path has a part.
+// fetched reports whether the page has requested a path that contains part.
 func (p *earlierPage) fetched(part string) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return strings.Contains(strings.Join(p.asked, "\n"), part)
 }
 
-// releasedLink returns a link that the first release made, and the hash of its run two seconds later.
+// releasedLink returns a link that the first release created, and the hash of its run after two
+// more simulated seconds.
 func releasedLink(t *testing.T, part string) (query, hash string) {
 	t.Helper()
 	f, err := os.Open("../../raft/shared/testdata/aa2e095.links.gz")
@@ -135,8 +137,8 @@ func releasedLink(t *testing.T, part string) (query, hash string) {
 	return "", ""
 }
 
-// TestLinksArePlayedByTheEngineThatMadeThem opens links of the first release in a page whose
-// simulation is newer.
+// TestLinksArePlayedByTheEngineThatMadeThem opens links from the first release in a page with a
+// newer simulation version.
 func TestLinksArePlayedByTheEngineThatMadeThem(t *testing.T) {
 	p := serveEarlier(t)
 	link, hash := releasedLink(t, "nodes=5&seed=3&store=file&machine=kv&scenario=quiet")
@@ -153,7 +155,7 @@ func TestLinksArePlayedByTheEngineThatMadeThem(t *testing.T) {
 	b.is("the header names the version", `document.querySelector("page-header .rules").innerText ===
 		"version 4"`)
 	b.shot("earlier-1366")
-	t.Run("it can be acted on", func(t *testing.T) { actsEarlier(t, b) })
+	t.Run("it can be acted on", func(t *testing.T) { branchInEarlierVersion(t, b) })
 	b.quiet()
 
 	bug, hash := releasedLink(t, "bug=truncate-always")
@@ -169,8 +171,8 @@ func TestLinksArePlayedByTheEngineThatMadeThem(t *testing.T) {
 	t.Run("no engine", func(t *testing.T) { withoutEngine(t, p, link) })
 }
 
-// actsEarlier goes back in a run of an earlier version and changes it.
-func actsEarlier(t *testing.T, b *browser) {
+// branchInEarlierVersion seeks back in a run of an earlier simulation version, and issues a command there.
+func branchInEarlierVersion(t *testing.T, b *browser) {
 	b.standAt(7_000_000)
 	if why := b.ask(`{type: "disk", node: 1, damage: "empty"}`); !strings.Contains(why, "damage 4") {
 		t.Errorf("an engine that does not know the damage says %q", why)
@@ -194,7 +196,7 @@ func actsEarlier(t *testing.T, b *browser) {
 	}
 }
 
-// earlierScenario opens a link to a scenario whose run is another one by now.
+// earlierScenario opens an old link to a scenario that has changed since the link was created.
 func earlierScenario(t *testing.T, p *earlierPage) {
 	link, _ := releasedLink(t, "scenario=election")
 	b := open(t, p.url+link+"&at=300000", 360, 740)
@@ -207,9 +209,9 @@ func earlierScenario(t *testing.T, p *earlierPage) {
 	b.quiet()
 }
 
-// todaysLink opens a link of the page's own version.
+// todaysLink opens a link of the page's current simulation version.
 func todaysLink(t *testing.T, p *earlierPage, link string) {
-	p.as(4, 3)
+	p.setVersions(4, 3)
 	b := open(t, p.url+link, 1280, 800)
 	eval[any](b, `raftarium.ready.then(() => 1)`)
 	b.standAt(8_000_000)
@@ -222,7 +224,7 @@ func todaysLink(t *testing.T, p *earlierPage, link string) {
 
 // withoutEngine opens a link for which the page has no engine.
 func withoutEngine(t *testing.T, p *earlierPage, link string) {
-	p.as(5)
+	p.setVersions(5)
 	b := open(t, p.url+link, 1280, 800)
 	eval[any](b, `raftarium.ready.then(() => 1)`)
 	b.toasts("This link was made with version 4 of the simulation, which this page does not have.")

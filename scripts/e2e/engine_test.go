@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// serveCounted serves the page and counts how often it asks for etcd's engine.
+// serveCounted serves the page and counts its requests for the etcd engine's WebAssembly module.
 func serveCounted(t *testing.T) (*aquarium, *atomic.Int32) {
 	t.Helper()
 	beside(t)
@@ -24,8 +24,9 @@ func serveCounted(t *testing.T) (*aquarium, *atomic.Int32) {
 	return &aquarium{url: s.URL}, count
 }
 
-// TestAVisitorChoosesEtcd runs the same cluster with both engines. Each elects a leader and commits.
-// etcd's engine is not fetched before it is chosen, and a seed repeats its run.
+// TestAVisitorChoosesEtcd simulates the same cluster with our Raft core and with etcd's. Both must
+// elect a leader and commit. The etcd engine must be downloaded only when it is selected, and must
+// be deterministic for a seed.
 func TestAVisitorChoosesEtcd(t *testing.T) {
 	a, fetched := serveCounted(t)
 	b := visit(t, a, "?nodes=3&seed=11")
@@ -63,7 +64,7 @@ func TestAVisitorChoosesEtcd(t *testing.T) {
 	b.quiet()
 }
 
-// TestAScenarioWithEtcd plays a scenario of the library with etcd's engine, and shares it.
+// TestAScenarioWithEtcd plays a built-in scenario with the etcd engine, and checks its share link.
 func TestAScenarioWithEtcd(t *testing.T) {
 	b := visit(t, served(t), "?scenario=election&engine=etcd")
 	b.standAt(2_000_000)

@@ -8,8 +8,8 @@ import (
 	"testing"
 )
 
-// etcdMember starts a server that answers as the member 7 of etcd 3.7 does, and returns its
-// address. status is its Raft status, and others continues the member list after its own entry.
+// etcdMember starts a mock of an etcd 3.7 member with ID 7, and returns its address. status is the
+// JSON of its Raft status, and others is the JSON of the other entries in its member list.
 func etcdMember(t *testing.T, status, others string) string {
 	var member *httptest.Server
 	member = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -31,8 +31,8 @@ func etcdMember(t *testing.T, status, others string) string {
 	return strings.TrimPrefix(member.URL, "http://")
 }
 
-// TestTheAddressOfAnEtcdIsEnough types what a person who runs etcd knows into the page of a cluster
-// of ours. The member answers as one of etcd 3.7 does.
+// TestTheAddressOfAnEtcdIsEnough enters the client URL of a mock etcd into the page of a Raftarium
+// cluster, and expects the page to show the etcd cluster.
 func TestTheAddressOfAnEtcdIsEnough(t *testing.T) {
 	member := etcdMember(t, `{"id":"7","term":12,"vote":"7","commit":9000,"lead":"7",`+
 		`"raftState":"StateLeader","applied":9000,"progress":{"7":{"match":9000,"next":9001,`+
@@ -48,8 +48,8 @@ func TestTheAddressOfAnEtcdIsEnough(t *testing.T) {
 	})
 }
 
-// TestAnEtcdBehindOnePortRaisesNoAlarm watches a follower whose two peers cannot be reached. It
-// uses German, to check the translation of the composed sentences too.
+// TestAnEtcdBehindOnePortRaisesNoAlarm attaches to an etcd follower whose two peers are unreachable
+// from the observer. It uses German, to check that composed sentences are translated too.
 func TestAnEtcdBehindOnePortRaisesNoAlarm(t *testing.T) {
 	others := ""
 	for _, id := range []string{"8", "9"} {

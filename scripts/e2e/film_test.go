@@ -11,8 +11,9 @@ import (
 	"testing"
 )
 
-// TestAFilmShowsTheRun makes a film of the last second of watching and decodes it: its first and last
-// pictures are those of their moments, and the play-head stands where it stood.
+// TestAFilmShowsTheRun exports the last second of playback as a GIF and decodes it. The first and
+// last frames must match the canvas at those times, and the export must not move the playback
+// position.
 func TestAFilmShowsTheRun(t *testing.T) {
 	a := served(t)
 	b := visit(t, a, "?nodes=5&seed=11")
@@ -31,7 +32,7 @@ func TestAFilmShowsTheRun(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	frames := played(film)
+	frames := compositeFrames(film)
 	if w := film.Config.Width; w != 960 || len(frames) != 25 || film.LoopCount != 0 {
 		t.Fatalf("it is %d pixels wide, has %d frames and loops %d times", w, len(frames), film.LoopCount)
 	}
@@ -75,7 +76,7 @@ func TestAFilmShowsTheRun(t *testing.T) {
 	b.quiet()
 }
 
-// blob fetches what a script calls a Blob.
+// blob returns the bytes of the Blob in the named JavaScript variable.
 func (b *browser) blob(name string) []byte {
 	b.t.Helper()
 	text := eval[string](b, `new Promise(done => {
@@ -90,7 +91,7 @@ func (b *browser) blob(name string) []byte {
 	return body
 }
 
-// picture draws the moment that is shown, as the tree of branches does, on the scale of a film.
+// picture renders the current state as a still image, at the size of an exported GIF.
 func (b *browser) picture() image.Image {
 	b.t.Helper()
 	eval[any](b, `import(new URL("page/page.js", location.href)).then(async ({ stage }) => {
@@ -108,8 +109,9 @@ func (b *browser) picture() image.Image {
 	return still
 }
 
-// played returns the frames as a viewer shows them: each lies over those before it.
-func played(g *gif.GIF) (frames []*image.RGBA) {
+// compositeFrames returns the frames of a GIF as they are displayed, each drawn over the previous
+// ones.
+func compositeFrames(g *gif.GIF) (frames []*image.RGBA) {
 	canvas := image.NewRGBA(image.Rect(0, 0, g.Config.Width, g.Config.Height))
 	for _, part := range g.Image {
 		draw.Draw(canvas, part.Bounds(), part, part.Bounds().Min, draw.Over)
@@ -120,8 +122,9 @@ func played(g *gif.GIF) (frames []*image.RGBA) {
 	return frames
 }
 
-// distance counts the squares of b that have another colour in a, on average over their pixels. A
-// film has 256 colours, and its words have other edges, so that single pixels differ everywhere.
+// distance divides the images into squares and counts those whose average colour differs. Comparing
+// single pixels would not work, because a GIF has only 256 colours and its text is antialiased
+// differently.
 func distance(a, b image.Image) (n int) {
 	const side, most = 8, 16
 	for y := 0; y+side <= b.Bounds().Max.Y; y += side {
@@ -140,7 +143,8 @@ func distance(a, b image.Image) (n int) {
 	return n
 }
 
-// TestAFilmIsMadeWhileThePageGoesOn opens the card as people do, cancels one film and makes another.
+// TestAFilmIsMadeWhileThePageGoesOn starts a video export from the export dialog, cancels it, and
+// completes a second one.
 func TestAFilmIsMadeWhileThePageGoesOn(t *testing.T) {
 	a := served(t)
 	b := visit(t, a, "?nodes=5&seed=11&lang=de")
@@ -188,7 +192,7 @@ func TestAFilmIsMadeWhileThePageGoesOn(t *testing.T) {
 	b.quiet()
 }
 
-// TestAPictureHasTheCaptionOfItsScenario saves a picture of a step as people do.
+// TestAPictureHasTheCaptionOfItsScenario saves an image of a scenario step from the export dialog.
 func TestAPictureHasTheCaptionOfItsScenario(t *testing.T) {
 	b := visit(t, served(t), "?scenario=figure8")
 	eval[any](b, keepFiles)
@@ -202,7 +206,8 @@ func TestAPictureHasTheCaptionOfItsScenario(t *testing.T) {
 		t.Errorf("the picture lacks %q, or is too small: %.200s", words, text)
 	}
 
-	// The whole lesson can be filmed before it was played, and the page stays at its step.
+	// The whole lesson can be exported before it has been played, and the export does not change
+	// the current step.
 	at := b.state().Time
 	b.act(`{type: "speed", factor: 1}`)
 	b.choose("[data-as=film]")

@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// TestAVisitorChoosesAGroup sees the events of the Raft group that is chosen in the header. The
-// page's address keeps the choice.
+// TestAVisitorChoosesAGroup checks that the page shows the events of the Raft group that is
+// selected in its header, and stores the selection in the URL.
 func TestAVisitorChoosesAGroup(t *testing.T) {
 	a := start(t, "--groups", "orders")
 	putAt(t, a.url+"/v1/groups/orders/kv/colour", "blue")

@@ -5,7 +5,8 @@ import (
 	"testing"
 )
 
-// TestAPageThatOpensInAnIncidentSaysHowItBegan kills most of a cluster before the page is opened.
+// TestAPageThatOpensInAnIncidentSaysHowItBegan kills a majority of a cluster and then opens the
+// page, which must show the events that led to the outage.
 func TestAPageThatOpensInAnIncidentSaysHowItBegan(t *testing.T) {
 	a := start(t)
 	put(t, a, "x", "11")

@@ -42,8 +42,8 @@ func startLab(t *testing.T, command ...string) string {
 
 const markup = "<img src=x onerror=hacked()>"
 
-// hostileVerdict appends markup to the texts of a verdict in which the lab may quote the program,
-// and keeps the verdict for the test.
+// hostileVerdict is a script that appends HTML markup to each field of a lab verdict that can quote
+// the user's program, to test escaping. It also stores the verdict for the test to read.
 const hostileVerdict = `(parse => {
 	JSON.parse = text => {
 		const value = parse(text), v = value?.verdict;
@@ -57,7 +57,8 @@ const hostileVerdict = `(parse => {
 	};
 })(JSON.parse)`
 
-// TestAVerdictIsShownAndItsRunBranches uses German, to show that prints are not translated.
+// TestAVerdictIsShownAndItsRunBranches uses German, to check that the output of the user's program
+// is not translated.
 func TestAVerdictIsShownAndItsRunBranches(t *testing.T) {
 	url := startLab(t, "node", "testdata/generous.cjs")
 	v := newVisitor(t, "about:blank", "keyboard", 1000, 600)

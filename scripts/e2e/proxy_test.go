@@ -14,11 +14,13 @@ import (
 	"github.com/chromedp/chromedp"
 )
 
-// named is a name of this machine that browsers know by themselves, and the server does not.
-const named = "school.localhost"
+// foreignHostName is a host name that browsers resolve to loopback, and that the server does not accept by
+// default.
+const foreignHostName = "school.localhost"
 
-// nginx runs servers of nginx before a cluster. It gives their addresses; the address of the cluster
-// stands as 127.0.0.1:8080 in their configurations, and their own port as 80.
+// nginx starts nginx with the given server blocks as a reverse proxy for a cluster, and returns
+// their URLs. In the blocks, 127.0.0.1:8080 is replaced with the cluster's address and port 80 with
+// a free port.
 func nginx(t *testing.T, a *aquarium, servers ...string) (urls []string) {
 	t.Helper()
 	path, err := exec.LookPath("nginx")
@@ -36,10 +38,10 @@ func nginx(t *testing.T, a *aquarium, servers ...string) (urls []string) {
 			t.Fatal(err)
 		}
 		addr := l.Addr().String()
-		_ = l.Close() // nginx takes the port
+		_ = l.Close() // release the port for nginx
 		server = strings.Replace(server, "listen 80;", "listen "+addr+";", 1)
 		all.WriteString(strings.ReplaceAll(server, "127.0.0.1:8080", a.host()))
-		urls = append(urls, "http://"+named+addr[strings.LastIndex(addr, ":"):])
+		urls = append(urls, "http://"+foreignHostName+addr[strings.LastIndex(addr, ":"):])
 	}
 	conf := fmt.Sprintf("daemon off; master_process off; pid pid; error_log error.log; worker_processes 1;\n"+
 		"events {}\nhttp {\naccess_log off; client_body_temp_path a; proxy_temp_path b;\n"+
@@ -54,7 +56,7 @@ func nginx(t *testing.T, a *aquarium, servers ...string) (urls []string) {
 	}
 	t.Cleanup(func() {
 		_ = cmd.Process.Signal(syscall.SIGTERM)
-		_ = cmd.Wait() // it was told to end
+		_ = cmd.Wait() // the exit status after a signal does not matter
 	})
 	for _, url := range urls {
 		eventually(t, t.Context(), "nginx listens", func() bool {
@@ -68,7 +70,7 @@ func nginx(t *testing.T, a *aquarium, servers ...string) (urls []string) {
 	return urls
 }
 
-// documented returns the configurations that docs/proxies.md has.
+// documented returns the nginx configurations in docs/proxies.md.
 func documented(t *testing.T) (all []string) {
 	t.Helper()
 	text, err := os.ReadFile("../../docs/proxies.md")
@@ -84,24 +86,24 @@ func documented(t *testing.T) (all []string) {
 	return all
 }
 
-// TestThePageWorksBehindAProxy visits a cluster through nginx: as the documentation has it, and with as
-// little as people write at first.
+// TestThePageWorksBehindAProxy opens the page through nginx, with the documented configurations and
+// with a minimal one.
 func TestThePageWorksBehindAProxy(t *testing.T) {
-	a := start(t, "--nodes", "1", "--allow-host", named)
+	a := start(t, "--nodes", "1", "--allow-host", foreignHostName)
 	const plain = "server { listen 80; location / { proxy_pass http://127.0.0.1:8080; %s } }\n"
 	urls := nginx(t, a, append(documented(t), fmt.Sprintf(plain, ""),
 		fmt.Sprintf(plain, "proxy_set_header Host $http_host;"),
 		fmt.Sprintf(plain, "location /start/begin.js { return 403; }"))...)
 
 	b := open(t, urls[0]+"/?nodes=3", 1280, 800)
-	b.seesTheCluster()
+	b.openLiveCluster()
 	b.run(chromedp.Navigate(urls[1] + "/raft/?scenario=election"))
 	eval[any](b, `raftarium.ready.then(() => 1)`)
 	b.until("a scenario is shown below the path", func(s state) bool {
 		return strings.Contains(b.card("output"), "step 1 of")
 	})
-	b.seesTheCluster()
-	b.follows(urls[1] + "/raft/?follow=reef-10")
+	b.openLiveCluster()
+	b.joinMissingClass(urls[1] + "/raft/?follow=reef-10")
 
 	for i, says := range []string{"--allow-origin " + urls[2], "Upgrade and Connection"} {
 		b.run(chromedp.Navigate(urls[2+i] + "/?nodes=3"))
@@ -120,8 +122,8 @@ func (b *browser) toLive() {
 	eval[any](b, `document.querySelector("page-header [data-mode=live]").click()`)
 }
 
-// seesTheCluster presses Live cluster, as a visitor does.
-func (b *browser) seesTheCluster() {
+// openLiveCluster clicks "Live cluster" and waits until the page shows that cluster.
+func (b *browser) openLiveCluster() {
 	b.t.Helper()
 	eval[any](b, `raftarium.ready.then(() => 1)`)
 	b.toLive()
@@ -133,8 +135,9 @@ func (b *browser) seesTheCluster() {
 	}
 }
 
-// follows looks for a class, and is told by the server that there is none.
-func (b *browser) follows(url string) {
+// joinMissingClass tries to join a classroom session that does not exist, and expects the server's error
+// message.
+func (b *browser) joinMissingClass(url string) {
 	b.t.Helper()
 	b.run(chromedp.Navigate(url))
 	b.until("the server of the classes answers", func(state) bool {

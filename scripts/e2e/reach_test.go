@@ -8,8 +8,9 @@ import (
 	"github.com/chromedp/chromedp"
 )
 
-// TestTheBrowserIsNamedThatLetsNoPageConnect opens the page as one from the internet, which wants a
-// cluster on this machine. Chromium without a window refuses, as nobody is there to be asked.
+// TestTheBrowserIsNamedThatLetsNoPageConnect makes Chromium treat the page as a public site, which
+// needs the user's permission to connect to a cluster on localhost. Headless Chromium denies that
+// permission, and the page must name the browser as the cause.
 func TestTheBrowserIsNamedThatLetsNoPageConnect(t *testing.T) {
 	const name = "raft.example"
 	a := start(t, "--nodes", "1", "--allow-host", name)

@@ -10,8 +10,9 @@ import (
 	"github.com/chromedp/chromedp"
 )
 
-// TestAReloadKeepsTheRun kills a server on a slow machine and reloads the page in the very frame that
-// shows it: the server is still down, at the same moment. A lesson keeps its step, and its branch.
+// TestAReloadKeepsTheRun kills a server with the CPU throttled, and reloads the page in the first
+// frame that shows the server as down. After the reload the server must still be down, at the same
+// simulated time. A lesson must also keep its step and its branch.
 func TestAReloadKeepsTheRun(t *testing.T) {
 	a := served(t)
 	b := visit(t, a, "?nodes=3&seed=5")
@@ -38,8 +39,8 @@ func TestAReloadKeepsTheRun(t *testing.T) {
 	b.quiet()
 }
 
-// reloadWhenDown kills a server and reloads the page as soon as it shows that. No frame is drawn in
-// between, so the page has only what it knew at that moment.
+// reloadWhenDown kills a server and reloads the page as soon as the server is shown as down. No
+// further frame is drawn, so the page cannot rely on saving its state later.
 func (b *browser) reloadWhenDown(id int) {
 	b.t.Helper()
 	eval[any](b, `window.before = true;
@@ -55,7 +56,7 @@ func (b *browser) reloadWhenDown(id int) {
 	})
 }
 
-// throttle makes the page's processor slower by a factor.
+// throttle slows the page's CPU down by the given factor.
 func (b *browser) throttle(rate float64) {
 	b.t.Helper()
 	b.do(func(ctx context.Context, tab *chromedp.Target) error {

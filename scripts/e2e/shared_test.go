@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// Links as the page of the first release shared them: on the way of a scenario, and in free play.
+// Share links that the first release created, one during a scenario and one in a free simulation.
 const (
 	onTheWay   = "?scenario=figure8&at=155757&edition=x_cE9A"
 	inFreePlay = "?nodes=5&seed=7&store=file&machine=kv&scenario=quiet&at=5000000&run=AQTID8CWsQIAA9gG" +
@@ -15,8 +15,8 @@ const (
 		"PAsT1zL_n3A4yb6--ur1FPqQNlDKuILbHr5QBlDKuILbHr5U0Syos"
 )
 
-// TestTheProgramRunsALinkAsThePageShowsIt opens links, some as mails and chats change them, in the
-// page and with sim --link: both come to the same hash.
+// TestTheProgramRunsALinkAsThePageShowsIt opens each link in the page and with 'raftarium sim
+// --link', and expects the same run hash. Some links are mangled as email and chat programs do.
 func TestTheProgramRunsALinkAsThePageShowsIt(t *testing.T) {
 	a := served(t)
 	for _, c := range []struct {

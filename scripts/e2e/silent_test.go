@@ -7,8 +7,8 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// TestThePageLeavesASilentNode watches a cluster through a node of which nothing more is heard, as
-// after a cable was pulled: the connection stays, for all that the browser knows.
+// TestThePageLeavesASilentNode connects the page to a node that then stops sending without closing
+// the connection, as after a pulled cable. The page must switch to another node.
 func TestThePageLeavesASilentNode(t *testing.T) {
 	header := &trace.Header{Major: trace.Major, Minor: trace.Minor, Kind: trace.Live,
 		Clock: trace.Running, Engine: "raftarium", Epoch: 1e15, Cluster: [16]byte{7}}

@@ -6,7 +6,8 @@ import (
 	"testing"
 )
 
-// covered lists the nodes that are too small to have a name, or that something lies over.
+// covered is a script that lists the nodes that are drawn too small to show their name, or that
+// another element overlaps.
 const covered = `(() => {
 	const nodes = [...document.querySelectorAll("node-layer button")];
 	const over = ["tour-card", ".stage-foot > *", "tool-rail button", "page-header", "#transport"]
@@ -25,8 +26,8 @@ const covered = `(() => {
 	});
 })()`
 
-// TestAScenarioLeavesRoomForItsCluster opens a scenario at a step that asks a question, in windows
-// from a phone held sideways to a projector.
+// TestAScenarioLeavesRoomForItsCluster opens a scenario at a step with a question, and checks that
+// all nodes stay visible at window sizes from a landscape phone to a projector.
 func TestAScenarioLeavesRoomForItsCluster(t *testing.T) {
 	a := served(t)
 	b := open(t, a.url+"/?scenario=figure8", 1440, 900)

@@ -6,7 +6,8 @@ import (
 	"testing"
 )
 
-// TestTheLiveClusterIsThereWithTLS opens the page at https:// and acts on the cluster.
+// TestTheLiveClusterIsThereWithTLS opens the page over HTTPS and sends a command to the live
+// cluster.
 func TestTheLiveClusterIsThereWithTLS(t *testing.T) {
 	beside(t)
 	dir := t.TempDir()

@@ -21,7 +21,8 @@ func newVisitor(t *testing.T, url, device string, width, height int) visitor {
 	return visitor{open(t, url, width, height), device}
 }
 
-// use activates a control, which must be in the window without scrolling and not be covered.
+// use activates a control with the visitor's input device. The control must be visible without
+// scrolling, and must not be covered.
 func (v visitor) use(selector string) {
 	v.t.Helper()
 	v.waitFor(selector+" is shown", `document.querySelector(%q)?.checkVisibility()`, selector)
@@ -51,7 +52,8 @@ func (v visitor) use(selector string) {
 	}
 }
 
-// useServer taps or clicks a server on the stage, or presses its button for the keyboard.
+// useServer taps or clicks a server on the canvas. With a keyboard, it presses that server's
+// button.
 func (v visitor) useServer(id int) {
 	v.t.Helper()
 	v.waitFor("the stage is drawn", `document.querySelector("#stage[data-drawn]")`)
@@ -69,9 +71,9 @@ func (v visitor) key(name string, code int64, text string) {
 	}
 }
 
-// calmProblems is a function in the page. It lists what is wrong with the first screen or a step of
-// the course, given the limit on controls outside the stage.
-const calmProblems = `(maxControls => {
+// layoutProblems is a JavaScript function that lists the layout problems of the welcome screen or a
+// course step. Its argument is the maximum number of controls outside the canvas.
+const layoutProblems = `(maxControls => {
 	const shown = selector => [...document.querySelectorAll(selector)]
 		.filter(e => e.checkVisibility({ visibilityProperty: true }));
 	const problems = [], root = document.documentElement;
@@ -97,7 +99,7 @@ const calmProblems = `(maxControls => {
 // fits fails the test if the screen has too many controls, or if anything needs scrolling.
 func (b *browser) fits(what string, maxControls int) {
 	b.t.Helper()
-	if problems := eval[[]string](b, `%s(%d)`, calmProblems, maxControls); len(problems) > 0 {
+	if problems := eval[[]string](b, `%s(%d)`, layoutProblems, maxControls); len(problems) > 0 {
 		b.t.Errorf("%s: %q", what, problems)
 	}
 }

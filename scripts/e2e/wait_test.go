@@ -8,26 +8,27 @@ import (
 	"time"
 )
 
-// A page advances with its frames, so a slow machine needs more time for the same steps. A wait
-// therefore fails when the page has taken no step for the length of patience, or when that time is
-// over and the page has taken as many steps as it takes in that time on a fast machine.
+// The page makes progress once per animation frame, so a slow machine needs more time for the same
+// work. A wait therefore counts steps, which are frames and requests. It fails if the page takes no
+// step for the duration patience, or if patience has elapsed and the page has taken maxSteps steps.
 const (
 	patience = 60 * time.Second
-	maxSteps = 600 // fewFrames allows ten frames a second
+	maxSteps = 600 // 60 s at the ten frames a second that fewFrames allows
 )
 
 // stepsKey is the context key of a tab's *atomic.Int64, which counts its frames and requests.
 type stepsKey struct{}
 
-// deadline decides when a wait has failed.
+// deadline tracks the progress of a page to decide when a wait has timed out.
 type deadline struct {
 	steps          *atomic.Int64
 	limit          time.Duration
-	first, last    int64     // steps at the start, and at the last poll
-	began, stepped time.Time // when these were counted
+	first, last    int64     // step counts at the start and at the last poll
+	began, stepped time.Time // times of the start and of the last step
 }
 
-// newDeadline starts a wait. In a context without a tab it is a plain timeout.
+// newDeadline starts a wait. If ctx does not belong to a browser tab, the deadline is a plain
+// timeout.
 func newDeadline(ctx context.Context, limit time.Duration) *deadline {
 	steps, ok := ctx.Value(stepsKey{}).(*atomic.Int64)
 	if !ok {
@@ -57,7 +58,8 @@ func withDeadline(parent context.Context, limit time.Duration) (context.Context,
 	return ctx, cancel
 }
 
-// eventually waits for a state, and says what was missing when it does not come.
+// eventually polls until holds returns true. On a timeout it fails the test with the description
+// what.
 func eventually(t testing.TB, ctx context.Context, what string, holds func() bool) {
 	t.Helper()
 	for d := newDeadline(ctx, patience); !holds(); sleep(ctx, 30*time.Millisecond) {

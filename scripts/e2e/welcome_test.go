@@ -8,8 +8,8 @@ import (
 	"github.com/chromedp/chromedp"
 )
 
-// tells waits for a sentence on the first screen, and checks that the screen is still calm.
-func (v visitor) tells(sentence string) {
+// waitForSentence waits until the welcome screen shows a sentence, and checks the screen's layout.
+func (v visitor) waitForSentence(sentence string) {
 	v.t.Helper()
 	v.waitFor("the first screen says "+sentence,
 		`document.querySelector("welcome-screen .story").innerText.includes(%q)`, sentence)
@@ -25,25 +25,25 @@ func TestTheFirstScreenOffersFaultsAndRepairs(t *testing.T) {
 	a := served(t)
 	v := newVisitor(t, a.url+"/?utm_source=chat", "touch", 360, 740)
 	eval[any](v.browser, `raftarium.ready.then(() => 1)`)
-	v.tells("Try to break it.")
+	v.waitForSentence("Try to break it.")
 	leader, _ := v.elected().leader()
 	v.act(`{type: "speed", factor: 0.25}`)
 	const kill, cut = "welcome-screen [data-step=kill]", "welcome-screen [data-step=cut]"
 
 	v.waitFor("the screen knows the leader", `document.querySelector("node-layer").textContent.includes("leader")`)
 	v.use(kill)
-	v.tells(fmt.Sprintf("S%d is down. The others have elected", leader))
+	v.waitForSentence(fmt.Sprintf("S%d is down. The others have elected", leader))
 	if got, want := v.textOf(kill), fmt.Sprintf("Restart S%d", leader); got != want {
 		t.Errorf("the button says %q, want %q", got, want)
 	}
 	v.use(kill)
-	v.tells(fmt.Sprintf("S%d is back", leader))
+	v.waitForSentence(fmt.Sprintf("S%d is back", leader))
 	v.use("welcome-screen [data-step=write]")
-	v.tells("a = 1 is committed")
+	v.waitForSentence("a = 1 is committed")
 	v.use(cut)
-	v.tells("now leads the larger side")
+	v.waitForSentence("now leads the larger side")
 	v.use(cut)
-	v.tells("The network is healed.")
+	v.waitForSentence("The network is healed.")
 
 	const full = `document.querySelector("page-header").checkVisibility()`
 	v.use("welcome-screen [data-view=full]")

@@ -15,7 +15,8 @@ import (
 	"testing"
 )
 
-// checkoutVersion is the version under which the proxy serves the adapters of this checkout.
+// checkoutVersion is the version under which the test's module proxy serves this checkout's adapter
+// modules.
 const checkoutVersion = "v0.0.1"
 
 // pseudoVersion matches the commit time and the commit hash at the end of a pseudo-version.
@@ -101,7 +102,7 @@ func publishCommit(t *testing.T, proxy, version string) {
 	for file := range strings.SplitSeq(output(t, git("ls-tree", "-r", "--name-only", commit)),
 		"\n") {
 		if strings.HasSuffix(file, "/go.mod") {
-			args = append(args, ":(exclude)"+path.Dir(file)) // a module of its own
+			args = append(args, ":(exclude)"+path.Dir(file)) // exclude nested modules
 		}
 	}
 	archive, err := git(args...).Output()

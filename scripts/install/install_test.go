@@ -15,16 +15,16 @@ import (
 
 const module = "github.com/raftarium/raftarium"
 
-// user is somebody with Go and git, and nothing of the project.
+// user is the environment of a user who has Go and git, but no checkout of the project.
 type user struct {
 	t    *testing.T
 	home string
 	env  []string
 }
 
-// newUser gives the user a home in which the project's address leads to a bare clone of this
-// checkout. Other modules come from the cache of this machine, so that nothing is fetched twice,
-// and -trimpath lets the build cache serve them although they are in another directory.
+// newUser creates a home directory whose git configuration redirects the project's URL to a bare
+// clone of this checkout. Dependencies come from this machine's module cache, so nothing is
+// downloaded again, and -trimpath lets the builds use the existing build cache.
 func newUser(t *testing.T) *user {
 	u := &user{t: t, home: t.TempDir()}
 	clone := filepath.Join(u.home, "raftarium.git")
@@ -43,14 +43,14 @@ func newUser(t *testing.T) *user {
 	return u
 }
 
-// command prepares a command of the user's, in an empty folder.
+// command returns a command that runs in the user's environment, in an empty directory.
 func (u *user) command(name string, args ...string) *exec.Cmd {
 	cmd := exec.Command(name, args...)
 	cmd.Env, cmd.Dir = u.env, u.t.TempDir()
 	return cmd
 }
 
-// output returns what a command prints.
+// output runs cmd and returns its output.
 func output(t *testing.T, cmd *exec.Cmd) string {
 	t.Helper()
 	var said strings.Builder
@@ -64,7 +64,8 @@ func output(t *testing.T, cmd *exec.Cmd) string {
 
 func TestAnInstalledProgramHasAPage(t *testing.T) {
 	t.Parallel()
-	// Go cannot fetch a module from a shallow clone, nor from a directory that is no repository.
+	// Go cannot fetch a module from a shallow clone or from a directory that is not a git
+	// repository.
 	shallow, _ := exec.Command("git", "rev-parse", "--is-shallow-repository").Output()
 	if strings.TrimSpace(string(shallow)) != "false" {
 		t.Skip("go install needs git and a clone with its whole history")
@@ -87,7 +88,7 @@ func TestAnInstalledProgramHasAPage(t *testing.T) {
 				t.Fatal(err)
 			}
 			defer func() {
-				_ = cmd.Process.Signal(syscall.SIGTERM) // it may have ended by itself
+				_ = cmd.Process.Signal(syscall.SIGTERM) // the process may already have exited
 				_ = cmd.Wait()
 			}()
 			lines := bufio.NewReader(out)
@@ -98,7 +99,7 @@ func TestAnInstalledProgramHasAPage(t *testing.T) {
 			url := strings.TrimSpace(first[strings.Index(first, "http://"):])
 			said := make(chan string, 1)
 			go func() {
-				rest, _ := io.ReadAll(lines) // it ends with the program
+				rest, _ := io.ReadAll(lines) // returns when the process exits
 				said <- string(rest)
 			}()
 			if status, body := page(t, url); status != http.StatusOK {
@@ -112,7 +113,7 @@ func TestAnInstalledProgramHasAPage(t *testing.T) {
 	}
 }
 
-// page asks for the page until it is there, or until it is said that there will be none.
+// page polls url until the page has been built or its build has failed, and returns the response.
 func page(t *testing.T, url string) (status int, body string) {
 	again := time.NewTicker(200 * time.Millisecond)
 	defer again.Stop()

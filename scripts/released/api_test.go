@@ -16,14 +16,17 @@ const (
 	apidiff = "golang.org/x/exp/cmd/apidiff@v0.0.0-20261211212107-2c960c75c82f"
 )
 
-// parts are packages that make up the page or the workshop, and are not for import.
-var parts = regexp.MustCompile(`^- (\./|package .*/raftarium/)(viz|wasm|scripts)\b`)
+// unpromised matches apidiff's findings in the packages of the page and of the build scripts, which are
+// not covered by the compatibility promise.
+var unpromised = regexp.MustCompile(`^- (\./|package .*/raftarium/)(viz|wasm|scripts)\b`)
 
-// newestReach is a constant that is documented to grow. The runs of each reach stay the same.
+// newestReach is apidiff's finding for sim.NewestReach, a constant that is documented to increase
+// between releases.
 const newestReach = "- ./raft/sim.NewestReach: value changed"
 
-// testdata/COMMIT.api.gz is what 'apidiff -m -w FILE MODULE' wrote in a checkout of that commit.
-// That is a zip file, from which packages that are not for import may be removed.
+// TestExportedNamesKeepWorking compares today's API with each release. testdata/COMMIT.api.gz is
+// the output of 'apidiff -m -w FILE MODULE' in a checkout of that commit. The output is a zip file,
+// from which packages outside the compatibility promise may be removed.
 func TestExportedNamesKeepWorking(t *testing.T) {
 	for _, r := range releases {
 		t.Run(r.name(), func(t *testing.T) { compareAPI(t, r) })
@@ -56,7 +59,7 @@ func compareAPI(t *testing.T, r *release) {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	for line := range strings.Lines(string(out)) {
-		if strings.HasPrefix(line, "- ") && !parts.MatchString(line) &&
+		if strings.HasPrefix(line, "- ") && !unpromised.MatchString(line) &&
 			!isAlias(line) && !strings.HasPrefix(line, newestReach) {
 			t.Errorf("a program written against %s breaks: %s", r.name(), line[2:])
 		}

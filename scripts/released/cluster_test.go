@@ -17,31 +17,32 @@ import (
 	"github.com/raftarium/raftarium/internal/apitest"
 )
 
-// patience bounds each wait; machines may be busy.
-const patience = 40 * time.Second
+// waitTimeout is the timeout of each wait. It is long because the machine may be busy.
+const waitTimeout = 40 * time.Second
 
-// poll is the pause between two requests of a wait. Without it the wait would take the processor
-// from the servers that it waits for.
-const poll = 5 * time.Millisecond
+// pollInterval is the interval between two requests while waiting. Without it, the polling loop would take
+// CPU time away from the servers.
+const pollInterval = 5 * time.Millisecond
 
-// secret is what the members of a cluster share.
+// secret is the shared secret with which the members of a test cluster authenticate to each other.
 const secret = "0123456789abcdefXYZ"
 
-// cluster is servers on this machine, each a process of some version.
+// cluster is a set of local server processes, which may run different releases.
 type cluster struct {
 	t         *testing.T
-	dir       string // holds a data directory for each server, named by its id
+	dir       string // contains one data directory per server, named by its ID
 	machine   string
-	addresses []string // of S1, S2, ...
-	flags     []string // more flags of serve, which override those of start
-	founders  int      // the first servers, that the cluster began with
+	addresses []string // indexed by server ID - 1
+	flags     []string // extra flags for 'raftarium serve'; they override the defaults
+	founders  int      // number of servers in the initial configuration
 	processes []*exec.Cmd
 	logs      []*bytes.Buffer
-	token     string // that ask sends
+	token     string // bearer token that request sends
 	api       *apitest.Client
 }
 
-// newCluster prepares a cluster on the data below dir. Nothing runs yet.
+// newCluster allocates addresses for a cluster whose data directories are in dir. It starts no
+// server.
 func newCluster(t *testing.T, dir, machine string, servers, founders int) *cluster {
 	c := &cluster{t: t, dir: dir, machine: machine, founders: founders, token: secret,
 		api:       apitest.New(t),
@@ -51,7 +52,7 @@ func newCluster(t *testing.T, dir, machine string, servers, founders int) *clust
 		if err != nil {
 			t.Fatal(err)
 		}
-		defer l.Close() // all ports are held until all are found
+		defer l.Close() // hold every port until all are allocated, so that they differ
 		c.addresses = append(c.addresses, l.Addr().String())
 		c.logs[i] = &bytes.Buffer{}
 	}
@@ -62,7 +63,7 @@ func newCluster(t *testing.T, dir, machine string, servers, founders int) *clust
 	return c
 }
 
-// start runs a server with a program.
+// start starts the server id with the given raftarium binary.
 func (c *cluster) start(program string, id int) {
 	c.t.Helper()
 	var began, joined []string
@@ -88,10 +89,10 @@ func (c *cluster) start(program string, id int) {
 	c.processes[id-1] = cmd
 }
 
-// stop ends a server as an operator does, and waits for its end.
+// stop sends SIGTERM to a server and waits until it has exited.
 func (c *cluster) stop(id int) {
 	if p := c.processes[id-1]; p != nil {
-		_ = p.Process.Signal(syscall.SIGTERM) // it may have ended by itself
+		_ = p.Process.Signal(syscall.SIGTERM) // the process may already have exited
 		_ = p.Wait()
 		c.processes[id-1] = nil
 	}
@@ -115,10 +116,11 @@ func (c *cluster) do(id int, method, path, body string) string {
 		"Bearer "+c.token).Body
 }
 
-// awaitGroup waits until a server has started a group. Earlier releases respond with 404 until then.
+// awaitGroup waits until a server has started a Raft group. Until then, earlier releases respond
+// with 404.
 func (c *cluster) awaitGroup(id int, name string) {
 	c.t.Helper()
-	for end := time.Now().Add(patience); ; time.Sleep(poll) {
+	for end := time.Now().Add(waitTimeout); ; time.Sleep(pollInterval) {
 		groups := c.do(id, "GET", "/v1/groups", "")
 		if strings.Contains(groups, `"name":"`+name+`"`) {
 			return
@@ -129,8 +131,8 @@ func (c *cluster) awaitGroup(id int, name string) {
 	}
 }
 
-// ask makes one request of the first server, with the token, and returns the answer.
-func (c *cluster) ask(method, path, body string) (status int, header http.Header, answer string) {
+// request sends a single request to the first server, without retries, and returns the response.
+func (c *cluster) request(method, path, body string) (status int, header http.Header, answer string) {
 	c.t.Helper()
 	req, err := http.NewRequest(method, "http://"+c.addresses[0]+path, strings.NewReader(body))
 	if err != nil {
@@ -141,7 +143,7 @@ func (c *cluster) ask(method, path, body string) (status int, header http.Header
 	if err != nil {
 		c.t.Fatal(err)
 	}
-	defer func() { _ = resp.Body.Close() }() // it has been read
+	defer func() { _ = resp.Body.Close() }()
 	b, err := io.ReadAll(resp.Body)
 	if err != nil {
 		c.t.Fatalf("%s %s: %v", method, path, err)

@@ -13,13 +13,14 @@ import (
 	"github.com/raftarium/raftarium/server/client"
 )
 
-// A server of ce07934 would skip a write with a TTL, or store the key without one. So such a write
-// is refused whichever version leads, while guarded writes and the released client keep working.
+// A server of release ce07934 would skip a write with a TTL, or store the key without the TTL.
+// While such a server is a member, the write must be rejected regardless of which version leads.
+// Writes with retry protection and the released client must keep working.
 func TestTTLsWaitForTheLastUpgrade(t *testing.T) {
 	old := latest.program(t)
 	t.Parallel()
 	c := newCluster(t, t.TempDir(), "kv", 2, 2)
-	c.start(today, 1)
+	c.start(currentBinary, 1)
 	c.start(old, 2)
 	for _, leader := range []int{2, 1} {
 		c.makeLeader(leader)
@@ -52,7 +53,7 @@ func TestTTLsWaitForTheLastUpgrade(t *testing.T) {
 		}
 	}
 	c.stop(2)
-	c.start(today, 2)
+	c.start(currentBinary, 2)
 	c.do(2, "PUT", "/v1/kv/ready", "")
 	c.do(1, "PUT", "/v1/kv/k?ttl=1h", "1")
 	out, err := exec.Command(old, "put", "k", "2", "--endpoints", c.addresses[0]).CombinedOutput()
@@ -64,12 +65,12 @@ func TestTTLsWaitForTheLastUpgrade(t *testing.T) {
 // makeLeader transfers the leadership to a server.
 func (c *cluster) makeLeader(id int) {
 	c.t.Helper()
-	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(poll) {
+	for end := time.Now().Add(waitTimeout); time.Now().Before(end); time.Sleep(pollInterval) {
 		c.do(id, "PUT", "/v1/kv/ready", "")
 		if strings.Contains(c.do(1, "GET", "/v1/status", ""), fmt.Sprintf(`"leader":%d`, id)) {
 			return
 		}
-		c.ask("POST", "/v1/admin/transfer", fmt.Sprintf(`{"node":%d}`, id))
+		c.request("POST", "/v1/admin/transfer", fmt.Sprintf(`{"node":%d}`, id))
 	}
 	c.t.Fatalf("S%d does not become the leader", id)
 }
@@ -84,7 +85,8 @@ func dial(t *testing.T, addresses ...string) *client.Client {
 	return c
 }
 
-// Servers of ce07934 do not check the cluster that a request names, so the client has to.
+// Servers of release ce07934 ignore the cluster ID in a request, so the client must check the ID in
+// the response.
 func TestAClientNoticesThatAReleasedClusterWasReplaced(t *testing.T) {
 	old := latest.program(t)
 	t.Parallel()
@@ -105,5 +107,5 @@ func TestAClientNoticesThatAReleasedClusterWasReplaced(t *testing.T) {
 	if keys := c.do(1, "GET", "/v1/kv", ""); strings.Contains(keys, `"k"`) {
 		t.Errorf("the new cluster has %s", keys)
 	}
-	c.stop(1) // before its directory is removed
+	c.stop(1) // stop it before its directory is removed
 }

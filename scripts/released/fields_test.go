@@ -11,17 +11,17 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// exchanged are the types of what is sent and answered as JSON.
-var exchanged = map[string]any{
+// jsonTypes lists the types of the HTTP API's JSON requests and responses.
+var jsonTypes = map[string]any{
 	"status": wire.Metadata{}, "error": wire.ErrorBody{}, "written": server.Written{},
 	"transfer": wire.TransferRequest{}, "change": wire.ChangeRequest{}, "accepted": wire.Accepted{},
 	"cut": wire.Cut{}, "hello": server.PeerHello{}, "page": wire.KeyPage{},
 	"batch": wire.KeyWrites{}, "ledger": wire.LedgerEntries{},
 }
 
-// fields returns the fields of these types with the type that each has in JSON.
+// fields returns each field of the types in jsonTypes, with its JSON type.
 func fields() (all []string) {
-	for name, v := range exchanged {
+	for name, v := range jsonTypes {
 		for field, is := range fieldsOf(reflect.TypeOf(v), name) {
 			all = append(all, field+" "+is)
 		}
@@ -29,7 +29,8 @@ func fields() (all []string) {
 	return all
 }
 
-// fieldsOf returns what stands below a path in JSON, by its path: status.members[].id is a number.
+// fieldsOf returns the JSON type of every field nested in t, keyed by its path. For example,
+// "status.members[].id" maps to "number".
 func fieldsOf(t reflect.Type, path string) map[string]string {
 	all := map[string]string{}
 	switch text := reflect.TypeFor[encoding.TextMarshaler](); {
@@ -67,8 +68,8 @@ func fieldsOf(t reflect.Type, path string) map[string]string {
 	return all
 }
 
-// answers holds that the types are those of real answers.
-func answers(t *testing.T, c *cluster) {
+// checkResponseTypes checks that the responses of a running cluster match the types in jsonTypes.
+func checkResponseTypes(t *testing.T, c *cluster) {
 	for _, test := range []struct{ method, path, body, is string }{
 		{"GET", "/v1/status", "", "status"},
 		{"PUT", "/v1/kv/x", "1", "written"},
@@ -82,7 +83,7 @@ func answers(t *testing.T, c *cluster) {
 	} {
 		var body string
 		if test.is == "error" {
-			_, _, body = c.ask(test.method, test.path, test.body)
+			_, _, body = c.request(test.method, test.path, test.body)
 		} else {
 			body = c.do(1, test.method, test.path, test.body)
 		}
@@ -91,7 +92,7 @@ func answers(t *testing.T, c *cluster) {
 			t.Errorf("%s %s: %v: %s", test.method, test.path, err, body)
 			continue
 		}
-		known := fieldsOf(reflect.TypeOf(exchanged[test.is]), test.is)
+		known := fieldsOf(reflect.TypeOf(jsonTypes[test.is]), test.is)
 		each(answer, test.is, func(path, is string) {
 			if want := known[path]; !strings.Contains(want, is) {
 				t.Errorf("%s %s answers with %s, a %s, which should be %q: %s", test.method,
@@ -101,7 +102,7 @@ func answers(t *testing.T, c *cluster) {
 	}
 }
 
-// each calls f for all values in JSON that hold no others.
+// each calls f with the path and the JSON type of every leaf value in v.
 func each(v any, path string, f func(path, is string)) {
 	switch v := v.(type) {
 	case map[string]any:

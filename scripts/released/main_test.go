@@ -12,14 +12,14 @@ import (
 	"testing"
 )
 
-// today is the path of the program as it is now.
-var today string
+// currentBinary is the path of the raftarium binary that is built from this checkout.
+var currentBinary string
 
 func TestMain(m *testing.M) {
 	dir, err := os.MkdirTemp("", "released")
 	if err == nil {
-		today = filepath.Join(dir, "raftarium")
-		err = build(today, "../..")
+		currentBinary = filepath.Join(dir, "raftarium")
+		err = build(currentBinary, "../..")
 	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "building the program:", err)
@@ -30,7 +30,7 @@ func TestMain(m *testing.M) {
 	os.Exit(status)
 }
 
-// build compiles the program of a checkout.
+// build compiles the raftarium binary from the given checkout.
 func build(to, checkout string) error {
 	cmd := exec.Command("go", "build", "-trimpath", "-o", to, "./server/cmd/raftarium")
 	cmd.Dir = checkout
@@ -40,17 +40,17 @@ func build(to, checkout string) error {
 	return nil
 }
 
-// run returns what the program prints, and fails the test if it does not succeed.
+// run runs raftarium and returns its output. It fails the test if the exit status is not 0.
 func run(t *testing.T, args ...string) string {
 	t.Helper()
-	out, err := exec.Command(today, args...).CombinedOutput()
+	out, err := exec.Command(currentBinary, args...).CombinedOutput()
 	if err != nil {
 		t.Fatalf("raftarium %q: %v\n%s", args, err, out)
 	}
 	return string(out)
 }
 
-// unpack writes what a release stored into a new folder.
+// unpack extracts an archive of a release's files into a temporary directory, and returns its path.
 func unpack(t *testing.T, archive string) string {
 	t.Helper()
 	f, err := os.Open(filepath.Join("testdata", archive))
@@ -69,7 +69,7 @@ func unpack(t *testing.T, archive string) string {
 			return dir
 		}
 		if err == nil {
-			err = place(filepath.Join(dir, h.Name), h, files)
+			err = extract(filepath.Join(dir, h.Name), h, files)
 		}
 		if err != nil {
 			t.Fatalf("unpacking %s: %v", archive, err)
@@ -77,8 +77,8 @@ func unpack(t *testing.T, archive string) string {
 	}
 }
 
-// place writes one file or folder of an archive.
-func place(path string, h *tar.Header, body io.Reader) error {
+// extract writes one file or directory from a tar archive.
+func extract(path string, h *tar.Header, body io.Reader) error {
 	if h.Typeflag == tar.TypeDir {
 		return os.MkdirAll(path, 0o750)
 	}

@@ -12,13 +12,13 @@ var (
 	label  = regexp.MustCompile(`(\w+)="[^"]*"`)
 )
 
-// metrics returns the names of the programs' own metrics with their types and labels. A metric has
-// labels only once it has a value, so something of each kind happens first.
+// metrics returns the names, types and labels of Raftarium's own metrics. A metric shows its labels
+// only after it has a value, so the function first sends requests of each kind.
 func metrics(programs map[string]*cluster) (all []string) {
 	for program, c := range programs {
-		c.ask("GET", "/v1/kv/none", "")
+		c.request("GET", "/v1/kv/none", "")
 		types, labels := map[string]string{}, map[string][]string{}
-		for i := range c.addresses { // only the leader knows how far others are behind
+		for i := range c.addresses { // only the leader exports replication lag
 			for line := range strings.Lines(c.do(i+1, "GET", "/metrics", "")) {
 				line = strings.TrimSpace(line)
 				if m := family.FindStringSubmatch(line); m != nil {
@@ -41,8 +41,8 @@ func metrics(programs map[string]*cluster) (all []string) {
 	return all
 }
 
-// labelsIn returns the names of a sample's labels. That of a histogram's buckets is no choice of
-// ours.
+// labelsIn returns the label names of a Prometheus sample, except the standard histogram label
+// "le".
 func labelsIn(text string) (all []string) {
 	for _, l := range label.FindAllStringSubmatch(text, -1) {
 		if l[1] != "le" {

@@ -13,9 +13,9 @@ import (
 
 var add = flag.Bool("add", false, "add new names to testdata/names; nothing is removed")
 
-// promised compares names with those in a file below testdata/names, which users rely on. what says
-// what they are.
-func promised(t *testing.T, file, what string, names []string) {
+// checkNames compares names with the list in a file under testdata/names, which records the names
+// that users may rely on. what describes the names in error messages.
+func checkNames(t *testing.T, file, what string, names []string) {
 	t.Helper()
 	path := filepath.Join("testdata", "names", file)
 	text, err := os.ReadFile(path)
@@ -48,19 +48,20 @@ func promised(t *testing.T, file, what string, names []string) {
 	}
 }
 
-// TestNamesOfTheServersStay asks a cluster of 'raftarium serve' and one of 'raftarium run'.
+// TestNamesOfTheServersStay checks the routes, metrics, headers and JSON fields of a 'raftarium
+// serve' cluster and of a 'raftarium run' cluster.
 func TestNamesOfTheServersStay(t *testing.T) {
-	programs := map[string]*cluster{"serve": servers(t, today), "run": local(t, today)}
+	programs := map[string]*cluster{"serve": servers(t, currentBinary), "run": local(t, currentBinary)}
 	t.Run("routes", func(t *testing.T) {
 		found := routes(t, programs)
-		promised(t, "routes.txt", "routes", found)
-		described(t, found)
+		checkNames(t, "routes.txt", "routes", found)
+		checkRoutesDocumented(t, found)
 	})
-	t.Run("headers", func(t *testing.T) { promised(t, "headers.txt", "HTTP headers", headers(t)) })
-	t.Run("metrics", func(t *testing.T) { promised(t, "metrics.txt", "metrics", metrics(programs)) })
+	t.Run("headers", func(t *testing.T) { checkNames(t, "headers.txt", "HTTP headers", headers(t)) })
+	t.Run("metrics", func(t *testing.T) { checkNames(t, "metrics.txt", "metrics", metrics(programs)) })
 	t.Run("json", func(t *testing.T) {
-		promised(t, "json.txt", "JSON fields", fields())
-		answers(t, programs["serve"])
+		checkNames(t, "json.txt", "JSON fields", fields())
+		checkResponseTypes(t, programs["serve"])
 	})
 }
 
@@ -76,8 +77,8 @@ func servers(t *testing.T, program string) *cluster {
 	return c
 }
 
-// local starts a cluster with 'raftarium run', and returns when it can serve clients. Its only
-// address is that of 'run'.
+// local starts a cluster with 'raftarium run', and returns when it can serve clients. The returned
+// cluster has one address, that of the supervisor.
 func local(t *testing.T, program string) *cluster {
 	c := newCluster(t, t.TempDir(), "kv", 1, 1)
 	cmd := exec.Command(program, "run", "--nodes", "2", "--listen", c.addresses[0], "--data",

@@ -13,8 +13,8 @@ import (
 	"github.com/raftarium/raftarium/viz/panel"
 )
 
-// TestNamesOfThePageStay asks the page's own modules for the names of its API and the keys of its
-// addresses. It needs Node, as those of package static do.
+// TestNamesOfThePageStay loads the page's JavaScript modules in Node.js, and checks the names in
+// the page's API and its URL parameters.
 func TestNamesOfThePageStay(t *testing.T) {
 	node, err := exec.LookPath("node")
 	if err != nil {
@@ -43,6 +43,6 @@ func TestNamesOfThePageStay(t *testing.T) {
 	if err := json.Unmarshal(out, &names); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
-	promised(t, "page-api.txt", "the page's API", names.API)
-	promised(t, "addresses.txt", "keys of the page's addresses", names.Addresses)
+	checkNames(t, "page-api.txt", "the page's API", names.API)
+	checkNames(t, "addresses.txt", "keys of the page's addresses", names.Addresses)
 }

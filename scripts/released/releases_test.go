@@ -10,11 +10,11 @@ import (
 	"testing"
 )
 
-// release is a commit that users may run.
+// release is a released commit.
 type release struct {
 	commit string
 
-	once sync.Once // builds the program
+	once sync.Once // guards the build of the binary
 	path string
 	err  error
 }
@@ -36,12 +36,13 @@ func (r *release) needHistory(t *testing.T) {
 	}
 }
 
-// program returns the path of the release's program, which is built once from the git history.
+// program returns the path of the release's binary, which is built from the git history on first
+// use.
 func (r *release) program(t *testing.T) string {
 	t.Helper()
 	r.needHistory(t)
 	r.once.Do(func() {
-		r.path = filepath.Join(filepath.Dir(today), "raftarium-"+r.name())
+		r.path = filepath.Join(filepath.Dir(currentBinary), "raftarium-"+r.name())
 		dir := t.TempDir()
 		out, err := exec.Command("sh", "-c", `git -C ../.. archive "$0" | tar -x -C "$1"`, r.commit,
 			dir).CombinedOutput()
@@ -57,8 +58,8 @@ func (r *release) program(t *testing.T) string {
 	return r.path
 }
 
-// The other tests compare today's names with testdata/names. This one fails if a released name was
-// removed from those files to make them pass.
+// The other tests compare the current names with the lists in testdata/names. This test fails if
+// someone removed a released name from those lists to make the other tests pass.
 func TestNamesOfTheLatestReleaseAreStillListed(t *testing.T) {
 	latest.needHistory(t)
 	files, err := exec.Command("git", "ls-tree", "--name-only", latest.commit, "testdata/names/").

@@ -14,8 +14,8 @@ import (
 	"testing"
 )
 
-// texts returns all string literals in the code of the servers, without tests.
-func texts(t *testing.T) (all []string) {
+// stringLiterals returns all string literals in the server's non-test source files.
+func stringLiterals(t *testing.T) (all []string) {
 	t.Helper()
 	for _, dir := range []string{"server", "server/internal/*/*", "server/wire", "server/hub",
 		"server/supervisor", "server/cmd/raftarium"} {
@@ -33,7 +33,8 @@ func texts(t *testing.T) (all []string) {
 			}
 			ast.Inspect(file, func(n ast.Node) bool {
 				if l, ok := n.(*ast.BasicLit); ok && l.Kind == token.STRING {
-					text, _ := strconv.Unquote(l.Value) // the parser has accepted it
+					// cannot fail, because the file has been parsed
+					text, _ := strconv.Unquote(l.Value)
 					all = append(all, text)
 				}
 				return true
@@ -44,16 +45,16 @@ func texts(t *testing.T) (all []string) {
 }
 
 var (
-	// pattern is a path that a handler is registered for, with or without a method.
+	// pattern matches an http.ServeMux pattern of our API, with or without a method.
 	pattern = regexp.MustCompile(`^(?:[A-Z]+ )?(/(?:v1|debug)/[^ ?%]*|/healthz|/readyz|/metrics)$`)
 	hole    = regexp.MustCompile(`\{\w+\}`)
 )
 
-// routes returns the method and path of each request that the programs take. The paths come from
-// the code, and the methods from the programs: they name them when they are asked with another one.
+// routes returns the method and path of every route of the given servers. It finds the paths in the
+// source code, and the methods in the Allow header that a server returns for an unsupported method.
 func routes(t *testing.T, programs map[string]*cluster) (all []string) {
-	code := texts(t)
-	paths := []string{"/v1/kv/{key}"} // no pattern: keys may have slashes
+	code := stringLiterals(t)
+	paths := []string{"/v1/kv/{key}"} // has no ServeMux pattern, because keys may contain slashes
 	for _, text := range code {
 		if m := pattern.FindStringSubmatch(text); m != nil && m[1] != "/v1/kv/" {
 			paths = append(paths, m[1])
@@ -61,10 +62,10 @@ func routes(t *testing.T, programs map[string]*cluster) (all []string) {
 	}
 	for name, c := range programs {
 		for _, path := range paths {
-			for _, full := range c.filled(path, code) {
+			for _, full := range c.expandWildcard(path, code) {
 				for _, method := range c.methods(hole.ReplaceAllString(full, "1")) {
 					if method+" "+full == "GET /v1/ledger/batch" {
-						continue // this is GET /v1/ledger/{index}, which refuses it
+						continue // this path matches GET /v1/ledger/{index}, which rejects it
 					}
 					all = append(all, name+" "+method+" "+full)
 				}
@@ -74,9 +75,9 @@ func routes(t *testing.T, programs map[string]*cluster) (all []string) {
 	return all
 }
 
-// filled returns the paths that stand for one with {what}: with each word of the code for which
-// there is an answer.
-func (c *cluster) filled(path string, code []string) (all []string) {
+// expandWildcard expands the {what} wildcard in path. It tries every word that is a string literal
+// in the source code, and returns the paths that the server recognizes.
+func (c *cluster) expandWildcard(path string, code []string) (all []string) {
 	before, _, ok := strings.Cut(path, "{what}")
 	if !ok {
 		return []string{path}
@@ -87,38 +88,38 @@ func (c *cluster) filled(path string, code []string) (all []string) {
 		if !word.MatchString(text) {
 			continue
 		}
-		if status, _, _ := c.ask("POST", before+text, ""); status != http.StatusNotFound {
+		if status, _, _ := c.request("POST", before+text, ""); status != http.StatusNotFound {
 			all = append(all, before+text)
 		}
 	}
 	return all
 }
 
-// methods returns the methods that the first server takes for a path; HEAD goes without saying.
+// methods returns the HTTP methods, other than HEAD, that the first server accepts for a path.
 func (c *cluster) methods(path string) []string {
 	allowed := c.allowed(path)
 	method := "GET"
 	if strings.HasPrefix(path, "/v1/admin/") {
 		method = "POST"
-	} else if allowed != c.allowed("/nowhere") { // with a page, any path may be one of its files
+	} else if allowed != c.allowed("/nowhere") { // a server with a page allows GET for any path
 		method = ""
 	}
 	if method != "" {
-		if status, _, _ := c.ask(method, path, ""); status == http.StatusNotFound {
+		if status, _, _ := c.request(method, path, ""); status == http.StatusNotFound {
 			return nil
 		}
 	}
 	return strings.Fields(strings.NewReplacer("HEAD", "", ",", "").Replace(allowed))
 }
 
-// allowed returns what a server says it takes when it is asked with another method.
+// allowed sends an unsupported method to path, and returns the Allow header of the response.
 func (c *cluster) allowed(path string) string {
-	_, header, _ := c.ask("BREW", path, "")
+	_, header, _ := c.request("BREW", path, "")
 	return header.Get("Allow")
 }
 
-// described compares the routes with the tables of docs/http-api.md.
-func described(t *testing.T, routes []string) {
+// checkRoutesDocumented compares the routes with the tables in docs/http-api.md.
+func checkRoutesDocumented(t *testing.T, routes []string) {
 	page, err := os.ReadFile("../../docs/http-api.md")
 	if err != nil {
 		t.Fatal(err)
@@ -130,7 +131,7 @@ func described(t *testing.T, routes []string) {
 	}
 	routes = slices.Clone(routes)
 	for i, route := range routes {
-		_, routes[i], _ = strings.Cut(route, " ") // without the program
+		_, routes[i], _ = strings.Cut(route, " ") // remove the command name
 		if !slices.Contains(there, routes[i]) {
 			t.Errorf("docs/http-api.md has no row for %s", routes[i])
 		}
@@ -142,10 +143,10 @@ func described(t *testing.T, routes []string) {
 	}
 }
 
-// headers returns the names of our own HTTP headers, as they stand in the code.
+// headers returns the names of Raftarium's own HTTP headers, which it finds in the source code.
 func headers(t *testing.T) (all []string) {
 	own := regexp.MustCompile(`^(X-)?Raftarium-\w+$`)
-	for _, text := range texts(t) {
+	for _, text := range stringLiterals(t) {
 		if own.MatchString(text) {
 			all = append(all, text)
 		}

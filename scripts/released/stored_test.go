@@ -15,7 +15,7 @@ func TestDataDirectoriesOpenWhole(t *testing.T) {
 	t.Run("key-value cluster with a snapshot and a server that joined", func(t *testing.T) {
 		c := newCluster(t, filepath.Join(dir, "kv"), "kv", 4, 3)
 		for id := range 4 {
-			c.start(today, id+1)
+			c.start(currentBinary, id+1)
 		}
 		for i := range 50 {
 			want := fmt.Sprintf("last %d", i)
@@ -30,7 +30,7 @@ func TestDataDirectoriesOpenWhole(t *testing.T) {
 	})
 	t.Run("ledger", func(t *testing.T) {
 		c := newCluster(t, filepath.Join(dir, "ledger"), "ledger", 1, 1)
-		c.start(today, 1)
+		c.start(currentBinary, 1)
 		seen := map[string]bool{}
 		for index := 2; index <= 61; index++ {
 			seen[c.do(1, "GET", fmt.Sprintf("/v1/ledger/%d", index), "")] = true
@@ -43,12 +43,13 @@ func TestDataDirectoriesOpenWhole(t *testing.T) {
 	})
 }
 
-// No flag names the groups: the servers must find them in their data directories.
+// The servers are started without flags for the groups, so they must find them in their data
+// directories.
 func TestDataDirectoriesWithGroupsOpenWhole(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, filepath.Join(unpack(t, "ce07934.tar.gz"), "groups"), "kv", 3, 3)
 	for id := 1; id <= 3; id++ {
-		c.start(today, id)
+		c.start(currentBinary, id)
 	}
 	for id := 1; id <= 3; id++ {
 		c.hasFirstGroup(id)
@@ -77,7 +78,7 @@ func TestBackupsAreRestored(t *testing.T) {
 		if len(c.flags) == 0 {
 			t.Fatalf("restore does not name the new cluster:\n%s", out)
 		}
-		c.start(today, 1)
+		c.start(currentBinary, 1)
 		return c
 	}
 	kv, ledger := restored("first.backup", "kv"), restored("log.backup", "ledger")
@@ -85,7 +86,8 @@ func TestBackupsAreRestored(t *testing.T) {
 	ledger.hasLedger(1, "/v1")
 }
 
-// hasFirstGroup checks that a server has exactly the keys that ce07934 wrote to the first group.
+// hasFirstGroup checks that a server has exactly the keys that release ce07934 wrote to the default
+// Raft group.
 func (c *cluster) hasFirstGroup(id int) {
 	c.t.Helper()
 	const want = `{"keys":[{"key":"colour","value":"blue"},{"key":"jobs/1","value":"done"},` +
@@ -95,7 +97,8 @@ func (c *cluster) hasFirstGroup(id int) {
 	}
 }
 
-// hasLedger checks that a server has the bodies that ce07934 appended, at their indexes.
+// hasLedger checks that a server has the ledger entries that release ce07934 appended, at their
+// original indexes.
 func (c *cluster) hasLedger(id int, prefix string) {
 	c.t.Helper()
 	for i := range 20 {
@@ -112,7 +115,7 @@ func TestRecordingsOpenWhole(t *testing.T) {
 	}
 }
 
-// readRecordings checks both forms of the recording in an unpacked archive.
+// readRecordings checks the binary and the NDJSON recording in an unpacked archive.
 func readRecordings(t *testing.T, dir string) {
 	text, err := os.ReadFile(filepath.Join(dir, "run.ndjson"))
 	if err != nil {
@@ -131,7 +134,7 @@ func readRecordings(t *testing.T, dir string) {
 	}
 }
 
-// Links as the page of the release gave them, and the hashes of their runs.
+// Share links that a release created must replay to the same run hashes.
 func TestLinksShowTheSameRun(t *testing.T) {
 	const page = "http://127.0.0.1:8080/?"
 	for _, l := range []struct{ link, hash string }{

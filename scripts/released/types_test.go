@@ -8,8 +8,8 @@ import (
 	"github.com/raftarium/raftarium/server"
 )
 
-// aliases are the types that package server exports and that its internal packages define. apidiff
-// compares none of them, so their fields and methods are compared with testdata/names/types.txt.
+// aliases lists the types that package server exports as aliases of internal types. apidiff does
+// not compare them, so their fields and methods are compared with testdata/names/types.txt.
 var aliases = map[string]reflect.Type{
 	"Guard":     reflect.TypeFor[server.Guard](),
 	"PeerHello": reflect.TypeFor[server.PeerHello](),
@@ -32,10 +32,11 @@ func TestNamesOfTheTypesStay(t *testing.T) {
 			all = append(all, name+"."+m.Name+" "+methods.Method(i).Type().String())
 		}
 	}
-	promised(t, "types.txt", "fields and methods", all)
+	checkNames(t, "types.txt", "fields and methods", all)
 }
 
-// isAlias reports whether apidiff says no more than that a type is now defined in another package.
+// isAlias reports whether a line of apidiff's output only says that one of these types has moved to
+// another package.
 func isAlias(line string) bool {
 	_, change, _ := strings.Cut(line, ": changed from ")
 	was, is, ok := strings.Cut(strings.TrimSpace(change), " to ")

@@ -9,16 +9,16 @@ import (
 	"github.com/raftarium/raftarium/server/client"
 )
 
-// Three servers of a release are replaced by today's, one after the other, and back again, while a
-// client writes. Each version leads for a while.
+// This test performs a rolling upgrade of three servers from a release to the current version, and
+// then a rolling downgrade, while a client writes. Each version is leader at some point.
 func TestServersAreUpgradedOneByOne(t *testing.T) {
 	t.Run(first.name(), func(t *testing.T) { upgrade(t, first, "") })
 	t.Run(latest.name(), func(t *testing.T) { upgrade(t, latest, "") })
 	t.Run(latest.name()+" with a second group", func(t *testing.T) { upgrade(t, latest, "orders") })
 }
 
-// upgrade upgrades and downgrades a cluster of a release. The client writes to the named group, or
-// to the first group if the name is empty.
+// upgrade upgrades a cluster from a release and downgrades it again. The client writes to the named
+// Raft group, or to the default group if the name is empty.
 func upgrade(t *testing.T, from *release, group string) {
 	old := from.program(t)
 	t.Parallel()
@@ -57,13 +57,14 @@ func upgrade(t *testing.T, from *release, group string) {
 		c.stop(id)
 		before := written.Load()
 		c.start(program, id)
-		// It takes part again once it answers a read of what was written while it was down.
+		// The restarted server has caught up once it can serve a key that was written while it was
+		// down.
 		c.do(id, "GET", fmt.Sprintf("%skey%d", keys, before), "")
 		for written.Load() < before+20 && len(done) == 0 {
 			c.do(id, "GET", keys+"key0", "")
 		}
 	}
-	for _, program := range []string{today, old} {
+	for _, program := range []string{currentBinary, old} {
 		for id := 1; id <= 3; id++ {
 			replace(id, program)
 		}

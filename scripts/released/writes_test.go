@@ -7,8 +7,9 @@ import (
 	"time"
 )
 
-// Servers of the first release skip writes that they do not know. So today's leader refuses those
-// until the last server is upgraded, and then all servers have the same data.
+// Servers of the first release skip operations that they do not know. The current leader must
+// therefore reject such writes until the last server is upgraded, so that all servers end up with
+// the same data.
 func TestNewWritesWaitForTheLastUpgrade(t *testing.T) {
 	old := first.program(t)
 	c := newCluster(t, t.TempDir(), "kv", 3, 3)
@@ -19,14 +20,14 @@ func TestNewWritesWaitForTheLastUpgrade(t *testing.T) {
 	for id := 1; id <= 2; id++ {
 		c.do(id, "PUT", "/v1/kv/x", "1")
 		c.stop(id)
-		c.start(today, id)
+		c.start(currentBinary, id)
 		c.do(id, "PUT", "/v1/kv/x", "1")
-		if status, _, answer := c.ask("POST", "/v1/kv", write); status == http.StatusOK {
+		if status, _, answer := c.request("POST", "/v1/kv", write); status == http.StatusOK {
 			t.Fatalf("with S%d upgraded the write is taken: %s", id, answer)
 		}
 	}
-	for end := time.Now().Add(patience); ; time.Sleep(poll) {
-		status, _, answer := c.ask("POST", "/v1/kv", write)
+	for end := time.Now().Add(waitTimeout); ; time.Sleep(pollInterval) {
+		status, _, answer := c.request("POST", "/v1/kv", write)
 		if status == http.StatusConflict && strings.Contains(answer, "older version") {
 			break
 		}
@@ -35,7 +36,7 @@ func TestNewWritesWaitForTheLastUpgrade(t *testing.T) {
 		}
 	}
 	c.stop(3)
-	c.start(today, 3)
+	c.start(currentBinary, 3)
 	c.do(3, "POST", "/v1/kv", write)
 	for id := 1; id <= 3; id++ {
 		if got := c.do(id, "GET", "/v1/kv/new", ""); got != "1" {

@@ -1,13 +1,13 @@
 //go:build unix
 
-// Command gotest runs 'go test' with the given arguments, and replaces its timeout by a watchdog.
-// A fixed timeout for a whole package fails on a slow machine although every test passes. The
-// watchdog stops the tests, with their stack traces, only when none has started or ended for ten
-// minutes.
+// Command gotest runs 'go test' with the given arguments, and replaces its timeout with a watchdog.
+// A fixed timeout for a whole package fails on a slow machine even though every test passes. The
+// watchdog stops the tests, and prints their stack traces, only when no test has started or
+// finished for ten minutes.
 //
 // It prints the output of failed tests, each skipped test with its reason, each slow test, and the
-// result of each package. If SKIP_LOG names a file, it appends a line for each skipped test, which
-// says whether the skip is intended. scripts/check.sh fails if one is not.
+// result of each package. If SKIP_LOG names a file, gotest appends a line to it for each skipped
+// test, marked as intended or unexpected. scripts/check.sh fails on unexpected skips.
 package main
 
 import (
@@ -37,10 +37,11 @@ func run(w io.Writer, stall time.Duration, args ...string) error {
 	if err != nil {
 		return err
 	}
-	defer func() { _ = skips.Close() }() // each write is checked
+	defer func() { _ = skips.Close() }() // write errors are checked where they occur
 	cmd := exec.Command("go", append([]string{"test", "-json", "-timeout=0"}, args...)...)
 	cmd.Stderr = os.Stderr
-	// In a process group, a signal also reaches the tests and the servers that they have started.
+	// Use a process group so that signals also reach the test binaries and the servers that they
+	// start.
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	out, err := cmd.StdoutPipe()
 	if err != nil {
@@ -52,7 +53,8 @@ func run(w io.Writer, stall time.Duration, args ...string) error {
 	if err := cmd.Start(); err != nil {
 		return err
 	}
-	kill := func(s syscall.Signal) { _ = syscall.Kill(-cmd.Process.Pid, s) } // all may have exited
+	// the group may be empty
+	kill := func(s syscall.Signal) { _ = syscall.Kill(-cmd.Process.Pid, s) }
 	r, lines, watchdog := newReport(w, skips), readLines(out), time.NewTimer(stall)
 	defer watchdog.Stop()
 	var stalled error
@@ -68,7 +70,8 @@ func run(w io.Writer, stall time.Duration, args ...string) error {
 		case s := <-signals:
 			kill(s.(syscall.Signal))
 		case <-watchdog.C:
-			if r.packages > 0 { // otherwise the compiler is at work
+			// while no package is running, the compiler is still building the tests
+			if r.packages > 0 {
 				stalled = fmt.Errorf("stopped because no test has started or ended for %v", stall)
 				kill(syscall.SIGQUIT)
 			}

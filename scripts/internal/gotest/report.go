@@ -12,7 +12,7 @@ import (
 	"strings"
 )
 
-// slowSeconds is the duration from which a test that passes is listed.
+// slowSeconds is the duration above which a passing test is listed as slow.
 const slowSeconds = 20
 
 // event is a line of 'go test -json'.
@@ -21,21 +21,21 @@ type event struct {
 	Elapsed                       float64
 }
 
-// report turns events into text.
+// report formats the events of 'go test -json' as text.
 type report struct {
 	w        io.Writer
 	skips    io.Writer                      // receives a line for each skipped test
-	err      error                          // of writing to skips
-	packages int                            // that are running
-	output   map[string]map[string][]string // of running tests, by package and test
+	err      error                          // errors from writing to skips
+	packages int                            // number of running packages
+	output   map[string]map[string][]string // buffered output, by package and test
 }
 
 func newReport(w, skips io.Writer) *report {
 	return &report{w: w, skips: skips, output: map[string]map[string][]string{}}
 }
 
-// add handles a line, and reports whether it shows progress. Output does not: a test that hangs may
-// log for ever.
+// add processes one line of 'go test -json', and reports whether it counts as progress. Log output
+// does not count, because a hung test may keep logging.
 func (r *report) add(line []byte) (progress bool) {
 	var ev event
 	if json.Unmarshal(line, &ev) != nil {
@@ -93,5 +93,5 @@ func (r *report) endPackage(ev event, tests map[string][]string) {
 }
 
 func (r *report) print(texts ...string) {
-	_, _ = io.WriteString(r.w, strings.Join(texts, "")) // the exit status has the result
+	_, _ = io.WriteString(r.w, strings.Join(texts, "")) // the exit status reports the result
 }

@@ -11,15 +11,15 @@ import (
 	"strings"
 )
 
-// intendedSkips are the only reasons for which a test may be skipped on a machine that has
-// everything. docs/testing.md lists them.
+// intendedSkips are the only skip reasons that are allowed on a machine with all prerequisites
+// installed.
 var intendedSkips = []string{
-	"only with -pictures",               // writes pictures for people to look at
-	"the store is not a store.Receiver", // a test of an interface that is optional
+	"only with -pictures",               // tests that write images for manual inspection
+	"the store is not a store.Receiver", // tests of an optional interface
 	"the page plays these links with the engine of version 4, as a test in scripts/e2e shows",
 }
 
-// logLine matches the start of a message of a test, such as "    a_test.go:12: ".
+// logLine matches the "file:line: " prefix of a test's log message, such as "    a_test.go:12: ".
 var logLine = regexp.MustCompile(`^\s+\S+\.go:\d+: `)
 
 // skipReason returns the first line of the last message in the output of a skipped test.
