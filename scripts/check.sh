@@ -93,7 +93,7 @@ go build -C scripts/bench-live -o "$PWD/bin/etcd" go.etcd.io/etcd/server/v3
 export ETCD="$PWD/bin/etcd"
 
 step "the same schedules through etcd's core (a module of its own)"
-(cd server/engine/etcd && go vet . && GOOS=js GOARCH=wasm go vet ./page && gotest .)
+(cd server/engine/etcd && go vet . && gotest . && GOOS=js GOARCH=wasm go vet -C ../../../wasm/etcd .)
 
 step "what make bench-live calculates (a module of its own)"
 (cd scripts/bench-live && go vet . && gotest .)

@@ -202,12 +202,9 @@ func build(o options, dist, name string) (Program, error) {
 		args = append(append(args, copying...), "-modfile="+modfile)
 	}
 	if name == etcdName {
-		modfile, err := etcdModfile(o.root, o.cache)
-		if modfile == "" || err != nil {
-			return Program{}, err
+		if from, dir = ".", etcdModule(o.root); dir == "" {
+			return Program{}, nil
 		}
-		args = append(args, "-modfile="+modfile)
-		from, dir = "./page", filepath.Join(o.root, filepath.FromSlash(etcdDir))
 	}
 	cmd := exec.Command("go", append(args, "-o", mustAbs(raw), from)...)
 	cmd.Dir = dir

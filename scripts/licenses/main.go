@@ -43,13 +43,13 @@ func main() {
 }
 
 // builds are what is given to others, by platform. The page's program with etcd's core is built
-// without the other modules that the core names (server/engine/etcd/lean).
+// without the other modules that the core names (wasm/etcd/lean).
 var builds = []struct{ os, arch, dir, packages, only string }{
 	{"linux", "amd64", ".", "./server/cmd/raftarium", ""},
 	{"darwin", "arm64", ".", "./server/cmd/raftarium", ""},
 	{"windows", "amd64", ".", "./server/cmd/raftarium", ""},
 	{"js", "wasm", ".", "./wasm/...", ""},
-	{"js", "wasm", "server/engine/etcd", "./page", "go.etcd.io/raft/v3"},
+	{"js", "wasm", "wasm/etcd", ".", "go.etcd.io/raft/v3"},
 }
 
 // notice is a text that goes with some parts of the program.

@@ -1,6 +1,6 @@
 // Package etcd makes the core of go.etcd.io/raft v3.6.0 an engine of package raft/host, and compares
 // it with Raftarium's. It is a module of its own, so that the server does not depend on another
-// engine. The page's program with it is in the folder page.
+// engine. The WebAssembly program that runs it in the page is wasm/etcd.
 //
 // # Speed
 //

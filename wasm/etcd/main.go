@@ -1,7 +1,8 @@
 //go:build js
 
-// Command page simulates clusters of etcd's core in a Worker of the page. It is wasm/engine with
-// that core in place of Raftarium's.
+// Command etcd simulates clusters of etcd's Raft library in a Web Worker of the page. It is
+// wasm/engine with that library in place of Raftarium's core, and is a separate module so that the
+// root module does not depend on etcd.
 package main
 
 import (
@@ -17,7 +18,7 @@ import (
 
 func main() { worker.Serve(open, nil) }
 
-// open makes a source of what the page asks for.
+// open starts the simulation that uri describes.
 func open(uri string) (trace.Source, error) {
 	if strings.Contains(uri, "store=browser") || strings.Contains(uri, "store=moment") {
 		return nil, say.Errorf("a cluster that begins with disks of another run has Raftarium's engine")
@@ -26,7 +27,7 @@ func open(uri string) (trace.Source, error) {
 		cfg.Engine, cfg.EngineName = etcd.New, etcd.Name
 	})
 	if err != nil {
-		return nil, err // not r, which would be a source that is nil
+		return nil, err // returning r would wrap a nil pointer in a non-nil interface
 	}
 	return r, nil
 }

@@ -1,4 +1,5 @@
-// Package proto has what etcd's core uses of github.com/gogo/protobuf/proto.
+// Package proto implements the small part of github.com/gogo/protobuf/proto that etcd's Raft
+// library uses.
 package proto
 
 import "bytes"
@@ -6,7 +7,7 @@ import "bytes"
 // Message is a message that can encode itself.
 type Message interface{ Marshal() ([]byte, error) }
 
-// Equal reports whether two messages of one type say the same.
+// Equal reports whether two messages of the same type have the same encoding.
 func Equal(a, b Message) bool {
 	x, xErr := a.Marshal()
 	y, yErr := b.Marshal()

@@ -1,2 +1,0 @@
-// Package gogoproto stands for a package that etcd's core imports and does not use.
-package gogoproto

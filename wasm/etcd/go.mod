@@ -1,0 +1,25 @@
+module github.com/raftarium/raftarium/wasm/etcd
+
+go 1.26.0
+
+replace (
+	github.com/raftarium/raftarium => ../..
+	github.com/raftarium/raftarium/server/engine/etcd => ../../server/engine/etcd
+)
+
+// These stubs keep protobuf's reflection out of the program, which would triple its size.
+replace (
+	github.com/gogo/protobuf => ./lean/gogo
+	github.com/golang/protobuf => ./lean/golang
+)
+
+require (
+	github.com/raftarium/raftarium v0.0.0-00010101000000-000000000000
+	github.com/raftarium/raftarium/server/engine/etcd v0.0.0-00010101000000-000000000000
+)
+
+require (
+	github.com/gogo/protobuf v1.3.2 // indirect
+	github.com/golang/protobuf v1.5.4 // indirect
+	go.etcd.io/raft/v3 v3.6.0 // indirect
+)
