@@ -2,12 +2,11 @@ package server
 
 import (
 	"cmp"
-	"crypto/rand"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"log/slog"
 	"maps"
+	"math/rand/v2"
 	"net"
 	"slices"
 	"time"
@@ -17,6 +16,7 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/host"
 	"github.com/raftarium/raftarium/raft/machine"
+	"github.com/raftarium/raftarium/server/internal/node/groups"
 	"github.com/raftarium/raftarium/server/internal/transport/address"
 	"github.com/raftarium/raftarium/server/wire"
 	"github.com/raftarium/raftarium/store"
@@ -179,7 +179,7 @@ func (c Config) complete() (Config, error) {
 	}
 	c.Raft.ID, c.Raft.Group = c.ID, GroupOf(c.Cluster)
 	c.Raft.Members = slices.Sorted(maps.Keys(c.Members))
-	c.Raft.Seed = randomSeed()
+	c.Raft.Seed = rand.Uint64()
 	if err := c.readNames(); err != nil {
 		return c, err
 	}
@@ -266,19 +266,11 @@ func (c *Config) stranger(cut *wire.Cut) (raft.NodeID, bool) {
 }
 
 // GroupOf returns the ID of the Raft group of a cluster.
-func GroupOf(cluster uuid.UUID) raft.GroupID {
-	return raft.GroupID(binary.BigEndian.Uint64(cluster[:8]) | 1)
-}
+func GroupOf(cluster uuid.UUID) raft.GroupID { return groups.RaftID(cluster) }
 
 // wallClock gives a clock that shows the wall clock's time and never goes back.
 func wallClock() func() raft.Time {
 	start := time.Now()
 	base := raft.Time(start.UnixMicro())
 	return func() raft.Time { return base + raft.Time(time.Since(start).Microseconds()) }
-}
-
-func randomSeed() uint64 {
-	var b [8]byte
-	_, _ = rand.Read(b[:]) // never fails, as its documentation says
-	return binary.LittleEndian.Uint64(b[:])
 }

@@ -51,9 +51,7 @@ type budget struct {
 }
 
 func (s *Server) budget() budget {
-	s.others.mu.RLock()
-	groups := 1 + len(s.others.all)
-	s.others.mu.RUnlock()
+	groups := s.groups.Len()
 	// The two extra peers are servers that join, and connect before their addresses are known.
 	peers := max(len(s.book.All())-1, 0) + 2
 	free := s.connections.files - filesPerServer - groups*filesPerGroup - peers*filesPerPeer

@@ -8,14 +8,11 @@ import (
 	"log/slog"
 	"net"
 	"net/http"
-	"sync"
-	"time"
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/internal/auth/hmacauth"
-	"github.com/raftarium/raftarium/server/internal/node/diskspace"
+	"github.com/raftarium/raftarium/server/internal/node/groups"
 	"github.com/raftarium/raftarium/server/internal/transport/peers"
-	"github.com/raftarium/raftarium/store"
 )
 
 // Step is a part of a server's start or shutdown.
@@ -33,9 +30,6 @@ const (
 	StepFlush    Step = "flush"    // wait for the disk
 	StepClose    Step = "close"    // give back port and store
 )
-
-// drainTime bounds each wait of a shutdown, beside the caller's context.
-const drainTime = 2 * time.Second
 
 // Start recovers the saved data, loads the newest snapshot, opens the port, and then lets the node
 // take part in elections. With the memory store this can take up to a second. The context limits
@@ -58,31 +52,24 @@ func (s *Server) Start(ctx context.Context) error {
 }
 
 func (s *Server) start(ctx context.Context) (err error) {
-	if err = s.recover(ctx, s.connect); err != nil {
-		return err
-	}
-	defer func() {
-		if err != nil {
-			err = errors.Join(err, s.others.close(), s.node.Store.Close())
-		}
-	}()
-	if err = s.openGroups(ctx); err != nil {
+	s.peers = s.newPeers()
+	s.cfg.Observe(StepRecover)
+	s.node, err = s.groups.Open(ctx, s.machine, s.peers, func() { s.cfg.Observe(StepLoad) })
+	if err != nil {
 		return err
 	}
 	s.cfg.Observe(StepListen)
 	if err = s.listen(ctx); err != nil {
-		return err
+		return errors.Join(err, s.groups.Close())
 	}
 	s.cfg.Observe(StepElect)
-	for _, g := range s.groups() {
-		g.run()
-	}
+	s.groups.Start()
 	s.http = s.newHTTP()
 	go s.serve()
-	keeping, settle := context.WithCancel(context.Background())
-	s.settle = settle
-	s.keepGroups(keeping)
-	s.managing.Go(func() { s.poll(keeping) })
+	running, stop := context.WithCancel(context.Background())
+	s.stopBackground = stop
+	s.background.Go(func() { s.groups.Reconcile(running) })
+	s.background.Go(func() { s.poll(running) })
 	return nil
 }
 
@@ -111,20 +98,19 @@ func (s *Server) Shutdown(ctx context.Context) error {
 		return nil
 	}
 	s.state = stopped
-	s.settle()
-	s.managing.Wait()
-	all := s.groups()
+	s.stopBackground()
+	s.background.Wait()
 	s.cfg.Observe(StepRefuse)
-	together(all, func(g *group) { await(ctx, g.api.Refuse()) })
+	s.groups.Refuse(ctx)
 	s.cfg.Observe(StepStepDown)
-	together(all, func(g *group) { bounded(ctx, g.node.StepDown) })
+	s.groups.StepDown(ctx)
 	s.cfg.Observe(StepDrain)
-	together(all, func(g *group) { bounded(ctx, g.node.Stop) })
-	bounded(ctx, s.drain)
+	s.groups.Stop(ctx)
+	s.drain(ctx)
 	s.cfg.Observe(StepFlush)
-	together(all, func(g *group) { g.node.Flush() })
+	s.groups.Flush()
 	s.cfg.Observe(StepClose)
-	err := errors.Join(s.others.close(), s.node.Store.Close())
+	err := s.groups.Close()
 	s.peers.Forward.CloseIdleConnections()
 	if err != nil {
 		return fmt.Errorf("server: shutting down %v: %w", s.cfg.ID, err)
@@ -137,26 +123,14 @@ func errorLog(l *slog.Logger) *log.Logger {
 	return slog.NewLogLogger(l.Handler(), slog.LevelDebug)
 }
 
-// space returns the size of the disk that holds the data and its free space, in bytes.
-func (c *Config) space() (size, free uint64, err error) {
-	if fs, ok := c.FS.(interface {
-		Space(dir string) (size, free uint64, err error)
-	}); ok {
-		return fs.Space(c.Dir)
-	}
-	return diskspace.Space(c.Dir)
-}
-
-// connect makes the connections with the other servers. Nothing runs yet.
-func (s *Server) connect(st store.Store) *peers.Peers {
-	s.book.Recall()
+// newPeers returns the transport to the other servers. groups.Set.Open completes it.
+func (s *Server) newPeers() *peers.Peers {
 	signer := &hmacauth.Signer{Secrets: s.Secrets, NeedsSecret: s.book.NeedsSecret}
 	return &peers.Peers{Self: peers.Hello{Version: peers.Version, Cluster: s.cfg.Cluster,
-		Group: uint64(s.cfg.Raft.Group), From: s.cfg.ID, Boot: s.boot, Level: peers.Level,
-		Address: s.cfg.own()},
+		Group: uint64(s.cfg.Raft.Group), From: s.cfg.ID, Level: peers.Level, Address: s.cfg.own()},
 		Signer: signer, Book: s.book, Log: s.cfg.Log, Meter: s.api.Meter, Sockets: s.sockets,
 		Forward: peers.NewLimitedForwarder(s.TLS(), signer, &s.connections.forwards),
-		TLS:     s.TLS(), Store: st, Cut: map[raft.NodeID]bool{}}
+		TLS:     s.TLS(), Cut: map[raft.NodeID]bool{}}
 }
 
 // serve answers requests until the port is closed.
@@ -171,38 +145,12 @@ func (s *Server) serve() {
 
 // drain lets the streams tell the last event, and closes the port and all connections.
 func (s *Server) drain(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, groups.StepTimeout)
+	defer cancel()
 	if err := s.http.Shutdown(ctx); err != nil {
 		_ = s.http.Close() // who is still there is cut off
 	}
 	<-s.served
-	together(s.groups(), func(g *group) { await(ctx, &g.node.Recorder.Streams) })
+	s.groups.AwaitStreams(ctx)
 	s.sockets.Close()
-}
-
-// bounded does a part of a shutdown with a context that ends after drainTime at the latest.
-func bounded(ctx context.Context, do func(context.Context)) {
-	ctx, cancel := context.WithTimeout(ctx, drainTime)
-	defer cancel()
-	do(ctx)
-}
-
-// await waits for the end of a group, at most drainTime and not beyond the context.
-func await(ctx context.Context, g *sync.WaitGroup) {
-	over := make(chan struct{})
-	go func() {
-		g.Wait()
-		close(over)
-	}()
-	bounded(ctx, func(ctx context.Context) {
-		select {
-		case <-over:
-		case <-ctx.Done():
-		}
-	})
-}
-
-// free returns the free space on the disk that holds the data, in bytes.
-func (c *Config) free() (uint64, error) {
-	_, free, err := c.space()
-	return free, err
 }

@@ -14,6 +14,8 @@ import (
 	"github.com/raftarium/raftarium/server/internal/auth/credential"
 	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
 	"github.com/raftarium/raftarium/server/internal/node/api"
+	"github.com/raftarium/raftarium/server/internal/node/groups"
+	"github.com/raftarium/raftarium/server/internal/node/loop"
 	"github.com/raftarium/raftarium/server/internal/node/metrics"
 	"github.com/raftarium/raftarium/server/internal/transport/address"
 	"github.com/raftarium/raftarium/server/internal/transport/connlimit"
@@ -32,14 +34,22 @@ type Handler func(ctx context.Context, body []byte) ([]byte, error)
 // Server is one node of a cluster. Create it with New, add a state machine and handlers if needed,
 // then call Start and, at the end, Shutdown.
 type Server struct {
-	group // the first one, which is always there
+	cfg    Config
+	groups *groups.Set
+	book   *address.Book
+	peers  *peers.Peers // the transport, which all groups share; nil before Start
+
+	// These belong to the first group.
+	api     *api.Service
+	machine machine.StateMachine // nil unless RegisterStateMachine was called
+	node    *loop.Node           // nil before Start
 
 	mu    sync.Mutex
 	state state
 
-	others   groups              // beside the first one
-	managing sync.WaitGroup      // what looks after them
-	settle   context.CancelFunc  // ends that
+	background     sync.WaitGroup // the goroutines of groups.Reconcile and poll
+	stopBackground context.CancelFunc
+
 	secure   *tlsconfig.Identity // nil without TLS
 	http     *http.Server
 	listener net.Listener
@@ -68,8 +78,7 @@ func New(cfg Config) (*Server, error) {
 	if err != nil {
 		return nil, fmt.Errorf("server: configuring %v: %w", cfg.ID, err)
 	}
-	s := &Server{group: group{name: FirstGroup, cfg: c}, served: make(chan struct{}),
-		sockets: wsconn.NewSockets()}
+	s := &Server{cfg: c, served: make(chan struct{}), sockets: wsconn.NewSockets()}
 	if err := s.encrypt(); err != nil {
 		return nil, fmt.Errorf("server: configuring %v: TLS: %w", c.ID, err)
 	}
@@ -93,10 +102,7 @@ func New(cfg Config) (*Server, error) {
 		StreamTime: c.StreamTime, MaxWaiting: c.MaxWaiting, MaxBytes: c.MaxBytes,
 		AllowFaults: c.AllowFaults, Build: c.Build,
 		Handlers: map[string]func(context.Context, []byte) ([]byte, error){}}
-	s.api.Followed = s.membersFollowed
-	s.api.Mounted = []api.Mount{{Pattern: "GET /v1/groups",
-		Handler: s.api.Guard.Client(http.HandlerFunc(s.serveGroups))}, {Pattern: "POST /v1/groups",
-		Handler: s.api.Guard.Admin(s.api.ServeAddGroup(s.checkGroup, s.added))}}
+	s.groups = groups.New(c.groupsConfig(), s.api)
 	if s.secure != nil {
 		s.api.Meter.ExposeCertificate(s.secure.Expires, s.secure.AuthorityExpires)
 	}
@@ -209,7 +215,7 @@ const IdleTime = 2 * time.Minute
 // newHTTP makes the server of the port.
 func (s *Server) newHTTP() *http.Server {
 	return &http.Server{
-		Handler:           s.connections.accepted.Handler(s.unreadyIfExpired(s.handler())),
+		Handler:           s.connections.accepted.Handler(s.unreadyIfExpired(s.groups.Handler())),
 		ConnContext:       connlimit.ConnContext,
 		ReadHeaderTimeout: 5 * time.Second,
 		ReadTimeout:       30 * time.Second,

@@ -1,0 +1,74 @@
+package groups
+
+import (
+	"encoding/binary"
+	"math/rand/v2"
+	"slices"
+
+	"github.com/google/uuid"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/node/catalog"
+	"github.com/raftarium/raftarium/server/internal/node/diskspace"
+	"github.com/raftarium/raftarium/server/internal/node/loop"
+	"github.com/raftarium/raftarium/store"
+)
+
+// Config holds the settings of the first group. Those of the additional groups are derived from it.
+// Except for Node, the fields are documented in server.Config.
+type Config struct {
+	// Node is the template for a group's node. The group fills in the store, the state machine, the
+	// transport and the metrics.
+	Node loop.Config
+
+	Cluster        uuid.UUID
+	Store          string
+	Memory         uint64
+	Forgetful, New bool
+	Machine        string
+	Groups         []string
+}
+
+// RaftID returns the ID that the Raft messages of the group with the given UUID carry. It is never
+// zero.
+func RaftID(group uuid.UUID) raft.GroupID {
+	return raft.GroupID(binary.BigEndian.Uint64(group[:8]) | 1)
+}
+
+// forGroup returns the settings of an additional group. boot is the server's incarnation number.
+func (c Config) forGroup(name string, f *catalog.Founding, boot uint32) Config {
+	n := &c.Node
+	c.Cluster = catalog.ID(c.Cluster, name)
+	c.Machine = f.Machine
+	c.New = c.New || boot == f.Boots[n.Raft.ID]
+	if c.Machine != "ledger" {
+		n.RetainBytes, n.RetainAge = 0, 0
+	}
+	if c.Store == store.KindFile {
+		n.Dir = catalog.Dir(n.Dir, name)
+	}
+	n.Raft.Group, n.Raft.Members, n.Raft.Seed = RaftID(c.Cluster), f.Members, rand.Uint64()
+	n.Log = n.Log.With("group", name)
+	return c
+}
+
+// soleFounder reports whether this server is the only initial member of the group.
+func (c *Config) soleFounder() bool {
+	return slices.Equal(c.Node.Raft.Members, []raft.NodeID{c.Node.Raft.ID})
+}
+
+// space returns the size of the disk that holds the data and its free space, in bytes.
+func (c *Config) space() (size, free uint64, err error) {
+	if fs, ok := c.Node.FS.(interface {
+		Space(dir string) (size, free uint64, err error)
+	}); ok {
+		return fs.Space(c.Node.Dir)
+	}
+	return diskspace.Space(c.Node.Dir)
+}
+
+// free returns the free space on the disk that holds the data, in bytes.
+func (c *Config) free() (uint64, error) {
+	_, free, err := c.space()
+	return free, err
+}

@@ -1,0 +1,97 @@
+package groups
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/humanize"
+	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
+	"github.com/raftarium/raftarium/server/wire"
+	"github.com/raftarium/raftarium/store"
+)
+
+// A server with an empty store cannot know whether it is new or has lost its data. If it has lost
+// its data, it has forgotten its vote and the entries that it acknowledged, and its vote could
+// elect a leader that lacks committed entries. Unless Config.New is set, such a server therefore
+// starts "in doubt": its vote counts only in a unanimous election. As a result, the first leader of
+// a new cluster needs the votes of all initial members. Later leaders need a majority.
+
+// isEmpty reports whether a store holds no term, vote, snapshot or log entry.
+func isEmpty(im *raft.Image) bool {
+	return im.Term == 0 && im.Vote == 0 && im.Base.Index == 0 && im.Snapshot.Index == 0 &&
+		len(im.Entries) == 0
+}
+
+// mayHaveLostData reports whether this server may have run before and lost its entire store.
+func (g *group) mayHaveLostData(im *raft.Image) bool {
+	if g.cfg.Store == store.KindMemory {
+		return g.cfg.Forgetful
+	}
+	return isEmpty(im) && !g.cfg.New
+}
+
+// logDoubt warns that the node may have lost data, and explains how that restricts its vote.
+func (g *group) logDoubt(st store.Store, im *raft.Image) {
+	log, id := g.cfg.Node.Log, g.cfg.Node.Raft.ID
+	if g.cfg.Store == store.KindFile && isEmpty(im) {
+		// An additional group is usually empty because it was just created, so it logs nothing.
+		if g.name == wire.FirstGroup {
+			g.logEmptyDir()
+		}
+		return
+	}
+	if f, ok := st.(*store.File); ok && f.Report().Copied {
+		log.Warn(fmt.Sprintf("%v has a data directory that was copied or restored from a "+
+			"backup, so it may lack entries that %v acknowledged after that. Until it has caught "+
+			"up with a leader, its vote counts only if every member grants its own. If the "+
+			"directory was only moved, and no other copy of it is in use, stop %v and run: "+
+			"raftarium doctor %s --moved", id, id, id, g.cfg.Node.Dir))
+		return
+	}
+	if !im.Forgot {
+		log.Warn("the node is in doubt: the last write to its log is incomplete; until it "+
+			"has caught up with a leader, its vote counts only for the former leader, or if "+
+			"every member grants its own", "node", id.String())
+		return
+	}
+	log.Warn("the node is in doubt: it may have lost its vote and entries that it "+
+		"acknowledged; until it has caught up with a leader, it does not count towards commits, "+
+		"and its vote counts only if every member grants its own", "node", id.String())
+}
+
+// logEmptyDir warns that the data directory is empty, and explains what the server will wait for.
+func (g *group) logEmptyDir() {
+	id, founders := g.cfg.Node.Raft.ID, g.cfg.Node.Raft.Members
+	lost := fmt.Sprintf("If %v has run before, its data is missing: is the volume mounted?", id)
+	var next string
+	switch {
+	case g.cfg.soleFounder():
+		next = fmt.Sprintf("%v starts a new cluster, unless another server has data of this one",
+			id)
+	case slices.Contains(founders, id):
+		next = fmt.Sprintf("%v waits until it reaches all of %s, or a leader that they have "+
+			"elected; this is normal at the first start of a cluster", id, humanize.List(founders))
+	default:
+		next = fmt.Sprintf("%v waits for a leader; this is normal for a server that joins a "+
+			"cluster", id)
+	}
+	g.cfg.Node.Log.Warn(fmt.Sprintf("%v has an empty data directory. %s. %s", id, next, lost),
+		"dir", g.cfg.Node.Dir)
+}
+
+// awaitNextSecond sleeps until the clock reaches the next full second, and returns that Unix time.
+// A server that has no reliable record of its earlier runs uses this time as its incarnation
+// number. All earlier runs started in an earlier second, so their numbers are lower.
+func awaitNextSecond(ctx context.Context, clock func() raft.Time) (uint32, error) {
+	next := clock()/raft.Second + 1
+	for left := next*raft.Second - clock(); left > 0; left = next*raft.Second - clock() {
+		wsconn.Sleep(ctx, time.Duration(left)*time.Microsecond)
+		if err := ctx.Err(); err != nil {
+			return 0, fmt.Errorf("waiting for the next second: %w", err)
+		}
+	}
+	return uint32(next), nil
+}

@@ -1,0 +1,146 @@
+package groups
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"net/http"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/host"
+	"github.com/raftarium/raftarium/raft/machine"
+	"github.com/raftarium/raftarium/server/internal/events/history"
+	"github.com/raftarium/raftarium/server/internal/events/history/historyfile"
+	"github.com/raftarium/raftarium/server/internal/node/api"
+	"github.com/raftarium/raftarium/server/internal/node/loop"
+	"github.com/raftarium/raftarium/server/internal/transport/peers"
+	"github.com/raftarium/raftarium/server/wire"
+	"github.com/raftarium/raftarium/store"
+)
+
+// group is this server's replica of one Raft group: the node, which owns the store and the state
+// machine, and the HTTP API of that node.
+type group struct {
+	name    string
+	cfg     Config
+	machine machine.StateMachine
+	api     *api.Service
+	boot    uint32 // the server's incarnation number, which is the same in all groups
+	node    *loop.Node
+	image   *raft.Image // the state that was loaded from the store; nil once the node has started
+
+	changing atomic.Bool // a membership change proposed by syncMembers is in progress
+
+	handlerOnce sync.Once
+	handler     http.Handler // see routes
+}
+
+// open opens the store and creates the node from its contents, without starting the node. It calls
+// loaded once the store has been read, and connect to obtain the group's transport. If open fails,
+// it closes the store.
+func (g *group) open(ctx context.Context, loaded func(),
+	connect func(store.Store) *peers.Peers) (err error) {
+	st, err := g.openStore(ctx)
+	if err != nil {
+		return err
+	}
+	defer func() {
+		if err != nil {
+			err = errors.Join(err, st.Close())
+		}
+	}()
+	im, err := st.Load()
+	if err != nil {
+		return err
+	}
+	if g.mayHaveLostData(&im) {
+		im.AddDamage(raft.DamageEmpty) // the store has classified all other damage
+	}
+	bodies := store.Bodies{Store: st}
+	if err = bodies.Newest(&im, g.cfg.Node.Raft.KeepBytes); err != nil {
+		return err
+	}
+	loaded()
+	if im.Doubtful {
+		g.logDoubt(st, &im)
+	}
+	if g.machine == nil {
+		if g.machine, err = machine.New(g.cfg.Machine); err != nil {
+			return err
+		}
+	}
+	g.image = &im
+	g.node, err = g.newNode(st, connect(st))
+	return err
+}
+
+// openStore opens the group's store. For the first group it also assigns the server's incarnation
+// number, which must be greater than that of every earlier run.
+func (g *group) openStore(ctx context.Context) (store.Store, error) {
+	n, first := &g.cfg.Node, g.name == wire.FirstGroup
+	if g.cfg.Store == store.KindMemory {
+		var err error
+		if first {
+			g.boot = uint32(n.Clock() / raft.Second)
+			if !g.cfg.New {
+				g.boot, err = awaitNextSecond(ctx, n.Clock)
+			}
+		}
+		return store.NewMemoryOf(g.cfg.Memory), err
+	}
+	now := func() time.Time { return time.UnixMicro(int64(n.Clock())) }
+	f, err := store.OpenFileWith(n.Dir, store.Identity{Cluster: g.cfg.Cluster, Node: n.Raft.ID},
+		n.FS, store.FileOptions{Now: now, Free: g.cfg.free})
+	if err != nil {
+		return nil, err
+	}
+	for _, note := range f.Report().Notes {
+		n.Log.Warn("recovering the store", "node", n.Raft.ID.String(), "note", note)
+	}
+	if !first {
+		return f, nil
+	}
+	if r := f.Report(); (r.Formatted || r.Copied) && !g.cfg.New && !g.cfg.soleFounder() {
+		_, err = awaitNextSecond(ctx, n.Clock)
+	}
+	if err == nil {
+		g.boot, err = f.NextBoot()
+	}
+	if err != nil {
+		return nil, errors.Join(err, f.Close())
+	}
+	return f, nil
+}
+
+// newNode completes the template in Config.Node and creates the node from g.image.
+func (g *group) newNode(st store.Store, transport *peers.Peers) (*loop.Node, error) {
+	c := g.cfg.Node
+	c.Store, c.Machine, c.Peers, c.Meter = st, g.machine, transport, g.api.Meter
+	c.SnapshotBytes, c.Space = loop.LogBytes, g.cfg.space
+	if st.Kind() == store.KindFile {
+		c.Past = &historyfile.File{Ring: &history.Ring{}, FS: c.FS, Dir: c.Dir}
+	}
+	if st.Kind() == store.KindMemory {
+		c.SnapshotBytes = g.cfg.Memory / 4 // compact the log before it fills the store
+	}
+	c.Raft.Boot, c.Further = g.boot, g.name != wire.FirstGroup
+	if api.IsKV(g.machine) {
+		// The retry guard and the TTL that precede a command do not count towards its size limit.
+		c.Raft.MaxEntry += api.MaxPrefixBytes
+	}
+	c.Raft.QuiesceAfter = 0
+	if c.Further {
+		c.Raft.QuiesceAfter = cmp.Or(g.cfg.Node.Raft.QuiesceAfter, host.QuiesceAfter)
+	}
+	return loop.New(&c, g.image)
+}
+
+// start attaches the HTTP API to the node and starts the node's event loop.
+func (g *group) start() {
+	g.api.Open(g.node)
+	g.node.Start(g.image)
+	g.image = nil
+}

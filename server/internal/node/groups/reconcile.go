@@ -1,0 +1,182 @@
+package groups
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/node/catalog"
+	"github.com/raftarium/raftarium/server/internal/node/loop"
+	"github.com/raftarium/raftarium/server/internal/transport/respond"
+	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
+	"github.com/raftarium/raftarium/server/wire"
+)
+
+const (
+	// catalogInterval is the minimum time between two attempts to read or write the catalog.
+	catalogInterval = 100 * time.Millisecond
+	// membersInterval is how often each group's membership is compared with the first group's.
+	membersInterval = 500 * time.Millisecond
+	// changeTimeout is how long syncMembers waits for a membership change before it may retry.
+	changeTimeout = 30 * time.Second
+	// pollInterval is how often a waiting HTTP request polls the status of a group.
+	pollInterval = 10 * time.Millisecond
+)
+
+// Reconcile keeps the additional groups consistent with the first group. It adds Config.Groups to
+// the catalog, starts every group that appears in the catalog, and copies membership changes from
+// the first group to the groups that this server leads. It returns when ctx is cancelled and all
+// its goroutines have exited.
+func (s *Set) Reconcile(ctx context.Context) {
+	var wg sync.WaitGroup
+	defer wg.Wait()
+	if s.first.api.HoldsGroups() {
+		wg.Go(func() { s.watchCatalog(ctx) })
+		wg.Go(func() { s.addConfigured(ctx) })
+	}
+	tick := time.NewTicker(membersInterval)
+	defer tick.Stop()
+	for {
+		select {
+		case <-tick.C:
+			s.syncMembers(ctx, &wg)
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+// addConfigured adds the groups in Config.Groups to the catalog. It retries transient errors.
+func (s *Set) addConfigured(ctx context.Context) {
+	for _, name := range s.first.cfg.Groups {
+		req := wire.GroupRequest{Name: name, Machine: s.first.cfg.Machine}
+		for name != wire.FirstGroup && ctx.Err() == nil {
+			err := s.first.api.AddGroup(ctx, req)
+			if err == nil {
+				break
+			}
+			if p := respond.ProblemOf(err); !p.Retry && p.Outcome != raft.OutcomeUnknown {
+				s.log.Error("could not add a group", "group", name, "why", err.Error())
+				break
+			}
+			wsconn.Sleep(ctx, catalogInterval)
+		}
+	}
+}
+
+// watchCatalog rereads the catalog whenever the first group has applied entries, and starts any new
+// groups.
+func (s *Set) watchCatalog(ctx context.Context) {
+	node := s.first.node
+	var seen raft.Index
+	for ctx.Err() == nil {
+		grown := node.Grown()
+		if applied := node.Status().Applied; applied != seen && s.startMissing(ctx) {
+			seen = applied
+		}
+		if seen == node.Status().Applied {
+			select {
+			case <-grown:
+			case <-ctx.Done():
+			}
+		}
+		wsconn.Sleep(ctx, catalogInterval)
+	}
+}
+
+// startMissing starts the groups in the catalog that this server does not run yet. It reports
+// whether all of them are running now.
+func (s *Set) startMissing(ctx context.Context) bool {
+	list, err := s.first.api.KnownGroups(ctx)
+	if err != nil {
+		return false // the node is overloaded or shutting down
+	}
+	complete := true
+	for name, f := range list {
+		if catalog.CheckName(name) != nil || s.find(name) != nil {
+			continue
+		}
+		g, err := s.openGroup(ctx, name, f)
+		if err != nil {
+			complete = false
+			s.log.Error("could not begin a group; trying again", "why", err.Error())
+			wsconn.Sleep(ctx, time.Second)
+			continue
+		}
+		s.log.Info("a group was added", "group", name)
+		g.start()
+		s.insert(g)
+	}
+	return complete
+}
+
+// syncMembers proposes a membership change in each additional group that this server leads and
+// whose membership differs from the first group's. Goroutines in wg wait for the results.
+func (s *Set) syncMembers(ctx context.Context, wg *sync.WaitGroup) {
+	first := s.first.node.Status()
+	want, err := first.Config.Unpack()
+	if err != nil || want.Joint() {
+		return
+	}
+	for _, g := range s.all()[1:] {
+		st := g.node.Status()
+		if st.Role != raft.Leader || st.Config == first.Config || g.changing.Swap(true) {
+			continue
+		}
+		has, err := st.Config.Unpack()
+		if err != nil || has.Joint() {
+			g.changing.Store(false)
+			continue
+		}
+		replied := g.node.Submit(&loop.Request{Kind: raft.InputChange, Change: diff(&has, &want)})
+		wg.Go(func() {
+			defer g.changing.Store(false)
+			ctx, cancel := context.WithTimeout(ctx, changeTimeout)
+			defer cancel()
+			select {
+			case <-replied: // if the change was rejected, the next syncMembers proposes it again
+			case <-ctx.Done():
+			}
+		})
+	}
+}
+
+// awaitMembersSynced waits until every group has committed the first group's membership, or until
+// the request timeout expires. The response to a membership change is delayed in this way because
+// the operator may stop a removed server as soon as the response arrives.
+func (s *Set) awaitMembersSynced(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, s.first.api.Timeout)
+	defer cancel()
+	for ctx.Err() == nil {
+		first := s.first.node.Status()
+		if !slices.ContainsFunc(s.all()[1:], func(g *group) bool {
+			st := g.node.Status()
+			return st.Config != first.Config || st.Commit < st.Last.Index
+		}) {
+			return
+		}
+		wsconn.Sleep(ctx, pollInterval)
+	}
+}
+
+// diff returns the membership change that turns the configuration has into want.
+func diff(has, want *raft.Configuration) (c raft.Change) {
+	for _, id := range want.Voters {
+		if !slices.Contains(has.Voters, id) {
+			c.Vote = append(c.Vote, id)
+		}
+	}
+	for _, id := range want.Learners {
+		if !slices.Contains(has.Learners, id) {
+			c.Learn = append(c.Learn, id)
+		}
+	}
+	for _, id := range has.Members() {
+		if !want.Member(id) {
+			c.Remove = append(c.Remove, id)
+		}
+	}
+	return c
+}

@@ -1,0 +1,186 @@
+// Package groups owns the Raft groups of one server: it recovers, starts and stops them, and routes
+// HTTP requests to them.
+//
+// Every server runs the first group (wire.FirstGroup), and may run additional groups. Each group
+// has its own log, state machine and leader. All groups share the server's port, peer connections,
+// address book and incarnation number.
+//
+// The first group is the source of truth for the others. Its key-value store holds the catalog of
+// groups (see package catalog), and its membership is the membership that every group should have.
+// Set.Reconcile applies both.
+//
+// The server calls the methods of a Set in this order: Open, Start, Reconcile, and then, after
+// Reconcile has returned, Refuse, StepDown, Stop, AwaitStreams, Flush and Close.
+package groups
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net/http"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/machine"
+	"github.com/raftarium/raftarium/server/internal/node/api"
+	"github.com/raftarium/raftarium/server/internal/node/catalog"
+	"github.com/raftarium/raftarium/server/internal/node/loop"
+	"github.com/raftarium/raftarium/server/internal/node/metrics"
+	"github.com/raftarium/raftarium/server/internal/transport/peers"
+	"github.com/raftarium/raftarium/server/wire"
+	"github.com/raftarium/raftarium/store"
+)
+
+// Set holds the Raft groups of a server. Groups can be added while the server runs, but are never
+// removed.
+type Set struct {
+	first *group
+	log   *slog.Logger
+
+	mu         sync.RWMutex
+	additional []*group // sorted by name; guarded by mu
+}
+
+// New returns a Set whose first group is served by service, and adds the routes of /v1/groups to
+// service. It does no I/O.
+func New(cfg *Config, service *api.Service) *Set {
+	s := &Set{first: &group{name: wire.FirstGroup, cfg: *cfg, api: service},
+		log: cfg.Node.Log.With("node", cfg.Node.Raft.ID.String())}
+	service.Followed = s.awaitMembersSynced
+	service.Mounted = []api.Mount{
+		{Pattern: "GET /v1/groups", Handler: service.Guard.Client(http.HandlerFunc(s.serveList))},
+		{Pattern: "POST /v1/groups",
+			Handler: service.Guard.Admin(service.ServeAddGroup(s.checkRequest, s.awaitLeader))}}
+	return s
+}
+
+// Open recovers all groups from their stores without starting them, and returns the first group's
+// node. That group uses the state machine m, or Config.Machine if m is nil. Open sets the store and
+// the incarnation number in transport, and calls loaded once the first group's store has been read.
+// If Open fails, it closes all stores.
+func (s *Set) Open(ctx context.Context, m machine.StateMachine, transport *peers.Peers,
+	loaded func()) (*loop.Node, error) {
+	s.first.machine = m
+	err := s.first.open(ctx, loaded, func(st store.Store) *peers.Peers {
+		transport.Book.Recall()
+		transport.Store, transport.Self.Boot = st, s.first.boot
+		return transport
+	})
+	if err != nil {
+		return nil, err
+	}
+	if err := s.openAdditional(ctx); err != nil {
+		return nil, errors.Join(err, s.Close())
+	}
+	return s.first.node, nil
+}
+
+// openAdditional opens the additional groups that have data on this server.
+func (s *Set) openAdditional(ctx context.Context) error {
+	cfg := &s.first.cfg
+	known, err := cfg.readFoundings()
+	if err != nil {
+		return err
+	}
+	// Only a key-value store can hold the catalog, through which Reconcile adds Config.Groups. With
+	// any other state machine, each server creates these groups directly.
+	if s.first.machine.Name() != "kv" {
+		for _, name := range cfg.Groups {
+			if known[name] == nil && name != wire.FirstGroup {
+				known[name] = &catalog.Founding{Members: cfg.Node.Raft.Members,
+					Machine: cfg.Machine}
+			}
+		}
+	}
+	for name, f := range known {
+		g, err := s.openGroup(ctx, name, f)
+		if err != nil {
+			return err
+		}
+		s.insert(g)
+	}
+	return nil
+}
+
+// openGroup recovers or creates an additional group. It neither starts the group nor inserts it.
+func (s *Set) openGroup(ctx context.Context, name string, f *catalog.Founding) (*group, error) {
+	g := &group{name: name, cfg: s.first.cfg.forGroup(name, f, s.first.boot), boot: s.first.boot}
+	// All groups share a disk, so the failure of one group stops the whole server.
+	g.cfg.Node.Fatal = func(err error) {
+		s.first.node.Fail(fmt.Errorf("the group %s has stopped: %w", name, err))
+	}
+	read := metrics.Reader{Group: name, Status: func() raft.Status { return g.node.Status() },
+		Lag: func() map[raft.NodeID]raft.Index { return g.node.Lag() }}
+	first, transport := s.first.api, s.first.node.Peers
+	g.api = &api.Service{Group: name, Book: first.Book, Meter: metrics.New(&read),
+		Guard: first.Guard, Timeout: first.Timeout, StreamTime: first.StreamTime,
+		MaxWaiting: first.MaxWaiting, MaxBytes: first.MaxBytes, AllowFaults: first.AllowFaults,
+		Build: first.Build}
+	for _, m := range first.Mounted {
+		if h, ok := m.Handler.(interface {
+			OfGroup(name string) http.Handler
+		}); ok {
+			g.api.Mounted = append(g.api.Mounted, api.Mount{Pattern: m.Pattern,
+				Handler: h.OfGroup(name)})
+		}
+	}
+	err := g.cfg.writeFounding(name, f)
+	if err == nil {
+		err = g.open(ctx, func() {}, func(st store.Store) *peers.Peers {
+			return transport.ForGroup(g.cfg.Node.Raft.Group, g.cfg.Cluster, st)
+		})
+	}
+	if err != nil {
+		return nil, fmt.Errorf("the group %s: %w", name, err)
+	}
+	transport.Join(g.node.Peers)
+	first.Meter.Add(name, g.api.Meter)
+	return g, nil
+}
+
+// Start starts the nodes of all groups that Open has recovered.
+func (s *Set) Start() {
+	for _, g := range s.all() {
+		g.start()
+	}
+}
+
+// Len returns the number of groups, including the first.
+func (s *Set) Len() int {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return 1 + len(s.additional)
+}
+
+// all returns the first group followed by the additional groups.
+func (s *Set) all() []*group {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return append([]*group{s.first}, s.additional...)
+}
+
+// find returns the group with the given name, or nil if this server does not have it.
+func (s *Set) find(name string) *group {
+	if name == wire.FirstGroup {
+		return s.first
+	}
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	i, found := slices.BinarySearchFunc(s.additional, name, byName)
+	if !found {
+		return nil
+	}
+	return s.additional[i]
+}
+
+func (s *Set) insert(g *group) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	i, _ := slices.BinarySearchFunc(s.additional, g.name, byName)
+	s.additional = slices.Insert(s.additional, i, g)
+}
+
+func byName(g *group, name string) int { return strings.Compare(g.name, name) }
