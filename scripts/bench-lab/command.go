@@ -13,13 +13,13 @@ import (
 	"time"
 )
 
-// subject is a test program, as write-subject lists it.
+// subject is a test program in the JSON list printed by the write-subject command.
 type subject struct {
 	Name     string
 	Excluded string
 }
 
-// result is the report of 'raftarium lab --json', and what the command cost.
+// result is the report of 'raftarium lab --json', plus the command's wall-clock and CPU time.
 type result struct {
 	Runs             int
 	SimulatedSeconds float64
@@ -33,10 +33,10 @@ type result struct {
 	wall, cpu time.Duration
 }
 
-// exitViolation is the command's exit status if a rule was broken.
+// exitViolation is the exit status of 'raftarium lab' when it finds a violation.
 const exitViolation = 3
 
-// prepare builds write-subject and reads its list.
+// prepare builds the write-subject command and loads its list of test programs.
 func (b *bench) prepare() error {
 	if _, err := exec.LookPath(b.program); err != nil {
 		return fmt.Errorf("%w: run 'make build', or name the program with -program", err)
@@ -70,25 +70,27 @@ func (b *bench) output(name string, args ...string) ([]byte, error) {
 	return out, nil
 }
 
-// write writes a subject, and returns its directory. The year matters only for the MIT lab.
+// write generates the source of the named test program and returns its directory. year selects the
+// layout of the MIT lab, and is ignored for other interfaces.
 func (b *bench) write(name string, year int) (string, error) {
 	dir := filepath.Join(b.dir, "subjects", strconv.Itoa(year), name)
 	_, err := b.output(b.writer(), "-year", strconv.Itoa(year), name, dir)
 	return dir, err
 }
 
-// caches names the directories of Go's build cache and of the lab's cache of machine code.
+// caches holds the directories of Go's build cache and of the lab's cache of compiled modules.
 type caches struct{ build, lab string }
 
-// usualCaches are the user's build cache and a cache for the lab that lasts for this benchmark.
+// usualCaches returns the user's Go build cache and a lab cache private to this benchmark run.
 func (b *bench) usualCaches() caches { return caches{b.goCache, filepath.Join(b.dir, "cache")} }
 
-// lab runs the command on a program. A verdict is not an error.
+// lab runs 'raftarium lab' on the program at path. Finding a violation is not an error.
 func (b *bench) lab(c caches, path string, flags ...string) (*result, error) {
 	cmd := exec.CommandContext(b.ctx, b.program,
 		slices.Concat([]string{"lab", "--json"}, flags, []string{path})...)
 	cmd.Env = append(os.Environ(), "GOCACHE="+c.build, "XDG_CACHE_HOME="+c.lab)
-	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) } // it ends its children
+	// so that it stops its children
+	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) }
 	cmd.WaitDelay = 10 * time.Second
 	var stdout, stderr bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &stdout, &stderr
@@ -106,7 +108,7 @@ func (b *bench) lab(c caches, path string, flags ...string) (*result, error) {
 	return r, nil
 }
 
-// labOn writes a subject and runs the command on it.
+// labOn generates the named test program and runs 'raftarium lab' on it.
 func (b *bench) labOn(name string, year int, flags ...string) (*result, error) {
 	dir, err := b.write(name, year)
 	if err != nil {

@@ -1,10 +1,11 @@
-// Command bench-lab measures 'raftarium lab' against its targets, and prints Markdown tables. It
-// runs the real command on the test subject (server/internal/lab/subject), compiled to WASI
+// Command bench-lab measures 'raftarium lab' against its targets and prints Markdown tables. It
+// runs the real command on the test programs of server/internal/lab/subject, compiled to WASI
 // modules. Run it from the root of the repository, on Linux:
 //
 //	make bench-lab ARGS="-parts bugs -only vote"
 //
-// Further arguments are paths of other programs, which get a table of their own.
+// Positional arguments are paths of additional Raft implementations, which are reported in a
+// separate table.
 package main
 
 import (
@@ -22,7 +23,7 @@ import (
 	"time"
 )
 
-// options has the flags and arguments.
+// options holds the command-line flags and arguments.
 type options struct {
 	program string
 	parts   []string
@@ -32,18 +33,18 @@ type options struct {
 	paths   []string
 }
 
-// bench is one run of the benchmark.
+// bench holds the state of one benchmark run.
 type bench struct {
 	options
 	ctx      context.Context
 	out, log io.Writer
-	dir      string // temporary
-	goCache  string // the user's
+	dir      string // temporary directory
+	goCache  string // the user's GOCACHE
 	subjects struct{ Correct, Bugs []subject }
-	summary  [][]string // what was measured, the result, and the target
+	summary  [][]string // rows of description, result and target
 }
 
-// parts are the measurements, in their order.
+// parts lists the measurements in the order in which they run.
 var parts = []struct {
 	name    string
 	measure func(*bench) error
@@ -113,7 +114,7 @@ func run(o options, limit time.Duration) error {
 	return err
 }
 
-// table prints a Markdown table under a heading, unless it has no rows.
+// table prints a Markdown table with a heading. It prints nothing if there are no rows.
 func (b *bench) table(title string, header []string, rows [][]string) {
 	if len(rows) == 0 {
 		return

@@ -9,18 +9,18 @@ import (
 
 const (
 	commonBug = "truncate-always"
-	// The layout of the MIT lab that is used unless a part goes through all of them.
+	// latestYear is the default layout of the MIT lab. Only the part "correct" uses other years.
 	latestYear = 2026
-	// speedSeconds is how long the search runs whose speed is measured.
+	// speedSeconds is the length of the search in the speed measurement.
 	speedSeconds = "10"
 	repeatSeeds  = "40"
 )
 
-// typical has a correct subject for each interface.
+// typical lists one correct test program for each interface that the lab supports.
 var typical = []string{"course/plain", "maelstrom/plain"}
 
-// latency measures the time from the command to a shrunk verdict. Cold caches are empty, so Go
-// compiles its standard library too.
+// latency measures the time from starting the command until it reports a minimized failing run.
+// With cold caches this includes compiling Go's standard library.
 func (b *bench) latency() error {
 	dir, err := b.write(commonBug, latestYear)
 	if err != nil {
@@ -48,11 +48,11 @@ func (b *bench) latency() error {
 	return nil
 }
 
-// speed measures simulated seconds per CPU second. It subtracts the cost of a run of the command
-// with a single seed, which is mostly that of loading the program.
+// speed measures simulated seconds per CPU second. To exclude the time spent loading the program,
+// it subtracts the cost of a run with a single seed.
 func (b *bench) speed() error {
 	for _, name := range typical {
-		var runs [3]*result // the first one fills the caches
+		var runs [3]*result // the first run only warms the caches
 		for i, flags := range [][]string{{"--seeds", "1"}, {"--seeds", "1"},
 			{"--seconds", speedSeconds}} {
 			r, err := b.labOn(name, latestYear, append(flags, "--nodes", "3", "--jobs", "1")...)
@@ -70,7 +70,8 @@ func (b *bench) speed() error {
 	return nil
 }
 
-// repeat compares the hashes of the same seeds in processes with different numbers of jobs.
+// repeat checks determinism: the same seeds must produce the same hash in separate processes with
+// different values of --jobs.
 func (b *bench) repeat() error {
 	for _, name := range typical {
 		var hashes []string
@@ -91,7 +92,7 @@ func (b *bench) repeat() error {
 	return nil
 }
 
-// bugs searches for each planted bug.
+// bugs runs the lab on each test program with a planted bug and reports how many bugs it finds.
 func (b *bench) bugs() error {
 	var rows, excluded [][]string
 	found, crashes := 0, 0
@@ -129,7 +130,8 @@ func (r *result) row(name string) []string {
 		strconv.Itoa(r.Runs), r.finding()}
 }
 
-// correct looks for false accusations, and goes through the layouts of the MIT lab.
+// correct runs the lab on correct programs to count false positives. It cycles through the yearly
+// layouts of the MIT lab.
 func (b *bench) correct() error {
 	var rows [][]string
 	accused, runs := 0, 0

@@ -3,22 +3,26 @@ package main
 import (
 	"context"
 	"fmt"
+	"os"
 	"slices"
 	"time"
+
+	"github.com/raftarium/raftarium/scripts/internal/harness"
 )
 
 const (
-	// sizeWrites is the number of writes before the size of a system is measured.
+	// sizeWrites is the number of writes made before memory and disk use are measured.
 	sizeWrites = 50_000
-	// fillClients is how many clients write them.
+	// fillClients is the number of concurrent clients that preload keys.
 	fillClients = 64
-	// restRounds is the most rounds of the case rest, and restTime the length of each. The system
-	// counts processor time in steps of 10 ms, so an idle cluster needs a long one.
-	restRounds = 3
-	restTime   = 5 * time.Second
+	// idleRounds is the maximum number of rounds of the case "rest", which measures an idle
+	// cluster, and idleRoundTime is the length of a round. Linux counts CPU time in ticks of 10 ms,
+	// so the rounds must be long.
+	idleRounds    = 3
+	idleRoundTime = 5 * time.Second
 )
 
-// bench has the settings and the results so far.
+// bench holds the options of a run and the results collected so far.
 type bench struct {
 	opt      *options
 	dir      string
@@ -26,154 +30,168 @@ type bench struct {
 	results  results
 }
 
-// measure measures all cases. Those that compete for processors run one after the other.
+// measure runs all selected cases. CPU-bound cases run sequentially; cases that mostly wait run
+// concurrently.
 func (b *bench) measure(ctx context.Context) error {
-	inTurns := map[condition][]benchCase{}
+	sequential := map[condition][]benchCase{}
 	var conditions []condition
 	var failovers, counts []benchCase
-	for _, one := range b.opt.cases {
+	for _, bc := range b.opt.cases {
 		switch {
-		case one.kind == million || one.kind == expiry:
-		case one.kind == elections:
-			counts = append(counts, one)
+		case bc.kind == million || bc.kind == expiry:
+		case bc.kind == elections:
+			counts = append(counts, bc)
 			b.results.ElectionSeconds = b.opt.stableFor.Seconds()
-		case one.kind == failover && one.in != loopback:
-			failovers = append(failovers, one)
+		case bc.kind == failover && bc.in != loopback:
+			failovers = append(failovers, bc)
 		default:
-			if inTurns[one.in] == nil {
-				conditions = append(conditions, one.in)
+			if sequential[bc.in] == nil {
+				conditions = append(conditions, bc.in)
 			}
-			inTurns[one.in] = append(inTurns[one.in], one)
+			sequential[bc.in] = append(sequential[bc.in], bc)
 		}
 	}
 	for _, in := range conditions {
-		if err := b.inTurns(ctx, in, inTurns[in]); err != nil {
+		if err := b.alternate(ctx, in, sequential[in]); err != nil {
 			return err
 		}
 	}
-	if err := b.sideBySide(ctx, failovers, b.slowFailovers); err != nil {
+	if err := b.runConcurrently(ctx, failovers, b.slowFailovers); err != nil {
 		return err
 	}
-	if b.has(million) {
-		if err := b.million(ctx); err != nil {
-			b.results.fail(string(million), ourName, err)
-		}
-	}
-	if b.has(expiry) {
-		if err := b.expiry(ctx); err != nil {
-			b.results.fail(string(expiry), ourName, err)
-		}
-	}
-	return b.sideBySide(ctx, counts, b.elections)
+	b.raftariumOnly(ctx, million, b.million)
+	b.raftariumOnly(ctx, expiry, b.expiry)
+	return b.runConcurrently(ctx, counts, b.elections)
 }
 
-// inTurns measures cases on one cluster of each system, in turns: size first, on the new clusters,
-// then the loads in rounds, and failover last, because it restarts servers.
-func (b *bench) inTurns(ctx context.Context, in condition, cases []benchCase) error {
+// alternate runs cases on one Raftarium cluster and one etcd cluster, alternating between the two.
+// Size is measured first, while the clusters are new, then the load cases, and failover last,
+// because it restarts servers.
+func (b *bench) alternate(ctx context.Context, in condition, cases []benchCase) error {
 	pair, err := b.newPair(in)
 	if err != nil {
 		return err
 	}
 	for _, c := range pair {
-		defer c.end()
+		defer c.destroy()
 		if err := b.prepare(ctx, c, cases); err != nil {
-			for _, one := range cases {
-				b.results.fail(one.String(), c.name, err)
+			for _, bc := range cases {
+				b.results.fail(bc.String(), c.name, err)
 			}
 		}
 	}
-	both := func(one benchCase, round int, f func(*cluster) error) {
-		for _, c := range []*cluster{pair[round%2], pair[1-round%2]} { // each is first in turn
-			b.try(one, c, func() error { return f(c) })
+	both := func(bc benchCase, round int, f func(*cluster) error) {
+		for _, c := range []*cluster{pair[round%2], pair[1-round%2]} { // swap the order every round
+			b.try(bc, c, func() error { return f(c) })
 		}
 	}
 	for round := 0; round < b.opt.rounds && ctx.Err() == nil; round++ {
-		if err := b.limits(in); err != nil {
+		if err := b.measureBaseline(in); err != nil {
 			return err
 		}
-		for _, one := range cases {
-			if one.clients > 0 {
-				both(one, round, func(c *cluster) error { return b.load(ctx, one, round, c) })
+		for _, bc := range cases {
+			if bc.clients > 0 {
+				both(bc, round, func(c *cluster) error { return b.load(ctx, bc, round, c) })
 			}
 		}
 	}
 	for round := 0; round < b.opt.rounds && ctx.Err() == nil; round++ {
-		for _, one := range cases {
+		for _, bc := range cases {
 			switch {
-			case one.kind == rest && round < restRounds:
-				both(one, round, func(c *cluster) error { return b.rest(ctx, c) })
-			case one.kind == failover:
-				both(one, round, func(c *cluster) error { return b.failover(ctx, one, c) })
+			case bc.kind == rest && round < idleRounds:
+				both(bc, round, func(c *cluster) error { return b.idle(ctx, c) })
+			case bc.kind == failover:
+				both(bc, round, func(c *cluster) error { return b.failover(ctx, bc, c) })
 			}
 		}
 	}
 	return ctx.Err()
 }
 
-// try runs a measurement and records its failure. It skips a case that the system has failed
-// before.
-func (b *bench) try(one benchCase, c *cluster, measure func() error) {
-	if b.results.failed(one.String(), c.name) {
+// try runs measure and records any error as a failure of the case. It does nothing if this system
+// has already failed the case.
+func (b *bench) try(bc benchCase, c *cluster, measure func() error) {
+	if b.results.failed(bc.String(), c.name) {
 		return
 	}
 	if err := measure(); err != nil {
-		b.results.fail(one.String(), c.name, err)
+		b.results.fail(bc.String(), c.name, err)
 	}
 }
 
-func (b *bench) has(k kind) bool {
-	return slices.Contains(b.opt.cases, benchCase{kind: k})
+// raftariumOnly runs a case that has no etcd counterpart on a new cluster, if the case is selected.
+func (b *bench) raftariumOnly(ctx context.Context, k kind,
+	measure func(context.Context, *cluster) error) {
+	if !slices.Contains(b.opt.cases, benchCase{kind: k}) {
+		return
+	}
+	dir, err := os.MkdirTemp(b.dir, string(k))
+	var c *cluster
+	if err == nil {
+		c, err = newRaftarium(dir, b.programs, loopback)
+	}
+	if err == nil {
+		defer c.destroy()
+		_, err = c.start(ctx)
+	}
+	if err == nil {
+		err = measure(ctx, c)
+	}
+	if err != nil {
+		b.results.fail(string(k), ourName, err)
+	}
 }
 
-// limits measures how fast the disk and loopback are without a server, or how precise a relay is.
-func (b *bench) limits(in condition) error {
+// measureBaseline measures the machine's fsync latency and loopback round-trip time without any
+// server. Under an injected delay it measures the relay's accuracy instead.
+func (b *bench) measureBaseline(in condition) error {
 	if in != loopback {
-		return b.relayLimit(in)
+		return b.measureRelay(in)
 	}
 	synced, err := syncTime(b.dir)
 	if err != nil {
 		return fmt.Errorf("measuring the disk: %w", err)
 	}
-	there, err := roundTrip(0)
+	rtt, err := roundTrip(0)
 	if err != nil {
 		return fmt.Errorf("measuring loopback: %w", err)
 	}
 	b.results.SyncMicros = append(b.results.SyncMicros, micros(synced))
-	b.results.RoundTripMicros = append(b.results.RoundTripMicros, micros(there))
+	b.results.RoundTripMicros = append(b.results.RoundTripMicros, micros(rtt))
 	return nil
 }
 
-// relayLimit measures, once, the round trip that a relay really adds.
-func (b *bench) relayLimit(in condition) error {
+// measureRelay measures the actual round-trip time through a relay, once per configured delay.
+func (b *bench) measureRelay(in condition) error {
 	set := in.roundTrip.String()
 	if _, known := b.results.RelayMicros[set]; known || in.roundTrip == 0 {
 		return nil
 	}
-	there, err := roundTrip(in.roundTrip)
+	rtt, err := roundTrip(in.roundTrip)
 	if err != nil {
 		return fmt.Errorf("measuring the relay: %w", err)
 	}
 	if b.results.RelayMicros == nil {
 		b.results.RelayMicros = map[string]float64{}
 	}
-	b.results.RelayMicros[set] = micros(there)
+	b.results.RelayMicros[set] = micros(rtt)
 	return nil
 }
 
-// prepare starts a cluster and writes each key at least once. With a delay that can take long, so
-// it is then done only for reads. If size is one of the cases, prepare records the memory and the
-// disk space that a server uses.
+// prepare starts a cluster and writes each key at least once. Under an injected delay preloading is
+// slow, so it is skipped unless a case reads the keys. If the case "size" is selected, prepare also
+// records the memory and disk use per server.
 func (b *bench) prepare(ctx context.Context, c *cluster, cases []benchCase) error {
 	leader, err := c.start(ctx)
 	if err != nil {
 		return err
 	}
-	c.aim(leader)
+	c.targetLeader(leader)
 	number, sized := b.opt.keys, slices.Contains(cases, benchCase{kind: size})
-	switch reading := func(one benchCase) bool { return one.kind == reads }; {
+	switch reading := func(bc benchCase) bool { return bc.kind == reads }; {
 	case sized:
 		number = max(number, sizeWrites)
-	case c.in != loopback && !slices.ContainsFunc(cases, reading):
+	case c.condition != loopback && !slices.ContainsFunc(cases, reading):
 		number = 0
 	}
 	if err := b.fill(ctx, c, number); err != nil || !sized {
@@ -193,75 +211,75 @@ func (b *bench) prepare(ctx context.Context, c *cluster, cases []benchCase) erro
 	return nil
 }
 
-// load measures one load on one cluster.
-func (b *bench) load(ctx context.Context, one benchCase, round int, c *cluster) error {
+// load runs one round of a read, write or watch workload on a cluster and records the results.
+func (b *bench) load(ctx context.Context, bc benchCase, round int, c *cluster) error {
 	leader, err := c.await(ctx)
 	if err != nil {
 		return err
 	}
-	c.aim(leader)
-	operation := b.operation(one.kind, c)
+	c.targetLeader(leader)
+	operation := b.operation(bc.kind, c)
 	var w *watchers
-	if one.kind == watched || one.kind == fanout {
-		if w, err = startWatchers(ctx, one.kind, c, leader); err != nil {
+	if bc.kind == watched || bc.kind == fanout {
+		if w, err = startWatchers(ctx, bc.kind, c, leader); err != nil {
 			return err
 		}
 		defer w.stop()
 		operation = w.write(c, b.opt.keys)
 	}
-	l := startLoad(ctx, one.clients, operation)
-	defer l.finish(time.Time{}, time.Time{}) // after an error
-	if err := pause(ctx, warmUp); err != nil {
+	l := startLoad(ctx, bc.clients, operation)
+	defer l.finish(time.Time{}, time.Time{}) // stops the clients on early returns
+	if err := harness.Sleep(ctx, warmUp); err != nil {
 		return err
 	}
 	profiled := func() error { return nil }
 	if b.opt.profile != "" && round == b.opt.rounds-1 {
-		profiled = b.startProfile(ctx, one, c, leader)
+		profiled = b.startProfile(ctx, bc, c, leader)
 	}
-	used, err := c.use(ctx, b.opt.length)
+	used, err := c.measureCPU(ctx, b.opt.length)
 	if err != nil {
 		return err
 	}
 	times, failed := l.finish(used.at.Add(-used.length), used.at)
 	if len(failed) > 0 {
 		b.results.Notes = append(b.results.Notes, fmt.Sprintf("%v: %d operations of %s failed, "+
-			"the "+
-			"first one with: %v", one, len(failed), c.name, failed[0]))
+			"the first one with: %v", bc, len(failed), c.name, failed[0]))
 	}
 	if len(times) == 0 {
 		return fmt.Errorf("%s has completed no operation in %v; its errors: %v", c.name,
 			used.length, failed[:min(1, len(failed))])
 	}
-	if err := c.in.checkDelay(times[0]); err != nil && one.kind == writes {
+	if err := c.condition.checkDelay(times[0]); err != nil && bc.kind == writes {
 		return err
 	}
-	b.record(one.String(), c.name, times, used)
+	b.record(bc.String(), c.name, times, used)
 	if w != nil {
 		delays, err := w.finish(used)
 		if err != nil {
 			return err
 		}
-		b.results.add(one.String(), arrivalFigure, c.name, millis(percentile(delays, 0.5)))
-		b.results.add(one.String(), lateArrivalFigure, c.name, millis(percentile(delays, 0.99)))
+		p50, p99 := harness.Percentile(delays, 0.5), harness.Percentile(delays, 0.99)
+		b.results.add(bc.String(), arrivalFigure, c.name, millis(p50))
+		b.results.add(bc.String(), lateArrivalFigure, c.name, millis(p99))
 	}
 	return profiled()
 }
 
-// record adds the figures of a load.
-func (b *bench) record(one, system string, times []time.Duration, used usage) {
+// record adds the throughput, latency and CPU use of one round to the results.
+func (b *bench) record(bc, system string, times []time.Duration, used usage) {
 	count := float64(len(times))
-	add := func(figure string, value float64) { b.results.add(one, figure, system, value) }
+	add := func(figure string, value float64) { b.results.add(bc, figure, system, value) }
 	add(throughputFigure, count/used.length.Seconds())
-	add("p50, ms", millis(percentile(times, 0.5)))
-	add("p99, ms", millis(percentile(times, 0.99)))
+	add("p50, ms", millis(harness.Percentile(times, 0.5)))
+	add("p99, ms", millis(harness.Percentile(times, 0.99)))
 	add("CPU of the servers, µs an operation", micros(used.servers)/count)
 	add("CPU of the client, µs an operation", micros(used.client)/count)
-	progress(one, system, count/used.length.Seconds(), "operations/s")
+	progress(bc, system, count/used.length.Seconds(), "operations/s")
 }
 
-// rest records the processor time that an idle cluster uses.
-func (b *bench) rest(ctx context.Context, c *cluster) error {
-	used, err := c.use(ctx, restTime)
+// idle records the CPU use of a cluster that receives no requests.
+func (b *bench) idle(ctx context.Context, c *cluster) error {
+	used, err := c.measureCPU(ctx, idleRoundTime)
 	if err != nil {
 		return err
 	}
@@ -269,16 +287,6 @@ func (b *bench) rest(ctx context.Context, c *cluster) error {
 	b.results.add("rest", "CPU of the servers, % of a core", c.name, share)
 	progress("rest", c.name, share, "% of a core")
 	return nil
-}
-
-// pause waits for a time, or until the program is interrupted.
-func pause(ctx context.Context, d time.Duration) error {
-	select {
-	case <-ctx.Done():
-		return ctx.Err()
-	case <-time.After(d):
-		return nil
-	}
 }
 
 func millis(d time.Duration) float64 { return float64(d) / float64(time.Millisecond) }

@@ -10,16 +10,16 @@ import (
 	"path/filepath"
 )
 
-// module is where this program's own go.mod is in the checkout. It names the version of etcd.
+// module is the directory of this program's go.mod, which pins the version of etcd.
 const module = "scripts/bench-live"
 
-// programs are the paths of the programs that a run starts.
+// programs holds the paths of the server binaries.
 type programs struct {
-	raftarium, etcd, million string
-	etcdVersion              string
+	raftarium, etcd string
+	etcdVersion     string
 }
 
-// checkout returns the root of the checkout that the working directory is in.
+// checkout returns the root of the repository that contains the working directory.
 func checkout() (string, error) {
 	dir, err := os.Getwd()
 	if err != nil {
@@ -38,15 +38,11 @@ func checkout() (string, error) {
 	}
 }
 
-// build builds the programs into bin. The go command does nothing for one that is up to date.
+// build compiles Raftarium and etcd into bin. The go command skips binaries that are up to date.
 func build(ctx context.Context, root string) (p programs, err error) {
 	p.raftarium = filepath.Join(root, "bin", "bench-live-raftarium")
 	p.etcd = filepath.Join(root, "bin", "bench-live-etcd")
 	if err := goBuild(ctx, root, p.raftarium, "./server/cmd/raftarium"); err != nil {
-		return p, err
-	}
-	p.million = filepath.Join(root, "bin", "bench-live-million")
-	if err := goBuild(ctx, root, p.million, "./scripts/million"); err != nil {
 		return p, err
 	}
 	err = goBuild(ctx, filepath.Join(root, module), p.etcd, "go.etcd.io/etcd/server/v3")

@@ -8,15 +8,15 @@ import (
 	"time"
 )
 
-// kind is what a case measures.
+// kind is the type of measurement that a case performs.
 type kind string
 
-// The kinds of cases. Those of a load have a number of clients after the name.
+// In a case name, writes, reads, watch and fanout are followed by the number of clients.
 const (
 	writes    kind = "writes"
 	reads     kind = "reads"
-	watched   kind = "watch"  // writes, each of which one of the watchers receives
-	fanout    kind = "fanout" // writes that all watchers receive
+	watched   kind = "watch"  // each write is delivered to one watcher
+	fanout    kind = "fanout" // each write is delivered to all watchers
 	expiry    kind = "expiry"
 	failover  kind = "failover"
 	elections kind = "elections"
@@ -25,14 +25,14 @@ const (
 	million   kind = "million"
 )
 
-// maxClients bounds the clients of a case: the servers' limits on open files come after it.
+// maxClients limits the clients of a case, to stay below the servers' open-file limit.
 const maxClients = 1000
 
-// defaultCases has every case with a target, except those that count elections.
+// defaultCases lists every case that has a target, except the long-running election counts.
 const defaultCases = "size,writes1,writes64,writes256,reads64,writes64@rtt2ms,rest,failover," +
 	"slow-failover,million,watchers,expiry"
 
-// groups are names for several cases.
+// groups maps a shorthand in -cases to the cases that it expands to.
 var groups = map[string]string{
 	"watchers": "watch1,watch64,fanout1,fanout64",
 	"slow-failover": "failover@rtt80ms,failover@rtt190ms,failover@rtt300ms," +
@@ -41,16 +41,16 @@ var groups = map[string]string{
 		"elections@rtt300ms,elections@sync200ms,elections@sync400ms",
 }
 
-// condition is what slows a cluster down. At most one field is set.
+// condition is the network or disk latency injected into a cluster. At most one field is set.
 type condition struct {
 	roundTrip time.Duration // between any two servers
 	sync      time.Duration // added to every fsync and fdatasync
 }
 
-// loopback is the condition without any delay.
+// loopback is the condition with no injected latency.
 var loopback = condition{}
 
-// String returns the suffix of a case's name.
+// String returns the condition as a case name suffix, such as "@rtt80ms".
 func (c condition) String() string {
 	switch {
 	case c.roundTrip > 0:
@@ -61,10 +61,10 @@ func (c condition) String() string {
 	return ""
 }
 
-// benchCase is one of the cases of -cases.
+// benchCase is one parsed element of the -cases flag.
 type benchCase struct {
 	kind    kind
-	clients int // of a load; 0 for the others
+	clients int // number of concurrent clients; 0 if the case generates no load
 	in      condition
 }
 
@@ -125,7 +125,7 @@ func parseCase(name string) (c benchCase, err error) {
 		"million or expiry", name, maxClients)
 }
 
-// parseCondition parses rtt80ms or sync200ms.
+// parseCondition parses a condition such as "rtt80ms" or "sync200ms".
 func parseCondition(text string) (c condition, err error) {
 	for prefix, field := range map[string]*time.Duration{"rtt": &c.roundTrip, "sync": &c.sync} {
 		if value, ok := strings.CutPrefix(text, prefix); ok {

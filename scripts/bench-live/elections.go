@@ -5,33 +5,35 @@ import (
 	"errors"
 	"time"
 
+	"github.com/raftarium/raftarium/scripts/internal/harness"
 	"github.com/raftarium/raftarium/scripts/internal/stable"
 )
 
-// lightLoad is the time between two writes while elections are counted.
-const lightLoad = 200 * time.Millisecond
+// lightLoadInterval is the interval between writes while elections are counted.
+const lightLoadInterval = 200 * time.Millisecond
 
-// elections counts the elections of a cluster in which nothing fails. It starts counting when the
-// new cluster has a stable leader. Each term counts, whether or not a server has won it.
-func (b *bench) elections(ctx context.Context, one benchCase, c *cluster) error {
+// elections counts spurious elections in a cluster without faults. Counting starts once the new
+// cluster has a stable leader. Every new term counts, even if no server won it.
+func (b *bench) elections(ctx context.Context, bc benchCase, c *cluster) error {
 	start := time.Now()
 	if _, err := c.start(ctx); err != nil {
 		return err
 	}
-	c.aimAnywhere()
+	c.targetAll()
 	starting := time.Since(start)
 	first, took, err := stable.Await(ctx, c)
 	if err != nil {
 		return err
 	}
 	settled := (starting + took).Seconds()
-	progress(one.String(), c.name, settled, "s until stable")
-	p := startProbes(ctx, c, lightLoad, patience)
+	progress(bc.String(), c.name, settled, "s until stable")
+	p := startProbes(ctx, c, lightLoadInterval, operationTimeout)
 	defer p.finish()
-	if err := pause(ctx, b.opt.stableFor); err != nil {
+	if err := harness.Sleep(ctx, b.opt.stableFor); err != nil {
 		return err
 	}
-	// Without a leader the term need not rise, because both systems use pre-vote.
+	// Both systems use pre-vote, so a cluster can lose its leader without a term increase. Check
+	// that there still is a leader.
 	if _, err := c.await(ctx); err != nil {
 		return err
 	}
@@ -43,11 +45,11 @@ func (b *bench) elections(ctx context.Context, one benchCase, c *cluster) error 
 	if len(written) == 0 {
 		return errors.New("no write succeeded")
 	}
-	b.results.add(one.String(), electionsFigure, c.name, float64(last-first))
-	b.results.add(one.String(), "from the start until stable, s", c.name, settled)
-	b.results.add(one.String(), "failed writes", c.name, float64(p.failed))
-	progress(one.String(), c.name, float64(last-first), "elections")
-	return c.in.checkDelay(fastest(written))
+	b.results.add(bc.String(), electionsFigure, c.name, float64(last-first))
+	b.results.add(bc.String(), "from the start until stable, s", c.name, settled)
+	b.results.add(bc.String(), "failed writes", c.name, float64(p.failed))
+	progress(bc.String(), c.name, float64(last-first), "elections")
+	return c.condition.checkDelay(fastest(written))
 }
 
 var _ stable.Cluster = (*cluster)(nil)
@@ -55,7 +57,7 @@ var _ stable.Cluster = (*cluster)(nil)
 // Term implements stable.Cluster.
 func (c *cluster) Term(ctx context.Context) (highest uint64) {
 	for i := range c.servers {
-		ctx, cancel := context.WithTimeout(ctx, statusTime)
+		ctx, cancel := context.WithTimeout(ctx, statusTimeout)
 		if term, err := c.termOf(ctx, i); err == nil {
 			highest = max(highest, term)
 		}

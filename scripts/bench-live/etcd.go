@@ -13,21 +13,21 @@ import (
 	"go.uber.org/zap"
 )
 
-// etcdOptions say how etcd's client is used.
+// etcdOptions configures the etcd clients.
 type etcdOptions struct {
-	connections int  // how many clients share the requests
-	everywhere  bool // send requests to all servers in turns, which is what etcd's client does
+	connections int  // number of clients that the requests are spread over
+	everywhere  bool // round-robin over all servers, as etcd's client does by default
 }
 
-// etcd is a cluster of etcd as its Go client sees it. The client does not look for the leader:
-// followers pass requests on. So the client is given the leader's address alone while that one
-// leads, and all addresses before it is killed.
+// etcd drives an etcd cluster through etcd's Go client. That client does not discover the leader;
+// followers forward its requests. To spare etcd the extra hop, the client is given only the
+// leader's address during a load, and all addresses before a failover.
 type etcd struct {
 	options etcdOptions
 	urls    []string
 	clients []*clientv3.Client
 	next    atomic.Uint64
-	ids     [clusterSize]atomic.Uint64 // the member ID of each server, once it has responded
+	ids     [clusterSize]atomic.Uint64 // member IDs, learned from status responses
 }
 
 func newEtcd(dir string, p programs, in condition, opt etcdOptions) (*cluster, error) {
@@ -59,14 +59,14 @@ func newEtcd(dir string, p programs, in condition, opt etcdOptions) (*cluster, e
 			"--initial-advertise-peer-urls", "http://" + r.advertised[i],
 			"--initial-cluster", strings.Join(members, ","), "--initial-cluster-state", "new",
 			"--log-level", "error", "--enable-pprof",
-			// So that long runs do not end at the default of 2 GiB.
+			// Long runs would exceed the default quota of 2 GiB.
 			"--quota-backend-bytes", "8589934592"}
 	})
 	if err != nil {
 		return nil, errors.Join(err, s.close())
 	}
 	if err := c.slowDown(r, ""); err != nil {
-		c.end()
+		c.destroy()
 		return nil, err
 	}
 	return c, nil
@@ -92,7 +92,7 @@ func (e *etcd) get(ctx context.Context, key string) ([]byte, error) {
 	return r.Kvs[0].Value, nil
 }
 
-func (e *etcd) watch(ctx context.Context, leader int, prefix string) (follower, error) {
+func (e *etcd) watch(ctx context.Context, leader int, prefix string) (watchLoop, error) {
 	c, err := clientv3.New(clientv3.Config{Endpoints: e.urls[leader : leader+1],
 		Logger: zap.NewNop()})
 	if err != nil {
@@ -138,7 +138,7 @@ func (e *etcd) termOf(ctx context.Context, server int) (uint64, error) {
 	return st.RaftTerm, nil
 }
 
-func (e *etcd) aim(leader int) {
+func (e *etcd) targetLeader(leader int) {
 	if e.options.everywhere {
 		return
 	}
@@ -147,14 +147,14 @@ func (e *etcd) aim(leader int) {
 	}
 }
 
-func (e *etcd) aimAnywhere() {
+func (e *etcd) targetAll() {
 	for _, c := range e.clients {
 		c.SetEndpoints(e.urls...)
 	}
 }
 
 func (e *etcd) profile(server int, length time.Duration) (*http.Request, error) {
-	return profileOf(e.urls[server], length)
+	return profileRequest(e.urls[server], length)
 }
 
 func (e *etcd) close() (err error) {

@@ -4,35 +4,23 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"time"
 
 	"github.com/raftarium/raftarium/raft/machine"
+	"github.com/raftarium/raftarium/scripts/internal/harness"
 	"github.com/raftarium/raftarium/server/client"
 )
 
 const (
 	expiringKeys   = 100_000
 	expiringPrefix = "expiring/"
-	// expiryDelay is the time from the first write to the common deadline of all keys. It
-	// must be long enough to write them all.
+	// expiryDelay is the time from the first write until all keys expire together. It must be long
+	// enough to write all the keys.
 	expiryDelay = 30 * time.Second
 )
 
-// expiry measures Raftarium alone, while many keys with the same deadline expire.
-func (b *bench) expiry(ctx context.Context) error {
-	dir, err := os.MkdirTemp(b.dir, "expiry")
-	if err != nil {
-		return err
-	}
-	c, err := newRaftarium(dir, b.programs, loopback)
-	if err != nil {
-		return err
-	}
-	defer c.end()
-	if _, err := c.start(ctx); err != nil {
-		return err
-	}
+// expiry measures how Raftarium behaves when many keys expire at the same moment.
+func (b *bench) expiry(ctx context.Context, c *cluster) error {
 	ours, deadline := c.system.(*raftarium).client, time.Now().Add(expiryDelay)
 	if err := parallel(ctx, expiringKeys, func(ctx context.Context, i int) error {
 		if time.Until(deadline) < 2*time.Second {
@@ -43,18 +31,18 @@ func (b *bench) expiry(ctx context.Context) error {
 	}); err != nil {
 		return err
 	}
-	if err := pause(ctx, time.Until(deadline)-time.Second); err != nil {
+	if err := harness.Sleep(ctx, time.Until(deadline)-time.Second); err != nil {
 		return err
 	}
 	first := c.Term(ctx)
-	p := startProbes(ctx, c, 10*time.Millisecond, patience)
+	p := startProbes(ctx, c, 10*time.Millisecond, operationTimeout)
 	defer p.finish()
 	if err := awaitExpiry(ctx, ours); err != nil {
 		return err
 	}
 	took := time.Since(deadline)
-	// An election that the expiry has caused may not have started yet.
-	if err := pause(ctx, time.Second); err != nil {
+	// If the mass expiry triggers an election, give that election time to start.
+	if err := harness.Sleep(ctx, time.Second); err != nil {
 		return err
 	}
 	if _, err := c.await(ctx); err != nil {
@@ -65,7 +53,7 @@ func (b *bench) expiry(ctx context.Context) error {
 		return errors.New("the servers did not report their term")
 	}
 	for _, w := range p.finish() {
-		slowest = max(slowest, w.ended.Sub(w.begun))
+		slowest = max(slowest, w.ended.Sub(w.start))
 	}
 	add := func(figure string, v float64) { b.results.add(string(expiry), figure, ourName, v) }
 	add(electionsFigure, float64(last-first))
@@ -75,7 +63,7 @@ func (b *bench) expiry(ctx context.Context) error {
 	return nil
 }
 
-// awaitExpiry waits until no expiring key is left.
+// awaitExpiry polls until all keys under expiringPrefix have been deleted.
 func awaitExpiry(ctx context.Context, c *client.Client) error {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
@@ -87,7 +75,7 @@ func awaitExpiry(ctx context.Context, c *client.Client) error {
 		if len(page.Entries) == 0 {
 			return nil
 		}
-		if pause(ctx, 10*time.Millisecond) != nil {
+		if harness.Sleep(ctx, 10*time.Millisecond) != nil {
 			return fmt.Errorf("the key %s has not expired", page.Entries[0].Key)
 		}
 	}

@@ -6,33 +6,35 @@ import (
 	"sync"
 	"time"
 
+	"github.com/raftarium/raftarium/scripts/internal/harness"
 	"github.com/raftarium/raftarium/scripts/internal/stable"
 )
 
 const (
-	// probeEvery is the time between the starts of two writes. Each has its own goroutine, so a
-	// write that hangs at a server without a leader does not hold up the next one.
-	probeEvery = 5 * time.Millisecond
-	// probeTime is how long such a write may take, which bounds their number.
-	probeTime = 3 * time.Second
-	// With injected latency, failovers take seconds and many clusters run at once. So writes start
-	// less often, each gets the long timeout (patience), and there are at most slowRounds rounds.
-	slowProbeEvery = 25 * time.Millisecond
-	slowRounds     = 9
-	// maxFailedRounds is after how many failed rounds such a case is abandoned.
+	// probeInterval is the interval at which probe writes are started. Each write runs in its own
+	// goroutine, so a write that blocks while there is no leader does not delay the next one.
+	probeInterval = 5 * time.Millisecond
+	// probeTimeout is the timeout of a probe write. It also limits how many are in flight.
+	probeTimeout = 3 * time.Second
+	// With injected latency, failovers take seconds and many clusters run at once. Probe writes are
+	// therefore less frequent and use the longer operationTimeout, and the number of rounds is
+	// limited to slowRounds.
+	slowProbeInterval = 25 * time.Millisecond
+	slowRounds        = 9
+	// maxFailedRounds is the number of failed rounds after which slowFailovers gives up.
 	maxFailedRounds = 3
-	// enough is how many writes must succeed before the failure, and again after it.
-	enough = 50
-	// failoverTime bounds how long that may take.
-	failoverTime = 30 * time.Second
+	// minProbes is the number of writes that must succeed before and after the leader fails.
+	minProbes = 50
+	// failoverTimeout limits the wait for minProbes successful writes.
+	failoverTimeout = 30 * time.Second
 )
 
-// slowFailovers starts a cluster with a delay and measures its failovers. A round that fails is
-// recorded, and the next one starts with a restart of all servers.
-func (b *bench) slowFailovers(ctx context.Context, one benchCase, c *cluster) error {
-	c.aimAnywhere()
+// slowFailovers measures repeated failovers of a cluster with injected latency. If a round fails,
+// the failure is recorded and all servers are restarted for the next round.
+func (b *bench) slowFailovers(ctx context.Context, bc benchCase, c *cluster) error {
+	c.targetAll()
 	for round, failed := 1, 0; round <= min(b.opt.rounds, slowRounds); round++ {
-		err := b.slowFailover(ctx, one, c)
+		err := b.slowFailover(ctx, bc, c)
 		if err == nil {
 			continue
 		}
@@ -40,7 +42,7 @@ func (b *bench) slowFailovers(ctx context.Context, one benchCase, c *cluster) er
 		if failed++; failed == maxFailedRounds || ctx.Err() != nil {
 			return err
 		}
-		b.results.fail(one.String(), c.name, err)
+		b.results.fail(bc.String(), c.name, err)
 		for _, p := range c.servers {
 			p.kill()
 		}
@@ -48,28 +50,28 @@ func (b *bench) slowFailovers(ctx context.Context, one benchCase, c *cluster) er
 	return nil
 }
 
-// slowFailover measures one round, which starts with a stable leader.
-func (b *bench) slowFailover(ctx context.Context, one benchCase, c *cluster) error {
+// slowFailover waits for a stable leader and then measures one failover.
+func (b *bench) slowFailover(ctx context.Context, bc benchCase, c *cluster) error {
 	if _, err := c.start(ctx); err != nil {
 		return err
 	}
 	if _, _, err := stable.Await(ctx, c); err != nil {
 		return err
 	}
-	return b.failover(ctx, one, c)
+	return b.failover(ctx, bc, c)
 }
 
-// failover makes the leader fail and records the longest time without a successful write. Then it
-// restarts that server. With delay between the servers the leader goes silent; otherwise it is
-// killed, which closes its connections.
-func (b *bench) failover(ctx context.Context, one benchCase, c *cluster) error {
-	every, timeout := probeEvery, probeTime
-	if c.in != loopback {
-		every, timeout = slowProbeEvery, patience
+// failover takes the leader down, records the longest interval without a successful write, and
+// restarts the server. With injected network latency the leader is suspended with SIGSTOP, so its
+// connections stay open. Otherwise it is killed, which closes them.
+func (b *bench) failover(ctx context.Context, bc benchCase, c *cluster) error {
+	every, timeout := probeInterval, probeTimeout
+	if c.condition != loopback {
+		every, timeout = slowProbeInterval, operationTimeout
 	}
-	c.aimAnywhere()
+	c.targetAll()
 	p := startProbes(ctx, c, every, timeout)
-	defer p.finish() // after an error
+	defer p.finish() // stops the probes on early returns
 	if err := p.await(ctx, time.Time{}); err != nil {
 		return fmt.Errorf("before the leader failed: %w", err)
 	}
@@ -78,7 +80,7 @@ func (b *bench) failover(ctx context.Context, one benchCase, c *cluster) error {
 		return err
 	}
 	failed := time.Now()
-	if c.in.roundTrip == 0 {
+	if c.condition.roundTrip == 0 {
 		c.servers[leader].kill()
 	} else if err := c.servers[leader].freeze(); err != nil {
 		return err
@@ -87,7 +89,7 @@ func (b *bench) failover(ctx context.Context, one benchCase, c *cluster) error {
 		return fmt.Errorf("after the leader failed: %w", err)
 	}
 	written := p.finish()
-	if err := c.in.checkDelay(fastest(written)); err != nil {
+	if err := c.condition.checkDelay(fastest(written)); err != nil {
 		return err
 	}
 	var ends []time.Time
@@ -95,33 +97,34 @@ func (b *bench) failover(ctx context.Context, one benchCase, c *cluster) error {
 		ends = append(ends, w.ended)
 	}
 	gap := longestGap(ends, failed)
-	b.results.add(one.String(), failoverFigure, c.name, millis(gap))
-	progress(one.String(), c.name, millis(gap), "ms")
+	b.results.add(bc.String(), failoverFigure, c.name, millis(gap))
+	progress(bc.String(), c.name, millis(gap), "ms")
 	c.servers[leader].kill()
 	_, err = c.start(ctx)
 	return err
 }
 
-// written is a write that succeeded.
-type written struct{ begun, ended time.Time }
+// writeSpan holds the start and end time of a successful write.
+type writeSpan struct{ start, ended time.Time }
 
-// fastest returns the duration of the fastest of at least one write.
-func fastest(writes []written) time.Duration {
-	least := writes[0].ended.Sub(writes[0].begun)
+// fastest returns the shortest duration among writes, which must not be empty.
+func fastest(writes []writeSpan) time.Duration {
+	least := writes[0].ended.Sub(writes[0].start)
 	for _, w := range writes {
-		least = min(least, w.ended.Sub(w.begun))
+		least = min(least, w.ended.Sub(w.start))
 	}
 	return least
 }
 
-// probes are writes that begin at regular times, even if earlier ones have not ended.
+// probes is an open-loop load: it starts writes at a fixed interval, whether or not earlier writes
+// have completed.
 type probes struct {
 	stop context.CancelFunc
 	wait sync.WaitGroup
 
 	mu      sync.Mutex
-	written []written
-	failed  int // not counting the writes that finish has cancelled
+	written []writeSpan
+	failed  int // excludes writes cancelled by finish
 }
 
 func startProbes(ctx context.Context, s system, every, timeout time.Duration) *probes {
@@ -135,54 +138,52 @@ func startProbes(ctx context.Context, s system, every, timeout time.Duration) *p
 			case <-ctx.Done():
 				return
 			case <-t.C:
-				p.wait.Go(func() { p.probe(ctx, s, key(i%enough), timeout) })
+				p.wait.Go(func() { p.probe(ctx, s, key(i%minProbes), timeout) })
 			}
 		}
 	})
 	return p
 }
 
-// probe makes one write. A failure is what the test expects while there is no leader.
+// probe performs one write and records the outcome. Failures are expected while there is no leader.
 func (p *probes) probe(ctx context.Context, s system, key string, timeout time.Duration) {
 	limited, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	begun := time.Now()
+	start := time.Now()
 	err := s.put(limited, key, value())
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if err == nil {
-		p.written = append(p.written, written{begun, time.Now()})
+		p.written = append(p.written, writeSpan{start, time.Now()})
 	} else if ctx.Err() == nil {
 		p.failed++
 	}
 }
 
-// await waits until enough writes have succeeded that began after a moment.
+// await waits until minProbes writes that started after since have succeeded.
 func (p *probes) await(ctx context.Context, since time.Time) error {
-	ctx, cancel := context.WithTimeout(ctx, failoverTime)
+	ctx, cancel := context.WithTimeout(ctx, failoverTimeout)
 	defer cancel()
-	for p.since(since) < enough {
-		if err := pause(ctx, probeEvery); err != nil {
-			return fmt.Errorf("only %d writes succeeded within %v", p.since(since), failoverTime)
-		}
+	if harness.Poll(ctx, probeInterval, func() bool { return p.since(since) >= minProbes }) != nil {
+		return fmt.Errorf("only %d writes succeeded within %v", p.since(since), failoverTimeout)
 	}
 	return nil
 }
 
-// since returns how many writes have succeeded that began after a moment.
+// since returns the number of successful writes that started after moment.
 func (p *probes) since(moment time.Time) (n int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, w := range p.written {
-		if w.begun.After(moment) {
+		if w.start.After(moment) {
 			n++
 		}
 	}
 	return n
 }
 
-// finish cancels all writes, and returns those that succeeded.
-func (p *probes) finish() []written {
+// finish cancels the writes in flight and returns all successful writes.
+func (p *probes) finish() []writeSpan {
 	p.stop()
 	p.wait.Wait()
 	return p.written

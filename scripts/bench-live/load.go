@@ -12,34 +12,37 @@ import (
 )
 
 const (
-	// warmUp is how long a load runs before it is measured: connections are made then.
+	// warmUp is how long a load runs before measurement starts, so that connection setup is
+	// excluded.
 	warmUp = 300 * time.Millisecond
-	// patience is how long one operation may take until it counts as failed.
-	patience = 10 * time.Second
-	// retryPause is how long a client waits after a failure.
-	retryPause = time.Millisecond
+	// operationTimeout is the time after which an operation counts as failed.
+	operationTimeout = 10 * time.Second
+	// retryBackoff is how long a client waits after a failed operation.
+	retryBackoff = time.Millisecond
 )
 
-// done is an operation that succeeded.
-type done struct {
-	at   time.Duration // since the load began
+// sample records one successful operation.
+type sample struct {
+	at   time.Duration // completion time, relative to the start of the load
 	took time.Duration
 }
 
-// load is many clients that do one operation after the other.
+// load is a closed-loop workload: each client starts its next operation when the previous one has
+// completed.
 type load struct {
-	begun time.Time
+	start time.Time
 	stop  atomic.Bool
 	wait  sync.WaitGroup
 
-	mu     sync.Mutex
-	done   []done
-	failed []error
+	mu      sync.Mutex
+	samples []sample
+	failed  []error
 }
 
-// startLoad starts clients that call an operation until finish is called.
+// startLoad starts clients goroutines, each of which calls operation in a loop until finish is
+// called.
 func startLoad(ctx context.Context, clients int, operation func(context.Context) error) *load {
-	l := &load{begun: time.Now()}
+	l := &load{start: time.Now()}
 	for range clients {
 		l.wait.Go(func() { l.run(ctx, operation) })
 	}
@@ -47,59 +50,60 @@ func startLoad(ctx context.Context, clients int, operation func(context.Context)
 }
 
 func (l *load) run(ctx context.Context, operation func(context.Context) error) {
-	var own []done
+	var own []sample
 	var failed []error
-	var w watch
+	var w watchdog
 	defer w.end()
 	for !l.stop.Load() && ctx.Err() == nil {
-		begun := time.Now()
+		start := time.Now()
 		if err := operation(w.next(ctx)); err != nil {
 			failed = append(failed, err)
-			time.Sleep(retryPause)
+			time.Sleep(retryBackoff)
 			continue
 		}
 		now := time.Now()
-		own = append(own, done{now.Sub(l.begun), now.Sub(begun)})
+		own = append(own, sample{now.Sub(l.start), now.Sub(start)})
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.done = append(l.done, own...)
+	l.samples = append(l.samples, own...)
 	l.failed = append(l.failed, failed...)
 }
 
-// watch bounds the time of each operation of a client. All of them have the same context and timer
-// while none takes too long: new ones for each would take more time than some operations do.
-type watch struct {
+// watchdog enforces operationTimeout for the operations of one client. It reuses one context and
+// timer until a timeout occurs, because allocating them for every operation would distort the
+// measurement.
+type watchdog struct {
 	ctx    context.Context
 	cancel context.CancelFunc
 	timer  *time.Timer
 }
 
-// next returns the context of the next operation.
-func (w *watch) next(parent context.Context) context.Context {
-	if w.ctx != nil && w.timer.Reset(patience) {
+// next restarts the timeout and returns the context for the next operation.
+func (w *watchdog) next(parent context.Context) context.Context {
+	if w.ctx != nil && w.timer.Reset(operationTimeout) {
 		return w.ctx
 	}
 	w.end()
 	w.ctx, w.cancel = context.WithCancel(parent)
-	w.timer = time.AfterFunc(patience, w.cancel)
+	w.timer = time.AfterFunc(operationTimeout, w.cancel)
 	return w.ctx
 }
 
-func (w *watch) end() {
+func (w *watchdog) end() {
 	if w.ctx != nil {
 		w.timer.Stop()
 		w.cancel()
 	}
 }
 
-// finish lets all clients finish their operations. It returns the times of those that ended between
-// two moments, sorted, and all errors.
+// finish stops the load and waits for operations in flight. It returns the sorted latencies of the
+// operations that completed between from and to, and all errors.
 func (l *load) finish(from, to time.Time) (times []time.Duration, failed []error) {
 	l.stop.Store(true)
 	l.wait.Wait()
-	for _, d := range l.done {
-		if d.at > from.Sub(l.begun) && d.at <= to.Sub(l.begun) {
+	for _, d := range l.samples {
+		if d.at > from.Sub(l.start) && d.at <= to.Sub(l.start) {
 			times = append(times, d.took)
 		}
 	}
@@ -107,7 +111,7 @@ func (l *load) finish(from, to time.Time) (times []time.Duration, failed []error
 	return times, l.failed
 }
 
-// operation returns what the clients of a case do: they write or read a random key.
+// operation returns a function that writes or reads one random key, depending on k.
 func (b *bench) operation(k kind, s system) func(context.Context) error {
 	if k == writes {
 		return func(ctx context.Context) error {
@@ -126,7 +130,7 @@ func (b *bench) operation(k kind, s system) func(context.Context) error {
 
 func key(i int) string { return fmt.Sprintf("key-%07d", i) }
 
-// value returns a new value. It is random, so that it cannot be compressed.
+// value returns valueSize random bytes. They are random so that compression has no effect.
 func value() []byte {
 	v := make([]byte, 0, valueSize)
 	for len(v) < valueSize {
@@ -135,7 +139,7 @@ func value() []byte {
 	return v
 }
 
-// fill writes a number of values: each key once, and then from the first one on.
+// fill performs the given number of writes, cycling through the keys in order.
 func (b *bench) fill(ctx context.Context, s system, number int) error {
 	return parallel(ctx, number, func(ctx context.Context, i int) error {
 		name := key(i % b.opt.keys)
@@ -146,18 +150,19 @@ func (b *bench) fill(ctx context.Context, s system, number int) error {
 	})
 }
 
-// parallel calls write for each i below number, from fillClients goroutines, until one call fails.
+// parallel calls write for each i in [0, number) from fillClients goroutines. It stops at the first
+// error and returns it.
 func parallel(ctx context.Context, number int, write func(ctx context.Context, i int) error) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	var begun atomic.Int64
+	var next atomic.Int64
 	var wait sync.WaitGroup
 	for range fillClients {
 		wait.Go(func() {
-			var w watch
+			var w watchdog
 			defer w.end()
 			for ctx.Err() == nil {
-				i := int(begun.Add(1)) - 1
+				i := int(next.Add(1)) - 1
 				if i >= number {
 					return
 				}

@@ -1,7 +1,7 @@
-// Command bench-live compares Raftarium with etcd over the network: three processes of each on
-// loopback, with fsync, driven through their own Go clients from this process. Some cases add delay
-// between the servers or slow down their syncs. It builds both programs, and prints the figures and
-// their targets in Markdown. It needs Linux.
+// Command bench-live benchmarks Raftarium against etcd. It builds both, runs three processes of
+// each on loopback with fsync enabled, and drives them through their own Go clients. Some cases
+// inject network or fsync latency. The results and their targets are printed as Markdown. It runs
+// only on Linux.
 package main
 
 import (
@@ -17,7 +17,7 @@ import (
 	"time"
 )
 
-// options are the settings of a run.
+// options holds the command-line flags.
 type options struct {
 	cases     []benchCase
 	rounds    int
@@ -31,9 +31,6 @@ type options struct {
 }
 
 func main() {
-	// The kernel kills scripts/million when the thread that started it ends. This one ends with
-	// the program.
-	runtime.LockOSThread()
 	opt, err := parse(os.Args[1:])
 	if errors.Is(err, flag.ErrHelp) {
 		return
@@ -55,7 +52,6 @@ func main() {
 	}
 }
 
-// parse reads the command line.
 func parse(args []string) (*options, error) {
 	var o options
 	f := flag.NewFlagSet("bench-live", flag.ContinueOnError)
@@ -94,8 +90,8 @@ func parse(args []string) (*options, error) {
 	return &o, err
 }
 
-// run builds the programs, measures, and prints the results. The servers have
-// ended and their data is removed when it returns.
+// run builds the servers, runs the cases and prints the results. Before it returns, it stops all
+// servers and removes their data.
 func run(ctx context.Context, opt *options) (err error) {
 	root, err := checkout()
 	if err != nil {
@@ -113,7 +109,7 @@ func run(ctx context.Context, opt *options) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	if err := onDisk(dir); err != nil {
+	if err := requireDisk(dir); err != nil {
 		return err
 	}
 	b := &bench{opt: opt, dir: dir, programs: programs, results: results{Etcd: programs.etcdVersion,
@@ -121,7 +117,7 @@ func run(ctx context.Context, opt *options) (err error) {
 	if err := b.measure(ctx); err != nil {
 		return err
 	}
-	b.results.judge(opt.cases)
+	b.results.evaluate(opt.cases)
 	write := b.results.writeTable
 	if opt.json {
 		write = b.results.writeJSON
@@ -129,10 +125,10 @@ func run(ctx context.Context, opt *options) (err error) {
 	if err := write(os.Stdout); err != nil {
 		return err
 	}
-	for _, one := range opt.cases {
-		// That etcd fails with a delay is a result, not an error of the run.
-		name := one.String()
-		if b.results.failed(name, ourName) || one.in == loopback && b.results.failed(name,
+	for _, bc := range opt.cases {
+		// An etcd failure under injected latency is a benchmark result, not an error.
+		name := bc.String()
+		if b.results.failed(name, ourName) || bc.in == loopback && b.results.failed(name,
 			etcdName) {
 			return fmt.Errorf("the case %s failed", name)
 		}

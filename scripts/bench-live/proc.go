@@ -10,15 +10,17 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"github.com/raftarium/raftarium/scripts/internal/harness"
 )
 
-// tick is the unit of processor times in /proc. USER_HZ is 100 wherever Go runs on Linux.
+// tick is the unit of CPU time in /proc. USER_HZ is 100 on all Linux platforms that Go supports.
 const tick = 10 * time.Millisecond
 
-// parseStat returns the processor time of a process, of user and system together, as the text of
-// /proc/PID/stat has it.
+// parseStat returns the sum of user and system CPU time from the contents of /proc/PID/stat.
 func parseStat(text string) (time.Duration, error) {
-	// The second field is the program's name in parentheses. It may have spaces and parentheses.
+	// The second field is the program name in parentheses, and may itself contain spaces and
+	// parentheses.
 	_, rest, found := strings.Cut(text[strings.LastIndexByte(text, ')')+1:], " ")
 	fields := strings.Fields(rest)
 	if !found || len(fields) < 13 {
@@ -32,24 +34,8 @@ func parseStat(text string) (time.Duration, error) {
 	return time.Duration(user+system) * tick, nil
 }
 
-// parseMemory returns the resident memory of a process in bytes, as the text of /proc/PID/status
-// has it.
-func parseMemory(text string) (uint64, error) {
-	for line := range strings.Lines(text) {
-		if size, ok := strings.CutPrefix(line, "VmRSS:"); ok {
-			size, ok = strings.CutSuffix(strings.TrimSpace(size), " kB")
-			n, err := strconv.ParseUint(size, 10, 54)
-			if !ok || err != nil {
-				return 0, fmt.Errorf("malformed status of a process: %q", line)
-			}
-			return n << 10, nil
-		}
-	}
-	return 0, errors.New("the status of a process has no VmRSS: it has ended")
-}
-
-// processor returns the processor time that the process has used.
-func (p *process) processor() (time.Duration, error) {
+// cpuTime returns the CPU time that the process has used.
+func (p *process) cpuTime() (time.Duration, error) {
 	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", p.cmd.Process.Pid))
 	if err != nil {
 		return 0, err
@@ -57,17 +43,13 @@ func (p *process) processor() (time.Duration, error) {
 	return parseStat(string(text))
 }
 
-// memory returns the resident memory of the process in bytes.
-func (p *process) memory() (uint64, error) {
-	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", p.cmd.Process.Pid))
-	if err != nil {
-		return 0, err
-	}
-	return parseMemory(string(text))
+// memory returns the harness.RSS or harness.PeakRSS of the process in bytes.
+func (p *process) memory(field string) (uint64, error) {
+	return harness.Memory(p.cmd.Process.Pid, field)
 }
 
-// ownProcessor returns the processor time that this program has used.
-func ownProcessor() (time.Duration, error) {
+// ownCPUTime returns the CPU time that the benchmark process has used.
+func ownCPUTime() (time.Duration, error) {
 	var u syscall.Rusage
 	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &u); err != nil {
 		return 0, err
@@ -75,8 +57,8 @@ func ownProcessor() (time.Duration, error) {
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano()), nil
 }
 
-// diskUse returns how many bytes the files below a directory take on the disk. Space that was
-// reserved for a file counts, and holes do not.
+// diskUse returns the disk space allocated to the files under dir, in bytes. It includes
+// preallocated space and excludes holes.
 func diskUse(dir string) (sum uint64, err error) {
 	err = filepath.WalkDir(dir, func(_ string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() {
@@ -94,7 +76,8 @@ func diskUse(dir string) (sum uint64, err error) {
 	return sum, err
 }
 
-// ignoreRemoved drops the error of a file that its server has removed meanwhile.
+// ignoreRemoved returns nil for fs.ErrNotExist, because a running server may delete files during
+// the walk.
 func ignoreRemoved(err error) error {
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil

@@ -6,9 +6,11 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/raftarium/raftarium/scripts/internal/harness"
 )
 
-// stat is what Linux wrote about a process, with a name that has spaces and parentheses.
+// stat is a sample of /proc/PID/stat in which the program name contains spaces and parentheses.
 const stat = "4711 (a (b) c 9) S 1 4711 4711 0 -1 4194560 8264 0 3 0 1234 66 5 7 20 0 11 0 " +
 	"152341 1265688576 9021 18446744073709551615 4194304 15063125 140728204128032 0 0 0 0 0 2143420159 0"
 
@@ -25,21 +27,7 @@ func TestProcessorTimeOfAProcess(t *testing.T) {
 	}
 }
 
-func TestMemoryOfAProcess(t *testing.T) {
-	status := "Name:\tVmRSS: 5 kB\nVmHWM:\t   99999 kB\nVmRSS:\t   36084 kB\nRssAnon:\t   1 kB\n"
-	got, err := parseMemory(status)
-	if err != nil || got != 36084*1024 {
-		t.Errorf("the memory is %d, %v", got, err)
-	}
-	for _, text := range []string{"", "Name:\tx\nState:\tZ (zombie)\n", "VmRSS:\t12\n",
-		"VmRSS:\tmuch kB\n"} {
-		if got, err := parseMemory(text); err == nil {
-			t.Errorf("%q is taken for %d", text, got)
-		}
-	}
-}
-
-// TestProcessIsMeasuredAndEnds reads the figures of a real process.
+// TestProcessIsMeasuredAndEnds reads the CPU time and memory use of a real process.
 func TestProcessIsMeasuredAndEnds(t *testing.T) {
 	dir := t.TempDir()
 	p := &process{program: "/bin/sh", args: []string{"-c", "echo ready; exec sleep 60"},
@@ -48,20 +36,20 @@ func TestProcessIsMeasuredAndEnds(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer p.kill()
-	if _, err := p.processor(); err != nil {
+	if _, err := p.cpuTime(); err != nil {
 		t.Error(err)
 	}
-	if held, err := p.memory(); err != nil || held == 0 {
-		t.Errorf("its memory is %d, %v", held, err)
+	if rss, err := p.memory(harness.RSS); err != nil || rss == 0 {
+		t.Errorf("its memory is %d, %v", rss, err)
 	}
-	if err := p.ended(); err != nil {
+	if err := p.exitError(); err != nil {
 		t.Errorf("ended reports that a running process has ended: %v", err)
 	}
 	p.kill()
-	if err := p.ended(); err == nil {
+	if err := p.exitError(); err == nil {
 		t.Error("ended returns no error after the process was killed")
 	}
-	if _, err := p.processor(); err == nil {
+	if _, err := p.cpuTime(); err == nil {
 		t.Error("the processor time of a process that has ended can be read")
 	}
 }
@@ -95,7 +83,7 @@ func TestDiskUseCountsBlocks(t *testing.T) {
 	}
 }
 
-// syncAll makes the file system allocate the blocks of all files, which some do only then.
+// syncAll fsyncs all files in dir, because some file systems allocate blocks only on sync.
 func syncAll(dir string) error {
 	return filepath.WalkDir(dir, func(path string, d os.DirEntry, err error) error {
 		if err != nil || d.IsDir() {

@@ -11,18 +11,18 @@ import (
 	"time"
 )
 
-// profileOf asks a server for a CPU profile. Both systems have the same path for it.
-func profileOf(base string, length time.Duration) (*http.Request, error) {
+// profileRequest builds the request for a server's CPU profile. Both systems use the pprof path.
+func profileRequest(base string, length time.Duration) (*http.Request, error) {
 	return http.NewRequest(http.MethodGet,
 		fmt.Sprintf("%s/debug/pprof/profile?seconds=%d", base, max(1, int(length.Seconds()))), nil)
 }
 
-// startProfile begins to write a CPU profile of a leader into the directory of -profile. The
-// function that it returns waits for its end.
-func (b *bench) startProfile(ctx context.Context, one benchCase, c *cluster,
+// startProfile starts saving the leader's CPU profile to the -profile directory. It returns a
+// function that waits until the profile is written.
+func (b *bench) startProfile(ctx context.Context, bc benchCase, c *cluster,
 	leader int) (wait func() error) {
 	result := make(chan error, 1)
-	path := filepath.Join(b.opt.profile, fmt.Sprintf("%v-%s.pprof", one, c.name))
+	path := filepath.Join(b.opt.profile, fmt.Sprintf("%v-%s.pprof", bc, c.name))
 	go func() { result <- writeProfile(ctx, path, c, leader, b.opt.length) }()
 	return func() error { return <-result }
 }

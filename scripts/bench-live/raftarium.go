@@ -17,7 +17,7 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// raftarium is a cluster of Raftarium as its Go client sees it. The client finds the leader.
+// raftarium drives a Raftarium cluster through its Go client, which discovers the leader itself.
 type raftarium struct {
 	addresses []string
 	token     string
@@ -54,7 +54,7 @@ func newRaftarium(dir string, p programs, in condition) (*cluster, error) {
 		return nil, errors.Join(err, s.close())
 	}
 	if err := c.slowDown(r, s.token); err != nil {
-		c.end()
+		c.destroy()
 		return nil, err
 	}
 	return c, nil
@@ -70,7 +70,7 @@ func (r *raftarium) get(ctx context.Context, key string) ([]byte, error) {
 	return value, err
 }
 
-func (r *raftarium) watch(ctx context.Context, _ int, prefix string) (follower, error) {
+func (r *raftarium) watch(ctx context.Context, _ int, prefix string) (watchLoop, error) {
 	c, err := client.New(r.addresses, client.Options{Token: r.token})
 	if err != nil {
 		return nil, err
@@ -121,12 +121,12 @@ func (r *raftarium) termOf(ctx context.Context, server int) (uint64, error) {
 	return uint64(st.Term), err
 }
 
-func (r *raftarium) aim(int) {}
+func (r *raftarium) targetLeader(int) {}
 
-func (r *raftarium) aimAnywhere() {}
+func (r *raftarium) targetAll() {}
 
 func (r *raftarium) profile(server int, length time.Duration) (*http.Request, error) {
-	req, err := profileOf("http://"+r.addresses[server], length)
+	req, err := profileRequest("http://"+r.addresses[server], length)
 	if err == nil {
 		req.Header.Set("Authorization", "Bearer "+r.token)
 	}

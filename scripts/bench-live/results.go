@@ -13,21 +13,21 @@ import (
 	"unicode/utf8"
 )
 
-// results is everything that a run has measured. Its JSON is what -json prints.
+// results holds all measurements of a run. The -json flag prints this struct.
 type results struct {
-	mu sync.Mutex // for add, fail and failed, which clusters call at the same time
+	mu sync.Mutex // held by add, fail and failures, which are called concurrently
 
-	Etcd       string  `json:"etcd"` // its version
+	Etcd       string  `json:"etcd"` // etcd's version
 	Processors int     `json:"processors"`
 	Rounds     int     `json:"rounds"`
 	Seconds    float64 `json:"seconds"`
-	// The limits of the machine, once a round: a small write with fdatasync, and a message that
-	// goes over loopback and back.
+	// SyncMicros and RoundTripMicros are the machine's baseline, sampled once per round: the
+	// latency of a small write with fdatasync, and the loopback round-trip time.
 	SyncMicros      []float64 `json:"syncMicros"`
 	RoundTripMicros []float64 `json:"roundTripMicros"`
 	Figures         []*figure `json:"figures"`
-	Notes           []string  `json:"notes,omitempty"` // what went wrong
-	// RelayMicros has the round trip of an idle relay, by the delay that it was set to.
+	Notes           []string  `json:"notes,omitempty"` // non-fatal errors
+	// RelayMicros maps each configured delay to the round-trip time measured through an idle relay.
 	RelayMicros map[string]float64 `json:"relayMicros,omitempty"`
 	// ElectionSeconds is how long elections were counted.
 	ElectionSeconds float64   `json:"electionSeconds,omitempty"`
@@ -35,7 +35,8 @@ type results struct {
 	Verdicts        []verdict `json:"verdicts,omitempty"`
 }
 
-// failure says why a system did not complete a case or a round. Its other rounds still count.
+// failure records why a system did not complete a case or a round. Results from its successful
+// rounds are still reported.
 type failure struct {
 	Case   string `json:"case"`
 	System string `json:"system"`
@@ -51,7 +52,7 @@ func (r *results) fail(in, system string, err error) {
 
 func (r *results) failed(in, system string) bool { return r.failures(in, system) > 0 }
 
-// failures returns how often a system has failed in a case.
+// failures returns the number of failures recorded for a system in a case.
 func (r *results) failures(in, system string) (n int) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -63,16 +64,16 @@ func (r *results) failures(in, system string) (n int) {
 	return n
 }
 
-// figure is one quantity of both systems, round by round.
+// figure holds the values of one metric for both systems, one value per round.
 type figure struct {
 	Case      string    `json:"case"`
-	Name      string    `json:"name"` // with its unit
+	Name      string    `json:"name"` // includes the unit
 	Raftarium []float64 `json:"raftarium"`
 	Etcd      []float64 `json:"etcd"`
-	Ratio     *spread   `json:"ratio"` // Raftarium's divided by etcd's
+	Ratio     *spread   `json:"ratio"` // Raftarium's value divided by etcd's
 }
 
-// find returns a figure of a case, or nil.
+// find returns the named figure of a case, or nil if there is none.
 func (r *results) find(in, name string) *figure {
 	for _, f := range r.Figures {
 		if f.Case == in && f.Name == name {
@@ -82,7 +83,7 @@ func (r *results) find(in, name string) *figure {
 	return nil
 }
 
-// add adds the value of a round to a figure.
+// add appends one round's value to the named figure and updates the figure's ratio.
 func (r *results) add(in, name, system string, value float64) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -108,7 +109,7 @@ func (r *results) writeJSON(w io.Writer) error {
 	return enc.Encode(r)
 }
 
-// writeTable writes the table in Markdown, with columns that also line up in a terminal.
+// writeTable writes the results as a Markdown table, padded so that it is readable in a terminal.
 func (r *results) writeTable(w io.Writer) error {
 	rows := [][]string{{"case", "figure", "Raftarium", "etcd " + r.Etcd, "ratio",
 		"lowest to highest"}}
@@ -139,8 +140,8 @@ func (r *results) writeTable(w io.Writer) error {
 	writeRows(&text, rows)
 	r.writeVerdicts(&text)
 	if len(r.SyncMicros) > 0 {
-		fmt.Fprintf(&text, "\n%d processors. A write of %d bytes with fdatasync takes %s µs, and a "+
-			"round trip over\nloopback %s µs.\n", r.Processors, valueSize,
+		fmt.Fprintf(&text, "\n%d processors. A write of %d bytes with fdatasync takes %s µs, and "+
+			"a round trip over\nloopback %s µs.\n", r.Processors, valueSize,
 			number(spreadOf(r.SyncMicros).Median), number(spreadOf(r.RoundTripMicros).Median))
 	}
 	for _, set := range slices.Sorted(maps.Keys(r.RelayMicros)) {
@@ -160,7 +161,8 @@ func (r *results) writeTable(w io.Writer) error {
 	return err
 }
 
-// writeRows writes rows of equal length. The first one is the head.
+// writeRows writes a Markdown table. The first row is the header; all rows must have the same
+// length.
 func writeRows(w *strings.Builder, rows [][]string) {
 	widths := make([]int, len(rows[0]))
 	for _, row := range rows {
@@ -180,7 +182,7 @@ func writeRows(w *strings.Builder, rows [][]string) {
 	}
 }
 
-// number writes a value with about three digits.
+// number formats v with about three significant digits.
 func number(v float64) string {
 	switch {
 	case v >= 99.95:
@@ -191,7 +193,7 @@ func number(v float64) string {
 	return strconv.FormatFloat(v, 'f', 2, 64)
 }
 
-// progress prints a figure on standard error as soon as it is measured.
+// progress prints an intermediate result to standard error.
 func progress(in, system string, value float64, unit string) {
 	fmt.Fprintf(os.Stderr, "%-20s %-10s %8s %s\n", in, system, number(value), unit)
 }

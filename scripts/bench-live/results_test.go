@@ -15,7 +15,7 @@ func TestTable(t *testing.T) {
 	}
 	r.add("rest", "CPU", "etcd", 0)
 	r.add("rest", "CPU", "raftarium", 1.5)
-	r.add("writes64", "operations/s", "raftarium", 1000) // a round in which it was slower
+	r.add("writes64", "operations/s", "raftarium", 1000) // a round in which Raftarium was slower
 	r.add("writes64", "operations/s", "etcd", 2000)
 	var got strings.Builder
 	if err := r.writeTable(&got); err != nil {

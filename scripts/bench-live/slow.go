@@ -13,8 +13,8 @@ import (
 	"github.com/raftarium/raftarium/scripts/internal/slowdisk"
 )
 
-// routes says where the servers of a cluster listen for each other, and which addresses they
-// advertise. The two differ if there are relays between the servers.
+// routes holds the peer addresses that the servers listen on and those that they advertise. The two
+// differ when relays are placed between the servers.
 type routes struct {
 	listen, advertised []string
 }
@@ -29,19 +29,20 @@ func newRoutes(in condition) (r routes, err error) {
 	return r, err
 }
 
-// slowDown applies the cluster's condition, before its servers start.
+// slowDown sets up the cluster's injected latency. It must be called before the servers start.
 //
-// Servers know each other only by the advertised addresses, so the relays carry all traffic between
-// them, including forwarded requests. Clients connect directly, but Raftarium's client also learns
-// the advertised addresses. It is recognized there by clientToken; everything else is delayed.
+// Servers reach each other only through the advertised addresses, so all peer traffic, including
+// forwarded requests, passes through the relays. Clients connect directly, but Raftarium's client
+// also discovers the advertised addresses. The relays recognize its connections by clientToken and
+// do not delay them.
 func (c *cluster) slowDown(r routes, clientToken string) (err error) {
-	if c.in.sync > 0 {
+	if c.condition.sync > 0 {
 		if c.disk, err = slowdisk.New(); err != nil {
 			return err
 		}
-		c.disk.SetDelay(c.in.sync)
+		c.disk.SetDelay(c.condition.sync)
 	}
-	if c.in.roundTrip == 0 {
+	if c.condition.roundTrip == 0 {
 		return nil
 	}
 	c.network = relay.New(func(head []byte) raft.NodeID {
@@ -50,7 +51,7 @@ func (c *cluster) slowDown(r routes, clientToken string) (err error) {
 		}
 		return anyServer
 	})
-	c.network.SetRoundTrip(c.in.roundTrip)
+	c.network.SetRoundTrip(c.condition.roundTrip)
 	for i := range clusterSize {
 		if _, err := c.network.Listen(raft.NodeID(i+1), r.advertised[i], r.listen[i]); err != nil {
 			return err
@@ -59,35 +60,38 @@ func (c *cluster) slowDown(r routes, clientToken string) (err error) {
 	return nil
 }
 
-// anyServer stands for the sender of a delayed connection. All links have the same delay.
+// anyServer is the sender ID used for all peer connections. The real sender is irrelevant, because
+// all links have the same delay.
 const anyServer raft.NodeID = clusterSize + 1
 
-// checkDelay returns an error if a write was faster than the condition allows. A commit needs a
-// round trip and a sync, so the write must have bypassed the relays or the slow disk.
+// checkDelay returns an error if a write was faster than the injected latency allows. A commit
+// needs a round trip and an fsync, so a faster write must have bypassed the relays or the slow
+// disk.
 func (c condition) checkDelay(fastest time.Duration) error {
 	if least := c.roundTrip + c.sync; fastest < least {
-		return fmt.Errorf("a write took only %v, so the delay of %v is not in effect", fastest, least)
+		return fmt.Errorf("a write took only %v, so the delay of %v is not in effect",
+			fastest, least)
 	}
 	return nil
 }
 
-// sideBySide starts a cluster of each system for each case, and measures all of them at the same
-// time. That is for cases that mostly wait. A cluster that fails does not stop the others.
-func (b *bench) sideBySide(ctx context.Context, cases []benchCase,
+// runConcurrently measures all cases at the same time, each on its own Raftarium and etcd clusters.
+// It is meant for cases that use little CPU. A failure in one cluster does not stop the others.
+func (b *bench) runConcurrently(ctx context.Context, cases []benchCase,
 	measure func(context.Context, benchCase, *cluster) error) error {
 	var wait sync.WaitGroup
 	defer wait.Wait()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	for _, one := range cases {
-		pair, err := b.newPair(one.in)
+	for _, bc := range cases {
+		pair, err := b.newPair(bc.in)
 		if err != nil {
 			return err
 		}
 		for _, c := range pair {
 			wait.Go(func() {
-				defer c.end()
-				b.try(one, c, func() error { return measure(ctx, one, c) })
+				defer c.destroy()
+				b.try(bc, c, func() error { return measure(ctx, bc, c) })
 			})
 		}
 	}
@@ -95,7 +99,8 @@ func (b *bench) sideBySide(ctx context.Context, cases []benchCase,
 	return ctx.Err()
 }
 
-// newPair prepares a cluster of each system, ours first. The caller starts and ends them.
+// newPair creates a Raftarium cluster and an etcd cluster, in that order. The caller must start and
+// destroy them.
 func (b *bench) newPair(in condition) ([]*cluster, error) {
 	dir, err := os.MkdirTemp(b.dir, "pair")
 	if err != nil {
@@ -107,7 +112,7 @@ func (b *bench) newPair(in condition) ([]*cluster, error) {
 	}
 	theirs, err := newEtcd(dir, b.programs, in, b.opt.etcd)
 	if err != nil {
-		ours.end()
+		ours.destroy()
 		return nil, err
 	}
 	return []*cluster{ours, theirs}, nil

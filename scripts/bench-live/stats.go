@@ -1,37 +1,26 @@
 package main
 
 import (
-	"math"
 	"slices"
 	"time"
 )
 
-// percentile returns the smallest of the sorted times that is at least as long as the given share
-// of them. It returns 0 for no times.
-func percentile(sorted []time.Duration, share float64) time.Duration {
-	if len(sorted) == 0 {
-		return 0
-	}
-	rank := int(math.Ceil(share * float64(len(sorted))))
-	return sorted[min(max(rank, 1), len(sorted))-1]
-}
-
-// spread is the median of several rounds, with the lowest and the highest.
+// spread summarizes the values of several rounds.
 type spread struct {
 	Median  float64 `json:"median"`
 	Lowest  float64 `json:"lowest"`
 	Highest float64 `json:"highest"`
 }
 
-// spreadOf returns the spread of at least one value. The median of an even number of them is the
-// mean of the middle two.
+// spreadOf returns the median, minimum and maximum of values, which must not be empty. For an even
+// count, the median is the mean of the two middle values.
 func spreadOf(values []float64) spread {
 	sorted := slices.Sorted(slices.Values(values))
 	n := len(sorted)
 	return spread{(sorted[(n-1)/2] + sorted[n/2]) / 2, sorted[0], sorted[n-1]}
 }
 
-// ratios divides round by round. Rounds without a divisor are left out.
+// ratios returns ours[i]/theirs[i] for each round, skipping rounds in which theirs is 0 or missing.
 func ratios(ours, theirs []float64) (list []float64) {
 	for i := range min(len(ours), len(theirs)) {
 		if theirs[i] != 0 {
@@ -41,15 +30,15 @@ func ratios(ours, theirs []float64) (list []float64) {
 	return list
 }
 
-// unpairedRatio compares rounds that were not measured in turns, so that none belongs to a round of
-// the other system. It returns the ratio of the medians, and the extremes of all pairs.
+// unpairedRatio compares two systems whose rounds ran independently and cannot be paired. It
+// returns the ratio of the medians, and the lowest and highest ratio of any two rounds.
 func unpairedRatio(ours, theirs spread) spread {
 	return spread{ours.Median / theirs.Median, ours.Lowest / theirs.Highest,
 		ours.Highest / theirs.Lowest}
 }
 
-// longestGap returns the longest time without one of the given moments, from a start to the last of
-// them. They need no order.
+// longestGap returns the longest interval between consecutive moments, beginning at start. Moments
+// before start are ignored. The slice need not be sorted.
 func longestGap(moments []time.Time, start time.Time) (longest time.Duration) {
 	for _, m := range slices.SortedFunc(slices.Values(moments), time.Time.Compare) {
 		if m.After(start) {

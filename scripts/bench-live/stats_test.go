@@ -6,26 +6,6 @@ import (
 	"time"
 )
 
-func TestPercentileIsTheNearestRank(t *testing.T) {
-	times := make([]time.Duration, 200)
-	for i := range times {
-		times[i] = time.Duration(i + 1)
-	}
-	for _, test := range []struct {
-		times []time.Duration
-		share float64
-		want  time.Duration
-	}{
-		{times, 0.5, 100}, {times, 0.99, 198}, {times, 0.991, 199}, {times, 1, 200}, {times, 0, 1},
-		{times[:1], 0.99, 1}, {times[:3], 0.5, 2}, {nil, 0.5, 0},
-	} {
-		if got := percentile(test.times, test.share); got != test.want {
-			t.Errorf("the percentile %v of %d times is %d, not %d", test.share, len(test.times),
-				got, test.want)
-		}
-	}
-}
-
 func TestSpreadOfOddAndEvenNumbers(t *testing.T) {
 	values := []float64{9, 1, 4}
 	if got := spreadOf(values); got != (spread{4, 1, 9}) {
@@ -39,7 +19,7 @@ func TestSpreadOfOddAndEvenNumbers(t *testing.T) {
 	}
 }
 
-// TestRatiosAreTakenRoundByRound has rounds in which the machine was slow for both systems.
+// TestRatiosAreTakenRoundByRound includes rounds in which both systems were slowed by the machine.
 func TestRatiosAreTakenRoundByRound(t *testing.T) {
 	got := ratios([]float64{200, 20, 5, 7}, []float64{100, 10, 0})
 	if !slices.Equal(got, []float64{2, 2}) {
@@ -59,9 +39,9 @@ func TestLongestGapBeginsAtTheStart(t *testing.T) {
 		moments []time.Time
 		want    time.Duration
 	}{
-		{at(30, 31, 32), 30},        // nothing succeeded from the kill on
-		{at(2, 40, 41, 3), 37},      // answers that were on their way came first
-		{at(-100, -50, 4, 5, 6), 4}, // what was before does not count
+		{at(30, 31, 32), 30},        // the gap begins at the kill
+		{at(2, 40, 41, 3), 37},      // in-flight responses arrive before the gap
+		{at(-100, -50, 4, 5, 6), 4}, // moments before the start are ignored
 		{nil, 0},
 	} {
 		if got := longestGap(test.moments, start); got != test.want {

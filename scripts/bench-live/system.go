@@ -12,86 +12,89 @@ import (
 	"sync"
 	"time"
 
+	"github.com/raftarium/raftarium/scripts/internal/harness"
 	"github.com/raftarium/raftarium/scripts/internal/relay"
 	"github.com/raftarium/raftarium/scripts/internal/slowdisk"
 )
 
-// Both systems have the same number of servers and values of the same size.
+// Both systems are measured with the same cluster size and value size.
 const (
 	clusterSize = 3
 	valueSize   = 256 // bytes
 )
 
-// The names of the systems.
+// The system names used in the results.
 const (
 	ourName  = "raftarium"
 	etcdName = "etcd"
 )
 
-// statusTime bounds a request for the status of a server. etcd's waits for syncs in progress.
-const statusTime = 5 * time.Second
+// statusTimeout is the timeout of a status request. It is long because etcd's status call waits for
+// fsyncs in progress.
+const statusTimeout = 5 * time.Second
 
-// startTime bounds how long a cluster may take until it has a leader and all servers follow it.
-const startTime = time.Minute
+// startTimeout limits the wait until all servers agree on a leader.
+const startTimeout = time.Minute
 
-// poll is the pause between two questions to a cluster that is starting.
-const poll = 100 * time.Millisecond
+// pollInterval is the interval between status requests while waiting for a leader.
+const pollInterval = 100 * time.Millisecond
 
-// system is one of the stores, with its Go client. Servers are named by their position.
+// system is the client-side interface to Raftarium or etcd. Servers are identified by their index.
 type system interface {
 	put(ctx context.Context, key string, value []byte) error
 	get(ctx context.Context, key string) ([]byte, error)
-	// watch registers a watcher of a prefix at the leader, with a client of its own.
-	watch(ctx context.Context, leader int, prefix string) (follower, error)
-	// leaderOf returns the server that a server follows, or that server itself if it leads.
+	// watch opens a new client and starts watching prefix on the leader.
+	watch(ctx context.Context, leader int, prefix string) (watchLoop, error)
+	// leaderOf returns the index of the leader according to the given server.
 	leaderOf(ctx context.Context, server int) (int, error)
 	termOf(ctx context.Context, server int) (uint64, error)
-	// aim makes the client ready for measurements while one server leads.
-	aim(leader int)
-	// aimAnywhere makes the client ready for the end of a leader.
-	aimAnywhere()
+	// targetLeader makes the client send its requests to the given leader.
+	targetLeader(leader int)
+	// targetAll lets the client use any server, in preparation for a failover.
+	targetAll()
 	profile(server int, length time.Duration) (*http.Request, error)
 	close() error
 }
 
-// follower forwards each value that its watcher receives, until the watch ends with an error. It
-// then closes the watcher's client.
-type follower func(receive func(value []byte)) error
+// watchLoop calls receive with each value that a watch delivers. When the watch fails or is
+// cancelled, it closes the watch's client and returns the error.
+type watchLoop func(receive func(value []byte)) error
 
-// errNoLeader is returned by leaderOf while a server knows no leader.
+// errNoLeader is returned by leaderOf if the server has no known leader.
 var errNoLeader = errors.New("the server knows no leader")
 
-// cluster is the servers of one system.
+// cluster is a set of Raftarium or etcd server processes, with a client for them.
 type cluster struct {
 	system
-	name    string
-	dir     string // has the data of all servers
-	servers []*process
-	in      condition
-	network *relay.Network // nil without a round trip
-	disk    *slowdisk.Disk // nil without slow syncs
+	name      string
+	dir       string // parent of the servers' data directories
+	servers   []*process
+	condition condition
+	network   *relay.Network // nil unless network latency is injected
+	disk      *slowdisk.Disk // nil unless fsync latency is injected
 }
 
-// newCluster prepares the servers of a system. arguments returns the command line of each, with its
-// own data directory.
+// newCluster creates a cluster without starting it. arguments returns the command line for a
+// server, given its index and data directory.
 func newCluster(name, dir, program string, in condition, s system,
 	arguments func(server int, data string) []string) (*cluster, error) {
-	c := &cluster{system: s, name: name, in: in, dir: filepath.Join(dir, name)}
+	c := &cluster{system: s, name: name, condition: in, dir: filepath.Join(dir, name)}
 	if err := os.Mkdir(c.dir, 0o700); err != nil {
 		return nil, err
 	}
 	for i := range clusterSize {
 		n := strconv.Itoa(i + 1)
-		c.servers = append(c.servers, &process{program: program,
-			log: filepath.Join(dir, name+n+".log"), args: arguments(i, filepath.Join(c.dir, n))})
+		data := filepath.Join(c.dir, n)
+		c.servers = append(c.servers, &process{program: program, args: arguments(i, data),
+			data: data, log: filepath.Join(dir, name+n+".log")})
 	}
 	return c, nil
 }
 
-// start starts all servers that do not run, and then returns the result of await.
+// start starts every server that is not running, waits for a leader and returns its index.
 func (c *cluster) start(ctx context.Context) (leader int, err error) {
 	for _, p := range c.servers {
-		if p.gone == nil || p.ended() != nil {
+		if p.exited == nil || p.exitError() != nil {
 			if err := p.start(c.disk); err != nil {
 				return 0, err
 			}
@@ -100,9 +103,9 @@ func (c *cluster) start(ctx context.Context) (leader int, err error) {
 	return c.await(ctx)
 }
 
-// await waits until all servers have the same leader, and returns it.
+// await waits until all servers agree on a leader and returns its index.
 func (c *cluster) await(ctx context.Context) (int, error) {
-	ctx, cancel := context.WithTimeout(ctx, startTime)
+	ctx, cancel := context.WithTimeout(ctx, startTimeout)
 	defer cancel()
 	for {
 		leader, err := c.leader(ctx)
@@ -110,20 +113,20 @@ func (c *cluster) await(ctx context.Context) (int, error) {
 			return leader, nil
 		}
 		for _, p := range c.servers {
-			if err := p.ended(); err != nil {
+			if err := p.exitError(); err != nil {
 				return 0, err
 			}
 		}
-		if pause(ctx, poll) != nil {
-			return 0, fmt.Errorf("the servers did not agree on a leader within %v: %w", startTime,
-				err)
+		if harness.Sleep(ctx, pollInterval) != nil {
+			return 0, fmt.Errorf("the servers did not agree on a leader within %v: %w",
+				startTimeout, err)
 		}
 	}
 }
 
-// leader returns the server that all servers follow.
+// leader queries every server once and returns the leader's index, or an error if they disagree.
 func (c *cluster) leader(ctx context.Context) (int, error) {
-	ctx, cancel := context.WithTimeout(ctx, statusTime)
+	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
 	defer cancel()
 	leaders, errs := make([]int, clusterSize), make([]error, clusterSize)
 	var wait sync.WaitGroup
@@ -142,10 +145,10 @@ func (c *cluster) leader(ctx context.Context) (int, error) {
 	return leaders[0], nil
 }
 
-// processor returns the processor time that all servers have used together.
-func (c *cluster) processor() (sum time.Duration, err error) {
+// cpuTime returns the total CPU time used by the servers.
+func (c *cluster) cpuTime() (sum time.Duration, err error) {
 	for _, p := range c.servers {
-		used, err := p.processor()
+		used, err := p.cpuTime()
 		if err != nil {
 			return 0, err
 		}
@@ -154,20 +157,20 @@ func (c *cluster) processor() (sum time.Duration, err error) {
 	return sum, nil
 }
 
-// memory returns the resident memory of all servers together, in bytes.
+// memory returns the total resident memory of the servers in bytes.
 func (c *cluster) memory() (sum uint64, err error) {
 	for _, p := range c.servers {
-		held, err := p.memory()
+		rss, err := p.memory(harness.RSS)
 		if err != nil {
 			return 0, err
 		}
-		sum += held
+		sum += rss
 	}
 	return sum, nil
 }
 
-// end kills the servers, closes the client and the relays, and removes the data.
-func (c *cluster) end() {
+// destroy kills the servers, closes the client and the relays, and removes the data.
+func (c *cluster) destroy() {
 	for _, p := range c.servers {
 		p.kill()
 	}

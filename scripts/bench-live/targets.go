@@ -19,14 +19,14 @@ const (
 	startFigure       = "restart until clients are served, s"
 )
 
-// The ways in which a target bounds a value.
+// The comparison operators of a target.
 const (
 	atLeast = "at least"
 	atMost  = "at most"
 	below   = "below"
 )
 
-// target is what a figure must reach.
+// target is a performance goal for one figure.
 type target struct {
 	figure string
 	bound  string
@@ -70,17 +70,17 @@ func (t target) holds(v float64) bool {
 	return v < t.limit
 }
 
-// verdict compares a figure with its target.
+// verdict is the result of comparing a figure with its target.
 type verdict struct {
 	Case     string `json:"case"`
 	Figure   string `json:"figure"`
 	Target   string `json:"target"`
 	Measured string `json:"measured"`
-	Result   string `json:"result"` // met, not met, or unknown if there is nothing to compare
+	Result   string `json:"result"` // "met", "not met", or "unknown" if data is missing
 }
 
-// judge compares the benchmark results with their targets, and sorts the results by case.
-func (r *results) judge(cases []benchCase) {
+// evaluate sorts the figures in the order of cases and compares them with their targets.
+func (r *results) evaluate(cases []benchCase) {
 	position := func(f *figure) int {
 		return slices.IndexFunc(cases, func(c benchCase) bool { return c.String() == f.Case })
 	}

@@ -24,7 +24,7 @@ func TestTargets(t *testing.T) {
 	both("reads64", throughputFigure, 5400, 1000)
 	both("failover", failoverFigure, 200, 1000)
 	both("failover@rtt80ms", failoverFigure, 1000, 1000)
-	both("failover@rtt300ms", failoverFigure, 500, 1000) // a good round before the failure
+	both("failover@rtt300ms", failoverFigure, 500, 1000) // one successful round, then a failure
 	r.fail("failover@rtt300ms", ourName, errors.New("no leader"))
 	both("failover@sync200ms", failoverFigure, 100, 1000)
 	r.fail("failover@sync200ms", etcdName, errors.New("no leader"))
@@ -33,7 +33,7 @@ func TestTargets(t *testing.T) {
 	r.fail("failover@sync400ms", etcdName, errors.New("no leader"))
 	both("elections", electionsFigure, 0, 2)
 	both("elections@rtt2ms", electionsFigure, 1, 0)
-	r.judge(cases)
+	r.evaluate(cases)
 	var got strings.Builder
 	for _, v := range r.Verdicts {
 		got.WriteString("\n" + v.Case + ": " + v.Target + ": " + v.Measured + ": " + v.Result)

@@ -26,45 +26,45 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// The secrets of the cluster, which nobody but this program reaches.
+// These credentials can be fixed, because only this program connects to the cluster.
 const (
 	secret = "the secret of the soak's servers"
 	token  = "the token of the soak's administrator"
 )
 
-// cluster is the servers under test.
+// cluster manages the server processes under test.
 type cluster struct {
-	program  string // the path of raftarium
-	dir      string // holds a directory for each server, and the logs
+	program  string // path of the raftarium binary
+	dir      string // contains the logs and one directory per server
 	id       uuid.UUID
-	founders string // --peers, the same for all servers for ever
+	founders string // value of --peers; identical on all servers and never changed
 	children *supervisor.Children
 	network  *relay.Network
-	witness  *witness
+	observer *observer
 	report   *report
 
 	mu        sync.Mutex
 	servers   map[raft.NodeID]*server
 	next      raft.NodeID
-	slowDisks bool // every server has a disk whose syncs can be delayed
+	slowDisks bool // whether fsync latency can be injected on every server
 }
 
-// server is a member of the cluster, or about to be one.
+// server is a current or prospective member of the cluster.
 type server struct {
 	process
-	front  front
-	busy   bool   // something is being done to it
-	backup string // an older copy of its data; empty for none
+	proxy  proxy
+	busy   bool   // claimed by a fault or a membership change
+	backup string // path of an older copy of the data directory, or ""
 }
 
-// newCluster makes a cluster ready. Its servers are started by start.
+// newCluster creates a cluster with the given number of initial members, without starting them.
 func newCluster(program, dir string, founders int, r *report) (*cluster, error) {
 	c := &cluster{program: program, dir: dir, id: uuid.New(), network: relay.New(sender),
 		report: r, children: supervisor.NewChildren(), servers: map[raft.NodeID]*server{},
 		next: 1}
-	c.witness = &witness{cluster: c}
+	c.observer = &observer{cluster: c}
 	var err error
-	if c.witness.log, err = os.Create(c.path("checks.log")); err == nil {
+	if c.observer.log, err = os.Create(c.path("checks.log")); err == nil {
 		err = os.WriteFile(c.path("secret"), []byte(secret+"\n"), 0o600)
 	}
 	if err == nil {
@@ -79,7 +79,7 @@ func newCluster(program, dir string, founders int, r *report) (*cluster, error) 
 		if err != nil {
 			return nil, err
 		}
-		peers = append(peers, fmt.Sprintf("%d=%s", s.id, s.front.address))
+		peers = append(peers, fmt.Sprintf("%d=%s", s.id, s.proxy.address))
 	}
 	c.founders = strings.Join(peers, ",")
 	return c, nil
@@ -87,8 +87,8 @@ func newCluster(program, dir string, founders int, r *report) (*cluster, error) 
 
 func (c *cluster) path(name string) string { return filepath.Join(c.dir, name) }
 
-// add makes a server known that has not started yet. Each second one has a small disk of its own,
-// where the machine allows that.
+// add registers a new server without starting it. Servers with odd IDs get their own small tmpfs
+// for the full-disk fault, if mounting is permitted.
 func (c *cluster) add() (*server, error) {
 	listen, err := relay.FreeAddress()
 	address, err2 := relay.FreeAddress()
@@ -99,7 +99,7 @@ func (c *cluster) add() (*server, error) {
 	defer c.mu.Unlock()
 	s := &server{process: process{id: c.next, listen: listen}}
 	s.dir, s.log = c.path(s.id.String()), c.path(s.id.String()+".log")
-	s.front.address = address
+	s.proxy.address = address
 	if err := os.Mkdir(s.dir, 0o700); err != nil {
 		return nil, err
 	}
@@ -115,8 +115,8 @@ func (c *cluster) add() (*server, error) {
 	return s, nil
 }
 
-// start starts a server that is down, with the command line that it always has, but for those who
-// have joined since.
+// start starts a server that is down. The command line is the same on every start, except for
+// --joined, which lists the servers added later.
 func (c *cluster) start(s *server) error {
 	args := []string{"serve", "--id", fmt.Sprint(uint32(s.id)), "--peers", c.founders,
 		"--listen", s.listen, "--cluster", c.id.String(), "--secret-file", c.path("secret"),
@@ -128,23 +128,23 @@ func (c *cluster) start(s *server) error {
 	if err := s.process.start(c.children, c.program, args, c.died); err != nil {
 		return err
 	}
-	for s.up() { // until it listens, nobody can connect to it
+	for s.up() { // open the relay only once the server is listening
 		if conn, err := net.Dial("tcp", s.listen); err == nil {
 			_ = conn.Close()
-			return s.front.open(c.network, &s.process)
+			return s.proxy.open(c.network, &s.process)
 		}
 		time.Sleep(10 * time.Millisecond)
 	}
-	return nil // died has been told
+	return nil // the process exited, which c.died reports
 }
 
-// joined lists the servers that came later.
+// joined returns the value of --joined: the servers that are not initial members.
 func (c *cluster) joined() string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	var list []string
 	for _, id := range slices.Sorted(maps.Keys(c.servers)) {
-		if part := fmt.Sprintf("%d=%s", id, c.servers[id].front.address); !c.founded(part) {
+		if part := fmt.Sprintf("%d=%s", id, c.servers[id].proxy.address); !c.founded(part) {
 			list = append(list, part)
 		}
 	}
@@ -155,28 +155,29 @@ func (c *cluster) founded(part string) bool {
 	return slices.Contains(strings.Split(c.founders, ","), part)
 }
 
-// stop ends a server's process, and waits until viewers know of it.
+// stop signals a server and waits for it to exit. After SIGKILL it also adds a Crashed event to the
+// event stream, because the server could not.
 func (c *cluster) stop(s *server, sig syscall.Signal) {
 	if !s.up() {
 		return
 	}
-	s.front.shut() // nobody connects to a server that has ended
-	s.end(sig)
+	s.proxy.close() // refuse connections while the server is down
+	s.terminate(sig)
 	if sig == syscall.SIGKILL {
-		c.witness.tell(trace.Crashed{Node: s.id, Why: "killed", Stays: true})
+		c.observer.emit(trace.Crashed{Node: s.id, Why: "killed", Stays: true})
 	}
 }
 
-// died takes note of a server that has ended by itself, which none may.
+// died reports a violation for a server that exited without being stopped.
 func (c *cluster) died(p *process, why string) {
 	c.report.violation("a server has ended by itself", fmt.Sprintf("%v: %s; its log is %s", p.id,
 		why, p.log))
 }
 
-// remove forgets a server that is no member any more, with its data.
+// remove stops a server that has left the configuration and deletes its data.
 func (c *cluster) remove(s *server) {
 	c.stop(s, syscall.SIGTERM)
-	c.witness.leave(s.id)
+	c.observer.leave(s.id)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	delete(c.servers, s.id)
@@ -184,17 +185,18 @@ func (c *cluster) remove(s *server) {
 		unmount(s.dir)
 	}
 	s.closeDisk()
-	_ = os.RemoveAll(s.dir) // the run's folder goes as a whole
+	_ = os.RemoveAll(s.dir) // best effort; the run's directory is removed at the end
 }
 
-// close ends everything. When something is broken, what is on small disks is kept, too.
+// close stops all servers and releases their resources. After a violation, it copies the contents
+// of each tmpfs to the run's directory before unmounting.
 func (c *cluster) close() {
 	var wait sync.WaitGroup
 	for _, s := range c.all() {
 		wait.Go(func() { c.stop(s, syscall.SIGTERM) })
 	}
 	wait.Wait()
-	c.witness.close()
+	c.observer.close()
 	c.network.Close()
 	c.children.Close()
 	for _, s := range c.all() {
@@ -210,7 +212,7 @@ func (c *cluster) close() {
 	}
 }
 
-// memory says what each server holds in memory.
+// memory formats the resident memory of each server for the summary.
 func (c *cluster) memory() string {
 	var list []string
 	for _, s := range c.all() {
@@ -219,7 +221,7 @@ func (c *cluster) memory() string {
 	return strings.Join(list, ", ")
 }
 
-// all lists the servers, sorted by id.
+// all returns the servers sorted by ID.
 func (c *cluster) all() (all []*server) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -229,16 +231,16 @@ func (c *cluster) all() (all []*server) {
 	return all
 }
 
-// addresses lists where clients reach the servers.
+// addresses returns the relay addresses through which clients reach the servers.
 func (c *cluster) addresses() (list []string) {
 	for _, s := range c.all() {
-		list = append(list, s.front.address)
+		list = append(list, s.proxy.address)
 	}
 	return list
 }
 
-// claim takes a server for one fault alone: the leader, or any other one that fits. It returns nil
-// if none is free.
+// claim reserves a server for one fault: the leader if leader is true, and otherwise a random other
+// server. The server must satisfy fits and must not be busy. claim returns nil if there is none.
 func (c *cluster) claim(r *rand.Rand, leader bool, fits func(*server) bool) *server {
 	leads := c.leader()
 	c.mu.Lock()
@@ -257,20 +259,21 @@ func (c *cluster) claim(r *rand.Rand, leader bool, fits func(*server) bool) *ser
 	return s
 }
 
-// claimRest takes all other servers that are free.
-func (c *cluster) claimRest() (rest []*server) {
+// claimRemaining reserves and returns all servers that are not busy.
+func (c *cluster) claimRemaining() (others []*server) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, id := range slices.Sorted(maps.Keys(c.servers)) {
 		if s := c.servers[id]; !s.busy {
 			s.busy = true
-			rest = append(rest, s)
+			others = append(others, s)
 		}
 	}
-	return rest
+	return others
 }
 
-// idle lists the servers to which nothing is being done. The others may not be known to all yet.
+// idle returns the IDs of the servers that are not busy. A busy server may be in the middle of
+// joining, so its peers may not know its ID yet.
 func (c *cluster) idle() (ids []raft.NodeID) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -288,7 +291,7 @@ func (c *cluster) release(s *server) {
 	s.busy = false
 }
 
-// leader returns who leads, by the word of the servers themselves; 0 for nobody.
+// leader returns the server that claims leadership in the highest term, or 0 if none does.
 func (c *cluster) leader() (id raft.NodeID) {
 	var term raft.Term
 	for _, st := range c.statuses() {
@@ -299,7 +302,7 @@ func (c *cluster) leader() (id raft.NodeID) {
 	return id
 }
 
-// statuses asks all servers how they are, and returns what came within a moment.
+// statuses queries the status of all servers and returns the responses received within 500 ms.
 func (c *cluster) statuses() (all []wire.Metadata) {
 	ctx, cancel := context.WithTimeout(context.Background(), 500*time.Millisecond)
 	defer cancel()
@@ -308,9 +311,9 @@ func (c *cluster) statuses() (all []wire.Metadata) {
 	for _, s := range c.all() {
 		wait.Go(func() {
 			var st wire.Metadata
-			b, err := ask(ctx, "GET", s.listen, "/v1/status", nil)
+			b, err := rawRequest(ctx, "GET", s.listen, "/v1/status", nil)
 			if err != nil || json.Unmarshal(b, &st) != nil {
-				return // it is down, or stands still
+				return // the server is down or suspended
 			}
 			mu.Lock()
 			defer mu.Unlock()

@@ -11,22 +11,22 @@ import (
 	"syscall"
 )
 
-// smallDisk is the size of the disks that are filled.
-const smallDisk = "96m"
+// smallDiskSize is the size of the tmpfs mounts used for the full-disk fault.
+const smallDiskSize = "96m"
 
-// inside is set in the environment of the soak that runs in its own mount namespace.
-const inside = "RAFTARIUM_SOAK_INSIDE"
+// namespaceEnv is the environment variable that marks the child process started by isolate.
+const namespaceEnv = "RAFTARIUM_SOAK_INSIDE"
 
-// isolate runs this program again in a mount namespace of its own: small disks can be mounted
-// there, also by users who may not elsewhere, and they are gone with it. It returns false in the
-// program that runs inside, and where the machine does not allow that.
+// isolate re-executes this program in a new mount namespace and returns its exit status. There even
+// unprivileged users can mount a tmpfs, and the mounts disappear on exit. done is false in the
+// child, and when the system does not allow namespaces; the caller then runs the test itself.
 func isolate() (status int, done bool) {
-	if os.Getenv(inside) != "" {
+	if os.Getenv(namespaceEnv) != "" {
 		return 0, false
 	}
-	runtime.LockOSThread() // the child ends with the thread that has started it
+	runtime.LockOSThread() // Pdeathsig fires when the starting thread exits
 	cmd := exec.Command("/proc/self/exe", os.Args[1:]...)
-	cmd.Env = append(os.Environ(), inside+"=1")
+	cmd.Env = append(os.Environ(), namespaceEnv+"=1")
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = os.Stdin, os.Stdout, os.Stderr
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL,
 		Cloneflags: syscall.CLONE_NEWNS}
@@ -43,7 +43,7 @@ func isolate() (status int, done bool) {
 	}
 	go func() {
 		for range signals {
-			_ = cmd.Process.Signal(syscall.SIGTERM) // it may have ended
+			_ = cmd.Process.Signal(syscall.SIGTERM) // it may have exited already
 		}
 	}()
 	err := cmd.Wait()
@@ -54,21 +54,21 @@ func isolate() (status int, done bool) {
 	return 0, true
 }
 
-// mountSmall puts a small disk below a folder.
+// mountSmall mounts a tmpfs of smallDiskSize on dir.
 func mountSmall(dir string) error {
-	if os.Getenv(inside) == "" {
+	if os.Getenv(namespaceEnv) == "" {
 		return errors.New("this program has no mount namespace of its own")
 	}
-	// What is mounted here must not show outside.
+	// Prevent the mount from propagating to the parent namespace.
 	if err := syscall.Mount("none", "/", "", syscall.MS_REC|syscall.MS_PRIVATE, ""); err != nil {
 		return err
 	}
-	return syscall.Mount("soak", dir, "tmpfs", 0, "size="+smallDisk)
+	return syscall.Mount("soak", dir, "tmpfs", 0, "size="+smallDiskSize)
 }
 
 func unmount(dir string) { _ = syscall.Unmount(dir, syscall.MNT_DETACH) }
 
-// fill takes all the room that is left on a small disk, until empty is called.
+// fill writes a ballast file that uses all free space in dir. Calling empty removes the file.
 func fill(dir string) (empty func(), err error) {
 	path := filepath.Join(dir, "ballast")
 	f, err := os.Create(path)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
+	"github.com/raftarium/raftarium/scripts/internal/harness"
 	"github.com/raftarium/raftarium/server/client"
 )
 
@@ -27,20 +28,20 @@ func (f *features) expireKey(ctx context.Context, c *client.Client, r *rand.Rand
 	renewed := time.Now()
 	_, err := c.PutTTL(ctx, key, nil, ttl)
 	if err != nil {
-		think(ctx, thinkTime)
+		harness.Sleep(ctx, thinkTime)
 		return
 	}
 	for renewals := r.IntN(4); !errors.Is(err, client.ErrNotFound); renewals-- {
 		if ctx.Err() != nil {
-			return // awaitExpiry checks that it expires
+			return // awaitExpiry checks later that the key expires
 		}
 		if renewals <= 0 {
-			think(ctx, thinkTime)
+			harness.Sleep(ctx, thinkTime)
 			_, _, err = c.Get(ctx, key)
 			continue
 		}
 		// Some renewals race with the expiry.
-		think(ctx, time.Duration(r.Int64N(int64(ttl+ttl/10))))
+		harness.Sleep(ctx, time.Duration(r.Int64N(int64(ttl+ttl/10))))
 		sent := time.Now()
 		if _, err = c.Renew(ctx, key, 0); err == nil {
 			renewed = sent
@@ -53,7 +54,7 @@ func (f *features) expireKey(ctx context.Context, c *client.Client, r *rand.Rand
 	}
 }
 
-// awaitExpiry waits until all keys with a TTL have expired, and returns an error if ctx ends first.
+// awaitExpiry polls until all keys with a TTL have expired, or returns an error when ctx is done.
 func awaitExpiry(ctx context.Context, c *client.Client) error {
 	for _, prefix := range []string{ttlPrefix, lockKey} {
 		for {
@@ -61,7 +62,7 @@ func awaitExpiry(ctx context.Context, c *client.Client) error {
 			if err == nil && len(page.Entries) == 0 {
 				break
 			}
-			if think(ctx, 5*thinkTime); ctx.Err() != nil {
+			if harness.Sleep(ctx, 5*thinkTime); ctx.Err() != nil {
 				return fmt.Errorf("not all keys of %s have expired: %v, %v", prefix, page.Entries,
 					err)
 			}
@@ -70,25 +71,26 @@ func awaitExpiry(ctx context.Context, c *client.Client) error {
 	return nil
 }
 
-// lock is what the check needs of a *client.Lock.
+// lock is the subset of *client.Lock that lockHolders uses.
 type lock interface {
 	Err() error
 	Token() raft.Index
 }
 
-// lockHolders checks the successive holders of one lock.
+// lockHolders checks mutual exclusion and fencing tokens across successive holders of one lock.
 type lockHolders struct {
 	mu       sync.Mutex
 	last     lock
 	acquired int
 }
 
-// add returns an error if a new holder overlaps with the previous one, or has no greater token.
+// add records a new holder. It returns an error if the previous holder still holds the lock, or if
+// the fencing token did not increase.
 func (h *lockHolders) add(l lock) error {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if l.Err() != nil {
-		return nil // it was lost before this goroutine ran, so a successor may be recorded already
+		return nil // the lock was already lost, so a later holder may have been recorded
 	}
 	previous := h.last
 	h.last = l
@@ -103,8 +105,8 @@ func (h *lockHolders) add(l lock) error {
 	return nil
 }
 
-// holdLock takes the lock and holds it for up to twice its TTL. It then releases it, or closes its
-// client without releasing it, as a holder that dies.
+// holdLock acquires the lock and holds it for up to twice its TTL. It then either unlocks, or
+// closes its client without unlocking to simulate a crashed holder.
 func (f *features) holdLock(ctx context.Context, _ *client.Client, r *rand.Rand) {
 	c := f.newClient()
 	defer c.Close()
@@ -113,10 +115,10 @@ func (f *features) holdLock(ctx context.Context, _ *client.Client, r *rand.Rand)
 		if err := f.holders.add(l); err != nil {
 			f.report.violation("locks", err.Error())
 		}
-		think(ctx, time.Duration(r.Int64N(int64(2*lockTTL))))
+		harness.Sleep(ctx, time.Duration(r.Int64N(int64(2*lockTTL))))
 		if r.IntN(4) > 0 {
-			_ = l.Unlock(ctx) // if that fails, the key expires
+			_ = l.Unlock(ctx) // on failure the lock's key expires instead
 		}
 	}
-	think(ctx, thinkTime)
+	harness.Sleep(ctx, thinkTime)
 }

@@ -13,11 +13,12 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/scripts/internal/harness"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// faults inflicts one fault after the other. What is drawn depends on the seed alone; who leads
-// then, and how the cluster gets over it, does not.
+// faults injects random faults one at a time. The random choices come from the seed, but a run is
+// not reproducible, because leadership and recovery depend on real timing.
 type faults struct {
 	cluster *cluster
 	report  *report
@@ -25,48 +26,48 @@ type faults struct {
 	ctx     context.Context
 }
 
-// kind is a kind of fault to a server.
-type kind struct {
-	name  string
-	share int // how often it is drawn, among all
-	fits  func(*server) bool
-	harm  func(*faults, *server) // inflicts it, and repairs what it did
+// faultKind describes one type of fault.
+type faultKind struct {
+	name   string
+	weight int // relative probability of being chosen
+	fits   func(*server) bool
+	inject func(*faults, *server) // injects the fault and then undoes it
 }
 
-func every(*server) bool      { return true }
-func small(s *server) bool    { return s.small }
-func slowable(s *server) bool { return s.disk != nil }
-func saved(s *server) bool    { return s.backup != "" }
+func anyServer(*server) bool      { return true }
+func hasSmallDisk(s *server) bool { return s.small }
+func hasSlowDisk(s *server) bool  { return s.disk != nil }
+func hasBackup(s *server) bool    { return s.backup != "" }
 
-var kinds = []kind{
-	{"kill -9", 16, every, func(f *faults, s *server) { f.restart(s, syscall.SIGKILL) }},
-	{"SIGTERM", 10, every, func(f *faults, s *server) { f.restart(s, syscall.SIGTERM) }},
-	{"SIGSTOP", 16, every, (*faults).pause},
-	{"cut links", 12, every, (*faults).cut},
-	{"silent network", 12, every, (*faults).silence},
-	{"all links silent", 3, every, (*faults).silenceAll},
-	{"transfer", 8, every, (*faults).transfer},
-	{"campaign", 4, every, (*faults).campaign},
-	{"all killed", 3, every, (*faults).killAll},
-	{"full disk", 8, small, (*faults).fillDisk},
-	{"lost directory", 5, every, (*faults).loseDirectory},
-	{"older copy", 5, saved, (*faults).restoreCopy},
-	{"slow links", 5, every, (*faults).slowLinks},
-	{"slow syncs", 5, slowable, (*faults).slowSyncs},
-	{hungDisk, 3, slowable, (*faults).hangDisk},
+var kinds = []faultKind{
+	{"kill -9", 16, anyServer, func(f *faults, s *server) { f.restart(s, syscall.SIGKILL) }},
+	{"SIGTERM", 10, anyServer, func(f *faults, s *server) { f.restart(s, syscall.SIGTERM) }},
+	{"SIGSTOP", 16, anyServer, (*faults).pause},
+	{"cut links", 12, anyServer, (*faults).cut},
+	{"silent network", 12, anyServer, (*faults).silence},
+	{"all links silent", 3, anyServer, (*faults).silenceAll},
+	{"transfer", 8, anyServer, (*faults).transfer},
+	{"campaign", 4, anyServer, (*faults).campaign},
+	{"all killed", 3, anyServer, (*faults).killAll},
+	{"full disk", 8, hasSmallDisk, (*faults).fillDisk},
+	{"lost directory", 5, anyServer, (*faults).loseDirectory},
+	{"older copy", 5, hasBackup, (*faults).restoreCopy},
+	{"slow links", 5, anyServer, (*faults).slowLinks},
+	{"slow syncs", 5, hasSlowDisk, (*faults).slowSyncs},
+	{hungDisk, 3, hasSlowDisk, (*faults).hangDisk},
 }
 
-// hungDisk is the kind of fault that always hits the leader.
+// hungDisk is the name of the only fault that always targets the leader.
 const hungDisk = "hung disk"
 
-// choose leaves only the named kinds; all of them if there is no name.
-func choose(names string) error {
+// selectKinds restricts kinds to the comma-separated names. An empty string selects all kinds.
+func selectKinds(names string) error {
 	if names == "" {
 		return nil
 	}
-	var chosen []kind
+	var chosen []faultKind
 	for name := range strings.SplitSeq(names, ",") {
-		k := slices.IndexFunc(kinds, func(k kind) bool { return k.name == name })
+		k := slices.IndexFunc(kinds, func(k faultKind) bool { return k.name == name })
 		if k < 0 {
 			return fmt.Errorf("-faults: there is no kind %q", name)
 		}
@@ -76,24 +77,24 @@ func choose(names string) error {
 	return nil
 }
 
-// run inflicts faults until the context ends.
+// run injects faults until f.ctx is done.
 func (f *faults) run() {
 	total := 0
 	for i := range kinds {
-		total += kinds[i].share
+		total += kinds[i].weight
 	}
 	for f.ctx.Err() == nil {
 		n, k := f.rand.IntN(total), 0
-		for ; n >= kinds[k].share; k++ {
-			n -= kinds[k].share
+		for ; n >= kinds[k].weight; k++ {
+			n -= kinds[k].weight
 		}
-		f.inflict(&kinds[k])
-		f.hold(0.2, 2.5)
+		f.inject(&kinds[k])
+		f.sleepBetween(0.2, 2.5)
 	}
 }
 
-// inflict brings a fault on a server, half of the time on the leader.
-func (f *faults) inflict(k *kind) {
+// inject applies a fault to one server, which is the leader half of the time.
+func (f *faults) inject(k *faultKind) {
 	leads := f.rand.IntN(2) == 0 || k.name == hungDisk
 	s := f.cluster.claim(f.rand, leads, k.fits)
 	if s == nil {
@@ -105,22 +106,24 @@ func (f *faults) inflict(k *kind) {
 		what += ", which leads"
 	}
 	end := f.report.fault(k.name, what)
-	k.harm(f, s)
+	k.inject(f, s)
 	end()
 }
 
-// hold waits for a drawn time, in seconds, unless the run ends.
-func (f *faults) hold(least, most float64) {
-	think(f.ctx, time.Duration((least+f.rand.Float64()*(most-least))*float64(time.Second)))
+// sleepBetween sleeps for a random number of seconds in the given range, or until the run ends.
+func (f *faults) sleepBetween(minSeconds, maxSeconds float64) {
+	seconds := minSeconds + f.rand.Float64()*(maxSeconds-minSeconds)
+	harness.Sleep(f.ctx, time.Duration(seconds*float64(time.Second)))
 }
 
-// restart ends a server and starts it again. Sometimes its directory is copied meanwhile.
+// restart stops a server with sig and starts it again. One time in three, it backs up the data
+// directory while the server is down.
 func (f *faults) restart(s *server, sig syscall.Signal) {
 	f.cluster.stop(s, sig)
 	if f.rand.IntN(3) == 0 {
 		f.cluster.backUp(s)
 	}
-	f.hold(0, 3)
+	f.sleepBetween(0, 3)
 	f.start(s)
 }
 
@@ -132,32 +135,32 @@ func (f *faults) start(s *server) {
 
 func (f *faults) pause(s *server) {
 	s.signal(syscall.SIGSTOP)
-	f.cluster.witness.tell(trace.Paused{Node: s.id})
-	f.hold(0.2, 5)
+	f.cluster.observer.emit(trace.Paused{Node: s.id})
+	f.sleepBetween(0.2, 5)
 	s.signal(syscall.SIGCONT)
-	f.cluster.witness.tell(trace.Resumed{Node: s.id})
+	f.cluster.observer.emit(trace.Resumed{Node: s.id})
 }
 
-// cut lets a server drop the messages that it gets, or those that it sends, or both.
+// cut makes a server drop its incoming Raft messages, its outgoing ones, or both, for a while.
 func (f *faults) cut(s *server) {
 	others := f.cluster.idle()
 	both := [3]wire.Cut{{From: others, To: others}, {From: others}, {To: others}}
 	f.admin(s, "cut", both[f.rand.IntN(3)])
-	f.hold(0.3, 5)
+	f.sleepBetween(0.3, 5)
 	f.admin(s, "cut", wire.Cut{})
 }
 
-// silence stops all bytes from and to a server, also those of clients.
+// silence blocks all network traffic to and from a server for a while, including client traffic.
 func (f *faults) silence(s *server) {
 	f.cluster.network.Silence(func(from, to raft.NodeID) bool { return from == s.id })
-	f.hold(0.3, 6)
+	f.sleepBetween(0.3, 6)
 	f.cluster.network.Silence(nil)
 }
 
-// silenceAll stops all bytes between servers.
+// silenceAll blocks all traffic between servers for a while.
 func (f *faults) silenceAll(*server) {
 	f.cluster.network.Silence(func(from, to raft.NodeID) bool { return from != 0 && to != 0 })
-	f.hold(1, 8)
+	f.sleepBetween(1, 8)
 	f.cluster.network.Silence(nil)
 }
 
@@ -167,16 +170,16 @@ func (f *faults) transfer(s *server) {
 
 func (f *faults) campaign(s *server) { f.admin(s, "campaign", struct{}{}) }
 
-// killAll kills all servers at once that nothing else is being done to, and starts them again.
+// killAll kills s and all unclaimed servers at the same time, and then restarts them.
 func (f *faults) killAll(s *server) {
-	all := append(f.cluster.claimRest(), s)
+	all := append(f.cluster.claimRemaining(), s)
 	defer f.releaseAll(all[:len(all)-1])
 	f.each(all, func(s *server) { f.cluster.stop(s, syscall.SIGKILL) })
-	f.hold(0, 1)
+	f.sleepBetween(0, 1)
 	f.each(all, f.start)
 }
 
-// each does something to several servers at once, and waits until it is done.
+// each calls do concurrently for all the servers and waits for the calls to return.
 func (f *faults) each(all []*server, do func(*server)) {
 	var wait sync.WaitGroup
 	for _, s := range all {
@@ -197,39 +200,40 @@ func (f *faults) fillDisk(s *server) {
 		f.report.note("%v: %v", s.id, err)
 		return
 	}
-	f.hold(1, 5)
+	f.sleepBetween(1, 5)
 	empty()
 }
 
-// admin asks a server for something that only administrators may. What is refused has no effect.
+// admin posts a request to a server's admin API. A failure is logged but is not a violation.
 func (f *faults) admin(s *server, what string, body any) {
 	b, err := json.Marshal(body)
 	if err != nil {
-		panic(err) // the types are wire's
+		panic(err) // wire types always marshal
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
 	defer cancel()
-	if _, err := ask(ctx, "POST", s.listen, "/v1/admin/"+what, b); err != nil {
+	if _, err := rawRequest(ctx, "POST", s.listen, "/v1/admin/"+what, b); err != nil {
 		f.report.note("%s at %v: %.150s", what, s.id, err)
 	}
 }
 
-// sound waits until no server is down, doubtful or far behind, for a while: only then may the next
-// disk lose something, as a majority must keep what it has saved.
-func (f *faults) sound() bool {
+// awaitHealthy waits about 10 s for every server to be up, have a leader, be nearly caught up and
+// no longer suspect data loss. It reports whether that happened. A data-loss fault is safe only in
+// that state, because a quorum must retain every committed entry.
+func (f *faults) awaitHealthy() bool {
 	for range 40 {
 		all := f.cluster.statuses()
 		commit := raft.Index(0)
 		for i := range all {
 			commit = max(commit, all[i].Nodes[0].CommitIndex)
 		}
-		ill := slices.ContainsFunc(all, func(m wire.Metadata) bool {
+		unhealthy := slices.ContainsFunc(all, func(m wire.Metadata) bool {
 			return m.Leader == nil || m.Nodes[0].Doubtful || m.Nodes[0].LastIndex+1000 < commit
 		})
-		if !ill && len(all) == len(f.cluster.all()) {
+		if !unhealthy && len(all) == len(f.cluster.all()) {
 			return true
 		}
-		think(f.ctx, 250*time.Millisecond)
+		harness.Sleep(f.ctx, 250*time.Millisecond)
 	}
 	f.report.note("left out: not all servers are sound")
 	return false

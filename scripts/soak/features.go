@@ -8,10 +8,11 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/raftarium/raftarium/scripts/internal/harness"
 	"github.com/raftarium/raftarium/server/client"
 )
 
-// features is the load that checks watches (watchers.go), and expiry and locks (expiry.go).
+// features is the workload that checks watches (watchers.go), key expiry and locks (expiry.go).
 type features struct {
 	cluster *cluster
 	report  *report
@@ -24,7 +25,7 @@ type features struct {
 	stopWatchers      context.CancelFunc
 }
 
-// startFeatures starts the watchers, and writers that run until ctx ends.
+// startFeatures starts the watchers and writers. The writers run until ctx is done.
 func startFeatures(ctx context.Context, c *cluster, r *report, seed uint64) *features {
 	f := &features{cluster: c, report: r, log: newWatchLog()}
 	for i, step := range []func(context.Context, *client.Client, *rand.Rand){f.writeBatch,
@@ -55,18 +56,18 @@ func startFeatures(ctx context.Context, c *cluster, r *report, seed uint64) *fea
 }
 
 func (f *features) newClient() *client.Client {
-	c, err := client.New(f.cluster.addresses(), client.Options{Give: giveUp})
+	c, err := client.New(f.cluster.addresses(), client.Options{Give: requestTimeout})
 	if err != nil {
-		panic(err) // the addresses are ours
+		panic(err) // the addresses are always valid
 	}
 	return c
 }
 
-// withClients calls use with one new client after another, each for a random time, until use
-// returns true or ctx ends.
+// withClients calls use repeatedly, each time with a new client and a random timeout, until use
+// returns true or ctx is done.
 func (f *features) withClients(ctx context.Context, r *rand.Rand,
 	use func(context.Context, *client.Client) bool) {
-	for finished := false; !finished && ctx.Err() == nil; think(ctx, thinkTime) {
+	for finished := false; !finished && ctx.Err() == nil; harness.Sleep(ctx, thinkTime) {
 		c := f.newClient()
 		limited, cancel := context.WithTimeout(ctx, time.Duration(5+r.IntN(40))*time.Second)
 		finished = use(limited, c)
@@ -75,8 +76,8 @@ func (f *features) withClients(ctx context.Context, r *rand.Rand,
 	}
 }
 
-// finish waits for the writers and checks what the watchers have seen. If the cluster is alive, all
-// keys with a TTL must expire first, and the watchers must catch up.
+// finish waits for the writers and verifies the changes that the watchers received. If the cluster
+// is alive, it first waits for all TTL keys to expire and for the watchers to catch up.
 func (f *features) finish(ctx context.Context, alive bool) {
 	f.writers.Wait()
 	if alive {
@@ -92,7 +93,7 @@ func (f *features) finish(ctx context.Context, alive bool) {
 }
 
 func (f *features) settle(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, settleTime)
+	ctx, cancel := context.WithTimeout(ctx, settleTimeout)
 	defer cancel()
 	defer context.AfterFunc(ctx, f.stopWatchers)()
 	c := f.newClient()
@@ -101,8 +102,8 @@ func (f *features) settle(ctx context.Context) error {
 		return err
 	}
 	var stopped atomic.Bool
-	f.writers.Go(func() { // repeatedly, because one write might fail or fall into a reported gap
-		for ; !stopped.Load(); think(ctx, 10*thinkTime) {
+	f.writers.Go(func() { // repeat, because a write may fail or fall into a compaction gap
+		for ; !stopped.Load(); harness.Sleep(ctx, 10*thinkTime) {
 			_, _ = c.Put(ctx, lastKey, nil)
 		}
 	})
@@ -110,12 +111,12 @@ func (f *features) settle(ctx context.Context) error {
 	stopped.Store(true)
 	f.writers.Wait()
 	if ctx.Err() != nil {
-		return fmt.Errorf("a watcher has not caught up within %v", settleTime)
+		return fmt.Errorf("a watcher has not caught up within %v", settleTimeout)
 	}
 	return nil
 }
 
-// summary describes how much was checked.
+// summary returns a line with the numbers of watch events, expired keys and lock acquisitions.
 func (f *features) summary() string {
 	entries, gaps := 0, 0
 	for _, t := range f.log.transcripts {

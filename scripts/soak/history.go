@@ -11,89 +11,91 @@ import (
 	"github.com/raftarium/raftarium/raft/check/told"
 )
 
-// The clients move to new keys every few seconds, so that the history of each key stays short
-// enough to be judged, and is judged while the run goes on.
+// The clients switch to a fresh set of keys in every epoch. This keeps each key's history short
+// enough for the linearizability checker, and lets it check finished epochs during the run.
 const (
-	chapterTime = 5 * time.Second
-	chapterKeys = 12
+	epochLength  = 5 * time.Second
+	keysPerEpoch = 12
 )
 
-// chapter is the history of the keys of a few seconds.
-type chapter struct {
-	number int
-	mu     sync.Mutex
-	ops    []told.Operation
-	open   int  // operations that have not ended
-	over   bool // no new ones begin
+// epoch holds the operations on one short-lived set of keys.
+type epoch struct {
+	number   int
+	mu       sync.Mutex
+	ops      []told.Operation
+	inFlight int  // operations in flight
+	closed   bool // no new operations start in this epoch
 }
 
-// history collects what clients asked and were told, and judges it chapter by chapter.
+// history records the clients' operations and checks each epoch for linearizability.
 type history struct {
 	report *report
-	begun  time.Time
-	dir    string // for what breaks
+	start  time.Time
+	dir    string // where non-linearizable histories are saved
 
 	mu       sync.Mutex
-	now      *chapter
-	judging  sync.WaitGroup
-	one      sync.Mutex // one chapter is judged at a time
+	current  *epoch
+	checks   sync.WaitGroup
+	checkMu  sync.Mutex // serializes the checks
 	verdicts struct{ keys, undecided int }
 }
 
-// begin takes an operation in. Its key is made of k; end must be called when it has ended.
-func (h *history) begin(op told.Operation, k int) (*told.Operation, *chapter) {
+// begin records the start of an operation on the k-th key of the current epoch. The caller must
+// call end when the operation completes.
+func (h *history) begin(op told.Operation, k int) (*told.Operation, *epoch) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if n := int(time.Since(h.begun) / chapterTime); h.now == nil || h.now.number != n {
-		h.turn(&chapter{number: n})
+	if n := int(time.Since(h.start) / epochLength); h.current == nil || h.current.number != n {
+		h.rotate(&epoch{number: n})
 	}
-	c := h.now
+	c := h.current
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.open++
+	c.inFlight++
 	op.Key = fmt.Sprintf("chapter%d/%d", c.number, k)
-	op.Call, op.Return = h.place(), told.Never
+	op.Call, op.Return = h.timestamp(), told.Never
 	return &op, c
 }
 
-// turn closes the chapter and begins the next one, if there is one.
-func (h *history) turn(next *chapter) {
-	old := h.now
-	h.now = next
+// rotate closes the current epoch and makes next, which may be nil, the current one.
+func (h *history) rotate(next *epoch) {
+	old := h.current
+	h.current = next
 	if old == nil {
 		return
 	}
 	old.mu.Lock()
 	defer old.mu.Unlock()
-	if old.over = true; old.open == 0 {
-		h.judging.Go(func() { h.judge(old) })
+	if old.closed = true; old.inFlight == 0 {
+		h.checks.Go(func() { h.check(old) })
 	}
 }
 
-// place returns the moment as a place in the order of all calls and returns.
-func (h *history) place() int64 { return int64(time.Since(h.begun)) }
+// timestamp returns the monotonic time that orders calls and returns in the history.
+func (h *history) timestamp() int64 { return int64(time.Since(h.start)) }
 
-// end takes what became of an operation.
-func (h *history) end(c *chapter, op *told.Operation, out outcome) {
+// end records the outcome of an operation. If it was the last operation of a closed epoch, end
+// starts the check of that epoch.
+func (h *history) end(c *epoch, op *told.Operation, out outcome) {
 	if out == done {
-		op.Return = h.place()
+		op.Return = h.timestamp()
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if out == done || out == unknown && op.Op != "get" {
 		c.ops = append(c.ops, *op)
 	}
-	if c.open--; c.open == 0 && c.over {
-		h.judging.Go(func() { h.judge(c) })
+	if c.inFlight--; c.inFlight == 0 && c.closed {
+		h.checks.Go(func() { h.check(c) })
 	}
 }
 
-// judge looks for an order of a chapter's operations that explains all answers.
-func (h *history) judge(c *chapter) {
-	h.one.Lock()
-	defer h.one.Unlock()
+// check reports a violation, and saves the history, if the epoch's operations are not linearizable.
+func (h *history) check(c *epoch) {
+	h.checkMu.Lock()
+	defer h.checkMu.Unlock()
 	r := linear.Judge(c.ops, false)
-	h.verdicts.keys += chapterKeys
+	h.verdicts.keys += keysPerEpoch
 	switch r.Verdict {
 	case linear.Unknown:
 		h.verdicts.undecided++
@@ -111,10 +113,10 @@ func (h *history) judge(c *chapter) {
 	c.ops = nil
 }
 
-// close judges what is left and waits for all verdicts. No operation may be under way.
+// close checks the last epoch and waits for all checks. No operation may be in flight.
 func (h *history) close() {
 	h.mu.Lock()
-	h.turn(nil) // the last chapter
+	h.rotate(nil)
 	h.mu.Unlock()
-	h.judging.Wait()
+	h.checks.Wait()
 }

@@ -12,18 +12,20 @@ import (
 	"time"
 
 	"github.com/raftarium/raftarium/raft/check/told"
+	"github.com/raftarium/raftarium/scripts/internal/harness"
 	"github.com/raftarium/raftarium/server/client"
 )
 
-// The clients: most use the Go client, the others ask any server and never repeat a request.
+// goClients clients use the Go client. rawClients clients send plain HTTP requests to random
+// servers and never retry.
 const (
-	goClients  = 12
-	rawClients = 4
-	thinkTime  = 20 * time.Millisecond // mean pause between two requests of a client
-	giveUp     = 15 * time.Second
+	goClients      = 12
+	rawClients     = 4
+	thinkTime      = 20 * time.Millisecond // mean pause between two requests of a client
+	requestTimeout = 15 * time.Second
 )
 
-// load is what the clients do until it is stopped.
+// load is the key-value workload whose history is checked for linearizability.
 type load struct {
 	cluster *cluster
 	history *history
@@ -36,7 +38,7 @@ type load struct {
 	once []string // keys that were written once and acknowledged
 }
 
-// caller is a way of making a request: GET, PUT or DELETE of a key.
+// caller performs a GET, PUT or DELETE of a key, through either the Go client or plain HTTP.
 type caller struct {
 	name string
 	call func(ctx context.Context, method, key string, body []byte) ([]byte, error)
@@ -49,20 +51,21 @@ func (l *load) start() {
 			if i < goClients {
 				l.useClient(i, r)
 			} else {
-				l.run(l.ctx, i, r, l.askAny(r))
+				l.run(l.ctx, i, r, l.callAnyServer(r))
 			}
 		})
 	}
 }
 
-// useClient uses the Go client, and a new one now and then that knows two servers alone.
+// useClient runs the workload through the Go client. It periodically replaces the client with a new
+// one that is given only two addresses, to exercise server discovery.
 func (l *load) useClient(i int, r *rand.Rand) {
 	for l.ctx.Err() == nil {
 		known := l.cluster.addresses()
 		r.Shuffle(len(known), func(i, k int) { known[i], known[k] = known[k], known[i] })
-		c, err := client.New(known[:min(2, len(known))], client.Options{Give: giveUp})
+		c, err := client.New(known[:min(2, len(known))], client.Options{Give: requestTimeout})
 		if err != nil {
-			panic(err) // the addresses are ours
+			panic(err) // the addresses are always valid
 		}
 		ctx, cancel := context.WithTimeout(l.ctx, time.Duration(5+r.IntN(60))*time.Second)
 		l.run(ctx, i, r, callClient(c))
@@ -71,9 +74,9 @@ func (l *load) useClient(i int, r *rand.Rand) {
 	}
 }
 
-// callClient makes requests with the Go client.
+// callClient returns a caller that uses c.
 func callClient(c *client.Client) caller {
-	ask := func(ctx context.Context, method, key string, body []byte) (b []byte, err error) {
+	call := func(ctx context.Context, method, key string, body []byte) (b []byte, err error) {
 		switch method {
 		case http.MethodGet:
 			b, _, err = c.Get(ctx, key)
@@ -84,20 +87,19 @@ func callClient(c *client.Client) caller {
 		}
 		return b, err
 	}
-	return caller{"Go client", ask}
+	return caller{"Go client", call}
 }
 
-// askAny makes each request of some server, once.
-func (l *load) askAny(r *rand.Rand) caller {
+// callAnyServer returns a caller that sends each request to a random server, without retries.
+func (l *load) callAnyServer(r *rand.Rand) caller {
 	return caller{"any server", func(ctx context.Context, method, key string, body []byte) ([]byte,
 		error) {
 		known := l.cluster.addresses()
-		return ask(ctx, method, known[r.IntN(len(known))], "/v1/kv/"+key, body)
+		return rawRequest(ctx, method, known[r.IntN(len(known))], "/v1/kv/"+key, body)
 	}}
 }
 
-// run makes requests, one after the other, until the context ends. A request that was begun is
-// waited for.
+// run issues random requests sequentially until ctx is done. It lets a request in flight complete.
 func (l *load) run(ctx context.Context, i int, r *rand.Rand, by caller) {
 	for ctx.Err() == nil {
 		op := told.Operation{Client: uint32(i + 1), Op: "get"}
@@ -105,43 +107,44 @@ func (l *load) run(ctx context.Context, i int, r *rand.Rand, by caller) {
 		switch kind := r.IntN(100); {
 		case kind < 42:
 			op.Op, op.Value = "put", newValue(i, r)
-			body = inFull(op.Value)
+			body = expandValue(op.Value)
 		case kind < 47:
 			op.Op = "delete"
 		case kind < 55:
 			l.writeOnce(i, r, by)
 			continue
 		}
-		l.do(&op, r.IntN(chapterKeys), body, by)
-		think(ctx, time.Duration(r.Int64N(int64(2*thinkTime))))
+		l.do(&op, r.IntN(keysPerEpoch), body, by)
+		harness.Sleep(ctx, time.Duration(r.Int64N(int64(2*thinkTime))))
 	}
 }
 
 var methods = map[string]string{"get": http.MethodGet, "put": http.MethodPut,
 	"delete": http.MethodDelete}
 
-// do makes one operation on a key of the chapter, and records what became of it.
+// do performs op on the k-th key of the current epoch and records it in the history.
 func (l *load) do(op *told.Operation, k int, body []byte, by caller) {
 	op, c := l.history.begin(*op, k)
 	b, err := l.timed(by, methods[op.Op], op.Key, body)
 	out := outcomeOf(err)
 	if op.Op == "get" && err == nil {
-		op.Got = inShort(b)
+		op.Got = compactValue(b)
 	}
 	l.history.end(c, op, out)
 }
 
-// timed makes a request and reports how it went.
+// timed performs a request and records its latency and outcome in the report.
 func (l *load) timed(by caller, method, key string, body []byte) ([]byte, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), giveUp)
+	ctx, cancel := context.WithTimeout(context.Background(), requestTimeout)
 	defer cancel()
-	begun := time.Now()
+	start := time.Now()
 	b, err := by.call(ctx, method, key, body)
-	l.report.request(by.name+" "+method, outcomeOf(err), time.Since(begun), err)
+	l.report.request(by.name+" "+method, outcomeOf(err), time.Since(start), err)
 	return b, err
 }
 
-// writeOnce writes a key that nobody writes again, or reads one that must be there.
+// writeOnce either writes a new key that is never modified again, or reads back such a key to
+// verify that the acknowledged write was not lost.
 func (l *load) writeOnce(i int, r *rand.Rand, by caller) {
 	l.mu.Lock()
 	var old string
@@ -151,7 +154,7 @@ func (l *load) writeOnce(i int, r *rand.Rand, by caller) {
 	l.mu.Unlock()
 	if old != "" {
 		if b, err := l.timed(by, http.MethodGet, old, nil); outcomeOf(err) == done {
-			l.holds(old, b, err)
+			l.verifyOnce(old, b, err)
 		}
 		return
 	}
@@ -163,8 +166,9 @@ func (l *load) writeOnce(i int, r *rand.Rand, by caller) {
 	}
 }
 
-// holds reports whether a key that was written once is as it was. If not, that is a violation.
-func (l *load) holds(key string, b []byte, err error) bool {
+// verifyOnce reports whether a read of a write-once key returned the original value, and records a
+// violation if it did not.
+func (l *load) verifyOnce(key string, b []byte, err error) bool {
 	switch {
 	case errors.Is(err, client.ErrNotFound):
 		l.report.violation("acknowledged writes", key+" was acknowledged, and is not there")
@@ -176,20 +180,20 @@ func (l *load) holds(key string, b []byte, err error) bool {
 	return false
 }
 
-// readBack reads all keys that were written once, and returns how many are as they were.
+// readBack reads all write-once keys and returns the number that have the expected value.
 func (l *load) readBack(ctx context.Context) (read int) {
 	var mu sync.Mutex
 	var wait sync.WaitGroup
 	for part := range goClients {
 		wait.Go(func() {
-			c, err := client.New(l.cluster.addresses(), client.Options{Give: giveUp})
+			c, err := client.New(l.cluster.addresses(), client.Options{Give: requestTimeout})
 			if err != nil {
-				panic(err) // the addresses are ours
+				panic(err) // the addresses are always valid
 			}
 			defer c.Close()
 			for k := part; k < len(l.once) && ctx.Err() == nil; k += goClients {
 				b, _, err := c.Get(ctx, l.once[k])
-				if outcomeOf(err) != done || !l.holds(l.once[k], b, err) {
+				if outcomeOf(err) != done || !l.verifyOnce(l.once[k], b, err) {
 					continue
 				}
 				mu.Lock()
@@ -202,8 +206,9 @@ func (l *load) readBack(ctx context.Context) (read int) {
 	return read
 }
 
-// newValue makes a value that no other write has. Most are short, some long: it stands for as many
-// bytes as its last number says.
+// newValue returns a unique value in the compact form stored in the history. Its last number is the
+// length of the padding that expandValue adds, which is usually small and occasionally up to 256
+// KiB.
 func newValue(i int, r *rand.Rand) string {
 	size := r.IntN(200)
 	if r.IntN(200) == 0 {
@@ -212,27 +217,18 @@ func newValue(i int, r *rand.Rand) string {
 	return fmt.Sprintf("%d-%x-%d", i, r.Uint64(), size)
 }
 
-// inFull returns the bytes that a value stands for.
-func inFull(value string) []byte {
+// expandValue returns the bytes to write for a value from newValue.
+func expandValue(value string) []byte {
 	size, _ := strconv.Atoi(value[bytes.LastIndexByte([]byte(value), '-')+1:])
 	return append([]byte(value+" "), bytes.Repeat([]byte{'.'}, size)...)
 }
 
-// inShort returns the value that bytes stand for. Damaged ones stand for what nobody has written.
-func inShort(b []byte) string {
+// compactValue is the inverse of expandValue. For corrupt bytes it returns a value that no client
+// has written, so that the linearizability check fails.
+func compactValue(b []byte) string {
 	value, _, _ := bytes.Cut(b, []byte(" "))
-	if s := string(value); len(s) < 80 && bytes.Equal(inFull(s), b) {
+	if s := string(value); len(s) < 80 && bytes.Equal(expandValue(s), b) {
 		return s
 	}
 	return fmt.Sprintf("%d damaged bytes: %.80q", len(b), b)
-}
-
-// think pauses, unless the context ends.
-func think(ctx context.Context, d time.Duration) {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-	case <-ctx.Done():
-	}
 }

@@ -1,7 +1,7 @@
-// Command soak tests a real cluster under faults: servers are processes of 'raftarium serve', and
-// clients write and read while the faults go on. All that clients saw is checked for
-// linearizability, and the events of all servers for the properties of Raft. Other clients check
-// watches, expiry and locks. It exits with status 1 when something is broken.
+// Command soak runs a cluster of real 'raftarium serve' processes and injects faults while clients
+// read and write. It checks the clients' history for linearizability and the servers' events for
+// Raft's safety properties. Additional clients check watches, key expiry and locks. It exits with
+// status 1 if it finds a violation.
 package main
 
 import (
@@ -20,12 +20,13 @@ import (
 	"github.com/raftarium/raftarium/server/client"
 )
 
-// settleTime bounds how long the cluster may take to answer again after the last fault. Machines
-// may be busy: it is for what would never end.
-const settleTime = 2 * time.Minute
+// settleTimeout limits how long the cluster may take to recover after the last fault. It is
+// generous because it should catch only a permanent hang, not a busy machine.
+const settleTimeout = 2 * time.Minute
 
-// hangTime bounds all that comes beside the faults, so that the soak ends whatever happens.
-const hangTime = 15 * time.Minute
+// hangTimeout is the time allowed for setup, recovery and final checks. If the run exceeds its
+// length by this much, the program panics.
+const hangTimeout = 15 * time.Minute
 
 func main() {
 	length := flag.Duration("for", 2*time.Minute, "how long faults go on")
@@ -35,7 +36,7 @@ func main() {
 	only := flag.String("faults", "", "kinds of faults, separated by commas; empty for all")
 	keep := flag.Bool("keep", false, "keep the logs, data and events also when nothing is broken")
 	flag.Parse()
-	if err := choose(*only); err != nil {
+	if err := selectKinds(*only); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(2)
 	}
@@ -59,7 +60,7 @@ func main() {
 		dir)
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
-	time.AfterFunc(*length+hangTime, func() { panic("the soak hangs") })
+	time.AfterFunc(*length+hangTimeout, func() { panic("the soak hangs") })
 	s := soak{ctx: ctx, length: *length, seed: *seed, keep: *keep, report: newReport(os.Stdout)}
 	if err := s.run(path, dir, *servers); err != nil {
 		s.report.violation("the soak itself", err.Error())
@@ -67,7 +68,7 @@ func main() {
 	os.Exit(s.verdict(dir))
 }
 
-// soak is one run.
+// soak holds the state of one run.
 type soak struct {
 	ctx     context.Context
 	length  time.Duration
@@ -84,10 +85,10 @@ func (s *soak) run(program, dir string, servers int) error {
 	}
 	s.cluster = c
 	defer c.close()
-	if !slices.ContainsFunc(c.all(), small) {
+	if !slices.ContainsFunc(c.all(), hasSmallDisk) {
 		s.report.note("full disks are left out: small ones cannot be mounted here")
 	}
-	if err := c.witness.watch(); err != nil {
+	if err := c.observer.watch(); err != nil {
 		return err
 	}
 	var starting sync.WaitGroup
@@ -99,45 +100,46 @@ func (s *soak) run(program, dir string, servers int) error {
 		})
 	}
 	starting.Wait()
-	if !s.answers() {
+	if !s.awaitWritable() {
 		return nil
 	}
 	before := c.memory()
-	h := &history{report: s.report, begun: time.Now(), dir: dir}
+	h := &history{report: s.report, start: time.Now(), dir: dir}
 	clients, end := context.WithCancel(context.Background())
 	defer end()
 	l := &load{cluster: c, history: h, report: s.report, seed: s.seed, ctx: clients}
 	l.start()
 	features := startFeatures(clients, c, s.report, s.seed)
-	s.torture()
-	alive := s.answers()
+	s.injectFaults()
+	alive := s.awaitWritable()
 	end()
 	l.wait.Wait()
 	h.close()
 	features.finish(s.ctx, alive)
 	read := 0
 	if alive {
-		ctx, cancel := context.WithTimeout(s.ctx, settleTime)
+		ctx, cancel := context.WithTimeout(s.ctx, settleTimeout)
 		defer cancel()
 		read = l.readBack(ctx)
 	}
 	s.report.summary()
 	fmt.Printf("histories judged: %d keys, %d undecided\n", h.verdicts.keys, h.verdicts.undecided)
-	fmt.Printf("events judged: %d, and %d missed\n", c.witness.events, c.witness.missed)
+	fmt.Printf("events judged: %d, and %d missed\n", c.observer.events, c.observer.missed)
 	fmt.Printf("keys written once: %d, of which %d were read at the end\n", len(l.once), read)
 	fmt.Println(features.summary())
 	fmt.Printf("memory of the servers: at the start %s, at the end %s\n", before, c.memory())
 	return nil
 }
 
-// torture lets faults go on until the time is over, something is broken, or somebody interrupts.
-func (s *soak) torture() {
+// injectFaults runs faults and membership changes until the time is up, a violation is found or the
+// user interrupts.
+func (s *soak) injectFaults() {
 	ctx, cancel := context.WithTimeout(s.ctx, s.length)
 	defer cancel()
 	var wait sync.WaitGroup
 	f := faults{s.cluster, s.report, rand.New(rand.NewPCG(s.seed, 1000)), ctx}
 	m := members{s.cluster, s.report, rand.New(rand.NewPCG(s.seed, 1001)), ctx}
-	f.sound() // servers that have just begun still doubt that they are new
+	f.awaitHealthy() // a new server with an empty disk suspects data loss at first
 	wait.Go(f.run)
 	wait.Go(m.run)
 	select {
@@ -148,26 +150,28 @@ func (s *soak) torture() {
 	wait.Wait()
 }
 
-// answers waits until a write succeeds. That it never does, although all servers run, is a fault.
-func (s *soak) answers() bool {
-	c, err := client.New(s.cluster.addresses(), client.Options{Give: settleTime})
+// awaitWritable waits for a write to succeed and reports whether one did. All servers are running
+// at this point, so a timeout is a violation.
+func (s *soak) awaitWritable() bool {
+	c, err := client.New(s.cluster.addresses(), client.Options{Give: settleTimeout})
 	if err != nil {
-		panic(err) // the addresses are ours
+		panic(err) // the addresses are always valid
 	}
 	defer c.Close()
 	_, err = c.Put(s.ctx, "alive", nil)
 	if err != nil && s.ctx.Err() == nil {
 		s.report.violation("answering again", fmt.Sprintf("all servers run, and no write succeeds "+
-			"within %v: %v", settleTime, err))
+			"within %v: %v", settleTimeout, err))
 	}
 	return err == nil
 }
 
-// verdict says how to look at what is broken, or removes what was kept.
+// verdict prints the result and returns the exit status. After a violation it explains how to
+// inspect the saved files; otherwise it deletes them, unless -keep is set.
 func (s *soak) verdict(dir string) int {
 	if len(s.report.violations) == 0 {
 		if !s.keep {
-			_ = os.RemoveAll(dir) // nobody needs it
+			_ = os.RemoveAll(dir) // best effort
 		}
 		if s.ctx.Err() != nil {
 			fmt.Println("interrupted; no violation until then")

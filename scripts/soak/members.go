@@ -8,13 +8,14 @@ import (
 	"time"
 
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/scripts/internal/harness"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// changeTime bounds how long a change of the members may take while other faults go on.
-const changeTime = 45 * time.Second
+// changeTimeout limits a membership change, which other faults may delay.
+const changeTimeout = 45 * time.Second
 
-// members replaces one server after the other by a new one, beside the other faults.
+// members repeatedly replaces a server with a new one, concurrently with the other faults.
 type members struct {
 	cluster *cluster
 	report  *report
@@ -24,7 +25,7 @@ type members struct {
 
 func (m *members) run() {
 	for {
-		think(m.ctx, time.Duration(4+m.rand.IntN(12))*time.Second)
+		harness.Sleep(m.ctx, time.Duration(4+m.rand.IntN(12))*time.Second)
 		if m.ctx.Err() != nil {
 			return
 		}
@@ -32,7 +33,7 @@ func (m *members) run() {
 	}
 }
 
-// replace lets a new server learn, then vote, and removes an old one.
+// replace adds a new server as a learner, promotes it to voter, and removes an old server.
 func (m *members) replace() {
 	s, err := m.cluster.add()
 	if err == nil {
@@ -44,7 +45,7 @@ func (m *members) replace() {
 		m.report.violation("the soak itself", err.Error())
 		return
 	}
-	m.cluster.witness.join(s)
+	m.cluster.observer.join(s)
 	is := func(list func(*wire.Configuration) []raft.NodeID) func(*wire.Configuration) bool {
 		return func(c *wire.Configuration) bool { return slices.Contains(list(c), s.id) }
 	}
@@ -52,22 +53,22 @@ func (m *members) replace() {
 	votes := is(func(c *wire.Configuration) []raft.NodeID { return c.Voters })
 	known := func(c *wire.Configuration) bool { return learns(c) || votes(c) }
 	if !m.change("learn", s, wire.ChangeRequest{Learn: []raft.NodeID{s.id},
-		Addresses: map[raft.NodeID]string{s.id: s.front.address}}, known) ||
+		Addresses: map[raft.NodeID]string{s.id: s.proxy.address}}, known) ||
 		!m.change("promote", s, wire.ChangeRequest{Vote: []raft.NodeID{s.id}}, votes) {
 		m.remove(s)
 		return
 	}
-	old := m.cluster.claim(m.rand, m.rand.IntN(2) == 0, every)
+	old := m.cluster.claim(m.rand, m.rand.IntN(2) == 0, anyServer)
 	if old == nil {
-		old = m.cluster.claim(m.rand, false, every)
+		old = m.cluster.claim(m.rand, false, anyServer)
 	}
 	if old == nil {
-		old = s // something is being done to all others
+		old = s // all other servers are busy
 	}
 	m.remove(old)
 }
 
-// remove takes a server out of the configuration, and ends it for good.
+// remove removes a server from the configuration and, if that succeeds, stops and deletes it.
 func (m *members) remove(s *server) {
 	if m.change("remove", s, wire.ChangeRequest{Remove: []raft.NodeID{s.id}},
 		func(c *wire.Configuration) bool {
@@ -79,15 +80,16 @@ func (m *members) remove(s *server) {
 	m.cluster.release(s)
 }
 
-// change asks for a change until the leader's configuration holds it.
+// change retries a membership change until the leader's configuration satisfies holds. It returns
+// false on timeout.
 func (m *members) change(kind string, s *server, c wire.ChangeRequest,
 	holds func(*wire.Configuration) bool) bool {
 	defer m.report.fault(kind, s.id.String())()
 	body, err := json.Marshal(c)
 	if err != nil {
-		panic(err) // the type is wire's
+		panic(err) // wire types always marshal
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), changeTime)
+	ctx, cancel := context.WithTimeout(context.Background(), changeTimeout)
 	defer cancel()
 	for ctx.Err() == nil {
 		leader := m.cluster.leader()
@@ -98,11 +100,12 @@ func (m *members) change(kind string, s *server, c wire.ChangeRequest,
 		}
 		for _, o := range m.cluster.all() {
 			if o.id == leader {
-				_, err = ask(ctx, "POST", o.listen, "/v1/admin/change", body)
+				_, err = rawRequest(ctx, "POST", o.listen, "/v1/admin/change", body)
 			}
 		}
-		think(ctx, 200*time.Millisecond)
+		harness.Sleep(ctx, 200*time.Millisecond)
 	}
-	m.report.note("%s %v: not done after %v; the last answer was: %v", kind, s.id, changeTime, err)
+	m.report.note("%s %v: not done after %v; the last answer was: %v", kind, s.id,
+		changeTimeout, err)
 	return false
 }

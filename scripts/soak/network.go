@@ -10,31 +10,31 @@ import (
 	"github.com/raftarium/raftarium/scripts/internal/relay"
 )
 
-// front is the relay of one server. It carries everything that clients and other servers send to
-// that server, and refuses connections while the server is down.
-type front struct {
-	address  string // by which the others reach the server
+// proxy is the TCP relay in front of one server. All client and peer traffic to the server passes
+// through it. It refuses connections while the server is down.
+type proxy struct {
+	address  string // the address advertised to peers and clients
 	listener net.Listener
 }
 
-// open starts accepting connections for a server.
-func (f *front) open(n *relay.Network, p *process) (err error) {
+// open starts accepting connections and forwarding them to p.
+func (f *proxy) open(n *relay.Network, p *process) (err error) {
 	f.listener, err = n.Listen(p.id, f.address, p.listen)
 	return err
 }
 
-// shut refuses connections until open is called again.
-func (f *front) shut() {
+// close refuses new connections until open is called again.
+func (f *proxy) close() {
 	if f.listener != nil {
 		_ = f.listener.Close()
 	}
 }
 
-// A server says in the head of its first request who it is: to /v1/peer?from=ID, or in the header
-// of a request that it passes on.
+// fromServer extracts the sending server's ID from the start of an HTTP request: from the query of
+// /v1/peer, or from the header of a forwarded client request.
 var fromServer = regexp.MustCompile(`(?i)^GET /v1/peer\?from=(\d+)|\nX-Raftarium-Forwarded: (\d+)`)
 
-// sender returns which server has sent the head of a request, or relay.Client.
+// sender returns the ID of the server that sent the request starting with head, or relay.Client.
 func sender(head []byte) raft.NodeID {
 	found := fromServer.FindSubmatch(head)
 	if found == nil {

@@ -1,50 +1,48 @@
 package main
 
 import (
-	"bufio"
 	"fmt"
 	"io"
 	"os"
 	"os/exec"
-	"path/filepath"
-	"strconv"
 	"strings"
 	"sync"
 	"syscall"
 	"time"
 
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/scripts/internal/harness"
 	"github.com/raftarium/raftarium/scripts/internal/slowdisk"
 	"github.com/raftarium/raftarium/server/supervisor"
 )
 
-// endTime is how long a server may take to end after SIGTERM, until it is killed.
-const endTime = 10 * time.Second
+// stopTimeout is how long a server may take to exit after SIGTERM before it is killed.
+const stopTimeout = 10 * time.Second
 
-// process is one server: 'raftarium serve' while it is up.
+// process is a 'raftarium serve' process, which can be stopped and restarted.
 type process struct {
 	id     raft.NodeID
-	listen string         // where the process listens
-	dir    string         // its data
-	small  bool           // its data is on a disk of its own, which can be filled
-	disk   *slowdisk.Disk // delays its syncs; nil where the system does not allow that
+	listen string         // listen address, behind the proxy
+	dir    string         // parent of the data directory
+	small  bool           // dir is a small tmpfs that a fault can fill
+	disk   *slowdisk.Disk // delays fsync; nil if the system does not support that
 
-	mu    sync.Mutex
-	cmd   *exec.Cmd // nil while it is down
-	input io.Closer
-	gone  chan struct{} // closed when the process has ended
-	ends  bool          // the soak itself has asked it to end
-	log   string
+	mu       sync.Mutex
+	cmd      *exec.Cmd // nil while the process is down
+	input    io.Closer
+	exited   chan struct{} // closed when the process has exited
+	stopping bool          // the exit was requested by terminate
+	log      string
 }
 
-// start runs the server with a command line. died is called if it ends without being asked.
+// start starts the process. If it later exits without a call to terminate, died is called.
 func (p *process) start(children *supervisor.Children, program string, args []string,
 	died func(p *process, why string)) error {
 	log, err := os.OpenFile(p.log, os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o644)
 	if err != nil {
 		return err
 	}
-	defer log.Close() // the process has its own
+	defer log.Close() // the child has its own descriptor
 	fmt.Fprintf(log, "-- %s starts: %s\n", p.id, strings.Join(args, " "))
 	cmd := exec.Command(program, args...)
 	cmd.Stdout, cmd.Stderr = log, log
@@ -54,14 +52,14 @@ func (p *process) start(children *supervisor.Children, program string, args []st
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.cmd, p.input, p.gone, p.ends = cmd, input, make(chan struct{}), false
+	p.cmd, p.input, p.exited, p.stopping = cmd, input, make(chan struct{}), false
 	go func() {
 		err := cmd.Wait()
 		_ = input.Close() // Wait may have closed it
 		p.mu.Lock()
-		asked := p.ends
+		asked := p.stopping
 		p.cmd = nil
-		close(p.gone)
+		close(p.exited)
 		p.mu.Unlock()
 		if !asked {
 			died(p, fmt.Sprint(err))
@@ -70,7 +68,7 @@ func (p *process) start(children *supervisor.Children, program string, args []st
 	return nil
 }
 
-// spawn starts a process that exits with this one, and returns its standard input.
+// spawn starts cmd so that it exits when the soak test does, and returns its standard input.
 func (p *process) spawn(children *supervisor.Children, cmd *exec.Cmd) (io.Closer, error) {
 	if p.disk == nil {
 		return children.Start(cmd)
@@ -89,58 +87,48 @@ func (p *process) closeDisk() {
 	}
 }
 
-// signal sends a signal to the process, if it is up.
+// signal sends sig to the process if it is running.
 func (p *process) signal(sig syscall.Signal) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.cmd != nil {
-		_ = p.cmd.Process.Signal(sig) // it may have ended just now
+		_ = p.cmd.Process.Signal(sig) // it may have just exited
 	}
 }
 
-// end sends a signal that ends the process, and waits until it has ended.
-func (p *process) end(sig syscall.Signal) {
+// terminate sends sig and waits for the process to exit, killing it after stopTimeout.
+func (p *process) terminate(sig syscall.Signal) {
 	p.mu.Lock()
 	if p.cmd == nil {
 		p.mu.Unlock()
 		return
 	}
-	p.ends = true
-	cmd, gone := p.cmd, p.gone
+	p.stopping = true
+	cmd, exited := p.cmd, p.exited
 	_ = cmd.Process.Signal(sig)
 	p.mu.Unlock()
 	select {
-	case <-gone:
-	case <-time.After(endTime):
+	case <-exited:
+	case <-time.After(stopTimeout):
 		_ = cmd.Process.Kill()
-		<-gone
+		<-exited
 	}
 }
 
-// up reports whether the process runs.
+// up reports whether the process is running.
 func (p *process) up() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.cmd != nil
 }
 
-// memory returns what the process holds in memory, in bytes; 0 where that cannot be found out.
+// memory returns the resident memory of the process in bytes, or 0 if it is unavailable.
 func (p *process) memory() uint64 {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.cmd == nil {
 		return 0
 	}
-	f, err := os.Open(filepath.Join("/proc", strconv.Itoa(p.cmd.Process.Pid), "status"))
-	if err != nil {
-		return 0
-	}
-	defer f.Close()
-	for lines := bufio.NewScanner(f); lines.Scan(); {
-		if rest, ok := strings.CutPrefix(lines.Text(), "VmRSS:"); ok {
-			size, _ := strconv.ParseUint(strings.TrimSuffix(strings.TrimSpace(rest), " kB"), 10, 64)
-			return size << 10
-		}
-	}
-	return 0
+	size, _ := harness.Memory(p.cmd.Process.Pid, harness.RSS)
+	return size
 }

@@ -8,41 +8,44 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/raftarium/raftarium/scripts/internal/harness"
 )
 
-// report gathers what happens, for the summary.
+// report collects request statistics, faults and violations for the final summary.
 type report struct {
-	begun time.Time
+	start time.Time
 	out   io.Writer
 
 	mu         sync.Mutex
 	outcomes   [3]int
-	took       map[string][]uint32 // by kind: microseconds of those that are done
+	took       map[string][]uint32 // latencies of successful requests in µs, by kind
 	errors     map[string]int
-	last       time.Time // when a request was done last
-	faults     []*inflicted
+	last       time.Time // time of the latest successful request
+	faults     []*faultRecord
 	violations []string
 	broken     chan struct{} // closed at the first violation
 }
 
-// inflicted is one fault.
-type inflicted struct {
+// faultRecord records one injected fault or membership change.
+type faultRecord struct {
 	kind       string
 	what       string
-	change     bool          // of the members
-	begun, end time.Time     // end is zero while it lasts
-	silence    time.Duration // the longest time without a success that it caused
-	after      time.Duration // how much of that was after its end
+	change     bool          // a membership change, not a fault
+	start, end time.Time     // end is zero while the fault is active
+	outage     time.Duration // longest interval without a success attributed to this fault
+	after      time.Duration // part of the outage that came after end
 }
 
 func newReport(out io.Writer) *report {
-	return &report{begun: time.Now(), out: out, took: map[string][]uint32{},
+	return &report{start: time.Now(), out: out, took: map[string][]uint32{},
 		errors: map[string]int{}, broken: make(chan struct{})}
 }
 
 var numbers = regexp.MustCompile(`[0-9]+`)
 
-// request takes what became of a request of some kind.
+// request records the outcome and latency of a request. A success ends the current outage, which is
+// attributed to a fault.
 func (r *report) request(kind string, out outcome, took time.Duration, err error) {
 	now := time.Now()
 	r.mu.Lock()
@@ -53,8 +56,8 @@ func (r *report) request(kind string, out outcome, took time.Duration, err error
 		return
 	}
 	r.took[kind] = append(r.took[kind], uint32(min(took.Microseconds(), 1<<32-1)))
-	if f := r.cause(); f != nil && !r.last.IsZero() && now.Sub(r.last) > f.silence {
-		f.silence = now.Sub(r.last)
+	if f := r.cause(); f != nil && !r.last.IsZero() && now.Sub(r.last) > f.outage {
+		f.outage = now.Sub(r.last)
 		if f.after = 0; f.end.After(r.last) {
 			f.after = now.Sub(f.end)
 		}
@@ -62,11 +65,12 @@ func (r *report) request(kind string, out outcome, took time.Duration, err error
 	r.last = now
 }
 
-// cause returns the fault that may explain why nothing was done since the last success: the newest
-// that had begun by then, or else the first one after it. Changes of the members go on beside the
-// other faults, and rarely stop anything: they are the cause only where there is no other.
-func (r *report) cause() *inflicted {
-	var fault, change *inflicted
+// cause returns the fault most likely to explain the outage since the last successful request: the
+// latest fault that had started by then, or else the first one that started afterwards. Membership
+// changes run concurrently with faults and rarely cause outages, so one is returned only if no
+// fault qualifies.
+func (r *report) cause() *faultRecord {
+	var fault, change *faultRecord
 	for i := len(r.faults) - 1; i >= 0 && i >= len(r.faults)-10; i-- {
 		f := r.faults[i]
 		found := &fault
@@ -74,7 +78,7 @@ func (r *report) cause() *inflicted {
 			found = &change
 		}
 		over := !f.end.IsZero() && f.end.Before(r.last.Add(-time.Second))
-		if !over && (*found == nil || (*found).begun.After(r.last.Add(atOnce))) {
+		if !over && (*found == nil || (*found).start.After(r.last.Add(attributionSlack))) {
 			*found = f
 		}
 	}
@@ -84,17 +88,18 @@ func (r *report) cause() *inflicted {
 	return fault
 }
 
-// atOnce is how soon after the last success a fault began that has caused the silence behind it.
-const atOnce = 200 * time.Millisecond
+// attributionSlack is how long after the last successful request a fault may start and still count
+// as the start of the outage.
+const attributionSlack = 200 * time.Millisecond
 
-// fault takes a fault that begins. The function ends it.
+// fault records and logs the start of a fault. The caller calls end when the fault is over.
 func (r *report) fault(kind, what string) (end func()) {
 	change := kind == "learn" || kind == "promote" || kind == "remove"
-	f := &inflicted{kind: kind, what: what, change: change, begun: time.Now()}
+	f := &faultRecord{kind: kind, what: what, change: change, start: time.Now()}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.faults = append(r.faults, f)
-	fmt.Fprintf(r.out, "%7.1f s  %s: %s\n", f.begun.Sub(r.begun).Seconds(), kind, what)
+	fmt.Fprintf(r.out, "%7.1f s  %s: %s\n", f.start.Sub(r.start).Seconds(), kind, what)
 	return func() {
 		r.mu.Lock()
 		defer r.mu.Unlock()
@@ -102,14 +107,14 @@ func (r *report) fault(kind, what string) (end func()) {
 	}
 }
 
-// note tells something that happened.
+// note logs a timestamped message.
 func (r *report) note(format string, a ...any) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	fmt.Fprintf(r.out, "%7.1f s  %s\n", time.Since(r.begun).Seconds(), fmt.Sprintf(format, a...))
+	fmt.Fprintf(r.out, "%7.1f s  %s\n", time.Since(r.start).Seconds(), fmt.Sprintf(format, a...))
 }
 
-// violation takes what must never be. The soak ends then.
+// violation records a failed check. The first violation ends the run.
 func (r *report) violation(what, text string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -118,19 +123,19 @@ func (r *report) violation(what, text string) {
 	}
 	if len(r.violations) < 20 {
 		r.violations = append(r.violations, what+": "+text)
-		fmt.Fprintf(r.out, "%7.1f s  VIOLATION of %s: %s\n", time.Since(r.begun).Seconds(), what,
+		fmt.Fprintf(r.out, "%7.1f s  VIOLATION of %s: %s\n", time.Since(r.start).Seconds(), what,
 			text)
 	}
 }
 
-// isBroken reports whether there was a violation.
+// isBroken reports whether a violation has been recorded.
 func (r *report) isBroken() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return len(r.violations) > 0
 }
 
-// summary prints all of it.
+// summary prints the request counts, latency percentiles, outages and most frequent errors.
 func (r *report) summary() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -139,40 +144,40 @@ func (r *report) summary() {
 		r.outcomes[refused], r.outcomes[unknown])
 	for _, kind := range slices.Sorted(maps.Keys(r.took)) {
 		t := slices.Sorted(slices.Values(r.took[kind]))
-		at := func(share float64) float64 { return float64(t[int(share*float64(len(t)-1))]) / 1000 }
+		at := func(share float64) float64 { return float64(harness.Percentile(t, share)) / 1000 }
 		fmt.Fprintf(r.out, "  %-18s ms: p50 %.1f, p99 %.1f, p99.9 %.1f, longest %.0f\n", kind,
 			at(0.5), at(0.99), at(0.999), at(1))
 	}
 	r.summaryOfFaults()
-	often := slices.SortedFunc(maps.Keys(r.errors), func(a, b string) int {
+	byCount := slices.SortedFunc(maps.Keys(r.errors), func(a, b string) int {
 		return r.errors[b] - r.errors[a]
 	})
-	for _, text := range often[:min(len(often), 8)] {
+	for _, text := range byCount[:min(len(byCount), 8)] {
 		fmt.Fprintf(r.out, "  %6d times %.150s\n", r.errors[text], text)
 	}
 }
 
-// summaryOfFaults prints a line for each kind of fault.
+// summaryOfFaults prints the count and the longest outage for each kind of fault.
 func (r *report) summaryOfFaults() {
-	kinds := map[string][]*inflicted{}
-	var worst *inflicted
+	kinds := map[string][]*faultRecord{}
+	var worst *faultRecord
 	for _, f := range r.faults {
 		kinds[f.kind] = append(kinds[f.kind], f)
-		if worst == nil || f.silence > worst.silence {
+		if worst == nil || f.outage > worst.outage {
 			worst = f
 		}
 	}
 	fmt.Fprintf(r.out, "faults: %d; the longest time without a success after each kind\n",
 		len(r.faults))
 	for _, kind := range slices.Sorted(maps.Keys(kinds)) {
-		longest := slices.MaxFunc(kinds[kind], func(a, b *inflicted) int {
-			return int(a.silence - b.silence)
+		longest := slices.MaxFunc(kinds[kind], func(a, b *faultRecord) int {
+			return int(a.outage - b.outage)
 		})
 		fmt.Fprintf(r.out, "  %-18s %3d times, %6.2f s, of that %.2f s after its end\n", kind,
-			len(kinds[kind]), longest.silence.Seconds(), longest.after.Seconds())
+			len(kinds[kind]), longest.outage.Seconds(), longest.after.Seconds())
 	}
 	if worst != nil {
 		fmt.Fprintf(r.out, "longest time without a success: %.2f s, with '%s: %s' at %.1f s\n",
-			worst.silence.Seconds(), worst.kind, worst.what, worst.begun.Sub(r.begun).Seconds())
+			worst.outage.Seconds(), worst.kind, worst.what, worst.start.Sub(r.start).Seconds())
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/raftarium/raftarium/scripts/internal/harness"
 	"github.com/raftarium/raftarium/scripts/internal/stable"
 	"github.com/raftarium/raftarium/server/client"
 )
@@ -17,8 +18,8 @@ var (
 		400 * time.Millisecond, time.Second}
 )
 
-// maxReplaceTime bounds how long a leader whose disk hangs may stay in office. The servers promise
-// 5 s; the rest allows for a machine that is busy with other work.
+// maxReplaceTime limits how long a leader with a hung disk may remain leader. The documented bound
+// is 5 s; the extra time allows for a busy machine.
 const maxReplaceTime = 10 * time.Second
 
 // slowLinks delays all traffic between the servers.
@@ -31,7 +32,7 @@ func (f *faults) slowLinks(*server) {
 	})
 }
 
-// slowSyncs delays every sync, either on one server or on all.
+// slowSyncs delays every fsync, either on s or on all servers.
 func (f *faults) slowSyncs(s *server) {
 	delay, everywhere := syncDelays[f.rand.IntN(len(syncDelays))], f.rand.IntN(3) > 0
 	f.whileHealthy(func(others []*server) {
@@ -47,7 +48,7 @@ func (f *faults) slowSyncs(s *server) {
 	})
 }
 
-// hangDisk blocks all syncs of the leader. Another server must take over and commit.
+// hangDisk blocks all fsyncs of the leader and checks that another server takes over and commits.
 func (f *faults) hangDisk(s *server) {
 	f.whileHealthy(func([]*server) {
 		s.disk.Hang()
@@ -65,7 +66,7 @@ func (f *faults) hangDisk(s *server) {
 					"for %v, and no other server leads", s.id, took))
 				return
 			}
-			think(f.ctx, 100*time.Millisecond)
+			harness.Sleep(f.ctx, 100*time.Millisecond)
 		}
 	})
 }
@@ -74,19 +75,20 @@ func (f *faults) hangDisk(s *server) {
 // cluster has recovered from earlier faults, and claims the other servers so that no membership
 // change removes one of them meanwhile.
 func (f *faults) whileHealthy(fault func(others []*server)) {
-	if !f.sound() {
+	if !f.awaitHealthy() {
 		return
 	}
-	others := f.cluster.claimRest()
+	others := f.cluster.claimRemaining()
 	defer f.releaseAll(others)
 	fault(others)
 }
 
-// requireProgress reports a violation unless the cluster gets a stable leader that commits writes.
+// requireProgress reports a violation unless the cluster elects a stable leader that commits
+// writes.
 func (f *faults) requireProgress(condition string) {
 	c, err := client.New(f.cluster.addresses(), client.Options{})
 	if err != nil {
-		panic(err) // the addresses are ours
+		panic(err) // the addresses are always valid
 	}
 	defer c.Close()
 	probe := progressProbe{f.cluster, c}
@@ -102,7 +104,7 @@ func (f *faults) requireProgress(condition string) {
 	}
 }
 
-// progressProbe lets package stable observe the cluster.
+// progressProbe adapts the cluster to stable.Cluster.
 type progressProbe struct {
 	cluster *cluster
 	client  *client.Client

@@ -26,7 +26,7 @@ func TestSenderIsKnown(t *testing.T) {
 func TestBrokenHistoriesAreReported(t *testing.T) {
 	for name, c := range map[string]struct {
 		read   string
-		out    outcome // of the write
+		out    outcome // outcome of the write
 		broken bool
 	}{
 		"the read shows the write":               {"new", done, false},
@@ -36,7 +36,7 @@ func TestBrokenHistoriesAreReported(t *testing.T) {
 		"what was refused happened all the same": {"new", refused, true},
 	} {
 		r := newReport(io.Discard)
-		h := &history{report: r, begun: time.Now(), dir: t.TempDir()}
+		h := &history{report: r, start: time.Now(), dir: t.TempDir()}
 		op, chapter := h.begin(told.Operation{Client: 1, Op: "put", Value: "new"}, 0)
 		h.end(chapter, op, c.out)
 		op, chapter = h.begin(told.Operation{Client: 2, Op: "get"}, 0)
@@ -59,20 +59,20 @@ func TestLostWritesAreReported(t *testing.T) {
 		"another value":     {"once-2", nil, true},
 	} {
 		l := load{report: newReport(io.Discard)}
-		if l.holds("once-1", []byte(c.value), c.err); l.report.isBroken() != c.broken {
+		if l.verifyOnce("once-1", []byte(c.value), c.err); l.report.isBroken() != c.broken {
 			t.Errorf("%s: a violation is reported: %v", name, l.report.isBroken())
 		}
 	}
 }
 
 func TestDamagedValuesAreSeen(t *testing.T) {
-	whole := inFull("3-ab12-500")
-	if got := inShort(whole); got != "3-ab12-500" || len(whole) < 500 {
+	whole := expandValue("3-ab12-500")
+	if got := compactValue(whole); got != "3-ab12-500" || len(whole) < 500 {
 		t.Errorf("%d bytes stand for %q", len(whole), got)
 	}
 	whole[100] = 'x'
 	for _, b := range [][]byte{whole, whole[:400], nil} {
-		if got := inShort(b); !strings.Contains(got, "damaged") {
+		if got := compactValue(b); !strings.Contains(got, "damaged") {
 			t.Errorf("%.20q... stands for %q", b, got)
 		}
 	}
@@ -84,8 +84,8 @@ func TestSilenceBelongsToTheFaultBeforeIt(t *testing.T) {
 	start := r.last
 	for i, name := range []string{"old", "cause", "later"} {
 		r.fault(name, "")()
-		r.faults[i].begun = start.Add(time.Duration(i-1) * time.Minute)
-		r.faults[i].end = r.faults[i].begun.Add(30 * time.Second)
+		r.faults[i].start = start.Add(time.Duration(i-1) * time.Minute)
+		r.faults[i].end = r.faults[i].start.Add(30 * time.Second)
 	}
 	if f := r.cause(); f == nil || f.kind != "cause" {
 		t.Errorf("the silence is put down to %+v", f)

@@ -16,17 +16,17 @@ import (
 )
 
 const (
-	// watchedPrefix starts the keys that the watchers follow, including TTL keys and the lock.
+	// watchedPrefix is the prefix of all watched keys, including the TTL keys and the lock.
 	watchedPrefix = "watched/"
-	// lastKey is written after everything else. A watcher stops when it has seen it.
+	// lastKey is written after all other keys. A watcher stops when it receives this key.
 	lastKey = watchedPrefix + "last"
 )
 
-// transcript is what one watcher has seen.
+// transcript records the changes that one watcher has received.
 type transcript struct {
-	next    raft.Index            // it has seen all changes before this index, except in gaps
-	changes map[raft.Index]string // all changes of an entry, as changeText describes them
-	gaps    [][2]raft.Index       // half-open ranges that a CompactedError has reported
+	next    raft.Index            // all earlier changes were received, except in gaps
+	changes map[raft.Index]string // concatenated changeText of each log entry
+	gaps    [][2]raft.Index       // half-open index ranges reported by CompactedError
 }
 
 func newTranscript() *transcript { return &transcript{next: 1, changes: map[raft.Index]string{}} }
@@ -47,19 +47,19 @@ func (t *transcript) add(c client.Change) error {
 	return nil
 }
 
-// covers reports whether the watcher must have seen the changes of an index.
+// covers reports whether the watcher should have received the changes at log index i.
 func (t *transcript) covers(i raft.Index) bool {
 	return i < t.next && !slices.ContainsFunc(t.gaps, func(gap [2]raft.Index) bool {
 		return gap[0] <= i && i < gap[1]
 	})
 }
 
-// watchLog collects the writes to watched keys, and what the watchers have seen of them.
+// watchLog holds the outcomes of writes to watched keys and the transcripts of all watchers.
 type watchLog struct {
 	mu           sync.Mutex
 	acknowledged map[raft.Index]string
 	refused      map[string]bool
-	transcripts  []*transcript // each belongs to its watcher until that has stopped
+	transcripts  []*transcript // each is owned by its watcher's goroutine until that exits
 }
 
 func newWatchLog() *watchLog {
@@ -93,10 +93,10 @@ func (l *watchLog) check() error {
 	return nil
 }
 
-// batchValue starts the values that writeBatch writes, each of which is unique.
+// batchValue is the prefix of the unique values that writeBatch writes.
 const batchValue = "batch-"
 
-// writeBatch writes one to three watched keys in one entry.
+// writeBatch writes one to three watched keys in a single log entry.
 func (f *features) writeBatch(_ context.Context, c *client.Client, r *rand.Rand) {
 	var writes []machine.Write
 	text := ""
@@ -117,13 +117,14 @@ func (f *features) writeBatch(_ context.Context, c *client.Client, r *rand.Rand)
 	time.Sleep(time.Duration(r.Int64N(int64(2 * thinkTime))))
 }
 
-// follow extends a transcript until ctx ends or the watch fails. It reports whether it saw lastKey.
+// follow appends watched changes to t until ctx is done or the watch fails. It returns true if the
+// watcher should stop, because it received lastKey or found a violation.
 func (f *features) follow(ctx context.Context, c *client.Client, t *transcript) (finished bool) {
 	for change, err := range c.Watch(ctx, client.WatchOptions{Prefix: watchedPrefix,
 		From: t.next}) {
 		var compacted *client.CompactedError
 		switch {
-		case errors.As(err, &compacted): // as after all servers have restarted from snapshots
+		case errors.As(err, &compacted): // e.g. after all servers restarted from snapshots
 			t.gaps = append(t.gaps, [2]raft.Index{compacted.From, compacted.First})
 			t.next = compacted.First
 		case err == nil:

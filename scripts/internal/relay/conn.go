@@ -8,11 +8,11 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// maxInFlight bounds the chunks that are being delayed in one direction of a connection. When it is
-// reached the relay stops reading, like a full TCP window.
+// maxInFlight limits the number of delayed chunks in one direction of a connection. At the limit
+// the relay stops reading, which acts like a full TCP window.
 const maxInFlight = 1024
 
-// chunk is the result of one read, and the time when it arrives at the other end.
+// chunk is the data from one read, with the time at which it must be delivered.
 type chunk struct {
 	data []byte
 	due  time.Time
@@ -30,7 +30,7 @@ func (n *Network) serve(in net.Conn, to raft.NodeID, target string) {
 		return
 	}
 	from := n.sender(head[:size])
-	time.Sleep(3 * n.pass(from, to)) // SYN, SYN-ACK, and then the first bytes
+	time.Sleep(3 * n.awaitLink(from, to)) // SYN, SYN-ACK, and then the first bytes
 	out, err := net.DialTimeout("tcp", target, time.Second)
 	if err != nil || !n.track(out) {
 		return
@@ -43,8 +43,8 @@ func (n *Network) serve(in net.Conn, to raft.NodeID, target string) {
 	n.forward(out, in, from, to)
 }
 
-// forward copies from src to dst with the link's delay. When either fails or src ends, it closes
-// both. Reading continues while earlier chunks wait, so the delay does not limit the throughput.
+// forward copies from src to dst with the link's delay, and closes both on an error or EOF. It
+// keeps reading while earlier chunks are delayed, so the delay does not limit throughput.
 func (n *Network) forward(dst, src net.Conn, from, to raft.NodeID) {
 	inFlight := make(chan chunk, maxInFlight)
 	n.wait.Go(func() {
@@ -52,8 +52,8 @@ func (n *Network) forward(dst, src net.Conn, from, to raft.NodeID) {
 		buf := make([]byte, 32<<10)
 		for {
 			size, err := src.Read(buf)
-			delay := n.pass(from, to)
-			// The end of the stream is delayed too, as an empty chunk.
+			delay := n.awaitLink(from, to)
+			// EOF is delayed too, as an empty chunk.
 			inFlight <- chunk{bytes.Clone(buf[:size]), time.Now().Add(delay)}
 			if err != nil {
 				return
@@ -64,7 +64,7 @@ func (n *Network) forward(dst, src net.Conn, from, to raft.NodeID) {
 	defer t.close()
 	for c := range inFlight {
 		t.sleep(time.Until(c.due))
-		n.pass(from, to)
+		n.awaitLink(from, to)
 		if _, err := dst.Write(c.data); err != nil {
 			break
 		}

@@ -18,7 +18,7 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// Client is the sender of connections that do not come from a server. They are never delayed.
+// Client is the sender ID of connections that do not come from a server. They are never delayed.
 const Client raft.NodeID = 0
 
 // Network is the set of relays of one cluster. It is safe for concurrent use.
@@ -27,23 +27,24 @@ type Network struct {
 	wait   sync.WaitGroup
 
 	mu        sync.Mutex
-	changed   sync.Cond // signalled when silent or closed changes
+	changed   sync.Cond // signalled when blocked or closed changes
 	roundTrip time.Duration
-	silent    func(from, to raft.NodeID) bool // nil if all traffic passes
+	blocked   func(from, to raft.NodeID) bool // nil if no link is blocked
 	open      map[io.Closer]bool              // listeners and connections
 	closed    bool
 }
 
-// New returns a network without relays. sender identifies who has opened a connection from its
-// first bytes; it returns Client or a server.
+// New returns a Network with no relays. sender inspects the first bytes of a connection and returns
+// the ID of the server that opened it, or Client.
 func New(sender func(head []byte) raft.NodeID) *Network {
 	n := &Network{sender: sender, open: map[io.Closer]bool{}}
 	n.changed.L = &n.mu
 	return n
 }
 
-// Listen starts a relay at address for the server to, which listens at target. Closing the result
-// refuses new connections and keeps the existing ones.
+// Listen starts a relay that listens on address and forwards to target, the real address of the
+// server with ID to. Closing the returned listener refuses new connections but leaves existing ones
+// open.
 func (n *Network) Listen(to raft.NodeID, address, target string) (net.Listener, error) {
 	l, err := net.Listen("tcp", address)
 	if err != nil {
@@ -73,12 +74,12 @@ func (n *Network) SetRoundTrip(d time.Duration) {
 	n.roundTrip = d
 }
 
-// Silence blocks traffic in both directions between the pairs for which between returns true,
-// without closing their connections. Nil lets all traffic pass again.
+// Silence blocks traffic in both directions on every link for which between returns true, without
+// closing its connections. Passing nil unblocks all links.
 func (n *Network) Silence(between func(from, to raft.NodeID) bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	n.silent = between
+	n.blocked = between
 	n.changed.Broadcast()
 }
 
@@ -94,11 +95,11 @@ func (n *Network) Close() {
 	n.wait.Wait()
 }
 
-// pass blocks while the link between two parties is silent, and returns its one-way delay.
-func (n *Network) pass(from, to raft.NodeID) time.Duration {
+// awaitLink waits while the link between from and to is blocked, and returns its one-way delay.
+func (n *Network) awaitLink(from, to raft.NodeID) time.Duration {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	for n.silent != nil && !n.closed && (n.silent(from, to) || n.silent(to, from)) {
+	for n.blocked != nil && !n.closed && (n.blocked(from, to) || n.blocked(to, from)) {
 		n.changed.Wait()
 	}
 	if from == Client {
@@ -107,7 +108,8 @@ func (n *Network) pass(from, to raft.NodeID) time.Duration {
 	return n.roundTrip / 2
 }
 
-// track registers c for Close. If the network is closed already, it closes c and returns false.
+// track registers c to be closed by Close. If the network is already closed, track closes c and
+// returns false.
 func (n *Network) track(c io.Closer) bool {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -126,14 +128,15 @@ func (n *Network) release(c io.Closer) {
 	delete(n.open, c)
 }
 
-// usedPorts has the ports that FreeAddress has returned or found in use.
+// usedPorts is the set of ports that FreeAddress has already returned or found in use.
 var usedPorts sync.Map
 
-// FreeAddress returns a loopback address with a free port, and never the same one twice. The port
-// is below the ephemeral range, so that it is still free when its server restarts.
+// FreeAddress returns a loopback address with an unused port, and never returns the same one twice.
+// The port is below the ephemeral range, so an outgoing connection cannot take it while its server
+// restarts.
 func FreeAddress() (string, error) {
-	if runtime.GOOS == "linux" { // elsewhere net.Listen may take this lock itself
-		// A child that is forked now would inherit the probe's socket, and keep the port until
+	if runtime.GOOS == "linux" { // on other systems net.Listen may take this lock itself
+		// A child forked during the test bind would inherit the socket and hold the port until
 		// exec.
 		syscall.ForkLock.RLock()
 		defer syscall.ForkLock.RUnlock()

@@ -10,8 +10,8 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// connect returns a network and a connection through its relay to an echo server, which is server
-// 2. The first byte of a connection is the ID of its sender.
+// connect starts an echo server as server 2, and returns its network and a connection through its
+// relay. The first byte sent on a connection is taken as the sender's ID.
 func connect(t *testing.T) (*Network, net.Conn) {
 	t.Helper()
 	server, err := net.Listen("tcp", "127.0.0.1:0")
@@ -42,11 +42,11 @@ func connect(t *testing.T) (*Network, net.Conn) {
 	return n, conn
 }
 
-// echo sends text and returns how long it took to come back.
+// echo sends text and returns the round-trip time.
 func echo(t *testing.T, conn net.Conn, text string) time.Duration {
 	t.Helper()
 	start := time.Now()
-	go func() { _, _ = io.WriteString(conn, text) }() // a failure shows in the read
+	go func() { _, _ = io.WriteString(conn, text) }() // a write error makes the read fail
 	got := make([]byte, len(text))
 	if _, err := io.ReadFull(conn, got); err != nil || string(got) != text {
 		t.Fatalf("%.20q came back as %.20q: %v", text, got, err)
@@ -64,7 +64,7 @@ func TestServersAreDelayed(t *testing.T) {
 	if took := echo(t, conn, "again"); took < roundTrip {
 		t.Errorf("a round trip took %v, want at least %v", took, roundTrip)
 	}
-	// These are at least 256 chunks. Delaying one after the other would take 128 round trips.
+	// This is at least 256 chunks. If they were delayed serially, it would take 128 round trips.
 	large := make([]byte, 8<<20)
 	for i := range large {
 		large[i] = byte(i % 251)
@@ -84,7 +84,7 @@ func TestClientsAreNotDelayed(t *testing.T) {
 func TestSilenceHoldsBytesBack(t *testing.T) {
 	n, conn := connect(t)
 	echo(t, conn, "3")
-	n.Silence(func(from, _ raft.NodeID) bool { return from == 1 }) // not this connection
+	n.Silence(func(from, _ raft.NodeID) bool { return from == 1 }) // blocks a different link
 	echo(t, conn, "one")
 	var over atomic.Bool
 	n.Silence(func(from, _ raft.NodeID) bool { return from == 3 })

@@ -4,7 +4,7 @@ package relay
 
 import "time"
 
-// timer sleeps with the precision of Go's timers.
+// timer falls back to time.Sleep on systems without timerfd.
 type timer struct{}
 
 func (*timer) sleep(d time.Duration) { time.Sleep(d) }

@@ -13,13 +13,13 @@ import (
 // notification is struct seccomp_notif of linux/seccomp.h.
 type notification struct {
 	id uint64
-	_  [72]byte // the process, and the call with its arguments
+	_  [72]byte // pid, flags and seccomp_data; unused
 }
 
 // response is struct seccomp_notif_resp of linux/seccomp.h.
 type response struct {
 	id    uint64
-	_     [12]byte // a result in place of the call's own
+	_     [12]byte // val and error; unused
 	flags uint32
 }
 
@@ -90,7 +90,8 @@ func (d *Disk) serve(listener syscall.RawConn) {
 	_ = listener.Read(func(fd uintptr) (done bool) {
 		for pending(fd) {
 			var n notification
-			// This fails if the call was interrupted meanwhile. It is then notified again.
+			// This ioctl fails if the system call was interrupted. The restarted call is reported
+			// again.
 			if ioctl(fd, unix.SECCOMP_IOCTL_NOTIF_RECV, unsafe.Pointer(&n)) == 0 {
 				d.wait.Go(func() { d.respond(listener, n.id) })
 			}
@@ -110,8 +111,8 @@ func pending(fd uintptr) bool {
 	}
 }
 
-// respond lets a suspended call continue after its delay. Errors mean that its process has exited
-// or the Disk is closed.
+// respond waits for the configured delay and then lets the suspended system call continue. Errors
+// are ignored: they mean that the process has exited or the Disk is closed.
 func (d *Disk) respond(listener syscall.RawConn, id uint64) {
 	d.hold()
 	r := response{id: id, flags: unix.SECCOMP_USER_NOTIF_FLAG_CONTINUE}

@@ -12,7 +12,8 @@ import (
 	"time"
 )
 
-// Disk controls the syncs of the processes that it has started. It is safe for concurrent use.
+// Disk delays or blocks the fsync calls of the processes started through it. It is safe for
+// concurrent use.
 type Disk struct {
 	thread   chan func() // runs functions on the thread that has the filter
 	listener io.Closer
@@ -23,8 +24,8 @@ type Disk struct {
 	resumed chan struct{} // not nil while the disk hangs; closed by Resume
 }
 
-// Start starts cmd in a process group of its own, and replaces cmd.SysProcAttr. The process is
-// killed when the Disk is closed or this program exits.
+// Start starts cmd in its own process group, overwriting cmd.SysProcAttr. The process is killed
+// when the Disk is closed or this program exits.
 func (d *Disk) Start(cmd *exec.Cmd) error {
 	cmd.SysProcAttr = childAttributes()
 	result := make(chan error)
@@ -32,14 +33,14 @@ func (d *Disk) Start(cmd *exec.Cmd) error {
 	return <-result
 }
 
-// SetDelay sets the time that is added to each later sync.
+// SetDelay sets the latency added to subsequent fsync calls.
 func (d *Disk) SetDelay(delay time.Duration) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.delay = delay
 }
 
-// Hang blocks all later syncs until Resume is called.
+// Hang blocks subsequent fsync calls until Resume is called.
 func (d *Disk) Hang() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -48,7 +49,7 @@ func (d *Disk) Hang() {
 	}
 }
 
-// Resume lets the syncs continue that Hang has blocked.
+// Resume unblocks the fsync calls blocked by Hang.
 func (d *Disk) Resume() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -66,7 +67,7 @@ func (d *Disk) Close() {
 	d.wait.Wait()
 }
 
-// hold blocks for as long as a sync that starts now has to wait.
+// hold sleeps for the current delay and, if the disk is hung, waits for Resume.
 func (d *Disk) hold() {
 	d.mu.Lock()
 	delay, resumed := d.delay, d.resumed

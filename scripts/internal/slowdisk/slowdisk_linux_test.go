@@ -11,9 +11,9 @@ import (
 	"time"
 )
 
-// TestMain doubles as the child process, which makes the call that each line of its input names and
-// prints the result. The descriptor is invalid, so a call that reaches the kernel returns EBADF
-// without waiting for a real disk.
+// TestMain also acts as the child process. The child reads one system call name per line, makes the
+// call and prints the result. It passes an invalid descriptor, so a call that reaches the kernel
+// returns EBADF without touching a real disk.
 func TestMain(m *testing.M) {
 	if os.Getenv("SLOWDISK_CHILD") == "" {
 		os.Exit(m.Run())
@@ -25,8 +25,8 @@ func TestMain(m *testing.M) {
 	}
 }
 
-// startChild starts the child process. call makes it perform a system call, and returns how long
-// that took.
+// startChild starts the child process. The returned function makes the child perform the named
+// system call and returns its duration.
 func startChild(t *testing.T) (d *Disk, call func(name string) time.Duration) {
 	t.Helper()
 	d, err := New()

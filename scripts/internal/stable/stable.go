@@ -1,4 +1,4 @@
-// Package stable waits until a real cluster has a leader that stays in office and commits writes.
+// Package stable waits until a real cluster has a stable leader that commits writes.
 package stable
 
 import (
@@ -8,29 +8,29 @@ import (
 )
 
 const (
-	// Limit is how long a cluster may hold elections after its conditions have changed.
+	// Limit is the maximum time that Await allows for a stable leader to emerge.
 	Limit = 30 * time.Second
 	// Window is how long writes must succeed in one term for its leader to count as stable.
 	Window = 5 * time.Second
-	// writeTimeout bounds one write. With syncs of 1 s a write takes several seconds.
+	// writeTimeout is generous because a write takes several seconds when each fsync takes 1 s.
 	writeTimeout = 10 * time.Second
 	pollInterval = 100 * time.Millisecond
 )
 
-// Cluster is what Await needs of a cluster.
+// Cluster is the cluster that Await observes.
 type Cluster interface {
 	// Term returns the highest term of the servers that respond, or 0 if none does.
 	Term(ctx context.Context) uint64
-	// Write makes one write.
+	// Write performs one write and waits until it is acknowledged.
 	Write(ctx context.Context) error
 }
 
 // Await writes to a cluster until two writes at least Window apart have succeeded in the same term.
-// It returns that term, and how long it took until the first of these writes was acknowledged. It
-// fails if that takes longer than Limit, or if ctx ends.
+// It returns that term and the time until the first of these writes was acknowledged. It returns an
+// error if that time exceeds Limit or ctx is cancelled.
 func Await(ctx context.Context, c Cluster) (term uint64, took time.Duration, err error) {
 	start := time.Now()
-	var first time.Time // when the first write of term succeeded; zero if none has
+	var first time.Time // time of the first successful write in term; zero if none
 	var lastErr error
 	for {
 		began := time.Now()

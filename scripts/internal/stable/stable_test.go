@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// scripted is a cluster whose term and writes depend on the whole seconds since its start.
+// scripted is a fake Cluster whose term and write results are functions of the elapsed seconds.
 type scripted struct {
 	start  time.Time
 	term   func(second uint64) uint64

@@ -15,33 +15,33 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// outcome is what became of a request.
+// outcome classifies the result of a request for the linearizability check.
 type outcome uint8
 
 const (
-	done    outcome = iota // also a read that found nothing
-	refused                // it did not happen and will not
-	unknown                // it may have happened, or may yet
+	done    outcome = iota // succeeded; includes a read of a missing key
+	refused                // definitely had no effect
+	unknown                // may have taken effect, or may do so later
 )
 
-// outcomeOf reads the outcome out of an error of the Go client.
+// outcomeOf classifies an error returned by the Go client or by rawRequest.
 func outcomeOf(err error) outcome {
-	var no *client.RefusedError
+	var refusal *client.RefusedError
 	switch {
 	case err == nil || errors.Is(err, client.ErrNotFound):
 		return done
-	case errors.As(err, &no):
+	case errors.As(err, &refusal):
 		return refused
 	}
 	return unknown
 }
 
-// asker makes requests without the Go client. A connection is used for one server alone.
-var asker = &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 64}}
+// rawClient is the HTTP client for requests that bypass the Go client.
+var rawClient = &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 64}}
 
-// ask makes one request of one server, without a session and without repeating it. The error is
-// one of the Go client's.
-func ask(ctx context.Context, method, address, path string, body []byte) ([]byte, error) {
+// rawRequest sends one HTTP request to one server, with no client session and no retries. It
+// returns the same error types as the Go client.
+func rawRequest(ctx context.Context, method, address, path string, body []byte) ([]byte, error) {
 	var sent atomic.Bool
 	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{
 		GotConn: func(httptrace.GotConnInfo) { sent.Store(true) }})
@@ -50,7 +50,7 @@ func ask(ctx context.Context, method, address, path string, body []byte) ([]byte
 		return nil, err
 	}
 	req.Header.Set("Authorization", "Bearer "+token)
-	resp, err := asker.Do(req)
+	resp, err := rawClient.Do(req)
 	if err != nil && !sent.Load() {
 		return nil, &client.RefusedError{Text: err.Error()}
 	}

@@ -12,17 +12,18 @@ import (
 	"time"
 
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/scripts/internal/harness"
 	"github.com/raftarium/raftarium/scripts/internal/relay"
 )
 
-// limitTries is how often each limit of the machine is tried in a round.
-const limitTries = 100
+// baselineSamples is the number of samples in one baseline measurement.
+const baselineSamples = 100
 
-// tmpfs is the type of file systems in memory, as statfs returns it.
+// tmpfs is TMPFS_MAGIC, the file system type that statfs reports for tmpfs.
 const tmpfs = 0x01021994
 
-// onDisk returns an error if a directory is in memory, where fsync costs nothing.
-func onDisk(dir string) error {
+// requireDisk returns an error if dir is on tmpfs, where fsync costs nothing.
+func requireDisk(dir string) error {
 	var s syscall.Statfs_t
 	if err := syscall.Statfs(dir, &s); err != nil {
 		return fmt.Errorf("looking at the file system of %s: %w", dir, err)
@@ -34,8 +35,8 @@ func onDisk(dir string) error {
 	return nil
 }
 
-// syncTime returns the median time of a small write with fdatasync. The file has its full length
-// before, so only data is written: no log can be faster with one write at a time.
+// syncTime returns the median latency of a small write followed by fdatasync. The file is
+// preallocated, so no metadata is written. This is a lower bound for any log that syncs each write.
 func syncTime(dir string) (median time.Duration, err error) {
 	f, err := os.Create(filepath.Join(dir, "limit"))
 	if err != nil {
@@ -43,13 +44,13 @@ func syncTime(dir string) (median time.Duration, err error) {
 	}
 	defer func() { err = errors.Join(err, f.Close(), os.Remove(f.Name())) }()
 	value := make([]byte, valueSize)
-	if _, err := f.Write(make([]byte, limitTries*valueSize)); err != nil {
+	if _, err := f.Write(make([]byte, baselineSamples*valueSize)); err != nil {
 		return 0, err
 	}
 	if err := f.Sync(); err != nil {
 		return 0, err
 	}
-	return medianTime(limitTries, func(i int) error {
+	return medianTime(baselineSamples, func(i int) error {
 		if _, err := f.WriteAt(value, int64(i*valueSize)); err != nil {
 			return err
 		}
@@ -57,8 +58,8 @@ func syncTime(dir string) (median time.Duration, err error) {
 	})
 }
 
-// roundTrip returns the median time in which a small message goes to another goroutine and back
-// over a TCP connection on loopback. If delay is not 0, it goes through a relay that adds that.
+// roundTrip returns the median round-trip time of a small message to a TCP echo server on loopback.
+// If delay is not 0, the connection goes through a relay that adds this delay.
 func roundTrip(delay time.Duration) (time.Duration, error) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -74,7 +75,7 @@ func roundTrip(delay time.Duration) (time.Duration, error) {
 		}
 		echoed <- err
 	}()
-	address, tries := l.Addr().String(), limitTries
+	address, tries := l.Addr().String(), baselineSamples
 	if delay > 0 {
 		network := relay.New(func([]byte) raft.NodeID { return anyServer })
 		defer network.Close()
@@ -100,16 +101,16 @@ func roundTrip(delay time.Duration) (time.Duration, error) {
 	return median, errors.Join(err, c.Close(), <-echoed)
 }
 
-// medianTime calls a function several times and returns the median of its times.
+// medianTime calls f repeatedly and returns the median duration of a call.
 func medianTime(tries int, f func(i int) error) (time.Duration, error) {
 	times := make([]time.Duration, tries)
 	for i := range times {
-		begun := time.Now()
+		start := time.Now()
 		if err := f(i); err != nil {
 			return 0, err
 		}
-		times[i] = time.Since(begun)
+		times[i] = time.Since(start)
 	}
 	slices.Sort(times)
-	return percentile(times, 0.5), nil
+	return harness.Percentile(times, 0.5), nil
 }

@@ -20,18 +20,19 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// The bounds of the recording: when a new file begins, and how many are kept.
+// The event recording is rotated at recordingSize bytes, and only the newest files are retained.
 const (
 	recordingSize = 24 << 20
 	recordings    = 3
 )
 
-// witness listens to the events of all servers, as 'raftarium run' does: a hub brings them into one
-// order and holds the checks against them, and a viewer records them.
-type witness struct {
+// observer subscribes to the events of all servers, as 'raftarium run' does. A hub.Hub merges the
+// events into one ordered stream and checks Raft's safety properties, and a websocket client of the
+// hub records the stream to files.
+type observer struct {
 	cluster *cluster
 	log     *os.File
-	count   int // recordings that were begun
+	count   int // number of recording files created
 
 	mu     sync.Mutex
 	hub    *hub.Hub
@@ -40,12 +41,12 @@ type witness struct {
 	missed uint64
 }
 
-// tellTime bounds the wait until something stands in the order of events.
-const tellTime = 2 * time.Second
+// emitTimeout limits the wait for the hub to add an event to the merged stream.
+const emitTimeout = 2 * time.Second
 
-// watch begins to listen, anew if it did before. After a disk has lost something the checks must
-// begin anew: a server that comes back with less than it had saved would be a violation.
-func (w *witness) watch() error {
+// watch starts a new hub, replacing any previous one. It must be called again after a data-loss
+// fault, because the old hub's checks would report the server's missing entries as a violation.
+func (w *observer) watch() error {
 	w.close()
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -55,7 +56,7 @@ func (w *witness) watch() error {
 	}
 	h := hub.New(hub.Config{Cluster: w.cluster.id, Members: members, Secret: secret,
 		Store: "file", Machine: "kv", Title: "soak", Raft: raft.DefaultConfig(),
-		Log: slog.New(&judge{slog.NewTextHandler(w.log, nil), w.cluster.report})})
+		Log: slog.New(&violationHandler{slog.NewTextHandler(w.log, nil), w.cluster.report})})
 	if w.count > 0 {
 		h.Tell(trace.Missed{Count: 1, Why: "the soak listens anew"})
 	}
@@ -67,7 +68,7 @@ func (w *witness) watch() error {
 	front := &http.Server{Handler: h, ReadHeaderTimeout: time.Second}
 	ctx, cancel := context.WithCancel(context.Background())
 	var wait sync.WaitGroup
-	wait.Go(func() { _ = front.Serve(l) }) // ends with Close
+	wait.Go(func() { _ = front.Serve(l) }) // returns when the server is closed
 	wait.Go(func() {
 		if err := w.record(ctx, l.Addr().String()); err != nil && ctx.Err() == nil {
 			fmt.Fprintln(w.log, "the recording has ended:", err)
@@ -76,18 +77,19 @@ func (w *witness) watch() error {
 	w.hub, w.stop = h, func() {
 		cancel()
 		h.Close()
-		_ = front.Close() // nobody else has connected
+		_ = front.Close() // the recorder is the only client
 		wait.Wait()
 	}
 	return nil
 }
 
-func (w *witness) member(s *server) trace.Member {
+func (w *observer) member(s *server) trace.Member {
 	return trace.Member{ID: s.id, Name: s.id.String(), Address: s.listen}
 }
 
-// close ends the listening. The recorder takes the lock until it has ended.
-func (w *witness) close() {
+// close stops the hub and the recorder. It waits without holding w.mu, because the recorder needs
+// that lock.
+func (w *observer) close() {
 	w.mu.Lock()
 	stop := w.stop
 	w.hub, w.stop = nil, nil
@@ -97,8 +99,8 @@ func (w *witness) close() {
 	}
 }
 
-// tell adds what the soak did to a server, and waits until that has its place among the events.
-func (w *witness) tell(body trace.Body) {
+// emit adds an event for an injected fault, and waits until the hub has placed it in the stream.
+func (w *observer) emit(body trace.Body) {
 	w.mu.Lock()
 	h := w.hub
 	w.mu.Unlock()
@@ -107,11 +109,11 @@ func (w *witness) tell(body trace.Body) {
 	}
 	select {
 	case <-h.Tell(body):
-	case <-time.After(tellTime):
+	case <-time.After(emitTimeout):
 	}
 }
 
-func (w *witness) join(s *server) {
+func (w *observer) join(s *server) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.hub != nil {
@@ -119,7 +121,7 @@ func (w *witness) join(s *server) {
 	}
 }
 
-func (w *witness) leave(id raft.NodeID) {
+func (w *observer) leave(id raft.NodeID) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.hub != nil {
@@ -127,8 +129,8 @@ func (w *witness) leave(id raft.NodeID) {
 	}
 }
 
-// record writes all events into files, of which the newest are kept.
-func (w *witness) record(ctx context.Context, address string) error {
+// record reads the merged event stream from the hub at address and writes it to rotating files.
+func (w *observer) record(ctx context.Context, address string) error {
 	conn, _, err := websocket.Dial(ctx, "ws://"+address+"/v1/watch?all", nil)
 	if err != nil {
 		return err
@@ -158,7 +160,7 @@ func (w *witness) record(ctx context.Context, address string) error {
 			}
 			got = len(events)
 			for i := range events {
-				if err := w.keep(&out, remote.Header(), &events[i]); err != nil {
+				if err := w.write(&out, remote.Header(), &events[i]); err != nil {
 					return err
 				}
 			}
@@ -167,8 +169,9 @@ func (w *witness) record(ctx context.Context, address string) error {
 	return failed
 }
 
-// keep writes an event. Each file begins with a key frame, so that it can be read alone.
-func (w *witness) keep(out *recording, h trace.Header, ev *trace.Event) error {
+// write appends an event to the recording. Files are rotated only at a key frame (a full copy of
+// the cluster state), so that each file can be replayed on its own.
+func (w *observer) write(out *recording, h trace.Header, ev *trace.Event) error {
 	w.mu.Lock()
 	w.events++
 	if m, ok := ev.Body.(trace.Missed); ok {
@@ -182,7 +185,7 @@ func (w *witness) keep(out *recording, h trace.Header, ev *trace.Event) error {
 		if err := out.begin(w.recording(w.count), h); err != nil {
 			return err
 		}
-		_ = os.Remove(w.recording(w.count - recordings)) // there may be none
+		_ = os.Remove(w.recording(w.count - recordings)) // the file may not exist
 	}
 	if out.file == nil {
 		return nil
@@ -190,11 +193,11 @@ func (w *witness) keep(out *recording, h trace.Header, ev *trace.Event) error {
 	return out.events.Append(ev)
 }
 
-func (w *witness) recording(n int) string {
+func (w *observer) recording(n int) string {
 	return filepath.Join(w.cluster.dir, fmt.Sprintf("events-%03d.raftrace", n))
 }
 
-// recording is a file of events.
+// recording is an open .raftrace file.
 type recording struct {
 	file   *os.File
 	events *trace.Writer
@@ -218,19 +221,20 @@ func (r *recording) Write(b []byte) (int, error) {
 
 func (r *recording) close() {
 	if r.file != nil {
-		_, _ = r.events.Close(), r.file.Close() // what is there can be read all the same
+		_, _ = r.events.Close(), r.file.Close() // a truncated file is still readable
 	}
 	r.file = nil
 }
 
-// judge is the log of the hub: what it reports as an error is a broken property.
-type judge struct {
+// violationHandler is the hub's log handler. The hub logs failed safety checks at error level, so
+// the handler reports every error record as a violation.
+type violationHandler struct {
 	slog.Handler
 	report *report
 }
 
 // Handle implements slog.Handler.
-func (j *judge) Handle(ctx context.Context, r slog.Record) error {
+func (j *violationHandler) Handle(ctx context.Context, r slog.Record) error {
 	if r.Level >= slog.LevelError {
 		text := r.Message
 		r.Attrs(func(a slog.Attr) bool {
