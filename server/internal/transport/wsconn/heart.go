@@ -122,14 +122,15 @@ func (r reader) Read(b []byte) (int, error) {
 	return n, err
 }
 
-// Sleep waits, unless the context ends.
-func Sleep(ctx context.Context, d time.Duration) {
+// Sleep waits for d or until ctx is done. It reports whether ctx is still active.
+func Sleep(ctx context.Context, d time.Duration) bool {
 	t := time.NewTimer(d)
 	defer t.Stop()
 	select {
 	case <-t.C:
 	case <-ctx.Done():
 	}
+	return ctx.Err() == nil
 }
 
 // Busy says whether reading waits for something else than the other end.
