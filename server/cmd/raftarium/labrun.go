@@ -19,8 +19,8 @@ import (
 
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/internal/lab"
+	"github.com/raftarium/raftarium/server/internal/lab/pageserver"
 	"github.com/raftarium/raftarium/server/internal/lab/report"
-	"github.com/raftarium/raftarium/server/internal/lab/stage"
 	"github.com/raftarium/raftarium/server/internal/lab/step"
 )
 
@@ -30,10 +30,10 @@ type labSession struct {
 	*labOptions
 	out, log io.Writer
 	progress progress
-	page     *stage.Server // nil until there is something to show
-	program  step.Program  // the build that is being tested or shown
-	sources  []string      // the files that --watch monitors
-	failing  []uint64      // the seeds that have failed, newest first
+	page     *pageserver.Server // nil until there is something to show
+	program  step.Program       // the build that is being tested or shown
+	sources  []string           // the files that --watch monitors
+	failing  []uint64           // the seeds that have failed, newest first
 }
 
 func runLab(cmd *cobra.Command, o *labOptions) error {
@@ -95,7 +95,7 @@ func (s *labSession) idle(round context.Context, err error) {
 // status replaces what the page shows with a sentence.
 func (s *labSession) status(text string) {
 	if s.page != nil {
-		s.page.Show(stage.Show{Title: s.name(), Status: text})
+		s.page.Show(pageserver.Show{Title: s.name(), Status: text})
 	}
 }
 
@@ -118,7 +118,7 @@ func (s *labSession) round(ctx, round context.Context) error {
 	l, err := s.prepare(round, r)
 	if err == nil && s.play {
 		seed := max(s.seed, 1)
-		return s.show(ctx, stage.Show{Title: r.Program,
+		return s.show(ctx, pageserver.Show{Title: r.Program,
 			Open: func() (trace.Source, error) { return l.Play(seed) }})
 	}
 	var failure *lab.Failure
@@ -152,7 +152,7 @@ func (s *labSession) round(ctx, round context.Context) error {
 		return err
 	}
 	if !s.noPage && !s.json && (s.watch || isTerminal(s.out) || s.servesPage) {
-		if err := s.show(ctx, stage.Show{Title: r.Program, Open: failure.Open,
+		if err := s.show(ctx, pageserver.Show{Title: r.Program, Open: failure.Open,
 			Verdict: r.Verdict}); err != nil {
 			fmt.Fprintln(s.log, "raftarium: the page cannot be shown:", err)
 		}
@@ -161,7 +161,7 @@ func (s *labSession) round(ctx, round context.Context) error {
 		r.Verdict.Seed)}
 }
 
-func (s *labSession) show(ctx context.Context, what stage.Show) (err error) {
+func (s *labSession) show(ctx context.Context, what pageserver.Show) (err error) {
 	if s.page == nil {
 		if s.page, err = openLabPage(ctx, s.listen, s.log); err != nil {
 			return err

@@ -10,8 +10,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/server/internal/lab/reference"
 	"github.com/raftarium/raftarium/server/internal/lab/report"
-	"github.com/raftarium/raftarium/server/internal/lab/subject"
 )
 
 // These tests are here, and not beside the command, because that package runs under the race
@@ -40,7 +40,7 @@ func TestTheCommand(t *testing.T) {
 
 func findsBug(t *testing.T, command func(...string) *exec.Cmd) {
 	dir, out := t.TempDir(), t.TempDir()
-	if err := subject.WriteCourse(dir, subject.Variant{Bug: "truncate-always"}, 2024); err != nil {
+	if err := reference.WriteCourse(dir, reference.Variant{Bug: "truncate-always"}, 2024); err != nil {
 		t.Fatal(err)
 	}
 	junit, recording := filepath.Join(out, "lab.xml"), filepath.Join(out, "bug.raftrace")

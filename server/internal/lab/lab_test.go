@@ -9,14 +9,14 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/mutant"
 	"github.com/raftarium/raftarium/server/internal/lab/engine"
+	"github.com/raftarium/raftarium/server/internal/lab/reference"
 	"github.com/raftarium/raftarium/server/internal/lab/step"
-	"github.com/raftarium/raftarium/server/internal/lab/subject"
 	"github.com/raftarium/raftarium/server/internal/lab/verdict"
 )
 
-func labFor(t *testing.T, v subject.Variant, i step.Interface) *Lab {
+func labFor(t *testing.T, v reference.Variant, i step.Interface) *Lab {
 	t.Helper()
-	l, err := New(t.Context(), subject.InProcess(v, i), Options{})
+	l, err := New(t.Context(), reference.InProcess(v, i), Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -42,7 +42,7 @@ func failureOf(t *testing.T, bug string) *Failure { return explained(t, bug, tim
 
 func explained(t *testing.T, bug string, shrinking time.Duration) *Failure {
 	t.Helper()
-	l := labFor(t, subject.Variant{Bug: bug, NoNoop: true}, step.Course)
+	l := labFor(t, reference.Variant{Bug: bug, NoNoop: true}, step.Course)
 	failed, _ := search(t, l, 200)
 	if failed == nil {
 		t.Fatalf("%s was not found", bug)
@@ -55,10 +55,10 @@ func explained(t *testing.T, bug string, shrinking time.Duration) *Failure {
 }
 
 func TestCorrectProgramsAreNotAccused(t *testing.T) {
-	for _, c := range subject.Correct() {
+	for _, c := range reference.Correct() {
 		t.Run(c.Name, func(t *testing.T) {
 			l := labFor(t, c.Variant, c.Interface)
-			d, replicates := l.Dialect, c.Variant.Stage != subject.ElectionsOnly
+			d, replicates := l.Dialect, c.Variant.Stage != reference.ElectionsOnly
 			if len(d.Unsure) > 0 || !d.Votes || l.Replicates != replicates || d.Logs != replicates ||
 				d.Claims != replicates || d.Values != replicates {
 				t.Errorf("recognised %+v, %q", d, d.Describe())
@@ -72,12 +72,12 @@ func TestCorrectProgramsAreNotAccused(t *testing.T) {
 
 func TestWorkInProgressIsJudgedOnWhatItHas(t *testing.T) {
 	for _, c := range []struct {
-		v              subject.Variant
+		v              reference.Variant
 		stage, omitted string
 	}{
-		{subject.Variant{Stage: subject.ElectionsOnly}, "elections only", "Figure 8"},
-		{subject.Variant{Stage: subject.NoPersistence}, "never restarted", "a crash right after a vote"},
-		{subject.Variant{Stage: subject.NoSnapshots}, "no snapshots yet", "a stale snapshot"},
+		{reference.Variant{Stage: reference.ElectionsOnly}, "elections only", "Figure 8"},
+		{reference.Variant{Stage: reference.NoPersistence}, "never restarted", "a crash right after a vote"},
+		{reference.Variant{Stage: reference.NoSnapshots}, "no snapshots yet", "a stale snapshot"},
 	} {
 		l := labFor(t, c.v, step.Course)
 		_, totals := search(t, l, 30)
@@ -136,8 +136,8 @@ func TestALivenessFailureIsExplained(t *testing.T) {
 
 func TestASeedGivesTheSameRun(t *testing.T) {
 	for _, i := range []step.Interface{step.Course, step.Maelstrom} {
-		_, first := search(t, labFor(t, subject.Variant{}, i), 40)
-		_, second := search(t, labFor(t, subject.Variant{}, i), 40)
+		_, first := search(t, labFor(t, reference.Variant{}, i), 40)
+		_, second := search(t, labFor(t, reference.Variant{}, i), 40)
 		if first.Hash != second.Hash || first.Runs != 40 || first.Messages < 1000 {
 			t.Errorf("first %+v, then %+v", first, second)
 		}
@@ -146,7 +146,7 @@ func TestASeedGivesTheSameRun(t *testing.T) {
 
 // The shrinker and the page see a run only as its list of commands.
 func TestARunIsRepeatedFromItsCommands(t *testing.T) {
-	l := labFor(t, subject.Variant{}, step.Course)
+	l := labFor(t, reference.Variant{}, step.Course)
 	for seed := uint64(1); seed <= 60; seed++ {
 		o, err := l.Try(t.Context(), seed)
 		if err != nil {

@@ -8,8 +8,8 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
+	"github.com/raftarium/raftarium/server/internal/lab/reference"
 	"github.com/raftarium/raftarium/server/internal/lab/step"
-	"github.com/raftarium/raftarium/server/internal/lab/subject"
 )
 
 // eventsTo reads a source in small pieces.
@@ -73,7 +73,7 @@ func TestThePictureShowsTheDeletionWhenItHappens(t *testing.T) {
 }
 
 func TestABranchRepeatsTheViewersCommandsAndGoesOnAlike(t *testing.T) {
-	src, err := labFor(t, subject.Variant{}, step.Course).Play(1)
+	src, err := labFor(t, reference.Variant{}, step.Course).Play(1)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -104,7 +104,7 @@ func TestABranchRepeatsTheViewersCommandsAndGoesOnAlike(t *testing.T) {
 }
 
 func TestAServerThatSavesNothingIsNotRestarted(t *testing.T) {
-	src, err := labFor(t, subject.Variant{Stage: subject.NoPersistence}, step.Course).Play(1)
+	src, err := labFor(t, reference.Variant{Stage: reference.NoPersistence}, step.Course).Play(1)
 	if err != nil {
 		t.Fatal(err)
 	}

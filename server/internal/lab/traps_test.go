@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/raftarium/raftarium/server/internal/lab/subject"
+	"github.com/raftarium/raftarium/server/internal/lab/reference"
 	"github.com/raftarium/raftarium/server/internal/lab/verdict"
 )
 
@@ -16,7 +16,7 @@ func TestPlantedBugsAreFoundEarly(t *testing.T) {
 	crashes := []string{"commit-beyond-end", "loss-not-repaired"}
 	exhibits := map[string]string{"refused-and-done": "refused-and-done",
 		"old-append-counts": "old-append-counts", "old-answer-counts": "old-answer-counts"}
-	for _, bug := range subject.Bugs() {
+	for _, bug := range reference.Bugs() {
 		if bug.Excluded != "" || slices.Contains(missed, bug.Name) {
 			continue
 		}

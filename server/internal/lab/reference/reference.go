@@ -4,12 +4,12 @@
 //
 // InProcess runs it without a compiler. WriteCourse and WriteMaelstrom write it as Go programs.
 // Both use the adapter in package replica.
-package subject
+package reference
 
 import (
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/lab/reference/replica"
 	"github.com/raftarium/raftarium/server/internal/lab/step"
-	"github.com/raftarium/raftarium/server/internal/lab/subject/replica"
 )
 
 // Variant selects a planted bug, a stage of work, and options that a correct program may have. The

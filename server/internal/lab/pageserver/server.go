@@ -5,7 +5,7 @@
 //	/v1/lab/runs/ID  the source of that Show, in the frames of package wire
 //
 // The page's side is in static/features/lab.
-package stage
+package pageserver
 
 import (
 	"context"

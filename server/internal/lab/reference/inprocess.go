@@ -1,12 +1,12 @@
-package subject
+package reference
 
 import (
 	"cmp"
 	"fmt"
 
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/lab/reference/replica"
 	"github.com/raftarium/raftarium/server/internal/lab/step"
-	"github.com/raftarium/raftarium/server/internal/lab/subject/replica"
 )
 
 // InProcess returns the subject as a program that runs in the caller's process and exchanges the

@@ -1,4 +1,4 @@
-package subject
+package reference
 
 import (
 	"encoding/json"
@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/lab/reference/replica"
 	"github.com/raftarium/raftarium/server/internal/lab/step"
-	"github.com/raftarium/raftarium/server/internal/lab/subject/replica"
 )
 
 // message is a decoded message. Its numbers are float64.

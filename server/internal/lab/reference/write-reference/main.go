@@ -13,21 +13,21 @@ import (
 	"os"
 	"slices"
 
+	"github.com/raftarium/raftarium/server/internal/lab/reference"
 	"github.com/raftarium/raftarium/server/internal/lab/step"
-	"github.com/raftarium/raftarium/server/internal/lab/subject"
 )
 
 func main() {
 	year := flag.Int("year", 2026, "the layout of the MIT lab: 2021, 2024 or 2026")
 	flag.Parse()
 	if err := run(flag.Args(), *year); err != nil {
-		fmt.Fprintln(os.Stderr, "write-subject:", err)
+		fmt.Fprintln(os.Stderr, "write-reference:", err)
 		os.Exit(1)
 	}
 }
 
 func run(args []string, year int) error {
-	cases, bugs := subject.Correct(), subject.Bugs()
+	cases, bugs := reference.Correct(), reference.Bugs()
 	if len(args) == 0 {
 		return json.NewEncoder(os.Stdout).Encode(map[string]any{"Correct": cases, "Bugs": bugs})
 	}
@@ -40,12 +40,12 @@ func run(args []string, year int) error {
 		}
 		cases = append(cases, bug.Case)
 	}
-	i := slices.IndexFunc(cases, func(c subject.Case) bool { return c.Name == args[0] })
+	i := slices.IndexFunc(cases, func(c reference.Case) bool { return c.Name == args[0] })
 	switch {
 	case i < 0:
 		return fmt.Errorf("no program is named %q: run without arguments for a list", args[0])
 	case cases[i].Interface == step.Course:
-		return subject.WriteCourse(args[1], cases[i].Variant, year)
+		return reference.WriteCourse(args[1], cases[i].Variant, year)
 	}
-	return subject.WriteMaelstrom(args[1], cases[i].Variant)
+	return reference.WriteMaelstrom(args[1], cases[i].Variant)
 }

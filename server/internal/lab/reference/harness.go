@@ -1,4 +1,4 @@
-package subject
+package reference
 
 import (
 	"bytes"
@@ -7,8 +7,8 @@ import (
 	"strconv"
 
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/lab/reference/replica"
 	"github.com/raftarium/raftarium/server/internal/lab/step"
-	"github.com/raftarium/raftarium/server/internal/lab/subject/replica"
 )
 
 // harness plays the part that package mit compiles into a student's program: the service, the

@@ -1,4 +1,4 @@
-package subject
+package reference
 
 import (
 	"fmt"
@@ -9,8 +9,8 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/mutant"
+	"github.com/raftarium/raftarium/server/internal/lab/reference/replica"
 	"github.com/raftarium/raftarium/server/internal/lab/step"
-	"github.com/raftarium/raftarium/server/internal/lab/subject/replica"
 )
 
 func TestEveryMutantIsPlantedOrExcluded(t *testing.T) {

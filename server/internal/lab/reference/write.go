@@ -1,4 +1,4 @@
-package subject
+package reference
 
 import (
 	"bytes"
@@ -13,7 +13,7 @@ import (
 	"strings"
 	"text/template"
 
-	"github.com/raftarium/raftarium/server/internal/lab/subject/replica"
+	"github.com/raftarium/raftarium/server/internal/lab/reference/replica"
 )
 
 //go:embed replica/*.go templates
