@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/server"
+	"github.com/raftarium/raftarium/server/supervisor"
 )
 
 // aliases lists the types that package server exports as aliases of internal types. apidiff does
@@ -16,6 +17,10 @@ var aliases = map[string]reflect.Type{
 	"Place":     reflect.TypeFor[server.Place](),
 	"Problem":   reflect.TypeFor[server.Problem](),
 	"Written":   reflect.TypeFor[server.Written](),
+
+	"Children":   reflect.TypeFor[supervisor.Children](),
+	"Etcd":       reflect.TypeFor[supervisor.Etcd](),
+	"EtcdConfig": reflect.TypeFor[supervisor.EtcdConfig](),
 }
 
 func TestNamesOfTheTypesStay(t *testing.T) {

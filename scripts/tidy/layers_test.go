@@ -96,7 +96,7 @@ server/internal/foreign/consul : server/internal/foreign/probe
 server/internal/foreign/vault : server/internal/foreign/probe
 server/internal/foreign/rqlite : server/internal/foreign/probe
 server/internal/foreign/etcd/tap :
-server/internal/web/qrcode :
+server/internal/web/qrcode : server/internal/transport/respond
 server/internal/lab/step : raft
 server/internal/lab/wasi : raft server/internal/lab/step
 server/internal/lab/mit/guest/codec :
@@ -113,7 +113,10 @@ server/internal/lab/engine : raft raft/check/told raft/host raft/machine raft/rn
 server/internal/lab/report : raft/trace server/internal/lab/verdict
 server/internal/lab : raft raft/rng raft/scenario raft/sim raft/trace server/internal/lab/dialect server/internal/lab/engine server/internal/lab/judge server/internal/lab/mit server/internal/lab/native server/internal/lab/step server/internal/lab/verdict server/internal/lab/wasi
 server/attach        : raft raft/trace raft/world server server/adapter server/hub server/internal/transport/address server/internal/admin/hints server/internal/transport/respond server/internal/foreign/etcd server/internal/foreign/probe server/internal/foreign/consul server/internal/foreign/vault server/internal/foreign/rqlite server/internal/foreign/etcd/tap server/wire static
-server/supervisor    : raft raft/textfile raft/trace server server/attach server/internal/auth/tlsconfig server/internal/transport/address server/internal/admin/hints server/internal/transport/respond server/internal/node/api server/internal/transport/wsconn server/internal/transport/peers server/internal/web/qrcode server/hub server/wire store static server/internal/transport/connlimit server/internal/auth/credential server/internal/auth/authz
+server/internal/local/childproc : raft
+server/internal/local/rundir : server store
+server/internal/foreign/etcd/runner : raft raft/trace server/attach server/internal/admin/hints server/internal/local/childproc server/internal/local/rundir
+server/supervisor    : raft raft/textfile raft/trace server server/attach server/internal/auth/tlsconfig server/internal/transport/address server/internal/admin/hints server/internal/transport/respond server/internal/node/api server/internal/transport/wsconn server/internal/transport/peers server/internal/web/qrcode server/hub server/wire store static server/internal/transport/connlimit server/internal/auth/credential server/internal/auth/authz server/internal/local/childproc server/internal/local/rundir server/internal/foreign/etcd/runner
 server/cmd/raftarium : raft raft/textfile raft/trace raft/trace/ndjson raft/world raft/sim raft/sim/swarm raft/branch raft/mutant raft/scenario raft/export raft/shared raft/check raft/check/linear raft/check/told raft/machine viz/scene viz/still store server server/attach server/hub server/supervisor server/client server/internal/transport/address server/internal/admin/hints server/internal/admin/backup server/internal/node/catalog server/internal/lab server/internal/lab/dialect server/internal/lab/native server/internal/lab/report server/internal/lab/step server/internal/lab/pageserver server/internal/foreign/etcd/etcdctl server/internal/auth/tlsconfig server/internal/node/ttl server/internal/web/pagebuild server/internal/web/qrcode server/wire static server/internal/auth/credential
 
 wasm/line            : raft raft/trace server/wire

@@ -10,11 +10,11 @@ import (
 	"net/url"
 	"strconv"
 	"strings"
-	"syscall"
 	"time"
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/server/internal/local/childproc"
 	"github.com/raftarium/raftarium/server/internal/transport/respond"
 	"github.com/raftarium/raftarium/server/wire"
 )
@@ -85,7 +85,7 @@ func (s *Supervisor) known(id raft.NodeID) (*process, error) {
 // running finds a node that is up. The caller holds the lock.
 func (s *Supervisor) running(id raft.NodeID) (*process, error) {
 	p, err := s.known(id)
-	if err == nil && p.cmd == nil {
+	if err == nil && p.Cmd == nil {
 		err = fmt.Errorf("%v is down", id)
 	}
 	return p, err
@@ -99,25 +99,7 @@ func (s *Supervisor) kill(ctx context.Context, id raft.NodeID) error {
 		s.mu.Unlock()
 		return err
 	}
-	return s.end(ctx, p)
-}
-
-// end kills a process that runs and waits until it is seen to have ended. It is called under the
-// lock, and lets it go.
-func (s *Supervisor) end(ctx context.Context, p *process) error {
-	p.killed = true
-	err := p.signal(syscall.SIGKILL)
-	gone := p.gone
-	s.mu.Unlock()
-	if err != nil {
-		return err
-	}
-	select {
-	case <-gone:
-		return nil
-	case <-ctx.Done():
-		return fmt.Errorf("%v was killed and has not exited yet; try again", p.id)
-	}
+	return p.Kill(ctx, p.id, &s.mu)
 }
 
 // pause stops a process, or lets it go on.
@@ -128,16 +110,16 @@ func (s *Supervisor) pause(id raft.NodeID, stop bool) error {
 	switch {
 	case err != nil:
 		return err
-	case stop && p.paused:
+	case stop && p.Paused:
 		return fmt.Errorf("%v is paused already", id)
-	case !stop && !p.paused:
+	case !stop && !p.Paused:
 		return fmt.Errorf("%v is not paused", id)
 	}
 	done, body := "resumed", trace.Body(trace.Resumed{Node: id})
 	if stop {
 		done, body = "paused", trace.Paused{Node: id}
 	}
-	if err := suspend(p.cmd.Process, stop); err != nil {
+	if err := childproc.Suspend(p.Cmd.Process, stop); err != nil {
 		return fmt.Errorf("%v cannot be %s: %w", id, done, err)
 	}
 	p.setPaused(stop)
@@ -158,10 +140,10 @@ func (s *Supervisor) restart(id raft.NodeID) error {
 	case err != nil:
 	case s.stopping:
 		err = errEnding
-	case p.cmd != nil:
+	case p.Cmd != nil:
 		err = fmt.Errorf("%v is running", id)
 	}
-	empty := err == nil && p.ended && (s.cfg.Store == "memory" || !s.hasData(id))
+	empty := err == nil && p.HasRun && (s.cfg.Store == "memory" || !s.hasData(id))
 	s.mu.Unlock()
 	switch {
 	case err != nil:
@@ -175,7 +157,7 @@ func (s *Supervisor) restart(id raft.NodeID) error {
 func (s *Supervisor) campaign(ctx context.Context, id raft.NodeID) error {
 	s.mu.Lock()
 	p, err := s.running(id)
-	if err == nil && p.paused {
+	if err == nil && p.Paused {
 		err = fmt.Errorf("%v is paused; it does nothing until it is resumed", id)
 	}
 	s.mu.Unlock()

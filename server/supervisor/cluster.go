@@ -3,11 +3,8 @@ package supervisor
 import (
 	"crypto/rand"
 	"encoding/hex"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"math/big"
-	"net"
 	"os"
 	"path/filepath"
 	"slices"
@@ -17,6 +14,7 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server"
+	"github.com/raftarium/raftarium/server/internal/local/rundir"
 	"github.com/raftarium/raftarium/store"
 )
 
@@ -47,10 +45,7 @@ func openCluster(cfg Config) (c cluster, unlock func(), err error) {
 	if err := checkDir(cfg.Dir); err != nil {
 		return c, nil, err
 	}
-	if err := os.MkdirAll(cfg.Dir, 0o700); err != nil {
-		return c, nil, fmt.Errorf("making the data directory %s: %w", cfg.Dir, err)
-	}
-	if unlock, err = lock(cfg.Dir); err != nil {
+	if unlock, err = rundir.Lock(cfg.Dir); err != nil {
 		return c, nil, err
 	}
 	if c, err = readCluster(cfg); err != nil {
@@ -125,44 +120,28 @@ func (c *cluster) differs(now *cluster) string {
 	return strings.Join(all, ", and with ")
 }
 
-// mostHeld bounds cluster.json, in bytes.
-const mostHeld = 1 << 20
-
 // write makes cluster.json say what is so now.
 func (c *cluster) write(dir string) error {
-	text, err := json.MarshalIndent(c, "", "  ")
-	if err != nil {
-		return err
-	}
-	return store.WriteWhole(filepath.Join(dir, "cluster.json"), append(text, '\n'), 0o644)
+	return rundir.WriteSettings(filepath.Join(dir, "cluster.json"), c, 0o644)
 }
 
 // readHeld reads what cluster.json says; nil when there is none.
 func readHeld(path string) (*cluster, error) {
-	b, err := server.ReadText(path, mostHeld)
+	var c cluster
+	err := rundir.ReadSettings(path, &c)
 	if errors.Is(err, os.ErrNotExist) {
 		return nil, nil
 	}
 	if err != nil {
-		return nil, fmt.Errorf("reading the settings of the cluster: %w", err)
-	}
-	var c cluster
-	if err := json.Unmarshal(b, &c); err != nil {
-		return nil, damagedSettings(path, err.Error())
+		return nil, err
 	}
 	if c.UUID == uuid.Nil || c.Nodes < 1 {
-		return nil, damagedSettings(path, "it does not name a cluster")
+		return nil, rundir.Damaged(path, "it does not name a cluster")
 	}
 	if !c.countable() {
-		return nil, damagedSettings(path, "its list of nodes is not valid")
+		return nil, rundir.Damaged(path, "its list of nodes is not valid")
 	}
 	return &c, nil
-}
-
-// damagedSettings says what can be done about a cluster.json that cannot be used.
-func damagedSettings(path, why string) error {
-	return fmt.Errorf("%s is damaged: %s; restore the file from a backup, or start a new cluster "+
-		"in another --data", path, why)
 }
 
 // countable reports whether the nodes have ids of their own, and are no more than there may be.
@@ -191,28 +170,6 @@ func keepSecret(path string) (string, error) {
 	_, _ = rand.Read(raw[:]) // never fails, as its documentation says
 	s = hex.EncodeToString(raw[:])
 	return s, store.WriteWhole(path, []byte(s+"\n"), 0o600)
-}
-
-// FreeAddresses returns n addresses on 127.0.0.1 whose ports are free. They are below the ports
-// that the system uses for outgoing connections, so a node finds its port free after a restart.
-func FreeAddresses(n int) ([]string, error) {
-	var found []string
-	for try := 0; len(found) < n && try < 1000; try++ {
-		port, err := rand.Int(rand.Reader, big.NewInt(20000))
-		if err != nil {
-			return nil, err
-		}
-		l, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", 11000+port.Int64()))
-		if err != nil {
-			continue
-		}
-		defer l.Close() // all are held until all are found
-		found = append(found, l.Addr().String())
-	}
-	if len(found) < n {
-		return nil, fmt.Errorf("finding %d free ports on 127.0.0.1: too few are free", n)
-	}
-	return found, nil
 }
 
 func (c *cluster) path(name string) string { return filepath.Join(c.dir, name) }

@@ -113,7 +113,7 @@ func (s *Supervisor) askCuts(p *process) uint64 {
 func (s *Supervisor) awaitCuts(ctx context.Context, p *process, change uint64) {
 	for {
 		s.mu.Lock()
-		known, step := p.cuts.applied >= change || p.paused || !p.cuts.working, p.cuts.step
+		known, step := p.cuts.applied >= change || p.Paused || !p.cuts.working, p.cuts.step
 		s.mu.Unlock()
 		if known {
 			return
@@ -131,7 +131,7 @@ func (s *Supervisor) awaitCuts(ctx context.Context, p *process, change uint64) {
 func (s *Supervisor) applyCuts(p *process) {
 	for {
 		s.mu.Lock()
-		change, up := p.cuts.asked, p.cmd != nil
+		change, up := p.cuts.asked, p.Cmd != nil
 		to := s.cutFrom(p.id)
 		s.mu.Unlock()
 		var err error

@@ -60,7 +60,7 @@ func (s *Supervisor) entry() (raft.NodeID, context.Context) {
 	var best *process
 	for _, id := range s.roster.ids() {
 		p := s.nodes[id]
-		if p.cmd == nil || p.paused {
+		if p.Cmd == nil || p.Paused {
 			continue
 		}
 		if best == nil || leader != nil && leader.ID == id {

@@ -59,7 +59,7 @@ func TestANodeThatIsPausedIsNotWaitedFor(t *testing.T) {
 		{"HEAD", "refused", http.StatusServiceUnavailable},
 	} {
 		cmd := exec.Command("sleep", "60")
-		if _, err := built.starter.start(cmd); err != nil {
+		if _, err := built.starter.Start(cmd); err != nil {
 			t.Fatal(err)
 		}
 		p.begin(cmd)

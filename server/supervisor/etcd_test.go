@@ -176,15 +176,9 @@ func TestWhatCannotRunAsEtcdIsExplained(t *testing.T) {
 			t.Errorf("%v: it says %q, %v; want %q", c.args, said, err, c.says)
 		}
 	}
-	if _, _, err := openEtcdDir(ours, 3); err == nil || !strings.Contains(err.Error(),
-		"belongs to a cluster of Raftarium's own servers") {
-		t.Errorf("a directory of ours: %v", err)
-	}
 	theirs := t.TempDir()
-	if _, unlock, err := openEtcdDir(theirs, 3); err != nil {
-		t.Error(err)
-	} else {
-		unlock()
+	if err := os.WriteFile(theirs+"/etcd.json", []byte("{}"), 0o600); err != nil {
+		t.Fatal(err)
 	}
 	if err := checkDir(theirs); err == nil || !strings.Contains(err.Error(), "--engine etcd") {
 		t.Errorf("a directory of etcd: %v", err)

@@ -19,6 +19,7 @@ import (
 	"github.com/raftarium/raftarium/server/internal/node/api"
 	"github.com/raftarium/raftarium/server/internal/transport/connlimit"
 	"github.com/raftarium/raftarium/server/internal/transport/respond"
+	"github.com/raftarium/raftarium/server/internal/web/qrcode"
 	"github.com/raftarium/raftarium/server/wire"
 	"github.com/raftarium/raftarium/static"
 )
@@ -56,7 +57,7 @@ func newFront(s *Supervisor) (*front, error) {
 	mux.Handle("GET /v1/attach", f.asked)
 	mux.Handle("POST /v1/attach", f.asked)
 	mux.Handle("GET /v1/class/{name}", f.classes)
-	mux.HandleFunc("GET /v1/qr", code)
+	mux.HandleFunc("GET /v1/qr", qrcode.ServeSVG)
 	mux.Handle("GET /v1/status", api.OfCluster(s.cluster.UUID,
 		f.guard.Client(http.HandlerFunc(f.status))))
 	mux.HandleFunc("GET /healthz", f.health)

@@ -61,7 +61,7 @@ func (s *Supervisor) certificateMetric() string {
 func (s *Supervisor) metricsOf(ctx context.Context, id raft.NodeID) string {
 	s.mu.Lock()
 	p := s.nodes[id]
-	asleep := p.cmd == nil || p.paused
+	asleep := p.Cmd == nil || p.Paused
 	s.mu.Unlock()
 	if asleep {
 		return ""

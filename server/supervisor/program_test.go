@@ -24,6 +24,7 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
+	"github.com/raftarium/raftarium/server/internal/local/childproc"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -33,13 +34,13 @@ const patience = 40 * time.Second
 // built is the program, and starts what starts it: what it starts dies with the tests.
 var built struct {
 	path    string
-	starter *starter
+	starter *childproc.Starter
 }
 
 func TestMain(m *testing.M) {
 	dir, err := os.MkdirTemp("", "raftarium")
 	if err == nil {
-		built.path, built.starter = filepath.Join(dir, "raftarium"), newStarter()
+		built.path, built.starter = filepath.Join(dir, "raftarium"), childproc.NewStarter()
 		build := exec.Command("go", "build", "-o", built.path,
 			"github.com/raftarium/raftarium/server/cmd/raftarium")
 		build.Env = append(os.Environ(), "CGO_ENABLED=0") // as it is shipped, and already compiled
@@ -101,7 +102,7 @@ func run(t *testing.T, dir string, args ...string) *program {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := built.starter.start(p.cmd); err != nil {
+	if _, err := built.starter.Start(p.cmd); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(p.kill)

@@ -37,7 +37,7 @@ func (s *Supervisor) wipe(ctx context.Context, id raft.NodeID, by string) error 
 	if err == nil && len(s.roster.ids()) == 1 {
 		err = fmt.Errorf("%v is the only server, so no other server has its data", id)
 	}
-	if err != nil || p.cmd == nil {
+	if err != nil || p.Cmd == nil {
 		s.mu.Unlock()
 		if err != nil {
 			return err
@@ -45,7 +45,7 @@ func (s *Supervisor) wipe(ctx context.Context, id raft.NodeID, by string) error 
 		return s.replace(id, by)
 	}
 	p.wiped = by
-	if err := s.end(ctx, p); err != nil {
+	if err := p.Kill(ctx, p.id, &s.mu); err != nil {
 		return err
 	}
 	return s.replace(id, by)
@@ -81,7 +81,7 @@ func (s *Supervisor) begetHeir(old raft.NodeID) (raft.NodeID, error) {
 		return 0, err
 	case s.stopping:
 		return 0, errEnding
-	case p.cmd != nil:
+	case p.Cmd != nil:
 		return 0, fmt.Errorf("%v is running", old)
 	}
 	if err := p.whyGone(); err != nil {

@@ -23,18 +23,15 @@ import (
 	"github.com/raftarium/raftarium/server/hub"
 	"github.com/raftarium/raftarium/server/internal/auth/credential"
 	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
+	"github.com/raftarium/raftarium/server/internal/local/childproc"
 	"github.com/raftarium/raftarium/server/internal/transport/peers"
 	"github.com/raftarium/raftarium/store"
 )
 
-// restartAfter is how long a node that died by itself stays down; tellTime bounds how long its
-// end is waited for to take its place in the order.
+// tellTime bounds how long the end of a node is waited for to take its place in the order.
 const (
-	restartAfter = time.Second
-	longestRest  = time.Minute // and one that dies again and again
-	atOnce       = 5 * time.Second
-	tellTime     = 2 * time.Second
-	settleTime   = time.Second // so long the nodes' last words may take to their viewers
+	tellTime   = 2 * time.Second
+	settleTime = time.Second // so long the nodes' last words may take to their viewers
 )
 
 // Config is what a supervisor is told.
@@ -84,7 +81,7 @@ type Supervisor struct {
 	front    *front
 	groups   atomic.Pointer[[]string] // the names of all groups, see learnGroups
 	learning sync.Mutex               // held while a node is asked for them
-	starter  *starter
+	starter  *childproc.Starter
 	listener net.Listener
 	asker    *http.Client
 	unlock   func()
@@ -129,9 +126,10 @@ func Start(cfg Config) (*Supervisor, error) {
 		unlock()
 		return nil, err
 	}
-	s := &Supervisor{cfg: cfg, cluster: c, roster: who, starter: newStarter(), listener: l,
-		unlock: unlock, asker: peers.NewForwarder(nil, nil), nodes: map[raft.NodeID]*process{},
-		cuts: map[direction]bool{}, news: make(news, mostNews), identity: identity}
+	s := &Supervisor{cfg: cfg, cluster: c, roster: who, starter: childproc.NewStarter(),
+		listener: l, unlock: unlock, asker: peers.NewForwarder(nil, nil),
+		nodes: map[raft.NodeID]*process{}, cuts: map[direction]bool{},
+		news: make(news, mostNews), identity: identity}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	if err := s.begin(); err != nil {
 		s.Stop()
@@ -183,11 +181,10 @@ func (s *Supervisor) TokenFile() string { return s.cluster.path("token") }
 func (s *Supervisor) Stop() {
 	s.mu.Lock()
 	s.stopping = true
-	var up []*os.Process
-	var gone []chan struct{}
+	var running []childproc.Process
 	for _, p := range s.nodes {
-		if p.cmd != nil {
-			up, gone = append(up, p.cmd.Process), append(gone, p.gone)
+		if p.Cmd != nil {
+			running = append(running, p.Process)
 		}
 	}
 	s.mu.Unlock()
@@ -195,19 +192,14 @@ func (s *Supervisor) Stop() {
 	if s.front != nil {
 		s.front.close()
 	}
-	for _, proc := range up {
-		terminate(proc)
-	}
-	for _, c := range gone {
-		<-c // a process that does not end by itself is killed
-	}
+	childproc.Terminate(running)
 	s.cancel()
 	if s.hub != nil {
 		s.hub.Settle(settleTime)
 		s.hub.Close()
 	}
 	s.wait.Wait()
-	s.starter.close()
+	s.starter.Close()
 	s.asker.CloseIdleConnections()
 	s.unlock()
 }
@@ -216,8 +208,8 @@ func (s *Supervisor) Stop() {
 func (s *Supervisor) Pid(id raft.NodeID) int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if p := s.nodes[id]; p != nil && p.cmd != nil {
-		return p.cmd.Process.Pid
+	if p := s.nodes[id]; p != nil && p.Cmd != nil {
+		return p.Cmd.Process.Pid
 	}
 	return 0
 }
@@ -234,12 +226,12 @@ func (s *Supervisor) launch(id raft.NodeID, by string) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	p := s.nodes[id]
-	if s.stopping || p.cmd != nil {
+	if s.stopping || p.Cmd != nil {
 		return nil
 	}
 	_ = s.credentials.Secret.Reload() // the new process knows only what the file holds now
 	cmd := s.command(id)
-	pipe, err := s.starter.start(cmd)
+	pipe, err := s.starter.Start(cmd)
 	if err != nil {
 		return fmt.Errorf("starting the process of %v: %w", id, err)
 	}
@@ -250,7 +242,7 @@ func (s *Supervisor) launch(id raft.NodeID, by string) error {
 		s.news.tell("%v was restarted by %s", id, by)
 	}
 	s.wait.Add(1)
-	go s.watch(p, cmd, pipe, p.gone)
+	go s.watch(p, cmd, pipe, p.Exited)
 	return nil
 }
 
@@ -266,7 +258,7 @@ func (s *Supervisor) watch(p *process, cmd *exec.Cmd, pipe io.Closer, gone chan 
 		return
 	}
 	s.mu.Lock()
-	rest := p.rest()
+	rest := p.Backoff()
 	s.mu.Unlock()
 	s.tellEnd(p, c, err, rest)
 	if c.Stays {
@@ -297,10 +289,10 @@ func (s *Supervisor) hasData(id raft.NodeID) bool {
 func (s *Supervisor) ended(p *process) (c trace.Crashed, stopping bool) {
 	s.mu.Lock()
 	c = trace.Crashed{Node: p.id, Why: "died"}
-	if p.killed {
+	if p.Killed {
 		c.Why = "killed"
 	}
-	c.Stays = p.killed || !s.cfg.Restart
+	c.Stays = p.Killed || !s.cfg.Restart
 	var told <-chan struct{}
 	if stopping = s.stopping; !stopping {
 		told = s.hub.Tell(c) // before the node can be started again
@@ -318,4 +310,4 @@ func (s *Supervisor) ended(p *process) (c trace.Crashed, stopping bool) {
 	return c, false
 }
 
-var errEnding = errors.New("the cluster is shutting down")
+var errEnding = childproc.ErrStopping

@@ -1,4 +1,4 @@
-package supervisor
+package qrcode
 
 import (
 	"net/http"
@@ -14,7 +14,7 @@ func TestAnAddressHasAQRCode(t *testing.T) {
 	}{{"http://192.168.1.20:8080/?follow=reef-42", http.StatusOK}, {"", http.StatusBadRequest},
 		{strings.Repeat("x", 500), http.StatusBadRequest}} {
 		w := httptest.NewRecorder()
-		code(w, httptest.NewRequest("GET", "/v1/qr?text="+c.text, nil))
+		ServeSVG(w, httptest.NewRequest("GET", "/v1/qr?text="+c.text, nil))
 		if w.Code != c.want || (w.Code == http.StatusOK) != strings.HasPrefix(w.Body.String(), "<svg") {
 			t.Errorf("%d bytes: %d, want %d: %.80s", len(c.text), w.Code, c.want, w.Body)
 		}

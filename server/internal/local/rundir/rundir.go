@@ -1,0 +1,68 @@
+// Package rundir locks the data directory of 'raftarium run', and reads and writes the JSON file in
+// it that holds the cluster's settings. The supervisor and the etcd runner both use it.
+package rundir
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+
+	"github.com/raftarium/raftarium/server"
+	"github.com/raftarium/raftarium/store"
+)
+
+const maxSettingsBytes = 1 << 20
+
+var errLocked = errors.New("another process has locked it")
+
+// Lock creates the data directory if necessary, accessible only to its owner, and locks it against
+// other processes. The operating system releases the lock when this process exits or crashes.
+func Lock(dir string) (unlock func(), err error) {
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		return nil, fmt.Errorf("making the data directory %s: %w", dir, err)
+	}
+	path := filepath.Join(dir, "run.lock")
+	f, err := os.OpenFile(path, os.O_CREATE|os.O_RDWR, 0o644)
+	if err != nil {
+		return nil, fmt.Errorf("opening %s: %w", path, err)
+	}
+	if err := lockFile(f); err != nil {
+		f.Close()
+		if errors.Is(err, errLocked) {
+			return nil, fmt.Errorf("another 'raftarium run' is using the data directory %s; stop "+
+				"it, or use another --data", dir)
+		}
+		return nil, fmt.Errorf("locking %s: %w", path, err)
+	}
+	return func() { f.Close() }, nil
+}
+
+// ReadSettings decodes a settings file into v. If the file does not exist, the error matches
+// os.ErrNotExist.
+func ReadSettings(path string, v any) error {
+	text, err := server.ReadText(path, maxSettingsBytes)
+	if err != nil {
+		return fmt.Errorf("reading the settings of the cluster: %w", err)
+	}
+	if err := json.Unmarshal(text, v); err != nil {
+		return Damaged(path, err.Error())
+	}
+	return nil
+}
+
+// WriteSettings atomically replaces a settings file with the JSON encoding of v.
+func WriteSettings(path string, v any, perm os.FileMode) error {
+	text, err := json.MarshalIndent(v, "", "  ")
+	if err != nil {
+		return err
+	}
+	return store.WriteWhole(path, append(text, '\n'), perm)
+}
+
+// Damaged returns the error for an invalid settings file, with advice on how to recover.
+func Damaged(path, why string) error {
+	return fmt.Errorf("%s is damaged: %s; restore the file from a backup, or start a new cluster "+
+		"in another --data", path, why)
+}
