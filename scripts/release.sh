@@ -1,12 +1,11 @@
 #!/usr/bin/env bash
-# Builds the release archives and packages into dist/; see scripts/release/main.go. It needs only Go
+# Builds the release artifacts in dist/ (see scripts/release/main.go). It needs only Go and git.
 # and git.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-# Releases are built with this version of Go on every machine, so that builds are reproducible and
-# contain the standard library's security fixes. The go command downloads it if necessary. Update it
-# with each security release of Go.
+# The Go version is pinned so that releases are reproducible and use a patched standard library. The
+# go command downloads it if necessary. Update it with each Go security release.
 version=go1.27.3
 
 for tool in go git; do
@@ -27,6 +26,6 @@ if ! go version >/dev/null; then
 	echo "release.sh: releases are built with $version, and the go command could not download it" >&2
 	exit 1
 fi
-# Override the user's Go settings, which could otherwise change the output.
+# Override the user's Go settings, which could change the output.
 export CGO_ENABLED=0 GOFLAGS=-buildvcs=auto GOAMD64=v1 GOARM64=v8.0 GOEXPERIMENT= GOFIPS140=off GOWORK=off
 exec go run ./scripts/release "$@"

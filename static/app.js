@@ -1,8 +1,8 @@
 // Puts the page together: the stage, the source, the panels, the keys and the public API. It comes
 // when the poster is shown (start/begin.js), and what it wires acts for itself from then on.
 
-import { watchBack } from "./addresses/history.js";
-import { beforeReload, keepForReload } from "./addresses/reload.js";
+import { onPopState } from "./addresses/history.js";
+import { savedPlace, saveForReload } from "./addresses/reload.js";
 import { linkedTour, liveUri, placeOf, tourIn } from "./addresses/uri.js";
 import { args } from "./commands/intents.js";
 import { Carrier } from "./connection/carrier.js";
@@ -64,7 +64,7 @@ const carrier = new Carrier(built, {
 	},
 	aside(uri, told) {
 		if (told.groups) page.groups = { of: placeOf(uri), names: told.groups };
-		fetched("incident/past", false).then(m => m.take(uri, told, page, board))
+		fetched("incident/event-history", false).then(m => m.take(uri, told, page, board))
 			.catch(error => toast.say(error.message));
 	},
 	earlier: (rules, programs) => fetched("sharing/earlier", false).then(m => m.engine(rules, programs, toast)),
@@ -110,11 +110,11 @@ async function begin() {
 	listen(stageBox, stage, tapped);
 	setText(find("#load-text"), isSim ? "Starting the cluster" : "Connecting");
 	if (!isSim) reveal(); // for another choice, while nobody answers
-	watchBack(place, comeBackTo);
+	onPopState(place, comeBackTo);
 	page.switched = noteLink;
 	acts.done = () => reported(page.uri)?.settings || noteLink();
 	await firstSource(isSim ? page.uri : liveUri(page.uri));
-	keepForReload(place); // not earlier: a reload while the page starts keeps what was stored before
+	saveForReload(place); // not earlier: a reload while the page starts keeps what was stored before
 	carryOut({ type: "bar", act: "begin" });
 	if (/[?&](follow|teach)=/.test(location.search)) carryOut({ type: "class", act: "begin" });
 	guide().then(g => g.offer()).catch(error => toast.say(error.message));
@@ -132,7 +132,7 @@ async function keepSite() {
 /** firstSource opens what the address names; when that is nothing, it is not ready ever. */
 async function firstSource(uri) {
 	if (await page.calm?.open()) return;
-	const named = tourIn(location.search), before = beforeReload();
+	const named = tourIn(location.search), before = savedPlace();
 	const dare = /[?&]dare\b/.test(location.search) && await fetched("dare/dare", false);
 	if (!dare && (before?.name || before?.link || before?.lost) && await comeBackTo(before)) return;
 	if (named) {

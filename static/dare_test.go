@@ -16,20 +16,20 @@ import (
 	"github.com/raftarium/raftarium/raft/world"
 )
 
-// The dare, as features/dare has it.
+// These values mirror the rules of the dare game in features/dare.
 const (
 	dareMoves = 5
-	dareAfter = 3 * raft.Second // that the cluster has after the last move
+	dareAfter = 3 * raft.Second // how long the cluster runs after the last move
 )
 
-// player makes moves in the cluster of the dare, as somebody who tries this and that.
+// player plays the dare game with random moves.
 type player struct {
 	cluster *sim.Cluster
 	checker *check.Checker
 	state   trace.State
-	alone   []bool // by server: it is cut off
+	alone   []bool // whether each server is isolated
 	moves   []string
-	lost    string // the broken promise that says that a confirmed write is gone
+	lost    string // text of the violation that reports a lost write
 }
 
 func newPlayer(t *testing.T, uri, bug string) *player {
@@ -50,7 +50,7 @@ func newPlayer(t *testing.T, uri, bug string) *player {
 	return &player{cluster: c, checker: check.New(c.Header()), alone: make([]bool, cfg.Nodes+1)}
 }
 
-// run lets time pass.
+// run advances the simulation by span.
 func (p *player) run(span raft.Time) {
 	end := p.cluster.Now() + span
 	for reached := raft.Time(-1); reached < end && p.lost == ""; {
@@ -67,7 +67,8 @@ func (p *player) run(span raft.Time) {
 	}
 }
 
-// move does something to a server, every other time to the leader. What is refused is no move.
+// move applies a random move to a server, half of the time to the leader. A rejected command does
+// not count as a move.
 func (p *player) move(r *rng.Rand) {
 	s := &p.state.Nodes[r.Below(int64(len(p.state.Nodes)))]
 	if k := slices.IndexFunc(p.state.Nodes, func(n trace.NodeState) bool {
@@ -97,7 +98,7 @@ func (p *player) move(r *rng.Rand) {
 		cmd.Kind = trace.CommandHealAll
 	}
 	at := p.cluster.Now()
-	_ = p.cluster.Do(cmd) // what became of it is an event
+	_ = p.cluster.Do(cmd) // the result is reported as an event
 	answers, _, _ := p.cluster.Next(at, nil)
 	for i := range answers {
 		world.Apply(&p.state, nil, &answers[i])
@@ -108,7 +109,7 @@ func (p *player) move(r *rng.Rand) {
 	}
 }
 
-// groups are the servers that are not cut off.
+// groups returns a single partition group with the servers that are not isolated.
 func (p *player) groups() [][]raft.NodeID {
 	var together []raft.NodeID
 	for id := 1; id < len(p.alone); id++ {
@@ -119,7 +120,7 @@ func (p *player) groups() [][]raft.NodeID {
 	return [][]raft.NodeID{together}
 }
 
-// play is one game.
+// play plays one game with the given seed.
 func (p *player) play(seed uint64) {
 	r := rng.New(seed).Split("dare", 0)
 	p.run(raft.Time(r.Between(500, 1000)) * raft.Millisecond)
@@ -131,20 +132,20 @@ func (p *player) play(seed uint64) {
 	p.run(dareAfter)
 }
 
-// TestTheDareIsWonByAFewMoves looks for games that lose a confirmed write: there are some at each
-// level but the first one, which has the standard rules.
+// TestTheDareIsWonByAFewMoves searches for random games that lose an acknowledged write. It must
+// find one at every level except the first, which runs correct Raft.
 func TestTheDareIsWonByAFewMoves(t *testing.T) {
 	levels, game := read(t, "features/dare/levels.js"), read(t, "features/dare/game.js")
 	uri := regexp.MustCompile(`"(sim:[^"]+)"`).FindStringSubmatch(levels)
 	bugs := regexp.MustCompile(`\bbug: "([\w-]*)"`).FindAllStringSubmatch(levels, -1)
 	if uri == nil || len(bugs) < 3 || !strings.Contains(levels,
-		fmt.Sprintf("MOST = %d", dareMoves)) {
+		fmt.Sprintf("MAX_MOVES = %d", dareMoves)) {
 		t.Fatalf("levels.js has no cluster, not %d moves, or few levels: %v", dareMoves, bugs)
 	}
-	const standard, most = 400, 6000 // games
+	const standard, maxGames = 400, 6000 // numbers of games to try
 	const place = `(?:index|entry) (\d+) of term (\d+)`
 	for _, bug := range bugs {
-		games := most
+		games := maxGames
 		if bug[1] == "" {
 			games = standard
 		}

@@ -9,8 +9,8 @@ import (
 	"github.com/raftarium/raftarium/static"
 )
 
-// The page alone, with simulations and recordings, needs no cluster. The example of package
-// server/hub adds a live cluster.
+// This example serves only the page, which can run simulations and play recordings without a
+// cluster. The example in package server/hub adds a live cluster.
 func ExampleHandler() {
 	s := httptest.NewServer(static.Handler()) // or http.ListenAndServe("127.0.0.1:8080", ...)
 	defer s.Close()

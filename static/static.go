@@ -18,7 +18,7 @@ var files embed.FS
 func Files() fs.FS { return files }
 
 // Built reports whether the page's programs are there.
-func Built() bool { return page.now.Load().built() }
+func Built() bool { return page.current.Load().built() }
 
 // Serves reports whether Handler has a file for a request. These files are the same for everybody
 // and hold no secret.

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// synonyms are the words that the page does not use, each with the word that it uses instead.
+// synonyms lists words that the page's texts must avoid, each with the preferred word.
 var synonyms = []struct {
 	word    *regexp.Regexp
 	instead string
@@ -17,8 +17,9 @@ var synonyms = []struct {
 	{regexp.MustCompile(`(?i)\btime-outs?\b`), "timeout"},
 }
 
-// fixedNames may contain those words: the file format and its command, keys of the address, a
-// setting, and a cause of a crash that is part of the hash of a run.
+// fixedNames matches phrases that are exempt because they cannot change: the scenario file format
+// and its command, URL parameters, a setting's name, and a crash reason that is part of a run's
+// hash.
 var fixedNames = regexp.MustCompile(`(?i)scenario file|raftarium scenario|\b(scenario|nodes)=|` +
 	`check-quorum|^disk of another node$`)
 

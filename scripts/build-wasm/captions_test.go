@@ -12,14 +12,14 @@ import (
 	"github.com/raftarium/raftarium/viz/scene"
 )
 
-// shownEvents seeks to a time as the page does, and returns the events that make up the picture.
+// shownEvents seeks to a time as the page does, and returns the events up to that time.
 func shownEvents(t *testing.T, p *player.Player, at int64) []trace.Event {
 	t.Helper()
 	if err := p.SeekTime(raft.Time(at)); err != nil {
 		t.Fatal(err)
 	}
 	p.Tick(0)
-	if _, err := arrive(p); err != nil {
+	if _, err := playUntilPaused(p); err != nil {
 		t.Fatal(err)
 	}
 	events := make([]trace.Event, p.Ordinal())
@@ -32,7 +32,7 @@ func shownEvents(t *testing.T, p *player.Player, at int64) []trace.Event {
 	return events
 }
 
-// verifyStep checks claims against what the page shows together with the caption steps[i].
+// verifyStep checks claims against the state that the page shows with the caption steps[i].
 func verifyStep(t *testing.T, name string, p *player.Player, steps []caption, i int,
 	claims []string) {
 	t.Helper()
@@ -56,12 +56,13 @@ func verifyStep(t *testing.T, name string, p *player.Player, steps []caption, i 
 	}
 }
 
-// claimsByStep returns the conditions for each step of the page: those next to its captions, with
-// no command and no passing time in between. The end of the scenario counts as a caption.
+// claimsByStep returns, for each step, the scenario's expectations that are adjacent to its
+// captions, with no command or elapsed time in between. The end of the scenario counts as a
+// caption.
 func claimsByStep(r *scenario.Result, steps []caption) [][]string {
 	claims := make([][]string, len(steps))
 	var pending []string
-	step := -1 // whose caption came last; -1 once something has happened since
+	step := -1 // index of the latest caption; -1 after a command or elapsed time
 	now := raft.Time(0)
 	for _, v := range r.Verdicts {
 		switch kind := v.Step.Kind; {
@@ -85,8 +86,8 @@ func claimsByStep(r *scenario.Result, steps []caption) [][]string {
 	return claims
 }
 
-// The page plays a link and not the scenario, and merges captions. So what a scenario expects at
-// a caption is checked again, at the time that scenarios.json gives the page.
+// The page replays a share link instead of running the scenario, and it merges captions. This test
+// therefore rechecks each caption's expectations at the time recorded in scenarios.json.
 func TestLessonCaptionsDescribeWhatIsShown(t *testing.T) {
 	ls, err := lessons()
 	if err != nil {
@@ -130,8 +131,8 @@ func TestExhibitCaptionsDescribeWhatIsShown(t *testing.T) {
 	}
 }
 
-// Every step lasts at least two seconds: played alone as in the card and in presenter mode, played
-// without a stop as in an embed, and in a film.
+// Every step must last at least two seconds in each playback mode: step by step (lesson card and
+// presenter mode), continuous (embeds), and film export.
 func TestEveryStepLastsTwoSeconds(t *testing.T) {
 	ls, err := lessons()
 	if err != nil {
@@ -160,7 +161,7 @@ func TestEveryStepLastsTwoSeconds(t *testing.T) {
 	}
 }
 
-// framesOf returns the time that each frame shows, for each manner of watching a lesson.
+// framesOf returns the simulated time of each frame, for each playback mode of a lesson.
 func framesOf(t *testing.T, l *lesson) map[string][]raft.Time {
 	t.Helper()
 	p, err := openAtFirstStep(l.URI, l.Steps)
@@ -172,7 +173,7 @@ func framesOf(t *testing.T, l *lesson) map[string][]raft.Time {
 		if err := p.PlayTo(raft.Time(to)); err != nil {
 			t.Fatal(err)
 		}
-		seen, err := arrive(p)
+		seen, err := playUntilPaused(p)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -13,8 +13,9 @@ import (
 	"github.com/raftarium/raftarium/viz/still"
 )
 
-// courseStills are the sets of still pictures that replace the stage in browsers without WebGL 2.
-// Each is a file of its own, so that a visitor fetches only the one that fits the window and theme.
+// courseStills lists the sets of static pictures that replace the canvas in browsers without WebGL
+// 2. Each set is a separate file, so that a browser fetches only the one for its window shape and
+// theme.
 var courseStills = map[string]still.View{
 	"wide-light":    {Width: 640, Height: 420},
 	"wide-dark":     {Width: 640, Height: 420, Dark: true},
@@ -57,7 +58,7 @@ func drawStep(step *course.Step, messages []string, view still.View) (svg string
 	return still.Paper(step.State, view), nil
 }
 
-// writeJSON writes a value without escaping HTML, which would double the size of an SVG.
+// writeJSON writes v as JSON without HTML escaping, which would double the size of embedded SVGs.
 func writeJSON(path string, v any) error {
 	var b bytes.Buffer
 	encoder := json.NewEncoder(&b)

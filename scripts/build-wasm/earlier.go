@@ -14,16 +14,18 @@ import (
 	"strings"
 )
 
-// earlierDir, below static, has a folder for each earlier version of the simulation (sim.Version),
-// with what plays the links of that version: the kit, which opens all runs, the glue of the Go that
-// built it, and the scenarios and the museum as they were.
+// earlierDir is the directory under static with one subdirectory per earlier simulation version
+// (sim.Version). Each holds the files needed to replay that version's links: the kit (the
+// WebAssembly program that can open any run), the matching wasm_exec.js, and the lessons and
+// exhibits of that version.
 const earlierDir = "earlier"
 
-// kitName is the kit of an earlier version, gzipped. Its name does not say so, because some hosts
-// declare the encoding of what ends in .gz, and browsers then unpack it too soon.
+// kitName is the file name of an earlier version's gzipped kit. It avoids the suffix .gz, because
+// some hosts serve such files with Content-Encoding, and the browser would then decompress the file
+// before the page does.
 const kitName = "kit.bin"
 
-// earlier lists the versions that have a folder.
+// earlier returns the versions archived in earlierDir, in ascending order.
 func earlier(root string) ([]int, error) {
 	entries, err := os.ReadDir(filepath.Join(root, "static", earlierDir))
 	if err != nil && !os.IsNotExist(err) {
@@ -39,9 +41,9 @@ func earlier(root string) ([]int, error) {
 	return versions, nil
 }
 
-// keepEngine builds the kit of a commit with the commit's own build, and writes the folder of its
-// version. The same commit and Go give the same files.
-func keepEngine(root, commit string) error {
+// archiveEngine builds the kit of a commit with that commit's own build script, and saves it under
+// earlierDir. The output is reproducible for a given commit and Go version.
+func archiveEngine(root, commit string) error {
 	tree, err := os.MkdirTemp("", "raftarium-earlier-*")
 	if err != nil {
 		return err
@@ -70,7 +72,7 @@ func keepEngine(root, commit string) error {
 	return nil
 }
 
-// checkOut writes the files of a commit into a folder.
+// checkOut extracts the files of a commit into the directory to.
 func checkOut(root, commit, to string) error {
 	archive := filepath.Join(to, "tree.tar")
 	for _, args := range [][]string{
@@ -84,8 +86,8 @@ func checkOut(root, commit, to string) error {
 	return os.Remove(archive)
 }
 
-// buildKit runs the build of a checkout for its kit alone. The manifest names the other programs,
-// so that they pass for built.
+// buildKit builds only the kit in the checkout at tree. It first writes a manifest and empty files
+// for the other programs, so that the build treats them as already built.
 func buildKit(tree, dist string) error {
 	var m Manifest
 	m.Stage.File, m.Engine.File = "stage-0.wasm", "engine-0.wasm"
@@ -106,7 +108,8 @@ func buildKit(tree, dist string) error {
 	return nil
 }
 
-// engineFiles returns the files of an earlier version by their names, and the version.
+// engineFiles reads the files to archive from dist. It returns them by name, along with their
+// simulation version.
 func engineFiles(dist string) (files map[string][]byte, version int, err error) {
 	files = map[string][]byte{}
 	for _, name := range []string{"wasm_exec.js", scenariosName, museumName} {
@@ -142,8 +145,9 @@ func gzipped(body []byte) ([]byte, error) {
 	return b.Bytes(), err
 }
 
-// versionIn returns the version that a link names: its second byte, after the link's form. The page
-// reads it in the same way (rulesOf in static/addresses/uri.js).
+// versionIn returns the simulation version of a share link. The version is the second byte of the
+// encoded run, after the format byte. rulesOf in static/addresses/uri.js does the same for the
+// page.
 func versionIn(link string) (int, error) {
 	_, run, _ := strings.Cut(link, "run=")
 	run, _, _ = strings.Cut(run, "&")

@@ -14,8 +14,8 @@ import (
 // firstReleased is the version of the simulation in the first release.
 const firstReleased = 4
 
-// Links name the version that made their run. When the simulation gets a new one, the page needs the
-// engine of the version before: go run ./scripts/build-wasm -keep COMMIT.
+// A share link records the simulation version that created it. When that version is raised, the
+// previous engine must be archived with: go run ./scripts/build-wasm -keep COMMIT.
 func TestEachReleasedVersionHasItsEngine(t *testing.T) {
 	for version := firstReleased; version < sim.Version; version++ {
 		dir := filepath.Join("../../static", earlierDir, strconv.Itoa(version))
@@ -32,7 +32,7 @@ func TestALinkNamesItsVersion(t *testing.T) {
 		"sim:?nodes=3&run=AQT5F8CfqwMA&x=1": 4,
 		"sim:?run=AX8A":                     127,
 		"sim:?nodes=3":                      0,
-		"sim:?run=AgT5":                     0, // another form
+		"sim:?run=AgT5":                     0, // unknown link format
 	} {
 		if got, err := versionIn(link); got != want || (err == nil) != (want > 0) {
 			t.Errorf("%s names version %d, %v; want %d", link, got, err, want)

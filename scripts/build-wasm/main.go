@@ -105,7 +105,7 @@ func main() {
 
 func run(o options) error {
 	if o.keep != "" {
-		return keepEngine(o.root, o.keep)
+		return archiveEngine(o.root, o.keep)
 	}
 	dist := filepath.Join(o.root, "static", "dist")
 	cache, err := cacheIn(o.cache)

@@ -128,7 +128,7 @@ func (x *exhibit) play(e *museum.Exhibit) error {
 	if aboutLogs.MatchString(e.Tale.Watch + " " + e.Tale.Broken) {
 		x.Layout = "rows"
 	}
-	x.Seconds, err = watched(x.URI, x.Steps, ofExhibits)
+	x.Seconds, err = playbackSeconds(x.URI, x.Steps, exhibitExcerpt)
 	return err
 }
 

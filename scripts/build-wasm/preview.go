@@ -23,18 +23,17 @@ import (
 	viz "github.com/raftarium/raftarium/viz/draw"
 )
 
-// The sides of a preview in pixels, as chat programs want them, and its parts.
+// The dimensions of a link preview image in pixels. 1200 by 630 is the usual Open Graph size.
 const (
-	previewWidth  = 1200
-	previewHeight = 630
-	previewMargin = 60
-	previewWords  = 470                               // how wide the words are
-	previewLeft   = previewMargin + previewWords + 30 // where the cluster begins
-	previewScale  = 1.3                               // of the cluster
+	previewWidth     = 1200
+	previewHeight    = 630
+	previewMargin    = 60
+	previewTextWidth = 470                                   // width of the text column
+	previewLeft      = previewMargin + previewTextWidth + 30 // left edge of the cluster picture
+	previewScale     = 1.3                                   // scale of the cluster picture
 )
 
-// previewer paints the pictures that chat programs show beside a link. It needs no GPU and
-// no browser.
+// previewer renders the images that chat apps show in link previews. It needs no GPU or browser.
 type previewer struct {
 	labels *face.Labels
 	batch  *viz.Batch
@@ -49,8 +48,8 @@ func newPreviewer() (*previewer, error) {
 	return &previewer{labels, viz.NewBatch(labels), theme.Light()}, nil
 }
 
-// paint returns a PNG with a title, a sentence and a cluster. The same arguments make the same
-// bytes.
+// paint returns a PNG with a title, a description and a cluster picture. The output is
+// deterministic.
 func (p *previewer) paint(kind, title, text string, pic scene.Picture) ([]byte, error) {
 	img := image.NewRGBA(image.Rect(0, 0, previewWidth, previewHeight))
 	draw.Draw(img, img.Rect, image.NewUniform(rgba(p.theme.Card)), image.Point{}, draw.Src)
@@ -68,8 +67,8 @@ func (p *previewer) paint(kind, title, text string, pic scene.Picture) ([]byte, 
 	return b.Bytes(), err
 }
 
-// cluster plays the run of a link, with the checker that the page has, and returns the picture of
-// the moment with the most to see.
+// cluster replays a link with the same safety checks as the page. Of the given moments, it returns
+// the picture of the one with the most shapes.
 func (p *previewer) cluster(uri string, moments []raft.Time) (best scene.Picture, err error) {
 	run, err := branch.OpenIn(uri, mutant.Break)
 	if err != nil {
@@ -98,8 +97,8 @@ func (p *previewer) cluster(uri string, moments []raft.Time) (best scene.Picture
 	return best, nil
 }
 
-// draw returns the picture of a state, without the shades of the stage: they would take most of
-// the file.
+// draw returns the picture of a state without background gradients and glows, which would dominate
+// the PNG's size.
 func (p *previewer) draw(state *trace.State, bodies *trace.Bodies) (pic scene.Picture) {
 	scene.Build(&pic, state, scene.View{Width: previewWidth - previewLeft, Height: previewHeight,
 		Scale: previewScale, Theme: p.theme, Now: state.At, Speed: 1.0 / 60, Bodies: bodies,
@@ -110,10 +109,10 @@ func (p *previewer) draw(state *trace.State, bodies *trace.Bodies) (pic scene.Pi
 	return pic
 }
 
-// write writes a text in at most so many lines, and returns where the next line would begin.
-func (p *previewer) write(img *image.RGBA, text string, y, size, most int, bold bool,
+// write draws text in at most maxLines lines, and returns the y coordinate of the next line.
+func (p *previewer) write(img *image.RGBA, text string, y, size, maxLines int, bold bool,
 	c theme.Color) int {
-	for _, line := range p.lines(text, size, most, bold) {
+	for _, line := range p.lines(text, size, maxLines, bold) {
 		w, h, alpha := p.labels.Label(line, size, bold)
 		mask := &image.Alpha{Pix: alpha, Stride: w, Rect: image.Rect(0, 0, w, h)}
 		draw.DrawMask(img, mask.Rect.Add(image.Pt(previewMargin, y)), image.NewUniform(rgba(c)),
@@ -123,17 +122,17 @@ func (p *previewer) write(img *image.RGBA, text string, y, size, most int, bold 
 	return y
 }
 
-// lines breaks a text between words. A text that is too long is cut, and ends with an ellipsis.
-func (p *previewer) lines(text string, size, most int, bold bool) []string {
+// lines wraps text at word boundaries. Text beyond maxLines is replaced by an ellipsis.
+func (p *previewer) lines(text string, size, maxLines int, bold bool) []string {
 	var all []string
 	line := ""
 	for word := range strings.FieldsSeq(text) {
 		longer := strings.TrimSpace(line + " " + word)
-		if w, _, _ := p.labels.Label(longer, size, bold); w <= previewWords || line == "" {
+		if w, _, _ := p.labels.Label(longer, size, bold); w <= previewTextWidth || line == "" {
 			line = longer
 			continue
 		}
-		if len(all)+1 == most {
+		if len(all)+1 == maxLines {
 			return append(all, strings.TrimRight(line, ".,;:")+"…")
 		}
 		all, line = append(all, line), word
@@ -143,8 +142,8 @@ func (p *previewer) lines(text string, size, most int, bold bool) []string {
 
 func rgba(c theme.Color) color.RGBA { return color.RGBA{c.R, c.G, c.B, 255} }
 
-// indexed returns a picture with a palette of its most frequent colours. That makes the file two
-// thirds smaller.
+// indexed converts img to a palette of its 128 most frequent colours, which shrinks the PNG by two
+// thirds.
 func indexed(img *image.RGBA) *image.Paletted {
 	counts := map[color.RGBA]int{}
 	for y := range img.Rect.Dy() {
@@ -164,13 +163,13 @@ func indexed(img *image.RGBA) *image.Paletted {
 	for _, c := range colours[:min(len(colours), 128)] {
 		palette = append(palette, c)
 	}
-	to, places := image.NewPaletted(img.Rect, palette), map[color.RGBA]uint8{}
+	to, paletteIndex := image.NewPaletted(img.Rect, palette), map[color.RGBA]uint8{}
 	for _, c := range colours {
-		places[c] = uint8(palette.Index(c))
+		paletteIndex[c] = uint8(palette.Index(c))
 	}
 	for y := range img.Rect.Dy() {
 		for x := range img.Rect.Dx() {
-			to.SetColorIndex(x, y, places[img.RGBAAt(x, y)])
+			to.SetColorIndex(x, y, paletteIndex[img.RGBAAt(x, y)])
 		}
 	}
 	return to

@@ -19,12 +19,12 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// showDir is the folder of a site with a small page for each scenario and bug. Chat programs read
-// its title, description and picture; a browser goes on to the page with the run. The button Share
-// copies the addresses of these pages (static/features/scenarios/guide.js).
+// showDir is the site directory with one link preview page per lesson and bug. Chat apps read the
+// page's title, description and image; browsers are redirected to the run. The Share button copies
+// the URLs of these pages (static/features/scenarios/guide.js).
 const showDir = "show"
 
-// The page, and the script that opens the run.
+// The template of a preview page, and its redirect script.
 var (
 	//go:embed show.html
 	showHTML string
@@ -34,16 +34,16 @@ var (
 	showPage = template.Must(template.New("show").Parse(showHTML))
 )
 
-// shown is a page of showDir.
-type shown struct {
+// previewPage describes one link preview page.
+type previewPage struct {
 	Name, Title, Description string
 
-	Query   string // of the page that it leads to
-	Picture string // its address
+	Query   string // query string of the redirect target
+	Picture string // URL of the preview image
 
-	kind    string      // what it is, above the title in the picture
-	uri     string      // of the run in the picture
-	moments []raft.Time // in it, of which the picture shows the one with the most to see
+	kind    string      // category, printed above the title in the image
+	uri     string      // the run shown in the image
+	moments []raft.Time // candidate times for the image; the busiest is used
 }
 
 const (
@@ -51,20 +51,21 @@ const (
 	kindBug      = "The museum of bugs"
 )
 
-// allShown lists the pages: the scenarios and the bugs as the build has written them, and the dare.
-func allShown(library, museum []byte) ([]shown, error) {
+// previewPages returns the front page and one page for each lesson, each museum exhibit and the
+// dare game. library and museum are the contents of scenarios.json and museum.json.
+func previewPages(library, museum []byte) ([]previewPage, error) {
 	var tours []lesson
 	var bugs []exhibit
 	err := errors.Join(json.Unmarshal(library, &tours), json.Unmarshal(museum, &bugs))
 	if err != nil {
 		return nil, err
 	}
-	all := []shown{front}
+	all := []previewPage{frontPage}
 	byName := map[string]*lesson{}
 	for i := range tours {
 		l := &tours[i]
 		byName[l.Name] = l
-		s := shown{Name: l.Name, Title: l.Title, Description: l.Lesson,
+		s := previewPage{Name: l.Name, Title: l.Title, Description: l.Lesson,
 			Query: "?scenario=" + l.Name, kind: kindScenario, uri: l.URI, moments: moments(l.Steps)}
 		if l.Bug != "" {
 			s.kind = kindBug
@@ -72,30 +73,32 @@ func allShown(library, museum []byte) ([]shown, error) {
 		all = append(all, s)
 	}
 	for _, x := range bugs {
-		s := shown{Name: x.Name, Title: x.Heading, Description: x.Wrong, Query: "?museum=" + x.Name,
-			kind: kindBug, uri: x.URI, moments: []raft.Time{raft.Time(x.At)}}
+		s := previewPage{Name: x.Name, Title: x.Heading, Description: x.Wrong,
+			Query: "?museum=" + x.Name, kind: kindBug, uri: x.URI,
+			moments: []raft.Time{raft.Time(x.At)}}
 		if l := byName[x.Scenario]; l != nil {
 			s.uri, s.moments = l.URI, moments(l.Steps[len(l.Steps)-1:])
 		}
 		all = append(all, s)
 	}
-	return append(all, shown{Name: "dare", Title: "Make this cluster lose a write", Query: "?dare",
+	return append(all, previewPage{Name: "dare", Title: "Make this cluster lose a write",
+		Query:       "?dare",
 		Description: "Three servers keep each write that they confirm. Break them in five moves.",
 		kind:        "A dare", uri: dareURI, moments: []raft.Time{dareAt}}), nil
 }
 
-// front is what chat programs show of the site itself.
-var front = shown{Name: "raftarium", Title: "An aquarium for Raft", Query: "?",
+// frontPage is the link preview of the site's root URL.
+var frontPage = previewPage{Name: "raftarium", Title: "An aquarium for Raft", Query: "?",
 	Description: "Watch servers elect a leader and copy its log. Kill some, and see why it holds.",
 	kind:        "In your browser", uri: "sim:?nodes=5&seed=7", moments: []raft.Time{dareAt}}
 
-// The picture of the dare: its cluster, while clients write to it.
+// The run and the time shown in the preview image of the dare game.
 const (
 	dareURI = "sim:?nodes=3&seed=7&clients=4"
 	dareAt  = 700 * raft.Millisecond
 )
 
-// moments are those at which captions change, and those half-way between two.
+// moments returns the times of the captions, and the midpoints between consecutive captions.
 func moments(steps []caption) (all []raft.Time) {
 	for i, s := range steps {
 		if i > 0 {
@@ -106,9 +109,9 @@ func moments(steps []caption) (all []raft.Time) {
 	return all
 }
 
-// keptShowFiles is showFiles, which takes a while. It returns what the same program has made before
-// of the same input.
-func keptShowFiles(cache string, library, museum []byte, address string) (
+// cachedShowFiles wraps the slow showFiles with a disk cache, keyed by the inputs and by this
+// executable.
+func cachedShowFiles(cache string, library, museum []byte, address string) (
 	map[string][]byte, error) {
 	self, err := os.Executable()
 	if err != nil {
@@ -134,10 +137,10 @@ func keptShowFiles(cache string, library, museum []byte, address string) (
 	return files, keep(name, body)
 }
 
-// showFiles makes the pages and their pictures, by their names in the site. Chat programs find a
-// picture by its whole address, so it begins with that of the site if that is known.
+// showFiles generates the preview pages and images, keyed by their paths in the site. Chat apps
+// need absolute image URLs, so these start with address if it is not empty.
 func showFiles(library, museum []byte, address string) (map[string][]byte, error) {
-	all, err := allShown(library, museum)
+	all, err := previewPages(library, museum)
 	if err != nil {
 		return nil, fmt.Errorf("reading %s and %s: %w", scenariosName, museumName, err)
 	}
@@ -147,11 +150,11 @@ func showFiles(library, museum []byte, address string) (map[string][]byte, error
 		errs    []error
 		working sync.WaitGroup
 	)
-	turns := make(chan struct{}, runtime.GOMAXPROCS(0))
+	slots := make(chan struct{}, runtime.GOMAXPROCS(0))
 	for _, s := range all {
 		working.Go(func() {
-			turns <- struct{}{}
-			defer func() { <-turns }()
+			slots <- struct{}{}
+			defer func() { <-slots }()
 			page, picture, err := s.files(address)
 			mu.Lock()
 			defer mu.Unlock()
@@ -165,8 +168,8 @@ func showFiles(library, museum []byte, address string) (map[string][]byte, error
 	return files, errors.Join(errs...)
 }
 
-// files makes the page and its picture.
-func (s shown) files(address string) (page, picture []byte, err error) {
+// files renders the page's HTML and PNG.
+func (s previewPage) files(address string) (page, picture []byte, err error) {
 	painter, err := newPreviewer()
 	if err != nil {
 		return nil, nil, err
@@ -184,7 +187,7 @@ func (s shown) files(address string) (page, picture []byte, err error) {
 	return b.Bytes(), picture, err
 }
 
-// pictureOf is the address of a picture, as a page of showDir names it.
+// pictureOf returns the URL of a preview image. It is relative to showDir if address is empty.
 func pictureOf(name, address string) string {
 	if address == "" {
 		return name + ".png"
@@ -192,18 +195,18 @@ func pictureOf(name, address string) string {
 	return strings.TrimSuffix(address, "/") + "/" + showDir + "/" + name + ".png"
 }
 
-// withPreview sets the tags that chat programs read in the site's index.html. It replaces the
-// picture that index.html names, which has no absolute address, and adds the tags that it lacks.
+// withPreview adds any missing Open Graph and Twitter tags to the site's index.html. It replaces
+// the existing image tags, whose URLs are not absolute.
 func withPreview(index, address string) string {
-	picture := pictureOf(front.Name, address)
+	picture := pictureOf(frontPage.Name, address)
 	if address == "" {
 		picture = showDir + "/" + picture
 	}
 	index = imageTag.ReplaceAllString(index, "")
 	const end = "</head>"
 	for _, tag := range [...]struct{ key, content string }{
-		{`property="og:title"`, front.Title},
-		{`property="og:description"`, front.Description},
+		{`property="og:title"`, frontPage.Title},
+		{`property="og:description"`, frontPage.Description},
 		{`property="og:image"`, picture},
 		{`name="twitter:card"`, "summary_large_image"},
 	} {

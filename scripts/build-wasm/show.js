@@ -1,5 +1,4 @@
-// For the small pages that chat programs read: opens the page with the run, and keeps the other
-// parameters of the address.
+// Redirects from a link preview page to the run, preserving the URL's query parameters.
 
 addEventListener("DOMContentLoaded", () => {
 	const url = new URL(document.querySelector("#on").href);

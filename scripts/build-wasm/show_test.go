@@ -8,8 +8,8 @@ import (
 	"testing"
 )
 
-// What chat programs read of a scenario, a bug and the dare: a title, a description, and a picture of
-// the size that they want. The same input makes the same bytes.
+// Each lesson, each bug and the dare game must have a link preview with a title, a description and
+// an image of the standard size. The output must be deterministic.
 func TestASiteHasAPageAndAPictureForEachScenarioAndBug(t *testing.T) {
 	library := []byte(`[{"name": "first", "title": "One <leader>", "lesson": "A majority elects.",
 		"uri": "sim:?nodes=3", "steps": [{"at": 0}, {"at": 300000}]}]`)

@@ -13,9 +13,9 @@ var (
 	termName   = regexp.MustCompile(`\b(from )?[Tt]erms? (\d+)(?: (to|and) (\d+))?\b`)
 )
 
-// spotlightOf returns the servers, entries and terms that an English caption names, in the syntax
-// of the stage's spotlight: "S1 S2 e3 t2". In "S1 leads term 2" the term is left out: S1 displays
-// it, and highlighting all that is in term 2 would usually highlight the whole picture.
+// spotlightOf returns the servers, entries and terms that an English caption mentions, as highlight
+// tokens such as "S1 S2 e3 t2". For "S1 leads term 2" the term is omitted, because highlighting
+// everything in term 2 would usually cover the whole picture.
 func spotlightOf(caption string) string {
 	var names []string
 	add := func(prefix, first, last string, isRange bool) {
@@ -46,7 +46,7 @@ func spotlightOf(caption string) string {
 	return strings.Join(names, " ")
 }
 
-// nameSubjects sets Named for each caption.
+// nameSubjects sets each caption's Named field to the highlight tokens for its text.
 func nameSubjects(steps []caption) {
 	for i := range steps {
 		steps[i].Named = spotlightOf(steps[i].Text)

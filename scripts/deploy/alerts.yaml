@@ -1,5 +1,5 @@
-# Alerts for Prometheus, as one of its rule_files. docs/deploying.md has the job that reads the metrics, and
-# docs/observing.md says what to do about each alert. The limits suit the default time-outs of the servers.
+# Alerts for Prometheus, as one of its rule_files. docs/deploying.md has the scrape job, and
+# docs/observing.md says what to do about each alert. The thresholds suit the servers' default timeouts.
 groups:
   - name: raftarium
     rules:

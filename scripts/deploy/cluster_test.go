@@ -14,7 +14,7 @@ import (
 	"testing"
 )
 
-// program is the program of this checkout.
+// program is the path of the raftarium binary built by TestMain.
 var program string
 
 func TestMain(m *testing.M) {
@@ -35,23 +35,23 @@ func TestMain(m *testing.M) {
 	os.Exit(status)
 }
 
-// planned is a server as a file describes it.
-type planned struct {
+// serverSpec is the command line and environment of a server, as taken from a deployment file.
+type serverSpec struct {
 	command []string
 	env     []string
 }
 
-// cluster is the servers of a file on this machine.
+// cluster runs the servers of a deployment file as local processes.
 type cluster struct {
 	t         *testing.T
-	dir       string   // holds what the servers read, and a folder for each with what they write
-	addresses []string // of S1, S2, ..., also of some that the file does not start
-	servers   []planned
+	dir       string   // holds the secrets and one data directory per server
+	addresses []string // of S1, S2, ..., including spares for servers added later
+	servers   []serverSpec
 	processes []*exec.Cmd
 	logs      []*bytes.Buffer
 }
 
-// newCluster makes the secret files of a cluster and finds its addresses. Nothing runs yet.
+// newCluster writes a cluster's secret files and picks free ports. It starts no servers.
 func newCluster(t *testing.T) *cluster {
 	c := &cluster{t: t, dir: t.TempDir()}
 	for range 5 {
@@ -59,7 +59,7 @@ func newCluster(t *testing.T) *cluster {
 		if err != nil {
 			t.Fatal(err)
 		}
-		defer l.Close() // all ports are held until all are found
+		defer l.Close() // hold all ports until the end, so that they are distinct
 		c.addresses = append(c.addresses, l.Addr().String())
 	}
 	if err := errors.Join(os.WriteFile(c.path("secret"), []byte("secret-of-the-servers"), 0o600),
@@ -82,9 +82,9 @@ func (c *cluster) path(parts ...string) string {
 	return filepath.Join(append([]string{c.dir}, parts...)...)
 }
 
-// start starts the next server as a file describes it, where pairs of old and new texts have put
-// addresses and folders of this machine.
-func (c *cluster) start(s planned, pairs ...string) {
+// start starts the next server from its spec. pairs lists old and new strings, which replace the
+// file's addresses and paths with local ones.
+func (c *cluster) start(s serverSpec, pairs ...string) {
 	c.t.Helper()
 	here := strings.NewReplacer(pairs...)
 	s.command, s.env = slices.Clone(s.command), slices.Clone(s.env)
@@ -110,7 +110,7 @@ func (c *cluster) launch(id int) {
 	c.processes[id-1] = cmd
 }
 
-// end ends a server as systemd and Kubernetes do.
+// end stops a server with SIGTERM, as systemd and Kubernetes do.
 func (c *cluster) end(id int) error {
 	p := c.processes[id-1]
 	c.processes[id-1] = nil
@@ -120,7 +120,7 @@ func (c *cluster) end(id int) error {
 func (c *cluster) stop() {
 	for i, p := range c.processes {
 		if p != nil {
-			_ = c.end(i + 1) // it may have ended by itself
+			_ = c.end(i + 1) // it may have exited already
 		}
 		if c.t.Failed() {
 			c.t.Logf("the log of S%d:\n%s", i+1, c.logs[i])
@@ -128,7 +128,7 @@ func (c *cluster) stop() {
 	}
 }
 
-// run runs a command of the program with the environment of a server, as 'kubectl exec' does.
+// run runs a raftarium subcommand in a server's environment, as 'kubectl exec' does.
 func (c *cluster) run(id int, args ...string) string {
 	c.t.Helper()
 	cmd := exec.Command(program, args...)
@@ -136,7 +136,7 @@ func (c *cluster) run(id int, args ...string) string {
 	return output(c.t, cmd)
 }
 
-// upgrade writes a value, restarts all servers one after the other, and reads the value.
+// upgrade writes a value, performs a rolling restart, and reads the value back.
 func (c *cluster) upgrade() {
 	c.t.Helper()
 	c.run(1, "status", "--wait", "1m")
@@ -162,7 +162,7 @@ func output(t *testing.T, cmd *exec.Cmd) string {
 	return string(out)
 }
 
-// installed returns the path of a tool; without it the test ends here.
+// installed returns the path of a tool, or skips the test if the tool is missing.
 func installed(t *testing.T, tool string) string {
 	t.Helper()
 	path, err := exec.LookPath(tool)

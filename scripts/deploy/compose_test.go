@@ -30,7 +30,7 @@ func TestContainersFormACluster(t *testing.T) {
 		if want := fmt.Sprintf("data-%d:/data", id); len(s.Volumes) != 1 || s.Volumes[0] != want {
 			t.Errorf("S%d has the volumes %q, not %s", id, s.Volumes, want)
 		}
-		p := planned{command: append([]string{program}, s.Command...)}
+		p := serverSpec{command: append([]string{program}, s.Command...)}
 		for name, value := range s.Environment {
 			p.env = append(p.env, name+"="+value)
 		}
@@ -47,7 +47,8 @@ func TestContainersFormACluster(t *testing.T) {
 	c.upgrade()
 }
 
-// TestComposeKnowsEachField lets Compose check the file. It needs no engine for that.
+// TestComposeKnowsEachField validates compose.yaml with Compose, which needs no container engine
+// for that.
 func TestComposeKnowsEachField(t *testing.T) {
 	compose := []string{"docker-compose"}
 	if exec.Command("docker", "compose", "version").Run() == nil {

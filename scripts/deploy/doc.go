@@ -1,5 +1,5 @@
-// Package deploy has the files with which others run a cluster: for systemd, Kubernetes and
-// Compose, and the alerts and the dashboard for Prometheus and Grafana. docs/deploying.md explains
-// them. The tests start servers as the files say, with folders and ports of their own. Where
-// kubectl, Compose, systemd-analyze or promtool are installed, these check their files too.
+// Package deploy contains deployment files for systemd, Kubernetes and Compose, plus Prometheus
+// alerts and a Grafana dashboard. docs/deploying.md explains them. The tests start local servers
+// with the settings from these files, substituting their own directories and ports. They also
+// validate the files with kubectl, Compose, systemd-analyze and promtool, if installed.
 package deploy

@@ -1,9 +1,9 @@
-# Three Raftarium servers on Kubernetes 1.28 or later. docs/deploying.md has the commands: to make the secret
-# that this file needs, and to start, upgrade and enlarge the cluster. Change the image, and the size of the disks.
+# Three Raftarium servers on Kubernetes 1.28 or later. docs/deploying.md has the commands to create the secret
+# that this file needs, and to start, upgrade and scale the cluster. Change the image, and the size of the disks.
 #
 # The pods are raftarium-1, raftarium-2 and raftarium-3. The number of a pod is the id of its server.
 
-# Clients use https://raftarium:7001, which leads to a server that can serve them.
+# Clients use https://raftarium:7001, which routes to a ready server.
 apiVersion: v1
 kind: Service
 metadata:
@@ -14,8 +14,8 @@ spec:
   ports:
     - {name: https, port: 7001}
 ---
-# This service gives each server a name, by which the others find it. The names must be there before any server is
-# ready, because a new cluster elects its first leader when all three run.
+# This headless service provides the DNS names that peers use. The names must resolve before any server is
+# ready, because a new cluster elects its first leader only when all three are running.
 apiVersion: v1
 kind: Service
 metadata:
@@ -28,7 +28,7 @@ spec:
   ports:
     - {name: https, port: 7001}
 ---
-# Maintenance of nodes stops one server at a time.
+# Draining Kubernetes nodes evicts at most one server at a time.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -58,7 +58,7 @@ spec:
     spec:
       enableServiceLinks: false
       automountServiceAccountToken: false
-      # SIGTERM transfers leadership before the server ends, which takes up to 4 seconds.
+      # SIGTERM transfers leadership before the server exits, which takes up to 4 seconds.
       terminationGracePeriodSeconds: 15
       securityContext:
         runAsNonRoot: true
@@ -84,7 +84,7 @@ spec:
             - name: RAFTARIUM_CLUSTER
               valueFrom:
                 secretKeyRef: {name: raftarium, key: cluster}
-            # The servers that the cluster began with. This stays as it is when the cluster changes.
+            # The initial members. Do not edit this after a membership change.
             - name: RAFTARIUM_PEERS
               value: "1=raftarium-1.raftarium-servers:7001,\
                 2=raftarium-2.raftarium-servers:7001,\
@@ -108,7 +108,7 @@ spec:
             - {name: RAFTARIUM_ENDPOINTS, value: "127.0.0.1:7001"}
           ports:
             - {name: https, containerPort: 7001}
-          # A server that has much data answers only when it has read it.
+          # A server responds only after it has loaded its data, which can take a while.
           startupProbe:
             httpGet: {path: /healthz, port: https, scheme: HTTPS}
             periodSeconds: 2
@@ -138,6 +138,6 @@ spec:
         name: data
       spec:
         accessModes: [ReadWriteOnce]
-        # Five times the data.
+        # Allow five times the size of the data.
         resources:
           requests: {storage: 10Gi}

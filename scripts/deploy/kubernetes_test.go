@@ -12,7 +12,7 @@ import (
 	"go.yaml.in/yaml/v2"
 )
 
-// manifest is what the tests look at in kubernetes.yaml.
+// manifest holds the fields of a Kubernetes object that the tests inspect.
 type manifest struct {
 	Kind     string
 	Metadata struct{ Name string }
@@ -37,7 +37,7 @@ type manifest struct {
 	}
 }
 
-// manifests returns the parts of kubernetes.yaml, and the StatefulSet as text.
+// manifests returns the parsed objects in kubernetes.yaml, and the YAML text of the StatefulSet.
 func manifests(t *testing.T) (all map[string]manifest, set string) {
 	all = map[string]manifest{}
 	for _, part := range strings.Split(read(t, "kubernetes.yaml"), "\n---\n") {
@@ -57,7 +57,8 @@ func TestPodsFormACluster(t *testing.T) {
 	t.Parallel()
 	all, _ := manifests(t)
 	set := all["StatefulSet raftarium"].Spec
-	// Else no server would be ready before the others are started, or found.
+	// Without these settings startup would deadlock: no pod is ready until its peers are running
+	// and resolvable.
 	names := all["Service "+set.ServiceName].Spec
 	if set.PodManagementPolicy != "Parallel" || set.Ordinals.Start != 1 || set.Replicas != 3 ||
 		names.ClusterIP != "None" || !names.PublishNotReadyAddresses {
@@ -65,7 +66,7 @@ func TestPodsFormACluster(t *testing.T) {
 	}
 	c := newCluster(t)
 	pod := func(id int) {
-		p := planned{command: append([]string{program}, set.Template.Spec.Containers[0].Args...)}
+		p := serverSpec{command: append([]string{program}, set.Template.Spec.Containers[0].Args...)}
 		for _, e := range set.Template.Spec.Containers[0].Env {
 			switch {
 			case e.ValueFrom == nil:
@@ -99,8 +100,8 @@ func TestPodsFormACluster(t *testing.T) {
 	}
 }
 
-// TestKubectlKnowsEachField lets kubectl read the StatefulSet and write it again, which loses
-// unknown fields. It needs no server for that.
+// TestKubectlKnowsEachField round-trips the StatefulSet through kubectl, which drops unknown
+// fields. This needs no Kubernetes cluster.
 func TestKubectlKnowsEachField(t *testing.T) {
 	kubectl := installed(t, "kubectl")
 	_, set := manifests(t)
@@ -118,11 +119,11 @@ func TestKubectlKnowsEachField(t *testing.T) {
 	if err := yaml.Unmarshal([]byte(set), &written); err != nil {
 		t.Fatal(err)
 	}
-	lost(t, "StatefulSet", written, known)
+	reportDropped(t, "StatefulSet", written, known)
 }
 
-// lost reports the fields that are written and not known.
-func lost(t *testing.T, path string, written, known any) {
+// reportDropped fails the test for each field that is in written but missing from known.
+func reportDropped(t *testing.T, path string, written, known any) {
 	switch w := written.(type) {
 	case map[any]any:
 		k, _ := known.(map[string]any)
@@ -131,13 +132,13 @@ func lost(t *testing.T, path string, written, known any) {
 				t.Errorf("%s has no field %v", path, name)
 				continue
 			}
-			lost(t, fmt.Sprint(path, ".", name), value, k[fmt.Sprint(name)])
+			reportDropped(t, fmt.Sprint(path, ".", name), value, k[fmt.Sprint(name)])
 		}
 	case []any:
 		k, _ := known.([]any)
 		for i := range w {
 			if i < len(k) {
-				lost(t, fmt.Sprint(path, "[", i, "]"), w[i], k[i])
+				reportDropped(t, fmt.Sprint(path, "[", i, "]"), w[i], k[i])
 			}
 		}
 	}

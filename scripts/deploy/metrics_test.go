@@ -17,14 +17,14 @@ import (
 	"go.yaml.in/yaml/v2"
 )
 
-// rule is an alert, or a query as promtool reads it.
+// rule is a Prometheus alerting or recording rule.
 type rule struct {
 	Alert  string `yaml:",omitempty"`
 	Record string `yaml:",omitempty"`
 	Expr   string
 }
 
-// rules is a file of rules for Prometheus.
+// rules is a Prometheus rule file.
 type rules struct {
 	Groups []group
 }
@@ -47,8 +47,8 @@ func alerts(t *testing.T) []rule {
 	return file.Groups[0].Rules
 }
 
-// shown returns the queries of the dashboard, with everything chosen in its menus.
-func shown(t *testing.T) (all []rule) {
+// dashboardQueries returns the dashboard's queries, with its variables set to match everything.
+func dashboardQueries(t *testing.T) (all []rule) {
 	t.Helper()
 	var board struct {
 		Panels []struct {
@@ -80,11 +80,11 @@ var (
 	label = regexp.MustCompile(`(\w+)=~?"`)
 )
 
-// TestQueriesNameMetricsOfTheProgram finds metrics that were renamed, and labels that they lack.
+// TestQueriesNameMetricsOfTheProgram checks that every metric and label used in a query exists.
 func TestQueriesNameMetricsOfTheProgram(t *testing.T) {
 	t.Parallel()
 	known := metrics(t)
-	for _, r := range append(alerts(t), shown(t)...) {
+	for _, r := range append(alerts(t), dashboardQueries(t)...) {
 		found := ofServers.FindAllStringSubmatch(r.Expr, -1)
 		if len(found) == 0 {
 			t.Errorf("%s: no metric of the program", r.Expr)
@@ -103,8 +103,8 @@ func TestQueriesNameMetricsOfTheProgram(t *testing.T) {
 	}
 }
 
-// metrics returns the labels of all metrics: of the program's own as the list of released names has
-// them, and the others as a server with TLS reports them.
+// metrics returns the label names of each metric. Raftarium's own metrics come from the list of
+// released names, and the rest from scraping a server that uses TLS.
 func metrics(t *testing.T) map[string][]string {
 	t.Helper()
 	all := map[string][]string{}
@@ -113,7 +113,7 @@ func metrics(t *testing.T) map[string][]string {
 		all[words[1]] = append(all[words[1]], words[3:]...)
 	}
 	c := newCluster(t)
-	c.start(planned{command: []string{program, "serve", "--id", "1", "--peers",
+	c.start(serverSpec{command: []string{program, "serve", "--id", "1", "--peers",
 		"1=" + c.addresses[0], "--cluster", "5b0f9a4e-6a59-4a0c-9a57-0d8b0c7a4a11", "--store",
 		"memory", "--secret-file", c.path("secret")},
 		env: []string{"RAFTARIUM_ENDPOINTS=" + c.addresses[0],
@@ -141,12 +141,12 @@ func metrics(t *testing.T) map[string][]string {
 	return all
 }
 
-// TestPrometheusReadsTheQueries lets its own tool check the alerts, their tests, and the queries of
-// the dashboard.
+// TestPrometheusReadsTheQueries runs promtool on the alerts, their unit tests and the dashboard's
+// queries.
 func TestPrometheusReadsTheQueries(t *testing.T) {
 	promtool := installed(t, "promtool")
 	output(t, exec.Command(promtool, "test", "rules", "alerts_test.yaml"))
-	queries, err := yaml.Marshal(rules{[]group{{"dashboard", shown(t)}}})
+	queries, err := yaml.Marshal(rules{[]group{{"dashboard", dashboardQueries(t)}}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -157,7 +157,7 @@ func TestPrometheusReadsTheQueries(t *testing.T) {
 	output(t, exec.Command(promtool, "check", "rules", "--lint=none", file, "alerts.yaml"))
 }
 
-// TestAlertsAreExplained looks for each alert in the documentation.
+// TestAlertsAreExplained checks that the documentation mentions every alert.
 func TestAlertsAreExplained(t *testing.T) {
 	text := read(t, "../../docs/observing.md")
 	for _, r := range alerts(t) {

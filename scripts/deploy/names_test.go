@@ -8,7 +8,8 @@ import (
 	"testing"
 )
 
-// TestSettingsAreFlags finds variables that the program would not read.
+// TestSettingsAreFlags checks that every RAFTARIUM_ variable in the deployment files is one that
+// the program reads.
 func TestSettingsAreFlags(t *testing.T) {
 	t.Parallel()
 	help := output(t, exec.Command(program, "serve", "--help")) +

@@ -16,8 +16,8 @@ var (
 	variable  = regexp.MustCompile(`(?m)^Environment=(.*)$`)
 )
 
-// TestMachinesFormACluster starts the service with the settings of three machines, restarts it
-// on each, and reloads a new token.
+// TestMachinesFormACluster runs the unit's commands for three servers, restarts each server, and
+// reloads a new token.
 func TestMachinesFormACluster(t *testing.T) {
 	t.Parallel()
 	service := execStart.FindStringSubmatch(read(t, "systemd/raftarium.service"))[1]
@@ -27,7 +27,7 @@ func TestMachinesFormACluster(t *testing.T) {
 	}
 	c := newCluster(t)
 	run := t.TempDir()
-	// execute runs the unit's commands of one kind, as systemd would for a main process.
+	// execute runs the unit's commands for one directive, such as ExecReload, as systemd would.
 	execute := func(kind string, pid int) {
 		expand := strings.NewReplacer("\\\n", " ", "$$", "$", "${RUNTIME_DIRECTORY}", run,
 			"${MAINPID}", fmt.Sprint(pid), "/etc/raftarium", c.dir)
@@ -40,7 +40,7 @@ func TestMachinesFormACluster(t *testing.T) {
 	}
 	execute("StartPre", 0)
 	for id := 1; id <= 3; id++ {
-		p := planned{command: []string{"/bin/sh", "-c", "exec " + service},
+		p := serverSpec{command: []string{"/bin/sh", "-c", "exec " + service},
 			env: []string{"RUNTIME_DIRECTORY=" + run}}
 		for line := range strings.Lines(strings.Replace(settings, "\nID=1\n",
 			fmt.Sprintf("\nID=%d\n", id), 1)) {
@@ -51,7 +51,7 @@ func TestMachinesFormACluster(t *testing.T) {
 		for _, m := range variable.FindAllStringSubmatch(read(t, "systemd/tls.conf"), -1) {
 			p.env = append(p.env, m[1])
 		}
-		// The client of an administrator has the same settings.
+		// Admin commands run with the same environment as the server.
 		p.env = append(p.env, "RAFTARIUM_ENDPOINTS="+c.addresses[id-1],
 			"RAFTARIUM_TOKEN_FILE="+c.path("token"))
 		var pairs []string
@@ -73,12 +73,13 @@ func TestMachinesFormACluster(t *testing.T) {
 	}
 }
 
-// TestSystemdKnowsEachSetting asks its own tool, because systemd ignores what it does not know.
+// TestSystemdKnowsEachSetting runs systemd-analyze, because systemd silently ignores unknown
+// settings.
 func TestSystemdKnowsEachSetting(t *testing.T) {
 	analyze := installed(t, "systemd-analyze")
 	dir := t.TempDir()
 	unit := filepath.Join(dir, "raftarium.service")
-	// It asks for the program at its place.
+	// systemd-analyze requires the executable to exist.
 	text := strings.ReplaceAll(read(t, "systemd/raftarium.service"), "/usr/bin/raftarium",
 		"/bin/true")
 	if err := os.WriteFile(unit, []byte(text), 0o600); err != nil {

@@ -1,8 +1,8 @@
-// Command licenses writes static/licenses.txt: the licences and notices of everything that the
-// program and the page are made of. Texts that several parts share are printed once.
+// Command licenses writes static/licenses.txt, which contains the licences and notices of all
+// third-party code in the binary and the page. Identical texts are printed once.
 //
 //	go run ./scripts/licenses          writes the file
-//	go run ./scripts/licenses -check   fails if the file is not what it would write
+//	go run ./scripts/licenses -check   fails if the file is out of date
 package main
 
 import (
@@ -27,10 +27,10 @@ const file = "static/licenses.txt"
 func main() {
 	check := flag.Bool("check", false, "compare instead of writing")
 	flag.Parse()
-	text, err := gather()
+	text, err := generate()
 	if err == nil && *check {
-		var held []byte
-		if held, err = os.ReadFile(file); err == nil && !bytes.Equal(held, text) {
+		var current []byte
+		if current, err = os.ReadFile(file); err == nil && !bytes.Equal(current, text) {
 			err = fmt.Errorf("%s is out of date: run go run ./scripts/licenses", file)
 		}
 	} else if err == nil {
@@ -42,8 +42,8 @@ func main() {
 	}
 }
 
-// builds are what is given to others, by platform. The page's program with etcd's core is built
-// without the other modules that the core names (wasm/etcd/lean).
+// builds lists the distributed programs by platform. For the WebAssembly build of etcd's core, only
+// that module is included, because its other dependencies are stubbed out (wasm/etcd/lean).
 var builds = []struct{ os, arch, dir, packages, only string }{
 	{"linux", "amd64", ".", "./server/cmd/raftarium", ""},
 	{"darwin", "arm64", ".", "./server/cmd/raftarium", ""},
@@ -52,10 +52,10 @@ var builds = []struct{ os, arch, dir, packages, only string }{
 	{"js", "wasm", "wasm/etcd", ".", "go.etcd.io/raft/v3"},
 }
 
-// notice is a text that goes with some parts of the program.
+// notice is a licence text and the dependencies that it applies to.
 type notice struct {
 	text  string
-	parts []string // each as "module version: file"
+	parts []string // each formatted as "module version: file"
 }
 
 const head = `Raftarium is licensed under the Apache License 2.0. The program and the page contain
@@ -64,11 +64,12 @@ contains a modified copy of Ebitengine; scripts/build-wasm/lean.txt in Raftarium
 the changed files. The source of Mediabunny is at https://github.com/Vanilagy/mediabunny.
 `
 
-// libraries are the page's own, in JavaScript: a folder for each, named for it and its version.
+// libraries is the glob for vendored JavaScript libraries, whose directories are named
+// NAME-VERSION.
 const libraries = "static/features/*/encoders/*-*"
 
-// gather returns the whole file.
-func gather() ([]byte, error) {
+// generate returns the contents of licenses.txt.
+func generate() ([]byte, error) {
 	parts, err := notices()
 	if err != nil {
 		return nil, err
@@ -93,8 +94,8 @@ func gather() ([]byte, error) {
 	return out.Bytes(), nil
 }
 
-// listed is what go says of a package.
-type listed struct {
+// listedPackage is the output of 'go list -json' for one package.
+type listedPackage struct {
 	Dir    string
 	Module *struct {
 		Path, Version, Dir string
@@ -102,8 +103,8 @@ type listed struct {
 	}
 }
 
-// notices returns all texts by what they belong to: those beside the packages that are linked, and
-// above them up to the module's own.
+// notices returns all licence texts, keyed by dependency and file. For each linked package it
+// searches the package's directory and its parents up to the module root.
 func notices() (map[string]string, error) {
 	root, err := exec.Command("go", "env", "GOROOT").Output()
 	if err != nil {
@@ -132,7 +133,7 @@ func notices() (map[string]string, error) {
 			return nil, fmt.Errorf("listing what %s is made of: %w", b.packages, err)
 		}
 		for dec := json.NewDecoder(bytes.NewReader(out)); ; {
-			var p listed
+			var p listedPackage
 			if err := dec.Decode(&p); errors.Is(err, io.EOF) {
 				break
 			} else if err != nil {
@@ -155,8 +156,9 @@ func notices() (map[string]string, error) {
 
 var isNotice = regexp.MustCompile(`(?i)^(licen[sc]e|notice|copying|patents)(\.|$)`)
 
-// add reads the notices in a folder.
-func add(all map[string]string, part, dir, below string) error {
+// add adds the licence files in dir to all. part names the dependency, and subdir is the path of
+// dir within it.
+func add(all map[string]string, part, dir, subdir string) error {
 	entries, err := os.ReadDir(dir)
 	if err != nil {
 		return err
@@ -169,7 +171,7 @@ func add(all map[string]string, part, dir, below string) error {
 		if err != nil {
 			return err
 		}
-		name := strings.TrimPrefix(below+"/"+e.Name(), "/")
+		name := strings.TrimPrefix(subdir+"/"+e.Name(), "/")
 		all[part+": "+name] = strings.TrimSpace(strings.ReplaceAll(string(text), "\r\n", "\n"))
 	}
 	return nil

@@ -1,5 +1,5 @@
-// What ESLint asks of our JavaScript: its own recommendations, and only the globals of the runtime.
-// The page's modules end in .js, and the files for Node.js in .cjs or .mjs.
+// The ESLint configuration: the recommended rules, with the globals of each file's runtime. The
+// page's modules end in .js, and the files for Node.js in .cjs or .mjs.
 import js from "@eslint/js";
 import globals from "globals";
 

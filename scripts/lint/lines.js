@@ -1,4 +1,4 @@
-// A form of ESLint's findings that is one line each: FILE:LINE:COLUMN: message (rule).
+// An ESLint formatter that prints one line per finding: FILE:LINE:COLUMN: message (rule).
 import { relative } from "node:path";
 
 export default results => results.flatMap(r => r.messages.map(m =>

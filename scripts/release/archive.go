@@ -15,17 +15,17 @@ import (
 	"time"
 )
 
-// given is where the files lie that are given to others as they are.
-const given = "scripts/release/files/"
+// filesDir contains the static packaging files.
+const filesDir = "scripts/release/files/"
 
-// file is one in an archive. A name that ends with a slash is a folder.
+// file is an archive entry. A name that ends with a slash is a directory.
 type file struct {
 	name string
 	mode int64
 	body []byte
 }
 
-// source is a file of this repository, or a built one, and its name and mode in an archive.
+// source maps a path on disk to a name and mode in an archive.
 type source struct {
 	from, name string
 	mode       int64
@@ -43,8 +43,8 @@ func read(sources ...source) ([]file, error) {
 	return files, nil
 }
 
-// folder returns all files below a folder, sorted by name.
-func folder(root string) (files []file, err error) {
+// readTree reads all files under root, sorted by name.
+func readTree(root string) (files []file, err error) {
 	err = filepath.WalkDir(root, func(name string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() {
 			return err
@@ -60,8 +60,8 @@ func folder(root string) (files []file, err error) {
 	return files, err
 }
 
-// below returns the files within a folder.
-func below(folder string, files []file) []file {
+// withPrefix returns a copy of files with a directory prepended to each name.
+func withPrefix(folder string, files []file) []file {
 	moved := make([]file, len(files))
 	for i, f := range files {
 		moved[i] = file{folder + "/" + f.name, f.mode, f.body}
@@ -69,7 +69,8 @@ func below(folder string, files []file) []file {
 	return moved
 }
 
-// withFolders puts each folder before its first file: dpkg wants that, and takes the modes from it.
+// withFolders inserts an entry for each directory before its first file. dpkg requires these
+// entries and takes the directory modes from them.
 func withFolders(files []file) (all []file) {
 	made := map[string]bool{}
 	for _, f := range files {
@@ -84,21 +85,21 @@ func withFolders(files []file) (all []file) {
 	return all
 }
 
-// archive returns the files of the archive for the program's platform.
-func (b *built) archive() ([]file, error) {
+// archive returns the contents of the release archive for the binary's platform.
+func (b *binary) archive() ([]file, error) {
 	program := "raftarium"
 	if b.os == "windows" {
 		program += ".exe"
 	}
 	sources := []source{
 		{b.program, program, 0o755},
-		{given + "README.txt", "README.txt", 0o644},
+		{filesDir + "README.txt", "README.txt", 0o644},
 		{"LICENSE", "LICENSE", 0o644},
 		{"static/licenses.txt", "LICENSES.txt", 0o644},
 	}
 	if b.os == "linux" {
 		sources = append(sources,
-			source{given + "Containerfile", "container/Containerfile", 0o644})
+			source{filesDir + "Containerfile", "container/Containerfile", 0o644})
 	}
 	files, err := read(sources...)
 	if err != nil {
@@ -106,20 +107,21 @@ func (b *built) archive() ([]file, error) {
 	}
 	if b.os == "linux" {
 		files = append(files, file{name: "container/data/", mode: 0o755})
-		deploy, err := folder("scripts/deploy")
+		deploy, err := readTree("scripts/deploy")
 		if err != nil {
 			return nil, err
 		}
 		deploy = slices.DeleteFunc(deploy, func(f file) bool {
 			return strings.HasSuffix(f.name, ".go") || strings.Contains(f.name, "_test.")
 		})
-		files = append(files, below("deploy", deploy)...)
+		files = append(files, withPrefix("deploy", deploy)...)
 	}
-	docs, err := folder("docs")
-	return append(files, below("docs", docs)...), err
+	docs, err := readTree("docs")
+	return append(files, withPrefix("docs", docs)...), err
 }
 
-// writeTar writes files that belong to root and have one time.
+// writeTar writes a tar archive in which all files are owned by root and have the modification time
+// at.
 func writeTar(to io.Writer, files []file, at time.Time) error {
 	w := tar.NewWriter(to)
 	for _, f := range withFolders(files) {
@@ -146,7 +148,7 @@ func writeTarGz(to io.Writer, files []file, at time.Time) error {
 	return errors.Join(writeTar(w, files, at), w.Close())
 }
 
-// writeZip is for Windows, which opens these by itself.
+// writeZip writes a zip archive, the format that Windows can open without extra tools.
 func writeZip(to io.Writer, files []file, at time.Time) error {
 	w := zip.NewWriter(to)
 	w.RegisterCompressor(zip.Deflate, func(out io.Writer) (io.WriteCloser, error) {

@@ -10,8 +10,8 @@ import (
 	"time"
 )
 
-// debianVersion writes a version so that dpkg orders it as Go does: what follows the first hyphen
-// comes before the release.
+// debianVersion converts a semantic version to a Debian version. The first hyphen becomes "~", so
+// that dpkg sorts a pre-release before the release.
 func debianVersion(version string) string {
 	release, more, pre := strings.Cut(version, "-")
 	if !pre {
@@ -21,23 +21,23 @@ func debianVersion(version string) string {
 }
 
 // installed returns the files that the Debian package installs.
-func (b *built) installed() ([]file, error) {
+func (b *binary) installed() ([]file, error) {
 	files, err := read(
 		source{b.program, "usr/bin/raftarium", 0o755},
 		source{"scripts/deploy/systemd/raftarium.service",
 			"usr/lib/systemd/system/raftarium.service", 0o644},
-		source{given + "raftarium.conf", "usr/share/raftarium/raftarium.conf", 0o644},
+		source{filesDir + "raftarium.conf", "usr/share/raftarium/raftarium.conf", 0o644},
 		source{"static/licenses.txt", "usr/share/doc/raftarium/copyright", 0o644},
 	)
 	if err != nil {
 		return nil, err
 	}
-	docs, err := folder("docs")
-	return append(files, below("usr/share/doc/raftarium", docs)...), err
+	docs, err := readTree("docs")
+	return append(files, withPrefix("usr/share/doc/raftarium", docs)...), err
 }
 
-// control returns what dpkg reads: the package's description, checksums and scripts.
-func (b *built) control(installed []file) ([]file, error) {
+// control returns the package's control files: its description, checksums and maintainer scripts.
+func (b *binary) control(installed []file) ([]file, error) {
 	size := 0
 	var sums strings.Builder
 	for _, f := range installed {
@@ -45,10 +45,10 @@ func (b *built) control(installed []file) ([]file, error) {
 		fmt.Fprintf(&sums, "%x  %s\n", md5.Sum(f.body), f.name)
 	}
 	files, err := read(
-		source{given + "control", "control", 0o644},
-		source{given + "postinst", "postinst", 0o755},
-		source{given + "prerm", "prerm", 0o755},
-		source{given + "postrm", "postrm", 0o755},
+		source{filesDir + "control", "control", 0o644},
+		source{filesDir + "postinst", "postinst", 0o755},
+		source{filesDir + "prerm", "prerm", 0o755},
+		source{filesDir + "postrm", "postrm", 0o755},
 	)
 	if err != nil {
 		return nil, err
@@ -60,7 +60,7 @@ func (b *built) control(installed []file) ([]file, error) {
 }
 
 // writeDeb writes the Debian package: an ar archive of two tar archives.
-func (b *built) writeDeb(to io.Writer) error {
+func (b *binary) writeDeb(to io.Writer) error {
 	installed, err := b.installed()
 	if err != nil {
 		return err
@@ -90,7 +90,7 @@ func (b *built) writeDeb(to io.Writer) error {
 	return nil
 }
 
-// writeMember writes a member of an ar archive. Each begins at an even byte.
+// writeMember writes one member of an ar archive, padded to an even length as the format requires.
 func writeMember(to io.Writer, name string, body []byte, at time.Time) error {
 	_, err := fmt.Fprintf(to, "%-16s%-12d%-6d%-6d%-8s%-10d`\n%s", name, at.Unix(), 0, 0, "100644",
 		len(body), body)

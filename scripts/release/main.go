@@ -1,6 +1,6 @@
-// Command release writes what others install into dist/: an archive of the program for each
-// platform, Debian packages, the page as a site, the licences and checksums. 'make release' runs it
-// with the right version of Go. The same commit produces the same bytes in any folder.
+// Command release builds the release artifacts in dist/: an archive for each platform, Debian
+// packages, the static site, the licences and checksums. 'make release' runs it with the pinned Go
+// version. The output is reproducible: it depends only on the commit.
 package main
 
 import (
@@ -18,7 +18,7 @@ import (
 
 const out = "dist"
 
-// platforms are those that the program is built for.
+// platforms lists the release targets.
 var platforms = []struct{ os, arch string }{
 	{"linux", "amd64"}, {"linux", "arm64"}, {"darwin", "amd64"}, {"darwin", "arm64"},
 	{"windows", "amd64"},
@@ -48,7 +48,7 @@ func run() error {
 	if err := errors.Join(os.RemoveAll(out), os.MkdirAll(out, 0o755)); err != nil {
 		return err
 	}
-	// Programs are packed while the next one is built.
+	// Package each binary while the next one is being compiled.
 	var packing sync.WaitGroup
 	failed := make([]error, len(platforms)+1)
 	for i, p := range platforms {
@@ -66,20 +66,21 @@ func run() error {
 	if err := errors.Join(failed...); err != nil {
 		return err
 	}
-	return sums()
+	return writeChecksums()
 }
 
-// built is the program for one platform.
-type built struct {
+// binary is the compiled raftarium executable for one platform.
+type binary struct {
 	os, arch string
-	program  string    // its file
+	program  string    // path of the executable
 	version  string    // as 'raftarium version' prints it, without the v
-	time     time.Time // of the commit; all files in archives have it
+	time     time.Time // commit time; used as the mtime of all archived files
 }
 
-// build builds the program for a platform, and reads from it what it was built from.
-func build(work, system, arch string) (*built, error) {
-	b := &built{os: system, arch: arch, program: filepath.Join(work, system+"-"+arch)}
+// build compiles raftarium for a platform, and reads the version and commit time from its build
+// info.
+func build(work, system, arch string) (*binary, error) {
+	b := &binary{os: system, arch: arch, program: filepath.Join(work, system+"-"+arch)}
 	env := []string{"GOOS=" + system, "GOARCH=" + arch}
 	err := command(env, "go", "build", "-trimpath", "-buildvcs=true", "-ldflags=-s -w",
 		"-o", b.program, "./server/cmd/raftarium")
@@ -104,8 +105,8 @@ func build(work, system, arch string) (*built, error) {
 	return b, nil
 }
 
-// pack writes the archive of a program, and for Linux the Debian package.
-func (b *built) pack() error {
+// pack writes the binary's release archive and, for Linux, its Debian package.
+func (b *binary) pack() error {
 	folder := fmt.Sprintf("raftarium-%s-%s-%s", b.version, b.os, b.arch)
 	files, err := b.archive()
 	if err != nil {
@@ -116,7 +117,7 @@ func (b *built) pack() error {
 		write, suffix = writeZip, ".zip"
 	}
 	if err := create(folder+suffix, func(f *os.File) error {
-		return write(f, below(folder, files), b.time)
+		return write(f, withPrefix(folder, files), b.time)
 	}); err != nil || b.os != "linux" {
 		return err
 	}
@@ -124,20 +125,20 @@ func (b *built) pack() error {
 		func(f *os.File) error { return b.writeDeb(f) })
 }
 
-// packSite writes the archive of the site.
-func (b *built) packSite(site string) error {
-	files, err := folder(site)
+// packSite writes the archive of the static site.
+func (b *binary) packSite(site string) error {
+	files, err := readTree(site)
 	if err != nil {
 		return err
 	}
 	name := "raftarium-" + b.version + "-site"
 	return create(name+".tar.gz", func(f *os.File) error {
-		return writeTarGz(f, below(name, files), b.time)
+		return writeTarGz(f, withPrefix(name, files), b.time)
 	})
 }
 
-// sums writes LICENSES.txt, and the checksums of all files as sha256sum does.
-func sums() error {
+// writeChecksums writes LICENSES.txt, and then SHA256SUMS with the checksums of all artifacts.
+func writeChecksums() error {
 	text, err := os.ReadFile("static/licenses.txt")
 	if err == nil {
 		err = os.WriteFile(filepath.Join(out, "LICENSES.txt"), text, 0o644)
@@ -145,7 +146,7 @@ func sums() error {
 	if err != nil {
 		return err
 	}
-	files, err := folder(out)
+	files, err := readTree(out)
 	if err != nil {
 		return err
 	}
@@ -157,7 +158,7 @@ func sums() error {
 	return os.WriteFile(filepath.Join(out, "SHA256SUMS"), []byte(list.String()), 0o644)
 }
 
-// create writes a file in dist.
+// create creates the named file in dist and fills it by calling write.
 func create(name string, write func(*os.File) error) error {
 	f, err := os.Create(filepath.Join(out, name))
 	if err != nil {
@@ -169,7 +170,7 @@ func create(name string, write func(*os.File) error) error {
 	return nil
 }
 
-// command runs a command whose output the user sees.
+// command runs a program with additional environment variables and passes its output through.
 func command(env []string, name string, args ...string) error {
 	cmd := exec.Command(name, args...)
 	cmd.Env = append(os.Environ(), env...)

@@ -17,21 +17,21 @@ import (
 	"time"
 )
 
-// forLinux builds the program and returns it as a release has it. Releases are made in the root of
-// the repository.
-func forLinux(t *testing.T) *built {
+// forLinux builds the binary for a Linux release. It changes to the repository root, where the
+// release code expects to run.
+func forLinux(t *testing.T) *binary {
 	t.Helper()
 	if runtime.GOOS != "linux" {
 		t.Skip("the package is for Linux")
 	}
 	t.Chdir("../..")
-	b := &built{os: "linux", arch: runtime.GOARCH, program: filepath.Join(t.TempDir(), "raftarium"),
+	b := &binary{os: "linux", arch: runtime.GOARCH, program: filepath.Join(t.TempDir(), "raftarium"),
 		version: "1.2.3-rc.1", time: time.Unix(1_800_000_000, 0)}
 	output(t, exec.Command("go", "build", "-o", b.program, "./server/cmd/raftarium"))
 	return b
 }
 
-// output returns what a command prints.
+// output runs cmd and returns its output.
 func output(t *testing.T, cmd *exec.Cmd) string {
 	t.Helper()
 	out, err := cmd.CombinedOutput()
@@ -41,8 +41,8 @@ func output(t *testing.T, cmd *exec.Cmd) string {
 	return string(out)
 }
 
-// unpacked writes the Debian package and unpacks it with dpkg's own tool.
-func unpacked(t *testing.T, b *built) (root string) {
+// unpacked builds the Debian package, extracts it with dpkg-deb, and returns the directory.
+func unpacked(t *testing.T, b *binary) (root string) {
 	t.Helper()
 	if _, err := exec.LookPath("dpkg-deb"); err != nil {
 		t.Skip("there is no dpkg-deb to read the package")
@@ -59,7 +59,7 @@ func unpacked(t *testing.T, b *built) (root string) {
 	return root
 }
 
-// script runs a script of the package as dpkg does.
+// script runs one of the package's maintainer scripts as dpkg would.
 func script(t *testing.T, root, name string, args ...string) {
 	t.Helper()
 	cmd := exec.Command(filepath.Join(root, "DEBIAN", name), args...)
@@ -69,7 +69,7 @@ func script(t *testing.T, root, name string, args ...string) {
 
 var execStart = regexp.MustCompile(`(?m)^ExecStart=((?:.*\\\n)*.*)$`)
 
-// start runs the unit's command with the settings as installed, on a free port, and returns the
+// start runs the systemd unit's command with the installed settings on a free port, and returns the
 // server's URL.
 func start(t *testing.T, root string) (url string, stop func()) {
 	t.Helper()
@@ -114,8 +114,8 @@ func start(t *testing.T, root string) (url string, stop func()) {
 	}
 }
 
-// ask sends a request again until the server has a leader, and returns the answer.
-func ask(t *testing.T, method, url, body string) string {
+// request retries an HTTP request until the server has a leader, and returns the response body.
+func request(t *testing.T, method, url, body string) string {
 	t.Helper()
 	for range time.Tick(50 * time.Millisecond) {
 		req, err := http.NewRequestWithContext(t.Context(), method, url, strings.NewReader(body))
@@ -138,8 +138,8 @@ func ask(t *testing.T, method, url, body string) string {
 	return ""
 }
 
-// Whoever installs the package and starts the unit has a server, and keeps its data through an
-// upgrade and a removal.
+// Installing the package and starting the unit must yield a working server, whose data survives an
+// upgrade and the removal of the package.
 func TestPackage(t *testing.T) {
 	root := unpacked(t, forLinux(t))
 	script(t, root, "postinst", "configure", "")
@@ -155,7 +155,7 @@ func TestPackage(t *testing.T) {
 		}
 	}
 	url, stop := start(t, root)
-	ask(t, http.MethodPut, url+"/v1/kv/x", "7")
+	request(t, http.MethodPut, url+"/v1/kv/x", "7")
 	stop()
 
 	script(t, root, "prerm", "remove")
@@ -166,7 +166,7 @@ func TestPackage(t *testing.T) {
 		t.Errorf("an upgrade changed the settings from\n%s\nto\n%s\n%v", before, after, err)
 	}
 	url, stop = start(t, root)
-	if got := ask(t, http.MethodGet, url+"/v1/kv/x", ""); got != "7" {
+	if got := request(t, http.MethodGet, url+"/v1/kv/x", ""); got != "7" {
 		t.Errorf("after an upgrade x is %q, not 7", got)
 	}
 	stop()
@@ -179,7 +179,7 @@ func TestPackage(t *testing.T) {
 }
 
 func TestPackageLists(t *testing.T) {
-	b := &built{os: "linux", arch: "arm64", program: "release_test.go", version: "1.2.3-rc.1"}
+	b := &binary{os: "linux", arch: "arm64", program: "release_test.go", version: "1.2.3-rc.1"}
 	b.program = mustAbs(t, b.program)
 	t.Chdir("../..")
 	installed, err := b.installed()
@@ -211,9 +211,10 @@ func TestPackageLists(t *testing.T) {
 	}
 }
 
-// The archive for Linux has what docs/deploying.md names, without its tests.
+// The Linux archive must contain the deployment files that docs/deploying.md mentions, but not
+// their tests.
 func TestArchiveHasDeployment(t *testing.T) {
-	b := &built{os: "linux", program: mustAbs(t, "release_test.go")}
+	b := &binary{os: "linux", program: mustAbs(t, "release_test.go")}
 	t.Chdir("../..")
 	files, err := b.archive()
 	if err != nil {
@@ -250,14 +251,14 @@ var (
 	starts = regexp.MustCompile(`(?m)^CMD \[(.*)\]$`)
 )
 
-// The image is built from the unpacked archive, and starts with options that there are.
+// The Containerfile must build from the unpacked archive and use only flags that exist.
 func TestContainerfile(t *testing.T) {
 	b := forLinux(t)
 	files, err := b.archive()
 	if err != nil {
 		t.Fatal(err)
 	}
-	text, err := os.ReadFile(given + "Containerfile")
+	text, err := os.ReadFile(filesDir + "Containerfile")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,80 +1,86 @@
-// The browser's Back and Forward. Whatever was chosen here to be watched has an entry of its own in
-// the history of the browser; what happens to it then has none.
+// Support for the browser's Back and Forward buttons. Opening a run, lesson or cluster creates a
+// history entry; actions within it, such as killing a server, do not.
 
-import { loadAnew } from "./reload.js";
+import { reloadFromAddress } from "./reload.js";
 
 /**
- * What was watched, as the page leaves it.
+ * Place describes what the page was showing when the user navigated away, so that it can be
+ * restored.
  * @typedef {object} Place
  * @property {string} uri
- * @property {string} [link] the run with all that was done in it
- * @property {string} [name] of a scenario
- * @property {number} [at] where in it
+ * @property {string} [link] a share link that replays the run, including the user's commands
+ * @property {string} [name] the name of the lesson
+ * @property {number} [at] the playback position in microseconds
  * @property {boolean} [playing]
- * @property {string} [dare] the level of the dare
+ * @property {string} [dare] the level of the dare game
  * @property {{name: string, left: number}} [left] the lesson that the run branched from, and when
  * @property {boolean} [lost] the run's commands do not fit into a link
  */
 
-/** @type {Map<number, Place>} by the number of the entry, which its state holds */
+/** @type {Map<number, Place>} keyed by the entry ID stored in history.state */
 const places = new Map();
 
-/** @type {{entered: boolean} | null} what is being chosen */
-let choice = null;
+/** @type {{entered: boolean} | null} set while withHistoryEntry is running */
+let pendingChoice = null;
 
-let shown = 0; // the entry that is shown
+let currentEntry = 0; // ID of the current history entry
 
-const entered = () => history.state?.entry;
+const entryId = () => history.state?.entry;
 
-/** turnTo lets the page's address ask for something else, in a new entry if that was chosen here.
- * @param {string} address */
-export function turnTo(address) {
+/**
+ * setAddress changes the page's URL. The first change inside withHistoryEntry pushes a new history
+ * entry; any other change replaces the current entry.
+ * @param {string} address
+ */
+export function setAddress(address) {
 	const old = location.href;
 	const { href } = new URL(address, old);
-	// In a frame Back belongs to the page around it.
-	if (!choice || choice.entered || href === old || window.parent !== window) {
+	// An embedded page must not add entries to the history of its parent.
+	if (!pendingChoice || pendingChoice.entered || href === old || window.parent !== window) {
 		return history.replaceState(history.state, "", address);
 	}
-	choice.entered = true;
-	shown = Date.now();
-	history.pushState({ entry: shown }, "", address);
+	pendingChoice.entered = true;
+	currentEntry = Date.now();
+	history.pushState({ entry: currentEntry }, "", address);
 }
 
 /**
- * chosen does something by which a person chooses what to watch.
+ * withHistoryEntry saves the current place and runs act, which opens something that the user chose.
+ * If act calls setAddress, the new URL gets its own history entry.
  * @template T
- * @param {() => Place} place tells what is watched now
+ * @param {() => Place} place returns what the page is showing now
  * @param {() => Promise<T>} act
  * @returns {Promise<T>}
  */
-export async function chosen(place, act) {
-	places.set(shown, place());
-	const mine = choice = { entered: false };
+export async function withHistoryEntry(place, act) {
+	places.set(currentEntry, place());
+	const ownChoice = pendingChoice = { entered: false };
 	try {
 		return await act();
 	} finally {
-		if (choice === mine) choice = null;
+		if (pendingChoice === ownChoice) pendingChoice = null;
 	}
 }
 
 /**
- * watchBack shows again what was watched before when the browser goes back, or forward.
- * @param {() => Place} place tells what is watched now
+ * onPopState calls show with the saved place whenever the user presses Back or Forward.
+ * @param {() => Place} place returns what the page is showing now
  * @param {(place: Place) => void} show
  */
-export function watchBack(place, show) {
-	shown = entered() ?? Date.now();
-	history.replaceState({ entry: shown }, "");
+export function onPopState(place, show) {
+	currentEntry = entryId() ?? Date.now();
+	history.replaceState({ entry: currentEntry }, "");
 	addEventListener("popstate", () => {
-		const to = entered();
-		if (to === undefined) return history.replaceState({ entry: shown }, ""); // a part of the page
-		if (to === shown) return;
-		const from = shown;
-		shown = to;
-		choice = null;
+		const to = entryId();
+		// a jump to an anchor
+		if (to === undefined) return history.replaceState({ entry: currentEntry }, "");
+		if (to === currentEntry) return;
+		const from = currentEntry;
+		currentEntry = to;
+		pendingChoice = null;
 		places.set(from, place());
 		const known = places.get(to);
 		if (known) show(known);
-		else loadAnew(); // the page was loaded anew since then, and knows the address alone
+		else reloadFromAddress(); // the saved places were lost in a reload; only the URL remains
 	});
 }

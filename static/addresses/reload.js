@@ -1,33 +1,37 @@
-// What is watched survives a reload of the page: a run with all that was done in it, and a scenario
-// at its step. The tab keeps it, so the address stays short.
+// Preserves the current run, including the user's commands and the lesson step, across a page
+// reload. The state is stored in sessionStorage, so that the URL stays short.
 
 /** @typedef {import("./history.js").Place} Place */
 
 const KEY = "raftarium.watched";
 
-let kept = true; // nothing is written when the browser loads another entry of its history
+let saveOnExit = true; // false during reloadFromAddress
 
-/** keepForReload writes what is watched whenever the page is left.
- * @param {() => Place} place */
-export function keepForReload(place) {
+/**
+ * saveForReload saves the result of place() to sessionStorage whenever the page is unloaded.
+ * @param {() => Place} place
+ */
+export function saveForReload(place) {
 	addEventListener("pagehide", () => {
 		try {
-			if (kept) sessionStorage.setItem(KEY, JSON.stringify({ href: location.href, place: place() }));
+			if (saveOnExit) sessionStorage.setItem(KEY, JSON.stringify({ href: location.href, place: place() }));
 			else sessionStorage.removeItem(KEY);
-		} catch { /* a tab that may keep nothing begins anew */ }
+		} catch { /* Storage is blocked, so a reload starts from the URL. */ }
 	});
 }
 
-/** loadAnew loads what the address says, and nothing else. */
-export function loadAnew() {
-	kept = false;
+/** reloadFromAddress reloads the page from its URL and discards the saved state. */
+export function reloadFromAddress() {
+	saveOnExit = false;
 	location.reload();
 }
 
-/** beforeReload returns what was watched before this very reload, or when this page was left for the one
- * from which Back leads here; null after any other arrival.
- * @returns {Place | null} */
-export function beforeReload() {
+/**
+ * savedPlace returns the place saved for this URL if the page was loaded by a reload, Back or
+ * Forward. Otherwise it returns null.
+ * @returns {Place | null}
+ */
+export function savedPlace() {
 	const [arrival] = performance.getEntriesByType("navigation");
 	if (/** @type {PerformanceNavigationTiming} */ (arrival)?.type === "navigate") return null;
 	try {

@@ -1,10 +1,13 @@
-// What intents and commands are made of: each function returns a value that is right, and throws a
-// TypeError that says what is wrong with another one.
+// Validators for the arguments of intents and commands. Each returns the value if it is valid, and
+// otherwise throws a TypeError that describes the problem.
 
 /** @param {string} type @param {string} what */
 export const malformed = (type, what) => new TypeError(`${type}: ${what}`);
 
-/** node is a server's number. @param {string} type @param {any} value @returns {number} */
+/**
+ * node validates a server ID.
+ * @param {string} type @param {any} value @returns {number}
+ */
 export function node(type, value, from = 1) {
 	if (!Number.isInteger(value) || value < from || value > 0xffffffff) {
 		throw malformed(type, `a node is a whole number from ${from}, not ${value}`);
@@ -12,10 +15,10 @@ export function node(type, value, from = 1) {
 	return value;
 }
 
-/** @param {string} type @param {string} name @param {any} value @param {number} least @returns {number} */
-export function number(type, name, value, least) {
-	if (typeof value !== "number" || !Number.isFinite(value) || value < least) {
-		throw malformed(type, `${name} is a number from ${least}, not ${value}`);
+/** @param {string} type @param {string} name @param {any} value @param {number} min @returns {number} */
+export function number(type, name, value, min) {
+	if (typeof value !== "number" || !Number.isFinite(value) || value < min) {
+		throw malformed(type, `${name} is a number from ${min}, not ${value}`);
 	}
 	return value;
 }
@@ -26,13 +29,20 @@ export function text(type, name, value) {
 	return value;
 }
 
-// What is over the limit is refused by the stage; a tail that changes nothing of that stays here.
-const LONGEST = (1 << 20) + 1;
+// The Go side rejects texts over 1 MiB. One extra character is enough to trigger that, so longer
+// texts are truncated instead of copied in full.
+const MAX_TEXT_LENGTH = (1 << 20) + 1;
 
-/** bulk is a text that may be long. @param {string} type @param {string} name @param {any} value */
-export const bulk = (type, name, value) => text(type, name, value).slice(0, LONGEST);
+/**
+ * bulk validates a possibly long string and truncates it to MAX_TEXT_LENGTH.
+ * @param {string} type @param {string} name @param {any} value
+ */
+export const bulk = (type, name, value) => text(type, name, value).slice(0, MAX_TEXT_LENGTH);
 
-/** flag is true or false, or may be left out. @param {string} type @param {string} name @param {any} value @param {boolean} otherwise */
+/**
+ * flag validates an optional boolean, which defaults to otherwise.
+ * @param {string} type @param {string} name @param {any} value @param {boolean} otherwise
+ */
 export function flag(type, name, value, otherwise) {
 	if (value === undefined) return otherwise;
 	if (typeof value !== "boolean") {

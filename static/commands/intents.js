@@ -1,5 +1,6 @@
-// Every intent that the stage takes, with its arguments: one table for the panels, the keys and
-// the public API. The stage takes it as intent(type, a, b, c, text, text2), or as a command.
+// Validates intents: the user actions that panels, shortcut keys and the public API send to the Go
+// program that draws the cluster (the stage). An intent is passed either as intent(type, a, b, c,
+// text, text2) or as an encoded command.
 
 import { flag, malformed, node, number, oneOf, text } from "./arguments.js";
 import { command, isCommand } from "./commands.js";
@@ -29,7 +30,7 @@ const STEPS = ["event", "message", "change"];
 const LAYOUTS = ["ring", "rows", "auto"];
 const TOOLS = ["point", "cut", "lasso", "write"];
 
-/** @type {Table} what the public API offers */
+/** @type {Table} intents that the public API accepts */
 const open = {
 	play: none,
 	hold: none,
@@ -44,7 +45,7 @@ const open = {
 	open: d => [0, 0, 0, uri("open", d.uri)],
 	undo: none,
 	layout: d => [0, 0, 0, oneOf("layout", "layout", d.layout, LAYOUTS)],
-	zoom: d => [number("zoom", "factor", d.factor, 0), // without a place around the middle
+	zoom: d => [number("zoom", "factor", d.factor, 0), // x and y default to the centre
 		...[d.x ?? -1, d.y ?? -1].map(v => number("zoom", "x or y", v, -1))],
 	pan: d => [d.x, d.y].map(v => number("pan", "x or y", v, -1e6)),
 	share: d => [flag("share", "whole", d.whole, false) ? 1 : 0,
@@ -54,8 +55,8 @@ const open = {
 		number("film", "from, to or seconds", v, 0)),
 };
 
-/** @type {Table} and the rest */
-const inner = {
+/** @type {Table} intents that only the page itself sends */
+const internal = {
 	toggle: none,
 	now: none,
 	select: d => [node("select", d.node, 0)],
@@ -72,20 +73,24 @@ const inner = {
 };
 
 /**
- * args turns {type, ...} into what the stage takes: [a, b, c, text, text2], or an encoded command.
+ * args converts an intent {type, ...} to the arguments of the Go call: [a, b, c, text, text2], or
+ * an encoded command.
  * @param {{type: string}} detail the intent
- * @param {boolean} [isPublic] only what the public API offers
- * @throws {TypeError} when it is malformed: the message says what and where
+ * @param {boolean} [isPublic] accept only the intents of the public API
+ * @throws {TypeError} if the intent is malformed
  */
 export function args(detail, isPublic = false) {
 	const type = detail?.type;
 	if (isCommand(type)) return [command(detail)];
-	const table = isPublic ? open : { ...inner, ...open };
+	const table = isPublic ? open : { ...internal, ...open };
 	if (!Object.hasOwn(table, type)) throw malformed("do", `there is no type ${type}`);
 	const [a = 0, b = 0, c = 0, text1 = "", text2 = ""] = table[type](detail);
 	return [a, b, c, text1, text2];
 }
 
-/** known reports whether the stage takes a type; the others are the page's own. @param {string} type */
+/**
+ * known reports whether the Go program handles an intent type. JavaScript handles all others.
+ * @param {string} type
+ */
 export const known = type => isCommand(type) || Object.hasOwn(open, type)
-	|| Object.hasOwn(inner, type);
+	|| Object.hasOwn(internal, type);

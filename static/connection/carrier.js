@@ -1,10 +1,10 @@
 // Carries frames between the stage and a source of events: the engine in a Worker, or a live
 // cluster behind a WebSocket. It never looks into a frame.
 
-import { watchBeats, withBeats } from "./dead-socket.js";
-import { elsewhere } from "./elsewhere.js";
+import { watchHeartbeats, withHeartbeats } from "./dead-socket.js";
+import { askLocalServer } from "./attach-fallback.js";
 import { fetched } from "../start/on-demand.js";
-import { Reach } from "./local-network.js";
+import { LocalAccess } from "./local-network.js";
 import { barred, engineOf, rulesOf } from "../addresses/uri.js";
 
 const WATCH = "v1/watch"; // below the server's path
@@ -196,8 +196,8 @@ class Socket {
 	// What is no cluster of ours may be seen through another websocket.
 	start(to, through = this.#url) {
 		const { host } = new URL(this.#url);
-		const socket = new WebSocket(withBeats(new URL(through)));
-		const reach = new Reach(this.#url, () => opened || wait(PATIENCE));
+		const socket = new WebSocket(withHeartbeats(new URL(through)));
+		const reach = new LocalAccess(this.#url, () => opened || wait(PATIENCE));
 		const none = () => reach.why || `No connection to ${host}. `
 			+ "Is a cluster running there, and does it allow this page? "
 			+ `To allow it, start the cluster with --allow-origin ${globalThis.location?.origin}.`;
@@ -221,7 +221,7 @@ class Socket {
 			to.frame(new Uint8Array(e.data));
 		};
 		socket.onclose = e => {
-			const asked = opened || through !== this.#url ? null : elsewhere(through);
+			const asked = opened || through !== this.#url ? null : askLocalServer(through);
 			if (opened) lost(`The connection to ${host} has ended. ${e.reason}`.trim());
 			else if (asked) {
 				clearTimeout(this.#timer);
@@ -233,7 +233,7 @@ class Socket {
 			} else if (host !== globalThis.location?.host || Socket.#reached.has(this.#url)) lost(none());
 			else refused(this.#url).then(why => lost(why || none()));
 		};
-		watchBeats(socket, () => lost(`The connection to ${host} has ended.`));
+		watchHeartbeats(socket, () => lost(`The connection to ${host} has ended.`));
 		wait(Socket.#reached.has(this.#url) ? HURRY : PATIENCE);
 		this.#socket = socket;
 	}

@@ -1,34 +1,36 @@
-// Notices that a websocket is dead. When the network loses packets without an error, a browser keeps
-// the connection for minutes, and scripts cannot ping.
+// Detects dead websockets with heartbeats. If the network silently drops packets, browsers keep a
+// connection open for minutes, and JavaScript cannot send ping frames.
 
-const QUIET = 4; // seconds without a frame
+const TIMEOUT_SECONDS = 4;
 
 /**
- * withBeats asks the server for an empty text each second, and for texts with what is no event
- * (features/incident/past.js); older servers send none.
- * @param {URL} url of the websocket
+ * withHeartbeats adds query parameters that ask the server for an empty text frame every second,
+ * and for event history and metrics (features/incident/event-history.js). Older servers ignore
+ * both.
+ * @param {URL} url the websocket URL, which is modified
  */
-export function withBeats(url) {
+export function withHeartbeats(url) {
 	url.searchParams.set("beats", "");
 	url.searchParams.set("aside", "");
 	return url;
 }
 
 /**
- * watchBeats calls dead when nothing more comes on a socket whose server sends beats.
+ * watchHeartbeats calls dead if no frame arrives for TIMEOUT_SECONDS. The check starts at the first
+ * heartbeat, so it is inactive with servers that send none.
  * @param {WebSocket} socket
  * @param {() => void} dead
  */
-export function watchBeats(socket, dead) {
+export function watchHeartbeats(socket, dead) {
 	let timer = 0;
-	let quiet = 0;
+	let idleSeconds = 0;
 	const stop = () => clearInterval(timer);
 	socket.addEventListener("message", e => {
-		quiet = 0;
-		// Seconds are counted, as a page that slept has not heard what waits for it.
+		idleSeconds = 0;
+		// Count timer ticks, not wall time: a suspended tab may still have unread frames queued.
 		if (e.data === "" && !timer) {
 			timer = setInterval(() => {
-				if (++quiet < QUIET) return;
+				if (++idleSeconds < TIMEOUT_SECONDS) return;
 				stop();
 				dead();
 			}, 1000);

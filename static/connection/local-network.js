@@ -1,28 +1,34 @@
-// What a browser puts between a page from the network and a cluster on the visitor's own machine or
-// network: Chrome asks the visitor, and Safari refuses.
+// Explains browser restrictions on connections from a public page to a cluster on localhost or the
+// local network. Chrome asks the user for permission, and Safari blocks them.
 
-/** How near a host is, 0 for the internet.
- * @param {string} host as URL.hostname has it; empty for a page from a file
- * @returns {number} 2 for this very machine, 1 for its network */
+/**
+ * nearness classifies a host by its address space.
+ * @param {string} host a URL.hostname; empty for a file: URL
+ * @returns {number} 2 for loopback, 1 for a private network, 0 for the internet
+ */
 export function nearness(host) {
 	if (host === "" || /^(?:(?:.+\.)?localhost|127\.[\d.]+|\[::1\])$/.test(host)) return 2;
-	const own = /^(?:10\.|192\.168\.|169\.254\.|172\.(?:1[6-9]|2\d|3[01])\.)[\d.]+$|^\[f[cde]|\.local$/;
-	return own.test(host) || !/[.:]/.test(host) ? 1 : 0;
+	const privateHost = /^(?:10\.|192\.168\.|169\.254\.|172\.(?:1[6-9]|2\d|3[01])\.)[\d.]+$|^\[f[cde]|\.local$/;
+	return privateHost.test(host) || !/[.:]/.test(host) ? 1 : 0;
 }
 
-// The permission had one name at first, and was then split in two.
-const NAMES = [[], ["local-network", "local-network-access"], ["loopback-network", "local-network-access"]];
+// Permission names, indexed by nearness. Chrome first had only local-network-access, and later
+// split it in two.
+const PERMISSIONS = [[], ["local-network", "local-network-access"], ["loopback-network", "local-network-access"]];
 
-/** Reach tells whether the browser lets this page connect to a host, while that is tried. */
-export class Reach {
+/**
+ * LocalAccess tracks the browser's permission to connect to a local host during a connection
+ * attempt.
+ */
+export class LocalAccess {
 	#host;
 	#near = 0;
 	#state = "";
 	#changed;
 
 	/**
-	 * @param {string} url of the WebSocket
-	 * @param {() => void} changed is called when the visitor has answered
+	 * @param {string} url the websocket URL
+	 * @param {() => void} changed called when the user grants or denies the permission
 	 */
 	constructor(url, changed) {
 		const { hostname, host } = new URL(url);
@@ -30,29 +36,32 @@ export class Reach {
 		this.#host = host;
 		this.#changed = changed;
 		if (nearness(hostname) > nearness(from)) this.#near = nearness(hostname);
-		for (const name of NAMES[this.#near]) this.#ask(name);
+		for (const name of PERMISSIONS[this.#near]) this.#query(name);
 	}
 
-	/** @param {string} name of a permission, which this browser may not know */
-	async #ask(name) {
+	/** @param {string} name a permission name, which this browser may not support */
+	async #query(name) {
 		try {
-			const asked = { name: /** @type {PermissionName} */ (name) };
-			const status = await navigator.permissions.query(asked);
-			if (this.#state) return; // the newer name has answered
+			const descriptor = { name: /** @type {PermissionName} */ (name) };
+			const status = await navigator.permissions.query(descriptor);
+			if (this.#state) return; // the newer permission name takes precedence
 			this.#state = status.state;
 			status.onchange = () => {
 				this.#state = status.state;
 				this.#changed();
 			};
 		} catch {
-			// This browser asks nobody.
+			// This browser does not have this permission.
 		}
 	}
 
-	/** asks says that the visitor has not answered yet, so that nobody is late. */
+	/**
+	 * asks reports whether the permission prompt is unanswered. The connection must not time out
+	 * meanwhile.
+	 */
 	get asks() { return this.#state === "prompt"; }
 
-	/** why is what the browser has to do with it that there is no connection; empty for nothing. */
+	/** why returns a message if the browser may be blocking the connection, and "" otherwise. */
 	get why() {
 		if (this.#near === 0) return "";
 		if (this.#state === "denied") return `Your browser does not let this page connect to ${this.#host}. `

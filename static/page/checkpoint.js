@@ -1,16 +1,17 @@
-// What the engine has reported of the simulation that is shown: its settings, and a link that
-// repeats all commands so far. A reload and the browser's Back restore the run from that link.
+// Stores what the simulation engine reports about each run: its settings, and a link that replays
+// all commands so far. Reload and the Back button restore the run from that link.
 
 /** @typedef {{preVote: boolean, checkQuorum: boolean, leaseReads: boolean}} Settings */
 /** @typedef {{settings?: Settings, link?: string | null}} Report link is null if it got too long */
 
-/** @type {Map<string, Report>} by the uri of the simulation */
+/** @type {Map<string, Report>} keyed by the simulation's URI */
 const reports = new Map();
 
-const KEPT = 4; // a run stays on the screen while others fail to open
+const MAX_REPORTS = 4; // more than one, because the current run stays open if opening another fails
 
 /**
- * report stores what an engine says. It sends the settings first, when it opens a simulation.
+ * report stores an update from the engine. An update with settings starts a new run and replaces
+ * the previous report.
  * @param {string} uri
  * @param {Report} update
  */
@@ -18,11 +19,12 @@ export function report(uri, update) {
 	const known = update.settings ? {} : reports.get(uri);
 	reports.delete(uri);
 	reports.set(uri, { ...known, ...update });
-	if (reports.size > KEPT) reports.delete([...reports.keys()][0]);
+	if (reports.size > MAX_REPORTS) reports.delete([...reports.keys()][0]);
 }
 
 /**
- * reported returns a new object after each report. Engines of earlier versions report nothing.
+ * reported returns the latest report for a simulation; each update creates a new object. Older
+ * engine versions send no reports.
  * @param {string} uri
  */
 export const reported = uri => reports.get(uri);

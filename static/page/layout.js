@@ -1,5 +1,5 @@
-// Ring or rows: which layout the stage is asked for. The address's layout= or the visitor's stored
-// choice (start/before-paint.js) comes first, then a lesson's suggestion, then the stage's own.
+// Selects the layout of the servers: ring or rows. The URL's layout= or the user's stored choice
+// (start/before-paint.js) takes precedence over a lesson's suggestion. The default is auto.
 
 const KEY = "raftarium.layout";
 
@@ -7,7 +7,7 @@ const { dataset } = document.documentElement;
 
 let suggested = "auto";
 
-/** wanted returns ring, rows or auto. */
+/** wanted returns the layout in effect: "ring", "rows" or "auto". */
 export const wanted = () => dataset.layout ?? suggested;
 
 /** suggest sets the layout for visitors who have not chosen one. @param {string} layout */
@@ -22,10 +22,13 @@ export function choose(layout) {
 	} catch {
 		// Storage is blocked, so the choice lasts for this visit only.
 	}
-	// The address would override the choice after a reload.
+	// Update layout= in the URL, which would otherwise override this choice after a reload.
 	const query = location.search.replace(/([?&]layout=)[^&]*/, "$1" + layout);
 	if (query !== location.search) history.replaceState(history.state, "", query);
 }
 
-/** withLayout adds the chosen layout, if there is one, to a page's query. @param {string} query */
+/**
+ * withLayout appends the user's chosen layout, if any, to a query string.
+ * @param {string} query
+ */
 export const withLayout = query => (dataset.layout ? `${query}&layout=${dataset.layout}` : query);

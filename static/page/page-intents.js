@@ -10,7 +10,7 @@ import * as layouts from "./layout.js";
 import * as theme from "./theme.js";
 import { acts, ask, board, choose, find, help, links, menu, page, send, stage, stageBox, tellLook,
 	tellSize, toast } from "./page.js";
-import { chosen } from "../addresses/history.js";
+import { withHistoryEntry } from "../addresses/history.js";
 import { isolated } from "../commands/actions.js";
 import { report, reported } from "./checkpoint.js";
 import { asks, ASKS_FIRST, strayed } from "../panels/help/tour-progress.js";
@@ -49,11 +49,11 @@ const own = {
 	// A lesson keeps the engine of the run before it, but not its settings.
 	async tour({ name, search = "?engine=" + engineOf(location.search) }) {
 		const { leave, take } = await guide();
-		if (name) await chosen(place, () => take(name, 0, "", search));
+		if (name) await withHistoryEntry(place, () => take(name, 0, "", search));
 		else leave();
 		board.refresh();
 	},
-	dare: ({ level = "" }) => chosen(place, async () => (await fetched("dare/dare", false)).begin(level)),
+	dare: ({ level = "" }) => withHistoryEntry(place, async () => (await fetched("dare/dare", false)).begin(level)),
 	museum: () => location.assign(mannered("?museum", location.search)), // a page of its own
 	course: () => location.assign(mannered("?course", location.search, LOOKS)),
 	lab: ({ act, of }) => page.lab[act](of),
@@ -66,12 +66,12 @@ const own = {
 		: find("tour-card").back()),
 
 	// A run that is left for a live cluster is there again behind it.
-	open: detail => sharedIn(detail.uri) || chosen(() => {
+	open: detail => sharedIn(detail.uri) || withHistoryEntry(() => {
 		const left = place();
 		if (page.uri.startsWith("sim:") && detail.uri.startsWith("ws")) page.aside = left;
 		return left;
 	}, () => ask(detail)),
-	backTo: ({ uri }) => chosen(place, () => comeBackTo({ uri, ...page.aside })),
+	backTo: ({ uri }) => withHistoryEntry(place, () => comeBackTo({ uri, ...page.aside })),
 
 	// What is fetched when it is first asked for
 	files: () => toggle(summon("files/file-menu", find("page-header"), board)),
@@ -94,7 +94,7 @@ const own = {
 		: toggle(summon("servers/server-tray", find("#theatre"), board))),
 	spaceTime: () => toggle(summon("space-time/space-time", document.body, board)),
 	incident: () => toggle(summon("incident/incident-view", document.body, board)),
-	zone: async () => (await fetched("incident/past", false)).turnZone(board),
+	zone: async () => (await fetched("incident/event-history", false)).toggleUTC(board),
 	async whatIf() {
 		if (board.view.source.lab) return toast.say("A copy would run Raftarium’s own Raft core, and not your program.");
 		const moment = stage.moment();

@@ -12,7 +12,7 @@ import { args } from "../commands/intents.js";
 import * as theme from "./theme.js";
 import { zone } from "../text/format.js";
 import { narrator } from "./screen-reader.js";
-import { turnTo } from "../addresses/history.js";
+import { setAddress } from "../addresses/history.js";
 import { fromPage, mannered, toQuery } from "../addresses/uri.js";
 import { Board } from "../panels/view.js";
 
@@ -123,4 +123,4 @@ function follow(uri) {
 
 /** addressTo lets the page's address ask for something else, in the same manner. The first screen and
  * the course (page.calm) keep their own addresses. */
-export const addressTo = query => page.calm || turnTo(mannered(query, location.search));
+export const addressTo = query => page.calm || setAddress(mannered(query, location.search));

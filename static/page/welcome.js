@@ -1,5 +1,5 @@
-// The first screen's part in the page: what the stage leaves out while it is shown, what a tap on a
-// server does, and the switch to the full view.
+// The controller of the welcome screen. It simplifies the cluster picture, handles taps on servers,
+// and switches to the full view.
 
 import { fromPage, toQuery } from "../addresses/uri.js";
 import { isCommand } from "../commands/commands.js";
@@ -9,15 +9,21 @@ import { addressTo, ask, board, find, page as untypedPage, stageBox, tellSize } 
 
 const page = /** @type {any} */ (untypedPage);
 
-/** HIDDEN is what the stage leaves out on the first screen. */
+/** HIDDEN lists the parts of the cluster picture that are hidden on the welcome screen. */
 const HIDDEN = ["values", "captions", "client"];
 
-/** Shortcuts, besides commands to the cluster, that need none of the full view's panels. */
+/**
+ * Keyboard shortcuts that work without leaving the welcome screen, in addition to cluster commands.
+ */
 const STAGE_SHORTCUTS = ["select", "menu", "dismiss", "isolate", "toggle", "theme"];
 
-/** welcome is page.calm while the first screen is shown. */
+/**
+ * welcome is stored in page.calm, which selects the simplified layout, while the screen is shown.
+ */
 export const welcome = {
-	/** open prepares the stage. It returns false, because the page opens its usual cluster. */
+	/**
+	 * open sets up the picture. It returns false, so that the page opens its default simulation.
+	 */
 	open() {
 		ask({ type: "filter", hidden: HIDDEN });
 		let first = "";
@@ -30,8 +36,11 @@ export const welcome = {
 		return false;
 	},
 
-	/** takes handles an intent, and reports false if the page is to handle it as usual.
-	 * @param {any} intent */
+	/**
+	 * takes handles an intent that is specific to the welcome screen. It returns false if the page
+	 * should handle the intent as usual.
+	 * @param {any} intent
+	 */
 	takes({ type, node, live }) {
 		if (type === "menu") {
 			const { alive } = board.view.nodes.find((/** @type {any} */ n) => n.id === node);
@@ -64,11 +73,11 @@ function leave() {
 	board.refresh();
 }
 
-// start/before-paint.js reads this.
+// Makes the next visit start in the full view. start/before-paint.js reads the stored value.
 function rememberFullView() {
 	try {
 		localStorage.setItem("raftarium.view", "full");
 	} catch {
-		// Storage is blocked, so the next visit starts on the first screen again.
+		// Storage is blocked, so the next visit starts on the welcome screen again.
 	}
 }

@@ -1,8 +1,8 @@
-// Which lessons and course chapters the visitor has completed. The list is kept in localStorage.
+// Tracks in localStorage which lessons and course chapters the user has completed.
 
 const KEY = "raftarium.completed";
 
-/** @type {Set<string>} also holds this visit's progress where the browser stores nothing */
+/** @type {Set<string>} an in-memory copy, so that progress also works if storage is blocked */
 const names = new Set();
 
 function load() {
@@ -21,11 +21,11 @@ export const completed = name => names.has(name);
 /** complete records that the visitor has finished a lesson or chapter. @param {string} name */
 export function complete(name) {
 	if (names.has(name)) return;
-	load(); // another tab may have added some
+	load(); // merge progress from other tabs
 	names.add(name);
 	try {
 		localStorage.setItem(KEY, [...names].join(" "));
 	} catch {
-		// As in load.
+		// Storage is blocked, so progress lasts for this visit only.
 	}
 }

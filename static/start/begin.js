@@ -1,4 +1,5 @@
-// The page's first module: it loads the rest when the poster is shown.
+// The page's entry point. It loads the other modules after the static placeholder (the poster) is
+// painted.
 
 import { fetched } from "./on-demand.js";
 import { alone, api, say, shown } from "./ready.js";
@@ -11,7 +12,7 @@ const first = () => (alone ? layouts[alone]().then(m => m.lay()) : import("../ap
 const { lang } = document.documentElement; // see before-paint.js
 const speak = async () => (await fetched("languages/language", false)).speak(lang);
 const translated = lang !== "en" && speak().catch(error => {
-	document.documentElement.lang = "en"; // and so it stays
+	document.documentElement.lang = "en"; // fall back to English
 	console.info("raftarium: reading the translations:", error);
 });
 

@@ -1,57 +1,63 @@
-// What is there from the page's first moment on, or is promised then: the public API and the stage's
-// program, which is fetched and compiled while other modules come.
+// Creates the public API as early as possible, and starts fetching and compiling the WebAssembly
+// program while the other modules load.
 
 import { Api } from "../commands/api.js";
 import { compile, programs } from "./programs.js";
 import { setText } from "../text/html.js";
 
-const LONGEST = 1500; // milliseconds that the page waits to be shown
-const SOON = 300;     // milliseconds until a load is slow enough to tell how far it is
-const OFTEN = 200;    // milliseconds between two tellings: each one is a picture to paint
+const PAINT_TIMEOUT_MILLIS = 1500; // maximum wait for the first paint
+const PROGRESS_DELAY_MILLIS = 300;     // faster loads show no progress
+const PROGRESS_INTERVAL_MILLIS = 200;    // limits repaints of the progress bar
 
-/** api is globalThis.raftarium. */
+/** api is the page's public API, also available as globalThis.raftarium. */
 export const api = new Api();
 Object.assign(globalThis, { raftarium: api });
 
-/** shown is when the poster is painted: what keeps the machine busy begins after that. */
+/** shown resolves after the first paint. CPU-heavy startup work waits for it. */
 export const shown = painted();
 
-/** ALONE are the pages that lay themselves out and need no program. */
-const ALONE = ["print", "compare", "museum"];
+/** STANDALONE lists the pages that build their own layout and need no WebAssembly. */
+const STANDALONE = ["print", "compare", "museum"];
 
-/** alone is the name of such a page; empty for all others. */
-export const alone = ALONE.find(name => name === document.documentElement.dataset.bare) ?? "";
+/** alone is the name of the current page if it is in STANDALONE, and "" otherwise. */
+export const alone = STANDALONE.find(name => name === document.documentElement.dataset.bare) ?? "";
 
-/** built is which programs this build of the page has. */
+/** built resolves to the manifest of the WebAssembly programs in this build. */
 export const built = shown.then(programs);
 
-/** compiled is the stage's program, ready to be started. */
+/** compiled resolves to the compiled WebAssembly program that draws the cluster. */
 export const compiled = alone ? new Promise(() => {})
 	: built.then(({ stage }) => compile(stage, meter()));
 
-for (const promise of [built, compiled]) promise.catch(() => {}); // app.js tells of it
+for (const promise of [built, compiled]) promise.catch(() => {}); // app.js reports the error
 
-/** A page that is not looked at is not painted. @returns {Promise<void>} */
+/**
+ * Resolves at the first paint or after a timeout. Hidden tabs never paint, so they do not wait.
+ * @returns {Promise<void>}
+ */
 function painted() {
 	return new Promise(done => {
 		new PerformanceObserver(list => {
 			if (list.getEntriesByName("first-contentful-paint").length > 0) done();
 		}).observe({ type: "paint", buffered: true });
-		setTimeout(done, document.hidden ? 0 : LONGEST);
+		setTimeout(done, document.hidden ? 0 : PAINT_TIMEOUT_MILLIS);
 	});
 }
 
-/** meter returns the function that is told how much is there, 0 to 1, and tells it now and then. */
+/** meter returns a throttled callback that displays the download progress, given as 0 to 1. */
 function meter() {
 	const bar = /** @type {HTMLProgressElement} */ (document.querySelector("#load"));
-	let next = performance.now() + SOON;
+	let next = performance.now() + PROGRESS_DELAY_MILLIS;
 	return (/** @type {number} */ part) => {
 		if (performance.now() < next) return;
-		next = performance.now() + OFTEN;
+		next = performance.now() + PROGRESS_INTERVAL_MILLIS;
 		bar.value = 100 * part;
 		say(part < 1 ? `Loading the cluster, ${Math.round(100 * part)} %` : "Starting");
 	};
 }
 
-/** say tells the visitor how far the page is. @param {string} text */
+/**
+ * say sets the loading status text.
+ * @param {string} text
+ */
 export function say(text) { setText(document.querySelector("#load-text"), text); }

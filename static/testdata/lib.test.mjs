@@ -14,10 +14,10 @@ const { html } = await import("./text/html.js");
 const { keyName, KEYS, rowFor } = await import("./commands/keys.js");
 const keptDisks = await import("./features/offline/kept-disks.js");
 const { actions, isolated, otherPace } = await import("./commands/actions.js");
-const past = await import("./features/incident/past.js");
+const past = await import("./features/incident/event-history.js");
 const { incident } = await import("./features/incident/incident.js");
 const { curves, slowness } = await import("./features/incident/curves.js");
-const { nearness, Reach } = await import("./connection/local-network.js");
+const { nearness, LocalAccess } = await import("./connection/local-network.js");
 const uri = await import("./addresses/uri.js");
 
 test("each of several sections has its sign, and its document", () => {
@@ -403,7 +403,7 @@ test("a browser that lets no page connect is named, and not the cluster", async 
 	page("https://raft.example/");
 	answers["loopback-network"] = { state: "prompt" };
 	let changed = 0;
-	const reach = new Reach("ws://127.0.0.1:7001/v1/watch", () => changed++);
+	const reach = new LocalAccess("ws://127.0.0.1:7001/v1/watch", () => changed++);
 	await settled();
 	assert.equal(reach.asks, true);
 	assert.match(reach.why, /asks whether this page may connect to 127.0.0.1:7001/);
@@ -415,20 +415,20 @@ test("a browser that lets no page connect is named, and not the cluster", async 
 
 	delete answers["loopback-network"]; // as Chrome 142 calls it
 	answers["local-network-access"] = { state: "denied" };
-	const older = new Reach("ws://192.168.1.4:7001/", () => {});
+	const older = new LocalAccess("ws://192.168.1.4:7001/", () => {});
 	await settled();
 	assert.match(older.why, /does not let/);
 
 	asked.length = 0; // nobody is asked for what is as far, or further away
 	for (const url of ["wss://other.example/", "ws://93.184.216.34/"]) {
-		assert.equal(new Reach(url, () => {}).why, "");
+		assert.equal(new LocalAccess(url, () => {}).why, "");
 	}
 	page("http://localhost:8080/");
-	assert.equal(new Reach("ws://127.0.0.1:7001/", () => {}).why, "");
+	assert.equal(new LocalAccess("ws://127.0.0.1:7001/", () => {}).why, "");
 	assert.deepEqual(asked, []);
 	page("https://raft.example/", "Apple Computer, Inc.");
 	delete answers["local-network-access"];
-	const safari = new Reach("ws://localhost:7001/", () => {});
+	const safari = new LocalAccess("ws://localhost:7001/", () => {});
 	await settled();
 	assert.match(safari.why, /^Safari .* connect to localhost:7001/);
 	assert.deepEqual(["10.0.0.1", "172.16.0.9", "172.32.0.9", "[fd00::1]", "printer", "x.localhost", "[::1]",

@@ -1,12 +1,12 @@
 /**
- * copied puts a text on the clipboard, and reports whether the browser allowed that.
+ * copyToClipboard writes text to the clipboard and reports whether that succeeded.
  * @param {string} text
  */
-export async function copied(text) {
+export async function copyToClipboard(text) {
 	try {
 		await navigator.clipboard.writeText(text);
 		return true;
 	} catch {
-		return false; // also where there is no clipboard: on pages without HTTPS
+		return false; // includes pages without HTTPS, which have no clipboard API
 	}
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// checkClaims verifies the step's entry and value lines against its state.
+// checkClaims verifies the step's "entry" and "value" lines against the simulated cluster state.
 func (s *Step) checkClaims() error {
 	if len(s.claims)+s.expects == 0 {
 		return errors.New("nothing checks the caption: add an expect, entry or value line")
@@ -59,8 +59,8 @@ func (s *Step) findEntry(n *trace.NodeState, write string) (raft.Mark, bool) {
 	return raft.Mark{}, false
 }
 
-// hasValue reports whether a server is running and the write is the last one to its key that the
-// server has applied.
+// hasValue reports whether a server is running and write is the latest one that it has applied to
+// that key.
 func (s *Step) hasValue(n *trace.NodeState, write string) bool {
 	key, _, _ := strings.Cut(write, " = ")
 	for index := n.Applied; n.Alive && index > 0; index-- {

@@ -15,14 +15,14 @@ var chapterFiles embed.FS
 // Course is the compiled course. The page reads it as JSON.
 type Course struct {
 	Chapters []string `json:"chapters"` // titles
-	// Messages names the classes of message that the stage also hides while a step is paused,
-	// because a message that stands still covers the entries and servers that the caption is about.
+	// Messages lists the message classes that are hidden while a step is paused, because frozen
+	// messages would cover the servers and entries that the caption describes.
 	Messages []string `json:"messages"`
 	Runs     []Run    `json:"runs"`
 	Steps    []*Step  `json:"steps"`
 }
 
-// Run is one simulated cluster with all the commands that its steps give.
+// Run is one simulation, including all commands issued by its steps.
 type Run struct {
 	URI string `json:"uri"`
 	// RuleOff is the label of the rule that is switched off, or empty if all rules apply.
@@ -37,8 +37,8 @@ type Step struct {
 	Title   string `json:"title"`
 	Text    string `json:"text"`
 
-	// At is the moment at which the caption is shown. The step plays from there to Until, which
-	// takes Seconds of wall time. Until equals At if the step has nothing to play.
+	// At is the simulated time at which the caption is shown. The step plays from At to Until,
+	// which takes Seconds of wall time. Until equals At if the step has nothing to play.
 	At      raft.Time `json:"at"`
 	Until   raft.Time `json:"until"`
 	Seconds float64   `json:"seconds"`
@@ -47,17 +47,17 @@ type Step struct {
 	Action  *Action  `json:"action,omitempty"`
 	Answers []string `json:"answers,omitempty"`
 	Right   int      `json:"right"` // index into Answers
-	// Verdict is the ID of the earlier step whose question this step resolves.
+	// Verdict is the ID of the earlier step whose quiz question this step answers.
 	Verdict string `json:"verdict,omitempty"`
 
 	Layout    string   `json:"layout"`
 	Hidden    []string `json:"hidden"`
 	Spotlight string   `json:"spotlight"`
-	// Terms maps each thing that the caption names, and that is on the stage, to the term whose
-	// colour it has there. The term is 0 while terms are hidden, and -1 for a server that is down.
+	// Terms maps each visible item that the caption names to the Raft term that determines its
+	// colour. The value is 0 while terms are hidden, and -1 for a server that is down.
 	Terms map[string]int `json:"terms"`
 
-	// State and Bodies are what the stage shows at At.
+	// State and Bodies are the cluster state and the entry payloads at time At.
 	State  *trace.State  `json:"-"`
 	Bodies *trace.Bodies `json:"-"`
 
@@ -67,7 +67,7 @@ type Step struct {
 	lightOnly bool
 }
 
-// Action is the command that a step asks the visitor to give.
+// Action is the command that a step asks the user to issue.
 type Action struct {
 	Type   string        `json:"type"` // as in the page's API, such as "kill"
 	Taps   []raft.NodeID `json:"taps"`

@@ -25,7 +25,8 @@ func load(t *testing.T) *Course {
 
 var markup = regexp.MustCompile(`\|[^\]]+\]|[\[*]`)
 
-// screen returns all text of a step's card in reading order, with the longer of the two verdicts.
+// screen returns the text of a step's card in reading order, using the longer of the two quiz
+// responses.
 func screen(s *Step) string {
 	parts := []string{s.Title, s.Text, s.Button}
 	if s.Verdict != "" {
@@ -34,7 +35,7 @@ func screen(s *Step) string {
 	return strings.Join(append(parts, s.Answers...), " ")
 }
 
-// countWords counts "x = 5" as one word.
+// countWords counts the words in text, treating a write such as "x = 5" as one word.
 func countWords(text string) int {
 	return len(strings.Fields(strings.ReplaceAll(markup.ReplaceAllString(text, ""), " = ", "=")))
 }
@@ -44,7 +45,8 @@ func TestStepsAreShort(t *testing.T) {
 		if n := countWords(screen(s)); n > 40 {
 			t.Errorf("step %s has %d words, want at most 40", s.ID, n)
 		}
-		// The home link, the contents, Explore, Back and Replay leave three of the eight controls.
+		// A screen may have eight controls, and five are fixed: home, contents, Explore, Back and
+		// Replay.
 		if len(s.Answers) > 3 {
 			t.Errorf("step %s has %d answers, want at most 3", s.ID, len(s.Answers))
 		}
@@ -84,7 +86,7 @@ func TestEveryChapterHasSomethingToDoAndToPredict(t *testing.T) {
 	}
 }
 
-// jargon matches the technical terms of Raft, also those that the course does not teach.
+// jargon lists patterns for Raft's technical terms, including some that the course never defines.
 var jargon = []string{"consensus", "leader|leads?", "followers?", "logs?", "entry|entries", "no-op",
 	`append\w*`, "saves?|saved", "majority|majorities", `(un)?commit\w*`, "appl(y|ies|ied)",
 	"heartbeats?", "timeouts?|timed? out", "candidates?", `elect\w*`, "vot(e|es|ed|ing|ers?)",
@@ -105,7 +107,7 @@ func TestNoTermIsUsedBeforeItsDefinition(t *testing.T) {
 	}
 }
 
-// The stage has words and signs of its own, which must stay hidden until a caption explains them.
+// Labels and symbols in the cluster picture must stay hidden until a caption has explained them.
 func TestTheStageShowsNothingBeforeItsDefinition(t *testing.T) {
 	for name, definition := range map[string]string{"roles": "*leader*", "logs": "*entry*",
 		"commit": "*committed*", "timers": "*timeout*", "terms": "*term*"} {
@@ -120,7 +122,7 @@ func TestTheStageShowsNothingBeforeItsDefinition(t *testing.T) {
 	}
 }
 
-// TestFalseClaimsFailTheBuild edits one line of the real course at a time.
+// TestFalseClaimsFailTheBuild falsifies one line of the real course at a time and expects an error.
 func TestFalseClaimsFailTheBuild(t *testing.T) {
 	const name = "chapters/2-log.txt"
 	text, err := fs.ReadFile(chapterFiles, name)
@@ -154,7 +156,7 @@ func TestNamedThingsLightUpInTheirColours(t *testing.T) {
 	}
 }
 
-// Step IDs are addresses that people send to each other, so an ID may be added but never removed.
+// Step IDs appear in shared URLs, so an ID may be added but never removed.
 func TestPublishedAddressesStillNameSteps(t *testing.T) {
 	ids, err := os.ReadFile("testdata/addresses.txt")
 	if err != nil {

@@ -10,13 +10,13 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// namePattern matches what a caption can name: [text|token], a server, a write, or a term in any
-// of the page's languages. static/features/course/caption.js has the same pattern.
+// namePattern matches the references in a caption: [text|token], a server, a write, or a term in
+// any of the page's languages. static/features/course/caption.js must use the same pattern.
 var namePattern = regexp.MustCompile(
 	`\[[^|\]]+\|([^\]]+)\]|(S\d|[a-z] = \d)|(?:[Tt]erm|任期) (\d)`)
 
-// Names returns the things that a caption names, in order: "S1", "x = 5", "t2" for term 2, or the
-// token of a [text|token].
+// Names returns the references in a caption, in order: "S1", "x = 5", "t2" for term 2, or the token
+// of a [text|token].
 func Names(caption string) (names []string) {
 	for _, m := range namePattern.FindAllStringSubmatch(caption, -1) {
 		names = append(names, cmp.Or(m[1], m[2], "t"+m[3]))
@@ -24,7 +24,7 @@ func Names(caption string) (names []string) {
 	return names
 }
 
-// resolveNames sets the step's spotlight and the colours of the things that its caption names.
+// resolveNames sets the step's Spotlight and Terms from the references in its caption.
 func (s *Step) resolveNames() error {
 	s.Terms = map[string]int{}
 	tokens := slices.Clone(s.light)
@@ -56,8 +56,8 @@ func (s *Step) resolveNames() error {
 	return nil
 }
 
-// resolve returns the spotlight token and the term of a name. The token is empty for a write that
-// is not on the stage, because it has not been made yet or has been lost.
+// resolve returns the spotlight token and the term for a reference. The token is empty for a write
+// that is not visible, because it has not been made yet or has been lost.
 func (s *Step) resolve(name string) (token string, term int, err error) {
 	var id raft.NodeID
 	var index raft.Index
@@ -87,7 +87,8 @@ func (s *Step) resolve(name string) (token string, term int, err error) {
 	return token, term, nil
 }
 
-// resolveWrite finds a write among the entries, or among the values while logs are hidden.
+// resolveWrite returns the spotlight token of a write's log entry. If logs are hidden, it returns
+// tokens for the servers that have applied the write.
 func (s *Step) resolveWrite(write string) (token string, term int) {
 	var values []string
 	for i := range s.State.Nodes {

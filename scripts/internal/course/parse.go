@@ -14,8 +14,9 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// defaultSettings are those of every cluster that does not set its own. Timeouts are so long that
-// an election only starts when a step asks for one, and links are slow enough to follow a message.
+// defaultSettings are the default scenario settings of a cluster. The election timeout is long
+// enough that elections start only on request, and links are slow enough to follow a message by
+// eye.
 var defaultSettings = map[string]string{"title": "course", "preVote": "off", "checkQuorum": "off",
 	"delay": "20ms", "jitter": "0ms", "fsync": "4ms", "heartbeat": "100ms", "election": "2s 4s"}
 
@@ -65,7 +66,7 @@ func (p *parser) line(word, rest string) error {
 	case "step":
 		return p.startStep(s, rest)
 	case "layout", "hide", "show":
-		p.present(word, rest)
+		p.setDisplay(word, rest)
 	case ">", "-", "+", "verdict", "button", "tap", "you", "light", "entry", "value":
 		if p.step == nil {
 			return fmt.Errorf("%q needs a step line before it", word)
@@ -87,8 +88,8 @@ func (p *parser) startScript(s *script) {
 	p.step, p.paused = nil, false
 }
 
-// rewind starts a script with the settings and commands that led to an earlier step. The earlier
-// claims are left out, because they need not hold once a rule is switched off.
+// rewind starts a script with the settings and commands that led to an earlier step. It drops the
+// earlier expect lines, which may not hold once a rule is switched off.
 func (p *parser) rewind(id string) error {
 	for _, from := range p.scripts {
 		end := slices.Index(from.lines, captionLine(id))
@@ -120,8 +121,8 @@ func (p *parser) startStep(s *script, heading string) error {
 	return nil
 }
 
-// present changes what the stage shows, for the current step and those after it.
-func (p *parser) present(word, rest string) {
+// setDisplay applies a layout, hide or show line to the current step and all later steps.
+func (p *parser) setDisplay(word, rest string) {
 	names := strings.Fields(rest)
 	switch word {
 	case "layout":

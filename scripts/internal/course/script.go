@@ -15,8 +15,8 @@ import (
 	"github.com/raftarium/raftarium/viz/player"
 )
 
-// A step plays in slow motion, at which a message takes about a second, but for no less than
-// minSeconds and no more than maxSeconds of wall time.
+// A step plays slowed down by the factor slowMotion, so that a message takes about a second. Its
+// wall time is clamped to the range from minSeconds to maxSeconds.
 const (
 	slowMotion = 45
 	minSeconds = 2.2
@@ -31,10 +31,11 @@ type script struct {
 	steps    []*Step
 }
 
-// captionLine is the scenario line that marks the moment of a step.
+// captionLine returns the scenario line that marks the time of a step.
 func captionLine(id string) string { return "> " + id }
 
-// compile runs the script, which checks its expect lines, and completes its steps.
+// compile runs the script as a scenario, which checks its expect lines, and fills in the times and
+// states of its steps.
 func (s *script) compile() (Run, error) {
 	var text strings.Builder
 	for _, name := range slices.Sorted(maps.Keys(s.settings)) {
@@ -50,7 +51,7 @@ func (s *script) compile() (Run, error) {
 		return Run{}, err
 	}
 	if s.ruleOff != "" {
-		result.Broken = "" // breaking a property is the point of switching a rule off
+		result.Broken = "" // a violation is expected when a rule is switched off
 	}
 	if err := result.Err(); err != nil {
 		return Run{}, fmt.Errorf("%w\n%s", err, result.Text())
@@ -86,8 +87,8 @@ func (s *script) setTimes(result *scenario.Result) {
 	}
 }
 
-// inspect opens the link as the page does, seeks to the step, and compares the caption with the
-// state there.
+// inspect opens the run as the page does, seeks to the step, and checks the step's claims against
+// the cluster state.
 func (s *Step) inspect(uri string) error {
 	run, err := branch.OpenIn(uri, mutant.Break)
 	if err != nil {

@@ -1,6 +1,6 @@
 // One line for a class: whom this page follows, or who follows it, and the way out and back.
 
-import { copied } from "../../text/clipboard.js";
+import { copyToClipboard } from "../../text/clipboard.js";
 import { element, fill, html, setAttr, setText } from "../../text/html.js";
 import { define, Panel } from "../../panels/panel.js";
 import { Presenter } from "./class-presenter.js";
@@ -156,7 +156,7 @@ class ClassBar extends Panel {
 
 	async #copy() {
 		const { link, lonely } = this.#presenter;
-		const said = await copied(link) ? "Copied: the link for the class."
+		const said = await copyToClipboard(link) ? "Copied: the link for the class."
 			: "The browser let nothing be copied.";
 		this.intent("say", { text: lonely ? `${said} ${HERE}` : said });
 	}

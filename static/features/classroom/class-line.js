@@ -1,7 +1,7 @@
 // A page's connection to its class (server/supervisor/classes.go), which is looked for again when
 // it is lost.
 
-import { watchBeats, withBeats } from "../../connection/dead-socket.js";
+import { watchHeartbeats, withHeartbeats } from "../../connection/dead-socket.js";
 import { refusal } from "../servers/refusal.js";
 
 const PAUSES = [1, 2, 3, 5]; // seconds between two tries
@@ -44,7 +44,7 @@ export class ClassLine {
 	#connect() {
 		const url = new URL("v1/class/" + this.#path, document.baseURI);
 		url.protocol = url.protocol.replace("http", "ws");
-		const socket = new WebSocket(withBeats(url));
+		const socket = new WebSocket(withHeartbeats(url));
 		let opened = false;
 		this.#socket = socket;
 		socket.onopen = () => {
@@ -69,7 +69,7 @@ export class ClassLine {
 			socket.close();
 			this.#again(opened ? "the connection is lost" : "the server does not answer");
 		};
-		watchBeats(socket, giveUp);
+		watchHeartbeats(socket, giveUp);
 		this.#timer = setTimeout(giveUp, OPENING);
 	}
 

@@ -1,7 +1,7 @@
-// The settings in which two compared runs can differ, and what they are called.
+// The settings in which two side-by-side runs can differ, and their labels.
 
 /** @typedef {import("../../page/checkpoint.js").Settings} Settings */
-/** @typedef {{other: string, name: string, note: string}} Choice other is the value of compare= */
+/** @typedef {{other: string, name: string, note: string}} Choice other is the URL's compare= value */
 
 /** @type {Record<keyof Settings, Record<"on" | "off", [name: string, note: string]>>} */
 const SWITCHES = {
@@ -22,9 +22,9 @@ const SWITCHES = {
 const KEYS = /** @type {(keyof Settings)[]} */ (Object.keys(SWITCHES));
 
 /**
- * choices returns the settings that a run can be compared with. Each differs from the run's own.
+ * choices returns the alternative settings that a run can be compared with.
  * @param {Settings} settings
- * @param {string} engine empty for Raftarium's; etcd's is simulated without leases
+ * @param {string} engine empty for Raftarium's Raft core; etcd's core is simulated without leases
  * @returns {Choice[]}
  */
 export function choices(settings, engine) {
@@ -41,13 +41,17 @@ export function choices(settings, engine) {
 	return all;
 }
 
-/** valid reports whether raft.Config allows settings. @param {Settings} settings */
+/**
+ * valid reports whether raft.Config accepts this combination of settings.
+ * @param {Settings} settings
+ */
 const valid = ({ preVote, checkQuorum, leaseReads }) => !leaseReads || preVote && checkQuorum;
 
 /**
- * labels returns the headings of two runs: for each, its part of everything in which they differ.
+ * labels returns a list of headings for each of two runs, naming the settings in which it differs
+ * from the other run.
  * @param {{query: string, settings: Settings}[]} runs
- * @returns {string[][]} both lists are empty if only the runs' commands can differ
+ * @returns {string[][]} both lists are empty if the runs have the same settings
  */
 export function labels(runs) {
 	const [one, two] = runs.map(({ query, settings }) => {

@@ -1,15 +1,15 @@
-// Renders a caption's markup. Words that it defines are bold. Servers, entries and Raft terms have
-// the same colours as on the stage.
+// Renders the markup of a course caption. Defined words are bold. Names of servers, entries and
+// terms get the same colours as in the cluster picture.
 
 import { termColour } from "../../text/format.js";
 
-// The same names as namePattern in scripts/internal/course, and *definitions*.
+// Matches everything that namePattern in scripts/internal/course matches, and also *definitions*.
 const MARKUP = /\[([^|\]]+)\|([^\]]+)\]|(S\d|[a-z] = \d)|(?:[Tt]erm|任期) (\d)|\*([^*]+)\*/g;
 
 /**
  * captionNodes returns the DOM nodes of a caption that is already translated.
  * @param {string} text
- * @param {Record<string, number>} terms the term of each name that is on the stage; 0 while terms are
+ * @param {Record<string, number>} terms the Raft term of each visible name; 0 while terms are
  * hidden, and -1 for a server that is down
  * @returns {(Node | string)[]}
  */

@@ -1,4 +1,4 @@
-// The course's card: the step's caption, and the buttons that lead on.
+// The course's card, with the caption of the current step and the navigation buttons.
 
 import { define, Panel } from "../../panels/panel.js";
 import { element, fill, html, icon, pool, setAttr, setText, spoken } from "../../text/html.js";
@@ -13,7 +13,7 @@ const DETOUR = { title: "Your own experiment",
 		+ "Keep trying things, and come back when you like.", terms: {} };
 
 class CourseCard extends Panel {
-	#shown = ""; // identifies the text that is shown, so that a screen reader hears each text once
+	#shown = ""; // key of the current text, so that screen readers announce it only once
 
 	build() {
 		fill(this, html`<section aria-labelledby="course-title">
@@ -42,11 +42,12 @@ class CourseCard extends Panel {
 		const focused = this.contains(document.activeElement) || this.hidden;
 		this.hidden = phase === "exam";
 		setAttr(this, "data-phase", phase);
-		if (phase === "loading" && this.#shown) return; // the previous step stays until the next arrives
+		// keep the previous step while the next loads
+		if (phase === "loading" && this.#shown) return;
 		setAttr(this, "data-step", step.id);
 		this.#showText(course);
 		this.#showButtons(course);
-		// The focus must not fall to the body when the button that had it disappears.
+		// If the focused button has disappeared, move the focus to another button in the card.
 		if (focused && !this.hidden && !(this.contains(document.activeElement) && document.activeElement?.checkVisibility())) {
 			this.find(".answers:not([hidden]) button, .next:not([hidden])").focus({ preventScroll: true });
 		}

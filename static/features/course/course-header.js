@@ -1,4 +1,4 @@
-// The course's header: progress, the table of contents, and the way into the full view.
+// The course's header: a progress bar, the table of contents, and a link to the full view.
 
 import { mannered } from "../../addresses/uri.js";
 import { languagePicker, showLanguage } from "../../panels/layout/language-picker.js";

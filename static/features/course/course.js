@@ -1,8 +1,9 @@
-// The course (/?course): which step is shown, and what the visitor's actions do to it.
+// The controller of the course (/?course). It tracks the current step and handles the user's
+// actions.
 //
-// Each run already contains the commands that its steps ask for. When the visitor gives the command
-// that a step expects, the run simply plays on. Any other command goes to the cluster, which starts
-// a branch: a detour, from which the visitor can return to the step.
+// Each prerecorded run already contains the commands that its steps ask for. When the user gives
+// the expected command, playback simply continues. Any other command is sent to the simulation and
+// starts a new branch, called a detour, from which the user can return to the step.
 
 import { isolated } from "../../commands/actions.js";
 import { isCommand } from "../../commands/commands.js";
@@ -14,7 +15,7 @@ import { api, built } from "../../start/ready.js";
 import { drawable } from "../../stage/canvas.js";
 import { shareLink } from "../../page/share-link.js";
 import { spoken } from "../../text/html.js";
-import { branched, StagePicture, tell } from "./stage-picture.js";
+import { branched, StagePicture, sendOrThrow } from "./stage-picture.js";
 import { StillPicture } from "./still-picture.js";
 import { chapterKey, END, EXAM, findStep, loadCourse } from "./steps.js";
 
@@ -24,16 +25,19 @@ const page = /** @type {any} */ (untypedPage);
 
 const STORAGE_KEY = "raftarium.course";
 
-/** Shortcuts that work besides commands to the cluster. All others belong to the full view. */
+/** Keyboard shortcuts allowed in the course, in addition to commands to the cluster. */
 const SHORTCUTS = ["select", "menu", "dismiss", "isolate"];
 
-/** Course is page.calm while the course is open. */
+/**
+ * Course is the course's controller. It is stored in page.calm, which selects the simplified
+ * layout.
+ */
 export class Course {
 	/** @type {"loading" | "paused" | "playing" | "detour" | "exam"} */ phase = "loading";
-	/** @type {Map<string, number>} the visitor's answers, by step ID */ answers = new Map();
+	/** @type {Map<string, number>} the user's answers, by step ID */ answers = new Map();
 	/** @type {StagePicture | StillPicture} */ #picture;
 
-	/** @param {import("./steps.js").Data} data @param {number} index of the first step to show */
+	/** @param {import("./steps.js").Data} data @param {number} index the first step to show */
 	constructor(data, index) {
 		this.data = data;
 		this.index = index;
@@ -42,13 +46,16 @@ export class Course {
 
 	get step() { return this.data.steps[this.index]; }
 
-	/** animated is false while still pictures replace the stage. */
+	/** animated is false if static pictures replace the WebGL canvas. */
 	get animated() { return this.#picture instanceof StagePicture; }
 
-	/** canReplay reports whether the previous step played up to this one. */
+	/** canReplay reports whether the previous step has an animation that can be played again. */
 	get canReplay() { return this.animated && this.data.steps[this.index - 1]?.seconds > 0; }
 
-	/** open shows the first step once the stage is running. It returns true: a source is open. */
+	/**
+	 * open shows the first step once the canvas is running. It returns true, so that the page does
+	 * not open its default simulation.
+	 */
 	async open() {
 		await this.go(this.index);
 		// Runs with a rule switched off are simulated by a second program (wasm/kit), so prefetch it.
@@ -56,15 +63,18 @@ export class Course {
 		return true;
 	}
 
-	/** useStills continues without the stage. */
+	/** useStills switches to static pictures, for browsers without WebGL 2. */
 	useStills() {
 		document.documentElement.dataset.stills = "";
 		this.#picture = new StillPicture(find("#theatre"));
-		this.#report(this.go(this.index));
+		this.#toastOnError(this.go(this.index));
 	}
 
-	/** go shows a step. The caption changes only when the picture has arrived.
-	 * @param {number} index */
+	/**
+	 * go shows the step at index, updating the caption only after the picture is ready. It returns
+	 * false if a later call superseded it.
+	 * @param {number} index
+	 */
 	async go(index) {
 		const step = this.data.steps[index];
 		this.#setPhase("loading");
@@ -74,16 +84,16 @@ export class Course {
 			if (exam) await this.#startExam();
 			else if (!await this.#picture.show(step)) return false;
 		} catch (error) {
-			this.#setPhase("paused"); // so that the visitor can try again
+			this.#setPhase("paused"); // lets the user retry
 			throw error;
 		}
 		this.index = index;
 		this.#setPhase(exam ? "exam" : "paused");
-		this.#remember();
+		this.#saveProgress();
 		return true;
 	}
 
-	/** next does what the step's button says, or skips to the end of the step if it is playing. */
+	/** next plays the current step and advances to the next one. During playback it skips ahead. */
 	async next() {
 		if (this.phase === "loading") return;
 		if (this.phase === "exam" && page.dare?.playing) return;
@@ -96,8 +106,11 @@ export class Course {
 		await this.go(this.index + 1);
 	}
 
-	/** answer records the visitor's prediction and lets the cluster show the result.
-	 * @param {number} choice */
+	/**
+	 * answer records the user's answer to the step's question, and plays the step to show the
+	 * result.
+	 * @param {number} choice
+	 */
 	async answer(choice) {
 		if (this.phase !== "paused") return;
 		this.answers.set(this.step.id, choice);
@@ -115,20 +128,23 @@ export class Course {
 		if (this.canReplay && await this.go(this.index - 1)) await this.next();
 	}
 
-	/** explore opens the moment that is shown in the full view, with a link back to this step. */
+	/** explore opens the current moment in the full view, with a link back to this step. */
 	async explore() {
-		const link = await tell({ type: "share" });
+		const link = await sendOrThrow({ type: "share" });
 		location.assign(mannered(`${toQuery(link)}&return=${this.step.id}`, location.search));
 	}
 
-	/** takes handles an intent, and reports false if the page is to handle it as usual.
-	 * @param {any} intent */
+	/**
+	 * takes handles an intent that is specific to the course. It returns false if the page should
+	 * handle the intent as usual.
+	 * @param {any} intent
+	 */
 	takes({ type, act, of, node }) {
 		const { action } = this.step;
 		if (type === "courseStep") {
-			this.#report(this[/** @type {"go" | "next" | "answer" | "back"} */ (act)](of));
+			this.#toastOnError(this[/** @type {"go" | "next" | "answer" | "back"} */ (act)](of));
 		} else if (this.phase === "paused" && action?.taps.includes(node) && ["menu", action.type].includes(type)) {
-			this.#report(this.next());
+			this.#toastOnError(this.next());
 		} else if (type === "menu") {
 			this.#tap(node);
 		} else {
@@ -140,19 +156,23 @@ export class Course {
 	/** allowsShortcut reports whether a shortcut key works in the course. @param {{type: string}} intent */
 	allowsShortcut({ type }) { return isCommand(type) || SHORTCUTS.includes(type); }
 
-	/** observe notices a detour, whichever way the visitor started it. @param {any} view */
+	/**
+	 * observe is called with every view update, and detects when the user has started a detour.
+	 * @param {any} view
+	 */
 	observe(view) {
-		if (view.message) ask({ type: "escape" }); // a message's card would pause the stage
+		if (view.message) ask({ type: "escape" }); // the message details card would pause playback
 		if (["loading", "exam"].includes(this.phase) || !branched(view)) return;
 		if (hasCut(view, this.step.action?.groups)) {
-			this.#report(this.go(this.index).then(shown => (shown ? this.next() : undefined)));
+			this.#toastOnError(this.go(this.index).then(shown => (shown ? this.next() : undefined)));
 		} else if (this.phase !== "detour" && this.#picture instanceof StagePicture) {
 			this.#setPhase("detour");
-			this.#report(this.#picture.runFreely(this.step));
+			this.#toastOnError(this.#picture.runFreely(this.step));
 		}
 	}
 
-	// A tap on a server that the step did not ask for does to it what the step is about.
+	// Handles a tap on a server that the step did not ask for, by applying the step's type of fault
+	// to that server or undoing it.
 	/** @param {number} node */
 	#tap(node) {
 		if (["loading", "exam"].includes(this.phase)) return;
@@ -180,15 +200,15 @@ export class Course {
 		return shareLink(text, "?course=1");
 	}
 
-	#remember() {
+	#saveProgress() {
 		const { id, chapter } = this.step;
 		history.replaceState(history.state, "", mannered(`?course=${id}`, location.search));
 		if (this.data.steps[this.index + 1]?.chapter !== chapter) complete(chapterKey(chapter));
-		if (id === END) complete("course"); // the tick in the full view's menu
+		if (id === END) complete("course"); // shows a check mark in the full view's menu
 		try {
 			localStorage.setItem(STORAGE_KEY, id);
 		} catch {
-			// Storage is blocked, so only the address holds the step.
+			// Storage is blocked, so the step is remembered only in the URL.
 		}
 	}
 
@@ -199,12 +219,12 @@ export class Course {
 	}
 
 	/** @param {Promise<unknown>} promise */
-	#report(promise) { promise.catch(error => toast.say(error.message, 12000)); }
+	#toastOnError(promise) { promise.catch(error => toast.say(error.message, 12000)); }
 }
 
 /**
- * hasCut reports whether all servers are up, and the links that are cut are exactly those between
- * the groups. A visitor can draw the cut that a step asks for, instead of pressing its button.
+ * hasCut reports whether all servers are up and the network is partitioned exactly into groups.
+ * This lets the user draw the partition that a step asks for, instead of pressing its button.
  * @param {any} view
  * @param {number[][]} [groups]
  */
@@ -224,7 +244,7 @@ function rememberedStep() {
 	}
 }
 
-/** start shows the course's text at the step that the address names, or where the visitor left off. */
+/** start opens the course at the step named in the URL, or else where the user left off. */
 export async function start() {
 	const data = await loadCourse();
 	const asked = new URLSearchParams(location.search).get("course");
@@ -237,7 +257,8 @@ export async function start() {
 	find("#theatre").after(await summon("course/course-card", document.body, board));
 	const key = (/** @type {string} */ act) => ({ type: "courseStep", act });
 	page.keys = { " ": key("next"), arrowright: key("next"), arrowleft: key("back") };
-	find("#summary").ariaLive = "off"; // the caption describes the cluster, in words that it has defined
+	// the caption already describes the cluster, without undefined jargon
+	find("#summary").ariaLive = "off";
 	api.on("view", () => course.observe(board.view));
 	api.ready.catch(() => drawable() || course.useStills());
 }

@@ -1,4 +1,4 @@
-// The course's data: the steps that scripts/internal/course compiles, and the two that end it.
+// Loads the course's steps, which scripts/internal/course compiles, and appends the closing steps.
 
 /**
  * @typedef {object} Step one screen; see Step in scripts/internal/course for the fields
@@ -19,16 +19,19 @@
  * @property {string[]} hidden
  * @property {string} spotlight
  * @property {Record<string, number>} terms
- * @property {string} [picture] the ID of the step whose picture it borrows
+ * @property {string} [picture] the ID of another step whose static picture is reused
  */
 
 /** @typedef {{uri: string, ruleOff?: string}} Run */
 /** @typedef {{chapters: string[], messages: string[], runs: Run[], steps: Step[]}} Data */
 
-/** EXAM is the ID of the step that plays the dare, and END that of the last step. */
+/**
+ * EXAM is the ID of the final exam, which is the game in features/dare. END is the ID of the last
+ * step.
+ */
 export const EXAM = "exam", END = "end";
 
-/** OPTIONAL are the lessons that follow the course. */
+/** OPTIONAL lists the lessons that are offered after the course. */
 export const OPTIONAL = [
 	{ name: "snapshot", title: "Snapshots" },
 	{ name: "learner", title: "Membership" },
@@ -36,17 +39,26 @@ export const OPTIONAL = [
 	{ name: "returning", title: "Pre-vote" },
 ];
 
-/** chapterKey is a chapter's name in panels/progress.js. @param {number} chapter */
+/**
+ * chapterKey returns the key under which panels/progress.js stores a chapter's completion.
+ * @param {number} chapter
+ */
 export const chapterKey = chapter => `course-${chapter + 1}`;
 
-/** fetchJSON fetches a file that scripts/build-wasm has written. @param {string} name */
+/**
+ * fetchJSON fetches dist/NAME.json, which scripts/build-wasm generates.
+ * @param {string} name
+ */
 export async function fetchJSON(name) {
 	const response = await fetch(new URL(`../../dist/${name}.json`, import.meta.url));
 	if (!response.ok) throw new Error(`fetching ${name}.json: status ${response.status}`);
 	return response.json();
 }
 
-/** loadCourse fetches the course. @returns {Promise<Data>} */
+/**
+ * loadCourse fetches the compiled course and appends the exam and the last step.
+ * @returns {Promise<Data>}
+ */
 export async function loadCourse() {
 	/** @type {Data} */
 	const data = await fetchJSON("course");
@@ -66,8 +78,8 @@ export async function loadCourse() {
 }
 
 /**
- * findStep returns the index of the step that an address names by its ID or by the number of its
- * chapter, or -1.
+ * findStep returns the index of the step with the given ID, or of the first step of the given
+ * chapter number. It returns -1 if there is none.
  * @param {Step[]} steps
  * @param {string} name
  */

@@ -1,5 +1,5 @@
-// Shows the course's steps as still pictures, for browsers without WebGL 2. The build draws them
-// from the same simulated runs.
+// Shows the course's steps as static SVG pictures in browsers without WebGL 2. The pictures are
+// rendered at build time from the same simulations.
 
 import { spoken } from "../../text/html.js";
 import * as theme from "../../page/theme.js";
@@ -7,7 +7,7 @@ import { fetchJSON } from "./steps.js";
 
 /** @typedef {import("./steps.js").Step} Step */
 
-/** StillPicture has the methods of StagePicture. */
+/** StillPicture is a replacement for StagePicture that shows static pictures. */
 export class StillPicture {
 	#box = document.createElement("div");
 	/** @type {Map<string, Promise<Record<string, string>>>} SVGs by step ID, for each file */
@@ -32,7 +32,7 @@ export class StillPicture {
 		const name = `course-${size}-${dark ? "dark" : "light"}`;
 		if (!this.#files.has(name)) this.#files.set(name, fetchJSON(name));
 		const pictures = await this.#files.get(name)?.catch(error => {
-			this.#files.delete(name); // the next step fetches it again
+			this.#files.delete(name); // retry at the next step
 			throw error;
 		});
 		if (this.#step !== step) return false;

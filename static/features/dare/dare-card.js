@@ -1,23 +1,29 @@
-// What the dare says and offers: the moves, the referee, and at the end what was lost or what saved
-// it.
+// The card of the dare game: the move buttons, the status of the safety checks, and the final
+// result.
 
 import { element, fill, html, icon, pool, setAttr, setText } from "../../text/html.js";
 import { section, source, termColour } from "../../text/format.js";
 import { define, Panel } from "../../panels/panel.js";
-import { lost, moveCount, MOVES, placeIn, remains, saviour } from "./game.js";
-import { LEVELS, MOST, nextOf } from "./levels.js";
+import { lost, moveCount, MOVES, placeIn, entriesAt, survivalText } from "./game.js";
+import { LEVELS, MAX_MOVES, nextOf } from "./levels.js";
 
 /** @typedef {import("./dare.js").Dare} Dare */
 
 const INTRO = "Choose a move, then tap a server. Elect forces a timeout. Repeating a move restarts or reconnects that server.";
-const LAST = "That was your last move. Watch what happens now.";
+const LAST_MOVE = "That was your last move. Watch what happens now.";
 
-/** What each end offers; the last one is what to do next. @type {Record<string, string[]>} */
-const OFFERS = { play: ["giveUp"], wait: [], held: ["again", "next"],
+/**
+ * The buttons shown in each phase. The last one is the primary button.
+ * @type {Record<string, string[]>}
+ */
+const BUTTONS = { play: ["giveUp"], wait: [], held: ["again", "next"],
 	won: ["replay", "next", "share"], shown: ["replay", "again"] };
 
-/** The same as the course's final exam. @type {Record<string, string[]>} */
-const EXAM_OFFERS = { play: ["giveUp"], wait: [], held: ["again", "finish", "next"],
+/**
+ * The buttons shown when the game is the course's final exam.
+ * @type {Record<string, string[]>}
+ */
+const EXAM_BUTTONS = { play: ["giveUp"], wait: [], held: ["again", "finish", "next"],
 	won: ["replay", "share", "finish"] };
 
 class DareCard extends Panel {
@@ -52,7 +58,7 @@ class DareCard extends Panel {
 		this.listen("click", "[data-act]", (/** @type {HTMLElement} */ b) =>
 			this.#do(b.dataset.act ?? ""));
 		new ResizeObserver(() => this.intent("covered")).observe(this);
-		this.intent("clients"); // somebody judges what they are told
+		this.intent("clients"); // start checking the clients' history
 	}
 
 	/** @param {string} act */
@@ -72,23 +78,23 @@ class DareCard extends Panel {
 		const focused = this.contains(document.activeElement) || this.hidden && page.calm;
 		this.hidden = !dare;
 		if (!dare) return;
-		dare.look(view);
+		dare.update(view);
 		const { level, phase } = dare;
 		setAttr(this, "data-phase", phase);
 		setText(this.find("h2"), title(dare));
-		const left = `${dare.left} of ${MOST} moves left`;
+		const left = `${dare.left} of ${MAX_MOVES} moves left`;
 		setText(this.find(".left"), phase === "play" ? left : "");
 		this.find(".rule").hidden = !level.rule;
 		setText(this.find(".rule span"), level.rule);
 		setText(this.find(".rule a"), section(level.section));
 		setAttr(this.find(".rule a"), "href", source(level.section));
-		this.#tell(dare, view, page);
+		this.#showText(dare, view, page);
 		this.find(".moves").hidden = phase !== "play";
 		for (const b of this.querySelectorAll("[data-move]")) {
 			setAttr(b, "aria-pressed", String(b.getAttribute("data-move") === dare.move));
 		}
-		this.#offer(dare, page.calm ? EXAM_OFFERS : OFFERS);
-		// The focus must not fall to the body when the button that had it disappears.
+		this.#showButtons(dare, page.calm ? EXAM_BUTTONS : BUTTONS);
+		// If the focused button has disappeared, move the focus to another element in the card.
 		if (focused && !(this.contains(document.activeElement) && document.activeElement?.checkVisibility())) {
 			const next = this.find(phase === "play" ? "[aria-pressed=true]" : ".filled") ?? this.find("h2");
 			next.focus({ preventScroll: true });
@@ -97,14 +103,15 @@ class DareCard extends Panel {
 		}
 	}
 
-	// Once a write is lost, each server shows what it has in its place.
+	// Updates the card's text. After a write is lost, it lists each server's entry at that log
+	// index.
 	/** @param {Dare} dare @param {any} view @param {any} page */
-	#tell(dare, view, page) {
-		const gone = dare.place && lost(view);
-		const rows = dare.place && gone ? remains(view, dare.place) : [];
+	#showText(dare, view, page) {
+		const lostWrite = dare.place && lost(view);
+		const rows = dare.place && lostWrite ? entriesAt(view, dare.place) : [];
 		const write = rows.find(r => r.kept)?.entry;
-		setText(this.find(".told"), rows.length > 0 ? loss(rows, write, dare.place?.index) : told(dare, view));
-		setText(this.find(".referee"), referee(view, page.judged, dare.place?.index));
+		setText(this.find(".told"), rows.length > 0 ? lossText(rows, write, dare.place?.index) : statusText(dare, view));
+		setText(this.find(".referee"), checkText(view, page.judged, dare.place?.index));
 		const items = pool(this.find(".remains"), rows.length, () => element(html`
 			<li><b></b> <span class="entry"></span> <small></small></li>`));
 		rows.forEach(({ name, entry, term, kept }, i) => {
@@ -117,13 +124,13 @@ class DareCard extends Panel {
 		});
 	}
 
-	/** @param {Dare} dare @param {Record<string, string[]>} offers */
-	#offer({ phase, level, challenge }, offers) {
-		const offered = challenge && phase === "held" ? ["solution", "again"] : offers[phase];
+	/** @param {Dare} dare @param {Record<string, string[]>} buttons */
+	#showButtons({ phase, level, challenge }, buttons) {
+		const visible = challenge && phase === "held" ? ["solution", "again"] : buttons[phase];
 		for (const b of this.querySelectorAll("[data-act]")) {
 			const act = /** @type {HTMLElement} */ (b).dataset.act ?? "";
-			/** @type {HTMLElement} */ (b).hidden = !offered.includes(act);
-			b.classList.toggle("filled", phase !== "play" && act === offered.at(-1));
+			/** @type {HTMLElement} */ (b).hidden = !visible.includes(act);
+			b.classList.toggle("filled", phase !== "play" && act === visible.at(-1));
 		}
 		setText(this.find("[data-act=again]"), phase === "shown" ? "Try it yourself" : "Try again");
 		setText(this.find("[data-act=next]"), !level.bug ? "Switch one rule off"
@@ -142,21 +149,24 @@ function title({ phase, level, moves, challenge }) {
 }
 
 /** @param {Dare} dare @param {any} view */
-function told({ phase, level, first }, view) {
-	if (phase === "held") return level.bug ? level.hint : saviour(view, first);
-	if (phase === "wait") return LAST;
+function statusText({ phase, level, first }, view) {
+	if (phase === "held") return level.bug ? level.hint : survivalText(view, first);
+	if (phase === "wait") return LAST_MOVE;
 	return phase === "shown" ? "Watch what was done, then try it yourself." : INTRO;
 }
 
-/** loss says which write is lost. Where no value differs, it says why the servers look alike.
- * @param {ReturnType<typeof remains>} rows @param {string} [write] @param {number} [index] */
-function loss(rows, write, index) {
-	const told = `${write ?? "A write"} was confirmed as entry ${index}. `;
+/**
+ * lossText describes the lost write. If the entry that replaced it has the same value, the text
+ * says so, because the logs would otherwise look identical.
+ * @param {ReturnType<typeof entriesAt>} rows @param {string} [write] @param {number} [index]
+ */
+function lossText(rows, write, index) {
+	const intro = `${write ?? "A write"} was confirmed as entry ${index}. `;
 	const others = rows.filter(r => !r.kept && r.term);
 	if (!write || others.length === 0 || others.some(r => r.entry !== write)) {
-		return told + "This is what the servers have in its place now:";
+		return intro + "This is what the servers have in its place now:";
 	}
-	return `${told}${names(others)} lost that write. Another one is in its place, and `
+	return `${intro}${names(others)} lost that write. Another one is in its place, and `
 		+ "happens to have the same value:";
 }
 
@@ -165,13 +175,14 @@ const names = servers => servers.map(s => s.name).join(", ");
 
 /**
  * @param {any} view
- * @param {any} judged what features/why/clients.js says of the clients
+ * @param {any} judged the result of the client history check (features/why/clients.js)
  * @param {number} [shown] the index of the lost write that the card shows
  */
-function referee(view, judged, shown) {
+function checkText(view, judged, shown) {
 	const violation = lost(view);
 	if (violation) {
-		// The check reports the first loss that it finds; the card shows the one that is easiest to see.
+		// The check reports the first lost write, but the card may show another that is easier to
+		// see.
 		const { index } = placeIn(violation.text);
 		return !shown || !index || index === shown ? "✗ A confirmed write is lost."
 			: `✗ Confirmed writes are lost, among them entries ${Math.min(index, shown)} and ${Math.max(index, shown)}.`;

@@ -1,6 +1,6 @@
-// The dare: "Make this cluster lose a write". Five moves against the standard rules, with the
-// checks as referee, then the same with one rule switched off. Moves are commands as everywhere
-// else, and what came of them is shared as a link to the run.
+// The dare is a game: the player has five moves (faults) to make a simulated cluster lose an
+// acknowledged write, as judged by the safety checks. The first level runs correct Raft; the others
+// disable one rule. Moves are ordinary commands, so a win can be shared as a link to the run.
 
 import { isCommand } from "../../commands/commands.js";
 import { args } from "../../commands/intents.js";
@@ -8,42 +8,42 @@ import { leaderOf } from "../../commands/actions.js";
 import { toQuery } from "../../addresses/uri.js";
 import { summon } from "../../start/on-demand.js";
 import { spoken } from "../../text/html.js";
-import { addressTo, ask, board, notice, page as plain, send, toast } from "../../page/page.js";
+import { addressTo, ask, board, notice, page as untypedPage, send, toast } from "../../page/page.js";
 import { shareLink } from "../../page/share-link.js";
 import { carryOut } from "../../page/page-intents.js";
-import { BARRED, lost, moveAt, moveCount, MOVES, placeOf } from "./game.js";
-import { levelOf, MOST, uriOf } from "./levels.js";
+import { FORBIDDEN, lost, moveAt, moveCount, MOVES, placeOf } from "./game.js";
+import { levelOf, MAX_MOVES, uriOf } from "./levels.js";
 
-const page = /** @type {any} */ (plain);
+const page = /** @type {any} */ (untypedPage);
 
-const AFTER = 3e6; // microseconds that the cluster has after the last move
-const PACE = 0.1;  // of real time: people can follow, and act
-const PAGE = document.documentElement.dataset.site ? "show/dare.html" : ""; // chat programs read it
-const BEFORE = 0.2e6; // what is seen of a shared run before the first move
+const SETTLE_MICROS = 3e6; // how long the cluster runs after the last move
+const SPEED = 0.1;  // fraction of real time, slow enough for the player to react
+const PREVIEW_PAGE = document.documentElement.dataset.site ? "show/dare.html" : ""; // has link preview tags
+const LEAD_IN_MICROS = 0.2e6; // a replay starts this long before the first move
 
-const TAP = "To make a move, tap a server.";
-const DISKS = "No rule can protect data that the disks have lost. Choose another move.";
+const TAP_HINT = "To make a move, tap a server.";
+const DISK_HINT = "No rule can protect data that the disks have lost. Choose another move.";
 
 /** @typedef {import("./levels.js").Level} Level */
 
 /**
- * Dare is one game: page.dare, as long as its run is shown.
- * "play" is while there are moves, "wait" until the last one has had its effect; "held" and "won"
- * are its ends, and "shown" is the win of somebody else.
+ * Dare is the state of one game, stored in page.dare while its run is shown. The phase is "play"
+ * while moves remain and "wait" while the last move takes effect. The game ends in "held" (no write
+ * lost) or "won". "shown" replays another player's win.
  */
 export class Dare {
 	/** @type {"play" | "wait" | "held" | "won" | "shown"} */ phase = "play";
 	move = MOVES[0].move;
-	moves = 0;  // that were done
-	first = 0;  // the server that led when it began
-	/** @type {{index: number, term: number} | null} */ place = null; // of the lost write
-	/** @type {{uri: string, moves: number} | null} the win of a friend who sent this dare */
+	moves = 0;  // number of moves made
+	first = 0;  // ID of the leader at the start of the game
+	/** @type {{index: number, term: number} | null} log position of the lost write */ place = null;
+	/** @type {{uri: string, moves: number} | null} the winning run of the player who shared the game */
 	challenge = null;
-	#unanswered = 0; // moves that the cluster has not accepted or refused yet
-	#before = page.acts;
-	#end = 0;   // when the last move has had its effect
-	#gone = 0;  // when the write was lost
-	#chosen = false; // place was chosen at that moment, so that everybody sees the same write
+	#pendingMoves = 0; // moves sent but not yet accepted or rejected
+	#actsAtStart = page.acts;
+	#settledAt = 0;   // simulated time at which the "wait" phase ends
+	#lostAt = 0;  // simulated time at which the write was lost
+	#placeFixed = false; // place was computed at #lostAt, so every replay shows the same write
 
 	/** @param {Level} level @param {string} uri */
 	constructor(level, uri) {
@@ -51,35 +51,41 @@ export class Dare {
 		this.uri = uri;
 	}
 
-	/** playing reports whether what somebody does is a move. */
+	/** playing reports whether the game is still in progress. */
 	get playing() { return this.phase === "play" || this.phase === "wait"; }
 
-	/** look judges a view. @param {any} view */
-	look(view) {
-		if (this.phase === "shown" && !this.place && lost(view)) this.#stand(lost(view), view);
-		if (!this.#chosen && this.#gone && view.time.at === this.#gone) {
-			this.#chosen = true;
+	/**
+	 * update advances the game's phase according to the latest view.
+	 * @param {any} view
+	 */
+	update(view) {
+		if (this.phase === "shown" && !this.place && lost(view)) this.#pauseAtLoss(lost(view), view);
+		if (!this.#placeFixed && this.#lostAt && view.time.at === this.#lostAt) {
+			this.#placeFixed = true;
 			this.#show(placeOf(view));
 		}
 		if (!this.playing) return;
 		this.first ||= leaderOf(view)?.id ?? 0;
-		this.moves = page.acts - this.#before;
-		const broken = lost(view);
-		if (broken && this.moves <= MOST) {
+		this.moves = page.acts - this.#actsAtStart;
+		const violation = lost(view);
+		if (violation && this.moves <= MAX_MOVES) {
 			this.phase = "won";
-			return this.#stand(broken, view);
+			return this.#pauseAtLoss(violation, view);
 		}
-		if (this.phase === "play" && this.moves >= MOST) {
+		if (this.phase === "play" && this.moves >= MAX_MOVES) {
 			this.phase = "wait";
-			this.#end = view.time.at + AFTER;
+			this.#settledAt = view.time.at + SETTLE_MICROS;
 			ask({ type: "speed", factor: 1 });
-			ask({ type: "playTo", time: this.#end });
+			ask({ type: "playTo", time: this.#settledAt });
 		}
-		if (this.phase === "wait" && view.time.at >= this.#end) this.phase = "held";
+		if (this.phase === "wait" && view.time.at >= this.#settledAt) this.phase = "held";
 	}
 
-	/** left is how many moves remain. A move counts at once, not when the cluster has accepted it. */
-	get left() { return Math.max(0, MOST - (page.acts - this.#before) - this.#unanswered); }
+	/**
+	 * left is the number of remaining moves. Moves that the cluster has not yet accepted count as
+	 * used.
+	 */
+	get left() { return Math.max(0, MAX_MOVES - (page.acts - this.#actsAtStart) - this.#pendingMoves); }
 
 	/** choose selects the move that the next click on a server makes. @param {string} move */
 	choose(move) {
@@ -87,13 +93,13 @@ export class Dare {
 		board.refresh();
 	}
 
-	/** giveUp ends the game. */
+	/** giveUp ends the game without a win. */
 	giveUp() {
 		this.phase = "held";
 		board.refresh();
 	}
 
-	/** leave ends the game; the cluster continues. */
+	/** leave closes the game and leaves the simulation running. */
 	leave() {
 		page.dare = null;
 		ask({ type: "speed", auto: true });
@@ -105,29 +111,32 @@ export class Dare {
 	replay() {
 		const { lanes, time } = board.view;
 		const faults = lanes.faults.map((/** @type {number[]} */ [from]) => from);
-		const first = Math.min(this.#gone, ...faults);
+		const first = Math.min(this.#lostAt, ...faults);
 		ask({ type: "hold" });
-		ask({ type: "seek", time: Math.max(time.start, first - BEFORE) });
-		ask({ type: "playTo", time: this.#gone });
+		ask({ type: "seek", time: Math.max(time.start, first - LEAD_IN_MICROS) });
+		ask({ type: "playTo", time: this.#lostAt });
 	}
 
-	/** solution shows how the friend who sent this dare won it. */
+	/** solution replays the win of the player who shared this game. */
 	solution() {
 		if (this.challenge) showWin(this.challenge);
 	}
 
-	/** share sends a link to the same dare. It holds this win, which is shown only on request. */
+	/**
+	 * share sends a link to the same level. The link contains this win, which the recipient can
+	 * reveal.
+	 */
 	async share() {
 		const { accepted, why, link } = await send("share", args({ type: "share" }));
 		if (!accepted) return toast.say(why);
 		const text = spoken.text(`I broke it in ${moveCount(this.moves)}. Can you?`);
-		return shareLink(text, `${PAGE}${toQuery(link)}&dare=${this.moves}&challenge`);
+		return shareLink(text, `${PREVIEW_PAGE}${toQuery(link)}&dare=${this.moves}&challenge`);
 	}
 
-	// The run stops at the moment at which the write was lost.
-	/** @param {any} broken @param {any} view */
-	#stand({ at }, view) {
-		this.#gone = at;
+	// Pauses the run at the moment when the write was lost.
+	/** @param {any} violation @param {any} view */
+	#pauseAtLoss({ at }, view) {
+		this.#lostAt = at;
 		ask({ type: "hold" });
 		ask({ type: "seek", time: at });
 		this.#show(placeOf(view));
@@ -139,37 +148,40 @@ export class Dare {
 		ask({ type: "log", from: Math.max(1, place.index - 3) });
 	}
 
-	/** takes reports whether an intent is the game's: a tap on a server is a move.
-	 * @param {any} detail */
+	/**
+	 * takes handles intents during the game, turning a tap on a server into a move. It returns
+	 * false if the page should handle the intent as usual.
+	 * @param {any} detail
+	 */
 	takes(detail) {
 		if (!this.playing || page.uri !== this.uri) return false;
 		const { type, node } = detail;
 		const server = board.view.nodes.find((/** @type {any} */ n) => n.id === node);
 		if (type === "menu" && server) return this.#act(moveAt(this.move, server, board.view));
 		if (type === "isolate" && server) return this.#act(moveAt("cut", server, board.view));
-		if (type === "tool" && detail.tool !== "point") return this.#say(TAP);
+		if (type === "tool" && detail.tool !== "point") return this.#reject(TAP_HINT);
 		if (!isCommand(type)) return false;
-		return BARRED.includes(type) ? this.#say(DISKS) : this.#act(detail);
+		return FORBIDDEN.includes(type) ? this.#reject(DISK_HINT) : this.#act(detail);
 	}
 
 	/** @param {any} command */
 	#act(command) {
-		if (!this.#may()) return true;
-		this.#unanswered++;
+		if (!this.#canMove()) return true;
+		this.#pendingMoves++;
 		board.refresh();
-		ask(command).finally(() => this.#unanswered--);
+		ask(command).finally(() => this.#pendingMoves--);
 		return true;
 	}
 
-	#may() {
+	#canMove() {
 		if (this.left === 0) {
-			return !this.#say(`Those were your ${MOST} moves. Watch what happens.`);
+			return !this.#reject(`Those were your ${MAX_MOVES} moves. Watch what happens.`);
 		}
-		return board.view.time.live || !this.#say("This is the past. Press End to go back to now.");
+		return board.view.time.live || !this.#reject("This is the past. Press End to go back to now.");
 	}
 
 	/** @param {string} text */
-	#say(text) {
+	#reject(text) {
 		toast.say(text);
 		return true;
 	}
@@ -178,7 +190,7 @@ export class Dare {
 const card = () => summon("dare/dare-card", document.body, board);
 
 /**
- * open plays a game, in which the run of its address is shown.
+ * open makes dare the current game and opens its simulation.
  * @param {Dare} dare
  * @returns {Promise<{accepted: boolean, why?: string}>}
  */
@@ -188,24 +200,25 @@ async function open(dare) {
 	page.tour = null;
 	page.dare = dare;
 	const answer = await send("open", args(/** @type {any} */ ({ type: "open", uri: dare.uri })));
-	if (page.dare !== dare) return answer; // somebody has chosen again
+	if (page.dare !== dare) return answer; // another game was opened meanwhile
 	if (!answer.accepted) {
 		page.dare = before;
 		toast.say(answer.why);
 		return answer;
 	}
 	notice.hidden = true;
-	carryOut({ type: "tool", tool: "point" }); // what was in the hand is of another run
-	ask({ type: "speed", factor: PACE });
+	carryOut({ type: "tool", tool: "point" }); // reset the tool selected in the previous run
+	ask({ type: "speed", factor: SPEED });
 	board.refresh();
 	return answer;
 }
 
-/** begin plays a level. @param {string} name of the bug in it; empty for the first one */
+/** begin starts a level. @param {string} name the level's bug; empty for the first level */
 export async function begin(name) {
 	const level = levelOf(name);
 	const dare = new Dare(level, uriOf(level));
-	if (page.dare?.level === level) dare.challenge = page.dare.challenge; // another try at the same dare
+	// a retry of the same level
+	if (page.dare?.level === level) dare.challenge = page.dare.challenge;
 	const answer = await open(dare);
 	if (answer.accepted && !dare.challenge) addressTo("?dare" + (level.bug && "=" + level.bug));
 	return answer;
@@ -217,11 +230,11 @@ function showWin(win) {
 	return open(Object.assign(dare, { phase: "shown", moves: win.moves, challenge: page.dare?.challenge }));
 }
 
-/** enter does what the page's address asks for: it begins a level, or shows how one was won. */
+/** enter starts the level, or replays the win, that the page's URL specifies. */
 export function enter() {
 	const query = new URLSearchParams(location.search), asked = query.get("dare") ?? "";
 	if (!query.has("run")) return begin(asked);
-	const win = { uri: page.uri, moves: Math.max(1, Math.min(MOST, Math.round(Number(asked)) || MOST)) };
+	const win = { uri: page.uri, moves: Math.max(1, Math.min(MAX_MOVES, Math.round(Number(asked)) || MAX_MOVES)) };
 	if (!query.has("challenge")) return showWin(win);
 	const level = levelOf(win.uri);
 	return open(Object.assign(new Dare(level, uriOf(level)), { challenge: win }));

@@ -1,12 +1,12 @@
-// What the dare makes of the cluster that is shown: what a move asks for, whether a write is lost,
-// and what saved it.
+// The rules of the dare game: converts moves to commands, detects lost writes, and explains why a
+// write survived.
 
 import { isolated, leaderOf, most } from "../../commands/actions.js";
 
 /** @typedef {{id: number, name: string, alive: boolean, paused: boolean, role: string}} Server */
 
 /**
- * @typedef {object} View what is used here of panels/view.js
+ * @typedef {object} View the fields of a view (panels/view.js) that this module reads
  * @property {Server[]} nodes
  * @property {any[]} links
  * @property {{check: string, text: string, at: number}[]} violations
@@ -14,7 +14,7 @@ import { isolated, leaderOf, most } from "../../commands/actions.js";
  *	lost?: {index: number, term: number}}} log
  */
 
-/** What a player can do to a server. A second time undoes it. */
+/** MOVES lists the moves. Repeating kill, cut or pause on the same server undoes it. */
 export const MOVES = [
 	{ move: "kill", text: "Kill", icon: "kill" },
 	{ move: "cut", text: "Cut off", icon: "cut" },
@@ -23,65 +23,82 @@ export const MOVES = [
 ];
 
 /**
- * moveAt is the command that a move is at a server: one, so that it counts once.
+ * moveAt returns the command for a move on a server. It is always a single command, because the
+ * game counts commands.
  * @param {string} move
  * @param {Server} server
  * @param {View} view
  */
 export function moveAt(move, server, view) {
 	const node = server.id;
-	if (move === "cut") return { type: "partition", groups: sides(node, view) };
+	if (move === "cut") return { type: "partition", groups: toggleIsolation(node, view) };
 	if (move === "kill" && !server.alive) return { type: "restart", node };
 	if (move === "pause" && server.paused) return { type: "resume", node };
 	return { type: move, node };
 }
 
-// Those that are cut off are alone, and all others together.
+// Returns the partition after toggling node's isolation: one group per isolated server, and one
+// group for the rest.
 /** @param {number} node @param {View} view */
-function sides(node, view) {
+function toggleIsolation(node, view) {
 	const alone = view.nodes.map(n => n.id).filter(id => isolated(view, id) !== (id === node));
 	const others = view.nodes.map(n => n.id).filter(id => !alone.includes(id));
 	return [others, ...alone.map(id => [id])].filter(group => group.length > 0);
 }
 
-/** moveCount is a number of moves in words. @param {number} moves */
+/**
+ * moveCount formats a count as "1 move" or "N moves".
+ * @param {number} moves
+ */
 export const moveCount = moves => (moves === 1 ? "1 move" : `${moves} moves`);
 
-/** What may not be done here: no rule saves what most disks have lost. */
-export const BARRED = ["wipe", "disk"];
+/**
+ * FORBIDDEN lists the commands not allowed in the game. Raft cannot survive data loss on a majority
+ * of disks.
+ */
+export const FORBIDDEN = ["wipe", "disk"];
 
-/** lost is the broken promise that says that a confirmed write is gone; nothing while none is.
- * @param {Pick<View, "violations">} view */
+/**
+ * lost returns the violation that reports a lost acknowledged write, or undefined.
+ * @param {Pick<View, "violations">} view
+ */
 export const lost = ({ violations }) => violations.find(v => v.check === "writesKept");
 
-/** placeIn is where the write stood that a violation is about. @param {string} text */
+/**
+ * placeIn extracts the log index and term from the text of a violation.
+ * @param {string} text
+ */
 export function placeIn(text) {
 	const [, index, term] = /(?:index|entry) (\d+) of term (\d+)/.exec(text) ?? [];
 	return { index: Number(index), term: Number(term) };
 }
 
-/** placeOf is where the lost write stood whose loss is easiest to see. @param {View} view */
+/**
+ * placeOf returns the log index and term of the lost write that is easiest to see in the picture.
+ * @param {View} view
+ */
 export const placeOf = view => view.log.lost ?? placeIn(lost(view)?.text ?? "");
 
 /**
- * remains is what each server has at the place of a write: {name, entry, term, kept}.
+ * entriesAt returns each server's entry at the index of a write. kept is true if the entry is that
+ * write.
  * @param {View} view
  * @param {{index: number, term: number}} place
  */
-export const remains = (view, { index, term }) => view.nodes.map(({ id, name }) => {
+export const entriesAt = (view, { index, term }) => view.nodes.map(({ id, name }) => {
 	const cell = view.log.rows.find(r => r.id === id)?.cells.find(c => c.i === index);
 	return { name, entry: cell?.w ?? "", term: cell?.t ?? 0, kept: cell?.t === term };
 });
 
 /**
- * saviour says in two sentences why no write was lost.
+ * survivalText explains in two sentences why no write was lost.
  * @param {View} view
- * @param {number} first the server that led when the game began
+ * @param {number} first the ID of the leader at the start of the game
  */
-export function saviour(view, first) {
+export function survivalText(view, first) {
 	const of = view.nodes.length, need = most(of);
-	const there = view.nodes.filter(n => n.alive && !n.paused && !isolated(view, n.id));
-	if (there.length < need) {
+	const reachable = view.nodes.filter(n => n.alive && !n.paused && !isolated(view, n.id));
+	if (reachable.length < need) {
 		return "Without a majority this cluster confirms no writes, so there is none to lose. "
 			+ `What it confirmed before is on the disks of ${need} of ${of} servers.`;
 	}

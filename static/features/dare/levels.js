@@ -1,21 +1,24 @@
-// The levels of the dare: the same small cluster, first by the standard rules and then with one of
-// them switched off. What is off is a bug of the museum. static/dare_test.go finds a few moves that
-// lose a write at each level, and none by the standard rules.
+// The levels of the dare game. All use the same three-server cluster: first with correct Raft, then
+// with one bug from the museum enabled. static/dare_test.go checks that each buggy level can be
+// won, and finds no win against correct Raft.
 
 /**
  * @typedef {object} Level
- * @property {string} bug of the museum; empty for the standard rules
- * @property {string} rule what is switched off
- * @property {string} section of the paper
- * @property {string} hint for those who have tried
+ * @property {string} bug the name of a bug in the museum; empty for correct Raft
+ * @property {string} rule describes the rule that the bug disables
+ * @property {string} section the section of the Raft paper that states the rule
+ * @property {string} hint shown after a failed attempt
  */
 
-/** MOST is how many moves a player has. */
-export const MOST = 5;
+/** MAX_MOVES is the number of moves in a game. */
+export const MAX_MOVES = 5;
 
 const CLUSTER = "sim:?nodes=3&seed=7&store=file&machine=kv&scenario=first&clients=4";
 
-/** LEVELS has the standard rules first, then what is easy to break. @type {Level[]} */
+/**
+ * LEVELS starts with correct Raft, followed by bugs that are easy to trigger.
+ * @type {Level[]}
+ */
 export const LEVELS = [
 	{ bug: "", rule: "", section: "", hint: "" },
 	{ bug: "never-truncates", section: "5.3",
@@ -31,13 +34,21 @@ export const LEVELS = [
 			+ "reconnect the first." },
 ];
 
-/** uriOf is the cluster of a level. @param {Level} level */
+/**
+ * uriOf returns the URI of a level's simulation.
+ * @param {Level} level
+ */
 export const uriOf = level => CLUSTER + (level.bug && "&bug=" + level.bug);
 
-/** levelOf is the level that a name or an address means; the first one for all else.
- * @param {string} text */
+/**
+ * levelOf returns the level for a bug name or simulation URI. It defaults to the first level.
+ * @param {string} text
+ */
 export const levelOf = text => LEVELS.find(({ bug }) =>
 	bug && (text === bug || text.includes("bug=" + bug))) ?? LEVELS[0];
 
-/** nextOf is the level after another one; after the last one the first. @param {Level} level */
+/**
+ * nextOf returns the next level, wrapping around after the last.
+ * @param {Level} level
+ */
 export const nextOf = level => LEVELS[(LEVELS.indexOf(level) + 1) % LEVELS.length];

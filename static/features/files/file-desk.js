@@ -2,7 +2,7 @@
 // copying is done by the kit (wasm/kit), in a Worker of its own for each wish.
 
 import { args } from "../../commands/intents.js";
-import { chosen } from "../../addresses/history.js";
+import { withHistoryEntry } from "../../addresses/history.js";
 import { place } from "../../page/page-intents.js";
 import { fetched } from "../../start/on-demand.js";
 
@@ -96,7 +96,7 @@ class FileDesk {
 		this.#say(`Opening “${file.name}” …`);
 		const before = this.#files.get(uri);
 		this.#files.set(uri, file);
-		const answer = await chosen(place, () => this.#send("open", args({ type: "open", uri })));
+		const answer = await withHistoryEntry(place, () => this.#send("open", args({ type: "open", uri })));
 		if (answer.accepted) return this.#say(`This is “${file.name}”. It can only be watched.`);
 		if (before) this.#files.set(uri, before);
 		else this.#files.delete(uri);

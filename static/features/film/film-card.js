@@ -1,4 +1,4 @@
-// Makes a film of a part of the run, to put into a chat or onto a slide.
+// The dialog that exports part of a run as an animated GIF or a video.
 
 import { Card } from "../../panels/card.js";
 import { stepAt } from "../../panels/help/tour-progress.js";
@@ -21,10 +21,10 @@ class FilmCard extends Card {
 	/** @type {any} */
 	#page = null;
 	/** @type {AbortController | null} */
-	#work = null;
+	#controller = null;
 	/** @type {Film | null} */
-	#made = null;
-	#name = ""; // of its files
+	#result = null;
+	#name = ""; // file name without extension
 
 	build() {
 		super.build();
@@ -67,10 +67,10 @@ class FilmCard extends Card {
 		});
 		this.find("select").addEventListener("change", () => this.#choose());
 		this.listen("click", ".span button",
-			(/** @type {HTMLButtonElement} */ b) => this.#take(b.value));
-		this.listen("click", ".stop", () => this.#work?.abort());
-		this.listen("click", ".save", () => this.#save(this.#made?.film, ".gif"));
-		this.listen("click", ".video", () => this.#save(this.#made?.video, ".mp4"));
+			(/** @type {HTMLButtonElement} */ b) => this.#setToNow(b.value));
+		this.listen("click", ".stop", () => this.#controller?.abort());
+		this.listen("click", ".save", () => this.#save(this.#result?.film, ".gif"));
+		this.listen("click", ".video", () => this.#save(this.#result?.video, ".mp4"));
 		this.listen("click", ".copy", () => this.#copy());
 		this.listen("click", ".send", () => this.#send());
 	}
@@ -87,7 +87,7 @@ class FilmCard extends Card {
 		}
 	}
 
-	/** toggle opens the card or closes it. */
+	/** toggle opens or closes the dialog. */
 	toggle() {
 		if (this.open) return this.close();
 		const part = this.find("select");
@@ -102,15 +102,15 @@ class FilmCard extends Card {
 		if (!chosen || this.find("[name=to]").value) return;
 		const { start, at } = this.#view.time;
 		this.find("[name=from]").value = (Math.max(start, at - 1e6) / 1e6).toFixed(3);
-		this.#take("to");
+		this.#setToNow("to");
 	}
 
 	/** @param {string} end */
-	#take(end) {
+	#setToNow(end) {
 		this.find(`[name=${end}]`).value = (this.#view.time.at / 1e6).toFixed(3);
 	}
 
-	/** part is what is to be filmed, as film takes it. */
+	/** Returns the selected time range as options for film(). */
 	#part() {
 		const part = this.find("select").value;
 		if (part === "span") {
@@ -120,32 +120,33 @@ class FilmCard extends Card {
 		if (part === "last") return { seconds: SECONDS };
 		const steps = captions(), last = steps.length - 1;
 		if (part === "lesson") return { from: steps[0].at, to: steps[last].at };
-		const step = Math.min(stepAt(steps, this.#view.time.at), last - 1); // the last one is an ending
+		// the last step has no duration
+		const step = Math.min(stepAt(steps, this.#view.time.at), last - 1);
 		return { from: steps[step].at, to: steps[step + 1].at };
 	}
 
 	async #make() {
-		if (this.#work) return;
-		this.#work = new AbortController();
-		this.#working(true);
+		if (this.#controller) return;
+		this.#controller = new AbortController();
+		this.#setBusy(true);
 		const { source } = this.#view;
 		this.#name = "raftarium-" + (this.#page.tour?.name
 			?? (source.kind === "simulation" ? `seed-${source.seed}` : source.kind));
 		try {
-			this.#made = await film({ ...this.#part(), signal: this.#work.signal, told: this.#meter() });
-			await this.#show(this.#made);
+			this.#result = await film({ ...this.#part(), signal: this.#controller.signal, onProgress: this.#progressCallback() });
+			await this.#show(this.#result);
 		} catch (error) {
-			const stopped = this.#work.signal.aborted;
+			const stopped = this.#controller.signal.aborted;
 			setText(this.find(".told"), stopped ? "" : /** @type {Error} */ (error).message);
 			if (!stopped) console.info("raftarium: no film:", error);
 		} finally {
-			this.#work = null;
-			this.#working(false);
+			this.#controller = null;
+			this.#setBusy(false);
 		}
 	}
 
-	/** meter returns a function that shows the progress, and the time left at the rate so far. */
-	#meter() {
+	/** Returns a callback that updates the progress bar and the estimated time remaining. */
+	#progressCallback() {
 		/** @type {{at: number, part: number} | null} */
 		let first = null;
 		return (/** @type {number} */ part, /** @type {number} */ seconds) => {
@@ -159,7 +160,7 @@ class FilmCard extends Card {
 	}
 
 	/** @param {boolean} on */
-	#working(on) {
+	#setBusy(on) {
 		setText(this.find(".estimate"), "");
 		this.find("progress").value = 0;
 		this.find(".work").hidden = !on;
@@ -189,7 +190,7 @@ class FilmCard extends Card {
 	}
 
 	#file() {
-		const gif = /** @type {Blob} */ (this.#made?.film);
+		const gif = /** @type {Blob} */ (this.#result?.film);
 		return new File([gif], `${this.#name}.gif`, { type: gif.type });
 	}
 
@@ -197,14 +198,15 @@ class FilmCard extends Card {
 	#save(blob, ending) { if (blob) give(blob, this.#name + ending); }
 
 	async #copy() {
-		const { film: gif } = /** @type {Film} */ (this.#made);
+		const { film: gif } = /** @type {Film} */ (this.#result);
 		const done = await navigator.clipboard.write([new ClipboardItem({ [gif.type]: gif })])
 			.then(() => true, () => false);
 		setText(this.find(".told"), done ? "Copied."
 			: "The browser did not allow it. Save the film instead.");
 	}
 
-	#send() { navigator.share({ files: [this.#file()] }).catch(() => {}); } // it was put away
+	// rejects if the user cancels
+	#send() { navigator.share({ files: [this.#file()] }).catch(() => {}); }
 }
 
 define("film-card", FilmCard);

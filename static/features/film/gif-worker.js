@@ -1,17 +1,17 @@
-// Makes an animated GIF, in a thread of its own. The page sends {begin: samples} with some of the
-// pictures, from which the colours are chosen; then {picture, delay} in order, each answered with
-// {taken: bytes so far}; at last {end: true}, answered with {done: file}.
+// A web worker that encodes an animated GIF. The page first sends {begin} with sample frames for
+// the palette. It then sends each frame as {picture, delay}, and the worker replies {taken: bytes
+// so far}. Finally it sends {end: true}, and the worker replies {done: file}.
 
 import { GIFEncoder, nearestColorIndex, quantize } from "./encoders/gifenc-1.0.3/gifenc.js";
 
-const SAME = 255; // the colour of what is as it was in the picture before
+const TRANSPARENT = 255; // palette index for pixels unchanged since the previous frame
 
 const encoder = GIFEncoder();
 /** @type {number[][]} */
 let palette = [];
 /** @type {Uint8Array | null} */
-let before = null;
-const nearest = new Int16Array(1 << 21).fill(-1); // by 7 bits of red, green and blue
+let previous = null;
+const nearest = new Int16Array(1 << 21).fill(-1); // caches palette indexes by 7-bit RGB
 
 /** @param {{samples: Uint8ClampedArray[], colours: number[][]}} of */
 function begin({ samples, colours }) {
@@ -21,11 +21,12 @@ function begin({ samples, colours }) {
 		all.set(sample, at);
 		at += sample.length;
 	}
-	// What is seen for a moment only must have its colour, too.
-	palette = [...quantize(all, SAME - colours.length), ...colours];
+	// Add the required colours, because the samples may miss those that appear only briefly.
+	palette = [...quantize(all, TRANSPARENT - colours.length), ...colours];
 }
 
-// The library's own applyPalette looks at 5 bits, in which a soft shade has two or three steps.
+// Maps pixels to palette indexes. gifenc's applyPalette uses only 5 bits per channel, which causes
+// banding in gradients.
 /** @param {Uint8ClampedArray} data */
 function indexed(data) {
 	const indexes = new Uint8Array(data.length / 4);
@@ -39,19 +40,19 @@ function indexed(data) {
 	return indexes;
 }
 
-/** table is what the file begins with: SAME is a place in it, too. */
-const table = () => Array.from({ length: SAME + 1 }, (_, i) => palette[i] ?? [0, 0, 0]);
+/** table returns the global colour table, padded so that it includes the index TRANSPARENT. */
+const table = () => Array.from({ length: TRANSPARENT + 1 }, (_, i) => palette[i] ?? [0, 0, 0]);
 
 /** @param {ImageData} picture @param {number} delay in milliseconds */
 function add({ data, width, height }, delay) {
 	const indexes = indexed(data);
 	const changed = indexes.slice();
-	if (before) {
-		for (let i = 0; i < changed.length; i++) if (indexes[i] === before[i]) changed[i] = SAME;
+	if (previous) {
+		for (let i = 0; i < changed.length; i++) if (indexes[i] === previous[i]) changed[i] = TRANSPARENT;
 	}
-	encoder.writeFrame(changed, width, height, { palette: before ? null : table(), delay,
-		transparent: before !== null, transparentIndex: SAME, dispose: 1 });
-	before = indexes;
+	encoder.writeFrame(changed, width, height, { palette: previous ? null : table(), delay,
+		transparent: previous !== null, transparentIndex: TRANSPARENT, dispose: 1 });
+	previous = indexes;
 	postMessage({ taken: encoder.bytesView().length });
 }
 

@@ -1,27 +1,27 @@
-// An animated GIF: every chat program and every slide plays it.
+// Animated GIF output, the format that all chat apps and slide programs support.
 
-// Chat programs take files of this size, in bytes. What would become larger has fewer pictures.
-const MOST = 8e6;
-const HEAD = 1e6; // of it, for the first picture, which is stored whole
-const PAUSE = 500; // milliseconds from which a picture is there to be read, and is never left out
+// MAX_BYTES is the upload limit of common chat apps. Frames are dropped to stay near it.
+const MAX_BYTES = 8e6;
+const FIRST_FRAME_BYTES = 1e6; // allowance for the first frame, which is stored in full
+const CAPTION_MILLIS = 500; // a frame this long shows a caption and is never dropped
 
-/** Gif takes pictures one after the other and becomes a file. */
+/** Gif encodes a sequence of frames in a web worker. */
 export class Gif {
 	#worker = new Worker(new URL("./gif-worker.js", import.meta.url), { type: "module" });
 	/** @type {{resolve: (value: any) => void, reject: (error: Error) => void} | null} */
 	#waiting = null;
 	/** @type {Promise<any>} */
 	#last = Promise.resolve();
-	/** @type {{picture: ImageData, delay: number} | null} its time is known with the next one */
-	#held = null;
+	/** @type {{picture: ImageData, delay: number} | null} buffered, as dropped frames extend its delay */
+	#buffered = null;
 	#frames;
 	#count = 0;
 	#size = 0;
 
 	/**
-	 * @param {number} frames how many pictures will come
-	 * @param {ImageData[]} samples some of them
-	 * @param {number[][]} colours that must not be missing, each as red, green and blue
+	 * @param {number} frames the total number of frames
+	 * @param {ImageData[]} samples frames from which to build the palette
+	 * @param {number[][]} colours RGB colours that the palette must contain
 	 */
 	constructor(frames, samples, colours) {
 		this.#frames = frames;
@@ -32,43 +32,43 @@ export class Gif {
 	}
 
 	/**
-	 * add takes the next picture, which stands for so many milliseconds. While it is encoded the
-	 * page can draw one more.
+	 * add appends a frame that lasts delay milliseconds. It returns before the frame is encoded, so
+	 * the caller can render the next frame in parallel.
 	 * @param {ImageData} picture @param {number} delay
 	 */
 	async add(picture, delay) {
 		await this.#last;
 		this.#count++;
 		const part = this.#count / this.#frames;
-		if (this.#held && delay < PAUSE && this.#size > HEAD + (MOST - HEAD) * part) {
-			this.#held.delay += delay;
+		if (this.#buffered && delay < CAPTION_MILLIS && this.#size > FIRST_FRAME_BYTES + (MAX_BYTES - FIRST_FRAME_BYTES) * part) {
+			this.#buffered.delay += delay;
 			return;
 		}
-		this.#write();
-		this.#held = { picture, delay };
+		this.#flush();
+		this.#buffered = { picture, delay };
 	}
 
-	/** end returns the file. */
+	/** end finishes encoding and returns the GIF as a Blob. */
 	async end() {
 		await this.#last;
-		this.#write();
+		this.#flush();
 		await this.#last;
-		const { done } = await this.#ask({ end: true });
+		const { done } = await this.#request({ end: true });
 		return new Blob([done], { type: "image/gif" });
 	}
 
 	close() { this.#worker.terminate(); }
 
-	#write() {
-		if (!this.#held) return;
-		this.#last = this.#ask(this.#held, [this.#held.picture.data.buffer])
+	#flush() {
+		if (!this.#buffered) return;
+		this.#last = this.#request(this.#buffered, [this.#buffered.picture.data.buffer])
 			.then(({ taken }) => { this.#size = taken; });
-		this.#last.catch(() => {}); // the next one says so
-		this.#held = null;
+		this.#last.catch(() => {}); // the next add or end reports the error
+		this.#buffered = null;
 	}
 
 	/** @param {object} message @param {Transferable[]} [transfer] */
-	#ask(message, transfer = []) {
+	#request(message, transfer = []) {
 		return new Promise((resolve, reject) => {
 			this.#waiting = { resolve, reject };
 			this.#worker.postMessage(message, transfer);

@@ -1,39 +1,48 @@
-// A picture to send on: the stage as the page draws it, and below it the scenario's caption, the
-// line that says why, and where the picture comes from. Films are made of such pictures, too.
+// Composes an exported image: the cluster picture, with a strip below it for the lesson caption,
+// the WHY line (which explains the latest event) and the logo. Film frames use the same layout.
 
 import { escaped, spoken } from "../../text/html.js";
 
-/** What is said of a moment. @typedef {{caption: string, title: string, text: string}} Told */
-/** A drawing as SVG, in pixels. @typedef {{svg: string, width: number, height: number}} Drawing */
+/**
+ * Texts holds the caption and the WHY line of one frame.
+ * @typedef {{caption: string, title: string, text: string}} Texts
+ */
+/**
+ * Drawing is an SVG with its size in pixels.
+ * @typedef {{svg: string, width: number, height: number}} Drawing
+ */
 /** @typedef {{text: string, bold: boolean}} Word */
 
-const EDGE = 20; // in CSS pixels, as all that follows
-const BRAND = 100; // what the name takes at the right
+const MARGIN = 20; // this and the following sizes are in CSS pixels
+const LOGO_WIDTH = 100; // reserved for the logo on the right
 const GAP = 7;
 const CAPTION = { size: 16, high: 22 };
 const WHY = { size: 14, high: 20 };
 
-const pen = /** @type {CanvasRenderingContext2D} */ (
+const context = /** @type {CanvasRenderingContext2D} */ (
 	document.createElement("canvas").getContext("2d"));
 
-const plain = (/** @type {string} */ text) => text.replace(/&(amp|lt|gt|quot);/g,
+const unescaped = (/** @type {string} */ text) => text.replace(/&(amp|lt|gt|quot);/g,
 	(_, name) => ({ amp: "&", lt: "<", gt: ">", quot: '"' })[/** @type {"amp"} */ (name)]);
 
-// No line begins with a Chinese comma or full stop.
+// Keeps Chinese punctuation with the preceding character, so that it never starts a line.
 const WORD = /[\u2e80-\uffef][、。，：；！？”）]*|[^\s\u2e80-\uffef]+\s*|\s+/g;
 
-/** Press puts captions below drawings, in the page's font, colours and language of this moment. */
-export class Press {
+/**
+ * Captioner adds the text strip below drawings, using the page's current font, colours and
+ * language.
+ */
+export class Captioner {
 	#style = getComputedStyle(document.documentElement);
 	#colours = new Map();
 	#family = getComputedStyle(document.body).fontFamily;
-	#room = { caption: 0, why: 0 };
+	#reserved = { caption: 0, why: 0 };
 	#scale;
 	#width;
 
 	/**
-	 * @param {number} width of the drawings
-	 * @param {number} scale how many of their pixels a CSS pixel has
+	 * @param {number} width the width of the drawings
+	 * @param {number} scale drawing pixels per CSS pixel
 	 */
 	constructor(width, scale) {
 		this.#width = width;
@@ -41,42 +50,43 @@ export class Press {
 	}
 
 	/**
-	 * reserve keeps room for whatever is said in a film, so that its pictures have one size.
-	 * @param {Told[]} all
+	 * reserve makes the strip tall enough for the longest of the texts, so that all frames of a
+	 * film have the same size.
+	 * @param {Texts[]} all
 	 */
 	reserve(all) {
-		for (const told of all) {
-			const { caption, why } = this.#lines(told);
-			this.#room.caption = Math.max(this.#room.caption, caption.length);
-			this.#room.why = Math.max(this.#room.why, why.length);
+		for (const texts of all) {
+			const { caption, why } = this.#lines(texts);
+			this.#reserved.caption = Math.max(this.#reserved.caption, caption.length);
+			this.#reserved.why = Math.max(this.#reserved.why, why.length);
 		}
 	}
 
 	/**
-	 * print returns a drawing of the stage with what is told below it. The strip is a multiple of 10
-	 * pixels high: so a film of any size has whole pixels, and its lines and words are sharp.
+	 * print returns the drawing with the text strip below it. The strip's height is a multiple of
+	 * 10 pixels, so that it scales to whole pixels at every film size and stays sharp.
 	 * @param {Drawing} stage
-	 * @param {Told} told
+	 * @param {Texts} texts
 	 * @returns {Drawing}
 	 */
-	print(stage, told) {
-		const { caption, why } = this.#lines(told);
-		const rows = { caption: Math.max(this.#room.caption, caption.length),
-			why: Math.max(this.#room.why, why.length) };
-		const first = EDGE * 0.7;
+	print(stage, texts) {
+		const { caption, why } = this.#lines(texts);
+		const rows = { caption: Math.max(this.#reserved.caption, caption.length),
+			why: Math.max(this.#reserved.why, why.length) };
+		const first = MARGIN * 0.7;
 		const second = first + rows.caption * CAPTION.high + (rows.caption * rows.why > 0 ? GAP : 0);
 		const below = 10 * Math.ceil((second + rows.why * WHY.high + first) * this.#scale / 10);
-		const said = [
-			...caption.map((line, i) => this.#line(line, EDGE, first + i * CAPTION.high, CAPTION)),
+		const strip = [
+			...caption.map((line, i) => this.#line(line, MARGIN, first + i * CAPTION.high, CAPTION)),
 			...why.length > 0 ? [this.#tag(second)] : [],
 			...why.map((line, i) =>
-				this.#line(line, EDGE + this.#indent, second + i * WHY.high, WHY)),
-			this.#brand(),
+				this.#line(line, MARGIN + this.#indent, second + i * WHY.high, WHY)),
+			this.#logo(),
 		].join("");
 		const { width } = stage, height = stage.height + below;
 		const drawn = stage.svg.slice(stage.svg.indexOf(">") + 1, stage.svg.lastIndexOf("</svg>"))
 			.replace(/<text([^>]*)>([^<]*)<\/text>/g,
-				(_, look, text) => this.#word(look, plain(text)));
+				(_, style, text) => this.#translateLabel(style, unescaped(text)));
 		return { width, height, svg: `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" `
 			+ `height="${height}" viewBox="0 0 ${width} ${height}" `
 			+ `font-family="${escaped(this.#family)}">`
@@ -84,10 +94,13 @@ export class Press {
 			+ `<svg width="${width}" height="${stage.height}">${drawn}</svg>`
 			+ `<g transform="translate(0 ${stage.height}) scale(${this.#scale})">`
 			+ `<path d="M0 0.5H${width / this.#scale}" stroke="${this.colour("hairline")}"/>`
-			+ `${said}</g></svg>` };
+			+ `${strip}</g></svg>` };
 	}
 
-	/** colour returns that of a token (tokens.css) as #rrggbb. @param {string} name */
+	/**
+	 * colour returns the value of a colour token (tokens.css) as #rrggbb.
+	 * @param {string} name
+	 */
 	colour(name) {
 		if (!this.#colours.has(name)) {
 			this.#colours.set(name, this.#style.getPropertyValue(`--${name}`).trim());
@@ -95,61 +108,61 @@ export class Press {
 		return this.#colours.get(name);
 	}
 
-	// The stage's words are English until here. Longer translations are drawn narrower.
-	/** @param {string} look @param {string} english */
-	#word(look, english) {
+	// Translates an SVG text label. A translation much wider than the English text is condensed.
+	/** @param {string} style @param {string} english */
+	#translateLabel(style, english) {
 		const text = spoken.text(english);
-		if (text === english) return `<text${look}>${escaped(text)}</text>`;
-		const size = Number(/font-size="([\d.]+)"/.exec(look)?.[1] ?? 12);
-		this.#font(size, /font-weight/.test(look));
-		const room = 1.15 * pen.measureText(english).width + size;
-		const narrow = pen.measureText(text).width > room
-			? ` textLength="${room.toFixed(1)}" lengthAdjust="spacingAndGlyphs"` : "";
-		return `<text${look}${narrow}>${escaped(text)}</text>`;
+		if (text === english) return `<text${style}>${escaped(text)}</text>`;
+		const size = Number(/font-size="([\d.]+)"/.exec(style)?.[1] ?? 12);
+		this.#font(size, /font-weight/.test(style));
+		const maxWidth = 1.15 * context.measureText(english).width + size;
+		const narrow = context.measureText(text).width > maxWidth
+			? ` textLength="${maxWidth.toFixed(1)}" lengthAdjust="spacingAndGlyphs"` : "";
+		return `<text${style}${narrow}>${escaped(text)}</text>`;
 	}
 
 	/** @param {number} size @param {boolean} bold */
-	#font(size, bold) { pen.font = `${bold ? 650 : 400} ${size}px ${this.#family}`; }
+	#font(size, bold) { context.font = `${bold ? 650 : 400} ${size}px ${this.#family}`; }
 
 	get #indent() {
 		this.#font(12, true);
-		return pen.measureText(spoken.text("WHY")).width + 28;
+		return context.measureText(spoken.text("WHY")).width + 28;
 	}
 
-	/** @param {Told} told */
+	/** @param {Texts} texts */
 	#lines({ caption, title, text }) {
-		const room = this.#width / this.#scale - 2 * EDGE - BRAND;
+		const maxWidth = this.#width / this.#scale - 2 * MARGIN - LOGO_WIDTH;
 		const joint = title && text && !title.endsWith("?") && !/^[a-z]/.test(text) ? ":" : "";
 		const why = [...words(title && spoken.text(title) + joint + " ", true),
 			...words(spoken.text(text), false)];
-		return { why: this.#broken(why, room - this.#indent, WHY.size),
-			caption: this.#broken(words(spoken.text(caption), false), room, CAPTION.size) };
+		return { why: this.#wrap(why, maxWidth - this.#indent, WHY.size),
+			caption: this.#wrap(words(spoken.text(caption), false), maxWidth, CAPTION.size) };
 	}
 
 	/**
-	 * broken puts words into lines.
-	 * @param {Word[]} all @param {number} room @param {number} size
+	 * Wraps words into lines of at most the given width.
+	 * @param {Word[]} all @param {number} maxWidth @param {number} size
 	 */
-	#broken(all, room, size) {
+	#wrap(all, maxWidth, size) {
 		/** @type {Word[][]} */
 		const lines = [];
 		let left = 0;
 		for (const word of all) {
 			this.#font(size, word.bold);
-			const wide = pen.measureText(word.text.trimEnd()).width;
-			if (wide > left || lines.length === 0) {
+			const wordWidth = context.measureText(word.text.trimEnd()).width;
+			if (wordWidth > left || lines.length === 0) {
 				lines.push([]);
-				left = room;
+				left = maxWidth;
 			}
 			lines[lines.length - 1].push(word);
-			left -= pen.measureText(word.text).width;
+			left -= context.measureText(word.text).width;
 		}
 		return lines;
 	}
 
 	/**
 	 * @param {Word[]} line @param {number} x @param {number} y
-	 * @param {{size: number, high: number}} look
+	 * @param {{size: number, high: number}} style
 	 */
 	#line(line, x, y, { size, high }) {
 		const bold = line.filter(w => w.bold).map(w => w.text).join("");
@@ -161,14 +174,14 @@ export class Press {
 
 	/** @param {number} y */
 	#tag(y) {
-		return `<rect x="${EDGE}" y="${y + 0.5}" width="${this.#indent - 10}" height="19" rx="6" `
-			+ `fill="${this.colour("accent-bg")}"/><text x="${EDGE + 9}" y="${y + 14.2}" `
+		return `<rect x="${MARGIN}" y="${y + 0.5}" width="${this.#indent - 10}" height="19" rx="6" `
+			+ `fill="${this.colour("accent-bg")}"/><text x="${MARGIN + 9}" y="${y + 14.2}" `
 			+ `font-size="12" font-weight="700" fill="${this.colour("accent")}">`
 			+ `${escaped(spoken.text("WHY"))}</text>`;
 	}
 
-	#brand() {
-		const x = this.#width / this.#scale - EDGE, y = EDGE * 0.7;
+	#logo() {
+		const x = this.#width / this.#scale - MARGIN, y = MARGIN * 0.7;
 		const logo = document.querySelector("#i-logo")?.innerHTML ?? "";
 		return `<g transform="translate(${x - 82} ${y + 1}) scale(0.7)" `
 			+ `color="${this.colour("accent")}">${logo}</g><text x="${x}" y="${y + 14}" `
@@ -177,22 +190,24 @@ export class Press {
 }
 
 /**
- * words splits a text where a line may end: after spaces, and between Chinese characters.
+ * words splits text at possible line breaks: after spaces, and between Chinese characters.
  * @param {string} text @param {boolean} bold
  * @returns {Word[]}
  */
 const words = (text, bold) => (text.match(WORD) ?? []).map(word => ({ text: word, bold }));
 
 /**
- * painted draws a picture into a canvas, which gets its proportions.
+ * rasterize draws an SVG drawing onto a canvas. It keeps the canvas's width and adjusts its height
+ * to the drawing's aspect ratio.
  * @param {Drawing} drawing
- * @param {HTMLCanvasElement} canvas as wide as it is
+ * @param {HTMLCanvasElement} canvas
  */
-export async function painted({ svg, width, height }, canvas) {
-	const high = 2 * Math.round(canvas.width * height / width / 2); // videos have even sides
+export async function rasterize({ svg, width, height }, canvas) {
+	const high = 2 * Math.round(canvas.width * height / width / 2); // H.264 needs even dimensions
 	if (canvas.height !== high) canvas.height = high;
 	const image = new Image();
-	// Its own size is that of the canvas, so that browsers draw it as sharp as that is.
+	// Set the SVG's intrinsic size to that of the canvas, so that browsers render it at full
+	// resolution.
 	image.src = "data:image/svg+xml;charset=utf-8," + encodeURIComponent(
 		svg.replace(/width="[^"]*" height="[^"]*"/, `width="${canvas.width}" height="${high}"`));
 	await image.decode();

@@ -1,46 +1,49 @@
-// The picture of now as a file, with what the page says of it.
+// Exports the current cluster picture, with its caption, as an image file.
 
 import { stepAt, strayed } from "../../panels/help/tour-progress.js";
 import { why } from "../../panels/events/why-line.js";
 import { board, page, stage, stageBox } from "../../page/page.js";
 import { pixels } from "../../stage/canvas.js";
 import { afterFrame } from "../../stage/frames.js";
-import { painted, Press } from "./picture.js";
+import { rasterize, Captioner } from "./picture.js";
 
-const WIDE = 1920; // pixels across, at least
+const MIN_WIDTH = 1920; // in pixels
 
-/** still returns what is seen now as PNG or SVG. @param {"png" | "svg"} as */
+/**
+ * still returns the current picture as a PNG or SVG Blob.
+ * @param {"png" | "svg"} as
+ */
 export async function still(as) {
 	const tour = /** @type {any} */ (page.tour);
 	const { time } = board.view;
 	const drawing = stage.ask("picture", 0, 0, 0);
 	if (!drawing && as === "svg") throw new Error("This picture is too complex for SVG. Save it as PNG.");
-	const bitmap = drawing ? null : await copied();
+	const bitmap = drawing ? null : await copyCanvas();
 	const svg = drawing ?? `<svg width="${bitmap?.width}" height="${bitmap?.height}"></svg>`;
 	const [width, height] = ["width", "height"].map(side =>
 		Number(new RegExp(` ${side}="([\\d.]+)"`).exec(svg)?.[1]));
-	const told = tour && !strayed(board.view, tour)
+	const texts = tour && !strayed(board.view, tour)
 		? { caption: tour.steps[stepAt(tour.steps, time.at)].text, title: "", text: "" }
 		: { caption: "", ...why(board.view) };
-	const picture = new Press(width, pixels.scale * page.zoom).print({ svg, width, height }, told);
-	const wide = Math.max(WIDE, width);
+	const picture = new Captioner(width, pixels.scale * page.zoom).print({ svg, width, height }, texts);
+	const outWidth = Math.max(MIN_WIDTH, width);
 	if (as === "svg") {
-		const high = Math.round(wide * picture.height / width);
+		const outHeight = Math.round(outWidth * picture.height / width);
 		return new Blob([picture.svg.replace(/width="[^"]*" height="[^"]*"/,
-			`width="${wide}" height="${high}"`)], { type: "image/svg+xml" });
+			`width="${outWidth}" height="${outHeight}"`)], { type: "image/svg+xml" });
 	}
-	const canvas = Object.assign(document.createElement("canvas"), { width: wide });
-	await painted(picture, canvas);
+	const canvas = Object.assign(document.createElement("canvas"), { width: outWidth });
+	await rasterize(picture, canvas);
 	// Safari may leave out a bitmap that is embedded in an SVG, so it is drawn directly.
-	if (bitmap) canvas.getContext("2d")?.drawImage(bitmap, 0, 0, wide, wide * height / width);
+	if (bitmap) canvas.getContext("2d")?.drawImage(bitmap, 0, 0, outWidth, outWidth * height / width);
 	return new Promise((done, failed) => canvas.toBlob(blob => (blob ? done(blob)
 		: failed(new Error("The browser does not allow the page to read the picture.")))));
 }
 
-// What there is too much of for a drawing is taken from the stage's canvas, which holds its picture
-// only until the browser has shown it.
+// Copies the WebGL canvas, for scenes too complex for SVG. The copy must be made right after a
+// frame is drawn, because the browser clears the buffer once it has displayed it.
 /** @returns {Promise<HTMLCanvasElement>} */
-const copied = () => new Promise(done => afterFrame(() => {
+const copyCanvas = () => new Promise(done => afterFrame(() => {
 	const canvas = /** @type {HTMLCanvasElement} */ (stageBox.querySelector("canvas"));
 	const { width, height } = canvas;
 	const copy = Object.assign(document.createElement("canvas"), { width, height });

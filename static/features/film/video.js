@@ -1,27 +1,29 @@
-// The same film as a video in MP4 with H.264, where the browser can encode that: it is sharper, and
-// slides and chat programs play it with controls.
+// MP4 (H.264) output for browsers that can encode it. A video is sharper than a GIF and has
+// playback controls.
 
 import { BufferTarget, canEncodeVideo, CanvasSource, Mp4OutputFormat, Output }
 	from "./encoders/mediabunny-1.66.5/mediabunny.js";
 
-const BITRATE = 4e6; // bits a second, at most
+const BITRATE = 4e6; // bits per second
 
 /**
- * encodes reports whether the browser can make a video of that size.
+ * encodes reports whether the browser can encode H.264 at the given size.
  * @param {{width: number, height: number}} size
  */
 export const encodes = ({ width, height }) =>
 	canEncodeVideo("avc", { width, height, bitrate: BITRATE }).catch(() => false);
 
-/** Video takes what is in a canvas again and again and becomes a file. */
+/** Video encodes successive contents of a canvas as an MP4 file. */
 export class Video {
 	#output = new Output({ format: new Mp4OutputFormat(), target: new BufferTarget() });
 	#source;
 	#at = 0;
 	#failed = false; // Firefox's encoder can claim support and then fail at any point
 
-	/** begin returns a video of a canvas; null where the browser cannot encode one.
-	 * @param {HTMLCanvasElement} canvas */
+	/**
+	 * begin starts recording a canvas. It returns null if the browser cannot encode video.
+	 * @param {HTMLCanvasElement} canvas
+	 */
 	static async begin(canvas) {
 		if (!await encodes(canvas)) return null;
 		const video = new Video(canvas);
@@ -35,13 +37,16 @@ export class Video {
 		this.#output.addVideoTrack(this.#source, { frameRate: 25 });
 	}
 
-	/** add takes what the canvas holds, for so many milliseconds. @param {number} delay */
+	/**
+	 * add appends the canvas's current contents as a frame that lasts delay milliseconds.
+	 * @param {number} delay
+	 */
 	async add(delay) {
 		await this.#try(() => this.#source.add(this.#at / 1000, delay / 1000));
 		this.#at += delay;
 	}
 
-	/** end returns the file; null if the encoder has failed. */
+	/** end returns the video as a Blob, or null if the encoder has failed. */
 	async end() {
 		await this.#try(() => this.#output.finalize());
 		if (this.#failed) return null;
@@ -53,7 +58,11 @@ export class Video {
 		if (this.#output.state === "started") await this.#output.cancel().catch(() => {});
 	}
 
-	/** A failure costs the video, but not the GIF. @param {() => Promise<unknown>} step */
+	/**
+	 * Runs an encoder step and swallows errors, so that the GIF is still produced if the video
+	 * fails.
+	 * @param {() => Promise<unknown>} step
+	 */
 	async #try(step) {
 		if (this.#failed) return;
 		try {

@@ -1,14 +1,14 @@
-// What the servers measured, as small curves: one scale for each quantity, so that servers can be
-// compared.
+// Sparklines of server metrics. Each metric uses the same scale for all servers, so that they can
+// be compared.
 
 import { grouped, span } from "../../text/format.js";
 
-/** @import { Measured } from "./past.js" */
+/** @import { Measured } from "./event-history.js" */
 
-const STALE = 2e7; // microseconds after which a value says nothing of now
+const STALE_MICROS = 2e7; // older samples are not shown as the current value
 const UNITS = ["B", "KB", "MB", "GB", "TB"];
 
-/** bytes says a size with the unit that fits. */
+/** bytes formats a size with a decimal unit, such as "1.5 MB". */
 export function bytes(/** @type {number} */ n) {
 	const unit = Math.min(UNITS.length - 1, Math.floor(Math.log10(Math.max(1, n)) / 3));
 	const size = n / 1000 ** unit;
@@ -18,7 +18,7 @@ export function bytes(/** @type {number} */ n) {
 const seconds = (/** @type {number} */ s) => span(Math.round(s * 1e6));
 
 /**
- * The quantities, by their names in server/internal/events/timeseries.
+ * CURVES lists the charted metrics, by their names in server/internal/events/timeseries.
  * @type {{name: string, text: string, hint: string, say: (n: number) => string}[]}
  */
 export const CURVES = [
@@ -49,7 +49,7 @@ export function axis(measured) {
  * @param {{id: number, name: string}[]} nodes
  */
 export function slowness(measured, nodes) {
-	const recent = measured.filter(m => m.at >= measured[measured.length - 1].at - STALE);
+	const recent = measured.filter(m => m.at >= measured[measured.length - 1].at - STALE_MICROS);
 	return nodes.flatMap(({ id, name }) => {
 		const { slowFsync, slowRoundTrip } = recent.findLast(m => m.node === id && "slowFsync" in m.values)?.values ?? {};
 		return [slowFsync ? `fsync on ${name} takes ${seconds(slowFsync)}.` : "",
@@ -58,8 +58,8 @@ export function slowness(measured, nodes) {
 }
 
 /**
- * curves returns those of a server that are known: the last value in words, and points from 0 to 100
- * to the right and from 0 to 1 up.
+ * curves returns a chart for each metric that a server has reported: its latest value as text, and
+ * its points, with x from 0 to 100 and y from 0 to 1.
  * @param {Measured[]} measured
  * @param {number} node
  */
@@ -70,7 +70,7 @@ export function curves(measured, node) {
 		if (own.length === 0) return [];
 		const top = Math.max(...measured.map(m => m.values[curve.name] ?? 0)) || 1;
 		const points = own.map(m => [x(m.at), m.values[curve.name] / top]);
-		const last = own[own.length - 1], old = last.at < measured[measured.length - 1].at - STALE;
+		const last = own[own.length - 1], old = last.at < measured[measured.length - 1].at - STALE_MICROS;
 		return [{ ...curve, points, now: old ? "–" : curve.say(last.values[curve.name]) }];
 	});
 }

@@ -1,20 +1,20 @@
-// What an operator needs in an incident: what is wrong, what happened, and how each server is.
+// The incident view for operators: the current outage, recent events, and each server's metrics.
 
 import { clock, section, standing, zone } from "../../text/format.js";
 import { element, fill, html, icon, pool, setAttr, setIcon, setText } from "../../text/html.js";
 import { define, Panel } from "../../panels/panel.js";
 import { axis, curves, slowness } from "./curves.js";
 import { incident, second, summary } from "./incident.js";
-import { CAUSES, measured, rows } from "./past.js";
+import { CAUSES, measured, rows } from "./event-history.js";
 
-/** @import { Row } from "./past.js" */
+/** @import { Row } from "./event-history.js" */
 
-const NEAR = 48; // CSS pixels from the end within which the list goes on following it
+const FOLLOW_PIXELS = 48; // the list auto-scrolls while it is this close to its end
 
 class IncidentView extends Panel {
 	/** @type {any} */
 	#view = null;
-	#follows = true;
+	#autoScroll = true;
 
 	build() {
 		this.hidden = true;
@@ -41,62 +41,63 @@ class IncidentView extends Panel {
 			e.stopPropagation();
 			this.toggle();
 		});
-		const list = this.#one(".past ol");
+		const list = this.#element(".past ol");
 		list.addEventListener("scroll", () => {
-			this.#follows = list.scrollHeight - list.scrollTop - list.clientHeight < NEAR;
+			this.#autoScroll = list.scrollHeight - list.scrollTop - list.clientHeight < FOLLOW_PIXELS;
 		}, { passive: true });
 	}
 
 	/** @returns {HTMLElement} */
-	#one(/** @type {string} */ selector) { return /** @type {HTMLElement} */ (this.find(selector)); }
+	#element(/** @type {string} */ selector) { return /** @type {HTMLElement} */ (this.find(selector)); }
 
-	/** toggle opens or closes it. */
+	/** toggle opens or closes the incident view. */
 	toggle() {
 		this.hidden = !this.hidden;
 		if (this.hidden) return /** @type {HTMLElement} */ (document.querySelector("#stage")).focus();
-		this.#follows = true;
+		this.#autoScroll = true;
 		if (this.#view) this.render(this.#view);
-		this.#one(".close").focus({ preventScroll: true });
+		this.#element(".close").focus({ preventScroll: true });
 	}
 
 	get open() { return !this.hidden; }
 
 	render(/** @type {any} */ view) {
 		this.#view = view;
-		if (!this.hidden && !view.source.epoch) this.hidden = true; // another run is shown
+		// the source is no longer a live cluster
+		if (!this.hidden && !view.source.epoch) this.hidden = true;
 		if (this.hidden) return;
 		const { source: { epoch, uri, looked }, time: { at } } = view;
-		const told = rows(view).filter(r => r.at <= at);
-		setText(this.#one(".zone"), zone.utc ? "UTC" : "local time");
-		const link = this.#one(".metrics");
+		const events = rows(view).filter(r => r.at <= at);
+		setText(this.#element(".zone"), zone.utc ? "UTC" : "local time");
+		const link = this.#element(".metrics");
 		link.hidden = looked;
 		setAttr(link, "href", uri.split("#")[0].replace(/^ws/, "http").replace(/\/?$/, "/metrics"));
-		this.#tell(incident(view, told), epoch);
+		this.#showStatus(incident(view, events), epoch);
 		const slow = slowness(measured(uri), view.nodes.filter((/** @type {any} */ n) => n.alive));
-		const lines = pool(this.#one(".slow"), slow.length, () => element(html`<li></li>`));
+		const lines = pool(this.#element(".slow"), slow.length, () => element(html`<li></li>`));
 		slow.forEach((text, i) => setText(lines[i], text));
-		setText(this.#one(".summary"), summary(view));
-		this.#events(this.#one(".past ol"), told, epoch);
-		setText(this.#one(".past .none"), told.length > 0 ? ""
+		setText(this.#element(".summary"), summary(view));
+		this.#events(this.#element(".past ol"), events, epoch);
+		setText(this.#element(".past .none"), events.length > 0 ? ""
 			: "The servers reported no events. They may run an older version.");
-		this.#servers(view, told.filter(r => CAUSES.has(r.icon)).map(r => epoch + r.at));
-		if (this.#follows) this.#one(".past ol").scrollTop = 1e6;
+		this.#servers(view, events.filter(r => CAUSES.has(r.icon)).map(r => epoch + r.at));
+		if (this.#autoScroll) this.#element(".past ol").scrollTop = 1e6;
 	}
 
-	#tell(/** @type {ReturnType<typeof incident>} */ { title, since, before, helps }, /** @type {number} */ epoch) {
-		setAttr(this.#one(".told"), "data-out", helps !== "" || Boolean(this.#view.visibility?.trouble));
-		setText(this.#one(".told h3"), title);
-		setText(this.#one(".since"), since);
-		setText(this.#one(".helps"), helps);
-		setText(this.#one(".before p"), !helps ? "" : before.length > 0 ? "Just before that:"
+	#showStatus(/** @type {ReturnType<typeof incident>} */ { title, since, before, helps }, /** @type {number} */ epoch) {
+		setAttr(this.#element(".told"), "data-out", helps !== "" || Boolean(this.#view.visibility?.trouble));
+		setText(this.#element(".told h3"), title);
+		setText(this.#element(".since"), since);
+		setText(this.#element(".helps"), helps);
+		setText(this.#element(".before p"), !helps ? "" : before.length > 0 ? "Just before that:"
 			: "The servers reported no fault just before that.");
-		this.#events(this.#one(".before ol"), before, epoch);
+		this.#events(this.#element(".before ol"), before, epoch);
 	}
 
-	#events(/** @type {Element} */ list, /** @type {Row[]} */ told, /** @type {number} */ epoch) {
-		const items = pool(list, told.length, () => element(html`<li><time></time>${icon("follower")}<b></b>
+	#events(/** @type {Element} */ list, /** @type {Row[]} */ events, /** @type {number} */ epoch) {
+		const items = pool(list, events.length, () => element(html`<li><time></time>${icon("follower")}<b></b>
 			<span><span class="text"></span> <small></small></span></li>`));
-		told.forEach((row, i) => {
+		events.forEach((row, i) => {
 			const [time, , name, what] = items[i].children;
 			setText(time, clock(epoch + row.at));
 			setIcon(items[i], row.icon);
@@ -108,16 +109,16 @@ class IncidentView extends Panel {
 	}
 
 	#servers(/** @type {any} */ { nodes, source: { uri, looked } }, /** @type {number[]} */ faults) {
-		const all = measured(uri), there = nodes.filter((/** @type {any} */ n) => !n.gone);
+		const all = measured(uri), members = nodes.filter((/** @type {any} */ n) => !n.gone);
 		const { from, to, x } = axis(all);
 		// The newest fault can be later than the newest sample.
 		const marks = faults.filter(at => at >= from).map(at => `M${Math.min(100, x(at)).toFixed(1)} -0.05v1.1`).join("");
-		this.#one(".legend").hidden = all.length === 0 || marks === "";
-		setText(this.#one(".servers .none"), all.length > 0 ? "" : "The servers have not sent any metrics yet.");
-		const cards = pool(this.#one(".servers div"), there.length, () => element(html`<article>
+		this.#element(".legend").hidden = all.length === 0 || marks === "";
+		setText(this.#element(".servers .none"), all.length > 0 ? "" : "The servers have not sent any metrics yet.");
+		const cards = pool(this.#element(".servers div"), members.length, () => element(html`<article>
 			<h4></h4><p class="facts"></p><a target="_blank" rel="noopener">Metrics ↗</a><dl></dl>
 			<p class="axis"><time></time><time></time></p></article>`));
-		there.forEach((/** @type {any} */ n, /** @type {number} */ i) => {
+		members.forEach((/** @type {any} */ n, /** @type {number} */ i) => {
 			const [title, facts, link, list, times] = cards[i].children;
 			const of = (/** @type {string} */ name) => n.facts?.find((/** @type {any} */ f) => f.name === name)?.value;
 			setText(title, `${n.name}: ${n.notVisible ? n.caption : n.silent ? "silent" : standing(n)}`);

@@ -6,7 +6,7 @@ const MANUAL = "https://github.com/raftarium/raftarium/blob/main/docs/lab.md";
 const COMMANDS = `raftarium lab ~/6.5840
 raftarium lab -- python3 raft.py`;
 
-/** explanation returns the markup. */
+/** explanation returns the HTML of the text that introduces the lab. */
 export const explanation = () => html`
 	<p>Are you writing your own Raft, for the MIT course 6.5840 or for Maelstrom? This command runs your
 		program unchanged, on your machine, through crashes and network faults.</p>

@@ -1,4 +1,5 @@
-// The lab's part of the full view's header: the program, and the ways back to the verdict.
+// The lab's controls in the full view's header: a run summary, and buttons to return to the verdict
+// and to test again.
 
 import { define, Panel } from "../../panels/panel.js";
 import { fill, html, setAttr, setText } from "../../text/html.js";

@@ -1,4 +1,5 @@
-// The lab's card: a verdict with its story, or the lab's status while there is no verdict.
+// The lab's card. It shows the verdict (the violation that the lab found) with its story (the
+// numbered steps that led to it), or the lab's status if there is no verdict.
 //
 // Texts from the lab are English and may contain the program's output. They are escaped like all
 // text, and marked translate="no".
@@ -65,10 +66,10 @@ function statusMarkup({ title, status }) {
 }
 
 class LabCard extends Panel {
-	/** @type {object | null} the Show on the card, or the link if there is no lab */ #shown = null;
+	/** @type {object | null} the Show being displayed, or the LabLink if no lab runs */ #shown = null;
 	#announced = "";
 	#timer = 0;
-	/** @type {number | undefined} the step at the last render; undefined after a new text */ #index;
+	/** @type {number | undefined} the step last rendered; undefined after the text changed */ #index;
 
 	build() {
 		fill(this, html`<section class="calm-card" aria-labelledby="lab-title"><div>
@@ -83,7 +84,8 @@ class LabCard extends Panel {
 			<p class="unseen" aria-live="polite" translate="no" lang="en"></p></div></section>`);
 		this.listen("click", "[data-act]", (/** @type {HTMLElement} */ b) =>
 			this.intent("lab", { act: b.dataset.act, of: Number(b.dataset.of) }));
-		this.addEventListener("keydown", e => { // the other keys scroll the text
+		// only Left and Right reach the page; other keys scroll
+		this.addEventListener("keydown", e => {
 			const steps = /^Arrow(Left|Right)$/.test(e.key) && !this.find("pre:focus");
 			if (!steps) e.stopPropagation();
 		});
@@ -107,7 +109,7 @@ class LabCard extends Panel {
 		this.querySelectorAll(".story button").forEach((button, i) =>
 			setAttr(button, "aria-current", i === story?.index && "step"));
 		this.find("story-diagram")?.render(view, page);
-		if (story && story.index !== (this.#index ?? story.index)) this.#follow(story.steps[story.index]?.text);
+		if (story && story.index !== (this.#index ?? story.index)) this.#revealStep(story.steps[story.index]?.text);
 		this.#index = story?.index;
 	}
 
@@ -123,8 +125,11 @@ class LabCard extends Panel {
 		this.#announce(show.verdict?.title ?? show.status);
 	}
 
-	/** follow scrolls to the current step and reads it aloud. @param {string} [text] */
-	#follow(text = "") {
+	/**
+	 * Scrolls to the current step and announces it to screen readers.
+	 * @param {string} [text]
+	 */
+	#revealStep(text = "") {
 		this.find(".story [aria-current]")?.scrollIntoView({ block: "nearest" });
 		this.#announce(text);
 	}

@@ -1,4 +1,4 @@
-// The header above a verdict: which run it is, and the way into the full view.
+// The header above a lab verdict: a run summary and a link to the full view.
 
 import { languagePicker, showLanguage } from "../../panels/layout/language-picker.js";
 import { define, Panel } from "../../panels/panel.js";

@@ -1,4 +1,4 @@
-// The dialog behind the first screen's line about the lab.
+// The dialog that introduces the lab, opened from a link on the welcome screen.
 
 import { define, Panel } from "../../panels/panel.js";
 import { fill, html, icon } from "../../text/html.js";

@@ -1,7 +1,8 @@
-// The connection to the command `raftarium lab` that serves this page (server/internal/lab/stage).
+// The websocket connection to the `raftarium lab` process that serves this page
+// (server/internal/lab/stage).
 
 /**
- * @typedef {object} Step one numbered sentence of a verdict's story (server/internal/lab/verdict)
+ * @typedef {object} Step one step in the explanation of a violation (server/internal/lab/verdict)
  * @property {number} atMicros
  * @property {string} text
  * @property {number} [server]
@@ -12,7 +13,7 @@
  */
 
 /**
- * @typedef {object} Verdict all of its texts are English, and may contain the program's output
+ * @typedef {object} Verdict a violation; its texts are English and may contain the program's output
  * @property {string} seed
  * @property {"safety" | "liveness" | "crash"} kind
  * @property {string} check the name of the property
@@ -38,12 +39,18 @@ const RETRY_MILLIS = 2000;
 /** @param {string} path */
 const socketUrl = path => new URL(path, location.href).href.replace(/^http/, "ws");
 
-/** runUri returns the source of a run. The stage opens it paused if there is a verdict.
- * @param {Show} show */
+/**
+ * runUri returns the URI of a run's event stream. With a verdict, the run opens paused at the
+ * violation.
+ * @param {Show} show
+ */
 export const runUri = ({ run, verdict }) =>
 	socketUrl(`v1/lab/runs/${run}${verdict ? `?at=${verdict.atMicros}` : ""}`);
 
-/** LabLink receives what the lab wants to show, and reconnects when the command is started again. */
+/**
+ * LabLink receives status updates and verdicts from the lab, and reconnects if the lab is
+ * restarted.
+ */
 export class LabLink {
 	/** @type {"connecting" | "open" | "lost" | "absent"} absent: no lab has ever answered */
 	state = "connecting";

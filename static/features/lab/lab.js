@@ -1,5 +1,6 @@
-// The page of `raftarium lab` (/?lab). It shows a verdict or a status in the calm layout, and the
-// same run in the full view on request. A run without a verdict opens in the full view.
+// The controller of the page that `raftarium lab` serves (/?lab). It shows a verdict or status in
+// the simplified layout (styles/calm.css), and switches to the full view on request. A run without
+// a verdict opens in the full view.
 
 import { mannered } from "../../addresses/uri.js";
 import { isCommand } from "../../commands/commands.js";
@@ -16,22 +17,28 @@ import { StoryPlayer } from "./story-player.js";
 const page = /** @type {any} */ (untypedPage);
 const root = document.documentElement;
 
-/** HIDDEN is what the stage leaves out beside a verdict. */
+/** HIDDEN lists the parts of the cluster picture that are hidden while a verdict is shown. */
 const HIDDEN = ["values", "client"];
 
-/** Shortcuts that work besides commands to the cluster. All others belong to the full view. */
+/** Keyboard shortcuts allowed while a verdict is shown, in addition to commands to the cluster. */
 const SHORTCUTS = ["select", "menu", "dismiss", "theme"];
 
 /** @param {string} act */
 const key = act => ({ type: "lab", act });
 const KEYS = { " ": key("play"), arrowleft: key("back"), arrowright: key("forward") };
 
-/** With other verdicts, a recent truncation may have been correct. */
+/**
+ * The checks for which truncated entries are highlighted. For other violations, a recent truncation
+ * may have been correct.
+ */
 const ABOUT_LOST_ENTRIES = ["committedStays", "restartsTrue", "snapshotsTrue"];
-const MAX_MARKED = 16; // the stage shows no more columns of a log
+const MAX_MARKED = 16; // the picture shows at most this many entries per log
 
-/** deletedEntries returns the stage's spotlight for the entries that the wrong decision has removed.
- * @param {import("./lab-link.js").Verdict} verdict @param {any} view */
+/**
+ * deletedEntries returns spotlight tokens that highlight the entries that the server wrongly
+ * truncated.
+ * @param {import("./lab-link.js").Verdict} verdict @param {any} view
+ */
 function deletedEntries({ check, server, atMicros }, view) {
 	const cut = view.log.rows.find((/** @type {any} */ row) => row.id === server)?.cuts[0];
 	if (!ABOUT_LOST_ENTRIES.includes(check) || view.time.at < atMicros || !cut) return "";
@@ -39,18 +46,24 @@ function deletedEntries({ check, server, atMicros }, view) {
 		(_, i) => `lost:S${server}:e${cut.from + i}`).join(" ");
 }
 
-/** Lab is page.lab, and also page.calm while the card is shown. The intent "lab" calls its methods. */
+/**
+ * Lab is stored in page.lab, and also in page.calm while its card is shown. The "lab" intent calls
+ * its methods by name.
+ */
 export class Lab {
 	link = new LabLink();
 	/** @type {Show} */ show = { title: "", status: "" };
 	/** @type {StoryPlayer | null} */ story = null;
-	/** whether the stage shows the run of this.show */ staged = false;
+	/** whether the run of this.show is open on the canvas */ staged = false;
 	#stageRuns = false;
-	#calls = 0; // of present
+	#calls = 0; // counts calls of present, to detect superseded ones
 	#spotlight = "";
 	#acts = 0;  // page.acts when the run was opened
 
-	/** open is called once the stage is running. It returns true, so that no simulation is opened. */
+	/**
+	 * open is called once the canvas is running. It returns true, so that the page does not open
+	 * its default simulation.
+	 */
 	open() {
 		this.#stageRuns = true;
 		if (this.show.run) this.present();
@@ -65,7 +78,7 @@ export class Lab {
 		else this.present();
 	}
 
-	/** present shows the lab's latest result from the start, and discards what the user did in it. */
+	/** present reopens the lab's latest result and discards the user's changes to the run. */
 	async present() {
 		const call = ++this.#calls, { show } = this;
 		this.story?.stop();
@@ -84,7 +97,9 @@ export class Lab {
 		if (!show.verdict) this.fullView();
 	}
 
-	/** fullView shows all controls, at the same moment of the same run. */
+	/**
+	 * fullView switches to the layout with all controls, keeping the run and the playback position.
+	 */
 	fullView() {
 		if (page.calm !== this || !this.staged) return;
 		if (this.story?.phase === "playing") ask({ type: "hold" });
@@ -108,13 +123,19 @@ export class Lab {
 	play() { return this.staged && this.story?.toggle(); }
 	again() { this.link.runAgain(); }
 
-	/** takes leaves every intent to the page. */
+	/** takes always returns false, because the lab does not intercept intents. */
 	takes() { return false; }
 
-	/** allowsShortcut reports whether a shortcut key works beside the card. @param {{type: string}} intent */
+	/**
+	 * allowsShortcut reports whether a keyboard shortcut is enabled while the card is shown.
+	 * @param {{type: string}} intent
+	 */
 	allowsShortcut({ type }) { return this.staged && (isCommand(type) || SHORTCUTS.includes(type)); }
 
-	/** observe leaves the verdict when the user changes the run, which the story then no longer describes. */
+	/**
+	 * observe updates the highlighted entries. If the user has changed the run, it switches to the
+	 * full view, because the verdict no longer applies.
+	 */
 	observe() {
 		if (page.acts > this.#acts) this.fullView();
 		const { verdict } = this.show;

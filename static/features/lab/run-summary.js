@@ -1,4 +1,4 @@
-// The line in the header that says which run is shown.
+// The one-line description of a lab run that both headers show.
 
 import { grouped } from "../../text/format.js";
 import { html } from "../../text/html.js";
@@ -10,6 +10,7 @@ export function runSummary({ title, status, run, verdict }) {
 	if (verdict && verdict.originalMessages > verdict.messages) {
 		facts.push(`shortened from ${grouped(verdict.originalMessages)} messages to ${grouped(verdict.messages)}`);
 	}
-	const words = run && status && html` · <bdi translate="no" lang="en">${status}</bdi>`; // else the card has it
+	// without a run, the card shows the status
+	const words = run && status && html` · <bdi translate="no" lang="en">${status}</bdi>`;
 	return html`<bdi translate="no">${title}</bdi>${facts.map(fact => html` · <span>${fact}</span>`)}${words}`;
 }

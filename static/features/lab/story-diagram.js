@@ -1,4 +1,5 @@
-// A small space-time diagram of a verdict's story: one line per server, and one numbered mark per step.
+// A small space-time diagram of the steps that led to a violation, with one line per server and one
+// numbered mark per step.
 
 import { define, Panel } from "../../panels/panel.js";
 import { fill, html, setAttr } from "../../text/html.js";
@@ -6,11 +7,11 @@ import { fill, html, setAttr } from "../../text/html.js";
 /** @typedef {import("./lab-link.js").Step} Step */
 
 const TOP = 26; // CSS pixels above the first line, for the numbers
-const ROW = 34; // and between two lines
+const ROW = 34; // CSS pixels between two lines
 
 /**
- * columns places the steps and the sending of their messages from left to right, in percent. They
- * are evenly spaced in the order of time, because real gaps range from microseconds to seconds.
+ * columns returns the x position, in percent, of each step and of the sending of its message.
+ * Positions are evenly spaced in time order, because real gaps range from microseconds to seconds.
  * @param {Step[]} steps
  */
 function columns(steps) {
@@ -44,7 +45,7 @@ function stepMarkup({ server, from, wrong, inferred }, index, { x, sentX }, serv
 		<text x="${x}" y="${fromAbove ? y + 24 : y - 13}">${index + 1}</text></g>`;
 }
 
-/** StoryDiagram repeats what the card's list says, so it is hidden from screen readers. */
+/** StoryDiagram duplicates the card's list of steps, so it is hidden from screen readers. */
 class StoryDiagram extends Panel {
 	/** @type {Step[] | undefined} */ #steps;
 
@@ -62,7 +63,7 @@ class StoryDiagram extends Panel {
 		this.querySelectorAll("[data-index]").forEach((g, i) => setAttr(g, "data-current", i === story.index));
 	}
 
-	/** @param {Step[]} steps @param {number} count of servers */
+	/** @param {Step[]} steps @param {number} count the number of servers */
 	#draw(steps, count) {
 		this.#steps = steps;
 		const last = Math.max(count, ...steps.flatMap(step => [step.server ?? 0, step.from ?? 0]));

@@ -1,17 +1,20 @@
-// Moves the stage through the steps of a verdict's story.
+// Plays back the steps that led to a violation (the verdict's story), pausing after each step.
 
 import { ask, board } from "../../page/page.js";
 import { api } from "../../start/ready.js";
 
 const LEAD_IN_MICROS = 2000;  // shown before the first step
-const WAIT_SECONDS = 0.8;     // for the time until a step's message is sent
-const STEP_SECONDS = 1.4;     // for the message's flight, or the time until a step without one
+const WAIT_SECONDS = 0.8;     // playback time until a step's message is sent
+// playback time of the message's flight, or until a step with no message
+const STEP_SECONDS = 1.4;
 const READING_MILLIS = 900;   // pause after each step
-const [SLOWEST, FASTEST] = [1 / 1000, 10]; // the stage's range of speeds
+const [SLOWEST, FASTEST] = [1 / 1000, 10]; // the supported range of playback speeds
 
-/** StoryPlayer is at one step of a story. Each of its methods cancels the one before. */
+/**
+ * StoryPlayer tracks the current step and controls playback. Each call cancels the previous one.
+ */
 export class StoryPlayer {
-	/** @type {"paused" | "playing" | "interrupted"} interrupted: play continues from the step */
+	/** @type {"paused" | "playing" | "interrupted"} after "interrupted", play resumes at this step */
 	phase = "paused";
 	#call = 0;
 
@@ -29,7 +32,10 @@ export class StoryPlayer {
 		return Math.max(0, Math.min(this.verdict.atMicros, ...times) - LEAD_IN_MICROS);
 	}
 
-	/** goTo pauses at a step, or before the first one. @param {number} index */
+	/**
+	 * goTo seeks to a step and pauses. Index -1 is the moment before the first step.
+	 * @param {number} index
+	 */
 	goTo(index) {
 		this.#begin("paused");
 		this.index = Math.max(-1, Math.min(index, this.steps.length - 1));
@@ -46,7 +52,7 @@ export class StoryPlayer {
 		const restart = this.phase === "paused";
 		if (restart) this.goTo(-1);
 		const call = this.#begin("playing");
-		if (restart) await this.#reach(call, time => time === this.#start);
+		if (restart) await this.#waitUntil(call, time => time === this.#start);
 		for (let i = Math.max(0, this.index); i < this.steps.length && call === this.#call; i++) {
 			await this.#playStep(call, i);
 		}
@@ -54,7 +60,7 @@ export class StoryPlayer {
 		if (call === this.#call) this.#begin("paused");
 	}
 
-	/** stop leaves the stage where it is. */
+	/** stop cancels step-by-step playback without seeking. */
 	stop() { this.#begin("paused"); }
 
 	/** @param {StoryPlayer["phase"]} phase */
@@ -64,7 +70,7 @@ export class StoryPlayer {
 		return ++this.#call;
 	}
 
-	// The steps of a story may be microseconds or seconds apart, so each has a speed of its own.
+	// Steps may be microseconds or seconds apart, so the playback speed is set for each step.
 	/** @param {number} call @param {number} index */
 	async #playStep(call, index) {
 		const { atMicros, sentAtMicros = 0 } = this.steps[index];
@@ -81,11 +87,11 @@ export class StoryPlayer {
 		if (call !== this.#call || distance <= 0) return;
 		ask({ type: "speed", factor: Math.max(SLOWEST, Math.min(FASTEST, distance / 1e6 / seconds)) });
 		ask({ type: "playTo", time });
-		await this.#reach(call, now => now >= time);
+		await this.#waitUntil(call, now => now >= time);
 	}
 
 	/** @param {number} call @param {(time: number) => boolean} arrived @returns {Promise<void>} */
-	#reach(call, arrived) {
+	#waitUntil(call, arrived) {
 		return new Promise(resolve => {
 			const check = () => {
 				if (call === this.#call && !arrived(board.view.time.at)) return;

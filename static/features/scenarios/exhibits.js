@@ -1,18 +1,18 @@
-// The runs of the museum as scenarios: what was wrong in a system, and what it breaks. Each has a twin,
-// the same faults at the same moments by the right rule.
+// Converts exhibits from the museum of bugs into lessons. Each exhibit has a twin, which replays
+// the same faults with the bug fixed.
 
-const RIGHT = "-right";
+const FIXED_SUFFIX = "-right";
 
 /**
- * exhibitNamed gives the scenario of a bug, or its twin; nothing when there is none of that name. Some
- * bugs are shown by a scenario of the library.
- * @param {any[]} all what museum.json holds
+ * exhibitNamed returns the lesson for a bug, or for its twin if the name ends in "-right". It
+ * returns undefined for an unknown name. Some exhibits reuse a lesson from the library.
+ * @param {any[]} all the contents of museum.json
  * @param {string} name
- * @param {any[]} [library] the scenarios
+ * @param {any[]} [library] the contents of scenarios.json
  */
 export function exhibitNamed(all, name, library = []) {
-	const right = name.endsWith(RIGHT);
-	const bug = right ? name.slice(0, -RIGHT.length) : name;
+	const right = name.endsWith(FIXED_SUFFIX);
+	const bug = right ? name.slice(0, -FIXED_SUFFIX.length) : name;
 	const place = all.findIndex(x => x.name === bug);
 	if (place < 0) return undefined;
 	const { room, title, risk, rule, section, origin, source, seen, scenario, layout, uri, at, text } = all[place];
@@ -24,18 +24,18 @@ export function exhibitNamed(all, name, library = []) {
 		const tour = !right && library.find(t => t.name === scenario);
 		return tour ? { ...tour, ...shared, ...about, section } : undefined;
 	}
-	// Those of the first version have neither a heading nor steps, and no rule.
+	// Exhibits from the first release have no heading, steps or rule.
 	const { heading = title, wrong = title, steps = [{ at: 0, text: "" }, { at, text }] } = all[place];
 	const [first, last] = steps;
 	const base = { ...shared, title: heading, lesson: wrong, section, layout };
 	if (!right) {
-		return { ...base, ...about, bug, uri, twin: name + RIGHT,
+		return { ...base, ...about, bug, uri, twin: name + FIXED_SUFFIX,
 			steps: [{ ...first, text: `${title} ${first.text}`.trim() }, last] };
 	}
-	// Embeds and films show only the captions, so these must state the rule.
-	const stating = (/** @type {string} */ caption) => `${caption} ${rule ?? ""}`.trim();
+	// Embeds and films show only the captions, so append the rule to each caption.
+	const withRule = (/** @type {string} */ caption) => `${caption} ${rule ?? ""}`.trim();
 	return { ...base, uri: uri.replace(`&bug=${bug}`, "") + "&varied=1", twin: bug, steps: [
 		{ at: first.at, skip: first.skip,
-			text: stating("This is the same run, with the same faults, but with the right rule.") },
-		{ at: last.at, text: stating("At this moment the bug broke a promise. The right rule prevents that.") }] };
+			text: withRule("This is the same run, with the same faults, but with the right rule.") },
+		{ at: last.at, text: withRule("At this moment the bug broke a promise. The right rule prevents that.") }] };
 }

@@ -4,7 +4,7 @@
 import { api, built } from "../../start/ready.js";
 import { fetched } from "../../start/on-demand.js";
 import { time } from "../../text/format.js";
-import { copied } from "../../text/clipboard.js";
+import { copyToClipboard } from "../../text/clipboard.js";
 import { args } from "../../commands/intents.js";
 import { addressTo, ask, board, find, notice, page, send, toast } from "../../page/page.js";
 import { editionOf, engineOf, scenarioQuery, sharedQuery, variedUri } from "../../addresses/uri.js";
@@ -122,7 +122,7 @@ export async function share() {
 	if (why) return toast.say(why);
 	const at = time(board.view.time.at, 2);
 	const url = new URL(address, location.href).href;
-	if (await copied(url)) return toast.say(`Copied: a link to this run at ${at}`);
+	if (await copyToClipboard(url)) return toast.say(`Copied: a link to this run at ${at}`);
 	history.replaceState(history.state, "", query); // where nothing may be copied, the address is the link
 	toast.say(`The page's address is now a link to this run at ${at}`);
 }

@@ -1,4 +1,5 @@
-// The museum of bugs as a page of its own (?museum). Each card leads to the run that shows the bug.
+// The index page of the museum of bugs (?museum). Each card links to a run that demonstrates one
+// bug.
 
 import { mannered } from "../../addresses/uri.js";
 import { fill, html, spoken } from "../../text/html.js";
@@ -9,9 +10,9 @@ import { museum, starters } from "./library.js";
 /** @typedef {{name: string, light: string, dark: string}} Starter */
 
 /** @param {string} query */
-const to = query => mannered(query, location.search);
+const linkTo = query => mannered(query, location.search);
 
-/** lay replaces the page by the museum. */
+/** lay replaces the page's content with the museum's index. */
 export async function lay() {
 	/** @type {[Bug[], Starter[]]} */
 	const [all, first] = await Promise.all([museum(), starters()]);
@@ -19,13 +20,13 @@ export async function lay() {
 	const count = origin => all.filter(bug => bug.origin === origin).length;
 	const main = document.createElement("main");
 	main.className = "museum-hall";
-	fill(main, html`<header><a href="${to("?")}"><b>Raftarium</b></a><h1>The museum of bugs</h1>
+	fill(main, html`<header><a href="${linkTo("?")}"><b>Raftarium</b></a><h1>The museum of bugs</h1>
 		<p><span>Here are ${all.length} ways to get Raft wrong.</span>
 			<span>${count("reported")} come from public reports about real systems, ${count("common")} are
 				common mistakes without such a report, and ${count("own")} were found in Raftarium itself.</span>
 			<span>Each exhibit rebuilds one bug in Raftarium, shows a short run in which it breaks a promise
 				of Raft, and states the right rule.</span></p>
-		<p><a class="button filled" href="${to("?dare")}">Make a cluster lose a write</a></p>
+		<p><a class="button filled" href="${linkTo("?dare")}">Make a cluster lose a write</a></p>
 		<input class="field" type="search" placeholder="Search, for example etcd" aria-label="Search the bugs">
 		</header>
 		<section class="start"><h2>Start here</h2>
@@ -34,14 +35,17 @@ export async function lay() {
 			<ul>${all.filter(b => b.room === room).map(b => card(b, false))}</ul></section>`)}`);
 	main.querySelectorAll("figure").forEach((figure, i) => draw(figure, first[i]));
 	main.querySelector("input")?.addEventListener("input", e =>
-		sift(main, /** @type {HTMLInputElement} */ (e.target).value));
+		filterCards(main, /** @type {HTMLInputElement} */ (e.target).value));
 	document.title = "The museum of bugs \u2013 Raftarium";
 	document.body.replaceChildren(main);
 	document.documentElement.dataset.ready = "";
 }
 
-/** draw inserts the pictures for both themes; CSS shows one. They are parsed as XML, never as markup.
- * @param {HTMLElement} figure @param {Starter} starter */
+/**
+ * draw inserts the SVGs for both themes, of which CSS shows one. They are parsed as XML, not as
+ * HTML.
+ * @param {HTMLElement} figure @param {Starter} starter
+ */
 function draw(figure, starter) {
 	for (const theme of /** @type {const} */ (["light", "dark"])) {
 		const svg = new DOMParser().parseFromString(starter[theme], "image/svg+xml").documentElement;
@@ -51,8 +55,11 @@ function draw(figure, starter) {
 	/** @type {(root: Element) => void} */ (spoken.markup)(figure);
 }
 
-/** sift shows only the cards that have all words. @param {HTMLElement} main @param {string} words */
-function sift(main, words) {
+/**
+ * filterCards hides the cards that do not contain every search word.
+ * @param {HTMLElement} main @param {string} words
+ */
+function filterCards(main, words) {
 	const all = words.toLowerCase().split(/\s+/);
 	for (const section of main.querySelectorAll("section")) {
 		const cards = [...section.querySelectorAll("li")];
@@ -60,14 +67,15 @@ function sift(main, words) {
 			const text = li.textContent?.toLowerCase() ?? "";
 			li.hidden = !all.every(word => text.includes(word));
 		}
-		const repeats = section.matches(".start") && words.trim() !== ""; // the rooms have these cards too
+		// avoids duplicate results
+		const repeats = section.matches(".start") && words.trim() !== "";
 		section.hidden = repeats || cards.every(li => li.hidden);
 	}
 }
 
 /** @param {Bug} bug @param {boolean} pictured */
 const card = ({ name, heading, title, rule, section: where, source, origin }, pictured) => html`<li>
-	<a href="${to(`?museum=${name}`)}">${pictured && html`<figure aria-hidden="true"></figure>`}
+	<a href="${linkTo(`?museum=${name}`)}">${pictured && html`<figure aria-hidden="true"></figure>`}
 		<b>${heading}</b><span>${title}</span>
 		<span class="rule"><b>The rule:</b> <span>${rule}</span></span>
 		<small>${section(where)} · <i translate="${origin === "reported" ? "no" : "yes"}">${source}</i></small></a></li>`;

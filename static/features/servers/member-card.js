@@ -1,4 +1,4 @@
-// Asks where a new member of an etcd cluster is reached, before it is added.
+// The dialog that adds a member to an etcd cluster. It asks for the new member's peer URL.
 
 import { Card } from "../../panels/card.js";
 import { fill, html, icon, setAttr, setText } from "../../text/html.js";

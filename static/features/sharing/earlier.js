@@ -1,18 +1,21 @@
-// Runs that need another engine than today's of Raftarium: etcd's, or that of the version of the
-// simulation that made the run of a link (in earlier/). They are fetched when such a run is opened.
+// Loads alternative simulation engines on demand: etcd's Raft core, or the older engine version (in
+// earlier/) that created a shared link.
 
 import { editionOf } from "../../addresses/uri.js";
 import { exhibitNamed } from "../scenarios/exhibits.js";
 
 /** @typedef {{rules: number, earlier: number[], etcd: ?{url: string}}} Programs from programs() of start/programs.js */
 
-/** at is the address of a file of an earlier version.
- * @type {(rules: number, file: string) => string} */
-const at = (rules, file) => new URL(`../../earlier/${rules}/${file}`, import.meta.url).href;
+/**
+ * fileUrl returns the URL of a file that belongs to an earlier engine version.
+ * @type {(rules: number, file: string) => string}
+ */
+const fileUrl = (rules, file) => new URL(`../../earlier/${rules}/${file}`, import.meta.url).href;
 
 /**
- * engine returns what engine-worker.js is to start for a version or for "etcd", and null where a
- * version is missing. Then today's engine plays the run as far as it comes out the same.
+ * engine returns the URLs that engine-worker.js must load for an engine version or for "etcd". It
+ * returns null if that version is unavailable; the current engine then replays the run until it
+ * diverges.
  * @param {number | "etcd"} rules
  * @param {Programs} programs
  * @param {{say(text: string, shown?: number): void}} toast
@@ -27,11 +30,12 @@ export function engine(rules, programs, toast) {
 		return null;
 	}
 	toast.say(`This run is played by version ${rules} of the simulation, which created it.`);
-	return { engine: at(rules, "kit.bin"), glue: at(rules, "wasm_exec.js") };
+	return { engine: fileUrl(rules, "kit.bin"), glue: fileUrl(rules, "wasm_exec.js") };
 }
 
 /**
- * edition finds a scenario as an earlier version had it, by the edition that a link names.
+ * edition searches earlier engine versions for the named lesson in the edition that a link
+ * specifies. It returns null if there is none.
  * @param {string} name
  * @param {string} wanted
  * @param {Programs} programs
@@ -39,7 +43,7 @@ export function engine(rules, programs, toast) {
 export async function edition(name, wanted, { earlier }) {
 	for (const rules of earlier.toReversed()) {
 		const [tours, museum] = await Promise.all(["scenarios.json", "museum.json"].map(async file =>
-			(await fetch(at(rules, file))).json()));
+			(await fetch(fileUrl(rules, file))).json()));
 		const found = tours.find((/** @type {{name: string}} */ t) => t.name === name)
 			?? exhibitNamed(museum, name);
 		if (found && editionOf(found.uri) === wanted) return found;

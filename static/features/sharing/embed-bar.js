@@ -1,6 +1,6 @@
 // In a frame of another page: the picture, what the scenario says of it, and time on one line.
 
-import { beforeReload } from "../../addresses/reload.js";
+import { savedPlace } from "../../addresses/reload.js";
 import { fill, html, icon, setAttr, setIcon, setText } from "../../text/html.js";
 import { define, Panel } from "../../panels/panel.js";
 import { stepAt, strayed } from "../../panels/help/tour-progress.js";
@@ -19,7 +19,7 @@ export function partOf(search) {
 class EmbedBar extends Panel {
 	// The address is read at once: opening a lesson removes at= from it.
 	#asked = partOf(location.search);
-	#placed = new URLSearchParams(location.search).has("at") || beforeReload() !== null;
+	#placed = new URLSearchParams(location.search).has("at") || savedPlace() !== null;
 	#part = this.#asked;
 	#view = null;
 	#page = null;

@@ -2,7 +2,7 @@
 
 import { Card } from "../../panels/card.js";
 import { withLayout } from "../../page/layout.js";
-import { copied } from "../../text/clipboard.js";
+import { copyToClipboard } from "../../text/clipboard.js";
 import { escaped, fill, html, icon, setAttr, setText } from "../../text/html.js";
 import { define } from "../../panels/panel.js";
 import { time } from "../../text/format.js";
@@ -96,7 +96,7 @@ class ShareCard extends Card {
 	}
 
 	async #copy(text, said) {
-		const done = await copied(text);
+		const done = await copyToClipboard(text);
 		const field = this.find(".link");
 		field.value = text;
 		field.select();

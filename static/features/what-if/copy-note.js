@@ -1,4 +1,4 @@
-// Says that the cluster on the stage is a simulated copy, and leads back to the original.
+// A banner that says that the cluster is a simulated copy, with a button to return to the original.
 
 import { home, liveUri } from "../../addresses/uri.js";
 import { define, Panel } from "../../panels/panel.js";

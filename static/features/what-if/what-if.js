@@ -5,18 +5,18 @@ import { simOf } from "../../addresses/uri.js";
 
 /**
  * @typedef {object} Copy
- * @property {string} origin the uri of the cluster or recording, without a token
- * @property {string} state what Stage.moment returned, one character for each byte
- * @property {string[]} runs the simulations that start with it (runOf)
+ * @property {string} origin the URI of the original cluster or recording, without a token
+ * @property {string} state the initial state from Stage.moment, as one character per byte
+ * @property {string[]} runs the runOf keys of the simulations that start from this state
  */
 
 const KEY = "raftarium.copies";
-const STORED = 3; // copies that survive a reload
+const MAX_STORED = 3; // number of copies that survive a reload
 
-/** @type {Copy[]} the oldest first */
+/** @type {Copy[]} oldest first */
 const copies = load();
 
-/** @type {Copy | undefined} the one that was opened last */
+/** @type {Copy | undefined} the most recently opened copy */
 let current;
 
 function load() {
@@ -27,30 +27,37 @@ function load() {
 	}
 }
 
-// If the storage is too small, the origins alone still lead back after a reload.
+// Saves the newest copies. If they exceed the storage quota, it saves only the last one, or else
+// only the origins, so that the link back still works after a reload.
 function store() {
-	const newest = copies.slice(-STORED);
+	const newest = copies.slice(-MAX_STORED);
 	for (const list of [newest, newest.slice(-1), newest.map(c => ({ ...c, state: "" }))]) {
 		try {
 			return sessionStorage.setItem(KEY, JSON.stringify(list));
 		} catch {
-			// Try with less.
+			// Over quota: try the next smaller list.
 		}
 	}
 }
 
-/** runOf identifies a simulation, whatever was done in it. @param {string} uri */
+/**
+ * runOf returns a key that identifies a simulation, ignoring the commands in its URI.
+ * @param {string} uri
+ */
 function runOf(uri) {
 	const { nodes, seed, machine } = /** @type {Record<string, string>} */ (simOf(uri));
 	return [nodes, machine, seed].join();
 }
 
-/** copyOf returns the copy that a simulation starts with, if this tab has it. @param {string} uri */
+/**
+ * copyOf returns the copy that a simulation starts from, or undefined if this tab does not have it.
+ * @param {string} uri
+ */
 export const copyOf = uri => copies.findLast(c => c.runs.includes(runOf(uri)));
 
 /**
- * begin stores a copy and returns the uri of a simulation that starts with it. The simulation has no
- * clients, so only the visitor writes.
+ * begin stores a copy and returns the URI of a simulation that starts from it. The simulation has
+ * no clients, so only the user writes.
  * @param {{nodes: {id: number}[], source: {machine: string, uri: string}}} view
  * @param {ArrayBuffer} moment from Stage.moment()
  */
@@ -66,7 +73,8 @@ export function begin({ nodes, source }, moment) {
 }
 
 /**
- * momentOf returns the state that a simulation starts with. A new seed reruns the current copy.
+ * momentOf returns the initial state of a simulation. An unknown URI, as after a change of seed,
+ * reuses the most recently opened copy.
  * @param {string} uri
  */
 export function momentOf(uri) {

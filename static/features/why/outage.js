@@ -1,4 +1,5 @@
-// Why no write can be committed at the moment that is shown, since when, and what ends that.
+// Explains an outage at the playback position: why writes cannot commit, since when, and what would
+// fix it.
 
 import { anyCut, leaderOf, most, votersOf } from "../../commands/actions.js";
 import { DOWN, LEADER, PAUSED } from "../../panels/time/lane-pen.js";
@@ -26,15 +27,15 @@ export function outage(view) {
 	const leader = leaderOf({ ...view, nodes: view.nodes.filter(n => !n.silent) });
 	const title = leader ? `${leader.name} leads, but it cannot commit any write`
 		: "There is no leader, so no write can be committed";
-	const since = leader ? `This began at ${time(view.time.at - view.service.down)}.` : ended(view);
+	const since = leader ? `This began at ${time(view.time.at - view.service.down)}.` : lastLeaderText(view);
 	return { title, facts: [{ text: since, section: "" }, { text: remedy(view, leader), section: "5.2" }] };
 }
 
 /**
- * ended says what became of the last leader, by its lane.
+ * lastLeaderText describes how the last leader lost its role, based on its lane in the timeline.
  * @param {View} view
  */
-function ended(view) {
+function lastLeaderText(view) {
 	const { nodes, lanes, time: { at } } = view;
 	const terms = lanes.nodes.flatMap(({ id, spans }) => spans
 		.map(([, to, term, kind], i) => ({ id, to, term, kind, then: spans[i + 1] })))
@@ -52,7 +53,7 @@ function ended(view) {
 }
 
 /**
- * remedy says what makes writes possible again.
+ * remedy returns a sentence that says what must happen before writes can commit again.
  * @param {View} view
  * @param {Server | undefined} leader
  */

@@ -1,10 +1,10 @@
-// Where "Cut the network" cuts.
+// Chooses the partition for the "Cut the network" button.
 
 import { votersOf } from "../../commands/actions.js";
 
 /**
- * halves splits the servers into two groups, so that the group of one server has no majority. Servers
- * that are down join that group first, so that the other one can still elect a leader.
+ * halves splits the servers into two groups, putting the given server in the minority. Servers that
+ * are down are assigned to the minority first, so that the majority can still elect a leader.
  * @param {any} view
  * @param {{id: number}} one usually the leader
  * @returns {number[][]}

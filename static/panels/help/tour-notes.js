@@ -1,11 +1,15 @@
-// The texts around the caption in a lesson's card.
+// The secondary texts in a lesson's card: its position in the group, and the notes below the
+// caption.
 
 import { html } from "../../text/html.js";
 import { section } from "../../text/format.js";
 
 /** @typedef {Record<string, any>} Tour a lesson or an exhibit, as features/scenarios/library.js returns it */
 
-/** placeOf returns where a lesson or an exhibit stands in its group. @param {Tour} tour */
+/**
+ * placeOf returns the group and position of a lesson or museum exhibit, such as "Lesson 2 of 5".
+ * @param {Tour} tour
+ */
 export const placeOf = ({ museum, group, number, of }) => number && html`<span>${group}</span> ·
 	<span>${museum ? `Bug ${number} of ${of}` : `Lesson ${number} of ${of}`}</span>`;
 
@@ -13,8 +17,8 @@ export const placeOf = ({ museum, group, number, of }) => number && html`<span>$
 export const endsGroup = ({ museum, number, of }) => !museum && number > 0 && number === of;
 
 /**
- * notesOf returns what is shown below the caption: the end of a group of lessons, or the rule of an
- * exhibit, the consequences of its bug and where that was seen.
+ * notesOf returns the notes below the caption. For a lesson this is the end-of-group message. For a
+ * museum exhibit it is the correct rule, the consequences of the bug and its source.
  * @param {Tour} tour
  * @param {boolean} last whether the last step is shown
  */

@@ -1,4 +1,4 @@
-// Sets up the stage for the lesson that is shown: its pace, its layout and what is highlighted.
+// Applies the current lesson's pacing, layout and highlights to the cluster picture.
 
 import { stepAt, strayed } from "./tour-progress.js";
 
@@ -7,8 +7,9 @@ import { stepAt, strayed } from "./tour-progress.js";
 /** @typedef {{time: {at: number, playing: boolean}, branches: {on: boolean}[]}} View */
 
 /**
- * spotlightAt returns what to highlight. What a caption merely names is highlighted only while the
- * step waits to be played, because highlighting dims the rest, where the action may be.
+ * spotlightAt returns the spotlight tokens to highlight at the given time. Items that a caption
+ * only mentions are highlighted only while the step is paused at its start, because highlighting
+ * dims the rest of the picture.
  * @param {Step[]} steps
  * @param {View["time"]} time
  */
@@ -17,10 +18,12 @@ export function spotlightAt(steps, { at, playing }) {
 	return step.spotlight ?? (!playing && at <= step.at ? step.named ?? "" : "");
 }
 
-/** TourStage sends the stage an intent whenever the lesson needs a different setting. */
+/**
+ * TourStage sends intents to update the picture's settings whenever the lesson's settings change.
+ */
 export class TourStage {
 	#send;
-	/** @type {Tour | null} whose caption times the player has */
+	/** @type {Tour | null} the lesson whose caption times were last sent to the player */
 	#paced = null;
 	/** @type {Tour | null} */
 	#laidOut = null;

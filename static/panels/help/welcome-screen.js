@@ -1,5 +1,6 @@
-// The first screen: three ways to break a running cluster, one sentence about the result, and the
-// way to the course. Its markup is in index.html, so that it is painted before any program loads.
+// The welcome screen: three buttons that act on a running cluster, a sentence that describes the
+// result, and a link to the course. Its markup is in index.html, so that it is painted before the
+// WebAssembly loads.
 
 import { mannered } from "../../addresses/uri.js";
 import { anyCut, leaderOf } from "../../commands/actions.js";
@@ -9,7 +10,7 @@ import { define, Panel } from "../panel.js";
 import { halves } from "./halves.js";
 import { change, story } from "./welcome-story.js";
 
-const MIN_READING_MILLIS = 6000; // before a sentence is replaced without an action of the visitor
+const MIN_READING_MILLIS = 6000; // a sentence stays at least this long, unless the user acts
 
 class WelcomeScreen extends Panel {
 	/** @type {any} */ #view = null;
@@ -67,7 +68,7 @@ class WelcomeScreen extends Panel {
 		}
 		if (step === "kill") return this.intent("kill", { node: leader.id });
 		if (step === "cut") return this.intent("partition", { groups: halves(view, leader) });
-		const value = String(++this.#writes); // the cluster's own clients do not write the key a
+		const value = String(++this.#writes); // the simulated clients never write the key "a"
 		this.#begin({ kind: "write", name: leader.name, write: `a = ${value}` });
 		this.intent("propose", { key: "a", value, node: leader.id });
 	}

@@ -1,4 +1,4 @@
-// The sentence on the first screen that says what came of the visitor's last action.
+// Builds the sentence on the welcome screen that describes the result of the user's last action.
 
 import { anyCut, linked, most } from "../../commands/actions.js";
 
@@ -7,25 +7,27 @@ import { anyCut, linked, most } from "../../commands/actions.js";
 /** @typedef {{nodes: Server[], links: any[], log: {rows: any[]}}} View */
 
 /**
- * @typedef {object} Action something that the visitor did
+ * @typedef {object} Action something that the user did
  * @property {"kill" | "restart" | "cut" | "heal" | "write"} kind
- * @property {string} [name] of the server that was killed or restarted, or that got the write
+ * @property {string} [name] the server that was killed or restarted, or that received the write
  * @property {string} [write] such as "a = 1"
  * @property {boolean} [committed] the write has been committed
- * @property {Server} [leader] the working leader just before the action
+ * @property {Server} [leader] the result of workingLeader just before the action
  */
 
 /** @param {View} view @param {Server} server */
 const reachesMajority = (view, server) => server.alive
 	&& view.nodes.filter(n => n.alive && linked(view, server.id, n.id)).length >= most(view.nodes.length);
 
-/** workingLeader returns the leader that can commit, if there is one. @param {View} view */
+/**
+ * workingLeader returns the leader that can reach a majority, or undefined.
+ * @param {View} view
+ */
 export const workingLeader = view => view.nodes
 	.filter(n => n.role === "leader" && reachesMajority(view, n)).sort((a, b) => b.term - a.term)[0];
 
 /**
- * change returns the fault or repair that happened between two views, whichever way the visitor
- * caused it, or null.
+ * change compares two views and returns the fault or repair that happened between them, or null.
  * @param {View} before
  * @param {View} view
  * @returns {Action | null}
@@ -38,7 +40,10 @@ export function change(before, view) {
 	return { kind: anyCut(view) ? "cut" : "heal", leader };
 }
 
-/** story says what has come of an action so far. @param {Action} action @param {View} view */
+/**
+ * story returns a sentence that describes the result of an action so far.
+ * @param {Action} action @param {View} view
+ */
 export function story(action, view) {
 	if (!view.nodes.some(n => reachesMajority(view, n))) {
 		return "No three of the five servers can reach each other. Without a majority, Raft accepts no "
@@ -78,7 +83,7 @@ function written(action, view) {
 	const { name, write } = action;
 	const server = /** @type {Server} */ (view.nodes.find(n => n.name === name));
 	const cells = view.log.rows.find(r => r.id === server.id)?.cells ?? [];
-	// This is remembered because the view holds only the newest entries.
+	// Cache the result, because the view contains only the newest log entries.
 	action.committed ||= cells.some((/** @type {any} */ c) => c.w === write && c.i <= server.commitIndex);
 	if (action.committed) {
 		return `${write} is committed (solid border): the leader has heard that a majority saved it. It can no longer be lost.`;

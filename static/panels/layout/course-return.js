@@ -3,7 +3,7 @@
 import { mannered } from "../../addresses/uri.js";
 import { element, html, icon } from "../../text/html.js";
 
-/** offerReturn puts the link in place of the header's logo, if the address asks for it. */
+/** offerReturn replaces the header's logo with a link to the course if the URL has return=STEP. */
 export function offerReturn() {
 	const step = new URLSearchParams(location.search).get("return");
 	if (!step) return;
@@ -11,6 +11,6 @@ export function offerReturn() {
 	const link = /** @type {Element} */ (element(html`<a href="${address}"
 		class="button filled course-return" aria-label="Back to the course">${icon("back")}Course</a>`));
 	const brand = document.querySelector("page-header .brand");
-	brand?.classList.add("unseen"); // it stays the page's heading for screen readers
+	brand?.classList.add("unseen"); // keep the heading for screen readers
 	brand?.after(link);
 }

@@ -1,8 +1,6 @@
 package main
 
 import (
-	"bytes"
-	"encoding/json"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -12,17 +10,18 @@ import (
 	"github.com/raftarium/raftarium/viz/still"
 )
 
-// startersName is the file with the pictures for "Start here" in the museum's hall.
+// startersName is the file with the pictures for the "Start here" section of the museum's index
+// page.
 const startersName = "starters.json"
 
-// starter is an exhibit that the hall recommends, with an SVG of its end for each theme.
+// starter is an exhibit recommended to beginners, with an SVG of its final state in each theme.
 type starter struct {
 	Name  string `json:"name"`
 	Light string `json:"light"`
 	Dark  string `json:"dark"`
 }
 
-// starterNames lists exhibits that need little knowledge of Raft and whose end is plain to see.
+// starterNames lists exhibits that need little knowledge of Raft and have an obvious outcome.
 var starterNames = [...]string{"votes-for-everyone", "log-compared-by-length",
 	"empty-disk-trusted", "commit-old-term-by-counting"}
 
@@ -68,17 +67,11 @@ func drawStarter(x *exhibit) (starter, error) {
 	return starter{Name: x.Name, Light: light, Dark: still.Paper(p.State(), view)}, nil
 }
 
-// writeStarters writes the file startersName.
+// writeStarters renders the recommended exhibits and writes them to dist.
 func writeStarters(dist string, all []exhibit) error {
 	drawn, err := starters(all)
 	if err != nil {
 		return err
 	}
-	var b bytes.Buffer
-	to := json.NewEncoder(&b)
-	to.SetEscapeHTML(false) // escaping would double the size of the pictures
-	if err := to.Encode(drawn); err != nil {
-		return err
-	}
-	return writeChanged(filepath.Join(dist, startersName), b.Bytes())
+	return writeJSON(filepath.Join(dist, startersName), drawn)
 }

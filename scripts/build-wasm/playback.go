@@ -10,27 +10,27 @@ import (
 )
 
 const (
-	frame = 20 * raft.Millisecond // of watching
-	// stepMost is how long people watch one step. A longer step has a part in the middle that the
-	// page passes over.
-	stepMost = 16 * raft.Second
-	// waitMost is how long a step may take at all.
-	waitMost = 30 * 60 * raft.Second
+	frame = 20 * raft.Millisecond // playback time per frame
+	// maxStepTime is the longest playback time of one step. The page skips the middle of a longer
+	// step.
+	maxStepTime = 16 * raft.Second
+	// stepTimeout is the playback time after which a step is considered endless.
+	stepTimeout = 30 * 60 * raft.Second
 )
 
-// kept is what people see of a step that is longer than stepMost: its beginning and its end.
-type kept struct{ head, tail raft.Time }
+// excerpt is how much of the start and the end of a step is played if it exceeds maxStepTime.
+type excerpt struct{ head, tail raft.Time }
 
 var (
-	ofLessons = kept{10 * raft.Second, 6 * raft.Second}
-	// A run of the museum lasts at most 20 seconds, even if a slow machine needs some of them to
-	// simulate the part that is passed over.
-	ofExhibits = kept{6 * raft.Second, 4 * raft.Second}
+	lessonExcerpt = excerpt{10 * raft.Second, 6 * raft.Second}
+	// A museum exhibit must finish within 20 seconds, including the time that a slow machine needs
+	// to simulate the skipped part.
+	exhibitExcerpt = excerpt{6 * raft.Second, 4 * raft.Second}
 )
 
-// watched plays the steps of a link as the page does, at the speed that goes by what happens. It
-// returns how many seconds people watch, and marks what the page passes over.
-func watched(uri string, steps []caption, keep kept) (seconds int, err error) {
+// playbackSeconds plays the steps of a link at the page's automatic speed and returns the total
+// playback time. It sets Skip on the steps that are too long.
+func playbackSeconds(uri string, steps []caption, keep excerpt) (seconds int, err error) {
 	p, err := openAtFirstStep(uri, steps)
 	if err != nil {
 		return 0, err
@@ -40,11 +40,11 @@ func watched(uri string, steps []caption, keep kept) (seconds int, err error) {
 		if err := p.PlayTo(raft.Time(next.At)); err != nil {
 			return 0, err
 		}
-		seen, err := arrive(p)
+		seen, err := playUntilPaused(p)
 		if err != nil {
 			return 0, err
 		}
-		if len(seen) > int(stepMost/frame) {
+		if len(seen) > int(maxStepTime/frame) {
 			head, tail := int(keep.head/frame), int(keep.tail/frame)
 			steps[i].Skip = []int64{int64(seen[head-1]), int64(seen[len(seen)-tail])}
 			seen = seen[:head+tail]
@@ -71,14 +71,14 @@ func openAtFirstStep(uri string, steps []caption) (*player.Player, error) {
 	if err := p.SeekTime(times[0]); err != nil {
 		return nil, err
 	}
-	_, err = arrive(p)
+	_, err = playUntilPaused(p)
 	return p, err
 }
 
-// arrive lets a player go on until it holds, and returns where it stood in each frame.
-func arrive(p *player.Player) (seen []raft.Time, err error) {
+// playUntilPaused ticks the player until it pauses, and returns its position after each frame.
+func playUntilPaused(p *player.Player) (seen []raft.Time, err error) {
 	for c := p.Clock(); c.Playing || c.Seeking; c = p.Clock() {
-		if len(seen) > int(waitMost/frame) {
+		if len(seen) > int(stepTimeout/frame) {
 			return nil, fmt.Errorf("a step that begins at %v does not end", seen[0])
 		}
 		p.Tick(frame)
