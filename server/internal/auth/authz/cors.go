@@ -10,8 +10,8 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// What scripts of other origins may send and read, beside what every page may (Fetch standard,
-// CORS protocol).
+// These are the CORS methods and headers that cross-origin scripts may use, in addition to those
+// that the Fetch standard always allows.
 var (
 	sharedMethods = strings.Join([]string{http.MethodGet, http.MethodHead, http.MethodPost,
 		http.MethodPut, http.MethodPatch, http.MethodDelete}, ", ")
@@ -21,8 +21,8 @@ var (
 		wire.HeaderCluster, "Retry-After"}, ", ")
 )
 
-// share lets the scripts of an allowed page read the answer. It reports whether it has answered
-// itself: a browser asks first whether it may send what is no plain request (a preflight).
+// handleCORS adds CORS headers to the response if the request comes from an allowed origin. It
+// responds to preflight requests itself, and reports whether it did so.
 func (g *Guard) share(w http.ResponseWriter, r *http.Request) bool {
 	if len(g.Origins) == 0 {
 		return false
@@ -44,8 +44,8 @@ func (g *Guard) share(w http.ResponseWriter, r *http.Request) bool {
 	return true
 }
 
-// refuse answers what does not come in: a person who has typed the address into a browser with the
-// sentence alone, everybody else as the API does.
+// writeRejection writes the response to a rejected request. A browser that asks for HTML gets the
+// message as plain text, and all other clients get the API's JSON error.
 func refuse(w http.ResponseWriter, r *http.Request, p *respond.Problem) {
 	types := strings.Split(r.Header.Get("Accept"), ",")
 	if !slices.Contains(types, "text/html") {
@@ -56,5 +56,6 @@ func refuse(w http.ResponseWriter, r *http.Request, p *respond.Problem) {
 	w.Header().Set("X-Content-Type-Options", "nosniff")
 	w.Header().Set("Cache-Control", "no-store")
 	w.WriteHeader(p.Status)
-	_, _ = io.WriteString(w, "Raftarium: "+p.Text+".\n") // nobody is told if they have gone
+	// an error means that the client has disconnected
+	_, _ = io.WriteString(w, "Raftarium: "+p.Text+".\n")
 }

@@ -7,8 +7,8 @@ import (
 	"github.com/raftarium/raftarium/server/internal/auth/authz"
 )
 
-// TestOnlyAllowedPagesMayReadAnswers goes through what a browser looks at before it hands an answer to
-// a script of another origin, or sends more than a plain request.
+// TestOnlyAllowedPagesMayReadAnswers checks the CORS headers of ordinary responses and of preflight
+// responses.
 func TestOnlyAllowedPagesMayReadAnswers(t *testing.T) {
 	t.Parallel()
 	const page = "https://page.example"
@@ -37,7 +37,8 @@ func TestOnlyAllowedPagesMayReadAnswers(t *testing.T) {
 		{"GET", "127.0.0.1:8080", "http://page.example", 403},
 		{"OPTIONS", "127.0.0.1:8080", "https://evil.example", 403},
 		{"OPTIONS", "evil.example", page, 403},
-		{"GET", "127.0.0.1:8080", "http://127.0.0.1:8080", 200}, // its own page needs no header
+		// a same-origin request needs no CORS header
+		{"GET", "127.0.0.1:8080", "http://127.0.0.1:8080", 200},
 		{"GET", "127.0.0.1:8080", "", 200},
 	} {
 		w := guarded(g, test.method, test.host, "Origin", test.origin, "Access-Control-Request-Method",

@@ -1,4 +1,9 @@
-// Package authz decides who may send which HTTP requests to a server.
+// Package authz authorizes HTTP requests to a server.
+//
+// Guard.Wrap checks the Host and Origin headers of every request, which protects against cross-site
+// requests and DNS rebinding. Each route then requires one of three levels of access. Client routes
+// need a token unless the request is local, Admin routes need the full token or the cluster secret,
+// and Member routes need the cluster secret.
 package authz
 
 import (
@@ -15,54 +20,56 @@ import (
 	"github.com/raftarium/raftarium/server/internal/transport/respond"
 )
 
-// Guard decides which HTTP requests and websockets come in at all, and which may do more than
-// clients may. It is made once and not changed.
+// Guard authorizes HTTP and websocket requests. Its fields must not change after first use.
 //
-// It keeps out pages that a browser on this machine, or in this network, has loaded from elsewhere.
-// Such a page can send requests to any address, but the browser tells where it is from:
+// A malicious web page can make a browser on this machine or network send requests to the server.
+// The Guard blocks these requests using headers that the browser sets:
 //
-//   - A page of another origin is named by the header Origin, and refused unless it is among
-//     Origins. A request without that header is a plain GET, whose answer the page cannot read.
-//   - A page can also have the name of its own host resolve to this server (DNS rebinding). Then
-//     the browser takes the server for the page's own host, and Host has that name. So a name is
-//     refused unless it is the server's own or among Hosts.
-//   - An address is let in, as rebinding needs a name: where Host has an address and the origin is
-//     the same, the page was loaded from that very address and port. For a loopback address that
-//     is this machine. For another one, private ones too, it is whoever answers there, and that is
-//     this server. Off loopback clients need the token in any case.
-//   - A request without a Host is let in, as no browser sends one.
+//   - A cross-origin request is rejected unless its Origin header is listed in Origins. A browser
+//     omits Origin only for a simple GET, whose response the page cannot read.
+//   - With DNS rebinding, a page makes its own host name resolve to this server, so the request
+//     appears to be same-origin. A host name in the Host header is therefore rejected unless it is
+//     the server's own or is listed in Hosts.
+//   - An IP address in Host is allowed, because DNS rebinding needs a name. If Origin has the same
+//     address and port, then the page was loaded from this server. Clients need a token in any
+//     case, unless the server listens only on loopback.
+//   - A request without a Host header is allowed, because browsers always send one.
 type Guard struct {
-	// Bind is the host:port on which the server listens. On loopback, clients need no token.
+	// Bind is the host:port on which the server listens. If it is a loopback address, clients need
+	// no token.
 	Bind string
-	// Hosts are additional names under which the server can be reached, as HostNames reads them.
+	// Hosts lists additional allowed host names, in the syntax of HostNames.
 	Hosts []string
-	// Origins are pages besides the server's own that may use it, as PageOrigins reads them. Their
-	// scripts can read the answers.
+	// Origins lists the other web origins that may send requests and read the responses, in the
+	// syntax of PageOrigins.
 	Origins []string
-	// Token and Secret authorize administration and members. An empty one authorizes nothing.
+	// Token authorizes clients and administrators. Secret also authorizes cluster members. An empty
+	// value authorizes nothing.
 	Token, Secret string
 	// Credentials replace Token and Secret with values that can be rotated, and add a read-only
 	// token. A Server sets them.
 	Credentials *credential.Set
-	// Mutual says that members must show a certificate besides the secret.
+	// Mutual requires members to present a TLS certificate in addition to the secret.
 	Mutual bool
-	// Verified states that the listener verifies the certificates of clients itself, and accepts
-	// those for serverAuth too. Then ClientAuth restricts such certificates to members.
+	// Verified means that the listener verifies client certificates itself, and also accepts
+	// certificates that allow only serverAuth. ClientAuth restricts such certificates to members.
 	Verified, ClientAuth bool
-	// MaxBody limits the body of any request, in bytes. 0 means machine.MaxValue, and 4 MiB for
-	// batches and for requests of members, which may pass on one.
+	// MaxBody is the maximum size of a request body, in bytes. If it is 0, the limit is
+	// machine.MaxValue, or 4 MiB for batches and for requests from members, which may be forwarded
+	// batches.
 	MaxBody int64
-	// Public reports whether a GET or HEAD asks for something that is no secret, as the files of
-	// the page: pages of all origins may load it. Behind a proxy that puts its own Host into
-	// requests the page itself is of another origin. Nil means that nothing is public.
+	// Public reports whether a GET or HEAD request is for a public resource, such as a static file
+	// of the web UI, that any origin may load. This is needed behind a proxy that rewrites the Host
+	// header, where the UI's own requests appear to be cross-origin. If Public is nil, nothing is
+	// public.
 	Public func(*http.Request) bool
 
 	proofs hmacauth.Checker
 }
 
-// Wrap returns a handler that refuses requests with a Host or Origin that is not allowed or with a
-// wrong proof of the secret, and limits their bodies. /healthz and /readyz answer everybody,
-// because health checks know no names and learn no secrets.
+// Wrap returns a handler that rejects requests with a disallowed Host or Origin or an invalid HMAC
+// signature, and limits the size of request bodies. /healthz and /readyz are exempt from the Host
+// and Origin checks, because probes use arbitrary host names and the responses contain no secrets.
 func (g *Guard) Wrap(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if p := g.refusal(r); p != nil && !asksForHealth(r) {
@@ -89,21 +96,22 @@ func (g *Guard) Wrap(next http.Handler) http.Handler {
 	})
 }
 
-// maxBody returns how long the body of a request may be, in bytes.
+// maxBody returns the size limit for the body of r, in bytes.
 func (g *Guard) maxBody(r *http.Request) int64 {
 	switch {
 	case g.MaxBody != 0:
 		return g.MaxBody
 	case r.URL.Path == "/v1/kv", r.URL.Path == "/v1/ledger/batch", g.fromMember(r):
-		return 2 * machine.MaxBatchBytes // JSON is longer than what it stands for
+		return 2 * machine.MaxBatchBytes // allow for the overhead of JSON encoding
 	}
 	return machine.MaxValue
 }
 
-// Admits reports whether a guard lets a request in, which need not be one for the server's health.
+// Admits reports whether r passes g's Host and Origin checks. Unlike Wrap, it makes no exception
+// for health probes.
 func Admits(g *Guard, r *http.Request) bool { return g.refusal(r) == nil }
 
-// refusal says why a request does not come in; nil if it does.
+// checkHostAndOrigin returns an error response if r's Host or Origin is not allowed, or else nil.
 func (g *Guard) refusal(r *http.Request) *respond.Problem {
 	if !g.hostAllowed(r.Host) {
 		return &respond.Problem{Status: http.StatusForbidden, Text: "the host " +
@@ -120,7 +128,7 @@ func (g *Guard) refusal(r *http.Request) *respond.Problem {
 	return nil
 }
 
-// remedy names the flag that lets in what was refused, if one can.
+// flagHint returns advice on which flag would allow a rejected host or origin, or "" if none would.
 func remedy(flag, refused string, read func([]string) ([]string, error)) string {
 	all, err := read([]string{refused})
 	switch {
@@ -134,14 +142,12 @@ func remedy(flag, refused string, read func([]string) ([]string, error)) string 
 
 func (g *Guard) public(r *http.Request) bool { return Reads(r) && g.Public != nil && g.Public(r) }
 
-// asksForHealth reports whether somebody asks how the server is.
 func asksForHealth(r *http.Request) bool {
 	return Reads(r) && (r.URL.Path == "/healthz" || r.URL.Path == "/readyz")
 }
 
-// Client returns a handler for requests of clients. They need the token unless they come from this
-// machine and the server listens only on loopback. A request with the read-only token may only
-// read, even from there.
+// Client wraps a handler for client requests. A request needs a token unless it is local (see
+// Near). A request with the read-only token may only read, even if it is local.
 func (g *Guard) Client(next http.Handler) http.Handler {
 	withToken := g.Admin(next)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -156,9 +162,9 @@ func (g *Guard) Client(next http.Handler) http.Handler {
 	})
 }
 
-// Near reports whether a request came from this machine, as far as can be seen: the server listens
-// only on loopback, and no proxy names another client. A proxy that names none may still pass on
-// the address that was asked for.
+// Near reports whether a request appears to come from this machine. The server must listen only on
+// loopback, and the request must have no proxy headers. Because some proxies add no such headers,
+// the Host must also not be empty or a non-loopback IP address.
 func (g *Guard) Near(r *http.Request) bool {
 	name := address.Host(r.Host)
 	return g.Loopback() && !slices.ContainsFunc(proxied, func(header string) bool {
@@ -166,10 +172,10 @@ func (g *Guard) Near(r *http.Request) bool {
 	}) && (address.Loopback(name) || !isAddress(name) && r.Host != "")
 }
 
-// proxied are the headers by which proxies name those for whom they ask.
+// proxyHeaders are the headers in which reverse proxies report the original client.
 var proxied = []string{"X-Forwarded-For", "X-Real-Ip", "Forwarded"}
 
-// Admin returns a handler that needs the token or the secret.
+// Admin wraps a handler so that it requires the full token or the cluster secret.
 func (g *Guard) Admin(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if !g.Trusted(r) {
@@ -190,7 +196,7 @@ func (g *Guard) Admin(next http.Handler) http.Handler {
 	})
 }
 
-// Member returns a handler that needs the secret that the members of a cluster share.
+// Member wraps a handler so that it requires the cluster secret.
 func (g *Guard) Member(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if !g.fromMember(r) {
@@ -209,19 +215,20 @@ func (g *Guard) Member(next http.Handler) http.Handler {
 	})
 }
 
-// Loopback reports whether only this machine can reach the server.
+// Loopback reports whether the server listens only on a loopback address.
 func (g *Guard) Loopback() bool { return address.Loopback(g.Bind) }
 
-// Trusted reports whether a request carries the token or the secret, or proves the secret.
+// Trusted reports whether a request has the full token or the cluster secret as its bearer token,
+// or has a valid HMAC signature.
 func (g *Guard) Trusted(r *http.Request) bool {
 	return g.proofs.Accepted(r) || g.Accepts(bearer(r))
 }
 
-// Accepts reports whether text is the token or the secret. The comparison takes the same time for
-// all texts of the same length.
+// Accepts reports whether text is the full token or the cluster secret. It compares in constant
+// time.
 func (g *Guard) Accepts(text string) bool { return g.rightsOf(text) == allRights }
 
-// Own reports whether a request was made by a page that this server itself served.
+// Own reports whether r is a same-origin request, sent by a page that this server served.
 func (g *Guard) Own(r *http.Request) bool {
 	origin := r.Header.Values("Origin")
 	return len(origin) == 1 && sameOrigin(origin[0], r.Host) && g.hostAllowed(r.Host)
@@ -240,13 +247,13 @@ func (g *Guard) originAllowed(origin, host string) bool {
 	return sameOrigin(origin, host) || g.invited(origin)
 }
 
-// invited reports whether an origin is among Origins.
+// originListed reports whether origin is in g.Origins.
 func (g *Guard) invited(origin string) bool {
 	return listed(g.Origins, strings.ToLower(origin), PageOrigins)
 }
 
-// listed reports whether something is in a list that people wrote. As a rule the list was read
-// already, when the server started.
+// listed reports whether item is in a user-supplied list. The list is usually normalized at
+// startup, so an exact match is tried before parsing each element.
 func listed(list []string, one string, read func([]string) ([]string, error)) bool {
 	if slices.Contains(list, one) {
 		return true
@@ -257,8 +264,8 @@ func listed(list []string, one string, read func([]string) ([]string, error)) bo
 	})
 }
 
-// sameOrigin reports whether an origin is a page served under the host that the request names. Some
-// proxies write the port into Host that its scheme has anyway.
+// sameOrigin reports whether an Origin header matches a Host header. It ignores default ports,
+// which some proxies add to Host.
 func sameOrigin(origin, host string) bool {
 	u, err := url.Parse(origin)
 	return err == nil && (u.Scheme == "http" || u.Scheme == "https") && u.Host != "" &&
@@ -266,7 +273,7 @@ func sameOrigin(origin, host string) bool {
 		strings.EqualFold(withoutPort(u.Scheme, u.Host), withoutPort(u.Scheme, host))
 }
 
-// Reads reports whether a request changes nothing.
+// IsRead reports whether r is a GET or HEAD request.
 func Reads(r *http.Request) bool {
 	return r.Method == http.MethodGet || r.Method == http.MethodHead
 }

@@ -24,35 +24,36 @@ func TestGuardLetsInByHostAndOrigin(t *testing.T) {
 		{"127.1.2.3:8080", "", 200},
 		{"raft.example", "", 200},
 		{"Raft.Example:8080", "", 200},
-		{"evil.example:8080", "", 403}, // a name that was made to point here
+		{"evil.example:8080", "", 403}, // DNS rebinding
 		{"localhost.evil.example:8080", "", 403},
 		{"127.0.0.1.evil.example", "", 403},
-		{"", "", 200}, // HTTP/1.0: no browser leaves it out
+		{"", "", 200}, // HTTP/1.0 client; browsers always send Host
 		{"10.0.0.1:8080", "", 200},
 		{"[fe80::1%eth0]:8080", "", 200},
-		{"0.0.0.0:8080", "", 403}, // the address of no machine
+		{"0.0.0.0:8080", "", 403}, // the wildcard address is not a real host
 		{"[::]:8080", "", 403},
 		{"10.0.0.1:8080", "http://10.0.0.1:8080", 200},
 		{"10.0.0.1:8080", "http://evil.example", 403},
-		{"10.0.0.1:8080", "http://203.0.113.9:8080", 403}, // a foreign page may have no name either
+		// a foreign origin can be an IP address too
+		{"10.0.0.1:8080", "http://203.0.113.9:8080", 403},
 		{"10.0.0.1.evil.example", "", 403},
 		{"raft.example.", "", 200},
 		{"127.0.0.1:8080", "http://127.0.0.1:8080", 200},
 		{"localhost:8080", "http://localhost:8080", 200},
 		{"raft.example", "https://raft.example", 200},
-		{"raft.example:443", "https://raft.example", 200}, // as some proxies write it
+		{"raft.example:443", "https://raft.example", 200}, // some proxies add the default port
 		{"raft.example:443", "http://raft.example", 403},
 		{"raft.example:8080", "http://raft.example", 403},
 		{"127.0.0.1:8080", "https://page.example", 200},
 		{"127.0.0.1:8080", "http://page.example", 403}, // another scheme is another origin
 		{"127.0.0.1:8080", "http://evil.example", 403},
-		{"127.0.0.1:8080", "http://127.0.0.1:9090", 403}, // another port is another page
+		{"127.0.0.1:8080", "http://127.0.0.1:9090", 403}, // a different port is a different origin
 		{"127.0.0.1:8080", "http://localhost:8080", 403},
 		{"127.0.0.1:8080", "null", 403},
 		{"127.0.0.1:8080", "http://127.0.0.1:8080/path", 403},
 		{"127.0.0.1:8080", "http://user@127.0.0.1:8080", 403},
 		{"127.0.0.1:8080", "file://127.0.0.1:8080", 403},
-		{"evil.example", "http://evil.example", 403}, // rebinding, and then its own origin
+		{"evil.example", "http://evil.example", 403}, // DNS rebinding with a matching Origin
 	} {
 		r := httptest.NewRequest("GET", "http://x/", nil)
 		r.Host = test.host
@@ -137,8 +138,8 @@ func TestGuardSaysThatThereIsNoToken(t *testing.T) {
 	}
 }
 
-// TestWhoComesThroughAProxyNeedsTheToken holds that a proxy on this machine, which reaches the loopback
-// address, does not make others clients of this machine.
+// TestProxiedRequestsNeedTheToken checks that a reverse proxy on this machine does not make remote
+// clients count as local.
 func TestWhoComesThroughAProxyNeedsTheToken(t *testing.T) {
 	t.Parallel()
 	g := &authz.Guard{Bind: "127.0.0.1:8080", Hosts: []string{"raft.example"}, Token: "t"}
@@ -150,7 +151,7 @@ func TestWhoComesThroughAProxyNeedsTheToken(t *testing.T) {
 		{"127.0.0.1:8080", "", 200}, {"localhost:8080", "", 200}, {"raft.example", "", 200},
 		{"127.0.0.1:8080", "X-Forwarded-For", 401}, {"localhost", "Forwarded", 401},
 		{"raft.example", "X-Real-IP", 401},
-		{"10.0.0.1", "", 401}, {"", "", 401}, // addresses are let in, but not as this machine
+		{"10.0.0.1", "", 401}, {"", "", 401}, // allowed hosts, but they do not count as local
 	} {
 		for token, want := range map[string]int{"": test.want, "Bearer t": 200} {
 			r := httptest.NewRequest("PUT", "http://x/v1/kv/x", nil)

@@ -10,8 +10,8 @@ import (
 	"github.com/raftarium/raftarium/server/internal/transport/respond"
 )
 
-// fromMember reports whether a request proves the secret, or carries it, as those of older versions
-// and of scripts do.
+// fromMember reports whether a request is authenticated with the cluster secret, either by an HMAC
+// signature or as a bearer token. Older servers and scripts use the bearer token.
 func (g *Guard) fromMember(r *http.Request) bool {
 	if g.proofs.Accepted(r) {
 		return true
@@ -20,13 +20,14 @@ func (g *Guard) fromMember(r *http.Request) bool {
 	return slices.ContainsFunc(g.secrets(), func(secret string) bool { return same(token, secret) })
 }
 
-// certified reports whether a request came with a verified certificate.
+// hasVerifiedCert reports whether the client presented a verified TLS certificate.
 func (g *Guard) certified(r *http.Request) bool {
 	return r.TLS != nil &&
 		(len(r.TLS.VerifiedChains) > 0 || g.Verified && len(r.TLS.PeerCertificates) > 0)
 }
 
-// allowsClientAuth reports whether a request came with a certificate that clients may use.
+// allowsClientAuth reports whether the client presented a certificate whose extended key usage
+// permits client authentication.
 func allowsClientAuth(r *http.Request) bool {
 	if r.TLS == nil || len(r.TLS.PeerCertificates) == 0 {
 		return false
@@ -36,19 +37,20 @@ func allowsClientAuth(r *http.Request) bool {
 		slices.Contains(uses, x509.ExtKeyUsageAny)
 }
 
-// proven returns the request for handlers if its proof is right. Otherwise it has answered with a
-// challenge, and returns nil.
+// authenticate verifies the HMAC signature of r, and returns a copy of r that is marked as
+// authenticated. If verification fails, it responds with status 401 and a challenge, and returns
+// nil.
 func (g *Guard) proven(w http.ResponseWriter, r *http.Request) *http.Request {
 	known := g.checkProof(r)
 	if known == nil && g.Credentials != nil {
-		_ = g.Credentials.Secret.Reload() // the sender may have a new one; errors are logged
+		_ = g.Credentials.Secret.Reload() // the secret may have been rotated; Reload logs errors
 		known = g.checkProof(r)
 	}
 	if known != nil {
 		return known
 	}
 	if r.Body != nil {
-		// The sender gets the answer only when it has sent everything.
+		// Drain the body, because the sender reads the response only after it has finished writing.
 		_, _ = io.Copy(io.Discard, http.MaxBytesReader(w, r.Body, 2*machine.MaxBatchBytes))
 	}
 	w.Header().Set("WWW-Authenticate", g.proofs.Challenge())
@@ -58,7 +60,8 @@ func (g *Guard) proven(w http.ResponseWriter, r *http.Request) *http.Request {
 	return nil
 }
 
-// checkProof returns the request for handlers if it proves one of the valid secrets.
+// checkSignature returns r marked as authenticated if it is signed with any valid secret, and
+// otherwise nil.
 func (g *Guard) checkProof(r *http.Request) *http.Request {
 	for _, secret := range g.secrets() {
 		if known := g.proofs.Check(secret, r); known != nil {

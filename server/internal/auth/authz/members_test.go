@@ -11,8 +11,8 @@ import (
 	"github.com/raftarium/raftarium/server/internal/auth/hmacauth"
 )
 
-// TestAProofOpensWhatTheSecretOpens sends 2 MiB, which only members may, and asks at once where
-// everybody may.
+// TestSignatureGrantsTheSameAccessAsTheSecret sends signed 2 MiB requests, a size that only
+// members may send, to a Member, an Admin and a Client route.
 func TestAProofOpensWhatTheSecretOpens(t *testing.T) {
 	t.Parallel()
 	g := &authz.Guard{Bind: "127.0.0.1:1", Secret: "known to all members"}

@@ -11,13 +11,13 @@ import (
 	"github.com/raftarium/raftarium/server/internal/transport/respond"
 )
 
-// HostNames is documented as server.HostNames.
+// HostNames parses a user-supplied list of host names. See server.HostNames.
 func HostNames(written []string) ([]string, error) { return each(written, hostNamed) }
 
-// PageOrigins is documented as server.PageOrigins.
+// PageOrigins parses a user-supplied list of web origins. See server.PageOrigins.
 func PageOrigins(written []string) ([]string, error) { return each(written, originNamed) }
 
-// each reads every word of every item.
+// parseList splits each item at commas and white space, and parses every resulting word.
 func each(written []string, read func(string) (string, error)) (all []string, err error) {
 	for _, item := range written {
 		for _, word := range strings.FieldsFunc(item, separates) {
@@ -33,7 +33,7 @@ func each(written []string, read func(string) (string, error)) (all []string, er
 
 func separates(r rune) bool { return r == ',' || r == ' ' || r == '\t' || r == '\n' || r == '\r' }
 
-// hostNamed reads one name or address of a host.
+// parseHost extracts the normalized host name or IP address from a host, host:port or URL.
 func hostNamed(word string) (string, error) {
 	host := word
 	if _, rest, found := strings.Cut(host, "://"); found {
@@ -49,7 +49,8 @@ func hostNamed(word string) (string, error) {
 	return name, nil
 }
 
-// notAName says why a text cannot be the name or address of a host; empty if it can.
+// hostError explains why name is not a valid host name or IP address. It returns "" if name is
+// valid.
 func notAName(name string) string {
 	switch name = strings.ToLower(name); {
 	case isAddress(name):
@@ -66,8 +67,8 @@ func notAName(name string) string {
 
 var errOrigin = errors.New("write it with its scheme, such as https://school.example")
 
-// originNamed reads the origin of pages, as browsers send it: in lower case, and without the port
-// that its scheme has anyway.
+// parseOrigin normalizes a web origin to the form that browsers send: lower case, and without the
+// scheme's default port.
 func originNamed(word string) (string, error) {
 	err := errOrigin
 	switch u, wrong := url.Parse(word); {
@@ -89,7 +90,7 @@ func originNamed(word string) (string, error) {
 	return "", fmt.Errorf("%s is not the origin of a page: %w", respond.Quote(word), err)
 }
 
-// withoutPort leaves out the port of a host that a scheme has anyway.
+// trimDefaultPort removes the scheme's default port from host.
 func withoutPort(scheme, host string) string {
 	switch scheme {
 	case "http":

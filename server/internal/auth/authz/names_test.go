@@ -10,13 +10,14 @@ import (
 	"github.com/raftarium/raftarium/server/internal/auth/authz"
 )
 
-// TestNamesAreTakenAsPeopleWriteThem reads names from lists, addresses and error messages.
+// TestNamesAreTakenAsPeopleWriteThem parses host names and origins in the forms that users paste:
+// lists, URLs and text from error messages.
 func TestNamesAreTakenAsPeopleWriteThem(t *testing.T) {
 	t.Parallel()
 	for _, test := range []struct {
 		read    func([]string) ([]string, error)
 		written string
-		want    string // separated by spaces; with a colon first what the error says
+		want    string // space-separated results, or ":" followed by the expected error text
 	}{
 		{authz.HostNames, "school.example", "school.example"},
 		{authz.HostNames, " School.Example. ", "school.example"},
@@ -60,7 +61,8 @@ func TestNamesAreTakenAsPeopleWriteThem(t *testing.T) {
 	}
 }
 
-// TestAGuardReadsNamesItself is for those who make a Guard of their own.
+// TestAGuardReadsNamesItself checks that a Guard built by an embedding program accepts Hosts and
+// Origins that were not normalized.
 func TestAGuardReadsNamesItself(t *testing.T) {
 	t.Parallel()
 	g := &authz.Guard{Bind: "127.0.0.1:8080", Hosts: []string{"x.example, http://School.example:8080/"},
@@ -78,7 +80,7 @@ func TestAGuardReadsNamesItself(t *testing.T) {
 	}
 }
 
-// guarded asks something that answers everybody, behind a guard.
+// guarded sends a request through g to a handler that always succeeds.
 func guarded(g *authz.Guard, method, host string, header ...string) *httptest.ResponseRecorder {
 	r := httptest.NewRequest(method, "http://x/v1/kv/x", nil)
 	r.Host = host
@@ -94,7 +96,8 @@ func guarded(g *authz.Guard, method, host string, header ...string) *httptest.Re
 	return w
 }
 
-// TestARefusalNamesTheFlagThatHelps takes the flag out of each refusal, and starts with it.
+// TestARefusalNamesTheFlagThatHelps extracts the suggested flag from each rejection, and checks
+// that applying it allows the request.
 func TestARefusalNamesTheFlagThatHelps(t *testing.T) {
 	t.Parallel()
 	for _, test := range []struct{ host, origin, flag, value string }{

@@ -9,7 +9,7 @@ import (
 	"github.com/raftarium/raftarium/server/internal/transport/respond"
 )
 
-// rights is what a bearer token allows.
+// rights is the access level of a bearer token.
 type rights uint8
 
 const (
@@ -18,12 +18,12 @@ const (
 	allRights
 )
 
-// rightsOf returns what a bearer token allows. An unknown token makes the guard reload its files,
-// so that a new one works as soon as it is on the disk.
+// rightsOf returns the access level of a bearer token. An unknown token triggers a reload of the
+// credential files, so that a new token works as soon as it is on disk.
 func (g *Guard) rightsOf(token string) rights {
 	known := g.knownRights(token)
 	if known == noRights && token != "" && g.Credentials != nil {
-		_ = g.Credentials.Reload() // it has logged the error
+		_ = g.Credentials.Reload() // Reload logs errors
 		return g.knownRights(token)
 	}
 	return known
@@ -54,23 +54,25 @@ func (g *Guard) secrets() []string {
 	return nil
 }
 
-// ReadOnly reports whether a request, or a token that a viewer sent later, is limited to reads.
+// ReadOnly reports whether the request's bearer token or the token argument is the read-only token.
+// The argument is for browser clients, which send their token after opening the websocket.
 func ReadOnly(g *Guard, r *http.Request, token string) bool {
 	return g.Credentials != nil && g.Credentials.ReadToken.Current() != "" &&
 		(g.rightsOf(bearer(r)) == readRights || g.rightsOf(token) == readRights)
 }
 
-// Carries returns a function that reports whether an Authorization header has one of some tokens.
+// Carries returns a predicate that reports whether an Authorization header contains any of the
+// given bearer tokens.
 func Carries(tokens []string) func(header string) bool {
 	return func(header string) bool { return slices.Contains(tokens, bearerIn(header)) }
 }
 
-// readable lists what the read-only token may GET below /v1/, by the first segment of the path. It
-// is an allow list, so that a new route is closed until it is added here. The pipe is left out
-// because it carries writes too; clients then fall back to plain HTTP.
+// readOnlyPaths lists the first path segments under /v1/ that the read-only token may GET. It is an
+// allow list, so a new route is denied by default. /v1/pipe is omitted because it also carries
+// writes; clients then fall back to plain HTTP.
 var readable = []string{"kv", "ledger", "watch", "status", "groups"}
 
-// readableBy reports whether the read-only token allows a request.
+// allowedReadOnly reports whether the read-only token permits r.
 func readableBy(r *http.Request) bool {
 	if !Reads(r) {
 		return false

@@ -11,16 +11,16 @@ import (
 )
 
 const (
-	minLength   = 16      // characters of a value
+	minLength   = 16      // minimum length of a token or secret
 	maxFileSize = 4 << 10 // bytes
 )
 
-// alsoPrefix marks a further line whose value is accepted too. The mark is required so that a title
+// alsoPrefix marks a line with an additional accepted value. The prefix is required so that a title
 // or a comment in the file never becomes a valid token.
 const alsoPrefix = "also:"
 
-// ReadFile returns the values in a credential file: the one on its first line, followed by those on
-// lines that start with "also:". The result does not depend on the editor that saved the file.
+// ReadFile returns the values in a credential file: the primary value, followed by the values on
+// lines that start with "also:". It tolerates UTF-16, byte-order marks and any line endings.
 func ReadFile(path string) ([]string, error) {
 	f, err := os.Open(path)
 	if err != nil {

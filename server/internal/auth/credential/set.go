@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// Config names the credentials of a server. For each there is a file, a fixed value or neither; see
-// Open.
+// Config specifies a server's credentials. Each credential can be a file, a fixed value or unset;
+// see Open.
 type Config struct {
 	Secret, SecretFile       string
 	Token, TokenFile         string
@@ -18,7 +18,7 @@ type Config struct {
 	Log                      *slog.Logger
 }
 
-// Set is all credentials of a server.
+// Set holds all of a server's credentials.
 type Set struct {
 	Secret    *Source // authenticates members, and allows everything
 	Token     *Source // allows all requests of clients and administrators
@@ -41,7 +41,7 @@ func OpenSet(c Config) (*Set, error) {
 	return &Set{Secret: secret, Token: token, ReadToken: read}, nil
 }
 
-// Reload reads all files again; see Source.Reload.
+// Reload rereads all credential files; see Source.Reload.
 func (s *Set) Reload() error {
 	return errors.Join(s.Secret.Reload(), s.Token.Reload(), s.ReadToken.Reload())
 }

@@ -18,34 +18,35 @@ import (
 // DefaultGrace is how long a replaced value stays valid by default.
 const DefaultGrace = 15 * time.Minute
 
-// settleTime is how long a changed file must keep its contents before they are used. It keeps a
-// file that is being written in place from being read halfway.
+// settleTime is how long a changed file must stay unchanged before its contents are used. This
+// avoids reading a partially written file.
 const settleTime = 50 * time.Millisecond
 
 // Source is one credential. It is safe for concurrent use. A nil Source accepts nothing.
 type Source struct {
-	name  string // for the log
+	name  string // kind of credential, for log messages
 	path  string // empty if the value never changes
 	grace time.Duration
 	log   *slog.Logger
 
-	valid atomic.Pointer[[]string] // listed, followed by replaced; read without the lock
+	valid atomic.Pointer[[]string] // listed values, then replaced values; read without mu
 
 	mu       sync.Mutex
 	listed   []string // the values in the file, the current one first
 	replaced []replaced
 	revoked  []string // values that have become invalid since the last call of Poll
-	problem  string   // the last error, so that it is logged once
+	problem  string   // last error logged, to avoid repeating it
 }
 
-// replaced is a former current value in its grace period.
+// replaced is a previous value that remains valid until its grace period ends.
 type replaced struct {
 	value string
 	until time.Time
 }
 
-// Open returns a Source that follows the file at path. It returns a Source with the fixed value if
-// path is empty, or if the file is a pipe that the caller has already consumed to get the value.
+// Open returns a Source that reloads the file at path when it changes. The Source has the fixed
+// value instead if path is empty, or if path is a named pipe from which the caller has already read
+// value.
 func Open(name, path, value string, grace time.Duration, log *slog.Logger) (*Source, error) {
 	s := &Source{name: name, grace: grace, log: log}
 	if regular(path) {
@@ -85,8 +86,7 @@ func (s *Source) Current() string {
 	return ""
 }
 
-// Accepts reports whether text is a valid value. It takes the same time for all texts of one
-// length.
+// Accepts reports whether text is one of the valid values. It compares in constant time.
 func (s *Source) Accepts(text string) bool {
 	match := 0
 	for _, value := range s.Values() {
@@ -95,8 +95,8 @@ func (s *Source) Accepts(text string) bool {
 	return match == 1
 }
 
-// Reload reads the file again. If the file is missing or invalid, Reload logs that once, returns
-// the error and keeps the present values.
+// Reload rereads the file. If the file is missing or invalid, Reload logs that once, returns the
+// error and keeps the current values.
 func (s *Source) Reload() error {
 	if s == nil || s.path == "" {
 		return nil
@@ -137,8 +137,9 @@ func truncates(part, whole string) bool {
 	return len(part) < len(whole) && strings.HasPrefix(whole, part)
 }
 
-// adopt makes values the listed ones. The previous current value gets a grace period, unless it was
-// only the first part of a slowly written file. A value whose "also:" line was removed gets none.
+// adopt replaces the listed values with those just read from the file. The previous primary value
+// stays valid for the grace period, unless it was a prefix read from a partially written file. A
+// value whose "also:" line was removed is revoked immediately.
 func (s *Source) adopt(values []string) {
 	s.replaced = slices.DeleteFunc(s.replaced, func(r replaced) bool {
 		return slices.Contains(values, r.value)
@@ -159,13 +160,13 @@ func (s *Source) adopt(values []string) {
 	s.log.Info("read a new credential", about...)
 }
 
-// Poll reloads the file and ends the grace periods that are over at now. It returns the values that
-// have become invalid since the last call.
+// Poll reloads the file, and revokes replaced values whose grace period has expired. It returns the
+// values that have become invalid since the last call.
 func (s *Source) Poll(now time.Time) (revoked []string) {
 	if s == nil {
 		return nil
 	}
-	_ = s.Reload() // it has logged the error
+	_ = s.Reload() // Reload logs errors
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for len(s.replaced) > 0 && !now.Before(s.replaced[0].until) {

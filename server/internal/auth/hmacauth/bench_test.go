@@ -6,8 +6,7 @@ import (
 	"testing"
 )
 
-// BenchmarkProof measures what a proof adds to a request: at the server that sends it, and at the
-// one that answers it.
+// BenchmarkProof measures the cost of signing a request and verifying its signature.
 func BenchmarkProof(b *testing.B) {
 	const secret = "known to all members"
 	c, s := &Checker{}, &Signer{Secret: secret}

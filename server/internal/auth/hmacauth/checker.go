@@ -9,28 +9,28 @@ import (
 	"time"
 )
 
-// A challenge is offered for offerTime and accepted for at least as long after that. A new one
-// begins earlier when mostClients have used it.
+// A challenge is offered for challengeLifetime, and remains valid for one more rotation. It is
+// rotated early once maxClients have used it.
 const (
 	offerTime   = 5 * time.Minute
 	mostClients = 1000
 )
 
-// Checker checks the proofs in requests to a server. All clients get the same challenge, so those
-// that know no secret leave nothing in memory. The zero Checker is ready for use.
+// Checker verifies the signatures of incoming requests. All clients share one challenge, so
+// unauthenticated requests allocate no state. The zero value is ready to use.
 type Checker struct {
 	mu          sync.Mutex
 	now, before epoch
 }
 
-// epoch is the time of a challenge, and what was used of it.
+// epoch holds one challenge and the sequence numbers that have been used with it.
 type epoch struct {
 	challenge string
 	began     time.Time
-	used      map[string]*window // by the client's name
+	used      map[string]*window // keyed by client name
 }
 
-// Challenge returns the value of WWW-Authenticate that offers the challenge of now.
+// Challenge returns a WWW-Authenticate header value with the current challenge.
 func (c *Checker) Challenge() string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -38,14 +38,14 @@ func (c *Checker) Challenge() string {
 	return scheme + " challenge=" + c.now.challenge
 }
 
-// accepted is the key under which the context of a request has the Checker that accepted it.
+// acceptedKey is the context key whose value is the Checker that verified the request.
 type accepted struct{}
 
-// Accepted reports whether Check has accepted the proof in a request.
+// Accepted reports whether r was returned by c.Check, and so has a valid signature.
 func (c *Checker) Accepted(r *http.Request) bool { return r.Context().Value(accepted{}) == c }
 
-// Check returns the request for which Accepted is true, or nil if its proof is wrong, was used
-// before or has a challenge that is over.
+// Check verifies the signature of r, and returns a copy of r for which Accepted is true. It returns
+// nil if the signature is invalid or replayed, or if its challenge has expired.
 func (c *Checker) Check(secret string, r *http.Request) *http.Request {
 	if c.Accepted(r) {
 		return r
@@ -61,7 +61,8 @@ func (c *Checker) Check(secret string, r *http.Request) *http.Request {
 	return r.WithContext(context.WithValue(r.Context(), accepted{}, c))
 }
 
-// use takes the number of a claim, which only counts once.
+// consume marks a signature's sequence number as used. It returns false for a replay or an expired
+// challenge.
 func (c *Checker) use(got *claim) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -84,7 +85,8 @@ func (c *Checker) use(got *claim) bool {
 	return w.take(got.n)
 }
 
-// turn begins a new epoch if it is time. The caller holds the lock.
+// rotate starts a new epoch if the current challenge is too old or has too many clients. The caller
+// must hold c.mu.
 func (c *Checker) turn() {
 	age := time.Since(c.now.began)
 	if age < offerTime && len(c.now.used) < mostClients {
@@ -97,16 +99,17 @@ func (c *Checker) turn() {
 	c.now = epoch{rand.Text(), time.Now(), map[string]*window{}}
 }
 
-// windowSize is how many numbers before the highest one can still come. A power of two.
+// windowSize is how far a sequence number may lag the highest one seen and still be accepted. It
+// must be a power of two.
 const windowSize = 4096
 
-// window has the numbers that a client has used.
+// window is a sliding anti-replay window over one client's sequence numbers.
 type window struct {
 	highest uint64
-	used    [windowSize / 64]uint64 // a bit for each number, by its remainder
+	used    [windowSize / 64]uint64 // bitmap, indexed by sequence number modulo windowSize
 }
 
-// take reports whether a number was not used before, and keeps it.
+// accept records n as used. It returns false if n was already used or is older than the window.
 func (w *window) take(n uint64) bool {
 	for range min(windowSize, max(n, w.highest)-w.highest) {
 		w.highest++

@@ -1,15 +1,16 @@
-// Package hmacauth lets a server show others of its cluster that it knows their secret, without
-// sending it. The server that is asked offers a challenge in the header WWW-Authenticate:
+// Package hmacauth implements HMAC challenge-response authentication between cluster members, so
+// that the cluster secret is never sent over the network. The server issues a challenge in the
+// WWW-Authenticate header:
 //
 //	Raftarium challenge=C
 //
-// Each request then has a message authentication code of the challenge, of the method and path, and
-// of a number that this client has not used before:
+// The client then signs each request with an HMAC-SHA256 over the challenge, its own random name,
+// the method, the URI and a sequence number that it has not used before:
 //
 //	Authorization: Raftarium challenge=C, client=NAME, n=1, mac=M
 //
-// So what is seen on the network can be used neither to learn the secret nor to send a request
-// again. Bodies are not protected: against those who can change packets there is TLS.
+// An eavesdropper can therefore neither learn the secret nor replay a request. The body is not
+// signed, so protection against tampering requires TLS.
 package hmacauth
 
 import (
@@ -21,13 +22,13 @@ import (
 	"strings"
 )
 
-// scheme is the name of this authentication in headers.
+// scheme is the HTTP authentication scheme name.
 const scheme = "Raftarium"
 
-// longest bounds a challenge and the name of a client, in bytes.
+// maxFieldLength is the maximum length of a challenge or a client name, in bytes.
 const longest = 64
 
-// claim is what the header Authorization says.
+// signature holds the parameters of an Authorization header.
 type claim struct {
 	challenge string
 	client    string
@@ -35,18 +36,20 @@ type claim struct {
 	mac       string
 }
 
-// sign completes the claim for a request.
+// sign computes the MAC for a request and stores it in c.mac.
 func (c *claim) sign(secret, method, uri string) {
 	b := make([]byte, 0, 512)
 	for _, part := range []string{c.challenge, c.client, method, uri} {
-		b = append(append(b, part...), '\n') // none of them has a line break
+		// no part can contain a newline, so the encoding is unambiguous
+		b = append(append(b, part...), '\n')
 	}
 	h := hmac.New(sha256.New, []byte(secret))
-	_, _ = h.Write(strconv.AppendUint(b, c.n, 10)) // a hash takes everything
+	_, _ = h.Write(strconv.AppendUint(b, c.n, 10)) // hash writes never fail
 	c.mac = base64.RawURLEncoding.EncodeToString(h.Sum(b[:0]))
 }
 
-// header returns the claim as the value of Authorization. Without a challenge it asks for one.
+// header returns the Authorization header value. If c has no challenge, the value is just the
+// scheme name, which asks the server for a challenge.
 func (c *claim) header() string {
 	if c.challenge == "" {
 		return scheme
@@ -55,13 +58,15 @@ func (c *claim) header() string {
 		strconv.FormatUint(c.n, 10) + ", mac=" + c.mac
 }
 
-// parameters returns what follows the scheme in a header; ok is false for another scheme.
+// parameters returns the part of a header value after the scheme name. ok is false if the header
+// uses a different scheme.
 func parameters(header string) (rest string, ok bool) {
 	name, rest, _ := strings.Cut(header, " ")
 	return rest, strings.EqualFold(name, scheme)
 }
 
-// readClaim reads what header wrote. What is malformed proves nothing.
+// parseSignature parses the parameters of an authentication header. Malformed input yields a
+// signature that fails verification.
 func readClaim(text string) (c claim) {
 	for part := range strings.SplitSeq(text, ",") {
 		name, value, _ := strings.Cut(strings.TrimSpace(part), "=")
@@ -71,7 +76,7 @@ func readClaim(text string) (c claim) {
 		case "client":
 			c.client = value
 		case "n":
-			c.n, _ = strconv.ParseUint(value, 10, 64) // 0 is never used
+			c.n, _ = strconv.ParseUint(value, 10, 64) // 0 is never accepted
 		case "mac":
 			c.mac = value
 		}
@@ -79,8 +84,8 @@ func readClaim(text string) (c claim) {
 	return c
 }
 
-// Offered returns the challenge in the header of an answer; empty if there is none, as from servers
-// of older versions.
+// ChallengeIn returns the challenge in a response's headers. It returns "" if there is none, as
+// with older servers.
 func Offered(h http.Header) string {
 	for _, line := range h.Values("WWW-Authenticate") {
 		if text, ok := parameters(line); ok {
@@ -92,7 +97,8 @@ func Offered(h http.Header) string {
 	return ""
 }
 
-// Tried reports whether a request has a proof, right or wrong, or asks for a challenge.
+// UsesScheme reports whether r's Authorization header uses this package's scheme. It does not
+// verify the signature.
 func Tried(r *http.Request) bool {
 	_, ok := parameters(r.Header.Get("Authorization"))
 	return ok

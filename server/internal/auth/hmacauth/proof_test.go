@@ -17,7 +17,8 @@ import (
 
 const secret = "known to all members"
 
-// node is a server that lets in what proves the secret, and keeps the requests that it saw.
+// node is a test server that accepts correctly signed requests, and records the requests it
+// receives.
 type node struct {
 	checker atomic.Pointer[hmacauth.Checker]
 	refused atomic.Int64
@@ -32,7 +33,7 @@ func newNode() *node {
 	return n
 }
 
-// restart forgets everything, as the end of a process does.
+// restart discards the node's challenges, as a process restart would.
 func (n *node) restart() { n.checker.Store(&hmacauth.Checker{}) }
 
 func (n *node) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -48,7 +49,7 @@ func (n *node) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// again sends the last request once more, as somebody does who has recorded it.
+// replay resends the last recorded request, after applying change to it.
 func (n *node) again(change func(r *http.Request)) int {
 	r := n.seen[len(n.seen)-1].Clone(n.seen[0].Context())
 	change(r)
@@ -57,7 +58,7 @@ func (n *node) again(change func(r *http.Request)) int {
 	return w.Code
 }
 
-// serve starts a node, and returns its address and a client that proves a secret.
+// serve starts a server, and returns its URL and a client that signs requests with s.
 func serve(t *testing.T, h http.Handler, s *hmacauth.Signer) (string, *http.Client) {
 	web := httptest.NewServer(h)
 	c := &http.Client{Transport: s.Over(&http.Transport{MaxIdleConnsPerHost: 64})}
@@ -146,7 +147,7 @@ func TestAWrongSecretIsRefused(t *testing.T) {
 	}
 }
 
-// aside is a transport for which a handler answers, without a network.
+// inProcess is a transport that calls a handler directly, without a network.
 type aside struct{ http.Handler }
 
 func (a aside) RoundTrip(r *http.Request) (*http.Response, error) {
@@ -160,7 +161,8 @@ func (a aside) RoundTrip(r *http.Request) (*http.Response, error) {
 	return w.Result(), nil
 }
 
-// TestAChallengeEnds has three requests recorded that never arrived.
+// TestAChallengeEnds checks that a signed request that was never delivered stops being valid when
+// its challenge expires.
 func TestAChallengeEnds(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -189,7 +191,8 @@ func TestAChallengeEnds(t *testing.T) {
 	})
 }
 
-// TestManyRequestsAtOnce has a server that restarts meanwhile. Each request is done once.
+// TestManyRequestsAtOnce restarts the server during concurrent requests, and checks that each
+// request is handled exactly once.
 func TestManyRequestsAtOnce(t *testing.T) {
 	t.Parallel()
 	n := newNode()
@@ -213,7 +216,8 @@ func TestManyRequestsAtOnce(t *testing.T) {
 	}
 }
 
-// TestOnlyAnOlderServerGetsTheSecret has servers that answer a proof without a challenge.
+// TestOnlyAnOlderServerGetsTheSecret uses servers that reject a signature without offering a
+// challenge.
 func TestOnlyAnOlderServerGetsTheSecret(t *testing.T) {
 	t.Parallel()
 	var got []string

@@ -9,35 +9,35 @@ import (
 	"sync"
 )
 
-// Signer proves the secret in the requests of a server. Its fields must be set before the first
-// use.
+// Signer signs outgoing requests with the cluster secret. Its exported fields must be set before
+// first use.
 type Signer struct {
 	Secret string
-	// Secrets replaces Secret if it is not nil. It returns the valid secrets, the newest first.
-	// During a rotation another server may know only one of them, so each is tried.
+	// Secrets, if not nil, overrides Secret. It returns the valid secrets, newest first. Each is
+	// tried in turn, because during a rotation the other server may accept only one of them.
 	Secrets func() []string
-	// NeedsSecret reports whether the server at host:port has a version without proofs, to which
-	// the secret itself must be sent. Nil means that none does.
+	// NeedsSecret reports whether the server at host:port predates HMAC authentication, and must be
+	// sent the secret as a bearer token. If it is nil, the secret is never sent.
 	NeedsSecret func(address string) bool
 
 	mu    sync.Mutex
 	known map[string]*challenge // by host:port
-	// fallback has the secret that a server accepted after it had refused another, by host:port.
+	// fallback maps host:port to the secret that the server accepted after rejecting another.
 	fallback map[string]string
 }
 
-// mostKnown bounds the servers of which the challenge is kept.
+// maxCached is the maximum number of servers whose challenge or preferred secret is cached.
 const mostKnown = 1000
 
-// challenge is what a server has offered.
+// challenge is the cached challenge of one server address.
 type challenge struct {
 	text   string
-	client string // the name under which it is used here: a server may have several addresses
-	n      uint64 // the last number that was used with it
+	client string // random per address, because one server may have several addresses
+	n      uint64 // last sequence number used
 }
 
-// Over returns a transport that sends requests with a proof. If a server offers a new challenge, or
-// refuses one of several secrets, it sends the request again. Without a secret it returns t.
+// Over wraps t in a transport that signs requests. It retries a request if the server issues a new
+// challenge or rejects one of several secrets. If no secret is configured, Over returns t.
 func (s *Signer) Over(t *http.Transport) http.RoundTripper {
 	if s.Secret == "" && s.Secrets == nil {
 		return t
@@ -45,7 +45,7 @@ func (s *Signer) Over(t *http.Transport) http.RoundTripper {
 	return &transport{t, s}
 }
 
-// transport also has the other methods of http.Transport, for the client's CloseIdleConnections.
+// transport embeds http.Transport so that http.Client.CloseIdleConnections still works.
 type transport struct {
 	*http.Transport
 	signer *Signer
@@ -71,14 +71,15 @@ func refused(resp *http.Response, err error) bool {
 	return err == nil && resp.StatusCode == http.StatusUnauthorized
 }
 
-// send sends a request with the proof of one secret.
+// send sends a request signed with one secret, and retries once if the server issues a challenge.
 func (t *transport) send(r *http.Request, secret string) (*http.Response, error) {
 	s, addr := t.signer, r.URL.Host
 	c := s.claim(r, secret)
 	if c.challenge == "" && r.ContentLength != 0 && s.needsSecret(addr) {
-		// Such a server may close the connection before it has read the whole body, and its answer
-		// is lost. Requests without a body, which open the connections between servers, notice when
-		// it has another version.
+		// Send the bearer token right away. An older server may reject a signed request and close
+		// the connection before reading the body, which loses its response. Requests without a
+		// body, such as peer dials, still try HMAC first and so detect when the server has been
+		// upgraded.
 		return t.Transport.RoundTrip(with(r, "Bearer "+secret))
 	}
 	resp, err := t.Transport.RoundTrip(with(r, c.header()))
@@ -102,8 +103,8 @@ func (t *transport) send(r *http.Request, secret string) (*http.Response, error)
 	return t.Transport.RoundTrip(with(again, c.header()))
 }
 
-// rewind returns a copy of a refused request that can be sent again, and discards the response. It
-// returns nil, and leaves the response alone, if the body cannot be read a second time.
+// rewind returns a copy of a rejected request that can be resent, and discards the response. If the
+// request body cannot be read again, it returns nil and leaves the response untouched.
 func rewind(r *http.Request, resp *http.Response) *http.Request {
 	again := *r
 	if r.Body != nil && r.Body != http.NoBody {
@@ -115,7 +116,8 @@ func rewind(r *http.Request, resp *http.Response) *http.Request {
 			return nil
 		}
 	}
-	_, _ = io.CopyN(io.Discard, resp.Body, 4<<10) // so that the connection can be used again
+	// drain the body so that the connection can be reused
+	_, _ = io.CopyN(io.Discard, resp.Body, 4<<10)
 	_ = resp.Body.Close()
 	return &again
 }
@@ -149,8 +151,8 @@ func (s *Signer) needsSecret(addr string) bool {
 	return s.NeedsSecret != nil && s.NeedsSecret(addr)
 }
 
-// with returns a request with another header Authorization. A transport must not change the
-// original.
+// withAuthorization returns a copy of r with the given Authorization header. A RoundTripper must
+// not modify the original request.
 func with(r *http.Request, authorization string) *http.Request {
 	r = r.WithContext(r.Context())
 	r.Header = maps.Clone(r.Header)
@@ -161,7 +163,8 @@ func with(r *http.Request, authorization string) *http.Request {
 	return r
 }
 
-// claim returns the proof for a request. It has no challenge if the server has offered none yet.
+// sign returns the signature for a request. The signature is empty if the server has not issued a
+// challenge yet.
 func (s *Signer) claim(r *http.Request, secret string) (c claim) {
 	s.mu.Lock()
 	known := s.known[r.URL.Host]
@@ -180,8 +183,8 @@ func (s *Signer) claim(r *http.Request, secret string) (c claim) {
 	return c
 }
 
-// learn takes the challenge that a server has offered in the place of the one that was used. If
-// another request has brought a newer one meanwhile, that is kept.
+// updateChallenge replaces the cached challenge for addr with the one just offered. It does nothing
+// if a concurrent request has already replaced the challenge that was used.
 func (s *Signer) learn(addr, used, offered string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -19,20 +19,21 @@ import (
 	"github.com/raftarium/raftarium/store"
 )
 
-// Authority signs certificates. Its own and its key are in the files ca.crt and ca.key.
+// Authority is a certificate authority (CA), stored in the files ca.crt and ca.key.
 type Authority struct {
 	dir  string
 	cert *x509.Certificate
 	key  any
 }
 
-// authorityTime is how long the certificate of a new authority is valid.
+// caValidity is how long a new CA certificate is valid.
 const authorityTime = 10 * 365 * 24 * time.Hour
 
-// early is how long before it was made a certificate is valid: clocks of machines differ.
+// backdate is how far NotBefore is set in the past, to tolerate clock skew between machines.
 const early = time.Hour
 
-// OpenAuthority opens the authority in a directory, or makes one. made reports which.
+// OpenAuthority loads the CA in dir, or creates one if there is none. created reports whether the
+// CA is new.
 func OpenAuthority(dir string) (a *Authority, made bool, err error) {
 	files := Files{Cert: filepath.Join(dir, "ca.crt"), Key: filepath.Join(dir, "ca.key")}
 	pair, err := files.pair()
@@ -62,8 +63,8 @@ func OpenAuthority(dir string) (a *Authority, made bool, err error) {
 	return a, true, a.issue(template, "ca", authorityTime)
 }
 
-// Issue makes a certificate for names and addresses of one machine, and its key. They are written
-// to NAME.crt and NAME.key, in place of older ones.
+// Issue creates a key and a certificate for the given host names and IP addresses. It writes them
+// to NAME.key and NAME.crt, replacing any existing files.
 func (a *Authority) Issue(name string, hosts []string, valid time.Duration) error {
 	template := &x509.Certificate{Subject: pkix.Name{CommonName: hosts[0]},
 		KeyUsage:    x509.KeyUsageDigitalSignature,
@@ -78,7 +79,8 @@ func (a *Authority) Issue(name string, hosts []string, valid time.Duration) erro
 	return a.issue(template, name, valid)
 }
 
-// issue signs a certificate and writes it. The first one is that of the authority.
+// issue generates a key, signs a certificate for it, and writes both files. If the Authority has no
+// certificate yet, the new one is self-signed and becomes the CA certificate.
 func (a *Authority) issue(template *x509.Certificate, name string, valid time.Duration) error {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
@@ -102,7 +104,8 @@ func (a *Authority) issue(template *x509.Certificate, name string, valid time.Du
 	if err != nil {
 		return err
 	}
-	// The key comes first: a server that reads both between the two writes keeps the old pair.
+	// Write the key first. A server that reloads between the two writes sees a mismatched pair and
+	// keeps using its old certificate.
 	for _, f := range []struct {
 		end, kind string
 		mode      os.FileMode

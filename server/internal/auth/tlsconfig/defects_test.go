@@ -118,7 +118,7 @@ func TestAServerOnlyCertificateMustStillBeSignedByTheAuthority(t *testing.T) {
 	if _, err := talk(t, server, server.Client); err != nil {
 		t.Errorf("a member is refused: %v", err)
 	}
-	// The other authority has the same name, so the client does present its certificate.
+	// The other CA has the same subject name, so the client does present its certificate.
 	stranger, err := filesOf(tlstest.Authority(t).Issue(t), ca).Client()
 	if err != nil {
 		t.Fatal(err)

@@ -7,10 +7,11 @@ import (
 	"net/http"
 )
 
-// Config returns how the next connection is encrypted. A nil one stands for no encryption.
+// Config returns the TLS configuration for the next outgoing connection. A nil Config means plain
+// HTTP.
 type Config func() *tls.Config
 
-// URL returns the address of a path at host:port.
+// URL returns the URL of path at addr, with the https scheme unless c is nil.
 func (c Config) URL(addr, path string) string {
 	if c == nil {
 		return "http://" + addr + path
@@ -18,7 +19,7 @@ func (c Config) URL(addr, path string) string {
 	return "https://" + addr + path
 }
 
-// Apply lets a transport encrypt its connections. DialContext must be set before.
+// Apply configures t to use TLS. If t needs a custom DialContext, set it before calling Apply.
 func (c Config) Apply(t *http.Transport) {
 	if c == nil {
 		return
@@ -40,7 +41,7 @@ func (c Config) Apply(t *http.Transport) {
 		config.ServerName = host
 		conn := tls.Client(plain, config)
 		if err := conn.HandshakeContext(ctx); err != nil {
-			_ = plain.Close() // the first error is the one to tell
+			_ = plain.Close() // report the handshake error instead
 			return nil, err
 		}
 		return conn, nil

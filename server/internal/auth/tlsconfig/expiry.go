@@ -7,18 +7,18 @@ import (
 	"time"
 )
 
-// WarnBefore is how long before its expiry a certificate causes warnings. Automatic renewal, as by
-// ACME clients, has happened by then.
+// WarnBefore is how long before a certificate expires the warnings start. ACME clients and similar
+// tools normally renew a certificate earlier than that.
 const WarnBefore = 14 * 24 * time.Hour
 
-// Expires returns when the present certificate expires.
+// Expires returns when the current certificate expires.
 func (i *Identity) Expires() time.Time { return i.present().leaf.NotAfter }
 
-// AuthorityExpires returns when the first authority in the certificate's chain expires. It returns
-// the zero time if Files.CA names no such authority.
+// AuthorityExpires returns the earliest expiry of the CA certificates in the chain. It returns the
+// zero time if Files.CA contains no CA for the certificate.
 func (i *Identity) AuthorityExpires() time.Time { return i.present().authorityExpiry }
 
-// Expired returns an error if the present certificate or its authority has expired.
+// Expired returns an error if the current certificate or its CA has expired.
 func (i *Identity) Expired() error {
 	c := i.present()
 	if at := c.authorityExpiry; !at.IsZero() && time.Now().After(at) {
@@ -28,8 +28,8 @@ func (i *Identity) Expired() error {
 	return checkDates("the certificate of this server", c.leaf)
 }
 
-// ExpiryWarning describes a certificate that has expired at now, or will within WarnBefore. It
-// returns "" otherwise. subject starts the sentence.
+// ExpiryWarning returns a message if a certificate has expired or will expire within WarnBefore,
+// and "" otherwise. The message starts with subject.
 func ExpiryWarning(subject string, expiry, now time.Time) string {
 	left := expiry.Sub(now)
 	switch {
@@ -44,9 +44,9 @@ func ExpiryWarning(subject string, expiry, now time.Time) string {
 	return fmt.Sprintf("%s expires on %s, in %d days", subject, day(expiry), left/(24*time.Hour))
 }
 
-// reminder is the state of the log lines about one certificate.
+// reminder rate-limits the expiry warnings for one certificate.
 type reminder struct {
-	expiry time.Time // that the last line was about
+	expiry time.Time // expiry time reported by the last warning
 	next   time.Time
 }
 

@@ -1,5 +1,6 @@
-// Package tlsconfig encrypts connections with TLS. It reads certificates from files, again when
-// these change (identity.go), and makes certificates for tests and private clusters (authority.go).
+// Package tlsconfig builds TLS configurations for servers and clients from PEM files. A server's
+// Identity reloads its certificates when the files change, and warns before they expire. Authority
+// is a minimal CA that issues certificates for tests and private clusters.
 package tlsconfig
 
 import (
@@ -12,17 +13,16 @@ import (
 	"time"
 )
 
-// Files are the paths of what a server or a client proves itself with, and of the authorities that
-// it trusts, all in PEM form.
+// Files holds the paths of the PEM files that configure TLS for a server or a client.
 type Files struct {
-	Cert string // its certificate, followed by those of intermediate authorities
-	Key  string // the private key of it
-	CA   string // the certificates of the authorities; empty for those of the system
+	Cert string // the certificate, followed by any intermediate certificates
+	Key  string // the certificate's private key
+	CA   string // trusted CA certificates; empty for the system roots
 }
 
-// FileError says what is wrong with one of the files.
+// FileError reports that a certificate, key or CA file is unusable.
 type FileError struct {
-	Part string // cert, key or ca, as in the flags
+	Part string // "cert", "key" or "ca", matching the flag name
 	Path string
 	Err  error
 }
@@ -30,39 +30,40 @@ type FileError struct {
 // Error implements error.
 func (e *FileError) Error() string { return e.Path + ": " + e.Err.Error() }
 
-// Unwrap returns the reason.
+// Unwrap returns the underlying error.
 func (e *FileError) Unwrap() error { return e.Err }
 
-// lookTime is how often the files are looked at, at most.
+// checkInterval is the minimum time between checks for changed files.
 const lookTime = time.Second
 
-// Identity is what the files hold. It is safe for concurrent use.
+// Identity is a server's TLS certificate and trusted CAs, reloaded when their files change. It is
+// safe for concurrent use.
 type Identity struct {
 	files   Files
 	require bool
 	log     *slog.Logger
 
-	reminders [2]reminder // of the certificate and of its authority; they belong to Poll
+	reminders [2]reminder // for the certificate and its CA; used only by Poll
 
 	mu      sync.Mutex
-	host    string // that certificates must be for; see Names
+	host    string // name that the certificate must cover, if not empty
 	looked  time.Time
-	stamp   string // of the files that were read last, good or not
-	problem string // why those cannot be used; empty if they can
+	stamp   string // fingerprint of the files at the last load attempt
+	problem string // error from the last load attempt, or empty
 	now     *configs
 }
 
-// configs are for the two ends of connections. They are not changed.
+// configs holds the immutable server and client configurations from one load of the files.
 type configs struct {
 	server          *tls.Config
-	client          func() *tls.Config // lazy, because loading the system's authorities is slow
+	client          func() *tls.Config // lazy, because loading the system roots is slow
 	leaf            *x509.Certificate
 	authorityExpiry time.Time
 }
 
-// Load reads the files of a server. Without CA it asks no client for a certificate, and verifies
-// other servers with the system's authorities. With require it refuses clients that have no
-// certificate. The error is a *FileError.
+// Load reads a server's TLS files. If files.CA is empty, the server requests no client certificates
+// and verifies peers against the system roots. If require is true, it rejects clients without a
+// certificate. Any error is a *FileError.
 func Load(files Files, require bool, log *slog.Logger) (*Identity, error) {
 	i := &Identity{files: files, require: require, log: log}
 	i.looked, i.stamp = time.Now(), files.stamp()
@@ -78,25 +79,26 @@ func (i *Identity) Server() *tls.Config {
 	}}
 }
 
-// Client returns the present configuration for a connection to another server.
+// Client returns the current configuration for dialing another server.
 func (i *Identity) Client() *tls.Config { return i.present().client() }
 
-// present returns what the files hold by now.
+// current returns the current configurations, after reloading the files if they have changed.
 func (i *Identity) present() *configs {
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	if time.Since(i.looked) >= lookTime {
 		i.looked = time.Now()
-		// Files that were refused are read again, because a certificate may become valid.
+		// Retry rejected files even if they are unchanged, because a certificate's validity period
+		// may have started since.
 		if i.problem != "" || i.files.stamp() != i.stamp {
-			_ = i.reload() // it has logged the error
+			_ = i.reload() // reload logs errors
 		}
 	}
 	return i.now
 }
 
-// Reload reads the files now. If they cannot be used, it logs that once and returns the error, and
-// the previous certificates stay in use.
+// Reload rereads the files immediately. If they are unusable, it logs that once, returns the error
+// and keeps the previous certificates.
 func (i *Identity) Reload() error {
 	i.mu.Lock()
 	defer i.mu.Unlock()
@@ -123,7 +125,7 @@ func (i *Identity) reload() error {
 	return nil
 }
 
-// stamp changes when one of the files does.
+// fingerprint returns a string that changes when the size or modification time of any file does.
 func (f *Files) stamp() (stamp string) {
 	for _, path := range []string{f.Cert, f.Key, f.CA} {
 		if info, err := os.Stat(path); err == nil {
@@ -133,7 +135,7 @@ func (f *Files) stamp() (stamp string) {
 	return stamp
 }
 
-// read reads all files and checks that they fit together.
+// read loads all files and verifies that the key, certificate and CA match.
 func (i *Identity) read() (*configs, error) {
 	pair, err := i.files.validPair()
 	if err != nil {
@@ -170,8 +172,9 @@ func (i *Identity) read() (*configs, error) {
 	return c, nil
 }
 
-// systemAnd returns the system's authorities and the server's own certificate. Whoever presents
-// that one has its key, as when all servers share a certificate.
+// systemRootsWith returns the system roots plus the server's own certificate. Trusting that
+// certificate is safe, because a peer that presents it must hold the same private key. This
+// supports clusters in which all servers share one certificate.
 func systemAnd(own *x509.Certificate) *x509.CertPool {
 	roots, err := x509.SystemCertPool()
 	if err != nil {
@@ -193,8 +196,8 @@ func (f *Files) validPair() (*tls.Certificate, error) {
 	return pair, nil
 }
 
-// Names returns an error if the certificate is not for a host, a name or an address. Otherwise
-// later certificates must be for that host too.
+// Names returns an error if the certificate is not valid for host, which is a name or an IP
+// address. On success, reloaded certificates must also be valid for that host.
 func (i *Identity) Names(host string) error {
 	i.mu.Lock()
 	defer i.mu.Unlock()
@@ -218,8 +221,8 @@ func (i *Identity) checkHost(leaf *x509.Certificate) error {
 	return nil
 }
 
-// Client returns the configuration of a client that trusts the authorities in CA, and shows its
-// certificate where a server asks for one. Cert and Key may be empty. The error is a *FileError.
+// Client returns a client configuration that trusts f.CA and presents f.Cert if the server requests
+// a certificate. Cert and Key may be empty. Any error is a *FileError.
 func (f Files) Client() (*tls.Config, error) {
 	roots, err := Authorities(f.CA)
 	if err != nil {

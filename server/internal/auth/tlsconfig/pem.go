@@ -12,14 +12,14 @@ import (
 	"github.com/raftarium/raftarium/raft/textfile"
 )
 
-// readPEM returns the blocks of a PEM file, whichever editor saved it. It tolerates UTF-16, any
-// line ends, indentation, and the byte-order marks and missing line ends of concatenated files.
+// readPEM returns the blocks of a PEM file. It tolerates UTF-16, any line endings, indentation, and
+// the byte-order marks and missing newlines that result from concatenating files.
 func readPEM(part, path string) ([]*pem.Block, error) {
 	b, err := os.ReadFile(path)
 	if err != nil {
 		var pathErr *os.PathError
 		if errors.As(err, &pathErr) {
-			err = pathErr.Err // a FileError has the path already
+			err = pathErr.Err // FileError already includes the path
 		}
 		return nil, &FileError{part, path, err}
 	}
@@ -103,7 +103,8 @@ func checkKey(blocks []*pem.Block) error {
 	return errors.New("it holds no private key")
 }
 
-// Authorities reads the certificates of authorities; nil, for those of the system, without a path.
+// Authorities reads a pool of CA certificates. If path is empty it returns nil, which selects the
+// system roots.
 func Authorities(path string) (*x509.CertPool, error) {
 	if path == "" {
 		return nil, nil

@@ -17,7 +17,7 @@ import (
 
 const valid = 24 * time.Hour
 
-// made makes an authority and a certificate for 127.0.0.1.
+// issueFiles creates a CA and a certificate for 127.0.0.1.
 func made(t *testing.T) (dir string, files Files) {
 	t.Helper()
 	dir = t.TempDir()
@@ -35,8 +35,7 @@ func made(t *testing.T) (dir string, files Files) {
 		CA: filepath.Join(dir, "ca.crt")}
 }
 
-// talk serves one connection with one identity, connects with another, and returns the name of the
-// server's certificate.
+// handshake connects a client to a TLS server, and returns the names in the server's certificate.
 func talk(t *testing.T, server *Identity, client Config) (names []string, err error) {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
@@ -65,7 +64,8 @@ func talk(t *testing.T, server *Identity, client Config) (names []string, err er
 	return resp.TLS.PeerCertificates[0].DNSNames, nil
 }
 
-// TestCertificatesAreReadAgain replaces those of a running server, by good ones and by none.
+// TestCertificatesAreReadAgain replaces a running server's certificate files, first with valid
+// files and then with invalid ones.
 func TestCertificatesAreReadAgain(t *testing.T) {
 	dir, files := made(t)
 	var said bytes.Buffer
@@ -82,7 +82,7 @@ func TestCertificatesAreReadAgain(t *testing.T) {
 	}
 	has := func(want string) {
 		t.Helper()
-		i.looked = time.Time{} // so that it looks at the files now
+		i.looked = time.Time{} // force a check for changed files
 		if names, err := talk(t, i, i.Client); err != nil || names[0] != want {
 			t.Errorf("it shows %v, not %s: %v", names, want, err)
 		}
@@ -105,7 +105,8 @@ func TestCertificatesAreReadAgain(t *testing.T) {
 	has("new.example")
 }
 
-// TestStrangersAreRefused has clients and servers of another authority, and without a certificate.
+// TestStrangersAreRefused covers clients and servers that have a certificate from another CA, or no
+// certificate.
 func TestStrangersAreRefused(t *testing.T) {
 	_, files := made(t)
 	_, others := made(t)

@@ -11,8 +11,8 @@ import (
 	"time"
 )
 
-// checkDates returns an error if a certificate has expired or is not valid yet. subject starts the
-// sentence.
+// checkDates returns an error if a certificate has expired or is not valid yet. The error message
+// starts with subject.
 func checkDates(subject string, c *x509.Certificate) error {
 	switch now := time.Now(); {
 	case now.After(c.NotAfter):
@@ -26,7 +26,7 @@ func checkDates(subject string, c *x509.Certificate) error {
 
 func day(t time.Time) string { return t.UTC().Format("2006-01-02 15:04 UTC") }
 
-// checkName returns an error if a certificate is not for a host, which is a name or an address.
+// checkName returns an error if a certificate is not valid for a host name or IP address.
 func checkName(subject string, c *x509.Certificate, host string) error {
 	if c.VerifyHostname(host) == nil {
 		return nil
@@ -42,7 +42,8 @@ func checkName(subject string, c *x509.Certificate, host string) error {
 	return fmt.Errorf("%s is for %v, and not for %s", subject, names, host)
 }
 
-// verifyChain verifies a certificate, which is followed by its intermediates, for any of some uses.
+// verifyChain verifies certs[0] for any of the given key usages. The remaining certificates are
+// intermediates.
 func verifyChain(certs []*x509.Certificate, roots *x509.CertPool,
 	uses ...x509.ExtKeyUsage) ([][]*x509.Certificate, error) {
 	intermediates := x509.NewCertPool()
@@ -53,8 +54,8 @@ func verifyChain(certs []*x509.Certificate, roots *x509.CertPool,
 		KeyUsages: uses})
 }
 
-// verifyOwn returns an error if clients that trust roots would refuse a server's certificate.
-// Otherwise it returns when the first of the authorities above the certificate expires.
+// verifyOwn returns an error if clients that trust roots would reject this server's certificate.
+// Otherwise it returns the earliest expiry of the CA certificates in the chain.
 func verifyOwn(pair *tls.Certificate, roots *x509.CertPool) (expiry time.Time, err error) {
 	certs := []*x509.Certificate{pair.Leaf}
 	for _, der := range pair.Certificate[1:] {
@@ -74,7 +75,7 @@ func verifyOwn(pair *tls.Certificate, roots *x509.CertPool) (expiry time.Time, e
 	}
 	for _, chain := range chains { // one valid chain is enough, so the longest-lived one counts
 		if len(chain) == 1 {
-			continue // the certificate is its own authority
+			continue // the certificate is itself a trusted root
 		}
 		first := slices.MinFunc(chain[1:], func(a, b *x509.Certificate) int {
 			return a.NotAfter.Compare(b.NotAfter)
@@ -86,9 +87,10 @@ func verifyOwn(pair *tls.Certificate, roots *x509.CertPool) (expiry time.Time, e
 	return expiry, nil
 }
 
-// verifyClient returns a tls.Config.VerifyConnection that accepts what crypto/tls would, and also
-// certificates for serverAuth alone. Public authorities issue no others, and members present their
-// server certificates to each other. Package guard accepts those only together with the secret.
+// verifyClient returns a tls.Config.VerifyConnection callback that verifies client certificates.
+// Unlike crypto/tls, it also accepts certificates that allow only serverAuth, because public CAs
+// issue no others and members use their server certificates to dial each other. Package authz
+// accepts such a certificate only together with the cluster secret.
 func verifyClient(roots *x509.CertPool) func(tls.ConnectionState) error {
 	return func(state tls.ConnectionState) error {
 		if len(state.PeerCertificates) == 0 {
@@ -100,8 +102,8 @@ func verifyClient(roots *x509.CertPool) func(tls.ConnectionState) error {
 	}
 }
 
-// Explain returns in plain words why the certificate of a server was refused, if the cause is its
-// dates or its names. It returns nil for all other errors.
+// Explain returns a more readable error if a server's certificate was rejected because of its
+// validity period or its names. It returns nil for all other errors.
 func Explain(err error) error {
 	var invalid x509.CertificateInvalidError
 	var name x509.HostnameError
@@ -115,7 +117,7 @@ func Explain(err error) error {
 		if why := checkDates(subject, invalid.Cert); why != nil {
 			return why
 		}
-		return invalid // it has become valid since
+		return invalid // the certificate has become valid since the handshake
 	case errors.As(err, &name) && name.Certificate != nil:
 		return checkName("its certificate", name.Certificate, name.Host)
 	}

@@ -1,5 +1,6 @@
-// Package history keeps the last important events of a server or of a cluster: elections, members,
-// faults, trouble with the disk. A page that is opened after something went wrong begins with them.
+// Package history keeps a ring buffer of recent important events, such as elections, membership
+// changes, faults and disk problems. A browser client that connects after an incident can then
+// still see what happened.
 package history
 
 import (
@@ -13,60 +14,61 @@ import (
 	"github.com/raftarium/raftarium/raft/world"
 )
 
-// The bounds of a ring: how many events it keeps, and how many repetitions of an attempt it looks
-// back over.
+// maxEvents is the capacity of a Ring. repeatWindow is how many of the newest events are searched
+// for an earlier occurrence of a repeated event.
 const (
 	mostEvents = 250
 	lookBack   = 16
 )
 
-// What is told twice, by a server and by whoever did it to it, is told within that time.
+// duplicateWindow is the maximum time between two reports of the same injected fault, one from the
+// affected server and one from the process that injected it.
 const together = raft.Second
 
-// Event is an important event in words. Its JSON is in the data directory and on its way to pages,
-// so fields only come to it, and keep their meaning.
+// Event is a human-readable record of an important event. Its JSON form is stored on disk and sent
+// to browsers, so fields may be added but never removed or redefined.
 type Event struct {
 	ID      ID          `json:"id"`
 	At      raft.Time   `json:"at"`             // microseconds since 1970
-	Node    raft.NodeID `json:"node,omitempty"` // that it is about; 0 for none, or several
-	Icon    string      `json:"icon"`           // as world.Icon returns it
-	Text    string      `json:"text"`           // as world.Sentence returns it
+	Node    raft.NodeID `json:"node,omitempty"` // the server concerned; 0 for none or several
+	Icon    string      `json:"icon"`           // from world.Icon
+	Text    string      `json:"text"`           // from world.Sentence
 	Section string      `json:"section,omitempty"`
 	Term    raft.Term   `json:"term,omitempty"`
-	// Times is how often an attempt was made, if more than once. Last is when it was made last, and
-	// LastID the id of that event.
+	// Times counts the occurrences of a repeated event, and is 0 if it occurred once. Last and
+	// LastID are the time and ID of the latest occurrence.
 	Times  int       `json:"times,omitempty"`
 	Last   raft.Time `json:"last,omitempty"`
 	LastID ID        `json:"lastId,omitzero"`
 
-	change uint64 // by which it came to be as it is
+	change uint64 // value of Ring.version when this event was last modified
 }
 
-// ID is the id of an event of the trace: its node, its incarnation, its number.
+// ID is a trace.EventID in compact form: node, boot number and sequence number.
 type ID [3]uint64
 
 func idOf(id trace.EventID) ID { return ID{uint64(id.Node), uint64(id.Boot), id.N} }
 
-// Ring holds the newest events, by their time. The zero Ring is empty and ready, and a nil one
-// takes nothing. Several goroutines may use it.
+// Ring holds the most recent important events, ordered by time. It is safe for concurrent use. The
+// zero value is an empty ring, and a nil Ring ignores all events.
 type Ring struct {
 	mu      sync.Mutex
 	events  []Event
-	known   map[[2]raft.NodeID]trace.Link // as they were set last
-	links   []trace.LinkSet               // of which the last event tells
+	known   map[[2]raft.NodeID]trace.Link // current fault settings of each link
+	links   []trace.LinkSet               // link changes merged into the last event
 	changes uint64
 	unsaved bool
 }
 
-// Observe takes an event that happened at a moment of the wall clock, if it is important. before is
-// the state just before it.
+// Observe adds ev to the ring if it is important. at is the event's wall-clock time, and before is
+// the cluster state just before the event.
 func (r *Ring) Observe(ev *trace.Event, at raft.Time, before *trace.State) {
 	if r == nil || !may(ev) {
 		return
 	}
 	set, links := ev.Body.(trace.LinkSet)
 	if links {
-		before = nil // a server's own state has none
+		before = nil // a single server's state does not track links
 	}
 	icon := world.IconIn(ev, before)
 	if icon == "" {
@@ -87,7 +89,7 @@ func (r *Ring) Observe(ev *trace.Event, at raft.Time, before *trace.State) {
 	r.add(&e)
 }
 
-// may reports whether an event can be an important one. It is called for each event of a server.
+// mayBeImportant is a fast filter that rejects most routine events. It runs for every event.
 func may(ev *trace.Event) bool {
 	switch b := ev.Body.(type) {
 	case trace.Decided:
@@ -107,7 +109,7 @@ func may(ev *trace.Event) bool {
 	return false
 }
 
-// sets reports whether a link is another one from now on.
+// updateLink records a link's new fault settings, and reports whether they changed.
 func (r *Ring) sets(set *trace.LinkSet) bool {
 	if r.known == nil {
 		r.known = map[[2]raft.NodeID]trace.Link{}
@@ -120,7 +122,8 @@ func (r *Ring) sets(set *trace.LinkSet) bool {
 	return set.Link != was
 }
 
-// more makes the last event tell of one link more, if links changed at that moment in the same way.
+// mergeLink merges a link change into the last event if that event made the same change to other
+// links at about the same time, as in a partition. It reports whether it merged.
 func (r *Ring) more(set *trace.LinkSet, at raft.Time) bool {
 	k := len(r.events) - 1
 	if n := len(r.links); n > 0 && k >= 0 && r.links[n-1].Link == set.Link &&
@@ -134,11 +137,11 @@ func (r *Ring) more(set *trace.LinkSet, at raft.Time) bool {
 	return false
 }
 
-// attempt reports whether a sign is that of something that happens again and again while nothing is
-// decided: a server asks for votes, and follows the same leader as before.
+// isRepeatable reports whether an icon belongs to an event that recurs during failed elections: a
+// server requests votes, or becomes a follower again.
 func attempt(icon string) bool { return icon == "preVote" || icon == "vote" || icon == "follower" }
 
-// add puts an event in its place, or counts it as a repetition.
+// add inserts an event in time order, or counts it as a repetition of an earlier event.
 func (r *Ring) add(e *Event) {
 	if k := slices.IndexFunc(r.events, func(o Event) bool { return o.ID == e.ID }); k >= 0 {
 		if o := &r.events[k]; e.Times > o.Times {
@@ -151,7 +154,7 @@ func (r *Ring) add(e *Event) {
 		o := &r.events[k]
 		if last := cmp.Or(o.LastID, o.ID); slices.Compare(e.ID[:], last[:]) > 0 {
 			o.Times, o.Last, o.LastID = max(o.Times, 1)+1, e.At, e.ID
-			o.Text = e.Text // with what came of the attempt before it
+			o.Text = e.Text // the newest text includes the previous attempt's result
 			r.changed(k)
 		}
 		return
@@ -167,8 +170,8 @@ func (r *Ring) add(e *Event) {
 	}
 }
 
-// repeats returns the place of the attempt that an event repeats, if there were only attempts
-// since; -1 for none. So what led to them stays in sight.
+// findRepeat returns the index of the earlier event that e repeats, or -1. It searches only the
+// trailing run of repeatable events. Collapsing repetitions keeps their original cause in the ring.
 func (r *Ring) repeats(e *Event) int {
 	if !attempt(e.Icon) {
 		return -1
@@ -184,14 +187,15 @@ func (r *Ring) repeats(e *Event) int {
 	return -1
 }
 
-// what returns what an attempt was; its reason stands behind a colon, and differs each time.
+// summary returns the event's text up to the first colon. The remainder is a reason, which varies
+// between repetitions.
 func (e *Event) what() string {
 	text, _, _ := strings.Cut(e.Text, ":")
 	return text
 }
 
-// forget drops the oldest attempt, or the oldest event when there are few of those: a long time
-// without a quorum must not push out how it began.
+// evict removes the oldest repeatable event, or the oldest event of any kind if there are few
+// repeatable ones. A long loss of quorum must not evict the events that caused it.
 func (r *Ring) forget() {
 	k := slices.IndexFunc(r.events, func(e Event) bool { return attempt(e.Icon) })
 	if k < 0 || k > mostEvents*3/4 {
@@ -205,7 +209,7 @@ func (r *Ring) changed(k int) {
 	r.events[k].change = r.changes
 }
 
-// Merge takes the events of another ring, which may know some of the same.
+// Merge adds events from another ring, skipping duplicates.
 func (r *Ring) Merge(events []Event) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -218,16 +222,17 @@ func (r *Ring) Merge(events []Event) {
 	}
 }
 
-// tells reports whether an event like this one is known: whoever cut the links has told of them,
-// all in one.
+// hasSimilar reports whether the ring has another event of the same kind at about the same time. A
+// partition is reported by each affected server, and also as one event by the process that injected
+// it.
 func (r *Ring) tells(e *Event) bool {
 	return slices.ContainsFunc(r.events, func(o Event) bool {
 		return o.Icon == e.Icon && o.ID != e.ID && max(o.At-e.At, e.At-o.At) < together
 	})
 }
 
-// Since returns the events that are new or have changed since some number of changes, and the
-// number by now. 0 gives all.
+// Since returns the events that were added or modified after the given version of the ring, and the
+// current version. Version 0 returns all events.
 func (r *Ring) Since(changes uint64) (events []Event, now uint64) {
 	if r == nil {
 		return nil, 0

@@ -8,7 +8,7 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// teller observes events in a ring, one each millisecond.
+// feeder adds events to a ring, one millisecond apart.
 type teller struct {
 	ring  *Ring
 	n     uint64
@@ -34,7 +34,7 @@ func all(r *Ring) []Event {
 func TestTheCauseStaysInSight(t *testing.T) {
 	s := teller{ring: &Ring{}}
 	s.tell(trace.Supervisor, trace.Crashed{Node: 3, Why: "killed"})
-	for i := range 2000 { // in vain
+	for i := range 2000 { // failed pre-votes
 		s.tell(raft.NodeID(1+i%2), asks(4))
 	}
 	events := all(s.ring)
@@ -46,7 +46,7 @@ func TestTheCauseStaysInSight(t *testing.T) {
 			t.Errorf("1000 attempts are told as %d, up to %d", e.Times, e.Last)
 		}
 	}
-	for i := range 4 * mostEvents { // each in a term of its own
+	for i := range 4 * mostEvents { // distinct terms, so the events are not collapsed
 		s.tell(1, trace.Decided{Note: raft.Note{Kind: raft.NoteBecameCandidate,
 			Term: raft.Term(i + 5)}})
 		s.tell(1, asks(raft.Term(i+6)))
@@ -70,7 +70,7 @@ func TestEverydayEventsAreNotKept(t *testing.T) {
 
 func TestACutIsOneLine(t *testing.T) {
 	s := teller{ring: &Ring{}}
-	for _, cut := range []bool{true, true, false} { // the second changes nothing
+	for _, cut := range []bool{true, true, false} { // the second cut changes nothing
 		for _, way := range [][2]raft.NodeID{{1, 2}, {1, 3}, {2, 1}, {3, 1}} {
 			s.tell(trace.Supervisor, trace.LinkSet{From: way[0], To: way[1], Link: trace.Link{Cut: cut}})
 		}
@@ -94,7 +94,7 @@ func TestTwoRingsKnowTheSame(t *testing.T) {
 	known := all(a.ring)
 	b := teller{ring: &Ring{}}
 	b.ring.Merge(known)
-	for range 2 { // the hub hears the same from the stream, later by its clock
+	for range 2 { // the hub also receives these events from the stream, with later timestamps
 		b.ring.Merge(known)
 		b.ring.Observe(&trace.Event{ID: trace.EventID{Node: 1, Boot: 1, N: 3}, Body: asks(2)}, 1e6, nil)
 	}

@@ -5,27 +5,27 @@ import (
 	"encoding/json"
 )
 
-// MostBytes bounds what is taken of another ring, and the file of one; mostText bounds a text in
-// it.
+// MaxBytes is the maximum size of an encoded ring, and maxTextBytes that of one event's text.
+// Decode ignores anything larger.
 const (
 	MostBytes = 256 << 10
 	mostText  = 1 << 10
 )
 
-// Encode writes events, a line of JSON for each.
+// Encode returns events as JSON lines.
 func Encode(events []Event) []byte {
 	var b bytes.Buffer
 	enc := json.NewEncoder(&b)
 	enc.SetEscapeHTML(false)
 	for i := range events {
 		if err := enc.Encode(&events[i]); err != nil {
-			panic(err) // numbers and texts always have a form
+			panic(err) // an Event contains only numbers and strings
 		}
 	}
 	return b.Bytes()
 }
 
-// Decode reads what Encode wrote. Lines that are damaged, or no events of a server, are left out.
+// Decode parses the output of Encode. It skips corrupt lines and invalid events.
 func Decode(text []byte) (events []Event) {
 	for line := range bytes.Lines(text[:min(len(text), MostBytes)]) {
 		var e Event
@@ -37,9 +37,9 @@ func Decode(text []byte) (events []Event) {
 	return events
 }
 
-// Unsaved returns what Encode writes of all events, if there are new ones since the last call.
-// Repetitions alone are no reason to write, so a server without a quorum does not write all the
-// time.
+// TakeUnsaved returns all events in encoded form if any were added since the last call. Repetitions
+// of an existing event do not count, so a server without a quorum does not write to disk
+// continuously.
 func (r *Ring) Unsaved() (text []byte, news bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -50,7 +50,7 @@ func (r *Ring) Unsaved() (text []byte, news bool) {
 	return Encode(r.events), true
 }
 
-// NotSaved says that what Unsaved returned could not be written: the next call returns it again.
+// MarkUnsaved records that saving failed, so that the next TakeUnsaved returns the events again.
 func (r *Ring) NotSaved() {
 	r.mu.Lock()
 	r.unsaved = true

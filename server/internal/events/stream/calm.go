@@ -11,11 +11,12 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// calmPace is how long events of normal operation are collected while the hub has no viewers. It is
-// shorter than the time for which the hub waits for late events (trace.HoldReceipt).
+// idleFlushInterval is how long routine events are batched while no browser is connected to the
+// hub. It is shorter than the time that the hub waits for late events (trace.HoldReceipt).
 const calmPace = 200 * time.Millisecond
 
-// listen reads what the hub sends: whether it has viewers. The context ends with the connection.
+// readControl starts reading the hub's control messages, which select the stream mode. The returned
+// context is canceled when the connection closes.
 func (h *Handler) listen(ctx context.Context, conn *websocket.Conn,
 	sub *Subscriber) context.Context {
 	ctx, end := context.WithCancel(ctx)
@@ -27,14 +28,16 @@ func (h *Handler) listen(ctx context.Context, conn *websocket.Conn,
 				return
 			}
 			sub.setPace(string(b))
-			h.Post(func(raft.Time) {}) // a node that rests goes on where somebody watches
+			// run the node loop, so that a quiescent group wakes up for a new viewer
+			h.Post(func(raft.Time) {})
 		}
 	}()
 	return ctx
 }
 
-// setPace takes what the hub says about its viewers: wire.StreamLive or the like. While there are
-// none, events of normal operation may wait for up to calmPace.
+// setMode applies a control message from the hub: wire.StreamLive, wire.StreamCalm or
+// wire.StreamAll. StreamCalm means that no browser is connected, so routine events may be delayed
+// by up to idleFlushInterval.
 func (s *Subscriber) setPace(text string) {
 	s.mu.Lock()
 	s.calm, s.meter.all = text == wire.StreamCalm, text == wire.StreamAll
@@ -42,8 +45,8 @@ func (s *Subscriber) setPace(text string) {
 	s.ring()
 }
 
-// everyday reports whether an event is one of those that happen all the time in a healthy cluster.
-// The others tell who leads, who takes part, and what is wrong.
+// isRoutine reports whether ev occurs constantly in a healthy cluster. All other events concern
+// leadership, membership or faults.
 func everyday(ev *trace.Event) bool {
 	switch b := ev.Body.(type) {
 	case trace.Sent, trace.Delivered, trace.Requested, trace.Answered, trace.Saved, trace.Applied:

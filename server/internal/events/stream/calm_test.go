@@ -8,8 +8,8 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// TestEverydayWorkWaitsWhileNobodyWatches holds that what is urgent does not wait, and takes with
-// it what has gathered.
+// TestRoutineEventsAreBatchedWithoutViewers also checks that an urgent event is sent immediately,
+// together with the routine events batched before it.
 func TestEverydayWorkWaitsWhileNobodyWatches(t *testing.T) {
 	s := NewSubscriber()
 	r := Recorder{subs: []*Subscriber{s}}

@@ -5,34 +5,34 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// A server under load tells hubs only a part of what happens, because telling all of it would cost
-// a third of its writes. In each period it tells the first events, and leaves out the others. The
-// next period begins with a key frame. The periods of all servers begin at the same times, so that
-// both ends of most messages are told.
+// Under load, a server samples its events, because streaming all of them would cost a third of its
+// write throughput. It sends the first events of each period and drops the remainder. The next
+// period starts with a key frame (full state). Periods are aligned across servers, so that both the
+// send and the receipt of most sampled messages are included.
 //
-// What does not happen all the time is told with some of what comes after it, up to meterMost times
-// in a period. Election events are never left out.
+// A non-routine event is sent along with some of the events that follow it, up to maxRareEvents
+// times per period. Election events are never dropped.
 const (
 	meterPeriod = 250 * raft.Millisecond
-	meterEvents = 1000 // in each
-	meterBusy   = 400  // after one in which more than 4 times meterEvents were left out
-	meterAfter  = 150  // after something special
-	meterMost   = 10   // so many special events in each
+	meterEvents = 1000 // events sent per period
+	meterBusy   = 400  // the same, after a period that dropped over 4*sampleBudget
+	meterAfter  = 150  // events sent after a non-routine event
+	meterMost   = 10   // non-routine events per period that interrupt a gap
 
-	sampledBodies = 8 << 10 // bytes of entries in the key frame at its beginning
+	sampledBodies = 8 << 10 // entry payload bytes in a key frame that ends a gap
 )
 
-// meter counts what a hub is told in a period.
+// sampler tracks one subscriber's event budget for the current sampling period.
 type meter struct {
-	period  raft.Time // its number
+	period  raft.Time // period number: the time divided by samplePeriod
 	told    int
 	special int
-	spent   bool // events are left out
-	busy    bool // the server does so much that a hub is told less
-	all     bool // the hub wants everything
+	spent   bool // the budget is used up, so events are being dropped
+	busy    bool // use busyBudget instead of sampleBudget
+	all     bool // the hub has turned sampling off
 }
 
-// full reports whether an event of a certain time is to be left out.
+// shouldDrop counts an event at the given time, and reports whether it exceeds the budget.
 func (m *meter) full(at raft.Time) bool {
 	if p := at / meterPeriod; p != m.period {
 		*m = meter{period: p, all: m.all}
@@ -42,7 +42,7 @@ func (m *meter) full(at raft.Time) bool {
 	return m.spent
 }
 
-// most returns how many events a hub is told in a period.
+// budget returns the number of events that may be sent in this period.
 func (m *meter) most() int {
 	if m.busy {
 		return meterBusy
@@ -50,7 +50,8 @@ func (m *meter) most() int {
 	return meterEvents
 }
 
-// goOn tells a hub again what happens, when the next period has begun. The caller holds the lock.
+// startPeriod resumes a sampled stream with a key frame once the next period has started. The
+// caller must hold s.mu.
 func (r *Recorder) goOn(s *Subscriber) {
 	if !s.meter.spent || !s.hasSpace(false) {
 		return
@@ -63,7 +64,8 @@ func (r *Recorder) goOn(s *Subscriber) {
 	}
 }
 
-// allSkip reports whether no hub is told an event, and counts it then.
+// allDrop reports whether every subscriber has exhausted its sampling budget for ev's period. If
+// so, it counts ev as missed for each of them.
 func (r *Recorder) allSkip(ev *trace.Event) bool {
 	for _, s := range r.subs {
 		if !s.meter.spent || ev.At/meterPeriod != s.meter.period {
@@ -78,8 +80,8 @@ func (r *Recorder) allSkip(ev *trace.Event) bool {
 	return true
 }
 
-// makeWay ends the current gap before a rare event, so that the hub receives the event with the
-// state that preceded it. The caller has not yet applied the event to that state.
+// closeGap ends a gap of dropped events before a non-routine event, so that the hub receives that
+// event with the state that preceded it. It must be called before ev is applied to r.state.
 func (r *Recorder) makeWay(ev *trace.Event, election bool) {
 	if len(r.subs) == 0 || !election && everyday(ev) {
 		return
@@ -94,7 +96,7 @@ func (r *Recorder) makeWay(ev *trace.Event, election bool) {
 			m.told, m.spent = m.most()-meterAfter, false
 			r.resume(s, trace.WhySampled, sampledBodies)
 		case election && m.spent:
-			m.told, m.spent = m.most(), false // the next other event begins a new gap
+			m.told, m.spent = m.most(), false // the next non-election event starts a new gap
 			r.resume(s, trace.WhySampled, 0)
 		case election && s.missed > 0:
 			r.resume(s, whySlow, 0)
@@ -104,8 +106,9 @@ func (r *Recorder) makeWay(ev *trace.Event, election bool) {
 	r.ahead = false
 }
 
-// isElection reports whether an event changes a term, a vote, a role or the right to vote, or is a
-// message of an election. The checks of elections need all of these. Timeouts limit their rate.
+// isElection reports whether an event changes a term, a vote, a role or the right to vote, or is an
+// election message. The hub's election safety checks need every such event. Election timeouts limit
+// their rate.
 func (r *Recorder) isElection(ev *trace.Event) bool {
 	switch b := ev.Body.(type) {
 	case trace.Started:

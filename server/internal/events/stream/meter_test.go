@@ -9,7 +9,7 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// load is a server that records events, and a hub that listens.
+// load is a Recorder with one subscribed hub.
 type load struct {
 	t   *testing.T
 	n   uint64
@@ -38,7 +38,7 @@ func (l *load) record(body trace.Body, times int) {
 	l.r.Flush()
 }
 
-// told returns the events that the hub got since the last call.
+// received returns the events sent to the hub since the last call.
 func (l *load) told() (all []trace.Event) {
 	frame, _ := l.s.Take(nil)
 	if len(frame) == 0 {
@@ -54,8 +54,8 @@ func (l *load) told() (all []trace.Event) {
 	return all
 }
 
-// TestUnderLoadAHubIsToldAPart holds that what is left out is counted, and that the hub knows the
-// state again in the next period.
+// TestEventsAreSampledUnderLoad checks that dropped events are counted, and that the next period
+// starts with a key frame.
 func TestUnderLoadAHubIsToldAPart(t *testing.T) {
 	l := newLoad(t, wire.StreamLive)
 	applied := trace.Applied{From: 1, To: 1}
@@ -82,7 +82,8 @@ func TestUnderLoadAHubIsToldAPart(t *testing.T) {
 	}
 }
 
-// TestABusyServerTellsLess goes on with so many events, and then with fewer.
+// TestBudgetShrinksUnderHeavyLoad checks the sampling budget at a high event rate, and again after
+// the rate drops.
 func TestABusyServerTellsLess(t *testing.T) {
 	l := newLoad(t, wire.StreamLive)
 	applied := trace.Applied{From: 1, To: 1}
@@ -106,7 +107,7 @@ func TestABusyServerTellsLess(t *testing.T) {
 	}
 }
 
-// TestWhatIsRareIsToldUnderLoad has a leader elected among thousands of other events.
+// TestRareEventsSurviveSampling records a leader election among thousands of routine events.
 func TestWhatIsRareIsToldUnderLoad(t *testing.T) {
 	l := newLoad(t, wire.StreamLive)
 	applied, leads := trace.Applied{From: 1, To: 1}, trace.Decided{
@@ -132,8 +133,8 @@ func TestWhatIsRareIsToldUnderLoad(t *testing.T) {
 	}
 }
 
-// TestElectionEventsAreNeverLeftOut has more elections in one period than the meter allows for
-// other rare events, with a hub that is sent a sample and with one that does not read.
+// TestElectionEventsAreNeverLeftOut records more than maxRareEvents elections in one period. It
+// covers a hub that receives a sample and a hub that has stopped reading.
 func TestElectionEventsAreNeverLeftOut(t *testing.T) {
 	const elections = 5 * meterMost
 	for _, pace := range []string{wire.StreamLive, wire.StreamAll} {

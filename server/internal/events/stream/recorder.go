@@ -1,5 +1,10 @@
-// Package stream sends all events of a server to hubs, in frames. A hub that is too slow misses
-// frames, and then gets a key frame, which holds the whole state.
+// Package stream streams a server's trace events to hubs over GET /v1/stream. A hub (package hub)
+// merges the streams of all servers for the web UI.
+//
+// The node loop passes each event to a Recorder, which encodes it into the buffer of each
+// Subscriber and never blocks. Events are dropped if a hub reads too slowly, and are sampled under
+// heavy load (sampler.go). After each gap the hub receives a key frame, which contains the node's
+// full state.
 package stream
 
 import (
@@ -13,10 +18,10 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// The bounds of a stream, in bytes: a hub for which streamLimit waits misses events, until it has
-// taken all that waits; then it gets a key frame. maxBody is the longest body of an entry that the
-// stream carries, keyFrameBodies what a key frame carries of them in all. Election events may use
-// electionReserve more, so that a slow hub still receives them.
+// These limits are in bytes. Once streamLimit bytes are buffered for a hub, further events are
+// dropped until the hub has drained the buffer and received a key frame. Election events may use
+// electionReserve more, so that a slow hub still receives them. maxBody is the largest entry
+// payload that is streamed, and keyFrameBodies limits the total payload in a key frame.
 const (
 	streamLimit     = 2 << 20
 	electionReserve = 1 << 20
@@ -24,30 +29,30 @@ const (
 	keyFrameBodies  = 1 << 20
 )
 
-// whySlow is the reason for a gap that the hub has caused.
+// whySlow is the reason reported when events were dropped because the hub read too slowly.
 const whySlow = "the hub was too slow"
 
-// Recorder takes the events of a node and hands them to the hubs that listen. While no hub listens
-// it only folds what a key frame will need. The node's goroutine calls its methods.
+// Recorder distributes a node's events to subscribed hubs. It also maintains the state needed for
+// key frames, even when there are no subscribers. Its methods must be called on the node loop.
 type Recorder struct {
-	Core     func() *raft.Node                 // the node; nil for one of another program
-	Last     func() (trace.EventID, raft.Time) // its newest event, and the time
-	Withhold bool                              // values and bodies are not sent
-	Past     *history.Ring                     // of the important events; nil to keep none
-	Streams  sync.WaitGroup                    // of those who subscribed, each done when it ends
+	Core     func() *raft.Node                 // nil for a node of another Raft library
+	Last     func() (trace.EventID, raft.Time) // returns the newest event's ID and the current time
+	Withhold bool                              // omit values and entry payloads
+	Past     *history.Ring                     // records important events; may be nil
+	Streams  sync.WaitGroup                    // counts the open streams
 
-	state    trace.State   // of this node, from its own events
-	ahead    bool          // Last has an event that state has not
-	received *raft.Message // what is being delivered just now
+	state    trace.State   // this node's state, derived from its events
+	ahead    bool          // Last reports an event not yet applied to state
+	received *raft.Message // the message currently being delivered
 	opening  opening
 	subs     []*Subscriber
 }
 
-// Heard reports whether events go anywhere: to a hub, or into what is kept of the first ones. While
-// they do not, messages need not be recorded.
+// Heard reports whether anything consumes events: a subscribed hub, or the buffer of startup
+// events. If it is false, the caller may skip recording messages.
 func (r *Recorder) Heard() bool { return len(r.subs) > 0 || !r.opening.over }
 
-// Watched reports whether a hub listens that has viewers.
+// HasViewers reports whether a browser is connected to any subscribed hub.
 func (r *Recorder) Watched() bool {
 	return slices.ContainsFunc(r.subs, func(s *Subscriber) bool {
 		s.mu.Lock()
@@ -56,14 +61,15 @@ func (r *Recorder) Watched() bool {
 	})
 }
 
-// Node returns the state of a node as it was told; nil while nothing was. It is not to be changed.
+// Node returns a node's state as derived from the recorded events, or nil if there were none. The
+// caller must not modify it.
 func (r *Recorder) Node(id raft.NodeID) *trace.NodeState { return r.state.Node(id) }
 
-// Receiving says which message is being delivered; nil for none.
+// Receiving sets the message that is currently being delivered. Pass nil after the delivery.
 func (r *Recorder) Receiving(m *raft.Message) { r.received = m }
 
-// Record takes the next event. Messages and requests are no part of what a key frame of one node
-// holds.
+// Record processes the node's next event. Message, request and link events are streamed but not
+// applied to r.state, because a single node's key frame does not include them.
 func (r *Recorder) Record(ev *trace.Event) {
 	election := r.isElection(ev)
 	r.makeWay(ev, election)
@@ -87,7 +93,7 @@ func (r *Recorder) Record(ev *trace.Event) {
 	}
 }
 
-// cut leaves out of an event the bodies and values that the stream does not carry.
+// redact returns a copy of ev without payloads that are too large or must be withheld.
 func (r *Recorder) cut(ev *trace.Event) trace.Event {
 	c := *ev
 	switch b := c.Body.(type) {
@@ -119,7 +125,7 @@ func (r *Recorder) cutEntries(es []raft.Entry) []raft.Entry {
 	return es
 }
 
-// last returns the newest event that the state has, and the time.
+// last returns the ID of the newest event applied to r.state, and the current time.
 func (r *Recorder) last() (trace.EventID, raft.Time) {
 	id, now := r.Last()
 	if r.ahead {
@@ -128,8 +134,8 @@ func (r *Recorder) last() (trace.EventID, raft.Time) {
 	return id, now
 }
 
-// resume tells a hub how much it missed, if anything, and all that is so now, with that many bytes
-// of the newest entries. The caller holds the lock.
+// resume sends a hub the number of events it missed, if any, followed by a key frame with up to
+// bodies bytes of entry payloads. The caller must hold s.mu.
 func (r *Recorder) resume(s *Subscriber, why string, bodies int) {
 	var ev trace.Event
 	ev.ID, ev.At = r.last()
@@ -142,7 +148,7 @@ func (r *Recorder) resume(s *Subscriber, why string, bodies int) {
 	s.add(&wire.StreamItem{Event: ev})
 }
 
-// keyFrame gives the state of this node, with so many bytes of the newest bodies of its log.
+// keyFrame returns the node's full state, with the newest committed entries up to budget bytes.
 func (r *Recorder) keyFrame(left int) trace.KeyFrame {
 	st := r.state.Clone()
 	id, now := r.last()
@@ -166,7 +172,8 @@ func (r *Recorder) keyFrame(left int) trace.KeyFrame {
 	return trace.KeyFrame{State: st, Bodies: bodies}
 }
 
-// CatchUp lets a hub that has missed events go on from here.
+// CatchUp sends a key frame to a hub that missed events by reading too slowly, and resumes its
+// stream.
 func (r *Recorder) CatchUp(s *Subscriber) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -176,8 +183,8 @@ func (r *Recorder) CatchUp(s *Subscriber) {
 	}
 }
 
-// Subscribe begins to tell a hub everything: from the start on, if that is not long ago, and then a
-// key frame.
+// Subscribe starts streaming to a hub. If the node started recently, the hub first receives all
+// events since startup. It then receives a key frame.
 func (r *Recorder) Subscribe(s *Subscriber) {
 	s.mu.Lock()
 	r.opening.tell(s)
@@ -188,12 +195,13 @@ func (r *Recorder) Subscribe(s *Subscriber) {
 	r.Streams.Add(1)
 }
 
-// Unsubscribe ends that.
+// Unsubscribe stops streaming to a hub.
 func (r *Recorder) Unsubscribe(s *Subscriber) {
 	r.subs = slices.DeleteFunc(r.subs, func(o *Subscriber) bool { return o == s })
 }
 
-// Flush wakes the hubs' goroutines once for all that a step has told.
+// Flush wakes the goroutines that write to the hubs. The node loop calls it once per step, so that
+// the step's events are sent together.
 func (r *Recorder) Flush() {
 	for _, s := range r.subs {
 		s.mu.Lock()
@@ -209,7 +217,7 @@ func (r *Recorder) Flush() {
 	}
 }
 
-// Finish says that nothing more will come.
+// Finish ends all streams after the node's last event.
 func (r *Recorder) Finish() {
 	for _, s := range r.subs {
 		r.CatchUp(s)

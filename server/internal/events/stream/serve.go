@@ -15,29 +15,29 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// streamPace is how long a stream gathers before it sends a frame.
+// flushInterval is the minimum time between frames. Events are batched in the meantime.
 const streamPace = 2 * time.Millisecond
 
-// Handler serves GET /v1/stream: it sends the node's own events to a hub.
+// Handler serves GET /v1/stream, the websocket that streams a node's events to a hub.
 type Handler struct {
 	Recorder *Recorder
-	// Do runs something on the node loop and waits for its end, or until done is closed. It returns
-	// false if it did not wait to the end, or if the loop has ended.
+	// Do runs f on the node loop and waits for it to finish. It returns false if done is closed
+	// first or the loop has stopped.
 	Do       func(done <-chan struct{}, f func(raft.Time)) bool
-	Post     func(f func(raft.Time)) bool // runs something there soon
-	Header   func() trace.Header          // what the node is a source of
+	Post     func(f func(raft.Time)) bool // schedules f on the node loop
+	Header   func() trace.Header          // describes the node and its cluster
 	Clock    func() raft.Time
-	Patience time.Duration // a hub that takes no frame for so long is cut off
+	Patience time.Duration // write timeout, after which the hub is disconnected
 	Sockets  *wsconn.Sockets
-	// Connections counts the hubs that listen.
+	// Connections is a gauge of the connected hubs.
 	Connections interface {
 		Inc()
 		Dec()
 	}
 }
 
-// ServeHTTP sends a wire.Header, then the frames of a wire.StreamEncoder. A key frame comes first,
-// after all that the incarnation has told if it began not long ago.
+// ServeHTTP sends a wire.Header, followed by frames from a wire.StreamEncoder. The stream starts
+// with a key frame, preceded by all events since startup if the node started recently.
 func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set(wire.HeaderCalm, "1")
 	conn, done := h.Sockets.Accept(w, r, 1<<10, wsconn.Listener())
@@ -67,8 +67,9 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	h.pump(ctx, conn, sub)
 }
 
-// subscribe subscribes on the node loop, and reports whether it has. If ctx ends while the loop is
-// busy, the subscription must not happen later, because nobody would end it.
+// subscribe registers sub on the node loop, and reports whether it did. If ctx is canceled while
+// the loop is busy, the queued registration must not run later, because nothing would unsubscribe
+// it.
 func (h *Handler) subscribe(ctx context.Context, sub *Subscriber) (subscribed bool) {
 	var once sync.Once
 	h.Do(ctx.Done(), func(raft.Time) {
@@ -81,7 +82,7 @@ func (h *Handler) subscribe(ctx context.Context, sub *Subscriber) (subscribed bo
 	return subscribed
 }
 
-// pump sends what gathers until the hub goes away or the node has told its last event.
+// pump writes buffered events to the hub until the hub disconnects or the node stops.
 func (h *Handler) pump(ctx context.Context, conn *websocket.Conn, sub *Subscriber) {
 	var frame []byte
 	pace, calm := time.NewTicker(streamPace), time.NewTicker(calmPace)
@@ -105,7 +106,8 @@ func (h *Handler) pump(ctx context.Context, conn *websocket.Conn, sub *Subscribe
 			h.Post(func(raft.Time) { h.Recorder.CatchUp(sub) })
 		}
 		if over {
-			_ = conn.Close(websocket.StatusNormalClosure, "the node has stopped") // it may be gone
+			// the hub may have disconnected
+			_ = conn.Close(websocket.StatusNormalClosure, "the node has stopped")
 			return
 		}
 		select {
@@ -116,7 +118,7 @@ func (h *Handler) pump(ctx context.Context, conn *websocket.Conn, sub *Subscribe
 	}
 }
 
-// write sends a message. A hub that does not read for too long is cut off.
+// write sends one websocket message. The connection is closed if the write times out.
 func (h *Handler) write(ctx context.Context, conn *websocket.Conn, kind websocket.MessageType,
 	message []byte) error {
 	ctx, cancel := context.WithTimeout(ctx, h.Patience)

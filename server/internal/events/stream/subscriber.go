@@ -7,29 +7,31 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// Subscriber is one hub that listens. The node loop fills it, a goroutine of its own empties it.
+// Subscriber buffers the events for one hub. The node loop fills the buffer, and the goroutine that
+// serves the hub's connection drains it.
 type Subscriber struct {
 	mu     sync.Mutex
 	enc    wire.StreamEncoder
-	frame  []byte // begun, and not yet taken
-	missed uint64 // events that found no room
+	frame  []byte // encoded events that have not been sent yet
+	missed uint64 // events dropped since the last key frame
 	meter  meter
-	news   bool // since the last flush
-	urgent bool // not all of it is everyday work
-	calm   bool // the hub has no viewers
-	over   bool // nothing more will come
+	news   bool // events were recorded since the last flush
+	urgent bool // frame contains a non-routine event
+	calm   bool // no browser is connected to the hub
+	over   bool // the node has recorded its last event
 	wake   chan struct{}
 }
 
-// NewSubscriber makes one that Recorder.Subscribe can take.
+// NewSubscriber returns a Subscriber to pass to Recorder.Subscribe.
 func NewSubscriber() *Subscriber { return &Subscriber{wake: make(chan struct{}, 1)} }
 
-// hasSpace reports whether the pending frame may grow by an event. The caller holds the lock.
+// hasSpace reports whether the pending frame can hold another event. The caller must hold s.mu.
 func (s *Subscriber) hasSpace(election bool) bool {
 	return len(s.frame) <= streamLimit || election && len(s.frame) <= streamLimit+electionReserve
 }
 
-// put encodes an item unless the hub lags too far behind. Election events bypass the rate limiter.
+// put buffers an event, unless the buffer is full or sampling drops the event. Election events are
+// exempt from sampling.
 func (s *Subscriber) put(it *wire.StreamItem, election bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -51,7 +53,7 @@ func (s *Subscriber) put(it *wire.StreamItem, election bool) {
 	s.add(it)
 }
 
-// add encodes an item. The caller holds the lock.
+// add encodes an event into the pending frame. The caller must hold s.mu.
 func (s *Subscriber) add(it *wire.StreamItem) {
 	if len(s.frame) == 0 {
 		s.frame = s.enc.Begin(s.frame)
@@ -59,7 +61,8 @@ func (s *Subscriber) add(it *wire.StreamItem) {
 	s.frame = s.enc.Append(s.frame, it)
 }
 
-// Behind reports whether a hub has missed events since its last key frame because it was too slow.
+// Behind reports whether events were dropped since the last key frame because the hub read too
+// slowly.
 func (s *Subscriber) Behind() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -73,8 +76,8 @@ func (s *Subscriber) ring() {
 	}
 }
 
-// Take returns the frame that has gathered, empty if there is none, and keeps empty's memory for
-// the next one. over says that it was the last.
+// Take returns the pending frame, which may be empty, and reuses buf for the next frame. last is
+// true if the stream has ended.
 func (s *Subscriber) Take(empty []byte) (frame []byte, over bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -82,5 +85,5 @@ func (s *Subscriber) Take(empty []byte) (frame []byte, over bool) {
 	return frame, s.over
 }
 
-// Woken is ready when something has gathered, or nothing more will come.
+// Ready returns a channel that is signalled when there is a frame to take or the stream has ended.
 func (s *Subscriber) Woken() <-chan struct{} { return s.wake }

@@ -1,5 +1,5 @@
-// Package timeseries reads from the metrics of a server what a page shows of it as curves: ours and
-// those of an etcd.
+// Package timeseries derives the data points for the web UI's charts from the Prometheus metrics of
+// a Raftarium or etcd server.
 package timeseries
 
 import (
@@ -17,21 +17,22 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// Values are what is known of a server at a moment, by these names:
+// Values holds one sample of a server's time series, keyed by name:
 //
-//	writes         writes a second
-//	latency, fsync seconds that 99 of 100 writes, and syncs, did not exceed
-//	slowFsync      seconds that an fsync takes while the disk is slow; otherwise 0
-//	slowRoundTrip  seconds that the leader's longest round trip takes while it is slow
-//	free, size     bytes on the disk with the data; of an etcd, in its quota
-//	memory         bytes of the process
-//	cpu            processors that it uses
-//	lag            entries that it has not saved yet, as the leader knows
+//	writes          writes per second
+//	latency, fsync  99th percentile of write latency and of fsync duration, in seconds
+//	slowFsync       fsync duration in seconds while the disk is slow; otherwise 0
+//	slowRoundTrip   the leader's longest round trip in seconds while a link is slow
+//	free, size      bytes on the data disk, or in the backend quota for etcd
+//	memory          resident memory of the process, in bytes
+//	cpu             CPU usage, in cores
+//	lag             entries that the server has not persisted yet, according to the leader
 //
-// What is not known, or did not happen, is missing. Names only come to them.
+// A value that is not available is omitted. Names may be added but never removed.
 type Values map[string]float64
 
-// source is where a value comes from: ours, then etcd's.
+// source defines how a value is computed. metrics holds the name of the Raftarium metric, followed
+// by that of the etcd metric.
 type source struct {
 	name    string
 	how     func(was, is *dto.MetricFamily, seconds float64) float64
@@ -57,13 +58,13 @@ const (
 	usedMetric = "etcd_mvcc_db_total_size_in_bytes"
 )
 
-// Reading is what the metrics of a server said at a moment.
+// Reading is one scrape of a server's metrics.
 type Reading struct {
 	at       time.Time
 	families map[string]*dto.MetricFamily
 }
 
-// Read reads the text of GET /metrics.
+// Read parses metrics in the Prometheus text format that were scraped at the given time.
 func Read(text io.Reader, at time.Time) (*Reading, error) {
 	parser := expfmt.NewTextParser(model.LegacyValidation)
 	all, err := parser.TextToMetricFamilies(text)
@@ -80,8 +81,8 @@ func Read(text io.Reader, at time.Time) (*Reading, error) {
 	return r, nil
 }
 
-// Since returns the values of the time since an earlier reading of the same server. Without one,
-// they are those that need no time.
+// Since computes the values for the interval since an earlier reading of the same server. If last
+// is nil, rates and percentiles are omitted.
 func (r *Reading) Since(last *Reading) Values {
 	v := Values{}
 	for _, s := range sources {
@@ -106,7 +107,8 @@ func (r *Reading) Since(last *Reading) Values {
 	return v
 }
 
-// Lag returns how far the other servers are behind this one, if it leads.
+// Lag returns how many entries each follower is behind. It is empty unless the server is the
+// leader.
 func (r *Reading) Lag() map[raft.NodeID]float64 {
 	lag := map[raft.NodeID]float64{}
 	for _, m := range r.families[lagMetric].GetMetric() {
@@ -120,10 +122,10 @@ func (r *Reading) Lag() map[raft.NodeID]float64 {
 	return lag
 }
 
-// level is a value as it is.
+// current returns the current value of a gauge.
 func level(_, is *dto.MetricFamily, _ float64) float64 { return sum(is) }
 
-// highest returns the largest of a metric's values.
+// highest returns the maximum over all series of a metric.
 func highest(_, is *dto.MetricFamily, _ float64) (largest float64) {
 	for _, m := range is.GetMetric() {
 		largest = max(largest, value(m))
@@ -131,8 +133,8 @@ func highest(_, is *dto.MetricFamily, _ float64) (largest float64) {
 	return largest
 }
 
-// rate is how much a value grows in a second; that of a histogram is its count. After a restart it
-// began anew.
+// rate returns the per-second increase of a counter, or of a histogram's sample count. It returns
+// NaN if the counter was reset by a restart.
 func rate(was, is *dto.MetricFamily, seconds float64) float64 {
 	if was == nil || seconds <= 0 || sum(is) < sum(was) {
 		return math.NaN()
@@ -147,13 +149,14 @@ func sum(f *dto.MetricFamily) (all float64) {
 	return all
 }
 
-// value is that of a metric of any type; of a histogram it is the count.
+// value returns the value of a counter or gauge, or the sample count of a histogram.
 func value(m *dto.Metric) float64 {
 	return m.GetCounter().GetValue() + m.GetGauge().GetValue() + m.GetUntyped().GetValue() +
 		float64(m.GetHistogram().GetSampleCount())
 }
 
-// slowest is what 99 of 100 did not exceed, as far as the buckets of a histogram tell.
+// p99 estimates the 99th percentile of the samples added to a histogram between two readings, by
+// linear interpolation within a bucket.
 func slowest(was, is *dto.MetricFamily, _ float64) float64 {
 	if was == nil || len(is.GetMetric()) != 1 || len(was.GetMetric()) != 1 {
 		return math.NaN()
@@ -163,7 +166,7 @@ func slowest(was, is *dto.MetricFamily, _ float64) float64 {
 	if count <= 0 || len(now.GetBucket()) != len(before.GetBucket()) {
 		return math.NaN()
 	}
-	low, below := 0.0, 0.0 // the bound of the bucket before, and how many are up to there
+	low, below := 0.0, 0.0 // upper bound and cumulative count of the previous bucket
 	for i, b := range now.GetBucket() {
 		upTo := float64(b.GetCumulativeCount() - before.GetBucket()[i].GetCumulativeCount())
 		if upTo >= 0.99*count {

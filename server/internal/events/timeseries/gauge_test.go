@@ -19,7 +19,8 @@ func read(t *testing.T, at int64, text string) *Reading {
 	return r
 }
 
-// ours is the metrics of a server after so many writes, of which some took up to 0.2 s.
+// serverMetrics returns the metrics text of a server that has served the given number of writes, of
+// which slow took up to 0.2 s.
 func ours(writes, slow int) string {
 	return fmt.Sprintf(`# TYPE raftarium_append_seconds histogram
 raftarium_append_seconds_bucket{le="0.1"} %d

@@ -19,7 +19,8 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// faults lets through only where the server was started to let faults in.
+// requireFaults wraps a fault injection handler. It responds with status 403 unless the server was
+// started with --allow-faults.
 func (s *Service) faults(next http.HandlerFunc) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if !s.AllowFaults {
@@ -32,7 +33,8 @@ func (s *Service) faults(next http.HandlerFunc) http.Handler {
 	})
 }
 
-// serveCut answers POST /v1/admin/cut with the cut that is in force then.
+// serveCut handles POST /v1/admin/cut, which replaces the set of links on which this server drops
+// messages.
 func (s *Service) serveCut(w http.ResponseWriter, r *http.Request) {
 	var c wire.Cut
 	dec := json.NewDecoder(http.MaxBytesReader(w, r.Body, 64<<10))
@@ -54,10 +56,10 @@ func (s *Service) serveCut(w http.ResponseWriter, r *http.Request) {
 	respond.WriteJSON(w, http.StatusOK, c)
 }
 
-// stranger finds somebody in a cut who is no other server that is known.
+// unknownPeer returns the first ID in c that is not a known peer of this server, if there is one.
 func (s *Service) stranger(c *wire.Cut) (raft.NodeID, bool) {
 	st := s.Node.Status()
-	conf, _ := st.Config.Unpack() // the core vouches for it
+	conf, _ := st.Config.Unpack() // cannot fail: the core has validated the configuration
 	for _, id := range slices.Concat(c.From, c.To) {
 		if id == s.Node.Raft.ID || s.Book.Address(id) == "" && !conf.Member(id) {
 			return id, true
@@ -66,7 +68,8 @@ func (s *Service) stranger(c *wire.Cut) (raft.NodeID, bool) {
 	return 0, false
 }
 
-// serveCampaign answers POST /v1/admin/campaign: the node stands for election at once.
+// serveCampaign handles POST /v1/admin/campaign, which makes the node start an election
+// immediately.
 func (s *Service) serveCampaign(w http.ResponseWriter, r *http.Request) {
 	if !s.Node.Campaign(r.Context().Done()) {
 		s.Meter.Refuse(w, respond.Stopping())
@@ -75,8 +78,7 @@ func (s *Service) serveCampaign(w http.ResponseWriter, r *http.Request) {
 	respond.WriteJSON(w, http.StatusAccepted, map[string]bool{"accepted": true})
 }
 
-// serveTransfer answers POST /v1/admin/transfer: the leader hands over, and the answer comes when
-// the other one leads.
+// serveTransfer handles POST /v1/admin/transfer. It responds once the target has become the leader.
 func (s *Service) serveTransfer(w http.ResponseWriter, r *http.Request) {
 	var t wire.TransferRequest
 	body, err := ReadJSON(r, "the transfer", &t)
@@ -94,8 +96,8 @@ func (s *Service) serveTransfer(w http.ResponseWriter, r *http.Request) {
 	})
 }
 
-// serveChange answers POST /v1/admin/change: who takes part is changed, and the answer comes when
-// that is committed. The addresses in it are believed at once.
+// serveChange handles POST /v1/admin/change. It responds once the membership change is committed.
+// The addresses in the request take effect immediately.
 func (s *Service) serveChange(w http.ResponseWriter, r *http.Request) {
 	var c wire.ChangeRequest
 	body, err := ReadJSON(r, "the change", &c)
@@ -114,7 +116,7 @@ func (s *Service) serveChange(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	s.Book.Learn(c.Addresses, address.Administrator)
-	// A newcomer may take longer to catch up than a request to come in.
+	// A new member may take longer to catch up than the server's read timeout allows.
 	_ = http.NewResponseController(w).SetReadDeadline(time.Time{})
 	s.answer(w, r, body, func(ctx context.Context) error {
 		place, err := s.Change(ctx, raft.Change{Vote: c.Vote, Learn: c.Learn, Remove: c.Remove,
@@ -130,10 +132,11 @@ func (s *Service) serveChange(w http.ResponseWriter, r *http.Request) {
 	})
 }
 
-// maxAdmin bounds what is administered with, in bytes.
+// maxAdminBody is the maximum size of the body of an administrative request, in bytes.
 const maxAdmin = 64 << 10
 
-// ReadJSON reads a request's body, which must be what v is and no more.
+// ReadJSON strictly decodes the request body into v, and returns the raw body. what names the
+// request in error messages.
 func ReadJSON(r *http.Request, what string, v any) ([]byte, error) {
 	b, err := io.ReadAll(io.LimitReader(r.Body, maxAdmin+1))
 	switch {
@@ -154,7 +157,6 @@ func (s *Service) Transfer(ctx context.Context, to raft.NodeID) (Place, error) {
 		"leadership was not transferred to "+whom(to))
 }
 
-// whom names who shall lead.
 func whom(to raft.NodeID) string {
 	if to == 0 {
 		return "anybody"
@@ -177,7 +179,8 @@ func (s *Service) Change(ctx context.Context, change raft.Change) (Place, error)
 		"the configuration was not changed")
 }
 
-// administer waits for what becomes of a wish, and says what a refusal means.
+// administer submits a leadership transfer or a membership change, and waits for the result. If the
+// core rejects it, the error message starts with prefix.
 func (s *Service) administer(ctx context.Context, a *loop.Request, not string) (Place, error) {
 	r, err := s.request(ctx, a)
 	if err != nil {
@@ -203,9 +206,9 @@ func (s *Service) administer(ctx context.Context, a *loop.Request, not string) (
 	return placeOf(&r), err
 }
 
-// unmarshalStrictly reads JSON that is one value without fields that it does not have.
+// unmarshalStrictly decodes a single JSON value into v, and rejects unknown fields.
 func unmarshalStrictly(b []byte, v any) error {
-	text, err := textfile.Decode(b) // a person may send a file
+	text, err := textfile.Decode(b) // the body may be a file with a byte-order mark or in UTF-16
 	if err != nil {
 		return err
 	}

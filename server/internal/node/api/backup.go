@@ -16,18 +16,18 @@ import (
 	"github.com/raftarium/raftarium/store"
 )
 
-// copier writes a backup to a client.
+// backupWriter streams a backup to a client.
 type copier struct {
 	*Service
 	loop.Copy
 	to      http.ResponseWriter
 	control *http.ResponseController
-	gone    <-chan struct{} // the client has
+	gone    <-chan struct{} // closed when the client disconnects
 }
 
-// serveBackup answers GET /v1/backup with a backup of the cluster: it has every write that was
-// acknowledged before the request. The values of the moment are kept in memory until the client has
-// taken them, so a server makes one backup at a time.
+// serveBackup handles GET /v1/backup. The backup contains every write that was acknowledged before
+// the request. A backup pins a view of the state machine in memory until the client has downloaded
+// it, so a server runs only one at a time.
 func (s *Service) serveBackup(w http.ResponseWriter, r *http.Request) {
 	if !s.copying.TryLock() {
 		s.Meter.Refuse(w, &respond.Problem{Status: http.StatusServiceUnavailable, Retry: true,
@@ -42,7 +42,7 @@ func (s *Service) serveBackup(w http.ResponseWriter, r *http.Request) {
 	}
 	c := &copier{Service: s, Copy: now, to: w, control: http.NewResponseController(w),
 		gone: r.Context().Done()}
-	// The time for the request is over soon, and the answer may take long.
+	// The server's read timeout would otherwise cancel a long download.
 	if err := c.control.SetReadDeadline(time.Time{}); err != nil {
 		s.Meter.Refuse(w, err)
 		return
@@ -53,13 +53,14 @@ func (s *Service) serveBackup(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set(wire.HeaderIndex, strconv.FormatUint(uint64(now.Last), 10))
 	out := backup.NewWriter(c)
 	if err := c.write(out); err != nil {
-		_ = out.Fail(err.Error()) // a client that is gone needs no reason
+		_ = out.Fail(err.Error()) // fails only if the client has disconnected
 		return
 	}
-	_ = out.End() // without it the client knows that something is missing
+	_ = out.End() // on failure, the client detects the missing end marker
 }
 
-// present returns the state of this server when it has applied all that was acknowledged before.
+// currentState returns a view of the state machine that includes every acknowledged write. It
+// performs a linearizable read first.
 func (s *Service) present(ctx context.Context) (loop.Copy, error) {
 	if _, _, err := s.Read(ctx, nil); err != nil {
 		return loop.Copy{}, err
@@ -74,15 +75,16 @@ func (s *Service) present(ctx context.Context) (loop.Copy, error) {
 	return now, nil
 }
 
-// Write implements io.Writer. A client that takes nothing for some time is cut off, and so is every
-// client when the server ends.
+// Write implements io.Writer. It fails if the client stalls for StreamTime, or if the server is
+// shutting down.
 func (c *copier) Write(b []byte) (int, error) {
 	select {
 	case <-c.over:
 		return 0, errors.New("the server is shutting down")
 	default:
 	}
-	_ = c.control.SetWriteDeadline(time.Now().Add(c.StreamTime)) // as a read deadline, it is there
+	// supported, since SetReadDeadline succeeded
+	_ = c.control.SetWriteDeadline(time.Now().Add(c.StreamTime))
 	return c.to.Write(b)
 }
 
@@ -101,7 +103,7 @@ func (c *copier) write(out *backup.Writer) error {
 	for next := c.After.Index + 1; next <= c.Last; {
 		grown := c.Node.Grown()
 		es, err := c.Node.Store.Entries(next, min(c.Last, next+atOnce-1), backup.BlockSize)
-		if errors.Is(err, store.ErrNotYet) { // it is committed, but this server saves it yet
+		if errors.Is(err, store.ErrNotYet) { // committed, but not yet persisted on this server
 			select {
 			case <-grown:
 				continue

@@ -11,17 +11,17 @@ import (
 	"github.com/raftarium/raftarium/server/internal/transport/respond"
 )
 
-// The bodies of open requests may take Config.MaxBytes of memory together. Of that, one part in
-// smallShare is kept for bodies of up to smallBody bytes, so that large or slow uploads cannot keep
-// small requests out.
+// Service.MaxBytes limits the total memory used by request bodies. 1/smallShare of it is reserved
+// for bodies of up to metrics.SmallBody bytes, so that large or slow uploads cannot starve small
+// requests.
 const (
 	smallShare = 8
-	firstRead  = 4 << 10 // the memory that a body of unknown or larger size begins with
+	firstRead  = 4 << 10 // initial buffer size for a request body
 )
 
-// body reads a request's body. It counts the memory that the received bytes take, not the length
-// that the client announced, because a client may announce much and send little. release gives the
-// memory back and must be called when the request is over, also after an error.
+// readBody reads a request body within the server's memory budget. It charges for bytes as they
+// arrive rather than for Content-Length, because a client may announce a large body and never send
+// it. The caller must call release when the request is finished, even after an error.
 func (s *Service) body(r *http.Request) (b []byte, release func(), err error) {
 	taken := int64(0)
 	release = func() { s.bodies.Add(-taken) }
@@ -49,8 +49,8 @@ func (s *Service) body(r *http.Request) (b []byte, release func(), err error) {
 	}
 }
 
-// nextSize returns how much memory a body needs next, when so much of it has come. The announced
-// length is -1 where the client gave none.
+// nextSize returns the next buffer size for a body of which received bytes have been read.
+// announced is the Content-Length, or -1 if that is unknown.
 func nextSize(come, announced int64) int64 {
 	size := max(2*come, firstRead)
 	if announced >= 0 {
@@ -59,7 +59,7 @@ func nextSize(come, announced int64) int64 {
 	return size
 }
 
-// mostBodies returns how much all bodies may take together for one of this size to be let in.
+// bodyLimit returns the memory budget that applies to a request body of the given size.
 func (s *Service) mostBodies(size int64) int64 {
 	if size <= metrics.SmallBody {
 		return s.MaxBytes
@@ -75,7 +75,7 @@ func tooManyBodies(others, most int64) *respond.Problem {
 	return p
 }
 
-// unreadBody is the problem of a body that ended too early or is too long.
+// bodyReadError converts an error from reading a request body into status 413 or 400.
 func unreadBody(err error) *respond.Problem {
 	if p := respond.ProblemOf(err); p.Status == http.StatusRequestEntityTooLarge {
 		return p

@@ -14,13 +14,14 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// What clients and members send as the key-value machine encodes it, instead of as HTTP.
+// This file handles requests that arrive in the key-value machine's binary encoding, as they do on
+// multiplexed connections and when forwarded by other members.
 
-// opList is the Op of a request for keys in order.
+// opList is the loop.Request.Op of a range read.
 var opList = machine.OpList.String()
 
-// readCommand reads and checks an encoded machine.Command or machine.Batch that goes into the log.
-// text has the same bytes.
+// parseCommand validates the encoded machine.Command or machine.Batch in a.Command, and fills in
+// the other fields of a. text is a.Command as a string, which avoids a copy.
 func (s *Service) readCommand(a *loop.Request, text string) error {
 	a.Kind = raft.InputPropose
 	if err := s.runs("kv"); err != nil {
@@ -37,7 +38,8 @@ func (s *Service) readCommand(a *loop.Request, text string) error {
 	return peek(a, text)
 }
 
-// readQuery reads and checks an encoded read: a machine.List, or a machine.Command of OpGet.
+// parseQuery is like parseCommand for a read, which is a machine.List or a machine.Command with
+// OpGet.
 func (s *Service) readQuery(a *loop.Request, text string) error {
 	a.Kind = raft.InputRead
 	if err := s.runs("kv"); err != nil {
@@ -70,7 +72,7 @@ func malformed(what string, err error) error {
 	return respond.BadRequest("the " + what + " is malformed: " + err.Error())
 }
 
-// checkBatch returns what is wrong with a batch. It names the request after the first write.
+// checkBatch validates a batch. It labels a with the key and value of the first write, for tracing.
 func checkBatch(b *machine.Batch, a *loop.Request) error {
 	switch {
 	case len(b.Writes) == 0:
@@ -93,8 +95,8 @@ func checkBatch(b *machine.Batch, a *loop.Request) error {
 	return nil
 }
 
-// resultOf decodes what the machine has answered to a command or a query. The error is a *Problem
-// if the machine did not take the command.
+// resultOf decodes the state machine's result for a command or query. It returns a *respond.Problem
+// if the state machine rejected the command.
 func resultOf(command, result []byte) (machine.Result, error) {
 	res, err := machine.DecodeResult(result)
 	if err != nil {
@@ -107,8 +109,8 @@ func resultOf(command, result []byte) (machine.Result, error) {
 	return res, nil
 }
 
-// sessionOf returns the session of an encoded command that was read before, and the command's
-// number in it; 0 for none.
+// sessionOf returns the session ID and sequence number of a validated command. seq is 0 if the
+// command has no session.
 func sessionOf(command []byte) (id uuid.UUID, seq uint64) {
 	if machine.OpOf(command) == machine.OpBatch {
 		b, _ := machine.DecodeBatch(command)
@@ -118,9 +120,10 @@ func sessionOf(command []byte) (id uuid.UUID, seq uint64) {
 	return cmd.Session, cmd.Seq
 }
 
-// setSession prepares an encoded command for forwarding over HTTP. It sets the session headers, so
-// that the request may be repeated, and returns the command without its guard. The guard moves to
-// a header, which an older leader ignores: in the body, that leader would append it to the log.
+// setSession prepares an encoded command for forwarding over HTTP. It sets the session headers,
+// which make the request safe to retry, and returns the command without its machine.Guard prefix.
+// The guard moves to a header, which an older leader ignores. If the guard stayed in the body, an
+// older leader would append it to the log.
 func setSession(h http.Header, command []byte) []byte {
 	command, since, guarded := machine.Unguard(command)
 	if guarded {

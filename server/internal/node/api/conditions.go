@@ -13,13 +13,13 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// The parameters by which a write of a key has a condition.
+// These query parameters make a write conditional.
 const (
-	ifAbsent = "if-absent" // the key has no value
-	ifValue  = "if-value"  // the key has this value
+	ifAbsent = "if-absent" // the key must not exist
+	ifValue  = "if-value"  // the key must have this value
 )
 
-// conditional reports whether a write has a condition, perhaps a malformed one.
+// hasCondition reports whether a write has a condition parameter, even a malformed one.
 func conditional(r *http.Request) bool {
 	if r.Method != http.MethodPut && r.Method != http.MethodDelete ||
 		!strings.Contains(r.URL.RawQuery, "if-") {
@@ -34,8 +34,8 @@ func conditional(r *http.Request) bool {
 	return err != nil
 }
 
-// condition reads the condition of a write. It refuses what it does not know, because the write
-// would else happen without it.
+// parseCondition parses the condition of a write. It rejects unknown conditions, because ignoring
+// one would make the write unconditional.
 func condition(r *http.Request) (is machine.Condition, expect string, err error) {
 	query, err := url.ParseQuery(r.URL.RawQuery)
 	if err != nil {
@@ -62,8 +62,8 @@ func condition(r *http.Request) (is machine.Condition, expect string, err error)
 	return is, expect, nil
 }
 
-// serveConditional answers PUT and DELETE of a key with a condition or a TTL. It forwards them as
-// encoded commands, because an older leader would ignore the parameters that it does not know.
+// serveConditional handles a PUT or DELETE that has a condition or a TTL. It forwards the write as
+// an encoded command, because an older leader would ignore unknown query parameters.
 func (s *Service) serveConditional(w http.ResponseWriter, r *http.Request, cmd *machine.Command) {
 	body, release, err := s.body(r)
 	defer release()
@@ -94,8 +94,9 @@ func (s *Service) serveConditional(w http.ResponseWriter, r *http.Request, cmd *
 	s.write(w, r, a, []machine.Write{write})
 }
 
-// write answers a request that is an encoded command: where it is done, all of its writes took
-// effect. If the condition of one does not hold, the answer has status 412 and what its key has.
+// serveWrite commits an encoded command and writes the response. The command's writes take effect
+// atomically. If a condition fails, the response has status 412 and includes that key's current
+// value.
 func (s *Service) write(w http.ResponseWriter, r *http.Request, a *loop.Request,
 	writes []machine.Write) {
 	ctx, cancel := context.WithTimeout(r.Context(), s.Timeout)
@@ -116,8 +117,8 @@ func (s *Service) write(w http.ResponseWriter, r *http.Request, a *loop.Request,
 	respond.WriteJSON(w, http.StatusOK, Written{Index: place.Index, Term: place.Term})
 }
 
-// commit checks an encoded command, and has the leader put it into the log. It returns what the
-// machine answered there.
+// commit validates an encoded command and proposes it, forwarding it to the leader if necessary. It
+// returns the state machine's encoded result.
 func (s *Service) commit(ctx context.Context, r *http.Request, a *loop.Request) (place Place,
 	out []byte, err error) {
 	if err := s.readCommand(a, string(a.Command)); err != nil {
@@ -138,7 +139,7 @@ func (s *Service) commit(ctx context.Context, r *http.Request, a *loop.Request) 
 	return place, out, err
 }
 
-// unmet is the problem of a write whose condition does not hold.
+// conditionFailed returns the status 412 error for a write whose condition did not hold.
 func unmet(at Place, w *machine.Write, res *machine.Result) error {
 	p := &respond.Problem{Status: http.StatusPreconditionFailed, Outcome: raft.OutcomeRefused,
 		Index: at.Index, Term: at.Term, Present: &wire.KeyValue{}}

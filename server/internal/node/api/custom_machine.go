@@ -14,13 +14,13 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// What programs with a state machine of their own use: their handlers propose commands and read the
-// machine.
+// This file serves programs that embed the server with their own state machine. They register
+// handlers, which propose commands and run linearizable reads.
 
-// proposePath is where members pass such commands on to their leader.
+// proposePath is the internal route on which members forward encoded commands to the leader.
 const proposePath = "/v1/propose"
 
-// Propose is documented as server.Server.Propose.
+// Propose commits a command and returns its result. See server.Server.Propose.
 func (s *Service) Propose(ctx context.Context, command []byte) (place Place, out []byte,
 	err error) {
 	r, err := http.NewRequestWithContext(ctx, http.MethodPost, proposePath, nil)
@@ -51,7 +51,7 @@ func (s *Service) proposeHere(ctx context.Context, command []byte) (Place, []byt
 	return s.propose(ctx, &loop.Request{Kind: raft.InputPropose, Op: "propose", Command: command})
 }
 
-// proposed returns what Propose returns when another member has answered.
+// proposeResult converts the leader's response to a forwarded command into the results of Propose.
 func (s *Service) proposed(there *elsewhere) (Place, []byte, error) {
 	if there.StatusCode == http.StatusOK {
 		index, _ := strconv.ParseUint(there.Header.Get(wire.HeaderIndex), 10, 64)
@@ -59,19 +59,20 @@ func (s *Service) proposed(there *elsewhere) (Place, []byte, error) {
 		return Place{Index: raft.Index(index), Term: raft.Term(term)}, there.body, nil
 	}
 	p := respond.ReadProblem(there.Response, there.body)
-	if p == nil || p.Status == http.StatusNotFound { // of an older version, without that path
+	if p == nil || p.Status == http.StatusNotFound { // an older leader has no proposePath
 		p = olderLeader()
 	}
 	return Place{}, nil, p
 }
 
-// olderLeader is the problem of a request that the leader's version does not know.
+// olderLeader returns the error for a request that the leader's version does not support.
 func olderLeader() *respond.Problem {
 	return &respond.Problem{Status: http.StatusConflict, Text: "the leader has an older version, " +
 		"which does not know this kind of request; upgrade it first"}
 }
 
-// withLeader calls ask, and calls it again once there is a leader if there was none.
+// withLeader calls try. While try fails because there is no leader, withLeader waits for one and
+// retries, for up to s.Timeout.
 func (s *Service) withLeader(ctx context.Context, ask func(context.Context) error) error {
 	err := ask(ctx)
 	if !leaderless(err) {
@@ -85,14 +86,14 @@ func (s *Service) withLeader(ctx context.Context, ask func(context.Context) erro
 	return err
 }
 
-// leaderless reports whether a request was refused because there was no leader.
+// isNoLeader reports whether a request was rejected because no leader is known.
 func leaderless(err error) bool {
 	var p *respond.Problem
 	return errors.As(err, &p) && p.Outcome != raft.OutcomeUnknown && p.Leader == 0 &&
 		(p.Why == raft.WhyNotLeader || p.Why == raft.WhyNoLeader)
 }
 
-// Read is documented as server.Server.Read.
+// Read runs a linearizable query on the state machine. See server.Server.Read.
 func (s *Service) Read(ctx context.Context, query []byte) (place Place, out []byte, err error) {
 	err = s.withLeader(ctx, func(ctx context.Context) error {
 		place, out, err = s.read(ctx, &loop.Request{Kind: raft.InputRead, Op: "read",
@@ -102,7 +103,7 @@ func (s *Service) Read(ctx context.Context, query []byte) (place Place, out []by
 	return place, out, err
 }
 
-// servePropose answers a command that another member has passed on.
+// servePropose handles an encoded command that another member has forwarded.
 func (s *Service) servePropose(w http.ResponseWriter, r *http.Request) {
 	command, release, err := s.body(r)
 	defer release()
@@ -122,7 +123,7 @@ func (s *Service) servePropose(w http.ResponseWriter, r *http.Request) {
 	respond.WriteBody(w, result)
 }
 
-// serveCall answers POST /v1/call/NAME, at this node.
+// serveCall handles POST /v1/call/NAME. The request is never forwarded.
 func (s *Service) serveCall(w http.ResponseWriter, r *http.Request) {
 	body, release, err := s.body(r)
 	defer release()
@@ -139,7 +140,6 @@ func (s *Service) serveCall(w http.ResponseWriter, r *http.Request) {
 	})
 }
 
-// local answers here.
 func (s *Service) local(w http.ResponseWriter, r *http.Request,
 	do func(context.Context) error) {
 	ctx, cancel := context.WithTimeout(r.Context(), s.Timeout)

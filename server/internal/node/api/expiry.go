@@ -13,11 +13,11 @@ import (
 	"github.com/raftarium/raftarium/server/internal/transport/respond"
 )
 
-// ttlName is the query parameter with the time to live of a key.
+// ttlName is the query parameter that sets a key's time to live (TTL).
 const ttlName = "ttl"
 
-// ttlParameter reads the TTL in the query of a request. Anything that resembles one is either
-// accepted or refused, because ignoring it would make the key permanent.
+// ttlParameter parses the TTL in a request's query. A parameter that resembles a TTL is never
+// ignored, even if it is malformed, because the key would then silently never expire.
 func ttlParameter(r *http.Request) (t raft.Time, given bool, err error) {
 	if r.URL.RawQuery == "" {
 		return 0, false, nil
@@ -44,7 +44,8 @@ func ttlParameter(r *http.Request) (t raft.Time, given bool, err error) {
 	return t, true, nil
 }
 
-// checkExpiring returns why this group accepts no such write, for one that needs prefixLevel.
+// checkExpiring validates an encoded write that uses a TTL feature. It rejects malformed writes,
+// expiry commands, which only the leader may create, and state machines without TTL support.
 func (s *Service) checkExpiring(write []byte) error {
 	switch op := machine.OpOf(write); {
 	case op == machine.OpExpire:
@@ -58,7 +59,7 @@ func (s *Service) checkExpiring(write []byte) error {
 	return nil
 }
 
-// serveRenew answers PATCH /v1/kv/KEY, which restarts the TTL of a key.
+// serveRenew handles PATCH /v1/kv/KEY, which restarts the TTL of a key.
 func (s *Service) serveRenew(w http.ResponseWriter, r *http.Request, cmd *machine.Command) {
 	body, release, err := s.body(r)
 	defer release()
@@ -82,7 +83,8 @@ func (s *Service) serveRenew(w http.ResponseWriter, r *http.Request, cmd *machin
 	respond.WriteJSON(w, http.StatusOK, Written{Index: place.Index, Term: place.Term})
 }
 
-// renewalCondition returns the value that a renewal requires of its key, or "" for any value.
+// renewalCondition returns the value that the key must have for a renewal to succeed, or "" if the
+// renewal is unconditional.
 func renewalCondition(r *http.Request) (string, error) {
 	is, expect, err := condition(r)
 	if err == nil && is != machine.IfAny && expect == "" {
@@ -92,7 +94,7 @@ func renewalCondition(r *http.Request) (string, error) {
 	return expect, err
 }
 
-// renew commits a renewal. The error says why it had no effect.
+// renew commits a TTL renewal. It returns an error if the renewal had no effect.
 func (s *Service) renew(r *http.Request, cmd *machine.Command) (Place, error) {
 	ctx, cancel := context.WithTimeout(r.Context(), s.Timeout)
 	defer cancel()

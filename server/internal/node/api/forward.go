@@ -21,14 +21,16 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// How long the answer of a member that no longer leads may be on its way; longer where it has
-// handed over because it was asked to.
+// These are the grace periods for a response from a leader that has just been deposed.
+// Administrative requests get longer, because a leadership transfer deposes the leader before it
+// responds.
 const (
 	lateTime  = 200 * time.Millisecond
 	lateAdmin = 2 * time.Second
 )
 
-// answer does a request where it can be done, and answers it if that was elsewhere, or failed.
+// serveOrForward runs do, which writes the response if it succeeds. If do fails, serveOrForward
+// relays the leader's response or writes the error.
 func (s *Service) answer(w http.ResponseWriter, r *http.Request, body []byte,
 	do func(context.Context) error) {
 	ctx, cancel := context.WithTimeout(r.Context(), s.timeout(r))
@@ -42,9 +44,11 @@ func (s *Service) answer(w http.ResponseWriter, r *http.Request, body []byte,
 	}
 }
 
-// anywhere does a request here, or has the member do it that is known to lead, one hop away, and
-// returns its answer. A request that was passed on to this server is not passed on again. When the
-// leader does not answer and another comes up, that one is asked, if asking twice is harmless.
+// doOrForward runs do locally. If do fails with an error that the leader could avoid, it forwards r
+// to the leader and returns the leader's response. The response is nil if do succeeded.
+//
+// A request is forwarded at most one hop. If the leader is replaced before it responds, the request
+// is retried with the new leader, provided that it is idempotent or was never sent.
 func (s *Service) anywhere(ctx context.Context, r *http.Request, body []byte,
 	do func(context.Context) error) (*elsewhere, error) {
 	var doubt error // set once a forwarded write may have been applied
@@ -76,19 +80,21 @@ func (s *Service) anywhere(ctx context.Context, r *http.Request, body []byte,
 	}
 }
 
-// fromMachine reports whether a status is that of a write that reached the state machine, and so
-// also settles the outcome of earlier attempts. Any other error concerns only the last attempt.
+// reachedMachine reports whether a status shows that a write reached the state machine. The state
+// machine deduplicates retries, so such a status also settles the outcome of earlier attempts. Any
+// other status describes only the last attempt.
 func fromMachine(status int) bool {
 	return status == http.StatusOK || status == http.StatusNotFound
 }
 
-// leaderMay reports whether the leader may do what this server has refused for a reason.
+// shouldForward reports whether the leader might accept a request that this server rejected for the
+// given reason.
 func leaderMay(why raft.Reason) bool {
 	return why == raft.WhyNotLeader || why == raft.WhyDoubtful || why == raft.WhyDiskFull
 }
 
-// toMembers returns a request that passes an encoded command on to the leader. from is the header
-// of the client's request.
+// newProposeRequest returns a request that forwards an encoded command to the leader. from holds
+// the headers of the original request.
 func toMembers(from http.Header) *http.Request {
 	r := &http.Request{Method: http.MethodPost, URL: &url.URL{Path: proposePath},
 		Header: http.Header{}}
@@ -98,17 +104,18 @@ func toMembers(from http.Header) *http.Request {
 	return r
 }
 
-// maxAnswer bounds the answer of another member, in bytes. JSON needs up to 6 bytes for one of a
-// page of keys.
+// maxResponse is the maximum size of a response from another member, in bytes. It allows for a page
+// of keys in JSON, where escaping can expand one byte to six.
 const maxAnswer = 8 << 20
 
-// elsewhere is the answer of another member.
+// leaderResponse is the response to a forwarded request, with its body already read.
 type elsewhere struct {
 	*http.Response
 	body []byte
 }
 
-// write passes the answer on. What cannot be written any more is the client's loss.
+// write relays the response to the client. It ignores write errors, which mean that the client has
+// disconnected.
 func (e *elsewhere) write(w http.ResponseWriter) {
 	for _, h := range []string{wire.HeaderIndex, wire.HeaderTerm, wire.HeaderPos, "Content-Type",
 		"Retry-After"} {
@@ -122,16 +129,17 @@ func (e *elsewhere) write(w http.ResponseWriter) {
 	_, _ = w.Write(e.body)
 }
 
-// repeatable reports whether a request may be made twice without harm: it changes nothing, or the
-// cluster knows it again.
+// idempotent reports whether r is safe to retry, because it is a read or has a session that lets
+// the state machine deduplicate it.
 func repeatable(r *http.Request) bool {
 	return authz.Reads(r) || r.Header.Get(wire.HeaderSession) != ""
 }
 
-// administers reports whether a request is about who leads or takes part.
+// isAdmin reports whether r is an administrative request, such as a membership change.
 func administers(r *http.Request) bool { return strings.HasPrefix(r.URL.Path, "/v1/admin/") }
 
-// timeout gives how long a request may take: a newcomer has time to catch up.
+// timeout returns the timeout for r. Administrative requests get extra time for a new member to
+// catch up.
 func (s *Service) timeout(r *http.Request) time.Duration {
 	if administers(r) {
 		return s.Timeout + time.Duration(s.Node.Raft.CatchUp)*time.Microsecond
@@ -139,8 +147,9 @@ func (s *Service) timeout(r *http.Request) time.Duration {
 	return s.Timeout
 }
 
-// passOn asks the leader. sent says that the request may have reached it. The error is the cause of
-// node.Reign if that ends first.
+// forward sends r to the leader and reads the response. sent reports whether the request may have
+// reached the leader. If the context from Node.LeaderContext is canceled first, err is that
+// context's cause.
 func (s *Service) passOn(ctx context.Context, r *http.Request, leader raft.NodeID,
 	body []byte) (there *elsewhere, sent bool, err error) {
 	reign := s.Node.Reign(leader)
@@ -165,9 +174,9 @@ func (s *Service) passOn(ctx context.Context, r *http.Request, leader raft.NodeI
 	if err != nil {
 		return nil, sent, orCause(ctx, err)
 	}
-	defer func() { _ = resp.Body.Close() }() // it has been read, or is given up
+	defer func() { _ = resp.Body.Close() }()
 	if other := resp.Header.Get(wire.HeaderCluster); other != "" && other != s.cluster {
-		return nil, false, errOtherCluster // which has refused the request
+		return nil, false, errOtherCluster // that server has rejected the request
 	}
 	b, err := io.ReadAll(io.LimitReader(resp.Body, maxAnswer))
 	if err != nil {
@@ -176,12 +185,13 @@ func (s *Service) passOn(ctx context.Context, r *http.Request, leader raft.NodeI
 	return &elsewhere{resp, b}, sent, nil
 }
 
-// givenUp reports whether a request was given up because its answer would not come.
+// leaderLost reports whether a forwarded request was canceled because the leader was deposed or
+// stopped responding.
 func givenUp(err error) bool {
 	return errors.Is(err, loop.ErrDeposed) || errors.Is(err, peers.ErrSilent)
 }
 
-// orCause returns the reason for which a request was given up, if it was, and else err.
+// orCause returns the cause of ctx's cancellation if the leader was lost, and otherwise err.
 func orCause(ctx context.Context, err error) error {
 	if why := context.Cause(ctx); givenUp(why) {
 		return why
@@ -189,7 +199,7 @@ func orCause(ctx context.Context, err error) error {
 	return err
 }
 
-// askLeader makes a client's request of the leader.
+// sendToLeader sends a copy of a client's request to the leader, marked as forwarded.
 func (s *Service) askLeader(ctx context.Context, r *http.Request, leader raft.NodeID,
 	body []byte) (*http.Response, error) {
 	url := s.Node.Peers.TLS.URL(s.Book.Address(leader), s.path(r.URL.EscapedPath()))
@@ -211,8 +221,8 @@ func (s *Service) askLeader(ctx context.Context, r *http.Request, leader raft.No
 	return s.Node.Peers.Forward.Do(req)
 }
 
-// passedOnBadly tells a request that has changed nothing from one of which nobody knows what
-// became.
+// forwardError returns the error for a forwarded request that got no response. The status is 503 if
+// the request certainly had no effect, and 504 if its outcome is unknown.
 func passedOnBadly(r *http.Request, sent bool, err error, leader raft.NodeID) error {
 	var known *respond.Problem
 	if errors.As(err, &known) {

@@ -17,11 +17,11 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// The list of groups is in the first group's key-value store, so each server has it, and older
-// versions keep it, too. Clients can neither write these keys nor list them.
+// The list of Raft groups is stored in the first group's key-value store, so it is replicated to
+// every server, including older versions. Clients can neither write nor list these keys.
 
-// listPrefix begins the keys with the list of groups, and listEnd comes after all of them. The UUID
-// of the cluster follows: the groups of a cluster that was restored elsewhere are not here.
+// listPrefix and listEnd delimit the range of keys that hold the list of groups. Each key includes
+// the cluster's UUID, so a cluster restored from a backup ignores the original cluster's groups.
 const (
 	listPrefix = catalog.KeyPrefix
 	listEnd    = "\x00groups0"
@@ -30,7 +30,7 @@ const (
 // Founding is the initial configuration of a group.
 type Founding = catalog.Founding
 
-// checkWritten returns an error for a key that clients cannot write.
+// checkWritableKey returns an error if key is reserved for the list of groups.
 func checkWritten(key string) error {
 	if strings.HasPrefix(key, listPrefix) {
 		return respond.BadRequest(
@@ -40,7 +40,7 @@ func checkWritten(key string) error {
 	return nil
 }
 
-// hideGroups leaves the list of groups out of a list of keys, which begins with it.
+// hideGroups adjusts a range read to start after the reserved keys that hold the list of groups.
 func hideGroups(l machine.List) machine.List {
 	if !strings.HasPrefix(l.Prefix, listPrefix) && l.From < listEnd &&
 		strings.HasPrefix(listPrefix, l.Prefix) {
@@ -49,17 +49,17 @@ func hideGroups(l machine.List) machine.List {
 	return l
 }
 
-// HoldsGroups reports whether the first group's state machine can hold the list of groups.
+// HoldsGroups reports whether the first group's state machine can store the list of groups.
 func (s *Service) HoldsGroups() bool { return s.Node.Machine.Name() == "kv" }
 
-// KnownGroups returns the list of groups as far as this server has applied it.
+// KnownGroups returns the list of groups from this server's state machine. The result may be stale.
 func (s *Service) KnownGroups(ctx context.Context) (map[string]*Founding, error) {
 	query := machine.List{Prefix: s.groupKey("")}.Encode()
 	_, b, err := s.Stale(ctx, query)
 	if err != nil {
 		return nil, err
 	}
-	page, err := machine.DecodePage(b) // MaxGroups fit into one
+	page, err := machine.DecodePage(b) // one page can hold wire.MaxGroups entries
 	if err != nil {
 		return nil, err
 	}
@@ -78,8 +78,8 @@ func (s *Service) groupKey(name string) string {
 	return catalog.Key(s.Node.Peers.Self.Cluster, name)
 }
 
-// AddGroup adds a group to the list, or has the leader add it. It is no error if the group is there
-// already with the same machine.
+// AddGroup adds a group to the list, forwarding the request to the leader if necessary. It succeeds
+// if the group already exists with the same state machine.
 func (s *Service) AddGroup(ctx context.Context, g wire.GroupRequest) error {
 	r, err := http.NewRequestWithContext(ctx, http.MethodPost, groupsPath, nil)
 	if err != nil {
@@ -107,7 +107,7 @@ func (s *Service) addGroup(ctx context.Context, r *http.Request, body []byte,
 	return olderLeader()
 }
 
-// addGroupHere adds a group at the leader.
+// addGroupLocal implements AddGroup on the leader.
 func (s *Service) addGroupHere(ctx context.Context, g wire.GroupRequest) error {
 	st := s.Node.Status()
 	if st.Role != raft.Leader {
@@ -118,7 +118,8 @@ func (s *Service) addGroupHere(ctx context.Context, g wire.GroupRequest) error {
 			"the first one runs --machine kv; here, name them with --groups at all servers"}
 	}
 	if _, _, err := s.read(ctx, &loop.Request{Kind: raft.InputRead, Op: opList,
-		Command: machine.List{Prefix: listPrefix}.Encode()}); err != nil { // so that all are known
+		// read barrier for KnownGroups
+		Command: machine.List{Prefix: listPrefix}.Encode()}); err != nil {
 		return err
 	}
 	known, err := s.KnownGroups(ctx)
@@ -154,11 +155,12 @@ func (s *Service) addGroupHere(ctx context.Context, g wire.GroupRequest) error {
 	if err != nil || res.Done {
 		return err
 	}
-	was := &Founding{} // another request was faster
+	was := &Founding{} // a concurrent request created the group first
 	return errors.Join(json.Unmarshal([]byte(res.Value), was), sameMachine(g.Name, was, &f))
 }
 
-// sameMachine returns an error if a group is there with another machine than it is wanted with.
+// checkSameMachine returns an error if an existing group has a different state machine than the one
+// requested.
 func sameMachine(name string, was, want *Founding) error {
 	if was.Machine == want.Machine {
 		return nil
@@ -167,7 +169,7 @@ func sameMachine(name string, was, want *Founding) error {
 		"already, with the state machine %s", name, was.Machine)}
 }
 
-// knowGroups returns an error if a member has a version that knows only one group.
+// checkGroupSupport returns an error if any member runs a version that supports only one group.
 func (s *Service) knowGroups(members []raft.NodeID) error {
 	for _, id := range members {
 		level, heard := s.Book.Level(id)
@@ -179,8 +181,9 @@ func (s *Service) knowGroups(members []raft.NodeID) error {
 	return nil
 }
 
-// ServeAddGroup answers POST /v1/groups. check completes the request, and added waits until the
-// group can be used here and returns the answer.
+// ServeAddGroup returns the handler for POST /v1/groups. check validates the request and fills in
+// defaults. added waits until the new group is usable on this server, and returns the response
+// body.
 func (s *Service) ServeAddGroup(check func(*wire.GroupRequest) error,
 	added func(context.Context, string) any) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {

@@ -8,15 +8,15 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// groupsPath is where the groups of a server are listed. All that can be asked of a group is below
-// it: /v1/groups/a/kv/x has the key x of the group a.
+// groupsPath lists a server's Raft groups. Each group's API is mounted below it; for example,
+// /v1/groups/a/kv/x is the key x in group a.
 const groupsPath = "/v1/groups"
 
-// path returns where other servers take what this one takes at a path of the API.
+// path converts an API path such as /v1/kv into the path for this Service's group.
 func (s *Service) path(path string) string { return wire.GroupPath(s.Group, path) }
 
-// OfGroup takes the name of a group out of the path of a request. The request that it returns is
-// the one to that group's own API. The name is empty for all other paths.
+// OfGroup splits a request for /v1/groups/NAME/... into the group name and a copy of the request
+// whose path is /v1/.... For any other path, it returns "" and r.
 func OfGroup(r *http.Request) (name string, inner *http.Request) {
 	path, found := strings.CutPrefix(r.URL.EscapedPath(), groupsPath+"/")
 	name, rest, more := strings.Cut(path, "/")
@@ -27,7 +27,7 @@ func OfGroup(r *http.Request) (name string, inner *http.Request) {
 	u.RawPath = "/v1/" + rest
 	var err error
 	if u.Path, err = url.PathUnescape(u.RawPath); err != nil {
-		return "", r // a URL that was parsed has no such path
+		return "", r // cannot happen for a parsed URL
 	}
 	copied := *r
 	copied.URL = &u

@@ -15,8 +15,8 @@ import (
 // for example one that was restored from a backup at the leader's address.
 var errOtherCluster = errors.New("the server at the leader's address belongs to another cluster")
 
-// OfCluster adds the identity of a cluster to the responses of the API, and refuses requests that
-// are meant for another cluster before next sees them.
+// OfCluster wraps next so that API responses carry the cluster's ID, and requests that name a
+// different cluster are rejected.
 func OfCluster(cluster uuid.UUID, next http.Handler) http.Handler {
 	own := cluster.String()
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

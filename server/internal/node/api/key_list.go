@@ -13,10 +13,10 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// keysPath is where keys are listed, and where several writes are made at once.
+// keysPath is the route for range reads (GET) and batch writes (POST).
 const keysPath = "/v1/kv"
 
-// serveList answers GET /v1/kv.
+// serveList handles GET /v1/kv, which returns a page of keys.
 func (s *Service) serveList(w http.ResponseWriter, r *http.Request) {
 	query, err := url.ParseQuery(r.URL.RawQuery)
 	var l machine.List
@@ -54,7 +54,7 @@ func (s *Service) serveList(w http.ResponseWriter, r *http.Request) {
 	})
 }
 
-// listOf reads the parameters of a list.
+// parseList parses the query parameters of a range read.
 func listOf(query url.Values) (l machine.List, err error) {
 	for name, values := range query {
 		value := values[0]
@@ -94,7 +94,7 @@ func (s *Service) List(ctx context.Context, l machine.List) (Place, machine.Page
 	})
 }
 
-// ListStale returns a page of keys as this server has them.
+// ListStale returns a page of keys from this server's state machine without contacting the leader.
 func (s *Service) ListStale(ctx context.Context, l machine.List) (Place, machine.Page, error) {
 	return s.list(l, func(query []byte) (Place, []byte, error) {
 		if err := s.runs("kv"); err != nil {

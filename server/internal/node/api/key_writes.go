@@ -18,11 +18,11 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// encodedType is the type of requests and answers as the key-value machine encodes them.
+// encodedType is the Content-Type of a body in the key-value machine's binary encoding.
 const encodedType = "application/octet-stream"
 
-// serveWrites answers POST /v1/kv: several writes in JSON, or one request that is encoded as on a
-// pipe.
+// serveWrites handles POST /v1/kv. The body is a batch of writes in JSON, or one request in the
+// binary encoding.
 func (s *Service) serveWrites(w http.ResponseWriter, r *http.Request) {
 	body, release, err := s.body(r)
 	defer release()
@@ -48,7 +48,8 @@ func (s *Service) serveWrites(w http.ResponseWriter, r *http.Request) {
 	s.write(w, r, &loop.Request{Command: b.Encode()}, b.Writes)
 }
 
-// serveEncoded answers a machine.Command, Batch or List with what the machine returns.
+// serveEncoded runs an encoded machine.Command, Batch or List, and responds with the state
+// machine's encoded result.
 func (s *Service) serveEncoded(w http.ResponseWriter, r *http.Request, body []byte) {
 	ctx, cancel := context.WithTimeout(r.Context(), s.Timeout)
 	defer cancel()
@@ -75,7 +76,8 @@ func (s *Service) serveEncoded(w http.ResponseWriter, r *http.Request, body []by
 
 func reads(op machine.Op) bool { return op == machine.OpGet || op == machine.OpList }
 
-// batchOf reads writes in JSON. It refuses fields that it does not know: one may be a condition.
+// parseBatch parses a JSON batch of writes. It rejects unknown fields, because ignoring a
+// misspelled condition would make a write unconditional.
 func batchOf(body []byte) (b machine.Batch, err error) {
 	if !utf8.Valid(body) {
 		return b, respond.BadRequest("the JSON is not valid UTF-8; send other bytes as keyBase64 " +
@@ -108,7 +110,7 @@ func batchOf(body []byte) (b machine.Batch, err error) {
 	return b, nil
 }
 
-// writeOf reads one write in JSON.
+// parseWrite validates and converts one write of a JSON batch.
 func writeOf(j *wire.KeyWrite) (w machine.Write, err error) {
 	var hasKey, hasValue, hasExpect bool
 	if w.Key, hasKey, err = bytesOf("key", j.Key, j.KeyBase64); err != nil {
@@ -136,7 +138,8 @@ func writeOf(j *wire.KeyWrite) (w machine.Write, err error) {
 	return w, nil
 }
 
-// bytesOf returns the bytes of a field that may be text or base64; has is false if it is neither.
+// textOrBase64 returns the value of a JSON field that has a text and a base64 variant. has is false
+// if neither is set.
 func bytesOf(name string, text *string, encoded wire.Base64) (b string, has bool, err error) {
 	switch {
 	case text != nil && encoded != nil:

@@ -22,7 +22,7 @@ const (
 	ledgerPath = "/v1/ledger"
 )
 
-// serveKV answers PUT, GET, PATCH and DELETE of /v1/kv/KEY.
+// serveKV handles PUT, GET, PATCH and DELETE on /v1/kv/KEY.
 func (s *Service) serveKV(w http.ResponseWriter, r *http.Request) {
 	cmd, err := kvCommand(r)
 	if err == nil && cmd.Op == machine.OpRenew {
@@ -68,7 +68,7 @@ func (s *Service) serveKV(w http.ResponseWriter, r *http.Request) {
 	})
 }
 
-// noKey is the problem of a request for a key that does not exist.
+// noKey returns the status 404 error for a key that does not exist.
 func noKey(at Place, key string) error {
 	return &respond.Problem{Status: http.StatusNotFound, Index: at.Index, Term: at.Term,
 		Text: "there is no key " + respond.Quote(key)}
@@ -79,7 +79,8 @@ func (s *Service) Do(ctx context.Context, cmd machine.Command) (Place, machine.R
 	return s.do(ctx, cmd, nil)
 }
 
-// do is Do for a request whose header may ask for a guard.
+// do implements Do. If h has a wire.HeaderSince header, do adds the matching machine.Guard to a
+// write.
 func (s *Service) do(ctx context.Context, cmd machine.Command, h http.Header) (Place,
 	machine.Result, error) {
 	var res machine.Result
@@ -106,7 +107,7 @@ func (s *Service) do(ctx context.Context, cmd machine.Command, h http.Header) (P
 	return place, res, err
 }
 
-// checkCommand returns what is wrong with the sizes or the TTL of a command.
+// checkCommand validates the key, value size and TTL of a command.
 func checkCommand(cmd *machine.Command) error {
 	switch {
 	case cmd.Key == "":
@@ -125,8 +126,9 @@ func checkCommand(cmd *machine.Command) error {
 	return nil
 }
 
-// conflict is the problem of a command that the machine does not take. seq is its number in its
-// session; 0 for none. If the session has gone on since, it may have been applied before.
+// conflict returns the error for a command that the state machine rejected. seq is the command's
+// sequence number, or 0 if it has no session. A command with a session is rejected when a later one
+// has been applied, so an earlier attempt may have succeeded and the outcome is unknown.
 func conflict(seq uint64, why string) *respond.Problem {
 	p := &respond.Problem{Status: http.StatusConflict, Text: why}
 	if seq != 0 {
@@ -137,15 +139,15 @@ func conflict(seq uint64, why string) *respond.Problem {
 	return p
 }
 
-// Written is the JSON answer to a successful write.
+// Written is the JSON response to a successful write.
 type Written struct {
 	Index raft.Index `json:"index"`
 	Term  raft.Term  `json:"term"`
-	// Pos is the byte position of a body that was appended to the ledger.
+	// Pos is the byte offset of the data in the ledger. It is set only for appends.
 	Pos *uint64 `json:"pos,omitempty,string"`
 }
 
-// kvCommand reads the command that a request is.
+// kvCommand converts a request for /v1/kv/KEY into a command, without its value.
 func kvCommand(r *http.Request) (c machine.Command, err error) {
 	switch r.Method {
 	case http.MethodGet, http.MethodHead:
@@ -180,7 +182,8 @@ func kvCommand(r *http.Request) (c machine.Command, err error) {
 	return c, err
 }
 
-// session reads the headers by which a repeated request is known; seq is 0 if there are none.
+// parseSession parses the session ID and sequence number that deduplicate retries. seq is 0 if the
+// request has neither header.
 func session(r *http.Request) (id uuid.UUID, seq uint64, err error) {
 	inSession, inSeq := r.Header.Get(wire.HeaderSession), r.Header.Get(wire.HeaderSeq)
 	if inSession == "" && inSeq == "" {

@@ -16,8 +16,9 @@ import (
 	"github.com/raftarium/raftarium/store"
 )
 
-// Entry implements server.ClientProtocol. What is committed never changes, so any server that has
-// it may give it at once; that there is nothing is true only up to an index that the leader names.
+// Entry implements server.ClientProtocol. Committed entries never change, so any server that has
+// the entry returns it immediately. Reporting that an entry does not exist requires a read index
+// from the leader.
 func (s *Service) Entry(ctx context.Context, i raft.Index) (Place, []byte, error) {
 	var e raft.Entry
 	what := "index " + strconv.FormatUint(uint64(i), 10)
@@ -38,8 +39,8 @@ func (s *Service) Entry(ctx context.Context, i raft.Index) (Place, []byte, error
 	return at, e.Data, err
 }
 
-// Bytes implements server.ClientProtocol. As with Entry, what is committed here is given at once,
-// and only that there is nothing yet is asked of the leader.
+// Bytes implements server.ClientProtocol. Like Entry, it contacts the leader only if the data is
+// not committed on this server yet.
 func (s *Service) Bytes(ctx context.Context, pos, size uint64) (Place, []byte, error) {
 	var data []byte
 	what := "position " + strconv.FormatUint(pos, 10)
@@ -55,9 +56,9 @@ func (s *Service) Bytes(ctx context.Context, pos, size uint64) (Place, []byte, e
 	return at, data, err
 }
 
-// fromLedger reads something from the ledger. Where there is nothing yet it asks the leader up to
-// where it is committed, and reads once more; if there is nothing then, end says where the ledger
-// ends. The error is a *Problem.
+// fromLedger calls read on the local ledger. If the data is not there yet, it waits for a
+// linearizable read barrier and calls read again. If the data is still missing, end is the position
+// at which the ledger ends. Any error is a *respond.Problem.
 func (s *Service) fromLedger(ctx context.Context, what string,
 	read func(*ledger) (Place, error)) (at Place, end *Place, err error) {
 	if err := s.runs("ledger"); err != nil {
@@ -90,8 +91,9 @@ func (s *Service) fromLedger(ctx context.Context, what string,
 	return at, nil, s.unreadable(what, err)
 }
 
-// unreadable makes a Problem of what the store says. Another server may have what is gone here, or
-// cannot be read any more. It looks at where the ledger begins now: it may have been cut meanwhile.
+// ledgerError converts a store error into an API error. The error names the leader, which may still
+// have data that is compacted or unreadable here. It uses the current status, because the log may
+// have been compacted since the read began.
 func (s *Service) unreadable(what string, err error) error {
 	st := s.Node.Status()
 	switch {
@@ -107,7 +109,7 @@ func (s *Service) unreadable(what string, err error) error {
 		Text: fmt.Sprintf("%s of the ledger cannot be read here: %v", what, err)}
 }
 
-// serveBytes answers GET /v1/ledger/at/POS/SIZE.
+// serveBytes handles GET /v1/ledger/at/POS/SIZE.
 func (s *Service) serveBytes(w http.ResponseWriter, r *http.Request) {
 	pos, err := strconv.ParseUint(r.PathValue("pos"), 10, 64)
 	if err != nil {
@@ -149,7 +151,7 @@ func (s *Service) Append(ctx context.Context, body []byte) (Place, error) {
 	return place, err
 }
 
-// checkBody returns what is wrong with a body for the ledger.
+// checkBody returns an error if the data for a ledger append is empty or too large.
 func checkBody(body []byte) error {
 	switch {
 	case len(body) == 0:
@@ -160,7 +162,7 @@ func checkBody(body []byte) error {
 	return nil
 }
 
-// serveAppend answers POST /v1/ledger.
+// serveAppend handles POST /v1/ledger.
 func (s *Service) serveAppend(w http.ResponseWriter, r *http.Request) {
 	body, release, err := s.body(r)
 	defer release()
@@ -185,7 +187,8 @@ func (s *Service) serveAppend(w http.ResponseWriter, r *http.Request) {
 	})
 }
 
-// serveEntry answers GET /v1/ledger/INDEX: from here unless it is no longer kept here.
+// serveEntry handles GET /v1/ledger/INDEX. It forwards the request to the leader if this server has
+// compacted the entry.
 func (s *Service) serveEntry(w http.ResponseWriter, r *http.Request) {
 	i, err := strconv.ParseUint(r.PathValue("index"), 10, 64)
 	if err != nil || i == 0 {

@@ -18,7 +18,7 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// serveAppendAll answers POST /v1/ledger/batch: JSON lines, each with a body.
+// serveAppendAll handles POST /v1/ledger/batch. The body has one JSON line per entry to append.
 func (s *Service) serveAppendAll(w http.ResponseWriter, r *http.Request) {
 	body, release, err := s.body(r)
 	defer release()
@@ -44,7 +44,7 @@ func (s *Service) serveAppendAll(w http.ResponseWriter, r *http.Request) {
 	})
 }
 
-// bodiesOf reads JSON lines with bodies for the ledger.
+// parseBodies parses the JSON lines of a batch append, and returns the data of each entry.
 func bodiesOf(lines []byte) (all [][]byte, err error) {
 	if !utf8.Valid(lines) {
 		return nil, respond.BadRequest(
@@ -70,8 +70,8 @@ func bodiesOf(lines []byte) (all [][]byte, err error) {
 	}
 }
 
-// AppendAll appends bodies to the ledger, each as an entry, in their order. An error whose outcome
-// is refused says that none was appended.
+// AppendAll appends each body to the ledger as one entry, in order. The batch is not atomic: only
+// an error with raft.OutcomeRefused guarantees that nothing was appended.
 func (s *Service) AppendAll(ctx context.Context, bodies [][]byte) ([]Place, error) {
 	switch {
 	case len(bodies) == 0:
@@ -107,15 +107,15 @@ func (s *Service) AppendAll(ctx context.Context, bodies [][]byte) ([]Place, erro
 	}
 }
 
-// gathered takes the replies to requests that were submitted together. Only the node loop changes
-// it until done is closed.
+// batchReplies collects the replies to a batch of requests. The node loop owns it until done is
+// closed.
 type gathered struct {
-	all  []loop.Reply // by Tag
+	all  []loop.Reply // indexed by Request.Tag
 	left int
 	done chan struct{}
 }
 
-// Answer implements loop.Answers.
+// OnReply implements loop.Replier.
 func (g *gathered) Answer(r *loop.Request, reply loop.Reply) {
 	g.all[r.Tag] = reply
 	if g.left--; g.left == 0 {
@@ -123,10 +123,11 @@ func (g *gathered) Answer(r *loop.Request, reply loop.Reply) {
 	}
 }
 
-// Flush implements loop.Answers.
+// Flush implements loop.Replier.
 func (*gathered) Flush() {}
 
-// places returns where the bodies were appended. The error is that of the first that was not.
+// places returns the log positions of the appended entries, or the first error. If only some
+// appends failed, the error's outcome is unknown.
 func (g *gathered) places() ([]Place, error) {
 	places := make([]Place, len(g.all))
 	var problem error

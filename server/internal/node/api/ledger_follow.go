@@ -14,11 +14,11 @@ import (
 	"github.com/raftarium/raftarium/store"
 )
 
-// followBeat is how often a stream without news gets an empty line, by which its reader sees that
-// the server still works.
+// followHeartbeat is how often an idle ledger stream sends an empty line, so that the client can
+// detect a dead server.
 const followBeat = 2 * time.Second
 
-// follower is a client that reads the ledger as it grows.
+// ledgerStream streams newly committed ledger entries to one client.
 type follower struct {
 	*Service
 	http.ResponseWriter
@@ -26,8 +26,8 @@ type follower struct {
 	lines   *json.Encoder
 }
 
-// serveFollow answers GET /v1/ledger/from/INDEX: a JSON line for each committed body, until the
-// client goes or the server ends. Index 0 stands for the first that is still kept.
+// serveFollow handles GET /v1/ledger/from/INDEX. It streams one JSON line per committed entry until
+// the client disconnects or the server stops. Index 0 means the oldest retained entry.
 func (s *Service) serveFollow(w http.ResponseWriter, r *http.Request) {
 	i, err := strconv.ParseUint(r.PathValue("index"), 10, 64)
 	if err != nil {
@@ -42,7 +42,7 @@ func (s *Service) serveFollow(w http.ResponseWriter, r *http.Request) {
 	}
 	f := &follower{s, w, http.NewResponseController(w), json.NewEncoder(w)}
 	f.lines.SetEscapeHTML(false)
-	// The time for the request is over soon, and the stream goes on.
+	// The server's read timeout would otherwise cancel the stream.
 	if err := f.control.SetReadDeadline(time.Time{}); err != nil {
 		s.Meter.Refuse(w, err)
 		return
@@ -61,7 +61,7 @@ func (s *Service) serveFollow(w http.ResponseWriter, r *http.Request) {
 	f.follow(r.Context().Done(), next)
 }
 
-// follow sends what is committed from an index on until the client or the server ends.
+// follow streams entries starting at index next, until the client disconnects or the server stops.
 func (f *follower) follow(gone <-chan struct{}, next raft.Index) {
 	beat := time.NewTicker(followBeat)
 	defer beat.Stop()
@@ -73,14 +73,14 @@ func (f *follower) follow(gone <-chan struct{}, next raft.Index) {
 			continue
 		}
 		if err != nil && !errors.Is(err, store.ErrNotYet) || f.control.Flush() != nil {
-			return // a client that asks again learns the reason
+			return // the client gets the error when it reconnects
 		}
 		select {
 		case <-grown:
 		case <-beat.C:
-			if f.Node.Status().Leader != 0 { // else this server may be cut off
+			if f.Node.Status().Leader != 0 { // without a leader, this server may be partitioned
 				f.limit()
-				_, _ = f.Write([]byte("\n")) // Flush returns the error
+				_, _ = f.Write([]byte("\n")) // the next Flush reports any error
 			}
 		case <-gone:
 			return
@@ -92,8 +92,8 @@ func (f *follower) follow(gone <-chan struct{}, next raft.Index) {
 	}
 }
 
-// send sends the committed bodies from an index on, up to some size, and returns the index after
-// them. The error is the store's, or that of the connection.
+// send writes one batch of committed entries starting at from, and returns the next index to send.
+// The error comes from the store or the connection.
 func (f *follower) send(from raft.Index) (next raft.Index, err error) {
 	st := f.Node.Status()
 	l := f.ledger(&st)
@@ -115,7 +115,8 @@ func (f *follower) send(from raft.Index) (next raft.Index, err error) {
 	return from + raft.Index(len(es)), nil
 }
 
-// limit cuts off a client that takes nothing for some time.
+// extendDeadline resets the write deadline, which disconnects a client that stops reading.
 func (f *follower) limit() {
-	_ = f.control.SetWriteDeadline(time.Now().Add(f.StreamTime)) // as a read deadline, it is there
+	// supported, since SetReadDeadline succeeded
+	_ = f.control.SetWriteDeadline(time.Now().Add(f.StreamTime))
 }

@@ -5,22 +5,22 @@ import (
 	"github.com/raftarium/raftarium/store"
 )
 
-// ledger is the part of the log that may be read here: what is committed and durable. Nobody
-// changes that any more, so it is read from the store, beside the node loop.
+// ledger is a view of the log entries that are both committed and durable on this server. These
+// entries are immutable, so they can be read from the store without going through the node loop.
 type ledger struct {
 	store store.Store
-	base  raft.Mark  // behind which it begins
-	last  raft.Index // with which it ends
+	base  raft.Mark  // the last compacted entry
+	last  raft.Index // the last readable entry
 }
 
 func (s *Service) ledger(st *raft.Status) ledger {
 	return ledger{s.Node.Store, st.Base, min(st.Commit, st.Saved)}
 }
 
-// atOnce is how many entries are taken from the store with one read.
+// maxReadEntries is the maximum number of entries in one read from the store.
 const atOnce = 1024
 
-// entry reads an entry. Its errors are the store's.
+// entry returns the entry at index i, or a store error such as store.ErrGone.
 func (l *ledger) entry(i raft.Index) (raft.Entry, error) {
 	es, err := l.read(i, 0)
 	if err != nil {
@@ -29,7 +29,8 @@ func (l *ledger) entry(i raft.Index) (raft.Entry, error) {
 	return es[0], nil
 }
 
-// read reads entries from an index on, with up to size bytes of bodies, but at least one.
+// read returns entries starting at index i, with up to size bytes of payload. On success it returns
+// at least one entry.
 func (l *ledger) read(i raft.Index, size int) ([]raft.Entry, error) {
 	switch {
 	case i <= l.base.Index:
@@ -40,8 +41,9 @@ func (l *ledger) read(i raft.Index, size int) ([]raft.Entry, error) {
 	return l.store.Entries(i, min(l.last, i+atOnce-1), size)
 }
 
-// bytes reads up to size bytes of the bodies from a position on. Configurations lie in the same log
-// and have positions, too: what is read begins behind them, or ends before them.
+// bytes returns up to size contiguous bytes of ledger data, starting at byte offset pos.
+// Configuration entries occupy offsets in the same log, so the result starts after such an entry or
+// ends before it.
 func (l *ledger) bytes(pos uint64, size int) (at Place, data []byte, err error) {
 	if pos < l.base.Pos {
 		return at, nil, store.ErrGone
@@ -65,13 +67,14 @@ func (l *ledger) bytes(pos uint64, size int) (at Place, data []byte, err error) 
 		i += raft.Index(len(es))
 	}
 	if len(data) > 0 {
-		return at, data, nil // what follows is asked for again
+		return at, data, nil // any error recurs on the client's next read
 	}
 	return at, nil, err
 }
 
-// ledgerEnd gives the place behind all that may be read of the ledger here. What is committed and
-// not saved yet lies behind it: who goes on from there must not miss that.
+// ledgerEnd returns the position at which this server's readable ledger ends. It excludes entries
+// that are committed but not yet persisted here, so that a client that continues from this position
+// does not skip them.
 func ledgerEnd(core *raft.Node) Place {
 	st := core.Status()
 	m, _ := core.MarkAt(min(st.Commit, st.Saved))

@@ -15,42 +15,43 @@ import (
 	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
 )
 
-// maxOpen is how many requests of one pipe may be without an answer. While there are more, nothing
-// is read from it, so that the client has to wait.
+// maxOpen is the maximum number of unanswered requests on one multiplexed connection. At the limit
+// the server stops reading, which applies backpressure to the client.
 const maxOpen = 4096
 
-// piped is the server's end of a pipe. One goroutine reads requests and hands those of a frame to
-// the node loop together; another one sends the answers, those of a turn of the loop together.
+// pipeConn is the server side of a multiplexed connection (see package multiplex). readLoop submits
+// the requests of each frame to the node loop as one batch. writeLoop sends the responses from each
+// iteration of the node loop as one frame.
 type piped struct {
 	*Service
 	conn  *websocket.Conn
 	heart *wsconn.Heart
-	slot  *connlimit.Conn // learns whether the pipe is idle
-	head  http.Header     // of the request that opened the pipe
-	live  context.Context // ends with the pipe
-	room  chan struct{}   // tells the reader that fewer requests are open
-	ring  chan struct{}   // tells the writer that something is done
+	slot  *connlimit.Conn // tracks whether the connection is idle
+	head  http.Header     // headers of the websocket handshake
+	live  context.Context // canceled when the connection closes
+	room  chan struct{}   // signals readLoop that open has decreased
+	ring  chan struct{}   // signals writeLoop that done is not empty
 
 	mu     sync.Mutex
 	done   []finished
-	open   int  // requests that have no answer yet
-	closed bool // what is done now is only counted
+	open   int  // number of unanswered requests
+	closed bool // writeLoop has exited, so responses are discarded
 	alone  sync.WaitGroup
 }
 
-// finished is a request to which the node loop has replied, or one that has its answer already.
+// completion is a finished request. It holds either the node loop's reply or a ready-made response.
 type finished struct {
 	request *loop.Request
 	reply   loop.Reply
 	answer  *multiplex.Answer
-	outside bool // the server did not count it in
+	outside bool // beginRequests rejected the request
 }
 
-// load is what requests take until they are answered.
+// usage sums the resources that requests hold until their responses are sent.
 type load struct {
-	open    int // requests of this pipe
-	entered int // those that the server has counted in,
-	size    int // and the bytes of their commands
+	open    int // all requests
+	entered int // requests that beginRequests admitted
+	size    int // command bytes of the admitted requests
 }
 
 func (l *load) add(f *finished) {
@@ -61,7 +62,7 @@ func (l *load) add(f *finished) {
 	}
 }
 
-// servePipe answers GET /v1/pipe.
+// servePipe handles GET /v1/pipe, which upgrades to a multiplexed connection.
 func (s *Service) servePipe(w http.ResponseWriter, r *http.Request) {
 	heart := wsconn.Receiver()
 	conn, done := s.Node.Peers.Sockets.Accept(w, r, multiplex.MaxFrame, heart)
@@ -76,7 +77,8 @@ func (s *Service) servePipe(w http.ResponseWriter, r *http.Request) {
 	var writer sync.WaitGroup
 	writer.Go(p.write)
 	if err := p.take(); err != nil {
-		_ = conn.Close(websocket.StatusPolicyViolation, err.Error()) // it may be gone
+		// the client may have disconnected
+		_ = conn.Close(websocket.StatusPolicyViolation, err.Error())
 	}
 	_ = conn.CloseNow()
 	end()
@@ -84,11 +86,12 @@ func (s *Service) servePipe(w http.ResponseWriter, r *http.Request) {
 	p.alone.Wait()
 }
 
-// take takes frames of requests until the pipe is closed. The error is the client's fault.
+// readLoop reads and submits requests until the connection closes. It returns an error only for a
+// malformed frame.
 func (p *piped) take() error {
 	var buf bytes.Buffer
 	for {
-		_, r, err := p.conn.Reader(context.Background()) // ends when the connection is closed
+		_, r, err := p.conn.Reader(context.Background()) // returns when the connection is closed
 		if err != nil {
 			return nil
 		}
@@ -119,19 +122,19 @@ func (p *piped) full() bool {
 	return p.open >= maxOpen
 }
 
-// idle reports whether all requests have their answers.
+// idle reports whether all requests have been answered.
 func (p *piped) idle() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.open == 0
 }
 
-// Answer implements loop.Answers.
+// OnReply implements loop.Replier.
 func (p *piped) Answer(r *loop.Request, reply loop.Reply) {
 	p.finish(finished{request: r, reply: reply})
 }
 
-// finish takes a request that is done. Flush follows.
+// finish queues a finished request for writeLoop. The caller must call Flush afterwards.
 func (p *piped) finish(f finished) {
 	p.mu.Lock()
 	closed := p.closed
@@ -144,7 +147,7 @@ func (p *piped) finish(f finished) {
 	}
 }
 
-// Flush implements loop.Answers.
+// Flush implements loop.Replier.
 func (p *piped) Flush() {
 	select {
 	case p.ring <- struct{}{}:
@@ -152,7 +155,7 @@ func (p *piped) Flush() {
 	}
 }
 
-// write sends the answers until the pipe is closed.
+// writeLoop sends responses until the connection closes.
 func (p *piped) write() {
 	watch := time.AfterFunc(p.StreamTime, func() { _ = p.conn.CloseNow() })
 	defer watch.Stop()
@@ -180,7 +183,7 @@ func (p *piped) write() {
 			if sent.open > 0 && (i == len(done)-1 || len(frame) >= multiplex.FullFrame) {
 				watch.Reset(p.StreamTime)
 				p.heart.Sent(len(frame))
-				// An error closes the pipe, which its reader notices.
+				// A write error closes the connection, which readLoop detects.
 				_ = p.conn.Write(context.Background(), websocket.MessageBinary, frame)
 				p.free(&sent)
 				frame, sent = frame[:0], load{}
@@ -196,7 +199,7 @@ func (p *piped) write() {
 	p.close()
 }
 
-// close releases what was done and not sent. What is done later is released at once.
+// close discards the queued responses, and makes finish discard all later ones.
 func (p *piped) close() {
 	p.mu.Lock()
 	p.closed = true
@@ -206,7 +209,8 @@ func (p *piped) close() {
 	p.release(rest...)
 }
 
-// release counts out requests that get no answer, because the pipe is closed.
+// discard releases the resources of requests whose responses cannot be sent because the connection
+// is closed.
 func (p *piped) release(all ...finished) {
 	var l load
 	for i := range all {
@@ -215,7 +219,7 @@ func (p *piped) release(all ...finished) {
 	p.free(&l)
 }
 
-// free counts requests out.
+// release returns the resources in l to the connection's and the server's limits.
 func (p *piped) free(l *load) {
 	p.slot.End(l.open)
 	p.leave(l.entered)

@@ -15,12 +15,13 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// mayPass reports whether requests are passed on to a leader: once at most.
+// canForward reports whether this connection's requests may be forwarded to leader. A request is
+// forwarded at most once.
 func (p *piped) mayPass(leader raft.NodeID) bool {
 	return leader != 0 && leader != p.Node.Raft.ID && p.head.Get(wire.HeaderForwarded) == ""
 }
 
-// passAll passes writes on to the leader, over the pipe that this server has to it.
+// forwardAll forwards writes over this server's multiplexed connection to the leader.
 func (p *piped) passAll(leader raft.NodeID, all []loop.Request) {
 	way, err := p.ways.to(p.live, p.Service, leader)
 	for i := range all {
@@ -40,7 +41,7 @@ func (p *piped) passAll(leader raft.NodeID, all []loop.Request) {
 	}
 }
 
-// passed takes the leader's answer.
+// onForwarded handles the leader's response to a forwarded write, or the error from sending it.
 func (p *piped) passed(r *loop.Request, leader raft.NodeID, a *multiplex.Answer, err error) {
 	switch {
 	case errors.Is(err, multiplex.ErrUnsent):
@@ -66,7 +67,8 @@ func kindOf(r *loop.Request) multiplex.Kind {
 	return multiplex.Command
 }
 
-// doAgain does a request once more that the core has refused, if it can be done elsewhere or later.
+// retryRejected retries a request that the core rejected, if it can be forwarded to the leader or
+// can wait for an election. It reports whether it did so.
 func (p *piped) doAgain(r *loop.Request, reply *loop.Reply) bool {
 	if reply.Outcome != raft.OutcomeRefused {
 		return false
@@ -82,8 +84,8 @@ func (p *piped) doAgain(r *loop.Request, reply *loop.Reply) bool {
 	return true
 }
 
-// again does a request by itself, as one that came by HTTP is done: it waits for a leader where
-// that is right, and passes it on to a leader that takes no pipe.
+// runSlowPath handles one request in its own goroutine, like a plain HTTP request. This path can
+// wait for a leader, and can forward to a leader that has no multiplexed connection.
 func (p *piped) again(r *loop.Request) {
 	p.mu.Lock()
 	closed := p.closed
@@ -104,7 +106,7 @@ func (p *piped) again(r *loop.Request) {
 	}()
 }
 
-// single returns the answer to a request that is done by itself.
+// doSingle runs one request to completion and returns its response.
 func (p *piped) single(ctx context.Context, r *loop.Request) *multiplex.Answer {
 	mine := *r
 	var place Place
@@ -131,8 +133,8 @@ func (p *piped) single(ctx context.Context, r *loop.Request) *multiplex.Answer {
 	return replyAnswer(r, &reply)
 }
 
-// asHTTP returns the HTTP request that asks for the same, by which another server is asked that may
-// have an older version.
+// asHTTP converts a write into the equivalent HTTP request and body. It uses the oldest route that
+// can express the write, because the leader may run an older version.
 func (p *piped) asHTTP(r *loop.Request) (*http.Request, []byte) {
 	h := toMembers(p.head)
 	if r.Op == "append" {
@@ -140,7 +142,7 @@ func (p *piped) asHTTP(r *loop.Request) (*http.Request, []byte) {
 		return h, r.Command
 	}
 	command := setSession(h.Header, r.Command)
-	cmd, _ := machine.DecodeCommand(command) // it was read before, or is a batch
+	cmd, _ := machine.DecodeCommand(command) // fails only for a batch, handled by default below
 	switch {
 	case cmd.Op == machine.OpPut && cmd.TTL == 0:
 		h.Method = http.MethodPut
@@ -153,10 +155,10 @@ func (p *piped) asHTTP(r *loop.Request) (*http.Request, []byte) {
 	return h, []byte(cmd.Value)
 }
 
-// thereAnswer returns the answer that another server gave to the request of asHTTP.
+// fromHTTP converts the leader's response to a request from asHTTP into a multiplexed response.
 func thereAnswer(r *loop.Request, there *elsewhere) *multiplex.Answer {
 	number := func(name string) uint64 {
-		n, _ := strconv.ParseUint(there.Header.Get(name), 10, 64) // 0 where it is missing
+		n, _ := strconv.ParseUint(there.Header.Get(name), 10, 64) // 0 if the header is missing
 		return n
 	}
 	a := &multiplex.Answer{ID: r.Tag, Status: there.StatusCode,
@@ -169,7 +171,7 @@ func thereAnswer(r *loop.Request, there *elsewhere) *multiplex.Answer {
 		a.Body = machine.Result{Found: r.Op == "delete", Done: true}.Encode()
 	case r.Op == "delete" && a.Status == http.StatusNotFound:
 		a.Status, a.Body = http.StatusOK, machine.Result{Done: true}.Encode()
-	case a.Status == http.StatusNotFound: // there is no proposePath
+	case a.Status == http.StatusNotFound: // an older leader has no proposePath
 		return problemAnswer(r, olderLeader())
 	}
 	return a

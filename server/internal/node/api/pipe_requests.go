@@ -15,8 +15,8 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// submit brings the requests of a frame to where they can be done. Those that this node can do are
-// handed to it without a copy, together with their neighbours in the frame.
+// submit routes the requests of one frame to the node loop, the leader or the slow path.
+// Consecutive local requests are submitted as one slice, without copying.
 func (p *piped) submit(requests []multiplex.Request) {
 	refusal := p.admit(requests)
 	st, now := p.Node.Status(), p.Node.Clock()
@@ -42,17 +42,18 @@ func (p *piped) submit(requests []multiplex.Request) {
 			p.refuse(a, err)
 			answered = true
 		case a.Kind == raft.InputPropose && len(a.Command) > metrics.SmallBody:
-			p.again(a) // only a few large ones are on their way at once
+			p.again(a) // the slow path enforces maxLargeBytes
 		case passes:
 			there = append(there, *a)
 		case requests[i].Kind == multiplex.Stale:
 			old = append(old, *a)
 		case a.Kind == raft.InputRead && st.Full:
-			p.again(a) // which refuses it where it could wait for ever
+			p.again(a) // with a full disk the read could block forever; see Service.read
 		default:
 			if !keepsGuards && p.guarded(a) {
 				plain := withoutGuard(a)
-				p.bodies.Add(int64(len(plain.Command) - len(a.Command))) // see load
+				// keep in step with usage.size
+				p.bodies.Add(int64(len(plain.Command) - len(a.Command)))
 				*a = *plain
 			}
 			continue
@@ -72,14 +73,15 @@ func (p *piped) submit(requests []multiplex.Request) {
 	}
 }
 
-// hand hands requests to the node.
+// submitLocal submits requests to the node loop.
 func (p *piped) hand(all []loop.Request) {
 	if len(all) > 0 && !p.Node.SubmitAll(all, p) {
 		p.refuseAll(all, respond.Stopping())
 	}
 }
 
-// admit counts requests in, or returns why the server takes none of them.
+// admit reserves capacity for the requests of one frame. If it returns an error, all of them must
+// be rejected.
 func (p *piped) admit(requests []multiplex.Request) error {
 	size := 0
 	for i := range requests {
@@ -100,7 +102,8 @@ func (p *piped) admit(requests []multiplex.Request) error {
 	return nil
 }
 
-// understand reads a request into a, which has the Tag and the Command also after an error.
+// decode validates r and converts it into a. It sets a.Tag and a.Command even if it returns an
+// error.
 func (p *piped) understand(r *multiplex.Request, a *loop.Request) error {
 	*a = loop.Request{Tag: r.ID, Kind: raft.InputPropose, Command: r.Body, Op: "other"}
 	switch r.Kind {
@@ -119,7 +122,7 @@ func (p *piped) understand(r *multiplex.Request, a *loop.Request) error {
 		"does not know requests of kind %d; it may have an older version than the client", r.Kind)}
 }
 
-// refuse answers a request with a problem.
+// reject queues an error response to r.
 func (p *piped) refuse(r *loop.Request, err error) {
 	p.finish(finished{request: r, answer: problemAnswer(r, err)})
 }
@@ -133,13 +136,14 @@ func (p *piped) refuseAll(all []loop.Request, err error) {
 
 func problemAnswer(r *loop.Request, err error) *multiplex.Answer {
 	problem := respond.ProblemOf(err)
-	body, _ := json.Marshal(respond.ErrorBody(problem)) // it always has a JSON
+	body, _ := json.Marshal(respond.ErrorBody(problem)) // an ErrorBody always encodes
 	return &multiplex.Answer{ID: r.Tag, Status: problem.Status, Index: problem.Index,
 		Term: problem.Term,
 		Pos:  problem.Pos, Body: body}
 }
 
-// answerTo returns the answer to a request that is done; nil if it has to be done once more.
+// responseFor records metrics for a finished request and returns its response. It returns nil if
+// the request is being retried.
 func (p *piped) answerTo(f *finished) *multiplex.Answer {
 	a, r := f.answer, f.request
 	if a == nil {
@@ -153,14 +157,14 @@ func (p *piped) answerTo(f *finished) *multiplex.Answer {
 		}
 		a = replyAnswer(r, &f.reply)
 	}
-	if p.head.Get(wire.HeaderForwarded) == "" { // else it is measured where it came from
+	if p.head.Get(wire.HeaderForwarded) == "" { // the first server measures a forwarded request
 		p.Meter.Requested(r.Op, int64(max(len(r.Command), len(a.Body))), a.Status, p.Node.Age(r))
 	}
 	return a
 }
 
-// replyAnswer returns the answer that a reply of the node loop is. That to a command or a query has
-// the encoded machine.Result.
+// replyResponse converts the node loop's reply into a response. For a command or a query, the body
+// is the state machine's encoded result.
 func replyAnswer(r *loop.Request, reply *loop.Reply) *multiplex.Answer {
 	if err := problemOf(reply); err != nil {
 		return problemAnswer(r, err)
@@ -172,7 +176,7 @@ func replyAnswer(r *loop.Request, reply *loop.Reply) *multiplex.Answer {
 		a.Body = nil
 		return a
 	}
-	if r.Op == opList { // it has no result, and its query was checked
+	if r.Op == opList { // the result is a machine.Page, and the query was validated
 		return a
 	}
 	if machine.Succeeded(reply.Result) {

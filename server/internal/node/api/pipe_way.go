@@ -14,23 +14,24 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// wayTime bounds the opening of a pipe to the leader, and noWay is how long none is tried after
-// that has failed: meanwhile requests are passed on one by one.
+// leaderDialTimeout is the minimum timeout for opening a multiplexed connection to the leader.
+// After a failure, no dial is attempted for leaderDialBackoff, and requests are forwarded
+// individually over HTTP.
 const (
 	wayTime = time.Second
 	noWay   = 5 * time.Second
 )
 
-// ways has the pipe over which this server passes requests on to the leader. There is one leader at
-// a time, so there is one pipe.
+// leaderConn caches the multiplexed connection on which this server forwards writes to the current
+// leader.
 type ways struct {
 	mu     sync.Mutex
 	leader raft.NodeID
 	way    *multiplex.Conn
-	failed time.Time // when no pipe could be opened to the leader
+	failed time.Time // time of the last failed dial
 }
 
-// to returns the pipe to the leader, and opens it if necessary.
+// get returns the connection to the leader, dialing it if necessary.
 func (w *ways) to(ctx context.Context, s *Service, leader raft.NodeID) (*multiplex.Conn, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -43,7 +44,8 @@ func (w *ways) to(ctx context.Context, s *Service, leader raft.NodeID) (*multipl
 	case w.leader == leader && time.Since(w.failed) < noWay:
 		return nil, multiplex.ErrNone
 	}
-	// On a long link the heartbeat timeout exceeds a round trip, and opening takes up to three.
+	// A dial takes up to three round trips, and the heartbeat timeout is at least one round trip
+	// even on a slow link.
 	slow := 3 * time.Duration(s.Node.Status().HeartbeatTimeout) * time.Microsecond
 	ctx, cancel := context.WithTimeout(ctx, max(wayTime, slow))
 	defer cancel()
@@ -58,7 +60,7 @@ func (w *ways) to(ctx context.Context, s *Service, leader raft.NodeID) (*multipl
 	}
 	s.Node.Peers.Sockets.Go(func() {
 		select {
-		case <-reign.Done(): // answers that are on their way have some time left
+		case <-reign.Done(): // allow time for responses in flight
 			wsconn.Sleep(s.Node.Peers.Sockets.Live, lateTime)
 		case <-s.Node.Peers.Sockets.Live.Done():
 		case <-way.Over():

@@ -15,7 +15,8 @@ import (
 	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
 )
 
-// enter counts requests in, or returns why the server takes no more. After success leave follows.
+// beginRequests admits n requests, or returns an error if the server is stopping or overloaded. On
+// success, the caller must later call endRequests.
 func (s *Service) enter(n int) error {
 	s.entering.RLock()
 	defer s.entering.RUnlock()
@@ -32,13 +33,14 @@ func (s *Service) enter(n int) error {
 	return nil
 }
 
-// leave counts requests out.
+// endRequests releases n requests that beginRequests admitted.
 func (s *Service) leave(n int) {
 	s.waiting.Add(-int64(n))
 	s.requests.Add(-n)
 }
 
-// propose waits for what becomes of a proposal, within the bounds of the server.
+// propose submits a write to the local node, and waits for its result. It enforces the version
+// checks and the limit on large commands.
 func (s *Service) propose(ctx context.Context, a *loop.Request) (Place, []byte, error) {
 	if err := s.awaitVersions(ctx, a); err != nil {
 		return Place{}, nil, err
@@ -64,7 +66,7 @@ func (s *Service) propose(ctx context.Context, a *loop.Request) (Place, []byte, 
 	return placeOf(&r), r.Result, problemOf(&r)
 }
 
-// request brings something to the core and waits for its answer. The error is a *Problem.
+// request submits a to the node loop and waits for the reply. Any error is a *respond.Problem.
 func (s *Service) request(ctx context.Context, a *loop.Request) (loop.Reply, error) {
 	if err := s.enter(1); err != nil {
 		return loop.Reply{}, err
@@ -85,13 +87,13 @@ func (s *Service) request(ctx context.Context, a *loop.Request) (loop.Reply, err
 	}
 }
 
-// stopped is the problem of a request to a node that has stopped by itself.
+// failedError returns the error for a request to a node that has stopped after a fatal error.
 func (s *Service) stopped() error {
 	return &respond.Problem{Status: http.StatusServiceUnavailable, Retry: true,
 		Why: raft.WhySaveFailed, Text: "the server has stopped: " + s.Node.Err().Error()}
 }
 
-// runs says that the server runs another machine than the one that is asked for.
+// requireMachine returns an error unless this group runs the named state machine.
 func (s *Service) runs(name string) error {
 	if has := s.Node.Machine.Name(); has != name {
 		return &respond.Problem{Status: http.StatusConflict, Text: fmt.Sprintf("this cluster runs "+
@@ -103,7 +105,8 @@ func (s *Service) runs(name string) error {
 
 func placeOf(r *loop.Reply) Place { return Place{Index: r.Index, Term: r.Term} }
 
-// problemOf says why a reply is no success; nil if it is one.
+// problemOf converts an unsuccessful reply into an API error. It returns nil for a successful
+// reply.
 func problemOf(r *loop.Reply) error {
 	switch r.Outcome {
 	case raft.OutcomeOK:
@@ -119,17 +122,17 @@ func problemOf(r *loop.Reply) error {
 			"request may still be applied"}
 }
 
-// readPause is how long a read whose leader is gone waits before it looks for another.
+// pollInterval is how often a waiting request checks for a leader or for a member's version.
 const readPause = 5 * time.Millisecond
 
-// read answers a linearizable read from this server's machine. What is refused has changed nothing,
-// so a read that was taken, and lost its leader meanwhile, is asked again when there is one: as
-// long as ctx allows.
+// read runs a linearizable read on this server's state machine. Reads have no side effects, so a
+// read that fails because the leader changed is retried until ctx is done.
 func (s *Service) read(ctx context.Context, a *loop.Request) (Place, []byte, error) {
 	for {
 		st := s.Node.Status()
 		if st.Full && st.Leader != 0 && st.Leader != s.Node.Raft.ID {
-			// It takes no new entries, so it could wait for the newest one until there is room.
+			// A follower with a full disk accepts no entries, so it might never reach the read
+			// index.
 			return Place{}, nil, respond.Refused(raft.WhyDiskFull, st.Leader)
 		}
 		led := st.Leader != 0
@@ -148,8 +151,8 @@ func (s *Service) read(ctx context.Context, a *loop.Request) (Place, []byte, err
 	}
 }
 
-// readAgain reports whether a read that was refused may find a leader soon. Where there was none
-// when it came, that is said at once.
+// shouldRetryRead reports whether a rejected read should wait for a leader and retry. hadLeader is
+// whether a leader was known when the read arrived. If none was, the read fails immediately.
 func readAgain(why raft.Reason, led bool) bool {
 	switch why {
 	case raft.WhyNoLeader:
@@ -160,7 +163,8 @@ func readAgain(why raft.Reason, led bool) bool {
 	return true
 }
 
-// awaitLeader waits until a leader is known here; false when the context or the node ends first.
+// awaitLeader waits until this server knows a leader. It returns false if ctx is done or the node
+// stops first.
 func (s *Service) awaitLeader(ctx context.Context) bool {
 	for {
 		wsconn.Sleep(ctx, readPause)
@@ -173,8 +177,8 @@ func (s *Service) awaitLeader(ctx context.Context) bool {
 	}
 }
 
-// unread says of a read that got no answer that nothing has happened: a read's outcome is never
-// unknown.
+// readError converts an "outcome unknown" error into a retryable one, because a read has no side
+// effects. It returns other errors unchanged.
 func (s *Service) unread(err error) error {
 	var p *respond.Problem
 	if errors.As(err, &p) && p.Outcome == raft.OutcomeUnknown {
@@ -185,7 +189,7 @@ func (s *Service) unread(err error) error {
 	return err
 }
 
-// largeAtOnce is how many bytes of large commands may be on their way through the log at once, in
-// the order in which they came. A small command that comes after them waits until the disks and
-// links have taken that much.
+// maxLargeBytes limits the total size of large commands that are being replicated at once. They are
+// admitted in arrival order. The limit bounds how much data can be queued ahead of a small command
+// on the disks and the network.
 const largeAtOnce = 2 << 20

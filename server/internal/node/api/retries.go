@@ -13,15 +13,18 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// Guarded retries. A client names a committed index from before its first attempt, either in
-// wire.HeaderSince or as a machine.Guard in front of an encoded write. With it the leader can tell
-// whether the write's session may have been evicted since (raft/machine/eviction.go).
+// This file supports safe retries of writes. The state machine deduplicates retries by session, but
+// it evicts old sessions. A client therefore sends a guard: a log index that was committed before
+// its first attempt, either in wire.HeaderSince or as a machine.Guard prefix on an encoded write.
+// From that index, the leader can detect that the session may have been evicted in the meantime
+// (raft/machine/eviction.go).
 
-// MaxPrefixBytes is the most that a guard and a TTL add to an encoded write.
+// MaxPrefixBytes is the maximum number of bytes that the machine.Guard and TTL prefixes add to an
+// encoded write.
 const MaxPrefixBytes = 2 * (1 + binary.MaxVarintLen64)
 
-// IsKV reports whether a machine is a machine.KV or wraps one, as the host requires for guards and
-// for keys that expire.
+// IsKV reports whether m is a machine.KV or wraps one. The host supports guarded retries and TTLs
+// only for such a machine.
 func IsKV(m machine.StateMachine) bool {
 	if w, wraps := m.(host.Wrapper); wraps {
 		return IsKV(w.Unwrap())
@@ -30,17 +33,17 @@ func IsKV(m machine.StateMachine) bool {
 	return is
 }
 
-// speaksKV reports whether the commands of this group are encoded as those of machine.KV.
+// usesKVEncoding reports whether this group's commands use the encoding of machine.KV.
 func (s *Service) speaksKV() bool { return s.Node.Machine.Name() == "kv" }
 
-// guarded reports whether a request is a write with a guard.
+// guarded reports whether a is a write with a machine.Guard prefix.
 func (s *Service) guarded(a *loop.Request) bool {
 	_, _, guarded := machine.Unguard(a.Command)
 	return guarded && a.Kind == raft.InputPropose && s.speaksKV()
 }
 
-// withGuard adds the guard that the header of a request asks for to an encoded write, unless the
-// write already has one.
+// withGuard prefixes an encoded write with a machine.Guard for the index in the wire.HeaderSince
+// header. It does nothing if the header is missing or the write already has a guard.
 func withGuard(h http.Header, write []byte) ([]byte, error) {
 	text := h.Get(wire.HeaderSince)
 	if _, _, guarded := machine.Unguard(write); guarded || text == "" {
@@ -58,15 +61,15 @@ func withGuard(h http.Header, write []byte) ([]byte, error) {
 	return machine.Guard(raft.Index(since), write), nil
 }
 
-// withoutGuard returns a copy of a request whose command has no guard.
+// withoutGuard returns a copy of a with the machine.Guard prefix removed from its command.
 func withoutGuard(a *loop.Request) *loop.Request {
 	plain := *a
 	plain.Command, _, _ = machine.Unguard(a.Command)
 	return &plain
 }
 
-// unprefixedSize returns the size of an encoded write without its guard and TTL, which do not count
-// towards the limits.
+// unprefixedSize returns the size of an encoded write without its guard and TTL prefixes, which do
+// not count towards size limits.
 func unprefixedSize(write []byte) int {
 	write, _, _ = machine.Unguard(write)
 	if len(write) == 0 || machine.Op(write[0]) != machine.OpTTL {
@@ -76,8 +79,8 @@ func unprefixedSize(write []byte) int {
 	return len(write) - 1 - max(n, 0)
 }
 
-// sessionExpired is the problem of a write whose session may have been evicted. A client that has
-// made no earlier attempt can send the write again, with applied as its guard.
+// sessionExpired returns the error for a write whose session may have been evicted. If this was the
+// client's first attempt, it can safely resend the write with applied as the guard index.
 func sessionExpired(applied raft.Index) *respond.Problem {
 	return &respond.Problem{Status: http.StatusConflict, Outcome: raft.OutcomeUnknown,
 		Code: wire.WhySessionExpired, Index: applied,

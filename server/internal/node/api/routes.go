@@ -10,7 +10,7 @@ import (
 	"github.com/raftarium/raftarium/server/internal/transport/respond"
 )
 
-// Routes returns the handler of the port, which belongs behind the Guard.
+// Routes returns the handler for all API routes. The caller must wrap it with Guard.Wrap.
 func (s *Service) Routes() http.Handler {
 	g, mux := s.Guard, http.NewServeMux()
 	client := func(pattern string, f http.HandlerFunc) { mux.Handle(pattern, g.Client(f)) }
@@ -51,7 +51,7 @@ func (s *Service) Routes() http.Handler {
 	return OfCluster(s.Node.Peers.Self.Cluster, all)
 }
 
-// ofServer adds the paths that have to do with the server as a whole.
+// addServerRoutes registers the routes that belong to the whole server rather than to one group.
 func (s *Service) ofServer(mux *http.ServeMux) {
 	g := s.Guard
 	mux.Handle("GET /metrics", g.Client(s.Meter.Handler()))
@@ -63,7 +63,7 @@ func (s *Service) ofServer(mux *http.ServeMux) {
 	mux.Handle("GET /debug/pprof/trace", g.Admin(http.HandlerFunc(pprof.Trace)))
 }
 
-// Keys is documented as server.Keys.
+// Keys routes requests for /v1/kv/KEY to kv, and all others to next. See server.Keys.
 func Keys(kv, next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if strings.HasPrefix(r.URL.EscapedPath(), kvPath) {
@@ -74,7 +74,8 @@ func Keys(kv, next http.Handler) http.Handler {
 	})
 }
 
-// NoRoute is the problem of a request for which a mux has no pattern but rest, see Methods.
+// NoRoute returns the error for a request that matches no pattern in mux except the catch-all
+// pattern. The status is 405 if the path exists for other methods, and otherwise 404.
 func NoRoute(mux *http.ServeMux, r *http.Request, rest string) *respond.Problem {
 	if allowed := Methods(mux, r, rest); allowed != "" {
 		return respond.NotAllowed(r, "this path", allowed)
@@ -82,13 +83,13 @@ func NoRoute(mux *http.ServeMux, r *http.Request, rest string) *respond.Problem 
 	return NoPath(r)
 }
 
-// NoPath is the problem of a request for a path that does not exist.
+// NoPath returns the status 404 error for an unknown path.
 func NoPath(r *http.Request) *respond.Problem {
 	return &respond.Problem{Status: http.StatusNotFound, Text: "no such path: " +
 		respond.Quote(r.URL.Path)}
 }
 
-// Methods is documented as server.Methods.
+// Methods returns the Allow header value for r's path. See server.Methods.
 func Methods(mux *http.ServeMux, r *http.Request, rest string) string {
 	var allowed []string
 	for _, method := range []string{"GET", "HEAD", "POST", "PUT", "PATCH", "DELETE"} {

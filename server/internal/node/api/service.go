@@ -1,6 +1,10 @@
-// Package api answers the requests of clients and administrators. What they can ask for are methods
-// of Service: they check a request, submit it to the node loop, and wait. The HTTP API calls them,
-// and passes a request on where another server must answer it. routes.go lists all paths.
+// Package api implements a server's client and administration API.
+//
+// Each operation is a method of Service that validates the request, submits it to the node loop and
+// waits for the reply. On a follower, a write fails with an error that names the leader. Two front
+// ends call these methods and forward requests to the leader: the HTTP handlers (routes.go,
+// forward.go) and multiplexed connections (pipe*.go). The package also enforces admission control
+// (request.go, body.go), and holds back new kinds of writes during a rolling upgrade (versions.go).
 package api
 
 import (
@@ -20,59 +24,60 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// Service answers the requests of clients, administrators and other members. The exported fields
-// must be set before the first request.
+// Service handles the API requests for one Raft group. Its exported fields must be set before the
+// first request.
 type Service struct {
-	Group string // the name of a group beside the first one; see OfGroup
+	Group string // group name; empty for the first group
 	Node  *loop.Node
-	Book  *address.Book // where the servers are reached
+	Book  *address.Book // addresses and feature levels of the peers
 	Meter *metrics.Meter
 	Guard *authz.Guard
 
-	Timeout     time.Duration // of a request
-	StreamTime  time.Duration // a hub that takes no frame for so long is cut off
-	MaxWaiting  int           // requests that may wait at once
-	MaxBytes    int64         // of memory for the bodies of open requests
+	Timeout     time.Duration // request timeout
+	StreamTime  time.Duration // write timeout for streaming responses
+	MaxWaiting  int           // maximum number of requests in progress
+	MaxBytes    int64         // memory budget for request bodies
 	AllowFaults bool
 	Build       string // the program's version
 
-	Handlers map[string]func(ctx context.Context, body []byte) ([]byte, error) // of /v1/call/NAME
+	Handlers map[string]func(ctx context.Context, body []byte) ([]byte, error) // for /v1/call/NAME
 	Mounted  []Mount
-	Followed func(context.Context) // waits until other groups have taken over the members; or nil
+	Followed func(context.Context) // waits for a membership change to reach all groups; may be nil
 
-	// entering is held while a request is counted in, and while refusing begins: after that nobody
-	// is counted in any more, as waiting for requests asks.
+	// admission is read-locked to admit a request, and write-locked to start draining. This ensures
+	// that requests.Add is never called after requests.Wait has started.
 	entering sync.RWMutex
-	refusing atomic.Bool         // no new requests
-	over     chan struct{}       // closed then; streams to clients end
-	waiting  atomic.Int64        // proposals that wait
-	bodies   atomic.Int64        // bytes of memory for the bodies of open requests
-	large    *semaphore.Weighted // see largeAtOnce
+	refusing atomic.Bool         // new requests are rejected
+	over     chan struct{}       // closed when draining starts, to end client streams
+	waiting  atomic.Int64        // number of requests in progress
+	bodies   atomic.Int64        // bytes of memory used by request bodies
+	large    *semaphore.Weighted // see maxLargeBytes
 	requests sync.WaitGroup
-	cut      atomic.Pointer[wire.Cut] // what is in force
+	cut      atomic.Pointer[wire.Cut] // links currently cut by fault injection
 	ways     ways
-	cluster  string     // the UUID of this group, see wire.HeaderCluster
-	hostsKV  bool       // the machine is a machine.KV, whose sessions and TTLs the host manages
-	copying  sync.Mutex // held while a backup is made
+	cluster  string     // this group's UUID; see wire.HeaderCluster
+	hostsKV  bool       // the result of IsKV
+	copying  sync.Mutex // held during a backup
 }
 
-// Mount is a handler that somebody else brings.
+// Mount is an additional route that the caller adds to the API.
 type Mount struct {
 	Pattern string
 	Handler http.Handler
 }
 
-// Open prepares the service for requests to a node.
+// Open attaches the service to its node. It must be called before the first request.
 func (s *Service) Open(n *loop.Node) {
 	s.Node, s.large, s.over = n, semaphore.NewWeighted(largeAtOnce), make(chan struct{})
 	s.cut.Store(n.Cut.OrNil())
 	s.cluster, s.hostsKV = n.Peers.Self.Cluster.String(), IsKV(n.Machine)
 }
 
-// Bodies returns how much memory the bodies of open requests take, in bytes.
+// Bodies returns the memory used by the bodies of requests in progress, in bytes.
 func (s *Service) Bodies() int64 { return s.bodies.Load() }
 
-// Refuse has the service take no new requests. It returns the group of those that wait.
+// Refuse makes the service reject new requests. It returns a WaitGroup for the requests in
+// progress.
 func (s *Service) Refuse() *sync.WaitGroup {
 	s.entering.Lock()
 	defer s.entering.Unlock()
@@ -82,9 +87,9 @@ func (s *Service) Refuse() *sync.WaitGroup {
 	return &s.requests
 }
 
-// Place is the position of a committed entry.
+// Place is the log position of a committed entry.
 type Place struct {
 	Index raft.Index
 	Term  raft.Term
-	Pos   uint64 // of a ledger's body: its byte position
+	Pos   uint64 // byte offset of the entry's data in a ledger
 }

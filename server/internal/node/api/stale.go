@@ -9,12 +9,12 @@ import (
 	"github.com/raftarium/raftarium/server/internal/transport/respond"
 )
 
-// stale is the parameter of a read that the server answers from what it has applied, without asking
-// the leader.
+// stale is the query parameter that requests a stale read, which is served from the local state
+// machine without contacting the leader.
 const stale = "stale"
 
-// Stale answers a query from what this server has applied. The place is that of the last entry
-// that it had applied then, and the server's term.
+// Stale runs a query on the local state machine without contacting the leader. The returned Place
+// holds the server's applied index and current term.
 func (s *Service) Stale(ctx context.Context, query []byte) (Place, []byte, error) {
 	if err := s.enter(1); err != nil {
 		return Place{}, nil, err
@@ -33,7 +33,7 @@ func (s *Service) Stale(ctx context.Context, query []byte) (Place, []byte, error
 	}
 }
 
-// getStale is Do for a stale read of a key.
+// getStale is like Do for a Get, but performs a stale read.
 func (s *Service) getStale(ctx context.Context, cmd machine.Command) (Place, machine.Result,
 	error) {
 	var res machine.Result

@@ -31,7 +31,7 @@ func (s *Service) Metadata() wire.Metadata {
 	return m
 }
 
-// NodeStatusOf converts the status of a running node for JSON.
+// NodeStatusOf converts a running node's status into its JSON form.
 func NodeStatusOf(st *raft.Status, store string) wire.NodeStatus {
 	return wire.NodeStatus{ID: st.ID, Name: st.ID.String(), Role: st.Role.String(), Term: st.Term,
 		VotedFor: orNull(st.Vote), CommitIndex: st.Commit, LastApplied: st.Applied,
@@ -47,12 +47,12 @@ func orNull(id raft.NodeID) *raft.NodeID {
 	return &id
 }
 
-// serveStatus answers GET /v1/status.
+// serveStatus handles GET /v1/status.
 func (s *Service) serveStatus(w http.ResponseWriter, _ *http.Request) {
 	respond.WriteJSON(w, http.StatusOK, s.Metadata())
 }
 
-// header tells a hub, or a viewer, what this node is a source of.
+// header returns the trace header that describes this node at the start of its event stream.
 func (s *Service) header() trace.Header {
 	h := trace.Header{
 		Major: trace.Major, Minor: trace.Minor, Kind: trace.Live, Engine: "raftarium",
@@ -69,8 +69,9 @@ func (s *Service) header() trace.Header {
 	return h
 }
 
-// serveHealth answers GET /healthz: 200 while the process works, whether or not the cluster does. A
-// server that fails it is to be started again.
+// serveHealth handles GET /healthz, the liveness probe. It responds with status 200 while this
+// process is working, even if the cluster is unavailable. A server that fails the probe should be
+// restarted.
 func (s *Service) serveHealth(w http.ResponseWriter, r *http.Request) {
 	p := s.ill()
 	if p != nil && p.Why == raft.WhySaveFailed && s.tells(r) {
@@ -79,8 +80,8 @@ func (s *Service) serveHealth(w http.ResponseWriter, r *http.Request) {
 	s.wellOr(w, p)
 }
 
-// serveReady answers GET /readyz: 200 while clients can be served here, else 503 with the reason. A
-// server that fails it gets no clients for a while.
+// serveReady handles GET /readyz, the readiness probe. It responds with status 200 if this server
+// can serve clients, and otherwise with 503 and the reason.
 func (s *Service) serveReady(w http.ResponseWriter, _ *http.Request) {
 	p := s.ill()
 	if p == nil {
@@ -97,7 +98,7 @@ func (s *Service) wellOr(w http.ResponseWriter, p *respond.Problem) {
 	respond.WriteJSON(w, http.StatusOK, map[string]bool{"ok": true})
 }
 
-// ill says why the server does not work; nil if it does.
+// checkHealth returns an error if the server is shutting down or has failed, and otherwise nil.
 func (s *Service) ill() *respond.Problem {
 	switch {
 	case s.refusing.Load():
@@ -109,13 +110,13 @@ func (s *Service) ill() *respond.Problem {
 	return nil
 }
 
-// tells reports whether somebody may read an error of the disk, which names files. Strangers ask
-// for the health too.
+// maySeeErrors reports whether the caller may see the text of a disk error, which contains file
+// paths. The check is needed because health probes are unauthenticated.
 func (s *Service) tells(r *http.Request) bool {
 	return authz.Admits(s.Guard, r) && (s.Guard.Near(r) || s.Guard.Trusted(r))
 }
 
-// unready says why a server that works cannot serve clients now; nil if it can.
+// checkReady returns the reason why a healthy server cannot serve clients now, or nil if it can.
 func (s *Service) unready() *respond.Problem {
 	st := s.Node.Status()
 	no := func(why raft.Reason, text string) *respond.Problem {

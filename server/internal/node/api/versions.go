@@ -13,17 +13,18 @@ import (
 	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
 )
 
-// hearTime is how long a write waits for a member that was not heard yet: soon after the start of a
-// cluster the members are still connecting.
+// helloWait is how long a write waits to learn a member's feature level. Just after a cluster
+// starts, some members have not connected yet.
 const hearTime = time.Second
 
-// unheard is the problem that the version of a member is not known.
+// unknownVersion is the error for a member that has not announced its feature level yet.
 type unheard struct{ *respond.Problem }
 
-// Unwrap returns the problem.
+// Unwrap returns the underlying Problem.
 func (u unheard) Unwrap() error { return u.Problem }
 
-// awaitVersions returns the error of tooNew. If a member was not heard yet, it waits a moment.
+// awaitVersions is like checkVersions, but waits up to helloWait for members whose level is
+// unknown.
 func (s *Service) awaitVersions(ctx context.Context, a *loop.Request) error {
 	err := s.tooNew(a)
 	if !errors.As(err, &unheard{}) {
@@ -38,11 +39,11 @@ func (s *Service) awaitVersions(ctx context.Context, a *loop.Request) error {
 	return err
 }
 
-// prefixLevel is the peers.Level from which a server can apply guards, TTLs and renewals.
+// prefixLevel is the first peers.Level that supports guarded retries, TTLs and TTL renewals.
 const prefixLevel = 3
 
-// levelOf returns the peers.Level that a server needs to apply a request. A guard does not count,
-// because it is removed when a member does not know it.
+// levelOf returns the peers.Level that a server needs to apply a request. It ignores a
+// machine.Guard prefix, because the prefix is stripped if any member does not support it.
 func (s *Service) levelOf(a *loop.Request) uint32 {
 	write, _, _ := machine.Unguard(a.Command)
 	if a.Kind != raft.InputPropose || len(write) == 0 || !s.speaksKV() {
@@ -57,8 +58,8 @@ func (s *Service) levelOf(a *loop.Request) uint32 {
 	return 0
 }
 
-// tooNew returns why a command must not enter the log here yet; nil if it may. A member whose
-// version does not know the command would skip it, and its data would differ from then on.
+// checkVersions returns an error unless every member can apply the command. An older member would
+// skip a command that it does not recognize, and its state would diverge.
 func (s *Service) tooNew(a *loop.Request) error {
 	needed := s.levelOf(a)
 	if needed == 0 {
@@ -84,7 +85,8 @@ func (s *Service) tooNew(a *loop.Request) error {
 		switch err := s.requireLevel(id, needed); {
 		case err == nil:
 		case st.Role != raft.Leader:
-			return respond.Refused(raft.WhyNotLeader, st.Leader) // which may know more
+			// the leader may know the member's level
+			return respond.Refused(raft.WhyNotLeader, st.Leader)
 		default:
 			return err
 		}
@@ -92,8 +94,8 @@ func (s *Service) tooNew(a *loop.Request) error {
 	return nil
 }
 
-// tooNewFor returns why a command must not be forwarded to a leader; nil if it may. The first
-// release refuses the writes of level 1 itself, because it lacks the paths that carry them.
+// checkLeaderVersion returns an error if the leader is too old to be forwarded the command. Level 1
+// writes need no check, because the first release lacks their routes and so rejects them.
 func (s *Service) tooNewFor(leader raft.NodeID, a *loop.Request) error {
 	if s.levelOf(a) < prefixLevel {
 		return nil
@@ -119,8 +121,9 @@ func (s *Service) requireLevel(id raft.NodeID, needed uint32) error {
 	return unheard{p}
 }
 
-// keepsGuards reports whether a guard may enter the log: the host understands it, and so does every
-// member. Otherwise it is removed, so that ordinary writes succeed during an upgrade or downgrade.
+// guardsSupported reports whether the state machine and all members support the machine.Guard
+// prefix. If not, the prefix is stripped from writes, so that they still succeed during an upgrade
+// or downgrade.
 func (s *Service) keepsGuards() bool {
 	conf, err := s.Node.Status().Config.Unpack()
 	if err != nil || !s.hostsKV {

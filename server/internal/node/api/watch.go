@@ -20,8 +20,9 @@ import (
 
 const watchPath = "/v1/watch"
 
-// KeyWatches routes requests to watch keys, in any group, to watches, and all others to next. The
-// path is shared with the viewers' websocket, which is open to everyone and has other parameters.
+// KeyWatches routes key watch requests for any group to watches, and all other requests to next.
+// The web UI's public websocket uses the same path, so the two are distinguished by their query
+// parameters.
 func KeyWatches(watches, next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if watchesKeys(r) {
@@ -36,7 +37,7 @@ func watchesKeys(r *http.Request) bool {
 	if _, inner := OfGroup(r); inner.URL.Path != watchPath {
 		return false
 	}
-	// URL.Query would drop a malformed parameter, which must be refused with a reason.
+	// Parse by hand, because URL.Query drops a malformed parameter that should cause an error.
 	for parameter := range strings.SplitSeq(r.URL.RawQuery, "&") {
 		switch name, _, _ := strings.Cut(parameter, "="); name {
 		case "key", "prefix", "from":
@@ -46,7 +47,7 @@ func watchesKeys(r *http.Request) bool {
 	return false
 }
 
-// serveWatch answers GET /v1/watch with a stream of changes. Any server can serve it.
+// serveWatch handles GET /v1/watch, which streams key changes. Followers can serve it too.
 func (s *Service) serveWatch(w http.ResponseWriter, r *http.Request) {
 	watcher, from, err := s.openWatch(r)
 	if err != nil {
@@ -71,7 +72,7 @@ func (s *Service) serveWatch(w http.ResponseWriter, r *http.Request) {
 	stream.run(r.Context())
 }
 
-// openWatch checks a request and returns its watcher, and the index at which that starts.
+// openWatch validates a watch request, and returns a new watcher and its start index.
 func (s *Service) openWatch(r *http.Request) (*watch.Watcher, raft.Index, error) {
 	if !authz.Reads(r) {
 		return nil, 0, respond.NotAllowed(r, "this path", "GET, HEAD")
@@ -87,11 +88,11 @@ func (s *Service) openWatch(r *http.Request) (*watch.Watcher, raft.Index, error)
 	if from == 0 {
 		ctx, cancel := context.WithTimeout(r.Context(), s.Timeout)
 		defer cancel()
-		at, _, err := s.List(ctx, machine.List{Keys: 1, NoValues: true}) // for the read index
+		at, _, err := s.List(ctx, machine.List{Keys: 1, NoValues: true}) // obtains a read index
 		if err != nil {
 			return nil, 0, err
 		}
-		from = max(at.Index+1, feed.First()) // it may have installed a newer snapshot meanwhile
+		from = max(at.Index+1, feed.First()) // a newer snapshot may have been installed since
 	} else if p := s.cannotWatch(); p != nil {
 		return nil, 0, p
 	}
@@ -107,7 +108,7 @@ func (s *Service) openWatch(r *http.Request) (*watch.Watcher, raft.Index, error)
 	return watcher, from, nil
 }
 
-// parseWatch parses the parameters of a watch. From is 0 if the request has none.
+// parseWatch parses the query parameters of a watch. from is 0 if it was not specified.
 func parseWatch(rawQuery string) (filter watch.Filter, from raft.Index, err error) {
 	query, err := url.ParseQuery(rawQuery)
 	if err != nil {
@@ -154,7 +155,8 @@ func (s *Service) noKeysToWatch() error {
 	return &respond.Problem{Status: http.StatusConflict, Text: text}
 }
 
-// cannotWatch returns why this server may not learn of new changes, or nil if it will.
+// checkWatchable returns an error if this server might not receive new changes, for example because
+// it is partitioned from the leader.
 func (s *Service) cannotWatch() *respond.Problem {
 	if p := s.ill(); p != nil {
 		return p

@@ -17,13 +17,13 @@ import (
 )
 
 const (
-	// watchProgress is the interval of progress lines, and of checks that the server is still
-	// connected to its cluster.
+	// watchProgress is the interval between progress notifications, and between checks that the
+	// server is still connected to its cluster.
 	watchProgress = time.Second
 	// watchChunk is how many bytes a stream encodes before it writes them. It exceeds that by at
 	// most the changes of one log entry.
 	watchChunk = 64 << 10
-	// watchGoodbye is how long a client may take to accept the last lines of a server that stops.
+	// watchFinalTimeout is the write timeout for a stream's last lines during shutdown.
 	watchGoodbye = 100 * time.Millisecond
 )
 
@@ -35,7 +35,7 @@ type watchStream struct {
 	watcher *watch.Watcher
 	sent    raft.Index // all changes up to this index have been written
 
-	mu       sync.Mutex // orders the changes of the write deadline
+	mu       sync.Mutex // serializes updates of the write deadline
 	stopping bool       // the deadline is final
 }
 
@@ -74,7 +74,8 @@ func (s *watchStream) run(ctx context.Context) {
 	}
 }
 
-// interruptAtShutdown keeps a write to a client that does not read from delaying a shutdown.
+// interruptAtShutdown shortens the write deadline when the server starts to shut down, so that a
+// client that has stopped reading cannot delay it.
 func (s *watchStream) interruptAtShutdown(ctx context.Context) {
 	select {
 	case <-s.service.over:
@@ -92,14 +93,15 @@ func (s *watchStream) setDeadline(after time.Duration, final bool) {
 	}
 }
 
-// end sends the newest position, from which another server can continue, and then the error.
+// end sends the remaining changes and then the error. The error line includes the stream's
+// position, so the client can resume on another server.
 func (s *watchStream) end(p *respond.Problem) {
 	if s.sendChanges(false) {
 		s.sendLine(wire.WatchLine{Error: p.Text, Status: p.Status})
 	}
 }
 
-// encoders are shared, so that an idle watcher holds no buffer.
+// encoders is a pool, so that an idle watcher holds no buffer.
 var encoders = sync.Pool{New: func() any { return new(watch.Encoder) }}
 
 // sendChanges writes the next chunk of changes. If there are none and progress is set, it writes a
@@ -137,7 +139,7 @@ func (s *watchStream) sendLine(line wire.WatchLine) bool {
 	return err == nil && s.write(append(b, '\n'))
 }
 
-// write sends lines, and reports whether the client has accepted each chunk of them in time.
+// write sends lines in chunks. It returns false if a write fails or times out.
 func (s *watchStream) write(lines []byte) bool {
 	for chunk := range slices.Chunk(lines, 2*watchChunk) {
 		s.setDeadline(s.service.StreamTime, false)

@@ -1,9 +1,10 @@
 // Package catalog defines how the Raft groups of a cluster are named and recorded. Servers read
-// these records when they start, and a restore writes them for a new cluster.
+// these records at startup, and a restore writes them for a new cluster.
 //
-// Each group other than the first is recorded in two places. The data directory of every server has
-// its store in groups/NAME and its Founding in groups/NAME.json. If the first group is a key-value
-// store, that also holds the Founding under Key, which is how a new server learns of the group.
+// Each group other than the first is recorded in two places. Every server's data directory has the
+// group's store in groups/NAME and its initial configuration (Founding) in groups/NAME.json. If the
+// first group is a key-value store, it also holds the Founding under Key, which is how a new server
+// discovers the group.
 package catalog
 
 import (
@@ -21,7 +22,7 @@ import (
 // Folder is the subdirectory of a data directory that holds the groups other than the first.
 const Folder = "groups"
 
-// KeyPrefix begins the keys that list groups in the first group's key-value store.
+// KeyPrefix is the prefix of the keys that list the groups in the first group's key-value store.
 const KeyPrefix = "\x00groups/"
 
 // MaxName is the maximum length of a group's name, in bytes.
@@ -31,8 +32,9 @@ const MaxName = 32
 type Founding struct {
 	Machine string        `json:"machine"`
 	Members []raft.NodeID `json:"members"` // the voters, sorted
-	// Boots are the incarnations of the members that were running when the group was added. A
-	// member cannot have lost data of the group during that incarnation.
+	// Boots holds the boot number of each member that was running when the group was added. A
+	// member that is still in that boot and has no data for the group is new to it, and has not
+	// lost data.
 	Boots map[raft.NodeID]uint32 `json:"boots,omitempty"`
 }
 

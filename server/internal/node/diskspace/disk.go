@@ -1,4 +1,4 @@
-// Package diskspace tells how large a disk is and how much of it is free.
+// Package diskspace reports the size and free space of a file system, and exports them as metrics.
 package diskspace
 
 import (
@@ -8,7 +8,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// Used adds up the files below a folder. Those that cannot be looked at are left out.
+// Used returns the total size of the files under dir. It skips files that it cannot stat.
 func Used(dir string) (bytes uint64) {
 	_ = filepath.WalkDir(dir, func(_ string, d fs.DirEntry, err error) error {
 		if err == nil && d.Type().IsRegular() {
@@ -21,7 +21,7 @@ func Used(dir string) (bytes uint64) {
 	return bytes
 }
 
-// Collector is a metric that tells, when it is asked, how much room there is where the data is.
+// Collector is a Prometheus collector for the size and free space of the data disk.
 type Collector struct {
 	dir        string
 	size, free *prometheus.Desc
@@ -29,7 +29,7 @@ type Collector struct {
 
 var _ prometheus.Collector = Collector{}
 
-// NewCollector makes one for the disk that holds a directory.
+// NewCollector returns a Collector for the file system that contains dir.
 func NewCollector(namespace, dir string) Collector {
 	return Collector{dir, prometheus.NewDesc(namespace+"_disk_size_bytes",
 		"The size of the disk that holds the data.", nil, nil),
@@ -44,7 +44,7 @@ func (d Collector) Describe(to chan<- *prometheus.Desc) { to <- d.size; to <- d.
 func (d Collector) Collect(to chan<- prometheus.Metric) {
 	size, free, err := Space(d.dir)
 	if err != nil {
-		return // it is not told this time
+		return // omit the metrics from this scrape
 	}
 	to <- prometheus.MustNewConstMetric(d.size, prometheus.GaugeValue, float64(size))
 	to <- prometheus.MustNewConstMetric(d.free, prometheus.GaugeValue, float64(free))

@@ -4,5 +4,5 @@ package diskspace
 
 import "errors"
 
-// Space is not known on this system.
+// Space returns errors.ErrUnsupported on this platform.
 func Space(string) (size, free uint64, err error) { return 0, 0, errors.ErrUnsupported }

@@ -4,8 +4,8 @@ package diskspace
 
 import "syscall"
 
-// Space returns the size of the disk that holds a directory, and how much of it this process may
-// still use, in bytes.
+// Space returns the size of the file system that contains dir, and the space available to this
+// process, in bytes.
 func Space(dir string) (size, free uint64, err error) {
 	var st syscall.Statfs_t
 	if err := syscall.Statfs(dir, &st); err != nil {

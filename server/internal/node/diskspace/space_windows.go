@@ -7,8 +7,8 @@ import (
 
 var getDiskFreeSpace = syscall.NewLazyDLL("kernel32.dll").NewProc("GetDiskFreeSpaceExW")
 
-// Space returns the size of the disk that holds a directory, and how much of it this process may
-// still use, in bytes.
+// Space returns the size of the file system that contains dir, and the space available to this
+// process, in bytes.
 func Space(dir string) (size, free uint64, err error) {
 	name, err := syscall.UTF16PtrFromString(dir)
 	if err != nil {

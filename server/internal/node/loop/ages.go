@@ -10,14 +10,14 @@ import (
 )
 
 // The file "ages" in the data directory records when a ledger's entries were applied, so that
-// RetainAge continues across restarts. It is a JSON array of savedAge. If it is missing or damaged,
-// the entries count as new.
+// age-based retention (RetainAge) works across restarts. It is a JSON array of savedAge. If it is
+// missing or corrupt, all entries are treated as new.
 const (
 	agesFile     = "ages"
 	maxAgesBytes = 1 << 20
 )
 
-// savedAge is host.Age in that file.
+// savedAge is the JSON form of a host.Age.
 type savedAge struct {
 	At     raft.Time   `json:"at"` // microseconds since 1970
 	Index  raft.Index  `json:"index"`

@@ -13,15 +13,16 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// What other goroutines may ask of a node, besides requests of clients.
+// This file has the methods that other goroutines use to inspect and control a node. Client
+// requests are in requests.go.
 
-// Status returns the state of the node after its last turn.
+// Status returns the node's status as of the last iteration of the loop.
 func (n *Node) Status() raft.Status { return *n.status.Load() }
 
-// Failed returns a channel that is closed when the node has stopped by itself.
+// Failed returns a channel that is closed when the node stops because of a fatal error.
 func (n *Node) Failed() <-chan struct{} { return n.failed }
 
-// Err returns why the node has stopped by itself; nil if it has not.
+// Err returns the fatal error that stopped the node, or nil.
 func (n *Node) Err() error {
 	select {
 	case <-n.failed:
@@ -31,11 +32,11 @@ func (n *Node) Err() error {
 	}
 }
 
-// Fail ends the node's service because of an error elsewhere.
+// Fail stops the node with a fatal error that was detected outside the loop.
 func (n *Node) Fail(err error) { n.Post(func(raft.Time) { n.fail(err) }) }
 
-// Do runs something on the loop and waits for its end; false when the loop is over or done is
-// closed first.
+// Do runs f on the node loop and waits for it to finish. It returns false if the loop has stopped
+// or done is closed first, in which case f may still run later.
 func (n *Node) Do(done <-chan struct{}, f func(now raft.Time)) bool {
 	ran := make(chan struct{})
 	if !n.mail.put(letter{kind: letterDo, do: func(now raft.Time) {
@@ -53,23 +54,24 @@ func (n *Node) Do(done <-chan struct{}, f func(now raft.Time)) bool {
 	return false
 }
 
-// Post runs something on the loop, soon; false when the loop is over.
+// Post schedules f to run on the node loop. It returns false if the loop has stopped.
 func (n *Node) Post(f func(now raft.Time)) bool { return n.mail.put(letter{kind: letterDo, do: f}) }
 
-// Look returns what find finds in the core, on the loop; ok is false if the loop is too busy until
-// ctx ends.
+// Inspect runs find on the node loop, where it may read the Raft core, and returns its result. ok
+// is false if the loop stops or ctx is done first.
 func Look[T any](ctx context.Context, n *Node, find func(*raft.Node) T) (found T, ok bool) {
-	got := make(chan T, 1) // for it may come when nobody waits any more
+	got := make(chan T, 1) // buffered, because the caller may have stopped waiting
 	if !n.Do(ctx.Done(), func(raft.Time) { got <- find(n.host.Node()) }) {
 		return found, false
 	}
 	return <-got, true
 }
 
-// lagTime bounds how long the metrics wait for the node loop.
+// lagTimeout limits how long a metrics scrape waits for the node loop.
 const lagTime = 500 * time.Millisecond
 
-// Lag returns how many entries each follower is behind this node; nil if the loop is too busy.
+// Lag returns how many entries each follower is behind this node. It returns nil if the loop does
+// not respond within lagTimeout.
 func (n *Node) Lag() map[raft.NodeID]raft.Index {
 	ctx, cancel := context.WithTimeout(context.Background(), lagTime)
 	defer cancel()
@@ -77,24 +79,24 @@ func (n *Node) Lag() map[raft.NodeID]raft.Index {
 		all, last := map[raft.NodeID]raft.Index{}, core.Status().Last.Index
 		core.Followers(func(id raft.NodeID, match raft.Index) { all[id] = last - match })
 		return all
-	}) // without an answer the metric is left out this time
+	}) // on timeout, this scrape omits the metric
 	return behind
 }
 
-// Campaign has the node stand for election at once; false if the loop was too busy until done was
-// closed, or has ended.
+// Campaign makes the node start an election immediately. It returns false if the loop stops or done
+// is closed first.
 func (n *Node) Campaign(done <-chan struct{}) bool {
 	return n.Do(done, func(raft.Time) { n.host.Campaign(0) })
 }
 
-// SetCut replaces the cut that is in force; false if the loop was too busy until done was closed,
-// or has ended.
+// SetCut replaces the set of links on which messages are dropped, for fault injection. It returns
+// false if the loop stops or done is closed first.
 func (n *Node) SetCut(done <-chan struct{}, c *wire.Cut) bool {
 	return n.Do(done, func(now raft.Time) { n.setCut(now, c) })
 }
 
-// setCut cuts and heals, and tells each direction that changed. A link that is opened later is cut
-// from the start on.
+// setCut applies c, and records a trace event for each link direction that changed. The cut also
+// applies to connections that are opened later.
 func (n *Node) setCut(now raft.Time, c *wire.Cut) {
 	change := func(cut map[raft.NodeID]bool, want []raft.NodeID, tell func(id raft.NodeID)) {
 		for _, id := range sortedIDs(cut, want) {
@@ -114,14 +116,15 @@ func (n *Node) setCut(now raft.Time, c *wire.Cut) {
 	})
 }
 
-// sortedIDs gives all who stand in a map or in a list.
+// sortedIDs returns the sorted union of the keys of m and the elements of list.
 func sortedIDs(m map[raft.NodeID]bool, list []raft.NodeID) []raft.NodeID {
 	ids := slices.AppendSeq(slices.Clone(list), maps.Keys(m))
 	slices.Sort(ids)
 	return slices.Compact(ids)
 }
 
-// cutOff puts the cuts in force that hold from the start on. They are not told: nobody listens yet.
+// applyInitialCut applies the link cuts configured at startup. It records no events, because no hub
+// is subscribed yet.
 func (n *Node) cutOff(c *wire.Cut) {
 	for _, id := range c.To {
 		n.Peers.Cut[id] = true
@@ -131,12 +134,12 @@ func (n *Node) cutOff(c *wire.Cut) {
 	}
 }
 
-// reign is the time for which this server holds a member for the leader. That nobody is known to
-// lead for a while does not end it; that another one does, does.
+// leadership is the period during which this server considers one member to be the leader. It ends
+// when a different leader becomes known, but not when the leader is merely unknown for a while.
 type reign struct {
 	leader raft.NodeID
 	over   context.Context
-	end    context.CancelCauseFunc // with ErrDeposed or peers.ErrSilent
+	end    context.CancelCauseFunc // the cause is ErrDeposed or peers.ErrPingTimeout
 }
 
 func newReign(leader raft.NodeID) *reign {
@@ -144,12 +147,13 @@ func newReign(leader raft.NodeID) *reign {
 	return &reign{leader, ctx, end}
 }
 
-// Reign returns a context that ends when the node no longer takes a server for the leader; nil if
-// it does not do so now. The cause is ErrDeposed when another one leads, and peers.ErrSilent when
-// the connections to the server have died: waiting for an answer would be in vain.
+// LeaderContext returns a context that is canceled when requests forwarded to leader should be
+// abandoned. The cause is ErrDeposed if another server has become the leader, or
+// peers.ErrPingTimeout if leader has stopped responding. It returns nil if leader is not the last
+// known leader.
 func (n *Node) Reign(leader raft.NodeID) context.Context {
 	if n.Quiescent() {
-		n.Post(n.unquiesce) // so that it notices if the leader does not answer
+		n.Post(n.unquiesce) // resume election timeouts, in case the leader is dead
 	}
 	if r := n.reign.Load(); r.leader == leader {
 		return r.over
@@ -157,8 +161,8 @@ func (n *Node) Reign(leader raft.NodeID) context.Context {
 	return nil
 }
 
-// unheard gives up the requests that wait for an answer of a server whose connections have died.
-// If it still leads, the next request reaches it by a new connection.
+// onPingTimeout cancels the requests forwarded to a leader that has stopped responding to pings. If
+// that server is still the leader, later requests try a new connection.
 func (n *Node) unheard(id raft.NodeID) {
 	n.Post(func(raft.Time) {
 		if old := n.reign.Load(); old.leader == id {
@@ -168,5 +172,5 @@ func (n *Node) unheard(id raft.NodeID) {
 	})
 }
 
-// ErrDeposed says that another member leads than the one that was asked.
+// ErrDeposed means that the server to which a request was forwarded is no longer the leader.
 var ErrDeposed = errors.New("another server has become the leader")

@@ -5,17 +5,17 @@ import (
 	"github.com/raftarium/raftarium/server/internal/node/watch"
 )
 
-// The limits of watching, for each group on each server.
+// These limits on watches apply per group and per server.
 const (
-	// historyBytes is how much of the most recent changes is kept in memory. Additional groups keep
-	// less, because a server may have hundreds of them.
+	// historyBytes is the memory budget for recent key changes. Additional groups get
+	// groupHistoryBytes, because a server may have hundreds of them.
 	historyBytes      = 16 << 20
 	groupHistoryBytes = 4 << 20
 	// MaxWatchers is the maximum number of watchers.
 	MaxWatchers = 4096
 )
 
-// keepChanges makes a key-value machine retain its changes, and creates their feed.
+// initChanges enables the change history of a key-value machine, and creates the feed for watchers.
 func (n *Node) keepChanges() {
 	if n.kv = n.host.KV(); n.kv == nil {
 		return
@@ -31,12 +31,13 @@ func (n *Node) keepChanges() {
 // Changes returns the feed of the machine's changes, or nil if it is not a key-value machine.
 func (n *Node) Changes() *watch.Feed { return n.changes }
 
-// needsNoLeader reports whether a server in that state expects no heartbeats.
+// needsNoLeader reports whether a node expects no heartbeats, because it is the leader or its group
+// is quiescent.
 func needsNoLeader(st *raft.Status) bool { return st.Role == raft.Leader || st.Quiescent }
 
-// Isolated reports whether the leader's heartbeats have stopped arriving. The status does not
-// always show that: a learner never campaigns, and neither may a server that was removed, so both
-// continue to name the last leader that they knew.
+// Isolated reports whether the leader's heartbeats have stopped arriving. Status does not always
+// show this: learners and removed servers do not campaign, so they keep reporting the last leader
+// that they knew.
 func (n *Node) Isolated() bool {
 	st := n.status.Load()
 	silence := n.Clock() - raft.Time(n.leaderContact.Load())

@@ -8,19 +8,20 @@ import (
 	"github.com/raftarium/raftarium/raft/machine"
 )
 
-// Copy is the state of a server at one moment, for a backup: that of its machine after a mark of
-// the log, and the entries that follow up to an index. In a ledger these are the data, and for
-// other machines there are none.
+// Copy is a point-in-time view of a node, for a backup. It consists of the state machine as of
+// After, plus the log entries after that up to Last. For a ledger, those entries are the data. For
+// other state machines, the range is empty.
 type Copy struct {
 	After raft.Mark
 	Last  raft.Index
-	// Write writes the state of the machine. It is nil where the log begins with its first entry.
+	// Write serializes the state machine. It is nil for a ledger that has never been compacted.
 	Write func(to io.Writer) error
 }
 
-// Copy returns the present state. ok is false if the loop has ended, or is too busy until ctx ends.
+// Copy returns a view of the current state. ok is false if the loop stops, ctx is done first, or
+// there is nothing to copy.
 func (n *Node) Copy(ctx context.Context) (c Copy, ok bool) {
-	got := make(chan Copy, 1) // for it may come when nobody waits any more
+	got := make(chan Copy, 1)
 	if !n.Do(ctx.Done(), func(raft.Time) { got <- n.copy() }) {
 		return c, false
 	}
@@ -28,7 +29,7 @@ func (n *Node) Copy(ctx context.Context) (c Copy, ok bool) {
 	return c, c.Last > 0
 }
 
-// copy is Copy on the loop.
+// copy implements Copy. It must run on the node loop.
 func (n *Node) copy() Copy {
 	at, write := n.host.Copy()
 	if write == nil {

@@ -8,25 +8,27 @@ import (
 	"github.com/raftarium/raftarium/store"
 )
 
-// Deleting frees nothing by itself: room comes when a smaller snapshot is durable and the log
-// before it is cut. So a node calls its disk full while there is still room for the next snapshot,
-// and from then on takes only deletes. That does not use the reserve. If the reserve is used all
-// the same, because others write to the disk too, deletes are taken while most of it is left.
+// Deleting keys frees no disk space until a smaller snapshot is durable and the log before it has
+// been compacted. A node therefore declares its disk full while the next snapshot still fits, and
+// from then on accepts only deletes. This normally leaves the store's emergency reserve untouched.
+// If the reserve is used anyway, because other programs fill the disk, deletes are accepted while
+// three quarters of it remain.
 
-// roomFor says what a node's disk has room for.
+// spaceLevel classifies free disk space by the kinds of writes that the node still accepts.
 type roomFor uint8
 
 const (
 	roomForAll     roomFor = iota
-	roomForDeletes         // and for a snapshot
-	roomForNothing         // but what must be written
+	roomForDeletes         // only deletes and snapshots
+	roomForNothing         // only writes that Raft cannot do without
 )
 
-// leastFree is how much must be free beside the next snapshot, in bytes: for the log until it is
-// there, and because the store lets no snapshot take all. On a small disk it is less.
+// minFree is the disk space that must remain free in addition to the next snapshot, in bytes. The
+// log grows while the snapshot is written, and the store does not let a snapshot fill the disk.
+// Small disks use a lower value.
 const leastFree = 5 << 20
 
-// thrifty is a store that can do with less room: see store.File.
+// spaceSaver is a store with a mode that minimizes its disk usage; see store.File.Thrift.
 type thrifty interface {
 	reserver
 	Left() int64
@@ -35,25 +37,26 @@ type thrifty interface {
 
 var _ thrifty = (*store.File)(nil)
 
-// shortage is what a node knows of the room on its disk. Nothing is known without space.
+// diskState tracks the free space on a node's disk. If measure is nil, no samples are taken.
 type shortage struct {
 	space func() (size, free uint64, err error)
 	seen  atomic.Pointer[seenRoom]
 
-	// What belongs to the node loop.
+	// Only the node loop accesses these fields.
 	is   roomFor
-	next raft.Time // not before this a snapshot is taken to make room
+	next raft.Time // earliest time for the next space-reclaiming snapshot
 }
 
-// seenRoom is the result of the last measurement of the disk.
+// spaceSample is one measurement of the disk's free space.
 type seenRoom struct {
 	size, free uint64
-	full       bool      // the reserve was used, and free is what the store found
-	low        bool      // there was little more than the next snapshot needs
-	last       raft.Mark // where the log ended
+	full       bool      // the store has used its reserve, and free is what remains of it
+	low        bool      // free space barely covers the next snapshot
+	last       raft.Mark // end of the log at the time of the sample
 }
 
-// measureRoom looks how much is free, and has the store do with less while that is little.
+// sampleSpace measures the free disk space and reports whether it is low. While it is low, the
+// store is put into its space-saving mode.
 func (n *Node) measureRoom(r reserver) (low bool) {
 	t, ok := r.(thrifty)
 	if !ok || n.room.space == nil {
@@ -67,7 +70,8 @@ func (n *Node) measureRoom(r reserver) (low bool) {
 		return false
 	}
 	if seen.size, seen.free = size, free; seen.full {
-		seen.free = min(free, uint64(t.Left())) // a quota may allow less than is free
+		// a quota may allow less than the file system reports
+		seen.free = min(free, uint64(t.Left()))
 	}
 	seen.low = seen.full || seen.free < nextSnapshot(st, size)
 	if err := t.Thrift(seen.low); err != nil {
@@ -78,8 +82,8 @@ func (n *Node) measureRoom(r reserver) (low bool) {
 	return seen.low
 }
 
-// judge returns what there is room for, and how many bytes a snapshot from the leader may have.
-// full means that the reserve is used.
+// classify returns the current space level and, for spaceDeletesOnly, the maximum size of a
+// snapshot that can be accepted from the leader. full is whether the store has used its reserve.
 func (s *shortage) judge(st *raft.Status, full bool) (is roomFor, spare uint64) {
 	seen := s.seen.Load()
 	if seen == nil || full && !seen.full {
@@ -107,24 +111,24 @@ func (s *shortage) judge(st *raft.Status, full bool) (is roomFor, spare uint64) 
 	return roomForDeletes, free - min(free, least)
 }
 
-// grown returns roughly how many bytes the log has taken on the disk since it ended at from.
+// logGrowth estimates the disk space used by the log entries between two marks, in bytes.
 func grown(from, to raft.Mark) uint64 {
-	const record = 64 // beside the body
+	const record = 64 // per-entry overhead
 	if to.Index <= from.Index || to.Pos < from.Pos {
 		return 0
 	}
 	return to.Pos - from.Pos + record*uint64(to.Index-from.Index)
 }
 
-// makeRoom takes a snapshot before one is due when there is little room: then the log can be cut,
-// and what was deleted goes.
+// reclaimSpace takes an early snapshot when disk space is low. The log can then be compacted, which
+// frees the space of deleted keys.
 func (n *Node) makeRoom(now raft.Time) {
 	n.heedRoom(now)
 	st, seen := n.status.Load(), n.room.seen.Load()
 	if seen == nil || !seen.low {
 		return
 	}
-	if n.room.is == roomForDeletes && st.Full { // else it was told just now
+	if n.room.is == roomForDeletes && st.Full { // otherwise updateSpaceLevel has just reported it
 		_, spare := n.room.judge(st, seen.full)
 		n.host.Short(now, spare)
 	}
@@ -134,7 +138,8 @@ func (n *Node) makeRoom(now raft.Time) {
 	}
 }
 
-// pause lets some time pass after a snapshot, so that a node does not take one after the other.
+// startCooldown delays the next space-reclaiming snapshot by four times the duration of the last
+// one, so that snapshots do not run back to back.
 func (s *shortage) pause(now raft.Time, took time.Duration) {
 	s.next = now + 4*raft.Time(took/time.Microsecond)
 }

@@ -9,23 +9,24 @@ import (
 	"github.com/raftarium/raftarium/store"
 )
 
-// reserver is a store that keeps room on its disk for when that is full: see store.File.
+// reserver is a store that preallocates disk space for use when the disk is full; see store.File.
 type reserver interface {
 	Full() bool
 	Reserve(size int64) error
 }
 
-// What a node keeps in reserve, in bytes: more than a leader has on its way to one follower. And
-// how often it looks whether the reserve is there.
+// reserveSize is the size of the emergency disk reserve, in bytes. It exceeds the data that a
+// leader can have in flight to one follower. reserveInterval is how often the reserve is checked.
 const (
 	reserveSize = 8 << 20
 	lookForRoom = time.Second
 )
 
-// snapshotPause is how long a snapshot for which there was no room is not tried again.
+// snapshotBackoff is the delay before retrying a snapshot that failed for lack of disk space.
 const snapshotPause = 5 * time.Second
 
-// keepRoom sees to it that there is a reserve, from the start on until the node ends.
+// maintainReserve periodically restores the disk reserve and samples free space, until the node
+// stops.
 func (n *Node) keepRoom(r reserver) {
 	tick := time.NewTicker(lookForRoom)
 	defer tick.Stop()
@@ -48,8 +49,8 @@ func (n *Node) keepRoom(r reserver) {
 	}
 }
 
-// reserve sees to it that there is a reserve. A group beside the first one to which nothing was
-// written yet needs none: there may be hundreds of them.
+// reserve allocates the disk reserve. It skips additional groups that have no data yet, because a
+// server may have hundreds of them.
 func (n *Node) reserve(r reserver) error {
 	if n.Further && n.status.Load().Last.Pos == 0 {
 		return nil
@@ -57,7 +58,7 @@ func (n *Node) reserve(r reserver) error {
 	return r.Reserve(reserveSize)
 }
 
-// heedRoom tells the core when the disk has become full, and when there is room again.
+// updateSpaceLevel recomputes the disk's space level, and reports it if it has changed.
 func (n *Node) heedRoom(now raft.Time) {
 	r, ok := n.Store.(reserver)
 	if !ok {
@@ -69,7 +70,7 @@ func (n *Node) heedRoom(now raft.Time) {
 	}
 }
 
-// tellRoom tells the core and the log how much room there is now.
+// reportSpaceLevel passes the current space level to the core, and logs it.
 func (n *Node) tellRoom(now raft.Time, spare uint64) {
 	if n.room.is == roomForAll {
 		n.host.Room(now, true)
@@ -86,7 +87,8 @@ func (n *Node) tellRoom(now raft.Time, spare uint64) {
 	n.Log.Error("the disk is full: the node takes nothing new until there is room", about...)
 }
 
-// snapshotFailed takes what kept a snapshot from being saved. A lack of room ends nothing.
+// snapshotFailed handles an error from saving a snapshot. A full disk causes a retry after
+// snapshotBackoff, and any other error is fatal.
 func (n *Node) snapshotFailed(err error) {
 	if !errors.Is(err, store.ErrFull) {
 		n.host.SnapshotFailed()
@@ -100,13 +102,14 @@ func (n *Node) snapshotFailed(err error) {
 	})
 }
 
-// lookAtDisk is how often a server looks whether there is room for the next snapshot.
+// spaceWarnInterval is how often watchSpace checks the free disk space.
 const lookAtDisk = 10 * time.Second
 
-// watchSpace warns before the disk is full. A snapshot is written before the one before it and the
-// log can go, so a node that has no room for that takes only deletes.
+// watchSpace logs a warning when the next snapshot may not fit on the disk. A new snapshot must be
+// written before the old snapshot and the log can be deleted, so the node will soon accept only
+// deletes.
 func (n *Node) watchSpace() {
-	if n.Dir == "" || n.ledger() { // a ledger's snapshot has no data
+	if n.Dir == "" || n.ledger() { // a ledger's snapshot contains no data
 		return
 	}
 	tick := time.NewTicker(lookAtDisk)
@@ -128,22 +131,23 @@ func (n *Node) watchSpace() {
 	}
 }
 
-// LogBytes is how much of a log on files is at least kept between two snapshots: large values must
-// not fill the disk before there are 10,000 of them.
+// LogBytes is the minimum size that an on-disk log must reach before its size triggers a snapshot.
+// Without a size trigger, large values could fill the disk before the entry count triggers one.
 const LogBytes = 16 << 20
 
-// nextSnapshot returns how many bytes the disk needs until the log is cut: for the next snapshot,
-// which is at most as long as the last one and what has come since, and for the log meanwhile.
+// spaceForSnapshot returns the free disk space needed to reach the next log compaction. It covers
+// the next snapshot, and the growth of the log until then.
 func nextSnapshot(st *raft.Status, diskSize uint64) uint64 {
 	return largestSnapshot(st) + min(LogBytes, diskSize/16)
 }
 
-// largestSnapshot returns the largest size that the next snapshot may have, in bytes.
+// maxSnapshotSize returns an upper bound on the size of the next snapshot: the size of the last one
+// plus the log written since.
 func largestSnapshot(st *raft.Status) uint64 {
 	return st.Snapshot.Size + st.Last.Pos - st.Snapshot.Pos
 }
 
-// room tells that there is too little room on the disk for the next snapshot, or enough again.
+// logLowSpace logs that the next snapshot may not fit on the disk, or that it fits again.
 func (j *journal) room(scarce bool) {
 	if scarce {
 		j.log.Warn("the disk has too little room for the next snapshot and will soon be full: "+
@@ -153,9 +157,9 @@ func (j *journal) room(scarce bool) {
 	j.log.Info("the disk has room for the next snapshot again")
 }
 
-// fullness returns what fills a full disk, as fields of a log line: the size of the disk, its free
-// space, and the size of the node's own data. If that is most of the disk, removing other files
-// helps little.
+// diskUsage returns log attributes with the disk's size, its free space and the size of the node's
+// data. It adds a hint if the node's data takes most of the disk, since deleting other files would
+// then not help.
 func (j *journal) fullness() []any {
 	size, free, err := diskspace.Space(j.dir)
 	own := diskspace.Used(j.dir)

@@ -1,6 +1,7 @@
 package loop
 
-// diskWorker reads and writes snapshots beside the node loop, one after the other.
+// diskWorker runs disk jobs such as snapshot I/O sequentially, so that they do not block the node
+// loop.
 type diskWorker struct {
 	jobs chan func()
 	done chan struct{}
@@ -17,7 +18,7 @@ func newDiskWorker() *diskWorker {
 	return d
 }
 
-// ask queues a job. It returns false if the queue is full.
+// submit queues a job. It returns false if the queue is full.
 func (d *diskWorker) ask(job func()) bool {
 	select {
 	case d.jobs <- job:

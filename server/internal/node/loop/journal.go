@@ -11,21 +11,21 @@ import (
 	"github.com/raftarium/raftarium/server/internal/node/metrics"
 )
 
-// journal writes the lines of the log by which an operator follows a node: who leads and why,
-// elections that fail, snapshots, and what takes too long. It belongs to the node loop, but for the
-// methods that say otherwise.
+// reporter writes the operator log and updates the metrics for leader changes, failed elections,
+// snapshots and slow operations. Unless stated otherwise, its methods must be called on the node
+// loop.
 type journal struct {
 	id       raft.NodeID
 	log      *slog.Logger
 	meter    *metrics.Meter
-	late     time.Duration // a turn of the loop that takes longer is told: others miss a heartbeat
-	slow     time.Duration // a sync that takes longer is told: others may stand for election
-	campaign *campaign     // under way; nil for none
+	late     time.Duration // log loop iterations that take longer: they delay heartbeats
+	slow     time.Duration // log disk writes that take longer: they can cause elections
+	campaign *campaign     // the election in progress, or nil
 	leads    bool
-	follows  raft.NodeID // the leader that was told last
+	follows  raft.NodeID // the leader that was last logged
 	term     raft.Term   // the term of that leader
 	config   func() raft.Packed
-	dir      string // of the data; empty for a store in memory
+	dir      string // data directory; empty for an in-memory store
 
 	failures, turns, syncs, snapshots, timeouts sparse
 }
@@ -41,8 +41,8 @@ func newJournal(cfg *Config, config func() raft.Packed) *journal {
 
 func duration(t raft.Time) time.Duration { return time.Duration(t) * time.Microsecond }
 
-// sparse lets a line of the log through at most once in pause, so that what happens all the time
-// does not hide what happens once. It may be used by several goroutines.
+// limitedLog rate-limits one kind of log message to once per interval, so that frequent messages do
+// not drown out rare ones. It is safe for concurrent use.
 type sparse struct {
 	pause   time.Duration
 	mu      sync.Mutex
@@ -50,7 +50,8 @@ type sparse struct {
 	skipped int
 }
 
-// info writes a line, or counts it among those that the next one says were left out.
+// info logs a message at Info level, or at Debug level if it is rate-limited. The next Info message
+// includes the number of suppressed messages.
 func (s *sparse) info(log *slog.Logger, text string, args ...any) {
 	s.mu.Lock()
 	now := time.Now()
@@ -68,7 +69,7 @@ func (s *sparse) info(log *slog.Logger, text string, args ...any) {
 	log.Info(text, args...)
 }
 
-// saved takes what the store says of a batch. It is called from the committer's goroutine.
+// saved records the timing of a batch of writes. It is called from the committer's goroutine.
 func (j *journal) saved(entries, bytes int, write, sync time.Duration) {
 	j.meter.Saved(entries, bytes, write, sync)
 	if write+sync > j.slow {
@@ -77,8 +78,8 @@ func (j *journal) saved(entries, bytes int, write, sync time.Duration) {
 	}
 }
 
-// snapshotSaved tells of a snapshot of the machine that is durable. making is how long it took to
-// gather its bytes, and saving how long the disk took.
+// snapshotSaved records that a snapshot is durable. making is the time spent serializing the state
+// machine, and saving the time spent writing to disk.
 func (j *journal) snapshotSaved(ref *raft.SnapshotRef, making, saving time.Duration) {
 	j.meter.SnapshotMade.Observe(making.Seconds())
 	j.meter.SnapshotSaved.Observe(saving.Seconds())
@@ -86,7 +87,7 @@ func (j *journal) snapshotSaved(ref *raft.SnapshotRef, making, saving time.Durat
 		"making", round(making), "saving", round(saving))
 }
 
-// round makes a duration readable: to three digits or so.
+// round rounds a duration to three significant digits, for logging.
 func round(d time.Duration) time.Duration {
 	unit := time.Microsecond
 	for d/unit >= 1000 {
@@ -95,7 +96,7 @@ func round(d time.Duration) time.Duration {
 	return d.Round(unit)
 }
 
-// forgot tells that this server lacks entries which it had acknowledged to its leader.
+// logLostEntries logs that this server has lost entries that it had acknowledged to the leader.
 func (j *journal) forgot(n *raft.Note) {
 	j.log.Warn("this server has lost entries that it had acknowledged, probably because its data "+
 		"directory was restored from an older copy; it does not count towards majorities until "+
@@ -104,8 +105,8 @@ func (j *journal) forgot(n *raft.Note) {
 		n.Peer.String())
 }
 
-// memberForgot tells, at the leader, that a member has lost what it had acknowledged. One without
-// any data may be new.
+// logMemberLostEntries logs, on the leader, that a member has lost entries that it had
+// acknowledged. A member with no data at all may simply be new, which is not worth a warning.
 func (j *journal) memberForgot(n *raft.Note) {
 	if n.Index == 0 {
 		j.log.Info("a member started without data; it counts towards majorities when it has "+
@@ -119,16 +120,16 @@ func (j *journal) memberForgot(n *raft.Note) {
 		n.Peer.String(), "acknowledged", uint64(n.Index), "logEnds", uint64(n.To))
 }
 
-// campaign is one try of this node to become leader, the pre-vote before it included.
+// campaign is one attempt by this node to become the leader, including its pre-vote.
 type campaign struct {
-	why     raft.Reason // it began
+	why     raft.Reason // why the campaign started
 	began   time.Time
 	granted []raft.NodeID
-	refused []string // who said no and why
+	refused []string // the voters that rejected it, with their reasons
 	answers []raft.NodeID
 }
 
-// noted takes a decision of the core and tells what it means for who leads.
+// observeNote updates the log and the metrics for one of the core's decisions (a raft.Note).
 func (j *journal) noted(n *raft.Note) {
 	switch n.Kind {
 	case raft.NoteBecamePreCand:
@@ -164,7 +165,7 @@ func (j *journal) noted(n *raft.Note) {
 	}
 }
 
-// elected tells that this node leads.
+// becameLeader records that this node has won an election.
 func (j *journal) elected(n *raft.Note) {
 	why := raft.WhyNone
 	if j.campaign != nil {
@@ -176,7 +177,8 @@ func (j *journal) elected(n *raft.Note) {
 	j.log.Info("this server leads", "term", uint64(n.Term), "votes", n.Count, "why", why.String())
 }
 
-// rested tells that this node leads no longer, if it did.
+// becameFollower records that this node has become a follower or a learner, and logs it if the node
+// was the leader.
 func (j *journal) rested(n *raft.Note) {
 	j.campaignEnds("lost")
 	if j.leads {
@@ -186,7 +188,7 @@ func (j *journal) rested(n *raft.Note) {
 	j.meter.SlowRoundTrip.Reset() // only a leader measures round trips
 }
 
-// following tells which other server leads, once for each term.
+// logLeader logs that another server is the leader, once per term.
 func (j *journal) following(leader raft.NodeID, term raft.Term) {
 	if leader == 0 || j.leads || leader == j.follows && term == j.term {
 		return
@@ -196,8 +198,9 @@ func (j *journal) following(leader raft.NodeID, term raft.Term) {
 	j.log.Info("another server leads", "leader", leader.String(), "term", uint64(term))
 }
 
-// campaignEnds counts the campaign under way, if there is one, and tells why there was no majority
-// for it. One that ends because another server leads is no failure of the cluster.
+// endCampaign counts the result of the current campaign, if any. For an undecided campaign, it logs
+// which voters rejected it or did not respond. Losing to another server is normal and is not
+// logged.
 func (j *journal) campaignEnds(how string) {
 	c := j.campaign
 	if c == nil {
@@ -210,7 +213,7 @@ func (j *journal) campaignEnds(how string) {
 	}
 	conf, err := j.config().Unpack()
 	if err != nil {
-		return // the core vouches for it
+		return // cannot happen: the core has validated the configuration
 	}
 	var silent []string
 	for _, id := range conf.Members() {

@@ -12,7 +12,8 @@ import (
 	"github.com/raftarium/raftarium/server/internal/node/metrics"
 )
 
-// newTestJournal returns a journal of S1 in a cluster of three, and what it writes.
+// newTestReporter returns a reporter for S1 in a three-server cluster, and the buffer that it logs
+// to.
 func newTestJournal() (*journal, *bytes.Buffer) {
 	var out bytes.Buffer
 	cfg := Config{Raft: raft.DefaultConfig(), Log: slog.New(slog.NewTextHandler(&out,
@@ -29,7 +30,7 @@ func newTestJournal() (*journal, *bytes.Buffer) {
 	return newJournal(&cfg, conf.Pack), &out
 }
 
-// wrote holds the lines that were written against patterns, one for each line.
+// wrote checks that each logged line matches the corresponding pattern.
 func wrote(t *testing.T, out *bytes.Buffer, patterns ...string) {
 	t.Helper()
 	lines := strings.Split(strings.TrimSpace(out.String()), "\n")
@@ -112,7 +113,7 @@ func TestTheLogTellsWhatTakesTooLong(t *testing.T) {
 		w.began = time.Now().Add(-time.Second)
 		j.turned(&w, 9)
 	}
-	j.turns.next = time.Time{} // the pause is over
+	j.turns.next = time.Time{} // reset the rate limiter
 	j.turned(&w, 9)
 	ref := raft.SnapshotRef{Mark: raft.Mark{Index: 7}, Size: 99}
 	j.snapshotSaved(&ref, 1234*time.Microsecond, 98765*time.Microsecond)

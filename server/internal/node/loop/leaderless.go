@@ -10,16 +10,16 @@ import (
 	"github.com/raftarium/raftarium/server/internal/transport/peers"
 )
 
-// When a server without a leader says so: after a few seconds, and again after twice as long each
-// time, at least once in five minutes.
+// A server without a leader logs a warning after leaderlessDelay. The interval between warnings
+// then doubles, up to maxLeaderlessDelay.
 const (
 	lookForLeader  = time.Second
 	leaderlessTime = 5 * time.Second
 	leaderlessMost = 5 * time.Minute
 )
 
-// watchLeader tells people when this server knows of no leader for a while, and what is in the way.
-// It also keeps the addresses of the others, and what was important.
+// watchLeader logs a warning while this server has no leader. On each tick, it also persists the
+// address book and the event history.
 func (n *Node) watchLeader() {
 	tick := time.NewTicker(lookForLeader)
 	defer tick.Stop()
@@ -40,8 +40,8 @@ func (n *Node) watchLeader() {
 		n.Peers.Book.Keep()
 		n.keepPast()
 		st := *n.status.Load()
-		// A server that was removed may hold the last leader for its own for ever. One that is let
-		// in learns of that from the log, and until it has come there its status changes.
+		// A removed server may keep reporting its last leader forever. A joining server is not a
+		// member yet either, but its status keeps changing while it catches up.
 		outside := !member(&st) && st == last
 		last = st
 		gone := time.Since(since).Round(time.Second)
@@ -59,20 +59,20 @@ func (n *Node) watchLeader() {
 	}
 }
 
-// member reports whether a server takes part, as far as it knows.
+// isMember reports whether the server is a member of its own latest configuration.
 func member(st *raft.Status) bool {
 	conf, err := st.Config.Unpack()
 	return err != nil || conf.Member(st.ID)
 }
 
-// tellLeaderless says what a server without a leader waits for.
+// logLeaderless logs why the server has no leader, including which peers are unreachable.
 func (n *Node) tellLeaderless(st *raft.Status, gone time.Duration) {
 	conf, err := st.Config.Unpack()
 	if err != nil {
-		return // the core vouches for it
+		return // cannot happen: the core has validated the configuration
 	}
 	log := n.Log.With("node", st.ID.String(), "for", gone)
-	// An injected cut drops messages and leaves the connections open, so they look healthy.
+	// An injected link cut drops messages but leaves the connections open, so they appear healthy.
 	cut := map[raft.NodeID]bool{}
 	if !n.Do(n.quit, func(raft.Time) {
 		for _, id := range conf.Members() {
@@ -114,7 +114,7 @@ func orNobody(list []string, between string) string {
 	return strings.Join(list, between)
 }
 
-// needs says whose votes an election takes.
+// describeQuorum describes the votes that this server needs to win an election.
 func needs(st *raft.Status, conf *raft.Configuration) string {
 	text := fmt.Sprintf("the votes of %d of %d servers", len(conf.Voters)/2+1, len(conf.Voters))
 	if st.Doubtful {

@@ -1,7 +1,12 @@
-// Package loop runs a node of the cluster. One goroutine, the node loop, owns the core. All others
-// put letters into its mailbox: messages of peers, requests of clients (requests.go), and results
-// of the disk. The loop takes all letters at hand in one step of the core (turn.go), which is where
-// batches come from, and hands out what the core asks for (env.go).
+// Package loop runs one Raft node on a server, and connects it to the store, the peers and the
+// clock.
+//
+// A single goroutine, the node loop, owns the deterministic core (a host.Host). Other goroutines
+// put inputs, called letters, into its mailbox: peer messages, client requests (requests.go) and
+// disk completions. Each iteration of the loop, called a turn, drains the mailbox and steps the
+// core once (turn.go), which batches writes under load. The core's outputs go through env.go.
+// Background goroutines write snapshots (snapshot.go) and monitor free disk space (disk_*.go).
+// reporter.go writes the operator log.
 package loop
 
 import (
@@ -19,59 +24,59 @@ import (
 	"github.com/raftarium/raftarium/store"
 )
 
-// Node is the node loop: one goroutine that owns the host, and what others may use of it.
+// Node runs the event loop of one Raft node. Its exported methods may be called from any goroutine.
 type Node struct {
 	*Config
 	id   raft.NodeID
 	mail *mailbox
 
-	// What others may read.
+	// Other goroutines may read these fields.
 	status   atomic.Pointer[raft.Status]
 	reign    atomic.Pointer[reign]
 	pace     pace
 	grown    bell
-	failed   chan struct{} // closed when the node can do nothing more, err says why
+	failed   chan struct{} // closed after a fatal error, which is stored in err
 	failing  sync.Once
 	err      error
 	quit     chan struct{}
-	ended    chan struct{}  // closed when the loop is over
-	watching sync.WaitGroup // goroutines that look after the disk and the leader
+	ended    chan struct{}  // closed when the loop has exited
+	watching sync.WaitGroup // goroutines that monitor the disk and the leader
 
-	changes       *watch.Feed  // nil unless the machine has keys
-	leaderContact atomic.Int64 // when a leader's heartbeat last arrived, or was not needed
+	changes       *watch.Feed  // nil unless the machine is a key-value store
+	leaderContact atomic.Int64 // time of the last AppendEntries; see Isolated
 
-	// What belongs to the loop.
+	// Only the node loop accesses these fields.
 	host     *host.Host
-	kv       *machine.KV // the host's machine, if it has keys
+	kv       *machine.KV // the state machine, if it is a key-value store
 	saves    *store.Committer
 	disk     *diskWorker
-	Recorder *stream.Recorder // of the events, for hubs
+	Recorder *stream.Recorder // streams trace events to hubs
 	journal  *journal
-	work     work // of the present turn
+	work     work // statistics of the current turn
 
 	now      raft.Time
 	waiting  map[raft.Ref]*Request
-	answered []Answers // what took replies in this turn
+	answered []Answers // repliers to flush at the end of this turn
 	drops    []dropped
 	cutFrom  map[raft.NodeID]bool
-	asked    raft.WriteID // the last write that was begun
+	asked    raft.WriteID // the last write submitted to the store
 	durable  raft.WriteID
-	room     shortage      // what is free on the disk
-	handing  chan struct{} // closed when leadership is handed over; nil while the node works
-	draining chan struct{} // closed when all is saved; nil while the node works
+	room     shortage      // free disk space
+	handing  chan struct{} // set by StepDown; closed once the node is not the leader
+	draining chan struct{} // set by Stop; closed once all writes are durable
 
 	progress     progressCounter // the store, if it reports progress; else nil
 	progressSeen uint64
 }
 
-// dropped is a message that did not get onto its link.
+// dropped records an outgoing message that the transport did not accept.
 type dropped struct {
 	msg trace.EventID
 	why trace.DropWhy
 }
 
-// run is the loop. It takes all letters at hand, steps the core once (turn.go), and sleeps until a
-// letter comes or the core wants to be woken.
+// run is the node loop. It processes the mailbox, and then sleeps until new input arrives or the
+// core's next deadline.
 func (n *Node) run() {
 	defer close(n.ended)
 	var letters []letter
@@ -90,12 +95,12 @@ func (n *Node) run() {
 	}
 }
 
-// tick looks at the clock.
+// tick advances n.now to the current time. n.now never moves backwards.
 func (n *Node) tick() { n.now = max(n.now, n.Clock()) }
 
-// sleep gives how long nothing is to be done unless a letter comes. The Go runtime waits for whole
-// milliseconds, rounded down, and then wakes a second time for the rest. So long times are rounded
-// up to a little more than whole ones.
+// sleepTime returns the time until the core's next deadline. The Go runtime rounds a sleep down to
+// whole milliseconds and then wakes a second time for the remainder. To avoid that extra wakeup,
+// long sleeps are rounded up to just over a whole millisecond.
 func (n *Node) sleep() time.Duration {
 	const most, more = time.Minute, 60 * time.Microsecond
 	left := min(max(duration(n.host.Wake()-n.Clock()), 0), most)
@@ -105,7 +110,7 @@ func (n *Node) sleep() time.Duration {
 	return (left + time.Millisecond - 1).Truncate(time.Millisecond) + more
 }
 
-// receive hands a letter to the host.
+// receive dispatches one input from the mailbox.
 func (n *Node) receive(l *letter) {
 	switch l.kind {
 	case letterMessage:
@@ -131,17 +136,18 @@ func (n *Node) receive(l *letter) {
 	}
 }
 
-// early reports whether a read must wait for the next turn. A lease is judged at the moment that
-// this turn has read, and the read came later: much later if the process was stopped in between.
+// mustDefer reports whether a read arrived after this turn sampled the clock, and so must wait for
+// the next turn. Otherwise the leader's lease would be checked against a stale time, which could be
+// arbitrarily old if the process was suspended.
 func (n *Node) early(r *Request) bool { return r.Kind == raft.InputRead && r.Came > n.now }
 
-// take hands a request to the host.
+// startRequest submits a request to the host, and tracks it until the reply.
 func (n *Node) take(r *Request) {
 	n.work.requests++
 	n.waiting[r.handTo(n.host, n.now)] = r
 }
 
-// deliver takes a peer's message, unless that direction is cut.
+// deliver passes a peer's message to the host, unless fault injection has cut that link.
 func (n *Node) deliver(m *raft.Message) {
 	switch {
 	case n.draining != nil:
@@ -162,7 +168,7 @@ func (n *Node) deliver(m *raft.Message) {
 	n.Recorder.Receiving(nil)
 }
 
-// saved takes what the disk says. A disk that failed ends the node.
+// saved handles the completion of a disk write. A failed write is fatal.
 func (n *Node) saved(id raft.WriteID, err error) {
 	if err != nil {
 		n.host.SaveFailed(n.now, id, err.Error())
@@ -174,7 +180,8 @@ func (n *Node) saved(id raft.WriteID, err error) {
 	n.heedRoom(n.now)
 }
 
-// step lets the core take what has come, and tells afterwards what its messages met.
+// step runs the core on the inputs of this turn. It then publishes the results: dropped messages,
+// the new status, replies and events.
 func (n *Node) step() {
 	n.reportProgress()
 	if n.Raft.QuiesceAfter > 0 && n.mustStayAwake() {
@@ -203,7 +210,7 @@ func (n *Node) step() {
 	n.Recorder.Flush()
 }
 
-// changed takes note of how the node stands now.
+// publishStatus reacts to a change of the node's status, and makes it visible to other goroutines.
 func (n *Node) changed(was, is *raft.Status) {
 	n.follow(is.Leader)
 	n.journal.following(is.Leader, is.Term)
@@ -223,7 +230,8 @@ func (n *Node) changed(was, is *raft.Status) {
 	n.grown.ring()
 }
 
-// skipped logs that the node was so far behind that its ledger now starts at a later entry.
+// logSkipped warns if the node installed a ledger snapshot, and so lacks entries that the leader
+// had already compacted.
 func (n *Node) skipped(was, is *raft.Status) {
 	if is.Base.Index > was.Applied && n.ledger() {
 		n.Log.Warn("the node lacked entries that the ledger no longer keeps; its ledger now "+
@@ -233,13 +241,14 @@ func (n *Node) skipped(was, is *raft.Status) {
 	}
 }
 
-// handedOver reports whether a node that was told to step down has done so.
+// hasSteppedDown reports whether the leadership transfer started by StepDown has finished.
 func (n *Node) handedOver() bool {
 	st := n.status.Load()
 	return st.Role != raft.Leader && st.Transfer == 0 || st.Stopped || n.err != nil
 }
 
-// follow takes note of who leads.
+// setLeader records the current leader. If it has changed, requests forwarded to the previous
+// leader are canceled.
 func (n *Node) follow(leader raft.NodeID) {
 	if old := n.reign.Load(); leader != 0 && leader != old.leader {
 		n.reign.Store(newReign(leader))
@@ -247,7 +256,7 @@ func (n *Node) follow(leader raft.NodeID) {
 	}
 }
 
-// fail ends the node's service: what waits is unknown, and nothing more is promised.
+// fail stops the node after a fatal error. Requests in progress fail with an unknown outcome.
 func (n *Node) fail(err error) {
 	n.failing.Do(func() {
 		n.err = err
@@ -266,7 +275,7 @@ func (n *Node) fail(err error) {
 	n.flush()
 }
 
-// end is the last act of the loop: everybody who waits is told.
+// shutdown runs when the loop exits. It fails all queued and pending requests.
 func (n *Node) end() {
 	n.tick()
 	n.host.RefuseHeld(raft.WhyStopping)

@@ -6,29 +6,31 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// paceTime is how long a server may take to apply what was committed before it counts as behind: a
-// read waits for that.
+// maxApplyDelay is how long a server may take to apply a committed entry before it is considered
+// behind. Linearizable reads on the server are delayed by the same amount.
 const paceTime = raft.Second
 
-// pace tells whether a server keeps up. New entries come all the time, so it remembers what was
-// committed at one moment, and when that is applied takes the next such goal. The node loop writes
-// it, and others read.
+// applyLag detects that a server is falling behind. Under load the applied index always trails the
+// commit index, so comparing the two is useless. Instead, applyLag takes the commit index as a
+// goal, measures how long the goal takes to be applied, and then picks the next goal. The node loop
+// writes it, and other goroutines read it.
 type pace struct {
-	heard raft.Index    // the newest commit index that a leader has named; the loop's alone
-	goal  atomic.Uint64 // an index that is to be applied; 0 before a leader has named one
-	since atomic.Int64  // when it became the goal
-	kept  atomic.Bool   // a goal was reached since the start
+	heard raft.Index    // highest commit index received; node loop only
+	goal  atomic.Uint64 // index to be applied; 0 until a commit index is known
+	since atomic.Int64  // time at which the goal was set
+	kept  atomic.Bool   // at least one goal has been reached since startup
 }
 
-// hear takes note of a leader's message.
+// observe records the commit index in a leader's message.
 func (p *pace) hear(m *raft.Message) {
 	if a, ok := m.Body.(*raft.AppendEntries); ok {
 		p.heard = max(p.heard, a.Commit)
 	}
 }
 
-// step looks at how the node stands. All that a leader has in its log is to be committed; once it
-// has lost its lead that may never come, and what the next leader names is the goal.
+// update picks the next goal once the current one has been applied. A leader uses its last log
+// index. If it is deposed, that index may never commit, so the goal is lowered to the new leader's
+// commit index.
 func (p *pace) step(now raft.Time, st *raft.Status) {
 	next := p.heard
 	if st.Role == raft.Leader {
@@ -45,10 +47,12 @@ func (p *pace) step(now raft.Time, st *raft.Status) {
 	p.since.Store(int64(now))
 }
 
-// Behind reports whether the node has not kept up.
+// Behind reports whether the node has not caught up since startup, or is slow to apply committed
+// entries.
 func (n *Node) Behind() bool {
 	p, st := &n.pace, n.status.Load()
-	// On slow disks and links a commit takes longer than paceTime, but less than an election.
+	// With slow disks or links, a normal commit can exceed maxApplyDelay but not the election
+	// timeout.
 	late := n.Clock()-raft.Time(p.since.Load()) > max(paceTime, st.ElectionTimeout)
 	return !p.kept.Load() || late && st.Applied < raft.Index(p.goal.Load())
 }

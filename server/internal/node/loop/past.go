@@ -2,7 +2,7 @@ package loop
 
 import "github.com/raftarium/raftarium/server/internal/events/history"
 
-// recalled returns the ring of important events, with those from before this start.
+// loadHistory returns the node's event history, including the events saved by previous runs.
 func recalled(c *Config) *history.Ring {
 	if c.Past == nil {
 		return &history.Ring{}
@@ -14,7 +14,7 @@ func recalled(c *Config) *history.Ring {
 	return c.Past.Ring
 }
 
-// keepPast writes down new important events. It may have to wait for the disk.
+// saveHistory persists any new events in the history. It blocks on disk I/O.
 func (n *Node) keepPast() {
 	if n.Past == nil {
 		return

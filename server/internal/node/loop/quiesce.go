@@ -5,11 +5,12 @@ import "github.com/raftarium/raftarium/raft"
 // The core decides when a group quiesces (raft/quiesce.go). The loop only reports the conditions
 // outside the core that must keep the group awake.
 
-// Quiescent reports whether the group has stopped its heartbeats.
+// Quiescent reports whether the group is idle and has stopped sending heartbeats.
 func (n *Node) Quiescent() bool { return n.status.Load().Quiescent }
 
-// connectionLost wakes the group because a connection with another server has ended. It does so
-// even if the group is awake, since a heartbeat that asks it to quiesce may be in the mailbox.
+// connectionLost wakes the group from quiescence because a peer connection has closed. It does so
+// even if the group is awake, because a heartbeat that asks it to quiesce may still be in the
+// mailbox.
 func (n *Node) connectionLost() {
 	if n.Raft.QuiesceAfter > 0 {
 		n.Post(n.unquiesce)
@@ -18,8 +19,9 @@ func (n *Node) connectionLost() {
 
 func (n *Node) unquiesce(raft.Time) { n.host.Unquiesce() }
 
-// mustStayAwake reports whether a viewer is watching the group, or one of its links is cut. An
-// injected cut leaves the connection open, so only heartbeats can reveal it.
+// mustStayAwake reports whether the group must not quiesce, because a browser is displaying it or
+// fault injection has cut one of its links. A cut leaves the connection open, so only missed
+// heartbeats can reveal it.
 func (n *Node) mustStayAwake() bool {
 	for _, cuts := range []map[raft.NodeID]bool{n.Peers.Cut, n.cutFrom} {
 		for _, cut := range cuts {
@@ -31,8 +33,8 @@ func (n *Node) mustStayAwake() bool {
 	return n.Recorder.Watched()
 }
 
-// awaitWork blocks a periodic background task while the group is quiescent, because a server may
-// have hundreds of groups. It returns false if the node stops meanwhile.
+// awaitAwake blocks while the group is quiescent. Periodic background tasks call it to save CPU,
+// because a server may have hundreds of idle groups. It returns false if the node stops first.
 func (n *Node) awaitWork() bool {
 	for n.Quiescent() {
 		changed := n.Grown()

@@ -8,42 +8,43 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// Request is what somebody asks of the core.
+// Request is a client or administrative operation for the Raft core.
 type Request struct {
 	Kind           raft.InputKind // InputPropose, InputRead, InputTransfer or InputChange
-	Op, Key, Value string         // for people
-	Command        []byte         // InputPropose; InputRead: the query
-	Peer           raft.NodeID    // InputTransfer
-	Change         raft.Change    // InputChange
-	Tag            uint64         // for whoever takes the reply
-	Came           raft.Time      // when it reached the server; set when it is submitted
+	Op, Key, Value string         // labels for trace events and metrics
+	Command        []byte         // the command of InputPropose, or the query of InputRead
+	Peer           raft.NodeID    // the target of InputTransfer
+	Change         raft.Change    // the membership change of InputChange
+	Tag            uint64         // opaque value for the Replier
+	Came           raft.Time      // set when the request is submitted
 
 	to Answers
 }
 
-// Age returns how long ago a request came.
+// Age returns the time since a request was submitted.
 func (n *Node) Age(r *Request) time.Duration {
 	return time.Duration(n.Clock()-r.Came) * time.Microsecond
 }
 
-// Reply is what became of a request.
+// Reply is the outcome of a Request, with the state machine's result.
 type Reply struct {
 	trace.Answered
 	Result []byte
 }
 
-// MaxShown is how much of a value the events tell, in bytes.
+// MaxTracedValue is how many bytes of a request's value are included in trace events.
 const MaxShown = 128
 
-// Answers takes the replies to requests. The node loop calls its methods, so they must not wait.
+// Replier receives the replies to requests. Its methods run on the node loop and must not block.
 type Answers interface {
-	// Answer takes the one reply to a request.
+	// OnReply is called exactly once for each request.
 	Answer(r *Request, reply Reply)
-	// Flush is called after the turn in which Answer was called.
+	// Flush is called at the end of each loop iteration in which OnReply was called.
 	Flush()
 }
 
-// Submit hands a request to the node loop, which answers it once; nil when the loop is over.
+// Submit queues a request, and returns a channel that receives its reply. It returns nil if the
+// loop has stopped.
 func (n *Node) Submit(r *Request) <-chan Reply {
 	reply := make(single, 1)
 	r.to, r.Came = reply, n.Clock()
@@ -53,17 +54,17 @@ func (n *Node) Submit(r *Request) <-chan Reply {
 	return reply
 }
 
-// single takes the reply to one request.
+// replyChan is a Replier for a single request.
 type single chan Reply
 
-// Answer implements Answers.
+// OnReply implements Replier.
 func (s single) Answer(_ *Request, reply Reply) { s <- reply }
 
-// Flush implements Answers.
+// Flush implements Replier.
 func (single) Flush() {}
 
-// SubmitAll hands requests to the node loop in one letter; false when the loop is over. It answers
-// each of them once.
+// SubmitAll queues a batch of requests whose replies go to the given Replier. It returns false if
+// the loop has stopped.
 func (n *Node) SubmitAll(rs []Request, to Answers) bool {
 	now := n.Clock()
 	for i := range rs {
@@ -72,16 +73,16 @@ func (n *Node) SubmitAll(rs []Request, to Answers) bool {
 	return n.mail.put(letter{kind: letterRequests, requests: rs})
 }
 
-// answer replies to a request, and remembers to flush what takes the replies.
+// sendReply passes a reply to the request's Replier, and schedules that Replier to be flushed.
 func (n *Node) answer(r *Request, reply Reply) {
-	to := r.to // the request may be submitted again as soon as it has its answer
+	to := r.to // r may be reused as soon as OnReply is called
 	to.Answer(r, reply)
 	if k := len(n.answered); k == 0 || n.answered[k-1] != to {
 		n.answered = append(n.answered, to)
 	}
 }
 
-// flush ends the replies of a turn.
+// flush flushes every Replier that received a reply in this iteration of the loop.
 func (n *Node) flush() {
 	for _, to := range n.answered {
 		to.Flush()
@@ -90,7 +91,7 @@ func (n *Node) flush() {
 	n.answered = n.answered[:0]
 }
 
-// handTo hands the request to the host.
+// submitTo calls the host method that matches the request's kind.
 func (r *Request) handTo(h *host.Host, now raft.Time) raft.Ref {
 	none := trace.EventID{}
 	switch r.Kind {

@@ -7,7 +7,7 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// slowNoted logs that this server's disk or one of its links has become slow or has recovered, and
+// reportSlow logs that this server's disk or one of its links has become slow or has recovered, and
 // updates the metrics that 'raftarium status' reads.
 func (j *journal) slowNoted(n *raft.Note) {
 	took := duration(n.Left).Round(time.Millisecond)
@@ -26,16 +26,16 @@ func (j *journal) slowNoted(n *raft.Note) {
 		took.Milliseconds()))
 }
 
-// timeoutNoted logs a change of the election timeout.
 func (j *journal) timeoutNoted(n *raft.Note) {
 	j.timeouts.info(j.log, "the election timeout has changed", "timeout", round(duration(n.Left)),
 		"why", n.Why.String())
 }
 
-// progressCounter is a store whose writes may take several fsyncs: see store.File.Progress.
+// progressCounter is a store that reports progress during a write that needs several fsyncs; see
+// store.File.Progress.
 type progressCounter interface{ Progress() uint64 }
 
-// reportProgress tells the host if the pending write has advanced since the last turn.
+// reportProgress notifies the host if the pending disk write has made progress since the last call.
 func (n *Node) reportProgress() {
 	if n.progress == nil || n.durable >= n.asked {
 		return

@@ -12,8 +12,8 @@ import (
 	"github.com/raftarium/raftarium/store"
 )
 
-// Snapshots of the machine are written by the disk worker, while the node loop goes on. Those of a
-// machine.Streamer are never in memory as a whole.
+// The disk worker writes snapshots while the node loop keeps running. The snapshot of a
+// machine.Streamer is streamed to disk, and is never held in memory as a whole.
 
 // SaveSnapshot implements host.Env.
 func (e env) SaveSnapshot(ref raft.SnapshotRef, data []byte) {
@@ -43,7 +43,7 @@ func (e env) StreamSnapshot(at raft.Mark, config raft.Packed, write func(to io.W
 	if !ok {
 		e.MakeSnapshot(at, config, func() []byte {
 			var b bytes.Buffer
-			_ = write(&b) // a buffer takes all
+			_ = write(&b) // writes to a bytes.Buffer never fail
 			return b.Bytes()
 		})
 		return
@@ -86,7 +86,7 @@ func (e receivingEnv) OpenIncoming(ref raft.SnapshotRef, size uint64) (io.ReadCl
 // Load implements host.Env.
 func (e env) Load(ref raft.SnapshotRef) ([]byte, error) { return e.Store.Snapshot(ref) }
 
-// writeSnapshot has the disk worker write a snapshot, and tells the host how that ended.
+// writeSnapshot runs write on the disk worker, and reports the result to the host.
 func (e env) writeSnapshot(write func() (raft.SnapshotRef, took, error)) {
 	taken := e.disk.ask(func() {
 		ref, took, err := write()
@@ -109,24 +109,26 @@ func (e env) writeSnapshot(write func() (raft.SnapshotRef, took, error)) {
 	}
 }
 
-// took has how long a machine took to return its state, and how long the store took to save it.
+// snapshotTimes holds the time spent serializing a snapshot and the time spent writing it to disk.
 type took struct{ making, saving time.Duration }
 
-// errQuit ends a snapshot that is being written when the node stops.
+// errQuit aborts a snapshot write when the node stops.
 var errQuit = errors.New("the node is stopping")
 
-// worked is after how much work on a snapshot there is a rest, which is as long: the node loop, the
-// syncs of the log and other servers on the machine need processor and disk, too. With longer rests
-// the machine would copy more of what is not written yet.
+// throttleQuantum is how long a snapshot writer works before it sleeps for an equal time. The 50%
+// duty cycle leaves CPU and disk bandwidth for the node loop, log fsyncs and other processes.
+// Longer sleeps would force the state machine to copy more data on write while the snapshot is
+// open.
 const worked = time.Millisecond
 
-// timedWriter tells the time of the machine from that of the disk, and ends when the node stops.
+// throttledWriter throttles a snapshot write, and measures serialization time and disk time
+// separately. It fails with errQuit when the node stops.
 type timedWriter struct {
 	to              io.Writer
 	quit            <-chan struct{}
-	since           time.Time     // the end of the last write, or of the rest after it
-	making, writing time.Duration // by the machine, and to the disk
-	busy            time.Duration // since the last rest
+	since           time.Time     // end of the last write or sleep
+	making, writing time.Duration // total time in the state machine, and in writes
+	busy            time.Duration // time worked since the last sleep
 }
 
 // Write implements io.Writer.

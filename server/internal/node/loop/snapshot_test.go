@@ -7,15 +7,15 @@ import (
 	"time"
 )
 
-// slowDisk needs some time for each write.
+// slowDisk is a writer that takes the given time for each write.
 type slowDisk time.Duration
 
 func (d slowDisk) Write(b []byte) (int, error) {
-	time.Sleep(time.Duration(d)) // of the bubble
+	time.Sleep(time.Duration(d)) // uses synctest's fake clock
 	return len(b), nil
 }
 
-// A snapshot takes half of the time of processor and disk, and ends when the node stops.
+// A snapshot write is throttled to half of the CPU and disk time, and aborts when the node stops.
 func TestSnapshotsLeaveTimeToOthers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		quit := make(chan struct{})

@@ -7,8 +7,8 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// SubmitStale has the node answer queries from what it has applied, without asking the leader. The
-// replies have the index of the last entry that it had applied. It is false when the loop is over.
+// SubmitStale queues queries to run on the local state machine, without contacting the leader. Each
+// reply carries the applied index. It returns false if the loop has stopped.
 func (n *Node) SubmitStale(rs []Request, to Answers) bool {
 	now := n.Clock()
 	for i := range rs {
@@ -23,7 +23,7 @@ func (n *Node) SubmitStale(rs []Request, to Answers) bool {
 	}})
 }
 
-// ReadStale is SubmitStale for one query; nil when the loop is over.
+// ReadStale is like SubmitStale for a single query. It returns nil if the loop has stopped.
 func (n *Node) ReadStale(query []byte) <-chan Reply {
 	reply := make(single, 1)
 	if !n.SubmitStale([]Request{{Kind: raft.InputRead, Command: query}}, reply) {
@@ -32,10 +32,10 @@ func (n *Node) ReadStale(query []byte) <-chan Reply {
 	return reply
 }
 
-// bell wakes all who wait for the log to grow.
+// notifier broadcasts an event to any number of waiting goroutines by closing a channel.
 type bell struct {
 	mu   sync.Mutex
-	rung chan struct{} // closed by the next ring; nil if no goroutine waits for it
+	rung chan struct{} // closed by the next notify; nil if there are no waiters
 }
 
 func (b *bell) ring() {
@@ -47,8 +47,8 @@ func (b *bell) ring() {
 	}
 }
 
-// Grown returns a channel that is closed when the status of the node changes next, as it does when
-// more of the log is committed. Ask for it before you look at the status.
+// Grown returns a channel that is closed at the next change of the node's status, such as an
+// advance of the commit index. To avoid missing a change, call it before reading Status.
 func (n *Node) Grown() <-chan struct{} {
 	n.grown.mu.Lock()
 	defer n.grown.mu.Unlock()

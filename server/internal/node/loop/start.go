@@ -17,35 +17,35 @@ import (
 	"github.com/raftarium/raftarium/store"
 )
 
-// Config has what a node needs.
+// Config holds a node's settings and dependencies.
 type Config struct {
-	Raft    raft.Config // with the number of this incarnation
+	Raft    raft.Config // includes the boot number of this run
 	Store   store.Store
 	Machine machine.StateMachine
-	Peers   *peers.Peers // New sets the functions by which it reaches the node
+	Peers   *peers.Peers // New sets its callbacks
 	Meter   *metrics.Meter
 	Log     *slog.Logger
 	Clock   func() raft.Time
 
 	SnapshotEvery uint64 // applied entries between snapshots
 	SnapshotBytes uint64 // bytes of the log between snapshots
-	RetainBytes   uint64 // of a ledger, see server.Config
+	RetainBytes   uint64 // ledger retention; see server.Config
 	RetainAge     time.Duration
-	Withhold      bool     // leave values out of the stream of events
-	Cut           wire.Cut // the links that are cut from the first message on
+	Withhold      bool     // omit values from the event stream
+	Cut           wire.Cut // links that are cut at startup, for fault injection
 
-	Dir string   // the data directory; empty for a store in memory
-	FS  store.FS // holds Dir
-	// Past keeps the important events there; nil for a store in memory.
+	Dir string   // the data directory; empty for an in-memory store
+	FS  store.FS // the file system that contains Dir
+	// Past persists the event history in Dir. It is nil for an in-memory store.
 	Past *historyfile.File
 	// Space returns the size of the disk that holds the data and its free space, in bytes.
 	Space   func() (size, free uint64, err error)
-	Further bool // the server has another group, which is its first
-	// Fatal is called when the node has stopped by itself; it may be nil.
+	Further bool // this is not the server's first Raft group
+	// Fatal, if not nil, is called when the node stops because of a fatal error.
 	Fatal func(err error)
 }
 
-// New returns a node with what was saved in im. Nothing runs before Start.
+// New creates a node from the persisted state in im. The node does not run until Start is called.
 func New(c *Config, im *raft.Image) (*Node, error) {
 	n := &Node{Config: c, id: c.Raft.ID, mail: newMailbox(), failed: make(chan struct{}),
 		quit: make(chan struct{}), ended: make(chan struct{}), waiting: map[raft.Ref]*Request{},
@@ -60,14 +60,15 @@ func New(c *Config, im *raft.Image) (*Node, error) {
 		FirstAnswers: true,
 		RetainBytes:  c.RetainBytes, RetainAge: raft.Time(c.RetainAge.Microseconds())}
 	if c.Store.Kind() == store.KindMemory {
-		opt.LongestLog = c.SnapshotBytes / 4 // the store must hold two snapshots beside the log
+		opt.LongestLog = c.SnapshotBytes / 4 // the store must fit two snapshots plus the log
 	}
 	if m, ok := c.Machine.(machine.Freer); ok {
 		cfg.Frees = m.Frees
 		n.room.space = c.Space
 	}
 	if n.ledger() {
-		// The bodies stay in the log alone, and who is behind it begins where it does.
+		// A ledger's data lives only in the log, so only retention may compact it. A follower that
+		// needs compacted entries restarts at the leader's first index.
 		opt.SnapshotEvery, cfg.Trailing = 0, 0
 	}
 	n.journal = newJournal(c, func() raft.Packed { return n.status.Load().Config })
@@ -94,10 +95,10 @@ func New(c *Config, im *raft.Image) (*Node, error) {
 	return n, nil
 }
 
-// ledger reports whether the node runs a ledger.
+// isLedger reports whether the node's state machine is a ledger.
 func (n *Node) ledger() bool { return n.Machine.Name() == "ledger" }
 
-// Start lets the node take part.
+// Start starts the node loop and its background goroutines.
 func (n *Node) Start(im *raft.Image) {
 	n.disk = newDiskWorker()
 	n.saves = store.NewCommitter(n.Store, func(id raft.WriteID, err error) {
@@ -119,8 +120,8 @@ func (n *Node) Start(im *raft.Image) {
 	}
 }
 
-// StepDown hands leadership over, if the node leads, and waits until another has taken it or it is
-// seen that none does; or until ctx ends.
+// StepDown transfers leadership to another server if this node is the leader. It waits until the
+// node is no longer the leader, the node fails, or ctx is done.
 func (n *Node) StepDown(ctx context.Context) {
 	handed := make(chan struct{})
 	n.Do(ctx.Done(), func(raft.Time) {
@@ -129,12 +130,12 @@ func (n *Node) StepDown(ctx context.Context) {
 	})
 	select {
 	case <-handed:
-	case <-n.failed: // it does nothing any more
+	case <-n.failed:
 	case <-ctx.Done():
 	}
 }
 
-// Stop waits until all that the node has begun to save is saved, or ctx ends, and ends the loop.
+// Stop waits until all pending writes are durable or ctx is done, and then stops the loop.
 func (n *Node) Stop(ctx context.Context) {
 	saved := make(chan struct{})
 	n.Do(ctx.Done(), func(raft.Time) { n.draining = saved })
@@ -146,7 +147,8 @@ func (n *Node) Stop(ctx context.Context) {
 	<-n.ended
 }
 
-// Flush waits for the disk, after stop.
+// Flush waits for the remaining disk I/O and background goroutines, and saves the event history.
+// Call it after Stop.
 func (n *Node) Flush() {
 	n.saves.Close()
 	n.disk.close()

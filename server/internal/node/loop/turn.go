@@ -1,7 +1,7 @@
 package loop
 
-// turn gives the host everything in the mailbox and steps it once. It returns the memory of letters
-// for reuse.
+// turn runs one iteration of the loop. It passes all inputs from the mailbox to the host, and steps
+// the host once. It returns the letters slice for reuse.
 func (n *Node) turn(letters []letter) []letter {
 	n.work.begin(n.status.Load().Applied)
 	before, wake := n.now, n.host.Wake()
@@ -13,7 +13,7 @@ func (n *Node) turn(letters []letter) []letter {
 		n.receive(&letters[i])
 	}
 	clear(letters)
-	if wake > before { // otherwise it is applying a long log, and never went to sleep
+	if wake > before { // otherwise the loop never slept, as when applying a long log
 		n.journal.woke(n.now - wake)
 	}
 	n.step()

@@ -9,21 +9,22 @@ import (
 	"github.com/raftarium/raftarium/store"
 )
 
-// work is what the node loop did in a turn, for the metrics, and for the log where it took too
-// long: in that time the node hears no heartbeat, sends none, and answers nobody.
+// turnStats describes one iteration of the node loop, for the metrics and for logging slow
+// iterations. During an iteration, the node cannot process new heartbeats or requests.
 type work struct {
 	began     time.Time
-	messages  int // of peers
-	requests  int // of clients
+	messages  int // peer messages received
+	requests  int // client requests received
 	applied   raft.Index
-	snapshot  time.Duration // in which the machine gave its state
-	restoring time.Duration // in which it took another one
+	snapshot  time.Duration // time spent taking a snapshot
+	restoring time.Duration // time spent restoring a snapshot
 }
 
-// begin starts the account of a turn.
+// begin resets the statistics for a new iteration.
 func (w *work) begin(applied raft.Index) { *w = work{began: time.Now(), applied: applied} }
 
-// turned closes the account of a turn.
+// observeTurn records the duration of a loop iteration, and logs it if it exceeded the heartbeat
+// interval.
 func (j *journal) turned(w *work, applied raft.Index) {
 	took := time.Since(w.began)
 	j.meter.Turns.Observe(took.Seconds())
@@ -43,19 +44,19 @@ func (j *journal) turned(w *work, applied raft.Index) {
 	j.turns.info(j.log, "the node was busy for longer than a heartbeat", args...)
 }
 
-// woke tells how much later than it wanted the loop was woken.
+// observeWakeDelay records how long after its deadline the loop woke up.
 func (j *journal) woke(late raft.Time) {
 	if late > 0 {
 		j.meter.Delays.Observe(duration(late).Seconds())
 	}
 }
 
-// hosted is the state machine as the host has it. It reads the bodies of entries from the store
-// when they are applied, so that a start need not read all of them into memory, and measures long
-// operations for the account of the turn.
+// hostedMachine wraps the state machine for the host. It loads entry payloads from the store as
+// they are applied, so that startup does not need the whole log in memory. It also adds the time
+// spent on snapshots to turnStats.
 type hosted struct {
 	machine.StateMachine
-	bodies *store.Bodies // nil for a ledger, which only counts
+	bodies *store.Bodies // nil for a ledger, which does not read payloads
 	work   *work
 }
 
@@ -70,8 +71,8 @@ func newHosted(m machine.StateMachine, st store.Store, w *work) hosted {
 // Unwrap implements host.Wrapper.
 func (h hosted) Unwrap() machine.StateMachine { return h.StateMachine }
 
-// Apply implements machine.StateMachine. What cannot be read cannot be applied: its panic ends the
-// node, as that of any machine does.
+// Apply implements machine.StateMachine. It panics if the entry's payload cannot be read. The host
+// treats any panic in a state machine as a fatal error.
 func (h hosted) Apply(e raft.Entry) []byte {
 	if h.bodies != nil {
 		var err error
@@ -89,7 +90,7 @@ func (h hosted) Snapshot() []byte {
 	return h.StateMachine.Snapshot()
 }
 
-// View implements machine.Viewer, if the machine does.
+// View implements machine.Viewer. It returns nil if the wrapped machine is not a Viewer.
 func (h hosted) View() func() []byte {
 	began := time.Now()
 	defer func() { h.work.snapshot += time.Since(began) }()
@@ -99,7 +100,7 @@ func (h hosted) View() func() []byte {
 	return nil
 }
 
-// Stream implements machine.Streamer, if the machine does.
+// Stream implements machine.Streamer. It returns nil if the wrapped machine is not a Streamer.
 func (h hosted) Stream() func(to io.Writer) error {
 	began := time.Now()
 	defer func() { h.work.snapshot += time.Since(began) }()
@@ -109,7 +110,8 @@ func (h hosted) Stream() func(to io.Writer) error {
 	return nil
 }
 
-// RestoreFrom implements machine.Streamer, for every machine.
+// RestoreFrom implements machine.Streamer. If the wrapped machine is not a Streamer, it reads the
+// whole snapshot and calls Restore.
 func (h hosted) RestoreFrom(snapshot io.Reader) error {
 	began := time.Now()
 	defer func() { h.work.restoring += time.Since(began) }()
@@ -123,7 +125,7 @@ func (h hosted) RestoreFrom(snapshot io.Reader) error {
 	return h.StateMachine.Restore(b)
 }
 
-// Prepare implements machine.Preparer, if the machine does.
+// Prepare implements machine.Preparer. It returns nil if the wrapped machine is not a Preparer.
 func (h hosted) Prepare(snapshot io.Reader) (restore func(), err error) {
 	began := time.Now()
 	defer func() { h.work.restoring += time.Since(began) }()

@@ -6,8 +6,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// ExposeCertificate shows when the server's certificate and its authority expire. It is for servers
-// with TLS, and leaves out a time that is zero.
+// ExposeCertificate registers gauges for the expiry times of the server's TLS certificate and its
+// CA. A gauge is omitted while its time is zero.
 func (m *Meter) ExposeCertificate(certificate, authority func() time.Time) {
 	own := prometheus.NewDesc(namespace+"_certificate_expiry_timestamp_seconds",
 		"When the server's certificate expires, in seconds since 1970.", nil, nil)

@@ -6,7 +6,8 @@ import (
 	"github.com/raftarium/raftarium/server/internal/transport/connlimit"
 )
 
-// ExposeConnections shows how close the clients' connections are to their limit.
+// ExposeConnections registers metrics for the number of client connections, their limit and
+// evictions.
 func (m *Meter) ExposeConnections(stats func() connlimit.Stats) {
 	gauge := func(name, help string, value func() int) {
 		m.process.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{Namespace: namespace,

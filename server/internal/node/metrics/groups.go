@@ -10,15 +10,15 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// groups are the metrics of the groups of a server beside the first one. They have the same names,
-// and the label group.
+// groups holds the registries of a server's additional Raft groups. Their metrics have the same
+// names as those of the first group, plus a "group" label.
 type groups struct {
 	mu    sync.Mutex
 	names []string
 	all   prometheus.Gatherers
 }
 
-// Add shows the metrics of another group with those of the first one.
+// Add includes the metrics of an additional Raft group in m's Handler.
 func (m *Meter) Add(name string, group *Meter) {
 	m.groups.mu.Lock()
 	defer m.groups.mu.Unlock()
@@ -26,7 +26,8 @@ func (m *Meter) Add(name string, group *Meter) {
 	m.groups.all = append(m.groups.all, group.Registry)
 }
 
-// Handler answers GET /metrics: for all groups, or for the one that ?group= names.
+// Handler serves GET /metrics. The optional "group" parameter restricts the output to one Raft
+// group.
 func (m *Meter) Handler() http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		one := r.URL.Query().Get("group")

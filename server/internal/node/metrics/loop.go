@@ -6,9 +6,9 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// running is the part of the metrics that tells how the node loop, elections and snapshots go.
+// loopMetrics holds the metrics of the node loop, elections and snapshots.
 type running struct {
-	Campaigns     *prometheus.CounterVec // by how they ended
+	Campaigns     *prometheus.CounterVec // by result
 	Leaders       prometheus.Counter
 	Turns         prometheus.Histogram
 	Delays        prometheus.Histogram
@@ -66,7 +66,7 @@ func (m *Meter) newRunning() running {
 	return r
 }
 
-// Timeouts updates the gauges of the timeouts and of quiescence when a node's status has changed.
+// Timeouts updates the timeout and quiescence gauges after a change of the node's status.
 func (r *running) Timeouts(was, is *raft.Status) {
 	if was.ElectionTimeout == is.ElectionTimeout && was.HeartbeatTimeout == is.HeartbeatTimeout &&
 		was.Quiescent == is.Quiescent {

@@ -1,4 +1,5 @@
-// Package metrics counts and measures what a server does, for GET /metrics.
+// Package metrics defines a server's Prometheus metrics, and serves them at GET /metrics. Each Raft
+// group has its own Meter. Metric names are part of the compatibility promise and must not change.
 package metrics
 
 import (
@@ -14,26 +15,26 @@ import (
 	"github.com/raftarium/raftarium/server/internal/transport/respond"
 )
 
-// Meter counts and measures what the server does, for /metrics. Each server has a registry of its
-// own, so that several can live in one process. The arrays are indexed by the value that their
-// label tells: what runs for every message looks nothing up.
+// Meter holds the metrics of one Raft group. It uses its own registry, so that several servers can
+// run in one process. Counters on the message path are stored in arrays indexed by label value,
+// which avoids a label lookup per message.
 type Meter struct {
 	Registry    *prometheus.Registry
-	to          prometheus.Registerer // puts the group's name into what is registered
-	process     *prometheus.Registry  // what concerns the process, and no group
-	groups      groups                // the metrics of other groups
+	to          prometheus.Registerer // registers in Registry, adding any group label
+	process     *prometheus.Registry  // process-wide metrics
+	groups      groups
 	sentBy      [trace.ClassOther + 1]prometheus.Counter
 	receivedBy  [trace.ClassOther + 1]prometheus.Counter
 	droppedBy   [trace.DropClosed + 1]prometheus.Counter
-	preVotes    prometheus.Counter    // elections that the node asked about,
-	candidacies prometheus.Counter    // stood for,
-	wins        prometheus.Counter    // and won
-	reads       [4]prometheus.Counter // by their outcome
-	byRound     prometheus.Counter    // how often reads were proven, by a round of heartbeats
-	byLease     prometheus.Counter    // or by a lease
-	begun       prometheus.Counter    // transfers of leadership that this node began,
-	handed      prometheus.Counter    // that came to the word to the other,
-	failed      prometheus.Counter    // and that ended with another leader than was meant
+	preVotes    prometheus.Counter    // pre-votes started
+	candidacies prometheus.Counter    // elections started
+	wins        prometheus.Counter    // elections won
+	reads       [4]prometheus.Counter // indexed by raft.Outcome
+	byRound     prometheus.Counter    // reads confirmed by a heartbeat round
+	byLease     prometheus.Counter    // reads confirmed by the leader's lease
+	begun       prometheus.Counter    // leadership transfers started
+	handed      prometheus.Counter    // transfers in which the target was told to campaign
+	failed      prometheus.Counter    // transfers that did not elect the target
 	problems    *prometheus.CounterVec
 	Connections prometheus.Gauge
 	Append      prometheus.Histogram
@@ -42,26 +43,26 @@ type Meter struct {
 	batches     prometheus.Counter
 	entries     prometheus.Counter
 	requests    *prometheus.HistogramVec // by kind, size and result
-	series      sync.Map                 // the histograms of requests, by their labels
-	running                              // how the node loop, snapshots and elections go
+	series      sync.Map                 // caches the histograms in requests by their labels
+	running
 }
 
-// namespace stands before the names of all metrics.
+// namespace is the prefix of all metric names.
 const namespace = "raftarium"
 
-// Reader has what is read only when somebody asks for the metrics.
+// Reader configures a Meter. Its functions are called on each scrape.
 type Reader struct {
 	Status func() raft.Status
 	// Lag returns how many entries each follower of this node is behind.
 	Lag    func() map[raft.NodeID]raft.Index
-	Bodies func() int64 // memory that the bodies of open requests take
-	Dir    string       // the data directory; empty for a store in memory
+	Bodies func() int64 // bytes of memory used by request bodies
+	Dir    string       // the data directory; empty for an in-memory store
 	Build  string       // the version of the program
-	Peers  int          // the version of the protocol between members
-	Group  string       // the name of a group beside the first one
+	Peers  int          // the peer protocol version
+	Group  string       // group name; empty for the first group
 }
 
-// New makes a meter for a server.
+// New creates and registers the metrics of one Raft group.
 func New(r *Reader) *Meter {
 	m := &Meter{Registry: prometheus.NewRegistry(), process: prometheus.NewRegistry()}
 	m.to = m.Registry
@@ -131,7 +132,7 @@ func (m *Meter) counters(name, help string, labels ...string) *prometheus.Counte
 	return v
 }
 
-// histogram makes one whose first bucket ends at 50 microseconds, each at twice the one before.
+// histogram registers a duration histogram with exponential buckets, starting at 50 microseconds.
 func (m *Meter) histogram(name, help string) prometheus.Histogram {
 	h := prometheus.NewHistogram(prometheus.HistogramOpts{Namespace: namespace, Name: name,
 		Help: help, Buckets: prometheus.ExponentialBuckets(50e-6, 2, 18)})
@@ -139,7 +140,7 @@ func (m *Meter) histogram(name, help string) prometheus.Histogram {
 	return h
 }
 
-// Read counts a read that the core has answered.
+// Read counts a linearizable read by its outcome.
 func (m *Meter) Read(o raft.Outcome) {
 	if int(o) < len(m.reads) && o > 0 {
 		m.reads[o].Inc()
@@ -149,10 +150,10 @@ func (m *Meter) Read(o raft.Outcome) {
 // Sent counts a message that the core sends.
 func (m *Meter) Sent(msg *raft.Message) { m.sentBy[trace.ClassOf(msg)].Inc() }
 
-// Received counts a message that the core gets.
+// Received counts a message that the core receives.
 func (m *Meter) Received(msg *raft.Message) { m.receivedBy[trace.ClassOf(msg)].Inc() }
 
-// Recorded counts what events tell.
+// Recorded updates the counters that are derived from trace events.
 func (m *Meter) Recorded(ev *trace.Event) {
 	switch b := ev.Body.(type) {
 	case trace.Dropped:
@@ -164,7 +165,7 @@ func (m *Meter) Recorded(ev *trace.Event) {
 	}
 }
 
-// decided counts what the core decides.
+// countNote updates the counters for one of the core's decisions (a raft.Note).
 func (m *Meter) decided(n *raft.Note) {
 	switch n.Kind {
 	case raft.NoteBecamePreCand:
@@ -190,17 +191,17 @@ func (m *Meter) decided(n *raft.Note) {
 	}
 }
 
-// Saved measures a batch that the disk took.
+// Saved records the size and timing of a batch of writes to the store.
 func (m *Meter) Saved(entries, _ int, write, sync time.Duration) {
 	m.batches.Inc()
 	m.entries.Add(float64(entries))
 	m.write.Observe(write.Seconds())
-	if sync > 0 { // else it had nothing but pieces of a snapshot
+	if sync > 0 { // a batch of snapshot chunks alone needs no fsync
 		m.sync.Observe(sync.Seconds())
 	}
 }
 
-// Refuse answers a request with the problem that err is, and counts it.
+// Refuse writes err as an HTTP error response, and counts it by status.
 func (m *Meter) Refuse(w http.ResponseWriter, err error) {
 	p := respond.ProblemOf(err)
 	m.problems.WithLabelValues(strconv.Itoa(p.Status)).Inc()

@@ -12,8 +12,8 @@ import (
 	"github.com/raftarium/raftarium/store"
 )
 
-// exposeUsage shows what the server takes of its machine: memory, processor time and open files,
-// as every program in Go tells them, and the room on its disk.
+// exposeUsage registers the standard Go and process collectors, and gauges for request body memory
+// and disk space.
 func (m *Meter) exposeUsage(r *Reader) {
 	m.process.MustRegister(
 		collectors.NewGoCollector(),
@@ -27,7 +27,7 @@ func (m *Meter) exposeUsage(r *Reader) {
 	}
 }
 
-// serialized makes concurrent requests take turns at a collector that opens files, so that they
+// serialized runs one Collect at a time on a collector that opens files, so that concurrent scrapes
 // need only one file descriptor.
 type serialized struct {
 	prometheus.Collector
@@ -41,7 +41,7 @@ func (s *serialized) Collect(out chan<- prometheus.Metric) {
 	s.Collector.Collect(out)
 }
 
-// buildInfo tells in its labels which program this is; its value is always 1.
+// buildInfo returns a gauge whose labels describe this build. Its value is always 1.
 func buildInfo(r *Reader) prometheus.Collector {
 	labels := prometheus.Labels{"version": r.Build, "go_version": runtime.Version(),
 		"store_format": strconv.Itoa(store.Format), "peer_protocol": strconv.Itoa(r.Peers)}

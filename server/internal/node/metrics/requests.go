@@ -11,7 +11,7 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// newRequests makes the histogram of what clients ask for.
+// newRequests registers the histogram of client request latency.
 func (m *Meter) newRequests() *prometheus.HistogramVec {
 	v := prometheus.NewHistogramVec(prometheus.HistogramOpts{Namespace: namespace,
 		Name: "request_duration_seconds", Help: "Duration of clients' requests at the server " +
@@ -22,8 +22,9 @@ func (m *Meter) newRequests() *prometheus.HistogramVec {
 	return v
 }
 
-// Measured wraps a handler of clients' requests so that each is measured; the kind is that of the
-// method when it is empty. One that another server passed on is measured there.
+// Instrument wraps a client handler to record request latency. If kind is empty, it is derived from
+// the HTTP method. Forwarded requests are skipped, because the server that first received them
+// records them.
 func (m *Meter) Measured(kind string, next http.HandlerFunc) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		if r.Header.Get(wire.HeaderForwarded) != "" {
@@ -41,8 +42,8 @@ func (m *Meter) Measured(kind string, next http.HandlerFunc) http.HandlerFunc {
 	}
 }
 
-// Requested measures a client's request that was answered with a status of HTTP. The size is that
-// of the longer body, in bytes.
+// ObserveRequest records the latency of one client request. size is the size of the request body or
+// the response body in bytes, whichever is larger.
 func (m *Meter) Requested(kind string, size int64, status int, took time.Duration) {
 	class := "small"
 	if size > SmallBody {
@@ -56,11 +57,12 @@ func (m *Meter) Requested(kind string, size int64, status int, took time.Duratio
 	h.(prometheus.Observer).Observe(took.Seconds())
 }
 
-// series are the labels of a histogram. Looking it up by them is quicker than WithLabelValues.
+// series holds the labels of a request histogram. A map lookup with this key is faster than
+// WithLabelValues.
 type series struct{ kind, class, result string }
 
-// kindOf gives a request's kind. Methods that are not served are one kind, for a client may invent
-// any number of them.
+// kindOf returns the "kind" label for a request. All unsupported methods map to "other", so that
+// clients cannot create unbounded label values.
 func kindOf(kind, method string) string {
 	switch {
 	case kind != "":
@@ -75,7 +77,7 @@ func kindOf(kind, method string) string {
 	return "other"
 }
 
-// resultOf sorts the statuses of answers by what they mean to whoever operates the server.
+// resultOf maps an HTTP status to the "result" label.
 func resultOf(status int) string {
 	switch {
 	case status < http.StatusBadRequest:
@@ -92,7 +94,7 @@ func resultOf(status int) string {
 	return "failed"
 }
 
-// countedAnswer remembers an answer's status and size.
+// responseRecorder records the status and size of a response.
 type countedAnswer struct {
 	http.ResponseWriter
 	status int
@@ -112,10 +114,10 @@ func (a *countedAnswer) Write(b []byte) (int, error) {
 	return n, err
 }
 
-// Unwrap lets http.ResponseController find what is beneath.
+// Unwrap returns the underlying ResponseWriter, for http.ResponseController.
 func (a *countedAnswer) Unwrap() http.ResponseWriter { return a.ResponseWriter }
 
-// countedBody counts what has come of a body.
+// countedBody counts the bytes read from a request body.
 type countedBody struct {
 	io.ReadCloser
 	bytes int64
@@ -128,5 +130,6 @@ func (b *countedBody) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// SmallBody is the longest body that counts as small, in bytes.
+// SmallBody is the size in bytes above which a body counts as large, for metrics and for admission
+// control.
 const SmallBody = 64 << 10

@@ -6,7 +6,7 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// exposeStatus shows how the node stands when it is asked.
+// exposeStatus registers gauges that read the node's status on each scrape.
 func (m *Meter) exposeStatus(status func() raft.Status) {
 	for _, g := range []struct {
 		name, help string
@@ -62,7 +62,6 @@ func (m *Meter) exposeStatus(status func() raft.Status) {
 	}
 }
 
-// count returns 1 for what is so.
 func count(so bool) uint64 {
 	if so {
 		return 1
@@ -70,16 +69,16 @@ func count(so bool) uint64 {
 	return 0
 }
 
-// size counts the servers in a part of the configuration: voters, outgoing ones, learners.
+// memberCount returns the number of voters (part 0), outgoing voters (1) or learners (2).
 func size(s *raft.Status, part int) uint64 {
 	c, err := s.Config.Unpack()
 	if err != nil {
-		return 0 // the core vouches for it
+		return 0 // cannot happen: the core has validated the configuration
 	}
 	return uint64(len([...][]raft.NodeID{c.Voters, c.Outgoing, c.Learners}[part]))
 }
 
-// lag shows how far each follower is behind this node, while it leads.
+// lag is a collector that reports, on the leader, how many entries each follower is behind.
 type lag func() map[raft.NodeID]raft.Index
 
 var lagDesc = prometheus.NewDesc(namespace+"_follower_lag_entries", "Entries at the end of this "+

@@ -1,4 +1,5 @@
-// Package ttl validates the time to live of a key, for the HTTP API and the Go client alike.
+// Package ttl parses and validates the time to live (TTL) of a key. The HTTP API and the Go client
+// share it.
 package ttl
 
 import (

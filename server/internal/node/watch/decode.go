@@ -23,8 +23,9 @@ type Line struct {
 	FirstIndex raft.Index
 }
 
-// Decode replaces l with a line of a stream, reusing the slice of changes. A line that is not
-// spelled as an Encoder spells it, such as a progress line, is left to encoding/json.
+// Decode parses one line of a watch stream into l, reusing l.Changes. It has a fast path for the
+// exact output of an Encoder, and falls back to encoding/json for anything else, such as progress
+// lines.
 func (l *Line) Decode(text []byte) error {
 	*l = Line{Changes: l.Changes[:0]}
 	if l.decodeChanges(text) {
@@ -136,8 +137,8 @@ func (s *scanner) text() ([]byte, bool) {
 	if end >= len(quoted) {
 		return nil, false
 	}
-	// An escape that both Go and JSON have means the same in both, and Unquote refuses JSON's
-	// others.
+	// strconv.Unquote is safe for JSON here. Escapes that exist in both Go and JSON have the same
+	// meaning, and Unquote rejects the JSON-only ones, which triggers the fallback.
 	text, err := strconv.Unquote(string(quoted[:end+1]))
 	*s = quoted[end+1:]
 	return []byte(text), err == nil

@@ -10,19 +10,19 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// Lines with changes are encoded and decoded once for each watcher, so with many watchers the
-// reflection and the allocations of encoding/json would cost more than the writes themselves. This
-// file and decode.go handle those lines directly. The format is that of wire.WatchLine.
+// Each change is encoded and decoded once per watcher. With many watchers, the reflection and
+// allocations of encoding/json would cost more than the writes themselves. This file and decode.go
+// therefore hand-code the JSON format of wire.WatchLine.
 
-// typeNames has the name of each kind of change in JSON.
+// typeNames maps each machine.ChangeKind to its JSON name.
 var typeNames = [...]string{machine.ChangePut: wire.ChangePut,
 	machine.ChangeDelete: wire.ChangeDelete,
 	machine.ChangeExpire: wire.ChangeExpire}
 
 // Encoder encodes changes as NDJSON, with one line for each index. The zero value is empty.
 type Encoder struct {
-	lines []byte     // complete after every call of Add
-	index raft.Index // of the last line
+	lines []byte     // always ends with a complete line
+	index raft.Index // log index of the last line
 }
 
 const lineEnd = "]}\n"
@@ -50,8 +50,9 @@ func (e *Encoder) Lines() []byte { return e.lines }
 // Reset discards the lines and keeps their memory.
 func (e *Encoder) Reset() { e.lines = e.lines[:0] }
 
-// appendText completes the name of a field and appends its value: a string for valid UTF-8, and
-// otherwise base64, as wire.Text decides.
+// appendText finishes a JSON field whose name has been started, and appends its value. Like
+// wire.Text, it writes valid UTF-8 as a string. Anything else is written as base64, with "Base64"
+// added to the field name.
 func appendText(b, text []byte) []byte {
 	if !utf8.Valid(text) {
 		return append(base64.StdEncoding.AppendEncode(append(b, `Base64":"`...), text), '"')

@@ -9,8 +9,8 @@ import (
 	"github.com/raftarium/raftarium/raft/machine"
 )
 
-// FuzzLines compares the direct encoder and decoder with encoding/json, which decodes every line
-// that starts with a space.
+// FuzzLines compares the hand-coded encoder and decoder with encoding/json. A leading space forces
+// Line.Decode to use encoding/json.
 func FuzzLines(f *testing.F) {
 	for _, text := range []string{"", "plain", `{"a":"\\"}`,
 		`\`, "\x00\t\r\n\x7f", "ü\u2028😀\ufffd",

@@ -31,7 +31,7 @@ type Feed struct {
 	cursor   machine.Cursor // the first index that the dispatcher has not matched yet
 	keys     map[string][]*Watcher
 	prefixes map[string][]*Watcher
-	lengths  []int // the distinct lengths of the keys of prefixes, in ascending order
+	lengths  []int // distinct lengths of the watched prefixes, ascending
 }
 
 // NewFeed returns a feed that starts with the given history. Its owner must call Run.
@@ -98,8 +98,8 @@ func (f *Feed) dispatch() {
 	if err == nil {
 		return
 	}
-	// Changes were discarded before they were matched, as when the machine has installed a
-	// snapshot. They may have concerned any watcher, so each must find the gap for itself.
+	// Changes were discarded before they were dispatched, for example because a snapshot was
+	// installed. Any watcher may have missed one, so wake all of them to detect the gap.
 	f.cursor = machine.Cursor{Next: h.Last + 1}
 	for _, table := range []map[string][]*Watcher{f.keys, f.prefixes} {
 		for _, watchers := range table {
@@ -126,7 +126,7 @@ func (f *Feed) Watch(filter Filter, from raft.Index) (*Watcher, error) {
 	return w, nil
 }
 
-// table returns the map that holds the watchers with such a filter.
+// table returns the map that holds the watchers for filter: f.prefixes or f.keys.
 func (f *Feed) table(filter Filter) map[string][]*Watcher {
 	if filter.Prefix {
 		return f.prefixes
@@ -134,7 +134,7 @@ func (f *Feed) table(filter Filter) map[string][]*Watcher {
 	return f.keys
 }
 
-// setWatchers replaces the list of the watchers that have a filter.
+// setWatchers replaces the list of watchers for filter, and keeps f.lengths up to date.
 func (f *Feed) setWatchers(filter Filter, watchers []*Watcher) {
 	table, prefixes := f.table(filter), len(f.prefixes)
 	if table[filter.Key] = watchers; len(watchers) == 0 {

@@ -13,7 +13,7 @@ import (
 	"github.com/raftarium/raftarium/raft/machine"
 )
 
-// source is a machine with its feed.
+// source is a key-value machine together with its Feed.
 type source struct {
 	kv      *machine.KV
 	feed    *Feed

@@ -1,5 +1,10 @@
-// Package address knows where the servers of a cluster are reached: how an address is written, and
-// which of several leads to a server.
+// Package address validates the host:port addresses of servers, and maintains the address book in
+// which a server looks up its peers.
+//
+// A peer's address can come from flags, from a file saved by an earlier run, from the peer itself,
+// from other peers or from an administrator. A Book stores all of these candidates and rotates
+// through them until a connection succeeds. It also records each peer's feature level and
+// authentication method.
 package address
 
 import (
@@ -14,12 +19,11 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// longest bounds an address, in bytes.
+// maxLength is the maximum length of an address, in bytes.
 const longest = 255
 
-// Check returns an error if the address of a server is not host:port. The host is a name or
-// an IP address, and the port a number from 0 to 65535 or a name that this machine knows, such as
-// http.
+// Check returns an error unless addr has the form host:port. The host is a name or an IP address.
+// The port is a number from 0 to 65535, or a service name such as "http".
 func Check(addr string) error {
 	if len(addr) > longest {
 		return fmt.Errorf("is not host:port of at most %d bytes", longest)
@@ -56,7 +60,7 @@ func Check(addr string) error {
 	return nil
 }
 
-// CheckServer says what is wrong with the id or the address of a server.
+// CheckServer returns an error if the ID or the address of a server is invalid.
 func CheckServer(id raft.NodeID, addr string) error {
 	if id == 0 || id >= raft.FirstOutsider {
 		return fmt.Errorf("%d is not a valid server ID", id)
@@ -67,21 +71,21 @@ func CheckServer(id raft.NodeID, addr string) error {
 	return nil
 }
 
-// Dialable reports whether others can connect to an address: 0.0.0.0 and port 0 are only for
-// listening.
+// Dialable reports whether a client can connect to addr. The host 0.0.0.0 and port 0 are valid only
+// for listening.
 func Dialable(addr string) bool {
 	host, port, err := net.SplitHostPort(addr)
 	return err == nil && host != "" && !anywhere(host) && strings.Trim(port, "0") != ""
 }
 
-// anywhere reports whether a host stands for all addresses of a machine.
+// isUnspecified reports whether host is a wildcard address such as 0.0.0.0.
 func anywhere(host string) bool {
 	a, err := netip.ParseAddr(host)
 	return err == nil && a.IsUnspecified()
 }
 
-// Host returns the name or address of a host with or without port, without brackets, in lower
-// case and without the dot that may end a name.
+// Host normalizes a host name or IP address. It removes any port, brackets and trailing dot, and
+// converts the result to lower case.
 func Host(host string) string {
 	name, _, err := net.SplitHostPort(host)
 	if err != nil {
@@ -90,7 +94,7 @@ func Host(host string) string {
 	return strings.TrimSuffix(strings.ToLower(name), ".")
 }
 
-// Loopback reports whether only this machine can reach a host, which may have a port.
+// Loopback reports whether host is "localhost" or a loopback IP address. It ignores any port.
 func Loopback(host string) bool {
 	name := Host(host)
 	a, err := netip.ParseAddr(name)

@@ -10,43 +10,43 @@ import (
 	"github.com/raftarium/raftarium/store"
 )
 
-// Source says where an address of a server comes from. The highest is tried first.
+// Source identifies where a candidate address was learned. Higher values are tried first.
 type Source uint8
 
 const (
-	Hearsay       Source = iota // another server told it
-	settled                     // --peers and --joined of this server
-	kept                        // it was reached there before this server started again
-	Itself                      // it says so when it connects
-	Administrator               // POST /v1/admin/change
-	sources                     // how many there are
+	Hearsay       Source = iota // reported by a third server
+	settled                     // this server's --peers or --joined flag
+	kept                        // saved before this server restarted
+	Itself                      // announced by the peer itself when it connects
+	Administrator               // set with POST /v1/admin/change
+	sources
 )
 
 var sourceNames = [sources]string{"another server reports it", "--peers or --joined names it",
 	"it worked before this server restarted", "the server itself reports it",
 	"an administrator set it"}
 
-// How long an address is tried in vain before another one is: not long, unless there was a
-// connection to it.
+// These timeouts limit how long dials to an address may fail before the next candidate is tried. An
+// address that has worked before gets the longer timeout.
 const (
 	tryNew   = time.Second
 	tryKnown = 10 * time.Second
 )
 
-// contact is where a server may be reached.
+// contact holds the candidate addresses of one peer, and the state of the address in use.
 type contact struct {
-	words   [sources]string // what each source says; empty for nothing
-	by      Source          // whose word is used
-	moved   bool            // it has named another address since there was a connection to this one
-	works   bool            // there was a connection to this address
-	failing time.Time       // since when there is none; zero while there is one, or none was tried
-	why     error           // the last error since then
-	told    string          // the address of which the log spoke last
+	words   [sources]string // empty where a source has provided no address
+	by      Source          // index of the candidate in use
+	moved   bool            // the peer has announced a different address
+	works   bool            // a connection to the address in use has succeeded
+	failing time.Time       // zero while connected, and before the first failure
+	why     error           // most recent connection error
+	told    string          // last address that worked, for logging changes
 }
 
 func (c *contact) address() string { return c.words[c.by] }
 
-// follow takes an address and uses it from now on.
+// switchTo records addr as the candidate from a source, and makes it the address in use.
 func (c *contact) follow(by Source, addr string) {
 	if addr != c.address() {
 		c.works, c.failing, c.why = false, time.Time{}, nil
@@ -54,7 +54,9 @@ func (c *contact) follow(by Source, addr string) {
 	c.words[by], c.by, c.moved = addr, by, false
 }
 
-// hear takes an address, and uses it if it is better than the one in use.
+// record stores a candidate address. It switches to that address if an administrator set it or no
+// address is known yet. While connections are failing, it also switches if the address comes from
+// the peer itself or from the source that is in use.
 func (c *contact) hear(by Source, addr string) {
 	switch {
 	case by == Administrator, c.address() == "", c.why != nil && by == Itself:
@@ -69,7 +71,7 @@ func (c *contact) hear(by Source, addr string) {
 	}
 }
 
-// next turns to the address that is the next best, if there is another one.
+// rotate switches to the next candidate address, and reports whether there was one.
 func (c *contact) next() bool {
 	if c.moved {
 		c.follow(Itself, c.words[Itself])
@@ -80,37 +82,38 @@ func (c *contact) next() bool {
 		by := (c.by + sources - k) % sources
 		if addr := c.words[by]; addr != "" && addr != c.address() {
 			c.follow(by, addr)
-			c.why = why // there is still no connection
+			c.why = why // the peer is still unreachable
 			return true
 		}
 	}
 	return false
 }
 
-// Book knows where the servers of the cluster are reached. Each tells its address to those that it
-// connects to, and the addresses of others with it. As any word may be wrong or outdated, all are
-// kept, and the one that leads to the server is used.
+// Book is a server's address book for its peers. Servers gossip addresses when they connect, and
+// any of these may be wrong or outdated. The Book therefore stores one candidate per source, and
+// fails over between candidates until a connection succeeds. It is safe for concurrent use.
 type Book struct {
 	own     raft.NodeID
 	log     *slog.Logger
-	changed func() // a server has another address than before; called without the lock
+	changed func() // called, without holding mu, when an address in use changes
 
 	mu    sync.Mutex
 	pages map[raft.NodeID]*contact
 
-	levels  map[raft.NodeID]uint32 // of the servers that were heard, see Level
-	bare    map[raft.NodeID]bool   // servers without proofs of the secret, see LearnProof
-	unsaved bool                   // keep may have something to write
+	levels  map[raft.NodeID]uint32 // announced feature levels; see Level
+	bare    map[raft.NodeID]bool   // peers that do not support HMAC authentication
+	unsaved bool                   // there may be changes that are not on disk yet
 
-	saving sync.Mutex // held while Keep runs; locked before mu
+	saving sync.Mutex // serializes writes of the file; acquired before mu
 	notes  notebook
 }
 
-// MostServers bounds the servers in a book: those of a configuration, and as many that are gone.
+// MostServers is the capacity of a Book. It allows for the largest configuration plus the same
+// number of former members.
 const MostServers = 2 * raft.MaxMembers
 
-// New makes the book of a server, which begins with what its settings say. changed is called when
-// another server has a new address. The addresses are kept in dir; a nil fs keeps none.
+// New returns a Book for the server with ID self, initialized with the addresses from its flags.
+// The Book calls onChange when a peer's address changes. It is persisted in dir, unless fs is nil.
 func New(own raft.NodeID, log *slog.Logger, fs store.FS, dir string, changed func(),
 	settings ...map[raft.NodeID]string) *Book {
 	b := &Book{own: own, log: log, changed: changed, pages: map[raft.NodeID]*contact{},
@@ -127,7 +130,7 @@ func New(own raft.NodeID, log *slog.Logger, fs store.FS, dir string, changed fun
 	return b
 }
 
-// Learn takes a word on where servers are reached.
+// Learn records candidate addresses from the given source. It ignores invalid addresses.
 func (b *Book) Learn(addresses map[raft.NodeID]string, by Source) {
 	b.mu.Lock()
 	news := false
@@ -151,8 +154,8 @@ func (b *Book) Learn(addresses map[raft.NodeID]string, by Source) {
 	}
 }
 
-// Reached takes note that a server is reached at an address, and tells people when that is another
-// one than before.
+// MarkReached records a successful connection to a peer. It logs a warning if the peer previously
+// had a different address.
 func (b *Book) Reached(id raft.NodeID, addr string) {
 	b.mu.Lock()
 	c := b.pages[id]
@@ -170,8 +173,8 @@ func (b *Book) Reached(id raft.NodeID, addr string) {
 	}
 }
 
-// Failed takes note of why there is no connection to a server at an address. After a while another
-// Address is tried, if one is known.
+// MarkFailed records a connection error for a peer's address. If the address keeps failing, the
+// Book switches to the peer's next candidate address.
 func (b *Book) Failed(id raft.NodeID, addr string, why error) {
 	b.mu.Lock()
 	c := b.pages[id]
@@ -198,7 +201,7 @@ func (b *Book) Failed(id raft.NodeID, addr string, why error) {
 	}
 }
 
-// Address returns where a server is reached; empty when it is not known.
+// Address returns the address in use for a peer, or "" if none is known.
 func (b *Book) Address(id raft.NodeID) string {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -208,7 +211,8 @@ func (b *Book) Address(id raft.NodeID) string {
 	return ""
 }
 
-// Trouble says why there is no connection to a server; nil if there is one, or none was tried.
+// LastError returns the most recent connection error for a peer. It returns nil if the peer is
+// connected or has not been dialed yet.
 func (b *Book) Trouble(id raft.NodeID) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -218,7 +222,7 @@ func (b *Book) Trouble(id raft.NodeID) error {
 	return nil
 }
 
-// All returns the whole book.
+// All returns the address in use for every known server.
 func (b *Book) All() map[raft.NodeID]string {
 	b.mu.Lock()
 	defer b.mu.Unlock()

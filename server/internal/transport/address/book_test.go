@@ -23,7 +23,8 @@ func testBook(dir string, changed func()) *Book {
 		map[raft.NodeID]string{4: "settled:4"})
 }
 
-// tried is what a link says of an address: a connection, a failure, or failures for a long time.
+// dialResult is the outcome that a link reports for an address: success, one failure, or prolonged
+// failure.
 type tried string
 
 const (
@@ -44,8 +45,8 @@ func (b *Book) try(id raft.NodeID, what tried) {
 	b.Failed(id, addr, errors.New("nobody there"))
 }
 
-// TestWhichAddressIsUsed holds where a server is looked for, by what was said of it and what came of
-// it.
+// TestWhichAddressIsUsed checks which candidate address is selected after a sequence of
+// announcements and dial results.
 func TestWhichAddressIsUsed(t *testing.T) {
 	for name, steps := range map[string][]struct {
 		id   raft.NodeID
@@ -117,7 +118,7 @@ func TestABookHasBounds(t *testing.T) {
 	}
 }
 
-// TestGroupsKeepOneBook calls Keep concurrently, as the groups of a server do.
+// TestGroupsKeepOneBook saves one Book concurrently, as the Raft groups of a server do.
 func TestGroupsKeepOneBook(t *testing.T) {
 	const groups = 4
 	dir := t.TempDir()
@@ -141,8 +142,8 @@ func TestGroupsKeepOneBook(t *testing.T) {
 	}
 }
 
-// TestLevelsOutliveAServer has one server whose address need not be kept, and one that went back to
-// an older version.
+// TestLevelsOutliveAServer checks that feature levels survive a restart, including the level of a
+// peer with no saved address and that of a peer that was downgraded.
 func TestLevelsOutliveAServer(t *testing.T) {
 	dir := t.TempDir()
 	b := testBook(dir, func() {})
@@ -178,8 +179,8 @@ func TestLevelsOutliveAServer(t *testing.T) {
 	}
 }
 
-// TestAddressesOutliveAServer holds what is known after a restart, and that a --peers which was
-// changed since goes first.
+// TestAddressesOutliveAServer checks that addresses survive a restart, and that a changed --peers
+// flag takes precedence over a saved address.
 func TestAddressesOutliveAServer(t *testing.T) {
 	dir := t.TempDir()
 	b := testBook(dir, func() {})

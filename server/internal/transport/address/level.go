@@ -2,8 +2,8 @@ package address
 
 import "github.com/raftarium/raftarium/raft"
 
-// LearnLevel takes the level that a server has announced. It says which commands the server can
-// apply; peers.Level describes it.
+// LearnLevel records the feature level that a peer has announced. The level determines which
+// commands the peer can apply; see peers.Level.
 func (b *Book) LearnLevel(id raft.NodeID, level uint32) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -15,8 +15,8 @@ func (b *Book) LearnLevel(id raft.NodeID, level uint32) {
 	b.unsaved = true
 }
 
-// Level returns the level that a server announced last, perhaps before this one was restarted;
-// heard is false if no server with that ID was heard yet.
+// Level returns the feature level that a peer last announced, possibly before this server
+// restarted. The second result is false if the peer has never announced a level.
 func (b *Book) Level(id raft.NodeID) (level uint32, heard bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()

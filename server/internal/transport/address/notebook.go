@@ -12,17 +12,18 @@ import (
 	"github.com/raftarium/raftarium/store"
 )
 
-// addressesName is a file in the data directory with the addresses at which servers were reached,
-// and with their levels. Without it a restart of all servers at once could leave some that no other
-// can find. 'raftarium restore --from-node' looks there for the others. It may be removed.
+// fileName is the file in the data directory that stores the peers' working addresses and feature
+// levels. Without it, a server that had moved could be unreachable after the whole cluster
+// restarts. 'raftarium restore --from-node' also reads it to find the other servers. The file is
+// safe to delete.
 const addressesName = "addresses"
 
-// mostAddresses bounds that file, in bytes.
+// maxFileSize is the maximum size of the addresses file, in bytes.
 const mostAddresses = MostServers * (2*longest + 100)
 
-// noted is an address in that file, what --peers or --joined said then, and the server's level.
-// Address is empty if only the level is worth keeping. Proof is false if the server sends the
-// secret itself, as all did before there were proofs.
+// savedPeer is one entry of the addresses file. Address is the last working address, and is empty
+// if only the Level is known. Peers is the address that --peers or --joined specified at the time
+// of saving. Proof is false if the peer does not support HMAC authentication.
 type noted struct {
 	Address string `json:"address"`
 	Peers   string `json:"peers,omitempty"`
@@ -30,15 +31,15 @@ type noted struct {
 	Proof   bool   `json:"proof,omitempty"`
 }
 
-// notebook keeps the addresses of a book. The zero notebook keeps nothing.
+// bookFile is the location of a Book's file. The zero value disables persistence.
 type notebook struct {
 	fs      store.FS
 	dir     string
-	written string // what the file holds
+	written string // current contents of the file
 }
 
-// Recall adds to the book what was kept. What --peers says by now goes first, if it was changed
-// since then.
+// Recall loads the saved addresses into the Book. If the --peers flag has changed since an address
+// was saved, the flag takes precedence.
 func (b *Book) Recall() {
 	text, err := b.notes.read()
 	all := map[raft.NodeID]noted{}
@@ -76,8 +77,9 @@ func (b *Book) Recall() {
 	}
 }
 
-// Keep writes down where servers are reached, if that has changed. It may have to wait for the
-// disk, so no link calls it. All groups of a server call it on the same book.
+// Keep writes the Book to disk if it has changed. It blocks on disk I/O, so the goroutines that
+// send messages must not call it. The Raft groups of a server share one Book and may save it
+// concurrently.
 func (b *Book) Keep() {
 	b.saving.Lock()
 	defer b.saving.Unlock()
@@ -110,7 +112,7 @@ func (b *Book) Keep() {
 	b.mu.Unlock()
 	encoded, err := json.Marshal(all)
 	if err != nil {
-		panic(err) // numbers and texts always have a form
+		panic(err) // the entries contain only numbers and strings
 	}
 	text := string(encoded) + "\n"
 	if text == b.notes.written || len(all) == 0 && b.notes.written == "" {
@@ -125,7 +127,7 @@ func (b *Book) Keep() {
 	b.notes.written = text
 }
 
-// Kept returns the addresses at which the server of a data directory reached others.
+// Kept returns the peer addresses that are saved in a data directory.
 func Kept(fs store.FS, dir string) (map[raft.NodeID]string, error) {
 	all, kept := map[raft.NodeID]noted{}, map[raft.NodeID]string{}
 	text, err := (&notebook{fs: fs, dir: dir}).read()
@@ -166,7 +168,6 @@ func (n *notebook) read() ([]byte, error) {
 	return text, errors.Join(err, f.Close())
 }
 
-// write replaces the file, whole or not at all.
 func (n *notebook) write(text string) error {
 	name := filepath.Join(n.dir, addressesName)
 	f, err := n.fs.Create(name + ".tmp")

@@ -2,8 +2,8 @@ package address
 
 import "github.com/raftarium/raftarium/raft"
 
-// LearnProof takes note of how a server has shown that it knows the secret of the cluster, when it
-// connected: with a proof, or by sending the secret, as older versions do.
+// LearnAuthMethod records how a peer authenticated when it connected. usedHMAC is false if the peer
+// sent the cluster secret as a bearer token, as older versions do.
 func (b *Book) LearnProof(id raft.NodeID, proof bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -18,8 +18,9 @@ func (b *Book) LearnProof(id raft.NodeID, proof bool) {
 	b.unsaved = true
 }
 
-// NeedsSecret reports whether the server at an address must be sent the secret itself: it has done
-// the same when it connected last. Others do not get it, because anybody may answer at an address.
+// NeedsSecret reports whether the peer at addr requires the cluster secret as a bearer token,
+// because that is how it last authenticated itself. The secret is never sent to other peers, since
+// an impostor could be listening at the address.
 func (b *Book) NeedsSecret(addr string) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()

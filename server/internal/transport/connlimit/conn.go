@@ -10,27 +10,28 @@ import (
 	"time"
 )
 
-// How long a connection must have been in a state before it may be closed to free its slot.
+// These are the minimum times that a connection must spend in each state before it can be evicted.
 const (
-	// silentAge is for a connection that has not sent a byte. Clients send at once, and a flood of
-	// silent connections can be accepted no faster than they are closed, so it is short.
+	// silentAge applies to a connection that has not sent any bytes. It is short because real
+	// clients send immediately, and because the server cannot accept a flood of empty connections
+	// any faster than it evicts them.
 	silentAge = 20 * time.Millisecond
-	// handshakeAge is for a connection that has sent something, but no whole request yet.
+	// handshakeAge applies to a connection that has sent some bytes but no complete request.
 	handshakeAge = 250 * time.Millisecond
-	// idleAge is for a client without a request in progress, when another client needs its slot.
+	// idleAge applies to a client with no request in progress when another client needs a slot.
 	idleAge = 50 * time.Millisecond
-	// idleAgeAtAccept replaces idleAge when the newcomer has not sent a request yet, so that a
-	// flood of silent connections does not displace clients that are in use.
+	// idleAgeAtAccept replaces idleAge when the new connection has not sent a request yet, so that
+	// a flood of empty connections cannot evict active clients.
 	idleAgeAtAccept = time.Second
-	// streamAge is for a read that is still in progress, such as a watch. Its client can resume.
+	// streamAge applies to a long-running read such as a watch, which the client can resume.
 	streamAge = time.Second
-	// stalledAge is for other requests in progress. It is longer than their usual timeout.
+	// stalledAge applies to all other requests in progress. It exceeds the default request timeout.
 	stalledAge = 10 * time.Second
-	// never protects the connection of a peer or a backup.
+	// never exempts peer connections and backup downloads from eviction.
 	never = time.Duration(1 << 62)
 )
 
-// epoch is the origin of the monotonic times in a Conn.
+// epoch is the zero point of the monotonic timestamps in a Conn.
 var epoch = time.Now()
 
 func now() time.Duration { return time.Since(epoch) }
@@ -41,18 +42,19 @@ type Conn struct {
 	limiter *Limiter
 	closing sync.Once
 
-	admitted atomic.Bool  // it has a client's slot; changed under the limiter's lock
-	received atomic.Bool  // it has sent at least one byte
-	requests atomic.Int64 // in progress
-	since    atomic.Int64 // time of the last activity; 0 until the server starts to read
-	busyAge  atomic.Int64 // how long a request in progress protects it
+	admitted atomic.Bool  // holds a client slot; written under the limiter's lock
+	received atomic.Bool  // at least one byte has been read
+	requests atomic.Int64 // number of requests in progress
+	since    atomic.Int64 // time of the last activity; 0 before the first Read
+	busyAge  atomic.Int64 // minimum age for eviction while a request is in progress
 
-	authorization atomic.Pointer[string] // that header of its last request
+	authorization atomic.Pointer[string] // Authorization header of the last request
 }
 
 type connKey struct{}
 
-// ConnContext is for http.Server.ConnContext. It lets handlers find their Conn.
+// ConnContext implements http.Server.ConnContext. It stores the connection in the request context,
+// where Of finds it.
 func ConnContext(ctx context.Context, conn net.Conn) context.Context {
 	if encrypted, ok := conn.(*tls.Conn); ok {
 		conn = encrypted.NetConn()
@@ -66,8 +68,9 @@ func Of(r *http.Request) *Conn {
 	return c
 }
 
-// Multiplex declares that the present request is only the carrier of others, which the handler
-// reports with Begin and End. The connection is idle while none of those is in progress.
+// Multiplex marks the current HTTP request as a multiplexed connection. The handler then reports
+// the individual requests with Begin and End, and the connection counts as idle while none is in
+// progress.
 func (c *Conn) Multiplex() {
 	if c != nil {
 		c.busyAge.Store(int64(stalledAge))
@@ -83,7 +86,7 @@ func (c *Conn) Begin(n int) {
 	}
 }
 
-// End records that n requests were answered.
+// End records that n requests have completed.
 func (c *Conn) End(n int) { c.Begin(-n) }
 
 func (c *Conn) touch() { c.since.Store(int64(now()) + 1) }
@@ -119,8 +122,8 @@ func (c *Conn) Close() error {
 	return err
 }
 
-// evictable reports whether the connection may be closed at a time, whether that would interrupt a
-// request, and since when it has been inactive.
+// evictable reports whether the connection is old enough to be evicted at the given time. It also
+// returns whether a request is in progress, and the time of the last activity.
 func (c *Conn) evictable(at, minIdle time.Duration) (ok, busy bool, since time.Duration) {
 	busy = c.requests.Load() > 0
 	since = time.Duration(c.since.Load())

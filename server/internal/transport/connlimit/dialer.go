@@ -11,11 +11,11 @@ import (
 // DialFunc opens a connection, like http.Transport.DialContext.
 type DialFunc func(ctx context.Context, network, address string) (net.Conn, error)
 
-// maxDialWait is how long a dial waits for another connection to be closed.
+// maxDialWait is the maximum time that a dial waits for a free connection slot.
 const maxDialWait = 2 * time.Second
 
-// reclaimAfter is how long a dial waits before it has pooled connections closed. Usually one of
-// those takes the request sooner.
+// reclaimAfter is how long a blocked dial waits before it closes idle pooled connections. Usually a
+// pooled connection becomes available and serves the request before then.
 const reclaimAfter = 50 * time.Millisecond
 
 // ErrTooManyDials is the cause of a dial that failed because a Dialer was at its limit.
@@ -30,7 +30,7 @@ type Dialer struct {
 
 	mu    sync.Mutex
 	open  int
-	freed chan struct{} // closed when open falls; nil if no dial waits
+	freed chan struct{} // closed when a slot is released; nil if no dial is waiting
 }
 
 // Wrap returns a DialFunc that waits while the limit is reached.
@@ -69,7 +69,8 @@ func (d *Dialer) acquire(ctx context.Context) error {
 	}
 }
 
-// tryAcquire takes a slot and returns nil, or returns a channel that is closed when one is freed.
+// tryAcquire acquires a connection slot and returns nil. If no slot is free, it returns a channel
+// that is closed when one is released.
 func (d *Dialer) tryAcquire() <-chan struct{} {
 	limit := d.Limit()
 	d.mu.Lock()
@@ -94,7 +95,7 @@ func (d *Dialer) release() {
 	}
 }
 
-// dialed is a connection that returns its slot when it is closed.
+// dialed is an outgoing connection that releases its slot when it is closed.
 type dialed struct {
 	net.Conn
 	release func()

@@ -8,11 +8,12 @@ import (
 	"github.com/raftarium/raftarium/server/internal/transport/respond"
 )
 
-// maxAdmitWait is how long a new client waits for a slot. It is longer than streamAge, so that
-// streams alone never cause a refusal.
+// maxAdmitWait is how long a new client waits for a slot. It exceeds streamAge, so a client is
+// never rejected merely because evictable streams occupy all slots.
 const maxAdmitWait = streamAge + streamAge/2
 
-// Handler returns a handler that admits clients, and records which connections are in use.
+// Handler wraps next so that each new client must acquire a slot or is rejected with status 503. It
+// also tracks which connections have requests in progress.
 func (l *Limiter) Handler(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		c := Of(r)
@@ -38,8 +39,8 @@ func (l *Limiter) Handler(next http.Handler) http.Handler {
 	})
 }
 
-// essential reports whether a request is served without a client's slot. These requests end at once
-// unless they come from an authenticated peer.
+// essential reports whether r is a peer connection or a health probe. These requests need no client
+// slot, because they finish immediately unless they come from an authenticated peer.
 func essential(r *http.Request) bool {
 	path := r.URL.Path
 	return r.ContentLength == 0 && (path == "/v1/peer" || path == "/healthz" || path == "/readyz")
@@ -52,13 +53,15 @@ func protection(r *http.Request) time.Duration {
 		return never
 	case r.Method != http.MethodGet:
 		return stalledAge
-	case strings.HasSuffix(r.URL.Path, "/backup"): // cannot resume, and ends if its client stalls
+	// a backup cannot be resumed, and has its own write timeout
+	case strings.HasSuffix(r.URL.Path, "/backup"):
 		return never
 	}
 	return streamAge
 }
 
-// awaitSlot reports whether it got a client's slot for a connection.
+// awaitSlot waits for a free client slot, evicting other clients if possible. It reports whether c
+// acquired a slot.
 func (l *Limiter) awaitSlot(c *Conn, r *http.Request) bool {
 	for deadline := now() + maxAdmitWait; !l.admit(c); {
 		if l.evict(true) {
@@ -69,12 +72,12 @@ func (l *Limiter) awaitSlot(c *Conn, r *http.Request) bool {
 		}
 		time.Sleep(retryPause)
 	}
-	c.touch() // the wait does not count towards its age
+	c.touch() // time spent waiting must not make the connection evictable
 	return true
 }
 
-// crowded reports whether clients that wait for a slot have filled the headroom. One of them must
-// then give up, or peers and probes would queue behind them.
+// crowded reports whether clients waiting for a slot have used up all spare connections. A waiting
+// client must then be rejected, or it would block peers and health probes from connecting.
 func (l *Limiter) crowded() bool {
 	limit := l.limits().Total
 	l.mu.Lock()
@@ -85,7 +88,7 @@ func (l *Limiter) crowded() bool {
 	for c := range l.conns {
 		if !c.admitted.Load() && c.requests.Load() == 0 {
 			l.nextCrowdScan = now() + retryPause
-			return false // Accept can close this one
+			return false // Accept can evict this connection
 		}
 	}
 	return true

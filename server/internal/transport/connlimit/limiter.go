@@ -1,10 +1,12 @@
-// Package connlimit keeps clients from using up the file descriptors that the log needs.
+// Package connlimit limits client connections, so that they cannot exhaust the file descriptors
+// that the Raft log needs.
 //
-// A Limiter bounds accepted connections in two steps. A new connection is accepted into a small
-// headroom, because only its first request shows whether it is a peer, a health probe or a client.
-// Peers and probes are always served. A client needs one of a limited number of slots; if none is
-// free, the longest idle client is closed, or else the oldest stream. If all clients are busy, the
-// new one gets status 503.
+// A Limiter admits connections in two steps. It first accepts a connection into a small headroom,
+// because only the first request reveals whether the caller is a peer, a health probe or a client.
+// Peers and probes are always served. A client must acquire one of a limited number of slots. If no
+// slot is free, the Limiter evicts the client that has been idle longest, or else the oldest
+// stream. If all clients are busy, the new client receives status 503. A Dialer limits outgoing
+// connections.
 package connlimit
 
 import (
@@ -19,23 +21,24 @@ const (
 	usualFiles = 8       // standard streams, the poller and files of the Go runtime
 )
 
-// retryPause is how long a new connection waits before it checks again for a free slot.
+// retryInterval is how often a waiting connection checks for a free slot.
 const retryPause = 5 * time.Millisecond
 
 // warnInterval is the shortest time between two warnings.
 const warnInterval = time.Minute
 
-// Limits bound the accepted connections.
+// Limits holds the maximum numbers of accepted connections.
 type Limits struct {
 	Clients int // connections on which a client has sent a request
-	Total   int // those, plus peers, probes and connections without a request yet
+	Total   int // clients, peers, probes and connections with no request yet
 }
 
-// minLimits apply even if too few files are allowed for them. A server without clients is useless.
+// minLimits is the lower bound on Limits. It applies even if the open-file limit is too low for it,
+// because a server must be able to serve some clients.
 var minLimits = Limits{Clients: 8, Total: 16}
 
-// Split divides the descriptors for accepted connections between clients and the headroom. The
-// connections of peers are added on top.
+// Split divides a budget of file descriptors between client slots and headroom for new connections.
+// Peer connections are allowed in addition to that budget.
 func Split(files, peers int) Limits {
 	files = max(files, minLimits.Total)
 	headroom := min(max(files/8, minLimits.Total-minLimits.Clients), 1024)
@@ -59,7 +62,8 @@ type Limiter struct {
 	conns  map[*Conn]struct{}
 	stats  Stats
 	warned time.Time
-	// These keep waiting clients from all repeating a scan of conns that was just in vain.
+	// After a scan of conns finds nothing to evict, these times delay the next scan, so that many
+	// waiting clients do not all repeat it.
 	nextScan, nextCrowdScan time.Duration
 }
 
@@ -68,7 +72,7 @@ func New(limits func() Limits, log *slog.Logger) *Limiter {
 	return &Limiter{limits: limits, log: log, conns: map[*Conn]struct{}{}}
 }
 
-// Stats returns the present metrics.
+// Stats returns the current metrics.
 func (l *Limiter) Stats() Stats {
 	limit := l.limits().Clients
 	l.mu.Lock()
@@ -91,12 +95,12 @@ type listener struct {
 	closed  chan struct{}
 }
 
-// Accept implements net.Listener. At the limit it holds the new connection until it can close
-// another one; meanwhile further ones wait in the kernel's backlog, where they use no descriptor.
+// Accept implements net.Listener. At the limit, it blocks until it can evict another connection.
+// Further connections meanwhile wait in the kernel's backlog, where they use no file descriptor.
 func (l *listener) Accept() (net.Conn, error) {
 	inner, err := l.Listener.Accept()
 	if err != nil {
-		if outOfFiles(err) { // another part of the process has used more than its share
+		if outOfFiles(err) { // other code in this process has exceeded its descriptor budget
 			l.limiter.evict(false)
 		}
 		return nil, err
@@ -158,14 +162,14 @@ func (l *Limiter) remove(c *Conn) {
 	}
 }
 
-// evict closes one connection and reports whether it found one. With forClient it frees a client's
-// slot, and otherwise any descriptor.
+// evict closes one connection and reports whether it found a candidate. If forClient is true, the
+// evicted connection must hold a client slot.
 func (l *Limiter) evict(forClient bool) bool {
 	c, busy := l.victim(forClient)
 	if c == nil {
 		return false
 	}
-	_ = c.Close() // its handler sees the error
+	_ = c.Close() // the connection's handler will see a read or write error
 	if busy {
 		l.count(&l.stats.Busy)
 	} else {
@@ -174,7 +178,8 @@ func (l *Limiter) evict(forClient bool) bool {
 	return true
 }
 
-// victim returns the longest idle connection. For a client it falls back to the oldest stream.
+// victim selects the connection to evict, which is the one that has been idle longest. If forClient
+// is true and no client is idle, it selects the oldest long-running request.
 func (l *Limiter) victim(forClient bool) (best *Conn, bestBusy bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -242,6 +247,6 @@ func (l *Limiter) CloseIf(revoked func(authorization string) bool) {
 	}
 	l.mu.Unlock()
 	for _, c := range doomed {
-		_ = c.Close() // its handler sees the error
+		_ = c.Close() // the connection's handler will see a read or write error
 	}
 }

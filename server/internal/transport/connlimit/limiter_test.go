@@ -17,13 +17,13 @@ import (
 
 const patience = 30 * time.Second
 
-// fixture is a server with a Limiter. Requests to /wait and /v1/peer stay in progress, /pipe is an
-// idle multiplexed connection, and all others end at once.
+// fixture is an HTTP server with a Limiter. Requests to /wait and /v1/peer block, /pipe acts as an
+// idle multiplexed connection, and all other requests complete immediately.
 type fixture struct {
 	*Limiter
 	t       *testing.T
 	address string
-	clients atomic.Int64 // the limit
+	clients atomic.Int64 // current value of Limits.Clients
 }
 
 func newFixture(t *testing.T, clients int) *fixture {

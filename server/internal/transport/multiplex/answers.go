@@ -9,7 +9,8 @@ import (
 	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
 )
 
-// read takes the answers until the pipe is closed.
+// readLoop reads responses until the connection fails or misses its keepalives, and then fails all
+// pending requests.
 func (c *Conn) read() {
 	watching, stop := context.WithCancel(context.Background())
 	dead := make(chan bool, 1)
@@ -22,11 +23,11 @@ func (c *Conn) read() {
 	c.fail(err)
 }
 
-// answers takes answers until one cannot be read.
+// readResponses dispatches incoming responses until a read fails.
 func (c *Conn) answers() error {
 	var buf bytes.Buffer
 	for {
-		_, r, err := c.socket.Reader(context.Background()) // ends when the connection is closed
+		_, r, err := c.socket.Reader(context.Background()) // returns when the connection is closed
 		if err != nil {
 			return err
 		}
@@ -47,7 +48,7 @@ func (c *Conn) answers() error {
 	}
 }
 
-// take hands an answer to its request, unless that was forgotten.
+// dispatch passes a response to the callback of its request, unless the request was abandoned.
 func (c *Conn) take(a *Answer) {
 	if a.ID == 0 {
 		c.fail(errLeaving)
@@ -59,10 +60,10 @@ func (c *Conn) take(a *Answer) {
 	}
 }
 
-// errLeaving is the error of a pipe after a Farewell.
+// errShutdown is the connection's error after the server has sent a ShutdownFrame.
 var errLeaving = errors.New("the server is shutting down")
 
-// fail closes the pipe, and tells all that wait.
+// fail closes the connection and calls the callbacks of all pending requests with err.
 func (c *Conn) fail(err error) {
 	c.mu.Lock()
 	if c.err != nil {
@@ -77,9 +78,9 @@ func (c *Conn) fail(err error) {
 	c.waiting, c.frames = nil, nil
 	c.free(c.weight)
 	c.mu.Unlock()
-	_ = c.socket.CloseNow() // its reader gets an error
+	_ = c.socket.CloseNow() // unblocks readLoop
 	select {
-	case c.wake <- struct{}{}: // the writer looks at err
+	case c.wake <- struct{}{}: // writeLoop exits when it sees c.err
 	default:
 	}
 	for id, q := range waiting {

@@ -15,38 +15,38 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// Conn is a client's end of a pipe. It is safe for concurrent use.
+// Conn is the client side of a multiplexed connection. It is safe for concurrent use.
 type Conn struct {
 	socket *websocket.Conn
 	heart  *wsconn.Heart
 
-	cluster string // see Cluster
+	cluster string
 
 	mu       sync.Mutex
-	weight   int64         // of all requests without an answer
-	queued   int           // bytes in frames, including requests that were forgotten
-	freed    chan struct{} // closed when either falls; nil if no request waits for it
-	frames   []frame       // that wait to be sent; requests are added to the last one
-	spare    []byte        // a sent frame, for its memory
-	last     uint64        // the ID of the newest request
-	left     uint64        // requests up to this one may have left
-	answered atomic.Uint64 // how many answers have come, including those to forgotten requests
-	together int           // how many answers the last frame had
+	weight   int64         // total weight of pending requests; see maxWeight
+	queued   int           // bytes in frames, including abandoned requests
+	freed    chan struct{} // closed when weight or queued drops; may be nil
+	frames   []frame       // unsent frames; Send appends to the last one
+	spare    []byte        // buffer of a sent frame, kept for reuse
+	last     uint64        // ID of the newest request
+	left     uint64        // highest ID that may have been written to the socket
+	answered atomic.Uint64 // responses received, even for abandoned requests
+	together int           // number of responses in the last frame
 	waiting  map[uint64]*call
-	err      error // why the pipe is closed
-	ending   error // why it will be when all answers have come; nil to keep it
+	err      error // non-nil once the connection is closed
+	ending   error // if set, close with this error once idle
 	wake     chan struct{}
-	over     chan struct{} // closed at the end of both goroutines' work
+	over     chan struct{} // closed when readLoop and writeLoop have exited
 }
 
-// frame is a frame of requests that waits to be sent.
+// frame is a batch of encoded requests that has not been sent yet.
 type frame struct {
 	bytes []byte
-	last  uint64 // the ID of its newest request
+	last  uint64 // ID of the last request in the frame
 }
 
-// Done takes the answer to a request, or the error of one that got none; see ErrUnsent. It must not
-// wait. The answer's body is only valid until it returns.
+// Callback receives the response to a request, or an error if no response will arrive (see
+// ErrUnsent). It must not block. The response body is valid only until the callback returns.
 type Done func(a *Answer, err error)
 
 type call struct {
@@ -54,22 +54,22 @@ type call struct {
 	weight int64
 }
 
-// ErrUnsent is wrapped by the error of a request of which nothing has left, or which the server did
-// not take.
+// ErrUnsent is wrapped by the error of a request that is safe to retry, because it was never
+// written to the socket or the server shut down without accepting it.
 var ErrUnsent = errors.New("the request was not sent")
 
-// ErrNone is wrapped by the error of Dial if there is a server, but no pipe: it has an older
-// version, or something between that takes no websockets.
+// ErrNone is wrapped by the error from Dial if the server responds but rejects the websocket
+// upgrade. Either the server is too old, or a proxy does not support websockets.
 var ErrNone = errors.New("the server has no pipe")
 
-// maxWeight bounds the requests of a pipe that wait for their answers. Each counts for its bytes
-// and perRequest more, so that there are at most some thousand of them.
+// maxWeight limits the total weight of a connection's pending requests. A request weighs its size
+// in bytes plus requestOverhead, so at most a few thousand requests can be pending.
 const (
 	maxWeight  = 16 << 20
 	perRequest = 4 << 10
 )
 
-// Dial opens a pipe to the server at an address such as http://host:port/v1/pipe.
+// Dial opens a multiplexed connection to a URL such as http://host:port/v1/pipe.
 func Dial(ctx context.Context, client *http.Client, addr string, head http.Header) (*Conn, error) {
 	heart := wsconn.Sender()
 	ws, resp, err := wsconn.Dial(ctx, client, addr, head, heart)
@@ -94,21 +94,21 @@ func Dial(ctx context.Context, client *http.Client, addr string, head http.Heade
 	return c, nil
 }
 
-// Cluster returns the identity that the server reported in the handshake. It is empty for releases
-// up to ce07934.
+// Cluster returns the cluster ID that the server reported in the handshake. It is empty for
+// releases up to ce07934.
 func (c *Conn) Cluster() string { return c.cluster }
 
-// TakesGuards reports whether the server accepts writes with a machine.Guard. Servers have done so
-// since the release in which they began to report their cluster.
+// TakesGuards reports whether the server accepts writes that are prefixed with a machine.Guard.
+// Support for guards was added in the same release as the cluster ID in the handshake.
 func (c *Conn) TakesGuards() bool { return c.cluster != "" }
 
-// Close ends the pipe. What waits for an answer gets err.
+// Close closes the connection, and fails all pending requests with err.
 func (c *Conn) Close(err error) {
 	c.fail(err)
 	<-c.over
 }
 
-// Finish closes the pipe once nothing waits for an answer any more.
+// Finish closes the connection with err as soon as no requests are pending.
 func (c *Conn) Finish(err error) {
 	c.mu.Lock()
 	c.ending = err
@@ -119,25 +119,26 @@ func (c *Conn) Finish(err error) {
 	}
 }
 
-// Requests returns how many requests were sent.
+// Requests returns the number of requests that Send has accepted.
 func (c *Conn) Requests() uint64 {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.last
 }
 
-// Over returns a channel that is closed when the pipe is closed and nothing of it runs any more.
+// Done returns a channel that is closed when the connection is closed and its goroutines have
+// exited.
 func (c *Conn) Over() <-chan struct{} { return c.over }
 
-// Err returns why the pipe is closed; nil if it is open.
+// Err returns the error that closed the connection, or nil if it is still open.
 func (c *Conn) Err() error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.err
 }
 
-// Send sends a request. It waits while too many wait for their answers. After an error done is
-// never called, and nothing was sent.
+// Send queues a request and returns its ID. It blocks while too many requests are pending. If it
+// returns an error, nothing was sent and done is never called.
 func (c *Conn) Send(ctx context.Context, kind Kind, body []byte, done Done) (id uint64, err error) {
 	q := &call{done, min(int64(len(body))+perRequest, maxWeight)}
 	c.mu.Lock()
@@ -175,18 +176,21 @@ func (c *Conn) Send(ctx context.Context, kind Kind, body []byte, done Done) (id 
 	return id, nil
 }
 
-// mostDirect bounds the requests that are written without the help of another goroutine, in bytes.
+// maxDirectBytes limits the size of a request that Send writes itself instead of queuing it for
+// writeLoop.
 const mostDirect = 16 << 10
 
-// single reports whether the request that was just added is the only one without an answer, and
-// the last answer came alone, too: then no others are about to follow that should share its frame.
-// Forgotten requests count, because they may still fill the connection.
+// isSequential reports whether the caller appears to send one request at a time, so that batching
+// would gain nothing. That is the case if the new request is the only one without a response, and
+// the previous response arrived alone. Abandoned requests count as outstanding, because they may
+// still fill the socket buffers.
 func (c *Conn) single() bool {
 	return c.answered.Load() == c.last-1 && c.together <= 1
 }
 
-// direct writes a request at once. That does not wait for the network, because everything that was
-// sent before it has been answered. The caller holds the lock, which is free meanwhile.
+// writeDirect writes a request from the calling goroutine. The write does not block on the network,
+// because all earlier requests have been answered and the socket buffers are empty. The caller must
+// hold c.mu, which is released during the write.
 func (c *Conn) direct(r *Request) {
 	c.mu.Unlock()
 	defer c.mu.Lock()
@@ -197,7 +201,8 @@ func (c *Conn) direct(r *Request) {
 	}
 }
 
-// wait waits until there may be room again. The caller holds the lock, which is free meanwhile.
+// awaitCapacity blocks until pending or queued requests are released. The caller must hold c.mu,
+// which is released while waiting.
 func (c *Conn) wait(ctx context.Context) error {
 	if c.freed == nil {
 		c.freed = make(chan struct{})
@@ -213,7 +218,7 @@ func (c *Conn) wait(ctx context.Context) error {
 	}
 }
 
-// free releases the weight of a request, and wakes waiting senders. The caller holds the lock.
+// release subtracts the weight of a request, and wakes blocked senders. The caller must hold c.mu.
 func (c *Conn) free(weight int64) {
 	c.weight -= weight
 	if c.freed != nil {
@@ -222,12 +227,13 @@ func (c *Conn) free(weight int64) {
 	}
 }
 
-// Forget gives up waiting for an answer. It reports whether done was not called, and never will be.
+// Forget stops waiting for the response to a request. If it returns true, the request's callback
+// has not been called and never will be.
 func (c *Conn) Forget(id uint64) bool {
 	return c.remove(id) != nil
 }
 
-// remove returns what waits for an answer, which it no longer does; nil if nothing does.
+// remove deletes a pending request and returns it, or returns nil if the ID is not pending.
 func (c *Conn) remove(id uint64) *call {
 	c.mu.Lock()
 	q := c.waiting[id]
@@ -243,13 +249,13 @@ func (c *Conn) remove(id uint64) *call {
 	return q
 }
 
-// write sends the frames.
+// writeLoop sends queued frames until the connection is closed.
 func (c *Conn) write() {
 	for range c.wake {
 		c.gather()
 		for b := c.next(); b != nil; b = c.next() {
 			c.heart.Sent(len(b))
-			// A dead connection is closed by the heart, which ends this.
+			// The write needs no timeout, because the keepalive closes a dead connection.
 			err := c.socket.Write(context.Background(), websocket.MessageBinary, b)
 			if err != nil {
 				c.fail(err)
@@ -263,8 +269,9 @@ func (c *Conn) write() {
 	}
 }
 
-// gather lets those who were answered together add their next requests to the frame first, as long
-// as some do. It does not wait for anybody.
+// yieldForBatch yields the processor while other goroutines keep adding requests. Callers whose
+// responses arrived in one frame can then send their next requests in one frame, too. It never
+// sleeps.
 func (c *Conn) gather() {
 	const most = 16
 	for n, was := 0, uint64(0); n < most; n++ {
@@ -277,7 +284,7 @@ func (c *Conn) gather() {
 	}
 }
 
-// next takes the next frame; nil if there is none.
+// nextFrame dequeues the next frame, or returns nil if the queue is empty.
 func (c *Conn) next() []byte {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -295,7 +302,7 @@ func (c *Conn) next() []byte {
 	return f.bytes
 }
 
-// keep keeps the memory of a frame for a later one.
+// recycle saves the buffer of a sent frame for reuse.
 func (c *Conn) keep(b []byte) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

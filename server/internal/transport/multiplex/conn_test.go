@@ -13,7 +13,7 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// other serves pipes with a function, and returns one to it.
+// dialFake starts a server that handles websockets with serve, and returns a connection to it.
 func other(t *testing.T, serve func(*websocket.Conn)) *Conn {
 	t.Helper()
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -35,7 +35,7 @@ func other(t *testing.T, serve func(*websocket.Conn)) *Conn {
 	return c
 }
 
-// ask sends a request and returns where its answer or its error comes.
+// sendAsync sends a request, and returns channels that deliver its response or its error.
 func ask(t *testing.T, c *Conn, body string) (id uint64, answer chan string, fails chan error) {
 	t.Helper()
 	answer, fails = make(chan string, 1), make(chan error, 1)
@@ -52,7 +52,8 @@ func ask(t *testing.T, c *Conn, body string) (id uint64, answer chan string, fai
 	return id, answer, fails
 }
 
-// TestAnswersFindTheirRequests answers in the reverse order, once three requests have come.
+// TestAnswersFindTheirRequests uses a server that waits for three requests and responds in reverse
+// order.
 func TestAnswersFindTheirRequests(t *testing.T) {
 	c := other(t, func(conn *websocket.Conn) {
 		var all []Request
@@ -89,7 +90,8 @@ func TestAnswersFindTheirRequests(t *testing.T) {
 	}
 }
 
-// TestWhatHasNotLeftIsSaidToBeUnsent fills the connection, until a request cannot have left.
+// TestQueuedRequestsFailWithErrUnsent fills the socket buffers, so that the last request cannot
+// have been written.
 func TestWhatHasNotLeftIsSaidToBeUnsent(t *testing.T) {
 	end := make(chan struct{})
 	c := other(t, func(conn *websocket.Conn) {
@@ -124,7 +126,8 @@ func TestAnOlderServerHasNoPipe(t *testing.T) {
 	}
 }
 
-// TestAFarewellGivesRequestsBack answers one of two requests before the farewell.
+// TestShutdownFrameFailsRequestsAsUnsent uses a server that responds to one of two requests and
+// then sends a ShutdownFrame.
 func TestAFarewellGivesRequestsBack(t *testing.T) {
 	sent := make(chan struct{})
 	c := other(t, func(conn *websocket.Conn) {
@@ -148,9 +151,9 @@ func TestAFarewellGivesRequestsBack(t *testing.T) {
 	}
 }
 
-// TestSendDoesNotWaitBehindForgottenRequests gives up one request after the other, as a client does
-// whose contexts end, while the server reads nothing. Together they exceed the buffers of the
-// connection. A Send that waited for the network would return only after the pipe was closed.
+// TestSendDoesNotWaitBehindForgottenRequests abandons each request after sending it, like a client
+// whose contexts expire, while the server reads nothing. The requests overflow the socket buffers,
+// so a Send that wrote to the network directly would block until the connection closed.
 func TestSendDoesNotWaitBehindForgottenRequests(t *testing.T) {
 	c := other(t, func(*websocket.Conn) { <-t.Context().Done() })
 	body := string(make([]byte, mostDirect-1))
@@ -162,8 +165,8 @@ func TestSendDoesNotWaitBehindForgottenRequests(t *testing.T) {
 	}
 }
 
-// TestForgottenRequestsDoNotPileUp gives up large requests until the pipe takes no more. When the
-// server reads again, there is room again, although it answers nothing.
+// TestForgottenRequestsDoNotPileUp abandons large requests until Send blocks. Send must unblock
+// when the server resumes reading, even though the server sends no responses.
 func TestForgottenRequestsDoNotPileUp(t *testing.T) {
 	stalled, resume := context.WithCancel(t.Context())
 	defer resume()

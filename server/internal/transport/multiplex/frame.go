@@ -1,7 +1,9 @@
-// Package multiplex carries any number of requests at once over one websocket, GET /v1/pipe. A
-// frame holds all requests that are at hand, and an answer frame all that the server has finished.
-// docs/http-api.md describes the format. Conn is the end of a client; the package api has the
-// server's.
+// Package multiplex pipelines concurrent client requests over one websocket, GET /v1/pipe.
+//
+// Each request carries an ID that its response repeats, so responses may arrive in any order. Both
+// sides batch: a websocket frame contains all requests or responses that are ready when it is
+// written. This package has the frame encoding, which docs/http-api.md specifies, and the client
+// side, Conn. The server side is in package api.
 package multiplex
 
 import (
@@ -13,30 +15,30 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// Path is where a server takes pipes.
+// Path is the HTTP path at which a server accepts multiplexed connections.
 const Path = "/v1/pipe"
 
-// Kind says what a request asks for. Values are frozen.
+// Kind is the type of a request. Its values are part of the wire format and must not change.
 type Kind uint8
 
 // The kinds of requests.
 const (
-	Command Kind = 1 // the body is an encoded machine.Command that changes a key
-	Query   Kind = 2 // the body is one that reads: a linearizable read
-	Append  Kind = 3 // the body goes to the ledger
-	Stale   Kind = 4 // as Query, but the server does not ask the leader
+	Command Kind = 1 // a write; the body is an encoded machine.Command
+	Query   Kind = 2 // a linearizable read; the body is an encoded query
+	Append  Kind = 3 // a ledger append; the body is the data
+	Stale   Kind = 4 // like Query, but served locally and possibly stale
 )
 
-// Request is one request on a pipe.
+// Request is one request on a multiplexed connection.
 type Request struct {
-	ID   uint64 // the client's number for it: the answer has the same
+	ID   uint64 // chosen by the client and repeated in the response
 	Kind Kind
 	Body []byte
-	Text string // the same as the body, when it was read
+	Text string // Body as a string; set by ReadRequests
 }
 
-// Answer is the answer to a request. Its Status has the meaning that it has in HTTP, and the body
-// of one that did not succeed is the same wire.ErrorBody.
+// Answer is the server's response to a Request. Status is an HTTP status code. As in the HTTP API,
+// the body of an error response is a JSON wire.ErrorBody.
 type Answer struct {
 	ID     uint64
 	Status int
@@ -46,7 +48,7 @@ type Answer struct {
 	Body   []byte
 }
 
-// The bounds of frames, in bytes. A frame that already has FullFrame gets no further request.
+// These are size limits in bytes. No more requests are added to a frame once it reaches FullFrame.
 const (
 	FullFrame  = 256 << 10
 	MaxFrame   = 5 << 20
@@ -62,8 +64,8 @@ func AppendRequest(frame []byte, r *Request) []byte {
 	return append(append(frame, byte(r.Kind)), r.Body...)
 }
 
-// ReadRequests returns the requests of a frame. Their bodies and texts are parts of one copy of it,
-// so the bodies must not be changed.
+// ReadRequests decodes the requests in a frame. Their Body and Text fields alias a single copy of
+// the frame, so the caller must not modify Body.
 func ReadRequests(frame []byte) (all []Request, err error) {
 	frame = bytes.Clone(frame)
 	text := unsafe.String(unsafe.SliceData(frame), len(frame))
@@ -88,7 +90,7 @@ func ReadRequests(frame []byte) (all []Request, err error) {
 	return all, nil
 }
 
-// AppendAnswer adds an answer to a frame.
+// AppendResponse appends an encoded response to a frame.
 func AppendAnswer(frame []byte, a *Answer) []byte {
 	numbers := [...]uint64{a.ID, uint64(a.Status), uint64(a.Index), uint64(a.Term), a.Pos}
 	size := len(a.Body)
@@ -102,12 +104,13 @@ func AppendAnswer(frame []byte, a *Answer) []byte {
 	return append(frame, a.Body...)
 }
 
-// Farewell is the last frame of a server that is shutting down: an answer with ID 0, which no
-// request has. Requests that have no answer by then were not taken, and can be made again
-// elsewhere.
+// ShutdownFrame is the last frame that a server sends when it shuts down. It holds a response with
+// the reserved ID 0. Requests that are still unanswered were not accepted, so the client can safely
+// retry them on another server.
 var Farewell = AppendAnswer(nil, &Answer{})
 
-// ReadAnswers hands the answers of a frame to take. Their bodies are parts of it.
+// ReadAnswers decodes the responses in a frame and calls visit for each one. Their bodies alias the
+// frame.
 func ReadAnswers(frame []byte, take func(*Answer)) error {
 	for len(frame) > 0 {
 		part, rest, err := next(frame)
@@ -129,7 +132,7 @@ func ReadAnswers(frame []byte, take func(*Answer)) error {
 	return nil
 }
 
-// next cuts the first part off a frame.
+// cutRecord splits the first length-prefixed record from a frame.
 func next(frame []byte) (part, rest []byte, err error) {
 	size, n := binary.Uvarint(frame)
 	if n <= 0 || size > uint64(len(frame)-n) {
@@ -138,7 +141,7 @@ func next(frame []byte) (part, rest []byte, err error) {
 	return frame[n : n+int(size) : n+int(size)], frame[n+int(size):], nil
 }
 
-// uvarintLen returns how many bytes a number takes.
+// uvarintLen returns the length of n in uvarint encoding.
 func uvarintLen(n uint64) int {
 	size := 1
 	for ; n >= 0x80; n >>= 7 {

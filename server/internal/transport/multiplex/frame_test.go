@@ -33,7 +33,7 @@ func TestFramesReturnWhatWasPutIntoThem(t *testing.T) {
 	}
 }
 
-// FuzzFrame reads frames of strangers. What can be read has one form only.
+// FuzzFrame decodes arbitrary frames, and checks that re-encoding them never makes them longer.
 func FuzzFrame(f *testing.F) {
 	f.Add(AppendRequest(nil, &Request{ID: 5, Kind: Command, Body: []byte("body")}))
 	f.Add(AppendAnswer(nil, &Answer{ID: 5, Status: 200, Body: []byte("body")}))

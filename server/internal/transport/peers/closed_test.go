@@ -8,7 +8,8 @@ import (
 	"github.com/coder/websocket"
 )
 
-// TestAPeerThatDiedIsNamedInWords ends a connection as the death of a process does.
+// TestAPeerThatDiedIsNamedInWords checks the error description when a connection is closed
+// abruptly, as happens when the peer's process dies.
 func TestAPeerThatDiedIsNamedInWords(t *testing.T) {
 	peer := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if conn, err := websocket.Accept(w, r, nil); err == nil {

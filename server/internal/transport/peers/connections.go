@@ -13,33 +13,35 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// incarnation tells one process that runs as a server from others that run or ran with its id.
+// incarnation identifies one run of a server process. It distinguishes processes that use the same
+// server ID.
 type incarnation struct {
 	boot    uint32
-	address string // by its own word
+	address string // as announced by the peer
 }
 
-// connection is the connection of a peer that sends.
+// connection is an inbound connection from a peer.
 type connection struct {
 	*websocket.Conn
 	incarnation
 }
 
-// connections holds the connection of each peer that sends, the newest of each.
+// connections tracks the newest inbound connection from each peer.
 type connections struct {
 	mu     sync.Mutex
 	conns  map[raft.NodeID]connection
-	before map[raft.NodeID]incarnation // whose connection was replaced by that of another one
-	warned map[string]time.Time        // by message
+	before map[raft.NodeID]incarnation // the last incarnation whose connection was replaced
+	warned map[string]time.Time        // when each warning was last logged
 }
 
-// mostPeers bounds the servers that are connected at once.
+// maxPeers is the maximum number of peers that can be connected at once.
 const mostPeers = 2 * raft.MaxMembers
 
-// take keeps a peer's connection in the place of an older one, which is closed, as the peer has
-// dialled again; ok is false when there are too many. It gives the older incarnation when it now
-// sees both in turn: then two servers run with the same id, and each dials when it has lost its
-// connection to the other one.
+// register records a peer's new connection and closes its previous one. ok is false if too many
+// peers are connected.
+//
+// If two incarnations keep replacing each other's connection, then two processes are running with
+// the same server ID. In that case other is the incarnation that was just replaced.
 func (c *connections) take(id raft.NodeID, conn connection) (other *incarnation, ok bool) {
 	old, other, ok := c.replace(id, conn)
 	if old.Conn != nil {
@@ -69,14 +71,14 @@ func (c *connections) replace(id raft.NodeID, conn connection) (old connection, 
 	return old, other, true
 }
 
-// connected lists the servers that are connected.
+// connected returns the IDs of the connected peers, in ascending order.
 func (c *connections) connected() []raft.NodeID {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return slices.Sorted(maps.Keys(c.conns))
 }
 
-// Boots returns the incarnations of this server and of those that are connected to it.
+// Boots returns the boot number (incarnation) of this server and of each connected peer.
 func (p *Peers) Boots() map[raft.NodeID]uint32 {
 	p.receiving.mu.Lock()
 	defer p.receiving.mu.Unlock()
@@ -95,8 +97,8 @@ func (c *connections) leave(id raft.NodeID, conn *websocket.Conn) {
 	}
 }
 
-// Peers try again and again, so people are told the same only once in warnPause, and of at most
-// mostWarned things.
+// A rejected peer redials constantly, so warnings are rate-limited. Each distinct warning is logged
+// once per warnInterval, and at most maxWarnings are logged in that interval.
 const (
 	warnPause  = time.Minute
 	mostWarned = 100

@@ -13,23 +13,24 @@ import (
 	"github.com/raftarium/raftarium/store"
 )
 
-// All groups of a server share the links of the first one. A message says by itself of which group
-// it is, and a server ignores those of groups that it does not have.
+// All Raft groups on a server share the connections of the first group. Each message carries its
+// group ID, and a server ignores messages for groups that it does not host.
 
-// sharing is what the groups of a server know of each other's connections.
+// groupState is the state that lets several Raft groups share one set of connections.
 type sharing struct {
-	// Of the first group.
-	links  atomic.Pointer[[]*link] // its links, for other goroutines
+	// These fields are used only by the first group.
+	links  atomic.Pointer[[]*link] // copy of Peers.links for other goroutines
 	mu     sync.Mutex
-	others atomic.Pointer[map[raft.GroupID]*Peers] // replaced as a whole, under mu
+	others atomic.Pointer[map[raft.GroupID]*Peers] // copy-on-write; writers hold mu
 
-	// Of another group.
+	// These fields are used only by additional groups.
 	first   *Peers
-	sent    map[raft.NodeID]raft.Index // where the part of the log ends that was sent last
+	sent    map[raft.NodeID]raft.Index // last log index sent to each peer
 	members atomic.Pointer[[]raft.NodeID]
 }
 
-// ForGroup returns the connections as another group uses them. Join lets it receive messages.
+// ForGroup returns a Peers for an additional Raft group that sends over p's connections. The group
+// receives no messages until it is passed to Join.
 func (p *Peers) ForGroup(id raft.GroupID, cluster uuid.UUID, st store.Store) *Peers {
 	g := &Peers{Self: p.Self, Signer: p.Signer, Book: p.Book, Log: p.Log, Meter: p.Meter,
 		Sockets: p.Sockets, Forward: p.Forward, TLS: p.TLS, Store: st, Cut: map[raft.NodeID]bool{}}
@@ -38,7 +39,8 @@ func (p *Peers) ForGroup(id raft.GroupID, cluster uuid.UUID, st store.Store) *Pe
 	return g
 }
 
-// Join has the messages of another group delivered to it. Its node must take them from now on.
+// Join starts delivering messages to the additional group g. Its node must be ready to receive
+// them.
 func (p *Peers) Join(g *Peers) {
 	s := &p.groups
 	s.mu.Lock()
@@ -51,7 +53,7 @@ func (p *Peers) Join(g *Peers) {
 	s.others.Store(&all)
 }
 
-// of returns the connections as the group of a message uses them.
+// group returns the Peers of the group with the given ID. It returns p if the group is unknown.
 func (p *Peers) of(id raft.GroupID) *Peers {
 	if id == raft.GroupID(p.Self.Group) {
 		return p
@@ -62,15 +64,15 @@ func (p *Peers) of(id raft.GroupID) *Peers {
 	return p
 }
 
-// deliverToGroup hands a message to another group, if this server has it.
+// deliverToGroup delivers a message to an additional group, or drops it if the group is unknown.
 func (p *Peers) deliverToGroup(m raft.Message) {
 	if g := p.of(m.Group); g != p {
-		g.Deliver(m) // a group that has ended needs none
+		g.Deliver(m) // the message is dropped if the group has stopped
 	}
 }
 
-// linkTo returns the link to a server that knows groups, or nil. It is for an additional group,
-// which uses the links of the first one.
+// sharedLink returns the first group's link to a peer, for use by an additional group. It returns
+// nil if there is no link or the peer's version does not support multiple groups.
 func (p *Peers) linkTo(id raft.NodeID) *link {
 	links := p.groups.first.groups.links.Load()
 	level, _ := p.Book.Level(id)
@@ -84,7 +86,7 @@ func (p *Peers) linkTo(id raft.NodeID) *link {
 	return (*links)[i]
 }
 
-// sendOfGroup is Send for another group than the first one.
+// sendShared implements Send for an additional group.
 func (p *Peers) sendOfGroup(m raft.Message) trace.DropWhy {
 	to := p.linkTo(m.To)
 	switch {
@@ -99,18 +101,18 @@ func (p *Peers) sendOfGroup(m raft.Message) trace.DropWhy {
 	return why
 }
 
-// tellMembers has the first group keep up links to the members of this one.
+// publishMembers asks the first group to maintain links to the members of this additional group.
 func (p *Peers) tellMembers() {
 	conf, err := p.config.Unpack()
 	if err != nil {
-		return // the core vouches for it
+		return // cannot happen: the core has validated the configuration
 	}
 	members := conf.Members()
 	p.groups.members.Store(&members)
 	p.groups.first.retune()
 }
 
-// membersOfGroups returns the members of all groups but the first one; some more than once.
+// groupMembers returns the members of all additional groups. The result may contain duplicates.
 func (p *Peers) membersOfGroups() (all []raft.NodeID) {
 	if others := p.groups.others.Load(); others != nil {
 		for _, g := range *others {
@@ -122,7 +124,7 @@ func (p *Peers) membersOfGroups() (all []raft.NodeID) {
 	return all
 }
 
-// silent tells all groups that a server has stopped answering.
+// notifyPingTimeout notifies all groups that a peer has stopped responding to pings.
 func (p *Peers) silent(id raft.NodeID) {
 	p.Silent(id)
 	if others := p.groups.others.Load(); others != nil {
@@ -132,7 +134,7 @@ func (p *Peers) silent(id raft.NodeID) {
 	}
 }
 
-// disconnected notifies all groups that a connection has ended.
+// notifyDisconnect notifies all groups that a peer connection has closed.
 func (p *Peers) disconnected() {
 	p.Disconnected()
 	if others := p.groups.others.Load(); others != nil {
@@ -142,7 +144,7 @@ func (p *Peers) disconnected() {
 	}
 }
 
-// bodiesOf returns what reads the entries of a group that are not in memory.
+// bodiesOf returns the reader that loads a group's entry payloads from its store.
 func (l *link) bodiesOf(id raft.GroupID) *store.Bodies {
 	g := l.peers.of(id)
 	if g == l.peers {

@@ -12,15 +12,16 @@ import (
 	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
 )
 
-// A large message takes a slow network longer than an election time-out, and on the same connection
-// nothing can pass it. So messages that may pass others have a second connection to each peer. A
-// server that knows of it says so when it is dialled; others get everything over the first one.
+// On a slow network, one large message can take longer than an election timeout and blocks
+// everything after it (head-of-line blocking). Priority messages therefore use a second connection
+// to each peer, the priority lane. A peer advertises support in the handshake with headerLanes.
+// Older peers receive all messages on the main connection.
 const (
 	headerLanes = "Raftarium-Lanes"
 	promptLane  = "prompt"
 )
 
-// openLane keeps up the second connection until the function that it returns is called.
+// startPriorityLane maintains the priority connection, redialing as needed, until stop is called.
 func (l *link) openLane(ctx context.Context) (stop func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	var lane sync.WaitGroup
@@ -37,8 +38,8 @@ func (l *link) openLane(ctx context.Context) (stop func()) {
 	}
 }
 
-// carryPrompt dials and sends what may pass others, until something fails. Why is told by the first
-// connection, which meets the same.
+// runPriorityLane dials the priority connection and sends priority messages until an error occurs.
+// It does not log the error, because the main connection will fail the same way and log it.
 func (l *link) carryPrompt(ctx context.Context) {
 	conn, heart, _, err := l.dial(ctx, promptLane)
 	if err != nil {
@@ -60,11 +61,12 @@ func (l *link) carryPrompt(ctx context.Context) {
 			err = l.send(conn, heart, watch, &buf, &m)
 		}
 	}
-	_ = conn.CloseNow() // it is broken already
+	_ = conn.CloseNow() // the connection has already failed
 	<-gone
 }
 
-// send writes a message. watch closes the connection when that takes too long.
+// send writes one message to conn. It arms the watchdog timer, which closes the connection if the
+// write takes longer than writeTimeout.
 func (l *link) send(conn *websocket.Conn, heart *wsconn.Heart, watch *time.Timer, buf *[]byte,
 	m *raft.Message) error {
 	if m.Lacks() && !l.complete(m) {
@@ -84,19 +86,21 @@ func (l *link) send(conn *websocket.Conn, heart *wsconn.Heart, watch *time.Timer
 	return err
 }
 
-// Heartbeats, votes and reads must not wait while a link carries large entries, or followers
-// stand for election. So they pass what waits in the link's queue, and the kernel is given little
-// more than it can send at once, because there nothing can be passed.
+// If heartbeats, votes and reads waited for large entries, followers would time out and campaign.
+// These messages therefore bypass the link's queue. They cannot bypass data in the kernel's send
+// buffer, so that buffer is kept small.
 const (
-	unsentBytes = 128 << 10 // that the kernel takes ahead of the network
-	keptBuffer  = 256 << 10 // a longer one is not kept for the next message
+	unsentBytes = 128 << 10 // limit on unsent data in the kernel
+	keptBuffer  = 256 << 10 // larger encoding buffers are not reused
 )
 
-// mayPass reports whether a message may arrive before those that were sent earlier. Parts of the
-// log and of a snapshot may not, and neither may an append behind the last part that was sent: the
-// follower would refuse it, and get the same entries again. Answers to them keep their order, as
-// the later one is the true one; nothing large goes in their direction. last is the end of
-// the last part of the log that the group has sent.
+// mayOvertake reports whether m may be delivered before messages that were sent earlier. last is
+// the last log index sent to the peer; mayOvertake updates it.
+//
+// Log entries and snapshot chunks must stay in order. So must an empty AppendEntries that follows
+// the last entries sent: if it arrived first, the follower would reject it and the leader would
+// resend the entries. Replies to these messages also stay in order, because a later reply
+// supersedes an earlier one.
 func mayPass(m *raft.Message, last *raft.Index) bool {
 	switch b := m.Body.(type) {
 	case *raft.AppendEntries:

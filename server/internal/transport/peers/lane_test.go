@@ -16,8 +16,8 @@ import (
 	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
 )
 
-// TestAVoteArrivesWhileALargeMessageIsStuck has a peer that reads nothing more of its first
-// connection after the hello. An older peer knows of no second one.
+// TestAVoteArrivesWhileALargeMessageIsStuck uses a peer that stops reading its main connection
+// after the hello. It also covers an older peer that has no priority connection.
 func TestAVoteArrivesWhileALargeMessageIsStuck(t *testing.T) {
 	votes, greeted := make(chan raft.Message, 1), make(chan string, 9)
 	over := make(chan struct{})
@@ -59,7 +59,7 @@ func TestAVoteArrivesWhileALargeMessageIsStuck(t *testing.T) {
 		ended := make(chan struct{})
 		go func() { l.run(ctx); close(ended) }()
 		connections := <-greeted
-		if lanes != "" { // the second one may be greeted first
+		if lanes != "" { // the priority connection's hello may arrive first
 			connections += <-greeted
 		}
 		if connections != lanes {
@@ -68,7 +68,7 @@ func TestAVoteArrivesWhileALargeMessageIsStuck(t *testing.T) {
 		for !l.up.Load() || l.apart.Load() != (lanes != "") {
 			wsconn.Sleep(ctx, 1)
 		}
-		for i := range 16 { // more than the kernel takes
+		for i := range 16 { // enough to overflow the socket buffers
 			e := []raft.Entry{{Index: raft.Index(i + 1), Data: make([]byte, 1<<20)}}
 			l.offer(raft.Message{Body: &raft.AppendEntries{PrevIndex: raft.Index(i), Entries: e}})
 		}

@@ -17,64 +17,63 @@ import (
 	"github.com/raftarium/raftarium/store"
 )
 
-// The bounds of a link: messages that wait for it, how long one may take to leave, and how long the
-// link waits before it dials again.
+// These constants set a link's queue capacity, timeouts and redial backoff.
 const (
 	queueLength = 1024
 	writeTime   = 10 * time.Second
 	dialFirst   = 10 * time.Millisecond
 
-	dialTime = 2 * time.Second        // how long each round trip of a dial may take
-	DialMost = 500 * time.Millisecond // the longest pause between two dials
+	dialTime = 2 * time.Second        // per round trip of a dial
+	DialMost = 500 * time.Millisecond // maximum backoff between dials
 )
 
-// takenTime is how long a new connection lasts before it counts: a peer that refuses the hello
-// closes it sooner.
+// stableAfter is how long a new connection must stay open before it counts as successful. A peer
+// that rejects the hello closes the connection sooner.
 const takenTime = 200 * time.Millisecond
 
-// link carries messages to one peer. It dials, and dials again; what cannot be carried is dropped
-// and told, because the core repeats what matters.
+// link sends messages to one peer, and redials when the connection fails. It drops messages that it
+// cannot send and reports each drop. That is safe because Raft retransmits.
 type link struct {
 	peers   *Peers
 	to      raft.NodeID
 	address string
-	bodies  store.Bodies // that the core has shed
+	bodies  store.Bodies // loads entry payloads that are no longer in memory
 	others  map[raft.GroupID]*store.Bodies
-	stop    context.CancelFunc // ends run
+	stop    context.CancelFunc // stops run
 
-	// These belong to the node loop, like offer.
-	idle raft.Time  // since when nobody needs it; 0 while somebody does
-	last raft.Index // where the part of the log ends that was sent last
+	// Only the node loop accesses these fields.
+	idle raft.Time  // when the link became unneeded; 0 while it is needed
+	last raft.Index // last log index sent to the peer
 
-	queue  chan raft.Message // what must keep its order
-	prompt chan raft.Message // what may pass it
-	news   chan struct{}     // the hello has changed
+	queue  chan raft.Message // messages that must stay in order
+	prompt chan raft.Message // messages that may overtake those in queue
+	news   chan struct{}     // signals that the hello must be resent
 	up     atomic.Bool
-	apart  atomic.Bool // the messages in prompt have a connection of their own
-	silent bool        // a failure was told, and none since has been another
-	unread bool        // it was told that bodies cannot be read
+	apart  atomic.Bool // the priority connection is established
+	silent bool        // the current outage has been logged
+	unread bool        // a failure to read entries has been logged
 	buf    []byte
 }
 
-// newLink makes a link to a server at an address.
 func (p *Peers) newLink(to raft.NodeID, address string) *link {
 	return &link{peers: p, to: to, address: address, bodies: store.Bodies{Store: p.Store},
 		queue: make(chan raft.Message, queueLength), prompt: make(chan raft.Message, queueLength),
 		news: make(chan struct{}, 1)}
 }
 
-// renew sends the hello again, as it now says something else now.
+// resendHello asks the link to send the hello again because its contents have changed.
 func (l *link) renew() {
 	select {
 	case l.news <- struct{}{}:
-	default: // it is to do so already
+	default: // a resend is already pending
 	}
 }
 
-// offer takes a message to be carried, or says why it cannot. It never waits.
+// enqueue queues a message without blocking. It returns 0, or the reason for dropping the message.
 func (l *link) offer(m raft.Message) trace.DropWhy { return l.offerAfter(m, &l.last) }
 
-// offerAfter is offer for a group whose last part of the log ended at last.
+// enqueueAfter is like enqueue, but uses last as the last log index sent. Each Raft group tracks
+// that index separately.
 func (l *link) offerAfter(m raft.Message, last *raft.Index) trace.DropWhy {
 	if !l.up.Load() {
 		return trace.DropClosed
@@ -91,15 +90,15 @@ func (l *link) offerAfter(m raft.Message, last *raft.Index) trace.DropWhy {
 	}
 }
 
-// errSecret is the error of a peer that does not let this server in.
+// errWrongSecret means that the peer rejected this server's cluster secret.
 var errSecret = errors.New("it has a different secret: all members need the same one")
 
-// errProof is the error of a server that offers no challenge, and has not yet sent the secret to
-// this one.
+// errNoHMAC means that the peer does not support HMAC authentication. This server sends it the
+// plain secret only after the peer has connected and presented that secret itself.
 var errProof = errors.New("it has an older version, which needs the secret itself: upgrade it, " +
 	"or let it connect to this server first")
 
-// run carries until the context ends.
+// run connects and sends messages until ctx is canceled. It redials with exponential backoff.
 func (l *link) run(ctx context.Context) {
 	wait := dialFirst
 	for ctx.Err() == nil {
@@ -120,31 +119,32 @@ func (l *link) run(ctx context.Context) {
 		if !l.silent {
 			l.silent = true
 			level := slog.LevelInfo
-			if errors.Is(err, errSecret) { // it will not mend by itself
+			if errors.Is(err, errSecret) { // an operator must fix this
 				level = slog.LevelWarn
 			}
 			l.peers.log().Log(ctx, level, "no connection to a peer", "to", l.to.String(), "address",
 				l.address, "why", inWords(err))
 		}
-		// What dialling took counts as waiting: where packets are lost it takes long, and the
-		// network may be back by now.
+		// Time spent dialing counts towards the backoff. A dial is slow when packets are lost, and
+		// the network may have recovered in the meantime.
 		wsconn.Sleep(ctx, wait-time.Since(begun))
 		wait = min(2*wait, DialMost)
 	}
 }
 
-// failed takes why there is no connection, and whether there was one.
+// reportFailure handles a failed dial or a lost connection. wasUp is true for a lost connection.
 func (l *link) failed(err error, was bool) {
 	l.peers.Book.Failed(l.to, l.address, err)
 	if was {
-		l.peers.Forward.CloseIdleConnections() // those to the same server are probably dead too
+		// pooled connections to this peer are probably dead too
+		l.peers.Forward.CloseIdleConnections()
 	}
 	if errors.Is(err, ErrSilent) {
 		l.peers.silent(l.to)
 	}
 }
 
-// dial connects with the peer. lane is empty for the first connection.
+// dial opens a websocket to the peer. lane is empty for the main connection.
 func (l *link) dial(ctx context.Context, lane string) (*websocket.Conn, *wsconn.Heart,
 	*http.Response, error) {
 	// TCP, TLS and HTTP each take a round trip, and all three are repeated after an HMAC challenge.
@@ -155,14 +155,14 @@ func (l *link) dial(ctx context.Context, lane string) (*websocket.Conn, *wsconn.
 	if lane != "" {
 		url += "&lane=" + lane
 	}
-	// Each connection is a new one: one that the forwarder left idle may have died since.
+	// Always open a new TCP connection, because an idle pooled connection may be dead.
 	t := &http.Transport{DisableKeepAlives: true, TLSHandshakeTimeout: dialTime,
 		ResponseHeaderTimeout: dialTime}
 	conn, resp, err := wsconn.Dial(ctx, client(t, l.peers.TLS, l.peers.Signer), url, nil, heart)
 	return conn, heart, resp, err
 }
 
-// carry dials and sends what comes, until something fails.
+// connectAndSend dials the main connection and sends queued messages until an error occurs.
 func (l *link) carry(ctx context.Context) error {
 	conn, heart, resp, err := l.dial(ctx, "")
 	if err != nil {
@@ -191,7 +191,7 @@ func (l *link) carry(ctx context.Context) error {
 		case m := <-prompt:
 			err = l.send(conn, heart, watch, &l.buf, &m)
 			continue
-		default: // nothing that may pass the others
+		default: // no priority message is waiting
 		}
 		select {
 		case err = <-gone:
@@ -207,15 +207,15 @@ func (l *link) carry(ctx context.Context) error {
 			err = l.send(conn, heart, watch, &l.buf, &m)
 		}
 	}
-	_ = conn.CloseNow() // it is broken already
+	_ = conn.CloseNow() // the connection has already failed
 	return fmt.Errorf("the connection to %s: %w", l.address, errors.Join(err, <-gone))
 }
 
-// ErrSilent is the error of a connection that was given up because nothing came back any more.
+// ErrPingTimeout means that a connection was closed because the peer stopped responding to pings.
 var ErrSilent = wsconn.ErrSilent
 
-// listen waits for the end of a connection and closes it. A peer sends nothing but pings and pongs,
-// and perhaps the reason when it closes the connection.
+// awaitClose runs the keepalive for an outbound connection until the connection ends, and returns
+// the cause. The peer sends only pings, pongs and a close frame on this connection.
 func listen(ctx context.Context, conn *websocket.Conn, heart *wsconn.Heart) error {
 	watching, stop := context.WithCancel(ctx)
 	dead := make(chan bool, 1)
@@ -232,9 +232,9 @@ func listen(ctx context.Context, conn *websocket.Conn, heart *wsconn.Heart) erro
 	return err
 }
 
-// complete reads the bodies of a message that are in the store alone. Without them it is not sent:
-// the core will offer the peer the same again, or a snapshot when they are no longer kept, and lets
-// it hear meanwhile that somebody leads.
+// loadPayloads reads the payloads of m's entries from the store, and reports whether it succeeded.
+// On failure the caller drops the message. The core then retries, or sends a snapshot if the
+// entries were compacted, and continues to send heartbeats meanwhile.
 func (l *link) complete(m *raft.Message) bool {
 	err := l.bodiesOf(m.Group).Fill(m)
 	unread := err != nil && !errors.Is(err, store.ErrGone)
@@ -246,7 +246,7 @@ func (l *link) complete(m *raft.Message) bool {
 	return err == nil
 }
 
-// drain drops what waits for a connection that is no more.
+// drain discards the queued messages after a connection has failed, and reports each one as lost.
 func (l *link) drain() {
 	for {
 		select {

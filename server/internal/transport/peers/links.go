@@ -9,15 +9,15 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// There are links to all servers that this one has to speak to: the members of the configuration in
-// force, and those that are connected to this server, as their configuration may be the newer one.
-// The methods in this file belong to the node loop, but for those that say otherwise.
+// A server maintains links to the members of its current configuration, and to any server that has
+// connected to it, since that server may have a newer configuration. Unless stated otherwise, the
+// methods in this file must be called on the node loop.
 
-// lingerTime is how long a link stays to a server that takes no part any more: it is to hear that
-// its removal is committed.
+// lingerTime is how long the link to a removed server stays open, so that the server can learn that
+// its removal was committed.
 const lingerTime = 5 * raft.Second
 
-// Send hands a message to its link, or says why it is not sent.
+// Send queues a message for its destination. It returns 0, or the reason for dropping the message.
 func (p *Peers) Send(m raft.Message) trace.DropWhy {
 	if p.groups.first != nil {
 		return p.sendOfGroup(m)
@@ -32,7 +32,7 @@ func (p *Peers) Send(m raft.Message) trace.DropWhy {
 	return l.offer(m)
 }
 
-// to finds the link to a server; nil for none.
+// linkTo returns the link to a peer, or nil if there is none.
 func (p *Peers) to(id raft.NodeID) *link {
 	for _, l := range p.links {
 		if l.to == id {
@@ -54,11 +54,12 @@ func (p *Peers) Configure(now raft.Time, config raft.Packed) {
 	}
 }
 
-// tune opens and closes links as the configuration, the book and the connections ask for.
+// reconcile opens and closes links to match the configuration, the address book and the set of
+// inbound connections.
 func (p *Peers) tune(now raft.Time) {
 	conf, err := p.config.Unpack()
 	if err != nil {
-		return // the core vouches for it
+		return // cannot happen: the core has validated the configuration
 	}
 	wanted := append(conf.Members(), p.receiving.connected()...)
 	wanted = append(wanted, p.membersOfGroups()...)
@@ -82,7 +83,8 @@ func (p *Peers) tune(now raft.Time) {
 	p.groups.links.Store(&open)
 }
 
-// over reports whether a link is not needed any more, or leads to where its server is not.
+// isObsolete reports whether a link should be closed, because the peer's address has changed or the
+// link has been unneeded for lingerTime.
 func (p *Peers) over(l *link, now raft.Time, wanted bool) bool {
 	switch {
 	case p.Book.Address(l.to) != l.address:
@@ -98,11 +100,11 @@ func (p *Peers) over(l *link, now raft.Time, wanted bool) bool {
 	return now-l.idle >= lingerTime
 }
 
-// retune has the node loop look at the links again. Any goroutine may call it.
+// scheduleReconcile runs reconcile on the node loop. Any goroutine may call it.
 func (p *Peers) retune() { p.Post(p.tune) }
 
-// BookChanged has the node loop look at the links again, and tell the peers what the book says now.
-// Any goroutine may call it.
+// BookChanged updates the links after a change of the address book, and sends the new addresses to
+// all peers. Any goroutine may call it.
 func (p *Peers) BookChanged() {
 	p.Post(func(now raft.Time) {
 		p.tune(now)

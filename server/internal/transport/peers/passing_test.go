@@ -6,7 +6,8 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// TestSmallMessagesPassLargeOnes gives a link what a leader sends while it has large entries.
+// TestSmallMessagesPassLargeOnes checks which of a leader's messages may overtake queued log
+// entries.
 func TestSmallMessagesPassLargeOnes(t *testing.T) {
 	l := &link{queue: make(chan raft.Message, 9), prompt: make(chan raft.Message, 9)}
 	l.up.Store(true)
@@ -17,13 +18,15 @@ func TestSmallMessagesPassLargeOnes(t *testing.T) {
 	}{
 		{&raft.AppendEntries{PrevIndex: 7}, false},
 		{&raft.AppendEntries{PrevIndex: 7, Entries: entries}, false},
-		{&raft.AppendEntries{PrevIndex: 9}, false}, // it would be refused without the entries
-		{&raft.AppendEntries{PrevIndex: 7}, true},  // a heartbeat behind what is acknowledged
+		// the follower would reject it if it overtook the entries
+		{&raft.AppendEntries{PrevIndex: 9}, false},
+		{&raft.AppendEntries{PrevIndex: 7}, true}, // a heartbeat at an acknowledged index
 		{&raft.AppendEntries{}, true},
 		{&raft.RequestVote{}, true},
 		{&raft.AppendEntriesReply{}, false},
 		{&raft.InstallSnapshot{}, false},
-		{&raft.AppendEntries{PrevIndex: 3, Entries: entries[:1]}, false}, // the log from further back
+		// a retransmission of earlier entries
+		{&raft.AppendEntries{PrevIndex: 3, Entries: entries[:1]}, false},
 		{&raft.AppendEntries{PrevIndex: 4}, false},
 	} {
 		if why := l.offer(raft.Message{Body: c.body}); why != 0 {

@@ -1,6 +1,11 @@
-// Package peers connects a server with the other servers of its cluster. Each server dials every
-// other one and sends on that connection (links.go, link.go); on those that others have dialled it
-// only receives (receive.go).
+// Package peers is the transport for Raft messages between servers.
+//
+// Connections are one-way websockets. Each server dials every peer and sends on that connection
+// (links.go, link.go), and only receives on the connections that its peers have dialed
+// (receive.go). A connection starts with a JSON Hello, followed by one binary frame per message.
+// Heartbeats and votes use a second connection, so that large messages cannot delay them
+// (priority.go). All Raft groups on a server share these connections (groups.go). Delivery is best
+// effort, because Raft retransmits.
 package peers
 
 import (
@@ -24,36 +29,37 @@ import (
 	"github.com/raftarium/raftarium/store"
 )
 
-// Version is the version of what members say to each other. Another one is refused.
+// Version is the version of the peer protocol. A peer with a different version is rejected.
 const Version = 1
 
-// Level grows by one when a later version puts commands into the log that earlier ones cannot
-// apply; levelOf in package api names them. From GroupsLevel on a server can have several groups.
+// Level is the feature level of this build. It is incremented whenever a release adds log commands
+// that earlier releases cannot apply; see levelOf in package api. GroupsLevel is the first level
+// that supports multiple Raft groups.
 const (
 	Level       = 3
 	GroupsLevel = 2
 )
 
-// Hello is the first frame of a peer that wants to send messages, as JSON. It identifies the peer
-// and its cluster.
+// Hello is the JSON handshake that a server sends first on each peer connection. It identifies the
+// sender and its cluster.
 type Hello struct {
 	Version int         `json:"version"`
 	Group   uint64      `json:"group,string"`
 	Cluster uuid.UUID   `json:"cluster"`
 	From    raft.NodeID `json:"from"`
 	Boot    uint32      `json:"boot"`
-	// Level says which commands the peer can apply, see the constant.
+	// Level is the sender's feature level, which determines the commands that it can apply.
 	Level uint32 `json:"level,omitempty"`
-	// Address is the peer's own address, and Addresses has those of others, as far as it knows.
-	// Another hello between messages updates them.
+	// Address is the sender's own address, and Addresses holds the addresses that it knows for
+	// other servers. The sender repeats the hello when they change.
 	Address   string                 `json:"address,omitempty"`
 	Addresses map[raft.NodeID]string `json:"addresses,omitempty"`
 }
 
-// Peers are the other servers, as one server is connected with them. The fields must be set before
-// the first use.
+// Peers manages one server's connections to the other servers. Its exported fields must be set
+// before first use.
 type Peers struct {
-	Self    Hello // without the addresses of others
+	Self    Hello // this server's hello, without Addresses
 	Signer  *hmacauth.Signer
 	Book    *address.Book
 	Log     *slog.Logger
@@ -61,45 +67,45 @@ type Peers struct {
 	Sockets *wsconn.Sockets
 	Forward *http.Client // see NewForwarder
 	TLS     tlsconfig.Config
-	Store   store.Store // has the entries of messages that are not in memory
+	Store   store.Store // source of entry payloads that are not in memory
 
-	// Deliver hands a message to the node loop. It waits while the loop is too busy, and returns
-	// false when the loop has ended.
+	// Deliver passes an incoming message to the node loop. It blocks while the loop's queue is
+	// full, and returns false if the loop has stopped.
 	Deliver func(m raft.Message) bool
-	Lost    func(m *raft.Message) // is called for a message that a connection took with it,
-	Unsent  func(m *raft.Message) // and for one whose bodies the store does not return
-	Silent  func(id raft.NodeID)  // is called when a server has stopped answering
+	Lost    func(m *raft.Message) // a connection failed before m was sent
+	Unsent  func(m *raft.Message) // m's entries could not be read from the store
+	Silent  func(id raft.NodeID)  // the peer stopped responding to pings
 
-	// Disconnected is called when a connection with any server has ended, after the last message
-	// from that connection was delivered.
+	// OnDisconnect is called when any peer connection has closed, after the last message from that
+	// connection was delivered.
 	Disconnected func()
-	// Post runs something on the node loop, soon.
+	// Post schedules f to run on the node loop.
 	Post func(f func(now raft.Time)) bool
 
-	receiving connections // the newest connection of each peer that sends
-	prompts   connections // the second one of each, see promptLane
+	receiving connections // inbound main connections
+	prompts   connections // inbound priority connections
 
-	// These belong to the node loop, or to the start before there is one.
-	Cut    map[raft.NodeID]bool // to whom nothing is carried
+	// Once the node loop is running, only it may access these fields.
+	Cut    map[raft.NodeID]bool // peers whose outgoing messages are dropped (fault injection)
 	links  []*link
-	config raft.Packed // the configuration by which the links were chosen last
+	config raft.Packed // the configuration last passed to Configure
 
 	groups sharing
 }
 
-// hello returns what this server says of itself, and where the others are reached.
+// hello returns this server's encoded Hello, including the current addresses of its peers.
 func (p *Peers) hello() []byte {
 	h := p.Self
 	h.Addresses = p.Book.All()
 	delete(h.Addresses, h.From)
 	b, err := json.Marshal(h)
 	if err != nil {
-		panic(err) // it has nothing but numbers and texts
+		panic(err) // a Hello contains only numbers and strings
 	}
 	return b
 }
 
-// decodeHello reads what a peer says of itself, and of others.
+// decodeHello parses a peer's Hello, and rejects one that is too large.
 func decodeHello(b []byte) (h Hello, err error) {
 	if len(b) > maxHello {
 		return h, fmt.Errorf("the hello is longer than %d bytes", maxHello)
@@ -110,7 +116,7 @@ func decodeHello(b []byte) (h Hello, err error) {
 	return h, nil
 }
 
-// Status returns where a member is reached, and why it is not.
+// Status returns a member's address and, if the member is unreachable, the reason.
 func Status(book *address.Book, self, id raft.NodeID) wire.MemberStatus {
 	m := wire.MemberStatus{ID: id, Name: id.String(), Address: book.Address(id)}
 	switch err := book.Trouble(id); {
@@ -125,8 +131,8 @@ func Status(book *address.Book, self, id raft.NodeID) wire.MemberStatus {
 
 var dialer = &net.Dialer{Timeout: dialTime, Control: keepUnsentShort}
 
-// client returns an HTTP client by which members reach each other. Its requests prove the secret if
-// there is a signer, so it follows no redirection and uses no proxy.
+// newClient returns an HTTP client for requests to peers. If signer is not nil, requests are
+// authenticated with the cluster secret, so the client follows no redirects and uses no proxy.
 func client(t *http.Transport, encrypt tlsconfig.Config, signer *hmacauth.Signer) *http.Client {
 	if t.DialContext == nil {
 		t.DialContext = dialer.DialContext
@@ -141,8 +147,8 @@ func client(t *http.Transport, encrypt tlsconfig.Config, signer *hmacauth.Signer
 	return c
 }
 
-// NewForwarder makes the HTTP client by which members pass requests on to each other. Without a
-// signer its requests need another authorization.
+// NewForwarder returns the HTTP client that a server uses to forward requests to other members. If
+// signer is nil, the caller must authorize its requests itself.
 func NewForwarder(encrypt tlsconfig.Config, signer *hmacauth.Signer) *http.Client {
 	return NewLimitedForwarder(encrypt, signer, nil)
 }
@@ -157,5 +163,5 @@ func NewLimitedForwarder(encrypt tlsconfig.Config, signer *hmacauth.Signer,
 	return client(t, encrypt, signer)
 }
 
-// log returns the log for lines that name this server.
+// log returns a logger that adds this server's ID to each line.
 func (p *Peers) log() *slog.Logger { return p.Log.With("node", p.Self.From.String()) }

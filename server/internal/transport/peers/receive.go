@@ -23,14 +23,14 @@ import (
 	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
 )
 
-// The longest frames of a peer, in bytes: its hello, and a message. A batch of entries is cut by
-// raft.Config.MaxBytes unless one entry alone is longer.
+// These are the maximum sizes of a hello and of a Raft message, in bytes. The sender limits a batch
+// of entries to raft.Config.MaxBytes, unless a single entry is larger.
 const (
 	maxHello   = 64 << 10
 	maxMessage = 8 << 20
 )
 
-// helloTime bounds how long a peer may take to say who it is.
+// helloTimeout is how long a peer may take to send its hello after connecting.
 const helloTime = 5 * time.Second
 
 // legacyQuiescence starts the text frames with which older servers negotiate quiescence. They are
@@ -39,8 +39,8 @@ var legacyQuiescence = []byte(`{"rest":`)
 
 var errEnding = errors.New("the server is shutting down")
 
-// Greet accepts a peer's hello and learns its addresses, or returns an error that says why the peer
-// is refused.
+// Greet validates a peer's hello, and records its feature level and addresses. It returns an error
+// if the peer must be rejected.
 func (p *Peers) Greet(h Hello) error {
 	switch {
 	case h.Version != Version:
@@ -68,8 +68,8 @@ func (p *Peers) Greet(h Hello) error {
 	return nil
 }
 
-// Receive takes a message from a peer whose hello was accepted. It waits while the node is too
-// busy. After an error no more messages of this peer are taken.
+// Receive delivers a message from a peer whose hello was accepted. It blocks while the node loop's
+// queue is full. After an error, the caller must close the connection.
 func (p *Peers) Receive(h Hello, m raft.Message) error {
 	if m.From != h.From || m.FromBoot != h.Boot || m.To != p.Self.From || m.ID == 0 {
 		return fmt.Errorf("message %d from %v (incarnation %d) to %v arrived on the connection "+
@@ -86,14 +86,14 @@ func (p *Peers) Receive(h Hello, m raft.Message) error {
 	return nil
 }
 
-// ServeHTTP serves GET /v1/peer: it reads what a peer sends.
+// ServeHTTP handles GET /v1/peer. It accepts a peer's websocket and reads messages from it.
 func (p *Peers) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	from, err := strconv.ParseUint(r.URL.Query().Get("from"), 10, 32)
 	if err != nil {
 		p.Meter.Refuse(w, respond.BadRequest("the query of /v1/peer must name the sender: from=ID"))
 		return
 	}
-	// Servers of older versions do not say whom they look for.
+	// Older servers do not send the "to" parameter.
 	to, err := strconv.ParseUint(r.URL.Query().Get("to"), 10, 32)
 	if err == nil && raft.NodeID(to) != p.Self.From {
 		p.Meter.Refuse(w, &respond.Problem{Status: http.StatusMisdirectedRequest,
@@ -112,31 +112,33 @@ func (p *Peers) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	defer done()
-	if conns == &p.receiving { // so that each peer counts once
+	if conns == &p.receiving { // count each peer once, not once per connection
 		p.Meter.Connections.Inc()
 		defer p.Meter.Connections.Dec()
 	}
 	near := address.Loopback(r.RemoteAddr)
 	if err := p.read(conn, heart, raft.NodeID(from), near, conns); err != nil {
 		tell := p.receiving.warn
-		if errors.Is(err, errEnding) || p.Sockets.Live.Err() != nil { // so every shutdown goes
+		if errors.Is(err, errEnding) || p.Sockets.Live.Err() != nil { // expected during shutdown
 			tell = func(log *slog.Logger, message string, about ...any) {
 				log.Debug(message, about...)
 			}
 		}
 		tell(p.Log, "refused a peer's connection", "node", p.Self.From.String(), "from",
 			address.Host(r.RemoteAddr), "why", err.Error())
-		_ = conn.Close(websocket.StatusPolicyViolation, closeReason(err)) // it may be gone
+		// the peer may have disconnected
+		_ = conn.Close(websocket.StatusPolicyViolation, closeReason(err))
 	}
 }
 
-// read returns an error for what a peer did wrong, and nil when it just went away. near says that
-// the peer runs on this machine.
+// read processes the frames of an inbound connection until it closes. It returns an error for a
+// protocol violation, and nil if the peer simply disconnected. local is true if the peer runs on
+// this machine.
 func (p *Peers) read(conn *websocket.Conn, heart *wsconn.Heart, from raft.NodeID, near bool,
 	conns *connections) error {
 	h, err := readHello(p.Sockets.Live, conn)
 	if errors.Is(err, io.EOF) {
-		return nil // it has given up: this server may have been paused
+		return nil // the peer timed out, perhaps because this process was paused
 	}
 	if err != nil {
 		return err
@@ -162,7 +164,7 @@ func (p *Peers) read(conn *websocket.Conn, heart *wsconn.Heart, from raft.NodeID
 	defer conns.leave(h.From, conn)
 	var buf bytes.Buffer
 	for {
-		t, rd, err := conn.Reader(context.Background()) // ends when the connection is closed
+		t, rd, err := conn.Reader(context.Background()) // returns when the connection is closed
 		if err == nil {
 			buf.Reset()
 			_, err = buf.ReadFrom(heart.Reader(rd))
@@ -183,7 +185,7 @@ func (p *Peers) read(conn *websocket.Conn, heart *wsconn.Heart, from raft.NodeID
 		if err != nil {
 			return fmt.Errorf("decoding a message: %w", err)
 		}
-		heart.Busy(true) // it may wait for the node
+		heart.Busy(true) // Receive may block, which must not count as a ping timeout
 		err = p.Receive(h, m)
 		heart.Busy(false)
 		if err != nil {
@@ -192,7 +194,7 @@ func (p *Peers) read(conn *websocket.Conn, heart *wsconn.Heart, from raft.NodeID
 	}
 }
 
-// hearAgain takes a hello that comes again, with news of where servers are reached.
+// updateHello processes a repeated hello, which a peer sends when its address book has changed.
 func (p *Peers) hearAgain(h *Hello, b []byte, near bool) error {
 	again, err := decodeHello(b)
 	switch {
@@ -205,8 +207,8 @@ func (p *Peers) hearAgain(h *Hello, b []byte, near bool) error {
 	return p.Greet(p.believe(again, near))
 }
 
-// believe returns what is believed of a hello. On another machine localhost is that machine, and
-// here it is this one, so such addresses are left out.
+// dropLoopback removes loopback addresses from the hello of a peer on another machine. Dialed from
+// here, such an address would reach the wrong machine.
 func (p *Peers) believe(h Hello, near bool) Hello {
 	if near {
 		return h
@@ -224,7 +226,8 @@ func (p *Peers) believe(h Hello, near bool) Hello {
 	return h
 }
 
-// tooBig keeps of the errors of a read the one that is the peer's fault.
+// oversizeError returns a protocol error if the peer sent an oversized frame, and nil for any other
+// read error.
 func tooBig(err error) error {
 	if errors.Is(err, websocket.ErrMessageTooBig) {
 		return fmt.Errorf("a frame is longer than the %d bytes allowed", maxMessage)
@@ -246,7 +249,7 @@ func readHello(ctx context.Context, conn *websocket.Conn) (h Hello, err error) {
 	return decodeHello(b)
 }
 
-// closeReason fits a sentence into a close frame.
+// closeReason truncates an error message to fit in a websocket close frame.
 func closeReason(err error) string {
 	const most = 120
 	s := err.Error()

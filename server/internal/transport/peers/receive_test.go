@@ -9,7 +9,7 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// TestLocalhostOfAnotherMachineIsNotBelieved holds what is left of a hello that came from there.
+// TestRemoteLoopbackAddressesAreDropped checks the hello of a peer on another machine.
 func TestLocalhostOfAnotherMachineIsNotBelieved(t *testing.T) {
 	p := &Peers{Self: Hello{From: 1}, Log: slog.New(slog.NewTextHandler(io.Discard, nil))}
 	others := map[raft.NodeID]string{3: "127.0.0.1:3", 4: "10.0.0.4:1"}

@@ -4,5 +4,5 @@ package peers
 
 import "syscall"
 
-// keepUnsentShort does something on Linux alone.
+// limitUnsent does nothing on this platform. See socket_linux.go.
 func keepUnsentShort(_, _ string, _ syscall.RawConn) error { return nil }

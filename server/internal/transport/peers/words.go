@@ -21,7 +21,7 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// inWords says in a few words why there is no connection to a server.
+// describeError returns a short explanation of a connection error, for logs and status output.
 func inWords(err error) string {
 	var closed websocket.CloseError
 	var name *net.DNSError
@@ -64,15 +64,15 @@ func inWords(err error) string {
 	return err.Error()
 }
 
-// refusedDial is the error of a peer that answers a dial with something else than a websocket.
+// upgradeError describes a peer's HTTP response that rejected the websocket upgrade.
 type refusedDial string
 
 func (a refusedDial) Error() string { return "it answers: " + string(a) }
 
-// mostRefusal bounds what is read of such an answer, in bytes.
+// maxErrorBody is how many bytes of an error response handshakeError reads.
 const mostRefusal = 4 << 10
 
-// refusal returns the error that is in such an answer.
+// handshakeError converts the HTTP response to a failed websocket upgrade into an error.
 func refusal(resp *http.Response) error {
 	if resp.StatusCode == http.StatusUnauthorized {
 		if hmacauth.Offered(resp.Header) == "" {
@@ -81,11 +81,13 @@ func refusal(resp *http.Response) error {
 		return errSecret
 	}
 	var b wire.ErrorBody
-	text, _ := io.ReadAll(io.LimitReader(resp.Body, mostRefusal)) // without it the status is told
+	// on error, report only the status
+	text, _ := io.ReadAll(io.LimitReader(resp.Body, mostRefusal))
 	switch {
 	case json.Unmarshal(text, &b) == nil && b.Error != "":
 		return refusedDial(b.Error)
-	case bytes.Contains(text, []byte("HTTPS server")): // so net/http answers on such a port
+	// net/http's reply to plain HTTP on a TLS port
+	case bytes.Contains(text, []byte("HTTPS server")):
 		return refusedDial("it uses TLS, and this server does not")
 	}
 	return refusedDial(resp.Status + ", so it may not be a Raftarium server")

@@ -1,5 +1,6 @@
-// Package respond writes the answers to HTTP requests: values, and problems, which say in one
-// sentence why a request did not succeed.
+// Package respond writes the responses of the HTTP API: JSON values, raw bytes and errors. An API
+// error is a Problem, which carries the HTTP status and tells the client whether the request may
+// have taken effect and whether to retry.
 package respond
 
 import (
@@ -14,39 +15,40 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// Problem describes why a request did not succeed: an HTTP status and one sentence.
+// Problem is an API error, with an HTTP status and a one-sentence message.
 type Problem struct {
 	Status  int
 	Text    string
-	Outcome raft.Outcome // OutcomeUnknown when it may yet happen; else it will never happen
-	Why     raft.Reason  // the core's reason, where there is one
-	Code    string       // replaces the name of Why in the JSON, such as wire.WhySessionExpired
-	Leader  raft.NodeID  // who leads, as far as the server knows; 0 for nobody
-	Retry   bool         // it may succeed in a moment
-	// Index and Term belong to a read that found nothing, and Pos is the byte position there in the
-	// ledger; otherwise they are 0. If that part is no longer kept they belong to the first entry
-	// that is.
+	Outcome raft.Outcome // OutcomeUnknown if the request may still take effect
+	Why     raft.Reason  // the Raft core's reason, if any
+	Code    string       // overrides Why in the JSON, as with wire.WhySessionExpired
+	Leader  raft.NodeID  // the leader known to this server, or 0
+	Retry   bool         // the same request may succeed shortly
+	// Index, Term and Pos (the byte offset in the ledger) give the log position at which a read
+	// found nothing. If the requested data was compacted, they refer to the first retained entry.
+	// Otherwise they are 0.
 	Index raft.Index
 	Term  raft.Term
 	Pos   uint64
-	Allow string // of 405: the methods that the path takes, as the header of that name has them
-	// Present is what a key has whose condition did not hold (status 412).
+	Allow string // value of the Allow header, for status 405
+	// Present is the key's current value. It is set when a conditional write fails with status 412.
 	Present *wire.KeyValue
 }
 
 // Error implements error.
 func (p *Problem) Error() string { return p.Text }
 
-// BadRequest is the problem of a request that is malformed.
+// BadRequest returns a status 400 error for a malformed request.
 func BadRequest(text string) *Problem { return &Problem{Status: http.StatusBadRequest, Text: text} }
 
-// NotAllowed is the problem of a request whose method is not among those for a path, or for keys.
+// NotAllowed returns a status 405 error. what names the resource, and allowed lists its methods.
 func NotAllowed(r *http.Request, what, allowed string) *Problem {
 	return &Problem{Status: http.StatusMethodNotAllowed, Allow: allowed, Text: Quote(r.Method) +
 		" is not allowed for " + what + "; use " + allowed}
 }
 
-// ProblemOf returns the Problem that an error wraps, or a new one for any other error.
+// ProblemOf returns the Problem that err wraps. Other errors become status 500, or status 413 if
+// the request body was too large.
 func ProblemOf(err error) *Problem {
 	var p *Problem
 	if errors.As(err, &p) {
@@ -61,7 +63,7 @@ func ProblemOf(err error) *Problem {
 	return &Problem{Status: http.StatusInternalServerError, Text: err.Error()}
 }
 
-// ErrorBody returns what an answer says of a problem.
+// ErrorBody returns the JSON body of the error response for p.
 func ErrorBody(p *Problem) wire.ErrorBody {
 	b := wire.ErrorBody{Error: p.Text, Outcome: raft.OutcomeRefused.String(), Why: p.Why.Name(),
 		Leader: p.Leader, Present: p.Present}
@@ -74,7 +76,7 @@ func ErrorBody(p *Problem) wire.ErrorBody {
 	return b
 }
 
-// WriteProblem answers with a problem.
+// WriteProblem writes p as an HTTP error response.
 func WriteProblem(w http.ResponseWriter, p *Problem) {
 	if p.Retry {
 		w.Header().Set("Retry-After", "1")
@@ -91,7 +93,7 @@ func WriteProblem(w http.ResponseWriter, p *Problem) {
 	WriteJSON(w, p.Status, ErrorBody(p))
 }
 
-// Refused is the problem of a request that the core refused and that may be made again.
+// Refused returns a retryable status 503 error for a request that the Raft core rejected.
 func Refused(why raft.Reason, leader raft.NodeID) *Problem {
 	text := why.String()
 	switch {
@@ -106,30 +108,31 @@ func Refused(why raft.Reason, leader raft.NodeID) *Problem {
 		Leader: leader, Retry: true, Text: text}
 }
 
-// Stopping is the problem of a request to a server that is shutting down.
+// Stopping returns the error for a request that arrives while the server is shutting down.
 func Stopping() *Problem { return Refused(raft.WhyStopping, 0) }
 
-// TooLarge is the problem of something that has more bytes than are allowed.
+// TooLarge returns a status 413 error for a key, value or body whose size exceeds limit bytes.
 func TooLarge(what string, is, most int) *Problem {
 	return &Problem{Status: http.StatusRequestEntityTooLarge, Why: raft.WhyTooLarge,
 		Text: what + " has " + strconv.Itoa(is) + " bytes; at most " + strconv.Itoa(most) +
 			" are allowed"}
 }
 
-// Quote returns a text that came from outside in quotes, with at most as many bytes as Clip leaves.
+// Quote truncates untrusted text and puts it in quotes, for use in an error message.
 func Quote(s string) string { return `"` + Clip(s) + `"` }
 
-// Clip returns at most the first 100 bytes of a text.
+// Truncate returns at most the first 100 bytes of s, as valid UTF-8.
 func Clip(s string) string {
 	const most = 100
 	return strings.ToValidUTF8(s[:min(len(s), most)], "")
 }
 
-// WriteJSON answers with a value. What cannot be written any more is the client's loss.
+// WriteJSON writes v as a JSON response. It ignores write errors, which mean that the client has
+// disconnected.
 func WriteJSON(w http.ResponseWriter, status int, v any) {
 	var b bytes.Buffer
 	e := json.NewEncoder(&b)
-	e.SetEscapeHTML(false) // no browser takes it for a page, and people read it
+	e.SetEscapeHTML(false) // safe with nosniff, and easier to read
 	if e.Encode(v) != nil {
 		status = http.StatusInternalServerError
 		b.Reset()
@@ -142,15 +145,15 @@ func WriteJSON(w http.ResponseWriter, status int, v any) {
 	_, _ = w.Write(b.Bytes())
 }
 
-// PutPlace sets the headers with the index and the term of an entry.
+// SetIndexHeaders sets the response headers that carry the index and term of a log entry.
 func PutPlace(w http.ResponseWriter, i raft.Index, t raft.Term) {
 	w.Header().Set(wire.HeaderIndex, strconv.FormatUint(uint64(i), 10))
-	if t != 0 { // of what is gone nobody knows it
+	if t != 0 { // the term of a compacted entry is unknown
 		w.Header().Set(wire.HeaderTerm, strconv.FormatUint(uint64(t), 10))
 	}
 }
 
-// WriteBody answers with bytes, which a browser never takes for a page.
+// WriteBody writes b as a binary response, with headers that stop browsers from rendering it.
 func WriteBody(w http.ResponseWriter, b []byte) {
 	h := w.Header()
 	h.Set("Content-Type", "application/octet-stream")
@@ -158,10 +161,10 @@ func WriteBody(w http.ResponseWriter, b []byte) {
 	h.Set("Cache-Control", "no-store")
 	h.Set("Content-Length", strconv.Itoa(len(b)))
 	w.WriteHeader(http.StatusOK)
-	_, _ = w.Write(b) // what cannot be written any more is the client's loss
+	_, _ = w.Write(b) // an error means that the client has disconnected
 }
 
-// ReadProblem returns the problem with which another server has answered; nil if body is none.
+// ReadProblem decodes another server's error response. It returns nil if body is not an API error.
 func ReadProblem(r *http.Response, body []byte) *Problem {
 	var b wire.ErrorBody
 	if json.Unmarshal(body, &b) != nil || b.Error == "" {

@@ -9,8 +9,8 @@ import (
 	"github.com/coder/websocket"
 )
 
-// Dial opens a websocket that is watched by heart. A frame leaves it with one system call, unless
-// it is longer than wholeFrame.
+// Dial opens a websocket and reports its pings and pongs to keepalive. Each frame of up to
+// coalesceLimit bytes is written with a single system call.
 func Dial(ctx context.Context, client *http.Client, url string, head http.Header,
 	heart *Heart) (*websocket.Conn, *http.Response, error) {
 	joining := *client
@@ -19,7 +19,7 @@ func Dial(ctx context.Context, client *http.Client, url string, head http.Header
 		OnPingReceived: heart.OnPing, OnPongReceived: heart.OnPong})
 }
 
-// joiner is a transport whose websockets are written through frames.
+// coalescingTransport wraps each upgraded connection in a frameWriter.
 type joiner struct{ http.RoundTripper }
 
 // RoundTrip implements http.RoundTripper.
@@ -37,15 +37,16 @@ func (j joiner) RoundTrip(r *http.Request) (*http.Response, error) {
 	return resp, err
 }
 
-// wholeFrame is how many bytes of a frame are gathered before they are written.
+// coalesceLimit is how many bytes of an incomplete frame are buffered before they are written.
 const wholeFrame = 64 << 10
 
-// frames joins what is written to a connection into whole frames. The library writes frames that it
-// masks in pieces of 4 KiB, and each piece would wake the other end.
+// frameWriter buffers writes until it has a complete websocket frame. The websocket library writes
+// masked frames in 4 KiB pieces, and each piece would otherwise cost a system call and wake the
+// receiver.
 type frames struct {
 	io.ReadWriteCloser
-	held []byte // that were not written yet
-	next int    // where in held the next frame begins, which may be behind its end
+	held []byte // bytes not yet written
+	next int    // offset of the next frame header; may exceed len(buf)
 }
 
 // Write implements io.Writer.
@@ -54,7 +55,7 @@ func (f *frames) Write(b []byte) (int, error) {
 	for f.next < len(f.held) {
 		size := frameSize(f.held[f.next:])
 		if size == 0 {
-			return len(b), nil // the rest of the header follows
+			return len(b), nil // the frame header is incomplete
 		}
 		f.next += size
 	}
@@ -69,8 +70,8 @@ func (f *frames) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// frameSize returns the length of a masked frame with its header (RFC 6455, section 5.2), or 0 if b
-// does not have all of the length.
+// frameSize returns the length of a masked frame including its header (RFC 6455, section 5.2). It
+// returns 0 if b is too short to contain the length field.
 func frameSize(b []byte) int {
 	const mask = 4
 	switch {

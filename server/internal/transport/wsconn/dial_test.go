@@ -12,8 +12,8 @@ import (
 	"github.com/coder/websocket"
 )
 
-// TestAFrameLeavesWithOneWrite sends messages with each form of a frame's length, and one that is
-// longer than what is gathered.
+// TestAFrameLeavesWithOneWrite sends a message for each encoding of the frame length, and one that
+// exceeds coalesceLimit.
 func TestAFrameLeavesWithOneWrite(t *testing.T) {
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		conn, err := websocket.Accept(w, r, nil)
@@ -22,7 +22,7 @@ func TestAFrameLeavesWithOneWrite(t *testing.T) {
 			return
 		}
 		conn.SetReadLimit(-1)
-		for { // it returns each message
+		for { // echo each message
 			kind, b, err := conn.Read(context.Background())
 			if err != nil {
 				return

@@ -1,6 +1,8 @@
-// Package wsconn accepts websockets, and closes those whose other end no longer answers: a cable
-// was pulled, a machine lost power, a firewall forgot the connection. TCP alone notices that after
-// minutes.
+// Package wsconn dials and accepts websockets, and detects dead connections with pings.
+//
+// When a cable is pulled, a machine loses power or a firewall drops its state, TCP takes minutes to
+// report an error. A Keepalive closes such a connection within seconds. Sockets tracks a server's
+// websockets, so that all of them are closed at shutdown.
 package wsconn
 
 import (
@@ -15,43 +17,44 @@ import (
 	"github.com/coder/websocket"
 )
 
-// Every is the pause between two pings.
+// PingInterval is the time between two pings.
 const Every = time.Second
 
-// How many pings in a row may go without any sign of the other end. A pong comes after all data
-// that was sent before its ping, so an end of which only pongs are heard has more time while more
-// than so many bytes are on their way.
+// These constants set how many ping intervals may pass with no traffic from the remote end. A ping
+// queues after any data sent before it, which delays its pong. So if pongs are the only traffic
+// from the remote end, a sender applies the higher limit while largeBacklog bytes or more are in
+// flight.
 const (
 	few  = 3
 	many = 10
 	much = 256 << 10
 )
 
-// pingTime bounds the waiting for one pong. It is the time after which the library gives up anyway.
+// pingTimeout limits the wait for one pong. It matches the websocket library's own timeout.
 const pingTime = 5 * time.Second
 
-// textTime is how long an other end may read nothing while the connection is full of data.
+// beatTimeout limits how long writing a heartbeat text frame may block on a full connection.
 const textTime = 10 * time.Second
 
-// ErrSilent is the error of a connection that was given up because nothing came back any more.
+// ErrPingTimeout means that a connection was closed because the remote end stopped responding.
 var ErrSilent = errors.New("no answer to pings: the network or the server at the other end is down")
 
-// Heart watches one websocket from one of its ends. Its OnPing and OnPong belong into the options
-// with which the websocket is dialled or accepted, and the websocket must be read from.
+// Keepalive detects that the remote end of a websocket is dead. Its OnPing and OnPong methods must
+// be set in the dial or accept options, and some goroutine must be reading from the websocket.
 //
-// Where both ends have one, their pings are enough, and no pong has to find its way past the data
-// of a slow connection.
+// If both ends use a Keepalive, each counts the other's pings as evidence of life. Liveness then
+// does not depend on pongs, which can queue after data on a slow connection.
 type Heart struct {
 	role   role
 	every  time.Duration
-	texts  bool          // the other end wants texts beside the pings
-	signs  atomic.Uint64 // what was noticed of the other end
-	sent   atomic.Int64  // bytes since the last sign
-	pinged atomic.Bool   // the other end pings too
-	busy   atomic.Bool   // nothing is read just now, by our own fault
+	texts  bool          // also send empty text frames; see Page
+	signs  atomic.Uint64 // counts pings, pongs and reads from the remote end
+	sent   atomic.Int64  // bytes sent since the last activity
+	pinged atomic.Bool   // the remote end has sent a ping
+	busy   atomic.Bool   // the local reader is blocked; see Busy
 }
 
-// role says on which end of which connection a Heart is.
+// role selects a Keepalive's policy for its end of the connection.
 type role uint8
 
 const (
@@ -61,54 +64,56 @@ const (
 	listener
 )
 
-// Sender makes the Heart of an end that dials and then sends much. It gives up a dead connection
-// after about three seconds, as messages wait for the next one.
+// ForSender returns a Keepalive for the end that dials and sends most of the data. It closes a dead
+// connection after about three seconds, because queued messages are waiting for a new connection.
 func Sender() *Heart { return &Heart{role: sender, every: Every} }
 
-// Receiver makes the Heart of an end that reads from a Sender. It never gives up one that does not
-// ping: that is a sender of an older version, whose pongs could be held up by its data.
+// ForReceiver returns a Keepalive for the end that reads from a ForSender connection. It never
+// times out a sender that does not ping. Such a sender is an older version, whose pongs may be
+// delayed by its own data.
 func Receiver() *Heart { return &Heart{role: receiver, every: Every} }
 
-// Server makes the Heart of an end that is dialled and then sends much, to a program that only
-// answers pings. Nothing waits for the end of such a connection, so it has more time.
+// ForServer returns a Keepalive for the end that accepts the connection and sends most of the data,
+// to a client that only responds to pings. Nothing waits for a reconnect, so it uses the longer
+// timeout.
 func Server() *Heart { return &Heart{role: server, every: Every} }
 
-// Listener makes the Heart of an end that sends much to one that pings and may read slowly. It
-// sends no pings: they would wait for room, and the library allows that for 5 seconds only.
+// ForStream returns a Keepalive for the end that streams data to a client that pings but may read
+// slowly. It sends no pings itself, because the websocket library closes the connection if a ping
+// is blocked for 5 seconds.
 func Listener() *Heart { return &Heart{role: listener, every: Every} }
 
-// Page makes the Heart of a server for the websocket that a page asks for by r. Scripts see no
-// pings, so a page that has ?beats in its address gets an empty text each second and knows by that
-// whether its connection lives (static/connection/dead-socket.js). Other pages, and older ones, get
-// none.
+// Page returns a server's Keepalive for a browser's websocket request r. JavaScript cannot observe
+// pings. If the URL has the "beats" parameter, the server therefore also sends an empty text frame
+// every second, which lets the page detect a dead connection (static/connection/dead-socket.js).
 func Page(r *http.Request) *Heart {
 	h := Server()
 	h.texts = r.URL.Query().Has("beats")
 	return h
 }
 
-// OnPing is for websocket.DialOptions.OnPingReceived and its like in websocket.AcceptOptions. A
-// sender's own pings are its answer: a pong would have to wait for the data that is being written,
-// and the library closes the connection when that takes long.
+// OnPing implements the OnPingReceived callback of the websocket options, and reports whether to
+// reply with a pong. A sender does not reply, and relies on its own pings instead. Its pong would
+// queue after the data being written, and the library closes the connection if that takes too long.
 func (h *Heart) OnPing(context.Context, []byte) bool {
 	h.pinged.Store(true)
 	h.Sign()
 	return h.role != sender
 }
 
-// OnPong is for websocket.DialOptions.OnPongReceived and its like in websocket.AcceptOptions.
+// OnPong implements the OnPongReceived callback of the websocket options.
 func (h *Heart) OnPong(context.Context, []byte) { h.Sign() }
 
-// Sign tells that something came from the other end.
+// MarkAlive records that traffic has arrived from the remote end.
 func (h *Heart) Sign() {
 	h.signs.Add(1)
 	h.sent.Store(0)
 }
 
-// Sent tells how many bytes of data are sent to the other end.
+// Sent records that data is being sent to the remote end.
 func (h *Heart) Sent(bytes int) { h.sent.Add(int64(bytes)) }
 
-// Reader returns what r gives, and takes each piece for a sign.
+// Reader wraps r so that every read counts as traffic from the remote end.
 func (h *Heart) Reader(r io.Reader) io.Reader { return reader{r, h} }
 
 type reader struct {
@@ -133,11 +138,12 @@ func Sleep(ctx context.Context, d time.Duration) bool {
 	return ctx.Err() == nil
 }
 
-// Busy says whether reading waits for something else than the other end.
+// Busy suspends the timeout while the local reader is blocked on other work, and so cannot observe
+// traffic from the remote end.
 func (h *Heart) Busy(busy bool) { h.busy.Store(busy) }
 
-// Watch pings the other end each second, until ctx ends or nothing has come from there for too
-// long. Then it closes the websocket, which its reader notices, and returns true.
+// Watch pings the remote end every second. If no traffic arrives for too long, it closes the
+// websocket and returns true. It returns false when ctx is canceled.
 func (h *Heart) Watch(ctx context.Context, conn *websocket.Conn) bool {
 	ctx, cancel := context.WithCancel(ctx)
 	var pings sync.WaitGroup
@@ -145,11 +151,11 @@ func (h *Heart) Watch(ctx context.Context, conn *websocket.Conn) bool {
 	defer cancel()
 	t := time.NewTicker(h.every)
 	defer t.Stop()
-	if h.role == sender { // so that the receiver knows at once that it may ping
+	if h.role == sender { // an early ping shows the receiver that this sender supports pings
 		pings.Go(func() { ping(ctx, conn) })
 	}
-	// Ticks are counted, and no time is taken: so a process that was stopped for a while does not
-	// hold the others for dead when it goes on.
+	// Count ticks instead of elapsed time. Otherwise a process that was suspended would declare all
+	// of its connections dead as soon as it resumed.
 	for seen, quiet := h.signs.Load(), 0; quiet < h.most(); quiet++ {
 		select {
 		case <-t.C:
@@ -166,11 +172,11 @@ func (h *Heart) Watch(ctx context.Context, conn *websocket.Conn) bool {
 			pings.Go(func() { text(ctx, conn) })
 		}
 	}
-	_ = conn.CloseNow() // its reader gets an error
+	_ = conn.CloseNow() // unblocks the reader
 	return true
 }
 
-// most returns how many pings may go without a sign.
+// maxMissed returns how many ping intervals may pass without traffic.
 func (h *Heart) most() int {
 	if h.role == sender && (h.pinged.Load() || h.sent.Load() < much) {
 		return few
@@ -178,7 +184,7 @@ func (h *Heart) most() int {
 	return many
 }
 
-// patient reports whether silence means nothing.
+// timeoutSuspended reports whether a lack of traffic is expected, and so must not cause a timeout.
 func (h *Heart) patient() bool {
 	return h.busy.Load() || (h.role == receiver || h.role == listener) && !h.pinged.Load()
 }
@@ -186,7 +192,7 @@ func (h *Heart) patient() bool {
 func ping(ctx context.Context, conn *websocket.Conn) {
 	ctx, cancel := context.WithTimeout(ctx, pingTime)
 	defer cancel()
-	_ = conn.Ping(ctx) // what counts are the signs
+	_ = conn.Ping(ctx) // a pong is recorded by OnPong
 }
 
 func text(ctx context.Context, conn *websocket.Conn) {

@@ -13,12 +13,13 @@ import (
 
 const (
 	patience = 20 * time.Second
-	quick    = 250 * time.Millisecond // a busy machine must not look dead
+	quick    = 250 * time.Millisecond // long enough to avoid false timeouts on a loaded machine
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// pair returns both ends of a websocket. No ping is answered until a test reads from them.
+// pair returns both ends of a websocket. An end responds to pings only while the test reads from
+// it.
 func pair(t *testing.T, dials, accepts *Heart) (dialled, accepted *websocket.Conn) {
 	dials.every, accepts.every = quick, quick
 	conns, over := make(chan *websocket.Conn, 1), make(chan struct{})
@@ -55,7 +56,7 @@ func read(conn *websocket.Conn) (over chan struct{}) {
 	return over
 }
 
-// await waits until n further signs have come.
+// await waits until h has recorded n more pings, pongs or reads.
 func await(t *testing.T, h *Heart, n uint64) {
 	t.Helper()
 	end := time.Now().Add(patience)
@@ -78,7 +79,8 @@ func TestWhoIsNotHeardIsLetGo(t *testing.T) {
 	}
 }
 
-// TestPongsAreEnough holds that a program which knows nothing of this package is kept.
+// TestPongsAreEnough checks that a remote end without a Keepalive stays connected as long as it
+// responds to pings.
 func TestPongsAreEnough(t *testing.T) {
 	t.Parallel()
 	h := Sender()
@@ -97,14 +99,14 @@ func TestPongsAreEnough(t *testing.T) {
 	<-its
 }
 
-// TestPingsOfTheReceiverAreEnough holds that a sender keeps a receiver that has much to read before
-// it comes to the next ping.
+// TestPingsOfTheReceiverAreEnough checks that a sender does not time out a receiver that pings but
+// is too far behind in reading to send pongs.
 func TestPingsOfTheReceiverAreEnough(t *testing.T) {
 	t.Parallel()
 	h, receiver := Sender(), Receiver()
 	conn, other := pair(t, h, receiver)
 	receiver.Busy(true)
-	receiver.pinged.Store(true) // which it has read, and reads nothing more
+	receiver.pinged.Store(true) // simulate a receiver that read one ping and then stalled
 	mine := read(conn)
 	ctx, stop := context.WithCancel(context.Background())
 	dead := make(chan bool, 2)

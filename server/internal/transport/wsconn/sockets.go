@@ -8,26 +8,26 @@ import (
 	"github.com/coder/websocket"
 )
 
-// Sockets are the websockets of a server. All of them end with it.
+// Sockets tracks a server's websockets and their goroutines, so that Close can stop them all.
 type Sockets struct {
-	Live context.Context // ends when they must
+	Live context.Context // canceled by Close
 	end  context.CancelFunc
 	sync.WaitGroup
 }
 
-// NewSockets returns a server's websockets, of which none is there yet.
+// NewSockets returns an empty set of websockets.
 func NewSockets() *Sockets {
 	s := &Sockets{}
 	s.Live, s.end = context.WithCancel(context.Background())
 	return s
 }
 
-// Accept makes a websocket of a request, with a bound on the frames that it may receive, in bytes.
-// It returns nil if that fails, and the client has got the reason. The websocket also ends when
-// heart gives up the other end; done must be called at its end.
+// Accept upgrades a request to a websocket that accepts messages of up to readLimit bytes. If the
+// upgrade fails, Accept writes an error response and returns nil. The websocket is closed when
+// keepalive times out. The caller must call done when it has finished with the connection.
 func (s *Sockets) Accept(w http.ResponseWriter, r *http.Request, most int64,
 	heart *Heart) (conn *websocket.Conn, done func()) {
-	// The guard has checked the origin, by rules of its own.
+	// Skip the library's origin check, because authz.Guard has already checked the origin.
 	conn, err := websocket.Accept(w, r, &websocket.AcceptOptions{InsecureSkipVerify: true,
 		OnPingReceived: heart.OnPing, OnPongReceived: heart.OnPong})
 	if err != nil {
@@ -41,12 +41,12 @@ func (s *Sockets) Accept(w http.ResponseWriter, r *http.Request, most int64,
 	return conn, func() {
 		stop()
 		over()
-		_ = conn.CloseNow() // mostly it is closed already
+		_ = conn.CloseNow() // usually closed already
 		s.Done()
 	}
 }
 
-// Close ends all websockets and waits for their goroutines.
+// Close closes all websockets and waits for their goroutines to exit.
 func (s *Sockets) Close() {
 	s.end()
 	s.Wait()

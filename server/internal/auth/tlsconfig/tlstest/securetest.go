@@ -1,4 +1,4 @@
-// Package tlstest creates certificates with chosen defects, for tests.
+// Package tlstest creates TLS certificates for tests, including expired and otherwise invalid ones.
 package tlstest
 
 import (
@@ -27,20 +27,20 @@ type Cert struct {
 // Option changes a certificate before it is signed.
 type Option func(*x509.Certificate)
 
-// Valid sets the validity, relative to now.
+// Valid sets the certificate's validity period, relative to the current time.
 func Valid(from, until time.Duration) Option {
 	return func(c *x509.Certificate) {
 		c.NotBefore, c.NotAfter = time.Now().Add(from), time.Now().Add(until)
 	}
 }
 
-// ServerOnly leaves out clientAuth, as public authorities do.
+// ServerOnly removes the clientAuth key usage, as public CAs do.
 func ServerOnly(c *x509.Certificate) { c.ExtKeyUsage = c.ExtKeyUsage[:1] }
 
-// Nameless leaves only the common name.
+// Nameless removes the subject alternative names, leaving only the common name.
 func Nameless(c *x509.Certificate) { c.IPAddresses = nil }
 
-// Authority creates a self-signed authority that is valid for a year.
+// Authority creates a self-signed CA that is valid for a year.
 func Authority(t testing.TB, options ...Option) *Cert {
 	t.Helper()
 	return create(t, &x509.Certificate{Subject: pkix.Name{CommonName: "Test authority"}, IsCA: true,

@@ -1,5 +1,5 @@
-// Package historyfile keeps the important events of a server in its data directory. Programs that
-// only show theirs need no store, so it is a package of its own.
+// Package historyfile persists a history.Ring in a server's data directory. It is separate from
+// package history so that programs that only stream events need not import the store.
 package historyfile
 
 import (
@@ -11,36 +11,36 @@ import (
 	"github.com/raftarium/raftarium/store"
 )
 
-// fileName is a file in the data directory with the events of a server, a line of JSON for each. It
-// may be removed.
+// fileName is the file in the data directory that stores the event history, as one JSON line per
+// event. The file is safe to delete.
 const fileName = "past"
 
-// File keeps a ring in a data directory.
+// File loads and saves a history.Ring in a data directory.
 type File struct {
 	Ring *history.Ring
 	FS   store.FS
 	Dir  string
 }
 
-// Recall puts what was kept into the ring. The error says why nothing could be read.
+// Load merges the saved events into the ring.
 func (f *File) Recall() error {
 	text, err := metafile.Read(f.FS, filepath.Join(f.Dir, fileName), history.MostBytes)
 	if err != nil {
 		return fmt.Errorf("reading %s: %w", filepath.Join(f.Dir, fileName), err)
 	}
 	f.Ring.Merge(history.Decode(text))
-	f.Ring.Unsaved() // it is there
+	f.Ring.Unsaved() // clear the dirty flag, since these events are already on disk
 	return nil
 }
 
-// Keep writes the ring if there are new events.
+// Save writes the ring to disk if it has new events.
 func (f *File) Keep() error {
 	text, news := f.Ring.Unsaved()
 	if !news {
 		return nil
 	}
 	if err := metafile.Replace(f.FS, filepath.Join(f.Dir, fileName), text); err != nil {
-		f.Ring.NotSaved() // the next time may do better
+		f.Ring.NotSaved() // retry on the next call
 		return fmt.Errorf("writing %s: %w", filepath.Join(f.Dir, fileName), err)
 	}
 	return nil

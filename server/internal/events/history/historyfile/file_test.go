@@ -17,7 +17,7 @@ func all(r *history.Ring) []history.Event {
 	return events
 }
 
-// counted counts the files that are made.
+// counted is a file system that counts calls to Create.
 type counted struct {
 	store.FS
 	made int
@@ -49,7 +49,7 @@ func TestOnlyNewEventsAreWritten(t *testing.T) {
 	tell(asks)
 	for range 100 {
 		keep()
-		tell(asks) // and a server at rest does not even that
+		tell(asks) // a repeated pre-vote must not cause another write
 		tell(trace.Saved{Write: 1})
 	}
 	if disk.made != 1 {
