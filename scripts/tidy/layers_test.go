@@ -89,6 +89,7 @@ server/internal/node/groups : raft raft/host raft/machine store server/wire serv
 server               : raft raft/host raft/textfile raft/trace raft/machine store server/internal/auth/hmacauth server/internal/auth/tlsconfig server/internal/transport/address server/internal/transport/respond server/internal/node/api server/internal/node/catalog server/internal/transport/wsconn server/internal/auth/authz server/internal/node/loop server/internal/node/metrics server/internal/transport/peers server/internal/events/stream server/wire server/internal/transport/connlimit server/internal/auth/credential server/internal/node/groups
 server/hub           : raft raft/trace raft/world raft/check server server/internal/events/timeseries server/internal/events/history server/internal/auth/hmacauth server/internal/auth/tlsconfig server/internal/transport/wsconn server/wire
 server/internal/web/pagebuild : static
+server/internal/foreign :
 server/internal/foreign/probe : server/internal/admin/hints
 server/internal/foreign/probe/probetest :
 server/internal/foreign/etcd : server/internal/foreign/probe server/internal/admin/hints

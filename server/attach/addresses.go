@@ -13,19 +13,20 @@ import (
 	"github.com/raftarium/raftarium/server/internal/transport/address"
 )
 
-// addresses knows where members may be asked. The operator has named URLs. Members announce others,
-// which anybody who can change the cluster has written: of these only those on a host that the
-// operator has named are used.
+// addresses decides at which URLs members may be polled. URLs from the command line are always
+// allowed. URLs that members advertise can be set by anyone who can reconfigure the cluster, so
+// they are used only if their host also appears on the command line.
 type addresses struct {
-	named    []string           // URLs
-	mapped   map[string]string  // URLs by the name or the ID of a member
-	heard    map[etcd.ID]string // the named URL at which only this member has responded
-	shared   map[string]bool    // the URLs that several members announce
-	allHosts bool               // announced URLs are used on any host
+	named     []string           // URLs from the command line
+	mapped    map[string]string  // URLs from --member, by member name or ID
+	responded map[etcd.ID]string // the command-line URL at which only this member has responded
+	shared    map[string]bool    // URLs that several members advertise
+	allHosts  bool               // allow advertised URLs on any host
 }
 
-// ReadURL reads the address of an etcd as a person writes it: http://10.0.0.1:2379, 10.0.0.1:2379
-// or a port of this machine. secure means that https is meant where nothing is said.
+// ReadURL parses and normalizes an etcd address that a user typed: a URL (http://10.0.0.1:2379), a
+// host and port (10.0.0.1:2379), or a port on localhost. If the address has no scheme, secure
+// selects https.
 func ReadURL(written string, secure bool) (string, error) {
 	text := strings.TrimSpace(written)
 	if text != "" && strings.Trim(text, "0123456789") == "" {
@@ -74,13 +75,13 @@ func (c *Config) ReadURL(written string, secure bool) (string, error) {
 	return at, nil
 }
 
-// of returns the URL of a member's own, or "" if none may be polled. In that case others are the
-// URLs of its own that it announces.
-func (a *addresses) of(m *etcd.Member) (at string, others []string) {
+// urlFor returns the URL at which to poll a member. If no URL is allowed, it returns "" and the
+// disallowed URLs that only this member advertises.
+func (a *addresses) urlFor(m *etcd.Member) (at string, others []string) {
 	if at := a.mappedURL(m); at != "" {
 		return at, nil
 	}
-	if at := a.heard[m.ID]; at != "" && !a.shared[at] {
+	if at := a.responded[m.ID]; at != "" && !a.shared[at] {
 		return at, nil
 	}
 	for _, announced := range m.Clients {
@@ -104,8 +105,8 @@ func (a *addresses) mappedURL(m *etcd.Member) string {
 	return a.mapped[m.ID.String()]
 }
 
-// identifies reports whether a URL is known to be that of one member: --member maps a member to it,
-// or exactly one member announces it.
+// identifies reports whether a URL is known to belong to a single member, because --member maps a
+// member to it or because exactly one member advertises it.
 func (a *addresses) identifies(at string, members []etcd.Member) bool {
 	return !a.shared[at] && slices.ContainsFunc(members, func(m etcd.Member) bool {
 		return a.mappedURL(&m) == at || slices.Contains(m.Clients, at)
@@ -129,8 +130,8 @@ func checkMembers(mapped map[string]string, names, ids []string) error {
 	return errors.Join(errs...)
 }
 
-// allows reports whether the operator has named the host of a URL. All names of this very machine
-// are one host.
+// allows reports whether the host of a URL appears on the command line, or all hosts are allowed.
+// All loopback names count as the same host.
 func (a *addresses) allows(at string) bool {
 	host := hostOf(at)
 	return a.allHosts || slices.ContainsFunc(a.named, func(named string) bool {

@@ -11,7 +11,7 @@ func TestAddressesAreReadAsPeopleWriteThem(t *testing.T) {
 	for _, test := range []struct {
 		written string
 		secure  bool
-		want    string // an error if it has a space
+		want    string // the expected URL, or part of the error if it contains a space
 	}{
 		{"http://127.0.0.1:2379", false, "http://127.0.0.1:2379"},
 		{" HTTPS://etcd.example:2379/ ", false, "https://etcd.example:2379"},
@@ -34,9 +34,9 @@ func TestAddressesAreReadAsPeopleWriteThem(t *testing.T) {
 	}
 }
 
-// TestMembersCannotSendUsElsewhere shows which of the URLs that members announce are asked.
+// TestMembersCannotSendUsElsewhere checks which of the URLs that members advertise are polled.
 func TestMembersCannotSendUsElsewhere(t *testing.T) {
-	a := addresses{named: []string{"http://10.0.0.1:2379"}, heard: map[etcd.ID]string{
+	a := addresses{named: []string{"http://10.0.0.1:2379"}, responded: map[etcd.ID]string{
 		5: "http://10.0.0.1:2379"}, mapped: map[string]string{"infra4": "http://127.0.0.1:12379"}}
 	near := addresses{named: []string{"http://127.0.0.1:2379"}}
 	for _, test := range []struct {
@@ -56,7 +56,7 @@ func TestMembersCannotSendUsElsewhere(t *testing.T) {
 		{near, "infra1", 1, "http://localhost:3379", "http://localhost:3379"},
 		{near, "infra2", 2, "http://elsewhere.example:2379", ""},
 	} {
-		at, others := test.by.of(&etcd.Member{ID: test.id, Name: test.name,
+		at, others := test.by.urlFor(&etcd.Member{ID: test.id, Name: test.name,
 			Clients: []string{test.announced}})
 		if at != test.want || at == "" && (len(others) != 1 || others[0] != test.announced) {
 			t.Errorf("%s, which announces %s, is asked at %q; want %q (others: %v)", test.name,

@@ -1,6 +1,3 @@
-// Package attach shows a running cluster in the page ('raftarium attach'). For etcd, it polls each
-// member a few times a second at its client URL and sends the results to a hub. Nothing is
-// installed on the members, and no keys are written.
 package attach
 
 import (
@@ -18,30 +15,29 @@ import (
 	"github.com/raftarium/raftarium/server/internal/foreign/etcd"
 )
 
-// How often members are asked, and how long they may take. Together this costs an etcd less than a
-// hundredth of a processor.
+// Polling intervals and timeouts. At these rates, polling costs etcd less than 1% of a CPU core.
 const (
-	lookEvery    = 250 * time.Millisecond // for the status of the Raft core
-	measureEvery = 2 * time.Second        // for the size of the database, and alarms
-	listEvery    = 3 * time.Second        // for the members
-	lookTime     = time.Second
-	firstTime    = 5 * time.Second // for the first answer of all
-	othersTime   = 300 * time.Millisecond
+	pollInterval   = 250 * time.Millisecond // the Raft status
+	factsInterval  = 2 * time.Second        // the database size and alarms
+	listInterval   = 3 * time.Second        // the member list
+	requestTimeout = time.Second            // for each request
+	contactTimeout = 5 * time.Second        // for the first response when attaching
+	contactGrace   = 300 * time.Millisecond // for the other URLs after the first has responded
 )
 
-// Config says what to look at.
+// Config specifies the cluster to attach to.
 type Config struct {
-	URLs []string // of members, as ReadURL returns them
-	// Fallbacks maps a URL in URLs or Members to the URL that Open uses instead if no known program
-	// responds at the first. Config.ReadURL fills it.
+	URLs []string // client URLs of members, normalized by ReadURL
+	// Fallbacks maps a URL in URLs or Members to an alternative URL, which Open uses if no
+	// supported product responds at the original URL. Config.ReadURL fills it.
 	Fallbacks map[string]string
-	// Members are URLs by the name or the ID of a member, for those that are not reached where they
-	// say.
+	// Members maps a member's name or ID to its URL. It is needed for members that are not
+	// reachable at the URLs that they advertise.
 	Members        map[string]string
 	TLS            *tls.Config
 	User, Password string
-	// AllHosts polls all client URLs that the members of an etcd announce, also on hosts that URLs
-	// does not name.
+	// AllHosts allows polling every client URL that the etcd members advertise, even on hosts that
+	// do not appear in URLs.
 	AllHosts bool
 	// EtcdOnly makes Open fail unless an etcd responds. Set it if the credentials are meant for
 	// etcd.
@@ -49,29 +45,31 @@ type Config struct {
 	// DialTimeout and CommandTimeout are etcdctl's timeouts. The first contact with an etcd may
 	// take their sum, and each poll may take CommandTimeout. Zero selects the defaults.
 	DialTimeout, CommandTimeout time.Duration
-	// Token returns the token for a program that wants one: Consul, Nomad or Vault. It is empty for
-	// none, and Token may be nil.
+	// Token returns the access token for the given product (Consul, Nomad or Vault), or "" if there
+	// is none. Token may be nil.
 	Token func(program string) string
 
-	// Relays stand between the members. With them viewers see the messages, and the operator's own
-	// page may cut links. The cluster closes them. It is found by them, and needs no URLs: Open
-	// waits until one of its members runs.
+	// Relays are proxies for the peer traffic between etcd members. They let the UI show Raft
+	// messages, and let the operator cut links. With relays, URLs may be empty: Open discovers the
+	// cluster through the peer ports, and waits until a member is running. The Cluster closes the
+	// listeners.
 	Relays []Relay
-	// Host runs the processes of the members; nil if they are not ours. The operator's own page may
-	// kill and pause them, and write.
+	// Host controls the members' processes, or is nil if this program did not start them. With a
+	// Host, the operator can kill and pause members and write keys from the UI.
 	Host Host
 
-	// AllowAdmin lets the operator's own page change the leader and the members.
+	// AllowAdmin lets the operator transfer the leadership and change the membership from the UI.
 	AllowAdmin bool
 
 	Build string
 	Log   *slog.Logger
-	// Tell is called with a line of text after each change of the cluster. It may be nil, and must
-	// not block.
+	// Tell is called with a line for the terminal whenever the cluster's state changes. It may be
+	// nil, and must not block.
 	Tell func(line string)
 }
 
-// Cluster is a cluster that is polled from Open until Close. It serves viewers by websocket.
+// Cluster is an attached cluster. It is polled from Open until Close, and streams its events to
+// browser clients over websockets.
 type Cluster struct {
 	cfg   Config
 	etcd  *etcd.Client
@@ -82,26 +80,28 @@ type Cluster struct {
 	cancel context.CancelFunc
 	wait   sync.WaitGroup
 	work   chan func()
-	relays *relays // nil for none
+	relays *relays // nil if no relays are configured
 	writes chan struct{}
 
-	// The rest belongs to the loop.
-	id        etcd.ID // 0 until a member has reported it
-	picture   *picture
+	// The fields below are only accessed by the loop goroutine.
+	id        etcd.ID // the etcd cluster ID; 0 until a member reports it
+	model     *model
 	addresses addresses
 	members   []etcd.Member
-	// listed is false while the member list is not available. Until then, members has the IDs that
-	// responses have mentioned.
-	listed  bool
-	states  map[etcd.ID]*memberState
-	watches map[string]*watch // by URL
-	leader  raft.Term         // the last term whose leader was printed
+	// listed is false until the member list has been read. Until then, members contains only the
+	// IDs that appeared in status responses.
+	listed      bool
+	states      map[etcd.ID]*memberState
+	pollers     map[string]*poller // by URL
+	printedTerm raft.Term          // the last term whose leader was printed
 }
 
-// ServeHTTP shows the cluster to a viewer. It does not check who may connect.
+// ServeHTTP streams the cluster's events to a browser client over a websocket. It does not
+// authenticate the client.
 func (c *Cluster) ServeHTTP(w http.ResponseWriter, r *http.Request) { c.hub.ServeHTTP(w, r) }
 
-// Close disconnects the viewers, and returns after the last request to a member has ended.
+// Close disconnects all browser clients, stops polling and waits for outstanding requests to
+// finish.
 func (c *Cluster) Close() {
 	c.cancel()
 	c.relays.close()
@@ -112,16 +112,16 @@ func (c *Cluster) Close() {
 	}
 }
 
-// Title says what the cluster runs, and how often it is looked at.
+// Title returns a description of the cluster's software and the sampling rate.
 func (c *Cluster) Title() string { return c.title }
 
-// metrics returns the metrics of a member. They do not name their member, so they are not read
-// through a load balancer.
+// metrics fetches a member's /metrics. The response does not identify the member, so metrics are
+// never read through a load balancer.
 func (c *Cluster) metrics(ctx context.Context, m trace.Member) ([]byte, error) {
 	at := make(chan string, 1)
 	c.do(func() {
 		for id, s := range c.states {
-			if w := s.source; c.picture.nodes[id] == m.ID && w != nil && w.detailed.Load() &&
+			if w := s.source; c.model.nodes[id] == m.ID && w != nil && w.detailed.Load() &&
 				!w.balanced() {
 				at <- w.at
 				return
@@ -140,7 +140,7 @@ func (c *Cluster) metrics(ctx context.Context, m trace.Member) ([]byte, error) {
 	}
 }
 
-// do lets the loop run f.
+// do schedules f to run on the loop goroutine. It does not wait for f.
 func (c *Cluster) do(f func()) {
 	select {
 	case c.work <- f:
@@ -148,7 +148,7 @@ func (c *Cluster) do(f func()) {
 	}
 }
 
-// loop owns the picture and what is known of the members.
+// loop is the event loop that owns the cluster's model and member state. It runs until Close.
 func (c *Cluster) loop() {
 	var life <-chan Life
 	if c.cfg.Host != nil {
@@ -159,18 +159,40 @@ func (c *Cluster) loop() {
 		case f := <-c.work:
 			f()
 		case l := <-life:
-			c.live(&l)
-		case <-c.relays.news():
-			c.hub.Found(c.hear(c.relays.take())...)
+			c.handleLife(&l)
+		case <-c.relays.notify():
+			c.hub.Found(c.handleRelayed(c.relays.drain())...)
 		case <-c.ctx.Done():
 			return
 		}
 	}
 }
 
-// say gives people a line.
-func (c *Cluster) say(format string, args ...any) {
+// printf prints a timestamped line to the terminal through Config.Tell.
+func (c *Cluster) printf(format string, args ...any) {
 	if c.cfg.Tell != nil {
 		c.cfg.Tell(time.Now().Format(time.TimeOnly) + " " + fmt.Sprintf(format, args...))
+	}
+}
+
+// every calls f immediately, then once per interval, and also shortly after soon is signalled. A
+// call that takes longer than the interval delays the next call.
+func every(ctx context.Context, interval time.Duration, soon <-chan struct{}, f func()) {
+	t := time.NewTicker(interval)
+	defer t.Stop()
+	for ctx.Err() == nil {
+		began := time.Now()
+		f()
+		select {
+		case <-t.C:
+			continue
+		case <-soon:
+		case <-ctx.Done():
+			return
+		}
+		select {
+		case <-time.After(max(earlyPollDelay, minPollInterval-time.Since(began))):
+		case <-ctx.Done():
+		}
 	}
 }

@@ -19,12 +19,12 @@ import (
 	"github.com/raftarium/raftarium/server/internal/foreign/etcd"
 )
 
-// patience bounds every wait of these tests.
-const patience = 30 * time.Second
+// testTimeout limits every wait in these tests.
+const testTimeout = 30 * time.Second
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// mock answers as the members of an etcd cluster do, with answers that a real one gave.
+// mock is a fake etcd cluster whose responses are modelled on those of a real cluster.
 type mock struct {
 	t       *testing.T
 	servers []*httptest.Server
@@ -32,7 +32,7 @@ type mock struct {
 	mu    sync.Mutex
 	found []etcd.Raft
 	hangs []bool
-	asked []string // changes
+	asked []string // the administrative requests received
 	over  chan struct{}
 }
 
@@ -88,7 +88,7 @@ func (m *mock) answer(i int, w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// status writes what /debug/vars has.
+// status encodes r in the format of etcd's /debug/vars.
 func status(r *etcd.Raft) string {
 	var progress []string
 	for id, g := range r.Progress {
@@ -112,7 +112,7 @@ func (m *mock) members() string {
 	return strings.Join(all, ", ")
 }
 
-// set changes how a member answers.
+// set changes the Raft status that member i reports, and whether it hangs instead of responding.
 func (m *mock) set(i int, hangs bool, r etcd.Raft) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -129,10 +129,10 @@ func begin(t *testing.T, cfg Config) *Cluster {
 	return c
 }
 
-// until waits until viewers see something.
+// until waits until the state that the UI would show satisfies ok.
 func until(t *testing.T, c *Cluster, what string, ok func(*trace.State) bool) {
 	t.Helper()
-	for end := time.Now().Add(patience); !ok(c.hub.State()); time.Sleep(time.Millisecond) {
+	for end := time.Now().Add(testTimeout); !ok(c.hub.State()); time.Sleep(time.Millisecond) {
 		if time.Now().After(end) {
 			t.Fatalf("viewers never see this: %s; they see %+v", what, c.hub.State().Nodes)
 		}
@@ -172,7 +172,7 @@ func notSeen(s *trace.State, id raft.NodeID) bool {
 	return world.NotVisible(&n)
 }
 
-// node returns a member as viewers see it; an empty one if they see none.
+// node returns the state of a member in s, or the zero value if the member is missing.
 func node(s *trace.State, id raft.NodeID) trace.NodeState {
 	if n := s.Node(id); n != nil {
 		return *n

@@ -13,7 +13,7 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// intercept serves a mock member, except for the requests that override responds to.
+// intercept serves mock member i, but lets override handle each request first.
 func intercept(t *testing.T, m *mock, i int,
 	override func(http.ResponseWriter, *http.Request) bool) string {
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -31,7 +31,8 @@ func refuse(w http.ResponseWriter, text string) bool {
 	return true
 }
 
-// TestADeniedStatusOnlyReducesTheDetail mimics the versions that allow the status only to root.
+// TestADeniedStatusOnlyReducesTheDetail mimics the etcd versions in which only root may read the
+// status.
 func TestADeniedStatusOnlyReducesTheDetail(t *testing.T) {
 	m := newMock(t, leader(1, 2, 8, 8, 8, 8), follower(2, 1, 2, 8), follower(3, 1, 2, 8))
 	at := intercept(t, m, 0, func(w http.ResponseWriter, r *http.Request) bool {
@@ -67,8 +68,8 @@ func TestThePasswordIsNotSentToAnUnknownProgram(t *testing.T) {
 	}
 }
 
-// TestThePasswordIsNotSentToAnotherCluster has a member whose announced URL leads to another etcd
-// with users from here.
+// TestThePasswordIsNotSentToAnotherCluster uses a member whose advertised URL leads to a different
+// etcd cluster that also requires a login.
 func TestThePasswordIsNotSentToAnotherCluster(t *testing.T) {
 	m := newMock(t, leader(1, 2, 8, 8, 8), follower(2, 1, 2, 8))
 	var polls atomic.Int64
@@ -154,7 +155,7 @@ func TestAMemberThatDiesBehindALoadBalancerIsReportedOnce(t *testing.T) {
 		}
 	}))
 	t.Cleanup(s.Close)
-	v := view(t, Config{URLs: []string{s.URL}, CommandTimeout: patience})
+	v := view(t, Config{URLs: []string{s.URL}, CommandTimeout: testTimeout})
 	all := func(s *trace.State) bool { return headline(s) == "S1 leads term 2" }
 	until(t, v.Cluster, "all members", all)
 	dead.Store(1)

@@ -14,23 +14,24 @@ import (
 	"github.com/raftarium/raftarium/static"
 )
 
-// Page serves the page, opened on one cluster.
+// Page is an HTTP server for the UI, which opens on one attached cluster.
 type Page struct {
 	cluster  *Cluster
 	listener net.Listener
 	http     *http.Server
 	served   chan struct{}
-	asked    *Asked // other clusters, whose addresses somebody has typed into the page
+	asked    *Asked // further clusters, attached by entering their address in the UI
 }
 
-// Access says where a page is served, and to which browsers.
+// Access specifies the UI's listen address and the Host and Origin headers that it accepts.
 type Access struct {
 	Listen       string // host:port
 	AllowHosts   []string
 	AllowOrigins []string
 }
 
-// Serve serves the page until Close. The error says why nothing can listen there.
+// Serve starts serving the UI in the background until Close. It returns an error if it cannot
+// listen on the address.
 func Serve(c *Cluster, to Access) (*Page, error) {
 	l, err := net.Listen("tcp", to.Listen)
 	if err != nil {
@@ -47,7 +48,7 @@ func Serve(c *Cluster, to Access) (*Page, error) {
 	mux.HandleFunc("/", p.files)
 	mux.HandleFunc("GET /v1/watch", func(w http.ResponseWriter, r *http.Request) {
 		if FromOwnPage(guard, r) {
-			r = byOperator(r)
+			r = asOperator(r)
 		}
 		c.ServeHTTP(w, r)
 	})
@@ -65,10 +66,11 @@ func Serve(c *Cluster, to Access) (*Page, error) {
 	return p, nil
 }
 
-// Addr returns the address that is served.
+// Addr returns the address on which the server listens.
 func (p *Page) Addr() string { return p.listener.Addr().String() }
 
-// files serves the page's files. A bare address leads to the cluster instead of a simulation.
+// files serves the UI's static files. A request for "/" without a query is redirected to the
+// attached cluster, because the UI would otherwise start a simulation.
 func (p *Page) files(w http.ResponseWriter, r *http.Request) {
 	if r.URL.Path == "/" && r.URL.RawQuery == "" && static.Built() {
 		w.Header().Set("Cache-Control", "no-store")
@@ -85,7 +87,8 @@ func (p *Page) serve() {
 	}
 }
 
-// Close ends the server; requests under way get a moment. Viewers stay until the cluster is closed.
+// Close stops the server, after waiting up to one second for requests in progress. Websockets stay
+// open until the Cluster is closed.
 func (p *Page) Close() {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()

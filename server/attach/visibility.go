@@ -1,8 +1,8 @@
 package attach
 
-// This file separates what we fail to reach from what the members report. A member that we cannot
-// reach is only "not visible from here"; package world draws no conclusion about the cluster from
-// that. See raft/world/visibility.go for the verdicts.
+// This file distinguishes members that this program cannot reach from members that the cluster
+// reports as failed. An unreachable member is only marked "not visible from here", and package
+// world draws no conclusion about the cluster's health from that. See raft/world/visibility.go.
 
 import (
 	"cmp"
@@ -11,10 +11,9 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/raft/world"
 )
 
-// The reasons for which a member is not polled at all.
+// The reasons why a member is not polled at all.
 const (
 	reasonOtherHost  = "it is on a host that the command does not name"
 	reasonSharedURL  = "it announces only a URL that other members announce too"
@@ -22,33 +21,33 @@ const (
 	reasonNotStarted = "it was added and has not started yet"
 )
 
-// leaderReport is what the leader currently reports about another member.
+// leaderReport is the leader's current assessment of another member: active, behind or inactive.
 type leaderReport string
 
 const (
-	reportNone     leaderReport = "" // no leader reports on the member, or the report is stale
+	reportNone     leaderReport = "" // there is no leader, or its report is stale
 	reportActive   leaderReport = trace.ReportedActive
 	reportBehind   leaderReport = trace.ReportedBehind
 	reportInactive leaderReport = trace.ReportedInactive
 )
 
-// current reports whether the leader is in contact with the member, so that what it says about the
-// member's state is up to date.
+// current reports whether the leader is in contact with the member, so that the leader's
+// information about that member is up to date.
 func (r leaderReport) current() bool { return r == reportActive || r == reportBehind }
 
-// visibility is what is known about our own view of one member.
+// visibility tracks whether this program can poll a member, and if not, why.
 type visibility struct {
-	reason, remedy string // reason is empty while the member answers us
+	reason, remedy string // reason is empty while the member responds
 	report         leaderReport
-	sent           []trace.Fact // the facts that viewers have; nil before the first event
+	sent           []trace.Fact // the facts last published; nil before the first event
 }
 
-// memberFlag returns the remedy for a member that is not reachable at the URL that it announces.
+// memberFlag returns the hint for a member that is not reachable at its advertised URL.
 func memberFlag(name string) string {
 	return "add --member " + cmp.Or(name, "NAME") + "=URL to the command"
 }
 
-// nameURL returns the remedy for a member on a host that the command does not name.
+// nameURL returns the hint for a member whose host does not appear on the command line.
 func nameURL(url string) string { return "add " + url + " to the command" }
 
 // notVisibleLine returns the line for the terminal, to be printed after the member's name.
@@ -59,9 +58,9 @@ func notVisibleLine(reason, remedy string) string {
 	return "is not visible from here: " + reason + "; " + remedy
 }
 
-// sharedURLs returns the URLs that more than one member announces, both as they were written and as
-// ReadURL normalizes them. Such a URL belongs to a load balancer and identifies no member.
-// announced has one slice for each member.
+// sharedURLs returns the set of URLs that more than one member advertises, in both their original
+// and their normalized form. Such a URL belongs to a load balancer and does not identify a member.
+// announced has one slice of URLs per member.
 func sharedURLs(announced [][]string) map[string]bool {
 	normal := func(written string) string {
 		if at, err := ReadURL(written, false); err == nil {
@@ -88,18 +87,18 @@ func sharedURLs(announced [][]string) map[string]bool {
 	return shared
 }
 
-// notVisible records that we cannot reach a member or do not poll it, and returns the events for
-// what has changed. The remedy names the flag that would help, and may be empty.
+// notVisible records that a member is unreachable or is not polled, and returns the resulting
+// events. remedy is an optional hint, such as a flag to add.
 //
-// If we started the members or proxy their traffic, the network cannot be the cause, so a member
-// that stops answering is reported as not responding instead.
-func (p *picture) notVisible(id raft.NodeID, reason, remedy string) []trace.Event {
+// If this program started the members or proxies their traffic, the network cannot be the cause, so
+// the member is reported as not responding instead.
+func (p *model) notVisible(id raft.NodeID, reason, remedy string) []trace.Event {
 	polled := reason != reasonOtherHost && reason != reasonSharedURL && reason != reasonNoURL
-	if p.ours && polled {
+	if p.managed && polled {
 		if p.down(id) {
 			return nil
 		}
-		return slices.Concat(p.visible(id), p.excuse(id, reason), p.lose(id))
+		return slices.Concat(p.visible(id), p.setDownReason(id, reason), p.markSilent(id))
 	}
 	v := p.visibilityOf(id)
 	v.reason, v.remedy = cmp.Or(reason, "it does not answer"), remedy
@@ -110,16 +109,16 @@ func (p *picture) notVisible(id raft.NodeID, reason, remedy string) []trace.Even
 	return events
 }
 
-// visible records that a member has answered us, and returns the events for what has changed.
-func (p *picture) visible(id raft.NodeID) []trace.Event {
+// visible records that a member has responded, and returns the resulting events.
+func (p *model) visible(id raft.NodeID) []trace.Event {
 	v := p.visibilityOf(id)
 	v.reason, v.remedy = "", ""
 	return p.publish(id)
 }
 
-// reported records what the leader currently reports about a member, and returns the events for
-// what has changed. Viewers only get the report while the member is not visible.
-func (p *picture) reported(id raft.NodeID, report leaderReport) []trace.Event {
+// reported records the leader's current report about a member, and returns the resulting events.
+// The report is only published while the member itself cannot be polled.
+func (p *model) reported(id raft.NodeID, report leaderReport) []trace.Event {
 	v := p.visibilityOf(id)
 	if v.report = report; v.reason == "" {
 		return nil
@@ -127,8 +126,9 @@ func (p *picture) reported(id raft.NodeID, report leaderReport) []trace.Event {
 	return p.publish(id)
 }
 
-// dropReports withdraws all reports of the leader, because it no longer leads or no longer answers.
-func (p *picture) dropReports() (events []trace.Event) {
+// dropReports discards the leader's reports about all members. It is called when the leader steps
+// down or stops responding.
+func (p *model) dropReports() (events []trace.Event) {
 	p.reporter = 0
 	clear(p.lagging)
 	for _, id := range slices.Sorted(maps.Keys(p.visibility)) {
@@ -137,16 +137,16 @@ func (p *picture) dropReports() (events []trace.Event) {
 	return events
 }
 
-func (p *picture) visibilityOf(id raft.NodeID) *visibility {
+func (p *model) visibilityOf(id raft.NodeID) *visibility {
 	if p.visibility[id] == nil {
 		p.visibility[id] = &visibility{}
 	}
 	return p.visibility[id]
 }
 
-// publish returns the events that bring viewers up to date with the visibility of a member. If
-// neither the member nor the leader reports its state any more, that state is marked as stale.
-func (p *picture) publish(id raft.NodeID) (events []trace.Event) {
+// publish returns the events that update a member's visibility in the UI. If neither the member nor
+// the leader reports the member's state any more, that state is marked as stale.
+func (p *model) publish(id raft.NodeID) (events []trace.Event) {
 	v := p.visibility[id]
 	facts := []trace.Fact{{Name: trace.FactNotVisible, Value: v.reason},
 		{Name: trace.FactRemedy, Value: v.remedy}, {Name: trace.FactReported}}
@@ -155,15 +155,10 @@ func (p *picture) publish(id raft.NodeID) (events []trace.Event) {
 	}
 	if !slices.Equal(facts, v.sent) {
 		v.sent = facts
-		ev := trace.Event{ID: trace.EventID{Node: trace.Supervisor}, How: trace.Sampled,
-			Body: trace.Measured{Node: id, Facts: facts}}
-		if d := p.drawn[id]; d != nil {
-			world.Apply(&d.state, nil, &ev)
-		}
-		events = append(events, ev)
+		events = p.annotate(id, trace.Measured{Node: id, Facts: facts})
 	}
 	if v.reason != "" && !v.report.current() {
-		events = append(events, p.lose(id)...)
+		events = append(events, p.markSilent(id)...)
 	}
 	return events
 }

@@ -12,9 +12,9 @@ import (
 	"github.com/raftarium/raftarium/server/internal/foreign/etcd"
 )
 
-// throughOnePort returns a picture of three members, of which only one can be reached.
-func throughOnePort(t *testing.T, reached raft.NodeID) (*picture, *viewer) {
-	p, v := newPicture(7), &viewer{t: t}
+// throughOnePort returns a model of three members, of which only one can be polled.
+func throughOnePort(t *testing.T, reached raft.NodeID) (*model, *viewer) {
+	p, v := newModel(7), &viewer{t: t}
 	v.state.Nodes = []trace.NodeState{{ID: 1}, {ID: 2}, {ID: 3}}
 	p.setMembers(three())
 	for _, m := range three() {
@@ -35,16 +35,16 @@ func (v *viewer) wantWhy(title, text string) {
 
 func TestAFollowerNamesTheLeaderThatIsNotVisible(t *testing.T) {
 	p, v := throughOnePort(t, 1)
-	v.take(p.find(follower(1, 2, 2, 8)))
+	v.take(p.observe(follower(1, 2, 2, 8)))
 	v.wantWhy("S2 leads; S2 and S3 are not visible from here", "--member infra2=URL")
 	if again := p.notVisible(2, "the connection fails", memberFlag("infra2")); again != nil {
 		t.Errorf("an unchanged failure makes events: %v", again)
 	}
-	v.take(p.find(follower(1, 0, 2, 8)))
+	v.take(p.observe(follower(1, 0, 2, 8)))
 	v.wantWhy("S1 reports that it has no leader; S2 and S3 are not visible from here", "")
-	v.take(p.find(leader(2, 3, 9, 9, 9, 9)))
-	v.take(p.find(follower(1, 2, 3, 9)))
-	v.take(p.find(follower(3, 2, 3, 9)))
+	v.take(p.observe(leader(2, 3, 9, 9, 9, 9)))
+	v.take(p.observe(follower(1, 2, 3, 9)))
+	v.take(p.observe(follower(3, 2, 3, 9)))
 	v.wantWhy("S2 leads term 3", "All servers follow it.")
 }
 
@@ -52,7 +52,7 @@ func TestTheLeadersProgressDrawsTheWholeCluster(t *testing.T) {
 	const title = "S2 leads; S1 and S3 are not visible from here"
 	p, v := throughOnePort(t, 2)
 	for commit := uint64(8); commit < 20; commit += 2 { // S3 trails by one entry
-		v.take(p.find(leader(2, 2, commit, commit, commit, commit-1)))
+		v.take(p.observe(leader(2, 2, commit, commit, commit, commit-1)))
 		v.wantWhy(title, "The leader reports S1 and S3 as active.")
 	}
 	if n := v.state.Node(3); !n.Known || n.Silent || n.Leader != 2 || n.Log.Last().Index != 17 {
@@ -60,13 +60,13 @@ func TestTheLeadersProgressDrawsTheWholeCluster(t *testing.T) {
 	}
 	stuck := leader(2, 2, 20, 20, 20, 17)
 	for range laggingSamples {
-		v.take(p.find(stuck))
+		v.take(p.observe(stuck))
 	}
 	v.wantWhy(title, "The leader reports S3 as behind.")
 	stuck.Progress[3] = etcd.Progress{Match: 17, Next: 18, State: "StateProbe"}
-	v.take(p.find(stuck))
+	v.take(p.observe(stuck))
 	v.wantWhy(title, "The leader reports no response from S3.")
-	v.take(p.find(leader(2, 2, 20, 20, 20, 20)))
+	v.take(p.observe(leader(2, 2, 20, 20, 20, 20)))
 	v.wantWhy(title, "The leader reports S1 and S3 as active.")
 }
 
@@ -75,24 +75,24 @@ func TestProbingAfterAnElectionIsNoTrouble(t *testing.T) {
 	r := leader(2, 2, 8, 0, 9, 0)
 	r.Progress[1], r.Progress[3] = etcd.Progress{State: "StateProbe"},
 		etcd.Progress{State: "StateProbe"}
-	v.take(p.find(r))
+	v.take(p.observe(r))
 	if s := world.Summarize(&v.state); s.Trouble || !strings.HasPrefix(s.Title, "S2 leads;") {
 		t.Errorf("the summary is %+v", s)
 	}
 }
 
 func TestReportsEndWithTheirLeader(t *testing.T) {
-	for title, end := range map[string]func(*picture) []trace.Event{
-		"No server is visible from here": func(p *picture) []trace.Event {
+	for title, end := range map[string]func(*model) []trace.Event{
+		"No server is visible from here": func(p *model) []trace.Event {
 			return p.notVisible(2, "it takes too long", "")
 		},
 		"S2 reports that it has no leader; S1 and S3 are not visible from here": func(
-			p *picture) []trace.Event {
-			return p.find(follower(2, 0, 2, 8))
+			p *model) []trace.Event {
+			return p.observe(follower(2, 0, 2, 8))
 		},
 	} {
 		p, v := throughOnePort(t, 2)
-		v.take(p.find(leader(2, 2, 8, 8, 8, 8)))
+		v.take(p.observe(leader(2, 2, 8, 8, 8, 8)))
 		v.take(end(p))
 		v.wantWhy(title, "")
 		if n := v.state.Node(1); !n.Silent || world.Reported(&v.state, n) != "" {
@@ -102,12 +102,12 @@ func TestReportsEndWithTheirLeader(t *testing.T) {
 }
 
 func TestOurOwnMembersAreKnownToFail(t *testing.T) {
-	p, v := newPicture(7), &viewer{t: t}
-	p.ours = true
+	p, v := newModel(7), &viewer{t: t}
+	p.managed = true
 	p.setMembers(three())
-	v.take(p.find(leader(1, 2, 8, 8, 8, 8)))
+	v.take(p.observe(leader(1, 2, 8, 8, 8, 8)))
 	for _, id := range []etcd.ID{2, 3} {
-		v.take(p.find(follower(id, 1, 2, 8)))
+		v.take(p.observe(follower(id, 1, 2, 8)))
 		v.take(p.notVisible(p.node(id), "the connection fails", ""))
 	}
 	v.wantWhy("S1 leads term 2 but cannot commit", "S2 does not answer: the connection fails.")

@@ -21,7 +21,8 @@ func main() { worker.Serve(open, nil) }
 // open starts the simulation that uri describes.
 func open(uri string) (trace.Source, error) {
 	if strings.Contains(uri, "store=browser") || strings.Contains(uri, "store=moment") {
-		return nil, say.Errorf("a cluster that begins with disks of another run has Raftarium's engine")
+		return nil, say.Errorf(
+			"a cluster that begins with disks of another run has Raftarium's engine")
 	}
 	r, err := branch.OpenWith(uri, func(cfg *sim.Config) {
 		cfg.Engine, cfg.EngineName = etcd.New, etcd.Name

@@ -1,5 +1,5 @@
-// Package consul asks servers of Consul and Nomad about their Raft cluster. Both have the same HTTP
-// API for it.
+// Package consul reads the state of the Raft cluster of Consul or Nomad. Both products have the
+// same HTTP API for this.
 package consul
 
 import (
@@ -13,43 +13,45 @@ import (
 	"github.com/raftarium/raftarium/server/internal/foreign/probe"
 )
 
-// The names of the programs.
+// The product names that New accepts and Recognise returns.
 const (
 	Consul = "Consul"
 	Nomad  = "Nomad"
 )
 
-// Client asks one of the two.
-type Client struct{ ask *probe.Client }
+// Client queries the servers of one Consul or Nomad cluster.
+type Client struct{ api *probe.Client }
 
 var _ probe.Program = (*Client)(nil)
 
-// New returns a client of Consul or Nomad. An empty token asks as anybody may.
+// New returns a client for program, which is Consul or Nomad. With an empty token, requests are
+// anonymous.
 func New(program string, conf *tls.Config, token string) *Client {
-	ask := probe.NewClient(program, conf)
-	ask.Login = "name a token with --token-file or " + variables[program] +
+	api := probe.NewClient(program, conf)
+	api.LoginHint = "name a token with --token-file or " + tokenVariables[program] +
 		"; it needs operator:read and agent:read"
-	ask.Right = "lacks operator:read"
-	ask.Identify = identify
+	api.PermissionHint = "lacks operator:read"
+	api.Identify = identify
 	if token != "" {
-		ask.Sign = func(r *http.Request) { r.Header.Set("X-"+program+"-Token", token) }
+		api.Authorize = func(r *http.Request) { r.Header.Set("X-"+program+"-Token", token) }
 	}
-	return &Client{ask}
+	return &Client{api}
 }
 
-// variables are the environment variables in which the programs' own tools expect a token.
-var variables = map[string]string{Consul: "CONSUL_HTTP_TOKEN", Nomad: "NOMAD_TOKEN"}
-
-// Close implements look.Program.
-func (c *Client) Close() { c.ask.Close() }
-
-// Recognise returns which of the two programs answers at a URL; empty for neither. It sends no
+// tokenVariables maps each product to the environment variable from which its own CLI reads the ACL
 // token.
+var tokenVariables = map[string]string{Consul: "CONSUL_HTTP_TOKEN", Nomad: "NOMAD_TOKEN"}
+
+// Close implements probe.Program.
+func (c *Client) Close() { c.api.Close() }
+
+// Recognise returns Consul or Nomad if that product responds at the URL, and "" otherwise. It does
+// not send a token.
 func Recognise(ctx context.Context, at string, conf *tls.Config) string {
 	for _, program := range []string{Consul, Nomad} {
-		ask := probe.NewClient(program, conf)
-		err := identify(ctx, ask, at)
-		ask.Close()
+		api := probe.NewClient(program, conf)
+		err := identify(ctx, api, at)
+		api.Close()
 		if err == nil {
 			return program
 		}
@@ -57,21 +59,22 @@ func Recognise(ctx context.Context, at string, conf *tls.Config) string {
 	return ""
 }
 
-// publicLists are paths that only one of the programs has, and that need neither token nor leader.
+// publicLists maps each product to a path that only this product serves, and that needs neither a
+// token nor a leader.
 var publicLists = map[string]string{Consul: "/v1/catalog/datacenters", Nomad: "/v1/regions"}
 
-func identify(ctx context.Context, ask *probe.Client, at string) error {
+func identify(ctx context.Context, api *probe.Client, at string) error {
 	var names []string
-	err := ask.Get(ctx, at, publicLists[ask.Program], &names)
+	err := api.Get(ctx, at, publicLists[api.Program], &names)
 	if err == nil && len(names) == 0 {
-		return ask.NotRecognised(at)
+		return api.NotRecognised(at)
 	}
 	return err
 }
 
-// Cluster implements look.Program. It returns the leader's health report if there is one. Otherwise
-// it returns the configuration of the server that answers, without a leader, because that
-// configuration may still name a leader that is down.
+// Cluster implements probe.Program. It returns the leader's autopilot health report if there is
+// one. Otherwise it returns the Raft configuration of the responding server with no member marked
+// as leader, because that configuration may still name a leader that is down.
 func (c *Client) Cluster(ctx context.Context, at string) ([]probe.Member, error) {
 	var conf struct {
 		Servers []struct {
@@ -79,7 +82,7 @@ func (c *Client) Cluster(ctx context.Context, at string) ([]probe.Member, error)
 			Voter             probe.Flag
 		}
 	}
-	if err := c.ask.Get(ctx, at, "/v1/operator/raft/configuration?stale", &conf); err != nil {
+	if err := c.api.Get(ctx, at, "/v1/operator/raft/configuration?stale", &conf); err != nil {
 		return nil, err
 	}
 	if all := c.health(ctx, at); all != nil {
@@ -92,21 +95,22 @@ func (c *Client) Cluster(ctx context.Context, at string) ([]probe.Member, error)
 	return all, nil
 }
 
-// reached maps the gossip states of a member to whether the others are in contact with it.
-var reached = map[probe.Word]probe.Flag{"alive": probe.Yes, "failed": probe.No, "left": probe.No}
+// reachable maps a member's gossip (Serf) status to whether the other members can reach it.
+var reachable = map[probe.Enum]probe.Flag{"alive": probe.Yes, "failed": probe.No, "left": probe.No}
 
-// health returns the members as the leader reports them, or nil if no leader does.
+// health returns the members in the leader's autopilot health report, or nil if there is no valid
+// report.
 func (c *Client) health(ctx context.Context, at string) (all []probe.Member) {
 	var health struct {
 		Servers []struct {
 			ID, Name, Address, Version, LastContact string
-			SerfStatus                              probe.Word
+			SerfStatus                              probe.Enum
 			LastIndex, LastTerm                     probe.Number
 			Leader, Voter, Healthy                  probe.Flag
 		}
 	}
-	// An unhealthy cluster answers with 429.
-	err := c.ask.Get(ctx, at, "/v1/operator/autopilot/health", &health, http.StatusTooManyRequests)
+	// An unhealthy cluster sends its report with status 429.
+	err := c.api.Get(ctx, at, "/v1/operator/autopilot/health", &health, http.StatusTooManyRequests)
 	if err != nil {
 		return nil
 	}
@@ -118,12 +122,13 @@ func (c *Client) health(ctx context.Context, at string) (all []probe.Member) {
 		if h.Leader == probe.Yes {
 			leaders++
 		}
-		contact := reached[h.SerfStatus]
-		if contact == probe.Yes && h.LastTerm == 0 { // a new leader has not heard from it yet
+		contact := reachable[h.SerfStatus]
+		// a new leader has had no response from this member yet
+		if contact == probe.Yes && h.LastTerm == 0 {
 			contact = probe.Unknown
 		}
 		all = append(all, probe.Member{ID: h.ID, Name: h.Name, Address: h.Address, Voter: h.Voter,
-			Leader: h.Leader == probe.Yes, Reached: contact,
+			Leader: h.Leader == probe.Yes, Reachable: contact,
 			LastIndex: uint64(h.LastIndex), LastTerm: uint64(h.LastTerm), Contact: h.LastContact,
 			Health: h.Healthy.Health(), Version: h.Version})
 	}
@@ -133,7 +138,8 @@ func (c *Client) health(ctx context.Context, at string) (all []probe.Member) {
 	return all
 }
 
-// Server implements look.Program. An agent that is no server takes no part in Raft.
+// Server implements probe.Program. For a client agent, which does not run Raft, it returns the zero
+// Server.
 func (c *Client) Server(ctx context.Context, at string) (probe.Server, error) {
 	type member struct {
 		Addr string
@@ -142,7 +148,7 @@ func (c *Client) Server(ctx context.Context, at string) (probe.Server, error) {
 	type view struct {
 		Leader *string `json:"leader_addr"`
 	}
-	// Consul writes these names with a capital, Nomad without. Go reads both.
+	// Consul capitalizes these keys and Nomad does not. encoding/json matches both.
 	var self struct {
 		Member member
 		Stats  struct {
@@ -150,7 +156,7 @@ func (c *Client) Server(ctx context.Context, at string) (probe.Server, error) {
 			Consul, Nomad view
 		}
 	}
-	err := c.ask.Get(ctx, at, "/v1/agent/self", &self)
+	err := c.api.Get(ctx, at, "/v1/agent/self", &self)
 	if err != nil || self.Stats.Raft == nil {
 		return probe.Server{}, err
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/raftarium/raftarium/server/internal/foreign/probe/probetest"
 )
 
-// TestBothProgramsAreRead reads what Consul 1.7.3 and Nomad 1.11.3 answered.
+// TestBothProgramsAreRead parses recorded responses of Consul 1.7.3 and Nomad 1.11.3.
 func TestBothProgramsAreRead(t *testing.T) {
 	for _, test := range []struct{ file, program, member, server string }{
 		{"consul", Consul, "{6c77e872-e29e-bd5f-3729-c6bb8abf2392 consul-2 127.0.0.1:31522  yes " +
@@ -43,8 +43,8 @@ func TestBothProgramsAreRead(t *testing.T) {
 	}
 }
 
-// TestNobodyLeadsWithoutALeader asks a follower whose leader was killed, which still names that
-// one.
+// TestNobodyLeadsWithoutALeader queries a follower whose configuration still names the killed
+// leader.
 func TestNobodyLeadsWithoutALeader(t *testing.T) {
 	c := probetest.Serve(t, 1, probetest.Read(t, "testdata/consul-leaderless.json"))
 	client := New(Consul, nil, "")
@@ -54,7 +54,7 @@ func TestNobodyLeadsWithoutALeader(t *testing.T) {
 		t.Fatalf("the members are %v, %v", all, err)
 	}
 	for _, m := range all {
-		if m.Leader || m.Reached != probe.Unknown {
+		if m.Leader || m.Reachable != probe.Unknown {
 			t.Errorf("%+v is told to lead, or to be heard of", m)
 		}
 	}
@@ -86,7 +86,7 @@ func TestMissingAndNewValuesAreUnknown(t *testing.T) {
 	defer client.Close()
 	all, err := client.Cluster(t.Context(), c.URLs[0])
 	if err != nil || len(all) != 3 || all[1].Voter != probe.Unknown ||
-		all[1].Reached != probe.Unknown || all[1].Health != "unknown" {
+		all[1].Reachable != probe.Unknown || all[1].Health != "unknown" {
 		t.Errorf("the members are %+v, %v", all, err)
 	}
 }

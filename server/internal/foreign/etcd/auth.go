@@ -11,22 +11,24 @@ import (
 const (
 	// loginTimeout is longer than the timeout of a poll, because etcd checks passwords with bcrypt.
 	loginTimeout = 10 * time.Second
-	// loginWait is how long a call waits for a login. A member that has just lost the majority, and
-	// does not know it yet, lets a login hang. The login continues in the background.
+	// loginWait is how long a call waits for a login, which then continues in the background. A
+	// login hangs on a member that has lost quorum and has not noticed yet.
 	loginWait = 2 * time.Second
-	// wrongLoginBackoff is how long a password that was refused is not sent again.
+	// wrongLoginBackoff is the minimum time before a rejected password is sent again.
 	wrongLoginBackoff = 10 * time.Second
-	// minTokenAge is how old a token must be before an untrusted URL can have it replaced.
+	// minTokenAge is the age from which a token is discarded if an untrusted URL rejects it.
 	minTokenAge = time.Minute
 )
 
-// ErrLoginPending means that a call was not sent, because the login for it is still in progress.
+// ErrLoginPending means that a call was not sent, because it needs a login that is still in
+// progress.
 var ErrLoginPending = errors.New("has not completed the login yet, which needs a majority")
 
-// auth holds the token that a client and its forks use. Each login is an entry in the cluster's
-// log, so one token is used for as long as it is valid, and only one login runs at a time.
+// auth holds the token that a client shares with its forks (see Client.Fork). Each login appends an
+// entry to etcd's Raft log, so a token is reused for as long as it is valid, and only one login
+// runs at a time.
 type auth struct {
-	ctx     context.Context // of logins; it ends when the client is closed
+	ctx     context.Context // bounds all logins; cancelled when the client is closed
 	cancel  context.CancelFunc
 	running sync.WaitGroup
 	trusted sync.Map // the set of URLs that may receive the password
@@ -36,11 +38,11 @@ type auth struct {
 	last  *login // the latest attempt; nil before the first
 }
 
-// login is one attempt to log in. Its results are set before done is closed.
+// login is one attempt to log in. err and ended are set before done is closed.
 type login struct {
 	done  chan struct{}
 	err   error
-	ended time.Time // zero while it runs
+	ended time.Time // zero while the attempt is in progress
 }
 
 func (a *auth) current() string {
@@ -49,12 +51,14 @@ func (a *auth) current() string {
 	return a.token
 }
 
-// Trust allows the client to send the password to a URL. A URL that a member announces may lead to
-// another cluster from here, so callers trust it only after it has responded as that member.
+// Trust allows the client to send the password to a URL. A URL that a member advertises may resolve
+// to a different cluster from this machine, so callers trust such a URL only after the expected
+// member has responded there.
 func (c *Client) Trust(at string) { c.auth.trusted.Store(at, true) }
 
-// Login logs in unless there is no user or already a token. Other calls log in when etcd requires
-// it; this one finds a wrong password early. The URL must have responded as an etcd before.
+// Login obtains a token, unless no user is configured or the client already has a token. Other
+// calls log in on demand; Login exists to detect a wrong password early. It does nothing if etcd
+// has not responded at the URL before.
 func (c *Client) Login(ctx context.Context, at string) error {
 	if _, recognised := c.routes.Load(at); !recognised || c.opt.User == "" {
 		return nil
@@ -74,10 +78,11 @@ func needsLogin(err error, token string) bool {
 	return false
 }
 
-// renew returns a token to replace one that was refused. It returns the refused token if it may not
-// log in at the URL, and "" if authentication is disabled.
-func (c *Client) renew(ctx context.Context, at, refused string) (string, error) {
-	attempt := c.startLogin(at, refused)
+// renew logs in to replace a token that etcd rejected, and returns the new token. If the URL is not
+// trusted, it returns the current token without logging in. It returns "" if authentication is
+// disabled.
+func (c *Client) renew(ctx context.Context, at, rejected string) (string, error) {
+	attempt := c.startLogin(at, rejected)
 	if attempt == nil {
 		return c.auth.current(), nil
 	}
@@ -91,23 +96,24 @@ func (c *Client) renew(ctx context.Context, at, refused string) (string, error) 
 	}
 }
 
-// startLogin returns the attempt to wait for, and starts one if necessary. It returns nil if there
-// is nothing to wait for.
-func (c *Client) startLogin(at, refused string) *login {
+// startLogin starts a login if one is needed, and returns the attempt that the caller should wait
+// for. It returns nil if the token was already renewed or the URL is not trusted.
+func (c *Client) startLogin(at, rejected string) *login {
 	a := &c.auth
 	_, trusted := a.trusted.Load(at)
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	switch last := a.last; {
-	case a.token != refused:
-		return nil // another call has renewed it
+	case a.token != rejected:
+		return nil // a concurrent call has already renewed the token
 	case last != nil && last.ended.IsZero():
 		return last
 	case last != nil && BadLogin(last.err) && time.Since(last.ended) < wrongLoginBackoff:
 		return last
 	case !trusted:
-		// This is either another cluster or a member that has lost the token in a restart. For the
-		// second case the token is dropped, so that the next call to a trusted URL logs in.
+		// The URL that rejected the token belongs either to another cluster or to a member that
+		// lost the token in a restart. To recover from a restart, drop the token, so that the next
+		// call to a trusted URL logs in again.
 		if last != nil && time.Since(last.ended) > minTokenAge {
 			a.token = ""
 		}
@@ -128,8 +134,8 @@ func (c *Client) startLogin(at, refused string) *login {
 	return attempt
 }
 
-// authenticate sends the password. It uses a connection of its own, because it may outlast the fork
-// that needed the token.
+// authenticate sends the password and returns the new token. It uses a separate connection, because
+// the login may outlive the client fork that requested it.
 func (c *Client) authenticate(at string) (string, error) {
 	ctx, cancel := context.WithTimeout(c.auth.ctx, loginTimeout)
 	defer cancel()

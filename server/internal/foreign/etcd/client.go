@@ -1,10 +1,3 @@
-// Package etcd is a small client for the status and the membership of an etcd cluster, version 3.4
-// or later.
-//
-// It uses etcd's gRPC API, as etcdctl does, so it works with the same endpoints and credentials.
-// All calls are unary and go over net/http's HTTP/2, which needs neither etcd's nor gRPC's
-// libraries. Where gRPC cannot pass, such as through an HTTP/1 proxy, it uses etcd's JSON gateway.
-// /debug/vars and /metrics add detail on ports that serve them.
 package etcd
 
 import (
@@ -20,7 +13,7 @@ import (
 
 // Options configure a client.
 type Options struct {
-	TLS *tls.Config // for https; nil trusts the system's certificate authorities
+	TLS *tls.Config // for https URLs; nil uses the system's root CAs
 	// User and Password are those of an etcd user. With an empty User the client does not log in.
 	User, Password string
 	// Trusted lists the URLs that may receive the password. Client.Trust adds more.
@@ -38,10 +31,10 @@ type Client struct {
 type shared struct {
 	opt    Options
 	auth   auth
-	routes sync.Map // the route that has last reached an etcd, by URL
+	routes sync.Map // the route that last worked, by URL
 }
 
-// route is one of the two ways to call etcd's API.
+// route is a transport for etcd's API: either Client.grpc or Client.gateway.
 type route func(c *Client, ctx context.Context, at, token string, r *request) error
 
 // New returns a client. It connects when it is first used.
@@ -54,8 +47,8 @@ func New(opt Options) *Client {
 	return c
 }
 
-// Fork returns a client that shares the login of c and has connections of its own. Behind a load
-// balancer, these may lead to another member. The fork must be closed before c.
+// Fork returns a client that shares the auth token of c but opens its own connections. Through a
+// load balancer, new connections may reach a different member. The fork must be closed before c.
 func (c *Client) Fork() *Client {
 	return &Client{shared: c.shared, conns: newConnections(c.opt.TLS), fork: true}
 }
@@ -69,29 +62,33 @@ func (c *Client) Close() {
 	c.conns.close()
 }
 
-// request is a call of etcd's API, in the encodings of both routes.
+// request is a call to etcd's API, encoded both for gRPC and for the JSON gateway.
 type request struct {
-	method string // of gRPC, without the package: Maintenance/Status
+	method string // gRPC method without the package, e.g. Maintenance/Status
 	proto  []byte
-	path   string // of the JSON gateway, without the version: maintenance/status
+	path   string // gateway path without the version, e.g. maintenance/status
 	json   any
 	// response receives the result. It is nil if the result is not needed.
 	response response
-	// readOnly means that the request may be sent again by the other route.
+	// readOnly means that the request is safe to retry, for example through the JSON gateway after
+	// gRPC has failed.
 	readOnly bool
-	// needsLeader makes a member without a leader refuse at once, instead of waiting for one.
+	// needsLeader makes a member that has no leader reject the request immediately instead of
+	// waiting for an election.
 	needsLeader bool
 }
 
-// response is the result of a call. The gateway's JSON is unmarshalled into the same value.
+// response is the result of a call. It is filled either by decode, from a gRPC response, or by
+// json.Unmarshal, from a gateway response.
 type response interface {
 	decode(m message) error
 	// valid reports whether the response has the fields that etcd always sets.
 	valid() bool
 }
 
-// call sends a request. If etcd requires a login or a new token, it logs in and sends the request
-// again. The password is therefore only sent to a server that has responded as an etcd.
+// call sends a request without a password first. If etcd demands a login or a new token, call logs
+// in and retries. The password is therefore only sent to a server that has identified itself as
+// etcd.
 func (c *Client) call(ctx context.Context, at string, r *request) error {
 	token := c.auth.current()
 	err := c.send(ctx, at, token, r)
@@ -108,12 +105,13 @@ func (c *Client) call(ctx context.Context, at string, r *request) error {
 	return c.explain(at, err)
 }
 
-// send sends a request by the route that is known to work for a URL, or finds one.
+// send sends a request over gRPC or the JSON gateway, whichever last worked for the URL. For a new
+// URL it first detects which of them works.
 func (c *Client) send(ctx context.Context, at, token string, r *request) error {
 	if known, ok := c.routes.Load(at); ok {
 		err := known.(route)(c, ctx, at, token, r)
-		var odd *probe.Strange
-		if !r.readOnly || !errors.As(err, &odd) && !isOtherProtocol(err) {
+		var unexpected *probe.ResponseError
+		if !r.readOnly || !errors.As(err, &unexpected) && !isOtherProtocol(err) {
 			return err
 		}
 		// The server or the proxy at this URL may have been reconfigured.
@@ -127,7 +125,8 @@ func (c *Client) send(ctx context.Context, at, token string, r *request) error {
 	return c.send(ctx, at, token, r)
 }
 
-// findRoute sends a read-only request by gRPC, and then by the gateway if gRPC does not pass.
+// findRoute sends a read-only request over gRPC, falls back to the JSON gateway if gRPC is not
+// supported, and records the route that worked.
 func (c *Client) findRoute(ctx context.Context, at, token string, r *request) error {
 	err := c.grpc(ctx, at, token, r)
 	if Responded(err) {
@@ -142,25 +141,26 @@ func (c *Client) findRoute(ctx context.Context, at, token string, r *request) er
 		c.routes.Store(at, route((*Client).gateway))
 		return gatewayErr
 	}
-	var no *refusal
-	if errors.As(err, &no) {
+	var apiErr *apiError
+	if errors.As(err, &apiErr) {
 		return err // the port does serve gRPC
 	}
 	return gatewayErr
 }
 
-// isOtherProtocol reports whether an error may mean that the server expects the other route.
+// isOtherProtocol reports whether err may mean that the server does not support the protocol that
+// was tried (gRPC or the JSON gateway), so that the other protocol is worth trying.
 func isOtherProtocol(err error) bool {
 	var dns *net.DNSError
 	var alert *net.OpError
 	if errors.As(err, &alert) && alert.Err.Error() == "tls: no application protocol" {
 		return true // the server does not offer HTTP/2; Go does not export the type of this alert
 	}
-	return !Responded(err) && !probe.Away(err) && probe.Unsafe(err) == "" &&
+	return !Responded(err) && !probe.Unreachable(err) && probe.TLSProblem(err) == "" &&
 		!errors.Is(err, context.Canceled) && !errors.As(err, &dns)
 }
 
-// Status codes of gRPC. The gateway uses the same.
+// gRPC status codes. The JSON gateway uses the same codes.
 const (
 	codeDeadlineExceeded = 4
 	codeNotFound         = 5
@@ -168,13 +168,13 @@ const (
 	codeUnavailable      = 14
 )
 
-// refusal is an error response, from etcd or from a proxy in front of it.
-type refusal struct {
+// apiError is an error response from etcd or from a proxy in front of it.
+type apiError struct {
 	Code    int    `json:"code"`
 	Message string `json:"message"`
 }
 
-func (r *refusal) Error() string { return r.Message }
+func (r *apiError) Error() string { return r.Message }
 
 // etcd's errors are matched by message, because its grpc-proxy may change their status codes.
 const (
@@ -188,21 +188,23 @@ const (
 	textNotLeader    = "not leader"
 )
 
-// etcdText returns the text of an error that etcd has sent, and "" for any other error.
+// etcdText returns the message of an error that etcd sent, without its prefix, or "" for any other
+// error.
 func etcdText(err error) string {
-	var no *refusal
-	if !errors.As(err, &no) {
+	var apiErr *apiError
+	if !errors.As(err, &apiErr) {
 		return ""
 	}
-	if _, text, ok := strings.Cut(no.Message, "etcdserver: "); ok {
+	if _, text, ok := strings.Cut(apiErr.Message, "etcdserver: "); ok {
 		return text
 	}
-	// Some versions return the errors of their auth package as they are.
-	_, text, _ := strings.Cut(no.Message, "auth: ")
+	// Some etcd versions return the errors of their auth package without translating them.
+	_, text, _ := strings.Cut(apiErr.Message, "auth: ")
 	return text
 }
 
-// Responded reports whether the result of a call came from an etcd: a success or an etcd's error.
+// Responded reports whether the result of a call came from etcd, that is, whether err is nil or an
+// error response from etcd.
 func Responded(err error) bool { return err == nil || etcdText(err) != "" }
 
 // NoLeader reports whether a call, or the login for it, failed because there is no leader.

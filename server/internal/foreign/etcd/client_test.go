@@ -14,10 +14,10 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// quiet keeps what servers say of handshakes that are meant to fail out of the output.
+// quiet discards the test servers' log lines about TLS handshakes that are meant to fail.
 var quiet = log.New(io.Discard, "", 0)
 
-// The answers of a member of etcd 3.7.4, as they came.
+// Responses recorded from an etcd 3.7.4 member.
 const (
 	statusAnswer = `{"header":{"cluster_id":"18041969736767078982", ` +
 		`"member_id":"14858702658190426598", "revision":"1", "raft_term":"2"}, "version":"3.7.4", ` +
@@ -40,7 +40,8 @@ const (
 	oldToken = `{"code":16, "message":"etcdserver: invalid auth token"}`
 )
 
-// serve answers each path with a text, and 404 as etcd does for others.
+// serve starts a server with a fixed response for each given path, and etcd's 404 response for
+// other paths.
 func serve(t *testing.T, answers map[string]string) *httptest.Server {
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		text, ok := answers[r.URL.Path]
@@ -87,8 +88,8 @@ func TestTheAnswersOfAMemberAreRead(t *testing.T) {
 	}
 }
 
-// TestOneLoginServesUntilItsTokenEnds shows that a login, which is an entry in the cluster's log, is
-// made once, and again only when the token is refused.
+// TestOneLoginServesUntilItsTokenEnds checks that the client logs in once, and again only when the
+// token is rejected. This matters because each login appends to etcd's Raft log.
 func TestOneLoginServesUntilItsTokenEnds(t *testing.T) {
 	logins, valid := 0, "token 1"
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -100,7 +101,7 @@ func TestOneLoginServesUntilItsTokenEnds(t *testing.T) {
 				t.Errorf("the login is %+v", ask)
 			}
 			_, _ = w.Write([]byte(`{"token":"` + valid + `"}`))
-		case r.Method != http.MethodPost: // the preface of HTTP/2
+		case r.Method != http.MethodPost: // the HTTP/2 connection preface
 			http.NotFound(w, r)
 		case r.Header.Get("Authorization") == "":
 			w.WriteHeader(http.StatusBadRequest)

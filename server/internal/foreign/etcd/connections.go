@@ -10,14 +10,17 @@ import (
 	"net/url"
 	"sync"
 	"time"
+
+	"github.com/raftarium/raftarium/server/internal/foreign/probe"
 )
 
 // maxResponse limits the size of a response, in bytes. A status has less than 10 KB, and the
 // metrics have about 200 KB.
 const maxResponse = 2 << 20
 
-// connections holds the HTTP/1 and HTTP/2 connections of one client. It tracks them itself, because
-// a Transport can only close idle ones, and a connection with a cancelled stream is not yet idle.
+// connections holds the HTTP/1 and HTTP/2 connections of one client. It tracks them so that it can
+// close them all: http.Transport only closes idle connections, and a connection with a
+// just-cancelled stream is not idle yet.
 type connections struct {
 	http1, http2 *http.Transport
 
@@ -28,7 +31,7 @@ type connections struct {
 
 func newConnections(conf *tls.Config) *connections {
 	c := &connections{open: map[*trackedConn]struct{}{}}
-	// There is no Proxy, and roundTrip follows no redirects. Both would receive the token.
+	// HTTP proxies and redirects are not used, because either would receive the auth token.
 	transport := func() *http.Transport {
 		return &http.Transport{DialContext: c.dial, TLSClientConfig: conf.Clone(),
 			Protocols: &http.Protocols{}, IdleConnTimeout: time.Minute,
@@ -66,7 +69,7 @@ func (c *connections) close() {
 	defer c.mu.Unlock()
 	c.closed = true
 	for conn := range c.open {
-		_ = conn.Conn.Close() // nothing more is read or written
+		_ = conn.Conn.Close() // the connection is no longer used, so the error is irrelevant
 	}
 }
 
@@ -86,12 +89,10 @@ func (t *trackedConn) Close() error {
 
 // roundTrip sends a request and reads the whole response, including its trailers.
 func roundTrip(t *http.Transport, r *http.Request) (*http.Response, []byte, error) {
-	client := http.Client{Transport: t, CheckRedirect: func(*http.Request, []*http.Request) error {
-		return http.ErrUseLastResponse
-	}}
+	client := http.Client{Transport: t, CheckRedirect: probe.NoRedirect}
 	res, err := client.Do(r)
 	if err != nil {
-		var outer *url.Error // it repeats the URL, which the caller adds
+		var outer *url.Error // url.Error repeats the URL, which the caller adds itself
 		if errors.As(err, &outer) {
 			err = outer.Err
 		}

@@ -10,42 +10,44 @@ import (
 	"github.com/raftarium/raftarium/server/internal/foreign/probe"
 )
 
-// explain makes an error one sentence that names the member, the cause and what to do.
+// explain rewrites err as a one-sentence message with the member's URL, the cause and a suggested
+// fix.
 func (c *Client) explain(at string, err error) error {
 	if err == nil {
 		return nil
 	}
-	var no *refusal
-	var odd *probe.Strange
+	var apiErr *apiError
+	var unexpected *probe.ResponseError
 	why := ""
 	switch {
-	case errors.As(err, &no):
-		why = c.refused(no)
-	case errors.As(err, &odd) && bytes.HasPrefix(odd.Body, []byte("CommonName of client")):
+	case errors.As(err, &apiErr):
+		why = c.explainAPIError(apiErr)
+	case errors.As(err, &unexpected) &&
+		bytes.HasPrefix(unexpected.Body, []byte("CommonName of client")):
 		why = "does not serve gRPC, and etcd's JSON gateway refuses client certificates with a " +
 			"common name: name the port that etcdctl uses"
-	case errors.As(err, &odd):
-		why = odd.Explain(at, "an etcd")
+	case errors.As(err, &unexpected):
+		why = unexpected.Explain(at, "an etcd")
 	default:
-		if why = probe.Unsafe(err); why == "" {
-			why = probe.Unreached(at, err, "is the program running, and does "+
+		if why = probe.TLSProblem(err); why == "" {
+			why = probe.NetworkProblem(at, err, "is the program running, and does "+
 				"it serve its clients there?")
 		}
 	}
 	if why == "" {
 		return fmt.Errorf("asking %s: %w", at, err)
 	}
-	return &probe.Explained{Text: at + " " + why, Err: err}
+	return &probe.ExplainedError{Text: at + " " + why, Err: err}
 }
 
-// explainPeer is explain for a URL where a member listens for the others.
+// explainPeer is like explain, but for a peer URL (--listen-peer-urls) instead of a client URL.
 func (c *Client) explainPeer(at string, err error) error {
-	var odd *probe.Strange
+	var unexpected *probe.ResponseError
 	why := ""
 	switch {
-	case errors.As(err, &odd) && odd.WantsTLS():
+	case errors.As(err, &unexpected) && unexpected.WantsTLS():
 		why = "speaks TLS: messages between members that use it cannot be read"
-	case errors.As(err, &odd):
+	case errors.As(err, &unexpected):
 		why = "does not answer as an etcd does where it listens for the other members: name the " +
 			"address of --listen-peer-urls"
 	case hints.Refused(err):
@@ -54,12 +56,13 @@ func (c *Client) explainPeer(at string, err error) error {
 	default:
 		return c.explain(at, err)
 	}
-	return &probe.Explained{Text: at + " " + why, Err: err}
+	return &probe.ExplainedError{Text: at + " " + why, Err: err}
 }
 
-// refused explains an error response.
-func (c *Client) refused(no *refusal) string {
-	switch text := etcdText(no); {
+// explainAPIError returns the user-facing explanation of an error response, to be printed after the
+// URL.
+func (c *Client) explainAPIError(apiErr *apiError) string {
+	switch text := etcdText(apiErr); {
 	case text == textNoUser && c.opt.User == "":
 		return "wants a login: name a user of etcd with --user and --password-file"
 	case text == textWrongLogin:
@@ -70,10 +73,10 @@ func (c *Client) refused(no *refusal) string {
 		return "does not allow this to the user in the client certificate: " + text
 	case text == textDenied:
 		return fmt.Sprintf("does not allow this to the user %q: %s", c.opt.User, text)
-	case text == "" && (no.Code == codeNotFound || no.Code == codeUnimplemented):
+	case text == "" && (apiErr.Code == codeNotFound || apiErr.Code == codeUnimplemented):
 		return "does not have what etcd has from version 3.4 on: it is older, or no etcd"
 	default:
-		return "refuses: " + cmp.Or(text, no.Message)
+		return "refuses: " + cmp.Or(text, apiErr.Message)
 	}
 }
 
@@ -82,7 +85,7 @@ func Denied(err error) bool { return etcdText(err) == textDenied }
 
 // Reason returns a short phrase for why a member did not respond as expected.
 func Reason(err error) string {
-	var no *refusal
+	var apiErr *apiError
 	switch {
 	case Denied(err):
 		return "this user may not read its status"
@@ -90,7 +93,7 @@ func Reason(err error) string {
 		return "a login is not possible without a leader"
 	case BadLogin(err), needsLogin(err, ""):
 		return "it refuses the login"
-	case errors.As(err, &no):
+	case errors.As(err, &apiErr):
 		return "it refuses the request"
 	}
 	return probe.Reason(err)

@@ -18,8 +18,8 @@ import (
 	"time"
 )
 
-// TestErrorsNameTheCause asks what is no healthy etcd, and holds the sentence against what a person
-// needs to read.
+// TestErrorsNameTheCause queries servers that are not a healthy etcd, and checks that each error
+// message names the cause.
 func TestErrorsNameTheCause(t *testing.T) {
 	plain := serve(t, map[string]string{"/v3/maintenance/status": statusAnswer})
 	web := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
@@ -80,8 +80,8 @@ func TestErrorsNameTheCause(t *testing.T) {
 	}
 }
 
-// silentPort returns the URL of a port on which nobody listens, and nobody can while the test runs:
-// it is this side of a connection.
+// silentPort returns the URL of a port that refuses connections. The port is the local end of an
+// open connection, so no other test can start listening on it.
 func silentPort(t *testing.T) string {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
@@ -100,7 +100,7 @@ func silentPort(t *testing.T) string {
 }
 
 func TestAMemberThatHangsIsLeftInTime(t *testing.T) {
-	l, err := net.Listen("tcp", "127.0.0.1:0") // it takes connections and says nothing
+	l, err := net.Listen("tcp", "127.0.0.1:0") // accepts connections but never responds
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -113,8 +113,8 @@ func TestAMemberThatHangsIsLeftInTime(t *testing.T) {
 	}
 }
 
-// secure serves a status by https, with a certificate that is valid until a moment, and returns
-// what a client needs to trust it.
+// secure starts an HTTPS server that serves a status, with a certificate that expires at until. It
+// also returns the client configuration that trusts the server.
 func secure(t *testing.T, until time.Time, change func(*tls.Config)) (*httptest.Server,
 	*tls.Config) {
 	t.Helper()

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
-	"mime"
 	"net/http"
 
 	"github.com/raftarium/raftarium/server/internal/foreign/probe"
@@ -29,20 +28,20 @@ func (c *Client) gateway(ctx context.Context, at, token string, r *request) erro
 		req.Header.Set("Grpc-Metadata-Hasleader", "true")
 	}
 	res, body, err := roundTrip(c.conns.http1, req)
-	var no refusal
+	var apiErr apiError
 	switch {
 	case err != nil:
 		return err
 	case res.StatusCode != http.StatusOK:
-		if json.Unmarshal(body, &no) == nil && no.Code != 0 && no.Message != "" {
-			return &no
+		if json.Unmarshal(body, &apiErr) == nil && apiErr.Code != 0 && apiErr.Message != "" {
+			return &apiErr
 		}
 	case r.response == nil && json.Valid(body):
 		return nil
 	case r.response != nil && json.Unmarshal(body, r.response) == nil && r.response.valid():
 		return nil
 	}
-	return strange(res, body)
+	return probe.Unexpected(res, body)
 }
 
 // get returns the body of a successful response to a GET request.
@@ -53,7 +52,7 @@ func (c *Client) get(ctx context.Context, url string) (*http.Response, []byte, e
 	}
 	res, body, err := roundTrip(c.conns.http1, req)
 	if err == nil && res.StatusCode != http.StatusOK {
-		err = strange(res, body)
+		err = probe.Unexpected(res, body)
 	}
 	return res, body, err
 }
@@ -65,13 +64,7 @@ func (c *Client) getJSON(ctx context.Context, url string, into any) (http.Header
 		return nil, err
 	}
 	if json.Unmarshal(body, into) != nil {
-		return nil, strange(res, body)
+		return nil, probe.Unexpected(res, body)
 	}
 	return res.Header, nil
-}
-
-// strange returns the error for a response that an etcd would not send.
-func strange(res *http.Response, body []byte) error {
-	kind, _, _ := mime.ParseMediaType(res.Header.Get("Content-Type")) // empty if there is none
-	return &probe.Strange{Status: res.Status, Code: res.StatusCode, Kind: kind, Body: body}
 }

@@ -10,10 +10,12 @@ import (
 	"strconv"
 
 	"google.golang.org/protobuf/encoding/protowire"
+
+	"github.com/raftarium/raftarium/server/internal/foreign/probe"
 )
 
-// frameHeader is the length of the prefix of a gRPC message: one byte that says whether the message
-// is compressed, and its length in four bytes.
+// frameHeader is the length of the prefix of a gRPC message: a one-byte compression flag and a
+// four-byte length.
 const frameHeader = 5
 
 // grpc sends a request as a unary gRPC call.
@@ -36,20 +38,20 @@ func (c *Client) grpc(ctx context.Context, at, token string, r *request) error {
 	if err != nil {
 		return err
 	}
-	// An error without a message has its status in the headers instead of the trailers.
+	// An error response without a body has its gRPC status in the headers instead of the trailers.
 	field := func(name string) string { return cmp.Or(res.Trailer.Get(name), res.Header.Get(name)) }
 	code, err := strconv.Atoi(field("Grpc-Status"))
 	switch {
 	case err != nil:
-		return strange(res, body)
+		return probe.Unexpected(res, body)
 	case code != 0:
 		text, err := url.PathUnescape(field("Grpc-Message"))
 		if err != nil {
 			text = field("Grpc-Message")
 		}
-		return &refusal{Code: code, Message: cmp.Or(text, "gRPC status "+strconv.Itoa(code))}
+		return &apiError{Code: code, Message: cmp.Or(text, "gRPC status "+strconv.Itoa(code))}
 	case r.response != nil && !decodeFrame(body, r.response):
-		return strange(res, body)
+		return probe.Unexpected(res, body)
 	}
 	return nil
 }
@@ -65,8 +67,8 @@ func decodeFrame(body []byte, into response) bool {
 	return err == nil && into.decode(m) == nil && into.valid()
 }
 
-// message holds the top-level fields of a protobuf message by their numbers. The numbers that this
-// package uses are those in etcd's api/etcdserverpb/rpc.proto.
+// message holds the top-level fields of a protobuf message, keyed by field number. The field
+// numbers used in this package come from etcd's api/etcdserverpb/rpc.proto.
 type message struct {
 	varints map[protowire.Number]uint64
 	bytes   map[protowire.Number][][]byte
@@ -95,7 +97,8 @@ func parseMessage(b []byte) (message, error) {
 
 func (m message) number(field protowire.Number) number { return number(m.varints[field]) }
 
-// last returns the value of a length-delimited field that is not repeated.
+// last returns the value of a non-repeated, length-delimited field. As protobuf specifies, the last
+// occurrence wins.
 func (m message) last(field protowire.Number) []byte {
 	if all := m.bytes[field]; len(all) > 0 {
 		return all[len(all)-1]

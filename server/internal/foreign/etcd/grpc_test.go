@@ -62,8 +62,8 @@ func TestTheErrorOfAnotherGRPCServerIsDecoded(t *testing.T) {
 	}
 }
 
-// TestAChangeIsNeverSentTwice loses the response to a change, which must not be repeated by the
-// gateway.
+// TestAChangeIsNeverSentTwice drops the gRPC response to a membership change, and checks that the
+// client does not retry the change through the JSON gateway.
 func TestAChangeIsNeverSentTwice(t *testing.T) {
 	var changes atomic.Int64
 	at := serveGRPC(t, func(w http.ResponseWriter, r *http.Request) {
@@ -75,7 +75,7 @@ func TestAChangeIsNeverSentTwice(t *testing.T) {
 		w.Header().Set(http.TrailerPrefix+"Grpc-Status", "0")
 	})
 	err := newClient(t, Options{}).Remove(t.Context(), at, 3)
-	if !Unknown(err) || changes.Load() != 1 {
+	if !OutcomeUnknown(err) || changes.Load() != 1 {
 		t.Errorf("got %v after %d requests", err, changes.Load())
 	}
 }

@@ -6,15 +6,16 @@ import (
 	"strconv"
 )
 
-// This file has the calls that change a cluster. A user needs the role root for them.
+// This file contains the calls that modify a cluster. With authentication enabled, leader transfers
+// and membership changes require the root role.
 
 // MoveLeader transfers the leadership to a member. Only the current leader accepts the call.
 func (c *Client) MoveLeader(ctx context.Context, leader string, to ID) error {
-	return c.call(ctx, leader, change("Maintenance/MoveLeader", "maintenance/transfer-leadership",
-		"targetID", to))
+	return c.call(ctx, leader, memberRequest("Maintenance/MoveLeader",
+		"maintenance/transfer-leadership", "targetID", to))
 }
 
-// AddLearner adds a member with the given peer URL. It has no vote until it is promoted.
+// AddLearner adds a non-voting member with the given peer URL.
 func (c *Client) AddLearner(ctx context.Context, at, peer string) error {
 	return c.call(ctx, at, &request{method: "Cluster/MemberAdd", path: "cluster/member/add",
 		proto: appendVarint(appendString(nil, 1, peer), 2, 1),
@@ -23,29 +24,30 @@ func (c *Client) AddLearner(ctx context.Context, at, peer string) error {
 
 // Promote makes a learner a voter.
 func (c *Client) Promote(ctx context.Context, at string, id ID) error {
-	return c.call(ctx, at, change("Cluster/MemberPromote", "cluster/member/promote", "ID", id))
+	return c.call(ctx, at,
+		memberRequest("Cluster/MemberPromote", "cluster/member/promote", "ID", id))
 }
 
 // Remove removes a member permanently.
 func (c *Client) Remove(ctx context.Context, at string, id ID) error {
-	return c.call(ctx, at, change("Cluster/MemberRemove", "cluster/member/remove", "ID", id))
+	return c.call(ctx, at, memberRequest("Cluster/MemberRemove", "cluster/member/remove", "ID", id))
 }
 
-// change returns a request whose only field is the ID of a member.
-func change(method, path, field string, id ID) *request {
+// memberRequest returns a request whose only field is a member ID.
+func memberRequest(method, path, field string, id ID) *request {
 	return &request{method: method, path: path, proto: appendVarint(nil, 1, uint64(id)),
 		json: map[string]string{field: strconv.FormatUint(uint64(id), 10)}}
 }
 
-// Unknown reports whether the outcome of a change is unknown: the cluster may have made it.
-func Unknown(err error) bool {
-	var no *refusal
-	if !errors.As(err, &no) {
+// OutcomeUnknown reports whether a change that failed with err may still have been applied.
+func OutcomeUnknown(err error) bool {
+	var apiErr *apiError
+	if !errors.As(err, &apiErr) {
 		return err != nil && !errors.Is(err, ErrLoginPending)
 	}
-	// etcd reports a timeout, and a proxy a lost connection, with these codes.
-	return (no.Code == codeUnavailable || no.Code == codeDeadlineExceeded) && !NoLeader(err) &&
-		etcdText(err) != "unhealthy cluster"
+	// etcd uses these codes for a timeout, and a proxy uses them for a lost connection.
+	return (apiErr.Code == codeUnavailable || apiErr.Code == codeDeadlineExceeded) &&
+		!NoLeader(err) && etcdText(err) != "unhealthy cluster"
 }
 
 // Put writes a key.

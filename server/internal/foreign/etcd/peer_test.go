@@ -10,7 +10,8 @@ import (
 	"github.com/raftarium/raftarium/server/internal/foreign/probe"
 )
 
-// TestMembersAreKnownWhereTheyListenForEachOther asks with what etcd 3.7.4 answered there.
+// TestMembersAreKnownWhereTheyListenForEachOther parses responses recorded from the peer port of
+// etcd 3.7.4.
 func TestMembersAreKnownWhereTheyListenForEachOther(t *testing.T) {
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("X-Etcd-Cluster-Id", "a51aff00125c2a16")
@@ -35,7 +36,7 @@ func TestMembersAreKnownWhereTheyListenForEachOther(t *testing.T) {
 	}
 }
 
-// TestAWrongPeerAddressIsExplained names addresses of other servers.
+// TestAWrongPeerAddressIsExplained calls Peer with URLs that are not etcd peer ports.
 func TestAWrongPeerAddressIsExplained(t *testing.T) {
 	encrypted := httptest.NewTLSServer(http.NotFoundHandler())
 	defer encrypted.Close()
@@ -54,7 +55,7 @@ func TestAWrongPeerAddressIsExplained(t *testing.T) {
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v; want %s", err, want)
 		}
-		if away := strings.Contains(want, "running"); err != nil && probe.Away(err) != away {
+		if away := strings.Contains(want, "running"); err != nil && probe.Unreachable(err) != away {
 			t.Errorf("%v: away is %v", err, !away)
 		}
 	}

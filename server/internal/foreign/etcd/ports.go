@@ -12,18 +12,18 @@ import (
 
 // Version returns the version that a member serves at /version, which needs no login.
 func (c *Client) Version(ctx context.Context, at string) (string, error) {
-	var is struct {
+	var version struct {
 		Server string `json:"etcdserver"`
 	}
-	_, err := c.getJSON(ctx, at+"/version", &is)
-	if err == nil && is.Server == "" {
-		err = &probe.Strange{Code: http.StatusOK}
+	_, err := c.getJSON(ctx, at+"/version", &version)
+	if err == nil && version.Server == "" {
+		err = &probe.ResponseError{Code: http.StatusOK}
 	}
-	return is.Server, err
+	return version.Server, err
 }
 
-// Peer returns the members and the version from a peer URL. A member responds there without a
-// login, and also before it has a leader.
+// Peer reads the cluster ID, the member list and the etcd version from a peer URL. The peer port
+// needs no login, and responds even before a leader is elected.
 func (c *Client) Peer(ctx context.Context, at string) (cluster ID, all []Member, version string,
 	err error) {
 	var members []listedMember
@@ -32,7 +32,7 @@ func (c *Client) Peer(ctx context.Context, at string) (cluster ID, all []Member,
 		version, err = c.Version(ctx, at)
 	}
 	if err == nil && len(members) == 0 {
-		err = &probe.Strange{Code: http.StatusOK}
+		err = &probe.ResponseError{Code: http.StatusOK}
 	}
 	if err != nil {
 		return 0, nil, "", c.explainPeer(at, err)
@@ -41,8 +41,9 @@ func (c *Client) Peer(ctx context.Context, at string) (cluster ID, all []Member,
 	return cluster, membersOf(members), version, err
 }
 
-// WrongPort returns an error with the remedy if a URL is the peer port or the metrics port of an
-// etcd, and nil otherwise. It is meant for a URL that does not serve etcd's API.
+// WrongPort diagnoses a URL that does not serve etcd's client API. If the URL is etcd's peer port
+// or metrics port, it returns an error that explains which URL to use instead. Otherwise it returns
+// nil.
 func (c *Client) WrongPort(ctx context.Context, at string) error {
 	const remedy = "name a client URL instead (etcd's --listen-client-urls, usually port 2379)"
 	if _, members, _, err := c.Peer(ctx, at); err == nil {

@@ -7,42 +7,42 @@ import (
 	"strconv"
 )
 
-// ID names a member or a cluster. 0 is nobody.
+// ID identifies an etcd member or cluster. Zero means none.
 type ID uint64
 
-// String returns the ID as etcd's own tools write it.
+// String returns the ID in hexadecimal, as etcdctl prints it.
 func (i ID) String() string { return strconv.FormatUint(uint64(i), 16) }
 
-// UnmarshalText reads what /debug/vars has.
+// UnmarshalText parses a hexadecimal ID, as used in /debug/vars.
 func (i *ID) UnmarshalText(text []byte) error {
 	n, err := strconv.ParseUint(string(text), 16, 64)
 	*i = ID(n)
 	return err
 }
 
-// Raft is the status of a member's Raft core.
+// Raft is a member's Raft status, as etcd publishes it at /debug/vars.
 type Raft struct {
-	ID         ID              `json:"id"`
-	Term       uint64          `json:"term"`
-	Vote       ID              `json:"vote"` // in Term
-	Commit     uint64          `json:"commit"`
-	Applied    uint64          `json:"applied"`
-	Lead       ID              `json:"lead"`
-	State      string          `json:"raftState"` // StateFollower, ...
-	Transferee ID              `json:"leadtransferee"`
-	Progress   map[ID]Progress `json:"progress"` // of a leader, itself included
-	Incomplete bool            `json:"-"`        // Vote and Progress are not known
+	ID         ID     `json:"id"`
+	Term       uint64 `json:"term"`
+	Vote       ID     `json:"vote"` // the candidate voted for in Term
+	Commit     uint64 `json:"commit"`
+	Applied    uint64 `json:"applied"`
+	Lead       ID     `json:"lead"`
+	State      string `json:"raftState"` // StateFollower, ...
+	Transferee ID     `json:"leadtransferee"`
+	// set only on the leader; includes the leader itself
+	Progress map[ID]Progress `json:"progress"`
 }
 
-// Progress is what a leader knows of a member.
+// Progress is the leader's replication state for one member.
 type Progress struct {
 	Match uint64 `json:"match"`
 	Next  uint64 `json:"next"`
 	State string `json:"state"` // StateProbe, StateReplicate or StateSnapshot
 }
 
-// Raft returns the status of a member's Raft core from /debug/vars. It needs no login, but a port
-// that serves only gRPC does not have it.
+// Raft returns a member's Raft status from /debug/vars. That path needs no login, but is not
+// available on a port that serves only gRPC.
 func (c *Client) Raft(ctx context.Context, at string) (Raft, error) {
 	var vars struct {
 		Raft *Raft `json:"raft.status"`
@@ -66,7 +66,7 @@ func (c *Client) Metrics(ctx context.Context, at string) ([]byte, error) {
 	return body, nil
 }
 
-// ErrNoRaft says that a member has no Raft status at /debug/vars.
+// ErrNoRaft means that a member's /debug/vars does not contain a Raft status.
 var ErrNoRaft = errors.New("/debug/vars has no raft.status")
 
 // Header identifies the member that has sent a response.
@@ -86,18 +86,17 @@ func (h *Header) decode(response message) error {
 type Status struct {
 	Header    Header   `json:"header"`
 	Version   string   `json:"version"`
-	Size      number   `json:"dbSize"` // bytes of its database
-	Used      number   `json:"dbSizeInUse"`
+	Size      number   `json:"dbSize"`      // database size in bytes
 	Quota     number   `json:"dbSizeQuota"` // 0 before version 3.6
 	Leader    number   `json:"leader"`
 	Committed number   `json:"raftIndex"`
 	Applied   number   `json:"raftAppliedIndex"`
 	Term      number   `json:"raftTerm"`
-	Errors    []string `json:"errors"` // alarms, and that there is no leader
+	Errors    []string `json:"errors"` // active alarms, and the "no leader" error
 	Learner   bool     `json:"isLearner"`
 }
 
-// number is one of 64 bits, which the gateway writes as a text.
+// number is a uint64 that the JSON gateway may encode as a string.
 type number uint64
 
 // UnmarshalJSON implements json.Unmarshaler.
@@ -113,7 +112,7 @@ func (n *number) UnmarshalJSON(text []byte) error {
 func (s *Status) decode(m message) error {
 	*s = Status{Version: string(m.last(2)), Size: m.number(3), Leader: m.number(4),
 		Committed: m.number(5), Term: m.number(6), Applied: m.number(7), Errors: m.strings(8),
-		Used: m.number(9), Learner: m.number(10) != 0, Quota: m.number(12)}
+		Learner: m.number(10) != 0, Quota: m.number(12)}
 	return s.Header.decode(m)
 }
 
@@ -130,10 +129,11 @@ func (c *Client) Status(ctx context.Context, at string) (s Status, err error) {
 	return s, err
 }
 
-// Raft returns the part of a status that Client.Raft has, for members that do not publish that.
+// Raft converts the status to a Raft value, for members that do not serve /debug/vars. Vote and
+// Progress are not available and stay zero, and a candidate appears as a follower.
 func (s *Status) Raft() Raft {
 	r := Raft{ID: ID(s.Header.Member), Term: uint64(s.Term), Commit: uint64(s.Committed),
-		Applied: uint64(s.Applied), Lead: ID(s.Leader), State: "StateFollower", Incomplete: true}
+		Applied: uint64(s.Applied), Lead: ID(s.Leader), State: "StateFollower"}
 	if r.Lead == r.ID {
 		r.State = "StateLeader"
 	}
@@ -143,13 +143,13 @@ func (s *Status) Raft() Raft {
 // Member is a member of a cluster.
 type Member struct {
 	ID      ID
-	Name    string // empty for one that was added and has not started yet
+	Name    string // empty if the member was added but has not started yet
 	Peers   []string
-	Clients []string // URLs that it announces to clients
+	Clients []string // advertised client URLs
 	Learner bool
 }
 
-// listedMember is a member as the gateway and the peer port encode it.
+// listedMember is the JSON form of a member, as the gateway and the peer port encode it.
 type listedMember struct {
 	ID      number   `json:"ID"`
 	Name    string   `json:"name"`
@@ -185,8 +185,8 @@ func (l *memberList) decode(m message) error {
 
 func (l *memberList) valid() bool { return len(l.Members) > 0 }
 
-// Members returns the members of the cluster, as the member at a URL knows them. That member needs
-// no leader for it.
+// Members returns the cluster ID and the member list from the local state of the member at a URL.
+// It works without a leader.
 func (c *Client) Members(ctx context.Context, at string) (cluster ID, all []Member, err error) {
 	var list memberList
 	err = c.call(ctx, at, &request{method: "Cluster/MemberList", path: "cluster/member/list",

@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
-	"mime"
 	"net/http"
 	"net/url"
 	"slices"
@@ -14,64 +13,72 @@ import (
 	"time"
 )
 
-// mostAnswer bounds an answer, in bytes. The status of a server has less than 100 KB.
-const mostAnswer = 4 << 20
+// maxResponse limits the size of a response in bytes. A server's status is smaller than 100 KB.
+const maxResponse = 4 << 20
 
-// Client asks servers of one program. Several goroutines may use it at once.
+// Client sends GET requests to the servers of one product, such as Consul. It is safe for
+// concurrent use.
 type Client struct {
-	// Program is what people call the program, as Consul.
+	// Program is the product's name in error messages, such as "Consul".
 	Program string
-	// Login says what to do when a server wants a login, and Right which right is missing when it
-	// refuses the one that it got.
-	Login, Right string
-	// Sign adds the login to a request; nil for none.
-	Sign func(*http.Request)
-	// Identify returns nil if the program answers at a URL. It gets a client without the login. The
-	// login is sent to a URL only after this has succeeded there.
+	// LoginHint is appended to the error when a server requires credentials and none are
+	// configured. PermissionHint names the required permission when a server rejects the
+	// credentials.
+	LoginHint, PermissionHint string
+	// Authorize adds the credentials to a request. It is nil if there are no credentials.
+	Authorize func(*http.Request)
+	// Identify returns nil if the expected product responds at a URL. It is called with a client
+	// that has no credentials. Credentials are sent to a URL only after Identify has succeeded for
+	// it.
 	Identify func(ctx context.Context, anonymous *Client, at string) error
 
 	http       *http.Client
 	identified sync.Map // the set of URLs at which Identify has succeeded
 }
 
-// NewClient returns a client that connects when it is first used. A proxy or a redirection would
-// receive the login, so there are none.
+// NewClient returns a client that connects on first use. It uses no HTTP proxy and follows no
+// redirects, because either would receive the credentials.
 func NewClient(program string, conf *tls.Config) *Client {
 	return &Client{Program: program, http: &http.Client{
 		Transport: &http.Transport{TLSClientConfig: conf, MaxIdleConnsPerHost: 2,
 			IdleConnTimeout: time.Minute, TLSHandshakeTimeout: 5 * time.Second},
-		CheckRedirect: func(*http.Request, []*http.Request) error {
-			return http.ErrUseLastResponse
-		}}}
+		CheckRedirect: NoRedirect}}
 }
 
-// Close closes the connections that are idle.
+// NoRedirect is an http.Client.CheckRedirect function that returns redirects instead of following
+// them.
+func NoRedirect(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
+
+// Close closes idle connections. The client remains usable.
 func (c *Client) Close() { c.http.CloseIdleConnections() }
 
-// Get reads the answer to a path into a value. Some programs answer well with a status that is no
-// success; also names those. The error is one sentence.
-func (c *Client) Get(ctx context.Context, at, path string, answer any, also ...int) error {
+// Get requests at+path and unmarshals the JSON response into result. It accepts status 200 and the
+// status codes in also, because some products send a valid report with an error status. Errors are
+// one-sentence messages for the user.
+func (c *Client) Get(ctx context.Context, at, path string, result any, also ...int) error {
 	if err := c.identify(ctx, at); err != nil {
 		return err
 	}
-	err := c.get(ctx, at, path, answer, also)
-	var odd *Strange
-	if err != nil && !errors.As(err, &odd) && ctx.Err() == nil {
+	err := c.get(ctx, at, path, result, also)
+	var unexpected *ResponseError
+	if err != nil && !errors.As(err, &unexpected) && ctx.Err() == nil {
 		c.identified.Delete(at) // the server is down, and another program may take its port
 	}
 	return c.explain(at, err)
 }
 
-// identify makes sure that the program answers at a URL, if there is a login to protect.
+// identify verifies that the expected product responds at a URL. It does nothing if the client has
+// no credentials to protect.
 func (c *Client) identify(ctx context.Context, at string) error {
-	if _, done := c.identified.Load(at); done || c.Sign == nil {
+	if _, done := c.identified.Load(at); done || c.Authorize == nil {
 		return nil
 	}
-	anonymous := &Client{Program: c.Program, Login: c.Login, http: c.http}
+	anonymous := &Client{Program: c.Program, LoginHint: c.LoginHint, http: c.http}
 	err := c.Identify(ctx, anonymous, at)
-	if Refused(err) { // a program that needs a login for this cannot be told from any other
-		return &Explained{Text: at + " does not answer as " + c.Program + " does, so the login " +
-			"is not sent there", Err: errors.New("the program is not recognised")}
+	// A server that demands credentials here cannot be identified, so it is not trusted.
+	if Unauthorized(err) {
+		return &ExplainedError{Text: at + " does not answer as " + c.Program + " does, so " +
+			"the login is not sent there", Err: errors.New("the program is not recognised")}
 	}
 	if err == nil {
 		c.identified.Store(at, true)
@@ -79,39 +86,38 @@ func (c *Client) identify(ctx context.Context, at string) error {
 	return err
 }
 
-// NotRecognised returns the error for a URL that answers with valid JSON, but is not the program.
+// NotRecognised returns the error for a URL that responds with valid JSON but is not the expected
+// product.
 func (c *Client) NotRecognised(at string) error {
-	return c.explain(at, &Strange{Status: "200 OK", Code: http.StatusOK})
+	return c.explain(at, &ResponseError{Status: "200 OK", Code: http.StatusOK})
 }
 
-func (c *Client) get(ctx context.Context, at, path string, answer any, also []int) error {
+func (c *Client) get(ctx context.Context, at, path string, result any, also []int) error {
 	r, err := http.NewRequestWithContext(ctx, http.MethodGet, at+path, nil)
 	if err != nil {
 		return err
 	}
-	if c.Sign != nil {
-		c.Sign(r)
+	if c.Authorize != nil {
+		c.Authorize(r)
 	}
 	res, err := c.http.Do(r)
 	if err != nil {
-		var outer *url.Error // it repeats the URL, which is said already
+		var outer *url.Error // url.Error repeats the URL, which explain adds itself
 		if errors.As(err, &outer) {
 			err = outer.Err
 		}
 		return err
 	}
 	defer res.Body.Close()
-	body, err := io.ReadAll(io.LimitReader(res.Body, mostAnswer+1))
+	body, err := io.ReadAll(io.LimitReader(res.Body, maxResponse+1))
 	switch {
 	case err != nil:
 		return err
-	case len(body) > mostAnswer:
+	case len(body) > maxResponse:
 		return errors.New("the answer is longer than 4 MB")
 	case (res.StatusCode == http.StatusOK || slices.Contains(also, res.StatusCode)) &&
-		json.Unmarshal(body, answer) == nil:
+		json.Unmarshal(body, result) == nil:
 		return nil
 	}
-	kind, _, _ := mime.ParseMediaType(res.Header.Get("Content-Type")) // empty if there is none
-	return &Strange{Status: res.Status, Code: res.StatusCode, Kind: kind, Body: body,
-		Header: res.Header}
+	return Unexpected(res, body)
 }

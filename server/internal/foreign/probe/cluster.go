@@ -1,5 +1,6 @@
-// Package probe has what the clients of other programs share: the types for what such a program
-// reports about its Raft cluster, read-only requests, and one-sentence explanations of errors.
+// Package probe is the common base of the clients for other Raft products, such as Consul and
+// Vault. It defines the Program interface with its result types, an HTTP client for read-only
+// requests, and user-facing explanations of connection errors.
 package probe
 
 import (
@@ -7,14 +8,14 @@ import (
 	"errors"
 )
 
-// Program is a kind of program that reports on its Raft cluster through an HTTP API. Each request
-// goes to a URL, and changes nothing there. The URL may belong to a load balancer, so that two
-// requests reach different servers. A result therefore takes the leader and the terms from a single
+// Program is a client for a product that reports the state of its Raft cluster through an HTTP API.
+// All requests are read-only. A URL may belong to a load balancer, so two requests may reach
+// different servers. An implementation must therefore take the leader and the terms from a single
 // response.
 type Program interface {
-	// Cluster returns what the server there knows about all members.
+	// Cluster returns all members as the server at the URL sees them.
 	Cluster(ctx context.Context, at string) ([]Member, error)
-	// Server returns what the server there reports about itself.
+	// Server returns the status of the server at the URL.
 	Server(ctx context.Context, at string) (Server, error)
 	// Close closes idle connections.
 	Close()
@@ -23,55 +24,59 @@ type Program interface {
 // ErrBusy is returned by Program.Server if the server is running but cannot report its status now.
 var ErrBusy = errors.New("it is too busy to report its status")
 
-// Member is a member as another server knows it. What is not reported has the zero value.
+// Member is a cluster member as reported by another server. Fields that the product does not report
+// are zero.
 type Member struct {
-	ID      string // in the Raft configuration
-	Name    string // for people; empty if that is the ID
-	Address string // where the other members reach it
-	URL     string // where it says that clients reach it
+	ID      string // the server ID in the Raft configuration
+	Name    string // display name; empty if the ID is the name
+	Address string // Raft address
+	URL     string // advertised client URL
 	Voter   Flag
 	Leader  bool
-	// Reached says whether the reporting server is in contact with it. The fields below are current
-	// only if it is Yes.
-	Reached   Flag
-	LastIndex uint64 // the last entry of its log
-	LastTerm  uint64 // and the term of that
-	Contact   string // how long ago the leader had contact with it, as 32ms
-	Health    string // as Flag.Health returns it; empty if the program does not judge health
+	// Reachable is whether the reporting server is in contact with this member. The fields below
+	// are up to date only if Reachable is Yes.
+	Reachable Flag
+	LastIndex uint64 // index of the last log entry
+	LastTerm  uint64 // term of the last log entry
+	Contact   string // time since the leader's last contact, e.g. "32ms"
+	Health    string // result of Flag.Health; empty if the product has no health check
 	Version   string
 }
 
-// State is the Raft state of a server. It is empty if the state is missing or not known here.
+// State is the Raft role of a server. It is empty if the response has no role or an unrecognised
+// role.
 type State string
 
-// The known states.
+// The recognised Raft roles.
 const (
 	Leader    State = "Leader"
 	Follower  State = "Follower"
 	Candidate State = "Candidate"
-	Changing  State = "Changing" // the status is inconsistent, and the next one will be usable
+	Changing  State = "Changing" // the status was read during an election and is inconsistent
 )
 
-// Server is what a server reports about itself. What is not reported has the zero value.
+// Server is the status that a server reports about itself. Fields that the product does not report
+// are zero.
 type Server struct {
-	// ID or Address says which member it is. A standby of Vault has neither, nor has an agent that
-	// takes no part in Raft.
+	// ID or Address identifies the member. Both are empty for a Vault standby and for an agent that
+	// does not run Raft.
 	ID, Address string
 	State       State
 	Term        uint64
 	Commit      uint64
 	Applied     uint64
-	LastIndex   uint64 // the last entry of its log
-	LastTerm    uint64 // and the term of that
-	Snapshot    uint64 // the last entry in its newest snapshot
+	LastIndex   uint64 // index of the last log entry
+	LastTerm    uint64 // term of the last log entry
+	Snapshot    uint64 // last index in the latest snapshot
 	Version     string
-	// HasLeader says whether it knows a leader. If so, Leader is the Raft address of that member.
+	// HasLeader is whether the server has a known leader. If it is Yes, Leader is the leader's Raft
+	// address.
 	HasLeader Flag
 	Leader    string
 }
 
-// SetLeader records the leader's Raft address as a response has it: nil if the field is missing,
-// and empty if the server knows no leader.
+// SetLeader sets HasLeader and Leader from a field of a response. address is nil if the field is
+// missing, and points to "" if the server has no leader.
 func (s *Server) SetLeader(address *string) {
 	switch {
 	case address == nil:

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"mime"
 	"net"
 	"net/http"
 	"net/url"
@@ -17,79 +18,91 @@ import (
 	"github.com/raftarium/raftarium/server/internal/admin/hints"
 )
 
-// Explained is a sentence for an error.
-type Explained struct {
+// ExplainedError wraps an error with a one-sentence message for the user.
+type ExplainedError struct {
 	Text string
 	Err  error
 }
 
-// Error returns the sentence.
-func (e *Explained) Error() string { return e.Text }
+// Error returns the message for the user.
+func (e *ExplainedError) Error() string { return e.Text }
 
-// Unwrap returns the error that is explained.
-func (e *Explained) Unwrap() error { return e.Err }
+// Unwrap returns the underlying error.
+func (e *ExplainedError) Unwrap() error { return e.Err }
 
-// Refused reports whether a server does not allow what it was asked for.
-func Refused(err error) bool {
-	var odd *Strange
-	return errors.As(err, &odd) && (odd.Code == http.StatusUnauthorized ||
-		odd.Code == http.StatusForbidden)
+// Unauthorized reports whether err is a response with status 401 or 403.
+func Unauthorized(err error) bool {
+	var unexpected *ResponseError
+	return errors.As(err, &unexpected) && (unexpected.Code == http.StatusUnauthorized ||
+		unexpected.Code == http.StatusForbidden)
 }
 
-// explain makes an error one sentence that names the server, the cause and what to do.
+// explain rewrites err as a one-sentence message with the server's URL, the cause and a suggested
+// fix.
 func (c *Client) explain(at string, err error) error {
 	if err == nil {
 		return nil
 	}
-	var odd *Strange
+	var unexpected *ResponseError
 	why := ""
 	switch {
-	case errors.As(err, &odd) && Refused(err) && odd.Kind != "text/html":
-		why = c.refused()
-	case errors.As(err, &odd):
-		why = odd.Explain(at, c.Program)
+	case errors.As(err, &unexpected) && Unauthorized(err) && unexpected.ContentType != "text/html":
+		why = c.explainUnauthorized()
+	case errors.As(err, &unexpected):
+		why = unexpected.Explain(at, c.Program)
 	default:
-		if why = Unsafe(err); why == "" {
-			why = Unreached(at, err, "is "+c.Program+" running, and is this its HTTP address?")
+		if why = TLSProblem(err); why == "" {
+			why = NetworkProblem(at, err, "is "+c.Program+" running, and is this its HTTP address?")
 		}
 	}
 	if why == "" {
 		return fmt.Errorf("asking %s: %w", at, err)
 	}
-	return &Explained{at + " " + why, err}
+	return &ExplainedError{at + " " + why, err}
 }
 
-func (c *Client) refused() string {
-	if c.Sign == nil {
-		return "wants a login: " + c.Login
+func (c *Client) explainUnauthorized() string {
+	if c.Authorize == nil {
+		return "wants a login: " + c.LoginHint
 	}
-	return "refuses the login: it is wrong or has ended, or " + c.Right
+	return "refuses the login: it is wrong or has ended, or " + c.PermissionHint
 }
 
-// Strange is an answer that a program does not give.
-type Strange struct {
-	Status string
-	Code   int
-	Kind   string // of its content, as text/html
-	Body   []byte
-	Header http.Header
+// ResponseError is the error for an HTTP response that the expected product would not send.
+type ResponseError struct {
+	Status      string
+	Code        int
+	ContentType string // without parameters, e.g. text/html
+	Body        []byte
+	Header      http.Header
 }
 
-// Error returns the status and the kind of the answer.
-func (s *Strange) Error() string { return fmt.Sprintf("it answers %q (%s)", s.Status, s.Kind) }
+// Unexpected returns a *ResponseError for res, whose body has already been read.
+func Unexpected(res *http.Response, body []byte) error {
+	kind, _, _ := mime.ParseMediaType(res.Header.Get("Content-Type")) // empty if there is none
+	return &ResponseError{Status: res.Status, Code: res.StatusCode, ContentType: kind, Body: body,
+		Header: res.Header}
+}
 
-// plainToTLS is how a server of Go answers HTTP where it expects HTTPS.
+// Error returns the status and the content type of the response.
+func (s *ResponseError) Error() string {
+	return fmt.Sprintf("it answers %q (%s)", s.Status, s.ContentType)
+}
+
+// plainToTLS is the response of a Go HTTPS server to a plain HTTP request.
 const plainToTLS = "Client sent an HTTP request to an HTTPS server"
 
-// WantsTLS reports whether a server has answered HTTP where it expects HTTPS.
-func (s *Strange) WantsTLS() bool { return bytes.Contains(s.Body, []byte(plainToTLS)) }
+// WantsTLS reports whether the response comes from an HTTPS server that received a plain HTTP
+// request.
+func (s *ResponseError) WantsTLS() bool { return bytes.Contains(s.Body, []byte(plainToTLS)) }
 
-// Explain says what is strange in an answer. The program is named as in "not as an etcd does".
-func (s *Strange) Explain(at, program string) string {
+// Explain describes the unexpected response, in words that follow the URL in an error message.
+// program is the expected product, with an article if it needs one, such as "an etcd".
+func (s *ResponseError) Explain(at, program string) string {
 	switch {
 	case s.WantsTLS():
 		return "speaks HTTPS, not HTTP: write https://" + strings.TrimPrefix(at, "http://")
-	case s.Kind == "text/html":
+	case s.ContentType == "text/html":
 		return fmt.Sprintf("answers with a web page (%s), not as %s does: perhaps a proxy "+
 			"stands there", s.Status, program)
 	case s.Code >= 300 && s.Code < 400:
@@ -101,8 +114,9 @@ func (s *Strange) Explain(at, program string) string {
 	return fmt.Sprintf("answers %q, and not as %s does", s.Status, program)
 }
 
-// Unsafe says what is wrong with the certificates; empty for nothing.
-func Unsafe(err error) string {
+// TLSProblem returns a user-facing explanation if err is a certificate or TLS handshake error, and
+// "" otherwise.
+func TLSProblem(err error) string {
 	var (
 		invalid x509.CertificateInvalidError
 		name    x509.HostnameError
@@ -125,7 +139,7 @@ func Unsafe(err error) string {
 	case errors.As(err, &unknown):
 		return "has a certificate of an authority that is not trusted here: name its certificate " +
 			"with --tls-ca"
-	case errors.As(err, &remote) && remote.Op == "remote error": // an alert of TLS
+	case errors.As(err, &remote) && remote.Op == "remote error": // the server sent a TLS alert
 		return fmt.Sprintf("does not accept this client's certificate (%v): name one that it "+
 			"trusts with --tls-cert and --tls-key", remote.Err)
 	case errors.As(err, &plain), errors.Is(err, http.ErrSchemeMismatch):
@@ -134,17 +148,19 @@ func Unsafe(err error) string {
 	return ""
 }
 
-// Away reports whether nothing answers, so that it may help to ask again later.
-func Away(err error) bool {
+// Unreachable reports whether err is a refused connection or a timeout, so that a later retry may
+// succeed.
+func Unreachable(err error) bool {
 	return hints.Refused(err) || errors.Is(err, context.DeadlineExceeded) ||
 		isTimeout(err)
 }
 
-// Unreached says why there was no answer; empty if that is not known. Where nothing listens it adds
-// a question, which names the program.
-func Unreached(at string, err error, question string) string {
+// NetworkProblem returns a user-facing explanation of why a request to at got no response, or "" if
+// the cause is unknown. If the connection was refused, it appends question, such as "is Consul
+// running?".
+func NetworkProblem(at string, err error, question string) string {
 	var dns *net.DNSError
-	u, _ := url.Parse(at) // it was read before
+	u, _ := url.Parse(at) // at has already been validated
 	switch {
 	case errors.As(err, &dns) && dns.IsNotFound:
 		return fmt.Sprintf("cannot be found: there is no host named %s", u.Hostname())

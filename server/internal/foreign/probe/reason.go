@@ -10,12 +10,12 @@ import (
 	"github.com/raftarium/raftarium/server/internal/admin/hints"
 )
 
-// Reason says in a few words why a server did not answer as it should.
+// Reason returns a short user-facing phrase for why a request to a server failed.
 func Reason(err error) string {
 	var (
-		odd *Strange
-		dns *net.DNSError
-		op  *net.OpError
+		unexpected *ResponseError
+		dns        *net.DNSError
+		op         *net.OpError
 	)
 	switch {
 	case hints.Refused(err):
@@ -24,11 +24,11 @@ func Reason(err error) string {
 		return "its host name cannot be resolved"
 	case errors.Is(err, context.DeadlineExceeded), isTimeout(err):
 		return "it takes too long"
-	case Refused(err):
+	case Unauthorized(err):
 		return "the login may not read its status"
 	case errors.As(err, new(x509.HostnameError)):
 		return "its certificate is for other names (see --tls-server-name)"
-	case Unsafe(err) != "", errors.As(err, &odd) && odd.WantsTLS():
+	case TLSProblem(err) != "", errors.As(err, &unexpected) && unexpected.WantsTLS():
 		return "the encrypted connection (TLS) fails"
 	case errors.As(err, &op), errors.Is(err, io.EOF):
 		return "the connection fails"

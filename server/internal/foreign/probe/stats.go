@@ -1,9 +1,9 @@
 package probe
 
-// Stats is the status that github.com/hashicorp/raft returns. Programs publish it with its names;
-// some write the numbers as texts.
+// Stats is the output of Raft.Stats in github.com/hashicorp/raft. Products publish it with the
+// original keys, and some encode the numbers as strings.
 type Stats struct {
-	State     Word   `json:"state"`
+	State     Enum   `json:"state"`
 	Term      Number `json:"term"`
 	Commit    Number `json:"commit_index"`
 	Applied   Number `json:"applied_index"`
@@ -12,11 +12,11 @@ type Stats struct {
 	Snapshot  Number `json:"last_snapshot_index"`
 }
 
-var states = map[Word]State{"leader": Leader, "follower": Follower, "candidate": Candidate}
+var states = map[Enum]State{"leader": Leader, "follower": Follower, "candidate": Candidate}
 
-// Server converts the status. The library does not read its fields atomically, and a leader starts
-// its term with an entry. So if a leader's last entry has another term, the status was taken during
-// an election, and the state is Changing.
+// Server converts the statistics to a Server. hashicorp/raft does not read the fields atomically,
+// so they can be inconsistent during an election. A leader starts its term by appending an entry,
+// so if a leader's last entry has a different term, Server returns the state Changing.
 func (s *Stats) Server() Server {
 	all := Server{State: states[s.State], Term: uint64(s.Term), Commit: uint64(s.Commit),
 		Applied: uint64(s.Applied), LastIndex: uint64(s.LastIndex), LastTerm: uint64(s.LastTerm),

@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// TestALeaderInAChangeIsNotBelieved reads a status that was put together while its server lost the
-// lead to the leader of term 3. It would look like two leaders of that term.
+// TestALeaderInAChangeIsNotBelieved parses statistics that were collected while the server was
+// being deposed by the leader of term 3. Taken literally, they would show two leaders in that term.
 func TestALeaderInAChangeIsNotBelieved(t *testing.T) {
 	for _, test := range []struct {
 		text  string

@@ -1,7 +1,7 @@
 package probe
 
-// This file has the types for values in a response that may be missing, renamed or new. They never
-// fail to decode, and their zero value means "unknown".
+// This file defines lenient JSON types for fields that another version of a product may omit or
+// change. Decoding never fails, and the zero value means "unknown".
 
 import (
 	"encoding/json"
@@ -28,24 +28,25 @@ func (f *Flag) UnmarshalJSON(text []byte) error {
 // String returns yes, no or unknown.
 func (f Flag) String() string { return [...]string{"unknown", "no", "yes"}[f] }
 
-// Health returns healthy, unhealthy or unknown for a flag that says whether a server is healthy.
+// Health formats a health flag as "healthy", "unhealthy" or "unknown".
 func (f Flag) Health() string { return [...]string{"unknown", "unhealthy", "healthy"}[f] }
 
-// Word is one of several names, such as a state. It is converted to lower case.
-type Word string
+// Enum is a string from a fixed set, such as a Raft role. It is converted to lower case when it is
+// decoded.
+type Enum string
 
-// UnmarshalJSON accepts a string. Any other value leaves the word empty.
-func (w *Word) UnmarshalJSON(text []byte) error {
+// UnmarshalJSON accepts a string. Any other JSON value decodes to "".
+func (w *Enum) UnmarshalJSON(text []byte) error {
 	var s string
 	_ = json.Unmarshal(text, &s)
-	*w = Word(strings.ToLower(strings.TrimSpace(s)))
+	*w = Enum(strings.ToLower(strings.TrimSpace(s)))
 	return nil
 }
 
 // Number is a term or an index, which may be written as a string.
 type Number uint64
 
-// UnmarshalJSON accepts a whole number that is not negative. Any other value becomes 0.
+// UnmarshalJSON accepts a non-negative integer, quoted or not. Any other JSON value decodes to 0.
 func (n *Number) UnmarshalJSON(text []byte) error {
 	u, err := strconv.ParseUint(strings.Trim(string(text), `"`), 10, 64)
 	if err != nil {

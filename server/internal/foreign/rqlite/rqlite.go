@@ -1,4 +1,4 @@
-// Package rqlite asks nodes of rqlite about their Raft cluster.
+// Package rqlite reads the state of the Raft cluster of rqlite.
 package rqlite
 
 import (
@@ -14,48 +14,48 @@ import (
 	"github.com/raftarium/raftarium/server/internal/foreign/probe"
 )
 
-// Name is the name of the program.
+// Name is the product's name in messages.
 const Name = "rqlite"
 
-// Client asks nodes of one cluster.
-type Client struct{ ask *probe.Client }
+// Client queries the nodes of one rqlite cluster.
+type Client struct{ api *probe.Client }
 
 var _ probe.Program = (*Client)(nil)
 
-// New returns a client. An empty user does not log in.
+// New returns a client. With an empty user, requests are anonymous.
 func New(conf *tls.Config, user, password string) *Client {
-	ask := probe.NewClient(Name, conf)
-	ask.Login = "name a user of rqlite with --user and --password-file; it needs the " +
+	api := probe.NewClient(Name, conf)
+	api.LoginHint = "name a user of rqlite with --user and --password-file; it needs the " +
 		"permission status"
-	ask.Right = "lacks the permission status"
-	ask.Identify = identify
+	api.PermissionHint = "lacks the permission status"
+	api.Identify = identify
 	if user != "" {
-		ask.Sign = func(r *http.Request) { r.SetBasicAuth(user, password) }
+		api.Authorize = func(r *http.Request) { r.SetBasicAuth(user, password) }
 	}
-	return &Client{ask}
+	return &Client{api}
 }
 
-// Close implements look.Program.
-func (c *Client) Close() { c.ask.Close() }
+// Close implements probe.Program.
+func (c *Client) Close() { c.api.Close() }
 
-// Recognise reports whether an rqlite answers at a URL. It sends no password.
+// Recognise reports whether rqlite responds at a URL. It does not send a password.
 func Recognise(ctx context.Context, at string, conf *tls.Config) bool {
-	ask := probe.NewClient(Name, conf)
-	defer ask.Close()
-	return identify(ctx, ask, at) == nil
+	api := probe.NewClient(Name, conf)
+	defer api.Close()
+	return identify(ctx, api, at) == nil
 }
 
-// version is the header that has the version in every answer, also in refusals.
-const version = "X-RQLITE-VERSION"
+// versionHeader is a header that rqlite sets on every response, including errors.
+const versionHeader = "X-RQLITE-VERSION"
 
-func identify(ctx context.Context, ask *probe.Client, at string) error {
-	err := ping(ctx, ask, at)
-	if !errors.As(err, new(*probe.Strange)) {
+func identify(ctx context.Context, api *probe.Client, at string) error {
+	err := ping(ctx, api, at)
+	if !errors.As(err, new(*probe.ResponseError)) {
 		return err
 	}
-	var s status // a proxy may have removed the header
-	if err = ask.Get(ctx, at, "/status", &s); err == nil && s.Store.ID == "" {
-		return ask.NotRecognised(at)
+	var s status // fall back to /status, because a proxy may have removed versionHeader
+	if err = api.Get(ctx, at, "/status", &s); err == nil && s.Store.ID == "" {
+		return api.NotRecognised(at)
 	}
 	if hasVersion(err) {
 		return nil
@@ -63,26 +63,27 @@ func identify(ctx context.Context, ask *probe.Client, at string) error {
 	return err
 }
 
-// ping returns nil if a node of rqlite responds. Unlike /status, it does not wait for the database.
-// Any status will do, so it needs no permission.
-func ping(ctx context.Context, ask *probe.Client, at string) error {
-	err := ask.Get(ctx, at, "/readyz?noleader", new(any)) // the response of rqlite is not JSON
+// ping returns nil if an rqlite node responds at the URL. Unlike /status, it does not wait for the
+// database. It accepts any HTTP status, so it needs no permission.
+func ping(ctx context.Context, api *probe.Client, at string) error {
+	// rqlite's response is not JSON, so Get returns it as an error
+	err := api.Get(ctx, at, "/readyz?noleader", new(any))
 	switch {
 	case hasVersion(err):
 		return nil
 	case err == nil:
-		return ask.NotRecognised(at)
+		return api.NotRecognised(at)
 	}
 	return err
 }
 
 func hasVersion(err error) bool {
-	var odd *probe.Strange
-	return errors.As(err, &odd) && odd.Header.Get(version) != ""
+	var unexpected *probe.ResponseError
+	return errors.As(err, &unexpected) && unexpected.Header.Get(versionHeader) != ""
 }
 
-// status is the response of /status. It waits for SQLite's only writing connection, so it does not
-// come during a long write.
+// status is the response of /status. That endpoint waits for SQLite's single write connection, so
+// it blocks during a long write.
 type status struct {
 	Build struct {
 		Version string `json:"version"`
@@ -97,17 +98,18 @@ type status struct {
 		Nodes []struct {
 			ID       string     `json:"id"`
 			Address  string     `json:"addr"`
-			Suffrage probe.Word `json:"suffrage"`
+			Suffrage probe.Enum `json:"suffrage"`
 		} `json:"nodes"`
 	} `json:"store"`
 }
 
-// voters maps a suffrage to whether it includes a vote. rqlite 10 writes it in lower case, earlier
-// versions with a capital.
-var voters = map[probe.Word]probe.Flag{"voter": probe.Yes, "nonvoter": probe.No,
+// voters maps a suffrage value to whether the member may vote. rqlite 10 writes these values in
+// lower case and earlier versions capitalize them.
+var voters = map[probe.Enum]probe.Flag{"voter": probe.Yes, "nonvoter": probe.No,
 	"staging": probe.No}
 
-// node is an entry in the response of /nodes, for which the node that is asked contacts the others.
+// node is an entry in the response of /nodes. The queried node builds that response by contacting
+// all other nodes.
 type node struct {
 	URL       string     `json:"api_addr"`
 	Address   string     `json:"addr"`
@@ -117,11 +119,11 @@ type node struct {
 	Leader    probe.Flag `json:"leader"`
 }
 
-// Cluster implements look.Program. It prefers /nodes, which also works during a long write. If that
-// does not say who votes and who leads, both are taken from /status.
+// Cluster implements probe.Program. It prefers /nodes, which also works during a long write. If
+// /nodes omits the voter or leader flags, both are read from /status.
 func (c *Client) Cluster(ctx context.Context, at string) (all []probe.Member, err error) {
 	var nodes map[string]node
-	if c.ask.Get(ctx, at, "/nodes?nonvoters&timeout=500ms", &nodes) != nil {
+	if c.api.Get(ctx, at, "/nodes?nonvoters&timeout=500ms", &nodes) != nil {
 		nodes = nil
 	}
 	complete := len(nodes) > 0
@@ -129,13 +131,13 @@ func (c *Client) Cluster(ctx context.Context, at string) (all []probe.Member, er
 		n := nodes[id]
 		complete = complete && n.Voter != probe.Unknown && n.Leader != probe.Unknown
 		all = append(all, probe.Member{ID: id, Address: n.Address, URL: n.URL, Voter: n.Voter,
-			Leader: n.Leader == probe.Yes, Reached: n.Reachable, Version: n.Version})
+			Leader: n.Leader == probe.Yes, Reachable: n.Reachable, Version: n.Version})
 	}
 	if complete {
 		return all, nil
 	}
 	var s status
-	if err := c.ask.Get(ctx, at, "/status", &s); err != nil {
+	if err := c.api.Get(ctx, at, "/status", &s); err != nil {
 		return nil, err
 	}
 	all = nil
@@ -143,23 +145,24 @@ func (c *Client) Cluster(ctx context.Context, at string) (all []probe.Member, er
 		n := nodes[m.ID]
 		all = append(all, probe.Member{ID: m.ID, Address: m.Address, URL: n.URL,
 			Voter: cmp.Or(voters[m.Suffrage], n.Voter), Leader: m.ID == s.Store.Leader.ID,
-			Reached: n.Reachable, Version: n.Version})
+			Reachable: n.Reachable, Version: n.Version})
 	}
 	return all, nil
 }
 
-// pingTime is the time that a node gets to show that it runs, after its status has timed out.
-const pingTime = 500 * time.Millisecond
+// pingTimeout limits the liveness check that follows a timeout of /status.
+const pingTimeout = 500 * time.Millisecond
 
-// Server implements look.Program. It returns look.ErrBusy during a long write, up to pingTime after
-// the deadline of ctx.
+// Server implements probe.Program. If /status times out but the node is alive, as during a long
+// write, it returns probe.ErrBusy. That check may run for up to pingTimeout after the deadline of
+// ctx.
 func (c *Client) Server(ctx context.Context, at string) (probe.Server, error) {
 	var s status
-	err := c.ask.Get(ctx, at, "/status", &s)
+	err := c.api.Get(ctx, at, "/status", &s)
 	if errors.Is(err, context.DeadlineExceeded) {
-		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), pingTime)
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), pingTimeout)
 		defer cancel()
-		if ping(ctx, c.ask, at) == nil {
+		if ping(ctx, c.api, at) == nil {
 			return probe.Server{}, probe.ErrBusy
 		}
 	}

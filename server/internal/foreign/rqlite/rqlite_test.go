@@ -14,7 +14,7 @@ import (
 	"github.com/raftarium/raftarium/server/internal/foreign/probe/probetest"
 )
 
-// TestAClusterIsRead reads answers that were written after the documentation of rqlite 8.
+// TestAClusterIsRead parses responses that were written from the documentation of rqlite 8.
 func TestAClusterIsRead(t *testing.T) {
 	c := probetest.Serve(t, 3, probetest.Read(t, "testdata/rqlite.json"))
 	if !Recognise(t.Context(), c.URLs[2], nil) {
@@ -37,8 +37,8 @@ func TestAClusterIsRead(t *testing.T) {
 	}
 }
 
-// TestSuffrageIsReadOrUnknown edits the responses of rqlite 10.2.7. Without the flag of /nodes, the
-// suffrage in /status decides.
+// TestSuffrageIsReadOrUnknown edits recorded responses of rqlite 10.2.7. If /nodes has no voter
+// flag, the suffrage in /status is used.
 func TestSuffrageIsReadOrUnknown(t *testing.T) {
 	for _, test := range []struct {
 		edits []string
@@ -91,10 +91,11 @@ func TestALongWriteOnlyDelaysTheStatus(t *testing.T) {
 	}
 }
 
-// TestANodeThatWantsALoginIsRecognised asks one without, as rqlite refuses it.
+// TestANodeThatWantsALoginIsRecognised checks that rqlite is recognised from its response to an
+// unauthenticated request.
 func TestANodeThatWantsALoginIsRecognised(t *testing.T) {
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		w.Header().Set(version, "v8.36.0")
+		w.Header().Set(versionHeader, "v8.36.0")
 		w.WriteHeader(http.StatusUnauthorized)
 	}))
 	defer s.Close()

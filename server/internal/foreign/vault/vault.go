@@ -1,5 +1,4 @@
-// Package vault asks servers of Vault and OpenBao that keep their data in Raft (integrated storage)
-// about their cluster.
+// Package vault reads the state of the Raft cluster of Vault or OpenBao with integrated storage.
 package vault
 
 import (
@@ -15,62 +14,64 @@ import (
 	"github.com/raftarium/raftarium/server/internal/foreign/probe"
 )
 
-// Name is the name of the program.
+// Name is the product's name in messages.
 const Name = "Vault"
 
-// Each request with a token is an entry in Vault's audit log. Where clients reach the members
-// changes seldom, so it is asked for less often; sooner while a member is missing.
+// Refresh intervals for the members' client URLs. Every authenticated request adds an entry to
+// Vault's audit log and the URLs rarely change, so they are cached. The shorter interval applies
+// while some member's URL is missing.
 const (
-	placesEvery  = 30 * time.Second
-	missingEvery = 5 * time.Second
+	urlsRefresh       = 30 * time.Second
+	missingURLRefresh = 5 * time.Second
 )
 
-// mostContact is how long ago the leader may have heard of a member. Vault judges by the same time,
-// and still calls a member alive that is down.
-const mostContact = 10 * time.Second
+// maxContactAge is the time without contact with the leader after which a member counts as
+// unreachable. Vault's health check uses the same threshold, but still reports such a member's
+// status as "alive".
+const maxContactAge = 10 * time.Second
 
 // ErrSealed is wrapped by the error for a server that is sealed.
 var ErrSealed = errors.New("it is sealed")
 
-// Client asks servers of one cluster.
+// Client queries the servers of one Vault cluster.
 type Client struct {
-	ask *probe.Client
+	api *probe.Client
 
-	mu     sync.Mutex
-	places map[string]string // URLs for clients by the address in the Raft configuration
-	asked  time.Time         // when they were asked for
+	mu        sync.Mutex
+	urls      map[string]string // client URLs by Raft address
+	refreshed time.Time         // when urls was last refreshed
 }
 
 var _ probe.Program = (*Client)(nil)
 
-// New returns a client. Only a token may see the members.
+// New returns a client. Vault requires a token for the member list.
 func New(conf *tls.Config, token string) *Client {
-	ask := probe.NewClient(Name, conf)
-	ask.Login = "name a token with --token-file or VAULT_TOKEN; it needs to read " +
+	api := probe.NewClient(Name, conf)
+	api.LoginHint = "name a token with --token-file or VAULT_TOKEN; it needs to read " +
 		"sys/storage/raft/configuration"
-	ask.Right = "may not read sys/storage/raft/configuration"
-	ask.Identify = identify
+	api.PermissionHint = "may not read sys/storage/raft/configuration"
+	api.Identify = identify
 	if token != "" {
-		ask.Sign = func(r *http.Request) { r.Header.Set("X-Vault-Token", token) }
+		api.Authorize = func(r *http.Request) { r.Header.Set("X-Vault-Token", token) }
 	}
-	return &Client{ask: ask}
+	return &Client{api: api}
 }
 
-// Close implements look.Program.
-func (c *Client) Close() { c.ask.Close() }
+// Close implements probe.Program.
+func (c *Client) Close() { c.api.Close() }
 
-// Recognise reports whether a Vault answers at a URL. It sends no token.
+// Recognise reports whether Vault responds at a URL. It does not send a token.
 func Recognise(ctx context.Context, at string, conf *tls.Config) bool {
-	ask := probe.NewClient(Name, conf)
-	defer ask.Close()
-	return identify(ctx, ask, at) == nil
+	api := probe.NewClient(Name, conf)
+	defer api.Close()
+	return identify(ctx, api, at) == nil
 }
 
-func identify(ctx context.Context, ask *probe.Client, at string) error {
+func identify(ctx context.Context, api *probe.Client, at string) error {
 	var s sealStatus
-	err := ask.Get(ctx, at, "/v1/sys/seal-status", &s)
+	err := api.Get(ctx, at, "/v1/sys/seal-status", &s)
 	if err == nil && s.Sealed == nil {
-		return ask.NotRecognised(at)
+		return api.NotRecognised(at)
 	}
 	return err
 }
@@ -81,31 +82,34 @@ type sealStatus struct {
 	Version string `json:"version"`
 }
 
-// get asks a server, and says what is wrong with one that does not do its work.
-func (c *Client) get(ctx context.Context, at, path string, answer any) error {
-	err := c.ask.Get(ctx, at, path, answer)
-	var odd *probe.Strange
-	if !errors.As(err, &odd) || odd.Code < http.StatusInternalServerError {
+// get sends a GET request. After a 5xx response it diagnoses the cause: the server is sealed, does
+// not use Raft storage, or has no leader.
+func (c *Client) get(ctx context.Context, at, path string, result any) error {
+	err := c.api.Get(ctx, at, path, result)
+	var unexpected *probe.ResponseError
+	if !errors.As(err, &unexpected) || unexpected.Code < http.StatusInternalServerError {
 		return err
 	}
-	sealed := &probe.Explained{Text: at + " is sealed: unseal it with 'vault operator unseal'",
+	sealed := &probe.ExplainedError{Text: at + " is sealed: unseal it with 'vault operator unseal'",
 		Err: ErrSealed}
 	var s sealStatus
 	switch {
-	case bytes.Contains(odd.Body, []byte("is sealed")): // the next request may reach another server
+	// Check this response first, because a second request may reach another server.
+	case bytes.Contains(unexpected.Body, []byte("is sealed")):
 		return sealed
-	case c.ask.Get(ctx, at, "/v1/sys/seal-status", &s) != nil || s.Sealed == nil:
+	case c.api.Get(ctx, at, "/v1/sys/seal-status", &s) != nil || s.Sealed == nil:
 		return err
 	case *s.Sealed:
 		return sealed
 	case s.Storage != "" && s.Storage != "raft":
-		return &probe.Explained{Text: at + " keeps its data in " + s.Storage + " and not in " +
+		return &probe.ExplainedError{Text: at + " keeps its data in " + s.Storage + " and not in " +
 			"Raft, so there is nothing to show", Err: err}
 	}
-	return &probe.Explained{Text: at + " has no leader that it can ask", Err: err}
+	return &probe.ExplainedError{Text: at + " has no leader that it can ask", Err: err}
 }
 
-// Cluster implements look.Program. Every server asks the leader for it.
+// Cluster implements probe.Program. Any server can be queried, because a standby forwards the
+// requests to the leader.
 func (c *Client) Cluster(ctx context.Context, at string) ([]probe.Member, error) {
 	var conf struct {
 		Data struct {
@@ -128,14 +132,14 @@ func (c *Client) Cluster(ctx context.Context, at string) ([]probe.Member, error)
 			Servers map[string]health `json:"servers"`
 		} `json:"data"`
 	}
-	// Without it the members and the leader are known, and what each one says of itself.
-	_ = c.ask.Get(ctx, at, "/v1/sys/storage/raft/autopilot/state", &state)
-	places := c.where(ctx, at, len(conf.Data.Config.Servers))
+	// The autopilot state is optional: without it, only health and log positions are missing.
+	_ = c.api.Get(ctx, at, "/v1/sys/storage/raft/autopilot/state", &state)
+	urls := c.clientURLs(ctx, at, len(conf.Data.Config.Servers))
 	var all []probe.Member
 	for _, s := range conf.Data.Config.Servers {
 		h := state.Data.Servers[s.ID]
-		m := probe.Member{ID: s.ID, Address: s.Address, URL: places[s.Address], Voter: s.Voter,
-			Leader: s.Leader == probe.Yes, Reached: h.reached(), LastIndex: uint64(h.LastIndex),
+		m := probe.Member{ID: s.ID, Address: s.Address, URL: urls[s.Address], Voter: s.Voter,
+			Leader: s.Leader == probe.Yes, Reachable: h.reachable(), LastIndex: uint64(h.LastIndex),
 			LastTerm: uint64(h.LastTerm), Contact: h.Contact, Health: h.Healthy.Health(),
 			Version: h.Version}
 		if state.Data.Leader != "" { // the leader and its term must come from the same response
@@ -148,7 +152,7 @@ func (c *Client) Cluster(ctx context.Context, at string) ([]probe.Member, error)
 
 // health is what the leader's autopilot reports about a member.
 type health struct {
-	Status    probe.Word   `json:"node_status"`
+	Status    probe.Enum   `json:"node_status"`
 	Contact   string       `json:"last_contact"`
 	LastTerm  probe.Number `json:"last_term"`
 	LastIndex probe.Number `json:"last_index"`
@@ -156,12 +160,12 @@ type health struct {
 	Version   string       `json:"version"`
 }
 
-// reached reports whether the leader is in contact with the member. A new leader reports term 0 for
-// a member that it has not heard from yet.
-func (h *health) reached() probe.Flag {
+// reachable returns whether the leader is in contact with the member. A new leader reports term 0
+// for a member that has not responded to it yet, which counts as unknown.
+func (h *health) reachable() probe.Flag {
 	contact, err := time.ParseDuration(h.Contact)
 	switch {
-	case h.Status == "failed", h.Status == "left", err == nil && contact >= mostContact:
+	case h.Status == "failed", h.Status == "left", err == nil && contact >= maxContactAge:
 		return probe.No
 	case h.Status == "alive" && err == nil && h.LastTerm > 0:
 		return probe.Yes
@@ -169,17 +173,17 @@ func (h *health) reached() probe.Flag {
 	return probe.Unknown
 }
 
-// where returns the URLs for clients by the address in the Raft configuration, which has so many
-// members.
-func (c *Client) where(ctx context.Context, at string, members int) map[string]string {
+// clientURLs returns the members' client URLs by Raft address, from a cache. members is the size of
+// the cluster; the cache expires sooner while it has fewer entries than that.
+func (c *Client) clientURLs(ctx context.Context, at string, members int) map[string]string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	pause := placesEvery
-	if len(c.places) < members {
-		pause = missingEvery
+	ttl := urlsRefresh
+	if len(c.urls) < members {
+		ttl = missingURLRefresh
 	}
-	if time.Since(c.asked) < pause {
-		return c.places
+	if time.Since(c.refreshed) < ttl {
+		return c.urls
 	}
 	var status struct {
 		Nodes []struct {
@@ -187,22 +191,22 @@ func (c *Client) where(ctx context.Context, at string, members int) map[string]s
 			Cluster string `json:"cluster_address"`
 		} `json:"nodes"`
 	}
-	var answer struct {
+	var result struct {
 		Data any `json:"data"`
 	}
-	answer.Data = &status
-	if c.ask.Get(ctx, at, "/v1/sys/ha-status", &answer) != nil {
-		return c.places
+	result.Data = &status
+	if c.api.Get(ctx, at, "/v1/sys/ha-status", &result) != nil {
+		return c.urls
 	}
-	c.asked, c.places = time.Now(), map[string]string{}
+	c.refreshed, c.urls = time.Now(), map[string]string{}
 	for _, n := range status.Nodes {
-		c.places[strings.TrimPrefix(n.Cluster, "https://")] = n.API
+		c.urls[strings.TrimPrefix(n.Cluster, "https://")] = n.API
 	}
-	return c.places
+	return c.urls
 }
 
-// Server implements look.Program. It needs no token. A server tells no term, and only the leader
-// tells which one it is.
+// Server implements probe.Program. It needs no token. The response contains no term, and identifies
+// the responding member only if that member is the leader.
 func (c *Client) Server(ctx context.Context, at string) (probe.Server, error) {
 	var l struct {
 		Self      probe.Flag   `json:"is_self"`

@@ -40,8 +40,8 @@ func TestAMemberThatIsDownIsNotHeardOf(t *testing.T) {
 	client := New(nil, "secret")
 	defer client.Close()
 	all, err := client.Cluster(t.Context(), c.URLs[1])
-	if err != nil || len(all) != 3 || all[0].Reached == probe.Yes ||
-		all[1].Reached != probe.Yes || !all[1].Leader {
+	if err != nil || len(all) != 3 || all[0].Reachable == probe.Yes ||
+		all[1].Reachable != probe.Yes || !all[1].Leader {
 		t.Errorf("the members are %+v, %v", all, err)
 	}
 }
@@ -66,7 +66,7 @@ func TestMissingAndNewValuesAreUnknown(t *testing.T) {
 	defer client.Close()
 	all, err := client.Cluster(t.Context(), c.URLs[0])
 	if err != nil || len(all) != 3 || all[1].Voter != probe.Unknown ||
-		all[1].Reached != probe.Unknown || all[1].Health != "unknown" {
+		all[1].Reachable != probe.Unknown || all[1].Health != "unknown" {
 		t.Errorf("the members are %+v, %v", all, err)
 	}
 	if s, err := client.Server(t.Context(), c.URLs[0]); err != nil || s.State != "" {

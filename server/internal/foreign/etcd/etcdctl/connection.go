@@ -16,7 +16,7 @@ import (
 // DefaultEndpoint is the endpoint that etcdctl uses if none is given.
 const DefaultEndpoint = "127.0.0.1:2379"
 
-// Connection says how to reach a cluster.
+// Connection holds the resolved settings for connecting to an etcd cluster.
 type Connection struct {
 	Endpoints []string // as written, with or without a scheme
 	Secure    bool     // an endpoint without a scheme uses TLS
@@ -94,8 +94,9 @@ func (p *parser) duration(name string) time.Duration {
 	return value
 }
 
-// login follows etcdctl: with a separate password, the user's name may contain colons. A password
-// without a user, and "NAME:" with an empty password, mean that there is no login.
+// login sets the user and password by etcdctl's rules. If the password is given separately, the
+// user name may contain colons. A password without a user, or "NAME:" with an empty password,
+// disables the login.
 func (p *parser) login(c *Connection) {
 	user, password := p.settings[User].Value, p.settings[Password].Value
 	switch name, rest, found := strings.Cut(user, ":"); {
@@ -111,7 +112,8 @@ func (p *parser) login(c *Connection) {
 	}
 }
 
-// encryption follows etcdctl: any TLS setting turns TLS on, whatever --insecure-transport says.
+// encryption sets the TLS configuration by etcdctl's rules: any TLS setting enables TLS, regardless
+// of --insecure-transport.
 func (p *parser) encryption(c *Connection) {
 	s := p.settings
 	files := tlsconfig.Files{CA: s[CACert].Value, Cert: s[Cert].Value, Key: s[Key].Value}
@@ -143,7 +145,8 @@ func counterpart(s Setting, given, missing string) string {
 		Replace(s.Source)
 }
 
-// explain adds to the error of a certificate file where its path came from, and what to do.
+// explain extends an error about a certificate file with the flag or variable that named the file,
+// and with a hint on how to fix it.
 func (s Settings) explain(err error) error {
 	var file *tlsconfig.FileError
 	if !errors.As(err, &file) {

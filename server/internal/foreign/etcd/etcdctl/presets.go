@@ -2,14 +2,14 @@ package etcdctl
 
 import "fmt"
 
-// Presets lists the Kubernetes distributions that Preset knows.
+// Presets lists the Kubernetes distributions that Preset supports.
 var Presets = []string{"kubeadm", "k3s", "rke2"}
 
-// presetSource is the beginning of the Source of a preset's settings.
+// presetSource is the prefix of Setting.Source for settings that come from a preset.
 const presetSource = "--preset "
 
-// Preset returns the endpoint and the certificates with which etcd is reached on a control plane
-// node of a distribution in Presets. It returns nil for any other name.
+// Preset returns the etcd endpoint and certificate paths on a control plane node of the named
+// Kubernetes distribution. It returns nil if the name is not in Presets.
 func Preset(name string) Settings {
 	var dir, ca, client string
 	switch name {

@@ -1,5 +1,5 @@
-// Package etcdctl interprets etcdctl's connection flags and ETCDCTL_* variables as etcdctl does,
-// and knows the certificate paths of Kubernetes distributions.
+// Package etcdctl interprets etcdctl's connection flags and ETCDCTL_* variables in the same way as
+// etcdctl. It also provides the certificate paths that common Kubernetes distributions use.
 package etcdctl
 
 import (
@@ -29,7 +29,7 @@ const (
 var Names = []string{Endpoints, Cluster, CACert, Cert, Key, User, Password, SkipVerify,
 	InsecureTransport, DialTimeout, CommandTimeout, DiscoverySRV, JWT}
 
-// Setting is a value as it was written.
+// Setting is the unparsed value of a flag or environment variable.
 type Setting struct {
 	Value  string
 	Source string // the flag or variable, for error messages
@@ -44,7 +44,8 @@ func FromEnvironment(getenv func(string) string) Settings {
 	s := Settings{}
 	for _, name := range Names {
 		variable := "ETCDCTL_" + strings.ToUpper(strings.ReplaceAll(name, "-", "_"))
-		value := strings.TrimRight(getenv(variable), "\r\n") // from a file with CRLF line ends
+		// the value may come from a file with CRLF line endings
+		value := strings.TrimRight(getenv(variable), "\r\n")
 		if name != User && name != Password {
 			value = strings.TrimSpace(value)
 		}
@@ -55,7 +56,7 @@ func FromEnvironment(getenv func(string) string) Settings {
 	return s
 }
 
-// Over returns s, completed with the settings of defaults that s does not override.
+// Over merges s with defaults and returns the result. Settings in s take precedence.
 func (s Settings) Over(defaults Settings) Settings {
 	merged := Settings{}
 	maps.Copy(merged, defaults)

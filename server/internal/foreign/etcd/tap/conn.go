@@ -12,37 +12,38 @@ import (
 	"time"
 )
 
-// dialTime bounds how long a member may take to accept a connection.
-const dialTime = 2 * time.Second
+// dialTimeout limits how long a relay waits to connect to its member.
+const dialTimeout = 2 * time.Second
 
-// conn is a connection of one member to another one's relay.
+// conn is a proxied connection: client is the member that dialed the relay, and server is the
+// member that the relay forwards to.
 type conn struct {
-	relay     *Relay
+	relay     *relay
 	client    net.Conn
-	dialer    ID // who has opened it; 0 until a request says so
+	dialer    ID // the member that opened the connection; 0 until a request header names it
 	exchanges chan *exchange
 
 	mu     sync.Mutex
-	server net.Conn // nil until the first request may pass
+	server net.Conn // nil until the first request is allowed through
 	closed bool
 }
 
-// exchange is a request with its answer.
+// exchange is one HTTP request and its response.
 type exchange struct {
-	request *http.Request
-	kind    kind
-	carries link // the messages in it; the zero link for none
+	request   *http.Request
+	kind      kind
+	direction link // the direction of its Raft messages; zero if it has none
 }
 
-// kind is what a request is for.
+// kind classifies a request by the Raft messages that it carries.
 type kind uint8
 
 const (
 	other    kind = iota
-	posted        // a message
-	snapshot      // a message, and the database behind it
-	streamed      // messages in the answer
-	appended      // the same, in the short form for appends
+	posted        // one message in the request body
+	snapshot      // one message in the request body, followed by the database
+	streamed      // a stream of messages in the response body
+	appended      // a response stream in etcd's compact msgapp encoding
 )
 
 func (c *conn) close() {
@@ -55,7 +56,7 @@ func (c *conn) close() {
 	}
 }
 
-// serve passes the requests on until one of the two sides ends the connection.
+// serve forwards requests until either side closes the connection.
 func (c *conn) serve() {
 	defer func() {
 		c.close()
@@ -63,7 +64,7 @@ func (c *conn) serve() {
 		delete(c.relay.tap.conns, c)
 		c.relay.tap.mu.Unlock()
 	}()
-	in := &passage{from: c.client, waits: true}
+	in := &teeReader{from: c.client, paused: true}
 	from := bufio.NewReaderSize(in, 32<<10)
 	for {
 		r, err := http.ReadRequest(from)
@@ -71,9 +72,9 @@ func (c *conn) serve() {
 		switch {
 		case err == nil:
 		case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF), errors.As(err, &netErr):
-			return // between two requests, mostly
+			return // the connection was closed, usually between two requests
 		default:
-			c.pass(in, from, err)
+			c.forwardRaw(in, from, err)
 			return
 		}
 		x := c.exchange(r)
@@ -83,26 +84,26 @@ func (c *conn) serve() {
 		}
 		in.to = c.server
 		c.exchanges <- x
-		in.waits = false
+		in.paused = false
 		if err = c.readRequest(x); err != nil {
-			_, _ = io.Copy(io.Discard, from) // nothing more of it can be read
+			_, _ = io.Copy(io.Discard, from) // forward the remaining bytes without parsing them
 		}
 		if in.flush() != nil || err != nil {
 			return
 		}
-		in.waits = true
+		in.paused = true
 	}
 }
 
-// pass passes on what is no request of HTTP, as it is.
-func (c *conn) pass(in *passage, from *bufio.Reader, why error) {
+// forwardRaw forwards traffic that is not valid HTTP without parsing it.
+func (c *conn) forwardRaw(in *teeReader, from *bufio.Reader, why error) {
 	if c.connect() != nil {
 		return
 	}
-	c.relay.tap.cfg.Unread(c.dialer, c.member(), why)
-	in.to, in.waits = c.server, false
+	c.relay.tap.cfg.ParseError(c.dialer, c.member(), why)
+	in.to, in.paused = c.server, false
 	if _, err := io.Copy(io.Discard, from); err == nil {
-		_ = in.flush() // it has ended
+		_ = in.flush() // the connection has ended, so the error is irrelevant
 	}
 }
 
@@ -112,7 +113,7 @@ func (c *conn) member() ID {
 	return c.relay.member
 }
 
-// exchange says what a request is for.
+// exchange classifies a request, and learns the IDs of both members from its headers.
 func (c *conn) exchange(r *http.Request) *exchange {
 	x := &exchange{request: r}
 	if id := readID(r.Header.Get("X-Server-From")); id != 0 {
@@ -123,36 +124,39 @@ func (c *conn) exchange(r *http.Request) *exchange {
 	if c.relay.member == 0 {
 		c.relay.member = readID(r.Header.Get("X-Raft-To"))
 	}
-	there, back := link{c.dialer, c.relay.member}, link{c.relay.member, c.dialer}
+	forward, reverse := link{c.dialer, c.relay.member}, link{c.relay.member, c.dialer}
 	switch path := r.URL.Path; {
 	case path == "/raft" && r.Method == http.MethodPost:
-		x.kind, x.carries = posted, there
+		x.kind, x.direction = posted, forward
 	case path == "/raft/snapshot" && r.Method == http.MethodPost:
-		x.kind, x.carries = snapshot, there
+		x.kind, x.direction = snapshot, forward
 	case strings.HasPrefix(path, "/raft/stream/message/"):
-		x.kind, x.carries = streamed, back
+		x.kind, x.direction = streamed, reverse
 	case strings.HasPrefix(path, "/raft/stream/msgapp/"):
-		x.kind, x.carries = appended, back
+		x.kind, x.direction = appended, reverse
 	}
 	return x
 }
 
 func readID(text string) ID {
-	n, _ := strconv.ParseUint(text, 16, 64) // 0 for none
+	n, _ := strconv.ParseUint(text, 16, 64) // 0 if the header is missing or invalid
 	return ID(n)
 }
 
-// allow connects to the member, unless what a request carries may not pass.
+// allow decides whether to forward a request. It returns Cut if the link is cut, Down if the target
+// member cannot be reached, and Passed otherwise.
 func (c *conn) allow(x *exchange) Fate {
-	t, there := c.relay.tap, link{c.dialer, c.member()}
+	t, forward := c.relay.tap, link{c.dialer, c.member()}
 	t.mu.Lock()
-	cut := t.cuts[x.carries]
-	if x.kind == other { // such a request needs both directions, and may not name its sender
-		cut = t.cuts[there] || t.cuts[link{there.to, there.from}] ||
-			there.from == 0 && t.isolated(there.to)
+	cut := t.cuts[x.direction]
+	// Requests without Raft messages need both directions of the link, and some of them do not
+	// identify their sender.
+	if x.kind == other {
+		cut = t.cuts[forward] || t.cuts[link{forward.to, forward.from}] ||
+			forward.from == 0 && t.isolated(forward.to)
 	}
 	if !cut {
-		t.conns[c] = x.carries
+		t.conns[c] = x.direction
 	}
 	t.mu.Unlock()
 	switch {
@@ -164,12 +168,12 @@ func (c *conn) allow(x *exchange) Fate {
 	return Passed
 }
 
-// connect connects to the member, once.
+// connect dials the target member, unless the connection is already open.
 func (c *conn) connect() error {
 	if c.server != nil {
 		return nil
 	}
-	server, err := net.DialTimeout("tcp", c.relay.to, dialTime)
+	server, err := net.DialTimeout("tcp", c.relay.to, dialTimeout)
 	if err != nil {
 		return err
 	}
@@ -179,22 +183,23 @@ func (c *conn) connect() error {
 		_ = server.Close()
 	}
 	c.mu.Unlock()
-	c.relay.tap.wait.Go(c.answers)
+	c.relay.tap.wait.Go(c.forwardResponses)
 	return nil
 }
 
-// refuse reads a message that may not pass, so that its end can be told.
-func (c *conn) refuse(x *exchange, in *passage, fate Fate) {
-	in.to, in.waits = io.Discard, false
+// refuse discards a request that is not forwarded. It first parses a posted Raft message, so that
+// the message can be reported as dropped.
+func (c *conn) refuse(x *exchange, in *teeReader, fate Fate) {
+	in.to, in.paused = io.Discard, false
 	if x.kind == posted {
-		_ = c.client.SetReadDeadline(time.Now().Add(dialTime))
+		_ = c.client.SetReadDeadline(time.Now().Add(dialTimeout))
 		if m, err := c.readPosted(x); err == nil {
 			c.relay.tap.cfg.Message(&m, fate)
 		}
 	}
 }
 
-// readRequest reads what follows the head of a request that passes.
+// readRequest reads the body of a forwarded request and reports the Raft message in it, if any.
 func (c *conn) readRequest(x *exchange) error {
 	cfg := &c.relay.tap.cfg
 	var err error
@@ -208,7 +213,7 @@ func (c *conn) readRequest(x *exchange) error {
 		var m Message
 		body := bufio.NewReader(x.request.Body)
 		if m, err = readSized(body); err == nil {
-			cfg.Message(&m, Leaves)
+			cfg.Message(&m, Started)
 			if _, err := io.Copy(io.Discard, body); err != nil {
 				cfg.Message(&m, Broken)
 				return err
@@ -217,25 +222,25 @@ func (c *conn) readRequest(x *exchange) error {
 		}
 	}
 	if errors.Is(err, errFormat) {
-		cfg.Unread(x.carries.from, x.carries.to, err)
+		cfg.ParseError(x.direction.from, x.direction.to, err)
 	}
 	_, err = io.Copy(io.Discard, x.request.Body)
 	return err
 }
 
-// readPosted reads the message that a request consists of.
+// readPosted parses the Raft message in the body of a POST to /raft.
 func (c *conn) readPosted(x *exchange) (Message, error) {
 	size := x.request.ContentLength
-	if size < 0 || size > mostFrame {
+	if size < 0 || size > maxFrame {
 		return Message{}, errFormat
 	}
 	return readMessage(bufio.NewReader(x.request.Body), uint64(size))
 }
 
-// answers passes the answers back.
-func (c *conn) answers() {
+// forwardResponses forwards the target member's responses to the member that dialed.
+func (c *conn) forwardResponses() {
 	defer c.close()
-	out := &passage{from: c.server, to: c.client}
+	out := &teeReader{from: c.server, to: c.client}
 	from := bufio.NewReaderSize(out, 32<<10)
 	for {
 		if _, err := from.Peek(1); err != nil {
@@ -243,14 +248,14 @@ func (c *conn) answers() {
 		}
 		select {
 		case x := <-c.exchanges:
-			err := c.readAnswer(x, from)
+			err := c.readResponse(x, from)
 			if err != nil {
-				_, _ = io.Copy(io.Discard, from) // nothing more of it can be read
+				_, _ = io.Copy(io.Discard, from) // forward the remaining bytes without parsing them
 			}
 			if out.flush() != nil || err != nil {
 				return
 			}
-		default: // nothing was asked, or nothing that could be read
+		default: // No parsed request is pending, so forward the bytes unparsed.
 			_, _ = io.Copy(io.Discard, from)
 			_ = out.flush()
 			return
@@ -258,11 +263,11 @@ func (c *conn) answers() {
 	}
 }
 
-// readAnswer reads one answer, and the messages in it.
-func (c *conn) readAnswer(x *exchange, from *bufio.Reader) error {
+// readResponse reads one HTTP response and reports the Raft messages in it.
+func (c *conn) readResponse(x *exchange, from *bufio.Reader) error {
 	res, err := http.ReadResponse(from, x.request)
 	for err == nil && res.StatusCode < 200 && res.StatusCode != http.StatusSwitchingProtocols {
-		res, err = http.ReadResponse(from, x.request) // that one was only a beginning
+		res, err = http.ReadResponse(from, x.request) // skip an informational (1xx) response
 	}
 	if err != nil {
 		return err
@@ -274,20 +279,20 @@ func (c *conn) readAnswer(x *exchange, from *bufio.Reader) error {
 	return err
 }
 
-// readStream tells the messages of a stream, until it ends or cannot be read.
+// readStream reports each Raft message of a stream until the stream ends or cannot be parsed.
 func (c *conn) readStream(x *exchange, body io.Reader) {
 	cfg := &c.relay.tap.cfg
-	tell := func(m *Message) { cfg.Message(m, Passed) }
+	emit := func(m *Message) { cfg.Message(m, Passed) }
 	from := bufio.NewReader(body)
 	var err error
 	if x.kind == appended {
-		a := appends{from: from, sender: x.carries.from, to: x.carries.to}
-		err = a.read(tell)
+		a := appendDecoder{from: from, sender: x.direction.from, to: x.direction.to}
+		err = a.read(emit)
 	} else {
-		err = readStream(from, tell)
+		err = readStream(from, emit)
 	}
 	if errors.Is(err, errFormat) {
-		cfg.Unread(x.carries.from, x.carries.to, err)
+		cfg.ParseError(x.direction.from, x.direction.to, err)
 		_, _ = io.Copy(io.Discard, from)
 	}
 }

@@ -13,21 +13,22 @@ import (
 	"time"
 )
 
-// The members of these tests.
+// The IDs of the two members in these tests.
 const first, second ID = 0x11, 0x22
 
-// behind returns a relay to a member that answers in its own way, and the URL of the relay.
-func behind(t *testing.T, s *story, h http.HandlerFunc) (*Tap, string) {
+// relayTo starts a fake member with the handler h and a relay in front of it. It returns the Tap
+// and the relay's URL.
+func relayTo(t *testing.T, s *messageLog, h http.HandlerFunc) (*Tap, string) {
 	t.Helper()
 	server := httptest.NewServer(h)
 	t.Cleanup(server.Close)
 	tap, l := s.tap(), listen(t)
 	tap.Relay(l, strings.TrimPrefix(server.URL, "http://"))
-	t.Cleanup(tap.Close) // before the server, which waits for its connections
+	t.Cleanup(tap.Close) // must run before the server's Close, which waits for open connections
 	return tap, "http://" + l.Addr().String()
 }
 
-// ask sends a request of the first member to the second.
+// ask sends a request with the headers of a request from the first member to the second.
 func ask(t *testing.T, method, url, body string) (*http.Response, error) {
 	t.Helper()
 	r, err := http.NewRequestWithContext(t.Context(), method, url, strings.NewReader(body))
@@ -36,15 +37,15 @@ func ask(t *testing.T, method, url, body string) (*http.Response, error) {
 	}
 	r.Header.Set("X-Server-From", fmt.Sprintf("%x", first))
 	r.Header.Set("X-Raft-To", fmt.Sprintf("%x", second))
-	client := http.Client{Transport: &http.Transport{DisableKeepAlives: true}, Timeout: patience}
+	client := http.Client{Transport: &http.Transport{DisableKeepAlives: true}, Timeout: testTimeout}
 	return client.Do(r)
 }
 
-// heartbeat is one from the first member to the second in term 3, as protobuf writes it.
+// heartbeat is an encoded MsgHeartbeat from the first member to the second in term 3.
 const heartbeat = "\x08\x08\x10\x22\x18\x11\x20\x03"
 
-// stream begins a stream to the first member, on which the second one sends a message for each value
-// of the channel.
+// stream returns a handler that serves a message stream from the second member to the first. It
+// writes one message for each value received from the channel.
 func stream(messages <-chan string) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		w.WriteHeader(http.StatusOK)
@@ -64,8 +65,8 @@ func stream(messages <-chan string) http.HandlerFunc {
 }
 
 func TestWhatIsPostedOverACutLinkIsRefusedAndTold(t *testing.T) {
-	var s story
-	tap, url := behind(t, &s, func(w http.ResponseWriter, _ *http.Request) {
+	var s messageLog
+	tap, url := relayTo(t, &s, func(w http.ResponseWriter, _ *http.Request) {
 		w.WriteHeader(http.StatusNoContent)
 	})
 	for _, cut := range []bool{false, true, false} {
@@ -85,16 +86,16 @@ func TestWhatIsPostedOverACutLinkIsRefusedAndTold(t *testing.T) {
 }
 
 func TestACutEndsTheStreamsOfItsDirectionAlone(t *testing.T) {
-	var s story
+	var s messageLog
 	messages := make(chan string)
 	defer close(messages)
-	tap, url := behind(t, &s, stream(messages))
+	tap, url := relayTo(t, &s, stream(messages))
 	res, err := ask(t, http.MethodGet, url+"/raft/stream/message/11", "")
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer res.Body.Close()
-	tap.SetCut(first, second, true) // the stream brings what the second one sends
+	tap.SetCut(first, second, true) // the stream carries the opposite direction, so it stays open
 	sent := "\x00\x00\x00\x00\x00\x00\x00\x08" + heartbeat
 	messages <- sent
 	got := make([]byte, len(sent))
@@ -111,11 +112,12 @@ func TestACutEndsTheStreamsOfItsDirectionAlone(t *testing.T) {
 	}
 }
 
-// TestWhatCannotBeReadIsPassedOn sends a stream of another form, and a protocol that is not HTTP.
+// TestWhatCannotBeReadIsPassedOn checks that a stream in an unknown format and a non-HTTP protocol
+// are both forwarded unchanged.
 func TestWhatCannotBeReadIsPassedOn(t *testing.T) {
-	var s story
+	var s messageLog
 	messages := make(chan string, 2)
-	_, url := behind(t, &s, stream(messages))
+	_, url := relayTo(t, &s, stream(messages))
 	res, err := ask(t, http.MethodGet, url+"/raft/stream/msgapp/11", "")
 	if err != nil {
 		t.Fatal(err)
@@ -130,7 +132,7 @@ func TestWhatCannotBeReadIsPassedOn(t *testing.T) {
 	if !strings.HasPrefix(s.String(), "unread 22>11: this is not a message of etcd") {
 		t.Errorf("it is told: %s", s.String())
 	}
-	s = story{}
+	s = messageLog{}
 	play(t, &s, []byte("\x16\x03\x01 hello\r\n\r\n"), []byte("\x16\x03\x03 hello"))
 	if !strings.HasPrefix(s.String(), "unread 0>0: ") {
 		t.Errorf("it is told: %s", s.String())
@@ -138,7 +140,7 @@ func TestWhatCannotBeReadIsPassedOn(t *testing.T) {
 }
 
 func TestAMessageToAMemberThatIsDownIsLost(t *testing.T) {
-	var s story
+	var s messageLog
 	gone := listen(t)
 	_ = gone.Close()
 	tap, l := s.tap(), listen(t)
@@ -153,13 +155,14 @@ func TestAMessageToAMemberThatIsDownIsLost(t *testing.T) {
 	}
 }
 
-// TestAnIsolatedMemberIsAskedNothing asks without a name, as members do for their versions.
+// TestAnIsolatedMemberIsAskedNothing checks that a request without a sender ID, such as etcd's
+// version check, does not reach a member whose links are all cut.
 func TestAnIsolatedMemberIsAskedNothing(t *testing.T) {
-	var s story
-	tap, url := behind(t, &s, func(http.ResponseWriter, *http.Request) {})
+	var s messageLog
+	tap, url := relayTo(t, &s, func(http.ResponseWriter, *http.Request) {})
 	tap.mu.Lock()
 	tap.relays[0].member = second
-	tap.relays = append(tap.relays, &Relay{tap: tap, listener: listen(t), member: first})
+	tap.relays = append(tap.relays, &relay{tap: tap, listener: listen(t), member: first})
 	tap.mu.Unlock()
 	for _, cut := range []bool{false, true} {
 		tap.SetCut(first, second, cut)
@@ -168,9 +171,9 @@ func TestAnIsolatedMemberIsAskedNothing(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		_ = conn.SetDeadline(time.Now().Add(patience))
+		_ = conn.SetDeadline(time.Now().Add(testTimeout))
 		_, _ = io.WriteString(conn, "GET /version HTTP/1.1\r\nHost: x\r\n\r\n")
-		_, err = http.ReadResponse(bufio.NewReader(conn), nil) //nolint:bodyclose // it has none
+		_, err = http.ReadResponse(bufio.NewReader(conn), nil) //nolint:bodyclose
 		if refused := err != nil; refused != cut || refused && errors.Is(err, io.ErrNoProgress) {
 			t.Errorf("cut %v: %v", cut, err)
 		}

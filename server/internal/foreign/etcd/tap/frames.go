@@ -7,29 +7,30 @@ import (
 	"io"
 )
 
-// mostFrame is the longest message that etcd takes of a stream, in bytes.
-const mostFrame = 512 << 20
+// maxFrame is etcd's limit on the size of a message in a stream, in bytes.
+const maxFrame = 512 << 20
 
-// readStream reads the messages of a stream of the kind message: each has its length before it.
-func readStream(from *bufio.Reader, tell func(*Message)) error {
+// readStream parses a /raft/stream/message stream, which consists of length-prefixed messages, and
+// calls emit for each message.
+func readStream(from *bufio.Reader, emit func(*Message)) error {
 	for {
 		m, err := readSized(from)
 		if err != nil {
 			return err
 		}
-		if m.From != 0 || m.To != 0 { // others only show that the connection lives
-			tell(&m)
+		if m.From != 0 || m.To != 0 { // a message without sender and receiver is a keepalive
+			emit(&m)
 		}
 	}
 }
 
-// readSized reads a message that has its length before it.
+// readSized reads a message that is prefixed with its length.
 func readSized(from *bufio.Reader) (m Message, err error) {
 	size, err := readNumber(from)
 	if err != nil {
 		return m, err
 	}
-	if size > mostFrame {
+	if size > maxFrame {
 		return m, fmt.Errorf("%w: it has %d bytes", errFormat, size)
 	}
 	return readMessage(from, size)
@@ -41,22 +42,22 @@ func readNumber(from io.Reader) (uint64, error) {
 	return binary.BigEndian.Uint64(b[:]), err
 }
 
-// The frames of a stream of the kind msgapp.
+// The frame types of a /raft/stream/msgapp stream.
 const (
-	frameAlive   = 0 // the connection lives
-	frameEntries = 1 // entries that follow those before, in the same term
-	frameMessage = 2 // a whole message
+	frameKeepalive = 0 // a keepalive
+	frameEntries   = 1 // entries that continue the previous frame, in the same term
+	frameMessage   = 2 // a complete message
 )
 
-// appends reads a stream of the kind msgapp, which carries what a leader appends. Most of its
-// frames do not repeat what follows from the frame before.
-type appends struct {
+// appendDecoder parses a /raft/stream/msgapp stream, which carries the leader's MsgApp messages.
+// Most frames omit the term and the index, which follow from the previous frame.
+type appendDecoder struct {
 	from        *bufio.Reader
 	sender, to  ID
 	term, index uint64
 }
 
-func (a *appends) read(tell func(*Message)) error {
+func (a *appendDecoder) read(emit func(*Message)) error {
 	for {
 		kind, err := a.from.ReadByte()
 		if err != nil {
@@ -64,7 +65,7 @@ func (a *appends) read(tell func(*Message)) error {
 		}
 		var m Message
 		switch kind {
-		case frameAlive:
+		case frameKeepalive:
 			continue
 		case frameEntries:
 			m, err = a.entries()
@@ -80,18 +81,18 @@ func (a *appends) read(tell func(*Message)) error {
 		if err != nil {
 			return err
 		}
-		tell(&m)
+		emit(&m)
 	}
 }
 
-// entries reads a frame with entries alone.
-func (a *appends) entries() (m Message, err error) {
+// entries reads a frameEntries frame and reconstructs the MsgApp that it represents.
+func (a *appendDecoder) entries() (m Message, err error) {
 	m = Message{Type: App, From: a.sender, To: a.to, Term: a.term, LogTerm: a.term, Index: a.index}
 	count, err := readNumber(a.from)
 	if err != nil {
 		return m, err
 	}
-	if count > mostEntries {
+	if count > maxEntries {
 		return m, fmt.Errorf("%w: it has %d entries", errFormat, count)
 	}
 	for range count {
@@ -99,7 +100,7 @@ func (a *appends) entries() (m Message, err error) {
 		if err != nil {
 			return m, err
 		}
-		if size > mostFrame {
+		if size > maxFrame {
 			return m, fmt.Errorf("%w: an entry has %d bytes", errFormat, size)
 		}
 		e, err := readEntry(&fields{a.from, size})

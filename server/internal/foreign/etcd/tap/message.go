@@ -5,13 +5,13 @@ import (
 	"io"
 )
 
-// ID is that of a member of an etcd. 0 is nobody.
+// ID identifies an etcd member. Zero means unknown.
 type ID uint64
 
-// Type is the type of a message, as etcd's raftpb numbers it.
+// Type is a message type, with the same values as etcd's raftpb.MessageType.
 type Type uint64
 
-// The types that pass between members.
+// The message types that members send to each other.
 const (
 	Prop           Type = 2
 	App            Type = 3
@@ -27,11 +27,9 @@ const (
 	ReadIndexResp  Type = 16
 	PreVote        Type = 17
 	PreVoteResp    Type = 18
-	ForgetLeader   Type = 23
 )
 
-// Message is a message between two members, as etcd's raftpb.Message has it, without what clients
-// have written.
+// Message is etcd's raftpb.Message without the payloads of its entries and snapshot.
 type Message struct {
 	Type       Type
 	From, To   ID
@@ -42,40 +40,41 @@ type Message struct {
 	Reject     bool
 	RejectHint uint64
 	Entries    []Entry
-	Snapshot   Entry  // the last entry that a snapshot stands for
-	Context    []byte // its beginning
-	Size       uint64 // of the whole message, in bytes
+	Snapshot   Entry  // index and term of the last entry that the snapshot covers
+	Context    []byte // truncated to maxContext bytes
+	Size       uint64 // encoded size of the whole message in bytes
 }
 
-// Entry is an entry of the log without its data.
+// Entry is a log entry without its payload.
 type Entry struct {
 	Term, Index uint64
-	Type        uint64 // 0 for data, others for changes of the members
-	Size        uint64 // of the data, in bytes
+	Type        uint64 // 0 for a normal entry, otherwise a configuration change
+	Size        uint64 // payload size in bytes
 }
 
-// The bounds of what is kept of a message.
+// Limits on the memory that one parsed message may use.
 const (
-	mostEntries = 1 << 17
-	mostContext = 64
+	maxEntries = 1 << 17
+	maxContext = 64
 )
 
-// errFormat says that bytes are not what etcd sends.
+// errFormat means that the input is not a valid etcd Raft message.
 var errFormat = errors.New("this is not a message of etcd")
 
-// source is where messages are read from. Data of any length is skipped and never held.
+// source is the input of the message parser. Payloads are skipped with Discard and never buffered,
+// so they may have any length.
 type source interface {
 	io.ByteReader
 	Discard(n int) (int, error)
 }
 
-// fields reads the fields of one protobuf message, whose length is known.
+// fields iterates over the fields of one protobuf message of known length.
 type fields struct {
 	from source
 	left uint64
 }
 
-// ReadByte implements io.ByteReader within the message.
+// ReadByte implements io.ByteReader. It returns errFormat at the end of the message.
 func (f *fields) ReadByte() (byte, error) {
 	if f.left == 0 {
 		return 0, errFormat
@@ -99,14 +98,14 @@ func (f *fields) number() (n uint64, err error) {
 	return n, errFormat
 }
 
-// field is one field: its number with its value, or with the length of what follows.
+// field is a protobuf field header. value is the field's value for a varint, and its length for a
+// length-delimited field.
 type field struct {
-	number uint64
-	value  uint64
-	long   bool // value bytes follow
+	number    uint64
+	value     uint64
+	delimited bool // whether the field is length-delimited
 }
 
-// next reads the next field.
 func (f *fields) next() (d field, err error) {
 	key, err := f.number()
 	if err != nil {
@@ -119,7 +118,7 @@ func (f *fields) next() (d field, err error) {
 	case 1:
 		err = f.skip(8)
 	case 2:
-		d.long = true
+		d.delimited = true
 		if d.value, err = f.number(); err == nil && d.value > f.left {
 			err = errFormat
 		}
@@ -131,7 +130,7 @@ func (f *fields) next() (d field, err error) {
 	return d, err
 }
 
-// skip passes over bytes.
+// skip discards the next n bytes of the message.
 func (f *fields) skip(n uint64) error {
 	if n > f.left {
 		return errFormat
@@ -147,25 +146,25 @@ func (f *fields) skip(n uint64) error {
 	return nil
 }
 
-// inner returns the fields of a message within this one.
+// inner returns an iterator over the embedded message in the next size bytes.
 func (f *fields) inner(size uint64) fields {
 	f.left -= size
 	return fields{f.from, size}
 }
 
-// each calls take with every field of a message. take may read what follows a long one; the rest of
-// it is skipped.
-func (f *fields) each(take func(d field, in *fields) error) error {
+// each calls visit for every field of the message. For a length-delimited field, visit may read the
+// content from in; any unread content is skipped.
+func (f *fields) each(visit func(d field, in *fields) error) error {
 	for f.left > 0 {
 		d, err := f.next()
 		if err != nil {
 			return err
 		}
 		var in fields
-		if d.long {
+		if d.delimited {
 			in = f.inner(d.value)
 		}
-		if err := take(d, &in); err != nil {
+		if err := visit(d, &in); err != nil {
 			return err
 		}
 		if err := in.skip(in.left); err != nil {
@@ -182,7 +181,7 @@ func readMessage(from source, size uint64) (m Message, err error) {
 	err = f.each(func(d field, in *fields) error {
 		switch d.number {
 		case 7:
-			if len(m.Entries) >= mostEntries {
+			if len(m.Entries) >= maxEntries {
 				return errFormat
 			}
 			e, err := readEntry(in)
@@ -199,7 +198,7 @@ func readMessage(from source, size uint64) (m Message, err error) {
 	return m, err
 }
 
-// set takes a field that is a number.
+// set stores the value of a varint field in m.
 func (m *Message) set(d field) {
 	switch d.number {
 	case 1:
@@ -223,11 +222,11 @@ func (m *Message) set(d field) {
 	}
 }
 
-// readSnapshot reads which entry a snapshot stands for.
+// readSnapshot reads the index and term from the metadata of a raftpb.Snapshot.
 func (m *Message) readSnapshot(in *fields) error {
 	return in.each(func(d field, in *fields) error {
 		if d.number != 2 {
-			return nil // its data
+			return nil // skip the snapshot's payload
 		}
 		return in.each(func(d field, _ *fields) error {
 			switch d.number {
@@ -242,7 +241,7 @@ func (m *Message) readSnapshot(in *fields) error {
 }
 
 func (m *Message) readContext(in *fields) error {
-	for in.left > 0 && len(m.Context) < mostContext {
+	for in.left > 0 && len(m.Context) < maxContext {
 		b, err := in.ReadByte()
 		if err != nil {
 			return err

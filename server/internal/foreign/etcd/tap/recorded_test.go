@@ -20,26 +20,26 @@ import (
 
 var rewrite = flag.Bool("rewrite", false, "write what was read into the golden file")
 
-// patience bounds every wait of these tests.
-const patience = 30 * time.Second
+// testTimeout limits every wait in these tests.
+const testTimeout = 30 * time.Second
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// story writes down what a Tap tells, a line for each message.
-type story struct {
+// messageLog records the messages that a Tap reports, one line each.
+type messageLog struct {
 	mu    sync.Mutex
 	lines []string
 }
 
 var fates = [...]string{"passed", "leaves", "cut", "down", "broken"}
 
-func (s *story) add(format string, a ...any) {
+func (s *messageLog) add(format string, a ...any) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.lines = append(s.lines, fmt.Sprintf(format, a...))
 }
 
-func (s *story) tap() *Tap {
+func (s *messageLog) tap() *Tap {
 	return New(Config{Message: func(m *Message, fate Fate) {
 		line := fmt.Sprintf("%s %x>%x type %d term %d", fates[fate], m.From&0xff, m.To&0xff, m.Type,
 			m.Term)
@@ -57,10 +57,10 @@ func (s *story) tap() *Tap {
 			line += fmt.Sprint(" ", e)
 		}
 		s.add("%s", line)
-	}, Unread: func(from, to ID, err error) { s.add("unread %x>%x: %v", from&0xff, to&0xff, err) }})
+	}, ParseError: func(from, to ID, err error) { s.add("unread %x>%x: %v", from&0xff, to&0xff, err) }})
 }
 
-func (s *story) String() string {
+func (s *messageLog) String() string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return strings.Join(s.lines, "\n") + "\n"
@@ -77,7 +77,8 @@ func listen(t *testing.T) net.Listener {
 	return l
 }
 
-// member takes one connection, reads so many bytes, and answers with others.
+// member starts a fake member that accepts one connection, reads asked bytes and then writes
+// answer.
 func member(t *testing.T, asked int, answer []byte) (at string, got <-chan []byte) {
 	l, read := listen(t), make(chan []byte, 1)
 	go func() {
@@ -87,7 +88,7 @@ func member(t *testing.T, asked int, answer []byte) (at string, got <-chan []byt
 			return
 		}
 		defer conn.Close()
-		_ = conn.SetDeadline(time.Now().Add(patience))
+		_ = conn.SetDeadline(time.Now().Add(testTimeout))
 		b := make([]byte, asked)
 		n, _ := io.ReadFull(conn, b)
 		_, _ = conn.Write(answer)
@@ -96,8 +97,9 @@ func member(t *testing.T, asked int, answer []byte) (at string, got <-chan []byt
 	return l.Addr().String(), read
 }
 
-// play lets recorded bytes pass a relay, and fails if they are others behind it.
-func play(t *testing.T, s *story, up, down []byte) {
+// play sends recorded traffic through a relay in both directions, and fails the test if the relay
+// changes any byte.
+func play(t *testing.T, s *messageLog, up, down []byte) {
 	t.Helper()
 	to, got := member(t, len(up), down)
 	tap, l := s.tap(), listen(t)
@@ -108,7 +110,7 @@ func play(t *testing.T, s *story, up, down []byte) {
 		t.Fatal(err)
 	}
 	defer conn.Close()
-	_ = conn.SetDeadline(time.Now().Add(patience))
+	_ = conn.SetDeadline(time.Now().Add(testTimeout))
 	if _, err = conn.Write(up); err != nil {
 		t.Fatal(err)
 	}
@@ -121,7 +123,8 @@ func play(t *testing.T, s *story, up, down []byte) {
 	}
 }
 
-// TestRecordedConnectionsPassUnchangedAndAreRead plays connections between members of real etcds.
+// TestRecordedConnectionsPassUnchangedAndAreRead replays peer connections that were recorded from
+// real etcd clusters.
 func TestRecordedConnectionsPassUnchangedAndAreRead(t *testing.T) {
 	asked, err := filepath.Glob("testdata/*.up")
 	if err != nil || len(asked) == 0 {
@@ -131,7 +134,7 @@ func TestRecordedConnectionsPassUnchangedAndAreRead(t *testing.T) {
 		name := strings.TrimSuffix(path, ".up")
 		t.Run(filepath.Base(name), func(t *testing.T) {
 			up, down := read(t, path), read(t, name+".down")
-			var s story
+			var s messageLog
 			play(t, &s, up, down)
 			if *rewrite {
 				if err := os.WriteFile(name+".txt", []byte(s.String()), 0o600); err != nil {

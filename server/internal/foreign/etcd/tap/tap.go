@@ -1,10 +1,11 @@
-// Package tap stands between the members of an etcd: at the addresses that members announce to each
-// other, it passes on every connection byte for byte, and reads the messages of Raft in passing. It
-// can also cut links. It needs none of etcd's code.
+// Package tap is a proxy for the peer traffic of an etcd cluster. It listens on the peer URLs that
+// the members advertise, forwards every connection unchanged, and decodes the Raft messages that
+// pass through. It can also cut links to simulate partitions. It does not import any etcd code.
 //
-// A member opens two streams to each other one (GET /raft/stream/msgapp/ID and .../message/ID), in
-// whose answers the other one writes its messages. What finds no stream is posted to /raft, and
-// snapshots to /raft/snapshot.
+// etcd's peer protocol works as follows. Each member opens two streams to every other member (GET
+// /raft/stream/msgapp/ID and /raft/stream/message/ID), and the other member writes its messages
+// into the response bodies. While no stream is open, messages are posted to /raft. Snapshots are
+// always posted to /raft/snapshot.
 package tap
 
 import (
@@ -14,42 +15,43 @@ import (
 	"sync"
 )
 
-// Fate is what became of a message.
+// Fate is the outcome of forwarding a message.
 type Fate uint8
 
-// The fates.
+// The possible outcomes of forwarding a message.
 const (
-	Passed Fate = iota // to the member
-	Leaves             // it is long and takes its time; Passed or another fate follows
-	Cut                // the link is cut
-	Down               // nothing listens at the member's address
-	Broken             // the connection ended before all of the message had passed
+	Passed  Fate = iota // forwarded to the receiver
+	Started             // a snapshot transfer has started; Passed or Broken follows
+	Cut                 // dropped because the link is cut
+	Down                // dropped because the receiver cannot be reached
+	Broken              // the connection was closed during the transfer
 )
 
-// Config says what a Tap does with what it sees. The functions are called by many goroutines at
-// once and must not block: etcd waits for them.
+// Config holds the callbacks of a Tap. They are called concurrently and must not block, because
+// etcd's traffic waits for them.
 type Config struct {
-	// Message is called with each message, before it is passed on.
+	// Message is called for each Raft message before the message is forwarded.
 	Message func(m *Message, fate Fate)
-	// Unread is called when what a member sends to another one cannot be read from now on. It is
-	// passed on all the same. A member that is not known is 0.
-	Unread func(from, to ID, err error)
-	Log    *slog.Logger
+	// ParseError is called when the traffic on a connection can no longer be parsed. The traffic is
+	// still forwarded. from or to is 0 if that member is unknown.
+	ParseError func(from, to ID, err error)
+	Log        *slog.Logger
 }
 
-// link is one direction of a link.
+// link is one direction of the network path between two members.
 type link struct{ from, to ID }
 
-// Tap is a number of relays that know which links are cut. It runs from New until Close.
+// Tap manages the relays (one proxy per member) of a cluster and the set of links that are cut. It
+// runs from New until Close.
 type Tap struct {
 	cfg  Config
 	wait sync.WaitGroup
 
 	mu     sync.Mutex
 	closed bool
-	relays []*Relay
+	relays []*relay
 	cuts   map[link]bool
-	conns  map[*conn]link // with the messages that each carries just now
+	conns  map[*conn]link // open connections, with the direction of their current messages
 }
 
 // New returns a Tap without relays.
@@ -60,38 +62,30 @@ func New(cfg Config) *Tap {
 	return &Tap{cfg: cfg, cuts: map[link]bool{}, conns: map[*conn]link{}}
 }
 
-// Relay passes on what comes to an address that a member announces.
-type Relay struct {
+// relay accepts connections on a member's advertised peer address and forwards them to the member.
+type relay struct {
 	tap      *Tap
 	listener net.Listener
-	to       string // host:port where the member listens
-	member   ID     // whose address it is; 0 until it is known. The lock of the Tap guards it.
+	to       string // the host:port on which the member listens
+	member   ID     // 0 until a request header names the member; guarded by tap.mu
 }
 
-// Relay begins to pass on what comes to a listener, which it closes in the end. to is the host:port
-// where the member itself listens.
-func (t *Tap) Relay(l net.Listener, to string) *Relay {
-	r := &Relay{tap: t, listener: l, to: to}
+// Relay starts forwarding the connections of l to a member that listens on the host:port to. Close
+// closes l.
+func (t *Tap) Relay(l net.Listener, to string) {
+	r := &relay{tap: t, listener: l, to: to}
 	t.mu.Lock()
 	t.relays = append(t.relays, r)
 	t.mu.Unlock()
 	t.wait.Go(r.accept)
-	return r
 }
 
-// Belongs says which member stands behind a relay. Until then it is known when another member has
-// named it.
-func (r *Relay) Belongs(to ID) {
-	r.tap.mu.Lock()
-	defer r.tap.mu.Unlock()
-	r.member = to
-}
+// maxConns limits the number of connections through one relay. A member normally has about ten
+// connections to each peer.
+const maxConns = 512
 
-// mostConns bounds the connections through a relay. A member has about ten to each other one.
-const mostConns = 512
-
-func (r *Relay) accept() {
-	slots := make(chan struct{}, mostConns)
+func (r *relay) accept() {
+	slots := make(chan struct{}, maxConns)
 	for {
 		client, err := r.listener.Accept()
 		if errors.Is(err, net.ErrClosed) {
@@ -104,11 +98,11 @@ func (r *Relay) accept() {
 		select {
 		case slots <- struct{}{}:
 		default:
-			_ = client.Close() // its member tries again
+			_ = client.Close() // the dialing member will retry
 			continue
 		}
 		c := &conn{relay: r, client: client, exchanges: make(chan *exchange, 16)}
-		if !r.tap.enter(c) {
+		if !r.tap.register(c) {
 			_ = client.Close()
 			return
 		}
@@ -119,8 +113,8 @@ func (r *Relay) accept() {
 	}
 }
 
-// enter counts a connection in; false when the Tap has ended.
-func (t *Tap) enter(c *conn) bool {
+// register adds a connection to t.conns. It returns false if the Tap is closed.
+func (t *Tap) register(c *conn) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if !t.closed {
@@ -129,20 +123,21 @@ func (t *Tap) enter(c *conn) bool {
 	return !t.closed
 }
 
-// SetCut cuts one direction of a link, or heals it. Messages under way on it are lost.
+// SetCut cuts or restores one direction of a link. Cutting closes the connections that carry
+// messages in that direction, so messages in flight are lost.
 func (t *Tap) SetCut(from, to ID, cut bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	l := link{from, to}
 	t.cuts[l] = cut
-	for c, carries := range t.conns {
-		if cut && carries == l {
+	for c, direction := range t.conns {
+		if cut && direction == l {
 			c.close()
 		}
 	}
 }
 
-// Close ends all relays. It returns when nothing is passed on any more.
+// Close stops all relays, closes their connections and waits for their goroutines to exit.
 func (t *Tap) Close() {
 	t.mu.Lock()
 	t.closed = true
@@ -156,8 +151,8 @@ func (t *Tap) Close() {
 	t.wait.Wait()
 }
 
-// isolated reports whether every link of a member is cut, in both directions. The caller holds the
-// lock.
+// isolated reports whether all links of a member are cut in both directions. The caller must hold
+// t.mu.
 func (t *Tap) isolated(id ID) bool {
 	others := 0
 	for _, r := range t.relays {

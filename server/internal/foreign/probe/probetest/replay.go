@@ -1,5 +1,4 @@
-// Package probetest answers requests as the servers of real clusters did, from recordings of their
-// answers.
+// Package probetest provides fake servers that replay HTTP responses recorded from real clusters.
 package probetest
 
 import (
@@ -15,18 +14,19 @@ import (
 	"testing"
 )
 
-// Recording has the answers of the servers of a cluster at a moment, by the number of the server
-// and the path with its query, as "1 /v1/agent/self". Answers name its URL http://server-1.
+// Recording holds the responses of all servers of a cluster at one point in time. A key is a server
+// number and a request URI, such as "1 /v1/agent/self". In response bodies, http://server-1 is a
+// placeholder for the URL of server 1.
 type Recording map[string]Answer
 
-// Answer is one of them.
+// Answer is one recorded HTTP response.
 type Answer struct {
 	Status int
 	Header map[string]string
 	Body   json.RawMessage
 }
 
-// Read returns the recording in a file.
+// Read loads a recording from a JSON file.
 func Read(t *testing.T, file string) (r Recording) {
 	t.Helper()
 	text, err := os.ReadFile(file)
@@ -43,18 +43,19 @@ func Read(t *testing.T, file string) (r Recording) {
 type Cluster struct {
 	URLs []string
 
-	mu    sync.Mutex
-	last  http.Header // of the last request
-	plays Recording
-	hangs int    // the number of the server that hangs; 0 for none
-	slow  string // the path at which all servers hang; empty for none
-	asked int    // the number of requests so far
-	over  chan struct{}
+	mu         sync.Mutex
+	last       http.Header // headers of the last request
+	recording  Recording
+	hangServer int    // the number of the server that does not respond; 0 for none
+	hangPath   string // the path at which no server responds; empty for none
+	requests   int    // the number of requests so far
+	done       chan struct{}
 
-	balancer string // its URL; empty for none
+	balancer string // the URL of the load balancer; empty for none
 }
 
-// Edit returns a copy of a recording in which texts are replaced, given in pairs of old and new.
+// Edit returns a copy of the recording with replacements in the response bodies. pairs alternates
+// old and new strings, as for strings.NewReplacer.
 func (r Recording) Edit(pairs ...string) Recording {
 	edited, replacer := Recording{}, strings.NewReplacer(pairs...)
 	for key, a := range r {
@@ -64,19 +65,19 @@ func (r Recording) Edit(pairs ...string) Recording {
 	return edited
 }
 
-// Serve answers as a recorded cluster of some servers, until the test ends.
+// Serve starts count servers that replay a recording until the test ends.
 func Serve(t *testing.T, count int, r Recording) *Cluster {
-	c := &Cluster{plays: r, over: make(chan struct{})}
+	c := &Cluster{recording: r, done: make(chan struct{})}
 	var servers []*httptest.Server
 	for i := range count {
 		s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			c.answer(strconv.Itoa(i+1), w, r)
+			c.serve(strconv.Itoa(i+1), w, r)
 		}))
 		servers = append(servers, s)
 		c.URLs = append(c.URLs, s.URL)
 	}
 	t.Cleanup(func() {
-		close(c.over)
+		close(c.done)
 		for _, s := range servers {
 			s.Close()
 		}
@@ -84,8 +85,8 @@ func Serve(t *testing.T, count int, r Recording) *Cluster {
 	return c
 }
 
-// Balancer returns the URL of a load balancer that sends the requests for each path to the servers
-// in turn. Answers name it http://balancer.
+// Balancer starts a round-robin load balancer for the servers and returns its URL. In recorded
+// responses, http://balancer is a placeholder for this URL.
 func (c *Cluster) Balancer(t *testing.T) string {
 	turns := map[string]int{}
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -93,7 +94,7 @@ func (c *Cluster) Balancer(t *testing.T) string {
 		server := turns[r.URL.Path]%len(c.URLs) + 1
 		turns[r.URL.Path]++
 		c.mu.Unlock()
-		c.answer(strconv.Itoa(server), w, r)
+		c.serve(strconv.Itoa(server), w, r)
 	}))
 	t.Cleanup(s.Close)
 	c.mu.Lock()
@@ -106,22 +107,23 @@ func (c *Cluster) Balancer(t *testing.T) string {
 func (c *Cluster) Requests() int {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.asked
+	return c.requests
 }
 
-// HangAt lets all servers take requests for a path and not answer; an empty path ends that.
+// HangAt makes all servers accept requests for path and never respond. An empty path restores
+// normal behaviour.
 func (c *Cluster) HangAt(path string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.slow = path
+	c.hangPath = path
 }
 
-// Play answers from another recording from now on. A server that has nothing there closes its
-// connections, as one does that is down.
+// Play switches to another recording. A server with no responses in that recording simulates being
+// down by closing each connection.
 func (c *Cluster) Play(r Recording) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.plays = r
+	c.recording = r
 }
 
 // Header returns the header of the last request.
@@ -131,22 +133,23 @@ func (c *Cluster) Header() http.Header {
 	return c.last
 }
 
-// Hang lets a server take requests and not answer; 0 lets all answer.
+// Hang makes the server with the given number accept requests and never respond. Zero restores
+// normal behaviour.
 func (c *Cluster) Hang(server int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.hangs = server
+	c.hangServer = server
 }
 
-func (c *Cluster) answer(server string, w http.ResponseWriter, r *http.Request) {
+func (c *Cluster) serve(server string, w http.ResponseWriter, r *http.Request) {
 	c.mu.Lock()
-	plays, hangs, slow, balancer := c.plays, c.hangs, c.slow, c.balancer
-	c.asked++
+	plays, hangs, slow, balancer := c.recording, c.hangServer, c.hangPath, c.balancer
+	c.requests++
 	c.last = r.Header
 	c.mu.Unlock()
 	if strconv.Itoa(hangs) == server || r.URL.Path == slow {
 		select {
-		case <-c.over:
+		case <-c.done:
 		case <-r.Context().Done():
 		}
 		return
@@ -167,7 +170,7 @@ func (c *Cluster) answer(server string, w http.ResponseWriter, r *http.Request) 
 		w.Header().Set(name, value)
 	}
 	w.WriteHeader(a.Status)
-	var text string // of a program that does not answer in JSON
+	var text string // a JSON string in a recording stands for a plain-text response
 	if json.Unmarshal(a.Body, &text) == nil {
 		_, _ = io.WriteString(w, text)
 		return

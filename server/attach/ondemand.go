@@ -1,0 +1,179 @@
+package attach
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"sync"
+	"time"
+
+	"github.com/raftarium/raftarium/server"
+	"github.com/raftarium/raftarium/server/internal/transport/address"
+	"github.com/raftarium/raftarium/server/internal/transport/respond"
+)
+
+// Limits for clusters that are attached on demand, by entering their address in the UI.
+const (
+	maxSessions        = 8
+	sessionIdleTimeout = time.Minute // starts when the last browser client disconnects
+)
+
+// Asked is an HTTP handler that attaches to clusters on demand, at an address that the user enters
+// in the UI. It connects to any address that it receives, so it only accepts requests from the
+// operator (the user who started the server).
+type Asked struct {
+	cfg Config // the configuration for every cluster, except for its URLs
+	may func(*http.Request) bool
+
+	mu       sync.Mutex
+	sessions map[string]*session
+	closed   bool
+}
+
+// session is a cluster that was attached on demand, with a count of its connected browser clients.
+type session struct {
+	ready   chan struct{} // closed when cluster or err has been set
+	cluster *Cluster
+	err     error
+	viewers int
+	idle    *time.Timer // closes the session some time after its last client disconnects
+}
+
+// NewAsked returns a handler with no attached clusters. may reports whether a request is
+// authorized.
+func NewAsked(cfg Config, may func(*http.Request) bool) *Asked {
+	return &Asked{cfg: cfg, may: may, sessions: map[string]*session{}}
+}
+
+// FromOwnPage reports whether a request comes from a browser on the same machine, and from a page
+// that this server served. Such a request is treated as the operator's.
+func FromOwnPage(g *server.Guard, r *http.Request) bool {
+	return g.Near(r) && g.Own(r) && address.Loopback(r.Host)
+}
+
+// Close detaches from all clusters and rejects further requests.
+func (a *Asked) Close() {
+	a.mu.Lock()
+	a.closed = true
+	all := a.sessions
+	a.sessions = map[string]*session{}
+	a.mu.Unlock()
+	for _, s := range all {
+		s.close()
+	}
+}
+
+func (s *session) close() {
+	<-s.ready
+	if s.cluster != nil {
+		s.cluster.Close()
+	}
+}
+
+// Standing is the JSON response that describes which kind of server was found at an address.
+type Standing struct {
+	Kind string `json:"kind"` // "etcd", "raftarium", "program" for other supported kinds, or ""
+	Why  string `json:"why"`  // why the server cannot be shown; empty if unknown
+}
+
+// ServeHTTP attaches to the cluster at the URL in the address query parameter. A POST returns a
+// Standing that describes the result. A GET opens a websocket that streams the cluster's events.
+func (a *Asked) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	if !a.may(r) {
+		respond.WriteProblem(w, &respond.Problem{Status: http.StatusForbidden,
+			Text: "only a page that this server gave to a browser on the same machine " +
+				"may ask for other addresses"})
+		return
+	}
+	cfg := a.cfg
+	cfg.Fallbacks = nil
+	at, err := cfg.ReadURL(r.URL.Query().Get("address"), false)
+	if err != nil {
+		respond.WriteProblem(w, respond.BadRequest(err.Error()))
+		return
+	}
+	cfg.URLs = []string{at}
+	key := at + " " + cfg.Fallbacks[at]
+	sess, err := a.acquire(key, &cfg)
+	if err == nil {
+		defer a.release(key, sess)
+		select {
+		case <-sess.ready:
+			err = sess.err
+		case <-r.Context().Done():
+			return
+		}
+	}
+	switch {
+	case r.Method == http.MethodPost:
+		s := diagnose(r.Context(), at, err)
+		if err == nil && sess.cluster.etcd == nil {
+			s.Kind = "program"
+		}
+		respond.WriteJSON(w, http.StatusOK, s)
+	case err != nil:
+		respond.WriteProblem(w, &respond.Problem{Status: http.StatusBadGateway, Text: err.Error()})
+	default:
+		sess.cluster.ServeHTTP(w, r)
+	}
+}
+
+// acquire returns the session for an address and increments its client count. If there is no
+// session yet, it starts attaching in the background.
+func (a *Asked) acquire(at string, cfg *Config) (*session, error) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	s := a.sessions[at]
+	switch {
+	case a.closed:
+		return nil, errors.New("the server is shutting down")
+	case s != nil:
+		if s.idle != nil {
+			s.idle.Stop()
+		}
+	case len(a.sessions) >= maxSessions:
+		return nil, fmt.Errorf("%d other clusters are shown already; close one of their pages",
+			maxSessions)
+	default:
+		s = &session{ready: make(chan struct{})}
+		a.sessions[at] = s
+		go func() {
+			defer close(s.ready)
+			s.cluster, s.err = Open(context.Background(), *cfg)
+		}()
+	}
+	s.viewers++
+	return s, nil
+}
+
+// release decrements a session's client count. An unused session is closed after
+// sessionIdleTimeout. A session that failed to attach is removed immediately, so that the next
+// request retries.
+func (a *Asked) release(at string, s *session) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if s.viewers--; s.viewers > 0 || a.closed {
+		return
+	}
+	forget := func() {
+		a.mu.Lock()
+		idle := s.viewers == 0 && a.sessions[at] == s
+		if idle {
+			delete(a.sessions, at)
+		}
+		a.mu.Unlock()
+		if idle {
+			s.close()
+		}
+	}
+	s.idle = time.AfterFunc(sessionIdleTimeout, forget)
+	select {
+	case <-s.ready:
+		if s.err != nil {
+			s.idle.Stop()
+			delete(a.sessions, at)
+		}
+	default:
+	}
+}
