@@ -15,7 +15,8 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// serve serves a node that has started, and returns the URL of its program.
+// serve starts an HTTP server for a node that has already recorded trace.Started, and returns its
+// URL.
 func serve(t *testing.T, n *Node) string {
 	h := NewHandler(n)
 	s := httptest.NewServer(h)
@@ -33,8 +34,9 @@ func streamOf(url string, n *Node) string {
 	return url + Path + strconv.FormatUint(uint64(n.ID), 10) + "/v1/stream"
 }
 
-// TestAViewerThatReadsNothingHoldsNobodyUp tells more than any connection holds to one that does not
-// read. It goes on with what it missed, and the whole state.
+// TestAViewerThatReadsNothingHoldsNobodyUp records more events than the connection can buffer while
+// the client does not read. Recording must not block. When the client resumes reading, it must
+// receive a gap marker and then the full state.
 func TestAViewerThatReadsNothingHoldsNobodyUp(t *testing.T) {
 	n := New("1", "another")
 	conn, _, err := websocket.Dial(t.Context(), streamOf(serve(t, n), n), nil)
@@ -43,7 +45,8 @@ func TestAViewerThatReadsNothingHoldsNobodyUp(t *testing.T) {
 	}
 	defer conn.CloseNow()
 	conn.SetReadLimit(wire.MaxStream)
-	if _, _, err := conn.Read(t.Context()); err != nil { // the header: it is listened to
+	// receiving the header proves that the client is subscribed
+	if _, _, err := conn.Read(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	entries := make([]raft.Entry, 1000)
@@ -56,7 +59,7 @@ func TestAViewerThatReadsNothingHoldsNobodyUp(t *testing.T) {
 		n.Send(raft.Message{To: 2, Body: &raft.AppendEntries{Entries: entries}}, 0)
 		n.End()
 	}
-	go func() { // a node is never quiet for long
+	go func() { // keep recording events, as a real node does
 		for beat := time.NewTicker(10 * time.Millisecond); t.Context().Err() == nil; <-beat.C {
 			n.Begin()
 			n.End()
@@ -118,8 +121,8 @@ func TestOnlyProgramsReadTheStreams(t *testing.T) {
 	}
 }
 
-// TestNumbersAreTheSameEverywhere holds the numbers that are made from names: members with different
-// versions of an adapter must agree on them.
+// TestNumbersAreTheSameEverywhere pins the IDs that Number derives from names, because members that
+// run different versions of an adapter must agree on them.
 func TestNumbersAreTheSameEverywhere(t *testing.T) {
 	for name, want := range map[string]raft.NodeID{"1": 1, "65535": 65535, "0": 0x8d432a2b,
 		"65536": 0x8646ad48, "blue": 0xa0befd73} {
@@ -135,7 +138,8 @@ func TestNumbersAreTheSameEverywhere(t *testing.T) {
 	}
 }
 
-// TestIncarnationsFollowEachOther starts nodes quickly one after the other.
+// TestIncarnationsFollowEachOther checks that boot numbers increase even if nodes are created in
+// quick succession.
 func TestIncarnationsFollowEachOther(t *testing.T) {
 	for last, k := newBoot(), 0; k < 100; k++ {
 		next := newBoot()

@@ -15,13 +15,13 @@ import (
 	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
 )
 
-// Path is where 'raftarium attach' looks for a Handler.
+// Path is the URL path at which 'raftarium attach' expects a Handler.
 const Path = "/raftarium/"
 
-// patience is how long a viewer may take no frame until its connection is closed.
-const patience = 10 * time.Second
+// writeTimeout is how long a client may fail to read before its connection is closed.
+const writeTimeout = 10 * time.Second
 
-// Handler serves the events of the nodes of one program. A program mounts it at Path.
+// Handler serves the events of a program's nodes over HTTP. Mount it at Path.
 type Handler struct {
 	mu      sync.Mutex
 	nodes   map[raft.NodeID]*Node
@@ -31,7 +31,7 @@ type Handler struct {
 
 var _ http.Handler = (*Handler)(nil)
 
-// NewHandler returns the handler of some nodes.
+// NewHandler returns a handler for the given nodes.
 func NewHandler(nodes ...*Node) *Handler {
 	h := &Handler{nodes: map[raft.NodeID]*Node{}, sockets: wsconn.NewSockets()}
 	for _, n := range nodes {
@@ -40,15 +40,15 @@ func NewHandler(nodes ...*Node) *Handler {
 	return h
 }
 
-// Add adds a node, in place of an earlier one with that name.
+// Add adds a node. It replaces any earlier node with the same name.
 func (h *Handler) Add(n *Node) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.nodes[n.ID] = n
 }
 
-// Peers names the URLs of the programs of other members, as http://10.0.0.2:8080. So one address is
-// enough to see all of them.
+// Peers sets the HTTP URLs of the other members, such as http://10.0.0.2:8080, and returns h.
+// 'raftarium attach' can then discover the whole cluster from one address.
 func (h *Handler) Peers(urls ...string) *Handler {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -56,28 +56,28 @@ func (h *Handler) Peers(urls ...string) *Handler {
 	return h
 }
 
-// Close ends the connections of all viewers, and returns after that.
+// Close closes all event streams and waits for their handlers to return.
 func (h *Handler) Close() { h.sockets.Close() }
 
-// Status is what a Handler answers at Path.
+// Status is the JSON response that a Handler serves at Path.
 type Status struct {
-	Raftarium int      `json:"raftarium"` // the major version of the events
-	Engine    string   `json:"engine"`    // the library
-	Nodes     []Member `json:"nodes"`     // whose events are here
-	Members   []Member `json:"members"`   // that these nodes know by name, themselves included
-	Peers     []string `json:"peers"`     // URLs of other programs
-	Why       string   `json:"why"`       // why nothing can be shown; empty for most
-	Hint      string   `json:"hint"`      // for people
+	Raftarium int      `json:"raftarium"` // the major version of the event format
+	Engine    string   `json:"engine"`    // the Raft library
+	Nodes     []Member `json:"nodes"`     // the nodes that this handler serves
+	Members   []Member `json:"members"`   // all known members, including Nodes
+	Peers     []string `json:"peers"`     // the URLs of the other members
+	Why       string   `json:"why"`       // why a node is unsupported; usually empty
+	Hint      string   `json:"hint"`      // the command that attaches to this program
 }
 
-// Member is a node and its number.
+// Member is a node's name and its ID in events (see Number).
 type Member struct {
 	Name   string      `json:"name"`
 	Number raft.NodeID `json:"number"`
 }
 
-// ServeHTTP answers with a Status, or below it with the event stream of a node. Scripts of web
-// pages cannot read the streams: browsers say from which page a websocket comes.
+// ServeHTTP serves a Status at Path, and each node's event stream at Path + "NUMBER/v1/stream". It
+// rejects requests with an Origin header, so that scripts on web pages cannot read the streams.
 func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if r.Header.Get("Origin") != "" {
 		http.Error(w, "web pages may not read this; use 'raftarium attach'", http.StatusForbidden)
@@ -104,7 +104,7 @@ func (h *Handler) serveStatus(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Cache-Control", "no-store")
 	e := json.NewEncoder(w)
 	e.SetIndent("", "  ")
-	_ = e.Encode(h.status(r.Host)) // the client may be gone
+	_ = e.Encode(h.status(r.Host)) // a write error means that the client has disconnected
 }
 
 func (h *Handler) status(host string) Status {
@@ -131,13 +131,13 @@ func (h *Handler) status(host string) Status {
 	return s
 }
 
-// uncounted is for stream.Handler, which counts connections.
-type uncounted struct{}
+// noopGauge is a connection gauge for stream.Handler that does nothing.
+type noopGauge struct{}
 
-func (uncounted) Inc() {}
-func (uncounted) Dec() {}
+func (noopGauge) Inc() {}
+func (noopGauge) Dec() {}
 
-// serve sends the events of a node to a viewer.
+// serve streams the node's events to a websocket client.
 func (n *Node) serve(w http.ResponseWriter, r *http.Request, sockets *wsconn.Sockets) {
 	do := func(f func(raft.Time)) bool {
 		n.mu.Lock()
@@ -145,10 +145,10 @@ func (n *Node) serve(w http.ResponseWriter, r *http.Request, sockets *wsconn.Soc
 		f(clock())
 		return true
 	}
-	(&stream.Handler{Recorder: &n.recorder, Post: do, Clock: clock, Patience: patience,
+	(&stream.Handler{Recorder: &n.recorder, Post: do, Clock: clock, Patience: writeTimeout,
 		Do: func(_ <-chan struct{}, f func(raft.Time)) bool { return do(f) },
 		Header: func() trace.Header {
 			return trace.Header{Major: trace.Major, Minor: trace.Minor, Kind: trace.Live,
 				Engine: n.Engine}
-		}, Sockets: sockets, Connections: uncounted{}}).ServeHTTP(w, r)
+		}, Sockets: sockets, Connections: noopGauge{}}).ServeHTTP(w, r)
 }

@@ -1,9 +1,9 @@
-// Package adapter lets programs that replicate with another Raft library show their cluster in the
-// page. It takes the events of a node, and serves them to whoever looks with 'raftarium attach'.
-// The modules etcdraft and hashicorpraft in this folder translate what those libraries do.
+// Package adapter lets programs that use another Raft library show their cluster in Raftarium's web
+// UI. It records a node's events and serves them to 'raftarium attach'. The modules etcdraft and
+// hashicorpraft in this directory produce these events for two popular libraries.
 //
-// While nobody looks, only the state of a node is kept. A viewer that is too slow misses events,
-// and then gets the whole state. The program never waits for a viewer.
+// After startup, messages are recorded only while a client is connected. A client that reads too
+// slowly misses events and then receives the full state, so the program never waits for a client.
 package adapter
 
 import (
@@ -17,31 +17,32 @@ import (
 	"github.com/raftarium/raftarium/server/internal/events/stream"
 )
 
-// Node is one node of a program, as viewers see it. Its methods that tell something are called
-// between Begin and End.
+// Node records the events of one Raft node. Methods that record events must be called between Begin
+// and End.
 type Node struct {
-	ID     raft.NodeID // as Number returns it
-	Name   string      // what the program calls it
-	Engine string      // the library
-	// Why says why the node cannot be shown, without a full stop; empty for most.
+	ID     raft.NodeID // Number(Name)
+	Name   string      // the node's name in the program
+	Engine string      // the Raft library
+	// Why is the reason why the node cannot be shown, without a final period. It is usually empty.
 	Why string
 
 	mu       sync.Mutex
 	boot     uint32
-	told     uint64    // events
-	at       raft.Time // of the newest
+	count    uint64    // the number of recorded events
+	at       raft.Time // the time of the latest event
 	recorder stream.Recorder
-	names    map[raft.NodeID]string // of the members that are known by name
+	names    map[raft.NodeID]string // the names of all known members
 	show     func([]byte) string
 }
 
-// New returns a node whose name is known to the other members. Its first event must be Started.
+// New returns a node. name must be the name by which the other members refer to it. The first
+// recorded event must be trace.Started.
 func New(name, engine string) *Node {
 	n := &Node{ID: Number(name), Name: name, Engine: engine, boot: newBoot()}
 	n.names = map[raft.NodeID]string{n.ID: name}
 	n.recorder.Past = &history.Ring{}
 	n.recorder.Last = func() (trace.EventID, raft.Time) {
-		return trace.EventID{Node: n.ID, Boot: n.boot, N: n.told}, n.at
+		return trace.EventID{Node: n.ID, Boot: n.boot, N: n.count}, n.at
 	}
 	return n
 }
@@ -51,7 +52,8 @@ const bootEpoch = 17_672_256_000
 
 var lastBoot atomic.Uint32
 
-// newBoot numbers an incarnation: higher than those before it, also of earlier processes.
+// newBoot returns a boot number for a new node. It is based on the wall clock, so that it exceeds
+// the boot numbers of earlier nodes, even those of earlier processes.
 func newBoot() uint32 {
 	for {
 		last := lastBoot.Load()
@@ -64,25 +66,27 @@ func newBoot() uint32 {
 
 func clock() raft.Time { return raft.Time(time.Now().UnixMicro()) }
 
-// Begin lets the caller tell what happens, until End.
+// Begin locks the node so that the caller can record events. Call End afterwards.
 func (n *Node) Begin() {
 	n.mu.Lock()
 	n.at = max(n.at, clock())
 }
 
-// End lets viewers see what was told since Begin.
+// End publishes the events recorded since Begin and unlocks the node.
 func (n *Node) End() {
 	n.recorder.Flush()
 	n.mu.Unlock()
 }
 
-// Heard reports whether anybody hears what is told. While nobody does, messages need not be told.
+// Heard reports whether events are being consumed, by a connected client or by the recording of the
+// node's startup. If it returns false, callers can skip recording messages.
 func (n *Node) Heard() bool { return n.recorder.Heard() }
 
-// State returns the state of the node as it was told, to be read only. It is nil before Started.
+// State returns the node's state according to the recorded events. The caller must not modify it.
+// It is nil before trace.Started has been recorded.
 func (n *Node) State() *trace.NodeState { return n.recorder.Node(n.ID) }
 
-// Tell tells an event, and returns its id.
+// Tell records an event and returns its ID.
 func (n *Node) Tell(body trace.Body) trace.EventID {
 	ev := n.event(body)
 	n.recorder.Record(&ev)
@@ -90,21 +94,22 @@ func (n *Node) Tell(body trace.Body) trace.EventID {
 }
 
 func (n *Node) event(body trace.Body) trace.Event {
-	n.told++
-	return trace.Event{ID: trace.EventID{Node: n.ID, Boot: n.boot, N: n.told}, At: n.at, Body: body}
+	n.count++
+	return trace.Event{ID: trace.EventID{Node: n.ID, Boot: n.boot, N: n.count}, At: n.at,
+		Body: body}
 }
 
-// Note tells a decision.
+// Note records a decision of the node, such as granting a vote.
 func (n *Node) Note(note raft.Note) { n.Tell(trace.Decided{Note: note}) }
 
-// Send tells that a message leaves, and returns its id. Its ID is what Sum returns for it. size is
-// that of its entries, in bytes.
+// Send records that a message was sent, and returns the event's ID. m.ID must be Sum(m). size is
+// the payload size of the message's entries in bytes.
 func (n *Node) Send(m raft.Message, size int) trace.EventID {
 	m.From, m.FromBoot = n.ID, n.boot
 	return n.Tell(trace.Sent{Message: m, Bytes: uint32(min(size, 1<<32-1))})
 }
 
-// Receive tells that a message has come. Its ID is what Sum returns for it.
+// Receive records that a message was received. m.ID must be Sum(m).
 func (n *Node) Receive(m raft.Message) {
 	m.To = n.ID
 	n.recorder.Receiving(&m)
@@ -112,14 +117,16 @@ func (n *Node) Receive(m raft.Message) {
 	n.recorder.Receiving(nil)
 }
 
-// Show lets viewers see what f returns for what is in an entry. It stands outside Begin and End.
+// Show makes entry payloads visible in the UI, formatted by f. It must not be called between Begin
+// and End.
 func (n *Node) Show(f func(data []byte) string) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.show = f
 }
 
-// Shown returns what viewers see of what is in an entry; nil for nothing.
+// Shown returns an entry's payload as formatted by the function passed to Show. It returns nil if
+// Show was not called or nothing consumes the events.
 func (n *Node) Shown(data []byte) []byte {
 	if n.show == nil || !n.Heard() {
 		return nil
@@ -127,14 +134,14 @@ func (n *Node) Shown(data []byte) []byte {
 	return []byte(n.show(data))
 }
 
-// Know tells the names of other members.
+// Know registers the names of other members, so that the UI can display them.
 func (n *Node) Know(names ...string) {
 	for _, name := range names {
 		n.names[Number(name)] = name
 	}
 }
 
-// Close says that nothing more is told.
+// Close ends the node's event stream. No events may be recorded afterwards.
 func (n *Node) Close() {
 	n.mu.Lock()
 	defer n.mu.Unlock()

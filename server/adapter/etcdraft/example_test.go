@@ -14,7 +14,7 @@ import (
 	"github.com/raftarium/raftarium/server/adapter/etcdraft"
 )
 
-// A program watches its node, and serves what it does.
+// This example wraps a node and serves its events over HTTP.
 func Example() {
 	config := &raft.Config{ID: 1, ElectionTick: 10, HeartbeatTick: 1, MaxSizePerMsg: 1 << 20,
 		MaxInflightMsgs: 256,

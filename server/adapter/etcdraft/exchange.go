@@ -9,9 +9,10 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// prepare takes a message that the program has to send.
-func (w *watch) prepare(d *doing, m *raftpb.Message) {
-	s := sending{}
+// prepare translates an outgoing message of a Ready and queues it in d, to be recorded as sent at
+// Advance.
+func (w *observer) prepare(d *pendingReady, m *raftpb.Message) {
+	s := outgoing{}
 	switch m.GetType() {
 	case raftpb.MsgVoteResp, raftpb.MsgPreVoteResp:
 		if m.GetReject() {
@@ -35,17 +36,18 @@ func (w *watch) prepare(d *doing, m *raftpb.Message) {
 	if r, ok := s.message.Body.(*raft.RequestVoteReply); ok {
 		r.Why = s.note.Why
 	}
-	switch m.GetType() { // these do not have the term of their sender
+	switch m.GetType() { // the Term of these types is not the sender's current term
 	case raftpb.MsgPreVote, raftpb.MsgPreVoteResp, raftpb.MsgProp, raftpb.MsgReadIndex:
 		s.message.Term = w.State().Term
 	}
 	d.sends = append(d.sends, s)
 }
 
-// refusal returns the reason for which the node rejects a vote request, as far as the request shows it.
-func (w *watch) refusal(m *raftpb.Message) raft.Note {
+// refusal returns the note for a rejected vote request. The library does not report its reason, so
+// the reason is inferred from the request where possible.
+func (w *observer) refusal(m *raftpb.Message) raft.Note {
 	s, to := w.State(), number(m.GetTo())
-	r, pre, last := w.asked[to], m.GetType() == raftpb.MsgPreVoteResp, s.Log.Last()
+	r, pre, last := w.voteRequests[to], m.GetType() == raftpb.MsgPreVoteResp, s.Log.Last()
 	n := raft.Note{Kind: raft.NoteVoteRefused, Term: raft.Term(m.GetTerm()), Peer: to, Pre: pre}
 	if r.pre != pre {
 		return n
@@ -64,18 +66,18 @@ func (w *watch) refusal(m *raftpb.Message) raft.Note {
 	return n
 }
 
-// sent tells a message that was sent.
-func (w *watch) sent(s *sending) {
+// sent records that a queued message was sent.
+func (w *observer) sent(s *outgoing) {
 	if s.note.Kind != 0 {
 		w.Note(s.note)
 	}
 	if w.Heard() {
-		w.last[s.message.To] = w.Send(s.message, s.size)
+		w.lastSent[s.message.To] = w.Send(s.message, s.size)
 	}
 }
 
-// step takes a message that the program gives to the node.
-func (w *watch) step(m *raftpb.Message) {
+// step records a message that the program passes to the node's Step method.
+func (w *observer) step(m *raftpb.Message) {
 	if w.Why != "" || m == nil || m.GetFrom() == 0 {
 		return
 	}
@@ -85,7 +87,7 @@ func (w *watch) step(m *raftpb.Message) {
 	kind, index, reject := m.GetType(), raft.Index(m.GetIndex()), m.GetReject()
 	switch kind {
 	case raftpb.MsgVote, raftpb.MsgPreVote:
-		w.asked[from] = request{term, kind == raftpb.MsgPreVote,
+		w.voteRequests[from] = request{term, kind == raftpb.MsgPreVote,
 			raft.Mark{Index: index, Term: raft.Term(m.GetLogTerm())}}
 	case raftpb.MsgTimeoutNow:
 		w.why = raft.WhyTransfer
@@ -112,8 +114,8 @@ func (w *watch) step(m *raftpb.Message) {
 	})
 }
 
-// ballot tells what a voter says to this candidate.
-func (w *watch) ballot(voter raft.NodeID, term raft.Term, pre, reject bool) {
+// ballot records a vote or pre-vote response if this node is still campaigning for that term.
+func (w *observer) ballot(voter raft.NodeID, term raft.Term, pre, reject bool) {
 	s := w.State()
 	switch {
 	case !pre && s.Role == raft.Candidate && term == s.Term:
@@ -134,11 +136,13 @@ func (w *watch) ballot(voter raft.NodeID, term raft.Term, pre, reject bool) {
 			count++
 		}
 	}
-	w.Note(raft.Note{Kind: raft.NoteVoteCounted, Term: term, Peer: voter, Pre: pre, Count: count + 1})
+	w.Note(raft.Note{Kind: raft.NoteVoteCounted, Term: term, Peer: voter, Pre: pre,
+		Count: count + 1})
 }
 
-// progress tells what this leader knows of a member's log by its answer.
-func (w *watch) progress(peer raft.NodeID, term raft.Term, match raft.Index, reject bool) {
+// progress records a follower's new match index from its append response, if this node is the
+// leader.
+func (w *observer) progress(peer raft.NodeID, term raft.Term, match raft.Index, reject bool) {
 	s := w.State()
 	last := s.Log.Last().Index
 	if s.Role != raft.Leader || term != s.Term || reject || match == 0 || match > last {

@@ -11,15 +11,15 @@ import (
 	"github.com/raftarium/raftarium/server/adapter"
 )
 
-// number returns the number by which events name a node; 0 for nobody.
+// number converts a node ID of the library to the raft.NodeID used in events. Zero stays zero.
 func number(id uint64) raft.NodeID {
-	if id < 1<<15 { // as nearly always
+	if id < 1<<15 { // fast path: small IDs map to themselves
 		return raft.NodeID(id)
 	}
 	return adapter.Number(name(id))
 }
 
-// name returns an id as the program has written it.
+// name returns a node ID in decimal, which serves as the node's name.
 func name(id uint64) string { return strconv.FormatUint(id, 10) }
 
 func numbers(lists ...[]uint64) (all []raft.NodeID) {
@@ -36,7 +36,7 @@ func configuration(cs *raftpb.ConfState) raft.Configuration {
 		Learners: numbers(cs.GetLearners(), cs.GetLearnersNext())}
 }
 
-// tracked returns the configuration that a node uses.
+// tracked converts a node's active configuration to a ConfState.
 func tracked(c *tracker.Config) *raftpb.ConfState {
 	p := tracker.ProgressTracker{Config: *c}
 	return p.ConfState()

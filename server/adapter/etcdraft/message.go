@@ -7,17 +7,20 @@ import (
 	"github.com/raftarium/raftarium/server/adapter"
 )
 
-// transferred is what the library writes into the requests of a candidate that its leader told to
-// stand.
-const transferred = "CampaignTransfer"
+// campaignTransfer is the context that the library sets on vote requests in an election caused by a
+// leader transfer.
+const campaignTransfer = "CampaignTransfer"
 
-// translate returns a message in our words, with the size of its entries. Nothing in it is known to
-// its sender alone.
+// translate converts a library message to a raft.Message, and also returns the payload size of its
+// entries. It uses only data that the receiver also has, so that both sides compute the same
+// message ID.
 func translate(m *raftpb.Message) (raft.Message, int) {
 	out := raft.Message{From: number(m.GetFrom()), To: number(m.GetTo()),
 		Term: raft.Term(m.GetTerm()), Body: body(m)}
 	out.ID = adapter.Sum(out)
-	if s, ok := out.Body.(*raft.InstallSnapshot); ok { // programs may change this on its way
+	// Add the snapshot's details after computing the ID, because a program may modify them in
+	// transit.
+	if s, ok := out.Body.(*raft.InstallSnapshot); ok {
 		s.Snapshot = snapshot(m.GetSnapshot())
 	}
 	size := 0
@@ -27,7 +30,8 @@ func translate(m *raftpb.Message) (raft.Message, int) {
 	return out, size
 }
 
-// body returns what a message says. What it does not say is left out.
+// body converts a library message to the equivalent raft.Body. Fields that the library does not
+// send stay zero.
 func body(m *raftpb.Message) raft.Body {
 	index, term := raft.Index(m.GetIndex()), raft.Term(m.GetLogTerm())
 	switch m.GetType() {
@@ -41,7 +45,7 @@ func body(m *raftpb.Message) raft.Body {
 		case m.GetReject():
 			return &raft.AppendEntriesReply{Rejected: index, Hint: raft.Index(m.GetRejectHint()),
 				HintTerm: term, Why: raft.WhyLogConflict}
-		case m.GetIndex() == 0: // it tells a sender of an earlier term of this one
+		case m.GetIndex() == 0: // a reply that informs a stale leader of the current term
 			return &raft.AppendEntriesReply{Why: raft.WhyStaleTerm}
 		}
 		return &raft.AppendEntriesReply{Success: true, Match: index}
@@ -50,7 +54,7 @@ func body(m *raftpb.Message) raft.Body {
 	case raftpb.MsgVote, raftpb.MsgPreVote:
 		return &raft.RequestVote{Pre: m.GetType() == raftpb.MsgPreVote,
 			ForTerm: raft.Term(m.GetTerm()), LastIndex: index, LastTerm: term,
-			Transfer: string(m.GetContext()) == transferred}
+			Transfer: string(m.GetContext()) == campaignTransfer}
 	case raftpb.MsgVoteResp, raftpb.MsgPreVoteResp:
 		return &raft.RequestVoteReply{Pre: m.GetType() == raftpb.MsgPreVoteResp,
 			ForTerm: raft.Term(m.GetTerm()), Granted: !m.GetReject()}
@@ -70,7 +74,7 @@ func body(m *raftpb.Message) raft.Body {
 	return &raft.Foreign{Name: m.GetType().String(), Class: "other"}
 }
 
-// entries returns entries without what is in them.
+// entries converts library entries to raft.Entry values without their payloads.
 func entries(es []*raftpb.Entry) []raft.Entry {
 	all := make([]raft.Entry, len(es))
 	for i, e := range es {

@@ -1,9 +1,9 @@
-// Package etcdraft shows the nodes of a program that uses go.etcd.io/raft/v3 in Raftarium's page:
+// Package etcdraft shows the nodes of a program that uses go.etcd.io/raft/v3 in Raftarium's web UI:
 //
 //	node := etcdraft.Watch(raft.StartNode(config, peers), config)
 //	http.Handle(adapter.Path, etcdraft.Handler(node))
 //
-// The node works as before. 'raftarium attach' finds the program at its HTTP address.
+// The wrapped node behaves as before. Run 'raftarium attach' with the program's HTTP address.
 package etcdraft
 
 import (
@@ -16,52 +16,52 @@ import (
 	"github.com/raftarium/raftarium/server/adapter"
 )
 
-// Node is a node of the library that is watched. It is used in place of the one that it has.
+// Node wraps a raft.Node and records its activity. Use it in place of the wrapped node.
 type Node struct {
 	etcd.Node
-	watch *watch
-	ready chan etcd.Ready
-	stop  sync.Once
-	over  chan struct{}
+	observer *observer
+	ready    chan etcd.Ready
+	stop     sync.Once
+	done     chan struct{}
 }
 
 var _ etcd.Node = (*Node)(nil)
 
-// Watch watches a node that has just been started with a configuration.
+// Watch wraps a node that has just been started with the configuration c.
 func Watch(n etcd.Node, c *etcd.Config) *Node {
-	w := &Node{Node: n, watch: newWatch(c, n.Status()), ready: make(chan etcd.Ready),
-		over: make(chan struct{})}
-	if w.watch.Why == "" {
-		go w.pass()
+	w := &Node{Node: n, observer: newObserver(c, n.Status()), ready: make(chan etcd.Ready),
+		done: make(chan struct{})}
+	if w.observer.Why == "" {
+		go w.forwardReady()
 	}
 	return w
 }
 
-// Show lets viewers see what is in the entries of the log: what f returns for it. Without it
-// nothing of that leaves the program.
-func (n *Node) Show(f func(data []byte) string) { n.watch.Show(f) }
+// Show makes entry payloads visible in the UI, formatted by f. By default, payloads never leave the
+// program.
+func (n *Node) Show(f func(data []byte) string) { n.observer.Show(f) }
 
-// Handler serves the events of some nodes.
+// Handler returns an HTTP handler that serves the events of the given nodes.
 func Handler(nodes ...*Node) *adapter.Handler {
 	h := adapter.NewHandler()
 	for _, n := range nodes {
-		h.Add(n.watch.Node)
+		h.Add(n.observer.Node)
 	}
 	return h
 }
 
-// pass hands on what the node has ready.
-func (n *Node) pass() {
+// forwardReady records each Ready of the wrapped node and forwards it to the program.
+func (n *Node) forwardReady() {
 	for {
 		select {
 		case rd := <-n.Node.Ready():
-			n.watch.ready(&rd)
+			n.observer.ready(&rd)
 			select {
 			case n.ready <- rd:
-			case <-n.over:
+			case <-n.done:
 				return
 			}
-		case <-n.over:
+		case <-n.done:
 			return
 		}
 	}
@@ -69,7 +69,7 @@ func (n *Node) pass() {
 
 // Ready implements raft.Node.
 func (n *Node) Ready() <-chan etcd.Ready {
-	if n.watch.Why != "" {
+	if n.observer.Why != "" {
 		return n.Node.Ready()
 	}
 	return n.ready
@@ -77,32 +77,32 @@ func (n *Node) Ready() <-chan etcd.Ready {
 
 // Advance implements raft.Node.
 func (n *Node) Advance() {
-	n.watch.advance()
+	n.observer.advance()
 	n.Node.Advance()
 }
 
 // Step implements raft.Node.
 func (n *Node) Step(ctx context.Context, m *raftpb.Message) error {
-	n.watch.step(m)
+	n.observer.step(m)
 	return n.Node.Step(ctx, m)
 }
 
 // Campaign implements raft.Node.
 func (n *Node) Campaign(ctx context.Context) error {
-	n.watch.campaign()
+	n.observer.campaign()
 	return n.Node.Campaign(ctx)
 }
 
 // ApplyConfChange implements raft.Node.
 func (n *Node) ApplyConfChange(cc raftpb.ConfChangeI) *raftpb.ConfState {
 	cs := n.Node.ApplyConfChange(cc)
-	n.watch.configured(cc, cs)
+	n.observer.configured(cc, cs)
 	return cs
 }
 
 // ReportUnreachable implements raft.Node.
 func (n *Node) ReportUnreachable(id uint64) {
-	n.watch.unreachable(id)
+	n.observer.unreachable(id)
 	n.Node.ReportUnreachable(id)
 }
 
@@ -110,7 +110,7 @@ func (n *Node) ReportUnreachable(id uint64) {
 func (n *Node) Stop() {
 	n.Node.Stop()
 	n.stop.Do(func() {
-		close(n.over)
-		n.watch.stopped()
+		close(n.done)
+		n.observer.stopped()
 	})
 }

@@ -10,7 +10,8 @@ import (
 	etcd "go.etcd.io/raft/v3"
 )
 
-// TestNodesThatCannotBeShownWork starts a node with asynchronous writes, which go on without Advance.
+// TestNodesThatCannotBeShownWork checks that a node with AsyncStorageWrites, which the adapter does
+// not support, still works when it is wrapped. Such a node never calls Advance.
 func TestNodesThatCannotBeShownWork(t *testing.T) {
 	c := &etcd.Config{ID: 1, ElectionTick: 10, HeartbeatTick: 1, MaxSizePerMsg: 1 << 20,
 		MaxInflightMsgs: 256, Storage: etcd.NewMemoryStorage(), AsyncStorageWrites: true,

@@ -7,63 +7,64 @@ import (
 	"github.com/raftarium/raftarium/server/adapter"
 )
 
-// RawNode is a raft.RawNode that is watched. It is used in place of the one that it has.
+// RawNode wraps a raft.RawNode and records its activity. Use it in place of the wrapped node.
 type RawNode struct {
 	*etcd.RawNode
-	watch *watch
+	observer *observer
 }
 
-// WatchRaw watches a node that was just made with a configuration.
+// WatchRaw wraps a RawNode that has just been created with the configuration c.
 func WatchRaw(n *etcd.RawNode, c *etcd.Config) *RawNode {
-	return &RawNode{n, newWatch(c, n.Status())}
+	return &RawNode{n, newObserver(c, n.Status())}
 }
 
-// Show does what that of Node does.
-func (n *RawNode) Show(f func(data []byte) string) { n.watch.Show(f) }
+// Show makes entry payloads visible in the UI. See Node.Show.
+func (n *RawNode) Show(f func(data []byte) string) { n.observer.Show(f) }
 
-// HandlerRaw serves the events of some nodes.
+// HandlerRaw returns an HTTP handler that serves the events of the given nodes.
 func HandlerRaw(nodes ...*RawNode) *adapter.Handler {
 	h := adapter.NewHandler()
 	for _, n := range nodes {
-		h.Add(n.watch.Node)
+		h.Add(n.observer.Node)
 	}
 	return h
 }
 
-// Ready returns what raft.RawNode returns.
+// Ready calls raft.RawNode.Ready and records the result.
 func (n *RawNode) Ready() etcd.Ready {
 	rd := n.RawNode.Ready()
-	n.watch.ready(&rd)
+	n.observer.ready(&rd)
 	return rd
 }
 
-// Advance does what that of raft.RawNode does.
+// Advance records that the last Ready has been processed, and calls raft.RawNode.Advance.
 func (n *RawNode) Advance(rd etcd.Ready) {
-	n.watch.advance()
+	n.observer.advance()
 	n.RawNode.Advance(rd)
 }
 
-// Step does what that of raft.RawNode does.
+// Step records a received message and calls raft.RawNode.Step.
 func (n *RawNode) Step(m *raftpb.Message) error {
-	n.watch.step(m)
+	n.observer.step(m)
 	return n.RawNode.Step(m)
 }
 
-// Campaign does what that of raft.RawNode does.
+// Campaign records that an election was requested, and calls raft.RawNode.Campaign.
 func (n *RawNode) Campaign() error {
-	n.watch.campaign()
+	n.observer.campaign()
 	return n.RawNode.Campaign()
 }
 
-// ApplyConfChange does what that of raft.RawNode does.
+// ApplyConfChange calls raft.RawNode.ApplyConfChange and records the new configuration.
 func (n *RawNode) ApplyConfChange(cc raftpb.ConfChangeI) *raftpb.ConfState {
 	cs := n.RawNode.ApplyConfChange(cc)
-	n.watch.configured(cc, cs)
+	n.observer.configured(cc, cs)
 	return cs
 }
 
-// ReportUnreachable does what that of raft.RawNode does.
+// ReportUnreachable records the last message to a member as dropped, and calls
+// raft.RawNode.ReportUnreachable.
 func (n *RawNode) ReportUnreachable(id uint64) {
-	n.watch.unreachable(id)
+	n.observer.unreachable(id)
 	n.RawNode.ReportUnreachable(id)
 }

@@ -9,7 +9,7 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 )
 
-// node is what a raft.RawNode and a watched one have in common.
+// node is the common interface of raft.RawNode and this package's RawNode.
 type node interface {
 	Campaign() error
 	Propose([]byte) error
@@ -20,8 +20,8 @@ type node interface {
 	ApplyConfChange(raftpb.ConfChangeI) *raftpb.ConfState
 }
 
-// BenchmarkCommit commits one entry of 256 bytes at three nodes in memory, whose messages arrive at
-// once: all that a program does there is what the library needs.
+// BenchmarkCommit commits one 256-byte entry on three in-memory nodes with instant message
+// delivery. The nodes do no other work, so this shows the adapter's worst-case overhead.
 func BenchmarkCommit(b *testing.B) {
 	for _, watched := range []bool{false, true} {
 		b.Run(map[bool]string{false: "alone", true: "watchedByNobody"}[watched], func(b *testing.B) {
@@ -41,7 +41,7 @@ func BenchmarkCommit(b *testing.B) {
 				}
 				settle(b, nodes, disks)
 			}
-			for range 5000 { // the first events are kept for viewers
+			for range 5000 { // warm up, because a node's first events are always recorded
 				commit()
 			}
 			b.ReportAllocs()
@@ -70,7 +70,7 @@ func member(b *testing.B, i int, watched bool) (node, *etcd.MemoryStorage) {
 	return n, disk
 }
 
-// settle does what the nodes ask for until they ask for nothing.
+// settle processes each node's Ready until no node has more work.
 func settle(b *testing.B, nodes []node, disks []*etcd.MemoryStorage) {
 	for again := true; again; {
 		again = false

@@ -22,7 +22,7 @@ func (machine) Apply(*raft.Log) any                 { return nil }
 func (machine) Snapshot() (raft.FSMSnapshot, error) { return nil, io.EOF }
 func (machine) Restore(io.ReadCloser) error         { return nil }
 
-// A program watches its node, and serves what it does.
+// This example wraps a node and serves its events over HTTP.
 func Example() {
 	conf, fsm := raft.DefaultConfig(), machine{}
 	conf.LocalID, conf.Logger = "blue", hclog.NewNullLogger()

@@ -3,85 +3,85 @@ package hashicorpraft
 import (
 	"github.com/hashicorp/raft"
 
-	ours "github.com/raftarium/raftarium/raft"
+	core "github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/adapter"
 )
 
-// request returns a request in our words, with the size of its entries. Nothing in it is known to
-// its sender alone.
-func (w *watch) request(from, to raft.ServerID, command any) (m ours.Message, size int) {
-	m = ours.Message{From: number(from), To: number(to)}
+// request converts a library RPC request to a Raftarium message, and also returns its payload size.
+// It uses only data that the receiver also has, so that both sides compute the same message ID.
+func (w *observer) request(from, to raft.ServerID, command any) (m core.Message, size int) {
+	m = core.Message{From: number(from), To: number(to)}
 	switch c := command.(type) {
 	case *raft.AppendEntriesRequest:
-		m.Term = ours.Term(c.Term)
-		m.Body = &ours.AppendEntries{PrevIndex: ours.Index(c.PrevLogEntry),
-			PrevTerm: ours.Term(c.PrevLogTerm), Commit: ours.Index(c.LeaderCommitIndex),
+		m.Term = core.Term(c.Term)
+		m.Body = &core.AppendEntries{PrevIndex: core.Index(c.PrevLogEntry),
+			PrevTerm: core.Term(c.PrevLogTerm), Commit: core.Index(c.LeaderCommitIndex),
 			Entries: entries(c.Entries)}
 		for _, l := range c.Entries {
 			size += len(l.Data)
 		}
 	case *raft.RequestVoteRequest:
-		m.Term = ours.Term(c.Term)
-		m.Body = &ours.RequestVote{ForTerm: m.Term, LastIndex: ours.Index(c.LastLogIndex),
-			LastTerm: ours.Term(c.LastLogTerm), Transfer: c.LeadershipTransfer}
+		m.Term = core.Term(c.Term)
+		m.Body = &core.RequestVote{ForTerm: m.Term, LastIndex: core.Index(c.LastLogIndex),
+			LastTerm: core.Term(c.LastLogTerm), Transfer: c.LeadershipTransfer}
 	case *raft.RequestPreVoteRequest:
-		m.Term = ours.Term(max(c.Term, 1) - 1)
-		m.Body = &ours.RequestVote{Pre: true, ForTerm: ours.Term(c.Term),
-			LastIndex: ours.Index(c.LastLogIndex), LastTerm: ours.Term(c.LastLogTerm)}
+		m.Term = core.Term(max(c.Term, 1) - 1)
+		m.Body = &core.RequestVote{Pre: true, ForTerm: core.Term(c.Term),
+			LastIndex: core.Index(c.LastLogIndex), LastTerm: core.Term(c.LastLogTerm)}
 	case *raft.InstallSnapshotRequest:
-		m.Term, size = ours.Term(c.Term), int(c.Size)
-		m.Body = &ours.InstallSnapshot{Done: true, Snapshot: ours.SnapshotRef{
-			Size: uint64(c.Size), Mark: ours.Mark{Index: ours.Index(c.LastLogIndex),
-				Term: ours.Term(c.LastLogTerm)}}}
+		m.Term, size = core.Term(c.Term), int(c.Size)
+		m.Body = &core.InstallSnapshot{Done: true, Snapshot: core.SnapshotRef{
+			Size: uint64(c.Size), Mark: core.Mark{Index: core.Index(c.LastLogIndex),
+				Term: core.Term(c.LastLogTerm)}}}
 	case *raft.TimeoutNowRequest:
-		m.Body = &ours.TimeoutNow{}
+		m.Body = &core.TimeoutNow{}
 	}
 	m.ID = adapter.Sum(m)
 	return m, size
 }
 
-// reply returns the answer to a request in our words; its Body is nil for an answer that says
-// nothing.
-func (w *watch) reply(from, to raft.ServerID, command, answer any) (m ours.Message) {
-	m = ours.Message{From: number(from), To: number(to)}
-	switch a := answer.(type) {
+// reply converts a library RPC response to a Raftarium message. The Body is nil if the response has
+// no equivalent, as for TimeoutNow.
+func (w *observer) reply(from, to raft.ServerID, command, response any) (m core.Message) {
+	m = core.Message{From: number(from), To: number(to)}
+	switch a := response.(type) {
 	case *raft.AppendEntriesResponse:
 		c, ok := command.(*raft.AppendEntriesRequest)
 		if !ok {
 			return m
 		}
-		m.Term = ours.Term(a.Term)
-		r := &ours.AppendEntriesReply{Success: a.Success}
+		m.Term = core.Term(a.Term)
+		r := &core.AppendEntriesReply{Success: a.Success}
 		switch {
 		case a.Success:
-			r.Match = ours.Index(c.PrevLogEntry) + ours.Index(len(c.Entries))
+			r.Match = core.Index(c.PrevLogEntry) + core.Index(len(c.Entries))
 		case a.Term > c.Term:
-			r.Why = ours.WhyStaleTerm
+			r.Why = core.WhyStaleTerm
 		default:
-			r.Rejected, r.Hint = ours.Index(c.PrevLogEntry), ours.Index(a.LastLog)
-			r.Why = ours.WhyLogConflict
+			r.Rejected, r.Hint = core.Index(c.PrevLogEntry), core.Index(a.LastLog)
+			r.Why = core.WhyLogConflict
 			if a.LastLog < c.PrevLogEntry {
-				r.Why = ours.WhyLogTooShort
+				r.Why = core.WhyLogTooShort
 			}
 		}
 		m.Body = r
 	case *raft.RequestVoteResponse:
 		if c, ok := command.(*raft.RequestVoteRequest); ok {
-			m.Term = ours.Term(a.Term)
-			m.Body = &ours.RequestVoteReply{ForTerm: ours.Term(c.Term), Granted: a.Granted}
+			m.Term = core.Term(a.Term)
+			m.Body = &core.RequestVoteReply{ForTerm: core.Term(c.Term), Granted: a.Granted}
 		}
 	case *raft.RequestPreVoteResponse:
 		if c, ok := command.(*raft.RequestPreVoteRequest); ok {
-			m.Term = ours.Term(a.Term)
-			m.Body = &ours.RequestVoteReply{Pre: true, ForTerm: ours.Term(c.Term),
+			m.Term = core.Term(a.Term)
+			m.Body = &core.RequestVoteReply{Pre: true, ForTerm: core.Term(c.Term),
 				Granted: a.Granted}
 		}
 	case *raft.InstallSnapshotResponse:
 		if c, ok := command.(*raft.InstallSnapshotRequest); ok {
-			m.Term = ours.Term(a.Term)
-			m.Body = &ours.InstallSnapshotReply{Installed: a.Success, Snapshot: ours.SnapshotRef{
-				Mark: ours.Mark{Index: ours.Index(c.LastLogIndex),
-					Term: ours.Term(c.LastLogTerm)}}}
+			m.Term = core.Term(a.Term)
+			m.Body = &core.InstallSnapshotReply{Installed: a.Success, Snapshot: core.SnapshotRef{
+				Mark: core.Mark{Index: core.Index(c.LastLogIndex),
+					Term: core.Term(c.LastLogTerm)}}}
 		}
 	}
 	if m.Body != nil {
@@ -90,16 +90,16 @@ func (w *watch) reply(from, to raft.ServerID, command, answer any) (m ours.Messa
 	return m
 }
 
-// entries returns entries without what is in them.
-func entries(logs []*raft.Log) []ours.Entry {
-	all := make([]ours.Entry, len(logs))
+// entries converts library log entries to Raftarium entries without their payloads.
+func entries(logs []*raft.Log) []core.Entry {
+	all := make([]core.Entry, len(logs))
 	for i, l := range logs {
-		all[i] = ours.Entry{Index: ours.Index(l.Index), Term: ours.Term(l.Term)}
+		all[i] = core.Entry{Index: core.Index(l.Index), Term: core.Term(l.Term)}
 		switch l.Type {
 		case raft.LogNoop, raft.LogBarrier:
-			all[i].Kind = ours.EntryNoop
+			all[i].Kind = core.EntryNoop
 		case raft.LogConfiguration, raft.LogAddPeerDeprecated, raft.LogRemovePeerDeprecated:
-			all[i].Kind = ours.EntryConfig
+			all[i].Kind = core.EntryConfig
 		}
 	}
 	return all

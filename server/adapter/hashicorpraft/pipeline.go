@@ -8,17 +8,18 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// pipeline sees appends that are sent without waiting for the answers to those before.
+// pipeline wraps a raft.AppendPipeline to record pipelined AppendEntries requests and their
+// responses.
 type pipeline struct {
 	raft.AppendPipeline
-	watch *watch
-	to    raft.ServerID
-	done  chan raft.AppendFuture
-	over  chan struct{}
-	end   sync.Once
+	observer *observer
+	to       raft.ServerID
+	done     chan raft.AppendFuture
+	stopped  chan struct{}
+	stopOnce sync.Once
 
 	mu   sync.Mutex
-	sent []trace.EventID // in the order in which the answers come
+	sent []trace.EventID // the requests in flight, oldest first
 }
 
 // AppendEntriesPipeline implements raft.Transport.
@@ -28,27 +29,27 @@ func (t *transport) AppendEntriesPipeline(id raft.ServerID,
 	if err != nil {
 		return nil, err
 	}
-	p := &pipeline{AppendPipeline: inner, watch: t.watch, to: id,
-		done: make(chan raft.AppendFuture), over: make(chan struct{})}
-	go p.pass()
+	p := &pipeline{AppendPipeline: inner, observer: t.observer, to: id,
+		done: make(chan raft.AppendFuture), stopped: make(chan struct{})}
+	go p.forwardResponses()
 	return p, nil
 }
 
 func (p *pipeline) AppendEntries(c *raft.AppendEntriesRequest,
 	a *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
-	sent := p.watch.send(p.to, c)
+	sent := p.observer.send(p.to, c)
 	p.mu.Lock()
 	p.sent = append(p.sent, sent)
 	p.mu.Unlock()
 	f, err := p.AppendPipeline.AppendEntries(c, a)
-	if err != nil { // the node gives up the pipeline
-		p.watch.answered(sent, p.to, c, a, err)
+	if err != nil { // the library abandons the pipeline after an error
+		p.observer.recordResponse(sent, p.to, c, a, err)
 	}
 	return f, err
 }
 
-// pass hands on the answers.
-func (p *pipeline) pass() {
+// forwardResponses records each response of the wrapped pipeline and forwards it to the library.
+func (p *pipeline) forwardResponses() {
 	for {
 		select {
 		case f := <-p.AppendPipeline.Consumer():
@@ -56,13 +57,13 @@ func (p *pipeline) pass() {
 			sent := p.sent[0]
 			p.sent = p.sent[1:]
 			p.mu.Unlock()
-			p.watch.answered(sent, p.to, f.Request(), f.Response(), f.Error())
+			p.observer.recordResponse(sent, p.to, f.Request(), f.Response(), f.Error())
 			select {
 			case p.done <- f:
-			case <-p.over:
+			case <-p.stopped:
 				return
 			}
-		case <-p.over:
+		case <-p.stopped:
 			return
 		}
 	}
@@ -73,6 +74,6 @@ func (p *pipeline) Consumer() <-chan raft.AppendFuture { return p.done }
 
 // Close implements raft.AppendPipeline.
 func (p *pipeline) Close() error {
-	p.end.Do(func() { close(p.over) })
+	p.stopOnce.Do(func() { close(p.stopped) })
 	return p.AppendPipeline.Close()
 }

@@ -1,12 +1,12 @@
 // Package hashicorpraft shows the nodes of a program that uses github.com/hashicorp/raft in
-// Raftarium's page:
+// Raftarium's web UI:
 //
 //	node, err := hashicorpraft.NewRaft(conf, fsm, logs, stable, snaps, trans)
 //	...
 //	http.Handle(adapter.Path, hashicorpraft.Handler(node))
 //
-// NewRaft takes the place of that of the library, and the node works as before. 'raftarium attach'
-// finds the program at its HTTP address.
+// NewRaft replaces raft.NewRaft, and the node behaves as before. Run 'raftarium attach' with the
+// program's HTTP address.
 package hashicorpraft
 
 import (
@@ -15,41 +15,43 @@ import (
 	"github.com/raftarium/raftarium/server/adapter"
 )
 
-// Node is a node of the library that is watched.
+// Node is a raft.Raft whose activity is recorded.
 type Node struct {
 	*raft.Raft
-	watch *watch
+	observer *observer
 }
 
-// NewRaft does what raft.NewRaft does, and watches the node.
+// NewRaft is like raft.NewRaft, but wraps the stores and the transport to record the node's
+// activity.
 func NewRaft(conf *raft.Config, fsm raft.FSM, logs raft.LogStore, stable raft.StableStore,
 	snaps raft.SnapshotStore, trans raft.Transport) (*Node, error) {
-	w := newWatch(conf.LocalID, trans.EncodePeer(conf.LocalID, trans.LocalAddr()))
+	w := newObserver(conf.LocalID, trans.EncodePeer(conf.LocalID, trans.LocalAddr()))
 	r, err := raft.NewRaft(conf, fsm, w.logStore(logs), &stableStore{stable, w},
 		&snapshotStore{snaps, w}, w.transport(trans))
 	if err != nil {
 		w.stop()
 		return nil, err
 	}
-	// The filter is called where things happen, before the node goes on.
+	// Record in the observer's filter instead of reading its channel, because the library calls the
+	// filter synchronously, which keeps the events in order.
 	r.RegisterObserver(raft.NewObserver(nil, false, func(o *raft.Observation) bool {
 		w.observe(o.Data)
 		return false
 	}))
-	w.begin(r, logs, stable, snaps)
-	go w.lookOn()
+	w.start(r, logs, stable, snaps)
+	go w.pollLoop()
 	return &Node{r, w}, nil
 }
 
-// Show lets viewers see what is in the entries of the log: what f returns for it. Without it
-// nothing of that leaves the program.
-func (n *Node) Show(f func(data []byte) string) { n.watch.Show(f) }
+// Show makes entry payloads visible in the UI, formatted by f. By default, payloads never leave the
+// program.
+func (n *Node) Show(f func(data []byte) string) { n.observer.Show(f) }
 
-// Handler serves the events of some nodes.
+// Handler returns an HTTP handler that serves the events of the given nodes.
 func Handler(nodes ...*Node) *adapter.Handler {
 	h := adapter.NewHandler()
 	for _, n := range nodes {
-		h.Add(n.watch.Node)
+		h.Add(n.observer.Node)
 	}
 	return h
 }

@@ -3,14 +3,14 @@ package hashicorpraft
 import (
 	"github.com/hashicorp/raft"
 
-	ours "github.com/raftarium/raftarium/raft"
+	core "github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// snapshotStore sees the snapshots that are saved.
+// snapshotStore wraps a raft.SnapshotStore to record the snapshots that are saved.
 type snapshotStore struct {
 	raft.SnapshotStore
-	watch *watch
+	observer *observer
 }
 
 func (s *snapshotStore) Create(version raft.SnapshotVersion, index, term uint64,
@@ -19,19 +19,19 @@ func (s *snapshotStore) Create(version raft.SnapshotVersion, index, term uint64,
 	if err != nil {
 		return nil, err
 	}
-	return &snapshotSink{SnapshotSink: sink, watch: s.watch, conf: conf,
-		mark: ours.Mark{Index: ours.Index(index), Term: ours.Term(term)}}, nil
+	return &snapshotSink{SnapshotSink: sink, observer: s.observer, conf: conf,
+		mark: core.Mark{Index: core.Index(index), Term: core.Term(term)}}, nil
 }
 
-// snapshotSink reports a snapshot when it is complete.
+// snapshotSink wraps a raft.SnapshotSink to record the snapshot when it is complete.
 type snapshotSink struct {
 	raft.SnapshotSink
-	watch *watch
-	mark  ours.Mark
-	conf  raft.Configuration
-	size  uint64
+	observer *observer
+	mark     core.Mark
+	conf     raft.Configuration
+	size     uint64
 
-	finished bool // closed or cancelled; guarded by the watch's lock
+	finished bool // closed or cancelled; guarded by the observer's lock
 }
 
 func (s *snapshotSink) Write(b []byte) (int, error) {
@@ -40,17 +40,17 @@ func (s *snapshotSink) Write(b []byte) (int, error) {
 	return n, err
 }
 
-// Close reports the snapshot only once, although the program's Persist closes the sink and the
-// library then closes it again.
+// Close records the snapshot only on the first call. The sink is closed twice: by the program's
+// Persist method, and then by the library.
 func (s *snapshotSink) Close() error {
 	err := s.SnapshotSink.Close()
 	if err == nil {
-		s.finish(func() { s.watch.snapshotted(s) })
+		s.finish(func() { s.observer.snapshotted(s) })
 	}
 	return err
 }
 
-// Cancel keeps a later Close from reporting a snapshot that was discarded.
+// Cancel discards the snapshot, and prevents a later Close from recording it.
 func (s *snapshotSink) Cancel() error {
 	s.finish(func() {})
 	return s.SnapshotSink.Cancel()
@@ -58,7 +58,7 @@ func (s *snapshotSink) Cancel() error {
 
 // finish calls report unless the sink was closed or cancelled before.
 func (s *snapshotSink) finish(report func()) {
-	s.watch.tell(func() {
+	s.observer.record(func() {
 		if !s.finished {
 			s.finished = true
 			report()
@@ -66,36 +66,36 @@ func (s *snapshotSink) finish(report func()) {
 	})
 }
 
-// snapshotted reports a snapshot that the leader has sent, that Raft.Restore has written, or that
-// the node has taken of its own state.
-func (w *watch) snapshotted(s *snapshotSink) {
-	w.look()
-	switch sent := w.receives; {
-	case sent != nil && ours.Index(sent.LastLogIndex) == s.mark.Index:
+// snapshotted records a completed snapshot. It distinguishes snapshots received from the leader,
+// written by Raft.Restore, and taken of the node's own state.
+func (w *observer) snapshotted(s *snapshotSink) {
+	w.pollIndexes()
+	switch sent := w.installing; {
+	case sent != nil && core.Index(sent.LastLogIndex) == s.mark.Index:
 		w.installed(s, w.State().Leader)
 	case s.mark.Index > w.State().Log.Last().Index:
 		// Restore skips at least one index, so that every follower needs the snapshot.
 		w.installed(s, w.ID)
 	default:
-		w.Note(ours.Note{Kind: ours.NoteSnapshotTaken, Index: s.mark.Index, LogTerm: s.mark.Term,
+		w.Note(core.Note{Kind: core.NoteSnapshotTaken, Index: s.mark.Index, LogTerm: s.mark.Term,
 			Size: s.size})
 	}
 }
 
-// installed reports a snapshot that replaces the node's state. from is the node itself for a backup
-// that was restored.
-func (w *watch) installed(s *snapshotSink, from ours.NodeID) {
-	n := ours.Note{Kind: ours.NoteSnapshotInstalled, Why: ours.WhySnapshotResets, Peer: from,
+// installed records a snapshot that replaces the node's state. from is the leader that sent it, or
+// the node itself for a restored backup.
+func (w *observer) installed(s *snapshotSink, from core.NodeID) {
+	n := core.Note{Kind: core.NoteSnapshotInstalled, Why: core.WhySnapshotResets, Peer: from,
 		Index: s.mark.Index, LogTerm: s.mark.Term, Size: s.size}
 	if term, held := w.State().Log.TermAt(n.Index); held && term == n.LogTerm {
-		n.Why = ours.WhySnapshotKeepsLog
+		n.Why = core.WhySnapshotKeepsLog
 	}
 	w.Note(n)
 	if n.Index > w.State().Commit {
-		w.Note(ours.Note{Kind: ours.NoteCommitAdvanced, Why: ours.WhySnapshotHolds, Index: n.Index,
+		w.Note(core.Note{Kind: core.NoteCommitAdvanced, Why: core.WhySnapshotHolds, Index: n.Index,
 			LogTerm: n.LogTerm})
 	}
-	w.Tell(trace.Loaded{Snapshot: ours.SnapshotRef{Mark: s.mark, Size: s.size}})
-	w.configure(n.Index, w.know(s.conf), ours.WhyNone)
+	w.Tell(trace.Loaded{Snapshot: core.SnapshotRef{Mark: s.mark, Size: s.size}})
+	w.configure(n.Index, w.know(s.conf), core.WhyNone)
 	w.saved(w.State().Vote)
 }

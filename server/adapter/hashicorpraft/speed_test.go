@@ -16,7 +16,7 @@ func (silentFSM) Apply(*raft.Log) any                 { return nil }
 func (silentFSM) Snapshot() (raft.FSMSnapshot, error) { return nil, io.EOF }
 func (silentFSM) Restore(io.ReadCloser) error         { return nil }
 
-// BenchmarkApply applies entries of 256 bytes at three nodes in memory, 64 at a time.
+// BenchmarkApply applies 256-byte entries on three in-memory nodes, 64 at a time.
 func BenchmarkApply(b *testing.B) {
 	for _, watched := range []bool{false, true} {
 		b.Run(map[bool]string{false: "alone", true: "watchedByNobody"}[watched], func(b *testing.B) {
@@ -33,7 +33,7 @@ func BenchmarkApply(b *testing.B) {
 					}
 				}
 			}
-			for range 500 { // the first events are kept for viewers
+			for range 500 { // warm up, because a node's first events are always recorded
 				apply()
 			}
 			b.ReportAllocs()
@@ -44,7 +44,7 @@ func BenchmarkApply(b *testing.B) {
 	}
 }
 
-// leaderOf starts three nodes, and returns the one that leads.
+// leaderOf starts three nodes and returns the leader.
 func leaderOf(b *testing.B, watched bool) *raft.Raft {
 	var all raft.Configuration
 	var ways []*raft.InmemTransport

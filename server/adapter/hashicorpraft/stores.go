@@ -3,27 +3,27 @@ package hashicorpraft
 import (
 	"github.com/hashicorp/raft"
 
-	ours "github.com/raftarium/raftarium/raft"
+	core "github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// What the library calls the numbers and texts that it saves beside its log.
+// The keys under which the library persists its term and vote in the StableStore.
 const (
 	currentTerm  = "CurrentTerm"
 	lastVoteTerm = "LastVoteTerm"
 	lastVoteCand = "LastVoteCand"
 )
 
-// stableStore sees the terms and votes that are saved.
+// stableStore wraps a raft.StableStore to record the terms and votes that are persisted.
 type stableStore struct {
 	raft.StableStore
-	watch *watch
+	observer *observer
 }
 
 func (s *stableStore) SetUint64(key []byte, value uint64) error {
 	err := s.StableStore.SetUint64(key, value)
 	if err == nil && string(key) == currentTerm {
-		s.watch.tell(func() { s.watch.enter(ours.Term(value)) })
+		s.observer.record(func() { s.observer.advanceTerm(core.Term(value)) })
 	}
 	return err
 }
@@ -31,54 +31,55 @@ func (s *stableStore) SetUint64(key []byte, value uint64) error {
 func (s *stableStore) Set(key, value []byte) error {
 	err := s.StableStore.Set(key, value)
 	if err == nil && string(key) == lastVoteCand {
-		s.watch.tell(func() { s.watch.vote(s.watch.ids[string(value)]) })
+		s.observer.record(func() { s.observer.vote(s.observer.ids[string(value)]) })
 	}
 	return err
 }
 
-// enter takes a term that the node has saved: as a candidate it stands for it.
-func (w *watch) enter(term ours.Term) {
+// advanceTerm records a newly persisted term. If the node is a candidate, the new term starts its
+// election.
+func (w *observer) advanceTerm(term core.Term) {
 	s := w.State()
 	if term <= s.Term {
 		return
 	}
-	if w.standing {
-		why := ours.WhyElectionTimeout
-		if s.Role == ours.PreCandidate {
-			why = ours.WhyPreVoteWon
-		} else if w.handed {
-			why, w.handed = ours.WhyTransfer, false
+	if w.campaigning {
+		why := core.WhyElectionTimeout
+		if s.Role == core.PreCandidate {
+			why = core.WhyPreVoteWon
+		} else if w.transferring {
+			why, w.transferring = core.WhyTransfer, false
 		}
-		w.Note(ours.Note{Kind: ours.NoteBecameCandidate, Why: why, Term: term})
+		w.Note(core.Note{Kind: core.NoteBecameCandidate, Why: why, Term: term})
 	} else {
-		w.Note(ours.Note{Kind: ours.NoteTermAdvanced, Why: ours.WhyHigherTerm, Term: term})
+		w.Note(core.Note{Kind: core.NoteTermAdvanced, Why: core.WhyHigherTerm, Term: term})
 	}
 	w.saved(0)
 }
 
-// vote takes a vote that the node has saved.
-func (w *watch) vote(candidate raft.ServerID) {
+// vote records a newly persisted vote.
+func (w *observer) vote(candidate raft.ServerID) {
 	s, id := w.State(), number(candidate)
 	switch {
 	case id == w.ID:
-		w.Note(ours.Note{Kind: ours.NoteVoteCounted, Term: s.Term, Peer: id, Count: 1})
+		w.Note(core.Note{Kind: core.NoteVoteCounted, Term: s.Term, Peer: id, Count: 1})
 	case candidate != "":
-		w.Note(ours.Note{Kind: ours.NoteVoteGranted, Term: s.Term, Peer: id})
+		w.Note(core.Note{Kind: core.NoteVoteGranted, Term: s.Term, Peer: id})
 	default:
-		return // it is not known where that address is
+		return // the candidate's address could not be mapped to a server ID
 	}
 	w.saved(id)
 }
 
-func (w *watch) saved(vote ours.NodeID) {
+func (w *observer) saved(vote core.NodeID) {
 	s := w.State()
 	w.Tell(trace.Saved{Term: s.Term, Vote: vote, Last: s.Log.Last()})
 }
 
-// logStore sees the entries that are saved and removed.
+// logStore wraps a raft.LogStore to record the entries that are stored and deleted.
 type logStore struct {
 	raft.LogStore
-	watch *watch
+	observer *observer
 }
 
 // commitTracker has the methods that raft.CommitTrackingLogStore adds to a log store. It is
@@ -88,9 +89,9 @@ type commitTracker interface {
 	GetCommitIndex() (uint64, error)
 }
 
-// logStore wraps a log store. The library finds optional features by type assertions, so the
-// wrapper tracks the commit index if and only if the store does.
-func (w *watch) logStore(inner raft.LogStore) raft.LogStore {
+// logStore wraps a log store. The library detects optional features with type assertions, so the
+// wrapper implements commitTracker if and only if the wrapped store does.
+func (w *observer) logStore(inner raft.LogStore) raft.LogStore {
 	l := &logStore{inner, w}
 	if tracker, ok := inner.(commitTracker); ok {
 		return &struct {
@@ -110,7 +111,7 @@ func (l *logStore) IsMonotonic() bool {
 func (l *logStore) StoreLog(log *raft.Log) error {
 	err := l.LogStore.StoreLog(log)
 	if err == nil {
-		l.watch.tell(func() { l.watch.extend([]*raft.Log{log}) })
+		l.observer.record(func() { l.observer.extend([]*raft.Log{log}) })
 	}
 	return err
 }
@@ -118,7 +119,7 @@ func (l *logStore) StoreLog(log *raft.Log) error {
 func (l *logStore) StoreLogs(logs []*raft.Log) error {
 	err := l.LogStore.StoreLogs(logs)
 	if err == nil {
-		l.watch.tell(func() { l.watch.extend(logs) })
+		l.observer.record(func() { l.observer.extend(logs) })
 	}
 	return err
 }
@@ -126,24 +127,24 @@ func (l *logStore) StoreLogs(logs []*raft.Log) error {
 func (l *logStore) DeleteRange(first, last uint64) error {
 	err := l.LogStore.DeleteRange(first, last)
 	if err == nil {
-		l.watch.tell(func() { l.watch.remove(ours.Index(first), ours.Index(last)) })
+		l.observer.record(func() { l.observer.remove(core.Index(first), core.Index(last)) })
 	}
 	return err
 }
 
-// extend tells entries that were saved.
-func (w *watch) extend(logs []*raft.Log) {
+// extend records newly stored entries and any configuration changes among them.
+func (w *observer) extend(logs []*raft.Log) {
 	for len(logs) > 0 {
-		term, held := w.State().Log.TermAt(ours.Index(logs[0].Index))
-		if !held || term != ours.Term(logs[0].Term) {
+		term, held := w.State().Log.TermAt(core.Index(logs[0].Index))
+		if !held || term != core.Term(logs[0].Term) {
 			break
 		}
-		logs = logs[1:] // it was there when the node began to be watched
+		logs = logs[1:] // this entry was already part of the recorded initial state
 	}
 	if len(logs) == 0 {
 		return
 	}
-	if w.found(logs) {
+	if w.bootstrap(logs) {
 		return
 	}
 	for rest := logs; len(rest) > 0; {
@@ -156,36 +157,38 @@ func (w *watch) extend(logs []*raft.Log) {
 	}
 	for _, l := range logs {
 		if l.Type == raft.LogConfiguration {
-			w.configure(ours.Index(l.Index), w.know(raft.DecodeConfiguration(l.Data)), ours.WhyNone)
+			w.configure(core.Index(l.Index), w.know(raft.DecodeConfiguration(l.Data)), core.WhyNone)
 		}
 	}
 	w.saved(w.State().Vote)
-	w.look()
+	w.pollIndexes()
 }
 
-// found takes the entry with which the cluster is founded. No leader has made it, so the node
-// begins with it.
-func (w *watch) found(logs []*raft.Log) bool {
+// bootstrap records the initial configuration entry of a new cluster, and reports whether logs
+// starts with that entry. No leader created the entry, so it is recorded as the node's initial
+// state.
+func (w *observer) bootstrap(logs []*raft.Log) bool {
 	s, l := w.State(), logs[0]
 	if l.Index != 1 || l.Type != raft.LogConfiguration || s.Leader != 0 || s.Log.Last().Index != 0 {
 		return false
 	}
 	conf := w.know(raft.DecodeConfiguration(l.Data))
-	w.Tell(trace.Started{Term: ours.Term(l.Term), Runs: []trace.Run{{From: 1, To: 1,
-		Term: ours.Term(l.Term)}}})
-	w.configure(1, conf, ours.WhyStarted)
+	w.Tell(trace.Started{Term: core.Term(l.Term), Runs: []trace.Run{{From: 1, To: 1,
+		Term: core.Term(l.Term)}}})
+	w.configure(1, conf, core.WhyStarted)
 	return true
 }
 
-// append tells entries of one term: a leader has made its own, and got all others.
-func (w *watch) append(logs []*raft.Log) {
+// append records entries of a single term: as created if this node leads that term, and as received
+// otherwise.
+func (w *observer) append(logs []*raft.Log) {
 	s, last := w.State(), logs[len(logs)-1]
-	n := ours.Note{Kind: ours.NoteAppended, Peer: s.Leader, LogTerm: ours.Term(last.Term),
-		From: ours.Index(logs[0].Index), To: ours.Index(last.Index), Digest: digest(last)}
-	if s.Role == ours.Leader && s.Term == n.LogTerm {
-		n.Kind, n.Peer, n.LogTerm, n.Term, n.Why = ours.NoteCreated, 0, 0, s.Term, ours.WhyProposed
-		if n.Entries = entries(logs); n.Entries[0].Kind == ours.EntryNoop {
-			n.Why = ours.WhyNewTerm
+	n := core.Note{Kind: core.NoteAppended, Peer: s.Leader, LogTerm: core.Term(last.Term),
+		From: core.Index(logs[0].Index), To: core.Index(last.Index), Digest: digest(last)}
+	if s.Role == core.Leader && s.Term == n.LogTerm {
+		n.Kind, n.Peer, n.LogTerm, n.Term, n.Why = core.NoteCreated, 0, 0, s.Term, core.WhyProposed
+		if n.Entries = entries(logs); n.Entries[0].Kind == core.EntryNoop {
+			n.Why = core.WhyNewTerm
 		}
 		for i, l := range logs {
 			switch l.Type {
@@ -199,21 +202,21 @@ func (w *watch) append(logs []*raft.Log) {
 	w.Note(n)
 }
 
-// digest tells entries apart. It is that of one entry, not of the log up to it: what was before may
-// be in a snapshot.
-func digest(l *raft.Log) ours.Digest {
-	return ours.Digest(0).Append(ours.Term(l.Term), ours.EntryKind(l.Type), l.Data)
+// digest returns a hash that identifies an entry. Unlike in Raftarium's core, it covers only this
+// entry and not the log prefix, because the earlier entries may have been compacted.
+func digest(l *raft.Log) core.Digest {
+	return core.Digest(0).Append(core.Term(l.Term), core.EntryKind(l.Type), l.Data)
 }
 
-// remove tells entries that were removed: the end of a log that differs from the leader's, or the
-// beginning, which is in a snapshot.
-func (w *watch) remove(first, last ours.Index) {
+// remove records deleted entries, either as a compaction of the log's prefix or as a truncation of
+// a suffix that conflicts with the leader's log.
+func (w *observer) remove(first, last core.Index) {
 	s := w.State()
 	end := s.Log.Last().Index
 	if last < end || first <= s.Log.Base.Index+1 {
 		if last = min(last, s.Snapshot.Index); last > s.Log.Base.Index {
 			term, _ := s.Log.TermAt(last)
-			w.Note(ours.Note{Kind: ours.NoteCompacted, Index: last, LogTerm: term})
+			w.Note(core.Note{Kind: core.NoteCompacted, Index: last, LogTerm: term})
 		}
 		return
 	}
@@ -221,11 +224,11 @@ func (w *watch) remove(first, last ours.Index) {
 		return
 	}
 	term, _ := s.Log.TermAt(first)
-	w.Note(ours.Note{Kind: ours.NoteTruncated, Why: ours.WhyLogConflict, Peer: s.Leader,
+	w.Note(core.Note{Kind: core.NoteTruncated, Why: core.WhyLogConflict, Peer: s.Leader,
 		LogTerm: term, From: first, To: end})
 	if k := len(w.confs) - 1; k > 0 && w.confs[k].index >= first {
 		before := w.confs[k-1]
 		w.confs = w.confs[:k-1]
-		w.configure(before.index, before.packed, ours.WhyLogConflict)
+		w.configure(before.index, before.packed, core.WhyLogConflict)
 	}
 }

@@ -6,7 +6,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	ours "github.com/raftarium/raftarium/raft"
+	core "github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -21,7 +21,7 @@ func (s *trackingStore) GetCommitIndex() (uint64, error)     { return s.commit, 
 func (s *trackingStore) IsMonotonic() bool                   { return true }
 
 func TestTheLogStoreKeepsItsOptionalInterfaces(t *testing.T) {
-	w := newWatch("a", nil)
+	w := newObserver("a", nil)
 	defer w.stop()
 	plain := w.logStore(raft.NewInmemStore())
 	if _, ok := plain.(commitTracker); ok || plain.(raft.MonotonicLogStore).IsMonotonic() {
@@ -47,16 +47,16 @@ func TestTheLogStoreKeepsItsOptionalInterfaces(t *testing.T) {
 func TestALogWithAGapStartsAtTheSnapshot(t *testing.T) {
 	for name, c := range map[string]struct {
 		terms    []uint64 // from index 1; 0 for a missing entry
-		snapshot ours.Mark
+		snapshot core.Mark
 		want     trace.Log
 	}{
-		"no gap": {[]uint64{1, 2, 2, 3}, ours.Mark{Index: 3, Term: 2}, trace.Log{Runs: []trace.Run{
+		"no gap": {[]uint64{1, 2, 2, 3}, core.Mark{Index: 3, Term: 2}, trace.Log{Runs: []trace.Run{
 			{From: 1, To: 1, Term: 1}, {From: 2, To: 3, Term: 2}, {From: 4, To: 4, Term: 3}}}},
-		"at the snapshot": {[]uint64{1, 2, 0, 0, 3}, ours.Mark{Index: 4, Term: 3}, trace.Log{
-			Base: ours.Mark{Index: 4, Term: 3}, Runs: []trace.Run{{From: 5, To: 5, Term: 3}}}},
-		"before a later snapshot": {[]uint64{1, 0, 3, 3, 3}, ours.Mark{Index: 4, Term: 3},
+		"at the snapshot": {[]uint64{1, 2, 0, 0, 3}, core.Mark{Index: 4, Term: 3}, trace.Log{
+			Base: core.Mark{Index: 4, Term: 3}, Runs: []trace.Run{{From: 5, To: 5, Term: 3}}}},
+		"before a later snapshot": {[]uint64{1, 0, 3, 3, 3}, core.Mark{Index: 4, Term: 3},
 			trace.Log{
-				Base: ours.Mark{Index: 4, Term: 3}, Runs: []trace.Run{{From: 5, To: 5, Term: 3}}}},
+				Base: core.Mark{Index: 4, Term: 3}, Runs: []trace.Run{{From: 5, To: 5, Term: 3}}}},
 	} {
 		store := raft.NewInmemStore()
 		for i, term := range c.terms {

@@ -5,65 +5,67 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	ours "github.com/raftarium/raftarium/raft"
+	core "github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// transport sees the messages of a node.
+// transport wraps a raft.Transport to record the node's RPCs.
 type transport struct {
 	raft.Transport
-	watch *watch
-	rpcs  chan raft.RPC
+	observer *observer
+	rpcs     chan raft.RPC
 }
 
-// preVoting is a transport that knows pre-votes. The library asks for them only there.
+// preVoting is a transport that also implements raft.WithPreVote. The library uses pre-vote only if
+// its transport implements that interface.
 type preVoting struct {
 	*transport
-	asks raft.WithPreVote
+	preVoter raft.WithPreVote
 }
 
-func (w *watch) transport(inner raft.Transport) raft.Transport {
+func (w *observer) transport(inner raft.Transport) raft.Transport {
 	t := &transport{inner, w, make(chan raft.RPC)}
 	go t.consume()
-	if asks, ok := inner.(raft.WithPreVote); ok {
-		return &preVoting{t, asks}
+	if preVoter, ok := inner.(raft.WithPreVote); ok {
+		return &preVoting{t, preVoter}
 	}
 	return t
 }
 
 // Close implements raft.WithClose.
 func (t *transport) Close() error {
-	t.watch.stop()
+	t.observer.stop()
 	if c, ok := t.Transport.(raft.WithClose); ok {
 		return c.Close()
 	}
 	return nil
 }
 
-// send tells a request that leaves, and returns its event; none if nobody listens.
-func (w *watch) send(to raft.ServerID, command any) (sent trace.EventID) {
-	w.tell(func() {
-		w.look()
+// send records an outgoing request and returns the ID of its event. The ID is zero if no client is
+// subscribed.
+func (w *observer) send(to raft.ServerID, command any) (sent trace.EventID) {
+	w.record(func() {
+		w.pollIndexes()
 		id := number(to)
 		switch c := command.(type) {
 		case *raft.RequestPreVoteRequest:
-			if w.standing && w.campaign != c {
-				w.campaign = c // the request is the same one for all members
-				w.Note(ours.Note{Kind: ours.NoteBecamePreCand, Why: ours.WhyElectionTimeout,
-					Term: ours.Term(c.Term)})
-				w.Note(ours.Note{Kind: ours.NoteVoteCounted, Term: ours.Term(c.Term), Peer: w.ID,
+			if w.campaigning && w.lastPreVote != c {
+				w.lastPreVote = c // one request value is sent to all members, so record it once
+				w.Note(core.Note{Kind: core.NoteBecamePreCand, Why: core.WhyElectionTimeout,
+					Term: core.Term(c.Term)})
+				w.Note(core.Note{Kind: core.NoteVoteCounted, Term: core.Term(c.Term), Peer: w.ID,
 					Pre: true, Count: 1})
 			}
 		case *raft.InstallSnapshotRequest:
-			w.Note(ours.Note{Kind: ours.NoteSnapshotOffered, Peer: id,
-				Index: ours.Index(c.LastLogIndex), LogTerm: ours.Term(c.LastLogTerm),
+			w.Note(core.Note{Kind: core.NoteSnapshotOffered, Peer: id,
+				Index: core.Index(c.LastLogIndex), LogTerm: core.Term(c.LastLogTerm),
 				Size: uint64(c.Size)})
 		case *raft.TimeoutNowRequest:
-			w.Note(ours.Note{Kind: ours.NoteTransferSent, Peer: id,
+			w.Note(core.Note{Kind: core.NoteTransferSent, Peer: id,
 				Index: w.State().Log.Last().Index})
 		case *raft.AppendEntriesRequest:
 			if k := len(c.Entries); k > 0 {
-				w.next[id] = ours.Index(c.Entries[k-1].Index) + 1
+				w.next[id] = core.Index(c.Entries[k-1].Index) + 1
 			}
 		}
 		if w.Heard() {
@@ -77,10 +79,12 @@ func (w *watch) send(to raft.ServerID, command any) (sent trace.EventID) {
 	return sent
 }
 
-// answered tells the answer to a request, or that none came.
-func (w *watch) answered(sent trace.EventID, from raft.ServerID, command, answer any, err error) {
-	w.tell(func() {
-		h, ok := answer.(raft.WithRPCHeader)
+// recordResponse records the response to a request, or records the request as dropped if the RPC
+// failed.
+func (w *observer) recordResponse(sent trace.EventID, from raft.ServerID, command, response any,
+	err error) {
+	w.record(func() {
+		h, ok := response.(raft.WithRPCHeader)
 		if err != nil && (!ok || len(h.GetRPCHeader().ID) == 0) {
 			if !sent.None() {
 				w.Tell(trace.Dropped{Msg: sent, Why: trace.DropClosed})
@@ -88,51 +92,52 @@ func (w *watch) answered(sent trace.EventID, from raft.ServerID, command, answer
 			return
 		}
 		if !sent.None() {
-			if m := w.reply(from, w.id, command, answer); m.Body != nil {
+			if m := w.reply(from, w.id, command, response); m.Body != nil {
 				w.Receive(m)
 			}
 		}
-		switch a := answer.(type) {
+		switch a := response.(type) {
 		case *raft.AppendEntriesResponse:
 			w.progress(number(from), command.(*raft.AppendEntriesRequest), a)
 		case *raft.RequestVoteResponse:
 			term := command.(*raft.RequestVoteRequest).Term
-			w.ballot(number(from), ours.Term(term), false, a.Granted)
+			w.ballot(number(from), core.Term(term), false, a.Granted)
 		case *raft.RequestPreVoteResponse:
 			term := command.(*raft.RequestPreVoteRequest).Term
-			w.ballot(number(from), ours.Term(term), true, a.Granted)
+			w.ballot(number(from), core.Term(term), true, a.Granted)
 		}
 	})
 }
 
-// progress tells what this leader knows of a member's log by its answer.
-func (w *watch) progress(peer ours.NodeID, c *raft.AppendEntriesRequest,
+// progress records a follower's new match index from its append response, if this node is the
+// leader.
+func (w *observer) progress(peer core.NodeID, c *raft.AppendEntriesRequest,
 	a *raft.AppendEntriesResponse) {
 	s := w.State()
-	match := ours.Index(c.PrevLogEntry) + ours.Index(len(c.Entries))
+	match := core.Index(c.PrevLogEntry) + core.Index(len(c.Entries))
 	last := s.Log.Last().Index
-	if s.Role != ours.Leader || ours.Term(c.Term) != s.Term || !a.Success || match == 0 ||
+	if s.Role != core.Leader || core.Term(c.Term) != s.Term || !a.Success || match == 0 ||
 		match > last {
 		return
 	}
 	for _, p := range s.Progress {
-		if p.Peer == peer && p.Match >= match && p.State == ours.Replicate {
+		if p.Peer == peer && p.Match >= match && p.State == core.Replicate {
 			return
 		}
 	}
-	w.Note(ours.Note{Kind: ours.NoteProgress, Peer: peer, State: ours.Replicate, Match: match,
+	w.Note(core.Note{Kind: core.NoteProgress, Peer: peer, State: core.Replicate, Match: match,
 		Next: min(max(w.next[peer], match+1), last+1)})
 }
 
-// ballot tells what a voter says to this candidate.
-func (w *watch) ballot(voter ours.NodeID, term ours.Term, pre, granted bool) {
+// ballot records a vote or pre-vote response if this node is still campaigning for that term.
+func (w *observer) ballot(voter core.NodeID, term core.Term, pre, granted bool) {
 	s := w.State()
-	if pre && (s.Role != ours.PreCandidate || term != s.Term+1) ||
-		!pre && (s.Role != ours.Candidate || term != s.Term) {
+	if pre && (s.Role != core.PreCandidate || term != s.Term+1) ||
+		!pre && (s.Role != core.Candidate || term != s.Term) {
 		return
 	}
 	if !granted {
-		w.Note(ours.Note{Kind: ours.NoteVoteDenied, Term: term, Peer: voter, Pre: pre})
+		w.Note(core.Note{Kind: core.NoteVoteDenied, Term: term, Peer: voter, Pre: pre})
 		return
 	}
 	count := uint32(1)
@@ -141,65 +146,67 @@ func (w *watch) ballot(voter ours.NodeID, term ours.Term, pre, granted bool) {
 			count++
 		}
 	}
-	w.Note(ours.Note{Kind: ours.NoteVoteCounted, Term: term, Peer: voter, Pre: pre, Count: count})
+	w.Note(core.Note{Kind: core.NoteVoteCounted, Term: term, Peer: voter, Pre: pre, Count: count})
 }
 
 func (t *transport) AppendEntries(id raft.ServerID, at raft.ServerAddress,
 	c *raft.AppendEntriesRequest, a *raft.AppendEntriesResponse) error {
-	sent, answer := t.watch.send(id, c), raft.AppendEntriesResponse{}
-	err := t.Transport.AppendEntries(id, at, c, &answer)
-	t.watch.answered(sent, id, c, &answer, err)
-	*a = answer // the node uses one for many requests: it may hold an earlier answer
+	sent, response := t.observer.send(id, c), raft.AppendEntriesResponse{}
+	err := t.Transport.AppendEntries(id, at, c, &response)
+	t.observer.recordResponse(sent, id, c, &response, err)
+	// The library reuses a across requests, so a failed RPC could leave a stale response in it.
+	// That is why a fresh value is recorded and then copied.
+	*a = response
 	return err
 }
 
 func (t *transport) RequestVote(id raft.ServerID, at raft.ServerAddress,
 	c *raft.RequestVoteRequest, a *raft.RequestVoteResponse) error {
-	sent := t.watch.send(id, c)
+	sent := t.observer.send(id, c)
 	err := t.Transport.RequestVote(id, at, c, a)
-	t.watch.answered(sent, id, c, a, err)
+	t.observer.recordResponse(sent, id, c, a, err)
 	return err
 }
 
 func (t *preVoting) RequestPreVote(id raft.ServerID, at raft.ServerAddress,
 	c *raft.RequestPreVoteRequest, a *raft.RequestPreVoteResponse) error {
-	sent := t.watch.send(id, c)
-	err := t.asks.RequestPreVote(id, at, c, a)
-	t.watch.answered(sent, id, c, a, err)
+	sent := t.observer.send(id, c)
+	err := t.preVoter.RequestPreVote(id, at, c, a)
+	t.observer.recordResponse(sent, id, c, a, err)
 	return err
 }
 
 func (t *transport) InstallSnapshot(id raft.ServerID, at raft.ServerAddress,
 	c *raft.InstallSnapshotRequest, a *raft.InstallSnapshotResponse, data io.Reader) error {
-	sent := t.watch.send(id, c)
+	sent := t.observer.send(id, c)
 	err := t.Transport.InstallSnapshot(id, at, c, a, data)
-	t.watch.answered(sent, id, c, a, err)
+	t.observer.recordResponse(sent, id, c, a, err)
 	return err
 }
 
 func (t *transport) TimeoutNow(id raft.ServerID, at raft.ServerAddress,
 	c *raft.TimeoutNowRequest, a *raft.TimeoutNowResponse) error {
-	sent := t.watch.send(id, c)
+	sent := t.observer.send(id, c)
 	err := t.Transport.TimeoutNow(id, at, c, a)
-	t.watch.answered(sent, id, c, a, err)
+	t.observer.recordResponse(sent, id, c, a, err)
 	return err
 }
 
 // Consumer implements raft.Transport.
 func (t *transport) Consumer() <-chan raft.RPC { return t.rpcs }
 
-// consume hands on the requests of others, one after the other, as the node takes them.
+// consume records incoming RPCs and forwards them to the library, one at a time.
 func (t *transport) consume() {
 	for {
 		select {
 		case rpc := <-t.Transport.Consumer():
-			t.watch.serve(rpc, func(rpc raft.RPC) {
+			t.observer.serve(rpc, func(rpc raft.RPC) {
 				select {
 				case t.rpcs <- rpc:
-				case <-t.watch.over:
+				case <-t.observer.stopped:
 				}
 			}, true)
-		case <-t.watch.over:
+		case <-t.observer.stopped:
 			return
 		}
 	}
@@ -211,15 +218,15 @@ func (t *transport) SetHeartbeatHandler(handle func(raft.RPC)) {
 		t.Transport.SetHeartbeatHandler(nil)
 		return
 	}
-	t.Transport.SetHeartbeatHandler(func(rpc raft.RPC) { t.watch.serve(rpc, handle, false) })
+	t.Transport.SetHeartbeatHandler(func(rpc raft.RPC) { t.observer.serve(rpc, handle, false) })
 }
 
-// serve tells a request of another member, gives it to the node, and tells the answer. later says
-// that the answer may come after handle has returned.
-func (w *watch) serve(rpc raft.RPC, handle func(raft.RPC), later bool) {
+// serve records an incoming RPC, passes it to handle, and records the response. async means that
+// the response may be sent after handle returns.
+func (w *observer) serve(rpc raft.RPC, handle func(raft.RPC), async bool) {
 	from, heard := raft.ServerID(""), false
 	install, installs := rpc.Command.(*raft.InstallSnapshotRequest)
-	w.tell(func() {
+	w.record(func() {
 		if h, ok := rpc.Command.(raft.WithRPCHeader); ok {
 			from = raft.ServerID(h.GetRPCHeader().ID)
 			if from != "" {
@@ -227,10 +234,10 @@ func (w *watch) serve(rpc raft.RPC, handle func(raft.RPC), later bool) {
 			}
 		}
 		if installs {
-			w.receives = install
+			w.installing = install
 		}
 		if _, ok := rpc.Command.(*raft.TimeoutNowRequest); ok {
-			w.handed = true
+			w.transferring = true
 		}
 		if heard = w.Heard() && from != ""; heard {
 			m, _ := w.request(from, w.id, rpc.Command)
@@ -241,35 +248,35 @@ func (w *watch) serve(rpc raft.RPC, handle func(raft.RPC), later bool) {
 		handle(rpc)
 		return
 	}
-	answers, to := make(chan raft.RPCResponse, 1), rpc.RespChan
-	rpc.RespChan = answers
+	responses, to := make(chan raft.RPCResponse, 1), rpc.RespChan
+	rpc.RespChan = responses
 	handle(rpc)
-	var answer raft.RPCResponse
-	if later {
+	var response raft.RPCResponse
+	if async {
 		select {
-		case answer = <-answers:
-		case <-w.over:
+		case response = <-responses:
+		case <-w.stopped:
 			return
 		}
 	} else {
 		select {
-		case answer = <-answers:
-		default: // the node has stopped
+		case response = <-responses:
+		default: // no response means that the node has shut down
 			return
 		}
 	}
-	w.tell(func() {
+	w.record(func() {
 		if installs {
-			w.receives = nil
+			w.installing = nil
 		}
-		w.look()
+		w.pollIndexes()
 		if !heard {
 			return
 		}
-		if m := w.reply(w.id, from, rpc.Command, answer.Response); m.Body != nil {
+		if m := w.reply(w.id, from, rpc.Command, response.Response); m.Body != nil {
 			m.Term = w.State().Term
 			w.Send(m, 0)
 		}
 	})
-	to <- answer
+	to <- response
 }

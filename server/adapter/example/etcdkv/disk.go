@@ -13,14 +13,14 @@ import (
 	"google.golang.org/protobuf/encoding/protodelim"
 )
 
-// disk keeps what a node must not forget in a file, and in memory for the library. The file only
-// grows.
+// disk persists a node's Raft state in an append-only file, and mirrors it in a MemoryStorage for
+// the library.
 type disk struct {
 	*raft.MemoryStorage
 	file *os.File
 }
 
-// open opens a file, and reads what is in it.
+// open opens or creates the named file and replays its records into memory.
 func open(name string) (*disk, error) {
 	f, err := os.OpenFile(name, os.O_CREATE|os.O_RDWR, 0o600)
 	if err != nil {
@@ -30,7 +30,7 @@ func open(name string) (*disk, error) {
 	for r := bufio.NewReader(f); err == nil; {
 		m := &raftpb.Message{}
 		if err = protodelim.UnmarshalFrom(r, m); err == nil {
-			err = d.take(m)
+			err = d.load(m)
 		}
 	}
 	if !errors.Is(err, io.EOF) {
@@ -39,7 +39,7 @@ func open(name string) (*disk, error) {
 	return d, nil
 }
 
-// save saves what the node has decided, and returns when it is durable.
+// save persists the entries, snapshot and hard state of a Ready, and returns after fsync.
 func (d *disk) save(rd *raft.Ready) error {
 	m := &raftpb.Message{Entries: rd.Entries, Snapshot: rd.Snapshot}
 	if hs := rd.HardState; hs != nil {
@@ -58,11 +58,11 @@ func (d *disk) save(rd *raft.Ready) error {
 			return err
 		}
 	}
-	return d.take(m)
+	return d.load(m)
 }
 
-// take puts into memory what is in the file.
-func (d *disk) take(m *raftpb.Message) error {
+// load applies one record of the file to the in-memory storage.
+func (d *disk) load(m *raftpb.Message) error {
 	if !raft.IsEmptySnap(m.Snapshot) {
 		if err := d.ApplySnapshot(m.Snapshot); err != nil {
 			return err

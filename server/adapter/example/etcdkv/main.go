@@ -1,13 +1,13 @@
-// Command etcdkv is a small replicated key-value store on go.etcd.io/raft/v3: three nodes at the
-// ports 8001 to 8003 of this machine. To see what they do, run
+// Command etcdkv is a small replicated key-value store built on go.etcd.io/raft/v3. It runs three
+// nodes on ports 8001 to 8003 of this machine. To watch them, run
 //
 //	raftarium attach http://127.0.0.1:8001
 //	curl -X PUT -d blue http://127.0.0.1:8001/colour
 //	curl http://127.0.0.1:8003/colour
 //
-// With a number as its argument it runs only that node, so that each can be ended and started again
-// by itself. What they save is in the files etcdkv-1 to etcdkv-3 in the directory for temporary
-// files.
+// With a node number as its argument it runs only that node, so that nodes can be stopped and
+// restarted individually. They persist their state in the files etcdkv-1 to etcdkv-3 in the
+// system's temporary directory.
 package main
 
 import (
@@ -38,7 +38,7 @@ type server struct {
 	disk   *disk
 	data   sync.Map
 	client *http.Client
-	queues []chan *raftpb.Message // for node 1, 2, ...
+	queues []chan *raftpb.Message // outgoing messages, indexed by node ID minus 1
 	quit   chan struct{}
 	done   chan struct{}
 	http.ServeMux
@@ -60,7 +60,7 @@ func main() {
 	select {}
 }
 
-// start starts a node, which goes on with what is on its disk.
+// start starts a node, or restarts it from the state on its disk.
 func start(id int, urls []string, disk *disk, client *http.Client) *server {
 	s := &server{disk: disk, client: client, quit: make(chan struct{}),
 		done: make(chan struct{})}
@@ -91,7 +91,7 @@ func start(id int, urls []string, disk *disk, client *http.Client) *server {
 	return s
 }
 
-// run does what the node asks for.
+// run is the node's main loop: it ticks the node and processes each Ready.
 func (s *server) run() {
 	defer close(s.done)
 	ticks := time.NewTicker(100 * time.Millisecond)
@@ -114,7 +114,7 @@ func (s *server) run() {
 			for _, m := range rd.Messages {
 				select {
 				case s.queues[m.GetTo()-1] <- m:
-				default: // it is sent again
+				default: // drop the message if the queue is full; Raft will retry
 				}
 			}
 			for _, e := range rd.CommittedEntries {
@@ -125,7 +125,7 @@ func (s *server) run() {
 	}
 }
 
-// stop stops the node, and returns when it has.
+// stop stops the node and waits for its main loop to exit.
 func (s *server) stop() {
 	close(s.quit)
 	<-s.done
@@ -142,7 +142,8 @@ func (s *server) apply(e *raftpb.Entry) {
 	}
 }
 
-// restore takes the values in a snapshot. This store takes none itself, so its log only grows.
+// restore loads the values from a snapshot. This example never creates snapshots itself, so its log
+// grows without limit.
 func (s *server) restore(snapshot []byte) {
 	all := map[string]string{}
 	json.Unmarshal(snapshot, &all)
@@ -151,7 +152,7 @@ func (s *server) restore(snapshot []byte) {
 	}
 }
 
-// send sends the messages for a node, one after the other.
+// send posts the messages in queue to the node at url, in order.
 func (s *server) send(url string, queue <-chan *raftpb.Message) {
 	for m := range queue {
 		b, _ := proto.Marshal(m)

@@ -12,7 +12,7 @@ import (
 	"github.com/raftarium/raftarium/server/adapter/example/trial"
 )
 
-// cluster is the example's three nodes, each at a place of its own.
+// cluster runs the example's three nodes, each on its own address.
 type cluster struct {
 	t       *testing.T
 	places  []*trial.Place
@@ -81,7 +81,8 @@ func (c *cluster) Put(i int, value string) bool {
 	return res.StatusCode == http.StatusOK
 }
 
-// TestTheExampleIsSeen kills, cuts and heals the example, and looks at it as the page does.
+// TestTheExampleIsSeen kills, partitions and heals the example's nodes, and checks the events that
+// the UI would receive.
 func TestTheExampleIsSeen(t *testing.T) {
 	c := newCluster(t)
 	trial.Run(t, c, c.places, c.urls[0])

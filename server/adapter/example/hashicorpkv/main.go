@@ -1,13 +1,13 @@
-// Command hashicorpkv is a small replicated key-value store on github.com/hashicorp/raft: three
-// nodes at the ports 8001 to 8003 of this machine. To see what they do, run
+// Command hashicorpkv is a small replicated key-value store built on github.com/hashicorp/raft. It
+// runs three nodes on ports 8001 to 8003 of this machine. To watch them, run
 //
 //	raftarium attach http://127.0.0.1:8001
 //	curl -L -X PUT -d blue http://127.0.0.1:8001/colour
 //	curl http://127.0.0.1:8003/colour
 //
-// With a number as its argument it runs only that node, so that each can be ended and started again
-// by itself. What they save is in the folders hashicorpkv-1 to hashicorpkv-3 in the directory for
-// temporary files.
+// With a node number as its argument it runs only that node, so that nodes can be stopped and
+// restarted individually. They persist their state in the directories hashicorpkv-1 to
+// hashicorpkv-3 in the system's temporary directory.
 package main
 
 import (
@@ -35,7 +35,7 @@ type server struct {
 	node *hashicorpraft.Node
 	disk *raftboltdb.BoltStore
 	data sync.Map
-	urls []string // of node 1, 2, ...
+	urls []string // HTTP URLs, indexed by node number minus 1
 	http.ServeMux
 }
 
@@ -60,11 +60,11 @@ func main() {
 	select {}
 }
 
-// start starts a node, which goes on with what is in its folder.
+// start starts a node, or restarts it from the state in dir.
 func start(id int, urls []string, peers []raft.ServerAddress, trans raft.Transport,
 	dir string) (*server, error) {
 	s := &server{urls: urls}
-	snaps, err := raft.NewFileSnapshotStore(dir, 2, io.Discard) // it makes the folder
+	snaps, err := raft.NewFileSnapshotStore(dir, 2, io.Discard) // this also creates dir
 	if err != nil {
 		return nil, err
 	}

@@ -16,7 +16,7 @@ import (
 	"github.com/raftarium/raftarium/server/adapter/example/trial"
 )
 
-// layer is the raft.StreamLayer of a node, which cannot reach those that it is cut off from.
+// layer is a raft.StreamLayer whose connections fail while the link to their peer is cut.
 type layer struct {
 	net.Listener
 	place *trial.Place
@@ -53,11 +53,11 @@ func (l *layer) keep(c net.Conn) {
 	l.conns = append(l.conns, c)
 }
 
-func (l *layer) Dial(at raft.ServerAddress, patience time.Duration) (net.Conn, error) {
+func (l *layer) Dial(at raft.ServerAddress, timeout time.Duration) (net.Conn, error) {
 	if !l.place.Reaches(string(at)) {
 		return nil, errCut
 	}
-	c, err := net.DialTimeout("tcp", string(at), patience)
+	c, err := net.DialTimeout("tcp", string(at), timeout)
 	if err != nil {
 		return nil, err
 	}
@@ -65,7 +65,7 @@ func (l *layer) Dial(at raft.ServerAddress, patience time.Duration) (net.Conn, e
 	return &conn{c, l.place}, nil
 }
 
-// kill ends all connections at once, as the end of a process does.
+// kill closes all connections at once, to simulate a process crash.
 func (l *layer) kill() {
 	_ = l.Close()
 	l.mu.Lock()
@@ -75,11 +75,11 @@ func (l *layer) kill() {
 	}
 }
 
-// cluster is the example's three nodes, each at a place of its own.
+// cluster runs the example's three nodes, each on its own address.
 type cluster struct {
 	t       *testing.T
-	places  []*trial.Place // of their HTTP servers
-	links   []*trial.Place // of their raft transports
+	places  []*trial.Place // the addresses of the HTTP servers
+	links   []*trial.Place // the addresses of the Raft transports
 	urls    []string
 	peers   []raft.ServerAddress
 	dir     string
@@ -101,7 +101,7 @@ func newCluster(t *testing.T) *cluster {
 	return c
 }
 
-// path returns where a node keeps what it saves.
+// path returns the data directory of node i.
 func (c *cluster) path(i int) string { return filepath.Join(c.dir, c.places[i].At) }
 
 // Start implements trial.Cluster.
@@ -159,7 +159,8 @@ func (c *cluster) Put(i int, value string) bool {
 	return res.StatusCode == http.StatusOK
 }
 
-// TestTheExampleIsSeen kills, cuts and heals the example, and looks at it as the page does.
+// TestTheExampleIsSeen kills, partitions and heals the example's nodes, and checks the events that
+// the UI would receive.
 func TestTheExampleIsSeen(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t)

@@ -9,8 +9,8 @@ import (
 	"github.com/raftarium/raftarium/server/adapter/example/trial"
 )
 
-// TestARestoredBackupBreaksNoCheck restores a backup on the leader, and then restarts a follower
-// whose log has the gap that this leaves. The viewer fails the test on any violation.
+// TestARestoredBackupBreaksNoCheck restores a backup on the leader, which leaves a gap in the log,
+// and then restarts a follower. trial.Viewer fails the test if any safety check is violated.
 func TestARestoredBackupBreaksNoCheck(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t)

@@ -7,18 +7,19 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// Cluster is three servers of an example.
+// Cluster is a three-server example cluster under test.
 type Cluster interface {
-	Start(i int)                  // starts the server i, or starts it again
-	Kill(i int)                   // ends it as a crash does
-	Put(i int, value string) bool // writes a value there; false if it was not taken
-	Compact(i int)                // puts all that a server has applied into a snapshot
+	Start(i int)                  // starts or restarts server i
+	Kill(i int)                   // stops server i as if it had crashed
+	Put(i int, value string) bool // writes through server i and reports success
+	Compact(i int)                // makes server i snapshot its applied state
 }
 
-// Run kills the leader of a cluster, starts it again, cuts the next one off and heals the links. It
-// looks at the cluster through one URL, and holds our checks against what is seen.
+// Run tests an example cluster. It kills and restarts the leader, then partitions the next leader
+// and heals the partition. It observes the cluster through url, and fails the test if a safety
+// check is violated.
 func Run(t *testing.T, c Cluster, links []*Place, url string) {
-	v := Look(t, url) // it names the others
+	v := Look(t, url) // the first server advertises the URLs of the other servers
 	v.Until("a leader that two follow", func() bool { return v.Leader(2) != nil })
 	write := func(at int) {
 		t.Helper()
@@ -52,7 +53,7 @@ func Run(t *testing.T, c Cluster, links []*Place, url string) {
 		t.Fatal("two servers of three take no write")
 	}
 	v.Until("a write at two", func() bool { return v.State.Nodes[next].Applied > applied })
-	c.Compact(next) // the other one needs a snapshot
+	c.Compact(next) // so that the killed server needs a snapshot to catch up
 	c.Start(killed)
 	v.Until("three of them again", func() bool { return v.Leader(2) != nil })
 	write(killed)
@@ -74,11 +75,12 @@ func Run(t *testing.T, c Cluster, links []*Place, url string) {
 	cut(false)
 	v.Until("one leader for all", func() bool { return v.Leader(2) != nil })
 	write(alone)
-	v.judge()
+	v.verify()
 }
 
-// judge looks whether all kinds of messages were seen, and what the checks say.
-func (v *Viewer) judge() {
+// verify checks that every class of message was observed, and that no safety check failed or was
+// unexpectedly skipped.
+func (v *Viewer) verify() {
 	for _, class := range []trace.Class{trace.ClassHeartbeat, trace.ClassAppend,
 		trace.ClassAppendReply, trace.ClassPreVote, trace.ClassPreVoteReply, trace.ClassVote,
 		trace.ClassVoteReply, trace.ClassSnapshot} {
@@ -86,19 +88,20 @@ func (v *Viewer) judge() {
 			v.t.Errorf("no message was seen of the class %v", class)
 		}
 	}
-	for _, b := range v.State.Broken { // as the hub judges
+	for _, b := range v.State.Broken { // violations that the hub detected
 		v.t.Errorf("%s: %s", b.Check, b.Text)
 	}
 	for _, r := range v.Checker.Report() {
-		judged := r.Status != check.NotObservable
-		if r.Status == check.Broken || !judged && !unjudged[r.Name] {
+		observed := r.Status != check.NotObservable
+		if r.Status == check.Broken || !observed && !unobservable[r.Name] {
 			v.t.Errorf("%s: %v", r.Name, r.Status)
 		}
 	}
 }
 
-// unjudged are the properties that cannot be judged of every program: exact times are not known,
-// etcd uses a configuration from when it is applied, and adapters do not see clients' requests.
-var unjudged = map[string]bool{"termsUndisturbed": true, "timeoutsLawful": true,
+// unobservable lists the checks that may be skipped for programs with an adapter. Exact times are
+// unknown, etcd activates a configuration only when it is applied, and adapters do not see client
+// requests.
+var unobservable = map[string]bool{"termsUndisturbed": true, "timeoutsLawful": true,
 	"configInForce": true, "readsFresh": true, "readsProven": true, "writesKept": true,
 	"oneOutcome": true}

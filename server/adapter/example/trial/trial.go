@@ -1,5 +1,5 @@
-// Package trial tries the examples: it runs their servers on loopback, kills and cuts them, and
-// looks at them as the page does.
+// Package trial is the test harness for the example programs. It runs their servers on loopback,
+// injects crashes and partitions, and reads their events in the same way as the web UI.
 package trial
 
 import (
@@ -26,15 +26,16 @@ import (
 
 var debug = os.Getenv("DEBUG") != ""
 
-// Patience bounds every wait.
+// Patience is the timeout of every wait.
 const Patience = 30 * time.Second
 
-// Viewer looks at a cluster as the page does.
+// Viewer is a websocket client that receives a cluster's events in the same way as the web UI, and
+// runs the safety checks on them.
 type Viewer struct {
 	State   trace.State
 	Checker *check.Checker
-	Seen    map[trace.Class]int // messages that arrived, by class
-	// Snapshots has the notes about snapshots that each node has taken or installed.
+	Seen    map[trace.Class]int // the number of delivered messages, by class
+	// Snapshots holds each node's NoteSnapshotTaken and NoteSnapshotInstalled notes.
 	Snapshots map[raft.NodeID][]raft.Note
 
 	t      *testing.T
@@ -43,7 +44,8 @@ type Viewer struct {
 	sent   map[trace.EventID]trace.Class
 }
 
-// Look attaches to the programs at some URLs, as 'raftarium attach' does.
+// Look attaches to the programs at the given URLs, as 'raftarium attach' does, and returns a
+// connected Viewer.
 func Look(t *testing.T, urls ...string) *Viewer {
 	t.Helper()
 	c, err := attach.Open(t.Context(), attach.Config{URLs: urls})
@@ -73,7 +75,7 @@ func Look(t *testing.T, urls ...string) *Viewer {
 	return v
 }
 
-// Until waits until something holds.
+// Until processes events until holds returns true. It fails the test after a timeout.
 func (v *Viewer) Until(what string, holds func() bool) {
 	v.t.Helper()
 	ctx, cancel := context.WithTimeout(v.t.Context(), Patience)
@@ -86,11 +88,11 @@ func (v *Viewer) Until(what string, holds func() bool) {
 		if err != nil {
 			v.t.Fatalf("it did not come to this: %s: %v\n%+v", what, err, v.State.Nodes)
 		}
-		v.take()
+		v.drain()
 	}
 }
 
-func (v *Viewer) take() {
+func (v *Viewer) drain() {
 	if v.Checker == nil && v.remote.Ready() {
 		v.Checker = check.New(v.remote.Header())
 	}
@@ -128,7 +130,7 @@ func (v *Viewer) take() {
 	}
 }
 
-// Leader returns the leader that a number of others follow; nil for none.
+// Leader returns a live leader that has at least the given number of followers, or nil.
 func (v *Viewer) Leader(followers int) *trace.NodeState {
 	for i := range v.State.Nodes {
 		n, count := &v.State.Nodes[i], 0
@@ -145,7 +147,8 @@ func (v *Viewer) Leader(followers int) *trace.NodeState {
 	return nil
 }
 
-// Place is an address at which a server is run, killed and cut off from others.
+// Place is a loopback address at which a server can be started, killed and partitioned from other
+// servers.
 type Place struct {
 	URL string
 	At  string // host:port
@@ -154,24 +157,24 @@ type Place struct {
 	mu    sync.Mutex
 	conns map[net.Conn]bool
 	http  *http.Server
-	cut   map[string]bool // hosts that are not reached from here
+	cut   map[string]bool // the addresses that are unreachable from this one
 }
 
-// Places returns some, with addresses that are free.
+// Places returns count places with unused addresses.
 func Places(t *testing.T, count int) (all []*Place) {
 	for range count {
 		l, err := net.Listen("tcp", "127.0.0.1:0")
 		if err != nil {
 			t.Fatal(err)
 		}
-		defer l.Close() // all are held until all are found
+		defer l.Close() // keep every port open until all are chosen, so that they differ
 		at := l.Addr().String()
 		all = append(all, &Place{URL: "http://" + at, t: t, At: at, cut: map[string]bool{}})
 	}
 	return all
 }
 
-// Run serves a server, until Kill.
+// Run serves h at the place's address in the background until Kill.
 func (p *Place) Run(h http.Handler) {
 	p.t.Helper()
 	l, err := net.Listen("tcp", p.At)
@@ -195,17 +198,17 @@ func (p *Place) Run(h http.Handler) {
 	}()
 }
 
-// Kill ends all connections at once, as the end of a process does.
+// Kill closes the server and all its connections at once, to simulate a process crash.
 func (p *Place) Kill() {
 	_ = p.http.Close()
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	for c := range p.conns { // also those that websockets have taken
+	for c := range p.conns { // Server.Close does not close hijacked websocket connections
 		_ = c.Close()
 	}
 }
 
-// Cut cuts the links between two places in both directions, or heals them.
+// Cut cuts or restores the link between two places, in both directions.
 func Cut(a, b *Place, cut bool) {
 	for _, pair := range [][2]*Place{{a, b}, {b, a}} {
 		pair[0].mu.Lock()
@@ -214,14 +217,14 @@ func Cut(a, b *Place, cut bool) {
 	}
 }
 
-// Reaches reports whether the link from here to an address is not cut.
+// Reaches reports whether the link from this place to the given address is intact.
 func (p *Place) Reaches(at string) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return !p.cut[at]
 }
 
-// RoundTrip implements http.RoundTripper for the requests to other places.
+// RoundTrip implements http.RoundTripper. Requests over a cut link fail.
 func (p *Place) RoundTrip(r *http.Request) (*http.Response, error) {
 	if !p.Reaches(r.URL.Host) {
 		return nil, errors.New("the link is cut")

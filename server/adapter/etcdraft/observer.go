@@ -13,57 +13,58 @@ import (
 	"github.com/raftarium/raftarium/server/adapter"
 )
 
-// watch tells what a node does. It sees what goes into the node and what comes out of it. Between
-// Ready and Advance the program saves, sends and applies. What comes in meanwhile is told after
-// that, as it came after what the program is doing.
-type watch struct {
+// observer derives trace events from the inputs and outputs of a node. Between Ready and Advance,
+// the program persists entries, sends messages and applies entries. Inputs that arrive during that
+// time are recorded after Advance, to keep the events in causal order.
+type observer struct {
 	*adapter.Node
-	why   raft.Reason             // to stand for election, if it does
-	asked map[raft.NodeID]request // the last request for a vote of each candidate
-	last  map[raft.NodeID]trace.EventID
-	next  map[raft.NodeID]raft.Index // behind what was sent to each member
-	confs []change                   // in the log that are to be applied
-	doing *doing                     // nil when the program has done all
-	later []func()                   // to be told after that
+	why          raft.Reason             // the reason to record for the next election
+	voteRequests map[raft.NodeID]request // the last vote request from each candidate
+	lastSent     map[raft.NodeID]trace.EventID
+	next         map[raft.NodeID]raft.Index // the index after the last entry sent to each member
+	confs        []change                   // committed changes that are not yet applied
+	pending      *pendingReady              // the Ready in progress; nil after Advance
+	deferred     []func()                   // recording steps deferred until Advance
 }
 
-// request is a candidate's request for a vote.
+// request is a vote or pre-vote request received from a candidate.
 type request struct {
 	term raft.Term
 	pre  bool
 	last raft.Mark
 }
 
-// doing is what a program has to do for a Ready.
-type doing struct {
+// pendingReady summarizes the work in a Ready, which is recorded when the program calls Advance.
+type pendingReady struct {
 	saves bool
-	sends []sending
-	from  raft.Index // to be applied; 0 for nothing
+	sends []outgoing
+	from  raft.Index // the first index to apply; 0 for none
 	to    raft.Index
 	loads *raft.SnapshotRef
 }
 
-// sending is a message to be sent, and a decision that is told with it.
-type sending struct {
+// outgoing is a message in a Ready, with an optional note that is recorded together with it.
+type outgoing struct {
 	message raft.Message
 	size    int
 	note    raft.Note
 }
 
-// change is an entry that changes the configuration.
+// change is a configuration change entry in the log.
 type change struct {
 	index raft.Index
 	data  []byte
 }
 
-// mostLater bounds what is told later, if a program takes long.
-const mostLater = 4096
+// maxDeferred limits the recording steps that are deferred while the program processes a Ready.
+// Further steps are dropped.
+const maxDeferred = 4096
 
 const unsupported = "this program uses AsyncStorageWrites, with which it cannot be shown yet"
 
-func newWatch(c *etcd.Config, st etcd.Status) *watch {
-	w := &watch{Node: adapter.New(name(c.ID), "go.etcd.io/raft"), why: raft.WhyElectionTimeout,
-		asked: map[raft.NodeID]request{}, last: map[raft.NodeID]trace.EventID{},
+func newObserver(c *etcd.Config, st etcd.Status) *observer {
+	w := &observer{Node: adapter.New(name(c.ID), "go.etcd.io/raft"), why: raft.WhyElectionTimeout,
+		voteRequests: map[raft.NodeID]request{}, lastSent: map[raft.NodeID]trace.EventID{},
 		next: map[raft.NodeID]raft.Index{}}
 	if c.AsyncStorageWrites {
 		w.Why = unsupported
@@ -75,11 +76,13 @@ func newWatch(c *etcd.Config, st etcd.Status) *watch {
 	return w
 }
 
-// start tells what the node begins with.
-func (w *watch) start(disk etcd.Storage, st *etcd.Status) {
+// start records the node's initial state.
+func (w *observer) start(disk etcd.Storage, st *etcd.Status) {
 	log := logOf(disk)
 	restart := log.Last().Index > 0
-	if !restart && st.GetCommit() > 0 { // StartNode has made these entries, at each member the same
+	// StartNode has appended and committed one bootstrap entry per peer, identically on all
+	// members.
+	if !restart && st.GetCommit() > 0 {
 		log.Runs = []trace.Run{{From: 1, To: raft.Index(st.GetCommit()), Term: 1}}
 	}
 	conf := tracked(&st.Config)
@@ -100,7 +103,8 @@ func (w *watch) start(disk etcd.Storage, st *etcd.Status) {
 	}
 }
 
-// logOf returns the log on a disk. What cannot be read is left out.
+// logOf returns the index range and the terms of the log in a Storage. It stops at the first entry
+// that cannot be read.
 func logOf(disk etcd.Storage) (log trace.Log) {
 	first, err := disk.FirstIndex()
 	last, err2 := disk.LastIndex()
@@ -117,7 +121,8 @@ func logOf(disk etcd.Storage) (log trace.Log) {
 		if err != nil {
 			return log
 		}
-		to, end := from, last // terms only grow: the last entry of this one is in between
+		// Terms never decrease, so binary search for the last entry of this term.
+		to, end := from, last
 		for to < end {
 			mid := to + (end-to+1)/2
 			if t, err := disk.Term(mid); err == nil && t == term {
@@ -133,8 +138,8 @@ func logOf(disk etcd.Storage) (log trace.Log) {
 	return log
 }
 
-// know lets viewers name the members.
-func (w *watch) know(cs *raftpb.ConfState) {
+// know registers the names of all members in a configuration, so that the UI can display them.
+func (w *observer) know(cs *raftpb.ConfState) {
 	for _, ids := range [][]uint64{cs.GetVoters(), cs.GetVotersOutgoing(), cs.GetLearners(),
 		cs.GetLearnersNext()} {
 		for _, id := range ids {
@@ -143,8 +148,8 @@ func (w *watch) know(cs *raftpb.ConfState) {
 	}
 }
 
-// ready tells what the node has decided, and takes note of what the program has to do now.
-func (w *watch) ready(rd *etcd.Ready) {
+// ready records the decisions in a Ready, and stores the Ready's pending work for advance.
+func (w *observer) ready(rd *etcd.Ready) {
 	if w.Why != "" {
 		return
 	}
@@ -153,8 +158,9 @@ func (w *watch) ready(rd *etcd.Ready) {
 	if !etcd.IsEmptySnap(rd.Snapshot) {
 		w.install(rd.Snapshot)
 	}
-	w.decided(rd)
-	d := &doing{saves: rd.HardState != nil || len(rd.Entries) > 0 || !etcd.IsEmptySnap(rd.Snapshot)}
+	w.recordDecisions(rd)
+	d := &pendingReady{saves: rd.HardState != nil || len(rd.Entries) > 0 ||
+		!etcd.IsEmptySnap(rd.Snapshot)}
 	if !etcd.IsEmptySnap(rd.Snapshot) {
 		ref := snapshot(rd.Snapshot)
 		d.loads = &ref
@@ -171,18 +177,18 @@ func (w *watch) ready(rd *etcd.Ready) {
 			w.confs = append(w.confs, change{d.to, e.GetData()})
 		}
 	}
-	w.doing = d
+	w.pending = d
 }
 
-// advance tells what the program has done.
-func (w *watch) advance() {
+// advance records that the program has persisted, sent and applied the contents of the last Ready.
+func (w *observer) advance() {
 	if w.Why != "" {
 		return
 	}
 	w.Begin()
 	defer w.End()
-	d := w.doing
-	if w.doing = nil; d == nil {
+	d := w.pending
+	if w.pending = nil; d == nil {
 		return
 	}
 	if d.saves {
@@ -199,41 +205,41 @@ func (w *watch) advance() {
 	if d.from != 0 {
 		w.Tell(trace.Applied{From: d.from, To: d.to})
 	}
-	for _, tell := range w.later {
-		tell()
+	for _, record := range w.deferred {
+		record()
 	}
-	w.later = nil
+	w.deferred = nil
 }
 
-// after tells something now, or when the program has done what it is doing.
-func (w *watch) after(tell func()) {
+// after calls record immediately, or defers it until Advance if the program is processing a Ready.
+func (w *observer) after(record func()) {
 	switch {
-	case w.doing == nil:
-		tell()
-	case len(w.later) < mostLater:
-		w.later = append(w.later, tell)
+	case w.pending == nil:
+		record()
+	case len(w.deferred) < maxDeferred:
+		w.deferred = append(w.deferred, record)
 	}
 }
 
-// campaign takes that the program asks the node to stand for election.
-func (w *watch) campaign() {
+// campaign notes that the next election was requested by the program and not caused by a timeout.
+func (w *observer) campaign() {
 	w.Begin()
 	defer w.End()
 	w.why = raft.WhyAsked
 }
 
-// configured takes a change that the program has applied, and the configuration that it makes.
-func (w *watch) configured(cc raftpb.ConfChangeI, cs *raftpb.ConfState) {
+// configured records the configuration cs that results from applying the change cc.
+func (w *observer) configured(cc raftpb.ConfChangeI, cs *raftpb.ConfState) {
 	if w.Why != "" || cs == nil {
 		return
 	}
 	w.Begin()
 	defer w.End()
 	w.know(cs)
-	index := raft.Index(0) // not known
+	index := raft.Index(0) // 0 if the change's log index is unknown
 	if _, data, err := raftpb.MarshalConfChange(cc); err == nil {
 		k := slices.IndexFunc(w.confs, func(c change) bool { return bytes.Equal(c.data, data) })
-		if k >= 0 { // the program has refused those before it
+		if k >= 0 { // the program skipped the earlier changes
 			index, w.confs = w.confs[k].index, w.confs[k+1:]
 		}
 	}
@@ -243,23 +249,23 @@ func (w *watch) configured(cc raftpb.ConfChangeI, cs *raftpb.ConfState) {
 	}
 }
 
-// unreachable takes that the last message to a member has not arrived.
-func (w *watch) unreachable(id uint64) {
+// unreachable records the last message sent to a member as dropped.
+func (w *observer) unreachable(id uint64) {
 	if w.Why != "" {
 		return
 	}
 	w.Begin()
 	defer w.End()
 	w.after(func() {
-		if sent := w.last[number(id)]; !sent.None() {
+		if sent := w.lastSent[number(id)]; !sent.None() {
 			w.Tell(trace.Dropped{Msg: sent, Why: trace.DropClosed})
-			delete(w.last, number(id))
+			delete(w.lastSent, number(id))
 		}
 	})
 }
 
-// stopped tells the end of the node.
-func (w *watch) stopped() {
+// stopped records that the node has stopped, and ends its event stream.
+func (w *observer) stopped() {
 	if w.Why == "" {
 		w.Begin()
 		w.Tell(trace.Stopped{})

@@ -10,8 +10,8 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// standing is what a node is in its term.
-type standing struct {
+// roleState is a node's term, vote, role and leader.
+type roleState struct {
 	term   raft.Term
 	vote   raft.NodeID
 	role   raft.Role
@@ -22,10 +22,10 @@ var roles = map[etcd.StateType]raft.Role{etcd.StateFollower: raft.Follower,
 	etcd.StatePreCandidate: raft.PreCandidate, etcd.StateCandidate: raft.Candidate,
 	etcd.StateLeader: raft.Leader}
 
-// standsAt returns how the node stands with what is ready.
-func (w *watch) standsAt(rd *etcd.Ready) standing {
+// roleStateAfter returns the node's term, vote, role and leader after the changes in rd.
+func (w *observer) roleStateAfter(rd *etcd.Ready) roleState {
 	s := w.State()
-	is := standing{s.Term, s.Vote, s.Role, s.Leader}
+	is := roleState{s.Term, s.Vote, s.Role, s.Leader}
 	if rd.HardState != nil {
 		is.term, is.vote = raft.Term(rd.HardState.GetTerm()), number(rd.HardState.GetVote())
 	}
@@ -38,33 +38,34 @@ func (w *watch) standsAt(rd *etcd.Ready) standing {
 	return is
 }
 
-// decided tells what the node has decided. If the program was busy, that may be much: what happened
-// in terms that are over by now follows from the entries and the messages of these terms.
-func (w *watch) decided(rd *etcd.Ready) {
-	is, entries := w.standsAt(rd), w.news(rd.Entries)
-	for _, term := range w.passed(is, entries, rd.Messages) {
+// recordDecisions records the role changes, appends and commits in a Ready. If the program was
+// busy, one Ready can span several terms. The events of the earlier terms are then reconstructed
+// from the entries and messages of those terms.
+func (w *observer) recordDecisions(rd *etcd.Ready) {
+	is, entries := w.roleStateAfter(rd), w.newEntries(rd.Entries)
+	for _, term := range w.pastTerms(is, entries, rd.Messages) {
 		for _, m := range rd.Messages {
 			if raft.Term(m.GetTerm()) == term {
-				w.proves(m)
+				w.inferRole(m)
 			}
 		}
 		k := 0
 		for k < len(entries) && raft.Term(entries[k].GetTerm()) <= term {
 			k++
 		}
-		w.enter(term)
+		w.advanceTerm(term)
 		w.extend(entries[:k])
 		entries = entries[k:]
 	}
-	w.stand(is)
+	w.recordRole(is)
 	w.extend(entries)
 	if hs := rd.HardState; hs != nil {
 		w.commit(raft.Index(hs.GetCommit()))
 	}
 }
 
-// news returns the entries that were not told of yet.
-func (w *watch) news(es []*raftpb.Entry) []*raftpb.Entry {
+// newEntries returns es without the leading entries that have already been recorded.
+func (w *observer) newEntries(es []*raftpb.Entry) []*raftpb.Entry {
 	log := &w.State().Log
 	for len(es) > 0 {
 		term, held := log.TermAt(raft.Index(es[0].GetIndex()))
@@ -76,11 +77,13 @@ func (w *watch) news(es []*raftpb.Entry) []*raftpb.Entry {
 	return es
 }
 
-// passed returns the terms that something was made in and that are over, or in which the node has
-// stopped leading. Mostly there are none.
-func (w *watch) passed(is standing, es []*raftpb.Entry, ms []*raftpb.Message) (terms []raft.Term) {
-	told := w.State().Term
-	over := func(t raft.Term) bool { return t < is.term && t >= told }
+// pastTerms returns the terms in a Ready's entries and messages that are older than the node's
+// current term. It includes the current term if the node was its leader and has stepped down. The
+// result is usually empty.
+func (w *observer) pastTerms(is roleState, es []*raftpb.Entry,
+	ms []*raftpb.Message) (terms []raft.Term) {
+	recorded := w.State().Term
+	over := func(t raft.Term) bool { return t < is.term && t >= recorded }
 	for _, e := range es {
 		if t := raft.Term(e.GetTerm()); t < is.term {
 			terms = append(terms, t)
@@ -88,8 +91,8 @@ func (w *watch) passed(is standing, es []*raftpb.Entry, ms []*raftpb.Message) (t
 	}
 	for _, m := range ms {
 		t := raft.Term(m.GetTerm())
-		led := leads(m) && t == is.term && is.role != raft.Leader
-		if m.GetTerm() != 0 && proof(m) && over(t) || led {
+		led := fromLeader(m) && t == is.term && is.role != raft.Leader
+		if m.GetTerm() != 0 && revealsRole(m) && over(t) || led {
 			terms = append(terms, t)
 		}
 	}
@@ -97,8 +100,8 @@ func (w *watch) passed(is standing, es []*raftpb.Entry, ms []*raftpb.Message) (t
 	return slices.Compact(terms)
 }
 
-// leads reports whether only a leader sends such a message.
-func leads(m *raftpb.Message) bool {
+// fromLeader reports whether m has a type that only a leader sends.
+func fromLeader(m *raftpb.Message) bool {
 	switch m.GetType() {
 	case raftpb.MsgApp, raftpb.MsgHeartbeat, raftpb.MsgSnap, raftpb.MsgTimeoutNow:
 		return true
@@ -106,44 +109,47 @@ func leads(m *raftpb.Message) bool {
 	return false
 }
 
-// proof reports whether a message says what its sender was in the message's term.
-func proof(m *raftpb.Message) bool {
-	return leads(m) || m.GetType() == raftpb.MsgVote ||
+// revealsRole reports whether m shows that its sender was a leader or candidate, or granted a vote,
+// in m's term.
+func revealsRole(m *raftpb.Message) bool {
+	return fromLeader(m) || m.GetType() == raftpb.MsgVote ||
 		m.GetType() == raftpb.MsgVoteResp && !m.GetReject()
 }
 
-// proves tells what a message of a term that is over says about its sender, if that is news.
-func (w *watch) proves(m *raftpb.Message) {
+// inferRole records the role change or vote that a message from an earlier term implies, unless it
+// has already been recorded.
+func (w *observer) inferRole(m *raftpb.Message) {
 	s, term := w.State(), raft.Term(m.GetTerm())
 	switch {
-	case leads(m) && (s.Role != raft.Leader || s.Term != term):
+	case fromLeader(m) && (s.Role != raft.Leader || s.Term != term):
 		w.Note(raft.Note{Kind: raft.NoteBecameLeader, Term: term})
 	case m.GetType() == raftpb.MsgVote && s.Term < term:
 		w.Note(raft.Note{Kind: raft.NoteBecameCandidate, Term: term, Why: w.why})
 	case m.GetType() == raftpb.MsgVoteResp && !m.GetReject() &&
 		(s.Term < term || s.Vote != number(m.GetTo())):
-		w.enter(term)
+		w.advanceTerm(term)
 		w.Note(raft.Note{Kind: raft.NoteVoteGranted, Term: term, Peer: number(m.GetTo())})
 	}
 }
 
-// enter tells that the node went to a higher term.
-func (w *watch) enter(term raft.Term) {
+// advanceTerm records a term change if term is higher than the recorded term.
+func (w *observer) advanceTerm(term raft.Term) {
 	if term > w.State().Term {
 		w.Note(raft.Note{Kind: raft.NoteTermAdvanced, Why: raft.WhyHigherTerm, Term: term})
 	}
 }
 
-// stand tells what the node is now, and why.
-func (w *watch) stand(is standing) {
+// recordRole records the changes from the previous term, vote, role and leader to those in is, with
+// their inferred reasons.
+func (w *observer) recordRole(is roleState) {
 	s := w.State()
-	was := standing{s.Term, s.Vote, s.Role, s.Leader}
+	was := roleState{s.Term, s.Vote, s.Role, s.Leader}
 	if is == was {
 		return
 	}
-	higher, resting := is.term > was.term, is.role == raft.Follower || is.role == raft.Learner
+	higher, following := is.term > was.term, is.role == raft.Follower || is.role == raft.Learner
 	if is.vote != w.ID {
-		w.enter(is.term)
+		w.advanceTerm(is.term)
 	}
 	conf := s.Configuration()
 	if was.role == raft.Leader && is.role != raft.Leader && !higher && conf.Voter(w.ID) {
@@ -152,15 +158,15 @@ func (w *watch) stand(is standing) {
 	if higher || is.role != was.role || is.leader != was.leader {
 		w.Note(w.roleNote(is, was, higher))
 	}
-	if !resting {
-		w.why = raft.WhyElectionTimeout // for the next time
+	if !following {
+		w.why = raft.WhyElectionTimeout // reset to the default for the next election
 	}
 	if is.vote != 0 && is.vote != w.ID && (higher || is.vote != was.vote) {
 		w.Note(raft.Note{Kind: raft.NoteVoteGranted, Term: is.term, Peer: is.vote})
 	}
 }
 
-func (w *watch) roleNote(is, was standing, higher bool) raft.Note {
+func (w *observer) roleNote(is, was roleState, higher bool) raft.Note {
 	n := raft.Note{Term: is.term, Why: w.why}
 	switch is.role {
 	case raft.Leader:
@@ -194,8 +200,8 @@ func (w *watch) roleNote(is, was standing, higher bool) raft.Note {
 	return n
 }
 
-// extend tells the entries that the log got, and those that they replace.
-func (w *watch) extend(es []*raftpb.Entry) {
+// extend records newly appended entries, and the truncation of any entries that they overwrite.
+func (w *observer) extend(es []*raftpb.Entry) {
 	if len(es) == 0 {
 		return
 	}
@@ -216,8 +222,9 @@ func (w *watch) extend(es []*raftpb.Entry) {
 	}
 }
 
-// append tells entries of one term: a leader has made its own, and got all others.
-func (w *watch) append(es []*raftpb.Entry, term raft.Term) {
+// append records entries of a single term: as created if this node leads that term, and as received
+// otherwise.
+func (w *observer) append(es []*raftpb.Entry, term raft.Term) {
 	s, last := w.State(), es[len(es)-1]
 	n := raft.Note{Kind: raft.NoteAppended, Peer: s.Leader, LogTerm: term,
 		From: raft.Index(es[0].GetIndex()), To: raft.Index(last.GetIndex()), Digest: digest(last)}
@@ -235,14 +242,15 @@ func (w *watch) append(es []*raftpb.Entry, term raft.Term) {
 	w.Note(n)
 }
 
-// digest tells entries apart. It is that of one entry, not of the log up to it: what was before may
-// be in a snapshot.
+// digest returns a hash that identifies an entry. Unlike in package raft, it covers only this entry
+// and not the log prefix, because the earlier entries may have been compacted.
 func digest(e *raftpb.Entry) raft.Digest {
 	return raft.Digest(0).Append(raft.Term(e.GetTerm()), raft.EntryKind(e.GetType()), e.GetData())
 }
 
-// commit tells the commit index if it has grown, and for a leader how many have the entry.
-func (w *watch) commit(to raft.Index) {
+// commit records an increase of the commit index. On a leader, it also records how many voters have
+// persisted the entry.
+func (w *observer) commit(to raft.Index) {
 	s := w.State()
 	if to <= s.Commit {
 		return
@@ -262,10 +270,10 @@ func (w *watch) commit(to raft.Index) {
 	w.Note(n)
 }
 
-// install tells that a snapshot of the leader replaces the log.
-func (w *watch) install(s *raftpb.Snapshot) {
+// install records that a snapshot from the leader replaces the log.
+func (w *observer) install(s *raftpb.Snapshot) {
 	ref := snapshot(s)
-	w.enter(ref.Term)
+	w.advanceTerm(ref.Term)
 	w.Note(raft.Note{Kind: raft.NoteSnapshotInstalled, Why: raft.WhySnapshotResets,
 		Peer: w.State().Leader, Index: ref.Index, LogTerm: ref.Term, Size: ref.Size})
 	w.Note(raft.Note{Kind: raft.NoteCommitAdvanced, Why: raft.WhySnapshotHolds, Index: ref.Index,
@@ -274,8 +282,9 @@ func (w *watch) install(s *raftpb.Snapshot) {
 	w.Note(raft.Note{Kind: raft.NoteConfigured, Index: ref.Index, Config: ref.Config})
 }
 
-// ownVote tells that a candidate counts its own vote, which is saved by now.
-func (w *watch) ownVote(s *trace.NodeState) {
+// ownVote records that a candidate counts its own vote. It is called after the vote has been
+// persisted.
+func (w *observer) ownVote(s *trace.NodeState) {
 	counted := slices.ContainsFunc(s.Tally, func(b trace.Ballot) bool { return b.Peer == w.ID })
 	if pre := s.Role == raft.PreCandidate; (pre || s.Role == raft.Candidate) && !counted {
 		term := s.Term
