@@ -12,9 +12,9 @@ import (
 	"github.com/raftarium/raftarium/raft/host"
 )
 
-// To go back in a run the simulator copies whole clusters. etcd's node cannot be copied by its
-// exported methods, so copier copies what it consists of. TestCopyGoesOn and the version in go.mod
-// guard that.
+// The simulator rewinds a run by deep-copying the whole cluster. etcd's RawNode has no API for
+// that, so copier copies its private fields with reflection. This relies on etcd's internals, so
+// the version is pinned in go.mod and TestCopyGoesOn checks the result.
 
 var _ host.Cloner = (*core)(nil)
 
@@ -23,34 +23,35 @@ func (c *core) CloneEngine() host.Engine {
 	d := *c
 	copied := copier{}
 	d.node = copyOf(copied, c.node)
-	d.disk.MemoryStorage = copyOf(copied, c.disk.MemoryStorage) // the one that the node reads
+	// the same copy that d.node refers to
+	d.disk.MemoryStorage = copyOf(copied, c.disk.MemoryStorage)
 	rebindTick(d.node)
 	d.log.entries, d.log.marks = slices.Clip(c.log.entries), slices.Clip(c.log.marks)
-	d.votes, d.refusals = slices.Clone(c.votes), maps.Clone(c.refusals)
+	d.votes, d.rejections = slices.Clone(c.votes), maps.Clone(c.rejections)
 	d.confs, d.unsaved = slices.Clone(c.confs), slices.Clone(c.unsaved)
-	for i := range d.unsaved { // a request for votes may still join them
-		d.unsaved[i].asked.Responses = slices.Clip(d.unsaved[i].asked.Responses)
+	for i := range d.unsaved { // sendSaved may still append to these slices
+		d.unsaved[i].msg.Responses = slices.Clip(d.unsaved[i].msg.Responses)
 	}
 	d.applies, d.applying = slices.Clone(c.applies), slices.Clone(c.applying)
-	d.waiting, d.reads = slices.Clone(c.waiting), slices.Clone(c.reads)
+	d.proposals, d.reads = slices.Clone(c.proposals), slices.Clone(c.reads)
 	d.rounds, d.sent = slices.Clone(c.rounds), slices.Clone(c.sent)
 	if c.out != nil {
-		d.out = &raft.Output{} // it has started
+		d.out = &raft.Output{} // a non-nil out means that the core has started
 	}
 	return &d
 }
 
-// copier has the copies of what pointers lead to.
+// copier makes deep copies. It maps each original pointer to its copy, to preserve aliasing.
 type copier map[unsafe.Pointer]reflect.Value
 
 func copyOf[T any](c copier, v *T) *T {
 	return c.copy(reflect.ValueOf(v)).Interface().(*T)
 }
 
-// copy returns a copy of a value and of all that it leads to but bytes, which nobody changes, and
-// functions.
+// copy returns a deep copy of v. Byte slices, which are never modified, and functions are shared
+// with the original.
 func (c copier) copy(v reflect.Value) reflect.Value {
-	if constant(v.Type()) {
+	if immutable(v.Type()) {
 		return v
 	}
 	to := reflect.New(v.Type()).Elem()
@@ -64,7 +65,7 @@ func (c copier) copy(v reflect.Value) reflect.Value {
 	case reflect.Struct:
 		to.Set(v)
 		for i := range v.NumField() {
-			if from := field(v, i); !constant(from.Type()) {
+			if from := field(v, i); !immutable(from.Type()) {
 				field(to, i).Set(c.copy(from))
 			}
 		}
@@ -105,7 +106,7 @@ func (c copier) slice(v reflect.Value) reflect.Value {
 	}
 	to := reflect.MakeSlice(v.Type(), v.Len(), v.Len())
 	reflect.Copy(to, v)
-	if !constant(v.Type().Elem()) {
+	if !immutable(v.Type().Elem()) {
 		for i := range v.Len() {
 			to.Index(i).Set(c.copy(v.Index(i)))
 		}
@@ -113,18 +114,19 @@ func (c copier) slice(v reflect.Value) reflect.Value {
 	return to
 }
 
-// constant reports whether values of a type lead to nothing that anybody changes.
-func constant(t reflect.Type) bool {
+// immutable reports whether values of type t refer to no mutable memory, so that a shallow copy is
+// sufficient.
+func immutable(t reflect.Type) bool {
 	switch t.Kind() {
 	case reflect.Pointer, reflect.Interface, reflect.Map:
 		return false
 	case reflect.Slice:
 		return t.Elem().Kind() == reflect.Uint8
 	case reflect.Array:
-		return constant(t.Elem())
+		return immutable(t.Elem())
 	case reflect.Struct:
 		for i := range t.NumField() {
-			if !constant(t.Field(i).Type) {
+			if !immutable(t.Field(i).Type) {
 				return false
 			}
 		}
@@ -132,26 +134,27 @@ func constant(t reflect.Type) bool {
 	return true
 }
 
-// field returns a field that may be read and written, exported or not.
+// field returns field i of a struct as a settable value, even if the field is unexported.
 func field(v reflect.Value, i int) reflect.Value {
 	f := v.Field(i)
 	return reflect.NewAt(f.Type(), f.Addr().UnsafePointer()).Elem()
 }
 
-// addressable returns the value at a place of its own.
+// addressable returns an addressable shallow copy of v.
 func addressable(v reflect.Value) reflect.Value {
 	to := reflect.New(v.Type()).Elem()
 	to.Set(v)
 	return to
 }
 
-// method is what a func value that is a method of a value points to.
+// method mirrors the memory layout of a Go method value: a code pointer and a bound receiver.
 type method struct {
 	code     uintptr
 	receiver unsafe.Pointer
 }
 
-// rebindTick makes the node's tick function, a method of the original, one of the copy.
+// rebindTick binds a copied node's tick function to the copy. The function is a method value, so
+// after copying it would still tick the original node.
 func rebindTick(n *etcd.RawNode) {
 	r := field(reflect.ValueOf(n).Elem(), 0) // RawNode.raft
 	tick := r.Elem().FieldByName("tick").Addr().UnsafePointer()

@@ -7,8 +7,8 @@ import (
 	"github.com/raftarium/raftarium/raft/sim"
 )
 
-// A cluster of etcd's cores that is copied goes on as the original does, and neither disturbs the
-// other: they run in turns.
+// TestCopyGoesOn runs a cluster and its clone alternately, and checks that both behave identically
+// and do not affect each other.
 func TestCopyGoesOn(t *testing.T) {
 	for seed := uint64(1); seed <= 40; seed++ {
 		c, err := sim.New(swarmOf(seed, noFault))

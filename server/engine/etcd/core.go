@@ -12,11 +12,11 @@ import (
 	"github.com/raftarium/raftarium/raft/rng"
 )
 
-// core is etcd's raft.RawNode as the core of a host. It takes the inputs of raft.Node, and its
-// outputs are those of raft.Node, so that simulator and checks treat both alike.
+// core adapts etcd's raft.RawNode to the host.Engine interface. It has the same inputs and outputs
+// as Raftarium's raft.Node, so the simulator and the safety checks treat both engines alike.
 //
-// etcd draws election time-outs from the operating system's randomness, which no seed repeats. So
-// core draws them itself and asks the node to campaign.
+// etcd randomizes election timeouts with crypto/rand, which cannot be seeded. To stay
+// deterministic, core runs its own election timer and calls Campaign when it expires.
 type core struct {
 	cfg   raft.Config
 	fault fault
@@ -24,72 +24,72 @@ type core struct {
 	disk  disk
 	rand  rng.Rand
 
-	log      log
-	confs    []confAt // those that were applied since the snapshot, the newest last
-	snapshot raft.SnapshotRef
-	told     standing                    // what the notes have said
-	votes    []raft.NodeID               // that this candidate has got
-	refusals map[raft.NodeID]raft.Reason // of votes, the last one to each candidate
-	commit   raft.Index
-	hard     raft.Index // the commit index that the node has asked to save
-	doubtful bool       // at the start
-	stopping bool       // it does not stand for election any more
-	stopped  bool
+	log        log
+	confs      []confAt // configurations applied since the snapshot, oldest first
+	snapshot   raft.SnapshotRef
+	noted      roleState                   // the term, vote, role and leader last reported in notes
+	votes      []raft.NodeID               // the votes that this candidate has received
+	rejections map[raft.NodeID]raft.Reason // why each candidate's last vote request failed
+	commit     raft.Index
+	hardCommit raft.Index // the commit index in the last HardState to persist
+	doubtful   bool       // whether the store may have lost data before this start
+	stopping   bool       // set during a graceful shutdown, to prevent campaigning
+	stopped    bool
 
-	ticked   raft.Time // up to when the node has had its ticks
-	deadline raft.Time // when it stands for election
+	ticked   raft.Time // the time up to which the node has been ticked
+	deadline raft.Time // when the election timeout expires
 
 	lastWrite raft.WriteID
 	durable   raft.WriteID
 	saved     raft.Index
 	unsaved   []unsaved
-	applies   []raftpb.Message // entries that wait for a snapshot to be loaded
-	applying  []raftpb.Message // entries that the machine is applying
+	applies   []raftpb.Message // committed entries that wait until a snapshot is loaded
+	applying  []raftpb.Message // entries that the state machine is applying
 	arriving  *raft.InstallSnapshot
-	install   raft.WriteID // that makes a snapshot durable; 0 for none
-	loading   bool         // a snapshot is being saved or loaded
+	install   raft.WriteID // the write that persists a received snapshot; 0 for none
+	loading   bool         // whether a received snapshot is being saved or loaded
 
 	requests
 
-	// During a step.
-	now     raft.Time
-	out     *raft.Output
-	cause   raft.Ref
-	why     raft.Reason // to stand for election
-	asked   raft.Message
-	cutFrom raft.Index
-	newFrom raft.Index
+	// The fields below are only valid during a call of Step.
+	now      raft.Time
+	out      *raft.Output
+	cause    raft.Ref
+	why      raft.Reason // the reason to report for a role change
+	received raft.Message
+	cutFrom  raft.Index
+	newFrom  raft.Index
 }
 
 var _ host.Engine = (*core)(nil)
 
-// unsaved is what the node asked to save, and the write that does it.
+// unsaved is a MsgStorageAppend from etcd that is not durable yet, and the write that persists it.
 type unsaved struct {
 	write raft.WriteID
-	asked raftpb.Message
+	msg   raftpb.Message
 }
 
-// beats is how many ticks of the node make a heartbeat.
-const beats = 4
+// heartbeatTicks is the heartbeat interval in etcd ticks.
+const heartbeatTicks = 4
 
-func (c *core) tick() raft.Time { return max(c.cfg.Heartbeat/beats, 1) }
+func (c *core) tick() raft.Time { return max(c.cfg.Heartbeat/heartbeatTicks, 1) }
 
-// electionTicks is one more than the shortest election time-out takes, as the first one may be over
-// at once.
+// electionTicks returns the minimum election timeout in etcd ticks. It rounds up and adds one tick,
+// because the first tick may come immediately.
 func (c *core) electionTicks() int { return int(c.cfg.ElectionMin/c.tick()) + 2 }
 
-// Name is what addresses call this engine.
+// Name identifies this engine in the URL of a simulation.
 const Name = "etcd"
 
-// New returns etcd's core, which goes on from an image.
+// New returns an engine that runs etcd's Raft library, starting from the persisted state im.
 func New(cfg raft.Config, im raft.Image) (host.Engine, error) { return newCore(cfg, im, noFault) }
 
-// newCore returns a core that goes on from an image, with a host that has a fault.
+// newCore is like New, but injects the fault f for tests.
 func newCore(cfg raft.Config, im raft.Image, f fault) (*core, error) {
 	c := &core{cfg: cfg, fault: f, snapshot: im.Snapshot, commit: im.Snapshot.Index,
-		hard: im.Commit, refusals: map[raft.NodeID]raft.Reason{}, doubtful: im.Doubtful,
-		rand: rng.New(cfg.Seed).Split("election", uint64(cfg.ID)<<32|uint64(cfg.Boot)),
-		told: standing{term: im.Term, vote: im.Vote}}
+		hardCommit: im.Commit, rejections: map[raft.NodeID]raft.Reason{}, doubtful: im.Doubtful,
+		rand:  rng.New(cfg.Seed).Split("election", uint64(cfg.ID)<<32|uint64(cfg.Boot)),
+		noted: roleState{term: im.Term, vote: im.Vote}}
 	c.log.restore(&im)
 	c.saved = c.log.last().Index
 	conf, err := snapshotConf(&cfg, im.Snapshot.Config)
@@ -102,10 +102,11 @@ func newCore(cfg raft.Config, im raft.Image, f fault) (*core, error) {
 	}
 	limit := uint64(cfg.MaxBytes)
 	if cfg.MaxBatch == 1 {
-		limit = 0 // one entry
+		limit = 0 // etcd sends one entry per message if the size limit is 0
 	}
 	c.node, err = etcd.NewRawNode(&etcd.Config{ID: uint64(cfg.ID), Storage: c.disk,
-		ElectionTick: c.electionTicks(), HeartbeatTick: beats, Applied: uint64(im.Snapshot.Index),
+		ElectionTick: c.electionTicks(), HeartbeatTick: heartbeatTicks,
+		Applied:       uint64(im.Snapshot.Index),
 		MaxSizePerMsg: limit, MaxCommittedSizePerReady: 1 << 20, MaxInflightMsgs: cfg.MaxInflight,
 		PreVote: cfg.PreVote, CheckQuorum: cfg.CheckQuorum, DisableProposalForwarding: true,
 		AsyncStorageWrites: true, StepDownOnRemoval: true, Logger: silent{}})
@@ -114,46 +115,48 @@ func newCore(cfg raft.Config, im raft.Image, f fault) (*core, error) {
 
 // Step implements host.Engine.
 func (c *core) Step(now raft.Time, in []raft.Input, out *raft.Output) {
-	defer c.givesUp()
+	defer c.convertPanic()
 	out.Reset()
 	started := c.out != nil
 	c.now, c.out, c.cutFrom, c.newFrom = now, out, 0, 0
 	if !started {
 		c.start()
 	}
-	c.rest()
+	c.tickFollower()
 	for i := range in {
 		c.cause, c.why = in[i].Ref, raft.WhyAsked
 		if c.stopped {
 			c.refuseStopped(&in[i])
 			continue
 		}
-		if c.take(&in[i]); !c.stopped {
-			c.settle()
+		if c.handleInput(&in[i]); !c.stopped {
+			c.processReady()
 		}
 	}
 	c.cause, c.why = 0, raft.WhyElectionTimeout
 	if !c.stopped {
 		c.timers()
-		c.settle()
+		c.processReady()
 		c.answerReads()
 	}
 	c.finishWrite()
 	out.Wake = c.wake()
 }
 
-// start begins the clocks. A store that found half a write cannot tell whether that was
-// acknowledged; etcd takes it for certain that it was not.
+// start initializes the timers. If the store found a torn write, that write may have been
+// acknowledged, but etcd assumes that it was not. The node is therefore reported as trusted
+// immediately.
 func (c *core) start() {
-	c.ticked, c.deadline = c.now, c.now+c.patience()
+	c.ticked, c.deadline = c.now, c.now+c.randomTimeout()
 	if c.doubtful {
 		c.note(raft.Note{Kind: raft.NoteDoubtful, Why: raft.WhyStarted, Index: c.log.last().Index})
 		c.note(raft.Note{Kind: raft.NoteTrusted, Why: raft.WhyStarted, Index: c.log.last().Index})
 	}
 }
 
-// givesUp turns a panic of the node into a broken invariant, as raft.Node has them.
-func (c *core) givesUp() {
+// convertPanic is deferred to convert a panic in etcd's library to raft.Broken, which the host
+// reports as a violated invariant.
+func (c *core) convertPanic() {
 	switch p := recover().(type) {
 	case nil:
 	case string:
@@ -163,7 +166,7 @@ func (c *core) givesUp() {
 	}
 }
 
-func (c *core) take(in *raft.Input) {
+func (c *core) handleInput(in *raft.Input) {
 	switch in.Kind {
 	case raft.InputReceive:
 		if in.Err == "" {
@@ -174,11 +177,11 @@ func (c *core) take(in *raft.Input) {
 	case raft.InputCampaign:
 		c.must(c.node.Campaign())
 	case raft.InputSaved:
-		c.isSaved(in.Write)
+		c.handleSaved(in.Write)
 	case raft.InputSaveFailed:
 		c.stop()
 	case raft.InputApplied:
-		c.isApplied(in.Index)
+		c.handleApplied(in.Index)
 	case raft.InputSnapshotted:
 		c.snapshotted(*in.Snapshot)
 	case raft.InputChunk:
@@ -187,8 +190,8 @@ func (c *core) take(in *raft.Input) {
 		c.loading = false
 	case raft.InputStepDown:
 		c.stopping = true
-		if c.leads() && c.handing.to == 0 {
-			c.transferTo(c.best(c.conf()))
+		if c.leads() && c.transferring.to == 0 {
+			c.transferTo(c.transferTarget(c.conf()))
 		}
 	case raft.InputRead:
 		c.read()
@@ -199,7 +202,8 @@ func (c *core) take(in *raft.Input) {
 	}
 }
 
-// must turns an error that cannot be into a broken invariant.
+// must panics with raft.Broken if err is not nil. It ignores ErrStepPeerNotFound, which is normal
+// for messages from removed members.
 func (c *core) must(err error) {
 	if err != nil && !errors.Is(err, etcd.ErrStepPeerNotFound) {
 		panic(raft.Broken{Node: c.cfg.ID, What: fmt.Sprintf("etcd's core fails: %v", err)})
@@ -208,14 +212,15 @@ func (c *core) must(err error) {
 
 func (c *core) leads() bool { return c.node.BasicStatus().RaftState == etcd.StateLeader }
 
-// patience draws an election time-out.
-func (c *core) patience() raft.Time {
+// randomTimeout returns a random election timeout from the seeded generator.
+func (c *core) randomTimeout() raft.Time {
 	return raft.Time(c.rand.Between(int64(c.cfg.ElectionMin), int64(c.cfg.ElectionMax)))
 }
 
-// rest counts the ticks that have passed for a server that does not lead: etcd refuses its vote for
-// some of them after a word of the leader.
-func (c *core) rest() {
+// tickFollower advances etcd's election clock on a non-leader without starting an election. etcd
+// needs that clock because it rejects vote requests for one election timeout after it last heard
+// from the leader.
+func (c *core) tickFollower() {
 	if c.leads() {
 		return
 	}
@@ -225,17 +230,18 @@ func (c *core) rest() {
 	}
 }
 
-// timers does what the time alone asks for. A leader that stood still makes up for one heartbeat,
-// as Go's tickers do.
+// timers ticks a leader, starts an election if the timeout has expired, and expires requests. After
+// a pause, a leader catches up by at most one heartbeat, because a time.Ticker also drops missed
+// ticks.
 func (c *core) timers() {
-	c.ticked = max(c.ticked, c.now-beats*c.tick())
+	c.ticked = max(c.ticked, c.now-heartbeatTicks*c.tick())
 	for c.leads() && c.ticked+c.tick() <= c.now {
 		c.ticked += c.tick()
 		c.node.Tick()
-		c.settle()
+		c.processReady()
 	}
 	if !c.leads() && c.now >= c.deadline && !c.stopping {
-		c.deadline = c.now + c.patience()
+		c.deadline = c.now + c.randomTimeout()
 		c.must(c.node.Campaign())
 	}
 	c.requestTimers()
@@ -249,9 +255,9 @@ func (c *core) wake() raft.Time {
 	case c.leads():
 		return c.ticked + c.tick()
 	case c.stopping:
-		return min(never, c.nextRequest())
+		return min(never, c.nextReadDeadline())
 	}
-	return min(c.deadline, c.nextRequest())
+	return min(c.deadline, c.nextReadDeadline())
 }
 
 func (c *core) stop() {
@@ -266,8 +272,8 @@ func (c *core) Status() raft.Status {
 	return raft.Status{ID: c.cfg.ID, Boot: c.cfg.Boot, Role: c.role(&st), Term: raft.Term(st.Term),
 		Vote: raft.NodeID(st.Vote), Leader: raft.NodeID(st.Lead), Commit: c.commit,
 		Applied: raft.Index(st.Applied), Last: c.log.last(), Saved: c.saved, Base: c.log.base,
-		Snapshot: c.snapshot, Waiting: len(c.waiting), Reads: len(c.reads), Config: conf.Pack(),
-		Joint: conf.Joint(), Transfer: c.handing.to, Stopped: c.stopped}
+		Snapshot: c.snapshot, Waiting: len(c.proposals), Reads: len(c.reads), Config: conf.Pack(),
+		Joint: conf.Joint(), Transfer: c.transferring.to, Stopped: c.stopped}
 }
 
 // MarkAt implements host.Engine.

@@ -2,24 +2,26 @@ package etcd
 
 import "go.etcd.io/raft/v3/raftpb"
 
-// fault is something that the host of etcd's core does wrong, to see that the checks find it.
+// fault is a deliberate bug in the code that drives etcd's library. Tests inject faults to verify
+// that the safety checks detect them.
 type fault uint8
 
 const (
 	noFault        fault = iota
-	hastyVotes           // a vote leaves before it is saved
-	hastyAcks            // an acknowledgement leaves before its entries are saved
-	forgetsVotes         // a vote is not saved
-	forgetsCommits       // the commit index is not saved
-	keepsTails           // entries that a leader replaces stay on the disk
-	readsAlone           // a leader answers reads without asking anybody
+	earlyVotes           // a vote is sent before it is persisted
+	earlyAcks            // entries are acknowledged before they are persisted
+	forgetsVotes         // votes are not persisted
+	forgetsCommits       // the commit index is not persisted
+	keepsTails           // entries that a leader overwrites are not truncated on disk
+	localReads           // a leader serves reads without confirming its leadership
 )
 
-// split tells the messages that leave at once from those that wait for the disk.
+// split divides responses into those that the fault sends immediately and those that correctly wait
+// until the write is durable.
 func (f fault) split(all []raftpb.Message) (now, later []raftpb.Message) {
 	for _, m := range all {
-		if m.From != m.To && (f == hastyVotes && m.Type == raftpb.MsgVoteResp ||
-			f == hastyAcks && m.Type == raftpb.MsgAppResp) {
+		if m.From != m.To && (f == earlyVotes && m.Type == raftpb.MsgVoteResp ||
+			f == earlyAcks && m.Type == raftpb.MsgAppResp) {
 			now = append(now, m)
 		} else {
 			later = append(later, m)

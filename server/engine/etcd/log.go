@@ -7,11 +7,11 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// log is the log of a core, saved or not, in our entries.
+// log mirrors the node's log as raft.Entry values, including entries that are not yet persisted.
 type log struct {
 	base    raft.Mark
 	entries []raft.Entry
-	marks   []raft.Mark // the end of each
+	marks   []raft.Mark // marks[i] identifies the log up to and including entries[i]
 }
 
 func (l *log) restore(im *raft.Image) {
@@ -38,7 +38,7 @@ func (l *log) mark(i raft.Index) (raft.Mark, bool) {
 	return raft.Mark{}, false
 }
 
-// from returns the entries from an index on.
+// from returns the entries from index i to the end of the log.
 func (l *log) from(i raft.Index) []raft.Entry {
 	k := min(i-l.base.Index-1, raft.Index(len(l.entries)))
 	return l.entries[k:len(l.entries):len(l.entries)]
@@ -49,13 +49,14 @@ func (l *log) add(e raft.Entry) {
 	l.entries, l.marks = append(l.entries, e), append(l.marks, l.last().After(e))
 }
 
-// cut drops an index and all after it.
+// cut truncates the log, removing the entry at index from and all later entries.
 func (l *log) cut(from raft.Index) {
 	k := from - l.base.Index - 1
 	l.entries, l.marks = l.entries[:k:k], l.marks[:k:k]
 }
 
-// compact drops the log up to a mark; one that it does not hold begins it anew.
+// compact discards the entries up to and including m. If the log does not contain m, it is reset to
+// an empty log that starts after m.
 func (l *log) compact(m raft.Mark) {
 	if own, ok := l.mark(m.Index); !ok || own != m {
 		*l = log{base: m}
@@ -65,18 +66,18 @@ func (l *log) compact(m raft.Mark) {
 	l.base, l.entries, l.marks = m, l.entries[k:], l.marks[k:]
 }
 
-// disk is what etcd's core reads of what is saved. Its storage in memory needs an entry or a
-// snapshot to hold a configuration; here that of the beginning is there without one.
+// disk is the etcd Storage that holds the node's persisted state. MemoryStorage can only provide a
+// configuration from a snapshot, so disk adds the cluster's initial configuration.
 type disk struct {
 	*etcd.MemoryStorage
-	founders raftpb.ConfState
+	initial raftpb.ConfState
 }
 
 // InitialState implements etcd's Storage.
 func (d disk) InitialState() (raftpb.HardState, raftpb.ConfState, error) {
 	hard, conf, err := d.MemoryStorage.InitialState()
-	if len(conf.Voters) == 0 { // no snapshot
-		conf = d.founders
+	if len(conf.Voters) == 0 { // there is no snapshot yet
+		conf = d.initial
 	}
 	return hard, conf, err
 }
@@ -90,7 +91,7 @@ func restoredDisk(im *raft.Image, conf raft.Configuration) (disk, error) {
 			return d, err
 		}
 	}
-	if err := d.Append(theirEntries(im.Entries)); err != nil {
+	if err := d.Append(toEtcdEntries(im.Entries)); err != nil {
 		return d, err
 	}
 	if s := im.Snapshot; s.Index > im.Base.Index {
@@ -102,9 +103,9 @@ func restoredDisk(im *raft.Image, conf raft.Configuration) (disk, error) {
 		Commit: uint64(max(im.Commit, im.Snapshot.Index))})
 }
 
-// theirEntries returns our entries as etcd has them. What a configuration entry holds matters to
-// core alone.
-func theirEntries(entries []raft.Entry) []raftpb.Entry {
+// toEtcdEntries converts entries to etcd's type. The payload of a configuration entry is not
+// converted, because only core interprets it.
+func toEtcdEntries(entries []raft.Entry) []raftpb.Entry {
 	var all []raftpb.Entry
 	for i := range entries {
 		e := &entries[i]

@@ -2,7 +2,8 @@ package etcd
 
 import "fmt"
 
-// silent is a logger that says nothing. What makes etcd give up is a text (see givesUp).
+// silent is an etcd logger that discards all output. Its Fatal and Panic methods panic with a
+// string, which core.convertPanic recovers.
 type silent struct{}
 
 func (silent) Debug(...any)              {}

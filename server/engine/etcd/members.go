@@ -10,10 +10,11 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// An entry of ours holds the whole configuration that it makes, one of etcd the difference to the
-// one before. The logs of core have ours; the node gets the difference when it applies the entry.
+// A Raftarium configuration entry contains the complete new configuration, while etcd's contains
+// only the difference from the previous one. The log stores Raftarium's form, and applyConf
+// computes the difference for etcd when the entry is applied.
 
-// confAt is a configuration and the index of the entry that made it.
+// confAt is a configuration and the log index of its entry.
 type confAt struct {
 	index raft.Index
 	conf  raft.Configuration
@@ -26,7 +27,8 @@ func snapshotConf(cfg *raft.Config, p raft.Packed) (raft.Configuration, error) {
 	return p.Unpack()
 }
 
-// conf returns the configuration in force: in etcd the newest one that was applied.
+// conf returns the active configuration. In etcd this is the latest applied configuration, not the
+// latest appended one.
 func (c *core) conf() *raft.Configuration { return &c.confs[len(c.confs)-1].conf }
 
 // ConfigAt implements host.Engine.
@@ -43,25 +45,25 @@ func (c *core) useConf(i raft.Index, conf raft.Configuration) {
 	c.note(raft.Note{Kind: raft.NoteConfigured, Index: i, Config: conf.Pack()})
 }
 
-// applyConf gives the node the change that a configuration entry stands for. A leader that has no
-// vote any more just stops to lead in etcd; core hands over for it, as raft.Node does.
+// applyConf applies a configuration entry to the etcd node. A leader that is no longer a voter
+// simply steps down in etcd, so applyConf also transfers the leadership, as raft.Node does.
 func (c *core) applyConf(e *raft.Entry) {
 	next, err := raft.Packed(e.Data).Unpack()
 	c.must(err)
 	if c.leads() && !next.Voter(c.cfg.ID) {
-		if to := c.best(&next); to != c.cfg.ID {
+		if to := c.transferTarget(&next); to != c.cfg.ID {
 			defer c.send(raftpb.Message{Type: raftpb.MsgTimeoutNow, To: uint64(to),
-				Term: uint64(c.told.term)})
+				Term: uint64(c.noted.term)})
 		}
 	}
 	c.node.ApplyConfChange(difference(c.conf(), &next))
 	c.useConf(e.Index, next)
 }
 
-// difference returns the change that makes one configuration of another.
+// difference returns the etcd configuration change that transforms was into next.
 func difference(was, next *raft.Configuration) (cc raftpb.ConfChangeV2) {
 	if was.Joint() {
-		return cc // it leaves the joint configuration
+		return cc // an empty change leaves the joint configuration
 	}
 	add := func(kind raftpb.ConfChangeType, id raft.NodeID) {
 		cc.Changes = append(cc.Changes, raftpb.ConfChangeSingle{Type: kind, NodeID: uint64(id)})
@@ -87,8 +89,8 @@ func difference(was, next *raft.Configuration) (cc raftpb.ConfChangeV2) {
 	return cc
 }
 
-// wish returns a change as somebody asks for it.
-func wish(ch *raft.Change) (cc raftpb.ConfChangeV2) {
+// toConfChange converts a requested membership change to etcd's type.
+func toConfChange(ch *raft.Change) (cc raftpb.ConfChangeV2) {
 	for _, part := range [...]struct {
 		kind raftpb.ConfChangeType
 		ids  []raft.NodeID
@@ -105,8 +107,8 @@ func wish(ch *raft.Change) (cc raftpb.ConfChangeV2) {
 	return cc
 }
 
-// after returns the configuration that a change makes, as etcd computes it.
-func after(was *raft.Configuration, cc raftpb.ConfChangeV2) (raft.Configuration, error) {
+// configAfter returns the configuration that results from applying cc to was, by etcd's rules.
+func configAfter(was *raft.Configuration, cc raftpb.ConfChangeV2) (raft.Configuration, error) {
 	t := tracker.MakeProgressTracker(1, 0)
 	var err error
 	t.Config, t.Progress, err = confchange.Restore(confchange.Changer{Tracker: t}, confState(was))
@@ -124,8 +126,8 @@ func after(was *raft.Configuration, cc raftpb.ConfChangeV2) (raft.Configuration,
 	return configuration(t.ConfState()), err
 }
 
-// confState returns our configuration as etcd has it. Who has a vote in the old half and becomes a
-// learner stands in both lists of ours.
+// confState converts a configuration to etcd's ConfState. A voter that is being demoted appears in
+// both Outgoing and Learners, and etcd lists it in LearnersNext.
 func confState(conf *raft.Configuration) (cs raftpb.ConfState) {
 	cs.Voters, cs.VotersOutgoing = numbers(conf.Voters), numbers(conf.Outgoing)
 	cs.AutoLeave = conf.Joint()

@@ -9,18 +9,20 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// Messages of etcd travel as ours, so that the checks judge them. A heartbeat has a Round, which
-// stands for the read that it asks about, and an append has none.
+// etcd's messages are converted to raft.Message for the simulated network, so that the safety
+// checks can inspect them. Both MsgApp and MsgHeartbeat become AppendEntries. A heartbeat is
+// distinguished by a nonzero Round, which also encodes its ReadIndex context.
 
-// transferred is what etcd writes into the requests of a candidate that its leader told to stand.
-const transferred = "CampaignTransfer"
+// campaignTransfer is the context that etcd sets on vote requests in an election caused by a leader
+// transfer.
+const campaignTransfer = "CampaignTransfer"
 
-// send lets a message leave.
+// send converts an etcd message and adds it to the step's output.
 func (c *core) send(m raftpb.Message) {
 	out := raft.Message{Group: c.cfg.Group, From: c.cfg.ID, FromBoot: c.cfg.Boot,
 		To: raft.NodeID(m.To), Term: raft.Term(m.Term), Cause: c.cause}
 	if m.Term == 0 || m.Type == raftpb.MsgPreVote || m.Type == raftpb.MsgPreVoteResp {
-		out.Term = c.told.term
+		out.Term = c.noted.term
 	}
 	switch m.Type {
 	case raftpb.MsgSnap:
@@ -32,22 +34,22 @@ func (c *core) send(m raftpb.Message) {
 	case raftpb.MsgTimeoutNow:
 		c.note(raft.Note{Kind: raft.NoteTransferSent, Peer: out.To, Index: c.log.last().Index})
 	case raftpb.MsgReadIndexResp:
-		c.proven(question(m.Entries))
+		c.noteReadConfirmed(readID(m.Entries))
 	}
 	out.Body = c.body(&m)
 	c.out.Send = append(c.out.Send, out)
 }
 
-// sendSaved lets a message leave when all that the node has asked to save is saved.
+// sendSaved sends a message once all of the node's pending writes are durable.
 func (c *core) sendSaved(m raftpb.Message) {
 	if k := len(c.unsaved) - 1; k >= 0 {
-		c.unsaved[k].asked.Responses = append(c.unsaved[k].asked.Responses, m)
+		c.unsaved[k].msg.Responses = append(c.unsaved[k].msg.Responses, m)
 		return
 	}
 	c.send(m)
 }
 
-// body returns what a message of etcd says.
+// body converts an etcd message to the equivalent raft.Body.
 func (c *core) body(m *raftpb.Message) raft.Body {
 	index, term := raft.Index(m.Index), raft.Term(m.LogTerm)
 	switch m.Type {
@@ -67,37 +69,37 @@ func (c *core) body(m *raftpb.Message) raft.Body {
 		}
 		return &raft.AppendEntriesReply{Success: true, Match: index}
 	case raftpb.MsgHeartbeatResp:
-		return &raft.AppendEntriesReply{Success: true, Round: number(m.Context)}
+		return &raft.AppendEntriesReply{Success: true, Round: decodeID(m.Context)}
 	case raftpb.MsgVote, raftpb.MsgPreVote:
 		return &raft.RequestVote{Pre: m.Type == raftpb.MsgPreVote, ForTerm: raft.Term(m.Term),
-			LastIndex: index, LastTerm: term, Transfer: string(m.Context) == transferred}
+			LastIndex: index, LastTerm: term, Transfer: string(m.Context) == campaignTransfer}
 	case raftpb.MsgVoteResp, raftpb.MsgPreVoteResp:
 		r := &raft.RequestVoteReply{Pre: m.Type == raftpb.MsgPreVoteResp,
 			ForTerm: raft.Term(m.Term), Granted: !m.Reject}
 		if m.Reject {
-			r.Why = c.refusals[raft.NodeID(m.To)]
+			r.Why = c.rejections[raft.NodeID(m.To)]
 		}
 		return r
 	case raftpb.MsgTimeoutNow:
 		return &raft.TimeoutNow{LastIndex: c.log.last().Index}
 	case raftpb.MsgReadIndex:
-		return &raft.ReadIndex{ID: question(m.Entries)}
+		return &raft.ReadIndex{ID: readID(m.Entries)}
 	case raftpb.MsgReadIndexResp:
-		return &raft.ReadIndexReply{ID: question(m.Entries), Granted: true, Index: index}
+		return &raft.ReadIndexReply{ID: readID(m.Entries), Granted: true, Index: index}
 	}
 	panic(raft.Broken{Node: c.cfg.ID, What: "etcd sends a message of type " + m.Type.String()})
 }
 
-// theirs returns a message as etcd has it.
-func (c *core) theirs(in *raft.Message) raftpb.Message {
+// toEtcdMessage converts a received message back to etcd's type.
+func (c *core) toEtcdMessage(in *raft.Message) raftpb.Message {
 	m := raftpb.Message{From: uint64(in.From), To: uint64(in.To), Term: uint64(in.Term)}
 	switch b := in.Body.(type) {
 	case *raft.AppendEntries:
 		m.Type, m.Commit = raftpb.MsgApp, uint64(b.Commit)
 		m.Index, m.LogTerm, m.Entries = uint64(b.PrevIndex), uint64(b.PrevTerm),
-			theirEntries(b.Entries)
+			toEtcdEntries(b.Entries)
 		if b.Round != 0 {
-			m.Type, m.Context = raftpb.MsgHeartbeat, digits(b.Round)
+			m.Type, m.Context = raftpb.MsgHeartbeat, encodeID(b.Round)
 		}
 	case *raft.AppendEntriesReply:
 		m.Type, m.Index, m.Reject = raftpb.MsgAppResp, uint64(b.Match), !b.Success
@@ -106,7 +108,7 @@ func (c *core) theirs(in *raft.Message) raftpb.Message {
 				uint64(b.HintTerm)
 		}
 		if b.Round != 0 {
-			m.Type, m.Context = raftpb.MsgHeartbeatResp, c.askedIn(b.Round)
+			m.Type, m.Context = raftpb.MsgHeartbeatResp, c.contextOf(b.Round)
 		}
 	case *raft.RequestVote:
 		m.Type, m.Term = raftpb.MsgVote, uint64(b.ForTerm)
@@ -115,7 +117,7 @@ func (c *core) theirs(in *raft.Message) raftpb.Message {
 			m.Type = raftpb.MsgPreVote
 		}
 		if b.Transfer {
-			m.Context = []byte(transferred)
+			m.Context = []byte(campaignTransfer)
 		}
 	case *raft.RequestVoteReply:
 		m.Type, m.Term, m.Reject = raftpb.MsgVoteResp, uint64(b.ForTerm), !b.Granted
@@ -123,21 +125,22 @@ func (c *core) theirs(in *raft.Message) raftpb.Message {
 			m.Type = raftpb.MsgPreVoteResp
 		}
 	case *raft.InstallSnapshot:
-		m.Type, m.Snapshot = raftpb.MsgSnap, c.theirSnapshot(&b.Snapshot)
+		m.Type, m.Snapshot = raftpb.MsgSnap, c.toEtcdSnapshot(&b.Snapshot)
 	case *raft.TimeoutNow:
 		m.Type = raftpb.MsgTimeoutNow
 	case *raft.ReadIndex:
-		m.Type, m.Term, m.Entries = raftpb.MsgReadIndex, 0, []raftpb.Entry{{Data: digits(b.ID)}}
+		m.Type, m.Term, m.Entries = raftpb.MsgReadIndex, 0, []raftpb.Entry{{Data: encodeID(b.ID)}}
 	case *raft.ReadIndexReply:
 		m.Type, m.Index = raftpb.MsgReadIndexResp, uint64(b.Index)
-		m.Entries = []raftpb.Entry{{Data: digits(b.ID)}}
+		m.Entries = []raftpb.Entry{{Data: encodeID(b.ID)}}
 	}
 	return m
 }
 
-// theirSnapshot returns a snapshot as etcd has it, without its bytes. etcd takes none that does not
-// name its receiver, so this adds a newcomer as a learner; the entry that makes it one follows.
-func (c *core) theirSnapshot(s *raft.SnapshotRef) *raftpb.Snapshot {
+// toEtcdSnapshot converts a snapshot's metadata to etcd's type. etcd rejects a snapshot whose
+// configuration does not include the receiver, so a new member adds itself as a learner. The log
+// entry that really adds it follows the snapshot.
+func (c *core) toEtcdSnapshot(s *raft.SnapshotRef) *raftpb.Snapshot {
 	conf, err := snapshotConf(&c.cfg, s.Config)
 	c.must(err)
 	if !conf.Member(c.cfg.ID) {
@@ -147,7 +150,7 @@ func (c *core) theirSnapshot(s *raft.SnapshotRef) *raftpb.Snapshot {
 		Index: uint64(s.Index), Term: uint64(s.Term)}}
 }
 
-// receive gives the node a message.
+// receive passes a received message to the etcd node.
 func (c *core) receive(in *raft.Message) {
 	c.why = raft.WhyHigherTerm
 	if s, ok := in.Body.(*raft.InstallSnapshot); ok {
@@ -157,49 +160,51 @@ func (c *core) receive(in *raft.Message) {
 		c.arriving = s
 	}
 	if c.loading && c.out.Save.Finish != nil {
-		return // one write cannot hold a snapshot and what follows it: the message counts as lost
+		// Drop the message, because one raft.Write cannot hold both a snapshot and later entries.
+		return
 	}
-	c.asked = *in
-	defer func() { c.asked = raft.Message{} }()
-	m := c.theirs(in)
+	c.received = *in
+	defer func() { c.received = raft.Message{} }()
+	m := c.toEtcdMessage(in)
 	if m.Type == raftpb.MsgReadIndex &&
-		(c.unsure() || slices.Contains(c.rounds, question(m.Entries))) {
+		(c.readsUnsafe() || slices.Contains(c.rounds, readID(m.Entries))) {
 		return
 	}
 	c.answerStale(&m)
-	c.tellVote(&m)
+	c.noteVote(&m)
 	c.must(c.node.Step(m))
-	c.settle()
+	c.processReady()
 	st := c.node.BasicStatus()
 	switch m.Type {
 	case raftpb.MsgApp, raftpb.MsgHeartbeat, raftpb.MsgSnap:
 		if m.Term == st.Term && m.From == st.Lead {
-			c.wait(raft.WhyHeardLeader, in.From)
+			c.resetElectionTimer(raft.WhyHeardLeader, in.From)
 		}
 	case raftpb.MsgAppResp:
-		c.arrived(in.From, raft.Index(m.Index))
+		c.snapshotAcked(in.From, raft.Index(m.Index))
 	}
 }
 
-// answerStale says for etcd what the paper's receivers say to a sender of an earlier term (Figure
-// 2, rule 1 of both RPCs), and what etcd says itself of appends when it has check-quorum or
-// pre-vote. Otherwise a leader or candidate may never learn that its term is over.
+// answerStale replies to a message from an earlier term, as Figure 2 of the Raft paper requires
+// (rule 1 of both RPCs). etcd ignores stale vote requests, and replies to stale appends only if
+// CheckQuorum or PreVote is enabled. Without a reply, a stale leader or candidate might never learn
+// of the new term.
 func (c *core) answerStale(m *raftpb.Message) {
 	quiet := !c.cfg.CheckQuorum && !c.cfg.PreVote
-	if raft.Term(m.Term) < c.told.term && (m.Type == raftpb.MsgVote ||
+	if raft.Term(m.Term) < c.noted.term && (m.Type == raftpb.MsgVote ||
 		quiet && (m.Type == raftpb.MsgApp || m.Type == raftpb.MsgHeartbeat)) {
-		c.sendSaved(raftpb.Message{Type: raftpb.MsgAppResp, To: m.From, Term: uint64(c.told.term)})
+		c.sendSaved(raftpb.Message{Type: raftpb.MsgAppResp, To: m.From, Term: uint64(c.noted.term)})
 	}
 }
 
-// digits and number write and read what etcd keeps as bytes.
-func digits(n uint64) []byte { return binary.BigEndian.AppendUint64(nil, n) }
+// encodeID encodes a read ID as a ReadIndex context for etcd. decodeID is its inverse.
+func encodeID(n uint64) []byte { return binary.BigEndian.AppendUint64(nil, n) }
 
-func number(b []byte) uint64 {
+func decodeID(b []byte) uint64 {
 	if len(b) != 8 {
 		return 0
 	}
 	return binary.BigEndian.Uint64(b)
 }
 
-func question(entries []raftpb.Entry) uint64 { return number(entries[0].Data) }
+func readID(entries []raftpb.Entry) uint64 { return decodeID(entries[0].Data) }

@@ -34,7 +34,7 @@ func TestMutantsAreFound(t *testing.T) {
 			}
 			etcds[text] = p
 		}
-		return p, len(p.rests) > 0
+		return p, len(p.checkpoints) > 0
 	}
 	for _, name := range compared {
 		m, ok := mutant.Named(name)

@@ -10,10 +10,11 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// etcd tells what follows from a message, not why. These notes say what the checks need to know.
+// Raftarium's core reports each decision as a raft.Note, which the safety checks rely on. etcd's
+// library does not, so this file derives the notes from its state changes and messages.
 
-// standing is what a server is in its term.
-type standing struct {
+// roleState is a node's term, vote, role and leader.
+type roleState struct {
 	term   raft.Term
 	vote   raft.NodeID
 	role   raft.Role
@@ -40,11 +41,11 @@ func (c *core) role(st *etcd.BasicStatus) raft.Role {
 	return raft.Learner
 }
 
-// tellStanding notes what has changed of term, vote and role.
-func (c *core) tellStanding() {
-	st, was := c.node.BasicStatus(), c.told
-	is := standing{raft.Term(st.Term), raft.NodeID(st.Vote), c.role(&st), raft.NodeID(st.Lead)}
-	if c.told = is; is == was {
+// noteRole emits notes for any changes of the term, vote, role and leader.
+func (c *core) noteRole() {
+	st, was := c.node.BasicStatus(), c.noted
+	is := roleState{raft.Term(st.Term), raft.NodeID(st.Vote), c.role(&st), raft.NodeID(st.Lead)}
+	if c.noted = is; is == was {
 		return
 	}
 	higher := is.term > was.term
@@ -55,7 +56,7 @@ func (c *core) tellStanding() {
 		if !higher && c.conf().Voter(c.cfg.ID) {
 			c.note(raft.Note{Kind: raft.NoteQuorumLost, Term: is.term})
 		}
-		c.ticked, c.deadline = c.now, c.now+c.patience()
+		c.ticked, c.deadline = c.now, c.now+c.randomTimeout()
 		c.endTransfer(raft.OutcomeOK, raft.WhyNone)
 		c.dropRequests(raft.WhyLostLeadership)
 	}
@@ -63,17 +64,18 @@ func (c *core) tellStanding() {
 		raft.PreCandidate: raft.NoteBecamePreCand, raft.Candidate: raft.NoteBecameCandidate,
 		raft.Leader: raft.NoteBecameLeader, raft.Learner: raft.NoteBecameLearner}[is.role]
 	n := raft.Note{Kind: kind, Why: c.why, Term: is.term, Peer: is.leader}
-	switch resting := is.role == raft.Follower || is.role == raft.Learner; {
-	case resting && is.leader != 0:
+	switch following := is.role == raft.Follower || is.role == raft.Learner; {
+	case following && is.leader != 0:
 		if higher {
 			c.note(raft.Note{Kind: kind, Why: raft.WhyHigherTerm, Term: is.term})
 		}
 		n.Why = raft.WhyLeaderFound
-	case resting && higher:
+	case following && higher:
 		n.Why = raft.WhyHigherTerm
 	case is.role == raft.Candidate && was.role == raft.PreCandidate:
 		n.Why = raft.WhyPreVoteWon
-	case is.role == raft.Candidate && c.why == raft.WhyHigherTerm: // the message was a TimeoutNow
+	// the election was started by a TimeoutNow message
+	case is.role == raft.Candidate && c.why == raft.WhyHigherTerm:
 		n.Why = raft.WhyTransfer
 	}
 	switch {
@@ -89,25 +91,25 @@ func (c *core) tellStanding() {
 		c.note(n)
 	}
 	if is.leader != 0 && is.leader != was.leader {
-		c.askAgain()
+		c.retryReads()
 	}
 	if is.vote != 0 && is.vote != c.cfg.ID && (higher || is.vote != was.vote) {
 		c.note(raft.Note{Kind: raft.NoteVoteGranted, Term: is.term, Peer: is.vote})
-		c.wait(raft.WhyGrantedVote, is.vote)
+		c.resetElectionTimer(raft.WhyGrantedVote, is.vote)
 	}
 }
 
-// tellVote notes an answer to a candidate that is about to be counted.
-func (c *core) tellVote(m *raftpb.Message) {
+// noteVote emits a note for a vote response that this candidate is about to count.
+func (c *core) noteVote(m *raftpb.Message) {
 	term, voter, pre := raft.Term(m.Term), raft.NodeID(m.From), m.Type == raftpb.MsgPreVoteResp
 	switch {
-	case m.Type == raftpb.MsgVoteResp && c.told.role == raft.Candidate && term == c.told.term:
-	case pre && c.told.role == raft.PreCandidate && (m.Reject || term == c.told.term+1):
+	case m.Type == raftpb.MsgVoteResp && c.noted.role == raft.Candidate && term == c.noted.term:
+	case pre && c.noted.role == raft.PreCandidate && (m.Reject || term == c.noted.term+1):
 	default:
 		return
 	}
 	if m.Reject {
-		r, _ := c.asked.Body.(*raft.RequestVoteReply)
+		r, _ := c.received.Body.(*raft.RequestVoteReply)
 		c.note(raft.Note{Kind: raft.NoteVoteDenied, Why: r.Why, Term: term, Peer: voter, Pre: pre})
 	} else if !slices.Contains(c.votes, voter) {
 		c.votes = append(c.votes, voter)
@@ -116,8 +118,8 @@ func (c *core) tellVote(m *raftpb.Message) {
 	}
 }
 
-// haveSaved returns how many voters have saved the log up to an index.
-func (c *core) haveSaved(i raft.Index) (count uint32) {
+// countSaved returns how many voters have persisted the log up to index i.
+func (c *core) countSaved(i raft.Index) (count uint32) {
 	voters := c.conf().Voters
 	c.node.WithProgress(func(id uint64, _ etcd.ProgressType, p tracker.Progress) {
 		if p.Match >= uint64(i) && slices.Contains(voters, raft.NodeID(id)) {
@@ -127,53 +129,54 @@ func (c *core) haveSaved(i raft.Index) (count uint32) {
 	return count
 }
 
-// wait begins the election time-out anew. Without check-quorum etcd lets those disturb a server who
-// have not heard its leader; then nothing is said of time-outs, and so they are not judged.
-func (c *core) wait(why raft.Reason, peer raft.NodeID) {
-	c.deadline = c.now + c.patience()
+// resetElectionTimer restarts the election timeout. It emits a note only with CheckQuorum. Without
+// that option, etcd lets a partitioned node disrupt a healthy leader, so the checks of timeouts
+// must not run.
+func (c *core) resetElectionTimer(why raft.Reason, peer raft.NodeID) {
+	c.deadline = c.now + c.randomTimeout()
 	if c.cfg.CheckQuorum {
 		c.note(raft.Note{Kind: raft.NoteDeadlineSet, Why: why, Peer: peer,
 			Left: c.deadline - c.now})
 	}
 }
 
-func (c *core) tellCommit() {
+func (c *core) noteCommit() {
 	st := c.node.BasicStatus()
 	to := raft.Index(st.Commit)
 	if to <= c.commit {
 		return
 	}
 	why, m, count := raft.WhyLeaderCommitted, raft.Mark{}, uint32(0)
-	if c.told.role == raft.Leader {
-		why, count = raft.WhyQuorumSaved, c.haveSaved(to)
+	if c.noted.role == raft.Leader {
+		why, count = raft.WhyQuorumSaved, c.countSaved(to)
 	}
 	c.commit = to
 	m, _ = c.log.mark(to)
-	c.note(raft.Note{Kind: raft.NoteCommitAdvanced, Why: why, Peer: c.told.leader, Index: to,
+	c.note(raft.Note{Kind: raft.NoteCommitAdvanced, Why: why, Peer: c.noted.leader, Index: to,
 		LogTerm: m.Term, Count: count})
 }
 
-// tellRefusal notes why the node refuses a vote or an append. etcd does not say; it follows from
-// the request, which is the message that the node has just got.
-func (c *core) tellRefusal(m *raftpb.Message) {
+// noteRejection emits a note with the reason why the node rejects a vote or append request. etcd
+// does not report the reason, so it is inferred from the request being processed.
+func (c *core) noteRejection(m *raftpb.Message) {
 	last := c.log.last()
-	switch b := c.asked.Body.(type) {
+	switch b := c.received.Body.(type) {
 	case *raft.RequestVote:
 		why := raft.WhyAlreadyVoted
 		switch {
-		case !m.Reject || raft.NodeID(m.To) != c.asked.From:
+		case !m.Reject || raft.NodeID(m.To) != c.received.From:
 			return
-		case b.ForTerm < c.told.term:
+		case b.ForTerm < c.noted.term:
 			why = raft.WhyStaleTerm
-		case !b.Pre && c.told.vote != 0:
+		case !b.Pre && c.noted.vote != 0:
 		case b.LastTerm < last.Term:
 			why = raft.WhyLogBehindTerm
 		case b.LastTerm == last.Term && b.LastIndex < last.Index:
 			why = raft.WhyLogBehindIndex
 		}
-		c.refusals[c.asked.From] = why
-		c.note(raft.Note{Kind: raft.NoteVoteRefused, Why: why, Term: b.ForTerm, Peer: c.asked.From,
-			Pre: b.Pre, Index: b.LastIndex, LogTerm: b.LastTerm})
+		c.rejections[c.received.From] = why
+		c.note(raft.Note{Kind: raft.NoteVoteRefused, Why: why, Term: b.ForTerm,
+			Peer: c.received.From, Pre: b.Pre, Index: b.LastIndex, LogTerm: b.LastTerm})
 	case *raft.AppendEntries:
 		why := raft.WhyLogConflict
 		switch {
@@ -182,17 +185,17 @@ func (c *core) tellRefusal(m *raftpb.Message) {
 		case b.PrevIndex > last.Index:
 			why = raft.WhyLogTooShort
 		}
-		c.note(raft.Note{Kind: raft.NoteAppendRefused, Why: why, Term: c.told.term,
-			Peer: c.asked.From, Index: b.PrevIndex, LogTerm: b.PrevTerm, To: last.Index})
+		c.note(raft.Note{Kind: raft.NoteAppendRefused, Why: why, Term: c.noted.term,
+			Peer: c.received.From, Index: b.PrevIndex, LogTerm: b.PrevTerm, To: last.Index})
 	}
 }
 
-// tellEntry notes the last entry of the log.
-func (c *core) tellEntry() {
+// noteEntry emits a note for the entry that was just appended to the log.
+func (c *core) noteEntry() {
 	m, i := c.log.last(), c.log.last().Index
 	n := raft.Note{From: i, To: i, Digest: m.Digest, Pos: m.Pos}
-	if c.told.role != raft.Leader {
-		n.Kind, n.Peer, n.LogTerm = raft.NoteAppended, c.told.leader, m.Term
+	if c.noted.role != raft.Leader {
+		n.Kind, n.Peer, n.LogTerm = raft.NoteAppended, c.noted.leader, m.Term
 		c.note(n)
 		return
 	}

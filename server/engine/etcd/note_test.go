@@ -8,8 +8,8 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// TestCandidatesSayWhy collects the reasons for which servers become candidates. A higher term makes
-// followers, not candidates.
+// TestCandidatesSayWhy checks the reasons reported for becoming a candidate. WhyHigherTerm must not
+// occur, because seeing a higher term makes a node a follower.
 func TestCandidatesSayWhy(t *testing.T) {
 	seen := map[raft.Reason]int{}
 	for seed := uint64(1); seed <= 20; seed++ {

@@ -14,30 +14,32 @@ import (
 	"github.com/raftarium/raftarium/raft/world"
 )
 
-// played is what came of a scenario with one engine.
+// played is the result of running a scenario with one engine.
 type played struct {
-	rests  []rest // at each caption
-	broken string // the first property that did not hold, or why the clients' answers cannot be
-	failed string // the first step that did not go as the scenario says
+	checkpoints []checkpoint // the cluster's state at each caption of the scenario
+	broken      string       // the first violated safety or linearizability check
+	failed      string       // the first scenario step that failed
 }
 
-// rest is how a cluster stands at a caption.
-type rest struct {
+// checkpoint is the cluster's state at one caption of a scenario.
+type checkpoint struct {
 	caption string
 	servers []string
-	// mixed says that members of several terms run: who hears whom first decides what comes next.
+	// mixed means that running members are in different terms, so the outcome depends on the order
+	// of messages.
 	mixed bool
 }
 
-// play plays a scenario with etcd's core, or with ours and these rules.
-func play(t testing.TB, text string, etcds bool, rules *raft.Rules) (out played) {
+// play runs a scenario with etcd's library if useEtcd is set, and otherwise with Raftarium's core
+// and the given rules.
+func play(t testing.TB, text string, useEtcd bool, rules *raft.Rules) (out played) {
 	t.Helper()
 	s, err := scenario.Parse("scenario", text)
 	if err != nil {
 		t.Fatalf("%v\n%s", err, text)
 	}
-	if s.Config.Raft.Rules = rules; etcds {
-		s.Config.Engine = with(noFault)
+	if s.Config.Raft.Rules = rules; useEtcd {
+		s.Config.Engine = withFault(noFault)
 	}
 	p, err := s.Play()
 	if err != nil {
@@ -67,7 +69,7 @@ func play(t testing.TB, text string, etcds bool, rules *raft.Rules) (out played)
 	return w.played
 }
 
-// watcher follows a run.
+// watcher tracks the cluster's state during a run.
 type watcher struct {
 	played
 	state   *trace.State
@@ -75,7 +77,8 @@ type watcher struct {
 	clients *told.Judge
 	place   int64
 	conf    raft.Configuration
-	// applied is what any incarnation had applied: etcd's applies again at its start.
+	// applied is the highest index that each node has applied, across restarts. etcd reapplies
+	// entries after a restart.
 	applied map[raft.NodeID]raft.Index
 }
 
@@ -84,7 +87,7 @@ func (w *watcher) take(ev *trace.Event) {
 	w.clients.Observe(w.place, ev)
 	switch b := ev.Body.(type) {
 	case trace.Caption:
-		w.rests = append(w.rests, w.rest(b.Text))
+		w.checkpoints = append(w.checkpoints, w.checkpoint(b.Text))
 	case trace.Violation:
 		w.broken = b.Text
 	}
@@ -99,12 +102,14 @@ func (w *watcher) take(ev *trace.Event) {
 	}
 }
 
-// rest says how the servers stand, a line each. What a log holds is not said, but whose logs are
-// equal: clients that ask again do not come in the same order.
-func (w *watcher) rest(caption string) rest {
-	r := rest{caption: caption}
+// checkpoint describes the state of each server in one line. It records which logs are equal but
+// not their content, because client retries can arrive in a different order with each engine.
+func (w *watcher) checkpoint(caption string) checkpoint {
+	r := checkpoint{caption: caption}
 	conf, led, term := w.members()
-	if led || len(w.conf.Voters) == 0 { // ours learns of it from a leader, etcd at its start
+	// Raftarium's core learns a committed configuration from the leader, while etcd restores it at
+	// startup.
+	if led || len(w.conf.Voters) == 0 {
 		w.conf = conf
 	}
 	conf = w.conf
@@ -135,7 +140,9 @@ func (w *watcher) rest(caption string) rest {
 		logs = append(logs, last)
 		line := fmt.Sprintf("%v %s, term %d, vote %v, log to %d of term %d like that of S%d", n.ID,
 			role, n.Term, vote, last.Index, last.Term, like+1)
-		if led && n.Term == term { // else etcd's followers may know of a commit, and ours not yet
+		// Without a leader, etcd's followers may have learned of a commit that Raftarium's have
+		// not.
+		if led && n.Term == term {
 			line += fmt.Sprintf(", applied %d", w.applied[n.ID])
 		}
 		r.servers = append(r.servers, line)
@@ -143,8 +150,8 @@ func (w *watcher) rest(caption string) rest {
 	return r
 }
 
-// members returns the newest configuration that somebody knows to be committed, and the highest
-// term of its members that run, and whether that has a leader.
+// members returns the latest configuration that any node knows to be committed, the highest term
+// among its running members, and whether that term has a leader.
 func (w *watcher) members() (conf raft.Configuration, led bool, term raft.Term) {
 	conf = raft.Configuration{Voters: w.state.Nodes[0].Members}
 	at := raft.Index(0)
@@ -164,15 +171,16 @@ func (w *watcher) members() (conf raft.Configuration, led bool, term raft.Term) 
 	return conf, led, term
 }
 
-// differs returns the first caption at which two clusters stand otherwise, and how; empty for none.
-// raced says that servers of several terms had met there.
+// differs describes the first caption at which the two runs differ, or returns "" if they agree.
+// raced means that members were in different terms before that, so that a difference may be
+// legitimate.
 func (p *played) differs(etcd *played) (how string, raced bool) {
-	for i := range min(len(p.rests), len(etcd.rests)) {
-		a, b := &p.rests[i], &etcd.rests[i]
+	for i := range min(len(p.checkpoints), len(etcd.checkpoints)) {
+		a, b := &p.checkpoints[i], &etcd.checkpoints[i]
 		if !slices.Equal(a.servers, b.servers) {
 			return fmt.Sprintf("%q:\nours:\n  %s\netcd:\n  %s", a.caption,
 					strings.Join(a.servers, "\n  "), strings.Join(b.servers, "\n  ")),
-				p.rests[max(i-1, 0)].mixed || a.mixed || b.mixed
+				p.checkpoints[max(i-1, 0)].mixed || a.mixed || b.mixed
 		}
 	}
 	return "", false

@@ -8,8 +8,9 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// reading is a read; index is what it may rely on, once that is known.
-type reading struct {
+// pendingRead is a linearizable read in progress. index is its read index, and is valid once known
+// is set.
+type pendingRead struct {
 	ref   raft.Ref
 	id    uint64
 	since raft.Time
@@ -17,46 +18,47 @@ type reading struct {
 	index raft.Index
 }
 
-// read asks for an index that a read may rely on.
+// read starts a linearizable read with etcd's ReadIndex.
 func (c *core) read() {
-	if c.node.BasicStatus().Lead == 0 || c.unsure() {
+	if c.node.BasicStatus().Lead == 0 || c.readsUnsafe() {
 		c.refuse(raft.WhyNoLeader)
 		return
 	}
-	c.reads = append(c.reads, reading{ref: c.cause, since: c.now, index: c.commit,
-		known: c.fault == readsAlone && c.leads()})
-	c.askIndex(&c.reads[len(c.reads)-1])
+	c.reads = append(c.reads, pendingRead{ref: c.cause, since: c.now, index: c.commit,
+		known: c.fault == localReads && c.leads()})
+	c.requestReadIndex(&c.reads[len(c.reads)-1])
 }
 
-// askIndex asks for the index of a read, by a number that was never used.
-func (c *core) askIndex(r *reading) {
+// requestReadIndex calls ReadIndex for a read, with a new unique ID.
+func (c *core) requestReadIndex(r *pendingRead) {
 	c.seq++
 	r.id = uint64(c.cfg.ID)<<48 | uint64(c.cfg.Boot)<<24 | c.seq
-	c.node.ReadIndex(digits(r.id))
+	c.node.ReadIndex(encodeID(r.id))
 }
 
-// askAgain asks a new leader about the reads that the last one has not answered.
-func (c *core) askAgain() {
+// retryReads repeats the ReadIndex requests that the previous leader did not answer.
+func (c *core) retryReads() {
 	for k := range c.reads {
-		if !c.reads[k].known && !c.unsure() { // else it is refused when it has waited too long
-			c.askIndex(&c.reads[k])
+		if !c.reads[k].known && !c.readsUnsafe() { // a read that is not retried times out
+			c.requestReadIndex(&c.reads[k])
 		}
 	}
 }
 
-// unsure reports whether the only voter leads and has committed nothing in its term. etcd then
-// answers reads at once, with a commit index that may be older than what clients were told.
-func (c *core) unsure() bool {
+// readsUnsafe reports whether this node is the leader and only voter, and has not yet committed an
+// entry in its term. In that state etcd answers ReadIndex immediately, with a commit index that may
+// be older than an acknowledged write.
+func (c *core) readsUnsafe() bool {
 	m, _ := c.log.mark(c.commit)
-	return c.leads() && len(c.conf().Voters) == 1 && m.Term != c.told.term
+	return c.leads() && len(c.conf().Voters) == 1 && m.Term != c.noted.term
 }
 
-// hearReads takes the indexes that reads may rely on.
-func (c *core) hearReads(states []etcd.ReadState) {
+// handleReadStates stores the read indexes that etcd has confirmed.
+func (c *core) handleReadStates(states []etcd.ReadState) {
 	for _, s := range states {
-		id := number(s.RequestCtx)
-		if c.told.role == raft.Leader {
-			c.proven(id)
+		id := decodeID(s.RequestCtx)
+		if c.noted.role == raft.Leader {
+			c.noteReadConfirmed(id)
 		}
 		for k := range c.reads {
 			if c.reads[k].id == id {
@@ -66,13 +68,14 @@ func (c *core) hearReads(states []etcd.ReadState) {
 	}
 }
 
-// answerReads answers the reads whose index the machine has applied.
+// answerReads completes the reads whose read index has been applied, and fails those that have
+// timed out.
 func (c *core) answerReads() {
 	have := raft.Index(c.node.BasicStatus().Applied)
 	if k := len(c.out.Apply); k > 0 {
 		have = c.out.Apply[k-1].Index
 	}
-	c.reads = slices.DeleteFunc(c.reads, func(r reading) bool {
+	c.reads = slices.DeleteFunc(c.reads, func(r pendingRead) bool {
 		switch {
 		case r.known && r.index <= have && !c.loading:
 			m, _ := c.log.mark(r.index)
@@ -86,13 +89,13 @@ func (c *core) answerReads() {
 	})
 }
 
-// roundOf returns the round of heartbeats that asks about a read, and notes where it begins. Round
-// 1 asks about none.
+// roundOf maps the ReadIndex context of a heartbeat to a round number, and emits a note when a new
+// round starts. Round 1 is used for heartbeats without a context.
 func (c *core) roundOf(read []byte) uint64 {
 	if len(read) == 0 {
 		return 1
 	}
-	id := number(read)
+	id := decodeID(read)
 	if k := slices.Index(c.rounds, id); k >= 0 {
 		return uint64(k) + 2
 	}
@@ -102,16 +105,16 @@ func (c *core) roundOf(read []byte) uint64 {
 	return round
 }
 
-// askedIn returns the read that a round asks about.
-func (c *core) askedIn(round uint64) []byte {
+// contextOf returns the ReadIndex context of a heartbeat round. It is the inverse of roundOf.
+func (c *core) contextOf(round uint64) []byte {
 	if round < 2 || round > uint64(len(c.rounds))+1 {
 		return nil
 	}
-	return digits(c.rounds[round-2])
+	return encodeID(c.rounds[round-2])
 }
 
-// proven notes that a majority has answered the round of a read.
-func (c *core) proven(id uint64) {
+// noteReadConfirmed emits a note that a quorum has acknowledged the heartbeats for a read.
+func (c *core) noteReadConfirmed(id uint64) {
 	c.note(raft.Note{Kind: raft.NoteReadConfirmed, Why: raft.WhyQuorumAnswered, Index: c.commit,
-		Round: c.roundOf(digits(id))})
+		Round: c.roundOf(encodeID(id))})
 }

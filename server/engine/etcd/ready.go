@@ -7,12 +7,12 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// settle carries out what the node asks for until it asks for nothing.
-func (c *core) settle() {
+// processReady handles the etcd node's Ready structs until it has no more work.
+func (c *core) processReady() {
 	for again := true; again; again = c.node.HasReady() {
 		if c.node.HasReady() {
 			ready := c.node.Ready()
-			c.tellStanding()
+			c.noteRole()
 			for _, m := range ready.Messages {
 				switch m.To {
 				case etcd.LocalAppendThread:
@@ -21,12 +21,13 @@ func (c *core) settle() {
 					c.applies = append(c.applies, m)
 				}
 			}
-			c.tellCommit()
-			c.hearReads(ready.ReadStates)
+			c.noteCommit()
+			c.handleReadStates(ready.ReadStates)
 			for _, m := range ready.Messages {
 				switch {
 				case m.To == etcd.LocalAppendThread, m.To == etcd.LocalApplyThread:
-				case m.Type == raftpb.MsgVote: // ours asks when its own vote is saved
+				// like Raftarium's core, request votes only after persisting the own vote
+				case m.Type == raftpb.MsgVote:
 					c.sendSaved(m)
 				default:
 					c.send(m)
@@ -37,7 +38,7 @@ func (c *core) settle() {
 	}
 }
 
-// save returns the write of this step, beginning it if need be.
+// save returns the current step's raft.Write, and creates it on first use.
 func (c *core) save() *raft.Write {
 	w := &c.out.Save
 	if w.ID == 0 {
@@ -47,19 +48,20 @@ func (c *core) save() *raft.Write {
 	return w
 }
 
-// append takes what the node wants to be saved. Its answers wait for that.
+// append adds a MsgStorageAppend to the current step's write. The message's responses are sent once
+// the write is durable.
 func (c *core) append(m raftpb.Message) {
 	w := c.save()
 	if m.Term != 0 {
-		w.HardState, c.hard = true, raft.Index(m.Commit)
+		w.HardState, c.hardCommit = true, raft.Index(m.Commit)
 	}
 	if m.Snapshot != nil {
-		c.replace(w)
+		c.installSnapshot(w)
 	} else if len(m.Entries) > 0 {
 		c.extend(m.Entries)
 	}
 	for i := range m.Responses {
-		c.tellRefusal(&m.Responses[i])
+		c.noteRejection(&m.Responses[i])
 	}
 	now, later := c.fault.split(m.Responses)
 	m.Responses = later
@@ -69,41 +71,42 @@ func (c *core) append(m raftpb.Message) {
 	}
 }
 
-// extend takes entries into the log, cutting what they replace.
+// extend appends entries to the log, after truncating any entries that they overwrite.
 func (c *core) extend(entries []raftpb.Entry) {
 	from, last := raft.Index(entries[0].Index), c.log.last().Index
 	if from <= last {
 		m, _ := c.log.mark(from - 1)
 		old, _ := c.log.mark(from)
 		c.log.cut(from)
-		c.note(raft.Note{Kind: raft.NoteTruncated, Why: raft.WhyLogConflict, Peer: c.told.leader,
+		c.note(raft.Note{Kind: raft.NoteTruncated, Why: raft.WhyLogConflict, Peer: c.noted.leader,
 			LogTerm: old.Term, From: from, To: last, Digest: m.Digest, Pos: m.Pos})
-		c.cutFrom = least(c.cutFrom, from)
+		c.cutFrom = minNonzero(c.cutFrom, from)
 	}
-	c.newFrom = least(c.newFrom, from)
+	c.newFrom = minNonzero(c.newFrom, from)
 	for i := range entries {
-		c.log.add(c.ourEntry(&entries[i]))
-		c.tellEntry()
+		c.log.add(c.fromEtcdEntry(&entries[i]))
+		c.noteEntry()
 	}
 }
 
-// least returns the lower index; 0 is none.
-func least(a, b raft.Index) raft.Index {
+// minNonzero returns the lower of two indexes, ignoring an index that is 0.
+func minNonzero(a, b raft.Index) raft.Index {
 	if a == 0 || b == 0 {
 		return max(a, b)
 	}
 	return min(a, b)
 }
 
-// ourEntry returns an entry of etcd as we have it. On a leader a configuration entry holds what
-// etcd proposes, elsewhere what a leader has sent.
-func (c *core) ourEntry(p *raftpb.Entry) raft.Entry {
+// fromEtcdEntry converts an etcd entry to a raft.Entry. On the leader, a configuration entry
+// contains etcd's ConfChangeV2 and is converted to a full configuration. On followers it is already
+// in that form.
+func (c *core) fromEtcdEntry(p *raftpb.Entry) raft.Entry {
 	e := raft.Entry{Index: raft.Index(p.Index), Term: raft.Term(p.Term), Data: p.Data}
 	switch {
-	case p.Type == raftpb.EntryConfChangeV2 && c.told.role == raft.Leader:
+	case p.Type == raftpb.EntryConfChangeV2 && c.noted.role == raft.Leader:
 		var cc raftpb.ConfChangeV2
 		c.must(cc.Unmarshal(p.Data))
-		next, err := after(c.conf(), cc)
+		next, err := configAfter(c.conf(), cc)
 		c.must(err)
 		e.Kind, e.Data = raft.EntryConfig, []byte(next.Pack())
 	case p.Type == raftpb.EntryConfChangeV2:
@@ -114,14 +117,14 @@ func (c *core) ourEntry(p *raftpb.Entry) raft.Entry {
 	return e
 }
 
-// finishWrite fills in what a write says about the whole step.
+// finishWrite completes the step's write with the final term, vote, commit index and entries.
 func (c *core) finishWrite() {
 	w := &c.out.Save
 	if w.ID == 0 {
 		return
 	}
 	st := c.node.BasicStatus()
-	w.Term, w.Vote, w.Commit = raft.Term(st.Term), raft.NodeID(st.Vote), c.hard
+	w.Term, w.Vote, w.Commit = raft.Term(st.Term), raft.NodeID(st.Vote), c.hardCommit
 	if c.fault == forgetsCommits {
 		w.Commit = 0
 	}
@@ -131,16 +134,17 @@ func (c *core) finishWrite() {
 	if w.TruncateFrom = c.cutFrom; c.fault == keepsTails {
 		w.TruncateFrom = 0
 	}
-	if from := least(c.newFrom, c.cutFrom); from != 0 {
+	if from := minNonzero(c.newFrom, c.cutFrom); from != 0 {
 		w.Entries = c.log.from(max(from, c.log.base.Index+1))
 	}
 }
 
-// isSaved tells the node what is durable now, and sends what waited for it.
-func (c *core) isSaved(id raft.WriteID) {
+// handleSaved copies the writes that are now durable to etcd's Storage, and delivers the responses
+// that waited for them.
+func (c *core) handleSaved(id raft.WriteID) {
 	c.durable = id
 	for len(c.unsaved) > 0 && c.unsaved[0].write <= id {
-		m := c.unsaved[0].asked
+		m := c.unsaved[0].msg
 		c.unsaved = c.unsaved[1:]
 		if m.Snapshot != nil {
 			c.must(c.disk.ApplySnapshot(*m.Snapshot))
@@ -164,7 +168,7 @@ func (c *core) isSaved(id raft.WriteID) {
 func (c *core) respond(responses []raftpb.Message) {
 	for _, r := range responses {
 		if raft.NodeID(r.To) == c.cfg.ID {
-			c.tellVote(&r)
+			c.noteVote(&r)
 			c.must(c.node.Step(r))
 		} else {
 			c.send(r)
@@ -172,7 +176,8 @@ func (c *core) respond(responses []raftpb.Message) {
 	}
 }
 
-// apply hands out what is committed, unless a snapshot has to be loaded before.
+// apply passes committed entries to the state machine. It holds them back while a snapshot is being
+// loaded.
 func (c *core) apply() {
 	for len(c.applies) > 0 && !c.loading {
 		m := c.applies[0]
@@ -188,8 +193,9 @@ func (c *core) apply() {
 	}
 }
 
-// isApplied tells the node what the machine has applied.
-func (c *core) isApplied(i raft.Index) {
+// handleApplied notifies the etcd node that the state machine has applied the entries up to index
+// i.
+func (c *core) handleApplied(i raft.Index) {
 	for len(c.applying) > 0 {
 		m := c.applying[0]
 		if raft.Index(m.Entries[len(m.Entries)-1].Index) > i {
@@ -198,5 +204,5 @@ func (c *core) isApplied(i raft.Index) {
 		c.applying = c.applying[1:]
 		c.respond(m.Responses)
 	}
-	c.changeLater()
+	c.resumeChange()
 }

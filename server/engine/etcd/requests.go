@@ -10,32 +10,33 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// requests is what somebody has asked of a core and waits for. etcd answers nothing by itself: it
-// drops what it cannot do, and its host has to notice.
+// requests tracks the client requests that are in progress. etcd's library sends no responses and
+// silently drops requests that it cannot complete, so core has to detect the outcomes itself.
 type requests struct {
-	waiting []waiting
-	reads   []reading
-	seq     uint64   // of the newest read
-	rounds  []uint64 // the reads that heartbeats have asked about; the first two rounds ask nothing
-	handing handing
-	later   later
-	sent    []sentSnapshot
+	proposals    []proposal
+	reads        []pendingRead
+	seq          uint64   // the sequence number of the latest read
+	rounds       []uint64 // the read ID of each heartbeat round, starting at round 2
+	transferring pendingTransfer
+	deferred     deferredChange
+	sent         []sentSnapshot
 }
 
-// waiting is a command or a change in the log.
-type waiting struct {
+// proposal is a command or membership change that is in the log and waits to be applied.
+type proposal struct {
 	ref   raft.Ref
 	index raft.Index
 }
 
-// later is a change that waits until its newcomers learn.
-type later struct {
+// deferredChange is a membership change that waits until its new members have been added as
+// learners.
+type deferredChange struct {
 	ref    raft.Ref
 	change raft.Change
 }
 
-// handing is a transfer of leadership under way; to is 0 for none.
-type handing struct {
+// pendingTransfer is a leader transfer in progress. to is 0 if there is none.
+type pendingTransfer struct {
 	ref raft.Ref
 	to  raft.NodeID
 }
@@ -51,7 +52,7 @@ func (c *core) answer(a raft.Answer) {
 	}
 }
 
-// refuseStopped answers what is asked of a core that has stopped.
+// refuseStopped rejects a client request that arrives after the core has stopped.
 func (c *core) refuseStopped(in *raft.Input) {
 	switch in.Kind {
 	case raft.InputPropose, raft.InputRead, raft.InputTransfer, raft.InputChange:
@@ -59,17 +60,18 @@ func (c *core) refuseStopped(in *raft.Input) {
 	}
 }
 
-// propose puts a command into the log.
+// propose proposes a command, unless too many proposals are pending.
 func (c *core) propose(data []byte) {
-	if len(c.waiting) >= c.cfg.MaxPending {
+	if len(c.proposals) >= c.cfg.MaxPending {
 		c.refuse(raft.WhyTooMany)
 		return
 	}
-	c.place(c.node.Propose(data))
+	c.trackProposal(c.node.Propose(data))
 }
 
-// place waits for the entry that the node has just made of a request, if it has.
-func (c *core) place(err error) {
+// trackProposal handles the result err of proposing an entry. It either rejects the request, or
+// registers it to be answered when the entry is applied.
+func (c *core) trackProposal(err error) {
 	switch {
 	case errors.Is(err, etcd.ErrProposalDropped) && c.leads():
 		c.refuse(raft.WhyTransferring)
@@ -77,86 +79,86 @@ func (c *core) place(err error) {
 		c.refuse(raft.WhyNotLeader)
 	default:
 		c.must(err)
-		c.waiting = append(c.waiting, waiting{c.cause, c.log.last().Index + 1})
+		c.proposals = append(c.proposals, proposal{c.cause, c.log.last().Index + 1})
 	}
 }
 
-// change takes the wish for another configuration where raft.Node takes it: while none is under
-// way, and when an entry of the leader's term is committed. etcd may take it earlier, and refuses
-// by an empty entry.
+// change proposes a membership change under the same conditions as raft.Node: no other change is in
+// progress, and the leader has committed an entry in its term. etcd alone would accept a change
+// earlier, and would reject one only by appending an empty entry.
 func (c *core) change(ch *raft.Change) {
-	want, err := after(c.conf(), wish(ch))
+	want, err := configAfter(c.conf(), toConfChange(ch))
 	m, _ := c.log.mark(c.commit)
 	pending := slices.ContainsFunc(c.log.from(c.confs[len(c.confs)-1].index+1),
 		func(e raft.Entry) bool { return e.Kind == raft.EntryConfig })
 	switch {
 	case !c.leads():
 		c.refuse(raft.WhyNotLeader)
-	case c.conf().Joint() || pending || c.later.ref != 0:
+	case c.conf().Joint() || pending || c.deferred.ref != 0:
 		c.refuse(raft.WhyChanging)
-	case m.Term != c.told.term:
+	case m.Term != c.noted.term:
 		c.refuse(raft.WhyOwnTermFirst)
 	case err != nil:
 		c.refuse(raft.WhyNoVoters)
 	case (&raft.Configuration{Voters: want.Voters, Learners: want.Learners}).Pack() ==
-		c.conf().Pack(): // it is so already
+		c.conf().Pack(): // the change has no effect
 		c.answer(raft.Answer{Ref: c.cause, Outcome: raft.OutcomeOK})
 	default:
-		// As in raft.Node a newcomer learns before it votes.
+		// As in raft.Node, a new member joins as a learner before it becomes a voter.
 		if learn := slices.DeleteFunc(slices.Clone(ch.Vote), c.conf().Member); len(learn) > 0 {
-			if err := c.node.ProposeConfChange(wish(&raft.Change{Learn: learn})); err != nil {
+			if c.node.ProposeConfChange(toConfChange(&raft.Change{Learn: learn})) != nil {
 				c.refuse(raft.WhyTransferring)
 				return
 			}
-			c.later = later{c.cause, *ch}
+			c.deferred = deferredChange{c.cause, *ch}
 			return
 		}
-		c.place(c.node.ProposeConfChange(wish(ch)))
+		c.trackProposal(c.node.ProposeConfChange(toConfChange(ch)))
 	}
 }
 
-// changeLater goes on with a change whose newcomers learn by now.
-func (c *core) changeLater() {
-	if l := c.later; l.ref != 0 && c.leads() {
-		c.later, c.cause = later{}, l.ref
+// resumeChange continues a deferred membership change after its new members have become learners.
+func (c *core) resumeChange() {
+	if l := c.deferred; l.ref != 0 && c.leads() {
+		c.deferred, c.cause = deferredChange{}, l.ref
 		c.change(&l.change)
 	}
 }
 
-// committed answers for an entry that is being applied.
+// committed answers the request, if any, that proposed the entry being applied.
 func (c *core) committed(e *raft.Entry) {
-	k := slices.IndexFunc(c.waiting, func(w waiting) bool { return w.index == e.Index })
+	k := slices.IndexFunc(c.proposals, func(w proposal) bool { return w.index == e.Index })
 	if k < 0 {
 		return
 	}
-	c.answer(raft.Answer{Ref: c.waiting[k].ref, Outcome: raft.OutcomeOK, Index: e.Index,
+	c.answer(raft.Answer{Ref: c.proposals[k].ref, Outcome: raft.OutcomeOK, Index: e.Index,
 		Term: e.Term})
-	c.waiting = slices.Delete(c.waiting, k, k+1)
+	c.proposals = slices.Delete(c.proposals, k, k+1)
 }
 
-// dropRequests answers all that this server cannot do any more.
+// dropRequests fails all pending requests, because this node has stopped or lost its leadership.
 func (c *core) dropRequests(why raft.Reason) {
-	for _, w := range c.waiting {
+	for _, w := range c.proposals {
 		c.answer(raft.Answer{Ref: w.ref, Outcome: raft.OutcomeUnknown, Why: why})
 	}
 	for _, r := range c.reads {
 		c.answer(raft.Answer{Ref: r.ref, Outcome: raft.OutcomeRefused, Why: why})
 	}
-	c.answer(raft.Answer{Ref: c.later.ref, Outcome: raft.OutcomeUnknown, Why: why})
-	c.waiting, c.reads, c.sent, c.later = nil, nil, nil, later{}
+	c.answer(raft.Answer{Ref: c.deferred.ref, Outcome: raft.OutcomeUnknown, Why: why})
+	c.proposals, c.reads, c.sent, c.deferred = nil, nil, nil, deferredChange{}
 }
 
-// transfer takes the wish that another server leads.
+// transfer handles a request to transfer the leadership. If to is 0, it chooses the target itself.
 func (c *core) transfer(to raft.NodeID) {
 	if to == 0 {
-		to = c.best(c.conf())
+		to = c.transferTarget(c.conf())
 	}
 	switch {
 	case !c.leads():
 		c.refuse(raft.WhyNotLeader)
 	case to == c.cfg.ID:
 		c.answer(raft.Answer{Ref: c.cause, Outcome: raft.OutcomeOK})
-	case c.handing.to != 0:
+	case c.transferring.to != 0:
 		c.refuse(raft.WhyTransferring)
 	case !c.conf().Voter(to):
 		c.refuse(raft.WhyNotVoter)
@@ -169,22 +171,23 @@ func (c *core) transferTo(to raft.NodeID) {
 	if to == 0 || to == c.cfg.ID {
 		return
 	}
-	c.handing = handing{c.cause, to}
+	c.transferring = pendingTransfer{c.cause, to}
 	c.note(raft.Note{Kind: raft.NoteTransferBegun, Why: raft.WhyAsked, Peer: to,
 		Index: c.log.last().Index})
 	c.node.TransferLeader(uint64(to))
 }
 
 func (c *core) endTransfer(o raft.Outcome, why raft.Reason) {
-	if c.handing.to != 0 {
-		c.answer(raft.Answer{Ref: c.handing.ref, Outcome: o, Why: why})
-		c.note(raft.Note{Kind: raft.NoteTransferEnded, Why: why, Peer: c.handing.to})
-		c.handing = handing{}
+	if c.transferring.to != 0 {
+		c.answer(raft.Answer{Ref: c.transferring.ref, Outcome: o, Why: why})
+		c.note(raft.Note{Kind: raft.NoteTransferEnded, Why: why, Peer: c.transferring.to})
+		c.transferring = pendingTransfer{}
 	}
 }
 
-// best returns the voter that has most of the log and was heard of lately; this server if none was.
-func (c *core) best(conf *raft.Configuration) raft.NodeID {
+// transferTarget returns the recently active voter with the highest match index, or this node's own
+// ID if there is none.
+func (c *core) transferTarget(conf *raft.Configuration) raft.NodeID {
 	best, match := c.cfg.ID, uint64(0)
 	for _, id := range conf.Voters {
 		p := c.node.Status().Progress[uint64(id)]
@@ -195,9 +198,9 @@ func (c *core) best(conf *raft.Configuration) raft.NodeID {
 	return best
 }
 
-// requestTimers ends what has waited too long.
+// requestTimers handles the timeouts of leader transfers and snapshot transfers.
 func (c *core) requestTimers() {
-	if c.handing.to != 0 && c.leads() && c.node.BasicStatus().LeadTransferee == 0 {
+	if c.transferring.to != 0 && c.leads() && c.node.BasicStatus().LeadTransferee == 0 {
 		c.endTransfer(raft.OutcomeRefused, raft.WhyTimeout)
 	}
 	c.sent = slices.DeleteFunc(c.sent, func(s sentSnapshot) bool {
@@ -209,8 +212,8 @@ func (c *core) requestTimers() {
 	})
 }
 
-// nextRequest returns when the first read has waited too long.
-func (c *core) nextRequest() raft.Time {
+// nextReadDeadline returns the time at which the oldest pending read times out.
+func (c *core) nextReadDeadline() raft.Time {
 	if len(c.reads) == 0 {
 		return 1 << 62
 	}

@@ -9,8 +9,9 @@ import (
 	"github.com/raftarium/raftarium/raft/scenario"
 )
 
-// notTheirs are the scenarios of the library that go otherwise with etcd's core, and why.
-var notTheirs = map[string]string{
+// knownDifferences maps each built-in scenario that behaves differently with etcd's library to the
+// reason.
+var knownDifferences = map[string]string{
 	"all-restart": "etcd saves the commit index",
 	"broken-link": "with check-quorum etcd refuses its vote while it hears a leader",
 	"damaged":     "etcd does not know that its disk may have lost something",
@@ -24,7 +25,8 @@ var notTheirs = map[string]string{
 	"slow-disks-cured": "etcd's timeouts do not adapt",
 }
 
-// The scenarios of the library go with etcd's core as they say, but for a few.
+// TestLibrary checks that the built-in scenarios also pass with etcd's library, except for
+// knownDifferences.
 func TestLibrary(t *testing.T) {
 	for _, name := range scenario.Names() {
 		text, err := scenario.Source(name)
@@ -35,13 +37,13 @@ func TestLibrary(t *testing.T) {
 			continue
 		}
 		p := play(t, text, true, nil)
-		if failed := p.failed + p.broken; (failed == "") != (notTheirs[name] == "") {
-			t.Errorf("%s: %q, and it is said to differ because %q", name, failed, notTheirs[name])
+		if failed := p.failed + p.broken; (failed == "") != (knownDifferences[name] == "") {
+			t.Errorf("%s: %q, and it is said to differ because %q", name, failed, knownDifferences[name])
 		}
 	}
 }
 
-// ownScenarios returns those of this package by name.
+// ownScenarios returns the scenarios in testdata by name.
 func ownScenarios(t *testing.T) map[string]string {
 	files, err := filepath.Glob("testdata/*.txt")
 	if err != nil || len(files) == 0 {
@@ -58,8 +60,8 @@ func ownScenarios(t *testing.T) map[string]string {
 	return texts
 }
 
-// The scenarios of this package go as they say with both engines, which stand alike at each
-// caption.
+// TestScenarios checks that the scenarios in testdata pass with both engines, and that both are in
+// the same state at each caption.
 func TestScenarios(t *testing.T) {
 	for name, text := range ownScenarios(t) {
 		ours, etcd := play(t, text, false, nil), play(t, text, true, nil)

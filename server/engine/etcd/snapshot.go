@@ -8,7 +8,7 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// snapshotted drops the log that a snapshot of the server's own machine stands for.
+// snapshotted registers a snapshot of this node's state machine with etcd, and compacts the log.
 func (c *core) snapshotted(s raft.SnapshotRef) {
 	if s.Index <= c.snapshot.Index || c.loading {
 		return
@@ -36,8 +36,8 @@ func (c *core) snapshotted(s raft.SnapshotRef) {
 		Pos: m.Pos})
 }
 
-// replace begins the log anew with a snapshot of the leader.
-func (c *core) replace(w *raft.Write) {
+// installSnapshot replaces the log with a snapshot received from the leader.
+func (c *core) installSnapshot(w *raft.Write) {
 	a := c.arriving
 	s := a.Snapshot
 	w.Chunk = &raft.Chunk{ChunkRef: raft.ChunkRef{Snapshot: s, Size: s.Size, To: c.cfg.ID},
@@ -49,7 +49,7 @@ func (c *core) replace(w *raft.Write) {
 	c.snapshot, c.install, c.loading, c.commit = s, w.ID, true, s.Index
 	c.applies = nil
 	c.note(raft.Note{Kind: raft.NoteSnapshotInstalled, Why: raft.WhySnapshotResets,
-		Peer: c.told.leader, Index: s.Index, LogTerm: s.Term, Digest: s.Digest, Pos: s.Pos,
+		Peer: c.noted.leader, Index: s.Index, LogTerm: s.Term, Digest: s.Digest, Pos: s.Pos,
 		Size: s.Size})
 	c.note(raft.Note{Kind: raft.NoteCommitAdvanced, Why: raft.WhySnapshotHolds, Index: s.Index,
 		LogTerm: s.Term})
@@ -59,15 +59,15 @@ func (c *core) replace(w *raft.Write) {
 	c.useConf(s.Index, conf)
 }
 
-// sentSnapshot waits for its receiver's answer. etcd sends nothing more until its host reports what
-// became of the snapshot.
+// sentSnapshot is a snapshot that the follower has not acknowledged yet. etcd pauses replication to
+// that follower until ReportSnapshot is called.
 type sentSnapshot struct {
 	to    raft.NodeID
 	index raft.Index
 	until raft.Time
 }
 
-// sendSnapshot sends a snapshot that was read from the disk.
+// sendSnapshot sends a snapshot to a follower after the host has read it from disk.
 func (c *core) sendSnapshot(p *raft.Chunk) {
 	if !c.leads() {
 		return
@@ -78,12 +78,13 @@ func (c *core) sendSnapshot(p *raft.Chunk) {
 	}
 	c.sent = append(c.sent, sentSnapshot{p.To, p.Snapshot.Index, c.now + 2*c.cfg.ElectionMax})
 	c.out.Send = append(c.out.Send, raft.Message{Group: c.cfg.Group, From: c.cfg.ID,
-		FromBoot: c.cfg.Boot, To: p.To, Term: c.told.term, Cause: c.cause,
+		FromBoot: c.cfg.Boot, To: p.To, Term: c.noted.term, Cause: c.cause,
 		Body: &raft.InstallSnapshot{Snapshot: p.Snapshot, Data: p.Data, Done: true}})
 }
 
-// arrived takes the word of a follower that it has saved its log up to an index.
-func (c *core) arrived(id raft.NodeID, i raft.Index) {
+// snapshotAcked reports a sent snapshot to etcd as delivered once the follower has acknowledged an
+// index that covers it.
+func (c *core) snapshotAcked(id raft.NodeID, i raft.Index) {
 	c.sent = slices.DeleteFunc(c.sent, func(s sentSnapshot) bool {
 		if s.to != id || i < s.index {
 			return false

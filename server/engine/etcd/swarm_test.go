@@ -17,34 +17,35 @@ var (
 	seeds     = flag.Uint64("seeds", 0, "how many seeds; 0 for a few")
 )
 
-// with returns a constructor of the cores of one cluster, which have a fault.
-func with(f fault) func(raft.Config, raft.Image) (host.Engine, error) {
+// withFault returns an engine constructor that injects the fault f.
+func withFault(f fault) func(raft.Config, raft.Image) (host.Engine, error) {
 	return func(cfg raft.Config, im raft.Image) (host.Engine, error) {
 		return newCore(cfg, im, f)
 	}
 }
 
-// swarmOf returns what a seed of the swarm draws, without what etcd's core does not have: leases by
-// our clocks, preferred leaders, bodies that are on the disk alone, and servers that go on after
-// their disk has lost something. Reach 5 would add disks and links that need adaptive timeouts.
+// swarmOf returns the random simulation settings for a seed, without the features that etcd's
+// library lacks: clock-based leases, preferred leaders, entry bodies stored only on disk, and
+// recovery from data loss. It stays below swarm reach 5, which adds disks and links that need
+// adaptive timeouts.
 func swarmOf(seed uint64, f fault) sim.Config {
 	cfg := sim.SwarmWithin(4, seed, 10*raft.Second)
-	cfg.Engine = with(f)
+	cfg.Engine = withFault(f)
 	cfg.Raft.LeaseReads, cfg.Raft.Preferred, cfg.Raft.KeepBytes = false, nil, 0
 	cfg.Nemesis.Damage, cfg.Nemesis.Exchange, cfg.Unsure = 0, 0, false
 	return cfg
 }
 
-// lived is what came of a seed.
-type lived struct {
+// seedResult is the result of simulating one seed.
+type seedResult struct {
 	swarm.Result
-	changed bool // somebody went by other members than at the beginning
+	changed bool // whether any node used a configuration other than the initial one
 }
 
-// live lets a seed live, and judges the answers of its clients as well.
-func live(t *testing.T, seed uint64, f fault, blind string) lived {
+// runSeed simulates one seed, and also checks the clients' history for linearizability.
+func runSeed(t *testing.T, seed uint64, f fault, blind string) seedResult {
 	t.Helper()
-	clients, l, place := told.NewJudge(false), lived{}, int64(0)
+	clients, l, place := told.NewJudge(false), seedResult{}, int64(0)
 	var err error
 	l.Result, err = swarm.RunWith(swarmOf(seed, f), swarm.Options{Blind: blind,
 		Observe: func(ev *trace.Event) {
@@ -62,17 +63,17 @@ func live(t *testing.T, seed uint64, f fault, blind string) lived {
 	return l
 }
 
-// TestSwarm lets clusters of etcd's core live through the accidents of the swarm. No check may find
-// anything. Afterwards they must serve again, but for those whose members were changed: there a
-// server that is behind goes by the members that it knows, and etcd may elect no leader any more
-// (etcd-io/etcd issue 12359).
+// TestSwarm runs etcd clusters under random faults. No safety check may fail. Afterwards each
+// cluster must become available again, unless its membership was changed: a lagging member then
+// uses an outdated configuration, and etcd may be unable to elect a leader (etcd-io/etcd issue
+// 12359).
 func TestSwarm(t *testing.T) {
 	count, stuck := uint64(300), uint64(0)
 	if *seeds > 0 {
 		count = *seeds
 	}
 	for seed := *firstSeed; seed < *firstSeed+count; seed++ {
-		r := live(t, seed, noFault, "")
+		r := runSeed(t, seed, noFault, "")
 		if r.changed && r.Verdict == swarm.NotAlive {
 			stuck++
 			t.Logf("seed %d: %s: %s", seed, r.Check, r.Text)
@@ -86,25 +87,25 @@ func TestSwarm(t *testing.T) {
 	}
 }
 
-// TestFaultsAreFound shows that the checks judge etcd's core as well: they find a host that does
-// not do what etcd relies on.
+// TestFaultsAreFound verifies that the safety checks work with etcd's library: they must detect
+// each injected fault.
 func TestFaultsAreFound(t *testing.T) {
 	for _, c := range []struct {
 		name  string
 		fault fault
 		blind string
 	}{
-		{"a vote leaves before it is saved", hastyVotes, ""},
-		{"an acknowledgement leaves before its entries are saved", hastyAcks, ""},
+		{"a vote leaves before it is saved", earlyVotes, ""},
+		{"an acknowledgement leaves before its entries are saved", earlyAcks, ""},
 		{"a vote is not saved", forgetsVotes, ""},
 		{"the commit index is not saved", forgetsCommits, ""},
 		{"entries that a leader replaces stay on the disk", keepsTails, ""},
-		{"a leader answers reads without asking anybody", readsAlone, ""},
-		{"the same, by what the clients were told", readsAlone, "readsProven"},
+		{"a leader answers reads without asking anybody", localReads, ""},
+		{"the same, by what the clients were told", localReads, "readsProven"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			for seed := uint64(1); seed <= 400; seed++ {
-				if r := live(t, seed, c.fault, c.blind); r.Verdict == swarm.Unsafe {
+				if r := runSeed(t, seed, c.fault, c.blind); r.Verdict == swarm.Unsafe {
 					t.Logf("seed %d: %s: %s", seed, r.Check, r.Text)
 					return
 				}
@@ -114,10 +115,10 @@ func TestFaultsAreFound(t *testing.T) {
 	}
 }
 
-// TestSameSeedSameRun holds that nothing but the seed decides what etcd's core does here.
+// TestSameSeedSameRun checks that a simulation with etcd's library is deterministic.
 func TestSameSeedSameRun(t *testing.T) {
 	for seed := uint64(1); seed <= 10; seed++ {
-		a, b := live(t, seed, noFault, ""), live(t, seed, noFault, "")
+		a, b := runSeed(t, seed, noFault, ""), runSeed(t, seed, noFault, "")
 		if a != b {
 			t.Errorf("seed %d: first %+v\nthen %+v", seed, a, b)
 		}
