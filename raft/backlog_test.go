@@ -6,8 +6,8 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// After a start the machine gets a long log in parts, in order, and the node asks to be woken at once
-// as long as there are more.
+// After a restart, a long log is applied in order and in batches of MaxApply. The node asks for an
+// immediate wake-up while entries remain.
 func TestALongLogIsAppliedInParts(t *testing.T) {
 	const most = 7
 	r := newRig(t, 1, func(c *raft.Config) { c.MaxApply = most })
@@ -39,7 +39,7 @@ func TestALongLogIsAppliedInParts(t *testing.T) {
 			in = append(in, raft.Applied(0, applied))
 		}
 	}
-	if applied != last+1 { // with the first entry of the new term
+	if applied != last+1 { // +1 for the no-op of the new term
 		t.Errorf("%d of %d entries were applied", applied, last+1)
 	}
 }

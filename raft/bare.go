@@ -2,19 +2,21 @@ package raft
 
 import "slices"
 
-// mostBare is how many entries a bare run has at most. It is given back as a whole.
+// maxBareRun is the maximum number of entries in a bareRun. The limit exists because the memory of
+// a run can only be freed as a whole.
 const mostBare = 1 << 14
 
-// bareRun is what a run has in place of its entries when it has no bodies. A long log consists
-// mostly of such runs, and an entry takes 16 bytes in them. It is never written again.
+// bareRun stores consecutive log entries compactly, without their bodies, which are on disk only
+// (see memory.go). It needs 16 bytes per entry, including the digest. A long log consists mostly of
+// such runs. A bareRun is immutable once it is complete.
 type bareRun struct {
-	term Term // of all entries
+	term Term // shared by all entries, as is kind
 	kind EntryKind
-	pos  uint64   // where the first body begins
-	ends []uint64 // where each body ends
+	pos  uint64   // byte position in the log at which the first body starts
+	ends []uint64 // byte position at which each body ends
 }
 
-// entry returns entry i of the log, which is number k of the run.
+// entry returns the entry at offset k of the run. i is its log index.
 func (b *bareRun) entry(i, k Index) Entry {
 	pos := b.pos
 	if k > 0 {
@@ -23,7 +25,7 @@ func (b *bareRun) entry(i, k Index) Entry {
 	return Entry{Index: i, Term: b.term, Kind: b.kind, Pos: pos, Away: uint32(b.ends[k] - pos)}
 }
 
-// part returns the entries from number from up to, and without, number to.
+// part returns the entries at the offsets [from, to) as a new run.
 func (b *bareRun) part(from, to Index) *bareRun {
 	c := *b
 	if from > 0 {
@@ -33,10 +35,11 @@ func (b *bareRun) part(from, to Index) *bareRun {
 	return &c
 }
 
-// bareRuns are made of entries that follow each other.
+// bareRuns builds a list of runs from consecutive entries.
 type bareRuns []run
 
-// add adds an entry without its body. A configuration, which keeps it, gets a run of its own.
+// add appends an entry and drops its body. A configuration entry must keep its body, so it is
+// stored in an ordinary run of its own.
 func (b *bareRuns) add(e Entry, d Digest) {
 	if e.Kind == EntryConfig {
 		*b = append(*b, run{first: e.Index, entries: []Entry{e}, digests: []Digest{d}})
@@ -52,13 +55,14 @@ func (b *bareRuns) add(e Entry, d Digest) {
 	r.bare.ends = append(r.bare.ends, e.Pos+uint64(e.Size()))
 }
 
-// takes reports whether a run that is being made may have another entry.
+// canAppend reports whether e can be added to r: r must be a bareRun with the same term and kind as
+// e, and must not be full.
 func (r *run) takes(e *Entry) bool {
 	return r.bare != nil && r.bare.term == e.Term && r.bare.kind == e.Kind &&
 		len(r.digests) < mostBare
 }
 
-// done returns the runs, without spare capacity.
+// done returns the finished runs, with the spare capacity of their slices removed.
 func (b bareRuns) done() []run {
 	for i := range b {
 		if r := &b[i]; r.bare != nil {

@@ -1,22 +1,25 @@
 package raft
 
-// A server that starts on an empty store or an old copy uses the configuration that it finds there.
-// If the membership has changed since, the servers of that obsolete configuration could elect one
-// of themselves and start a second cluster beside the first. The current members connect to the
-// server soon after it starts, so with Config.Caution it does not campaign for that long. If a
-// server that its configuration does not list sends it a message, it does not campaign at all until
-// it has heard from a leader. After that, mustListen keeps it from campaigning with a log that is
-// behind the leader's. A cautious server votes and follows as usual.
+// Caution (Config.Caution). A server that starts with an empty store or an old copy of its store
+// uses the membership that it finds there. If the membership has changed since, the servers of that
+// obsolete configuration could elect a leader among themselves, which would be a split brain.
+//
+// The current members connect to the server soon after it starts, so it waits for Config.Caution
+// before it campaigns. If it receives a message from a server that its configuration does not list,
+// it does not campaign at all until it has heard from a leader. After that, mustListen prevents it
+// from campaigning with a log that is less up to date than the leader's. In the meantime the server
+// votes and follows as usual.
 
-// caution is the state of a server that started with Image.Forgot.
+// caution holds the conditions under which a server that may have lost its whole store
+// (Image.Forgot) delays its campaign.
 type caution struct {
-	until    Time   // it does not campaign before this time
-	watching bool   // it has not heard from a leader since it started
-	unlisted NodeID // the first sender that its configuration does not list; 0 for none
+	until    Time   // the server does not campaign before this time
+	watching bool   // the server has not heard from a leader since it started
+	unlisted NodeID // the first sender that the configuration does not list; 0 for none
 }
 
-// beginCaution starts the waiting period. A server that is joining needs none, because it does not
-// campaign until its log lists it.
+// beginCaution starts the period in which the server does not campaign. A joining server needs no
+// such period, because it does not campaign until its log lists it as a member.
 func (n *Node) beginCaution() {
 	if n.cfg.Caution == 0 || !n.forgot || !n.conf().Member(n.cfg.ID) {
 		return
@@ -25,9 +28,10 @@ func (n *Node) beginCaution() {
 	n.note(Note{Kind: NoteCautious, Left: n.cfg.Caution})
 }
 
-// watchSender records a message that shows that the configuration is obsolete. A candidate whose
-// log is not ahead of this one shows nothing of the kind: it is a removed server that still runs,
-// and waiting because of it could leave the cluster without any candidate.
+// watchSender checks whether m comes from a server that the configuration does not list, which
+// shows that the configuration is obsolete. It ignores a candidate whose log is not more up to date
+// than ours: that is a removed server which is still running, and waiting because of it could leave
+// the cluster without any candidate.
 func (n *Node) watchSender(m *Message) {
 	c := &n.caution
 	if !n.forgot || c.unlisted != 0 || m.Term == 0 || n.conf().Member(m.From) {

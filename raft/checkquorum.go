@@ -2,12 +2,14 @@ package raft
 
 import "github.com/raftarium/raftarium/raft/quorum"
 
-// checkQuorum steps down when no quorum was heard within a time-out, or when its own disk has stood
-// still for so long that a leader with a working one should take over (thesis 6.2).
+// checkQuorum makes the leader step down if it has not heard from a quorum within an election
+// timeout (thesis 6.2). The leader also steps down if its own disk has been stuck for so long that
+// a server with a working disk should take over.
 func (n *Node) checkQuorum() {
 	n.quorumAt = n.now + n.quorumInterval()
 	n.countRoom()
-	// Who was told to stand for election gets no word, and so has nothing to answer.
+	// A transfer target that was sent TimeoutNow receives no heartbeats, so it counts as reachable
+	// even though it sends no replies.
 	voters, outgoing := n.tallyPeers(func(p *progress) bool {
 		return p.contact == contactRecent || n.toldToStand(p)
 	})
@@ -18,7 +20,7 @@ func (n *Node) checkQuorum() {
 		return
 	}
 	stuck := Time(0)
-	if n.durable < n.lastWrite && !n.cfg.Adaptive { // otherwise see resignAt
+	if n.durable < n.lastWrite && !n.cfg.Adaptive { // with Adaptive, resignAt handles a stuck disk
 		stuck = n.now - n.writeSince
 	}
 	switch {
@@ -30,8 +32,8 @@ func (n *Node) checkQuorum() {
 	}
 }
 
-// tallyPeers counts the voters of which yes holds, in each half of the configuration; a leader is
-// always one of them, where it has a vote.
+// tallyPeers counts the voters for which yes returns true, separately for each half of a joint
+// configuration. The leader always counts itself if it is a voter.
 func (n *Node) tallyPeers(yes func(*progress) bool) (voters, outgoing quorum.Tally) {
 	for i := range n.peers {
 		p := &n.peers[i]

@@ -1,7 +1,7 @@
 package raft
 
-// Damage is a set of findings about a store at the start of a server. The file store, the server
-// and the simulator all report theirs to Classify, so that they recover by the same rules.
+// Damage is a set of problems that were found in a store at startup. The file store, the server and
+// the simulator all pass their findings to Classify, so that they recover by the same rules.
 type Damage uint8
 
 // The kinds of damage. docs/failure-model.md explains each of them.
@@ -15,17 +15,18 @@ const (
 	DamageCopied
 	// DamageShortened means that an unknown amount is missing at the end of the log.
 	DamageShortened
-	// DamageUnknown means that the store was already in doubt, and that the cause was either not
-	// recorded or more than a torn batch.
+	// DamageUnknown means that an earlier start had already marked the store as possibly
+	// incomplete, and that the cause was either not recorded or worse than a torn batch.
 	DamageUnknown
 )
 
-// Classify returns the values of Image.Doubtful and Image.Forgot for a store with this damage. Only
-// a torn last batch leaves the term and the vote reliable.
+// Classify returns the values of Image.Doubtful (entries may be lost) and Image.Forgot (the term
+// and vote may be lost too) for a store with this damage. A torn last batch is the only damage that
+// leaves the term and vote reliable.
 func (d Damage) Classify() (doubtful, forgot bool) { return d != 0, d&^DamageTornBatch != 0 }
 
-// AddDamage classifies damage that was found in the image's store. It keeps any doubt that the
-// image already has.
+// AddDamage sets Doubtful and Forgot as the damage d requires. It never clears a flag that is
+// already set.
 func (im *Image) AddDamage(d Damage) {
 	doubtful, forgot := d.Classify()
 	im.Doubtful, im.Forgot = im.Doubtful || doubtful, im.Forgot || forgot

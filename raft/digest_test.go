@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// slowDigest folds in one word after another, as the digest is defined.
+// slowDigest is the reference implementation of the digest. It processes one word at a time.
 func slowDigest(d Digest, t Term, k EntryKind, data []byte) Digest {
 	words := []uint64{uint64(t), uint64(k) | uint64(len(data))<<8}
 	for ; len(data) > 0; data = data[min(8, len(data)):] {
@@ -22,7 +22,8 @@ func slowDigest(d Digest, t Term, k EntryKind, data []byte) Digest {
 	return Digest(h)
 }
 
-// Recordings and stores hold digests, so the fast way must return the same ones for ever.
+// Digests are persisted in recordings and stores, so the optimized implementation must always match
+// the reference.
 func TestDigestIsTheDefinedOne(t *testing.T) {
 	var data []byte
 	d := Digest(0)

@@ -6,13 +6,14 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// The loop around a core: step it with what has happened, do what it asks for, and step it again
-// with the results. This server is alone, so it elects itself. Time is whatever the loop says.
+// This example shows the event loop around a Node: call Step with the new inputs, carry out the
+// Output, and pass the results to the next Step. The cluster has one server, which elects itself.
+// The loop supplies the time.
 func ExampleNode_Step() {
 	cfg := raft.DefaultConfig()
 	cfg.Group, cfg.ID, cfg.Boot, cfg.Seed = 7, 1, 1, 1
 	cfg.Members = []raft.NodeID{1}
-	var disk raft.Image // what is durable
+	var disk raft.Image // the durable state
 	node, err := raft.New(cfg, disk)
 	if err != nil {
 		panic(err)

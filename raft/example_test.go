@@ -7,18 +7,18 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// machine is one server of an embedder: a core, its disk and what has come for it. What it applies
-// is a list of words.
+// machine is one server of an embedding program: a Node, its disk and its pending inputs. Its state
+// machine is a list of words.
 type machine struct {
 	node  *raft.Node
-	disk  raft.Image // what is durable
-	file  string     // the words of disk.Snapshot
+	disk  raft.Image // the durable state
+	file  string     // the contents of disk.Snapshot
 	words []string
 	inbox []raft.Input
 	wake  raft.Time
 }
 
-// start makes a core that goes on from what the disk holds.
+// start creates a Node from the state on the disk.
 func (m *machine) start(id raft.NodeID, boot uint32) {
 	cfg := raft.DefaultConfig()
 	cfg.Group, cfg.ID, cfg.Boot, cfg.Seed = 7, id, boot, 1
@@ -28,11 +28,11 @@ func (m *machine) start(id raft.NodeID, boot uint32) {
 		panic(err)
 	}
 	m.node, m.inbox, m.wake = node, nil, 0
-	m.words = strings.Fields(m.file) // then the core hands out what follows the snapshot
+	m.words = strings.Fields(m.file) // the Node will replay the entries after the snapshot
 }
 
-// step lets a core take all that has come, and does what it asks for, in this order: here the disk is
-// done at once, and a message arrives at the next step.
+// step passes all pending inputs to the Node and carries out its Output. In this example, disk
+// writes complete immediately and messages arrive at the next step.
 func step(now raft.Time, m *machine, all map[raft.NodeID]*machine, out *raft.Output) {
 	m.node.Step(now, m.inbox, out)
 	m.inbox, m.wake = nil, out.Wake
@@ -40,7 +40,7 @@ func step(now raft.Time, m *machine, all map[raft.NodeID]*machine, out *raft.Out
 		m.disk.Save(&out.Save)
 		m.inbox = append(m.inbox, raft.Saved(0, out.Save.ID))
 	}
-	for _, msg := range out.Send { // trace.AppendMessage makes bytes of one, for a real network
+	for _, msg := range out.Send { // on a real network, encode msg with trace.AppendMessage
 		to := all[msg.To]
 		to.inbox = append(to.inbox, raft.Receive(0, msg))
 	}
@@ -55,8 +55,9 @@ func step(now raft.Time, m *machine, all map[raft.NodeID]*machine, out *raft.Out
 	}
 }
 
-// snapshot saves the words. The core drops the log behind a snapshot when it hears that this is
-// durable, so the image must name it: Image.Save does that only for one that came from a leader.
+// snapshot saves the state machine. The Node compacts its log when it is told that the snapshot is
+// durable, so the image must refer to the snapshot by then. Image.Save sets that reference only for
+// snapshots that were received from a leader.
 func (m *machine) snapshot(applied raft.Index) {
 	mark, _ := m.node.MarkAt(applied)
 	m.file = strings.Join(m.words, " ")
@@ -65,15 +66,15 @@ func (m *machine) snapshot(applied raft.Index) {
 	m.inbox = append(m.inbox, raft.Snapshotted(m.disk.Snapshot))
 }
 
-// Three servers in a loop elect a leader and write three words; then one of them is started anew
-// with its snapshot and the rest of its log.
+// Three servers elect a leader and commit three words. One of them is then restarted from its
+// snapshot and the log entries after it.
 func Example() {
 	all := map[raft.NodeID]*machine{1: {}, 2: {}, 3: {}}
 	for id, m := range all {
 		m.start(id, 1)
 	}
 	var out raft.Output
-	todo := []string{"", "to", "be", "heard"} // by their references, from 1
+	todo := []string{"", "to", "be", "heard"} // indexed by raft.Ref, which starts at 1
 	asked := 0
 	for now := raft.Time(0); now < 3*raft.Second; now += raft.Millisecond {
 		for id := raft.NodeID(1); id <= 3; id++ {

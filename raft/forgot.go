@@ -2,42 +2,46 @@ package raft
 
 import "slices"
 
-// A disk can lose more than its last batch: it is replaced by an empty one, or by an older copy of
-// itself. Then the term and the vote are gone, too: the server may have promised a later leader to
-// take nothing more from the present one. So nothing that it acknowledges counts until its leader
-// has committed, without it, an entry made after it came back. A candidate that still has the old
-// vote cannot win behind that, as those who have the entry refuse it.
+// Recovery from a lost or rolled-back disk (Image.Forgot). If a disk is replaced by an empty one or
+// by an older copy of itself, the server loses its term and vote as well as log entries. It may
+// have voted in a later term, and thereby promised to reject further entries from the current
+// leader. Its acknowledgements therefore do not count until the leader has committed, without its
+// help, an entry that was created after its restart: the regain entry. A candidate that still holds
+// the forgotten vote cannot win after that, because the servers with the regain entry reject it.
 //
-// Such a server has also forgotten who takes part. A majority of an earlier configuration may have
-// lost what came after it though only a few of today's members have. So it first listens for two of
-// the longest election time-outs, in which all who miss a leader speak, and then neither stands nor
-// votes for anybody with a log behind the best that it has heard of.
+// The server may also have lost membership changes. The servers that lost data can be a majority of
+// an obsolete configuration even if they are a minority of the current one. The server therefore
+// first listens for twice the maximum election timeout, during which every server without a leader
+// campaigns. After that it neither campaigns with, nor votes for, a log that is less up to date
+// than the best log that it has heard of.
 //
-// The host knows when a disk is empty (Image.Forgot). Of an older copy neither the host nor the
-// server can know. But a leader remembers how much each member has acknowledged in its term, over
-// all incarnations, and tells one whose log seems to end before that (Reminder).
+// The host can detect an empty disk, and sets Image.Forgot. An older copy may be undetectable for
+// both the host and the Node. For that case, a leader remembers how much each member has
+// acknowledged in its term, across the member's restarts, and sends a Reminder to a member whose
+// log appears to end earlier.
 
-// memory is what a leader knows of what a member may have forgotten.
+// lossTracker is the state with which a leader detects that a member has lost data.
 type memory struct {
-	acked  Index  // the most that it acknowledged before its match was forgotten
-	short  bool   // this incarnation's log seemed to end before acked, at ends
-	remind bool   // it has not acknowledged as much since
-	ends   Index  // see short
-	said   uint64 // the newest message in which it said that it has forgotten something
-	// regained is the round with which it said that it knows that it counts again. If an answer to
-	// an earlier round says that it has forgotten something, that was before, and is over.
+	acked  Index  // the highest index that the member acknowledged before its match index was reset
+	short  bool   // since its last restart, the member's log has appeared to end before acked
+	remind bool   // appends carry a Reminder until the member acknowledges acked again
+	ends   Index  // where the log appeared to end, if short is set
+	said   uint64 // ID of the newest message in which the member reported a loss of data
+	// regained is the heartbeat round in which the member confirmed that it has recovered. A reply
+	// to an earlier round that still reports a loss of data is stale.
 	regained uint64
 }
 
-// unsavedLog is the end of another server's log, as that server told it before it had saved it.
+// unsavedLog is the end of another server's log, which that server reported before it was durable.
 type unsavedLog struct {
 	server NodeID
 	end    Mark
 }
 
-// hearLog takes note of where another server's log ends. If that was saved it counts for good. If
-// not, the server can lose it with its power, and then no log may be left that reaches as far: so
-// it counts until the same server names another end.
+// recordLogEnd records where another server's log ends, for mustListen. If that log was durable,
+// the record is permanent. Otherwise the other server can still lose those entries in a power
+// failure, and then no log might ever reach that far again. Such a record is therefore replaced
+// when the same server reports another end.
 func (n *Node) hearLog(server NodeID, end Mark, saved bool) {
 	if !n.forgot {
 		return
@@ -53,23 +57,23 @@ func (n *Node) hearLog(server NodeID, end Mark, saved bool) {
 	}
 }
 
-// hearLeaderLog records the end of the leader's log. The leader has saved it if the append names a
-// regain entry (see sendReminded).
+// recordLeaderLogEnd records the end of the leader's log. That end is durable if the append has a
+// Reminder with a regain entry (see sendWithReminder).
 func (n *Node) hearLeaderLog(m *Message, a *AppendEntries) {
 	n.hearLog(m.From, Mark{Index: a.Last, Term: m.Term}, a.Reminder.regains())
 	n.caution.watching = false
 }
 
-// regains reports whether the leader excludes this follower from quorums until its regain entry is
-// committed.
+// regains reports whether the leader excludes this follower from quorums until the entry at index
+// r.Regain is committed.
 func (r *Reminder) regains() bool { return r != nil && r.Regain != 0 }
 
-// listen starts the period in which a server that has forgotten its state takes no part in
+// listen starts the period in which a server that may have lost its term and vote takes no part in
 // elections.
 func (n *Node) listen() { n.listenTo = n.now + 2*n.cfg.ElectionMax }
 
-// mustListen says why a server that has forgotten who takes part supports no log that ends there;
-// WhyNone if it may.
+// mustListen returns the reason why a server that may have lost its configuration must not vote
+// for, or campaign with, a log that ends at last. It returns WhyNone if there is no objection.
 func (n *Node) mustListen(last Mark) Reason {
 	switch {
 	case !n.forgot:
@@ -85,9 +89,10 @@ func (n *Node) mustListen(last Mark) Reason {
 	return n.rules.LogIsCurrent(last, n.heardLog)
 }
 
-// remember compares the log, as far as it agrees with the leader's, with what this server has
-// acknowledged to it. A leader that knows of a later incarnation than this one tells the same: the
-// number is kept on the disk.
+// detectRollback checks whether this server runs on an older copy of its disk, and starts recovery
+// if so. There are two signs. The leader's Reminder may show that the server had acknowledged
+// entries which it no longer has. Or the message may be addressed to a later boot number than the
+// one stored on the disk.
 func (n *Node) remember(m *Message, r *Reminder, agrees func() Index) {
 	lost := r != nil && r.Acked > n.commit && !n.rules.HasAcked(r.Acked, agrees())
 	if n.forgot || n.doubtful && !n.cfg.StrictRollback || m.ToBoot <= n.cfg.Boot && !lost {
@@ -95,7 +100,7 @@ func (n *Node) remember(m *Message, r *Reminder, agrees func() Index) {
 	}
 	n.doubtful, n.forgot = true, true
 	if n.cfg.StrictRollback {
-		n.doubtFrom = 0 // catching up, which would end the doubt about a torn batch, is not enough
+		n.doubtFrom = 0 // catching up is enough after a torn batch, but not after a rollback
 		n.listen()
 		if a, ok := m.Body.(*AppendEntries); ok {
 			n.hearLeaderLog(m, a)
@@ -111,7 +116,8 @@ func (n *Node) remember(m *Message, r *Reminder, agrees func() Index) {
 	n.dropReadies(WhyDoubtful)
 }
 
-// agreesWith returns where the log ends, or begins to differ from the leader's, as an append shows.
+// agreesWith returns the highest index up to which this server's log can match the leader's,
+// judging by the append a.
 func (n *Node) agreesWith(a *AppendEntries) Index {
 	last := n.log.lastIndex()
 	if !n.log.holds(a.PrevIndex) {
@@ -126,8 +132,10 @@ func (n *Node) agreesWith(a *AppendEntries) Index {
 	return last
 }
 
-// remind notices, as leader, that a follower refuses an append behind which it had acknowledged
-// more: its answer may be an old one, so it is asked.
+// suspectRollback runs at the leader when a follower rejects an append. If the follower had already
+// acknowledged entries beyond the point where its log now matches, it may have lost data. The
+// rejection could also be a delayed message, so the leader only schedules a Reminder and lets the
+// follower decide.
 func (n *Node) remind(p *progress, r *AppendEntriesReply) {
 	agrees := n.log.agreesUpTo(r.Hint, r.HintTerm)
 	if acked := max(p.acked, p.match); agrees < acked {
@@ -135,7 +143,7 @@ func (n *Node) remind(p *progress, r *AppendEntriesReply) {
 	}
 }
 
-// reminder returns what a member alone must know; mostly nothing.
+// reminder returns the Reminder to include in appends to this member. It is normally nil.
 func (p *progress) reminder() *Reminder {
 	if !p.remind && p.regain == 0 {
 		return nil
@@ -147,8 +155,9 @@ func (p *progress) reminder() *Reminder {
 	return r
 }
 
-// sendReminded sends an append, with the reminder that the member needs. One that has forgotten who
-// takes part goes by the end of the leader's log that it is told, so that is saved first.
+// sendWithReminder sends an append, and adds a Reminder if the member needs one. A member that has
+// lost data uses the end of the leader's log to decide whom it may vote for, so an append to such a
+// member is held until the leader's log is durable.
 func (n *Node) sendReminded(p *progress, a *AppendEntries) {
 	need := WriteID(0)
 	if r := p.reminder(); r != nil {
@@ -161,16 +170,18 @@ func (n *Node) sendReminded(p *progress, a *AppendEntries) {
 	n.send(p.id, a, need)
 }
 
-// memberForgot takes, as leader, what a follower says of its memory in a message: one that has lost
-// what it had promised counts again when an entry that is made now is committed. Messages may
-// overtake each other.
+// memberForgot runs at the leader and processes the Forgot flag of a follower's reply. When a
+// follower first reports that it has lost data, the leader appends a no-op and excludes the
+// follower from quorums until that entry is committed. Replies can be reordered, so message, the ID
+// of the reply, is used to ignore stale ones.
 func (n *Node) memberForgot(p *progress, message uint64, r *AppendEntriesReply) {
-	lost := !r.Success && r.Hint < p.match // also if it has the same number as before
+	// detects a second loss even if the boot number is unchanged
+	lost := !r.Success && r.Hint < p.match
 	switch {
 	case message < p.said:
 		return
 	case !r.Forgot && (message > p.said || n.regained(p)):
-		n.round++ // what it says from now on can be told from what it said before
+		n.round++ // a new round separates the follower's later replies from its earlier ones
 		p.regain, p.regained = 0, n.round
 		return
 	case !r.Forgot:
@@ -194,13 +205,14 @@ func (n *Node) memberForgot(p *progress, message uint64, r *AppendEntriesReply) 
 	}
 }
 
-// regained reports whether a member's acknowledgements count, as far as its memory goes.
+// regained reports whether a member's acknowledgements count towards commits: either it has lost no
+// data, or the entry at p.regain is committed.
 func (n *Node) regained(p *progress) bool {
 	return p.regain == 0 || n.rules.Regains(n.commit, p.regain)
 }
 
-// savedByAll returns the index up to which all members have saved the log, learners too: after that
-// no promise is left that a server can have forgotten.
+// savedByAll returns the highest index that every member has persisted, including learners. An
+// entry that all members have is safe to commit even if some of them have forgotten a vote.
 func (n *Node) savedByAll() Index {
 	all := n.log.lastIndex()
 	for i := range n.peers {

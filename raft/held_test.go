@@ -2,8 +2,8 @@ package raft
 
 import "testing"
 
-// TestAHeldAnswerSaysWhatIsSoWhenItLeaves: a server that is trusted again has told its leader so by
-// a later answer that was not held.
+// A reply that was held for an fsync must not report a loss of data once the server has recovered,
+// because a later reply may already have told the leader of the recovery.
 func TestAHeldAnswerSaysWhatIsSoWhenItLeaves(t *testing.T) {
 	for _, forgot := range []bool{false, true} {
 		n := &Node{cfg: Config{PromptBeats: true}, forgot: forgot, durable: 2, term: 3,

@@ -2,8 +2,8 @@ package raft
 
 import "github.com/raftarium/raftarium/raft/say"
 
-// checkPeers panics with Broken if what a leader knows of its members cannot be. Step calls it when
-// Config.SelfCheck is set, as simulations do.
+// checkPeers panics with Broken if a leader's progress for any member violates an invariant. Step
+// calls it if Config.SelfCheck is set, as it is in simulations.
 func (n *Node) checkPeers() {
 	if n.role != Leader {
 		return
@@ -20,7 +20,8 @@ func (n *Node) checkPeers() {
 	}
 }
 
-// impossible returns what is wrong with a member's progress; an empty text if nothing is.
+// violatedInvariant describes the invariant that a member's progress violates. It returns an empty
+// string if there is none.
 func (n *Node) impossible(p *progress) string {
 	last, k := n.log.lastIndex(), len(p.inflight)
 	switch {

@@ -6,8 +6,8 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// A write that is asked for in the step in which a disk error stops the node holds its term: half of
-// it may reach the disk.
+// A write that is issued in the same step in which a disk error stops the node must still include
+// the term, because part of the write may reach the disk.
 func TestTheLastWriteIsWhole(t *testing.T) {
 	r := newRig(t, 3, nil)
 	m := r.step(1, raft.Campaign(0))

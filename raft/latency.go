@@ -1,22 +1,23 @@
 package raft
 
-// With Config.Adaptive, servers measure their fsyncs and their round trips, and exchange the
-// results in Message.Timing. timeouts.go derives the timeouts from them.
+// Latency measurement (Config.Adaptive). Servers measure their fsync and round-trip times, and
+// exchange the results in Message.Timing. timeouts.go derives the timeouts from them.
 //
-// Heartbeats and vote requests carry the sender's clock, and a reply echoes it unless the reply had
-// to wait for the disk. Only the leader has regular samples, so it sends each follower the result
-// for its link. A candidate uses the replies to its pre-vote.
+// Heartbeats and vote requests carry a timestamp, which the reply echoes unless it had to wait for
+// an fsync. Only the leader gets regular samples, so it sends each follower the estimate for that
+// follower's link. A candidate takes its samples from the replies to its pre-vote.
 
-// Timing is what a server tells another about its timeouts and measurements. Each field is 0 when
-// it is not reported.
+// Timing carries a server's timeout setting and latency measurements to another server. A field is
+// 0 if it is not reported.
 type Timing struct {
 	// MinTimeout is the sender's Config.ElectionMin. A message without it counts as
 	// DefaultMinTimeout.
 	MinTimeout Time
 	Sent       Time // in a request: the sender's clock, to be echoed
-	Echo       Time // in a reply: Sent of the request
-	Network    Time // in a request: how long the sender allows for a round trip
-	// Sync is an fsync time: in a reply the sender's own, in a request the longest that it knows.
+	Echo       Time // in a reply: the Sent value of the request
+	Network    Time // in a request: the sender's time budget for a round trip
+	// Sync is an fsync duration. In a reply it is the sender's own; in a request it is the longest
+	// that the sender knows of among the voters.
 	Sync Time
 }
 
@@ -27,12 +28,14 @@ const (
 	// maxSample is the longest round trip or fsync time that is used for timeouts. A longer sample
 	// usually comes from a paused process.
 	maxSample = 2 * Second
-	// slowThreshold is the round trip or fsync time from which NoteSlow reports it.
+	// slowThreshold is the round-trip or fsync time above which a link or disk is reported with
+	// NoteSlow.
 	slowThreshold = 100 * Millisecond
-	// syncLifetime is how long the fsync time is remembered on a disk that is not written to.
+	// syncLifetime is how long the last fsync measurement stays valid while the disk is idle.
 	syncLifetime = 30 * Second
-	// maxLease limits the length of a lease, whatever the configured timeouts are. A server that
-	// restarts may have promised a lease under other settings, so it waits this long before voting.
+	// maxLease limits the length of a lease, regardless of the configured timeouts. A restarted
+	// server may have promised a lease under different settings, so it waits this long before
+	// voting.
 	maxLease = Second
 )
 
@@ -42,27 +45,29 @@ type latency struct {
 	disk       Time // this server's fsync time: the longer of its last two samples
 	otherDisks Time // the longest fsync time that other voters have reported
 
-	// leaderTimeout is DefaultMinTimeout if the leader may have an older version, whose lease
-	// ignores this server's settings. Otherwise it is 0.
+	// leaderTimeout is DefaultMinTimeout if the leader may run an older version, which computes its
+	// lease without regard to this server's settings. Otherwise it is 0.
 	leaderTimeout Time
 
 	lastSync     Time // the previous fsync sample
-	reportedSync Time // in the last NoteSlow about the disk; 0 if the disk is not slow
+	reportedSync Time // the value in the last NoteSlow for the disk; 0 if the disk is not slow
 	progressAt   Time // when the host last reported that a long write is advancing
 
-	plain    *Timing // for messages that carry no measurement; nil if MinTimeout is the default
-	stamping bool    // the appends that are being sent are heartbeats, and carry a timestamp
-	echoTo   NodeID  // the sender of the last request with a timestamp in this step
-	echo     Time    // that timestamp
+	// the Timing for messages without measurements; nil if MinTimeout is the default
+	plain    *Timing
+	stamping bool   // set while heartbeats are being sent, so that they get a timestamp
+	echoTo   NodeID // the sender of the last request with a timestamp in this step
+	echo     Time   // the timestamp to echo to echoTo
 }
 
 // peerLatency is what a leader has measured and learned about one member.
 type peerLatency struct {
-	minTimeout Time // its configured ElectionMin; 0 for DefaultMinTimeout
+	minTimeout Time // the member's configured ElectionMin; 0 means DefaultMinTimeout
 	sync       Time
 	// The smoothed round trip and its mean deviation, as TCP computes them (RFC 6298).
 	roundTrip, deviation Time
-	reportedRoundTrip    Time // in the last NoteSlow about this link; 0 if the link is not slow
+	// the value in the last NoteSlow for this link; 0 if the link is not slow
+	reportedRoundTrip Time
 }
 
 func (l *latency) slowestDisk() Time { return max(l.disk, l.otherDisks) }
@@ -101,8 +106,8 @@ func (n *Node) timingFor(p *progress, to NodeID, body Body, held bool) *Timing {
 	return &allocated
 }
 
-// timingOf returns the Timing of a received message with every duration in a usable range, and the
-// round trip that the message completes, or 0.
+// timingOf returns the Timing of a received message, with each duration clamped to a valid range.
+// If the message echoes a timestamp, sample is the measured round-trip time; otherwise it is 0.
 func (n *Node) timingOf(m *Message) (t Timing, sample Time) {
 	if m.Timing == nil || !n.cfg.Adaptive {
 		return t, 0
@@ -117,7 +122,8 @@ func (n *Node) timingOf(m *Message) (t Timing, sample Time) {
 	return t, sample
 }
 
-// measurable reports whether a duration that ends now is not distorted by a stall of this process.
+// measurable reports whether a duration that ends now is a valid sample, that is, not inflated by a
+// stall of this process.
 func (n *Node) measurable(took Time) bool { return took/4 >= n.adaptation.stall && took >= 0 }
 
 // learnFromLeader adopts the measurements in a heartbeat.
@@ -136,7 +142,7 @@ func (n *Node) learnFromLeader(m *Message) {
 	}
 }
 
-// learnFromElection takes the measurements in a vote request or its reply.
+// learnFromElection updates the latency estimates from a vote request or its reply.
 func (n *Node) learnFromElection(m *Message) {
 	t, sample := n.timingOf(m)
 	l := &n.latency
@@ -144,7 +150,7 @@ func (n *Node) learnFromElection(m *Message) {
 		l.echoTo, l.echo = m.From, t.Sent
 	}
 	if n.role == Leader {
-		return // its own measurements are better
+		return // a leader has better measurements of its own
 	}
 	if network := max(t.Network, sample+sample/2); network != 0 {
 		l.network = max(network, l.network-l.network/4)
@@ -152,7 +158,7 @@ func (n *Node) learnFromElection(m *Message) {
 	l.otherDisks = max(l.otherDisks, t.Sync)
 }
 
-// learnFromFollower takes the settings and measurements in a member's reply.
+// learnFromFollower updates a member's timeout setting and latency estimates from its reply.
 func (n *Node) learnFromFollower(p *progress, m *Message) {
 	t, sample := n.timingOf(m)
 	p.minTimeout = t.MinTimeout
@@ -167,7 +173,8 @@ func (n *Node) learnFromFollower(p *progress, m *Message) {
 	difference := sample - p.roundTrip
 	p.deviation += (max(difference, -difference) - p.deviation) / 4
 	p.roundTrip += difference / 8
-	if 8*p.deviation < p.roundTrip || p.roundTrip < slowThreshold/2 { // it has settled
+	// report only a stable or a low estimate
+	if 8*p.deviation < p.roundTrip || p.roundTrip < slowThreshold/2 {
 		n.noteSlow(WhySlowLink, p.id, &p.reportedRoundTrip, p.roundTrip, p.roundTrip)
 	}
 }
@@ -185,19 +192,21 @@ func (n *Node) combineLatencies() {
 	}
 }
 
-// measureSync takes the duration of the write that has just become durable.
+// measureSync updates the fsync estimate with the duration of a write that has just become durable.
 func (n *Node) measureSync(took Time) {
 	l := &n.latency
-	if !n.cfg.Adaptive || !n.measurable(took) || took == 0 { // 0: it shared the previous fsync
+	// took is 0 for a write that shared the previous fsync.
+	if !n.cfg.Adaptive || !n.measurable(took) || took == 0 {
 		return
 	}
 	l.disk = min(max(took, l.lastSync), maxSample)
-	// One slow fsync is common on a shared machine, so only two in a row are reported.
+	// A single slow fsync is common on a shared machine, so the disk is reported as slow only after
+	// two in a row.
 	n.noteSlow(WhySlowDisk, 0, &l.reportedSync, min(took, l.lastSync), max(took, l.lastSync))
 	l.lastSync = took
 }
 
-// ageLatency reduces the estimates, so that those which are no longer refreshed fade.
+// ageLatency decays the latency estimates, so that stale ones do not keep the timeouts high.
 func (n *Node) ageLatency() {
 	l := &n.latency
 	l.network, l.otherDisks = l.network-l.network/4, l.otherDisks-l.otherDisks/4
@@ -207,8 +216,9 @@ func (n *Node) ageLatency() {
 	}
 }
 
-// noteSlow records that a disk or link has become slow, has changed by a quarter, or is no longer
-// slow. low and high bound its recent samples, and reported is the value in the previous note.
+// noteSlow emits a NoteSlow if a disk or link has become slow, if its latency has changed by 25 %,
+// or if it is no longer slow. low and high are the bounds of its recent samples, and reported is
+// the value in the previous note.
 func (n *Node) noteSlow(why Reason, peer NodeID, reported *Time, low, high Time) {
 	switch was := *reported; {
 	case low >= slowThreshold && (4*low >= 5*was || 5*high <= 4*was):
@@ -221,8 +231,8 @@ func (n *Node) noteSlow(why Reason, peer NodeID, reported *Time, low, high Time)
 	n.note(Note{Kind: NoteSlow, Why: why, Peer: peer, Left: *reported})
 }
 
-// shortestTimeout returns the smallest ElectionMin that any voter is configured with, as a leader
-// knows it. A voter that has not reported its own counts as DefaultMinTimeout.
+// shortestTimeout returns the smallest ElectionMin that any voter has reported to this leader. A
+// voter that has not reported one counts as DefaultMinTimeout.
 func (n *Node) shortestTimeout() Time {
 	shortest := n.cfg.ElectionMin
 	for i := 0; n.cfg.Adaptive && i < len(n.peers); i++ {
@@ -237,13 +247,13 @@ func (n *Node) shortestTimeout() Time {
 	return shortest
 }
 
-// heartbeatInterval returns the time between a leader's heartbeats. It is shorter than configured
-// if a voter's timeout needs that.
+// heartbeatInterval returns the time between a leader's heartbeats. It is Config.Heartbeat, or a
+// third of the shortest election timeout of any voter if that is less.
 func (n *Node) heartbeatInterval() Time {
 	return min(n.cfg.Heartbeat, max(n.shortestTimeout()/3, Millisecond))
 }
 
-// leaseTimeout returns the timeout from which a lease that starts now is derived.
+// leaseTimeout returns the election timeout on which the length of a new lease is based.
 func (n *Node) leaseTimeout() Time {
 	if n.cfg.Adaptive {
 		return min(n.shortestTimeout(), maxLease)
@@ -251,8 +261,8 @@ func (n *Node) leaseTimeout() Time {
 	return n.cfg.ElectionMin
 }
 
-// promiseAtStart returns how long after a start a server with leases refuses to vote, because it
-// may have promised that to a leader before it went down.
+// promiseAtStart returns how long a server with lease reads refuses to vote after a restart. Before
+// it went down, it may have promised a leader not to vote for that long.
 func (n *Node) promiseAtStart() Time {
 	if n.cfg.Adaptive {
 		return maxLease

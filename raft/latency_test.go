@@ -6,7 +6,7 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// lastLease returns the length of the newest lease that S1 has noted.
+// lastLease returns the length of the most recent lease in the notes of S1.
 func lastLease(r *rig) (left raft.Time) {
 	for _, n := range r.take(1).notes {
 		if n.Kind == raft.NoteLeaseHeld {
@@ -26,7 +26,8 @@ func TestALeaseUsesTheSmallestConfiguredTimeoutOfAllVoters(t *testing.T) {
 		{[3]raft.Time{800, 900, 90}, 90},
 		{[3]raft.Time{90, 800, 800}, 90},
 		{[3]raft.Time{800, 800, older}, 150},
-		{[3]raft.Time{5000, 5000, 5000}, 1000}, // a restart with other settings must stay safe
+		// capped, so that a restart with other settings is safe
+		{[3]raft.Time{5000, 5000, 5000}, 1000},
 	} {
 		r := newRig(t, 3, func(cfg *raft.Config) {
 			cfg.LeaseReads, cfg.MaxDrift = true, 0
@@ -65,7 +66,8 @@ func TestALeaseIgnoresAdaptedTimeouts(t *testing.T) {
 	}
 }
 
-// Its previous incarnation may have had a longer timeout, on which a leader's lease still rests.
+// Before the restart the server may have had a longer timeout, on which a leader's lease is still
+// based.
 func TestARestartedServerKeepsTheLongestPossibleLeasePromise(t *testing.T) {
 	r := newRig(t, 3, func(cfg *raft.Config) { cfg.LeaseReads, cfg.Adaptive = true, true })
 	r.wakeAll()
@@ -86,7 +88,7 @@ func TestARestartedServerKeepsTheLongestPossibleLeasePromise(t *testing.T) {
 func TestAServerDoesNotCampaignDuringItsPromise(t *testing.T) {
 	r := newRig(t, 3, func(cfg *raft.Config) {
 		cfg.LeaseReads = true
-		if cfg.ID == 2 { // the others have an older version, whose lease rests on 150 ms
+		if cfg.ID == 2 { // The other servers run an older version, whose lease is based on 150 ms.
 			cfg.Adaptive, cfg.ElectionMin, cfg.ElectionMax = true, 30*ms, 60*ms
 			cfg.Heartbeat = 10 * ms
 		}

@@ -8,7 +8,7 @@ package raft
 // follower gets the entry within the interval, completes the majority and takes its place. This
 // only delays messages, so the rules for commits and votes are the same.
 
-// chooseLazy marks the followers that the newest commit did not need.
+// chooseLazy marks as lazy the followers that were not part of the quorum for the latest commit.
 func (n *Node) chooseLazy() {
 	for i := range n.peers {
 		p := &n.peers[i]
@@ -23,9 +23,9 @@ func (n *Node) postpones(p *progress) bool {
 	case n.now >= p.lazyUntil || p.state != Replicate:
 		return false
 	case p.next > last || p.next <= n.log.base.Index:
-		return false // it lacks nothing, or needs a snapshot
+		return false // the follower is up to date, or needs a snapshot
 	case n.transfer.active() || n.change != nil || !p.member || n.rank(p.id) < n.rank(n.cfg.ID):
-		return false // the leader may be waiting for it to catch up
+		return false // the leader may be waiting for the follower to catch up
 	}
 	// Waiting saves nothing once the entries fill an append.
 	return int(last-p.next)+1 < n.cfg.MaxBatch && n.log.bytes(p.next, last) < n.cfg.MaxBytes
@@ -41,18 +41,20 @@ func (n *Node) lazyWake(latest Time) Time {
 	return latest
 }
 
-// hurry lets the next append to a follower leave at once, because a read there waits for it.
+// skipLazyDelay lets the next append to a lazy follower be sent immediately, because a read on that
+// follower is waiting for the entries.
 func (n *Node) hurry(id NodeID) {
 	if p := n.peer(id); p != nil {
 		p.lazyUntil = 0
 	}
 }
 
-// standsInstead reports whether this follower should end its election time-out early, after it has
-// refused a pre-vote. When a leader fails, the log of a lazy follower is mostly too short to win.
-// Of three voters, only this one can win then, so its random wait prevents no split vote. It still
-// waits for ElectionMin, on which leases rely. A follower that has just left quiescence waits for
-// its whole timeout, because its leader was silent on purpose.
+// campaignsEarly reports whether this follower should campaign before its election timeout expires,
+// after it has rejected a pre-vote. When a leader fails, the log of a lazy follower is usually too
+// short to win. With three voters, this server is then the only possible winner, so its random
+// delay prevents no split vote. It still waits for ElectionMin, on which leases rely. A follower
+// that has just left quiescence waits for its whole timeout, because its leader had stopped sending
+// heartbeats on purpose.
 func (n *Node) standsInstead(refusal Reason) bool {
 	return n.cfg.LazyInterval > 0 && refusal == WhyLogBehindIndex && n.cfg.PreVote &&
 		n.role == Follower && n.leader != 0 && len(n.conf().Voters) == 3 &&

@@ -9,8 +9,8 @@ import (
 
 const lazyInterval = 5 * ms
 
-// lazyRig returns a cluster in which S1 leads and has just committed an entry. Followers answer in
-// the order of their IDs, so those with the highest are lazy.
+// lazyRig returns a cluster in which S1 is leader and has just committed an entry. Followers reply
+// in the order of their IDs, so those with the highest IDs are lazy.
 func lazyRig(t *testing.T, n int, adjust ...func(*raft.Config)) *rig {
 	t.Helper()
 	r := newRig(t, n, func(c *raft.Config) {
@@ -29,7 +29,7 @@ func lazyRig(t *testing.T, n int, adjust ...func(*raft.Config)) *rig {
 	return r
 }
 
-// write proposes entries at S1, each after the one before has settled. No time passes.
+// write proposes n entries at S1, and delivers all messages after each. The clock does not advance.
 func (r *rig) write(n int, apart ...raft.NodeID) {
 	for range n {
 		r.propose(1, "x")
@@ -37,7 +37,8 @@ func (r *rig) write(n int, apart ...raft.NodeID) {
 	}
 }
 
-// wantLag checks how many of the entries of S1 are not committed, and how many each follower lacks.
+// wantLag checks how many entries of S1 are uncommitted, and how many entries each follower is
+// missing.
 func (r *rig) wantLag(uncommitted raft.Index, lacks ...raft.Index) {
 	r.t.Helper()
 	leader := r.m(1).node.Status()
@@ -160,8 +161,8 @@ func TestATransferToALazyFollowerDoesNotWait(t *testing.T) {
 	}
 }
 
-// TestTheOnlyFollowerThatCanWinStandsEarly has S2 refuse a pre-vote for a shorter log, before its
-// own election time-out has ended.
+// In this test S2 rejects a pre-vote from a server with a shorter log, before its own election
+// timeout has expired.
 func TestTheOnlyFollowerThatCanWinStandsEarly(t *testing.T) {
 	shortest := raft.DefaultConfig().ElectionMin
 	for name, c := range map[string]struct {

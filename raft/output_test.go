@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// A note that is used again must not keep anything of the one before.
+// A reused Note must not retain any field of the previous one.
 func TestResetEmptiesEveryField(t *testing.T) {
 	fields := reflect.TypeFor[Note]().NumField()
 	for i := range fields {

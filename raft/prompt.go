@@ -1,11 +1,14 @@
 package raft
 
-// An acknowledgement waits until the follower has saved what it stands for. So the answer to a
-// heartbeat behind the last entry that was sent takes as long as the follower's disk, and a leader
-// that hears nothing for an election time-out steps down. With Config.PromptBeats it also sends
-// heartbeats behind what the follower has acknowledged: their answers wait for nothing.
+// Prompt heartbeats (Config.PromptBeats). A follower acknowledges an append only after it has
+// persisted the entries up to that point. An ordinary heartbeat follows the last entry that was
+// sent, so its reply waits for the follower's fsync. If that takes an election timeout,
+// check-quorum makes the leader step down although the follower is alive. The leader therefore also
+// sends a heartbeat at the follower's match index, which the follower can answer without waiting
+// for its disk.
 
-// sendPromptBeats sends one to each member that has not acknowledged all that it was sent.
+// sendPromptBeats sends a heartbeat at the match index to each member that has unacknowledged
+// entries.
 func (n *Node) sendPromptBeats() {
 	if !n.cfg.PromptBeats {
 		return
@@ -22,8 +25,9 @@ func (n *Node) sendPromptBeats() {
 	}
 }
 
-// answersPromptBeat takes the answer to a prompt heartbeat while a probe is under way: it tells of
-// the log up to the match alone, and leaves the probe as it is.
+// handlePromptReply handles the reply to a heartbeat from sendPromptBeats while the follower is
+// being probed, and reports whether the reply was of that kind. Such a reply confirms the log only
+// up to match, so it does not end the probe.
 func (n *Node) answersPromptBeat(p *progress, match Index) bool {
 	if !n.cfg.PromptBeats || p.state != Probe || match+1 >= p.next {
 		return false
@@ -36,9 +40,9 @@ func (n *Node) answersPromptBeat(p *progress, match Index) bool {
 	return true
 }
 
-// bringUpToDate corrects a message that was held until now. A later answer that had to wait for
-// nothing may have told the leader already that this server is trusted again. An acknowledgement
-// from before would seem to say that it has forgotten something once more.
+// clearStaleForgot clears the Forgot flag of a reply that was held for an fsync, if this server has
+// recovered in the meantime. A later reply that was not held may already have reported the
+// recovery, and the leader would mistake the stale flag for a second loss of data.
 func (n *Node) bringUpToDate(m *Message) {
 	if !n.cfg.PromptBeats || n.forgot {
 		return

@@ -6,8 +6,7 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// TestALeaderKeepsItsPlaceWhileDisksAreSlow has the disks of both followers save nothing for many
-// election time-outs, after they were sent an entry.
+// In this test both followers receive an entry, and their fsyncs then take many election timeouts.
 func TestALeaderKeepsItsPlaceWhileDisksAreSlow(t *testing.T) {
 	for _, prompt := range []bool{true, false} {
 		r := led(t, 3, func(c *raft.Config) { c.PromptBeats = prompt })
@@ -37,12 +36,13 @@ func TestALeaderKeepsItsPlaceWhileDisksAreSlow(t *testing.T) {
 	}
 }
 
-// TestAProbeIsNotRepeatedWithItsEntries: a follower that is still saving a large entry must not get
-// it again with each heartbeat.
+// A follower that is still persisting a large entry must not be sent that entry again with each
+// heartbeat.
 func TestAProbeIsNotRepeatedWithItsEntries(t *testing.T) {
 	r := newRig(t, 3, func(c *raft.Config) { c.PromptBeats = true })
 	r.step(1, raft.Campaign(0))
-	for r.m(1).node.Status().Role != raft.Leader { // it leads, and the others have saved nothing since
+	// stop as soon as S1 is leader, before the followers persist its first entry
+	for r.m(1).node.Status().Role != raft.Leader {
 		r.saveAll()
 		r.deliver(r.wire[0].From, r.wire[0].To)
 	}

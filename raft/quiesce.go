@@ -18,19 +18,21 @@ package raft
 // Time does not stop for a quiescent server: its leases expire, and it grants a voter's pre-vote
 // like any server that has not heard from its leader recently.
 
-// quiescence is a server's part of that protocol in the current term.
+// quiescence is a server's state in the quiescence protocol for the current term.
 type quiescence struct {
 	counter   uint64
-	quiescent bool // its timers are stopped
+	quiescent bool // the server's timers are stopped
 	// changedAt is when a leader last had work (even counter) or asked to quiesce (odd counter).
 	changedAt Time
 	notifyAt  Time // when a follower next notifies its leader that it is awake; 0 for never
 }
 
-// requested reports whether the counter stands for quiescence.
+// requested reports whether the counter is odd, which means that quiescence is proposed or in
+// effect.
 func (q *quiescence) requested() bool { return q.counter%2 == 1 }
 
-// idle reports whether this server has no work, and at a leader, whether no member needs anything.
+// idle reports whether this server has no pending work. On a leader, every member must also be
+// healthy and up to date.
 func (n *Node) idle() bool {
 	last := n.log.lastIndex()
 	busy := n.leader == 0 || n.stopped || n.stopping || n.transfer.active() ||
@@ -46,7 +48,8 @@ func (n *Node) idle() bool {
 			return false
 		}
 	}
-	return n.rank(n.cfg.ID) == 0 // otherwise it must hand over to a preferred server
+	// a leader that is not the most preferred server still has to transfer leadership
+	return n.rank(n.cfg.ID) == 0
 }
 
 // proposeQuiescence is called before a leader's heartbeats. It asks the members to quiesce when the
@@ -62,7 +65,7 @@ func (n *Node) proposeQuiescence() {
 	}
 }
 
-// quiescenceFromLeader takes the counter in an append from this server's leader.
+// quiescenceFromLeader processes the quiescence counter of an append from the leader.
 func (n *Node) quiescenceFromLeader(counter uint64) {
 	q := &n.quiescence
 	if counter >= q.counter {
@@ -86,7 +89,7 @@ func (n *Node) quiescenceFromLeader(counter uint64) {
 	}
 }
 
-// quiescenceFromFollower takes the counter in a member's reply.
+// quiescenceFromFollower processes the quiescence counter of a member's reply.
 func (n *Node) quiescenceFromFollower(p *progress, counter uint64) {
 	q := &n.quiescence
 	p.quiescence = max(p.quiescence, counter)

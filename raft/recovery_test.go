@@ -24,7 +24,7 @@ func TestOnlyATornBatchLeavesTheVoteReliable(t *testing.T) {
 	}
 }
 
-// timeOut lets only one server notice that its timeouts have passed, and delivers what follows.
+// timeOut fires the election timeout of a single server, and delivers the resulting messages.
 func (r *rig) timeOut(id raft.NodeID, times int) {
 	for range times {
 		r.wait(id, 310*ms)
@@ -32,7 +32,7 @@ func (r *rig) timeOut(id raft.NodeID, times int) {
 	}
 }
 
-// S3 is down, S2 comes back with a torn batch, and S1 has stepped down meanwhile.
+// S3 is down, S2 restarts with a torn last batch, and S1 has stepped down in the meantime.
 func TestADoubtfulVoteCountsOnlyForTheFormerLeader(t *testing.T) {
 	for _, test := range []struct {
 		name      string
@@ -76,7 +76,8 @@ func TestADoubtfulVoteCountsOnlyForTheFormerLeader(t *testing.T) {
 	}
 }
 
-// rolledBack returns a cluster whose S3 is down and whose S2 has returned with an older copy.
+// rolledBack returns a cluster in which S3 is down and S2 has restarted from an older copy of its
+// disk.
 func rolledBack(t *testing.T, damage raft.Damage) *rig {
 	r := led(t, 3, nil)
 	older := r.m(2).image
@@ -119,8 +120,8 @@ func (r *rig) preVote(last raft.Index) raft.Reason {
 	return reply.Why
 }
 
-// The append that tells a server of its rollback starts the listening period, and the log that it
-// names counts as heard of.
+// The append from which a server detects its rollback starts the period in which the server stays
+// out of elections. The server also records the end of the leader's log from that append.
 func TestAServerListensAfterItLearnsOfItsRollback(t *testing.T) {
 	r := with(t, 3, 2, image(1, 0, 1), func(*raft.Config) {})
 	r.receive(1, 2, 1, &raft.AppendEntries{PrevIndex: 5, PrevTerm: 1, Last: 5,
@@ -149,7 +150,8 @@ func TestListeningKeepsTheLogOfTheLeaderThatNoticedTheRollback(t *testing.T) {
 	}
 }
 
-// S1 is the only voter of the configuration on its disk, so it leads as soon as it campaigns.
+// S1 is the only voter in the configuration on its disk, so it becomes leader as soon as it
+// campaigns.
 func TestCaution(t *testing.T) {
 	stranger := func(body raft.Body) func(*rig) {
 		return func(r *rig) {
@@ -189,7 +191,8 @@ func TestCaution(t *testing.T) {
 	}
 }
 
-// An append that was in flight fits the older copy, so the server refuses nothing.
+// An append that was in flight matches the log of the older copy, so the server never rejects an
+// append.
 func TestARollbackIsNoticedWithoutARefusal(t *testing.T) {
 	r := led(t, 3, nil)
 	older := r.m(2).image

@@ -6,7 +6,7 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// TestANodeThatRestedIsNotLate has three servers rest for an hour.
+// In this test three servers are not stepped for an hour, and then call Rested.
 func TestANodeThatRestedIsNotLate(t *testing.T) {
 	r := led(t, 3, nil)
 	r.beats(2)
@@ -35,7 +35,7 @@ func TestANodeThatRestedIsNotLate(t *testing.T) {
 	}
 }
 
-// TestWhoHasWorkDoesNotRest has a cluster with one thing left to do.
+// In each case the cluster has one kind of pending work, so MayRest must return false.
 func TestWhoHasWorkDoesNotRest(t *testing.T) {
 	for name, c := range map[string]struct {
 		adjust func(*raft.Config)
@@ -60,7 +60,7 @@ func TestWhoHasWorkDoesNotRest(t *testing.T) {
 	} {
 		r := newRig(t, 3, c.adjust)
 		r.wakeAll()
-		r.now = 150 * ms // before that, leases forbid a vote
+		r.now = 150 * ms // with leases, servers do not vote before this time
 		r.lead(1)
 		r.beats(2)
 		c.work(r)

@@ -6,7 +6,7 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// TestRestBeat has a leader send its heartbeats less often, until there is a new entry.
+// With RestBeat, an idle leader sends heartbeats less often until a new entry is proposed.
 func TestRestBeat(t *testing.T) {
 	r := newRig(t, 3, func(c *raft.Config) { c.RestBeat = c.ElectionMin / 3 })
 	cfg := r.m(1).cfg

@@ -6,12 +6,12 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// deletes has commands that begin with a minus free room.
+// deletes configures commands that start with "-" as commands that free disk space.
 func deletes(c *raft.Config) {
 	c.Frees = func(command []byte) bool { return command[0] == '-' }
 }
 
-// shortOfRoom returns three servers, led by the first, of which some are short of room.
+// shortOfRoom returns three servers with S1 as leader. The listed servers are low on disk space.
 func shortOfRoom(t *testing.T, short ...raft.NodeID) *rig {
 	t.Helper()
 	r := newRig(t, 3, deletes)
@@ -20,14 +20,14 @@ func shortOfRoom(t *testing.T, short ...raft.NodeID) *rig {
 	for _, id := range short {
 		r.step(id, raft.Short(0, 10))
 	}
-	for range 20 { // it tries to hand over at first
+	for range 20 { // the leader first tries to transfer leadership
 		r.beat()
 	}
 	r.take(1)
 	return r
 }
 
-// beat lets the leader send its next heartbeat, and everybody answer.
+// beat triggers the leader's next heartbeat and delivers the replies.
 func (r *rig) beat() {
 	r.t.Helper()
 	r.wait(1, 30*ms)
@@ -45,7 +45,7 @@ func (r *rig) outcome(data string) raft.Answer {
 	return raft.Answer{}
 }
 
-// With all disks full a leader takes what frees room, and commits it, and nothing else.
+// When all disks are nearly full, the leader accepts and commits only commands that free space.
 func TestWhatFreesRoomIsTakenOnFullDisks(t *testing.T) {
 	r := shortOfRoom(t, 1, 2, 3)
 	if a := r.outcome("+x"); a.Outcome != raft.OutcomeRefused || a.Why != raft.WhyDiskFull {
@@ -56,7 +56,7 @@ func TestWhatFreesRoomIsTakenOnFullDisks(t *testing.T) {
 			t.Errorf("a command that frees room: %+v", a)
 		}
 	}
-	r.step(1, raft.Room(false)) // now there is none for that either
+	r.step(1, raft.Room(false)) // now even commands that free space do not fit
 	if a := r.outcome("-x"); a.Why != raft.WhyDiskFull {
 		t.Errorf("on a disk that takes nothing: %+v", a)
 	}
@@ -69,8 +69,8 @@ func TestWhatFreesRoomIsTakenOnFullDisks(t *testing.T) {
 	}
 }
 
-// A leader with room learns from acknowledgements that no majority has any, and from a refusal that
-// none takes even what frees some.
+// A leader that has free space learns from acknowledgements that no quorum has any. From a
+// rejection it learns that the followers cannot even store commands that free space.
 func TestALeaderKnowsOfFullDisks(t *testing.T) {
 	r := shortOfRoom(t, 2)
 	if a := r.outcome("+x"); a.Outcome != raft.OutcomeOK {
@@ -85,7 +85,7 @@ func TestALeaderKnowsOfFullDisks(t *testing.T) {
 	}
 	r.step(2, raft.Room(false))
 	r.step(3, raft.Room(false))
-	r.outcome("-x") // refused there, so it waits
+	r.outcome("-x") // the followers reject it, so it stays uncommitted
 	if a := r.outcome("-y"); a.Why != raft.WhyDiskFull {
 		t.Errorf("with two disks that take nothing: %+v", a)
 	}
@@ -96,8 +96,9 @@ func TestALeaderKnowsOfFullDisks(t *testing.T) {
 	}
 }
 
-// Commands that a leader took before it knew that all disks are full are committed all the same, for
-// what frees room stands behind them. One that a majority has anyway is not taken.
+// Commands that the leader accepted before it knew that all disks are full are still committed,
+// because they precede the command that frees space in the log. A follower with a full disk rejects
+// a command that a majority already has.
 func TestFullDisksTakeWhatWouldStayUncommitted(t *testing.T) {
 	r := shortOfRoom(t)
 	r.step(2, raft.Short(0, 0))
@@ -130,7 +131,7 @@ func TestFullDisksTakeWhatWouldStayUncommitted(t *testing.T) {
 	}
 }
 
-// A server that is short of room takes a snapshot from its leader if that fits.
+// A server that is low on disk space accepts a snapshot from its leader if the snapshot fits.
 func TestASnapshotThatFitsIsTakenOnAFullDisk(t *testing.T) {
 	for _, test := range []struct {
 		data string

@@ -17,11 +17,13 @@ package raft
 const (
 	// maxElectionTimeout limits how far measurements and backoff can raise the election timeout.
 	maxElectionTimeout = 5 * Second
-	// relaxInterval is how often a server that has a leader undoes one step of its backoff.
+	// relaxInterval is how often a server halves its election backoff while the cluster has a
+	// leader.
 	relaxInterval = 2 * Second
 
-	// A step that is stallThreshold late shows that the process was not running. Timers then wait
-	// for stallGrace, so that the server can first read the messages that arrived meanwhile.
+	// If a step is at least stallThreshold late, the process is assumed to have been stalled.
+	// Timers then wait for stallGrace, so that the server can first read the messages that arrived
+	// during the stall.
 	stallThreshold = 20 * Millisecond
 	stallGrace     = 25 * Millisecond
 
@@ -97,7 +99,7 @@ func (n *Node) setDeadline(peer NodeID, why Reason) {
 // timedOut handles the expiry of the election timer.
 func (n *Node) timedOut() {
 	a := &n.adaptation
-	n.quiescence.notifyAt = 0 // the leader has had its chance to respond
+	n.quiescence.notifyAt = 0 // stop notifying a leader that has not responded for a whole timeout
 	if n.cfg.Adaptive && (n.durable < n.hardWrite || n.now >= n.hungAt()) {
 		n.setDeadline(0, WhyWaitsForDisk) // a new election would have to wait for the same disk
 		return
@@ -125,10 +127,11 @@ func (n *Node) electing() bool {
 	return until != 0 && (n.now < until || n.durable < n.hardWrite)
 }
 
-// yield postpones this server's own campaign after it has granted a pre-vote. On a long link
-// several servers time out before any of them hears from the others, and they would split the
-// vote. Of two pre-candidates, the one with the older log or, if the logs are equal, the higher ID
-// yields. A server yields only once, so one that asks but can never win does not block the others.
+// yield postpones this server's own campaign after it has granted a pre-vote. On a high-latency
+// network several servers time out before any of them hears from the others, and they would split
+// the vote. Of two pre-candidates, the one with the less up-to-date log yields, or the one with the
+// higher ID if the logs are equal. A server yields only once, so a pre-candidate that can never win
+// does not block the others.
 func (n *Node) yield(to NodeID, last Mark) {
 	if !n.cfg.Adaptive || n.adaptation.yielded || n.role != Follower && n.role != PreCandidate {
 		return
@@ -143,8 +146,8 @@ func (n *Node) yield(to NodeID, last Mark) {
 	n.setDeadline(to, WhyYielded)
 }
 
-// hasLeader is called while this server leads or hears from a leader. It ends the current election
-// and lets the timeouts shrink.
+// hasLeader is called while this server is leader or hears from a leader. It marks the election as
+// finished, and gradually reduces the backoff and the latency estimates.
 func (n *Node) hasLeader() {
 	a := &n.adaptation
 	a.electingUntil, a.yielded = 0, false
@@ -154,7 +157,8 @@ func (n *Node) hasLeader() {
 	}
 }
 
-// hungAt returns when the disk will count as hung, unless the pending write makes progress.
+// hungAt returns the time at which the disk will count as hung if the pending write makes no
+// progress until then.
 func (n *Node) hungAt() Time {
 	if !n.cfg.Adaptive || n.durable == n.lastWrite {
 		return never
@@ -163,7 +167,7 @@ func (n *Node) hungAt() Time {
 	return max(n.writeSince, n.latency.progressAt) + max(limit, n.cfg.ElectionMax)
 }
 
-// resignAt returns when this leader will resign because its disk hangs.
+// resignAt returns the time at which this leader will step down because its disk is hung, or never.
 func (n *Node) resignAt() Time {
 	if at := n.hungAt(); at != never && n.cfg.CheckQuorum && len(n.conf().Voters) > 1 {
 		return at
@@ -179,7 +183,8 @@ func (n *Node) resign() {
 	n.becomeFollower(n.term, 0, WhyWaitsForDisk)
 }
 
-// detectStall is called at the start of a step. It opens a grace period if the step is late.
+// detectStall is called at the start of a step. If the step is much later than requested, the
+// process was stalled, and detectStall starts a grace period in which no timeout fires.
 func (n *Node) detectStall() {
 	a := &n.adaptation
 	if a.stall = n.now - a.wakeAt; !n.started || a.stall < stallThreshold {
@@ -196,8 +201,8 @@ func (n *Node) detectStall() {
 // due reports whether a timeout that ends at the given time fires in this step.
 func (n *Node) due(at Time) bool { return n.now >= max(at, n.adaptation.graceUntil) }
 
-// noteTimeout records the election timeout if it has changed by a quarter, or has returned to the
-// configured value, together with the main cause.
+// noteTimeout emits a NoteTimeoutChanged, with the main cause, if the election timeout has changed
+// by 25 % or has returned to the configured value.
 func (n *Node) noteTimeout() {
 	a, l := &n.adaptation, &n.latency
 	was, is := max(a.reported, n.cfg.ElectionMin), n.electionTimeout()

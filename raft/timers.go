@@ -1,6 +1,6 @@
 package raft
 
-// never is a time that is not reached.
+// never is the deadline of a timer that is not running.
 const never = Time(1) << 62
 
 // timers acts on every timer that has expired.
@@ -42,7 +42,7 @@ func (n *Node) leaderTimers() {
 	}
 }
 
-// wake returns when the next timer expires, or never.
+// wake returns the time at which the next timer expires, or never if no timer is running.
 func (n *Node) wake() Time {
 	grace := n.adaptation.graceUntil
 	at := max(n.electionAt, grace)

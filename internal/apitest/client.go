@@ -25,19 +25,19 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// retryTime is how long a request is retried, as in package client.
+// retryTime is how long a request is retried. Package client uses the same duration.
 const retryTime = 30 * time.Second
 
 // Client sends the requests of one test to one cluster. It is safe for concurrent use, except that
 // appends to the same ledger must be sequential.
 type Client struct {
-	// HTTP has connections of its own, so that tests cannot close each other's.
+	// HTTP has its own connection pool, so that one test cannot close the connections of another.
 	HTTP *http.Client
 
 	t        testing.TB
 	mu       sync.Mutex
 	idle     []*session
-	appended map[string]uint64 // the index of the last append, by the path of the ledger
+	appended map[string]uint64 // log index of the last acknowledged append, by ledger path
 }
 
 // session identifies writes, so that a server applies a retried write only once.
@@ -86,7 +86,7 @@ func (c *Client) Once(method, url, body string, header ...string) (r Response) {
 		r.Body, r.unsent = err.Error(), errors.As(err, &op) && op.Op == "dial"
 		return r
 	}
-	defer func() { _ = resp.Body.Close() }() // it has been read
+	defer func() { _ = resp.Body.Close() }()
 	b, err := io.ReadAll(resp.Body)
 	if err != nil {
 		return Response{Body: err.Error()}
@@ -94,11 +94,12 @@ func (c *Client) Once(method, url, body string, header ...string) (r Response) {
 	return Response{Status: resp.StatusCode, Body: string(b), Header: resp.Header}
 }
 
-// Do sends a request, retries it across elections, and returns the first other response.
+// Do sends a request and retries it while it fails because of an election. It returns the first
+// response that has another cause.
 //
-// A refused request is always safe to retry. One whose outcome is unknown is retried only if that
-// cannot apply it twice: a read, a membership change, or a write of keys, for which Do adds a
-// session. For an append, Do reads the ledger to find out whether it was applied.
+// A refused request is always safe to retry. A request whose outcome is unknown is retried only if
+// it is idempotent: a read, a membership change, or a key-value write, to which Do adds a session.
+// For a ledger append, Do reads the ledger to find out whether the append was applied.
 func (c *Client) Do(method, url, body string, header ...string) Response {
 	c.t.Helper()
 	path := pathOf(url)
@@ -150,7 +151,7 @@ func (c *Client) Must(method, url, body string, header ...string) Response {
 }
 
 // electionReasons are the reasons for which a server refuses a request while leadership or
-// membership changes. A full disk, overload and a failed disk are not among them.
+// membership changes. A full disk, overload and a failed disk are deliberately not listed.
 var electionReasons = []raft.Reason{raft.WhyNotLeader, raft.WhyNoLeader, raft.WhyLostLeadership,
 	raft.WhyTransferring, raft.WhyChanging, raft.WhyOwnTermFirst, raft.WhyDoubtful,
 	raft.WhyInstalling, raft.WhyStopping, raft.WhyTimeout,
@@ -175,7 +176,8 @@ func (r Response) Unknown() bool {
 
 func (r Response) errorBody() (b wire.ErrorBody) {
 	if r.Status >= http.StatusBadRequest {
-		_ = json.Unmarshal([]byte(r.Body), &b) // any other body has no outcome and is not retried
+		// a body that is not JSON has no outcome, so the request is not retried
+		_ = json.Unmarshal([]byte(r.Body), &b)
 	}
 	return b
 }
@@ -187,14 +189,16 @@ func (r Response) index() uint64 {
 }
 
 // findAppend searches the ledger at url for an append whose outcome is unknown, and returns the
-// response to reading that entry. Appends are sequential, so it can only be the newest body after
-// the last acknowledged one. Only the length is compared, because a server may patch a body.
+// response to reading that entry. Appends are sequential, so the only candidate is the newest entry
+// after the last acknowledged append. Only the length is compared, because a server may modify a
+// body (raft.Config.Patch).
 func (c *Client) findAppend(url, body string, header []string) (entry Response, found bool) {
 	c.t.Helper()
 	read := func(i uint64) Response {
 		return c.Do(http.MethodGet, url+"/"+strconv.FormatUint(i, 10), "", header...)
 	}
-	end := read(1 << 40) // a linearizable read, whose response has the commit index
+	// Reading beyond the end is a linearizable read, and its response has the commit index.
+	end := read(1 << 40)
 	if end.Status != http.StatusNotFound || end.index() == 0 {
 		c.t.Fatalf("reading the end of %s: %d %s", url, end.Status, end.Body)
 	}

@@ -64,7 +64,7 @@ func TestOnlyErrorsOfAnElectionAreRetried(t *testing.T) {
 
 func TestAnAppendWithAnUnknownOutcomeIsAppliedOnce(t *testing.T) {
 	for _, applied := range []bool{false, true} {
-		log, appends := []string{""}, 0 // an empty body is the first entry of a leader
+		log, appends := []string{""}, 0 // the empty body stands for the leader's no-op entry
 		url := serve(t, func(w http.ResponseWriter, r *http.Request) {
 			if r.Method == http.MethodGet {
 				i, _ := strconv.Atoi(strings.TrimPrefix(r.URL.Path, "/v1/ledger/"))

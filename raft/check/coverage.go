@@ -7,34 +7,37 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// Coverage follows the events of a source and works out which properties can be checked on them. A
-// Checker has one. A viewer, which receives violations from a checker that runs elsewhere, uses its
-// own. ServerUnknown and NothingKnown are left to the owner, which has the state of the servers.
+// Coverage observes an event stream and determines which properties can be checked on it. Every
+// Checker has a Coverage. A browser client needs its own, because it only receives the violations
+// from a checker that runs elsewhere. Coverage never sets ServerUnknown and NothingKnown: the
+// caller must add them, because only it has the state of the servers.
 type Coverage struct {
 	limits       Limits
 	sampledUntil raft.Time
-	joining      bool // a viewer is waiting for its first key frame from the hub
-	servers      []electionState
+	// a browser client is waiting for its first key frame (full state) from the hub
+	joining bool
+	servers []electionState
 }
 
-// electionState is the last reported term, vote and leadership of a server. The key frame after a
-// gap is compared with it. Terms only grow, so if nothing differs, the gap hid no election event.
-// This needs no promise from the server, and therefore also works for older versions.
+// electionState is the last reported term, vote and leadership of a server. After a gap in the
+// server's events, Coverage compares it with the next key frame (full state). Terms only grow, so
+// if nothing differs, no election event was lost in the gap. This method needs no support from the
+// server, so it also works with older versions.
 type electionState struct {
 	id       raft.NodeID
 	known    bool
-	hadGap   bool // this incarnation has had a gap
+	hadGap   bool // events of the server were lost since its last restart
 	term     raft.Term
 	vote     raft.NodeID
 	leads    bool
-	askedFor raft.Term // the last term for which it requested votes
+	askedFor raft.Term // the last term in which the server requested votes
 }
 
-// sampledFor is how long sampling is assumed to go on after a server last reported it. A busy
-// server does so several times a second.
+// sampledFor is how long Coverage assumes that a server keeps sampling its events after it last
+// reported doing so. A busy server reports this several times per second.
 const sampledFor = raft.Second
 
-// NewCoverage returns the coverage of a source before its first event.
+// NewCoverage returns the initial Coverage for the event stream with header h.
 func NewCoverage(h trace.Header) *Coverage {
 	c := &Coverage{limits: Reported}
 	c.add(MessagesOnly, h.Engine == trace.LabEngine)
@@ -45,8 +48,9 @@ func NewCoverage(h trace.Header) *Coverage {
 	return c
 }
 
-// NewViewerCoverage is NewCoverage for a viewer. A live cluster is checked by its hub, so what the
-// hub could not check before the viewer connected counts too.
+// NewViewerCoverage is like NewCoverage, but for a browser client. A live cluster is checked on the
+// server side, by the hub, so the result includes the limits that the hub reports for the time
+// before the client connected.
 func NewViewerCoverage(h trace.Header) *Coverage {
 	c := NewCoverage(h)
 	if h.Kind == trace.Live {
@@ -58,7 +62,7 @@ func NewViewerCoverage(h trace.Header) *Coverage {
 
 func ownEngine(h trace.Header) bool { return h.Engine == "" || h.Engine == "raftarium" }
 
-// Limits returns the limits after the last event.
+// Limits returns the limits that apply after the last observed event.
 func (c *Coverage) Limits() Limits { return c.limits }
 
 func (c *Coverage) add(l Limits, applies bool) {
@@ -67,13 +71,13 @@ func (c *Coverage) add(l Limits, applies bool) {
 	}
 }
 
-// Observe takes the next event.
+// Observe updates the limits with the next event of the stream.
 func (c *Coverage) Observe(ev *trace.Event) {
 	if c.limits&MessagesOnly != 0 {
-		return // inferred events are normal there, and do not indicate a gap
+		return // lab runs always have inferred events, so these do not indicate a gap
 	}
 	if c.limits&Sampling != 0 {
-		if c.joining { // the header reported it, without a time
+		if c.joining { // the header reported the sampling, but not when it started
 			c.sampledUntil = ev.At + sampledFor
 		}
 		if ev.At >= c.sampledUntil {
@@ -106,7 +110,8 @@ func (c *Coverage) Observe(ev *trace.Event) {
 	}
 }
 
-// server finds or adds a server. The pointer is valid until the next call.
+// server returns the state of a server, and creates it if necessary. The pointer is valid until the
+// next call.
 func (c *Coverage) server(id raft.NodeID) *electionState {
 	k := slices.IndexFunc(c.servers, func(s electionState) bool { return s.id == id })
 	if k < 0 {
@@ -115,7 +120,8 @@ func (c *Coverage) server(id raft.NodeID) *electionState {
 	return &c.servers[k]
 }
 
-// gap records that events are missing: those of one server, or of all if id is not a server.
+// gap records that events of server id are missing. If id is not a server, events of all servers
+// are missing.
 func (c *Coverage) gap(id raft.NodeID) {
 	for i := range c.servers {
 		s := &c.servers[i]
@@ -140,7 +146,8 @@ func (c *Coverage) keyFrame(state *trace.State) {
 	if state == nil {
 		return
 	}
-	// An older hub does not report its limits, but its key frames count what it has missed.
+	// An older hub does not report its limits, but its key frames include the number of events that
+	// it has missed.
 	c.add(Gaps, c.limits&Reported == 0 && state.Missed > 0)
 	for i := range state.Nodes {
 		n := &state.Nodes[i]

@@ -7,11 +7,12 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// This file keeps the checks of terms, votes and leaders running when events are missing. They rely
-// only on the order of each server's own events.
+// This file keeps the checks of terms, votes and leaders running when some events are missing.
+// These checks rely only on the order of each server's own events.
 
-// resumeElections checks the term, vote and role in a key frame against what the server reported
-// before the gap. That finds violations whose events were dropped, for example by an older server.
+// resumeElections compares the term, vote and role in a key frame (full state) with the values that
+// the server reported before a gap in its events. This finds violations even if their events were
+// dropped, for example by an older server version.
 func (c *Checker) resumeElections(n *node, f *trace.NodeState) {
 	if c.cover.limits&(Polled|SomePolled) != 0 || !n.resumes && c.cover.limits&Adapted != 0 {
 		// A polled state may combine a role and a term from different moments.
@@ -20,7 +21,7 @@ func (c *Checker) resumeElections(n *node, f *trace.NodeState) {
 	}
 	switch {
 	case f.Boot != n.boot || !f.Alive:
-		// After a restart that was not seen, the server may have lost any vote lawfully.
+		// The server restarted during the gap, so it may legitimately have lost its votes.
 		n.votes, n.deaf = nil, max(n.deaf, f.Term)
 	case f.Term > n.term:
 		n.deaf = max(n.deaf, f.Term-1)
@@ -28,7 +29,9 @@ func (c *Checker) resumeElections(n *node, f *trace.NodeState) {
 		c.termTo(n, f.Term, false)
 	}
 	if f.Vote != 0 && f.Term > n.gone {
-		n.doubtful = n.doubtful && f.Doubtful // if in doubt before and after the gap
+		// The server counts as doubtful (may have lost data) only if it was so both before and
+		// after the gap.
+		n.doubtful = n.doubtful && f.Doubtful
 		c.voted(n, f.Term, f.Vote)
 	}
 	if f.Leader != 0 {
@@ -39,7 +42,8 @@ func (c *Checker) resumeElections(n *node, f *trace.NodeState) {
 	}
 }
 
-// electionOnly checks a decision of a server whose log is not known.
+// electionOnly runs the checks of terms, votes and leaders on a decision note. It is used for a
+// server whose log is not known.
 func (c *Checker) electionOnly(n *node, note *raft.Note) {
 	switch note.Kind {
 	case raft.NoteTermAdvanced, raft.NoteBecameFollower, raft.NoteBecameLearner:
@@ -59,10 +63,11 @@ func (c *Checker) electionOnly(n *node, note *raft.Note) {
 	n.deaf = max(n.deaf, n.term)
 }
 
-// maxOpenElections is how many elections wait for their voters to be heard.
+// maxOpenElections is the maximum number of elections whose vote count can be postponed.
 const maxOpenElections = 8
 
-// awaitVoters postpones the count of a new leader's votes, because some may not have arrived yet.
+// awaitVoters postpones checking a new leader's quorum, because the events of some voters may not
+// have reached the checker yet.
 func (c *Checker) awaitVoters(e election) {
 	if len(c.elections) == maxOpenElections {
 		c.elections = slices.Delete(c.elections, 0, 1)
@@ -71,9 +76,9 @@ func (c *Checker) awaitVoters(e election) {
 	c.settleElections()
 }
 
-// settleElections counts the votes of postponed elections. A server counts against a leader once
-// its own events show that its vote can no longer have elected that leader: it has voted for
-// another server, has moved to a later term, or already follows a leader in that term.
+// settleElections counts the votes of postponed elections. A server counts as not having voted for
+// the leader only when its own events prove it: it has voted for another server, has moved to a
+// later term, or already follows a leader in that term.
 func (c *Checker) settleElections() {
 	for i := range c.elections {
 		e := &c.elections[i]

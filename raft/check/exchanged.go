@@ -6,16 +6,17 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// known is what a leader knew that a server had saved.
+// leaderMatch is the highest match index that one leader has recorded for a server in one term.
 type known struct {
 	leader raft.NodeID
 	term   raft.Term
 	index  raft.Index
 }
 
-// exchanged takes a start from another disk than the server had. What it had promised is not there
-// any more: that is not its fault. One with an empty disk must say so with its first words. One
-// with an older copy cannot know it, until it speaks to a leader to whom it had acknowledged more.
+// diskReplaced handles a server that restarts with an empty disk or an older copy of its disk. Such
+// a server cannot be blamed for losing its term and vote, so the checker discards them. With an
+// empty disk, the server must report the loss when it starts. With an older copy, it cannot detect
+// the loss until it hears from a leader to which it had acknowledged more entries.
 func (c *Checker) exchanged(n, fresh *node) {
 	if d := n.harm.damage; d == trace.DamageEmpty || d == trace.DamageCopy {
 		fresh.gone = max(n.gone, n.term, n.savedTerm)
@@ -24,7 +25,8 @@ func (c *Checker) exchanged(n, fresh *node) {
 	}
 }
 
-// startsOlder takes a start from an older copy, which lacks something.
+// markRolledBack records that the server has restarted from an older copy of its disk, if that copy
+// lacks entries that the server had saved.
 func (n *node) startsOlder() {
 	if n.harm.damage == trace.DamageCopy && n.lost.text != "" {
 		n.lost, n.harm.older, n.harm.copyEnd = lostLog{}, true, n.log.last().Index
@@ -33,8 +35,9 @@ func (n *node) startsOlder() {
 	}
 }
 
-// noticeLeaves records the first append that can tell a server of its rollback: one that the leader
-// sent after it had heard from the new incarnation.
+// rollbackNoticeSent records the first append from which a server can detect that its disk was
+// rolled back. That is the first one with entries that the leader sends after it has learned of the
+// server's restart.
 func (c *Checker) noticeLeaves(m *raft.Message, a *raft.AppendEntries) {
 	if len(a.Entries) == 0 {
 		return
@@ -44,8 +47,10 @@ func (c *Checker) noticeLeaves(m *raft.Message, a *raft.AppendEntries) {
 	}
 }
 
-// noticeArrives handles a message that is delivered to a rolled-back server. Appends that were in
-// flight at its restart may have restored some entries, and their loss is then undetectable.
+// rollbackNoticeDelivered records where the log of a rolled-back server ends when the append
+// recorded by rollbackNoticeSent, or a later message, arrives. Appends that were in flight during
+// the restart may have restored some entries by then, and the server cannot detect that it had lost
+// those.
 func (n *node) noticeArrives(msg trace.EventID) {
 	h := &n.harm
 	if h.older && !h.reached && h.notice.N != 0 && msg.Node == h.notice.Node &&
@@ -54,7 +59,8 @@ func (n *node) noticeArrives(msg trace.EventID) {
 	}
 }
 
-// mustStay takes a start from a disk that no server may start with.
+// checkUnusableDisk reports a violation if a server has started with a disk that is read-only or
+// belongs to another server.
 func (c *Checker) mustStay(n *node) {
 	text := ""
 	switch n.harm.damage {
@@ -68,7 +74,8 @@ func (c *Checker) mustStay(n *node) {
 	c.violate(damageTold, n, text, nil, n.harm.by)
 }
 
-// countedBy remembers what a leader knows of a server, across its incarnations.
+// recordMatch stores the highest match index that a leader has recorded for the server. The value
+// survives restarts of the server.
 func (h *harm) countedBy(leader raft.NodeID, term raft.Term, match raft.Index) {
 	if h.known.leader != leader || h.known.term != term {
 		h.known = known{leader: leader, term: term}
@@ -76,8 +83,9 @@ func (h *harm) countedBy(leader raft.NodeID, term raft.Term, match raft.Index) {
 	h.known.index = max(h.known.index, match)
 }
 
-// olderCopy looks at an acknowledgement of a server with an older copy of its disk: if it had told
-// the same leader of more than the copy holds, it must have heard of that by now.
+// checkRollbackNoticed checks an acknowledgement from a server that runs on an older copy of its
+// disk. If the server had acknowledged more entries to the same leader than the copy contains, it
+// must have detected the rollback by now.
 func (c *Checker) olderCopy(n *node, to raft.NodeID, term raft.Term, match raft.Index) {
 	h := &n.harm
 	if !h.older || match <= h.copyEnd {

@@ -9,7 +9,8 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// judgeAs returns the names of the properties that the events violate, if the engine reported them.
+// judgeAs checks the story's events as if the given engine had reported them, and returns the names
+// of the violated properties.
 func (s *story) judgeAs(engine string) (broken []string) {
 	c := check.New(trace.Header{Engine: engine})
 	for i := range s.evs {
@@ -20,8 +21,8 @@ func (s *story) judgeAs(engine string) (broken []string) {
 	return broken
 }
 
-// Candidates of hashicorp/raft ask for votes while they save their own. They must have saved it when
-// it counts.
+// A candidate of hashicorp/raft requests votes while it is still persisting its own vote. That vote
+// must be durable by the time it is counted.
 func TestOwnVotesOfAnotherEngineCountWhenSaved(t *testing.T) {
 	const hashicorp = "github.com/hashicorp/raft"
 	asks := sent(1, 2, 1, &raft.RequestVote{ForTerm: 1})
@@ -40,7 +41,7 @@ func TestOwnVotesOfAnotherEngineCountWhenSaved(t *testing.T) {
 	}
 }
 
-// A key frame says which configuration is in force, and commits are held against it.
+// A key frame (full state) includes the current configuration, and commits are checked against it.
 func TestKeyFramesTellConfigurations(t *testing.T) {
 	conf := raft.Configuration{Voters: []raft.NodeID{1, 2, 3}}
 	for _, packed := range []raft.Packed{"", conf.Pack()} {

@@ -9,8 +9,8 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// A leader counts anew for a server of which it has heard that it lost what it had saved, and for no
-// other that has not restarted.
+// A leader may lower the match index of a follower that has not restarted only after it has learned
+// that the follower lost data.
 func TestLeaderCountsAnewForWhoHasForgotten(t *testing.T) {
 	counts := func(match raft.Index) trace.Body {
 		return note(raft.Note{Kind: raft.NoteProgress, Peer: 2, Match: match, Next: match + 1})

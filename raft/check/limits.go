@@ -2,31 +2,33 @@ package check
 
 import "slices"
 
-// Limits is a set of reasons why properties cannot be checked, or not completely. Coverage computes
-// it from the events of a source. The values are frozen, because trace.Header carries them.
+// Limits is a set of reasons why some properties can be checked only in part, or not at all.
+// Coverage computes it from an event stream. The values must not change, because they are sent in
+// trace.Header.
 type Limits uint32
 
 // The limits.
 const (
-	// Reported marks a value that this version has computed. If the header of a hub lacks it, the
-	// hub has an older version, which suspends all checks while servers sample their events.
+	// Reported is set in every value that this version computes. If it is missing in the header
+	// from a hub, the hub runs an older version, which suspends all checks while servers sample
+	// their events.
 	Reported Limits = 1 << iota
 	// Sampling means that a busy server is sending only a sample of its events right now.
 	Sampling
-	// Gaps means that events were sampled out or lost at some time.
+	// Gaps means that some events were dropped by sampling, or lost, earlier in the run.
 	Gaps
-	// ElectionGaps means that those events included a change of term, vote or leader.
+	// ElectionGaps means that the missing events included a change of term, vote or leader.
 	ElectionGaps
-	// MidRun means that the events begin after the start of the cluster. It changes no status: a
-	// status describes the time that the events cover.
+	// MidRun means that the event stream started after the cluster did. It does not affect the
+	// Status of any property, because a Status only covers the time of the stream.
 	MidRun
 	// ServerUnknown means that the state of at least one server is not known right now.
 	ServerUnknown
-	// NothingKnown means that the state of no server is known right now.
+	// NothingKnown means that no server's state is currently known.
 	NothingKnown
 	// Polled means that servers are polled for their state instead of sending events.
 	Polled
-	// SomePolled means that this is or was the case for some of the servers.
+	// SomePolled means that some of the servers are or were polled instead of sending events.
 	SomePolled
 	// RealServers means that the events come from real processes, and not from the simulator.
 	RealServers
@@ -40,8 +42,8 @@ const (
 	// NoConfigs means that the contents of configurations are not reported.
 	NoConfigs
 	// MessagesOnly means that the servers run a user's program in 'raftarium lab'. Their decisions
-	// are inferred from their messages, so a Checker does not judge them. The lab does, and reports
-	// its violations as events.
+	// are only inferred from their messages, so a Checker does not check them. The lab runs its own
+	// checks, and reports violations as events.
 	MessagesOnly
 )
 
@@ -61,10 +63,12 @@ const (
 	// depend on the order of events across servers. When sampling drops a Delivered event, the
 	// causal order between sender and receiver is lost, so these checks would raise false alarms.
 	suspended underLoad = iota
-	// onSample checks use only a server's own events since its last key frame, and facts that do
-	// not depend on the order of events, such as the digest of an entry.
+	// onSample checks still run while events are sampled. They use only a server's own events since
+	// its last key frame (full state), and facts that do not depend on the order of events, such as
+	// the digest of an entry.
 	onSample
-	// complete checks need only election events, which servers never sample out.
+	// complete checks are unaffected by sampling, because they need only election events, which
+	// servers always send.
 	complete
 )
 
@@ -77,8 +81,8 @@ var loadSpecs = [properties]underLoad{
 	writesKept: onSample, oneOutcome: onSample,
 }
 
-// Status returns the status of a property that no event has violated, and a sentence with the
-// reason if that status is not Holds.
+// Status returns the status of the named property, assuming that no event has violated it. If the
+// status is not Holds, why is a sentence that explains the reason.
 func (l Limits) Status(name string) (status Status, why string) {
 	p := slices.IndexFunc(propertySpecs[:], func(s Property) bool { return s.Name == name })
 	if p < 0 {
@@ -105,7 +109,7 @@ func (l Limits) status(p property) (Status, string) {
 	return Holds, ""
 }
 
-// prevents returns why a property is not being checked at all, or an empty string.
+// whyUnchecked returns the reason why a property is not being checked at all, or an empty string.
 func (l Limits) prevents(p property) string {
 	needs := propertySpecs[p].Needs
 	switch {
@@ -129,7 +133,7 @@ func (l Limits) prevents(p property) string {
 	return ""
 }
 
-// restricts returns why a property is or was checked only in part, or an empty string.
+// whyPartial returns the reason why a property is or was checked only in part, or an empty string.
 func (l Limits) restricts(p property) string {
 	switch {
 	case l&Polled != 0:

@@ -8,8 +8,8 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// Events of a live cluster stand where they were heard: S2 heard its leader long before it went to
-// another term, and both came at once.
+// Events of a live cluster are timestamped on arrival. Here S2 heard from its leader long before it
+// changed its term, but both events arrive together, which must not be reported as a violation.
 func TestTimesAreNotJudgedOnALiveCluster(t *testing.T) {
 	s := asksFor(led().tell(2, deadline(raft.WhyHeardLeader, 1)), false).tell(2, advanced(2),
 		note(raft.Note{Kind: raft.NoteVoteRefused, Term: 2, Peer: 3, Why: raft.WhyLogBehindIndex}))

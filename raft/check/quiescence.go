@@ -6,16 +6,18 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// quiescenceFacts is what one incarnation of a server has reported about quiescence in one term.
+// quiescenceFacts holds the quiescence state that a server has reported in one term and since its
+// last restart.
 type quiescenceFacts struct {
 	term      raft.Term
 	boot      uint32
 	quiescent bool
-	since     trace.EventID // the event by which it became quiescent
-	sent      uint64        // the highest quiescence counter in its messages
+	since     trace.EventID // the event in which the server became quiescent
+	sent      uint64        // the highest quiescence counter that the server has sent
 }
 
-// quiescence returns the server's facts for its current term and incarnation.
+// quiescence returns the server's quiescenceFacts. It resets them first if the server has restarted
+// or changed its term.
 func (n *node) quiescence() *quiescenceFacts {
 	if q := &n.quiesce; q.term != n.term || q.boot != n.boot {
 		*q = quiescenceFacts{term: n.term, boot: n.boot}
@@ -30,7 +32,8 @@ func (c *Checker) quiescenceChanged(n *node, note *raft.Note) {
 }
 
 // timedOutQuiescent checks a follower whose election timeout has expired. If its leader is
-// quiescent, the follower must have withdrawn its agreement. That message may have been lost.
+// quiescent, the follower must have sent a message that it needs heartbeats again. The message need
+// not have arrived.
 func (c *Checker) timedOutQuiescent(n *node, note *raft.Note) {
 	if note.Why != raft.WhyElectionTimeout || n.role != raft.Follower ||
 		n.quiescence().sent%2 == 0 {

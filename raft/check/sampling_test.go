@@ -11,7 +11,8 @@ import (
 	"github.com/raftarium/raftarium/raft/world"
 )
 
-// skips adds a sampled gap of a server that hides the given events, and the key frame after it.
+// skips adds a gap in which the server drops the given events by sampling, followed by a key frame
+// (full state).
 func (s *story) skips(id raft.NodeID, hidden ...trace.Body) *story {
 	s.tell(id, trace.Missed{Why: trace.WhySampled})
 	from := len(s.evs)
@@ -30,7 +31,7 @@ func (s *story) state() *trace.State {
 	return &state
 }
 
-// busy is led, after which all three servers have begun to sample their events.
+// busy returns a story with an elected leader, in which all three servers sample their events.
 func busy() *story { return led().skips(1).skips(2).skips(3) }
 
 func follows(t raft.Term, leader raft.NodeID) trace.Body {
@@ -72,7 +73,8 @@ func TestViolationsAreFoundWhileServersSample(t *testing.T) {
 	}
 }
 
-// Without the receipts, one server's events may arrive before the events of another that caused them.
+// When sampling drops the Delivered events, a server's events may arrive before the events of
+// another server that caused them.
 func TestReorderedEventsRaiseNoAlarmWhileServersSample(t *testing.T) {
 	for name, play := range map[string]func(*story){
 		"an acknowledgement before the entry is created": func(s *story) {
@@ -93,7 +95,7 @@ func TestReorderedEventsRaiseNoAlarmWhileServersSample(t *testing.T) {
 	}
 }
 
-// A hub's key frame has an old state of a server that is still skipping events.
+// A key frame (full state) from the hub has stale data for a server that is still dropping events.
 func TestAStaleKeyFrameDoesNotEndAGap(t *testing.T) {
 	s := led().tell(1, trace.Missed{Why: trace.WhySampled})
 	s.tell(trace.FirstHub, trace.KeyFrame{State: s.state()})

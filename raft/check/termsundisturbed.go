@@ -6,15 +6,15 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// word is the newest message of a leader that a server took.
+// leaderContact records when a server last accepted a message from its leader.
 type word struct {
 	leader raft.NodeID // 0 for none
 	term   raft.Term
 	at     raft.Time
 }
 
-// leaves takes a server to a new term. If it followed a leader until now, what it had heard is kept
-// together with the input for which it leaves: that may be a request for its vote.
+// recordTermChange is called when a server moves to a new term. It saves the server's last contact
+// with its previous leader and the input that caused the change, for checkDisruption.
 func (c *Checker) leaves(n *node) {
 	n.left, n.leftFor = word{}, c.cause
 	if n.heard.term == n.term && (n.role == raft.Follower || n.role == raft.Learner) {
@@ -23,9 +23,9 @@ func (c *Checker) leaves(n *node) {
 	n.heard = word{}
 }
 
-// disturbed judges a server that has answered a request for its vote: within the shortest election
-// time-out after a word of its leader it may not have gone to the candidate's term for that (thesis
-// 4.2.3), unless the leader hands over. Where servers stand without asking first this is not so.
+// checkDisruption checks a server that has answered a vote request. If the server heard from its
+// leader within the minimum election timeout, it must not have adopted the candidate's term (thesis
+// 4.2.3). The rule does not apply to leadership transfers, or to clusters without pre-vote.
 func (c *Checker) disturbed(n *node, note *raft.Note) {
 	m, w := c.peek(note.Peer), n.left
 	if note.Pre || w.leader == 0 || w.leader == note.Peer || m == nil || !c.facts.preVotes ||
@@ -45,7 +45,8 @@ func (c *Checker) disturbed(n *node, note *raft.Note) {
 	}
 }
 
-// clockSet takes note of how fast a server's clock runs. What it measured until then is not known.
+// clockSet records a server's new clock drift. It discards the server's timer state, because
+// durations that span the change cannot be computed.
 func (c *Checker) clockSet(b *trace.ClockSet) {
 	if n := c.peek(b.Node); n != nil {
 		n.drift, n.heard, n.left, n.deadline = b.Clock.Drift, word{}, word{}, 0

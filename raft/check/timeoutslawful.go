@@ -5,8 +5,9 @@ import (
 	"github.com/raftarium/raftarium/raft/say"
 )
 
-// timeoutBegins judges a server that begins its election time-out anew (Figure 2, rules for
-// followers): it has heard the leader of its term, has given its vote, or stands for election.
+// checkTimeoutReset checks that a server had a valid reason to reset its election timeout (Figure
+// 2, rules for followers): it heard from the leader of its term, granted a vote, or started an
+// election.
 func (c *Checker) timeoutBegins(n *node, note *raft.Note) {
 	was := n.deadline
 	n.deadline = c.now + note.Left*1_000_000/(1_000_000+raft.Time(n.drift))
@@ -27,15 +28,15 @@ func (c *Checker) timeoutBegins(n *node, note *raft.Note) {
 			c.violate(timeoutsLawful, n, say.Textf("%v reset its election timeout for %v, "+
 				"and has not given it a vote.", n.id, note.Peer), []raft.NodeID{note.Peer})
 		}
-	case raft.WhyPromised: // it was asked to stand, and has to wait
+	case raft.WhyPromised: // the server was asked to campaign, but must wait for a lease to expire
 	case raft.WhyYielded:
 		if n.preVoted != c.now {
 			c.violate(timeoutsLawful, n, say.Textf("%v reset its election timeout for %v, "+
 				"and has not given it a vote.", n.id, note.Peer), []raft.NodeID{note.Peer})
 		}
-	case raft.WhyVoteSaved, raft.WhyUnquiesced: // its timer was not running
+	case raft.WhyVoteSaved, raft.WhyUnquiesced: // the election timer was not running
 	case raft.WhyForgot, raft.WhyInstalling, raft.WhyWaitsForDisk:
-		// The timeout is over by its own clock, and it may not start an election.
+		// The timeout has expired, but the server is not allowed to start an election.
 	default:
 		if c.mustWait(n, was) {
 			left := int64((was - c.now) / raft.Millisecond)
@@ -45,15 +46,15 @@ func (c *Checker) timeoutBegins(n *node, note *raft.Note) {
 	}
 }
 
-// alsoLeads reports whether a server leads a term that has another leader: then it is that which is
-// wrong.
+// alsoLeads reports whether server id is currently leader of the term. If a term has two leaders,
+// that is reported as its own violation, and their followers are not blamed.
 func (c *Checker) alsoLeads(id raft.NodeID, term raft.Term) bool {
 	m := c.peek(id)
 	return m != nil && m.role == raft.Leader && m.term == term
 }
 
-// mustWait reports whether a server may do nothing about its time-out but let it end: it follows,
-// and has neither just started nor just led.
+// timerMustRun reports whether a server must let its election timer run on: it is a follower, its
+// deadline has not passed, and it has not just started or just stepped down.
 func (c *Checker) mustWait(n *node, deadline raft.Time) bool {
 	return c.now+raft.Millisecond < deadline && n.role == raft.Follower && !n.starting &&
 		n.ledUntil != c.now

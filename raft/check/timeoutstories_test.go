@@ -14,13 +14,13 @@ func advanced(t raft.Term) trace.Body {
 	return note(raft.Note{Kind: raft.NoteTermAdvanced, Why: raft.WhyHigherTerm, Term: t})
 }
 
-// asksFor is S3 that stands for term 2 and asks for votes.
+// asksFor adds the events of S3 campaigning in term 2 and requesting votes.
 func asksFor(s *story, transfer bool) *story {
 	return s.tell(3, note(raft.Note{Kind: raft.NoteBecamePreCand, Term: 2}), candidate(2),
 		saved(2, 3, 0, 0), sent(3, 2, 2, &raft.RequestVote{ForTerm: 2, Transfer: transfer}))
 }
 
-// timeoutStories is what servers may tell of their election time-outs.
+// timeoutStories returns the test cases for the checks of election timeouts.
 func timeoutStories() []storyTest {
 	refused := note(raft.Note{Kind: raft.NoteVoteRefused, Term: 2, Peer: 3,
 		Why: raft.WhyLogBehindIndex})

@@ -6,7 +6,7 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// names lists servers: S1, S2 and S5.
+// names formats server IDs as an English list, such as "S1, S2 and S5".
 func names(ids []raft.NodeID) string {
 	var all []string
 	for _, id := range ids {
@@ -19,7 +19,7 @@ func names(ids []raft.NodeID) string {
 	return strings.Join(all[:last], ", ") + " and " + all[last]
 }
 
-// only says that no other servers have done something: only S1 has saved it.
+// only formats a clause such as "only S1 has saved it". done is the part after the verb "has".
 func only(ids []raft.NodeID, done string) string {
 	switch len(ids) {
 	case 0:

@@ -6,20 +6,20 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// arrows numbers the messages of a trace: Perfetto reads the id of an arrow as a hexadecimal number
-// and drops arrows with another one.
+// arrows assigns numeric IDs to the messages of a trace. Perfetto draws each message as a flow
+// arrow, and drops arrows whose ID is not a hexadecimal number.
 type arrows struct {
-	open map[arrow]uint64 // messages that are on their way
+	open map[arrow]uint64 // IDs of the messages in flight
 	last uint64
 }
 
-// arrow is a message, or a copy of one.
+// arrow identifies a message, or one copy of a duplicated message.
 type arrow struct {
 	msg    trace.EventID
 	copied uint32
 }
 
-// begin returns the id of a message that leaves.
+// begin assigns an ID to a message that is being sent, and returns it.
 func (a *arrows) begin(w arrow) string {
 	if a.open == nil {
 		a.open = map[arrow]uint64{}
@@ -29,8 +29,8 @@ func (a *arrows) begin(w arrow) string {
 	return strconv.FormatUint(a.last, 16)
 }
 
-// end returns the id of a message that arrives, and forgets it. One that left before the recording
-// began has an id of its own.
+// end returns and releases the ID of a message that has arrived. A message that was sent before the
+// recording started gets a new ID.
 func (a *arrows) end(w arrow) string {
 	n, ok := a.open[w]
 	if !ok {

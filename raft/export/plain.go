@@ -7,9 +7,9 @@ import (
 	"github.com/raftarium/raftarium/raft/textfile"
 )
 
-// Plain returns the bytes of a file as they can be read as a recording: the binary form as it is,
-// and lines of JSON in UTF-8, whichever editor saved them. The result may share memory with data.
-// The error names what was done to the file.
+// Plain prepares the contents of a recording file for parsing. It returns the binary format
+// unchanged, and converts JSON lines to UTF-8 from whichever encoding an editor saved them in. The
+// result may share memory with data. If the file is unusable, the error explains the likely cause.
 func Plain(data []byte) ([]byte, error) {
 	const magic = "RAFTTRC"
 	if len(data) == 0 {
@@ -18,14 +18,15 @@ func Plain(data []byte) ([]byte, error) {
 	if bytes.HasPrefix(data, []byte(magic)) {
 		return data, nil
 	}
-	// In UTF-16 zeros stand between the letters, and a mark before them.
+	// A binary file that was saved as UTF-16 has a byte-order mark and zero bytes between the
+	// letters of the magic string.
 	if first := data[:min(32, len(data))]; bytes.Contains(bytes.ReplaceAll(first, []byte{0}, nil),
 		[]byte(magic)) {
 		return nil, errSavedAsText
 	}
 	head, err := textfile.Decode(textfile.Whole(data[:min(64, len(data))]))
 	if err != nil || !bytes.HasPrefix(bytes.TrimSpace(head), []byte("{")) {
-		return data, nil // the reader of the binary form says what it lacks
+		return data, nil // the binary decoder will report the error
 	}
 	text, err := textfile.Decode(textfile.Whole(data))
 	return bytes.TrimLeft(bytes.TrimRight(text, " \t"), " \t\n"), err

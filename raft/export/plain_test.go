@@ -9,7 +9,7 @@ import (
 	"github.com/raftarium/raftarium/raft/export"
 )
 
-// wide writes a text as PowerShell's > does.
+// wide encodes text as UTF-16, as output redirection in PowerShell does.
 func wide(text string) string {
 	var b []byte
 	for _, u := range utf16.Encode([]rune("\ufeff" + strings.ReplaceAll(text, "\n", "\r\n"))) {
@@ -72,7 +72,7 @@ func TestARecordingThatWasDamagedAsTextIsRefusedByName(t *testing.T) {
 	}
 }
 
-// What stands before the cut can still be read, also when that went through a character.
+// A truncated file can be read up to the cut, even if the cut is inside a multi-byte character.
 func TestARecordingThatWasCutOffInACharacterIsReadUpToThere(t *testing.T) {
 	data, _ := small(t)
 	text := linesOf(t, data)

@@ -6,18 +6,19 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// Retries of writes to the key-value machine. The machine recognises a retry by its session
-// (raft/machine/eviction.go). The host rejects a write whose session may have been evicted, and
-// answers a retry with the position of the first attempt.
+// This file handles retried writes to the key-value machine. The machine recognises a retry by its
+// client session (raft/machine/eviction.go). The host rejects a write whose session may have been
+// evicted, and answers a retry with the index and term of the first attempt.
 
-// Wrapper is a state machine that delegates to another one. The host looks through it to find a
-// machine.KV, whose sessions and expiries it manages.
+// Wrapper is a state machine that delegates to another one. The host unwraps it to find a
+// machine.KV, because it has to manage the sessions and key expiry of such a machine.
 type Wrapper interface {
 	// Unwrap returns the machine that is wrapped.
 	Unwrap() machine.StateMachine
 }
 
-// KV returns the key-value machine, to be read. It returns nil if the host has another machine.
+// KV returns the key-value machine, which the caller must not modify. It returns nil if the host
+// runs another kind of state machine.
 func (h *Host) KV() *machine.KV {
 	m := h.machine
 	for {
@@ -30,16 +31,16 @@ func (h *Host) KV() *machine.KV {
 	}
 }
 
-// admit passes the queued proposals through machine.KV.Admit, immediately before the core appends
-// them, when their positions in the log are bounded.
+// admit passes the queued proposals through machine.KV.Admit. It runs immediately before the core
+// appends them, because only then is there an upper bound on their log indexes.
 func (h *Host) admit() {
 	if h.kv == nil || !h.proposed {
 		return
 	}
 	h.proposed = false
 	st := h.node.Status()
-	// A server that appends a proposal in this step has not taken entries from another one in it,
-	// but it may add a no-op and a configuration of its own.
+	// pending is an upper bound. A server that appends a proposal in this step has not received
+	// entries from a leader in the same step, but it may append a no-op and a configuration entry.
 	pending := int(st.Last.Index-min(h.applied, st.Last.Index)) + len(h.queue) + 2
 	n := 0
 	for i := range h.queue {
@@ -59,8 +60,8 @@ func (h *Host) admit() {
 	h.queue = h.queue[:n]
 }
 
-// rejectExpired answers a write whose session may have been evicted. The answer has the applied
-// index, which a client can use in its next guard.
+// rejectExpired answers a write whose session may have been evicted. The answer includes the
+// applied index, which the client can pass to machine.Guard for its next write.
 func (h *Host) rejectExpired(ref raft.Ref, leader raft.NodeID) {
 	body := trace.Answered{Request: h.requests[ref].event, Outcome: raft.OutcomeUnknown,
 		Leader: leader, Index: h.applied}
@@ -69,8 +70,9 @@ func (h *Host) rejectExpired(ref raft.Ref, leader raft.NodeID) {
 	h.record(h.own(ref), body)
 }
 
-// forClient returns the answer to a committed write as its client must see it. The trace keeps the
-// original, because the checks compare that with the log.
+// forClient adjusts the answer to a committed write for the client: a retry gets the index and term
+// of the first attempt, and an expired session gets OutcomeUnknown. The trace records the
+// unadjusted answer, because the checker compares it with the log.
 func (h *Host) forClient(a trace.Answered, r *result) trace.Answered {
 	switch {
 	case h.kv != nil && machine.IsSessionExpired(r.data):
@@ -87,7 +89,7 @@ type termRun struct {
 	term        raft.Term
 }
 
-// recordTerm remembers the term of an applied entry, for the last few terms.
+// recordTerm records the term of an applied entry. Only the last few terms are retained.
 func (h *Host) recordTerm(e *raft.Entry) {
 	if newest := &h.terms[0]; newest.term == e.Term {
 		newest.last = e.Index

@@ -9,23 +9,26 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// arriving is a snapshot on its way in. A piece is never written again, so that a copy may share
-// it.
+// incomingSnapshot is a snapshot that is being received from the leader. Its pieces are immutable,
+// so clones can share them.
 type arriving struct {
 	snapshot raft.SnapshotRef
-	saved    uint64 // bytes that can be read from the disk; the pieces follow them
+	saved    uint64 // number of bytes already on disk; pieces holds the bytes after them
 	pieces   []piece
-	size     uint64 // of all that the node has taken
-	restore  func() // makes the machine go on from it, for this step of the node; or nil
+	size     uint64 // total number of bytes that the node has accepted
+	// restore switches the state machine to this snapshot. It is nil unless the snapshot was parsed
+	// in the current step.
+	restore func()
 }
 
-// piece is what one write puts on the disk.
+// piece is the snapshot data of one pending disk write.
 type piece struct {
 	write raft.WriteID
 	data  []byte
 }
 
-// took keeps a piece that the node has taken. A complete snapshot is the disk's.
+// track retains the snapshot chunk in w, if there is one, until it is durable. Once the snapshot is
+// complete it can be read from disk, so track discards all state.
 func (a *arriving) took(w *raft.Write) {
 	c := w.Chunk
 	switch {
@@ -41,7 +44,7 @@ func (a *arriving) took(w *raft.Write) {
 	a.size += uint64(len(c.Data))
 }
 
-// drop lets go of the pieces that writes up to id have saved.
+// drop releases the pieces that the writes up to id have made durable.
 func (a *arriving) drop(id raft.WriteID) {
 	k := 0
 	for ; k < len(a.pieces) && a.pieces[k].write <= id; k++ {
@@ -50,7 +53,8 @@ func (a *arriving) drop(id raft.WriteID) {
 	a.pieces = slices.Delete(a.pieces, 0, k)
 }
 
-// clone copies what a copy would write into. What was read for one machine is not for another.
+// clone returns an independent copy. The copy has no restore function, because that function is
+// bound to the original state machine.
 func (a *arriving) clone() arriving {
 	c := *a
 	c.pieces, c.restore = slices.Clone(a.pieces), nil
@@ -63,7 +67,7 @@ func (a *arriving) completedBy(c *raft.InstallSnapshot) bool {
 		(c.Offset == 0 || a.snapshot == c.Snapshot && a.size == c.Offset)
 }
 
-// open returns the bytes of the snapshot that a chunk completes.
+// open returns a reader for the whole snapshot, of which c is the last chunk.
 func (a *arriving) open(env Env, c *raft.InstallSnapshot) (*joined, error) {
 	j := &joined{}
 	if c.Offset > 0 {
@@ -81,11 +85,12 @@ func (a *arriving) open(env Env, c *raft.InstallSnapshot) (*joined, error) {
 	return j, nil
 }
 
-// joined reads what the disk has, and then the pieces. io.MultiReader would make the page larger.
+// chunkReader reads the part of a snapshot that is on disk, followed by the pieces in memory. It
+// replaces io.MultiReader, which would make the WebAssembly binary larger.
 type joined struct {
-	disk   io.ReadCloser // nil if it has nothing, or no more
+	disk   io.ReadCloser // nil if nothing is on disk, or once it has been read to the end
 	pieces [][]byte
-	crc    uint32 // of what was read
+	crc    uint32 // checksum of the bytes read so far
 }
 
 // Read implements io.Reader.
@@ -107,7 +112,7 @@ func (j *joined) Read(b []byte) (n int, err error) {
 	return n, err
 }
 
-// end reads what is left, so that crc is that of the whole snapshot.
+// drain reads the remaining bytes, so that crc covers the whole snapshot.
 func (j *joined) end() (err error) {
 	for b := make([]byte, 4<<10); err == nil; {
 		_, err = j.Read(b)

@@ -13,11 +13,11 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// receiving is an environment that returns what it has saved of a snapshot that comes in.
+// receiving is a test Env that can read back the saved part of an incoming snapshot.
 type receiving struct {
 	*outside
-	opened []uint64 // how many bytes were asked for
-	err    error    // of reading
+	opened []uint64 // the size argument of each OpenIncoming call
+	err    error    // returned by reads
 }
 
 func (r *receiving) OpenIncoming(_ raft.SnapshotRef, size uint64) (io.ReadCloser, error) {
@@ -28,8 +28,8 @@ func (r *receiving) OpenIncoming(_ raft.SnapshotRef, size uint64) (io.ReadCloser
 	return io.NopCloser(bytes.NewReader(r.coming[:size])), nil
 }
 
-// receive starts a server that is sent a snapshot in pieces, of which the disk has saved some before
-// the last one comes.
+// receive starts a server and sends it a snapshot in chunks. Some of the chunks become durable
+// before the last one arrives.
 func (r *receiving) receive(t *testing.T, m machine.StateMachine, data []byte, size, saved int) {
 	t.Helper()
 	h, err := host.New(config(2, 3), host.Options{}, raft.Image{}, nil, m, r)
@@ -53,8 +53,8 @@ func (r *receiving) receive(t *testing.T, m machine.StateMachine, data []byte, s
 	h.Do(2)
 }
 
-// A snapshot that comes in is read from the disk as far as that has its pieces, and only once: it is
-// loaded though nothing can be read after it was saved. One that cannot be read is refused.
+// The durable chunks of an incoming snapshot are read from disk, and only once: the snapshot is
+// installed even if reads fail after it was saved. A snapshot that cannot be read is rejected.
 func TestIncomingSnapshotIsReadFromTheDisk(t *testing.T) {
 	kv := machine.NewKV()
 	for i, key := range []string{"a", "b", "c", "d", "e"} {

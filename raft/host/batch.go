@@ -8,25 +8,25 @@ import (
 )
 
 // Request batching (Options.Batch). While a leader's disk is busy, the host holds new writes back,
-// so that they share one fsync and one message to each follower. It holds new reads back until
-// there are as many as are already waiting for a round of heartbeats, or until those are answered.
-// A single client is never delayed.
+// so that they share one fsync and one message to each follower. It also holds new reads back while
+// earlier reads wait for a heartbeat round, until the new ones are as many as the earlier ones or
+// those are answered. A single client is never delayed.
 
 const (
-	// slowRound is the duration of a read from which the network, and not the load, is the cause.
-	// Reads are then not held back, because each would wait for an extra round trip.
+	// If a read takes longer than slowRound, the cause is assumed to be network latency and not
+	// load. Reads are then not batched, because each would wait for an extra round trip.
 	slowRound = 5 * raft.Millisecond
-	// afterStall is how long a leader holds requests back when its process has not run for an
-	// election timeout. If it was deposed meanwhile, it learns that first and can refuse them,
-	// instead of appending entries whose outcome is unknown.
+	// afterStall is how long a leader holds requests back after its process was stalled for an
+	// election timeout. If it was deposed during the stall, this gives it time to find out and
+	// reject the requests, instead of appending entries whose outcome would be unknown.
 	afterStall = 25 * raft.Millisecond
 )
 
-// batch holds the requests that have not been given to the core yet.
+// batch holds the requests that have not been passed to the core yet.
 type batch struct {
 	writes, reads []raft.Input
 	leads         bool      // the node was the leader after its last step
-	reading       int       // reads that the core has not answered yet
+	reading       int       // number of reads that the core has not answered yet
 	slow          bool      // the last read took longer than slowRound
 	stalledUntil  raft.Time // see afterStall; 0 if there was no stall
 }
@@ -61,7 +61,8 @@ func (h *Host) enqueue(in *raft.Input) {
 	h.queue = append(h.queue, *in)
 }
 
-// noticeStall starts or ends the period in which a leader holds requests back after a stall.
+// noticeStall starts or ends the period in which a leader holds requests back because its process
+// was stalled (see afterStall).
 func (h *Host) noticeStall() {
 	switch b := &h.batch; {
 	case b.stalledUntil != 0 && h.now >= b.stalledUntil:
@@ -101,7 +102,7 @@ func (h *Host) enqueueAll(held *[]raft.Input) {
 	*held = (*held)[:0]
 }
 
-// stepBatched steps the node, and steps it again if that has let held requests through.
+// stepBatched steps the node, and repeats the step for as long as it releases held requests.
 func (h *Host) stepBatched() {
 	b := &h.batch
 	h.noticeStall()

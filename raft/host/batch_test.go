@@ -9,7 +9,7 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// ask gives a host a write and steps it. Nothing is saved or delivered.
+// ask submits a write to a host and steps it. No disk write completes and no message is delivered.
 func (g *group) ask(o *outside) {
 	c := machine.Command{Op: machine.OpPut, Key: "x", Value: "1"}
 	o.h.Request(g.now, trace.EventID{}, "put", "x", "1", c.Encode())
@@ -53,7 +53,7 @@ func TestReadsThatArriveDuringARoundShareALaterOne(t *testing.T) {
 		o.h.Read(g.now, trace.EventID{}, "get", "x", query.Encode())
 		o.h.Do(g.now)
 	}
-	if rounds := len(o.mail) / 2; rounds != 4 { // of 1, 1, 2 and 4 reads
+	if rounds := len(o.mail) / 2; rounds != 4 { // the rounds serve 1, 1, 2 and 4 reads
 		t.Errorf("8 reads have started %d rounds", rounds)
 	}
 	g.settle()
@@ -83,7 +83,7 @@ func TestALeaderThatWasDeposedDuringAStallRefusesWrites(t *testing.T) {
 		}
 		o := g.elect()
 		g.now += 2 * raft.Second
-		g.ask(o) // it comes before the messages that have arrived meanwhile
+		g.ask(o) // the write is handled before the messages that arrived during the stall
 		want := raft.OutcomeOK
 		if o.mail = nil; deposed {
 			g.out[1].h.Campaign(0)

@@ -10,29 +10,31 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// Expiry of keys. Only a leader has deadlines. It starts a key's TTL on its own monotonic clock
-// when it applies the write or renewal, or when it finds the key after its election. Both are after
-// the client sent the request, and the TTL is extended by the allowed clock drift, so a key never
-// expires early. The leader then proposes a machine.ExpireCommand, which is conditional on the last
-// renewal. It is therefore harmless if the leader has been deposed or a renewal is under way.
+// Key expiry. Only the leader tracks deadlines. It starts a key's TTL on its monotonic clock when
+// it applies the write or renewal, or when it finds the key after being elected. Both happen after
+// the client sent the request, and the TTL is extended by the maximum clock drift, so a key never
+// expires early. When the deadline passes, the leader proposes a machine.ExpireCommand. That
+// command has no effect if the key was renewed since, so it is harmless even if the leader has been
+// deposed or a renewal is in flight.
 
 const (
-	// expiryScan is how many keys a new leader schedules in one step, so that it keeps sending
-	// heartbeats however many there are.
+	// expiryScan is the maximum number of existing keys that a new leader schedules per step, so
+	// that a large number of keys does not delay its heartbeats.
 	expiryScan = 4096
-	// expiryBatch and expiryBytes limit one command. A leader proposes one at a time.
+	// expiryBatch and expiryBytes limit the number of keys and bytes in one expire command. A
+	// leader has at most one such command in flight.
 	expiryBatch = 1024
 	expiryBytes = 128 << 10
 	// expiryRetry is how long a leader waits before it proposes to expire the same key again.
 	expiryRetry = 500 * raft.Millisecond
 )
 
-// expirer is a leader's schedule of expiries. The zero value is that of a follower.
+// expirer holds a leader's deadlines for expiring keys. On a follower it is the zero value.
 type expirer struct {
-	term     raft.Term // in which this server leads
+	term     raft.Term // the term in which this server is leader
 	scanning bool      // not all keys of the machine are scheduled yet
 	scanFrom string    // the next key to schedule
-	proposal raft.Ref  // the command that has not been answered yet; 0 for none
+	proposal raft.Ref  // the expire command in flight; 0 for none
 	schedule schedule
 }
 
@@ -42,8 +44,8 @@ func (x *expirer) clone() expirer {
 	return c
 }
 
-// expire proposes the deletion of the keys that are due, and sets the time of the next step that
-// expiry needs. It reports whether it has proposed a command.
+// expire proposes the deletion of the keys whose TTL has run out, and schedules a wake-up for the
+// next deadline. It reports whether it proposed a command.
 func (h *Host) expire() (proposed bool) {
 	x := &h.expirer
 	if h.kv == nil || h.broken || x.term == 0 && !h.kv.HasExpiries() {
@@ -73,7 +75,7 @@ func (h *Host) expire() (proposed bool) {
 	return true
 }
 
-// scanExpiries schedules the next page of the keys that were written before the election.
+// scanExpiries schedules the next expiryScan keys that were written before this leader was elected.
 func (h *Host) scanExpiries() {
 	x := &h.expirer
 	page := h.kv.Expiries(x.scanFrom, expiryScan)
@@ -88,8 +90,8 @@ func (h *Host) scanExpiries() {
 	}
 }
 
-// takeDue returns the keys for one command. They stay scheduled, for a retry, until the machine
-// has deleted them.
+// takeDue returns the expired keys for one command. It reschedules them for a retry, which is
+// cancelled when the state machine deletes them.
 func (h *Host) takeDue() (due []machine.Expiry) {
 	s, budget := &h.expirer.schedule, min(expiryBytes, h.cfg.MaxEntry/2)
 	for len(due) < expiryBatch && (len(due) == 0 || budget > 0) && s.heap[0].at <= h.now {
@@ -115,7 +117,7 @@ func (h *Host) reschedule() {
 }
 
 func (h *Host) startTTL(e machine.Expiry) {
-	// The division comes first, rounded up, because ten years times the drift would overflow.
+	// Divide first, rounding up, because a TTL of ten years times the drift would overflow.
 	drift := (e.TTL/1000 + 1) * raft.Time(h.cfg.MaxDrift) / 1000
 	h.expirer.schedule.set(deadline{e, h.now + e.TTL + drift})
 }
@@ -129,7 +131,7 @@ type deadline struct {
 // schedule is a min-heap with one deadline for each key.
 type schedule struct {
 	heap      []deadline
-	positions map[string]int // in the heap, by key
+	positions map[string]int // index in heap of each key
 }
 
 var _ heap.Interface = (*schedule)(nil)

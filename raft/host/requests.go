@@ -6,23 +6,24 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// request is what somebody asked of the node and has not been answered.
+// request is a client request that has not been answered yet.
 type request struct {
 	event trace.EventID
 	kind  raft.InputKind
-	query []byte    // of a read
-	since raft.Time // of a read: when the core got it
+	query []byte    // reads only
+	since raft.Time // reads only: when the request was passed to the core
 }
 
-// Request takes a client's request: a command for the machine, and what it says for people.
-// request names the client's event, or nothing when nobody saw the client. Do follows.
+// Request queues a client's write. command is the encoded command for the state machine; op, key
+// and value describe it in the trace. from is the client's event, or zero if the client is not
+// traced. The caller must call Do afterwards.
 func (h *Host) Request(now raft.Time, from trace.EventID, op, key, value string,
 	command []byte) raft.Ref {
 	return h.ask(now, from, op, key, value, raft.Input{Kind: raft.InputPropose, Data: command}, nil)
 }
 
-// Read takes a client's linearizable read: a query for the machine, which is answered when the node
-// has proven that nothing newer was acknowledged. Do follows.
+// Read queues a linearizable read. The query runs on the state machine once the node has confirmed
+// that the machine includes every acknowledged write. The caller must call Do afterwards.
 func (h *Host) Read(now raft.Time, from trace.EventID, op, key string, query []byte) raft.Ref {
 	in := raft.Input{Kind: raft.InputRead}
 	if _, executes := h.node.(Executor); executes {
@@ -31,19 +32,21 @@ func (h *Host) Read(now raft.Time, from trace.EventID, op, key string, query []b
 	return h.ask(now, from, op, key, "", in, query)
 }
 
-// Transfer takes the wish that a server, or whoever is best (0), leads. Do follows.
+// Transfer queues a leadership transfer to the given server, or to the most suitable one if to is
+// 0. The caller must call Do afterwards.
 func (h *Host) Transfer(now raft.Time, from trace.EventID, to raft.NodeID) raft.Ref {
 	return h.ask(now, from, "transfer", to.String(), "",
 		raft.Input{Kind: raft.InputTransfer, Peer: to}, nil)
 }
 
-// Change takes the wish for another configuration. Do follows.
+// Change queues a membership change. The caller must call Do afterwards.
 func (h *Host) Change(now raft.Time, from trace.EventID, c raft.Change) raft.Ref {
 	return h.ask(now, from, "change", "", ChangeText(&c),
 		raft.Input{Kind: raft.InputChange, Change: &c}, nil)
 }
 
-// ChangeText says a change for people: +S4 gets a vote, ~S4 becomes a learner, -S1 leaves.
+// ChangeText formats a membership change for display: "+S4" makes S4 a voter, "~S4" makes it a
+// learner, and "-S1" removes S1.
 func ChangeText(c *raft.Change) string {
 	var b []byte
 	for i, ids := range [...][]raft.NodeID{c.Vote, c.Learn, c.Remove} {
@@ -58,7 +61,7 @@ func ChangeText(c *raft.Change) string {
 	return string(b)
 }
 
-// ask records what somebody wants and passes it on.
+// addRequest records a client request in the trace and queues it for the core.
 func (h *Host) ask(now raft.Time, from trace.EventID, op, key, value string, in raft.Input,
 	query []byte) raft.Ref {
 	h.now = now

@@ -8,34 +8,36 @@ import (
 	"github.com/raftarium/raftarium/raft/machine"
 )
 
-// Retention (Options.RetainBytes and RetainAge). Each server trims its own ledger, whether or not
-// it leads and also while it is quiescent. To trim, the host saves a snapshot of an empty ledger
-// that starts at the cut, and the core then drops the log up to there. A server may exceed either
-// limit by an eighth, so that it does not trim continuously.
+// Retention (Options.RetainBytes and RetainAge). Each server trims its own ledger, whether it is
+// leader or not, and also while it is quiescent. To trim, the host saves a snapshot of an empty
+// ledger at the cut-off index, and the core then compacts the log up to that index. A server may
+// exceed either limit by one eighth, so that it does not trim continuously.
 
 // trimInterval is the minimum time between two trims.
 const trimInterval = raft.Second
 
 // Age records that a server had applied its log up to Mark at the time At. The entries up to Mark
-// are therefore at least that old.
+// were therefore written no later than At.
 type Age struct {
 	At   raft.Time
 	Mark raft.Mark
 }
 
-// AgeKeeper is an Env that keeps ages across restarts. Its clock must continue across restarts
-// too. Without it, all entries count as new after each start.
+// AgeKeeper is an Env that persists the ages of log entries across restarts. Its clock must also
+// continue across restarts. Without an AgeKeeper, all entries count as new after each restart.
 type AgeKeeper interface {
-	// LoadAges returns what was last saved, or nil. Ages that do not match the log are ignored.
+	// LoadAges returns the ages that were last saved, or nil. The host ignores ages that do not
+	// match the log.
 	LoadAges() []Age
-	// SaveAges starts to persist the ages, and may keep the slice. If they are lost, entries are
-	// only removed later.
+	// SaveAges persists the ages asynchronously, and may retain the slice. Losing them is harmless:
+	// it only delays the removal of entries.
 	SaveAges(ages []Age)
 }
 
-// retention is the state of trimming.
+// retention holds the state for trimming the ledger.
 type retention struct {
-	ages   []Age     // of entries that are still in the ledger, oldest first; never modified
+	// ages covers the entries still in the ledger, oldest first. Its elements are never modified.
+	ages   []Age
 	trimAt raft.Time // the earliest time for the next trim
 }
 
@@ -55,7 +57,8 @@ func (h *Host) loadAges() {
 	}
 }
 
-// retain trims the ledger if that is due, and schedules the next step that retention needs.
+// retain trims the ledger if it exceeds RetainAge or RetainBytes, and schedules a wake-up for the
+// next check.
 func (h *Host) retain() {
 	st, r := h.node.Status(), &h.retention
 	if st.Stopped {
@@ -75,8 +78,8 @@ func (h *Host) retain() {
 	}
 }
 
-// tooOld returns the last applied index that has exceeded RetainAge, or 0. The entries up to
-// trimmed are already gone.
+// trimPointByAge returns the index of the last applied entry that is older than RetainAge, or 0.
+// The entries up to trimmed have already been removed.
 func (h *Host) tooOld(trimmed raft.Index) (upTo raft.Index) {
 	if h.opt.RetainAge == 0 {
 		return 0
@@ -98,7 +101,8 @@ func (h *Host) tooOld(trimmed raft.Index) (upTo raft.Index) {
 	return upTo
 }
 
-// recordAge records the age of newly applied entries, at most eight times within RetainAge.
+// recordAge records the current time for newly applied entries. It adds at most eight records per
+// RetainAge.
 func (h *Host) recordAge() {
 	r := &h.retention
 	if len(r.ages) > 0 {
@@ -121,9 +125,9 @@ func (h *Host) recordAge() {
 	}
 }
 
-// tooMuch returns the index up to which the log must be cut to leave RetainBytes, or 0 if it does
-// not exceed that by an eighth. Entries that are not applied do not count, because they may
-// still be replaced.
+// trimPointBySize returns the index up to which the log must be trimmed so that RetainBytes remain.
+// It returns 0 unless the log exceeds RetainBytes by more than one eighth. Unapplied entries are
+// not counted, because they may still be overwritten.
 func (h *Host) tooMuch(base raft.Mark) raft.Index {
 	limit := h.opt.RetainBytes
 	end, ok := h.node.MarkAt(h.applied)

@@ -6,17 +6,17 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// QuiesceAfter is the raft.Config.QuiesceAfter of a server's additional groups. Its first group
-// never quiesces.
+// QuiesceAfter is the value of raft.Config.QuiesceAfter for the additional Raft groups of a server.
+// The first group never quiesces.
 const QuiesceAfter = 3 * raft.Second
 
-// MinCaution is the smallest raft.Config.Caution of a server. The other members dial it at least
-// twice in that time.
+// MinCaution is the minimum value of raft.Config.Caution on a real server. It is long enough for
+// the other members to try to connect at least twice.
 const MinCaution = raft.Second
 
 // ServerConfig returns cfg with the settings that a real server always uses, and with the server's
-// defaults for KeepBytes and MaxApply. The server and the swarm both call it, so that the swarm
-// tests the configuration that runs in production.
+// defaults for KeepBytes and MaxApply. Both the server and the randomized simulation tests (the
+// swarm) call it, so that the tests cover the production configuration.
 func ServerConfig(cfg raft.Config) raft.Config {
 	cfg.KeepBytes = cmp.Or(cfg.KeepBytes, 8<<20)
 	cfg.MaxApply = cmp.Or(cfg.MaxApply, 1<<12)

@@ -11,11 +11,10 @@ import (
 	"github.com/raftarium/raftarium/raft/machine"
 )
 
-// streaming is an environment that writes and reads snapshots in pieces. It writes them when the test
-// asks for it.
+// streaming is a test Env that streams snapshots. It defers each write until the test triggers it.
 type streaming struct {
 	*outside
-	begun []func() // writes a snapshot into taken
+	begun []func() // the deferred writes; each appends a snapshot to taken
 }
 
 func (s *streaming) StreamSnapshot(at raft.Mark, config raft.Packed,
@@ -51,7 +50,8 @@ func streamingGroup(t *testing.T, id raft.NodeID, opt host.Options) (*group, *st
 	return g, s
 }
 
-// A snapshot that is written later has the state of its mark, and a host goes on from it.
+// A snapshot that is written after a delay still contains the state at its own index, and a host
+// can restart from it.
 func TestSnapshotsAreStreamed(t *testing.T) {
 	g, s := streamingGroup(t, 1, host.Options{SnapshotEvery: 3})
 	g.put(s.outside, "a", "1")
@@ -76,8 +76,8 @@ func TestSnapshotsAreStreamed(t *testing.T) {
 	}
 }
 
-// The next snapshot of a large machine waits until the log since the last one is eight times as
-// large, or has LongestLog bytes.
+// A large state machine is not snapshotted again until the log since its last snapshot is eight
+// times the snapshot's size, or reaches LongestLog bytes.
 func TestALargeSnapshotIsRare(t *testing.T) {
 	const size = 3 << 19
 	for longest, want := range map[uint64]int{0: 8, 2 * size: 2} {
@@ -101,7 +101,7 @@ func TestALargeSnapshotIsRare(t *testing.T) {
 	}
 }
 
-// The servers of a cluster take large snapshots at different places of their common log.
+// The servers of a cluster take large snapshots at different log indexes.
 func TestLargeSnapshotsAreNotTakenTogether(t *testing.T) {
 	const size = 3 << 19
 	taken := map[int]raft.NodeID{}

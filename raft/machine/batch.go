@@ -7,14 +7,14 @@ import (
 	"github.com/raftarium/raftarium/raft/say"
 )
 
-// The limits of a batch. The machine does not check them: the server must, before it accepts a
-// request.
+// The limits of a batch. The machine does not enforce them, so the server must check them before it
+// accepts a request.
 const (
-	MaxBatch      = 1024    // writes
-	MaxBatchBytes = 2 << 20 // of the encoded batch; raft.Config.MaxEntry allows no more
+	MaxBatch      = 1024    // maximum number of writes
+	MaxBatchBytes = 2 << 20 // maximum encoded size; equal to the default raft.Config.MaxEntry
 )
 
-// Batch is several writes in one command: all of them take effect, or none does.
+// Batch is a command with several writes that are applied atomically.
 type Batch struct {
 	Writes  []Write
 	Session [16]byte // as in Command
@@ -22,32 +22,35 @@ type Batch struct {
 	TTL     raft.Time // as in Command; it applies to every key that the batch sets
 }
 
-// Write is one write of a batch. All conditions are checked before the first write is made.
+// Write is one write of a Batch. The conditions of all writes are checked before any write is
+// applied.
 type Write struct {
 	Key    string
 	Value  string
 	Delete bool // remove the key; Value is ignored
 	If     Condition
-	Expect string // IfEquals
+	Expect string // the expected value, for IfEquals
 }
 
-// Condition is what a write of a batch requires of its key. Values are frozen: logs hold them.
+// Condition is the precondition of a Write. The values must not change, because they are stored in
+// logs.
 type Condition uint8
 
 // The conditions.
 const (
-	IfAny    Condition = 0 // nothing
-	IfAbsent Condition = 1 // the key has no value
-	IfEquals Condition = 2 // its value is Expect
+	IfAny    Condition = 0 // no condition
+	IfAbsent Condition = 1 // the key must not exist
+	IfEquals Condition = 2 // the key's value must equal Expect
 )
 
-// A write begins with a byte that has its condition in the lowest two bits.
+// The first byte of an encoded write has the Condition in its lowest two bits, and the delete flag
+// in the third.
 const (
 	conditionBits = 3
 	deleteBit     = 4
 )
 
-// Encode returns the batch's bytes for the log.
+// Encode returns the batch in the form in which it is stored in the log.
 func (b Batch) Encode() []byte {
 	size := 32
 	for i := range b.Writes {
@@ -77,7 +80,7 @@ func (w *Write) append(b []byte) []byte {
 	return b
 }
 
-// DecodeBatch reads a batch's bytes. It ignores a guard.
+// DecodeBatch decodes an encoded batch. It ignores the prefix that Guard adds.
 func DecodeBatch(from []byte) (b Batch, err error) {
 	e, err := open(from)
 	if err != nil {
@@ -90,7 +93,7 @@ func DecodeBatch(from []byte) (b Batch, err error) {
 		return b, say.Errorf("operation %d is not a batch", from[0])
 	}
 	count, n := binary.Uvarint(from[1:])
-	if n <= 0 || count > uint64(len(from)-1-n)/2 { // a write has two bytes at least
+	if n <= 0 || count > uint64(len(from)-1-n)/2 { // an encoded write has at least two bytes
 		return b, say.Errorf("reading the number of writes: %w", errShort)
 	}
 	from = from[1+n:]
@@ -104,7 +107,7 @@ func DecodeBatch(from []byte) (b Batch, err error) {
 	return b, err
 }
 
-// take reads a write from the front of b and returns the rest.
+// decode decodes one write from the start of b, and returns the remaining bytes.
 func (w *Write) take(b []byte) (rest []byte, err error) {
 	if len(b) == 0 {
 		return nil, errShort
@@ -128,7 +131,8 @@ func (w *Write) take(b []byte) (rest []byte, err error) {
 	return b, err
 }
 
-// holds reports whether the condition of a write is met by what its key has.
+// holds reports whether the write's condition is met, given the current value of its key and
+// whether the key exists.
 func (w *Write) holds(value []byte, found bool) bool {
 	switch w.If {
 	case IfAbsent:
@@ -139,7 +143,7 @@ func (w *Write) holds(value []byte, found bool) bool {
 	return true
 }
 
-// writeAll carries out a batch.
+// writeAll applies all writes of a batch, or none of them if any condition fails.
 func (kv *KV) writeAll(b *Batch) Result {
 	for i := range b.Writes {
 		w := &b.Writes[i]
@@ -157,7 +161,7 @@ func (kv *KV) writeAll(b *Batch) Result {
 	return Result{Done: true}
 }
 
-// frees reports whether a batch only deletes.
+// frees reports whether the batch consists only of deletes, so that it makes the state smaller.
 func (b *Batch) frees() bool {
 	for i := range b.Writes {
 		if !b.Writes[i].Delete {

@@ -17,13 +17,13 @@ func batch(t *testing.T, m StateMachine, i raft.Index, b Batch) Result {
 	return r
 }
 
-// A batch makes all its writes, or none if one of its conditions does not hold.
+// A batch applies all of its writes, or none if any condition fails.
 func TestBatch(t *testing.T) {
 	cases := []struct {
 		name   string
 		writes []Write
 		want   Result
-		state  string // all keys with their values afterwards
+		state  string // the expected keys and values after the batch
 	}{
 		{"nothing", nil, Result{Done: true}, "a=1 b=2"},
 		{"put and delete", []Write{{Key: "c", Value: "3"}, {Key: "a", Delete: true}},
@@ -58,7 +58,7 @@ func TestBatch(t *testing.T) {
 	}
 }
 
-// A batch that is repeated in its session is answered as before and writes nothing.
+// A retried batch returns the result of the first attempt and writes nothing.
 func TestBatchOfSession(t *testing.T) {
 	kv := NewKV()
 	create := Batch{Writes: []Write{{Key: "x", Value: "1", If: IfAbsent}}, Session: [16]byte{1}, Seq: 1}
@@ -70,7 +70,7 @@ func TestBatchOfSession(t *testing.T) {
 	}
 }
 
-// Only what makes the state smaller may be written while the disk is nearly full.
+// Only commands that make the state smaller are allowed while the disk is nearly full.
 func TestFrees(t *testing.T) {
 	a, b := Write{Key: "a", Delete: true}, Write{Key: "b", Value: "1"}
 	for name, c := range map[string]struct {
@@ -91,7 +91,7 @@ func TestFrees(t *testing.T) {
 	}
 }
 
-// A damaged batch changes nothing, and its result says what is wrong.
+// A malformed batch changes nothing, and its result contains the error.
 func TestUnreadableBatches(t *testing.T) {
 	whole := Batch{Writes: []Write{{Key: "key", Value: "value", If: IfEquals, Expect: "old"}},
 		Session: [16]byte{3}, Seq: 300}.Encode()

@@ -1,13 +1,13 @@
 package machine
 
-// builder makes a sorted map of entries that come in order. This is faster than to set each of
-// them, and the leaves are full.
+// builder bulk-loads a sorted map from entries in key order. This is faster than calling set for
+// each entry, and it fills the leaves completely.
 type builder struct {
 	s       *sorted
-	entries []byte // of the next leaf
+	entries []byte // encoded entries of the leaf that is being built
 }
 
-// add adds an entry after all others.
+// add appends an entry. Its key must be greater than all keys added before.
 func (b *builder) add(key, value []byte) {
 	if size := sizeOf(key) + sizeOf(value); len(b.entries) > 0 && len(b.entries)+size > leafSize {
 		b.end()
@@ -16,7 +16,7 @@ func (b *builder) add(key, value []byte) {
 	b.s.count++
 }
 
-// end adds the leaf whose entries are complete.
+// flush adds the buffered entries to the map as a new leaf.
 func (b *builder) end() {
 	if len(b.entries) == 0 {
 		return
@@ -33,7 +33,7 @@ func (b *builder) end() {
 	b.entries = b.entries[:0]
 }
 
-// done returns the map.
+// done flushes the last leaf and returns the finished map.
 func (b *builder) done() *sorted {
 	b.end()
 	return b.s

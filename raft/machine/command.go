@@ -8,12 +8,13 @@ import (
 	"github.com/raftarium/raftarium/raft/say"
 )
 
-// Op is what a command asks of the key-value machine. Values are frozen: logs hold them.
+// Op is the operation of a key-value command. The values must not change, because they are stored
+// in logs.
 type Op uint8
 
 // The operations.
 const (
-	OpGet    Op = 1 // read; in the log it is a read that needs no other proof
+	OpGet    Op = 1 // read a key; a get that goes through the log is linearizable by itself
 	OpPut    Op = 2
 	OpDelete Op = 3
 	OpCAS    Op = 4 // put if the value is Expect
@@ -38,17 +39,18 @@ func (o Op) String() string {
 	return "unknown"
 }
 
-// hasKey reports whether the operation is that of a Command.
+// hasKey reports whether o is a single-key operation, which is represented by a Command.
 func (o Op) hasKey() bool { return o >= OpGet && o <= OpCreate || o == OpRenew }
 
-// Command is one request to the key-value machine that concerns one key.
+// Command is a request to the key-value machine for a single key.
 type Command struct {
 	Op     Op
 	Key    string
 	Value  string
-	Expect string // OpCAS and OpRenew
-	// Session and Seq make a repeated request harmless (section 8): a session's highest Seq is
-	// answered from memory when it comes again. The zero Session is none.
+	Expect string // the expected value, for OpCAS and OpRenew
+	// Session and Seq make a request idempotent (section 8 of the Raft paper). The machine caches
+	// the result for the highest Seq of each session, and returns it if the request is retried.
+	// Leave both zero for a request without a session.
 	Session [16]byte
 	Seq     uint64
 	// TTL makes the key expire that long after the write, at most MaxTTL. With 0, a put, cas or
@@ -56,21 +58,22 @@ type Command struct {
 	TTL raft.Time
 }
 
-// Result is what the key-value machine answers to a Command or a Batch.
+// Result is the response of the key-value machine to a Command or a Batch.
 type Result struct {
-	Found bool   // the key had a value (before a write; after a get)
+	Found bool   // the key existed before the command
 	Done  bool   // the command took effect; false if its condition did not hold
-	Value string // of a get; of a cas or create the value found
-	Err   string // the command could not be read
-	// Failed is the number of the first write of a batch whose condition did not hold, counted from
-	// 1; 0 for none. Found and Value are those of its key.
+	Value string // the value that a get, cas or create found
+	Err   string // set if the command was malformed or rejected
+	// Failed is the position, starting at 1, of the first write in a batch whose condition failed,
+	// or 0 if none did. Found and Value then describe the key of that write.
 	Failed int
 	// SessionExpired is set, together with Err, if this attempt was not applied because its session
 	// may have been evicted. Whether an earlier attempt was applied is unknown. See Guard.
 	SessionExpired bool
 }
 
-// The limits of the key-value machine, and of its sessions: the oldest go first.
+// The maximum sizes of keys and values in bytes, and the maximum number of client sessions. Beyond
+// MaxSessions, the least recently used sessions are evicted.
 const (
 	MaxKey      = 1 << 10
 	MaxValue    = 1 << 20
@@ -83,7 +86,7 @@ var (
 	errOrder = errors.New("its keys or sessions are not in order")
 )
 
-// Encode returns the command's bytes for the log.
+// Encode returns the command in the form in which it is stored in the log.
 func (c Command) Encode() []byte {
 	b := make([]byte, 0, 32+len(c.Key)+len(c.Value)+len(c.Expect))
 	b = append(appendTTL(b, c.TTL), byte(c.Op))
@@ -95,14 +98,14 @@ func (c Command) Encode() []byte {
 	return appendSession(b, c.Session, c.Seq)
 }
 
-// DecodeCommand reads a command's bytes. It ignores a guard.
+// DecodeCommand decodes an encoded command. It ignores the prefix that Guard adds.
 func DecodeCommand(b []byte) (Command, error) {
 	c, err := readCommand(b)
 	return Command{Op: c.op, Key: string(c.key), Value: string(c.value), Expect: string(c.expect),
 		Session: c.session, Seq: c.seq, TTL: c.ttl}, err
 }
 
-// command is a Command as it is read. Its texts are parts of what it was read from.
+// command is a decoded Command whose byte slices point into the encoded input, to avoid copies.
 type command struct {
 	op                 Op
 	key, value, expect []byte
@@ -138,7 +141,7 @@ func readCommand(b []byte) (c command, err error) {
 	return c, err
 }
 
-// appendSession adds the session that a request belongs to, if it has one.
+// appendSession appends the session ID and sequence number to b. It appends nothing if seq is 0.
 func appendSession(b []byte, id [16]byte, seq uint64) []byte {
 	if seq == 0 {
 		return b
@@ -146,7 +149,7 @@ func appendSession(b []byte, id [16]byte, seq uint64) []byte {
 	return binary.AppendUvarint(append(b, id[:]...), seq)
 }
 
-// takeSession reads the session at the end of a request.
+// takeSession decodes the optional session ID and sequence number at the end of a request.
 func takeSession(b []byte) (id [16]byte, seq uint64, err error) {
 	if len(b) == 0 {
 		return id, 0, nil
@@ -171,7 +174,7 @@ func takeText(b []byte) (s string, rest []byte, err error) {
 	return string(text), rest, err
 }
 
-// cutText is takeText without a copy.
+// cutText splits a length-prefixed byte string off the start of b, without copying it.
 func cutText(b []byte) (text, rest []byte, err error) {
 	size, n := binary.Uvarint(b)
 	if n <= 0 || size > uint64(len(b)-n) {
@@ -183,7 +186,7 @@ func cutText(b []byte) (text, rest []byte, err error) {
 // flagExpired is the bit for SessionExpired in the first byte of an encoded result.
 const flagExpired = 4
 
-// Encode returns the result's bytes.
+// Encode returns the binary encoding of the result.
 func (r Result) Encode() []byte { return encodeResult(r, r.Value) }
 
 // encodeResult encodes r with value in place of r.Value, so that a read need not copy it first.
@@ -200,7 +203,8 @@ func encodeResult[T string | []byte](r Result, value T) []byte {
 	}
 	b := append(make([]byte, 0, 16+len(value)+len(r.Err)), flags)
 	b = appendText(appendText(b, value), r.Err)
-	if r.Failed > 0 { // else the bytes are those of all versions
+	// omitted if 0, so that the encoding stays identical to that of older versions
+	if r.Failed > 0 {
 		b = binary.AppendUvarint(b, uint64(r.Failed))
 	}
 	return b
@@ -216,7 +220,7 @@ func Succeeded(result []byte) bool {
 	return err == nil && len(rest) > 0 && rest[0] == 0
 }
 
-// DecodeResult reads a result's bytes.
+// DecodeResult decodes the output of Result.Encode.
 func DecodeResult(b []byte) (r Result, err error) {
 	if len(b) == 0 {
 		return r, errShort

@@ -8,8 +8,8 @@ import (
 	"github.com/raftarium/raftarium/raft/say"
 )
 
-// An encoded Command or Batch can have two prefixes, in this order. Releases up to ce07934 know
-// neither, and skip such a write.
+// An encoded Command or Batch can have two prefixes, in this order. Releases up to ce07934 support
+// neither, and skip a write that has one.
 //
 //	OpGuard  index          see Guard
 //	OpTTL    microseconds   see Command.TTL
@@ -25,7 +25,7 @@ type envelope struct {
 	write   []byte
 }
 
-// open splits the prefixes off an encoded write.
+// openEnvelope splits the guard and TTL prefixes off an encoded write.
 func open(b []byte) (e envelope, err error) {
 	if len(b) > 0 && Op(b[0]) == OpGuard {
 		since, n := binary.Uvarint(b[1:])
@@ -45,7 +45,7 @@ func open(b []byte) (e envelope, err error) {
 	return e, nil
 }
 
-// is reports whether the write inside the envelope is of the given operation.
+// is reports whether the enclosed write has the operation op.
 func (e *envelope) is(op Op) bool { return len(e.write) > 0 && Op(e.write[0]) == op }
 
 // appendTTL adds the prefix for a TTL, unless ttl is 0.

@@ -7,25 +7,29 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// Eviction of sessions. The session table is bounded, so a late retry may find its session gone,
-// and would look like a new write. Two mechanisms prevent it from being applied again:
+// Session eviction. The session table is bounded, so the session of a late retry may have been
+// evicted, and the retry would then look like a new write. Two mechanisms prevent it from being
+// applied twice:
 //
-//   - A guarded write (see Guard) names an index from before its first attempt. Sessions are
-//     evicted in the order of their last use, so if the table still has a session that is as old
-//     as that index, the write's own session cannot have been evicted since. This needs only the
-//     replicated state, and is exact.
-//   - For writes without a guard, each server remembers the last sequence numbers of recently
-//     evicted sessions, and the leader rejects their retries before they enter the log (see Admit).
-//     These tombstones are not replicated, and are lost when the server restarts.
+//   - A guarded write (see Guard) includes a log index from before its first attempt. Sessions are
+//     evicted in LRU order, so if the table still has a session that was last used at or before
+//     that index, the write's own session cannot have been evicted since. This check is exact and
+//     needs only replicated state.
+//   - For writes without a guard, each server keeps tombstones with the last sequence numbers of
+//     recently evicted sessions, and the leader rejects their retries before they enter the log
+//     (see Admit). Tombstones are not replicated, and are lost when the server restarts.
 
-// maxTombstones is how many evicted sessions a server remembers at least, and half of the maximum.
+// maxTombstones is the capacity of one generation of tombstones. A server keeps two generations, so
+// it remembers between this many and twice as many evicted sessions.
 const maxTombstones = 1 << 16
 
-// eviction is what a server knows about its session table beyond the replicated state.
+// eviction is the local, unreplicated state that a server needs for evicting sessions.
 type eviction struct {
-	limit  int        // of sessions
-	oldest raft.Index // caches the smallest index of last use in the table; 0 if not computed
-	// tombstones map a session's ID to its last sequence number. The first has the newer ones.
+	limit int // maximum number of sessions
+	// cached log index at which the least recently used session was used; 0 if not computed
+	oldest raft.Index
+	// tombstones maps the ID of an evicted session to its last sequence number. Element 0 is the
+	// newer generation.
 	tombstones [2]*sorted
 }
 
@@ -39,16 +43,17 @@ func (e *eviction) clone() eviction {
 	return c
 }
 
-// LimitSessions lowers the number of sessions from MaxSessions to n, so that a simulation reaches
-// evictions. All servers of a cluster must use the same limit from their first entry on.
+// LimitSessions lowers the maximum number of sessions from MaxSessions to n, so that a short
+// simulation exercises eviction. All servers of a cluster must use the same limit from their first
+// entry on.
 func (kv *KV) LimitSessions(n int) { kv.eviction.limit = max(n, 1) }
 
-// sessionsKept is how many sessions remain after an eviction. A session is therefore evicted only
-// when that many entries have followed its last use.
+// sessionsKept returns the number of sessions that remain after an eviction. A session can
+// therefore be evicted only after at least that many entries have followed its last use.
 func (kv *KV) sessionsKept() int { return kv.eviction.limit + 1 - max(kv.eviction.limit/8, 1) }
 
-// evictSessions keeps the table bounded: when it is full, the eighth that was used least recently
-// is removed, identically on every server.
+// evictSessions removes the least recently used eighth of the sessions if the table is over its
+// limit. The choice is deterministic, so all servers evict the same sessions.
 func (kv *KV) evictSessions() {
 	if kv.sessions.len() <= kv.eviction.limit {
 		return
@@ -77,7 +82,8 @@ func (kv *KV) evictSessions() {
 	kv.eviction.oldest = uses[evicted].at
 }
 
-// mayHaveEvicted reports whether a session that was last used after the index since may be gone.
+// mayHaveEvicted reports whether a session that was last used after the log index since could have
+// been evicted.
 func (kv *KV) mayHaveEvicted(since raft.Index) bool {
 	kept := kv.sessionsKept()
 	if kv.sessions.len() < kept || since+raft.Index(kept) > kv.applied {
@@ -93,12 +99,14 @@ func (kv *KV) mayHaveEvicted(since raft.Index) bool {
 	return since+1 < kv.eviction.oldest
 }
 
-// Admit decides, at a leader, in which form a write enters the log. pending is an upper bound on
-// the number of entries that will be applied before it. If expired is true, the write must not be
-// proposed: an earlier attempt may have been applied, and its session is gone.
+// Admit is called by the leader before it proposes a write, and returns the bytes to propose.
+// pending is an upper bound on the number of entries that will be applied before the write. If
+// expired is true, the write must not be proposed, because an earlier attempt may have been applied
+// and its session has been evicted.
 //
-// Admit removes the guard whenever it cannot matter, which is nearly always. The log then has only
-// commands that earlier releases know, so a server can still be downgraded.
+// Admit removes the prefix added by Guard whenever it cannot affect the result, which is nearly
+// always. The log then contains only commands that earlier releases understand, so a server can
+// still be downgraded.
 func (kv *KV) Admit(write []byte, pending int) (proposal []byte, expired bool) {
 	plain, since, guarded := Unguard(write)
 	kept := kv.sessionsKept()
@@ -107,7 +115,7 @@ func (kv *KV) Admit(write []byte, pending int) (proposal []byte, expired bool) {
 		return write, false
 	case guarded && kv.sessions.len()+pending < kept,
 		guarded && since+raft.Index(kept) > kv.applied+raft.Index(pending):
-		return plain, false // nothing that the write depends on can be evicted in time
+		return plain, false // the session cannot be evicted before this write is applied
 	}
 	id, seq := sessionOf(plain)
 	b, known := kv.sessions.get(id[:])
@@ -117,12 +125,14 @@ func (kv *KV) Admit(write []byte, pending int) (proposal []byte, expired bool) {
 	case !known && (guarded && kv.mayHaveEvicted(since) || kv.buried(id, seq)):
 		return nil, true
 	case guarded && pending < kept && decodeSession(b).seq < seq:
-		return plain, false // an earlier attempt is at most pending, and too recent to be evicted
+		// no earlier attempt was applied, and a pending one is too recent to be evicted
+		return plain, false
 	}
 	return write, false
 }
 
-// buried reports whether a tombstone proves that a session has already sent the request seq.
+// tombstoned reports whether the tombstone of an evicted session shows that request seq was already
+// applied.
 func (kv *KV) buried(id [16]byte, seq uint64) bool {
 	for _, t := range kv.eviction.tombstones {
 		if t == nil {
@@ -136,7 +146,8 @@ func (kv *KV) buried(id [16]byte, seq uint64) bool {
 	return false
 }
 
-// sessionOf returns the session of an encoded write. seq is 0 if it has none or is malformed.
+// sessionOf returns the session ID and sequence number of an encoded write. seq is 0 if the write
+// has no session or is malformed.
 func sessionOf(write []byte) (id [16]byte, seq uint64) {
 	if OpOf(write) == OpBatch {
 		b, _ := DecodeBatch(write)

@@ -18,7 +18,7 @@ const MaxTTL = 10 * 366 * 24 * 3600 * raft.Second
 type Expiry struct {
 	Key     string
 	TTL     raft.Time
-	Renewed raft.Index // of the entry that last wrote or renewed the key
+	Renewed raft.Index // index of the entry that last wrote or renewed the key
 }
 
 func decodeExpiry(key, b []byte) Expiry {
@@ -42,7 +42,7 @@ func (kv *KV) Expiry(key string) (e Expiry, ok bool) {
 // HasExpiries reports whether any key has a TTL.
 func (kv *KV) HasExpiries() bool { return kv.expiries.len() > 0 }
 
-// Expiries returns up to limit keys that expire, in order, starting at the key from.
+// Expiries returns up to limit keys that have a TTL, in key order, starting at the key from.
 func (kv *KV) Expiries(from string, limit int) []Expiry {
 	var page []Expiry
 	kv.expiries.ascend([]byte(from), func(key, b []byte) bool {
@@ -66,7 +66,7 @@ func (kv *KV) setExpiry(key []byte, ttl raft.Time) {
 	kv.rescheduled = append(kv.rescheduled, string(key))
 }
 
-// renew carries out an OpRenew, given the key's current value in r.
+// renew applies an OpRenew command. r holds the key's current value.
 func (kv *KV) renew(c *command, r Result) Result {
 	ttl := c.ttl
 	if e, expires := kv.Expiry(string(c.key)); expires && ttl == 0 {
@@ -75,7 +75,7 @@ func (kv *KV) renew(c *command, r Result) Result {
 	r.Done = r.Found && ttl != 0 && (len(c.expect) == 0 || r.Value == string(c.expect))
 	if r.Done {
 		kv.setExpiry(c.key, ttl)
-		r.Value = "" // otherwise the session table would hold a copy of it
+		r.Value = "" // avoid storing a copy of the value in the session table
 	}
 	return r
 }
@@ -90,7 +90,7 @@ func ExpireCommand(due []Expiry) []byte {
 	return b
 }
 
-// expire carries out an encoded ExpireCommand. A malformed one changes nothing.
+// expire applies an encoded ExpireCommand. A malformed command changes nothing.
 func (kv *KV) expire(b []byte) error {
 	var due []Expiry
 	for r := (reader{rest: b[1:]}); len(r.rest) > 0; {

@@ -13,7 +13,7 @@ func TestWritesSetAndClearTheTTL(t *testing.T) {
 	for name, c := range map[string]struct {
 		write []byte
 		done  bool
-		want  Expiry // of the key k, which was written at index 1 with the value v and a TTL of 1 s
+		want  Expiry // expected for key k, which starts as k=v at index 1 with a TTL of 1 s
 	}{
 		"put":             {Command{Op: OpPut, Key: "k"}.Encode(), true, Expiry{}},
 		"put with a TTL":  {Command{Op: OpPut, Key: "k", TTL: 2 * s}.Encode(), true, Expiry{"k", 2 * s, 2}},

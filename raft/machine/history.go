@@ -12,7 +12,8 @@ import (
 // ChangeKind says what happened to a key.
 type ChangeKind uint8
 
-// The kinds of change. A renewal, a failed condition and a delete of a missing key change nothing.
+// The kinds of change. A renewal, a write whose condition fails and a delete of a missing key are
+// not recorded as changes.
 const (
 	ChangePut    ChangeKind = 1
 	ChangeDelete ChangeKind = 2
@@ -26,14 +27,14 @@ type Change struct {
 	Key, Value []byte // must not be modified; Value is empty unless Kind is ChangePut
 }
 
-// ErrCompacted is returned for changes that a History no longer has.
+// ErrCompacted is returned when the requested changes have already been discarded from the History.
 var ErrCompacted = errors.New("the changes at that index are no longer retained")
 
 // History holds the most recent changes of a KV, for watchers. It is kept in memory only, and is
 // not part of the replicated state: after a restore it starts at the snapshot.
 //
-// A History value never changes, so other goroutines may read it while the machine continues. The
-// machine only appends beyond the lengths of the slices that the value has.
+// A History value is immutable, so other goroutines may read it while the machine applies further
+// entries. The machine shares its buffers with the value, but only appends beyond their lengths.
 type History struct {
 	// First and Last are the range of log indexes whose changes are all present. First is Last+1
 	// if the range is empty.
@@ -44,9 +45,10 @@ type History struct {
 	dropped int // the number of segments before full[0] that were discarded
 }
 
-// segment has the changes of consecutive entries. Each is encoded as index, kind, key and value.
+// segment holds the changes of consecutive log entries. Each change is encoded as index, kind, key
+// and value.
 type segment struct {
-	last raft.Index // of its last change
+	last raft.Index // log index of the last change in data
 	data []byte
 }
 
@@ -54,13 +56,14 @@ type segment struct {
 type Cursor struct {
 	Next raft.Index // the first index whose changes were not read yet; do not modify it afterwards
 
-	// Where Next is in the History, to save a search. The offset is 0 if that is not known.
+	// segment and offset cache the position of Next, to avoid a search. offset is 0 if the position
+	// is not known.
 	segment, offset int
 }
 
-// Read calls visit for each change from the cursor on, in order, and advances the cursor. After
-// visit has returned false, Read completes the current index and stops. A cursor must be used only
-// with the histories of one machine, and never with an older one than before.
+// Read calls visit for each change from the cursor on, in order, and advances the cursor. If visit
+// returns false, Read finishes the changes of the current log entry and stops. A cursor must only
+// be used with History values from one machine, in the order in which they were taken.
 func (h *History) Read(c *Cursor, visit func(Change) bool) error {
 	switch {
 	case c.Next < h.First:
@@ -107,7 +110,7 @@ func changeAt(b []byte, at int) (c Change, end int) {
 type recorder struct {
 	History
 	limit int // in bytes
-	size  int // of the segments in full
+	size  int // total capacity of the segments in full, in bytes
 }
 
 // maxSegment is the size of a segment, unless the limit is small or a single change is larger.
@@ -119,7 +122,7 @@ func (kv *KV) KeepHistory(limit int) {
 	kv.changes.restart(kv.applied)
 }
 
-// History returns the retained changes. Without KeepHistory it has none.
+// History returns the retained changes. It is empty unless KeepHistory was called.
 func (kv *KV) History() History {
 	h := kv.changes.History
 	if h.Last = kv.applied; kv.changes.limit == 0 {
@@ -147,7 +150,8 @@ func (r *recorder) add(index raft.Index, kind ChangeKind, key, value []byte) {
 // rotate starts a new segment of the given capacity, and discards the oldest ones beyond the limit.
 func (r *recorder) rotate(capacity int) {
 	if len(r.tail.data) > 0 {
-		r.full = append(slices.Clip(r.full), r.tail) // a copy, so that old segments can be freed
+		// Clip forces a copy, so that discarded segments can be freed
+		r.full = append(slices.Clip(r.full), r.tail)
 		r.size += cap(r.tail.data)
 	}
 	for r.size > r.limit && len(r.full) > 0 {

@@ -53,7 +53,8 @@ func TestTheHistoryHasOnlyRealChanges(t *testing.T) {
 	}
 }
 
-// A reader of varying speed is compared with a plain list of all changes.
+// The test reads the history at varying speed, and compares the result with a plain list of all
+// changes.
 func TestAReaderGetsEveryChangeOnceOrAnError(t *testing.T) {
 	compactions := 0
 	for seed := range uint64(100) {

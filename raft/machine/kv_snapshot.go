@@ -13,15 +13,15 @@ var (
 	_ Preparer = (*KV)(nil)
 )
 
-// The formats of a snapshot. The second has a table of expiries after the sessions. It is written
-// only while a key has a TTL, because releases up to ce07934 cannot read it.
+// The snapshot formats. formatExpiries adds a table of key TTLs after the sessions. It is used only
+// while some key has a TTL, because releases up to ce07934 cannot read it.
 const (
 	formatPlain    = "kv1"
 	formatExpiries = "kv2"
 )
 
-// Snapshot implements StateMachine. Keys and sessions stand in order, so that equal states have
-// equal bytes.
+// Snapshot implements StateMachine. Keys and sessions are written in sorted order, so that equal
+// states produce identical bytes.
 func (kv *KV) Snapshot() []byte {
 	var p pieces
 	kv.write(&p, false)
@@ -42,7 +42,8 @@ func (kv *KV) Stream() func(to io.Writer) error {
 	}
 }
 
-// write writes a snapshot, piece by piece. With last the machine is not used any more.
+// write encodes a snapshot to p. If consume is true, it releases the machine's memory as it goes,
+// and kv must not be used afterwards.
 func (kv *KV) write(p *pieces, last bool) {
 	format := formatPlain
 	if kv.expiries.len() > 0 {
@@ -96,7 +97,8 @@ func (kv *KV) Prepare(snapshot io.Reader) (restore func(), err error) {
 	return func() { kv.replace(fresh) }, nil
 }
 
-// replace switches to the state of a snapshot. Tombstones stay, because they remain true.
+// replace switches to the state that was read from a snapshot. It keeps the tombstones of evicted
+// sessions, because they are still valid.
 func (kv *KV) replace(fresh *replicated) {
 	if kv.local == nil { // a zero KV can be restored
 		kv.local = newLocal()
@@ -105,7 +107,7 @@ func (kv *KV) replace(fresh *replicated) {
 	kv.changes.restart(kv.applied)
 }
 
-// readKV reads a snapshot.
+// readKV decodes a snapshot.
 func readKV(r *reader) (*replicated, error) {
 	format := r.format()
 	kv := &replicated{expiries: newSorted(), applied: raft.Index(r.number())}
@@ -144,7 +146,7 @@ func (r *reader) expiry() []byte {
 	return b
 }
 
-// sorted reads a map: how many entries it has, and then the key and the value of each.
+// sorted decodes a map, which is stored as the number of entries followed by each key and value.
 func (r *reader) sorted(key, value func() []byte) *sorted {
 	b := builder{s: newSorted()}
 	r.scan(key, func(k []byte) { b.add(k, value()) })

@@ -5,18 +5,19 @@ import (
 	"math/bits"
 )
 
-// leaf is a part of a sorted map. Its entries stand one after the other, as in a snapshot: a key
-// and a value, each after its length.
+// leaf holds a contiguous range of the entries of a sorted map. They are packed in one byte slice
+// in the snapshot encoding: a length-prefixed key followed by a length-prefixed value.
 type leaf struct {
-	head    head   // of its first key
-	owner   *owner // of the memory of its entries
+	head    head   // the first 16 bytes of the first key
+	owner   *owner // the map that may modify entries in place
 	entries []byte
-	// marks has, for each eighth of a leaf of full size, where the entry begins that is there: the
-	// last one, if the leaf is shorter.
+	// marks is a sparse index into entries. marks[k] is the offset of the entry that covers byte
+	// k*leafSize/8, or of the last entry if the leaf is shorter than that.
 	marks [8]uint16
 }
 
-// head is the beginning of a key. Most leaves are told apart by it, without a look at their memory.
+// head holds the first 16 bytes of a key. It decides most comparisons during a search, which avoids
+// a cache miss on the leaf's entries.
 type head [2]uint64
 
 func headOf(key []byte) head {
@@ -25,7 +26,7 @@ func headOf(key []byte) head {
 	return head{binary.BigEndian.Uint64(b[:8]), binary.BigEndian.Uint64(b[8:])}
 }
 
-// after reports whether a leaf begins after a key.
+// after reports whether the first key of the leaf is greater than key. h must be headOf(key).
 func (l *leaf) after(key []byte, h head) bool {
 	if l.head != h {
 		return l.head[0] > h[0] || l.head[0] == h[0] && l.head[1] > h[1]
@@ -34,14 +35,14 @@ func (l *leaf) after(key []byte, h head) bool {
 	return string(first) > string(key)
 }
 
-// leafSize is how many bytes a leaf with several entries has at most. Larger ones take longer to
-// search and to copy, and smaller ones make the list of leaves longer.
+// leafSize is the maximum size in bytes of a leaf with more than one entry. Larger leaves take
+// longer to search and to copy, and smaller ones make the list of leaves longer.
 const leafSize = 2 << 10
 
-// sizeOf returns how long a text is with its length.
+// sizeOf returns the encoded size of s, including its length prefix.
 func sizeOf[T string | []byte](s T) int { return len(s) + 1 + bits.Len(uint(len(s))>>1)/7 }
 
-// textAt returns the text that stands at a place after its length, and where it ends.
+// textAt returns the length-prefixed byte string at offset at, and the offset after it.
 func textAt(b []byte, at int) (text []byte, end int) {
 	size, n := uint64(b[at]), 1
 	if size >= 0x80 {
@@ -52,17 +53,17 @@ func textAt(b []byte, at int) (text []byte, end int) {
 	return b[at:end:end], end
 }
 
-// entry returns the key and the value at a place, and where the next entry begins.
+// entry returns the key and value at offset at, and the offset of the next entry.
 func (l *leaf) entry(at int) (key, value []byte, next int) {
 	key, at = textAt(l.entries, at)
 	value, next = textAt(l.entries, at)
 	return key, value, next
 }
 
-// index sets the head and the marks after entries have changed their places.
+// index recomputes head and marks. It must be called whenever the offsets of entries have changed.
 func (l *leaf) index() {
 	if len(l.entries) == 0 {
-		return // it is about to go
+		return // an empty leaf is about to be removed
 	}
 	first, _ := textAt(l.entries, 0)
 	l.head = headOf(first)
@@ -77,8 +78,8 @@ func (l *leaf) index() {
 	}
 }
 
-// find returns where the entry of a key begins and ends. If there is none, both are the place where
-// it would begin.
+// find returns the start and end offsets of the entry for key. If the key is absent, both are the
+// offset at which it would be inserted.
 func (l *leaf) find(key []byte) (at, end int) {
 	if len(l.entries) > leafSize/len(l.marks) {
 		at = l.mark(key)
@@ -96,7 +97,8 @@ func (l *leaf) find(key []byte) (at, end int) {
 	return at, at
 }
 
-// mark returns the last mark that is not after a key.
+// mark returns the offset from which to scan for key: the last element of marks whose key is not
+// greater than key.
 func (l *leaf) mark(key []byte) (at int) {
 	low, high := 0, len(l.marks)
 	for high-low > 1 {
@@ -110,7 +112,8 @@ func (l *leaf) mark(key []byte) (at int) {
 	return int(l.marks[low])
 }
 
-// middle returns where an entry begins near the middle; the end if there is one entry.
+// middle returns the offset of an entry boundary near the middle of the leaf. If the leaf has only
+// one entry, that is the end of the leaf.
 func (l *leaf) middle() (at int) {
 	_, _, at = l.entry(0)
 	for at < len(l.entries) {
@@ -123,8 +126,9 @@ func (l *leaf) middle() (at int) {
 	return at
 }
 
-// room replaces a part of the entries by so many bytes, which the caller fills. It copies the
-// entries if they belong to another map, if there is no room for more, or too much.
+// splice replaces entries[at:end] with size bytes, and returns those bytes for the caller to fill.
+// It reallocates entries if another map owns them (copy-on-write), or if their capacity is too
+// small or more than twice the new size.
 func (l *leaf) room(o *owner, at, end, size int) []byte {
 	rest, all := l.entries[end:], len(l.entries)-(end-at)+size
 	if l.owner != o || all > cap(l.entries) || all < cap(l.entries)/2 {
@@ -138,7 +142,8 @@ func (l *leaf) room(o *owner, at, end, size int) []byte {
 	return l.entries[at : at+size]
 }
 
-// withRoom returns memory for entries. If they grow there is some room after them.
+// allocEntries allocates size bytes for the entries of a leaf. If grows is true, it adds some spare
+// capacity.
 func withRoom(size int, grows bool) []byte {
 	room := size
 	if grows {
@@ -147,7 +152,7 @@ func withRoom(size int, grows bool) []byte {
 	return append([]byte(nil), make([]byte, room)...)[:size]
 }
 
-// fit returns a copy of entries, with room only if they will grow.
+// cloneEntries returns a copy of entries. If grow is true, the copy has some spare capacity.
 func fit(entries []byte, grow bool) []byte {
 	b := withRoom(len(entries), grow)
 	copy(b, entries)

@@ -7,38 +7,39 @@ import (
 	"github.com/raftarium/raftarium/raft/say"
 )
 
-// The limits of a page.
+// The limits of one page of a listing.
 const (
-	MaxPageKeys  = 1000
-	MaxPageBytes = 1 << 20 // of keys and values; one that is larger has a page of its own
+	MaxPageKeys = 1000
+	// total size of keys and values; a larger entry is returned on a page of its own
+	MaxPageBytes = 1 << 20
 )
 
-// List is a query for keys in the order of their bytes, in pages. The zero List asks for the first
-// page of all keys.
+// List is a paginated query for keys, in byte order. The zero List requests the first page of all
+// keys.
 type List struct {
-	Prefix   string // of the keys
-	From     string // the first key that may be listed
-	To       string // the listing ends before this key; empty for no end
-	Keys     int    // at most; 0 for MaxPageKeys, which is the most
-	Bytes    int    // of keys and values, at most; 0 for MaxPageBytes, which is the most
-	NoValues bool   // list the keys alone
+	Prefix   string // list only keys with this prefix
+	From     string // inclusive lower bound
+	To       string // exclusive upper bound; empty for none
+	Keys     int    // maximum number of keys, up to MaxPageKeys; 0 means MaxPageKeys
+	Bytes    int    // maximum size of keys and values, up to MaxPageBytes; 0 means MaxPageBytes
+	NoValues bool   // return keys without their values
 }
 
-// Page is the answer to a List.
+// Page is the response to a List.
 type Page struct {
 	Entries []KeyValue
-	Next    string // the From of the next page; empty when there are no more keys
-	Err     string // the query could not be read
+	Next    string // the value of List.From for the next page; empty on the last page
+	Err     string // set if the query was malformed
 }
 
 // KeyValue is a key and its value.
 type KeyValue struct{ Key, Value string }
 
-// pageMark is the first byte of an encoded page. A query that cannot be read is answered with a
-// Result, whose first byte is 3 at most.
+// pageMark is the first byte of an encoded Page. It distinguishes a Page from the Result that is
+// returned for a malformed query, whose first byte is at most 3.
 const pageMark = 4
 
-// Encode returns the query's bytes.
+// Encode returns the binary encoding of the query.
 func (l List) Encode() []byte {
 	b := make([]byte, 0, 32+len(l.Prefix)+len(l.From)+len(l.To))
 	b = append(b, byte(OpList), 0)
@@ -50,7 +51,7 @@ func (l List) Encode() []byte {
 	return binary.AppendUvarint(b, uint64(max(l.Bytes, 0)))
 }
 
-// DecodeList reads a query's bytes.
+// DecodeList decodes the output of List.Encode.
 func DecodeList(b []byte) (l List, err error) {
 	switch {
 	case len(b) < 2:
@@ -80,7 +81,7 @@ func DecodeList(b []byte) (l List, err error) {
 	return l, nil
 }
 
-// Encode returns the page's bytes.
+// Encode returns the binary encoding of the page.
 func (p Page) Encode() []byte {
 	if p.Err != "" {
 		return Result{Err: p.Err}.Encode()
@@ -96,7 +97,7 @@ func (p Page) Encode() []byte {
 	return b
 }
 
-// DecodePage reads a page's bytes.
+// DecodePage decodes the output of Page.Encode.
 func DecodePage(b []byte) (p Page, err error) {
 	if len(b) == 0 {
 		return p, errShort
@@ -124,7 +125,7 @@ func DecodePage(b []byte) (p Page, err error) {
 	return p, nil
 }
 
-// list answers a query for keys.
+// list returns the page of keys that l requests.
 func (kv *KV) list(l *List) (p Page) {
 	keys, left := MaxPageKeys, MaxPageBytes
 	if l.Keys > 0 {

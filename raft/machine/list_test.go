@@ -24,11 +24,11 @@ func pages(t *testing.T, kv *KV, l List) (all []KeyValue, count int) {
 	}
 }
 
-// All pages of a list together are what a walk over all keys finds, whatever the size of a page.
+// For any page size, the pages of a listing together equal a scan of all keys.
 func TestListIsWhatAWalkFinds(t *testing.T) {
 	for seed := range uint64(200) {
 		rng := rand.New(rand.NewPCG(seed, 1))
-		text := func() string { // of few letters, so that prefixes meet
+		text := func() string { // a small alphabet, so that keys share prefixes
 			b := make([]byte, rng.IntN(4))
 			for i := range b {
 				b[i] = "ab\xff"[rng.IntN(3)]
@@ -59,7 +59,7 @@ func TestListIsWhatAWalkFinds(t *testing.T) {
 	}
 }
 
-// A page has no more keys and bytes than it may have, but at least one key.
+// A page respects the limits on keys and bytes, but always contains at least one key.
 func TestPagesAreBounded(t *testing.T) {
 	kv := NewKV()
 	for i := range 2*MaxPageKeys + 1 {
@@ -89,7 +89,7 @@ func TestPagesAreBounded(t *testing.T) {
 	}
 }
 
-// A query that cannot be read is answered with the reason, also by a version that knows no lists.
+// A malformed query returns an error, as does any query to a version that does not support lists.
 func TestUnreadableLists(t *testing.T) {
 	whole := List{Prefix: "a"}.Encode()
 	for name, c := range map[string]struct {

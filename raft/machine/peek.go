@@ -5,8 +5,8 @@ import (
 	"github.com/raftarium/raftarium/raft/say"
 )
 
-// Peek reads the operation, the TTL, the key and the value of an encoded Command. The strings
-// are parts of the text, so that nothing is copied. It does not read what comes after them.
+// Peek decodes only the operation, TTL, key and value of an encoded Command, and ignores the
+// remaining fields. The returned strings are substrings of command, so nothing is copied.
 func Peek(command string) (c Command, err error) {
 	for _, prefix := range [...]Op{OpGuard, OpTTL} {
 		if command == "" || Op(command[0]) != prefix {
@@ -40,7 +40,8 @@ func Peek(command string) (c Command, err error) {
 	return c, nil
 }
 
-// uvarint is binary.Uvarint for a text; n is 0 if there is no number.
+// uvarint is like binary.Uvarint, but reads from a string. n is 0 if s does not start with a valid
+// varint.
 func uvarint(s string) (v uint64, n int) {
 	for shift := uint(0); n < len(s) && shift < 64; shift += 7 {
 		b := s[n]

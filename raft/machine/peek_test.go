@@ -6,8 +6,7 @@ import (
 	"pgregory.net/rapid"
 )
 
-// TestPeekReadsWhatDecodeCommandReads compares the two on commands, and on what is left of them
-// when they are cut short.
+// The test compares Peek with DecodeCommand, on both complete and truncated commands.
 func TestPeekReadsWhatDecodeCommandReads(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		b := Command{Op: Op(rapid.IntRange(1, 4).Draw(t, "op")), Key: rapid.String().Draw(t, "key"),

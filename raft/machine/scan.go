@@ -33,8 +33,8 @@ func ScanKV(snapshot io.Reader, visit func(key []byte)) (sessions, expiring uint
 	return sessions, expiring, nil
 }
 
-// scan reads a map, checks the order of its keys, and returns the number of its entries. value
-// must read the value that follows a key.
+// scan reads an encoded map, checks that its keys are sorted, and returns the number of entries. It
+// calls value after each key, and value must consume that key's value.
 func (r *reader) scan(key func() []byte, value func(key []byte)) uint64 {
 	var last, next []byte
 	n := r.number()

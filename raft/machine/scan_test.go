@@ -9,8 +9,8 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// TestScanKVAgreesWithRestore compares the two on snapshots of both formats that are whole, cut at
-// every byte, and changed at every byte.
+// The test compares ScanKV with Restore on snapshots of both formats: intact, truncated at every
+// byte, and corrupted at every byte.
 func TestScanKVAgreesWithRestore(t *testing.T) {
 	for _, ttl := range []raft.Time{0, raft.Second} {
 		kv := NewKV()

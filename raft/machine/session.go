@@ -7,20 +7,21 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// session is what the key-value machine remembers of a session. Its bytes are those in a snapshot.
+// session is the stored state of a client session: its last sequence number, the log index of that
+// request, and the cached result. The table and snapshots use the same encoding.
 type session struct {
 	seq    uint64
 	used   raft.Index
-	result []byte // encoded
+	result []byte // an encoded Result
 }
 
-// append adds the session's bytes to b.
+// append appends the encoded session to b.
 func (s *session) append(b []byte) []byte {
 	b = binary.AppendUvarint(binary.AppendUvarint(b, s.seq), uint64(s.used))
 	return appendText(b, s.result)
 }
 
-// decodeSession reads what append added. No bytes are the zero session.
+// decodeSession decodes the output of session.append. It returns the zero session if b is empty.
 func decodeSession(b []byte) (s session) {
 	if len(b) > 0 {
 		r := reader{rest: b}
@@ -29,7 +30,8 @@ func decodeSession(b []byte) (s session) {
 	return s
 }
 
-// once carries out a request unless its session has made it before.
+// applyOnce calls do and returns its encoded result, unless the request is a retry. For a retry of
+// the session's last request it returns the cached result.
 func (kv *KV) once(e *envelope, id [16]byte, seq uint64, do func() Result) []byte {
 	if seq == 0 {
 		return do().Encode()
@@ -64,6 +66,6 @@ func SessionExpired() Result {
 // IsSessionExpired reports whether an encoded Result has SessionExpired set.
 func IsSessionExpired(result []byte) bool { return len(result) > 0 && result[0]&flagExpired != 0 }
 
-// FirstApplied returns the index at which the write of the last call of Apply took effect, if that
-// call was for a retry of it. Otherwise it returns 0.
+// FirstApplied returns the log index of the original write if the last applied entry was a retry.
+// Otherwise it returns 0.
 func (kv *KV) FirstApplied() raft.Index { return kv.firstApplied }

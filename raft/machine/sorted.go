@@ -5,32 +5,33 @@ import (
 	"sort"
 )
 
-// sorted is a map of texts in the order of its keys. Its entries are packed in leaves, so that many
-// small ones take little more memory than their bytes. A copy takes next to no time, however large
-// the map is: the two share their leaves, and each copies a leaf before it writes to it. So one may
-// be read by other goroutines while the other is written.
+// sorted is an ordered map of byte strings, implemented as a two-level copy-on-write B-tree.
+// Entries are packed into leaves, so small entries have little memory overhead. Copying a map is
+// cheap at any size, because both maps share their leaves and each copies a leaf before modifying
+// it. One copy can therefore be read by other goroutines while the other is being modified.
 type sorted struct {
 	branches []*branch // in order; none is empty
-	owner    *owner    // of the branches and leaves that may be written
+	owner    *owner    // identifies the branches and leaves that this map may modify in place
 	count    int
 }
 
-// branch is a stretch of leaves. Without branches the list of all leaves would be long, and slow to
-// insert into.
+// branch holds a contiguous range of leaves. This second level keeps insertions fast, because a
+// single list of all leaves would be long.
 type branch struct {
 	owner  *owner
 	leaves []leaf // in order; none is empty
 }
 
-// owner tells maps apart. It has a size, so that no two have one address.
+// owner is a token whose address identifies a map, for copy-on-write. It must not be zero-sized,
+// because zero-sized values can share an address.
 type owner struct{ _ byte }
 
-// branchSize is how many leaves a branch has at most.
+// branchSize is the maximum number of leaves in a branch.
 const branchSize = 256
 
 func newSorted() *sorted { return &sorted{owner: new(owner)} }
 
-// copy returns a copy of the map.
+// copy returns a copy-on-write clone of the map. Afterwards neither map owns the shared leaves.
 func (s *sorted) copy() *sorted {
 	s.owner = new(owner)
 	return &sorted{slices.Clone(s.branches), new(owner), s.count}
@@ -38,7 +39,8 @@ func (s *sorted) copy() *sorted {
 
 func (s *sorted) len() int { return s.count }
 
-// leafOf returns the branch and the place in it of the leaf that has a key, if the map has it.
+// leafOf returns the index of the branch, and of the leaf within it, where key is or would be
+// stored.
 func (s *sorted) leafOf(key []byte) (b, n int) {
 	h := headOf(key)
 	b = sort.Search(len(s.branches), func(i int) bool {
@@ -50,7 +52,7 @@ func (s *sorted) leafOf(key []byte) (b, n int) {
 	return b, max(n-1, 0)
 }
 
-// get returns the value of a key. It is valid until the next write.
+// get returns the value of a key. The slice is valid until the map is next modified.
 func (s *sorted) get(key []byte) (value []byte, found bool) {
 	if s.count == 0 {
 		return nil, false
@@ -65,8 +67,8 @@ func (s *sorted) get(key []byte) (value []byte, found bool) {
 	return value, true
 }
 
-// ascend calls visit with each key from one on, until it returns false. What visit gets is valid
-// until the next write.
+// ascend calls visit for each key that is not less than from, in order, until visit returns false.
+// The slices passed to visit are valid until the map is next modified.
 func (s *sorted) ascend(from []byte, visit func(key, value []byte) bool) {
 	if s.count == 0 {
 		return
@@ -85,9 +87,9 @@ func (s *sorted) ascend(from []byte, visit func(key, value []byte) bool) {
 	}
 }
 
-// each calls visit with the entries of each leaf, until it returns false. With last the map cannot
-// be used any more: it lets go of what was visited, so that it does not hold leaves for longer that
-// only it has.
+// each calls visit with the encoded entries of each leaf, until visit returns false. If consume is
+// true, it drops each branch after visiting it, so that leaves which no other copy shares can be
+// freed early. The map must not be used after that.
 func (s *sorted) each(last bool, visit func(entries []byte) bool) {
 	for i, b := range s.branches {
 		for k := range b.leaves {
@@ -101,7 +103,8 @@ func (s *sorted) each(last bool, visit func(entries []byte) bool) {
 	}
 }
 
-// write returns a branch that may be written.
+// mutableBranch returns branch b for modification. It copies the branch first if it is shared with
+// another map.
 func (s *sorted) write(b int) *branch {
 	if old := s.branches[b]; old.owner != s.owner {
 		s.branches[b] = &branch{s.owner, slices.Clone(old.leaves)}
@@ -109,7 +112,7 @@ func (s *sorted) write(b int) *branch {
 	return s.branches[b]
 }
 
-// set sets the value of a key and reports whether it had one.
+// set sets the value of a key, and reports whether the key already existed.
 func (s *sorted) set(key, value []byte) (found bool) {
 	if s.count == 0 {
 		b := builder{s: s}
@@ -128,7 +131,7 @@ func (s *sorted) set(key, value []byte) (found bool) {
 		s.count++
 	}
 	switch {
-	case size == end-at: // all entries are where they were
+	case size == end-at: // no offset has changed
 	case len(l.entries) <= leafSize:
 		l.index()
 	case b < len(s.branches)-1 || n < len(leaves)-1 || at+size < len(l.entries):
@@ -139,9 +142,9 @@ func (s *sorted) set(key, value []byte) (found bool) {
 	return found
 }
 
-// split makes several leaves of one that is too large, until each has a good size or one entry. If
-// a key came after all others of the map, last is where, and the leaf before it stays full. So keys
-// that are set in order fill their leaves.
+// split splits an oversized leaf until each part fits into leafSize or has a single entry. If the
+// new key is the greatest in the map, last is its offset, and otherwise 0. The leaf is then split
+// at last instead of in the middle, so that inserting keys in order produces full leaves.
 func (s *sorted) split(b, n, last int) {
 	br := s.branches[b]
 	for l := br.leaves[n]; len(l.entries) > leafSize; n++ {
@@ -166,7 +169,7 @@ func (s *sorted) split(b, n, last int) {
 	}
 }
 
-// delete removes a key and reports whether it had a value.
+// delete removes a key, and reports whether it existed.
 func (s *sorted) delete(key []byte) (found bool) {
 	if s.count == 0 {
 		return false
@@ -189,7 +192,7 @@ func (s *sorted) delete(key []byte) (found bool) {
 	return true
 }
 
-// merge makes one leaf of two neighbours if they are small, or one is empty.
+// merge combines the leaves n and n+1 if both are small or one of them is empty.
 func (b *branch) merge(n int) {
 	l, next := &b.leaves[n], b.leaves[n+1].entries
 	size := len(l.entries)

@@ -11,7 +11,7 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// same compares a map with a plain one, key by key, and looks at its leaves.
+// same checks that s has the same contents as want, and that its leaves are well formed.
 func same(t *testing.T, what string, s *sorted, want map[string]string) {
 	t.Helper()
 	keys := slices.Sorted(maps.Keys(want))
@@ -39,15 +39,16 @@ func same(t *testing.T, what string, s *sorted, want map[string]string) {
 	}
 }
 
-// A map has what a plain one has after any writes, and so has each copy of it, whichever of them is
-// written.
+// After random writes, a sorted map and each of its copies must equal a built-in map that received
+// the same writes.
 func TestSortedIsAMap(t *testing.T) {
 	for seed := range uint64(60) {
 		rng := rand.New(rand.NewPCG(seed, 2))
 		maps1 := []*sorted{newSorted()}
 		plain := []map[string]string{{}}
 		keys, size := 1<<rng.IntN(13), 1<<rng.IntN(13)
-		prefix := strings.Repeat("long/", rng.IntN(6)) // keys may differ after their heads only
+		// some keys differ only after their first 16 bytes
+		prefix := strings.Repeat("long/", rng.IntN(6))
 		for range 6000 {
 			k := rng.IntN(len(maps1))
 			s, want := maps1[k], plain[k]
@@ -56,7 +57,7 @@ func TestSortedIsAMap(t *testing.T) {
 			switch draw := rng.IntN(1000); {
 			case draw < 3 && len(maps1) < 6:
 				maps1, plain = append(maps1, s.copy()), append(plain, maps.Clone(want))
-			case draw < 6: // so that leaves become empty
+			case draw < 6: // delete a range of keys, so that leaves become empty
 				for key := range want {
 					if rng.IntN(20) > 0 {
 						s.delete([]byte(key))
@@ -86,7 +87,7 @@ func TestSortedIsAMap(t *testing.T) {
 	}
 }
 
-// Keys that are set in order fill the leaves, and so do those of a snapshot.
+// Inserting keys in order produces full leaves, and so does restoring a snapshot.
 func TestKeysInOrderFillTheLeaves(t *testing.T) {
 	s, b := newSorted(), builder{s: newSorted()}
 	want := map[string]string{}

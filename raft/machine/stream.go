@@ -6,30 +6,32 @@ import (
 	"slices"
 )
 
-// Streamer is a StateMachine whose snapshots are written and read in pieces. A server then holds no
-// whole snapshot in memory, and writes it while the machine goes on.
+// Streamer is a StateMachine whose snapshots can be written and read as streams. The server then
+// never holds a whole snapshot in memory, and can write one while it continues to apply entries.
 type Streamer interface {
-	// Stream returns a function that writes the snapshot of the present state: the bytes that
-	// Snapshot returns. It is called at most once, maybe later and by another goroutine, while the
-	// machine goes on. It is nil if that is not possible.
+	// Stream returns a function that writes a snapshot of the current state, with the same bytes
+	// that Snapshot would return. The function is called at most once, possibly later and from
+	// another goroutine, while the machine continues to apply entries. Stream returns nil if the
+	// machine cannot stream its state.
 	Stream() (write func(to io.Writer) error)
-	// RestoreFrom does what Restore does, with a snapshot that is read in pieces.
+	// RestoreFrom is like Restore, but reads the snapshot from a stream.
 	RestoreFrom(snapshot io.Reader) error
 }
 
-// Preparer is a StateMachine that can read a snapshot before its state makes way for it. A server
-// that receives a snapshot then reads it only once.
+// Preparer is a StateMachine that can parse a snapshot first and switch to it later. A server that
+// receives a snapshot then has to read it only once.
 type Preparer interface {
-	// Prepare reads a snapshot and changes nothing. It returns a function that replaces the state
-	// by that of the snapshot. This is called at most once, after other entries may have been
-	// applied. It is nil if that is not possible; then nothing may have been read.
+	// Prepare parses a snapshot without changing the machine, and returns a function that replaces
+	// the machine's state with the snapshot's. That function is called at most once, possibly after
+	// further entries have been applied. If the machine cannot prepare the snapshot, Prepare must
+	// return a nil function without having read from snapshot.
 	Prepare(snapshot io.Reader) (restore func(), err error)
 }
 
-// pieceSize is about how many bytes of a snapshot are written or read at once.
+// pieceSize is the approximate size in bytes of the buffer for writing or reading a snapshot.
 const pieceSize = 64 << 10
 
-// pieces gathers the bytes of a snapshot and writes them in pieces.
+// snapshotWriter buffers the bytes of a snapshot, and writes them out in blocks of about pieceSize.
 type pieces struct {
 	to  io.Writer // nil to keep all bytes in buf
 	buf []byte
@@ -38,14 +40,16 @@ type pieces struct {
 
 func (p *pieces) number(v uint64) { p.buf = binary.AppendUvarint(p.buf, v) }
 
-// next writes what has gathered if that is a piece. It returns false after an error.
+// flushIfFull writes the buffer out if it has reached pieceSize. It returns false if any write has
+// failed.
 func (p *pieces) next() bool {
 	switch n := len(p.buf); {
 	case n < pieceSize:
 	case p.to != nil:
 		p.flush()
 	case cap(p.buf)-n < pieceSize:
-		p.buf = slices.Grow(p.buf, n) // append would grow, and copy, a large one more often
+		// double the buffer, because append grows large slices more slowly
+		p.buf = slices.Grow(p.buf, n)
 	}
 	return p.err == nil
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// large returns a key-value machine whose snapshot has several pieces.
+// large returns a key-value machine whose snapshot is several times pieceSize.
 func large(t *testing.T) *KV {
 	t.Helper()
 	kv := full(t)
@@ -25,7 +25,7 @@ func large(t *testing.T) *KV {
 	return kv
 }
 
-// A stream has the bytes of the snapshot, and can be read in pieces of any length.
+// Stream writes the same bytes as Snapshot, and they can be restored from reads of any length.
 func TestStreamIsTheSnapshot(t *testing.T) {
 	ledger := NewLedger()
 	ledger.Apply(raft.Entry{Index: 1, Term: 1, Data: []byte("body")})
@@ -49,7 +49,7 @@ func TestStreamIsTheSnapshot(t *testing.T) {
 	}
 }
 
-// limited is a writer that fails after some bytes.
+// limited is a writer that fails after a given number of bytes.
 type limited struct{ left int }
 
 var errLimit = errors.New("no more")
@@ -61,7 +61,7 @@ func (l *limited) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// An error of the disk ends a stream, and is reported as it is.
+// An I/O error aborts a stream and is returned to the caller.
 func TestStreamsThatBreak(t *testing.T) {
 	kv := large(t)
 	size := len(kv.Snapshot())
@@ -83,7 +83,8 @@ func TestStreamsThatBreak(t *testing.T) {
 	}
 }
 
-// A view stays as it was while the machine goes on. The race detector watches this test.
+// A view is unaffected by entries that the machine applies later. Run this test with the race
+// detector.
 func TestViewsWhileTheMachineGoesOn(t *testing.T) {
 	kv := large(t)
 	want := kv.Snapshot()

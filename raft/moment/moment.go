@@ -1,15 +1,15 @@
-// Package moment begins simulations with a moment of another cluster, so that one can try what
-// would happen from there: the same terms, votes, logs and members, the same servers down and links
-// cut.
+// Package moment starts a simulation from the state of another cluster at one point in time, so
+// that a user can explore what would happen next. The simulation has the same terms, votes, logs
+// and members, the same servers down and the same links cut.
 //
-// What is known of a cluster is not all that its disks hold, so a simulation begins like this:
+// The observed state of a cluster is less than its disks contain, so the copy is approximate:
 //
-//   - All servers start anew, as after a power cut. The server that led starts an election at
-//     once.
-//   - Their logs begin with a snapshot of the same index. It has those keys whose writes are known.
-//   - A server whose log ended before that index begins empty, and gets the snapshot from its
+//   - All servers restart, as after a power failure. The former leader campaigns immediately.
+//   - All logs start with a snapshot at the same index. It contains the keys whose writes were
+//     observed.
+//   - A server whose log ended before that index starts empty, and receives the snapshot from its
 //     leader.
-//   - An entry whose body is not known is empty.
+//   - An entry whose body was not observed becomes a no-op.
 package moment
 
 import (
@@ -27,13 +27,15 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// shown is how many committed entries stay in the logs, at least.
+// keptEntries is the number of committed entries that are left in the logs, if they are known,
+// instead of being compacted into the initial snapshot.
 const shown = 40
 
-// Run is a simulation that began with a moment of another cluster.
+// Run is a simulation that started from the state of another cluster.
 type Run struct {
 	*branch.Run
-	bodies []raft.Entry // which its first event tells, as no other does
+	// the initial log entries, which Next sends in a first event because no other event has them
+	bodies []raft.Entry
 }
 
 var (
@@ -42,8 +44,8 @@ var (
 	_ trace.Sharer = (*Run)(nil)
 )
 
-// Open opens the simulation of an address with the moment stored in a key frame. The address may
-// be a Checkpoint of an earlier simulation of the same moment.
+// Open starts the simulation that address describes, with the cluster state in k as its initial
+// state. address may also be the result of Checkpoint from an earlier simulation of the same state.
 func Open(address string, k *trace.KeyFrame) (*Run, error) {
 	m := moment{state: k.State}
 	if err := m.read(k.Bodies); err != nil {
@@ -60,7 +62,7 @@ func Open(address string, k *trace.KeyFrame) (*Run, error) {
 		return nil, err
 	}
 	if strings.Contains(address, "&run=") {
-		return &Run{r, k.Bodies}, nil // a checkpoint repeats the commands below itself
+		return &Run{r, k.Bodies}, nil // a checkpoint already includes the commands below
 	}
 	for _, c := range m.commands() {
 		if err := r.Do(c); err != nil {
@@ -96,22 +98,25 @@ func (r *Run) Fork(at trace.Position) (trace.Source, error) {
 	return &Run{Run: b.(*branch.Run)}, nil
 }
 
-// Link implements trace.Sharer: it refuses.
+// Link implements trace.Sharer. It always returns an error, because the initial state does not fit
+// into a URL.
 func (r *Run) Link(trace.Position) (string, error) {
 	return "", say.Errorf("this run is a copy of another cluster, which does not fit into a " +
 		"link: save it as a file")
 }
 
-// moment is what is known of a cluster.
+// moment is the observed state of the cluster that is being copied.
 type moment struct {
 	state   *trace.State
-	members []raft.NodeID               // all servers, sorted
-	base    raft.Mark                   // where the logs begin
-	config  raft.Packed                 // in force there
-	bodies  map[raft.Index][]raft.Entry // all entries whose bodies are known
+	members []raft.NodeID // all servers, sorted
+	// position of the initial snapshot, after which the logs start
+	base   raft.Mark
+	config raft.Packed                 // the configuration stored in that snapshot
+	bodies map[raft.Index][]raft.Entry // all entries whose bodies are known
 }
 
-// read finds out where the logs can begin.
+// read indexes the known entry bodies, and chooses the position and configuration of the initial
+// snapshot.
 func (m *moment) read(bodies []raft.Entry) error {
 	if m.state == nil || len(m.state.Nodes) == 0 {
 		return say.Errorf("no server is known at this moment")
@@ -146,15 +151,15 @@ func (m *moment) read(bodies []raft.Entry) error {
 	if m.base.Index = max(m.base.Index, min(least, 1)); m.base.Index > 0 {
 		term, _ := newest.Log.TermAt(m.base.Index)
 		m.base.Term = max(term, 1)
-		m.base.Digest = 1 // any number: the digest of a prefix that is not known
+		m.base.Digest = 1 // arbitrary, because the real digest of this prefix is not known
 	}
 	conf := newest.Configuration()
 	m.config = conf.Pack()
 	return nil
 }
 
-// termless returns the last index of a log whose term is not known, as in clusters that are only
-// looked at; 0 if there is none.
+// lastUnknownTerm returns the last log index whose term is not known, or 0 if all terms are known.
+// Terms are missing for clusters that are only polled.
 func termless(l *trace.Log) (last raft.Index) {
 	for _, r := range l.Runs {
 		if r.Term == 0 {
@@ -164,7 +169,8 @@ func termless(l *trace.Log) (last raft.Index) {
 	return last
 }
 
-// disks makes the disk of each server, from S1 on.
+// disks returns the initial disk of each server, in the order of their IDs. kind is the name of the
+// state machine.
 func (m *moment) disks(kind string) ([]sim.Disk, error) {
 	data, err := m.snapshot(kind)
 	if err != nil {
@@ -191,7 +197,7 @@ func (m *moment) disks(kind string) ([]sim.Disk, error) {
 	return disks, nil
 }
 
-// entries returns those of a log that are behind the base.
+// entries returns the entries of l that come after the initial snapshot.
 func (m *moment) entries(l *trace.Log) (es []raft.Entry) {
 	pos := m.base.Pos
 	for i := m.base.Index + 1; i <= l.Last().Index; i++ {
@@ -209,7 +215,8 @@ func (m *moment) entries(l *trace.Log) (es []raft.Entry) {
 	return es
 }
 
-// snapshot returns the state of a machine that has applied what is known up to the base.
+// snapshot returns the initial snapshot, which it creates by applying all known entries up to
+// m.base.
 func (m *moment) snapshot(kind string) ([]byte, error) {
 	if kind == "ledger" {
 		return machine.LedgerBehind(m.base).Snapshot(), nil
@@ -223,7 +230,7 @@ func (m *moment) snapshot(kind string) ([]byte, error) {
 			break
 		}
 		e := slices.MaxFunc(m.bodies[i], func(a, b raft.Entry) int {
-			return cmp.Compare(a.Term, b.Term) // the others were replaced
+			return cmp.Compare(a.Term, b.Term) // entries of lower terms were overwritten
 		})
 		if e.Kind == raft.EntryCommand && e.Away == 0 {
 			sm.Apply(e)
@@ -232,15 +239,16 @@ func (m *moment) snapshot(kind string) ([]byte, error) {
 	return sm.Snapshot(), nil
 }
 
-// commands do to the new cluster what was so: servers that are down or paused, links that are cut,
-// and who led.
+// commands returns the commands that recreate the observed faults in the simulation (servers down
+// or paused, links cut), and make the former leader campaign.
 func (m *moment) commands() (all []trace.Command) {
 	var leader *trace.NodeState
 	for i := range m.state.Nodes {
 		n := &m.state.Nodes[i]
 		switch {
 		case n.Fact(trace.FactNotVisible) != "" && (n.Silent || !n.Known):
-			// It is not known to be down, and its last known role is stale.
+			// The observer cannot reach this server. It may be running, and its last known role is
+			// stale.
 		case !n.Alive:
 			all = append(all, trace.Command{Kind: trace.CommandKill, Node: n.ID})
 		case n.Paused:

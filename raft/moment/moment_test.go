@@ -11,7 +11,7 @@ import (
 	"github.com/raftarium/raftarium/raft/world"
 )
 
-// watched is a run with what a viewer knows of it.
+// watched is a simulation together with the state that a browser client derives from its events.
 type watched struct {
 	t      *testing.T
 	source trace.Source
@@ -19,7 +19,7 @@ type watched struct {
 	bodies trace.Bodies
 }
 
-// pass lets time pass. No property of Raft may be broken.
+// pass runs the simulation until the given time, and fails the test on any violation.
 func (w *watched) pass(until raft.Time) {
 	w.t.Helper()
 	for w.state.At < until {
@@ -46,7 +46,7 @@ func (w *watched) do(kind trace.CommandKind, id raft.NodeID) {
 	}
 }
 
-// TestASimulationGoesOnFromAMoment kills a server, cuts one off, and begins with that moment.
+// The test kills one server, partitions another, and starts a new simulation from that state.
 func TestASimulationGoesOnFromAMoment(t *testing.T) {
 	for _, c := range []struct {
 		machine string
@@ -92,7 +92,7 @@ func TestASimulationGoesOnFromAMoment(t *testing.T) {
 	}
 }
 
-// resumes checks that a checkpoint of a copy leads to the same run.
+// resumes checks that reopening r from its checkpoint reproduces the same run.
 func resumes(t *testing.T, r *moment.Run, original *watched) {
 	t.Helper()
 	link, err := r.Checkpoint()

@@ -13,34 +13,37 @@ import (
 //go:embed tales.txt
 var tales string
 
-// Tale is what people read about a bug. Each text is in plain English, for people who do not know
-// Raft yet.
+// Tale holds the texts that explain a historical bug on the page. They are written in plain
+// English, for readers who do not know Raft yet.
 type Tale struct {
 	Heading string   // a few words
-	Wrong   string   // what the software did wrong, and what followed from it
-	Risk    string   // what can follow from the bug; the run need not show it
+	Wrong   string   // what the software did wrong, and the consequence
+	Risk    string   // the possible consequence, which the demo run need not show
 	Rule    string   // the rule that the bug violates, in one sentence
-	Seen    []Report // where it was seen; empty if nobody has reported it in public
+	Seen    []Report // public reports of the bug, if there are any
 
-	// The rest is about the run, and empty for a bug with a scenario in the library.
+	// The remaining fields describe the run that demonstrates the bug. They are empty if a scenario
+	// in the library demonstrates it.
 
-	Start  raft.Time // when to begin to watch
-	Watch  string    // what is visible then, and what to watch for
-	Check  string    // the name of the check that finds the broken promise
-	Broken string    // what is visible when it has found it
+	Start  raft.Time // the time at which playback starts
+	Watch  string    // describes the state at Start, and what to watch for
+	Check  string    // the name of the check that detects the violation
+	Broken string    // describes the state when the violation is detected
 
-	// Before and After are conditions in the language of package scenario. They assert what Watch
-	// and Broken say, and tests check them against the state that is shown with each.
+	// Before and After are conditions in the language of package scenario. They formalize the
+	// claims in Watch and Broken respectively, so that tests can verify those texts against the
+	// run.
 	Before, After []string
 }
 
-// Report is a public report of a bug, or of its correction.
+// Report refers to a public bug report, or to the change that fixed the bug.
 type Report struct {
 	System string
 	URL    string // empty for this project's own bugs
 }
 
-// Issue returns the number of the report, as "#8501"; empty if it has none.
+// Issue returns the issue or pull request number in the URL, such as "#8501". It returns an empty
+// string if the URL has none.
 func (r Report) Issue() string {
 	for _, kind := range [...]string{"/issues/", "/pull/"} {
 		if _, number, ok := strings.Cut(r.URL, kind); ok {
@@ -50,7 +53,8 @@ func (r Report) Issue() string {
 	return ""
 }
 
-// TaleOf returns the tale of a bug. The error says that there is none, or which line is wrong.
+// TaleOf returns the texts for a bug from tales.txt. It returns an error if the file has no section
+// for the bug, or if a line of that section is malformed.
 func TaleOf(m *mutant.Mutant) (t Tale, err error) {
 	found := false
 	for line := range strings.Lines(tales) {
@@ -71,7 +75,7 @@ func TaleOf(m *mutant.Mutant) (t Tale, err error) {
 	return t, nil
 }
 
-// add reads a line of a tale: what it is, a colon, and the text.
+// add parses one "key: text" line of tales.txt into t.
 func (t *Tale) add(line string) error {
 	key, text, _ := strings.Cut(line, ": ")
 	millis, isTime := strings.CutSuffix(key, " ms")

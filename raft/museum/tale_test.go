@@ -37,7 +37,7 @@ func TestEachBugHasATale(t *testing.T) {
 	}
 }
 
-// The picture stands before the broken promise while people read what to watch for.
+// Playback must start before the violation, so that the visitor can first read what to watch for.
 func TestEachTaleEndsAtTheBrokenPromise(t *testing.T) {
 	all, err := All()
 	if err != nil {

@@ -20,7 +20,8 @@ func lateHeartbeatWakes() Mutant {
 		}}
 }
 
-// idleLedgerKeepsAll is the mutant in which retention runs only when something else does.
+// idleLedgerKeepsAll is the mutant in which a quiescent server never removes expired ledger
+// entries.
 func idleLedgerKeepsAll() Mutant {
 	return Mutant{Name: "idle-ledger-keeps-all", Section: "7", remembers: true,
 		Title: "A server looked for expired entries only while its heartbeats or its election " +
@@ -33,7 +34,7 @@ func idleLedgerKeepsAll() Mutant {
 		}}
 }
 
-// idle lets a small group quiesce between rare writes and rare faults.
+// idle configures a small cluster with so few writes and faults that it quiesces between them.
 func idle(cfg *sim.Config) {
 	cfg.Nodes, cfg.Clients, cfg.Think = 3, 1, raft.Second
 	cfg.Raft.QuiesceAfter = 200 * raft.Millisecond

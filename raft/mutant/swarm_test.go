@@ -8,8 +8,8 @@ import (
 	"github.com/raftarium/raftarium/raft/sim/swarm"
 )
 
-// These bugs were in the real server. The ordinary swarm must find them, with the settings that
-// its seeds choose and none that are made for the bug.
+// These bugs once existed in the real server. The ordinary randomized tests (the swarm) must find
+// them without any settings tailored to the bug.
 func TestTheSwarmFindsTheBugsOfTheServer(t *testing.T) {
 	const seeds = 1000
 	for _, name := range []string{"late-heartbeat-wakes", "idle-ledger-keeps-all"} {
@@ -18,7 +18,7 @@ func TestTheSwarmFindsTheBugsOfTheServer(t *testing.T) {
 		for seed := uint64(1); seed <= seeds && !found; seed++ {
 			cfg := sim.Swarm(seed, sim.SwarmSpan)
 			if cfg.Raft.QuiesceAfter == 0 {
-				continue // neither bug can show
+				continue // neither bug can occur with these settings
 			}
 			m.Break(&cfg)
 			result, err := swarm.RunConfig(cfg)

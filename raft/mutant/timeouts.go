@@ -5,7 +5,8 @@ import (
 	"github.com/raftarium/raftarium/raft/sim"
 )
 
-// timeouts returns the bugs of what a server owes to the leader that it hears.
+// timeouts returns the mutants in which a follower mishandles its election timeout or disrupts a
+// healthy leader.
 func timeouts() []Mutant {
 	return []Mutant{
 		{Name: "leader-not-heeded", Section: "thesis 4.2.3", remembers: true,
@@ -33,7 +34,8 @@ func timeouts() []Mutant {
 	}
 }
 
-// disturbing lets servers stand for election, and leave, while a leader is heard.
+// disturbing configures faults in which servers campaign or are removed while the leader is
+// healthy.
 func disturbing(cfg *sim.Config) {
 	cfg.Raft.PreVote = true
 	cfg.Nemesis = sim.Nemesis{Every: 150 * raft.Millisecond, Until: cfg.Nemesis.Until, Campaign: 4,

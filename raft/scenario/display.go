@@ -19,7 +19,8 @@ func (p *parser) layout(l *line) error {
 	return nil
 }
 
-// spotlight parses a line "spotlight ...", which belongs to the caption before it.
+// spotlight parses a "spotlight ..." line, which selects what the page highlights during the
+// preceding caption.
 func (p *parser) spotlight(l *line) error {
 	last := len(p.s.Steps) - 1
 	if last < 0 || p.s.Steps[last].Kind != Caption {

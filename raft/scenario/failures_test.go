@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// Each of these scenarios shows either that a fault is survived, or a limit of the failure model.
-// Those in testdata/swarm are failures that the swarm found.
+// Each scenario shows either a fault that the cluster survives, or a limit of the failure model.
+// The scenarios in testdata/swarm are regression tests for failures found by randomized testing.
 func TestFailureModel(t *testing.T) {
 	paths, err := filepath.Glob("testdata/*/*.txt")
 	if err != nil || len(paths) == 0 {

@@ -6,7 +6,7 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// A line by itself is a setting, which changes the configuration, or a command.
+// A single line is parsed either as a setting, which changes the configuration, or as a command.
 func TestLine(t *testing.T) {
 	cfg := defaults()
 	if cmds, err := Line("nodes 7", &cfg); err != nil || len(cmds) != 0 || cfg.Nodes != 7 {

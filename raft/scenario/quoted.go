@@ -6,10 +6,11 @@ import (
 	"unicode/utf8"
 )
 
-// A key or a value may hold spaces, = and what nobody sees. A step is split into words, so such a
-// write stands in it as "key"="value", each as a string of Go, with \x20 for the space.
+// Keys and values may contain spaces, "=" and unprintable characters, but scenario lines are split
+// at spaces. Such a write is therefore formatted as "key"="value", with Go string literals in which
+// a space is escaped as \x20.
 
-// odd reports whether a text cannot be a word of a step as it is.
+// needsQuotes reports whether text contains a space, an unprintable character or invalid UTF-8.
 func odd(text string) bool {
 	return strings.ContainsFunc(text, func(r rune) bool {
 		return r == ' ' || r == utf8.RuneError || !strconv.IsPrint(r)
@@ -22,8 +23,8 @@ func literal(text string) string {
 	return strings.ReplaceAll(strconv.Quote(text), " ", `\x20`)
 }
 
-// unquoted reads the string that a word begins with, and gives what stands behind it; false if it
-// begins with none.
+// cutQuoted parses the double-quoted string literal at the start of word, and returns its value and
+// the remainder of word. ok is false if word does not start with such a literal.
 func unquoted(word string) (text, rest string, ok bool) {
 	prefix, err := strconv.QuotedPrefix(word)
 	if err != nil || word[0] != '"' {
@@ -33,7 +34,7 @@ func unquoted(word string) (text, rest string, ok bool) {
 	return text, word[len(prefix):], err == nil
 }
 
-// writeText writes what is written under which key.
+// formatWrite formats a write as key=value, and quotes both parts if either needs it.
 func writeText(key, value string) string {
 	if oddKey(key) || odd(value) {
 		return literal(key) + "=" + literal(value)
@@ -41,7 +42,7 @@ func writeText(key, value string) string {
 	return key + "=" + value
 }
 
-// readText reads that; false if it is no such.
+// parseWrite is the inverse of formatWrite. ok is false if word is not of the form key=value.
 func readText(word string) (key, value string, ok bool) {
 	if key, rest, ok := unquoted(word); ok && strings.HasPrefix(rest, "=") {
 		if value, rest, ok := unquoted(rest[1:]); ok && rest == "" && (oddKey(key) || odd(value)) {
@@ -52,7 +53,7 @@ func readText(word string) (key, value string, ok bool) {
 	return key, value, ok && key != ""
 }
 
-// writeKey writes a key that is read.
+// formatKey formats the key of a read, and quotes it if necessary.
 func writeKey(key string) string {
 	if odd(key) {
 		return literal(key)
@@ -60,7 +61,7 @@ func writeKey(key string) string {
 	return key
 }
 
-// readKey reads that.
+// parseKey is the inverse of formatKey.
 func readKey(word string) string {
 	if key, rest, ok := unquoted(word); ok && rest == "" && odd(key) {
 		return key

@@ -11,8 +11,8 @@ import (
 	"github.com/raftarium/raftarium/raft/world"
 )
 
-// Conditions returns what an "expect" or "run until" step asks for, in the form that Verify takes.
-// It is empty for other steps.
+// Conditions returns the conditions of an "expect" or "run until" step, in the syntax that Verify
+// accepts. It returns an empty string for other steps.
 func (s *Step) Conditions() string {
 	texts := make([]string, len(s.until))
 	for i := range s.until {
@@ -21,8 +21,8 @@ func (s *Step) Conditions() string {
 	return strings.Join(texts, " and ")
 }
 
-// Verify evaluates conditions, as written after "expect", against the state that a viewer has
-// after the given events of a run. Conditions on events consider only those later than since. It
+// Verify evaluates conditions, in the syntax of an "expect" step, against the cluster state that
+// results from the given events. Conditions on events consider only events later than since. It
 // returns an error if the conditions are malformed or do not hold.
 func Verify(conditions string, h trace.Header, events []trace.Event, since raft.Time) error {
 	final := &trace.State{}

@@ -8,35 +8,38 @@ import (
 	"github.com/raftarium/raftarium/raft/textfile"
 )
 
-// longest is the longest text that is taken for a link, in bytes. The page makes none above 8 kB.
+// maxLinkBytes is the maximum length of a link that is parsed. The page never creates links above 8
+// kB.
 const longest = 64 << 10
 
-// pair is a key of a link and its value, without escapes.
+// pair is one unescaped query parameter.
 type pair struct{ key, value string }
 
-// query is what a link says behind its question mark.
+// query holds the query parameters of a link.
 type query struct {
 	pairs    []pair
-	ownWords bool // it begins with sim:, and each word of it is for the simulation
+	ownWords bool // the link starts with "sim:", so all its parameters are passed to the simulator
 }
 
-// signs may stand behind a link in a text, and in no link of the page.
+// trailingPunctuation lists the characters that may follow a link in prose. No link that the page
+// creates ends with one of them.
 const signs = ".,;:!?)>]}\"'*”’»…"
 
-// carriers are the keys in which other sites hold a link that they lead to.
+// redirectKeys are the query parameters in which redirect services store their target URL.
 var carriers = [...]string{"url", "q", "u"}
 
-// entities are what HTML writes for signs.
+// entities unescapes the HTML entities that may appear in a copied link.
 var entities = strings.NewReplacer("&amp;", "&", "&gt;", ">", "&quot;", `"`, "&#39;", "'")
 
-// queryOf finds the link in a text and takes it apart.
+// queryOf finds the link in text and parses its query parameters.
 func queryOf(text string) (q query, err error) {
 	if len(text) > longest {
 		return q, say.Errorf("the link has %d characters, and the page makes none above 8192",
 			len(text))
 	}
 	text = strings.ReplaceAll(text, "\r", "")
-	text = strings.ReplaceAll(textfile.Spaces(text), "\n", "") // a mail may have wrapped it
+	// an email client may have wrapped the link
+	text = strings.ReplaceAll(textfile.Spaces(text), "\n", "")
 	for _, scheme := range [...]string{"sim:", "https://", "http://"} {
 		if i := strings.Index(text, scheme); i >= 0 {
 			text = text[i:]
@@ -70,7 +73,7 @@ func queryOf(text string) (q query, err error) {
 	return q, nil
 }
 
-// value returns what stands behind a key for the first time.
+// value returns the first value of a parameter, or an empty string.
 func (q *query) value(key string) string {
 	for _, p := range q.pairs {
 		if p.key == key {
@@ -80,7 +83,8 @@ func (q *query) value(key string) string {
 	return ""
 }
 
-// only returns the pairs with some keys, each once.
+// only returns the first value of each of the given parameters, skipping those that are missing or
+// empty.
 func (q *query) only(keys []string) (kept []pair) {
 	for _, key := range keys {
 		if v := q.value(key); v != "" {
@@ -98,7 +102,7 @@ func (q *query) text(pairs []pair) string {
 	return "?" + strings.Join(parts, "&")
 }
 
-// unescape reads %5F and + as a browser does. What is no escape stays.
+// unescape decodes percent escapes and "+" as a browser does. Invalid escapes are left unchanged.
 func unescape(text string) string {
 	var b strings.Builder
 	for i := 0; i < len(text); i++ {

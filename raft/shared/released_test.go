@@ -14,13 +14,13 @@ import (
 	"github.com/raftarium/raftarium/raft/sim"
 )
 
-// The code of the first release made these links, after faults, writes and changes of members drawn
-// from a seed, and wrote the number of events and the hash of each run two seconds after its moment.
-// Links to scenarios name the edition of their run, which holds its hash.
+// The links in the test data were created by the first release, after random faults, writes and
+// membership changes. For each link, that release also recorded the event count and the hash of the
+// run two seconds after the linked time. Links to scenarios include a checksum of their run.
 //
-// If one differs, a change of the core or the simulator has changed released runs. Make what is new
-// depend on a setting that old links do not have. If that is impossible, raise sim.Version and keep
-// the engine of the last commit before it: docs/compatibility.md says how.
+// If this test fails, a change to the core or the simulator has altered runs that users may have
+// shared. Put the new behaviour behind a setting that old links do not have. If that is impossible,
+// raise sim.Version and keep the previous engine, as described in docs/compatibility.md.
 func TestLinksOfTheFirstReleaseShowTheSameRuns(t *testing.T) {
 	if sim.Version != 4 {
 		t.Skip("the page plays these links with the engine of version 4, as a test in scripts/e2e shows")
@@ -55,7 +55,7 @@ func TestLinksOfTheFirstReleaseShowTheSameRuns(t *testing.T) {
 	}
 }
 
-// twoSecondsOn runs a link two seconds past the moment that it leads to.
+// twoSecondsOn runs a link until two seconds after the time that it points to.
 func twoSecondsOn(t *testing.T, address string) string {
 	t.Helper()
 	c, at, err := branch.Cluster(address, mutant.Break)

@@ -1,5 +1,6 @@
-// Package shared reads the links that the page shares, and returns the run that each of them shows.
-// It undoes what chats, mails and documents do to links.
+// Package shared parses the share links that the web page creates, and returns the simulation run
+// that a link refers to. It tolerates the changes that chat programs, email clients and documents
+// make to links.
 package shared
 
 import (
@@ -10,28 +11,28 @@ import (
 	"github.com/raftarium/raftarium/raft/say"
 )
 
-// Link is what a shared link leads to.
+// Link is a parsed share link.
 type Link struct {
-	Address string    // of the run, as package branch opens it
-	At      raft.Time // the moment to look at; 0 where the address says it, or nobody does
-	Remark  string    // what whoever opens the link should know; mostly empty
+	Address string    // the simulation address, in the form that package branch opens
+	At      raft.Time // the time to show; 0 if Address includes it or the link has none
+	Remark  string    // a warning for the user; usually empty
 }
 
-// usual is what the page takes for a cluster where a link does not say it: DEFAULTS in
-// static/addresses/uri.js.
+// defaults are the values that the page uses for parameters that a link omits. They must match
+// DEFAULTS in static/addresses/uri.js.
 var usual = [...]pair{{"nodes", "5"}, {"seed", "7"}, {"store", "file"}, {"machine", "kv"},
 	{"scenario", "first"}}
 
-// more is what else the page takes from a link to a simulation. All other keys are for the page
-// itself, or were added by the sites through which the link came.
+// optionalKeys are the other parameters that the page passes to a simulation. Any remaining
+// parameter either controls the page itself or was added by another site.
 var more = [...]string{"bug", "clients", "delay", "jitter", "loss", "duplicate", "reorder", "reach",
 	"at", "run", "preVote", "checkQuorum", "leaseReads", "varied"}
 
-// plain are the scenarios of the simulation itself, which have no captions.
+// presets are the scenarios that are built into the simulator. They have no captions.
 var plain = [...]string{"first", "away", "quiet", "swarm"}
 
-// Read reads a link of the page, or the address of a simulation, which begins with sim:. The error
-// says what is wrong with it, or why it cannot be run outside the page.
+// Read parses a link to the page, or a simulation address that starts with "sim:". It returns an
+// error if the link is malformed or cannot be run outside a browser.
 func Read(text string) (Link, error) {
 	q, err := queryOf(text)
 	if err != nil {
@@ -66,7 +67,7 @@ func Read(text string) (Link, error) {
 		kept = append(kept, u)
 	}
 	others := q.only(more[:])
-	if bare && len(others) == 0 { // as fromPage in static/addresses/uri.js
+	if bare && len(others) == 0 { // the same special case as in fromPage in static/addresses/uri.js
 		others = []pair{{"preVote", "off"}}
 	}
 	return Link{Address: "sim:" + q.text(append(kept, others...))}, nil
@@ -81,7 +82,7 @@ func isPlain(name string) bool {
 	return false
 }
 
-// moment reads the moment to look at; 0 for none.
+// moment returns the time in the "at" parameter, or 0 if there is none.
 func (q *query) moment() (raft.Time, error) {
 	text := q.value("at")
 	if text == "" {

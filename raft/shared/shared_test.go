@@ -14,12 +14,12 @@ import (
 	"github.com/raftarium/raftarium/raft/sim"
 )
 
-// free is a run that the page shared: five servers, and what was done to them in five seconds.
+// free is a link that the page created for five seconds of manual actions on five servers.
 const free = "http://127.0.0.1:8080/?nodes=5&seed=7&store=file&machine=kv&scenario=quiet&at=5000000" +
 	"&run=AQTID8CWsQIAA9gGgIl6HwAJAAAAAApncsO8biAmPSslDWEgYnxjIjzDvD7pjbWhAsDPJAMAAQH5A8C5VQYABQABAgEF" +
 	"2QPGNLSeXxS0bs8ET5PAsT1zL_n3A4yb6--ur1FPqQNlDKuILbHr5QBlDKuILbHr5U0Syos"
 
-// run runs what a link leads to, up to its moment.
+// run runs the simulation in a link up to the linked time.
 func run(t *testing.T, text string) (events uint64, hash string, l Link) {
 	t.Helper()
 	l, err := Read(text)
@@ -74,7 +74,7 @@ func TestALinkIsTheSameWhateverItCameThrough(t *testing.T) {
 	}
 }
 
-// Each link was made by the page of the first release, and so were the numbers, by its state.
+// The links and the expected numbers were both taken from the page of the first release.
 func TestScenariosAreRunUpToTheMomentThatTheirLinkNames(t *testing.T) {
 	events, hash, l := run(t, "http://x/?scenario=figure8&at=155757&edition=x_cE9A")
 	if events != 196 || hash != "b28f45237ef92096" || l.At != 155757 || l.Remark != "" {
@@ -93,7 +93,8 @@ func TestScenariosAreRunUpToTheMomentThatTheirLinkNames(t *testing.T) {
 	}
 }
 
-// The museum's runs have no scenario in the library; each is shown with its bug and by the right rule.
+// Runs that demonstrate historical bugs are not in the scenario library. Each can be opened both
+// with the bug and with the correct rule.
 func TestRunsOfTheMuseumAreFound(t *testing.T) {
 	_, broken, l := run(t, "http://x/?scenario=old-term-unanswered")
 	if !strings.Contains(l.Address, "&bug=old-term-unanswered") {
@@ -128,7 +129,7 @@ func TestWhatCannotBeRunIsRefusedByName(t *testing.T) {
 	}
 }
 
-// The page and the program take the same keys from a link, with the same meaning when one is missing.
+// The page and this package must accept the same link parameters, with the same defaults.
 func TestLinksAreReadAsThePageReadsThem(t *testing.T) {
 	source, err := os.ReadFile("../../static/addresses/uri.js")
 	if err != nil {
@@ -161,7 +162,7 @@ func TestLinksAreReadAsThePageReadsThem(t *testing.T) {
 	}
 }
 
-// A bug of the museum has an address of its own, and a site a page for each scenario and bug.
+// Links of the form ?museum=NAME and /show/NAME.html are equivalent to a link to that scenario.
 func TestALinkToTheMuseumOrToAPageOfASiteIsThatOfItsScenario(t *testing.T) {
 	for text, same := range map[string]string{
 		"http://h/?museum=vote-forgotten":              "http://h/?scenario=vote-forgotten",

@@ -13,17 +13,20 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// Address returns the address that plays a scenario as r came out: the cluster, and what was done
-// at which places. The page has no other form of a scenario.
+// Address returns a simulation address that replays r, the result of running s. The address encodes
+// the cluster settings and each action with its position in the run. The page can play a scenario
+// only in this form.
 func Address(s *scenario.Scenario, r *scenario.Result) (string, error) {
 	return branch.Say(s.Config, s.Bug, trace.Position{}, sim.Redo{Actions: r.Actions,
 		Rungs: []sim.Rung{{Events: r.Events, Hash: r.Hash}}})
 }
 
-// byRule is what the page calls the run of a bug by the right rule: the bug's name, with this.
+// fixedSuffix is appended to the name of a historical bug to select the same run with the correct
+// rule.
 const byRule = "-right"
 
-// tour returns the run of a scenario, up to the moment that the link names or to its end.
+// scenarioLink returns the Link for the named scenario. It points to the time in the "at"
+// parameter, or to the end of the scenario.
 func (q *query) tour(name string) (l Link, err error) {
 	s, err := scenarioNamed(strings.TrimSuffix(name, byRule))
 	if err != nil {
@@ -56,7 +59,7 @@ func (q *query) tour(name string) (l Link, err error) {
 	return l, nil
 }
 
-// scenarioNamed finds a scenario of the library or of the museum.
+// scenarioNamed looks up a scenario in the library, or else among the runs of historical bugs.
 func scenarioNamed(name string) (*scenario.Scenario, error) {
 	s, missing := scenario.Named(name)
 	if missing == nil {
@@ -78,8 +81,8 @@ func scenarioNamed(name string) (*scenario.Scenario, error) {
 		missing)
 }
 
-// edition returns the checksum of an address, which tells the run of a scenario from what another
-// version makes of it: its last six letters, as the page takes them.
+// edition returns the checksum of a scenario's address: the last six characters of its "run"
+// parameter, as on the page. It differs if another version plays the scenario differently.
 func edition(address string) string {
 	_, run, _ := strings.Cut(address, "run=")
 	run, _, _ = strings.Cut(run, "&")

@@ -2,9 +2,9 @@ package sim
 
 import "github.com/raftarium/raftarium/raft"
 
-// A quiescent group sends no heartbeats, so a real server relies on its transport to notice that a
-// member is gone: the connection is closed, or its pings are no longer answered. The simulator
-// models that with a periodic probe.
+// A quiescent group sends no heartbeats, so a real server relies on its transport to detect that a
+// member is down: the connection is closed, or pings time out. The simulator models that with a
+// periodic probe.
 
 // probeInterval is the time between two probes.
 const probeInterval = raft.Second
@@ -33,8 +33,8 @@ func (c *Cluster) probe() {
 	c.planProbe()
 }
 
-// closeDeadConnections closes the incoming connections of a server whose other end has stopped,
-// restarted or become unreachable, and reports whether there were any.
+// closeDeadConnections closes each connection to server id whose other end has stopped, restarted
+// or become unreachable. It reports whether it closed any.
 func (c *Cluster) closeDeadConnections(id raft.NodeID) (closed bool) {
 	for i := range c.servers {
 		peer := &c.servers[i]

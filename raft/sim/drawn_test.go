@@ -10,7 +10,7 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// notDrawn says of each field that the swarm does not draw why it need not.
+// notDrawn lists the settings that the randomized tests do not vary, with the reason for each.
 var notDrawn = map[string]string{
 	"raft.Config.SelfCheck": "every run has it: package swarm sets it",
 	"raft.Config.Group":     "the cluster sets it: every message of a run is of one group",
@@ -46,7 +46,7 @@ var notDrawn = map[string]string{
 	"trace.Link.Duplicate": "as Loss", "trace.Link.Cut": "as Loss", "trace.Link.Clog": "as Loss",
 }
 
-// values collects what the fields of some structs were.
+// values collects the distinct values seen for each struct field.
 type values map[string]map[string]bool
 
 func (v values) take(of any) {
@@ -59,13 +59,14 @@ func (v values) take(of any) {
 		if f := s.Field(i); f.Kind() != reflect.Struct && f.Kind() != reflect.Func {
 			v[name][fmt.Sprint(f)] = true
 		} else if f.Kind() == reflect.Struct {
-			v[name]["a"], v[name]["b"] = true, true // its own fields are looked at
+			// mark a nested struct as varied; its fields are checked separately
+			v[name]["a"], v[name]["b"] = true, true
 		}
 	}
 }
 
-// Each setting of a core, of its host and of the simulation is drawn by the swarm, or there is a
-// reason why not. Whoever adds a field draws it in drawer.further, or excuses it above.
+// The randomized tests (the swarm) must vary every setting of the core, the host and the simulator.
+// If you add a field, randomize it in drawer.further or list it in notDrawn.
 func TestEverySettingIsDrawn(t *testing.T) {
 	seen := values{}
 	for seed := range uint64(400) {
@@ -76,7 +77,8 @@ func TestEverySettingIsDrawn(t *testing.T) {
 		seen.take(cfg.Nemesis)
 	}
 	options := reflect.TypeFor[host.Options]()
-	for i := range options.NumField() { // the cluster hands on what its own configuration has
+	// the host's options are copied from the Config fields of the same name
+	for i := range options.NumField() {
 		name := options.Field(i).Name
 		seen["host.Options."+name] = seen["sim.Config."+name]
 	}
@@ -94,8 +96,8 @@ func TestEverySettingIsDrawn(t *testing.T) {
 	}
 }
 
-// What can be wrong with a disk, a link or a clock befalls some server of the swarm, and each kind of
-// input reaches a core.
+// The randomized tests must inject every kind of disk, link and clock fault, and must pass every
+// kind of input to the core.
 func TestEveryFaultBefallsSomebody(t *testing.T) {
 	seen := values{}
 	seen.take(trace.Disk{})

@@ -7,10 +7,10 @@ import (
 	"github.com/raftarium/raftarium/raft/host"
 )
 
-// another is a core that the simulator knows by its methods alone.
+// another wraps raft.Node, so that the simulator can use it only through the host.Engine interface.
 type another struct{ *raft.Node }
 
-// A cluster of another engine lives the same life, if that engine does the same.
+// An Engine that behaves like raft.Node must produce an identical run.
 func TestAnotherEngine(t *testing.T) {
 	for seed := uint64(1); seed <= 20; seed++ {
 		cfg := Swarm(seed, 3*raft.Second)

@@ -9,8 +9,8 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// A property of your own is checked on many clusters. Each seed draws the size of a cluster, its
-// settings, its clients and its faults: here no two servers may lead in the same term.
+// This example checks a custom property on many random clusters: no term may have two leaders. Each
+// seed determines the size of a cluster, its settings, its clients and its faults.
 func Example() {
 	const end = 10 * raft.Second
 	for seed := range uint64(20) {
@@ -38,8 +38,8 @@ func Example() {
 	// Output: no term had two leaders
 }
 
-// The checks of package check find a broken rule: here servers vote for every candidate, also for a
-// second one in the same term. The same seed always shows the same run.
+// This example shows package check detecting a broken rule: servers vote for every candidate, even
+// for a second one in the same term. The same seed always produces the same run.
 func Example_brokenRule() {
 	const end = 10 * raft.Second
 	cfg := sim.DefaultConfig()

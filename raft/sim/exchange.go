@@ -7,31 +7,34 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// A server can find another disk than it had: an empty one, an older copy of its own, one that
-// takes no writes, or that of another node. Package server does not start with the last two: it
-// cannot write its log, and the identity in the directory is not its own. The number of the
-// incarnation is on the disk, too, and yet it always grows here, as it does there: a real store
-// takes the time into account. Package raft tests what follows from numbers that come again.
+// This file simulates a server that restarts with a different disk: an empty one, an older copy of
+// its own, a read-only one, or another server's. A real server refuses to start in the last two
+// cases, and so does a simulated one.
+//
+// The boot number is stored on the disk, but it still increases after a replacement, as it does in
+// the real store, which also derives it from the clock. Repeated boot numbers are tested in package
+// raft.
 
-// copyAge is how old the copy of a disk is, at least; at most it is twice that.
+// copyAge is the interval between disk backups. The copy that a rollback restores is between one
+// and two intervals old.
 const copyAge = raft.Second
 
-// savedDisk is a copy of what a disk held.
+// savedDisk is a backup of a disk's contents.
 type savedDisk struct {
 	image  raft.Image
 	stored []storedSnapshot
 	at     raft.Time
 }
 
-// keepCopy keeps a copy of the disk from time to time, and the one before.
+// keepCopy takes a backup of the disk once per copyAge, and retains the last two.
 func (d *disk) keepCopy(now raft.Time) {
 	if now-d.recent.at >= copyAge {
 		d.older, d.recent = d.recent, savedDisk{d.image, slices.Clone(d.stored), now}
 	}
 }
 
-// exchange gives a server the disk that it finds at its start. It tells why the server cannot start
-// with that; empty if it can.
+// replaceDisk applies a disk replacement to a server that is starting. It returns the reason why
+// the server cannot start with the new disk, or an empty string if it can.
 func (c *Cluster) exchange(s *server, damage trace.Damage) string {
 	switch damage {
 	case trace.DamageReadOnly:
@@ -48,7 +51,8 @@ func (c *Cluster) exchange(s *server, damage trace.Damage) string {
 	return ""
 }
 
-// replace puts an empty disk or an older copy in the place of this one.
+// replace replaces the contents of the disk with nothing (DamageEmpty) or with an older backup
+// (DamageCopy).
 func (d *disk) replace(damage trace.Damage, detectCopies bool) {
 	was, older := d.end(), d.older
 	d.empty()
@@ -60,7 +64,8 @@ func (d *disk) replace(damage trace.Damage, detectCopies bool) {
 	d.image.AddDamage(noticedIn(&d.image, detectCopies))
 }
 
-// noticedIn returns what a server notices about an empty disk or a copy that holds im.
+// detectedDamage returns the damage that a server detects when it starts from im, which is either
+// empty or an older copy.
 func noticedIn(im *raft.Image, detectCopies bool) raft.Damage {
 	switch {
 	case im.Term == 0:
@@ -71,13 +76,15 @@ func noticedIn(im *raft.Image, detectCopies bool) raft.Damage {
 	return 0
 }
 
-// inDebt reports whether a server lacks something of what it had before its disk was exchanged.
+// lacksOldEntries reports whether the log is still shorter than it was before the disk was
+// replaced.
 func (d *disk) inDebt() bool { return d.end() < d.owes }
 
 // end returns the last index of the saved log.
 func (d *disk) end() raft.Index { return d.image.Base.Index + raft.Index(len(d.image.Entries)) }
 
-// exchanges lets a server find another disk.
+// injectDiskReplacement kills a server and replaces its disk in a randomly chosen way, unless Raft
+// could not survive that.
 func (c *Cluster) exchanges(id raft.NodeID) {
 	r, s := &c.nemesis.rand, c.server(id)
 	kind := [...]trace.Damage{trace.DamageEmpty, trace.DamageEmpty, trace.DamageCopy,
@@ -101,12 +108,14 @@ func (c *Cluster) exchanges(id raft.NodeID) {
 	}
 }
 
-// mayRollBack reports whether the cluster survives that a server gets an older copy of its disk.
+// mayRollBack reports whether the cluster stays safe if server id restarts from an older copy of
+// its disk.
 func (c *Cluster) mayRollBack(id raft.NodeID) bool {
 	return c.isWatched(id) && (c.cfg.Reach < 5 || c.staysWatched(id) || !c.revivesOldQuorum(id))
 }
 
-// noticeTime returns how long a leader may take to notice an older copy.
+// noticeTime returns an upper bound on the time that a leader needs to detect a rolled-back
+// follower.
 func (c *Config) noticeTime() raft.Time {
 	span := 4 * c.longestTimeout()
 	if c.Raft.QuiesceAfter > 0 {
@@ -115,9 +124,9 @@ func (c *Config) noticeTime() raft.Time {
 	return span
 }
 
-// mayForget reports whether the cluster survives that a server forgets all. It forgets who takes
-// part, too: then each configuration counts that somebody still holds for the newest one, also that
-// of the beginning.
+// mayForget reports whether the cluster stays safe if server id loses its whole disk. The server
+// then also loses the membership. A majority must therefore stay intact in every configuration that
+// some server regards as current, and in the initial configuration.
 func (c *Cluster) mayForget(id raft.NodeID) bool {
 	strong := func(other raft.NodeID) bool { return other != id && !c.server(other).weak() }
 	return c.mayLose(id) && majority(c.founders, strong) &&
@@ -127,9 +136,9 @@ func (c *Cluster) mayForget(id raft.NodeID) bool {
 		})
 }
 
-// isWatched reports whether a leader will notice at once that a server has an older copy of its
-// disk. Until then nobody can know it, so nothing else may happen: all others that are up have what
-// the server had, and follow the same leader.
+// leaderWillNotice reports whether the leader would promptly detect a rollback of server id. No
+// server can protect against the rollback before that, so the cluster must be stable: all running
+// servers must be healthy, follow the same leader, and have persisted every entry that id has.
 func (c *Cluster) isWatched(id raft.NodeID) bool {
 	lead := c.bestLeader()
 	until := c.cfg.Nemesis.Until
@@ -149,7 +158,7 @@ func (c *Cluster) isWatched(id raft.NodeID) bool {
 	return true
 }
 
-// linkIsWell reports whether the link between two servers has no fault in either direction.
+// linkIsHealthy reports whether the link between two servers has no fault in either direction.
 func (c *Cluster) linkIsWell(a, b raft.NodeID) bool {
 	well := trace.Link{Delay: c.cfg.Link.Delay, Jitter: c.cfg.Link.Jitter}
 	return c.link(a, b).Link == well && c.link(b, a).Link == well

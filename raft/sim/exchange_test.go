@@ -7,7 +7,7 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// exchanged gives a follower another disk and starts it again.
+// exchanged replaces the disk of a follower and restarts it.
 func exchanged(t *testing.T, d trace.Damage) (c *Cluster, leader, id raft.NodeID,
 	before raft.Index, evs []trace.Event) {
 	t.Helper()
@@ -20,7 +20,8 @@ func exchanged(t *testing.T, d trace.Damage) (c *Cluster, leader, id raft.NodeID
 		raft.Second)
 }
 
-// A server with an empty disk says that it may have lost all, and counts again when it has caught up.
+// A server with an empty disk reports that it may have lost everything, and counts towards quorums
+// again once it has caught up.
 func TestEmptyDisk(t *testing.T) {
 	c, leader, id, before, evs := exchanged(t, trace.DamageEmpty)
 	for i := range evs {
@@ -39,7 +40,7 @@ func TestEmptyDisk(t *testing.T) {
 	}
 }
 
-// The leader notices that a server has an older copy of its disk, and tells it.
+// The leader detects that a follower runs on an older copy of its disk, and notifies the follower.
 func TestOlderCopy(t *testing.T) {
 	c, leader, id, before, evs := exchanged(t, trace.DamageCopy)
 	told := count(evs, func(ev *trace.Event, d trace.Decided) bool {
@@ -57,8 +58,8 @@ func TestOlderCopy(t *testing.T) {
 	}
 }
 
-// A server does not start with a disk that takes no writes, nor with that of another; with its own
-// it goes on as if nothing had been.
+// A server refuses to start with a read-only disk or another server's disk. It recovers normally
+// once it has its own disk back.
 func TestDisksThatKeepAServerFromStarting(t *testing.T) {
 	for d, why := range map[trace.Damage]string{trace.DamageReadOnly: "read-only disk",
 		trace.DamageForeign: "disk of another node"} {

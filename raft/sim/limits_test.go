@@ -7,7 +7,8 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// A cluster with the least that Config.Validate takes elects a leader, also after it has grown.
+// A cluster with the smallest MaxHeld that Config.Validate accepts can elect a leader, even after
+// more members were added.
 func TestLeastMessagesHeld(t *testing.T) {
 	cfg := DefaultConfig()
 	cfg.Nodes, cfg.Clients, cfg.Raft.MaxHeld = 3, 0, 2
@@ -20,7 +21,7 @@ func TestLeastMessagesHeld(t *testing.T) {
 	if voters := c.Settled().Voters; len(voters) != 7 {
 		t.Fatalf("the voters are %v", voters)
 	}
-	for range 3 { // four of seven are left, and a candidate needs the vote of each of them
+	for range 3 { // four of seven servers remain, so a candidate needs every vote
 		do(t, c, trace.Command{Kind: trace.CommandKill, Node: c.bestLeader()})
 		runTo(t, c, c.Now()+10*raft.Second)
 	}

@@ -7,8 +7,8 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// widest returns the most inputs from which decisions of one server followed at one moment, and the
-// most kinds of them.
+// widest returns the largest number of inputs that a server handled in a single step, and the
+// largest number of different input kinds.
 func widest(evs []trace.Event) (inputs, kinds int) {
 	type step struct {
 		id raft.NodeID
@@ -37,12 +37,12 @@ func widest(evs []trace.Event) (inputs, kinds int) {
 	return inputs, kinds
 }
 
-// A server that looks now and then takes all that has come in one step; one that looks at once has a
-// step for each input.
+// With Config.Look, a server polls for inputs and handles all pending ones in one step. Without it,
+// each input gets its own step.
 func TestLook(t *testing.T) {
 	for _, c := range []struct {
 		look          raft.Time
-		inputs, kinds int // at least, of one step
+		inputs, kinds int // the minimum expected in the largest step
 	}{{0, 1, 1}, {20 * ms, 5, 2}} {
 		cfg := DefaultConfig()
 		cfg.Look, cfg.Clients, cfg.Think = c.look, 6, 20*ms
@@ -53,8 +53,8 @@ func TestLook(t *testing.T) {
 	}
 }
 
-// A server that is killed before it looks has not acted on what came, and one that is paused looks
-// when it goes on.
+// A server that is killed before its next poll never handles its pending inputs. A paused server
+// handles them when it resumes.
 func TestWhatIsNotLookedAt(t *testing.T) {
 	cfg := DefaultConfig()
 	cfg.Look, cfg.Clients = 200*ms, 0

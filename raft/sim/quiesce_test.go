@@ -20,7 +20,8 @@ func newQuiescent(t *testing.T, seed uint64, adjust func(*Config)) *production {
 	return p
 }
 
-// mustQuiesce requires that the group falls silent within ten seconds, and stays so.
+// mustQuiesce requires that the group stops sending messages within ten seconds, and sends none
+// afterwards.
 func (p *production) mustQuiesce() {
 	p.t.Helper()
 	p.run(10 * raft.Second)

@@ -8,8 +8,9 @@ import (
 	"testing"
 )
 
-// A seed draws the same for ever with the same reach. Whoever adds a draw gives it the next reach, once
-// seeds of the newest one are in use: until a release has it -rewrite will do.
+// A seed must always produce the same settings for a given Config.Reach, which is the version of
+// the random generator of settings. Put a new random choice under a new Reach if the current one
+// has been released. Otherwise update the golden file with -rewrite.
 func TestReachIsKept(t *testing.T) {
 	var b strings.Builder
 	none := regexp.MustCompile(` ?\w+:0\b`)

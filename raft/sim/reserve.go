@@ -2,18 +2,20 @@ package sim
 
 import "github.com/raftarium/raftarium/raft"
 
-// A server may keep a reserve on its disk, as package store does (Config.Reserve). When the disk is
-// full, the node is told and goes on: the reserve is for what it still has to write. Only when that
-// is used up, too, a write fails.
+// A simulated disk can have reserved space, like the file store (Config.Reserve). When the disk
+// becomes full, the node is notified and keeps running, and its remaining writes use the reserve.
+// Writes fail only when the reserve is exhausted too.
 
-// heedRoom sees to it that a node hears whether its disk is full.
+// scheduleSpaceReport schedules a call of reportSpace if the disk has become full, or has stopped
+// being full, since the node was last notified.
 func (c *Cluster) heedRoom(s *server) {
 	if c.cfg.Reserve > 0 && s.host != nil && s.disk.set.Full != s.disk.toldFull {
 		c.plan(c.now, item{kind: dueRoom, node: s.id, boot: s.boot})
 	}
 }
 
-// tellRoom tells a node whether its disk is full, if that is news.
+// reportSpace notifies a node whether its disk is full, if that has changed since the last
+// notification.
 func (c *Cluster) tellRoom(s *server) {
 	if d := &s.disk; d.set.Full != d.toldFull {
 		d.toldFull, d.used = d.set.Full, 0
@@ -22,7 +24,8 @@ func (c *Cluster) tellRoom(s *server) {
 	}
 }
 
-// fits reports whether the writes up to one find room in the reserve of a full disk, and takes it.
+// useReserve tries to charge the pending writes up to it.write to the reserved space of a full
+// disk, and reports whether they fit.
 func (d *disk) fits(it *item, reserve uint64) bool {
 	if d.set.Failing || reserve == 0 || it.kind != dueSaved {
 		return false
@@ -40,7 +43,7 @@ func (d *disk) fits(it *item, reserve uint64) bool {
 	return true
 }
 
-// sizeOf returns about how many bytes a write takes.
+// sizeOf returns the approximate size of a write on disk, in bytes.
 func sizeOf(w *raft.Write) uint64 {
 	size := uint64(32)
 	for i := range w.Entries {

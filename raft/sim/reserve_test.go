@@ -7,8 +7,8 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// A leader whose disk is full hears of it, hands over and goes on with its reserve; when there is room
-// again it has all that the others have. Without a reserve it crashes.
+// A leader whose disk is full transfers leadership and keeps running on its reserved space. It
+// catches up when space is available again. Without reserved space it crashes.
 func TestReserve(t *testing.T) {
 	for _, reserve := range []uint64{0, 100_000} {
 		cfg := DefaultConfig()
@@ -36,7 +36,7 @@ func TestReserve(t *testing.T) {
 	}
 }
 
-// A server that can write nothing any more, not even to its reserve, crashes.
+// A server crashes when its disk is full and its reserved space is exhausted.
 func TestReserveIsUsedUp(t *testing.T) {
 	cfg := DefaultConfig()
 	cfg.Clients, cfg.Reserve = 0, 100

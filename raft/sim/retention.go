@@ -19,8 +19,8 @@ func (e env) LoadAges() []host.Age { return e.c.server(e.id).disk.ages }
 // SaveAges implements host.AgeKeeper.
 func (e env) SaveAges(ages []host.Age) { e.c.server(e.id).disk.ages = ages }
 
-// audit is a sample of how far a server had applied its log, and when by its own clock. It is reset
-// by every fault that may delay trimming.
+// audit records a server's applied index at one time, by that server's clock. auditRetention later
+// checks that those entries were removed. Any fault that may delay trimming resets the sample.
 type audit struct {
 	at      raft.Time
 	applied raft.Index // 0 for no sample

@@ -6,14 +6,14 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// A server with an older copy of its disk cannot tell that from an ordinary restart. If it can then
-// form a quorum with servers that are equally out of date, and no leader reaches it first, they
-// elect a second leader under any algorithm. docs/failure-model.md has the argument. The swarm does
-// not choose a rollback for which both conditions hold.
+// A server that restarts from an older copy of its disk cannot distinguish that from an ordinary
+// restart. If it can form a quorum with servers that are equally out of date, and no leader reaches
+// it first, they elect a second leader. No algorithm can prevent that (see docs/failure-model.md),
+// so the fault injector skips rollbacks for which both conditions hold.
 
-// staysWatched reports whether the leader reaches a restarted server before that can campaign. The
-// server must be a member, heartbeats must be frequent and never stop, and the leader must neither
-// hand over nor be about to lose its quorum.
+// leaderArrivesFirst reports whether the leader is certain to reach server id after a restart
+// before that server can campaign. The server must be a member, heartbeats must be frequent and
+// never stop, and the leader must not be about to transfer leadership or lose its quorum.
 func (c *Cluster) staysWatched(id raft.NodeID) bool {
 	r := &c.cfg.Raft
 	gap := r.Heartbeat*raft.Time(max(c.cfg.TimeoutFactor, 1)) + c.cfg.Link.Jitter + 2*c.cfg.Look
@@ -31,8 +31,9 @@ func (c *Cluster) staysWatched(id raft.NodeID) bool {
 		majority(conf.Voters, answers) && majority(conf.Outgoing, answers)
 }
 
-// revivesOldQuorum reports whether the rollback of a server would let a candidate that it refuses
-// today win an election, in the configuration that is on that candidate's disk.
+// revivesOldQuorum reports whether rolling back server id would let a stale candidate win an
+// election. That is a candidate which the server rejects now but would vote for after the rollback.
+// Quorums are counted in the configuration on the candidate's disk.
 func (c *Cluster) revivesOldQuorum(id raft.NodeID) bool {
 	rolledBack := &c.server(id).disk
 	imageOf := func(at raft.NodeID) *raft.Image {
@@ -50,7 +51,7 @@ func (c *Cluster) revivesOldQuorum(id raft.NodeID) bool {
 		if c.cfg.DetectCopies && slices.ContainsFunc(conf.Members(), func(m raft.NodeID) bool {
 			return !grants(m)
 		}) {
-			return false // the vote of a detected copy counts only if every member grants its own
+			return false // a server that detects its rollback counts only in a unanimous election
 		}
 		return !c.lost(candidate) && isAhead(lastIn(&rolledBack.image), last) &&
 			(candidate == id || conf.Voter(id)) &&
@@ -63,8 +64,8 @@ func isAhead(a, b raft.Mark) bool {
 	return a.Term > b.Term || a.Term == b.Term && a.Index > b.Index
 }
 
-// lastIn returns the index and term of the last entry on a disk. Image.Last also computes the
-// digest, which is not possible when a real store has kept the bodies.
+// lastIn returns the index and term of the last entry in im. It does not use Image.Last, which also
+// computes the digest and therefore needs entry bodies that a real store may have left on disk.
 func lastIn(im *raft.Image) raft.Mark {
 	if k := len(im.Entries); k > 0 {
 		return raft.Mark{Index: im.Entries[k-1].Index, Term: im.Entries[k-1].Term}

@@ -7,7 +7,8 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// The swarm skips the rollback of a removed server only if its copy would complete an old quorum.
+// The fault injector skips the rollback of a removed server only if the rollback would complete a
+// quorum of an old configuration.
 func TestWhichRollbacksAreSkipped(t *testing.T) {
 	for _, test := range []struct {
 		name    string
@@ -28,7 +29,8 @@ func TestWhichRollbacksAreSkipped(t *testing.T) {
 		t.Run(test.name, func(t *testing.T) {
 			cfg := DefaultConfig()
 			cfg.Nodes, cfg.Reach, cfg.Raft.CatchUp = test.nodes, test.reach, 400*raft.Millisecond
-			cfg.Rest = 2*copyAge + copyAge/2 // the logs are equal, and no newer copy is made
+			// stop the load, so that the logs are equal and no newer backup is taken
+			cfg.Rest = 2*copyAge + copyAge/2
 			c := start(t, cfg)
 			runTo(t, c, 2*copyAge+copyAge/2)
 			taken(t, c, trace.Command{Kind: trace.CommandChange, Change: test.change}, raft.Second)
@@ -42,7 +44,8 @@ func TestWhichRollbacksAreSkipped(t *testing.T) {
 	}
 }
 
-// A server that can detect a copy is in doubt from its start, before any leader has told it.
+// A server that detects a copied disk by itself starts with Image.Forgot, without waiting for a
+// leader to notify it.
 func TestADetectedCopyIsForgot(t *testing.T) {
 	c, _, id := settled(t)
 	c.cfg.DetectCopies = true

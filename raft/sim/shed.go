@@ -7,8 +7,9 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// complete gives a message the bodies that its sender has on its disk alone: see KeepBytes of
-// raft.Config. It is false if they cannot be read: the disk fails, or has dropped them meanwhile.
+// loadBodies fills in the entry bodies of m that the sender has evicted from memory (see
+// raft.Config.KeepBytes). It returns false if they cannot be read, because the disk fails or the
+// entries have been compacted in the meantime.
 func (c *Cluster) complete(m *raft.Message) bool {
 	d := &c.server(m.From).disk
 	if d.set.Failing || c.link(m.From, m.To).rand.Below(8) == 0 {
@@ -33,7 +34,7 @@ func (c *Cluster) complete(m *raft.Message) bool {
 	return true
 }
 
-// unsent tells a server that a message could not be completed, and so has not left.
+// unsent notifies a server that a message was not sent because its entry bodies could not be read.
 func (c *Cluster) unsent(s *server, it *item) {
 	id := trace.EventID{Node: it.msg.From, Boot: it.msg.FromBoot, N: it.msg.ID}
 	s.host.Unsent(s.clock.reads(c.now), id, it.msg.To)

@@ -12,7 +12,8 @@ import (
 
 const milli = raft.Millisecond
 
-// production is a cluster with a real server's settings, and what has happened in it.
+// production is a simulated cluster with the settings of a real server, plus statistics about its
+// run.
 type production struct {
 	*Cluster
 	t        *testing.T
@@ -21,7 +22,7 @@ type production struct {
 	unstable raft.Time // when a term last began, or a leader last stepped down
 	written  raft.Time // when a client's write last succeeded
 	messages int
-	notes    map[raft.NoteKind][]raft.Note // of the kinds that are rare
+	notes    map[raft.NoteKind][]raft.Note // only the rare kinds are collected
 }
 
 func newProduction(t *testing.T, nodes int, seed uint64, adjust func(*Config)) *production {
@@ -36,7 +37,7 @@ func newProduction(t *testing.T, nodes int, seed uint64, adjust func(*Config)) *
 		notes: map[raft.NoteKind][]raft.Note{}}
 }
 
-// run lets time pass, and fails the test if a check does.
+// run advances the simulation by span, and fails the test on any violation.
 func (p *production) run(span raft.Time) {
 	p.t.Helper()
 	var buf []trace.Event
@@ -73,7 +74,8 @@ func (p *production) observe(ev *trace.Event) {
 	}
 }
 
-// slowDown gives every link the round trip and every disk the fsync time, each within 2 %.
+// slowDown sets the round-trip time of every link and the fsync time of every disk, each within 2
+// %.
 func (p *production) slowDown(roundTrip, sync raft.Time) {
 	p.setAllLinks(trace.Link{Delay: roundTrip/2 + 200, Jitter: roundTrip/100 + 200})
 	for i := range p.servers {
@@ -162,7 +164,8 @@ func TestFailoverOnASlowClusterTakesOneElection(t *testing.T) {
 func TestALeaderWhoseDiskHangsIsReplacedWithinFiveSeconds(t *testing.T) {
 	eachCondition(t, func(p *production, roundTrip, sync raft.Time) {
 		if roundTrip > 0 && sync > 0 {
-			return // with both at their limit the election alone takes 3 s
+			// if both the links and the disks are at their slowest, the election alone takes 3 s
+			return
 		}
 		p.slowDown(roundTrip, sync)
 		p.run(30 * raft.Second)
@@ -224,7 +227,7 @@ func TestAStalledMachineCausesNoElection(t *testing.T) {
 			p.run(3 * raft.Second)
 			for _, id := range stalled {
 				p.resume(p.server(id))
-				p.do(p.server(id)) // it runs before it has read its sockets
+				p.do(p.server(id)) // the server runs its timers before it reads its sockets
 			}
 			p.run(raft.Second)
 		}

@@ -5,32 +5,33 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// A graceful stop goes as package server does it: the server takes no more requests and hands
-// leadership over; then it takes no more messages and waits until all that it has begun to write is
-// saved. One that takes too long is killed.
+// A graceful shutdown follows the same steps as in package server. The server stops accepting
+// requests and transfers leadership. It then stops accepting messages and waits until its pending
+// writes are durable. If this takes too long, the server is killed.
 
-// leaving says how far a graceful stop is.
+// stopPhase is the progress of a graceful shutdown.
 type leaving uint8
 
 const (
 	staying    leaving = iota
-	handsOver          // it gives up leadership
-	waitsToEnd         // for its disk
+	handsOver          // the server is transferring leadership
+	waitsToEnd         // the server is waiting for its pending writes
 )
 
-// patientStop is how long a server may take to stop before it is killed.
+// stopTimeout is how long a graceful shutdown may take before the server is killed.
 const patientStop = raft.Second
 
-// leaves stops a server gracefully; it comes back like others that are down.
+// injectStop shuts a server down gracefully. It is restarted later, like a crashed server.
 func (c *Cluster) leaves(id raft.NodeID) {
 	if c.cfg.Store != "memory" {
 		c.inflictAt(trace.CommandStop, id)
 	}
 }
 
-// bounces kills a server and starts it again at once, up to three times within some milliseconds.
-// So it finds messages that were for its earlier lives, and may have saved nothing between two
-// starts.
+// injectRestarts kills a server and restarts it immediately, up to three times within a few
+// milliseconds. The server then receives messages that were sent before a restart, and may have
+// persisted nothing between two restarts. In a third of the cases, it calls restartFollowers
+// instead.
 func (c *Cluster) bounces(id raft.NodeID) {
 	r := &c.nemesis.rand
 	times, all := r.Between(1, 3), r.Below(3) == 0
@@ -43,8 +44,9 @@ func (c *Cluster) bounces(id raft.NodeID) {
 	}
 }
 
-// blink takes the power from all servers but the leader for a moment, often with their network, and
-// has one of them stand for election: what they owe to the leader must have survived.
+// restartFollowers cuts the power of all servers except the leader and restarts them immediately,
+// often partitioned from the leader. It then makes candidate campaign. This tests that
+// acknowledgements and lease promises survive a restart.
 func (c *Cluster) blink(stands raft.NodeID) {
 	leader := c.bestLeader()
 	if c.nemesis.rand.Below(3) > 0 {
@@ -68,7 +70,7 @@ func (c *Cluster) bounce(it *item) {
 	c.plan(c.now+raft.Time(c.nemesis.rand.Below(int64(20*raft.Millisecond))), again)
 }
 
-// stop begins a graceful stop.
+// stop starts a graceful shutdown.
 func (c *Cluster) stop(s *server) {
 	s.leaving = handsOver
 	s.host.StepDown()
@@ -78,7 +80,8 @@ func (c *Cluster) stop(s *server) {
 	}
 }
 
-// leave takes a graceful stop further, when the node has just acted.
+// advanceStop moves a graceful shutdown to its next phase if possible. It is called after each step
+// of the node.
 func (c *Cluster) leave(s *server) {
 	st := s.host.Status()
 	if s.leaving == handsOver && (st.Stopped || st.Role != raft.Leader && st.Transfer == 0) {
@@ -89,7 +92,7 @@ func (c *Cluster) leave(s *server) {
 	}
 }
 
-// end is the end of a graceful stop.
+// finishStop completes a graceful shutdown.
 func (c *Cluster) end(s *server) {
 	s.host.Tell(s.clock.reads(c.now), trace.EventID{}, trace.Stopped{})
 	s.disk.powerCut(false)

@@ -7,8 +7,8 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// A leader that is stopped gracefully hands over first: the others need no election time-out, and
-// all that it had begun to write is there when it comes back.
+// A leader that shuts down gracefully transfers leadership first, so failover needs no election
+// timeout. All of its pending writes are durable when it restarts.
 func TestGracefulStop(t *testing.T) {
 	for _, look := range []raft.Time{0, 5 * ms} {
 		cfg := DefaultConfig()
@@ -42,8 +42,8 @@ func TestGracefulStop(t *testing.T) {
 	}
 }
 
-// A server that cannot save what it has begun to is killed in the end, and one that is stopped needs
-// no second order.
+// A server whose pending writes never complete is eventually killed. A second stop command is not
+// needed.
 func TestStopOnAStuckDisk(t *testing.T) {
 	c := start(t, DefaultConfig())
 	runTo(t, c, raft.Second)
@@ -66,8 +66,8 @@ func TestStopOnAStuckDisk(t *testing.T) {
 	}
 }
 
-// A server that bounces starts up to three times within some milliseconds, or all but the leader do
-// once.
+// injectRestarts either restarts one server up to three times within a few milliseconds, or
+// restarts all followers once.
 func TestBounce(t *testing.T) {
 	most, all := 0, false
 	for seed := range uint64(20) {

@@ -9,36 +9,36 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// Storage is the real store of one server, on a disk that the simulator damages. The simulator
-// still decides when a write is durable and when the power goes, and it remembers what was saved:
-// a store that comes back with less, and does not say so, is a violation. Package store/simtest
-// has the file store as one.
+// Storage connects a real store implementation to a simulated server. The simulator still decides
+// when a write is durable and when the power fails, and it tracks what was saved. It reports a
+// violation if the store recovers less than that without reporting a possible loss. Package
+// store/simtest implements Storage with the file store.
 //
-// Save, SaveSnapshot and Open may return ErrPower: the power went in the middle of them.
+// Save, SaveSnapshot and Open return ErrPower if the power fails during the call.
 type Storage interface {
-	// Save makes writes durable together.
+	// Save makes the writes durable as one batch.
 	Save(now raft.Time, ws []raft.Write) error
-	// SaveSnapshot makes a snapshot of the server's own machine durable.
+	// SaveSnapshot persists a snapshot of the server's own state machine.
 	SaveSnapshot(now raft.Time, ref raft.SnapshotRef, data []byte) error
-	// Cut takes the power away, in the middle of a write if there is one.
+	// Cut simulates a power failure. torn are the writes that were in progress, if any.
 	Cut(torn []raft.Write)
-	// Open damages the disk and returns what a start finds there. The error says why a server
-	// cannot start with it.
+	// Open applies the given damage to the disk, and returns the state that the store recovers. It
+	// returns an error if the store refuses to open.
 	Open(now raft.Time, damage trace.Damage) (raft.Image, error)
 
 	Snapshot(ref raft.SnapshotRef) ([]byte, error)
 	Chunk(ref raft.ChunkRef) (raft.Chunk, error)
-	// Fill reads the bodies that a message lacks.
+	// Fill reads the entry bodies of m that were evicted from memory.
 	Fill(m *raft.Message) error
-	// Whole returns an entry with its body.
+	// Whole returns e with its body, which it reads from the store if necessary.
 	Whole(e raft.Entry) (raft.Entry, error)
 }
 
-// ErrPower says that a server's power is gone.
+// ErrPower is returned by a Storage if the power failed during the call.
 var ErrPower = errors.New("the power is gone")
 
-// saveReal makes the writes up to one durable in the real store. It reports whether the server goes
-// on.
+// saveReal persists the pending writes up to id in the server's Storage, if it has one. It reports
+// whether the server is still running.
 func (c *Cluster) saveReal(s *server, id raft.WriteID) bool {
 	d := &s.disk
 	if d.real == nil {
@@ -60,7 +60,7 @@ func writesOf(pending []pendingWrite) []raft.Write {
 	return ws
 }
 
-// saveRealSnapshot is saveReal for a snapshot of the machine.
+// saveRealSnapshot is like saveReal, but persists a snapshot of the state machine.
 func (c *Cluster) saveRealSnapshot(s *server, ref raft.SnapshotRef) bool {
 	d := &s.disk
 	for i := range d.stored {
@@ -71,8 +71,8 @@ func (c *Cluster) saveRealSnapshot(s *server, ref raft.SnapshotRef) bool {
 	return true
 }
 
-// survives takes an error of the real store: a server whose power went is down, and so is one whose
-// disk failed a write.
+// survives handles the result of a Storage call. It crashes the server after a power failure or a
+// failed write, and reports whether the server is still running.
 func (c *Cluster) survives(s *server, id raft.WriteID, err error) bool {
 	switch {
 	case err == nil:
@@ -88,8 +88,8 @@ func (c *Cluster) survives(s *server, id raft.WriteID, err error) bool {
 	return false
 }
 
-// cutReal takes the power from the real store, maybe in the middle of what is being written. The
-// store may then have done all of that, truncations included.
+// cutReal simulates a power failure of the Storage. If writing is true, the pending writes are in
+// progress, so the store may have executed any of them, including truncations.
 func (d *disk) cutReal(writing bool) {
 	if !writing {
 		d.real.Cut(nil)
@@ -104,8 +104,9 @@ func (d *disk) cutReal(writing bool) {
 	}
 }
 
-// openReal takes what the real store finds in the place of what the simulator remembers. It returns
-// what is damaged after that; down says that the power went meanwhile.
+// openReal opens the server's Storage, and replaces the simulator's model of the disk with the
+// recovered state. It returns the damage that the caller still has to handle. down is true if the
+// server failed to start, because of a power failure or a violation.
 func (c *Cluster) openReal(s *server, damage trace.Damage) (_ trace.Damage, down bool) {
 	d := &s.disk
 	if d.real == nil {
@@ -115,7 +116,7 @@ func (c *Cluster) openReal(s *server, damage trace.Damage) (_ trace.Damage, down
 	switch {
 	case errors.Is(err, ErrPower):
 		d.real.Cut(nil)
-		d.image.AddDamage(raft.DamageTornBatch) // it may be, at the next start
+		d.image.AddDamage(raft.DamageTornBatch) // the next start may find a torn batch
 		c.tell(trace.Supervisor, trace.EventID{},
 			trace.Crashed{Node: s.id, Why: "power lost", Stays: true})
 		return damage, true
@@ -150,7 +151,8 @@ func (c *Cluster) broken(s *server, text string) {
 		Nodes: []raft.NodeID{s.id}})
 }
 
-// whole is a machine whose entries come without the bodies that the real store has kept back.
+// bodyLoader wraps a state machine, and reads missing entry bodies from the Storage before it
+// applies them.
 type whole struct {
 	machine.StateMachine
 	real Storage
@@ -163,7 +165,7 @@ func (w whole) Unwrap() machine.StateMachine { return w.StateMachine }
 func (w whole) Apply(e raft.Entry) []byte {
 	e, err := w.real.Whole(e)
 	if err != nil {
-		panic(err) // the host gives up
+		panic(err) // the host recovers the panic and stops the server
 	}
 	return w.StateMachine.Apply(e)
 }

@@ -7,19 +7,20 @@ import (
 	"github.com/raftarium/raftarium/raft/machine"
 )
 
-// The workload for the store's guarantees to clients: guarded retries (Config.MaxSessions) and keys
-// that expire (Config.KeyTTL). store_audit.go checks the results.
+// This file generates the client workload that tests exactly-once retries (Config.MaxSessions) and
+// key expiry (Config.KeyTTL). store_audit.go checks the results.
 
 // expiringKey is the key that clients write with a TTL. They never read it, so its expiry does not
 // concern the linearizability check.
 const expiringKey = "lock"
 
-// auditsStore reports whether any of the settings for that workload is in use.
+// auditsStore reports whether the run tests session eviction, key expiry or watches.
 func (c *Config) auditsStore() bool {
 	return c.Machine == "kv" && (c.MaxSessions > 0 || c.KeyTTL > 0 || c.WatchHistory > 0)
 }
 
-// store chooses the settings that reach 6 adds.
+// store randomizes the settings for sessions, key expiry and watches. It is used if Config.Reach is
+// at least 6.
 func (d *drawer) store(cfg *Config) {
 	if cfg.Machine != "kv" || !d.chance(3) {
 		return
@@ -29,7 +30,8 @@ func (d *drawer) store(cfg *Config) {
 	cfg.WatchHistory = int(d.one(100, 1000, 1<<16))
 }
 
-// auditedMachine applies the settings to a new machine, and wraps it for the audit.
+// auditedMachine applies MaxSessions and WatchHistory to a new key-value machine, and wraps it so
+// that the effects of its entries are recorded.
 func (c *Config) auditedMachine(m machine.StateMachine) machine.StateMachine {
 	kv, isKV := m.(*machine.KV)
 	if !isKV || !c.auditsStore() {
@@ -58,15 +60,16 @@ func (c *Cluster) adaptWrite(cl *client) {
 	}
 }
 
-// guard is what a client knows in order to retry a write safely, as the Go client does.
+// guard holds the state that a simulated client needs to retry a write safely. It mirrors the logic
+// of the Go client.
 type guard struct {
 	seen  raft.Index // the highest committed index in any answer
-	seq   uint64     // of the write that the other fields describe
-	since raft.Index // see machine.Guard
-	doubt bool       // an attempt of the write may have been applied
+	seq   uint64     // sequence number of the current write
+	since raft.Index // the index to pass to machine.Guard
+	doubt bool       // an earlier attempt of the write may have been applied
 }
 
-// guarded returns the bytes of a client's current write, with a guard if sessions are evicted.
+// guarded wraps an encoded write with machine.Guard if the run evicts sessions.
 func (c *Cluster) guarded(cl *client, write []byte) []byte {
 	if c.cfg.MaxSessions == 0 || c.audit.unguarded {
 		return write
@@ -74,14 +77,15 @@ func (c *Cluster) guarded(cl *client, write []byte) []byte {
 	return machine.Guard(cl.guard.since, write)
 }
 
-// begin is called before each attempt of the write seq.
+// begin is called before each attempt of a write. It resets the state if seq is a new write.
 func (g *guard) begin(seq uint64) {
 	if g.seq != seq {
 		g.seq, g.since, g.doubt = seq, g.seen, false
 	}
 }
 
-// answered takes the answer to an attempt, and reports whether the client must give the write up.
+// answered processes the reply to an attempt. It reports whether the client must abandon the write,
+// because its session has expired and an earlier attempt may have been applied.
 func (g *guard) answered(r *reply) (giveUp bool) {
 	expired := machine.IsSessionExpired([]byte(r.result))
 	switch {

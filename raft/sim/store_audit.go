@@ -11,8 +11,9 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// The audit of the store's guarantees. It finds out what each entry did by comparing the machine's
-// keys before and after it, so it depends on none of the mechanisms that it checks.
+// This file checks exactly-once writes, key expiry and watches. It determines the effect of each
+// entry by comparing the machine's keys before and after it, so it does not depend on any of the
+// mechanisms that it checks.
 
 // The names of the violations that the audit reports.
 const (
@@ -24,7 +25,7 @@ const (
 // auditedKeys are all keys that the simulated clients write.
 var auditedKeys = [...]string{"x", "y", "z", expiringKey}
 
-// effect is what an entry did to a key.
+// effect is a change that a log entry made to a key.
 type effect struct {
 	index   raft.Index
 	key     string
@@ -35,7 +36,7 @@ type effect struct {
 // audited is a key-value machine that records the effects of its entries.
 type audited struct {
 	machine.StateMachine
-	effects []effect // since the cluster last collected them
+	effects []effect // effects not yet collected by auditApplied
 }
 
 // Unwrap implements host.Wrapper.
@@ -66,24 +67,25 @@ func (a *audited) Apply(e raft.Entry) []byte {
 	return result
 }
 
-// storeAudit is what the audit knows about a run.
+// storeAudit holds the state of the checks in this file for one run.
 type storeAudit struct {
-	upTo      raft.Index            // the highest index that any server has applied
-	changes   []effect              // up to that index, without renewals
-	written   map[string]raft.Index // where each value was written
-	expiring  bool                  // expiringKey exists
-	renewedAt raft.Time             // when its last write or renewal was first applied
+	upTo     raft.Index            // the highest index that any server has applied
+	changes  []effect              // all changes up to upTo, excluding renewals
+	written  map[string]raft.Index // the log index at which each value was written
+	expiring bool                  // expiringKey exists
+	// when the last write or renewal of expiringKey was first applied
+	renewedAt raft.Time
 	watcher   watcher
-	unguarded bool // clients send no guards; a test sets it to show that the audit notices
+	unguarded bool // disables machine.Guard, so that a test can show that the audit then fails
 }
 
-// watcher follows the changes of all keys, at one server after another.
+// watcher is a simulated client that watches all keys, and switches servers at random.
 type watcher struct {
 	rand   rng.Rand
 	server raft.NodeID
 	boot   uint32
 	cursor machine.Cursor
-	next   int // the first of storeAudit.changes that it has not received
+	next   int // index in storeAudit.changes of the next change that the watcher should receive
 }
 
 func (a *storeAudit) clone() storeAudit {
@@ -100,7 +102,8 @@ func (c *Cluster) violation(check string, id raft.NodeID, text string) {
 		trace.Violation{Check: check, Text: text, Nodes: []raft.NodeID{id}})
 }
 
-// auditApplied checks the effects of the entries that a server is the first to apply.
+// auditApplied checks the effects of the entries up to upTo that no other server has applied before
+// s.
 func (c *Cluster) auditApplied(s *server, upTo raft.Index) {
 	m := s.host.Machine()
 	if w, real := m.(whole); real {
@@ -126,7 +129,8 @@ func (c *Cluster) auditEffect(id raft.NodeID, e effect) {
 	if first, again := a.written[e.value]; again {
 		c.violation(checkAppliedOnce, id, say.Textf("The write %v=%v took effect at index %d, and "+
 			"again at index %d.", e.key, e.value, first, e.index))
-	} else if slices.Contains([]byte(e.value), '.') { // a user's own writes need not be unique
+		// generated values contain a dot; values from a user need not be unique
+	} else if slices.Contains([]byte(e.value), '.') {
 		a.written[e.value] = e.index
 	}
 	if e.key != expiringKey || c.cfg.KeyTTL == 0 {
@@ -166,7 +170,7 @@ func (c *Cluster) auditWatch() {
 		}
 		return w.rand.Below(20) != 0
 	})
-	if err != nil { // it has been told of the gap, and starts again from the present
+	if err != nil { // the history was compacted, so the watcher resumes at the latest index
 		w.cursor = machine.Cursor{Next: history.Last + 1}
 	}
 	for ; w.next < len(a.changes) && a.changes[w.next].index < w.cursor.Next; w.next++ {

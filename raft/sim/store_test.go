@@ -7,7 +7,7 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// storeRun runs a seed with many faults and one session for several clients.
+// storeRun runs a seed with many faults and a session table that is too small for the clients.
 func storeRun(t *testing.T, seed uint64, guards bool) (c *Cluster, violations []string) {
 	cfg := DefaultConfig()
 	cfg.Seed, cfg.Nodes, cfg.Clients, cfg.Think = seed, 3, 4, 40*raft.Millisecond

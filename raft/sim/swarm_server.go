@@ -5,14 +5,16 @@ import (
 	"github.com/raftarium/raftarium/raft/host"
 )
 
-// The slowest conditions under which a cluster with a server's settings must make progress.
+// The worst network and disk latencies at which a cluster with production settings must still make
+// progress.
 const (
 	slowestRoundTrip = 600 * raft.Millisecond
 	slowestSync      = raft.Second
 )
 
-// server chooses the settings that reach 5 adds. A third of the seeds use the configuration of a
-// real server, and half of those get slow disks, long links or both.
+// server randomizes the settings that model a real server. It is used if Config.Reach is at least
+// 5. A third of the seeds use the production configuration, and half of those also get slow disks,
+// slow links or both.
 func (d *drawer) server(cfg *Config) {
 	cfg.Raft.Adaptive, cfg.Batch = d.chance(2) && cfg.Raft.PreVote, d.chance(2)
 	if d.chance(3) {
@@ -32,7 +34,8 @@ func (d *drawer) server(cfg *Config) {
 	}
 }
 
-// production replaces the core's settings with a real server's, except for those that have flags.
+// production replaces the core's settings with those of a real server. Settings that an operator
+// can change with flags stay randomized.
 func (d *drawer) production(cfg *Config) {
 	was, r := cfg.Raft, host.ServerConfig(raft.DefaultConfig())
 	r.LeaseReads, r.Preferred = was.LeaseReads, was.Preferred
@@ -55,11 +58,12 @@ func (d *drawer) slow(cfg *Config) {
 	cfg.Patient = 5 * raft.Second // a real server's request timeout
 }
 
-// quiescent lets the group quiesce, and leaves it idle often enough for that to happen.
+// quiescent enables quiescence, and reduces the load and the faults so that the group is often
+// idle.
 func (d *drawer) quiescent(cfg *Config) {
 	cfg.Raft.QuiesceAfter = raft.Time(d.one(50_000, 200_000, int64(host.QuiesceAfter)))
 	cfg.Clients, cfg.Think = int(d.one(1, 2)), d.millis(400, 2000)
-	if cfg.Raft.Adaptive && d.chance(2) { // heartbeats overtake each other
+	if cfg.Raft.Adaptive && d.chance(2) { // reorder heartbeats
 		cfg.Link.Reorder, cfg.Link.Jitter = 300_000, max(cfg.Link.Jitter, cfg.Raft.Heartbeat*2/3)
 		cfg.Patient = max(cfg.Patient, 2*raft.Second) // otherwise retries can overload the leader
 	}

@@ -5,7 +5,8 @@ import "github.com/raftarium/raftarium/raft"
 // maxTimeoutFactor bounds Config.TimeoutFactor.
 const maxTimeoutFactor = 100
 
-// scaleTimeouts applies Config.TimeoutFactor to the settings of one incarnation.
+// scaleTimeouts multiplies a server's timeouts by a random factor of up to Config.TimeoutFactor.
+// The factor changes with each restart.
 func (c *Cluster) scaleTimeouts(cfg *raft.Config) {
 	if c.cfg.TimeoutFactor < 2 || !cfg.Adaptive {
 		return
@@ -17,8 +18,9 @@ func (c *Cluster) scaleTimeouts(cfg *raft.Config) {
 	cfg.CatchUp = max(cfg.CatchUp, cfg.Heartbeat)
 }
 
-// longestTimeout returns about the longest election timeout that a healthy server needs in this
-// cluster. The liveness checks allow ten of them, which is at most 30 s on slow disks and links.
+// longestTimeout estimates the longest election timeout that a healthy server needs in this
+// cluster. The liveness checks allow ten times this value, which is at most 30 s on slow disks and
+// links.
 func (c *Config) longestTimeout() raft.Time {
 	if !c.Raft.Adaptive {
 		return c.Raft.ElectionMax

@@ -1,7 +1,7 @@
-// Package textfile reads text files that users bring: scenarios, tokens, recordings as lines of
-// JSON. Editors and Windows save the same text in several forms. Each is read as a plain UTF-8 file
-// would be, or refused with an error that names the cause, the line and what to do. Older encodings
-// cannot be told apart, so they are refused and never guessed.
+// Package textfile decodes text files that users supply, such as scenarios, tokens and JSON
+// recordings. Editors, especially on Windows, save text with various encodings and line endings.
+// The package either converts a file to plain UTF-8, or returns an error with the cause, the line
+// and a remedy. Legacy 8-bit encodings cannot be detected reliably, so they are rejected.
 package textfile
 
 import (
@@ -14,12 +14,12 @@ import (
 	"github.com/raftarium/raftarium/raft/say"
 )
 
-// mark is the byte-order mark in UTF-8.
+// bom is the byte-order mark in UTF-8.
 const mark = "\xef\xbb\xbf"
 
-// Decode returns the text of a file in UTF-8, with lines that end in "\n". It skips a byte-order
-// mark, decodes UTF-16 with or without one, and replaces the line ends of Windows and old Macs. The
-// result may share memory with b.
+// Decode converts the contents of a file to UTF-8 with "\n" line endings. It removes a byte-order
+// mark, decodes UTF-16 with or without such a mark, and converts "\r\n" and "\r". The result may
+// share memory with b.
 func Decode(b []byte) ([]byte, error) {
 	if isWide(b) {
 		return nil, say.Errorf("this is a text in UTF-32: save it as UTF-8")
@@ -42,8 +42,8 @@ func Decode(b []byte) ([]byte, error) {
 	return lineEnds(b), nil
 }
 
-// Whole returns a file without the part of a character that stands at its end when it was cut off
-// there: what is before can still be read.
+// Whole removes an incomplete character from the end of b, so that a truncated file can still be
+// decoded.
 func Whole(b []byte) []byte {
 	if orderOf(b) != nil {
 		return b[:len(b)&^1]
@@ -59,7 +59,7 @@ func Whole(b []byte) []byte {
 	return b
 }
 
-// LineAt returns the number of the line, from 1, in which a byte of a text stands.
+// LineAt returns the 1-based number of the line that contains the byte at offset at.
 func LineAt(b []byte, at int) int {
 	before := b[:at]
 	n := bytes.Count(before, []byte("\n"))
@@ -69,7 +69,8 @@ func LineAt(b []byte, at int) int {
 	return n + 1
 }
 
-// invalid returns where the first byte stands that is not UTF-8; -1 for none.
+// firstInvalid returns the offset of the first byte that is not valid UTF-8, or -1 if there is
+// none.
 func invalid(b []byte) int {
 	if utf8.Valid(b) {
 		return -1
@@ -89,7 +90,7 @@ func hex(c byte) string {
 	return string([]byte{digits[c>>4], digits[c&15]})
 }
 
-// lineEnds replaces "\r\n" and "\r" by "\n".
+// normalizeNewlines replaces "\r\n" and "\r" with "\n".
 func lineEnds(b []byte) []byte {
 	if bytes.IndexByte(b, '\r') < 0 {
 		return b
@@ -106,8 +107,8 @@ func lineEnds(b []byte) []byte {
 	return out
 }
 
-// Spaces returns a text in which every kind of space is a plain one and every kind of line break
-// is "\n". Characters without any width, which nobody sees, are left out.
+// Spaces replaces every kind of Unicode space in text with " " and every kind of line break with
+// "\n". It removes zero-width characters.
 func Spaces(text string) string {
 	return strings.Map(func(r rune) rune {
 		switch {
@@ -122,9 +123,9 @@ func Spaces(text string) string {
 	}, text)
 }
 
-// Word returns what a file holds that holds one line alone, such as a token. Spaces and other
-// characters that nobody sees do not count around it; within it only the plain space may stand,
-// because a token with another one would be another token.
+// Word returns the contents of a single-line file, such as a token file. It trims leading and
+// trailing spaces and unprintable characters. It returns an error for an unprintable character
+// inside the line, because that would silently change the token.
 func Word(b []byte) (string, error) {
 	text, err := Decode(b)
 	if err != nil {

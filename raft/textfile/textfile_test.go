@@ -7,7 +7,7 @@ import (
 	"unicode/utf16"
 )
 
-// wide writes a text in UTF-16.
+// wide encodes text as UTF-16.
 func wide(text string, order binary.AppendByteOrder) string {
 	var b []byte
 	for _, u := range utf16.Encode([]rune(text)) {

@@ -6,11 +6,11 @@ import (
 	"github.com/raftarium/raftarium/raft/say"
 )
 
-// order is where in UTF-16 the higher and the lower byte of a unit stand.
+// byteOrder holds the offsets of the high and the low byte within a UTF-16 code unit.
 type order struct{ high, low int }
 
-// orderOf returns the order of a text in UTF-16; nil for one that is not. Without a byte-order mark
-// it shows by its first character: every text that is read here begins with one of ASCII.
+// detectUTF16 returns the byte order of b if it is UTF-16, and nil otherwise. Without a byte-order
+// mark it relies on the first character, which is ASCII in all supported file formats.
 func orderOf(b []byte) *order {
 	switch {
 	case len(b) < 2:
@@ -22,10 +22,10 @@ func orderOf(b []byte) *order {
 	return nil
 }
 
-// isASCII reports whether a text may have a byte as its first character.
+// isASCII reports whether c is a printable ASCII character or ASCII white space.
 func isASCII(c byte) bool { return c >= ' ' && c < 0x7f || c >= '\t' && c <= '\r' }
 
-// isWide reports whether a text is in UTF-32.
+// isUTF32 reports whether b appears to be encoded in UTF-32.
 func isWide(b []byte) bool {
 	if len(b) < 4 {
 		return false

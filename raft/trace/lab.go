@@ -12,8 +12,9 @@ import (
 // the lab itself checks the run and reports Violation events.
 const LabEngine = "lab"
 
-// Printed is a line that the program of a server wrote to its standard output or standard error.
-// Like a Caption, it is neither counted nor hashed. Text is untrusted: see PlainText.
+// Printed is a line that a user's program wrote to its standard output or standard error. Like a
+// Caption, it does not affect the event count or the hash of a run. Text is untrusted: see
+// PlainText.
 type Printed struct {
 	Node raft.NodeID
 	Text string

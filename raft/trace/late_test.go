@@ -6,8 +6,8 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// A stream that is heard late brings requests that were made before what came out already: they say
-// so, and nothing else does.
+// If a stream is delayed, its requests may be older than events that the Merger has already
+// emitted. Only those requests are marked as late.
 func TestLateRequestsSaySo(t *testing.T) {
 	var m trace.Merger
 	a, b := node(1), node(2)

@@ -2,34 +2,36 @@ package trace
 
 import "github.com/raftarium/raftarium/raft"
 
-// Measured says how Node stands beside Raft: its version, the size of its database, its alarms. A
-// fact replaces the one of that name; one with an empty value removes it.
+// Measured reports properties of a server that are not part of Raft, such as its version, database
+// size and alarms. Each Fact replaces the previous one with the same name, and a Fact with an empty
+// value removes it.
 type Measured struct {
 	Node  raft.NodeID
 	Facts []Fact
 }
 
-// Fact is something that a server says of itself, for people.
+// Fact is a human-readable property of a server.
 type Fact struct {
 	Name  string
 	Value string
-	Bad   bool // it keeps the server from taking writes
+	Bad   bool // the condition prevents the server from accepting writes
 }
 
-// The names of facts that are more than a line in a table.
+// The names of the facts that have a special meaning for the page. Other facts are only listed in a
+// table.
 const (
-	FactName     = "Name"      // what a server is called where it comes from
-	FactNoAnswer = "No answer" // why nothing is heard of a server
-	FactMessages = "Messages"  // some of its messages cannot be read
+	FactName     = "Name"      // the server's name in its own cluster
+	FactNoAnswer = "No answer" // the reason why the server does not respond
+	FactMessages = "Messages"  // set if some of the server's messages cannot be decoded
 
 	// FactNotVisible is set while the observer cannot reach a server, and holds the reason. It says
 	// nothing about the server's health.
 	FactNotVisible = "Not visible from here"
-	// FactRemedy says what would make such a server visible.
+	// FactRemedy tells the user how to make an unreachable server visible to the observer.
 	FactRemedy = "To see it"
-	// FactReported is what the leader currently reports about a server that is not visible.
+	// FactReported holds the leader's view of a server that the observer cannot reach.
 	FactReported = "Reported by the leader"
-	// FactSuffrage is set only if the cluster does not report whether a server votes.
+	// FactSuffrage is set only if the cluster does not report whether the server is a voter.
 	FactSuffrage = "Suffrage"
 )
 

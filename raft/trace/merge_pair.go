@@ -6,12 +6,13 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// Unnumbered is set in the ID of a message whose program has no room for a number in it: the rest
-// is a checksum of what the message says, which sender and receiver compute alike. Such a receipt
-// names only the sender. A Merger finds the send that it belongs to.
+// Unnumbered is a flag in a message ID. It is set if the sender's Raft library cannot attach an ID
+// to its messages. The other bits are then a checksum of the message's contents, which the sender
+// and the receiver compute independently. A Merger uses the checksum to match the Delivered event
+// with its Sent event.
 const Unnumbered = 1 << 63
 
-// unpaired is a send that waits for the receipt of its message.
+// unpaired is a Sent event that has not been matched with a Delivered event yet.
 type unpaired struct {
 	id       EventID
 	at       raft.Time
@@ -19,18 +20,20 @@ type unpaired struct {
 	sum      uint64
 }
 
-// The bounds of what waits. A message that has not arrived by then is lost.
+// maxUnpaired and pairTime limit the number and the age of unmatched Sent events. Messages beyond
+// these limits are assumed to be lost.
 const (
 	mostUnpaired = 4096
 	pairTime     = 10 * raft.Second
-	pairSlack    = 100 * raft.Millisecond // a program may tell a send so much later than it was
+	pairSlack    = 100 * raft.Millisecond // the maximum delay with which a program reports a send
 )
 
-// firstMade is above the numbers of all events that servers tell: sends that are made from such a
-// receipt begin there.
+// firstSynthetic is the first event number for Sent events that the Merger synthesizes. It is above
+// any event number that a server reports.
 const firstMade = 1 << 62
 
-// numberSent numbers a message that has a checksum instead, and remembers it.
+// numberSent handles a Sent event whose message ID is a checksum. It queues the event for matching,
+// and replaces the checksum with the event's number.
 func (m *Merger) numberSent(ev *Event) {
 	b, ok := ev.Body.(Sent)
 	if !ok || b.Message.ID < Unnumbered {
@@ -49,8 +52,8 @@ func (m *Merger) numberSent(ev *Event) {
 	ev.Body = b
 }
 
-// pairOf returns the place of the newest send that may be that of a receipt; -1 if there is none.
-// Equal messages, as heartbeats are, may be lost: the newest one is nearest in time.
+// pairOf returns the index in m.unpaired of the send that matches the received message p, or -1.
+// Identical messages such as heartbeats may be lost, so it chooses the most recent match.
 func (m *Merger) pairOf(p *pushed) int {
 	for k := len(m.unpaired) - 1; k >= 0; k-- {
 		s := &m.unpaired[k]
@@ -61,8 +64,9 @@ func (m *Merger) pairOf(p *pushed) int {
 	return -1
 }
 
-// mayPair reports whether the send of a receipt may still come: its sender tells something, and
-// nothing yet of what was long after the receipt. One whose stream has ended may begin anew.
+// mayPair reports whether the Sent event for the received message p may still arrive. That is the
+// case if the sender has an event stream, and that stream has not advanced more than pairSlack past
+// p. Closed streams count too, because the sender may reconnect.
 func (m *Merger) mayPair(p *pushed) bool {
 	sender := Event{ID: EventID{Node: p.receipt.From}}
 	known := false
@@ -74,8 +78,8 @@ func (m *Merger) mayPair(p *pushed) bool {
 	return known && m.timeOf(&sender) < m.timeOf(&p.ev)+pairSlack
 }
 
-// pair names the send of a receipt that does not. If there is none, it returns one that is made
-// from the receipt.
+// pair links the received message p to its Sent event. If there is no such event, it synthesizes
+// one and returns it.
 func (m *Merger) pair(p *pushed, at raft.Time) (made *Event) {
 	var id EventID
 	if k := m.pairOf(p); k >= 0 {
@@ -84,7 +88,8 @@ func (m *Merger) pair(p *pushed, at raft.Time) (made *Event) {
 	} else {
 		id = EventID{Node: p.receipt.From, Boot: 1, N: firstMade + m.made}
 		m.made++
-		for _, s := range m.streams { // they are in the order of their boots
+		// streams are sorted by boot number, so the last match is the newest
+		for _, s := range m.streams {
 			if s.id.Node == id.Node {
 				id.Boot = s.id.Boot
 			}

@@ -7,7 +7,8 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// summed is a message of a program that does not number its messages.
+// summed returns a message whose ID is a checksum, as for a Raft library that does not number its
+// messages.
 func summed(from, to raft.NodeID, says uint64) raft.Message {
 	return raft.Message{ID: trace.Unnumbered | says, From: from, To: to, Term: 3,
 		Body: &raft.AppendEntries{Commit: raft.Index(says)}}
@@ -21,7 +22,8 @@ func (l *teller) getSummed(at raft.Time, m raft.Message) trace.Event {
 	return l.event(at, trace.Delivered{Msg: trace.EventID{Node: m.From}})
 }
 
-// A receipt that names only the sender finds the newest equal message on its link, and waits for it.
+// A Delivered event without a message number waits for, and is matched with, the newest identical
+// message on its link.
 func TestReceiptsFindTheirSends(t *testing.T) {
 	var m trace.Merger
 	a, b := node(1), node(2)
@@ -55,7 +57,8 @@ func TestReceiptsFindTheirSends(t *testing.T) {
 	}
 }
 
-// What a busy server has skipped is waited for no longer than until it tells of a later time.
+// If a busy server drops a Sent event, the Merger waits for it only until that server reports a
+// later event.
 func TestSkippedSendsAreNotWaitedFor(t *testing.T) {
 	var m trace.Merger
 	a, b := node(1), node(2)
@@ -72,7 +75,8 @@ func TestSkippedSendsAreNotWaitedFor(t *testing.T) {
 	}
 }
 
-// Of a server that tells nothing, or nothing any more, a send is made from its receipt at once.
+// If the sender has no event stream, or its stream has stopped, the Merger synthesizes the Sent
+// event immediately.
 func TestSendsOfTheSilentAreMade(t *testing.T) {
 	var m trace.Merger
 	b := node(2)

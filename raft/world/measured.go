@@ -8,10 +8,11 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// mostFacts bounds what is kept of one server beside Raft.
+// maxFacts is the maximum number of trace.Fact values that are stored per server.
 const mostFacts = 32
 
-// measured keeps the facts that a server says of itself, in the order in which they first came.
+// applyFacts adds, replaces or removes the facts of a server. Facts stay in the order in which they
+// were first reported.
 func measured(n *trace.NodeState, m *trace.Measured) {
 	for _, f := range m.Facts {
 		k := slices.IndexFunc(n.Facts, func(o trace.Fact) bool { return o.Name == f.Name })
@@ -26,12 +27,13 @@ func measured(n *trace.NodeState, m *trace.Measured) {
 	}
 }
 
-// alarmed reports whether something beside Raft keeps a server from taking writes.
+// alarmed reports whether a server has reported an alarm that prevents it from accepting writes.
 func alarmed(n *trace.NodeState) bool {
 	return slices.ContainsFunc(n.Facts, func(f trace.Fact) bool { return f.Bad })
 }
 
-// alarm returns the first new fact of an event that stops writes; ok is false if there is none.
+// newAlarm returns the first fact in m that prevents writes and is not yet in the state s. ok is
+// false if there is none.
 func alarm(m *trace.Measured, s *trace.State) (f trace.Fact, ok bool) {
 	n := find(s, m.Node)
 	for _, f := range m.Facts {
@@ -49,7 +51,7 @@ func reportedInactive(m *trace.Measured) bool {
 		trace.Fact{Name: trace.FactReported, Value: trace.ReportedInactive})
 }
 
-// measuredText tells what a server says of itself.
+// measuredText describes a Measured event for the event list.
 func measuredText(m *trace.Measured, s *trace.State) string {
 	if f, is := alarm(m, s); is {
 		return say.Textf("reports: %s", f.Value)
@@ -65,7 +67,7 @@ func measuredText(m *trace.Measured, s *trace.State) string {
 	return "reports its status"
 }
 
-// factOf returns what a server says of itself under a name; empty for nothing.
+// factOf is like n.Fact, but also accepts a nil node.
 func factOf(n *trace.NodeState, name string) string {
 	if n == nil {
 		return ""
@@ -73,8 +75,8 @@ func factOf(n *trace.NodeState, name string) string {
 	return n.Fact(name)
 }
 
-// unheard tells why nothing is heard of some servers, and whose messages cannot be read; empty
-// where all is seen.
+// unresponsiveText returns one sentence for each server that does not respond or whose messages
+// cannot be decoded. It returns an empty string if there are no such servers.
 func unheard(s *trace.State) string {
 	var all []string
 	for i := range s.Nodes {

@@ -6,8 +6,9 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// waits tells what of its log a leader does not know to be committed. That is no more than what it
-// knows: after a restart or an election, entries of earlier terms may have been committed long ago.
+// explainPending describes the entries that leader l does not know to be committed, and reports
+// whether it added any text. Such entries are not necessarily uncommitted: after a restart or an
+// election, entries of earlier terms may have been committed long ago.
 func (w *why) waits(l *trace.NodeState) bool {
 	last := l.Log.Last().Index
 	if last <= l.Commit || l.CommitUntold() || w.routine(l) {
@@ -27,7 +28,7 @@ func (w *why) waits(l *trace.NodeState) bool {
 	return true
 }
 
-// overdue is how long a write may wait for its commit before that needs an explanation.
+// overdue is how long a write may stay uncommitted before the page explains the delay.
 const overdue = 100 * raft.Millisecond
 
 // routine reports whether the oldest uncommitted entry of a leader is a write that has only just
@@ -41,8 +42,9 @@ func (w *why) routine(l *trace.NodeState) bool {
 	return r != nil && w.s.At-r.At < overdue
 }
 
-// earlier tells of entries of earlier terms. A leader learns that they are committed together with
-// the first entry of its own term (section 5.4.2). What others know already stays so.
+// explainEarlierTerms describes the pending entries from earlier terms. A leader learns that they
+// are committed only when it commits an entry of its own term (section 5.4.2). If another server
+// already knows that they are committed, the text says so.
 func (w *why) earlier(l *trace.NodeState, from, to raft.Index) {
 	known := knownCommitted(w.s, l)
 	if known >= from {
@@ -65,7 +67,8 @@ func (w *why) earlier(l *trace.NodeState, from, to raft.Index) {
 	}
 }
 
-// unsaved tells of entries of the leader's own term on how many disks the first one is.
+// explainOwnTerm describes the pending entries of the leader's own term, and states how many
+// servers have persisted the first of them.
 func (w *why) unsaved(l *trace.NodeState, next, last raft.Index) {
 	on := savedOn(l, next)
 	what, which := say.Textf("Entry %d is", next), "it"
@@ -85,7 +88,8 @@ func (w *why) unsaved(l *trace.NodeState, next, last raft.Index) {
 		which, w.voters.share(on, "servers"), enough)
 }
 
-// knownCommitted returns up to where other servers know that the log of a leader is committed.
+// knownCommitted returns the highest index in the log of leader l that any server knows to be
+// committed.
 func knownCommitted(s *trace.State, l *trace.NodeState) (known raft.Index) {
 	for i := range s.Nodes {
 		n := &s.Nodes[i]
@@ -98,5 +102,5 @@ func knownCommitted(s *trace.State, l *trace.NodeState) (known raft.Index) {
 	return known
 }
 
-// upper makes the first letter of a text a capital.
+// upper capitalizes text, which must start with a lower-case ASCII letter.
 func upper(text string) string { return string(text[0]-'a'+'A') + text[1:] }

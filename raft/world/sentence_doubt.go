@@ -5,7 +5,8 @@ import (
 	"github.com/raftarium/raftarium/raft/say"
 )
 
-// doubtText tells what a server may have lost, and when that is over.
+// doubtText describes a decision note about a server that may have lost data, or has recovered from
+// that.
 func doubtText(n *raft.Note) string {
 	switch {
 	case n.Kind == raft.NoteCautious && n.Peer != 0:
@@ -34,7 +35,8 @@ func doubtText(n *raft.Note) string {
 	return say.Textf("may have lost entries after %d that it had acknowledged: "+inDoubt, n.Index)
 }
 
-// inDoubt says what follows for a server that may have lost something.
+// inDoubt is the part of a sentence that explains the voting restriction on a server that may have
+// lost data.
 const inDoubt = "until it has caught up, its vote counts only if all members vote for the same " +
 	"candidate"
 

@@ -15,7 +15,8 @@ func inferredText(id raft.NodeID, n *raft.Note) string {
 	return text + " (inferred)"
 }
 
-// inferredElectionText returns an empty string for a note that is not about terms, roles or votes.
+// inferredElectionText describes an inferred decision about a term, role or vote. It returns an
+// empty string for any other kind of note.
 func inferredElectionText(id raft.NodeID, n *raft.Note) string {
 	switch n.Kind {
 	case raft.NoteTermAdvanced:

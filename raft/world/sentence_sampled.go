@@ -5,13 +5,14 @@ import (
 	"github.com/raftarium/raftarium/raft/say"
 )
 
-// foundText describes the state in which a server was sampled. What led to that state is not known.
+// sampledText describes a note that was derived by polling a server. It describes only the server's
+// state, because the cause is not known.
 func foundText(n *raft.Note) string {
 	switch n.Kind {
 	case raft.NoteTermAdvanced:
 		return say.Textf("is in term %d", n.Term)
 	case raft.NoteBecameLeader:
-		if n.Term == 0 { // others have said so, and its term may be old
+		if n.Term == 0 { // only other servers have named this leader, so its term is not known
 			return "leads"
 		}
 		return say.Textf("leads term %d", n.Term)

@@ -5,9 +5,9 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// TakesWrites reports whether a write can be committed as things stand: some leader runs, has room
-// on its disk, has no alarm, and exchanges messages with a majority. If some members are not
-// visible, it is enough that the others report a leader and no outage.
+// TakesWrites reports whether the cluster can currently commit a write: a leader is running, has a
+// working disk with free space, has no alarm, and can reach a quorum. If the observer cannot reach
+// some members, it is enough that the other members report a leader and no outage.
 func TakesWrites(s *trace.State) bool {
 	if partlyVisible(s) {
 		leader, _ := ReportedLeader(s)

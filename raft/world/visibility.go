@@ -1,8 +1,9 @@
 package world
 
-// This file has the rule for clusters that are observed from outside: a verdict about the cluster
-// comes only from what its members report. A server that the observer cannot reach is "not visible
-// from here". That is a fact about the observer, so such a server is never counted as failed.
+// This file implements the rule for clusters that are monitored from outside: conclusions about the
+// cluster's health are based only on what its members report. A server that the observer cannot
+// reach is "not visible from here". That may be the observer's own problem, so such a server is
+// never counted as failed.
 
 import (
 	"slices"
@@ -24,7 +25,8 @@ func Reported(s *trace.State, n *trace.NodeState) string {
 	if report := factOf(n, trace.FactReported); report != "" {
 		return report
 	}
-	// Programs with an adapter send no reports, but their leader's progress is part of the state.
+	// Programs that use an adapter do not set FactReported, so use the leader's progress for the
+	// server instead.
 	id, _ := ReportedLeader(s)
 	if l := find(s, id); up(l) {
 		for _, p := range l.Progress {
@@ -58,7 +60,7 @@ func ReportedLeader(s *trace.State) (leader raft.NodeID, term raft.Term) {
 		if id == 0 || leader != 0 && (n.Term < term || n.Term == term && id != n.ID) {
 			continue
 		}
-		// What a visible server says about itself overrides what its followers still believe.
+		// A reachable server's own report of its role overrides what its followers still believe.
 		l := find(s, id)
 		if id == n.ID || NotVisible(l) || up(l) && (l.Role == raft.Leader || l.Term < n.Term) {
 			leader, term = id, n.Term
@@ -78,7 +80,8 @@ func leaderOf(n *trace.NodeState) raft.NodeID {
 	return n.Leader
 }
 
-// notVisible returns the members that are not visible. Servers that were removed are left out.
+// notVisible returns the members that the observer cannot reach. It omits servers that were removed
+// from the cluster.
 func notVisible(s *trace.State) (ids []raft.NodeID) {
 	for i := range s.Nodes {
 		if NotVisible(&s.Nodes[i]) {
@@ -110,16 +113,17 @@ func possiblyUp(s *trace.State, voters electorate) (ids []raft.NodeID) {
 	return ids
 }
 
-// undecided reports whether a server is not visible, and the leader does not report clearly whether
-// it takes part either.
+// undecided reports whether the health of a server is unknown: the observer cannot reach it, and
+// the leader reports it neither as active nor as inactive.
 func undecided(s *trace.State, n *trace.NodeState) bool {
 	report := Reported(s, n)
 	return NotVisible(n) && report != trace.ReportedInactive &&
 		(report != trace.ReportedActive || !up(n))
 }
 
-// Outage reports whether it is known that no write can be committed. While all members are visible,
-// that is the opposite of TakesWrites. Otherwise it must follow from what the members report.
+// Outage reports whether the cluster is known to be unable to commit writes. If the observer can
+// reach all members, this is the negation of TakesWrites. Otherwise Outage returns true only if the
+// members' reports prove it.
 func Outage(s *trace.State) bool {
 	if !partlyVisible(s) {
 		return !TakesWrites(s)

@@ -15,7 +15,8 @@ func member(role raft.Role, leader raft.NodeID) trace.NodeState {
 		Log: trace.Log{Base: raft.Mark{Index: 8, Term: 2}}, Members: []raft.NodeID{1, 2, 3}}
 }
 
-// hiddenMember marks a server as not visible. Its state is stale unless the leader is in contact.
+// hiddenMember marks a server as unreachable for the observer. Its state is stale unless the leader
+// is in contact with it.
 func hiddenMember(n trace.NodeState, report string) trace.NodeState {
 	n.Facts = []trace.Fact{{Name: trace.FactNotVisible, Value: "the connection fails"},
 		{Name: trace.FactRemedy, Value: "add --member m=URL to the command"}}

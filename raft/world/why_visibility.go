@@ -8,7 +8,7 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// Summary describes a cluster of which some members are not visible.
+// Summary describes the health of a cluster in which the observer cannot reach some members.
 type Summary struct {
 	Title   string // the headline, as Why returns it; empty if all members are visible
 	Text    string
@@ -27,8 +27,8 @@ func Summarize(s *trace.State) Summary {
 	return Summary{title, text, trouble}
 }
 
-// fromReports explains a cluster of which some members are not visible. It returns the title, and
-// whether a member reports a problem.
+// fromReports writes the explanation for a cluster in which the observer cannot reach some members.
+// It returns the title, and whether any member reports a problem.
 func (w *why) fromReports() (title string, trouble bool) {
 	hidden := notVisible(w.s)
 	defer w.obstacles(hidden)
@@ -46,7 +46,7 @@ func (w *why) fromReports() (title string, trouble bool) {
 		}
 	case len(lost) > 0:
 		title = noLeaderText(lost)
-	case len(w.up) > 0: // they follow a leader that is known to be down
+	case len(w.up) > 0: // the reachable servers follow a leader that is known to be down
 		title, trouble = unseen, true
 	case w.reportedBy(hidden, trace.ReportedActive) != nil:
 		title = unseen
@@ -67,8 +67,8 @@ func (w *why) fromReports() (title string, trouble bool) {
 	return say.Textf("%s; %s are not visible from here", title, namesOrCount(hidden)), trouble
 }
 
-// answerFromReports answers a question of Explain about a cluster of which some members are not
-// visible. Whatever depends on those members is left open.
+// answerFromReports implements Explain for a cluster in which the observer cannot reach some
+// members. It makes no claim that depends on the state of those members.
 func (w *why) answerFromReports(question string, about uint64) (title string) {
 	l := w.leader()
 	switch question {
@@ -119,7 +119,7 @@ func (w *why) reportedBy(ids []raft.NodeID, report string) (those []raft.NodeID)
 	return those
 }
 
-// source says which members report the leader.
+// explainLeaderSource adds a sentence that names the members which report this leader.
 func (w *why) source(leader raft.NodeID, term raft.Term) {
 	by := w.visibleWhere(func(n *trace.NodeState) bool { return leaderOf(n) == leader })
 	if slices.Contains(by, leader) {
@@ -129,7 +129,8 @@ func (w *why) source(leader raft.NodeID, term raft.Term) {
 	}
 }
 
-// problems lists what the members report as wrong, and reports whether there is anything.
+// explainProblems adds a sentence for each problem that the members report, and reports whether
+// there were any.
 func (w *why) problems(hidden []raft.NodeID) bool {
 	before := len(w.text)
 	var alarms []trace.Fact
@@ -162,8 +163,8 @@ func (w *why) problems(hidden []raft.NodeID) bool {
 	return found
 }
 
-// obstacles says why members are not visible, and what would help. Members with the same reason are
-// named together, and only the first remedy for them is given.
+// explainNotVisible adds the reasons why the observer cannot reach the given members, and how to
+// fix that. Members with the same reason share one sentence, with the remedy of the first.
 func (w *why) obstacles(hidden []raft.NodeID) {
 	for len(hidden) > 0 {
 		first := find(w.s, hidden[0])
