@@ -4,7 +4,7 @@ import "slices"
 
 // maxBareRun is the maximum number of entries in a bareRun. The limit exists because the memory of
 // a run can only be freed as a whole.
-const mostBare = 1 << 14
+const maxBareRun = 1 << 14
 
 // bareRun stores consecutive log entries compactly, without their bodies, which are on disk only
 // (see memory.go). It needs 16 bytes per entry, including the digest. A long log consists mostly of
@@ -46,7 +46,7 @@ func (b *bareRuns) add(e Entry, d Digest) {
 		return
 	}
 	k := len(*b) - 1
-	if k < 0 || !(*b)[k].takes(&e) {
+	if k < 0 || !(*b)[k].canAppend(&e) {
 		*b = append(*b, run{first: e.Index, bare: &bareRun{term: e.Term, kind: e.Kind, pos: e.Pos}})
 		k++
 	}
@@ -57,9 +57,9 @@ func (b *bareRuns) add(e Entry, d Digest) {
 
 // canAppend reports whether e can be added to r: r must be a bareRun with the same term and kind as
 // e, and must not be full.
-func (r *run) takes(e *Entry) bool {
+func (r *run) canAppend(e *Entry) bool {
 	return r.bare != nil && r.bare.term == e.Term && r.bare.kind == e.Kind &&
-		len(r.digests) < mostBare
+		len(r.digests) < maxBareRun
 }
 
 // done returns the finished runs, with the spare capacity of their slices removed.

@@ -17,7 +17,7 @@ import "github.com/raftarium/raftarium/raft/quorum"
 // since; and once a leader knows of this incarnation it counts no word of the one before.
 func (n *Node) heardInDoubt(m *Message, a *AppendEntries) {
 	if n.forgot {
-		n.hearLeaderLog(m, a)
+		n.recordLeaderLogEnd(m, a)
 		if a.Reminder.regains() && n.rules.FirstContact(m.ToBoot, n.cfg.Boot) {
 			n.doubtTerm, n.doubtFrom, n.doubtUntil = m.Term, m.From, a.Reminder.Regain
 		}

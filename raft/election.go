@@ -192,7 +192,7 @@ func (n *Node) hearsQuorum() bool {
 // vote.
 func (n *Node) voteRequested(m *Message, r *RequestVote) {
 	n.learnFromElection(m)
-	n.hearLog(m.From, Mark{Index: r.LastIndex, Term: r.LastTerm}, !r.Pre)
+	n.recordLogEnd(m.From, Mark{Index: r.LastIndex, Term: r.LastTerm}, !r.Pre)
 	alive := n.leaderAlive(m.From, r)
 	behind := n.rules.LogIsCurrent(Mark{Index: r.LastIndex, Term: r.LastTerm},
 		n.rules.LastForVotes(n.log.last(), n.cutLast, n.term))
@@ -215,7 +215,7 @@ func (n *Node) voteRequested(m *Message, r *RequestVote) {
 		if why != WhyStaleTerm || n.rules.AnswersStaleVote() {
 			n.send(m.From, reply, n.hardWrite)
 		}
-		if r.Pre && n.standsInstead(why) {
+		if r.Pre && n.campaignsEarly(why) {
 			n.electionAt = n.now
 		}
 		return
@@ -287,7 +287,7 @@ func (n *Node) voteAnswered(m *Message, r *RequestVoteReply) {
 	if !r.Granted {
 		n.note(Note{Kind: NoteVoteDenied, Why: r.Why, Term: r.ForTerm, Peer: m.From, Pre: r.Pre})
 	}
-	n.count(m.From, r.Granted, n.restricted(r))
+	n.count(m.From, r.Granted, n.needsUnanimity(r))
 }
 
 // count takes one server's ballot, once, and acts when the election is decided.

@@ -15,7 +15,7 @@ func (n *Node) appendReceived(m *Message, a *AppendEntries) {
 		a = &rest
 	}
 	if a.Reminder != nil || m.ToBoot > n.cfg.Boot {
-		n.remember(m, a.Reminder, func() Index { return n.agreesWith(a) })
+		n.detectRollback(m, a.Reminder, func() Index { return n.agreesWith(a) })
 	}
 	if len(a.Entries) > 0 && a.Entries[0].Term < a.PrevTerm {
 		n.ignore(m, WhyCannotBe) // behind what is committed here its terms would go back

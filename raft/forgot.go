@@ -21,14 +21,14 @@ import "slices"
 // log appears to end earlier.
 
 // lossTracker is the state with which a leader detects that a member has lost data.
-type memory struct {
-	acked  Index  // the highest index that the member acknowledged before its match index was reset
-	short  bool   // since its last restart, the member's log has appeared to end before acked
-	remind bool   // appends carry a Reminder until the member acknowledges acked again
-	ends   Index  // where the log appeared to end, if short is set
-	said   uint64 // ID of the newest message in which the member reported a loss of data
-	// regained is the heartbeat round in which the member confirmed that it has recovered. A reply
-	// to an earlier round that still reports a loss of data is stale.
+type lossTracker struct {
+	acked      Index  // the member's highest match index before that was last reset
+	short      bool   // since its last restart, the member's log has appeared to end before acked
+	remind     bool   // appends carry a Reminder until the member acknowledges acked again
+	shortEnd   Index  // where the log appeared to end, if short is set
+	reportedIn uint64 // ID of the newest message in which the member reported a loss of data
+	// regained is the first heartbeat round after the member confirmed that it has recovered. A
+	// reply to an earlier round that still reports a loss of data is stale.
 	regained uint64
 }
 
@@ -42,7 +42,7 @@ type unsavedLog struct {
 // the record is permanent. Otherwise the other server can still lose those entries in a power
 // failure, and then no log might ever reach that far again. Such a record is therefore replaced
 // when the same server reports another end.
-func (n *Node) hearLog(server NodeID, end Mark, saved bool) {
+func (n *Node) recordLogEnd(server NodeID, end Mark, saved bool) {
 	if !n.forgot {
 		return
 	}
@@ -59,8 +59,8 @@ func (n *Node) hearLog(server NodeID, end Mark, saved bool) {
 
 // recordLeaderLogEnd records the end of the leader's log. That end is durable if the append has a
 // Reminder with a regain entry (see sendWithReminder).
-func (n *Node) hearLeaderLog(m *Message, a *AppendEntries) {
-	n.hearLog(m.From, Mark{Index: a.Last, Term: m.Term}, a.Reminder.regains())
+func (n *Node) recordLeaderLogEnd(m *Message, a *AppendEntries) {
+	n.recordLogEnd(m.From, Mark{Index: a.Last, Term: m.Term}, a.Reminder.regains())
 	n.caution.watching = false
 }
 
@@ -93,7 +93,7 @@ func (n *Node) mustListen(last Mark) Reason {
 // if so. There are two signs. The leader's Reminder may show that the server had acknowledged
 // entries which it no longer has. Or the message may be addressed to a later boot number than the
 // one stored on the disk.
-func (n *Node) remember(m *Message, r *Reminder, agrees func() Index) {
+func (n *Node) detectRollback(m *Message, r *Reminder, agrees func() Index) {
 	lost := r != nil && r.Acked > n.commit && !n.rules.HasAcked(r.Acked, agrees())
 	if n.forgot || n.doubtful && !n.cfg.StrictRollback || m.ToBoot <= n.cfg.Boot && !lost {
 		return
@@ -103,7 +103,7 @@ func (n *Node) remember(m *Message, r *Reminder, agrees func() Index) {
 		n.doubtFrom = 0 // catching up is enough after a torn batch, but not after a rollback
 		n.listen()
 		if a, ok := m.Body.(*AppendEntries); ok {
-			n.hearLeaderLog(m, a)
+			n.recordLeaderLogEnd(m, a)
 		}
 	}
 	n.saveHardState()
@@ -136,10 +136,10 @@ func (n *Node) agreesWith(a *AppendEntries) Index {
 // acknowledged entries beyond the point where its log now matches, it may have lost data. The
 // rejection could also be a delayed message, so the leader only schedules a Reminder and lets the
 // follower decide.
-func (n *Node) remind(p *progress, r *AppendEntriesReply) {
+func (n *Node) suspectRollback(p *progress, r *AppendEntriesReply) {
 	agrees := n.log.agreesUpTo(r.Hint, r.HintTerm)
 	if acked := max(p.acked, p.match); agrees < acked {
-		p.acked, p.ends, p.short, p.remind = acked, agrees, true, true
+		p.acked, p.shortEnd, p.short, p.remind = acked, agrees, true, true
 	}
 }
 
@@ -158,7 +158,7 @@ func (p *progress) reminder() *Reminder {
 // sendWithReminder sends an append, and adds a Reminder if the member needs one. A member that has
 // lost data uses the end of the leader's log to decide whom it may vote for, so an append to such a
 // member is held until the leader's log is durable.
-func (n *Node) sendReminded(p *progress, a *AppendEntries) {
+func (n *Node) sendWithReminder(p *progress, a *AppendEntries) {
 	need := WriteID(0)
 	if r := p.reminder(); r != nil {
 		c := *a
@@ -178,22 +178,22 @@ func (n *Node) memberForgot(p *progress, message uint64, r *AppendEntriesReply) 
 	// detects a second loss even if the boot number is unchanged
 	lost := !r.Success && r.Hint < p.match
 	switch {
-	case message < p.said:
+	case message < p.reportedIn:
 		return
-	case !r.Forgot && (message > p.said || n.regained(p)):
+	case !r.Forgot && (message > p.reportedIn || n.regained(p)):
 		n.round++ // a new round separates the follower's later replies from its earlier ones
 		p.regain, p.regained = 0, n.round
 		return
 	case !r.Forgot:
 		return
 	}
-	p.said = message
+	p.reportedIn = message
 	if p.regain != 0 && !lost {
 		return
 	}
 	end := max(r.Hint, r.Match)
 	if p.short {
-		end, p.short = p.ends, false
+		end, p.short = p.shortEnd, false
 	}
 	if p.match > 0 {
 		n.forget(p)

@@ -13,7 +13,7 @@ func (n *Node) checkPeers() {
 		if i > 0 && n.peers[i-1].id >= p.id {
 			n.broken("members %v and %v are out of order", n.peers[i-1].id, p.id)
 		}
-		if what := n.impossible(p); what != "" {
+		if what := n.violatedInvariant(p); what != "" {
 			n.broken("what is known of %v (%v, match %d, next %d): %s", p.id, p.state, p.match,
 				p.next, what)
 		}
@@ -22,7 +22,7 @@ func (n *Node) checkPeers() {
 
 // violatedInvariant describes the invariant that a member's progress violates. It returns an empty
 // string if there is none.
-func (n *Node) impossible(p *progress) string {
+func (n *Node) violatedInvariant(p *progress) string {
 	last, k := n.log.lastIndex(), len(p.inflight)
 	switch {
 	case p.match >= p.next || p.next > last+1:

@@ -43,7 +43,7 @@ func (n *Node) lazyWake(latest Time) Time {
 
 // skipLazyDelay lets the next append to a lazy follower be sent immediately, because a read on that
 // follower is waiting for the entries.
-func (n *Node) hurry(id NodeID) {
+func (n *Node) skipLazyDelay(id NodeID) {
 	if p := n.peer(id); p != nil {
 		p.lazyUntil = 0
 	}
@@ -55,7 +55,7 @@ func (n *Node) hurry(id NodeID) {
 // delay prevents no split vote. It still waits for ElectionMin, on which leases rely. A follower
 // that has just left quiescence waits for its whole timeout, because its leader had stopped sending
 // heartbeats on purpose.
-func (n *Node) standsInstead(refusal Reason) bool {
+func (n *Node) campaignsEarly(refusal Reason) bool {
 	return n.cfg.LazyInterval > 0 && refusal == WhyLogBehindIndex && n.cfg.PreVote &&
 		n.role == Follower && n.leader != 0 && len(n.conf().Voters) == 3 &&
 		n.quiescence.notifyAt == 0 && n.now >= max(n.heardAt+n.cfg.ElectionMin, n.promisedTo)

@@ -52,7 +52,7 @@ type progress struct {
 	peerLatency
 	quiescence uint64 // the highest quiescence counter in its replies
 
-	memory // of what the member may have forgotten
+	lossTracker // of what the member may have forgotten
 }
 
 // wait says whether a leader waits for an answer before it sends a member more.

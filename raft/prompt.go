@@ -28,7 +28,7 @@ func (n *Node) sendPromptBeats() {
 // handlePromptReply handles the reply to a heartbeat from sendPromptBeats while the follower is
 // being probed, and reports whether the reply was of that kind. Such a reply confirms the log only
 // up to match, so it does not end the probe.
-func (n *Node) answersPromptBeat(p *progress, match Index) bool {
+func (n *Node) handlePromptReply(p *progress, match Index) bool {
 	if !n.cfg.PromptBeats || p.state != Probe || match+1 >= p.next {
 		return false
 	}
@@ -43,7 +43,7 @@ func (n *Node) answersPromptBeat(p *progress, match Index) bool {
 // clearStaleForgot clears the Forgot flag of a reply that was held for an fsync, if this server has
 // recovered in the meantime. A later reply that was not held may already have reported the
 // recovery, and the leader would mistake the stale flag for a second loss of data.
-func (n *Node) bringUpToDate(m *Message) {
+func (n *Node) clearStaleForgot(m *Message) {
 	if !n.cfg.PromptBeats || n.forgot {
 		return
 	}

@@ -286,7 +286,7 @@ func (n *Node) readIndexAsked(m *Message, r *ReadIndex) {
 		n.send(m.From, &ReadIndexReply{ID: r.ID, Why: why}, 0)
 		return
 	}
-	n.hurry(m.From)
+	n.skipLazyDelay(m.From)
 	n.leaderRead(read{from: m.From, id: r.ID})
 }
 

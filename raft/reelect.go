@@ -33,7 +33,7 @@ func (n *Node) recordLastLed() {
 
 // needsUnanimity reports whether a vote counts only if every member votes for this candidate. That
 // is the case if the voter may have lost entries, unless this candidate is the former leader.
-func (n *Node) restricted(r *RequestVoteReply) bool {
+func (n *Node) needsUnanimity(r *RequestVoteReply) bool {
 	formerLeader := n.lastLed.Index != 0 && n.lastLed == n.log.last()
 	return r.Doubtful && !(formerLeader && r.Why == WhyDoubtful)
 }

@@ -220,7 +220,7 @@ func (n *Node) sendAppend(p *progress, from, to Index) {
 			Round: n.round, Last: last})
 		n.formed = a
 	}
-	n.sendReminded(p, a)
+	n.sendWithReminder(p, a)
 }
 
 // sendHeartbeat sends an empty append. It stands behind what was sent last, so that its refusal
@@ -228,7 +228,7 @@ func (n *Node) sendAppend(p *progress, from, to Index) {
 // prefix, on which all logs agree.
 func (n *Node) sendHeartbeat(p *progress) {
 	if p.state == Snapshot || p.next <= n.log.base.Index {
-		n.sendReminded(p, &AppendEntries{Round: n.round, Last: n.log.lastIndex()})
+		n.sendWithReminder(p, &AppendEntries{Round: n.round, Last: n.log.lastIndex()})
 		return
 	}
 	n.sendAppend(p, p.next, p.next-1)
@@ -264,7 +264,7 @@ func (n *Node) appendAnswered(m *Message, r *AppendEntriesReply) {
 	case r.Why == WhyDiskFull:
 		n.waitForRoom(p, r)
 	default:
-		n.remind(p, r)
+		n.suspectRollback(p, r)
 		n.appendRefused(p, r)
 	}
 }
@@ -291,7 +291,7 @@ func (n *Node) heardFollower(m *Message) *progress {
 	p.contact = contactRecent
 	if p.boot != 0 && p.boot != m.FromBoot {
 		// It will say whether it has forgotten anything.
-		p.regain, p.said, p.regained, p.short = 0, 0, 0, false
+		p.regain, p.reportedIn, p.regained, p.short = 0, 0, 0, false
 		n.forget(p)
 		// A member that was rolled back need not refuse an append: one that was in flight may fit.
 		p.remind = p.remind || n.cfg.StrictRollback && p.acked > 0
@@ -305,7 +305,7 @@ func (n *Node) heardFollower(m *Message) *progress {
 }
 
 func (n *Node) appendAccepted(p *progress, match Index) {
-	if n.answersPromptBeat(p, match) {
+	if n.handlePromptReply(p, match) {
 		return
 	}
 	oldMatch, oldNext, oldState := p.match, p.next, p.state

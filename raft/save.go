@@ -97,7 +97,7 @@ func (n *Node) release() {
 			n.held[k] = *h
 			k++
 		case h.term == n.term:
-			n.bringUpToDate(&h.msg)
+			n.clearStaleForgot(&h.msg)
 			n.out.Send = append(n.out.Send, h.msg)
 		}
 	}

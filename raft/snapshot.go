@@ -108,7 +108,7 @@ func (n *Node) snapshotReceived(m *Message, s *InstallSnapshot) {
 	if !n.heardLeader(m) {
 		return
 	}
-	n.remember(m, s.Reminder, n.log.lastIndex)
+	n.detectRollback(m, s.Reminder, n.log.lastIndex)
 	switch {
 	case n.installing:
 		n.ignore(m, WhyInstalling)

@@ -7,18 +7,19 @@ import (
 	"time"
 )
 
-// maxReaders bounds the concurrent reads of a store's log. Each opens a segment, so without a bound
-// many readers of a ledger could use up the file descriptors that writes need.
+// maxReaders limits the number of concurrent log reads. Each read opens a segment file, so without
+// a limit many ledger readers could exhaust the file descriptors that writes need.
 const maxReaders = 8
 
-// How long, and how often, opening a file is retried while the process has no descriptor left.
+// The timeout and the retry interval for opening a file while the process is out of file
+// descriptors.
 const (
 	descriptorWait  = 10 * time.Second
 	descriptorPause = 20 * time.Millisecond
 )
 
-// openFile is os.OpenFile, but waits for a free file descriptor. A failed open has changed nothing,
-// and the shortage usually passes, whereas an error would poison the store.
+// openFile is like os.OpenFile, but retries while no file descriptor is available. That condition
+// is usually temporary, whereas returning the error would make the store fail permanently.
 func openFile(name string, flag int, perm os.FileMode) (*os.File, error) {
 	return awaitDescriptor(func() (*os.File, error) { return os.OpenFile(name, flag, perm) })
 }

@@ -123,7 +123,7 @@ func (s *snapshots) drop(i int) error {
 
 // finish checks an incoming snapshot and makes its file durable under its name. It counts only when
 // it is adopted, after the log's word is durable as well. roomy is as in File.
-func (s *snapshots) finish(ref raft.SnapshotRef, roomy func(func() error) error) error {
+func (s *snapshots) finish(ref raft.SnapshotRef, withReserve func(func() error) error) error {
 	i := s.find(ref)
 	if i < 0 {
 		return misusef("snapshot %d was finished, but no chunk of it was received", ref.Index)
@@ -145,7 +145,7 @@ func (s *snapshots) finish(ref raft.SnapshotRef, roomy func(func() error) error)
 	if in.lossy {
 		do = func() error { return s.again(in) }
 	}
-	err = roomy(func() error {
+	err = withReserve(func() error {
 		err := do()
 		do = func() error { return s.again(in) }
 		return err
@@ -156,7 +156,7 @@ func (s *snapshots) finish(ref raft.SnapshotRef, roomy func(func() error) error)
 	if err != nil {
 		return fmt.Errorf("writing %s: %w", in.path, err)
 	}
-	return s.settle(in.path, ref, roomy)
+	return s.settle(in.path, ref, withReserve)
 }
 
 // again makes an incoming snapshot durable whose sync found no room. What that has lost can be

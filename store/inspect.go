@@ -71,7 +71,7 @@ func (in *Inspection) look(dir string, fsys FS) error {
 	}
 	f.id, in.Identity, in.Boot = m.id, m.id, m.boot
 	f.meta, f.snaps = m, &snapshots{fs: fsys, dir: f.snapDir(), id: m.id}
-	noted, _, err := f.lookForCopy(&in.Report)
+	noted, _, err := f.detectCopy(&in.Report)
 	if err != nil {
 		return err
 	}

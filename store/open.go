@@ -16,8 +16,8 @@ func (f *File) open() error {
 	if err := f.identify(); err != nil {
 		return err
 	}
-	f.snaps = &snapshots{fs: f.fs, dir: f.snapDir(), id: f.id, scarce: f.scarce}
-	noted, known, err := f.lookForCopy(&f.report)
+	f.snaps = &snapshots{fs: f.fs, dir: f.snapDir(), id: f.id, scarce: f.lowOnSpace}
+	noted, known, err := f.detectCopy(&f.report)
 	if err != nil {
 		return err
 	}
@@ -37,7 +37,7 @@ func (f *File) open() error {
 		}
 	}
 	was, anew := noted, f.report.Copied || !known
-	changed := f.judgeCopy(&noted) || rec.changed
+	changed := f.applyCopyState(&noted) || rec.changed
 	if err := f.resume(rec, changed); err != nil {
 		return err
 	}

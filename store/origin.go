@@ -9,37 +9,40 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// A directory that is copied, or restored from a backup, is older than what its server has promised
-// since. The copy looks whole, but its files are new ones. So the first start leaves a file in the
-// directory that says which file it is: its number on the file system, and when it was made. No
-// copy has both. Device numbers are left out, as they change when a machine starts again.
+// Detection of copied data directories. A directory that was copied or restored from a backup may
+// lack votes and entries that its server has acknowledged since. The copy looks intact, but its
+// files have new inodes. The first start therefore writes a file that contains its own inode number
+// and creation time, which no copy preserves together. The device number is not used, because it
+// can change when the machine reboots.
 
-// originName is that file.
+// originName is the name of the file that detects copies of the directory.
 const originName = "origin"
 
-// origin is what tells a file from its copies, as far as the system says it.
+// origin is the file system metadata that distinguishes a file from its copies.
 type origin struct {
-	kind string // of the file system; empty where file numbers may change without a copy
-	file uint64 // the number of the file
-	born int64  // when it was made, in nanoseconds since 1970; 0 where the system does not know
+	fsType  string // file system type; empty if its inode numbers are not stable
+	inode   uint64 // inode number
+	created int64  // creation time in Unix nanoseconds; 0 if unknown
 }
 
-// differs reports whether a file cannot be the one that was noted. What is not known does not
-// count.
-func (o origin) differs(noted origin) bool {
-	return o.kind != "" && noted.kind != "" && (o.kind != noted.kind || o.file != noted.file ||
-		o.born != 0 && noted.born != 0 && o.born != noted.born)
+// differs reports whether o and recorded certainly belong to different files. Unknown values are
+// not compared.
+func (o origin) differs(recorded origin) bool {
+	return o.fsType != "" && recorded.fsType != "" &&
+		(o.fsType != recorded.fsType || o.inode != recorded.inode ||
+			o.created != 0 && recorded.created != 0 && o.created != recorded.created)
 }
 
-// locator is an FS that says where a file is. Others notice no copies.
+// locator is an FS that can return the origin of a file. With any other FS, copies are not
+// detected.
 type locator interface {
 	origin(name string) (origin, error)
 }
 
-// originNote is what the file says.
+// originNote is the content of the origin file.
 type originNote struct {
 	origin
-	// copied says that the log is in doubt for no other reason than that it was copied.
+	// copied is set if the copy is the only reason why the log is marked as possibly incomplete.
 	copied bool
 }
 
@@ -52,11 +55,11 @@ func (n *originNote) encode() []byte {
 	if n.copied {
 		why = "copied"
 	}
-	return fmt.Appendf(nil, originText, n.kind, n.file, n.born, why)
+	return fmt.Appendf(nil, originText, n.fsType, n.inode, n.created, why)
 }
 
-// readOrigin reads the note. found is false where there is none, or none that can be read: then the
-// directory is taken as it is.
+// readOrigin reads the origin file. found is false if the file is missing or malformed, and the
+// directory is then assumed not to be a copy.
 func readOrigin(fsys FS, dir string) (n originNote, found bool, err error) {
 	b, err := readStart(fsys, filepath.Join(dir, originName), metaSize)
 	if gone(err) {
@@ -67,15 +70,17 @@ func readOrigin(fsys FS, dir string) (n originNote, found bool, err error) {
 	}
 	_, line, _ := strings.Cut(string(b), "\n")
 	var why string
-	if _, err := fmt.Sscanf(line, "%s %d %d %s", &n.kind, &n.file, &n.born, &why); err != nil {
+	_, err = fmt.Sscanf(line, "%s %d %d %s", &n.fsType, &n.inode, &n.created, &why)
+	if err != nil {
 		return originNote{}, false, nil
 	}
 	n.copied = why == "copied"
 	return n, true, nil
 }
 
-// look reads the note and says whether the directory was copied since it was written.
-func (n *originNote) look(fsys FS, dir string) (found, copied bool, err error) {
+// load reads the origin file into n, and reports whether the directory was copied after that file
+// was written.
+func (n *originNote) load(fsys FS, dir string) (found, copied bool, err error) {
 	l, ok := fsys.(locator)
 	if !ok {
 		return false, false, nil
@@ -87,52 +92,54 @@ func (n *originNote) look(fsys FS, dir string) (found, copied bool, err error) {
 	return true, err == nil && now.differs(n.origin), nil
 }
 
-// writeOrigin makes a new file that says which one it is, in place of the one before.
+// writeOrigin atomically replaces the origin file with a new one that records its own inode.
 func writeOrigin(fsys FS, dir string, copied bool) error {
 	l, ok := fsys.(locator)
 	if !ok {
 		return nil
 	}
-	path, aside := filepath.Join(dir, originName), filepath.Join(dir, originName+asideEnd)
-	if err := fsys.Remove(aside); err != nil && !gone(err) {
-		return fmt.Errorf("removing %s: %w", aside, err)
+	path, temp := filepath.Join(dir, originName), filepath.Join(dir, originName+asideEnd)
+	if err := fsys.Remove(temp); err != nil && !gone(err) {
+		return fmt.Errorf("removing %s: %w", temp, err)
 	}
-	f, err := fsys.Create(aside)
+	f, err := fsys.Create(temp)
 	if err != nil {
-		return fmt.Errorf("creating %s: %w", aside, err)
+		return fmt.Errorf("creating %s: %w", temp, err)
 	}
 	n := originNote{copied: copied}
-	if n.origin, err = l.origin(aside); err == nil && n.kind != "" {
+	if n.origin, err = l.origin(temp); err == nil && n.fsType != "" {
 		err = fill(f, n.encode(), 0)
 	}
 	if err = errors.Join(err, f.Close()); err != nil {
-		return fmt.Errorf("writing %s: %w", aside, err)
+		return fmt.Errorf("writing %s: %w", temp, err)
 	}
-	if n.kind == "" { // nothing could be told from it later
-		return fsys.Remove(aside)
+	if n.fsType == "" { // copies cannot be detected on this file system
+		return fsys.Remove(temp)
 	}
-	if err := fsys.Rename(aside, path); err != nil {
+	if err := fsys.Rename(temp, path); err != nil {
 		return fmt.Errorf("renaming %s: %w", path, err)
 	}
 	return fsys.SyncDir(dir)
 }
 
-// lookForCopy finds out whether the directory was copied. known is false where it has no note yet.
-func (f *File) lookForCopy(rep *Report) (n originNote, known bool, err error) {
-	known, rep.Copied, err = n.look(f.fs, f.dir)
+// detectCopy sets rep.Copied if the directory is a copy. known is false if the directory has no
+// origin file yet.
+func (f *File) detectCopy(rep *Report) (n originNote, known bool, err error) {
+	known, rep.Copied, err = n.load(f.fs, f.dir)
 	if err != nil {
 		return n, false, fmt.Errorf("store: reading %s: %w", filepath.Join(f.dir, originName), err)
 	}
 	return n, known, nil
 }
 
-// judgeCopy puts the log of a copied directory in doubt, or ends a doubt that had no other reason
-// when the directory was moved whole. It reports whether the log's state has changed.
-func (f *File) judgeCopy(n *originNote) bool {
+// applyCopyState marks the log of a copied directory as doubtful (possibly incomplete). If the
+// operator has declared that the directory was moved (FileOptions.Moved), it instead clears that
+// mark, provided that the copy was its only cause. It reports whether the hard state changed.
+func (f *File) applyCopyState(n *originNote) bool {
 	was := f.state
 	switch {
 	case f.report.Doubtful || !f.state.doubtful:
-		n.copied = false // there is another reason, or none
+		n.copied = false // the log is either intact, or doubtful for another reason
 	case n.copied && f.opt.Moved:
 		n.copied, f.state.doubtful, f.state.forgot = false, false, false
 	}

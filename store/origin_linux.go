@@ -6,8 +6,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// steady are the file systems on which a file keeps its number for as long as it is there.
-var steady = map[int64]string{
+// stableInodes lists the file systems on which a file's inode number never changes.
+var stableInodes = map[int64]string{
 	unix.EXT4_SUPER_MAGIC:      "ext4",
 	unix.XFS_SUPER_MAGIC:       "xfs",
 	unix.BTRFS_SUPER_MAGIC:     "btrfs",
@@ -24,11 +24,11 @@ func (osFS) origin(name string) (o origin, err error) {
 	err = errors.Join(unix.Statfs(name, &fs),
 		unix.Statx(unix.AT_FDCWD, name, 0, unix.STATX_INO|unix.STATX_BTIME, &f))
 	if err != nil || f.Mask&unix.STATX_INO == 0 {
-		return origin{}, nil // an old system, or one that forbids to ask
+		return origin{}, nil // statx is not supported or not permitted
 	}
-	o.kind, o.file = steady[int64(fs.Type)&0xffffffff], f.Ino
+	o.fsType, o.inode = stableInodes[int64(fs.Type)&0xffffffff], f.Ino
 	if f.Mask&unix.STATX_BTIME != 0 {
-		o.born = f.Btime.Sec*1e9 + int64(f.Btime.Nsec)
+		o.created = f.Btime.Sec*1e9 + int64(f.Btime.Nsec)
 	}
 	return o, nil
 }

@@ -2,5 +2,5 @@
 
 package store
 
-// origin knows nothing here: a copied directory is not noticed.
+// origin is not implemented on this platform, so copied directories are not detected.
 func (osFS) origin(string) (origin, error) { return origin{}, nil }

@@ -11,7 +11,7 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// opened opens a directory of the operating system, as a node does, and closes it at the end.
+// opened opens and closes a store in a real directory, and returns what recovery found.
 func opened(t *testing.T, dir string, opt FileOptions) (rep Report, doubtful bool) {
 	t.Helper()
 	f, err := OpenFileWith(dir, Identity{Cluster: [16]byte{1}, Node: 1}, OS(), opt)
@@ -30,7 +30,7 @@ func opened(t *testing.T, dir string, opt FileOptions) (rep Report, doubtful boo
 	return f.Report(), im.Doubtful
 }
 
-// written makes a directory in which a node has saved its vote.
+// written creates a data directory that contains a saved vote.
 func written(t *testing.T) string {
 	t.Helper()
 	if runtime.GOOS != "linux" {
@@ -54,7 +54,7 @@ func written(t *testing.T) string {
 	return dir
 }
 
-// copied makes a copy as a backup does, with owners, modes and times.
+// copied copies a directory as a backup tool does, preserving owners, modes and times.
 func copied(t *testing.T, dir string) string {
 	t.Helper()
 	to := dir + "-copy"
@@ -64,7 +64,7 @@ func copied(t *testing.T, dir string) string {
 	return to
 }
 
-// TestACopyStartsInDoubt restores a directory from a copy, and keeps the doubt over a restart.
+// A store that was restored from a copy is marked as doubtful, and the mark survives a restart.
 func TestACopyStartsInDoubt(t *testing.T) {
 	dir := written(t)
 	copy := copied(t, dir)
@@ -94,7 +94,7 @@ func TestACopyStartsInDoubt(t *testing.T) {
 	}
 }
 
-// TestADirectoryThatWasMovedWholeIsTrusted says so before the first start at the new place.
+// The Moved option is set at the first start in the new location.
 func TestADirectoryThatWasMovedWholeIsTrusted(t *testing.T) {
 	dir := copied(t, written(t))
 	for _, opt := range []FileOptions{{Moved: true}, {}} {
@@ -104,7 +104,7 @@ func TestADirectoryThatWasMovedWholeIsTrusted(t *testing.T) {
 	}
 }
 
-// TestMovedEndsNoOtherDoubt has the log's end torn in a copy: that it was moved explains no loss.
+// The copy also has a torn log tail, so it must stay doubtful despite the Moved option.
 func TestMovedEndsNoOtherDoubt(t *testing.T) {
 	dir := copied(t, written(t))
 	logs, err := filepath.Glob(filepath.Join(dir, "log", "*.seg"))
@@ -126,8 +126,8 @@ func TestMovedEndsNoOtherDoubt(t *testing.T) {
 	}
 }
 
-// TestADirectoryWithoutANoteIsTakenAsItIs opens what an older version made, and what was renamed,
-// given to another owner's group, or has a note that cannot be read.
+// A directory is not treated as a copy if an older version created it, if it was renamed or its
+// group was changed, or if its origin file is unreadable.
 func TestADirectoryWithoutANoteIsTakenAsItIs(t *testing.T) {
 	dir := written(t)
 	path := filepath.Join(dir, originName)
@@ -153,7 +153,7 @@ func TestADirectoryWithoutANoteIsTakenAsItIs(t *testing.T) {
 	}
 }
 
-// TestWhatIsNotKnownIsNoCopy compares places as far as systems tell them.
+// Metadata that a file system does not report is ignored when origins are compared.
 func TestWhatIsNotKnownIsNoCopy(t *testing.T) {
 	noted := origin{"ext4", 12, 99}
 	for now, want := range map[origin]bool{
@@ -171,7 +171,8 @@ func TestWhatIsNotKnownIsNoCopy(t *testing.T) {
 	}
 }
 
-// A copy has forgotten its vote, also if it has a torn last batch or was made during such a doubt.
+// A copy may have lost its vote, so it gets Image.Forgot even if it also has a torn last batch, or
+// was made while the original was recovering from one.
 func TestACopyWithATornBatchIsForgot(t *testing.T) {
 	forgot := func(dir string) bool {
 		f, err := OpenFile(dir, Identity{Cluster: [16]byte{1}, Node: 1}, OS())

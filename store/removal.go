@@ -5,12 +5,12 @@ import (
 	"slices"
 )
 
-// Windows refuses to remove a file while it is open, whether by a reader of this store or by a
-// virus scanner. That says nothing about the disk, so it does not poison the store: the removal is
-// tried again after later writes, and recovery removes what is left at the next start.
+// Windows refuses to remove a file while it is open, for example in a reader of this store or in a
+// virus scanner. That is not a disk failure, so the store stays usable. It retries the removal
+// after later writes, and recovery removes any remaining files at the next start.
 
-// removeFile removes a snapshot that no longer counts, or postpones that while it is open. The
-// caller holds s.mu.
+// removeFile removes an obsolete snapshot file, or postpones the removal if the file is open. The
+// caller must hold s.mu.
 func (s *snapshots) removeFile(path string) error {
 	switch err := s.fs.Remove(path); {
 	case inUse(err):
@@ -21,7 +21,7 @@ func (s *snapshots) removeFile(path string) error {
 	return nil
 }
 
-// removePostponed tries the postponed removals again.
+// removePostponed retries the removals that were postponed because the file was open.
 func (s *snapshots) removePostponed() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -35,7 +35,8 @@ func (s *snapshots) removePostponed() error {
 	return nil
 }
 
-// cancelRemoval forgets a postponed removal, because a new snapshot is about to take the name.
+// cancelRemoval cancels the postponed removal of path, because a new snapshot is about to be stored
+// under that name.
 func (s *snapshots) cancelRemoval(path string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

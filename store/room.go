@@ -127,7 +127,7 @@ func (f *File) vacate(path string) error {
 // something that can be done more than once.
 func (f *File) roomy(do func() error) error {
 	err := f.reserved(do)
-	if isFull(err) && f.snaps.giveWay() {
+	if isFull(err) && f.snaps.abortLocal() {
 		err = orFull(do())
 	}
 	return err
@@ -151,7 +151,7 @@ func (f *File) reserved(do func() error) error {
 
 // isFull reports whether an error says that there is no room, on the disk or for this user.
 func isFull(err error) bool {
-	return errors.Is(err, ErrFull) || noRoom(err)
+	return errors.Is(err, ErrFull) || isNoSpace(err)
 }
 
 // orFull makes an error that says so an ErrFull.

@@ -9,12 +9,13 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// Saved is what a data directory holds while no server runs on it. It can only be read.
+// Saved provides read-only access to the data directory of a stopped server.
 type Saved struct{ file *File }
 
-// OpenSaved reads a data directory as a starting node does, and changes nothing. Until Close no
-// server can start on it. It returns a DamageError if durable data cannot be read, ErrNoStore, or
-// ErrHeld if a server runs there.
+// OpenSaved opens a data directory read-only, and validates it as a starting server would. It locks
+// the directory, so no server can start on it until Close is called. It returns a DamageError if
+// durable data is unreadable, ErrNoStore if dir contains no store, and ErrHeld if a server is
+// running on it.
 func OpenSaved(dir string, fsys FS) (*Saved, error) {
 	f := &File{dir: dir, fs: fsys, readers: make(chan struct{}, maxReaders)}
 	lock, err := fsys.Lock(filepath.Join(dir, "LOCK"))
@@ -27,13 +28,13 @@ func OpenSaved(dir string, fsys FS) (*Saved, error) {
 		return nil, fmt.Errorf("store: locking %s: %w", dir, err)
 	}
 	if err := f.readSaved(); err != nil {
-		_ = f.Close() // the first error is the one to tell
+		_ = f.Close() // report the first error
 		return nil, err
 	}
 	return &Saved{f}, nil
 }
 
-// readSaved reads what open reads, and writes nothing.
+// readSaved loads the store as open does, but without repairing or writing anything.
 func (f *File) readSaved() error {
 	m, found, err := f.owner(&f.report)
 	if err == nil && !found {
@@ -57,21 +58,21 @@ func (f *File) readSaved() error {
 	return nil
 }
 
-// Identity returns the identity of the directory.
+// Identity returns the cluster, node and data IDs that are stored in the directory.
 func (s *Saved) Identity() Identity { return s.file.id }
 
-// Image returns what is saved, as Store.Load does.
+// Image returns the persisted Raft state, like Store.Load.
 func (s *Saved) Image() (raft.Image, error) { return s.file.Load() }
 
-// Entries is that of Store.
+// Entries reads a range of log entries, like Store.Entries.
 func (s *Saved) Entries(from, to raft.Index, size int) ([]raft.Entry, error) {
 	return s.file.Entries(from, to, size)
 }
 
-// OpenSnapshot is that of Streamer.
+// OpenSnapshot opens a snapshot for reading, like Streamer.OpenSnapshot.
 func (s *Saved) OpenSnapshot(ref raft.SnapshotRef) (io.ReadCloser, error) {
 	return s.file.OpenSnapshot(ref)
 }
 
-// Close lets servers start on the directory again.
+// Close releases the lock on the directory.
 func (s *Saved) Close() error { return s.file.Close() }

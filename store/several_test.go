@@ -9,8 +9,8 @@ import (
 	"github.com/raftarium/raftarium/store"
 )
 
-// BenchmarkSeveralLogs writes to several stores on one disk at the same time, one entry a sync, as
-// the groups of a server do.
+// BenchmarkSeveralLogs writes to several stores on one disk concurrently, with one fsync per entry,
+// like a server with several Raft groups.
 func BenchmarkSeveralLogs(b *testing.B) {
 	for _, n := range []int{1, 2, 4, 8} {
 		b.Run(fmt.Sprint(n), func(b *testing.B) {

@@ -10,19 +10,19 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// Streamer is a Store that writes and reads snapshots in pieces, so that they need not fit into
-// memory. File and Memory are Streamers.
+// Streamer is a Store that writes and reads snapshots as streams, so that they need not fit into
+// memory. File and Memory implement it.
 type Streamer interface {
 	Store
 
-	// WriteSnapshot does what SaveSnapshot does, with the bytes that write writes. It returns the
-	// reference of the snapshot, with its size and checksum. An error of write itself is returned
-	// with ErrMisuse, and nothing is poisoned.
+	// WriteSnapshot is like SaveSnapshot, but calls write to produce the data. It returns the
+	// snapshot's reference, including its size and checksum. An error from write is wrapped with
+	// ErrMisuse, and leaves the store usable.
 	WriteSnapshot(at raft.Mark, config raft.Packed, write func(to io.Writer) error) (
 		raft.SnapshotRef, error)
 
-	// OpenSnapshot checks a snapshot and opens it to be read. It returns ErrGone if the store does
-	// not have it.
+	// OpenSnapshot verifies a snapshot and opens it for reading. It returns ErrGone if the store
+	// does not have the snapshot.
 	OpenSnapshot(ref raft.SnapshotRef) (io.ReadCloser, error)
 }
 
@@ -39,7 +39,7 @@ func (f *File) SaveSnapshot(ref raft.SnapshotRef, data []byte) error {
 	if err := checkSnapshot(ref, data); err != nil {
 		return fmt.Errorf("store: saving: %w", err)
 	}
-	if err := f.mayKeep(ref.Mark); err != nil {
+	if err := f.checkSnapshotMark(ref.Mark); err != nil {
 		return err
 	}
 	if held, err := f.snaps.holds(ref); err != nil || held {
@@ -59,10 +59,10 @@ func (f *File) WriteSnapshot(at raft.Mark, config raft.Packed,
 	if err := f.usable(); err != nil {
 		return ref, err
 	}
-	if err := f.mayKeep(at); err != nil {
+	if err := f.checkSnapshotMark(at); err != nil {
 		return ref, err
 	}
-	ref, err = f.snaps.saveOwn(at, config, write, f.reserved)
+	ref, err = f.snaps.saveLocal(at, config, write, f.reserved)
 	if errors.Is(err, ErrMisuse) {
 		return ref, err
 	}
@@ -75,8 +75,9 @@ func (f *File) WriteSnapshot(at raft.Mark, config raft.Packed,
 	return ref, f.usable()
 }
 
-// mayKeep returns what is wrong with the mark of a snapshot of this node's machine.
-func (f *File) mayKeep(at raft.Mark) error {
+// checkSnapshotMark returns an error if at is not a valid log position for a snapshot of this
+// node's state machine.
+func (f *File) checkSnapshotMark(at raft.Mark) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return f.log.checkOwn(at)
@@ -111,12 +112,12 @@ func (f *File) OpenSnapshot(ref raft.SnapshotRef) (io.ReadCloser, error) {
 	return snapshotReader{io.NewSectionReader(file, snapshotHead, int64(ref.Size)), file}, nil
 }
 
-// sourceError is returned for a snapshot that its machine did not write completely.
+// sourceError returns the error for a snapshot that the state machine failed to write.
 func sourceError(at raft.Mark, err error) error {
 	return fmt.Errorf("%w: the machine did not complete snapshot %d: %w", ErrMisuse, at.Index, err)
 }
 
-// snapshotReader is a snapshot that is read.
+// snapshotReader reads the body of a snapshot file, and closes the file.
 type snapshotReader struct {
 	io.Reader
 	io.Closer

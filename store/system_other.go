@@ -8,23 +8,24 @@ import (
 	"syscall"
 )
 
-// syncDir makes the names in a directory durable.
+// syncDir fsyncs a directory, which makes its entries durable.
 func syncDir(dir string) error {
 	d, err := openFile(dir, os.O_RDONLY, 0)
 	if err != nil {
 		return err
 	}
 	if err := d.Sync(); err != nil {
-		_ = d.Close() // the sync's error is the one to tell
+		_ = d.Close() // report the fsync error
 		return err
 	}
 	return d.Close()
 }
 
-// noRoom reports whether the system says that there is no room, on the disk or for this user.
-func noRoom(err error) bool {
+// isNoSpace reports whether err means that the disk is full or the user's quota is exceeded.
+func isNoSpace(err error) bool {
 	return errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT)
 }
 
-// inUse reports whether a file could not be removed because it is open, as on a Windows share.
+// inUse reports whether err means that a file could not be removed because it is open. That can
+// happen on a mounted Windows share.
 func inUse(err error) bool { return errors.Is(err, syscall.EBUSY) }

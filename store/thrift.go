@@ -6,17 +6,22 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// What a store goes by when there is little room, in bytes.
+// Size limits, in bytes, that apply when disk space is low.
 const (
-	thriftySegment = 1 << 20 // how long a segment gets, because only whole ones are removed
-	plenty         = 4 << 20 // what snapshots, and new segments without a reserve, leave free
-	fewEntries     = 1 << 20 // how much of the log is written again to let old segments go
+	// thriftySegment is the segment size while Thrift is on. It is small because space can only be
+	// freed by removing whole segments.
+	thriftySegment = 1 << 20
+	// minFreeSpace is the disk space that a snapshot must leave free. It also applies to a new
+	// segment if the store has no reserved space.
+	minFreeSpace = 4 << 20
+	// maxRewriteBytes is the maximum amount of log that is rewritten to free old segments.
+	maxRewriteBytes = 1 << 20
 )
 
-// Thrift makes the store use as little space as it can, or ends that. It then keeps only the newest
-// snapshot, without the one before it and the log after that, and has shorter segments. Call it
-// repeatedly while a disk is almost full. The price: if that snapshot is damaged, only another
-// server can replace it.
+// Thrift turns space-saving mode on or off. In this mode the store uses smaller segments, and
+// retains only the newest snapshot: it removes the previous snapshot and the log between the two.
+// Call it repeatedly while the disk is almost full. The drawback is that a damaged snapshot can
+// then only be recovered from another server.
 func (f *File) Thrift(on bool) error {
 	f.snaps.thrift.Store(on)
 	if err := f.usable(); err != nil || !on {
@@ -32,7 +37,7 @@ func (f *File) Thrift(on bool) error {
 		err = f.dropSegments()
 	}
 	if err == nil {
-		err = f.moveLive()
+		err = f.rewriteLiveEntries()
 	}
 	if err != nil {
 		return f.poison(fmt.Errorf("store: %w", err))
@@ -40,43 +45,45 @@ func (f *File) Thrift(on bool) error {
 	return nil
 }
 
-// mayLeave reports whether a new segment is begun early: when the store is thrifty, and that finds
-// room without taking the reserve.
-func (f *File) mayLeave() bool {
+// mayRotateEarly reports whether the store may start a new segment before the current one is full.
+// That requires space-saving mode (Thrift), and enough free space to do so without using the
+// reserve.
+func (f *File) mayRotateEarly() bool {
 	if !f.snaps.thrift.Load() || !f.room.making.TryLock() {
 		return false
 	}
 	defer f.room.making.Unlock()
 	free, known := f.free()
-	return f.room.held || f.Left() >= plenty && (!known || free >= plenty)
+	return f.room.held || f.Left() >= minFreeSpace && (!known || free >= minFreeSpace)
 }
 
-// scarce reports whether a snapshot must leave what is free to logs: this one, and those of other
-// stores on the disk.
-func (f *File) scarce() bool {
+// lowOnSpace reports whether the remaining disk space must be left for the logs of this and other
+// stores, instead of being used for a snapshot.
+func (f *File) lowOnSpace() bool {
 	free, known := f.free()
-	return known && free < plenty
+	return known && free < minFreeSpace
 }
 
-// moveLive writes the entries behind the newest snapshot into a new segment, if they are few, and
-// most of what stands in the segments is cut. One such entry would else keep all of it.
-func (f *File) moveLive() error {
+// rewriteLiveEntries copies the entries after the newest snapshot into a new segment, so that the
+// old segments can be removed. Otherwise a single live entry would pin a whole segment. It does so
+// only if there are few such entries, and most of the segments' content is already compacted.
+func (f *File) rewriteLiveEntries() error {
 	refs, base, last := f.snaps.refs(), f.log.base, f.log.last()
 	if len(refs) == 0 || refs[len(refs)-1].Index != base.Index {
-		return nil // the next cut comes soon
+		return nil // the log is about to be compacted anyway
 	}
 	live, size := last.Pos-base.Pos, f.end
 	for _, s := range f.segs[1:] {
 		size += s.prevLen
 	}
-	if live > fewEntries || len(f.log.rows) > batchEntries ||
-		size < 2*(thriftySegment+int64(live)) || !f.mayLeave() {
+	if live > maxRewriteBytes || len(f.log.rows) > batchEntries ||
+		size < 2*(thriftySegment+int64(live)) || !f.mayRotateEarly() {
 		return nil
 	}
 	var es []raft.Entry
 	if last.Index > base.Index {
 		var err error
-		if es, err = f.Entries(base.Index+1, last.Index, fewEntries); err != nil {
+		if es, err = f.Entries(base.Index+1, last.Index, maxRewriteBytes); err != nil {
 			return err
 		}
 	}

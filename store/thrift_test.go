@@ -10,8 +10,9 @@ import (
 	"github.com/raftarium/raftarium/store/storetest"
 )
 
-// A thrifty store lets go of what the newest snapshot stands for, though a later entry stands in the
-// same segment. It opens again with all that is left, whichever call the power was lost at.
+// In space-saving mode the store frees the entries that the newest snapshot covers, even if a later
+// entry is in the same segment. It recovers all remaining entries after a power failure at any file
+// system call.
 func TestAThriftyStoreKeepsLittle(t *testing.T) {
 	calls := 0
 	for crash := 0; crash <= calls; crash++ {

@@ -6,22 +6,24 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// minStateBatch is the smallest size of a batch that changes the term or the vote, without its pad:
-// two state records and a batch end.
+// minStateBatch is the minimum size of a batch that changes the term or the vote, excluding
+// padding: two state records and an end record.
 const minStateBatch = 2*(recordHead+stateSize) + recordHead + (endSize+7)/8*8
 
-// tailDamage classifies the unreadable end of the newest segment, which starts at offset at. It
-// returns DamageTornBatch only if those bytes cannot hide a term or a vote that the server has
-// acted on. stateFound says that a valid state record was found in them.
+// tailDamage classifies the unreadable tail of the newest segment, which starts at offset at. It
+// returns DamageTornBatch only if those bytes cannot contain a term or vote that the server has
+// acted on. stateFound is true if a valid state record was found in them.
 //
-// It follows the record heads, which have their own checksum. Filler in place of a head proves that
-// the write never completed, so nobody was told about it. Otherwise the batch may have been synced
-// and damaged later. It then changed the term or the vote only if it begins with a state record.
+// It walks the record headers, which have their own checksums. Filler bytes (from preallocation) in
+// place of a header prove that the write never completed, so it was never acknowledged. Otherwise
+// the batch may have been fsynced and corrupted later. In that case it changed the term or the vote
+// only if it starts with a state record.
 func (d *reader) tailDamage(segment []byte, at int, stateFound bool) raft.Damage {
 	stateLost := false
 	for p := at; p+recordHead <= len(segment); {
 		head := segment[p : p+recordHead]
-		if allFiller(head[:8]) || allFiller(head[8:]) { // a sector can end within a head
+		// a sector boundary can fall inside a header
+		if allFiller(head[:8]) || allFiller(head[8:]) {
 			return raft.DamageTornBatch
 		}
 		if !d.validHead(head) {
@@ -48,8 +50,9 @@ func tornUnless(moreMayBeLost bool) raft.Damage {
 	return raft.DamageTornBatch
 }
 
-// mayHideState reports whether the bytes from an offset up to the filler could be the remains of a
-// whole batch that changed the term or the vote. Such a batch spans at least two sectors.
+// mayHideState reports whether the bytes between offset from and the trailing filler could be the
+// remains of a complete batch that changed the term or the vote. Such a batch spans at least two
+// sectors.
 func mayHideState(segment []byte, from int) bool {
 	end := len(segment)
 	for end > from && segment[end-1] == filler {
@@ -60,15 +63,15 @@ func mayHideState(segment []byte, from int) bool {
 
 func allFiller(b []byte) bool { return bytes.Count(b, []byte{filler}) == len(b) }
 
-// addDamage puts the state in doubt, by the same classification that the simulator uses.
+// addDamage sets the doubtful and forgot flags as raft.Damage.Classify requires for d.
 func (s *hardState) addDamage(d raft.Damage) {
 	doubtful, forgot := d.Classify()
 	s.doubtful, s.forgot = s.doubtful || doubtful, s.forgot || forgot
 }
 
-// classify adds the damage that was found to the stored state. keepsCause is meta.keepsCause:
-// without it an earlier release may have opened the directory and found more damage without
-// changing the state, so a stored cause is not reliable.
+// classify adds the damage found during recovery to the stored hard state. If keepsCause (from the
+// meta file) is false, an earlier release may have opened the directory and found more damage
+// without recording it, so the stored cause is not trusted.
 func (r *recovery) classify(keepsCause bool) {
 	stored := r.state
 	if stored.doubtful && !keepsCause {

@@ -20,8 +20,8 @@ func openSmall(disk *crashfs.FS) (*store.File, error) {
 	return store.OpenFileWith(home, self(), disk, store.FileOptions{Ahead: 4000})
 }
 
-// reopened opens a store twice and returns what it holds. The doubt and its cause must be the same
-// after the restart, when the damaged bytes are no longer read.
+// reopened opens a store twice and returns its contents. The Doubtful and Forgot flags must be the
+// same the second time, when the damaged bytes are no longer read.
 func reopened(t *testing.T, disk *crashfs.FS) raft.Image {
 	t.Helper()
 	var images [2]raft.Image
@@ -42,7 +42,8 @@ func reopened(t *testing.T, disk *crashfs.FS) raft.Image {
 	return images[0]
 }
 
-// lastWrite returns a store in term 1 after some more batches, and the extent of these batches.
+// lastWrite creates a store in term 1 and appends the given batches. It returns the disk, and the
+// segment and byte range of those batches.
 func lastWrite(t *testing.T, batches ...raft.Write) (disk *crashfs.FS, seg string, from, to int) {
 	t.Helper()
 	disk = crashfs.New(1)
@@ -94,8 +95,8 @@ func TestATornWriteIsOnlyDoubtful(t *testing.T) {
 	}
 }
 
-// Whatever range of the last batches is zeroed or cut off, a store that has lost a synced vote
-// never reports only a torn batch.
+// If zeroing or truncating any range of the last batches destroys a durable vote, the store must
+// report more than a torn batch.
 func TestALostVoteIsNeverOnlyDoubtful(t *testing.T) {
 	entries := commands(raft.Mark{}, 2, 150)
 	whole, seg, from, to := lastWrite(t, raft.Write{Entries: entries[:1]},
@@ -137,7 +138,8 @@ func TestDamageToBothCopiesOfTheVote(t *testing.T) {
 	}
 }
 
-// A torn batch never replaces a worse cause of doubt, and a worse cause replaces a torn batch.
+// The store records the most severe cause of possible data loss: a torn batch never replaces a
+// worse cause, but is replaced by one.
 func TestTheWorstCauseOfDoubtIsKept(t *testing.T) {
 	garbage := func(disk *crashfs.FS, seg string, at int) *crashfs.FS {
 		b := disk.Bytes(seg)
@@ -175,8 +177,9 @@ func TestTheWorstCauseOfDoubtIsKept(t *testing.T) {
 	}
 }
 
-// testdata/doubt-ce07934 was torn and then opened by that release, which stores no cause. In
-// doubt-downgraded the cause was stored, and ce07934 has opened the directory since.
+// testdata/doubt-ce07934 has a torn write and was then opened by release ce07934, which does not
+// store the cause. In doubt-downgraded the cause was stored, but ce07934 has opened the directory
+// since.
 func TestDoubtOfAnEarlierReleaseIsForgot(t *testing.T) {
 	for _, name := range []string{"doubt-ce07934", "doubt-downgraded"} {
 		dir := t.TempDir()

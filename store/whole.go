@@ -7,8 +7,8 @@ import (
 	"path/filepath"
 )
 
-// WriteWhole writes a small file of the operating system and makes it durable. After a crash the
-// file has either its old content or the new one, never a part of it.
+// WriteWhole atomically replaces a small file and fsyncs it. After a crash, the file has either its
+// old or its new content.
 func WriteWhole(path string, b []byte, mode os.FileMode) error {
 	f, err := os.CreateTemp(filepath.Dir(path), ".new-")
 	if err != nil {
@@ -20,7 +20,7 @@ func WriteWhole(path string, b []byte, mode os.FileMode) error {
 		err = os.Rename(f.Name(), path)
 	}
 	if err != nil {
-		_ = os.Remove(f.Name()) // the first error is the one to tell
+		_ = os.Remove(f.Name()) // report the first error
 		return fmt.Errorf("writing %s: %w", path, err)
 	}
 	if err := OS().SyncDir(filepath.Dir(path)); err != nil {

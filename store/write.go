@@ -38,7 +38,7 @@ func (f *File) write(ws []raft.Write) error {
 	if !logged(ws) {
 		return nil
 	}
-	if f.end >= f.opt.SegmentSize || f.end >= thriftySegment && f.mayLeave() {
+	if f.end >= f.opt.SegmentSize || f.end >= thriftySegment && f.mayRotateEarly() {
 		if err := f.begin(f.segs[len(f.segs)-1].id+1, false); err != nil {
 			return err
 		}

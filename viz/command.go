@@ -7,11 +7,12 @@ import (
 )
 
 const (
-	keyLimit   = 1 << 10 // bytes of a key, as the client's API has it
-	valueLimit = 1 << 20 // and of a value
+	keyLimit   = 1 << 10 // bytes; the same limit as in the client API
+	valueLimit = 1 << 20 // bytes
 )
 
-// command hands a command to the source, which answers under the ticket.
+// command validates a command and sends it to the cluster. The result is reported to the page under
+// ticket.
 func (g *Game) command(cmd *trace.Command, ticket uint64) {
 	c := *cmd
 	c.ID = ticket
@@ -31,7 +32,7 @@ func (g *Game) command(cmd *trace.Command, ticket uint64) {
 		return
 	}
 	if c.Kind == trace.CommandMessage {
-		g.grip.rest, g.grip.done = false, true // to see what comes of it
+		g.grip.rest, g.grip.done = false, true // resume playback, so that the user sees the effect
 	}
 	if g.branches() {
 		g.branchTo(c)

@@ -8,7 +8,7 @@ import (
 
 func command(c trace.Command) input.Intent { return input.Intent{Command: &c} }
 
-// at is a command about one server.
+// at returns the intent for a command that targets one server.
 func at(kind trace.CommandKind, id raft.NodeID) input.Intent {
 	return command(trace.Command{Kind: kind, Node: id})
 }

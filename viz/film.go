@@ -11,31 +11,33 @@ import (
 )
 
 const (
-	filmLeast = 10 * raft.Millisecond // of wall time that a frame stands
-	filmMost  = 3000                  // frames
+	minFrameTime  = 10 * raft.Millisecond // the minimum wall time per frame
+	maxFilmFrames = 3000
 )
 
-// film is a part of a run that is drawn frame by frame, whatever the stage shows meanwhile.
+// film is a part of a run that is being exported frame by frame, independently of what the canvas
+// shows.
 type film struct {
 	moments []player.Moment
 	cursor  *world.Cursor
 	picture scene.Picture
-	view    scene.View // what all frames have in common
-	frame   raft.Time  // how long each is shown
+	view    scene.View // the settings that all frames share
+	frame   raft.Time  // the wall time for which each frame is shown
 }
 
-// beginFilm plans a film of the run that is shown, from one moment to another at the speed shown.
-// If last is set, from is the length of the film in wall time, and the film ends at to. It returns
-// the moments of the frames, and the texts below them: [frame, title, text] for each change.
+// beginFilm prepares the export of the current run between the times from and to, at the current
+// playback speed. If last is true, from is instead the duration of the film in wall time, and the
+// film ends at to. It returns JSON with the time of each frame, and a [frame, title, text] triple
+// for each change of the subtitle.
 func (g *Game) beginFilm(from, to, frame raft.Time, last bool) []byte {
 	p := g.player
-	frame = max(frame, filmLeast)
+	frame = max(frame, minFrameTime)
 	f := &film{cursor: p.Line().Cursor(), frame: frame, view: scene.View{Scale: 1, Playing: true,
 		Theme: g.view.Theme, Hidden: g.view.Hidden, Layout: g.view.Layout, Bodies: p.Bodies()}}
 	if last {
-		f.moments = p.RetraceLast(to, min(from, filmMost*frame), frame)
+		f.moments = p.RetraceLast(to, min(from, maxFilmFrames*frame), frame)
 	} else {
-		f.moments = p.Retrace(from, to, frame, filmMost)
+		f.moments = p.Retrace(from, to, frame, maxFilmFrames)
 	}
 	g.film = f
 	b := append([]byte(nil), `{"moments":[`...)
@@ -46,40 +48,41 @@ func (g *Game) beginFilm(from, to, frame raft.Time, last bool) []byte {
 		b = strconv.AppendInt(b, int64(m.At), 10)
 	}
 	b = append(b, `],"texts":[`...)
-	var said panel.Why
+	var previous panel.Why
 	for i, m := range f.moments {
 		f.cursor.Forward(m.At)
 		w := panel.WhyNow(f.cursor.State(), p.Bodies(), g.exhibited.actAfter(f.cursor.Ordinal()))
-		if i > 0 && w == said {
+		if i > 0 && w == previous {
 			continue
 		}
 		if i > 0 {
 			b = append(b, ',')
 		}
-		said = w
+		previous = w
 		b = strconv.AppendInt(append(b, '['), int64(i), 10)
-		b = append(panel.AppendText(panel.AppendText(b, w.Title), w.Text), ']') // with commas
+		// AppendText writes the separating commas.
+		b = append(panel.AppendText(panel.AppendText(b, w.Title), w.Text), ']')
 	}
 	return append(b, "]}"...)
 }
 
-// drawFilm returns frame k of the film that was planned last, as SVG; width and height are in CSS
-// pixels. After the last frame it returns nothing and forgets the film.
+// drawFilm returns frame k of the film that beginFilm prepared, as SVG. width and height are in CSS
+// pixels. If k is past the last frame, it releases the film and returns an empty string.
 func (g *Game) drawFilm(k int64, width, height float32, settled bool) string {
 	f := g.film
 	if f == nil || k >= int64(len(f.moments)) {
-		g.film = nil // it keeps a whole run in memory
+		g.film = nil // the film would keep the whole run in memory
 		return ""
 	}
 	m := f.moments[k]
 	f.cursor.Forward(m.At)
 	v := f.view
-	v.Width, v.Height = side(width), side(height)
+	v.Width, v.Height = clampSide(width), clampSide(height)
 	v.Now, v.Speed, v.Wall = m.At, m.Speed, raft.Time(k+1)*f.frame
-	v.ReducedMotion = settled // a frame that stands for a while shows no animation half done
+	v.ReducedMotion = settled // a still frame should not show a half-finished animation
 	scene.Build(&f.picture, f.cursor.State(), v)
 	return scene.SVG(&f.picture)
 }
 
-// side keeps the width or the height of a drawing within bounds.
-func side(n float32) float32 { return min(max(n, 100), 2000) }
+// clampSide limits the width or height of an exported image, in CSS pixels.
+func clampSide(n float32) float32 { return min(max(n, 100), 2000) }

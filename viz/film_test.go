@@ -13,8 +13,8 @@ type plan struct {
 	Texts   [][]any
 }
 
-// TestAFilmIsStepped plans films of a run that is held, and draws them: frames follow the speed, the
-// last one shows the play-head's moment, and the play-head stays where it is.
+// The test exports films of a paused run. The frames must follow the playback speed, the last frame
+// must show the playback position, and that position must not move.
 func TestAFilmIsStepped(t *testing.T) {
 	p := running(t)
 	p.must(input.Intent{Type: input.Hold})
@@ -54,8 +54,7 @@ func TestAFilmIsStepped(t *testing.T) {
 	}
 }
 
-// TestAFilmGoesByWhatHappens holds that the automatic speed is that of the film, too, and that one
-// which would never end is refused.
+// A film uses the automatic playback speed too, and a film with too many frames is rejected.
 func TestAFilmGoesByWhatHappens(t *testing.T) {
 	p := running(t)
 	p.must(input.Intent{Type: input.Speed, Text: "auto"})

@@ -8,8 +8,8 @@ import (
 	"github.com/raftarium/raftarium/raft/world"
 )
 
-// scriptIn returns when the link in an address does again what was done, in order: a scenario is
-// such a link. Of the form of links (raft/branch) it needs the times alone.
+// scriptIn returns the times, in order, of the commands that a share link or a scenario replays. It
+// decodes only as much of the link format (see raft/branch) as it needs for that.
 func scriptIn(uri string) (times []raft.Time) {
 	text, _ := valueIn(uri, "run")
 	b, err := base64.RawURLEncoding.DecodeString(text)
@@ -23,13 +23,13 @@ func scriptIn(uri string) (times []raft.Time) {
 		return v
 	}
 	skip := func(n uint64) { b = b[min(n, uint64(len(b))):] }
-	number() // the version of the simulation, and the place that it leads to
+	number() // the simulator version, followed by two numbers for the linked position
 	number()
 	number()
 	skip(number()) // settings
 	at := raft.Time(0)
 	for n := number(); n > 0 && len(b) > 0; n-- {
-		number() // events
+		number() // the event count
 		at += raft.Time(number())
 		times = append(times, at)
 		skip(number()) // the command
@@ -37,11 +37,12 @@ func scriptIn(uri string) (times []raft.Time) {
 	return times
 }
 
-// nextAct returns when something is done next after the play-head: by a script, or by somebody if
-// one looks back. It is world.Never if that is not known.
+// nextAct returns the time of the next command after the playback position. That is either a
+// scripted command, or one that the user issued before seeking back. It returns world.Never if no
+// such command is known.
 func (x *exhibit) nextAct() raft.Time { return x.actAfter(x.player.Ordinal()) }
 
-// actAfter is nextAct for any place, after k events.
+// actAfter is like nextAct, but for the position after k events.
 func (x *exhibit) actAfter(k uint64) raft.Time {
 	for i := range x.acts {
 		if a := &x.acts[i]; a.Ordinal >= k {

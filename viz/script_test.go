@@ -11,8 +11,8 @@ import (
 	"github.com/raftarium/raftarium/viz/input"
 )
 
-// In a scenario a script says which server is a candidate first, so no time-out is announced that
-// ends after the next thing that is done.
+// A scenario's script decides which server campaigns first, so the page must not predict a timeout
+// that would expire after the next scripted command.
 func TestNothingIsForetoldThatAScriptDecides(t *testing.T) {
 	cfg, err := sim.ParseURI("sim:?seed=3&clients=0")
 	if err != nil {

@@ -33,9 +33,9 @@ func (g *Game) preview(k int64, width, height float32) string {
 		return ""
 	}
 	p := g.family[k].player
-	v := scene.View{Width: side(width), Height: side(height), Scale: 1, Theme: g.view.Theme,
-		Now: p.At(), Speed: p.Clock().Speed, Hidden: g.view.Hidden, ReducedMotion: true,
-		Layout: g.view.Layout, Bodies: p.Bodies()}
+	v := scene.View{Width: clampSide(width), Height: clampSide(height), Scale: 1,
+		Theme: g.view.Theme, Now: p.At(), Speed: p.Clock().Speed, Hidden: g.view.Hidden,
+		ReducedMotion: true, Layout: g.view.Layout, Bodies: p.Bodies()}
 	var picture scene.Picture
 	scene.Build(&picture, p.State(), v)
 	return scene.SVG(&picture)

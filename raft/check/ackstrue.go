@@ -12,7 +12,7 @@ func (c *Checker) ackLeaves(n *node, m *raft.Message, match raft.Index) {
 		return
 	}
 	c.savedUpTo(n, m.To, match)
-	c.olderCopy(n, m.To, m.Term, match)
+	c.checkRollbackNoticed(n, m.To, m.Term, match)
 	leader := c.peek(m.To)
 	if leader == nil || !leader.armed || leader.role != raft.Leader || leader.term != m.Term {
 		return

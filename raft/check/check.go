@@ -211,7 +211,7 @@ func (c *Checker) look(n *node, ev *trace.Event) {
 		n.applied = b.Snapshot.Index
 		c.stateAt(n, b.Snapshot.Index, b.Snapshot.CRC, b.Snapshot.Size)
 	case trace.Delivered:
-		n.noticeArrives(b.Msg)
+		n.rollbackNoticeDelivered(b.Msg)
 		if c.facts.asked && n.role == raft.Leader {
 			c.indexQuestion(n, b.Msg)
 		}
@@ -227,9 +227,9 @@ func (c *Checker) look(n *node, ev *trace.Event) {
 func (c *Checker) decided(n *node, note *raft.Note) {
 	switch note.Kind {
 	case raft.NoteDeadlineSet:
-		c.timeoutBegins(n, note)
+		c.checkTimeoutReset(n, note)
 	case raft.NoteTermAdvanced:
-		c.leaves(n)
+		c.recordTermChange(n)
 		c.termTo(n, note.Term, true)
 		c.settleElections()
 	case raft.NoteBecameFollower, raft.NoteBecameLearner, raft.NoteBecamePreCand,
@@ -237,7 +237,7 @@ func (c *Checker) decided(n *node, note *raft.Note) {
 		c.decidedElection(n, note)
 		c.settleElections()
 	case raft.NoteVoteRefused:
-		c.disturbed(n, note)
+		c.checkDisruption(n, note)
 		n.needed = n.needed || n.role == raft.Learner && (note.Why == raft.WhyLogBehindTerm ||
 			note.Why == raft.WhyLogBehindIndex)
 	case raft.NoteCreated:
@@ -306,7 +306,7 @@ func (c *Checker) decidedElection(n *node, note *raft.Note) {
 			n.preVoted = c.now
 		} else {
 			n.votedAt = c.now
-			c.disturbed(n, note)
+			c.checkDisruption(n, note)
 			c.termTo(n, note.Term, false)
 			c.voted(n, note.Term, note.Peer)
 			c.voteIsLawful(n, note.Term, note.Peer)
@@ -352,7 +352,7 @@ func (c *Checker) sent(n *node, m *raft.Message) {
 	switch b := m.Body.(type) {
 	case *raft.AppendEntries:
 		c.appendLeaves(n, m, b)
-		c.noticeLeaves(m, b)
+		c.rollbackNoticeSent(m, b)
 	case *raft.AppendEntriesReply:
 		if b.Round != 0 {
 			n.echo(m.Term, m.To, b.Round)

@@ -17,11 +17,11 @@ type harm struct {
 	owed   nodeLog
 	owedTo raft.Index
 	// older says that the server has an older copy of its disk, which ends at copyEnd, and that
-	// nobody has noticed; see exchanged.go.
+	// nobody has noticed; see replaceddisk.go.
 	older   bool
 	copyEnd raft.Index
-	known   known // what its leader counts for it
-	told    known // and what that was when it found the copy
+	known   leaderMatch // what its leader counts for it
+	told    leaderMatch // and what that was when it found the copy
 	// notice is the first append with entries that was sent to the incarnation with the copy, and
 	// reached says that it or a later message has arrived.
 	notice  trace.EventID
@@ -49,7 +49,7 @@ func (h *harm) mustDoubt() bool {
 
 // startsDamaged takes a start from a disk that was damaged in a place that no crash explains.
 func (c *Checker) startsDamaged(n *node) {
-	c.mustStay(n)
+	c.checkUnusableDisk(n)
 	if n.harm.damage == trace.DamageLog {
 		c.violate(damageTold, n, say.Textf("The log of %v is corrupt in the middle, but it "+
 			"started as if the rest were the whole log.", n.id), nil, n.harm.by)

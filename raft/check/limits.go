@@ -100,17 +100,17 @@ func (l Limits) status(p property) (Status, string) {
 	case l&MessagesOnly != 0:
 		return NotObservable, "Not checked: the lab sees only the program's messages."
 	}
-	if why := l.prevents(p); why != "" {
+	if why := l.whyUnchecked(p); why != "" {
 		return NotObservable, why
 	}
-	if why := l.restricts(p); why != "" {
+	if why := l.whyPartial(p); why != "" {
 		return Partial, why
 	}
 	return Holds, ""
 }
 
 // whyUnchecked returns the reason why a property is not being checked at all, or an empty string.
-func (l Limits) prevents(p property) string {
+func (l Limits) whyUnchecked(p property) string {
 	needs := propertySpecs[p].Needs
 	switch {
 	case l&Polled != 0 && p != electionSafety:
@@ -134,7 +134,7 @@ func (l Limits) prevents(p property) string {
 }
 
 // whyPartial returns the reason why a property is or was checked only in part, or an empty string.
-func (l Limits) restricts(p property) string {
+func (l Limits) whyPartial(p property) string {
 	switch {
 	case l&Polled != 0:
 		return "Only the leaders that were found by polling are compared."

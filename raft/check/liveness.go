@@ -3,6 +3,7 @@ package check
 import (
 	"slices"
 
+	"github.com/raftarium/raftarium/internal/wordlist"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -247,7 +248,7 @@ func (l *Liveness) noLeader(lead *liveNode) string {
 		return ""
 	}
 	text := say.Textf("There is no leader %d ms after the last fault. Running: %s.",
-		int64((l.now-l.healed)/raft.Millisecond), names(l.running()))
+		int64((l.now-l.healed)/raft.Millisecond), wordlist.Servers(l.running()))
 	for i := range l.nodes {
 		if r := l.nodes[i].refuse; l.nodes[i].up && r != "" {
 			text = say.Textf("%s %s.", text, r)
@@ -294,7 +295,7 @@ func (l *Liveness) notConverged(lead *liveNode, now raft.Time) (string, []raft.N
 		return "", nil
 	}
 	return say.Textf("Entry %d is committed, and %d ms after the last fault this is not known to "+
-		"%s.", l.commit, int64((now-l.healed)/raft.Millisecond), names(behind)), behind
+		"%s.", l.commit, int64((now-l.healed)/raft.Millisecond), wordlist.Servers(behind)), behind
 }
 
 func (l *Liveness) stillJoint(lead *liveNode, now raft.Time) (string, trace.EventID) {

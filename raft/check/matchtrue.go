@@ -22,7 +22,7 @@ func (c *Checker) progressed(n *node, note *raft.Note) {
 	last := n.log.last().Index
 	m := c.peek(note.Peer)
 	if m != nil {
-		m.harm.countedBy(n.id, n.term, note.Match)
+		m.harm.recordMatch(n.id, n.term, note.Match)
 	}
 	switch {
 	case note.Match > last || note.Next <= note.Match || note.Next > last+1:

@@ -43,8 +43,8 @@ type node struct {
 	ghosts []ghost
 
 	// Of its election time-out.
-	heard    word
-	left     word          // what it had heard before it went to its term
+	heard    leaderContact
+	left     leaderContact // what it had heard before it went to its term
 	leftFor  trace.EventID // the input for which it went there
 	deadline raft.Time     // when the time-out ends; 0 if that is not known
 	votedAt  raft.Time

@@ -18,7 +18,7 @@ func (c *Checker) started(n *node, boot uint32, s *trace.Started) {
 		snapshot: s.Snapshot.Index, starting: true,
 		doubtful: n.doubtful, harm: n.harm, drift: n.drift,
 		gone: n.gone}
-	c.exchanged(n, &fresh)
+	c.diskReplaced(n, &fresh)
 	if c.lostLastEvents(n, s) {
 		c.openGap()
 		fresh.deaf, c.facts.untold = max(n.deaf, s.Term), nobodyKnows
@@ -39,7 +39,7 @@ func (c *Checker) started(n *node, boot uint32, s *trace.Started) {
 	n.forgetVotes(s.Term, s.Vote)
 	fresh.votes = n.votes
 	*n = fresh
-	n.startsOlder()
+	n.markRolledBack()
 	n.durable = n.log.last().Index
 	c.startsDamaged(n)
 	c.logIsWhole(n, s)

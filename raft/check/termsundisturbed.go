@@ -7,7 +7,7 @@ import (
 )
 
 // leaderContact records when a server last accepted a message from its leader.
-type word struct {
+type leaderContact struct {
 	leader raft.NodeID // 0 for none
 	term   raft.Term
 	at     raft.Time
@@ -15,18 +15,18 @@ type word struct {
 
 // recordTermChange is called when a server moves to a new term. It saves the server's last contact
 // with its previous leader and the input that caused the change, for checkDisruption.
-func (c *Checker) leaves(n *node) {
-	n.left, n.leftFor = word{}, c.cause
+func (c *Checker) recordTermChange(n *node) {
+	n.left, n.leftFor = leaderContact{}, c.cause
 	if n.heard.term == n.term && (n.role == raft.Follower || n.role == raft.Learner) {
 		n.left = n.heard
 	}
-	n.heard = word{}
+	n.heard = leaderContact{}
 }
 
 // checkDisruption checks a server that has answered a vote request. If the server heard from its
 // leader within the minimum election timeout, it must not have adopted the candidate's term (thesis
 // 4.2.3). The rule does not apply to leadership transfers, or to clusters without pre-vote.
-func (c *Checker) disturbed(n *node, note *raft.Note) {
+func (c *Checker) checkDisruption(n *node, note *raft.Note) {
 	m, w := c.peek(note.Peer), n.left
 	if note.Pre || w.leader == 0 || w.leader == note.Peer || m == nil || !c.facts.preVotes ||
 		n.leftFor != c.cause {
@@ -49,6 +49,6 @@ func (c *Checker) disturbed(n *node, note *raft.Note) {
 // durations that span the change cannot be computed.
 func (c *Checker) clockSet(b *trace.ClockSet) {
 	if n := c.peek(b.Node); n != nil {
-		n.drift, n.heard, n.left, n.deadline = b.Clock.Drift, word{}, word{}, 0
+		n.drift, n.heard, n.left, n.deadline = b.Clock.Drift, leaderContact{}, leaderContact{}, 0
 	}
 }

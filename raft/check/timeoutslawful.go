@@ -8,12 +8,12 @@ import (
 // checkTimeoutReset checks that a server had a valid reason to reset its election timeout (Figure
 // 2, rules for followers): it heard from the leader of its term, granted a vote, or started an
 // election.
-func (c *Checker) timeoutBegins(n *node, note *raft.Note) {
+func (c *Checker) checkTimeoutReset(n *node, note *raft.Note) {
 	was := n.deadline
 	n.deadline = c.now + note.Left*1_000_000/(1_000_000+raft.Time(n.drift))
 	switch note.Why {
 	case raft.WhyHeardLeader:
-		n.heard = word{note.Peer, n.term, c.now}
+		n.heard = leaderContact{note.Peer, n.term, c.now}
 		switch l := c.facts.leaderOf(n.term); {
 		case l == nil && !c.facts.forgotten(n.term):
 			c.violate(timeoutsLawful, n, say.Textf("%v reset its election timeout for %v, "+
@@ -38,7 +38,7 @@ func (c *Checker) timeoutBegins(n *node, note *raft.Note) {
 	case raft.WhyForgot, raft.WhyInstalling, raft.WhyWaitsForDisk:
 		// The timeout has expired, but the server is not allowed to start an election.
 	default:
-		if c.mustWait(n, was) {
+		if c.timerMustRun(n, was) {
 			left := int64((was - c.now) / raft.Millisecond)
 			c.violate(timeoutsLawful, n, say.Textf("%v reset its election timeout %d ms "+
 				"before its end because %s.", n.id, left, note.Why.String()), nil)
@@ -55,7 +55,7 @@ func (c *Checker) alsoLeads(id raft.NodeID, term raft.Term) bool {
 
 // timerMustRun reports whether a server must let its election timer run on: it is a follower, its
 // deadline has not passed, and it has not just started or just stepped down.
-func (c *Checker) mustWait(n *node, deadline raft.Time) bool {
+func (c *Checker) timerMustRun(n *node, deadline raft.Time) bool {
 	return c.now+raft.Millisecond < deadline && n.role == raft.Follower && !n.starting &&
 		n.ledUntil != c.now
 }

@@ -74,9 +74,9 @@ type Host struct {
 	out      raft.Output
 	requests map[raft.Ref]request
 	writes   []write
-	saving   raft.Index // the snapshot under way; 0 for none
-	arriving arriving   // a snapshot on its way in
-	restore  func()     // makes the machine go on from the one that is being installed; or nil
+	saving   raft.Index       // the snapshot under way; 0 for none
+	arriving incomingSnapshot // a snapshot on its way in
+	restore  func()           // switches the machine to the snapshot being installed; or nil
 	wake     raft.Time
 	proposed bool // the queue has a proposal
 	broken   bool
@@ -348,7 +348,7 @@ func (h *Host) carryOut() (again bool) {
 		if w.Finish != nil {
 			h.restore = h.arriving.restore
 		}
-		h.arriving.took(w)
+		h.arriving.track(w)
 		h.env.Save(*w)
 	}
 	for i := range h.out.Send {

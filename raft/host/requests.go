@@ -19,7 +19,8 @@ type request struct {
 // traced. The caller must call Do afterwards.
 func (h *Host) Request(now raft.Time, from trace.EventID, op, key, value string,
 	command []byte) raft.Ref {
-	return h.ask(now, from, op, key, value, raft.Input{Kind: raft.InputPropose, Data: command}, nil)
+	return h.addRequest(now, from, op, key, value,
+		raft.Input{Kind: raft.InputPropose, Data: command}, nil)
 }
 
 // Read queues a linearizable read. The query runs on the state machine once the node has confirmed
@@ -29,19 +30,19 @@ func (h *Host) Read(now raft.Time, from trace.EventID, op, key string, query []b
 	if _, executes := h.node.(Executor); executes {
 		in.Data = query
 	}
-	return h.ask(now, from, op, key, "", in, query)
+	return h.addRequest(now, from, op, key, "", in, query)
 }
 
 // Transfer queues a leadership transfer to the given server, or to the most suitable one if to is
 // 0. The caller must call Do afterwards.
 func (h *Host) Transfer(now raft.Time, from trace.EventID, to raft.NodeID) raft.Ref {
-	return h.ask(now, from, "transfer", to.String(), "",
+	return h.addRequest(now, from, "transfer", to.String(), "",
 		raft.Input{Kind: raft.InputTransfer, Peer: to}, nil)
 }
 
 // Change queues a membership change. The caller must call Do afterwards.
 func (h *Host) Change(now raft.Time, from trace.EventID, c raft.Change) raft.Ref {
-	return h.ask(now, from, "change", "", ChangeText(&c),
+	return h.addRequest(now, from, "change", "", ChangeText(&c),
 		raft.Input{Kind: raft.InputChange, Change: &c}, nil)
 }
 
@@ -62,7 +63,7 @@ func ChangeText(c *raft.Change) string {
 }
 
 // addRequest records a client request in the trace and queues it for the core.
-func (h *Host) ask(now raft.Time, from trace.EventID, op, key, value string, in raft.Input,
+func (h *Host) addRequest(now raft.Time, from trace.EventID, op, key, value string, in raft.Input,
 	query []byte) raft.Ref {
 	h.now = now
 	id := h.record(from, trace.Requested{Request: from, Op: op, Key: key, Value: value})

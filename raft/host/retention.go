@@ -64,7 +64,7 @@ func (h *Host) retain() {
 	if st.Stopped {
 		return
 	}
-	upTo := max(h.tooOld(st.Snapshot.Index), h.tooMuch(st.Base))
+	upTo := max(h.trimPointByAge(st.Snapshot.Index), h.trimPointBySize(st.Base))
 	switch {
 	case upTo <= st.Snapshot.Index || h.saving != 0:
 	case h.now < r.trimAt:
@@ -80,7 +80,7 @@ func (h *Host) retain() {
 
 // trimPointByAge returns the index of the last applied entry that is older than RetainAge, or 0.
 // The entries up to trimmed have already been removed.
-func (h *Host) tooOld(trimmed raft.Index) (upTo raft.Index) {
+func (h *Host) trimPointByAge(trimmed raft.Index) (upTo raft.Index) {
 	if h.opt.RetainAge == 0 {
 		return 0
 	}
@@ -128,7 +128,7 @@ func (h *Host) recordAge() {
 // trimPointBySize returns the index up to which the log must be trimmed so that RetainBytes remain.
 // It returns 0 unless the log exceeds RetainBytes by more than one eighth. Unapplied entries are
 // not counted, because they may still be overwritten.
-func (h *Host) tooMuch(base raft.Mark) raft.Index {
+func (h *Host) trimPointBySize(base raft.Mark) raft.Index {
 	limit := h.opt.RetainBytes
 	end, ok := h.node.MarkAt(h.applied)
 	if limit == 0 || !ok || end.Pos-base.Pos <= limit+limit/8 {

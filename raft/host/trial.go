@@ -36,7 +36,7 @@ func (h *Host) try(c *raft.InstallSnapshot) (err error) {
 	}
 	defer from.close() //nolint:errcheck // it was only read
 	restore, err := h.prepare(from)
-	switch unread := from.end(); {
+	switch unread := from.drain(); {
 	case unread != nil:
 		return say.Errorf("reading the snapshot at %d, which has come in: %w", c.Snapshot.Index,
 			unread)

@@ -82,7 +82,7 @@ func (w *Write) append(b []byte) []byte {
 
 // DecodeBatch decodes an encoded batch. It ignores the prefix that Guard adds.
 func DecodeBatch(from []byte) (b Batch, err error) {
-	e, err := open(from)
+	e, err := openEnvelope(from)
 	if err != nil {
 		return b, err
 	}
@@ -99,7 +99,7 @@ func DecodeBatch(from []byte) (b Batch, err error) {
 	from = from[1+n:]
 	b.Writes = make([]Write, count)
 	for i := range b.Writes {
-		if from, err = b.Writes[i].take(from); err != nil {
+		if from, err = b.Writes[i].decode(from); err != nil {
 			return b, say.Errorf("reading write %d: %w", i+1, err)
 		}
 	}
@@ -108,7 +108,7 @@ func DecodeBatch(from []byte) (b Batch, err error) {
 }
 
 // decode decodes one write from the start of b, and returns the remaining bytes.
-func (w *Write) take(b []byte) (rest []byte, err error) {
+func (w *Write) decode(b []byte) (rest []byte, err error) {
 	if len(b) == 0 {
 		return nil, errShort
 	}

@@ -10,18 +10,18 @@ type builder struct {
 // add appends an entry. Its key must be greater than all keys added before.
 func (b *builder) add(key, value []byte) {
 	if size := sizeOf(key) + sizeOf(value); len(b.entries) > 0 && len(b.entries)+size > leafSize {
-		b.end()
+		b.flush()
 	}
 	b.entries = appendText(appendText(b.entries, key), value)
 	b.s.count++
 }
 
 // flush adds the buffered entries to the map as a new leaf.
-func (b *builder) end() {
+func (b *builder) flush() {
 	if len(b.entries) == 0 {
 		return
 	}
-	l := leaf{owner: b.s.owner, entries: fit(b.entries, false)}
+	l := leaf{owner: b.s.owner, entries: cloneEntries(b.entries, false)}
 	l.index()
 	k := len(b.s.branches)
 	if k == 0 || len(b.s.branches[k-1].leaves) == branchSize {
@@ -35,6 +35,6 @@ func (b *builder) end() {
 
 // done flushes the last leaf and returns the finished map.
 func (b *builder) done() *sorted {
-	b.end()
+	b.flush()
 	return b.s
 }

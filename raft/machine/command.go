@@ -115,7 +115,7 @@ type command struct {
 }
 
 func readCommand(b []byte) (c command, err error) {
-	e, err := open(b)
+	e, err := openEnvelope(b)
 	if err != nil {
 		return c, err
 	}

@@ -26,13 +26,11 @@ type envelope struct {
 }
 
 // openEnvelope splits the guard and TTL prefixes off an encoded write.
-func open(b []byte) (e envelope, err error) {
+func openEnvelope(b []byte) (e envelope, err error) {
 	if len(b) > 0 && Op(b[0]) == OpGuard {
-		since, n := binary.Uvarint(b[1:])
-		if n <= 0 {
+		if b, e.since, e.guarded = Unguard(b); !e.guarded {
 			return e, say.Errorf("reading the guard: %w", errShort)
 		}
-		e.guarded, e.since, b = true, raft.Index(since), b[1+n:]
 	}
 	if len(b) > 0 && Op(b[0]) == OpTTL {
 		ttl, n := binary.Uvarint(b[1:])
@@ -80,7 +78,7 @@ func Unguard(b []byte) (write []byte, since raft.Index, guarded bool) {
 // OpOf returns the operation of an encoded request, without its guard and TTL. It returns 0 if the
 // request is empty or its prefixes are malformed.
 func OpOf(b []byte) Op {
-	e, err := open(b)
+	e, err := openEnvelope(b)
 	if err != nil || len(e.write) == 0 {
 		return 0
 	}

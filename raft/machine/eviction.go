@@ -122,7 +122,7 @@ func (kv *KV) Admit(write []byte, pending int) (proposal []byte, expired bool) {
 	switch {
 	case seq == 0:
 		return plain, false
-	case !known && (guarded && kv.mayHaveEvicted(since) || kv.buried(id, seq)):
+	case !known && (guarded && kv.mayHaveEvicted(since) || kv.tombstoned(id, seq)):
 		return nil, true
 	case guarded && pending < kept && decodeSession(b).seq < seq:
 		// no earlier attempt was applied, and a pending one is too recent to be evicted
@@ -133,7 +133,7 @@ func (kv *KV) Admit(write []byte, pending int) (proposal []byte, expired bool) {
 
 // tombstoned reports whether the tombstone of an evicted session shows that request seq was already
 // applied.
-func (kv *KV) buried(id [16]byte, seq uint64) bool {
+func (kv *KV) tombstoned(id [16]byte, seq uint64) bool {
 	for _, t := range kv.eviction.tombstones {
 		if t == nil {
 			break

@@ -75,7 +75,7 @@ func (kv *KV) Apply(e raft.Entry) []byte {
 }
 
 func (kv *KV) apply(data []byte) ([]byte, error) {
-	e, err := open(data)
+	e, err := openEnvelope(data)
 	switch {
 	case err != nil:
 		return nil, err
@@ -86,13 +86,13 @@ func (kv *KV) apply(data []byte) ([]byte, error) {
 		if err != nil {
 			return nil, err
 		}
-		return kv.once(&e, b.Session, b.Seq, func() Result { return kv.writeAll(&b) }), nil
+		return kv.applyOnce(&e, b.Session, b.Seq, func() Result { return kv.writeAll(&b) }), nil
 	}
 	c, err := readCommand(data)
 	if err != nil {
 		return nil, err
 	}
-	return kv.once(&e, c.session, c.seq, func() Result { return kv.do(&c) }), nil
+	return kv.applyOnce(&e, c.session, c.seq, func() Result { return kv.do(&c) }), nil
 }
 
 // Frees implements Freer: a delete does, an expiry, and a batch that only deletes.

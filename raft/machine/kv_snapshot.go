@@ -23,7 +23,7 @@ const (
 // Snapshot implements StateMachine. Keys and sessions are written in sorted order, so that equal
 // states produce identical bytes.
 func (kv *KV) Snapshot() []byte {
-	var p pieces
+	var p snapshotWriter
 	kv.write(&p, false)
 	return p.buf
 }
@@ -35,7 +35,7 @@ func (kv *KV) View() func() []byte { return kv.copy().Snapshot }
 func (kv *KV) Stream() func(to io.Writer) error {
 	now := kv.copy()
 	return func(to io.Writer) error {
-		p := pieces{to: to}
+		p := snapshotWriter{to: to}
 		now.write(&p, true)
 		p.flush()
 		return p.err
@@ -44,7 +44,7 @@ func (kv *KV) Stream() func(to io.Writer) error {
 
 // write encodes a snapshot to p. If consume is true, it releases the machine's memory as it goes,
 // and kv must not be used afterwards.
-func (kv *KV) write(p *pieces, last bool) {
+func (kv *KV) write(p *snapshotWriter, consume bool) {
 	format := formatPlain
 	if kv.expiries.len() > 0 {
 		format = formatExpiries
@@ -52,20 +52,20 @@ func (kv *KV) write(p *pieces, last bool) {
 	p.buf = append(p.buf, format...)
 	p.number(uint64(kv.applied))
 	p.number(uint64(kv.values.len()))
-	kv.values.each(last, func(entries []byte) bool {
+	kv.values.each(consume, func(entries []byte) bool {
 		p.buf = append(p.buf, entries...)
-		return p.next()
+		return p.flushIfFull()
 	})
 	p.number(uint64(kv.sessions.len()))
 	kv.sessions.ascend(nil, func(id, session []byte) bool {
 		p.buf = append(append(p.buf, id...), session...)
-		return p.next()
+		return p.flushIfFull()
 	})
 	if format == formatExpiries {
 		p.number(uint64(kv.expiries.len()))
-		kv.expiries.each(last, func(entries []byte) bool {
+		kv.expiries.each(consume, func(entries []byte) bool {
 			p.buf = append(p.buf, entries...)
-			return p.next()
+			return p.flushIfFull()
 		})
 	}
 }

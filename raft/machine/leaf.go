@@ -129,10 +129,10 @@ func (l *leaf) middle() (at int) {
 // splice replaces entries[at:end] with size bytes, and returns those bytes for the caller to fill.
 // It reallocates entries if another map owns them (copy-on-write), or if their capacity is too
 // small or more than twice the new size.
-func (l *leaf) room(o *owner, at, end, size int) []byte {
+func (l *leaf) splice(o *owner, at, end, size int) []byte {
 	rest, all := l.entries[end:], len(l.entries)-(end-at)+size
 	if l.owner != o || all > cap(l.entries) || all < cap(l.entries)/2 {
-		b := withRoom(all, size > end-at)
+		b := allocEntries(all, size > end-at)
 		copy(b, l.entries[:at])
 		l.entries, l.owner = b, o
 	} else {
@@ -144,17 +144,17 @@ func (l *leaf) room(o *owner, at, end, size int) []byte {
 
 // allocEntries allocates size bytes for the entries of a leaf. If grows is true, it adds some spare
 // capacity.
-func withRoom(size int, grows bool) []byte {
-	room := size
+func allocEntries(size int, grows bool) []byte {
+	capacity := size
 	if grows {
-		room += min(size, leafSize) / 8
+		capacity += min(size, leafSize) / 8
 	}
-	return append([]byte(nil), make([]byte, room)...)[:size]
+	return append([]byte(nil), make([]byte, capacity)...)[:size]
 }
 
 // cloneEntries returns a copy of entries. If grow is true, the copy has some spare capacity.
-func fit(entries []byte, grow bool) []byte {
-	b := withRoom(len(entries), grow)
+func cloneEntries(entries []byte, grow bool) []byte {
+	b := allocEntries(len(entries), grow)
 	copy(b, entries)
 	return b
 }

@@ -32,7 +32,7 @@ func decodeSession(b []byte) (s session) {
 
 // applyOnce calls do and returns its encoded result, unless the request is a retry. For a retry of
 // the session's last request it returns the cached result.
-func (kv *KV) once(e *envelope, id [16]byte, seq uint64, do func() Result) []byte {
+func (kv *KV) applyOnce(e *envelope, id [16]byte, seq uint64, do func() Result) []byte {
 	if seq == 0 {
 		return do().Encode()
 	}

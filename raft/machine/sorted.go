@@ -90,14 +90,14 @@ func (s *sorted) ascend(from []byte, visit func(key, value []byte) bool) {
 // each calls visit with the encoded entries of each leaf, until visit returns false. If consume is
 // true, it drops each branch after visiting it, so that leaves which no other copy shares can be
 // freed early. The map must not be used after that.
-func (s *sorted) each(last bool, visit func(entries []byte) bool) {
+func (s *sorted) each(consume bool, visit func(entries []byte) bool) {
 	for i, b := range s.branches {
 		for k := range b.leaves {
 			if !visit(b.leaves[k].entries) {
 				return
 			}
 		}
-		if last {
+		if consume {
 			s.branches[i] = nil
 		}
 	}
@@ -105,7 +105,7 @@ func (s *sorted) each(last bool, visit func(entries []byte) bool) {
 
 // mutableBranch returns branch b for modification. It copies the branch first if it is shared with
 // another map.
-func (s *sorted) write(b int) *branch {
+func (s *sorted) mutableBranch(b int) *branch {
 	if old := s.branches[b]; old.owner != s.owner {
 		s.branches[b] = &branch{s.owner, slices.Clone(old.leaves)}
 	}
@@ -121,12 +121,12 @@ func (s *sorted) set(key, value []byte) (found bool) {
 		return false
 	}
 	b, n := s.leafOf(key)
-	leaves := s.write(b).leaves
+	leaves := s.mutableBranch(b).leaves
 	l := &leaves[n]
 	at, end := l.find(key)
 	found = at < end
 	size := sizeOf(key) + sizeOf(value)
-	appendText(appendText(l.room(s.owner, at, end, size)[:0], key), value)
+	appendText(appendText(l.splice(s.owner, at, end, size)[:0], key), value)
 	if !found {
 		s.count++
 	}
@@ -155,8 +155,8 @@ func (s *sorted) split(b, n, last int) {
 		if at == len(l.entries) {
 			break
 		}
-		br.leaves[n].entries = fit(l.entries[:at], last == 0)
-		l = leaf{owner: s.owner, entries: fit(l.entries[at:], true)}
+		br.leaves[n].entries = cloneEntries(l.entries[:at], last == 0)
+		l = leaf{owner: s.owner, entries: cloneEntries(l.entries[at:], true)}
 		br.leaves = slices.Insert(br.leaves, n+1, l)
 		br.leaves[n].index()
 		last = 0
@@ -180,8 +180,8 @@ func (s *sorted) delete(key []byte) (found bool) {
 		return false
 	}
 	s.count--
-	br := s.write(b)
-	br.leaves[n].room(s.owner, at, end, 0)
+	br := s.mutableBranch(b)
+	br.leaves[n].splice(s.owner, at, end, 0)
 	br.leaves[n].index()
 	switch {
 	case len(br.leaves) > 1:
@@ -202,7 +202,7 @@ func (b *branch) merge(n int) {
 	if size == 0 {
 		l.entries, l.owner = next, b.leaves[n+1].owner
 	} else if len(next) > 0 {
-		copy(l.room(b.owner, size, size, len(next)), next)
+		copy(l.splice(b.owner, size, size, len(next)), next)
 	}
 	l.index()
 	b.leaves = slices.Delete(b.leaves, n+1, n+2)

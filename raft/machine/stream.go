@@ -32,17 +32,17 @@ type Preparer interface {
 const pieceSize = 64 << 10
 
 // snapshotWriter buffers the bytes of a snapshot, and writes them out in blocks of about pieceSize.
-type pieces struct {
+type snapshotWriter struct {
 	to  io.Writer // nil to keep all bytes in buf
 	buf []byte
 	err error
 }
 
-func (p *pieces) number(v uint64) { p.buf = binary.AppendUvarint(p.buf, v) }
+func (p *snapshotWriter) number(v uint64) { p.buf = binary.AppendUvarint(p.buf, v) }
 
 // flushIfFull writes the buffer out if it has reached pieceSize. It returns false if any write has
 // failed.
-func (p *pieces) next() bool {
+func (p *snapshotWriter) flushIfFull() bool {
 	switch n := len(p.buf); {
 	case n < pieceSize:
 	case p.to != nil:
@@ -54,7 +54,7 @@ func (p *pieces) next() bool {
 	return p.err == nil
 }
 
-func (p *pieces) flush() {
+func (p *snapshotWriter) flush() {
 	if p.err == nil {
 		_, p.err = p.to.Write(p.buf)
 		p.buf = p.buf[:0]

@@ -29,7 +29,7 @@ import (
 
 // keptEntries is the number of committed entries that are left in the logs, if they are known,
 // instead of being compacted into the initial snapshot.
-const shown = 40
+const keptEntries = 40
 
 // Run is a simulation that started from the state of another cluster.
 type Run struct {
@@ -129,7 +129,7 @@ func (m *moment) read(bodies []raft.Entry) error {
 	for i := range m.state.Nodes {
 		n := &m.state.Nodes[i]
 		m.members = append(m.members, n.ID)
-		m.base.Index = max(m.base.Index, n.Log.Base.Index, termless(&n.Log))
+		m.base.Index = max(m.base.Index, n.Log.Base.Index, lastUnknownTerm(&n.Log))
 		if n.Known && (newest == nil || cmp.Or(cmp.Compare(n.ConfigIndex, newest.ConfigIndex),
 			cmp.Compare(n.Commit, newest.Commit)) > 0) {
 			newest = n
@@ -139,16 +139,16 @@ func (m *moment) read(bodies []raft.Entry) error {
 		return say.Errorf("nothing is known of any server at this moment")
 	}
 	slices.Sort(m.members)
-	least := newest.Commit
+	minCommit := newest.Commit
 	for i := range m.state.Nodes {
 		if n := &m.state.Nodes[i]; n.Known && n.Log.Last().Index >= m.base.Index {
-			least = min(least, n.Commit)
+			minCommit = min(minCommit, n.Commit)
 		}
 	}
-	if least > shown {
-		m.base.Index = max(m.base.Index, least-shown)
+	if minCommit > keptEntries {
+		m.base.Index = max(m.base.Index, minCommit-keptEntries)
 	}
-	if m.base.Index = max(m.base.Index, min(least, 1)); m.base.Index > 0 {
+	if m.base.Index = max(m.base.Index, min(minCommit, 1)); m.base.Index > 0 {
 		term, _ := newest.Log.TermAt(m.base.Index)
 		m.base.Term = max(term, 1)
 		m.base.Digest = 1 // arbitrary, because the real digest of this prefix is not known
@@ -160,7 +160,7 @@ func (m *moment) read(bodies []raft.Entry) error {
 
 // lastUnknownTerm returns the last log index whose term is not known, or 0 if all terms are known.
 // Terms are missing for clusters that are only polled.
-func termless(l *trace.Log) (last raft.Index) {
+func lastUnknownTerm(l *trace.Log) (last raft.Index) {
 	for _, r := range l.Runs {
 		if r.Term == 0 {
 			last = r.To

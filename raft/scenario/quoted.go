@@ -11,13 +11,15 @@ import (
 // a space is escaped as \x20.
 
 // needsQuotes reports whether text contains a space, an unprintable character or invalid UTF-8.
-func odd(text string) bool {
+func needsQuotes(text string) bool {
 	return strings.ContainsFunc(text, func(r rune) bool {
 		return r == ' ' || r == utf8.RuneError || !strconv.IsPrint(r)
 	})
 }
 
-func oddKey(key string) bool { return key == "" || strings.Contains(key, "=") || odd(key) }
+func keyNeedsQuotes(key string) bool {
+	return key == "" || strings.Contains(key, "=") || needsQuotes(key)
+}
 
 func literal(text string) string {
 	return strings.ReplaceAll(strconv.Quote(text), " ", `\x20`)
@@ -25,7 +27,7 @@ func literal(text string) string {
 
 // cutQuoted parses the double-quoted string literal at the start of word, and returns its value and
 // the remainder of word. ok is false if word does not start with such a literal.
-func unquoted(word string) (text, rest string, ok bool) {
+func cutQuoted(word string) (text, rest string, ok bool) {
 	prefix, err := strconv.QuotedPrefix(word)
 	if err != nil || word[0] != '"' {
 		return "", word, false
@@ -35,17 +37,18 @@ func unquoted(word string) (text, rest string, ok bool) {
 }
 
 // formatWrite formats a write as key=value, and quotes both parts if either needs it.
-func writeText(key, value string) string {
-	if oddKey(key) || odd(value) {
+func formatWrite(key, value string) string {
+	if keyNeedsQuotes(key) || needsQuotes(value) {
 		return literal(key) + "=" + literal(value)
 	}
 	return key + "=" + value
 }
 
 // parseWrite is the inverse of formatWrite. ok is false if word is not of the form key=value.
-func readText(word string) (key, value string, ok bool) {
-	if key, rest, ok := unquoted(word); ok && strings.HasPrefix(rest, "=") {
-		if value, rest, ok := unquoted(rest[1:]); ok && rest == "" && (oddKey(key) || odd(value)) {
+func parseWrite(word string) (key, value string, ok bool) {
+	if key, rest, ok := cutQuoted(word); ok && strings.HasPrefix(rest, "=") {
+		if value, rest, ok := cutQuoted(rest[1:]); ok && rest == "" &&
+			(keyNeedsQuotes(key) || needsQuotes(value)) {
 			return key, value, true
 		}
 	}
@@ -54,16 +57,16 @@ func readText(word string) (key, value string, ok bool) {
 }
 
 // formatKey formats the key of a read, and quotes it if necessary.
-func writeKey(key string) string {
-	if odd(key) {
+func formatKey(key string) string {
+	if needsQuotes(key) {
 		return literal(key)
 	}
 	return key
 }
 
 // parseKey is the inverse of formatKey.
-func readKey(word string) string {
-	if key, rest, ok := unquoted(word); ok && rest == "" && odd(key) {
+func parseKey(word string) string {
+	if key, rest, ok := cutQuoted(word); ok && rest == "" && needsQuotes(key) {
 		return key
 	}
 	return word

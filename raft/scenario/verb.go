@@ -164,7 +164,7 @@ func writeGroups(cmd *trace.Command, _ *sim.Config) string {
 
 func readProposal(l *line, _ *sim.Config) ([]trace.Command, error) {
 	w := l.next()
-	key, value, ok := readText(w)
+	key, value, ok := parseWrite(w)
 	if !ok {
 		return nil, l.errorf("%s is no key=value", l.shown(w))
 	}
@@ -177,7 +177,7 @@ func readProposal(l *line, _ *sim.Config) ([]trace.Command, error) {
 }
 
 func writeProposal(cmd *trace.Command, _ *sim.Config) string {
-	text := writeText(cmd.Key, cmd.Value)
+	text := formatWrite(cmd.Key, cmd.Value)
 	if cmd.Node != 0 {
 		text += " at " + cmd.Node.String()
 	}
@@ -185,7 +185,7 @@ func writeProposal(cmd *trace.Command, _ *sim.Config) string {
 }
 
 func readRead(l *line, _ *sim.Config) ([]trace.Command, error) {
-	cmd := trace.Command{Kind: trace.CommandRead, Key: readKey(l.next())}
+	cmd := trace.Command{Kind: trace.CommandRead, Key: parseKey(l.next())}
 	if cmd.Key == "" {
 		return nil, l.errorf("a key is missing")
 	}
@@ -198,9 +198,9 @@ func readRead(l *line, _ *sim.Config) ([]trace.Command, error) {
 
 func writeRead(cmd *trace.Command, _ *sim.Config) string {
 	if cmd.Node == 0 {
-		return writeKey(cmd.Key)
+		return formatKey(cmd.Key)
 	}
-	return writeKey(cmd.Key) + " at " + cmd.Node.String()
+	return formatKey(cmd.Key) + " at " + cmd.Node.String()
 }
 
 func readTransfer(l *line, _ *sim.Config) ([]trace.Command, error) {

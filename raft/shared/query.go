@@ -10,30 +10,30 @@ import (
 
 // maxLinkBytes is the maximum length of a link that is parsed. The page never creates links above 8
 // kB.
-const longest = 64 << 10
+const maxLinkBytes = 64 << 10
 
 // pair is one unescaped query parameter.
 type pair struct{ key, value string }
 
 // query holds the query parameters of a link.
 type query struct {
-	pairs    []pair
-	ownWords bool // the link starts with "sim:", so all its parameters are passed to the simulator
+	pairs        []pair
+	isSimAddress bool // the link starts with "sim:", so the simulator gets all its parameters
 }
 
 // trailingPunctuation lists the characters that may follow a link in prose. No link that the page
 // creates ends with one of them.
-const signs = ".,;:!?)>]}\"'*”’»…"
+const trailingPunctuation = ".,;:!?)>]}\"'*”’»…"
 
 // redirectKeys are the query parameters in which redirect services store their target URL.
-var carriers = [...]string{"url", "q", "u"}
+var redirectKeys = [...]string{"url", "q", "u"}
 
 // entities unescapes the HTML entities that may appear in a copied link.
 var entities = strings.NewReplacer("&amp;", "&", "&gt;", ">", "&quot;", `"`, "&#39;", "'")
 
 // queryOf finds the link in text and parses its query parameters.
 func queryOf(text string) (q query, err error) {
-	if len(text) > longest {
+	if len(text) > maxLinkBytes {
 		return q, say.Errorf("the link has %d characters, and the page makes none above 8192",
 			len(text))
 	}
@@ -49,24 +49,24 @@ func queryOf(text string) (q query, err error) {
 	text, _, _ = strings.Cut(strings.TrimSpace(text), " ")
 	text = entities.Replace(text)
 	text, _, _ = strings.Cut(text, "#")
-	text = strings.TrimRight(text, signs)
+	text = strings.TrimRight(text, trailingPunctuation)
 	if rest, ok := strings.CutPrefix(text, "sim:"); ok {
-		q.ownWords, text = true, "?"+strings.TrimPrefix(rest, "?")
+		q.isSimAddress, text = true, "?"+strings.TrimPrefix(rest, "?")
 	}
-	before, behind, asks := strings.Cut(text, "?")
-	if !asks && !strings.Contains(before, "://") {
+	before, rawQuery, hasQuery := strings.Cut(text, "?")
+	if !hasQuery && !strings.Contains(before, "://") {
 		return q, say.Errorf("%q is no link: it does not begin with sim: or http://", clip(text))
 	}
-	if _, name, ok := strings.Cut(before, "/show/"); ok && !asks {
+	if _, name, ok := strings.Cut(before, "/show/"); ok && !hasQuery {
 		q.pairs = append(q.pairs, pair{"scenario", strings.TrimSuffix(name, ".html")})
 	}
-	for part := range strings.SplitSeq(behind, "&") {
-		if key, value, ok := strings.Cut(part, "="); ok || part != "" && q.ownWords {
+	for part := range strings.SplitSeq(rawQuery, "&") {
+		if key, value, ok := strings.Cut(part, "="); ok || part != "" && q.isSimAddress {
 			q.pairs = append(q.pairs, pair{unescape(key), unescape(value)})
 		}
 	}
-	for _, key := range carriers {
-		if inner := q.value(key); !q.ownWords && strings.Contains(inner, "://") {
+	for _, key := range redirectKeys {
+		if inner := q.value(key); !q.isSimAddress && strings.Contains(inner, "://") {
 			return queryOf(inner)
 		}
 	}

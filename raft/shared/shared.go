@@ -4,6 +4,7 @@
 package shared
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 
@@ -20,16 +21,16 @@ type Link struct {
 
 // defaults are the values that the page uses for parameters that a link omits. They must match
 // DEFAULTS in static/addresses/uri.js.
-var usual = [...]pair{{"nodes", "5"}, {"seed", "7"}, {"store", "file"}, {"machine", "kv"},
+var defaults = [...]pair{{"nodes", "5"}, {"seed", "7"}, {"store", "file"}, {"machine", "kv"},
 	{"scenario", "first"}}
 
 // optionalKeys are the other parameters that the page passes to a simulation. Any remaining
 // parameter either controls the page itself or was added by another site.
-var more = [...]string{"bug", "clients", "delay", "jitter", "loss", "duplicate", "reorder", "reach",
-	"at", "run", "preVote", "checkQuorum", "leaseReads", "varied"}
+var optionalKeys = [...]string{"bug", "clients", "delay", "jitter", "loss", "duplicate",
+	"reorder", "reach", "at", "run", "preVote", "checkQuorum", "leaseReads", "varied"}
 
 // presets are the scenarios that are built into the simulator. They have no captions.
-var plain = [...]string{"first", "away", "quiet", "swarm"}
+var presets = [...]string{"first", "away", "quiet", "swarm"}
 
 // Read parses a link to the page, or a simulation address that starts with "sim:". It returns an
 // error if the link is malformed or cannot be run outside a browser.
@@ -51,35 +52,27 @@ func Read(text string) (Link, error) {
 			"the page has: open it there", clip(engine))
 	}
 	for _, key := range [...]string{"scenario", "museum"} {
-		if name := q.value(key); name != "" && q.value("run") == "" && !isPlain(name) {
-			return q.tour(name)
+		name := q.value(key)
+		if name != "" && q.value("run") == "" && !slices.Contains(presets[:], name) {
+			return q.scenarioLink(name)
 		}
 	}
-	if q.ownWords {
+	if q.isSimAddress {
 		return Link{Address: "sim:" + q.text(q.pairs)}, nil
 	}
 	var kept []pair
 	bare := true
-	for _, u := range usual {
+	for _, u := range defaults {
 		if v := q.value(u.key); v != "" {
 			u.value, bare = v, false
 		}
 		kept = append(kept, u)
 	}
-	others := q.only(more[:])
+	others := q.only(optionalKeys[:])
 	if bare && len(others) == 0 { // the same special case as in fromPage in static/addresses/uri.js
 		others = []pair{{"preVote", "off"}}
 	}
 	return Link{Address: "sim:" + q.text(append(kept, others...))}, nil
-}
-
-func isPlain(name string) bool {
-	for _, p := range plain {
-		if p == name {
-			return true
-		}
-	}
-	return false
 }
 
 // moment returns the time in the "at" parameter, or 0 if there is none.

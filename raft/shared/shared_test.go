@@ -115,7 +115,7 @@ func TestWhatCannotBeRunIsRefusedByName(t *testing.T) {
 		"http://x/?engine=etcd&nodes=5":      "the engine of etcd, which only the page has",
 		"http://x/?scenario=figure9":         `there is no scenario "figure9"`,
 		"http://x/?scenario=figure8&at=soon": "at=soon, which is no number",
-		strings.Repeat("x", longest+1):       "the link has 65537 characters",
+		strings.Repeat("x", maxLinkBytes+1):  "the link has 65537 characters",
 	} {
 		if l, err := Read(text); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%.60q: %+v, %v; want %q", text, l, err, want)
@@ -145,18 +145,18 @@ func TestLinksAreReadAsThePageReadsThem(t *testing.T) {
 		}
 		return words
 	}
-	var defaults []string
-	for _, p := range usual {
-		defaults = append(defaults, p.key+" "+p.value)
+	var want []string
+	for _, p := range defaults {
+		want = append(want, p.key+" "+p.value)
 	}
-	if got := list("DEFAULTS"); !slices.Equal(got, defaults) {
-		t.Errorf("what is usual: the page has %v, and here it is %v", got, defaults)
+	if got := list("DEFAULTS"); !slices.Equal(got, want) {
+		t.Errorf("what is usual: the page has %v, and here it is %v", got, want)
 	}
-	if got := append(list("MORE"), list("SWITCHES")...); !slices.Equal(got, more[:]) {
-		t.Errorf("keys: the page has %v, and here they are %v", got, more)
+	if got := append(list("MORE"), list("SWITCHES")...); !slices.Equal(got, optionalKeys[:]) {
+		t.Errorf("keys: the page has %v, and here they are %v", got, optionalKeys)
 	}
 	for _, name := range sim.Scenarios() {
-		if !isPlain(name) {
+		if !slices.Contains(presets[:], name) {
 			t.Errorf("%s is a scenario of the simulation, and taken for one of the library", name)
 		}
 	}

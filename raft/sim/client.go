@@ -103,7 +103,7 @@ func (c *Cluster) ask(cl *client) {
 // arrive hands a request to a node. Nobody answers at a node that is down.
 func (c *Cluster) arrive(s *server, it *item) {
 	cl := &c.clients[it.client]
-	if s.host == nil || s.leaving != staying || cl.attempt != it.attempt {
+	if s.host == nil || s.leaving != notStopping || cl.attempt != it.attempt {
 		return
 	}
 	now, cmd := s.clock.reads(c.now), cl.command
@@ -181,7 +181,7 @@ func (c *Cluster) impatient(cl *client, it *item) {
 	}
 	c.tell(trace.Clients, cl.request, trace.Returned{Request: cl.request, Client: uint32(cl.number),
 		Outcome: raft.OutcomeUnknown, Retry: !c.oneTry(cl)})
-	cl.waiting, cl.guard.doubt = false, true
+	cl.waiting, cl.guard.maybeApplied = false, true
 	if cl.once(raft.OutcomeUnknown) || c.oneTry(cl) {
 		cl.idle = true
 		return

@@ -279,7 +279,7 @@ func (c *Cluster) happenAt(s *server, it *item) {
 		}
 	case dueRoom:
 		if s.host != nil && s.boot == it.boot {
-			c.tellRoom(s)
+			c.reportSpace(s)
 		}
 	case dueUnsent:
 		if s.host != nil && s.boot == it.boot {

@@ -90,7 +90,7 @@ func (c *Cluster) refusalAt(s *server, cmd *trace.Command) string {
 		return say.Textf("%v is already paused", s.id)
 	case cmd.Kind == trace.CommandResume && !s.paused:
 		return say.Textf("%v is not paused", s.id)
-	case cmd.Kind == trace.CommandStop && s.leaving != staying:
+	case cmd.Kind == trace.CommandStop && s.leaving != notStopping:
 		return say.Textf("%v is already being stopped", s.id)
 	case (cmd.Kind == trace.CommandCampaign || cmd.Kind == trace.CommandStop) && s.paused:
 		return say.Textf("%v is paused; it does nothing until it is resumed", s.id)

@@ -23,7 +23,7 @@ func (c *Cluster) setDisk(s *server, set trace.Disk) {
 	freed := d.set.Stuck && !set.Stuck
 	d.set, s.audit = set, audit{}
 	c.tell(trace.Network, trace.EventID{}, trace.DiskSet{Node: s.id, Disk: set})
-	c.heedRoom(s)
+	c.scheduleSpaceReport(s)
 	if !freed {
 		return
 	}
@@ -119,7 +119,7 @@ func termAt(im *raft.Image, i raft.Index) raft.Term {
 func (s *server) weak() bool {
 	d := &s.disk
 	if s.gone != "" || d.half != nil || d.set.Damage != trace.DamageNone || d.set.Full ||
-		d.set.Failing || d.inDebt() {
+		d.set.Failing || d.lacksOldEntries() {
 		return true
 	}
 	return s.doubtful()

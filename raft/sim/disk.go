@@ -19,7 +19,7 @@ type disk struct {
 	before  raft.Image       // without the last batch
 	batch   raft.Time        // when that became durable; 0 if there is none that can be lost
 	half    *raft.Write      // a batch that is half there
-	older   savedDisk        // a copy of the disk; see exchange.go
+	older   savedDisk        // a copy of the disk; see replacedisk.go
 	recent  savedDisk        // a newer one
 	owes    raft.Index       // where the log ended on the disk before this one
 	stored  []storedSnapshot // the newest last; three are kept
@@ -165,7 +165,7 @@ func (c *Cluster) diskDone(s *server, it *item) {
 	case (d.set.Full || d.set.Failing) && c.cfg.Flaw == RetriesSync && it.kind == dueSaved:
 		d.skip(it.write)
 		s.host.Saved(s.clock.reads(c.now), it.write)
-	case (d.set.Full || d.set.Failing) && !d.fits(it, c.cfg.Reserve):
+	case (d.set.Full || d.set.Failing) && !d.useReserve(it, c.cfg.Reserve):
 		c.diskFailed(s, it)
 		return
 	case it.kind == dueSaved && !c.saveReal(s, it.write),

@@ -103,8 +103,8 @@ func (c *Cluster) Accident(n *Nemesis) bool {
 		(*Cluster).halves, (*Cluster).heals, (*Cluster).noise, (*Cluster).stands,
 		(*Cluster).shape, (*Cluster).linkFault, (*Cluster).outage, (*Cluster).diskFault,
 		(*Cluster).damage, (*Cluster).wiped, (*Cluster).clockFault, (*Cluster).handsOver,
-		(*Cluster).reconfigures, (*Cluster).bounces, (*Cluster).leaves,
-		(*Cluster).exchanges}
+		(*Cluster).reconfigures, (*Cluster).injectRestarts, (*Cluster).injectStop,
+		(*Cluster).injectDiskReplacement}
 	accidents[kind](c, id)
 	return true
 }
@@ -242,7 +242,7 @@ func (c *Cluster) clockFault(id raft.NodeID) {
 	c.inflict(cmd)
 }
 
-// handsOver asks for another leader: a certain one, or whoever is best.
+// stopTransferring asks for another leader: a certain one, or whoever is best.
 func (c *Cluster) handsOver(id raft.NodeID) {
 	if c.nemesis.rand.Below(3) == 0 {
 		id = 0

@@ -39,7 +39,7 @@ func (c *Cluster) link(from, to raft.NodeID) *link { return &c.links[int(from)*c
 // carry draws the fate of a message and gives the time at which it would arrive. Every message
 // draws the same numbers, whatever its fate.
 func (c *Cluster) carry(m raft.Message) (due raft.Time) {
-	if m.Lacks() && !c.complete(&m) {
+	if m.Lacks() && !c.loadBodies(&m) {
 		c.plan(c.now, item{kind: dueUnsent, node: m.From, boot: m.FromBoot, msg: m})
 		return 0
 	}
@@ -102,7 +102,7 @@ func (c *Cluster) clogged(it *item) bool {
 
 // deliver gives a message to its addressee, if it is there.
 func (c *Cluster) deliver(s *server, it *item) {
-	if s.host == nil || s.leaving == waitsToEnd {
+	if s.host == nil || s.leaving == stopFlushing {
 		it.why = uint8(trace.DropDown)
 		c.drop(it)
 		return

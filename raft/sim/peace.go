@@ -59,7 +59,7 @@ func (c *Cluster) settle() {
 		switch {
 		case !slices.Contains(core, id) && len(core) > 0:
 			c.inflictAt(trace.CommandKill, id)
-		case s.leaving != staying: // which would go on in peace
+		case s.leaving != notStopping: // which would go on in peace
 			c.inflictAt(trace.CommandKill, id)
 			c.inflictAt(trace.CommandRestart, id)
 		case s.host == nil:

@@ -8,7 +8,7 @@ import "github.com/raftarium/raftarium/raft"
 
 // scheduleSpaceReport schedules a call of reportSpace if the disk has become full, or has stopped
 // being full, since the node was last notified.
-func (c *Cluster) heedRoom(s *server) {
+func (c *Cluster) scheduleSpaceReport(s *server) {
 	if c.cfg.Reserve > 0 && s.host != nil && s.disk.set.Full != s.disk.toldFull {
 		c.plan(c.now, item{kind: dueRoom, node: s.id, boot: s.boot})
 	}
@@ -16,7 +16,7 @@ func (c *Cluster) heedRoom(s *server) {
 
 // reportSpace notifies a node whether its disk is full, if that has changed since the last
 // notification.
-func (c *Cluster) tellRoom(s *server) {
+func (c *Cluster) reportSpace(s *server) {
 	if d := &s.disk; d.set.Full != d.toldFull {
 		d.toldFull, d.used = d.set.Full, 0
 		s.host.Room(s.clock.reads(c.now), !d.set.Full)
@@ -26,7 +26,7 @@ func (c *Cluster) tellRoom(s *server) {
 
 // useReserve tries to charge the pending writes up to it.write to the reserved space of a full
 // disk, and reports whether they fit.
-func (d *disk) fits(it *item, reserve uint64) bool {
+func (d *disk) useReserve(it *item, reserve uint64) bool {
 	if d.set.Failing || reserve == 0 || it.kind != dueSaved {
 		return false
 	}

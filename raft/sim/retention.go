@@ -39,11 +39,9 @@ func (c *Cluster) auditRetention(s *server) {
 	case st.Snapshot.Index >= s.audit.applied:
 		s.audit = audit{now, st.Applied}
 	case now-s.audit.at > allowed:
-		c.tell(trace.Checker, trace.EventID{}, trace.Violation{Check: RetentionCheck,
-			Nodes: []raft.NodeID{s.id},
-			Text: say.Textf("%v still has entry %d after %d ms, although it should keep entries "+
-				"for only %d ms.", s.id, s.audit.applied, int64((now-s.audit.at)/raft.Millisecond),
-				int64(c.cfg.RetainAge/raft.Millisecond))})
+		c.violation(RetentionCheck, s.id, say.Textf("%v still has entry %d after %d ms, although "+
+			"it should keep entries for only %d ms.", s.id, s.audit.applied,
+			int64((now-s.audit.at)/raft.Millisecond), int64(c.cfg.RetainAge/raft.Millisecond)))
 		s.audit = audit{}
 	}
 }

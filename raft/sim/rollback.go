@@ -14,7 +14,7 @@ import (
 // leaderArrivesFirst reports whether the leader is certain to reach server id after a restart
 // before that server can campaign. The server must be a member, heartbeats must be frequent and
 // never stop, and the leader must not be about to transfer leadership or lose its quorum.
-func (c *Cluster) staysWatched(id raft.NodeID) bool {
+func (c *Cluster) leaderArrivesFirst(id raft.NodeID) bool {
 	r := &c.cfg.Raft
 	gap := r.Heartbeat*raft.Time(max(c.cfg.TimeoutFactor, 1)) + c.cfg.Link.Jitter + 2*c.cfg.Look
 	if r.QuiesceAfter > 0 || gap >= r.ElectionMin {
@@ -25,9 +25,9 @@ func (c *Cluster) staysWatched(id raft.NodeID) bool {
 	conf := c.unpacked(st.Config)
 	answers := func(other raft.NodeID) bool {
 		_, up := c.Status(other)
-		return other == lead || up && c.linkIsWell(lead, other)
+		return other == lead || up && c.linkIsHealthy(lead, other)
 	}
-	return conf.Member(id) && st.Transfer == 0 && c.server(lead).leaving == staying &&
+	return conf.Member(id) && st.Transfer == 0 && c.server(lead).leaving == notStopping &&
 		majority(conf.Voters, answers) && majority(conf.Outgoing, answers)
 }
 

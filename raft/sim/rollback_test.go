@@ -34,8 +34,8 @@ func TestWhichRollbacksAreSkipped(t *testing.T) {
 			c := start(t, cfg)
 			runTo(t, c, 2*copyAge+copyAge/2)
 			taken(t, c, trace.Command{Kind: trace.CommandChange, Change: test.change}, raft.Second)
-			if conf := c.Settled(); conf.Voter(1) || !c.isWatched(1) {
-				t.Fatalf("the configuration is %+v, and S1 is watched: %v", conf, c.isWatched(1))
+			if conf := c.Settled(); conf.Voter(1) || !c.leaderWillNotice(1) {
+				t.Fatalf("the configuration is %+v, and S1 is watched: %v", conf, c.leaderWillNotice(1))
 			}
 			if got := c.mayRollBack(1); got != test.allowed {
 				t.Errorf("the rollback is allowed: %v", got)

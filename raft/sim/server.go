@@ -19,8 +19,8 @@ type server struct {
 	wake    raft.Time  // when the node wants to act though nothing happens
 	look    raft.Time  // when it looks at what has come; 0 if nothing has
 	paused  bool
-	leaving leaving // of a graceful stop
-	inbox   []item  // what came while it was paused
+	leaving stopPhase // of a graceful stop
+	inbox   []item    // what came while it was paused
 	disk    disk
 	clock   clock
 	audit   audit
@@ -43,8 +43,8 @@ var _ host.Env = env{}
 func (c *Cluster) do(s *server) {
 	s.look = 0
 	s.host.Do(s.clock.reads(c.now))
-	if s.leaving != staying && s.host != nil {
-		c.leave(s)
+	if s.leaving != notStopping && s.host != nil {
+		c.advanceStop(s)
 	}
 	c.planWake(s)
 }
@@ -84,7 +84,7 @@ func (c *Cluster) start(s *server) error {
 	}
 	m = c.cfg.auditedMachine(m)
 	if s.disk.real != nil {
-		m = whole{m, s.disk.real}
+		m = bodyLoader{m, s.disk.real}
 	}
 	im := s.disk.image
 	opt := host.Options{Store: c.cfg.Store, Restart: s.boot > 0,
@@ -104,11 +104,11 @@ func (c *Cluster) start(s *server) error {
 		return err
 	}
 	s.boot, s.host, s.paused, s.inbox, s.look = cfg.Boot, h, false, nil, 0
-	s.leaving, s.audit = staying, audit{}
+	s.leaving, s.audit = notStopping, audit{}
 	s.disk.toldFull = false
 	h.Start(s.clock.reads(c.now), &im)
 	c.planWake(s)
-	c.heedRoom(s)
+	c.scheduleSpaceReport(s)
 	return nil
 }
 
@@ -134,7 +134,7 @@ func (c *Cluster) restart(s *server) {
 			damage = trace.DamageNone
 		}
 	}
-	why := c.exchange(s, damage)
+	why := c.replaceDisk(s, damage)
 	damage, down := c.openReal(s, damage)
 	if down {
 		return

@@ -10,19 +10,19 @@ import (
 // writes are durable. If this takes too long, the server is killed.
 
 // stopPhase is the progress of a graceful shutdown.
-type leaving uint8
+type stopPhase uint8
 
 const (
-	staying    leaving = iota
-	handsOver          // the server is transferring leadership
-	waitsToEnd         // the server is waiting for its pending writes
+	notStopping      stopPhase = iota
+	stopTransferring           // the server is transferring leadership
+	stopFlushing               // the server is waiting for its pending writes
 )
 
 // stopTimeout is how long a graceful shutdown may take before the server is killed.
-const patientStop = raft.Second
+const stopTimeout = raft.Second
 
 // injectStop shuts a server down gracefully. It is restarted later, like a crashed server.
-func (c *Cluster) leaves(id raft.NodeID) {
+func (c *Cluster) injectStop(id raft.NodeID) {
 	if c.cfg.Store != "memory" {
 		c.inflictAt(trace.CommandStop, id)
 	}
@@ -32,13 +32,13 @@ func (c *Cluster) leaves(id raft.NodeID) {
 // milliseconds. The server then receives messages that were sent before a restart, and may have
 // persisted nothing between two restarts. In a third of the cases, it calls restartFollowers
 // instead.
-func (c *Cluster) bounces(id raft.NodeID) {
+func (c *Cluster) injectRestarts(id raft.NodeID) {
 	r := &c.nemesis.rand
 	times, all := r.Between(1, 3), r.Below(3) == 0
 	switch {
 	case c.cfg.Store == "memory":
 	case all:
-		c.blink(id)
+		c.restartFollowers(id)
 	default:
 		c.bounce(&item{kind: dueBounce, node: id, attempt: uint64(times)})
 	}
@@ -47,7 +47,7 @@ func (c *Cluster) bounces(id raft.NodeID) {
 // restartFollowers cuts the power of all servers except the leader and restarts them immediately,
 // often partitioned from the leader. It then makes candidate campaign. This tests that
 // acknowledgements and lease promises survive a restart.
-func (c *Cluster) blink(stands raft.NodeID) {
+func (c *Cluster) restartFollowers(candidate raft.NodeID) {
 	leader := c.bestLeader()
 	if c.nemesis.rand.Below(3) > 0 {
 		c.letHear(func(a, b raft.NodeID) bool { return a != leader && b != leader })
@@ -57,7 +57,7 @@ func (c *Cluster) blink(stands raft.NodeID) {
 			c.inflictAt(trace.CommandRestart, id)
 		}
 	}
-	c.inflictAt(trace.CommandCampaign, stands)
+	c.inflictAt(trace.CommandCampaign, candidate)
 }
 
 func (c *Cluster) bounce(it *item) {
@@ -72,33 +72,33 @@ func (c *Cluster) bounce(it *item) {
 
 // stop starts a graceful shutdown.
 func (c *Cluster) stop(s *server) {
-	s.leaving = handsOver
+	s.leaving = stopTransferring
 	s.host.StepDown()
 	c.do(s)
 	if s.host != nil {
-		c.plan(c.now+patientStop, item{kind: dueEnd, node: s.id, boot: s.boot})
+		c.plan(c.now+stopTimeout, item{kind: dueEnd, node: s.id, boot: s.boot})
 	}
 }
 
 // advanceStop moves a graceful shutdown to its next phase if possible. It is called after each step
 // of the node.
-func (c *Cluster) leave(s *server) {
+func (c *Cluster) advanceStop(s *server) {
 	st := s.host.Status()
-	if s.leaving == handsOver && (st.Stopped || st.Role != raft.Leader && st.Transfer == 0) {
-		s.leaving = waitsToEnd
+	if s.leaving == stopTransferring && (st.Stopped || st.Role != raft.Leader && st.Transfer == 0) {
+		s.leaving = stopFlushing
 	}
-	if s.leaving == waitsToEnd && len(s.disk.pending) == 0 {
-		c.end(s)
+	if s.leaving == stopFlushing && len(s.disk.pending) == 0 {
+		c.finishStop(s)
 	}
 }
 
 // finishStop completes a graceful shutdown.
-func (c *Cluster) end(s *server) {
+func (c *Cluster) finishStop(s *server) {
 	s.host.Tell(s.clock.reads(c.now), trace.EventID{}, trace.Stopped{})
 	s.disk.powerCut(false)
 	if c.cfg.Store == "memory" {
 		s.disk.empty()
 		s.gone = lostMemory
 	}
-	s.host, s.leaving = nil, staying
+	s.host, s.leaving = nil, notStopping
 }

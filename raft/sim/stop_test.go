@@ -52,12 +52,12 @@ func TestStopOnAStuckDisk(t *testing.T) {
 	runTo(t, c, c.Now()+100*ms)
 	do(t, c, trace.Command{Kind: trace.CommandStop, Node: id})
 	refused(t, c, trace.Command{Kind: trace.CommandStop, Node: id}, "already being stopped")
-	runTo(t, c, c.Now()+patientStop/2)
+	runTo(t, c, c.Now()+stopTimeout/2)
 	if c.server(id).host == nil {
 		t.Error("it has ended without what it had begun to write")
 	}
 	crashed := false
-	for _, ev := range runTo(t, c, c.Now()+patientStop) {
+	for _, ev := range runTo(t, c, c.Now()+stopTimeout) {
 		b, ok := ev.Body.(trace.Crashed)
 		crashed = crashed || ok && b.Node == id && b.Losing > 0
 	}

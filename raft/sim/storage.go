@@ -125,18 +125,18 @@ func (c *Cluster) openReal(s *server, damage trace.Damage) (_ trace.Damage, down
 	case err != nil && (damage == trace.DamageReadOnly || damage == trace.DamageForeign):
 		return damage, false
 	case err != nil:
-		c.broken(s, say.Textf("%v cannot start: %v", s.id, err))
+		c.violation(checkBroken, s.id, say.Textf("%v cannot start: %v", s.id, err))
 		return damage, true
 	case damage == trace.DamageReadOnly || damage == trace.DamageForeign:
-		c.broken(s, say.Textf("%v starts on a %v disk", s.id, damage))
+		c.violation(checkBroken, s.id, say.Textf("%v starts on a %v disk", s.id, damage))
 		return damage, true
 	case damage == trace.DamageEmpty || damage == trace.DamageCopy:
-		im.AddDamage(noticedIn(&im, c.cfg.DetectCopies))
+		im.AddDamage(detectedDamage(&im, c.cfg.DetectCopies))
 		d.image = im
 		return damage, false
 	case !im.Doubtful && im.Last().Index < d.end():
-		c.broken(s, say.Textf("%v came back with %d entries, and had saved %d", s.id,
-			im.Last().Index, d.end()))
+		c.violation(checkBroken, s.id, say.Textf("%v came back with %d entries, and had saved %d",
+			s.id, im.Last().Index, d.end()))
 		return damage, true
 	}
 	// The store cannot see all damage, and does not know whether a new server may have run before.
@@ -145,24 +145,18 @@ func (c *Cluster) openReal(s *server, damage trace.Damage) (_ trace.Damage, down
 	return trace.DamageNone, false
 }
 
-// broken records a violation that the simulator itself has found.
-func (c *Cluster) broken(s *server, text string) {
-	c.tell(trace.Checker, trace.EventID{}, trace.Violation{Check: "broken", Text: text,
-		Nodes: []raft.NodeID{s.id}})
-}
-
 // bodyLoader wraps a state machine, and reads missing entry bodies from the Storage before it
 // applies them.
-type whole struct {
+type bodyLoader struct {
 	machine.StateMachine
 	real Storage
 }
 
 // Unwrap implements host.Wrapper.
-func (w whole) Unwrap() machine.StateMachine { return w.StateMachine }
+func (w bodyLoader) Unwrap() machine.StateMachine { return w.StateMachine }
 
 // Apply implements machine.StateMachine.
-func (w whole) Apply(e raft.Entry) []byte {
+func (w bodyLoader) Apply(e raft.Entry) []byte {
 	e, err := w.real.Whole(e)
 	if err != nil {
 		panic(err) // the host recovers the panic and stops the server

@@ -63,10 +63,10 @@ func (c *Cluster) adaptWrite(cl *client) {
 // guard holds the state that a simulated client needs to retry a write safely. It mirrors the logic
 // of the Go client.
 type guard struct {
-	seen  raft.Index // the highest committed index in any answer
-	seq   uint64     // sequence number of the current write
-	since raft.Index // the index to pass to machine.Guard
-	doubt bool       // an earlier attempt of the write may have been applied
+	seen         raft.Index // the highest committed index in any answer
+	seq          uint64     // sequence number of the current write
+	since        raft.Index // the index to pass to machine.Guard
+	maybeApplied bool       // an earlier attempt of the write may have been applied
 }
 
 // guarded wraps an encoded write with machine.Guard if the run evicts sessions.
@@ -80,7 +80,7 @@ func (c *Cluster) guarded(cl *client, write []byte) []byte {
 // begin is called before each attempt of a write. It resets the state if seq is a new write.
 func (g *guard) begin(seq uint64) {
 	if g.seq != seq {
-		g.seq, g.since, g.doubt = seq, g.seen, false
+		g.seq, g.since, g.maybeApplied = seq, g.seen, false
 	}
 }
 
@@ -94,12 +94,12 @@ func (g *guard) answered(r *reply) (giveUp bool) {
 	case r.answered.Outcome == raft.OutcomeRefused:
 	case expired:
 		g.seen = max(g.seen, r.answered.Index)
-		if g.doubt {
+		if g.maybeApplied {
 			return true
 		}
 		g.since = g.seen // nothing was applied, so the next attempt counts as the first
 	default:
-		g.doubt = true
+		g.maybeApplied = true
 	}
 	return false
 }

@@ -15,8 +15,9 @@ import (
 // entry by comparing the machine's keys before and after it, so it does not depend on any of the
 // mechanisms that it checks.
 
-// The names of the violations that the audit reports.
+// The names of the violations that the simulator reports itself.
 const (
+	checkBroken      = "broken"
 	checkAppliedOnce = "appliedOnce"
 	checkExpiry      = "expiry"
 	checkWatch       = "watch"
@@ -97,6 +98,7 @@ func (a *storeAudit) clone() storeAudit {
 // Expiring reports whether a key with a TTL still exists in the newest applied state.
 func (c *Cluster) Expiring() bool { return c.audit.expiring }
 
+// violation records a violation that the simulator has found at server id.
 func (c *Cluster) violation(check string, id raft.NodeID, text string) {
 	c.tell(trace.Checker, trace.EventID{},
 		trace.Violation{Check: check, Text: text, Nodes: []raft.NodeID{id}})
@@ -106,7 +108,7 @@ func (c *Cluster) violation(check string, id raft.NodeID, text string) {
 // s.
 func (c *Cluster) auditApplied(s *server, upTo raft.Index) {
 	m := s.host.Machine()
-	if w, real := m.(whole); real {
+	if w, real := m.(bodyLoader); real {
 		m = w.StateMachine
 	}
 	wrapper, ok := m.(*audited)

@@ -15,23 +15,23 @@ import (
 )
 
 // bom is the byte-order mark in UTF-8.
-const mark = "\xef\xbb\xbf"
+const bom = "\xef\xbb\xbf"
 
 // Decode converts the contents of a file to UTF-8 with "\n" line endings. It removes a byte-order
 // mark, decodes UTF-16 with or without such a mark, and converts "\r\n" and "\r". The result may
 // share memory with b.
 func Decode(b []byte) ([]byte, error) {
-	if isWide(b) {
+	if isUTF32(b) {
 		return nil, say.Errorf("this is a text in UTF-32: save it as UTF-8")
 	}
-	if order := orderOf(b); order != nil {
+	if order := detectUTF16(b); order != nil {
 		text, err := order.decode(b)
-		return lineEnds(text), err
+		return normalizeNewlines(text), err
 	}
-	for bytes.HasPrefix(b, []byte(mark)) {
-		b = b[len(mark):]
+	for bytes.HasPrefix(b, []byte(bom)) {
+		b = b[len(bom):]
 	}
-	if at := invalid(b); at >= 0 {
+	if at := firstInvalid(b); at >= 0 {
 		return nil, say.Errorf("line %d has the byte 0x%s, which is not UTF-8: the file is in "+
 			"another encoding, like Windows-1252; save it as UTF-8", LineAt(b, at), hex(b[at]))
 	}
@@ -39,13 +39,13 @@ func Decode(b []byte) ([]byte, error) {
 		return nil, say.Errorf("line %d has a zero byte: this is not a text file, or it is damaged",
 			LineAt(b, at))
 	}
-	return lineEnds(b), nil
+	return normalizeNewlines(b), nil
 }
 
 // Whole removes an incomplete character from the end of b, so that a truncated file can still be
 // decoded.
 func Whole(b []byte) []byte {
-	if orderOf(b) != nil {
+	if detectUTF16(b) != nil {
 		return b[:len(b)&^1]
 	}
 	for n := 1; n < utf8.UTFMax && n <= len(b); n++ {
@@ -71,7 +71,7 @@ func LineAt(b []byte, at int) int {
 
 // firstInvalid returns the offset of the first byte that is not valid UTF-8, or -1 if there is
 // none.
-func invalid(b []byte) int {
+func firstInvalid(b []byte) int {
 	if utf8.Valid(b) {
 		return -1
 	}
@@ -91,7 +91,7 @@ func hex(c byte) string {
 }
 
 // normalizeNewlines replaces "\r\n" and "\r" with "\n".
-func lineEnds(b []byte) []byte {
+func normalizeNewlines(b []byte) []byte {
 	if bytes.IndexByte(b, '\r') < 0 {
 		return b
 	}

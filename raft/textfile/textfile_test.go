@@ -21,11 +21,11 @@ func TestEachFormOfAFileGivesTheSameText(t *testing.T) {
 	windows := strings.ReplaceAll(text, "\n", "\r\n")
 	for name, file := range map[string]string{
 		"plain":                       text,
-		"byte-order mark":             mark + text,
-		"two marks":                   mark + mark + text,
+		"byte-order mark":             bom + text,
+		"two marks":                   bom + bom + text,
 		"line ends of Windows":        windows,
 		"line ends of old Macs":       strings.ReplaceAll(text, "\n", "\r"),
-		"Notepad":                     mark + windows,
+		"Notepad":                     bom + windows,
 		"PowerShell's >":              wide("\ufeff"+windows, binary.LittleEndian),
 		"UTF-16, big end first":       wide("\ufeff"+text, binary.BigEndian),
 		"UTF-16 without a mark":       wide(text, binary.LittleEndian),
@@ -78,7 +78,7 @@ func TestSpacesOfEveryKindArePlain(t *testing.T) {
 func TestAWordIsTheSameInEveryForm(t *testing.T) {
 	const word = "correct horse battery"
 	for _, file := range []string{
-		word, word + "\n", mark + word + "\r\n", "  " + word + " \t\r\n\r\n", word + "\u00a0\n",
+		word, word + "\n", bom + word + "\r\n", "  " + word + " \t\r\n\r\n", word + "\u00a0\n",
 		"\u200b" + word + "\u200b", word + "\r\n\x1a", wide("\ufeff"+word+"\r\n", binary.LittleEndian),
 	} {
 		if got, err := Word([]byte(file)); got != word || err != nil {

@@ -7,17 +7,17 @@ import (
 )
 
 // byteOrder holds the offsets of the high and the low byte within a UTF-16 code unit.
-type order struct{ high, low int }
+type byteOrder struct{ high, low int }
 
 // detectUTF16 returns the byte order of b if it is UTF-16, and nil otherwise. Without a byte-order
 // mark it relies on the first character, which is ASCII in all supported file formats.
-func orderOf(b []byte) *order {
+func detectUTF16(b []byte) *byteOrder {
 	switch {
 	case len(b) < 2:
 	case b[0] == 0xff && b[1] == 0xfe, isASCII(b[0]) && b[1] == 0:
-		return &order{high: 1, low: 0}
+		return &byteOrder{high: 1, low: 0}
 	case b[0] == 0xfe && b[1] == 0xff, b[0] == 0 && isASCII(b[1]):
-		return &order{high: 0, low: 1}
+		return &byteOrder{high: 0, low: 1}
 	}
 	return nil
 }
@@ -26,7 +26,7 @@ func orderOf(b []byte) *order {
 func isASCII(c byte) bool { return c >= ' ' && c < 0x7f || c >= '\t' && c <= '\r' }
 
 // isUTF32 reports whether b appears to be encoded in UTF-32.
-func isWide(b []byte) bool {
+func isUTF32(b []byte) bool {
 	if len(b) < 4 {
 		return false
 	}
@@ -38,7 +38,7 @@ func isWide(b []byte) bool {
 	}
 }
 
-func (o *order) decode(b []byte) ([]byte, error) {
+func (o *byteOrder) decode(b []byte) ([]byte, error) {
 	out := make([]byte, 0, len(b)/2+utf8.UTFMax)
 	fail := func() ([]byte, error) {
 		return nil, say.Errorf("this is a text in UTF-16, and it is damaged at line %d: save it "+

@@ -23,14 +23,14 @@ type unpaired struct {
 // maxUnpaired and pairTime limit the number and the age of unmatched Sent events. Messages beyond
 // these limits are assumed to be lost.
 const (
-	mostUnpaired = 4096
-	pairTime     = 10 * raft.Second
-	pairSlack    = 100 * raft.Millisecond // the maximum delay with which a program reports a send
+	maxUnpaired = 4096
+	pairTime    = 10 * raft.Second
+	pairSlack   = 100 * raft.Millisecond // the maximum delay with which a program reports a send
 )
 
 // firstSynthetic is the first event number for Sent events that the Merger synthesizes. It is above
 // any event number that a server reports.
-const firstMade = 1 << 62
+const firstSynthetic = 1 << 62
 
 // numberSent handles a Sent event whose message ID is a checksum. It queues the event for matching,
 // and replaces the checksum with the event's number.
@@ -43,8 +43,8 @@ func (m *Merger) numberSent(ev *Event) {
 	for old < len(m.unpaired) && m.unpaired[old].at < ev.At-pairTime {
 		old++
 	}
-	if len(m.unpaired)-old == mostUnpaired {
-		old += mostUnpaired / 4
+	if len(m.unpaired)-old == maxUnpaired {
+		old += maxUnpaired / 4
 	}
 	m.unpaired = append(slices.Delete(m.unpaired, 0, old),
 		unpaired{ev.ID, ev.At, b.Message.From, b.Message.To, b.Message.ID})
@@ -86,7 +86,7 @@ func (m *Merger) pair(p *pushed, at raft.Time) (made *Event) {
 		id = m.unpaired[k].id
 		m.unpaired = slices.Delete(m.unpaired, k, k+1)
 	} else {
-		id = EventID{Node: p.receipt.From, Boot: 1, N: firstMade + m.made}
+		id = EventID{Node: p.receipt.From, Boot: 1, N: firstSynthetic + m.made}
 		m.made++
 		// streams are sorted by boot number, so the last match is the newest
 		for _, s := range m.streams {

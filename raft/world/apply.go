@@ -111,7 +111,7 @@ func beside(s *trace.State, b *trace.Bodies, ev *trace.Event) {
 		missed(s, ev.ID.Node, body.Count)
 	case trace.Measured:
 		if n := nodeOf(s, body.Node); n != nil {
-			measured(n, &body)
+			applyFacts(n, &body)
 		}
 	case trace.Flow, trace.Accepted, trace.Refused, trace.Caption, trace.Printed:
 		// They say nothing about the state.

@@ -59,7 +59,7 @@ func IconIn(ev *trace.Event, s *trace.State) string {
 		}
 		return "down"
 	case trace.Measured:
-		if _, is := alarm(&b, s); is || reportedInactive(&b) {
+		if _, is := newAlarm(&b, s); is || reportedInactive(&b) {
 			return "down"
 		}
 	case trace.Violation:

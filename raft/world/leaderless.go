@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/raftarium/raftarium/internal/wordlist"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -137,7 +138,7 @@ func (w *why) rival(n *trace.NodeState, named bool) {
 	}
 	by := ""
 	if len(yes) > 0 && len(yes) <= mostNames {
-		by = " (" + names(yes) + ")"
+		by = " (" + wordlist.Servers(yes) + ")"
 	}
 	if savesVote(n) {
 		w.say(section, "%s is saving its own vote; %s are needed.%s", start, voters.least(votes),

@@ -9,11 +9,11 @@ import (
 )
 
 // maxFacts is the maximum number of trace.Fact values that are stored per server.
-const mostFacts = 32
+const maxFacts = 32
 
 // applyFacts adds, replaces or removes the facts of a server. Facts stay in the order in which they
 // were first reported.
-func measured(n *trace.NodeState, m *trace.Measured) {
+func applyFacts(n *trace.NodeState, m *trace.Measured) {
 	for _, f := range m.Facts {
 		k := slices.IndexFunc(n.Facts, func(o trace.Fact) bool { return o.Name == f.Name })
 		switch {
@@ -21,7 +21,7 @@ func measured(n *trace.NodeState, m *trace.Measured) {
 			n.Facts = slices.Delete(n.Facts, k, k+1)
 		case k >= 0:
 			n.Facts[k] = f
-		case f.Value != "" && len(n.Facts) < mostFacts:
+		case f.Value != "" && len(n.Facts) < maxFacts:
 			n.Facts = append(n.Facts, f)
 		}
 	}
@@ -34,7 +34,7 @@ func alarmed(n *trace.NodeState) bool {
 
 // newAlarm returns the first fact in m that prevents writes and is not yet in the state s. ok is
 // false if there is none.
-func alarm(m *trace.Measured, s *trace.State) (f trace.Fact, ok bool) {
+func newAlarm(m *trace.Measured, s *trace.State) (f trace.Fact, ok bool) {
 	n := find(s, m.Node)
 	for _, f := range m.Facts {
 		if f.Bad && (n == nil || !slices.Contains(n.Facts, f)) {
@@ -53,7 +53,7 @@ func reportedInactive(m *trace.Measured) bool {
 
 // measuredText describes a Measured event for the event list.
 func measuredText(m *trace.Measured, s *trace.State) string {
-	if f, is := alarm(m, s); is {
+	if f, is := newAlarm(m, s); is {
 		return say.Textf("reports: %s", f.Value)
 	}
 	if reportedInactive(m) {
@@ -77,7 +77,7 @@ func factOf(n *trace.NodeState, name string) string {
 
 // unresponsiveText returns one sentence for each server that does not respond or whose messages
 // cannot be decoded. It returns an empty string if there are no such servers.
-func unheard(s *trace.State) string {
+func unresponsiveText(s *trace.State) string {
 	var all []string
 	for i := range s.Nodes {
 		n := &s.Nodes[i]

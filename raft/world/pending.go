@@ -9,7 +9,7 @@ import (
 // explainPending describes the entries that leader l does not know to be committed, and reports
 // whether it added any text. Such entries are not necessarily uncommitted: after a restart or an
 // election, entries of earlier terms may have been committed long ago.
-func (w *why) waits(l *trace.NodeState) bool {
+func (w *why) explainPending(l *trace.NodeState) bool {
 	last := l.Log.Last().Index
 	if last <= l.Commit || l.CommitUntold() || w.routine(l) {
 		return false
@@ -19,11 +19,11 @@ func (w *why) waits(l *trace.NodeState) bool {
 		own = last + 1
 	}
 	if next < own {
-		w.earlier(l, next, own-1)
+		w.explainEarlierTerms(l, next, own-1)
 		next = own
 	}
 	if next <= last {
-		w.unsaved(l, next, last)
+		w.explainOwnTerm(l, next, last)
 	}
 	return true
 }
@@ -45,7 +45,7 @@ func (w *why) routine(l *trace.NodeState) bool {
 // explainEarlierTerms describes the pending entries from earlier terms. A leader learns that they
 // are committed only when it commits an entry of its own term (section 5.4.2). If another server
 // already knows that they are committed, the text says so.
-func (w *why) earlier(l *trace.NodeState, from, to raft.Index) {
+func (w *why) explainEarlierTerms(l *trace.NodeState, from, to raft.Index) {
 	known := knownCommitted(w.s, l)
 	if known >= from {
 		known = min(known, to)
@@ -69,7 +69,7 @@ func (w *why) earlier(l *trace.NodeState, from, to raft.Index) {
 
 // explainOwnTerm describes the pending entries of the leader's own term, and states how many
 // servers have persisted the first of them.
-func (w *why) unsaved(l *trace.NodeState, next, last raft.Index) {
+func (w *why) explainOwnTerm(l *trace.NodeState, next, last raft.Index) {
 	on := savedOn(l, next)
 	what, which := say.Textf("Entry %d is", next), "it"
 	if next < last {

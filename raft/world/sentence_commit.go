@@ -1,6 +1,7 @@
 package world
 
 import (
+	"github.com/raftarium/raftarium/internal/wordlist"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -63,7 +64,7 @@ func countedText(n *raft.Note, s *trace.State, me *trace.NodeState, from raft.In
 	who := savedOn(me, n.Index)
 	where := ofAll(n.Count, s, "server", "servers")
 	if len(who) == int(n.Count) && len(who) <= mostNames {
-		where = names(who)
+		where = wordlist.Servers(who)
 	}
 	text := "commits " + entries(from, n.Index)
 	own := first(&me.Log, n.LogTerm)
@@ -71,7 +72,7 @@ func countedText(n *raft.Note, s *trace.State, me *trace.NodeState, from raft.In
 	switch lacks := lacking(s, who, n.Index, n.LogTerm); {
 	case len(lacks) == 1:
 		return say.Textf("%s: it counts %s, but %s is not known to have saved entry %d", text,
-			where, names(lacks), n.Index)
+			where, wordlist.Servers(lacks), n.Index)
 	case len(lacks) > 1:
 		return say.Textf("%s: it counts %s, but %s are not known to have saved entry %d", text,
 			where, namesOrCount(lacks), n.Index)

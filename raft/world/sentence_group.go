@@ -1,6 +1,7 @@
 package world
 
 import (
+	"github.com/raftarium/raftarium/internal/wordlist"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -44,7 +45,7 @@ func configText(p raft.Packed) string {
 	}
 	text := namesOrCount(c.Voters) + " vote"
 	if len(c.Voters) == 1 {
-		text = "only " + names(c.Voters) + " votes"
+		text = "only " + wordlist.Servers(c.Voters) + " votes"
 	}
 	if c.Joint() {
 		text = say.Textf("a majority of %s and a majority of %s are needed",
@@ -54,7 +55,7 @@ func configText(p raft.Packed) string {
 	case 0:
 		return text
 	case 1:
-		return text + "; " + names(c.Learners) + " is a learner"
+		return text + "; " + wordlist.Servers(c.Learners) + " is a learner"
 	}
 	return text + "; " + namesOrCount(c.Learners) + " are learners"
 }

@@ -74,5 +74,5 @@ func inferredLogText(n *raft.Note) string {
 	case raft.NoteSnapshotTaken, raft.NoteCompacted:
 		return say.Textf("has a snapshot up to entry %d", n.Index)
 	}
-	return foundText(n)
+	return sampledText(n)
 }

@@ -7,7 +7,7 @@ import (
 
 // sampledText describes a note that was derived by polling a server. It describes only the server's
 // state, because the cause is not known.
-func foundText(n *raft.Note) string {
+func sampledText(n *raft.Note) string {
 	switch n.Kind {
 	case raft.NoteTermAdvanced:
 		return say.Textf("is in term %d", n.Term)

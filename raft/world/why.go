@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/raftarium/raftarium/internal/wordlist"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -33,7 +34,7 @@ func WhyUntil(s *trace.State, _ *trace.Bodies, next raft.Time) (title, text, sec
 		title, _ = w.fromReports()
 		return w.done(title)
 	case len(w.known) == 0:
-		if text = unheard(s); text == "" {
+		if text = unresponsiveText(s); text == "" {
 			text = "No server has been heard from yet."
 		}
 		return "Nothing is known yet", text, ""
@@ -43,7 +44,7 @@ func WhyUntil(s *trace.State, _ *trace.Bodies, next raft.Time) (title, text, sec
 	} else {
 		title, text, section = w.leaderless()
 	}
-	if more := unheard(s); more != "" {
+	if more := unresponsiveText(s); more != "" {
 		text += " " + more
 	}
 	return title, text, section
@@ -133,7 +134,7 @@ func (w *why) led(l *trace.NodeState) (string, string, string) {
 		}
 	}
 	old := w.oldLeaders(l)
-	waits := w.waits(l)
+	waits := w.explainPending(l)
 	away := w.away(l, ids)
 	snapshot := w.snapshots(l)
 	if !old && !waits && !away && !snapshot {
@@ -173,9 +174,9 @@ func (w *why) votes(l *trace.NodeState) {
 	case len(ids) > mostNames:
 		w.say("5.2", "It won with %s.", w.voters.share(ids, "votes"))
 	case since:
-		w.say("5.2", "It won with the votes of %s.", names(ids))
+		w.say("5.2", "It won with the votes of %s.", wordlist.Servers(ids))
 	default:
-		w.say("5.2", "It won with the votes of %s (%s).", names(ids), share)
+		w.say("5.2", "It won with the votes of %s (%s).", wordlist.Servers(ids), share)
 	}
 }
 

@@ -31,7 +31,7 @@ func Summarize(s *trace.State) Summary {
 // It returns the title, and whether any member reports a problem.
 func (w *why) fromReports() (title string, trouble bool) {
 	hidden := notVisible(w.s)
-	defer w.obstacles(hidden)
+	defer w.explainNotVisible(hidden)
 	leader, term := ReportedLeader(w.s)
 	lost := w.visibleWhere(func(n *trace.NodeState) bool { return leaderOf(n) == 0 })
 	switch {
@@ -40,7 +40,7 @@ func (w *why) fromReports() (title string, trouble bool) {
 		if Outage(w.s) {
 			title, trouble = say.Textf("%v leads term %d but cannot commit", leader, term), true
 		}
-		w.source(leader, term)
+		w.explainLeaderSource(leader, term)
 		if len(lost) > 0 {
 			w.say("5.2", "%s.", noLeaderText(lost))
 		}
@@ -54,7 +54,7 @@ func (w *why) fromReports() (title string, trouble bool) {
 		w.say("", "Nothing is known about the state of the cluster.")
 		return "No server is visible from here", false
 	}
-	trouble = w.problems(hidden) || trouble || len(lost) > 0
+	trouble = w.explainProblems(hidden) || trouble || len(lost) > 0
 	if votersUnknown(w.s) {
 		w.say("", "It is not known which servers vote.")
 	}
@@ -110,17 +110,17 @@ func (w *why) visibleWhere(holds func(*trace.NodeState) bool) (ids []raft.NodeID
 }
 
 // reportedBy returns the servers in ids for which the leader's report equals report.
-func (w *why) reportedBy(ids []raft.NodeID, report string) (those []raft.NodeID) {
+func (w *why) reportedBy(ids []raft.NodeID, report string) (matching []raft.NodeID) {
 	for _, id := range ids {
 		if Reported(w.s, find(w.s, id)) == report {
-			those = append(those, id)
+			matching = append(matching, id)
 		}
 	}
-	return those
+	return matching
 }
 
 // explainLeaderSource adds a sentence that names the members which report this leader.
-func (w *why) source(leader raft.NodeID, term raft.Term) {
+func (w *why) explainLeaderSource(leader raft.NodeID, term raft.Term) {
 	by := w.visibleWhere(func(n *trace.NodeState) bool { return leaderOf(n) == leader })
 	if slices.Contains(by, leader) {
 		w.say("5.2", "%v reports that it leads term %d.", leader, term)
@@ -131,7 +131,7 @@ func (w *why) source(leader raft.NodeID, term raft.Term) {
 
 // explainProblems adds a sentence for each problem that the members report, and reports whether
 // there were any.
-func (w *why) problems(hidden []raft.NodeID) bool {
+func (w *why) explainProblems(hidden []raft.NodeID) bool {
 	before := len(w.text)
 	var alarms []trace.Fact
 	for _, n := range w.up {
@@ -165,7 +165,7 @@ func (w *why) problems(hidden []raft.NodeID) bool {
 
 // explainNotVisible adds the reasons why the observer cannot reach the given members, and how to
 // fix that. Members with the same reason share one sentence, with the remedy of the first.
-func (w *why) obstacles(hidden []raft.NodeID) {
+func (w *why) explainNotVisible(hidden []raft.NodeID) {
 	for len(hidden) > 0 {
 		first := find(w.s, hidden[0])
 		reason := factOf(first, trace.FactNotVisible)

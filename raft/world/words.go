@@ -4,6 +4,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/raftarium/raftarium/internal/wordlist"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -12,30 +13,12 @@ import (
 // mostNames is how many servers a sentence names; more are counted.
 const mostNames = 5
 
-// names lists servers: S1, S2 and S5.
-func names(ids []raft.NodeID) string {
-	all := make([]string, len(ids))
-	for i, id := range ids {
-		all[i] = id.String()
-	}
-	return listed(all)
-}
-
-// listed joins words: a, b and c.
-func listed(all []string) string {
-	last := len(all) - 1
-	if last < 1 {
-		return strings.Join(all, "")
-	}
-	return strings.Join(all[:last], ", ") + " and " + all[last]
-}
-
 // namesOrCount lists a few servers and counts many.
 func namesOrCount(ids []raft.NodeID) string {
 	if len(ids) > mostNames {
 		return say.Textf("%d servers", len(ids))
 	}
-	return names(ids)
+	return wordlist.Servers(ids)
 }
 
 // entries names one entry, or several by where they begin and end.
@@ -69,7 +52,7 @@ func ofTerms(terms []string) string {
 	case 1:
 		return "of term " + terms[0]
 	}
-	return "of terms " + listed(terms)
+	return "of terms " + wordlist.Join(terms)
 }
 
 // Moment gives a time as people read a clock: 4.991 s.

@@ -15,13 +15,14 @@ raft/rng             :
 raft/say             :
 raft/textfile        : raft/say
 raft                 : raft/quorum raft/rng raft/say
+internal/wordlist    : raft
 raft/machine         : raft raft/say
 raft/trace           : raft raft/say
 raft/trace/tracetest : raft raft/trace
 raft/trace/ndjson    : raft raft/say raft/textfile raft/trace
-raft/world           : raft raft/say raft/trace raft/machine
+raft/world           : raft raft/say raft/trace raft/machine internal/wordlist
 raft/host            : raft raft/say raft/trace raft/machine
-raft/check           : raft raft/quorum raft/say raft/trace raft/world
+raft/check           : raft raft/quorum raft/say raft/trace raft/world internal/wordlist
 raft/check/told      : raft raft/say raft/trace
 raft/check/linear    : raft raft/trace raft/check/told
 raft/sim             : raft raft/say raft/trace raft/host raft/machine raft/rng
@@ -47,7 +48,7 @@ viz/player           : raft raft/trace raft/world raft/check
 viz/scene            : raft raft/trace raft/world raft/machine viz/theme
 viz/scene/example    : raft raft/trace
 viz/still            : raft raft/trace raft/world viz/scene viz/theme
-viz/panel            : raft raft/trace raft/world raft/machine raft/check viz/theme
+viz/panel            : raft raft/trace raft/world raft/machine raft/check viz/theme internal/wordlist
 viz/input            : raft raft/trace viz/scene
 viz/draw             : viz/scene viz/theme
 viz/draw/face        : viz/draw
@@ -223,7 +224,7 @@ func readLayers(t *testing.T) map[string]map[string]bool {
 
 func TestPurity(t *testing.T) {
 	for _, p := range list(t, platforms[0]) {
-		if !under(p.name(), "raft") {
+		if !under(p.name(), "raft", "internal/wordlist") {
 			continue
 		}
 		for _, imp := range p.Imports {

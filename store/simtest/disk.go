@@ -1,6 +1,6 @@
-// Package simtest tests file stores below simulated clusters. Each server's store is on a disk of
-// its own that fails in every way that package crashfs knows: the power goes in the middle of a
-// call, writes are torn, bits flip, and calls fail.
+// Package simtest runs simulated clusters on the real file store. Each server has its own in-memory
+// disk from package crashfs, which injects power failures in the middle of a call, torn writes, bit
+// flips and I/O errors.
 package simtest
 
 import (
@@ -17,12 +17,14 @@ import (
 	"github.com/raftarium/raftarium/store/crashfs"
 )
 
-const home = "/data"
+const dataDir = "/data"
 
-// copyAge is how old the copy of a disk is, at least; at most it is twice that.
+// copyAge is the interval between disk backups. The copy that a rollback restores is between one
+// and two intervals old.
 const copyAge = raft.Second
 
-// disk is the file store of one server, and what it stands on. It implements sim.Storage.
+// disk is the file store of one server together with its simulated file system. It implements
+// sim.Storage.
 type disk struct {
 	id     raft.NodeID
 	run    *run
@@ -30,12 +32,13 @@ type disk struct {
 	fs     *crashfs.FS
 	file   *store.File // nil while the server is down
 	bodies store.Bodies
-	saved  raft.Index // where the log ends that it said to be saved
-	// flipped says that a bit was flipped since the last start that succeeded. One bit harms one of
-	// the two places where a batch has the term and the vote; a second one may harm the other.
+	saved  raft.Index // the last log index that the store has reported as durable
+	// flipped is set if a bit was flipped since the last successful start. Only one flip is allowed
+	// at a time, because a batch stores the term and vote twice, and a second flip could destroy
+	// the other copy.
 	flipped bool
 
-	older, recent *crashfs.FS // copies of the disk
+	older, recent *crashfs.FS // the last two backups
 	copied        raft.Time   // when recent was made
 }
 
@@ -45,14 +48,15 @@ func newDisk(id raft.NodeID, r *run) *disk {
 	d := &disk{id: id, run: r, rand: rng.New(r.Seed).Split("file", uint64(id))}
 	d.fs = crashfs.New(d.rand.Uint64())
 	if d.fs.Lie(r.Unsynced); r.Unsynced {
-		r.result[lies]++
+		r.result[noSyncDisks]++
 	}
 	d.older, d.recent = d.fs.Clone(d.rand.Uint64()), d.fs.Clone(d.rand.Uint64())
 	return d
 }
 
-// guard lets the power go, or a call fail, while something is written, now and then.
-func (d *disk) guard(now raft.Time, mayFail bool, write func() error) error {
+// withFaults calls write, and occasionally injects a power failure into it, or an I/O error if
+// mayFail is true.
+func (d *disk) withFaults(now raft.Time, mayFail bool, write func() error) error {
 	injected := error(nil)
 	if now < d.run.Span {
 		switch n := d.rand.Below(150); {
@@ -71,7 +75,7 @@ func (d *disk) guard(now raft.Time, mayFail bool, write func() error) error {
 		d.run.result[cuts]++
 		return sim.ErrPower
 	case err != nil && injected != nil && errors.Is(err, injected):
-		d.run.result[errorsMet]++
+		d.run.result[diskErrors]++
 	case err != nil && mayFail && d.run.err == nil:
 		d.run.err = fmt.Errorf("%v cannot save, and its disk is well: %w", d.id, err)
 	}
@@ -83,7 +87,7 @@ func (d *disk) Save(now raft.Time, ws []raft.Write) error {
 	if now-d.copied >= copyAge {
 		d.older, d.recent, d.copied = d.recent, d.fs.Clone(d.rand.Uint64()), now
 	}
-	err := d.guard(now, true, func() error { return d.file.Write(ws) })
+	err := d.withFaults(now, true, func() error { return d.file.Write(ws) })
 	for i := range ws {
 		if w := &ws[i]; err == nil && w.TruncateFrom != 0 {
 			d.saved = min(d.saved, w.TruncateFrom-1)
@@ -97,14 +101,14 @@ func (d *disk) Save(now raft.Time, ws []raft.Write) error {
 
 // SaveSnapshot implements sim.Storage.
 func (d *disk) SaveSnapshot(now raft.Time, ref raft.SnapshotRef, data []byte) error {
-	return d.guard(now, true, func() error { return d.file.SaveSnapshot(ref, data) })
+	return d.withFaults(now, true, func() error { return d.file.SaveSnapshot(ref, data) })
 }
 
 // Cut implements sim.Storage.
 func (d *disk) Cut(torn []raft.Write) {
 	if len(torn) > 0 && d.file != nil && !d.fs.Down() {
 		d.fs.CrashAt(1 + int(d.rand.Below(4)))
-		_ = d.file.Write(torn) // the power goes meanwhile
+		_ = d.file.Write(torn) // the power may fail during this call
 	}
 	if d.file != nil {
 		_ = d.file.Close()
@@ -115,7 +119,7 @@ func (d *disk) Cut(torn []raft.Write) {
 	d.fs.Lie(d.run.Unsynced)
 }
 
-// Open implements sim.Storage. Segments are small, so that there are many.
+// Open implements sim.Storage. It uses a small segment size, so that the log has many segments.
 func (d *disk) Open(now raft.Time, damage trace.Damage) (raft.Image, error) {
 	id := d.id
 	switch damage {
@@ -142,7 +146,7 @@ func (d *disk) Open(now raft.Time, damage trace.Damage) (raft.Image, error) {
 		d.fs.FailAt(0, nil, false)
 		return im, err
 	}
-	err := d.guard(now, false, open)
+	err := d.withFaults(now, false, open)
 	if err != nil && !errors.Is(err, sim.ErrPower) && d.file == nil {
 		d.run.result[refused]++
 	}
@@ -152,7 +156,7 @@ func (d *disk) Open(now raft.Time, damage trace.Damage) (raft.Image, error) {
 func (d *disk) open(id raft.NodeID, at raft.Time) (im raft.Image, err error) {
 	who := store.Identity{Cluster: [16]byte{1}, Node: id, Data: [16]byte{2, byte(id)}}
 	now := func() time.Time { return time.Unix(int64(at/raft.Second), 0) }
-	f, err := store.OpenFileWith(home, who, d.fs,
+	f, err := store.OpenFileWith(dataDir, who, d.fs,
 		store.FileOptions{SegmentSize: 4000, Ahead: 700, Now: now})
 	if err != nil {
 		return im, err
@@ -188,13 +192,14 @@ func (d *disk) open(id raft.NodeID, at raft.Time) (im raft.Image, err error) {
 	return im, nil
 }
 
-// flip flips a bit, durably: of the batch that is given, or else anywhere in the log.
+// flip permanently flips a random bit in the given batch, or anywhere in the log if batch is zero.
 func (d *disk) flip(batch store.Item) {
 	if d.flipped {
-		return // the power went while the store was opened
+		return // the previous start was interrupted by a power failure
 	}
 	if batch.Size == 0 {
-		_ = store.Walk(home, d.fs, func(it *store.Item) error { // what cannot be read has none
+		// Unreadable parts of the log are skipped.
+		_ = store.Walk(dataDir, d.fs, func(it *store.Item) error {
 			if it.Size > 0 && (batch.Size == 0 || d.rand.Below(3) == 0) {
 				batch = *it
 			}
@@ -208,10 +213,11 @@ func (d *disk) flip(batch store.Item) {
 	}
 }
 
-// lastBatch finds where the last whole batch of a log stands.
+// lastBatch returns the file, offset and size of the last complete batch in the log.
 func lastBatch(fs *crashfs.FS) (last store.Item) {
 	from := int64(0)
-	_ = store.Walk(home, fs, func(it *store.Item) error { // what cannot be read has none
+	// Unreadable parts of the log are skipped.
+	_ = store.Walk(dataDir, fs, func(it *store.Item) error {
 		switch it.What {
 		case "segment":
 			from = 192

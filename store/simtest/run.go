@@ -10,25 +10,27 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// Plan is what a run depends on.
+// Plan holds the parameters of a run.
 type Plan struct {
 	Seed  uint64
-	Nodes int         // servers at the start; 0 for what the seed draws
-	Span  raft.Time   // how long accidents go on
-	Rules *raft.Rules // nil means the right ones
-	// Unsynced lets all disks take syncs for nothing, as under a store that forgets them.
+	Nodes int         // initial number of servers; 0 lets the seed choose
+	Span  raft.Time   // duration of the phase with fault injection
+	Rules *raft.Rules // nil means raft.Standard()
+	// Unsynced makes all disks ignore fsync, which simulates a store that omits it.
 	Unsynced bool
-	// Blind is a property that is not judged, so that one sees what comes of breaking it.
+	// Blind names a property that is not checked, so that a test can observe the later consequences
+	// of violating it.
 	Blind string
 }
 
-// Run lives through a seed of the swarm on file stores: accidents for a span, then peace, in which
-// the cluster must serve again. The error says what was broken first.
+// Run runs one seed of the randomized simulation (package swarm) on file stores. Faults are
+// injected for p.Span, followed by a fault-free phase in which the cluster must recover. The error
+// describes the first violation.
 func Run(p Plan) (Result, error) {
 	cfg := swarm.Config(p.Seed, p.Span)
 	cfg.Store = "file"
 	cfg.Nemesis.Damage, cfg.Nemesis.Disk = 2*cfg.Nemesis.Damage+2, cfg.Nemesis.Disk+2
-	cfg.Nemesis.Restart += 10 // there is always a supervisor
+	cfg.Nemesis.Restart += 10 // a process supervisor restarts crashed servers
 	cfg.Raft.Rules = p.Rules
 	if p.Nodes > 0 {
 		cfg.Nodes, cfg.Raft.Preferred = p.Nodes, nil
@@ -51,14 +53,14 @@ func Run(p Plan) (Result, error) {
 	return r.result, err
 }
 
-// run is what the disks of a cluster share.
+// run is the state that all disks of a simulated cluster share.
 type run struct {
 	Plan
 	result Result
-	err    error // the first that a store returned without a cause
+	err    error // the first store error that no injected fault explains
 }
 
-// count counts what the cluster tells.
+// count updates the statistics in r.result with an event.
 func (r *run) count(ev *trace.Event) {
 	switch b := ev.Body.(type) {
 	case trace.Decided:
@@ -78,7 +80,7 @@ func (r *run) count(ev *trace.Event) {
 	}
 }
 
-// Result counts what happened in a run, or in several.
+// Result holds the statistics of one or more runs.
 type Result [counts]int
 
 const (
@@ -87,8 +89,8 @@ const (
 	acknowledged
 	cuts
 	kills
-	errorsMet
-	lies
+	diskErrors
+	noSyncDisks
 	flips
 	clean
 	repaired

@@ -65,7 +65,7 @@ func (b *Book) Write(k uint64, ev *trace.Event, before *trace.State) {
 	text, section := world.Sentence(ev, before)
 	try := attemptOf(ev, text)
 	if r := b.repeats(try); r != nil {
-		if len(r.again) < repeatMost {
+		if len(r.again) < maxRepeats {
 			r.again = append(r.again, k)
 		}
 		return

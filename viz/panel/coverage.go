@@ -7,14 +7,14 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// coverage records how the limits of the checks change during a run, so that the page can show
-// them for any position of the play-head.
+// coverage records how check.Limits changes during a run, so that the page can show which checks
+// were active at any playback position.
 type coverage struct {
 	now     *check.Coverage
 	changes []limitsFrom
 }
 
-// limitsFrom are the limits from the event with ordinal k on.
+// limitsFrom holds the limits that apply from the k-th event on.
 type limitsFrom struct {
 	k      uint64
 	limits check.Limits
@@ -22,7 +22,7 @@ type limitsFrom struct {
 
 func (c *coverage) observe(h *trace.Header, k uint64, ev *trace.Event) {
 	if h.Kind == trace.Simulation {
-		return // its checker runs beside it and sees every event
+		return // a simulation has its own checker, which sees every event
 	}
 	if c.now == nil {
 		c.now = check.NewViewerCoverage(*h)
@@ -33,7 +33,7 @@ func (c *coverage) observe(h *trace.Header, k uint64, ev *trace.Event) {
 	}
 }
 
-// limits returns the limitations of the checks at the current playback position.
+// limits returns the reasons why checks are incomplete at the current playback position.
 func (in *Input) limits(s *trace.State) check.Limits {
 	limits := check.NewViewerCoverage(in.Header).Limits()
 	if in.Book != nil {

@@ -25,7 +25,7 @@ func TestChecksShowWhatWasCheckedAtThePlayHead(t *testing.T) {
 	for _, c := range []struct {
 		name string
 		hub  check.Limits
-		want [3]string // after each event
+		want [3]string // the expected statuses after each event
 		note bool
 	}{
 		{"a hub that saw everything", check.Reported, [3]string{all, sampled, after}, false},

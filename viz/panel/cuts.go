@@ -3,6 +3,7 @@ package panel
 import (
 	"slices"
 
+	"github.com/raftarium/raftarium/internal/wordlist"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -112,7 +113,7 @@ func savedOn(ids, voters, outgoing []raft.NodeID) string {
 	case len(outgoing) == 0 && len(ids) > 2 && slices.Equal(ids, voters):
 		return "saved on all " + count(len(ids), "server")
 	case len(ids) <= mostNames:
-		return "saved on " + names(ids) + " (" + share + ")"
+		return "saved on " + wordlist.Servers(ids) + " (" + share + ")"
 	case len(outgoing) == 0:
 		return "saved on " + share + " servers"
 	default:

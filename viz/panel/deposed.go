@@ -11,28 +11,29 @@ import (
 )
 
 const (
-	deposedLimit = 64              // depositions that are kept
-	deposedShown = 2 * raft.Second // how long one is explained in a simulation
-	deposedLive  = 8 * raft.Second // and in a source that runs in real time
+	deposedLimit = 64              // maximum number of depositions retained
+	deposedShown = 2 * raft.Second // how long the explanation is shown in a simulation
+	deposedLive  = 8 * raft.Second // how long it is shown for a cluster that runs in real time
 )
 
-// depositions finds the moments at which a healthy leader stepped down because another server had
-// raised its term while it was cut off. The state does not show this afterwards, and without an
-// explanation it looks as if healing the network had broken the cluster.
+// depositions detects when a healthy leader steps down because another server had raised its term
+// while it was partitioned. The cluster state does not show that cause afterwards, so without an
+// explanation it would look as if healing the network had broken the cluster.
 type depositions struct {
-	raised raft.Term   // the highest term that goes back to a cut-off server
-	by     raft.NodeID // that server
+	raised raft.Term   // the highest term that a partitioned server has caused
+	by     raft.NodeID // the server that caused it
 	all    []deposition
 }
 
-// deposition is explained after event k, and until the next fault, which is event end.
+// deposition is one such step-down. Its explanation is shown from event k until the next fault,
+// which is event end.
 type deposition struct {
 	k, end uint64
 	at     raft.Time
 	text   string
 }
 
-// observe takes the k-th event and the state just before it.
+// observe processes the k-th event. before is the cluster state just before that event.
 func (d *depositions) observe(k uint64, ev *trace.Event, before *trace.State) {
 	switch body := ev.Body.(type) {
 	case trace.Crashed, trace.Paused:
@@ -42,7 +43,8 @@ func (d *depositions) observe(k uint64, ev *trace.Event, before *trace.State) {
 			d.fault(k)
 		}
 	case trace.Decided:
-		// With pre-vote, the reason of a candidacy is never the timeout.
+		// These cases occur only without pre-vote: with it, a timeout never leads directly to a
+		// candidacy.
 		switch n := &body.Note; {
 		case n.Kind == raft.NoteBecameCandidate && n.Why == raft.WhyElectionTimeout:
 			d.campaigned(ev.ID.Node, n.Term, before)
@@ -65,7 +67,7 @@ func (d *depositions) campaigned(id raft.NodeID, term raft.Term, before *trace.S
 	case before.Link(leader.ID, id).Cut:
 		d.raised, d.by = term, id
 	case d.raised > leader.Term && term == d.raised+1:
-		d.raised = term // it timed out again after the heal, before it heard from the leader
+		d.raised = term // the server timed out again after the partition healed
 	}
 }
 
@@ -85,7 +87,7 @@ func (d *depositions) steppedDown(k uint64, ev *trace.Event, term raft.Term, bef
 	d.raised = 0
 }
 
-// explain replaces the text of why if a leader was deposed shortly before the play-head.
+// explain replaces the text in why if a leader was deposed shortly before the playback position.
 func (d *depositions) explain(why *Why, in *Input) {
 	shown := raft.Time(deposedShown)
 	if in.Header.Clock == trace.Running {

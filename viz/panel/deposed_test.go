@@ -9,7 +9,7 @@ import (
 	"github.com/raftarium/raftarium/raft/world"
 )
 
-// whysOf plays a scenario and returns the WHY texts in order, without repetitions.
+// whysOf plays a scenario and returns the texts of the "Why" panel in order, without repetitions.
 func whysOf(t *testing.T, script string) (texts []string) {
 	t.Helper()
 	s, err := scenario.Parse("test", "title Test\nlesson None.\n"+script)

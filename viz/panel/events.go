@@ -3,6 +3,7 @@ package panel
 import (
 	"slices"
 
+	"github.com/raftarium/raftarium/internal/wordlist"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -94,7 +95,7 @@ func (e *Events) fold() {
 	e.Rows = rows
 	for at := range rows {
 		if ids := also[at]; len(ids) > 0 {
-			rows[at].Also = names(ids)
+			rows[at].Also = wordlist.Servers(ids)
 		}
 	}
 }
@@ -116,20 +117,4 @@ func same(rows []Row, r *Row) int {
 		}
 	}
 	return -1
-}
-
-// names lists nodes: S3, S4 and S5.
-func names(ids []raft.NodeID) string {
-	text := ""
-	for i, id := range ids {
-		switch {
-		case i == 0:
-		case i == len(ids)-1:
-			text += " and "
-		default:
-			text += ", "
-		}
-		text += id.String()
-	}
-	return text
 }

@@ -3,6 +3,7 @@ package panel
 import (
 	"slices"
 
+	"github.com/raftarium/raftarium/internal/wordlist"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -94,7 +95,7 @@ func someNames(ids []raft.NodeID) string {
 	if len(ids) > mostNames {
 		return count(len(ids), "server")
 	}
-	return names(ids)
+	return wordlist.Servers(ids)
 }
 
 // configText says in one line who votes and who learns.
@@ -104,7 +105,7 @@ func configText(c *raft.Configuration) string {
 	}
 	text := someNames(c.Voters) + " vote"
 	if len(c.Voters) == 1 {
-		text = "only " + names(c.Voters) + " votes"
+		text = "only " + wordlist.Servers(c.Voters) + " votes"
 	}
 	if c.Joint() {
 		text = "joint: a majority of " + someNames(c.Outgoing) + " and a majority of " +
@@ -114,7 +115,7 @@ func configText(c *raft.Configuration) string {
 	case 0:
 		return text
 	case 1:
-		return text + "; " + names(c.Learners) + " is a learner"
+		return text + "; " + wordlist.Servers(c.Learners) + " is a learner"
 	}
 	return text + "; " + someNames(c.Learners) + " are learners"
 }

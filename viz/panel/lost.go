@@ -6,17 +6,17 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// ackLimit is how many confirmed entries a book keeps.
+// ackLimit is the maximum number of acknowledged writes that a Book retains.
 const ackLimit = 1024
 
-// ack is an entry that was confirmed to a client.
+// ack is a log entry whose write was acknowledged to a client.
 type ack struct {
-	k     uint64 // the event that confirmed it
+	k     uint64 // the ordinal of the event that acknowledged it
 	index raft.Index
 	term  raft.Term
 }
 
-// acknowledge keeps the k-th event if it confirms an entry to a client.
+// acknowledge records the k-th event if it acknowledges a write to a client.
 func (b *Book) acknowledge(k uint64, ev *trace.Event) {
 	e, ok := ev.Body.(trace.Returned)
 	if !ok || e.Outcome != raft.OutcomeOK || e.Index == 0 || e.Term == 0 {
@@ -28,14 +28,15 @@ func (b *Book) acknowledge(k uint64, ev *trace.Event) {
 	b.acks = append(b.acks, ack{k, e.Index, e.Term})
 }
 
-// Lost is a confirmed write that a server has replaced. Index is 0 if there is none.
+// Lost identifies an acknowledged write that a server has overwritten. Index is 0 if there is none.
 type Lost struct {
 	Index raft.Index
 	Term  raft.Term
 }
 
-// lost returns the confirmed write whose loss is easiest to see: the one that most servers have
-// replaced by another value, and the newest of those. It looks only after a check has found a loss.
+// lost returns the lost write that is easiest for the user to see: the one that most servers have
+// overwritten with a different value, and of those the newest. It searches only after the checker
+// has reported a lost write.
 func (b *Book) lost(in *Input, s *trace.State) (found Lost) {
 	broken := false
 	for i := range s.Broken {
@@ -56,16 +57,17 @@ func (b *Book) lost(in *Input, s *trace.State) (found Lost) {
 	return found
 }
 
-// visibleLoss returns how well the loss of a write can be seen; 0 if no server has replaced it.
+// visibleLoss returns a score for how clearly the logs show that write a was lost. It returns 0 if
+// no server has overwritten the entry.
 func visibleLoss(s *trace.State, bodies *trace.Bodies, a ack) (seen int) {
 	const otherValue, noValue, sameValue = 100, 10, 1
-	var write raft.Entry // read only if a server has replaced it, because most are not
+	var write raft.Entry // loaded lazily, because most writes are not overwritten
 	for i := range s.Nodes {
 		n := &s.Nodes[i]
 		t, held := n.Log.TermAt(a.index)
 		if !held || t == a.term || a.index <= n.Log.Base.Index ||
 			a.index > n.Commit && n.Role != raft.Leader {
-			continue // an uncommitted entry of a follower may still be replaced by the write
+			continue // a follower's uncommitted entry may still be replaced by this write
 		}
 		if write.Index == 0 {
 			var ok bool

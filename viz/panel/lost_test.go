@@ -7,9 +7,9 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// Two servers commit other entries than those that were confirmed to a client. The write whose value
-// differs is shown, not the one whose replacement happens to have the same value. A branch that
-// begins later knows it, too.
+// Two servers overwrite entries that were acknowledged to a client. The panel must show the write
+// whose value differs, not the one that was overwritten with the same value. A branch of the run
+// that starts later must show it too.
 func TestTheLostWriteHasAnotherValue(t *testing.T) {
 	s := newStory(3)
 	s.lead(100*ms, 1, 1, "x=7", "y=0", "z=4")

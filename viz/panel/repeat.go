@@ -9,18 +9,19 @@ import (
 )
 
 const (
-	repeatBack = 64      // rows that are looked back at for one that is the same
-	repeatMost = 1 << 16 // repetitions of a row that are counted
+	repeatLookback = 64      // how many earlier rows are searched for a duplicate
+	maxRepeats     = 1 << 16 // the maximum number of repetitions recorded per row
 )
 
-// attempt is what an event tries that changes nothing by itself: a server without a quorum asks for
-// pre-votes several times a second, and clients try again. The zero attempt is of all other events.
+// attempt is the key by which repeated events are collapsed into one row of the event list. It
+// applies to events that change no state: the pre-votes that a server without a quorum requests
+// several times per second, and client retries. All other events have the zero attempt.
 type attempt struct {
 	by, peer raft.NodeID
 	kind     raft.NoteKind
 	why      raft.Reason
 	term     raft.Term
-	text     string // where that alone tells two attempts apart
+	text     string // set only if the other fields do not distinguish two attempts
 }
 
 func attemptOf(ev *trace.Event, text string) attempt {
@@ -30,7 +31,7 @@ func attemptOf(ev *trace.Event, text string) attempt {
 		a := attempt{by: ev.ID.Node, peer: n.Peer, kind: n.Kind, why: n.Why, term: n.Term}
 		switch {
 		case n.Kind == raft.NoteBecamePreCand:
-			a.text = text // which says how many agreed
+			a.text = text // the text includes the number of granted pre-votes
 			return a
 		case n.Pre && (n.Kind == raft.NoteVoteGranted || n.Kind == raft.NoteVoteRefused):
 			return a
@@ -43,13 +44,13 @@ func attemptOf(ev *trace.Event, text string) attempt {
 	return attempt{}
 }
 
-// repeats finds the row that an event repeats if there were only attempts since; nil for none.
-// So what led to them does not leave the list.
+// repeats returns the earlier row with the same attempt, or nil if there is none or another kind of
+// event has occurred since. Collapsing such rows keeps their cause visible in the event list.
 func (b *Book) repeats(a attempt) *Row {
 	if a == (attempt{}) {
 		return nil
 	}
-	for i := len(b.rows) - 1; i >= max(len(b.rows)-repeatBack, 0); i-- {
+	for i := len(b.rows) - 1; i >= max(len(b.rows)-repeatLookback, 0); i-- {
 		switch r := &b.rows[i]; r.attempt {
 		case attempt{}:
 			return nil
@@ -60,12 +61,13 @@ func (b *Book) repeats(a attempt) *Row {
 	return nil
 }
 
-// timesUpTo returns how often a row has happened within the first k events.
+// timesUpTo returns how often the row's event occurred among the first k events.
 func (r *Row) timesUpTo(k uint64) int {
 	return 1 + sort.Search(len(r.again), func(i int) bool { return r.again[i] >= k })
 }
 
-// repeated finds the row that the k-th event repeats; i is the place of the first row behind it.
+// repeated returns the row into which the k-th event was collapsed. i is the index of the first row
+// after that event.
 func (b *Book) repeated(k uint64, i int) (Row, bool) {
 	for i--; i >= 0 && b.rows[i].attempt != (attempt{}); i-- {
 		if _, ok := slices.BinarySearch(b.rows[i].again, k); ok {

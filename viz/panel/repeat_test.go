@@ -10,8 +10,9 @@ import (
 	"github.com/raftarium/raftarium/raft/world"
 )
 
-// A server without a quorum asks for pre-votes several times a second. That is one row with a count,
-// up to the play-head, so that what cut it off stays in sight.
+// A server without a quorum requests pre-votes several times per second. The event list must
+// collapse them into one row, with the count at the playback position, so that the cause stays
+// visible.
 func TestAttemptsAreCounted(t *testing.T) {
 	b, s := NewBook(trace.Header{}), &trace.State{}
 	k := uint64(0)

@@ -6,19 +6,21 @@ import (
 	"github.com/raftarium/raftarium/raft/world"
 )
 
-// Service says whether the cluster takes writes. That is apart from the checks: a cluster in which
-// nothing works breaks no promise.
+// Service describes whether the cluster is available for writes. This is shown separately from the
+// safety checks, because an unavailable cluster violates no safety property.
 type Service struct {
 	Writes bool
-	Down   raft.Time // for how long it has taken none
-	// Unknown is set if the visible members report neither a leader nor an outage.
+	Down   raft.Time // how long the current outage has lasted
+	// Unknown is set if the members that the observer can reach report neither a leader nor an
+	// outage.
 	Unknown bool
 }
 
-// outages are the times in which no write could be committed; the last one may still go on, to -1.
+// outages lists the periods in which no write could be committed. To is -1 for an outage that has
+// not ended.
 type outages []Stint
 
-// observe takes the state after an event that may have changed it.
+// observe starts or ends an outage according to s, the cluster state at the given time.
 func (o *outages) observe(at raft.Time, s *trace.State) {
 	k := len(*o)
 	down := k > 0 && (*o)[k-1].To < 0
@@ -33,7 +35,7 @@ func (o *outages) observe(at raft.Time, s *trace.State) {
 	}
 }
 
-// at returns how it was at a moment.
+// at returns the availability at time t.
 func (o outages) at(t raft.Time) Service {
 	for k := len(o) - 1; k >= 0; k-- {
 		if o[k].From <= t {

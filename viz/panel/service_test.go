@@ -8,8 +8,8 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// A cluster that has lost its majority says for how long it has taken no writes, also when one looks
-// at an earlier moment, and in a branch that begins meanwhile.
+// When a cluster has lost its quorum, the panel shows how long the outage has lasted. That also
+// holds after seeking back, and in a branch of the run that starts during the outage.
 func TestHowLongNoWriteIsTaken(t *testing.T) {
 	s := newStory(3)
 	s.note(50*ms, 1, raft.Note{Kind: raft.NoteBecameLeader, Term: 1, Count: 2})

@@ -6,8 +6,8 @@ import (
 	"github.com/raftarium/raftarium/raft/world"
 )
 
-// stale reports whether a server is not visible and no other server reports its state. Its last
-// known state must not be shown as current.
+// stale reports whether the observer cannot reach a server and no other server reports its state.
+// The server's last known state must then not be shown as current.
 func stale(n *trace.NodeState) bool { return world.NotVisible(n) && (n.Silent || !n.Known) }
 
 func anyStale(s *trace.State) bool {
@@ -19,8 +19,8 @@ func anyStale(s *trace.State) bool {
 	return false
 }
 
-// markNotVisible adapts the card of a server that is not visible, so that no panel takes it for a
-// failed one or shows its stale state.
+// markNotVisible adjusts the view of a server that the observer cannot reach, so that no panel
+// shows it as failed or displays its stale state.
 func (v *Node) markNotVisible(s *trace.State, n *trace.NodeState) {
 	v.NotVisible, v.Caption = world.NotVisibleText(n), "not visible from here"
 	if stale(n) {

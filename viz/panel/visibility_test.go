@@ -8,8 +8,8 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// Servers that are not visible are no outage and no failed servers, and their old roles are not
-// shown as current.
+// Servers that the observer cannot reach count neither as an outage nor as failed, and their old
+// roles are not shown as current.
 func TestPanelsDoNotCountServersThatAreNotVisibleAsFailed(t *testing.T) {
 	s := newStory(3)
 	hide := func(at raft.Time, id raft.NodeID) {

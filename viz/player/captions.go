@@ -7,8 +7,8 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// MinStepWall is the minimum wall time that playing from one caption to the next takes. A single
-// slow frame can account for up to a second of it, so at least two seconds are seen.
+// MinStepWall is the minimum wall time for playing from one caption to the next. A single slow
+// frame can use up to one second of it, so each caption is visible for at least two seconds.
 const MinStepWall = 3 * raft.Second
 
 // SetCaptions sets the times at which the captions of a lesson change; nil clears them. Playback
@@ -18,8 +18,8 @@ func (p *Player) SetCaptions(times []raft.Time) {
 	p.captions = slices.Compact(slices.Sorted(slices.Values(times)))
 }
 
-// paced reports whether captions limit the speed. They do at the automatic tempo, and at the steady
-// default speed that replaces it under reduced motion.
+// paced reports whether captions limit the playback speed. They do unless the user has chosen a
+// fixed speed.
 func (p *Player) paced() bool {
 	return len(p.captions) > 1 && (p.tempo.on || !p.tempo.chosen)
 }
@@ -30,7 +30,8 @@ func (p *Player) nextCaption(t raft.Time) int {
 	return i
 }
 
-// speedAt returns the speed for playing on from t.
+// speedAt returns the playback speed at time t, reduced if necessary so that the current caption
+// lasts MinStepWall.
 func (p *Player) speedAt(t raft.Time) float64 {
 	i := p.nextCaption(t)
 	if !p.paced() || i == 0 || i == len(p.captions) {
@@ -39,8 +40,9 @@ func (p *Player) speedAt(t raft.Time) float64 {
 	return min(p.speed, float64(p.captions[i]-p.captions[i-1])/float64(MinStepWall))
 }
 
-// shownSpeed returns the speed in force. A player that holds at a caption reports the speed of the
-// step that just ended: effects fade by the speed, and must not jump when the step ends.
+// shownSpeed returns the current playback speed. While paused at a caption, it returns the speed of
+// the step that has just ended, because visual effects fade according to the speed and must not
+// jump.
 func (p *Player) shownSpeed() float64 {
 	if p.playing {
 		return p.speedAt(p.head)
@@ -48,7 +50,7 @@ func (p *Player) shownSpeed() float64 {
 	return p.speedAt(p.head - 1)
 }
 
-// maxAdvance returns how far a single frame may move the play-head from t.
+// maxAdvance returns how far one frame may advance playback from t without skipping a caption.
 func (p *Player) maxAdvance(t raft.Time) float64 {
 	if i := p.nextCaption(t); p.paced() && i < len(p.captions) {
 		return float64(p.captions[i] - t)
@@ -56,8 +58,8 @@ func (p *Player) maxAdvance(t raft.Time) float64 {
 	return math.Inf(1)
 }
 
-// atCaption reports whether a step begins at t. The automatic tempo starts each step slowly, even
-// if the one before ended in a quiet, fast phase.
+// atCaption reports whether a caption starts at t. The automatic playback speed is reset to slow
+// there, even if the previous step ended at high speed.
 func (p *Player) atCaption(t raft.Time) bool {
 	_, found := slices.BinarySearch(p.captions, t)
 	return found

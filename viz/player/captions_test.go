@@ -7,10 +7,11 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// Steps of 8 ms, 1 ms and 20 ms: all are over within 1.2 s at SimulationSpeed.
+// shortSteps are caption times 8 ms, 1 ms and 20 ms apart. At SimulationSpeed they would all pass
+// within 1.2 s.
 var shortSteps = []raft.Time{100 * ms, 108 * ms, 109 * ms, 129 * ms}
 
-// captioned returns a player that holds at the first of shortSteps.
+// captioned returns a player that is paused at the first of shortSteps.
 func captioned(t *testing.T, prepare func(*Player)) *Player {
 	t.Helper()
 	p := New(newFake(trace.Driven, false), NewDesk(0))

@@ -6,17 +6,16 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// Moment is where the play-head stands in one frame, and how fast it moves there.
+// Moment is the playback position and speed of one frame.
 type Moment struct {
 	At    raft.Time
 	Speed float64
 }
 
-// Retrace returns the moments that the frames would show if the run were played from one moment to
-// another at the current speed, chosen or automatic. Each frame takes the given wall time; the last
-// one shows the end. The play-head does not move. If there would be more frames than most, Retrace
-// returns nil.
-func (p *Player) Retrace(from, to, frame raft.Time, most int) []Moment {
+// Retrace computes the frames for playing the run between the times from and to at the current
+// speed setting, without moving the playback position. frame is the wall time per frame, and the
+// last frame shows the time to. Retrace returns nil if more than maxFrames frames would be needed.
+func (p *Player) Retrace(from, to, frame raft.Time, maxFrames int) []Moment {
 	if !p.started || frame <= 0 {
 		return nil
 	}
@@ -32,7 +31,7 @@ func (p *Player) Retrace(from, to, frame raft.Time, most int) []Moment {
 	}
 	var all []Moment
 	for at < float64(to) {
-		if len(all)+1 >= most {
+		if len(all)+1 >= maxFrames {
 			return nil
 		}
 		q.head = raft.Time(at)
@@ -47,7 +46,8 @@ func (p *Player) Retrace(from, to, frame raft.Time, most int) []Moment {
 	return append(all, Moment{to, q.speedAt(to - 1)})
 }
 
-// RetraceLast returns the moments of the frames in the given wall time before a moment.
+// RetraceLast is like Retrace, but returns the frames for the last wall microseconds of playback
+// before the time to.
 func (p *Player) RetraceLast(to, wall, frame raft.Time) []Moment {
 	fastest, slowest := p.speed, p.speed
 	if p.tempo.on {
@@ -58,7 +58,8 @@ func (p *Player) RetraceLast(to, wall, frame raft.Time) []Moment {
 	}
 	n := int(wall / frame)
 	from := to - raft.Time(math.Ceil(float64(wall)*fastest))
-	slowed := len(p.captions) * int(MinStepWall/frame+1) // frames that captions can add
+	// the most frames that slowing down for captions can add
+	slowed := len(p.captions) * int(MinStepWall/frame+1)
 	all := p.Retrace(from, to, frame, int(float64(n)*fastest/slowest)+slowed+8)
 	return all[max(len(all)-n, 0):]
 }

@@ -13,9 +13,10 @@ type Layout uint8
 
 // The layouts. Servers that do not fit into the chosen layout are arranged in a grid.
 const (
-	LayoutAuto Layout = iota // the ring, or rows if it has no room for logs, as on a phone
-	LayoutRing               // servers on a ring, each with its newest entries
-	LayoutRows               // one server per row, with entries aligned by index
+	// the ring, or rows if the logs do not fit beside a ring, as on a phone
+	LayoutAuto Layout = iota
+	LayoutRing        // servers on a ring, each with its newest entries
+	LayoutRows        // one server per row, with entries aligned by index
 )
 
 var layoutNames = [...]string{"auto", "ring", "rows"}
@@ -47,13 +48,13 @@ func (p *Picture) Layout() Layout {
 	return LayoutRing
 }
 
-// contents is everything besides the stage and the list of servers that the geometry depends on.
+// contents holds the inputs of the layout other than the canvas size and the list of servers.
 type contents struct {
 	layout                 Layout
 	logs, values, captions bool
-	count                  bool // a row needs room for the label of a count: token
-	badges                 bool // a link is cut, so a row may need room for the badge of its side
-	slots                  int  // the number of cells that a row should have room for
+	count                  bool // rows need space for the label of a "count:" spotlight
+	badges                 bool // a link is cut, so rows may need space for a partition badge
+	slots                  int  // the desired number of log cells per row
 }
 
 func contentsOf(s *trace.State, v *View) contents {
@@ -66,7 +67,8 @@ func contentsOf(s *trace.State, v *View) contents {
 	for i := range s.Nodes {
 		last = max(last, s.Nodes[i].Log.Last().Index)
 	}
-	for _, step := range [...]int{8, 5, 4, 3} { // few steps, so that cells rarely change their size
+	// only a few sizes, so that cells are rarely resized
+	for _, step := range [...]int{8, 5, 4, 3} {
 		if last <= raft.Index(step) {
 			c.slots = step
 		}
@@ -74,10 +76,11 @@ func contentsOf(s *trace.State, v *View) contents {
 	return c
 }
 
-// narrowStage is the width, in CSS pixels, below which a ring has no room for logs beside it.
+// narrowStage is the canvas width, in CSS pixels, below which logs do not fit beside a ring of
+// servers.
 const narrowStage = 480
 
-// choose arranges the servers in the layout that the view asks for, or in the next one that fits.
+// choose arranges the servers in the requested layout, or falls back to the next one that fits.
 func (p *Picture) choose() {
 	l, n := &p.lay, len(p.Places)
 	l.strips, l.slots, l.asideWidth, l.grid, l.rows = noStrips, 0, 0, false, false
@@ -86,7 +89,7 @@ func (p *Picture) choose() {
 	case l.wantsRows() && p.inRows():
 	case n <= ringMost && p.onRing():
 		if l.shows.layout == LayoutAuto && l.mini && n <= 5 && l.rowsAreLegible() {
-			p.inRows() // the ring has no room for text in its cells
+			p.inRows() // on the ring, the log cells would be too small for text
 		}
 	default:
 		l.grid = true
@@ -114,7 +117,7 @@ type strip struct {
 	x, y  float32 // the middle of the left edge
 	pitch float32 // the distance between two cells
 	h     float32 // the height of a cell
-	align float32 // where the cells of a short log are: 0 at the left, 1 at the right
+	align float32 // alignment of a log with fewer cells than slots: 0 is left, 1 is right
 }
 
 // bounds returns the area of a strip with the given number of cells.
@@ -123,7 +126,7 @@ func (s *strip) bounds(slots int) rect {
 	return rect{s.x + hw, s.y, hw, s.h / 2}
 }
 
-// rect is a rectangle, given by its centre and half of its size.
+// rect is a rectangle, given by its centre, half width and half height.
 type rect struct{ x, y, hw, hh float32 }
 
 func (r rect) overlap(o rect) float32 { return overlap(r.x-o.x, r.y-o.y, r.hw+o.hw, r.hh+o.hh) }

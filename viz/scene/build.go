@@ -29,11 +29,11 @@ func Build(dst *Picture, s *trace.State, v View) {
 	b := pen{p: dst, s: s, v: &v, t: &v.Theme, k: v.Scale, spot: -1}
 	b.put(Shape{Kind: Stage, X: v.Width * 0.5, Y: v.Height * 0.46, X2: v.Width, Y2: v.Height,
 		Color: v.Theme.Centre, Second: v.Theme.Rim})
-	b.follow()
+	b.advanceAnimations()
 	if b.showsLogs() {
 		b.fitWindows()
 	}
-	b.aim()
+	b.applySpotlight()
 	b.drawSets()
 	b.drawLinks()
 	b.drawCuts()

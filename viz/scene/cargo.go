@@ -8,13 +8,15 @@ import (
 	"github.com/raftarium/raftarium/viz/theme"
 )
 
-// Entries and snapshots travel from the sender's log to the receiver's, and look like what they
-// will become there.
+// This file draws the payload (cargo) of messages in flight. Entries and snapshots move from the
+// sender's log to the receiver's, and are drawn like the log cells that they will become.
 
-// maxCargo is the number of messages above which entries are drawn as small wagons instead.
+// maxCargo is the number of messages in flight above which their entries are drawn as small markers
+// instead of log cells.
 const maxCargo = 48
 
-// cargo returns the first and last index that a message carries, if it is drawn as cells.
+// cargo returns the first and last log index that a message carries. ok is false if the message is
+// not drawn as log cells.
 func (b *pen) cargo(f *trace.Flight) (first, last raft.Index, ok bool) {
 	l := &b.p.lay
 	if l.slots == 0 || l.mini || b.flights > maxCargo {
@@ -23,7 +25,7 @@ func (b *pen) cargo(f *trace.Flight) (first, last raft.Index, ok bool) {
 	switch m := f.Message.Body.(type) {
 	case *raft.AppendEntries:
 		if n := len(m.Entries); n > 0 {
-			// Without logs, only values are worth showing.
+			// If logs are hidden, only entries that write a value are shown.
 			ok = l.shows.logs || l.shows.values && m.Entries[n-1].Kind == raft.EntryCommand
 			return m.PrevIndex + 1, m.PrevIndex + raft.Index(n), ok
 		}
@@ -33,7 +35,8 @@ func (b *pen) cargo(f *trace.Flight) (first, last raft.Index, ok bool) {
 	return 0, 0, false
 }
 
-// route returns the course of a message. Between rows, cargo stays in its column.
+// route returns the path of a message on the canvas. In the rows layout, entries travel within the
+// column of their log index.
 func (b *pen) route(f *trace.Flight, from, to int) (course, bool) {
 	if _, last, ok := b.cargo(f); ok && b.p.lay.rows && from != to {
 		return b.downColumn(from, to, last), true
@@ -41,8 +44,8 @@ func (b *pen) route(f *trace.Flight, from, to int) (course, bool) {
 	return b.course(&b.p.Places[from], &b.p.Places[to])
 }
 
-// downColumn returns the course of an entry between two rows. It bends to the right, so that the
-// entry is not mistaken for one in the rows that it passes.
+// downColumn returns the path of entry i between two rows. The path bends to the right, so that the
+// entry is not mistaken for a cell of the rows that it passes.
 func (b *pen) downColumn(from, to int, i raft.Index) course {
 	src, dst := b.slot(from, i), b.slot(to, i)
 	d := max(hypot(dst.x-src.x, dst.y-src.y), 1)
@@ -51,14 +54,15 @@ func (b *pen) downColumn(from, to int, i raft.Index) course {
 		bow: Point{max(bend, b.k), 0}}
 }
 
-// drawCargo draws a message as cells at the part t of its course. It returns false if the message
-// is not drawn that way.
+// drawCargo draws a message as log cells, at the fraction t of its path c. It returns false if the
+// message is not drawn as cells.
 func (b *pen) drawCargo(f *trace.Flight, from, to int, c *course, t float32, still bool) bool {
 	first, last, ok := b.cargo(f)
 	if !ok {
 		return false
 	}
-	// One cell for each column that the entries will fill, and at most three on the ring.
+	// Draw one cell for each column that the entries will fill, but at most three in the ring
+	// layout.
 	w := &b.p.logs[to].window
 	lo, hi := w.find(first), w.find(last)
 	if !b.p.lay.rows {
@@ -73,13 +77,13 @@ func (b *pen) drawCargo(f *trace.Flight, from, to int, c *course, t float32, sti
 		}
 		r = b.cargoRect(from, to, i, c, t, float32(2*col-lo-hi)/2)
 		if _, ok := f.Message.Body.(*raft.InstallSnapshot); ok {
-			r.hw, r.hh = max(r.hw, 34*b.k), max(r.hh, 17*b.k) // room for the word "snapshot"
+			r.hw, r.hh = max(r.hw, 34*b.k), max(r.hh, 17*b.k) // leave space for the word "snapshot"
 		}
 		b.shows(target, r.x, r.y, min(r.hw, r.hh, 16*b.k))
 		shapes := len(b.p.Shapes)
-		b.drawParcel(f, r, i, from, target)
+		b.drawCargoCell(f, r, i, from, target)
 		if !still {
-			b.fade(shapes, t*12) // it does not cover the cell that it comes from
+			b.fade(shapes, t*12) // fade in, so that the source cell stays visible
 		}
 	}
 	if n := uint64(last-first) + 1; n > uint64(hi-lo+1) {
@@ -92,11 +96,12 @@ func (b *pen) drawCargo(f *trace.Flight, from, to int, c *course, t float32, sti
 	return true
 }
 
-// cargoRect returns where the cell of an index is at the part t of its way. On the ring it joins
-// the link, where it keeps the given offset, in cells, from the middle of its message.
+// cargoRect returns the area of the cell for entry i at the fraction t of its path. In the ring
+// layout the cell moves from the sender's log onto the link, where it stays offset cells from the
+// centre of its message.
 func (b *pen) cargoRect(from, to int, i raft.Index, c *course, t, offset float32) rect {
 	src, dst := b.slot(from, i), b.slot(to, i)
-	const merge = 0.3 // the part of the way over which a cell joins or leaves the link
+	const merge = 0.3 // the fraction of the path over which a cell joins or leaves the link
 	leaving, landing := max(1-t/merge, 0), max(1-(1-t)/merge, 0)
 	leaving, landing = leaving*leaving, landing*landing
 	size := mix(0.86, 1, leaving+landing)
@@ -115,8 +120,8 @@ func (b *pen) cargoRect(from, to int, i raft.Index, c *course, t, offset float32
 	return r
 }
 
-// drawParcel draws one entry, or the snapshot, of a message.
-func (b *pen) drawParcel(f *trace.Flight, r rect, i raft.Index, from int, target Target) {
+// drawCargoCell draws one entry, or the snapshot, of a message in flight.
+func (b *pen) drawCargoCell(f *trace.Flight, r rect, i raft.Index, from int, target Target) {
 	k := b.k
 	shadow := Shape{Kind: GlowBox, X: r.x, Y: r.y + 3*k, X2: max(r.hw-6*k, 0),
 		Y2: max(r.hh-6*k, 0), R: 16 * k, Color: b.t.Shadow}
@@ -141,7 +146,8 @@ func (b *pen) drawParcel(f *trace.Flight, r rect, i raft.Index, from int, target
 	}
 }
 
-// drawTrack draws a faint line from an entry that travels between rows to its slot.
+// drawTrack draws a faint line from an entry in flight to its destination cell. It applies only to
+// the rows layout.
 func (b *pen) drawTrack(f *trace.Flight, c *course, t float32) {
 	if _, _, ok := b.cargo(f); !ok || !b.p.lay.rows || t > 0.9 {
 		return
@@ -154,8 +160,8 @@ func (b *pen) drawTrack(f *trace.Flight, c *course, t float32) {
 	b.end(first, Shape{Kind: Path, W: 1.5 * b.k, Color: b.t.Append.Alpha(0.3)})
 }
 
-// drawMismatches shows, while a follower's rejection is on its way, the two entries that it
-// compared: its own, and the one that the leader expected it to have.
+// drawMismatches highlights why a follower rejected an append, while the rejection is in flight. It
+// marks the follower's entry and the entry that the leader expected at the same index.
 func (b *pen) drawMismatches() {
 	if !b.showsLogs() || b.p.lay.mini || b.v.Hidden.Has(trace.ClassAppendReply) ||
 		len(b.s.Flights) > busyAt {
@@ -179,8 +185,9 @@ func (b *pen) drawMismatches() {
 	b.p.scratch = shown
 }
 
-// drawMismatch marks the two entries at an index. There is room to spell out only one mismatch;
-// spelled says whether that has happened, and the result whether it has now.
+// drawMismatch marks the leader's and the follower's entries at index i. The canvas has space for
+// only one detailed comparison. spelled is true if that has already been drawn, and the updated
+// value is returned.
 func (b *pen) drawMismatch(f *trace.Flight, follower, leader int, i raft.Index, spelled bool) bool {
 	own, has := b.p.node(b.s, follower).Log.TermAt(i)
 	expected, known := b.p.node(b.s, leader).Log.TermAt(i)
@@ -206,7 +213,7 @@ func (b *pen) drawMismatch(f *trace.Flight, follower, leader int, i raft.Index, 
 	}
 	if !spelled {
 		b.shows(Target{Kind: TargetFlight, Event: f.Msg, Copy: f.Copy}, 0, 0, 12*k)
-		b.spellMismatch(follower, leader, i, own, expected)
+		b.drawMismatchDetail(follower, leader, i, own, expected)
 		b.done()
 	}
 	return true
@@ -221,10 +228,9 @@ func (b *pen) joinMismatch(leader, follower rect) {
 	b.notEqual(min(x, b.v.Width-11*k), y)
 }
 
-// spellMismatch draws copies of the two entries in the middle of the ring, or at the end of the
-// follower's row. own is 0 if the follower has
-// no entry at that index.
-func (b *pen) spellMismatch(follower, leader int, i raft.Index, own, expected raft.Term) {
+// drawMismatchDetail draws copies of the two conflicting entries side by side, in the middle of the
+// ring or at the end of the follower's row. own is 0 if the follower has no entry at index i.
+func (b *pen) drawMismatchDetail(follower, leader int, i raft.Index, own, expected raft.Term) {
 	k, f, l := b.k, &b.p.Places[follower], &b.p.Places[leader]
 	const half, side = 74, 42
 	x, y := b.p.lay.cx, b.p.lay.cy
@@ -257,7 +263,7 @@ func (b *pen) spellMismatch(follower, leader int, i raft.Index, own, expected ra
 	b.notEqual(x, y+9*k)
 }
 
-// notEqual draws the sign with strokes, because not every font has it.
+// notEqual draws a "not equal" sign with lines, because not every font has that character.
 func (b *pen) notEqual(x, y float32) {
 	k := b.k
 	b.badge(x, y, 11*k, b.t.Fault)

@@ -12,15 +12,15 @@ import (
 	"github.com/raftarium/raftarium/viz/theme"
 )
 
-// cell is an entry as one server has it.
+// cell describes a log entry on one server, for drawing.
 type cell struct {
 	index            raft.Index
 	term             raft.Term
 	saved, committed bool
-	holder           *trace.NodeState // the server that has or sends it
+	holder           *trace.NodeState // the server that stores or sends the entry
 }
 
-// fill returns the colour and the hatching of a term.
+// fill returns the colour and the hatching pattern for entries of a term.
 func (b *pen) fill(term raft.Term) (c theme.Color, lap int) {
 	if b.hides(HideTerms) {
 		return b.t.Term[0].Mix(b.t.Fog, 0.3), 0
@@ -58,7 +58,8 @@ func (b *pen) drawCell(r rect, c cell) {
 	}
 }
 
-// writeCell writes what an entry does, and below that its term, or that it is not saved.
+// writeCell draws the text of a cell: the entry's command, and below it either the term or
+// "unsaved".
 func (b *pen) writeCell(r rect, c cell) {
 	ink, detail, small := b.t.Ink, "", b.detailSize(r)
 	if !b.hides(HideTerms) && c.term != 0 { // term 0 means that it is not known
@@ -92,8 +93,8 @@ func (b *pen) fits(text string, size float32, bold bool, r rect) bool {
 	return width(text, size, bold)*b.k <= 2*r.hw-2*b.k
 }
 
-// shrink makes a bold text fit into a cell: by a smaller size, then by leaving out spaces, and
-// last by cutting it.
+// shrink fits bold text into a cell, and returns the text and font size to use. It first reduces
+// the size, then removes the spaces around "=", and finally truncates the text.
 func (b *pen) shrink(text string, size float32, r rect) (string, float32) {
 	for ; size >= theme.TextSmall; size-- {
 		if b.fits(text, size, true, r) {
@@ -106,7 +107,7 @@ func (b *pen) shrink(text string, size float32, r rect) (string, float32) {
 	if b.fits(text, theme.TextSmall, true, r) {
 		return text, theme.TextSmall
 	}
-	r.hw -= 5 * b.k // for the ellipsis
+	r.hw -= 5 * b.k // leave space for the ellipsis
 	for text != "" && !b.fits(text, theme.TextSmall, true, r) {
 		_, n := utf8.DecodeLastRuneInString(text)
 		text = text[:len(text)-n]
@@ -114,15 +115,16 @@ func (b *pen) shrink(text string, size float32, r rect) (string, float32) {
 	return b.p.words.pair(text, "", "…"), theme.TextSmall
 }
 
-// cellKey identifies the body of an entry. Entries with the same index and term can differ when a
-// rule is broken, so it includes the address of the data.
+// cellKey is the cache key for the text of an entry. It includes the address of the data, because
+// entries with the same index and term can differ when a Raft rule is switched off.
 type cellKey struct {
 	index raft.Index
 	term  raft.Term
 	data  *byte
 }
 
-// cellText returns what an entry does, or its index if its body is not known.
+// cellText returns a short description of an entry's command, or the entry's index if its body is
+// not known.
 func (b *pen) cellText(c cell) string {
 	e, ok := b.p.replay.rivals.body(b.v.Bodies, c.holder, c.index, c.term)
 	if !ok {
@@ -143,7 +145,8 @@ func (b *pen) cellText(c cell) string {
 	return text
 }
 
-// maxCellTexts bounds the cache, whose keys keep bodies from being collected.
+// maxCellTexts limits the size of the cell text cache, whose keys prevent entry bodies from being
+// garbage collected.
 const maxCellTexts = 512
 
 // body returns an entry if its contents are known. Servers leave large and secret commands out of
@@ -174,7 +177,7 @@ func describe(e *raft.Entry, stateMachine string) string {
 		case machine.OpDelete:
 			return "del " + excerpt(c.Key)
 		case machine.OpCAS, machine.OpCreate:
-			return assignment(c.Key, c.Value) + "?" // it depends on a condition
+			return assignment(c.Key, c.Value) + "?" // the question mark denotes a conditional write
 		}
 		return assignment(c.Key, c.Value)
 	}
@@ -192,7 +195,7 @@ func describe(e *raft.Entry, stateMachine string) string {
 
 func assignment(key, value string) string { return excerpt(key) + " = " + excerpt(value) }
 
-// maxExcerpt is the number of characters of a key or a value that are shown.
+// maxExcerpt is the maximum number of characters shown for a key or a value.
 const maxExcerpt = 12
 
 // excerpt returns the start of a key or a value, or an ellipsis if it is binary.

@@ -6,18 +6,19 @@ import (
 	"github.com/raftarium/raftarium/viz/theme"
 )
 
-// A state does not say what a log was a moment ago, so the picture compares each frame with the
-// one before and animates the difference. The animations run on View.Wall, so they finish even
-// when the play-head stops.
+// The cluster state has no history, so log changes are animated by comparing each frame with the
+// previous one. The animations run on wall time (View.Wall), so they finish even while playback is
+// paused.
 
 // logView is how one server's log was drawn in the last frame.
 type logView struct {
 	id     raft.NodeID
 	window window
-	log    trace.Log // a copy of the last runs
+	log    trace.Log // a copy of the end of the log
 	commit raft.Index
 
-	// When the window scrolls, the columns from slidesFrom on start slideBy columns further right.
+	// The scroll animation, which started at slidAt. The columns from slidesFrom on begin slideBy
+	// columns to the right of their final position, and slide is their current offset.
 	slidAt         raft.Time
 	slideBy, slide float32
 	slidesFrom     int
@@ -27,8 +28,8 @@ type changeKind uint8
 
 const (
 	dropped   changeKind = iota // the entry was truncated, or lost in a crash
-	folded                      // it was compacted
-	confirmed                   // its server learned that it is committed
+	folded                      // the entry was compacted into a snapshot
+	confirmed                   // the server learned that the entry is committed
 )
 
 var changeTimes = [...]raft.Time{dropped: theme.DropTime, folded: theme.FoldTime,
@@ -40,15 +41,15 @@ type change struct {
 	id    raft.NodeID
 	index raft.Index
 	term  raft.Term
-	dx    float32 // from the left edge of the strip to the cell, in cells
+	dx    float32 // distance of the cell from the left edge of the log, in cells
 	since raft.Time
 }
 
 // maxChanges bounds the number of animations that run at once.
 const maxChanges = 96
 
-// Animating reports whether the next picture will differ from this one even if the state and the
-// play-head stay the same.
+// Animating reports whether the next frame will differ from this one even if the state and the
+// playback position stay the same.
 func (p *Picture) Animating() bool {
 	for i := range p.logs {
 		if p.logs[i].slide > 0 {
@@ -58,9 +59,9 @@ func (p *Picture) Animating() bool {
 	return len(p.glide.was) > 0 || len(p.changes) > 0 || p.replay.behind
 }
 
-// follow removes finished animations, and decides whether this frame continues the previous one.
-// A seek or a different run breaks that continuity.
-func (b *pen) follow() {
+// advanceAnimations removes finished animations, and determines whether this frame continues the
+// previous one. After a seek or a switch to another run it does not, and nothing is animated.
+func (b *pen) advanceAnimations() {
 	p, v := b.p, b.v
 	if p.bodies != v.Bodies {
 		p.bodies, p.cellTexts, p.replay = v.Bodies, nil, replay{}
@@ -81,7 +82,8 @@ func (b *pen) follow() {
 	}
 }
 
-// track sets a log's new window, and starts the animations of what has changed.
+// track stores the visible window of a server's log, and starts animations for the changes since
+// the last frame.
 func (b *pen) track(place int, w *window) {
 	n, old := b.p.node(b.s, place), &b.p.logs[place]
 	if b.continues && old.id == n.ID && n.Known {
@@ -97,7 +99,8 @@ func (b *pen) track(place int, w *window) {
 	}
 }
 
-// scroll starts or continues the slide that makes room for a new entry.
+// scroll starts or continues the animation that shifts the cells to the left when an entry is
+// appended.
 func (l *logView) scroll(w *window, align float32, wall raft.Time) {
 	if w.last() == l.window.last()+1 && l.slide == 0 {
 		l.slidAt, l.slideBy, l.slidesFrom = wall, align, 0

@@ -9,10 +9,10 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// Overlaps lists words that stand on other words, on a node, or beyond the stage.
+// Overlaps lists the texts that overlap other texts or a server, or extend beyond the canvas.
 func Overlaps(p *Picture) (found []string) {
 	if len(p.glide.was) > 0 {
-		return nil // the nodes are on their way to other places
+		return nil // the servers are moving to new positions
 	}
 	type box struct {
 		x, y, w, h float32
@@ -25,7 +25,7 @@ func Overlaps(p *Picture) (found []string) {
 			continue
 		}
 		if s.Spot >= 0 && p.Spots[s.Spot].Target.Kind == TargetFlight && onCard(p, i) {
-			continue // it travels over other things, and hides them
+			continue // a message in flight may cover other shapes
 		}
 		half := width(s.Text, float32(s.Size), s.Bold) / 2
 		b := box{s.X, s.Y, half * 0.92, float32(s.Size) * 0.36, s.Text}
@@ -78,7 +78,7 @@ func ValuesOf(p *Picture, n *trace.NodeState, b *trace.Bodies) (texts []string, 
 	return nil, 0, false
 }
 
-// onCard reports whether a text is written on a filled box of the same target.
+// onCard reports whether a text is drawn on a filled box that belongs to the same Target.
 func onCard(p *Picture, text int) bool {
 	t := &p.Shapes[text]
 	for i := text - 1; i >= 0 && p.Shapes[i].Spot == t.Spot; i-- {

@@ -8,23 +8,25 @@ import (
 
 // The parts of the picture that can be hidden, besides messages and clients.
 const (
-	HideTerms      Hidden = 1 << (30 - iota) // term numbers and term colours
-	HideRoles                                // crowns, role outlines and role captions
-	HideTimers                               // election countdowns and leases
-	HideVotes                                // the marks that count a candidate's votes
-	HideLogs                                 // log cells
-	HideValues                               // applied values
-	HideCommit                               // whether an entry is committed
-	HideCaptions                             // small texts around servers and messages
-	HideSides                                // the badges on the sides of a partition
-	HideViolations                           // the red marks of a broken promise
+	HideTerms    Hidden = 1 << (30 - iota) // term numbers and term colours
+	HideRoles                              // crowns, role outlines and role captions
+	HideTimers                             // election countdowns and leases
+	HideVotes                              // the marks that count a candidate's votes
+	HideLogs                               // log cells
+	HideValues                             // applied values
+	HideCommit                             // whether an entry is committed
+	HideCaptions                           // small texts around servers and messages
+	// the badges that label each side of a network partition
+	HideSides
+	HideViolations // the red marks for safety violations
 
 	// HideParts is the set of all of the above.
 	HideParts = HideTerms | HideRoles | HideTimers | HideVotes | HideLogs | HideValues |
 		HideCommit | HideCaptions | HideSides | HideViolations
 )
 
-// HidePrints hides the lines that a program prints. They are in the list of events only.
+// HidePrints hides the output of a user's program in 'raftarium lab'. It affects only the event
+// list.
 const HidePrints Hidden = 1 << 20
 
 var hiddenNames = map[string]Hidden{

@@ -8,22 +8,22 @@ import (
 	"github.com/raftarium/raftarium/viz/theme"
 )
 
-// light is what the spotlight does to one server.
+// light describes how the Spotlight affects one server.
 type light struct {
-	halo   bool // the server itself is named
-	dim    bool // nothing of it is named, but something else is
-	picked bool // some of its entries are named, so the others recede
+	halo   bool // the spotlight selects the server itself
+	dim    bool // the spotlight selects something, but nothing on this server
+	picked bool // the spotlight selects some of the server's entries, so its other entries fade
 }
 
-// Opacities of what the spotlight leaves out.
+// Opacities of the servers (dimmed) and entries (receded) that the spotlight does not select.
 const (
 	dimmed  = 0.4
 	receded = 0.68
 )
 
-// aim decides which servers are lit and which are dimmed. Nothing is dimmed while the spotlight
-// matches nothing, for example before the entry that it names is created.
-func (b *pen) aim() {
+// applySpotlight decides which servers are highlighted and which are dimmed. Nothing is dimmed
+// while the spotlight matches nothing, for example before the selected entry is created.
+func (b *pen) applySpotlight() {
 	p, sp := b.p, &b.v.Spotlight
 	p.lights = resize(p.lights, len(p.Places))
 	found := false
@@ -42,7 +42,7 @@ func (b *pen) aim() {
 	}
 }
 
-// holdsNamed reports whether a server's log has an entry that the spotlight names.
+// holdsNamed reports whether a server's log contains an entry that the spotlight selects.
 func holdsNamed(sp *Spotlight, n *trace.NodeState) bool {
 	for _, e := range sp.entries {
 		if t, ok := n.Log.TermAt(e.index); ok && e.matches(n.ID, e.index, t) {
@@ -57,7 +57,7 @@ func holdsNamed(sp *Spotlight, n *trace.NodeState) bool {
 	return false
 }
 
-// fade multiplies the opacity of the shapes from the given one on.
+// fade multiplies the opacity of all shapes from index first on by alpha.
 func (b *pen) fade(first int, alpha float32) {
 	for i := first; i < len(b.p.Shapes) && alpha < 1; i++ {
 		s := &b.p.Shapes[i]
@@ -72,14 +72,14 @@ func (b *pen) dim(first int, alpha float32) {
 		case Text:
 			s.Color = s.Color.Alpha(mix(alpha, 1, 0.45))
 		case Glow, GlowBox:
-			s.Color.A = 0 // a shadow would show through
+			s.Color.A = 0 // a shadow would be visible through the dimmed shape
 		default:
 			s.Color = s.Color.Alpha(alpha)
 		}
 	}
 }
 
-// dimServer dims the shapes from the given one on, if the server at a place is dimmed.
+// dimServer dims all shapes from index first on, if the spotlight dims the server at index place.
 func (b *pen) dimServer(first, place int) {
 	if b.p.lights[place].dim {
 		b.dim(first, dimmed)
@@ -98,18 +98,19 @@ func (b *pen) boxHalo(r rect, corner float32) {
 	b.box(r.x, r.y, r.hw+w, r.hh+w, corner+w, w+b.k/2, b.t.Spotlight)
 }
 
-// tapRadius returns the radius of the ring that invites a tap.
+// tapRadius returns the radius of the ring that prompts the user to tap a server.
 func (b *pen) tapRadius(pl *Place) float32 { return pl.R + (pickGap+2)*b.k*b.rel(pl) }
 
-// drawTapRing draws that ring. It lies under the server, so that a crown stays visible.
+// drawTapRing draws the ring that prompts the user to tap a server. It is drawn behind the server,
+// so that a leader's crown stays visible.
 func (b *pen) drawTapRing(pl *Place) {
 	r := b.tapRadius(pl)
 	b.ring(pl.X, pl.Y, r+1.5*b.k, 7*b.k, b.t.Spotlight)
 	b.dashes(pl.X, pl.Y, r-0.5*b.k, 3*b.k, b.around(pl, 13), 0.5, b.t.Accent)
 }
 
-// drawTaps writes "tap here" under the servers that the visitor should tap, where that
-// covers no other server and no log.
+// drawTaps draws a "tap here" label under each server that the user should tap, unless the label
+// would cover another server or a log.
 func (b *pen) drawTaps() {
 	for _, id := range b.v.Spotlight.taps {
 		i := b.p.lay.find(id)
@@ -131,7 +132,8 @@ func (b *pen) drawTaps() {
 	}
 }
 
-// tag draws a short bold text on a filled pill, and keeps it on the stage.
+// tag draws short bold text on a filled pill shape, and moves it if necessary to stay within the
+// canvas.
 func (b *pen) tag(x, y float32, fill, ink theme.Color, text string) {
 	k, size := b.k, b.noteSize()
 	hw, hh := (width(text, size, true)/2+7)*k, (size/2+4)*k
@@ -141,7 +143,7 @@ func (b *pen) tag(x, y float32, fill, ink theme.Color, text string) {
 	b.bold(x, y, size, Centred, ink, text)
 }
 
-// noteSize returns the text size of annotations, which grows with the servers.
+// noteSize returns the font size for annotations. It is proportional to the size of the servers.
 func (b *pen) noteSize() float32 {
 	if len(b.p.Places) == 0 {
 		return theme.TextSmall
@@ -161,7 +163,8 @@ func (b *pen) hasSaved(n *trace.NodeState, e entryName) bool {
 	return ok && e.matches(n.ID, e.index, t)
 }
 
-// drawCount says on how many voters the entry of a count: token is saved.
+// drawCount draws a label such as "saved on 3 of 5" for the entry that a "count:" spotlight
+// selects.
 func (b *pen) drawCount() {
 	p, e := b.p, b.v.Spotlight.count
 	if e.index == 0 || len(p.Places) == 0 {
@@ -190,8 +193,8 @@ func (b *pen) drawCount() {
 	}
 }
 
-// drawBracket joins the rows that have saved an entry and writes a text beside them. It returns
-// false if there is no room.
+// drawBracket draws a bracket that connects the rows which have saved entry e, with text beside it.
+// It returns false if there is not enough space.
 func (b *pen) drawBracket(e entryName, first, last int, text string) bool {
 	p, k, size := b.p, b.k, b.noteSize()
 	end := raft.Index(0)

@@ -9,14 +9,14 @@ import (
 	"github.com/raftarium/raftarium/viz/theme"
 )
 
-// showsLogs reports whether the picture has cells.
+// showsLogs reports whether log cells are drawn.
 func (b *pen) showsLogs() bool { return b.p.lay.slots > 0 && b.p.lay.shows.logs }
 
-// cellRect returns the area of a column in the log of the server at a place.
+// cellRect returns the area of column c in the log of the server at index place.
 func (b *pen) cellRect(place, c int) rect {
 	s, log := &b.p.Places[place].strip, &b.p.logs[place]
 	if !b.p.lay.shows.logs {
-		return s.bounds(1) // the values are there
+		return s.bounds(1) // the applied values are drawn in place of the log
 	}
 	at := float32(c) + 0.5 + s.align*float32(b.p.lay.slots-log.window.n)
 	if c >= log.slidesFrom {
@@ -24,12 +24,13 @@ func (b *pen) cellRect(place, c int) rect {
 	}
 	gap := clamp(0.08*s.pitch, min(b.k, s.pitch/4), 14*b.k)
 	if b.p.lay.rows && !b.p.lay.mini {
-		gap = max(gap, min(6*b.k, s.pitch/11)) // the commit line runs here
+		gap = max(gap, min(6*b.k, s.pitch/11)) // leave space for the commit line
 	}
 	return rect{s.x + at*s.pitch, s.y, max(s.pitch-gap, 1) / 2, s.h / 2}
 }
 
-// slot returns the area of the column that shows an index, or of the nearest column.
+// slot returns the area of the column that shows log index i, or of the nearest column if i is not
+// visible.
 func (b *pen) slot(place int, i raft.Index) rect {
 	return b.cellRect(place, b.p.logs[place].window.find(i))
 }
@@ -41,8 +42,9 @@ func savedUpTo(n *trace.NodeState) raft.Index {
 	if saved.Index <= n.Log.Base.Index || ok && (t == saved.Term || saved.Term == 0) {
 		return saved.Index
 	}
-	// The log was truncated and the disk still has the old suffix. The state does not record where
-	// the two diverge, so count only the runs before the one that replaced it.
+	// The log was truncated in memory, and the disk still has the old suffix. The state does not
+	// record where the two diverge, so count only the terms before the one that replaced the
+	// suffix.
 	upTo := max(min(n.Commit, saved.Index-1), n.Log.Base.Index)
 	for _, r := range n.Log.Runs {
 		if r.From <= saved.Index {
@@ -60,7 +62,8 @@ func (b *pen) drawLogs() {
 		if n := b.p.node(b.s, i); n.Known {
 			first := len(b.p.Shapes)
 			b.drawLog(i, n)
-			if n.Silent && world.NotVisible(n) { // this is only how it was last reported
+			// the log is stale, because the server is unreachable
+			if n.Silent && world.NotVisible(n) {
 				b.dim(first, dimmed)
 			}
 			b.dimServer(first, i)
@@ -103,8 +106,8 @@ func (b *pen) drawLog(place int, n *trace.NodeState) {
 	}
 }
 
-// drawEarlier draws the entries up to an index, for which there is no column, as a stack of cards
-// behind the first cell.
+// drawEarlier draws the entries up to index upTo, which have scrolled out of view, as a stack of
+// cards behind the first cell.
 func (b *pen) drawEarlier(first rect, n *trace.NodeState, upTo raft.Index) {
 	term, _ := n.Log.TermAt(upTo)
 	fill, _ := b.fill(term)
@@ -142,7 +145,7 @@ func (b *pen) drawEmptySlot(r rect) {
 	b.put(s)
 }
 
-// drawDeleted marks the place of an entry that a server should still have.
+// drawDeleted marks the empty cell of an entry that a server wrongly deleted.
 func (b *pen) drawDeleted(r rect) {
 	b.put(Shape{Kind: Box, X: r.x, Y: r.y, X2: r.hw, Y2: r.hh, R: b.corner(r), W: 2 * b.k,
 		Dash: 3 * b.k, Gap: 3 * b.k, Color: b.t.Broken})
@@ -154,7 +157,7 @@ func (b *pen) drawDeleted(r rect) {
 	}
 }
 
-// drawRange draws a stack of cards for the entries that a server has in an abbreviated range.
+// drawRange draws a range of entries that share one column as a stack of cards.
 func (b *pen) drawRange(r rect, n *trace.NodeState, from, to raft.Index) {
 	to = min(to, n.Log.Last().Index)
 	term, _ := n.Log.TermAt(to)
@@ -182,8 +185,8 @@ func (b *pen) drawRange(r rect, n *trace.NodeState, from, to raft.Index) {
 	b.firstThatFits(r, b.t.OnTerm, b.p.words.span(from, to), "…")
 }
 
-// drawCompacted draws the entries before the start of a log as one block: a snapshot, or, on a
-// cluster that only reports indexes, entries of which nothing is known.
+// drawCompacted draws the entries before the start of a log as one block. The block is normally a
+// snapshot. For a cluster that reports only indexes, it is a grey box for unknown entries.
 func (b *pen) drawCompacted(r rect, n *trace.NodeState) {
 	if n.Snapshot.Index >= n.Log.Base.Index {
 		b.drawSnapshot(r, n.Log.Base.Index, 1)
@@ -194,7 +197,8 @@ func (b *pen) drawCompacted(r rect, n *trace.NodeState) {
 	b.firstThatFits(r, b.t.Ink2, b.p.words.span(1, n.Log.Base.Index), "…")
 }
 
-// drawSnapshot draws a snapshot of the entries up to an index, filled to a part from 0 to 1.
+// drawSnapshot draws a snapshot that ends at index upTo. part is the transferred fraction, from 0
+// to 1, and is shown like a progress bar.
 func (b *pen) drawSnapshot(r rect, upTo raft.Index, part float32) {
 	corner := min(b.corner(r), 3*b.k)
 	b.box(r.x, r.y, r.hw, r.hh, corner, 0, b.t.Card)
@@ -211,7 +215,7 @@ func (b *pen) drawSnapshot(r rect, upTo raft.Index, part float32) {
 	b.firstThatFits(r, b.t.Ink, b.p.words.pair("snapshot of", " ", span), span, "…")
 }
 
-// firstThatFits writes the first of some texts that fits into a cell.
+// firstThatFits draws the first of texts that fits into the cell r.
 func (b *pen) firstThatFits(r rect, c theme.Color, texts ...string) {
 	if 2*r.hh < minTextCell*b.k {
 		return

@@ -14,7 +14,7 @@ import (
 	"github.com/raftarium/raftarium/viz/theme"
 )
 
-// lookOf describes the boxes of the cell that shows an index.
+// lookOf describes the shapes that are drawn for entry i in a server's log.
 func lookOf(p *playback, id raft.NodeID, i raft.Index) string {
 	pic := p.draw()
 	x, y := scene.SlotAt(pic, id, i)
@@ -179,8 +179,8 @@ func TestASnapshotIsFoldedAndCarried(t *testing.T) {
 	})
 }
 
-// diverged returns steps after which S1 and S2 have z = 1 as entry 22, and the others 41 entries of
-// a later term from there on.
+// diverged returns scenario steps after which the logs diverge at index 22: S1 and S2 have z = 1
+// there, and the other servers have 41 entries of a later term.
 func diverged() string {
 	writes := func(at string, n int) (steps string) {
 		for i := range n {
@@ -223,7 +223,8 @@ func TestNoStaleEntryIsLeftOfTheCommitLine(t *testing.T) {
 	}
 }
 
-// An attached cluster reports indexes and terms, but no contents.
+// An external cluster ('raftarium attach') reports the indexes and terms of entries, but not their
+// contents.
 func TestEntriesWithoutBodiesShowTheirIndex(t *testing.T) {
 	p := lesson(t, "entry", scene.LayoutRows).finish()
 	p.view.Bodies = &trace.Bodies{}

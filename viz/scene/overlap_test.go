@@ -13,10 +13,10 @@ import (
 	"github.com/raftarium/raftarium/viz/scene"
 )
 
-// stages are what windows from a phone to a projector leave for the picture, in CSS pixels.
+// stages are typical canvas sizes, from a phone to a projector, in CSS pixels.
 var stages = [][2]float32{{344, 330}, {500, 250}, {640, 330}, {736, 400}, {900, 520}, {1280, 720}}
 
-// crowded has more nodes than the scenarios of the library, and is cut and healed.
+// crowded is a scenario with a partition and more servers than any scenario in the library.
 const crowded = `title Crowded with %[1]d
 nodes %[1]d
 campaign S1
@@ -31,7 +31,7 @@ healAll
 run 1s
 `
 
-// Words stand neither on each other nor on a node, and they stay on the stage.
+// Texts must not overlap each other or a server, and must stay within the canvas.
 func TestWordsStandFree(t *testing.T) {
 	all, err := scenario.All()
 	if err != nil {

@@ -8,29 +8,31 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// Events do not carry the contents of state machines. The picture gets a server's applied values
-// by replaying its log through the real key-value machine, and checks the result against the log's
-// digest. If a body is missing or the digest differs, the values are unknown and are not shown.
+// Events do not include the contents of state machines. To show a server's applied values, the page
+// replays the server's log through the real key-value machine, and verifies the result against the
+// log's digest. If a body is missing or the digest differs, no values are shown.
 
 // Limits of the replay.
 const (
-	maxReplay      = 20_000 // entries; the values of longer logs are unknown
+	maxReplay      = 20_000 // entries; no values are shown for longer logs
 	replayPerFrame = 200    // entries, so that a seek does not stall the page
-	maxHistories   = 4      // servers apply different entries only when a rule is broken
-	maxValues      = 3      // keys that are shown
+	// distinct logs; servers apply different entries only if a Raft rule is off
+	maxHistories = 4
+	maxValues    = 3 // keys shown per server
 )
 
-// values is what a state machine holds: the most recently written keys, sorted.
+// values summarizes a state machine for display by its most recently written keys, in sorted order.
 type values struct {
 	texts []string // "x = 5"
-	keys  int      // the number of all keys
+	keys  int      // the total number of keys in the machine
 }
 
-// history is a log that has been replayed from its start. Servers with the same log share one.
+// history is the result of replaying a log from its first entry. Servers with the same log share
+// one history.
 type history struct {
 	steps  []step // by index; step 0 is the empty log
 	kv     *machine.KV
-	recent []string // keys that have a value, the most recently written one last
+	recent []string // existing keys, with the most recently written one last
 }
 
 type step struct {
@@ -43,19 +45,20 @@ type replay struct {
 	histories []*history
 	servers   map[raft.NodeID]replayed
 	rivals    rivals
-	budget    int  // entries that may still be replayed in this frame
-	behind    bool // the budget ran out
+	budget    int  // the number of entries that may still be replayed in this frame
+	behind    bool // the budget was exhausted, so the replay continues in the next frame
 }
 
 // replayed caches the result of replaying one server's log, until its replayKey changes.
 type replayed struct {
 	key    replayKey
 	values *values     // nil if unknown
-	terms  []raft.Term // of the compacted entries, by index
-	base   raft.Mark   // where those end
+	terms  []raft.Term // terms of the compacted entries, from base backwards
+	base   raft.Mark   // the last compacted entry
 }
 
-// replayKey identifies the applied entries: they are a prefix of the log that ends at a mark.
+// replayKey identifies a server's applied entries by the applied index and a later position in the
+// same log, whose digest covers them.
 type replayKey struct {
 	applied raft.Index
 	end     raft.Mark
@@ -84,7 +87,7 @@ func (r *replay) valuesOf(n *trace.NodeState, bodies *trace.Bodies) *values {
 	log := logReader{n: n, bodies: bodies, cache: &got, rivals: &r.rivals}
 	got.key, got.values = key, r.find(&log, key)
 	if got.values == nil && r.behind {
-		got.key.applied = maxReplay + 1 // matches no state, so the next frame goes on
+		got.key.applied = maxReplay + 1 // invalidate the key, so that the next frame continues
 	}
 	r.servers[n.ID] = got
 	return got.values
@@ -99,8 +102,9 @@ func (r *replay) find(log *logReader, key replayKey) *values {
 		}
 		h := r.histories[k]
 		known := min(key.applied, raft.Index(len(h.steps)-1))
-		// Checking a log takes as long as replaying it, so a history that is far behind catches up
-		// first. If the log does not continue it, the check fails once it has.
+		// Verifying a log takes as long as replaying it, so a history that is far behind first
+		// catches up over several frames. If the log diverges from it, verification fails
+		// afterwards.
 		if key.applied-known > raft.Index(r.budget) {
 			r.behind = r.extend(h, log, known+raft.Index(r.budget)) || r.behind
 			return nil
@@ -109,13 +113,14 @@ func (r *replay) find(log *logReader, key replayKey) *values {
 			return h.steps[key.applied].values
 		}
 		if len(h.steps) == 1 {
-			break // it fails from the start, so it would with any other history
+			break // the log cannot be replayed from its start, so other histories would fail too
 		}
 	}
 	return nil
 }
 
-// extend replays entries up to an index. It returns false if one of them is not known.
+// extend replays the entries of log up to index to into h. It returns false if the body of an entry
+// is not known.
 func (r *replay) extend(h *history, log *logReader, to raft.Index) bool {
 	for i := raft.Index(len(h.steps)); i <= to; i++ {
 		e, ok := log.entry(i)
@@ -190,9 +195,9 @@ func (l *logReader) entry(i raft.Index) (raft.Entry, bool) {
 	return l.rivals.body(l.bodies, l.n, i, term)
 }
 
-// continues reports whether the log begins with the first entries of a history, and whether all
-// its further entries up to the key's mark are known. Engines that report no digests are trusted
-// to keep the Log Matching Property.
+// continues reports whether the log matches history h up to index from, and whether the bodies of
+// all later entries up to key.end are known. For engines that report no digests, it relies on the
+// Log Matching Property.
 func (l *logReader) continues(h *history, from raft.Index, key replayKey) bool {
 	if key.end.Index > 2*maxReplay {
 		return false
@@ -214,9 +219,9 @@ func (l *logReader) continues(h *history, from raft.Index, key replayKey) bool {
 	return digest == key.end.Digest || key.end.Digest == 0
 }
 
-// termBefore returns the term of the entry that precedes the given one, or 0 if it is not known.
-// The first entry of a term can follow several entries that were created at the index before it;
-// their positions tell them apart.
+// termBefore returns the term of the entry that precedes entry i of the given term, or 0 if it is
+// not known. Several leaders may have created an entry at index i-1, so it chooses the one whose
+// body ends at the byte position where entry i starts.
 func termBefore(bodies *trace.Bodies, i raft.Index, term raft.Term) raft.Term {
 	const maxFailedElections = 1000
 	next, ok := body(bodies, i, term)

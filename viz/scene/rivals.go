@@ -5,13 +5,14 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// When a rule is switched off, two leaders can create different entries with the same index and
-// term. Only the digest of a server's log shows which of them it has.
+// When a Raft rule is switched off, two leaders can create different entries with the same index
+// and term (rivals). Only the digest of a server's log shows which of them the server has.
 
-// maxRivalSteps bounds the search for the bodies of one run.
+// maxRivalSteps limits the backtracking steps of one searchRun.
 const maxRivalSteps = 4096
 
-// rivals caches, for each run of a log, the bodies that give its digest; nil if none were found.
+// rivals caches, for each range of same-term entries (trace.Run), the entries that produce its
+// digest. The value is nil if none were found.
 type rivals map[trace.Run][]raft.Entry
 
 // body returns the entry that a server has at an index, if its contents are known.
@@ -42,8 +43,9 @@ func (r *rivals) body(bodies *trace.Bodies, n *trace.NodeState, i raft.Index,
 	return raft.Entry{}, false
 }
 
-// searchRun extends the chosen bodies, whose digest is given, to those of a whole run. It returns
-// nil if no choice has the run's digest, or if it runs out of steps.
+// searchRun searches by backtracking for the entries that produce run.Digest. chosen are the
+// entries selected so far, and digest is their digest. It returns nil if no combination matches, or
+// if steps is exhausted.
 func searchRun(bodies *trace.Bodies, run trace.Run, digest raft.Digest, chosen []raft.Entry,
 	steps *int) []raft.Entry {
 	i := run.From + raft.Index(len(chosen))

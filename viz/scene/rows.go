@@ -6,25 +6,25 @@ import (
 	"github.com/raftarium/raftarium/viz/theme"
 )
 
-// The rows layout, from left to right: the links as arcs, the servers, their logs, and a column
-// for applied values and captions if there is room.
+// The rows layout has one server per row. From left to right it shows the links as arcs, the
+// servers, their logs and, if it fits, a column for applied values and captions.
 
 // Sizes of the rows layout, in CSS pixels.
 const (
 	minRowPitch = 14
 	maxRowPitch = 190
 	rowHeader   = 24 // above the rows, for indexes
-	rowFooter   = 24 // below them, for the label of the commit line
-	twoLineCell = 37 // the height of a cell that has room for its term
+	rowFooter   = 24 // below the rows, for the label of the commit line
+	twoLineCell = 37 // the height that a cell needs to show its term on a second line
 	countWidth  = 150
 )
 
-// inRows arranges one server per row. It returns false if there are too many for that.
+// inRows arranges the servers one per row. It returns false if they do not fit.
 func (p *Picture) inRows() bool {
 	l := &p.lay
 	n := float32(len(l.ids))
 	x, y, w, h := l.room()
-	if h < 300 { // on a low stage the rows may come closer to the header and the footer
+	if h < 300 { // on a short canvas, reduce the margins above and below the rows
 		y, h = y-3, h+9
 	}
 	pitch := min((h-rowHeader-rowFooter)/n, maxRowPitch)
@@ -37,7 +37,7 @@ func (p *Picture) inRows() bool {
 	l.arcs = clamp(0.17*w-38, 22, 130) * min(n-1, 3) / 3
 	lead := 8 + l.arcs + gap/2 + d + gap
 	if d < 26 {
-		lead, gap = lead+26, gap+26 // the name does not fit inside
+		lead, gap = lead+26, gap+26 // the name does not fit inside the circle
 	}
 	cellH := min(max(0.82*d, min(twoLineCell, pitch-9)), pitch-3)
 	cellW, count, aside := l.divideRow(w-lead-8, cellH, pitch-cellH)
@@ -64,9 +64,9 @@ func (p *Picture) inRows() bool {
 	return true
 }
 
-// divideRow shares the width to the right of the servers between the cells, the label of a count
-// and the column of values and captions. between is the gap between two rows. It sets the number
-// of slots.
+// divideRow divides w, the width to the right of the servers, between the log cells, the label of a
+// "count:" spotlight, and the column for values and captions. between is the gap between two rows.
+// It also sets l.slots.
 func (l *layout) divideRow(w, cellH, between float32) (cellW, count, aside float32) {
 	c := &l.shows
 	if !c.logs {
@@ -76,11 +76,11 @@ func (l *layout) divideRow(w, cellH, between float32) (cellW, count, aside float
 		}
 		return min(w-aside, 3.2*cellH), 0, aside
 	}
-	least := max(minCellPitch+6, 1.15*cellH)
+	minPitch := max(minCellPitch+6, 1.15*cellH)
 	if cellH < minTextCell {
-		least = 22
+		minPitch = 22
 	}
-	spare := w - min(least-4, 64)*float32(min(c.slots, 5))
+	spare := w - min(minPitch-4, 64)*float32(min(c.slots, 5))
 	switch {
 	case cellH < minTextCell:
 	case c.captions && spare >= 240:
@@ -94,20 +94,20 @@ func (l *layout) divideRow(w, cellH, between float32) (cellW, count, aside float
 		count = min(countWidth*max(cellH/56, 1), spare-aside)
 	}
 	w -= aside + count
-	if l.slots = min(max(int(w/least), 1), c.slots); c.slots <= min(int(w/minCellPitch), 8) {
-		l.slots = c.slots // narrow cells are better than abbreviations
+	if l.slots = min(max(int(w/minPitch), 1), c.slots); c.slots <= min(int(w/minCellPitch), 8) {
+		l.slots = c.slots // prefer narrow cells to collapsing entries into ranges
 	}
 	return max(min(w/float32(l.slots), 2.1*cellH), 1), count, aside
 }
 
-// footer returns the height of the line of text below the last row.
+// footer returns the y coordinate of the line of text below the last row.
 func (p *Picture) footer() float32 {
 	pl := &p.Places[len(p.Places)-1]
 	y := pl.Y + min(p.lay.dy/2, pl.R+16*p.lay.k) + rowFooter/2*p.lay.k
 	return min(y, p.lay.h-p.lay.inset.Bottom-11*p.lay.k)
 }
 
-// drawHeader writes the indexes above the first row.
+// drawHeader draws the log indexes above the first row.
 func (b *pen) drawHeader() {
 	p, k := b.p, b.k
 	pl, w := &p.Places[0], &p.logs[0].window
@@ -119,12 +119,13 @@ func (b *pen) drawHeader() {
 			b.label(x, y, size, FromLeft, b.t.Ink2, r.text)
 		}
 	}
-	const longer = 1.35 // a translation may be this much wider
+	const longer = 1.35 // allow for translations that are wider by this factor
 	form := plain
 	if width(p.words.number(entryAt, uint64(w.last())), size, false)*k*longer < pl.strip.pitch {
 		form = entryAt
 	}
-	for c := w.n - 1; c >= 0 && len(b.v.Spotlight.sets) == 0; c-- { // an outline runs there
+	// Omit the indexes if the spotlight outlines a set of servers, because they would overlap.
+	for c := w.n - 1; c >= 0 && len(b.v.Spotlight.sets) == 0; c-- {
 		from, to := w.column(c)
 		text := p.words.number(form, uint64(to))
 		if from < to {
@@ -141,8 +142,9 @@ func (b *pen) drawHeader() {
 	}
 }
 
-// drawCommitLine draws a line after the last entry that any server knows to be committed. In a row
-// that has other entries at committed indexes, it steps to the left of them.
+// drawCommitLine draws a vertical line after the last entry that any server knows to be committed.
+// In a row with conflicting entries at committed indexes, the line detours to the left of those
+// entries.
 func (b *pen) drawCommitLine() {
 	p, k := b.p, b.k
 	var best *trace.NodeState
@@ -164,7 +166,8 @@ func (b *pen) drawCommitLine() {
 			at <= min(commit, n.Log.Last().Index) {
 			x = b.slot(i, at).x - s.pitch/2
 		}
-		top, bottom := y, s.y+p.lay.dy/2-min(4*k, (p.lay.dy-s.h)/4) // clear of a cut between rows
+		// Stay clear of the line that marks a partition between two rows.
+		top, bottom := y, s.y+p.lay.dy/2-min(4*k, (p.lay.dy-s.h)/4)
 		if i == 0 {
 			top = s.y - s.h/2 - 6*k
 		} else if x != before {
@@ -196,11 +199,11 @@ func (p *Picture) arcBetween(from, to *Place) (c course) {
 	return c
 }
 
-// arcSteps is the number of straight pieces of an arc.
+// arcSteps is the number of line segments that approximate an arc.
 const arcSteps = 20
 
-// drawArcs draws the links between rows. Those of leaders and candidates stand out. Among many
-// servers only those and the cut ones are drawn.
+// drawArcs draws the links between rows, and emphasizes those of leaders and candidates. With more
+// than five servers it draws only those links and individually cut ones.
 func (b *pen) drawArcs() {
 	p, w := b.p, &b.p.net
 	for i := range p.Places {
@@ -222,7 +225,7 @@ func (b *pen) drawArc(i, j int, strong bool) {
 	for s := range arcSteps + 1 {
 		b.at(c.at(c.length * float32(s) / arcSteps))
 	}
-	// The ends are left out: all arcs of a server meet there.
+	// The ends of the arc are not clickable, because all arcs of a server meet there.
 	for s := first + 2; s+4 <= first+arcSteps-2; s += 4 {
 		a, e := b.p.Points[s], b.p.Points[s+4]
 		b.shows(t, a.X, a.Y, 4*b.k)
@@ -241,7 +244,8 @@ func (b *pen) drawArc(i, j int, strong bool) {
 	b.done()
 }
 
-// divideRows makes a scar between each two adjacent rows that are cut from each other.
+// divideRows adds a partition line (a scar) between any two adjacent rows that are cut off from
+// each other.
 func (p *Picture) divideRows() {
 	l := &p.lay
 	for i := 1; i < len(p.Places); i++ {
@@ -254,7 +258,7 @@ func (p *Picture) divideRows() {
 		p.rifts = append(p.rifts, line(Point{left, y}, Point{right, y}))
 		for j := i + 1; j < len(p.Places); j++ {
 			if !p.net.apart(i-1, j) {
-				left = pl.X - pl.R // links that work pass on the left
+				left = pl.X - pl.R // shorten the line, because working links pass on the left
 			}
 		}
 		for j := range i - 1 {
@@ -279,9 +283,9 @@ func line(a, b Point) []Point {
 	return pts
 }
 
-// crossingRows reports whether, where and in which direction a stroke cuts the link of two rows. A
-// stroke between the servers or between their logs divides the cluster there. A stroke that stays
-// to the left of the servers cuts the arcs that it crosses.
+// crossingRows reports whether a pointer stroke cuts the link between the rows x and y, and if so
+// where and in which direction. A stroke between the servers or their logs partitions the cluster
+// there. A stroke that stays to the left of the servers cuts only the arcs that it crosses.
 func (p *Picture) crossingRows(x, y *Place, stroke []Point) (pair Pair, at Point, ok bool) {
 	if len(stroke) < 2 {
 		return pair, at, false
@@ -307,7 +311,7 @@ func (p *Picture) crossingRows(x, y *Place, stroke []Point) (pair Pair, at Point
 	a.X = clamp(x.X, lo+p.lay.k, hi-p.lay.k)
 	b.X = a.X
 	for s := 1; s < len(stroke); s++ {
-		// A stroke that goes around the rows between the two crosses twice, and cuts nothing.
+		// A stroke that loops around the rows between x and y crosses twice, which cancels out.
 		if (stroke[s-1].X < a.X) == (stroke[s].X < a.X) {
 			continue
 		}

@@ -110,7 +110,8 @@ func TestEverythingInRowsCanBeHit(t *testing.T) {
 	}
 }
 
-// A badge that counts S4 must not stand by S1, which is on the same side but down.
+// The partition badge that counts S4 must not be placed next to S1, which is in the same partition
+// but down.
 func TestABadgeStandsByTheServersThatItCounts(t *testing.T) {
 	s := example.Calm(5)
 	s.Node(1).Alive = false

@@ -7,8 +7,9 @@ import (
 	"github.com/raftarium/raftarium/viz/theme"
 )
 
-// setStyle returns the outline of the first or the second set of the spotlight. They differ in
-// colour and in dashes, so that colour is not the only sign.
+// setStyle returns the outline style for the first (0) or second (1) set of servers in the
+// spotlight. The styles differ in dashing as well as in colour, for users who cannot distinguish
+// the colours.
 func (b *pen) setStyle(which int) Shape {
 	if which == 0 {
 		return Shape{W: 2.6 * b.k, Color: b.t.Accent, Round: true}
@@ -19,7 +20,7 @@ func (b *pen) setStyle(which int) Shape {
 // setFill is the opacity inside an outline. Where two sets overlap, the fills add up.
 const setFill = 0.1
 
-// drawSets draws the outlines of the spotlight's sets. They lie under everything else.
+// drawSets draws an outline around each set of servers in the spotlight, behind all other shapes.
 func (b *pen) drawSets() {
 	for which, set := range b.v.Spotlight.sets {
 		switch {
@@ -33,8 +34,8 @@ func (b *pen) drawSets() {
 	}
 }
 
-// members returns the places of the servers in a set, in order. The result is valid until the next
-// call.
+// members returns the indexes in p.Places of the servers in set, in order. The result is valid
+// until the next call.
 func (p *Picture) members(set []raft.NodeID) []int {
 	p.scratch = p.scratch[:0]
 	for _, id := range set {
@@ -111,8 +112,8 @@ func runLength(places []int) (n int) {
 	return n
 }
 
-// rowsBox returns the outline of some rows. That of the second set is shifted, so that no edges
-// coincide.
+// rowsBox returns the outline around the rows first to last. The outline of the second set is
+// shifted, so that its edges do not coincide with those of the first.
 func (b *pen) rowsBox(which, first, last int) rect {
 	l, top, bottom := &b.p.lay, &b.p.Places[first], &b.p.Places[last]
 	shift := float32(which) * 6 * b.k
@@ -131,7 +132,7 @@ func (b *pen) outlineBox(which int, r rect) {
 	b.put(s)
 }
 
-// labelSets writes the size of each set on its outline.
+// labelSets draws the size of each set of servers, such as "3 of 5", on its outline.
 func (b *pen) labelSets() {
 	p := b.p
 	for which, set := range b.v.Spotlight.sets {

@@ -12,8 +12,8 @@ import (
 // maxSets is the number of server sets that can be outlined at once, each in its own style.
 const maxSets = 2
 
-// Spotlight names the things that get a halo while the rest of the picture is dimmed. The zero
-// Spotlight changes nothing.
+// Spotlight selects the servers, entries and values to highlight, while the rest of the picture is
+// dimmed. The zero Spotlight has no effect.
 type Spotlight struct {
 	servers []raft.NodeID
 	entries []entryName
@@ -95,7 +95,8 @@ func (s *Spotlight) add(token string) bool {
 	return s.addPart(0, head)
 }
 
-// addPart parses the name of an entry or of the applied values.
+// addPart parses a token that selects an entry ("e2") or the applied values ("v"), and reports
+// whether it is valid.
 func (s *Spotlight) addPart(server raft.NodeID, name string) bool {
 	if name == "v" {
 		s.values = append(s.values, server)
@@ -149,7 +150,7 @@ func (s *Spotlight) setsWith(id raft.NodeID) (n int) {
 	return n
 }
 
-// focus returns the lowest index that is named, or 0.
+// focus returns the lowest log index that the spotlight selects, or 0.
 func (s *Spotlight) focus() (first raft.Index) {
 	for _, e := range s.entries {
 		if first == 0 || e.index < first {

@@ -22,8 +22,8 @@ func TestMalformedSpotlightsAreRefused(t *testing.T) {
 	}
 }
 
-// figure8c returns Figure 8 (c): S1, S2 and S3 have saved entry 2 of term 2, and S5, which is down,
-// that of term 3.
+// figure8c returns the state of Figure 8 (c) in the Raft paper: at index 2, S1, S2 and S3 have
+// saved an entry of term 2, and S5, which is down, has one of term 3.
 func figure8c(t *testing.T, layout scene.Layout) *playback {
 	p := lesson(t, "figure8", layout)
 	p.until("S3 has saved entry 2", func() bool {
@@ -88,11 +88,11 @@ func TestACountIsThatOfTheDisks(t *testing.T) {
 		expect("count:e2@2", "saved on 2 of 5")
 		p.until("it is saved", func() bool { return p.state.Node(3).SavedLast.Index == 2 })
 		expect("count:e2@2", "saved on 3 of 5")
-		expect("count:e2@3", "saved on 1 of 5") // on a server that is down
+		expect("count:e2@3", "saved on 1 of 5") // the only copy is on a server that is down
 		p.finish()
 		expect("count:e2@2", "saved on 0 of 5")
 		p = lesson(t, "snapshot", layout).finish()
-		expect("count:e2@1", "saved on 3 of 3") // in snapshots
+		expect("count:e2@1", "saved on 3 of 3") // the entry is now covered by snapshots
 	})
 }
 

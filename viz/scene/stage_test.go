@@ -101,7 +101,7 @@ func (p *playback) spotlight(text string) *scene.Picture {
 	return p.draw()
 }
 
-// flight returns the first message on its way whose body has type T and passes a test.
+// flight returns the first message in flight whose body has type T and satisfies ok.
 func flight[T raft.Body](p *playback, ok func(f *trace.Flight, body T) bool) *trace.Flight {
 	for i := range p.state.Flights {
 		f := &p.state.Flights[i]
@@ -112,7 +112,7 @@ func flight[T raft.Body](p *playback, ok func(f *trace.Flight, body T) bool) *tr
 	return nil
 }
 
-// find returns the shapes that pass a test.
+// find returns the shapes that satisfy ok.
 func find(p *scene.Picture, ok func(s *scene.Shape) bool) (found []scene.Shape) {
 	for i := range p.Shapes {
 		if ok(&p.Shapes[i]) {

@@ -2,11 +2,12 @@ package scene
 
 import "github.com/raftarium/raftarium/viz/theme"
 
-// stripPlan is one way to place the logs around the ring. Lengths are CSS pixels.
+// stripPlan is one candidate placement of the logs around the ring of servers. Lengths are in CSS
+// pixels.
 type stripPlan struct {
 	where    stripPlace
 	slots    int
-	pitch, h float32 // of a cell
+	pitch, h float32 // the horizontal spacing and the height of the cells
 	d        float32 // the diameter of a server
 }
 
@@ -15,16 +16,16 @@ type stripPlace uint8
 const (
 	noStrips     stripPlace = iota
 	stripsBeside            // on the outer side of each server
-	stripsBelow             // under each server; beside the topmost one if there is room
+	stripsBelow             // under each server, but beside the top one if that fits
 	stripsAround            // cells without text, pointing away from the centre
 )
 
 // Sizes of cells, in CSS pixels.
 const (
-	minCellPitch = 48 // the least that fits "no-op" in the smallest text size
-	minTextCell  = 17 // lower cells have no text
-	valuesHeight = 20 // of the applied values under a log
-	earlierWidth = 12 // of the stack of entries before the first cell
+	minCellPitch = 48 // the minimum width that fits "no-op" in the smallest font
+	minTextCell  = 17 // the minimum height of a cell that has text
+	valuesHeight = 20 // the height of the applied values under a log
+	earlierWidth = 12 // the width of the stack of earlier entries before the first cell
 	stripGap     = 18 // between a server and its log
 )
 
@@ -40,7 +41,7 @@ func (p *Picture) onRing() bool {
 			continue
 		}
 		p.placeStrips(plan)
-		if plan.where == stripsAround || p.ringIsRoomy(plan) && p.stripsFit() {
+		if plan.where == stripsAround || p.ringIsLargeEnough(plan) && p.stripsFit() {
 			return true
 		}
 	}
@@ -49,8 +50,8 @@ func (p *Picture) onRing() bool {
 	return fits
 }
 
-// stripPlans returns the ways to place the logs on a stage of width w, the best one first. d is the
-// diameter that the servers should have.
+// stripPlans returns the candidate placements of the logs on a canvas of width w, in order of
+// preference. d is the desired diameter of a server.
 func (p *Picture) stripPlans(w, d float32) []stripPlan {
 	const least = minCellPitch
 	pitch, small := clamp(min(0.7*d, w/17), least+4, 84), max(0.75*d, 46)
@@ -78,7 +79,7 @@ func (p *Picture) stripPlans(w, d float32) []stripPlan {
 	}...)
 }
 
-// ringDiameter returns the diameter of a server on a ring that has enough room.
+// ringDiameter returns the preferred diameter of a server on a ring in an area of w by h.
 func (p *Picture) ringDiameter(w, h float32) float32 {
 	d := 0.114 * min(w, 1.2*h)
 	if len(p.Places) <= 3 {
@@ -110,8 +111,9 @@ func (l *layout) underStrip() float32 {
 	return 0
 }
 
-// ringIsRoomy reports whether the logs have left enough of the ring for messages to be seen.
-func (p *Picture) ringIsRoomy(plan stripPlan) bool {
+// ringIsLargeEnough reports whether the logs leave enough space inside the ring for messages to be
+// visible.
+func (p *Picture) ringIsLargeEnough(plan stripPlan) bool {
 	l, n := &p.lay, len(p.Places)
 	_, _, _, h := l.room()
 	d, gap := 2*p.Places[0].R/l.k, p.gap(n)/l.k
@@ -151,9 +153,9 @@ func (p *Picture) placeStrips(plan stripPlan) {
 			s.x = pl.X + pl.R + stripGap*k
 		}
 		if central && (plan.where == stripsBeside || plan.where == stripsBelow) {
-			pl.Side = -1 // its clients are opposite its log
+			pl.Side = -1 // draw the server's clients on the side opposite its log
 			if len(p.Places) > 3 && s.y == pl.Y && sin < 0 && l.ry < 130*k {
-				s.y -= 14 * k // on a low ring it would touch its neighbour
+				s.y -= 14 * k // on a flat ring, the log would touch the neighbouring server
 			}
 		}
 		pl.strip = s
@@ -170,7 +172,8 @@ func (p *Picture) stripArea(i int) rect {
 	return r
 }
 
-// stripsFit reports whether all logs are on the stage and clear of the servers and of each other.
+// stripsFit reports whether all logs are within the canvas, and overlap neither the servers nor
+// each other.
 func (p *Picture) stripsFit() bool {
 	l := &p.lay
 	for i := range p.Places {

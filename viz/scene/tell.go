@@ -6,41 +6,41 @@ import (
 	"github.com/raftarium/raftarium/viz/theme"
 )
 
-// What Tell puts below a picture, in CSS pixels.
+// Sizes of the caption that Tell adds, in CSS pixels.
 const (
-	tellEdge = 20
-	tellLine = 21 // from one line to the next
+	captionMargin = 20
+	captionLine   = 21 // line spacing
 )
 
-// Tell adds a strip below the picture that says something about it: a title, and a text in as many
-// lines as it needs. Build takes the strip away again.
+// Tell extends the picture with a caption at the bottom, which consists of a title and word-wrapped
+// text. The next call of Build removes the caption.
 func (p *Picture) Tell(t *theme.Theme, title, text string) {
 	k, y := p.Scale, p.Height
-	lines := wrapped(text, theme.TextBody, p.Width/k-2*tellEdge)
-	high := (float32(len(lines)+1)*tellLine + 1.4*tellEdge) * k
-	p.Height += high
-	p.Shapes = append(p.Shapes, Shape{Kind: Box, X: p.Width / 2, Y: y + high/2, X2: p.Width / 2,
-		Y2: high / 2, Color: t.Card, Spot: -1},
+	lines := wrapped(text, theme.TextBody, p.Width/k-2*captionMargin)
+	height := (float32(len(lines)+1)*captionLine + 1.4*captionMargin) * k
+	p.Height += height
+	p.Shapes = append(p.Shapes, Shape{Kind: Box, X: p.Width / 2, Y: y + height/2, X2: p.Width / 2,
+		Y2: height / 2, Color: t.Card, Spot: -1},
 		Shape{Kind: Line, Y: y, X2: p.Width, Y2: y, W: k, Color: t.Hairline, Spot: -1})
-	y += 0.7*tellEdge*k + tellLine*k/2
+	y += 0.7*captionMargin*k + captionLine*k/2
 	say := func(x float32, s string, align Align, bold bool, c theme.Color) {
 		p.Shapes = append(p.Shapes, Shape{Kind: Text, X: x, Y: y, Text: s, Align: align, Bold: bold,
 			Size: int32(theme.TextBody * k), Color: c, Spot: -1})
 	}
-	say(tellEdge*k, title, FromLeft, true, t.Ink)
-	say(p.Width-tellEdge*k, "raftarium", ToRight, false, t.Ink2)
+	say(captionMargin*k, title, FromLeft, true, t.Ink)
+	say(p.Width-captionMargin*k, "raftarium", ToRight, false, t.Ink2)
 	for _, line := range lines {
-		y += tellLine * k
-		say(tellEdge*k, line, FromLeft, false, t.Ink)
+		y += captionLine * k
+		say(captionMargin*k, line, FromLeft, false, t.Ink)
 	}
 }
 
-// wrapped breaks a text into lines that fit into a width.
-func wrapped(text string, size, room float32) (lines []string) {
+// wrapped breaks text into lines of at most maxWidth at the given font size.
+func wrapped(text string, size, maxWidth float32) (lines []string) {
 	line := ""
 	for _, word := range strings.Fields(text) {
 		longer := strings.TrimSpace(line + " " + word)
-		if line != "" && width(longer, size, false) > room {
+		if line != "" && width(longer, size, false) > maxWidth {
 			lines, longer = append(lines, line), word
 		}
 		line = longer

@@ -9,13 +9,13 @@ import (
 // asideGap is the distance, in CSS pixels, from the logs to the column of values and captions.
 const asideGap = 12
 
-// drawValues draws what each server has applied: in place of its log if logs are hidden, else
-// under the log or at the end of its row.
+// drawValues draws the applied key-value pairs of each server. They replace the log if logs are
+// hidden, and otherwise appear under the log or at the end of the row.
 func (b *pen) drawValues() {
 	p := b.p
 	p.replay.behind, p.replay.budget, p.valued = false, replayPerFrame, false
 	if b.v.Wall == 0 {
-		p.replay.budget = math.MaxInt // there is no next frame to finish in
+		p.replay.budget = math.MaxInt // a still picture has no next frame in which to continue
 	}
 	if !p.lay.shows.values || p.lay.slots == 0 || p.lay.mini {
 		return
@@ -36,8 +36,8 @@ func (b *pen) drawValues() {
 	}
 }
 
-// listValues joins as many values as fit into a width, with an ellipsis if there are more.
-func (b *pen) listValues(v *values, size float32, bold bool, room float32) string {
+// listValues joins as many values as fit into maxWidth, and adds an ellipsis if there are more.
+func (b *pen) listValues(v *values, size float32, bold bool, maxWidth float32) string {
 	if v.keys == 0 {
 		return "empty"
 	}
@@ -50,7 +50,7 @@ func (b *pen) listValues(v *values, size float32, bold bool, room float32) strin
 		if v.keys > i+1 {
 			text = w.pair(list, ", ", "…")
 		}
-		if i == 0 || width(text, size, bold)*b.k <= room {
+		if i == 0 || width(text, size, bold)*b.k <= maxWidth {
 			best = text
 		}
 	}
@@ -96,7 +96,7 @@ func (b *pen) drawSmallValues(place int, v *values, lit bool) {
 		}
 	case l.rows && l.dy-s.h < valuesHeight*k:
 		return
-	case l.rows && b.p.badges: // they are at the right end of the same gap
+	case l.rows && b.p.badges: // leave space for the partition badges on the right
 		area.x, area.hw = area.x-0.3*area.hw, 0.7*area.hw
 	}
 	area.hw -= 7 * k

@@ -14,7 +14,8 @@ import (
 	"github.com/raftarium/raftarium/viz/scene"
 )
 
-// oracle follows what every server applies, event by event, as its host does.
+// oracle is the reference implementation: it applies each server's entries to a real state machine,
+// event by event.
 type oracle struct {
 	machines  map[raft.NodeID]*machine.KV
 	snapshots map[raft.Mark]*machine.KV
@@ -43,8 +44,9 @@ func (o *oracle) observe(p *playback, ev *trace.Event) {
 	}
 }
 
-// The values are right at every event of every lesson: with crashes, truncations and snapshots, and
-// also for a picture that has not seen the earlier frames.
+// The displayed values must be correct after every event of every scenario, across crashes,
+// truncations and snapshots. That also holds for a new Picture that has not seen the earlier
+// frames.
 func TestValuesAreThoseOfTheStateMachines(t *testing.T) {
 	all, err := scenario.All()
 	if err != nil {

@@ -7,10 +7,10 @@ import (
 	"github.com/raftarium/raftarium/viz/theme"
 )
 
-// drawNotVisible draws a server that the observer cannot reach. It may be healthy, so it has
-// neither the grey disc nor the colour of a failed server: it is a dotted outline with a
-// crossed-out eye. It is filled with the colour of its term while the leader reports on it, and has
-// the crown if the other servers report it as their leader.
+// drawNotVisible draws a server that the observer cannot reach. The server may be healthy, so it is
+// not drawn as failed, but as a dotted outline with a crossed-out eye. It is filled with the colour
+// of its term while the leader reports its state, and gets the crown if other servers report it as
+// their leader.
 func (b *pen) drawNotVisible(n *trace.NodeState, pl *Place) {
 	k := b.k * b.rel(pl)
 	if n.Known && !n.Silent {
@@ -34,7 +34,7 @@ func (b *pen) reportedAsLeader(n *trace.NodeState) bool {
 	return leader == n.ID && !b.hides(HideRoles)
 }
 
-// crossedEye draws the badge of a server that is not visible.
+// crossedEye draws the icon for a server that the observer cannot reach.
 func (b *pen) crossedEye(x, y, k float32) {
 	b.disc(x, y, 12*k, b.t.Card)
 	b.ring(x, y, 12*k, k, b.t.Ink3)
@@ -47,8 +47,8 @@ func (b *pen) crossedEye(x, y, k float32) {
 	b.line(x-6*k, y+6*k, x+6*k, y-6*k, 1.6*k, b.t.Ink2)
 }
 
-// notVisibleCaption returns the caption of a server that is not visible. Only a problem that the
-// leader reports has the colour of a fault.
+// notVisibleCaption returns the caption and its colour for a server that the observer cannot reach.
+// The fault colour is used only if the leader reports a problem with the server.
 func (b *pen) notVisibleCaption(n *trace.NodeState) (string, theme.Color) {
 	switch report := world.Reported(b.s, n); {
 	case report == trace.ReportedInactive:

@@ -10,7 +10,8 @@ import (
 	"github.com/raftarium/raftarium/viz/theme"
 )
 
-// A server that is not visible has the colour of a fault only if the leader reports one.
+// A server that the observer cannot reach is drawn in the fault colour only if the leader reports a
+// problem with it.
 func TestAServerThatIsNotVisibleIsNotDrawnAsFailed(t *testing.T) {
 	for report, caption := range map[string]string{"": "not visible from here",
 		trace.ReportedActive: "reported by the leader", trace.ReportedBehind: "behind the leader",

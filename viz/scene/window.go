@@ -9,7 +9,7 @@ import (
 const maxSlots = 24
 
 // window maps log indexes to the columns that are drawn. A column shows either one entry or a
-// range of entries that is abbreviated.
+// collapsed range of entries.
 type window struct {
 	first raft.Index           // the first index of column 0
 	ends  [maxSlots]raft.Index // the last index of each column
@@ -62,15 +62,15 @@ func (w *window) find(i raft.Index) (c int) {
 	return c
 }
 
-// fit shows the indexes up to last in at most the given number of columns. If they do not all fit,
-// it shows the newest ones, and those around focus unless that is 0.
+// fit lays out the log indexes up to last in at most slots columns. If they do not all fit, it
+// shows the newest entries, and also those around the index focus unless that is 0.
 func (w *window) fit(last, focus raft.Index, slots int) {
 	w.first, w.n = 1, 0
 	room := raft.Index(slots)
 	switch {
 	case last <= room:
 		w.addEach(1, int(last))
-	case slots < 4: // too few columns to spend one on an abbreviation
+	case slots < 4: // too few columns to use one for a collapsed range
 		if w.first = last - room + 1; focus > 0 {
 			w.first = min(w.first, focus)
 		}
@@ -83,7 +83,7 @@ func (w *window) fit(last, focus raft.Index, slots int) {
 		w.add(last)
 	default:
 		head := min((slots-1)/2, 4)
-		w.addEach(max(focus-1, 1), head) // with the last entry on which the logs agree
+		w.addEach(max(focus-1, 1), head) // include the last entry on which the logs agree
 		tail := slots - w.n - 1
 		w.addEach(last-raft.Index(tail)+1, tail)
 	}
@@ -128,8 +128,9 @@ func (p *Picture) survey(s *trace.State) (last, differs raft.Index) {
 	return last, differs
 }
 
-// fitWindows chooses the columns of every log. Rows share them. On the ring, a server that is too
-// far behind to have any of the newest entries shows its own newest ones.
+// fitWindows chooses the visible columns of every log. In the rows layout, all logs share the same
+// columns. In the ring layout, a server that is too far behind to have any of the newest entries
+// shows the end of its own log instead.
 func (b *pen) fitWindows() {
 	p, slots := b.p, b.p.lay.slots
 	last, differs := p.survey(b.s)

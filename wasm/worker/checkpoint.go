@@ -17,13 +17,15 @@ type simulation interface {
 	RaftConfig() raft.Config
 }
 
-// tracked is a simulation that marks itself as changed with each command and fork.
+// tracked wraps a simulation, and records it in Worker.changed after each command or fork, so that
+// a new checkpoint is sent to the page.
 type tracked struct {
 	simulation
 	worker *Worker
 }
 
-// track wraps open. For each simulation that is opened it sends {run: {settings}} to the page.
+// track wraps open so that the simulations it returns are checkpointed. It also posts the message
+// {run: {settings}} to the page for each of them.
 func (w *Worker) track(open func(string) (trace.Source, error)) func(string) (trace.Source, error) {
 	return func(uri string) (trace.Source, error) {
 		src, err := open(uri)
@@ -58,9 +60,10 @@ func (t tracked) Fork(at trace.Position) (trace.Source, error) {
 	return tracked{s, t.worker}, nil
 }
 
-// checkpoint sends {run: {link}} for the simulation that changed last; the link is null if the
-// commands do not fit into one. It is called before the commands' events are sent, so the page can
-// restore everything that it has shown, however slow the machine is.
+// checkpoint posts the message {run: {link}} to the page, with a link that restores the most
+// recently changed simulation. The link is null if the commands do not fit into a URL. checkpoint
+// is called before the commands' events are sent, so after a reload the page can restore everything
+// that it has shown.
 func (w *Worker) checkpoint() {
 	if w.changed == nil {
 		return

@@ -11,7 +11,7 @@ import (
 
 // incomingSnapshot is a snapshot that is being received from the leader. Its pieces are immutable,
 // so clones can share them.
-type arriving struct {
+type incomingSnapshot struct {
 	snapshot raft.SnapshotRef
 	saved    uint64 // number of bytes already on disk; pieces holds the bytes after them
 	pieces   []piece
@@ -29,23 +29,23 @@ type piece struct {
 
 // track retains the snapshot chunk in w, if there is one, until it is durable. Once the snapshot is
 // complete it can be read from disk, so track discards all state.
-func (a *arriving) took(w *raft.Write) {
+func (a *incomingSnapshot) track(w *raft.Write) {
 	c := w.Chunk
 	switch {
 	case w.Finish != nil:
-		*a = arriving{}
+		*a = incomingSnapshot{}
 		return
 	case c == nil:
 		return
 	case c.Offset == 0:
-		*a = arriving{snapshot: c.Snapshot}
+		*a = incomingSnapshot{snapshot: c.Snapshot}
 	}
 	a.pieces = append(a.pieces, piece{w.ID, c.Data})
 	a.size += uint64(len(c.Data))
 }
 
 // drop releases the pieces that the writes up to id have made durable.
-func (a *arriving) drop(id raft.WriteID) {
+func (a *incomingSnapshot) drop(id raft.WriteID) {
 	k := 0
 	for ; k < len(a.pieces) && a.pieces[k].write <= id; k++ {
 		a.saved += uint64(len(a.pieces[k].data))
@@ -55,21 +55,21 @@ func (a *arriving) drop(id raft.WriteID) {
 
 // clone returns an independent copy. The copy has no restore function, because that function is
 // bound to the original state machine.
-func (a *arriving) clone() arriving {
+func (a *incomingSnapshot) clone() incomingSnapshot {
 	c := *a
 	c.pieces, c.restore = slices.Clone(a.pieces), nil
 	return c
 }
 
 // completedBy reports whether a chunk completes a snapshot.
-func (a *arriving) completedBy(c *raft.InstallSnapshot) bool {
+func (a *incomingSnapshot) completedBy(c *raft.InstallSnapshot) bool {
 	return c.Offset+uint64(len(c.Data)) == c.Snapshot.Size &&
 		(c.Offset == 0 || a.snapshot == c.Snapshot && a.size == c.Offset)
 }
 
 // open returns a reader for the whole snapshot, of which c is the last chunk.
-func (a *arriving) open(env Env, c *raft.InstallSnapshot) (*joined, error) {
-	j := &joined{}
+func (a *incomingSnapshot) open(env Env, c *raft.InstallSnapshot) (*chunkReader, error) {
+	j := &chunkReader{}
 	if c.Offset > 0 {
 		if a.saved > 0 {
 			var err error
@@ -87,14 +87,14 @@ func (a *arriving) open(env Env, c *raft.InstallSnapshot) (*joined, error) {
 
 // chunkReader reads the part of a snapshot that is on disk, followed by the pieces in memory. It
 // replaces io.MultiReader, which would make the WebAssembly binary larger.
-type joined struct {
+type chunkReader struct {
 	disk   io.ReadCloser // nil if nothing is on disk, or once it has been read to the end
 	pieces [][]byte
 	crc    uint32 // checksum of the bytes read so far
 }
 
 // Read implements io.Reader.
-func (j *joined) Read(b []byte) (n int, err error) {
+func (j *chunkReader) Read(b []byte) (n int, err error) {
 	switch {
 	case j.disk != nil:
 		if n, err = j.disk.Read(b); errors.Is(err, io.EOF) {
@@ -113,7 +113,7 @@ func (j *joined) Read(b []byte) (n int, err error) {
 }
 
 // drain reads the remaining bytes, so that crc covers the whole snapshot.
-func (j *joined) end() (err error) {
+func (j *chunkReader) drain() (err error) {
 	for b := make([]byte, 4<<10); err == nil; {
 		_, err = j.Read(b)
 	}
@@ -123,7 +123,7 @@ func (j *joined) end() (err error) {
 	return err
 }
 
-func (j *joined) close() (err error) {
+func (j *chunkReader) close() (err error) {
 	if j.disk != nil {
 		err, j.disk = j.disk.Close(), nil
 	}

@@ -10,7 +10,7 @@ import (
 // loadBodies fills in the entry bodies of m that the sender has evicted from memory (see
 // raft.Config.KeepBytes). It returns false if they cannot be read, because the disk fails or the
 // entries have been compacted in the meantime.
-func (c *Cluster) complete(m *raft.Message) bool {
+func (c *Cluster) loadBodies(m *raft.Message) bool {
 	d := &c.server(m.From).disk
 	if d.set.Failing || c.link(m.From, m.To).rand.Below(8) == 0 {
 		return false

@@ -7,7 +7,7 @@ import (
 )
 
 // leaderMatch is the highest match index that one leader has recorded for a server in one term.
-type known struct {
+type leaderMatch struct {
 	leader raft.NodeID
 	term   raft.Term
 	index  raft.Index
@@ -17,7 +17,7 @@ type known struct {
 // a server cannot be blamed for losing its term and vote, so the checker discards them. With an
 // empty disk, the server must report the loss when it starts. With an older copy, it cannot detect
 // the loss until it hears from a leader to which it had acknowledged more entries.
-func (c *Checker) exchanged(n, fresh *node) {
+func (c *Checker) diskReplaced(n, fresh *node) {
 	if d := n.harm.damage; d == trace.DamageEmpty || d == trace.DamageCopy {
 		fresh.gone = max(n.gone, n.term, n.savedTerm)
 		n.votes, n.savedTerm, n.savedVote = nil, 0, 0
@@ -27,10 +27,10 @@ func (c *Checker) exchanged(n, fresh *node) {
 
 // markRolledBack records that the server has restarted from an older copy of its disk, if that copy
 // lacks entries that the server had saved.
-func (n *node) startsOlder() {
+func (n *node) markRolledBack() {
 	if n.harm.damage == trace.DamageCopy && n.lost.text != "" {
 		n.lost, n.harm.older, n.harm.copyEnd = lostLog{}, true, n.log.last().Index
-		n.harm.told, n.harm.known = n.harm.known, known{}
+		n.harm.told, n.harm.known = n.harm.known, leaderMatch{}
 		n.harm.notice, n.harm.reached = trace.EventID{}, false
 	}
 }
@@ -38,7 +38,7 @@ func (n *node) startsOlder() {
 // rollbackNoticeSent records the first append from which a server can detect that its disk was
 // rolled back. That is the first one with entries that the leader sends after it has learned of the
 // server's restart.
-func (c *Checker) noticeLeaves(m *raft.Message, a *raft.AppendEntries) {
+func (c *Checker) rollbackNoticeSent(m *raft.Message, a *raft.AppendEntries) {
 	if len(a.Entries) == 0 {
 		return
 	}
@@ -51,7 +51,7 @@ func (c *Checker) noticeLeaves(m *raft.Message, a *raft.AppendEntries) {
 // recorded by rollbackNoticeSent, or a later message, arrives. Appends that were in flight during
 // the restart may have restored some entries by then, and the server cannot detect that it had lost
 // those.
-func (n *node) noticeArrives(msg trace.EventID) {
+func (n *node) rollbackNoticeDelivered(msg trace.EventID) {
 	h := &n.harm
 	if h.older && !h.reached && h.notice.N != 0 && msg.Node == h.notice.Node &&
 		msg.N >= h.notice.N {
@@ -61,7 +61,7 @@ func (n *node) noticeArrives(msg trace.EventID) {
 
 // checkUnusableDisk reports a violation if a server has started with a disk that is read-only or
 // belongs to another server.
-func (c *Checker) mustStay(n *node) {
+func (c *Checker) checkUnusableDisk(n *node) {
 	text := ""
 	switch n.harm.damage {
 	case trace.DamageReadOnly:
@@ -76,9 +76,9 @@ func (c *Checker) mustStay(n *node) {
 
 // recordMatch stores the highest match index that a leader has recorded for the server. The value
 // survives restarts of the server.
-func (h *harm) countedBy(leader raft.NodeID, term raft.Term, match raft.Index) {
+func (h *harm) recordMatch(leader raft.NodeID, term raft.Term, match raft.Index) {
 	if h.known.leader != leader || h.known.term != term {
-		h.known = known{leader: leader, term: term}
+		h.known = leaderMatch{leader: leader, term: term}
 	}
 	h.known.index = max(h.known.index, match)
 }
@@ -86,7 +86,7 @@ func (h *harm) countedBy(leader raft.NodeID, term raft.Term, match raft.Index) {
 // checkRollbackNoticed checks an acknowledgement from a server that runs on an older copy of its
 // disk. If the server had acknowledged more entries to the same leader than the copy contains, it
 // must have detected the rollback by now.
-func (c *Checker) olderCopy(n *node, to raft.NodeID, term raft.Term, match raft.Index) {
+func (c *Checker) checkRollbackNoticed(n *node, to raft.NodeID, term raft.Term, match raft.Index) {
 	h := &n.harm
 	if !h.older || match <= h.copyEnd {
 		return

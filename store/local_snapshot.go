@@ -11,35 +11,38 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// smallSnapshot is how large a snapshot of this node's machine may be, in bytes, to be kept in
-// memory until it is complete, and to get room from the reserve: after it the log can be cut, which
-// makes far more room than that takes. A ledger has nothing else to cut itself free with.
+// smallSnapshot is the size in bytes up to which a local snapshot is buffered in memory and may use
+// the reserved disk space. Using the reserve is worthwhile, because the log can be compacted
+// afterwards, which frees far more space. For a ledger, this is the only way to recover from a full
+// disk.
 const smallSnapshot = 64 << 10
 
-// syncStep is how much of a large snapshot is written between two syncs, in bytes. A sync of the
-// log may have to wait until one of them is over.
+// syncStep is the number of bytes of a large snapshot that are written between two fsyncs. It is
+// small because an fsync of the log may have to wait for one of them.
 const syncStep = 1 << 20
 
-// own is a snapshot of this node's machine while it is written.
-type own struct {
+// localSnapshot is a snapshot of this node's own state machine that is being written, as opposed to
+// one received from the leader.
+type localSnapshot struct {
 	s      *snapshots
 	path   string
-	file   Handle // nil while all is in buf
-	buf    []byte // the end of it
+	file   Handle // nil while the whole snapshot fits into buf
+	buf    []byte // the bytes that have not been written to file yet
 	size   uint64
 	synced uint64
 	crc    uint32
-	err    error // of the disk
+	err    error // the first I/O error
 }
 
-// saveOwn writes a snapshot of this node's machine aside, makes it durable and gives it its name.
-// Its error is ErrFull if there was no room, and ErrMisuse if the snapshot is at fault; then
-// nothing is left of it. reserved is as in File.
-func (s *snapshots) saveOwn(at raft.Mark, config raft.Packed, write func(to io.Writer) error,
+// saveLocal writes a snapshot of this node's state machine to a temporary file, fsyncs it and
+// renames it into place. It returns ErrFull if the disk is full, and ErrMisuse if write fails or
+// the snapshot is invalid; in both cases the temporary file is removed. reserved is File.reserved,
+// which lets a write use the reserved disk space.
+func (s *snapshots) saveLocal(at raft.Mark, config raft.Packed, write func(to io.Writer) error,
 	reserved func(func() error) error) (ref raft.SnapshotRef, err error) {
 	s.saving.Lock()
 	defer s.saving.Unlock()
-	o := &own{s: s, path: filepath.Join(s.dir, "own"+asideEnd)}
+	o := &localSnapshot{s: s, path: filepath.Join(s.dir, "own"+asideEnd)}
 	err = write(o)
 	ref = raft.SnapshotRef{Mark: at, Size: o.size, CRC: o.crc, Config: config}
 	held := false
@@ -60,7 +63,7 @@ func (s *snapshots) saveOwn(at raft.Mark, config raft.Packed, write func(to io.W
 	return ref, err
 }
 
-// holds reports whether the very same snapshot is durable already and can still be read.
+// holds reports whether an identical snapshot is already on disk and readable.
 func (s *snapshots) holds(ref raft.SnapshotRef) (bool, error) {
 	refs := s.refs()
 	if err := checkOther(refs, ref); err != nil || !slices.Contains(refs, ref) {
@@ -70,8 +73,9 @@ func (s *snapshots) holds(ref raft.SnapshotRef) (bool, error) {
 	return unread == nil, nil
 }
 
-// giveWay ends the saving of an own snapshot, if one is under way, so that its room is free.
-func (s *snapshots) giveWay() bool {
+// abortLocal aborts the local snapshot that is being written, if any, and waits until its disk
+// space has been freed.
+func (s *snapshots) abortLocal() bool {
 	s.yields.Store(true)
 	s.saving.Lock()
 	s.yields.Store(false)
@@ -80,7 +84,7 @@ func (s *snapshots) giveWay() bool {
 }
 
 // Write implements io.Writer.
-func (o *own) Write(b []byte) (n int, err error) {
+func (o *localSnapshot) Write(b []byte) (n int, err error) {
 	for n < len(b) {
 		if len(o.buf) == smallSnapshot {
 			if o.err = o.flush(); o.err != nil {
@@ -97,8 +101,8 @@ func (o *own) Write(b []byte) (n int, err error) {
 	return n, nil
 }
 
-// flush writes what is in buf to its place. It may be repeated.
-func (o *own) flush() (err error) {
+// flush writes buf to the file at the right offset. It is safe to call again after a failure.
+func (o *localSnapshot) flush() (err error) {
 	if o.s.yields.Load() || o.size > smallSnapshot && o.s.scarce() {
 		return fmt.Errorf("%w, and the log needs the space that is left", ErrFull)
 	}
@@ -118,12 +122,12 @@ func (o *own) flush() (err error) {
 	return nil
 }
 
-// finish makes a snapshot durable that is complete.
-func (o *own) finish(ref raft.SnapshotRef, roomy func(func() error) error) error {
-	if o.size > smallSnapshot { // it may wait until there is room
-		roomy = func(do func() error) error { return do() }
+// finish fsyncs the complete snapshot and renames it into place.
+func (o *localSnapshot) finish(ref raft.SnapshotRef, withReserve func(func() error) error) error {
+	if o.size > smallSnapshot { // a large snapshot must not use the reserved space
+		withReserve = func(do func() error) error { return do() }
 	}
-	err := roomy(func() error {
+	err := withReserve(func() error {
 		if err := o.flush(); err != nil {
 			return err
 		}
@@ -136,7 +140,7 @@ func (o *own) finish(ref raft.SnapshotRef, roomy func(func() error) error) error
 		err = o.close()
 	}
 	if err == nil {
-		err = o.s.settle(o.path, ref, roomy)
+		err = o.s.settle(o.path, ref, withReserve)
 	}
 	if err == nil {
 		err = o.s.adopt(ref)
@@ -144,7 +148,7 @@ func (o *own) finish(ref raft.SnapshotRef, roomy func(func() error) error) error
 	return err
 }
 
-func (o *own) close() error {
+func (o *localSnapshot) close() error {
 	if o.file == nil {
 		return nil
 	}
@@ -155,8 +159,8 @@ func (o *own) close() error {
 	return nil
 }
 
-// drop removes what was written aside.
-func (o *own) drop() error {
+// drop closes and removes the temporary file.
+func (o *localSnapshot) drop() error {
 	err := o.close()
 	if e := o.s.fs.Remove(o.path); e != nil && !gone(e) {
 		err = errors.Join(err, fmt.Errorf("removing %s: %w", o.path, e))

@@ -35,7 +35,7 @@ func (d *disk) keepCopy(now raft.Time) {
 
 // replaceDisk applies a disk replacement to a server that is starting. It returns the reason why
 // the server cannot start with the new disk, or an empty string if it can.
-func (c *Cluster) exchange(s *server, damage trace.Damage) string {
+func (c *Cluster) replaceDisk(s *server, damage trace.Damage) string {
 	switch damage {
 	case trace.DamageReadOnly:
 		return "read-only disk"
@@ -61,12 +61,12 @@ func (d *disk) replace(damage trace.Damage, detectCopies bool) {
 		d.image.Entries = slices.Clip(d.image.Entries)
 	}
 	d.owes = was
-	d.image.AddDamage(noticedIn(&d.image, detectCopies))
+	d.image.AddDamage(detectedDamage(&d.image, detectCopies))
 }
 
 // detectedDamage returns the damage that a server detects when it starts from im, which is either
 // empty or an older copy.
-func noticedIn(im *raft.Image, detectCopies bool) raft.Damage {
+func detectedDamage(im *raft.Image, detectCopies bool) raft.Damage {
 	switch {
 	case im.Term == 0:
 		return raft.DamageEmpty
@@ -78,14 +78,14 @@ func noticedIn(im *raft.Image, detectCopies bool) raft.Damage {
 
 // lacksOldEntries reports whether the log is still shorter than it was before the disk was
 // replaced.
-func (d *disk) inDebt() bool { return d.end() < d.owes }
+func (d *disk) lacksOldEntries() bool { return d.end() < d.owes }
 
 // end returns the last index of the saved log.
 func (d *disk) end() raft.Index { return d.image.Base.Index + raft.Index(len(d.image.Entries)) }
 
 // injectDiskReplacement kills a server and replaces its disk in a randomly chosen way, unless Raft
 // could not survive that.
-func (c *Cluster) exchanges(id raft.NodeID) {
+func (c *Cluster) injectDiskReplacement(id raft.NodeID) {
 	r, s := &c.nemesis.rand, c.server(id)
 	kind := [...]trace.Damage{trace.DamageEmpty, trace.DamageEmpty, trace.DamageCopy,
 		trace.DamageCopy, trace.DamageReadOnly, trace.DamageForeign}[r.Below(6)]
@@ -111,7 +111,8 @@ func (c *Cluster) exchanges(id raft.NodeID) {
 // mayRollBack reports whether the cluster stays safe if server id restarts from an older copy of
 // its disk.
 func (c *Cluster) mayRollBack(id raft.NodeID) bool {
-	return c.isWatched(id) && (c.cfg.Reach < 5 || c.staysWatched(id) || !c.revivesOldQuorum(id))
+	return c.leaderWillNotice(id) &&
+		(c.cfg.Reach < 5 || c.leaderArrivesFirst(id) || !c.revivesOldQuorum(id))
 }
 
 // noticeTime returns an upper bound on the time that a leader needs to detect a rolled-back
@@ -139,13 +140,13 @@ func (c *Cluster) mayForget(id raft.NodeID) bool {
 // leaderWillNotice reports whether the leader would promptly detect a rollback of server id. No
 // server can protect against the rollback before that, so the cluster must be stable: all running
 // servers must be healthy, follow the same leader, and have persisted every entry that id has.
-func (c *Cluster) isWatched(id raft.NodeID) bool {
+func (c *Cluster) leaderWillNotice(id raft.NodeID) bool {
 	lead := c.bestLeader()
 	until := c.cfg.Nemesis.Until
 	l, up := c.Status(lead)
 	st, has := c.Status(id)
 	if !up || !has || lead == id || l.Role != raft.Leader || !c.mayLose(id) || c.changing() ||
-		!c.linkIsWell(lead, id) || until > 0 && until < c.now+c.cfg.noticeTime() {
+		!c.linkIsHealthy(lead, id) || until > 0 && until < c.now+c.cfg.noticeTime() {
 		return false
 	}
 	for _, other := range c.members {
@@ -159,7 +160,7 @@ func (c *Cluster) isWatched(id raft.NodeID) bool {
 }
 
 // linkIsHealthy reports whether the link between two servers has no fault in either direction.
-func (c *Cluster) linkIsWell(a, b raft.NodeID) bool {
-	well := trace.Link{Delay: c.cfg.Link.Delay, Jitter: c.cfg.Link.Jitter}
-	return c.link(a, b).Link == well && c.link(b, a).Link == well
+func (c *Cluster) linkIsHealthy(a, b raft.NodeID) bool {
+	healthy := trace.Link{Delay: c.cfg.Link.Delay, Jitter: c.cfg.Link.Jitter}
+	return c.link(a, b).Link == healthy && c.link(b, a).Link == healthy
 }

@@ -14,11 +14,11 @@ import (
 	"github.com/raftarium/raftarium/store/storetest"
 )
 
-// large returns the state of a machine that is written in several pieces.
+// large returns snapshot data that is several times the size of the write buffer.
 func large(text string) []byte { return []byte(strings.Repeat(text, 200_000/len(text))) }
 
-// A power loss while a large snapshot is written leaves the one before it, or the new one. Each
-// call is tried.
+// After a power failure during the write of a large snapshot, the store has either the old or the
+// new snapshot. The test injects the failure at every file system call.
 func TestPowerLossDuringALargeSnapshot(t *testing.T) {
 	for _, keep := range []crashfs.Keep{crashfs.KeepNone, crashfs.KeepAll, crashfs.KeepSome} {
 		for n := 1; ; n++ {
@@ -50,7 +50,7 @@ func TestPowerLossDuringALargeSnapshot(t *testing.T) {
 	}
 }
 
-// pieces writes a state of some pieces, and does something after each.
+// pieces returns a function that writes a snapshot in count pieces, and calls between after each.
 func pieces(count int, between func() error) func(to io.Writer) error {
 	return func(to io.Writer) error {
 		for range count {
@@ -65,7 +65,8 @@ func pieces(count int, between func() error) func(to io.Writer) error {
 	}
 }
 
-// The log is written while a snapshot is, and the snapshot has what was there at its mark.
+// The log can be appended to while a snapshot is being written, and the snapshot still has the
+// state at its own index.
 func TestTheLogGoesOnDuringASnapshot(t *testing.T) {
 	l := newLab(t)
 	l.grow(1, 3)
@@ -86,8 +87,8 @@ func TestTheLogGoesOnDuringASnapshot(t *testing.T) {
 	}
 }
 
-// A machine that cannot write its state is at fault, and not the disk: the store goes on, and
-// nothing is left of the snapshot.
+// An error from the state machine during a snapshot is not a disk error: the store stays usable,
+// and the partial snapshot is removed.
 func TestASnapshotThatIsNotCompleted(t *testing.T) {
 	l := newLab(t)
 	l.grow(1, 3)

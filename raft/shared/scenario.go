@@ -23,12 +23,12 @@ func Address(s *scenario.Scenario, r *scenario.Result) (string, error) {
 
 // fixedSuffix is appended to the name of a historical bug to select the same run with the correct
 // rule.
-const byRule = "-right"
+const fixedSuffix = "-right"
 
 // scenarioLink returns the Link for the named scenario. It points to the time in the "at"
 // parameter, or to the end of the scenario.
-func (q *query) tour(name string) (l Link, err error) {
-	s, err := scenarioNamed(strings.TrimSuffix(name, byRule))
+func (q *query) scenarioLink(name string) (l Link, err error) {
+	s, err := scenarioNamed(strings.TrimSuffix(name, fixedSuffix))
 	if err != nil {
 		return l, err
 	}
@@ -50,10 +50,10 @@ func (q *query) tour(name string) (l Link, err error) {
 			"you may see something else than the person who shared it"
 	}
 	switches := q.only([]string{"preVote", "checkQuorum", "leaseReads"})
-	if strings.HasSuffix(name, byRule) {
+	if strings.HasSuffix(name, fixedSuffix) {
 		l.Address = strings.Replace(l.Address, "&bug="+s.Bug, "", 1)
 	}
-	if len(switches) > 0 || strings.HasSuffix(name, byRule) {
+	if len(switches) > 0 || strings.HasSuffix(name, fixedSuffix) {
 		l.Address += "&" + strings.TrimPrefix(q.text(append(switches, pair{"varied", "1"})), "?")
 	}
 	return l, nil
