@@ -114,8 +114,9 @@ type Config struct {
 	// panics with Broken if that cannot be. It is for simulations and tests.
 	SelfCheck bool
 
-	// Rules is nil for Standard(), which is what servers run. Other rules are for mutation tests
-	// and for the page's exhibits of historical bugs.
+	// Rules replaces the decisions of the algorithm; nil means Standard(). Package server never
+	// overrides a rule. Other rules are unsafe: they are for mutation tests, the lab's planted bugs
+	// and the page's demonstrations.
 	Rules *Rules
 }
 

@@ -1,98 +1,164 @@
-// Package raft is one Raft server as a pure function.
+// Package raft implements one Raft server as a deterministic state machine.
 //
-// A Node is a value with one method that matters:
+// The package has no clock, goroutine, disk or network, and its randomness comes from a seed. The
+// caller, called the host, passes the current time and a batch of inputs to [Node.Step], and
+// carries out the [Output]. The same code therefore runs in a simulation, in a browser and in a
+// real server.
 //
-//	           +--------------------------------------+
-//	[]Input -> |  Node.Step(now, inputs, *Output)     | -> notes    why, in order
-//	           |                                      |    save     what must become durable
-//	   time    |  node.go        dispatch             |    send     what may leave at once
-//	 messages  |  election.go    who leads            |    apply    what is committed, saved here
-//	proposals  |  replication.go how logs grow equal  |    answers  one for each request
-//	    reads  |  commit.go      what is safe         |    install  a snapshot for the machine
-//	  changes  |  read.go        what may be read     |    fetch    snapshot bytes to send
-//	transfers  |  configs.go     who takes part       |    wake     when time alone matters next
-//	    saved  |  change.go      who joins and leaves |
-//	  applied  |  transfer.go    who shall lead       |
-//	           |  snapshot.go    what is cut          |
-//	           |  doubt.go       what a disk lost     |
-//	           +--------------------------------------+
+//	[]Input                                Output
+//	  messages from peers                    Save     what to persist, as one write
+//	  proposals and reads       +------+     Send     messages that may be sent now
+//	  membership changes    --> | Step | --> Apply    committed entries
+//	  leadership transfers      +------+     Answers  one for each request
+//	  completed disk writes                  Notes    each decision, with its reason
+//	  the applied index                      Install  a snapshot to load
+//	  snapshot data                          Fetch    snapshot data to read
+//	                                         Wake     when the next timer expires
 //
-// There is no clock, thread, chance, disk or network in it: time is an input and a deadline is an
-// output, so that the same code runs in a deterministic simulation, in a page and in a process.
+// A message that depends on a disk write is held inside the Node, and appears in Output.Send only
+// after the host has reported the write with [Saved]. The host never has to order writes and sends.
+// The package has no logger: each decision produces a [Note] instead.
 //
-// The life of a step: every input at hand goes in together; the node decides, and each decision
-// leaves one Note with its reason and the paper's section; messages to one peer are formed once, at
-// the end; what must wait for the disk is held back by the node itself and appears in Output.Send
-// only in the step that took the Saved which it needs. The host never orders anything.
+// "Section 5.2" and "Figure 2" refer to "In Search of an Understandable Consensus Algorithm
+// (Extended Version)" by Ongaro and Ousterhout, 2014. "Thesis 9.6" refers to Ongaro's dissertation.
+//
+// # Reading order
+//
+// With Figure 2 beside you, read the files in this order:
+//
+//  1. State: types.go, then the Node struct in node.go. currentTerm, votedFor, log, commitIndex and
+//     lastApplied are the fields term, vote, log, commit and applied. nextIndex and matchIndex are
+//     next and match in progress.go.
+//  2. The RPCs: message.go. A reply is a separate message.
+//  3. The interface to the host: Step in node.go, with input.go and output.go.
+//  4. Standard in rules.go. Most conditions of Figure 2 are small functions in that table, which
+//     the other files call as n.rules.Name. The indirection lets tests inject historical bugs.
+//  5. Rules for all servers: receive.go compares terms and dispatches each message, and timers.go
+//     fires the timeouts.
+//  6. Candidates and RequestVote: election.go.
+//  7. Leaders: replication.go sends AppendEntries and handles the replies.
+//  8. The receiver of AppendEntries: appendReceived in following.go. Its steps 2 to 5 are the calls
+//     of rules.Matches, takeEntries and commitAsFollower.
+//  9. Committing and applying: commit.go.
+//  10. "Updated on stable storage before responding to RPCs": save.go.
+//
+// On a first reading, skip every branch that mentions doubt, forgot, a reminder, room, lazy,
+// latency or quiescence. They belong to the extensions below.
+//
+// The remaining parts of the paper and the thesis are:
+//
+//   - Membership changes (section 6, thesis 4): membership.go has the Configuration type,
+//     configs.go tracks the configurations in the log, and change.go is the leader's procedure.
+//   - Snapshots (section 7): snapshot.go.
+//   - Linearizable reads, with ReadIndex or leases (section 8, thesis 6.4): read.go.
+//   - Leadership transfer (thesis 3.10): transfer.go.
+//   - Pre-vote (thesis 9.6): election.go. Check-quorum (thesis 6.2): checkquorum.go.
+//
+// The supporting files are config.go (settings), log.go and run.go (the log in memory), image.go
+// (the persistent state), status.go (introspection), note.go and reason.go (decision notes), and
+// broken.go and invariants.go (assertions).
+//
+// # Extensions
+//
+// These mechanisms are in neither the paper nor the thesis. A name in parentheses is the field of
+// [Config] that enables the mechanism.
+//
+// Recovery from lost data. Raft assumes that a disk never loses what it has synced. These rules
+// handle disks that do. They affect safety, and docs/failure-model.md has the argument for them.
+//
+//   - Damage classification, damage.go: maps what a store finds at startup to the next two states.
+//   - Doubt, doubt.go: a server that may have lost acknowledged entries, for example in a torn
+//     write, is doubtful until it has caught up. It serves no reads, and its vote counts only in an
+//     election in which all members, including learners, vote for the same candidate. A learner
+//     whose log is ahead of such a candidate's campaigns itself.
+//   - Forgot, forgot.go: a server that may also have lost its term and vote stays out of elections
+//     for two timeouts. It counts towards commits only after an entry that was created since its
+//     restart has been committed without it, or saved by all members.
+//   - Rollback detection, forgot.go: a leader remembers what each follower has acknowledged, and
+//     notifies one that restarts from an older copy of its disk. StrictRollback closes gaps in the
+//     original form of this check.
+//   - Re-election (Reelect), reelect.go: a doubtful vote does count for the former leader, whose
+//     log cannot be behind the entries that were lost.
+//   - Caution (Caution), caution.go: a server whose stored membership may be obsolete waits before
+//     it campaigns, so that the current members can reach it first.
+//
+// Availability. These change only when messages are sent or refused, and who campaigns when.
+//
+//   - Full disks, room.go: a follower with a full disk rejects new commands. A leader with a full
+//     disk transfers leadership, and a leader rejects proposals that no quorum could store.
+//     Commands that free space (Frees) are accepted for longer.
+//   - Stuck disks (CheckQuorum), checkquorum.go and timeouts.go: a leader steps down if its own
+//     disk makes no progress.
+//   - Prompt heartbeats (PromptBeats), prompt.go: a leader also sends heartbeats at a follower's
+//     match index, which the follower can answer without waiting for an fsync.
+//   - Adaptive timeouts (Adaptive), timeouts.go and latency.go: timeouts grow with the measured
+//     round-trip and fsync times, back off after failed elections, and are delayed after a stall of
+//     the process. A server that grants a pre-vote postpones its own campaign, to avoid split
+//     votes. Leases depend only on configured timeouts.
+//   - Preferred leaders (Preferred), transfer.go: a leader transfers leadership to a preferred
+//     server that has caught up, by an ordinary leadership transfer.
+//   - Graceful shutdown, node.go and transfer.go: after [StepDown] a leader transfers leadership,
+//     and the server no longer campaigns. A leader whose disk fails also names a successor.
+//   - Unreadable snapshots, snapshot.go: a follower rejects a snapshot that its state machine
+//     cannot load, and accepts it again only after a backoff.
+//
+// Efficiency. These do not change the rules for votes or commits.
+//
+//   - Lazy replication (LazyInterval), lazy.go: followers that the last commit did not need receive
+//     their entries in batches. With three voters, a follower that rejects the pre-vote of a server
+//     with a shorter log also campaigns early, but never before ElectionMin.
+//   - Quiescence (QuiesceAfter), quiesce.go: an idle group stops its heartbeats and election
+//     timers. rest.go has the deprecated interface with which the host used to do that.
+//   - Slower idle heartbeats (RestBeat), replication.go: an older alternative to quiescence.
+//   - Bodies on disk (KeepBytes), memory.go and bare.go: the bodies of old applied entries are
+//     evicted from memory, and the host reads them from the store when they must be sent.
+//   - Batched allocation, bodies.go: the most frequent messages are allocated in groups.
+//
+// Log metadata. Each log prefix has a rolling digest, digest.go, with which checkers compare logs.
+// Each entry has a byte position in the log, which Config.Patch can write into the entry's body. A
+// follower ignores an append whose positions do not fit its log.
+//
+// # Differences from the paper
+//
+// The standard mechanisms differ from their descriptions in these details:
+//
+//   - Every message carries its sender's boot number (Config.Boot), and a leader's messages also
+//     carry the receiver's. A server can therefore recognise messages from before a restart.
+//   - Pre-vote and check-quorum are on by default. They only prevent elections and make leaders
+//     step down, so they cannot affect safety.
+//   - A server that has heard from a leader within the minimum election timeout rejects votes as
+//     well as pre-votes (thesis 4.2.3), except during a leadership transfer. Rejecting a vote is
+//     always safe.
+//   - A pre-vote request never changes a term: the proposed term is in the message body. A
+//     rejection carries the voter's own term, so that a stale pre-candidate learns it.
+//   - A rejected append includes an index and a term as a hint for where the leader should probe
+//     next (end of section 5.3). A follower truncates its log only at an actual conflict.
+//   - Every leader appends a no-op at the start of its term (thesis 6.4).
+//   - A server applies an entry only when the entry is both committed and on its own disk, which is
+//     later than the paper requires.
+//   - A configuration takes effect when it is appended, also for single-server changes (thesis
+//     4.1). Every change waits until the leader has committed an entry of its own term, which
+//     single-server changes need for safety (Ongaro, raft-dev, July 2015).
+//   - A new server joins as a learner, and the leader promotes it when it has caught up (thesis
+//     4.2.1).
+//   - A leader rejects a membership change if too few of the new voters have responded recently to
+//     commit it, because the change could not be undone.
+//   - A server accepts requests from servers outside its configuration, which may be outdated
+//     (thesis 4.1). It counts replies only from members.
+//   - Reads do not go through the log (thesis 6.4). A lease is shorter than the minimum election
+//     timeout, to allow for clock drift, and voters honour it across a restart. A leadership
+//     transfer ends the lease until a later entry is committed.
 //
 // # Embedding
 //
-// Package host is a loop around a Node that package sim and package server share; the example shows
-// a shorter one. Whoever writes another one needs to know:
+// Package host implements the loop around a Node that the simulator and the server share, and the
+// examples show a minimal one. If you write your own:
 //
-//   - What Output.Save asks for is made durable before Saved is said; Image.Save says what a store
-//     has to do, and a Node is started again from that Image.
-//   - A snapshot of the host's own machine is the host's affair: it writes the file, sets
-//     Image.Snapshot, and then says Snapshotted. If the image does not name the snapshot, New
-//     refuses it at the next start, as the log before it is gone.
-//   - Package trace has the codec of messages: AppendMessage and DecodeMessage.
-//   - Output.Placed returns the index of a proposal as soon as it is in the leader's log.
-//
-// Sections are those of "In Search of an Understandable Consensus Algorithm (Extended Version)",
-// Ongaro and Ousterhout 2014 ("section 5.2"), and of Ongaro's thesis ("thesis 9.6").
-//
-// # Divergences
-//
-// Where this core differs from the paper, and why that is safe:
-//
-//   - Pre-vote (thesis 9.6) and check-quorum (thesis 6.2) are on by default. They only prevent
-//     elections and end leaderships; a vote is still needed to lead.
-//   - A voter that heard a leader within the minimum election time-out refuses votes as well as
-//     pre-votes (thesis 4.2.3 asks this for membership changes): refusing a vote is always safe.
-//   - A pre-vote never changes a term; it carries the term it asks about in its body. Its refusal
-//     carries the voter's own term, so that a stale pre-candidate learns of it.
-//   - The rejection of an append carries a hint (index and term), and the leader probes from there
-//     (section 5.3, last part). The leader proposes where to probe; only a proven conflict
-//     truncates.
-//   - A configuration is in force when it is appended, as in the paper, also where one voter
-//     changes at a time (thesis 4.1). Any change waits for a commit of the leader's own term, which
-//     single steps need to be safe (Ongaro, raft-dev, July 2015) and joint ones do not.
-//   - A server that is new, or was a learner, gets its vote only when it has caught up (thesis
-//     4.2.1); the leader that was asked sees to both steps.
-//   - A change is refused that would leave too few voters who were heard of lately to commit it:
-//     it could not be undone. To refuse a change is always safe.
-//   - A request is taken from a server that this one's configuration does not name, as that may be
-//     the older one (thesis 4.1); an answer counts only from a member.
-//   - Reads need no entry in the log: they take the commit index, a round of heartbeats that the
-//     leader counts itself, and the machine (thesis 6.4). A lease, where it is switched on, lasts
-//     less than the shortest election time-out, as clocks may drift; voters keep its promise across
-//     a restart; a transfer ends it until an entry made afterwards is committed.
-//   - A vote that the leader itself asked for (leadership transfer, thesis 3.10) passes where a
-//     leader was just heard: it hands over.
-//   - A server that may have lost acknowledged entries (doubt.go) says so with its votes; they
-//     count only in an election that every member granted. The paper has no such server. A learner
-//     whose log is ahead of the voters' that ask it stands for election itself. A doubtful vote
-//     does count for the former leader, whose log cannot be behind the lost one (reelect.go).
-//   - A server that may also have lost its term and vote (forgot.go) counts towards commits only
-//     after an entry that was created since its return has been committed without it, or saved by
-//     all members. It stays out of elections for two timeouts, and may wait longer before it
-//     campaigns (caution.go). docs/failure-model.md has the safety argument for these rules.
-//   - A follower whose disk is full refuses new entries, and a leader refuses proposals that no
-//     quorum could store, or transfers leadership (room.go). Both are equivalent to lost messages.
-//   - With KeepBytes the bodies of applied entries are dropped from memory, and the host reads them
-//     from the store when it sends them (memory.go). The log itself does not change.
-//   - With LazyInterval, followers that the last commit did not need get their entries in batches,
-//     which only delays messages. Among three voters, a follower that refuses a pre-vote because
-//     the candidate's log is shorter also campaigns early, but never before ElectionMin (lazy.go).
-//   - With PromptBeats the leader also sends heartbeats at a follower's match index, which the
-//     follower can answer without waiting for its disk (prompt.go). They are ordinary appends.
-//   - With Adaptive, timeouts follow the measured latency and back off, and pre-votes are used to
-//     avoid split votes (timeouts.go). Leases rely on configured timeouts only.
-//   - With QuiesceAfter an idle group stops its heartbeats and election timers (quiesce.go).
-//   - With RestBeat an idle leader sends heartbeats less often. Safety does not depend on timing.
-//   - A leader transfers leadership to a Preferred server that has caught up (transfer.go), by the
-//     ordinary transfer of thesis 3.10.
-//   - With CheckQuorum a leader also steps down when its own disk is stuck, which is always safe.
-//   - Every leader appends a no-op at the start of its term (thesis 6.4).
-//   - An entry is applied only where it is committed and saved, which is later than the paper asks.
+//   - Make Output.Save durable before you pass [Saved]. [Image.Save] defines what a store must do
+//     with a write, and [New] restarts a Node from the resulting [Image].
+//   - The host takes the snapshots of its own state machine. Write the snapshot, set
+//     Image.Snapshot, and only then pass [Snapshotted]. The Node then compacts its log, so New
+//     rejects an image that does not refer to the snapshot.
+//   - Encode messages with AppendMessage and DecodeMessage from package trace.
+//   - [Output.Placed] returns the index of a proposal as soon as it is in the leader's log.
 package raft

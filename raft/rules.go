@@ -2,11 +2,16 @@ package raft
 
 import "github.com/raftarium/raftarium/raft/quorum"
 
-// Rules is the paper's decisions, and the small computations that real systems got wrong, as a
-// table of pure functions over values. It reads beside Figure 2. Package mutant reproduces a
-// historical bug by replacing an entry. The table therefore also serves as the core's set of bug
-// switches: an entry that returns a constant, such as AckNeedsSave, guards a branch that only a
-// mutant takes, and a few arguments, such as the cut of LastForVotes, are tracked only for mutants.
+// Rules is a table of pure functions that holds the decisions of the Raft algorithm, and the small
+// computations that real systems have got wrong. A Node calls the table instead of making these
+// decisions inline. Standard returns the correct rules, and package mutant reproduces a historical
+// bug by replacing an entry.
+//
+// The table is therefore also the core's set of bug switches, and they have a cost for the reader.
+// An entry that returns a constant, such as AckNeedsSave or RefusalRestarts, guards a branch that
+// only a mutant takes. The Node fields startLast, cutLast and cutWrite exist only to supply
+// arguments that the standard rules ignore. When you read the core, substitute the function from
+// Standard for each call of n.rules.
 type Rules struct {
 	// LogIsCurrent says why a candidate's log is not at least as current as the voter's: compared
 	// by the term of the last entry, then by its index (section 5.4.1). WhyNone if it is.
@@ -217,7 +222,8 @@ type Rules struct {
 	NewerQuiescence func(own, received uint64) uint64
 }
 
-// Standard gives the rules as the paper has them.
+// Standard returns the correct rules: those of the paper and the thesis, and those of the
+// extensions that the package documentation lists.
 func Standard() *Rules {
 	return &Rules{
 		LogIsCurrent:     logIsCurrent,
