@@ -19,7 +19,7 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// restored starts a new cluster of n servers on a backup.
+// restored restores a backup into a new cluster of n servers, and starts the cluster.
 func restored(t *testing.T, file string, n int, adjust func(*server.Config)) *cluster {
 	t.Helper()
 	c := newCluster(t, 0, adjust)
@@ -50,15 +50,14 @@ func restored(t *testing.T, file string, n int, adjust func(*server.Config)) *cl
 	return c
 }
 
-// write is one that was acknowledged.
+// write is a write that the cluster has acknowledged.
 type write struct {
 	key, value string
 	index      uint64
 }
 
-// TestABackupHasEveryWriteUpToItsIndex makes backups of a cluster under load, at each server, and
-// restores them to clusters of other sizes: every write up to the backup's index is there, and none
-// after it.
+// This test takes a backup from each server of a cluster under load, and restores the backups into
+// clusters of different sizes. Each must contain exactly the writes up to the backup's index.
 func TestABackupHasEveryWriteUpToItsIndex(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3, func(cfg *server.Config) { cfg.SnapshotEvery = 100 })
@@ -139,7 +138,7 @@ func TestABackupHasEveryWriteUpToItsIndex(t *testing.T) {
 	}
 }
 
-// indexOf returns the index of an answer, from its header or its JSON.
+// indexOf returns the log index from a response's header or JSON body.
 func indexOf(t testing.TB, a answer) uint64 {
 	t.Helper()
 	if n, err := strconv.ParseUint(a.header.Get(wire.HeaderIndex), 10, 64); err == nil {
@@ -152,7 +151,7 @@ func indexOf(t testing.TB, a answer) uint64 {
 	return uint64(w.Index)
 }
 
-// values reads all keys.
+// values returns all keys and their values.
 func (c *cluster) values() map[string]string {
 	c.t.Helper()
 	has := map[string]string{}
@@ -173,8 +172,8 @@ func (c *cluster) values() map[string]string {
 	return has
 }
 
-// TestALedgerIsRestored with its indexes and positions, after its members were changed and its
-// beginning was removed.
+// A restored ledger keeps its indexes and byte positions, even after a membership change and after
+// retention has removed its oldest entries.
 func TestALedgerIsRestored(t *testing.T) {
 	t.Parallel()
 	ledger := func(cfg *server.Config) { cfg.Machine, cfg.RetainBytes = "ledger", 20_000 }
@@ -223,7 +222,7 @@ func TestALedgerIsRestored(t *testing.T) {
 	}
 }
 
-// TestABackupIsNotForEverybody asks through a proxy, with the token and without it.
+// A backup request that arrives through a proxy needs the token.
 func TestABackupIsNotForEverybody(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 1, func(cfg *server.Config) { cfg.AllowHosts = []string{"far.example"} })

@@ -12,7 +12,8 @@ import (
 	"github.com/raftarium/raftarium/server"
 )
 
-// upload begins to send a value of 1 MiB: its head, and so many bytes.
+// upload starts a PUT request with a 1 MiB value, but sends only the headers and the first sent
+// bytes of the body.
 func (c *cluster) upload(key string, sent int) net.Conn {
 	c.t.Helper()
 	conn, err := net.Dial("tcp", c.members[1])
@@ -27,7 +28,7 @@ func (c *cluster) upload(key string, sent int) net.Conn {
 	return conn
 }
 
-// bodies returns how many bytes the server holds for the bodies of open requests.
+// bodies returns how many bytes of memory the server uses for the bodies of requests in flight.
 func (c *cluster) bodies() float64 {
 	c.t.Helper()
 	held, err := strconv.ParseFloat(c.metric(1, "request_body_bytes"), 64)
@@ -42,7 +43,7 @@ func TestSlowUploadsLeaveRoomForOthers(t *testing.T) {
 	const most = 4 << 20
 	c := newCluster(t, 1, func(cfg *server.Config) { cfg.MaxBytes = most })
 	c.leader()
-	for i := range 50 { // they announce 50 MiB, and send 250 bytes
+	for i := range 50 { // these announce 50 MiB in total, but send only 250 bytes
 		c.upload(fmt.Sprint("slow", i), 5)
 	}
 	c.until("all uploads have begun", func() bool { return c.bodies() >= 50*5 })
@@ -50,7 +51,7 @@ func TestSlowUploadsLeaveRoomForOthers(t *testing.T) {
 	if a := c.ask(1, "PUT", "/v1/kv/large", large); a.status != http.StatusOK {
 		t.Errorf("a large write beside slow ones: %d %s", a.status, a.body)
 	}
-	for i := range 10 { // these take all that large bodies may have
+	for i := range 10 { // these exhaust the memory budget for large bodies
 		c.upload(fmt.Sprint("half", i), server.MaxValue/2+1)
 	}
 	c.until("large bodies are refused", func() bool {
@@ -69,7 +70,8 @@ func TestABodyArrivesWhole(t *testing.T) {
 	c.leader()
 	for _, size := range []int{0, 1, 4095, 4096, 4097, 100_000, server.MaxValue} {
 		value := strings.Repeat("v", size)
-		for _, body := range []io.Reader{strings.NewReader(value), // the length is announced, or not
+		// with and without Content-Length
+		for _, body := range []io.Reader{strings.NewReader(value),
 			io.MultiReader(strings.NewReader(value))} {
 			req, err := http.NewRequest("PUT", "http://"+c.members[1]+"/v1/kv/x", body)
 			if err != nil {

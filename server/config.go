@@ -180,7 +180,7 @@ func (c Config) complete() (Config, error) {
 	c.Raft.ID, c.Raft.Group = c.ID, GroupOf(c.Cluster)
 	c.Raft.Members = slices.Sorted(maps.Keys(c.Members))
 	c.Raft.Seed = rand.Uint64()
-	if err := c.readNames(); err != nil {
+	if err := c.normalizeHosts(); err != nil {
 		return c, err
 	}
 	return c, c.validate()

@@ -7,30 +7,32 @@ import (
 	"github.com/raftarium/raftarium/server/internal/transport/connlimit"
 )
 
-// File descriptors that clients must leave free.
+// These file descriptors are reserved for the server's own use, so that client connections cannot
+// exhaust them.
 const (
-	// filesPerServer covers the listener, name lookups, reads of credentials and of /proc (8),
-	// reads of the log for clients and followers (8), and snapshots in transit (8).
+	// filesPerServer covers the listener, DNS lookups and reads of credentials and /proc (8), reads
+	// of the log for clients and followers (8), and snapshot transfers (8).
 	filesPerServer = 24
-	// filesPerGroup covers the lock, the newest segment, a new segment or side file, a snapshot
-	// that is being written, and the pipe to the group's leader.
+	// filesPerGroup covers the lock file, the active log segment, a new segment or metadata file, a
+	// snapshot that is being written, and the connection that forwards requests to the leader.
 	filesPerGroup = 5
-	// filesPerPeer covers the two connections in each direction.
+	// filesPerPeer covers two incoming and two outgoing connections.
 	filesPerPeer = 4
 )
 
-// minDials is the smallest limit on outgoing connections of one kind.
+// minDials is the lowest value that the limits on outgoing connections can have.
 const minDials = 8
 
-// connections divides the file descriptors between the log and what clients can cause.
+// connections holds the limiters that keep client load from using up the server's file descriptors.
 type connections struct {
-	files    int // descriptors that the server may use
+	files    int // the total number of descriptors that the server may use
 	accepted *connlimit.Limiter
-	forwards connlimit.Dialer // requests that are forwarded to the leader
-	streams  connlimit.Dialer // the hubs that serve viewers
+	forwards connlimit.Dialer // for forwarding requests to the leader
+	streams  connlimit.Dialer // for the event streams that feed the web UI; see Dial
 }
 
-// limitConnections sets up the limits. They follow the number of groups and members.
+// limitConnections creates the connection limiters. Their limits are recomputed as groups and
+// members are added.
 func (s *Server) limitConnections() {
 	c := &s.connections
 	if c.files = s.cfg.MaxOpenFiles; c.files == 0 {
@@ -44,7 +46,7 @@ func (s *Server) limitConnections() {
 	s.api.Meter.ExposeConnections(c.accepted.Stats)
 }
 
-// budget is how many connections of each kind may be open.
+// budget holds the maximum number of open connections of each kind.
 type budget struct {
 	accepted          connlimit.Limits
 	forwards, streams int
@@ -52,7 +54,7 @@ type budget struct {
 
 func (s *Server) budget() budget {
 	groups := s.groups.Len()
-	// The two extra peers are servers that join, and connect before their addresses are known.
+	// Reserve two extra peers for joining servers, which connect before their addresses are known.
 	peers := max(len(s.book.All())-1, 0) + 2
 	free := s.connections.files - filesPerServer - groups*filesPerGroup - peers*filesPerPeer
 	forwards, streams := max(free/6, minDials), max(free/8, minDials)
@@ -60,8 +62,8 @@ func (s *Server) budget() budget {
 		forwards: forwards + groups, streams: streams}
 }
 
-// Dial opens a connection to another server within this server's limit on open files, as hub.Config
-// wants it.
+// Dial opens a connection to another server, and counts it against this server's limit on open
+// files. Use it for hub.Config.Dial.
 func (s *Server) Dial(ctx context.Context, network, address string) (net.Conn, error) {
 	return s.connections.streams.Wrap((&net.Dialer{}).DialContext)(ctx, network, address)
 }

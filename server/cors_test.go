@@ -7,13 +7,13 @@ import (
 	"github.com/raftarium/raftarium/server"
 )
 
-// files are a page that is served with the API.
+// files imitates a handler for static files that is mounted next to the API.
 type files struct{ http.Handler }
 
 func (files) Serves(r *http.Request) bool { return r.URL.Path == "/page/page.js" }
 
-// TestThePageOfAnEmbedderLoadsBehindAProxy mounts a page, which a proxy has asked for under its own Host:
-// so the page's modules come with another origin.
+// A reverse proxy rewrites the Host header, so the requests for a mounted page's scripts carry an
+// Origin that differs from the Host. They must still succeed.
 func TestThePageOfAnEmbedderLoadsBehindAProxy(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 1, nil)
@@ -35,7 +35,7 @@ func TestThePageOfAnEmbedderLoadsBehindAProxy(t *testing.T) {
 	}
 }
 
-// TestPagesOfOtherOriginsMayCallAServer does so with the token, and without.
+// This test makes cross-origin requests with and without the token.
 func TestPagesOfOtherOriginsMayCallAServer(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 1, func(cfg *server.Config) { cfg.AllowOrigins = []string{"http://page.example/"} })

@@ -12,7 +12,7 @@ import (
 	"github.com/raftarium/raftarium/server"
 )
 
-// A handler proposes commands and reads its machine at whichever server a client has asked.
+// A custom handler can call Propose and Read on any server, not only on the leader.
 func TestEachServerProposesAndReads(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3, fixedLeader)
@@ -40,8 +40,8 @@ func TestEachServerProposesAndReads(t *testing.T) {
 
 func TestAProposalWithoutALeaderIsRefused(t *testing.T) {
 	t.Parallel()
-	// Timeout bounds the wait for a leader. A deadline of the context could expire before the server
-	// has seen the proposal, and then its outcome would be unknown.
+	// Use Config.Timeout to limit the wait for a leader. A context deadline could expire before the
+	// server has seen the proposal, which would make the outcome unknown.
 	c := newCluster(t, 3, func(cfg *server.Config) { cfg.Timeout = 50 * time.Millisecond })
 	leader := c.leader()
 	for id := range c.members {

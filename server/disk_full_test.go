@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// TestAFullFollowerPassesReadsOn has a follower whose disk is full while the others go on.
-func TestAFullFollowerPassesReadsOn(t *testing.T) {
+// A follower whose disk is full falls behind the others, so it forwards reads to the leader.
+func TestAFullFollowerForwardsReads(t *testing.T) {
 	t.Parallel()
 	c, disks := onDisksOfASize(t, 3, fixedLeader)
 	full := c.follower()

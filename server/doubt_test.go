@@ -19,8 +19,8 @@ import (
 	"github.com/raftarium/raftarium/server/internal/transport/peers"
 )
 
-// lose shuts a server down and empties its data directory, as a new disk does.
-func (c *cluster) lose(id raft.NodeID) {
+// loseData stops a server and deletes its data directory, as if its disk had been replaced.
+func (c *cluster) loseData(id raft.NodeID) {
 	c.t.Helper()
 	if c.servers[id] != nil {
 		c.shutdown(id)
@@ -30,20 +30,21 @@ func (c *cluster) lose(id raft.NodeID) {
 	}
 }
 
-// preVotes returns how often a server has asked whether it would be elected.
+// preVotes returns the number of pre-vote rounds that a server has started.
 func (c *cluster) preVotes(id raft.NodeID) (n int) {
 	c.t.Helper()
 	for line := range strings.Lines(c.ask(id, "GET", "/metrics", "").body) {
 		if v, ok := strings.CutPrefix(line, `raftarium_elections_total{kind="preVote"} `); ok {
-			_, _ = fmt.Sscan(v, &n) // 0 is waited for in vain
+			_, _ = fmt.Sscan(v, &n) // on error n stays 0, and the caller times out
 		}
 	}
 	return n
 }
 
-// electNobody waits until the servers that run have asked many times whether they would be elected,
-// and none was. One that has lost its data may leave that to those that have some.
-func (c *cluster) electNobody() {
+// wantNoElection waits until the running servers have started six more pre-vote rounds, and fails
+// the test if any server becomes leader. It counts the total, because a server that has lost its
+// data may not campaign.
+func (c *cluster) wantNoElection() {
 	c.t.Helper()
 	asked := func() (n int) {
 		for id := range c.servers {
@@ -62,8 +63,8 @@ func (c *cluster) electNobody() {
 	})
 }
 
-// TestAnEmptyDirectoryHasNoVote loses one directory of three, each in turn, when another server was
-// down while x was written. That one and the empty one must not elect a leader without x.
+// One server is down while x is written, and another then loses its data directory. These two must
+// not elect a leader, because neither has x.
 func TestAnEmptyDirectoryHasNoVote(t *testing.T) {
 	t.Parallel()
 	for _, order := range [][3]raft.NodeID{{1, 2, 3}, {2, 3, 1}, {3, 1, 2}, {2, 1, 3}} {
@@ -75,10 +76,10 @@ func TestAnEmptyDirectoryHasNoVote(t *testing.T) {
 			c.shutdown(behind)
 			c.must(lost, "PUT", "/v1/kv/x", "precious")
 			c.shutdown(kept)
-			c.lose(lost)
+			c.loseData(lost)
 			c.start(lost)
 			c.start(behind)
-			c.electNobody()
+			c.wantNoElection()
 			if a := c.ask(lost, "GET", "/v1/kv/x", ""); a.status != http.StatusServiceUnavailable {
 				t.Errorf("a server without its data answers %d %s", a.status, a.body)
 			}
@@ -93,8 +94,8 @@ func TestAnEmptyDirectoryHasNoVote(t *testing.T) {
 	}
 }
 
-// TestTwoOfThreeDirectoriesAreLost leaves one server with the data: the others must not agree on
-// an empty log without it, and get everything from it.
+// Only one server keeps its data. The other two must not elect a leader with an empty log while it
+// is down, and must recover all data from it when it returns.
 func TestTwoOfThreeDirectoriesAreLost(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3, nil)
@@ -104,11 +105,11 @@ func TestTwoOfThreeDirectoriesAreLost(t *testing.T) {
 			c.servers[2].Status().Last == c.servers[3].Status().Last
 	})
 	c.shutdown(3)
-	c.lose(1)
-	c.lose(2)
+	c.loseData(1)
+	c.loseData(2)
 	c.start(1)
 	c.start(2)
-	c.electNobody()
+	c.wantNoElection()
 	c.start(3)
 	for id := range c.servers {
 		if a := c.must(id, "GET", "/v1/kv/x", ""); a.body != "precious" {
@@ -117,16 +118,16 @@ func TestTwoOfThreeDirectoriesAreLost(t *testing.T) {
 	}
 }
 
-// TestTheOnlyFounderLosesItsData has a server that began alone lose its data when others have joined.
-// It must not begin a second cluster beside theirs, be there a leader or not.
+// The only initial member of a cluster loses its data after other servers have joined. It must not
+// bootstrap a second cluster, whether or not the others currently have a leader.
 func TestTheOnlyFounderLosesItsData(t *testing.T) {
 	t.Parallel()
 	for _, leaderless := range []bool{false, true} {
 		t.Run(fmt.Sprintf("leaderless %v", leaderless), func(t *testing.T) {
 			t.Parallel()
-			said := &lines{}
+			logs := &logLines{}
 			c := newCluster(t, 1, func(cfg *server.Config) {
-				cfg.Log = slog.New(slog.NewTextHandler(said, nil))
+				cfg.Log = slog.New(slog.NewTextHandler(logs, nil))
 			})
 			c.leader()
 			c.join(2)
@@ -135,12 +136,12 @@ func TestTheOnlyFounderLosesItsData(t *testing.T) {
 				c.members[3]))
 			c.voters(1, 2, 3)
 			c.must(2, "PUT", "/v1/kv/x", "precious")
-			c.lose(1)
+			c.loseData(1)
 			if leaderless {
 				c.shutdown(2)
 				c.start(1)
 				c.until("S1 says what it has lost", func() bool {
-					return said.has("S1 has lost data", "S3 is a member of this cluster")
+					return logs.has("S1 has lost data", "S3 is a member of this cluster")
 				})
 				if a := c.ask(1, "GET", "/v1/kv/x", ""); a.status < 500 {
 					t.Errorf("S1 answers %d %s", a.status, a.body)
@@ -159,13 +160,13 @@ func TestTheOnlyFounderLosesItsData(t *testing.T) {
 	}
 }
 
-// TestAllFoundersLoseTheirData has two of five lose their data, which began the cluster without the
-// others: they must not agree on an empty log while those have no leader.
+// Both initial members of a five-server cluster lose their data. They must not elect a leader with
+// an empty log while the other three have no quorum.
 func TestAllFoundersLoseTheirData(t *testing.T) {
 	t.Parallel()
-	said := &lines{}
+	logs := &logLines{}
 	c := newCluster(t, 2, func(cfg *server.Config) {
-		cfg.Log = slog.New(slog.NewTextHandler(said, nil))
+		cfg.Log = slog.New(slog.NewTextHandler(logs, nil))
 	})
 	c.leader()
 	for id := raft.NodeID(3); id <= 5; id++ {
@@ -176,12 +177,12 @@ func TestAllFoundersLoseTheirData(t *testing.T) {
 	c.voters(1, 2, 3, 4, 5)
 	c.must(2, "PUT", "/v1/kv/x", "precious")
 	c.shutdown(3)
-	c.lose(1)
-	c.lose(2)
+	c.loseData(1)
+	c.loseData(2)
 	c.start(1)
 	c.start(2)
 	c.until("both say what they have lost", func() bool {
-		return said.has("S1 has lost data") && said.has("S2 has lost data")
+		return logs.has("S1 has lost data") && logs.has("S2 has lost data")
 	})
 	c.start(3)
 	for id := range c.servers {
@@ -191,12 +192,12 @@ func TestAllFoundersLoseTheirData(t *testing.T) {
 	}
 }
 
-// TestANewcomerHasLostNothing has a server join that is led by another one that joined.
+// A new server joins a cluster whose leader is not an initial member. It must not report data loss.
 func TestANewcomerHasLostNothing(t *testing.T) {
 	t.Parallel()
-	said := &lines{}
+	logs := &logLines{}
 	c := newCluster(t, 1, func(cfg *server.Config) {
-		cfg.New, cfg.Log = false, slog.New(slog.NewTextHandler(said, nil))
+		cfg.New, cfg.Log = false, slog.New(slog.NewTextHandler(logs, nil))
 	})
 	c.leader()
 	c.join(2)
@@ -206,20 +207,20 @@ func TestANewcomerHasLostNothing(t *testing.T) {
 		if err == nil && slices.Equal(conf.Voters, []raft.NodeID{2}) {
 			return true
 		}
-		c.admin(1, "change", `{"remove":[1]}`) // with its vote S1 may lose the answer, too
+		c.admin(1, "change", `{"remove":[1]}`) // the response may be lost when S1 removes itself
 		return false
 	})
 	c.shutdown(1)
 	c.join(3)
 	c.changed(2, fmt.Sprintf(`{"vote":[3],"addresses":{"3":%q}}`, c.members[3]))
 	c.voters(2, 3)
-	if !said.has("S3 has an empty data directory", "normal for a server that joins") ||
-		said.has("has lost data") {
-		t.Errorf("the newcomer says %s", said.all)
+	if !logs.has("S3 has an empty data directory", "normal for a server that joins") ||
+		logs.has("has lost data") {
+		t.Errorf("the newcomer says %s", logs.all)
 	}
 }
 
-// TestAServerThatJoinedLosesItsData has a voter that came later forget what it acknowledged.
+// A voter that was added by a membership change loses entries that it has acknowledged.
 func TestAServerThatJoinedLosesItsData(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 2, nil)
@@ -230,7 +231,7 @@ func TestAServerThatJoinedLosesItsData(t *testing.T) {
 	c.shutdown(1)
 	c.must(3, "PUT", "/v1/kv/x", "precious") // acknowledged by S2 and S3
 	c.shutdown(2)
-	c.lose(3)
+	c.loseData(3)
 	c.start(3)
 	c.start(1)
 	c.until("S1 asks for votes in vain", func() bool {
@@ -247,12 +248,12 @@ func TestAServerThatJoinedLosesItsData(t *testing.T) {
 	}
 }
 
-// TestARestoredDirectoryHasNoVote puts an older copy of a directory back, made before x was written.
+// A server's data directory is replaced by a copy that was made before x was written.
 func TestARestoredDirectoryHasNoVote(t *testing.T) {
 	t.Parallel()
-	said := &lines{}
+	logs := &logLines{}
 	c := newCluster(t, 3, func(cfg *server.Config) {
-		cfg.Log = slog.New(slog.NewTextHandler(said, nil))
+		cfg.Log = slog.New(slog.NewTextHandler(logs, nil))
 	})
 	c.must(c.leader(), "PUT", "/v1/kv/old", "1")
 	c.shutdown(1)
@@ -265,7 +266,7 @@ func TestARestoredDirectoryHasNoVote(t *testing.T) {
 	c.shutdown(3)
 	c.must(1, "PUT", "/v1/kv/x", "precious")
 	c.shutdown(2)
-	c.lose(1)
+	c.loseData(1)
 	if err := os.Rename(dir+"-copy", dir); err != nil {
 		t.Fatal(err)
 	}
@@ -274,9 +275,9 @@ func TestARestoredDirectoryHasNoVote(t *testing.T) {
 		t.Skip("this file system tells no file from its copy")
 	}
 	c.start(3)
-	c.electNobody()
-	if !said.has("S1", "copied or restored from a backup", "--moved") {
-		t.Errorf("S1 does not say why it waits: %s", said.all)
+	c.wantNoElection()
+	if !logs.has("S1", "copied or restored from a backup", "--moved") {
+		t.Errorf("S1 does not say why it waits: %s", logs.all)
 	}
 	c.start(2)
 	for id := range c.servers {
@@ -286,21 +287,21 @@ func TestARestoredDirectoryHasNoVote(t *testing.T) {
 	}
 }
 
-// lines keeps what a server logs.
-type lines struct {
+// logLines collects the output of a logger.
+type logLines struct {
 	mu  sync.Mutex
 	all []string
 }
 
-func (l *lines) Write(b []byte) (int, error) {
+func (l *logLines) Write(b []byte) (int, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.all = append(l.all, string(b))
 	return len(b), nil
 }
 
-// has reports whether a line has all these parts.
-func (l *lines) has(parts ...string) bool {
+// has reports whether a single log line contains all the given substrings.
+func (l *logLines) has(parts ...string) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return slices.ContainsFunc(l.all, func(line string) bool {
@@ -308,35 +309,36 @@ func (l *lines) has(parts ...string) bool {
 	})
 }
 
-// TestANewClusterNeedsAllItsServersOnce starts servers that do not know whether they ran before.
+// Without Config.New, empty servers must assume that they have lost data. The first election
+// therefore needs all of them, and later elections need only a majority.
 func TestANewClusterNeedsAllItsServersOnce(t *testing.T) {
 	t.Parallel()
-	said := &lines{}
+	logs := &logLines{}
 	c := newCluster(t, 0, func(cfg *server.Config) {
-		cfg.New, cfg.Log = false, slog.New(slog.NewTextHandler(said, nil))
+		cfg.New, cfg.Log = false, slog.New(slog.NewTextHandler(logs, nil))
 	})
 	c.listenFor(1, 2, 3)
 	c.start(1)
 	c.start(2)
-	c.electNobody()
+	c.wantNoElection()
 	for _, id := range []string{"S1", "S2"} {
-		if !said.has(id+" has an empty data directory", "reaches all of S1, S2, S3",
+		if !logs.has(id+" has an empty data directory", "reaches all of S1, S2, S3",
 			"is the volume mounted?") {
-			t.Errorf("%s does not say what it waits for: %s", id, said.all)
+			t.Errorf("%s does not say what it waits for: %s", id, logs.all)
 		}
 	}
 	c.start(3)
 	leader := c.leader()
 	c.until("all are trusted", func() bool {
-		return said.has("S1", "is no longer in doubt") && said.has("S2", "is no longer in doubt") &&
-			said.has("S3", "is no longer in doubt")
+		return logs.has("S1", "is no longer in doubt") && logs.has("S2", "is no longer in doubt") &&
+			logs.has("S3", "is no longer in doubt")
 	})
 	c.shutdown(leader)
 	c.must(c.leader(), "PUT", "/v1/kv/x", "a majority is enough now")
 }
 
-// TestAnEmptyServerWhoseClockIsBehindCatchesUp gives the new incarnation a lower number than that
-// which its leader knows, as the clock numbers it where there is no data.
+// A server with an empty store takes its incarnation number from the clock. If the clock is behind,
+// the new number is lower than the number that the leader remembers.
 func TestAnEmptyServerWhoseClockIsBehindCatchesUp(t *testing.T) {
 	t.Parallel()
 	var behind atomic.Int64
@@ -347,7 +349,7 @@ func TestAnEmptyServerWhoseClockIsBehindCatchesUp(t *testing.T) {
 	c.must(c.leader(), "PUT", "/v1/kv/x", "precious")
 	lost := c.follower()
 	boot := c.servers[lost].Status().Boot
-	c.lose(lost)
+	c.loseData(lost)
 	behind.Store(int64(1000 * raft.Second))
 	c.start(lost)
 	if now := c.servers[lost].Status().Boot; now >= boot {

@@ -14,8 +14,8 @@ import (
 	"github.com/raftarium/raftarium/server"
 )
 
-// A route of your own is served on the same port as the HTTP API. This one writes through the state
-// machine of the package example, and works on every server of a cluster.
+// Mount serves a custom route on the same port as the HTTP API. This route writes to the state
+// machine from the package example, and works on any server of the cluster.
 func ExampleServer_Mount() {
 	ctx := context.Background()
 	s, err := server.New(server.Config{ID: 1, Members: map[raft.NodeID]string{1: "127.0.0.1:0"},

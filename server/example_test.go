@@ -19,13 +19,13 @@ import (
 	"github.com/raftarium/raftarium/server/client"
 )
 
-// guests is a state machine of one's own: a list of names.
+// guests is a custom state machine that holds a list of names.
 type guests struct{ names []string }
 
-// Name implements machine.StateMachine, as the others do.
+// Name implements machine.StateMachine.
 func (g *guests) Name() string { return "guests" }
 
-// Apply adds a name. Entries without data are the cluster's own.
+// Apply adds a name to the list. Entries without data are internal to Raft, and are ignored.
 func (g *guests) Apply(e raft.Entry) []byte {
 	if e.Kind == raft.EntryCommand {
 		g.names = append(g.names, string(e.Data))
@@ -43,8 +43,9 @@ func (g *guests) Restore(snapshot []byte) error {
 
 func (g *guests) Clone() machine.StateMachine { return &guests{slices.Clone(g.names)} }
 
-// Three servers in one program share a state machine of its own. A handler changes it, another one
-// reads it, and a client calls both. Real servers run on machines of their own, on the file store.
+// This example runs three servers with a custom state machine in one process. One handler modifies
+// the state, another reads it, and a client calls both. In production, each server would run on its
+// own machine and use the file store.
 func Example() {
 	ctx := context.Background()
 	members, listeners := map[raft.NodeID]string{}, map[raft.NodeID]net.Listener{}
@@ -78,7 +79,7 @@ func Example() {
 		defer func() {
 			end, cancel := context.WithTimeout(ctx, 5*time.Second)
 			defer cancel()
-			_ = s.Shutdown(end) // the program ends anyway
+			_ = s.Shutdown(end) // the program is about to exit
 		}()
 	}
 	c, err := client.New(slices.Collect(maps.Values(members)), client.Options{})

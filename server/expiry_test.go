@@ -13,8 +13,8 @@ import (
 	"github.com/raftarium/raftarium/server/internal/transport/multiplex"
 )
 
-// awaitExpiry waits until a key is gone at every server, and checks that this took at least a time.
-// It uses stale reads, which do not wake a quiescent group.
+// awaitExpiry waits until a key has expired on every server, and checks that at least ttl has
+// passed since sent. It uses stale reads, which do not wake a quiescent group.
 func (c *cluster) awaitExpiry(path string, sent time.Time, ttl time.Duration) {
 	c.t.Helper()
 	for id := range c.servers {
@@ -111,7 +111,7 @@ func TestClientsCannotSubmitAnExpiry(t *testing.T) {
 				t.Errorf("%s, proposed at %v: %v", name, id, err)
 			}
 			conn := c.dial(t.Context(), id, multiplex.Path)
-			piped := c.all(conn, multiplex.Request{ID: 1, Kind: multiplex.Command, Body: command})[1]
+			piped := c.roundTrip(conn, multiplex.Request{ID: 1, Kind: multiplex.Command, Body: command})[1]
 			_ = conn.CloseNow()
 			posted := c.ask(id, "POST", "/v1/kv", string(command), "Content-Type",
 				"application/octet-stream")
@@ -126,7 +126,7 @@ func TestClientsCannotSubmitAnExpiry(t *testing.T) {
 	c.must(1, "GET", "/v1/kv/x", "")
 }
 
-// embeddedKV is a machine of a program that builds on the key-value machine.
+// embeddedKV is a custom state machine that embeds machine.KV.
 type embeddedKV struct{ *machine.KV }
 
 func TestATTLIsRefusedWhereNothingWouldExpireIt(t *testing.T) {
@@ -172,9 +172,10 @@ func TestKeysExpireInAQuiescentGroup(t *testing.T) {
 		cfg.Groups, cfg.Raft.QuiesceAfter = []string{"a"}, 200*raft.Millisecond
 	})
 	c.must(1, "PUT", "/v1/groups/a/kv/x?ttl=1h", "1")
-	c.groupsRest(1) // a pending expiry does not keep the group awake
-	// From here on only stale reads are made, which do not wake the group. Whether it is quiescent
-	// again before the deadline depends on the machine's speed; raft/host tests exactly that case.
+	c.awaitQuiescent(1) // a pending expiry does not keep the group awake
+	// Only stale reads follow this write, and they do not wake the group. Whether the group is
+	// quiescent again before the key expires depends on the machine's speed, so package raft/host
+	// has a deterministic test for that case.
 	sent := time.Now()
 	c.must(1, "PATCH", "/v1/groups/a/kv/x?ttl=1500ms", "")
 	c.awaitExpiry("/v1/groups/a/kv/x", sent, 1500*time.Millisecond)

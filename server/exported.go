@@ -13,94 +13,95 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// Guard decides which HTTP requests and websockets a server accepts, and which of them may do more
-// than clients may. Its fields are the address on which the server listens (Bind), the names under
-// which it can be reached (Hosts), the pages of other origins that may use it (Origins, Public),
-// the Token and the Secret that authorize requests, and the longest body of a request (MaxBody).
+// Guard authorizes the HTTP requests and websockets that a server receives, and decides which of
+// them have administrative access. Its fields are the server's listen address (Bind), the allowed
+// host names (Hosts), the rules for cross-origin requests (Origins, Public), the credentials
+// (Token, Secret) and the maximum size of a request body (MaxBody).
 type Guard = authz.Guard
 
-// HostNames returns the host names in a list that a person wrote: school.example,
-// school.example:8080, http://school.example/raft/ and [::1]:8080 each name one. Ports and paths
-// are ignored, because a server answers under a name at every port. An item may hold several names,
-// separated by commas or spaces. The error says what is wrong with a name.
+// HostNames extracts host names from user input, for Config.AllowHosts. It accepts forms such as
+// school.example, school.example:8080, http://school.example/raft/ and [::1]:8080, and ignores the
+// scheme, port and path. Each item may contain several names, separated by commas or spaces.
+// HostNames returns an error if a name is invalid.
 func HostNames(written []string) ([]string, error) { return authz.HostNames(written) }
 
-// PageOrigins returns the origins of pages in a list that a person wrote: https://school.example,
-// https://school.example:443/raft/ and HTTPS://School.Example are the same origin. Items may hold
-// several, as in HostNames. The error says what is wrong with an origin.
+// PageOrigins normalizes web origins from user input, for Config.AllowOrigins. For example,
+// https://school.example:443/raft/ and HTTPS://School.Example both become https://school.example.
+// As in HostNames, each item may contain several values. PageOrigins returns an error if an origin
+// is invalid.
 func PageOrigins(written []string) ([]string, error) { return authz.PageOrigins(written) }
 
-// Problem is an error that describes why a request did not succeed: an HTTP Status and one
-// sentence, Text. If Outcome is raft.OutcomeUnknown the request may still be applied; otherwise it
-// will not be. Retry means that the same request may succeed soon. Why is the core's reason, and
-// Leader the server that leads, where they are known. Index, Term and Pos are the place of a read
-// that found nothing, or of the first entry that is still kept.
+// Problem is the error type of a failed request. Status is the HTTP status, and Text is the
+// message. If Outcome is raft.OutcomeUnknown, the request may still be applied; otherwise it never
+// will be. Retry is true if the same request may succeed soon. Why is the Raft core's reason and
+// Leader is the current leader, if they are known. Index, Term and Pos give the log position of a
+// read that found nothing, or of the oldest retained entry.
 type Problem = respond.Problem
 
-// PeerHello is the first frame of a member that wants to send messages to another one, as JSON. It
-// identifies the member and its cluster, and has the addresses of the members that it knows.
+// PeerHello is the JSON handshake that a member sends when it connects to another member. It
+// identifies the sender and its cluster, and lists the member addresses that the sender knows.
 type PeerHello = peers.Hello
 
-// PeerProtocol is what the other members of the cluster can ask of a server. Their secret was
-// checked before.
+// PeerProtocol is the interface that a server offers to the other members of its cluster. Its
+// methods are called only for peers that have authenticated with the cluster secret.
 type PeerProtocol interface {
-	// Greet accepts a peer's hello, or returns an error that says why the peer is refused.
+	// Greet validates a peer's handshake. It returns an error if the peer must be rejected.
 	Greet(h PeerHello) error
-	// Receive takes a message from a peer whose hello was accepted. It waits while the node is too
-	// busy. After an error no more messages of this peer are taken.
+	// Receive delivers a Raft message from a peer whose handshake was accepted. It blocks while the
+	// node is overloaded. After an error, no further messages are read from that peer.
 	Receive(h PeerHello, m raft.Message) error
 }
 
 var _ PeerProtocol = (*peers.Peers)(nil)
 
-// ClientProtocol is what clients and administrators can ask of a server. Its errors are *Problem. A
-// server that does not lead names the leader in it, and the caller asks there. It has the requests
-// of the first release; the HTTP API has more.
+// ClientProtocol is the interface that a server offers to clients and administrators. It covers the
+// requests of the first release; the HTTP API offers more. All errors are of type *Problem. If a
+// request needs the leader, a follower sets Problem.Leader, and the caller should retry there.
 type ClientProtocol interface {
-	// Do executes a command on keys and values. A read is linearizable: this server answers it once
-	// it has applied the index that the leader names.
+	// Do executes a key-value command. Reads are linearizable: this server obtains a read index
+	// from the leader, and responds after it has applied that index.
 	Do(ctx context.Context, c machine.Command) (Place, machine.Result, error)
 	// Append appends a body to the ledger.
 	Append(ctx context.Context, body []byte) (Place, error)
-	// Entry reads a committed body of the ledger from this server. It reports a missing body only
-	// after asking the leader how far the ledger is committed.
+	// Entry reads the body of a committed ledger entry from this server. Before it reports that the
+	// entry does not exist, it confirms the commit index with the leader.
 	Entry(ctx context.Context, i raft.Index) (Place, []byte, error)
-	// Bytes reads the committed bodies of the ledger as one sequence of bytes: from a position on,
-	// up to size bytes, MaxValue and the committed position. The place is that of the first byte.
-	// It is after pos if members were changed there.
+	// Bytes reads the concatenated bodies of the committed ledger entries, starting at byte
+	// position pos. It returns at most size bytes, and at most MaxValue bytes. Place locates the
+	// first byte returned, which is after pos if pos falls within a membership change entry.
 	Bytes(ctx context.Context, pos, size uint64) (Place, []byte, error)
-	// Call calls a registered handler.
+	// Call invokes a handler that was registered with Server.Handle.
 	Call(ctx context.Context, name string, body []byte) ([]byte, error)
-	// Metadata returns the members of the cluster and its leader, as far as this server knows.
+	// Metadata returns this server's view of the cluster's members and leader.
 	Metadata() wire.Metadata
-	// Transfer transfers leadership to a server, or to the best one if to is 0, and waits until it
-	// leads.
+	// Transfer transfers leadership to the server to, and waits until that server is the leader. If
+	// to is 0, the leader chooses the most suitable follower.
 	Transfer(ctx context.Context, to raft.NodeID) (Place, error)
-	// Change changes the members and waits until the change is committed.
+	// Change proposes a membership change and waits until it is committed.
 	Change(ctx context.Context, change raft.Change) (Place, error)
 }
 
 var _ ClientProtocol = (*api.Service)(nil)
 
-// Place is the position of a committed entry: its Index and Term, and Pos, the byte position of a
-// ledger's body.
+// Place is the position of a committed entry: its Index and Term and, in a ledger, the byte offset
+// Pos of its body.
 type Place = api.Place
 
-// Written is the JSON answer to a successful write.
+// Written is the JSON response to a successful write.
 type Written = api.Written
 
-// Keys passes requests for keys to kv and all others to next. A key is the rest of the path as it
-// was sent, unescaped once. A ServeMux would clean slashes and dots out of it and redirect a
-// request for a//b to the key a/b, so Keys must stand before every mux.
+// Keys returns a handler that passes requests for individual keys to kv, and all other requests to
+// next. The key is the rest of the URL path, unescaped once. Keys must wrap any http.ServeMux,
+// because a ServeMux cleans the path: it would redirect a request for the key a//b to a/b.
 func Keys(kv, next http.Handler) http.Handler { return api.Keys(kv, next) }
 
-// Methods returns the methods that a mux takes for the path of a request, in the form of the header
-// Allow; empty if there are none. Methods that only the pattern rest would take are left out.
+// Methods returns the HTTP methods that mux accepts for the path of r, formatted for the Allow
+// header, or "" if there are none. It omits methods that match only the catch-all pattern rest.
 func Methods(mux *http.ServeMux, r *http.Request, rest string) string {
 	return api.Methods(mux, r, rest)
 }
 
-// NodeStatusOf converts the status of a running node for JSON.
+// NodeStatusOf converts the status of a running node to its JSON form.
 func NodeStatusOf(st *raft.Status, store string) wire.NodeStatus {
 	return api.NodeStatusOf(st, store)
 }

@@ -12,8 +12,8 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// TestTheLedgerIsFollowed reads what was appended before and after the request, until the server
-// shuts down.
+// The stream delivers entries that were appended before and after the request, and ends when the
+// server shuts down.
 func TestTheLedgerIsFollowed(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 1, func(cfg *server.Config) { cfg.Machine = "ledger" })
@@ -37,7 +37,7 @@ func TestTheLedgerIsFollowed(t *testing.T) {
 	defer resp.Body.Close()
 	stream := bufio.NewScanner(resp.Body)
 	next := func() (line string) {
-		for line == "" && stream.Scan() { // an empty one says that the server works
+		for line == "" && stream.Scan() { // skip empty lines, which are keepalives
 			line = stream.Text()
 		}
 		return line

@@ -13,9 +13,9 @@ import (
 	"github.com/raftarium/raftarium/server"
 )
 
-// BenchmarkIdleGroups shows what a server takes while nothing happens in its groups, each of which
-// has a key. The difference between the two runs is the cost of 100 groups. The three servers are
-// in one process.
+// BenchmarkIdleGroups measures the resources that a server uses while all its groups are idle. Each
+// group holds one key, and all three servers run in one process. The difference between the two
+// runs is the cost of 100 groups.
 func BenchmarkIdleGroups(b *testing.B) {
 	for _, n := range []int{0, 100} {
 		b.Run(fmt.Sprint(n), func(b *testing.B) {
@@ -30,13 +30,13 @@ func BenchmarkIdleGroups(b *testing.B) {
 			for _, name := range names {
 				c.must(1, "PUT", "/v1/groups/"+name+"/kv/x", "1")
 			}
-			c.groupsRest(n)
+			c.awaitQuiescent(n)
 			const span = 5 * time.Second
 			var used time.Duration
 			for b.Loop() {
-				before := processorTime(b)
+				before := cpuTime(b)
 				time.Sleep(span)
-				used += processorTime(b) - before
+				used += cpuTime(b) - before
 			}
 			runtime.GC()
 			var m runtime.MemStats
@@ -48,8 +48,8 @@ func BenchmarkIdleGroups(b *testing.B) {
 	}
 }
 
-// processorTime returns what this process has used so far.
-func processorTime(b *testing.B) time.Duration {
+// cpuTime returns the CPU time that this process has used so far.
+func cpuTime(b *testing.B) time.Duration {
 	var u syscall.Rusage
 	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &u); err != nil {
 		b.Fatal(err)

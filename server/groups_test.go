@@ -13,7 +13,7 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// groups returns the groups as a server reports them.
+// groups returns a server's response to GET /v1/groups.
 func (c *cluster) groups(id raft.NodeID) []wire.GroupStatus {
 	c.t.Helper()
 	var all wire.Groups
@@ -24,8 +24,7 @@ func (c *cluster) groups(id raft.NodeID) []wire.GroupStatus {
 	return all.Groups
 }
 
-// TestGroupsHoldDataOfTheirOwn writes the same key in several groups, at all servers, and restarts
-// them.
+// The same key holds a different value in each group, on every server and across a restart.
 func TestGroupsHoldDataOfTheirOwn(t *testing.T) {
 	t.Parallel()
 	for _, kind := range []string{"file", "memory"} {
@@ -69,8 +68,7 @@ func TestGroupsHoldDataOfTheirOwn(t *testing.T) {
 	}
 }
 
-// TestAnUnknownGroupIsNamed asks for one that is not there, and for paths that only the server as a
-// whole has.
+// Requests for an unknown group, and for server-wide paths within a group, fail with 404.
 func TestAnUnknownGroupIsNamed(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 1, func(cfg *server.Config) { cfg.Groups = []string{"a"} })
@@ -93,8 +91,8 @@ func TestAnUnknownGroupIsNamed(t *testing.T) {
 	}
 }
 
-// TestAGroupIsAddedWhileTheClusterRuns asks any server for it, and all have it; also one that was
-// away, and all after a restart.
+// A group can be added through any server. It then exists on all servers, including a server that
+// was down at the time, and survives a restart.
 func TestAGroupIsAddedWhileTheClusterRuns(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3, nil)
@@ -108,7 +106,7 @@ func TestAGroupIsAddedWhileTheClusterRuns(t *testing.T) {
 	c.shutdown(away)
 	asked := away%3 + 1
 	c.until("the group is added", func() bool { return add(asked, `{"name":"a"}`).status == 200 })
-	a := c.request(asked, "PUT", "/v1/groups/a/kv/x", "1") // it can be used at once
+	a := c.request(asked, "PUT", "/v1/groups/a/kv/x", "1") // the group is usable immediately
 	if a.status != http.StatusOK {
 		t.Errorf("after it was added: %d %s", a.status, a.body)
 	}
@@ -136,7 +134,7 @@ func TestAGroupIsAddedWhileTheClusterRuns(t *testing.T) {
 		if a := c.must(id, "GET", "/v1/groups/a/kv/x", ""); a.body != "1" {
 			t.Errorf("after a restart %v reads %q", id, a.body)
 		}
-		// Its list is not among the keys of clients.
+		// The catalog of groups is hidden from key listings.
 		if a := c.must(id, "GET", "/v1/kv", ""); a.body != "{\"keys\":[]}\n" {
 			t.Errorf("%v lists %q", id, a.body)
 		}
@@ -147,7 +145,7 @@ func TestAGroupIsAddedWhileTheClusterRuns(t *testing.T) {
 	}
 }
 
-// TestGroupsHaveTheMembersOfTheFirstOne adds a server and removes another one.
+// A membership change in the first group is copied to the additional groups.
 func TestGroupsHaveTheMembersOfTheFirstOne(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3, func(cfg *server.Config) { cfg.Groups = []string{"a"} })
@@ -165,7 +163,7 @@ func TestGroupsHaveTheMembersOfTheFirstOne(t *testing.T) {
 	}
 }
 
-// TestMetricsOfOtherGroupsHaveTheirName holds that the metrics of the first group have no new label.
+// Only the metrics of additional groups have the label "group".
 func TestMetricsOfOtherGroupsHaveTheirName(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 1, func(cfg *server.Config) { cfg.Groups = []string{"a"} })
@@ -182,8 +180,9 @@ func TestMetricsOfOtherGroupsHaveTheirName(t *testing.T) {
 	}
 }
 
-// groupsRest waits until all groups beside the first one rest at all servers that run.
-func (c *cluster) groupsRest(groups int) {
+// awaitQuiescent waits until every running server has the given number of additional groups, and
+// all of those are quiescent.
+func (c *cluster) awaitQuiescent(groups int) {
 	c.t.Helper()
 	c.until("the groups rest", func() bool {
 		for id := range c.servers {
@@ -198,29 +197,29 @@ func (c *cluster) groupsRest(groups int) {
 	})
 }
 
-// TestAGroupAtRestGoesOn writes to groups that rest, and ends the leaders of others: these elect
-// new ones though nobody asks them for anything.
-func TestAGroupAtRestGoesOn(t *testing.T) {
+// A quiescent group serves requests without an election. When its leader shuts down, it elects a
+// new leader even though it receives no requests.
+func TestAQuiescentGroupServesRequestsAndFailsOver(t *testing.T) {
 	t.Parallel()
 	names := []string{"a", "b", "c", "d", "e", "f"}
 	c := newCluster(t, 3, func(cfg *server.Config) { cfg.Groups = names })
 	for _, name := range names {
 		c.must(1, "PUT", "/v1/groups/"+name+"/kv/x", name)
 	}
-	c.groupsRest(len(names))
+	c.awaitQuiescent(len(names))
 	terms := map[string]raft.Term{}
 	for _, g := range c.groups(1) {
 		terms[g.Name] = g.Term
 	}
-	for id := range c.servers { // a request ends the rest of all members, and changes no leader
+	for id := range c.servers { // each request wakes the group, but must not cause an election
 		if a := c.ask(id, "PUT", "/v1/groups/a/kv/y", "1"); a.status != http.StatusOK {
 			t.Errorf("%v answers %d %s to a write in a group at rest", id, a.status, a.body)
 		}
-		c.groupsRest(len(names))
+		c.awaitQuiescent(len(names))
 		if a := c.ask(id, "GET", "/v1/groups/a/kv/y", ""); a.body != "1" {
 			t.Errorf("%v reads %d %s in a group at rest", id, a.status, a.body)
 		}
-		c.groupsRest(len(names))
+		c.awaitQuiescent(len(names))
 	}
 	for _, g := range c.groups(1) {
 		if g.Term != terms[g.Name] {
@@ -237,17 +236,18 @@ func TestAGroupAtRestGoesOn(t *testing.T) {
 		})
 	}
 	c.start(gone)
-	c.groupsRest(len(names))
+	c.awaitQuiescent(len(names))
 }
 
-// TestAGroupAtRestNoticesThatItsLeaderIsSilent loses what is sent to a leader, without an error.
-func TestAGroupAtRestNoticesThatItsLeaderIsSilent(t *testing.T) {
+// The network silently drops all traffic to the leader of a quiescent group. The followers must
+// notice that and elect a new leader.
+func TestAQuiescentGroupReplacesAnUnreachableLeader(t *testing.T) {
 	t.Parallel()
-	c, wires := behindWires(t, 3, func(cfg *server.Config) { cfg.Groups = []string{"a"} })
+	c, links := newProxiedCluster(t, 3, func(cfg *server.Config) { cfg.Groups = []string{"a"} })
 	c.must(1, "PUT", "/v1/groups/a/kv/x", "1")
-	c.groupsRest(1)
+	c.awaitQuiescent(1)
 	silent := *c.groups(1)[1].Leader
-	wires[silent].silence(true)
+	links[silent].blackhole(true)
 	for id := range c.servers {
 		c.until("another server leads", func() bool {
 			now := c.groups(id)[1].Leader

@@ -13,7 +13,8 @@ import (
 	"github.com/raftarium/raftarium/server"
 )
 
-// TestReadyWhileClientsAreServed takes the servers of a cluster away, one after the other.
+// This test stops the servers of a cluster one at a time, and checks the health endpoints of the
+// remaining servers.
 func TestReadyWhileClientsAreServed(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3, nil)
@@ -31,7 +32,7 @@ func TestReadyWhileClientsAreServed(t *testing.T) {
 	c.ready(1)
 }
 
-// ready waits until a server reports that it can serve clients.
+// ready waits until GET /readyz succeeds on a server.
 func (c *cluster) ready(id raft.NodeID) {
 	c.t.Helper()
 	c.until(id.String()+" is ready", func() bool {
@@ -43,7 +44,7 @@ func (c *cluster) ready(id raft.NodeID) {
 	})
 }
 
-// unready waits until a server says that it cannot serve clients, for a reason.
+// unready waits until GET /readyz fails on a server with the given reason and message.
 func (c *cluster) unready(id raft.NodeID, why, says string) {
 	c.t.Helper()
 	var a answer
@@ -56,7 +57,8 @@ func (c *cluster) unready(id raft.NodeID, why, says string) {
 	}
 }
 
-// TestNotReadyInDoubt starts one of three servers again, without its memory.
+// A server with the memory store has lost its data after a restart, so it is not ready until it has
+// caught up.
 func TestNotReadyInDoubt(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3, func(cfg *server.Config) {
@@ -71,8 +73,8 @@ func TestNotReadyInDoubt(t *testing.T) {
 	c.unready(1, "doubtful", "has caught up")
 }
 
-// TestNotReadyWhenTheDiskIsFullAndOthersGoOn fills the disk of a follower: reads there would wait for
-// what it cannot save.
+// A follower with a full disk is not ready, because its reads would wait for entries that it cannot
+// persist.
 func TestNotReadyWhenTheDiskIsFullAndOthersGoOn(t *testing.T) {
 	t.Parallel()
 	c, disks := onDisksOfASize(t, 3, fixedLeader)
@@ -88,8 +90,9 @@ func TestNotReadyWhenTheDiskIsFullAndOthersGoOn(t *testing.T) {
 	c.ready(id)
 }
 
-// TestProbesNeedNoNameAndNoOrigin asks as load balancers and Kubernetes do, and as a page would that
-// has a name of its own resolve to the server: that one learns nothing else.
+// Load balancers and Kubernetes send health probes with arbitrary Host headers, so the probes must
+// accept any host. A DNS rebinding page can do the same, but must learn nothing beyond the server's
+// health.
 func TestProbesNeedNoNameAndNoOrigin(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 1, nil)
@@ -117,7 +120,7 @@ func TestProbesNeedNoNameAndNoOrigin(t *testing.T) {
 	}
 }
 
-// raw sends a request as it stands, and gives the whole answer.
+// raw sends the text of an HTTP request verbatim, and returns the complete response.
 func (c *cluster) raw(id raft.NodeID, request string) string {
 	c.t.Helper()
 	conn, err := net.Dial("tcp", c.members[id])

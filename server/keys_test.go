@@ -15,7 +15,7 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// TestWritesHaveConditions asks a follower, which passes the writes on, and then the leader.
+// Conditional writes behave the same on a follower, which forwards them, and on the leader.
 func TestWritesHaveConditions(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3, nil)
@@ -24,7 +24,8 @@ func TestWritesHaveConditions(t *testing.T) {
 		for i, test := range []struct {
 			method, query, body string
 			want                int
-			present             string // the JSON of what the key has, if the condition does not hold
+			// the JSON of the key's current value, if the condition fails
+			present string
 		}{
 			{"PUT", "?if-value=1", "2", 412, `{"key":"` + name + `"}`},
 			{"PUT", "?if-absent", "1", 200, ""},
@@ -52,7 +53,7 @@ func TestWritesHaveConditions(t *testing.T) {
 	}
 }
 
-// present returns what an answer says of the key whose condition did not hold.
+// present returns the key and its current value from the response to a failed conditional write.
 func (a answer) present(t *testing.T) *wire.KeyValue {
 	if a.status < http.StatusBadRequest {
 		return nil
@@ -60,7 +61,8 @@ func (a answer) present(t *testing.T) *wire.KeyValue {
 	return a.problem(t).Present
 }
 
-// TestAConditionalWriteIsRepeatedSafely repeats a write whose condition does not hold any more.
+// A retry of a successful conditional write returns the original result, although the condition no
+// longer holds.
 func TestAConditionalWriteIsRepeatedSafely(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 1, nil)
@@ -76,7 +78,7 @@ func TestAConditionalWriteIsRepeatedSafely(t *testing.T) {
 	}
 }
 
-func TestSeveralWritesAreOne(t *testing.T) {
+func TestBatchWritesAreAtomic(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3, nil)
 	id := c.follower()
@@ -153,7 +155,7 @@ func TestKeysAreListedInPages(t *testing.T) {
 	}
 }
 
-// TestStaleReadsNeedNoLeader asks a server that is alone of three.
+// A server serves stale reads while the other two servers are down.
 func TestStaleReadsNeedNoLeader(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3, nil)
@@ -179,8 +181,8 @@ func TestStaleReadsNeedNoLeader(t *testing.T) {
 	}
 }
 
-// TestNewWritesWaitForAllVersions has a member that is down, then one that says what an older
-// version says, and then one of today's.
+// A new kind of write is rejected while any member may run a release that cannot apply it. The test
+// covers a member that is down, a member with an older release, and an upgraded member.
 func TestNewWritesWaitForAllVersions(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3, nil)
@@ -192,7 +194,8 @@ func TestNewWritesWaitForAllVersions(t *testing.T) {
 			var a answer
 			c.until(fmt.Sprintf("S%d answers %d", id, want), func() bool {
 				a = c.request(id, "PUT", "/v1/kv/x"+fmt.Sprint(id)+"?if-absent", "1")
-				if a.status == http.StatusOK { // the leader may not have seen the hello yet
+				// the leader may not have processed the handshake yet
+				if a.status == http.StatusOK {
 					c.must(id, "DELETE", "/v1/kv/x"+fmt.Sprint(id), "")
 				} else if a.status != http.StatusConflict {
 					t.Fatalf("S%d: %d %s", id, a.status, a.body)
@@ -204,7 +207,7 @@ func TestNewWritesWaitForAllVersions(t *testing.T) {
 			}
 		}
 	}
-	create(http.StatusOK, "") // today's version was heard before it stopped
+	create(http.StatusOK, "") // the member had announced the current release before it stopped
 	hello := func(level uint32) {
 		for _, id := range []raft.NodeID{1, 3} {
 			h := c.hello()

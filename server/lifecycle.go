@@ -136,7 +136,7 @@ func (s *Server) newPeers() *peers.Peers {
 // serve answers requests until the port is closed.
 func (s *Server) serve() {
 	defer close(s.served)
-	listener := s.encrypted(s.connections.accepted.Listener(s.listener))
+	listener := s.wrapTLS(s.connections.accepted.Listener(s.listener))
 	if err := s.http.Serve(listener); !errors.Is(err, http.ErrServerClosed) {
 		s.cfg.Log.Error("the server has stopped listening", "node", s.cfg.ID.String(), "err",
 			err.Error())

@@ -15,8 +15,8 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// elsewhere gives a server a new port that only its own configuration names.
-func (c *cluster) elsewhere(id raft.NodeID) {
+// moveToNewPort assigns a server a new port, which appears only in that server's own configuration.
+func (c *cluster) moveToNewPort(id raft.NodeID) {
 	c.t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -34,7 +34,7 @@ func (c *cluster) elsewhere(id raft.NodeID) {
 	}
 }
 
-// member returns what a server says of a member.
+// member returns the status that the server at reports for the member id.
 func (c *cluster) member(at, id raft.NodeID) wire.MemberStatus {
 	c.t.Helper()
 	var m wire.Metadata
@@ -50,8 +50,8 @@ func (c *cluster) member(at, id raft.NodeID) wire.MemberStatus {
 	return wire.MemberStatus{}
 }
 
-// TestAFounderMayMove starts one of the first servers at another port. The others are told nothing
-// but what it says itself, and find it again after a restart of their own.
+// An initial member restarts on a different port. The other servers learn the new address from its
+// handshake, and still know the address after they have restarted.
 func TestAFounderMayMove(t *testing.T) {
 	t.Parallel()
 	var told lockedBuffer
@@ -60,7 +60,7 @@ func TestAFounderMayMove(t *testing.T) {
 	})
 	c.leader()
 	c.shutdown(3)
-	c.elsewhere(3)
+	c.moveToNewPort(3)
 	c.start(3)
 	found := func() {
 		t.Helper()
@@ -86,8 +86,8 @@ func TestAFounderMayMove(t *testing.T) {
 	found()
 }
 
-// TestWhoHasNoLeaderSaysWhomItMisses keeps two of three servers away.
-func TestWhoHasNoLeaderSaysWhomItMisses(t *testing.T) {
+// While two of three servers are down, the third reports which peers it cannot reach.
+func TestALeaderlessServerReportsUnreachablePeers(t *testing.T) {
 	t.Parallel()
 	var told lockedBuffer
 	c := newCluster(t, 3, func(cfg *server.Config) {
@@ -111,8 +111,8 @@ func TestWhoHasNoLeaderSaysWhomItMisses(t *testing.T) {
 	})
 }
 
-// TestANewServerWaitsToBeLetIn holds that it is not told that it was removed.
-func TestANewServerWaitsToBeLetIn(t *testing.T) {
+// A server that has not been added to the cluster yet must not be told that it was removed.
+func TestANewServerWaitsToBeAdded(t *testing.T) {
 	t.Parallel()
 	var told lockedBuffer
 	c := newCluster(t, 1, func(cfg *server.Config) {
@@ -131,7 +131,7 @@ func TestANewServerWaitsToBeLetIn(t *testing.T) {
 	}
 }
 
-// TestTwoServersWithOneIDAreNoticed starts a second S2, with a directory and a port of its own.
+// This test starts a second server with the ID S2, but with its own directory and port.
 func TestTwoServersWithOneIDAreNoticed(t *testing.T) {
 	t.Parallel()
 	var told lockedBuffer
@@ -143,7 +143,7 @@ func TestTwoServersWithOneIDAreNoticed(t *testing.T) {
 	c.leader()
 	first := c.servers[2]
 	t.Cleanup(func() { _ = first.Shutdown(t.Context()) })
-	c.elsewhere(2)
+	c.moveToNewPort(2)
 	adjust := c.adjust
 	c.adjust = func(cfg *server.Config) { adjust(cfg); cfg.Dir = t.TempDir() }
 	c.start(2)
@@ -152,8 +152,8 @@ func TestTwoServersWithOneIDAreNoticed(t *testing.T) {
 	})
 }
 
-// TestServersThatCameLaterFindEachOther replaces the only server of a cluster by two, and restarts
-// both at once: neither is told of the other.
+// Two servers replace the only initial member, and then restart at the same time. Neither has the
+// other's address in its configuration.
 func TestServersThatCameLaterFindEachOther(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 1, nil)

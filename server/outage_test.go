@@ -16,33 +16,33 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// wireTo is a way to a server on which the network can be silent: then it takes what is sent and
-// brings nothing, without an error. Connections of such a time stay silent for good, as if a
-// firewall had forgotten them.
-type wireTo struct {
+// faultyLink is a TCP proxy in front of a server. It can act as a black hole, which discards all
+// data without reporting an error. A connection that was open during such an outage stays dead
+// afterwards, as if a firewall had dropped its state.
+type faultyLink struct {
 	net.Listener
 	to     string
-	delay  atomic.Int64 // nanoseconds that each piece takes
+	delay  atomic.Int64 // added to each read, in nanoseconds
 	over   chan struct{}
 	wait   sync.WaitGroup
 	mu     sync.Mutex
 	silent bool
-	lost   chan struct{} // closed when the connections of now are lost
+	lost   chan struct{} // closed when the current connections start to discard data
 }
 
-func newWire(t testing.TB, to string) *wireTo {
+func newFaultyLink(t testing.TB, to string) *faultyLink {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
-	w := &wireTo{Listener: l, to: to, over: make(chan struct{}), lost: make(chan struct{})}
+	w := &faultyLink{Listener: l, to: to, over: make(chan struct{}), lost: make(chan struct{})}
 	w.wait.Go(func() {
 		for {
 			conn, err := l.Accept()
 			if err != nil {
 				return
 			}
-			w.wait.Go(func() { w.carry(conn) })
+			w.wait.Go(func() { w.serve(conn) })
 		}
 	})
 	t.Cleanup(func() {
@@ -53,8 +53,9 @@ func newWire(t testing.TB, to string) *wireTo {
 	return w
 }
 
-// silence loses all connections, and those that are made until it ends.
-func (w *wireTo) silence(on bool) {
+// blackhole starts or ends an outage. Existing connections, and those opened during the outage,
+// discard all data from then on.
+func (w *faultyLink) blackhole(on bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if on && !w.silent {
@@ -65,7 +66,7 @@ func (w *wireTo) silence(on bool) {
 	w.silent = on
 }
 
-func (w *wireTo) carry(from net.Conn) {
+func (w *faultyLink) serve(from net.Conn) {
 	w.mu.Lock()
 	lost := w.lost
 	w.mu.Unlock()
@@ -78,7 +79,7 @@ func (w *wireTo) carry(from net.Conn) {
 	ended := make(chan struct{}, 2)
 	for _, way := range [][2]net.Conn{{from, to}, {to, from}} {
 		both.Go(func() {
-			w.bring(way[0], way[1], lost)
+			w.copy(way[0], way[1], lost)
 			ended <- struct{}{}
 		})
 	}
@@ -92,8 +93,8 @@ func (w *wireTo) carry(from net.Conn) {
 	both.Wait()
 }
 
-// bring copies until something ends, and says nothing of an end when the connection is lost.
-func (w *wireTo) bring(from, to net.Conn, lost <-chan struct{}) {
+// copy copies data in one direction until an error occurs or lost is closed.
+func (w *faultyLink) copy(from, to net.Conn, lost <-chan struct{}) {
 	b := make([]byte, 64<<10)
 	for {
 		n, err := from.Read(b)
@@ -109,9 +110,10 @@ func (w *wireTo) bring(from, to net.Conn, lost <-chan struct{}) {
 	}
 }
 
-// behindWires makes a cluster whose servers reach each other over wires alone.
-func behindWires(t *testing.T, n int, adjust func(*server.Config)) (*cluster, map[raft.NodeID]*wireTo) {
-	wires := map[raft.NodeID]*wireTo{}
+// newProxiedCluster starts a cluster in which each server is reachable for its peers only through a
+// faultyLink.
+func newProxiedCluster(t *testing.T, n int, adjust func(*server.Config)) (*cluster, map[raft.NodeID]*faultyLink) {
+	links := map[raft.NodeID]*faultyLink{}
 	c := newCluster(t, 0, nil)
 	for id := range raft.NodeID(n) {
 		l, err := net.Listen("tcp", "127.0.0.1:0")
@@ -119,28 +121,28 @@ func behindWires(t *testing.T, n int, adjust func(*server.Config)) (*cluster, ma
 			t.Fatal(err)
 		}
 		c.listen[id+1], c.members[id+1] = l, l.Addr().String()
-		wires[id+1] = newWire(t, l.Addr().String())
+		links[id+1] = newFaultyLink(t, l.Addr().String())
 	}
 	c.adjust = func(cfg *server.Config) {
 		for id := range cfg.Members {
-			cfg.Members[id] = wires[id].Addr().String()
+			cfg.Members[id] = links[id].Addr().String()
 		}
 		adjust(cfg)
 	}
-	for id := range wires {
+	for id := range links {
 		c.start(id)
 	}
-	return c, wires
+	return c, links
 }
 
-// TestClusterComesBackWhenTheNetworkDoes loses every connection between servers without a word to
-// any of them. TCP would keep them for a quarter of an hour.
+// All connections between the servers die silently. The cluster must recover quickly, although TCP
+// would take about 15 minutes to notice.
 func TestClusterComesBackWhenTheNetworkDoes(t *testing.T) {
 	t.Parallel()
-	c, wires := behindWires(t, 3, func(*server.Config) {})
+	c, links := newProxiedCluster(t, 3, func(*server.Config) {})
 	c.must(c.leader(), "PUT", "/v1/kv/x", "before")
-	for _, w := range wires {
-		w.silence(true)
+	for _, w := range links {
+		w.blackhole(true)
 	}
 	c.until("nobody leads", func() bool {
 		for _, s := range c.servers {
@@ -150,20 +152,20 @@ func TestClusterComesBackWhenTheNetworkDoes(t *testing.T) {
 		}
 		return true
 	})
-	for _, w := range wires {
-		w.silence(false)
+	for _, w := range links {
+		w.blackhole(false)
 	}
 	c.must(c.leader(), "PUT", "/v1/kv/x", "after")
 }
 
-// TestRequestIsNotLeftOnADeadConnection passes a request on to a leader from which nothing comes
-// back, and lets the same one lead again: its connections of before stay dead.
+// A follower forwards a request over a connection that has died silently. The request must not
+// hang, even if the same server is elected leader again.
 func TestRequestIsNotLeftOnADeadConnection(t *testing.T) {
 	t.Parallel()
-	c, wires := behindWires(t, 2, func(cfg *server.Config) { cfg.Timeout = time.Hour })
+	c, links := newProxiedCluster(t, 2, func(cfg *server.Config) { cfg.Timeout = time.Hour })
 	c.until("the same server leads again", func() bool {
 		leader, entry := c.leader(), c.follower()
-		wires[leader].silence(true)
+		links[leader].blackhole(true)
 		answers := make(chan answer, 1)
 		go func() {
 			answers <- c.ask(entry, "PUT", "/v1/kv/x", "value", wire.HeaderSession,
@@ -172,7 +174,7 @@ func TestRequestIsNotLeftOnADeadConnection(t *testing.T) {
 		c.until("it no longer leads", func() bool {
 			return c.servers[leader].Status().Role != raft.Leader
 		})
-		wires[leader].silence(false)
+		links[leader].blackhole(false)
 		select {
 		case a := <-answers:
 			// The write may have reached the old leader, so its outcome can be unknown.

@@ -16,8 +16,8 @@ import (
 	"github.com/raftarium/raftarium/server/internal/transport/multiplex"
 )
 
-// all sends requests in one frame to a server, and returns the answers by their IDs.
-func (c *cluster) all(conn *websocket.Conn, requests ...multiplex.Request) map[uint64]multiplex.Answer {
+// roundTrip sends several requests in one websocket frame, and returns the responses by request ID.
+func (c *cluster) roundTrip(conn *websocket.Conn, requests ...multiplex.Request) map[uint64]multiplex.Answer {
 	c.t.Helper()
 	var frame []byte
 	for i := range requests {
@@ -50,7 +50,7 @@ func command(id uint64, op machine.Op, key, value string) multiplex.Request {
 		Body: machine.Command{Op: op, Key: key, Value: value}.Encode()}
 }
 
-// TestAPipeCarriesManyRequests asks the leader and a follower, which passes writes on.
+// Multiplexed requests work on the leader, and on a follower, which forwards the writes.
 func TestAPipeCarriesManyRequests(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3, fixedLeader)
@@ -63,12 +63,12 @@ func TestAPipeCarriesManyRequests(t *testing.T) {
 			writes = append(writes, command(i, machine.OpPut, key, key))
 			reads = append(reads, command(i, machine.OpGet, key, ""))
 		}
-		for i, a := range c.all(conn, writes...) {
+		for i, a := range c.roundTrip(conn, writes...) {
 			if a.Status != http.StatusOK || a.Index == 0 || a.Term == 0 {
 				t.Fatalf("%s: write %d: %+v %s", name, i, a, a.Body)
 			}
 		}
-		for i, a := range c.all(conn, reads...) {
+		for i, a := range c.roundTrip(conn, reads...) {
 			res, err := machine.DecodeResult(a.Body)
 			if want := fmt.Sprint(name, i); err != nil || !res.Found || res.Value != want {
 				t.Fatalf("%s: read %d: %+v %+v, %v", name, i, a, res, err)
@@ -77,12 +77,12 @@ func TestAPipeCarriesManyRequests(t *testing.T) {
 	}
 }
 
-// TestWhatAPipeBringsIsChecked has one good request among bad ones.
-func TestWhatAPipeBringsIsChecked(t *testing.T) {
+// Invalid requests in a frame are rejected without affecting the valid request in it.
+func TestMultiplexedRequestsAreValidated(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 1, nil)
 	conn := c.dial(t.Context(), c.leader(), multiplex.Path)
-	for id, a := range c.all(conn,
+	for id, a := range c.roundTrip(conn,
 		command(200, machine.OpPut, "x", "1"),
 		command(400, machine.OpPut, "", "no key"),
 		command(413, machine.OpPut, string(make([]byte, machine.MaxKey+1)), ""),
@@ -108,8 +108,8 @@ func TestWhatAPipeBringsIsChecked(t *testing.T) {
 	}
 }
 
-// TestRequestsOfAPipeAreAnsweredBeforeAShutdown shuts the server down when it has begun to write
-// what a frame asks for.
+// The server shuts down after it has started to process a frame. It must still respond to every
+// request in the frame.
 func TestRequestsOfAPipeAreAnsweredBeforeAShutdown(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 1, nil)
@@ -129,7 +129,7 @@ func TestRequestsOfAPipeAreAnsweredBeforeAShutdown(t *testing.T) {
 			t.Error(err)
 		}
 	})
-	for i, a := range c.all(conn, requests...) {
+	for i, a := range c.roundTrip(conn, requests...) {
 		if a.Status != http.StatusOK && a.Status != http.StatusServiceUnavailable {
 			t.Errorf("request %d: %d %s", i, a.Status, a.Body)
 		}
@@ -137,14 +137,14 @@ func TestRequestsOfAPipeAreAnsweredBeforeAShutdown(t *testing.T) {
 	over.Wait()
 }
 
-// TestLargeValuesPassAPipe has more of them at once than may be on their way through the log.
+// One frame carries more large values than the server admits into the log at a time.
 func TestLargeValuesPassAPipe(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3, fixedLeader)
 	c.leader()
 	conn := c.dial(t.Context(), c.follower(), multiplex.Path)
 	large := string(make([]byte, machine.MaxValue/2))
-	for i, a := range c.all(conn, command(1, machine.OpPut, "a", large), command(2, machine.OpPut, "b", "x"),
+	for i, a := range c.roundTrip(conn, command(1, machine.OpPut, "a", large), command(2, machine.OpPut, "b", "x"),
 		command(3, machine.OpPut, "c", large), command(4, machine.OpPut, "d", large),
 		command(5, machine.OpPut, "e", large), command(6, machine.OpPut, "f", large)) {
 		if a.Status != http.StatusOK {

@@ -10,7 +10,7 @@ import (
 	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig/tlstest"
 )
 
-// useTLS makes the cluster's HTTP client use certificates.
+// useTLS configures the test's HTTP client with the given certificate files.
 func (c *cluster) useTLS(files tlsconfig.Files) {
 	c.t.Helper()
 	config, err := files.Client()

@@ -13,16 +13,17 @@ import (
 	"github.com/raftarium/raftarium/server"
 )
 
-// The round trip takes most of the time between two heartbeats.
+// Additional groups quiesce even if the round-trip time is close to the heartbeat interval. The
+// first group never quiesces.
 func TestOnlyAdditionalGroupsQuiesce(t *testing.T) {
 	t.Parallel()
-	c, wires := behindWires(t, 3, func(cfg *server.Config) { cfg.Groups = []string{"a"} })
+	c, links := newProxiedCluster(t, 3, func(cfg *server.Config) { cfg.Groups = []string{"a"} })
 	c.leader()
-	for _, w := range wires {
+	for _, w := range links {
 		w.delay.Store(int64(15 * time.Millisecond))
 	}
 	c.must(1, "PUT", "/v1/groups/a/kv/x", "1") // the first group has been idle for longer
-	c.groupsRest(1)
+	c.awaitQuiescent(1)
 	for id := range c.servers {
 		first, other := c.metric(id, "resting"), c.metric(id, `resting{group="a"}`)
 		if first != "0" || other != "1" {
@@ -32,7 +33,8 @@ func TestOnlyAdditionalGroupsQuiesce(t *testing.T) {
 	}
 }
 
-// A leader of release ce07934 asks in a text frame. The connection must survive that.
+// A leader that runs release ce07934 requests quiescence with a websocket text frame. The receiver
+// must ignore that frame and keep the connection open.
 func TestAnOlderServersRequestToQuiesceIsIgnored(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 2, nil)

@@ -8,8 +8,8 @@ import (
 	"github.com/raftarium/raftarium/server"
 )
 
-// TestACutOffServerReportsThatItReachesNobody cuts one link in each direction. The connections stay
-// open, so only the node loop knows that no message passes.
+// Fault injection cuts one link in each direction. The TCP connections stay open, so the report
+// must be based on the node's list of cut links.
 func TestACutOffServerReportsThatItReachesNobody(t *testing.T) {
 	t.Parallel()
 	var log lockedBuffer

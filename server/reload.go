@@ -12,7 +12,7 @@ import (
 // pollInterval is how often a server checks its credentials, certificates and connection limits.
 const pollInterval = time.Second
 
-// openCredentials reads the secret and the tokens.
+// openCredentials loads the cluster secret and the tokens.
 func (c *Config) openCredentials() (*credential.Set, error) {
 	return credential.OpenSet(credential.Config{Secret: c.Secret, SecretFile: c.SecretFile,
 		Token: c.Token, TokenFile: c.TokenFile, ReadToken: c.ReadToken,
@@ -20,9 +20,9 @@ func (c *Config) openCredentials() (*credential.Set, error) {
 		Log: c.Log.With("node", c.ID.String())})
 }
 
-// Reload reads the files of the secret, the tokens and the certificates now. A running server also
-// does that by itself within a second of a change. If a file cannot be used, the error names it and
-// its previous contents stay in force.
+// Reload rereads the secret, token and certificate files immediately. A running server also reloads
+// them automatically within a second of a change. If a file is invalid, Reload returns an error
+// that names it, and the file's previous contents remain in effect.
 func (s *Server) Reload() error {
 	err := s.credentials.Reload()
 	if s.secure != nil {
@@ -31,11 +31,12 @@ func (s *Server) Reload() error {
 	return err
 }
 
-// Secrets returns the cluster secrets that are valid now, the newest first, as hub.Config wants
-// them. There are several during a rotation.
+// Secrets returns the cluster secrets that are currently valid, newest first. There is more than
+// one during a rotation. Use it for hub.Config.Secrets.
 func (s *Server) Secrets() []string { return s.credentials.Secret.Values() }
 
-// poll follows changes of the files and of the connection limits until ctx ends.
+// poll periodically reloads changed credentials and certificates. It closes connections that use a
+// revoked token or exceed the connection limits. It returns when ctx is cancelled.
 func (s *Server) poll(ctx context.Context) {
 	ticker := time.NewTicker(pollInterval)
 	defer ticker.Stop()

@@ -11,7 +11,7 @@ import (
 	"github.com/raftarium/raftarium/server"
 )
 
-// The server restarts every 25 minutes and keeps bodies for an hour.
+// The server restarts every 25 minutes on a fake clock, and retains entries for one hour.
 func TestAgesOfLedgerEntriesSurviveRestarts(t *testing.T) {
 	t.Parallel()
 	for name, damaged := range map[string]bool{"intact": false, "damaged": true} {
@@ -33,7 +33,7 @@ func TestAgesOfLedgerEntriesSurviveRestarts(t *testing.T) {
 			}
 			later := func() { ahead.Add((25 * time.Minute).Microseconds()) }
 			c.must(1, "POST", "/v1/ledger", "old")
-			restart(later) // the age of "old" is now on record
+			restart(later) // the age of the entry "old" has now been persisted
 			restart(later)
 			if damaged {
 				restart(func() {

@@ -17,10 +17,10 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// fewSessions is how many sessions the servers of these tests remember.
+// fewSessions is the size of the session table in these tests.
 const fewSessions = 16
 
-// startWith starts a server with a state machine.
+// startWith starts a server with the given state machine.
 func (c *cluster) startWith(id raft.NodeID, m machine.StateMachine) {
 	c.t.Helper()
 	s := c.build(id)
@@ -30,8 +30,8 @@ func (c *cluster) startWith(id raft.NodeID, m machine.StateMachine) {
 	c.servers[id] = s
 }
 
-// forgetfulCluster starts three servers with small session tables. S1 leads.
-func forgetfulCluster(t *testing.T) *cluster {
+// smallSessionCluster starts three servers with small session tables. S1 is the leader.
+func smallSessionCluster(t *testing.T) *cluster {
 	c := newCluster(t, 0, fixedLeader)
 	c.listenFor(1, 2, 3)
 	for id := range c.members {
@@ -44,7 +44,7 @@ func forgetfulCluster(t *testing.T) *cluster {
 	return c
 }
 
-// evictSessions writes with so many new sessions that all earlier ones are evicted.
+// evictSessions fills the session table with new sessions, which evicts all earlier ones.
 func (c *cluster) evictSessions() {
 	c.t.Helper()
 	var crowd []multiplex.Request
@@ -54,17 +54,18 @@ func (c *cluster) evictSessions() {
 	}
 	conn := c.dial(c.t.Context(), 1, multiplex.Path)
 	defer conn.CloseNow()
-	for _, a := range c.all(conn, crowd...) {
+	for _, a := range c.roundTrip(conn, crowd...) {
 		if a.Status != http.StatusOK {
 			c.t.Fatalf("a write of the crowd: %d %s", a.Status, a.Body)
 		}
 	}
 }
 
-// attempt is one attempt to set a key to "first", in some form of request.
+// attempt sends one request that sets a key to "first". since is the retry guard: the commit index
+// that the client knew before its first attempt, or "" for no guard.
 type attempt func(id raft.NodeID, cmd machine.Command, since string) (status int, index, body string)
 
-// attempts returns all forms in which a write with a session can be sent. An empty since is none.
+// attempts returns an attempt function for each way in which a write with a session can be sent.
 func (c *cluster) attempts() map[string]attempt {
 	send := func(id raft.NodeID, cmd machine.Command, since, method, path, body string,
 		more ...string) (int, string, string) {
@@ -81,7 +82,7 @@ func (c *cluster) attempts() map[string]attempt {
 	piped := func(id raft.NodeID, cmd machine.Command, since string) (int, string, string) {
 		conn := c.dial(c.t.Context(), id, multiplex.Path)
 		defer conn.CloseNow()
-		a := c.all(conn, multiplex.Request{ID: 1, Kind: multiplex.Command, Body: encode(cmd, since)})[1]
+		a := c.roundTrip(conn, multiplex.Request{ID: 1, Kind: multiplex.Command, Body: encode(cmd, since)})[1]
 		return a.Status, strconv.FormatUint(uint64(a.Index), 10), string(a.Body)
 	}
 	return map[string]attempt{
@@ -102,7 +103,8 @@ func (c *cluster) attempts() map[string]attempt {
 		"pipe": piped,
 		"large on a pipe": func(id raft.NodeID, cmd machine.Command, since string) (int, string,
 			string) {
-			cmd.Value = strings.Repeat("first", 20_000) // a follower forwards it over HTTP
+			// so large that a follower forwards it over HTTP
+			cmd.Value = strings.Repeat("first", 20_000)
 			return piped(id, cmd, since)
 		},
 	}
@@ -110,7 +112,7 @@ func (c *cluster) attempts() map[string]attempt {
 
 func TestARetryIsNeverAppliedTwice(t *testing.T) {
 	t.Parallel()
-	c := forgetfulCluster(t)
+	c := smallSessionCluster(t)
 	for form, try := range c.attempts() {
 		for _, id := range []raft.NodeID{1, 2} {
 			expired := func(what string, cmd machine.Command, since string) (fresh string) {
@@ -134,7 +136,8 @@ func TestARetryIsNeverAppliedTwice(t *testing.T) {
 			c.evictSessions()
 			expired("a late retry", cmd, since)
 			expired("a late retry without an index", cmd, "")
-			// Only the index can stop this one: no server has a tombstone for its session.
+			// No server has a tombstone for this session, so only the retry guard's index can
+			// reject the write.
 			cmd.Session = uuid.New()
 			fresh := expired("a write that may be a retry", cmd, since)
 			if got := c.must(1, "GET", "/v1/kv/owner", "").body; got != "second" {
@@ -153,7 +156,8 @@ func TestARetryIsNeverAppliedTwice(t *testing.T) {
 	}
 }
 
-// A member that was never heard may have an older version, so the guard must not enter the log.
+// A member that has never connected may run an older release, so the leader must strip the retry
+// guard before it appends the command to the log.
 func TestAGuardIsRemovedWhileAMemberMayNotKnowIt(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 0, fixedLeader)

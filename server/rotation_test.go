@@ -29,8 +29,8 @@ func writeCredential(t *testing.T, path, text string) {
 	}
 }
 
-// TestTheSecretIsRotatedInAnyOrder changes it at one server after the other. At each step writes
-// are forwarded between servers that know different secrets, and a restarted server reconnects.
+// The secret is changed on one server at a time. After each step, servers with different secrets
+// must still forward writes to each other, and a restarted server must be able to reconnect.
 func TestTheSecretIsRotatedInAnyOrder(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -78,7 +78,7 @@ func TestARetiredTokenLosesItsOpenPipe(t *testing.T) {
 		t.Fatal(err)
 	}
 	writeCredential(t, file, newValue)
-	current, err := dial(newValue) // at once, without waiting for the next poll
+	current, err := dial(newValue) // the new token works without waiting for the next poll
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -99,7 +99,8 @@ func TestTheReadOnlyTokenOnlyReads(t *testing.T) {
 	})
 	c.must(1, "PUT", "/v1/kv/x", "1")
 	c.must(1, "PUT", "/v1/groups/other/kv/x", "1")
-	for _, from := range []string{"", "192.0.2.1"} { // this machine, and another behind a proxy
+	// a local client, and a remote client behind a proxy
+	for _, from := range []string{"", "192.0.2.1"} {
 		header := []string{"Authorization", "Bearer " + readToken, "X-Forwarded-For", from}
 		for _, path := range []string{"/v1/kv/x", "/v1/kv", "/v1/status", "/v1/groups", "/metrics",
 			"/v1/groups/other/kv/x"} {

@@ -23,12 +23,12 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// relay passes connections on to a server, and records what crosses them.
+// relay is a TCP proxy that records all traffic to and from a server.
 type relay struct {
 	net.Listener
-	over  sync.WaitGroup
-	mu    sync.Mutex
-	heard []*bytes.Buffer // of each direction of each connection
+	over     sync.WaitGroup
+	mu       sync.Mutex
+	recorded []*bytes.Buffer // one buffer for each direction of each connection
 }
 
 func newRelay(t *testing.T, to string) *relay {
@@ -44,8 +44,8 @@ func newRelay(t *testing.T, to string) *relay {
 				return
 			}
 			if server, err := net.Dial("tcp", to); err == nil {
-				r.pass(conn, server)
-				r.pass(server, conn)
+				r.copy(conn, server)
+				r.copy(server, conn)
 			} else {
 				_ = conn.Close()
 			}
@@ -54,14 +54,15 @@ func newRelay(t *testing.T, to string) *relay {
 	return r
 }
 
-// pass copies one direction of a connection, and closes both ends when it is over.
-func (r *relay) pass(from, to net.Conn) {
+// copy copies and records one direction of a connection, and then closes both ends.
+func (r *relay) copy(from, to net.Conn) {
 	r.mu.Lock()
 	record := &bytes.Buffer{}
-	r.heard = append(r.heard, record)
+	r.recorded = append(r.recorded, record)
 	r.mu.Unlock()
 	r.over.Go(func() {
-		_, _ = io.Copy(io.MultiWriter(locked{record, &r.mu}, to), from) // as long as both are there
+		// returns when either end is closed
+		_, _ = io.Copy(io.MultiWriter(locked{record, &r.mu}, to), from)
 		_ = errors.Join(from.Close(), to.Close())
 	})
 }
@@ -77,15 +78,15 @@ func (l locked) Write(b []byte) (int, error) {
 	return l.Writer.Write(b)
 }
 
-// heardAny reports whether something crossed one of the connections.
-func (r *relay) heardAny(what *regexp.Regexp) bool {
+// matches reports whether the recorded traffic of any connection matches a pattern.
+func (r *relay) matches(what *regexp.Regexp) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return slices.ContainsFunc(r.heard, func(b *bytes.Buffer) bool { return what.Match(b.Bytes()) })
+	return slices.ContainsFunc(r.recorded, func(b *bytes.Buffer) bool { return what.Match(b.Bytes()) })
 }
 
-// TestTheSecretNeverCrossesTheNetwork records, without TLS, everything between servers, and between
-// them and the hub of a page. Each kind of request must be among it, with a proof.
+// This test records the unencrypted traffic between the servers, and between the servers and a hub.
+// Each kind of request must appear in it with an HMAC, and the secret itself must not appear.
 func TestTheSecretNeverCrossesTheNetwork(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 0, nil)
@@ -113,7 +114,7 @@ func TestTheSecretNeverCrossesTheNetwork(t *testing.T) {
 					c.throughPipe(id)
 				}
 			}
-			return slices.ContainsFunc(relays, func(r *relay) bool { return r.heardAny(proved) })
+			return slices.ContainsFunc(relays, func(r *relay) bool { return r.matches(proved) })
 		})
 	}
 	closePage()
@@ -121,13 +122,14 @@ func TestTheSecretNeverCrossesTheNetwork(t *testing.T) {
 	for _, r := range relays {
 		_ = r.Close()
 		r.over.Wait()
-		if r.heardAny(regexp.MustCompile("members only")) {
+		if r.matches(regexp.MustCompile("members only")) {
 			t.Error("the secret crossed a connection")
 		}
 	}
 }
 
-// openPage shows a cluster to a page, which also wants to know what is measured.
+// openPage starts a hub and connects to it like a browser, which makes the hub also scrape the
+// servers' metrics.
 func openPage(t *testing.T, cfg hub.Config) (closePage func()) {
 	events := hub.New(cfg)
 	web := httptest.NewServer(events)
@@ -156,7 +158,8 @@ func openPage(t *testing.T, cfg hub.Config) (closePage func()) {
 	}
 }
 
-// throughPipe writes a key over a pipe of its own. A server that does not lead passes it on.
+// throughPipe writes a key over a new multiplexed connection. A follower forwards that write to the
+// leader.
 func (c *cluster) throughPipe(id raft.NodeID) {
 	c.t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), patience)

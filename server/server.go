@@ -79,7 +79,7 @@ func New(cfg Config) (*Server, error) {
 		return nil, fmt.Errorf("server: configuring %v: %w", cfg.ID, err)
 	}
 	s := &Server{cfg: c, served: make(chan struct{}), sockets: wsconn.NewSockets()}
-	if err := s.encrypt(); err != nil {
+	if err := s.loadTLS(); err != nil {
 		return nil, fmt.Errorf("server: configuring %v: TLS: %w", c.ID, err)
 	}
 	if s.credentials, err = c.openCredentials(); err != nil {

@@ -9,10 +9,10 @@ import (
 	"github.com/raftarium/raftarium/server/internal/auth/credential"
 )
 
-// ReadText reads a text file of up to most bytes that a person may have edited. It returns the text
-// in UTF-8 with lines that end in a line feed, whichever editor saved it.
-func ReadText(path string, most int) ([]byte, error) {
-	b, err := readSome(path, most)
+// ReadText reads a hand-edited text file of at most limit bytes. It converts the text to UTF-8 with
+// LF line endings, so that the result does not depend on the editor that saved the file.
+func ReadText(path string, limit int) ([]byte, error) {
+	b, err := readLimited(path, limit)
 	if err != nil {
 		return nil, err
 	}
@@ -23,10 +23,10 @@ func ReadText(path string, most int) ([]byte, error) {
 	return text, nil
 }
 
-// ReadSecret reads a file that holds one line: a token, or the secret that members share. The same
-// line returns the same secret, whichever editor saved it. It refuses a file that would return
-// another one, and a secret that is too short. Further lines that start with "also:" are ignored
-// here; they hold other values that a server accepts during a rotation.
+// ReadSecret reads a token or the cluster secret from a file with one line. As with ReadText, the
+// result does not depend on the file's encoding or line ending. ReadSecret returns an error if the
+// contents are ambiguous or the secret is too short. It ignores further lines that start with
+// "also:", which hold other values that a server accepts during a rotation.
 func ReadSecret(path string) (string, error) {
 	values, err := credential.ReadFile(path)
 	if err != nil {
@@ -35,15 +35,15 @@ func ReadSecret(path string) (string, error) {
 	return values[0], nil
 }
 
-func readSome(path string, most int) ([]byte, error) {
+func readLimited(path string, limit int) ([]byte, error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return nil, err
 	}
 	defer f.Close() //nolint:errcheck // it was only read
-	b, err := io.ReadAll(io.LimitReader(f, int64(most)+1))
-	if err == nil && len(b) > most {
-		err = fmt.Errorf("%s is longer than the %d bytes allowed", path, most)
+	b, err := io.ReadAll(io.LimitReader(f, int64(limit)+1))
+	if err == nil && len(b) > limit {
+		err = fmt.Errorf("%s is longer than the %d bytes allowed", path, limit)
 	}
 	return b, err
 }

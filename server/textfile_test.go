@@ -8,8 +8,8 @@ import (
 	"unicode/utf16"
 )
 
-// written writes a file and returns its path.
-func written(t *testing.T, text string) string {
+// tempFile writes text to a temporary file and returns its path.
+func tempFile(t *testing.T, text string) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "file")
 	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
@@ -18,7 +18,7 @@ func written(t *testing.T, text string) string {
 	return path
 }
 
-// powerShell writes a text as PowerShell's > does: UTF-16 with a byte-order mark.
+// powerShell encodes text as PowerShell's > operator does: in UTF-16 with a byte-order mark.
 func powerShell(text string) string {
 	var b []byte
 	for _, u := range utf16.Encode([]rune("\ufeff" + text + "\r\n")) {
@@ -31,7 +31,7 @@ func TestASecretIsTheSameWhicheverEditorSavedIt(t *testing.T) {
 	const secret = "tokentokentokentoken"
 	for _, text := range []string{secret, secret + "\n", "\ufeff" + secret + "\r\n",
 		"\u00a0" + secret + " \n\n", powerShell(secret)} {
-		if got, err := ReadSecret(written(t, text)); got != secret || err != nil {
+		if got, err := ReadSecret(tempFile(t, text)); got != secret || err != nil {
 			t.Errorf("%q gives %q, %v", text, got, err)
 		}
 	}
@@ -43,7 +43,7 @@ func TestASecretIsTheSameWhicheverEditorSavedIt(t *testing.T) {
 		secret + "\n" + secret:       "the file has 2 lines",
 		strings.Repeat(secret, 300):  "is longer than the 4096 bytes allowed",
 	} {
-		path := written(t, text)
+		path := tempFile(t, text)
 		got, err := ReadSecret(path)
 		if err == nil || !strings.Contains(err.Error(), want) || !strings.Contains(err.Error(), path) {
 			t.Errorf("%q gives %q, %v; want an error with %q and the path", text, got, err, want)

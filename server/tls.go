@@ -10,8 +10,9 @@ import (
 	"github.com/raftarium/raftarium/server/internal/transport/respond"
 )
 
-// encrypt reads the certificates, if there are any.
-func (s *Server) encrypt() (err error) {
+// loadTLS loads the server's certificate, if one is configured, and checks it against the server's
+// own host name.
+func (s *Server) loadTLS() (err error) {
 	files := &s.cfg.TLS
 	if files.Cert == "" {
 		return nil
@@ -24,8 +25,8 @@ func (s *Server) encrypt() (err error) {
 	return s.secure.Names(address.Host(s.cfg.own()))
 }
 
-// TLS returns the configuration for the next connection to another server of the cluster, as
-// hub.Config wants it; nil without Config.TLS.
+// TLS returns a function that provides the current TLS configuration for connections to other
+// servers of the cluster, or nil if Config.TLS is not set. Use it for hub.Config.TLS.
 func (s *Server) TLS() func() *tls.Config {
 	if s.secure == nil {
 		return nil
@@ -33,20 +34,22 @@ func (s *Server) TLS() func() *tls.Config {
 	return s.secure.Client
 }
 
-// NeedsSecret reports whether the server at host:port has an older version, to which the secret of
-// the cluster itself must be sent, as hub.Config wants it. Others get a proof of the secret.
+// NeedsSecret reports whether the server at address (host:port) runs an older release that must be
+// sent the cluster secret itself. Newer releases use an HMAC challenge instead. Use it for
+// hub.Config.NeedsSecret.
 func (s *Server) NeedsSecret(address string) bool { return s.book.NeedsSecret(address) }
 
-// encrypted returns a listener whose connections are encrypted, if that was asked for.
-func (s *Server) encrypted(l net.Listener) net.Listener {
+// wrapTLS wraps l in a TLS listener if TLS is configured.
+func (s *Server) wrapTLS(l net.Listener) net.Listener {
 	if s.secure == nil {
 		return l
 	}
 	return tls.NewListener(l, s.secure.Server())
 }
 
-// unreadyIfExpired fails GET /readyz while the certificate or its authority has expired. Probes do
-// not verify certificates, so they would otherwise report a server that no client can reach.
+// unreadyIfExpired makes GET /readyz fail while the server's certificate or its CA certificate is
+// expired. Health probes do not verify certificates, so they would otherwise report a server as
+// ready that no client can connect to.
 func (s *Server) unreadyIfExpired(next http.Handler) http.Handler {
 	if s.secure == nil {
 		return next

@@ -16,8 +16,9 @@ import (
 	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
 )
 
-// certified makes certificates for servers on loopback.
-func certified(t *testing.T) (server.TLSFiles, *tls.Config) {
+// newCertificates creates certificates for servers on the loopback address, and the matching client
+// configuration.
+func newCertificates(t *testing.T) (server.TLSFiles, *tls.Config) {
 	t.Helper()
 	dir := t.TempDir()
 	a, _, err := tlsconfig.OpenAuthority(dir)
@@ -36,11 +37,11 @@ func certified(t *testing.T) (server.TLSFiles, *tls.Config) {
 	return files, trusts
 }
 
-// TestAClusterWithTLS writes through each server, so that requests are passed on, and asks for what
-// only members may have.
+// This test writes through every server, so that requests are forwarded over TLS, and requests
+// endpoints that only members may use.
 func TestAClusterWithTLS(t *testing.T) {
 	t.Parallel()
-	files, trusts := certified(t)
+	files, trusts := newCertificates(t)
 	c := newCluster(t, 3, func(cfg *server.Config) {
 		fixedLeader(cfg)
 		cfg.TLS = files

@@ -20,10 +20,10 @@ import (
 type keyWatch struct {
 	t     testing.TB
 	lines *bufio.Reader
-	start raft.Index // of the first line
+	start raft.Index // the index in the first line of the response
 }
 
-// watchKeys opens a watch, as soon as the server accepts one, and reads its first line.
+// watchKeys opens a watch, retrying until the server accepts it, and reads the first line.
 func (c *cluster) watchKeys(id raft.NodeID, path string) *keyWatch {
 	c.t.Helper()
 	ctx, cancel := context.WithTimeout(c.t.Context(), 4*patience)
@@ -75,7 +75,7 @@ func (w *keyWatch) event() (line wire.WatchLine, text string) {
 	return line, text
 }
 
-// expect checks that the next changes are those of a write.
+// expect checks that the next line has the index of write and the given changes.
 func (w *keyWatch) expect(write answer, changes string) {
 	w.t.Helper()
 	want := `{"index":` + write.header.Get(wire.HeaderIndex) + `,"changes":[` + changes + `]}`
@@ -108,7 +108,8 @@ func TestWatchStreamsChangesFromEveryServer(t *testing.T) {
 	all := c.watchKeys(3, "/v1/watch?prefix=&from=1")
 	all.expect(before, `{"type":"put","key":"a/1","value":"before"}`)
 
-	c.must(1, "POST", "/v1/groups", `{"name":"g"}`, "Authorization", "Bearer a token") // hidden
+	// must not appear in the watch
+	c.must(1, "POST", "/v1/groups", `{"name":"g"}`, "Authorization", "Bearer a token")
 	other := c.must(1, "PUT", "/v1/kv/a", "")
 	batch := c.must(1, "POST", "/v1/kv", `{"writes":[{"key":"a/1","delete":true},`+
 		`{"keyBase64":"YS//","valueBase64":"/w=="},{"key":"b","value":"<\n>"}]}`)
@@ -120,11 +121,12 @@ func TestWatchStreamsChangesFromEveryServer(t *testing.T) {
 	all.expect(batch, deleted+","+binary+`,{"type":"put","key":"b","value":"<\n>"}`)
 
 	last := c.must(1, "PUT", "/v1/kv/b", "x").header.Get(wire.HeaderIndex)
-	for text := ""; text != `{"index":`+last+`}`; { // a quiet watcher's position advances
+	// progress lines advance the index of an idle watch
+	for text := ""; text != `{"index":`+last+`}`; {
 		_, text = key.next()
 	}
 
-	// S2 and S3 never campaign, so like learners they continue to name S1 as their leader.
+	// S2 and S3 never campaign, so they keep reporting S1 as the leader, as learners would.
 	c.cut(2, `{"from":[1,3],"to":[1,3]}`)
 	prefix.expectEnd(http.StatusServiceUnavailable, "leader")
 	if a := c.ask(2, "HEAD", "/v1/watch?key=a&from=1", ""); a.status != 503 {
@@ -145,22 +147,23 @@ func TestWatchLeavesAGroupQuiescent(t *testing.T) {
 	for id := range c.servers {
 		watches = append(watches, c.watchKeys(id, "/v1/groups/a/watch?key=x"))
 	}
-	c.groupsRest(1)
-	for range 4 { // longer than a server waits for its leader
+	c.awaitQuiescent(1)
+	for range 4 { // longer than the time after which a leaderless server ends a watch
 		for _, w := range watches {
 			if line, text := w.next(); line.Error != "" {
 				t.Fatal(text)
 			}
 		}
 	}
-	c.groupsRest(1)
+	c.awaitQuiescent(1)
 	write := c.must(1, "PUT", "/v1/groups/a/kv/x", "2")
 	for _, w := range watches {
 		w.expect(write, `{"type":"put","key":"x","value":"2"}`)
 	}
 }
 
-// The watchers do not read while more is written than the history and the sockets hold.
+// The watchers stop reading while the test writes more data than the change history and the socket
+// buffers can hold.
 func TestASlowWatcherGetsAnErrorAndDelaysNobody(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 1, func(cfg *server.Config) {

@@ -12,8 +12,8 @@ import (
 	"github.com/raftarium/raftarium/server/client"
 )
 
-// Two workers claim the same job. The one that succeeds writes its result and removes its claim in
-// one step. A claim does not expire; for mutual exclusion, use Lock.
+// Two workers try to claim the same job. The winner writes its result and deletes its claim in one
+// atomic write. A claim does not expire; for mutual exclusion, use Lock.
 func ExampleClient_Create() {
 	addresses, _, stop := threeServers()
 	defer stop()
@@ -48,7 +48,7 @@ func ExampleClient_Create() {
 	// jobs/1 is done by alice <nil>
 }
 
-// A lock is renewed in the background, and becomes free by itself if its holder dies.
+// The client renews a lock in the background. If the holder crashes, the lock expires.
 func ExampleClient_Lock() {
 	addresses, _, stop := threeServers()
 	defer stop()
@@ -66,7 +66,7 @@ func ExampleClient_Lock() {
 			log.Fatal(err)
 		}
 		select {
-		case <-lock.Done(): // stop working: another client may have the lock
+		case <-lock.Done(): // stop working: another client may hold the lock now
 			log.Fatal(lock.Err())
 		default:
 			fmt.Println(worker, "has the lock; the token has grown:", lock.Token() > previous)

@@ -8,8 +8,8 @@ import (
 	"github.com/raftarium/raftarium/server/client"
 )
 
-// The leader is killed between two writes. The client finds the next one, so the program sees no
-// error, only a longer wait.
+// The leader is killed between two writes. The client fails over to the new leader, so the second
+// write takes longer but does not fail.
 func Example() {
 	addresses, killLeader, stop := threeServers()
 	defer stop()

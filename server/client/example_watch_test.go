@@ -8,7 +8,7 @@ import (
 	"github.com/raftarium/raftarium/server/client"
 )
 
-// A program lists keys, and then follows their changes without a gap, even if the leader fails.
+// This program lists keys and then watches them. It misses no change, even if the leader fails.
 func ExampleClient_Watch() {
 	addresses, killLeader, stop := threeServers()
 	defer stop()

@@ -23,21 +23,22 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// sessionLimit is how many sessions the first group of a single remembers.
+// sessionLimit is the size of the session table in the first group of a singleServer.
 const sessionLimit = 32
 
-// quiet discards the log of a proxy.
-var quiet = slog.NewLogLogger(slog.DiscardHandler, 0)
+// discardLog silences the error log of a reverse proxy.
+var discardLog = slog.NewLogLogger(slog.DiscardHandler, 0)
 
-// single is a cluster of one server, with a new identity and a second group named "g".
-type single struct {
+// singleServer is a one-server cluster with a random UUID and an additional group named "g".
+type singleServer struct {
 	*server.Server
-	addr string // that it announces, and at which clients reach it
+	addr string // the advertised address, to which clients connect
 	id   string
 	stop func()
 }
 
-// A frontend is the way in which clients reach a server. It returns nil for a direct connection.
+// A frontend wraps the reverse proxy through which clients reach a server. It returns nil if
+// clients should connect directly.
 type frontend func(proxy *httputil.ReverseProxy) http.Handler
 
 var frontends = map[string]frontend{
@@ -50,7 +51,8 @@ var frontends = map[string]frontend{
 	"older http": func(p *httputil.ReverseProxy) http.Handler { return hiding(older(p), "/pipe") },
 }
 
-// hiding responds with 404 to the paths that have one of the suffixes.
+// hiding returns a handler that responds with 404 to paths that end in one of the suffixes, and
+// passes other requests to next.
 func hiding(next http.Handler, suffixes ...string) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		for _, suffix := range suffixes {
@@ -63,7 +65,8 @@ func hiding(next http.Handler, suffixes ...string) http.Handler {
 	})
 }
 
-// older makes a server look like ce07934, which neither checks nor sends the cluster header.
+// older is a frontend that makes a server behave like release ce07934, which neither checks nor
+// sends wire.HeaderCluster.
 func older(p *httputil.ReverseProxy) http.Handler {
 	p.ModifyResponse = func(r *http.Response) error {
 		r.Header.Del(wire.HeaderCluster)
@@ -78,7 +81,7 @@ func older(p *httputil.ReverseProxy) http.Handler {
 func listen(t *testing.T, addr string) net.Listener {
 	t.Helper()
 	for end := time.Now().Add(patience); ; time.Sleep(time.Millisecond) {
-		l, err := net.Listen("tcp", addr) // an outgoing connection may have the port for a moment
+		l, err := net.Listen("tcp", addr) // an outgoing connection may briefly occupy the port
 		if err == nil {
 			return l
 		}
@@ -88,18 +91,18 @@ func listen(t *testing.T, addr string) net.Listener {
 	}
 }
 
-// newSingle starts a cluster at an address, which may have port 0.
-func newSingle(t *testing.T, addr, kind string, front frontend) *single {
+// newSingle starts a one-server cluster on addr, whose port may be 0.
+func newSingle(t *testing.T, addr, kind string, front frontend) *singleServer {
 	t.Helper()
 	l := listen(t, addr)
-	s := &single{addr: l.Addr().String(), id: uuid.NewString()}
+	s := &singleServer{addr: l.Addr().String(), id: uuid.NewString()}
 	closeFront := func() {}
 	if front != nil {
 		outer := l
 		l = listen(t, "127.0.0.1:0")
 		transport := &http.Transport{}
 		proxy := httptest.NewUnstartedServer(front(&httputil.ReverseProxy{Transport: transport,
-			ErrorLog: quiet,
+			ErrorLog: discardLog,
 			Rewrite: func(r *httputil.ProxyRequest) {
 				r.SetURL(&url.URL{Scheme: "http", Host: l.Addr().String()})
 			}}))
@@ -108,7 +111,7 @@ func newSingle(t *testing.T, addr, kind string, front frontend) *single {
 		proxy.Start()
 		closeFront = func() { proxy.Close(); transport.CloseIdleConnections() }
 	}
-	quick := raft.DefaultConfig() // a single server cannot lose an election
+	quick := raft.DefaultConfig() // short timeouts are safe: a single server always wins
 	quick.Heartbeat, quick.ElectionMin = 5*raft.Millisecond, 20*raft.Millisecond
 	quick.ElectionMax = 40 * raft.Millisecond
 	var err error
@@ -139,8 +142,8 @@ func newSingle(t *testing.T, addr, kind string, front frontend) *single {
 	}
 	t.Cleanup(s.stop)
 	if kind == "kv" {
-		// The server records its group in the log, in the background. Tests that count entries must
-		// start after that.
+		// In the background, the server appends the catalog entry of group "g" to the first group's
+		// log. Wait for that entry, because some tests count log entries.
 		get := machine.Command{Op: machine.OpGet, Key: catalog.Key(uuid.MustParse(s.id), "g")}
 		await(t, "the group is recorded", func() bool {
 			_, out, _ := s.Read(t.Context(), get.Encode())
@@ -151,7 +154,8 @@ func newSingle(t *testing.T, addr, kind string, front frontend) *single {
 	return s
 }
 
-// everyCall has a call of each method that talks to a cluster.
+// everyCall returns, by method name, a function that calls each Client method that uses the
+// network.
 func everyCall(c *client.Client) map[string]func(context.Context) error {
 	type ctx = context.Context
 	one := []byte("1")
@@ -186,7 +190,7 @@ func everyCall(c *client.Client) map[string]func(context.Context) error {
 func last[T any](_ T, err error) error          { return err }
 func third[T, U any](_ T, _ U, err error) error { return err }
 
-// first returns the error of the first element of a sequence.
+// first returns the error that accompanies the first element of seq.
 func first[T any](seq func(func(T, error) bool)) error {
 	for _, err := range seq {
 		return err
@@ -194,7 +198,7 @@ func first[T any](seq func(func(T, error) bool)) error {
 	return nil
 }
 
-// await waits for a state.
+// await polls until reached returns true, and fails the test on timeout.
 func await(t *testing.T, what string, reached func() bool) {
 	t.Helper()
 	for end := time.Now().Add(patience); !reached(); time.Sleep(2 * time.Millisecond) {
@@ -204,7 +208,7 @@ func await(t *testing.T, what string, reached func() bool) {
 	}
 }
 
-// awaitLeader commits a write, and returns the leader.
+// awaitLeader commits a write and returns the ID of the leader.
 func (g *group) awaitLeader(c *client.Client) (leader raft.NodeID) {
 	g.t.Helper()
 	if _, err := c.Put(g.t.Context(), "ready", nil); err != nil {
@@ -221,5 +225,6 @@ func (g *group) awaitLeader(c *client.Client) (leader raft.NodeID) {
 	return leader
 }
 
-// drain reads the body of a request, without which its context does not end with the connection.
+// drain reads the request body. Until that is done, net/http does not cancel the request's context
+// when the client disconnects.
 func drain(r *http.Request) { _, _ = io.Copy(io.Discard, r.Body) }

@@ -12,7 +12,7 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// overHTTP asks one server once, by HTTP.
+// overHTTP makes one attempt to send q to the server at addr as a plain HTTP request.
 func (c *Client) overHTTP(ctx context.Context, q *request, addr string) (response, error) {
 	if c.metadata.needsProbe(addr) {
 		if err := c.probe(ctx, addr); err != nil {
@@ -20,7 +20,7 @@ func (c *Client) overHTTP(ctx context.Context, q *request, addr string) (respons
 		}
 	}
 	q.complete()
-	sent := false // without a connection nothing of it has left
+	sent := false // a request that never got a connection was certainly not sent
 	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{
 		GotConn: func(httptrace.GotConnInfo) { sent = true }})
 	method := q.method
@@ -40,7 +40,7 @@ func (c *Client) overHTTP(ctx context.Context, q *request, addr string) (respons
 		req.Header.Set(wire.HeaderSession, q.session)
 		req.Header.Set(wire.HeaderSeq, strconv.FormatUint(q.seq, 10))
 	}
-	if since, guarded := c.guard(q); guarded { // an older server ignores the header
+	if since, guarded := c.guard(q); guarded { // older servers ignore this header
 		req.Header.Set(wire.HeaderSince, strconv.FormatUint(uint64(since), 10))
 	}
 	resp, err := c.http.Do(req)
@@ -50,9 +50,11 @@ func (c *Client) overHTTP(ctx context.Context, q *request, addr string) (respons
 	if err != nil {
 		return response{}, adrift(addr, orCause(ctx, err))
 	}
-	defer func() { _ = resp.Body.Close() }() // it has been read, or is given up
+	defer func() { _ = resp.Body.Close() }() // a close error does not affect the result
 	if err := c.metadata.observe(addr, resp.Header.Get(wire.HeaderCluster)); err != nil {
-		if resp.StatusCode != http.StatusConflict { // a proxy has removed the request's header
+		// The server executed the request instead of rejecting it, so a proxy must have removed
+		// wire.HeaderCluster from the request.
+		if resp.StatusCode != http.StatusConflict {
 			return response{}, adrift(addr, err)
 		}
 		return response{}, c.unusable(ctx, addr, err)
@@ -61,28 +63,28 @@ func (c *Client) overHTTP(ctx context.Context, q *request, addr string) (respons
 	if err != nil {
 		return response{}, adrift(addr, orCause(ctx, err))
 	}
-	r := response{status: resp.StatusCode, at: placeIn(resp.Header), body: b}
+	r := response{status: resp.StatusCode, at: parsePlace(resp.Header), body: b}
 	if q.encoded {
-		if err := r.open(q); err != nil {
+		if err := r.decode(q); err != nil {
 			return response{}, adrift(addr, err)
 		}
 	}
 	return r, r.err(q, addr)
 }
 
-// authorize adds the token to the header of a request.
+// authorize adds the bearer token, if there is one, to the request headers.
 func (c *Client) authorize(head http.Header) {
 	if c.opt.Token != "" {
 		head.Set("Authorization", "Bearer "+c.opt.Token)
 	}
 }
 
-// placeIn returns the place that the headers of an answer name.
-func placeIn(h http.Header) (p Place) {
+// parsePlace returns the index, term and ledger position from the response headers.
+func parsePlace(h http.Header) (p Place) {
 	number := func(name string) uint64 {
 		n, err := strconv.ParseUint(h.Get(name), 10, 64)
 		if err != nil {
-			return 0 // it is not there
+			return 0 // the header is missing
 		}
 		return n
 	}

@@ -14,31 +14,36 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// Cluster identity. The first status that a client receives pins the cluster's UUID, and no request
-// is sent until the other seed addresses have confirmed it, have failed, or have had agreeTime to
-// respond. From then on every request names the UUID, and a server of another cluster refuses it.
+// This file prevents a client from sending requests to the wrong cluster. The first status response
+// pins the cluster's UUID. The client then sends no request until each of the other seeds (the
+// addresses passed to New) has confirmed the UUID, has failed, or has timed out (agreeTimeout).
+// From then on every request carries the UUID in a header, and a server of another cluster rejects
+// the request.
 //
-// Releases up to ce07934 ignore that header. The client fetches their status instead: before each
-// HTTP request, and after it has opened a pipe or a stream, which ends with the server process.
+// Releases up to ce07934 ignore that header, so the client checks their status instead. It does so
+// before each plain HTTP request, and once after opening a multiplexed connection or a stream. Once
+// is enough there, because the connection cannot outlive the server process.
 
 const (
-	// agreeTime is how long a new client waits for the other seeds after the first one has
-	// responded, in addition to twice the time that this response took.
-	agreeTime = 400 * time.Millisecond
-	// recentFailure is how long before the first response a seed may have failed without being
-	// probed again.
+	// agreeTimeout is how long a new client waits for the remaining seeds after the first status
+	// response. Twice the round-trip time of that response is added.
+	agreeTimeout = 400 * time.Millisecond
+	// recentFailure decides which failed seeds are probed again. A seed that failed longer than
+	// this before the first status response may have started since.
 	recentFailure = 100 * time.Millisecond
 )
 
-// ClusterError reports that a server belongs to another cluster than the client's: the cluster was
-// restored from a backup or replaced, or the client's addresses are those of several clusters.
-// Nothing was done in the other cluster. It is wrapped by a *RefusedError, or by an *UnknownError
-// if an earlier attempt may have been applied in the client's own cluster.
+// ClusterError reports that a server belongs to a different cluster than the client. Either the
+// cluster was restored from a backup or replaced, or the client's addresses belong to several
+// clusters. The request had no effect on the other cluster.
+//
+// A ClusterError is wrapped in a *RefusedError, or in an *UnknownError if an earlier attempt may
+// have been applied in the client's own cluster.
 type ClusterError struct {
-	Address string // of the server
-	Got     string // the UUID of its cluster
+	Address string // the server's address
+	Got     string // the UUID of the server's cluster
 	Want    string // the UUID of the client's cluster
-	Source  string // the address that first reported Want; empty if it is Options.Cluster
+	Source  string // the address that first reported Want; empty if Want is Options.Cluster
 }
 
 // Error implements error.
@@ -57,28 +62,28 @@ func (e *ClusterError) Error() string {
 		e.Source, e.Want, e.Address, e.Got)
 }
 
-// refusal returns the error of a request that was not carried out because of e.
+// refusal wraps e in a *RefusedError with status 409.
 func (e *ClusterError) refusal() error {
 	return &RefusedError{Status: http.StatusConflict, Why: wire.WhyWrongCluster, Text: e.Error(),
 		cause: e}
 }
 
-// identity is the part of the metadata that says which cluster the client belongs to.
+// identity records which cluster the client belongs to. It is guarded by metadata.mu.
 type identity struct {
-	expected []string // the UUIDs that Options.Cluster allows; nil for any
+	expected []string // the UUIDs that Options.Cluster allows; nil allows any UUID
 	id       string   // the pinned UUID; empty until a server has reported one
 	source   string   // see ClusterError.Source
 
-	firstAnswer time.Time     // when the first status arrived
-	maxWait     time.Duration // how long a request waits for the other seeds
-	agreed      bool          // that wait is over
+	firstResponse time.Time     // when the first status response arrived
+	maxWait       time.Duration // how long a request waits for the other seeds
+	agreed        bool          // whether the wait for the other seeds has ended
 
-	conflict  *ClusterError // while it is set, all requests fail
-	permanent bool          // the seeds disagreed from the start, so the pin is arbitrary
-	changed   chan struct{} // closed and replaced when a probe ends before agreed is set
+	conflict  *ClusterError // while conflict is set, all requests fail
+	permanent bool          // conflict is never cleared, because the seeds disagreed at startup
+	changed   chan struct{} // closed and replaced after each probe, until agreed is set
 }
 
-// expect restricts the client to the cluster that the options name, if any.
+// expect restricts the client to the cluster in Options.Cluster, if that is set.
 func (i *identity) expect(opt *Options) error {
 	if opt.Cluster == "" {
 		return nil
@@ -87,12 +92,12 @@ func (i *identity) expect(opt *Options) error {
 	if err != nil {
 		return fmt.Errorf("client: Options.Cluster %q is not a UUID: %w", opt.Cluster, err)
 	}
-	// For a group, both the cluster's UUID and the group's own are accepted.
+	// A client of an additional group accepts either the cluster's UUID or the group's UUID.
 	i.expected = []string{id.String(), catalog.ID(id, opt.Group).String()}
 	return nil
 }
 
-// foreign reports whether a UUID is that of another cluster.
+// foreign reports whether the UUID belongs to a cluster other than the client's.
 func (i *identity) foreign(cluster string) bool {
 	if i.id != "" {
 		return cluster != "" && cluster != i.id
@@ -100,10 +105,11 @@ func (i *identity) foreign(cluster string) bool {
 	return cluster != "" && i.expected != nil && !slices.Contains(i.expected, cluster)
 }
 
-// errForeign is the error of a single server that belongs to another cluster.
+// errForeign reports that one server belongs to a different cluster.
 var errForeign = errors.New("it belongs to another cluster")
 
-// pin records the cluster that a status names. It returns an error if the status must be ignored.
+// pin records the cluster UUID from a server's status response. The first acceptable UUID becomes
+// the client's. pin returns an error if the caller must ignore the response.
 func (m *metadata) pin(addr, cluster string, took time.Duration) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -119,9 +125,9 @@ func (m *metadata) pin(addr, cluster string, took time.Duration) error {
 			m.source = addr
 		}
 	}
-	if m.firstAnswer.IsZero() {
-		m.firstAnswer = time.Now()
-		m.maxWait = agreeTime + 2*took
+	if m.firstResponse.IsZero() {
+		m.firstResponse = time.Now()
+		m.maxWait = agreeTimeout + 2*took
 		if slices.ContainsFunc(m.seeds, m.failedEarlier) {
 			m.stir()
 		}
@@ -129,9 +135,9 @@ func (m *metadata) pin(addr, cluster string, took time.Duration) error {
 	return m.record(addr, cluster)
 }
 
-// setOpaque records that the cluster of a server cannot be determined: it has an older version and
-// is behind a proxy that hides its status. Requests go to it unchecked, unless the options name a
-// cluster.
+// setOpaque records that the cluster of the server at addr cannot be determined, because the server
+// runs an older release and a proxy hides its status endpoint. The client then sends requests to it
+// without checking. If Options.Cluster is set, setOpaque returns an error instead.
 func (m *metadata) setOpaque(addr string) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -144,7 +150,8 @@ func (m *metadata) setOpaque(addr string) error {
 	return nil
 }
 
-// observe records the cluster in the header of a response. It returns errForeign for another one.
+// observe records the value of wire.HeaderCluster in a response. It returns errForeign if the value
+// names a different cluster.
 func (m *metadata) observe(addr, cluster string) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -157,12 +164,13 @@ func (m *metadata) observe(addr, cluster string) error {
 	return m.record(addr, cluster)
 }
 
-// record stores the cluster of a server. The caller holds the lock.
+// record stores the cluster UUID that a server has reported, and returns errForeign if it is not
+// the client's. The caller must hold m.mu.
 func (m *metadata) record(addr, cluster string) error {
 	s := m.servers[addr]
 	if s != nil && (!m.agreed || s.cluster != cluster || !s.failed.IsZero()) {
 		s.cluster, s.opaque, s.failed = cluster, false, time.Time{}
-		m.reconsider()
+		m.updateConflict()
 	}
 	if !m.foreign(cluster) {
 		return nil
@@ -173,26 +181,29 @@ func (m *metadata) record(addr, cluster string) error {
 	return fmt.Errorf("asking %s: %w", addr, errForeign)
 }
 
-// probeFailed records that a server returned no status. reached is true if it responded with an
-// error; otherwise another server may be at its address the next time.
+// probeFailed records that a status request failed. reached is true if the server sent an error
+// response. If the server was unreachable, its cluster is forgotten, because a different server may
+// start at the same address.
 func (m *metadata) probeFailed(addr string, reached bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if s := m.servers[addr]; s != nil {
 		if s.failed = time.Now(); !reached {
 			s.cluster, s.enforces, s.opaque = "", false, false
-		} else if time.Since(m.begun) < firstTime { // await need not wait for a hidden status
+			// Wake awaitLeader, which should not wait for a status that a proxy hides.
+		} else if time.Since(m.begun) < startupWait {
 			close(m.news)
 			m.news = make(chan struct{})
 		}
-		m.reconsider()
+		m.updateConflict()
 	}
 }
 
-// reconsider updates the conflict. A seed in another cluster is one. An address that the client
-// only learned from the member list may mean something else on the client's network, so it is just
-// avoided, unless no server of the client's own cluster responds. The caller holds the lock.
-func (m *metadata) reconsider() {
+// updateConflict recomputes m.conflict. A seed that belongs to another cluster always causes a
+// conflict. An address from the member list may lead to an unrelated server on the client's
+// network, so the client merely avoids it; it causes a conflict only if no server of the client's
+// own cluster responds. The caller must hold m.mu.
+func (m *metadata) updateConflict() {
 	if !m.permanent {
 		m.conflict = nil
 		ownResponds := slices.ContainsFunc(m.known, func(addr string) bool {
@@ -219,22 +230,23 @@ func (m *metadata) reconsider() {
 	}
 }
 
-// failedEarlier reports whether a seed last failed so long before the first status that it may have
-// started since. The caller holds the lock.
+// failedEarlier reports whether a seed last failed more than recentFailure before the first status
+// response, in which case it may be up by now. The caller must hold m.mu.
 func (m *metadata) failedEarlier(seed string) bool {
 	failed := m.servers[seed].failed
-	return !failed.IsZero() && failed.Before(m.firstAnswer.Add(-recentFailure))
+	return !failed.IsZero() && failed.Before(m.firstResponse.Add(-recentFailure))
 }
 
-// agreement returns the conflict, if any. While seeds are awaited, changed is not nil. waited is
-// how long the caller has waited for them.
+// agreement returns an error if the servers disagree about the cluster's UUID. If the caller should
+// keep waiting for seeds to respond, it returns a channel that is closed after the next probe.
+// waited is how long the caller has already waited.
 func (m *metadata) agreement(waited time.Duration) (changed <-chan struct{}, err error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.conflict != nil {
 		return nil, m.conflict.refusal()
 	}
-	if m.agreed || m.firstAnswer.IsZero() {
+	if m.agreed || m.firstResponse.IsZero() {
 		return nil, nil
 	}
 	awaited := func(seed string) bool {
@@ -249,17 +261,17 @@ func (m *metadata) agreement(waited time.Duration) (changed <-chan struct{}, err
 	return nil, nil
 }
 
-// awaitAgreement waits until the seeds have had their time to report their cluster. The error is a
-// refusal: it wraps a *ClusterError, or says that the context has ended.
+// awaitAgreement waits until every seed has reported its cluster, failed or timed out. It returns a
+// *RefusedError if the seeds disagree or ctx is cancelled.
 //
-// It counts ticks instead of reading the clock, so that a process that was paused meanwhile still
-// reads the responses that have arrived.
+// It counts ticks instead of reading the clock. If the process is suspended during the wait, it
+// therefore still has time to read the responses that arrived meanwhile.
 func (m *metadata) awaitAgreement(ctx context.Context) error {
 	changed, err := m.agreement(0)
 	if changed == nil {
 		return err
 	}
-	const step = agreeTime / 8
+	const step = agreeTimeout / 8
 	ticks := time.NewTicker(step)
 	defer ticks.Stop()
 	for waited := time.Duration(0); changed != nil; changed, err = m.agreement(waited) {
@@ -274,8 +286,8 @@ func (m *metadata) awaitAgreement(ctx context.Context) error {
 	return err
 }
 
-// pinned returns the UUID of the client's cluster. known is false while the server at addr may yet
-// provide one.
+// pinned returns the UUID of the client's cluster, or "" if there is none yet. known is false if
+// probing the server at addr could still provide the UUID.
 func (m *metadata) pinned(addr string) (id string, known bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -283,7 +295,8 @@ func (m *metadata) pinned(addr string) (id string, known bool) {
 	return m.id, m.id != "" || s != nil && (s.opaque || !s.answered.IsZero())
 }
 
-// needsProbe reports whether a server might carry out a request that names another cluster.
+// needsProbe reports whether the client must check the status of the server at addr before sending
+// a request, because the server is not known to enforce wire.HeaderCluster.
 func (m *metadata) needsProbe(addr string) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -17,7 +17,8 @@ import (
 	"github.com/raftarium/raftarium/server/client"
 )
 
-// wantOtherCluster checks that an error is a refusal because of the cluster's identity.
+// wantOtherCluster checks that err is a *RefusedError that wraps a *ClusterError, and returns the
+// latter.
 func wantOtherCluster(t *testing.T, what string, err error) *client.ClusterError {
 	t.Helper()
 	var other *client.ClusterError
@@ -28,7 +29,7 @@ func wantOtherCluster(t *testing.T, what string, err error) *client.ClusterError
 	return other
 }
 
-// wantNoKeys checks with a new client that nothing was written to a cluster.
+// wantNoKeys checks, with a new client, that a group contains no keys.
 func wantNoKeys(t *testing.T, addr, group string) {
 	t.Helper()
 	page, _, err := dial(t, client.Options{Group: group}, addr).List(t.Context(), machine.List{})
@@ -67,7 +68,7 @@ func TestNoRequestReachesAReplacedCluster(t *testing.T) {
 				var unknown *client.UnknownError
 				err := call(ctx)
 				if errors.As(err, &unknown) && !errors.As(err, &other) {
-					err = call(ctx) // it was one that is not repeated
+					err = call(ctx) // retry by hand, because the client does not retry this call
 				}
 				if !errors.As(err, &other) || other.Got == other.Want || other.Address != old.addr {
 					t.Errorf("%s returned %v", method, err)
@@ -154,12 +155,12 @@ func TestOptionsNameTheCluster(t *testing.T) {
 func TestAFrozenEndpointDelaysOnlyTheFirstRequest(t *testing.T) {
 	t.Parallel()
 	s := newSingle(t, "127.0.0.1:0", "kv", nil)
-	frozen := listen(t, "127.0.0.1:0") // the kernel accepts connections, and nothing reads them
+	frozen := listen(t, "127.0.0.1:0") // the kernel accepts connections, but nobody reads from them
 	defer frozen.Close()
-	c := dial(t, patient, frozen.Addr().String(), s.addr)
+	c := dial(t, longTimeouts, frozen.Addr().String(), s.addr)
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
-	for range 200 { // at the delay of the first, they would take longer than patience
+	for range 200 { // if each write were delayed, the test would time out
 		if _, err := c.Put(ctx, "k", nil); err != nil {
 			t.Fatal(err)
 		}
@@ -169,7 +170,8 @@ func TestAFrozenEndpointDelaysOnlyTheFirstRequest(t *testing.T) {
 	}
 }
 
-// Behind a forwarded port, the address that a member announces may be that of a local cluster.
+// When a client reaches a remote cluster through a forwarded port, a member's advertised address
+// may lead to an unrelated cluster on the client's machine.
 func TestAnAnnouncedAddressInAnotherClusterIsAvoided(t *testing.T) {
 	t.Parallel()
 	local := newSingle(t, "127.0.0.1:0", "kv", nil)

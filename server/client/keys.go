@@ -11,12 +11,12 @@ import (
 	"github.com/raftarium/raftarium/server/internal/transport/multiplex"
 )
 
-// ConditionError reports that nothing was written, because the condition of a write did not hold.
-// It wraps a *RefusedError with status 412.
+// ConditionError reports that a conditional write failed, so nothing was written. It wraps a
+// *RefusedError with status 412.
 type ConditionError struct {
-	Key   string // whose condition did not hold
-	Found bool   // the key has a value,
-	Value []byte // which is this one
+	Key   string // the key whose condition failed
+	Found bool   // whether the key exists
+	Value []byte // the key's current value, if Found is true
 }
 
 // Error implements error.
@@ -25,12 +25,12 @@ func (e *ConditionError) Error() string {
 		" does not hold"
 }
 
-// Unwrap returns the *RefusedError.
+// Unwrap returns a *RefusedError with status 412.
 func (e *ConditionError) Unwrap() error {
 	return &RefusedError{Status: http.StatusPreconditionFailed, Text: e.Error()}
 }
 
-// Create sets the value of a key that has none. If it has one, the error is a *ConditionError.
+// Create sets a key only if it does not exist. If the key exists, Create returns a *ConditionError.
 func (c *Client) Create(ctx context.Context, key string, value []byte) (Place, error) {
 	return c.commit(ctx, func(s *session) []byte {
 		return machine.Command{Op: machine.OpCreate, Key: key, Value: string(value),
@@ -38,8 +38,8 @@ func (c *Client) Create(ctx context.Context, key string, value []byte) (Place, e
 	}, machine.Write{Key: key})
 }
 
-// CompareAndSet sets the value of a key if the present one is expect. If it is not, or the key has
-// no value, the error is a *ConditionError.
+// CompareAndSet sets a key to value only if its current value equals expect. If the value differs
+// or the key does not exist, CompareAndSet returns a *ConditionError.
 func (c *Client) CompareAndSet(ctx context.Context, key string, expect, value []byte) (Place,
 	error) {
 	return c.commit(ctx, func(s *session) []byte {
@@ -48,17 +48,18 @@ func (c *Client) CompareAndSet(ctx context.Context, key string, expect, value []
 	}, machine.Write{Key: key})
 }
 
-// Write makes several writes at once: all of them take effect, or none. If the condition of one
-// does not hold, the error is a *ConditionError. There can be machine.MaxBatch writes, which take
-// machine.MaxBatchBytes together.
+// Write applies several writes atomically. If the condition of any write fails, nothing is written
+// and Write returns a *ConditionError. A call is limited to machine.MaxBatch writes with a total
+// size of machine.MaxBatchBytes.
 func (c *Client) Write(ctx context.Context, writes ...machine.Write) (Place, error) {
 	return c.commit(ctx, func(s *session) []byte {
 		return machine.Batch{Writes: writes, Session: s.id, Seq: s.seq}.Encode()
 	}, writes...)
 }
 
-// commit makes a write that may have conditions. It has a session, so that it can be repeated
-// without harm.
+// commit sends the possibly conditional write that encode returns. The write carries a session ID
+// and a sequence number, which make retries idempotent. writes is used only to name the key in a
+// *ConditionError.
 func (c *Client) commit(ctx context.Context, encode func(*session) []byte,
 	writes ...machine.Write) (Place, error) {
 	s := c.sessions.take()
@@ -81,8 +82,8 @@ func (c *Client) commit(ctx context.Context, encode func(*session) []byte,
 	return r.at, e
 }
 
-// List returns a page of keys with their values, in the order of the bytes of the keys. The next
-// page begins at Page.Next. The read is linearizable.
+// List returns one page of keys and values, sorted bytewise by key. To read the next page, set
+// l.From to Page.Next. The read is linearizable.
 func (c *Client) List(ctx context.Context, l machine.List) (machine.Page, Place, error) {
 	return c.list(ctx, &request{kind: multiplex.Query, command: l.Encode()})
 }
@@ -100,8 +101,9 @@ func (c *Client) list(ctx context.Context, q *request) (page machine.Page, at Pl
 	return page, r.at, err
 }
 
-// All returns all keys of a list, page after page. Each page is a linearizable read; keys that are
-// written meanwhile may be in it or not. After an error there is nothing more.
+// All iterates over all keys that l selects, fetching one page at a time. Each page is a separate
+// linearizable read, so the result may or may not include keys that are written during the
+// iteration. The iteration stops after the first error.
 func (c *Client) All(ctx context.Context, l machine.List) iter.Seq2[machine.KeyValue, error] {
 	return func(yield func(machine.KeyValue, error) bool) {
 		for {
@@ -122,9 +124,9 @@ func (c *Client) All(ctx context.Context, l machine.List) iter.Seq2[machine.KeyV
 	}
 }
 
-// GetStale reads a key from any server, which does not ask the leader: it may not have the newest
-// writes. The place has the index up to which that server has applied the log. GetStale returns
-// ErrNotFound if the key has no value there.
+// GetStale reads a key from any server without consulting the leader, so it may miss recent writes.
+// The returned Place holds that server's applied index. GetStale returns ErrNotFound if the key
+// does not exist on that server.
 func (c *Client) GetStale(ctx context.Context, key string) ([]byte, Place, error) {
 	r, err := c.do(ctx, &request{method: http.MethodGet, again: always, stale: true,
 		path: keyPath(key) + "?stale", kind: multiplex.Stale,
@@ -132,7 +134,7 @@ func (c *Client) GetStale(ctx context.Context, key string) ([]byte, Place, error
 	return r.body, r.at, err
 }
 
-// ListStale is List at any server, which does not ask the leader, as with GetStale.
+// ListStale is like List, but reads from any server without consulting the leader. See GetStale.
 func (c *Client) ListStale(ctx context.Context, l machine.List) (machine.Page, Place, error) {
 	return c.list(ctx, &request{kind: multiplex.Stale, command: l.Encode(), stale: true})
 }

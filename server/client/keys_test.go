@@ -14,8 +14,8 @@ import (
 	"github.com/raftarium/raftarium/server/client"
 )
 
-// withoutPipes returns the address of a proxy in front of a server that takes no websockets, and
-// hides where the members are.
+// withoutPipes starts a proxy to addr and returns its address. The proxy rejects websockets and
+// hides the members' addresses, which forces the client to use plain HTTP.
 func withoutPipes(t *testing.T, addr string) string {
 	t.Helper()
 	proxy := &httputil.ReverseProxy{Rewrite: func(r *httputil.ProxyRequest) {
@@ -32,7 +32,7 @@ func withoutPipes(t *testing.T, addr string) string {
 	return s.Listener.Addr().String()
 }
 
-// TestWritesWithConditions makes them over a pipe and over HTTP.
+// Conditional writes work both over a multiplexed connection and over plain HTTP.
 func TestWritesWithConditions(t *testing.T) {
 	g := newGroup(t, "kv")
 	ctx := context.Background()
@@ -68,11 +68,11 @@ func TestWritesWithConditions(t *testing.T) {
 	}
 }
 
-// TestLargeWritesPassThroughAnyServer has values that are as long as allowed.
+// The values in this test have the maximum size.
 func TestLargeWritesPassThroughAnyServer(t *testing.T) {
 	g := newGroup(t, "kv")
 	ctx := context.Background()
-	for i, addr := range g.addrs { // two of them pass the write on
+	for i, addr := range g.addrs { // two of the servers must forward the write to the leader
 		c := dial(t, client.Options{}, withoutPipes(t, addr))
 		key, value := fmt.Sprint(i), string(make([]byte, machine.MaxValue))
 		if _, err := c.Create(ctx, key, []byte(value)); err != nil {
@@ -109,7 +109,7 @@ func TestKeysAreListed(t *testing.T) {
 		if n != 20 {
 			t.Errorf("%s: %d keys", name, n)
 		}
-		for seen := false; !seen; { // each server has it in the end
+		for seen := false; !seen; { // every server eventually applies the write
 			page, place, err := c.ListStale(ctx, machine.List{Keys: 1})
 			value, _, err2 := c.GetStale(ctx, "k00")
 			if err != nil || err2 != nil && !errors.Is(err2, client.ErrNotFound) || place.Index == 0 {
@@ -120,7 +120,7 @@ func TestKeysAreListed(t *testing.T) {
 	}
 }
 
-// TestTheLedgerIsFollowed goes on after the server that was asked is gone.
+// Follow continues on another server after a server has stopped.
 func TestTheLedgerIsFollowed(t *testing.T) {
 	g := newGroup(t, "ledger")
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
@@ -141,7 +141,7 @@ func TestTheLedgerIsFollowed(t *testing.T) {
 		if n++; n == 10 {
 			break
 		}
-		if n == 5 { // two of three go on
+		if n == 5 { // the other two servers still form a quorum
 			g.shutdown(2)
 		}
 		if n >= 3 {

@@ -13,22 +13,23 @@ import (
 	"time"
 
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// quietTime is how long a server may send nothing of a ledger that is followed. It sends an empty
-// line every 2 s, unless it knows of no leader.
-const quietTime = 7 * time.Second
+// followTimeout is how long Follow waits for data before it tries another server. A server that
+// knows the leader sends an empty line every 2 s as a keepalive.
+const followTimeout = 7 * time.Second
 
-// Entry is an entry of the ledger.
+// Entry is a committed ledger entry: its position and its body.
 type Entry struct {
 	Place
 	Body []byte
 }
 
-// AppendAll appends bodies to the ledger with one request, each as an entry, in their order. It
-// returns their places. After a *RefusedError none was appended; after an *UnknownError some may
-// have been. There can be machine.MaxBatch bodies, which take 4 MiB together in JSON.
+// AppendAll appends one ledger entry per body, in order, with a single request. It returns the
+// positions of the entries. After a *RefusedError no entry was appended; after an *UnknownError
+// some may have been. A call is limited to machine.MaxBatch bodies and to 4 MiB of JSON.
 func (c *Client) AppendAll(ctx context.Context, bodies ...[]byte) ([]Place, error) {
 	var lines bytes.Buffer
 	to := json.NewEncoder(&lines)
@@ -60,91 +61,96 @@ func (c *Client) AppendAll(ctx context.Context, bodies ...[]byte) ([]Place, erro
 	return places, nil
 }
 
-// Follow returns the entries of the ledger from an index on, and waits for new ones until ctx ends.
-// Index 0 stands for the first entry that is still kept. It asks another server when one fails. It
-// ends with an error: that of ctx, or a *RefusedError, with status 410 if no server keeps the entry
-// any more. If the cluster is replaced, as by a restore, the refusal wraps a *ClusterError.
+// Follow iterates over the ledger's entries, starting at index from, and waits for new entries
+// until ctx is cancelled. If from is 0, it starts at the oldest retained entry. If a server fails,
+// Follow continues on another.
+//
+// The iteration always ends with an error, which is either ctx.Err() or a *RefusedError. The
+// *RefusedError has status 410 if no server retains the next entry, and wraps a *ClusterError if
+// the cluster was replaced, for example by a restore.
 func (c *Client) Follow(ctx context.Context, from raft.Index) iter.Seq2[Entry, error] {
 	return func(yield func(Entry, error) bool) {
 		ctx, cancel := c.bind(ctx)
 		defer cancel()
-		c.metadata.await(ctx)
-		for gone, pause := 0, pauseFirst; c.ended(ctx) == nil; pause = min(2*pause, pauseMost) {
+		c.metadata.awaitLeader(ctx)
+		for misses, pause := 0, pauseFirst; c.doneErr(ctx) == nil; pause = min(2*pause, pauseMost) {
 			addr, _ := c.metadata.target(true)
 			begun := from
-			err := c.stream(ctx, addr, from, func(e Entry) bool {
+			err := c.streamLedger(ctx, addr, from, func(e Entry) bool {
 				from = e.Index + 1
 				return yield(e, nil)
 			})
-			if errors.Is(err, errEnough) {
+			if errors.Is(err, errStopped) {
 				return
 			}
 			if from > begun {
-				gone, pause = 0, pauseFirst
+				misses, pause = 0, pauseFirst
 			}
 			var refused *RefusedError
 			if isFinal(err) && errors.As(err, &refused) {
-				// A server that joined later keeps less than the others.
-				gone++
-				if refused.Status != http.StatusGone || gone >= len(c.metadata.addresses()) {
+				// On status 410, try the other servers first. They may retain older entries than a
+				// server that joined recently.
+				misses++
+				if refused.Status != http.StatusGone || misses >= len(c.metadata.addresses()) {
 					yield(Entry{}, err)
 					return
 				}
 			}
-			sleep(ctx, pause)
+			wsconn.Sleep(ctx, pause)
 		}
-		yield(Entry{}, c.ended(ctx))
+		yield(Entry{}, c.doneErr(ctx))
 	}
 }
 
-// errEnough says that the caller wants no more entries.
-var errEnough = errors.New("the caller wants no more entries")
+// errStopped reports that the caller has broken out of the iteration.
+var errStopped = errors.New("the caller wants no more entries")
 
-// stream takes the entries that one server sends.
-func (c *Client) stream(ctx context.Context, addr string, from raft.Index,
-	take func(Entry) bool) error {
+// streamLedger reads ledger entries from one server and passes them to yield. It always returns an
+// error.
+func (c *Client) streamLedger(ctx context.Context, addr string, from raft.Index,
+	yield func(Entry) bool) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	quiet := time.AfterFunc(quietTime, cancel)
-	defer quiet.Stop()
+	idle := time.AfterFunc(followTimeout, cancel)
+	defer idle.Stop()
 	resp, err := c.openStream(ctx, addr, "/v1/ledger/from/"+strconv.FormatUint(uint64(from), 10))
 	if err != nil {
 		return err
 	}
-	defer func() { _ = resp.Body.Close() }() // the stream has no end that could be missed
+	defer func() { _ = resp.Body.Close() }() // a close error does not affect the result
 	if resp.StatusCode != http.StatusOK {
 		return streamError(resp, addr)
 	}
-	lines := json.NewDecoder(awake{resp.Body, quiet})
+	lines := json.NewDecoder(idleReader{resp.Body, idle})
 	for {
 		var e wire.LedgerEntry
 		if err := lines.Decode(&e); err != nil {
 			return err
 		}
-		if err := c.ended(ctx); err != nil { // the decoder may have buffered many entries
+		if err := c.doneErr(ctx); err != nil { // the decoder may have buffered many entries
 			return err
 		}
 		body := []byte(e.BodyBase64)
 		if e.Body != nil {
 			body = []byte(*e.Body)
 		}
-		quiet.Stop() // the caller may take its time
-		if !take(Entry{Place{e.Index, e.Term, e.Pos}, body}) {
-			return errEnough
+		idle.Stop() // time spent in yield does not count towards the timeout
+		if !yield(Entry{Place{e.Index, e.Term, e.Pos}, body}) {
+			return errStopped
 		}
-		quiet.Reset(quietTime)
+		idle.Reset(followTimeout)
 	}
 }
 
-// awake restarts a timer whenever something is read.
-type awake struct {
+// idleReader resets an idle timer after each read.
+type idleReader struct {
 	io.Reader
-	quiet *time.Timer
+	idle *time.Timer
 }
 
 // Read implements io.Reader.
-func (a awake) Read(b []byte) (int, error) {
-	n, err := a.Reader.Read(b)
-	a.quiet.Reset(quietTime)
+func (r idleReader) Read(b []byte) (int, error) {
+	n, err := r.Reader.Read(b)
+	r.idle.Reset(followTimeout)
 	return n, err
 }

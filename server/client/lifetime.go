@@ -9,11 +9,11 @@ import (
 // ErrClosed is wrapped by the error of every call that starts after Close or is interrupted by it.
 var ErrClosed = errors.New("the client is closed")
 
-// bind returns a context that also ends when the client is closed.
+// bind returns a child of ctx that is also cancelled when the client is closed.
 func (c *Client) bind(ctx context.Context) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	if c.life.Err() != nil {
-		cancel(ErrClosed) // AfterFunc would do so in another goroutine, and so too late
+		cancel(ErrClosed) // AfterFunc would cancel asynchronously, which is too late
 	}
 	stop := context.AfterFunc(c.life, func() { cancel(ErrClosed) })
 	return ctx, func() {
@@ -22,7 +22,7 @@ func (c *Client) bind(ctx context.Context) (context.Context, context.CancelFunc)
 	}
 }
 
-// ready returns a refusal if nothing may be sent, because the client is closed or ctx has ended.
+// ready returns a *RefusedError if the client is closed or ctx is cancelled, and nil otherwise.
 func (c *Client) ready(ctx context.Context) error {
 	switch {
 	case c.life.Err() != nil:
@@ -33,23 +33,24 @@ func (c *Client) ready(ctx context.Context) error {
 	return nil
 }
 
-// notSent is the error of a request whose context ended before it was sent.
+// notSent returns the error for a request whose context was cancelled before it was sent.
 func notSent(ctx context.Context) error {
 	return &RefusedError{Text: "the request was not sent: " + orCause(ctx, ctx.Err()).Error(),
 		cause: ctx.Err()}
 }
 
-// ended returns the last error of a stream: a refusal that wraps ErrClosed, or the error of ctx. It
-// returns nil while the stream may go on.
-func (c *Client) ended(ctx context.Context) error {
+// doneErr returns the error with which Follow or Watch must stop: a *RefusedError that wraps
+// ErrClosed if the client is closed, and otherwise ctx.Err().
+func (c *Client) doneErr(ctx context.Context) error {
 	if c.life.Err() != nil {
 		return c.ready(ctx)
 	}
 	return ctx.Err()
 }
 
-// interrupted makes the error of a request that has run out of attempts match ErrClosed or the
-// error of the caller's context, if one of them is the reason. The outcome stays the same.
+// interrupted is called with the last error of a request that will not be retried. If the client
+// was closed or ctx was cancelled, it makes the error match that cause under errors.Is. A refused
+// request stays refused, and an unknown outcome stays unknown.
 func (c *Client) interrupted(ctx context.Context, err error) error {
 	reason := ctx.Err()
 	if c.life.Err() != nil {

@@ -18,8 +18,8 @@ func TestNothingIsSentWithAnEndedContextOrAfterClose(t *testing.T) {
 	t.Parallel()
 	for _, name := range []string{"pipe", "http"} {
 		s := newSingle(t, "127.0.0.1:0", "kv", frontends[name])
-		c := dial(t, patient, s.addr)
-		at, err := c.Put(t.Context(), "k", []byte("1")) // so the connection is open
+		c := dial(t, longTimeouts, s.addr)
+		at, err := c.Put(t.Context(), "k", []byte("1")) // opens the connection
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -27,7 +27,8 @@ func TestNothingIsSentWithAnEndedContextOrAfterClose(t *testing.T) {
 			for method, call := range everyCall(c) {
 				err := call(ctx)
 				var refused *client.RefusedError
-				stream := method == "Follow" || method == "Watch" // they end with ctx.Err()
+				// these return ctx.Err() unwrapped
+				stream := method == "Follow" || method == "Watch"
 				if !errors.Is(err, want) || !stream && !errors.As(err, &refused) {
 					t.Errorf("%s: %s returned %v, want a refusal that matches %v", name, method, err,
 						want)
@@ -40,7 +41,8 @@ func TestNothingIsSentWithAnEndedContextOrAfterClose(t *testing.T) {
 		expired, cancel := context.WithDeadline(t.Context(), time.Now())
 		defer cancel()
 		check(expired, context.DeadlineExceeded)
-		// This write follows anything that was sent on the same pipe.
+		// Requests on one connection are ordered, so this write would reveal any earlier write by
+		// its index.
 		if next, err := c.Put(t.Context(), "k", nil); err != nil || next.Index != at.Index+1 {
 			t.Errorf("%s: the write after index %d got %+v, %v", name, at.Index, next, err)
 		}
@@ -64,7 +66,7 @@ func TestCloseInterruptsEveryCall(t *testing.T) {
 			<-r.Context().Done()
 		}), "/pipe")
 	})
-	c := dial(t, patient, s.addr)
+	c := dial(t, longTimeouts, s.addr)
 	if _, err := c.Put(t.Context(), "k", nil); err != nil {
 		t.Fatal(err)
 	}
@@ -89,11 +91,12 @@ func TestCloseInterruptsEveryCall(t *testing.T) {
 	all.Wait()
 }
 
-// The write waits on a pipe to a leader that has lost its followers, or between two attempts.
+// When Close is called, the write is either waiting for a leader that has lost its quorum, or
+// backing off between two attempts.
 func TestCloseInterruptsAWriteWithoutAQuorum(t *testing.T) {
 	t.Parallel()
 	g := newGroup(t, "kv")
-	c := dial(t, patient, g.addrs...)
+	c := dial(t, longTimeouts, g.addrs...)
 	leader := g.awaitLeader(c)
 	for id := range g.servers {
 		if id != leader {

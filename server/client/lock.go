@@ -14,9 +14,10 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
+	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
 )
 
-// minLockTTL is the shortest TTL of a lock. A shorter one could not be renewed in time.
+// minLockTTL is the minimum TTL of a lock. A lock with a shorter TTL could not be renewed in time.
 const minLockTTL = 100 * time.Millisecond
 
 // ErrLockLost is wrapped by the error of a lock that was not renewed in time, or whose key was
@@ -26,26 +27,30 @@ var ErrLockLost = errors.New("client: the lock was lost")
 // ErrUnlocked is the error of a lock after Unlock.
 var ErrUnlocked = errors.New("client: the lock was released")
 
-// Lock is a lock that this client holds. It is a key with a TTL, whose value is unique to this
-// acquisition, and which the client renews until Unlock. It is safe for concurrent use.
+// Lock is a distributed lock that this client has acquired. It is implemented as a key with a TTL
+// and a value that is unique to this acquisition. The client renews the key until Unlock is called.
+// A Lock is safe for concurrent use.
 type Lock struct {
 	client      *Client
 	key, holder string
 	ttl         time.Duration
 	token       raft.Index
 
-	renewed atomic.Pointer[time.Time] // when the last acknowledged create or renewal was sent
-	held    context.Context           // its cause is the result of Err
+	renewed atomic.Pointer[time.Time] // the send time of the last successful create or renewal
+	// cancelled when the lock is no longer held; Err returns the cause
+	held    context.Context
 	end     context.CancelCauseFunc
-	stopped chan struct{} // closed when the goroutine that renews has returned
+	stopped chan struct{} // closed when the renewal goroutine has exited
 	deleted atomic.Bool   // Unlock has succeeded
 }
 
-// Lock waits until it holds the lock with the given key, or until ctx ends. ctx has no effect on
-// the lock afterwards. If the holder dies, the lock becomes free after the TTL, which must be at
-// least 100 ms and should be several times as long as an election. Waiters are not served in order.
+// Lock blocks until it has acquired the lock with the given key, or until ctx is cancelled.
+// Cancelling ctx later does not release the lock. If the holder crashes, the lock expires after
+// ttl, which must be at least 100 ms and should be several times the duration of an election. The
+// lock is not fair: waiters acquire it in no particular order.
 //
-// After an error the key may have been created all the same. Nobody renews it, so it expires.
+// If Lock returns an error, it may still have created the key. That key is not renewed, so it
+// expires after ttl.
 func (c *Client) Lock(ctx context.Context, key string, ttl time.Duration) (*Lock, error) {
 	if ttl < minLockTTL {
 		return nil, &RefusedError{Status: http.StatusBadRequest,
@@ -53,9 +58,10 @@ func (c *Client) Lock(ctx context.Context, key string, ttl time.Duration) (*Lock
 	}
 	waiting, cancel := c.bind(ctx)
 	defer cancel()
-	// Each create has a value of its own, so the token always is the index of an acknowledged one.
+	// Each attempt writes a different value. That way the lock is only ever held through a create
+	// that was acknowledged, and whose index is therefore known for use as the fencing token.
 	prefix := uuid.NewString() + "/"
-	var doubt error
+	var unknownErr error
 	for n := 1; ; n++ {
 		l := &Lock{client: c, key: key, holder: prefix + strconv.Itoa(n), ttl: ttl}
 		at, err := l.acquire(ctx)
@@ -67,28 +73,29 @@ func (c *Client) Lock(ctx context.Context, key string, ttl time.Duration) (*Lock
 			l.start()
 			return l, nil
 		case errors.As(err, &taken) && strings.HasPrefix(string(taken.Value), prefix):
-			// An earlier create was applied after all. If this fails, the next round repeats it.
+			// An earlier attempt with an unknown outcome was applied. Delete its key. If the delete
+			// fails, the next iteration tries again.
 			_ = c.deleteIf(ctx, key, string(taken.Value))
 		case errors.As(err, &taken):
-			if doubt = nil; taken.Found {
+			if unknownErr = nil; taken.Found {
 				c.awaitRelease(waiting, key, at.Index)
 			}
 		case isFinal(err) || errors.As(err, &other):
-			return nil, orDoubt(doubt, err)
+			return nil, orDoubt(unknownErr, err)
 		default:
 			if errors.As(err, &unknown) {
-				doubt = err
+				unknownErr = err
 			}
-			sleep(waiting, pauseMost)
+			wsconn.Sleep(waiting, pauseMost)
 		}
 		if err := c.ready(ctx); err != nil {
-			return nil, c.interrupted(ctx, orDoubt(doubt, err))
+			return nil, c.interrupted(ctx, orDoubt(unknownErr, err))
 		}
 	}
 }
 
-// acquire creates the key. If the acknowledgement took long, as during a failover, the key may have
-// expired meanwhile, so acquire confirms with a renewal that it still holds the lock.
+// acquire creates the lock's key. If the response was slow, for example during a failover, the key
+// may already have expired. In that case acquire renews the key to confirm that it holds the lock.
 func (l *Lock) acquire(ctx context.Context) (Place, error) {
 	sent := time.Now()
 	at, err := l.client.CreateTTL(ctx, l.key, []byte(l.holder), l.ttl)
@@ -103,11 +110,12 @@ func (l *Lock) acquire(ctx context.Context) (Place, error) {
 	return at, err
 }
 
-// awaitRelease returns when a key that existed at an index may have been deleted, or ctx has ended.
+// awaitRelease watches a key that existed at index held. It returns when the key is deleted or
+// expires, when the watch fails, or when ctx is cancelled.
 func (c *Client) awaitRelease(ctx context.Context, key string, held raft.Index) {
 	for change, err := range c.Watch(ctx, WatchOptions{Key: key, From: held + 1}) {
 		if err != nil {
-			sleep(ctx, pauseMost) // the next create reports the error if it persists
+			wsconn.Sleep(ctx, pauseMost) // if the error persists, the next create reports it
 		}
 		if err != nil || change.Kind != machine.ChangePut {
 			return
@@ -133,14 +141,15 @@ func (l *Lock) renew(ctx context.Context) (Place, error) {
 	return at, err
 }
 
-// remaining returns how long the lock is still safe without another renewal. The leader starts the
-// TTL after the request was sent, and adds the allowed clock drift. The last tenth of the TTL is
-// left as a margin for a timer that fires late.
+// remaining returns how much longer the lock is certain to be held without a renewal. It measures
+// from the time when the request was sent, which is conservative: the leader starts the TTL later,
+// and extends it by the allowed clock drift. A tenth of the TTL is subtracted in case a timer fires
+// late.
 func (l *Lock) remaining() time.Duration {
 	return l.ttl - l.ttl/10 - time.Since(*l.renewed.Load())
 }
 
-// start renews the lock in the background until it ends.
+// start starts the goroutine that renews the lock until it is released or lost.
 func (l *Lock) start() {
 	l.held, l.end = context.WithCancelCause(l.client.life)
 	l.stopped = make(chan struct{})
@@ -152,15 +161,16 @@ func (l *Lock) start() {
 	}()
 }
 
-// renewInTime waits until a third of the TTL has passed, and then tries to renew the lock for as
-// long as it is safe.
+// renewInTime sleeps until a third of the TTL has passed since the last renewal. It then tries to
+// renew the lock until it succeeds or the lock is lost.
 func (l *Lock) renewInTime() {
 	ctx, cancel := context.WithTimeout(l.held, l.remaining())
 	defer cancel()
-	// Done must not wait for the request that is under way to return.
+	// Err marks an overdue lock as lost. Call it from a timer, so that the Done channel is closed
+	// on time even while a renewal is blocked.
 	defer time.AfterFunc(l.remaining(), func() { _ = l.Err() }).Stop()
 	pause := l.ttl/3 - time.Since(*l.renewed.Load())
-	for ; sleep(ctx, pause); pause = min(l.ttl/20, pauseMost) {
+	for ; wsconn.Sleep(ctx, pause); pause = min(l.ttl/20, pauseMost) {
 		_, err := l.renew(ctx)
 		var taken *ConditionError
 		if errors.As(err, &taken) {
@@ -176,15 +186,16 @@ func (l *Lock) lost(why string) error {
 	return fmt.Errorf("%w: the key %q %s", ErrLockLost, l.key, why)
 }
 
-// Token returns the fencing token: the index of the entry that created the key. Each later holder
-// of the lock has a greater one. A process can be paused at any time, even just after it has called
-// Err, so pass the token to the resource that the lock protects, and let it reject smaller ones.
+// Token returns the fencing token, which is the log index of the entry that created the key. Every
+// later holder of the lock has a greater token. A process can be paused at any time, even just
+// after Err has returned nil. Therefore pass the token to the resource that the lock protects, and
+// make that resource reject any token below the highest that it has seen.
 func (l *Lock) Token() raft.Index { return l.token }
 
 // Done returns a channel that is closed when the lock is no longer held. If renewals fail, that
 // happens before the cluster can expire the key, as measured by this process's monotonic clock.
 func (l *Lock) Done() <-chan struct{} {
-	_ = l.Err() // after a pause of the process, the timer may not have fired yet
+	_ = l.Err() // check the deadline: after a process pause the timer may be late
 	return l.held.Done()
 }
 
@@ -197,9 +208,9 @@ func (l *Lock) Err() error {
 	return context.Cause(l.held)
 }
 
-// Unlock stops the renewals and deletes the key, unless it belongs to another holder by now. In
-// that case, or if the key has expired, the error matches ErrLockLost. After any other error the
-// key expires with its TTL. Calling Unlock again after it has succeeded does nothing.
+// Unlock stops renewing the lock and deletes its key. If the key has expired or belongs to another
+// holder, Unlock deletes nothing and returns an error that matches ErrLockLost. After any other
+// error, the key expires with its TTL. After Unlock has succeeded, further calls do nothing.
 func (l *Lock) Unlock(ctx context.Context) error {
 	l.end(ErrUnlocked)
 	<-l.stopped

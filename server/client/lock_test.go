@@ -20,7 +20,7 @@ func TestKeysAreWrittenAndRenewedWithATTL(t *testing.T) {
 	for _, name := range []string{"pipe", "http"} {
 		c := dial(t, client.Options{}, newSingle(t, "127.0.0.1:0", "kv", frontends[name]).addr)
 		ctx, one := t.Context(), []byte("1")
-		const short = time.Nanosecond // which must not be rounded to "permanent"
+		const short = time.Nanosecond // must not be rounded to 0, which means no TTL
 		err := errors.Join(last(c.Put(ctx, "permanent", one)), last(c.Put(ctx, "cas", one)),
 			last(c.PutTTL(ctx, "kept", one, time.Hour)), last(c.Renew(ctx, "kept", 0)),
 			last(c.PutTTL(ctx, "renewed", one, time.Hour)), last(c.Renew(ctx, "renewed", short)),
@@ -72,7 +72,7 @@ func TestALockHasOneHolderAndGrowingTokens(t *testing.T) {
 					before >= int64(l.Token()) || l.Err() != nil {
 					t.Errorf("%d holders; token %d after %d; %v", n, l.Token(), before, l.Err())
 				}
-				_, _ = c.Put(ctx, "work", nil) // gives another holder the time to overlap
+				_, _ = c.Put(ctx, "work", nil) // hold the lock long enough to detect an overlap
 				holders.Add(-1)
 				rounds.Add(1)
 				if err := errors.Join(l.Unlock(ctx), l.Unlock(ctx)); err != nil ||
@@ -92,10 +92,10 @@ func TestALockIsRenewedAndEndsBeforeItsKeyExpires(t *testing.T) {
 	t.Parallel()
 	const ttl = 2 * time.Second
 	s := newSingle(t, "127.0.0.1:0", "kv", nil)
-	wantNoKeys(t, s.addr, "") // waits for the election, so that no refused write is counted
+	wantNoKeys(t, s.addr, "") // waits for the election, so that retries do not count as renewals
 	var cut atomic.Bool
 	var writes atomic.Int64
-	holder := dial(t, patient, intercepted(t, s, func(w http.ResponseWriter, r *http.Request,
+	holder := dial(t, longTimeouts, intercepted(t, s, func(w http.ResponseWriter, r *http.Request,
 		next http.Handler) {
 		if !cut.Load() {
 			next.ServeHTTP(w, r)
@@ -112,7 +112,7 @@ func TestALockIsRenewedAndEndsBeforeItsKeyExpires(t *testing.T) {
 		t.Fatal(err)
 	}
 	done, acquired := l.Done(), make(chan *client.Lock, 1)
-	waiter := dial(t, patient, s.addr)
+	waiter := dial(t, longTimeouts, s.addr)
 	go func() {
 		next, err := waiter.Lock(ctx, "lock", time.Hour)
 		select {
@@ -140,11 +140,12 @@ func TestALockIsRenewedAndEndsBeforeItsKeyExpires(t *testing.T) {
 	}
 }
 
-// intercepted returns the address of a proxy that passes all encoded writes to a function.
-func intercepted(t *testing.T, s *single, write func(http.ResponseWriter, *http.Request,
+// intercepted starts a proxy that passes every binary-encoded write to the function write, and
+// returns the proxy's address.
+func intercepted(t *testing.T, s *singleServer, write func(http.ResponseWriter, *http.Request,
 	http.Handler)) string {
 	transport := &http.Transport{}
-	next := &httputil.ReverseProxy{Transport: transport, ErrorLog: quiet,
+	next := &httputil.ReverseProxy{Transport: transport, ErrorLog: discardLog,
 		Rewrite: func(r *httputil.ProxyRequest) { r.Out.URL.Scheme, r.Out.URL.Host = "http", s.addr }}
 	proxy := httptest.NewServer(hiding(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.Method == http.MethodPost {
@@ -159,11 +160,11 @@ func intercepted(t *testing.T, s *single, write func(http.ResponseWriter, *http.
 
 func TestALockEndsWhenItsKeyIsOverwrittenOrItsClientIsClosed(t *testing.T) {
 	t.Parallel()
-	c := dial(t, patient, newSingle(t, "127.0.0.1:0", "kv", nil).addr)
+	c := dial(t, longTimeouts, newSingle(t, "127.0.0.1:0", "kv", nil).addr)
 	ctx, cancel := context.WithCancel(t.Context())
 	taken, err1 := c.Lock(ctx, "taken", time.Second)
 	kept, err2 := c.Lock(ctx, "kept", time.Hour)
-	cancel() // which does not concern the locks any more
+	cancel() // this must not release the locks
 	if err := errors.Join(err1, err2, last(c.Put(t.Context(), "taken", nil))); err != nil {
 		t.Fatal(err)
 	}
@@ -186,18 +187,18 @@ func TestALockEndsWhenItsKeyIsOverwrittenOrItsClientIsClosed(t *testing.T) {
 	}
 }
 
-// The response to the create is lost. The retry either gets the first answer, or finds its session
-// evicted, so that the outcome stays unknown.
+// The response to the lock's create request is lost. The retry either receives the cached result,
+// or finds that its session was evicted, in which case the outcome stays unknown.
 func TestTheTokenIsTheIndexOfTheCreateThatHoldsTheLock(t *testing.T) {
 	t.Parallel()
 	for _, evict := range []bool{false, true} {
 		s := newSingle(t, "127.0.0.1:0", "kv", nil)
-		direct := dial(t, patient, s.addr)
+		direct := dial(t, longTimeouts, s.addr)
 		ctx, cancel := context.WithTimeout(t.Context(), patience)
 		defer cancel()
 		changes := direct.Watch(ctx, client.WatchOptions{Key: "lock"})
 		var lost atomic.Bool
-		c := dial(t, patient, intercepted(t, s, func(w http.ResponseWriter, r *http.Request,
+		c := dial(t, longTimeouts, intercepted(t, s, func(w http.ResponseWriter, r *http.Request,
 			next http.Handler) {
 			if lost.Swap(true) {
 				next.ServeHTTP(w, r)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -207,7 +208,7 @@ func (m *metadata) meet(st *wire.Metadata) {
 	}
 	m.known, m.servers = known, servers
 	if m.conflict != nil {
-		m.reconsider()
+		m.updateConflict()
 	}
 }
 
@@ -218,9 +219,9 @@ func (c *Client) update(ctx context.Context) {
 	defer t.Stop()
 	for {
 		for _, a := range c.metadata.toAsk() {
-			c.over.Go(func() { c.inquire(ctx, a) })
+			c.over.Go(func() { c.pollStatus(ctx, a) })
 		}
-		if !sleep(ctx, roundPause) {
+		if !wsconn.Sleep(ctx, roundPause) {
 			return
 		}
 		select {

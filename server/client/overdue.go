@@ -8,84 +8,91 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// A server that stands still takes requests and does not answer: only the others can tell. So when
-// an answer is overdue, the client asks all servers how they are, and gives up on the one that it
-// waits for once another leads.
+// This file detects hung servers. A hung server accepts requests but never responds, so the
+// connection reports no error. When a response is overdue, the client therefore polls the status of
+// all servers, and abandons the attempt as soon as a different server is the leader.
 const (
-	overdueTime = 100 * time.Millisecond // and the way there and back; then an answer is overdue
-	firstTime   = 100 * time.Millisecond // how long the first request waits until a leader is known
-	lookFirst   = 50 * time.Millisecond  // the pause between two looks at the others: it doubles
-	lookMost    = 500 * time.Millisecond // while the server answers
+	// overdueAfter, plus two round trips, is the time after which a response is overdue.
+	overdueAfter = 100 * time.Millisecond
+	// startupWait is how long a new client delays its requests while it looks for the leader.
+	startupWait = 100 * time.Millisecond
+	// minPollInterval and maxPollInterval bound the time between two status polls. The interval
+	// doubles for as long as the slow server responds to the polls.
+	minPollInterval = 50 * time.Millisecond
+	maxPollInterval = 500 * time.Millisecond
 
-	// silentTime is how long a server may owe its status before a request that must not be made
-	// twice is given up; with other requests otherTime is enough.
-	silentTime = 300 * time.Millisecond
+	// unresponsiveAfter is how long a status request must be pending before the client abandons a
+	// request that it cannot retry. Idempotent requests use the shorter otherTime.
+	unresponsiveAfter = 300 * time.Millisecond
 )
 
-// errOvertaken says why a request was given up before its time.
-var errOvertaken = errors.New("it does not answer, and another server has become the leader")
+// errLeaderChanged is the cause with which an attempt on a hung server is cancelled.
+var errLeaderChanged = errors.New("it does not answer, and another server has become the leader")
 
-// patience returns after what time the answer of a server is overdue.
-func (m *metadata) patience(addr string) time.Duration {
+// responseTimeout returns the time after which a response from the server at addr is overdue.
+func (m *metadata) responseTimeout(addr string) time.Duration {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return m.servers[addr].patience()
+	return m.servers[addr].responseTimeout()
 }
 
-// patience is that of metadata. The server is nil if its address is not known any more.
-func (s *server) patience() time.Duration {
+// responseTimeout returns the time after which a response from s is overdue. s is nil for an
+// address that is no longer in the member list.
+func (s *server) responseTimeout() time.Duration {
 	if s == nil {
-		return overdueTime
+		return overdueAfter
 	}
-	return overdueTime + 2*s.took
+	return overdueAfter + 2*s.took
 }
 
-// lead returns the address of the leader, empty if none is known, and after what time its answer is
-// overdue.
-func (m *metadata) lead() (addr string, patience time.Duration) {
+// currentLeader returns the leader's address, or "" if it is unknown, and the time after which a
+// response from the leader is overdue.
+func (m *metadata) currentLeader() (addr string, timeout time.Duration) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.conflict != nil {
 		return "", 0
 	}
-	return m.leader, m.servers[m.leader].patience()
+	return m.leader, m.servers[m.leader].responseTimeout()
 }
 
-// watch looks after a request whose answer is overdue, until it ends. A server that is merely slow
-// is waited for: it leads, or answers when it is asked how it is, and then it is asked less often.
-func (c *Client) watch(ctx context.Context, q *request, addr string,
-	giveUp context.CancelCauseFunc) {
-	begun := time.Now()
-	for pause := lookFirst; ; {
-		news := c.metadata.ask()
+// monitor runs while the response to q is overdue. It polls the status of all servers, and calls
+// cancel if the attempt on addr should be abandoned. It keeps waiting for a server that is merely
+// slow, meaning that the server is still the leader or responds to the polls.
+func (c *Client) monitor(ctx context.Context, q *request, addr string,
+	cancel context.CancelCauseFunc) {
+	start := time.Now()
+	for pause := minPollInterval; ; {
+		notify := c.metadata.ask()
 		next := time.NewTimer(pause)
-		for waits := true; waits; {
-			if c.metadata.overtaken(addr, q.again == always, begun) {
-				giveUp(errOvertaken)
+		for waiting := true; waiting; {
+			if c.metadata.superseded(addr, q.again == always, start) {
+				cancel(errLeaderChanged)
 				return
 			}
-			if q.stale && c.metadata.replaceable(addr, begun) {
-				giveUp(nil)
+			if q.stale && c.metadata.replaceable(addr, start) {
+				cancel(nil)
 				return
 			}
 			select {
-			case <-news:
-				news = c.metadata.answer()
+			case <-notify:
+				notify = c.metadata.answer()
 			case <-next.C:
-				waits = false
+				waiting = false
 			case <-ctx.Done():
 				return
 			}
 		}
-		if pause = min(2*pause, lookMost); c.metadata.owes(addr) {
-			pause = lookFirst
+		if pause = min(2*pause, maxPollInterval); c.metadata.statusPending(addr) {
+			pause = minPollInterval
 		}
 	}
 }
 
-// overtaken reports whether the answer of a server is waited for in vain: another one leads, and
-// this one owes its status or, which counts where a repetition is harmless, is in an older term.
-func (m *metadata) overtaken(addr string, harmless bool, since time.Time) bool {
+// superseded reports whether an attempt on addr should be abandoned because another server is the
+// leader. That is the case if addr does not respond to status requests. An idempotent request is
+// also abandoned if addr has reported an outdated term after the time since.
+func (m *metadata) superseded(addr string, idempotent bool, since time.Time) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	s := m.servers[addr]
@@ -93,15 +100,15 @@ func (m *metadata) overtaken(addr string, harmless bool, since time.Time) bool {
 	case m.leader == "" || m.leader == addr:
 		return false
 	case s == nil:
-		return harmless // it is no member any more
-	case harmless:
+		return idempotent // the server has been removed from the cluster
+	case idempotent:
 		return s.overdue(time.Now(), otherTime) || s.answered.After(since) && s.term < m.term
 	}
-	return s.overdue(time.Now(), silentTime)
+	return s.overdue(time.Now(), unresponsiveAfter)
 }
 
-// replaceable reports whether a server owes its status while another one has responded since a
-// given time. That is reason enough to send a stale read elsewhere, even without a leader.
+// replaceable reports whether the server at addr is unresponsive while some other server has
+// responded after the time since. A stale read can then move to that server, even without a leader.
 func (m *metadata) replaceable(addr string, since time.Time) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -116,42 +123,44 @@ func (m *metadata) replaceable(addr string, since time.Time) bool {
 	return false
 }
 
-// owes reports whether a server was asked for its status and has not answered yet.
-func (m *metadata) owes(addr string) bool {
+// statusPending reports whether the server at addr has an unanswered status request.
+func (m *metadata) statusPending(addr string) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	s := m.servers[addr]
 	return s != nil && !s.silent.IsZero()
 }
 
-// overdue reports whether a server has owed its status for a time, and the way there and back.
-func (s *server) overdue(now time.Time, late time.Duration) bool {
-	return !s.silent.IsZero() && now.Sub(s.silent) > late+2*s.took
+// overdue reports whether a status request to s has been unanswered for longer than limit plus two
+// round trips.
+func (s *server) overdue(now time.Time, limit time.Duration) bool {
+	return !s.silent.IsZero() && now.Sub(s.silent) > limit+2*s.took
 }
 
-// await gives a new client a moment to find the leader, so that its first request does not go to a
-// server that stands still.
-func (m *metadata) await(ctx context.Context) {
-	if time.Since(m.begun) >= firstTime {
+// awaitLeader blocks a new client for up to startupWait while it looks for the leader, so that its
+// first request does not go to a hung server.
+func (m *metadata) awaitLeader(ctx context.Context) {
+	if time.Since(m.begun) >= startupWait {
 		return
 	}
-	ctx, cancel := context.WithDeadline(ctx, m.begun.Add(firstTime))
+	ctx, cancel := context.WithDeadline(ctx, m.begun.Add(startupWait))
 	defer cancel()
 	for {
-		news := m.answer()
-		if m.found() {
+		notify := m.answer()
+		if m.discovered() {
 			return
 		}
 		select {
-		case <-news:
+		case <-notify:
 		case <-ctx.Done():
 			return
 		}
 	}
 }
 
-// found reports whether a leader is known, or every server has been heard.
-func (m *metadata) found() bool {
+// discovered reports whether the client knows the leader, has heard from every server, or has
+// detected a conflict between clusters.
+func (m *metadata) discovered() bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	for _, s := range m.servers {
@@ -162,18 +171,18 @@ func (m *metadata) found() bool {
 	return true
 }
 
-// rest pauses before a request is made again, until a leader turns up in a higher term than led.
-// It is false if the context ends before.
-func (c *Client) rest(ctx context.Context, pause time.Duration, led raft.Term) bool {
+// backoff sleeps for the duration pause before a retry. It returns early if a leader with a term
+// above led is discovered, and returns false if ctx is cancelled.
+func (c *Client) backoff(ctx context.Context, pause time.Duration, led raft.Term) bool {
 	t := time.NewTimer(pause)
 	defer t.Stop()
 	for {
-		news := c.metadata.ask()
-		if c.metadata.newest() > led {
+		notify := c.metadata.ask()
+		if c.metadata.leaderTerm() > led {
 			return ctx.Err() == nil
 		}
 		select {
-		case <-news:
+		case <-notify:
 		case <-t.C:
 			return true
 		case <-ctx.Done():
@@ -182,29 +191,17 @@ func (c *Client) rest(ctx context.Context, pause time.Duration, led raft.Term) b
 	}
 }
 
-// newest returns the highest term of a leader that was ever known.
-func (m *metadata) newest() raft.Term {
+// leaderTerm returns the highest term in which the client has seen a leader.
+func (m *metadata) leaderTerm() raft.Term {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.led
 }
 
-// orCause returns the reason why a request was given up, where there is one.
+// orCause returns the cause of ctx if the client cancelled ctx itself, and err otherwise.
 func orCause(ctx context.Context, err error) error {
-	if cause := context.Cause(ctx); cause == errOvertaken || cause == ErrClosed {
+	if cause := context.Cause(ctx); cause == errLeaderChanged || cause == ErrClosed {
 		return cause
 	}
 	return err
-}
-
-// sleep waits; false if the context ends before.
-func sleep(ctx context.Context, d time.Duration) bool {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-		return true
-	case <-ctx.Done():
-		return false
-	}
 }

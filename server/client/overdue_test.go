@@ -18,26 +18,26 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// still is a cluster of three servers, each of which can stand still: it takes requests and answers
-// none, as a stopped process does.
-type still struct {
+// fakeCluster imitates three servers, each of which can be made to hang. Like a suspended process,
+// a hung server accepts connections but never responds.
+type fakeCluster struct {
 	mu       sync.Mutex
 	term     raft.Term
 	leader   raft.NodeID
 	servers  [3]*httptest.Server
 	hangs    [3]atomic.Bool
-	cut      atomic.Bool // the first server still leads in term 1, and can commit nothing
+	cut      atomic.Bool // S1 is partitioned: it still claims to lead term 1, but cannot commit
 	statuses [3]atomic.Int64
 	requests [3]atomic.Int64
-	slow     func(r *http.Request) // called for each request; may take its time
-	arrived  chan raft.NodeID      // a request came to that server
+	slow     func(r *http.Request) // called for each request; may block
+	arrived  chan raft.NodeID      // receives the ID of the server at which a request arrives
 	over     context.Context
 }
 
-func newStill(t *testing.T) *still {
+func newFakeCluster(t *testing.T) *fakeCluster {
 	t.Helper()
 	over, end := context.WithCancel(context.Background())
-	s := &still{term: 1, leader: 1, arrived: make(chan raft.NodeID, 100), over: over,
+	s := &fakeCluster{term: 1, leader: 1, arrived: make(chan raft.NodeID, 100), over: over,
 		slow: func(*http.Request) {}}
 	for i := range s.servers {
 		s.servers[i] = httptest.NewServer(http.HandlerFunc(
@@ -48,10 +48,10 @@ func newStill(t *testing.T) *still {
 	return s
 }
 
-func (s *still) addr(i int) string { return s.servers[i].Listener.Addr().String() }
+func (s *fakeCluster) addr(i int) string { return s.servers[i].Listener.Addr().String() }
 
-func (s *still) answer(i int, w http.ResponseWriter, r *http.Request) {
-	if r.URL.Path == "/v1/pipe" { // it has an older version
+func (s *fakeCluster) answer(i int, w http.ResponseWriter, r *http.Request) {
+	if r.URL.Path == "/v1/pipe" { // imitate an older release, which has no multiplexing
 		http.NotFound(w, r)
 		return
 	}
@@ -84,23 +84,24 @@ func (s *still) answer(i int, w http.ResponseWriter, r *http.Request) {
 	b, err := json.Marshal(st)
 	s.mu.Unlock()
 	if err != nil {
-		panic(err) // the type has JSON
+		panic(err) // encoding this type cannot fail
 	}
 	_, _ = w.Write(b)
 }
 
-// lead makes another server the leader, in a new term.
-func (s *still) lead(id raft.NodeID) {
+// lead makes the server id the leader of a new term.
+func (s *fakeCluster) lead(id raft.NodeID) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.term, s.leader = s.term+1, id
 }
 
-// patient waits longer for one server than any test takes.
-var patient = client.Options{Attempt: time.Hour, Give: time.Hour}
+// longTimeouts has timeouts that no test reaches, so only the detection of hung servers can end an
+// attempt.
+var longTimeouts = client.Options{Attempt: time.Hour, Give: time.Hour}
 
-// TestHungLeaderIsGivenUp stops the leader while it has a request, and only then lets another one
-// lead. The client knows the hung server's address alone from its caller.
+// The leader hangs while it is handling a request, and another server becomes leader only
+// afterwards. The hung server is the client's only seed address.
 func TestHungLeaderIsGivenUp(t *testing.T) {
 	for name, ask := range map[string]func(context.Context, *client.Client) error{
 		"write": func(ctx context.Context, c *client.Client) error {
@@ -117,10 +118,10 @@ func TestHungLeaderIsGivenUp(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			s := newStill(t)
+			s := newFakeCluster(t)
 			ctx, cancel := context.WithTimeout(context.Background(), patience)
 			defer cancel()
-			c := dial(t, patient, s.addr(0))
+			c := dial(t, longTimeouts, s.addr(0))
 			if _, err := c.Put(ctx, "x", []byte("1")); err != nil || <-s.arrived != 1 {
 				t.Fatalf("the first write: %v", err)
 			}
@@ -147,13 +148,13 @@ func TestHungLeaderIsGivenUp(t *testing.T) {
 	}
 }
 
-// TestCutLeaderIsGivenUp has a leader that the others cannot reach. It answers when it is asked how
-// it is, and still believes that it leads.
+// The leader is partitioned from its followers. It responds to status requests, and still believes
+// that it is the leader.
 func TestCutLeaderIsGivenUp(t *testing.T) {
-	s := newStill(t)
+	s := newFakeCluster(t)
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
-	c := dial(t, patient, s.addr(0))
+	c := dial(t, longTimeouts, s.addr(0))
 	if _, err := c.Put(ctx, "x", []byte("1")); err != nil || <-s.arrived != 1 {
 		t.Fatalf("the first write: %v", err)
 	}
@@ -164,28 +165,28 @@ func TestCutLeaderIsGivenUp(t *testing.T) {
 	}
 }
 
-// TestNewClientAvoidsAHungServer gives a client the hung server first.
+// The first address that the client is given belongs to a hung server.
 func TestNewClientAvoidsAHungServer(t *testing.T) {
-	s := newStill(t)
+	s := newFakeCluster(t)
 	s.hangs[0].Store(true)
 	s.lead(3)
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
 	for range 4 {
-		c := dial(t, patient, s.addr(0), s.addr(1))
+		c := dial(t, longTimeouts, s.addr(0), s.addr(1))
 		if _, err := c.Put(ctx, "x", nil); err != nil {
 			t.Fatal(err)
 		}
 	}
 }
 
-// TestSlowLeaderIsWaitedFor has a leader that takes long for a write, but answers when it is asked
-// how it is: it is not given up, and the write is not sent twice.
+// The leader is slow to complete a write, but responds to status requests. The client must keep
+// waiting, and must not send the write twice.
 func TestSlowLeaderIsWaitedFor(t *testing.T) {
-	s := newStill(t)
+	s := newFakeCluster(t)
 	s.slow = func(r *http.Request) {
 		for begun := s.statuses[0].Load(); s.statuses[0].Load() < begun+4; {
-			select { // the client asks while it waits
+			select { // the client polls the status while it waits
 			case <-time.After(time.Millisecond):
 			case <-r.Context().Done():
 				return
@@ -194,7 +195,7 @@ func TestSlowLeaderIsWaitedFor(t *testing.T) {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
-	c := dial(t, patient, s.addr(0), s.addr(1), s.addr(2))
+	c := dial(t, longTimeouts, s.addr(0), s.addr(1), s.addr(2))
 	if _, err := c.Put(ctx, "x", make([]byte, 1<<20)); err != nil {
 		t.Fatal(err)
 	}
@@ -203,9 +204,9 @@ func TestSlowLeaderIsWaitedFor(t *testing.T) {
 	}
 }
 
-// TestDeadAddressesAreSkipped has a cluster of which one address takes no connections at all.
+// One of the client's addresses refuses all connections.
 func TestDeadAddressesAreSkipped(t *testing.T) {
-	s := newStill(t)
+	s := newFakeCluster(t)
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

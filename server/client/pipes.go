@@ -13,79 +13,81 @@ import (
 	"github.com/raftarium/raftarium/server/internal/transport/multiplex"
 )
 
-// A pipe carries all writes and reads of keys, and all appends to the ledger, that this client
-// makes of one server. A server of an older version has none, and some proxies take no websockets:
-// for httpTime such a server gets HTTP requests, and then the client tries again. A pipe that was
-// not used for idleTime is closed.
+// The client sends its key-value requests and ledger appends over one multiplexed websocket
+// connection per server, called a pipe. Older servers and some proxies do not support pipes. The
+// client then uses plain HTTP for httpFallback, and tries a pipe again afterwards. A pipe that has
+// been unused for idleTimeout is closed.
 const (
-	httpTime = time.Minute
-	idleTime = time.Minute
+	httpFallback = time.Minute
+	idleTimeout  = time.Minute
 )
 
-// pipes are the pipes to the servers, by address.
+// pipes is the client's pool of multiplexed connections, with one slot per server address.
 type pipes struct {
 	mu     sync.Mutex
-	ways   map[string]*way
+	slots  map[string]*pipeSlot
 	closed bool
 }
 
-// way is the pipe to one server.
-type way struct {
-	lock  chan struct{} // holds one thing while somebody opens the pipe or looks at it
-	conn  atomic.Pointer[multiplex.Conn]
-	none  time.Time // when the server was found to have none
-	asked uint64    // requests until the last sweep,
-	since time.Time // and since when there were no more
+// pipeSlot holds the multiplexed connection to one server.
+type pipeSlot struct {
+	// a mutex whose acquisition can be cancelled; guards the fields below, except for reads of conn
+	lock          chan struct{}
+	conn          atomic.Pointer[multiplex.Conn]
+	unsupportedAt time.Time // when the server was last found not to support pipes
+	requests      uint64    // conn.Requests() at the last sweep
+	activeAt      time.Time // when a sweep last saw that number change
 }
 
-// errIdle closes a pipe that was not used for idleTime.
+// errIdle is the reason for closing a pipe that was unused for idleTimeout.
 var errIdle = errors.New("the connection was idle")
 
-func (p *pipes) way(addr string) (*way, error) {
+func (p *pipes) slot(addr string) (*pipeSlot, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.closed {
 		return nil, ErrClosed
 	}
-	w := p.ways[addr]
-	if w == nil {
-		w = &way{lock: make(chan struct{}, 1), since: time.Now()}
-		if p.ways == nil {
-			p.ways = map[string]*way{}
+	slot := p.slots[addr]
+	if slot == nil {
+		slot = &pipeSlot{lock: make(chan struct{}, 1), activeAt: time.Now()}
+		if p.slots == nil {
+			p.slots = map[string]*pipeSlot{}
 		}
-		p.ways[addr] = w
+		p.slots[addr] = slot
 	}
-	return w, nil
+	return slot, nil
 }
 
-// pipe returns the pipe to a server, and opens it if necessary; nil if it is to be asked by HTTP.
-// The error is a *RefusedError.
+// pipe returns the multiplexed connection to a server, and dials it if necessary. It returns nil,
+// nil if the caller must use plain HTTP instead. Any error is a *RefusedError.
 func (c *Client) pipe(ctx context.Context, addr string) (*multiplex.Conn, error) {
-	w, err := c.pipes.way(addr)
+	slot, err := c.pipes.slot(addr)
 	if err != nil {
 		return nil, unreached(ctx, addr, err)
 	}
 	select {
-	case w.lock <- struct{}{}:
-		defer func() { <-w.lock }()
+	case slot.lock <- struct{}{}:
+		defer func() { <-slot.lock }()
 	case <-ctx.Done():
 		return nil, unreached(ctx, addr, ctx.Err())
 	}
-	switch conn := w.conn.Load(); {
+	switch conn := slot.conn.Load(); {
 	case conn != nil && conn.Err() == nil:
 		return conn, nil
-	case !w.none.IsZero() && time.Since(w.none) < httpTime:
+	case !slot.unsupportedAt.IsZero() && time.Since(slot.unsupportedAt) < httpFallback:
 		return nil, nil
 	}
 	head := http.Header{}
 	c.addHeaders(head)
 	conn, err := multiplex.Dial(ctx, c.http, c.url(addr, multiplex.Path), head)
 	if errors.Is(err, multiplex.ErrNone) {
-		// A server of another cluster refuses the handshake too, which says nothing about pipes.
+		// A server of a different cluster also rejects the handshake. Rule that out before
+		// concluding that the server does not support pipes.
 		if err := c.probe(ctx, addr); err != nil {
 			return nil, err
 		}
-		w.none = time.Now()
+		slot.unsupportedAt = time.Now()
 		return nil, nil
 	}
 	if err != nil {
@@ -95,66 +97,67 @@ func (c *Client) pipe(ctx context.Context, addr string) (*multiplex.Conn, error)
 		conn.Close(err)
 		return nil, err
 	}
-	w.conn.Store(conn)
+	slot.conn.Store(conn)
 	return conn, nil
 }
 
-// open returns the pipe to a server if it is open, else nil.
-func (p *pipes) open(addr string) *multiplex.Conn {
+// lookup returns the open connection to a server, or nil if there is none. It never dials.
+func (p *pipes) lookup(addr string) *multiplex.Conn {
 	p.mu.Lock()
-	w := p.ways[addr]
+	slot := p.slots[addr]
 	p.mu.Unlock()
-	if w == nil {
+	if slot == nil {
 		return nil
 	}
-	conn := w.conn.Load()
+	conn := slot.conn.Load()
 	if conn == nil || conn.Err() != nil {
 		return nil
 	}
 	return conn
 }
 
-// sweep closes the pipes that were not used for some time.
+// sweep closes the connections that have been unused for idleTimeout.
 func (p *pipes) sweep(now time.Time) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	for addr, w := range p.ways {
+	for addr, slot := range p.slots {
 		select {
-		case w.lock <- struct{}{}:
+		case slot.lock <- struct{}{}:
 		default:
-			continue // it is being opened
+			continue // another goroutine is dialling
 		}
-		conn := w.conn.Load()
-		if conn != nil && conn.Requests() != w.asked {
-			w.asked, w.since = conn.Requests(), now
+		conn := slot.conn.Load()
+		if conn != nil && conn.Requests() != slot.requests {
+			slot.requests, slot.activeAt = conn.Requests(), now
 		}
-		if now.Sub(w.since) > idleTime && now.Sub(w.none) > httpTime {
-			delete(p.ways, addr)
+		if now.Sub(slot.activeAt) > idleTimeout && now.Sub(slot.unsupportedAt) > httpFallback {
+			delete(p.slots, addr)
 			if conn != nil {
 				conn.Finish(errIdle)
 			}
 		}
-		<-w.lock
+		<-slot.lock
 	}
 }
 
-// close closes all pipes. Requests that wait for an answer fail with ErrClosed.
+// close closes all connections. Pending requests fail with ErrClosed.
 func (p *pipes) close() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.closed = true
-	for _, w := range p.ways {
-		w.lock <- struct{}{}
-		if conn := w.conn.Load(); conn != nil {
+	for _, slot := range p.slots {
+		slot.lock <- struct{}{}
+		if conn := slot.conn.Load(); conn != nil {
 			conn.Close(ErrClosed)
 		}
-		<-w.lock
+		<-slot.lock
 	}
-	p.ways = nil
+	p.slots = nil
 }
 
-// open takes what the state machine has returned out of the answer to a command or a query.
-func (r *response) open(q *request) error {
+// decode decodes the state machine's result from the body of a successful response to a key-value
+// command or query.
+func (r *response) decode(q *request) error {
 	if r.status != http.StatusOK || q.kind == multiplex.Append || q.page {
 		return nil
 	}
@@ -167,7 +170,7 @@ func (r *response) open(q *request) error {
 	return nil
 }
 
-// unreached is the error of a request of which nothing has left.
+// unreached returns the error for a request that was certainly not sent.
 func unreached(ctx context.Context, addr string, err error) error {
 	return &RefusedError{Text: fmt.Sprintf("%s cannot be reached: %v", addr, orCause(ctx, err))}
 }

@@ -118,7 +118,7 @@ func (c *Client) do(ctx context.Context, q *request) (r response, err error) {
 	if len(q.command) > mostPiped {
 		q.kind = 0 // requests behind it on the pipe would have to wait
 	}
-	if first := c.quick(ctx, q); first.answered() {
+	if first := c.tryFastPath(ctx, q); first.finished() {
 		r, err = first.wait(ctx, q)
 	} else {
 		r, err = c.retry(ctx, q, first)
@@ -131,12 +131,12 @@ func (c *Client) do(ctx context.Context, q *request) (r response, err error) {
 
 // retry makes attempts until one has an outcome. first is an attempt that was already sent, or nil.
 // Once an attempt was unknown, only an answer of the state machine can end the doubt.
-func (c *Client) retry(caller context.Context, q *request, first *asked) (response, error) {
+func (c *Client) retry(caller context.Context, q *request, first *call) (response, error) {
 	bound, unbind := c.bind(caller)
 	defer unbind()
 	ctx, cancel := context.WithTimeout(bound, c.opt.Give)
 	defer cancel()
-	c.metadata.await(ctx)
+	c.metadata.awaitLeader(ctx)
 	var doubt error
 	for pause, refreshed := pauseFirst, false; ; pause = min(2*pause, pauseMost) {
 		addr, led := c.metadata.target(q.stale)
@@ -180,7 +180,7 @@ func (c *Client) retry(caller context.Context, q *request, first *asked) (respon
 			}
 		}
 		c.metadata.doubt(addr)
-		if !c.rest(ctx, pause, led) {
+		if !c.backoff(ctx, pause, led) {
 			return response{}, c.interrupted(caller, orDoubt(doubt, err))
 		}
 	}
@@ -212,14 +212,14 @@ func orDoubt(doubt, err error) error {
 
 // attempt asks one server once, or waits for the answer where that was done already. The error is
 // ErrNotFound, a *RefusedError or an *UnknownError.
-func (c *Client) attempt(ctx context.Context, q *request, addr string, done *asked) (response,
+func (c *Client) attempt(ctx context.Context, q *request, addr string, done *call) (response,
 	error) {
 	timed, cancel := context.WithTimeout(ctx, c.opt.Attempt)
 	defer cancel()
 	watched, giveUp := context.WithCancelCause(timed)
 	defer giveUp(nil)
-	overdue := time.AfterFunc(c.metadata.patience(addr), func() {
-		c.watch(watched, q, addr, giveUp)
+	overdue := time.AfterFunc(c.metadata.responseTimeout(addr), func() {
+		c.monitor(watched, q, addr, giveUp)
 	})
 	defer overdue.Stop()
 	if done != nil {

@@ -17,8 +17,8 @@ import (
 	"github.com/raftarium/raftarium/server/client"
 )
 
-// evictAll writes with so many new sessions that the cluster forgets all earlier ones.
-func (s *single) evictAll(t *testing.T) {
+// evictAll fills the session table with new sessions, which evicts all earlier ones.
+func (s *singleServer) evictAll(t *testing.T) {
 	for range 2 * sessionLimit {
 		put := machine.Command{Op: machine.OpPut, Key: "crowd", Session: uuid.New(), Seq: 1}
 		if _, _, err := s.Propose(t.Context(), put.Encode()); err != nil {
@@ -50,7 +50,7 @@ func TestAnIdleClientWritesAfterItsSessionWasEvicted(t *testing.T) {
 // is evicted.
 func TestARetryAfterAnEvictionIsNotApplied(t *testing.T) {
 	t.Parallel()
-	var s *single
+	var s *singleServer
 	var lost atomic.Bool
 	s = newSingle(t, "127.0.0.1:0", "kv", func(p *httputil.ReverseProxy) http.Handler {
 		return hiding(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -67,7 +67,7 @@ func TestARetryAfterAnEvictionIsNotApplied(t *testing.T) {
 			w.WriteHeader(http.StatusBadGateway)
 		}), "/pipe")
 	})
-	c := dial(t, patient, s.addr)
+	c := dial(t, longTimeouts, s.addr)
 	if _, err := c.Put(t.Context(), "ready", nil); err != nil {
 		t.Fatal(err)
 	}
@@ -93,7 +93,8 @@ func TestEveryAttemptCarriesTheIndexFromBeforeTheFirst(t *testing.T) {
 		body         string
 	}{
 		{"0", "7", 200, ""},
-		{"7", "20", 409, expired}, // no attempt is in doubt, so the client starts again
+		// no attempt has an unknown outcome, so the client retries with a newer index
+		{"7", "20", 409, expired},
 		{"20", "", 504, `{"error":"late","outcome":"unknown"}`},
 		{"20", "", 503, `{"error":"no leader","outcome":"refused"}`},
 		{"20", "90", 409, expired},

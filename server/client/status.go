@@ -13,11 +13,11 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// inquire asks one server for the updater.
-func (c *Client) inquire(ctx context.Context, addr string) {
+// pollStatus requests the status of one server on behalf of the background loop in update.
+func (c *Client) pollStatus(ctx context.Context, addr string) {
 	ctx, cancel := context.WithTimeout(ctx, statusTime)
 	defer cancel()
-	_, _ = c.status(ctx, addr) // an error leaves the server silent, which is noted
+	_, _ = c.status(ctx, addr) // status records a failure in c.metadata
 	c.metadata.mu.Lock()
 	defer c.metadata.mu.Unlock()
 	if s := c.metadata.servers[addr]; s != nil {
@@ -31,11 +31,11 @@ func (c *Client) refresh(ctx context.Context) (wire.Metadata, error) {
 	ctx, cancel := context.WithTimeout(ctx, statusTime)
 	defer cancel() // cancels the requests that are still pending
 	addrs := c.metadata.addresses()
-	answers := make(chan said, len(addrs))
+	answers := make(chan statusResult, len(addrs))
 	for _, a := range addrs {
 		go func() {
 			st, err := c.status(ctx, a)
-			answers <- said{st, err}
+			answers <- statusResult{st, err}
 		}()
 	}
 	var best *wire.Metadata
@@ -64,13 +64,13 @@ func (c *Client) refresh(ctx context.Context) (wire.Metadata, error) {
 	return *best, nil
 }
 
-// said is one server's answer.
-type said struct {
+// statusResult is the outcome of a status request to one server.
+type statusResult struct {
 	status wire.Metadata
 	err    error
 }
 
-// leads reports whether a status is a leader's own.
+// leads reports whether the server that sent the status is the leader.
 func leads(s *wire.Metadata) bool { return s.Leader != nil && s.ID != 0 && *s.Leader == s.ID }
 
 func better(a, b *wire.Metadata) bool {
@@ -83,15 +83,16 @@ func better(a, b *wire.Metadata) bool {
 // statusError is an error response to a status request.
 type statusError struct {
 	text string
-	// refusal is the error of a request that is not sent because of it. It is nil if the response
-	// is not from Raftarium, as behind a proxy that forwards only some paths.
+	// refusal is the error to return for a request that this response prevents. It is nil if the
+	// response did not come from Raftarium, for example from a proxy that forwards only some paths.
 	refusal *RefusedError
 }
 
 // Error implements error.
 func (e *statusError) Error() string { return e.text }
 
-// status asks one server, and records its response unless it belongs to another cluster.
+// status requests the status of one server. It records the result in c.metadata, unless the server
+// belongs to a different cluster.
 func (c *Client) status(ctx context.Context, addr string) (wire.Metadata, error) {
 	begun := time.Now()
 	c.metadata.asked(addr, begun)
@@ -137,7 +138,8 @@ func (c *Client) fetchStatus(ctx context.Context, addr string) (st wire.Metadata
 	return st, e
 }
 
-// pinByRead learns the cluster of a server whose status is hidden, from the headers of a read.
+// pinByRead determines the cluster of a server whose status endpoint is hidden by a proxy. It sends
+// a stale read, and takes the UUID from the response headers.
 func (c *Client) pinByRead(ctx context.Context, addr string) error {
 	begun := time.Now()
 	r, cluster, err := c.fetch(ctx, addr, "/v1/kv?keys-only&limit=1&stale")
@@ -153,7 +155,8 @@ func (c *Client) pinByRead(ctx context.Context, addr string) error {
 	return err
 }
 
-// fetch sends a GET that does not name a cluster, and records the cluster that responds.
+// fetch sends a GET request without wire.HeaderCluster. It records and returns the cluster UUID
+// from the response headers.
 func (c *Client) fetch(ctx context.Context, addr, path string) (r response, cluster string,
 	err error) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, c.url(addr, path), nil)
@@ -165,8 +168,8 @@ func (c *Client) fetch(ctx context.Context, addr, path string) (r response, clus
 	if err != nil {
 		return r, "", err
 	}
-	defer func() { _ = resp.Body.Close() }() // it has been read, or is given up
-	r = response{status: resp.StatusCode, at: placeIn(resp.Header)}
+	defer func() { _ = resp.Body.Close() }() // a close error does not affect the result
+	r = response{status: resp.StatusCode, at: parsePlace(resp.Header)}
 	if r.body, err = io.ReadAll(io.LimitReader(resp.Body, maxStatus)); err != nil {
 		return r, "", fmt.Errorf("asking %s: %w", addr, err)
 	}

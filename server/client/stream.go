@@ -9,8 +9,9 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// openStream sends a GET whose response may be long-lived, and verifies that the server belongs to
-// the client's cluster. It returns the response whatever its status; the caller closes the body.
+// openStream sends a GET request for a streaming response, and verifies that the server belongs to
+// the client's cluster. It returns the response regardless of the HTTP status. The caller must
+// close the body.
 func (c *Client) openStream(ctx context.Context, addr, path string) (*http.Response, error) {
 	if err := c.identify(ctx, addr); err != nil {
 		return nil, err
@@ -25,14 +26,14 @@ func (c *Client) openStream(ctx context.Context, addr, path string) (*http.Respo
 		return nil, unreached(ctx, addr, err)
 	}
 	if err := c.verify(ctx, addr, resp.Header.Get(wire.HeaderCluster)); err != nil {
-		_ = resp.Body.Close() // nothing of it is used
+		_ = resp.Body.Close()
 		return nil, err
 	}
 	return resp, nil
 }
 
-// verify returns a refusal unless a connection that was just opened leads to the client's cluster.
-// reported is the cluster in the response's header, which is empty for an older server.
+// verify returns a *RefusedError unless a newly opened connection leads to the client's cluster.
+// reported is the value of wire.HeaderCluster in the response, which older servers leave empty.
 func (c *Client) verify(ctx context.Context, addr, reported string) error {
 	if err := c.metadata.observe(addr, reported); err != nil {
 		return c.unusable(ctx, addr, err)
@@ -43,7 +44,7 @@ func (c *Client) verify(ctx context.Context, addr, reported string) error {
 	return nil
 }
 
-// streamError returns the error in a response of openStream whose status is not 200.
+// streamError converts a response from openStream whose status is not 200 into an error.
 func streamError(resp *http.Response, addr string) error {
 	b, err := io.ReadAll(io.LimitReader(resp.Body, maxAnswer))
 	if err != nil {
@@ -53,7 +54,7 @@ func streamError(resp *http.Response, addr string) error {
 	return r.err(&request{method: http.MethodPost}, addr)
 }
 
-// isFinal reports whether an error is a refusal that a retry would not change.
+// isFinal reports whether err is a *RefusedError that a retry would only repeat.
 func isFinal(err error) bool {
 	var refused *RefusedError
 	return errors.As(err, &refused) && refused.Status != 0 &&

@@ -8,10 +8,11 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// The checks of the cluster's identity that precede a request. identity.go describes the protocol.
+// This file has the checks of the cluster's UUID that precede a request. See identity.go for an
+// overview.
 
-// identify must succeed before a request is sent to addr. It pins the cluster if necessary, and
-// returns a refusal if that fails or the servers disagree.
+// identify must succeed before a request is sent to addr. It pins the cluster's UUID if necessary.
+// It returns a *RefusedError if that fails or if the servers report different UUIDs.
 func (c *Client) identify(ctx context.Context, addr string) error {
 	if _, known := c.metadata.pinned(addr); !known {
 		if err := c.probe(ctx, addr); err != nil {
@@ -21,7 +22,8 @@ func (c *Client) identify(ctx context.Context, addr string) error {
 	return c.metadata.awaitAgreement(ctx)
 }
 
-// probe fetches the status of a server, and returns a refusal unless it is in the client's cluster.
+// probe requests the status of a server. It returns a *RefusedError if the request fails or the
+// server belongs to a different cluster.
 func (c *Client) probe(ctx context.Context, addr string) error {
 	_, err := c.status(ctx, addr)
 	var response *statusError
@@ -29,14 +31,15 @@ func (c *Client) probe(ctx context.Context, addr string) error {
 	case err == nil:
 		return nil
 	case errors.As(err, &response) && response.refusal == nil:
-		return nil // pinByRead has checked what it could
+		return nil // a proxy hides the status, so pinByRead has done the check instead
 	case response != nil:
 		return response.refusal
 	}
 	return c.unusable(ctx, addr, err)
 }
 
-// unusable returns the refusal for a server that cannot be reached or is in another cluster.
+// unusable returns the *RefusedError for a server that is unreachable or belongs to a different
+// cluster.
 func (c *Client) unusable(ctx context.Context, addr string, err error) error {
 	if _, conflict := c.metadata.agreement(0); conflict != nil {
 		return conflict
@@ -44,7 +47,7 @@ func (c *Client) unusable(ctx context.Context, addr string, err error) error {
 	return unreached(ctx, addr, err)
 }
 
-// addHeaders adds the token and the pinned cluster to the header of a request.
+// addHeaders adds the bearer token and the pinned cluster UUID to the request headers.
 func (c *Client) addHeaders(head http.Header) {
 	c.authorize(head)
 	if id, _ := c.metadata.pinned(""); id != "" {

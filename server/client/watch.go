@@ -12,20 +12,22 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
+	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
 )
 
-// WatchOptions select the changes that Watch returns. Without Key and Prefix it watches all keys.
+// WatchOptions selects the changes that Watch returns. If Key and Prefix are both empty, all keys
+// are watched.
 type WatchOptions struct {
 	Key    string // watch this key only
-	Prefix string // watch the keys that start with this; must be empty if Key is set
-	// From is the first log index whose changes are returned. With 0 they start after all writes
-	// that were acknowledged before the call of Watch.
+	Prefix string // watch all keys with this prefix; must be empty if Key is set
+	// From is the first log index whose changes are returned. If it is 0, the watch starts after
+	// all writes that were acknowledged before Watch was called.
 	From raft.Index
 }
 
-// Change is one change of a key.
+// Change describes a put, delete or expiry of one key.
 type Change struct {
-	Index raft.Index // of the log entry that made it
+	Index raft.Index // the index of the log entry that caused the change
 	Kind  machine.ChangeKind
 	Key   string
 	Value []byte // the new value, if Kind is machine.ChangePut
@@ -34,8 +36,8 @@ type Change struct {
 	More bool
 }
 
-// CompactedError reports that no server retains the changes that a watch needs next. Read the keys
-// again, and watch from the index after that read.
+// CompactedError reports that the changes that a watch needs next have been discarded by all
+// servers. To recover, read the keys again and start a new watch at the index after that read.
 type CompactedError struct {
 	From  raft.Index // the first index whose changes were not returned
 	First raft.Index // the oldest index that a server still retains
@@ -47,17 +49,19 @@ func (e *CompactedError) Error() string {
 		"retained index is %d", e.From, e.First)
 }
 
-// Watch returns the changes of a key or prefix, each once and in the order of the log, and waits
-// for new ones. If opt.From is 0, Watch asks the cluster for its current index before it returns,
-// so the sequence has every write made after the call, however much later the loop starts.
+// Watch iterates over the changes to a key or prefix, and waits for new ones. It delivers each
+// change exactly once, in log order. If opt.From is 0, Watch fetches the cluster's current index
+// before it returns, so the sequence includes every write made after the call, even if the caller
+// starts iterating much later.
 //
-// To read keys and then follow them without a gap, call List, and watch from its Place.Index+1. If
-// the list has several pages, use the place of the first. A change may then repeat what the list
-// has already shown, and applying all of them in order results in the current state.
+// To read keys and then watch them without missing a change, call List and watch from the returned
+// Place.Index+1. If the list has several pages, use the Place of the first page. Some changes may
+// then repeat what later pages have already shown, but applying all changes in order produces the
+// current state.
 //
-// The first connection must succeed within Options.Give. After that, Watch moves to another server
-// whenever one fails, freezes or is cut off, and waits for the cluster as long as ctx allows. The
-// sequence ends with an error: that of ctx, a *CompactedError, or a *RefusedError, which may wrap
+// The first connection must succeed within Options.Give. After that, Watch fails over whenever a
+// server crashes, hangs or is partitioned, and keeps trying until ctx is cancelled. The iteration
+// always ends with an error: ctx.Err(), a *CompactedError, or a *RefusedError, which may wrap
 // ErrClosed or a *ClusterError.
 func (c *Client) Watch(ctx context.Context, opt WatchOptions) iter.Seq2[Change, error] {
 	var failed error
@@ -68,7 +72,7 @@ func (c *Client) Watch(ctx context.Context, opt WatchOptions) iter.Seq2[Change, 
 			Text: "a watch takes either a key or a prefix, not both"}
 	case opt.From == 0:
 		w := &watcher{client: c, opt: opt}
-		if err := w.run(ctx); !errors.Is(err, errEnough) {
+		if err := w.run(ctx); !errors.Is(err, errStopped) {
 			failed = err
 		}
 		opt, connected = w.opt, true
@@ -79,69 +83,72 @@ func (c *Client) Watch(ctx context.Context, opt WatchOptions) iter.Seq2[Change, 
 			w := &watcher{client: c, opt: opt, yield: yield, connected: connected}
 			err = w.run(ctx)
 		}
-		if !errors.Is(err, errEnough) {
+		if !errors.Is(err, errStopped) {
 			yield(Change{}, err)
 		}
 	}
 }
 
-// watcher is the state of a watch that outlives its connections.
+// watcher holds the state of a watch across reconnections.
 type watcher struct {
 	client *Client
 	opt    WatchOptions // From advances with each line that is received
-	// yield is nil if the watcher only determines From, and stops at the first line.
+	// yield is nil if the watcher runs only to determine opt.From. It then stops after the first
+	// line.
 	yield     func(Change, error) bool
 	connected bool // a server has accepted the watch at least once
 
 	// These fields describe the attempts since a server last accepted the watch.
-	unable      map[string]bool // the servers that are too old or have discarded From
-	compacted   *CompactedError // with the oldest index of those that have discarded it
-	compactedAt time.Time       // when the first of them said so
+	unable      map[string]bool // the servers that predate watches or have compacted opt.From
+	compacted   *CompactedError // set if a server has compacted opt.From; has the lowest First
+	compactedAt time.Time       // when a server first reported that compaction
 }
 
-// errOldServer is the error of a server that has no watch API.
+// errOldServer reports that a server runs a release without the watch API.
 var errOldServer = errors.New("the server has an older version, which cannot watch keys")
 
-// run streams from one server after another. It returns errEnough if the caller has stopped it.
+// run streams changes, and fails over to another server whenever a stream ends. It returns
+// errStopped if the caller has stopped the iteration.
 func (w *watcher) run(ctx context.Context) error {
 	c := w.client
 	ctx, cancel := c.bind(ctx)
 	defer cancel()
-	giveUp := time.Now().Add(c.opt.Give)
-	c.metadata.await(ctx)
-	last := "" // the server of the last stream that ended
+	deadline := time.Now().Add(c.opt.Give)
+	c.metadata.awaitLeader(ctx)
+	last := "" // the server that most recently accepted the watch
 	for pause := pauseFirst; ; pause = min(2*pause, pauseMost) {
 		for _, addr := range c.metadata.watchOrder(last) {
-			accepted, err := w.stream(ctx, addr, giveUp)
-			if final := w.failed(ctx, addr, err); final != nil {
+			accepted, err := w.stream(ctx, addr, deadline)
+			if final := w.handleError(ctx, addr, err); final != nil {
 				return final
 			}
 			if accepted {
 				last, pause = addr, pauseFirst
 				break
 			}
-			if !w.connected && time.Now().After(giveUp) {
+			if !w.connected && time.Now().After(deadline) {
 				return w.notConnected(err)
 			}
 		}
-		if final := w.hopeless(); final != nil {
+		if final := w.checkExhausted(); final != nil {
 			return final
 		}
 		c.metadata.stir()
-		if !sleep(ctx, pause) {
-			return c.ended(ctx)
+		if !wsconn.Sleep(ctx, pause) {
+			return c.doneErr(ctx)
 		}
 	}
 }
 
-// failed records why a stream has ended. It returns an error if no other server would do better.
-func (w *watcher) failed(ctx context.Context, addr string, err error) error {
+// handleError records why the stream from addr has ended. It returns nil if the watch should
+// continue on another server, and otherwise the error that ends the watch.
+func (w *watcher) handleError(ctx context.Context, addr string, err error) error {
 	var compacted *CompactedError
 	switch {
-	case errors.Is(err, errEnough):
+	case errors.Is(err, errStopped):
 		return err
-	case w.client.ended(ctx) != nil:
-		return w.client.ended(ctx)
+	case w.client.doneErr(ctx) != nil:
+		return w.client.doneErr(ctx)
 	case errors.As(err, &compacted):
 		if w.compacted == nil {
 			w.compacted, w.compactedAt = compacted, time.Now()
@@ -160,9 +167,10 @@ func (w *watcher) failed(ctx context.Context, addr string, err error) error {
 	return nil
 }
 
-// hopeless returns an error if no server can continue the watch. Servers retain different amounts,
-// so one that is unavailable gets Options.Attempt to come back before changes count as lost.
-func (w *watcher) hopeless() error {
+// checkExhausted returns an error if no server can continue the watch. Servers retain different
+// amounts of history, so after one has reported a compaction, the watcher still waits up to
+// Options.Attempt for any servers that are unavailable.
+func (w *watcher) checkExhausted() error {
 	undecided := slices.ContainsFunc(w.client.metadata.addresses(), func(addr string) bool {
 		return !w.unable[addr]
 	})
@@ -176,7 +184,7 @@ func (w *watcher) hopeless() error {
 	return nil
 }
 
-// notConnected returns the error of a watch that no server has accepted in time.
+// notConnected returns the error for a watch that no server has accepted within Options.Give.
 func (w *watcher) notConnected(last error) error {
 	var refused *RefusedError
 	switch {
@@ -191,9 +199,9 @@ func (w *watcher) notConnected(last error) error {
 	return &RefusedError{Text: "no server accepted the watch: " + last.Error()}
 }
 
-// watchOrder returns all addresses in the order in which a watch tries them. The leader is first,
-// because it applies entries before its followers do. Servers that do not respond come late, and
-// the one to avoid comes last.
+// watchOrder returns all addresses in the order in which a watch should try them. The leader comes
+// first, because it applies entries before its followers do. Then come the other responsive
+// servers, the unresponsive servers, and finally the address avoid.
 func (m *metadata) watchOrder(avoid string) []string {
 	m.mu.Lock()
 	defer m.mu.Unlock()

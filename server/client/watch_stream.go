@@ -18,39 +18,40 @@ import (
 )
 
 const (
-	// watchSilence is how long a server may send nothing before it counts as frozen. It sends a
-	// line every second.
-	watchSilence = 3 * time.Second
-	// maxWatchLine bounds the changes of one log entry. JSON needs up to 6 bytes for each of
-	// theirs.
+	// watchTimeout is how long a watch waits for data before it considers the server hung. A
+	// healthy server sends a line every second.
+	watchTimeout = 3 * time.Second
+	// maxWatchLine limits the size of a line, which holds the changes of one log entry. JSON
+	// escaping can turn each byte of a key or value into 6 bytes.
 	maxWatchLine = 8 * machine.MaxBatchBytes
 )
 
-// errSilent is the error of a stream from a server that is frozen or unreachable.
-var errSilent = errors.New("the server sent nothing in time")
+// errWatchTimeout reports that a server has sent nothing for watchTimeout.
+var errWatchTimeout = errors.New("the server sent nothing in time")
 
-// stream yields the changes that one server sends, and always returns an error. Accepted reports
-// whether the server has sent a line without an error. GiveUp limits the watch's first connection.
-func (w *watcher) stream(ctx context.Context, addr string, giveUp time.Time) (accepted bool,
+// stream yields the changes that one server sends, and always returns an error. accepted reports
+// whether the server sent at least one line that was not an error. deadline applies only until the
+// watch has connected for the first time.
+func (w *watcher) stream(ctx context.Context, addr string, deadline time.Time) (accepted bool,
 	err error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	timeout := watchSilence
+	timeout := watchTimeout
 	if !w.connected {
-		timeout = min(timeout, time.Until(giveUp))
+		timeout = min(timeout, time.Until(deadline))
 	}
-	silence := time.AfterFunc(timeout, func() { cancel(errSilent) })
-	defer silence.Stop()
+	idle := time.AfterFunc(timeout, func() { cancel(errWatchTimeout) })
+	defer idle.Stop()
 	body, err := w.open(ctx, addr)
 	if err != nil {
 		return false, err
 	}
-	defer func() { _ = body.Close() }() // the stream has no end that could be missed
-	lines := bufio.NewScanner(timedReader{body, silence})
+	defer func() { _ = body.Close() }() // a close error does not affect the result
+	lines := bufio.NewScanner(timedReader{body, idle})
 	lines.Buffer(make([]byte, 32<<10), maxWatchLine)
 	var line watch.Line
 	for lines.Scan() && ctx.Err() == nil {
-		if err := line.Decode(lines.Bytes()); err != nil { // also if it was cut short
+		if err := line.Decode(lines.Bytes()); err != nil { // also detects a truncated line
 			return accepted, fmt.Errorf("%s sent a malformed line: %w", addr, err)
 		}
 		if line.Index+1 < w.opt.From {
@@ -83,28 +84,29 @@ func (w *watcher) open(ctx context.Context, addr string) (io.ReadCloser, error) 
 	if resp.StatusCode == http.StatusOK {
 		return resp.Body, nil
 	}
-	defer func() { _ = resp.Body.Close() }() // it has been read, or is given up
+	defer func() { _ = resp.Body.Close() }() // a close error does not affect the result
 	err = cmp.Or(streamError(resp, addr), fmt.Errorf("%s answered %s", addr, resp.Status))
 	switch status := resp.StatusCode; {
 	case status == http.StatusGone:
-		return nil, &CompactedError{From: w.opt.From, First: placeIn(resp.Header).Index}
-	case status == http.StatusUpgradeRequired, // an older server has only its websocket here
+		return nil, &CompactedError{From: w.opt.From, First: parsePlace(resp.Header).Index}
+	// older servers serve only the web UI's websocket at this path
+	case status == http.StatusUpgradeRequired,
 		status == http.StatusNotFound && strings.Contains(err.Error(), "no such path"):
 		return nil, errOldServer
 	}
 	return nil, err
 }
 
-// deliver yields the changes of a line and advances the position. A line has all changes of its
-// index, so a connection that breaks cannot split them.
+// deliver yields the changes in a line and advances opt.From. One line holds all changes of a log
+// entry, so a broken connection never delivers only some of them.
 func (w *watcher) deliver(line *watch.Line) error {
 	w.opt.From = line.Index + 1
 	if w.yield == nil {
-		return errEnough
+		return errStopped
 	}
 	for i, c := range line.Changes {
 		if !w.yield(Change{c.Index, c.Kind, string(c.Key), c.Value, i+1 < len(line.Changes)}, nil) {
-			return errEnough
+			return errStopped
 		}
 	}
 	switch {
@@ -116,8 +118,8 @@ func (w *watcher) deliver(line *watch.Line) error {
 	return nil
 }
 
-// timedReader runs a timer only while a read is waiting, so that the time which the caller spends
-// on a change does not count as the server's silence.
+// timedReader runs a timer only while Read is blocked, so that the time that the caller spends
+// processing a change does not count towards watchTimeout.
 type timedReader struct {
 	reader io.Reader
 	timer  *time.Timer
@@ -125,7 +127,7 @@ type timedReader struct {
 
 // Read implements io.Reader.
 func (t timedReader) Read(b []byte) (int, error) {
-	t.timer.Reset(watchSilence)
+	t.timer.Reset(watchTimeout)
 	defer t.timer.Stop()
 	return t.reader.Read(b)
 }

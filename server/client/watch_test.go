@@ -37,7 +37,7 @@ func TestWatchContinuesWhenTheLeaderStops(t *testing.T) {
 	}
 	next, stop := iter.Pull2(c.Watch(ctx, client.WatchOptions{Prefix: "a/"}))
 	defer stop()
-	for round := range 4 { // the first write comes before the loop over the changes starts
+	for round := range 4 { // the first write precedes the start of the iteration
 		value := fmt.Sprint("\xff", round)
 		at, err := c.Write(ctx, machine.Write{Key: "a/\xff &", Value: value},
 			machine.Write{Key: "b"}, machine.Write{Key: "a/\xff &", Delete: true})
@@ -68,7 +68,8 @@ func TestWatchContinuesWhenTheLeaderStops(t *testing.T) {
 	}
 }
 
-// watchServers starts servers that answer watches with the given handlers. No server leads.
+// watchServers starts one fake server per handler, which serves its watch requests. None of the
+// servers is the leader.
 func watchServers(t *testing.T, handlers ...http.HandlerFunc) (addrs []string) {
 	for _, handler := range handlers {
 		mux := http.NewServeMux()
@@ -83,7 +84,7 @@ func watchServers(t *testing.T, handlers ...http.HandlerFunc) (addrs []string) {
 	return addrs
 }
 
-// sendLines sends text, and then behaves like a frozen server.
+// sendLines returns a handler that sends text and then hangs.
 func sendLines(text string) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		_, _ = io.WriteString(w, text)
@@ -110,7 +111,7 @@ func TestWatchResumesAfterTheLastCompleteLine(t *testing.T) {
 			t.Errorf("attempt %d starts at %s", attempt, from)
 		}
 		switch attempt {
-		case 1: // the connection breaks between the changes of one index
+		case 1: // the connection breaks in the middle of a line
 			_, _ = io.WriteString(w, `{"index":2}`+"\n"+`{"index":5}`+"\n"+two[:60])
 		case 2:
 			sendLines(`{"index":5}`+"\n"+two+`{"index":9}`+"\n")(w, r)
@@ -150,7 +151,7 @@ func TestWatchTriesAllServersBeforeItFails(t *testing.T) {
 	for name, test := range map[string]struct {
 		servers []http.HandlerFunc
 		opt     client.Options
-		says    string // the error; empty for none
+		says    string // a substring of the expected error; empty if none is expected
 	}{
 		"one has it": {servers: []http.HandlerFunc{old, gone, oldLibrary, recovers}},
 		"none has it": {[]http.HandlerFunc{gone, old, goneLater}, client.Options{},

@@ -8,26 +8,29 @@ import (
 	"github.com/raftarium/raftarium/server/internal/events/history"
 )
 
-// Pages are told some things beside the events, in texts that hold JSON. Only those with ?aside in
-// the address of their websocket get them: older pages and other viewers do not ask.
+// Besides the binary frames with events, the hub can send JSON text frames with supplementary data,
+// called asides. A browser opts in with the query parameter "aside" in its websocket URL. Older
+// pages and other clients do not, and never receive text frames.
 
-// aside is such a text. Fields only come to it.
+// aside is the JSON of one such text frame. For compatibility, fields may be added but never
+// removed or changed.
 type aside struct {
-	// important events that are new, or have changed
+	// Past holds the entries of the event history that are new or have been updated.
 	Past     []history.Event `json:"past,omitempty"`
-	Measured []measured      `json:"measured,omitempty"`
-	// Groups are the names of the cluster's Raft groups, if it has several. A group is watched at
-	// wire.GroupPath.
+	Measured []metricSample  `json:"measured,omitempty"`
+	// Groups lists the names of the cluster's Raft groups, if it has more than one. wire.GroupPath
+	// returns the path at which each can be watched.
 	Groups []string `json:"groups,omitempty"`
 }
 
-// pastPause is the time between two texts about the past. A server without a quorum tries again
-// several times a second, and nobody reads that fast.
-const pastPause = raft.Second
+// historyInterval is the minimum time between two updates of the event history. Without it, a
+// server that has no quorum would cause several updates per second with its failed elections.
+const historyInterval = raft.Second
 
-// tellAside puts a text into the queue of a viewer that has asked for such. One that is too slow
-// misses it, and gets all with its next key frame.
-func (v *viewer) tellAside(text []byte) {
+// sendAside queues a JSON text frame for a browser client, if the client has opted in. If the
+// client's queue is full, the frame is dropped; the client catches up when it next receives the
+// full state (a key frame).
+func (v *viewer) sendAside(text []byte) {
 	if v.asides {
 		v.offer(item{frame: text, text: true})
 	}
@@ -36,35 +39,36 @@ func (v *viewer) tellAside(text []byte) {
 func encodeAside(a aside) []byte {
 	text, err := json.Marshal(a)
 	if err != nil {
-		panic(err) // numbers and texts always have a form
+		panic(err) // encoding these types cannot fail
 	}
 	return text
 }
 
-// tellPast tells the viewers what is new of the past.
-func (h *Hub) tellPast(now raft.Time) {
+// broadcastHistory sends the new entries of the event history to all browser clients.
+func (h *Hub) broadcastHistory(now raft.Time) {
 	if len(h.viewers) == 0 || now < h.pastNext {
 		return
 	}
-	events, told := h.past.Since(h.pastTold)
+	events, seq := h.past.Since(h.pastTold)
 	if len(events) == 0 {
 		return
 	}
-	h.pastTold, h.pastNext = told, now+pastPause
+	h.pastTold, h.pastNext = seq, now+historyInterval
 	text := encodeAside(aside{Past: events})
 	for _, v := range h.viewers {
-		v.tellAside(text)
+		v.sendAside(text)
 	}
 }
 
-// tellAll tells a viewer all that is known of the past, and which groups there are.
-func (h *Hub) tellAll(v *viewer) {
+// sendAllAsides sends the complete event history, the retained metrics and the group names to one
+// browser client.
+func (h *Hub) sendAllAsides(v *viewer) {
 	a := aside{Measured: slices.Concat(h.gauges.rounds...)}
 	a.Past, _ = h.past.Since(0)
 	if h.cfg.Groups != nil {
 		a.Groups = h.cfg.Groups()
 	}
 	if v.asides && len(a.Past)+len(a.Measured)+len(a.Groups) > 0 {
-		v.tellAside(encodeAside(a))
+		v.sendAside(encodeAside(a))
 	}
 }

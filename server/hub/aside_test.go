@@ -15,13 +15,13 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// page is a viewer that is told what is no event, as pages are.
+// page is a websocket client that also receives JSON text frames (asides), as the web UI does.
 type page struct {
 	t    *testing.T
 	conn *websocket.Conn
 	past []history.Event
 
-	measured []measured
+	measured []metricSample
 }
 
 func (f *fixture) page() *page {
@@ -45,8 +45,8 @@ func (f *fixture) page() *page {
 	return p
 }
 
-// tells waits until the page was told an event about a server.
-func (p *page) tells(node raft.NodeID, icon string) history.Event {
+// awaitEvent waits until the page has received a history entry with the given icon for a server.
+func (p *page) awaitEvent(node raft.NodeID, icon string) history.Event {
 	p.t.Helper()
 	for {
 		is := func(e history.Event) bool { return e.Node == node && e.Icon == icon }
@@ -57,7 +57,7 @@ func (p *page) tells(node raft.NodeID, icon string) history.Event {
 	}
 }
 
-// step takes one message.
+// step reads and processes one websocket message.
 func (p *page) step() {
 	p.t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
@@ -84,18 +84,18 @@ func TestAPageBeginsWithWhatHappenedBefore(t *testing.T) {
 	one.send(one.keyFrame(1, 1))
 	<-f.hub.Tell(trace.Crashed{Node: 2, Why: "killed"})
 	first := f.page()
-	if e := first.tells(1, "restart"); e.At != 1e15 || e.Text != "starts" {
+	if e := first.awaitEvent(1, "restart"); e.At != 1e15 || e.Text != "starts" {
 		t.Errorf("what the server had kept is told as %+v", e)
 	}
-	if e := first.tells(2, "kill"); e.At < raft.Time(f.hub.header.Epoch) {
+	if e := first.awaitEvent(2, "kill"); e.At < raft.Time(f.hub.header.Epoch) {
 		t.Errorf("a crash is told as of %d, before the hub began", e.At)
 	}
 	<-f.hub.Tell(trace.Paused{Node: 3})
-	first.tells(3, "pause")
+	first.awaitEvent(3, "pause")
 	second := f.page()
-	second.tells(2, "kill")
-	second.tells(3, "pause")
-	f.watch() // and one that has not asked gets no text, which it would take for a broken frame
+	second.awaitEvent(2, "kill")
+	second.awaitEvent(3, "pause")
+	f.watch() // fails if a client that has not opted in receives a text frame
 }
 
 func TestAPageIsToldWhatTheNodesMeasure(t *testing.T) {
@@ -107,7 +107,7 @@ func TestAPageIsToldWhatTheNodesMeasure(t *testing.T) {
 	frame := one.keyFrame(1, 1)
 	frame.Event.Body.(trace.KeyFrame).State.Nodes[0].Role = raft.Leader
 	one.send(frame)
-	f.until("the leader is known", func() bool { return leading(f.hub.State()) != nil })
+	f.until("the leader is known", func() bool { return currentLeader(f.hub.State()) != nil })
 	f.watch()
 	if n := a.asked.Load(); n != 0 {
 		t.Errorf("without a page the node was asked for its metrics %d times", n)

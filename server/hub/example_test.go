@@ -17,8 +17,8 @@ import (
 	"github.com/raftarium/raftarium/static"
 )
 
-// Your own server also serves the page, which shows the cluster live: the page comes from package
-// static, and the events from a hub that listens to all members.
+// A program that embeds a server can also serve the web UI, which shows the cluster live. Package
+// static provides the files, and a hub collects the events from all members.
 func Example() {
 	ctx := context.Background()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
@@ -42,7 +42,8 @@ func Example() {
 	}
 	defer s.Shutdown(ctx)
 
-	for _, path := range []string{"/start/begin.js", "/v1/watch"} { // as the page asks for them
+	// two paths that a browser requests
+	for _, path := range []string{"/start/begin.js", "/v1/watch"} {
 		answer, err := http.Get("http://" + address + path)
 		if err != nil {
 			log.Fatal(err)

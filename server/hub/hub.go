@@ -143,7 +143,7 @@ type Hub struct {
 	settling []chan struct{} // closed when no node tells anything any more
 
 	reads    []read // of which the servers have not told yet
-	gauges   gauges
+	gauges   scraper
 	pastTold uint64    // how far viewers know the past
 	pastNext raft.Time // not before this they are told more of it
 
@@ -175,7 +175,7 @@ func newAt(cfg Config, epoch time.Time, most limits) *Hub {
 		h.header.Engine = cfg.Engine
 	}
 	if !h.streams() {
-		h.header.Caps, h.header.Lag = trace.Looked, foundLag
+		h.header.Caps, h.header.Lag = trace.Looked, polledLag
 		if cfg.Tapped {
 			h.header.Caps, h.header.Lag = trace.Looked|trace.Tapped, Lag
 		}
@@ -286,8 +286,8 @@ func (h *Hub) advance() {
 	h.pop(now)
 	h.updateVisibility()
 	h.send(now)
-	h.tellPast(now)
-	h.measure(now)
+	h.broadcastHistory(now)
+	h.maybeScrape(now)
 	h.goOn()
 	if len(h.settling) > 0 && h.settled() {
 		h.flush()

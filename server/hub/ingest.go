@@ -259,7 +259,7 @@ func (in *ingest) paused() bool {
 // take puts a frame's events into the order.
 func (in *ingest) take(at, came raft.Time, items []wire.StreamItem) {
 	in.tune(at, came)
-	in.noticeStart(at, came, items)
+	in.detectLateStart(at, came, items)
 	h, now := in.hub, in.hub.now()
 	for i := range items {
 		it := &items[i]

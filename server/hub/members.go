@@ -28,7 +28,7 @@ func (h *Hub) Join(m trace.Member) {
 			at, _ := slices.BinarySearchFunc(h.state.Nodes, m.ID,
 				func(n trace.NodeState, id raft.NodeID) int { return cmp.Compare(n.ID, id) })
 			h.state.Nodes = slices.Insert(h.state.Nodes, at, trace.NodeState{ID: m.ID})
-			h.introduce(m)
+			h.markPending(m)
 		}
 		h.updateVisibility()
 		if h.streams() && m.Address != "" {

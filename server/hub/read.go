@@ -7,30 +7,33 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// mostReads bounds the reads whose request was not found yet.
-const mostReads = 64
+// maxPendingReads limits how many read results can wait for their request to appear in the event
+// stream.
+const maxPendingReads = 64
 
-// read is the value of a key as of an index.
+// read is the result of reading a key at a log index.
 type read struct {
 	key, value string
 	index      raft.Index
 }
 
-// TellRead tells viewers what somebody has read who acts for them. Servers tell that they have
-// answered a read, and not what. An empty value says that the key has none.
+// TellRead publishes the result of a read that was made on behalf of a browser client. The event
+// stream of a server reports that a read was served, but not its value. An empty value means that
+// the key does not exist.
 func (h *Hub) TellRead(key, value string, index raft.Index) {
 	h.do(func() {
-		if len(h.reads) >= mostReads {
+		if len(h.reads) >= maxPendingReads {
 			h.reads = slices.Delete(h.reads, 0, 1)
 		}
 		h.reads = append(h.reads, read{key, value, index})
-		h.tellReads()
+		h.publishReads()
 	})
 }
 
-// tellReads tells the values of those reads whose answers have come from the servers. Two reads of
-// a key as of one index have the same value, so it does not matter which of them it is.
-func (h *Hub) tellReads() {
+// publishReads publishes each pending read result whose request has completed in the event stream.
+// It matches by key and index. Two reads of a key at the same index return the same value, so any
+// matching request will do.
+func (h *Hub) publishReads() {
 	for i := 0; i < len(h.reads); i++ {
 		r := h.reads[i]
 		k := slices.IndexFunc(h.state.Requests, func(q trace.Request) bool {

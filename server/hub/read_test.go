@@ -10,7 +10,7 @@ import (
 func TestViewersAreToldWhatWasRead(t *testing.T) {
 	f, one, _ := two(t, Config{})
 	v := f.watch()
-	f.hub.TellRead("x", "11", 16) // before the server has told of it, and after that
+	f.hub.TellRead("x", "11", 16) // once before the server reports the read, and once after
 	one.send(event(2, trace.Requested{Op: "get", Key: "x"}),
 		event(3, trace.Answered{Request: trace.EventID{Node: 1, Boot: 1, N: 2}, Outcome: raft.OutcomeOK,
 			Index: 15}),

@@ -22,7 +22,8 @@ import (
 
 var samplingSeeds = flag.Uint64("sampling-seeds", 6, "how many simulated runs are sampled")
 
-// busyServer is the event stream of a real server, with events that the test supplies.
+// busyServer produces an event stream with a real server's recorder, from events that the test
+// supplies.
 type busyServer struct {
 	mu       sync.Mutex
 	recorder stream.Recorder
@@ -36,7 +37,7 @@ func newBusyServer(id raft.NodeID) *busyServer {
 	return s
 }
 
-// serve serves the stream with the handler of real servers, and returns its address.
+// serve serves the stream with the production handler, and returns its address.
 func (s *busyServer) serve(t *testing.T) string {
 	post := func(f func(raft.Time)) bool {
 		s.mu.Lock()
@@ -59,7 +60,8 @@ type uncounted struct{}
 func (uncounted) Inc() {}
 func (uncounted) Dec() {}
 
-// record records events at one moment, so that they fall into one period of the meter.
+// record records all events with the same timestamp, so that they count towards the same rate-limit
+// period.
 func (s *busyServer) record(bodies ...trace.Body) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -71,8 +73,8 @@ func (s *busyServer) record(bodies ...trace.Body) {
 	s.recorder.Flush()
 }
 
-// Two servers become leader of one term, each after it has used up its budget for ordinary events
-// and for rare ones.
+// Two servers become leader in the same term. Each has already exceeded its rate limits for both
+// frequent and rare events, and is therefore sampling.
 func TestTwoLeadersAreReportedWhileServersSample(t *testing.T) {
 	var cfg Config
 	var servers []*busyServer
@@ -109,8 +111,8 @@ func TestTwoLeadersAreReportedWhileServersSample(t *testing.T) {
 	}
 }
 
-// replay passes the events of a simulation through the recorders of real servers and through a hub,
-// on the simulation's clock. Each stream reaches the hub with a delay of its own.
+// replay feeds the events of a simulation through production recorders into a hub, using the
+// simulation's clock. Each server's stream reaches the hub with a different delay.
 type replay struct {
 	t        *testing.T
 	hub      *Hub
@@ -124,7 +126,7 @@ type replayedStream struct {
 	sub    *stream.Subscriber
 	dec    wire.StreamDecoder
 	ingest *ingest
-	next   raft.Time // when the hub gets its next frame
+	next   raft.Time // when the stream's next frame reaches the hub
 }
 
 func newReplay(t *testing.T, seed uint64, servers int) *replay {
@@ -203,8 +205,8 @@ func (r *replay) deliver(s *replayedStream, now raft.Time) {
 	}
 }
 
-// A correct cluster under load suffers crashes, partitions and changes of leader, so that its
-// servers start and stop sampling again and again.
+// A correct cluster under load goes through crashes, partitions and leader changes, so its servers
+// repeatedly start and stop sampling their events. The checker must report no violation.
 func TestSamplingRaisesNoFalseAlarm(t *testing.T) {
 	const span = 5 * raft.Second
 	var sampled uint64

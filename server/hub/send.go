@@ -25,7 +25,7 @@ func (h *Hub) join(v *viewer) {
 	v.offer(item{frame: wire.Append(nil, v.stream, wire.Header{Header: head})})
 	h.flush()
 	h.viewers = append(h.viewers, v)
-	h.tellAll(v)
+	h.sendAllAsides(v)
 	if v.resumes {
 		h.resume(v, v.from)
 	} else {
@@ -83,7 +83,7 @@ func (h *Hub) refresh(v *viewer, why string) {
 	}
 	v.credit -= int64(len(frame))
 	if v.missed > 0 {
-		h.tellAll(v)
+		h.sendAllAsides(v)
 	}
 	v.missed, v.behind, v.sieve = 0, false, nil
 }

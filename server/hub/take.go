@@ -68,7 +68,7 @@ func (h *Hub) take(ev *trace.Event) {
 	world.Apply(&h.state, &h.bodies, ev)
 	h.put(ev)
 	if ev.Body.Kind() == trace.KindAnswered {
-		h.tellReads()
+		h.publishReads()
 	}
 	if b, ok := ev.Body.(trace.Crashed); ok && h.ingests[b.Node] != nil {
 		h.ingests[b.Node].buried()

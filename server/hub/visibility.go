@@ -5,7 +5,8 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// Why a member of another program's cluster is not visible, and what would help.
+// These texts explain in the web UI why a member of a third-party cluster cannot be observed, and
+// how to fix that.
 const (
 	reasonNotYet    = "it has not answered yet"
 	reasonNoStream  = "the connection fails"
@@ -13,9 +14,9 @@ const (
 	remedyProgram   = "add the URL of its program to the command"
 )
 
-// introduce marks a new member of a polled cluster as not visible, until whoever polls it says
-// otherwise. Without this, it would count as failed while the first request is under way.
-func (h *Hub) introduce(m trace.Member) {
+// markPending marks a new member of a polled cluster as not visible, until the poller clears the
+// mark. Otherwise the member would be shown as failed while the first poll is in flight.
+func (h *Hub) markPending(m trace.Member) {
 	if h.streams() || h.cfg.Tapped {
 		return
 	}
@@ -27,8 +28,8 @@ func (h *Hub) introduce(m trace.Member) {
 		Facts: append(facts, trace.Fact{Name: trace.FactNotVisible, Value: reasonNotYet})})
 }
 
-// updateVisibility marks the members of a program with an adapter as not visible while their state
-// is not known, and removes the mark when it is.
+// updateVisibility applies to third-party programs that stream events through an adapter. It marks
+// each member as not visible while its state is unknown, and clears the mark otherwise.
 func (h *Hub) updateVisibility() {
 	if !h.cfg.Streams {
 		return
@@ -48,8 +49,8 @@ func (h *Hub) updateVisibility() {
 	}
 }
 
-// setNotVisible sends the reason for which a member is not visible, if that has changed. An empty
-// reason means that it is visible.
+// setNotVisible publishes the reason why a member is not visible, if the reason has changed. An
+// empty reason marks the member as visible.
 func (h *Hub) setNotVisible(id raft.NodeID, reason, remedy string) {
 	if h.state.Node(id).Fact(trace.FactNotVisible) != reason {
 		h.tell(trace.Supervisor, trace.Measured{Node: id, Facts: []trace.Fact{

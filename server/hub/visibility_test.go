@@ -8,8 +8,8 @@ import (
 	"github.com/raftarium/raftarium/raft/world"
 )
 
-// Members of another program's cluster do not count as failed before they have answered, whether
-// they are polled or send their events themselves.
+// A member of a third-party cluster must not be shown as failed before its first response, whether
+// it is polled or streams its events.
 func TestMembersThatHaveNotAnsweredAreNotVisible(t *testing.T) {
 	for _, streams := range []bool{false, true} {
 		f := start(t, Config{Engine: "etcd", Streams: streams})
@@ -26,7 +26,7 @@ func TestMembersThatHaveNotAnsweredAreNotVisible(t *testing.T) {
 		titled("No server is visible from here")
 		f.hub.Found(found(1, 1, trace.KeyFrame{State: &trace.State{Nodes: []trace.NodeState{
 			{ID: 1, Boot: 1, Known: true, Alive: true, Term: 4, Leader: 2}}}})...)
-		if !streams { // whoever polls a member removes the mark
+		if !streams { // for a polled member, the poller clears the mark
 			f.hub.Tell(trace.Measured{Node: 1, Facts: []trace.Fact{{Name: trace.FactNotVisible}}})
 		}
 		titled("S2 leads; S2 and S3 are not visible from here")

@@ -287,7 +287,7 @@ func TestAClassIsReachedFromOutside(t *testing.T) {
 		if c.named != "" {
 			f.guard.Hosts = []string{c.named}
 		}
-		if got := f.reached(&http.Request{Host: c.asked}); got != c.want {
+		if got := f.externalHost(&http.Request{Host: c.asked}); got != c.want {
 			t.Errorf("%+v: %q", c, got)
 		}
 	}

@@ -66,9 +66,9 @@ func readCluster(cfg Config) (c cluster, err error) {
 	case c.Store == "memory":
 		c.fresh = true
 	case c.Making:
-		err = c.makeStores()
+		err = c.createStores()
 	default:
-		err = c.allThere()
+		err = c.checkStoresExist()
 	}
 	if err != nil {
 		return c, err
@@ -90,7 +90,7 @@ func keepCluster(dir string, fresh cluster) (cluster, error) {
 	}
 	if held == nil || held.Store == "memory" && fresh.Store == "memory" {
 		if fresh.Store != "memory" {
-			if err := noneThere(dir, fresh.ids()); err != nil {
+			if err := checkNoStores(dir, fresh.ids()); err != nil {
 				return fresh, err
 			}
 			fresh.Making = true

@@ -7,17 +7,18 @@ import (
 	"github.com/raftarium/raftarium/server/internal/transport/connlimit"
 )
 
-// File descriptors that clients must leave free, so that the supervisor can restart nodes and write
-// cluster.json.
+// These file descriptors are reserved, so that clients cannot prevent the supervisor from
+// restarting nodes or writing cluster.json.
 const (
 	filesPerSupervisor = 24
-	// filesPerNode covers its process handle and standard input, its event stream, and requests for
-	// metrics and faults.
+	// filesPerNode covers a node's process handle, standard input and event stream, and the
+	// requests that fetch its metrics or inject faults.
 	filesPerNode = 6
 )
 
-// limitConnections divides the remaining descriptors between clients and the connections over which
-// their requests are forwarded. Each client needs at most one of those.
+// limitConnections splits the unreserved file descriptors evenly between client connections and the
+// connections that forward their requests to nodes. Each client needs at most one forwarding
+// connection.
 func (f *front) limitConnections() {
 	files := connlimit.FileLimit() - connlimit.FilesInUse() - filesPerSupervisor
 	limits := func() connlimit.Limits {

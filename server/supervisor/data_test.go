@@ -62,7 +62,7 @@ func TestAnInterruptedFirstStartIsFinished(t *testing.T) {
 		t.Fatal(err)
 	}
 	first.dir = cfg.Dir
-	if err := first.makeStore(1); err != nil {
+	if err := first.createStore(1); err != nil {
 		t.Fatal(err)
 	}
 	c, unlock, err := openCluster(cfg)

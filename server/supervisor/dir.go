@@ -9,10 +9,11 @@ import (
 	"github.com/raftarium/raftarium/server/internal/admin/hints"
 )
 
-// ofCluster matches the names of what a supervisor writes into the directory of its cluster.
-var ofCluster = regexp.MustCompile(`^(cluster\.json|run\.lock|secret|token|read-token|S\d+)$`)
+// ownFiles matches the names of the files that the supervisor creates in its data directory.
+var ownFiles = regexp.MustCompile(`^(cluster\.json|run\.lock|secret|token|read-token|S\d+)$`)
 
-// checkDir returns an error for a directory that has no cluster but other files. It writes nothing.
+// checkDir returns an error if dir contains unrelated files instead of a local Raftarium cluster.
+// It does not modify dir.
 func checkDir(dir string) error {
 	has := func(name string) bool {
 		_, err := os.Stat(filepath.Join(dir, name))
@@ -20,7 +21,7 @@ func checkDir(dir string) error {
 	}
 	switch {
 	case has("cluster.json"):
-		return nil // it is in use already, so other files in it do no harm
+		return nil // an existing cluster may share its directory with other files
 	case has("etcd.json"):
 		return fmt.Errorf("--data %s: the directory belongs to a cluster of etcd; start it with "+
 			"--engine etcd, or use another one", dir)
@@ -28,5 +29,5 @@ func checkDir(dir string) error {
 		return fmt.Errorf("--data %s: the directory belongs to a server of 'raftarium serve'; "+
 			"use another one", dir)
 	}
-	return hints.Folder(dir, ofCluster.MatchString)
+	return hints.Folder(dir, ownFiles.MatchString)
 }

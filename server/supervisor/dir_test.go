@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// TestOnlyNewFoldersAreCheckedForOtherFiles holds that a cluster keeps its folder, whatever else is
-// put there, and that an interrupted first start can be repeated.
+// An existing cluster still starts after unrelated files were added to its directory, and an
+// interrupted first start can be repeated.
 func TestOnlyNewFoldersAreCheckedForOtherFiles(t *testing.T) {
 	cfg := Config{Dir: t.TempDir(), Nodes: 1, Store: "file", Machine: "kv"}
 	put := func(name string) {

@@ -11,7 +11,8 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// realEtcd returns the etcd that ETCD names, or the one on the PATH.
+// realEtcd returns the path of the etcd binary from $ETCD or the PATH. It skips the test if there
+// is none.
 func realEtcd(t *testing.T) string {
 	t.Helper()
 	if named := os.Getenv("ETCD"); named != "" {
@@ -24,7 +25,8 @@ func realEtcd(t *testing.T) string {
 	return found
 }
 
-// delivered reports whether a message of a class has arrived since an event of a viewer.
+// delivered reports whether a message of the given class was sent and delivered in
+// v.events[since:].
 func (v *page) delivered(since int, class trace.Class) bool {
 	sent := map[trace.EventID]bool{}
 	for i := since; i < len(v.events); i++ {
@@ -40,7 +42,7 @@ func (v *page) delivered(since int, class trace.Class) bool {
 	return false
 }
 
-// settled reads until all members follow a leader and have applied the same.
+// settled reads events until all members follow the same leader and have the same applied index.
 func (v *page) settled() (leader raft.NodeID) {
 	v.t.Helper()
 	leader = v.leader(0)
@@ -63,8 +65,8 @@ func (v *page) settled() (leader raft.NodeID) {
 	return leader
 }
 
-// TestARealEtcdIsRunAndBroken does to three processes of etcd what the page can do, and reads the
-// messages that follow.
+// This test injects each fault that the web UI offers into three real etcd processes, and checks
+// the Raft messages that result.
 func TestARealEtcdIsRunAndBroken(t *testing.T) {
 	dir, args := t.TempDir(), []string{"--engine", "etcd", "--etcd", realEtcd(t)}
 	p := run(t, dir, args...)
@@ -112,7 +114,8 @@ func TestARealEtcdIsRunAndBroken(t *testing.T) {
 	}
 }
 
-// partitioned cuts the leader off, and heals that. Nothing may pass meanwhile, in either direction.
+// partitioned isolates the leader and then heals the partition. It checks that no message crosses
+// the partition in either direction.
 func (v *page) partitioned(leader raft.NodeID) {
 	v.t.Helper()
 	a, b := leader%3+1, (leader+1)%3+1
@@ -128,8 +131,9 @@ func (v *page) partitioned(leader raft.NodeID) {
 		}
 		return lost[leader] && (lost[a] || lost[b])
 	})
-	// Relays report through a queue, so a message that passed before the cut may be reported after
-	// the answer to the command. The first dropped message marks the cut in that queue.
+	// Relays report messages through a queue, so a message that passed before the partition may be
+	// reported after the command has returned. The first dropped message marks the start of the
+	// partition in that queue.
 	sent, cut := map[trace.EventID]bool{}, false
 	for _, ev := range v.events[began:] {
 		switch e := ev.Body.(type) {
@@ -147,7 +151,8 @@ func (v *page) partitioned(leader raft.NodeID) {
 	v.settled()
 }
 
-// TestWhatCannotRunAsEtcdIsExplained gives 'raftarium run --engine etcd' what it cannot use.
+// 'raftarium run --engine etcd' must explain why it rejects an unusable binary, flag or data
+// directory.
 func TestWhatCannotRunAsEtcdIsExplained(t *testing.T) {
 	ours := t.TempDir()
 	if err := os.WriteFile(ours+"/cluster.json", []byte("{}"), 0o600); err != nil {

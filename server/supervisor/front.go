@@ -45,11 +45,11 @@ func newFront(s *Supervisor) (*front, error) {
 		Credentials: s.credentials, Public: static.Serves}, own: ownAddresses()}
 	f.proxy = f.newProxy()
 	f.limitConnections()
-	f.classes = newClasses(func(v hub.Visitor) bool { return f.may(v) == "" }, f.reached)
+	f.classes = newClasses(func(v hub.Visitor) bool { return f.may(v) == "" }, f.externalHost)
 	mux := http.NewServeMux()
 	mux.Handle("/", static.Handler())
 	mux.HandleFunc("GET /v1/watch", func(w http.ResponseWriter, r *http.Request) {
-		s.learnGroups(r.Context())
+		s.refreshGroups(r.Context())
 		s.hub.ServeHTTP(w, r)
 	})
 	f.asked = attach.NewAsked(attach.Config{Build: s.cfg.Build, Log: s.cfg.Log},
@@ -73,7 +73,7 @@ func newFront(s *Supervisor) (*front, error) {
 		mux.Handle(path, pass)
 	}
 	mux.Handle("GET /metrics", f.guard.Client(http.HandlerFunc(f.metrics)))
-	routes := api.KeyWatches(pass, f.ofGroups(pass, server.Keys(pass, mux)))
+	routes := api.KeyWatches(pass, f.routeGroups(pass, server.Keys(pass, mux)))
 	f.http = &http.Server{Handler: f.guard.Wrap(routes),
 		ReadHeaderTimeout: 5 * time.Second, ReadTimeout: readTime, IdleTimeout: 2 * time.Minute,
 		MaxHeaderBytes: 64 << 10, ConnContext: connlimit.ConnContext}

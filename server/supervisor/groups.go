@@ -11,11 +11,13 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// The hub shows the first Raft group. The others are shown by the nodes, to which their requests
-// are passed on.
+// The supervisor's hub shows only the first Raft group. Requests for additional groups, including
+// those of the web UI, are forwarded to a node.
 
-// ofGroups passes on what is asked of other groups. As of the first one, everybody may watch.
-func (f *front) ofGroups(pass, next http.Handler) http.Handler {
+// routeGroups passes requests for the first group to next, and requests for additional groups to
+// forward, which checks the client's token. The web UI's websocket needs no token in any group, so
+// it bypasses that check.
+func (f *front) routeGroups(forward, next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch name, inner := api.OfGroup(r); {
 		case name == "":
@@ -25,17 +27,17 @@ func (f *front) ofGroups(pass, next http.Handler) http.Handler {
 		case inner.URL.Path == watchPath:
 			f.pass(w, r)
 		default:
-			pass.ServeHTTP(w, r)
+			forward.ServeHTTP(w, r)
 		}
 	})
 }
 
-// groupsTime bounds how long a new viewer waits for the list of groups.
-const groupsTime = 500 * time.Millisecond
+// groupsTimeout limits how long a connecting browser waits for the list of groups.
+const groupsTimeout = 500 * time.Millisecond
 
-// learnGroups asks a node which groups there are, for a viewer that comes.
-func (s *Supervisor) learnGroups(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, groupsTime)
+// refreshGroups fetches the list of Raft groups from a node. It is called when a browser connects.
+func (s *Supervisor) refreshGroups(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, groupsTimeout)
 	defer cancel()
 	id, _ := s.entry()
 	if id == 0 {
@@ -46,13 +48,13 @@ func (s *Supervisor) learnGroups(ctx context.Context) {
 	if err != nil {
 		return
 	}
-	s.learning.Lock() // so that many new viewers need only one connection
+	s.learning.Lock() // serialize the requests, so that they share one connection
 	defer s.learning.Unlock()
 	resp, err := s.asker.Do(req)
 	if err != nil {
-		return // the viewer sees the first group
+		return // the browser can still show the first group
 	}
-	defer func() { _ = resp.Body.Close() }() // it has been read
+	defer func() { _ = resp.Body.Close() }() // a close error does not affect the result
 	var all wire.Groups
 	b, err := io.ReadAll(io.LimitReader(resp.Body, 1<<20))
 	if err != nil || json.Unmarshal(b, &all) != nil {
@@ -65,7 +67,7 @@ func (s *Supervisor) learnGroups(ctx context.Context) {
 	s.groups.Store(&names)
 }
 
-// knownGroups returns the names of the groups, if there are several.
+// knownGroups returns the names of the Raft groups, or nil if there is only one.
 func (s *Supervisor) knownGroups() []string {
 	if names := s.groups.Load(); names != nil && len(*names) > 1 {
 		return *names

@@ -8,30 +8,30 @@ import (
 	"github.com/raftarium/raftarium/server/internal/transport/respond"
 )
 
-// readyLimit is how long a node may take to say whether it can serve clients.
-const readyLimit = time.Second
+// readyTimeout limits how long the supervisor waits for a node's response to GET /readyz.
+const readyTimeout = time.Second
 
-// health answers GET /healthz: 200 while a node is up.
+// health handles GET /healthz. It responds with 200 if at least one node is running and not paused.
 func (f *front) health(w http.ResponseWriter, _ *http.Request) {
 	if id, _ := f.super.entry(); id == 0 {
-		noNode(w)
+		writeNoNodeUp(w)
 		return
 	}
 	respond.WriteJSON(w, http.StatusOK, map[string]bool{"ok": true})
 }
 
-// ready answers GET /readyz with what the node says to which clients are passed on.
+// ready handles GET /readyz by forwarding it to the node that currently receives client requests.
 func (f *front) ready(w http.ResponseWriter, r *http.Request) {
 	if id, _ := f.super.entry(); id == 0 {
-		noNode(w)
+		writeNoNodeUp(w)
 		return
 	}
-	ctx, cancel := context.WithTimeout(r.Context(), readyLimit)
+	ctx, cancel := context.WithTimeout(r.Context(), readyTimeout)
 	defer cancel()
 	f.pass(w, r.WithContext(ctx))
 }
 
-func noNode(w http.ResponseWriter) {
+func writeNoNodeUp(w http.ResponseWriter) {
 	respond.WriteProblem(w, &respond.Problem{Status: http.StatusServiceUnavailable, Retry: true,
 		Text: "no node of the cluster is up"})
 }

@@ -10,10 +10,10 @@ import (
 	"github.com/raftarium/raftarium/server/internal/auth/credential"
 )
 
-// pollInterval is how often the supervisor checks its credentials and its certificate.
+// pollInterval is how often the supervisor checks its credential and certificate files for changes.
 const pollInterval = time.Second
 
-// openCredentials follows the files of the secret and the tokens. The nodes read the same files.
+// openCredentials loads the secret and the tokens from their files, which the nodes also read.
 func (s *Supervisor) openCredentials() (err error) {
 	if info, err := os.Stat(s.cfg.ReadTokenFile); err == nil && !info.Mode().IsRegular() {
 		return fmt.Errorf("--read-token-file %s: it must be a regular file, because each node "+
@@ -25,8 +25,8 @@ func (s *Supervisor) openCredentials() (err error) {
 	return err
 }
 
-// secret returns the newest secret of the cluster. A node that has not noticed it yet reads the
-// file when it is presented.
+// secret returns the newest cluster secret. It is safe to use right after a rotation, because a
+// node rereads the file when it receives a secret that it does not know.
 func (s *Supervisor) secret() string {
 	if s.credentials == nil {
 		return s.cluster.secret
@@ -34,9 +34,9 @@ func (s *Supervisor) secret() string {
 	return s.credentials.Secret.Current()
 }
 
-// Reload reads the files of the secret, the tokens and the certificate now. The supervisor and its
-// nodes also do that by themselves within a second of a change. If a file cannot be used, the error
-// names it and its previous contents stay in force.
+// Reload rereads the secret, token and certificate files immediately. The supervisor and its nodes
+// also reload them automatically within a second of a change. If a file is invalid, Reload returns
+// an error that names it, and the file's previous contents remain in effect.
 func (s *Supervisor) Reload() error {
 	err := s.credentials.Reload()
 	if s.identity != nil {
@@ -45,7 +45,8 @@ func (s *Supervisor) Reload() error {
 	return err
 }
 
-// poll follows changes of the files until the supervisor stops.
+// poll reloads changed credential and certificate files, and closes connections that use a revoked
+// token. It runs until the supervisor stops.
 func (s *Supervisor) poll() {
 	ticker := time.NewTicker(pollInterval)
 	defer ticker.Stop()

@@ -144,7 +144,7 @@ func (r *roster) take(id raft.NodeID, next cluster) error {
 		return err
 	}
 	if next.Store != "memory" {
-		if err := next.makeStore(id); err != nil {
+		if err := next.createStore(id); err != nil {
 			return err
 		}
 	}

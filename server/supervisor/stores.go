@@ -13,22 +13,23 @@ import (
 	"github.com/raftarium/raftarium/store"
 )
 
-// The supervisor makes the stores of new nodes itself, before any of them runs. So a node without a
-// store has lost its data, whether its folder is missing or empty, and must not come back as the
-// same voter: it could vote twice in a term, and elect a leader without what it acknowledged.
+// The supervisor creates the store of each new node before starting it. A node without a store has
+// therefore lost its data, and must not rejoin under the same ID. It could vote twice in one term,
+// or help elect a leader that lacks entries that the node had acknowledged.
 
-// makeStores makes the stores of a new cluster. It may have been interrupted before: no node runs
-// until cluster.json says that all stores are there. An older version does not know that and may
-// have gone on; then the nodes have run.
-func (c *cluster) makeStores() error {
+// createStores creates the stores of a new cluster, and then clears Making in cluster.json. It can
+// resume an interrupted attempt, because no node starts while Making is set. An older release
+// ignores that flag and may have started the nodes. In that case createStores only checks that no
+// store is missing.
+func (c *cluster) createStores() error {
 	for _, id := range c.ids() {
 		in, err := store.Inspect(c.path(id.String()), store.ReadOnly())
 		if err == nil && in.Boot > 0 {
-			return c.allThere()
+			return c.checkStoresExist()
 		}
 	}
 	for _, id := range c.ids() {
-		if err := c.makeStore(id); err != nil {
+		if err := c.createStore(id); err != nil {
 			return err
 		}
 	}
@@ -36,22 +37,22 @@ func (c *cluster) makeStores() error {
 	return c.write(c.dir)
 }
 
-// Adopt makes a directory with the restored stores of nodes S1, S2 and so on into the data
-// directory of a local cluster, which Start continues.
+// Adopt turns dir into the data directory of a local cluster, which Start can then run. dir must
+// contain the restored stores of the nodes, in subdirectories S1, S2 and so on.
 func Adopt(dir string, id uuid.UUID, machine string, nodes int) error {
 	if err := checkDir(dir); err != nil {
 		return err
 	}
 	path := filepath.Join(dir, "cluster.json")
-	if held, err := readHeld(path); held != nil || err != nil {
+	if settings, err := readHeld(path); settings != nil || err != nil {
 		return fmt.Errorf("%s holds a cluster already", dir)
 	}
 	c := cluster{UUID: id, Nodes: nodes, Machine: machine, Store: store.KindFile}
 	return c.write(dir)
 }
 
-// makeStore makes the empty store of a node that never ran.
-func (c *cluster) makeStore(id raft.NodeID) error {
+// createStore creates the empty store of a new node.
+func (c *cluster) createStore(id raft.NodeID) error {
 	dir := c.path(id.String())
 	if err := os.Mkdir(dir, 0o700); err != nil && !errors.Is(err, os.ErrExist) {
 		return fmt.Errorf("making the data directory of %v: %w", id, err)
@@ -66,19 +67,20 @@ func (c *cluster) makeStore(id raft.NodeID) error {
 	return nil
 }
 
-// allThere refuses a cluster in which a node has no data any more. One that was still to take the
-// place of another may begin anew: it does so in doubt.
-func (c *cluster) allThere() error {
+// checkStoresExist returns an error if any node has lost its store. A node that is still joining as
+// the replacement for another node is exempt: it restarts empty, as a server that may have lost
+// data.
+func (c *cluster) checkStoresExist() error {
 	var lost []raft.NodeID
 	for _, id := range c.ids() {
-		there, err := store.Holds(c.path(id.String()), store.ReadOnly())
+		exists, err := store.Holds(c.path(id.String()), store.ReadOnly())
 		if err != nil {
 			return fmt.Errorf("looking for the data of %v: %w", id, err)
 		}
-		coming := slices.ContainsFunc(c.Successions, func(s succession) bool {
+		joining := slices.ContainsFunc(c.Successions, func(s succession) bool {
 			return s.New == id
 		})
-		if !there && !coming {
+		if !exists && !joining {
 			lost = append(lost, id)
 		}
 	}
@@ -95,15 +97,16 @@ func (c *cluster) allThere() error {
 		"cluster in another --data", list(lost), c.dir)
 }
 
-// noneThere refuses to make a new cluster where nodes of another one have their data.
-func noneThere(dir string, ids []raft.NodeID) error {
+// checkNoStores returns an error if dir already contains a node's store, so that a new cluster is
+// not created on top of an old cluster's data.
+func checkNoStores(dir string, ids []raft.NodeID) error {
 	for _, id := range ids {
 		path := filepath.Join(dir, id.String())
-		there, err := store.Holds(path, store.ReadOnly())
+		exists, err := store.Holds(path, store.ReadOnly())
 		if err != nil {
 			return fmt.Errorf("looking for data in %s: %w", path, err)
 		}
-		if there {
+		if exists {
 			return fmt.Errorf("%s holds the data of %v, but %s is missing, which names its "+
 				"cluster: restore that file, or start a new cluster in another --data", path, id,
 				filepath.Join(dir, "cluster.json"))

@@ -79,7 +79,7 @@ type Supervisor struct {
 	roster   *roster
 	hub      *hub.Hub
 	front    *front
-	groups   atomic.Pointer[[]string] // the names of all groups, see learnGroups
+	groups   atomic.Pointer[[]string] // the names of all groups, see refreshGroups
 	learning sync.Mutex               // held while a node is asked for them
 	starter  *childproc.Starter
 	listener net.Listener
@@ -109,7 +109,7 @@ func Start(cfg Config) (*Supervisor, error) {
 	if cfg.Log == nil {
 		cfg.Log = slog.Default()
 	}
-	if err := cfg.names(); err != nil {
+	if err := cfg.normalizeHosts(); err != nil {
 		return nil, err
 	}
 	c, unlock, err := openCluster(cfg)

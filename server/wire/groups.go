@@ -6,14 +6,15 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// FirstGroup is the name of the Raft group that every server has.
+// FirstGroup is the name of the Raft group that every server runs.
 const FirstGroup = "first"
 
-// MaxGroups is how many Raft groups a server can have, the first one included.
+// MaxGroups is the maximum number of Raft groups on a server, including FirstGroup.
 const MaxGroups = 256
 
-// GroupPath returns where a group has what stands at a path of the API that begins with /v1. An
-// empty name means the first group.
+// GroupPath returns the variant of an API path that addresses the given Raft group. For example,
+// "/v1/kv/x" becomes "/v1/groups/NAME/kv/x". The path is returned unchanged if group is empty or
+// the path does not start with "/v1/".
 func GroupPath(group, path string) string {
 	rest, ofGroup := strings.CutPrefix(path, "/v1/")
 	if group == "" || !ofGroup {
@@ -22,24 +23,24 @@ func GroupPath(group, path string) string {
 	return "/v1/groups/" + group + "/" + rest
 }
 
-// GroupRequest asks for another group.
+// GroupRequest is the body of POST /v1/groups, which adds a Raft group.
 type GroupRequest struct {
 	Name    string `json:"name"`
-	Machine string `json:"machine,omitempty"` // that of the first group by default
+	Machine string `json:"machine,omitempty"` // the state machine; defaults to the first group's
 }
 
-// Groups is the answer to GET /v1/groups.
+// Groups is the response to GET /v1/groups.
 type Groups struct {
 	Groups []GroupStatus `json:"groups"`
 }
 
-// GroupStatus is the state of one Raft group as one server knows it.
+// GroupStatus is one server's view of one Raft group.
 type GroupStatus struct {
 	Name          string        `json:"name"`
 	Machine       string        `json:"machine"`
 	Term          raft.Term     `json:"term"`
-	Leader        *raft.NodeID  `json:"leader"` // null for nobody
+	Leader        *raft.NodeID  `json:"leader"` // null if no leader is known
 	CommitIndex   raft.Index    `json:"commitIndex"`
 	Configuration Configuration `json:"configuration"`
-	Resting       bool          `json:"resting,omitempty"` // it has nothing to do
+	Resting       bool          `json:"resting,omitempty"` // the group is quiescent
 }

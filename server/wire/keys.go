@@ -7,7 +7,7 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// Base64 is bytes that JSON has as text in base64.
+// Base64 is a byte slice that is encoded in JSON as a base64 string.
 type Base64 []byte
 
 // MarshalText implements encoding.TextMarshaler.
@@ -21,8 +21,8 @@ func (b *Base64) UnmarshalText(text []byte) (err error) {
 	return err
 }
 
-// Text returns bytes as the two fields that JSON has for them: as text if they are valid UTF-8, and
-// otherwise in base64.
+// Text converts s for a pair of JSON fields such as Value and ValueBase64. It returns s in the
+// first result if s is valid UTF-8, and in the second result otherwise.
 func Text(s string) (*string, Base64) {
 	if utf8.ValidString(s) {
 		return &s, nil
@@ -30,8 +30,8 @@ func Text(s string) (*string, Base64) {
 	return nil, Base64(s)
 }
 
-// KeyValue is the JSON of a key and its value. Bytes that are no valid UTF-8 are in the fields in
-// base64. A key without a value has neither Value nor ValueBase64.
+// KeyValue is the JSON form of a key and its value. A key or value that is not valid UTF-8 is in
+// the corresponding Base64 field. If the value is absent, Value and ValueBase64 are both nil.
 type KeyValue struct {
 	Key         *string `json:"key,omitempty"`
 	KeyBase64   Base64  `json:"keyBase64,omitempty"`
@@ -39,22 +39,22 @@ type KeyValue struct {
 	ValueBase64 Base64  `json:"valueBase64,omitempty"`
 }
 
-// KeyPage is the JSON answer to GET /v1/kv.
+// KeyPage is the response to GET /v1/kv.
 type KeyPage struct {
 	Keys []KeyValue `json:"keys"`
-	// Next is the path of the next page; empty if there are no more keys.
+	// Next is the URL path of the next page. It is empty on the last page.
 	Next string `json:"next,omitempty"`
 }
 
-// KeyWrites is the JSON of POST /v1/kv: writes that all take effect, or none.
+// KeyWrites is the body of POST /v1/kv: a batch of writes that is applied atomically.
 type KeyWrites struct {
 	Writes []KeyWrite `json:"writes"`
-	// TTL is a duration such as "10s", after which each key that is set expires.
+	// TTL is a duration such as "10s". It applies to every key that the batch sets.
 	TTL *string `json:"ttl,omitempty"`
 }
 
-// KeyWrite is one of these writes. With IfAbsent, the key must have no value, and with IfValue or
-// IfValueBase64 it must have that one.
+// KeyWrite is one put or delete in KeyWrites. It can have a condition: IfAbsent requires that the
+// key does not exist, and IfValue or IfValueBase64 requires that the key has the given value.
 type KeyWrite struct {
 	Key           *string `json:"key,omitempty"`
 	KeyBase64     Base64  `json:"keyBase64,omitempty"`
@@ -66,8 +66,9 @@ type KeyWrite struct {
 	IfValueBase64 Base64  `json:"ifValueBase64,omitempty"`
 }
 
-// LedgerEntry is the JSON of an entry of the ledger: one line of GET /v1/ledger/from/{index}. In
-// the lines of POST /v1/ledger/batch only the body counts, and the answer has only the places.
+// LedgerEntry is the JSON form of a ledger entry. GET /v1/ledger/from/{index} streams one per line.
+// POST /v1/ledger/batch uses only the body fields in its request, and only Index, Term and Pos in
+// its response.
 type LedgerEntry struct {
 	Index      raft.Index `json:"index,omitempty"`
 	Term       raft.Term  `json:"term,omitempty"`
@@ -76,7 +77,7 @@ type LedgerEntry struct {
 	BodyBase64 Base64     `json:"bodyBase64,omitempty"`
 }
 
-// LedgerEntries is the JSON answer to POST /v1/ledger/batch.
+// LedgerEntries is the response to POST /v1/ledger/batch.
 type LedgerEntries struct {
 	Entries []LedgerEntry `json:"entries"`
 }

@@ -17,7 +17,7 @@ type WatchLine struct {
 	FirstIndex raft.Index `json:"firstIndex,omitempty"`
 }
 
-// KeyChange is the JSON of one change of a key. Only a put has a value.
+// KeyChange is the JSON form of one change to a key. Only a put has a value.
 type KeyChange struct {
 	Type string `json:"type"` // ChangePut, ChangeDelete or ChangeExpire
 	KeyValue
@@ -27,5 +27,5 @@ type KeyChange struct {
 const (
 	ChangePut    = "put"
 	ChangeDelete = "delete"
-	ChangeExpire = "expire" // deleted because its TTL ran out
+	ChangeExpire = "expire" // the key was deleted because its TTL expired
 )

@@ -15,13 +15,14 @@ import (
 	"strings"
 )
 
-// builder builds the page from the source of this very program.
+// builder builds the web UI from the module version that this binary was built from.
 type builder struct {
 	module, version string
-	kept            string // the folder where the page is or will be
+	cacheDir        string // the cache directory for the built UI
 }
 
-// newBuilder finds out which source the program was built from. The error says where to get a page.
+// newBuilder reads the module path and version from the binary's build info. It fails for a binary
+// that was built in a source checkout, which has no downloadable version.
 func newBuilder() (*builder, error) {
 	info, ok := debug.ReadBuildInfo()
 	if !ok || info.Main.Sum == "" {
@@ -36,20 +37,21 @@ func newBuilder() (*builder, error) {
 		filepath.Join(cache, "raftarium", "page-"+info.Main.Version)}, nil
 }
 
-// done reports whether an earlier start has built the page.
+// done reports whether the cache already holds the built UI.
 func (b *builder) done() bool {
-	_, err := os.Stat(filepath.Join(b.kept, "dist", "manifest.json"))
+	_, err := os.Stat(filepath.Join(b.cacheDir, "dist", "manifest.json"))
 	return err == nil
 }
 
-// programs are what comes after each program whose name scripts/build-wasm prints.
-var programs = map[string]string{
+// nextStep is used for progress reports. When scripts/build-wasm prints a file name with one of
+// these prefixes, it has moved on to the WebAssembly program that the value describes.
+var nextStep = map[string]string{
 	"stage-":  "the engine, which simulates",
 	"engine-": "the kit, which reads recordings",
 }
 
-// build compiles the page in a copy of the source, as the module cache cannot be written to, and
-// keeps the result.
+// build compiles the web UI and moves the result into the cache. It works in a copy of the source,
+// because the module cache is read-only.
 func (b *builder) build(ctx context.Context, step func(string)) error {
 	if _, err := exec.LookPath("go"); err != nil {
 		return errors.New("building it needs Go, which is not on the PATH; install Go, or a " +
@@ -60,10 +62,10 @@ func (b *builder) build(ctx context.Context, step func(string)) error {
 	if err != nil {
 		return err
 	}
-	if err := os.MkdirAll(filepath.Dir(b.kept), 0o755); err != nil {
+	if err := os.MkdirAll(filepath.Dir(b.cacheDir), 0o755); err != nil {
 		return fmt.Errorf("making the cache: %w", err)
 	}
-	work, err := os.MkdirTemp(filepath.Dir(b.kept), "building-*")
+	work, err := os.MkdirTemp(filepath.Dir(b.cacheDir), "building-*")
 	if err != nil {
 		return fmt.Errorf("making a folder to build in: %w", err)
 	}
@@ -75,17 +77,18 @@ func (b *builder) build(ctx context.Context, step func(string)) error {
 	if err := b.compile(ctx, work, step); err != nil {
 		return err
 	}
-	err = os.Rename(filepath.Join(work, "static"), b.kept)
-	if err != nil && !b.done() { // another start may have been quicker
+	err = os.Rename(filepath.Join(work, "static"), b.cacheDir)
+	if err != nil && !b.done() { // another process may have filled the cache first
 		return fmt.Errorf("keeping the page: %w", err)
 	}
 	return nil
 }
 
-// source returns the folder of the module cache that holds the program's own source.
+// source downloads this binary's source if necessary, and returns its directory in the module
+// cache.
 func (b *builder) source(ctx context.Context) (string, error) {
 	cmd := exec.CommandContext(ctx, "go", "mod", "download", "-json", b.module+"@"+b.version)
-	cmd.Dir = os.TempDir() // the version counts, whatever module the user stands in
+	cmd.Dir = os.TempDir() // ignore any go.mod in the user's working directory
 	out, failed := cmd.Output()
 	var m struct{ Dir, Error string }
 	if err := json.Unmarshal(out, &m); err != nil || m.Dir == "" {
@@ -95,7 +98,8 @@ func (b *builder) source(ctx context.Context) (string, error) {
 	return m.Dir, nil
 }
 
-// stderr returns what a command that failed said.
+// stderr returns the standard error output of a failed command, or the text of err if there is
+// none.
 func stderr(err error) string {
 	var exit *exec.ExitError
 	if errors.As(err, &exit) && len(exit.Stderr) > 0 {
@@ -104,13 +108,13 @@ func stderr(err error) string {
 	return fmt.Sprint(err)
 }
 
-// compile runs the project's own build of the page.
+// compile runs scripts/build-wasm in the directory work.
 func (b *builder) compile(ctx context.Context, work string, step func(string)) error {
 	cmd := exec.CommandContext(ctx, "go", "run", "./scripts/build-wasm")
 	cmd.Dir = work
-	endTogether(cmd)
-	var said strings.Builder
-	cmd.Stderr = &said
+	killGroupOnCancel(cmd)
+	var errOutput strings.Builder
+	cmd.Stderr = &errOutput
 	out, err := cmd.StdoutPipe()
 	if err != nil {
 		return err
@@ -119,7 +123,7 @@ func (b *builder) compile(ctx context.Context, work string, step func(string)) e
 		return fmt.Errorf("starting the build: %w", err)
 	}
 	for lines := bufio.NewScanner(out); lines.Scan(); {
-		for prefix, next := range programs {
+		for prefix, next := range nextStep {
 			if strings.HasPrefix(lines.Text(), prefix) {
 				step("building " + next)
 			}
@@ -127,12 +131,12 @@ func (b *builder) compile(ctx context.Context, work string, step func(string)) e
 	}
 	if err := cmd.Wait(); err != nil {
 		return fmt.Errorf("building it from %s@%s failed: %w\n%s", b.module, b.version, err,
-			said.String())
+			errOutput.String())
 	}
 	return nil
 }
 
-// copyTree copies files and folders, writable for their owner.
+// copyTree copies a directory tree, and makes the copy writable by its owner.
 func copyTree(from, to string) error {
 	return filepath.WalkDir(from, func(path string, d fs.DirEntry, err error) error {
 		if err != nil {

@@ -1,4 +1,4 @@
-// Package qrcode draws QR codes of addresses, so that a phone need not type them.
+// Package qrcode renders URLs as QR codes, so that they can be opened on a phone without typing.
 package qrcode
 
 import (
@@ -8,21 +8,21 @@ import (
 	"rsc.io/qr"
 )
 
-// MaxText is the most bytes that a code holds here. Codes of longer texts are hard to read from the
-// last row.
+// MaxText is the maximum length of the encoded text, in bytes. A longer text would produce a code
+// too dense to scan from the back of a classroom.
 const MaxText = 400
 
-// quiet is the width of the empty border, which readers need, in modules.
-const quiet = 4
+// quietZone is the width of the blank border that scanners need, in modules (QR code pixels).
+const quietZone = 4
 
-// SVG returns the code of a text as a picture of any size.
+// SVG returns the QR code for text as an SVG image.
 func SVG(text string) (string, error) {
 	c, err := encode(text)
 	if err != nil {
 		return "", err
 	}
 	var b strings.Builder
-	size := c.Size + 2*quiet
+	size := c.Size + 2*quietZone
 	fmt.Fprintf(&b, `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 %d %d" `+
 		`shape-rendering="crispEdges"><path fill="#fff" d="M0 0h%[1]dv%[2]dH0z"/><path d="`, size,
 		size)
@@ -33,15 +33,15 @@ func SVG(text string) (string, error) {
 				x++
 			}
 			if x > from {
-				fmt.Fprintf(&b, "M%d %dh%dv1h-%[3]dz", from+quiet, y+quiet, x-from)
+				fmt.Fprintf(&b, "M%d %dh%dv1h-%[3]dz", from+quietZone, y+quietZone, x-from)
 			}
 		}
 	}
 	return b.String() + `"/></svg>`, nil
 }
 
-// Text returns the code for a terminal, two rows of modules in a line. It is dark on light on every
-// terminal, because the colours are set.
+// Text returns the QR code for text as block characters for a terminal, with two rows of the code
+// per line. It sets the colours explicitly, so that the code is dark on light in any colour scheme.
 func Text(text string) (string, error) {
 	c, err := encode(text)
 	if err != nil {

@@ -12,7 +12,7 @@ import (
 
 const address = "http://192.168.1.20:8080/?follow=class"
 
-// Both drawings have exactly the modules of the code.
+// The SVG and the terminal rendering must both match the encoder's output exactly.
 func TestDrawingsHaveTheModulesOfTheCode(t *testing.T) {
 	c, err := qr.Encode(address, qr.M)
 	if err != nil {
@@ -28,7 +28,7 @@ func TestDrawingsHaveTheModulesOfTheCode(t *testing.T) {
 		y, _ := strconv.Atoi(m[2])
 		n, _ := strconv.Atoi(m[3])
 		for k := range n {
-			drawn[[2]int{x + k - quiet, y - quiet}] = true
+			drawn[[2]int{x + k - quietZone, y - quietZone}] = true
 		}
 	}
 	text, err := Text(address)

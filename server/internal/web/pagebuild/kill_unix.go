@@ -7,8 +7,9 @@ import (
 	"syscall"
 )
 
-// endTogether lets a command end with all processes that it has started.
-func endTogether(cmd *exec.Cmd) {
+// killGroupOnCancel makes the cancellation of cmd kill its whole process group, including any child
+// processes.
+func killGroupOnCancel(cmd *exec.Cmd) {
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
 }

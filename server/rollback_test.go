@@ -11,13 +11,14 @@ import (
 	"github.com/raftarium/raftarium/server"
 )
 
-// A copy that looks like the original, as a snapshot of a file system does, is noticed by the leader.
+// A follower cannot detect that it was rolled back to a file system snapshot, because the files
+// look like the originals. The leader must detect it.
 func TestTheLeaderNoticesAFollowerWithOlderData(t *testing.T) {
 	t.Parallel()
-	said := &lines{}
+	logs := &logLines{}
 	c := newCluster(t, 3, func(cfg *server.Config) {
 		fixedLeader(cfg) // a new leader would not know what the follower had acknowledged
-		cfg.Log = slog.New(slog.NewTextHandler(said, nil))
+		cfg.Log = slog.New(slog.NewTextHandler(logs, nil))
 	})
 	leader := c.leader()
 	follower := leader%3 + 1
@@ -39,14 +40,14 @@ func TestTheLeaderNoticesAFollowerWithOlderData(t *testing.T) {
 		return c.servers[follower].Status().Applied >= last
 	})
 	c.shutdown(follower)
-	c.lose(follower)
+	c.loseData(follower)
 	if err := os.Rename(dir+"-copy", dir); err != nil {
 		t.Fatal(err)
 	}
 	c.start(follower)
 	c.until("both say it", func() bool {
-		return said.has("a member has lost entries", "member="+follower.String()) &&
-			said.has("this server has lost entries", "node="+follower.String())
+		return logs.has("a member has lost entries", "member="+follower.String()) &&
+			logs.has("this server has lost entries", "node="+follower.String())
 	})
 	c.until("the follower has all again", func() bool {
 		st := c.servers[follower].Status()

@@ -12,8 +12,8 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// A hub that starts just after a server has joined may hear that server first. The server's log then
-// has entries of a term whose leader is not known yet.
+// A hub that starts just after a server has joined may receive that server's events first. The
+// server's log then has entries from a term whose leader the hub does not know yet.
 func TestAHubThatComesLateSeesNoViolation(t *testing.T) {
 	for age, broken := range map[time.Duration]bool{time.Hour: false, 0: true} {
 		one := newFakeNode(t, 1)
@@ -35,7 +35,7 @@ func TestAHubThatComesLateSeesNoViolation(t *testing.T) {
 	}
 }
 
-// sendAged sends events that happened some time ago.
+// sendAged sends events with timestamps that are age in the past.
 func (s *fakeStream) sendAged(age time.Duration, items ...wire.StreamItem) {
 	s.node.t.Helper()
 	frame := s.enc.Begin(nil)

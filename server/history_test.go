@@ -12,8 +12,9 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// past returns the important events that a server tells a hub, one a line.
-func (c *cluster) past(header string) string {
+// history opens the event stream with the given request header, and returns the event history that
+// the server sends, or "" if it sends none.
+func (c *cluster) history(header string) string {
 	c.t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
@@ -24,7 +25,7 @@ func (c *cluster) past(header string) string {
 	}
 	defer conn.CloseNow()
 	conn.SetReadLimit(wire.MaxStream)
-	if _, _, err := conn.Read(ctx); err != nil { // the header
+	if _, _, err := conn.Read(ctx); err != nil { // skip the stream's header frame
 		c.t.Fatal(err)
 	}
 	kind, text, err := conn.Read(ctx)
@@ -37,7 +38,8 @@ func (c *cluster) past(header string) string {
 	return string(text)
 }
 
-func TestAServerRemembersWhatWasImportant(t *testing.T) {
+func TestTheEventHistorySurvivesARestart(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, 1, nil)
 	c.leader()
 	c.shutdown(1)
@@ -47,10 +49,10 @@ func TestAServerRemembersWhatWasImportant(t *testing.T) {
 	}
 	c.start(1)
 	c.leader()
-	if told := c.past(wire.HeaderPast); strings.Count(told, `"icon":"leader"`) != 2 {
+	if told := c.history(wire.HeaderPast); strings.Count(told, `"icon":"leader"`) != 2 {
 		t.Errorf("after a restart a hub is told\n%s", told)
 	}
-	if told := c.past("X-Other"); told != "" {
+	if told := c.history("X-Other"); told != "" {
 		t.Errorf("an older hub, which does not ask, is told\n%s", told)
 	}
 }

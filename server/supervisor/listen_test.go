@@ -9,17 +9,17 @@ import (
 	"github.com/raftarium/raftarium/server"
 )
 
-// listening is a listener at an address that nobody listens at.
-type listening struct {
+// fakeListener is a net.Listener that only reports an address.
+type fakeListener struct {
 	net.Listener
 	addr string
 }
 
-func (l listening) Addr() net.Addr { return l }
-func (listening) Network() string  { return "tcp" }
-func (l listening) String() string { return l.addr }
+func (l fakeListener) Addr() net.Addr { return l }
+func (fakeListener) Network() string  { return "tcp" }
+func (l fakeListener) String() string { return l.addr }
 
-// TestThePageIsReachedByWhatIsPrinted holds what the terminal says for each way to listen.
+// This test checks the URLs that are printed for each kind of listen address.
 func TestThePageIsReachedByWhatIsPrinted(t *testing.T) {
 	own := []string{"10.0.0.7", "fd00::7"}
 	for _, test := range []struct {
@@ -34,7 +34,7 @@ func TestThePageIsReachedByWhatIsPrinted(t *testing.T) {
 		{"0.0.0.0:80", "http://127.0.0.1:80", []string{"x.example"}, []string{"x.example:80"}},
 		{"10.0.0.9:8080", "http://10.0.0.9:8080", nil, []string{"10.0.0.9:8080"}},
 	} {
-		s := &Supervisor{listener: listening{addr: test.bind}}
+		s := &Supervisor{listener: fakeListener{addr: test.bind}}
 		s.front = &front{guard: &server.Guard{Bind: s.Addr(), Hosts: test.names}, own: own}
 		if s.URL() != test.url || !slices.Equal(s.Outside(), test.outside) {
 			t.Errorf("%s, called %q: %s, and for others %q", test.bind, test.names, s.URL(), s.Outside())
@@ -42,11 +42,11 @@ func TestThePageIsReachedByWhatIsPrinted(t *testing.T) {
 	}
 }
 
-// TestNamesAreReadAtTheStart goes through what people give as names.
+// Start normalizes the allowed hosts and origins, and rejects invalid ones.
 func TestNamesAreReadAtTheStart(t *testing.T) {
 	c := Config{Listen: "laptop:8080", AllowHosts: []string{" http://School.example:8080"},
 		AllowOrigins: []string{"https://page.example/raft/"}}
-	if err := c.names(); err != nil || !slices.Equal(c.AllowHosts, []string{"school.example",
+	if err := c.normalizeHosts(); err != nil || !slices.Equal(c.AllowHosts, []string{"school.example",
 		"laptop"}) || !slices.Equal(c.AllowOrigins, []string{"https://page.example"}) {
 		t.Errorf("%q, %q: %v", c.AllowHosts, c.AllowOrigins, err)
 	}

@@ -10,18 +10,18 @@ import (
 	"github.com/raftarium/raftarium/server/internal/transport/respond"
 )
 
-// CheckAddress returns an error if the address of a server is not host:port. The host is a name or
-// an IP address, and the port a number from 0 to 65535 or a name that this machine knows, such as
-// http.
+// CheckAddress returns an error if addr is not a valid host:port. The host is a name or an IP
+// address. The port is a number from 0 to 65535 or a service name such as "http".
 func CheckAddress(addr string) error { return address.Check(addr) }
 
-// validateServers looks at the addresses, and at whom the settings name.
+// validateServers checks that the addresses in Members and Joined are valid and distinct, and that
+// the server IDs in the configuration are consistent.
 func (c *Config) validateServers() error {
 	at := map[string]raft.NodeID{}
 	for _, known := range []map[raft.NodeID]string{c.Members, c.Joined} {
 		for id, addr := range known {
 			if _, member := c.Members[id]; addr == "" && member {
-				continue // it is gone for good
+				continue // an initial member that was removed needs no address
 			}
 			if err := address.CheckServer(id, addr); err != nil {
 				return err
@@ -41,8 +41,8 @@ func (c *Config) validateServers() error {
 	return c.validateNames()
 }
 
-// readNames reads what the configuration allows.
-func (c *Config) readNames() (err error) {
+// normalizeHosts validates and normalizes AllowHosts and AllowOrigins.
+func (c *Config) normalizeHosts() (err error) {
 	if c.AllowHosts, err = authz.HostNames(c.AllowHosts); err != nil {
 		return fmt.Errorf("AllowHosts: %w", err)
 	}

@@ -17,11 +17,11 @@ import (
 	"github.com/raftarium/raftarium/server/client"
 )
 
-// asServer is the variable of the environment with the configuration of a server. A test binary
-// that has it is that server, so that an example can kill a process.
+// asServer names an environment variable that holds a server configuration. If it is set, the test
+// binary runs that server instead of the tests, which lets the examples kill a real process.
 const asServer = "RAFTARIUM_TEST_SERVER"
 
-// serve runs the server of asServer until the example's process closes standard input or ends.
+// serve runs the server configured by asServer until its standard input is closed.
 func serve() error {
 	var cfg server.Config
 	if err := json.Unmarshal([]byte(os.Getenv(asServer)), &cfg); err != nil {
@@ -42,8 +42,8 @@ func serve() error {
 	return err
 }
 
-// threeServers starts a cluster, each server a process of its own. killLeader kills the leader, and
-// stop ends the others.
+// threeServers starts a cluster of three server processes. killLeader kills the leader's process,
+// and stop kills the remaining ones.
 func threeServers() (addresses []string, killLeader, stop func()) {
 	members, listeners := map[raft.NodeID]string{}, map[raft.NodeID]*os.File{}
 	processes := map[raft.NodeID]*exec.Cmd{}
@@ -63,13 +63,13 @@ func threeServers() (addresses []string, killLeader, stop func()) {
 		p := exec.Command(os.Args[0])
 		p.Env = append(os.Environ(), asServer+"="+string(cfg))
 		p.ExtraFiles = []*os.File{file}
-		_, err = p.StdinPipe() // it is closed when this process ends, however that happens
+		_, err = p.StdinPipe() // the pipe is closed when this process exits or crashes
 		must(errors.Join(err, p.Start(), file.Close()))
 		processes[id] = p
 	}
 	kill := func(id raft.NodeID) {
 		_ = processes[id].Process.Kill()
-		_ = processes[id].Wait() // its error says that it was killed
+		_ = processes[id].Wait() // the error only reports the kill
 		delete(processes, id)
 	}
 	killLeader = func() {

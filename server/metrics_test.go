@@ -8,9 +8,9 @@ import (
 	"github.com/raftarium/raftarium/server"
 )
 
-// TestMetricsTellOfRequestsAndSnapshots makes requests of each result at a follower, which passes
-// them on, and as many writes as a snapshot needs.
-func TestMetricsTellOfRequestsAndSnapshots(t *testing.T) {
+// This test sends successful and failing requests through a follower, and enough writes to trigger
+// a snapshot. It then checks the metrics.
+func TestMetricsCountRequestsAndSnapshots(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 2, func(cfg *server.Config) {
 		fixedLeader(cfg)

@@ -13,10 +13,12 @@ import (
 	"github.com/raftarium/raftarium/server/internal/transport/address"
 )
 
-// mostAddresses is how many addresses of this machine are told: with containers it has many.
-const mostAddresses = 3
+// maxAddresses limits how many of this machine's IP addresses are shown to the user. A machine that
+// runs containers can have many.
+const maxAddresses = 3
 
-// listen opens the address of the page, and reads its certificate if it has one.
+// listen opens the listener for the web UI and the API, and loads the TLS certificate if one is
+// configured.
 func (c *Config) listen() (l net.Listener, identity *tlsconfig.Identity, err error) {
 	if c.TLSCert != "" {
 		files := tlsconfig.Files{Cert: c.TLSCert, Key: c.TLSKey}
@@ -25,12 +27,12 @@ func (c *Config) listen() (l net.Listener, identity *tlsconfig.Identity, err err
 		}
 	}
 	if l, err = net.Listen("tcp", c.Listen); err != nil {
-		return nil, nil, notOpened(c.Listen, err)
+		return nil, nil, listenError(c.Listen, err)
 	}
 	return l, identity, nil
 }
 
-// Scheme returns how the addresses of the page begin: http:// or https://.
+// Scheme returns the prefix of the web UI's URL: "http://" or "https://".
 func (s *Supervisor) Scheme() string {
 	if s.cfg.TLSCert != "" {
 		return "https://"
@@ -38,20 +40,21 @@ func (s *Supervisor) Scheme() string {
 	return "http://"
 }
 
-// URL returns the address at which a browser on this machine opens the page.
+// URL returns the web UI's URL for a browser on this machine.
 func (s *Supervisor) URL() string {
 	host, port, err := net.SplitHostPort(s.Addr())
 	if err != nil {
 		return s.Scheme() + s.Addr()
 	}
 	if a, err := netip.ParseAddr(host); err == nil && a.IsUnspecified() {
-		host = "127.0.0.1" // all addresses of this machine were asked for, and that is one of them
+		host = "127.0.0.1" // a wildcard listener also accepts connections on loopback
 	}
 	return s.Scheme() + net.JoinHostPort(host, port)
 }
 
-// Outside gives where other machines reach the page, as host:port: by the names that were allowed,
-// or by addresses of this machine. It is empty where none can.
+// Outside returns the addresses, as host:port, at which other machines can reach the web UI. The
+// hosts are Config.AllowHosts if that is set, and otherwise this machine's IP addresses. The result
+// is empty if the supervisor listens only on loopback.
 func (s *Supervisor) Outside() []string { return s.front.outside() }
 
 func (f *front) outside() (all []string) {
@@ -72,20 +75,21 @@ func (f *front) outside() (all []string) {
 	return all
 }
 
-// reached names the host under which other machines reach the page, when a request came from this
-// very machine; empty when that is its own, or nobody else comes in.
-func (f *front) reached(r *http.Request) string {
+// externalHost returns a host:port that other machines can use instead of the loopback address in
+// r.Host. It returns "" if r.Host is not a loopback address, or if the supervisor is not reachable
+// from other machines.
+func (f *front) externalHost(r *http.Request) string {
 	if all := f.outside(); len(all) > 0 && address.Loopback(r.Host) {
 		return all[0]
 	}
 	return ""
 }
 
-// ownAddresses returns addresses of this machine that others may reach, those of IPv4 first.
+// ownAddresses returns up to maxAddresses global unicast addresses of this machine, IPv4 first.
 func ownAddresses() []string {
 	found, err := net.InterfaceAddrs()
 	if err != nil {
-		return nil // then none are told
+		return nil // the addresses are only a hint for the user
 	}
 	var four, six []string
 	for _, f := range found {
@@ -99,12 +103,12 @@ func ownAddresses() []string {
 		}
 	}
 	all := slices.Concat(four, six)
-	return all[:min(len(all), mostAddresses)]
+	return all[:min(len(all), maxAddresses)]
 }
 
-// names reads the hosts and origins that are let in, and adds the name that is listened on, if it
-// is one.
-func (c *Config) names() (err error) {
+// normalizeHosts validates and normalizes AllowHosts and AllowOrigins. If Listen contains a host
+// name instead of an IP address, that name is added to AllowHosts.
+func (c *Config) normalizeHosts() (err error) {
 	if c.AllowHosts, err = server.HostNames(c.AllowHosts); err != nil {
 		return fmt.Errorf("--allow-host: %w", err)
 	}
@@ -118,8 +122,8 @@ func (c *Config) names() (err error) {
 	return nil
 }
 
-// notOpened says why nothing can listen at an address, and what to do.
-func notOpened(addr string, err error) error {
+// listenError wraps an error from net.Listen with advice on how to fix it.
+func listenError(addr string, err error) error {
 	what := hints.Listen(err, "stop it, or use a free port with --listen 127.0.0.1:0")
 	if what == "" {
 		return fmt.Errorf("--listen %s: %w", addr, err)

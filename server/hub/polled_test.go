@@ -8,7 +8,7 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// found makes events of a server that somebody looked at, numbered from n on.
+// found returns events of a polled server, with sequence numbers that start at n.
 func found(id raft.NodeID, n uint64, bodies ...trace.Body) (events []trace.Event) {
 	for _, b := range bodies {
 		events = append(events, trace.Event{ID: trace.EventID{Node: id, Boot: 1, N: n},
@@ -22,8 +22,8 @@ func leads(term raft.Term) trace.Body {
 	return trace.Decided{Note: raft.Note{Kind: raft.NoteBecameLeader, Term: term}}
 }
 
-// TestWhatWasFoundAtServersWithoutStreamsIsShown looks at two servers of another program, the second
-// of which joins later, and both of which lead the same term.
+// Two servers of another Raft implementation are polled. The second joins later, and both claim to
+// lead the same term.
 func TestWhatWasFoundAtServersWithoutStreamsIsShown(t *testing.T) {
 	f := start(t, Config{Engine: "etcd", Members: []trace.Member{{ID: 1}}})
 	v := f.watch()
