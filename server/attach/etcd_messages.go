@@ -99,7 +99,7 @@ type tally struct {
 	ballots []trace.Ballot
 }
 
-// termLeader returns the current term of a message's sender. This is not always the message's Term
+// termOf returns the current term of a message's sender. This is not always the message's Term
 // field: pre-vote messages carry the proposed term, and requests forwarded to the leader carry no
 // term.
 func (p *model) termOf(m *tap.Message) raft.Term {

@@ -50,7 +50,8 @@ func memberFlag(name string) string {
 // nameURL returns the hint for a member whose host does not appear on the command line.
 func nameURL(url string) string { return "add " + url + " to the command" }
 
-// notVisibleLine returns the line for the terminal, to be printed after the member's name.
+// notVisibleLine formats the terminal message for a member that cannot be polled. The caller
+// prints the member's name before it.
 func notVisibleLine(reason, remedy string) string {
 	if remedy == "" {
 		return "is not visible from here: " + reason

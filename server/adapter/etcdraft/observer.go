@@ -239,7 +239,7 @@ func (w *observer) configured(cc raftpb.ConfChangeI, cs *raftpb.ConfState) {
 	index := raft.Index(0) // 0 if the change's log index is unknown
 	if _, data, err := raftpb.MarshalConfChange(cc); err == nil {
 		k := slices.IndexFunc(w.confs, func(c change) bool { return bytes.Equal(c.data, data) })
-		if k >= 0 { // the program skipped the earlier changes
+		if k >= 0 { // drop earlier changes too: the program chose not to apply them
 			index, w.confs = w.confs[k].index, w.confs[k+1:]
 		}
 	}

@@ -16,7 +16,8 @@ const (
 	loginWait = 2 * time.Second
 	// wrongLoginBackoff is the minimum time before a rejected password is sent again.
 	wrongLoginBackoff = 10 * time.Second
-	// minTokenAge is the age from which a token is discarded if an untrusted URL rejects it.
+	// minTokenAge limits how often an untrusted URL can force a new login: if such a URL rejects
+	// the token, the token is discarded only if it is older than this.
 	minTokenAge = time.Minute
 )
 
