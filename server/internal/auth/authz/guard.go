@@ -64,7 +64,7 @@ type Guard struct {
 	// public.
 	Public func(*http.Request) bool
 
-	proofs hmacauth.Checker
+	checker hmacauth.Checker
 }
 
 // Wrap returns a handler that rejects requests with a disallowed Host or Origin or an invalid HMAC
@@ -72,15 +72,15 @@ type Guard struct {
 // and Origin checks, because probes use arbitrary host names and the responses contain no secrets.
 func (g *Guard) Wrap(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if p := g.refusal(r); p != nil && !asksForHealth(r) {
-			refuse(w, r, p)
+		if p := g.checkHostAndOrigin(r); p != nil && !isHealthProbe(r) {
+			writeRejection(w, r, p)
 			return
 		}
-		if g.share(w, r) {
+		if g.handleCORS(w, r) {
 			return
 		}
-		if hmacauth.Tried(r) && len(g.secrets()) > 0 {
-			if r = g.proven(w, r); r == nil {
+		if hmacauth.UsesScheme(r) && len(g.secrets()) > 0 {
+			if r = g.authenticate(w, r); r == nil {
 				return
 			}
 		}
@@ -109,19 +109,19 @@ func (g *Guard) maxBody(r *http.Request) int64 {
 
 // Admits reports whether r passes g's Host and Origin checks. Unlike Wrap, it makes no exception
 // for health probes.
-func Admits(g *Guard, r *http.Request) bool { return g.refusal(r) == nil }
+func Admits(g *Guard, r *http.Request) bool { return g.checkHostAndOrigin(r) == nil }
 
 // checkHostAndOrigin returns an error response if r's Host or Origin is not allowed, or else nil.
-func (g *Guard) refusal(r *http.Request) *respond.Problem {
+func (g *Guard) checkHostAndOrigin(r *http.Request) *respond.Problem {
 	if !g.hostAllowed(r.Host) {
 		return &respond.Problem{Status: http.StatusForbidden, Text: "the host " +
-			respond.Quote(r.Host) + " is not allowed here" + remedy("--allow-host", r.Host,
+			respond.Quote(r.Host) + " is not allowed here" + flagHint("--allow-host", r.Host,
 			HostNames)}
 	}
 	for _, origin := range r.Header.Values("Origin") {
 		if !g.originAllowed(origin, r.Host) && !g.public(r) {
 			return &respond.Problem{Status: http.StatusForbidden, Text: "pages of " +
-				respond.Quote(origin) + " are not allowed here" + remedy("--allow-origin", origin,
+				respond.Quote(origin) + " are not allowed here" + flagHint("--allow-origin", origin,
 				PageOrigins)}
 		}
 	}
@@ -129,21 +129,21 @@ func (g *Guard) refusal(r *http.Request) *respond.Problem {
 }
 
 // flagHint returns advice on which flag would allow a rejected host or origin, or "" if none would.
-func remedy(flag, refused string, read func([]string) ([]string, error)) string {
-	all, err := read([]string{refused})
+func flagHint(flag, refused string, parse func([]string) ([]string, error)) string {
+	all, err := parse([]string{refused})
 	switch {
 	case err != nil || len(all) != 1:
 		return ""
 	case isAddress(all[0]):
 		return ": it stands for all addresses of a machine; use one of them, such as 127.0.0.1"
 	}
-	return "; to allow it, start the server with " + flag + " " + respond.Clip(all[0])
+	return "; to allow it, start the server with " + flag + " " + respond.Truncate(all[0])
 }
 
-func (g *Guard) public(r *http.Request) bool { return Reads(r) && g.Public != nil && g.Public(r) }
+func (g *Guard) public(r *http.Request) bool { return IsRead(r) && g.Public != nil && g.Public(r) }
 
-func asksForHealth(r *http.Request) bool {
-	return Reads(r) && (r.URL.Path == "/healthz" || r.URL.Path == "/readyz")
+func isHealthProbe(r *http.Request) bool {
+	return IsRead(r) && (r.URL.Path == "/healthz" || r.URL.Path == "/readyz")
 }
 
 // Client wraps a handler for client requests. A request needs a token unless it is local (see
@@ -152,7 +152,7 @@ func (g *Guard) Client(next http.Handler) http.Handler {
 	withToken := g.Admin(next)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch readOnly := ReadOnly(g, r, ""); {
-		case readOnly && !readableBy(r):
+		case readOnly && !allowedReadOnly(r):
 			refuseReadOnly(w)
 		case readOnly || g.Near(r):
 			next.ServeHTTP(w, r)
@@ -167,13 +167,13 @@ func (g *Guard) Client(next http.Handler) http.Handler {
 // the Host must also not be empty or a non-loopback IP address.
 func (g *Guard) Near(r *http.Request) bool {
 	name := address.Host(r.Host)
-	return g.Loopback() && !slices.ContainsFunc(proxied, func(header string) bool {
+	return g.Loopback() && !slices.ContainsFunc(proxyHeaders, func(header string) bool {
 		return r.Header.Get(header) != ""
 	}) && (address.Loopback(name) || !isAddress(name) && r.Host != "")
 }
 
 // proxyHeaders are the headers in which reverse proxies report the original client.
-var proxied = []string{"X-Forwarded-For", "X-Real-Ip", "Forwarded"}
+var proxyHeaders = []string{"X-Forwarded-For", "X-Real-Ip", "Forwarded"}
 
 // Admin wraps a handler so that it requires the full token or the cluster secret.
 func (g *Guard) Admin(next http.Handler) http.Handler {
@@ -205,7 +205,7 @@ func (g *Guard) Member(next http.Handler) http.Handler {
 				Text: "missing or wrong secret; only members of the cluster may send this request"})
 			return
 		}
-		if g.Mutual && !g.certified(r) {
+		if g.Mutual && !g.hasVerifiedCert(r) {
 			respond.WriteProblem(w, &respond.Problem{Status: http.StatusForbidden,
 				Text: "members of this cluster need a certificate: start them with --tls-cert, " +
 					"--tls-key and --tls-ca"})
@@ -221,7 +221,7 @@ func (g *Guard) Loopback() bool { return address.Loopback(g.Bind) }
 // Trusted reports whether a request has the full token or the cluster secret as its bearer token,
 // or has a valid HMAC signature.
 func (g *Guard) Trusted(r *http.Request) bool {
-	return g.proofs.Accepted(r) || g.Accepts(bearer(r))
+	return g.checker.Accepted(r) || g.Accepts(bearer(r))
 }
 
 // Accepts reports whether text is the full token or the cluster secret. It compares in constant
@@ -244,23 +244,23 @@ func (g *Guard) hostAllowed(host string) bool {
 }
 
 func (g *Guard) originAllowed(origin, host string) bool {
-	return sameOrigin(origin, host) || g.invited(origin)
+	return sameOrigin(origin, host) || g.originListed(origin)
 }
 
 // originListed reports whether origin is in g.Origins.
-func (g *Guard) invited(origin string) bool {
+func (g *Guard) originListed(origin string) bool {
 	return listed(g.Origins, strings.ToLower(origin), PageOrigins)
 }
 
 // listed reports whether item is in a user-supplied list. The list is usually normalized at
 // startup, so an exact match is tried before parsing each element.
-func listed(list []string, one string, read func([]string) ([]string, error)) bool {
-	if slices.Contains(list, one) {
+func listed(list []string, value string, parse func([]string) ([]string, error)) bool {
+	if slices.Contains(list, value) {
 		return true
 	}
 	return slices.ContainsFunc(list, func(item string) bool {
-		all, err := read([]string{item})
-		return err == nil && slices.Contains(all, one)
+		all, err := parse([]string{item})
+		return err == nil && slices.Contains(all, value)
 	})
 }
 
@@ -270,10 +270,10 @@ func sameOrigin(origin, host string) bool {
 	u, err := url.Parse(origin)
 	return err == nil && (u.Scheme == "http" || u.Scheme == "https") && u.Host != "" &&
 		u.User == nil && u.Path == "" &&
-		strings.EqualFold(withoutPort(u.Scheme, u.Host), withoutPort(u.Scheme, host))
+		strings.EqualFold(trimDefaultPort(u.Scheme, u.Host), trimDefaultPort(u.Scheme, host))
 }
 
 // IsRead reports whether r is a GET or HEAD request.
-func Reads(r *http.Request) bool {
+func IsRead(r *http.Request) bool {
 	return r.Method == http.MethodGet || r.Method == http.MethodHead
 }

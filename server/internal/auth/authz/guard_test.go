@@ -140,7 +140,7 @@ func TestGuardSaysThatThereIsNoToken(t *testing.T) {
 
 // TestProxiedRequestsNeedTheToken checks that a reverse proxy on this machine does not make remote
 // clients count as local.
-func TestWhoComesThroughAProxyNeedsTheToken(t *testing.T) {
+func TestProxiedRequestsNeedTheToken(t *testing.T) {
 	t.Parallel()
 	g := &authz.Guard{Bind: "127.0.0.1:8080", Hosts: []string{"raft.example"}, Token: "t"}
 	h := g.Wrap(g.Client(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})))

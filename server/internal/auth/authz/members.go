@@ -13,15 +13,15 @@ import (
 // fromMember reports whether a request is authenticated with the cluster secret, either by an HMAC
 // signature or as a bearer token. Older servers and scripts use the bearer token.
 func (g *Guard) fromMember(r *http.Request) bool {
-	if g.proofs.Accepted(r) {
+	if g.checker.Accepted(r) {
 		return true
 	}
 	token := bearer(r)
-	return slices.ContainsFunc(g.secrets(), func(secret string) bool { return same(token, secret) })
+	return slices.ContainsFunc(g.secrets(), func(secret string) bool { return equalSecret(token, secret) })
 }
 
 // hasVerifiedCert reports whether the client presented a verified TLS certificate.
-func (g *Guard) certified(r *http.Request) bool {
+func (g *Guard) hasVerifiedCert(r *http.Request) bool {
 	return r.TLS != nil &&
 		(len(r.TLS.VerifiedChains) > 0 || g.Verified && len(r.TLS.PeerCertificates) > 0)
 }
@@ -40,20 +40,20 @@ func allowsClientAuth(r *http.Request) bool {
 // authenticate verifies the HMAC signature of r, and returns a copy of r that is marked as
 // authenticated. If verification fails, it responds with status 401 and a challenge, and returns
 // nil.
-func (g *Guard) proven(w http.ResponseWriter, r *http.Request) *http.Request {
-	known := g.checkProof(r)
-	if known == nil && g.Credentials != nil {
+func (g *Guard) authenticate(w http.ResponseWriter, r *http.Request) *http.Request {
+	verified := g.checkSignature(r)
+	if verified == nil && g.Credentials != nil {
 		_ = g.Credentials.Secret.Reload() // the secret may have been rotated; Reload logs errors
-		known = g.checkProof(r)
+		verified = g.checkSignature(r)
 	}
-	if known != nil {
-		return known
+	if verified != nil {
+		return verified
 	}
 	if r.Body != nil {
 		// Drain the body, because the sender reads the response only after it has finished writing.
 		_, _ = io.Copy(io.Discard, http.MaxBytesReader(w, r.Body, 2*machine.MaxBatchBytes))
 	}
-	w.Header().Set("WWW-Authenticate", g.proofs.Challenge())
+	w.Header().Set("WWW-Authenticate", g.checker.Challenge())
 	respond.WriteProblem(w, &respond.Problem{Status: http.StatusUnauthorized,
 		Text: "this request " +
 			"needs a proof of the secret for the challenge in WWW-Authenticate"})
@@ -62,10 +62,10 @@ func (g *Guard) proven(w http.ResponseWriter, r *http.Request) *http.Request {
 
 // checkSignature returns r marked as authenticated if it is signed with any valid secret, and
 // otherwise nil.
-func (g *Guard) checkProof(r *http.Request) *http.Request {
+func (g *Guard) checkSignature(r *http.Request) *http.Request {
 	for _, secret := range g.secrets() {
-		if known := g.proofs.Check(secret, r); known != nil {
-			return known
+		if verified := g.checker.Check(secret, r); verified != nil {
+			return verified
 		}
 	}
 	return nil

@@ -13,20 +13,20 @@ import (
 
 // TestSignatureGrantsTheSameAccessAsTheSecret sends signed 2 MiB requests, a size that only
 // members may send, to a Member, an Admin and a Client route.
-func TestAProofOpensWhatTheSecretOpens(t *testing.T) {
+func TestSignatureGrantsTheSameAccessAsTheSecret(t *testing.T) {
 	t.Parallel()
 	g := &authz.Guard{Bind: "127.0.0.1:1", Secret: "known to all members"}
 	done := 0
 	mux := http.NewServeMux()
-	read := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	parse := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if _, err := io.Copy(io.Discard, r.Body); err != nil {
 			w.WriteHeader(http.StatusRequestEntityTooLarge)
 		}
 		done++
 	})
-	mux.Handle("/member", g.Member(read))
-	mux.Handle("/admin", g.Admin(read))
-	mux.Handle("/client", g.Client(read))
+	mux.Handle("/member", g.Member(parse))
+	mux.Handle("/admin", g.Admin(parse))
+	mux.Handle("/client", g.Client(parse))
 	web := httptest.NewServer(g.Wrap(mux))
 	defer web.Close()
 	for secret, want := range map[string]int{g.Secret: http.StatusOK, "another one": http.StatusUnauthorized} {

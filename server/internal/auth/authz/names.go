@@ -12,16 +12,16 @@ import (
 )
 
 // HostNames parses a user-supplied list of host names. See server.HostNames.
-func HostNames(written []string) ([]string, error) { return each(written, hostNamed) }
+func HostNames(list []string) ([]string, error) { return parseList(list, parseHost) }
 
 // PageOrigins parses a user-supplied list of web origins. See server.PageOrigins.
-func PageOrigins(written []string) ([]string, error) { return each(written, originNamed) }
+func PageOrigins(list []string) ([]string, error) { return parseList(list, parseOrigin) }
 
 // parseList splits each item at commas and white space, and parses every resulting word.
-func each(written []string, read func(string) (string, error)) (all []string, err error) {
-	for _, item := range written {
-		for _, word := range strings.FieldsFunc(item, separates) {
-			one, err := read(word)
+func parseList(list []string, parse func(string) (string, error)) (all []string, err error) {
+	for _, item := range list {
+		for _, word := range strings.FieldsFunc(item, isSeparator) {
+			one, err := parse(word)
 			if err != nil {
 				return nil, err
 			}
@@ -31,10 +31,10 @@ func each(written []string, read func(string) (string, error)) (all []string, er
 	return all, nil
 }
 
-func separates(r rune) bool { return r == ',' || r == ' ' || r == '\t' || r == '\n' || r == '\r' }
+func isSeparator(r rune) bool { return r == ',' || r == ' ' || r == '\t' || r == '\n' || r == '\r' }
 
 // parseHost extracts the normalized host name or IP address from a host, host:port or URL.
-func hostNamed(word string) (string, error) {
+func parseHost(word string) (string, error) {
 	host := word
 	if _, rest, found := strings.Cut(host, "://"); found {
 		host = rest
@@ -43,7 +43,7 @@ func hostNamed(word string) (string, error) {
 		host = host[:end]
 	}
 	name := address.Host(host)
-	if why := notAName(name); why != "" {
+	if why := hostError(name); why != "" {
 		return "", fmt.Errorf("%s is not a host name: %s", respond.Quote(word), why)
 	}
 	return name, nil
@@ -51,7 +51,7 @@ func hostNamed(word string) (string, error) {
 
 // hostError explains why name is not a valid host name or IP address. It returns "" if name is
 // valid.
-func notAName(name string) string {
+func hostError(name string) string {
 	switch name = strings.ToLower(name); {
 	case isAddress(name):
 		return ""
@@ -69,21 +69,21 @@ var errOrigin = errors.New("write it with its scheme, such as https://school.exa
 
 // parseOrigin normalizes a web origin to the form that browsers send: lower case, and without the
 // scheme's default port.
-func originNamed(word string) (string, error) {
+func parseOrigin(word string) (string, error) {
 	err := errOrigin
-	switch u, wrong := url.Parse(word); {
+	switch u, parseErr := url.Parse(word); {
 	case word == "*":
 		err = errors.New("that would allow every page on the web; write each origin, such as " +
 			"https://school.example")
 	case strings.EqualFold(word, "null"):
 		err = errors.New("any page in a frame can have that origin; serve the page from a host " +
 			"and write that, such as http://127.0.0.1:8000")
-	case wrong != nil || u.Host == "" || u.User != nil || u.Scheme == "ws" || u.Scheme == "wss":
+	case parseErr != nil || u.Host == "" || u.User != nil || u.Scheme == "ws" || u.Scheme == "wss":
 	default:
 		host := strings.TrimSuffix(strings.ToLower(u.Host), ":")
-		why := notAName(u.Hostname())
+		why := hostError(u.Hostname())
 		if why == "" {
-			return u.Scheme + "://" + withoutPort(u.Scheme, host), nil
+			return u.Scheme + "://" + trimDefaultPort(u.Scheme, host), nil
 		}
 		err = errors.New(why)
 	}
@@ -91,7 +91,7 @@ func originNamed(word string) (string, error) {
 }
 
 // trimDefaultPort removes the scheme's default port from host.
-func withoutPort(scheme, host string) string {
+func trimDefaultPort(scheme, host string) string {
 	switch scheme {
 	case "http":
 		return strings.TrimSuffix(host, ":80")

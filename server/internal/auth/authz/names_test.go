@@ -15,9 +15,9 @@ import (
 func TestNamesAreTakenAsPeopleWriteThem(t *testing.T) {
 	t.Parallel()
 	for _, test := range []struct {
-		read    func([]string) ([]string, error)
-		written string
-		want    string // space-separated results, or ":" followed by the expected error text
+		parse func([]string) ([]string, error)
+		list  string
+		want  string // space-separated results, or ":" followed by the expected error text
 	}{
 		{authz.HostNames, "school.example", "school.example"},
 		{authz.HostNames, " School.Example. ", "school.example"},
@@ -47,16 +47,16 @@ func TestNamesAreTakenAsPeopleWriteThem(t *testing.T) {
 		{authz.PageOrigins, "*", ": every page"},
 		{authz.PageOrigins, "null", ": any page in a frame"},
 	} {
-		all, err := test.read([]string{test.written})
+		all, err := test.parse([]string{test.list})
 		if says, fails := strings.CutPrefix(test.want, ": "); fails {
 			if err == nil || !strings.Contains(err.Error(), says) {
-				t.Errorf("%q gives %q and the error %v, which does not say %q", test.written, all, err,
+				t.Errorf("%q gives %q and the error %v, which does not say %q", test.list, all, err,
 					says)
 			}
 			continue
 		}
 		if err != nil || !slices.Equal(all, strings.Fields(test.want)) {
-			t.Errorf("%q gives %q and %v, not %q", test.written, all, err, test.want)
+			t.Errorf("%q gives %q and %v, not %q", test.list, all, err, test.want)
 		}
 	}
 }
@@ -115,10 +115,10 @@ func TestARefusalNamesTheFlagThatHelps(t *testing.T) {
 			t.Errorf("with %s %s: %d %s", test.flag, test.value, w.Code, w.Body)
 		}
 	}
-	for _, head := range [][]string{{"Origin", "null"}, {"Origin", "http://"}} {
-		w := guarded(&authz.Guard{Bind: "127.0.0.1:1"}, "GET", "127.0.0.1", head...)
+	for _, header := range [][]string{{"Origin", "null"}, {"Origin", "http://"}} {
+		w := guarded(&authz.Guard{Bind: "127.0.0.1:1"}, "GET", "127.0.0.1", header...)
 		if w.Code != 403 || strings.Contains(w.Body.String(), "--allow") {
-			t.Errorf("%v: %d %s", head, w.Code, w.Body)
+			t.Errorf("%v: %d %s", header, w.Code, w.Body)
 		}
 	}
 	w := guarded(&authz.Guard{Bind: "127.0.0.1:1"}, "GET", "school.example", "Accept",

@@ -31,7 +31,7 @@ func (g *Guard) rightsOf(token string) rights {
 
 func (g *Guard) knownRights(token string) rights {
 	switch c := g.Credentials; {
-	case c == nil && (same(token, g.Token) || same(token, g.Secret)):
+	case c == nil && (equalSecret(token, g.Token) || equalSecret(token, g.Secret)):
 		return allRights
 	case c == nil:
 		return noRights
@@ -70,11 +70,11 @@ func Carries(tokens []string) func(header string) bool {
 // readOnlyPaths lists the first path segments under /v1/ that the read-only token may GET. It is an
 // allow list, so a new route is denied by default. /v1/pipe is omitted because it also carries
 // writes; clients then fall back to plain HTTP.
-var readable = []string{"kv", "ledger", "watch", "status", "groups"}
+var readOnlyPaths = []string{"kv", "ledger", "watch", "status", "groups"}
 
 // allowedReadOnly reports whether the read-only token permits r.
-func readableBy(r *http.Request) bool {
-	if !Reads(r) {
+func allowedReadOnly(r *http.Request) bool {
+	if !IsRead(r) {
 		return false
 	}
 	path, versioned := strings.CutPrefix(r.URL.Path, "/v1/")
@@ -85,7 +85,7 @@ func readableBy(r *http.Request) bool {
 		_, path, _ = strings.Cut(inGroup, "/")
 	}
 	first, _, _ := strings.Cut(path, "/")
-	return slices.Contains(readable, first)
+	return slices.Contains(readOnlyPaths, first)
 }
 
 func refuseReadOnly(w http.ResponseWriter) {
@@ -103,6 +103,6 @@ func bearerIn(header string) string {
 	return header[len(scheme):]
 }
 
-func same(given, want string) bool {
+func equalSecret(given, want string) bool {
 	return want != "" && subtle.ConstantTimeCompare([]byte(given), []byte(want)) == 1
 }

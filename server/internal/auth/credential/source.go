@@ -35,7 +35,7 @@ type Source struct {
 	listed   []string // the values in the file, the current one first
 	replaced []replaced
 	revoked  []string // values that have become invalid since the last call of Poll
-	problem  string   // last error logged, to avoid repeating it
+	lastErr  string   // last error logged, to avoid repeating it
 }
 
 // replaced is a previous value that remains valid until its grace period ends.
@@ -112,11 +112,11 @@ func (s *Source) Reload() error {
 		s.adopt(values)
 	}
 	if err == nil {
-		s.problem = ""
-	} else if s.problem != err.Error() {
-		s.problem = err.Error()
+		s.lastErr = ""
+	} else if s.lastErr != err.Error() {
+		s.lastErr = err.Error()
 		s.log.Error("a credential file cannot be used; the server keeps the previous value",
-			"kind", s.name, "err", s.problem)
+			"kind", s.name, "err", s.lastErr)
 	}
 	return err
 }
@@ -126,14 +126,14 @@ func (s *Source) read() ([]string, error) {
 		return nil, fmt.Errorf("%s is not a regular file", s.path) // opening a pipe would block
 	}
 	values, err := ReadFile(s.path)
-	if err == nil && truncates(values[0], s.listed[0]) {
+	if err == nil && isProperPrefix(values[0], s.listed[0]) {
 		return nil, fmt.Errorf("%s holds only the start of the present %s", s.path, s.name)
 	}
 	return values, err
 }
 
-// truncates reports whether part is a proper prefix of whole.
-func truncates(part, whole string) bool {
+// isProperPrefix reports whether part is a proper prefix of whole.
+func isProperPrefix(part, whole string) bool {
 	return len(part) < len(whole) && strings.HasPrefix(whole, part)
 }
 
@@ -144,20 +144,20 @@ func (s *Source) adopt(values []string) {
 	s.replaced = slices.DeleteFunc(s.replaced, func(r replaced) bool {
 		return slices.Contains(values, r.value)
 	})
-	about := []any{"kind", s.name, "file", s.path}
+	args := []any{"kind", s.name, "file", s.path}
 	for i, old := range s.listed {
 		switch {
 		case slices.Contains(values, old):
-		case i == 0 && !truncates(old, values[0]):
+		case i == 0 && !isProperPrefix(old, values[0]):
 			s.replaced = append(s.replaced, replaced{old, time.Now().Add(s.grace)})
-			about = append(about, "previousValidFor", s.grace.String())
+			args = append(args, "previousValidFor", s.grace.String())
 		default:
 			s.revoked = append(s.revoked, old)
 		}
 	}
 	s.listed = values
 	s.publish()
-	s.log.Info("read a new credential", about...)
+	s.log.Info("read a new credential", args...)
 }
 
 // Poll reloads the file, and revokes replaced values whose grace period has expired. It returns the

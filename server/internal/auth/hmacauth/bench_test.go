@@ -11,20 +11,20 @@ func BenchmarkProof(b *testing.B) {
 	const secret = "known to all members"
 	c, s := &Checker{}, &Signer{Secret: secret}
 	r := httptest.NewRequest(http.MethodPost, "http://10.0.0.2:7001/v1/propose", nil)
-	s.learn(r.URL.Host, "", Offered(http.Header{"Www-Authenticate": {c.Challenge()}}))
+	s.updateChallenge(r.URL.Host, "", ChallengeIn(http.Header{"Www-Authenticate": {c.Challenge()}}))
 	r.RequestURI = r.URL.RequestURI()
 	b.Run("sign", func(b *testing.B) {
 		b.ReportAllocs()
 		for b.Loop() {
-			claim := s.claim(r, secret)
-			with(r, claim.header())
+			claim := s.sign(r, secret)
+			withAuthorization(r, claim.header())
 		}
 	})
 	b.Run("sign and check", func(b *testing.B) {
 		b.ReportAllocs()
 		for b.Loop() {
-			claim := s.claim(r, secret)
-			if c.Check(secret, with(r, claim.header())) == nil {
+			claim := s.sign(r, secret)
+			if c.Check(secret, withAuthorization(r, claim.header())) == nil {
 				b.Fatal("a proof was refused")
 			}
 		}

@@ -12,15 +12,15 @@ import (
 // A challenge is offered for challengeLifetime, and remains valid for one more rotation. It is
 // rotated early once maxClients have used it.
 const (
-	offerTime   = 5 * time.Minute
-	mostClients = 1000
+	challengeLifetime = 5 * time.Minute
+	maxClients        = 1000
 )
 
 // Checker verifies the signatures of incoming requests. All clients share one challenge, so
 // unauthenticated requests allocate no state. The zero value is ready to use.
 type Checker struct {
-	mu          sync.Mutex
-	now, before epoch
+	mu                sync.Mutex
+	current, previous epoch
 }
 
 // epoch holds one challenge and the sequence numbers that have been used with it.
@@ -34,15 +34,15 @@ type epoch struct {
 func (c *Checker) Challenge() string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.turn()
-	return scheme + " challenge=" + c.now.challenge
+	c.rotate()
+	return scheme + " challenge=" + c.current.challenge
 }
 
 // acceptedKey is the context key whose value is the Checker that verified the request.
-type accepted struct{}
+type acceptedKey struct{}
 
 // Accepted reports whether r was returned by c.Check, and so has a valid signature.
-func (c *Checker) Accepted(r *http.Request) bool { return r.Context().Value(accepted{}) == c }
+func (c *Checker) Accepted(r *http.Request) bool { return r.Context().Value(acceptedKey{}) == c }
 
 // Check verifies the signature of r, and returns a copy of r for which Accepted is true. It returns
 // nil if the signature is invalid or replayed, or if its challenge has expired.
@@ -51,52 +51,52 @@ func (c *Checker) Check(secret string, r *http.Request) *http.Request {
 		return r
 	}
 	text, _ := parameters(r.Header.Get("Authorization"))
-	got := readClaim(text)
+	got := parseSignature(text)
 	want := got
 	want.sign(secret, r.Method, r.RequestURI)
-	if secret == "" || len(got.client) > longest ||
-		!hmac.Equal([]byte(got.mac), []byte(want.mac)) || !c.use(&got) {
+	if secret == "" || len(got.client) > maxFieldLength ||
+		!hmac.Equal([]byte(got.mac), []byte(want.mac)) || !c.consume(&got) {
 		return nil
 	}
-	return r.WithContext(context.WithValue(r.Context(), accepted{}, c))
+	return r.WithContext(context.WithValue(r.Context(), acceptedKey{}, c))
 }
 
 // consume marks a signature's sequence number as used. It returns false for a replay or an expired
 // challenge.
-func (c *Checker) use(got *claim) bool {
+func (c *Checker) consume(got *signature) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.turn()
-	e := &c.now
+	c.rotate()
+	e := &c.current
 	if got.challenge != e.challenge {
-		e = &c.before
+		e = &c.previous
 	}
 	if got.challenge != e.challenge || e.challenge == "" {
 		return false
 	}
 	w := e.used[got.client]
 	if w == nil {
-		if len(e.used) >= mostClients {
+		if len(e.used) >= maxClients {
 			return false
 		}
 		w = &window{}
 		e.used[got.client] = w
 	}
-	return w.take(got.n)
+	return w.accept(got.n)
 }
 
 // rotate starts a new epoch if the current challenge is too old or has too many clients. The caller
 // must hold c.mu.
-func (c *Checker) turn() {
-	age := time.Since(c.now.began)
-	if age < offerTime && len(c.now.used) < mostClients {
+func (c *Checker) rotate() {
+	age := time.Since(c.current.began)
+	if age < challengeLifetime && len(c.current.used) < maxClients {
 		return
 	}
-	c.before = c.now
-	if age >= 2*offerTime {
-		c.before = epoch{}
+	c.previous = c.current
+	if age >= 2*challengeLifetime {
+		c.previous = epoch{}
 	}
-	c.now = epoch{rand.Text(), time.Now(), map[string]*window{}}
+	c.current = epoch{rand.Text(), time.Now(), map[string]*window{}}
 }
 
 // windowSize is how far a sequence number may lag the highest one seen and still be accepted. It
@@ -110,7 +110,7 @@ type window struct {
 }
 
 // accept records n as used. It returns false if n was already used or is older than the window.
-func (w *window) take(n uint64) bool {
+func (w *window) accept(n uint64) bool {
 	for range min(windowSize, max(n, w.highest)-w.highest) {
 		w.highest++
 		w.used[w.highest%windowSize/64] &^= 1 << (w.highest % 64)

@@ -20,14 +20,14 @@ type Signer struct {
 	// sent the secret as a bearer token. If it is nil, the secret is never sent.
 	NeedsSecret func(address string) bool
 
-	mu    sync.Mutex
-	known map[string]*challenge // by host:port
+	mu         sync.Mutex
+	challenges map[string]*challenge // by host:port
 	// fallback maps host:port to the secret that the server accepted after rejecting another.
 	fallback map[string]string
 }
 
 // maxCached is the maximum number of servers whose challenge or preferred secret is cached.
-const mostKnown = 1000
+const maxCached = 1000
 
 // challenge is the cached challenge of one server address.
 type challenge struct {
@@ -74,33 +74,33 @@ func refused(resp *http.Response, err error) bool {
 // send sends a request signed with one secret, and retries once if the server issues a challenge.
 func (t *transport) send(r *http.Request, secret string) (*http.Response, error) {
 	s, addr := t.signer, r.URL.Host
-	c := s.claim(r, secret)
+	c := s.sign(r, secret)
 	if c.challenge == "" && r.ContentLength != 0 && s.needsSecret(addr) {
 		// Send the bearer token right away. An older server may reject a signed request and close
 		// the connection before reading the body, which loses its response. Requests without a
 		// body, such as peer dials, still try HMAC first and so detect when the server has been
 		// upgraded.
-		return t.Transport.RoundTrip(with(r, "Bearer "+secret))
+		return t.Transport.RoundTrip(withAuthorization(r, "Bearer "+secret))
 	}
-	resp, err := t.Transport.RoundTrip(with(r, c.header()))
+	resp, err := t.Transport.RoundTrip(withAuthorization(r, c.header()))
 	if !refused(resp, err) {
 		return resp, err
 	}
-	offered := Offered(resp.Header)
-	s.learn(addr, c.challenge, offered)
-	bare := offered == "" && s.needsSecret(addr)
-	if offered == "" && !bare {
+	offered := ChallengeIn(resp.Header)
+	s.updateChallenge(addr, c.challenge, offered)
+	legacy := offered == "" && s.needsSecret(addr)
+	if offered == "" && !legacy {
 		return resp, nil
 	}
 	again := rewind(r, resp)
 	switch {
 	case again == nil:
 		return resp, nil
-	case bare:
-		return t.Transport.RoundTrip(with(again, "Bearer "+secret))
+	case legacy:
+		return t.Transport.RoundTrip(withAuthorization(again, "Bearer "+secret))
 	}
-	c = s.claim(r, secret)
-	return t.Transport.RoundTrip(with(again, c.header()))
+	c = s.sign(r, secret)
+	return t.Transport.RoundTrip(withAuthorization(again, c.header()))
 }
 
 // rewind returns a copy of a rejected request that can be resent, and discards the response. If the
@@ -141,7 +141,7 @@ func (s *Signer) candidates(addr string) []string {
 func (s *Signer) prefer(addr, secret string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.fallback == nil || len(s.fallback) >= mostKnown {
+	if s.fallback == nil || len(s.fallback) >= maxCached {
 		s.fallback = map[string]string{}
 	}
 	s.fallback[addr] = secret
@@ -153,7 +153,7 @@ func (s *Signer) needsSecret(addr string) bool {
 
 // withAuthorization returns a copy of r with the given Authorization header. A RoundTripper must
 // not modify the original request.
-func with(r *http.Request, authorization string) *http.Request {
+func withAuthorization(r *http.Request, authorization string) *http.Request {
 	r = r.WithContext(r.Context())
 	r.Header = maps.Clone(r.Header)
 	if r.Header == nil {
@@ -165,12 +165,12 @@ func with(r *http.Request, authorization string) *http.Request {
 
 // sign returns the signature for a request. The signature is empty if the server has not issued a
 // challenge yet.
-func (s *Signer) claim(r *http.Request, secret string) (c claim) {
+func (s *Signer) sign(r *http.Request, secret string) (c signature) {
 	s.mu.Lock()
-	known := s.known[r.URL.Host]
+	known := s.challenges[r.URL.Host]
 	if known != nil {
 		known.n++
-		c = claim{challenge: known.text, client: known.client, n: known.n}
+		c = signature{challenge: known.text, client: known.client, n: known.n}
 	}
 	s.mu.Unlock()
 	if known != nil {
@@ -185,18 +185,18 @@ func (s *Signer) claim(r *http.Request, secret string) (c claim) {
 
 // updateChallenge replaces the cached challenge for addr with the one just offered. It does nothing
 // if a concurrent request has already replaced the challenge that was used.
-func (s *Signer) learn(addr, used, offered string) {
+func (s *Signer) updateChallenge(addr, used, offered string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	known := s.known[addr]
+	known := s.challenges[addr]
 	switch {
 	case known != nil && known.text != used || offered == used && used != "":
 		return
 	case offered == "":
-		delete(s.known, addr)
+		delete(s.challenges, addr)
 		return
-	case s.known == nil || len(s.known) >= mostKnown:
-		s.known = map[string]*challenge{}
+	case s.challenges == nil || len(s.challenges) >= maxCached:
+		s.challenges = map[string]*challenge{}
 	}
-	s.known[addr] = &challenge{text: offered, client: rand.Text()}
+	s.challenges[addr] = &challenge{text: offered, client: rand.Text()}
 }

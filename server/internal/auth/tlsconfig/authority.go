@@ -27,14 +27,14 @@ type Authority struct {
 }
 
 // caValidity is how long a new CA certificate is valid.
-const authorityTime = 10 * 365 * 24 * time.Hour
+const caValidity = 10 * 365 * 24 * time.Hour
 
 // backdate is how far NotBefore is set in the past, to tolerate clock skew between machines.
-const early = time.Hour
+const backdate = time.Hour
 
 // OpenAuthority loads the CA in dir, or creates one if there is none. created reports whether the
 // CA is new.
-func OpenAuthority(dir string) (a *Authority, made bool, err error) {
+func OpenAuthority(dir string) (a *Authority, created bool, err error) {
 	files := Files{Cert: filepath.Join(dir, "ca.crt"), Key: filepath.Join(dir, "ca.key")}
 	pair, err := files.pair()
 	if err == nil {
@@ -60,7 +60,7 @@ func OpenAuthority(dir string) (a *Authority, made bool, err error) {
 	template := &x509.Certificate{Subject: pkix.Name{CommonName: "Raftarium authority"},
 		KeyUsage: x509.KeyUsageCertSign | x509.KeyUsageCRLSign, IsCA: true,
 		BasicConstraintsValid: true}
-	return a, true, a.issue(template, "ca", authorityTime)
+	return a, true, a.issue(template, "ca", caValidity)
 }
 
 // Issue creates a key and a certificate for the given host names and IP addresses. It writes them
@@ -86,12 +86,12 @@ func (a *Authority) issue(template *x509.Certificate, name string, valid time.Du
 	if err != nil {
 		return err
 	}
-	most := new(big.Int).Lsh(big.NewInt(1), 120)
-	if template.SerialNumber, err = rand.Int(rand.Reader, most); err != nil {
+	maxSerial := new(big.Int).Lsh(big.NewInt(1), 120)
+	if template.SerialNumber, err = rand.Int(rand.Reader, maxSerial); err != nil {
 		return err
 	}
 	now := time.Now()
-	template.NotBefore, template.NotAfter = now.Add(-early), now.Add(valid)
+	template.NotBefore, template.NotAfter = now.Add(-backdate), now.Add(valid)
 	parent, signer := a.cert, a.key
 	if parent == nil {
 		parent, signer = template, key

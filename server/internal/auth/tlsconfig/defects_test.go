@@ -67,7 +67,7 @@ func TestPEMFilesAreReadHoweverTheyWereSaved(t *testing.T) {
 		}
 		client, err := files.Client()
 		if err == nil {
-			_, err = talk(t, server, func() *tls.Config { return client })
+			_, err = handshake(t, server, func() *tls.Config { return client })
 		}
 		if err != nil {
 			t.Errorf("%s: as a client: %v", name, err)
@@ -115,7 +115,7 @@ func TestAServerOnlyCertificateMustStillBeSignedByTheAuthority(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := talk(t, server, server.Client); err != nil {
+	if _, err := handshake(t, server, server.Client); err != nil {
 		t.Errorf("a member is refused: %v", err)
 	}
 	// The other CA has the same subject name, so the client does present its certificate.
@@ -123,7 +123,7 @@ func TestAServerOnlyCertificateMustStillBeSignedByTheAuthority(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, err = talk(t, server, func() *tls.Config { return stranger })
+	_, err = handshake(t, server, func() *tls.Config { return stranger })
 	if Alert(err) != "bad certificate" {
 		t.Errorf("a certificate of another authority: %v", err)
 	}
@@ -139,7 +139,7 @@ func TestWithoutAnAuthorityAnUnknownServerIsRefused(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if _, err := talk(t, all[0], all[1].Client); err == nil ||
+	if _, err := handshake(t, all[0], all[1].Client); err == nil ||
 		!strings.Contains(err.Error(), "unknown authority") {
 		t.Errorf("got %v", err)
 	}

@@ -12,18 +12,18 @@ import (
 const WarnBefore = 14 * 24 * time.Hour
 
 // Expires returns when the current certificate expires.
-func (i *Identity) Expires() time.Time { return i.present().leaf.NotAfter }
+func (i *Identity) Expires() time.Time { return i.current().leaf.NotAfter }
 
 // AuthorityExpires returns the earliest expiry of the CA certificates in the chain. It returns the
 // zero time if Files.CA contains no CA for the certificate.
-func (i *Identity) AuthorityExpires() time.Time { return i.present().authorityExpiry }
+func (i *Identity) AuthorityExpires() time.Time { return i.current().authorityExpiry }
 
 // Expired returns an error if the current certificate or its CA has expired.
 func (i *Identity) Expired() error {
-	c := i.present()
+	c := i.current()
 	if at := c.authorityExpiry; !at.IsZero() && time.Now().After(at) {
 		return fmt.Errorf("the certificate of this server's authority expired on %s; renew it",
-			day(at))
+			formatTime(at))
 	}
 	return checkDates("the certificate of this server", c.leaf)
 }
@@ -36,12 +36,12 @@ func ExpiryWarning(subject string, expiry, now time.Time) string {
 	case expiry.IsZero() || left > WarnBefore:
 		return ""
 	case left < 0:
-		return fmt.Sprintf("%s expired on %s", subject, day(expiry))
+		return fmt.Sprintf("%s expired on %s", subject, formatTime(expiry))
 	case left < 48*time.Hour:
-		return fmt.Sprintf("%s expires on %s, in less than %d h", subject, day(expiry),
+		return fmt.Sprintf("%s expires on %s, in less than %d h", subject, formatTime(expiry),
 			left/time.Hour+1)
 	}
-	return fmt.Sprintf("%s expires on %s, in %d days", subject, day(expiry), left/(24*time.Hour))
+	return fmt.Sprintf("%s expires on %s, in %d days", subject, formatTime(expiry), left/(24*time.Hour))
 }
 
 // reminder rate-limits the expiry warnings for one certificate.
@@ -53,7 +53,7 @@ type reminder struct {
 // Poll picks up changed files, and logs certificates that are about to expire: daily, then hourly
 // during the last day and after the expiry. Only one goroutine may call it.
 func (i *Identity) Poll(now time.Time) {
-	c := i.present()
+	c := i.current()
 	i.remind(&i.reminders[0], "the certificate", i.files.Cert, c.leaf.NotAfter, now)
 	i.remind(&i.reminders[1], "the certificate of the authority", i.files.CA, c.authorityExpiry,
 		now)

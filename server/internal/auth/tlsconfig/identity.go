@@ -34,7 +34,7 @@ func (e *FileError) Error() string { return e.Path + ": " + e.Err.Error() }
 func (e *FileError) Unwrap() error { return e.Err }
 
 // checkInterval is the minimum time between checks for changed files.
-const lookTime = time.Second
+const checkInterval = time.Second
 
 // Identity is a server's TLS certificate and trusted CAs, reloaded when their files change. It is
 // safe for concurrent use.
@@ -45,12 +45,12 @@ type Identity struct {
 
 	reminders [2]reminder // for the certificate and its CA; used only by Poll
 
-	mu      sync.Mutex
-	host    string // name that the certificate must cover, if not empty
-	looked  time.Time
-	stamp   string // fingerprint of the files at the last load attempt
-	problem string // error from the last load attempt, or empty
-	now     *configs
+	mu          sync.Mutex
+	host        string // name that the certificate must cover, if not empty
+	lastCheck   time.Time
+	fingerprint string // fingerprint of the files at the last load attempt
+	lastErr     string // error from the last load attempt, or empty
+	loaded      *configs
 }
 
 // configs holds the immutable server and client configurations from one load of the files.
@@ -66,35 +66,35 @@ type configs struct {
 // certificate. Any error is a *FileError.
 func Load(files Files, require bool, log *slog.Logger) (*Identity, error) {
 	i := &Identity{files: files, require: require, log: log}
-	i.looked, i.stamp = time.Now(), files.stamp()
+	i.lastCheck, i.fingerprint = time.Now(), files.fingerprint()
 	var err error
-	i.now, err = i.read()
+	i.loaded, err = i.read()
 	return i, err
 }
 
 // Server returns the configuration for a listener.
 func (i *Identity) Server() *tls.Config {
 	return &tls.Config{GetConfigForClient: func(*tls.ClientHelloInfo) (*tls.Config, error) {
-		return i.present().server, nil
+		return i.current().server, nil
 	}}
 }
 
 // Client returns the current configuration for dialing another server.
-func (i *Identity) Client() *tls.Config { return i.present().client() }
+func (i *Identity) Client() *tls.Config { return i.current().client() }
 
 // current returns the current configurations, after reloading the files if they have changed.
-func (i *Identity) present() *configs {
+func (i *Identity) current() *configs {
 	i.mu.Lock()
 	defer i.mu.Unlock()
-	if time.Since(i.looked) >= lookTime {
-		i.looked = time.Now()
+	if time.Since(i.lastCheck) >= checkInterval {
+		i.lastCheck = time.Now()
 		// Retry rejected files even if they are unchanged, because a certificate's validity period
 		// may have started since.
-		if i.problem != "" || i.files.stamp() != i.stamp {
+		if i.lastErr != "" || i.files.fingerprint() != i.fingerprint {
 			_ = i.reload() // reload logs errors
 		}
 	}
-	return i.now
+	return i.loaded
 }
 
 // Reload rereads the files immediately. If they are unusable, it logs that once, returns the error
@@ -106,27 +106,27 @@ func (i *Identity) Reload() error {
 }
 
 func (i *Identity) reload() error {
-	stamp := i.files.stamp()
-	changed := stamp != i.stamp
-	i.stamp = stamp
+	stamp := i.files.fingerprint()
+	changed := stamp != i.fingerprint
+	i.fingerprint = stamp
 	next, err := i.read()
 	if err != nil {
-		if changed || i.problem == "" {
+		if changed || i.lastErr == "" {
 			i.log.Error("the new certificates cannot be used; the server goes on with the old ones",
 				"err", err.Error())
 		}
-		i.problem = err.Error()
+		i.lastErr = err.Error()
 		return err
 	}
-	if changed || !next.leaf.Equal(i.now.leaf) {
+	if changed || !next.leaf.Equal(i.loaded.leaf) {
 		i.log.Info("read new certificates", "file", i.files.Cert)
 	}
-	i.now, i.problem = next, ""
+	i.loaded, i.lastErr = next, ""
 	return nil
 }
 
 // fingerprint returns a string that changes when the size or modification time of any file does.
-func (f *Files) stamp() (stamp string) {
+func (f *Files) fingerprint() (stamp string) {
 	for _, path := range []string{f.Cert, f.Key, f.CA} {
 		if info, err := os.Stat(path); err == nil {
 			stamp += fmt.Sprint(info.ModTime().UnixNano(), info.Size(), " ")
@@ -154,7 +154,7 @@ func (i *Identity) read() (*configs, error) {
 	}
 	c.client = sync.OnceValue(func() *tls.Config {
 		if roots == nil {
-			return &tls.Config{Certificates: certs, RootCAs: systemAnd(pair.Leaf)}
+			return &tls.Config{Certificates: certs, RootCAs: systemRootsWith(pair.Leaf)}
 		}
 		return &tls.Config{Certificates: certs, RootCAs: roots}
 	})
@@ -175,7 +175,7 @@ func (i *Identity) read() (*configs, error) {
 // systemRootsWith returns the system roots plus the server's own certificate. Trusting that
 // certificate is safe, because a peer that presents it must hold the same private key. This
 // supports clusters in which all servers share one certificate.
-func systemAnd(own *x509.Certificate) *x509.CertPool {
+func systemRootsWith(own *x509.Certificate) *x509.CertPool {
 	roots, err := x509.SystemCertPool()
 	if err != nil {
 		roots = x509.NewCertPool()
@@ -203,7 +203,7 @@ func (i *Identity) Names(host string) error {
 	defer i.mu.Unlock()
 	previous := i.host
 	i.host = host
-	err := i.checkHost(i.now.leaf)
+	err := i.checkHost(i.loaded.leaf)
 	if err != nil {
 		i.host = previous
 	}

@@ -16,15 +16,15 @@ import (
 func checkDates(subject string, c *x509.Certificate) error {
 	switch now := time.Now(); {
 	case now.After(c.NotAfter):
-		return fmt.Errorf("%s expired on %s; renew it", subject, day(c.NotAfter))
+		return fmt.Errorf("%s expired on %s; renew it", subject, formatTime(c.NotAfter))
 	case now.Before(c.NotBefore):
 		return fmt.Errorf("%s is not yet valid: it starts on %s; check the clock", subject,
-			day(c.NotBefore))
+			formatTime(c.NotBefore))
 	}
 	return nil
 }
 
-func day(t time.Time) string { return t.UTC().Format("2006-01-02 15:04 UTC") }
+func formatTime(t time.Time) string { return t.UTC().Format("2006-01-02 15:04 UTC") }
 
 // checkName returns an error if a certificate is not valid for a host name or IP address.
 func checkName(subject string, c *x509.Certificate, host string) error {

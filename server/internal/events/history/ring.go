@@ -17,13 +17,13 @@ import (
 // maxEvents is the capacity of a Ring. repeatWindow is how many of the newest events are searched
 // for an earlier occurrence of a repeated event.
 const (
-	mostEvents = 250
-	lookBack   = 16
+	maxEvents    = 250
+	repeatWindow = 16
 )
 
 // duplicateWindow is the maximum time between two reports of the same injected fault, one from the
 // affected server and one from the process that injected it.
-const together = raft.Second
+const duplicateWindow = raft.Second
 
 // Event is a human-readable record of an important event. Its JSON form is stored on disk and sent
 // to browsers, so fields may be added but never removed or redefined.
@@ -41,7 +41,7 @@ type Event struct {
 	Last   raft.Time `json:"last,omitempty"`
 	LastID ID        `json:"lastId,omitzero"`
 
-	change uint64 // value of Ring.version when this event was last modified
+	version uint64 // value of Ring.version when this event was last modified
 }
 
 // ID is a trace.EventID in compact form: node, boot number and sequence number.
@@ -52,18 +52,18 @@ func idOf(id trace.EventID) ID { return ID{uint64(id.Node), uint64(id.Boot), id.
 // Ring holds the most recent important events, ordered by time. It is safe for concurrent use. The
 // zero value is an empty ring, and a nil Ring ignores all events.
 type Ring struct {
-	mu      sync.Mutex
-	events  []Event
-	known   map[[2]raft.NodeID]trace.Link // current fault settings of each link
-	links   []trace.LinkSet               // link changes merged into the last event
-	changes uint64
-	unsaved bool
+	mu        sync.Mutex
+	events    []Event
+	linkState map[[2]raft.NodeID]trace.Link // current fault settings of each link
+	links     []trace.LinkSet               // link changes merged into the last event
+	version   uint64
+	unsaved   bool
 }
 
 // Observe adds ev to the ring if it is important. at is the event's wall-clock time, and before is
 // the cluster state just before the event.
 func (r *Ring) Observe(ev *trace.Event, at raft.Time, before *trace.State) {
-	if r == nil || !may(ev) {
+	if r == nil || !mayBeImportant(ev) {
 		return
 	}
 	set, links := ev.Body.(trace.LinkSet)
@@ -83,14 +83,14 @@ func (r *Ring) Observe(ev *trace.Event, at raft.Time, before *trace.State) {
 	defer r.mu.Unlock()
 	if !links {
 		r.links = r.links[:0]
-	} else if !r.sets(&set) || r.more(&set, at) {
+	} else if !r.updateLink(&set) || r.mergeLink(&set, at) {
 		return
 	}
 	r.add(&e)
 }
 
 // mayBeImportant is a fast filter that rejects most routine events. It runs for every event.
-func may(ev *trace.Event) bool {
+func mayBeImportant(ev *trace.Event) bool {
 	switch b := ev.Body.(type) {
 	case trace.Decided:
 		switch b.Note.Kind {
@@ -110,27 +110,27 @@ func may(ev *trace.Event) bool {
 }
 
 // updateLink records a link's new fault settings, and reports whether they changed.
-func (r *Ring) sets(set *trace.LinkSet) bool {
-	if r.known == nil {
-		r.known = map[[2]raft.NodeID]trace.Link{}
+func (r *Ring) updateLink(set *trace.LinkSet) bool {
+	if r.linkState == nil {
+		r.linkState = map[[2]raft.NodeID]trace.Link{}
 	}
-	way := [2]raft.NodeID{set.From, set.To}
-	was := r.known[way]
-	if r.known[way] = set.Link; set.Link == (trace.Link{}) {
-		delete(r.known, way)
+	link := [2]raft.NodeID{set.From, set.To}
+	was := r.linkState[link]
+	if r.linkState[link] = set.Link; set.Link == (trace.Link{}) {
+		delete(r.linkState, link)
 	}
 	return set.Link != was
 }
 
 // mergeLink merges a link change into the last event if that event made the same change to other
 // links at about the same time, as in a partition. It reports whether it merged.
-func (r *Ring) more(set *trace.LinkSet, at raft.Time) bool {
+func (r *Ring) mergeLink(set *trace.LinkSet, at raft.Time) bool {
 	k := len(r.events) - 1
 	if n := len(r.links); n > 0 && k >= 0 && r.links[n-1].Link == set.Link &&
-		at-r.events[k].At < together/10 {
+		at-r.events[k].At < duplicateWindow/10 {
 		r.links = append(r.links, *set)
 		r.events[k].Text, r.events[k].Section = world.CutText(r.links), ""
-		r.changed(k)
+		r.touch(k)
 		return true
 	}
 	r.links = append(r.links[:0], *set)
@@ -139,23 +139,23 @@ func (r *Ring) more(set *trace.LinkSet, at raft.Time) bool {
 
 // isRepeatable reports whether an icon belongs to an event that recurs during failed elections: a
 // server requests votes, or becomes a follower again.
-func attempt(icon string) bool { return icon == "preVote" || icon == "vote" || icon == "follower" }
+func isRepeatable(icon string) bool { return icon == "preVote" || icon == "vote" || icon == "follower" }
 
 // add inserts an event in time order, or counts it as a repetition of an earlier event.
 func (r *Ring) add(e *Event) {
 	if k := slices.IndexFunc(r.events, func(o Event) bool { return o.ID == e.ID }); k >= 0 {
 		if o := &r.events[k]; e.Times > o.Times {
 			o.Times, o.Last, o.LastID = e.Times, e.Last, e.LastID
-			r.changed(k)
+			r.touch(k)
 		}
 		return
 	}
-	if k := r.repeats(e); k >= 0 {
+	if k := r.findRepeat(e); k >= 0 {
 		o := &r.events[k]
 		if last := cmp.Or(o.LastID, o.ID); slices.Compare(e.ID[:], last[:]) > 0 {
 			o.Times, o.Last, o.LastID = max(o.Times, 1)+1, e.At, e.ID
 			o.Text = e.Text // the newest text includes the previous attempt's result
-			r.changed(k)
+			r.touch(k)
 		}
 		return
 	}
@@ -163,24 +163,24 @@ func (r *Ring) add(e *Event) {
 		return cmp.Compare(o.At, at)
 	})
 	r.events = slices.Insert(r.events, k, *e)
-	r.changed(k)
+	r.touch(k)
 	r.unsaved = true
-	if len(r.events) > mostEvents {
-		r.forget()
+	if len(r.events) > maxEvents {
+		r.evict()
 	}
 }
 
 // findRepeat returns the index of the earlier event that e repeats, or -1. It searches only the
 // trailing run of repeatable events. Collapsing repetitions keeps their original cause in the ring.
-func (r *Ring) repeats(e *Event) int {
-	if !attempt(e.Icon) {
+func (r *Ring) findRepeat(e *Event) int {
+	if !isRepeatable(e.Icon) {
 		return -1
 	}
-	for k := len(r.events) - 1; k >= max(len(r.events)-lookBack, 0); k-- {
+	for k := len(r.events) - 1; k >= max(len(r.events)-repeatWindow, 0); k-- {
 		switch o := &r.events[k]; {
-		case !attempt(o.Icon) || o.At > e.At:
+		case !isRepeatable(o.Icon) || o.At > e.At:
 			return -1
-		case o.Node == e.Node && o.Icon == e.Icon && o.what() == e.what():
+		case o.Node == e.Node && o.Icon == e.Icon && o.summary() == e.summary():
 			return k
 		}
 	}
@@ -189,24 +189,24 @@ func (r *Ring) repeats(e *Event) int {
 
 // summary returns the event's text up to the first colon. The remainder is a reason, which varies
 // between repetitions.
-func (e *Event) what() string {
+func (e *Event) summary() string {
 	text, _, _ := strings.Cut(e.Text, ":")
 	return text
 }
 
 // evict removes the oldest repeatable event, or the oldest event of any kind if there are few
 // repeatable ones. A long loss of quorum must not evict the events that caused it.
-func (r *Ring) forget() {
-	k := slices.IndexFunc(r.events, func(e Event) bool { return attempt(e.Icon) })
-	if k < 0 || k > mostEvents*3/4 {
+func (r *Ring) evict() {
+	k := slices.IndexFunc(r.events, func(e Event) bool { return isRepeatable(e.Icon) })
+	if k < 0 || k > maxEvents*3/4 {
 		k = 0
 	}
 	r.events = slices.Delete(r.events, k, k+1)
 }
 
-func (r *Ring) changed(k int) {
-	r.changes++
-	r.events[k].change = r.changes
+func (r *Ring) touch(k int) {
+	r.version++
+	r.events[k].version = r.version
 }
 
 // Merge adds events from another ring, skipping duplicates.
@@ -216,7 +216,7 @@ func (r *Ring) Merge(events []Event) {
 	r.links = r.links[:0]
 	for i := range events {
 		e := &events[i]
-		if e.Icon != "cut" && e.Icon != "heal" || !r.tells(e) {
+		if e.Icon != "cut" && e.Icon != "heal" || !r.hasSimilar(e) {
 			r.add(e)
 		}
 	}
@@ -225,27 +225,27 @@ func (r *Ring) Merge(events []Event) {
 // hasSimilar reports whether the ring has another event of the same kind at about the same time. A
 // partition is reported by each affected server, and also as one event by the process that injected
 // it.
-func (r *Ring) tells(e *Event) bool {
+func (r *Ring) hasSimilar(e *Event) bool {
 	return slices.ContainsFunc(r.events, func(o Event) bool {
-		return o.Icon == e.Icon && o.ID != e.ID && max(o.At-e.At, e.At-o.At) < together
+		return o.Icon == e.Icon && o.ID != e.ID && max(o.At-e.At, e.At-o.At) < duplicateWindow
 	})
 }
 
 // Since returns the events that were added or modified after the given version of the ring, and the
 // current version. Version 0 returns all events.
-func (r *Ring) Since(changes uint64) (events []Event, now uint64) {
+func (r *Ring) Since(version uint64) (events []Event, now uint64) {
 	if r == nil {
 		return nil, 0
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if changes == r.changes {
-		return nil, changes
+	if version == r.version {
+		return nil, version
 	}
 	for _, e := range r.events {
-		if e.change > changes {
+		if e.version > version {
 			events = append(events, e)
 		}
 	}
-	return events, r.changes
+	return events, r.version
 }

@@ -9,13 +9,13 @@ import (
 )
 
 // feeder adds events to a ring, one millisecond apart.
-type teller struct {
+type feeder struct {
 	ring  *Ring
 	n     uint64
 	state trace.State
 }
 
-func (s *teller) tell(by raft.NodeID, body trace.Body) {
+func (s *feeder) add(by raft.NodeID, body trace.Body) {
 	s.n++
 	s.ring.Observe(&trace.Event{ID: trace.EventID{Node: by, Boot: 1, N: s.n}, Body: body},
 		raft.Time(s.n)*raft.Millisecond, &s.state)
@@ -32,10 +32,10 @@ func all(r *Ring) []Event {
 }
 
 func TestTheCauseStaysInSight(t *testing.T) {
-	s := teller{ring: &Ring{}}
-	s.tell(trace.Supervisor, trace.Crashed{Node: 3, Why: "killed"})
+	s := feeder{ring: &Ring{}}
+	s.add(trace.Supervisor, trace.Crashed{Node: 3, Why: "killed"})
 	for i := range 2000 { // failed pre-votes
-		s.tell(raft.NodeID(1+i%2), asks(4))
+		s.add(raft.NodeID(1+i%2), asks(4))
 	}
 	events := all(s.ring)
 	if len(events) != 3 || events[0].Node != 3 || events[0].Icon != "kill" {
@@ -46,33 +46,33 @@ func TestTheCauseStaysInSight(t *testing.T) {
 			t.Errorf("1000 attempts are told as %d, up to %d", e.Times, e.Last)
 		}
 	}
-	for i := range 4 * mostEvents { // distinct terms, so the events are not collapsed
-		s.tell(1, trace.Decided{Note: raft.Note{Kind: raft.NoteBecameCandidate,
+	for i := range 4 * maxEvents { // distinct terms, so the events are not collapsed
+		s.add(1, trace.Decided{Note: raft.Note{Kind: raft.NoteBecameCandidate,
 			Term: raft.Term(i + 5)}})
-		s.tell(1, asks(raft.Term(i+6)))
+		s.add(1, asks(raft.Term(i+6)))
 	}
-	if events = all(s.ring); len(events) != mostEvents || events[0].Icon != "kill" {
+	if events = all(s.ring); len(events) != maxEvents || events[0].Icon != "kill" {
 		t.Errorf("of a crash and many elections %d events are left, the first is %+v", len(events),
 			events[0])
 	}
 }
 
 func TestEverydayEventsAreNotKept(t *testing.T) {
-	s := teller{ring: &Ring{}}
-	s.tell(1, trace.Applied{From: 1, To: 2})
-	s.tell(1, trace.Decided{Note: raft.Note{Kind: raft.NoteCommitAdvanced, Index: 3,
+	s := feeder{ring: &Ring{}}
+	s.add(1, trace.Applied{From: 1, To: 2})
+	s.add(1, trace.Decided{Note: raft.Note{Kind: raft.NoteCommitAdvanced, Index: 3,
 		Why: raft.WhyQuorumSaved}})
-	s.tell(1, trace.Requested{Op: "put", Key: "x"})
+	s.add(1, trace.Requested{Op: "put", Key: "x"})
 	if events := all(s.ring); len(events) > 0 {
 		t.Errorf("%+v", events)
 	}
 }
 
 func TestACutIsOneLine(t *testing.T) {
-	s := teller{ring: &Ring{}}
+	s := feeder{ring: &Ring{}}
 	for _, cut := range []bool{true, true, false} { // the second cut changes nothing
 		for _, way := range [][2]raft.NodeID{{1, 2}, {1, 3}, {2, 1}, {3, 1}} {
-			s.tell(trace.Supervisor, trace.LinkSet{From: way[0], To: way[1], Link: trace.Link{Cut: cut}})
+			s.add(trace.Supervisor, trace.LinkSet{From: way[0], To: way[1], Link: trace.Link{Cut: cut}})
 		}
 	}
 	events := all(s.ring)
@@ -87,12 +87,12 @@ func TestACutIsOneLine(t *testing.T) {
 }
 
 func TestTwoRingsKnowTheSame(t *testing.T) {
-	a := teller{ring: &Ring{}}
-	a.tell(1, trace.Started{Restart: true})
-	a.tell(1, asks(2))
-	a.tell(1, asks(2))
+	a := feeder{ring: &Ring{}}
+	a.add(1, trace.Started{Restart: true})
+	a.add(1, asks(2))
+	a.add(1, asks(2))
 	known := all(a.ring)
-	b := teller{ring: &Ring{}}
+	b := feeder{ring: &Ring{}}
 	b.ring.Merge(known)
 	for range 2 { // the hub also receives these events from the stream, with later timestamps
 		b.ring.Merge(known)
@@ -103,7 +103,7 @@ func TestTwoRingsKnowTheSame(t *testing.T) {
 		t.Errorf("twice the same became %+v", events)
 	}
 	_, told := b.ring.Since(0)
-	b.tell(2, trace.Decided{Note: raft.Note{Kind: raft.NoteBecameLeader, Term: 3, Count: 2}})
+	b.add(2, trace.Decided{Note: raft.Note{Kind: raft.NoteBecameLeader, Term: 3, Count: 2}})
 	if news, _ := b.ring.Since(told); len(news) != 1 || news[0].Icon != "leader" {
 		t.Errorf("what is new is told as %+v", news)
 	}

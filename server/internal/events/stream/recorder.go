@@ -53,11 +53,11 @@ type Recorder struct {
 func (r *Recorder) Heard() bool { return len(r.subs) > 0 || !r.opening.over }
 
 // HasViewers reports whether a browser is connected to any subscribed hub.
-func (r *Recorder) Watched() bool {
+func (r *Recorder) HasViewers() bool {
 	return slices.ContainsFunc(r.subs, func(s *Subscriber) bool {
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		return !s.calm
+		return !s.noViewers
 	})
 }
 
@@ -72,17 +72,17 @@ func (r *Recorder) Receiving(m *raft.Message) { r.received = m }
 // applied to r.state, because a single node's key frame does not include them.
 func (r *Recorder) Record(ev *trace.Event) {
 	election := r.isElection(ev)
-	r.makeWay(ev, election)
+	r.closeGap(ev, election)
 	r.Past.Observe(ev, ev.At, &r.state)
 	switch ev.Body.(type) {
 	case trace.Sent, trace.Delivered, trace.Dropped, trace.Requested, trace.Answered, trace.LinkSet:
 	default:
 		world.Apply(&r.state, nil, ev)
 	}
-	if !r.Heard() || r.opening.over && r.allSkip(ev) {
+	if !r.Heard() || r.opening.over && r.allDrop(ev) {
 		return
 	}
-	it := wire.StreamItem{Event: r.cut(ev)}
+	it := wire.StreamItem{Event: r.redact(ev)}
 	if _, ok := ev.Body.(trace.Delivered); ok && r.received != nil {
 		m, bytes := trace.Cut(*r.received)
 		it.Received, it.Bytes = &m, bytes
@@ -94,7 +94,7 @@ func (r *Recorder) Record(ev *trace.Event) {
 }
 
 // redact returns a copy of ev without payloads that are too large or must be withheld.
-func (r *Recorder) cut(ev *trace.Event) trace.Event {
+func (r *Recorder) redact(ev *trace.Event) trace.Event {
 	c := *ev
 	switch b := c.Body.(type) {
 	case trace.Requested:
@@ -103,22 +103,22 @@ func (r *Recorder) cut(ev *trace.Event) trace.Event {
 			c.Body = b
 		}
 	case trace.Decided:
-		if slices.ContainsFunc(b.Note.Entries, r.tooMuch) {
-			b.Note.Entries = r.cutEntries(b.Note.Entries)
+		if slices.ContainsFunc(b.Note.Entries, r.omitsPayload) {
+			b.Note.Entries = r.redactEntries(b.Note.Entries)
 			c.Body = b
 		}
 	}
 	return c
 }
 
-func (r *Recorder) tooMuch(e raft.Entry) bool {
+func (r *Recorder) omitsPayload(e raft.Entry) bool {
 	return len(e.Data) > maxBody || r.Withhold && len(e.Data) > 0
 }
 
-func (r *Recorder) cutEntries(es []raft.Entry) []raft.Entry {
+func (r *Recorder) redactEntries(es []raft.Entry) []raft.Entry {
 	es = slices.Clone(es)
 	for i := range es {
-		if r.tooMuch(es[i]) {
+		if r.omitsPayload(es[i]) {
 			es[i].Data = nil
 		}
 	}
@@ -149,7 +149,7 @@ func (r *Recorder) resume(s *Subscriber, why string, bodies int) {
 }
 
 // keyFrame returns the node's full state, with the newest committed entries up to budget bytes.
-func (r *Recorder) keyFrame(left int) trace.KeyFrame {
+func (r *Recorder) keyFrame(budget int) trace.KeyFrame {
 	st := r.state.Clone()
 	id, now := r.last()
 	st.At = now
@@ -159,12 +159,12 @@ func (r *Recorder) keyFrame(left int) trace.KeyFrame {
 	var bodies []raft.Entry
 	if !r.Withhold && r.Core != nil {
 		core := r.Core()
-		for i := core.Status().Commit; i > 0 && left > 0; i-- {
+		for i := core.Status().Commit; i > 0 && budget > 0; i-- {
 			e, ok := core.Entry(i)
 			if !ok || e.Away > 0 {
 				break
 			}
-			if left -= len(e.Data) + 16; left > 0 && !r.tooMuch(e) {
+			if budget -= len(e.Data) + 16; budget > 0 && !r.omitsPayload(e) {
 				bodies = append(bodies, e)
 			}
 		}
@@ -177,8 +177,8 @@ func (r *Recorder) keyFrame(left int) trace.KeyFrame {
 func (r *Recorder) CatchUp(s *Subscriber) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.missed > 0 && !s.over && !s.meter.spent {
-		s.news = true
+	if s.missed > 0 && !s.finished && !s.sampler.exhausted {
+		s.dirty = true
 		r.resume(s, whySlow, keyFrameBodies)
 	}
 }
@@ -189,7 +189,7 @@ func (r *Recorder) Subscribe(s *Subscriber) {
 	s.mu.Lock()
 	r.opening.tell(s)
 	r.resume(s, "", keyFrameBodies)
-	s.news = true
+	s.dirty = true
 	s.mu.Unlock()
 	r.subs = append(r.subs, s)
 	r.Streams.Add(1)
@@ -205,14 +205,14 @@ func (r *Recorder) Unsubscribe(s *Subscriber) {
 func (r *Recorder) Flush() {
 	for _, s := range r.subs {
 		s.mu.Lock()
-		r.goOn(s)
-		news := s.news && (s.urgent || !s.calm)
-		if news {
-			s.news, s.urgent = false, false
+		r.startPeriod(s)
+		wake := s.dirty && (s.urgent || !s.noViewers)
+		if wake {
+			s.dirty, s.urgent = false, false
 		}
 		s.mu.Unlock()
-		if news {
-			s.ring()
+		if wake {
+			s.notify()
 		}
 	}
 }
@@ -222,9 +222,9 @@ func (r *Recorder) Finish() {
 	for _, s := range r.subs {
 		r.CatchUp(s)
 		s.mu.Lock()
-		s.over = true
+		s.finished = true
 		s.mu.Unlock()
-		s.ring()
+		s.notify()
 	}
 	r.subs = nil
 }

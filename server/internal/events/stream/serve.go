@@ -16,7 +16,7 @@ import (
 )
 
 // flushInterval is the minimum time between frames. Events are batched in the meantime.
-const streamPace = 2 * time.Millisecond
+const flushInterval = 2 * time.Millisecond
 
 // Handler serves GET /v1/stream, the websocket that streams a node's events to a hub.
 type Handler struct {
@@ -40,7 +40,7 @@ type Handler struct {
 // with a key frame, preceded by all events since startup if the node started recently.
 func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set(wire.HeaderCalm, "1")
-	conn, done := h.Sockets.Accept(w, r, 1<<10, wsconn.Listener())
+	conn, done := h.Sockets.Accept(w, r, 1<<10, wsconn.ForStream())
 	if conn == nil {
 		return
 	}
@@ -48,7 +48,7 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	h.Connections.Inc()
 	defer h.Connections.Dec()
 	sub := NewSubscriber()
-	ctx := h.listen(h.Sockets.Live, conn, sub)
+	ctx := h.readControl(h.Sockets.Live, conn, sub)
 	if !h.subscribe(ctx, sub) {
 		return
 	}
@@ -85,18 +85,18 @@ func (h *Handler) subscribe(ctx context.Context, sub *Subscriber) (subscribed bo
 // pump writes buffered events to the hub until the hub disconnects or the node stops.
 func (h *Handler) pump(ctx context.Context, conn *websocket.Conn, sub *Subscriber) {
 	var frame []byte
-	pace, calm := time.NewTicker(streamPace), time.NewTicker(calmPace)
-	defer pace.Stop()
-	defer calm.Stop()
+	flush, idleFlush := time.NewTicker(flushInterval), time.NewTicker(idleFlushInterval)
+	defer flush.Stop()
+	defer idleFlush.Stop()
 	for {
 		select {
-		case <-sub.Woken():
-		case <-calm.C:
+		case <-sub.Ready():
+		case <-idleFlush.C:
 		case <-ctx.Done():
 			return
 		}
-		var over bool
-		if frame, over = sub.Take(frame); len(frame) > 0 {
+		var last bool
+		if frame, last = sub.Take(frame); len(frame) > 0 {
 			wire.SetStreamClock(frame, h.Clock())
 			if err := h.write(ctx, conn, websocket.MessageBinary, frame); err != nil {
 				return
@@ -105,13 +105,13 @@ func (h *Handler) pump(ctx context.Context, conn *websocket.Conn, sub *Subscribe
 		if sub.Behind() {
 			h.Post(func(raft.Time) { h.Recorder.CatchUp(sub) })
 		}
-		if over {
+		if last {
 			// the hub may have disconnected
 			_ = conn.Close(websocket.StatusNormalClosure, "the node has stopped")
 			return
 		}
 		select {
-		case <-pace.C:
+		case <-flush.C:
 		case <-ctx.Done():
 			return
 		}

@@ -10,16 +10,16 @@ import (
 // Subscriber buffers the events for one hub. The node loop fills the buffer, and the goroutine that
 // serves the hub's connection drains it.
 type Subscriber struct {
-	mu     sync.Mutex
-	enc    wire.StreamEncoder
-	frame  []byte // encoded events that have not been sent yet
-	missed uint64 // events dropped since the last key frame
-	meter  meter
-	news   bool // events were recorded since the last flush
-	urgent bool // frame contains a non-routine event
-	calm   bool // no browser is connected to the hub
-	over   bool // the node has recorded its last event
-	wake   chan struct{}
+	mu        sync.Mutex
+	enc       wire.StreamEncoder
+	frame     []byte // encoded events that have not been sent yet
+	missed    uint64 // events dropped since the last key frame
+	sampler   sampler
+	dirty     bool // events were recorded since the last flush
+	urgent    bool // frame contains a non-routine event
+	noViewers bool // no browser is connected to the hub
+	finished  bool // the node has recorded its last event
+	wake      chan struct{}
 }
 
 // NewSubscriber returns a Subscriber to pass to Recorder.Subscribe.
@@ -35,13 +35,13 @@ func (s *Subscriber) hasSpace(election bool) bool {
 func (s *Subscriber) put(it *wire.StreamItem, election bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.news = true
-	if s.calm && !s.urgent {
-		s.urgent = election || !everyday(&it.Event)
+	s.dirty = true
+	if s.noViewers && !s.urgent {
+		s.urgent = election || !isRoutine(&it.Event)
 	}
-	spent := s.meter.spent
-	if s.missed > 0 || !s.hasSpace(election) || !election && s.meter.full(it.Event.At) {
-		if s.meter.spent && !spent {
+	wasExhausted := s.sampler.exhausted
+	if s.missed > 0 || !s.hasSpace(election) || !election && s.sampler.shouldDrop(it.Event.At) {
+		if s.sampler.exhausted && !wasExhausted {
 			gap := it.Event
 			gap.ID.N--
 			gap.Cause, gap.Body = trace.EventID{}, trace.Missed{Why: trace.WhySampled}
@@ -66,10 +66,10 @@ func (s *Subscriber) add(it *wire.StreamItem) {
 func (s *Subscriber) Behind() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.missed > 0 && !s.meter.spent
+	return s.missed > 0 && !s.sampler.exhausted
 }
 
-func (s *Subscriber) ring() {
+func (s *Subscriber) notify() {
 	select {
 	case s.wake <- struct{}{}:
 	default:
@@ -78,12 +78,12 @@ func (s *Subscriber) ring() {
 
 // Take returns the pending frame, which may be empty, and reuses buf for the next frame. last is
 // true if the stream has ended.
-func (s *Subscriber) Take(empty []byte) (frame []byte, over bool) {
+func (s *Subscriber) Take(buf []byte) (frame []byte, last bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	frame, s.frame = s.frame, empty[:0]
-	return frame, s.over
+	frame, s.frame = s.frame, buf[:0]
+	return frame, s.finished
 }
 
 // Ready returns a channel that is signalled when there is a frame to take or the stream has ended.
-func (s *Subscriber) Woken() <-chan struct{} { return s.wake }
+func (s *Subscriber) Ready() <-chan struct{} { return s.wake }

@@ -21,7 +21,7 @@ import (
 
 // requireFaults wraps a fault injection handler. It responds with status 403 unless the server was
 // started with --allow-faults.
-func (s *Service) faults(next http.HandlerFunc) http.Handler {
+func (s *Service) requireFaults(next http.HandlerFunc) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if !s.AllowFaults {
 			s.Meter.Refuse(w, &respond.Problem{Status: http.StatusForbidden,
@@ -43,7 +43,7 @@ func (s *Service) serveCut(w http.ResponseWriter, r *http.Request) {
 		s.Meter.Refuse(w, respond.BadRequest("the cut is malformed: "+err.Error()))
 		return
 	}
-	if id, ok := s.stranger(&c); ok {
+	if id, ok := s.unknownPeer(&c); ok {
 		s.Meter.Refuse(w, respond.BadRequest(fmt.Sprintf("%d is not the ID of another server in "+
 			"this cluster", id)))
 		return
@@ -57,7 +57,7 @@ func (s *Service) serveCut(w http.ResponseWriter, r *http.Request) {
 }
 
 // unknownPeer returns the first ID in c that is not a known peer of this server, if there is one.
-func (s *Service) stranger(c *wire.Cut) (raft.NodeID, bool) {
+func (s *Service) unknownPeer(c *wire.Cut) (raft.NodeID, bool) {
 	st := s.Node.Status()
 	conf, _ := st.Config.Unpack() // cannot fail: the core has validated the configuration
 	for _, id := range slices.Concat(c.From, c.To) {
@@ -86,7 +86,7 @@ func (s *Service) serveTransfer(w http.ResponseWriter, r *http.Request) {
 		s.Meter.Refuse(w, err)
 		return
 	}
-	s.answer(w, r, body, func(ctx context.Context) error {
+	s.serveOrForward(w, r, body, func(ctx context.Context) error {
 		place, err := s.Transfer(ctx, t.Node)
 		if err == nil {
 			respond.WriteJSON(w, http.StatusOK, wire.Accepted{Accepted: true, Term: place.Term,
@@ -115,10 +115,10 @@ func (s *Service) serveChange(w http.ResponseWriter, r *http.Request) {
 			"the members of the first one; change those"})
 		return
 	}
-	s.Book.Learn(c.Addresses, address.Administrator)
+	s.Book.Learn(c.Addresses, address.FromAdmin)
 	// A new member may take longer to catch up than the server's read timeout allows.
 	_ = http.NewResponseController(w).SetReadDeadline(time.Time{})
-	s.answer(w, r, body, func(ctx context.Context) error {
+	s.serveOrForward(w, r, body, func(ctx context.Context) error {
 		place, err := s.Change(ctx, raft.Change{Vote: c.Vote, Learn: c.Learn, Remove: c.Remove,
 			Joint: c.Joint})
 		if err == nil && s.Followed != nil {
@@ -133,17 +133,17 @@ func (s *Service) serveChange(w http.ResponseWriter, r *http.Request) {
 }
 
 // maxAdminBody is the maximum size of the body of an administrative request, in bytes.
-const maxAdmin = 64 << 10
+const maxAdminBody = 64 << 10
 
 // ReadJSON strictly decodes the request body into v, and returns the raw body. what names the
 // request in error messages.
 func ReadJSON(r *http.Request, what string, v any) ([]byte, error) {
-	b, err := io.ReadAll(io.LimitReader(r.Body, maxAdmin+1))
+	b, err := io.ReadAll(io.LimitReader(r.Body, maxAdminBody+1))
 	switch {
 	case err != nil:
 		return nil, respond.BadRequest("reading " + what + ": " + err.Error())
-	case len(b) > maxAdmin:
-		return nil, respond.TooLarge(what, len(b), maxAdmin)
+	case len(b) > maxAdminBody:
+		return nil, respond.TooLarge(what, len(b), maxAdminBody)
 	}
 	if err := unmarshalStrictly(b, v); err != nil {
 		return nil, respond.BadRequest(what + " is malformed: " + err.Error())
@@ -154,10 +154,10 @@ func ReadJSON(r *http.Request, what string, v any) ([]byte, error) {
 // Transfer implements server.ClientProtocol.
 func (s *Service) Transfer(ctx context.Context, to raft.NodeID) (Place, error) {
 	return s.administer(ctx, &loop.Request{Kind: raft.InputTransfer, Peer: to},
-		"leadership was not transferred to "+whom(to))
+		"leadership was not transferred to "+targetName(to))
 }
 
-func whom(to raft.NodeID) string {
+func targetName(to raft.NodeID) string {
 	if to == 0 {
 		return "anybody"
 	}
@@ -181,7 +181,7 @@ func (s *Service) Change(ctx context.Context, change raft.Change) (Place, error)
 
 // administer submits a leadership transfer or a membership change, and waits for the result. If the
 // core rejects it, the error message starts with prefix.
-func (s *Service) administer(ctx context.Context, a *loop.Request, not string) (Place, error) {
+func (s *Service) administer(ctx context.Context, a *loop.Request, prefix string) (Place, error) {
 	r, err := s.request(ctx, a)
 	if err != nil {
 		return Place{}, err
@@ -189,7 +189,7 @@ func (s *Service) administer(ctx context.Context, a *loop.Request, not string) (
 	err = problemOf(&r)
 	var p *respond.Problem
 	if errors.As(err, &p) && p.Outcome == raft.OutcomeRefused {
-		p.Text = not + ": " + p.Text
+		p.Text = prefix + ": " + p.Text
 		if r.Why == raft.WhyTooSlow {
 			p.Text = "the new server did not get a vote: " + r.Why.String() +
 				"; it stays a learner until a change removes it"
@@ -197,7 +197,7 @@ func (s *Service) administer(ctx context.Context, a *loop.Request, not string) (
 		switch r.Why {
 		case raft.WhyCannotBe:
 			p.Status, p.Retry = http.StatusBadRequest, false
-			p.Text = not + ": it names no server, a server twice, or an invalid ID"
+			p.Text = prefix + ": it names no server, a server twice, or an invalid ID"
 		case raft.WhyNotVoter, raft.WhyNoVoters, raft.WhyTooMany, raft.WhyTooSlow,
 			raft.WhyUnreachable, raft.WhyInstalling, raft.WhyWouldStall, raft.WhyDiskFull:
 			p.Status, p.Retry = http.StatusConflict, false

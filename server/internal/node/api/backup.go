@@ -17,31 +17,31 @@ import (
 )
 
 // backupWriter streams a backup to a client.
-type copier struct {
+type backupWriter struct {
 	*Service
 	loop.Copy
-	to      http.ResponseWriter
-	control *http.ResponseController
-	gone    <-chan struct{} // closed when the client disconnects
+	to           http.ResponseWriter
+	control      *http.ResponseController
+	disconnected <-chan struct{} // closed when the client disconnects
 }
 
 // serveBackup handles GET /v1/backup. The backup contains every write that was acknowledged before
 // the request. A backup pins a view of the state machine in memory until the client has downloaded
 // it, so a server runs only one at a time.
 func (s *Service) serveBackup(w http.ResponseWriter, r *http.Request) {
-	if !s.copying.TryLock() {
+	if !s.backupMu.TryLock() {
 		s.Meter.Refuse(w, &respond.Problem{Status: http.StatusServiceUnavailable, Retry: true,
 			Text: "this server is making another backup; wait for its end, or ask another server"})
 		return
 	}
-	defer s.copying.Unlock()
-	now, err := s.present(r.Context())
+	defer s.backupMu.Unlock()
+	now, err := s.currentState(r.Context())
 	if err != nil {
 		s.Meter.Refuse(w, err)
 		return
 	}
-	c := &copier{Service: s, Copy: now, to: w, control: http.NewResponseController(w),
-		gone: r.Context().Done()}
+	c := &backupWriter{Service: s, Copy: now, to: w, control: http.NewResponseController(w),
+		disconnected: r.Context().Done()}
 	// The server's read timeout would otherwise cancel a long download.
 	if err := c.control.SetReadDeadline(time.Time{}); err != nil {
 		s.Meter.Refuse(w, err)
@@ -61,7 +61,7 @@ func (s *Service) serveBackup(w http.ResponseWriter, r *http.Request) {
 
 // currentState returns a view of the state machine that includes every acknowledged write. It
 // performs a linearizable read first.
-func (s *Service) present(ctx context.Context) (loop.Copy, error) {
+func (s *Service) currentState(ctx context.Context) (loop.Copy, error) {
 	if _, _, err := s.Read(ctx, nil); err != nil {
 		return loop.Copy{}, err
 	}
@@ -77,9 +77,9 @@ func (s *Service) present(ctx context.Context) (loop.Copy, error) {
 
 // Write implements io.Writer. It fails if the client stalls for StreamTime, or if the server is
 // shutting down.
-func (c *copier) Write(b []byte) (int, error) {
+func (c *backupWriter) Write(b []byte) (int, error) {
 	select {
-	case <-c.over:
+	case <-c.stopping:
 		return 0, errors.New("the server is shutting down")
 	default:
 	}
@@ -88,7 +88,7 @@ func (c *copier) Write(b []byte) (int, error) {
 	return c.to.Write(b)
 }
 
-func (c *copier) write(out *backup.Writer) error {
+func (c *backupWriter) write(out *backup.Writer) error {
 	h := backup.HeaderOf(c.After, c.Last)
 	h.Cluster, h.Machine = c.Node.Peers.Self.Cluster, c.Node.Machine.Name()
 	h.Time, h.Build = time.Unix(int64(c.Node.Clock()/raft.Second), 0).UTC(), c.Build
@@ -101,13 +101,13 @@ func (c *copier) write(out *backup.Writer) error {
 		}
 	}
 	for next := c.After.Index + 1; next <= c.Last; {
-		grown := c.Node.Grown()
-		es, err := c.Node.Store.Entries(next, min(c.Last, next+atOnce-1), backup.BlockSize)
+		changed := c.Node.Grown()
+		es, err := c.Node.Store.Entries(next, min(c.Last, next+maxReadEntries-1), backup.BlockSize)
 		if errors.Is(err, store.ErrNotYet) { // committed, but not yet persisted on this server
 			select {
-			case <-grown:
+			case <-changed:
 				continue
-			case <-c.gone:
+			case <-c.disconnected:
 				return io.ErrClosedPipe
 			case <-c.Node.Failed():
 				return c.Node.Err()

@@ -22,7 +22,7 @@ const (
 // readBody reads a request body within the server's memory budget. It charges for bytes as they
 // arrive rather than for Content-Length, because a client may announce a large body and never send
 // it. The caller must call release when the request is finished, even after an error.
-func (s *Service) body(r *http.Request) (b []byte, release func(), err error) {
+func (s *Service) readBody(r *http.Request) (b []byte, release func(), err error) {
 	taken := int64(0)
 	release = func() { s.bodies.Add(-taken) }
 	for {
@@ -33,8 +33,8 @@ func (s *Service) body(r *http.Request) (b []byte, release func(), err error) {
 			size := nextSize(int64(len(b)), r.ContentLength)
 			held := s.bodies.Add(size - taken)
 			taken = size
-			if most := s.mostBodies(size); held > most {
-				return nil, release, tooManyBodies(held-taken, most)
+			if limit := s.bodyLimit(size); held > limit {
+				return nil, release, tooManyBodies(held-taken, limit)
 			}
 			b = append(make([]byte, 0, size), b...)
 		}
@@ -44,15 +44,15 @@ func (s *Service) body(r *http.Request) (b []byte, release func(), err error) {
 			return b, release, nil
 		}
 		if err != nil {
-			return nil, release, unreadBody(err)
+			return nil, release, bodyReadError(err)
 		}
 	}
 }
 
 // nextSize returns the next buffer size for a body of which received bytes have been read.
 // announced is the Content-Length, or -1 if that is unknown.
-func nextSize(come, announced int64) int64 {
-	size := max(2*come, firstRead)
+func nextSize(received, announced int64) int64 {
+	size := max(2*received, firstRead)
 	if announced >= 0 {
 		size = min(size, announced)
 	}
@@ -60,23 +60,23 @@ func nextSize(come, announced int64) int64 {
 }
 
 // bodyLimit returns the memory budget that applies to a request body of the given size.
-func (s *Service) mostBodies(size int64) int64 {
+func (s *Service) bodyLimit(size int64) int64 {
 	if size <= metrics.SmallBody {
 		return s.MaxBytes
 	}
 	return s.MaxBytes - s.MaxBytes/smallShare
 }
 
-func tooManyBodies(others, most int64) *respond.Problem {
+func tooManyBodies(others, limit int64) *respond.Problem {
 	p := respond.Refused(raft.WhyTooMany, 0)
 	p.Text = fmt.Sprintf("the bodies of other requests take %d bytes of this server's memory, "+
 		"and with this one they would exceed the limit of %d; try again when some of them have "+
-		"finished", others, most)
+		"finished", others, limit)
 	return p
 }
 
 // bodyReadError converts an error from reading a request body into status 413 or 400.
-func unreadBody(err error) *respond.Problem {
+func bodyReadError(err error) *respond.Problem {
 	if p := respond.ProblemOf(err); p.Status == http.StatusRequestEntityTooLarge {
 		return p
 	}

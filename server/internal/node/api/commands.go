@@ -22,9 +22,9 @@ var opList = machine.OpList.String()
 
 // parseCommand validates the encoded machine.Command or machine.Batch in a.Command, and fills in
 // the other fields of a. text is a.Command as a string, which avoids a copy.
-func (s *Service) readCommand(a *loop.Request, text string) error {
+func (s *Service) parseCommand(a *loop.Request, text string) error {
 	a.Kind = raft.InputPropose
-	if err := s.runs("kv"); err != nil {
+	if err := s.requireMachine("kv"); err != nil {
 		return err
 	}
 	if machine.OpOf(a.Command) == machine.OpBatch {
@@ -35,14 +35,14 @@ func (s *Service) readCommand(a *loop.Request, text string) error {
 		a.Op = machine.OpBatch.String()
 		return checkBatch(&b, a)
 	}
-	return peek(a, text)
+	return parseSingle(a, text)
 }
 
 // parseQuery is like parseCommand for a read, which is a machine.List or a machine.Command with
 // OpGet.
-func (s *Service) readQuery(a *loop.Request, text string) error {
+func (s *Service) parseQuery(a *loop.Request, text string) error {
 	a.Kind = raft.InputRead
-	if err := s.runs("kv"); err != nil {
+	if err := s.requireMachine("kv"); err != nil {
 		return err
 	}
 	if text != "" && machine.Op(text[0]) == machine.OpList {
@@ -56,10 +56,10 @@ func (s *Service) readQuery(a *loop.Request, text string) error {
 		a.Op, a.Key = opList, l.Prefix
 		return nil
 	}
-	return peek(a, text)
+	return parseSingle(a, text)
 }
 
-func peek(a *loop.Request, text string) error {
+func parseSingle(a *loop.Request, text string) error {
 	cmd, err := machine.Peek(text)
 	if err != nil {
 		return malformed("command", err)

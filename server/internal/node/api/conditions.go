@@ -20,7 +20,7 @@ const (
 )
 
 // hasCondition reports whether a write has a condition parameter, even a malformed one.
-func conditional(r *http.Request) bool {
+func hasCondition(r *http.Request) bool {
 	if r.Method != http.MethodPut && r.Method != http.MethodDelete ||
 		!strings.Contains(r.URL.RawQuery, "if-") {
 		return false
@@ -36,7 +36,7 @@ func conditional(r *http.Request) bool {
 
 // parseCondition parses the condition of a write. It rejects unknown conditions, because ignoring
 // one would make the write unconditional.
-func condition(r *http.Request) (is machine.Condition, expect string, err error) {
+func parseCondition(r *http.Request) (is machine.Condition, expect string, err error) {
 	query, err := url.ParseQuery(r.URL.RawQuery)
 	if err != nil {
 		return is, "", respond.BadRequest("the query of the request is malformed: " + err.Error())
@@ -65,11 +65,11 @@ func condition(r *http.Request) (is machine.Condition, expect string, err error)
 // serveConditional handles a PUT or DELETE that has a condition or a TTL. It forwards the write as
 // an encoded command, because an older leader would ignore unknown query parameters.
 func (s *Service) serveConditional(w http.ResponseWriter, r *http.Request, cmd *machine.Command) {
-	body, release, err := s.body(r)
+	body, release, err := s.readBody(r)
 	defer release()
-	is, expect, wrong := condition(r)
+	is, expect, condErr := parseCondition(r)
 	if err == nil {
-		err = wrong
+		err = condErr
 	}
 	if err != nil {
 		s.Meter.Refuse(w, err)
@@ -91,13 +91,13 @@ func (s *Service) serveConditional(w http.ResponseWriter, r *http.Request, cmd *
 	if a.Command == nil {
 		a.Command = cmd.Encode()
 	}
-	s.write(w, r, a, []machine.Write{write})
+	s.serveWrite(w, r, a, []machine.Write{write})
 }
 
 // serveWrite commits an encoded command and writes the response. The command's writes take effect
 // atomically. If a condition fails, the response has status 412 and includes that key's current
 // value.
-func (s *Service) write(w http.ResponseWriter, r *http.Request, a *loop.Request,
+func (s *Service) serveWrite(w http.ResponseWriter, r *http.Request, a *loop.Request,
 	writes []machine.Write) {
 	ctx, cancel := context.WithTimeout(r.Context(), s.Timeout)
 	defer cancel()
@@ -107,13 +107,13 @@ func (s *Service) write(w http.ResponseWriter, r *http.Request, a *loop.Request,
 		res, err = resultOf(a.Command, out)
 	}
 	if err == nil && !res.Done {
-		err = unmet(place, &writes[max(res.Failed, 1)-1], &res)
+		err = conditionFailed(place, &writes[max(res.Failed, 1)-1], &res)
 	}
 	if err != nil {
 		s.Meter.Refuse(w, err)
 		return
 	}
-	respond.PutPlace(w, place.Index, place.Term)
+	respond.SetIndexHeaders(w, place.Index, place.Term)
 	respond.WriteJSON(w, http.StatusOK, Written{Index: place.Index, Term: place.Term})
 }
 
@@ -121,26 +121,26 @@ func (s *Service) write(w http.ResponseWriter, r *http.Request, a *loop.Request,
 // returns the state machine's encoded result.
 func (s *Service) commit(ctx context.Context, r *http.Request, a *loop.Request) (place Place,
 	out []byte, err error) {
-	if err := s.readCommand(a, string(a.Command)); err != nil {
+	if err := s.parseCommand(a, string(a.Command)); err != nil {
 		return place, nil, err
 	}
 	if a.Command, err = withGuard(r.Header, a.Command); err != nil {
 		return place, nil, err
 	}
-	pass := toMembers(r.Header)
+	pass := newProposeRequest(r.Header)
 	body := setSession(pass.Header, a.Command)
-	there, err := s.anywhere(ctx, pass, body, func(ctx context.Context) (err error) {
+	remote, err := s.doOrForward(ctx, pass, body, func(ctx context.Context) (err error) {
 		place, out, err = s.propose(ctx, a)
 		return err
 	})
-	if there != nil {
-		return s.proposed(there)
+	if remote != nil {
+		return s.proposeResult(remote)
 	}
 	return place, out, err
 }
 
 // conditionFailed returns the status 412 error for a write whose condition did not hold.
-func unmet(at Place, w *machine.Write, res *machine.Result) error {
+func conditionFailed(at Place, w *machine.Write, res *machine.Result) error {
 	p := &respond.Problem{Status: http.StatusPreconditionFailed, Outcome: raft.OutcomeRefused,
 		Index: at.Index, Term: at.Term, Present: &wire.KeyValue{}}
 	p.Present.Key, p.Present.KeyBase64 = wire.Text(w.Key)

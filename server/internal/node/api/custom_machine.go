@@ -28,37 +28,37 @@ func (s *Service) Propose(ctx context.Context, command []byte) (place Place, out
 		return place, nil, err
 	}
 	size, body := len(command), command
-	if s.speaksKV() {
+	if s.usesKVEncoding() {
 		size, body = unprefixedSize(command), setSession(r.Header, command)
 	}
 	if size > machine.MaxKey+machine.MaxValue {
 		return place, nil, respond.TooLarge("the command", size, machine.MaxKey+machine.MaxValue)
 	}
 	err = s.withLeader(ctx, func(ctx context.Context) error {
-		there, err := s.anywhere(ctx, r, body, func(ctx context.Context) (err error) {
-			place, out, err = s.proposeHere(ctx, command)
+		remote, err := s.doOrForward(ctx, r, body, func(ctx context.Context) (err error) {
+			place, out, err = s.proposeLocal(ctx, command)
 			return err
 		})
-		if there != nil {
-			place, out, err = s.proposed(there)
+		if remote != nil {
+			place, out, err = s.proposeResult(remote)
 		}
 		return err
 	})
 	return place, out, err
 }
 
-func (s *Service) proposeHere(ctx context.Context, command []byte) (Place, []byte, error) {
+func (s *Service) proposeLocal(ctx context.Context, command []byte) (Place, []byte, error) {
 	return s.propose(ctx, &loop.Request{Kind: raft.InputPropose, Op: "propose", Command: command})
 }
 
 // proposeResult converts the leader's response to a forwarded command into the results of Propose.
-func (s *Service) proposed(there *elsewhere) (Place, []byte, error) {
-	if there.StatusCode == http.StatusOK {
-		index, _ := strconv.ParseUint(there.Header.Get(wire.HeaderIndex), 10, 64)
-		term, _ := strconv.ParseUint(there.Header.Get(wire.HeaderTerm), 10, 64)
-		return Place{Index: raft.Index(index), Term: raft.Term(term)}, there.body, nil
+func (s *Service) proposeResult(remote *leaderResponse) (Place, []byte, error) {
+	if remote.StatusCode == http.StatusOK {
+		index, _ := strconv.ParseUint(remote.Header.Get(wire.HeaderIndex), 10, 64)
+		term, _ := strconv.ParseUint(remote.Header.Get(wire.HeaderTerm), 10, 64)
+		return Place{Index: raft.Index(index), Term: raft.Term(term)}, remote.body, nil
 	}
-	p := respond.ReadProblem(there.Response, there.body)
+	p := respond.ReadProblem(remote.Response, remote.body)
 	if p == nil || p.Status == http.StatusNotFound { // an older leader has no proposePath
 		p = olderLeader()
 	}
@@ -73,21 +73,21 @@ func olderLeader() *respond.Problem {
 
 // withLeader calls try. While try fails because there is no leader, withLeader waits for one and
 // retries, for up to s.Timeout.
-func (s *Service) withLeader(ctx context.Context, ask func(context.Context) error) error {
-	err := ask(ctx)
-	if !leaderless(err) {
+func (s *Service) withLeader(ctx context.Context, try func(context.Context) error) error {
+	err := try(ctx)
+	if !isNoLeader(err) {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(ctx, s.Timeout)
 	defer cancel()
-	for leaderless(err) && s.awaitLeader(ctx) {
-		err = ask(ctx)
+	for isNoLeader(err) && s.awaitLeader(ctx) {
+		err = try(ctx)
 	}
 	return err
 }
 
 // isNoLeader reports whether a request was rejected because no leader is known.
-func leaderless(err error) bool {
+func isNoLeader(err error) bool {
 	var p *respond.Problem
 	return errors.As(err, &p) && p.Outcome != raft.OutcomeUnknown && p.Leader == 0 &&
 		(p.Why == raft.WhyNotLeader || p.Why == raft.WhyNoLeader)
@@ -105,33 +105,33 @@ func (s *Service) Read(ctx context.Context, query []byte) (place Place, out []by
 
 // servePropose handles an encoded command that another member has forwarded.
 func (s *Service) servePropose(w http.ResponseWriter, r *http.Request) {
-	command, release, err := s.body(r)
+	command, release, err := s.readBody(r)
 	defer release()
-	if err == nil && s.speaksKV() {
+	if err == nil && s.usesKVEncoding() {
 		command, err = withGuard(r.Header, command)
 	}
 	if err != nil {
 		s.Meter.Refuse(w, err)
 		return
 	}
-	place, result, err := s.proposeHere(r.Context(), command)
+	place, result, err := s.proposeLocal(r.Context(), command)
 	if err != nil {
 		s.Meter.Refuse(w, err)
 		return
 	}
-	respond.PutPlace(w, place.Index, place.Term)
+	respond.SetIndexHeaders(w, place.Index, place.Term)
 	respond.WriteBody(w, result)
 }
 
 // serveCall handles POST /v1/call/NAME. The request is never forwarded.
 func (s *Service) serveCall(w http.ResponseWriter, r *http.Request) {
-	body, release, err := s.body(r)
+	body, release, err := s.readBody(r)
 	defer release()
 	if err != nil {
 		s.Meter.Refuse(w, err)
 		return
 	}
-	s.local(w, r, func(ctx context.Context) error {
+	s.serveLocal(w, r, func(ctx context.Context) error {
 		out, err := s.Call(ctx, r.PathValue("name"), body)
 		if err == nil {
 			respond.WriteBody(w, out)
@@ -140,7 +140,7 @@ func (s *Service) serveCall(w http.ResponseWriter, r *http.Request) {
 	})
 }
 
-func (s *Service) local(w http.ResponseWriter, r *http.Request,
+func (s *Service) serveLocal(w http.ResponseWriter, r *http.Request,
 	do func(context.Context) error) {
 	ctx, cancel := context.WithTimeout(r.Context(), s.Timeout)
 	defer cancel()
@@ -156,7 +156,7 @@ func (s *Service) Call(ctx context.Context, name string, body []byte) (out []byt
 		return nil, &respond.Problem{Status: http.StatusNotFound,
 			Text: "no handler is registered under the name " + respond.Quote(name)}
 	}
-	if s.refusing.Load() {
+	if s.draining.Load() {
 		return nil, respond.Stopping()
 	}
 	defer func() {

@@ -61,7 +61,7 @@ func (s *Service) checkExpiring(write []byte) error {
 
 // serveRenew handles PATCH /v1/kv/KEY, which restarts the TTL of a key.
 func (s *Service) serveRenew(w http.ResponseWriter, r *http.Request, cmd *machine.Command) {
-	body, release, err := s.body(r)
+	body, release, err := s.readBody(r)
 	defer release()
 	if err == nil && len(body) > 0 {
 		err = respond.BadRequest(
@@ -79,14 +79,14 @@ func (s *Service) serveRenew(w http.ResponseWriter, r *http.Request, cmd *machin
 		s.Meter.Refuse(w, err)
 		return
 	}
-	respond.PutPlace(w, place.Index, place.Term)
+	respond.SetIndexHeaders(w, place.Index, place.Term)
 	respond.WriteJSON(w, http.StatusOK, Written{Index: place.Index, Term: place.Term})
 }
 
 // renewalCondition returns the value that the key must have for a renewal to succeed, or "" if the
 // renewal is unconditional.
 func renewalCondition(r *http.Request) (string, error) {
-	is, expect, err := condition(r)
+	is, expect, err := parseCondition(r)
 	if err == nil && is != machine.IfAny && expect == "" {
 		err = respond.BadRequest("the only condition of a renewal is " + ifValue + "=VALUE, with " +
 			"a value that is not empty")
@@ -107,7 +107,7 @@ func (s *Service) renew(r *http.Request, cmd *machine.Command) (Place, error) {
 	case err != nil || res.Done:
 		return place, err
 	case cmd.Expect != "" && res.Value != cmd.Expect:
-		return place, unmet(place, &machine.Write{Key: cmd.Key, If: machine.IfEquals}, &res)
+		return place, conditionFailed(place, &machine.Write{Key: cmd.Key, If: machine.IfEquals}, &res)
 	case !res.Found:
 		return place, noKey(place, cmd.Key)
 	}

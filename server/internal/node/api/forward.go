@@ -25,22 +25,22 @@ import (
 // Administrative requests get longer, because a leadership transfer deposes the leader before it
 // responds.
 const (
-	lateTime  = 200 * time.Millisecond
-	lateAdmin = 2 * time.Second
+	deposedGrace      = 200 * time.Millisecond
+	deposedGraceAdmin = 2 * time.Second
 )
 
 // serveOrForward runs do, which writes the response if it succeeds. If do fails, serveOrForward
 // relays the leader's response or writes the error.
-func (s *Service) answer(w http.ResponseWriter, r *http.Request, body []byte,
+func (s *Service) serveOrForward(w http.ResponseWriter, r *http.Request, body []byte,
 	do func(context.Context) error) {
 	ctx, cancel := context.WithTimeout(r.Context(), s.timeout(r))
 	defer cancel()
-	there, err := s.anywhere(ctx, r, body, do)
+	remote, err := s.doOrForward(ctx, r, body, do)
 	switch {
 	case err != nil:
 		s.Meter.Refuse(w, err)
-	case there != nil:
-		there.write(w)
+	case remote != nil:
+		remote.write(w)
 	}
 }
 
@@ -49,33 +49,33 @@ func (s *Service) answer(w http.ResponseWriter, r *http.Request, body []byte,
 //
 // A request is forwarded at most one hop. If the leader is replaced before it responds, the request
 // is retried with the new leader, provided that it is idempotent or was never sent.
-func (s *Service) anywhere(ctx context.Context, r *http.Request, body []byte,
-	do func(context.Context) error) (*elsewhere, error) {
-	var doubt error // set once a forwarded write may have been applied
+func (s *Service) doOrForward(ctx context.Context, r *http.Request, body []byte,
+	do func(context.Context) error) (*leaderResponse, error) {
+	var unknownErr error // set once a forwarded write may have been applied
 	for {
 		err := do(ctx)
 		if err == nil {
 			return nil, nil
 		}
 		p := respond.ProblemOf(err)
-		if !leaderMay(p.Why) && p.Status != http.StatusGone || p.Leader == 0 ||
+		if !shouldForward(p.Why) && p.Status != http.StatusGone || p.Leader == 0 ||
 			p.Leader == s.Node.Raft.ID || r.Header.Get(wire.HeaderForwarded) != "" {
-			if doubt != nil && !fromMachine(p.Status) {
-				return nil, doubt
+			if unknownErr != nil && !reachedMachine(p.Status) {
+				return nil, unknownErr
 			}
 			return nil, p
 		}
-		there, sent, err := s.passOn(ctx, r, p.Leader, body)
+		remote, sent, err := s.forward(ctx, r, p.Leader, body)
 		switch {
-		case err == nil && doubt != nil && !fromMachine(there.StatusCode):
-			return nil, doubt
+		case err == nil && unknownErr != nil && !reachedMachine(remote.StatusCode):
+			return nil, unknownErr
 		case err == nil:
-			return there, nil
-		case !givenUp(err) || sent && !repeatable(r):
-			return nil, cmp.Or(doubt, passedOnBadly(r, sent, err, p.Leader))
-		case sent && !authz.Reads(r):
-			lost := respond.ProblemOf(passedOnBadly(r, sent, err, p.Leader))
-			lost.Why, doubt = raft.WhyLostLeadership, lost
+			return remote, nil
+		case !leaderLost(err) || sent && !idempotent(r):
+			return nil, cmp.Or(unknownErr, forwardError(r, sent, err, p.Leader))
+		case sent && !authz.IsRead(r):
+			lost := respond.ProblemOf(forwardError(r, sent, err, p.Leader))
+			lost.Why, unknownErr = raft.WhyLostLeadership, lost
 		}
 	}
 }
@@ -83,19 +83,19 @@ func (s *Service) anywhere(ctx context.Context, r *http.Request, body []byte,
 // reachedMachine reports whether a status shows that a write reached the state machine. The state
 // machine deduplicates retries, so such a status also settles the outcome of earlier attempts. Any
 // other status describes only the last attempt.
-func fromMachine(status int) bool {
+func reachedMachine(status int) bool {
 	return status == http.StatusOK || status == http.StatusNotFound
 }
 
 // shouldForward reports whether the leader might accept a request that this server rejected for the
 // given reason.
-func leaderMay(why raft.Reason) bool {
+func shouldForward(why raft.Reason) bool {
 	return why == raft.WhyNotLeader || why == raft.WhyDoubtful || why == raft.WhyDiskFull
 }
 
 // newProposeRequest returns a request that forwards an encoded command to the leader. from holds
 // the headers of the original request.
-func toMembers(from http.Header) *http.Request {
+func newProposeRequest(from http.Header) *http.Request {
 	r := &http.Request{Method: http.MethodPost, URL: &url.URL{Path: proposePath},
 		Header: http.Header{}}
 	if forwarded := from.Get(wire.HeaderForwarded); forwarded != "" {
@@ -106,17 +106,17 @@ func toMembers(from http.Header) *http.Request {
 
 // maxResponse is the maximum size of a response from another member, in bytes. It allows for a page
 // of keys in JSON, where escaping can expand one byte to six.
-const maxAnswer = 8 << 20
+const maxResponse = 8 << 20
 
 // leaderResponse is the response to a forwarded request, with its body already read.
-type elsewhere struct {
+type leaderResponse struct {
 	*http.Response
 	body []byte
 }
 
 // write relays the response to the client. It ignores write errors, which mean that the client has
 // disconnected.
-func (e *elsewhere) write(w http.ResponseWriter) {
+func (e *leaderResponse) write(w http.ResponseWriter) {
 	for _, h := range []string{wire.HeaderIndex, wire.HeaderTerm, wire.HeaderPos, "Content-Type",
 		"Retry-After"} {
 		if v := e.Header.Get(h); v != "" {
@@ -131,17 +131,17 @@ func (e *elsewhere) write(w http.ResponseWriter) {
 
 // idempotent reports whether r is safe to retry, because it is a read or has a session that lets
 // the state machine deduplicate it.
-func repeatable(r *http.Request) bool {
-	return authz.Reads(r) || r.Header.Get(wire.HeaderSession) != ""
+func idempotent(r *http.Request) bool {
+	return authz.IsRead(r) || r.Header.Get(wire.HeaderSession) != ""
 }
 
 // isAdmin reports whether r is an administrative request, such as a membership change.
-func administers(r *http.Request) bool { return strings.HasPrefix(r.URL.Path, "/v1/admin/") }
+func isAdmin(r *http.Request) bool { return strings.HasPrefix(r.URL.Path, "/v1/admin/") }
 
 // timeout returns the timeout for r. Administrative requests get extra time for a new member to
 // catch up.
 func (s *Service) timeout(r *http.Request) time.Duration {
-	if administers(r) {
+	if isAdmin(r) {
 		return s.Timeout + time.Duration(s.Node.Raft.CatchUp)*time.Microsecond
 	}
 	return s.Timeout
@@ -150,27 +150,27 @@ func (s *Service) timeout(r *http.Request) time.Duration {
 // forward sends r to the leader and reads the response. sent reports whether the request may have
 // reached the leader. If the context from Node.LeaderContext is canceled first, err is that
 // context's cause.
-func (s *Service) passOn(ctx context.Context, r *http.Request, leader raft.NodeID,
-	body []byte) (there *elsewhere, sent bool, err error) {
-	reign := s.Node.Reign(leader)
-	if reign == nil {
+func (s *Service) forward(ctx context.Context, r *http.Request, leader raft.NodeID,
+	body []byte) (remote *leaderResponse, sent bool, err error) {
+	leaderCtx := s.Node.LeaderContext(leader)
+	if leaderCtx == nil {
 		return nil, false, loop.ErrDeposed
 	}
 	ctx, cancel := context.WithTimeout(ctx, s.timeout(r))
 	defer cancel()
-	ctx, giveUp := context.WithCancelCause(ctx)
-	defer giveUp(nil)
-	stop := context.AfterFunc(reign, func() {
-		late := lateTime
-		if administers(r) {
-			late = lateAdmin
+	ctx, abandon := context.WithCancelCause(ctx)
+	defer abandon(nil)
+	stop := context.AfterFunc(leaderCtx, func() {
+		grace := deposedGrace
+		if isAdmin(r) {
+			grace = deposedGraceAdmin
 		}
-		time.AfterFunc(late, func() { giveUp(context.Cause(reign)) })
+		time.AfterFunc(grace, func() { abandon(context.Cause(leaderCtx)) })
 	})
 	defer stop()
 	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{
 		GotConn: func(httptrace.GotConnInfo) { sent = true }})
-	resp, err := s.askLeader(ctx, r, leader, body)
+	resp, err := s.sendToLeader(ctx, r, leader, body)
 	if err != nil {
 		return nil, sent, orCause(ctx, err)
 	}
@@ -178,29 +178,29 @@ func (s *Service) passOn(ctx context.Context, r *http.Request, leader raft.NodeI
 	if other := resp.Header.Get(wire.HeaderCluster); other != "" && other != s.cluster {
 		return nil, false, errOtherCluster // that server has rejected the request
 	}
-	b, err := io.ReadAll(io.LimitReader(resp.Body, maxAnswer))
+	b, err := io.ReadAll(io.LimitReader(resp.Body, maxResponse))
 	if err != nil {
 		return nil, sent, orCause(ctx, err)
 	}
-	return &elsewhere{resp, b}, sent, nil
+	return &leaderResponse{resp, b}, sent, nil
 }
 
 // leaderLost reports whether a forwarded request was canceled because the leader was deposed or
 // stopped responding.
-func givenUp(err error) bool {
-	return errors.Is(err, loop.ErrDeposed) || errors.Is(err, peers.ErrSilent)
+func leaderLost(err error) bool {
+	return errors.Is(err, loop.ErrDeposed) || errors.Is(err, peers.ErrPingTimeout)
 }
 
 // orCause returns the cause of ctx's cancellation if the leader was lost, and otherwise err.
 func orCause(ctx context.Context, err error) error {
-	if why := context.Cause(ctx); givenUp(why) {
+	if why := context.Cause(ctx); leaderLost(why) {
 		return why
 	}
 	return err
 }
 
 // sendToLeader sends a copy of a client's request to the leader, marked as forwarded.
-func (s *Service) askLeader(ctx context.Context, r *http.Request, leader raft.NodeID,
+func (s *Service) sendToLeader(ctx context.Context, r *http.Request, leader raft.NodeID,
 	body []byte) (*http.Response, error) {
 	url := s.Node.Peers.TLS.URL(s.Book.Address(leader), s.path(r.URL.EscapedPath()))
 	if r.URL.RawQuery != "" {
@@ -223,12 +223,12 @@ func (s *Service) askLeader(ctx context.Context, r *http.Request, leader raft.No
 
 // forwardError returns the error for a forwarded request that got no response. The status is 503 if
 // the request certainly had no effect, and 504 if its outcome is unknown.
-func passedOnBadly(r *http.Request, sent bool, err error, leader raft.NodeID) error {
+func forwardError(r *http.Request, sent bool, err error, leader raft.NodeID) error {
 	var known *respond.Problem
 	if errors.As(err, &known) {
 		return known
 	}
-	if !sent || authz.Reads(r) {
+	if !sent || authz.IsRead(r) {
 		text := leader.String() + " leads, but cannot be reached"
 		if sent {
 			text = leader.String() + " was asked, but did not answer"

@@ -31,7 +31,7 @@ const (
 type Founding = catalog.Founding
 
 // checkWritableKey returns an error if key is reserved for the list of groups.
-func checkWritten(key string) error {
+func checkWritableKey(key string) error {
 	if strings.HasPrefix(key, listPrefix) {
 		return respond.BadRequest(
 			"keys that begin with " + respond.Quote(listPrefix) + " hold the " +
@@ -94,13 +94,13 @@ func (s *Service) AddGroup(ctx context.Context, g wire.GroupRequest) error {
 
 func (s *Service) addGroup(ctx context.Context, r *http.Request, body []byte,
 	g wire.GroupRequest) error {
-	there, err := s.anywhere(ctx, r, body, func(ctx context.Context) error {
-		return s.addGroupHere(ctx, g)
+	remote, err := s.doOrForward(ctx, r, body, func(ctx context.Context) error {
+		return s.addGroupLocal(ctx, g)
 	})
-	if err != nil || there == nil || there.StatusCode == http.StatusOK {
+	if err != nil || remote == nil || remote.StatusCode == http.StatusOK {
 		return err
 	}
-	if p := respond.ReadProblem(there.Response, there.body); p != nil &&
+	if p := respond.ReadProblem(remote.Response, remote.body); p != nil &&
 		p.Status != http.StatusNotFound {
 		return p
 	}
@@ -108,7 +108,7 @@ func (s *Service) addGroup(ctx context.Context, r *http.Request, body []byte,
 }
 
 // addGroupLocal implements AddGroup on the leader.
-func (s *Service) addGroupHere(ctx context.Context, g wire.GroupRequest) error {
+func (s *Service) addGroupLocal(ctx context.Context, g wire.GroupRequest) error {
 	st := s.Node.Status()
 	if st.Role != raft.Leader {
 		return respond.Refused(raft.WhyNotLeader, st.Leader)
@@ -128,7 +128,7 @@ func (s *Service) addGroupHere(ctx context.Context, g wire.GroupRequest) error {
 	}
 	f := Founding{Machine: g.Machine}
 	if was := known[g.Name]; was != nil {
-		return sameMachine(g.Name, was, &f)
+		return checkSameMachine(g.Name, was, &f)
 	}
 	if len(known)+1 >= wire.MaxGroups {
 		return &respond.Problem{Status: http.StatusConflict, Text: fmt.Sprintf("the cluster has "+
@@ -138,7 +138,7 @@ func (s *Service) addGroupHere(ctx context.Context, g wire.GroupRequest) error {
 	if err != nil {
 		return err
 	}
-	if err := s.knowGroups(conf.Members()); err != nil {
+	if err := s.checkGroupSupport(conf.Members()); err != nil {
 		return err
 	}
 	f.Members, f.Boots = conf.Voters, s.Node.Peers.Boots()
@@ -147,7 +147,7 @@ func (s *Service) addGroupHere(ctx context.Context, g wire.GroupRequest) error {
 		return err
 	}
 	command := machine.Command{Op: machine.OpCreate, Key: s.groupKey(g.Name), Value: string(value)}
-	_, out, err := s.proposeHere(ctx, command.Encode())
+	_, out, err := s.proposeLocal(ctx, command.Encode())
 	if err != nil {
 		return err
 	}
@@ -156,12 +156,12 @@ func (s *Service) addGroupHere(ctx context.Context, g wire.GroupRequest) error {
 		return err
 	}
 	was := &Founding{} // a concurrent request created the group first
-	return errors.Join(json.Unmarshal([]byte(res.Value), was), sameMachine(g.Name, was, &f))
+	return errors.Join(json.Unmarshal([]byte(res.Value), was), checkSameMachine(g.Name, was, &f))
 }
 
 // checkSameMachine returns an error if an existing group has a different state machine than the one
 // requested.
-func sameMachine(name string, was, want *Founding) error {
+func checkSameMachine(name string, was, want *Founding) error {
 	if was.Machine == want.Machine {
 		return nil
 	}
@@ -170,10 +170,10 @@ func sameMachine(name string, was, want *Founding) error {
 }
 
 // checkGroupSupport returns an error if any member runs a version that supports only one group.
-func (s *Service) knowGroups(members []raft.NodeID) error {
+func (s *Service) checkGroupSupport(members []raft.NodeID) error {
 	for _, id := range members {
-		level, heard := s.Book.Level(id)
-		if id != s.Node.Raft.ID && heard && level < peers.GroupsLevel {
+		level, known := s.Book.Level(id)
+		if id != s.Node.Raft.ID && known && level < peers.GroupsLevel {
 			return &respond.Problem{Status: http.StatusConflict, Text: id.String() + " has an " +
 				"older version, which knows only one group; upgrade it first"}
 		}

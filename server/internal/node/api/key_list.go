@@ -21,7 +21,7 @@ func (s *Service) serveList(w http.ResponseWriter, r *http.Request) {
 	query, err := url.ParseQuery(r.URL.RawQuery)
 	var l machine.List
 	if err == nil {
-		l, err = listOf(query)
+		l, err = parseList(query)
 	}
 	if err != nil {
 		s.Meter.Refuse(w, respond.BadRequest(err.Error()))
@@ -31,7 +31,7 @@ func (s *Service) serveList(w http.ResponseWriter, r *http.Request) {
 	if query.Has(stale) {
 		list = s.ListStale
 	}
-	s.answer(w, r, nil, func(ctx context.Context) error {
+	s.serveOrForward(w, r, nil, func(ctx context.Context) error {
 		place, page, err := list(ctx, l)
 		if err != nil {
 			return err
@@ -48,14 +48,14 @@ func (s *Service) serveList(w http.ResponseWriter, r *http.Request) {
 			query.Set("from", page.Next)
 			body.Next = s.path(keysPath) + "?" + query.Encode()
 		}
-		respond.PutPlace(w, place.Index, place.Term)
+		respond.SetIndexHeaders(w, place.Index, place.Term)
 		respond.WriteJSON(w, http.StatusOK, body)
 		return nil
 	})
 }
 
 // parseList parses the query parameters of a range read.
-func listOf(query url.Values) (l machine.List, err error) {
+func parseList(query url.Values) (l machine.List, err error) {
 	for name, values := range query {
 		value := values[0]
 		switch name {
@@ -87,7 +87,7 @@ func listOf(query url.Values) (l machine.List, err error) {
 func (s *Service) List(ctx context.Context, l machine.List) (Place, machine.Page, error) {
 	return s.list(l, func(query []byte) (Place, []byte, error) {
 		a := &loop.Request{Command: query}
-		if err := s.readQuery(a, string(query)); err != nil {
+		if err := s.parseQuery(a, string(query)); err != nil {
 			return Place{}, nil, err
 		}
 		return s.read(ctx, a)
@@ -97,7 +97,7 @@ func (s *Service) List(ctx context.Context, l machine.List) (Place, machine.Page
 // ListStale returns a page of keys from this server's state machine without contacting the leader.
 func (s *Service) ListStale(ctx context.Context, l machine.List) (Place, machine.Page, error) {
 	return s.list(l, func(query []byte) (Place, []byte, error) {
-		if err := s.runs("kv"); err != nil {
+		if err := s.requireMachine("kv"); err != nil {
 			return Place{}, nil, err
 		}
 		return s.Stale(ctx, query)

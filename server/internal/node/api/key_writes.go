@@ -24,7 +24,7 @@ const encodedType = "application/octet-stream"
 // serveWrites handles POST /v1/kv. The body is a batch of writes in JSON, or one request in the
 // binary encoding.
 func (s *Service) serveWrites(w http.ResponseWriter, r *http.Request) {
-	body, release, err := s.body(r)
+	body, release, err := s.readBody(r)
 	defer release()
 	if _, given, _ := ttlParameter(r); err == nil && given {
 		err = respond.BadRequest(`the TTL of several writes belongs in the JSON, as in ` +
@@ -36,16 +36,16 @@ func (s *Service) serveWrites(w http.ResponseWriter, r *http.Request) {
 	}
 	var b machine.Batch
 	if err == nil {
-		b, err = batchOf(body)
+		b, err = parseBatch(body)
 	}
 	if err == nil {
-		b.Session, b.Seq, err = session(r)
+		b.Session, b.Seq, err = parseSession(r)
 	}
 	if err != nil {
 		s.Meter.Refuse(w, err)
 		return
 	}
-	s.write(w, r, &loop.Request{Command: b.Encode()}, b.Writes)
+	s.serveWrite(w, r, &loop.Request{Command: b.Encode()}, b.Writes)
 }
 
 // serveEncoded runs an encoded machine.Command, Batch or List, and responds with the state
@@ -57,8 +57,8 @@ func (s *Service) serveEncoded(w http.ResponseWriter, r *http.Request, body []by
 	var out []byte
 	var err error
 	a := &loop.Request{Command: body}
-	if len(body) > 0 && reads(machine.Op(body[0])) {
-		if err = s.readQuery(a, string(body)); err == nil && r.URL.Query().Has(stale) {
+	if len(body) > 0 && isRead(machine.Op(body[0])) {
+		if err = s.parseQuery(a, string(body)); err == nil && r.URL.Query().Has(stale) {
 			place, out, err = s.Stale(ctx, body)
 		} else if err == nil {
 			place, out, err = s.read(ctx, a)
@@ -70,15 +70,15 @@ func (s *Service) serveEncoded(w http.ResponseWriter, r *http.Request, body []by
 		s.Meter.Refuse(w, err)
 		return
 	}
-	respond.PutPlace(w, place.Index, place.Term)
+	respond.SetIndexHeaders(w, place.Index, place.Term)
 	respond.WriteBody(w, out)
 }
 
-func reads(op machine.Op) bool { return op == machine.OpGet || op == machine.OpList }
+func isRead(op machine.Op) bool { return op == machine.OpGet || op == machine.OpList }
 
 // parseBatch parses a JSON batch of writes. It rejects unknown fields, because ignoring a
 // misspelled condition would make a write unconditional.
-func batchOf(body []byte) (b machine.Batch, err error) {
+func parseBatch(body []byte) (b machine.Batch, err error) {
 	if !utf8.Valid(body) {
 		return b, respond.BadRequest("the JSON is not valid UTF-8; send other bytes as keyBase64 " +
 			"and valueBase64")
@@ -103,7 +103,7 @@ func batchOf(body []byte) (b machine.Batch, err error) {
 	}
 	b.Writes = make([]machine.Write, len(all.Writes))
 	for i := range all.Writes {
-		if b.Writes[i], err = writeOf(&all.Writes[i]); err != nil {
+		if b.Writes[i], err = parseWrite(&all.Writes[i]); err != nil {
 			return b, respond.BadRequest(fmt.Sprintf("write %d: %v", i+1, err))
 		}
 	}
@@ -111,15 +111,15 @@ func batchOf(body []byte) (b machine.Batch, err error) {
 }
 
 // parseWrite validates and converts one write of a JSON batch.
-func writeOf(j *wire.KeyWrite) (w machine.Write, err error) {
+func parseWrite(j *wire.KeyWrite) (w machine.Write, err error) {
 	var hasKey, hasValue, hasExpect bool
-	if w.Key, hasKey, err = bytesOf("key", j.Key, j.KeyBase64); err != nil {
+	if w.Key, hasKey, err = textOrBase64("key", j.Key, j.KeyBase64); err != nil {
 		return w, err
 	}
-	if w.Value, hasValue, err = bytesOf("value", j.Value, j.ValueBase64); err != nil {
+	if w.Value, hasValue, err = textOrBase64("value", j.Value, j.ValueBase64); err != nil {
 		return w, err
 	}
-	if w.Expect, hasExpect, err = bytesOf("ifValue", j.IfValue, j.IfValueBase64); err != nil {
+	if w.Expect, hasExpect, err = textOrBase64("ifValue", j.IfValue, j.IfValueBase64); err != nil {
 		return w, err
 	}
 	w.Delete = j.Delete
@@ -140,7 +140,7 @@ func writeOf(j *wire.KeyWrite) (w machine.Write, err error) {
 
 // textOrBase64 returns the value of a JSON field that has a text and a base64 variant. has is false
 // if neither is set.
-func bytesOf(name string, text *string, encoded wire.Base64) (b string, has bool, err error) {
+func textOrBase64(name string, text *string, encoded wire.Base64) (b string, has bool, err error) {
 	switch {
 	case text != nil && encoded != nil:
 		return "", false, fmt.Errorf("it has both %s and %sBase64", name, name)

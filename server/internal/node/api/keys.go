@@ -29,14 +29,14 @@ func (s *Service) serveKV(w http.ResponseWriter, r *http.Request) {
 		s.serveRenew(w, r, &cmd)
 		return
 	}
-	if err == nil && (cmd.TTL != 0 || conditional(r)) {
+	if err == nil && (cmd.TTL != 0 || hasCondition(r)) {
 		s.serveConditional(w, r, &cmd)
 		return
 	}
 	var body []byte
 	if err == nil && cmd.Op == machine.OpPut {
 		var release func()
-		body, release, err = s.body(r)
+		body, release, err = s.readBody(r)
 		defer release()
 		cmd.Value = string(body)
 	}
@@ -50,7 +50,7 @@ func (s *Service) serveKV(w http.ResponseWriter, r *http.Request) {
 	if cmd.Op == machine.OpGet && r.URL.Query().Has(stale) {
 		do = s.getStale
 	}
-	s.answer(w, r, body, func(ctx context.Context) error {
+	s.serveOrForward(w, r, body, func(ctx context.Context) error {
 		place, res, err := do(ctx, cmd)
 		if err != nil {
 			return err
@@ -58,7 +58,7 @@ func (s *Service) serveKV(w http.ResponseWriter, r *http.Request) {
 		if !res.Found && cmd.Op != machine.OpPut {
 			return noKey(place, cmd.Key)
 		}
-		respond.PutPlace(w, place.Index, place.Term)
+		respond.SetIndexHeaders(w, place.Index, place.Term)
 		if cmd.Op == machine.OpGet {
 			respond.WriteBody(w, []byte(res.Value))
 		} else {
@@ -84,7 +84,7 @@ func (s *Service) Do(ctx context.Context, cmd machine.Command) (Place, machine.R
 func (s *Service) do(ctx context.Context, cmd machine.Command, h http.Header) (Place,
 	machine.Result, error) {
 	var res machine.Result
-	if err := s.runs("kv"); err != nil {
+	if err := s.requireMachine("kv"); err != nil {
 		return Place{}, res, err
 	}
 	if err := checkCommand(&cmd); err != nil {
@@ -121,7 +121,7 @@ func checkCommand(cmd *machine.Command) error {
 	case cmd.TTL != 0 && (cmd.Op == machine.OpGet || cmd.Op == machine.OpDelete):
 		return respond.BadRequest("a " + cmd.Op.String() + " cannot have a TTL")
 	case cmd.Op != machine.OpGet:
-		return checkWritten(cmd.Key)
+		return checkWritableKey(cmd.Key)
 	}
 	return nil
 }
@@ -178,13 +178,13 @@ func kvCommand(r *http.Request) (c machine.Command, err error) {
 		return c, respond.BadRequest(
 			"a delete cannot have a TTL; to make the key expire, use PATCH")
 	}
-	c.Session, c.Seq, err = session(r)
+	c.Session, c.Seq, err = parseSession(r)
 	return c, err
 }
 
 // parseSession parses the session ID and sequence number that deduplicate retries. seq is 0 if the
 // request has neither header.
-func session(r *http.Request) (id uuid.UUID, seq uint64, err error) {
+func parseSession(r *http.Request) (id uuid.UUID, seq uint64, err error) {
 	inSession, inSeq := r.Header.Get(wire.HeaderSession), r.Header.Get(wire.HeaderSeq)
 	if inSession == "" && inSeq == "" {
 		return id, 0, nil

@@ -61,13 +61,13 @@ func (s *Service) Bytes(ctx context.Context, pos, size uint64) (Place, []byte, e
 // at which the ledger ends. Any error is a *respond.Problem.
 func (s *Service) fromLedger(ctx context.Context, what string,
 	read func(*ledger) (Place, error)) (at Place, end *Place, err error) {
-	if err := s.runs("ledger"); err != nil {
+	if err := s.requireMachine("ledger"); err != nil {
 		return at, nil, err
 	}
 	st := s.Node.Status()
 	l := s.ledger(&st)
 	if at, err = read(&l); !errors.Is(err, store.ErrNotYet) {
-		return at, nil, s.unreadable(what, err)
+		return at, nil, s.ledgerError(what, err)
 	}
 	if _, _, err = s.read(ctx, &loop.Request{Kind: raft.InputRead, Op: "read",
 		Key: what}); err != nil {
@@ -77,7 +77,7 @@ func (s *Service) fromLedger(ctx context.Context, what string,
 		raft.Status
 		end Place
 	}
-	now, ok := loop.Look(ctx, s.Node, func(core *raft.Node) seen {
+	now, ok := loop.Inspect(ctx, s.Node, func(core *raft.Node) seen {
 		return seen{core.Status(), ledgerEnd(core)}
 	})
 	if !ok {
@@ -88,13 +88,13 @@ func (s *Service) fromLedger(ctx context.Context, what string,
 	if at, err = read(&l); errors.Is(err, store.ErrNotYet) {
 		return at, &now.end, nil
 	}
-	return at, nil, s.unreadable(what, err)
+	return at, nil, s.ledgerError(what, err)
 }
 
 // ledgerError converts a store error into an API error. The error names the leader, which may still
 // have data that is compacted or unreadable here. It uses the current status, because the log may
 // have been compacted since the read began.
-func (s *Service) unreadable(what string, err error) error {
+func (s *Service) ledgerError(what string, err error) error {
 	st := s.Node.Status()
 	switch {
 	case err == nil:
@@ -124,10 +124,10 @@ func (s *Service) serveBytes(w http.ResponseWriter, r *http.Request) {
 			"not a number of at least 1"))
 		return
 	}
-	s.answer(w, r, nil, func(ctx context.Context) error {
+	s.serveOrForward(w, r, nil, func(ctx context.Context) error {
 		place, b, err := s.Bytes(ctx, pos, size)
 		if err == nil {
-			respond.PutPlace(w, place.Index, place.Term)
+			respond.SetIndexHeaders(w, place.Index, place.Term)
 			w.Header().Set(wire.HeaderPos, strconv.FormatUint(place.Pos, 10))
 			respond.WriteBody(w, b)
 		}
@@ -137,14 +137,14 @@ func (s *Service) serveBytes(w http.ResponseWriter, r *http.Request) {
 
 // Append implements server.ClientProtocol.
 func (s *Service) Append(ctx context.Context, body []byte) (Place, error) {
-	if err := s.runs("ledger"); err != nil {
+	if err := s.requireMachine("ledger"); err != nil {
 		return Place{}, err
 	}
 	if err := checkBody(body); err != nil {
 		return Place{}, err
 	}
 	place, b, err := s.propose(ctx, &loop.Request{Kind: raft.InputPropose, Op: "append",
-		Value: string(body[:min(len(body), loop.MaxShown)]), Command: body})
+		Value: string(body[:min(len(body), loop.MaxTracedValue)]), Command: body})
 	if err == nil {
 		place.Pos, _ = binary.Uvarint(b)
 	}
@@ -164,7 +164,7 @@ func checkBody(body []byte) error {
 
 // serveAppend handles POST /v1/ledger.
 func (s *Service) serveAppend(w http.ResponseWriter, r *http.Request) {
-	body, release, err := s.body(r)
+	body, release, err := s.readBody(r)
 	defer release()
 	if err == nil && r.Header.Get(wire.HeaderSession) != "" {
 		err = respond.BadRequest(wire.HeaderSession + " is only for writes of keys: a repeated " +
@@ -174,12 +174,12 @@ func (s *Service) serveAppend(w http.ResponseWriter, r *http.Request) {
 		s.Meter.Refuse(w, err)
 		return
 	}
-	s.answer(w, r, body, func(ctx context.Context) error {
+	s.serveOrForward(w, r, body, func(ctx context.Context) error {
 		place, err := s.Append(ctx, body)
 		if err != nil {
 			return err
 		}
-		respond.PutPlace(w, place.Index, place.Term)
+		respond.SetIndexHeaders(w, place.Index, place.Term)
 		w.Header().Set(wire.HeaderPos, strconv.FormatUint(place.Pos, 10))
 		respond.WriteJSON(w, http.StatusOK, Written{Index: place.Index, Term: place.Term,
 			Pos: &place.Pos})
@@ -202,10 +202,10 @@ func (s *Service) serveEntry(w http.ResponseWriter, r *http.Request) {
 		if err != nil {
 			return err
 		}
-		respond.PutPlace(w, place.Index, place.Term)
+		respond.SetIndexHeaders(w, place.Index, place.Term)
 		w.Header().Set(wire.HeaderPos, strconv.FormatUint(place.Pos, 10))
 		respond.WriteBody(w, body)
 		return nil
 	}
-	s.answer(w, r, nil, read)
+	s.serveOrForward(w, r, nil, read)
 }

@@ -20,17 +20,17 @@ import (
 
 // serveAppendAll handles POST /v1/ledger/batch. The body has one JSON line per entry to append.
 func (s *Service) serveAppendAll(w http.ResponseWriter, r *http.Request) {
-	body, release, err := s.body(r)
+	body, release, err := s.readBody(r)
 	defer release()
 	var bodies [][]byte
 	if err == nil {
-		bodies, err = bodiesOf(body)
+		bodies, err = parseBodies(body)
 	}
 	if err != nil {
 		s.Meter.Refuse(w, err)
 		return
 	}
-	s.answer(w, r, body, func(ctx context.Context) error {
+	s.serveOrForward(w, r, body, func(ctx context.Context) error {
 		places, err := s.AppendAll(ctx, bodies)
 		if err != nil {
 			return err
@@ -45,7 +45,7 @@ func (s *Service) serveAppendAll(w http.ResponseWriter, r *http.Request) {
 }
 
 // parseBodies parses the JSON lines of a batch append, and returns the data of each entry.
-func bodiesOf(lines []byte) (all [][]byte, err error) {
+func parseBodies(lines []byte) (all [][]byte, err error) {
 	if !utf8.Valid(lines) {
 		return nil, respond.BadRequest(
 			"the JSON is not valid UTF-8; send other bytes as bodyBase64")
@@ -58,7 +58,7 @@ func bodiesOf(lines []byte) (all [][]byte, err error) {
 		}
 		var body string
 		if err == nil {
-			body, _, err = bytesOf("body", e.Body, e.BodyBase64)
+			body, _, err = textOrBase64("body", e.Body, e.BodyBase64)
 		}
 		if err == nil {
 			err = checkBody([]byte(body))
@@ -80,19 +80,19 @@ func (s *Service) AppendAll(ctx context.Context, bodies [][]byte) ([]Place, erro
 		return nil, respond.BadRequest(fmt.Sprintf("there are %d bodies; at most %d are allowed "+
 			"at once", len(bodies), machine.MaxBatch))
 	}
-	if err := s.runs("ledger"); err != nil {
+	if err := s.requireMachine("ledger"); err != nil {
 		return nil, err
 	}
-	if err := s.enter(len(bodies)); err != nil {
+	if err := s.beginRequests(len(bodies)); err != nil {
 		return nil, err
 	}
-	defer s.leave(len(bodies))
+	defer s.endRequests(len(bodies))
 	requests := make([]loop.Request, len(bodies))
 	for i, body := range bodies {
 		requests[i] = loop.Request{Kind: raft.InputPropose, Op: "append", Command: body,
-			Value: string(body[:min(len(body), loop.MaxShown)]), Tag: uint64(i)}
+			Value: string(body[:min(len(body), loop.MaxTracedValue)]), Tag: uint64(i)}
 	}
-	replies := &gathered{all: make([]loop.Reply, len(bodies)), left: len(bodies),
+	replies := &batchReplies{all: make([]loop.Reply, len(bodies)), remaining: len(bodies),
 		done: make(chan struct{})}
 	if !s.Node.SubmitAll(requests, replies) {
 		return nil, respond.Stopping()
@@ -109,26 +109,26 @@ func (s *Service) AppendAll(ctx context.Context, bodies [][]byte) ([]Place, erro
 
 // batchReplies collects the replies to a batch of requests. The node loop owns it until done is
 // closed.
-type gathered struct {
-	all  []loop.Reply // indexed by Request.Tag
-	left int
-	done chan struct{}
+type batchReplies struct {
+	all       []loop.Reply // indexed by Request.Tag
+	remaining int
+	done      chan struct{}
 }
 
 // OnReply implements loop.Replier.
-func (g *gathered) Answer(r *loop.Request, reply loop.Reply) {
+func (g *batchReplies) OnReply(r *loop.Request, reply loop.Reply) {
 	g.all[r.Tag] = reply
-	if g.left--; g.left == 0 {
+	if g.remaining--; g.remaining == 0 {
 		close(g.done)
 	}
 }
 
 // Flush implements loop.Replier.
-func (*gathered) Flush() {}
+func (*batchReplies) Flush() {}
 
 // places returns the log positions of the appended entries, or the first error. If only some
 // appends failed, the error's outcome is unknown.
-func (g *gathered) places() ([]Place, error) {
+func (g *batchReplies) places() ([]Place, error) {
 	places := make([]Place, len(g.all))
 	var problem error
 	refused := 0

@@ -16,10 +16,10 @@ import (
 
 // followHeartbeat is how often an idle ledger stream sends an empty line, so that the client can
 // detect a dead server.
-const followBeat = 2 * time.Second
+const followHeartbeat = 2 * time.Second
 
 // ledgerStream streams newly committed ledger entries to one client.
-type follower struct {
+type ledgerStream struct {
 	*Service
 	http.ResponseWriter
 	control *http.ResponseController
@@ -36,11 +36,11 @@ func (s *Service) serveFollow(w http.ResponseWriter, r *http.Request) {
 				"not a number"))
 		return
 	}
-	if err := s.runs("ledger"); err != nil {
+	if err := s.requireMachine("ledger"); err != nil {
 		s.Meter.Refuse(w, err)
 		return
 	}
-	f := &follower{s, w, http.NewResponseController(w), json.NewEncoder(w)}
+	f := &ledgerStream{s, w, http.NewResponseController(w), json.NewEncoder(w)}
 	f.lines.SetEscapeHTML(false)
 	// The server's read timeout would otherwise cancel the stream.
 	if err := f.control.SetReadDeadline(time.Time{}); err != nil {
@@ -55,18 +55,18 @@ func (s *Service) serveFollow(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Cache-Control", "no-store")
 	next, err := f.send(raft.Index(i))
 	if err != nil && !errors.Is(err, store.ErrNotYet) {
-		s.Meter.Refuse(w, s.unreadable("index "+strconv.FormatUint(i, 10), err))
+		s.Meter.Refuse(w, s.ledgerError("index "+strconv.FormatUint(i, 10), err))
 		return
 	}
 	f.follow(r.Context().Done(), next)
 }
 
 // follow streams entries starting at index next, until the client disconnects or the server stops.
-func (f *follower) follow(gone <-chan struct{}, next raft.Index) {
-	beat := time.NewTicker(followBeat)
+func (f *ledgerStream) follow(disconnected <-chan struct{}, next raft.Index) {
+	beat := time.NewTicker(followHeartbeat)
 	defer beat.Stop()
 	for {
-		grown := f.Node.Grown()
+		changed := f.Node.Grown()
 		was := next
 		var err error
 		if next, err = f.send(next); err == nil && next > was {
@@ -76,15 +76,15 @@ func (f *follower) follow(gone <-chan struct{}, next raft.Index) {
 			return // the client gets the error when it reconnects
 		}
 		select {
-		case <-grown:
+		case <-changed:
 		case <-beat.C:
 			if f.Node.Status().Leader != 0 { // without a leader, this server may be partitioned
-				f.limit()
+				f.extendDeadline()
 				_, _ = f.Write([]byte("\n")) // the next Flush reports any error
 			}
-		case <-gone:
+		case <-disconnected:
 			return
-		case <-f.over:
+		case <-f.stopping:
 			return
 		case <-f.Node.Failed():
 			return
@@ -94,14 +94,14 @@ func (f *follower) follow(gone <-chan struct{}, next raft.Index) {
 
 // send writes one batch of committed entries starting at from, and returns the next index to send.
 // The error comes from the store or the connection.
-func (f *follower) send(from raft.Index) (next raft.Index, err error) {
+func (f *ledgerStream) send(from raft.Index) (next raft.Index, err error) {
 	st := f.Node.Status()
 	l := f.ledger(&st)
 	es, err := l.read(from, machine.MaxValue)
 	if err != nil {
 		return from, err
 	}
-	f.limit()
+	f.extendDeadline()
 	for _, e := range es {
 		if e.Kind != raft.EntryCommand {
 			continue
@@ -116,7 +116,7 @@ func (f *follower) send(from raft.Index) (next raft.Index, err error) {
 }
 
 // extendDeadline resets the write deadline, which disconnects a client that stops reading.
-func (f *follower) limit() {
+func (f *ledgerStream) extendDeadline() {
 	// supported, since SetReadDeadline succeeded
 	_ = f.control.SetWriteDeadline(time.Now().Add(f.StreamTime))
 }

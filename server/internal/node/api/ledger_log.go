@@ -18,7 +18,7 @@ func (s *Service) ledger(st *raft.Status) ledger {
 }
 
 // maxReadEntries is the maximum number of entries in one read from the store.
-const atOnce = 1024
+const maxReadEntries = 1024
 
 // entry returns the entry at index i, or a store error such as store.ErrGone.
 func (l *ledger) entry(i raft.Index) (raft.Entry, error) {
@@ -38,7 +38,7 @@ func (l *ledger) read(i raft.Index, size int) ([]raft.Entry, error) {
 	case i > l.last:
 		return nil, store.ErrNotYet
 	}
-	return l.store.Entries(i, min(l.last, i+atOnce-1), size)
+	return l.store.Entries(i, min(l.last, i+maxReadEntries-1), size)
 }
 
 // bytes returns up to size contiguous bytes of ledger data, starting at byte offset pos.

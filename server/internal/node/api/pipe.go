@@ -22,73 +22,73 @@ const maxOpen = 4096
 // pipeConn is the server side of a multiplexed connection (see package multiplex). readLoop submits
 // the requests of each frame to the node loop as one batch. writeLoop sends the responses from each
 // iteration of the node loop as one frame.
-type piped struct {
+type pipeConn struct {
 	*Service
-	conn  *websocket.Conn
-	heart *wsconn.Heart
-	slot  *connlimit.Conn // tracks whether the connection is idle
-	head  http.Header     // headers of the websocket handshake
-	live  context.Context // canceled when the connection closes
-	room  chan struct{}   // signals readLoop that open has decreased
-	ring  chan struct{}   // signals writeLoop that done is not empty
+	conn      *websocket.Conn
+	keepalive *wsconn.Heart
+	slot      *connlimit.Conn // tracks whether the connection is idle
+	header    http.Header     // headers of the websocket handshake
+	ctx       context.Context // canceled when the connection closes
+	capacity  chan struct{}   // signals readLoop that open has decreased
+	wake      chan struct{}   // signals writeLoop that done is not empty
 
-	mu     sync.Mutex
-	done   []finished
-	open   int  // number of unanswered requests
-	closed bool // writeLoop has exited, so responses are discarded
-	alone  sync.WaitGroup
+	mu       sync.Mutex
+	done     []completion
+	open     int  // number of unanswered requests
+	closed   bool // writeLoop has exited, so responses are discarded
+	slowPath sync.WaitGroup
 }
 
 // completion is a finished request. It holds either the node loop's reply or a ready-made response.
-type finished struct {
-	request *loop.Request
-	reply   loop.Reply
-	answer  *multiplex.Answer
-	outside bool // beginRequests rejected the request
+type completion struct {
+	request  *loop.Request
+	reply    loop.Reply
+	response *multiplex.Answer
+	rejected bool // beginRequests rejected the request
 }
 
 // usage sums the resources that requests hold until their responses are sent.
-type load struct {
-	open    int // all requests
-	entered int // requests that beginRequests admitted
-	size    int // command bytes of the admitted requests
+type usage struct {
+	open     int // all requests
+	admitted int // requests that beginRequests admitted
+	size     int // command bytes of the admitted requests
 }
 
-func (l *load) add(f *finished) {
+func (l *usage) add(f *completion) {
 	l.open++
-	if !f.outside {
-		l.entered++
+	if !f.rejected {
+		l.admitted++
 		l.size += len(f.request.Command)
 	}
 }
 
 // servePipe handles GET /v1/pipe, which upgrades to a multiplexed connection.
 func (s *Service) servePipe(w http.ResponseWriter, r *http.Request) {
-	heart := wsconn.Receiver()
-	conn, done := s.Node.Peers.Sockets.Accept(w, r, multiplex.MaxFrame, heart)
+	keepalive := wsconn.ForReceiver()
+	conn, done := s.Node.Peers.Sockets.Accept(w, r, multiplex.MaxFrame, keepalive)
 	if conn == nil {
 		return
 	}
 	defer done()
 	live, end := context.WithCancel(context.Background())
-	p := &piped{Service: s, conn: conn, heart: heart, head: r.Header, live: live,
-		room: make(chan struct{}, 1), ring: make(chan struct{}, 1), slot: connlimit.Of(r)}
+	p := &pipeConn{Service: s, conn: conn, keepalive: keepalive, header: r.Header, ctx: live,
+		capacity: make(chan struct{}, 1), wake: make(chan struct{}, 1), slot: connlimit.Of(r)}
 	p.slot.Multiplex()
 	var writer sync.WaitGroup
-	writer.Go(p.write)
-	if err := p.take(); err != nil {
+	writer.Go(p.writeLoop)
+	if err := p.readLoop(); err != nil {
 		// the client may have disconnected
 		_ = conn.Close(websocket.StatusPolicyViolation, err.Error())
 	}
 	_ = conn.CloseNow()
 	end()
 	writer.Wait()
-	p.alone.Wait()
+	p.slowPath.Wait()
 }
 
 // readLoop reads and submits requests until the connection closes. It returns an error only for a
 // malformed frame.
-func (p *piped) take() error {
+func (p *pipeConn) readLoop() error {
 	var buf bytes.Buffer
 	for {
 		_, r, err := p.conn.Reader(context.Background()) // returns when the connection is closed
@@ -96,7 +96,7 @@ func (p *piped) take() error {
 			return nil
 		}
 		buf.Reset()
-		if _, err = buf.ReadFrom(p.heart.Reader(r)); err != nil {
+		if _, err = buf.ReadFrom(p.keepalive.Reader(r)); err != nil {
 			return nil
 		}
 		requests, err := multiplex.ReadRequests(buf.Bytes())
@@ -104,38 +104,38 @@ func (p *piped) take() error {
 			return err
 		}
 		p.submit(requests)
-		p.heart.Busy(true)
+		p.keepalive.Busy(true)
 		for p.full() {
 			select {
-			case <-p.room:
+			case <-p.capacity:
 			case <-p.Node.Peers.Sockets.Live.Done():
 				return nil
 			}
 		}
-		p.heart.Busy(false)
+		p.keepalive.Busy(false)
 	}
 }
 
-func (p *piped) full() bool {
+func (p *pipeConn) full() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.open >= maxOpen
 }
 
 // idle reports whether all requests have been answered.
-func (p *piped) idle() bool {
+func (p *pipeConn) idle() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.open == 0
 }
 
 // OnReply implements loop.Replier.
-func (p *piped) Answer(r *loop.Request, reply loop.Reply) {
-	p.finish(finished{request: r, reply: reply})
+func (p *pipeConn) OnReply(r *loop.Request, reply loop.Reply) {
+	p.finish(completion{request: r, reply: reply})
 }
 
 // finish queues a finished request for writeLoop. The caller must call Flush afterwards.
-func (p *piped) finish(f finished) {
+func (p *pipeConn) finish(f completion) {
 	p.mu.Lock()
 	closed := p.closed
 	if !closed {
@@ -143,92 +143,92 @@ func (p *piped) finish(f finished) {
 	}
 	p.mu.Unlock()
 	if closed {
-		p.release(f)
+		p.discard(f)
 	}
 }
 
 // Flush implements loop.Replier.
-func (p *piped) Flush() {
+func (p *pipeConn) Flush() {
 	select {
-	case p.ring <- struct{}{}:
+	case p.wake <- struct{}{}:
 	default:
 	}
 }
 
 // writeLoop sends responses until the connection closes.
-func (p *piped) write() {
-	watch := time.AfterFunc(p.StreamTime, func() { _ = p.conn.CloseNow() })
-	defer watch.Stop()
-	var done []finished
+func (p *pipeConn) writeLoop() {
+	watchdog := time.AfterFunc(p.StreamTime, func() { _ = p.conn.CloseNow() })
+	defer watchdog.Stop()
+	var done []completion
 	var frame []byte
-	over, leaving := p.over, false
-	for p.live.Err() == nil {
-		watch.Stop()
+	stopping, draining := p.stopping, false
+	for p.ctx.Err() == nil {
+		watchdog.Stop()
 		select {
-		case <-p.ring:
-		case <-p.live.Done():
-		case <-over:
-			over, leaving = nil, true
+		case <-p.wake:
+		case <-p.ctx.Done():
+		case <-stopping:
+			stopping, draining = nil, true
 		}
 		p.mu.Lock()
 		done, p.done = p.done, done[:0]
 		p.mu.Unlock()
 		frame = frame[:0]
-		var sent load
+		var sent usage
 		for i := range done {
-			if a := p.answerTo(&done[i]); a != nil {
-				frame = multiplex.AppendAnswer(frame, a)
+			if a := p.responseFor(&done[i]); a != nil {
+				frame = multiplex.AppendResponse(frame, a)
 				sent.add(&done[i])
 			}
 			if sent.open > 0 && (i == len(done)-1 || len(frame) >= multiplex.FullFrame) {
-				watch.Reset(p.StreamTime)
-				p.heart.Sent(len(frame))
+				watchdog.Reset(p.StreamTime)
+				p.keepalive.Sent(len(frame))
 				// A write error closes the connection, which readLoop detects.
 				_ = p.conn.Write(context.Background(), websocket.MessageBinary, frame)
-				p.free(&sent)
-				frame, sent = frame[:0], load{}
+				p.release(&sent)
+				frame, sent = frame[:0], usage{}
 			}
 		}
 		clear(done)
-		if leaving && p.idle() {
-			leaving = false
-			watch.Reset(p.StreamTime)
-			_ = p.conn.Write(context.Background(), websocket.MessageBinary, multiplex.Farewell)
+		if draining && p.idle() {
+			draining = false
+			watchdog.Reset(p.StreamTime)
+			_ = p.conn.Write(context.Background(), websocket.MessageBinary, multiplex.ShutdownFrame)
 		}
 	}
 	p.close()
 }
 
 // close discards the queued responses, and makes finish discard all later ones.
-func (p *piped) close() {
+func (p *pipeConn) close() {
 	p.mu.Lock()
 	p.closed = true
 	rest := p.done
 	p.done = nil
 	p.mu.Unlock()
-	p.release(rest...)
+	p.discard(rest...)
 }
 
 // discard releases the resources of requests whose responses cannot be sent because the connection
 // is closed.
-func (p *piped) release(all ...finished) {
-	var l load
+func (p *pipeConn) discard(all ...completion) {
+	var l usage
 	for i := range all {
 		l.add(&all[i])
 	}
-	p.free(&l)
+	p.release(&l)
 }
 
 // release returns the resources in l to the connection's and the server's limits.
-func (p *piped) free(l *load) {
+func (p *pipeConn) release(l *usage) {
 	p.slot.End(l.open)
-	p.leave(l.entered)
+	p.endRequests(l.admitted)
 	p.bodies.Add(-int64(l.size))
 	p.mu.Lock()
 	p.open -= l.open
 	p.mu.Unlock()
 	select {
-	case p.room <- struct{}{}:
+	case p.capacity <- struct{}{}:
 	default:
 	}
 }

@@ -17,40 +17,40 @@ import (
 
 // submit routes the requests of one frame to the node loop, the leader or the slow path.
 // Consecutive local requests are submitted as one slice, without copying.
-func (p *piped) submit(requests []multiplex.Request) {
+func (p *pipeConn) submit(requests []multiplex.Request) {
 	refusal := p.admit(requests)
 	st, now := p.Node.Status(), p.Node.Clock()
 	all := make([]loop.Request, len(requests))
-	var there, old []loop.Request
+	var remote, staleReads []loop.Request
 	begin, answered := 0, false
-	keepsGuards := p.speaksKV() && p.keepsGuards()
+	guardsSupported := p.usesKVEncoding() && p.guardsSupported()
 	for i := range requests {
 		a := &all[i]
-		err := p.understand(&requests[i], a)
-		a.Came = now
-		passes := a.Kind == raft.InputPropose && p.mayPass(st.Leader)
-		if err == nil && passes {
-			err = p.tooNewFor(st.Leader, a)
+		err := p.decode(&requests[i], a)
+		a.Arrived = now
+		forward := a.Kind == raft.InputPropose && p.canForward(st.Leader)
+		if err == nil && forward {
+			err = p.checkLeaderVersion(st.Leader, a)
 		} else if err == nil {
-			err = p.tooNew(a)
+			err = p.checkVersions(a)
 		}
 		switch {
 		case refusal != nil:
-			p.finish(finished{request: a, answer: problemAnswer(a, refusal), outside: true})
+			p.finish(completion{request: a, response: errorResponse(a, refusal), rejected: true})
 			answered = true
 		case err != nil:
-			p.refuse(a, err)
+			p.reject(a, err)
 			answered = true
 		case a.Kind == raft.InputPropose && len(a.Command) > metrics.SmallBody:
-			p.again(a) // the slow path enforces maxLargeBytes
-		case passes:
-			there = append(there, *a)
+			p.runSlowPath(a) // the slow path enforces maxLargeBytes
+		case forward:
+			remote = append(remote, *a)
 		case requests[i].Kind == multiplex.Stale:
-			old = append(old, *a)
+			staleReads = append(staleReads, *a)
 		case a.Kind == raft.InputRead && st.Full:
-			p.again(a) // with a full disk the read could block forever; see Service.read
+			p.runSlowPath(a) // with a full disk the read could block forever; see Service.read
 		default:
-			if !keepsGuards && p.guarded(a) {
+			if !guardsSupported && p.guarded(a) {
 				plain := withoutGuard(a)
 				// keep in step with usage.size
 				p.bodies.Add(int64(len(plain.Command) - len(a.Command)))
@@ -58,15 +58,15 @@ func (p *piped) submit(requests []multiplex.Request) {
 			}
 			continue
 		}
-		p.hand(all[begin:i])
+		p.submitLocal(all[begin:i])
 		begin = i + 1
 	}
-	p.hand(all[begin:])
-	if len(old) > 0 && !p.Node.SubmitStale(old, p) {
-		p.refuseAll(old, respond.Stopping())
+	p.submitLocal(all[begin:])
+	if len(staleReads) > 0 && !p.Node.SubmitStale(staleReads, p) {
+		p.rejectAll(staleReads, respond.Stopping())
 	}
-	if len(there) > 0 {
-		p.passAll(st.Leader, there)
+	if len(remote) > 0 {
+		p.forwardAll(st.Leader, remote)
 	}
 	if answered {
 		p.Flush()
@@ -74,15 +74,15 @@ func (p *piped) submit(requests []multiplex.Request) {
 }
 
 // submitLocal submits requests to the node loop.
-func (p *piped) hand(all []loop.Request) {
+func (p *pipeConn) submitLocal(all []loop.Request) {
 	if len(all) > 0 && !p.Node.SubmitAll(all, p) {
-		p.refuseAll(all, respond.Stopping())
+		p.rejectAll(all, respond.Stopping())
 	}
 }
 
 // admit reserves capacity for the requests of one frame. If it returns an error, all of them must
 // be rejected.
-func (p *piped) admit(requests []multiplex.Request) error {
+func (p *pipeConn) admit(requests []multiplex.Request) error {
 	size := 0
 	for i := range requests {
 		size += len(requests[i].Body)
@@ -91,12 +91,12 @@ func (p *piped) admit(requests []multiplex.Request) error {
 	p.mu.Lock()
 	p.open += len(requests)
 	p.mu.Unlock()
-	if err := p.enter(len(requests)); err != nil {
+	if err := p.beginRequests(len(requests)); err != nil {
 		return err
 	}
 	if held := p.bodies.Add(int64(size)); held > p.MaxBytes {
 		p.bodies.Add(-int64(size))
-		p.leave(len(requests))
+		p.endRequests(len(requests))
 		return tooManyBodies(held-int64(size), p.MaxBytes)
 	}
 	return nil
@@ -104,18 +104,18 @@ func (p *piped) admit(requests []multiplex.Request) error {
 
 // decode validates r and converts it into a. It sets a.Tag and a.Command even if it returns an
 // error.
-func (p *piped) understand(r *multiplex.Request, a *loop.Request) error {
+func (p *pipeConn) decode(r *multiplex.Request, a *loop.Request) error {
 	*a = loop.Request{Tag: r.ID, Kind: raft.InputPropose, Command: r.Body, Op: "other"}
 	switch r.Kind {
 	case multiplex.Command:
-		return p.readCommand(a, r.Text)
+		return p.parseCommand(a, r.Text)
 	case multiplex.Query, multiplex.Stale:
-		return p.readQuery(a, r.Text)
+		return p.parseQuery(a, r.Text)
 	case multiplex.Append:
-		if err := p.runs("ledger"); err != nil {
+		if err := p.requireMachine("ledger"); err != nil {
 			return err
 		}
-		a.Op, a.Value = "append", r.Text[:min(len(r.Text), loop.MaxShown)]
+		a.Op, a.Value = "append", r.Text[:min(len(r.Text), loop.MaxTracedValue)]
 		return checkBody(r.Body)
 	}
 	return &respond.Problem{Status: http.StatusNotImplemented, Text: fmt.Sprintf("this server "+
@@ -123,18 +123,18 @@ func (p *piped) understand(r *multiplex.Request, a *loop.Request) error {
 }
 
 // reject queues an error response to r.
-func (p *piped) refuse(r *loop.Request, err error) {
-	p.finish(finished{request: r, answer: problemAnswer(r, err)})
+func (p *pipeConn) reject(r *loop.Request, err error) {
+	p.finish(completion{request: r, response: errorResponse(r, err)})
 }
 
-func (p *piped) refuseAll(all []loop.Request, err error) {
+func (p *pipeConn) rejectAll(all []loop.Request, err error) {
 	for i := range all {
-		p.refuse(&all[i], err)
+		p.reject(&all[i], err)
 	}
 	p.Flush()
 }
 
-func problemAnswer(r *loop.Request, err error) *multiplex.Answer {
+func errorResponse(r *loop.Request, err error) *multiplex.Answer {
 	problem := respond.ProblemOf(err)
 	body, _ := json.Marshal(respond.ErrorBody(problem)) // an ErrorBody always encodes
 	return &multiplex.Answer{ID: r.Tag, Status: problem.Status, Index: problem.Index,
@@ -144,30 +144,30 @@ func problemAnswer(r *loop.Request, err error) *multiplex.Answer {
 
 // responseFor records metrics for a finished request and returns its response. It returns nil if
 // the request is being retried.
-func (p *piped) answerTo(f *finished) *multiplex.Answer {
-	a, r := f.answer, f.request
+func (p *pipeConn) responseFor(f *completion) *multiplex.Answer {
+	a, r := f.response, f.request
 	if a == nil {
 		if r.Kind == raft.InputRead {
 			p.Meter.Read(f.reply.Outcome)
 		} else {
 			p.Meter.Append.Observe(p.Node.Age(r).Seconds())
 		}
-		if p.doAgain(r, &f.reply) {
+		if p.retryRejected(r, &f.reply) {
 			return nil
 		}
-		a = replyAnswer(r, &f.reply)
+		a = replyResponse(r, &f.reply)
 	}
-	if p.head.Get(wire.HeaderForwarded) == "" { // the first server measures a forwarded request
-		p.Meter.Requested(r.Op, int64(max(len(r.Command), len(a.Body))), a.Status, p.Node.Age(r))
+	if p.header.Get(wire.HeaderForwarded) == "" { // the first server measures a forwarded request
+		p.Meter.ObserveRequest(r.Op, int64(max(len(r.Command), len(a.Body))), a.Status, p.Node.Age(r))
 	}
 	return a
 }
 
 // replyResponse converts the node loop's reply into a response. For a command or a query, the body
 // is the state machine's encoded result.
-func replyAnswer(r *loop.Request, reply *loop.Reply) *multiplex.Answer {
+func replyResponse(r *loop.Request, reply *loop.Reply) *multiplex.Answer {
 	if err := problemOf(reply); err != nil {
-		return problemAnswer(r, err)
+		return errorResponse(r, err)
 	}
 	a := &multiplex.Answer{ID: r.Tag, Status: http.StatusOK, Index: reply.Index, Term: reply.Term,
 		Body: reply.Result}
@@ -183,7 +183,7 @@ func replyAnswer(r *loop.Request, reply *loop.Reply) *multiplex.Answer {
 		return a
 	}
 	if _, err := resultOf(r.Command, reply.Result); err != nil {
-		return problemAnswer(r, err)
+		return errorResponse(r, err)
 	}
 	return a
 }

@@ -17,14 +17,14 @@ import (
 
 // beginRequests admits n requests, or returns an error if the server is stopping or overloaded. On
 // success, the caller must later call endRequests.
-func (s *Service) enter(n int) error {
-	s.entering.RLock()
-	defer s.entering.RUnlock()
+func (s *Service) beginRequests(n int) error {
+	s.admission.RLock()
+	defer s.admission.RUnlock()
 	switch {
-	case s.refusing.Load():
+	case s.draining.Load():
 		return respond.Stopping()
 	case s.Node.Err() != nil:
-		return s.stopped()
+		return s.failedError()
 	case s.waiting.Add(int64(n)) > int64(s.MaxWaiting):
 		s.waiting.Add(-int64(n))
 		return respond.Refused(raft.WhyTooMany, 0)
@@ -34,7 +34,7 @@ func (s *Service) enter(n int) error {
 }
 
 // endRequests releases n requests that beginRequests admitted.
-func (s *Service) leave(n int) {
+func (s *Service) endRequests(n int) {
 	s.waiting.Add(-int64(n))
 	s.requests.Add(-n)
 }
@@ -45,12 +45,12 @@ func (s *Service) propose(ctx context.Context, a *loop.Request) (Place, []byte, 
 	if err := s.awaitVersions(ctx, a); err != nil {
 		return Place{}, nil, err
 	}
-	if s.guarded(a) && !s.keepsGuards() {
+	if s.guarded(a) && !s.guardsSupported() {
 		a = withoutGuard(a)
 	}
 	begun := time.Now()
 	if len(a.Command) > metrics.SmallBody {
-		size := min(int64(len(a.Command)), largeAtOnce)
+		size := min(int64(len(a.Command)), maxLargeBytes)
 		if s.large.Acquire(ctx, size) != nil {
 			p := respond.Refused(raft.WhyTooMany, 0)
 			p.Text = "too many large requests were waiting before this one; it was not applied"
@@ -68,10 +68,10 @@ func (s *Service) propose(ctx context.Context, a *loop.Request) (Place, []byte, 
 
 // request submits a to the node loop and waits for the reply. Any error is a *respond.Problem.
 func (s *Service) request(ctx context.Context, a *loop.Request) (loop.Reply, error) {
-	if err := s.enter(1); err != nil {
+	if err := s.beginRequests(1); err != nil {
 		return loop.Reply{}, err
 	}
-	defer s.leave(1)
+	defer s.endRequests(1)
 	replied := s.Node.Submit(a)
 	if replied == nil {
 		return loop.Reply{}, respond.Stopping()
@@ -88,13 +88,13 @@ func (s *Service) request(ctx context.Context, a *loop.Request) (loop.Reply, err
 }
 
 // failedError returns the error for a request to a node that has stopped after a fatal error.
-func (s *Service) stopped() error {
+func (s *Service) failedError() error {
 	return &respond.Problem{Status: http.StatusServiceUnavailable, Retry: true,
 		Why: raft.WhySaveFailed, Text: "the server has stopped: " + s.Node.Err().Error()}
 }
 
 // requireMachine returns an error unless this group runs the named state machine.
-func (s *Service) runs(name string) error {
+func (s *Service) requireMachine(name string) error {
 	if has := s.Node.Machine.Name(); has != name {
 		return &respond.Problem{Status: http.StatusConflict, Text: fmt.Sprintf("this cluster runs "+
 			"--machine %s; the request needs one that was started with --machine %s", has,
@@ -123,7 +123,7 @@ func problemOf(r *loop.Reply) error {
 }
 
 // pollInterval is how often a waiting request checks for a leader or for a member's version.
-const readPause = 5 * time.Millisecond
+const pollInterval = 5 * time.Millisecond
 
 // read runs a linearizable read on this server's state machine. Reads have no side effects, so a
 // read that fails because the leader changed is retried until ctx is done.
@@ -135,28 +135,28 @@ func (s *Service) read(ctx context.Context, a *loop.Request) (Place, []byte, err
 			// index.
 			return Place{}, nil, respond.Refused(raft.WhyDiskFull, st.Leader)
 		}
-		led := st.Leader != 0
+		hadLeader := st.Leader != 0
 		r, err := s.request(ctx, a)
 		if err != nil {
-			return Place{}, nil, s.unread(err)
+			return Place{}, nil, s.readError(err)
 		}
 		s.Meter.Read(r.Outcome)
 		err = problemOf(&r)
-		if err == nil || !readAgain(r.Why, led) {
-			return placeOf(&r), r.Result, s.unread(err)
+		if err == nil || !shouldRetryRead(r.Why, hadLeader) {
+			return placeOf(&r), r.Result, s.readError(err)
 		}
 		if !s.awaitLeader(ctx) {
-			return Place{}, nil, s.unread(err)
+			return Place{}, nil, s.readError(err)
 		}
 	}
 }
 
 // shouldRetryRead reports whether a rejected read should wait for a leader and retry. hadLeader is
 // whether a leader was known when the read arrived. If none was, the read fails immediately.
-func readAgain(why raft.Reason, led bool) bool {
+func shouldRetryRead(why raft.Reason, hadLeader bool) bool {
 	switch why {
 	case raft.WhyNoLeader:
-		return led
+		return hadLeader
 	case raft.WhyStopping, raft.WhyDoubtful, raft.WhyTooMany, raft.WhySaveFailed:
 		return false
 	}
@@ -167,9 +167,9 @@ func readAgain(why raft.Reason, led bool) bool {
 // stops first.
 func (s *Service) awaitLeader(ctx context.Context) bool {
 	for {
-		wsconn.Sleep(ctx, readPause)
+		wsconn.Sleep(ctx, pollInterval)
 		switch {
-		case ctx.Err() != nil || s.Node.Err() != nil || s.refusing.Load():
+		case ctx.Err() != nil || s.Node.Err() != nil || s.draining.Load():
 			return false
 		case s.Node.Status().Leader != 0:
 			return true
@@ -179,7 +179,7 @@ func (s *Service) awaitLeader(ctx context.Context) bool {
 
 // readError converts an "outcome unknown" error into a retryable one, because a read has no side
 // effects. It returns other errors unchanged.
-func (s *Service) unread(err error) error {
+func (s *Service) readError(err error) error {
 	var p *respond.Problem
 	if errors.As(err, &p) && p.Outcome == raft.OutcomeUnknown {
 		return &respond.Problem{Status: http.StatusServiceUnavailable, Retry: true,
@@ -192,4 +192,4 @@ func (s *Service) unread(err error) error {
 // maxLargeBytes limits the total size of large commands that are being replicated at once. They are
 // admitted in arrival order. The limit bounds how much data can be queued ahead of a small command
 // on the disks and the network.
-const largeAtOnce = 2 << 20
+const maxLargeBytes = 2 << 20

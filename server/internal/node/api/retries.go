@@ -34,12 +34,12 @@ func IsKV(m machine.StateMachine) bool {
 }
 
 // usesKVEncoding reports whether this group's commands use the encoding of machine.KV.
-func (s *Service) speaksKV() bool { return s.Node.Machine.Name() == "kv" }
+func (s *Service) usesKVEncoding() bool { return s.Node.Machine.Name() == "kv" }
 
 // guarded reports whether a is a write with a machine.Guard prefix.
 func (s *Service) guarded(a *loop.Request) bool {
 	_, _, guarded := machine.Unguard(a.Command)
-	return guarded && a.Kind == raft.InputPropose && s.speaksKV()
+	return guarded && a.Kind == raft.InputPropose && s.usesKVEncoding()
 }
 
 // withGuard prefixes an encoded write with a machine.Guard for the index in the wire.HeaderSince

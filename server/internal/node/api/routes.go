@@ -15,32 +15,32 @@ func (s *Service) Routes() http.Handler {
 	g, mux := s.Guard, http.NewServeMux()
 	client := func(pattern string, f http.HandlerFunc) { mux.Handle(pattern, g.Client(f)) }
 	client("GET "+multiplex.Path, s.servePipe)
-	client("GET "+keysPath, s.Meter.Measured("list", s.serveList))
-	client("POST "+keysPath, s.Meter.Measured("batch", s.serveWrites))
-	client("POST "+ledgerPath, s.Meter.Measured("append", s.serveAppend))
-	client("POST /v1/ledger/batch", s.Meter.Measured("appendAll", s.serveAppendAll))
+	client("GET "+keysPath, s.Meter.Instrument("list", s.serveList))
+	client("POST "+keysPath, s.Meter.Instrument("batch", s.serveWrites))
+	client("POST "+ledgerPath, s.Meter.Instrument("append", s.serveAppend))
+	client("POST /v1/ledger/batch", s.Meter.Instrument("appendAll", s.serveAppendAll))
 	client("GET /v1/ledger/from/{index}", s.serveFollow)
-	client("GET /v1/ledger/{index}", s.Meter.Measured("entry", s.serveEntry))
-	client("GET /v1/ledger/at/{pos}/{size}", s.Meter.Measured("bytes", s.serveBytes))
-	client("POST /v1/call/{name}", s.Meter.Measured("call", s.serveCall))
+	client("GET /v1/ledger/{index}", s.Meter.Instrument("entry", s.serveEntry))
+	client("GET /v1/ledger/at/{pos}/{size}", s.Meter.Instrument("bytes", s.serveBytes))
+	client("POST /v1/call/{name}", s.Meter.Instrument("call", s.serveCall))
 	client("GET /v1/status", s.serveStatus)
 	client("GET /v1/backup", s.serveBackup)
 	mux.Handle("POST "+proposePath, g.Member(http.HandlerFunc(s.servePropose)))
 	mux.Handle("GET /v1/stream", g.Member(&stream.Handler{Recorder: s.Node.Recorder, Do: s.Node.Do,
 		Post: s.Node.Post, Header: s.header, Clock: s.Node.Clock, Patience: s.StreamTime,
 		Sockets: s.Node.Peers.Sockets, Connections: s.Meter.Connections}))
-	mux.Handle("POST /v1/admin/cut", g.Admin(s.faults(s.serveCut)))
-	mux.Handle("POST /v1/admin/campaign", g.Admin(s.faults(s.serveCampaign)))
+	mux.Handle("POST /v1/admin/cut", g.Admin(s.requireFaults(s.serveCut)))
+	mux.Handle("POST /v1/admin/campaign", g.Admin(s.requireFaults(s.serveCampaign)))
 	mux.Handle("POST /v1/admin/transfer", g.Admin(http.HandlerFunc(s.serveTransfer)))
 	mux.Handle("POST /v1/admin/change", g.Admin(http.HandlerFunc(s.serveChange)))
 	if s.Group == "" {
-		s.ofServer(mux)
+		s.addServerRoutes(mux)
 	}
 	for _, m := range s.Mounted {
 		mux.Handle(m.Pattern, m.Handler)
 	}
 	watches := g.Client(http.HandlerFunc(s.serveWatch))
-	all := Keys(g.Client(s.Meter.Measured("", s.serveKV)), KeyWatches(watches, http.HandlerFunc(
+	all := Keys(g.Client(s.Meter.Instrument("", s.serveKV)), KeyWatches(watches, http.HandlerFunc(
 		func(w http.ResponseWriter, r *http.Request) {
 			if _, pattern := mux.Handler(r); pattern == "" {
 				s.Meter.Refuse(w, NoRoute(mux, r, ""))
@@ -52,7 +52,7 @@ func (s *Service) Routes() http.Handler {
 }
 
 // addServerRoutes registers the routes that belong to the whole server rather than to one group.
-func (s *Service) ofServer(mux *http.ServeMux) {
+func (s *Service) addServerRoutes(mux *http.ServeMux) {
 	g := s.Guard
 	mux.Handle("GET /metrics", g.Client(s.Meter.Handler()))
 	mux.HandleFunc("GET /healthz", s.serveHealth)
@@ -76,8 +76,8 @@ func Keys(kv, next http.Handler) http.Handler {
 
 // NoRoute returns the error for a request that matches no pattern in mux except the catch-all
 // pattern. The status is 405 if the path exists for other methods, and otherwise 404.
-func NoRoute(mux *http.ServeMux, r *http.Request, rest string) *respond.Problem {
-	if allowed := Methods(mux, r, rest); allowed != "" {
+func NoRoute(mux *http.ServeMux, r *http.Request, catchAll string) *respond.Problem {
+	if allowed := Methods(mux, r, catchAll); allowed != "" {
 		return respond.NotAllowed(r, "this path", allowed)
 	}
 	return NoPath(r)
@@ -90,11 +90,11 @@ func NoPath(r *http.Request) *respond.Problem {
 }
 
 // Methods returns the Allow header value for r's path. See server.Methods.
-func Methods(mux *http.ServeMux, r *http.Request, rest string) string {
+func Methods(mux *http.ServeMux, r *http.Request, catchAll string) string {
 	var allowed []string
 	for _, method := range []string{"GET", "HEAD", "POST", "PUT", "PATCH", "DELETE"} {
 		try := &http.Request{Method: method, URL: r.URL, Host: r.Host}
-		if _, pattern := mux.Handler(try); pattern != rest {
+		if _, pattern := mux.Handler(try); pattern != catchAll {
 			allowed = append(allowed, method)
 		}
 	}

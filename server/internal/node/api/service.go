@@ -40,24 +40,24 @@ type Service struct {
 	AllowFaults bool
 	Build       string // the program's version
 
-	Handlers map[string]func(ctx context.Context, body []byte) ([]byte, error) // for /v1/call/NAME
+	Handlers map[string]func(ctx context.Context, readBody []byte) ([]byte, error) // for /v1/call/NAME
 	Mounted  []Mount
 	Followed func(context.Context) // waits for a membership change to reach all groups; may be nil
 
 	// admission is read-locked to admit a request, and write-locked to start draining. This ensures
 	// that requests.Add is never called after requests.Wait has started.
-	entering sync.RWMutex
-	refusing atomic.Bool         // new requests are rejected
-	over     chan struct{}       // closed when draining starts, to end client streams
-	waiting  atomic.Int64        // number of requests in progress
-	bodies   atomic.Int64        // bytes of memory used by request bodies
-	large    *semaphore.Weighted // see maxLargeBytes
-	requests sync.WaitGroup
-	cut      atomic.Pointer[wire.Cut] // links currently cut by fault injection
-	ways     ways
-	cluster  string     // this group's UUID; see wire.HeaderCluster
-	hostsKV  bool       // the result of IsKV
-	copying  sync.Mutex // held during a backup
+	admission  sync.RWMutex
+	draining   atomic.Bool         // new requests are rejected
+	stopping   chan struct{}       // closed when draining starts, to end client streams
+	waiting    atomic.Int64        // number of requests in progress
+	bodies     atomic.Int64        // bytes of memory used by request bodies
+	large      *semaphore.Weighted // see maxLargeBytes
+	requests   sync.WaitGroup
+	cut        atomic.Pointer[wire.Cut] // links currently cut by fault injection
+	leaderConn leaderConn
+	cluster    string     // this group's UUID; see wire.HeaderCluster
+	hostsKV    bool       // the result of IsKV
+	backupMu   sync.Mutex // held during a backup
 }
 
 // Mount is an additional route that the caller adds to the API.
@@ -68,7 +68,7 @@ type Mount struct {
 
 // Open attaches the service to its node. It must be called before the first request.
 func (s *Service) Open(n *loop.Node) {
-	s.Node, s.large, s.over = n, semaphore.NewWeighted(largeAtOnce), make(chan struct{})
+	s.Node, s.large, s.stopping = n, semaphore.NewWeighted(maxLargeBytes), make(chan struct{})
 	s.cut.Store(n.Cut.OrNil())
 	s.cluster, s.hostsKV = n.Peers.Self.Cluster.String(), IsKV(n.Machine)
 }
@@ -79,10 +79,10 @@ func (s *Service) Bodies() int64 { return s.bodies.Load() }
 // Refuse makes the service reject new requests. It returns a WaitGroup for the requests in
 // progress.
 func (s *Service) Refuse() *sync.WaitGroup {
-	s.entering.Lock()
-	defer s.entering.Unlock()
-	if !s.refusing.Swap(true) {
-		close(s.over)
+	s.admission.Lock()
+	defer s.admission.Unlock()
+	if !s.draining.Swap(true) {
+		close(s.stopping)
 	}
 	return &s.requests
 }

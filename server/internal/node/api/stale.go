@@ -16,10 +16,10 @@ const stale = "stale"
 // Stale runs a query on the local state machine without contacting the leader. The returned Place
 // holds the server's applied index and current term.
 func (s *Service) Stale(ctx context.Context, query []byte) (Place, []byte, error) {
-	if err := s.enter(1); err != nil {
+	if err := s.beginRequests(1); err != nil {
 		return Place{}, nil, err
 	}
-	defer s.leave(1)
+	defer s.endRequests(1)
 	replied := s.Node.ReadStale(query)
 	if replied == nil {
 		return Place{}, nil, respond.Stopping()
@@ -37,7 +37,7 @@ func (s *Service) Stale(ctx context.Context, query []byte) (Place, []byte, error
 func (s *Service) getStale(ctx context.Context, cmd machine.Command) (Place, machine.Result,
 	error) {
 	var res machine.Result
-	if err := s.runs("kv"); err != nil {
+	if err := s.requireMachine("kv"); err != nil {
 		return Place{}, res, err
 	}
 	if err := checkCommand(&cmd); err != nil {

@@ -73,24 +73,24 @@ func (s *Service) header() trace.Header {
 // process is working, even if the cluster is unavailable. A server that fails the probe should be
 // restarted.
 func (s *Service) serveHealth(w http.ResponseWriter, r *http.Request) {
-	p := s.ill()
-	if p != nil && p.Why == raft.WhySaveFailed && s.tells(r) {
+	p := s.checkHealth()
+	if p != nil && p.Why == raft.WhySaveFailed && s.maySeeErrors(r) {
 		p.Text = s.Node.Err().Error()
 	}
-	s.wellOr(w, p)
+	s.writeHealth(w, p)
 }
 
 // serveReady handles GET /readyz, the readiness probe. It responds with status 200 if this server
 // can serve clients, and otherwise with 503 and the reason.
 func (s *Service) serveReady(w http.ResponseWriter, _ *http.Request) {
-	p := s.ill()
+	p := s.checkHealth()
 	if p == nil {
-		p = s.unready()
+		p = s.checkReady()
 	}
-	s.wellOr(w, p)
+	s.writeHealth(w, p)
 }
 
-func (s *Service) wellOr(w http.ResponseWriter, p *respond.Problem) {
+func (s *Service) writeHealth(w http.ResponseWriter, p *respond.Problem) {
 	if p != nil {
 		respond.WriteProblem(w, p)
 		return
@@ -99,9 +99,9 @@ func (s *Service) wellOr(w http.ResponseWriter, p *respond.Problem) {
 }
 
 // checkHealth returns an error if the server is shutting down or has failed, and otherwise nil.
-func (s *Service) ill() *respond.Problem {
+func (s *Service) checkHealth() *respond.Problem {
 	switch {
-	case s.refusing.Load():
+	case s.draining.Load():
 		return respond.Stopping()
 	case s.Node.Err() != nil:
 		return &respond.Problem{Status: http.StatusServiceUnavailable, Why: raft.WhySaveFailed,
@@ -112,35 +112,35 @@ func (s *Service) ill() *respond.Problem {
 
 // maySeeErrors reports whether the caller may see the text of a disk error, which contains file
 // paths. The check is needed because health probes are unauthenticated.
-func (s *Service) tells(r *http.Request) bool {
+func (s *Service) maySeeErrors(r *http.Request) bool {
 	return authz.Admits(s.Guard, r) && (s.Guard.Near(r) || s.Guard.Trusted(r))
 }
 
 // checkReady returns the reason why a healthy server cannot serve clients now, or nil if it can.
-func (s *Service) unready() *respond.Problem {
+func (s *Service) checkReady() *respond.Problem {
 	st := s.Node.Status()
-	no := func(why raft.Reason, text string) *respond.Problem {
+	notReady := func(why raft.Reason, text string) *respond.Problem {
 		return &respond.Problem{Status: http.StatusServiceUnavailable, Why: why, Leader: st.Leader,
 			Retry: true, Text: text}
 	}
 	conf, err := st.Config.Unpack()
 	switch {
 	case err != nil || !conf.Member(s.Node.Raft.ID):
-		return no(raft.WhyRemoved, "this server is not a member of the cluster: it was removed, "+
+		return notReady(raft.WhyRemoved, "this server is not a member of the cluster: it was removed, "+
 			"or not added yet")
 	case st.Doubtful:
-		return no(raft.WhyDoubtful, "this server may lack entries that it acknowledged, and "+
+		return notReady(raft.WhyDoubtful, "this server may lack entries that it acknowledged, and "+
 			"serves no clients until it has caught up")
 	case st.Leader == 0:
-		return no(raft.WhyNoLeader, "this server knows of no leader: an election is under way, or "+
+		return notReady(raft.WhyNoLeader, "this server knows of no leader: an election is under way, or "+
 			"it cannot reach a majority of the servers")
 	}
 	switch behind := s.Node.Behind(); {
 	case behind && st.Full:
-		return no(raft.WhyDiskFull, "the disk is full, so this server cannot save what the "+
+		return notReady(raft.WhyDiskFull, "the disk is full, so this server cannot save what the "+
 			"others have committed")
 	case behind:
-		return no(raft.WhyCatchUp, "this server has not yet applied everything that the cluster "+
+		return notReady(raft.WhyCatchUp, "this server has not yet applied everything that the cluster "+
 			"has committed")
 	}
 	return nil

@@ -15,26 +15,26 @@ import (
 
 // helloWait is how long a write waits to learn a member's feature level. Just after a cluster
 // starts, some members have not connected yet.
-const hearTime = time.Second
+const helloWait = time.Second
 
 // unknownVersion is the error for a member that has not announced its feature level yet.
-type unheard struct{ *respond.Problem }
+type unknownVersion struct{ *respond.Problem }
 
 // Unwrap returns the underlying Problem.
-func (u unheard) Unwrap() error { return u.Problem }
+func (u unknownVersion) Unwrap() error { return u.Problem }
 
 // awaitVersions is like checkVersions, but waits up to helloWait for members whose level is
 // unknown.
 func (s *Service) awaitVersions(ctx context.Context, a *loop.Request) error {
-	err := s.tooNew(a)
-	if !errors.As(err, &unheard{}) {
+	err := s.checkVersions(a)
+	if !errors.As(err, &unknownVersion{}) {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, hearTime)
+	ctx, cancel := context.WithTimeout(ctx, helloWait)
 	defer cancel()
-	for errors.As(err, &unheard{}) && ctx.Err() == nil {
-		wsconn.Sleep(ctx, readPause)
-		err = s.tooNew(a)
+	for errors.As(err, &unknownVersion{}) && ctx.Err() == nil {
+		wsconn.Sleep(ctx, pollInterval)
+		err = s.checkVersions(a)
 	}
 	return err
 }
@@ -46,7 +46,7 @@ const prefixLevel = 3
 // machine.Guard prefix, because the prefix is stripped if any member does not support it.
 func (s *Service) levelOf(a *loop.Request) uint32 {
 	write, _, _ := machine.Unguard(a.Command)
-	if a.Kind != raft.InputPropose || len(write) == 0 || !s.speaksKV() {
+	if a.Kind != raft.InputPropose || len(write) == 0 || !s.usesKVEncoding() {
 		return 0
 	}
 	switch machine.Op(write[0]) {
@@ -60,7 +60,7 @@ func (s *Service) levelOf(a *loop.Request) uint32 {
 
 // checkVersions returns an error unless every member can apply the command. An older member would
 // skip a command that it does not recognize, and its state would diverge.
-func (s *Service) tooNew(a *loop.Request) error {
+func (s *Service) checkVersions(a *loop.Request) error {
 	needed := s.levelOf(a)
 	if needed == 0 {
 		return nil
@@ -77,7 +77,7 @@ func (s *Service) tooNew(a *loop.Request) error {
 	}
 	if st.Leader != 0 {
 		// An older leader does not check what is forwarded to it, so this server must.
-		if err := s.tooNewFor(st.Leader, a); err != nil {
+		if err := s.checkLeaderVersion(st.Leader, a); err != nil {
 			return err
 		}
 	}
@@ -96,7 +96,7 @@ func (s *Service) tooNew(a *loop.Request) error {
 
 // checkLeaderVersion returns an error if the leader is too old to be forwarded the command. Level 1
 // writes need no check, because the first release lacks their routes and so rejects them.
-func (s *Service) tooNewFor(leader raft.NodeID, a *loop.Request) error {
+func (s *Service) checkLeaderVersion(leader raft.NodeID, a *loop.Request) error {
 	if s.levelOf(a) < prefixLevel {
 		return nil
 	}
@@ -108,23 +108,23 @@ func (s *Service) requireLevel(id raft.NodeID, needed uint32) error {
 	if id == s.Node.Raft.ID {
 		return nil
 	}
-	switch level, heard := s.Book.Level(id); {
+	switch level, known := s.Book.Level(id); {
 	case level >= needed:
 		return nil
-	case heard:
+	case known:
 		return &respond.Problem{Status: http.StatusConflict, Text: id.String() + " has an " +
 			"older version, which does not know this kind of write; upgrade it first"}
 	}
 	p := respond.Refused(0, 0)
 	p.Text = id.String() + " was not heard yet, and it may have an older version " +
 		"that does not know this kind of write"
-	return unheard{p}
+	return unknownVersion{p}
 }
 
 // guardsSupported reports whether the state machine and all members support the machine.Guard
 // prefix. If not, the prefix is stripped from writes, so that they still succeed during an upgrade
 // or downgrade.
-func (s *Service) keepsGuards() bool {
+func (s *Service) guardsSupported() bool {
 	conf, err := s.Node.Status().Config.Unpack()
 	if err != nil || !s.hostsKV {
 		return false

@@ -74,7 +74,7 @@ func (s *Service) serveWatch(w http.ResponseWriter, r *http.Request) {
 
 // openWatch validates a watch request, and returns a new watcher and its start index.
 func (s *Service) openWatch(r *http.Request) (*watch.Watcher, raft.Index, error) {
-	if !authz.Reads(r) {
+	if !authz.IsRead(r) {
 		return nil, 0, respond.NotAllowed(r, "this path", "GET, HEAD")
 	}
 	filter, from, err := parseWatch(r.URL.RawQuery)
@@ -93,7 +93,7 @@ func (s *Service) openWatch(r *http.Request) (*watch.Watcher, raft.Index, error)
 			return nil, 0, err
 		}
 		from = max(at.Index+1, feed.First()) // a newer snapshot may have been installed since
-	} else if p := s.cannotWatch(); p != nil {
+	} else if p := s.checkWatchable(); p != nil {
 		return nil, 0, p
 	}
 	if first := feed.First(); from < first {
@@ -157,11 +157,11 @@ func (s *Service) noKeysToWatch() error {
 
 // checkWatchable returns an error if this server might not receive new changes, for example because
 // it is partitioned from the leader.
-func (s *Service) cannotWatch() *respond.Problem {
-	if p := s.ill(); p != nil {
+func (s *Service) checkWatchable() *respond.Problem {
+	if p := s.checkHealth(); p != nil {
 		return p
 	}
-	if p := s.unready(); p != nil || !s.Node.Isolated() {
+	if p := s.checkReady(); p != nil || !s.Node.Isolated() {
 		return p
 	}
 	return &respond.Problem{Status: http.StatusServiceUnavailable, Why: raft.WhyNoLeader,

@@ -24,7 +24,7 @@ const (
 	// most the changes of one log entry.
 	watchChunk = 64 << 10
 	// watchFinalTimeout is the write timeout for a stream's last lines during shutdown.
-	watchGoodbye = 100 * time.Millisecond
+	watchFinalTimeout = 100 * time.Millisecond
 )
 
 // watchStream writes the changes of one watcher to an HTTP response.
@@ -56,17 +56,17 @@ func (s *watchStream) run(ctx context.Context) {
 			ok = s.sendChanges(false)
 		case <-ticker.C:
 			// One failed check is tolerated, so that an election does not end every stream.
-			p := s.service.cannotWatch()
+			p := s.service.checkWatchable()
 			if p != nil && unhealthy {
 				s.end(p)
 				return
 			}
 			unhealthy, ok = p != nil, s.sendChanges(true)
-		case <-s.service.over:
+		case <-s.service.stopping:
 			s.end(respond.Stopping())
 			return
 		case <-s.service.Node.Failed():
-			s.end(s.service.ill())
+			s.end(s.service.checkHealth())
 			return
 		case <-ctx.Done():
 			return
@@ -78,8 +78,8 @@ func (s *watchStream) run(ctx context.Context) {
 // client that has stopped reading cannot delay it.
 func (s *watchStream) interruptAtShutdown(ctx context.Context) {
 	select {
-	case <-s.service.over:
-		s.setDeadline(watchGoodbye, true)
+	case <-s.service.stopping:
+		s.setDeadline(watchFinalTimeout, true)
 	case <-ctx.Done():
 	}
 }

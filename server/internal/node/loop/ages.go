@@ -40,7 +40,7 @@ func (e env) LoadAges() (ages []host.Age) {
 		err = json.Unmarshal(text, &saved)
 	}
 	if err != nil {
-		e.journal.log.Warn("could not read the ages of the ledger's entries; treating all "+
+		e.reporter.log.Warn("could not read the ages of the ledger's entries; treating all "+
 			"entries as new", "file", path, "err", err.Error())
 		return nil
 	}
@@ -60,14 +60,14 @@ func (e env) SaveAges(ages []host.Age) {
 	for _, a := range ages {
 		saved = append(saved, savedAge{a.At, a.Mark.Index, a.Mark.Term, a.Mark.Pos, a.Mark.Digest})
 	}
-	e.disk.ask(func() { // if the queue is full, the next call saves these ages too
+	e.disk.submit(func() { // if the queue is full, the next call saves these ages too
 		path := filepath.Join(e.Dir, agesFile)
 		text, err := json.Marshal(saved)
 		if err == nil {
 			err = metafile.Replace(e.FS, path, text)
 		}
 		if err != nil {
-			e.journal.log.Warn("could not save the ages of the ledger's entries; after a restart "+
+			e.reporter.log.Warn("could not save the ages of the ledger's entries; after a restart "+
 				"they may be kept longer than --retain-age", "file", path, "err", err.Error())
 		}
 	})

@@ -59,7 +59,7 @@ func (n *Node) Post(f func(now raft.Time)) bool { return n.mail.put(letter{kind:
 
 // Inspect runs find on the node loop, where it may read the Raft core, and returns its result. ok
 // is false if the loop stops or ctx is done first.
-func Look[T any](ctx context.Context, n *Node, find func(*raft.Node) T) (found T, ok bool) {
+func Inspect[T any](ctx context.Context, n *Node, find func(*raft.Node) T) (found T, ok bool) {
 	got := make(chan T, 1) // buffered, because the caller may have stopped waiting
 	if !n.Do(ctx.Done(), func(raft.Time) { got <- find(n.host.Node()) }) {
 		return found, false
@@ -68,14 +68,14 @@ func Look[T any](ctx context.Context, n *Node, find func(*raft.Node) T) (found T
 }
 
 // lagTimeout limits how long a metrics scrape waits for the node loop.
-const lagTime = 500 * time.Millisecond
+const lagTimeout = 500 * time.Millisecond
 
 // Lag returns how many entries each follower is behind this node. It returns nil if the loop does
 // not respond within lagTimeout.
 func (n *Node) Lag() map[raft.NodeID]raft.Index {
-	ctx, cancel := context.WithTimeout(context.Background(), lagTime)
+	ctx, cancel := context.WithTimeout(context.Background(), lagTimeout)
 	defer cancel()
-	behind, _ := Look(ctx, n, func(core *raft.Node) map[raft.NodeID]raft.Index {
+	behind, _ := Inspect(ctx, n, func(core *raft.Node) map[raft.NodeID]raft.Index {
 		all, last := map[raft.NodeID]raft.Index{}, core.Status().Last.Index
 		core.Followers(func(id raft.NodeID, match raft.Index) { all[id] = last - match })
 		return all
@@ -98,11 +98,11 @@ func (n *Node) SetCut(done <-chan struct{}, c *wire.Cut) bool {
 // setCut applies c, and records a trace event for each link direction that changed. The cut also
 // applies to connections that are opened later.
 func (n *Node) setCut(now raft.Time, c *wire.Cut) {
-	change := func(cut map[raft.NodeID]bool, want []raft.NodeID, tell func(id raft.NodeID)) {
+	change := func(cut map[raft.NodeID]bool, want []raft.NodeID, record func(id raft.NodeID)) {
 		for _, id := range sortedIDs(cut, want) {
 			if is := slices.Contains(want, id); is != cut[id] {
 				cut[id] = is
-				tell(id)
+				record(id)
 			}
 		}
 	}
@@ -125,7 +125,7 @@ func sortedIDs(m map[raft.NodeID]bool, list []raft.NodeID) []raft.NodeID {
 
 // applyInitialCut applies the link cuts configured at startup. It records no events, because no hub
 // is subscribed yet.
-func (n *Node) cutOff(c *wire.Cut) {
+func (n *Node) applyInitialCut(c *wire.Cut) {
 	for _, id := range c.To {
 		n.Peers.Cut[id] = true
 	}
@@ -136,38 +136,38 @@ func (n *Node) cutOff(c *wire.Cut) {
 
 // leadership is the period during which this server considers one member to be the leader. It ends
 // when a different leader becomes known, but not when the leader is merely unknown for a while.
-type reign struct {
+type leadership struct {
 	leader raft.NodeID
-	over   context.Context
-	end    context.CancelCauseFunc // the cause is ErrDeposed or peers.ErrPingTimeout
+	ctx    context.Context
+	cancel context.CancelCauseFunc // the cause is ErrDeposed or peers.ErrPingTimeout
 }
 
-func newReign(leader raft.NodeID) *reign {
+func newLeadership(leader raft.NodeID) *leadership {
 	ctx, end := context.WithCancelCause(context.Background())
-	return &reign{leader, ctx, end}
+	return &leadership{leader, ctx, end}
 }
 
 // LeaderContext returns a context that is canceled when requests forwarded to leader should be
 // abandoned. The cause is ErrDeposed if another server has become the leader, or
 // peers.ErrPingTimeout if leader has stopped responding. It returns nil if leader is not the last
 // known leader.
-func (n *Node) Reign(leader raft.NodeID) context.Context {
+func (n *Node) LeaderContext(leader raft.NodeID) context.Context {
 	if n.Quiescent() {
 		n.Post(n.unquiesce) // resume election timeouts, in case the leader is dead
 	}
-	if r := n.reign.Load(); r.leader == leader {
-		return r.over
+	if r := n.leadership.Load(); r.leader == leader {
+		return r.ctx
 	}
 	return nil
 }
 
 // onPingTimeout cancels the requests forwarded to a leader that has stopped responding to pings. If
 // that server is still the leader, later requests try a new connection.
-func (n *Node) unheard(id raft.NodeID) {
+func (n *Node) onPingTimeout(id raft.NodeID) {
 	n.Post(func(raft.Time) {
-		if old := n.reign.Load(); old.leader == id {
-			n.reign.Store(newReign(id))
-			old.end(peers.ErrSilent)
+		if old := n.leadership.Load(); old.leader == id {
+			n.leadership.Store(newLeadership(id))
+			old.cancel(peers.ErrPingTimeout)
 		}
 	})
 }

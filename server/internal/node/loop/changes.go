@@ -16,7 +16,7 @@ const (
 )
 
 // initChanges enables the change history of a key-value machine, and creates the feed for watchers.
-func (n *Node) keepChanges() {
+func (n *Node) initChanges() {
 	if n.kv = n.host.KV(); n.kv == nil {
 		return
 	}

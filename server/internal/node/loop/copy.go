@@ -35,7 +35,7 @@ func (n *Node) copy() Copy {
 	if write == nil {
 		return Copy{}
 	}
-	if !n.ledger() {
+	if !n.isLedger() {
 		return Copy{After: at, Last: at.Index, Write: write}
 	}
 	c := Copy{After: n.host.Status().Base, Last: at.Index}

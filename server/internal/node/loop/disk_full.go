@@ -15,40 +15,40 @@ import (
 // three quarters of it remain.
 
 // spaceLevel classifies free disk space by the kinds of writes that the node still accepts.
-type roomFor uint8
+type spaceLevel uint8
 
 const (
-	roomForAll     roomFor = iota
-	roomForDeletes         // only deletes and snapshots
-	roomForNothing         // only writes that Raft cannot do without
+	spaceOK          spaceLevel = iota
+	spaceDeletesOnly            // only deletes and snapshots
+	spaceExhausted              // only writes that Raft cannot do without
 )
 
 // minFree is the disk space that must remain free in addition to the next snapshot, in bytes. The
 // log grows while the snapshot is written, and the store does not let a snapshot fill the disk.
 // Small disks use a lower value.
-const leastFree = 5 << 20
+const minFree = 5 << 20
 
 // spaceSaver is a store with a mode that minimizes its disk usage; see store.File.Thrift.
-type thrifty interface {
+type spaceSaver interface {
 	reserver
 	Left() int64
 	Thrift(on bool) error
 }
 
-var _ thrifty = (*store.File)(nil)
+var _ spaceSaver = (*store.File)(nil)
 
 // diskState tracks the free space on a node's disk. If measure is nil, no samples are taken.
-type shortage struct {
-	space func() (size, free uint64, err error)
-	seen  atomic.Pointer[seenRoom]
+type diskState struct {
+	measure func() (size, free uint64, err error)
+	sample  atomic.Pointer[spaceSample]
 
 	// Only the node loop accesses these fields.
-	is   roomFor
-	next raft.Time // earliest time for the next space-reclaiming snapshot
+	level        spaceLevel
+	nextSnapshot raft.Time // earliest time for the next space-reclaiming snapshot
 }
 
 // spaceSample is one measurement of the disk's free space.
-type seenRoom struct {
+type spaceSample struct {
 	size, free uint64
 	full       bool      // the store has used its reserve, and free is what remains of it
 	low        bool      // free space barely covers the next snapshot
@@ -57,62 +57,62 @@ type seenRoom struct {
 
 // sampleSpace measures the free disk space and reports whether it is low. While it is low, the
 // store is put into its space-saving mode.
-func (n *Node) measureRoom(r reserver) (low bool) {
-	t, ok := r.(thrifty)
-	if !ok || n.room.space == nil {
+func (n *Node) sampleSpace(r reserver) (low bool) {
+	t, ok := r.(spaceSaver)
+	if !ok || n.space.measure == nil {
 		return false
 	}
 	st := n.status.Load()
-	seen := seenRoom{full: r.Full(), last: st.Last}
-	size, free, err := n.room.space()
+	sample := spaceSample{full: r.Full(), last: st.Last}
+	size, free, err := n.space.measure()
 	if err != nil {
-		n.room.seen.Store(nil)
+		n.space.sample.Store(nil)
 		return false
 	}
-	if seen.size, seen.free = size, free; seen.full {
+	if sample.size, sample.free = size, free; sample.full {
 		// a quota may allow less than the file system reports
-		seen.free = min(free, uint64(t.Left()))
+		sample.free = min(free, uint64(t.Left()))
 	}
-	seen.low = seen.full || seen.free < nextSnapshot(st, size)
-	if err := t.Thrift(seen.low); err != nil {
+	sample.low = sample.full || sample.free < spaceForSnapshot(st, size)
+	if err := t.Thrift(sample.low); err != nil {
 		n.Log.Warn("could not release space that the store had reserved", "node", n.id.String(),
 			"why", err.Error())
 	}
-	n.room.seen.Store(&seen)
-	return seen.low
+	n.space.sample.Store(&sample)
+	return sample.low
 }
 
 // classify returns the current space level and, for spaceDeletesOnly, the maximum size of a
 // snapshot that can be accepted from the leader. full is whether the store has used its reserve.
-func (s *shortage) judge(st *raft.Status, full bool) (is roomFor, spare uint64) {
-	seen := s.seen.Load()
-	if seen == nil || full && !seen.full {
+func (s *diskState) classify(st *raft.Status, full bool) (level spaceLevel, spare uint64) {
+	sample := s.sample.Load()
+	if sample == nil || full && !sample.full {
 		if full {
-			return roomForNothing, 0
+			return spaceExhausted, 0
 		}
-		return roomForAll, 0
+		return spaceOK, 0
 	}
-	free := seen.free - min(seen.free, grown(seen.last, st.Last))
+	free := sample.free - min(sample.free, logGrowth(sample.last, st.Last))
 	if full {
 		const keep = reserveSize / 4 * 3
 		if free < keep {
-			return roomForNothing, 0
+			return spaceExhausted, 0
 		}
-		return roomForDeletes, free - keep
+		return spaceDeletesOnly, free - keep
 	}
-	least := min(leastFree, seen.size/64)
-	need := largestSnapshot(st) + least
-	if s.is != roomForAll {
-		need = nextSnapshot(st, seen.size)
+	margin := min(minFree, sample.size/64)
+	need := maxSnapshotSize(st) + margin
+	if s.level != spaceOK {
+		need = spaceForSnapshot(st, sample.size)
 	}
 	if free >= need {
-		return roomForAll, 0
+		return spaceOK, 0
 	}
-	return roomForDeletes, free - min(free, least)
+	return spaceDeletesOnly, free - min(free, margin)
 }
 
 // logGrowth estimates the disk space used by the log entries between two marks, in bytes.
-func grown(from, to raft.Mark) uint64 {
+func logGrowth(from, to raft.Mark) uint64 {
 	const record = 64 // per-entry overhead
 	if to.Index <= from.Index || to.Pos < from.Pos {
 		return 0
@@ -122,24 +122,24 @@ func grown(from, to raft.Mark) uint64 {
 
 // reclaimSpace takes an early snapshot when disk space is low. The log can then be compacted, which
 // frees the space of deleted keys.
-func (n *Node) makeRoom(now raft.Time) {
-	n.heedRoom(now)
-	st, seen := n.status.Load(), n.room.seen.Load()
-	if seen == nil || !seen.low {
+func (n *Node) reclaimSpace(now raft.Time) {
+	n.updateSpaceLevel(now)
+	st, sample := n.status.Load(), n.space.sample.Load()
+	if sample == nil || !sample.low {
 		return
 	}
-	if n.room.is == roomForDeletes && st.Full { // otherwise updateSpaceLevel has just reported it
-		_, spare := n.room.judge(st, seen.full)
+	if n.space.level == spaceDeletesOnly && st.Full { // otherwise updateSpaceLevel has just reported it
+		_, spare := n.space.classify(st, sample.full)
 		n.host.Short(now, spare)
 	}
 	long := st.Last.Pos-st.Snapshot.Pos >= st.Snapshot.Size/4
-	if now >= n.room.next && (n.room.is != roomForAll || long) {
+	if now >= n.space.nextSnapshot && (n.space.level != spaceOK || long) {
 		n.host.SnapshotNow()
 	}
 }
 
 // startCooldown delays the next space-reclaiming snapshot by four times the duration of the last
 // one, so that snapshots do not run back to back.
-func (s *shortage) pause(now raft.Time, took time.Duration) {
-	s.next = now + 4*raft.Time(took/time.Microsecond)
+func (s *diskState) startCooldown(now raft.Time, took time.Duration) {
+	s.nextSnapshot = now + 4*raft.Time(took/time.Microsecond)
 }

@@ -18,26 +18,26 @@ type reserver interface {
 // reserveSize is the size of the emergency disk reserve, in bytes. It exceeds the data that a
 // leader can have in flight to one follower. reserveInterval is how often the reserve is checked.
 const (
-	reserveSize = 8 << 20
-	lookForRoom = time.Second
+	reserveSize     = 8 << 20
+	reserveInterval = time.Second
 )
 
 // snapshotBackoff is the delay before retrying a snapshot that failed for lack of disk space.
-const snapshotPause = 5 * time.Second
+const snapshotBackoff = 5 * time.Second
 
 // maintainReserve periodically restores the disk reserve and samples free space, until the node
 // stops.
-func (n *Node) keepRoom(r reserver) {
-	tick := time.NewTicker(lookForRoom)
+func (n *Node) maintainReserve(r reserver) {
+	tick := time.NewTicker(reserveInterval)
 	defer tick.Stop()
-	for n.awaitWork() {
+	for n.awaitAwake() {
 		if err := n.reserve(r); err != nil && !errors.Is(err, store.ErrFull) {
 			n.Log.Warn("could not reserve space for when the disk is full", "node", n.id.String(),
 				"why", err.Error())
 		}
-		low := n.measureRoom(r)
+		low := n.sampleSpace(r)
 		if was := n.status.Load().Full; was || low || r.Full() {
-			n.Post(n.makeRoom)
+			n.Post(n.reclaimSpace)
 		}
 		select {
 		case <-n.quit:
@@ -59,32 +59,32 @@ func (n *Node) reserve(r reserver) error {
 }
 
 // updateSpaceLevel recomputes the disk's space level, and reports it if it has changed.
-func (n *Node) heedRoom(now raft.Time) {
+func (n *Node) updateSpaceLevel(now raft.Time) {
 	r, ok := n.Store.(reserver)
 	if !ok {
 		return
 	}
-	if is, spare := n.room.judge(n.status.Load(), r.Full()); is != n.room.is {
-		n.room.is = is
-		n.tellRoom(now, spare)
+	if level, spare := n.space.classify(n.status.Load(), r.Full()); level != n.space.level {
+		n.space.level = level
+		n.reportSpaceLevel(now, spare)
 	}
 }
 
 // reportSpaceLevel passes the current space level to the core, and logs it.
-func (n *Node) tellRoom(now raft.Time, spare uint64) {
-	if n.room.is == roomForAll {
+func (n *Node) reportSpaceLevel(now raft.Time, spare uint64) {
+	if n.space.level == spaceOK {
 		n.host.Room(now, true)
 		n.Log.Warn("there is room on the disk again", "node", n.id.String())
 		return
 	}
-	about := append([]any{"node", n.id.String()}, n.journal.fullness()...)
-	if n.room.is == roomForDeletes {
+	args := append([]any{"node", n.id.String()}, n.reporter.diskUsage()...)
+	if n.space.level == spaceDeletesOnly {
 		n.host.Short(now, spare)
-		n.Log.Error("the disk is full: the node takes only deletes until there is room", about...)
+		n.Log.Error("the disk is full: the node takes only deletes until there is room", args...)
 		return
 	}
 	n.host.Room(now, false)
-	n.Log.Error("the disk is full: the node takes nothing new until there is room", about...)
+	n.Log.Error("the disk is full: the node takes nothing new until there is room", args...)
 }
 
 // snapshotFailed handles an error from saving a snapshot. A full disk causes a retry after
@@ -97,29 +97,29 @@ func (n *Node) snapshotFailed(err error) {
 	}
 	n.Log.Warn("there is no room for a snapshot: delete more keys, or enlarge the disk", "node",
 		n.id.String(), "why", err.Error())
-	time.AfterFunc(snapshotPause, func() {
+	time.AfterFunc(snapshotBackoff, func() {
 		n.Post(func(raft.Time) { n.host.SnapshotFailed() })
 	})
 }
 
 // spaceWarnInterval is how often watchSpace checks the free disk space.
-const lookAtDisk = 10 * time.Second
+const spaceWarnInterval = 10 * time.Second
 
 // watchSpace logs a warning when the next snapshot may not fit on the disk. A new snapshot must be
 // written before the old snapshot and the log can be deleted, so the node will soon accept only
 // deletes.
 func (n *Node) watchSpace() {
-	if n.Dir == "" || n.ledger() { // a ledger's snapshot contains no data
+	if n.Dir == "" || n.isLedger() { // a ledger's snapshot contains no data
 		return
 	}
-	tick := time.NewTicker(lookAtDisk)
+	tick := time.NewTicker(spaceWarnInterval)
 	defer tick.Stop()
-	for scarce := false; n.awaitWork(); {
+	for scarce := false; n.awaitAwake(); {
 		size, free, err := n.Space()
 		st := n.status.Load()
-		if is := err == nil && free < nextSnapshot(st, size); is != scarce {
+		if is := err == nil && free < spaceForSnapshot(st, size); is != scarce {
 			scarce = is
-			n.journal.room(scarce)
+			n.reporter.logLowSpace(scarce)
 		}
 		select {
 		case <-tick.C:
@@ -137,33 +137,33 @@ const LogBytes = 16 << 20
 
 // spaceForSnapshot returns the free disk space needed to reach the next log compaction. It covers
 // the next snapshot, and the growth of the log until then.
-func nextSnapshot(st *raft.Status, diskSize uint64) uint64 {
-	return largestSnapshot(st) + min(LogBytes, diskSize/16)
+func spaceForSnapshot(st *raft.Status, diskSize uint64) uint64 {
+	return maxSnapshotSize(st) + min(LogBytes, diskSize/16)
 }
 
 // maxSnapshotSize returns an upper bound on the size of the next snapshot: the size of the last one
 // plus the log written since.
-func largestSnapshot(st *raft.Status) uint64 {
+func maxSnapshotSize(st *raft.Status) uint64 {
 	return st.Snapshot.Size + st.Last.Pos - st.Snapshot.Pos
 }
 
 // logLowSpace logs that the next snapshot may not fit on the disk, or that it fits again.
-func (j *journal) room(scarce bool) {
+func (r *reporter) logLowSpace(scarce bool) {
 	if scarce {
-		j.log.Warn("the disk has too little room for the next snapshot and will soon be full: "+
-			"enlarge it, or delete keys", j.fullness()...)
+		r.log.Warn("the disk has too little room for the next snapshot and will soon be full: "+
+			"enlarge it, or delete keys", r.diskUsage()...)
 		return
 	}
-	j.log.Info("the disk has room for the next snapshot again")
+	r.log.Info("the disk has room for the next snapshot again")
 }
 
 // diskUsage returns log attributes with the disk's size, its free space and the size of the node's
 // data. It adds a hint if the node's data takes most of the disk, since deleting other files would
 // then not help.
-func (j *journal) fullness() []any {
-	size, free, err := diskspace.Space(j.dir)
-	own := diskspace.Used(j.dir)
-	if j.dir == "" || err != nil || size == 0 {
+func (r *reporter) diskUsage() []any {
+	size, free, err := diskspace.Space(r.dir)
+	own := diskspace.Used(r.dir)
+	if r.dir == "" || err != nil || size == 0 {
 		return nil
 	}
 	args := []any{"diskBytes", size, "freeBytes", free, "dataBytes", own}

@@ -11,11 +11,11 @@ func TestTheNextSnapshotNeedsRoomForWhatHasCome(t *testing.T) {
 	st := raft.Status{Last: raft.Mark{Pos: 90 * MiB}}
 	st.Snapshot.Size, st.Snapshot.Pos = 30*MiB, 80*MiB
 	for disk, want := range map[uint64]uint64{160 * MiB: 50 * MiB, 1000 * MiB: 56 * MiB} {
-		if got := nextSnapshot(&st, disk); got != want {
+		if got := spaceForSnapshot(&st, disk); got != want {
 			t.Errorf("on a disk of %d MiB it needs %d MiB, not %d", disk/MiB, got/MiB, want/MiB)
 		}
 	}
-	j, out := newTestJournal()
-	j.room(false)
+	r, out := newTestReporter()
+	r.logLowSpace(false)
 	wrote(t, out, `"the disk has room for the next snapshot again" node=S1`)
 }

@@ -19,7 +19,7 @@ func newDiskWorker() *diskWorker {
 }
 
 // submit queues a job. It returns false if the queue is full.
-func (d *diskWorker) ask(job func()) bool {
+func (d *diskWorker) submit(job func()) bool {
 	select {
 	case d.jobs <- job:
 		return true

@@ -21,7 +21,7 @@ var (
 func (e env) Record(ev trace.Event) {
 	e.Meter.Recorded(&ev)
 	if d, ok := ev.Body.(trace.Decided); ok {
-		e.journal.noted(&d.Note)
+		e.reporter.observeNote(&d.Note)
 	}
 	e.Recorder.Record(&ev)
 }
@@ -38,14 +38,14 @@ func (e env) Send(m raft.Message) raft.Time {
 
 // Save implements host.Env.
 func (e env) Save(w raft.Write) {
-	e.asked = w.ID
+	e.lastWrite = w.ID
 	e.saves.Submit(w)
 }
 
 // Fetch implements host.Env. A snapshot that cannot be read is as good as gone: the core offers
 // another one as soon as there is one.
 func (e env) Fetch(ref raft.ChunkRef) {
-	e.disk.ask(func() {
+	e.disk.submit(func() {
 		c, err := e.Store.Chunk(ref)
 		if err != nil {
 			e.Log.Warn("could not read a part of a snapshot; it will be made again", "node",
@@ -65,7 +65,7 @@ func (e env) Fetch(ref raft.ChunkRef) {
 // replace has another snapshot made for one that cannot be read any more. That of a ledger says
 // only where it begins, and that must not change.
 func (n *Node) replace(lost raft.SnapshotRef) {
-	if !n.ledger() {
+	if !n.isLedger() {
 		n.host.SnapshotLost(lost)
 		return
 	}
@@ -79,7 +79,7 @@ func (n *Node) replace(lost raft.SnapshotRef) {
 func (e env) Answer(ref raft.Ref, a trace.Answered, result []byte) raft.Time {
 	if w := e.waiting[ref]; w != nil {
 		delete(e.waiting, ref)
-		e.answer(w, Reply{Answered: a, Result: result})
+		e.sendReply(w, Reply{Answered: a, Result: result})
 	}
 	return 0
 }

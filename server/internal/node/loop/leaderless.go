@@ -13,18 +13,18 @@ import (
 // A server without a leader logs a warning after leaderlessDelay. The interval between warnings
 // then doubles, up to maxLeaderlessDelay.
 const (
-	lookForLeader  = time.Second
-	leaderlessTime = 5 * time.Second
-	leaderlessMost = 5 * time.Minute
+	leaderPollInterval = time.Second
+	leaderlessDelay    = 5 * time.Second
+	maxLeaderlessDelay = 5 * time.Minute
 )
 
 // watchLeader logs a warning while this server has no leader. On each tick, it also persists the
 // address book and the event history.
 func (n *Node) watchLeader() {
-	tick := time.NewTicker(lookForLeader)
+	tick := time.NewTicker(leaderPollInterval)
 	defer tick.Stop()
-	defer n.keepPast()
-	since, next, told := time.Now(), leaderlessTime, false
+	defer n.saveHistory()
+	since, next, warned := time.Now(), leaderlessDelay, false
 	last := *n.status.Load()
 	for {
 		select {
@@ -34,44 +34,44 @@ func (n *Node) watchLeader() {
 		case <-n.failed:
 			return
 		}
-		if !n.awaitWork() {
+		if !n.awaitAwake() {
 			return
 		}
 		n.Peers.Book.Keep()
-		n.keepPast()
+		n.saveHistory()
 		st := *n.status.Load()
 		// A removed server may keep reporting its last leader forever. A joining server is not a
 		// member yet either, but its status keeps changing while it catches up.
-		outside := !member(&st) && st == last
+		outside := !isMember(&st) && st == last
 		last = st
-		gone := time.Since(since).Round(time.Second)
+		elapsed := time.Since(since).Round(time.Second)
 		switch {
 		case st.Leader != 0 && !outside:
-			if told && member(&st) {
+			if warned && isMember(&st) {
 				n.Log.Warn("there is a leader again", "node", st.ID.String(), "leader",
-					st.Leader.String(), "after", gone)
+					st.Leader.String(), "after", elapsed)
 			}
-			since, next, told = time.Now(), leaderlessTime, false
-		case gone >= next, outside && !told:
-			next, told = gone+min(max(gone, leaderlessTime), leaderlessMost), true
-			n.tellLeaderless(&st, gone)
+			since, next, warned = time.Now(), leaderlessDelay, false
+		case elapsed >= next, outside && !warned:
+			next, warned = elapsed+min(max(elapsed, leaderlessDelay), maxLeaderlessDelay), true
+			n.logLeaderless(&st, elapsed)
 		}
 	}
 }
 
 // isMember reports whether the server is a member of its own latest configuration.
-func member(st *raft.Status) bool {
+func isMember(st *raft.Status) bool {
 	conf, err := st.Config.Unpack()
 	return err != nil || conf.Member(st.ID)
 }
 
 // logLeaderless logs why the server has no leader, including which peers are unreachable.
-func (n *Node) tellLeaderless(st *raft.Status, gone time.Duration) {
+func (n *Node) logLeaderless(st *raft.Status, elapsed time.Duration) {
 	conf, err := st.Config.Unpack()
 	if err != nil {
 		return // cannot happen: the core has validated the configuration
 	}
-	log := n.Log.With("node", st.ID.String(), "for", gone)
+	log := n.Log.With("node", st.ID.String(), "for", elapsed)
 	// An injected link cut drops messages but leaves the connections open, so they appear healthy.
 	cut := map[raft.NodeID]bool{}
 	if !n.Do(n.quit, func(raft.Time) {
@@ -95,10 +95,10 @@ func (n *Node) tellLeaderless(st *raft.Status, gone time.Duration) {
 			missing = append(missing, m.Name+" at "+m.Address+": "+m.Unreachable)
 		}
 	}
-	log = log.With("reached", orNobody(reached, ", "), "unreachable", orNobody(missing, "; "))
+	log = log.With("reached", joinOrNone(reached, ", "), "unreachable", joinOrNone(missing, "; "))
 	switch {
 	case conf.Member(st.ID):
-		log.Warn("there is no leader", "needs", needs(st, &conf))
+		log.Warn("there is no leader", "needs", describeQuorum(st, &conf))
 	case st.Last.Index == 0:
 		log.Warn(fmt.Sprintf("this server is new and waits to be added to the cluster: use "+
 			"'raftarium members add %d=HOST:PORT'", uint32(st.ID)))
@@ -107,15 +107,15 @@ func (n *Node) tellLeaderless(st *raft.Status, gone time.Duration) {
 	}
 }
 
-func orNobody(list []string, between string) string {
+func joinOrNone(list []string, sep string) string {
 	if len(list) == 0 {
 		return "none"
 	}
-	return strings.Join(list, between)
+	return strings.Join(list, sep)
 }
 
 // describeQuorum describes the votes that this server needs to win an election.
-func needs(st *raft.Status, conf *raft.Configuration) string {
+func describeQuorum(st *raft.Status, conf *raft.Configuration) string {
 	text := fmt.Sprintf("the votes of %d of %d servers", len(conf.Voters)/2+1, len(conf.Voters))
 	if st.Doubtful {
 		text = fmt.Sprintf("the votes of all %d servers, because this one may have lost data",

@@ -31,16 +31,16 @@ type Node struct {
 	mail *mailbox
 
 	// Other goroutines may read these fields.
-	status   atomic.Pointer[raft.Status]
-	reign    atomic.Pointer[reign]
-	pace     pace
-	grown    bell
-	failed   chan struct{} // closed after a fatal error, which is stored in err
-	failing  sync.Once
-	err      error
-	quit     chan struct{}
-	ended    chan struct{}  // closed when the loop has exited
-	watching sync.WaitGroup // goroutines that monitor the disk and the leader
+	status     atomic.Pointer[raft.Status]
+	leadership atomic.Pointer[leadership]
+	applyLag   applyLag
+	onStatus   notifier
+	failed     chan struct{} // closed after a fatal error, which is stored in err
+	failOnce   sync.Once
+	err        error
+	quit       chan struct{}
+	ended      chan struct{}  // closed when the loop has exited
+	background sync.WaitGroup // goroutines that monitor the disk and the leader
 
 	changes       *watch.Feed  // nil unless the machine is a key-value store
 	leaderContact atomic.Int64 // time of the last AppendEntries; see Isolated
@@ -51,19 +51,19 @@ type Node struct {
 	saves    *store.Committer
 	disk     *diskWorker
 	Recorder *stream.Recorder // streams trace events to hubs
-	journal  *journal
-	work     work // statistics of the current turn
+	reporter *reporter
+	stats    turnStats // statistics of the current turn
 
-	now      raft.Time
-	waiting  map[raft.Ref]*Request
-	answered []Answers // repliers to flush at the end of this turn
-	drops    []dropped
-	cutFrom  map[raft.NodeID]bool
-	asked    raft.WriteID // the last write submitted to the store
-	durable  raft.WriteID
-	room     shortage      // free disk space
-	handing  chan struct{} // set by StepDown; closed once the node is not the leader
-	draining chan struct{} // set by Stop; closed once all writes are durable
+	now         raft.Time
+	waiting     map[raft.Ref]*Request
+	toFlush     []Replier // repliers to flush at the end of this turn
+	drops       []dropped
+	cutFrom     map[raft.NodeID]bool
+	lastWrite   raft.WriteID // the last write submitted to the store
+	durable     raft.WriteID
+	space       diskState     // free disk space
+	steppedDown chan struct{} // set by StepDown; closed once the node is not the leader
+	draining    chan struct{} // set by Stop; closed once all writes are durable
 
 	progress     progressCounter // the store, if it reports progress; else nil
 	progressSeen uint64
@@ -84,12 +84,12 @@ func (n *Node) run() {
 	defer timer.Stop()
 	for {
 		letters = n.turn(letters)
-		timer.Reset(n.sleep())
+		timer.Reset(n.sleepTime())
 		select {
 		case <-n.mail.wake:
 		case <-timer.C:
 		case <-n.quit:
-			n.end()
+			n.shutdown()
 			return
 		}
 	}
@@ -101,13 +101,13 @@ func (n *Node) tick() { n.now = max(n.now, n.Clock()) }
 // sleepTime returns the time until the core's next deadline. The Go runtime rounds a sleep down to
 // whole milliseconds and then wakes a second time for the remainder. To avoid that extra wakeup,
 // long sleeps are rounded up to just over a whole millisecond.
-func (n *Node) sleep() time.Duration {
-	const most, more = time.Minute, 60 * time.Microsecond
-	left := min(max(duration(n.host.Wake()-n.Clock()), 0), most)
+func (n *Node) sleepTime() time.Duration {
+	const maxSleep, slack = time.Minute, 60 * time.Microsecond
+	left := min(max(duration(n.host.Wake()-n.Clock()), 0), maxSleep)
 	if left < 10*time.Millisecond {
 		return left
 	}
-	return (left + time.Millisecond - 1).Truncate(time.Millisecond) + more
+	return (left + time.Millisecond - 1).Truncate(time.Millisecond) + slack
 }
 
 // receive dispatches one input from the mailbox.
@@ -116,17 +116,17 @@ func (n *Node) receive(l *letter) {
 	case letterMessage:
 		n.deliver(&l.msg)
 	case letterRequest:
-		if n.early(l.request) {
+		if n.mustDefer(l.request) {
 			n.mail.put(*l)
 			return
 		}
-		n.take(l.request)
+		n.startRequest(l.request)
 	case letterRequests:
 		for i := range l.requests {
-			if r := &l.requests[i]; n.early(r) {
+			if r := &l.requests[i]; n.mustDefer(r) {
 				n.mail.put(letter{kind: letterRequest, request: r})
 			} else {
-				n.take(r)
+				n.startRequest(r)
 			}
 		}
 	case letterSaved:
@@ -139,12 +139,12 @@ func (n *Node) receive(l *letter) {
 // mustDefer reports whether a read arrived after this turn sampled the clock, and so must wait for
 // the next turn. Otherwise the leader's lease would be checked against a stale time, which could be
 // arbitrarily old if the process was suspended.
-func (n *Node) early(r *Request) bool { return r.Kind == raft.InputRead && r.Came > n.now }
+func (n *Node) mustDefer(r *Request) bool { return r.Kind == raft.InputRead && r.Arrived > n.now }
 
 // startRequest submits a request to the host, and tracks it until the reply.
-func (n *Node) take(r *Request) {
-	n.work.requests++
-	n.waiting[r.handTo(n.host, n.now)] = r
+func (n *Node) startRequest(r *Request) {
+	n.stats.requests++
+	n.waiting[r.submitTo(n.host, n.now)] = r
 }
 
 // deliver passes a peer's message to the host, unless fault injection has cut that link.
@@ -157,9 +157,9 @@ func (n *Node) deliver(m *raft.Message) {
 		n.host.Tell(n.now, id, trace.Dropped{Msg: id, Why: trace.DropCut})
 		return
 	}
-	n.work.messages++
+	n.stats.messages++
 	n.Meter.Received(m)
-	n.pace.hear(m)
+	n.applyLag.observe(m)
 	if _, fromLeader := m.Body.(*raft.AppendEntries); fromLeader {
 		n.leaderContact.Store(int64(n.now))
 	}
@@ -177,7 +177,7 @@ func (n *Node) saved(id raft.WriteID, err error) {
 	}
 	n.durable = max(n.durable, id)
 	n.host.Saved(n.now, id)
-	n.heedRoom(n.now)
+	n.updateSpaceLevel(n.now)
 }
 
 // step runs the core on the inputs of this turn. It then publishes the results: dropped messages,
@@ -197,13 +197,13 @@ func (n *Node) step() {
 	n.drops = n.drops[:0]
 	st := n.host.Node().Status()
 	if st != *n.status.Load() {
-		n.changed(n.status.Load(), &st)
+		n.publishStatus(n.status.Load(), &st)
 	}
-	n.pace.step(n.now, &st)
-	if n.handing != nil && n.handedOver() {
-		closeOnce(n.handing)
+	n.applyLag.update(n.now, &st)
+	if n.steppedDown != nil && n.hasSteppedDown() {
+		closeOnce(n.steppedDown)
 	}
-	if n.draining != nil && (n.durable >= n.asked || n.err != nil) {
+	if n.draining != nil && (n.durable >= n.lastWrite || n.err != nil) {
 		closeOnce(n.draining)
 	}
 	n.flush()
@@ -211,29 +211,29 @@ func (n *Node) step() {
 }
 
 // publishStatus reacts to a change of the node's status, and makes it visible to other goroutines.
-func (n *Node) changed(was, is *raft.Status) {
-	n.follow(is.Leader)
-	n.journal.following(is.Leader, is.Term)
-	n.skipped(was, is)
+func (n *Node) publishStatus(was, is *raft.Status) {
+	n.setLeader(is.Leader)
+	n.reporter.logLeader(is.Leader, is.Term)
+	n.logSkipped(was, is)
 	n.Meter.Timeouts(was, is)
 	if was.Unlisted != is.Unlisted {
 		n.logUnlisted(is.Unlisted)
 	}
 	if was.Doubtful && !is.Doubtful {
-		n.tellTrusted(is)
+		n.logTrusted(is)
 	}
 	if needsNoLeader(was) {
 		n.leaderContact.Store(int64(n.now))
 	}
 	n.Peers.Configure(n.now, is.Config)
 	n.status.Store(is)
-	n.grown.ring()
+	n.onStatus.notify()
 }
 
 // logSkipped warns if the node installed a ledger snapshot, and so lacks entries that the leader
 // had already compacted.
-func (n *Node) skipped(was, is *raft.Status) {
-	if is.Base.Index > was.Applied && n.ledger() {
+func (n *Node) logSkipped(was, is *raft.Status) {
+	if is.Base.Index > was.Applied && n.isLedger() {
 		n.Log.Warn("the node lacked entries that the ledger no longer keeps; its ledger now "+
 			"begins after them",
 			"node", n.id.String(), "had", uint64(was.Applied), "index", uint64(is.Base.Index+1),
@@ -242,23 +242,23 @@ func (n *Node) skipped(was, is *raft.Status) {
 }
 
 // hasSteppedDown reports whether the leadership transfer started by StepDown has finished.
-func (n *Node) handedOver() bool {
+func (n *Node) hasSteppedDown() bool {
 	st := n.status.Load()
 	return st.Role != raft.Leader && st.Transfer == 0 || st.Stopped || n.err != nil
 }
 
 // setLeader records the current leader. If it has changed, requests forwarded to the previous
 // leader are canceled.
-func (n *Node) follow(leader raft.NodeID) {
-	if old := n.reign.Load(); leader != 0 && leader != old.leader {
-		n.reign.Store(newReign(leader))
-		old.end(ErrDeposed)
+func (n *Node) setLeader(leader raft.NodeID) {
+	if old := n.leadership.Load(); leader != 0 && leader != old.leader {
+		n.leadership.Store(newLeadership(leader))
+		old.cancel(ErrDeposed)
 	}
 }
 
 // fail stops the node after a fatal error. Requests in progress fail with an unknown outcome.
 func (n *Node) fail(err error) {
-	n.failing.Do(func() {
+	n.failOnce.Do(func() {
 		n.err = err
 		n.Log.Error("the node has stopped", "node", n.id.String(), "why", err.Error())
 		close(n.failed)
@@ -268,7 +268,7 @@ func (n *Node) fail(err error) {
 	})
 	n.host.RefuseHeld(raft.WhySaveFailed)
 	for ref, a := range n.waiting {
-		n.answer(a, Reply{Answered: trace.Answered{Outcome: raft.OutcomeUnknown,
+		n.sendReply(a, Reply{Answered: trace.Answered{Outcome: raft.OutcomeUnknown,
 			Why: raft.WhySaveFailed}})
 		delete(n.waiting, ref)
 	}
@@ -276,7 +276,7 @@ func (n *Node) fail(err error) {
 }
 
 // shutdown runs when the loop exits. It fails all queued and pending requests.
-func (n *Node) end() {
+func (n *Node) shutdown() {
 	n.tick()
 	n.host.RefuseHeld(raft.WhyStopping)
 	if n.err == nil {
@@ -286,14 +286,14 @@ func (n *Node) end() {
 	stopping := trace.Answered{Outcome: raft.OutcomeRefused, Why: raft.WhyStopping}
 	for _, l := range n.mail.close() {
 		if l.kind == letterRequest {
-			n.answer(l.request, Reply{Answered: stopping})
+			n.sendReply(l.request, Reply{Answered: stopping})
 		}
 		for i := range l.requests {
-			n.answer(&l.requests[i], Reply{Answered: stopping})
+			n.sendReply(&l.requests[i], Reply{Answered: stopping})
 		}
 	}
 	for _, a := range n.waiting {
-		n.answer(a, Reply{Answered: trace.Answered{Outcome: raft.OutcomeUnknown,
+		n.sendReply(a, Reply{Answered: trace.Answered{Outcome: raft.OutcomeUnknown,
 			Why: raft.WhyStopping}})
 	}
 	n.waiting = nil

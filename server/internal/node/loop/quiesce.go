@@ -30,12 +30,12 @@ func (n *Node) mustStayAwake() bool {
 			}
 		}
 	}
-	return n.Recorder.Watched()
+	return n.Recorder.HasViewers()
 }
 
 // awaitAwake blocks while the group is quiescent. Periodic background tasks call it to save CPU,
 // because a server may have hundreds of idle groups. It returns false if the node stops first.
-func (n *Node) awaitWork() bool {
+func (n *Node) awaitAwake() bool {
 	for n.Quiescent() {
 		changed := n.Grown()
 		if !n.Quiescent() {

@@ -16,14 +16,14 @@ type Request struct {
 	Peer           raft.NodeID    // the target of InputTransfer
 	Change         raft.Change    // the membership change of InputChange
 	Tag            uint64         // opaque value for the Replier
-	Came           raft.Time      // set when the request is submitted
+	Arrived        raft.Time      // set when the request is submitted
 
-	to Answers
+	to Replier
 }
 
 // Age returns the time since a request was submitted.
 func (n *Node) Age(r *Request) time.Duration {
-	return time.Duration(n.Clock()-r.Came) * time.Microsecond
+	return time.Duration(n.Clock()-r.Arrived) * time.Microsecond
 }
 
 // Reply is the outcome of a Request, with the state machine's result.
@@ -33,12 +33,12 @@ type Reply struct {
 }
 
 // MaxTracedValue is how many bytes of a request's value are included in trace events.
-const MaxShown = 128
+const MaxTracedValue = 128
 
 // Replier receives the replies to requests. Its methods run on the node loop and must not block.
-type Answers interface {
+type Replier interface {
 	// OnReply is called exactly once for each request.
-	Answer(r *Request, reply Reply)
+	OnReply(r *Request, reply Reply)
 	// Flush is called at the end of each loop iteration in which OnReply was called.
 	Flush()
 }
@@ -46,8 +46,8 @@ type Answers interface {
 // Submit queues a request, and returns a channel that receives its reply. It returns nil if the
 // loop has stopped.
 func (n *Node) Submit(r *Request) <-chan Reply {
-	reply := make(single, 1)
-	r.to, r.Came = reply, n.Clock()
+	reply := make(replyChan, 1)
+	r.to, r.Arrived = reply, n.Clock()
 	if !n.mail.put(letter{kind: letterRequest, request: r}) {
 		return nil
 	}
@@ -55,44 +55,44 @@ func (n *Node) Submit(r *Request) <-chan Reply {
 }
 
 // replyChan is a Replier for a single request.
-type single chan Reply
+type replyChan chan Reply
 
 // OnReply implements Replier.
-func (s single) Answer(_ *Request, reply Reply) { s <- reply }
+func (s replyChan) OnReply(_ *Request, reply Reply) { s <- reply }
 
 // Flush implements Replier.
-func (single) Flush() {}
+func (replyChan) Flush() {}
 
 // SubmitAll queues a batch of requests whose replies go to the given Replier. It returns false if
 // the loop has stopped.
-func (n *Node) SubmitAll(rs []Request, to Answers) bool {
+func (n *Node) SubmitAll(rs []Request, to Replier) bool {
 	now := n.Clock()
 	for i := range rs {
-		rs[i].to, rs[i].Came = to, now
+		rs[i].to, rs[i].Arrived = to, now
 	}
 	return n.mail.put(letter{kind: letterRequests, requests: rs})
 }
 
 // sendReply passes a reply to the request's Replier, and schedules that Replier to be flushed.
-func (n *Node) answer(r *Request, reply Reply) {
+func (n *Node) sendReply(r *Request, reply Reply) {
 	to := r.to // r may be reused as soon as OnReply is called
-	to.Answer(r, reply)
-	if k := len(n.answered); k == 0 || n.answered[k-1] != to {
-		n.answered = append(n.answered, to)
+	to.OnReply(r, reply)
+	if k := len(n.toFlush); k == 0 || n.toFlush[k-1] != to {
+		n.toFlush = append(n.toFlush, to)
 	}
 }
 
 // flush flushes every Replier that received a reply in this iteration of the loop.
 func (n *Node) flush() {
-	for _, to := range n.answered {
+	for _, to := range n.toFlush {
 		to.Flush()
 	}
-	clear(n.answered)
-	n.answered = n.answered[:0]
+	clear(n.toFlush)
+	n.toFlush = n.toFlush[:0]
 }
 
 // submitTo calls the host method that matches the request's kind.
-func (r *Request) handTo(h *host.Host, now raft.Time) raft.Ref {
+func (r *Request) submitTo(h *host.Host, now raft.Time) raft.Ref {
 	none := trace.EventID{}
 	switch r.Kind {
 	case raft.InputRead:
@@ -102,5 +102,5 @@ func (r *Request) handTo(h *host.Host, now raft.Time) raft.Ref {
 	case raft.InputChange:
 		return h.Change(now, none, r.Change)
 	}
-	return h.Request(now, none, r.Op, r.Key, r.Value[:min(len(r.Value), MaxShown)], r.Command)
+	return h.Request(now, none, r.Op, r.Key, r.Value[:min(len(r.Value), MaxTracedValue)], r.Command)
 }

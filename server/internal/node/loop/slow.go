@@ -9,25 +9,25 @@ import (
 
 // reportSlow logs that this server's disk or one of its links has become slow or has recovered, and
 // updates the metrics that 'raftarium status' reads.
-func (j *journal) slowNoted(n *raft.Note) {
+func (r *reporter) reportSlow(n *raft.Note) {
 	took := duration(n.Left).Round(time.Millisecond)
-	what := fmt.Sprintf("fsync on %v", j.id)
+	what := fmt.Sprintf("fsync on %v", r.id)
 	if n.Why == raft.WhySlowLink {
-		what = fmt.Sprintf("a round trip from %v to %v", j.id, n.Peer)
-		j.meter.SlowRoundTrip.WithLabelValues(n.Peer.String()).Set(took.Seconds())
+		what = fmt.Sprintf("a round trip from %v to %v", r.id, n.Peer)
+		r.meter.SlowRoundTrip.WithLabelValues(n.Peer.String()).Set(took.Seconds())
 	} else {
-		j.meter.SlowSync.Set(took.Seconds())
+		r.meter.SlowSync.Set(took.Seconds())
 	}
 	if took == 0 {
-		j.log.Info(what + " is no longer slow")
+		r.log.Info(what + " is no longer slow")
 		return
 	}
-	j.log.Warn(fmt.Sprintf("%s takes %d ms, which slows down writes and elections", what,
+	r.log.Warn(fmt.Sprintf("%s takes %d ms, which slows down writes and elections", what,
 		took.Milliseconds()))
 }
 
-func (j *journal) timeoutNoted(n *raft.Note) {
-	j.timeouts.info(j.log, "the election timeout has changed", "timeout", round(duration(n.Left)),
+func (r *reporter) logTimeoutChange(n *raft.Note) {
+	r.timeouts.info(r.log, "the election timeout has changed", "timeout", round(duration(n.Left)),
 		"why", n.Why.String())
 }
 
@@ -37,7 +37,7 @@ type progressCounter interface{ Progress() uint64 }
 
 // reportProgress notifies the host if the pending disk write has made progress since the last call.
 func (n *Node) reportProgress() {
-	if n.progress == nil || n.durable >= n.asked {
+	if n.progress == nil || n.durable >= n.lastWrite {
 		return
 	}
 	if count := n.progress.Progress(); count != n.progressSeen {

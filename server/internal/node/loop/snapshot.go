@@ -17,23 +17,23 @@ import (
 
 // SaveSnapshot implements host.Env.
 func (e env) SaveSnapshot(ref raft.SnapshotRef, data []byte) {
-	making := e.work.snapshot
-	e.writeSnapshot(func() (raft.SnapshotRef, took, error) {
+	making := e.stats.snapshot
+	e.writeSnapshot(func() (raft.SnapshotRef, snapshotTimes, error) {
 		began := time.Now()
 		err := e.Store.SaveSnapshot(ref, data)
-		return ref, took{making, time.Since(began)}, err
+		return ref, snapshotTimes{making, time.Since(began)}, err
 	})
 }
 
 // MakeSnapshot implements host.SnapshotMaker.
 func (e env) MakeSnapshot(at raft.Mark, config raft.Packed, snapshot func() []byte) {
-	e.writeSnapshot(func() (raft.SnapshotRef, took, error) {
+	e.writeSnapshot(func() (raft.SnapshotRef, snapshotTimes, error) {
 		began := time.Now()
 		data := snapshot()
 		ref := host.SnapshotRef(at, config, data)
 		made := time.Now()
 		err := e.Store.SaveSnapshot(ref, data)
-		return ref, took{made.Sub(began), time.Since(made)}, err
+		return ref, snapshotTimes{made.Sub(began), time.Since(made)}, err
 	})
 }
 
@@ -48,8 +48,8 @@ func (e env) StreamSnapshot(at raft.Mark, config raft.Packed, write func(to io.W
 		})
 		return
 	}
-	e.writeSnapshot(func() (raft.SnapshotRef, took, error) {
-		w := timedWriter{quit: e.quit}
+	e.writeSnapshot(func() (raft.SnapshotRef, snapshotTimes, error) {
+		w := throttledWriter{quit: e.quit}
 		ref, err := st.WriteSnapshot(at, config, func(to io.Writer) error {
 			w.to, w.since = to, time.Now()
 			err := write(&w)
@@ -57,7 +57,7 @@ func (e env) StreamSnapshot(at raft.Mark, config raft.Packed, write func(to io.W
 			w.since = time.Now()
 			return err
 		})
-		return ref, took{w.making, w.writing + time.Since(w.since)}, err
+		return ref, snapshotTimes{w.making, w.writing + time.Since(w.since)}, err
 	})
 }
 
@@ -87,8 +87,8 @@ func (e receivingEnv) OpenIncoming(ref raft.SnapshotRef, size uint64) (io.ReadCl
 func (e env) Load(ref raft.SnapshotRef) ([]byte, error) { return e.Store.Snapshot(ref) }
 
 // writeSnapshot runs write on the disk worker, and reports the result to the host.
-func (e env) writeSnapshot(write func() (raft.SnapshotRef, took, error)) {
-	taken := e.disk.ask(func() {
+func (e env) writeSnapshot(write func() (raft.SnapshotRef, snapshotTimes, error)) {
+	queued := e.disk.submit(func() {
 		ref, took, err := write()
 		e.Post(func(now raft.Time) {
 			if errors.Is(err, errQuit) {
@@ -99,18 +99,18 @@ func (e env) writeSnapshot(write func() (raft.SnapshotRef, took, error)) {
 					ref.Index, err))
 				return
 			}
-			e.journal.snapshotSaved(&ref, took.making, took.saving)
-			e.room.pause(now, took.making+took.saving)
+			e.reporter.snapshotSaved(&ref, took.making, took.saving)
+			e.space.startCooldown(now, took.making+took.saving)
 			e.host.Snapshotted(now, ref)
 		})
 	})
-	if !taken {
+	if !queued {
 		e.Post(func(raft.Time) { e.host.SnapshotFailed() })
 	}
 }
 
 // snapshotTimes holds the time spent serializing a snapshot and the time spent writing it to disk.
-type took struct{ making, saving time.Duration }
+type snapshotTimes struct{ making, saving time.Duration }
 
 // errQuit aborts a snapshot write when the node stops.
 var errQuit = errors.New("the node is stopping")
@@ -119,11 +119,11 @@ var errQuit = errors.New("the node is stopping")
 // duty cycle leaves CPU and disk bandwidth for the node loop, log fsyncs and other processes.
 // Longer sleeps would force the state machine to copy more data on write while the snapshot is
 // open.
-const worked = time.Millisecond
+const throttleQuantum = time.Millisecond
 
 // throttledWriter throttles a snapshot write, and measures serialization time and disk time
 // separately. It fails with errQuit when the node stops.
-type timedWriter struct {
+type throttledWriter struct {
 	to              io.Writer
 	quit            <-chan struct{}
 	since           time.Time     // end of the last write or sleep
@@ -132,7 +132,7 @@ type timedWriter struct {
 }
 
 // Write implements io.Writer.
-func (t *timedWriter) Write(b []byte) (int, error) {
+func (t *throttledWriter) Write(b []byte) (int, error) {
 	select {
 	case <-t.quit:
 		return 0, errQuit
@@ -142,7 +142,7 @@ func (t *timedWriter) Write(b []byte) (int, error) {
 	n, err := t.to.Write(b)
 	end := time.Now()
 	t.making, t.writing = t.making+made.Sub(t.since), t.writing+end.Sub(made)
-	if t.busy += end.Sub(t.since); t.busy >= worked {
+	if t.busy += end.Sub(t.since); t.busy >= throttleQuantum {
 		select {
 		case <-t.quit:
 		case <-time.After(t.busy):

@@ -9,15 +9,15 @@ import (
 
 // SubmitStale queues queries to run on the local state machine, without contacting the leader. Each
 // reply carries the applied index. It returns false if the loop has stopped.
-func (n *Node) SubmitStale(rs []Request, to Answers) bool {
+func (n *Node) SubmitStale(rs []Request, to Replier) bool {
 	now := n.Clock()
 	for i := range rs {
-		rs[i].to, rs[i].Came = to, now
+		rs[i].to, rs[i].Arrived = to, now
 	}
 	return n.mail.put(letter{kind: letterDo, do: func(raft.Time) {
 		st := n.host.Status()
 		for i := range rs {
-			n.answer(&rs[i], Reply{trace.Answered{Outcome: raft.OutcomeOK, Index: st.Applied,
+			n.sendReply(&rs[i], Reply{trace.Answered{Outcome: raft.OutcomeOK, Index: st.Applied,
 				Term: st.Term}, n.host.Machine().Read(rs[i].Command)})
 		}
 	}})
@@ -25,7 +25,7 @@ func (n *Node) SubmitStale(rs []Request, to Answers) bool {
 
 // ReadStale is like SubmitStale for a single query. It returns nil if the loop has stopped.
 func (n *Node) ReadStale(query []byte) <-chan Reply {
-	reply := make(single, 1)
+	reply := make(replyChan, 1)
 	if !n.SubmitStale([]Request{{Kind: raft.InputRead, Command: query}}, reply) {
 		return nil
 	}
@@ -33,27 +33,27 @@ func (n *Node) ReadStale(query []byte) <-chan Reply {
 }
 
 // notifier broadcasts an event to any number of waiting goroutines by closing a channel.
-type bell struct {
-	mu   sync.Mutex
-	rung chan struct{} // closed by the next notify; nil if there are no waiters
+type notifier struct {
+	mu sync.Mutex
+	ch chan struct{} // closed by the next notify; nil if there are no waiters
 }
 
-func (b *bell) ring() {
+func (b *notifier) notify() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if b.rung != nil {
-		close(b.rung)
-		b.rung = nil
+	if b.ch != nil {
+		close(b.ch)
+		b.ch = nil
 	}
 }
 
 // Grown returns a channel that is closed at the next change of the node's status, such as an
 // advance of the commit index. To avoid missing a change, call it before reading Status.
 func (n *Node) Grown() <-chan struct{} {
-	n.grown.mu.Lock()
-	defer n.grown.mu.Unlock()
-	if n.grown.rung == nil {
-		n.grown.rung = make(chan struct{})
+	n.onStatus.mu.Lock()
+	defer n.onStatus.mu.Unlock()
+	if n.onStatus.ch == nil {
+		n.onStatus.ch = make(chan struct{})
 	}
-	return n.grown.rung
+	return n.onStatus.ch
 }

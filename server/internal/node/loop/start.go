@@ -50,7 +50,7 @@ func New(c *Config, im *raft.Image) (*Node, error) {
 	n := &Node{Config: c, id: c.Raft.ID, mail: newMailbox(), failed: make(chan struct{}),
 		quit: make(chan struct{}), ended: make(chan struct{}), waiting: map[raft.Ref]*Request{},
 		cutFrom: map[raft.NodeID]bool{}}
-	n.Recorder = &stream.Recorder{Withhold: c.Withhold, Past: recalled(c),
+	n.Recorder = &stream.Recorder{Withhold: c.Withhold, Past: loadHistory(c),
 		Core: func() *raft.Node { return n.host.Node() }, Last: func() (trace.EventID, raft.Time) {
 			return trace.EventID{Node: n.id, Boot: c.Raft.Boot, N: n.host.Events()}, n.now
 		}}
@@ -64,39 +64,39 @@ func New(c *Config, im *raft.Image) (*Node, error) {
 	}
 	if m, ok := c.Machine.(machine.Freer); ok {
 		cfg.Frees = m.Frees
-		n.room.space = c.Space
+		n.space.measure = c.Space
 	}
-	if n.ledger() {
+	if n.isLedger() {
 		// A ledger's data lives only in the log, so only retention may compact it. A follower that
 		// needs compacted entries restarts at the leader's first index.
 		opt.SnapshotEvery, cfg.Trailing = 0, 0
 	}
-	n.journal = newJournal(c, func() raft.Packed { return n.status.Load().Config })
-	var outside host.Env = env{n}
+	n.reporter = newReporter(c, func() raft.Packed { return n.status.Load().Config })
+	var hostEnv host.Env = env{n}
 	if st, ok := c.Store.(store.Receiver); ok {
-		outside = receivingEnv{env{n}, st}
+		hostEnv = receivingEnv{env{n}, st}
 	}
-	h, err := host.New(cfg, opt, *im, nil, newHosted(c.Machine, c.Store, &n.work), outside)
+	h, err := host.New(cfg, opt, *im, nil, newHostedMachine(c.Machine, c.Store, &n.stats), hostEnv)
 	if err != nil {
 		return nil, err
 	}
 	n.host = h
-	n.keepChanges()
+	n.initChanges()
 	status := h.Node().Status()
 	n.status.Store(&status)
 	c.Meter.Timeouts(&raft.Status{}, &status)
 	n.progress, _ = c.Store.(progressCounter)
-	n.reign.Store(newReign(status.Leader))
+	n.leadership.Store(newLeadership(status.Leader))
 	c.Peers.Deliver = func(m raft.Message) bool {
 		return n.mail.put(letter{kind: letterMessage, msg: m})
 	}
-	c.Peers.Disconnected = n.connectionLost
-	c.Peers.Post, c.Peers.Lost, c.Peers.Unsent, c.Peers.Silent = n.Post, n.lost, n.unsent, n.unheard
+	c.Peers.OnDisconnect = n.connectionLost
+	c.Peers.Post, c.Peers.OnLost, c.Peers.OnUnsent, c.Peers.OnPingTimeout = n.Post, n.lost, n.unsent, n.onPingTimeout
 	return n, nil
 }
 
 // isLedger reports whether the node's state machine is a ledger.
-func (n *Node) ledger() bool { return n.Machine.Name() == "ledger" }
+func (n *Node) isLedger() bool { return n.Machine.Name() == "ledger" }
 
 // Start starts the node loop and its background goroutines.
 func (n *Node) Start(im *raft.Image) {
@@ -104,32 +104,32 @@ func (n *Node) Start(im *raft.Image) {
 	n.saves = store.NewCommitter(n.Store, func(id raft.WriteID, err error) {
 		n.mail.put(letter{kind: letterSaved, write: id, err: err})
 	})
-	n.saves.Observe(n.journal.saved)
-	n.cutOff(&n.Cut)
+	n.saves.Observe(n.reporter.saved)
+	n.applyInitialCut(&n.Cut)
 	n.Peers.Configure(n.now, n.status.Load().Config)
 	n.tick()
 	n.host.Start(n.now, im)
 	go n.run()
-	n.watching.Go(n.watchLeader)
-	n.watching.Go(n.watchSpace)
+	n.background.Go(n.watchLeader)
+	n.background.Go(n.watchSpace)
 	if n.changes != nil {
-		n.watching.Go(func() { n.changes.Run(n.quit) })
+		n.background.Go(func() { n.changes.Run(n.quit) })
 	}
 	if r, ok := n.Store.(reserver); ok {
-		n.watching.Go(func() { n.keepRoom(r) })
+		n.background.Go(func() { n.maintainReserve(r) })
 	}
 }
 
 // StepDown transfers leadership to another server if this node is the leader. It waits until the
 // node is no longer the leader, the node fails, or ctx is done.
 func (n *Node) StepDown(ctx context.Context) {
-	handed := make(chan struct{})
+	done := make(chan struct{})
 	n.Do(ctx.Done(), func(raft.Time) {
 		n.host.StepDown()
-		n.handing = handed
+		n.steppedDown = done
 	})
 	select {
-	case <-handed:
+	case <-done:
 	case <-n.failed:
 	case <-ctx.Done():
 	}
@@ -152,6 +152,6 @@ func (n *Node) Stop(ctx context.Context) {
 func (n *Node) Flush() {
 	n.saves.Close()
 	n.disk.close()
-	n.watching.Wait()
-	n.keepPast()
+	n.background.Wait()
+	n.saveHistory()
 }

@@ -3,7 +3,7 @@ package loop
 // turn runs one iteration of the loop. It passes all inputs from the mailbox to the host, and steps
 // the host once. It returns the letters slice for reuse.
 func (n *Node) turn(letters []letter) []letter {
-	n.work.begin(n.status.Load().Applied)
+	n.stats.begin(n.status.Load().Applied)
 	before, wake := n.now, n.host.Wake()
 	// The clock is read before the mailbox. Otherwise a stall between the two could let a timeout
 	// fire while a message that arrived in time is still waiting.
@@ -14,9 +14,9 @@ func (n *Node) turn(letters []letter) []letter {
 	}
 	clear(letters)
 	if wake > before { // otherwise the loop never slept, as when applying a long log
-		n.journal.woke(n.now - wake)
+		n.reporter.observeWakeDelay(n.now - wake)
 	}
 	n.step()
-	n.journal.turned(&n.work, n.status.Load().Applied)
+	n.reporter.observeTurn(&n.stats, n.status.Load().Applied)
 	return letters
 }

@@ -80,12 +80,12 @@ func TestTheClockIsReadBeforeTheMailbox(t *testing.T) {
 // that is judged at the earlier moment could be over.
 func TestAReadThatComesAfterTheClockWasReadWaits(t *testing.T) {
 	s := newStill(t)
-	reply := make(single, 1)
-	read := &Request{Kind: raft.InputRead, Op: "get", Came: 3 * raft.Second, to: reply}
+	reply := make(replyChan, 1)
+	read := &Request{Kind: raft.InputRead, Op: "get", Arrived: 3 * raft.Second, to: reply}
 	s.read = func() raft.Time { return 2 * raft.Second }
 	s.mail.put(letter{kind: letterRequest, request: read})
 	s.turn(nil)
-	if len(reply) != 0 || s.sleep() < 0 {
+	if len(reply) != 0 || s.sleepTime() < 0 {
 		t.Error("it was taken before it came")
 	}
 	select {
@@ -102,9 +102,9 @@ func TestAReadThatComesAfterTheClockWasReadWaits(t *testing.T) {
 
 func TestAServerWithASlowDiskIsNotBehindWhileItSyncs(t *testing.T) {
 	s := newStill(t)
-	s.pace.kept.Store(true)
-	s.pace.goal.Store(5)
-	s.pace.since.Store(int64(raft.Second))
+	s.applyLag.caughtUp.Store(true)
+	s.applyLag.goal.Store(5)
+	s.applyLag.since.Store(int64(raft.Second))
 	s.read = func() raft.Time { return 3 * raft.Second }
 	for timeout, behind := range map[raft.Time]bool{150 * raft.Millisecond: true,
 		3 * raft.Second: false} {

@@ -7,7 +7,7 @@ import (
 )
 
 // loopMetrics holds the metrics of the node loop, elections and snapshots.
-type running struct {
+type loopMetrics struct {
 	Campaigns     *prometheus.CounterVec // by result
 	Leaders       prometheus.Counter
 	Turns         prometheus.Histogram
@@ -17,11 +17,11 @@ type running struct {
 	SlowSync      prometheus.Gauge
 	SlowRoundTrip *prometheus.GaugeVec // by peer
 
-	resting, electionTimeout, heartbeatTimeout prometheus.Gauge
+	quiescent, electionTimeout, heartbeatTimeout prometheus.Gauge
 }
 
-func (m *Meter) newRunning() running {
-	r := running{
+func (m *Meter) newLoopMetrics() loopMetrics {
+	r := loopMetrics{
 		Campaigns: m.counters("campaigns_total", "Elections in which this node was a candidate "+
 			"or asked whether it would win, each counted once, at its end: won; lost when "+
 			"another server leads or has a higher term; undecided when no majority answered in "+
@@ -37,10 +37,10 @@ func (m *Meter) newRunning() running {
 	gauges := func(name, help string, labels ...string) *prometheus.GaugeVec {
 		g := prometheus.NewGaugeVec(prometheus.GaugeOpts{Namespace: namespace, Name: name,
 			Help: help}, labels)
-		m.to.MustRegister(g)
+		m.reg.MustRegister(g)
 		return g
 	}
-	r.resting = gauges("resting", "1 while the group is quiescent: it is idle and sends no "+
+	r.quiescent = gauges("resting", "1 while the group is quiescent: it is idle and sends no "+
 		"heartbeats. Always 0 for the first group.").WithLabelValues()
 	r.electionTimeout = gauges("election_timeout_seconds", "The minimum time that this node "+
 		"allows for an election. It grows above --election-timeout on slow disks and long "+
@@ -60,14 +60,14 @@ func (m *Meter) newRunning() running {
 		Name: "snapshot_duration_seconds", Help: "Duration of making and of saving snapshots of " +
 			"the state machine.",
 		Buckets: prometheus.ExponentialBuckets(1e-3, 2, 16)}, []string{"step"})
-	m.to.MustRegister(snapshots)
+	m.reg.MustRegister(snapshots)
 	r.SnapshotMade = snapshots.WithLabelValues("make")
 	r.SnapshotSaved = snapshots.WithLabelValues("save")
 	return r
 }
 
 // Timeouts updates the timeout and quiescence gauges after a change of the node's status.
-func (r *running) Timeouts(was, is *raft.Status) {
+func (r *loopMetrics) Timeouts(was, is *raft.Status) {
 	if was.ElectionTimeout == is.ElectionTimeout && was.HeartbeatTimeout == is.HeartbeatTimeout &&
 		was.Quiescent == is.Quiescent {
 		return
@@ -75,8 +75,8 @@ func (r *running) Timeouts(was, is *raft.Status) {
 	r.electionTimeout.Set(float64(is.ElectionTimeout) / float64(raft.Second))
 	r.heartbeatTimeout.Set(float64(is.HeartbeatTimeout) / float64(raft.Second))
 	if is.Quiescent {
-		r.resting.Set(1)
+		r.quiescent.Set(1)
 	} else {
-		r.resting.Set(0)
+		r.quiescent.Set(0)
 	}
 }

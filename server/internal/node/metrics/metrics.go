@@ -19,32 +19,32 @@ import (
 // run in one process. Counters on the message path are stored in arrays indexed by label value,
 // which avoids a label lookup per message.
 type Meter struct {
-	Registry    *prometheus.Registry
-	to          prometheus.Registerer // registers in Registry, adding any group label
-	process     *prometheus.Registry  // process-wide metrics
-	groups      groups
-	sentBy      [trace.ClassOther + 1]prometheus.Counter
-	receivedBy  [trace.ClassOther + 1]prometheus.Counter
-	droppedBy   [trace.DropClosed + 1]prometheus.Counter
-	preVotes    prometheus.Counter    // pre-votes started
-	candidacies prometheus.Counter    // elections started
-	wins        prometheus.Counter    // elections won
-	reads       [4]prometheus.Counter // indexed by raft.Outcome
-	byRound     prometheus.Counter    // reads confirmed by a heartbeat round
-	byLease     prometheus.Counter    // reads confirmed by the leader's lease
-	begun       prometheus.Counter    // leadership transfers started
-	handed      prometheus.Counter    // transfers in which the target was told to campaign
-	failed      prometheus.Counter    // transfers that did not elect the target
-	problems    *prometheus.CounterVec
-	Connections prometheus.Gauge
-	Append      prometheus.Histogram
-	write       prometheus.Histogram
-	sync        prometheus.Histogram
-	batches     prometheus.Counter
-	entries     prometheus.Counter
-	requests    *prometheus.HistogramVec // by kind, size and result
-	series      sync.Map                 // caches the histograms in requests by their labels
-	running
+	Registry        *prometheus.Registry
+	reg             prometheus.Registerer // registers in Registry, adding any group label
+	process         *prometheus.Registry  // process-wide metrics
+	groups          groups
+	sentBy          [trace.ClassOther + 1]prometheus.Counter
+	receivedBy      [trace.ClassOther + 1]prometheus.Counter
+	droppedBy       [trace.DropClosed + 1]prometheus.Counter
+	preVotes        prometheus.Counter    // pre-votes started
+	candidacies     prometheus.Counter    // elections started
+	wins            prometheus.Counter    // elections won
+	reads           [4]prometheus.Counter // indexed by raft.Outcome
+	byRound         prometheus.Counter    // reads confirmed by a heartbeat round
+	byLease         prometheus.Counter    // reads confirmed by the leader's lease
+	transfersBegun  prometheus.Counter    // leadership transfers started
+	transfersSent   prometheus.Counter    // transfers in which the target was told to campaign
+	transfersFailed prometheus.Counter    // transfers that did not elect the target
+	problems        *prometheus.CounterVec
+	Connections     prometheus.Gauge
+	Append          prometheus.Histogram
+	write           prometheus.Histogram
+	sync            prometheus.Histogram
+	batches         prometheus.Counter
+	entries         prometheus.Counter
+	requests        *prometheus.HistogramVec // by kind, size and result
+	series          sync.Map                 // caches the histograms in requests by their labels
+	loopMetrics
 }
 
 // namespace is the prefix of all metric names.
@@ -65,9 +65,9 @@ type Reader struct {
 // New creates and registers the metrics of one Raft group.
 func New(r *Reader) *Meter {
 	m := &Meter{Registry: prometheus.NewRegistry(), process: prometheus.NewRegistry()}
-	m.to = m.Registry
+	m.reg = m.Registry
 	if r.Group != "" {
-		m.to = prometheus.WrapRegistererWith(prometheus.Labels{"group": r.Group}, m.Registry)
+		m.reg = prometheus.WrapRegistererWith(prometheus.Labels{"group": r.Group}, m.Registry)
 	}
 	sent := m.counters("messages_sent_total", "Messages that the core sent.", "class")
 	received := m.counters("messages_received_total", "Messages that the core received.", "class")
@@ -99,8 +99,8 @@ func New(r *Reader) *Meter {
 	transfers := m.counters("transfers_total", "Steps of leadership transfers: begun, sent when "+
 		"the other server was told to stand for election, failed. One transfer has up to three.",
 		"kind")
-	m.begun, m.handed = transfers.WithLabelValues("begun"), transfers.WithLabelValues("sent")
-	m.failed = transfers.WithLabelValues("failed")
+	m.transfersBegun, m.transfersSent = transfers.WithLabelValues("begun"), transfers.WithLabelValues("sent")
+	m.transfersFailed = transfers.WithLabelValues("failed")
 	m.problems = m.counters("problems_total", "Requests that did not succeed, by their HTTP "+
 		"status.",
 		"status")
@@ -109,15 +109,15 @@ func New(r *Reader) *Meter {
 	m.entries = m.counters("batch_entries_total", "Entries in all batches.").WithLabelValues()
 	m.Connections = prometheus.NewGauge(prometheus.GaugeOpts{Namespace: namespace,
 		Name: "connections", Help: "Open websockets of peers and hubs."})
-	m.to.MustRegister(m.Connections)
+	m.reg.MustRegister(m.Connections)
 	m.Append = m.histogram("append_seconds", "Time from a proposal to its answer.")
 	m.write = m.histogram("write_seconds", "Time in which the store wrote a batch, without its "+
 		"sync.")
 	m.sync = m.histogram("fsync_seconds", "Time in which a batch that changed the log was synced.")
 	m.requests = m.newRequests()
-	m.running = m.newRunning()
+	m.loopMetrics = m.newLoopMetrics()
 	m.exposeStatus(r.Status)
-	m.to.MustRegister(lag(r.Lag))
+	m.reg.MustRegister(lag(r.Lag))
 	if r.Group == "" {
 		m.exposeUsage(r)
 		m.process.MustRegister(buildInfo(r))
@@ -128,7 +128,7 @@ func New(r *Reader) *Meter {
 func (m *Meter) counters(name, help string, labels ...string) *prometheus.CounterVec {
 	v := prometheus.NewCounterVec(prometheus.CounterOpts{Namespace: namespace, Name: name,
 		Help: help}, labels)
-	m.to.MustRegister(v)
+	m.reg.MustRegister(v)
 	return v
 }
 
@@ -136,7 +136,7 @@ func (m *Meter) counters(name, help string, labels ...string) *prometheus.Counte
 func (m *Meter) histogram(name, help string) prometheus.Histogram {
 	h := prometheus.NewHistogram(prometheus.HistogramOpts{Namespace: namespace, Name: name,
 		Help: help, Buckets: prometheus.ExponentialBuckets(50e-6, 2, 18)})
-	m.to.MustRegister(h)
+	m.reg.MustRegister(h)
 	return h
 }
 
@@ -161,12 +161,12 @@ func (m *Meter) Recorded(ev *trace.Event) {
 			m.droppedBy[b.Why].Inc()
 		}
 	case trace.Decided:
-		m.decided(&b.Note)
+		m.countNote(&b.Note)
 	}
 }
 
 // countNote updates the counters for one of the core's decisions (a raft.Note).
-func (m *Meter) decided(n *raft.Note) {
+func (m *Meter) countNote(n *raft.Note) {
 	switch n.Kind {
 	case raft.NoteBecamePreCand:
 		m.preVotes.Inc()
@@ -181,12 +181,12 @@ func (m *Meter) decided(n *raft.Note) {
 			m.byRound.Inc()
 		}
 	case raft.NoteTransferBegun:
-		m.begun.Inc()
+		m.transfersBegun.Inc()
 	case raft.NoteTransferSent:
-		m.handed.Inc()
+		m.transfersSent.Inc()
 	case raft.NoteTransferEnded:
 		if n.Why != raft.WhyLeaderFound {
-			m.failed.Inc()
+			m.transfersFailed.Inc()
 		}
 	}
 }

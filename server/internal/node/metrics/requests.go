@@ -18,33 +18,33 @@ func (m *Meter) newRequests() *prometheus.HistogramVec {
 			"that they asked, from the request's head to the end of the answer, by kind, size " +
 			"(large is over 64 KiB) and result (refused is 503, unknown 504).",
 		Buckets: prometheus.ExponentialBuckets(0.5e-3, 2, 15)}, []string{"kind", "size", "result"})
-	m.to.MustRegister(v)
+	m.reg.MustRegister(v)
 	return v
 }
 
 // Instrument wraps a client handler to record request latency. If kind is empty, it is derived from
 // the HTTP method. Forwarded requests are skipped, because the server that first received them
 // records them.
-func (m *Meter) Measured(kind string, next http.HandlerFunc) http.HandlerFunc {
+func (m *Meter) Instrument(kind string, next http.HandlerFunc) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		if r.Header.Get(wire.HeaderForwarded) != "" {
 			next(w, r)
 			return
 		}
-		began, answer := time.Now(), &countedAnswer{ResponseWriter: w, status: http.StatusOK}
+		began, recorder := time.Now(), &responseRecorder{ResponseWriter: w, status: http.StatusOK}
 		body := &countedBody{ReadCloser: r.Body}
 		if r.Body != nil {
 			r.Body = body
 		}
-		next(answer, r)
-		m.Requested(kindOf(kind, r.Method), max(body.bytes, answer.bytes), answer.status,
+		next(recorder, r)
+		m.ObserveRequest(kindOf(kind, r.Method), max(body.bytes, recorder.bytes), recorder.status,
 			time.Since(began))
 	}
 }
 
 // ObserveRequest records the latency of one client request. size is the size of the request body or
 // the response body in bytes, whichever is larger.
-func (m *Meter) Requested(kind string, size int64, status int, took time.Duration) {
+func (m *Meter) ObserveRequest(kind string, size int64, status int, took time.Duration) {
 	class := "small"
 	if size > SmallBody {
 		class = "large"
@@ -95,27 +95,27 @@ func resultOf(status int) string {
 }
 
 // responseRecorder records the status and size of a response.
-type countedAnswer struct {
+type responseRecorder struct {
 	http.ResponseWriter
 	status int
 	bytes  int64
 }
 
 // WriteHeader implements http.ResponseWriter.
-func (a *countedAnswer) WriteHeader(status int) {
+func (a *responseRecorder) WriteHeader(status int) {
 	a.status = status
 	a.ResponseWriter.WriteHeader(status)
 }
 
 // Write implements http.ResponseWriter.
-func (a *countedAnswer) Write(b []byte) (int, error) {
+func (a *responseRecorder) Write(b []byte) (int, error) {
 	n, err := a.ResponseWriter.Write(b)
 	a.bytes += int64(n)
 	return n, err
 }
 
 // Unwrap returns the underlying ResponseWriter, for http.ResponseController.
-func (a *countedAnswer) Unwrap() http.ResponseWriter { return a.ResponseWriter }
+func (a *responseRecorder) Unwrap() http.ResponseWriter { return a.ResponseWriter }
 
 // countedBody counts the bytes read from a request body.
 type countedBody struct {

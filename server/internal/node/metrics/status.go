@@ -36,25 +36,25 @@ func (m *Meter) exposeStatus(status func() raft.Status) {
 		{"snapshot_size_bytes", "The size of the newest snapshot.",
 			func(s *raft.Status) uint64 { return s.Snapshot.Size }},
 		{"doubtful", "1 while the log may lack entries that the node acknowledged.",
-			func(s *raft.Status) uint64 { return count(s.Doubtful) }},
+			func(s *raft.Status) uint64 { return boolValue(s.Doubtful) }},
 		{"disk_full", "1 while the disk is full and the node takes at most deletes.",
-			func(s *raft.Status) uint64 { return count(s.Full) }},
+			func(s *raft.Status) uint64 { return boolValue(s.Full) }},
 		{"transfer_target", "The ID of the server to which leadership is being transferred; 0 " +
 			"for none.",
 			func(s *raft.Status) uint64 { return uint64(s.Transfer) }},
 		{"voters", "Voters in the current configuration.",
-			func(s *raft.Status) uint64 { return size(s, 0) }},
+			func(s *raft.Status) uint64 { return memberCount(s, 0) }},
 		{"outgoing_voters", "Voters in the previous configuration, while a change needs " +
 			"majorities of both.",
-			func(s *raft.Status) uint64 { return size(s, 1) }},
+			func(s *raft.Status) uint64 { return memberCount(s, 1) }},
 		{"learners", "Learners in the current configuration.",
-			func(s *raft.Status) uint64 { return size(s, 2) }},
+			func(s *raft.Status) uint64 { return memberCount(s, 2) }},
 		{"waiting_reads", "Reads that wait for their answer.",
 			func(s *raft.Status) uint64 { return uint64(s.Reads) }},
 		{"waiting_proposals", "Proposals that wait to be committed.",
 			func(s *raft.Status) uint64 { return uint64(s.Waiting) }},
 	} {
-		m.to.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{Namespace: namespace,
+		m.reg.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{Namespace: namespace,
 			Name: g.name, Help: g.help}, func() float64 {
 			st := status()
 			return float64(g.value(&st))
@@ -62,15 +62,15 @@ func (m *Meter) exposeStatus(status func() raft.Status) {
 	}
 }
 
-func count(so bool) uint64 {
-	if so {
+func boolValue(b bool) uint64 {
+	if b {
 		return 1
 	}
 	return 0
 }
 
 // memberCount returns the number of voters (part 0), outgoing voters (1) or learners (2).
-func size(s *raft.Status, part int) uint64 {
+func memberCount(s *raft.Status, part int) uint64 {
 	c, err := s.Config.Unpack()
 	if err != nil {
 		return 0 // cannot happen: the core has validated the configuration

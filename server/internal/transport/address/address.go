@@ -20,13 +20,13 @@ import (
 )
 
 // maxLength is the maximum length of an address, in bytes.
-const longest = 255
+const maxLength = 255
 
 // Check returns an error unless addr has the form host:port. The host is a name or an IP address.
 // The port is a number from 0 to 65535, or a service name such as "http".
 func Check(addr string) error {
-	if len(addr) > longest {
-		return fmt.Errorf("is not host:port of at most %d bytes", longest)
+	if len(addr) > maxLength {
+		return fmt.Errorf("is not host:port of at most %d bytes", maxLength)
 	}
 	if _, rest, ok := strings.Cut(addr, "://"); ok {
 		rest, _, _ = strings.Cut(rest, "/")
@@ -75,11 +75,11 @@ func CheckServer(id raft.NodeID, addr string) error {
 // for listening.
 func Dialable(addr string) bool {
 	host, port, err := net.SplitHostPort(addr)
-	return err == nil && host != "" && !anywhere(host) && strings.Trim(port, "0") != ""
+	return err == nil && host != "" && !isUnspecified(host) && strings.Trim(port, "0") != ""
 }
 
 // isUnspecified reports whether host is a wildcard address such as 0.0.0.0.
-func anywhere(host string) bool {
+func isUnspecified(host string) bool {
 	a, err := netip.ParseAddr(host)
 	return err == nil && a.IsUnspecified()
 }

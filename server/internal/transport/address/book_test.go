@@ -25,63 +25,63 @@ func testBook(dir string, changed func()) *Book {
 
 // dialResult is the outcome that a link reports for an address: success, one failure, or prolonged
 // failure.
-type tried string
+type dialResult string
 
 const (
-	isThere   tried = "works"
-	fails     tried = "fails"
-	failsLong tried = "fails for long"
+	isThere   dialResult = "works"
+	fails     dialResult = "fails"
+	failsLong dialResult = "fails for long"
 )
 
-func (b *Book) try(id raft.NodeID, what tried) {
+func (b *Book) try(id raft.NodeID, what dialResult) {
 	addr := b.Address(id)
 	switch what {
 	case isThere:
-		b.Reached(id, addr)
+		b.MarkReached(id, addr)
 		return
 	case failsLong:
-		b.pages[id].failing = time.Now().Add(-time.Hour)
+		b.contacts[id].failingSince = time.Now().Add(-time.Hour)
 	}
-	b.Failed(id, addr, errors.New("nobody there"))
+	b.MarkFailed(id, addr, errors.New("nobody there"))
 }
 
 // TestWhichAddressIsUsed checks which candidate address is selected after a sequence of
 // announcements and dial results.
 func TestWhichAddressIsUsed(t *testing.T) {
 	for name, steps := range map[string][]struct {
-		id   raft.NodeID
-		says string
-		by   Source
-		try  tried
-		want string
+		id     raft.NodeID
+		says   string
+		source Source
+		try    dialResult
+		want   string
 	}{
-		"its own address stays": {{1, "other:1", Administrator, "", "own:1"}},
+		"its own address stays": {{1, "other:1", FromAdmin, "", "own:1"}},
 		"a server that moved": {
-			{2, "", 0, isThere, "settled:2"}, {2, "moved:2", Itself, "", "settled:2"},
+			{2, "", 0, isThere, "settled:2"}, {2, "moved:2", FromPeer, "", "settled:2"},
 			{2, "", 0, fails, "moved:2"}, {2, "", 0, isThere, "moved:2"}},
 		"a server that moved before this one started": {
-			{2, "", 0, fails, "settled:2"}, {2, "moved:2", Itself, "", "moved:2"}},
+			{2, "", 0, fails, "settled:2"}, {2, "moved:2", FromPeer, "", "moved:2"}},
 		"its word is wrong": {
-			{2, "", 0, fails, "settled:2"}, {2, "inner:2", Itself, "", "inner:2"},
+			{2, "", 0, fails, "settled:2"}, {2, "inner:2", FromPeer, "", "inner:2"},
 			{2, "", 0, fails, "inner:2"}, {2, "", 0, failsLong, "settled:2"},
-			{2, "", 0, isThere, "settled:2"}, {2, "inner:2", Itself, "", "settled:2"},
+			{2, "", 0, isThere, "settled:2"}, {2, "inner:2", FromPeer, "", "settled:2"},
 			{2, "", 0, fails, "settled:2"}},
 		"an administrator is followed at once": {
-			{2, "", 0, isThere, "settled:2"}, {2, "told:2", Administrator, "", "told:2"}},
+			{2, "", 0, isThere, "settled:2"}, {2, "told:2", FromAdmin, "", "told:2"}},
 		"an administrator is wrong": {
-			{2, "told:2", Administrator, "", "told:2"}, {2, "", 0, failsLong, "settled:2"}},
+			{2, "told:2", FromAdmin, "", "told:2"}, {2, "", 0, failsLong, "settled:2"}},
 		"others know better": {
-			{2, "heard:2", Hearsay, "", "settled:2"}, {2, "", 0, failsLong, "heard:2"},
+			{2, "heard:2", FromGossip, "", "settled:2"}, {2, "", 0, failsLong, "heard:2"},
 			{2, "", 0, failsLong, "settled:2"}},
 		"one of which nothing is settled": {
-			{3, "heard:3", Hearsay, "", "heard:3"}, {3, "again:3", Hearsay, "", "heard:3"},
-			{3, "", 0, fails, "heard:3"}, {3, "again:3", Hearsay, "", "again:3"},
-			{3, "said:3", Itself, "", "again:3"}, {3, "", 0, fails, "said:3"},
-			{3, "heard:3", Hearsay, "", "said:3"}},
+			{3, "heard:3", FromGossip, "", "heard:3"}, {3, "again:3", FromGossip, "", "heard:3"},
+			{3, "", 0, fails, "heard:3"}, {3, "again:3", FromGossip, "", "again:3"},
+			{3, "said:3", FromPeer, "", "again:3"}, {3, "", 0, fails, "said:3"},
+			{3, "heard:3", FromGossip, "", "said:3"}},
 		"what is no address": {
-			{5, "no port", Itself, "", ""}, {5, "0.0.0.0:1", Itself, "", ""},
-			{5, "here:0", Itself, "", ""}, {0, "nobody:1", Itself, "", ""},
-			{raft.FirstOutsider, "outsider:1", Itself, "", ""}},
+			{5, "no port", FromPeer, "", ""}, {5, "0.0.0.0:1", FromPeer, "", ""},
+			{5, "here:0", FromPeer, "", ""}, {0, "nobody:1", FromPeer, "", ""},
+			{raft.FirstOutsider, "outsider:1", FromPeer, "", ""}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			changes, moves := 0, 0
@@ -89,7 +89,7 @@ func TestWhichAddressIsUsed(t *testing.T) {
 			for i, step := range steps {
 				was := b.Address(step.id)
 				if step.says != "" {
-					b.Learn(map[raft.NodeID]string{step.id: step.says}, step.by)
+					b.Learn(map[raft.NodeID]string{step.id: step.says}, step.source)
 				} else {
 					b.try(step.id, step.try)
 				}
@@ -111,7 +111,7 @@ func TestWhichAddressIsUsed(t *testing.T) {
 func TestABookHasBounds(t *testing.T) {
 	b := testBook("", func() {})
 	for i := range 3 * MostServers {
-		b.Learn(map[raft.NodeID]string{raft.NodeID(10 + i): fmt.Sprintf("host:%d", i+1)}, Hearsay)
+		b.Learn(map[raft.NodeID]string{raft.NodeID(10 + i): fmt.Sprintf("host:%d", i+1)}, FromGossip)
 	}
 	if n := len(b.All()); n != MostServers {
 		t.Errorf("it holds %d servers", n)
@@ -149,7 +149,7 @@ func TestLevelsOutliveAServer(t *testing.T) {
 	b := testBook(dir, func() {})
 	b.LearnLevel(2, 1)
 	b.LearnLevel(3, 1)
-	b.LearnProof(2, false)
+	b.LearnAuthMethod(2, false)
 	b.Keep()
 	if !b.NeedsSecret("settled:2") || b.NeedsSecret("settled:4") {
 		t.Error("not only S2 needs the secret")
@@ -158,11 +158,11 @@ func TestLevelsOutliveAServer(t *testing.T) {
 	b.Keep()
 	b = testBook(dir, func() {})
 	b.Recall()
-	if level, heard := b.Level(2); level != 1 || !heard {
-		t.Errorf("S2 has level %d, heard %v", level, heard)
+	if level, known := b.Level(2); level != 1 || !known {
+		t.Errorf("S2 has level %d, heard %v", level, known)
 	}
-	if level, heard := b.Level(3); level != 0 || heard {
-		t.Errorf("S3 has level %d, heard %v", level, heard)
+	if level, known := b.Level(3); level != 0 || known {
+		t.Errorf("S3 has level %d, heard %v", level, known)
 	}
 	if got := b.Address(2); got != "settled:2" {
 		t.Errorf("S2 is looked for at %q", got)
@@ -170,7 +170,7 @@ func TestLevelsOutliveAServer(t *testing.T) {
 	if !b.NeedsSecret("settled:2") {
 		t.Error("after a restart S2 does not need the secret")
 	}
-	b.LearnProof(2, true)
+	b.LearnAuthMethod(2, true)
 	b.Keep()
 	b = testBook(dir, func() {})
 	b.Recall()
@@ -184,13 +184,13 @@ func TestLevelsOutliveAServer(t *testing.T) {
 func TestAddressesOutliveAServer(t *testing.T) {
 	dir := t.TempDir()
 	b := testBook(dir, func() {})
-	b.Learn(map[raft.NodeID]string{2: "moved:2", 5: "new:5", 6: "never reached:6"}, Administrator)
+	b.Learn(map[raft.NodeID]string{2: "moved:2", 5: "new:5", 6: "never reached:6"}, FromAdmin)
 	b.try(2, isThere)
 	b.try(5, isThere)
 	b.Keep()
 	for _, peers := range []string{"settled:2", "changed:2", "settled:2"} {
 		b = testBook(dir, func() {})
-		b.pages[2].words[settled] = peers
+		b.contacts[2].candidates[fromFlags] = peers
 		b.Recall()
 		want := "moved:2"
 		if peers != "settled:2" {

@@ -7,19 +7,19 @@ import "github.com/raftarium/raftarium/raft"
 func (b *Book) LearnLevel(id raft.NodeID, level uint32) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	was, heard := b.levels[id]
-	if heard && was == level || !heard && len(b.levels) >= MostServers {
+	was, known := b.levels[id]
+	if known && was == level || !known && len(b.levels) >= MostServers {
 		return
 	}
 	b.levels[id] = level
-	b.unsaved = true
+	b.dirty = true
 }
 
 // Level returns the feature level that a peer last announced, possibly before this server
 // restarted. The second result is false if the peer has never announced a level.
-func (b *Book) Level(id raft.NodeID) (level uint32, heard bool) {
+func (b *Book) Level(id raft.NodeID) (level uint32, known bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	level, heard = b.levels[id]
-	return level, heard
+	level, known = b.levels[id]
+	return level, known
 }

@@ -70,7 +70,7 @@ func (l *Limiter) awaitSlot(c *Conn, r *http.Request) bool {
 		if now() > deadline || r.Context().Err() != nil || l.crowded() {
 			return false
 		}
-		time.Sleep(retryPause)
+		time.Sleep(retryInterval)
 	}
 	c.touch() // time spent waiting must not make the connection evictable
 	return true
@@ -87,7 +87,7 @@ func (l *Limiter) crowded() bool {
 	}
 	for c := range l.conns {
 		if !c.admitted.Load() && c.requests.Load() == 0 {
-			l.nextCrowdScan = now() + retryPause
+			l.nextCrowdScan = now() + retryInterval
 			return false // Accept can evict this connection
 		}
 	}

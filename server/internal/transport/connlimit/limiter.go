@@ -22,7 +22,7 @@ const (
 )
 
 // retryInterval is how often a waiting connection checks for a free slot.
-const retryPause = 5 * time.Millisecond
+const retryInterval = 5 * time.Millisecond
 
 // warnInterval is the shortest time between two warnings.
 const warnInterval = time.Minute
@@ -111,7 +111,7 @@ func (l *listener) Accept() (net.Conn, error) {
 			continue
 		}
 		select {
-		case <-time.After(retryPause):
+		case <-time.After(retryInterval):
 		case <-l.closed:
 			_ = inner.Close() // it was never used
 			return nil, net.ErrClosed
@@ -200,7 +200,7 @@ func (l *Limiter) victim(forClient bool) (best *Conn, bestBusy bool) {
 		}
 	}
 	if best == nil && forClient {
-		l.nextScan = at + retryPause
+		l.nextScan = at + retryInterval
 	}
 	return best, bestBusy
 }
@@ -238,15 +238,15 @@ func (l *Limiter) Trim() {
 // CloseIf closes the connections for which revoked returns true, given the Authorization header of
 // their last request.
 func (l *Limiter) CloseIf(revoked func(authorization string) bool) {
-	var doomed []*Conn
+	var toClose []*Conn
 	l.mu.Lock()
 	for c := range l.conns {
 		if header := c.authorization.Load(); header != nil && revoked(*header) {
-			doomed = append(doomed, c)
+			toClose = append(toClose, c)
 		}
 	}
 	l.mu.Unlock()
-	for _, c := range doomed {
+	for _, c := range toClose {
 		_ = c.Close() // the connection's handler will see a read or write error
 	}
 }

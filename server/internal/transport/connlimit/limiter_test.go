@@ -134,7 +134,7 @@ func TestTrimFollowsALowerLimit(t *testing.T) {
 	f := newFixture(t, 3)
 	first, second, third := f.open("GET /"), f.open("GET /"), f.open("GET /")
 	f.clients.Store(1)
-	for deadline := time.Now().Add(patience); f.Stats().Clients > 1; time.Sleep(retryPause) {
+	for deadline := time.Now().Add(patience); f.Stats().Clients > 1; time.Sleep(retryInterval) {
 		if f.Trim(); time.Now().After(deadline) {
 			t.Fatalf("got %+v", f.Stats())
 		}

@@ -17,40 +17,40 @@ import (
 
 // Conn is the client side of a multiplexed connection. It is safe for concurrent use.
 type Conn struct {
-	socket *websocket.Conn
-	heart  *wsconn.Heart
+	socket    *websocket.Conn
+	keepalive *wsconn.Heart
 
 	cluster string
 
-	mu       sync.Mutex
-	weight   int64         // total weight of pending requests; see maxWeight
-	queued   int           // bytes in frames, including abandoned requests
-	freed    chan struct{} // closed when weight or queued drops; may be nil
-	frames   []frame       // unsent frames; Send appends to the last one
-	spare    []byte        // buffer of a sent frame, kept for reuse
-	last     uint64        // ID of the newest request
-	left     uint64        // highest ID that may have been written to the socket
-	answered atomic.Uint64 // responses received, even for abandoned requests
-	together int           // number of responses in the last frame
-	waiting  map[uint64]*call
-	err      error // non-nil once the connection is closed
-	ending   error // if set, close with this error once idle
-	wake     chan struct{}
-	over     chan struct{} // closed when readLoop and writeLoop have exited
+	mu        sync.Mutex
+	weight    int64         // total weight of pending requests; see maxWeight
+	queued    int           // bytes in frames, including abandoned requests
+	freed     chan struct{} // closed when weight or queued drops; may be nil
+	frames    []frame       // unsent frames; Send appends to the last one
+	spare     []byte        // buffer of a sent frame, kept for reuse
+	lastID    uint64        // ID of the newest request
+	sentID    uint64        // highest ID that may have been written to the socket
+	responses atomic.Uint64 // responses received, even for abandoned requests
+	lastBatch int           // number of responses in the last frame
+	pending   map[uint64]*call
+	err       error // non-nil once the connection is closed
+	idleErr   error // if set, close with this error once idle
+	wake      chan struct{}
+	done      chan struct{} // closed when readLoop and writeLoop have exited
 }
 
 // frame is a batch of encoded requests that has not been sent yet.
 type frame struct {
-	bytes []byte
-	last  uint64 // ID of the last request in the frame
+	bytes  []byte
+	lastID uint64 // ID of the last request in the frame
 }
 
 // Callback receives the response to a request, or an error if no response will arrive (see
 // ErrUnsent). It must not block. The response body is valid only until the callback returns.
-type Done func(a *Answer, err error)
+type Callback func(a *Answer, err error)
 
 type call struct {
-	done   Done
+	done   Callback
 	weight int64
 }
 
@@ -65,14 +65,14 @@ var ErrNone = errors.New("the server has no pipe")
 // maxWeight limits the total weight of a connection's pending requests. A request weighs its size
 // in bytes plus requestOverhead, so at most a few thousand requests can be pending.
 const (
-	maxWeight  = 16 << 20
-	perRequest = 4 << 10
+	maxWeight       = 16 << 20
+	requestOverhead = 4 << 10
 )
 
 // Dial opens a multiplexed connection to a URL such as http://host:port/v1/pipe.
-func Dial(ctx context.Context, client *http.Client, addr string, head http.Header) (*Conn, error) {
-	heart := wsconn.Sender()
-	ws, resp, err := wsconn.Dial(ctx, client, addr, head, heart)
+func Dial(ctx context.Context, client *http.Client, addr string, header http.Header) (*Conn, error) {
+	keepalive := wsconn.ForSender()
+	ws, resp, err := wsconn.Dial(ctx, client, addr, header, keepalive)
 	switch {
 	case err == nil:
 	case resp != nil && resp.StatusCode != http.StatusSwitchingProtocols:
@@ -81,15 +81,15 @@ func Dial(ctx context.Context, client *http.Client, addr string, head http.Heade
 		return nil, err
 	}
 	ws.SetReadLimit(MaxFrame)
-	c := &Conn{socket: ws, heart: heart, waiting: map[uint64]*call{},
+	c := &Conn{socket: ws, keepalive: keepalive, pending: map[uint64]*call{},
 		cluster: resp.Header.Get(wire.HeaderCluster),
-		wake:    make(chan struct{}, 1), over: make(chan struct{})}
+		wake:    make(chan struct{}, 1), done: make(chan struct{})}
 	var both sync.WaitGroup
-	both.Go(c.write)
-	both.Go(c.read)
+	both.Go(c.writeLoop)
+	both.Go(c.readLoop)
 	go func() {
 		both.Wait()
-		close(c.over)
+		close(c.done)
 	}()
 	return c, nil
 }
@@ -105,14 +105,14 @@ func (c *Conn) TakesGuards() bool { return c.cluster != "" }
 // Close closes the connection, and fails all pending requests with err.
 func (c *Conn) Close(err error) {
 	c.fail(err)
-	<-c.over
+	<-c.done
 }
 
 // Finish closes the connection with err as soon as no requests are pending.
 func (c *Conn) Finish(err error) {
 	c.mu.Lock()
-	c.ending = err
-	idle := len(c.waiting) == 0
+	c.idleErr = err
+	idle := len(c.pending) == 0
 	c.mu.Unlock()
 	if idle {
 		c.Close(err)
@@ -123,12 +123,12 @@ func (c *Conn) Finish(err error) {
 func (c *Conn) Requests() uint64 {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.last
+	return c.lastID
 }
 
 // Done returns a channel that is closed when the connection is closed and its goroutines have
 // exited.
-func (c *Conn) Over() <-chan struct{} { return c.over }
+func (c *Conn) Done() <-chan struct{} { return c.done }
 
 // Err returns the error that closed the connection, or nil if it is still open.
 func (c *Conn) Err() error {
@@ -139,12 +139,12 @@ func (c *Conn) Err() error {
 
 // Send queues a request and returns its ID. It blocks while too many requests are pending. If it
 // returns an error, nothing was sent and done is never called.
-func (c *Conn) Send(ctx context.Context, kind Kind, body []byte, done Done) (id uint64, err error) {
-	q := &call{done, min(int64(len(body))+perRequest, maxWeight)}
+func (c *Conn) Send(ctx context.Context, kind Kind, body []byte, done Callback) (id uint64, err error) {
+	q := &call{done, min(int64(len(body))+requestOverhead, maxWeight)}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for c.err == nil && (c.weight+q.weight > maxWeight || c.queued >= maxWeight) {
-		if err := c.wait(ctx); err != nil {
+		if err := c.awaitCapacity(ctx); err != nil {
 			return 0, fmt.Errorf("%w: too many others wait: %w", ErrUnsent, err)
 		}
 	}
@@ -152,13 +152,13 @@ func (c *Conn) Send(ctx context.Context, kind Kind, body []byte, done Done) (id 
 		return 0, fmt.Errorf("%w: %w", ErrUnsent, c.err)
 	}
 	c.weight += q.weight
-	c.last++
-	id = c.last
-	c.waiting[id] = q
+	c.lastID++
+	id = c.lastID
+	c.pending[id] = q
 	r := Request{ID: id, Kind: kind, Body: body}
-	if c.single() && len(body) < mostDirect {
-		c.left = id
-		c.direct(&r)
+	if c.isSequential() && len(body) < maxDirectBytes {
+		c.sentID = id
+		c.writeDirect(&r)
 		return id, nil
 	}
 	if k := len(c.frames); k == 0 || len(c.frames[k-1].bytes) >= FullFrame {
@@ -167,7 +167,7 @@ func (c *Conn) Send(ctx context.Context, kind Kind, body []byte, done Done) (id 
 	}
 	f := &c.frames[len(c.frames)-1]
 	before := len(f.bytes)
-	f.bytes, f.last = AppendRequest(f.bytes, &r), id
+	f.bytes, f.lastID = AppendRequest(f.bytes, &r), id
 	c.queued += len(f.bytes) - before
 	select {
 	case c.wake <- struct{}{}:
@@ -178,24 +178,24 @@ func (c *Conn) Send(ctx context.Context, kind Kind, body []byte, done Done) (id 
 
 // maxDirectBytes limits the size of a request that Send writes itself instead of queuing it for
 // writeLoop.
-const mostDirect = 16 << 10
+const maxDirectBytes = 16 << 10
 
 // isSequential reports whether the caller appears to send one request at a time, so that batching
 // would gain nothing. That is the case if the new request is the only one without a response, and
 // the previous response arrived alone. Abandoned requests count as outstanding, because they may
 // still fill the socket buffers.
-func (c *Conn) single() bool {
-	return c.answered.Load() == c.last-1 && c.together <= 1
+func (c *Conn) isSequential() bool {
+	return c.responses.Load() == c.lastID-1 && c.lastBatch <= 1
 }
 
 // writeDirect writes a request from the calling goroutine. The write does not block on the network,
 // because all earlier requests have been answered and the socket buffers are empty. The caller must
 // hold c.mu, which is released during the write.
-func (c *Conn) direct(r *Request) {
+func (c *Conn) writeDirect(r *Request) {
 	c.mu.Unlock()
 	defer c.mu.Lock()
 	b := AppendRequest(make([]byte, 0, len(r.Body)+16), r)
-	c.heart.Sent(len(b))
+	c.keepalive.Sent(len(b))
 	if err := c.socket.Write(context.Background(), websocket.MessageBinary, b); err != nil {
 		c.fail(err)
 	}
@@ -203,7 +203,7 @@ func (c *Conn) direct(r *Request) {
 
 // awaitCapacity blocks until pending or queued requests are released. The caller must hold c.mu,
 // which is released while waiting.
-func (c *Conn) wait(ctx context.Context) error {
+func (c *Conn) awaitCapacity(ctx context.Context) error {
 	if c.freed == nil {
 		c.freed = make(chan struct{})
 	}
@@ -219,7 +219,7 @@ func (c *Conn) wait(ctx context.Context) error {
 }
 
 // release subtracts the weight of a request, and wakes blocked senders. The caller must hold c.mu.
-func (c *Conn) free(weight int64) {
+func (c *Conn) release(weight int64) {
 	c.weight -= weight
 	if c.freed != nil {
 		close(c.freed)
@@ -236,32 +236,32 @@ func (c *Conn) Forget(id uint64) bool {
 // remove deletes a pending request and returns it, or returns nil if the ID is not pending.
 func (c *Conn) remove(id uint64) *call {
 	c.mu.Lock()
-	q := c.waiting[id]
+	q := c.pending[id]
 	if q != nil {
-		delete(c.waiting, id)
-		c.free(q.weight)
+		delete(c.pending, id)
+		c.release(q.weight)
 	}
-	last, ending := len(c.waiting) == 0, c.ending
+	last, idleErr := len(c.pending) == 0, c.idleErr
 	c.mu.Unlock()
-	if last && ending != nil {
-		c.fail(ending)
+	if last && idleErr != nil {
+		c.fail(idleErr)
 	}
 	return q
 }
 
 // writeLoop sends queued frames until the connection is closed.
-func (c *Conn) write() {
+func (c *Conn) writeLoop() {
 	for range c.wake {
-		c.gather()
-		for b := c.next(); b != nil; b = c.next() {
-			c.heart.Sent(len(b))
+		c.yieldForBatch()
+		for b := c.nextFrame(); b != nil; b = c.nextFrame() {
+			c.keepalive.Sent(len(b))
 			// The write needs no timeout, because the keepalive closes a dead connection.
 			err := c.socket.Write(context.Background(), websocket.MessageBinary, b)
 			if err != nil {
 				c.fail(err)
 				return
 			}
-			c.keep(b)
+			c.recycle(b)
 		}
 		if c.Err() != nil {
 			return
@@ -272,9 +272,9 @@ func (c *Conn) write() {
 // yieldForBatch yields the processor while other goroutines keep adding requests. Callers whose
 // responses arrived in one frame can then send their next requests in one frame, too. It never
 // sleeps.
-func (c *Conn) gather() {
-	const most = 16
-	for n, was := 0, uint64(0); n < most; n++ {
+func (c *Conn) yieldForBatch() {
+	const maxYields = 16
+	for n, was := 0, uint64(0); n < maxYields; n++ {
 		runtime.Gosched()
 		is := c.Requests()
 		if is == was {
@@ -285,16 +285,16 @@ func (c *Conn) gather() {
 }
 
 // nextFrame dequeues the next frame, or returns nil if the queue is empty.
-func (c *Conn) next() []byte {
+func (c *Conn) nextFrame() []byte {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if len(c.frames) == 0 || c.err != nil {
 		return nil
 	}
 	f := c.frames[0]
-	c.left = f.last
+	c.sentID = f.lastID
 	c.queued -= len(f.bytes)
-	c.free(0)
+	c.release(0)
 	c.frames[0] = frame{}
 	if c.frames = c.frames[1:]; len(c.frames) == 0 {
 		c.frames = nil
@@ -303,7 +303,7 @@ func (c *Conn) next() []byte {
 }
 
 // recycle saves the buffer of a sent frame for reuse.
-func (c *Conn) keep(b []byte) {
+func (c *Conn) recycle(b []byte) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if cap(b) <= 2*FullFrame {

@@ -14,7 +14,7 @@ import (
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 // dialFake starts a server that handles websockets with serve, and returns a connection to it.
-func other(t *testing.T, serve func(*websocket.Conn)) *Conn {
+func dialFake(t *testing.T, serve func(*websocket.Conn)) *Conn {
 	t.Helper()
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		conn, err := websocket.Accept(w, r, nil)
@@ -36,7 +36,7 @@ func other(t *testing.T, serve func(*websocket.Conn)) *Conn {
 }
 
 // sendAsync sends a request, and returns channels that deliver its response or its error.
-func ask(t *testing.T, c *Conn, body string) (id uint64, answer chan string, fails chan error) {
+func sendAsync(t *testing.T, c *Conn, body string) (id uint64, answer chan string, fails chan error) {
 	t.Helper()
 	answer, fails = make(chan string, 1), make(chan error, 1)
 	id, err := c.Send(t.Context(), Append, []byte(body), func(a *Answer, err error) {
@@ -55,7 +55,7 @@ func ask(t *testing.T, c *Conn, body string) (id uint64, answer chan string, fai
 // TestAnswersFindTheirRequests uses a server that waits for three requests and responds in reverse
 // order.
 func TestAnswersFindTheirRequests(t *testing.T) {
-	c := other(t, func(conn *websocket.Conn) {
+	c := dialFake(t, func(conn *websocket.Conn) {
 		var all []Request
 		for len(all) < 3 {
 			_, b, err := conn.Read(context.Background())
@@ -71,17 +71,17 @@ func TestAnswersFindTheirRequests(t *testing.T) {
 		var frame []byte
 		for i := range all {
 			r := &all[len(all)-1-i]
-			frame = AppendAnswer(frame, &Answer{ID: r.ID, Status: 200, Body: r.Body})
+			frame = AppendResponse(frame, &Answer{ID: r.ID, Status: 200, Body: r.Body})
 		}
 		_ = conn.Write(context.Background(), websocket.MessageBinary, frame)
 		_, _, _ = conn.Read(context.Background())
 	})
-	id, first, _ := ask(t, c, "first")
-	_, second, _ := ask(t, c, "second")
+	id, first, _ := sendAsync(t, c, "first")
+	_, second, _ := sendAsync(t, c, "second")
 	if !c.Forget(id) || c.Forget(id) {
 		t.Error("the first request was not forgotten once")
 	}
-	_, third, _ := ask(t, c, "third")
+	_, third, _ := sendAsync(t, c, "third")
 	if a, b := <-second, <-third; a != "second" || b != "third" {
 		t.Errorf("the answers are %q and %q", a, b)
 	}
@@ -92,18 +92,18 @@ func TestAnswersFindTheirRequests(t *testing.T) {
 
 // TestQueuedRequestsFailWithErrUnsent fills the socket buffers, so that the last request cannot
 // have been written.
-func TestWhatHasNotLeftIsSaidToBeUnsent(t *testing.T) {
+func TestQueuedRequestsFailWithErrUnsent(t *testing.T) {
 	end := make(chan struct{})
-	c := other(t, func(conn *websocket.Conn) {
+	c := dialFake(t, func(conn *websocket.Conn) {
 		_, _, _ = conn.Read(context.Background())
 		<-end
 	})
-	_, _, first := ask(t, c, "it is read")
+	_, _, first := sendAsync(t, c, "it is read")
 	large := string(make([]byte, MaxRequest/2))
 	for range 5 {
-		ask(t, c, large)
+		sendAsync(t, c, large)
 	}
-	_, _, last := ask(t, c, "it waits")
+	_, _, last := sendAsync(t, c, "it waits")
 	close(end)
 	if err := <-last; !errors.Is(err, ErrUnsent) {
 		t.Errorf("a request that has not left got %v", err)
@@ -128,20 +128,20 @@ func TestAnOlderServerHasNoPipe(t *testing.T) {
 
 // TestShutdownFrameFailsRequestsAsUnsent uses a server that responds to one of two requests and
 // then sends a ShutdownFrame.
-func TestAFarewellGivesRequestsBack(t *testing.T) {
+func TestShutdownFrameFailsRequestsAsUnsent(t *testing.T) {
 	sent := make(chan struct{})
-	c := other(t, func(conn *websocket.Conn) {
+	c := dialFake(t, func(conn *websocket.Conn) {
 		<-sent
-		frame := AppendAnswer(nil, &Answer{ID: 1, Body: []byte("done")})
-		_ = conn.Write(context.Background(), websocket.MessageBinary, append(frame, Farewell...))
+		frame := AppendResponse(nil, &Answer{ID: 1, Body: []byte("done")})
+		_ = conn.Write(context.Background(), websocket.MessageBinary, append(frame, ShutdownFrame...))
 		for {
 			if _, _, err := conn.Read(context.Background()); err != nil {
 				return
 			}
 		}
 	})
-	_, answer, _ := ask(t, c, "first")
-	_, _, fails := ask(t, c, "second")
+	_, answer, _ := sendAsync(t, c, "first")
+	_, _, fails := sendAsync(t, c, "second")
 	close(sent)
 	if got := <-answer; got != "done" {
 		t.Errorf("the first request is answered %q", got)
@@ -155,10 +155,10 @@ func TestAFarewellGivesRequestsBack(t *testing.T) {
 // whose contexts expire, while the server reads nothing. The requests overflow the socket buffers,
 // so a Send that wrote to the network directly would block until the connection closed.
 func TestSendDoesNotWaitBehindForgottenRequests(t *testing.T) {
-	c := other(t, func(*websocket.Conn) { <-t.Context().Done() })
-	body := string(make([]byte, mostDirect-1))
+	c := dialFake(t, func(*websocket.Conn) { <-t.Context().Done() })
+	body := string(make([]byte, maxDirectBytes-1))
 	for n := range 512 {
-		id, _, _ := ask(t, c, body)
+		id, _, _ := sendAsync(t, c, body)
 		if !c.Forget(id) {
 			t.Fatalf("request %d waited until the pipe was closed: %v", n, c.Err())
 		}
@@ -170,7 +170,7 @@ func TestSendDoesNotWaitBehindForgottenRequests(t *testing.T) {
 func TestForgottenRequestsDoNotPileUp(t *testing.T) {
 	stalled, resume := context.WithCancel(t.Context())
 	defer resume()
-	c := other(t, func(conn *websocket.Conn) {
+	c := dialFake(t, func(conn *websocket.Conn) {
 		<-stalled.Done()
 		for {
 			if _, _, err := conn.Read(context.Background()); err != nil {
@@ -192,5 +192,5 @@ func TestForgottenRequestsDoNotPileUp(t *testing.T) {
 		c.Forget(id)
 	}
 	resume()
-	ask(t, c, "there is room again")
+	sendAsync(t, c, "there is room again")
 }

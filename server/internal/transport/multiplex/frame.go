@@ -71,12 +71,12 @@ func ReadRequests(frame []byte) (all []Request, err error) {
 	text := unsafe.String(unsafe.SliceData(frame), len(frame))
 	count := 0
 	for rest := frame; len(rest) > 0; count++ {
-		_, rest, _ = next(rest) // the loop below reports the error
+		_, rest, _ = cutRecord(rest) // the loop below reports the error
 	}
 	all = make([]Request, 0, count)
 	for len(frame) > 0 {
 		var part []byte
-		if part, frame, err = next(frame); err != nil {
+		if part, frame, err = cutRecord(frame); err != nil {
 			return nil, err
 		}
 		id, n := binary.Uvarint(part)
@@ -91,7 +91,7 @@ func ReadRequests(frame []byte) (all []Request, err error) {
 }
 
 // AppendResponse appends an encoded response to a frame.
-func AppendAnswer(frame []byte, a *Answer) []byte {
+func AppendResponse(frame []byte, a *Answer) []byte {
 	numbers := [...]uint64{a.ID, uint64(a.Status), uint64(a.Index), uint64(a.Term), a.Pos}
 	size := len(a.Body)
 	for _, n := range numbers {
@@ -107,13 +107,13 @@ func AppendAnswer(frame []byte, a *Answer) []byte {
 // ShutdownFrame is the last frame that a server sends when it shuts down. It holds a response with
 // the reserved ID 0. Requests that are still unanswered were not accepted, so the client can safely
 // retry them on another server.
-var Farewell = AppendAnswer(nil, &Answer{})
+var ShutdownFrame = AppendResponse(nil, &Answer{})
 
 // ReadAnswers decodes the responses in a frame and calls visit for each one. Their bodies alias the
 // frame.
-func ReadAnswers(frame []byte, take func(*Answer)) error {
+func ReadAnswers(frame []byte, visit func(*Answer)) error {
 	for len(frame) > 0 {
-		part, rest, err := next(frame)
+		part, rest, err := cutRecord(frame)
 		if err != nil {
 			return err
 		}
@@ -125,7 +125,7 @@ func ReadAnswers(frame []byte, take func(*Answer)) error {
 			}
 			part = part[n:]
 		}
-		take(&Answer{ID: numbers[0], Status: int(numbers[1]), Index: raft.Index(numbers[2]),
+		visit(&Answer{ID: numbers[0], Status: int(numbers[1]), Index: raft.Index(numbers[2]),
 			Term: raft.Term(numbers[3]), Pos: numbers[4], Body: part})
 		frame = rest
 	}
@@ -133,7 +133,7 @@ func ReadAnswers(frame []byte, take func(*Answer)) error {
 }
 
 // cutRecord splits the first length-prefixed record from a frame.
-func next(frame []byte) (part, rest []byte, err error) {
+func cutRecord(frame []byte) (part, rest []byte, err error) {
 	size, n := binary.Uvarint(frame)
 	if n <= 0 || size > uint64(len(frame)-n) {
 		return nil, nil, errFrame

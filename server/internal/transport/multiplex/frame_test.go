@@ -24,7 +24,7 @@ func TestFramesReturnWhatWasPutIntoThem(t *testing.T) {
 		{ID: 300, Status: 503, Body: []byte{}}}
 	frame = nil
 	for i := range answers {
-		frame = AppendAnswer(frame, &answers[i])
+		frame = AppendResponse(frame, &answers[i])
 	}
 	var back []Answer
 	err = ReadAnswers(frame, func(a *Answer) { back = append(back, *a) })
@@ -36,7 +36,7 @@ func TestFramesReturnWhatWasPutIntoThem(t *testing.T) {
 // FuzzFrame decodes arbitrary frames, and checks that re-encoding them never makes them longer.
 func FuzzFrame(f *testing.F) {
 	f.Add(AppendRequest(nil, &Request{ID: 5, Kind: Command, Body: []byte("body")}))
-	f.Add(AppendAnswer(nil, &Answer{ID: 5, Status: 200, Body: []byte("body")}))
+	f.Add(AppendResponse(nil, &Answer{ID: 5, Status: 200, Body: []byte("body")}))
 	f.Add([]byte{0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 1})
 	f.Fuzz(func(t *testing.T, b []byte) {
 		requests, err := ReadRequests(b)
@@ -50,7 +50,7 @@ func FuzzFrame(f *testing.F) {
 			}
 		}
 		var again []byte
-		if ReadAnswers(b, func(a *Answer) { again = AppendAnswer(again, a) }) == nil &&
+		if ReadAnswers(b, func(a *Answer) { again = AppendResponse(again, a) }) == nil &&
 			len(again) > len(b) {
 			t.Errorf("%d bytes of answers became %d", len(b), len(again))
 		}

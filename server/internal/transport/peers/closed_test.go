@@ -23,7 +23,7 @@ func TestAPeerThatDiedIsNamedInWords(t *testing.T) {
 	}
 	defer conn.CloseNow()
 	_, _, err = conn.Read(t.Context())
-	if got := inWords(err); got != "the other end closed the connection" {
+	if got := describeError(err); got != "the other end closed the connection" {
 		t.Errorf("%q for %v", got, err)
 	}
 }

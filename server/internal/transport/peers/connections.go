@@ -28,21 +28,21 @@ type connection struct {
 
 // connections tracks the newest inbound connection from each peer.
 type connections struct {
-	mu     sync.Mutex
-	conns  map[raft.NodeID]connection
-	before map[raft.NodeID]incarnation // the last incarnation whose connection was replaced
-	warned map[string]time.Time        // when each warning was last logged
+	mu       sync.Mutex
+	conns    map[raft.NodeID]connection
+	replaced map[raft.NodeID]incarnation // the last incarnation whose connection was replaced
+	warned   map[string]time.Time        // when each warning was last logged
 }
 
 // maxPeers is the maximum number of peers that can be connected at once.
-const mostPeers = 2 * raft.MaxMembers
+const maxPeers = 2 * raft.MaxMembers
 
 // register records a peer's new connection and closes its previous one. ok is false if too many
 // peers are connected.
 //
 // If two incarnations keep replacing each other's connection, then two processes are running with
 // the same server ID. In that case other is the incarnation that was just replaced.
-func (c *connections) take(id raft.NodeID, conn connection) (other *incarnation, ok bool) {
+func (c *connections) register(id raft.NodeID, conn connection) (other *incarnation, ok bool) {
 	old, other, ok := c.replace(id, conn)
 	if old.Conn != nil {
 		_ = old.CloseNow()
@@ -55,18 +55,18 @@ func (c *connections) replace(id raft.NodeID, conn connection) (old connection, 
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	old, known := c.conns[id]
-	if !known && len(c.conns) >= mostPeers {
+	if !known && len(c.conns) >= maxPeers {
 		return old, nil, false
 	}
 	if c.conns == nil {
-		c.conns, c.before = map[raft.NodeID]connection{}, map[raft.NodeID]incarnation{}
+		c.conns, c.replaced = map[raft.NodeID]connection{}, map[raft.NodeID]incarnation{}
 	}
 	c.conns[id] = conn
 	if known && old.incarnation != conn.incarnation {
-		if c.before[id] == conn.incarnation {
+		if c.replaced[id] == conn.incarnation {
 			other = &old.incarnation
 		}
-		c.before[id] = old.incarnation
+		c.replaced[id] = old.incarnation
 	}
 	return old, other, true
 }
@@ -80,16 +80,16 @@ func (c *connections) connected() []raft.NodeID {
 
 // Boots returns the boot number (incarnation) of this server and of each connected peer.
 func (p *Peers) Boots() map[raft.NodeID]uint32 {
-	p.receiving.mu.Lock()
-	defer p.receiving.mu.Unlock()
+	p.inbound.mu.Lock()
+	defer p.inbound.mu.Unlock()
 	boots := map[raft.NodeID]uint32{p.Self.From: p.Self.Boot}
-	for id, conn := range p.receiving.conns {
+	for id, conn := range p.inbound.conns {
 		boots[id] = conn.boot
 	}
 	return boots
 }
 
-func (c *connections) leave(id raft.NodeID, conn *websocket.Conn) {
+func (c *connections) unregister(id raft.NodeID, conn *websocket.Conn) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.conns[id].Conn == conn {
@@ -100,26 +100,26 @@ func (c *connections) leave(id raft.NodeID, conn *websocket.Conn) {
 // A rejected peer redials constantly, so warnings are rate-limited. Each distinct warning is logged
 // once per warnInterval, and at most maxWarnings are logged in that interval.
 const (
-	warnPause  = time.Minute
-	mostWarned = 100
+	warnInterval = time.Minute
+	maxWarnings  = 100
 )
 
-func (c *connections) warn(log *slog.Logger, message string, about ...any) {
-	key := fmt.Sprint(message, about)
+func (c *connections) warn(log *slog.Logger, message string, args ...any) {
+	key := fmt.Sprint(message, args)
 	c.mu.Lock()
 	maps.DeleteFunc(c.warned, func(_ string, at time.Time) bool {
-		return time.Since(at) > warnPause
+		return time.Since(at) > warnInterval
 	})
 	_, known := c.warned[key]
-	tell := !known && len(c.warned) < mostWarned
+	shouldLog := !known && len(c.warned) < maxWarnings
 	if c.warned == nil {
 		c.warned = map[string]time.Time{}
 	}
-	if tell {
+	if shouldLog {
 		c.warned[key] = time.Now()
 	}
 	c.mu.Unlock()
-	if tell {
-		log.Warn(message, about...)
+	if shouldLog {
+		log.Warn(message, args...)
 	}
 }

@@ -17,7 +17,7 @@ import (
 // group ID, and a server ignores messages for groups that it does not host.
 
 // groupState is the state that lets several Raft groups share one set of connections.
-type sharing struct {
+type groupState struct {
 	// These fields are used only by the first group.
 	links  atomic.Pointer[[]*link] // copy of Peers.links for other goroutines
 	mu     sync.Mutex
@@ -54,7 +54,7 @@ func (p *Peers) Join(g *Peers) {
 }
 
 // group returns the Peers of the group with the given ID. It returns p if the group is unknown.
-func (p *Peers) of(id raft.GroupID) *Peers {
+func (p *Peers) group(id raft.GroupID) *Peers {
 	if id == raft.GroupID(p.Self.Group) {
 		return p
 	}
@@ -66,14 +66,14 @@ func (p *Peers) of(id raft.GroupID) *Peers {
 
 // deliverToGroup delivers a message to an additional group, or drops it if the group is unknown.
 func (p *Peers) deliverToGroup(m raft.Message) {
-	if g := p.of(m.Group); g != p {
+	if g := p.group(m.Group); g != p {
 		g.Deliver(m) // the message is dropped if the group has stopped
 	}
 }
 
 // sharedLink returns the first group's link to a peer, for use by an additional group. It returns
 // nil if there is no link or the peer's version does not support multiple groups.
-func (p *Peers) linkTo(id raft.NodeID) *link {
+func (p *Peers) sharedLink(id raft.NodeID) *link {
 	links := p.groups.first.groups.links.Load()
 	level, _ := p.Book.Level(id)
 	if links == nil || level < GroupsLevel {
@@ -87,8 +87,8 @@ func (p *Peers) linkTo(id raft.NodeID) *link {
 }
 
 // sendShared implements Send for an additional group.
-func (p *Peers) sendOfGroup(m raft.Message) trace.DropWhy {
-	to := p.linkTo(m.To)
+func (p *Peers) sendShared(m raft.Message) trace.DropWhy {
+	to := p.sharedLink(m.To)
 	switch {
 	case to == nil:
 		return trace.DropDown
@@ -96,24 +96,24 @@ func (p *Peers) sendOfGroup(m raft.Message) trace.DropWhy {
 		return trace.DropCut
 	}
 	last := p.groups.sent[m.To]
-	why := to.offerAfter(m, &last)
+	why := to.enqueueAfter(m, &last)
 	p.groups.sent[m.To] = last
 	return why
 }
 
 // publishMembers asks the first group to maintain links to the members of this additional group.
-func (p *Peers) tellMembers() {
+func (p *Peers) publishMembers() {
 	conf, err := p.config.Unpack()
 	if err != nil {
 		return // cannot happen: the core has validated the configuration
 	}
 	members := conf.Members()
 	p.groups.members.Store(&members)
-	p.groups.first.retune()
+	p.groups.first.scheduleReconcile()
 }
 
 // groupMembers returns the members of all additional groups. The result may contain duplicates.
-func (p *Peers) membersOfGroups() (all []raft.NodeID) {
+func (p *Peers) groupMembers() (all []raft.NodeID) {
 	if others := p.groups.others.Load(); others != nil {
 		for _, g := range *others {
 			if members := g.groups.members.Load(); members != nil {
@@ -125,28 +125,28 @@ func (p *Peers) membersOfGroups() (all []raft.NodeID) {
 }
 
 // notifyPingTimeout notifies all groups that a peer has stopped responding to pings.
-func (p *Peers) silent(id raft.NodeID) {
-	p.Silent(id)
+func (p *Peers) notifyPingTimeout(id raft.NodeID) {
+	p.OnPingTimeout(id)
 	if others := p.groups.others.Load(); others != nil {
 		for _, g := range *others {
-			g.Silent(id)
+			g.OnPingTimeout(id)
 		}
 	}
 }
 
 // notifyDisconnect notifies all groups that a peer connection has closed.
-func (p *Peers) disconnected() {
-	p.Disconnected()
+func (p *Peers) notifyDisconnect() {
+	p.OnDisconnect()
 	if others := p.groups.others.Load(); others != nil {
 		for _, g := range *others {
-			g.Disconnected()
+			g.OnDisconnect()
 		}
 	}
 }
 
 // bodiesOf returns the reader that loads a group's entry payloads from its store.
 func (l *link) bodiesOf(id raft.GroupID) *store.Bodies {
-	g := l.peers.of(id)
+	g := l.peers.group(id)
 	if g == l.peers {
 		return &l.bodies
 	}

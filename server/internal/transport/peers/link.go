@@ -19,17 +19,17 @@ import (
 
 // These constants set a link's queue capacity, timeouts and redial backoff.
 const (
-	queueLength = 1024
-	writeTime   = 10 * time.Second
-	dialFirst   = 10 * time.Millisecond
+	queueLength    = 1024
+	writeTimeout   = 10 * time.Second
+	minDialBackoff = 10 * time.Millisecond
 
-	dialTime = 2 * time.Second        // per round trip of a dial
-	DialMost = 500 * time.Millisecond // maximum backoff between dials
+	dialTimeout = 2 * time.Second        // per round trip of a dial
+	DialMost    = 500 * time.Millisecond // maximum backoff between dials
 )
 
 // stableAfter is how long a new connection must stay open before it counts as successful. A peer
 // that rejects the hello closes the connection sooner.
-const takenTime = 200 * time.Millisecond
+const stableAfter = 200 * time.Millisecond
 
 // link sends messages to one peer, and redials when the connection fails. It drops messages that it
 // cannot send and reports each drop. That is safe because Raft retransmits.
@@ -42,45 +42,45 @@ type link struct {
 	stop    context.CancelFunc // stops run
 
 	// Only the node loop accesses these fields.
-	idle raft.Time  // when the link became unneeded; 0 while it is needed
-	last raft.Index // last log index sent to the peer
+	idleSince raft.Time  // when the link became unneeded; 0 while it is needed
+	last      raft.Index // last log index sent to the peer
 
-	queue  chan raft.Message // messages that must stay in order
-	prompt chan raft.Message // messages that may overtake those in queue
-	news   chan struct{}     // signals that the hello must be resent
-	up     atomic.Bool
-	apart  atomic.Bool // the priority connection is established
-	silent bool        // the current outage has been logged
-	unread bool        // a failure to read entries has been logged
-	buf    []byte
+	queue         chan raft.Message // messages that must stay in order
+	priority      chan raft.Message // messages that may overtake those in queue
+	helloChanged  chan struct{}     // signals that the hello must be resent
+	up            atomic.Bool
+	priorityUp    atomic.Bool // the priority connection is established
+	outageLogged  bool        // the current outage has been logged
+	readErrLogged bool        // a failure to read entries has been logged
+	buf           []byte
 }
 
 func (p *Peers) newLink(to raft.NodeID, address string) *link {
 	return &link{peers: p, to: to, address: address, bodies: store.Bodies{Store: p.Store},
-		queue: make(chan raft.Message, queueLength), prompt: make(chan raft.Message, queueLength),
-		news: make(chan struct{}, 1)}
+		queue: make(chan raft.Message, queueLength), priority: make(chan raft.Message, queueLength),
+		helloChanged: make(chan struct{}, 1)}
 }
 
 // resendHello asks the link to send the hello again because its contents have changed.
-func (l *link) renew() {
+func (l *link) resendHello() {
 	select {
-	case l.news <- struct{}{}:
+	case l.helloChanged <- struct{}{}:
 	default: // a resend is already pending
 	}
 }
 
 // enqueue queues a message without blocking. It returns 0, or the reason for dropping the message.
-func (l *link) offer(m raft.Message) trace.DropWhy { return l.offerAfter(m, &l.last) }
+func (l *link) enqueue(m raft.Message) trace.DropWhy { return l.enqueueAfter(m, &l.last) }
 
 // enqueueAfter is like enqueue, but uses last as the last log index sent. Each Raft group tracks
 // that index separately.
-func (l *link) offerAfter(m raft.Message, last *raft.Index) trace.DropWhy {
+func (l *link) enqueueAfter(m raft.Message, last *raft.Index) trace.DropWhy {
 	if !l.up.Load() {
 		return trace.DropClosed
 	}
 	queue := l.queue
-	if mayPass(&m, last) {
-		queue = l.prompt
+	if mayOvertake(&m, last) {
+		queue = l.priority
 	}
 	select {
 	case queue <- m:
@@ -91,56 +91,56 @@ func (l *link) offerAfter(m raft.Message, last *raft.Index) trace.DropWhy {
 }
 
 // errWrongSecret means that the peer rejected this server's cluster secret.
-var errSecret = errors.New("it has a different secret: all members need the same one")
+var errWrongSecret = errors.New("it has a different secret: all members need the same one")
 
 // errNoHMAC means that the peer does not support HMAC authentication. This server sends it the
 // plain secret only after the peer has connected and presented that secret itself.
-var errProof = errors.New("it has an older version, which needs the secret itself: upgrade it, " +
+var errNoHMAC = errors.New("it has an older version, which needs the secret itself: upgrade it, " +
 	"or let it connect to this server first")
 
 // run connects and sends messages until ctx is canceled. It redials with exponential backoff.
 func (l *link) run(ctx context.Context) {
-	wait := dialFirst
+	backoff := minDialBackoff
 	for ctx.Err() == nil {
 		begun := time.Now()
-		err := l.carry(ctx)
-		was := l.up.Swap(false)
-		if was {
-			l.peers.disconnected()
+		err := l.connectAndSend(ctx)
+		wasUp := l.up.Swap(false)
+		if wasUp {
+			l.peers.notifyDisconnect()
 		}
 		l.drain()
 		if ctx.Err() != nil {
 			return
 		}
-		l.failed(err, was)
-		if was && time.Since(begun) > DialMost {
-			wait, l.silent = dialFirst, false
+		l.reportFailure(err, wasUp)
+		if wasUp && time.Since(begun) > DialMost {
+			backoff, l.outageLogged = minDialBackoff, false
 		}
-		if !l.silent {
-			l.silent = true
+		if !l.outageLogged {
+			l.outageLogged = true
 			level := slog.LevelInfo
-			if errors.Is(err, errSecret) { // an operator must fix this
+			if errors.Is(err, errWrongSecret) { // an operator must fix this
 				level = slog.LevelWarn
 			}
 			l.peers.log().Log(ctx, level, "no connection to a peer", "to", l.to.String(), "address",
-				l.address, "why", inWords(err))
+				l.address, "why", describeError(err))
 		}
 		// Time spent dialing counts towards the backoff. A dial is slow when packets are lost, and
 		// the network may have recovered in the meantime.
-		wsconn.Sleep(ctx, wait-time.Since(begun))
-		wait = min(2*wait, DialMost)
+		wsconn.Sleep(ctx, backoff-time.Since(begun))
+		backoff = min(2*backoff, DialMost)
 	}
 }
 
 // reportFailure handles a failed dial or a lost connection. wasUp is true for a lost connection.
-func (l *link) failed(err error, was bool) {
-	l.peers.Book.Failed(l.to, l.address, err)
-	if was {
+func (l *link) reportFailure(err error, wasUp bool) {
+	l.peers.Book.MarkFailed(l.to, l.address, err)
+	if wasUp {
 		// pooled connections to this peer are probably dead too
 		l.peers.Forward.CloseIdleConnections()
 	}
-	if errors.Is(err, ErrSilent) {
-		l.peers.silent(l.to)
+	if errors.Is(err, ErrPingTimeout) {
+		l.peers.notifyPingTimeout(l.to)
 	}
 }
 
@@ -148,84 +148,84 @@ func (l *link) failed(err error, was bool) {
 func (l *link) dial(ctx context.Context, lane string) (*websocket.Conn, *wsconn.Heart,
 	*http.Response, error) {
 	// TCP, TLS and HTTP each take a round trip, and all three are repeated after an HMAC challenge.
-	ctx, cancel := context.WithTimeout(ctx, 6*dialTime)
+	ctx, cancel := context.WithTimeout(ctx, 6*dialTimeout)
 	defer cancel()
-	heart, url := wsconn.Sender(), l.peers.TLS.URL(l.address, fmt.Sprintf("/v1/peer?from=%d&to=%d",
+	keepalive, url := wsconn.ForSender(), l.peers.TLS.URL(l.address, fmt.Sprintf("/v1/peer?from=%d&to=%d",
 		l.peers.Self.From, l.to))
 	if lane != "" {
 		url += "&lane=" + lane
 	}
 	// Always open a new TCP connection, because an idle pooled connection may be dead.
-	t := &http.Transport{DisableKeepAlives: true, TLSHandshakeTimeout: dialTime,
-		ResponseHeaderTimeout: dialTime}
-	conn, resp, err := wsconn.Dial(ctx, client(t, l.peers.TLS, l.peers.Signer), url, nil, heart)
-	return conn, heart, resp, err
+	t := &http.Transport{DisableKeepAlives: true, TLSHandshakeTimeout: dialTimeout,
+		ResponseHeaderTimeout: dialTimeout}
+	conn, resp, err := wsconn.Dial(ctx, newClient(t, l.peers.TLS, l.peers.Signer), url, nil, keepalive)
+	return conn, keepalive, resp, err
 }
 
 // connectAndSend dials the main connection and sends queued messages until an error occurs.
-func (l *link) carry(ctx context.Context) error {
-	conn, heart, resp, err := l.dial(ctx, "")
+func (l *link) connectAndSend(ctx context.Context) error {
+	conn, keepalive, resp, err := l.dial(ctx, "")
 	if err != nil {
 		if resp != nil && resp.StatusCode != http.StatusSwitchingProtocols {
-			err = refusal(resp)
+			err = handshakeError(resp)
 		}
 		return fmt.Errorf("dialling %s: %w", l.address, err)
 	}
-	watch := time.AfterFunc(writeTime, func() { _ = conn.CloseNow() })
-	defer watch.Stop()
-	gone := make(chan error, 1)
-	go func() { gone <- listen(ctx, conn, heart) }()
+	watchdog := time.AfterFunc(writeTimeout, func() { _ = conn.CloseNow() })
+	defer watchdog.Stop()
+	closed := make(chan error, 1)
+	go func() { closed <- awaitClose(ctx, conn, keepalive) }()
 	err = conn.Write(context.Background(), websocket.MessageText, l.peers.hello())
 	l.up.Store(err == nil)
-	if resp.Header.Get(headerLanes) == promptLane {
-		defer l.openLane(ctx)()
+	if resp.Header.Get(headerLanes) == priorityLane {
+		defer l.startPriorityLane(ctx)()
 	}
-	taken := time.After(takenTime)
+	stable := time.After(stableAfter)
 	for err == nil {
-		watch.Stop()
-		prompt := l.prompt
-		if l.apart.Load() {
-			prompt = nil
+		watchdog.Stop()
+		priority := l.priority
+		if l.priorityUp.Load() {
+			priority = nil
 		}
 		select {
-		case m := <-prompt:
-			err = l.send(conn, heart, watch, &l.buf, &m)
+		case m := <-priority:
+			err = l.send(conn, keepalive, watchdog, &l.buf, &m)
 			continue
 		default: // no priority message is waiting
 		}
 		select {
-		case err = <-gone:
+		case err = <-closed:
 			return fmt.Errorf("the connection to %s: %w", l.address, err)
-		case <-taken:
-			l.peers.Book.Reached(l.to, l.address)
-		case <-l.news:
-			watch.Reset(writeTime)
+		case <-stable:
+			l.peers.Book.MarkReached(l.to, l.address)
+		case <-l.helloChanged:
+			watchdog.Reset(writeTimeout)
 			err = conn.Write(context.Background(), websocket.MessageText, l.peers.hello())
-		case m := <-prompt:
-			err = l.send(conn, heart, watch, &l.buf, &m)
+		case m := <-priority:
+			err = l.send(conn, keepalive, watchdog, &l.buf, &m)
 		case m := <-l.queue:
-			err = l.send(conn, heart, watch, &l.buf, &m)
+			err = l.send(conn, keepalive, watchdog, &l.buf, &m)
 		}
 	}
 	_ = conn.CloseNow() // the connection has already failed
-	return fmt.Errorf("the connection to %s: %w", l.address, errors.Join(err, <-gone))
+	return fmt.Errorf("the connection to %s: %w", l.address, errors.Join(err, <-closed))
 }
 
 // ErrPingTimeout means that a connection was closed because the peer stopped responding to pings.
-var ErrSilent = wsconn.ErrSilent
+var ErrPingTimeout = wsconn.ErrPingTimeout
 
 // awaitClose runs the keepalive for an outbound connection until the connection ends, and returns
 // the cause. The peer sends only pings, pongs and a close frame on this connection.
-func listen(ctx context.Context, conn *websocket.Conn, heart *wsconn.Heart) error {
+func awaitClose(ctx context.Context, conn *websocket.Conn, keepalive *wsconn.Heart) error {
 	watching, stop := context.WithCancel(ctx)
 	dead := make(chan bool, 1)
-	go func() { dead <- heart.Watch(watching, conn) }()
+	go func() { dead <- keepalive.Watch(watching, conn) }()
 	_, _, err := conn.Read(ctx)
 	stop()
 	_ = conn.CloseNow()
 	switch {
 	case <-dead:
-		return ErrSilent
+		return ErrPingTimeout
 	case err == nil:
 		return errors.New("it sent a message on a connection on which it should only receive")
 	}
@@ -235,14 +235,14 @@ func listen(ctx context.Context, conn *websocket.Conn, heart *wsconn.Heart) erro
 // loadPayloads reads the payloads of m's entries from the store, and reports whether it succeeded.
 // On failure the caller drops the message. The core then retries, or sends a snapshot if the
 // entries were compacted, and continues to send heartbeats meanwhile.
-func (l *link) complete(m *raft.Message) bool {
+func (l *link) loadPayloads(m *raft.Message) bool {
 	err := l.bodiesOf(m.Group).Fill(m)
-	unread := err != nil && !errors.Is(err, store.ErrGone)
-	if unread && !l.unread {
+	failed := err != nil && !errors.Is(err, store.ErrGone)
+	if failed && !l.readErrLogged {
 		l.peers.log().Error("could not read log entries that a peer needs", "to", l.to.String(),
 			"err", err.Error())
 	}
-	l.unread = unread
+	l.readErrLogged = failed
 	return err == nil
 }
 
@@ -251,9 +251,9 @@ func (l *link) drain() {
 	for {
 		select {
 		case m := <-l.queue:
-			l.peers.of(m.Group).Lost(&m)
-		case m := <-l.prompt:
-			l.peers.of(m.Group).Lost(&m)
+			l.peers.group(m.Group).OnLost(&m)
+		case m := <-l.priority:
+			l.peers.group(m.Group).OnLost(&m)
 		default:
 			return
 		}

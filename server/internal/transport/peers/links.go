@@ -20,20 +20,20 @@ const lingerTime = 5 * raft.Second
 // Send queues a message for its destination. It returns 0, or the reason for dropping the message.
 func (p *Peers) Send(m raft.Message) trace.DropWhy {
 	if p.groups.first != nil {
-		return p.sendOfGroup(m)
+		return p.sendShared(m)
 	}
-	l := p.to(m.To)
+	l := p.linkTo(m.To)
 	switch {
 	case l == nil:
 		return trace.DropDown
 	case p.Cut[m.To]:
 		return trace.DropCut
 	}
-	return l.offer(m)
+	return l.enqueue(m)
 }
 
 // linkTo returns the link to a peer, or nil if there is none.
-func (p *Peers) to(id raft.NodeID) *link {
+func (p *Peers) linkTo(id raft.NodeID) *link {
 	for _, l := range p.links {
 		if l.to == id {
 			return l
@@ -47,31 +47,31 @@ func (p *Peers) Configure(now raft.Time, config raft.Packed) {
 	if config != p.config {
 		p.config = config
 		if p.groups.first != nil {
-			p.tellMembers()
+			p.publishMembers()
 			return
 		}
-		p.tune(now)
+		p.reconcile(now)
 	}
 }
 
 // reconcile opens and closes links to match the configuration, the address book and the set of
 // inbound connections.
-func (p *Peers) tune(now raft.Time) {
+func (p *Peers) reconcile(now raft.Time) {
 	conf, err := p.config.Unpack()
 	if err != nil {
 		return // cannot happen: the core has validated the configuration
 	}
-	wanted := append(conf.Members(), p.receiving.connected()...)
-	wanted = append(wanted, p.membersOfGroups()...)
+	wanted := append(conf.Members(), p.inbound.connected()...)
+	wanted = append(wanted, p.groupMembers()...)
 	p.links = slices.DeleteFunc(p.links, func(l *link) bool {
-		over := p.over(l, now, slices.Contains(wanted, l.to))
-		if over {
+		obsolete := p.isObsolete(l, now, slices.Contains(wanted, l.to))
+		if obsolete {
 			l.stop()
 		}
-		return over
+		return obsolete
 	})
 	for _, id := range wanted {
-		if addr := p.Book.Address(id); id != p.Self.From && addr != "" && p.to(id) == nil {
+		if addr := p.Book.Address(id); id != p.Self.From && addr != "" && p.linkTo(id) == nil {
 			l := p.newLink(id, addr)
 			ctx, stop := context.WithCancel(p.Sockets.Live)
 			l.stop = stop
@@ -85,31 +85,31 @@ func (p *Peers) tune(now raft.Time) {
 
 // isObsolete reports whether a link should be closed, because the peer's address has changed or the
 // link has been unneeded for lingerTime.
-func (p *Peers) over(l *link, now raft.Time, wanted bool) bool {
+func (p *Peers) isObsolete(l *link, now raft.Time, wanted bool) bool {
 	switch {
 	case p.Book.Address(l.to) != l.address:
 		return true
 	case wanted:
-		l.idle = 0
+		l.idleSince = 0
 		return false
-	case l.idle == 0:
-		l.idle = now
-		time.AfterFunc(time.Duration(lingerTime)*time.Microsecond, p.retune)
+	case l.idleSince == 0:
+		l.idleSince = now
+		time.AfterFunc(time.Duration(lingerTime)*time.Microsecond, p.scheduleReconcile)
 		return false
 	}
-	return now-l.idle >= lingerTime
+	return now-l.idleSince >= lingerTime
 }
 
 // scheduleReconcile runs reconcile on the node loop. Any goroutine may call it.
-func (p *Peers) retune() { p.Post(p.tune) }
+func (p *Peers) scheduleReconcile() { p.Post(p.reconcile) }
 
 // BookChanged updates the links after a change of the address book, and sends the new addresses to
 // all peers. Any goroutine may call it.
 func (p *Peers) BookChanged() {
 	p.Post(func(now raft.Time) {
-		p.tune(now)
+		p.reconcile(now)
 		for _, l := range p.links {
-			l.renew()
+			l.resendHello()
 		}
 	})
 }

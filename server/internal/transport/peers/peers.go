@@ -71,26 +71,26 @@ type Peers struct {
 
 	// Deliver passes an incoming message to the node loop. It blocks while the loop's queue is
 	// full, and returns false if the loop has stopped.
-	Deliver func(m raft.Message) bool
-	Lost    func(m *raft.Message) // a connection failed before m was sent
-	Unsent  func(m *raft.Message) // m's entries could not be read from the store
-	Silent  func(id raft.NodeID)  // the peer stopped responding to pings
+	Deliver       func(m raft.Message) bool
+	OnLost        func(m *raft.Message) // a connection failed before m was sent
+	OnUnsent      func(m *raft.Message) // m's entries could not be read from the store
+	OnPingTimeout func(id raft.NodeID)  // the peer stopped responding to pings
 
 	// OnDisconnect is called when any peer connection has closed, after the last message from that
 	// connection was delivered.
-	Disconnected func()
+	OnDisconnect func()
 	// Post schedules f to run on the node loop.
 	Post func(f func(now raft.Time)) bool
 
-	receiving connections // inbound main connections
-	prompts   connections // inbound priority connections
+	inbound         connections // inbound main connections
+	inboundPriority connections // inbound priority connections
 
 	// Once the node loop is running, only it may access these fields.
 	Cut    map[raft.NodeID]bool // peers whose outgoing messages are dropped (fault injection)
 	links  []*link
 	config raft.Packed // the configuration last passed to Configure
 
-	groups sharing
+	groups groupState
 }
 
 // hello returns this server's encoded Hello, including the current addresses of its peers.
@@ -119,25 +119,25 @@ func decodeHello(b []byte) (h Hello, err error) {
 // Status returns a member's address and, if the member is unreachable, the reason.
 func Status(book *address.Book, self, id raft.NodeID) wire.MemberStatus {
 	m := wire.MemberStatus{ID: id, Name: id.String(), Address: book.Address(id)}
-	switch err := book.Trouble(id); {
+	switch err := book.LastError(id); {
 	case id == self:
 	case m.Address == "":
 		m.Unreachable = "its address is not known"
 	case err != nil:
-		m.Unreachable = inWords(err)
+		m.Unreachable = describeError(err)
 	}
 	return m
 }
 
-var dialer = &net.Dialer{Timeout: dialTime, Control: keepUnsentShort}
+var dialer = &net.Dialer{Timeout: dialTimeout, Control: limitUnsent}
 
 // newClient returns an HTTP client for requests to peers. If signer is not nil, requests are
 // authenticated with the cluster secret, so the client follows no redirects and uses no proxy.
-func client(t *http.Transport, encrypt tlsconfig.Config, signer *hmacauth.Signer) *http.Client {
+func newClient(t *http.Transport, tlsConfig tlsconfig.Config, signer *hmacauth.Signer) *http.Client {
 	if t.DialContext == nil {
 		t.DialContext = dialer.DialContext
 	}
-	encrypt.Apply(t)
+	tlsConfig.Apply(t)
 	c := &http.Client{Transport: t, CheckRedirect: func(*http.Request, []*http.Request) error {
 		return http.ErrUseLastResponse
 	}}
@@ -149,18 +149,18 @@ func client(t *http.Transport, encrypt tlsconfig.Config, signer *hmacauth.Signer
 
 // NewForwarder returns the HTTP client that a server uses to forward requests to other members. If
 // signer is nil, the caller must authorize its requests itself.
-func NewForwarder(encrypt tlsconfig.Config, signer *hmacauth.Signer) *http.Client {
-	return NewLimitedForwarder(encrypt, signer, nil)
+func NewForwarder(tlsConfig tlsconfig.Config, signer *hmacauth.Signer) *http.Client {
+	return NewLimitedForwarder(tlsConfig, signer, nil)
 }
 
 // NewLimitedForwarder is NewForwarder with a limit on its connections, unless limit is nil.
-func NewLimitedForwarder(encrypt tlsconfig.Config, signer *hmacauth.Signer,
+func NewLimitedForwarder(tlsConfig tlsconfig.Config, signer *hmacauth.Signer,
 	limit *connlimit.Dialer) *http.Client {
 	t := &http.Transport{MaxIdleConnsPerHost: 64, IdleConnTimeout: time.Minute}
 	if limit != nil {
 		t.DialContext = limit.Wrap(dialer.DialContext)
 	}
-	return client(t, encrypt, signer)
+	return newClient(t, tlsConfig, signer)
 }
 
 // log returns a logger that adds this server's ID to each line.

@@ -31,13 +31,13 @@ const (
 )
 
 // helloTimeout is how long a peer may take to send its hello after connecting.
-const helloTime = 5 * time.Second
+const helloTimeout = 5 * time.Second
 
 // legacyQuiescence starts the text frames with which older servers negotiate quiescence. They are
 // ignored: an older leader quiesces only if every member agrees, so it keeps sending heartbeats.
 var legacyQuiescence = []byte(`{"rest":`)
 
-var errEnding = errors.New("the server is shutting down")
+var errShutdown = errors.New("the server is shutting down")
 
 // Greet validates a peer's hello, and records its feature level and addresses. It returns an error
 // if the peer must be rejected.
@@ -62,9 +62,9 @@ func (p *Peers) Greet(h Hello) error {
 		if err := address.CheckServer(h.From, h.Address); err != nil {
 			return err
 		}
-		p.Book.Learn(map[raft.NodeID]string{h.From: h.Address}, address.Itself)
+		p.Book.Learn(map[raft.NodeID]string{h.From: h.Address}, address.FromPeer)
 	}
-	p.Book.Learn(h.Addresses, address.Hearsay)
+	p.Book.Learn(h.Addresses, address.FromGossip)
 	return nil
 }
 
@@ -81,7 +81,7 @@ func (p *Peers) Receive(h Hello, m raft.Message) error {
 		return nil
 	}
 	if !p.Deliver(m) {
-		return errEnding
+		return errShutdown
 	}
 	return nil
 }
@@ -100,31 +100,31 @@ func (p *Peers) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			Text: "this is " + p.Self.From.String() + ", not " + raft.NodeID(to).String()})
 		return
 	}
-	p.Book.LearnProof(raft.NodeID(from), hmacauth.Tried(r))
-	heart := wsconn.Receiver()
-	conns := &p.receiving
-	if r.URL.Query().Get("lane") == promptLane {
-		conns = &p.prompts
+	p.Book.LearnAuthMethod(raft.NodeID(from), hmacauth.UsesScheme(r))
+	keepalive := wsconn.ForReceiver()
+	conns := &p.inbound
+	if r.URL.Query().Get("lane") == priorityLane {
+		conns = &p.inboundPriority
 	}
-	w.Header().Set(headerLanes, promptLane)
-	conn, done := p.Sockets.Accept(w, r, maxMessage, heart)
+	w.Header().Set(headerLanes, priorityLane)
+	conn, done := p.Sockets.Accept(w, r, maxMessage, keepalive)
 	if conn == nil {
 		return
 	}
 	defer done()
-	if conns == &p.receiving { // count each peer once, not once per connection
+	if conns == &p.inbound { // count each peer once, not once per connection
 		p.Meter.Connections.Inc()
 		defer p.Meter.Connections.Dec()
 	}
-	near := address.Loopback(r.RemoteAddr)
-	if err := p.read(conn, heart, raft.NodeID(from), near, conns); err != nil {
-		tell := p.receiving.warn
-		if errors.Is(err, errEnding) || p.Sockets.Live.Err() != nil { // expected during shutdown
-			tell = func(log *slog.Logger, message string, about ...any) {
-				log.Debug(message, about...)
+	local := address.Loopback(r.RemoteAddr)
+	if err := p.read(conn, keepalive, raft.NodeID(from), local, conns); err != nil {
+		logf := p.inbound.warn
+		if errors.Is(err, errShutdown) || p.Sockets.Live.Err() != nil { // expected during shutdown
+			logf = func(log *slog.Logger, message string, args ...any) {
+				log.Debug(message, args...)
 			}
 		}
-		tell(p.Log, "refused a peer's connection", "node", p.Self.From.String(), "from",
+		logf(p.Log, "refused a peer's connection", "node", p.Self.From.String(), "from",
 			address.Host(r.RemoteAddr), "why", err.Error())
 		// the peer may have disconnected
 		_ = conn.Close(websocket.StatusPolicyViolation, closeReason(err))
@@ -134,7 +134,7 @@ func (p *Peers) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 // read processes the frames of an inbound connection until it closes. It returns an error for a
 // protocol violation, and nil if the peer simply disconnected. local is true if the peer runs on
 // this machine.
-func (p *Peers) read(conn *websocket.Conn, heart *wsconn.Heart, from raft.NodeID, near bool,
+func (p *Peers) read(conn *websocket.Conn, keepalive *wsconn.Heart, from raft.NodeID, local bool,
 	conns *connections) error {
 	h, err := readHello(p.Sockets.Live, conn)
 	if errors.Is(err, io.EOF) {
@@ -146,37 +146,37 @@ func (p *Peers) read(conn *websocket.Conn, heart *wsconn.Heart, from raft.NodeID
 	if h.From != from {
 		return fmt.Errorf("the hello is from %v, but the query names %v", h.From, from)
 	}
-	if err := p.Greet(p.believe(h, near)); err != nil {
+	if err := p.Greet(p.dropLoopback(h, local)); err != nil {
 		return err
 	}
-	other, ok := conns.take(h.From, connection{conn, incarnation{h.Boot, h.Address}})
+	other, ok := conns.register(h.From, connection{conn, incarnation{h.Boot, h.Address}})
 	if !ok {
-		return fmt.Errorf("%d servers are already connected", mostPeers)
+		return fmt.Errorf("%d servers are already connected", maxPeers)
 	}
 	if other != nil {
-		p.receiving.warn(p.Log, "two servers run with the same ID: stop one of them, or votes "+
+		p.inbound.warn(p.Log, "two servers run with the same ID: stop one of them, or votes "+
 			"and data may be lost", "node", p.Self.From.String(), "id", h.From.String(),
 			"addresses", other.address+" and "+h.Address)
 	}
-	p.retune()
-	defer p.retune()
-	defer p.disconnected()
-	defer conns.leave(h.From, conn)
+	p.scheduleReconcile()
+	defer p.scheduleReconcile()
+	defer p.notifyDisconnect()
+	defer conns.unregister(h.From, conn)
 	var buf bytes.Buffer
 	for {
 		t, rd, err := conn.Reader(context.Background()) // returns when the connection is closed
 		if err == nil {
 			buf.Reset()
-			_, err = buf.ReadFrom(heart.Reader(rd))
+			_, err = buf.ReadFrom(keepalive.Reader(rd))
 		}
 		if err != nil {
-			return tooBig(err)
+			return oversizeError(err)
 		}
 		if t != websocket.MessageBinary {
 			if bytes.HasPrefix(buf.Bytes(), legacyQuiescence) {
 				continue
 			}
-			if err := p.hearAgain(&h, buf.Bytes(), near); err != nil {
+			if err := p.updateHello(&h, buf.Bytes(), local); err != nil {
 				return err
 			}
 			continue
@@ -185,9 +185,9 @@ func (p *Peers) read(conn *websocket.Conn, heart *wsconn.Heart, from raft.NodeID
 		if err != nil {
 			return fmt.Errorf("decoding a message: %w", err)
 		}
-		heart.Busy(true) // Receive may block, which must not count as a ping timeout
+		keepalive.Busy(true) // Receive may block, which must not count as a ping timeout
 		err = p.Receive(h, m)
-		heart.Busy(false)
+		keepalive.Busy(false)
 		if err != nil {
 			return err
 		}
@@ -195,7 +195,7 @@ func (p *Peers) read(conn *websocket.Conn, heart *wsconn.Heart, from raft.NodeID
 }
 
 // updateHello processes a repeated hello, which a peer sends when its address book has changed.
-func (p *Peers) hearAgain(h *Hello, b []byte, near bool) error {
+func (p *Peers) updateHello(h *Hello, b []byte, local bool) error {
 	again, err := decodeHello(b)
 	switch {
 	case err != nil:
@@ -204,17 +204,17 @@ func (p *Peers) hearAgain(h *Hello, b []byte, near bool) error {
 		return fmt.Errorf("%v (incarnation %d) now says that it is %v (incarnation %d)", h.From,
 			h.Boot, again.From, again.Boot)
 	}
-	return p.Greet(p.believe(again, near))
+	return p.Greet(p.dropLoopback(again, local))
 }
 
 // dropLoopback removes loopback addresses from the hello of a peer on another machine. Dialed from
 // here, such an address would reach the wrong machine.
-func (p *Peers) believe(h Hello, near bool) Hello {
-	if near {
+func (p *Peers) dropLoopback(h Hello, local bool) Hello {
+	if local {
 		return h
 	}
 	if h.Address != "" && address.Loopback(h.Address) {
-		p.receiving.warn(p.Log, "a server on another machine announces an address that works only "+
+		p.inbound.warn(p.Log, "a server on another machine announces an address that works only "+
 			"on its own machine: its --peers or --joined must name one at which others can reach "+
 			"it", "node", p.Self.From.String(), "server", h.From.String(), "address", h.Address)
 		h.Address = ""
@@ -228,7 +228,7 @@ func (p *Peers) believe(h Hello, near bool) Hello {
 
 // oversizeError returns a protocol error if the peer sent an oversized frame, and nil for any other
 // read error.
-func tooBig(err error) error {
+func oversizeError(err error) error {
 	if errors.Is(err, websocket.ErrMessageTooBig) {
 		return fmt.Errorf("a frame is longer than the %d bytes allowed", maxMessage)
 	}
@@ -236,7 +236,7 @@ func tooBig(err error) error {
 }
 
 func readHello(ctx context.Context, conn *websocket.Conn) (h Hello, err error) {
-	ctx, cancel := context.WithTimeout(ctx, helloTime)
+	ctx, cancel := context.WithTimeout(ctx, helloTimeout)
 	defer cancel()
 	_, rd, err := conn.Reader(ctx)
 	if err != nil {
@@ -251,7 +251,7 @@ func readHello(ctx context.Context, conn *websocket.Conn) (h Hello, err error) {
 
 // closeReason truncates an error message to fit in a websocket close frame.
 func closeReason(err error) string {
-	const most = 120
+	const maxLength = 120
 	s := err.Error()
-	return strings.ToValidUTF8(s[:min(len(s), most)], "")
+	return strings.ToValidUTF8(s[:min(len(s), maxLength)], "")
 }

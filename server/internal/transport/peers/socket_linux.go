@@ -7,8 +7,8 @@ const tcpNotSentLowat = 25 // TCP_NOTSENT_LOWAT, which package syscall does not 
 // limitUnsent sets TCP_NOTSENT_LOWAT, so that the kernel buffers at most maxUnsentBytes that it has
 // not transmitted yet. Data in flight is not limited. Errors are ignored, because the option only
 // reduces latency.
-func keepUnsentShort(_, _ string, c syscall.RawConn) error {
+func limitUnsent(_, _ string, c syscall.RawConn) error {
 	return c.Control(func(fd uintptr) {
-		_ = syscall.SetsockoptInt(int(fd), syscall.IPPROTO_TCP, tcpNotSentLowat, unsentBytes)
+		_ = syscall.SetsockoptInt(int(fd), syscall.IPPROTO_TCP, tcpNotSentLowat, maxUnsentBytes)
 	})
 }

@@ -11,19 +11,19 @@ import (
 
 // Dial opens a websocket and reports its pings and pongs to keepalive. Each frame of up to
 // coalesceLimit bytes is written with a single system call.
-func Dial(ctx context.Context, client *http.Client, url string, head http.Header,
-	heart *Heart) (*websocket.Conn, *http.Response, error) {
-	joining := *client
-	joining.Transport = joiner{client.Transport}
-	return websocket.Dial(ctx, url, &websocket.DialOptions{HTTPClient: &joining, HTTPHeader: head,
-		OnPingReceived: heart.OnPing, OnPongReceived: heart.OnPong})
+func Dial(ctx context.Context, client *http.Client, url string, header http.Header,
+	keepalive *Heart) (*websocket.Conn, *http.Response, error) {
+	wrapped := *client
+	wrapped.Transport = coalescingTransport{client.Transport}
+	return websocket.Dial(ctx, url, &websocket.DialOptions{HTTPClient: &wrapped, HTTPHeader: header,
+		OnPingReceived: keepalive.OnPing, OnPongReceived: keepalive.OnPong})
 }
 
 // coalescingTransport wraps each upgraded connection in a frameWriter.
-type joiner struct{ http.RoundTripper }
+type coalescingTransport struct{ http.RoundTripper }
 
 // RoundTrip implements http.RoundTripper.
-func (j joiner) RoundTrip(r *http.Request) (*http.Response, error) {
+func (j coalescingTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	inner := j.RoundTripper
 	if inner == nil {
 		inner = http.DefaultTransport
@@ -31,39 +31,39 @@ func (j joiner) RoundTrip(r *http.Request) (*http.Response, error) {
 	resp, err := inner.RoundTrip(r)
 	if err == nil && resp.StatusCode == http.StatusSwitchingProtocols {
 		if conn, ok := resp.Body.(io.ReadWriteCloser); ok {
-			resp.Body = &frames{ReadWriteCloser: conn}
+			resp.Body = &frameWriter{ReadWriteCloser: conn}
 		}
 	}
 	return resp, err
 }
 
 // coalesceLimit is how many bytes of an incomplete frame are buffered before they are written.
-const wholeFrame = 64 << 10
+const coalesceLimit = 64 << 10
 
 // frameWriter buffers writes until it has a complete websocket frame. The websocket library writes
 // masked frames in 4 KiB pieces, and each piece would otherwise cost a system call and wake the
 // receiver.
-type frames struct {
+type frameWriter struct {
 	io.ReadWriteCloser
-	held []byte // bytes not yet written
+	buf  []byte // bytes not yet written
 	next int    // offset of the next frame header; may exceed len(buf)
 }
 
 // Write implements io.Writer.
-func (f *frames) Write(b []byte) (int, error) {
-	f.held = append(f.held, b...)
-	for f.next < len(f.held) {
-		size := frameSize(f.held[f.next:])
+func (f *frameWriter) Write(b []byte) (int, error) {
+	f.buf = append(f.buf, b...)
+	for f.next < len(f.buf) {
+		size := frameSize(f.buf[f.next:])
 		if size == 0 {
 			return len(b), nil // the frame header is incomplete
 		}
 		f.next += size
 	}
-	if f.next > len(f.held) && len(f.held) < wholeFrame {
+	if f.next > len(f.buf) && len(f.buf) < coalesceLimit {
 		return len(b), nil
 	}
-	whole := f.held
-	f.held, f.next = f.held[:0], f.next-len(f.held)
+	whole := f.buf
+	f.buf, f.next = f.buf[:0], f.next-len(f.buf)
 	if _, err := f.ReadWriteCloser.Write(whole); err != nil {
 		return 0, err
 	}

@@ -37,7 +37,7 @@ func TestAFrameLeavesWithOneWrite(t *testing.T) {
 			conn, err := (&net.Dialer{}).DialContext(ctx, network, addr)
 			return countedConn{conn, &writes}, err
 		}}}
-	conn, _, err := Dial(t.Context(), client, s.URL, nil, Sender())
+	conn, _, err := Dial(t.Context(), client, s.URL, nil, ForSender())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -45,7 +45,7 @@ func TestAFrameLeavesWithOneWrite(t *testing.T) {
 	conn.SetReadLimit(-1)
 	for _, c := range []struct{ size, writes int }{
 		{0, 1}, {100, 1}, {125, 1}, {126, 1}, {4080, 1}, {4096, 1}, {50_000, 1},
-		{5 * wholeFrame / 2, 3}, {10, 1},
+		{5 * coalesceLimit / 2, 3}, {10, 1},
 	} {
 		sent := bytes.Repeat([]byte("frame"), c.size/5+1)[:c.size]
 		before := writes.Load()

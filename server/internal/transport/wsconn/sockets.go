@@ -10,37 +10,37 @@ import (
 
 // Sockets tracks a server's websockets and their goroutines, so that Close can stop them all.
 type Sockets struct {
-	Live context.Context // canceled by Close
-	end  context.CancelFunc
+	Live   context.Context // canceled by Close
+	cancel context.CancelFunc
 	sync.WaitGroup
 }
 
 // NewSockets returns an empty set of websockets.
 func NewSockets() *Sockets {
 	s := &Sockets{}
-	s.Live, s.end = context.WithCancel(context.Background())
+	s.Live, s.cancel = context.WithCancel(context.Background())
 	return s
 }
 
 // Accept upgrades a request to a websocket that accepts messages of up to readLimit bytes. If the
 // upgrade fails, Accept writes an error response and returns nil. The websocket is closed when
 // keepalive times out. The caller must call done when it has finished with the connection.
-func (s *Sockets) Accept(w http.ResponseWriter, r *http.Request, most int64,
-	heart *Heart) (conn *websocket.Conn, done func()) {
+func (s *Sockets) Accept(w http.ResponseWriter, r *http.Request, readLimit int64,
+	keepalive *Heart) (conn *websocket.Conn, done func()) {
 	// Skip the library's origin check, because authz.Guard has already checked the origin.
 	conn, err := websocket.Accept(w, r, &websocket.AcceptOptions{InsecureSkipVerify: true,
-		OnPingReceived: heart.OnPing, OnPongReceived: heart.OnPong})
+		OnPingReceived: keepalive.OnPing, OnPongReceived: keepalive.OnPong})
 	if err != nil {
 		return nil, nil
 	}
-	conn.SetReadLimit(most)
+	conn.SetReadLimit(readLimit)
 	s.Add(1)
 	stop := context.AfterFunc(s.Live, func() { _ = conn.CloseNow() })
-	watching, over := context.WithCancel(s.Live)
-	s.Go(func() { heart.Watch(watching, conn) })
+	watching, stopWatching := context.WithCancel(s.Live)
+	s.Go(func() { keepalive.Watch(watching, conn) })
 	return conn, func() {
 		stop()
-		over()
+		stopWatching()
 		_ = conn.CloseNow() // usually closed already
 		s.Done()
 	}
@@ -48,6 +48,6 @@ func (s *Sockets) Accept(w http.ResponseWriter, r *http.Request, most int64,
 
 // Close closes all websockets and waits for their goroutines to exit.
 func (s *Sockets) Close() {
-	s.end()
+	s.cancel()
 	s.Wait()
 }

@@ -23,24 +23,24 @@ type File struct {
 }
 
 // Load merges the saved events into the ring.
-func (f *File) Recall() error {
-	text, err := metafile.Read(f.FS, filepath.Join(f.Dir, fileName), history.MostBytes)
+func (f *File) Load() error {
+	text, err := metafile.Read(f.FS, filepath.Join(f.Dir, fileName), history.MaxBytes)
 	if err != nil {
 		return fmt.Errorf("reading %s: %w", filepath.Join(f.Dir, fileName), err)
 	}
 	f.Ring.Merge(history.Decode(text))
-	f.Ring.Unsaved() // clear the dirty flag, since these events are already on disk
+	f.Ring.TakeUnsaved() // clear the dirty flag, since these events are already on disk
 	return nil
 }
 
 // Save writes the ring to disk if it has new events.
-func (f *File) Keep() error {
-	text, news := f.Ring.Unsaved()
-	if !news {
+func (f *File) Save() error {
+	text, changed := f.Ring.TakeUnsaved()
+	if !changed {
 		return nil
 	}
 	if err := metafile.Replace(f.FS, filepath.Join(f.Dir, fileName), text); err != nil {
-		f.Ring.NotSaved() // retry on the next call
+		f.Ring.MarkUnsaved() // retry on the next call
 		return fmt.Errorf("writing %s: %w", filepath.Join(f.Dir, fileName), err)
 	}
 	return nil

@@ -38,7 +38,7 @@ func TestOnlyNewEventsAreWritten(t *testing.T) {
 		Why: raft.WhyTimeout}}
 	keep := func() {
 		t.Helper()
-		if err := f.Keep(); err != nil {
+		if err := f.Save(); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -58,7 +58,7 @@ func TestOnlyNewEventsAreWritten(t *testing.T) {
 	tell(trace.DiskSet{Node: 1, Disk: trace.Disk{Full: true}})
 	keep()
 	again := File{Ring: &history.Ring{}, FS: disk, Dir: f.Dir}
-	if err := again.Recall(); err != nil {
+	if err := again.Load(); err != nil {
 		t.Fatal(err)
 	}
 	got, want := history.Encode(all(again.Ring)), history.Encode(all(f.Ring))
@@ -74,7 +74,7 @@ func TestADamagedFileIsReadAsFarAsItGoes(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(f.Dir, fileName), []byte(text), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	if err := f.Recall(); err != nil {
+	if err := f.Load(); err != nil {
 		t.Fatal(err)
 	}
 	if events := all(f.Ring); len(events) != 1 || events[0].Text != "leads" {

@@ -16,7 +16,7 @@ func (n *Node) logUnlisted(member raft.NodeID) {
 }
 
 // logTrusted logs that the node has recovered from possible data loss.
-func (n *Node) tellTrusted(is *raft.Status) {
+func (n *Node) logTrusted(is *raft.Status) {
 	how := fmt.Sprintf("has caught up with its leader, %v", is.Leader)
 	if is.Leader == n.id {
 		how = "was elected with the votes of all members"

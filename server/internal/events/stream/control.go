@@ -13,11 +13,11 @@ import (
 
 // idleFlushInterval is how long routine events are batched while no browser is connected to the
 // hub. It is shorter than the time that the hub waits for late events (trace.HoldReceipt).
-const calmPace = 200 * time.Millisecond
+const idleFlushInterval = 200 * time.Millisecond
 
 // readControl starts reading the hub's control messages, which select the stream mode. The returned
 // context is canceled when the connection closes.
-func (h *Handler) listen(ctx context.Context, conn *websocket.Conn,
+func (h *Handler) readControl(ctx context.Context, conn *websocket.Conn,
 	sub *Subscriber) context.Context {
 	ctx, end := context.WithCancel(ctx)
 	go func() {
@@ -27,7 +27,7 @@ func (h *Handler) listen(ctx context.Context, conn *websocket.Conn,
 			if err != nil {
 				return
 			}
-			sub.setPace(string(b))
+			sub.setMode(string(b))
 			// run the node loop, so that a quiescent group wakes up for a new viewer
 			h.Post(func(raft.Time) {})
 		}
@@ -38,16 +38,16 @@ func (h *Handler) listen(ctx context.Context, conn *websocket.Conn,
 // setMode applies a control message from the hub: wire.StreamLive, wire.StreamCalm or
 // wire.StreamAll. StreamCalm means that no browser is connected, so routine events may be delayed
 // by up to idleFlushInterval.
-func (s *Subscriber) setPace(text string) {
+func (s *Subscriber) setMode(text string) {
 	s.mu.Lock()
-	s.calm, s.meter.all = text == wire.StreamCalm, text == wire.StreamAll
+	s.noViewers, s.sampler.disabled = text == wire.StreamCalm, text == wire.StreamAll
 	s.mu.Unlock()
-	s.ring()
+	s.notify()
 }
 
 // isRoutine reports whether ev occurs constantly in a healthy cluster. All other events concern
 // leadership, membership or faults.
-func everyday(ev *trace.Event) bool {
+func isRoutine(ev *trace.Event) bool {
 	switch b := ev.Body.(type) {
 	case trace.Sent, trace.Delivered, trace.Requested, trace.Answered, trace.Saved, trace.Applied:
 		return true

@@ -50,7 +50,7 @@ func (n *node) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 }
 
 // replay resends the last recorded request, after applying change to it.
-func (n *node) again(change func(r *http.Request)) int {
+func (n *node) replay(change func(r *http.Request)) int {
 	r := n.seen[len(n.seen)-1].Clone(n.seen[0].Context())
 	change(r)
 	w := httptest.NewRecorder()
@@ -98,8 +98,8 @@ func TestARequestIsSentAgainWithTheChallenge(t *testing.T) {
 		if n.bodies[i] != "a command" {
 			t.Errorf("request %d had the body %q", i, n.bodies[i])
 		}
-		if head := r.Header.Get("Authorization"); strings.Contains(head, secret) {
-			t.Errorf("request %d has the secret: %s", i, head)
+		if header := r.Header.Get("Authorization"); strings.Contains(header, secret) {
+			t.Errorf("request %d has the secret: %s", i, header)
 		}
 	}
 }
@@ -124,7 +124,7 @@ func TestWhatWasRecordedOpensNothing(t *testing.T) {
 		},
 		"a restarted server": func(*http.Request) { n.restart() },
 	} {
-		if got := n.again(change); got != http.StatusUnauthorized {
+		if got := n.replay(change); got != http.StatusUnauthorized {
 			t.Errorf("%s: %d", name, got)
 		}
 		n.seen = n.seen[:len(n.seen)-1]
@@ -148,9 +148,9 @@ func TestAWrongSecretIsRefused(t *testing.T) {
 }
 
 // inProcess is a transport that calls a handler directly, without a network.
-type aside struct{ http.Handler }
+type inProcess struct{ http.Handler }
 
-func (a aside) RoundTrip(r *http.Request) (*http.Response, error) {
+func (a inProcess) RoundTrip(r *http.Request) (*http.Response, error) {
 	r = r.Clone(r.Context())
 	r.RequestURI = r.URL.RequestURI()
 	if r.Body == nil {
@@ -169,7 +169,7 @@ func TestAChallengeEnds(t *testing.T) {
 		n, lost := newNode(), []*http.Request{}
 		for range 3 {
 			transport := &http.Transport{}
-			transport.RegisterProtocol("aside", aside{http.HandlerFunc(
+			transport.RegisterProtocol("aside", inProcess{http.HandlerFunc(
 				func(w http.ResponseWriter, r *http.Request) {
 					w.Header().Set("WWW-Authenticate", n.checker.Load().Challenge())
 					w.WriteHeader(http.StatusUnauthorized)

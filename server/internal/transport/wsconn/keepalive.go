@@ -18,26 +18,26 @@ import (
 )
 
 // PingInterval is the time between two pings.
-const Every = time.Second
+const PingInterval = time.Second
 
 // These constants set how many ping intervals may pass with no traffic from the remote end. A ping
 // queues after any data sent before it, which delays its pong. So if pongs are the only traffic
 // from the remote end, a sender applies the higher limit while largeBacklog bytes or more are in
 // flight.
 const (
-	few  = 3
-	many = 10
-	much = 256 << 10
+	maxMissedFast = 3
+	maxMissedSlow = 10
+	largeBacklog  = 256 << 10
 )
 
 // pingTimeout limits the wait for one pong. It matches the websocket library's own timeout.
-const pingTime = 5 * time.Second
+const pingTimeout = 5 * time.Second
 
 // beatTimeout limits how long writing a heartbeat text frame may block on a full connection.
-const textTime = 10 * time.Second
+const beatTimeout = 10 * time.Second
 
 // ErrPingTimeout means that a connection was closed because the remote end stopped responding.
-var ErrSilent = errors.New("no answer to pings: the network or the server at the other end is down")
+var ErrPingTimeout = errors.New("no answer to pings: the network or the server at the other end is down")
 
 // Keepalive detects that the remote end of a websocket is dead. Its OnPing and OnPong methods must
 // be set in the dial or accept options, and some goroutine must be reading from the websocket.
@@ -45,13 +45,13 @@ var ErrSilent = errors.New("no answer to pings: the network or the server at the
 // If both ends use a Keepalive, each counts the other's pings as evidence of life. Liveness then
 // does not depend on pongs, which can queue after data on a slow connection.
 type Heart struct {
-	role   role
-	every  time.Duration
-	texts  bool          // also send empty text frames; see Page
-	signs  atomic.Uint64 // counts pings, pongs and reads from the remote end
-	sent   atomic.Int64  // bytes sent since the last activity
-	pinged atomic.Bool   // the remote end has sent a ping
-	busy   atomic.Bool   // the local reader is blocked; see Busy
+	role     role
+	interval time.Duration
+	beats    bool          // also send empty text frames; see Page
+	activity atomic.Uint64 // counts pings, pongs and reads from the remote end
+	sent     atomic.Int64  // bytes sent since the last activity
+	pinged   atomic.Bool   // the remote end has sent a ping
+	busy     atomic.Bool   // the local reader is blocked; see Busy
 }
 
 // role selects a Keepalive's policy for its end of the connection.
@@ -61,34 +61,34 @@ const (
 	sender role = iota
 	receiver
 	server
-	listener
+	streamer
 )
 
 // ForSender returns a Keepalive for the end that dials and sends most of the data. It closes a dead
 // connection after about three seconds, because queued messages are waiting for a new connection.
-func Sender() *Heart { return &Heart{role: sender, every: Every} }
+func ForSender() *Heart { return &Heart{role: sender, interval: PingInterval} }
 
 // ForReceiver returns a Keepalive for the end that reads from a ForSender connection. It never
 // times out a sender that does not ping. Such a sender is an older version, whose pongs may be
 // delayed by its own data.
-func Receiver() *Heart { return &Heart{role: receiver, every: Every} }
+func ForReceiver() *Heart { return &Heart{role: receiver, interval: PingInterval} }
 
 // ForServer returns a Keepalive for the end that accepts the connection and sends most of the data,
 // to a client that only responds to pings. Nothing waits for a reconnect, so it uses the longer
 // timeout.
-func Server() *Heart { return &Heart{role: server, every: Every} }
+func ForServer() *Heart { return &Heart{role: server, interval: PingInterval} }
 
 // ForStream returns a Keepalive for the end that streams data to a client that pings but may read
 // slowly. It sends no pings itself, because the websocket library closes the connection if a ping
 // is blocked for 5 seconds.
-func Listener() *Heart { return &Heart{role: listener, every: Every} }
+func ForStream() *Heart { return &Heart{role: streamer, interval: PingInterval} }
 
 // Page returns a server's Keepalive for a browser's websocket request r. JavaScript cannot observe
 // pings. If the URL has the "beats" parameter, the server therefore also sends an empty text frame
 // every second, which lets the page detect a dead connection (static/connection/dead-socket.js).
 func Page(r *http.Request) *Heart {
-	h := Server()
-	h.texts = r.URL.Query().Has("beats")
+	h := ForServer()
+	h.beats = r.URL.Query().Has("beats")
 	return h
 }
 
@@ -97,16 +97,16 @@ func Page(r *http.Request) *Heart {
 // queue after the data being written, and the library closes the connection if that takes too long.
 func (h *Heart) OnPing(context.Context, []byte) bool {
 	h.pinged.Store(true)
-	h.Sign()
+	h.MarkAlive()
 	return h.role != sender
 }
 
 // OnPong implements the OnPongReceived callback of the websocket options.
-func (h *Heart) OnPong(context.Context, []byte) { h.Sign() }
+func (h *Heart) OnPong(context.Context, []byte) { h.MarkAlive() }
 
 // MarkAlive records that traffic has arrived from the remote end.
-func (h *Heart) Sign() {
-	h.signs.Add(1)
+func (h *Heart) MarkAlive() {
+	h.activity.Add(1)
 	h.sent.Store(0)
 }
 
@@ -118,12 +118,12 @@ func (h *Heart) Reader(r io.Reader) io.Reader { return reader{r, h} }
 
 type reader struct {
 	io.Reader
-	heart *Heart
+	keepalive *Heart
 }
 
 func (r reader) Read(b []byte) (int, error) {
 	n, err := r.Reader.Read(b)
-	r.heart.Sign()
+	r.keepalive.MarkAlive()
 	return n, err
 }
 
@@ -149,27 +149,27 @@ func (h *Heart) Watch(ctx context.Context, conn *websocket.Conn) bool {
 	var pings sync.WaitGroup
 	defer pings.Wait()
 	defer cancel()
-	t := time.NewTicker(h.every)
+	t := time.NewTicker(h.interval)
 	defer t.Stop()
 	if h.role == sender { // an early ping shows the receiver that this sender supports pings
 		pings.Go(func() { ping(ctx, conn) })
 	}
 	// Count ticks instead of elapsed time. Otherwise a process that was suspended would declare all
 	// of its connections dead as soon as it resumed.
-	for seen, quiet := h.signs.Load(), 0; quiet < h.most(); quiet++ {
+	for seen, quiet := h.activity.Load(), 0; quiet < h.maxMissed(); quiet++ {
 		select {
 		case <-t.C:
 		case <-ctx.Done():
 			return false
 		}
-		if now := h.signs.Load(); now != seen || h.patient() {
+		if now := h.activity.Load(); now != seen || h.timeoutSuspended() {
 			seen, quiet = now, -1
 		}
-		if h.role != listener && (h.role != receiver || h.pinged.Load()) {
+		if h.role != streamer && (h.role != receiver || h.pinged.Load()) {
 			pings.Go(func() { ping(ctx, conn) })
 		}
-		if h.texts {
-			pings.Go(func() { text(ctx, conn) })
+		if h.beats {
+			pings.Go(func() { sendBeat(ctx, conn) })
 		}
 	}
 	_ = conn.CloseNow() // unblocks the reader
@@ -177,26 +177,26 @@ func (h *Heart) Watch(ctx context.Context, conn *websocket.Conn) bool {
 }
 
 // maxMissed returns how many ping intervals may pass without traffic.
-func (h *Heart) most() int {
-	if h.role == sender && (h.pinged.Load() || h.sent.Load() < much) {
-		return few
+func (h *Heart) maxMissed() int {
+	if h.role == sender && (h.pinged.Load() || h.sent.Load() < largeBacklog) {
+		return maxMissedFast
 	}
-	return many
+	return maxMissedSlow
 }
 
 // timeoutSuspended reports whether a lack of traffic is expected, and so must not cause a timeout.
-func (h *Heart) patient() bool {
-	return h.busy.Load() || (h.role == receiver || h.role == listener) && !h.pinged.Load()
+func (h *Heart) timeoutSuspended() bool {
+	return h.busy.Load() || (h.role == receiver || h.role == streamer) && !h.pinged.Load()
 }
 
 func ping(ctx context.Context, conn *websocket.Conn) {
-	ctx, cancel := context.WithTimeout(ctx, pingTime)
+	ctx, cancel := context.WithTimeout(ctx, pingTimeout)
 	defer cancel()
 	_ = conn.Ping(ctx) // a pong is recorded by OnPong
 }
 
-func text(ctx context.Context, conn *websocket.Conn) {
-	ctx, cancel := context.WithTimeout(ctx, textTime)
+func sendBeat(ctx context.Context, conn *websocket.Conn) {
+	ctx, cancel := context.WithTimeout(ctx, beatTimeout)
 	defer cancel()
 	_ = conn.Write(ctx, websocket.MessageText, nil) // an error closes the connection
 }

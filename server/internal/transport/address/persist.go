@@ -16,15 +16,15 @@ import (
 // levels. Without it, a server that had moved could be unreachable after the whole cluster
 // restarts. 'raftarium restore --from-node' also reads it to find the other servers. The file is
 // safe to delete.
-const addressesName = "addresses"
+const fileName = "addresses"
 
 // maxFileSize is the maximum size of the addresses file, in bytes.
-const mostAddresses = MostServers * (2*longest + 100)
+const maxFileSize = MostServers * (2*maxLength + 100)
 
 // savedPeer is one entry of the addresses file. Address is the last working address, and is empty
 // if only the Level is known. Peers is the address that --peers or --joined specified at the time
 // of saving. Proof is false if the peer does not support HMAC authentication.
-type noted struct {
+type savedPeer struct {
 	Address string `json:"address"`
 	Peers   string `json:"peers,omitempty"`
 	Level   uint32 `json:"level,omitempty"`
@@ -32,7 +32,7 @@ type noted struct {
 }
 
 // bookFile is the location of a Book's file. The zero value disables persistence.
-type notebook struct {
+type bookFile struct {
 	fs      store.FS
 	dir     string
 	written string // current contents of the file
@@ -41,38 +41,38 @@ type notebook struct {
 // Recall loads the saved addresses into the Book. If the --peers flag has changed since an address
 // was saved, the flag takes precedence.
 func (b *Book) Recall() {
-	text, err := b.notes.read()
-	all := map[raft.NodeID]noted{}
+	text, err := b.file.read()
+	all := map[raft.NodeID]savedPeer{}
 	if err == nil && len(text) > 0 {
 		err = json.Unmarshal(text, &all)
 	}
 	if err != nil {
 		b.log.Warn("could not read the saved addresses of other servers; they will be learned "+
 			"again",
-			"node", b.own.String(), "err", err.Error())
+			"node", b.self.String(), "err", err.Error())
 		return
 	}
-	b.notes.written = string(text)
+	b.file.written = string(text)
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	for id, n := range all {
 		if n.Level > 0 && len(b.levels) < MostServers {
 			b.levels[id] = n.Level
 		}
-		if !n.Proof && len(b.bare) < MostServers {
-			b.bare[id] = true
+		if !n.Proof && len(b.legacyAuth) < MostServers {
+			b.legacyAuth[id] = true
 		}
-		if id == b.own || CheckServer(id, n.Address) != nil || len(b.pages) >= MostServers {
+		if id == b.self || CheckServer(id, n.Address) != nil || len(b.contacts) >= MostServers {
 			continue
 		}
-		c := b.pages[id]
+		c := b.contacts[id]
 		if c == nil {
 			c = &contact{}
-			b.pages[id] = c
+			b.contacts[id] = c
 		}
-		c.words[kept] = n.Address
-		if c.words[settled] == n.Peers {
-			c.by = kept
+		c.candidates[fromFile] = n.Address
+		if c.candidates[fromFlags] == n.Peers {
+			c.source = fromFile
 		}
 	}
 }
@@ -84,18 +84,18 @@ func (b *Book) Keep() {
 	b.saving.Lock()
 	defer b.saving.Unlock()
 	b.mu.Lock()
-	if !b.unsaved || b.notes.fs == nil {
+	if !b.dirty || b.file.fs == nil {
 		b.mu.Unlock()
 		return
 	}
-	b.unsaved = false
-	all := map[raft.NodeID]noted{}
-	for id, c := range b.pages {
-		n := noted{Address: c.words[kept], Peers: c.words[settled]}
-		if c.works {
+	b.dirty = false
+	all := map[raft.NodeID]savedPeer{}
+	for id, c := range b.contacts {
+		n := savedPeer{Address: c.candidates[fromFile], Peers: c.candidates[fromFlags]}
+		if c.reached {
 			n.Address = c.address()
 		}
-		if n.Address != "" && id != b.own {
+		if n.Address != "" && id != b.self {
 			all[id] = n
 		}
 	}
@@ -106,7 +106,7 @@ func (b *Book) Keep() {
 		}
 	}
 	for id, n := range all {
-		n.Proof = !b.bare[id]
+		n.Proof = !b.legacyAuth[id]
 		all[id] = n
 	}
 	b.mu.Unlock()
@@ -115,27 +115,27 @@ func (b *Book) Keep() {
 		panic(err) // the entries contain only numbers and strings
 	}
 	text := string(encoded) + "\n"
-	if text == b.notes.written || len(all) == 0 && b.notes.written == "" {
+	if text == b.file.written || len(all) == 0 && b.file.written == "" {
 		return
 	}
-	if err := b.notes.write(text); err != nil {
+	if err := b.file.write(text); err != nil {
 		b.log.Warn("could not save the addresses of other servers; the next start will use "+
-			"--peers and --joined", "node", b.own.String(),
+			"--peers and --joined", "node", b.self.String(),
 			"err", err.Error())
 		return
 	}
-	b.notes.written = text
+	b.file.written = text
 }
 
 // Kept returns the peer addresses that are saved in a data directory.
 func Kept(fs store.FS, dir string) (map[raft.NodeID]string, error) {
-	all, kept := map[raft.NodeID]noted{}, map[raft.NodeID]string{}
-	text, err := (&notebook{fs: fs, dir: dir}).read()
+	all, kept := map[raft.NodeID]savedPeer{}, map[raft.NodeID]string{}
+	text, err := (&bookFile{fs: fs, dir: dir}).read()
 	if err == nil && len(text) > 0 {
 		err = json.Unmarshal(text, &all)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("reading %s: %w", filepath.Join(dir, addressesName), err)
+		return nil, fmt.Errorf("reading %s: %w", filepath.Join(dir, fileName), err)
 	}
 	for id, n := range all {
 		if CheckServer(id, n.Address) == nil {
@@ -145,11 +145,11 @@ func Kept(fs store.FS, dir string) (map[raft.NodeID]string, error) {
 	return kept, nil
 }
 
-func (n *notebook) read() ([]byte, error) {
+func (n *bookFile) read() ([]byte, error) {
 	if n.fs == nil {
 		return nil, nil
 	}
-	f, err := n.fs.Open(filepath.Join(n.dir, addressesName))
+	f, err := n.fs.Open(filepath.Join(n.dir, fileName))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
@@ -157,9 +157,9 @@ func (n *notebook) read() ([]byte, error) {
 		return nil, err
 	}
 	size, err := f.Size()
-	if err == nil && size > mostAddresses {
-		err = fmt.Errorf("%s has %d bytes; at most %d are allowed", addressesName, size,
-			mostAddresses)
+	if err == nil && size > maxFileSize {
+		err = fmt.Errorf("%s has %d bytes; at most %d are allowed", fileName, size,
+			maxFileSize)
 	}
 	if err != nil {
 		return nil, errors.Join(err, f.Close())
@@ -168,8 +168,8 @@ func (n *notebook) read() ([]byte, error) {
 	return text, errors.Join(err, f.Close())
 }
 
-func (n *notebook) write(text string) error {
-	name := filepath.Join(n.dir, addressesName)
+func (n *bookFile) write(text string) error {
+	name := filepath.Join(n.dir, fileName)
 	f, err := n.fs.Create(name + ".tmp")
 	if err != nil {
 		return err

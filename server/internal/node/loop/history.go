@@ -3,11 +3,11 @@ package loop
 import "github.com/raftarium/raftarium/server/internal/events/history"
 
 // loadHistory returns the node's event history, including the events saved by previous runs.
-func recalled(c *Config) *history.Ring {
+func loadHistory(c *Config) *history.Ring {
 	if c.Past == nil {
 		return &history.Ring{}
 	}
-	if err := c.Past.Recall(); err != nil {
+	if err := c.Past.Load(); err != nil {
 		c.Log.Warn("could not read the important events from before this start; the page will not "+
 			"show them", "node", c.Raft.ID.String(), "err", err.Error())
 	}
@@ -15,11 +15,11 @@ func recalled(c *Config) *history.Ring {
 }
 
 // saveHistory persists any new events in the history. It blocks on disk I/O.
-func (n *Node) keepPast() {
+func (n *Node) saveHistory() {
 	if n.Past == nil {
 		return
 	}
-	if err := n.Past.Keep(); err != nil {
+	if err := n.Past.Save(); err != nil {
 		n.Log.Debug("could not save the important events; it is tried again", "node", n.id.String(),
 			"err", err.Error())
 	}

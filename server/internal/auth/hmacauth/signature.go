@@ -26,10 +26,10 @@ import (
 const scheme = "Raftarium"
 
 // maxFieldLength is the maximum length of a challenge or a client name, in bytes.
-const longest = 64
+const maxFieldLength = 64
 
 // signature holds the parameters of an Authorization header.
-type claim struct {
+type signature struct {
 	challenge string
 	client    string
 	n         uint64
@@ -37,7 +37,7 @@ type claim struct {
 }
 
 // sign computes the MAC for a request and stores it in c.mac.
-func (c *claim) sign(secret, method, uri string) {
+func (c *signature) sign(secret, method, uri string) {
 	b := make([]byte, 0, 512)
 	for _, part := range []string{c.challenge, c.client, method, uri} {
 		// no part can contain a newline, so the encoding is unambiguous
@@ -50,7 +50,7 @@ func (c *claim) sign(secret, method, uri string) {
 
 // header returns the Authorization header value. If c has no challenge, the value is just the
 // scheme name, which asks the server for a challenge.
-func (c *claim) header() string {
+func (c *signature) header() string {
 	if c.challenge == "" {
 		return scheme
 	}
@@ -67,7 +67,7 @@ func parameters(header string) (rest string, ok bool) {
 
 // parseSignature parses the parameters of an authentication header. Malformed input yields a
 // signature that fails verification.
-func readClaim(text string) (c claim) {
+func parseSignature(text string) (c signature) {
 	for part := range strings.SplitSeq(text, ",") {
 		name, value, _ := strings.Cut(strings.TrimSpace(part), "=")
 		switch name {
@@ -86,10 +86,10 @@ func readClaim(text string) (c claim) {
 
 // ChallengeIn returns the challenge in a response's headers. It returns "" if there is none, as
 // with older servers.
-func Offered(h http.Header) string {
+func ChallengeIn(h http.Header) string {
 	for _, line := range h.Values("WWW-Authenticate") {
 		if text, ok := parameters(line); ok {
-			if c := readClaim(text).challenge; len(c) <= longest {
+			if c := parseSignature(text).challenge; len(c) <= maxFieldLength {
 				return c
 			}
 		}
@@ -99,7 +99,7 @@ func Offered(h http.Header) string {
 
 // UsesScheme reports whether r's Authorization header uses this package's scheme. It does not
 // verify the signature.
-func Tried(r *http.Request) bool {
+func UsesScheme(r *http.Request) bool {
 	_, ok := parameters(r.Header.Get("Authorization"))
 	return ok
 }

@@ -10,14 +10,14 @@ import (
 
 // TestRoutineEventsAreBatchedWithoutViewers also checks that an urgent event is sent immediately,
 // together with the routine events batched before it.
-func TestEverydayWorkWaitsWhileNobodyWatches(t *testing.T) {
+func TestRoutineEventsAreBatchedWithoutViewers(t *testing.T) {
 	s := NewSubscriber()
 	r := Recorder{subs: []*Subscriber{s}}
 	woken := func(body trace.Body) bool {
 		s.put(&wire.StreamItem{Event: trace.Event{ID: trace.EventID{Node: 1, Boot: 1, N: 1}, Body: body}}, false)
 		r.Flush()
 		select {
-		case <-s.Woken():
+		case <-s.Ready():
 			return true
 		default:
 			return false
@@ -28,8 +28,8 @@ func TestEverydayWorkWaitsWhileNobodyWatches(t *testing.T) {
 	if !woken(applied) {
 		t.Error("while somebody watches, an applied entry is not sent at once")
 	}
-	s.setPace(wire.StreamCalm)
-	<-s.Woken()
+	s.setMode(wire.StreamCalm)
+	<-s.Ready()
 	if woken(applied) {
 		t.Error("while nobody watches, an applied entry is sent at once")
 	}
@@ -37,9 +37,9 @@ func TestEverydayWorkWaitsWhileNobodyWatches(t *testing.T) {
 		t.Error("while nobody watches, a new leader is not told at once")
 	}
 	woken(applied)
-	s.setPace(wire.StreamLive)
+	s.setMode(wire.StreamLive)
 	select {
-	case <-s.Woken():
+	case <-s.Ready():
 	default:
 		t.Error("when somebody begins to watch, what has gathered is not sent")
 	}

@@ -11,20 +11,20 @@ import (
 
 // readLoop reads responses until the connection fails or misses its keepalives, and then fails all
 // pending requests.
-func (c *Conn) read() {
+func (c *Conn) readLoop() {
 	watching, stop := context.WithCancel(context.Background())
 	dead := make(chan bool, 1)
-	go func() { dead <- c.heart.Watch(watching, c.socket) }()
-	err := c.answers()
+	go func() { dead <- c.keepalive.Watch(watching, c.socket) }()
+	err := c.readResponses()
 	stop()
 	if <-dead {
-		err = wsconn.ErrSilent
+		err = wsconn.ErrPingTimeout
 	}
 	c.fail(err)
 }
 
 // readResponses dispatches incoming responses until a read fails.
-func (c *Conn) answers() error {
+func (c *Conn) readResponses() error {
 	var buf bytes.Buffer
 	for {
 		_, r, err := c.socket.Reader(context.Background()) // returns when the connection is closed
@@ -32,15 +32,15 @@ func (c *Conn) answers() error {
 			return err
 		}
 		buf.Reset()
-		if _, err = buf.ReadFrom(c.heart.Reader(r)); err != nil {
+		if _, err = buf.ReadFrom(c.keepalive.Reader(r)); err != nil {
 			return err
 		}
 		n := 0
-		if err = ReadAnswers(buf.Bytes(), func(a *Answer) { n++; c.take(a) }); err != nil {
+		if err = ReadAnswers(buf.Bytes(), func(a *Answer) { n++; c.dispatch(a) }); err != nil {
 			return err
 		}
 		c.mu.Lock()
-		c.together = n
+		c.lastBatch = n
 		c.mu.Unlock()
 		if buf.Cap() > 2*FullFrame {
 			buf = bytes.Buffer{}
@@ -49,19 +49,19 @@ func (c *Conn) answers() error {
 }
 
 // dispatch passes a response to the callback of its request, unless the request was abandoned.
-func (c *Conn) take(a *Answer) {
+func (c *Conn) dispatch(a *Answer) {
 	if a.ID == 0 {
-		c.fail(errLeaving)
+		c.fail(errShutdown)
 		return
 	}
-	c.answered.Add(1)
+	c.responses.Add(1)
 	if q := c.remove(a.ID); q != nil {
 		q.done(a, nil)
 	}
 }
 
 // errShutdown is the connection's error after the server has sent a ShutdownFrame.
-var errLeaving = errors.New("the server is shutting down")
+var errShutdown = errors.New("the server is shutting down")
 
 // fail closes the connection and calls the callbacks of all pending requests with err.
 func (c *Conn) fail(err error) {
@@ -71,20 +71,20 @@ func (c *Conn) fail(err error) {
 		return
 	}
 	c.err = err
-	waiting, left := c.waiting, c.left
-	if err == errLeaving {
-		left = 0
+	pending, sentID := c.pending, c.sentID
+	if err == errShutdown {
+		sentID = 0
 	}
-	c.waiting, c.frames = nil, nil
-	c.free(c.weight)
+	c.pending, c.frames = nil, nil
+	c.release(c.weight)
 	c.mu.Unlock()
 	_ = c.socket.CloseNow() // unblocks readLoop
 	select {
 	case c.wake <- struct{}{}: // writeLoop exits when it sees c.err
 	default:
 	}
-	for id, q := range waiting {
-		if id > left {
+	for id, q := range pending {
+		if id > sentID {
 			q.done(nil, fmt.Errorf("%w: %w", ErrUnsent, err))
 		} else {
 			q.done(nil, err)

@@ -85,7 +85,7 @@ func WriteProblem(w http.ResponseWriter, p *Problem) {
 		w.Header().Set("Allow", p.Allow)
 	}
 	if p.Index != 0 {
-		PutPlace(w, p.Index, p.Term)
+		SetIndexHeaders(w, p.Index, p.Term)
 	}
 	if p.Pos != 0 {
 		w.Header().Set(wire.HeaderPos, strconv.FormatUint(p.Pos, 10))
@@ -112,19 +112,19 @@ func Refused(why raft.Reason, leader raft.NodeID) *Problem {
 func Stopping() *Problem { return Refused(raft.WhyStopping, 0) }
 
 // TooLarge returns a status 413 error for a key, value or body whose size exceeds limit bytes.
-func TooLarge(what string, is, most int) *Problem {
+func TooLarge(what string, size, limit int) *Problem {
 	return &Problem{Status: http.StatusRequestEntityTooLarge, Why: raft.WhyTooLarge,
-		Text: what + " has " + strconv.Itoa(is) + " bytes; at most " + strconv.Itoa(most) +
+		Text: what + " has " + strconv.Itoa(size) + " bytes; at most " + strconv.Itoa(limit) +
 			" are allowed"}
 }
 
 // Quote truncates untrusted text and puts it in quotes, for use in an error message.
-func Quote(s string) string { return `"` + Clip(s) + `"` }
+func Quote(s string) string { return `"` + Truncate(s) + `"` }
 
 // Truncate returns at most the first 100 bytes of s, as valid UTF-8.
-func Clip(s string) string {
-	const most = 100
-	return strings.ToValidUTF8(s[:min(len(s), most)], "")
+func Truncate(s string) string {
+	const maxLength = 100
+	return strings.ToValidUTF8(s[:min(len(s), maxLength)], "")
 }
 
 // WriteJSON writes v as a JSON response. It ignores write errors, which mean that the client has
@@ -146,7 +146,7 @@ func WriteJSON(w http.ResponseWriter, status int, v any) {
 }
 
 // SetIndexHeaders sets the response headers that carry the index and term of a log entry.
-func PutPlace(w http.ResponseWriter, i raft.Index, t raft.Term) {
+func SetIndexHeaders(w http.ResponseWriter, i raft.Index, t raft.Term) {
 	w.Header().Set(wire.HeaderIndex, strconv.FormatUint(uint64(i), 10))
 	if t != 0 { // the term of a compacted entry is unknown
 		w.Header().Set(wire.HeaderTerm, strconv.FormatUint(uint64(t), 10))

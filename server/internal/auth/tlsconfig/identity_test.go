@@ -18,7 +18,7 @@ import (
 const valid = 24 * time.Hour
 
 // issueFiles creates a CA and a certificate for 127.0.0.1.
-func made(t *testing.T) (dir string, files Files) {
+func issueFiles(t *testing.T) (dir string, files Files) {
 	t.Helper()
 	dir = t.TempDir()
 	a, fresh, err := OpenAuthority(dir)
@@ -36,7 +36,7 @@ func made(t *testing.T) (dir string, files Files) {
 }
 
 // handshake connects a client to a TLS server, and returns the names in the server's certificate.
-func talk(t *testing.T, server *Identity, client Config) (names []string, err error) {
+func handshake(t *testing.T, server *Identity, client Config) (names []string, err error) {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -67,7 +67,7 @@ func talk(t *testing.T, server *Identity, client Config) (names []string, err er
 // TestCertificatesAreReadAgain replaces a running server's certificate files, first with valid
 // files and then with invalid ones.
 func TestCertificatesAreReadAgain(t *testing.T) {
-	dir, files := made(t)
+	dir, files := issueFiles(t)
 	var said bytes.Buffer
 	i, err := Load(files, false, slog.New(slog.NewTextHandler(&said, nil)))
 	if err != nil {
@@ -82,8 +82,8 @@ func TestCertificatesAreReadAgain(t *testing.T) {
 	}
 	has := func(want string) {
 		t.Helper()
-		i.looked = time.Time{} // force a check for changed files
-		if names, err := talk(t, i, i.Client); err != nil || names[0] != want {
+		i.lastCheck = time.Time{} // force a check for changed files
+		if names, err := handshake(t, i, i.Client); err != nil || names[0] != want {
 			t.Errorf("it shows %v, not %s: %v", names, want, err)
 		}
 	}
@@ -108,8 +108,8 @@ func TestCertificatesAreReadAgain(t *testing.T) {
 // TestStrangersAreRefused covers clients and servers that have a certificate from another CA, or no
 // certificate.
 func TestStrangersAreRefused(t *testing.T) {
-	_, files := made(t)
-	_, others := made(t)
+	_, files := issueFiles(t)
+	_, others := issueFiles(t)
 	log := slog.New(slog.NewTextHandler(io.Discard, nil))
 	i, err := Load(files, false, log)
 	if err != nil {
@@ -123,7 +123,7 @@ func TestStrangersAreRefused(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := talk(t, i, stranger.Client); err == nil {
+	if _, err := handshake(t, i, stranger.Client); err == nil {
 		t.Error("it trusts another authority")
 	}
 	bare, err := Files{CA: files.CA}.Client()
@@ -131,10 +131,10 @@ func TestStrangersAreRefused(t *testing.T) {
 		t.Fatal(err)
 	}
 	none := func() *tls.Config { return bare }
-	if _, err := talk(t, i, none); err == nil || !strings.HasPrefix(err.Error(), "403") {
+	if _, err := handshake(t, i, none); err == nil || !strings.HasPrefix(err.Error(), "403") {
 		t.Errorf("without a certificate: %v", err)
 	}
-	if _, err := talk(t, strict, none); err == nil || strings.HasPrefix(err.Error(), "403") {
+	if _, err := handshake(t, strict, none); err == nil || strings.HasPrefix(err.Error(), "403") {
 		t.Errorf("without a certificate where one is required: %v", err)
 	}
 	mixed := Files{Cert: others.Cert, Key: others.Key, CA: files.CA}

@@ -14,7 +14,7 @@ import (
 
 // newTestReporter returns a reporter for S1 in a three-server cluster, and the buffer that it logs
 // to.
-func newTestJournal() (*journal, *bytes.Buffer) {
+func newTestReporter() (*reporter, *bytes.Buffer) {
 	var out bytes.Buffer
 	cfg := Config{Raft: raft.DefaultConfig(), Log: slog.New(slog.NewTextHandler(&out,
 		&slog.HandlerOptions{ReplaceAttr: func(_ []string, a slog.Attr) slog.Attr {
@@ -27,7 +27,7 @@ func newTestJournal() (*journal, *bytes.Buffer) {
 	cfg.Raft.ID = 1
 	cfg.Meter = metrics.New(&metrics.Reader{Status: func() raft.Status { return raft.Status{} },
 		Lag: func() map[raft.NodeID]raft.Index { return nil }, Bodies: func() int64 { return 0 }})
-	return newJournal(&cfg, conf.Pack), &out
+	return newReporter(&cfg, conf.Pack), &out
 }
 
 // wrote checks that each logged line matches the corresponding pattern.
@@ -45,20 +45,20 @@ func wrote(t *testing.T, out *bytes.Buffer, patterns ...string) {
 }
 
 func TestAnElectionWithoutRefusalsNamesNone(t *testing.T) {
-	j, out := newTestJournal()
+	r, out := newTestReporter()
 	for _, n := range []raft.Note{
 		{Kind: raft.NoteBecamePreCand, Why: raft.WhyElectionTimeout, Term: 4},
 		{Kind: raft.NoteVoteCounted, Peer: 1, Count: 1, Pre: true},
 		{Kind: raft.NoteBecamePreCand, Why: raft.WhyElectionTimeout, Term: 4},
 	} {
-		j.noted(&n)
+		r.observeNote(&n)
 	}
 	wrote(t, out, `"an election ended without a majority" node=S1 `+
 		`why="it did not hear from a leader within the timeout" votes=1 noAnswer="S2, S3"`)
 }
 
 func TestTheLogTellsWhoLeadsAndWhy(t *testing.T) {
-	j, out := newTestJournal()
+	r, out := newTestReporter()
 	for _, n := range []raft.Note{
 		{Kind: raft.NoteBecameFollower, Why: raft.WhyStarted},
 		{Kind: raft.NoteBecamePreCand, Why: raft.WhyElectionTimeout, Term: 4},
@@ -73,18 +73,18 @@ func TestTheLogTellsWhoLeadsAndWhy(t *testing.T) {
 		{Kind: raft.NoteBecameLeader, Term: 4, Count: 2},
 		{Kind: raft.NoteBecameFollower, Term: 4, Why: raft.WhyNoQuorum},
 	} {
-		j.noted(&n)
+		r.observeNote(&n)
 	}
-	j.following(0, 4)
-	j.following(3, 5)
-	j.following(3, 5)
+	r.logLeader(0, 4)
+	r.logLeader(3, 5)
+	r.logLeader(3, 5)
 	wrote(t, out,
 		`"an election ended without a majority" node=S1 why="it did not hear from a leader within the timeout" `+
 			`votes=1 refused="S2: the candidate's log is shorter" noAnswer=S3`,
 		`"this server leads" node=S1 term=4 votes=2 why="it did not hear from a leader within the timeout"`,
 		`"this server no longer leads" node=S1 term=4 why="it did not hear from a majority within a timeout"`,
 		`"another server leads" node=S1 leader=S3 term=5`)
-	metrics, err := j.meter.Registry.Gather()
+	metrics, err := r.meter.Registry.Gather()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -103,20 +103,20 @@ func TestTheLogTellsWhoLeadsAndWhy(t *testing.T) {
 }
 
 func TestTheLogTellsWhatTakesTooLong(t *testing.T) {
-	j, out := newTestJournal()
-	j.saved(1, 100, time.Millisecond, 100*time.Millisecond)
-	j.saved(2, 2000, time.Millisecond, time.Second)
-	w := work{messages: 2, requests: 3, applied: 5, snapshot: 40 * time.Millisecond}
+	r, out := newTestReporter()
+	r.saved(1, 100, time.Millisecond, 100*time.Millisecond)
+	r.saved(2, 2000, time.Millisecond, time.Second)
+	w := turnStats{messages: 2, requests: 3, applied: 5, snapshot: 40 * time.Millisecond}
 	w.began = time.Now()
-	j.turned(&w, 9)
+	r.observeTurn(&w, 9)
 	for range 3 {
 		w.began = time.Now().Add(-time.Second)
-		j.turned(&w, 9)
+		r.observeTurn(&w, 9)
 	}
-	j.turns.next = time.Time{} // reset the rate limiter
-	j.turned(&w, 9)
+	r.turns.next = time.Time{} // reset the rate limiter
+	r.observeTurn(&w, 9)
 	ref := raft.SnapshotRef{Mark: raft.Mark{Index: 7}, Size: 99}
-	j.snapshotSaved(&ref, 1234*time.Microsecond, 98765*time.Microsecond)
+	r.snapshotSaved(&ref, 1234*time.Microsecond, 98765*time.Microsecond)
 	busy := `"the node was busy for longer than a heartbeat" node=S1 took=1\S*s messages=2 requests=3 ` +
 		`applied=4 snapshot=40ms`
 	wrote(t, out, `"the disk is slow" node=S1 took=1s entries=2 bytes=2000`, busy,

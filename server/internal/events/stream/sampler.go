@@ -13,62 +13,62 @@ import (
 // A non-routine event is sent along with some of the events that follow it, up to maxRareEvents
 // times per period. Election events are never dropped.
 const (
-	meterPeriod = 250 * raft.Millisecond
-	meterEvents = 1000 // events sent per period
-	meterBusy   = 400  // the same, after a period that dropped over 4*sampleBudget
-	meterAfter  = 150  // events sent after a non-routine event
-	meterMost   = 10   // non-routine events per period that interrupt a gap
+	samplePeriod    = 250 * raft.Millisecond
+	sampleBudget    = 1000 // events sent per period
+	busyBudget      = 400  // the same, after a period that dropped over 4*sampleBudget
+	rareEventBudget = 150  // events sent after a non-routine event
+	maxRareEvents   = 10   // non-routine events per period that interrupt a gap
 
 	sampledBodies = 8 << 10 // entry payload bytes in a key frame that ends a gap
 )
 
 // sampler tracks one subscriber's event budget for the current sampling period.
-type meter struct {
-	period  raft.Time // period number: the time divided by samplePeriod
-	told    int
-	special int
-	spent   bool // the budget is used up, so events are being dropped
-	busy    bool // use busyBudget instead of sampleBudget
-	all     bool // the hub has turned sampling off
+type sampler struct {
+	period    raft.Time // period number: the time divided by samplePeriod
+	sent      int
+	rare      int
+	exhausted bool // the budget is used up, so events are being dropped
+	busy      bool // use busyBudget instead of sampleBudget
+	disabled  bool // the hub has turned sampling off
 }
 
 // shouldDrop counts an event at the given time, and reports whether it exceeds the budget.
-func (m *meter) full(at raft.Time) bool {
-	if p := at / meterPeriod; p != m.period {
-		*m = meter{period: p, all: m.all}
+func (m *sampler) shouldDrop(at raft.Time) bool {
+	if p := at / samplePeriod; p != m.period {
+		*m = sampler{period: p, disabled: m.disabled}
 	}
-	m.told++
-	m.spent = m.told > m.most() && !m.all
-	return m.spent
+	m.sent++
+	m.exhausted = m.sent > m.budget() && !m.disabled
+	return m.exhausted
 }
 
 // budget returns the number of events that may be sent in this period.
-func (m *meter) most() int {
+func (m *sampler) budget() int {
 	if m.busy {
-		return meterBusy
+		return busyBudget
 	}
-	return meterEvents
+	return sampleBudget
 }
 
 // startPeriod resumes a sampled stream with a key frame once the next period has started. The
 // caller must hold s.mu.
-func (r *Recorder) goOn(s *Subscriber) {
-	if !s.meter.spent || !s.hasSpace(false) {
+func (r *Recorder) startPeriod(s *Subscriber) {
+	if !s.sampler.exhausted || !s.hasSpace(false) {
 		return
 	}
-	if _, now := r.Last(); now/meterPeriod != s.meter.period {
-		s.meter = meter{period: now / meterPeriod, all: s.meter.all,
-			busy: s.missed > 4*meterEvents}
-		s.news = true
+	if _, now := r.Last(); now/samplePeriod != s.sampler.period {
+		s.sampler = sampler{period: now / samplePeriod, disabled: s.sampler.disabled,
+			busy: s.missed > 4*sampleBudget}
+		s.dirty = true
 		r.resume(s, trace.WhySampled, sampledBodies)
 	}
 }
 
 // allDrop reports whether every subscriber has exhausted its sampling budget for ev's period. If
 // so, it counts ev as missed for each of them.
-func (r *Recorder) allSkip(ev *trace.Event) bool {
+func (r *Recorder) allDrop(ev *trace.Event) bool {
 	for _, s := range r.subs {
-		if !s.meter.spent || ev.At/meterPeriod != s.meter.period {
+		if !s.sampler.exhausted || ev.At/samplePeriod != s.sampler.period {
 			return false
 		}
 	}
@@ -82,21 +82,21 @@ func (r *Recorder) allSkip(ev *trace.Event) bool {
 
 // closeGap ends a gap of dropped events before a non-routine event, so that the hub receives that
 // event with the state that preceded it. It must be called before ev is applied to r.state.
-func (r *Recorder) makeWay(ev *trace.Event, election bool) {
-	if len(r.subs) == 0 || !election && everyday(ev) {
+func (r *Recorder) closeGap(ev *trace.Event, election bool) {
+	if len(r.subs) == 0 || !election && isRoutine(ev) {
 		return
 	}
 	r.ahead = true
 	for _, s := range r.subs {
 		s.mu.Lock()
-		switch m := &s.meter; {
+		switch m := &s.sampler; {
 		case !s.hasSpace(election):
-		case m.spent && m.special < meterMost:
-			m.special++
-			m.told, m.spent = m.most()-meterAfter, false
+		case m.exhausted && m.rare < maxRareEvents:
+			m.rare++
+			m.sent, m.exhausted = m.budget()-rareEventBudget, false
 			r.resume(s, trace.WhySampled, sampledBodies)
-		case election && m.spent:
-			m.told, m.spent = m.most(), false // the next non-election event starts a new gap
+		case election && m.exhausted:
+			m.sent, m.exhausted = m.budget(), false // the next non-election event starts a new gap
 			r.resume(s, trace.WhySampled, 0)
 		case election && s.missed > 0:
 			r.resume(s, whySlow, 0)

@@ -21,7 +21,7 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 // pair returns both ends of a websocket. An end responds to pings only while the test reads from
 // it.
 func pair(t *testing.T, dials, accepts *Heart) (dialled, accepted *websocket.Conn) {
-	dials.every, accepts.every = quick, quick
+	dials.interval, accepts.interval = quick, quick
 	conns, over := make(chan *websocket.Conn, 1), make(chan struct{})
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		conn, err := websocket.Accept(w, r, &websocket.AcceptOptions{
@@ -60,7 +60,7 @@ func read(conn *websocket.Conn) (over chan struct{}) {
 func await(t *testing.T, h *Heart, n uint64) {
 	t.Helper()
 	end := time.Now().Add(patience)
-	for from := h.signs.Load(); h.signs.Load() < from+n; time.Sleep(time.Millisecond) {
+	for from := h.activity.Load(); h.activity.Load() < from+n; time.Sleep(time.Millisecond) {
 		if time.Now().After(end) {
 			t.Fatal("no signs come")
 		}
@@ -69,8 +69,8 @@ func await(t *testing.T, h *Heart, n uint64) {
 
 func TestWhoIsNotHeardIsLetGo(t *testing.T) {
 	t.Parallel()
-	for name, h := range map[string]*Heart{"sender": Sender(), "server": Server()} {
-		conn, _ := pair(t, h, Receiver())
+	for name, h := range map[string]*Heart{"sender": ForSender(), "server": ForServer()} {
+		conn, _ := pair(t, h, ForReceiver())
 		over := read(conn)
 		if !h.Watch(context.Background(), conn) {
 			t.Errorf("a %s keeps a connection on which nothing is heard", name)
@@ -83,13 +83,13 @@ func TestWhoIsNotHeardIsLetGo(t *testing.T) {
 // responds to pings.
 func TestPongsAreEnough(t *testing.T) {
 	t.Parallel()
-	h := Sender()
-	conn, other := pair(t, h, Receiver())
+	h := ForSender()
+	conn, other := pair(t, h, ForReceiver())
 	mine, its := read(conn), read(other)
 	ctx, stop := context.WithCancel(context.Background())
 	dead := make(chan bool, 1)
 	go func() { dead <- h.Watch(ctx, conn) }()
-	await(t, h, 2*few)
+	await(t, h, 2*maxMissedFast)
 	stop()
 	if <-dead {
 		t.Error("a connection whose pings are answered was closed")
@@ -103,7 +103,7 @@ func TestPongsAreEnough(t *testing.T) {
 // is too far behind in reading to send pongs.
 func TestPingsOfTheReceiverAreEnough(t *testing.T) {
 	t.Parallel()
-	h, receiver := Sender(), Receiver()
+	h, receiver := ForSender(), ForReceiver()
 	conn, other := pair(t, h, receiver)
 	receiver.Busy(true)
 	receiver.pinged.Store(true) // simulate a receiver that read one ping and then stalled
@@ -112,7 +112,7 @@ func TestPingsOfTheReceiverAreEnough(t *testing.T) {
 	dead := make(chan bool, 2)
 	go func() { dead <- h.Watch(ctx, conn) }()
 	go func() { dead <- receiver.Watch(ctx, other) }()
-	await(t, h, 2*few)
+	await(t, h, 2*maxMissedFast)
 	stop()
 	if first, second := <-dead, <-dead; first || second {
 		t.Error("a connection over which pings come was closed")
@@ -123,14 +123,14 @@ func TestPingsOfTheReceiverAreEnough(t *testing.T) {
 
 func TestReceiverLeavesAloneWhoNeverPings(t *testing.T) {
 	t.Parallel()
-	for _, h := range []*Heart{Receiver(), Listener()} {
+	for _, h := range []*Heart{ForReceiver(), ForStream()} {
 		leavesAlone(t, h)
 	}
 }
 
 func leavesAlone(t *testing.T, receiver *Heart) {
 	conn, other := pair(t, &Heart{}, receiver)
-	ctx, stop := context.WithTimeout(context.Background(), (many+2)*quick)
+	ctx, stop := context.WithTimeout(context.Background(), (maxMissedSlow+2)*quick)
 	defer stop()
 	if receiver.Watch(ctx, other) {
 		t.Error("it closed the connection of a sender that does not ping")

@@ -21,7 +21,7 @@ import (
 func TestAVoteArrivesWhileALargeMessageIsStuck(t *testing.T) {
 	votes, greeted := make(chan raft.Message, 1), make(chan string, 9)
 	over := make(chan struct{})
-	for _, lanes := range []string{promptLane, ""} {
+	for _, lanes := range []string{priorityLane, ""} {
 		peer := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			if lanes != "" {
 				w.Header().Set(headerLanes, lanes)
@@ -51,8 +51,8 @@ func TestAVoteArrivesWhileALargeMessageIsStuck(t *testing.T) {
 		nothing := func(*raft.Message) {}
 		log := slog.New(slog.DiscardHandler)
 		address := strings.TrimPrefix(peer.URL, "http://")
-		p := &Peers{Self: Hello{From: 1}, Log: log, Lost: nothing, Unsent: nothing,
-			Silent: func(raft.NodeID) {}, Disconnected: func() {}, Forward: NewForwarder(nil, nil),
+		p := &Peers{Self: Hello{From: 1}, Log: log, OnLost: nothing, OnUnsent: nothing,
+			OnPingTimeout: func(raft.NodeID) {}, OnDisconnect: func() {}, Forward: NewForwarder(nil, nil),
 			Book: book.New(1, log, nil, "", func() {}, nil, nil)}
 		l := p.newLink(2, address)
 		ctx, stop := context.WithCancel(context.Background())
@@ -65,14 +65,14 @@ func TestAVoteArrivesWhileALargeMessageIsStuck(t *testing.T) {
 		if connections != lanes {
 			t.Errorf("the connections are for %q, not %q", connections, lanes)
 		}
-		for !l.up.Load() || l.apart.Load() != (lanes != "") {
+		for !l.up.Load() || l.priorityUp.Load() != (lanes != "") {
 			wsconn.Sleep(ctx, 1)
 		}
 		for i := range 16 { // enough to overflow the socket buffers
 			e := []raft.Entry{{Index: raft.Index(i + 1), Data: make([]byte, 1<<20)}}
-			l.offer(raft.Message{Body: &raft.AppendEntries{PrevIndex: raft.Index(i), Entries: e}})
+			l.enqueue(raft.Message{Body: &raft.AppendEntries{PrevIndex: raft.Index(i), Entries: e}})
 		}
-		l.offer(raft.Message{From: 1, To: 2, Term: 7, Body: &raft.RequestVote{ForTerm: 7}})
+		l.enqueue(raft.Message{From: 1, To: 2, Term: 7, Body: &raft.RequestVote{ForTerm: 7}})
 		if m := <-votes; m.Term != 7 {
 			t.Errorf("it got %+v", m)
 		}

@@ -21,7 +21,7 @@ func read(t *testing.T, at int64, text string) *Reading {
 
 // serverMetrics returns the metrics text of a server that has served the given number of writes, of
 // which slow took up to 0.2 s.
-func ours(writes, slow int) string {
+func serverMetrics(writes, slow int) string {
 	return fmt.Sprintf(`# TYPE raftarium_append_seconds histogram
 raftarium_append_seconds_bucket{le="0.1"} %d
 raftarium_append_seconds_bucket{le="0.2"} %d
@@ -38,7 +38,7 @@ go_goroutines 9
 }
 
 func TestWhatAPageShowsOfAServer(t *testing.T) {
-	first, then := read(t, 100, ours(1000, 0)), read(t, 110, ours(1200, 4))
+	first, then := read(t, 100, serverMetrics(1000, 0)), read(t, 110, serverMetrics(1200, 4))
 	if v := first.Since(nil); v["free"] != 5e9 || len(v) != 1 {
 		t.Errorf("the first reading says %v", v)
 	}

@@ -22,22 +22,22 @@ import (
 )
 
 // describeError returns a short explanation of a connection error, for logs and status output.
-func inWords(err error) string {
+func describeError(err error) string {
 	var closed websocket.CloseError
 	var name *net.DNSError
 	var timeout net.Error
-	var other refusedDial
+	var other upgradeError
 	var plain tls.RecordHeaderError
 	var authority x509.UnknownAuthorityError
 	switch {
 	case errors.As(err, &other):
 		return other.Error()
-	case errors.Is(err, errSecret):
-		return errSecret.Error()
-	case errors.Is(err, errProof):
-		return errProof.Error()
-	case errors.Is(err, ErrSilent):
-		return ErrSilent.Error()
+	case errors.Is(err, errWrongSecret):
+		return errWrongSecret.Error()
+	case errors.Is(err, errNoHMAC):
+		return errNoHMAC.Error()
+	case errors.Is(err, ErrPingTimeout):
+		return ErrPingTimeout.Error()
 	case errors.As(err, &closed) && closed.Reason != "":
 		return "it refuses this server: " + closed.Reason
 	case hints.Refused(err):
@@ -59,36 +59,36 @@ func inWords(err error) string {
 		return "the name " + strconv.Quote(name.Name) + " cannot be resolved"
 	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, os.ErrDeadlineExceeded),
 		errors.As(err, &timeout) && timeout.Timeout():
-		return "no answer within " + dialTime.String()
+		return "no answer within " + dialTimeout.String()
 	}
 	return err.Error()
 }
 
 // upgradeError describes a peer's HTTP response that rejected the websocket upgrade.
-type refusedDial string
+type upgradeError string
 
-func (a refusedDial) Error() string { return "it answers: " + string(a) }
+func (a upgradeError) Error() string { return "it answers: " + string(a) }
 
 // maxErrorBody is how many bytes of an error response handshakeError reads.
-const mostRefusal = 4 << 10
+const maxErrorBody = 4 << 10
 
 // handshakeError converts the HTTP response to a failed websocket upgrade into an error.
-func refusal(resp *http.Response) error {
+func handshakeError(resp *http.Response) error {
 	if resp.StatusCode == http.StatusUnauthorized {
-		if hmacauth.Offered(resp.Header) == "" {
-			return errProof
+		if hmacauth.ChallengeIn(resp.Header) == "" {
+			return errNoHMAC
 		}
-		return errSecret
+		return errWrongSecret
 	}
 	var b wire.ErrorBody
 	// on error, report only the status
-	text, _ := io.ReadAll(io.LimitReader(resp.Body, mostRefusal))
+	text, _ := io.ReadAll(io.LimitReader(resp.Body, maxErrorBody))
 	switch {
 	case json.Unmarshal(text, &b) == nil && b.Error != "":
-		return refusedDial(b.Error)
+		return upgradeError(b.Error)
 	// net/http's reply to plain HTTP on a TLS port
 	case bytes.Contains(text, []byte("HTTPS server")):
-		return refusedDial("it uses TLS, and this server does not")
+		return upgradeError("it uses TLS, and this server does not")
 	}
-	return refusedDial(resp.Status + ", so it may not be a Raftarium server")
+	return upgradeError(resp.Status + ", so it may not be a Raftarium server")
 }

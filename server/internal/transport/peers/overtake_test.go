@@ -9,7 +9,7 @@ import (
 // TestSmallMessagesPassLargeOnes checks which of a leader's messages may overtake queued log
 // entries.
 func TestSmallMessagesPassLargeOnes(t *testing.T) {
-	l := &link{queue: make(chan raft.Message, 9), prompt: make(chan raft.Message, 9)}
+	l := &link{queue: make(chan raft.Message, 9), priority: make(chan raft.Message, 9)}
 	l.up.Store(true)
 	entries := []raft.Entry{{Index: 8}, {Index: 9}}
 	for i, c := range []struct {
@@ -29,14 +29,14 @@ func TestSmallMessagesPassLargeOnes(t *testing.T) {
 		{&raft.AppendEntries{PrevIndex: 3, Entries: entries[:1]}, false},
 		{&raft.AppendEntries{PrevIndex: 4}, false},
 	} {
-		if why := l.offer(raft.Message{Body: c.body}); why != 0 {
+		if why := l.enqueue(raft.Message{Body: c.body}); why != 0 {
 			t.Fatalf("message %d is dropped: %v", i, why)
 		}
-		if passes := len(l.prompt) == 1; passes != c.passes {
+		if passes := len(l.priority) == 1; passes != c.passes {
 			t.Errorf("message %d, %+v, passes others: %v", i, c.body, passes)
 		}
 		select {
-		case <-l.prompt:
+		case <-l.priority:
 		case <-l.queue:
 		}
 	}

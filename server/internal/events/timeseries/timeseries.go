@@ -35,21 +35,21 @@ type Values map[string]float64
 // by that of the etcd metric.
 type source struct {
 	name    string
-	how     func(was, is *dto.MetricFamily, seconds float64) float64
+	compute func(was, is *dto.MetricFamily, seconds float64) float64
 	metrics [2]string
 }
 
 var sources = []source{
 	{"writes", rate, [2]string{"raftarium_append_seconds",
 		"etcd_server_proposals_committed_total"}},
-	{"latency", slowest, [2]string{"raftarium_append_seconds"}},
-	{"fsync", slowest, [2]string{"raftarium_fsync_seconds",
+	{"latency", p99, [2]string{"raftarium_append_seconds"}},
+	{"fsync", p99, [2]string{"raftarium_fsync_seconds",
 		"etcd_disk_wal_fsync_duration_seconds"}},
-	{"slowFsync", level, [2]string{"raftarium_slow_fsync_seconds"}},
+	{"slowFsync", current, [2]string{"raftarium_slow_fsync_seconds"}},
 	{"slowRoundTrip", highest, [2]string{"raftarium_slow_round_trip_seconds"}},
-	{"free", level, [2]string{"raftarium_disk_free_bytes"}},
-	{"size", level, [2]string{"raftarium_disk_size_bytes", "etcd_server_quota_backend_bytes"}},
-	{"memory", level, [2]string{"process_resident_memory_bytes"}},
+	{"free", current, [2]string{"raftarium_disk_free_bytes"}},
+	{"size", current, [2]string{"raftarium_disk_size_bytes", "etcd_server_quota_backend_bytes"}},
+	{"memory", current, [2]string{"process_resident_memory_bytes"}},
 	{"cpu", rate, [2]string{"process_cpu_seconds_total"}},
 }
 
@@ -96,7 +96,7 @@ func (r *Reading) Since(last *Reading) Values {
 			if last != nil {
 				was, seconds = last.families[name], r.at.Sub(last.at).Seconds()
 			}
-			if value := s.how(was, is, seconds); !math.IsNaN(value) && !math.IsInf(value, 0) {
+			if value := s.compute(was, is, seconds); !math.IsNaN(value) && !math.IsInf(value, 0) {
 				v[s.name] = value
 			}
 		}
@@ -123,7 +123,7 @@ func (r *Reading) Lag() map[raft.NodeID]float64 {
 }
 
 // current returns the current value of a gauge.
-func level(_, is *dto.MetricFamily, _ float64) float64 { return sum(is) }
+func current(_, is *dto.MetricFamily, _ float64) float64 { return sum(is) }
 
 // highest returns the maximum over all series of a metric.
 func highest(_, is *dto.MetricFamily, _ float64) (largest float64) {
@@ -157,7 +157,7 @@ func value(m *dto.Metric) float64 {
 
 // p99 estimates the 99th percentile of the samples added to a histogram between two readings, by
 // linear interpolation within a bucket.
-func slowest(was, is *dto.MetricFamily, _ float64) float64 {
+func p99(was, is *dto.MetricFamily, _ float64) float64 {
 	if was == nil || len(is.GetMetric()) != 1 || len(was.GetMetric()) != 1 {
 		return math.NaN()
 	}

@@ -11,7 +11,7 @@ import (
 
 // turnStats describes one iteration of the node loop, for the metrics and for logging slow
 // iterations. During an iteration, the node cannot process new heartbeats or requests.
-type work struct {
+type turnStats struct {
 	began     time.Time
 	messages  int // peer messages received
 	requests  int // client requests received
@@ -21,14 +21,14 @@ type work struct {
 }
 
 // begin resets the statistics for a new iteration.
-func (w *work) begin(applied raft.Index) { *w = work{began: time.Now(), applied: applied} }
+func (w *turnStats) begin(applied raft.Index) { *w = turnStats{began: time.Now(), applied: applied} }
 
 // observeTurn records the duration of a loop iteration, and logs it if it exceeded the heartbeat
 // interval.
-func (j *journal) turned(w *work, applied raft.Index) {
+func (r *reporter) observeTurn(w *turnStats, applied raft.Index) {
 	took := time.Since(w.began)
-	j.meter.Turns.Observe(took.Seconds())
-	if took < j.late {
+	r.meter.Turns.Observe(took.Seconds())
+	if took < r.slowTurn {
 		return
 	}
 	args := []any{"took", round(took), "messages", w.messages, "requests", w.requests, "applied",
@@ -41,27 +41,27 @@ func (j *journal) turned(w *work, applied raft.Index) {
 			args = append(args, part.name, round(part.took))
 		}
 	}
-	j.turns.info(j.log, "the node was busy for longer than a heartbeat", args...)
+	r.turns.info(r.log, "the node was busy for longer than a heartbeat", args...)
 }
 
 // observeWakeDelay records how long after its deadline the loop woke up.
-func (j *journal) woke(late raft.Time) {
+func (r *reporter) observeWakeDelay(late raft.Time) {
 	if late > 0 {
-		j.meter.Delays.Observe(duration(late).Seconds())
+		r.meter.Delays.Observe(duration(late).Seconds())
 	}
 }
 
 // hostedMachine wraps the state machine for the host. It loads entry payloads from the store as
 // they are applied, so that startup does not need the whole log in memory. It also adds the time
 // spent on snapshots to turnStats.
-type hosted struct {
+type hostedMachine struct {
 	machine.StateMachine
 	bodies *store.Bodies // nil for a ledger, which does not read payloads
-	work   *work
+	stats  *turnStats
 }
 
-func newHosted(m machine.StateMachine, st store.Store, w *work) hosted {
-	h := hosted{m, &store.Bodies{Store: st}, w}
+func newHostedMachine(m machine.StateMachine, st store.Store, w *turnStats) hostedMachine {
+	h := hostedMachine{m, &store.Bodies{Store: st}, w}
 	if _, counts := m.(*machine.Ledger); counts {
 		h.bodies = nil
 	}
@@ -69,11 +69,11 @@ func newHosted(m machine.StateMachine, st store.Store, w *work) hosted {
 }
 
 // Unwrap implements host.Wrapper.
-func (h hosted) Unwrap() machine.StateMachine { return h.StateMachine }
+func (h hostedMachine) Unwrap() machine.StateMachine { return h.StateMachine }
 
 // Apply implements machine.StateMachine. It panics if the entry's payload cannot be read. The host
 // treats any panic in a state machine as a fatal error.
-func (h hosted) Apply(e raft.Entry) []byte {
+func (h hostedMachine) Apply(e raft.Entry) []byte {
 	if h.bodies != nil {
 		var err error
 		if e, err = h.bodies.Whole(e); err != nil {
@@ -84,16 +84,16 @@ func (h hosted) Apply(e raft.Entry) []byte {
 }
 
 // Snapshot implements machine.StateMachine.
-func (h hosted) Snapshot() []byte {
+func (h hostedMachine) Snapshot() []byte {
 	began := time.Now()
-	defer func() { h.work.snapshot += time.Since(began) }()
+	defer func() { h.stats.snapshot += time.Since(began) }()
 	return h.StateMachine.Snapshot()
 }
 
 // View implements machine.Viewer. It returns nil if the wrapped machine is not a Viewer.
-func (h hosted) View() func() []byte {
+func (h hostedMachine) View() func() []byte {
 	began := time.Now()
-	defer func() { h.work.snapshot += time.Since(began) }()
+	defer func() { h.stats.snapshot += time.Since(began) }()
 	if v, ok := h.StateMachine.(machine.Viewer); ok {
 		return v.View()
 	}
@@ -101,9 +101,9 @@ func (h hosted) View() func() []byte {
 }
 
 // Stream implements machine.Streamer. It returns nil if the wrapped machine is not a Streamer.
-func (h hosted) Stream() func(to io.Writer) error {
+func (h hostedMachine) Stream() func(to io.Writer) error {
 	began := time.Now()
-	defer func() { h.work.snapshot += time.Since(began) }()
+	defer func() { h.stats.snapshot += time.Since(began) }()
 	if s, ok := h.StateMachine.(machine.Streamer); ok {
 		return s.Stream()
 	}
@@ -112,9 +112,9 @@ func (h hosted) Stream() func(to io.Writer) error {
 
 // RestoreFrom implements machine.Streamer. If the wrapped machine is not a Streamer, it reads the
 // whole snapshot and calls Restore.
-func (h hosted) RestoreFrom(snapshot io.Reader) error {
+func (h hostedMachine) RestoreFrom(snapshot io.Reader) error {
 	began := time.Now()
-	defer func() { h.work.restoring += time.Since(began) }()
+	defer func() { h.stats.restoring += time.Since(began) }()
 	if s, ok := h.StateMachine.(machine.Streamer); ok {
 		return s.RestoreFrom(snapshot)
 	}
@@ -126,9 +126,9 @@ func (h hosted) RestoreFrom(snapshot io.Reader) error {
 }
 
 // Prepare implements machine.Preparer. It returns nil if the wrapped machine is not a Preparer.
-func (h hosted) Prepare(snapshot io.Reader) (restore func(), err error) {
+func (h hostedMachine) Prepare(snapshot io.Reader) (restore func(), err error) {
 	began := time.Now()
-	defer func() { h.work.restoring += time.Since(began) }()
+	defer func() { h.stats.restoring += time.Since(began) }()
 	if p, ok := h.StateMachine.(machine.Preparer); ok {
 		return p.Prepare(snapshot)
 	}

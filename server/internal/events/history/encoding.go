@@ -8,8 +8,8 @@ import (
 // MaxBytes is the maximum size of an encoded ring, and maxTextBytes that of one event's text.
 // Decode ignores anything larger.
 const (
-	MostBytes = 256 << 10
-	mostText  = 1 << 10
+	MaxBytes     = 256 << 10
+	maxTextBytes = 1 << 10
 )
 
 // Encode returns events as JSON lines.
@@ -27,10 +27,10 @@ func Encode(events []Event) []byte {
 
 // Decode parses the output of Encode. It skips corrupt lines and invalid events.
 func Decode(text []byte) (events []Event) {
-	for line := range bytes.Lines(text[:min(len(text), MostBytes)]) {
+	for line := range bytes.Lines(text[:min(len(text), MaxBytes)]) {
 		var e Event
-		if json.Unmarshal(line, &e) == nil && e.At > 0 && e.Icon != "" && len(e.Text) <= mostText &&
-			len(events) < mostEvents {
+		if json.Unmarshal(line, &e) == nil && e.At > 0 && e.Icon != "" && len(e.Text) <= maxTextBytes &&
+			len(events) < maxEvents {
 			events = append(events, e)
 		}
 	}
@@ -40,7 +40,7 @@ func Decode(text []byte) (events []Event) {
 // TakeUnsaved returns all events in encoded form if any were added since the last call. Repetitions
 // of an existing event do not count, so a server without a quorum does not write to disk
 // continuously.
-func (r *Ring) Unsaved() (text []byte, news bool) {
+func (r *Ring) TakeUnsaved() (text []byte, changed bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if !r.unsaved {
@@ -51,7 +51,7 @@ func (r *Ring) Unsaved() (text []byte, news bool) {
 }
 
 // MarkUnsaved records that saving failed, so that the next TakeUnsaved returns the events again.
-func (r *Ring) NotSaved() {
+func (r *Ring) MarkUnsaved() {
 	r.mu.Lock()
 	r.unsaved = true
 	r.mu.Unlock()

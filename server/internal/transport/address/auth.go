@@ -4,18 +4,18 @@ import "github.com/raftarium/raftarium/raft"
 
 // LearnAuthMethod records how a peer authenticated when it connected. usedHMAC is false if the peer
 // sent the cluster secret as a bearer token, as older versions do.
-func (b *Book) LearnProof(id raft.NodeID, proof bool) {
+func (b *Book) LearnAuthMethod(id raft.NodeID, usedHMAC bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if b.bare[id] != proof || !proof && len(b.bare) >= MostServers {
+	if b.legacyAuth[id] != usedHMAC || !usedHMAC && len(b.legacyAuth) >= MostServers {
 		return
 	}
-	if proof {
-		delete(b.bare, id)
+	if usedHMAC {
+		delete(b.legacyAuth, id)
 	} else {
-		b.bare[id] = true
+		b.legacyAuth[id] = true
 	}
-	b.unsaved = true
+	b.dirty = true
 }
 
 // NeedsSecret reports whether the peer at addr requires the cluster secret as a bearer token,
@@ -24,8 +24,8 @@ func (b *Book) LearnProof(id raft.NodeID, proof bool) {
 func (b *Book) NeedsSecret(addr string) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	for id := range b.bare {
-		if c := b.pages[id]; c != nil && c.address() == addr {
+	for id := range b.legacyAuth {
+		if c := b.contacts[id]; c != nil && c.address() == addr {
 			return true
 		}
 	}

@@ -18,56 +18,56 @@ import (
 // After a failure, no dial is attempted for leaderDialBackoff, and requests are forwarded
 // individually over HTTP.
 const (
-	wayTime = time.Second
-	noWay   = 5 * time.Second
+	leaderDialTimeout = time.Second
+	leaderDialBackoff = 5 * time.Second
 )
 
 // leaderConn caches the multiplexed connection on which this server forwards writes to the current
 // leader.
-type ways struct {
+type leaderConn struct {
 	mu     sync.Mutex
 	leader raft.NodeID
-	way    *multiplex.Conn
+	conn   *multiplex.Conn
 	failed time.Time // time of the last failed dial
 }
 
 // get returns the connection to the leader, dialing it if necessary.
-func (w *ways) to(ctx context.Context, s *Service, leader raft.NodeID) (*multiplex.Conn, error) {
+func (w *leaderConn) get(ctx context.Context, s *Service, leader raft.NodeID) (*multiplex.Conn, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	reign := s.Node.Reign(leader)
+	leaderCtx := s.Node.LeaderContext(leader)
 	switch {
-	case reign == nil:
+	case leaderCtx == nil:
 		return nil, multiplex.ErrUnsent
-	case w.leader == leader && w.way != nil && w.way.Err() == nil:
-		return w.way, nil
-	case w.leader == leader && time.Since(w.failed) < noWay:
+	case w.leader == leader && w.conn != nil && w.conn.Err() == nil:
+		return w.conn, nil
+	case w.leader == leader && time.Since(w.failed) < leaderDialBackoff:
 		return nil, multiplex.ErrNone
 	}
 	// A dial takes up to three round trips, and the heartbeat timeout is at least one round trip
 	// even on a slow link.
 	slow := 3 * time.Duration(s.Node.Status().HeartbeatTimeout) * time.Microsecond
-	ctx, cancel := context.WithTimeout(ctx, max(wayTime, slow))
+	ctx, cancel := context.WithTimeout(ctx, max(leaderDialTimeout, slow))
 	defer cancel()
 	address := s.Node.Peers.TLS.URL(s.Book.Address(leader), s.path(multiplex.Path))
-	way, err := multiplex.Dial(ctx, s.Node.Peers.Forward, address, http.Header{
+	conn, err := multiplex.Dial(ctx, s.Node.Peers.Forward, address, http.Header{
 		wire.HeaderCluster:   {s.cluster},
 		wire.HeaderForwarded: {strconv.FormatUint(uint64(s.Node.Raft.ID), 10)}})
-	w.leader, w.way, w.failed = leader, way, time.Time{}
+	w.leader, w.conn, w.failed = leader, conn, time.Time{}
 	if err != nil {
 		w.failed = time.Now()
 		return nil, err
 	}
 	s.Node.Peers.Sockets.Go(func() {
 		select {
-		case <-reign.Done(): // allow time for responses in flight
-			wsconn.Sleep(s.Node.Peers.Sockets.Live, lateTime)
+		case <-leaderCtx.Done(): // allow time for responses in flight
+			wsconn.Sleep(s.Node.Peers.Sockets.Live, deposedGrace)
 		case <-s.Node.Peers.Sockets.Live.Done():
-		case <-way.Over():
+		case <-conn.Done():
 		}
-		way.Close(errEnded)
+		conn.Close(errLeaderConnClosed)
 	})
-	return way, nil
+	return conn, nil
 }
 
-var errEnded = errors.New("the other server no longer leads, or this one is shutting down")
+var errLeaderConnClosed = errors.New("the other server no longer leads, or this one is shutting down")

@@ -17,45 +17,45 @@ import (
 
 // canForward reports whether this connection's requests may be forwarded to leader. A request is
 // forwarded at most once.
-func (p *piped) mayPass(leader raft.NodeID) bool {
-	return leader != 0 && leader != p.Node.Raft.ID && p.head.Get(wire.HeaderForwarded) == ""
+func (p *pipeConn) canForward(leader raft.NodeID) bool {
+	return leader != 0 && leader != p.Node.Raft.ID && p.header.Get(wire.HeaderForwarded) == ""
 }
 
 // forwardAll forwards writes over this server's multiplexed connection to the leader.
-func (p *piped) passAll(leader raft.NodeID, all []loop.Request) {
-	way, err := p.ways.to(p.live, p.Service, leader)
+func (p *pipeConn) forwardAll(leader raft.NodeID, all []loop.Request) {
+	conn, err := p.leaderConn.get(p.ctx, p.Service, leader)
 	for i := range all {
 		r := &all[i]
 		if err == nil {
 			command := r.Command
-			if p.guarded(r) && !way.TakesGuards() {
+			if p.guarded(r) && !conn.TakesGuards() {
 				command, _, _ = machine.Unguard(command)
 			}
-			_, err = way.Send(p.live, kindOf(r), command, func(a *multiplex.Answer, err error) {
-				p.passed(r, leader, a, err)
+			_, err = conn.Send(p.ctx, kindOf(r), command, func(a *multiplex.Answer, err error) {
+				p.onForwarded(r, leader, a, err)
 			})
 		}
 		if err != nil {
-			p.again(r)
+			p.runSlowPath(r)
 		}
 	}
 }
 
 // onForwarded handles the leader's response to a forwarded write, or the error from sending it.
-func (p *piped) passed(r *loop.Request, leader raft.NodeID, a *multiplex.Answer, err error) {
+func (p *pipeConn) onForwarded(r *loop.Request, leader raft.NodeID, a *multiplex.Answer, err error) {
 	switch {
 	case errors.Is(err, multiplex.ErrUnsent):
-		p.again(r)
+		p.runSlowPath(r)
 		return
 	case err != nil:
-		p.refuse(r, &respond.Problem{Status: http.StatusGatewayTimeout, Leader: leader,
+		p.reject(r, &respond.Problem{Status: http.StatusGatewayTimeout, Leader: leader,
 			Outcome: raft.OutcomeUnknown, Text: "the outcome is unknown: the request was passed " +
 				"on to " + leader.String() + ", and no answer came back; the request may " +
 				"still be applied"})
 	default:
 		kept := *a
 		kept.ID, kept.Body = r.Tag, append([]byte(nil), a.Body...)
-		p.finish(finished{request: r, answer: &kept})
+		p.finish(completion{request: r, response: &kept})
 	}
 	p.Flush()
 }
@@ -69,74 +69,74 @@ func kindOf(r *loop.Request) multiplex.Kind {
 
 // retryRejected retries a request that the core rejected, if it can be forwarded to the leader or
 // can wait for an election. It reports whether it did so.
-func (p *piped) doAgain(r *loop.Request, reply *loop.Reply) bool {
+func (p *pipeConn) retryRejected(r *loop.Request, reply *loop.Reply) bool {
 	if reply.Outcome != raft.OutcomeRefused {
 		return false
 	}
 	if r.Kind == raft.InputRead {
-		if !readAgain(reply.Why, reply.Leader != 0) {
+		if !shouldRetryRead(reply.Why, reply.Leader != 0) {
 			return false
 		}
-	} else if !leaderMay(reply.Why) || !p.mayPass(reply.Leader) {
+	} else if !shouldForward(reply.Why) || !p.canForward(reply.Leader) {
 		return false
 	}
-	p.again(r)
+	p.runSlowPath(r)
 	return true
 }
 
 // runSlowPath handles one request in its own goroutine, like a plain HTTP request. This path can
 // wait for a leader, and can forward to a leader that has no multiplexed connection.
-func (p *piped) again(r *loop.Request) {
+func (p *pipeConn) runSlowPath(r *loop.Request) {
 	p.mu.Lock()
 	closed := p.closed
 	if !closed {
-		p.alone.Add(1)
+		p.slowPath.Add(1)
 	}
 	p.mu.Unlock()
 	if closed {
-		p.release(finished{request: r})
+		p.discard(completion{request: r})
 		return
 	}
 	go func() {
-		defer p.alone.Done()
-		ctx, cancel := context.WithTimeout(p.live, p.Timeout)
+		defer p.slowPath.Done()
+		ctx, cancel := context.WithTimeout(p.ctx, p.Timeout)
 		defer cancel()
-		p.finish(finished{request: r, answer: p.single(ctx, r)})
+		p.finish(completion{request: r, response: p.doSingle(ctx, r)})
 		p.Flush()
 	}()
 }
 
 // doSingle runs one request to completion and returns its response.
-func (p *piped) single(ctx context.Context, r *loop.Request) *multiplex.Answer {
-	mine := *r
+func (p *pipeConn) doSingle(ctx context.Context, r *loop.Request) *multiplex.Answer {
+	req := *r
 	var place Place
 	var out []byte
-	var there *elsewhere
+	var remote *leaderResponse
 	var err error
 	if r.Kind == raft.InputRead {
-		place, out, err = p.read(ctx, &mine)
+		place, out, err = p.read(ctx, &req)
 	} else {
 		h, body := p.asHTTP(r)
-		there, err = p.anywhere(ctx, h, body, func(ctx context.Context) (err error) {
-			place, out, err = p.propose(ctx, &mine)
+		remote, err = p.doOrForward(ctx, h, body, func(ctx context.Context) (err error) {
+			place, out, err = p.propose(ctx, &req)
 			return err
 		})
 	}
 	switch {
 	case err != nil:
-		return problemAnswer(r, err)
-	case there != nil:
-		return thereAnswer(r, there)
+		return errorResponse(r, err)
+	case remote != nil:
+		return fromHTTP(r, remote)
 	}
 	reply := loop.Reply{Result: out}
 	reply.Outcome, reply.Index, reply.Term = raft.OutcomeOK, place.Index, place.Term
-	return replyAnswer(r, &reply)
+	return replyResponse(r, &reply)
 }
 
 // asHTTP converts a write into the equivalent HTTP request and body. It uses the oldest route that
 // can express the write, because the leader may run an older version.
-func (p *piped) asHTTP(r *loop.Request) (*http.Request, []byte) {
-	h := toMembers(p.head)
+func (p *pipeConn) asHTTP(r *loop.Request) (*http.Request, []byte) {
+	h := newProposeRequest(p.header)
 	if r.Op == "append" {
 		h.URL.Path = ledgerPath
 		return h, r.Command
@@ -156,14 +156,14 @@ func (p *piped) asHTTP(r *loop.Request) (*http.Request, []byte) {
 }
 
 // fromHTTP converts the leader's response to a request from asHTTP into a multiplexed response.
-func thereAnswer(r *loop.Request, there *elsewhere) *multiplex.Answer {
+func fromHTTP(r *loop.Request, remote *leaderResponse) *multiplex.Answer {
 	number := func(name string) uint64 {
-		n, _ := strconv.ParseUint(there.Header.Get(name), 10, 64) // 0 if the header is missing
+		n, _ := strconv.ParseUint(remote.Header.Get(name), 10, 64) // 0 if the header is missing
 		return n
 	}
-	a := &multiplex.Answer{ID: r.Tag, Status: there.StatusCode,
+	a := &multiplex.Answer{ID: r.Tag, Status: remote.StatusCode,
 		Index: raft.Index(number(wire.HeaderIndex)), Term: raft.Term(number(wire.HeaderTerm)),
-		Pos: number(wire.HeaderPos), Body: there.body}
+		Pos: number(wire.HeaderPos), Body: remote.body}
 	switch {
 	case r.Op == "append" && a.Status == http.StatusOK:
 		a.Body = nil
@@ -172,7 +172,7 @@ func thereAnswer(r *loop.Request, there *elsewhere) *multiplex.Answer {
 	case r.Op == "delete" && a.Status == http.StatusNotFound:
 		a.Status, a.Body = http.StatusOK, machine.Result{Done: true}.Encode()
 	case a.Status == http.StatusNotFound: // an older leader has no proposePath
-		return problemAnswer(r, olderLeader())
+		return errorResponse(r, olderLeader())
 	}
 	return a
 }

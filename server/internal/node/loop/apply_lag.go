@@ -8,31 +8,31 @@ import (
 
 // maxApplyDelay is how long a server may take to apply a committed entry before it is considered
 // behind. Linearizable reads on the server are delayed by the same amount.
-const paceTime = raft.Second
+const maxApplyDelay = raft.Second
 
 // applyLag detects that a server is falling behind. Under load the applied index always trails the
 // commit index, so comparing the two is useless. Instead, applyLag takes the commit index as a
 // goal, measures how long the goal takes to be applied, and then picks the next goal. The node loop
 // writes it, and other goroutines read it.
-type pace struct {
-	heard raft.Index    // highest commit index received; node loop only
-	goal  atomic.Uint64 // index to be applied; 0 until a commit index is known
-	since atomic.Int64  // time at which the goal was set
-	kept  atomic.Bool   // at least one goal has been reached since startup
+type applyLag struct {
+	commit   raft.Index    // highest commit index received; node loop only
+	goal     atomic.Uint64 // index to be applied; 0 until a commit index is known
+	since    atomic.Int64  // time at which the goal was set
+	caughtUp atomic.Bool   // at least one goal has been reached since startup
 }
 
 // observe records the commit index in a leader's message.
-func (p *pace) hear(m *raft.Message) {
+func (p *applyLag) observe(m *raft.Message) {
 	if a, ok := m.Body.(*raft.AppendEntries); ok {
-		p.heard = max(p.heard, a.Commit)
+		p.commit = max(p.commit, a.Commit)
 	}
 }
 
 // update picks the next goal once the current one has been applied. A leader uses its last log
 // index. If it is deposed, that index may never commit, so the goal is lowered to the new leader's
 // commit index.
-func (p *pace) step(now raft.Time, st *raft.Status) {
-	next := p.heard
+func (p *applyLag) update(now raft.Time, st *raft.Status) {
+	next := p.commit
 	if st.Role == raft.Leader {
 		next = st.Last.Index
 	}
@@ -41,7 +41,7 @@ func (p *pace) step(now raft.Time, st *raft.Status) {
 		return
 	}
 	if goal != 0 && st.Applied >= goal {
-		p.kept.Store(true)
+		p.caughtUp.Store(true)
 	}
 	p.goal.Store(uint64(next))
 	p.since.Store(int64(now))
@@ -50,9 +50,9 @@ func (p *pace) step(now raft.Time, st *raft.Status) {
 // Behind reports whether the node has not caught up since startup, or is slow to apply committed
 // entries.
 func (n *Node) Behind() bool {
-	p, st := &n.pace, n.status.Load()
+	p, st := &n.applyLag, n.status.Load()
 	// With slow disks or links, a normal commit can exceed maxApplyDelay but not the election
 	// timeout.
-	late := n.Clock()-raft.Time(p.since.Load()) > max(paceTime, st.ElectionTimeout)
-	return !p.kept.Load() || late && st.Applied < raft.Index(p.goal.Load())
+	late := n.Clock()-raft.Time(p.since.Load()) > max(maxApplyDelay, st.ElectionTimeout)
+	return !p.caughtUp.Load() || late && st.Applied < raft.Index(p.goal.Load())
 }

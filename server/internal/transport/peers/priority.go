@@ -17,18 +17,18 @@ import (
 // to each peer, the priority lane. A peer advertises support in the handshake with headerLanes.
 // Older peers receive all messages on the main connection.
 const (
-	headerLanes = "Raftarium-Lanes"
-	promptLane  = "prompt"
+	headerLanes  = "Raftarium-Lanes"
+	priorityLane = "prompt"
 )
 
 // startPriorityLane maintains the priority connection, redialing as needed, until stop is called.
-func (l *link) openLane(ctx context.Context) (stop func()) {
+func (l *link) startPriorityLane(ctx context.Context) (stop func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	var lane sync.WaitGroup
 	lane.Go(func() {
 		for ctx.Err() == nil {
-			l.carryPrompt(ctx)
-			l.apart.Store(false)
+			l.runPriorityLane(ctx)
+			l.priorityUp.Store(false)
 			wsconn.Sleep(ctx, DialMost)
 		}
 	})
@@ -40,47 +40,47 @@ func (l *link) openLane(ctx context.Context) (stop func()) {
 
 // runPriorityLane dials the priority connection and sends priority messages until an error occurs.
 // It does not log the error, because the main connection will fail the same way and log it.
-func (l *link) carryPrompt(ctx context.Context) {
-	conn, heart, _, err := l.dial(ctx, promptLane)
+func (l *link) runPriorityLane(ctx context.Context) {
+	conn, keepalive, _, err := l.dial(ctx, priorityLane)
 	if err != nil {
 		return
 	}
-	watch := time.AfterFunc(writeTime, func() { _ = conn.CloseNow() })
-	defer watch.Stop()
-	gone := make(chan error, 1)
-	go func() { gone <- listen(ctx, conn, heart) }()
+	watchdog := time.AfterFunc(writeTimeout, func() { _ = conn.CloseNow() })
+	defer watchdog.Stop()
+	closed := make(chan error, 1)
+	go func() { closed <- awaitClose(ctx, conn, keepalive) }()
 	var buf []byte
 	err = conn.Write(context.Background(), websocket.MessageText, l.peers.hello())
-	l.apart.Store(err == nil)
+	l.priorityUp.Store(err == nil)
 	for err == nil {
-		watch.Stop()
+		watchdog.Stop()
 		select {
-		case <-gone:
+		case <-closed:
 			return
-		case m := <-l.prompt:
-			err = l.send(conn, heart, watch, &buf, &m)
+		case m := <-l.priority:
+			err = l.send(conn, keepalive, watchdog, &buf, &m)
 		}
 	}
 	_ = conn.CloseNow() // the connection has already failed
-	<-gone
+	<-closed
 }
 
 // send writes one message to conn. It arms the watchdog timer, which closes the connection if the
 // write takes longer than writeTimeout.
-func (l *link) send(conn *websocket.Conn, heart *wsconn.Heart, watch *time.Timer, buf *[]byte,
+func (l *link) send(conn *websocket.Conn, keepalive *wsconn.Heart, watchdog *time.Timer, buf *[]byte,
 	m *raft.Message) error {
-	if m.Lacks() && !l.complete(m) {
-		l.peers.of(m.Group).Unsent(m)
+	if m.Lacks() && !l.loadPayloads(m) {
+		l.peers.group(m.Group).OnUnsent(m)
 		return nil
 	}
 	*buf = trace.AppendMessage((*buf)[:0], m)
-	watch.Reset(writeTime)
-	heart.Sent(len(*buf))
+	watchdog.Reset(writeTimeout)
+	keepalive.Sent(len(*buf))
 	err := conn.Write(context.Background(), websocket.MessageBinary, *buf)
 	if err != nil {
-		l.peers.of(m.Group).Lost(m)
+		l.peers.group(m.Group).OnLost(m)
 	}
-	if cap(*buf) > keptBuffer {
+	if cap(*buf) > maxReusedBuffer {
 		*buf = nil
 	}
 	return err
@@ -90,8 +90,8 @@ func (l *link) send(conn *websocket.Conn, heart *wsconn.Heart, watch *time.Timer
 // These messages therefore bypass the link's queue. They cannot bypass data in the kernel's send
 // buffer, so that buffer is kept small.
 const (
-	unsentBytes = 128 << 10 // limit on unsent data in the kernel
-	keptBuffer  = 256 << 10 // larger encoding buffers are not reused
+	maxUnsentBytes  = 128 << 10 // limit on unsent data in the kernel
+	maxReusedBuffer = 256 << 10 // larger encoding buffers are not reused
 )
 
 // mayOvertake reports whether m may be delivered before messages that were sent earlier. last is
@@ -101,7 +101,7 @@ const (
 // the last entries sent: if it arrived first, the follower would reject it and the leader would
 // resend the entries. Replies to these messages also stay in order, because a later reply
 // supersedes an earlier one.
-func mayPass(m *raft.Message, last *raft.Index) bool {
+func mayOvertake(m *raft.Message, last *raft.Index) bool {
 	switch b := m.Body.(type) {
 	case *raft.AppendEntries:
 		if len(b.Entries) == 0 && b.PrevIndex < *last {

@@ -1,0 +1,232 @@
+package loop
+
+import (
+	"log/slog"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/node/metrics"
+)
+
+// reporter writes the operator log and updates the metrics for leader changes, failed elections,
+// snapshots and slow operations. Unless stated otherwise, its methods must be called on the node
+// loop.
+type reporter struct {
+	id       raft.NodeID
+	log      *slog.Logger
+	meter    *metrics.Meter
+	slowTurn time.Duration // log loop iterations that take longer: they delay heartbeats
+	slowSync time.Duration // log disk writes that take longer: they can cause elections
+	campaign *campaign     // the election in progress, or nil
+	isLeader bool
+	leader   raft.NodeID // the leader that was last logged
+	term     raft.Term   // the term of that leader
+	config   func() raft.Packed
+	dir      string // data directory; empty for an in-memory store
+
+	failures, turns, syncs, snapshots, timeouts limitedLog
+}
+
+func newReporter(cfg *Config, config func() raft.Packed) *reporter {
+	return &reporter{id: cfg.Raft.ID,
+		log: cfg.Log.With("node", cfg.Raft.ID.String()), meter: cfg.Meter,
+		config: config, dir: cfg.Dir, slowTurn: duration(cfg.Raft.Heartbeat),
+		slowSync: duration(cfg.Raft.ElectionMin), failures: limitedLog{interval: 10 * time.Second},
+		turns: limitedLog{interval: 10 * time.Second}, syncs: limitedLog{interval: 10 * time.Second},
+		snapshots: limitedLog{interval: time.Minute}, timeouts: limitedLog{interval: time.Second}}
+}
+
+func duration(t raft.Time) time.Duration { return time.Duration(t) * time.Microsecond }
+
+// limitedLog rate-limits one kind of log message to once per interval, so that frequent messages do
+// not drown out rare ones. It is safe for concurrent use.
+type limitedLog struct {
+	interval time.Duration
+	mu       sync.Mutex
+	next     time.Time
+	skipped  int
+}
+
+// info logs a message at Info level, or at Debug level if it is rate-limited. The next Info message
+// includes the number of suppressed messages.
+func (s *limitedLog) info(log *slog.Logger, text string, args ...any) {
+	s.mu.Lock()
+	now := time.Now()
+	if now.Before(s.next) {
+		s.skipped++
+		s.mu.Unlock()
+		log.Debug(text, args...)
+		return
+	}
+	if s.skipped > 0 {
+		args = append(args, "notShown", s.skipped)
+	}
+	s.next, s.skipped = now.Add(s.interval), 0
+	s.mu.Unlock()
+	log.Info(text, args...)
+}
+
+// saved records the timing of a batch of writes. It is called from the committer's goroutine.
+func (r *reporter) saved(entries, bytes int, write, sync time.Duration) {
+	r.meter.Saved(entries, bytes, write, sync)
+	if write+sync > r.slowSync {
+		r.syncs.info(r.log, "the disk is slow", "took", round(write+sync), "entries", entries,
+			"bytes", bytes)
+	}
+}
+
+// snapshotSaved records that a snapshot is durable. making is the time spent serializing the state
+// machine, and saving the time spent writing to disk.
+func (r *reporter) snapshotSaved(ref *raft.SnapshotRef, making, saving time.Duration) {
+	r.meter.SnapshotMade.Observe(making.Seconds())
+	r.meter.SnapshotSaved.Observe(saving.Seconds())
+	r.snapshots.info(r.log, "a snapshot was taken", "index", uint64(ref.Index), "bytes", ref.Size,
+		"making", round(making), "saving", round(saving))
+}
+
+// round rounds a duration to three significant digits, for logging.
+func round(d time.Duration) time.Duration {
+	unit := time.Microsecond
+	for d/unit >= 1000 {
+		unit *= 10
+	}
+	return d.Round(unit)
+}
+
+// logLostEntries logs that this server has lost entries that it had acknowledged to the leader.
+func (r *reporter) logLostEntries(n *raft.Note) {
+	r.log.Warn("this server has lost entries that it had acknowledged, probably because its data "+
+		"directory was restored from an older copy; it does not count towards majorities until "+
+		"the leader has sent them again", "acknowledged", uint64(n.Index), "logEnds", uint64(n.To),
+		"leader",
+		n.Peer.String())
+}
+
+// logMemberLostEntries logs, on the leader, that a member has lost entries that it had
+// acknowledged. A member with no data at all may simply be new, which is not worth a warning.
+func (r *reporter) logMemberLostEntries(n *raft.Note) {
+	if n.Index == 0 {
+		r.log.Info("a member started without data; it counts towards majorities when it has "+
+			"caught up", "member",
+			n.Peer.String())
+		return
+	}
+	r.log.Warn("a member has lost entries that it had acknowledged, probably because its data "+
+		"directory was restored from an older copy; it does not count towards majorities until "+
+		"it has caught up", "member",
+		n.Peer.String(), "acknowledged", uint64(n.Index), "logEnds", uint64(n.To))
+}
+
+// campaign is one attempt by this node to become the leader, including its pre-vote.
+type campaign struct {
+	why       raft.Reason // why the campaign started
+	began     time.Time
+	granted   []raft.NodeID
+	refused   []string // the voters that rejected it, with their reasons
+	responded []raft.NodeID
+}
+
+// observeNote updates the log and the metrics for one of the core's decisions (a raft.Note).
+func (r *reporter) observeNote(n *raft.Note) {
+	switch n.Kind {
+	case raft.NoteBecamePreCand:
+		r.endCampaign("undecided")
+		r.campaign = &campaign{why: n.Why, began: time.Now()}
+	case raft.NoteBecameCandidate:
+		if n.Why != raft.WhyPreVoteWon || r.campaign == nil {
+			r.endCampaign("undecided")
+			r.campaign = &campaign{why: n.Why, began: time.Now()}
+		}
+		r.campaign.granted, r.campaign.refused, r.campaign.responded = nil, nil, nil
+	case raft.NoteVoteCounted:
+		if c := r.campaign; c != nil {
+			c.granted, c.responded = append(c.granted, n.Peer), append(c.responded, n.Peer)
+		}
+	case raft.NoteVoteDenied:
+		if c := r.campaign; c != nil && !slices.Contains(c.responded, n.Peer) {
+			c.refused = append(c.refused, n.Peer.String()+": "+n.Why.String())
+			c.responded = append(c.responded, n.Peer)
+		}
+	case raft.NoteBecameLeader:
+		r.becameLeader(n)
+	case raft.NoteSlow:
+		r.reportSlow(n)
+	case raft.NoteTimeoutChanged:
+		r.logTimeoutChange(n)
+	case raft.NoteForgot:
+		r.logLostEntries(n)
+	case raft.NoteMemberForgot:
+		r.logMemberLostEntries(n)
+	case raft.NoteBecameFollower, raft.NoteBecameLearner:
+		r.becameFollower(n)
+	}
+}
+
+// becameLeader records that this node has won an election.
+func (r *reporter) becameLeader(n *raft.Note) {
+	why := raft.WhyNone
+	if r.campaign != nil {
+		why = r.campaign.why
+	}
+	r.endCampaign("won")
+	r.isLeader, r.leader, r.term = true, 0, n.Term
+	r.meter.Leaders.Inc()
+	r.log.Info("this server leads", "term", uint64(n.Term), "votes", n.Count, "why", why.String())
+}
+
+// becameFollower records that this node has become a follower or a learner, and logs it if the node
+// was the leader.
+func (r *reporter) becameFollower(n *raft.Note) {
+	r.endCampaign("lost")
+	if r.isLeader {
+		r.log.Info("this server no longer leads", "term", uint64(n.Term), "why", n.Why.String())
+	}
+	r.isLeader = false
+	r.meter.SlowRoundTrip.Reset() // only a leader measures round trips
+}
+
+// logLeader logs that another server is the leader, once per term.
+func (r *reporter) logLeader(leader raft.NodeID, term raft.Term) {
+	if leader == 0 || r.isLeader || leader == r.leader && term == r.term {
+		return
+	}
+	r.leader, r.term = leader, term
+	r.meter.Leaders.Inc()
+	r.log.Info("another server leads", "leader", leader.String(), "term", uint64(term))
+}
+
+// endCampaign counts the result of the current campaign, if any. For an undecided campaign, it logs
+// which voters rejected it or did not respond. Losing to another server is normal and is not
+// logged.
+func (r *reporter) endCampaign(result string) {
+	c := r.campaign
+	if c == nil {
+		return
+	}
+	r.campaign = nil
+	r.meter.Campaigns.WithLabelValues(result).Inc()
+	if result != "undecided" {
+		return
+	}
+	conf, err := r.config().Unpack()
+	if err != nil {
+		return // cannot happen: the core has validated the configuration
+	}
+	var silent []string
+	for _, id := range conf.Members() {
+		if conf.Voter(id) && !slices.Contains(c.responded, id) {
+			silent = append(silent, id.String())
+		}
+	}
+	args := []any{"why", c.why.String(), "votes", len(c.granted)}
+	if len(c.refused) > 0 {
+		args = append(args, "refused", strings.Join(c.refused, ", "))
+	}
+	if len(silent) > 0 {
+		args = append(args, "noAnswer", strings.Join(silent, ", "))
+	}
+	r.failures.info(r.log, "an election ended without a majority", args...)
+}
