@@ -102,8 +102,9 @@ func (n *Node) tick() { n.now = max(n.now, n.Clock()) }
 // whole milliseconds and then wakes a second time for the remainder. To avoid that extra wakeup,
 // long sleeps are rounded up to just over a whole millisecond.
 func (n *Node) sleepTime() time.Duration {
-	const maxSleep, slack = time.Minute, 60 * time.Microsecond
-	left := min(max(duration(n.host.Wake()-n.Clock()), 0), maxSleep)
+	const maxSleep, slack = 60 * raft.Second, 60 * time.Microsecond
+	// Clamp before converting, because the deadline of a quiescent node overflows a time.Duration.
+	left := duration(min(max(n.host.Wake()-n.Clock(), 0), maxSleep))
 	if left < 10*time.Millisecond {
 		return left
 	}
