@@ -62,7 +62,7 @@ server/internal/transport/wsconn :
 server/internal/node/ttl  : raft raft/machine
 server/internal/transport/multiplex : raft server/internal/transport/wsconn server/wire
 server/internal/node/watch : raft raft/machine server/wire
-server/internal/transport/address : raft store
+server/internal/transport/address : raft store server/internal/node/metafile
 server/internal/transport/respond : raft server/wire
 server/internal/admin/hints :
 server/internal/auth/credential : raft/textfile

@@ -52,9 +52,7 @@ func writeRejection(w http.ResponseWriter, r *http.Request, p *respond.Problem) 
 		respond.WriteProblem(w, p)
 		return
 	}
-	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
-	w.Header().Set("X-Content-Type-Options", "nosniff")
-	w.Header().Set("Cache-Control", "no-store")
+	respond.SetContentType(w, "text/plain; charset=utf-8")
 	w.WriteHeader(p.Status)
 	// an error means that the client has disconnected
 	_, _ = io.WriteString(w, "Raftarium: "+p.Text+".\n")

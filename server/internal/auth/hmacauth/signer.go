@@ -1,6 +1,7 @@
 package hmacauth
 
 import (
+	"cmp"
 	"crypto/rand"
 	"io"
 	"maps"
@@ -174,11 +175,7 @@ func (s *Signer) sign(r *http.Request, secret string) (c signature) {
 	}
 	s.mu.Unlock()
 	if known != nil {
-		method := r.Method
-		if method == "" {
-			method = http.MethodGet
-		}
-		c.sign(secret, method, r.URL.RequestURI())
+		c.sign(secret, cmp.Or(r.Method, http.MethodGet), r.URL.RequestURI())
 	}
 	return c
 }

@@ -10,7 +10,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"math/big"
 	"net"
 	"os"
 	"path/filepath"
@@ -84,10 +83,6 @@ func (a *Authority) Issue(name string, hosts []string, valid time.Duration) erro
 func (a *Authority) issue(template *x509.Certificate, name string, valid time.Duration) error {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
-		return err
-	}
-	maxSerial := new(big.Int).Lsh(big.NewInt(1), 120)
-	if template.SerialNumber, err = rand.Int(rand.Reader, maxSerial); err != nil {
 		return err
 	}
 	now := time.Now()

@@ -47,9 +47,7 @@ func (s *Service) serveBackup(w http.ResponseWriter, r *http.Request) {
 		s.Meter.Refuse(w, err)
 		return
 	}
-	w.Header().Set("Content-Type", "application/octet-stream")
-	w.Header().Set("X-Content-Type-Options", "nosniff")
-	w.Header().Set("Cache-Control", "no-store")
+	respond.SetContentType(w, "application/octet-stream")
 	w.Header().Set(wire.HeaderIndex, strconv.FormatUint(uint64(now.Last), 10))
 	out := backup.NewWriter(c)
 	if err := c.write(out); err != nil {

@@ -131,22 +131,14 @@ func (s *Service) serveCall(w http.ResponseWriter, r *http.Request) {
 		s.Meter.Refuse(w, err)
 		return
 	}
-	s.serveLocal(w, r, func(ctx context.Context) error {
-		out, err := s.Call(ctx, r.PathValue("name"), body)
-		if err == nil {
-			respond.WriteBody(w, out)
-		}
-		return err
-	})
-}
-
-func (s *Service) serveLocal(w http.ResponseWriter, r *http.Request,
-	do func(context.Context) error) {
 	ctx, cancel := context.WithTimeout(r.Context(), s.Timeout)
 	defer cancel()
-	if err := do(ctx); err != nil {
+	out, err := s.Call(ctx, r.PathValue("name"), body)
+	if err != nil {
 		s.Meter.Refuse(w, err)
+		return
 	}
+	respond.WriteBody(w, out)
 }
 
 // Call implements server.ClientProtocol.

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"errors"
@@ -109,19 +110,25 @@ func (s *Service) ledgerError(what string, err error) error {
 		Text: fmt.Sprintf("%s of the ledger cannot be read here: %v", what, err)}
 }
 
+// pathNumber parses a numeric segment of a URL path. what names the segment in the error message.
+func pathNumber(text, what string, positive bool) (uint64, error) {
+	n, err := strconv.ParseUint(text, 10, 64)
+	if err == nil && (n > 0 || !positive) {
+		return n, nil
+	}
+	message := "the " + what + " " + respond.Quote(text) + " is not a number"
+	if positive {
+		message += " of at least 1"
+	}
+	return 0, respond.BadRequest(message)
+}
+
 // serveBytes handles GET /v1/ledger/at/POS/SIZE.
 func (s *Service) serveBytes(w http.ResponseWriter, r *http.Request) {
-	pos, err := strconv.ParseUint(r.PathValue("pos"), 10, 64)
-	if err != nil {
-		s.Meter.Refuse(w, respond.BadRequest(
-			"the position "+respond.Quote(r.PathValue("pos"))+" is "+
-				"not a number"))
-		return
-	}
-	size, err := strconv.ParseUint(r.PathValue("size"), 10, 64)
-	if err != nil || size == 0 {
-		s.Meter.Refuse(w, respond.BadRequest("the size "+respond.Quote(r.PathValue("size"))+" is "+
-			"not a number of at least 1"))
+	pos, posErr := pathNumber(r.PathValue("pos"), "position", false)
+	size, sizeErr := pathNumber(r.PathValue("size"), "size", true)
+	if err := cmp.Or(posErr, sizeErr); err != nil {
+		s.Meter.Refuse(w, err)
 		return
 	}
 	s.serveOrForward(w, r, nil, func(ctx context.Context) error {
@@ -190,11 +197,9 @@ func (s *Service) serveAppend(w http.ResponseWriter, r *http.Request) {
 // serveEntry handles GET /v1/ledger/INDEX. It forwards the request to the leader if this server has
 // compacted the entry.
 func (s *Service) serveEntry(w http.ResponseWriter, r *http.Request) {
-	i, err := strconv.ParseUint(r.PathValue("index"), 10, 64)
-	if err != nil || i == 0 {
-		s.Meter.Refuse(w, respond.BadRequest(
-			"the index "+respond.Quote(r.PathValue("index"))+" is "+
-				"not a number of at least 1"))
+	i, err := pathNumber(r.PathValue("index"), "index", true)
+	if err != nil {
+		s.Meter.Refuse(w, err)
 		return
 	}
 	read := func(ctx context.Context) error {

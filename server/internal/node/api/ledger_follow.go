@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"net/http"
@@ -29,14 +30,8 @@ type ledgerStream struct {
 // serveFollow handles GET /v1/ledger/from/INDEX. It streams one JSON line per committed entry until
 // the client disconnects or the server stops. Index 0 means the oldest retained entry.
 func (s *Service) serveFollow(w http.ResponseWriter, r *http.Request) {
-	i, err := strconv.ParseUint(r.PathValue("index"), 10, 64)
-	if err != nil {
-		s.Meter.Refuse(w, respond.BadRequest(
-			"the index "+respond.Quote(r.PathValue("index"))+" is "+
-				"not a number"))
-		return
-	}
-	if err := s.requireMachine("ledger"); err != nil {
+	i, err := pathNumber(r.PathValue("index"), "index", false)
+	if err = cmp.Or(err, s.requireMachine("ledger")); err != nil {
 		s.Meter.Refuse(w, err)
 		return
 	}
@@ -50,9 +45,7 @@ func (s *Service) serveFollow(w http.ResponseWriter, r *http.Request) {
 	if i == 0 {
 		i = uint64(s.Node.Status().Base.Index) + 1
 	}
-	w.Header().Set("Content-Type", "application/x-ndjson")
-	w.Header().Set("X-Content-Type-Options", "nosniff")
-	w.Header().Set("Cache-Control", "no-store")
+	respond.SetContentType(w, "application/x-ndjson")
 	next, err := f.send(raft.Index(i))
 	if err != nil && !errors.Is(err, store.ErrNotYet) {
 		s.Meter.Refuse(w, s.ledgerError("index "+strconv.FormatUint(i, 10), err))

@@ -61,9 +61,7 @@ func (s *Service) serveWatch(w http.ResponseWriter, r *http.Request) {
 		s.Meter.Refuse(w, err)
 		return
 	}
-	w.Header().Set("Content-Type", "application/x-ndjson")
-	w.Header().Set("X-Content-Type-Options", "nosniff")
-	w.Header().Set("Cache-Control", "no-store")
+	respond.SetContentType(w, "application/x-ndjson")
 	w.Header().Set("X-Accel-Buffering", "no") // nginx buffers responses by default
 	if r.Method == http.MethodHead {
 		return

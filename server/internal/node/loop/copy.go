@@ -21,12 +21,8 @@ type Copy struct {
 // Copy returns a view of the current state. ok is false if the loop stops, ctx is done first, or
 // there is nothing to copy.
 func (n *Node) Copy(ctx context.Context) (c Copy, ok bool) {
-	got := make(chan Copy, 1)
-	if !n.Do(ctx.Done(), func(raft.Time) { got <- n.copy() }) {
-		return c, false
-	}
-	c = <-got
-	return c, c.Last > 0
+	c, ok = Inspect(ctx, n, func(*raft.Node) Copy { return n.copy() })
+	return c, ok && c.Last > 0
 }
 
 // copy implements Copy. It must run on the node loop.

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/node/metafile"
 	"github.com/raftarium/raftarium/store"
 )
 
@@ -48,8 +49,7 @@ func (b *Book) Recall() {
 	}
 	if err != nil {
 		b.log.Warn("could not read the saved addresses of other servers; they will be learned "+
-			"again",
-			"node", b.self.String(), "err", err.Error())
+			"again", "node", b.self.String(), "err", err.Error())
 		return
 	}
 	b.file.written = string(text)
@@ -118,10 +118,10 @@ func (b *Book) Keep() {
 	if text == b.file.written || len(all) == 0 && b.file.written == "" {
 		return
 	}
-	if err := b.file.write(text); err != nil {
+	err = metafile.Replace(b.file.fs, filepath.Join(b.file.dir, fileName), []byte(text))
+	if err != nil {
 		b.log.Warn("could not save the addresses of other servers; the next start will use "+
-			"--peers and --joined", "node", b.self.String(),
-			"err", err.Error())
+			"--peers and --joined", "node", b.self.String(), "err", err.Error())
 		return
 	}
 	b.file.written = text
@@ -166,23 +166,4 @@ func (n *bookFile) read() ([]byte, error) {
 	}
 	text, err := io.ReadAll(io.NewSectionReader(f, 0, size))
 	return text, errors.Join(err, f.Close())
-}
-
-func (n *bookFile) write(text string) error {
-	name := filepath.Join(n.dir, fileName)
-	f, err := n.fs.Create(name + ".tmp")
-	if err != nil {
-		return err
-	}
-	_, err = f.WriteAt([]byte(text), 0)
-	if err == nil {
-		err = f.Sync()
-	}
-	if err = errors.Join(err, f.Close()); err == nil {
-		err = n.fs.Rename(name+".tmp", name)
-	}
-	if err == nil {
-		err = n.fs.SyncDir(n.dir)
-	}
-	return err
 }

@@ -99,7 +99,7 @@ func TestQueuedRequestsFailWithErrUnsent(t *testing.T) {
 		<-end
 	})
 	_, _, first := sendAsync(t, c, "it is read")
-	large := string(make([]byte, MaxRequest/2))
+	large := string(make([]byte, (MaxFrame-FullFrame)/2))
 	for range 5 {
 		sendAsync(t, c, large)
 	}

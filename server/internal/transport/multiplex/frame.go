@@ -50,9 +50,8 @@ type Answer struct {
 
 // These are size limits in bytes. No more requests are added to a frame once it reaches FullFrame.
 const (
-	FullFrame  = 256 << 10
-	MaxFrame   = 5 << 20
-	MaxRequest = MaxFrame - FullFrame - 16
+	FullFrame = 256 << 10
+	MaxFrame  = 5 << 20
 )
 
 var errFrame = errors.New("the frame is malformed")

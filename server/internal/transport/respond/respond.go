@@ -127,6 +127,14 @@ func Truncate(s string) string {
 	return strings.ToValidUTF8(s[:min(len(s), maxLength)], "")
 }
 
+// SetContentType sets the Content-Type of a response, and disables MIME sniffing and caching.
+func SetContentType(w http.ResponseWriter, contentType string) {
+	h := w.Header()
+	h.Set("Content-Type", contentType)
+	h.Set("X-Content-Type-Options", "nosniff")
+	h.Set("Cache-Control", "no-store")
+}
+
 // WriteJSON writes v as a JSON response. It ignores write errors, which mean that the client has
 // disconnected.
 func WriteJSON(w http.ResponseWriter, status int, v any) {
@@ -138,9 +146,7 @@ func WriteJSON(w http.ResponseWriter, status int, v any) {
 		b.Reset()
 		b.WriteString(`{"error":"the answer has no JSON"}` + "\n")
 	}
-	w.Header().Set("Content-Type", "application/json")
-	w.Header().Set("X-Content-Type-Options", "nosniff")
-	w.Header().Set("Cache-Control", "no-store")
+	SetContentType(w, "application/json")
 	w.WriteHeader(status)
 	_, _ = w.Write(b.Bytes())
 }
@@ -155,11 +161,8 @@ func SetIndexHeaders(w http.ResponseWriter, i raft.Index, t raft.Term) {
 
 // WriteBody writes b as a binary response, with headers that stop browsers from rendering it.
 func WriteBody(w http.ResponseWriter, b []byte) {
-	h := w.Header()
-	h.Set("Content-Type", "application/octet-stream")
-	h.Set("X-Content-Type-Options", "nosniff")
-	h.Set("Cache-Control", "no-store")
-	h.Set("Content-Length", strconv.Itoa(len(b)))
+	SetContentType(w, "application/octet-stream")
+	w.Header().Set("Content-Length", strconv.Itoa(len(b)))
 	w.WriteHeader(http.StatusOK)
 	_, _ = w.Write(b) // an error means that the client has disconnected
 }
