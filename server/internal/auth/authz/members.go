@@ -17,7 +17,7 @@ func (g *Guard) fromMember(r *http.Request) bool {
 		return true
 	}
 	token := bearer(r)
-	return slices.ContainsFunc(g.secrets(), func(secret string) bool { return equalSecret(token, secret) })
+	return slices.ContainsFunc(g.secrets(), func(s string) bool { return equalSecret(token, s) })
 }
 
 // hasVerifiedCert reports whether the client presented a verified TLS certificate.

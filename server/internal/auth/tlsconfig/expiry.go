@@ -41,7 +41,8 @@ func ExpiryWarning(subject string, expiry, now time.Time) string {
 		return fmt.Sprintf("%s expires on %s, in less than %d h", subject, formatTime(expiry),
 			left/time.Hour+1)
 	}
-	return fmt.Sprintf("%s expires on %s, in %d days", subject, formatTime(expiry), left/(24*time.Hour))
+	return fmt.Sprintf("%s expires on %s, in %d days", subject, formatTime(expiry),
+		left/(24*time.Hour))
 }
 
 // reminder rate-limits the expiry warnings for one certificate.

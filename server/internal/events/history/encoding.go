@@ -29,8 +29,8 @@ func Encode(events []Event) []byte {
 func Decode(text []byte) (events []Event) {
 	for line := range bytes.Lines(text[:min(len(text), MaxBytes)]) {
 		var e Event
-		if json.Unmarshal(line, &e) == nil && e.At > 0 && e.Icon != "" && len(e.Text) <= maxTextBytes &&
-			len(events) < maxEvents {
+		if json.Unmarshal(line, &e) == nil && e.At > 0 && e.Icon != "" &&
+			len(e.Text) <= maxTextBytes && len(events) < maxEvents {
 			events = append(events, e)
 		}
 	}

@@ -139,7 +139,9 @@ func (r *Ring) mergeLink(set *trace.LinkSet, at raft.Time) bool {
 
 // isRepeatable reports whether an icon belongs to an event that recurs during failed elections: a
 // server requests votes, or becomes a follower again.
-func isRepeatable(icon string) bool { return icon == "preVote" || icon == "vote" || icon == "follower" }
+func isRepeatable(icon string) bool {
+	return icon == "preVote" || icon == "vote" || icon == "follower"
+}
 
 // add inserts an event in time order, or counts it as a repetition of an earlier event.
 func (r *Ring) add(e *Event) {

@@ -44,8 +44,8 @@ func (s *Service) serveCut(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	if id, ok := s.unknownPeer(&c); ok {
-		s.Meter.Refuse(w, respond.BadRequest(fmt.Sprintf("%d is not the ID of another server in "+
-			"this cluster", id)))
+		s.Meter.Refuse(w, respond.BadRequest(fmt.Sprintf(
+			"%d is not the ID of another server in this cluster", id)))
 		return
 	}
 	if !s.Node.SetCut(r.Context().Done(), &c) {
@@ -111,8 +111,8 @@ func (s *Service) serveChange(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	if s.Group != "" {
-		s.Meter.Refuse(w, &respond.Problem{Status: http.StatusConflict, Text: "all groups have " +
-			"the members of the first one; change those"})
+		s.Meter.Refuse(w, &respond.Problem{Status: http.StatusConflict,
+			Text: "all groups have the members of the first one; change those"})
 		return
 	}
 	s.Book.Learn(c.Addresses, address.FromAdmin)

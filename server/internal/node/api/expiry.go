@@ -107,7 +107,8 @@ func (s *Service) renew(r *http.Request, cmd *machine.Command) (Place, error) {
 	case err != nil || res.Done:
 		return place, err
 	case cmd.Expect != "" && res.Value != cmd.Expect:
-		return place, conditionFailed(place, &machine.Write{Key: cmd.Key, If: machine.IfEquals}, &res)
+		write := machine.Write{Key: cmd.Key, If: machine.IfEquals}
+		return place, conditionFailed(place, &write, &res)
 	case !res.Found:
 		return place, noKey(place, cmd.Key)
 	}

@@ -42,7 +42,8 @@ func (p *pipeConn) forwardAll(leader raft.NodeID, all []loop.Request) {
 }
 
 // onForwarded handles the leader's response to a forwarded write, or the error from sending it.
-func (p *pipeConn) onForwarded(r *loop.Request, leader raft.NodeID, a *multiplex.Answer, err error) {
+func (p *pipeConn) onForwarded(r *loop.Request, leader raft.NodeID, a *multiplex.Answer,
+	err error) {
 	switch {
 	case errors.Is(err, multiplex.ErrUnsent):
 		p.runSlowPath(r)

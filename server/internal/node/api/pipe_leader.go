@@ -32,7 +32,8 @@ type leaderConn struct {
 }
 
 // get returns the connection to the leader, dialing it if necessary.
-func (w *leaderConn) get(ctx context.Context, s *Service, leader raft.NodeID) (*multiplex.Conn, error) {
+func (w *leaderConn) get(ctx context.Context, s *Service,
+	leader raft.NodeID) (*multiplex.Conn, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	leaderCtx := s.Node.LeaderContext(leader)
@@ -65,9 +66,9 @@ func (w *leaderConn) get(ctx context.Context, s *Service, leader raft.NodeID) (*
 		case <-s.Node.Peers.Sockets.Live.Done():
 		case <-conn.Done():
 		}
-		conn.Close(errLeaderConnClosed)
+		conn.Close(errLeaderGone)
 	})
 	return conn, nil
 }
 
-var errLeaderConnClosed = errors.New("the other server no longer leads, or this one is shutting down")
+var errLeaderGone = errors.New("the other server no longer leads, or this one is shutting down")

@@ -158,7 +158,8 @@ func (p *pipeConn) responseFor(f *completion) *multiplex.Answer {
 		a = replyResponse(r, &f.reply)
 	}
 	if p.header.Get(wire.HeaderForwarded) == "" { // the first server measures a forwarded request
-		p.Meter.ObserveRequest(r.Op, int64(max(len(r.Command), len(a.Body))), a.Status, p.Node.Age(r))
+		size := max(len(r.Command), len(a.Body))
+		p.Meter.ObserveRequest(r.Op, int64(size), a.Status, p.Node.Age(r))
 	}
 	return a
 }

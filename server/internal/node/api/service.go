@@ -40,9 +40,9 @@ type Service struct {
 	AllowFaults bool
 	Build       string // the program's version
 
-	Handlers map[string]func(ctx context.Context, readBody []byte) ([]byte, error) // for /v1/call/NAME
+	Handlers map[string]func(ctx context.Context, body []byte) ([]byte, error) // for /v1/call/NAME
 	Mounted  []Mount
-	Followed func(context.Context) // waits for a membership change to reach all groups; may be nil
+	Followed func(context.Context) // waits until all groups have the new members; may be nil
 
 	// admission is read-locked to admit a request, and write-locked to start draining. This ensures
 	// that requests.Add is never called after requests.Wait has started.

@@ -126,22 +126,22 @@ func (s *Service) checkReady() *respond.Problem {
 	conf, err := st.Config.Unpack()
 	switch {
 	case err != nil || !conf.Member(s.Node.Raft.ID):
-		return notReady(raft.WhyRemoved, "this server is not a member of the cluster: it was removed, "+
-			"or not added yet")
+		return notReady(raft.WhyRemoved, "this server is not a member of the cluster: it was "+
+			"removed, or not added yet")
 	case st.Doubtful:
 		return notReady(raft.WhyDoubtful, "this server may lack entries that it acknowledged, and "+
 			"serves no clients until it has caught up")
 	case st.Leader == 0:
-		return notReady(raft.WhyNoLeader, "this server knows of no leader: an election is under way, or "+
-			"it cannot reach a majority of the servers")
+		return notReady(raft.WhyNoLeader, "this server knows of no leader: an election is under "+
+			"way, or it cannot reach a majority of the servers")
 	}
 	switch behind := s.Node.Behind(); {
 	case behind && st.Full:
 		return notReady(raft.WhyDiskFull, "the disk is full, so this server cannot save what the "+
 			"others have committed")
 	case behind:
-		return notReady(raft.WhyCatchUp, "this server has not yet applied everything that the cluster "+
-			"has committed")
+		return notReady(raft.WhyCatchUp, "this server has not yet applied everything that the "+
+			"cluster has committed")
 	}
 	return nil
 }

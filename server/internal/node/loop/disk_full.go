@@ -128,7 +128,7 @@ func (n *Node) reclaimSpace(now raft.Time) {
 	if sample == nil || !sample.low {
 		return
 	}
-	if n.space.level == spaceDeletesOnly && st.Full { // otherwise updateSpaceLevel has just reported it
+	if n.space.level == spaceDeletesOnly && st.Full { // otherwise it was just reported
 		_, spare := n.space.classify(st, sample.full)
 		n.host.Short(now, spare)
 	}

@@ -17,8 +17,8 @@ func (b *notifier) notify() {
 	}
 }
 
-// Grown returns a channel that is closed at the next change of the node's status, such as an
-// advance of the commit index. To avoid missing a change, call it before reading Status.
+// Grown returns a channel that is closed at the next change of the node's status, such as
+// an advance of the commit index. To avoid missing a change, call it before reading Status.
 func (n *Node) Grown() <-chan struct{} {
 	n.onStatus.mu.Lock()
 	defer n.onStatus.mu.Unlock()

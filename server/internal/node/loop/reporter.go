@@ -31,11 +31,12 @@ type reporter struct {
 }
 
 func newReporter(cfg *Config, config func() raft.Packed) *reporter {
+	const interval = 10 * time.Second
 	return &reporter{id: cfg.Raft.ID,
 		log: cfg.Log.With("node", cfg.Raft.ID.String()), meter: cfg.Meter,
 		config: config, dir: cfg.Dir, slowTurn: duration(cfg.Raft.Heartbeat),
-		slowSync: duration(cfg.Raft.ElectionMin), failures: limitedLog{interval: 10 * time.Second},
-		turns: limitedLog{interval: 10 * time.Second}, syncs: limitedLog{interval: 10 * time.Second},
+		slowSync: duration(cfg.Raft.ElectionMin), failures: limitedLog{interval: interval},
+		turns: limitedLog{interval: interval}, syncs: limitedLog{interval: interval},
 		snapshots: limitedLog{interval: time.Minute}, timeouts: limitedLog{interval: time.Second}}
 }
 

@@ -90,8 +90,8 @@ func New(c *Config, im *raft.Image) (*Node, error) {
 	c.Peers.Deliver = func(m raft.Message) bool {
 		return n.mail.put(letter{kind: letterMessage, msg: m})
 	}
-	c.Peers.OnDisconnect = n.connectionLost
-	c.Peers.Post, c.Peers.OnLost, c.Peers.OnUnsent, c.Peers.OnPingTimeout = n.Post, n.lost, n.unsent, n.onPingTimeout
+	c.Peers.OnDisconnect, c.Peers.OnPingTimeout = n.connectionLost, n.onPingTimeout
+	c.Peers.Post, c.Peers.OnLost, c.Peers.OnUnsent = n.Post, n.lost, n.unsent
 	return n, nil
 }
 

@@ -21,7 +21,9 @@ type turnStats struct {
 }
 
 // begin resets the statistics for a new iteration.
-func (w *turnStats) begin(applied raft.Index) { *w = turnStats{began: time.Now(), applied: applied} }
+func (w *turnStats) begin(applied raft.Index) {
+	*w = turnStats{began: time.Now(), applied: applied}
+}
 
 // observeTurn records the duration of a loop iteration, and logs it if it exceeded the heartbeat
 // interval.

@@ -99,7 +99,8 @@ func New(r *Reader) *Meter {
 	transfers := m.counters("transfers_total", "Steps of leadership transfers: begun, sent when "+
 		"the other server was told to stand for election, failed. One transfer has up to three.",
 		"kind")
-	m.transfersBegun, m.transfersSent = transfers.WithLabelValues("begun"), transfers.WithLabelValues("sent")
+	m.transfersBegun = transfers.WithLabelValues("begun")
+	m.transfersSent = transfers.WithLabelValues("sent")
 	m.transfersFailed = transfers.WithLabelValues("failed")
 	m.problems = m.counters("problems_total", "Requests that did not succeed, by their HTTP "+
 		"status.",

@@ -168,8 +168,9 @@ func (b *Book) MarkReached(id raft.NodeID, addr string) {
 	c.logged = addr
 	b.mu.Unlock()
 	if before != "" && before != addr {
-		b.log.Warn("a server is reached at a different address than before", "node", b.self.String(),
-			"server", id.String(), "address", addr, "why", why, "before", before)
+		b.log.Warn("a server is reached at a different address than before",
+			"node", b.self.String(), "server", id.String(), "address", addr, "why", why,
+			"before", before)
 	}
 }
 

@@ -70,13 +70,13 @@ const (
 )
 
 // Dial opens a multiplexed connection to a URL such as http://host:port/v1/pipe.
-func Dial(ctx context.Context, client *http.Client, addr string, header http.Header) (*Conn, error) {
+func Dial(ctx context.Context, client *http.Client, url string, header http.Header) (*Conn, error) {
 	keepalive := wsconn.ForSender()
-	ws, resp, err := wsconn.Dial(ctx, client, addr, header, keepalive)
+	ws, resp, err := wsconn.Dial(ctx, client, url, header, keepalive)
 	switch {
 	case err == nil:
 	case resp != nil && resp.StatusCode != http.StatusSwitchingProtocols:
-		return nil, fmt.Errorf("%w: %s answered %s", ErrNone, addr, resp.Status)
+		return nil, fmt.Errorf("%w: %s answered %s", ErrNone, url, resp.Status)
 	default:
 		return nil, err
 	}
@@ -139,7 +139,7 @@ func (c *Conn) Err() error {
 
 // Send queues a request and returns its ID. It blocks while too many requests are pending. If it
 // returns an error, nothing was sent and done is never called.
-func (c *Conn) Send(ctx context.Context, kind Kind, body []byte, done Callback) (id uint64, err error) {
+func (c *Conn) Send(ctx context.Context, kind Kind, body []byte, done Callback) (uint64, error) {
 	q := &call{done, min(int64(len(body))+requestOverhead, maxWeight)}
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -153,7 +153,7 @@ func (c *Conn) Send(ctx context.Context, kind Kind, body []byte, done Callback) 
 	}
 	c.weight += q.weight
 	c.lastID++
-	id = c.lastID
+	id := c.lastID
 	c.pending[id] = q
 	r := Request{ID: id, Kind: kind, Body: body}
 	if c.isSequential() && len(body) < maxDirectBytes {

@@ -37,8 +37,8 @@ type Request struct {
 	Text string // Body as a string; set by ReadRequests
 }
 
-// Answer is the server's response to a Request. Status is an HTTP status code. As in the HTTP API,
-// the body of an error response is a JSON wire.ErrorBody.
+// Answer is the server's response to a Request. Status is an HTTP status code. As in the
+// HTTP API, the body of an error response is a JSON wire.ErrorBody.
 type Answer struct {
 	ID     uint64
 	Status int
@@ -108,8 +108,8 @@ func AppendResponse(frame []byte, a *Answer) []byte {
 // retry them on another server.
 var ShutdownFrame = AppendResponse(nil, &Answer{})
 
-// ReadAnswers decodes the responses in a frame and calls visit for each one. Their bodies alias the
-// frame.
+// ReadAnswers decodes the responses in a frame and calls visit for each one. Their bodies
+// alias the frame.
 func ReadAnswers(frame []byte, visit func(*Answer)) error {
 	for len(frame) > 0 {
 		part, rest, err := cutRecord(frame)

@@ -150,15 +150,16 @@ func (l *link) dial(ctx context.Context, lane string) (*websocket.Conn, *wsconn.
 	// TCP, TLS and HTTP each take a round trip, and all three are repeated after an HMAC challenge.
 	ctx, cancel := context.WithTimeout(ctx, 6*dialTimeout)
 	defer cancel()
-	keepalive, url := wsconn.ForSender(), l.peers.TLS.URL(l.address, fmt.Sprintf("/v1/peer?from=%d&to=%d",
-		l.peers.Self.From, l.to))
+	url := l.peers.TLS.URL(l.address, fmt.Sprintf("/v1/peer?from=%d&to=%d", l.peers.Self.From,
+		l.to))
 	if lane != "" {
 		url += "&lane=" + lane
 	}
 	// Always open a new TCP connection, because an idle pooled connection may be dead.
 	t := &http.Transport{DisableKeepAlives: true, TLSHandshakeTimeout: dialTimeout,
 		ResponseHeaderTimeout: dialTimeout}
-	conn, resp, err := wsconn.Dial(ctx, newClient(t, l.peers.TLS, l.peers.Signer), url, nil, keepalive)
+	client, keepalive := newClient(t, l.peers.TLS, l.peers.Signer), wsconn.ForSender()
+	conn, resp, err := wsconn.Dial(ctx, client, url, nil, keepalive)
 	return conn, keepalive, resp, err
 }
 

@@ -133,11 +133,11 @@ var dialer = &net.Dialer{Timeout: dialTimeout, Control: limitUnsent}
 
 // newClient returns an HTTP client for requests to peers. If signer is not nil, requests are
 // authenticated with the cluster secret, so the client follows no redirects and uses no proxy.
-func newClient(t *http.Transport, tlsConfig tlsconfig.Config, signer *hmacauth.Signer) *http.Client {
+func newClient(t *http.Transport, config tlsconfig.Config, signer *hmacauth.Signer) *http.Client {
 	if t.DialContext == nil {
 		t.DialContext = dialer.DialContext
 	}
-	tlsConfig.Apply(t)
+	config.Apply(t)
 	c := &http.Client{Transport: t, CheckRedirect: func(*http.Request, []*http.Request) error {
 		return http.ErrUseLastResponse
 	}}

@@ -67,8 +67,8 @@ func (l *link) runPriorityLane(ctx context.Context) {
 
 // send writes one message to conn. It arms the watchdog timer, which closes the connection if the
 // write takes longer than writeTimeout.
-func (l *link) send(conn *websocket.Conn, keepalive *wsconn.Heart, watchdog *time.Timer, buf *[]byte,
-	m *raft.Message) error {
+func (l *link) send(conn *websocket.Conn, keepalive *wsconn.Heart, watchdog *time.Timer,
+	buf *[]byte, m *raft.Message) error {
 	if m.Lacks() && !l.loadPayloads(m) {
 		l.peers.group(m.Group).OnUnsent(m)
 		return nil

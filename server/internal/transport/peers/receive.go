@@ -90,7 +90,8 @@ func (p *Peers) Receive(h Hello, m raft.Message) error {
 func (p *Peers) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	from, err := strconv.ParseUint(r.URL.Query().Get("from"), 10, 32)
 	if err != nil {
-		p.Meter.Refuse(w, respond.BadRequest("the query of /v1/peer must name the sender: from=ID"))
+		p.Meter.Refuse(w,
+			respond.BadRequest("the query of /v1/peer must name the sender: from=ID"))
 		return
 	}
 	// Older servers do not send the "to" parameter.
@@ -134,8 +135,8 @@ func (p *Peers) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 // read processes the frames of an inbound connection until it closes. It returns an error for a
 // protocol violation, and nil if the peer simply disconnected. local is true if the peer runs on
 // this machine.
-func (p *Peers) read(conn *websocket.Conn, keepalive *wsconn.Heart, from raft.NodeID, local bool,
-	conns *connections) error {
+func (p *Peers) read(conn *websocket.Conn, keepalive *wsconn.Heart, from raft.NodeID,
+	local bool, conns *connections) error {
 	h, err := readHello(p.Sockets.Live, conn)
 	if errors.Is(err, io.EOF) {
 		return nil // the peer timed out, perhaps because this process was paused

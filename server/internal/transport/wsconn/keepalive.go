@@ -37,7 +37,8 @@ const pingTimeout = 5 * time.Second
 const beatTimeout = 10 * time.Second
 
 // ErrPingTimeout means that a connection was closed because the remote end stopped responding.
-var ErrPingTimeout = errors.New("no answer to pings: the network or the server at the other end is down")
+var ErrPingTimeout = errors.New(
+	"no answer to pings: the network or the server at the other end is down")
 
 // Keepalive detects that the remote end of a websocket is dead. Its OnPing and OnPong methods must
 // be set in the dial or accept options, and some goroutine must be reading from the websocket.
@@ -47,11 +48,11 @@ var ErrPingTimeout = errors.New("no answer to pings: the network or the server a
 type Heart struct {
 	role     role
 	interval time.Duration
-	beats    bool          // also send empty text frames; see Page
+	beats    bool          // also send empty text frames; see ForBrowser
 	activity atomic.Uint64 // counts pings, pongs and reads from the remote end
 	sent     atomic.Int64  // bytes sent since the last activity
 	pinged   atomic.Bool   // the remote end has sent a ping
-	busy     atomic.Bool   // the local reader is blocked; see Busy
+	busy     atomic.Bool   // the local reader is blocked; see SetBusy
 }
 
 // role selects a Keepalive's policy for its end of the connection.
@@ -83,9 +84,10 @@ func ForServer() *Heart { return &Heart{role: server, interval: PingInterval} }
 // is blocked for 5 seconds.
 func ForStream() *Heart { return &Heart{role: streamer, interval: PingInterval} }
 
-// Page returns a server's Keepalive for a browser's websocket request r. JavaScript cannot observe
-// pings. If the URL has the "beats" parameter, the server therefore also sends an empty text frame
-// every second, which lets the page detect a dead connection (static/connection/dead-socket.js).
+// Page returns a server's Keepalive for a browser's websocket request r. JavaScript cannot
+// observe pings. If the URL has the "beats" parameter, the server therefore also sends an empty
+// text frame every second, which lets the page detect a dead connection
+// (static/connection/dead-socket.js).
 func Page(r *http.Request) *Heart {
 	h := ForServer()
 	h.beats = r.URL.Query().Has("beats")
@@ -138,8 +140,8 @@ func Sleep(ctx context.Context, d time.Duration) bool {
 	return ctx.Err() == nil
 }
 
-// Busy suspends the timeout while the local reader is blocked on other work, and so cannot observe
-// traffic from the remote end.
+// Busy suspends the timeout while the local reader is blocked on other work, and so cannot
+// observe traffic from the remote end.
 func (h *Heart) Busy(busy bool) { h.busy.Store(busy) }
 
 // Watch pings the remote end every second. If no traffic arrives for too long, it closes the
