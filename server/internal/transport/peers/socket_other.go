@@ -5,4 +5,4 @@ package peers
 import "syscall"
 
 // limitUnsent does nothing on this platform. See socket_linux.go.
-func keepUnsentShort(_, _ string, _ syscall.RawConn) error { return nil }
+func limitUnsent(_, _ string, _ syscall.RawConn) error { return nil }
