@@ -13,6 +13,6 @@ func TestANonsenseAddressIsNoDeadEnd(t *testing.T) {
 			return banner?.checkVisibility() && /seed|nodes/.test(banner.textContent);
 		})()`)
 	})
-	eval[any](b, `document.querySelector("alert-banner button").click()`)
+	b.click("alert-banner button")
 	b.until("a cluster runs", func(s state) bool { return len(s.Nodes) > 0 })
 }

@@ -73,12 +73,12 @@ func TestThePastGoesOnDifferently(t *testing.T) {
 	b.shot("branch")
 	link := eval[string](b, `raftarium.do({type: "share"}).then(a => a.link ?? a.why)`)
 
-	eval[any](b, `document.querySelector("branch-list [data-index]").click()`)
+	b.click("branch-list [data-index]")
 	b.standAt(2_000_000)
 	if s := b.state(); hashOf(s) != hashOf(edge) {
 		t.Errorf("the run is not as it was: %s, want %s", hashOf(s), hashOf(edge))
 	}
-	eval[any](b, `document.querySelector("branch-list [data-index]:last-child").click()`)
+	b.click("branch-list [data-index]:last-child")
 	b.act(`{type: "undo"}`)
 	b.until("the leader is up again", func(s state) bool {
 		return s.Time == 1_200_000 && s.Nodes[leader-1].Alive

@@ -131,6 +131,9 @@ func open(t testing.TB, url string, width, height int) *browser {
 			return err
 		})
 		b.beforePage(fewFrames)
+		if !*saveShots {
+			b.beforePage(skipPainting)
+		}
 	}
 	b.run(chromedp.Navigate(url))
 	return b
@@ -174,6 +177,7 @@ func (b *browser) witness() {
 	defer cancel()
 	name := "failed-" + strings.ReplaceAll(b.t.Name(), "/", "-")
 	if png, err := chromedp.Run(ctx, chromedp.CaptureScreenshot()); err == nil {
+		b.t.Logf("see _shots/%s.png; with -args -shots it includes the canvas", name)
 		b.keep(name, png)
 	}
 }
@@ -308,9 +312,12 @@ func (b *browser) beforePage(script string) {
 	})
 }
 
-// shot keeps a picture of the page.
+// shot saves a screenshot of the page if the tests run with -shots.
 func (b *browser) shot(name string) {
 	b.t.Helper()
+	if !*saveShots {
+		return
+	}
 	png, err := call(b, chromedp.CaptureScreenshot())
 	if err != nil {
 		b.t.Fatal(err)

@@ -17,10 +17,10 @@ func (b *browser) says() string {
 // teach lets a class follow the page, and gives the link for it.
 func (b *browser) teach() (link string) {
 	b.t.Helper()
-	eval[any](b, `document.querySelector(".end .share").click()`)
+	b.click(".end .share")
 	b.waitFor("the card offers it", `document.querySelector("share-card .teach")?.checkVisibility()`)
 	b.shot("class-card")
-	eval[any](b, `document.querySelector("share-card .teach").click()`)
+	b.click("share-card .teach")
 	b.until("the class has begun", func(state) bool {
 		link = eval[string](b, `document.querySelector("class-bar a")?.href ?? ""`)
 		return strings.HasPrefix(b.says(), "The class follows at ")

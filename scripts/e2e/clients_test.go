@@ -38,7 +38,7 @@ func TestClientsAreJudgedWhileTheRunGoesOn(t *testing.T) {
 	if n := eval[int](b, `looks`); n != 0 {
 		t.Errorf("nobody sees the verdict, and it looked %d times", n)
 	}
-	eval[any](b, `document.querySelector("page-header .verdict .safe").click()`)
+	b.click("page-header .verdict .safe")
 	said := b.clients("holds")
 	if !strings.Contains(said, "requests explains") {
 		t.Errorf("the page says %q", said)
@@ -46,7 +46,7 @@ func TestClientsAreJudgedWhileTheRunGoesOn(t *testing.T) {
 	b.shot("clients-hold")
 	eventually(t, b.ctx, "it goes on", func() bool { return b.clients("holds") != said })
 
-	eval[any](b, `document.querySelector("tab-set [data-name=Events]").click()`)
+	b.click("tab-set [data-name=Events]")
 	before := eval[int](b, `new Promise(done => requestAnimationFrame(() => setTimeout(() =>
 		done(looks))))`)
 	s := b.state()
@@ -61,7 +61,7 @@ func TestClientsAreJudgedWhileTheRunGoesOn(t *testing.T) {
 func TestALieToAClientIsShown(t *testing.T) {
 	a := served(t)
 	b := visit(t, a, "?nodes=5&seed=11&clients=1&bug=read-without-round&checkQuorum=off")
-	eval[any](b, `document.querySelector("page-header .verdict .safe").click()`)
+	b.click("page-header .verdict .safe")
 	s := b.until("somebody leads", hasLeader)
 	old, term := s.leader()
 	written := func(value string, at int) {
@@ -83,7 +83,7 @@ func TestALieToAClientIsShown(t *testing.T) {
 		t.Errorf("the page says %q", said)
 	}
 	b.shot("clients-lie")
-	eval[any](b, `document.querySelector("tab-set .diagram").click()`)
+	b.click("tab-set .diagram")
 	eventually(t, b.ctx, "the lane of the clients says so", func() bool {
 		return eval[bool](b, `document.querySelector("space-time .names [data-status=broken]")
 			?.textContent.includes("broken") ?? false`)

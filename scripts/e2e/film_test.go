@@ -150,9 +150,9 @@ func TestAFilmIsMadeWhileThePageGoesOn(t *testing.T) {
 	b := visit(t, a, "?nodes=5&seed=11&lang=de")
 	eval[any](b, keepFiles)
 	b.elected()
-	eval[any](b, `document.querySelector("page-header .end .share").click()`)
+	b.click("page-header .end .share")
 	b.waitFor("the share card is there", `document.querySelector("share-card .film")?.checkVisibility()`)
-	eval[any](b, `document.querySelector("share-card .film").click()`)
+	b.click("share-card .film")
 	shown := func(selector string) {
 		t.Helper()
 		b.waitFor(selector+" is shown", `document.querySelector("film-card %s")?.checkVisibility()`,
@@ -160,10 +160,10 @@ func TestAFilmIsMadeWhileThePageGoesOn(t *testing.T) {
 	}
 	shown(".make")
 	b.shot("film-card")
-	eval[any](b, `document.querySelector("film-card .make").click()`)
+	b.click("film-card .make")
 	shown(".stop")
 	b.waitFor("it has begun", `document.querySelector("film-card progress").value > 0`)
-	eval[any](b, `document.querySelector("film-card .stop").click()`)
+	b.click("film-card .stop")
 	shown(".make")
 
 	b.act(`{type: "speed", factor: 0.1}`)
@@ -182,8 +182,8 @@ func TestAFilmIsMadeWhileThePageGoesOn(t *testing.T) {
 	if !strings.HasPrefix(said, "Er dauert 2 s. GIF: 0,") {
 		t.Errorf("of the film it says %q", said)
 	}
-	eval[any](b, `document.querySelector("film-card .save").click()`)
-	eval[any](b, `document.querySelector("film-card .video").click()`)
+	b.click("film-card .save")
+	b.click("film-card .video")
 	if gif, video := b.file(".gif"), b.file(".mp4"); gif != "raftarium-seed-11.gif" ||
 		video != "raftarium-seed-11.mp4" {
 		t.Errorf("the files are called %s and %s", gif, video)
@@ -212,10 +212,10 @@ func TestAPictureHasTheCaptionOfItsScenario(t *testing.T) {
 	b.act(`{type: "speed", factor: 1}`)
 	b.choose("[data-as=film]")
 	b.is("the whole lesson is offered", `document.querySelector("film-card select")?.value === "lesson"`)
-	eval[any](b, `document.querySelector("film-card .make").click()`)
+	b.click("film-card .make")
 	b.is("the film has time for all captions", `/The film will last (\d+) s. It will be ready in about \d+ s/
 		.exec(document.querySelector("film-card .estimate").textContent)?.[1] > 30`)
-	eval[any](b, `document.querySelector("film-card .stop").click()`)
+	b.click("film-card .stop")
 	b.until("the play-head is back", func(s state) bool { return s.Time == at })
 	b.quiet()
 }

@@ -28,7 +28,9 @@ func TestAVisitorChoosesAGroup(t *testing.T) {
 		t.Errorf("%d properties are broken", n)
 	}
 	b.is("it is chosen", choice+`.value === "orders"`)
-	b.is("what was written to it is shown", `document.body.innerText.includes("colour = blue")`)
+	// The event list starts when the page connects, so it may lack the first write.
+	putAt(t, a.url+"/v1/groups/orders/kv/colour", "green")
+	b.is("what is written to it is shown", `document.body.innerText.includes("colour = green")`)
 	b.shot("group")
 	b.quiet()
 }

@@ -93,7 +93,7 @@ func TestAMessageInTheHand(t *testing.T) {
 	b.is("it says why", `/\S/.test(document.querySelector("message-menu .says").textContent)`)
 	b.shot("hands-card")
 	at := b.grip()
-	eval[any](b, `document.querySelector("message-menu [data-act=hold]").click()`)
+	b.click("message-menu [data-act=hold]")
 	b.until("it is held", func(state) bool { g := b.grip(); return g != nil && g.Held })
 	b.toasts("It waits until you release it")
 	b.act(`{type: "play"}`)
@@ -106,7 +106,7 @@ func TestAMessageInTheHand(t *testing.T) {
 		t.Fatalf("30 ms later it is %+v, and was held as %+v", g, at)
 	}
 	b.shot("hands-held")
-	eval[any](b, `document.querySelector("message-menu [data-act=release]").click()`)
+	b.click("message-menu [data-act=release]")
 	b.until("it is no longer held", func(state) bool { g := b.grip(); return g != nil && !g.Held })
 	b.act(`{type: "play"}`)
 	b.until("it arrives", func(state) bool { return b.grip() == nil })
@@ -193,13 +193,13 @@ func TestTheTrayOfServers(t *testing.T) {
 	b.is("it has the focus", `document.querySelector("server-tray").contains(document.activeElement)`)
 	b.is("it says how many must agree", `document.querySelector("server-tray .quorum").textContent
 		.startsWith("3 servers vote; a majority is 2.")`)
-	eval[any](b, `document.querySelector("server-tray [data-add=learn]").click()`)
+	b.click("server-tray [data-add=learn]")
 	b.toasts("S4 copies the log and has no vote")
 	b.act(`{type: "speed", factor: 0.2}`)
 	b.is("S4 learns", `[...document.querySelectorAll("server-tray li")]
 		.some(li => li.textContent.includes("S4learner"))`)
 	b.shot("hands-tray")
-	eval[any](b, `document.querySelector("server-tray [data-do=promote]").click()`)
+	b.click("server-tray [data-do=promote]")
 	b.toasts("With 4 voters, a majority is 3.")
 	b.is("4 vote", `document.querySelector("server-tray .quorum").textContent
 		.startsWith("4 servers vote; a majority is 3.")`)

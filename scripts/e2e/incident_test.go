@@ -28,7 +28,7 @@ func TestAPageThatOpensInAnIncidentSaysHowItBegan(t *testing.T) {
 			&& /^\d\d:\d\d:\d\d\.\d\d\d\s*S%d\s*is killed/.test(row.textContent.trim()))`, leader))
 	b.is("nothing can be written", `/no writes/.test(
 		document.querySelector("page-header .available").textContent)`)
-	eval[any](b, `document.querySelector("page-header .available").click()`)
+	b.click("page-header .available")
 	b.is("three sentences say why", fmt.Sprintf(`/There is no leader.*This began at \d\d:\d\d:\d\d.* ago\.`+
 		`.*Just before that:.*S%d\s*is killed.*S%d\s*is killed.*Writes work again when 2 of 3/s.test(
 		document.querySelector("incident-view .told")?.textContent)`, follower, leader))
@@ -42,7 +42,7 @@ func TestAPageThatOpensInAnIncidentSaysHowItBegan(t *testing.T) {
 	b.shot("incident")
 	time := `document.querySelector("incident-view .past time").textContent`
 	local := eval[string](b, time)
-	eval[any](b, `document.querySelector("incident-view .zone").click()`)
+	b.click("incident-view .zone")
 	b.is("times of day can be UTC", fmt.Sprintf(`document.querySelector("incident-view .zone")
 		.textContent === "UTC" && (%s === %q) === (new Date().getTimezoneOffset() === 0)`, time, local))
 

@@ -75,7 +75,7 @@ func TestAReloadIsAPowerCut(t *testing.T) {
 	if said := b.reads("town"); !strings.Contains(said, "Oslo") {
 		t.Errorf("behind the reload the page says %q", said)
 	}
-	eval[any](b, `document.querySelector("page-header .verdict .safe").click()`)
+	b.click("page-header .verdict .safe")
 	b.clients("holds") // though nobody in this run has written it
 	b.shot("kept")
 	if said := b.banner(); said != "" {
@@ -101,10 +101,10 @@ func TestAReloadIsAPowerCut(t *testing.T) {
 // wipe empties all disks that the browser keeps: at the first press the page only says so.
 func (b *browser) wipe() {
 	b.t.Helper()
-	eval[any](b, `document.querySelector("page-header .wipe").click()`)
+	b.click("page-header .wipe")
 	b.is("it asks first", `document.querySelector("page-header .wipe").textContent === "Wipe all?" &&
 		document.querySelector("quick-toast").textContent.includes("all clusters")`)
-	eval[any](b, `document.querySelector("page-header .wipe").click()`)
+	b.click("page-header .wipe")
 }
 
 // TestTheLastPageHasTheDisks opens the same cluster in another page: that goes on with it, and the first
@@ -150,7 +150,7 @@ func TestAFullBrowserIsTold(t *testing.T) {
 	b.shot("kept-full")
 	before := b.state()
 	b.until("the run goes on", func(s state) bool { return hasLeader(s) && s.Time > before.Time })
-	eval[any](b, `document.querySelector("alert-banner button").click()`)
+	b.click("alert-banner button")
 	eventually(t, b.ctx, "who has understood sees it no more", func() bool { return b.banner() == "" })
 	b.reload()
 	b.until("the nodes have their terms", func(s state) bool {

@@ -11,7 +11,7 @@ func TestALeaseIsTold(t *testing.T) {
 	a := served(t)
 	b := open(t, a.url+"/?scenario=lease", 1280, 800)
 	eval[any](b, `raftarium.ready.then(() => 1)`)
-	eval[any](b, `document.querySelector("#tab-nodes, [role=tab][aria-controls*=nodes]").click()`)
+	b.click("#tab-nodes, [role=tab][aria-controls*=nodes]")
 	row := func() string {
 		return eval[string](b, `[...document.querySelectorAll("node-table tr")]
 			.map(r => r.innerText).find(r => r.startsWith("Lease")) ?? ""`)

@@ -32,8 +32,8 @@ func TestALinkHasACard(t *testing.T) {
 		b.run(chromedp.MouseClickXY(at[0], at[1]))
 		return false
 	})
-	eval[any](b, `document.querySelector("link-menu [data-way=to]").click()`)
-	eval[any](b, `document.querySelector("link-menu [data-name=loss]").click()`)
+	b.click("link-menu [data-way=to]")
+	b.click("link-menu [data-name=loss]")
 	loss := func(from, to int) bool {
 		return eval[bool](b, fmt.Sprintf(`raftarium.state().links.some(l =>
 			l.from === %d && l.to === %d && l.loss === 250000)`, from, to))
@@ -44,7 +44,7 @@ func TestALinkHasACard(t *testing.T) {
 			"link-menu [data-name=loss]").getAttribute("aria-checked") === "true"`)
 	})
 	for _, want := range []int{108000, 20000} { // on, and off again: as the address says
-		eval[any](b, `document.querySelector("link-menu [data-name=slow]").click()`)
+		b.click("link-menu [data-name=slow]")
 		b.until("its delay is set", func(state) bool {
 			return loss(from, to) && eval[bool](b, fmt.Sprintf(`raftarium.state().links.some(l =>
 				l.from === %d && l.to === %d && l.delayMicros === %d)`, from, to, want))

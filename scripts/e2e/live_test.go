@@ -53,7 +53,7 @@ func (b *browser) goesOnInASimulation(down int) {
 	b.t.Helper()
 	live := b.until("the last write is committed", committed)
 	b.is("the panels show it", `!document.querySelector(".what-if").hidden`)
-	eval[any](b, `document.querySelector(".what-if").click()`)
+	b.click(".what-if")
 	b.until("a simulation has a leader and goes on", func(s state) bool {
 		id, term := s.leader()
 		if s.Source != "simulation" || id == 0 {
@@ -143,7 +143,7 @@ func TestAWatcherBringsTheToken(t *testing.T) {
 	if why := b.ask(`{type: "kill", node: 1}`); why == "" {
 		t.Error("a page from elsewhere killed a node without the token")
 	}
-	eval[any](b, `document.querySelector("page-header .watching").click()`)
+	b.click("page-header .watching")
 	b.waitFor("the token is asked for", `!document.querySelector("token-card")?.hidden`)
 	b.shot("live-token")
 	token, err := os.ReadFile(filepath.Join(a.dir, "token"))

@@ -93,7 +93,7 @@ func handOver(b *browser, to int) {
 // readsBack reads a key by hand.
 func readsBack(b *browser, key, value string) {
 	b.t.Helper()
-	eval[any](b, `document.querySelector("[data-tool=write]").click()`)
+	b.click("[data-tool=write]")
 	eventually(b.t, b.ctx, "the box for a key is there", func() bool {
 		return eval[bool](b, `!document.querySelector("write-box").hidden`)
 	})

@@ -35,7 +35,7 @@ func TestTheMuseum(t *testing.T) {
 	b.shows("a few to start with, each with a picture", `[...document.querySelectorAll(".start li svg")]
 		.filter(svg => svg.checkVisibility()).length === 4`)
 	b.shot("museum-hall")
-	eval[any](b, `document.querySelector(".museum-hall a[href='?museum=old-term-unanswered']").click()`)
+	b.click(".museum-hall a[href='?museum=old-term-unanswered']")
 	b.shows("the systems that had the bug", `document.querySelector("tour-card:not([hidden]) small a")
 		?.href.startsWith("https://github.com/") ?? false`)
 	b.shows("its own address", `location.search === "?museum=old-term-unanswered"`)
@@ -57,13 +57,13 @@ func TestABugOfTheMuseum(t *testing.T) {
 	onward := func() {
 		t.Helper()
 		b.is("one can go on", `!document.querySelector("tour-card .next").disabled`)
-		eval[any](b, `document.querySelector("tour-card .next").click()`)
+		b.click("tour-card .next")
 	}
 	onward()
 	onward() // at once
 	b.is("a promise is broken", `document.querySelector("alert-banner")
 		.textContent.includes("sent its vote")`)
-	eval[any](b, `document.querySelector("tour-card .twin").click()`)
+	b.click("tour-card .twin")
 	b.is("the right rule is shown", card+`("with the right rule") && `+card+rule)
 	onward()
 	onward()

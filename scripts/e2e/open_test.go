@@ -103,7 +103,7 @@ func TestTheTempoIsAutomatic(t *testing.T) {
 		return pressed() == "false" &&
 			eval[string](b, `document.querySelector("transport-bar output").textContent`) == "×1/50"
 	})
-	eval[any](b, `document.querySelector("transport-bar .auto").click()`)
+	b.click("transport-bar .auto")
 	eventually(t, b.ctx, "it is automatic again", func() bool { return pressed() == "true" })
 	b.quiet()
 }
@@ -116,10 +116,10 @@ func TestARunIsThereAgainBehindALiveCluster(t *testing.T) {
 	b.elected()
 	b.act(`{type: "kill", node: 2}`)
 	was := b.until("it is down", func(s state) bool { return !s.Nodes[1].Alive })
-	eval[any](b, `document.querySelector("[data-mode=live]").click()`)
+	b.click("[data-mode=live]")
 	b.until("the live cluster is there", func(s state) bool { return s.Source == "live" })
 	eval[any](b, `new Promise(f => requestAnimationFrame(() => requestAnimationFrame(() => f(1))))`)
-	eval[any](b, `document.querySelector("[data-mode=sim]").click()`)
+	b.click("[data-mode=sim]")
 	b.until("the run is there again, and goes on", func(s state) bool {
 		return s.Source == "simulation" && !s.Nodes[1].Alive && s.Time > was.Time
 	})

@@ -19,16 +19,16 @@ func TestAPhoneTellsScenarios(t *testing.T) {
 	b := visit(t, a, "?scenario=election&lang=de")
 	b.size(360, 740, 1)
 	b.is("the way on is in sight", fmt.Sprintf(inSight, "tour-card .next"))
-	eval[any](b, `document.querySelector("tour-card .next").click()`)
+	b.click("tour-card .next")
 	b.is("and while it plays", fmt.Sprintf(inSight, "tour-card .next"))
 	b.is("nothing reaches out of the page", `document.documentElement.scrollWidth === innerWidth`)
 	b.shot("phone-scenario")
 	open := `document.querySelector("page-header").hasAttribute("data-open")`
-	eval[any](b, `document.querySelector("page-header .more").click()`)
+	b.click("page-header .more")
 	b.is("the menu is open", open)
 	b.strike("Escape")
 	b.is("Escape closes it", "!"+open)
-	eval[any](b, `document.querySelector("page-header .more").click()`)
+	b.click("page-header .more")
 	b.fingerOn("tour-card p")
 	b.is("so does a touch beside it", "!"+open)
 	b.size(844, 390, 1)
@@ -47,9 +47,9 @@ func TestALongReasonCanBeRead(t *testing.T) {
 	b := visit(t, a, "?scenario=joint&at=180000")
 	b.size(1024, 768, 1)
 	b.is("the lesson is open", `!document.querySelector("tour-card").hidden`)
-	eval[any](b, `document.querySelector("tour-card .close").click()`) // WHY is silent in a lesson
+	b.click("tour-card .close") // WHY is silent in a lesson
 	b.is("a reason is too long", `!document.querySelector("why-line .whole").hidden`)
-	eval[any](b, `document.querySelector("why-line .whole").click()`)
+	b.click("why-line .whole")
 	b.is("all of it is there", `(p => p.scrollHeight <= p.clientHeight + 1)(
 		document.querySelector("why-line p"))`)
 	b.shot("whole-reason")

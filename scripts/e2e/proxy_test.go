@@ -119,7 +119,7 @@ func TestThePageWorksBehindAProxy(t *testing.T) {
 
 func (b *browser) toLive() {
 	b.t.Helper()
-	eval[any](b, `document.querySelector("page-header [data-mode=live]").click()`)
+	b.click("page-header [data-mode=live]")
 }
 
 // openLiveCluster clicks "Live cluster" and waits until the page shows that cluster.

@@ -52,7 +52,7 @@ func TestAScenarioAsksWhatWillCome(t *testing.T) {
 	b.size(360, 780, 1)
 	b.shot("question-told-360")
 	b.size(1280, 800, 1)
-	eval[any](b, `document.querySelector("tour-card .back").click()`)
+	b.click("tour-card .back")
 	b.until("who goes back is asked again", func(state) bool {
 		return b.asked(".verdict") == "" && b.asked("#asked-text") != ""
 	})
@@ -60,9 +60,9 @@ func TestAScenarioAsksWhatWillCome(t *testing.T) {
 	if told := b.asked(".verdict"); !strings.HasPrefix(told, "✓ You were right. A majority") {
 		t.Errorf("the right answer is told %q", told)
 	}
-	eval[any](b, `document.querySelector("tour-card .back").click()`)
+	b.click("tour-card .back")
 	b.until("it asks once more", func(state) bool { return b.asked("#asked-text") != "" })
-	eval[any](b, `document.querySelector("tour-card .next").click()`)
+	b.click("tour-card .next")
 	b.until("a question can be passed by", func(state) bool {
 		return strings.HasPrefix(b.card("output"), "step 2") && b.asked(".verdict") == ""
 	})

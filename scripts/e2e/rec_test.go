@@ -26,7 +26,7 @@ const keepFiles = `(() => {
 // choose opens the menu and takes an item of it.
 func (b *browser) choose(item string) {
 	b.t.Helper()
-	eval[any](b, `document.querySelector("page-header .end .files").click()`)
+	b.click("page-header .end .files")
 	eventually(b.t, b.ctx, "the menu is open", func() bool {
 		return eval[bool](b, `document.querySelector("file-menu")?.checkVisibility() ?? false`)
 	})
@@ -101,7 +101,7 @@ func TestARunIsSavedAndOpened(t *testing.T) {
 	}
 	b.shot("recording")
 	b.exports()
-	eval[any](b, `document.querySelector("page-header .again").click()`)
+	b.click("page-header .again")
 	b.until("it runs again", func(s state) bool { return s.Source == "simulation" })
 	if !strings.Contains(eval[string](b, `location.search`), "run=") {
 		t.Error("the address does not say what was done")
@@ -241,7 +241,7 @@ func TestABrokenHistoryIsShown(t *testing.T) {
 	b.drop(fmt.Sprintf(`new File([Uint8Array.from(atob(%q), c => c.charCodeAt(0))],
 		"stale.raftrace")`, stale(t)))
 	b.until("the recording is watched", func(s state) bool { return s.Source == "recording" })
-	eval[any](b, `document.querySelector("page-header .verdict .safe").click()`)
+	b.click("page-header .verdict .safe")
 	eventually(t, b.ctx, "the verdict", func() bool {
 		return eval[bool](b, `document.querySelector("check-list .clients").dataset.status
 			=== "broken" && document.querySelectorAll("check-list .clients li").length === 3`)
@@ -253,7 +253,7 @@ func TestABrokenHistoryIsShown(t *testing.T) {
 	eval[any](b, `document.querySelector("check-list .clients").scrollIntoView()`)
 	b.shot("stale")
 	b.act(`{type: "hold"}`)
-	eval[any](b, `document.querySelector("check-list .clients li + li button").click()`)
+	b.click("check-list .clients li + li button")
 	b.until("the read is shown", func(s state) bool { return s.Time == 300_000 })
 	eval[any](b, `document.dispatchEvent(new CustomEvent("intent", { detail: { type: "file",
 		wish: "open", file: { name: "huge.raftrace", size: 3e8 } } }))`)

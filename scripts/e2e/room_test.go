@@ -117,13 +117,13 @@ func TestAReasonIsSaidOnce(t *testing.T) {
 	b := visit(t, a, "?nodes=3&seed=3")
 	b.act(`{type: "kill", node: 2}`)
 	b.until("it is down", func(s state) bool { return !s.Nodes[1].Alive })
-	eval[any](b, `document.querySelector("node-layer [data-node='2']").click()`)
+	b.click("node-layer [data-node='2']")
 	eventually(t, b.ctx, "the menu says it once", func() bool {
 		text := eval[string](b, `document.querySelector("node-menu").textContent`)
 		return strings.Count(text, "S2 is down.") == 1
 	})
 	b.is("it is small", `!document.querySelector("node-menu [data-type=wipe]")`)
-	eval[any](b, `document.querySelector("node-menu .more").click()`)
+	b.click("node-menu .more")
 	b.is("there is more", `!!document.querySelector("node-menu [data-type=wipe]") &&
 		document.activeElement.matches("node-menu [role=menuitem]")`)
 }

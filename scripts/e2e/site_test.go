@@ -115,7 +115,7 @@ func TestTheSiteWorksBelowAnyFolderAndWithoutANetwork(t *testing.T) {
 	b.until("a scenario of the museum opens without a network", func(s state) bool {
 		return strings.HasPrefix(b.card("output"), "step 1 of") && len(s.Nodes) == 5
 	})
-	eval[any](b, `document.querySelector(".end .share").click()`)
+	b.click(".end .share")
 	eventually(t, b.ctx, "what comes on demand comes too", func() bool {
 		return eval[bool](b, `document.querySelector("share-card")?.checkVisibility() ?? false`)
 	})

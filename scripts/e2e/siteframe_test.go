@@ -91,7 +91,7 @@ func TestThePageAroundAFrameKeepsItsFocusAndItsWheel(t *testing.T) {
 	h.start(dir)
 	b := open(t, h.url("?nodes=3&seed=5&layout=ring"), 1280, 800)
 	eval[any](b, `raftarium.ready.then(() => 1)`)
-	eval[any](b, `document.querySelector("tool-rail .layout").click()`)
+	b.click("tool-rail .layout")
 	b.is("the choice of a layout replaces the address's", `location.search.endsWith("&layout=rows") &&
 		document.querySelector("#stage").dataset.layout === "rows"`)
 	eval[any](b, `localStorage.clear()`) // the frame must get it from its address
@@ -104,7 +104,7 @@ func TestThePageAroundAFrameKeepsItsFocusAndItsWheel(t *testing.T) {
 	if eval[bool](b, `document.querySelector("share-card .teach").checkVisibility()`) {
 		t.Error("a site offers that a class follows, and nobody there can hand it on")
 	}
-	eval[any](b, `document.querySelector("share-card .frame").click()`)
+	b.click("share-card .frame")
 	code := eval[string](b, `window.copied ?? ""`)
 	if !strings.HasPrefix(code, "<iframe src=\""+html.EscapeString(h.url("?"))) ||
 		!strings.Contains(code, "&amp;layout=rows&amp;embed\"") {

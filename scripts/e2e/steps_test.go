@@ -72,12 +72,12 @@ func TestWhatIsClickedSaysWhy(t *testing.T) {
 		t.Helper()
 		b.is(what, fmt.Sprintf(`document.querySelector("why-line").textContent.includes(%q)`, text))
 	}
-	eval[any](b, `document.querySelector("log-panel .row[data-leader] .cell[data-i='2']").click()`)
+	b.click("log-panel .row[data-leader] .cell[data-i='2']")
 	says("an entry says how it came to be safe", "commits entry 2")
 	b.is("and what that follows from", `document.querySelectorAll("why-line .before button").length > 0`)
 	b.strike(fmt.Sprint(leader))
 	b.strike("Enter")
-	eval[any](b, `document.querySelector("node-menu [data-type=because]").click()`)
+	b.click("node-menu [data-type=because]")
 	says("a server says why it leads", "becomes leader of term")
 	b.strike(fmt.Sprint(leader))
 	b.strike("j")
@@ -86,7 +86,7 @@ func TestWhatIsClickedSaysWhy(t *testing.T) {
 		s.value = "%d";
 		s.dispatchEvent(new Event("change", { bubbles: true }));
 	})()`, leader%3+1)
-	eval[any](b, `document.querySelector("link-menu .because").click()`)
+	b.click("link-menu .because")
 	says("a link says that it was cut", "cut off from")
 	b.shot("because")
 	b.quiet()

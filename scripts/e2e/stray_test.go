@@ -30,7 +30,7 @@ func TestALinkThatLeavesItsRun(t *testing.T) {
 	if got := banner("button"); got != "Continue anyway" {
 		t.Errorf("the button says %q", got)
 	}
-	eval[any](b, `document.querySelector("alert-banner button").click()`)
+	b.click("alert-banner button")
 	b.is("no banner", `document.querySelector("alert-banner").hidden`)
 	b.act(`{type: "speed", factor: 10}`)
 	b.act(`{type: "play"}`)

@@ -28,7 +28,7 @@ func TestAScenarioIsTakenStepByStep(t *testing.T) {
 	}
 	b.act(`{type: "speed", factor: 10}`)
 	for _, step := range []string{"step 2 ", "step 3 ", "step 4 "} {
-		eval[any](b, `document.querySelector("tour-card .next").click()`)
+		b.click("tour-card .next")
 		b.until("what the caption announced was seen, and the next one is there", func(s state) bool {
 			return strings.HasPrefix(b.card("output"), step) && b.card(".next") == "Play"
 		})
@@ -83,7 +83,7 @@ func TestALessonStepIsSlowAndCanBeReplayed(t *testing.T) {
 	if ms := eval[float64](b, `ended - began`); ms < 2000 {
 		t.Errorf("the step lasted %.0f ms", ms)
 	}
-	eval[any](b, `document.querySelector("node-layer [data-node='2']").click()`)
+	b.click("node-layer [data-node='2']")
 	b.is("selecting a server asks for an explanation", "!"+silent)
 
 	b.pick("scenario", "tour:all-restart")
@@ -99,7 +99,7 @@ func TestALessonStepIsSlowAndCanBeReplayed(t *testing.T) {
 	b.quiet()
 }
 
-func back(b *browser) { eval[any](b, `document.querySelector("tour-card .back").click()`) }
+func back(b *browser) { b.click("tour-card .back") }
 
 // goAstray kills a server where the scenario is at its edge: that is a branch, which the captions do
 // not tell of, and one press leads back.
@@ -114,7 +114,7 @@ func goAstray(b *browser) {
 			eval[bool](b, `document.querySelector("tour-card output").hidden`)
 	})
 	b.shot("tour-astray")
-	eval[any](b, `document.querySelector("tour-card .next").click()`)
+	b.click("tour-card .next")
 	b.until("the scenario is as it was", func(s state) bool {
 		return s.Nodes[2].Alive && b.card("p") == text && b.card(".next") == "Play"
 	})
@@ -127,7 +127,7 @@ func seeTheBug(b *browser) {
 	b.until("there is a bug to see", func(state) bool {
 		return eval[bool](b, `!document.querySelector("tour-card .twin").hidden`)
 	})
-	eval[any](b, `document.querySelector("tour-card .twin").click()`)
+	b.click("tour-card .twin")
 	b.until("it begins", func(s state) bool {
 		return s.Time == 0 && strings.Contains(b.card("h2"), "forgotten")
 	})
@@ -136,7 +136,7 @@ func seeTheBug(b *browser) {
 	}
 	for !last() {
 		was := b.card("output") + b.card(".next")
-		eval[any](b, `document.querySelector("tour-card .next").click()`)
+		b.click("tour-card .next")
 		b.until("the next step of the bug", func(state) bool {
 			now := b.card(".next")
 			return b.card("output")+now != was && now != "Skip"
@@ -144,7 +144,7 @@ func seeTheBug(b *browser) {
 	}
 	b.until("a promise is broken", func(s state) bool { return len(s.Violations) > 0 })
 	b.shot("tour-bug")
-	eval[any](b, `document.querySelector("tour-card .next").click()`)
+	b.click("tour-card .next")
 	b.until("the next scenario begins", func(s state) bool {
 		return s.Time == 0 && !strings.Contains(b.card("h2"), "forgotten")
 	})

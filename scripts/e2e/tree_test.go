@@ -30,7 +30,7 @@ func TestTheTreeOfBranches(t *testing.T) {
 	b.is("three are there", `document.querySelectorAll("branch-tree .rows button").length === 3`)
 	b.is("with a picture", `!!document.querySelector("branch-tree figure svg text")`)
 	b.shot("tree")
-	eval[any](b, `document.querySelector("branch-tree .rows button").click()`)
+	b.click("branch-tree .rows button")
 	b.until("the run is watched, in which all live", func(s state) bool {
 		return s.Nodes[leader-1].Alive
 	})

@@ -70,6 +70,13 @@ func eventually(t testing.TB, ctx context.Context, what string, holds func() boo
 	}
 }
 
+// click waits until an element exists, and clicks it. Panels are rendered a few frames after the
+// state that raftarium.state() reports, so an element can be missing right after a wait for a state.
+func (b *browser) click(selector string) {
+	b.t.Helper()
+	b.waitFor(selector+" can be clicked", `(e => (e?.click(), e))(document.querySelector(%q))`, selector)
+}
+
 func sleep(ctx context.Context, d time.Duration) {
 	select {
 	case <-time.After(d):

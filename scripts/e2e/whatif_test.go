@@ -10,7 +10,7 @@ func TestWhatIfIsACopyThatSurvivesAReload(t *testing.T) {
 	b := visit(t, a, "?attach="+a.host())
 	live := b.until("the write is committed", committed)
 	b.is("What if? is offered", `!document.querySelector(".what-if").hidden`)
-	eval[any](b, `document.querySelector(".what-if").click()`)
+	b.click(".what-if")
 	b.until("a simulation runs", func(s state) bool { return s.Source == "simulation" })
 	const says = `/real cluster is untouched.*new election/s.test(
 		document.querySelector("copy-note:not([hidden])")?.textContent)
@@ -38,7 +38,7 @@ func TestWhatIfIsACopyThatSurvivesAReload(t *testing.T) {
 			document.querySelector("alert-banner").textContent) && !!document.querySelector("copy-note")`)
 		return gone
 	})
-	eval[any](b, `document.querySelector("copy-note button").click()`)
+	b.click("copy-note button")
 	b.until("the real cluster is back, untouched", func(s state) bool {
 		return s.Source == "live" && len(s.Nodes) == 3 && s.Nodes[1].Alive
 	})

@@ -24,10 +24,10 @@ func TestThePageAnswersWhy(t *testing.T) {
 	b.act(fmt.Sprintf(`{type: "seek", time: %d}`, b.state().Time+60_000))
 	b.is("it is asked why the write is not committed",
 		`!document.querySelector("why-line button[value=commit]").hidden`)
-	eval[any](b, `document.querySelector("why-line button[value=commit]").click()`)
+	b.click("why-line button[value=commit]")
 	b.is("the card says why", `/^x = 9 is not committed.*3 of 5 must save it\.\s+§5.3/s.test(
 		document.querySelector("why-card .answer")?.textContent)`)
-	eval[any](b, `document.querySelector("page-header .available").click()`)
+	b.click("page-header .available")
 	b.is("the sign for writes says why there are none", `
 		/cannot commit any write.*This began at.*Writes work again when/s.test(
 		document.querySelector("why-card .answer").textContent)`)
@@ -66,7 +66,7 @@ func TestThePageRunsUntil(t *testing.T) {
 	b.strike(">")
 	b.until("the leader is shown again", func(s state) bool { return s.Time == at })
 	b.shot("why-chain")
-	eval[any](b, `document.querySelector("why-line .before button").click()`)
+	b.click("why-line .before button")
 	b.is("one goes back along the causes", `/^S\d (votes for|would vote)/.test(
 		document.querySelector("why-line p").textContent)`)
 	b.is("a step is still an event",
