@@ -8,7 +8,9 @@ func TestWhatIfIsACopyThatSurvivesAReload(t *testing.T) {
 	a := start(t)
 	put(t, a, "x", "11")
 	b := visit(t, a, "?attach="+a.host())
-	live := b.until("the write is committed", committed)
+	b.until("the write is committed", committed)
+	b.act(`{type: "hold"}`) // a real election must not change the moment that is copied
+	live := b.until("playback is paused", func(s state) bool { return !s.Live })
 	b.is("What if? is offered", `!document.querySelector(".what-if").hidden`)
 	b.click(".what-if")
 	b.until("a simulation runs", func(s state) bool { return s.Source == "simulation" })
