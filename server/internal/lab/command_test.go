@@ -14,8 +14,8 @@ import (
 	"github.com/raftarium/raftarium/server/internal/lab/report"
 )
 
-// These tests are here, and not beside the command, because that package runs under the race
-// detector, which makes compiling a module ten times slower.
+// These tests are not in server/cmd/raftarium because that package is tested under the race
+// detector, which makes compiling a WebAssembly module ten times slower.
 func TestTheCommand(t *testing.T) {
 	program := filepath.Join(t.TempDir(), "raftarium")
 	build := exec.Command("go", "build", "-o", program, "../../cmd/raftarium")

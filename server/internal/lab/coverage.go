@@ -1,6 +1,6 @@
 package lab
 
-// Stage returns a sentence about what the program implements so far.
+// Stage returns a sentence that describes which parts of Raft the program implements so far.
 func (l *Lab) Stage() string {
 	switch {
 	case !l.Replicates:
@@ -15,7 +15,7 @@ func (l *Lab) Stage() string {
 	return "It has elections, replication and persistence."
 }
 
-// NotChecked lists what a search says nothing about.
+// NotChecked lists the properties that a search cannot check for this program, with the reasons.
 func (l *Lab) NotChecked() []string {
 	var list []string
 	add := func(missing bool, text string) {

@@ -13,8 +13,9 @@ import (
 	"github.com/raftarium/raftarium/server/internal/lab/verdict"
 )
 
-// driver plays a script against a running cluster. It reacts to what the program does, and records
-// its commands with their times, so that the run can be replayed and shrunk without it.
+// driver runs a fault script against a cluster. Scripts react to the program's behaviour, so the
+// driver records each command with its time. The run can then be replayed and shrunk from the
+// recorded commands, without the script.
 type driver struct {
 	*Lab
 	*cluster
@@ -23,15 +24,16 @@ type driver struct {
 	rand    rng.Rand
 	timeout raft.Time
 	written []int64
-	// onlyCrashes lets the script go on after a finding, unless a server has crashed.
+	// onlyCrashes makes the script ignore all findings except crashes. The trial run sets it.
 	onlyCrashes bool
-	audits      int // of suspects
+	audits      int // number of calls to revealLog for servers suspected of losing entries
 }
 
-// key is the key of all writes and reads.
+// key is the only key that the lab's clients write and read.
 const key = "x"
 
-// maxWrites keeps logs short enough for a program that repairs one entry with each heartbeat.
+// maxWrites limits the writes in a run. It keeps logs short enough for a program that repairs only
+// one entry per heartbeat.
 const maxWrites = 50
 
 func (l *Lab) newDriver(ctx context.Context, c *cluster, r *Run) *driver {
@@ -40,11 +42,11 @@ func (l *Lab) newDriver(ctx context.Context, c *cluster, r *Run) *driver {
 		rand: rng.New(r.Config.Seed).Split("script", 0)}
 }
 
-// finish stores the commands in the run.
+// finish stores the recorded commands and the end time in the run.
 func (d *driver) finish() {
 	d.run.Actions = d.Actions()
 	for i := range d.run.Actions {
-		d.run.Actions[i].Events = 0 // they are placed by their times alone
+		d.run.Actions[i].Events = 0 // a replay schedules commands by time, not by event count
 	}
 	d.run.End.At = d.Now() + 1
 }
@@ -58,8 +60,9 @@ func (d *driver) chance() bool { return d.rand.Below(2) == 0 }
 
 func (d *driver) between(lo, hi int) int { return int(d.rand.Between(int64(lo), int64(hi))) }
 
-// until runs the cluster until done returns true, or for at most the given time. It then finishes
-// that microsecond, so that the next command has a time of its own.
+// runUntil runs the cluster until done returns true or limit has elapsed, and reports whether done
+// was reached. It also runs the remaining events of that microsecond, so that the next command gets
+// a distinct timestamp.
 func (d *driver) until(limit raft.Time, done func() bool) bool {
 	deadline, reached := d.Now()+limit, done()
 	for !reached && !d.over() && d.step(deadline) {
@@ -78,7 +81,7 @@ func (d *driver) until(limit raft.Time, done func() bool) bool {
 
 func (d *driver) wait(span raft.Time) { d.until(span, func() bool { return false }) }
 
-// await runs the cluster until an event matches, and returns it; nil if there is none in time.
+// await runs the cluster until an event matches, and returns that event. It returns nil on timeout.
 func (d *driver) await(limit raft.Time, match func(*trace.Event) bool) (found *trace.Event) {
 	outer := d.observe
 	d.observe = func(ev *trace.Event) {
@@ -97,7 +100,8 @@ func (d *driver) await(limit raft.Time, match func(*trace.Event) bool) (found *t
 	return found
 }
 
-// sends matches a message of one of the classes. A server of 0 matches any.
+// sends returns a predicate that matches the sending of a message of one of the given classes. A
+// from or to of 0 matches any server.
 func sends(from, to raft.NodeID, classes ...trace.Class) func(*trace.Event) bool {
 	return func(ev *trace.Event) bool {
 		b, ok := ev.Body.(trace.Sent)
@@ -116,7 +120,7 @@ func (d *driver) at(kind trace.CommandKind, id raft.NodeID) {
 	d.command(trace.Command{Kind: kind, Node: id})
 }
 
-// servers returns all servers but the given ones.
+// servers returns the IDs of all servers except the given ones.
 func (d *driver) servers(except ...raft.NodeID) []raft.NodeID {
 	var ids []raft.NodeID
 	for id := raft.NodeID(1); int(id) <= d.run.Config.Nodes; id++ {
@@ -127,7 +131,7 @@ func (d *driver) servers(except ...raft.NodeID) []raft.NodeID {
 	return ids
 }
 
-// other returns a random server that is none of the given ones; S1 if there is none.
+// randomServer returns a random server that is not in except. It returns S1 if all are excluded.
 func (d *driver) other(except ...raft.NodeID) raft.NodeID {
 	ids := d.servers(except...)
 	if len(ids) == 0 {
@@ -136,7 +140,8 @@ func (d *driver) other(except ...raft.NodeID) raft.NodeID {
 	return ids[d.rand.Below(int64(len(ids)))]
 }
 
-// leader returns the leader of the highest term, or 0.
+// leader returns the leader of the highest term, or 0. If the program's vote requests were not
+// recognised, it falls back to the server that last acknowledged a write.
 func (d *driver) leader() raft.NodeID {
 	if id := d.session.Judge.Leader(); id != 0 || d.Dialect.Votes {
 		return id
@@ -144,7 +149,7 @@ func (d *driver) leader() raft.NodeID {
 	return d.session.Acknowledger
 }
 
-// awaitLeader waits until there is a leader other than old, and returns it or 0.
+// awaitLeader waits for a leader other than old and returns it. It returns 0 on timeout.
 func (d *driver) awaitLeader(old raft.NodeID) raft.NodeID {
 	if d.until(8*d.timeout, func() bool { return d.leader() != 0 && d.leader() != old }) {
 		return d.leader()
@@ -152,7 +157,7 @@ func (d *driver) awaitLeader(old raft.NodeID) raft.NodeID {
 	return 0
 }
 
-// write sends a new value to a server, and returns it.
+// write sends a write with a new, unique value to a server, and returns the value.
 func (d *driver) write(at raft.NodeID) int64 {
 	value := engine.FirstValue + int64(len(d.written))
 	d.written = append(d.written, value)
@@ -161,10 +166,10 @@ func (d *driver) write(at raft.NodeID) int64 {
 	return value
 }
 
-// clientDelay is a little more than the time that a request takes to reach its server.
+// clientDelay is slightly longer than a client's request takes to reach its server.
 const clientDelay = 9 * raft.Millisecond
 
-// writes sends n values to a server, waits until they have arrived, and returns the last.
+// writeN sends n writes to a server, waits until they have arrived, and returns the last value.
 func (d *driver) writes(at raft.NodeID, n int) (last int64) {
 	for i := 0; i < n && len(d.written) < maxWrites && (d.Replicates || d.onlyCrashes); i++ {
 		last = d.write(at)
@@ -174,7 +179,7 @@ func (d *driver) writes(at raft.NodeID, n int) (last int64) {
 	return last
 }
 
-// commit sends n values to a server, and waits until the last is committed.
+// commit sends n writes to a server, and waits until the last write is committed.
 func (d *driver) commit(at raft.NodeID, n int) {
 	if last := d.writes(at, n); last != 0 {
 		d.until(2*d.timeout, func() bool { return d.session.Done(last) })
@@ -187,7 +192,7 @@ func (d *driver) read(at raft.NodeID) {
 	}
 }
 
-// isolate lets the given servers reach only each other, and the others too.
+// isolate partitions the network into two groups: the given servers, and all other servers.
 func (d *driver) isolate(ids ...raft.NodeID) {
 	d.command(trace.Command{Kind: trace.CommandPartition,
 		Groups: [][]raft.NodeID{ids, d.servers(ids...)}})
@@ -195,20 +200,21 @@ func (d *driver) isolate(ids ...raft.NodeID) {
 
 func (d *driver) heal() { d.command(trace.Command{Kind: trace.CommandHealAll}) }
 
-// mute cuts the links from a server to the given ones, but not those back.
+// cutOutbound cuts the links from one server to the given servers. The reverse links keep working.
 func (d *driver) mute(from raft.NodeID, to ...raft.NodeID) {
 	for _, id := range to {
 		d.command(trace.Command{Kind: trace.CommandCut, From: from, To: id})
 	}
 }
 
-// messages acts on the messages that are on their way. A server of 0 matches any.
+// handleMessages holds or releases the matching in-flight messages. A from or to of 0 matches any
+// server.
 func (d *driver) messages(act trace.HandAct, from, to raft.NodeID, classes ...trace.Class) {
 	d.command(trace.Command{Kind: trace.CommandMessage, From: from, To: to,
 		Hand: trace.Handling{Act: act, Classes: trace.ClassesOf(classes...)}})
 }
 
-// holdCopy duplicates a message that was just sent, and holds the copy.
+// holdCopy duplicates a message that was just sent, and holds the copy back until it is released.
 func (d *driver) holdCopy(sent *trace.Event) {
 	hand := trace.Handling{Act: trace.HandDuplicate, Message: sent.ID}
 	d.command(trace.Command{Kind: trace.CommandMessage, Hand: hand})
@@ -222,17 +228,17 @@ func (d *driver) holdCopy(sent *trace.Event) {
 	}
 }
 
-// flightTime is a little more than a round trip.
+// roundTrip is slightly longer than a round trip between two servers.
 const flightTime = 10 * raft.Millisecond
 
-// release lets the held messages to a server go on, and waits until it has replied.
+// release delivers the messages that are held for a server, and waits for that server's reply.
 func (d *driver) release(to raft.NodeID) {
 	d.messages(trace.HandRelease, 0, to)
 	d.await(flightTime, sends(to, 0, trace.ClassAppendReply, trace.ClassVoteReply,
 		trace.ClassSnapshotReply))
 }
 
-// bounce kills a server and starts it again, if the program saves its state.
+// crashAndRestart kills a server and restarts it. It does nothing if the program persists no state.
 func (d *driver) bounce(id raft.NodeID) {
 	if d.Persists {
 		d.at(trace.CommandKill, id)
@@ -241,7 +247,8 @@ func (d *driver) bounce(id raft.NodeID) {
 	}
 }
 
-// campaign makes a server ask for votes. In real time it can only wait for that.
+// campaign forces a server to start an election. The timers of a program that runs in real time
+// cannot be forced, so in that case campaign waits for the election timeout.
 func (d *driver) campaign(id raft.NodeID) {
 	if d.realTime() {
 		d.await(3*d.timeout, sends(id, 0, trace.ClassVote, trace.ClassPreVote))
@@ -250,7 +257,8 @@ func (d *driver) campaign(id raft.NodeID) {
 	}
 }
 
-// audit makes a server show where its log ends, in a vote request.
+// revealLog forces a server to campaign, because its vote requests show the judge where its log
+// ends.
 func (d *driver) audit(id raft.NodeID) {
 	if d.realTime() {
 		d.isolate(id)
@@ -259,7 +267,7 @@ func (d *driver) audit(id raft.NodeID) {
 	d.campaign(id)
 }
 
-// elect tries to make a server the leader, and reports whether it has become one.
+// elect tries up to three times to get a server elected, and reports whether it is now the leader.
 func (d *driver) elect(id raft.NodeID) bool {
 	for range 3 {
 		if d.leader() == id {
@@ -271,7 +279,8 @@ func (d *driver) elect(id raft.NodeID) bool {
 	return d.leader() == id
 }
 
-// replace elects a new leader while the old one is cut off, preferably the given server.
+// replaceLeader elects a successor to the isolated leader old, if possible the preferred server. It
+// returns the new leader, or 0 on timeout.
 func (d *driver) replace(old, preferred raft.NodeID) raft.NodeID {
 	if d.elect(preferred) {
 		return preferred
@@ -279,7 +288,7 @@ func (d *driver) replace(old, preferred raft.NodeID) raft.NodeID {
 	return d.awaitLeader(old)
 }
 
-// endFaults makes all servers run, and all links and messages normal.
+// endFaults resumes or restarts all servers, restores all links, and releases all held messages.
 func (d *driver) endFaults() {
 	d.heal()
 	for _, id := range d.servers() {
@@ -293,8 +302,8 @@ func (d *driver) endFaults() {
 	d.messages(trace.HandRelease, 0, 0)
 }
 
-// recover ends all faults, and keeps writing until the cluster works again or the judge has waited
-// long enough.
+// awaitRecovery ends all faults, and then sends writes until the cluster has recovered or the
+// judge's liveness timeout has expired.
 func (d *driver) recover() {
 	d.endFaults()
 	j := d.session.Judge
@@ -323,7 +332,7 @@ func (d *driver) recover() {
 	}
 }
 
-// accidents returns the simulator's random faults that the program must survive.
+// nemesis returns the weights of the random faults that the program is expected to survive.
 func (d *driver) accidents() *sim.Nemesis {
 	n := &sim.Nemesis{Pause: 1, Resume: 3, Cut: 2, OneWay: 2, Partition: 4, Heal: 4, Noise: 1,
 		Shape: 2, Link: 3}

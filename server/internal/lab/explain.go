@@ -24,15 +24,15 @@ type Failure struct {
 
 const (
 	maxShrinkRuns = 400
-	// maxPrints is how many of a run's last printed lines are kept, and shownPrints how many of
-	// them a verdict has.
+	// maxPrints is the number of printed lines that are retained for a run, and shownPrints is the
+	// number that a verdict includes.
 	maxPrints, shownPrints = 20_000, 8
 )
 
-// Explain shrinks a failing run for at most the given time, and describes it.
+// Explain shrinks a failing run, spending at most limit on that, and builds its verdict.
 func (l *Lab) Explain(ctx context.Context, failed *Outcome, limit time.Duration) (*Failure, error) {
 	o := *failed
-	// Each replay of an exceeded limit would take seconds.
+	// Runs that exceed a resource limit are not shrunk, because each replay would take seconds.
 	slow := slices.Contains([]step.FailureKind{step.BusyLoop, step.Memory, step.Output},
 		step.FailureKind(o.Finding.Rule.Check))
 	if !l.Program.Info().RealTime {
@@ -64,7 +64,8 @@ func (l *Lab) Explain(ctx context.Context, failed *Outcome, limit time.Duration)
 	}}, ctx.Err()
 }
 
-// replayed plays a run, and returns its cluster after the processes have ended.
+// replayRun replays a run to its end or first finding, stops its processes, and returns the
+// cluster.
 func (l *Lab) replayed(ctx context.Context, r *Run, cfg engine.Config) (*cluster, error) {
 	c, err := l.start(r, cfg)
 	if err != nil {
@@ -76,8 +77,10 @@ func (l *Lab) replayed(ctx context.Context, r *Run, cfg engine.Config) (*cluster
 	return c, nil
 }
 
-// findEarlierLoss tells two causes of a wrong vote apart. It replays the run and lets the voter
-// campaign just before the vote. If that shows that entries were missing, the loss is the finding.
+// findEarlierLoss distinguishes two causes of a wrongly granted vote: a wrong log comparison, and a
+// voter that had already lost entries. It replays the run and forces the voter to campaign just
+// before the vote. If the vote request shows that entries are missing, that loss becomes the
+// finding.
 func (l *Lab) findEarlierLoss(ctx context.Context, o *Outcome) {
 	f, r := o.Finding, o.Run
 	if !f.Ambiguous {
@@ -95,7 +98,7 @@ func (l *Lab) findEarlierLoss(ctx context.Context, o *Outcome) {
 	}
 }
 
-// shrink replaces a run with the smallest one that it finds in which the same rule is broken.
+// shrink replaces o.Run with the smallest run that it can find that violates the same rule.
 func (l *Lab) shrink(ctx context.Context, o *Outcome) {
 	want := o.Finding.Rule
 	fails := func(r Run) (raft.Time, bool) {
@@ -127,7 +130,7 @@ func keepRecent(prints []verdict.Print, p verdict.Print) []verdict.Print {
 	return append(prints, p)
 }
 
-// printsAround returns the last lines that the culprit printed up to its wrong decision.
+// printsAround returns the last lines that the faulty server printed up to its wrong decision.
 func printsAround(all []verdict.Print, f *judge.Finding) []verdict.Print {
 	const recent = 200 * raft.Millisecond
 	var prints []verdict.Print

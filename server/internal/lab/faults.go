@@ -13,12 +13,12 @@ import (
 	"github.com/raftarium/raftarium/server/internal/lab/verdict"
 )
 
-// maxFaultSteps is how many faults a story tells.
+// maxFaultSteps is the maximum number of faults that a verdict's explanation lists.
 const maxFaultSteps = 7
 
 const healed = "The network heals."
 
-// faultsOf returns the commands of a run that begin a fault.
+// faultsOf returns the commands of a run that inject a fault.
 func faultsOf(r *Run) []sim.Action {
 	return slices.DeleteFunc(slices.Clone(r.Actions), func(a sim.Action) bool {
 		c := &a.Command
@@ -30,10 +30,12 @@ func faultsOf(r *Run) []sim.Action {
 	})
 }
 
-// withFaults returns the story of a finding, together with the last commands before its end.
+// withFaults returns the explanation of a finding, merged in time order with descriptions of the
+// last faults that were injected.
 func withFaults(f *judge.Finding, r *Run) []verdict.Step {
 	var steps []verdict.Step
-	// Stories of other kinds already include the relevant writes and messages.
+	// Only a crash needs every command. Other findings already mention the relevant writes and
+	// messages.
 	all, partitioned := f.Rule.Kind == verdict.Crash, false
 	for i := range r.Actions {
 		a := &r.Actions[i]

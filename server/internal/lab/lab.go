@@ -1,10 +1,13 @@
-// Package lab finds bugs in a user's own Raft. It runs the program in the simulator, first in a
-// trial run to learn what the program can do (profile.go), and then under faults, one seed after
-// another (search.go). A run that breaks a rule is shrunk and explained (explain.go), and can be
-// replayed for the page (source.go).
+// Package lab finds bugs in a user's own implementation of Raft.
 //
-// The packages below it run a program (step, wasi, mit, native), read its messages (dialect),
-// connect it with the simulator (engine), check it (judge), and show the result (report, stage).
+// It runs the program in the simulator. A trial run first detects which features the program has
+// (profile.go). The search then runs one fault script, called a trap, or several for each seed
+// (search.go, traps.go). A run that violates a rule is shrunk and explained (explain.go), and can
+// be replayed in the browser (source.go).
+//
+// The subpackages run the program (step, wasi, mit, native), parse its messages (dialect), connect
+// it to the simulator (engine), check it (judge), and present the result (verdict, report,
+// pageserver). Package reference is the Raft implementation with which the lab itself is tested.
 package lab
 
 import (
@@ -25,24 +28,24 @@ import (
 type Lab struct {
 	Program step.Program
 	Profile
-	nodes int // 0 lets each seed choose
+	nodes int // cluster size; 0 chooses a size for each seed
 }
 
-// Profile is what the trial run has shown about a program.
+// Profile describes the features of a program, as detected in the trial run.
 type Profile struct {
 	Dialect *dialect.Dialect
-	Timeout raft.Time // its election timeout, roughly
-	// What it implements so far. Faults that need a missing part are left out.
+	Timeout raft.Time // approximate election timeout
+	// These flags record the implemented features. Traps that need a missing feature are skipped.
 	Replicates, Persists, Snapshots bool
 }
 
-// Run is a run as data, from which it can be repeated.
+// Run holds the configuration and commands from which a simulation can be replayed.
 type Run struct {
 	scenario.Case
 	snapshotEvery int
 }
 
-// normalLink is fast, because programs are written for a tester without any delay.
+// normalLink has a low latency, because the programs are written for test harnesses that have none.
 var normalLink = trace.Link{Delay: 2 * raft.Millisecond, Jitter: 2 * raft.Millisecond}
 
 // newRun returns a run without any faults or writes.
@@ -62,12 +65,12 @@ func (l *Lab) realTime() bool { return l.Program.Info().RealTime }
 type cluster struct {
 	*sim.Cluster
 	session *engine.Session
-	observe func(*trace.Event) // gets each event after the session; may be nil
+	observe func(*trace.Event) // optional; called with each event after the session
 	steps   uint64
 	buffer  []trace.Event
 }
 
-// start starts the servers of a run. The fields of cfg that the lab knows are filled in.
+// start starts the cluster for a run. It sets Program, Dialect, Timeout and SnapshotEvery in cfg.
 func (l *Lab) start(r *Run, cfg engine.Config) (*cluster, error) {
 	cfg.Program, cfg.Dialect, cfg.Timeout = l.Program, l.Dialect, l.Timeout
 	cfg.SnapshotEvery = r.snapshotEvery
@@ -83,8 +86,9 @@ func (l *Lab) start(r *Run, cfg engine.Config) (*cluster, error) {
 
 func (c *cluster) finding() *judge.Finding { return c.session.Judge.Finding() }
 
-// step lets one thing happen that is due before a time. If there is none, it advances to that time
-// and returns false. So a command comes before everything else that is due at its time.
+// step runs the next simulation step that is due strictly before the given time. If there is none,
+// it advances the clock to that time and returns false. A command that is issued next therefore
+// precedes all other events with the same timestamp.
 func (c *cluster) step(before raft.Time) bool {
 	happened := c.stepTo(before - 1)
 	if !happened {
@@ -94,7 +98,8 @@ func (c *cluster) step(before raft.Time) bool {
 	return happened
 }
 
-// stepTo lets one thing happen that is due up to a time; false if there is none.
+// stepTo runs the next simulation step that is due at or before until, and reports whether there
+// was such a step.
 func (c *cluster) stepTo(until raft.Time) bool {
 	var happened bool
 	if c.buffer, happened = c.Step(until, c.buffer[:0]); happened {
@@ -111,16 +116,17 @@ func (c *cluster) stepTo(until raft.Time) bool {
 	return happened
 }
 
-// do carries out a command now. One that makes no sense now is ignored.
+// do executes a command at the current time. A command that does not currently apply is ignored.
 func (c *cluster) do(cmd trace.Command) {
-	_ = c.Do(cmd) // a simulation refuses with an event
+	_ = c.Do(cmd) // the simulator reports a rejected command as an event
 	c.flush()
 }
 
-// flush hands on the events of a command, without letting anything else happen.
+// flush delivers the pending events of a command to the observers, without advancing the
+// simulation.
 func (c *cluster) flush() { c.stepTo(-1) }
 
-// replay plays a run until its end or its first finding.
+// replay executes the commands of a run until the run ends or the judge reports a finding.
 func (c *cluster) replay(ctx context.Context, r *Run) {
 	over := func() bool { return c.finding() != nil || ctx.Err() != nil }
 	runTo := func(at raft.Time) {

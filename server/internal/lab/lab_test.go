@@ -23,7 +23,7 @@ func labFor(t *testing.T, v reference.Variant, i step.Interface) *Lab {
 	return l
 }
 
-// search plays the seeds from 1 to last.
+// search runs the seeds from 1 to last.
 func search(t *testing.T, l *Lab, last uint64) (*Outcome, Totals) {
 	t.Helper()
 	seed := uint64(0)
@@ -37,7 +37,7 @@ func search(t *testing.T, l *Lab, last uint64) (*Outcome, Totals) {
 	return failed, totals
 }
 
-// failureOf finds a bug of the museum, and shrinks its run until it gets no smaller.
+// failureOf finds the named planted bug, and shrinks the failing run as far as possible.
 func failureOf(t *testing.T, bug string) *Failure { return explained(t, bug, time.Hour) }
 
 func explained(t *testing.T, bug string, shrinking time.Duration) *Failure {
@@ -144,7 +144,7 @@ func TestASeedGivesTheSameRun(t *testing.T) {
 	}
 }
 
-// The shrinker and the page see a run only as its list of commands.
+// Shrinking and the page both rely on replaying a run from its recorded commands alone.
 func TestARunIsRepeatedFromItsCommands(t *testing.T) {
 	l := labFor(t, reference.Variant{}, step.Course)
 	for seed := uint64(1); seed <= 60; seed++ {

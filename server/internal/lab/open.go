@@ -13,7 +13,7 @@ import (
 	"github.com/raftarium/raftarium/server/internal/lab/wasi"
 )
 
-// Target is what the user wants tested: a path, or a command.
+// Target is the program to test, given either as a path or as a command line.
 type Target struct {
 	Path    string
 	Command []string

@@ -15,20 +15,20 @@ import (
 
 // Options configures a Lab.
 type Options struct {
-	Nodes   int             // 0 lets each seed choose 3 or 5
-	Mapping dialect.Mapping // replaces what would be recognised; may be nil
+	Nodes   int             // cluster size; 0 chooses 3 or 5 for each seed
+	Mapping dialect.Mapping // overrides the recognised message formats; may be nil
 }
 
 const (
 	// firstElection is how long the trial run waits for its first leader.
 	firstElection = 12 * raft.Second
-	// minTimeout is the least election timeout that the lab assumes.
+	// minTimeout is the lower bound on the measured election timeout.
 	minTimeout = 200 * raft.Millisecond
-	// trialSeed is the seed of the trial run. The search starts with the same run.
+	// trialSeed is the seed of the trial run. The search repeats this run as its first seed.
 	trialSeed = 1
 )
 
-// trial is the state of the trial run.
+// trial holds the state of the trial run, which detects a program's features and message formats.
 type trial struct {
 	*driver
 	phase   dialect.Phase
@@ -36,7 +36,7 @@ type trial struct {
 	output  []string // the first lines that were printed
 }
 
-// New makes a trial run of a program, and returns a lab for it.
+// New performs the trial run of a program, and returns a Lab that tests the program.
 func New(ctx context.Context, program step.Program, opt Options) (*Lab, error) {
 	l := &Lab{Program: program, nodes: opt.Nodes,
 		Profile: Profile{Dialect: &dialect.Dialect{Mapping: opt.Mapping}, Timeout: raft.Second}}
@@ -75,8 +75,8 @@ func (t *trial) print(p verdict.Print) {
 	}
 }
 
-// play goes through the phases that dialect.Calibrate expects. It uses no forced elections, because
-// it does not know the program's timeout yet.
+// play runs the phases that dialect.Calibrate expects. It does not force elections, because the
+// program's election timeout is not known yet.
 func (t *trial) play() {
 	d := t.driver
 	leader := d.firstLeader()
@@ -89,7 +89,7 @@ func (t *trial) play() {
 		d.commit(d.leader(), 1)
 	}
 	d.commit(d.leader(), 2)
-	d.wait(d.timeout + d.timeout/2) // for heartbeats with the commit index
+	d.wait(d.timeout + d.timeout/2) // let heartbeats carry the commit index
 	if leader = d.leader(); leader == 0 {
 		return
 	}
@@ -109,8 +109,8 @@ func (t *trial) play() {
 	}
 }
 
-// firstLeader waits for the first election. If the program's messages do not show a leader, any
-// server that acknowledges a write counts as one.
+// firstLeader waits for the first leader and returns it, or 0. If no leader can be recognised from
+// the messages, it sends writes and treats a server that acknowledges a write as the leader.
 func (d *driver) firstLeader() raft.NodeID {
 	for d.Now() < firstElection && !d.over() {
 		if d.until(raft.Second, func() bool { return d.leader() != 0 }) {
@@ -123,7 +123,7 @@ func (d *driver) firstLeader() raft.NodeID {
 	return 0
 }
 
-// check returns an error if the program does not speak the protocol at all.
+// check returns an error if the program does not speak Maelstrom's protocol at all.
 func (t *trial) check() error {
 	seen, name := &t.session.Observed, t.Program.Info().Name
 	switch f := t.finding(); {
@@ -133,7 +133,7 @@ func (t *trial) check() error {
 	case seen.Initialized || seen.Messages > 0 || t.course():
 		return nil
 	case f != nil && f.Rule.Kind == verdict.Crash && f.Rule.Check != string(step.Exited):
-		return nil // the search reports it with its stack trace
+		return nil // the search will report the crash with its stack trace
 	}
 	k := slices.IndexFunc(t.output, func(line string) bool { return line != "" })
 	if k < 0 {

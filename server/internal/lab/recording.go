@@ -10,7 +10,8 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// Open returns the failing run for a viewer: a replay, or for a program in real time a recording.
+// Open returns the failing run as a source of events for the page. The source replays the run, or
+// plays a recording if the program runs in real time.
 func (f *Failure) Open() (trace.Source, error) {
 	if !f.lab.realTime() {
 		return f.lab.open(&f.outcome.Run, f.outcome.Finding.Loss)
@@ -22,8 +23,8 @@ func (f *Failure) Open() (trace.Source, error) {
 	return trace.OpenRecording(recording.Bytes())
 }
 
-// Record writes the failing run as a recording. It has the messages and the program's prints, and
-// no source code.
+// Record writes the failing run to w as a recording. The recording contains the program's messages
+// and printed output, but no source code.
 func (f *Failure) Record(w io.Writer) error {
 	header, events, err := f.events()
 	if err != nil {

@@ -19,17 +19,17 @@ type Outcome struct {
 	Seed     uint64
 	Run      Run
 	Traps    []string
-	Finding  *judge.Finding // nil if nothing was found
+	Finding  *judge.Finding // nil if no rule was violated
 	Messages int
-	Hash     uint64 // of the run's events
+	Hash     uint64 // hash of the run's events
 
-	// A run in real time cannot be repeated, so its events and prints are kept.
+	// A run in real time cannot be replayed, so its events and printed lines are retained.
 	events []trace.Event
 	header trace.Header
 	prints []verdict.Print
 }
 
-// usableTraps returns the traps that the program is ready for.
+// usableTraps returns the traps whose required features the program implements.
 func (l *Lab) usableTraps() []trap {
 	has := atStart
 	for need, ok := range map[needs]bool{needsLog: l.Replicates, needsDisk: l.Persists,
@@ -43,8 +43,8 @@ func (l *Lab) usableTraps() []trap {
 	})
 }
 
-// plan returns the run and the traps of a seed. The first seeds try each trap by itself, so that
-// common bugs are found early and in short runs. Later seeds also combine traps.
+// plan chooses the configuration and the traps for a seed. The first seeds run one trap each, so
+// that common bugs are found early and in short runs. Later seeds combine up to three traps.
 func (l *Lab) plan(seed uint64) (Run, []trap) {
 	usable, r := l.usableTraps(), rng.New(seed).Split("plan", 0)
 	count := uint64(len(usable))
@@ -110,7 +110,7 @@ func (l *Lab) Try(ctx context.Context, seed uint64) (*Outcome, error) {
 		}
 	}
 	d.recover()
-	if d.finish(); ctx.Err() != nil { // a process that was stopped looks like one that has failed
+	if d.finish(); ctx.Err() != nil { // cancellation kills processes, which would look like a crash
 		return o, nil
 	}
 	o.Run, o.Finding, o.Messages = run, c.finding(), c.session.Messages
@@ -118,16 +118,16 @@ func (l *Lab) Try(ctx context.Context, seed uint64) (*Outcome, error) {
 	return o, nil
 }
 
-// Totals describes the seeds that were played to their end.
+// Totals holds statistics about the completed runs of a search.
 type Totals struct {
 	Runs      int
 	Simulated raft.Time
 	Messages  int
-	Traps     map[string]int // how many runs had each
+	Traps     map[string]int // number of runs by trap name
 	Hash      uint64         // the sum of the runs' hashes
 }
 
-// Search says which seeds to play.
+// Search configures Lab.Search.
 type Search struct {
 	// Next returns the next seed, or false if there is none. It is not called concurrently.
 	Next func() (uint64, bool)
@@ -136,8 +136,8 @@ type Search struct {
 	Progress func(*Totals)
 }
 
-// Search plays seeds until one has a finding or ctx ends. Of several failing seeds it returns the
-// earliest, so the result does not depend on the number of jobs.
+// Search runs seeds until a run violates a rule, the seeds are exhausted, or ctx is cancelled. If
+// several seeds fail it returns the earliest, so the result does not depend on the number of jobs.
 func (l *Lab) Search(ctx context.Context, s Search) (failed *Outcome, totals Totals, err error) {
 	var mu sync.Mutex
 	var taken, failedAt int

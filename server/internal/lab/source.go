@@ -13,26 +13,26 @@ import (
 	"github.com/raftarium/raftarium/server/internal/lab/verdict"
 )
 
-// source plays a run for a viewer. A process cannot be copied, so a branch replays the run from
-// its start. The run's own faults and writes go on in a branch.
+// source is a trace.Source that replays a run for the page. A process cannot be cloned, so Fork
+// replays the run from its start. The run's scripted faults and writes continue in a fork.
 type source struct {
 	lab  *Lab
 	run  *Run
 	loss *judge.Loss
 	*cluster
 
-	script   int             // how many of the run's actions were done
-	given    []viewerCommand // what the viewer has done
+	script   int             // number of run.Actions executed so far
+	given    []viewerCommand // commands that the user issued from the page
 	outbox   []trace.Event
-	beside   uint64 // the number of the last event that is not the simulator's
-	printed  int    // lines in this step
+	beside   uint64 // sequence number of the last event created by emit
+	printed  int    // lines printed in the current step
 	reported bool
 
-	events, hash uint64 // of the events in the run that Next has returned
+	events, hash uint64 // count and hash of the simulation events that Next has returned
 	began        sim.Rung
 }
 
-// viewerCommand is a command with its exact place in the run.
+// viewerCommand is a command from the page, with the exact position at which Fork must repeat it.
 type viewerCommand struct {
 	trace.Command
 	steps  uint64
@@ -46,10 +46,11 @@ var (
 	_ trace.Placed = (*source)(nil)
 )
 
-// maxPrintsInStep limits the lines that one step adds to the events.
+// maxPrintsInStep limits the number of printed lines per step that become events.
 const maxPrintsInStep = 40
 
-// besideBoot sets the IDs of prints and violations apart from the simulator's own.
+// extraEventBoot is the Boot field in the IDs of events that the lab adds, such as prints and
+// violations. It keeps those IDs distinct from the IDs of the simulator's events.
 const besideBoot = 3
 
 func (l *Lab) open(r *Run, loss *judge.Loss) (*source, error) {
@@ -68,7 +69,8 @@ func (l *Lab) open(r *Run, loss *judge.Loss) (*source, error) {
 	return s, nil
 }
 
-// Play returns a healthy cluster of the program, in which a client writes now and then.
+// Play returns a source for a fault-free cluster of the program, in which a client writes once per
+// election timeout.
 func (l *Lab) Play(seed uint64) (trace.Source, error) {
 	const writes = 1000
 	r := l.newRun(seed, max(l.nodes, 3))
@@ -87,7 +89,8 @@ func (l *Lab) Play(seed uint64) (trace.Source, error) {
 	return l.open(&r, nil)
 }
 
-// marked returns an event as a viewer gets it: a server's decisions are inferred.
+// markInferred returns a copy of ev. Decision events are marked as inferred, because the lab cannot
+// observe the program's internal decisions.
 func marked(ev *trace.Event) trace.Event {
 	out := *ev
 	if ev.Body.Kind() == trace.KindDecided {
@@ -134,7 +137,8 @@ func (s *source) Header() trace.Header { return s.lab.header(s.cluster) }
 // Began implements trace.Placed.
 func (s *source) Began() (events, hash uint64) { return s.began.Events, s.began.Hash }
 
-// advance lets one thing happen that is due up to a time; false if there is none.
+// advance runs the next simulation step or scripted command that is due at or before until, and
+// reports whether there was any.
 func (s *source) advance(until raft.Time) bool {
 	s.printed = 0
 	happened := true
@@ -172,7 +176,7 @@ func (s *source) Next(until raft.Time, dst []trace.Event) ([]trace.Event, raft.T
 	}
 }
 
-// take removes the next event from the outbox.
+// take removes and returns the next event in the outbox.
 func (s *source) take() trace.Event {
 	ev := s.outbox[0]
 	if s.outbox = s.outbox[1:]; ev.Body.Kind().InRun() {
@@ -230,7 +234,8 @@ func (s *source) Fork(at trace.Position) (trace.Source, error) {
 	return b, nil
 }
 
-// replayTo repeats a run with the viewer's commands, and discards its events up to a position.
+// replayTo replays the run and the user's commands up to a position, and discards the events. It
+// returns false if the replay diverges and does not reach the position.
 func (s *source) replayTo(at trace.Position, given []viewerCommand) bool {
 	for s.events < at.Events {
 		switch {
@@ -239,7 +244,7 @@ func (s *source) replayTo(at trace.Position, given []viewerCommand) bool {
 		case len(given) > 0 && given[0].steps == s.steps && given[0].script == s.script:
 			cmd := given[0].Command
 			s.Wait(given[0].at)
-			cmd.ID, given = 0, given[1:] // nobody waits for its answer
+			cmd.ID, given = 0, given[1:] // no client awaits this command's result
 			_ = s.Do(cmd)
 		case !s.advance(at.At) && len(s.outbox) == 0:
 			return false
@@ -252,7 +257,7 @@ func (s *source) replayTo(at trace.Position, given []viewerCommand) bool {
 	return true
 }
 
-// idleTo lets time pass up to a moment, and stops early at the first step that has events.
+// idleTo advances the clock to at. It stops early at the first step that produces events.
 func (s *source) idleTo(at raft.Time) {
 	for len(s.outbox) == 0 && s.step(at) {
 	}

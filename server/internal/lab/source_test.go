@@ -12,7 +12,7 @@ import (
 	"github.com/raftarium/raftarium/server/internal/lab/step"
 )
 
-// eventsTo reads a source in small pieces.
+// eventsTo reads the events of src up to a time, in small batches.
 func eventsTo(t *testing.T, src trace.Source, until raft.Time) (all []trace.Event) {
 	t.Helper()
 	for reached := raft.Time(-1); reached < until; {

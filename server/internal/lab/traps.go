@@ -5,17 +5,17 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// trap is a script of faults that aims at one kind of bug. It starts with no faults, and with a
-// leader unless it is atStart. A program may react otherwise than the script hopes; the run is then
-// still a valid one.
+// trap is a fault script that targets one kind of bug. It starts in a fault-free cluster that has a
+// leader, unless it has the flag atStart. If the program does not react as the script expects, the
+// script may miss its target, but the run remains valid.
 type trap struct {
 	name  string
 	needs needs
-	nodes int // the least number of servers
+	nodes int // minimum cluster size
 	play  func(d *driver, leader raft.NodeID)
 }
 
-// needs is what a program must implement for a trap.
+// needs is a bit set of the features that a program must implement for a trap to apply.
 type needs uint8
 
 const (
@@ -23,11 +23,11 @@ const (
 	needsDisk
 	needsSnapshots
 	needsReads
-	// atStart asks nothing of the program: the trap does not wait for the first leader.
+	// atStart is not a feature: it makes the trap start before the first leader is elected.
 	atStart
 )
 
-// traps is in the order in which the first seeds try them: those for common bugs come first.
+// traps lists all fault scripts in the order in which the search tries them, common bugs first.
 var traps = []trap{
 	{"delayed and duplicated appends", needsLog, 3, lateAppend},
 	{"two candidates in one term", 0, 3, splitElection},
@@ -70,17 +70,19 @@ func acknowledges(follower raft.NodeID, after raft.Index) func(*trace.Event) boo
 	}
 }
 
-// lastIndex returns where a server's log seems to end.
+// lastIndex returns the last index of a server's log, as inferred from its messages.
 func (d *driver) lastIndex(id raft.NodeID) raft.Index {
 	status, _ := d.Status(id)
 	return status.Last.Index
 }
 
-// replicate writes at a leader, and waits until a follower has acknowledged that.
+// replicate sends n writes to the leader, and reports whether the follower acknowledges them in
+// time.
 func (d *driver) replicate(leader, follower raft.NodeID, n int) bool {
 	status, _ := d.Status(leader)
 	last := status.Last.Index
-	if other, _ := d.Status(follower); other.Last.Term == status.Term { // else it may conflict
+	// with another last term, the follower's log may conflict
+	if other, _ := d.Status(follower); other.Last.Term == status.Term {
 		last = max(last, other.Last.Index)
 	}
 	for range n {
@@ -89,7 +91,9 @@ func (d *driver) replicate(leader, follower raft.NodeID, n int) bool {
 	return d.await(2*d.timeout, acknowledges(follower, last+raft.Index(n-1))) != nil
 }
 
-// holdNext holds the next message of some classes on a link, or a copy of it.
+// holdNext waits for the next message of the given classes on a link and holds it back. If
+// duplicate is set, it holds back a copy instead. It returns false if no such message is sent in
+// time.
 func (d *driver) holdNext(from, to raft.NodeID, duplicate bool, classes ...trace.Class) bool {
 	sent := d.await(2*d.timeout, sends(from, to, classes...))
 	if sent != nil && duplicate {
@@ -100,7 +104,8 @@ func (d *driver) holdNext(from, to raft.NodeID, duplicate bool, classes ...trace
 	return sent != nil
 }
 
-// diverge leaves a deposed leader with entries that conflict with those of its successor.
+// diverge deposes the leader old and leaves it with entries that conflict with its successor's log.
+// It returns the successor, or 0.
 func diverge(d *driver, old raft.NodeID) (leader raft.NodeID) {
 	d.commit(old, d.between(0, 2))
 	d.isolate(old)
@@ -121,7 +126,7 @@ func abandon(d *driver, old raft.NodeID, n int) raft.NodeID {
 	return d.replace(old, d.other(old))
 }
 
-// randomFaults inflicts the simulator's random faults while clients write and read.
+// randomFaults injects the simulator's random faults while clients write and read.
 func randomFaults(d *driver, _ raft.NodeID) {
 	accidents := d.accidents()
 	for range d.between(8, 24) {
@@ -140,7 +145,8 @@ func randomFaults(d *driver, _ raft.NodeID) {
 	}
 }
 
-// requests sends writes to the servers that believe to be leaders, and a read to any server.
+// requests sends writes to all servers that consider themselves leader, and a read to a random
+// server.
 func (d *driver) requests() {
 	for _, id := range d.servers() {
 		if status, _ := d.Status(id); status.Role == raft.Leader || id == d.leader() {
@@ -150,7 +156,7 @@ func (d *driver) requests() {
 	d.read(d.other())
 }
 
-// frequentElections changes partitions and leaders within a few round trips of each other.
+// frequentElections injects partitions, restarts and elections less than a round trip apart.
 func frequentElections(d *driver, _ raft.NodeID) {
 	for range d.between(10, 30) {
 		switch id := d.other(); d.rand.Below(8) {

@@ -1,14 +1,14 @@
 package lab
 
-// This file has the traps for the results that clients get.
+// This file contains the fault scripts (traps) that target the results of client requests.
 
 import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// staleRead reads at a leader that has been replaced. It forces no election, because a program may
-// rely on its clock for reads.
+// staleRead sends reads to a leader that has been deposed. It does not force an election, because
+// that advances a server's clock, which would break a correct program that uses lease reads.
 func staleRead(d *driver, old raft.NodeID) {
 	d.commit(old, 1)
 	d.isolate(old)
@@ -25,8 +25,8 @@ func staleRead(d *driver, old raft.NodeID) {
 	d.wait(d.timeout / 2)
 }
 
-// earlyRead reads at a leader that has not committed any entry yet, and has not heard that the last
-// write is committed. Like the other traps with reads, it forces no election.
+// earlyRead sends a read to a new leader that has not committed an entry in its term, and does not
+// yet know that the last write is committed. Like staleRead, it does not force an election.
 func earlyRead(d *driver, old raft.NodeID) {
 	d.commit(old, 1)
 	d.isolate(old)
@@ -60,7 +60,8 @@ func oldReadReply(d *driver, leader raft.NodeID) {
 	d.wait(2 * flightTime)
 }
 
-// deposedWrite deposes a leader whose write is on a majority, without its knowing that.
+// deposedWrite deposes a leader whose last write has reached a majority, before the leader receives
+// the acknowledgements.
 func deposedWrite(d *driver, old raft.NodeID) {
 	d.commit(old, d.between(1, 2))
 	d.wait(flightTime)
@@ -78,8 +79,9 @@ func deposedWrite(d *driver, old raft.NodeID) {
 	}
 }
 
-// lostResult cuts off a follower whose forwarded write is being committed. If it retries, the write
-// reaches servers that have restarted since, and possibly from a snapshot.
+// lostResult isolates a follower while a write that it forwarded is being committed. If the
+// follower retries, the duplicate reaches servers that have since restarted, possibly from a
+// snapshot.
 func lostResult(d *driver, leader raft.NodeID) {
 	follower := d.other(leader)
 	d.commit(leader, 1)

@@ -1,14 +1,14 @@
 package lab
 
-// This file has the traps for elections.
+// This file contains the fault scripts (traps) that target elections.
 
 import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// twoCandidates lets two followers campaign in the same term. The voter gets the request of the
-// first, and that of the second is held.
+// twoCandidates makes two followers campaign in the same term. The first candidate's request is
+// delivered to the voter, and the second candidate's request is held back.
 func twoCandidates(d *driver, voter raft.NodeID) (first, second raft.NodeID) {
 	first = d.other(voter)
 	second = d.other(voter, first)
@@ -51,7 +51,7 @@ func crashAfterVote(d *driver, leader raft.NodeID) {
 	d.release(voter)
 }
 
-// lateVotes delivers the votes of one term while their candidate campaigns for the next.
+// lateVotes delays the votes of one term until the candidate has started its next election.
 func lateVotes(d *driver, leader raft.NodeID) {
 	candidate := d.other(leader)
 	d.await(d.timeout/2, sends(leader, 0, appends...))
@@ -70,7 +70,8 @@ func lateVotes(d *driver, leader raft.NodeID) {
 	d.wait(d.timeout / 3)
 }
 
-// outdatedCandidate lets a server campaign whose log is longer but older, or just shorter.
+// outdatedCandidate makes a server campaign with a log that is either shorter than the voter's log,
+// or longer but with an older last term.
 func outdatedCandidate(d *driver, old raft.NodeID) {
 	candidate, leader := old, old
 	if d.chance() {
@@ -88,8 +89,8 @@ func outdatedCandidate(d *driver, old raft.NodeID) {
 	d.elect(candidate)
 }
 
-// truncatedCandidate lets a server campaign whose log was once longer than the voter's, and is now
-// shorter.
+// truncatedCandidate makes a server campaign with a log that used to be longer than the voter's
+// log, but is shorter after a truncation.
 func truncatedCandidate(d *driver, old raft.NodeID) {
 	leader := abandon(d, old, 5)
 	if leader == 0 {

@@ -1,13 +1,13 @@
 package lab
 
-// This file has the traps for replication and commits.
+// This file contains the fault scripts (traps) that target replication and commits.
 
 import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// lateAppend delivers an append after a later one has been acknowledged.
+// lateAppend delays an append until the follower has acknowledged a later append.
 func lateAppend(d *driver, leader raft.NodeID) {
 	follower := d.other(leader)
 	d.commit(leader, d.between(0, 1))
@@ -22,7 +22,7 @@ func lateAppend(d *driver, leader raft.NodeID) {
 	}
 }
 
-// lostAppends loses a burst of appends to a follower, too quickly for an election.
+// lostAppends drops a burst of appends to one follower, for less than an election timeout.
 func lostAppends(d *driver, leader raft.NodeID) {
 	d.commit(leader, 1)
 	d.wait(flightTime)
@@ -35,7 +35,8 @@ func divergingLogs(d *driver, old raft.NodeID) {
 	if leader == 0 {
 		return
 	}
-	if d.rand.Below(3) > 0 { // a third leader starts its search in the middle of the conflict
+	// a third leader starts probing in the middle of the conflicting entries
+	if d.rand.Below(3) > 0 {
 		if next := d.other(old, leader); d.elect(next) {
 			leader = next
 		}
@@ -48,7 +49,8 @@ func divergingLogs(d *driver, old raft.NodeID) {
 	d.audit(old)
 }
 
-// figure8 makes a leader replicate an entry of its own earlier term, without any new write.
+// figure8 reproduces Figure 8 of the paper: a re-elected leader replicates an entry from its
+// earlier term, and receives no new write.
 func figure8(d *driver, leader raft.NodeID) {
 	d.commit(leader, d.between(0, 1))
 	d.wait(flightTime)
@@ -66,7 +68,7 @@ func figure8(d *driver, leader raft.NodeID) {
 	}
 }
 
-// lateAcks delivers acknowledgements after the leader has taken entries that it could not send.
+// lateAcks delays acknowledgements until the leader has appended entries that it cannot send.
 func lateAcks(d *driver, leader raft.NodeID) {
 	d.commit(leader, d.between(0, 1))
 	if d.chance() {
@@ -82,8 +84,8 @@ func lateAcks(d *driver, leader raft.NodeID) {
 	d.wait(d.timeout / 2)
 }
 
-// divergedAck delivers a reply from a follower with a long, conflicting log after the leader has
-// taken entries that it could not send.
+// divergedAck delays a reply from a follower with a long, conflicting log until the leader has
+// appended entries that it cannot send.
 func divergedAck(d *driver, old raft.NodeID) {
 	leader := abandon(d, old, 3)
 	if d.heal(); leader == 0 || !d.holdNext(old, leader, false, trace.ClassAppendReply) {
@@ -95,8 +97,8 @@ func divergedAck(d *driver, old raft.NodeID) {
 	d.wait(d.timeout / 2)
 }
 
-// oldAcks delivers an acknowledgement to a leader whose log has been replaced since, in a later
-// term that it leads too.
+// oldAcks delays an acknowledgement until the leader has been deposed, has had its log overwritten,
+// and has been elected again.
 func oldAcks(d *driver, leader raft.NodeID) {
 	follower := d.other(leader)
 	d.isolate(leader, follower)
@@ -123,7 +125,7 @@ func oldAcks(d *driver, leader raft.NodeID) {
 	d.wait(d.timeout / 2)
 }
 
-// oldLeader delivers a deposed leader's append to a follower that has moved on.
+// oldLeader delivers a deposed leader's append to a follower that is already in a later term.
 func oldLeader(d *driver, old raft.NodeID) {
 	follower := d.other(old)
 	d.write(old)
@@ -147,8 +149,8 @@ func oldLeader(d *driver, old raft.NodeID) {
 	d.audit(follower)
 }
 
-// crashAfterAck restarts a follower that has just acknowledged an entry, or a leader that has just
-// committed one.
+// crashAfterAck restarts a follower right after it acknowledges an entry, or a leader right after
+// it commits an entry.
 func crashAfterAck(d *driver, leader raft.NodeID) {
 	victim := d.other(leader)
 	d.commit(leader, d.between(0, 4))
@@ -164,8 +166,8 @@ func crashAfterAck(d *driver, leader raft.NodeID) {
 	d.audit(victim)
 }
 
-// crashAfterCommit restarts a leader as soon as it announces a commit for which it needed its own
-// copy. The stream of writes makes it send appends often.
+// crashAfterCommit restarts a leader as soon as it announces a commit whose majority includes its
+// own copy. A stream of writes makes the leader send appends, and so its commit index, frequently.
 func crashAfterCommit(d *driver, leader raft.NodeID) {
 	d.isolate(d.servers(leader)[:(d.run.Config.Nodes-1)/2]...)
 	d.commit(leader, 1)
@@ -185,8 +187,9 @@ func crashAfterCommit(d *driver, leader raft.NodeID) {
 	}
 }
 
-// twoLeadersAtOnce delivers an old leader's entry and then its successor's conflicting one within a
-// few milliseconds, and restarts the follower when it has acknowledged the second.
+// twoLeadersAtOnce delivers an old leader's entry and its successor's conflicting entry to a
+// follower within a few milliseconds. It restarts the follower once the second entry is
+// acknowledged.
 func twoLeadersAtOnce(d *driver, old raft.NodeID) {
 	follower := d.other(old)
 	leader := d.other(old, follower)

@@ -1,13 +1,13 @@
 package lab
 
-// This file has the traps for snapshots.
+// This file contains the fault scripts (traps) that target snapshots.
 
 import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// commitSnapshot commits enough entries for the service to take a snapshot.
+// commitSnapshot commits enough entries to trigger a snapshot.
 func (d *driver) commitSnapshot(leader raft.NodeID) {
 	for left := d.run.snapshotEvery + 2; left > 0; left -= 3 {
 		d.commit(leader, 3)
@@ -40,8 +40,8 @@ func staleSnapshot(d *driver, leader raft.NodeID) {
 	d.audit(follower)
 }
 
-// snapshotAfterRestart delivers a copy of a snapshot to a follower that has just restarted from a
-// later one.
+// snapshotAfterRestart delivers a duplicate of an old snapshot to a follower that has just
+// restarted from a newer snapshot.
 func snapshotAfterRestart(d *driver, leader raft.NodeID) {
 	follower := d.other(leader)
 	d.isolate(follower)
@@ -61,7 +61,8 @@ func snapshotAfterRestart(d *driver, leader raft.NodeID) {
 	d.audit(follower)
 }
 
-// snapshotOverConflict sends a snapshot to a follower whose conflicting log goes beyond it.
+// snapshotOverConflict sends a snapshot to a follower whose conflicting log extends past the
+// snapshot's last index.
 func snapshotOverConflict(d *driver, old raft.NodeID) {
 	leader := abandon(d, old, d.run.snapshotEvery+6)
 	if leader == 0 {

@@ -8,11 +8,13 @@ import (
 	"github.com/raftarium/raftarium/server/internal/lab/verdict"
 )
 
-// A compiled program manages 10 to 30 runs a second, so a bug must show in the first seeds.
+// The lab completes only 10 to 30 runs per second with a compiled program, so each bug must be
+// found within the first few hundred seeds.
 func TestPlantedBugsAreFoundEarly(t *testing.T) {
-	// These delay or add elections, and a cluster without faults almost always recovers.
+	// These bugs only delay or add elections, and a fault-free cluster almost always recovers from
+	// that.
 	missed := []string{"old-term-unanswered", "time-out-by-success", "refusal-restarts-time-out"}
-	// The core panics with the first, and the second makes it send messages without end.
+	// The first of these bugs makes the core panic, and the second makes it flood the network.
 	crashes := []string{"commit-beyond-end", "loss-not-repaired"}
 	exhibits := map[string]string{"refused-and-done": "refused-and-done",
 		"old-append-counts": "old-append-counts", "old-answer-counts": "old-answer-counts"}

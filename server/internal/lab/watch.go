@@ -11,8 +11,8 @@ import (
 	"time"
 )
 
-// sourceEndings are those of the files in a directory that are watched. A program may write other
-// files, such as logs, while it is tested.
+// sourceEndings lists the extensions of the files that --watch monitors. Other files are ignored,
+// because a program may write files such as logs while it is being tested.
 var sourceEndings = []string{".go", ".mod", ".py", ".js", ".mjs", ".cjs"}
 
 const (
@@ -20,8 +20,8 @@ const (
 	maxWatched    = 20_000 // files and directories
 )
 
-// Fingerprint summarises the names, sizes and modification times of some source files, and of the
-// source files in some directories.
+// Fingerprint hashes the names, sizes and modification times of the given files, and of all source
+// files in the given directories.
 func Fingerprint(paths []string) uint64 {
 	sum, left := fnv.New64a(), maxWatched
 	for _, root := range paths {
@@ -47,8 +47,8 @@ func Fingerprint(paths []string) uint64 {
 	return sum.Sum64()
 }
 
-// AwaitChange returns when the fingerprint of the paths differs from the given one and has stopped
-// changing, or when ctx ends.
+// AwaitChange blocks until the fingerprint of paths differs from was and is stable for one polling
+// interval, or until ctx is cancelled.
 func AwaitChange(ctx context.Context, paths []string, was uint64) {
 	tick := time.NewTicker(watchInterval)
 	defer tick.Stop()

@@ -6,40 +6,43 @@ import (
 	"slices"
 )
 
-// Phase is a part of the trial run.
+// Phase is a part of the trial run, the short fixed scenario from which the dialect is learned.
 type Phase uint8
 
-// The phases, in their order.
+// The phases of the trial run, in order.
 const (
-	// Healthy has the first election and some writes, and ends when the cluster is idle.
+	// Healthy covers the first election and a few writes. It ends when the cluster is idle.
 	Healthy Phase = iota
-	// Campaign cuts off one follower, which has the whole log and asks for votes.
+	// Campaign isolates one up-to-date follower, which then times out and requests votes.
 	Campaign
-	// Disturbed has more writes, and a new leader that must bring that follower up to date.
+	// Disturbed adds more writes and elects a new leader, which must bring the isolated follower up
+	// to date.
 	Disturbed
 )
 
-// Sample is a message of the trial run.
+// Sample is a message between two servers that was captured during the trial run.
 type Sample struct {
 	*Raw
 	Phase Phase
-	// RequestType is set for a reply, and Request too if it is known which request it answers.
+	// RequestType is the type of the request that this message answers, or "" if the message is not
+	// a reply. Request is the request itself, if it could be identified.
 	RequestType string
 	Request     *Sample
 }
 
-// calibration is the state of Calibrate.
+// calibration holds the working state of Calibrate.
 type calibration struct {
 	*Dialect
-	requests map[string][]*Sample // by type
-	replies  map[string][]*Sample // by the type of their requests
+	requests map[string][]*Sample // by message type
+	replies  map[string][]*Sample // by the type of the request that they answer
 	given    Mapping
 	written  []int64
-	lastRaw  int64 // the highest index in the healthy phase, as the program numbers it
+	lastRaw  int64 // highest log index in phase Healthy, in the program's numbering
 }
 
-// Calibrate returns the dialect of a program, given the messages of a trial run and the values
-// that were written in it. The shapes in given, which may be nil, replace the recognised ones.
+// Calibrate derives a program's dialect from the messages of its trial run and the values that
+// clients wrote during that run. The shapes in overrides, which may be nil, take precedence over
+// the shapes that Calibrate recognises.
 func Calibrate(samples []*Sample, written []int64, given Mapping) *Dialect {
 	c := calibration{Dialect: &Dialect{Mapping: Mapping{}}, given: given, written: written,
 		requests: map[string][]*Sample{}, replies: map[string][]*Sample{}}
@@ -96,14 +99,15 @@ func (c *calibration) doubt(format string, args ...any) {
 	c.Unsure = append(c.Unsure, fmt.Sprintf(format, args...))
 }
 
-// typesOf returns the types of the given kinds that occur in the trial run.
+// typesOf returns the names of the request types in the trial run that are of the given kinds.
 func (c *calibration) typesOf(kinds ...Kind) []string {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(c.requests)), func(name string) bool {
 		return !slices.Contains(kinds, c.Mapping[name].Is)
 	})
 }
 
-// calibrateTerms finds the first term, and verifies that pre-votes can be told from votes.
+// calibrateTerms measures the offset of the program's term numbers, and verifies that pre-vote
+// requests can be distinguished from vote requests.
 func (c *calibration) calibrateTerms() {
 	lowest := int64(maxNumber)
 	for _, name := range c.typesOf(Vote) {
@@ -126,7 +130,8 @@ func (c *calibration) calibrateTerms() {
 	}
 }
 
-// varyingFlag returns a boolean field that has both values in the requests of a type.
+// varyingFlag returns the path of a boolean field that is true in some requests of the named type
+// and false in others, or "" if there is no such field.
 func (c *calibration) varyingFlag(name string) string {
 	all := c.requests[name]
 	return first[bool](fieldsOf(raws(all)), func(p string) bool {
@@ -136,8 +141,8 @@ func (c *calibration) varyingFlag(name string) string {
 	})
 }
 
-// calibrateReply finds the field of a reply that says yes, if its name did not show it, and the
-// field that says how much is acknowledged.
+// calibrateReply finds the reply field that indicates success, unless it was already recognised by
+// name. For appends it also finds the field that holds the match index.
 func (c *calibration) calibrateReply(name string) {
 	s := c.Mapping[name]
 	accepted, refused := c.knownReplies(name)
@@ -161,7 +166,8 @@ func (c *calibration) calibrateReply(name string) {
 	}
 }
 
-// knownReplies returns replies that must mean yes, and replies that must mean no.
+// knownReplies returns the replies to the named request type whose meaning follows from the
+// scenario of the trial run: those that must be acceptances, and those that must be rejections.
 func (c *calibration) knownReplies(name string) (accepted, refused []*Sample) {
 	s := c.Mapping[name]
 	lagging, repaired := c.laggingServer(), false
@@ -189,7 +195,7 @@ func (c *calibration) knownReplies(name string) (accepted, refused []*Sample) {
 	return accepted, refused
 }
 
-// laggingServer returns the server that was cut off in the phase Campaign.
+// laggingServer returns the name of the follower that was isolated in phase Campaign.
 func (c *calibration) laggingServer() string {
 	for _, name := range c.typesOf(Vote, PreVote) {
 		for _, m := range c.requests[name] {
@@ -201,8 +207,8 @@ func (c *calibration) laggingServer() string {
 	return ""
 }
 
-// votedForWinner reports whether a reply went to a candidate that won that term, and comes from a
-// server that was no candidate in it.
+// votedForWinner reports whether the vote reply m went to the candidate that won the term, from a
+// server that did not campaign in that term.
 func (c *calibration) votedForWinner(m *Sample, vote *Shape) bool {
 	term := number(m.Request.Body, vote.Term)
 	sent := func(kind Kind, src string) bool {
@@ -215,8 +221,9 @@ func (c *calibration) votedForWinner(m *Sample, vote *Shape) bool {
 	return sent(Append, m.Request.Src) && !sent(Vote, m.Src)
 }
 
-// separating returns a field that has one value in all accepting replies, and never has that value
-// in a refusing one. Numbers qualify only if they are named like a status code.
+// distinguishingField returns a field that has the same value in all accepting replies and a
+// different value in every rejecting reply, together with the accepting value. A field that is not
+// a boolean qualifies only if it is named like a status code or a success flag.
 func separating(f fields, accepted, refused []*Sample) (path string, yes any) {
 	if len(refused) == 0 {
 		return "", nil
@@ -238,7 +245,8 @@ func separating(f fields, accepted, refused []*Sample) (path string, yes any) {
 	return "", nil
 }
 
-// calibrateMatch looks for a number in the replies that follows the last index of their appends.
+// calibrateMatch looks for the match index in replies to appends: a numeric field that is always at
+// the same offset from the last index of the append.
 func (c *calibration) calibrateMatch(s *Shape, f fields, accepted []*Sample) {
 	offset := func(m *Sample, path string) int64 {
 		entries, _ := lookup(m.Request.Body, s.Entries).([]any)

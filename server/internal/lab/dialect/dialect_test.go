@@ -43,8 +43,8 @@ func TestRequestsAreRecognisedByTheStemsOfTheirNames(t *testing.T) {
 	}
 }
 
-// trial returns the samples of a program with a dummy entry at index 1, and with a status code
-// in place of a boolean.
+// trial returns the samples of a program that has a dummy entry at index 1, and whose replies use a
+// status code instead of a boolean.
 func trial(t *testing.T, appendType string) (samples []*Sample) {
 	exchange := func(phase Phase, from, to, request, reply string) {
 		req := &Sample{Raw: message(t, request), Phase: phase}
@@ -96,7 +96,7 @@ func TestAWrongTermInAVoteRequestIsNoEmptyLog(t *testing.T) {
 	}
 }
 
-// Otherwise their senders would count as leaders or candidates.
+// If such replies were treated as requests, their senders would count as leaders or candidates.
 func TestRepliesWithoutInReplyToAreNoRequests(t *testing.T) {
 	r := Calibrate(trial(t, "append"), []int64{101}, nil).NewReader()
 	for name, request := range map[string]string{"append_nack": "append", "AppendFailed": "append",

@@ -2,8 +2,8 @@ package dialect
 
 import "slices"
 
-// calibrateLog measures how the program numbers its log. Programs start at 0 or 1, may count a
-// dummy entry, and may send a length where the paper has an index.
+// calibrateLog measures how the program numbers its log entries. Programs start at 0 or 1, may
+// count a dummy entry, and may send a log length where the paper sends an index.
 func (c *calibration) calibrateLog() {
 	lowest, found := int64(maxNumber), false
 	for _, name := range c.typesOf(Append) {
@@ -11,7 +11,7 @@ func (c *calibration) calibrateLog() {
 		if !slices.ContainsFunc(c.requests[name], func(m *Sample) bool {
 			return mayCarryEntries(m.Body)
 		}) {
-			continue // heartbeats only
+			continue // this type is used only for heartbeats
 		}
 		if s.PrevIndex == "" || s.PrevTerm == "" || s.EntryTerm == "" {
 			c.doubt("The entries in %s, or the entry before them, were not found.", name)
@@ -33,7 +33,8 @@ func (c *calibration) calibrateLog() {
 	}
 }
 
-// eachEntry calls f with every entry in the appends of a type, and with the program's index for it.
+// eachEntry calls f for every entry in the appends of the named type. The index is in the program's
+// own numbering.
 func (c *calibration) eachEntry(name string, f func(m *Sample, index int64, entry any)) {
 	s := c.Mapping[name]
 	for _, m := range c.requests[name] {
@@ -44,7 +45,7 @@ func (c *calibration) eachEntry(name string, f func(m *Sample, index int64, entr
 	}
 }
 
-// findValue looks for the place in an entry that has the value which a client wrote.
+// findValue finds the field of a log entry that holds the value written by a client.
 func (c *calibration) findValue(name string) {
 	s := c.Mapping[name]
 	c.eachEntry(name, func(_ *Sample, _ int64, entry any) {
@@ -63,8 +64,8 @@ func (c *calibration) hasClientValue(s *Shape, entries []any) bool {
 	return !c.Values || slices.ContainsFunc(entries, func(e any) bool { return s.valueOf(e) != 0 })
 }
 
-// indexesAgree reports whether each value has one index in the healthy phase, and each index one
-// value.
+// indexesAgree reports whether written values and log indexes correspond one to one in phase
+// Healthy. If they do not, the field that was guessed to be prevLogIndex is something else.
 func (c *calibration) indexesAgree(name string) bool {
 	indexOf, valueAt, agree := map[int64]int64{}, map[int64]int64{}, true
 	c.eachEntry(name, func(m *Sample, index int64, entry any) {
@@ -79,7 +80,7 @@ func (c *calibration) indexesAgree(name string) bool {
 	return agree
 }
 
-// baseOf returns the index before the first entry that a leader created, and sets lastRaw.
+// baseOf returns the index before the first entry that a leader created. It also updates lastRaw.
 func (c *calibration) baseOf(name string) (base int64, ok bool) {
 	base = maxNumber
 	c.eachEntry(name, func(m *Sample, index int64, entry any) {
@@ -90,8 +91,9 @@ func (c *calibration) baseOf(name string) (base int64, ok bool) {
 	return base, ok
 }
 
-// calibrateCommit compares the commit index of the idle cluster with its last index. A commit index
-// that lags is no offset: a smaller offset would make the leader seem to commit too much.
+// calibrateCommit measures the offset of the commit index by comparing it with the last log index
+// while the cluster is idle. A commit index that is lower is treated as lag and not as an offset,
+// because a wrong negative offset would make the leader appear to commit too much.
 func (c *calibration) calibrateCommit() {
 	c.commitOffset = c.indexOffset
 	for _, name := range c.typesOf(Append) {
@@ -107,7 +109,8 @@ func (c *calibration) calibrateCommit() {
 	c.commits = c.commits && c.commitOffset <= c.indexOffset+1
 }
 
-// calibrateClaims compares the last entry in a vote request with the log that the candidate has.
+// calibrateLastEntry measures the offset of lastLogIndex in vote requests, by comparing the
+// isolated follower's request with the log that this follower is known to have.
 func (c *calibration) calibrateClaims() {
 	for _, name := range c.typesOf(Vote, PreVote) {
 		s := c.Mapping[name]

@@ -8,7 +8,7 @@ import (
 	"slices"
 )
 
-// Kind is the purpose of a request.
+// Kind is the role of a request in Raft, such as a vote request or an append.
 type Kind string
 
 // The kinds of request.
@@ -16,18 +16,20 @@ const (
 	Other    Kind = "other"
 	Vote     Kind = "vote"
 	PreVote  Kind = "preVote"
-	Append   Kind = "append" // also a heartbeat
+	Append   Kind = "append" // includes heartbeats
 	Snapshot Kind = "snapshot"
 )
 
-// Mapping has the shape of each type of request. As JSON it is the mapping file.
+// Mapping maps the name of each request type to its Shape. Its JSON encoding is the file that users
+// pass with --mapping.
 type Mapping map[string]*Shape
 
-// Shape has the paths of the fields of one type of request; "" for a field that it lacks.
+// Shape locates Raft's fields in one type of request. Each string is a dot-separated JSON path, or
+// "" if the request has no such field.
 type Shape struct {
 	Is   Kind   `json:"is"`
 	Term string `json:"term,omitempty"`
-	// Pre is a boolean that marks a vote request as a pre-vote.
+	// Pre is the path of a boolean field that marks a vote request as a pre-vote.
 	Pre string `json:"pre,omitempty"`
 	// LastIndex and LastTerm describe the last entry of a candidate's log, or of a snapshot.
 	LastIndex string `json:"lastIndex,omitempty"`
@@ -36,30 +38,30 @@ type Shape struct {
 	PrevIndex string `json:"prevIndex,omitempty"`
 	PrevTerm  string `json:"prevTerm,omitempty"`
 	Entries   string `json:"entries,omitempty"`
-	EntryTerm string `json:"entryTerm,omitempty"` // within an entry
+	EntryTerm string `json:"entryTerm,omitempty"` // relative to one entry
 	Commit    string `json:"commit,omitempty"`
 
 	Reply ReplyShape `json:"reply,omitzero"`
 
-	entryValue  string // where an entry has the value that a client wrote
-	match       string // a field of the reply with the last index that it acknowledges
+	entryValue  string // path, within an entry, of the value that a client wrote
+	match       string // path of the match index in the reply
 	matchOffset int64
 }
 
-// ReplyShape has the paths of the fields of a reply.
+// ReplyShape locates Raft's fields in a reply, as dot-separated JSON paths.
 type ReplyShape struct {
-	// Type is needed only for replies that have no in_reply_to.
+	// Type is the reply's message type. It is needed only for replies without in_reply_to.
 	Type string `json:"type,omitempty"`
 	Term string `json:"term,omitempty"`
-	// OK is the field that grants the vote or accepts the entries, by having the value Yes.
+	// OK is the path of the field that equals Yes if the vote is granted or the append is accepted.
 	OK  string `json:"ok,omitempty"`
-	Yes any    `json:"yes,omitempty"` // true if missing
+	Yes any    `json:"yes,omitempty"` // defaults to true
 }
 
-// placeholder stands in a draft for a field that the user must name.
+// placeholder marks a field in a draft mapping file that the user must fill in.
 const placeholder = "?"
 
-// ParseMapping decodes a mapping file that is already UTF-8.
+// ParseMapping decodes and validates a mapping file. The text must be UTF-8.
 func ParseMapping(text []byte) (Mapping, error) {
 	var m Mapping
 	dec := json.NewDecoder(bytes.NewReader(text))
@@ -101,7 +103,7 @@ type namedPath struct {
 	path *string
 }
 
-// required returns the fields that the rules need from this kind of request.
+// required returns the fields that the judge needs in this kind of request.
 func (s *Shape) required() []namedPath {
 	term, ok := namedPath{"term", &s.Term}, namedPath{"ok", &s.Reply.OK}
 	switch s.Is {
@@ -116,7 +118,8 @@ func (s *Shape) required() []namedPath {
 	return nil
 }
 
-// Draft returns a mapping file with what was recognised, and placeholders for the rest.
+// Draft returns a mapping file for the user to complete. It contains the recognised fields, and
+// placeholders for the required fields that were not recognised.
 func (d *Dialect) Draft() []byte {
 	draft := Mapping{}
 	for name, shape := range d.Mapping {
@@ -132,7 +135,7 @@ func (d *Dialect) Draft() []byte {
 	return append(text, '\n')
 }
 
-// Describe returns one line for each type of request, with the fields that are used.
+// Describe returns one line for each request type, naming its kind and its recognised fields.
 func (d *Dialect) Describe() []string {
 	var lines []string
 	for _, name := range slices.Sorted(maps.Keys(d.Mapping)) {

@@ -1,7 +1,9 @@
-// Package dialect works out which of a program's messages are Raft's requests and replies, and
-// translates them into one form. It goes by the stems of type and field names (recognize.go), and
-// then verifies the result and measures index offsets on a short trial run (calibrate.go). What
-// cannot be verified stays unknown, so that no rule is judged on a guess.
+// Package dialect identifies Raft's requests and replies among the JSON messages of a user's
+// program, and translates them into a canonical form.
+//
+// It first guesses from substrings of the type and field names (recognize.go). It then verifies the
+// guesses and measures index offsets in a short trial run (calibrate.go). A field that cannot be
+// verified is treated as unknown, so that no violation is reported because of a wrong guess.
 package dialect
 
 import (
@@ -13,14 +15,14 @@ import (
 	"strings"
 )
 
-// Raw is a message in Maelstrom's format.
+// Raw is an untranslated message in the JSON format of Maelstrom, Jepsen's workbench.
 type Raw struct {
 	Src  string         `json:"src"`
 	Dest string         `json:"dest"`
 	Body map[string]any `json:"body"`
 }
 
-// Parse decodes a message, and returns nil if the line is not one.
+// Parse decodes one line of output as a message. It returns nil if the line is not a message.
 func Parse(line []byte) *Raw {
 	var r Raw
 	if json.Unmarshal(line, &r) != nil || r.Body == nil {
@@ -29,7 +31,7 @@ func Parse(line []byte) *Raw {
 	return &r
 }
 
-// Type returns the type of the body.
+// Type returns the field "type" of the message body.
 func (r *Raw) Type() string {
 	name, _ := r.Body["type"].(string)
 	return name
@@ -51,7 +53,7 @@ func idText(v any) string {
 	return ""
 }
 
-// lookup returns the value at a path of keys or array positions, which are separated by dots.
+// lookup returns the JSON value at a dot-separated path of object keys and array indexes, or nil.
 func lookup(v any, path string) any {
 	if path == "" {
 		return nil
@@ -73,7 +75,8 @@ func lookup(v any, path string) any {
 	return v
 }
 
-// maxNumber bounds terms and indexes. A larger number is taken to be -1 in an unsigned type.
+// maxNumber is the upper bound on terms and indexes. A larger number is assumed to be -1 that has
+// wrapped around in an unsigned type.
 const maxNumber = 1 << 31
 
 // number returns the integer at a path. A missing field counts as 0, because encoders omit zeros.
@@ -85,10 +88,11 @@ func number(v any, path string) int64 {
 	return int64(f)
 }
 
-// fields maps the paths in one or more values to an example that is not null, if there is one.
+// fields maps each path that occurs in a set of JSON values to an example value, preferably not
+// null.
 type fields map[string]any
 
-// add collects the paths in v. Arrays are leaves, unless v itself is one.
+// add records the paths in v, each preceded by prefix. It does not descend into nested arrays.
 func (f fields) add(prefix string, v any) {
 	switch parent := v.(type) {
 	case map[string]any:
@@ -117,7 +121,7 @@ func (f fields) addChild(path string, v any) {
 	}
 }
 
-// paths returns all paths but those of the envelope, shortest first.
+// paths returns all paths except type, msg_id and in_reply_to, shortest first.
 func (f fields) paths() []string {
 	paths := slices.DeleteFunc(slices.Sorted(maps.Keys(f)), func(p string) bool {
 		return p == "type" || p == "msg_id" || p == "in_reply_to"

@@ -8,72 +8,74 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// Dialect is how one program writes its messages. It does not change after Calibrate.
+// Dialect describes the message format of one program. It is immutable after Calibrate returns.
 type Dialect struct {
 	Mapping Mapping
-	// Unsure has a sentence for each thing that could not be recognised or verified.
+	// Unsure holds a sentence for the user about each field that could not be recognised or
+	// verified.
 	Unsure []string
 
-	// What can be relied on.
+	// These flags record which information the trial run showed to be readable.
 	Votes  bool // vote requests, as distinct from pre-votes
 	Logs   bool // the indexes and terms in appends
-	Claims bool // the last entry in vote requests
-	Values bool // the clients' values in entries
+	Claims bool // lastLogIndex and lastLogTerm in vote requests
+	Values bool // the values that clients wrote, in log entries
 
 	commits bool
 	// The offsets are subtracted from the program's numbers, so that terms and indexes start at 1.
 	termOffset, indexOffset, lastOffset, commitOffset int64
 }
 
-// Mark identifies an entry, and with it the log up to that entry. The zero Mark is the empty log.
+// Mark identifies a log entry by index and term. By the Log Matching property it also identifies
+// the log up to that entry. The zero Mark is the empty log.
 type Mark struct {
 	Index raft.Index
 	Term  raft.Term
 }
 
-// Entry is an entry in an append.
+// Entry is a log entry in an AppendEntries request.
 type Entry struct {
 	Mark
-	Value int64 // that a client wrote; 0 if it has none, or if that is not known
+	Value int64 // the value that a client wrote; 0 if there is none or it is unknown
 }
 
-// Answer is what a reply says.
+// Answer is the outcome that a reply reports: accepted, rejected or unknown.
 type Answer uint8
 
-// The answers.
+// The values of Answer.
 const (
 	Unknown Answer = iota
 	Yes
 	No
 )
 
-// Meaning is a message in Raft's terms. Terms and indexes start at 1.
+// Meaning is a message translated into the canonical form, in which terms and indexes start at 1.
 type Meaning struct {
-	Name  string // the program's name for the type
-	Kind  Kind   // of a reply: that of its request
+	Name  string // the program's name for the message type
+	Kind  Kind   // for a reply, the kind of its request
 	Reply bool
 	Term  raft.Term
 
-	Last    Mark // of a vote request or a snapshot
+	Last    Mark // last entry of a candidate's log or of a snapshot
 	HasLast bool
 
-	Prev    Mark // of an append. A Term of 0 after index 0 is unknown
+	Prev    Mark // entry before Entries; with a positive Index, Term 0 means unknown
 	HasPrev bool
 	Entries []Entry
-	Commit  raft.Index // 0 if it is not known
+	Commit  raft.Index // the leader's commit index; 0 if unknown
 
 	Answer Answer
-	// Match limits what a reply acknowledges, if HasMatch is set.
+	// Match is the highest index that a reply acknowledges. It is valid only if HasMatch is set.
 	Match    raft.Index
 	HasMatch bool
 
 	// Opaque is set if the message may carry entries that could not be read.
 	Opaque bool
-	// Forwarded is set for a client's request, or the response to it, between two servers.
+	// Forwarded is set for a client request, or its response, that one server forwards to another.
 	Forwarded bool
 }
 
-// End returns the last entry of an append, or the preceding one if it has no entries.
+// End returns the last entry of an append, or Prev if the append has no entries.
 func (m *Meaning) End() Mark {
 	if len(m.Entries) > 0 {
 		return m.Entries[len(m.Entries)-1].Mark
@@ -81,12 +83,12 @@ func (m *Meaning) End() Mark {
 	return m.Prev
 }
 
-// Reader translates the messages of one run. It recognises types that the calibration did not see
-// when they first appear.
+// Reader translates the messages of one run. Message types that did not occur in the trial run are
+// recognised by name when they first appear.
 type Reader struct {
 	*Dialect
 	shapes   Mapping
-	examined map[string]bool // the new types whose reply has been recognised
+	examined map[string]bool // late request types whose reply shape has been recognised
 }
 
 // NewReader returns a Reader for one run.
@@ -96,8 +98,8 @@ func (d *Dialect) NewReader() *Reader {
 	return r
 }
 
-// RequestType returns the type of request that a message without in_reply_to replies to, or "" if
-// it is no reply.
+// RequestType pairs a message that has no in_reply_to with a request type, by name. It returns the
+// type of request that m answers, or "" if m is not a reply.
 func (r *Reader) RequestType(m *Raw) string {
 	name := m.Type()
 	if r.shapes[name] != nil {
@@ -117,7 +119,7 @@ func (r *Reader) RequestType(m *Raw) string {
 	return best
 }
 
-// Term translates a term as the program numbers it.
+// Term converts a term from the program's numbering to the canonical numbering.
 func (d *Dialect) Term(term int64) raft.Term { return raft.Term(max(term-d.termOffset, 0)) }
 
 func (r *Reader) term(body any, path string) raft.Term {
@@ -150,7 +152,7 @@ func (r *Reader) Request(m *Raw) Meaning {
 		}
 		out.Last = r.mark(m.Body, s.LastIndex, s.LastTerm, r.lastOffset)
 		out.HasLast = r.Claims && s.LastIndex != "" && s.LastTerm != ""
-		if out.Last.Term == 0 && out.Last.Index <= 1 { // a dummy entry
+		if out.Last.Term == 0 && out.Last.Index <= 1 { // the log holds only a dummy entry
 			out.Last = Mark{}
 		}
 	case Snapshot:
@@ -178,14 +180,15 @@ func (r *Reader) readAppend(m *Raw, s *Shape, out *Meaning) {
 	out.Prev, out.HasPrev = r.mark(m.Body, s.PrevIndex, s.PrevTerm, r.indexOffset), true
 	index := number(m.Body, s.PrevIndex) - r.indexOffset
 	for _, e := range entries {
-		if index++; index > 0 { // the others are dummy entries
+		if index++; index > 0 { // skip dummy entries
 			out.Entries = append(out.Entries, Entry{
 				Mark{raft.Index(index), r.term(e, s.EntryTerm)}, s.valueOf(e)})
 		}
 	}
 }
 
-// valueOf returns the value that a client wrote in an entry. A cas has it in the field "to".
+// valueOf returns the value that a client wrote in an entry, or 0. For a compare-and-set (cas)
+// operation the value is in the field "to".
 func (s *Shape) valueOf(entry any) int64 {
 	if v := number(entry, s.entryValue); v > 0 {
 		return v
@@ -221,7 +224,8 @@ func (r *Reader) Reply(m *Raw, requestType string) Meaning {
 	return out
 }
 
-// accepts reports whether a reply has the value Yes. A missing field has its type's zero value.
+// accepts reports whether the reply's OK field equals Yes. A missing field counts as the zero
+// value.
 func (r *ReplyShape) accepts(m *Raw) bool {
 	switch v := lookup(m.Body, r.OK).(type) {
 	case nil:

@@ -6,7 +6,7 @@ import (
 	"unicode"
 )
 
-// stems is a list of word parts, in lower case.
+// stems is a list of lower-case substrings by which type and field names are recognised.
 type stems []string
 
 var (
@@ -20,13 +20,13 @@ var (
 	replyStems   = stems{"reply", "resp", "result", "answer", "grant", "denied", "reject", "refus",
 		"fail", "succe", "confirm"}
 	replyEndings = stems{"res", "ok", "ack", "rsp", "ret", "accept", "accepted"}
-	// pullStems are in the names of requests that a follower sends to its leader.
+	// pullStems occur in the names of requests that a follower sends to its leader.
 	pullStems = stems{"get", "fetch", "pull", "forward", "missing", "catchup"}
 	yesStems  = stems{"grant", "succ", "sucess", "vote", "accept", "agree", "ok"}
 	noStems   = stems{"reject", "refus", "denied"}
 )
 
-// in reports whether a name contains one of the stems, ignoring case and punctuation.
+// match reports whether name contains one of the stems, ignoring case and punctuation.
 func (s stems) in(name string) bool {
 	name = squash(name)
 	return slices.ContainsFunc(s, func(stem string) bool { return strings.Contains(name, stem) })
@@ -41,7 +41,8 @@ func squash(name string) string {
 	}, name)
 }
 
-// isClientType reports whether a type belongs to lin-kv. Servers forward such messages.
+// isClientType reports whether a message type belongs to Maelstrom's key-value workload, lin-kv.
+// Such messages occur between servers when a follower forwards a client's request.
 func isClientType(name string) bool {
 	return slices.Contains([]string{"read", "write", "cas", "error"},
 		strings.TrimSuffix(name, "_ok"))
@@ -71,7 +72,7 @@ func kindByName(name string) Kind {
 	return Other
 }
 
-// first returns the shortest path that has a value of type T and is accepted by ok.
+// firstField returns the shortest path whose value has type T and for which ok returns true, or "".
 func first[T any](f fields, ok func(path string) bool) string {
 	for _, p := range f.paths() {
 		if _, is := f[p].(T); is && ok(p) {
@@ -83,16 +84,17 @@ func first[T any](f fields, ok func(path string) bool) string {
 
 func lastPart(path string) string { return path[strings.LastIndexByte(path, '.')+1:] }
 
-// senderTerm returns the path of the sender's own term.
+// senderTerm returns the path of the field that holds the sender's current term.
 func senderTerm(f fields) string {
 	return first[float64](f, func(p string) bool {
-		// A pre-vote request may call the term that it asks about the next one.
+		// Some programs name the term in a pre-vote request "nextTerm".
 		return termStems.in(lastPart(p)) && (!entryStems.in(p) || squash(p) == "nextterm" &&
 			first[float64](f, func(p string) bool { return squash(p) == "term" }) == "")
 	})
 }
 
-// entryFields returns the paths of the index and the term of the one entry that a request names.
+// entryFields returns the paths of the index and term with which a request refers to a log entry,
+// such as prevLogIndex and prevLogTerm. Paths that contain a preferred stem are tried first.
 func entryFields(f fields, term string, preferred stems) (index, entryTerm string) {
 	pick := func(kind stems) string {
 		fits := func(p string) bool {
@@ -109,7 +111,7 @@ func entryFields(f fields, term string, preferred stems) (index, entryTerm strin
 	return pick(indexStems), pick(termStems)
 }
 
-// recognizeRequest guesses the shape of a type of request from examples of it.
+// recognizeRequest guesses the Shape of a request type from its name and from example messages.
 func recognizeRequest(name string, examples []*Raw) *Shape {
 	f := fieldsOf(examples)
 	s := &Shape{Is: kindByName(name), Term: senderTerm(f)}
@@ -125,7 +127,8 @@ func recognizeRequest(name string, examples []*Raw) *Shape {
 	case Append:
 		s.recognizeAppend(f)
 	}
-	// The sender of an append or a snapshot counts as a leader, so a vague name is not enough.
+	// The judge treats the sender of an append or a snapshot as a leader. To avoid false reports, a
+	// type with an ambiguous name must also have the typical fields.
 	vague := !stems{"append", "heart", "beat", "install"}.in(name)
 	if s.Is == Other || vague && (s.Is == Append && (s.PrevTerm == "" || s.Commit == "") ||
 		s.Is == Snapshot && s.LastTerm == "") {
@@ -150,7 +153,8 @@ func (s *Shape) recognizeAppend(f fields) {
 	s.EntryTerm = first[float64](inner, func(p string) bool { return termStems.in(lastPart(p)) })
 }
 
-// recognizeReply guesses the shape of a reply. It sets OK only for a boolean with a clear name.
+// recognizeReply guesses the shape of a reply from examples. It sets OK only if a boolean field has
+// an unambiguous name, such as voteGranted.
 func recognizeReply(examples []*Raw) ReplyShape {
 	f := fieldsOf(examples)
 	r := ReplyShape{Term: senderTerm(f)}
@@ -166,7 +170,8 @@ func recognizeReply(examples []*Raw) ReplyShape {
 	return r
 }
 
-// mayCarryEntries reports whether a message has an array or a long string.
+// mayCarryEntries reports whether a message contains a non-empty array or a long string, either of
+// which could encode log entries.
 func mayCarryEntries(v any) bool {
 	switch value := v.(type) {
 	case map[string]any:

@@ -12,36 +12,36 @@ import (
 	"github.com/raftarium/raftarium/server/internal/lab/step"
 )
 
-// FirstValue is the first value that the lab writes. A program sees each write as a different
-// number, by which the write is recognised in its entries.
+// FirstValue is the first value that the lab writes. Every write has a unique number as its value,
+// so that the lab can recognise the write in the program's log entries.
 const FirstValue = 101
 
-// initClient is the sender of init.
+// initClient is the name of the client that sends Maelstrom's init message.
 const initClient = "c0"
 
-// clients translates the requests of the simulator's clients for the program.
+// clients translates the simulator's client requests into messages for the program.
 type clients struct {
 	byName  map[string]*request
 	byValue map[int64]*request
-	keys    []string         // a program sees a key as its position here
-	latest  map[string]int64 // the last value that was acknowledged for each key
-	spare   int64            // the last value that was chosen for a write with another text
+	keys    []string         // the program sees each key as its index in this slice
+	latest  map[string]int64 // last acknowledged value of each key
+	spare   int64            // last number assigned to a write whose text is not a usable value
 
-	savesByMessage bool // the program saves its state with a message to "disk"
+	savesByMessage bool // the program persists its state by sending a message to "disk"
 	lastReader     raft.NodeID
-	lastRead       *request // the write whose value it returned, or nil
+	lastRead       *request // the write whose value the latest read returned, or nil
 }
 
 // request is a client's read or write.
 type request struct {
-	server  *server // that it was sent to
+	server  *server // the server that received the request
 	ref     raft.Ref
 	command machine.Command
-	value   int64 // of a write
+	value   int64 // 0 for a read
 	cas     bool
 	ended   bool
 	refused bool
-	done    bool // it was applied or acknowledged somewhere
+	done    bool // some server has applied or acknowledged the write
 }
 
 func newClients() clients {
@@ -55,10 +55,10 @@ func (s *Session) Done(value int64) bool {
 	return r != nil && r.done
 }
 
-// request gives a client's request to the process.
+// request translates a client's request and queues it for the process.
 func (e *server) request(in *raft.Input) {
 	c := &e.clients
-	command, _ := machine.DecodeCommand(in.Data) // the simulator has encoded it
+	command, _ := machine.DecodeCommand(in.Data) // the simulator encoded it, so it is valid
 	r := &request{server: e, ref: in.Ref, command: command}
 	if in.Kind == raft.InputPropose {
 		if r.value, _ = strconv.ParseInt(command.Value, 10, 32); r.value < FirstValue ||
@@ -73,12 +73,13 @@ func (e *server) request(in *raft.Input) {
 		e.sendKV(r)
 	case r.value != 0:
 		e.tell(step.Service, step.CourseBody{Type: step.CourseStart, Command: r.value})
-	default: // the course's Raft has no reads
+	default: // the Raft API of the MIT lab has no reads
 		r.end(raft.OutcomeRefused, raft.WhyNone, machine.Result{})
 	}
 }
 
-// sendKV sends a request of lin-kv. Every fourth write is a cas that should succeed.
+// sendKV queues a request in the format of Maelstrom's lin-kv workload. Every fourth write is sent
+// as a compare-and-set that expects the last acknowledged value.
 func (e *server) sendKV(r *request) {
 	c := &e.clients
 	if !slices.Contains(c.keys, r.command.Key) {
@@ -99,7 +100,8 @@ func (e *server) sendKV(r *request) {
 	e.tell(name, body)
 }
 
-// end answers a request at the server that it was sent to, in that server's next step.
+// finish queues the result of a request. The server that received the request returns the result to
+// the simulator in its next step.
 func (r *request) end(outcome raft.Outcome, why raft.Reason, result machine.Result) {
 	if r.ended {
 		return
@@ -119,7 +121,8 @@ func (r *request) end(outcome raft.Outcome, why raft.Reason, result machine.Resu
 // Result implements host.Executor.
 func (e *server) Result(ref raft.Ref) []byte { return e.results[ref] }
 
-// Maelstrom's error codes. All others mean that the request was certainly not carried out.
+// Maelstrom's error codes. After a timeout, a crash or a custom code the outcome is unknown. Any
+// other code means that the request definitely had no effect.
 const (
 	codeTimeout     = 0
 	codeUnavailable = 11
@@ -128,7 +131,8 @@ const (
 	firstCustomCode = 1000
 )
 
-// respond handles the response to a request of lin-kv, which may come from any server.
+// respond handles the program's response to a lin-kv request. The response may come from a
+// different server than the one that received the request.
 func (e *server) respond(raw *dialect.Raw) {
 	c := &e.clients
 	r := c.byName[raw.Dest]
@@ -154,8 +158,8 @@ func (e *server) respond(raw *dialect.Raw) {
 	}
 }
 
-// textOf returns the text that a client wrote, given the value that the program has read. It
-// sets lastRead.
+// textOf maps a value that the program returned for a read back to the text that the client wrote.
+// It also sets lastRead.
 func (c *clients) textOf(value any) string {
 	text := fmt.Sprint(value)
 	if f, ok := value.(float64); ok {
@@ -172,7 +176,7 @@ func (c *clients) textOf(value any) string {
 	return text[:min(len(text), 100)]
 }
 
-// fromService handles a message of the harness around the course's Raft.
+// fromService handles a report from the harness that wraps a solution of the MIT lab.
 func (e *server) fromService(line []byte) {
 	var m struct{ Body step.CourseBody }
 	if json.Unmarshal(line, &m) != nil {

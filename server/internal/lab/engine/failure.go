@@ -8,7 +8,7 @@ import (
 	"github.com/raftarium/raftarium/server/internal/lab/verdict"
 )
 
-// failures has, for each kind of failure, what the server did and what the lab requires.
+// failures holds two texts for each kind of process failure: what happened, and the rule it breaks.
 var failures = map[step.FailureKind]struct{ did, rule string }{
 	step.Panicked: {"crashed", "A server does not crash by itself, whatever the timing of its " +
 		"messages and timers."},
@@ -24,7 +24,7 @@ var failures = map[step.FailureKind]struct{ did, rule string }{
 		"step with one line of JSON. See docs/step-protocol.md."},
 }
 
-// fail reports the end of the process to the judge.
+// fail reports the failure of the server's process to the judge.
 func (e *server) fail(failure *step.Failure) {
 	if e.failure != nil {
 		return
@@ -34,7 +34,7 @@ func (e *server) fail(failure *step.Failure) {
 	if e.traffic.count > maxTraffic {
 		known.did = "floods the network with messages"
 	}
-	at := e.now + 1 // the simulator takes the server down in its next step
+	at := e.now + 1 // the simulator crashes the server in its next step
 	f := &judge.Finding{Server: e.id, At: at, Detail: failure.Detail,
 		Rule:  &judge.Rule{Kind: verdict.Crash, Check: string(failure.Kind), Text: known.rule},
 		Title: fmt.Sprintf("%v %s", e.id, known.did)}

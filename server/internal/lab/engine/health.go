@@ -5,20 +5,21 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// health tracks which faults are in effect, because progress is required only without any.
+// faultTracker tracks the active faults, because liveness is required only while there are none.
 type health struct {
 	normal trace.Link
 	faults map[fault]bool
 }
 
-// fault names a server that does not run, a link that is not normal, or a message that is held.
+// fault identifies a stopped or paused server, a degraded link, or a message that is held back.
 type fault struct {
 	server, peer raft.NodeID
 	message      trace.EventID
 	copy         uint32
 }
 
-// observe reports whether an event begins or ends a fault, and until when that has an effect.
+// observe reports whether an event starts or ends a fault. until is the time at which the event's
+// effect ends, which is in the future for a delayed message.
 func (h *health) observe(ev *trace.Event) (changed bool, until raft.Time) {
 	until = ev.At
 	switch b := ev.Body.(type) {
@@ -51,7 +52,7 @@ func (h *health) set(f fault, on bool) {
 	}
 }
 
-// AbnormalLinks returns the links that have a fault, as pairs of sender and receiver, in order.
+// AbnormalLinks returns the cut or degraded links as sorted pairs of sender and receiver.
 func (s *Session) AbnormalLinks() (links [][2]raft.NodeID) {
 	for from := range raft.NodeID(len(s.servers)) {
 		for to := range raft.NodeID(len(s.servers)) {

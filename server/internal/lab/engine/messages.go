@@ -10,22 +10,22 @@ import (
 	"github.com/raftarium/raftarium/server/internal/lab/step"
 )
 
-// envelope is a message between two servers, as the program wrote it and as the judge sees it.
+// envelope is a message between two servers, in both its raw and its translated form.
 type envelope struct {
 	judge.Message
 	sample  dialect.Sample
 	line    []byte
 	sender  *server
-	request *envelope // of a reply, if it is known
+	request *envelope // for a reply, the request that it answers, if known
 
 	delivered bool
-	// Of a request:
-	answered bool      // its sender has got a reply, or has been told that there will be none
+	// The remaining fields apply only to requests.
+	answered bool      // the sender has received a reply or a failure notification
 	lost     bool      // the request or its reply was dropped
-	checkAt  raft.Time // when its sender next looks whether it was lost
+	checkAt  raft.Time // when failLostCalls next checks whether the request was lost
 }
 
-// arrival is one delivery of a message.
+// arrival is one delivery of a message. A duplicated message has several arrivals.
 type arrival struct {
 	envelope *envelope
 	delivery *judge.Delivery
@@ -34,8 +34,8 @@ type arrival struct {
 // requestKey identifies a request at its receiver.
 type requestKey struct{ src, id string }
 
-// The course's Call returns false soon after its request or reply was dropped, and at the latest
-// after maxCall.
+// In the MIT lab, labrpc's Call returns false shortly after its request or reply is dropped, and
+// after maxCall at the latest. The other two constants bound the interval between checks.
 const (
 	minCallCheck = 10 * raft.Millisecond
 	maxCallCheck = 100 * raft.Millisecond
@@ -49,7 +49,7 @@ func (m *envelope) lose() {
 	m.lost = true
 }
 
-// send hands a message of the process to the judge and to the network.
+// send passes a message that the process wrote to the judge and to the simulated network.
 func (e *server) send(raw *dialect.Raw, line []byte, to raft.NodeID) {
 	if e.floods() {
 		return
@@ -66,7 +66,7 @@ func (e *server) send(raw *dialect.Raw, line []byte, to raft.NodeID) {
 	if m.sample.RequestType != "" {
 		m.Meaning = e.reader.Reply(raw, m.sample.RequestType)
 		if m.request != nil && m.Kind != dialect.Other {
-			m.Kind = m.request.Kind // one type may serve for votes and pre-votes
+			m.Kind = m.request.Kind // votes and pre-votes may share a message type
 		}
 	} else {
 		m.Meaning = e.reader.Request(raw)
@@ -132,9 +132,10 @@ func (e *server) receive(m *envelope) {
 	e.inbox = append(e.inbox, m.line)
 }
 
-// takes reports whether a message reaches the process. As with any RPC library, a request gets at
-// most one reply, and only in the process that sent it. Only Raft's own messages are duplicated,
-// because a forwarded write would be carried out twice.
+// accepts reports whether a message should be delivered to the process. As in any RPC library, a
+// request gets at most one reply, and only the process that sent the request receives it.
+// Duplicates are delivered only for Raft's own messages, because a duplicate of a forwarded write
+// would be executed twice.
 func (e *server) takes(m *envelope) bool {
 	if m.request == nil || m.sample.InReplyTo() == "" {
 		return !m.delivered || m.Kind != dialect.Other && m.sample.InReplyTo() == ""
@@ -147,7 +148,7 @@ func (e *server) takes(m *envelope) bool {
 	return true
 }
 
-// failLostCalls makes those Calls return false that will get no reply.
+// failLostCalls makes labrpc's Call return false for each request that was lost or has timed out.
 func (e *server) failLostCalls() {
 	e.calls = slices.DeleteFunc(e.calls, func(m *envelope) bool {
 		if e.now < m.checkAt {

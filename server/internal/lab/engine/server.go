@@ -14,30 +14,30 @@ import (
 	"github.com/raftarium/raftarium/server/internal/lab/verdict"
 )
 
-// server is one process of one server.
+// server adapts one process of the user's program to host.Engine. A restart creates a new server.
 type server struct {
 	*Session
 	id      raft.NodeID
 	boot    uint32
-	process step.Process // nil after it has ended
+	process step.Process // nil once stopped
 	chance  rng.Rand
 	picture *picture
 
 	now     raft.Time
 	out     *raft.Output
-	cause   raft.Ref  // the input of this step
-	initAt  raft.Time // when it gets init; 0 before its first step
-	running bool      // it has got init
-	ahead   raft.Time // how far its clock has been put forward
-	wake    raft.Time // by its own clock
-	inbox   [][]byte  // for the next step of the process
+	cause   raft.Ref  // the input that this step is handling
+	initAt  raft.Time // when the process receives init; 0 before the first step
+	running bool      // the process has received init
+	ahead   raft.Time // how far expireTimeout has advanced the process's clock
+	wake    raft.Time // next timer, on the process's clock
+	inbox   [][]byte  // messages for the next step of the process
 	failure *step.Failure
 
-	unnumbered []*envelope // sent, but not yet seen as events
-	calls      []*envelope // requests for which the course's Call is waiting
+	unnumbered []*envelope // sent messages whose trace.Sent event has not been observed yet
+	calls      []*envelope // requests for which labrpc's Call is still blocked
 	open       map[requestKey][]*arrival
 	newest     *arrival // the request that was delivered in this step
-	last       *arrival // the last message that it has received
+	last       *arrival // the most recently delivered message
 	answers    []raft.Answer
 	results    map[raft.Ref][]byte
 	campaigned bool
@@ -49,11 +49,11 @@ var (
 	_ host.Executor = (*server)(nil)
 )
 
-// maxStagger is how much later than the others a server may start. Real servers do not start in the
-// same microsecond, and their periodic timers would otherwise run in lockstep.
+// maxStagger is the maximum random delay before a server first starts. Without it the periodic
+// timers of all servers would fire in lockstep, which does not happen on real machines.
 const maxStagger = 20 * raft.Millisecond
 
-// loopbackDelay is how long a message to the sender itself takes.
+// loopbackDelay is the latency of a message that a server sends to itself.
 const loopbackDelay = 100 * raft.Microsecond
 
 // Step implements host.Engine.
@@ -61,7 +61,7 @@ func (e *server) Step(now raft.Time, in []raft.Input, out *raft.Output) {
 	out.Reset()
 	e.now, e.out, e.cause, e.newest = now, out, 0, nil
 	e.Judge.Advance(now)
-	if e.failure != nil { // the step before has shown what the process did until it failed
+	if e.failure != nil { // the previous step already emitted the process's last output
 		panic(raft.Broken{Node: e.id, What: e.failure.Text})
 	}
 	if e.initAt == 0 {
@@ -94,7 +94,7 @@ func (e *server) Step(now raft.Time, in []raft.Input, out *raft.Output) {
 	out.Wake = e.nextWake()
 }
 
-// begin queues init for a new process.
+// queueInit queues Maelstrom's init message for a new process, and schedules its delivery.
 func (e *server) begin() {
 	body := map[string]any{"type": "init", "msg_id": 1, "node_id": nodeName(e.id)}
 	var ids []string
@@ -131,13 +131,13 @@ func (e *server) nextWake() raft.Time {
 	return wake
 }
 
-// tell queues a message from the lab for the process.
+// enqueue queues a message from the lab for the next step of the process.
 func (e *server) tell(src string, body any) {
 	line, _ := json.Marshal(map[string]any{"src": src, "dest": nodeName(e.id), "body": body})
 	e.inbox = append(e.inbox, line)
 }
 
-// run steps the process once.
+// run runs one step of the process and routes its output.
 func (e *server) run() {
 	inbox := e.inbox
 	e.inbox = nil
@@ -167,7 +167,7 @@ func (e *server) print(text string) {
 	}
 }
 
-// route handles a message that the process has written.
+// route dispatches a message from the process according to its destination.
 func (e *server) route(raw *dialect.Raw, line []byte) {
 	to := e.nodeNamed(raw.Dest)
 	switch {
@@ -189,8 +189,8 @@ func (e *server) route(raw *dialect.Raw, line []byte) {
 	}
 }
 
-// expireTimeout puts the process's clock forward until it asks for votes. Raft's safety does not
-// depend on clocks, but reads under a lease do, so reads are no longer checked afterwards.
+// expireTimeout advances the process's clock until the process starts an election. Raft's safety
+// does not depend on clocks, but lease reads do, so reads are no longer checked in this run.
 func (e *server) expireTimeout() {
 	if e.picture.role == raft.Leader {
 		return
@@ -203,7 +203,7 @@ func (e *server) expireTimeout() {
 	}
 }
 
-// stop ends the process.
+// stop terminates the process, if it is still running.
 func (e *server) stop() {
 	if e.process != nil {
 		e.process.Close()
@@ -211,7 +211,7 @@ func (e *server) stop() {
 	}
 }
 
-// crashed ends the process, and with it the requests that it has not answered.
+// crashed terminates the process, and marks the requests that it has not answered as lost.
 func (e *server) crashed() {
 	e.stop()
 	for _, arrivals := range e.open {
@@ -223,7 +223,7 @@ func (e *server) crashed() {
 
 func nodeName(id raft.NodeID) string { return "n" + strconv.Itoa(int(id)-1) }
 
-// nodeNamed returns the server with a name, or 0.
+// nodeNamed returns the ID of the server with a Maelstrom name such as "n0", or 0 if there is none.
 func (s *Session) nodeNamed(name string) raft.NodeID {
 	digits, ok := strings.CutPrefix(name, "n")
 	if n, err := strconv.Atoi(digits); ok && err == nil && n >= 0 && n+1 < len(s.servers) {
@@ -255,8 +255,8 @@ type traffic struct {
 // maxTraffic is how many messages a server may send in a simulated second.
 const maxTraffic = 10_000
 
-// floods counts a sent message, and reports whether the process has failed. It fails the process
-// when that exceeds maxTraffic.
+// exceedsTraffic counts a sent message, and fails the process if it has sent more than maxTraffic
+// messages in the current second. It reports whether the process has failed for any reason.
 func (e *server) floods() bool {
 	t := &e.traffic
 	if e.now >= t.since+raft.Second {

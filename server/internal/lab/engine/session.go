@@ -1,6 +1,6 @@
-// Package engine puts a user's program into the simulator. Each server is a host.Engine around a
-// step.Process. It translates the program's messages for the simulated network, shows them to the
-// judge, and infers the notes from which the page draws the server.
+// Package engine runs a user's program inside the simulator. Each server is a host.Engine that
+// wraps a step.Process. The engine translates the program's messages for the simulated network,
+// passes them to the judge, and infers the server's internal state so that the page can draw it.
 package engine
 
 import (
@@ -21,32 +21,34 @@ type Config struct {
 	Program step.Program
 	Dialect *dialect.Dialect
 	Timeout raft.Time // the program's election timeout
-	// SnapshotEvery is after how many entries the course's service takes a snapshot; 0 for never.
+	// SnapshotEvery is the number of entries between snapshots in the MIT lab; 0 disables
+	// snapshots.
 	SnapshotEvery int
-	// Loss is a loss of entries that an earlier run has revealed, to be drawn when it happens.
+	// Loss, if set, is a loss of log entries that the judge inferred in an earlier execution of
+	// this run. The replay shows the log being truncated at that moment.
 	Loss *judge.Loss
-	// Sample, if set, gets every message between two servers.
+	// Sample, if set, is called with every message between two servers.
 	Sample func(*dialect.Sample)
-	// Print, if set, gets every line that a server prints.
+	// Print, if set, is called with every line that a server prints.
 	Print func(verdict.Print)
 }
 
-// Observed is what a program has done in a run.
+// Observed records which capabilities a program has shown during a run.
 type Observed struct {
 	Messages     int
 	Initialized  bool   // a server has answered init
 	Saves        bool   // a server has saved its state
 	Snapshots    bool   // a server has saved a snapshot
 	Applies      bool   // a server has applied a client's write
-	Acknowledges bool   // a client has been told that its write is done
-	Entries      bool   // a message has carried entries, or may have
+	Acknowledges bool   // a server has acknowledged a client's write
+	Entries      bool   // a message has carried, or may have carried, log entries
 	Stray        string // a destination that is neither a server nor a client
-	// Acknowledger is the server that last told a client that its write is done.
+	// Acknowledger is the server that received the most recently acknowledged write.
 	Acknowledger raft.NodeID
 }
 
-// Session is one run of a program. Its events must be given to Observe after each step of the
-// simulation.
+// Session is one run of a program. After each simulation step, the caller must pass the step's
+// events to Observe.
 type Session struct {
 	Config
 	Observed
@@ -59,14 +61,14 @@ type Session struct {
 	disks   [][]byte
 	byBody  map[raft.Body]*envelope
 	byID    map[trace.EventID]*envelope
-	entries map[dialect.Mark]raft.Entry // as they are drawn
+	entries map[dialect.Mark]raft.Entry // log entries as the page draws them
 	clients clients
 	health  health
 	reads   *told.Judge // nil if reads are not checked
 	events  int64
 }
 
-// NewSession returns a session, and makes it the engine of a configuration.
+// NewSession returns a session, and installs it as the engine in the simulator's configuration.
 func NewSession(cfg Config, cluster *sim.Config) *Session {
 	s := &Session{Config: cfg, course: cfg.Program.Info().Interface == step.Course,
 		rand: rng.New(cluster.Seed), reader: cfg.Dialect.NewReader(),
@@ -102,7 +104,7 @@ func (s *Session) start(cfg raft.Config, im raft.Image) (host.Engine, error) {
 	return e, nil
 }
 
-// Close ends all processes.
+// Close terminates all processes.
 func (s *Session) Close() {
 	for _, e := range s.servers {
 		if e != nil {
@@ -111,13 +113,13 @@ func (s *Session) Close() {
 	}
 }
 
-// Observe takes the next event of the run.
+// Observe processes the next event of the simulation.
 func (s *Session) Observe(ev *trace.Event) {
 	s.events++
 	s.Judge.Advance(ev.At)
 	switch b := ev.Body.(type) {
 	case trace.Sent:
-		e := s.servers[ev.ID.Node] // the events of a server's messages come in their order
+		e := s.servers[ev.ID.Node] // Sent events arrive in the order of sending
 		s.byID[ev.ID], e.unnumbered = e.unnumbered[0], e.unnumbered[1:]
 	case trace.Dropped:
 		if m := s.byID[b.Msg]; m != nil && b.Copy == 0 {

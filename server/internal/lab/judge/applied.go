@@ -5,26 +5,27 @@ import (
 	"github.com/raftarium/raftarium/server/internal/lab/dialect"
 )
 
-// The indexes in this file are those that a program gives its service. They can differ from the
-// indexes in its messages, for example if it hides empty entries.
+// The indexes in this file are the indexes that a program reports to its state machine. They can
+// differ from the indexes in its messages, for example if the program hides no-op entries.
 
-// application is the first time that some server applied an index.
+// firstApply records which server first applied an index, when, and with which value.
 type application struct {
 	server raft.NodeID
 	at     raft.Time
 	value  int64
 }
 
-// service is what a server's state machine has got since the server started.
+// service tracks a server's state machine since the server's last restart.
 type service struct {
-	index int64 // the last one that it has applied or loaded
+	index int64 // last index that was applied or loaded from a snapshot
 	at    raft.Time
-	how   string // a verb phrase for the story, such as "applies entry 3"
-	// applies is false until its first entry, which after a restart may be one in the snapshot.
+	how   string // verb phrase for explanations, such as "applies entry 3"
+	// applies is false until the first entry is applied. After a restart that entry may repeat an
+	// index that the snapshot already covers.
 	applies bool
 }
 
-// Applied checks an entry that a server gives its service. value is 0 if no client wrote it.
+// Applied checks an entry that a server applies to its state machine. value is 0 for a no-op.
 func (j *Judge) Applied(id raft.NodeID, index, value int64) {
 	s := j.servers[id]
 	if value == 0 && index <= 0 {
@@ -69,7 +70,7 @@ func (j *Judge) serviceStep(s *server) step {
 	return stepAt(s.service.at, s.id, "%v %s.", s.id, s.service.how)
 }
 
-// checkSkipped checks a server that does not apply the next index. It may leave out empty entries.
+// checkSkipped checks a server that has skipped one or more indexes. Only no-ops may be skipped.
 func (j *Judge) checkSkipped(s *server, index, value int64, acts step) {
 	for i := s.service.index + 1; i < min(index, s.service.index+1000); i++ {
 		skipped := j.applied[i].value
@@ -90,8 +91,8 @@ func (j *Judge) checkSkipped(s *server, index, value int64, acts step) {
 	}
 }
 
-// appliedBelow reports whether a value was applied at a lower index, so that the program's two
-// numberings differ.
+// appliedBelow reports whether value was applied at an index lower than the given one. That means
+// that the program numbers applied entries differently from the entries in its messages.
 func (j *Judge) appliedBelow(value, index int64) bool {
 	for i, a := range j.applied {
 		if i < index && a.value == value {
@@ -101,8 +102,8 @@ func (j *Judge) appliedBelow(value, index int64) bool {
 	return false
 }
 
-// Installed checks a snapshot that a server gives its service. holds is the last index in its
-// bytes, or -1 if they are no snapshot.
+// Installed checks a snapshot that a server loads into its state machine. holds is the last index
+// encoded in the snapshot's data, or -1 if the data is not a valid snapshot.
 func (j *Judge) Installed(id raft.NodeID, index, holds int64) {
 	s := j.servers[id]
 	how := textf("gives its service a snapshot up to entry %d", index)
@@ -118,15 +119,15 @@ func (j *Judge) Installed(id raft.NodeID, index, holds int64) {
 	s.service = service{index: holds, at: j.now, how: how, applies: s.service.applies}
 }
 
-// Restored records the snapshot that a server's service finds when the server starts.
+// Restored records that a restarted server's state machine loaded a snapshot up to index holds.
 func (j *Judge) Restored(id raft.NodeID, holds int64) {
 	holds = max(holds, 0)
 	j.servers[id].service = service{index: holds, at: j.now,
 		how: textf("starts from its saved snapshot, which ends at entry %d", holds)}
 }
 
-// TookSnapshot records that a server's service has called Snapshot.
+// TookSnapshot records that a server's state machine has taken a snapshot.
 func (j *Judge) TookSnapshot(id raft.NodeID) { j.servers[id].snapshotAt = j.now }
 
-// Committed returns the last entry that some server has rightly treated as committed.
+// Committed returns the highest entry that some server has correctly treated as committed.
 func (j *Judge) Committed() dialect.Mark { return j.committed }

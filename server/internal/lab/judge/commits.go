@@ -7,8 +7,8 @@ import (
 	"github.com/raftarium/raftarium/server/internal/lab/dialect"
 )
 
-// holding returns the last entry of a leader's log that a follower may have taken from that leader,
-// whether or not the leader has heard of it.
+// possibleMatch returns the last entry that follower s may have accepted from the leader of term,
+// whether or not the leader has received an acknowledgement.
 func (j *Judge) holding(s *server, term raft.Term) dialect.Mark {
 	var last dialect.Mark
 	if s.mayAnything {
@@ -22,8 +22,7 @@ func (j *Judge) holding(s *server, term raft.Term) dialect.Mark {
 	return last
 }
 
-// holders returns the servers that may have taken an entry from the leader of a term, and the
-// leader.
+// possibleReplicas returns the leader of term and every server that may have accepted e from it.
 func (j *Judge) holders(term raft.Term, e dialect.Mark) []raft.NodeID {
 	var ids []raft.NodeID
 	for _, s := range j.servers[1:] {
@@ -34,8 +33,8 @@ func (j *Judge) holders(term raft.Term, e dialect.Mark) []raft.NodeID {
 	return ids
 }
 
-// committedIn returns the last entry that the leader of a term is entitled to commit: one of its
-// own term that a majority may have (section 5.4.2).
+// committedIn returns the last entry that the leader of term may commit: the last entry of its own
+// term that may be stored on a majority (section 5.4.2).
 func (j *Judge) committedIn(term raft.Term) dialect.Mark {
 	indexes := []raft.Index{unlimited}
 	for _, s := range j.servers[1:] {
@@ -50,8 +49,7 @@ func (j *Judge) committedIn(term raft.Term) dialect.Mark {
 	return dialect.Mark{Index: indexes[len(indexes)-j.majority()], Term: term}
 }
 
-// committedBefore reports whether the leader of a term before limit was entitled to commit an
-// entry.
+// committedBefore reports whether the leader of some term below limit was allowed to commit e.
 func (j *Judge) committedBefore(e dialect.Mark, limit raft.Term) bool {
 	for term := range j.leaders {
 		if term >= e.Term && term < limit && j.History.mayContain(j.committedIn(term), e) {
@@ -61,13 +59,14 @@ func (j *Judge) committedBefore(e dialect.Mark, limit raft.Term) bool {
 	return false
 }
 
-// isCommitted reports whether an entry can rightly be treated as committed.
+// isCommitted reports whether a correct server may treat e as committed.
 func (j *Judge) isCommitted(e dialect.Mark) bool {
 	return j.History.Contains(j.committed, e) || j.committedBefore(e, unlimited)
 }
 
-// mayCommit is isCommitted for an entry that some server treats as committed. It also allows an
-// entry that all servers have, as the paper does.
+// mayCommit reports whether a server that treats e as committed may be right, and if so advances
+// j.committed. Unlike isCommitted it also accepts an entry that every server stores, as the paper
+// does.
 func (j *Judge) mayCommit(e dialect.Mark) bool {
 	if !j.isCommitted(e) && slices.ContainsFunc(j.servers[1:], func(s *server) bool {
 		return !j.mayHave(s, e)
@@ -80,25 +79,26 @@ func (j *Judge) mayCommit(e dialect.Mark) bool {
 	return true
 }
 
-// leaderCommits checks the commit index in a leader's message.
+// checkLeaderCommit checks the commit index in a leader's message.
 func (j *Judge) leaderCommits(s *server, l *leadership, m *Message) {
 	e, known := j.History.At(dialect.Mark{Index: unlimited, Term: m.Term}, m.Commit)
-	// A message that was put together after its sender stepped down may have a later commit index.
+	// If the sender has already stepped down, its commit index may come from a later leader.
 	if !known || s.heardTerm > m.Term || j.History.Contains(j.committed, e) {
 		return
 	}
 	j.commits(s, e, textf("tells %v that entry %d is committed", m.To, m.Commit))
 }
 
-// commits checks that s may treat e as committed. The argument how is a verb phrase for the story,
-// such as "applies entry 3".
+// checkCommit checks that s may treat e as committed. The argument how is a verb phrase for the
+// explanation, such as "applies entry 3".
 func (j *Judge) commits(s *server, e dialect.Mark, how string) {
 	term := j.latestLeadership(s)
 	leader := term >= e.Term && term > s.heardTerm
 	if j.mayCommit(e) {
 		if leader && e.Term == term && len(j.holders(term, e)) == j.majority() &&
 			behind(s.acked.last, e) {
-			s.acked = promise{last: e, at: j.now, term: term} // it has counted its own copy
+			// the majority needed the leader's own copy, so the leader must keep it
+			s.acked = promise{last: e, at: j.now, term: term}
 		}
 		return
 	}
@@ -138,7 +138,7 @@ func (j *Judge) commits(s *server, e dialect.Mark, how string) {
 		j.at(s.id, "In term %d, %s is only on %s.", term, j.entry(e), Names(holders)), acts)...)
 }
 
-// latestLeadership returns the last term that a server has led, or 0.
+// latestLeadership returns the last term in which s was the leader, or 0.
 func (j *Judge) latestLeadership(s *server) (latest raft.Term) {
 	for term, l := range j.leaders {
 		if l.id == s.id {
@@ -148,8 +148,8 @@ func (j *Judge) latestLeadership(s *server) (latest raft.Term) {
 	return latest
 }
 
-// misleadingReply returns the last reply that a leader got from a server without the entry,
-// preferring one from an earlier term.
+// misleadingReply returns the reply that probably made a leader overcount the replicas of an entry:
+// the last reply from a server outside holders. A reply from an earlier term takes precedence.
 func (j *Judge) misleadingReply(s *server, term raft.Term,
 	holders []raft.NodeID) (found *Delivery) {
 	for _, d := range slices.Backward(s.replies) {
@@ -170,7 +170,7 @@ func (j *Judge) misleadingReply(s *server, term raft.Term,
 	return found
 }
 
-// creation describes where an entry that is not committed comes from.
+// creation returns the explanation step that describes how an uncommitted entry was created.
 func (j *Judge) creation(e dialect.Mark) step {
 	l := j.leaders[e.Term]
 	if l == nil {
@@ -191,8 +191,8 @@ func (j *Judge) followerSteps(s *server, e dialect.Mark) []step {
 	return story
 }
 
-// Acknowledged checks a server that tells a client that its write is done. The value of a cas may
-// be in a field of its entry that is not known.
+// Acknowledged checks a server that acknowledges a client's write. A compare-and-set is checked
+// only if its value was seen in an entry, because the entry may store it in an unrecognised field.
 func (j *Judge) Acknowledged(id raft.NodeID, value int64, cas bool) {
 	j.progress.done(j.now, id, value, 0)
 	if _, seen := j.History.Place(value); seen || !cas {
@@ -200,7 +200,7 @@ func (j *Judge) Acknowledged(id raft.NodeID, value int64, cas bool) {
 	}
 }
 
-// commitsValue checks a server that treats a client's write as committed.
+// checkValueCommit checks a server that treats a client's write as committed.
 func (j *Judge) commitsValue(s *server, value int64, how string) {
 	places := j.History.places[value]
 	if !j.Dialect.Logs || !j.Dialect.Values || j.Servers == 1 ||

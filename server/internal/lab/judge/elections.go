@@ -11,26 +11,27 @@ import (
 type vote struct {
 	candidate raft.NodeID
 	at        raft.Time
-	request   *Delivery // nil for its vote for itself
+	request   *Delivery // nil if the server voted for itself
 	last      dialect.Mark
-	hasLast   bool // last is where it said that its log ends, as a candidate
+	hasLast   bool // last is valid: it is the last entry named in the server's own vote request
 }
 
-// campaign identifies the vote requests of one election, which a program may repeat.
+// campaign identifies one election attempt, so that retransmitted vote requests are checked only
+// once.
 type campaign struct {
 	kind dialect.Kind
 	term raft.Term
 	last dialect.Mark
 }
 
-// leadership is what is known about the leader of a term.
+// leadership records the leader of one term.
 type leadership struct {
 	id    raft.NodeID
 	since raft.Time
-	last  dialect.Mark // the last entry that it is known to have
+	last  dialect.Mark // last entry that the leader is known to have
 }
 
-// campaigns checks a vote request.
+// checkCampaign checks a vote request or a pre-vote request.
 func (j *Judge) campaigns(s *server, m *Message) {
 	c := campaign{m.Kind, m.Term, m.Last}
 	j.progress.campaigned(m)
@@ -56,20 +57,20 @@ func (j *Judge) campaigns(s *server, m *Message) {
 	})
 }
 
-// claimIsFresh reports whether a vote request was certainly formed after the server's last
-// acknowledgement.
+// claimIsFresh reports whether a vote request was certainly created after the server's last
+// acknowledgement. Only then must its last entry cover the acknowledged entries.
 func (j *Judge) claimIsFresh(s *server, m *Message) bool {
 	if m.Kind == dialect.Vote {
 		return s.heardTerm < m.Term && s.floor().term <= m.Term
 	}
-	// The term of a pre-vote request does not show its age, but a recent request that was formed
-	// before the acknowledgement would be in asked.
+	// The term of a pre-vote request does not reveal its age. But a request created before the
+	// acknowledgement would already be in s.campaigns, and checkCampaign would have skipped it.
 	return j.now > s.required().at
 }
 
-// binding returns the vote that a server has given in a term and must still honour. A candidate may
-// ask for votes before it has saved its own, so that one binds it over a restart only if it has
-// won.
+// bindingVote returns the vote that s cast in term, and whether s must still honour it. A candidate
+// may request votes before it has persisted its vote for itself, so after a restart that vote is
+// binding only if the candidate won the election.
 func (j *Judge) binding(s *server, term raft.Term) (vote, bool) {
 	v, voted := s.votes[term]
 	if voted && v.request == nil && v.at < s.bootedAt {
@@ -79,7 +80,7 @@ func (j *Judge) binding(s *server, term raft.Term) (vote, bool) {
 	return v, voted
 }
 
-// grants checks a vote that a server gives.
+// checkGrant checks a vote that a server grants.
 func (j *Judge) grants(s *server, d *Delivery) {
 	v, voted := j.binding(s, d.Term)
 	if voted && v.candidate == d.From {
@@ -118,12 +119,13 @@ func (j *Judge) votesTwice(s *server, term raft.Term, first vote, second step) {
 	j.find(rule, s.id, title, append(story, wrong(second))...)
 }
 
-// checkRestriction checks that a voter's log is not ahead of its candidate's (section 5.4.1).
+// checkRestriction checks that the voter's log is not more up to date than the candidate's log (the
+// election restriction, section 5.4.1).
 func (j *Judge) checkRestriction(s *server, d *Delivery) {
 	p := d.required
 	if p.last = j.History.common(p.last, s.required().last); p.last.Index == 0 ||
 		p.term >= d.Term {
-		return // a late request may come from the leader whose entries these are
+		return // a delayed request may come from the leader that later sent these entries
 	}
 	candidate := j.servers[d.From]
 	best := j.bestPossible(candidate)
@@ -149,7 +151,8 @@ func (j *Judge) checkRestriction(s *server, d *Delivery) {
 	}
 }
 
-// restrictionRule picks the exhibit that is closest to a wrong comparison of two logs.
+// restrictionRule returns the variant of the election restriction rule whose example bug best
+// matches the wrong comparison of these two logs.
 func restrictionRule(candidate, voter dialect.Mark) *Rule {
 	switch {
 	case candidate.Term == voter.Term:
@@ -160,7 +163,7 @@ func restrictionRule(candidate, voter dialect.Mark) *Rule {
 	return &restriction
 }
 
-// acceptsOldTerm reports a server that has said yes to a request from an earlier term.
+// reportOldTerm reports a server that accepted a request from an earlier term.
 func (j *Judge) acceptsOldTerm(s *server, d *Delivery) {
 	rule, title := &oldTerm, textf("%v accepted a request from an earlier term", s.id)
 	if d.floor.at < s.bootedAt {
@@ -173,7 +176,8 @@ func (j *Judge) acceptsOldTerm(s *server, d *Delivery) {
 		wrong(j.arrival(d, "The message of term %d arrives, and %v says yes.", d.Term, s.id)))
 }
 
-// leads checks a server that acts as the leader of a term. how completes "It ...".
+// checkLeader checks a server that acts as the leader of term. The argument how is a verb phrase
+// for the explanation, such as "sends a heartbeat to S2".
 func (j *Judge) leads(s *server, term raft.Term, how string) {
 	l := j.leaders[term]
 	if l != nil && l.id == s.id {
@@ -220,8 +224,8 @@ func (j *Judge) voters(candidate *server, term raft.Term) []raft.NodeID {
 	return ids
 }
 
-// electionSteps describes an election that a server has not won, with the replies that it may have
-// counted by mistake.
+// electionSteps explains an election that s did not win, listing the replies that s may have
+// wrongly counted as votes.
 func (j *Judge) electionSteps(s *server, term raft.Term, voters []raft.NodeID) []step {
 	v, ok := s.votes[term]
 	if !ok || v.candidate != s.id {

@@ -6,18 +6,18 @@ import (
 )
 
 // History records the logs of all leaders. A leader's log is a prefix from earlier terms followed
-// by its own entries, so the last entry of any log determines all others (the Log Matching
+// by its own entries, so the last entry of any log determines the whole log (the Log Matching
 // property).
 type History struct {
 	starts map[raft.Term]termStart
 	values map[dialect.Mark]int64
-	places map[int64][]dialect.Mark // the entries that have a value
+	places map[int64][]dialect.Mark // the entries in which each value was seen
 }
 
-// termStart is the entry before the first one of a term.
+// termStart records the entry that precedes the first entry of a term.
 type termStart struct {
 	after dialect.Mark
-	// certain is false while only the leader's vote request says so.
+	// certain is false as long as the only evidence is the leader's vote request.
 	certain bool
 }
 
@@ -37,7 +37,7 @@ func (h *History) Place(value int64) (dialect.Mark, bool) {
 	return dialect.Mark{}, false
 }
 
-// At returns the entry at an index of the log that ends with last; false if it is not known.
+// At returns the entry at index in the log that ends with last, and whether that entry is known.
 func (h *History) At(last dialect.Mark, index raft.Index) (dialect.Mark, bool) {
 	if index == 0 || index > last.Index {
 		return dialect.Mark{}, index == 0
@@ -55,7 +55,7 @@ func (h *History) At(last dialect.Mark, index raft.Index) (dialect.Mark, bool) {
 	return dialect.Mark{Index: index, Term: last.Term}, true
 }
 
-// Contains reports whether the log that ends with last is known to have an entry.
+// Contains reports whether the log that ends with last is known to contain e.
 func (h *History) Contains(last, e dialect.Mark) bool {
 	if last.Term == e.Term {
 		return e.Index <= last.Index
@@ -64,7 +64,7 @@ func (h *History) Contains(last, e dialect.Mark) bool {
 	return known && found == e
 }
 
-// mayContain is like Contains, but also true if the answer is not known.
+// mayContain is like Contains, but also returns true if the answer is unknown.
 func (h *History) mayContain(last, e dialect.Mark) bool {
 	if e.Index > last.Index || e.Term > last.Term {
 		return false
@@ -88,15 +88,15 @@ func (h *History) common(a, b dialect.Mark) dialect.Mark {
 	return dialect.Mark{Index: min(a.Index, b.Index), Term: a.Term}
 }
 
-// elected records where the leader of a term said that its log ends.
+// elected records the last entry that the winner of term reported in its vote request.
 func (h *History) elected(term raft.Term, last dialect.Mark) {
 	if _, known := h.starts[term]; !known && last.Term < term {
 		h.starts[term] = termStart{after: last}
 	}
 }
 
-// learn records the entries of an append. It returns the first one whose value differs from that
-// of an earlier entry with the same index and term.
+// recordEntries records the entries of an append. If an entry has a different value than an earlier
+// entry with the same index and term, recordEntries returns that entry and true.
 func (h *History) learn(m *dialect.Meaning) (changed dialect.Entry, found bool) {
 	prev := m.Prev
 	for _, e := range m.Entries {
@@ -116,8 +116,8 @@ func (h *History) learn(m *dialect.Meaning) (changed dialect.Entry, found bool) 
 	return dialect.Entry{}, false
 }
 
-// behind reports whether the log that ends with a is less up to date than the one that ends with b
-// (section 5.4.1).
+// lessUpToDate reports whether the log that ends with a is less up to date than the log that ends
+// with b (section 5.4.1).
 func behind(a, b dialect.Mark) bool {
 	return a.Term < b.Term || a.Term == b.Term && a.Index < b.Index
 }

@@ -1,14 +1,17 @@
-// Package judge checks a user's Raft by its messages and by what it applies. It reports under the
-// property names of package check, which cannot be used directly because it needs every decision
-// and every saved state of a server.
+// Package judge checks a user's Raft implementation as a black box, from its messages and the
+// entries that it applies. It reports violations under the property names of package check. That
+// package cannot be used directly, because it needs every internal decision and all persisted
+// state.
 //
-// The judge never assumes how a program works inside. For each server it keeps two bounds on the
-// log: what the server must still have, because it acknowledged it, and what it may have, because
-// it was sent there. A rule is broken only if no log between the bounds explains a message.
+// For each server the judge maintains two bounds on the log. The lower bound is the entries that
+// the server must still have, because it acknowledged them. The upper bound is the entries that it
+// may have, because they were sent to it. The judge reports a violation only if no log between
+// these bounds can explain a message.
 //
-// A program may handle a request at any time between its delivery and its reply, and may send a
-// request long after it was formed. It may also refuse any request. So a reply is compared only
-// with what was certain when the request arrived, and a refusal alone is never a violation.
+// A correct program may handle a request at any time between its delivery and its reply, may send a
+// request long after creating it, and may reject any request. A reply is therefore compared only
+// with the facts that were certain when the request arrived, and a rejection alone is never a
+// violation.
 package judge
 
 import (
@@ -17,13 +20,13 @@ import (
 	"github.com/raftarium/raftarium/server/internal/lab/verdict"
 )
 
-// Config is what is known about a program before a run.
+// Config describes the program and the cluster that a Judge checks.
 type Config struct {
 	Dialect *dialect.Dialect
 	Servers int
-	// Applies is true if the servers report what they apply.
+	// Applies is true if the servers report the entries that they apply, as in the MIT lab.
 	Applies bool
-	// Timeout is the program's election timeout, as measured.
+	// Timeout is the program's election timeout, as measured in the trial run.
 	Timeout raft.Time
 }
 
@@ -32,41 +35,42 @@ type Message struct {
 	dialect.Meaning
 	From, To raft.NodeID
 	SentAt   raft.Time
-	// Request is the delivery that a reply answers; nil if that is not known.
+	// Request is the delivered request that a reply answers, or nil if that request is unknown.
 	Request *Delivery
 }
 
-// Delivery is the arrival of a message. A duplicated message has several.
+// Delivery is one arrival of a message. A duplicated message has several deliveries.
 type Delivery struct {
 	*Message
 	At raft.Time
 
 	answer   dialect.Answer
 	answered bool
-	fits     bool      // the receiver may have the entry before the append
-	floor    termFloor // of the receiver, when the request arrived
-	required promise   // the same
+	fits     bool      // the receiver may have the entry at prevLogIndex
+	floor    termFloor // lower bound on the receiver's term when the request arrived
+	required promise   // lower bound on the receiver's log when the request arrived
 }
 
-// Accepted reports whether the receiver has replied with yes.
+// Accepted reports whether the receiver granted the vote or accepted the append.
 func (d *Delivery) Accepted() bool { return d.answer == dialect.Yes }
 
-// Finding is a broken rule.
+// Finding is a violation of a Rule, with a step-by-step explanation in Story.
 type Finding struct {
 	Rule   *Rule
 	Server raft.NodeID
 	Title  string
-	At     raft.Time // of the wrong decision
+	At     raft.Time // time of the wrong decision
 	Story  []verdict.Step
 	Detail string
-	// Loss is set if the server has lost entries, so that a replay can show that when it happens.
+	// Loss is set if the server lost log entries. A replay uses it to draw the loss when it
+	// happens.
 	Loss *Loss
-	// Ambiguous is set if a loss of entries at some earlier time would also explain the finding.
-	// Making the server campaign shortly before At shows whether there was one.
+	// Ambiguous is set if the finding could also be explained by an earlier loss of entries.
+	// Forcing the server to campaign just before At shows whether it had lost any.
 	Ambiguous bool
 }
 
-// Loss says that a server's log ended at Last after the time At.
+// Loss records that a server's log was truncated after the entry Last at time At.
 type Loss struct {
 	Server raft.NodeID
 	At     raft.Time
@@ -76,50 +80,51 @@ type Loss struct {
 // Judge checks one run. It keeps only the first finding.
 type Judge struct {
 	Config
-	// History has the entries of all leaders.
+	// History records the entries of all leaders.
 	History *History
 
 	now       raft.Time
-	servers   []*server // by ID; the first is unused
+	servers   []*server // indexed by ID; element 0 is unused
 	leaders   map[raft.Term]*leadership
-	committed dialect.Mark // the last entry that was found to be committed
+	committed dialect.Mark // highest entry known to be committed
 	applied   map[int64]application
 	progress  progress
 	finding   *Finding
 	suspect   raft.NodeID
 }
 
-// server is what is known about one server.
+// server holds the facts and bounds that the judge has derived for one server.
 type server struct {
 	id       raft.NodeID
-	bootedAt raft.Time // 0 before its first restart
-	forcedAt raft.Time // when the lab last made its election timeout expire
+	bootedAt raft.Time // time of the last restart; 0 if there was none
+	forcedAt raft.Time // when the lab last forced its election timeout to expire
 	votes    map[raft.Term]vote
 	asked    map[campaign]bool
-	// shown is the highest term that it has had since it started, and promised the highest in which
-	// it has voted or accepted entries.
+	// observedTerm is the highest term that the server has shown since its last restart.
+	// durableTerm is the highest term in which it voted or accepted entries, which must survive a
+	// restart.
 	shown, promised termFloor
-	heardTerm       raft.Term // the highest term of the appends and snapshots that it has received
+	heardTerm       raft.Term // highest term of any append or snapshot received
 
-	acked promise // entries that it must keep, also over a restart
-	sent  promise // entries that it has sent as leader, and may not have saved yet
-	// may has, for each term, the last entry of that term that the server can have.
+	acked promise // entries that it must keep, even across a restart
+	sent  promise // entries that it sent as leader and may not have persisted yet
+	// upperBound maps each term to the highest index of that term that the server may have.
 	may map[raft.Term]raft.Index
-	// maySnapshot is set if it may have any committed entry, and mayAnything if it has received
-	// entries that could not be read.
+	// maySnapshot is set if the server may have received a snapshot, and so may have any committed
+	// entry. mayAnything is set if it received entries that the lab could not parse.
 	maySnapshot, mayAnything bool
 
-	requests   []*Delivery // all that it has received
+	requests   []*Delivery // all requests received, oldest first
 	replies    []*Delivery
-	snapshotAt raft.Time // when its service last took a snapshot
+	snapshotAt raft.Time // when its state machine last took a snapshot
 	service    service
 }
 
-// termFloor is a term that a server is known to have reached.
+// termFloor is a lower bound on a server's current term, with the evidence for it.
 type termFloor struct {
 	term raft.Term
 	at   raft.Time
-	how  string // a verb phrase for the story, such as "leads term 3"
+	how  string // verb phrase for explanations, such as "leads term 3"
 }
 
 // New returns a judge for a cluster that has not started yet.
@@ -133,37 +138,37 @@ func New(cfg Config) *Judge {
 	return j
 }
 
-// Finding returns the first broken rule, or nil.
+// Finding returns the first violation, or nil.
 func (j *Judge) Finding() *Finding { return j.finding }
 
-// Report records a finding that was made outside the judge, unless there is an earlier one.
+// Report records a finding, unless an earlier finding exists.
 func (j *Judge) Report(f *Finding) {
 	if j.finding == nil {
 		j.finding = f
 	}
 }
 
-// TakeSuspect returns a server that seems to have lost entries, or 0. If it is cut off, its next
-// vote request will show where its log ends.
+// TakeSuspect returns and clears the ID of a server that appears to have lost entries, or 0. The
+// caller can force that server to campaign, because its vote request shows where its log ends.
 func (j *Judge) TakeSuspect() raft.NodeID {
 	id := j.suspect
 	j.suspect = 0
 	return id
 }
 
-// Advance sets the time of the observations that follow.
+// Advance sets the current time, which applies to all subsequent observations.
 func (j *Judge) Advance(now raft.Time) { j.now = now }
 
 func (j *Judge) majority() int { return j.Servers/2 + 1 }
 
-// Restarted records that a server has started again with only what it had saved.
+// Restarted records that a server has restarted and lost its volatile state.
 func (j *Judge) Restarted(id raft.NodeID) {
 	s := j.servers[id]
 	s.bootedAt, s.shown, s.sent, s.service = j.now, termFloor{}, promise{}, service{}
 	clear(s.asked)
 }
 
-// Forced records that the lab is making a server's election timeout expire.
+// Forced records that the lab is forcing a server's election timeout to expire.
 func (j *Judge) Forced(id raft.NodeID) { j.servers[id].forcedAt = j.now }
 
 // Sent checks a message that a server sends.
@@ -216,7 +221,7 @@ func (f *termFloor) raise(term raft.Term, at raft.Time, how func() string) {
 	}
 }
 
-// replied checks a reply.
+// checkReply checks a reply to a vote request or an append.
 func (j *Judge) replied(s *server, reply *Message) {
 	d := reply.Request
 	if d.answered {
@@ -224,7 +229,8 @@ func (j *Judge) replied(s *server, reply *Message) {
 	}
 	d.answered, d.answer = true, reply.Answer
 	if d.Kind != dialect.PreVote && reply.Term > d.Term {
-		d.answer = dialect.No // the sender must step down, whatever else the reply says
+		// a higher term makes the requester step down, even if the reply reports success
+		d.answer = dialect.No
 	}
 	if d.Kind == dialect.Append && d.answer == dialect.No {
 		j.rejects(s, d, reply)
@@ -242,7 +248,7 @@ func (j *Judge) replied(s *server, reply *Message) {
 	}
 }
 
-// State checks what a server says about its term and role.
+// State checks the term and role that a server reports through the MIT lab's GetState.
 func (j *Judge) State(id raft.NodeID, term raft.Term, leader bool) {
 	s := j.servers[id]
 	s.shown.raise(term, j.now, func() string { return textf("is in term %d", term) })

@@ -7,12 +7,12 @@ import (
 	"github.com/raftarium/raftarium/server/internal/lab/dialect"
 )
 
-// promise is a prefix of the log that a server must have.
+// requiredPrefix is a prefix of the log that a server must have, with the reason why.
 type promise struct {
 	last dialect.Mark
 	at   raft.Time
-	term raft.Term // in which it was made
-	by   *Delivery // the append that it acknowledged; nil if it was the leader
+	term raft.Term // the term in which the server acknowledged or sent the prefix
+	by   *Delivery // the append that the server acknowledged; nil if it was the leader
 }
 
 // required returns the longest prefix that the server must have now.
@@ -23,7 +23,7 @@ func (s *server) required() promise {
 	return s.acked
 }
 
-// mayHave reports whether a server can have an entry.
+// mayHave reports whether the log of s may contain e.
 func (j *Judge) mayHave(s *server, e dialect.Mark) bool {
 	if l := j.leaders[e.Term]; e.Index == 0 || s.mayAnything || l != nil && l.id == s.id {
 		return true
@@ -36,7 +36,7 @@ func (j *Judge) mayHave(s *server, e dialect.Mark) bool {
 	return s.maySnapshot && j.isCommitted(e)
 }
 
-// bestPossible returns the most up-to-date log that a server can have.
+// bestPossible returns the last entry of the most up-to-date log that s may have.
 func (j *Judge) bestPossible(s *server) dialect.Mark {
 	var best dialect.Mark
 	consider := func(m dialect.Mark) {
@@ -51,7 +51,7 @@ func (j *Judge) bestPossible(s *server) dialect.Mark {
 		consider(dialect.Mark{Index: index, Term: term})
 	}
 	for term, l := range j.leaders {
-		if l.id == s.id { // it may have created entries that it never sent
+		if l.id == s.id { // a leader may have created entries that it never sent
 			consider(dialect.Mark{Index: unlimited, Term: term})
 		} else if s.maySnapshot {
 			consider(j.committedIn(term))
@@ -63,7 +63,7 @@ func (j *Judge) bestPossible(s *server) dialect.Mark {
 // unlimited is larger than any index or term.
 const unlimited = 1 << 40
 
-// replicates checks an append or a snapshot that a leader sends.
+// checkReplication checks an append or a snapshot that a leader sends.
 func (j *Judge) replicates(s *server, m *Message) {
 	l := j.leaders[m.Term]
 	if l == nil || l.id != s.id {
@@ -88,7 +88,7 @@ func (j *Judge) replicates(s *server, m *Message) {
 	}
 }
 
-// firstSending describes the first append that had an entry.
+// firstSending returns an explanation step for the first append that carried e.
 func (j *Judge) firstSending(e dialect.Mark) step {
 	for _, s := range j.servers[1:] {
 		for _, d := range s.requests {
@@ -100,21 +100,21 @@ func (j *Judge) firstSending(e dialect.Mark) step {
 	return j.at(0, "An earlier message had %s.", j.entry(e))
 }
 
-// hearsLeader updates the bounds on a server's log when an append or a snapshot arrives.
+// updateBounds updates the bounds on a server's log when an append or a snapshot arrives.
 func (j *Judge) hearsLeader(s *server, d *Delivery) {
 	s.heardTerm = max(s.heardTerm, d.Term)
 	if d.Kind == dialect.Snapshot {
 		s.maySnapshot = true
 	}
 	if l := j.leaders[d.Term]; l != nil && d.Term >= d.floor.term {
-		// From now on the server may delete whatever this leader does not have.
+		// The server may now delete any entry that this leader does not have.
 		s.acked.last = j.sharedWith(l, d.Term, s.acked.last)
 		s.sent.last = j.sharedWith(l, d.Term, s.sent.last)
 	}
 	if !d.HasPrev || !j.fit(s, d) {
 		return
 	}
-	// A program may hold an append back until the one before it has arrived.
+	// A program may buffer an out-of-order append until the preceding append arrives.
 	for again := true; again; {
 		again = false
 		for _, waiting := range s.requests[max(len(s.requests)-64, 0):] {
@@ -125,7 +125,8 @@ func (j *Judge) hearsLeader(s *server, d *Delivery) {
 	}
 }
 
-// sharedWith returns the part of a log that the leader of a term is known to have.
+// sharedWith returns the longest prefix of the log ending with last that the leader l is known to
+// have.
 func (j *Judge) sharedWith(l *leadership, term raft.Term, last dialect.Mark) dialect.Mark {
 	if last.Term >= term {
 		return last
@@ -133,7 +134,8 @@ func (j *Judge) sharedWith(l *leadership, term raft.Term, last dialect.Mark) dia
 	return j.History.common(last, l.last)
 }
 
-// fit adds the entries of an append to what a server may have, if it may have the one before them.
+// extendBound adds the entries of an append to the upper bound on the receiver's log, provided that
+// the receiver may have the entry at prevLogIndex. It reports whether that is the case.
 func (j *Judge) fit(s *server, d *Delivery) bool {
 	if d.fits = d.Prev.Term == 0 || j.mayHave(s, d.Prev); d.fits {
 		if end := d.End(); len(d.Entries) > 0 {
@@ -143,8 +145,8 @@ func (j *Judge) fit(s *server, d *Delivery) bool {
 	return d.fits
 }
 
-// accepts checks an append that a server has accepted. A heartbeat promises nothing, because a
-// correct program need not compare logs in one.
+// checkAccept checks an append that a server has accepted. Accepted heartbeats are ignored, because
+// a correct program may skip the log consistency check for them.
 func (j *Judge) accepts(s *server, d *Delivery, reply *Message) {
 	if len(d.Entries) == 0 {
 		return
@@ -182,7 +184,8 @@ func (j *Judge) acceptsGap(s *server, d *Delivery) {
 			d.Prev.Term, s.id), wrong(j.arrival(d, "%v replies with success.", s.id)))...)
 }
 
-// rejects notes a server that refuses an append which fits the entries that it has acknowledged.
+// recordRejection records a rejected append. If the append matches entries that the server has
+// acknowledged, the server is suspected of having lost them.
 func (j *Judge) rejects(s *server, d *Delivery, reply *Message) {
 	if reply.Term > d.Term || !d.HasPrev {
 		return
@@ -194,7 +197,8 @@ func (j *Judge) rejects(s *server, d *Delivery, reply *Message) {
 	}
 }
 
-// checkClaim compares the log that a candidate reports with what it must have.
+// checkClaim compares the last entry in a vote request with the entries that the candidate must
+// have.
 func (j *Judge) checkClaim(s *server, m *Message) {
 	p := s.required()
 	if !behind(m.Last, p.last) {
@@ -218,8 +222,9 @@ func (j *Judge) checkClaim(s *server, m *Message) {
 	}
 }
 
-// explainLoss looks for the event at which a server's log shrank from p to last. The last of the
-// steps describes it. The rule is nil if nothing explains the loss.
+// explainLoss looks for the event that truncated a server's log from p.last to last. It returns the
+// violated rule, a title, and explanation steps that end with that event. The rule is nil if no
+// event explains the loss.
 func (j *Judge) explainLoss(s *server, p promise, last dialect.Mark) (*Rule, string, []step) {
 	lost := "an entry that it had acknowledged"
 	if p.by == nil {
@@ -246,7 +251,7 @@ func (j *Judge) explainLoss(s *server, p promise, last dialect.Mark) (*Rule, str
 			j.lateRequest(d, p, cut)
 	}
 	if !j.History.Contains(p.last, last) {
-		return nil, "", nil // the log did not simply shrink
+		return nil, "", nil // last is not in the old log, so this was not a plain truncation
 	}
 	if s.bootedAt > p.at && s.latest(promise{at: s.bootedAt}, func(d *Delivery) bool {
 		return d.Kind == dialect.Snapshot || d.Accepted() && len(d.Entries) > 0
@@ -263,7 +268,7 @@ func (j *Judge) explainLoss(s *server, p promise, last dialect.Mark) (*Rule, str
 	return nil, "", nil
 }
 
-// latest returns the last request since a promise for which match is true, or nil.
+// latest returns the most recent matching request that s received after p was established, or nil.
 func (s *server) latest(p promise, match func(*Delivery) bool) *Delivery {
 	for _, d := range slices.Backward(s.requests) {
 		if d == p.by || d.At < p.at {
@@ -276,7 +281,7 @@ func (s *server) latest(p promise, match func(*Delivery) bool) *Delivery {
 	return nil
 }
 
-// lateRequest describes a request after which entries are missing.
+// lateRequest returns the explanation steps for a request that caused a server to truncate its log.
 func (j *Judge) lateRequest(d *Delivery, p promise, cut string) []step {
 	if d.SentAt >= p.at {
 		return []step{j.arrival(d, "%v gets %s from %v, and %s.", d.To, j.describe(d.Message),

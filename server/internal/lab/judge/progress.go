@@ -7,43 +7,44 @@ import (
 	"github.com/raftarium/raftarium/server/internal/lab/dialect"
 )
 
-// progress records what has happened since the last fault ended.
+// progress holds the state of the liveness checks. It is reset whenever a fault starts or ends.
 type progress struct {
 	faulty bool
 	since  raft.Time
 
-	term    raft.Term   // the highest that any server has had
-	leader  raft.NodeID // of that term; 0 for none
+	term    raft.Term   // highest term of any server
+	leader  raft.NodeID // leader of that term; 0 if there is none
 	ledFrom raft.Time
-	ledLast raft.Time // when it last acted as leader
-	settled bool      // a leader has stayed in office for a while
+	ledLast raft.Time // when the leader last acted as leader
+	settled bool      // a leader has been stable, or has committed a write
 
-	firstTerm  raft.Term // term at the time since
+	firstTerm  raft.Term // value of term when the last fault ended
 	leaders    int
 	candidates []raft.NodeID
-	// searchAt is when a leader last moved back in its search for the end of a follower's log.
+	// searchAt is when a leader last lowered nextIndex for a follower. That counts as progress.
 	searchAt raft.Time
 	lowest   map[[2]raft.NodeID]raft.Index
 
-	offered map[int64]raft.Term // the writes that a leader has taken, and in which term
-	first   offer               // the first of them since one was last committed
-	// commit is the first write of the current term that was applied or acknowledged. A new leader
-	// need not announce earlier commits before it has committed a write of its own.
+	offered map[int64]raft.Term // values that a leader has accepted, with the term
+	first   offer               // first write accepted since the last commit
+	// commit is the first write of the current term that was applied or acknowledged. Earlier
+	// writes are ignored, because a new leader need not announce them until it commits in its own
+	// term.
 	commit application
-	index  int64 // of that one
+	index  int64 // applied index of commit
 }
 
-// offer is a write that a leader has taken.
+// offer is a client write that a leader has accepted.
 type offer struct {
 	server raft.NodeID
 	at     raft.Time
 	value  int64
-	tries  int       // how many writes were taken from this one on
-	term   raft.Term // of the last of them
+	tries  int       // number of writes accepted since, including this write
+	term   raft.Term // term in which the latest of those writes was accepted
 }
 
-// Faulty records whether a fault is in effect. If there is none, the time to recover counts from
-// the given time, which may be in the future if a delayed message is still on its way.
+// Faulty records whether any fault is active, and restarts the liveness checks. The recovery time
+// is measured from the given time, which is in the future if a delayed message is still in flight.
 func (j *Judge) Faulty(faulty bool, from raft.Time) {
 	p := &j.progress
 	*p = progress{faulty: faulty, since: max(p.since, from), term: p.term, leader: p.leader,
@@ -89,7 +90,7 @@ func (p *progress) rejected(now raft.Time, d *Delivery) {
 	p.lowest[link] = d.Prev.Index
 }
 
-// Offered records that a server has been given a write, and has not refused it.
+// Offered records that a server has received a client's write and has not rejected it.
 func (j *Judge) Offered(id raft.NodeID, value int64) {
 	p := &j.progress
 	if p.faulty || j.now < p.since || p.leader != id && p.term > 0 {
@@ -114,14 +115,15 @@ func (p *progress) done(now raft.Time, id raft.NodeID, value, index int64) {
 	}
 }
 
-// Patience returns how long a healthy cluster may take for each step of its recovery. It is longer
-// than a process needs to report a deadlock, which is the better explanation.
+// Patience returns the liveness timeout: how long a fault-free cluster may take for each stage of
+// recovery. It is longer than the deadlock detectors need, so that a deadlock is reported as such.
 func (j *Judge) Patience() raft.Time { return max(14*raft.Second, 15*j.Timeout) }
 
 // Leader returns the leader of the highest term, or 0.
 func (j *Judge) Leader() raft.NodeID { return j.progress.leader }
 
-// Settled reports whether a leader has stayed in office for a while since the last fault.
+// Settled reports whether, since the last fault, a leader has committed a write or has stayed
+// leader for three election timeouts.
 func (j *Judge) Settled() bool {
 	p := &j.progress
 	p.settled = p.settled || p.leader != 0 && p.leaders > 0 && j.now-p.ledFrom >= 3*j.Timeout
@@ -131,10 +133,11 @@ func (j *Judge) Settled() bool {
 // Commits reports whether a write has been committed since the last fault.
 func (j *Judge) Commits() bool { return j.progress.commit.server != 0 }
 
-// Recovered reports whether a write since the last fault has reached all servers.
+// Recovered reports whether a write that was committed after the last fault has reached all
+// servers.
 func (j *Judge) Recovered() bool { return j.Commits() && j.straggler() == nil }
 
-// straggler returns a server that lacks the first write that was committed since the last fault.
+// straggler returns a server that lacks the first write committed since the last fault, or nil.
 func (j *Judge) straggler() *server {
 	p := &j.progress
 	places := j.History.places[p.commit.value]
@@ -147,7 +150,7 @@ func (j *Judge) straggler() *server {
 	return nil
 }
 
-// CheckProgress reports a healthy cluster that has taken too long to recover.
+// CheckProgress reports a liveness violation if a fault-free cluster has not recovered in time.
 func (j *Judge) CheckProgress() {
 	p := &j.progress
 	late := func(from raft.Time) bool { return j.now > max(from, p.searchAt)+j.Patience() }

@@ -2,12 +2,13 @@ package judge
 
 import "github.com/raftarium/raftarium/server/internal/lab/verdict"
 
-// Rule is something that Raft requires. Its text says what must hold, never how to achieve it.
+// Rule is a requirement of Raft that the judge checks. Its Text states what must hold, and
+// deliberately not how to implement it, because the lab is used for coursework.
 type Rule struct {
 	Kind    verdict.Kind
-	Check   string // the property of package check
-	Section string // of the paper
-	Exhibit string // the closest bug in the museum
+	Check   string // property name, as in package check
+	Section string // section of the Raft paper
+	Exhibit string // name of the most similar bug in package mutant
 	Text    string
 }
 
@@ -84,15 +85,15 @@ var (
 		"A snapshot has the state after exactly the entry that it is labelled with.")
 )
 
-// Linearizable is the rule for what clients see.
+// Linearizable is the rule that the history of client reads and writes is linearizable.
 var Linearizable = safety("linearizable", "8", "read-without-round",
 	"Each read returns the value of the latest write that was done before it.")
 
-// TrueRefusal is the rule for the errors that clients get.
+// TrueRefusal is the rule that a write that fails with a definite error never takes effect.
 var TrueRefusal = safety("oneOutcome", "8", "refused-and-done",
 	"A server reports a definite failure only for a write that can never be committed.")
 
-// The rules of progress.
+// The liveness rules.
 var (
 	leaderElected = liveness("leaderElected", "5.2",
 		"When all servers run and can reach each other, one of them becomes leader.")

@@ -7,7 +7,7 @@ import (
 	"github.com/raftarium/raftarium/server/internal/lab/dialect"
 )
 
-// This file explains why a healthy cluster makes no progress.
+// This file builds the explanations of liveness violations.
 
 func (j *Judge) healthyStep() step {
 	if j.progress.since == 0 {
@@ -17,7 +17,7 @@ func (j *Judge) healthyStep() step {
 		"delayed.")
 }
 
-// exchanges returns the requests of one kind that have reached a server since the last fault.
+// exchanges returns the requests of the given kinds that s has received since the last fault.
 func (j *Judge) exchanges(s *server, kinds ...dialect.Kind) []*Delivery {
 	return slices.DeleteFunc(slices.Clone(s.requests), func(d *Delivery) bool {
 		return d.At < j.progress.since || !slices.Contains(kinds, d.Kind)
@@ -111,7 +111,7 @@ func (j *Judge) leftBehind(s *server) {
 		wrong(j.at(s.id, "After %s, %s.", seconds(j.now-c.at), last)))
 }
 
-// replicationStep summarises how a follower has responded to its leader.
+// replicationStep returns an explanation step that summarises a follower's replies to its leader.
 func (j *Judge) replicationStep(s *server, value int64) step {
 	all := j.exchanges(s, dialect.Append, dialect.Snapshot)
 	if s.id == j.progress.leader {

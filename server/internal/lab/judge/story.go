@@ -19,12 +19,12 @@ func stepAt(at raft.Time, id raft.NodeID, format string, args ...any) step {
 	return step{At: int64(at), Server: uint32(id), Text: textf(format, args...)}
 }
 
-// at returns a step that happens now.
+// at returns an explanation step at the current time.
 func (j *Judge) at(id raft.NodeID, format string, args ...any) step {
 	return stepAt(j.now, id, format, args...)
 }
 
-// arrival returns a step that happens when a message arrives.
+// arrival returns an explanation step at the time and place of a message's delivery.
 func (j *Judge) arrival(d *Delivery, format string, args ...any) step {
 	s := stepAt(d.At, d.To, format, args...)
 	s.From, s.SentAt = uint32(d.From), int64(d.SentAt)
@@ -36,7 +36,7 @@ func wrong(s step) step {
 	return s
 }
 
-// find reports a finding and returns it. One step of the story must be marked as wrong.
+// violation records a finding and returns it. One of the steps in story must be marked as wrong.
 func (j *Judge) find(rule *Rule, id raft.NodeID, title string, story ...step) *Finding {
 	slices.SortStableFunc(story, func(a, b step) int { return cmp.Compare(a.At, b.At) })
 	k := slices.IndexFunc(story, func(s step) bool { return s.Wrong })
@@ -45,7 +45,7 @@ func (j *Judge) find(rule *Rule, id raft.NodeID, title string, story ...step) *F
 	return f
 }
 
-// promiseStep returns the story step that explains why s must keep its log up to p.last.
+// prefixStep returns the explanation step that shows why s must keep its log up to p.last.
 func (j *Judge) promiseStep(s *server, p promise) step {
 	if p.by == nil {
 		return stepAt(p.at, s.id, "%v, the leader of term %d, has %s.", s.id, p.term,
@@ -56,7 +56,7 @@ func (j *Judge) promiseStep(s *server, p promise) step {
 		s.id, j.describe(p.by.Message), p.by.From, p.last.Index, p.last.Term)
 }
 
-// describe names a request, as in "an append with entries 2 to 4".
+// describe returns a noun phrase for a request, such as "an append with entries 2 to 4".
 func (j *Judge) describe(m *Message) string {
 	switch n := len(m.Entries); {
 	case m.Kind == dialect.Snapshot && m.HasLast:
@@ -77,7 +77,7 @@ func (j *Judge) describe(m *Message) string {
 	return textf("an append with entries %d to %d", m.Entries[0].Index, m.End().Index)
 }
 
-// entry names an entry, as in "entry 3 (103) of term 1".
+// entry returns a noun phrase for a log entry, such as "entry 3 (103) of term 1".
 func (j *Judge) entry(e dialect.Mark) string {
 	if v := j.History.Value(e); v != 0 {
 		return textf("entry %d (%d) of term %d", e.Index, v, e.Term)
@@ -85,7 +85,7 @@ func (j *Judge) entry(e dialect.Mark) string {
 	return textf("entry %d of term %d", e.Index, e.Term)
 }
 
-// endsAt completes "its log ...".
+// endsAt returns a verb phrase for where a log ends, such as "ends at entry 3 of term 1".
 func endsAt(last dialect.Mark) string {
 	switch last.Index {
 	case 0:
@@ -107,7 +107,7 @@ func count(n int, noun string) string {
 
 func seconds(t raft.Time) string { return textf("%.1f s", float64(t)/float64(raft.Second)) }
 
-// Names lists servers, as in "S1, S2 and S3".
+// Names formats a list of servers, such as "S1, S2 and S3".
 func Names(ids []raft.NodeID) string {
 	text := ""
 	for i, id := range ids {
@@ -122,7 +122,7 @@ func Names(ids []raft.NodeID) string {
 	return text
 }
 
-// Arrival returns a step that says that a server gets a message.
+// Arrival returns an explanation step that describes the delivery of a message.
 func (j *Judge) Arrival(d *Delivery) verdict.Step {
 	switch {
 	case d.Kind == dialect.Other:

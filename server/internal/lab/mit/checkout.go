@@ -15,19 +15,20 @@ import (
 	"github.com/raftarium/raftarium/server/internal/lab/wasi"
 )
 
-// standIns has the directory in guest for each package of the course.
+// standIns maps each support package of the MIT course to the directory in guest that replaces it.
 var standIns = map[string]string{
 	"labrpc": "labrpc", "labgob": "labgob", "tester1": "tester", "raftapi": "raftapi"}
 
-// checkout is the module around the student's package, and the overlay that is being built for it.
+// checkout describes the module that contains the student's package, and the build overlay for it.
 type checkout struct {
 	wasi.Source
 	root, module string      // the directory and the path of the module
 	parsed       []*ast.File // the student's files, including those of imported packages
 }
 
-// findModule uses the nearest go.mod. If there is none, or the package cannot belong to it, the
-// parent of the package becomes the root of a module with the path that the imports suggest.
+// findModule determines the module's root and path from the nearest go.mod. If there is no go.mod,
+// or it does not match the package's imports, findModule treats the package's parent directory as
+// the root and derives the module path from the imports.
 func (c *checkout) findModule(p *raftPackage) {
 	prefix := path.Dir(p.importOf("labrpc"))
 	isLocal := prefix == "." || prefix == ".." || strings.HasPrefix(prefix, "../")
@@ -57,8 +58,9 @@ func (c *checkout) importPath(dir string) string {
 	return path.Join(c.module, filepath.ToSlash(relative))
 }
 
-// locate returns the directory of a package that a file in dir imports, or "" if it is not a part
-// of the checkout. Until 2020 the course used relative imports, and before that GOPATH.
+// locate returns the directory of a package that a file in dir imports, or "" if the package is
+// outside the checkout. It also resolves the relative imports that the course used until 2020, and
+// the GOPATH imports of earlier years.
 func (c *checkout) locate(dir, imported string) string {
 	if rest, ok := strings.CutPrefix(imported+"/", c.module+"/"); ok {
 		return filepath.Join(c.root, rest)
@@ -72,14 +74,16 @@ func (c *checkout) locate(dir, imported string) string {
 	return ""
 }
 
-// resolveImports follows the imports of the package in dir through the checkout. It adds the
-// stand-ins that are needed, and rewrites imports that are not valid in a module.
+// resolveImports walks the transitive imports of the package in dir within the checkout. It
+// substitutes our replacements for the course's packages, and rewrites import paths that are
+// invalid in a module.
 func (c *checkout) resolveImports(dir string, visited map[string]bool) error {
 	if visited[dir] {
 		return nil
 	}
 	visited[dir] = true
-	// The student's raftapi is kept, because it has only types and may have been extended.
+	// An existing raftapi package is not replaced: it only declares types, which the student may
+	// extend.
 	if name := standIns[filepath.Base(dir)]; name != "" &&
 		(name != "raftapi" || len(goFiles(dir)) == 0) {
 		c.addGuest(name, dir)
@@ -116,7 +120,7 @@ func (c *checkout) resolveImports(dir string, visited map[string]bool) error {
 	return nil
 }
 
-// filesIn returns the files of a package as the overlay shows them, without tests.
+// filesIn returns the non-test files of the package in dir, after applying the overlay.
 func (c *checkout) filesIn(dir string) []string {
 	files := slices.AppendSeq(goFiles(dir), maps.Keys(c.Overlay))
 	slices.Sort(files)

@@ -18,7 +18,7 @@ import (
 	"github.com/raftarium/raftarium/server/internal/lab/step"
 )
 
-// BenchmarkCheckouts runs the solutions that match the pattern in RAFTARIUM_CHECKOUTS. One
+// BenchmarkCheckouts runs the MIT lab solutions that match the glob in RAFTARIUM_CHECKOUTS. One
 // operation is a run of three servers for five simulated seconds, with ten commands per second,
 // snapshots and one restart.
 func BenchmarkCheckouts(b *testing.B) {

@@ -9,22 +9,22 @@ import (
 	"strings"
 )
 
-// Limits of the search, which must stay cheap in a home directory.
+// These limits keep Find fast even when it is started in a home directory.
 const (
 	maxDepth       = 5
 	maxDirectories = 3000
 )
 
 var (
-	// makeDeclaration matches the lab's constructor. It differs from those of the other labs in its
-	// name, and from that of the earlier Paxos lab in its first parameter.
+	// makeDeclaration matches Make, the constructor in the Raft lab. The course's other labs use
+	// other names, except for the former Paxos lab, whose Make takes no ClientEnd.
 	makeDeclaration = regexp.MustCompile(`(?m)^func Make\([^)]*ClientEnd`)
 	// renamedMake matches a function that has the parameters of Make under another name.
 	renamedMake = regexp.MustCompile(
 		`(?m)^func ([A-Z]\w*)\(\s*\w+ \[\]\*labrpc\.ClientEnd[^)]*Persister[^)]*chan[^)]*ApplyMsg`)
 )
 
-// constructorIn returns the name of the lab's constructor if a file declares it, and "" if not.
+// constructorIn returns the name of the Raft constructor that a source file declares, or "".
 func constructorIn(text []byte) string {
 	if !bytes.Contains(text, []byte("ClientEnd")) {
 		return ""
@@ -38,10 +38,10 @@ func constructorIn(text []byte) string {
 	return ""
 }
 
-// Find returns the directory of the Raft package in or below path, which may be a checkout of the
-// course, its src directory, the package itself, or a directory a few levels above a checkout. If
-// there are several, it prefers the names that the course uses, then the shallowest, and then the
-// one with the most code.
+// Find returns the directory of the Raft package in or below path. The path may be a checkout of
+// the course, its src directory, the package itself, or a directory a few levels above a checkout.
+// Among several candidates, Find prefers the course's own directory names, then the shallowest
+// directory, and then the largest package.
 func Find(path string) (dir string, ok bool) {
 	if packageSize(path) > 0 {
 		return path, true
@@ -72,7 +72,7 @@ func Find(path string) (dir string, ok bool) {
 }
 
 func subdirectories(dir string) (paths []string) {
-	entries, _ := os.ReadDir(dir) // an unreadable directory has no package that could be built
+	entries, _ := os.ReadDir(dir) // skip unreadable directories, which could not be built anyway
 	for _, entry := range entries {
 		name := entry.Name()
 		if entry.IsDir() && name[0] != '.' &&
@@ -93,7 +93,7 @@ func largest(dirs []string) (best string, ok bool) {
 	return best, bestSize > 0
 }
 
-// packageSize returns the bytes of Go code in dir, or 0 if that is not the lab's package.
+// packageSize returns the size in bytes of the Go code in dir, or 0 if dir is not a Raft package.
 func packageSize(dir string) int {
 	size, found := 0, false
 	for _, path := range goFiles(dir) {
@@ -110,7 +110,7 @@ func packageSize(dir string) int {
 	return size
 }
 
-// goFiles returns the paths of the files in dir that the go command considers.
+// goFiles returns the paths of the Go files in dir, except those that the go command ignores.
 func goFiles(dir string) (paths []string) {
 	entries, _ := os.ReadDir(dir)
 	for _, entry := range entries {

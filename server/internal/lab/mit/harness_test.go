@@ -12,7 +12,7 @@ import (
 	"github.com/raftarium/raftarium/server/internal/lab/step"
 )
 
-// server drives one process of the toy.
+// server drives one process of the program in testdata/toy.
 type server struct {
 	t       testing.TB
 	process step.Process
@@ -57,7 +57,8 @@ func start(command int64) string {
 	return fromLab(step.CourseBody{Type: step.CourseStart, Command: command})
 }
 
-// request returns the last RPC that was sent in the latest step, and the message that fails it.
+// request returns the last RPC of the latest step, and the message that makes its Call return
+// false.
 func (s *server) request() (request, fail string) {
 	for _, line := range s.last.Messages {
 		var m struct{ Body step.CourseBody }
@@ -114,7 +115,8 @@ func TestCallsAreRepliedToOrFailed(t *testing.T) {
 		request, _ := a.request()
 		b.step(request).expect("CopyReply,Count:1,Hidden:0", "state,term:1,leader:true")
 		reply := string(b.last.Messages[0])
-		a.step(reply).expect("true {1 9}") // neither the unexported field nor the zero arrives
+		// the unexported field and the zero value are not transmitted
+		a.step(reply).expect("true {1 9}")
 		a.step(reply).expect()
 
 		_, fail := a.step(start(1)).request()
@@ -141,7 +143,7 @@ func TestServiceAppliesSnapshotsAndRestores(t *testing.T) {
 		s.expect("restored,holds:2", "init_ok", "state,term:2,leader:true")
 		want := []string{"started,command:4,index:2,term:1,leader:true",
 			"installed,index:0,holds:-1", "installed,index:2,holds:2"}
-		if strings.HasSuffix(t.Name(), "old") { // CondInstallSnapshot refuses the first
+		if strings.HasSuffix(t.Name(), "old") { // CondInstallSnapshot rejects the first snapshot
 			want = slices.Delete(want, 1, 2)
 		}
 		s.step(start(4)).expect(want...)

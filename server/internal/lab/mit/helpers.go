@@ -8,8 +8,9 @@ import (
 	"strings"
 )
 
-// neededFromHarness returns the declarations and imports in the harness's files that the student's
-// files use, directly or not. Students call helpers of the course, and add their own to its files.
+// neededFromHarness returns the declarations and imports in the course's test files on which the
+// student's files depend, directly or transitively. Students call the course's helper functions,
+// and add their own helpers to the course's files.
 func (p *raftPackage) neededFromHarness() map[ast.Node]bool {
 	var files []*ast.File
 	var pending, candidates []ast.Node
@@ -31,8 +32,8 @@ func (p *raftPackage) neededFromHarness() map[ast.Node]bool {
 			}
 		}
 	}
-	// The imported packages are empty, so there are many errors. They do not keep the checker from
-	// resolving the package's own names.
+	// Type checking reports many errors, because the imported packages are empty. It still resolves
+	// the package's own identifiers, which is all that is needed.
 	info := &types.Info{Uses: map[*ast.Ident]types.Object{}}
 	cfg := types.Config{Importer: emptyImporter{}, Error: func(error) {}}
 	_, _ = cfg.Check(p.name, p.fset, files, info)
@@ -52,7 +53,7 @@ func (p *raftPackage) neededFromHarness() map[ast.Node]bool {
 			name, _ := node.(*ast.Ident)
 			if object := info.Uses[name]; object != nil {
 				need(object.Pos())
-				// A type from the harness keeps its methods, which may implement interfaces.
+				// Keep all methods of a needed type, because they may implement interfaces.
 				if named, ok := object.Type().(*types.Named); ok && p.inHarness(named.Obj().Pos()) {
 					for method := range named.Methods() {
 						need(method.Pos())
@@ -74,7 +75,7 @@ func (p *raftPackage) inHarness(position token.Pos) bool {
 	return false
 }
 
-// emptyImporter returns packages without declarations, under their likely names.
+// emptyImporter imports every path as an empty package, and guesses the package name from the path.
 type emptyImporter struct{}
 
 func (emptyImporter) Import(imported string) (*types.Package, error) {

@@ -1,9 +1,9 @@
-// Package mit runs a solution of the Raft lab of MIT's course 6.5840 (formerly 6.824) unchanged.
+// Package mit runs an unmodified solution of the Raft lab of MIT's course 6.5840 (formerly 6.824).
 //
-// The student's package is built by package wasi with an overlay. The overlay replaces the course's
-// packages labrpc, labgob and tester1 with the stand-ins in the directory guest, hides the course's
-// test harness inside the student's package, and adds a main package that runs our own harness.
-// That harness speaks the messages in step/course.go.
+// Package wasi builds the student's package with an overlay. The overlay replaces the course's
+// packages labrpc, labgob and tester1 with the versions in the directory guest, hides the course's
+// test harness, and adds a main package that runs our own harness. That harness exchanges the
+// messages defined in step/course.go.
 package mit
 
 import (
@@ -62,7 +62,7 @@ func Open(ctx context.Context, dir, cacheDir string) (step.Program, error) {
 	return program, nil
 }
 
-// prepare returns the description of the build of the package in dir.
+// prepare creates the overlay and the build description for the student's package in dir.
 func prepare(dir string) (*checkout, error) {
 	p, err := readPackage(dir)
 	if err != nil {
@@ -86,7 +86,7 @@ func prepare(dir string) (*checkout, error) {
 	return c, nil
 }
 
-// addGuest adds one of our packages to the overlay as dir, and hides the files that are there.
+// addGuest overlays dir with the named package from guest, and hides the existing Go files in dir.
 func (c *checkout) addGuest(name, dir string) {
 	for _, existing := range goFiles(dir) {
 		c.Overlay[existing] = nil
@@ -125,8 +125,9 @@ func main() {
 }
 `
 
-// seedSetting makes rand.Seed do nothing, where Go supports that. In the course's tester all
-// servers share one generator, so a constant seed still gives them different timeouts.
+// seedSetting is a source file that makes rand.Seed a no-op on Go 1.24 and later. In the course's
+// tester all servers share one generator, so even a constant seed gives them different timeouts.
+// Here each server has its own generator, and a constant seed would make the timeouts equal.
 const seedSetting = `//go:build go1.24
 
 //go:debug randseednop=1

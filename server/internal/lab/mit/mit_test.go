@@ -47,8 +47,8 @@ func toySource() string {
 	return string(text)
 }
 
-// newLayout is the toy in the layout of 2025 and later. The course's files do not compile, so the
-// build fails unless they are left out.
+// newLayout builds testdata/toy in the course layout of 2025 and later. The course's own files are
+// deliberately invalid, so the build fails unless the overlay hides them.
 var newLayout = sync.OnceValues(func() (step.Program, error) {
 	return Open(context.Background(), tree{
 		"src/go.mod":           "module 6.5840\n\ngo 1.21\n",
@@ -63,8 +63,9 @@ var newLayout = sync.OnceValues(func() (step.Program, error) {
 	}.write(filepath.Join(tempDir, "new")), "")
 })
 
-// oldLayout is the toy with relative imports, without go.mod, and with a persister and a harness
-// in its own package. Its config.go is the student's, and it has renamed Make.
+// oldLayout builds testdata/toy in an old course layout: relative imports, no go.mod, and the
+// persister and harness inside the Raft package. The student has also written a config.go and
+// renamed Make.
 var oldLayout = sync.OnceValues(func() (step.Program, error) {
 	source := strings.NewReplacer(`"6.5840/raftapi"`, "", `"6.5840/tester1"`, `"./notes"`,
 		"6.5840", "..", "raftapi.", "", "tester.P", "P", "tester.", "notes.",

@@ -15,8 +15,9 @@ import (
 	"strings"
 )
 
-// courseDeclaration matches what identifies a file of the course's test harness: config.go until
-// 2024, and server.go, test.go and proxy.go afterwards. A student's file may have the same name.
+// courseDeclaration matches declarations that occur only in the course's test harness: config.go
+// until 2024, and server.go, test.go and proxy.go since. File names are not enough, because a
+// student's own file may have one of these names.
 var courseDeclaration = regexp.MustCompile(`(?m)^(func (make_config|[mM]akeConfig|makeTest|` +
 	`newTesterProxy)\(|type rfsrv struct)|labrpc\.MakeNetwork\(`)
 
@@ -48,7 +49,8 @@ func readPackage(dir string) (*raftPackage, error) {
 		if err != nil {
 			return nil, err
 		}
-		// The compiler reports syntax errors. The parser still returns what it has understood.
+		// Ignore syntax errors, which the compiler reports. The parser still returns a partial
+		// tree.
 		syntax, _ := parser.ParseFile(p.fset, file, text, parser.SkipObjectResolution)
 		f := &sourceFile{path: file, text: text, syntax: syntax}
 		if constructor := constructorIn(text); f.isTest() || constructor == "" {
@@ -90,8 +92,8 @@ func (p *raftPackage) declares(name string) bool {
 	return false
 }
 
-// usesCondInstall reports whether the service must call CondInstallSnapshot, if there is such a
-// method. The course's harness does in 2021 and 2022, and later solutions may keep an unused one.
+// usesCondInstall reports whether our harness must call CondInstallSnapshot if that method exists.
+// The course's harness called it in 2021 and 2022, but later solutions may contain an unused stub.
 func (p *raftPackage) usesCondInstall() bool {
 	hasHarness := false
 	for _, f := range p.files {
@@ -114,8 +116,8 @@ func selects(file *ast.File, name string) (found bool) {
 	return found
 }
 
-// withoutCourseFiles returns an overlay that hides the harness, except for the declarations that
-// the student's files need from it. What is kept stays in its line.
+// withoutCourseFiles returns an overlay that hides the course's test harness, except for the
+// declarations that the student's files need. Retained declarations keep their line numbers.
 func (p *raftPackage) withoutCourseFiles() map[string][]byte {
 	overlay, needed := map[string][]byte{}, p.neededFromHarness()
 	for _, f := range p.files {

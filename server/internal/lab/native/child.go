@@ -15,22 +15,23 @@ var errClosed = errors.New("the lab has stopped the program")
 
 // child is a running process together with its descendants.
 type child struct {
-	stdin, stdout, stderr *os.File // our ends of its pipes
+	stdin, stdout, stderr *os.File // the lab's ends of the pipes
 	family                *family
-	// wait returns how the process ended, such as "exit status 1". It may be called many times.
+	// wait waits for the process and returns its status, such as "exit status 1". It is idempotent.
 	wait func() string
 
 	mu    sync.Mutex
-	group *group // nil after the process has been waited for, when its ID may be reused
+	group *group // nil once the process is reaped, because its ID may then be reused
 }
 
-// usage is what a process group has used. A value is 0 if it is unknown.
+// usage is the resource usage of a process group. A field is 0 if its value is unknown.
 type usage struct {
 	cpu    time.Duration
 	memory int64 // resident bytes
 }
 
-// family is the set of a program's children. They all end when it is closed, or when the lab dies.
+// processSet tracks the child processes of a program. All of them are killed when the set is closed
+// or the lab dies.
 type family struct {
 	mu       sync.Mutex
 	children map[*child]*group
@@ -46,7 +47,7 @@ func newFamily() (*family, error) {
 	return &family{children: map[*child]*group{}, reaper: reaper}, nil
 }
 
-// removeAtEnd has a directory removed if the lab dies.
+// removeAtEnd arranges for dir to be removed even if the lab is killed.
 func (f *family) removeAtEnd(dir string) { f.reaper.remove(dir) }
 
 // start runs a command in a new process group.
@@ -58,14 +59,14 @@ func (f *family) start(cmd *exec.Cmd) (*child, error) {
 			return nil, nil, fmt.Errorf("starting %s: %w", cmd.Path, err)
 		}
 		return group, func() string {
-			_ = cmd.Wait() // the state has the error
+			_ = cmd.Wait() // ProcessState carries the exit status
 			return cmd.ProcessState.String()
 		}, nil
 	}, true)
 }
 
-// create makes the pipes for a process that spawn starts. If eager is set, a goroutine waits for
-// the process, so that its descendants are killed as soon as it exits.
+// create creates the standard pipes, and calls spawn to start a process with them. If eager is set,
+// a goroutine waits for the process, so that its descendants are killed as soon as it exits.
 func (f *family) create(spawn func(stdio [3]*os.File) (*group, func() string, error), eager bool,
 ) (*child, error) {
 	var ours, theirs [3]*os.File
@@ -138,7 +139,7 @@ func (f *family) close() {
 	f.reaper.stop()
 }
 
-// with calls do with the process group, unless the process has ended.
+// withGroup calls do with the child's process group, unless the process has already been reaped.
 func (c *child) with(do func(*group)) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -149,13 +150,13 @@ func (c *child) with(do func(*group)) {
 
 func (c *child) kill() { c.with((*group).kill) }
 
-// usage returns false if the process has ended.
+// usage returns the resource usage of the process group. alive is false if the process has exited.
 func (c *child) usage() (u usage, alive bool) {
 	c.with(func(g *group) { u, alive = g.usage(), true })
 	return u, alive
 }
 
-// ended kills the descendants of a process that has exited.
+// onExit kills the descendants of a process that has exited, and unregisters the process.
 func (c *child) ended() {
 	c.with(func(g *group) {
 		g.kill()
@@ -166,18 +167,20 @@ func (c *child) ended() {
 	// A descendant that has left the group may still hold the pipes open.
 	deadline := time.Now().Add(time.Second)
 	for _, pipe := range []*os.File{c.stdin, c.stdout, c.stderr} {
-		_ = pipe.SetDeadline(deadline) // not supported on Windows, where nothing leaves a job
+		// unsupported on Windows, where a process cannot leave its job
+		_ = pipe.SetDeadline(deadline)
 	}
 }
 
-// status gives a process whose output has ended a moment to exit, and returns how it ended.
+// status returns the exit status of a process that has closed its output. It kills the process if
+// it does not exit within a second.
 func (c *child) status() string {
 	timer := time.AfterFunc(time.Second, c.kill)
 	defer timer.Stop()
 	return c.wait()
 }
 
-// close kills the process group and waits for the process. It may be called many times.
+// close kills the process group and waits for the process. It is idempotent.
 func (c *child) close() {
 	c.kill()
 	c.wait()

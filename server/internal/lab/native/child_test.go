@@ -14,7 +14,8 @@ import (
 	"github.com/raftarium/raftarium/server/internal/lab/step"
 )
 
-// awaitState waits until ps shows one of these states for the processes. "-" is no process.
+// awaitState waits until each process is in one of the given ps states. "-" means that it has
+// exited.
 func awaitState(t *testing.T, states string, pids ...string) {
 	t.Helper()
 	for _, pid := range pids {
@@ -35,7 +36,8 @@ func processState(pid string) string {
 	if _, after, ok := strings.Cut(string(stat), ") "); ok {
 		return after[:1]
 	}
-	out, _ := exec.Command("ps", "-o", "stat=", "-p", pid).Output() // where there is no /proc
+	// fallback for systems without /proc
+	out, _ := exec.Command("ps", "-o", "stat=", "-p", pid).Output()
 	return (strings.TrimSpace(string(out)) + "-")[:1]
 }
 

@@ -14,7 +14,7 @@ import (
 	"strings"
 )
 
-// language names an interpreter for which there is a shim.
+// language names an interpreter that has a shim, a preloaded module that provides virtual time.
 type language string
 
 const (
@@ -22,21 +22,21 @@ const (
 	nodeJS language = "Node.js"
 )
 
-// command is a command line whose executable has been found.
+// command is a command line whose executable has been resolved to a path.
 type command struct {
 	path string // absolute
 	args []string
 
 	// These are set if a shim can run the command.
 	language language
-	flags    []string // of the interpreter
+	flags    []string // the interpreter's flags
 	target   []string // the script's absolute path, or "-m" and a module; then its arguments
 }
 
 var (
 	pythonName = regexp.MustCompile(`^python(\d(\.\d+t?)?)?$`)
-	// pythonFlag matches the flags without a separate value that the shim can run under. -E and -I
-	// are missing because they make Python ignore PYTHONHASHSEED.
+	// pythonFlag matches the one-word Python flags that are compatible with the shim. -E and -I are
+	// excluded, because they make Python ignore PYTHONHASHSEED.
 	pythonFlag = regexp.MustCompile(`^-([bBOqsSu]+|[WX].+)$`)
 
 	interpreterOf = map[string]string{
@@ -55,7 +55,7 @@ func languageOf(executable string) language {
 	return ""
 }
 
-// resolve finds the executable of a command line, and the script if it is Python or Node.js.
+// resolve locates the executable of a command line and, for Python and Node.js, also the script.
 func resolve(words []string) (command, error) {
 	if len(words) == 0 || words[0] == "" {
 		return command{}, errors.New("no command was given: write it after --, as in " +
@@ -80,7 +80,7 @@ func resolve(words []string) (command, error) {
 	return c, err
 }
 
-// interpreterFor returns the words to put before name if it is a Python or Node.js script.
+// interpreterFor returns the interpreter command to prepend if name is a Python or Node.js script.
 func interpreterFor(name string) ([]string, error) {
 	path, err := exec.LookPath(name)
 	executable := err == nil
@@ -134,8 +134,9 @@ func shebang(path string) []string {
 	return words
 }
 
-// lookPath returns the absolute path of an executable. If the user did not type the name, another
-// name of the same interpreter will do, because many systems have only python or only python3.
+// lookPath returns the absolute path of an executable. If the interpreter is implied and was not
+// typed by the user, lookPath also tries its other names, because many systems have only python or
+// only python3.
 func lookPath(name string, implied bool) (string, error) {
 	path, err := exec.LookPath(name)
 	if err != nil && implied {
@@ -215,8 +216,8 @@ func (c *command) setScript(language language, i int) error {
 	return nil
 }
 
-// absolute makes those arguments absolute that look like paths and exist, so that the command can
-// run in another directory.
+// absolute converts the arguments that name existing files to absolute paths, so that the command
+// can run in another directory.
 func absolute(args []string) []string {
 	args = slices.Clone(args)
 	for i, arg := range args {
@@ -229,7 +230,7 @@ func absolute(args []string) []string {
 	return args
 }
 
-// sources returns what the command line shows of the program's files.
+// sources returns the source files and directories that can be derived from the command line.
 func (c *command) sources() []string {
 	switch {
 	case c.language == nodeJS && isFile(c.target[0]):
@@ -249,7 +250,7 @@ func (c *command) sources() []string {
 	return paths
 }
 
-// in returns the command for a working directory, or for the lab's if dir is empty.
+// inDir returns an exec.Cmd that runs in dir, or in the lab's working directory if dir is empty.
 func (c *command) in(dir string) *exec.Cmd {
 	args := c.args
 	if c.language != "" {
@@ -262,8 +263,9 @@ func (c *command) in(dir string) *exec.Cmd {
 	return cmd
 }
 
-// with returns the executable with other arguments and additional environment variables.
-// RAFTARIUM_LAB lets a program tell the lab from Maelstrom, which rejects messages to "disk".
+// withArgs returns an exec.Cmd for the executable with other arguments and extra environment
+// variables. RAFTARIUM_LAB lets a program detect that it may send messages to "disk", which
+// Maelstrom rejects.
 func (c *command) with(args []string, env ...string) *exec.Cmd {
 	cmd := exec.Command(c.path, args...)
 	cmd.Env = append(append(os.Environ(), "RAFTARIUM_LAB=1"), env...)

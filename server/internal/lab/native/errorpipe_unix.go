@@ -9,14 +9,14 @@ import (
 	"syscall"
 )
 
-// errorPipe copies the standard error of a stepped process to its output.
+// errorPipe copies the standard error of a steppedProcess into its output buffer.
 type errorPipe struct {
 	pipe     syscall.RawConn
 	output   *output
 	overflow func()
 	ended    chan struct{}
 
-	mu     sync.Mutex // held from a read until its bytes are in output
+	mu     sync.Mutex // held across each read and the following write to output
 	buffer [8 << 10]byte
 }
 
@@ -25,19 +25,20 @@ func newErrorPipe(pipe *os.File, output *output, overflow func()) *errorPipe {
 	return &errorPipe{pipe: raw, output: output, overflow: overflow, ended: make(chan struct{})}
 }
 
-// run copies until the pipe ends, so that the process never blocks on it.
+// run copies until EOF, so that the process never blocks on a full pipe.
 func (e *errorPipe) run() {
 	defer close(e.ended)
 	_ = e.pipe.Read(e.copyAvailable)
 }
 
-// drain copies everything that has been written so far. After a reply, it makes the prints of a
-// step appear in that step, however the goroutine of run is scheduled.
+// drain copies everything that the process has written so far. Calling it after each reply
+// attributes printed lines to the right step, regardless of when the goroutine in run is scheduled.
 func (e *errorPipe) drain() {
 	_ = e.pipe.Control(func(fd uintptr) { e.copyAvailable(fd) })
 }
 
-// copyAvailable reports whether the pipe has ended. The descriptor does not block.
+// copyAvailable copies the buffered data without blocking, and reports whether the pipe is
+// finished.
 func (e *errorPipe) copyAvailable(fd uintptr) bool {
 	e.mu.Lock()
 	defer e.mu.Unlock()

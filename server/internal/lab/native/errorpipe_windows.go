@@ -2,7 +2,7 @@ package native
 
 import "os"
 
-// errorPipe copies the standard error of a stepped process to its output.
+// errorPipe copies the standard error of a steppedProcess into its output buffer.
 type errorPipe struct {
 	pipe     *os.File
 	output   *output
@@ -22,7 +22,7 @@ func (e *errorPipe) run() {
 	}
 }
 
-// drain does nothing, because reads from the pipe block. A print may appear one step late.
+// drain does nothing on Windows, where pipe reads block. A printed line may appear one step late.
 func (e *errorPipe) drain() {}
 
 func (e *errorPipe) waitForEnd() { <-e.ended }

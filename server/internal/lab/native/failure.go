@@ -9,7 +9,7 @@ import (
 	"github.com/raftarium/raftarium/server/internal/lab/step"
 )
 
-// maxDetail is the number of lines in step.Failure.Detail.
+// maxDetail is the maximum number of lines in step.Failure.Detail.
 const maxDetail = 60
 
 var (
@@ -19,14 +19,14 @@ var (
 		`\S+:\d+:in .*\(\S+\)$)`)
 	outOfMemory = regexp.MustCompile(`heap out of memory|OutOfMemoryError`)
 
-	// framePlace matches the file and line in a stack frame.
+	// frameLocation matches the file name and line number in a stack frame.
 	framePlace = regexp.MustCompile(`([^\s/\\():"']+\.[a-zA-Z]{1,5})(?::|", line )(\d+)`)
 	// foreignFrame matches frames of runtimes, libraries and the shims.
 	foreignFrame = regexp.MustCompile(shimDirPrefix + `|\bnode:|node_modules|site-packages|` +
 		`/lib/(python|ruby)|/rustc/|\.cargo/|/src/runtime/|/pkg/mod/|at (java|jdk|kotlin|scala)\.`)
 )
 
-// exceeded returns the failure for one of the limits.
+// exceeded returns the failure to report when a process exceeds the limit of the given kind.
 func (l limits) exceeded(kind step.FailureKind) *step.Failure {
 	f := &step.Failure{Kind: kind}
 	switch kind {
@@ -40,7 +40,7 @@ func (l limits) exceeded(kind step.FailureKind) *step.Failure {
 	return f
 }
 
-// exitFailure explains the end of a process from its status and its last prints.
+// exitFailure derives the cause of a process's exit from its status and its last printed lines.
 func exitFailure(status string, prints []string, l limits) *step.Failure {
 	f := &step.Failure{Kind: step.Exited, Text: "the process ended with " + status,
 		Detail: strings.Join(prints, "\n")}
@@ -59,7 +59,8 @@ func exitFailure(status string, prints []string, l limits) *step.Failure {
 		if strings.HasSuffix(line, ":") && i+1 < len(prints) { // Rust continues on the next line
 			f.Text += " " + prints[i+1]
 		}
-		// Python prints the innermost frame last, before the error. The others print it first.
+		// Most runtimes print the stack after the error, innermost frame first. Python prints it
+		// before the error, innermost frame last.
 		if f.Where = userPlace(prints[i:]); f.Where == "" {
 			before := slices.Clone(prints[:i])
 			slices.Reverse(before)
@@ -70,7 +71,7 @@ func exitFailure(status string, prints []string, l limits) *step.Failure {
 	return f
 }
 
-// userPlace returns the first place in these lines of a stack trace that is in the user's code.
+// userLocation returns the first file and line in a stack trace that belongs to the user's code.
 func userPlace(lines []string) string {
 	for _, line := range lines {
 		if m := framePlace.FindStringSubmatch(line); m != nil && !foreignFrame.MatchString(line) {
@@ -91,7 +92,8 @@ func addNodeStack(f *step.Failure, lines []string) {
 	f.Where, f.Detail = userPlace(frames), strings.Join(frames, "\n")
 }
 
-// bounded cuts a failure's texts, which come from the program, to the sizes that step promises.
+// truncateFailure truncates the untrusted texts of a failure to the limits documented in package
+// step.
 func bounded(f *step.Failure) *step.Failure {
 	cut := func(line string) string { return line[:min(len(line), step.MaxPrint)] }
 	text, _, _ := strings.Cut(f.Text, "\n")

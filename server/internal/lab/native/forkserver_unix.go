@@ -20,18 +20,19 @@ import (
 
 const canFork = true
 
-// forkServer is a Python interpreter that has loaded the shim, and forks the servers' processes.
-// forkserver.py describes the requests.
+// forkServer is a Python interpreter that has loaded the shim and forks a process for each server.
+// forkserver.py documents the protocol.
 type forkServer struct {
 	child  *child
-	ending func() string // calls explainEnd once
+	ending func() string // memoizes explainEnd
 
 	mu      sync.Mutex
 	conn    *net.UnixConn
 	answers *bufio.Reader
 }
 
-// startForkServer returns the interpreter's last line of output as the error if it does not start.
+// startForkServer starts the fork server and waits until it is ready. If the interpreter fails to
+// start, the error is its last line of output.
 func startForkServer(f *family, cmd *exec.Cmd, timeout time.Duration) (*forkServer, error) {
 	conn, theirs, err := socketPair()
 	if err != nil {
@@ -58,7 +59,8 @@ func startForkServer(f *family, cmd *exec.Cmd, timeout time.Duration) (*forkServ
 	return s, nil
 }
 
-// explainEnd returns the last line that the ended server printed, or else its exit status.
+// explainEnd returns the last line that the fork server printed before it exited, or its exit
+// status.
 func (s *forkServer) explainEnd() string {
 	status := s.child.status()
 	text, _ := io.ReadAll(s.child.stderr)
@@ -111,7 +113,8 @@ func (s *forkServer) wait(pid int) string {
 	}
 }
 
-// preload imports and compiles what the program has loaded, so that later children need not.
+// preload imports and compiles the program's modules in the fork server, so that later children
+// start faster.
 func (s *forkServer) preload(l loaded) error {
 	_, err := s.ask(l, nil)
 	return err

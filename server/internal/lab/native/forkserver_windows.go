@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// canFork is false, so each server starts an interpreter, and no forkServer is ever created.
+// canFork is false on Windows, so each server starts its own interpreter and forkServer is unused.
 const canFork = false
 
 type forkServer struct{}

@@ -12,7 +12,7 @@ import (
 	"syscall"
 )
 
-// group is a process group, named by the ID of its leader.
+// group is a process group, identified by the PID of its leader.
 type group struct{ pid int }
 
 func startGroup(cmd *exec.Cmd) (*group, error) {
@@ -31,14 +31,16 @@ func (g *group) suspend()   { g.signal(syscall.SIGSTOP) }
 func (g *group) resume()    { g.signal(syscall.SIGCONT) }
 func (g *group) release()   {}
 
-// reaper is a shell that kills the process groups when its input ends, which it does however the
-// lab dies. Linux's parent-death signal would reach only the direct children.
+// reaper is a shell process that kills the process groups when its standard input is closed. That
+// happens however the lab exits, even by SIGKILL. Linux's parent-death signal is not enough,
+// because it reaches only direct children.
 type reaper struct {
 	input io.WriteCloser
 	stop  func()
 }
 
-// The first line of input is a directory to remove, and each further line lists all groups.
+// reaperScript reads a directory to remove from the first line of its input. Each further line
+// replaces the list of process groups to kill.
 const reaperScript = `IFS= read -r dir
 while read -r line; do groups=$line; done
 for group in $groups; do kill -s KILL -- "-$group"; done
@@ -51,7 +53,7 @@ func startReaper() (*reaper, error) {
 	if err != nil {
 		return nil, err
 	}
-	// In a group of its own, it survives the Ctrl-C that ends the lab.
+	// The reaper needs its own process group to survive the Ctrl-C that stops the lab.
 	if _, err := startGroup(cmd); err != nil {
 		return nil, err
 	}
@@ -61,10 +63,10 @@ func startReaper() (*reaper, error) {
 	})}, nil
 }
 
-// remove must be called once, before watch.
+// remove registers a directory for the reaper to delete. It must be called once, before watch.
 func (r *reaper) remove(dir string) { _, _ = fmt.Fprintln(r.input, dir) }
 
-// watch replaces the list of groups.
+// watch replaces the list of process groups that the reaper kills.
 func (r *reaper) watch(groups iter.Seq[*group]) {
 	var line []byte
 	for g := range groups {

@@ -11,8 +11,8 @@ import (
 
 const sampleInterval = 100 * time.Millisecond
 
-// group is a job object. Windows kills its processes when the lab's handle is closed, which it is
-// however the lab dies.
+// group is a job object. Windows kills the job's processes when the lab's handle is closed, which
+// happens however the lab exits.
 type group struct{ job windows.Handle }
 
 func startGroup(cmd *exec.Cmd) (*group, error) {
@@ -32,7 +32,8 @@ func startGroup(cmd *exec.Cmd) (*group, error) {
 		g.release()
 		return nil, err
 	}
-	// This fails if the process has already exited, which the caller learns from its output.
+	// WithHandle fails if the process has already exited. The caller detects that when the output
+	// ends.
 	_ = cmd.Process.WithHandle(func(process uintptr) {
 		if windows.AssignProcessToJobObject(job, windows.Handle(process)) != nil {
 			_ = windows.TerminateProcess(windows.Handle(process), 1)
@@ -44,8 +45,8 @@ func startGroup(cmd *exec.Cmd) (*group, error) {
 func (g *group) kill()    { _ = windows.TerminateJobObject(g.job, 1) }
 func (g *group) release() { _ = windows.CloseHandle(g.job) }
 
-// A job has no signals. Without them a busy loop in Node.js is reported without its line, and a
-// program in real time keeps running while it is not stepped.
+// Job objects have no signals, so these methods do nothing. As a result, a busy loop in Node.js is
+// reported without a line number, and a real-time process keeps running between steps.
 func (g *group) interrupt() {}
 func (g *group) suspend()   {}
 func (g *group) resume()    {}
@@ -65,7 +66,7 @@ func (g *group) usage() usage {
 		memory: int64(info.PeakJobMemoryUsed)}
 }
 
-// reaper has nothing to do on Windows; see group.
+// reaper does nothing on Windows, because closing the job object already kills the processes.
 type reaper struct{}
 
 func startReaper() (*reaper, error) { return &reaper{}, nil }

@@ -32,11 +32,11 @@ func TestMain(m *testing.M) {
 	os.Exit(status)
 }
 
-// python3 returns the interpreter behind the name python3, which may be a slow wrapper script.
+// python3 returns the path of the real interpreter, because python3 may be a slow wrapper script.
 var python3 = sync.OnceValue(func() string {
 	out, err := exec.Command("python3", "-c", "import sys; print(sys.executable)").Output()
 	if err != nil {
-		return "python3" // Open reports what is wrong
+		return "python3" // Open will report the missing interpreter
 	}
 	return strings.TrimSpace(string(out))
 })
@@ -99,7 +99,7 @@ type server struct {
 	failure *step.Failure
 }
 
-// boot starts a server and sends it init, whose answer is not recorded.
+// boot starts a server and sends it init. The reply to init is not recorded.
 func boot(t testing.TB, p step.Program, b step.Boot) *server {
 	t.Helper()
 	process, err := p.Start(b)
@@ -155,7 +155,7 @@ func (s *server) send(types ...string) *server {
 	return s
 }
 
-// run steps the server whenever it asks for it, for this much time or until it fails.
+// run steps the server at each of its wake times, until span has elapsed or the server fails.
 func (s *server) run(span raft.Time) *server {
 	s.t.Helper()
 	end := s.now + span
@@ -185,7 +185,8 @@ func (s *server) wantSent(want ...string) {
 	}
 }
 
-// wantFailure checks the failure. Its place must be the line of file that ends with the mark.
+// wantFailure checks the server's failure. Its location must be the line of file that ends with
+// mark.
 func (s *server) wantFailure(kind step.FailureKind, text, file, mark string) {
 	s.t.Helper()
 	f, where := s.failure, ""

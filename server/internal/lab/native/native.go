@@ -1,15 +1,16 @@
-// Package native runs a command, such as "python3 raft.py", as a step.Program. The command has the
-// user's rights; there is no sandbox.
+// Package native runs a command, such as "python3 raft.py", as a step.Program. The command runs
+// with the user's privileges and is not sandboxed.
 //
-// There are three ways to run it:
+// There are three ways to run a command:
 //
-//   - A program that implements the step protocol (docs/step-protocol.md) takes its clock and its
-//     random seed from the lab. See stepped.go.
-//   - A Python or Node.js program for Maelstrom is loaded after a shim, which replaces the clock,
-//     the timers and the standard streams and implements the step protocol for it. See shim.go.
+//   - A program that implements the step protocol (docs/step-protocol.md) receives its clock and
+//     its random seed from the lab. See stepped.go.
+//   - A Python or Node.js program for Maelstrom runs under a shim: a preloaded module that replaces
+//     the clock, the timers and the standard streams, and implements the step protocol. See
+//     shim.go.
 //   - Any other program for Maelstrom runs in real time. See realtime.go.
 //
-// Open chooses among them by trying the program (probe.go).
+// Open chooses the mode by running the program briefly (probe.go).
 package native
 
 import (
@@ -24,7 +25,7 @@ import (
 	"github.com/raftarium/raftarium/server/internal/lab/step"
 )
 
-// Options say how a command is run.
+// Options configures how a command is run.
 type Options struct {
 	Step     bool // the program implements the step protocol
 	RealTime bool // use real time even if there is a shim
@@ -32,11 +33,11 @@ type Options struct {
 	CacheDir string
 }
 
-// limits are those of one process. Tests lower them.
+// limits holds the resource limits of one process. Tests use lower values than the defaults.
 type limits struct {
-	busy   time.Duration // of processor time in one step
-	silent time.Duration // of real time in one step without using the processor
-	start  time.Duration // of real time until the first reply or message
+	busy   time.Duration // CPU time in one step
+	silent time.Duration // wall time in one step without using the CPU
+	start  time.Duration // wall time until the first reply or message
 	memory int64
 	output int
 }
@@ -44,8 +45,9 @@ type limits struct {
 var defaultLimits = limits{busy: step.MaxBusy, silent: 10 * time.Second, start: 30 * time.Second,
 	memory: step.MaxMemory, output: step.MaxOutput}
 
-// runtimeMemory is the limit for a program without a shim. Runtimes such as the JVM size their heap
-// by the machine's memory, so the resident size says little about what the program needs.
+// runtimeMemory returns the memory limit for a program without a shim. It is higher, because
+// runtimes such as the JVM size their heap from the machine's memory and not from the program's
+// needs.
 func (l limits) runtimeMemory() int64 { return 8 * l.memory }
 
 // program implements step.Program. The fields above mu do not change after Open.
@@ -57,7 +59,7 @@ type program struct {
 	shim    *shim  // nil if there is none
 	temp    string // contains the processes' working directories
 	family  *family
-	stop    func() bool // cancels the call of Close at the end of the context
+	stop    func() bool // unregisters the cleanup that runs when the context is cancelled
 
 	mu     sync.RWMutex // Start holds it for reading
 	closed bool
@@ -65,11 +67,11 @@ type program struct {
 
 var _ step.Program = (*program)(nil)
 
-// Open prepares a command, and tries it once to choose between virtual and real time. The program
-// is closed when ctx ends.
+// Open prepares a command, and runs it briefly to choose between virtual and real time. The program
+// is closed when ctx is cancelled.
 //
-// If a shimmed program later uses something that the shim cannot virtualize, its process fails with
-// step.Protocol. That is no fault of the program, which can be opened again with RealTime.
+// If a program later uses a feature that its shim cannot virtualize, the process fails with
+// step.Protocol. That is not a bug in the program, and the caller can open it again with RealTime.
 func Open(ctx context.Context, command []string, opt Options) (step.Program, error) {
 	p, err := open(ctx, command, opt, defaultLimits)
 	if err != nil {
@@ -141,7 +143,7 @@ func (p *program) Close() error {
 }
 
 func (p *program) release() error {
-	p.family.close() // first, because a call of Start may be waiting for the fork server
+	p.family.close() // before locking: Start may hold the lock while it waits for the fork server
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.closed = true

@@ -9,7 +9,7 @@ import (
 	"github.com/raftarium/raftarium/server/internal/lab/step"
 )
 
-// stream is the number of a standard output descriptor.
+// stream is the file descriptor number of standard output or standard error.
 type stream int
 
 const (
@@ -17,22 +17,23 @@ const (
 	stderr stream = 2
 )
 
-// maxRecent is the number of prints that are kept to explain the end of a process.
+// maxRecent is the number of printed lines that are retained to explain why a process exited.
 const maxRecent = 60
 
-// output splits what a process writes into messages and prints. It is safe for concurrent use.
+// output splits a process's output into messages and printed lines. It is safe for concurrent use.
 type output struct {
-	limit int // for size
+	limit int // maximum value of size
 
 	mu       sync.Mutex
 	partial  [3][]byte // the incomplete last line of each stream
 	messages [][]byte
 	prints   []string
-	recent   []string // the last prints, also those that have been taken
+	recent   []string // the last printed lines, including lines already returned by take
 	size     int      // bytes since the last call of resetSize
 }
 
-// write adds bytes of a stream. It returns false, and drops them, if they exceed the limit.
+// write appends data from a stream. If the data exceeds the limit, write drops it and returns
+// false.
 func (o *output) write(s stream, data []byte) bool {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -67,7 +68,7 @@ func (o *output) addLine(s stream, line []byte) {
 	o.recent = append(o.recent, text)
 }
 
-// present is a JSON value of which only the presence matters.
+// present records whether a JSON field exists, without decoding its value.
 type present bool
 
 func (p *present) UnmarshalJSON([]byte) error {
@@ -82,7 +83,7 @@ func isMessage(line []byte) bool {
 	return isObject(line) && json.Unmarshal(line, &m) == nil && bool(m.Dest && m.Body)
 }
 
-// flush completes the last lines of a process that has ended.
+// flush treats unterminated last lines as complete. It is called after the process has exited.
 func (o *output) flush() {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -94,7 +95,7 @@ func (o *output) flush() {
 	}
 }
 
-// take removes the messages and prints.
+// take removes and returns the buffered messages and printed lines.
 func (o *output) take() step.Result {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -115,7 +116,7 @@ func (o *output) overflowed() bool {
 	return o.size > o.limit
 }
 
-// resetSize starts a new period for the limit, unless that has been exceeded.
+// resetSize resets the byte count, unless the limit has already been exceeded.
 func (o *output) resetSize() {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -124,7 +125,7 @@ func (o *output) resetSize() {
 	}
 }
 
-// tail returns the last prints.
+// tail returns up to maxRecent of the most recently printed lines.
 func (o *output) tail() []string {
 	o.mu.Lock()
 	defer o.mu.Unlock()

@@ -12,7 +12,7 @@ import (
 	"github.com/raftarium/raftarium/server/internal/lab/step"
 )
 
-// clock says where a process gets its time.
+// clock identifies the source of a process's time.
 type clock uint8
 
 const (
@@ -21,27 +21,28 @@ const (
 	shimClock
 )
 
-// mode says how the processes of a program are started.
+// mode describes how the processes of a program are started.
 type mode struct {
 	clock clock
-	// private gives each process an empty working directory, so that files which it writes cannot
-	// affect other runs. Programs that do not start there use the lab's directory.
+	// private gives each process an empty working directory, so that the files it writes cannot
+	// affect other runs. It is false for programs that start only in the lab's working directory.
 	private bool
 	// preempt makes the Python shim count executed lines, so that it can suspend any loop.
 	preempt bool
 }
 
-// The probe of a shimmed program is long enough for the election timeouts of Maelstrom's guide.
+// These constants bound the probe of a program under a shim. probeTime is longer than the election
+// timeouts in Maelstrom's Raft tutorial.
 const (
 	probeTime  = 8 * raft.Second
 	probeSteps = 5000
 )
 
-// trial is the outcome of running a program in one mode.
+// probeResult is the outcome of running a program briefly in one mode.
 type trial struct {
 	answered    bool // a server sent a message
 	failure     *step.Failure
-	prints      []string // the last ones
+	prints      []string // the most recently printed lines
 	unsupported string
 	spins       bool
 	loaded      loaded
@@ -83,7 +84,7 @@ func (p *program) setRealTime(reason string) {
 	}
 }
 
-// require selects a mode, or returns an error if the program does not start in it.
+// require selects mode m. It returns an error if the program does not start in that mode.
 func (p *program) require(m mode) error {
 	t, err := p.try(m)
 	switch {
@@ -115,7 +116,7 @@ func (p *program) startError(t trial) error {
 	return fmt.Errorf("%s %s", p.info.Name, text)
 }
 
-// chooseShim selects virtual time, unless the program works only without the shim.
+// chooseShim selects virtual time under a shim, or real time if the program does not work under it.
 func (p *program) chooseShim(cache string) error {
 	dir, err := unpackShims(cache)
 	if err != nil {
@@ -154,8 +155,9 @@ func (p *program) chooseShim(cache string) error {
 	return p.shim.server.preload(t.loaded)
 }
 
-// compareWithRealTime finds out whether the shim is the reason why a program did not answer init.
-// If it is not, a crash is reported in the interpreter's own words.
+// compareWithRealTime reruns a program that did not answer init under the shim, this time without
+// the shim. If the program then works, it stays in real time. If it still crashes, the error
+// contains the interpreter's own output.
 func (p *program) compareWithRealTime(shimmed trial) error {
 	if f := shimmed.failure; f != nil && (f.Kind == step.Memory || f.Kind == step.Output) {
 		return nil
@@ -174,12 +176,13 @@ func (p *program) compareWithRealTime(shimmed trial) error {
 	case t.crashed() || shimmed.failure == nil:
 		return p.startError(t)
 	default:
-		p.mode = virtual // its first run will report the deadlock or the busy loop
+		p.mode = virtual // the first run will report the deadlock or busy loop
 	}
 	return nil
 }
 
-// try selects a mode and runs the program in it, if possible in private working directories.
+// try selects mode m and probes the program, first in private working directories and, if the
+// program crashes there, in the lab's directory.
 func (p *program) try(m mode) (t trial, err error) {
 	for _, m.private = range []bool{true, false} {
 		p.mode = m
@@ -190,8 +193,9 @@ func (p *program) try(m mode) (t trial, err error) {
 	return t, err
 }
 
-// probe runs the program without faults. A shimmed program runs as a cluster with a client, so that
-// it reaches the code of a leader. Any other only gets init.
+// probe runs the program briefly without faults. A program under a shim runs as a three-server
+// cluster with a client, so that the leader's code is exercised. Any other program only receives
+// init.
 func (p *program) probe() (trial, error) {
 	c := probeCluster{names: []string{"n0", "n1", "n2"}}
 	size, end := 1, raft.Time(0)
@@ -217,8 +221,8 @@ func (p *program) probe() (trial, error) {
 	return c.trial, nil
 }
 
-// probeCluster delivers each message after a millisecond. The simulator cannot be used for this,
-// because it needs to know the program's message types.
+// probeCluster is a minimal network that delivers each message after one millisecond. The probe
+// cannot use the simulator, which needs to know the program's message types.
 type probeCluster struct {
 	trial
 	names   []string
@@ -270,7 +274,8 @@ func (c *probeCluster) run(end raft.Time) {
 	}
 }
 
-// step returns false if the server has failed.
+// step runs one step of a server and routes its messages. It returns false if the server has
+// failed.
 func (c *probeCluster) step(s *probeServer) bool {
 	r := s.process.Step(c.now, s.inbox)
 	s.inbox, s.wake = nil, r.Wake
@@ -279,7 +284,7 @@ func (c *probeCluster) step(s *probeServer) bool {
 	for _, line := range r.Messages {
 		c.answered = true
 		var m struct{ Dest string }
-		_ = json.Unmarshal(line, &m) // a message with another type of dest is dropped
+		_ = json.Unmarshal(line, &m) // if dest is not a string, the message is dropped
 		if i := slices.Index(c.names[:len(c.servers)], m.Dest); i >= 0 {
 			c.servers[i].inbox = append(c.servers[i].inbox, line)
 		}

@@ -11,22 +11,24 @@ import (
 )
 
 const (
-	// pollInterval is how often a process in real time asks to be stepped.
+	// pollInterval is the simulated time between two steps of a real-time process.
 	pollInterval = 2 * raft.Millisecond
-	// maxLag is how far the simulation may fall behind the real clock and still catch up.
+	// maxLag is the largest lag behind the wall clock that the simulation makes up by running
+	// faster.
 	maxLag = 10 * time.Millisecond
 	// suspendAfter is how long a process may go without a step before it is suspended.
 	suspendAfter = 200 * time.Millisecond
-	// maxQueued is the number of steps whose input may wait for a process that does not read it.
+	// maxQueued is the number of input batches that are buffered for a process that does not read
+	// its input.
 	maxQueued = 1 << 13
 )
 
 // realProcess is a Maelstrom program that uses the real clock.
 //
-// The lab measures liveness in simulated time, so that must not pass faster than the program's
-// time. Each step therefore waits until the real clock has reached it. If the simulation falls
-// behind, it gives up the lost time instead of hurrying through it; to the program, the network
-// has stalled for a moment.
+// The lab measures liveness in simulated time, so simulated time must not pass faster than the
+// program's time. Each step therefore waits until the wall clock reaches the step's time. If the
+// simulation lags by more than maxLag, it does not try to catch up. To the program this looks like
+// a short network stall.
 type realProcess struct {
 	program *program
 	dir     string // its private working directory, if it has one
@@ -34,13 +36,13 @@ type realProcess struct {
 	child    *child // nil before the first step
 	output   output
 	input    chan []byte
-	answered chan struct{} // closed at its first message
+	answered chan struct{} // closed when the process sends its first message
 	ended    chan struct{} // closed when all of its output has been read
 	workers  sync.WaitGroup
 
-	greeted bool      // it has been sent a message
+	greeted bool      // the first input has been sent
 	zero    time.Time // the real time that corresponds to simulated time 0
-	second  raft.Time // the start of the period in which its output is limited
+	second  raft.Time // start of the current one-second window for the output limit
 
 	mu        sync.Mutex
 	idleSince time.Time // the end of the last step; zero during a step
@@ -89,8 +91,8 @@ func (r *realProcess) start() error {
 	return nil
 }
 
-// send queues input. After the first input it waits for an answer, so that the time which the
-// program needs to start does not count as simulated time.
+// send queues messages for the process. After the first batch it waits for a response, so that the
+// program's startup time does not count as simulated time.
 func (r *realProcess) send(messages [][]byte) *step.Failure {
 	if len(messages) == 0 {
 		return nil
@@ -150,7 +152,7 @@ func (r *realProcess) failure() *step.Failure {
 	return exitFailure(r.child.wait(), r.output.tail(), l)
 }
 
-// read collects the output until the process has ended.
+// read collects the process's output until the process exits.
 func (r *realProcess) read() {
 	defer close(r.ended)
 	answer := sync.OnceFunc(func() { close(r.answered) })
@@ -174,7 +176,7 @@ func (r *realProcess) read() {
 	r.output.flush()
 }
 
-// copyStream passes what it reads to write, until the stream ends or write returns false.
+// copyStream passes the data that it reads to write, until EOF or until write returns false.
 func copyStream(from io.Reader, write func([]byte) bool) {
 	buffer := make([]byte, 32<<10)
 	for {
@@ -189,15 +191,16 @@ func (r *realProcess) write() {
 	for {
 		select {
 		case lines := <-r.input:
-			_, _ = r.child.stdin.Write(lines) // if the process has ended, read notices it
+			// a write error means that the process has exited, which read detects
+			_, _ = r.child.stdin.Write(lines)
 		case <-r.ended:
 			return
 		}
 	}
 }
 
-// watch limits the memory, and suspends the process while it is not stepped. A paused server, or
-// one in a paused simulation, would otherwise start election after election.
+// watch enforces the memory limit, and suspends the process while it is not being stepped.
+// Otherwise a paused server, or a server in a paused simulation, would keep starting elections.
 func (r *realProcess) watch() {
 	ticker := time.NewTicker(sampleInterval)
 	defer ticker.Stop()
@@ -219,7 +222,8 @@ func (r *realProcess) watch() {
 	}
 }
 
-// suspendIfIdle reports whether the process is suspended.
+// suspendIfIdle suspends a process that has not been stepped for suspendAfter, and reports whether
+// the process is now suspended.
 func (r *realProcess) suspendIfIdle() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -26,11 +26,11 @@ func TestAProgramWithoutAShimRunsInRealTime(t *testing.T) {
 	boot(t, p, step.Boot{}).send("flood").await(1).wantFailure(step.Output, "1 MiB", "", "")
 }
 
-// The test checks only lower bounds of real time, which hold on a machine under any load.
+// This test checks only lower bounds on wall time, so it also passes on a heavily loaded machine.
 func TestSimulatedTimeNeverRunsFasterThanTheProgramsTime(t *testing.T) {
 	p := mustOpen(t, script("server.sh", "0.2"), Options{}, defaultLimits)
-	// boot requires the answer to init in the first step, although the start is slow. The second
-	// start stalls the simulation for the first server.
+	// boot expects the reply to init in the first step, even though the program starts slowly.
+	// Starting the second server stalls the simulation for the first server.
 	first, second := boot(t, p, step.Boot{}), boot(t, p, step.Boot{Node: 1})
 	for name, s := range map[string]*server{"stalled": first, "slow to start": second} {
 		start := time.Now()

@@ -16,21 +16,22 @@ import (
 //go:embed shims/node/*.cjs shims/python/boot.py shims/python/raftarium_shim/*.py
 var shimFiles embed.FS
 
-// shimDirPrefix starts the name of the unpacked shims, by which their stack frames are recognized.
+// shimDirPrefix is the prefix of the directory into which the shims are unpacked. It also
+// identifies the shims' frames in stack traces.
 const shimDirPrefix = "raftarium-shims-"
 
 // wallStart is the wall clock of a shimmed program at time 0, in microseconds: 1 January 2026.
 const wallStart = 1_767_225_600_000_000
 
-// shim starts processes that load a shim and then the user's program.
+// shim starts processes that load the virtual-time shim and then the user's program.
 type shim struct {
 	dir    string
-	server *forkServer // nil unless it is Python on Unix
+	server *forkServer // nil except for Python on Unix
 }
 
-// shimSettings are part of the first request to a shim.
+// shimSettings is the configuration that a shim receives in its first request.
 type shimSettings struct {
-	Dir       string `json:"dir"` // the working directory; empty to stay in the lab's
+	Dir       string `json:"dir"` // working directory; empty to keep the lab's directory
 	WallStart int64  `json:"wallStart"`
 	PID       int    `json:"pid"`
 	Preempt   bool   `json:"preempt"`
@@ -40,17 +41,17 @@ type shimSettings struct {
 	MaxOutput     int   `json:"maxOutput"`
 }
 
-// loaded is what a Python program has imported.
+// loaded lists the modules that a Python program has imported.
 type loaded struct {
-	Modules []string `json:"modules"` // of the standard library
-	Files   []string `json:"files"`   // the user's
+	Modules []string `json:"modules"` // standard library modules
+	Files   []string `json:"files"`   // the user's source files
 }
 
-// unpackShims writes the shims to a directory in cache that is named for their content.
+// unpackShims writes the shims to a subdirectory of cache that is named after their content hash.
 func unpackShims(cache string) (string, error) {
 	hash := sha256.New()
 	err := fs.WalkDir(shimFiles, ".", func(path string, _ fs.DirEntry, err error) error {
-		content, _ := shimFiles.ReadFile(path) // none for a directory
+		content, _ := shimFiles.ReadFile(path) // empty for a directory
 		fmt.Fprintf(hash, "%s %d %s", path, len(content), content)
 		return err
 	})
@@ -77,15 +78,17 @@ func unpackShims(cache string) (string, error) {
 		return "", err
 	}
 	if err := os.Rename(draft, dir); err != nil {
-		if _, missing := os.Stat(dir); missing != nil { // otherwise another lab was faster
+		// if dir exists, another lab process has just unpacked the shims
+		if _, missing := os.Stat(dir); missing != nil {
 			return "", err
 		}
 	}
 	return dir, nil
 }
 
-// shimCommand returns the interpreter's command line. It starts in the lab's directory, against
-// which its flags and search paths are resolved; the shim changes the directory afterwards.
+// shimCommand returns the command that starts the interpreter with the shim. The interpreter starts
+// in the lab's directory, so that relative flags and search paths work. The shim changes directory
+// later.
 func (p *program) shimCommand(fork bool) *exec.Cmd {
 	c := &p.command
 	var args, env []string
@@ -102,15 +105,16 @@ func (p *program) shimCommand(fork bool) *exec.Cmd {
 		args = slices.Concat([]string{"--trace-sigint", "--single-threaded",
 			fmt.Sprintf("--max-old-space-size=%d", 2*p.limits.memory>>20),
 			"--require", filepath.Join(p.shim.dir, "shims", "node", "boot.cjs")}, c.flags, c.target)
-		// With one thread in the pool, file operations finish in the order of their calls. A
-		// shimmed program opens no connections, and extra certificates would slow its start.
+		// With a single thread in libuv's pool, file operations complete in the order of their
+		// calls. Extra CA certificates would only slow startup, because the program opens no
+		// connections.
 		env = []string{"RAFTARIUM_SHIM=1", "UV_THREADPOOL_SIZE=1", "NODE_EXTRA_CA_CERTS="}
 	}
 	return c.with(args, env...)
 }
 
-// startShimmed starts the interpreter at once, so that the servers of a run load in parallel. The
-// shim waits for the first step before it loads the user's code.
+// startShimmed starts the interpreter immediately, so that the servers of a run start up in
+// parallel. The shim waits for the first step before it loads the user's code.
 func startShimmed(p *program, m mode, dir string, boot step.Boot) (step.Process, error) {
 	var c *child
 	var err error
@@ -124,8 +128,9 @@ func startShimmed(p *program, m mode, dir string, boot step.Boot) (step.Process,
 	}
 	s := &steppedProcess{program: p, dir: dir, boot: boot, shim: &shimSettings{
 		Dir: dir, Preempt: m.preempt,
-		// Programs seed their random numbers with the time or the process ID. If these were the
-		// same on all servers, the election timeouts would be too. No real process has such an ID.
+		// Programs often seed their random numbers with the time or the PID, so both must differ
+		// between servers, or all election timeouts would be equal. The fake PID is above the range
+		// of real PIDs.
 		WallStart:     wallStart + int64(boot.Node)*1000 + int64(boot.Seed%1000),
 		PID:           1<<23 + int(boot.Seed%(1<<16))<<8 + boot.Node,
 		MaxBusyMillis: p.limits.busy.Milliseconds(),

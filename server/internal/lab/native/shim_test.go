@@ -11,7 +11,7 @@ import (
 	"github.com/raftarium/raftarium/server/internal/lab/step"
 )
 
-// exchange is a message to a test program, and what it must send in the next two hours.
+// exchange is a message to a test program, and the output expected within two simulated hours.
 type exchange struct {
 	message string
 	want    []string
@@ -183,7 +183,8 @@ func TestAnESModuleRunsInVirtualTime(t *testing.T) {
 	a.send("raises").wantFailure(step.Panicked, "TypeError: thrown", "module.mjs", "raises")
 }
 
-// The fork server takes the standard library's locks at each fork, which must leave no trace.
+// The fork server acquires the standard library's locks at each fork. That must not affect later
+// runs.
 func TestARunDoesNotDependOnTheRunsBeforeIt(t *testing.T) {
 	p := openShimmed(t, script("cases.py", "iterate"), defaultLimits)
 	var first []string
@@ -199,7 +200,7 @@ func TestARunDoesNotDependOnTheRunsBeforeIt(t *testing.T) {
 	}
 }
 
-// Windows has no fork.
+// Windows has no fork, so the Python shim must also work without the fork server.
 func TestPythonRunsWithoutTheForkServer(t *testing.T) {
 	p := openShimmed(t, script("cases.py", "iterate"), defaultLimits)
 	forked := boot(t, p, step.Boot{}).send("random", "futures").run(raft.Second)
@@ -229,7 +230,7 @@ func TestAPackageRunsWithItsImportsAsSources(t *testing.T) {
 	if !slices.Equal(got, []string{main, echo}) {
 		t.Errorf("sources %q", got)
 	}
-	// An edit during a search must not change the program that is being searched.
+	// Editing a file during a search must not change the program under test.
 	if err := os.WriteFile(echo, []byte("half a line ("), 0o600); err != nil {
 		t.Fatal(err)
 	}

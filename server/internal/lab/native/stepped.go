@@ -20,38 +20,39 @@ import (
 type request struct {
 	Time     raft.Time         `json:"time"`
 	Messages []json.RawMessage `json:"messages,omitzero"`
-	// These are only in the first request.
+	// Seed and Disk are set only in the first request.
 	Seed *uint64 `json:"seed,omitempty"`
 	Disk *string `json:"disk,omitempty"`
 
-	// The rest is for the shims. They get Input in place of Messages, so that they need not parse
-	// and encode the messages again.
+	// The remaining fields are only for the shims. A shim receives Input instead of Messages, so
+	// that it does not have to parse and re-encode the messages.
 	Input  string        `json:"input,omitempty"`
 	Shim   *shimSettings `json:"shim,omitempty"`
-	Report bool          `json:"report,omitempty"` // asks Python for reply.loaded
+	Report bool          `json:"report,omitempty"` // asks the Python shim to fill in reply.loaded
 }
 
-// reply is the line of output that ends a step. It is recognized by its field wake.
+// reply is the line of output that ends a step. It is recognized by the presence of the field
+// "wake".
 type reply struct {
 	Wake     json.RawMessage   `json:"wake"`
 	Messages []json.RawMessage `json:"messages"`
 	Disk     *string           `json:"disk"`
 	Prints   []string          `json:"prints"`
 
-	// The rest is for the shims. Output is what the program wrote, in pieces that each start with
-	// the number of their stream.
+	// The remaining fields are only for the shims. Output holds the program's output in chunks,
+	// each prefixed with its stream's number, "1" or "2".
 	Output  []string      `json:"output"`
 	Failure *step.Failure `json:"failure"`
 	loaded
 }
 
-// The shims report these kinds of failure besides those of package step.
+// The shims report these kinds of failure in addition to the kinds in package step.
 const (
-	unsupportedKind step.FailureKind = "unsupported" // Text names what the program uses
+	unsupportedKind step.FailureKind = "unsupported" // Text names the feature that needs real time
 	spinKind        step.FailureKind = "spin"        // a busy loop that another thread might end
 )
 
-// maxSeed keeps the seed exact in languages that read JSON numbers as floating point.
+// maxSeed is the largest seed that survives in languages that parse JSON numbers as float64.
 const maxSeed = 1<<53 - 1
 
 // steppedProcess is a process that implements the step protocol, by itself or through a shim.
@@ -71,10 +72,10 @@ type steppedProcess struct {
 	turns   atomic.Uint64                // counts requests and replies, so it is odd during a step
 	aborted atomic.Pointer[step.Failure] // why the watchdog killed the process
 
-	// These are for the probe.
+	// The remaining fields are used by probe.
 	report      bool
 	loaded      loaded
-	unsupported string // what the program uses that needs real time
+	unsupported string // the feature that forces the program to run in real time
 	spins       bool
 }
 
@@ -83,7 +84,7 @@ func (s *steppedProcess) attach(c *child) {
 	s.replies = bufio.NewReaderSize(c.stdout, 32<<10)
 	s.output.limit = s.program.limits.output
 	if s.shim != nil {
-		s.output.limit *= 4 // the shim enforces the limit, and counts characters
+		s.output.limit *= 4 // only a backstop: the shim enforces the limit itself, in characters
 	}
 	s.errors = newErrorPipe(c.stderr, &s.output, c.kill)
 	s.workers.Go(s.errors.run)
@@ -138,7 +139,7 @@ func (s *steppedProcess) request(now raft.Time, messages [][]byte) ([]byte, erro
 	return append(line, '\n'), err
 }
 
-// joinLines returns the messages as a Maelstrom program reads them.
+// joinLines formats messages as the input of a Maelstrom program, one per line.
 func joinLines(messages [][]byte) []byte {
 	var lines []byte
 	for _, m := range messages {
@@ -155,7 +156,8 @@ func (s *steppedProcess) exchange(now raft.Time, messages [][]byte) (*reply, *st
 	}
 	s.turns.Add(1)
 	defer s.turns.Add(1)
-	// If the process has ended, the write fails, and its output says why.
+	// A write error means that the process has exited. The loop below then finds the cause in its
+	// output.
 	_, _ = s.child.stdin.Write(line)
 	for {
 		line, err := readLine(s.replies, 2*s.output.limit)
@@ -183,7 +185,7 @@ func (s *steppedProcess) exchange(now raft.Time, messages [][]byte) (*reply, *st
 
 var errLongLine = errors.New("line too long")
 
-// readLine returns a line with its end. The line is valid until the next read.
+// readLine returns the next line, including its newline. The slice is valid until the next read.
 func readLine(r *bufio.Reader, limit int) ([]byte, error) {
 	var long []byte
 	for {
@@ -200,7 +202,8 @@ func readLine(r *bufio.Reader, limit int) ([]byte, error) {
 	}
 }
 
-// accept adds a reply to the output, and returns its wake time.
+// accept validates a reply, adds its messages and printed lines to s.output, and returns its wake
+// time.
 func (s *steppedProcess) accept(now raft.Time, r *reply) (raft.Time, *step.Failure) {
 	if s.shim == nil {
 		s.errors.drain()
@@ -228,7 +231,7 @@ func (s *steppedProcess) accept(now raft.Time, r *reply) (raft.Time, *step.Failu
 	if s.output.overflowed() {
 		return step.Never, s.program.limits.exceeded(step.Output)
 	}
-	wake := math.Inf(1) // null leaves it unchanged
+	wake := math.Inf(1) // a JSON null leaves wake at infinity
 	if json.Unmarshal(r.Wake, &wake) != nil || wake <= float64(now) {
 		return step.Never, violation("replied with wake %s at time %d, but wake must be null or a "+
 			"later time in microseconds", r.Wake, now)
@@ -240,7 +243,7 @@ func violation(format string, args ...any) *step.Failure {
 	return &step.Failure{Kind: step.Protocol, Text: fmt.Sprintf(format, args...)}
 }
 
-// translate completes a failure that a shim has reported.
+// translate converts a failure reported by a shim into the form that users see.
 func (s *steppedProcess) translate(f *step.Failure) *step.Failure {
 	if s.program.command.language == nodeJS {
 		addNodeStack(f, strings.Split(f.Detail, "\n"))
@@ -268,7 +271,7 @@ func (s *steppedProcess) needsRealTime(f *step.Failure, feature string) *step.Fa
 	return f
 }
 
-// explainEnd returns the failure of a process whose output has ended.
+// explainEnd determines why a process closed its output, and returns that as a failure.
 func (s *steppedProcess) explainEnd() *step.Failure {
 	status := s.child.status()
 	s.errors.waitForEnd()
@@ -284,7 +287,7 @@ func (s *steppedProcess) explainEnd() *step.Failure {
 	case f.Kind == unsupportedKind:
 		return s.needsRealTime(f, f.Text)
 	case s.shim != nil && s.program.command.language == nodeJS:
-		addNodeStack(f, s.output.take().Prints) // from --trace-sigint
+		addNodeStack(f, s.output.take().Prints) // the stack that --trace-sigint printed
 	default:
 		f.Detail = strings.Join(s.output.tail(), "\n")
 	}

@@ -21,10 +21,10 @@ func (g *group) usage() usage {
 	return u
 }
 
-// add counts a process and its descendants, because the command may be a wrapper script.
+// add adds the usage of a process and its descendants, because the command may be a wrapper script.
 func (u *usage) add(pid string) {
 	stat, _ := os.ReadFile("/proc/" + pid + "/stat")
-	// The fields are counted from the third, because the name before it may contain spaces.
+	// Split only after the command name, which may contain spaces. fields[0] is field 3 in proc(5).
 	fields := strings.Fields(string(stat[bytes.LastIndexByte(stat, ')')+1:]))
 	if len(fields) < 22 {
 		return

@@ -6,22 +6,23 @@ import (
 	"github.com/raftarium/raftarium/server/internal/lab/step"
 )
 
-// minProgress is the processor time that shows that a process is running. One that is blocked still
-// uses a little, for its runtime's timers.
+// minProgress is the CPU time that a process must use to count as running. Even a blocked process
+// uses a little CPU time for its runtime's timers.
 const minProgress = 100 * time.Millisecond
 
-// watch kills the process if it exceeds a limit, which ends a step that is waiting for its reply.
+// watch kills the process if it exceeds a limit, which unblocks a Step that is waiting for the
+// reply.
 //
-// Busy time is processor time, and silence is counted in samples, so a loaded or suspended machine
-// does not make a process fail.
+// Busy loops are measured in CPU time, and unresponsiveness in sampling ticks, so that a heavily
+// loaded or suspended machine does not cause false failures.
 func (s *steppedProcess) watch() {
 	l := s.watchLimits()
 	ticker := time.NewTicker(sampleInterval)
 	defer ticker.Stop()
 	var turn uint64
-	var start time.Duration   // processor time at the step's first sample
-	var mark time.Duration    // processor time when the process last made progress
-	var silence time.Duration // since then
+	var start time.Duration   // CPU time at the step's first sample
+	var mark time.Duration    // CPU time when the process last made progress
+	var silence time.Duration // time since the process last made progress
 	for {
 		select {
 		case <-s.done:
@@ -63,7 +64,7 @@ func (s *steppedProcess) watch() {
 	}
 }
 
-// reportedLimits returns the limits that a failure names.
+// reportedLimits returns the limits that failure messages quote.
 func (s *steppedProcess) reportedLimits() limits {
 	l := s.program.limits
 	if s.shim == nil {
@@ -78,11 +79,12 @@ func (s *steppedProcess) watchLimits() limits {
 	switch {
 	case s.shim == nil:
 	case s.program.command.language == python:
-		// Raise the limits so that the shim's watchdog, which reports the source line, fires first.
-		// This one is the fallback for when C code holds the interpreter's lock.
+		// Raise the limits so that the shim's own watchdog, which reports the source line, fires
+		// first. The lab's watchdog is the fallback for when C code holds Python's global
+		// interpreter lock.
 		l.busy, l.memory = 2*l.busy+time.Second, 3*l.memory
 	default:
-		l.memory += 128 << 20 // for Node.js itself, and for garbage that it has not collected
+		l.memory += 128 << 20 // headroom for Node.js itself and for uncollected garbage
 	}
 	return l
 }

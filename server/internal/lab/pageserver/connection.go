@@ -15,13 +15,14 @@ import (
 // stays alive while the handler waits for a slow program, and is closed when the tab disconnects.
 type connection struct {
 	conn     *websocket.Conn
-	ctx      context.Context // ends when the connection has failed or is closed
+	ctx      context.Context // cancelled when the connection fails or is closed
 	cancel   context.CancelFunc
 	received chan []byte
 	running  sync.WaitGroup
 }
 
-// accept upgrades a request that the guard has admitted. On an error it has written the response.
+// accept upgrades an authorized request to a websocket. On error it has already written the
+// response.
 func accept(ctx context.Context, w http.ResponseWriter, r *http.Request) (*connection, error) {
 	heart := wsconn.Page(r)
 	conn, err := websocket.Accept(w, r, &websocket.AcceptOptions{
@@ -54,7 +55,7 @@ func (c *connection) read(heart *wsconn.Heart) {
 	}
 }
 
-// write sends a message. If that fails, c.ctx ends.
+// write sends a message. If the write fails, it cancels c.ctx.
 func (c *connection) write(kind websocket.MessageType, message []byte) {
 	ctx, cancel := context.WithTimeout(c.ctx, writeTimeout)
 	defer cancel()

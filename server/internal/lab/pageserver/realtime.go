@@ -7,12 +7,12 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// realTimeLag is how far the page's play-head stays behind a run in real time.
+// realTimeLag is how far the page's playback position trails a run in real time.
 const realTimeLag = 100 * raft.Millisecond
 
-// pacedSource advances a simulation with the wall clock. A program that cannot be replayed has
-// real timers. If the page slowed its simulation down or paused it, those timers would go on while
-// no message arrives, and the servers would campaign without end.
+// pacedSource advances a simulation at the speed of the wall clock, for programs that use real
+// timers. If the page could slow or pause such a simulation, the timers would keep firing while no
+// messages arrive, and the servers would start endless elections.
 type pacedSource struct {
 	trace.Source
 	began time.Time

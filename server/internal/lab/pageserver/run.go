@@ -14,18 +14,19 @@ import (
 )
 
 const (
-	// maxSources limits the sources of all pages together, branches included. Each of them runs one
-	// instance of the user's program for every server.
+	// maxSources limits the open trace sources across all pages, including forks. Each source runs
+	// one instance of the user's program per server.
 	maxSources = 16
-	// eventsPerTurn is how many events are produced before the page's frames are handled again.
+	// eventsPerTurn is the number of events to produce before checking for frames from the page.
 	eventsPerTurn = 1024
-	// pollInterval is how often a source that runs in real time is asked for new events.
+	// pollInterval is how often a source that runs in real time is polled for new events.
 	pollInterval = 20 * time.Millisecond
 )
 
 var errReplaced = errors.New("the lab has replaced this run with a newer one")
 
-// serveRun serves the sources of one page until the page leaves or the Show is replaced.
+// serveRun streams a run and its forks to one page, until the page disconnects or the Show is
+// replaced.
 func (s *Server) serveRun(w http.ResponseWriter, r *http.Request) {
 	ctx, open := s.ctx, func() (trace.Source, error) { return nil, errReplaced }
 	s.mu.Lock()
@@ -46,7 +47,8 @@ func (s *Server) serveRun(w http.ResponseWriter, r *http.Request) {
 	pump(c.ctx, session, c.received)
 }
 
-// pump runs a session until ctx ends or a frame is malformed, which the session has reported.
+// pump runs a session until ctx is cancelled or the page sends a malformed frame. The session
+// itself reports a malformed frame to the page.
 func pump(ctx context.Context, session *wire.Session, frames <-chan []byte) {
 	poll := time.NewTicker(pollInterval)
 	defer poll.Stop()
@@ -84,7 +86,7 @@ func (s *Server) openLimited(open func() (trace.Source, error)) (trace.Source, e
 	return &limitedSource{Source: paced(src), server: s}, nil
 }
 
-// limitedSource holds a slot of Server.sources until it is closed, and so do its branches.
+// limitedSource occupies a slot in Server.sources until it is closed. Each fork takes its own slot.
 type limitedSource struct {
 	trace.Source
 	server *Server

@@ -1,10 +1,10 @@
-// Package stage shows the lab's results in the browser. It serves the page's files and two
-// websockets:
+// Package pageserver is the web server that shows the lab's results in the browser. It serves the
+// page's static files and two websockets:
 //
-//	/v1/lab          the current Show as JSON, again after each change; "again" asks for a new run
-//	/v1/lab/runs/ID  the source of that Show, in the frames of package wire
+//	/v1/lab          sends the current Show as JSON after each change; receives "again" to rerun
+//	/v1/lab/runs/ID  streams the events of that Show's run, in the frames of package wire
 //
-// The page's side is in static/features/lab.
+// The client code is in static/features/lab.
 package pageserver
 
 import (
@@ -22,13 +22,13 @@ import (
 	"github.com/raftarium/raftarium/static"
 )
 
-// writeTimeout is how long a page may take to accept one websocket message.
+// writeTimeout is the timeout for writing one websocket message to a page.
 const writeTimeout = 10 * time.Second
 
 // Server serves the page for one 'raftarium lab' command. Its methods are safe for concurrent use.
 type Server struct {
 	listener net.Listener
-	ctx      context.Context // ends when the server closes
+	ctx      context.Context // cancelled when the server closes
 	cancel   context.CancelFunc
 	again    chan struct{}
 	sources  chan struct{}  // a semaphore with one slot for each open source
@@ -39,9 +39,9 @@ type Server struct {
 	sockets int // open websockets
 }
 
-// Listen serves the page at a host:port until ctx ends or Close is called. If the program was
-// installed without its page, Listen builds the page in the background and reports the progress to
-// tell, which may be called from another goroutine.
+// Listen serves the page at address, a host:port, until ctx is cancelled or Close is called. If the
+// binary was installed without the compiled page, Listen builds the page in the background. It
+// reports progress to logLine, which may be called from another goroutine.
 func Listen(ctx context.Context, address string, tell func(line string)) (*Server, error) {
 	l, err := net.Listen("tcp", address)
 	if err != nil {
@@ -79,8 +79,8 @@ func (s *Server) URL() string {
 	return "http://" + at.String()
 }
 
-// Again returns a channel that is signalled when somebody presses "Run again". Presses that occur
-// before the signal is received count as one.
+// Again returns a channel that is signalled when a user presses "Run again". Presses are coalesced
+// until the signal is received.
 func (s *Server) Again() <-chan struct{} { return s.again }
 
 // Close stops the server and returns when all sources are closed. The error is always nil.
@@ -104,14 +104,14 @@ func (s *Server) handler() http.Handler {
 			guarded.ServeHTTP(w, r)
 			return
 		}
-		// The guard's own refusal would recommend flags that the lab does not have.
+		// authz.Guard's own error response would recommend flags that the lab does not have.
 		respond.WriteProblem(w, &respond.Problem{Status: http.StatusForbidden,
 			Text: "the lab serves only its own page, by IP address or as localhost: open " +
 				s.URL()})
 	})
 }
 
-// serveFiles serves the page's files, and redirects the bare address to the lab's view.
+// serveFiles serves the page's static files, and redirects "/" to the lab's view.
 func serveFiles(w http.ResponseWriter, r *http.Request) {
 	if r.URL.Path == "/" && r.URL.RawQuery == "" && static.Built() {
 		w.Header().Set("Cache-Control", "no-store")
@@ -124,8 +124,8 @@ func serveFiles(w http.ResponseWriter, r *http.Request) {
 // maxSockets limits the open websockets. A page uses two, and three while it changes runs.
 const maxSockets = 64
 
-// counted limits the number of concurrent calls of a websocket handler, and makes Close wait for
-// them, which http.Server does not do for hijacked connections.
+// limitSockets limits the number of concurrent calls of a websocket handler. It also makes Close
+// wait for those calls, which http.Server does not do for hijacked connections.
 func (s *Server) counted(serve http.HandlerFunc) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		s.mu.Lock()

@@ -16,7 +16,7 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// printer is a source that prints one line. Its branches report to the same channel.
+// printer is a source that prints one line. Its forks share its closed channel.
 type printer struct {
 	printed bool
 	caps    trace.Caps
@@ -95,7 +95,7 @@ func (f *fixture) nextShow() (m message) {
 	return m
 }
 
-// ask sends a frame and returns the next one that arrives.
+// ask sends a frame and returns the next frame that it receives.
 func (f *fixture) ask(conn *websocket.Conn, stream uint64, b wire.Body) wire.Body {
 	f.t.Helper()
 	if err := conn.Write(f.ctx, websocket.MessageBinary, wire.Append(nil, stream, b)); err != nil {

@@ -14,12 +14,12 @@ import (
 	"github.com/raftarium/raftarium/server/internal/lab/verdict"
 )
 
-// Show is what the page displays.
+// Show is the content that the page displays: a status, a run, or a run with a verdict.
 type Show struct {
 	// Title is the name of the program.
 	Title string
-	// Open starts the run from its beginning. It is called for each page, possibly concurrently,
-	// and its error is displayed. It is nil if there is only a Status.
+	// Open starts the run from its beginning. It is called once per page, possibly concurrently,
+	// and the page displays any error. Open is nil if there is only a Status to display.
 	Open func() (trace.Source, error)
 	// Verdict explains a failure. If it is nil, the page opens its full view instead of the
 	// verdict.
@@ -28,17 +28,17 @@ type Show struct {
 	Status string
 }
 
-// shown is a Show while it is the current one.
+// activeShow is the Show that is currently being served.
 type shown struct {
-	id      string // random, so that a page that outlives the command notices the next one's runs
+	id      string // random, so that a page left open across a restart of the lab sees a new ID
 	open    func() (trace.Source, error)
 	json    []byte
-	ctx     context.Context // ends when it is replaced
+	ctx     context.Context // cancelled when another Show replaces this Show
 	cancel  context.CancelFunc
-	viewers sync.WaitGroup // handlers that may hold its sources
+	viewers sync.WaitGroup // handlers that may have a source of this Show open
 }
 
-// message is a Show as the page receives it.
+// message is the JSON form of a Show that is sent to the page.
 type message struct {
 	Title   string           `json:"title"`
 	Status  string           `json:"status"`
@@ -77,7 +77,7 @@ func (s *Server) Show(show Show) {
 	previous.viewers.Wait()
 }
 
-// serveShows sends the current Show, and then each later one. A slow page skips those in between.
+// serveShows sends the current Show and every later Show. A slow page may miss intermediate Shows.
 func (s *Server) serveShows(w http.ResponseWriter, r *http.Request) {
 	c, err := accept(s.ctx, w, r)
 	if err != nil {

@@ -7,14 +7,14 @@ import (
 	"github.com/raftarium/raftarium/server/internal/lab/step"
 )
 
-// Bug is a mutant of the museum. It has either the Variant and the Interface in which it can do
-// harm, or the reason why there are none.
+// Bug is a deliberately wrong Raft rule from package mutant. Either Case names a program in which
+// the bug can cause harm, or Excluded explains why no such program exists.
 type Bug struct {
 	Case
 	Excluded string
 }
 
-// Bugs returns every mutant of the museum, in the museum's order.
+// Bugs returns a Bug for every mutant, in the order of mutant.All.
 func Bugs() []Bug {
 	var bugs []Bug
 	for _, m := range mutant.All() {
@@ -35,8 +35,8 @@ func Bugs() []Bug {
 	return bugs
 }
 
-// planted lists the mutants by the program that they are planted in. That is a typical solution of
-// the MIT lab, unless the bug needs something else.
+// planted groups the mutants by the program variant that exposes them. The default is a typical
+// solution of the MIT lab.
 var planted = []struct {
 	iface   step.Interface
 	variant Variant
@@ -51,30 +51,32 @@ var planted = []struct {
 		"ack-not-saved", "old-append-counts", "old-answer-counts", "leader-takes-appends",
 		"loss-not-repaired", "commit-old-term-by-counting", "commit-forgotten",
 		"log-kept-behind-snapshot", "entry-not-applied", "log-reset-early", "compacted-early"}},
-	// These need an AppendEntries that ends before the leader's log does.
+	// These bugs need an AppendEntries that stops short of the leader's last entry.
 	{step.Course, Variant{NoNoop: true, MaxBatch: 1, CoarseHints: true}, []string{
 		"commit-beyond-proven", "commit-beyond-end", "time-out-by-success"}},
-	// Without pre-votes, a follower that hears nothing forces an election, which repairs its log.
+	// This bug needs pre-vote. Without it, a starved follower forces an election, which repairs its
+	// log.
 	{step.Course, Variant{NoNoop: true, PreVote: true, MaxBatch: 1, MaxInflight: 2}, []string{
 		"silent-when-full"}},
-	// This one needs a reply that says how much it acknowledges.
+	// This bug needs replies that carry a match index.
 	{step.Course, Variant{NoNoop: true, MaxBatch: 1, MatchIndex: true}, []string{
 		"ack-own-last-index"}},
-	// Without pre-votes, a candidate that gets no reply catches up by incrementing its own term.
+	// This bug needs pre-vote. Without it, an unanswered candidate catches up by incrementing its
+	// term.
 	{step.Course, Variant{NoNoop: true, PreVote: true}, []string{"old-term-unanswered"}},
-	// These need a save that is still in progress after a round trip.
+	// These bugs need a disk write that takes longer than a round trip.
 	{step.Course, Variant{NoNoop: true, Overlap: true, SaveTime: slowSave}, []string{
 		"own-vote-not-saved", "older-write-counts", "own-entry-counts-unsaved"}},
 	{step.Maelstrom, Variant{}, []string{
 		"refused-and-done", "read-before-own-term", "read-proven-by-old-round",
 		"read-without-round"}},
 	{step.Maelstrom, Variant{FollowerReads: true}, []string{"read-numbers-repeat"}},
-	// Maelstrom's clients never retry, but a follower that forwards their requests does.
+	// This bug needs retries. Maelstrom's clients never retry, but a forwarding follower does.
 	{step.Maelstrom, Variant{Forward: true}, []string{"sessions-not-in-snapshot"}},
 }
 
-// excluded lists the mutants that cannot occur or cannot do harm with the lab's interfaces and
-// faults. That a bug is hard to find is no reason to be here.
+// excluded lists the mutants that cannot occur or cannot cause harm with the lab's interfaces and
+// faults. A bug must not be listed here merely because it is hard to find.
 var excluded = []struct {
 	reason string
 	names  []string

@@ -22,8 +22,8 @@ func (m *message) int(name string) int {
 	return int(n)
 }
 
-// cluster runs three servers without the lab's simulator, so that the subject is tested
-// independently of the code that it is there to test.
+// cluster runs three servers without the lab's simulator, so that the reference implementation is
+// tested independently of the code that it is used to test.
 type cluster struct {
 	t       *testing.T
 	program step.Program
@@ -41,7 +41,7 @@ type node struct {
 	process step.Process
 	wake    raft.Time
 	disk    []byte
-	saved   string // the disk of Maelstrom's interface
+	saved   string // persisted state, for the Maelstrom interface
 }
 
 type flight struct {
@@ -72,7 +72,8 @@ func (c *cluster) restart(i int) {
 	if s.process != nil {
 		s.process.Close()
 	}
-	if c.program.Info().Interface == step.Course { // labrpc delivers no replies to a successor
+	// labrpc does not deliver replies across a restart
+	if c.program.Info().Interface == step.Course {
 		c.flights = slices.DeleteFunc(c.flights, func(f flight) bool {
 			var m message
 			return json.Unmarshal(f.line, &m) == nil && (f.to == i || m.Src == names[i])
@@ -87,7 +88,7 @@ func (c *cluster) restart(i int) {
 		"node_ids": names, "disk": s.saved, step.SnapshotEvery: 10})
 }
 
-// tell delivers a message at once.
+// deliver delivers a message immediately.
 func (c *cluster) tell(src string, to int, body any) {
 	c.step(to, replica.Encode(src, names[to], body))
 }
@@ -157,8 +158,8 @@ func (c *cluster) run(span raft.Time) {
 	}
 }
 
-// exercise calls work every 50 ms during eight seconds of faults and four without, and calls
-// healed when the faults end.
+// exercise runs the cluster for eight seconds with faults and four seconds without. It calls work
+// every 50 ms, and healed once when the faults end.
 func (c *cluster) exercise(restarts bool, work, healed func()) {
 	c.faulty = true
 	for tick := range 240 {

@@ -11,8 +11,9 @@ import (
 	"github.com/raftarium/raftarium/server/internal/lab/step"
 )
 
-// harness plays the part that package mit compiles into a student's program: the service, the
-// persister and the RPC library. Its snapshot is the last applied index in decimal.
+// harness is an in-process equivalent of the harness that package mit compiles into a student's
+// program: the state machine, the persister and the RPC library. Its snapshots contain only the
+// last applied index, in decimal.
 type harness struct {
 	variant Variant
 	boot    step.Boot
@@ -24,7 +25,7 @@ type harness struct {
 	snapshotEvery int
 	savedSnapshot []byte
 	state         step.CourseBody // the last CourseState that was sent
-	received      bool            // in this step
+	received      bool            // a message was received in this step
 }
 
 // Wake implements server.
@@ -35,7 +36,7 @@ func (h *harness) Wake() raft.Time {
 	return h.replica.Wake()
 }
 
-// Advance implements server. It is the end of a step.
+// Advance implements server. It is called at the end of each step.
 func (h *harness) Advance(now raft.Time) error {
 	if h.replica == nil {
 		return nil
@@ -102,7 +103,7 @@ func (h *harness) init(now raft.Time, e *replica.Envelope) error {
 	return nil
 }
 
-// drain carries out the replica's effects.
+// drain executes the replica's pending effects.
 func (h *harness) drain(now raft.Time) {
 	for effect := h.replica.Next(); effect != nil; effect = h.replica.Next() {
 		switch e := effect.(type) {
@@ -143,7 +144,7 @@ func (h *harness) apply(now raft.Time, e replica.Apply) {
 	}
 }
 
-// holds returns the last index in a snapshot, and 0 for an empty one.
+// snapshotIndex returns the last index that a snapshot covers, or 0 for an empty snapshot.
 func holds(snapshot []byte) int64 {
 	index, _ := strconv.ParseInt(string(snapshot), 10, 64)
 	return index

@@ -9,8 +9,9 @@ import (
 	"github.com/raftarium/raftarium/server/internal/lab/step"
 )
 
-// InProcess returns the subject as a program that runs in the caller's process and exchanges the
-// same messages as a compiled one. Its Start fails if the variant is not valid.
+// InProcess returns the reference implementation as a step.Program that runs in the caller's
+// process. It exchanges the same messages as the compiled form. Start fails if the variant is
+// invalid.
 func InProcess(v Variant, i step.Interface) step.Program { return program{v, i} }
 
 type program struct {
@@ -43,7 +44,7 @@ func (p program) Start(boot step.Boot) (step.Process, error) {
 // Close implements step.Program.
 func (program) Close() error { return nil }
 
-// server is a replica behind one of the interfaces.
+// server is a replica wrapped in the MIT lab's interface or in Maelstrom's interface.
 type server interface {
 	Receive(now raft.Time, message []byte) error
 	Advance(now raft.Time) error
@@ -52,10 +53,10 @@ type server interface {
 
 type process struct {
 	server server
-	result step.Result // of the current step
+	result step.Result // output of the current step
 }
 
-// Step implements step.Process. A compiled subject panics at an error, and so does this one.
+// Step implements step.Process. It reports any error as a panic, as the compiled program would.
 func (p *process) Step(now raft.Time, messages [][]byte) (result step.Result) {
 	p.result = step.Result{Wake: step.Never}
 	defer func() {

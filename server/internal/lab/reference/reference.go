@@ -1,9 +1,9 @@
-// Package subject is the program that the lab is tested and benchmarked with: our own core behind
-// the interface of the MIT lab or of Maelstrom. With one of the museum's mutants it has a planted
-// bug that the lab must find, and without one it is a correct Raft that the lab must not accuse.
+// Package reference is the Raft implementation with which the lab is tested and benchmarked. It
+// wraps raft.Node in the interface of the MIT lab or of Maelstrom. With a bug from package mutant
+// planted in it, the lab must find a violation. Without a bug, the lab must not report any.
 //
-// InProcess runs it without a compiler. WriteCourse and WriteMaelstrom write it as Go programs.
-// Both use the adapter in package replica.
+// InProcess runs the implementation without a compiler. WriteCourse and WriteMaelstrom generate it
+// as standalone Go programs. All three use the adapter in package replica.
 package reference
 
 import (
@@ -12,8 +12,8 @@ import (
 	"github.com/raftarium/raftarium/server/internal/lab/step"
 )
 
-// Variant selects a planted bug, a stage of work, and options that a correct program may have. The
-// zero Variant is a complete and correct Raft with the paper's names.
+// Variant selects a planted bug, the implemented features, and options in which correct programs
+// differ. The zero Variant is a complete and correct Raft that uses the paper's field names.
 type Variant = replica.Variant
 
 // The values of Variant.Stage and Variant.Style.
@@ -28,7 +28,7 @@ const (
 	Prefixed = replica.Prefixed
 )
 
-// Case is a variant behind one of the interfaces.
+// Case is a named combination of a Variant and a client interface.
 type Case struct {
 	Name      string
 	Variant   Variant
@@ -38,7 +38,7 @@ type Case struct {
 // slowSave is a Variant.SaveTime that is longer than a round trip.
 const slowSave = 60 * raft.Millisecond
 
-// Correct returns correct programs that together have every option, style and stage.
+// Correct returns a set of correct programs that together cover every option, style and stage.
 func Correct() []Case {
 	course := func(name string, v Variant) Case { return Case{"course/" + name, v, step.Course} }
 	maelstrom := func(name string, v Variant) Case {

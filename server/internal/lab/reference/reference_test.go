@@ -84,8 +84,8 @@ func checkCourse(t *testing.T, p step.Program, v Variant, seed uint64) {
 	}
 }
 
-// checkMaelstrom writes growing numbers to one key. A read must return at least the last number
-// that was acknowledged before it began, and never a number that was refused.
+// checkMaelstrom writes increasing numbers to one key. A read must return at least the last number
+// that was acknowledged before the read started, and never a number whose write was rejected.
 func checkMaelstrom(t *testing.T, p step.Program, v Variant, seed uint64) {
 	written, read, refusals := 0, 0, 0
 	floor, refused := map[int]int{}, map[int]bool{}
@@ -115,8 +115,8 @@ func checkMaelstrom(t *testing.T, p step.Program, v Variant, seed uint64) {
 	}
 }
 
-// alone returns server 0 of a cluster, a function that gives it a request from server 1, and one
-// that lets a span of time pass. Both return its RPC replies.
+// alone returns a cluster in which only server 0 is used, a function that sends it a request from
+// server 1, and a function that advances the time. Both functions return the server's RPC replies.
 func alone(t *testing.T, v Variant) (c *cluster, ask func(map[string]any) []message,
 	wait func() []message) {
 	var replies []message
@@ -146,7 +146,7 @@ func voteRequest(id, term int) map[string]any {
 		"LastLogTerm": 0}
 }
 
-// appendRequest has entries of term 1 after the entry at prev.
+// appendRequest returns an AppendEntries request with entries of term 1 that follow index prev.
 func appendRequest(id, prev int, commands ...int) map[string]any {
 	var entries []any
 	for _, command := range commands {

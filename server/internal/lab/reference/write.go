@@ -21,22 +21,22 @@ var sources embed.FS
 
 const ourModule = "github.com/raftarium/raftarium"
 
-// checkout is the data of the templates.
+// checkout holds the values that the templates use.
 type checkout struct {
 	Variant Variant
 	Schema  *replica.Schema
 	Year    int
 	Module  string // the path of the program's module
-	Package string // the directory of its code within the module
+	Package string // the directory of the generated package within the module
 	Root    string // the directory of this repository
 }
 
-// WriteCourse writes the subject to dir as a checkout of the MIT lab in the layout of the year
-// 2021, 2024 or 2026. It has only src/go.mod and the Raft directory, and none of the course's own
-// files, so it builds only with the stand-ins of package mit. Its commands must be ints.
+// WriteCourse generates the reference implementation in dir as a checkout of the MIT lab, in the
+// layout of the year 2021, 2024 or 2026. The checkout has only src/go.mod and the Raft directory,
+// so it builds only with the replacement packages of package mit. Its commands must be ints.
 //
-// The program imports the core from the checkout of this repository that contains the working
-// directory.
+// The generated program imports package raft from the copy of this repository that contains the
+// working directory.
 func WriteCourse(dir string, v Variant, year int) error {
 	c := checkout{Variant: v, Year: year, Module: "6.5840", Package: "raft"}
 	switch year {
@@ -51,13 +51,13 @@ func WriteCourse(dir string, v Variant, year int) error {
 	return c.write(filepath.Join(dir, "src"), "raft.go", "rpc.go")
 }
 
-// WriteMaelstrom writes the subject to dir as a Go module with a main package that speaks
-// Maelstrom's protocol. It finds the core as WriteCourse does.
+// WriteMaelstrom generates the reference implementation in dir as a Go module whose main package
+// speaks Maelstrom's protocol. It locates package raft in the same way as WriteCourse.
 func WriteMaelstrom(dir string, v Variant) error {
 	return checkout{Variant: v, Module: "subject"}.write(dir, "main.go")
 }
 
-// write writes go.mod, the named templates, and a copy of package replica below them.
+// write writes go.mod, the files for the named templates, and a copy of package replica to dir.
 func (c checkout) write(dir string, names ...string) error {
 	if err := c.Variant.Validate(); err != nil {
 		return err

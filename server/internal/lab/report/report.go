@@ -18,25 +18,27 @@ type Report struct {
 	Stage      string   `json:"stage"`
 	Recognised []string `json:"recognised"`
 	Unsure     []string `json:"unsure,omitempty"`
-	Draft      string   `json:"mappingDraft,omitempty"` // the file
+	Draft      string   `json:"mappingDraft,omitempty"` // path of the draft mapping file
 
 	Shard            string         `json:"shard"`
 	Runs             int            `json:"runs"`
 	SimulatedSeconds float64        `json:"simulatedSeconds"`
 	Messages         int            `json:"messages"`
-	Tried            map[string]int `json:"tried"` // how many runs had each kind of fault
+	Tried            map[string]int `json:"tried"` // number of runs by trap name
 	NotChecked       []string       `json:"notChecked"`
-	// Hash summarises the events of all runs. In virtual time the same seeds give the same hash.
+	// Hash is a hash of the events of all runs. In virtual time the same seeds produce the same
+	// hash.
 	Hash          string  `json:"hash"`
 	SearchSeconds float64 `json:"searchSeconds"`
 	Seconds       float64 `json:"seconds"`
 
-	Verdict   *verdict.Verdict `json:"verdict,omitempty"` // nil if nothing was found
-	Repeat    string           `json:"repeat,omitempty"`  // the command that repeats it
-	Recording string           `json:"recording,omitempty"`
+	Verdict *verdict.Verdict `json:"verdict,omitempty"` // nil if nothing was found
+	// command line that reproduces the verdict
+	Repeat    string `json:"repeat,omitempty"`
+	Recording string `json:"recording,omitempty"`
 }
 
-// WriteJSON writes the report as one line.
+// WriteJSON writes the report as one line of JSON.
 func (r *Report) WriteJSON(w io.Writer) error { return json.NewEncoder(w).Encode(r) }
 
 type junitSuite struct {
@@ -64,8 +66,8 @@ type junitProblem struct {
 	Text    string `xml:",chardata"`
 }
 
-// WriteJUnit writes the report as a suite with one test. problem is why the program could not be
-// tested, or nil.
+// WriteJUnit writes the report as a JUnit suite with one test case. problem is the error that
+// prevented the program from being tested, or nil.
 func (r *Report) WriteJUnit(w io.Writer, problem error) error {
 	suite := junitSuite{Name: "raftarium lab", Tests: 1, Time: r.Seconds,
 		Case: junitCase{Class: r.Program, Name: "shard " + r.Shard, Time: r.Seconds}}

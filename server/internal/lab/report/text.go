@@ -12,11 +12,11 @@ import (
 	"github.com/raftarium/raftarium/server/internal/lab/verdict"
 )
 
-// columns is the width of the text.
+// columns is the width at which text is wrapped.
 const columns = 100
 
-// paragraph writes a text in lines. The first line starts with lead, and the others are indented as
-// far. Control characters are removed, because the text may contain the program's.
+// paragraph writes word-wrapped text. The first line starts with lead, and later lines are indented
+// by its width. Control characters are removed, because text may include the program's output.
 func paragraph(w io.Writer, lead, text string, style func(string) string) {
 	line, indent := "", utf8.RuneCountInString(lead)
 	for word := range strings.FieldsSeq(trace.PlainText(text)) {
@@ -29,7 +29,7 @@ func paragraph(w io.Writer, lead, text string, style func(string) string) {
 	fmt.Fprintln(w, lead+style(line))
 }
 
-// WriteProgram writes what was recognised.
+// WriteProgram writes how the program is run and which of its messages were recognised.
 func (r *Report) WriteProgram(w io.Writer) {
 	paragraph(w, "", r.Program+" runs "+r.Mode+". "+r.Stage, plain)
 	if len(r.Recognised) > 0 {
@@ -47,7 +47,8 @@ func (r *Report) WriteProgram(w io.Writer) {
 	}
 }
 
-// WriteResult writes the verdict, or what was tried. emphasise marks the wrong decision.
+// WriteResult writes the verdict, or a summary of the search if no rule was violated. emphasise is
+// applied to the heading and to the step with the wrong decision.
 func (r *Report) WriteResult(w io.Writer, emphasise func(string) string) {
 	if r.Verdict != nil {
 		r.writeVerdict(w, emphasise)

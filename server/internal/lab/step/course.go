@@ -1,15 +1,15 @@
 package step
 
-// A process with the Course interface wraps the student's Raft in a harness, which uses the
-// messages below. Like any other process it first gets "init" with node_id and node_ids. It then
-// calls Make and sends "init_ok".
+// A process with the Course interface wraps a student's solution of the MIT lab in a harness, which
+// exchanges the messages below. Like any other process it first receives "init" with node_id and
+// node_ids. It then calls Make and sends "init_ok".
 //
-// An RPC is a message to another server. Its type is the method's name without "Raft.", it has a
-// msg_id, and its other fields are the exported fields of the arguments under their Go names. The
-// reply has the type with "Reply" appended, in_reply_to, and the fields of the reply. Zero values
-// are included. Byte slices are base64 strings.
+// An RPC is a message to another server. Its type is the method name without "Raft.". It has a
+// msg_id, and the exported fields of the arguments under their Go names. The reply has the same
+// type with "Reply" appended, in_reply_to, and the fields of the reply struct. Zero values are
+// included, and byte slices are base64 strings.
 //
-// All other messages are exchanged with Service, and their bodies are CourseBody.
+// All other messages are exchanged with Service, and have a CourseBody.
 
 // Service is the name of the lab in messages to and from the harness.
 const Service = "lab"
@@ -18,29 +18,31 @@ const Service = "lab"
 const (
 	// CourseStart calls Start(Command). The harness responds with CourseStarted.
 	CourseStart = "start"
-	// CourseFail makes the Call whose request had MsgID return false. A Call has no timeout.
+	// CourseFail makes the labrpc Call with the request ID MsgID return false. The harness never
+	// times out a Call by itself.
 	CourseFail = "fail"
 )
 
 // The types of CourseBody that the harness sends.
 const (
-	// CourseStarted has the results of Start in Index, Term and Leader, and repeats Command.
+	// CourseStarted reports the results of Start in Index, Term and Leader, and echoes Command.
 	CourseStarted = "started"
-	// CourseState has the results of GetState in Term and Leader. It is sent when they have
-	// changed, at the end of a step in which the program sent or received something.
+	// CourseState reports the results of GetState in Term and Leader when they have changed. It is
+	// sent at the end of a step in which the program sent or received a message.
 	CourseState = "state"
-	// CourseApplied is an ApplyMsg with CommandValid, with Index and Command. Command is 0 if it is
-	// not one that Start was given, as in a leader's empty entry.
+	// CourseApplied reports an ApplyMsg with CommandValid, in Index and Command. Command is 0 if
+	// the entry did not come from Start, such as a leader's no-op.
 	CourseApplied = "applied"
-	// CourseInstalled is an ApplyMsg with SnapshotValid that the service has loaded. Index is its
-	// SnapshotIndex, and Holds the last index in its bytes, or -1 if they are no snapshot.
+	// CourseInstalled reports that the state machine has loaded an ApplyMsg with SnapshotValid.
+	// Index is its SnapshotIndex. Holds is the last index encoded in its data, or -1 if that is
+	// invalid.
 	CourseInstalled = "installed"
-	// CourseRestored is sent before Make if the persister has a snapshot. Holds is as above.
+	// CourseRestored is sent before Make if the persister has a snapshot. Holds is its last index.
 	CourseRestored = "restored"
-	// CourseSnapshot is sent before the service calls Snapshot(Index, ...).
+	// CourseSnapshot is sent just before the harness calls Snapshot with Index.
 	CourseSnapshot = "snapshot"
-	// CourseSnapshotSaved is sent when the persister is given a snapshot that differs from the one
-	// it has. Holds is as above, and 0 for an empty one.
+	// CourseSnapshotSaved is sent when the program persists a new snapshot. Holds is the last index
+	// encoded in the snapshot, 0 if the snapshot is empty, or -1 if it is invalid.
 	CourseSnapshotSaved = "snapshotSaved"
 )
 
@@ -55,6 +57,6 @@ type CourseBody struct {
 	Holds   int64  `json:"holds,omitempty"`
 }
 
-// SnapshotEvery is the name of an additional field of "init". If it is not 0, the service calls
-// Snapshot after it has applied an entry whose index is a multiple of that number.
+// SnapshotEvery is the name of an additional field of "init". If the field is not 0, the harness
+// calls Snapshot after applying each entry whose index is a multiple of its value.
 const SnapshotEvery = "snapshot_every"

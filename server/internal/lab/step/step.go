@@ -1,9 +1,9 @@
-// Package step defines how the lab runs a user's Raft program: one process for each server, which
-// advances only when the lab gives it the time and its input. The packages wasi, mit and native
-// implement it.
+// Package step defines the interface through which the lab runs a user's Raft program. Each server
+// is a process that runs only when the lab calls Step with the current time and the process's
+// input. The packages wasi, mit and native implement the interface.
 //
-// Processes exchange messages in Maelstrom's format, one JSON object for each message, with the
-// fields src, dest and body. Servers are named n0, n1 and so on, and clients c1, c2 and so on.
+// Processes exchange messages in Maelstrom's format: one JSON object per message, with the fields
+// src, dest and body. Servers are named n0, n1 and so on, and clients c1, c2 and so on.
 package step
 
 import (
@@ -17,25 +17,25 @@ import (
 type Program interface {
 	// Info describes the program.
 	Info() Info
-	// Start creates the process of one server. No code of the user runs before the first Step. The
-	// error is a fault of the environment, such as a missing interpreter.
+	// Start creates the process of one server. No user code runs before the first Step, so an error
+	// indicates a problem with the environment, such as a missing interpreter.
 	Start(Boot) (Process, error)
-	// Close releases everything that the program holds, and ends its remaining processes.
+	// Close terminates the program's remaining processes and releases its resources.
 	Close() error
 }
 
-// Interface says how clients use a program.
+// Interface identifies the API that a program offers to clients.
 type Interface uint8
 
-// The interfaces.
+// The values of Interface.
 const (
 	Maelstrom Interface = iota // Maelstrom's lin-kv workload
-	Course                     // the Go API of the MIT lab, behind the messages in course.go
+	Course                     // the Go API of the MIT lab, driven by the messages in course.go
 )
 
 // Info describes a program.
 type Info struct {
-	Name      string // for people, such as "src/raft1" or "python3 raft.py"
+	Name      string // display name, such as "src/raft1" or "python3 raft.py"
 	Interface Interface
 	Mode      string // how it is run, such as "as a WASI module in virtual time"
 	// RealTime is true if the program uses the real clock, so that its runs cannot be repeated.
@@ -45,42 +45,44 @@ type Info struct {
 	Sources []string // the files and directories that --watch monitors
 }
 
-// Boot is what a process starts with.
+// Boot holds the parameters with which a process starts.
 type Boot struct {
 	Node int    // the server's number, from 0
-	Seed uint64 // of all random numbers in this process
-	Disk []byte // the last Result.Disk of this server's earlier processes; nil for none
+	Seed uint64 // seeds all random numbers in this process
+	Disk []byte // the last Result.Disk that this server saved before a restart, or nil
 }
 
 // Process is one running server. It is not safe for concurrent use.
 type Process interface {
-	// Step sets the process's clock to now, gives it the messages, and runs it until it waits for
-	// time or input. A process in real time instead returns what it has written when the real clock
-	// reaches now. After a Result with a Failure, only Close may be called.
+	// Step sets the process's clock to now, delivers the messages, and runs the process until it
+	// blocks on a timer or on input. For a process in real time, Step instead waits until the wall
+	// clock reaches now and returns the output so far. After a Result with a Failure, only Close
+	// may be called.
 	Step(now raft.Time, messages [][]byte) Result
-	// Close ends the process at once.
+	// Close terminates the process immediately.
 	Close()
 }
 
-// Never is the Wake of a process that waits only for input.
+// Never is the value of Result.Wake for a process that has no pending timer.
 const Never = raft.Time(1) << 62
 
-// Result is what a process did in one step. It belongs to the caller.
+// Result is the output of one step. The caller may retain and modify it.
 type Result struct {
 	// Messages are the lines of standard output that are JSON objects with dest and body.
 	Messages [][]byte
-	// Prints are all other lines of standard output and standard error, without their line ends.
-	// They are untrusted bytes, and each is cut to MaxPrint.
+	// Prints are all other lines of standard output and standard error, without line endings. They
+	// are untrusted input, and each is truncated to MaxPrint bytes.
 	Prints []string
-	// Disk replaces the server's persistent state; nil if the step saved nothing. The write is
-	// atomic, and durable before any of Messages leaves.
+	// Disk replaces the server's persistent state, unless it is nil. The write is atomic, and is
+	// durable before any of Messages is sent.
 	Disk []byte
-	// Wake is the next time at which the process must be stepped without input. It is after now.
+	// Wake is the time at which the process must be stepped again even without input. It is later
+	// than the time of this step.
 	Wake    raft.Time
 	Failure *Failure
 }
 
-// FailureKind says why a process cannot continue.
+// FailureKind classifies the reason why a process cannot continue.
 type FailureKind string
 
 // The kinds of failure.
@@ -94,11 +96,11 @@ const (
 	Protocol FailureKind = "protocol" // it broke the step protocol
 )
 
-// Failure is the end of a process.
+// Failure describes why a process terminated or was killed.
 type Failure struct {
 	Kind   FailureKind
 	Text   string // one line, such as the panic's message
-	Where  string // the innermost place in the user's code, as "raft.go:217"; empty if unknown
+	Where  string // innermost user code location, such as "raft.go:217"; empty if unknown
 	Detail string // stack traces with the user's frames, at most 60 lines
 }
 
@@ -107,5 +109,5 @@ const (
 	MaxMemory = 256 << 20       // bytes
 	MaxOutput = 16 << 20        // bytes in one step
 	MaxPrint  = 2000            // bytes of one printed line
-	MaxBusy   = 3 * time.Second // of processor time in one step
+	MaxBusy   = 3 * time.Second // CPU time in one step
 )

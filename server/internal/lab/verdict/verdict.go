@@ -1,5 +1,5 @@
-// Package verdict defines what the lab reports about a program: in the terminal, as JSON, and on
-// the page. All texts are plain text, and some contain the program's own output.
+// Package verdict defines the lab's description of a failing run, which is shown in the terminal,
+// as JSON and on the page. All strings are plain text, and some contain the program's own output.
 package verdict
 
 // Verdict describes one run in which a program broke a rule or made no progress.
@@ -11,20 +11,20 @@ type Verdict struct {
 	Check string `json:"check"`
 	// Title names the first wrong decision: "S2 deleted an entry that it had acknowledged".
 	Title  string `json:"title"`
-	Server uint32 `json:"server,omitempty"` // the server that made it; 1 is S1
-	At     int64  `json:"atMicros"`         // when it made it
-	End    int64  `json:"endMicros"`        // when the run ends, after the last step of Story
+	Server uint32 `json:"server,omitempty"` // the server that made the wrong decision; 1 is S1
+	At     int64  `json:"atMicros"`         // time of the wrong decision
+	End    int64  `json:"endMicros"`        // end of the run, after the last step of Story
 
 	Story   []Step  `json:"story"`
-	Rule    string  `json:"rule"`              // the rule in our own words
-	Section string  `json:"section,omitempty"` // of the paper
-	Exhibit string  `json:"exhibit,omitempty"` // the name of a similar bug in the museum
-	Prints  []Print `json:"prints,omitempty"`  // the server's own output from around At
+	Rule    string  `json:"rule"`              // the violated rule, as a sentence
+	Section string  `json:"section,omitempty"` // section of the Raft paper
+	Exhibit string  `json:"exhibit,omitempty"` // name of a similar bug in package mutant
+	Prints  []Print `json:"prints,omitempty"`  // the server's output shortly before At
 	Detail  string  `json:"detail,omitempty"`  // stack traces
 
 	Servers  int `json:"servers"`
 	Faults   int `json:"faults"`
-	Messages int `json:"messages"` // in this run
+	Messages int `json:"messages"` // number of messages in the shrunk run
 	// OriginalMessages is the number of messages before the run was shrunk.
 	OriginalMessages int `json:"originalMessages"`
 }
@@ -35,19 +35,19 @@ type Kind string
 // The kinds of verdict.
 const (
 	Safety   Kind = "safety"   // a rule of Raft was broken
-	Liveness Kind = "liveness" // a healthy cluster made no progress
+	Liveness Kind = "liveness" // a fault-free cluster made no progress
 	Crash    Kind = "crash"    // a panic, a deadlock, a busy loop or an exceeded limit
 )
 
-// Step is one numbered sentence of a story.
+// Step is one numbered sentence in the explanation of a verdict.
 type Step struct {
 	At     int64  `json:"atMicros"`
-	Server uint32 `json:"server,omitempty"` // where it happens
+	Server uint32 `json:"server,omitempty"` // the server at which the step happens, or 0
 	Text   string `json:"text"`
 	// From and SentAt are set if the step is the arrival of a message at Server.
 	From   uint32 `json:"from,omitempty"`
 	SentAt int64  `json:"sentAtMicros,omitempty"`
-	// Wrong marks the wrong decision.
+	// Wrong marks the step at which the program violated the rule.
 	Wrong bool `json:"wrong,omitempty"`
 	// Inferred marks a step that was not observed, but follows from what the server did later.
 	Inferred bool `json:"inferred,omitempty"`

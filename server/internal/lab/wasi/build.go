@@ -22,10 +22,10 @@ import (
 //go:embed guest/hooks.go
 var hooksSource []byte
 
-// hooksPackage is the directory of package guest in the user's module.
+// hooksPackage is the directory in the user's module to which the overlay adds guest/hooks.go.
 const hooksPackage = "raftariumhooks"
 
-// built is the result of a build.
+// buildResult is a compiled WebAssembly module, with information about its source files.
 type built struct {
 	binary  []byte
 	code    userCode
@@ -38,8 +38,8 @@ type builder struct {
 	tool      *toolchain
 	temp      string
 	hooksPath string            // the import path of the hooks
-	files     map[string][]byte // the overlay, without the calls of hooks in loops
-	copies    map[string]string // the user's path for each file that was written to temp
+	files     map[string][]byte // the overlay before loops are instrumented
+	copies    map[string]string // maps each temporary copy to the path of the user's file
 }
 
 // listedPackage is the part of the output of `go list` that the build needs.
@@ -71,7 +71,8 @@ func build(ctx context.Context, source Source) (*built, error) {
 	return result, err
 }
 
-// chooseModule finds or invents the main module, and adds the hooks and the support files to it.
+// chooseModule finds the main module, or creates a go.mod if there is none. It adds the hooks and
+// the support files to the module's overlay.
 func (b *builder) chooseModule(ctx context.Context, env goEnv) (err error) {
 	var goMod []byte
 	inWorkspace := false
@@ -109,7 +110,7 @@ func (b *builder) chooseModule(ctx context.Context, env goEnv) (err error) {
 }
 
 // guessModule returns a module path for a directory without go.mod. If a file imports a path that
-// ends with the name of a subdirectory, the rest of that path is taken to be the module.
+// ends with the name of a subdirectory, the part before that name is used as the module path.
 func guessModule(root string) string {
 	entries, _ := os.ReadDir(root) // the go command reports an unreadable directory
 	for _, entry := range entries {
@@ -159,18 +160,19 @@ func (b *builder) build(ctx context.Context) (*built, error) {
 	result.binary, err = b.compile(ctx, hooked)
 	var failed *CompileError
 	if errors.As(err, &failed) && failedInDependency(failed, packages) {
-		// Libraries that predate wasip1, such as logrus, have portable code behind this tag.
+		// Libraries that predate wasip1, such as logrus, select portable code with this build tag.
 		b.tool.flags = append(b.tool.flags, "-tags=appengine")
 		result.binary, err = b.compile(ctx, hooked)
 	}
 	if errors.As(err, &failed) {
-		// The hooks have moved columns, so the message must come from the unchanged files.
+		// Instrumentation shifts columns, so compile the original files to get accurate error
+		// messages.
 		result.binary, err = b.compile(ctx, b.files)
 	}
 	return result, err
 }
 
-// failedInDependency reports whether a package that is not the user's has failed to compile.
+// failedInDependency reports whether the compile error is in a package that is not the user's own.
 func failedInDependency(failed *CompileError, own []listedPackage) bool {
 	for line := range strings.Lines(failed.Output) {
 		path, isHeading := strings.CutPrefix(strings.TrimSpace(line), "# ")
@@ -182,7 +184,7 @@ func failedInDependency(failed *CompileError, own []listedPackage) bool {
 	return false
 }
 
-// list returns the packages of the user's modules that the program needs. The last is Main.
+// list returns the user's packages that the program depends on. The main package comes last.
 func (b *builder) list(ctx context.Context) ([]listedPackage, error) {
 	out, err := b.run(ctx, b.files, "list", "-e", "-deps",
 		"-json=Dir,ImportPath,Name,GoFiles,Module")
@@ -219,7 +221,7 @@ func (b *builder) instrument(packages []listedPackage) (*built, map[string][]byt
 			fset := token.NewFileSet()
 			file, err := parser.ParseFile(fset, path, text, parser.SkipObjectResolution)
 			if err != nil {
-				continue // the compiler reports it
+				continue // the compiler will report the syntax error
 			}
 			if changed := loops.insert(fset, file, text); changed != nil {
 				hooked[path] = changed

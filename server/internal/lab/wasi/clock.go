@@ -11,25 +11,26 @@ import (
 const (
 	// epoch is the earliest date that a program sees: 2026-01-01, in Unix nanoseconds.
 	epoch = 1767225600 * int64(time.Second)
-	// minSleep is the shortest time for which a process waits. Go rounds up in the same way on
-	// Linux, and a program that sleeps for microseconds would otherwise need too many steps.
+	// minSleep is the minimum sleep time. Go rounds short sleeps up in the same way on Linux, and a
+	// program that sleeps for microseconds would otherwise need too many steps.
 	minSleep = raft.Millisecond
-	// maxSleep is the timeout from which a process is taken to wait only for input.
+	// maxSleep is the threshold at and above which a timeout is treated as infinite.
 	maxSleep = 100 * time.Hour
-	// After spinReads readings in one step, the program is assumed to be waiting for the clock in a
-	// loop without hooks, and each further reading advances the clock by spinNanos.
+	// A program that reads the clock more than spinReads times in one step is assumed to be
+	// busy-waiting in an uninstrumented loop. Each further read then advances the clock by
+	// spinNanos.
 	spinReads = 200_000
 	spinNanos = 10_000
 )
 
-// clock is the time of one process. Like a real clock it never returns the same value twice, and
-// its low digits are noise. Its date differs between processes, because programs seed their random
-// numbers with the time in seconds or nanoseconds.
+// clock is the virtual clock of one process. Like a real clock it never returns the same value
+// twice, and its low digits are random. The wall-clock date differs between processes, because
+// programs seed their random numbers with the time in seconds or nanoseconds.
 type clock struct {
-	now   raft.Time // of the current step
-	nanos int64     // the latest reading, on the scale of now
-	date  int64     // the Unix time at which now is 0
-	reads int       // in the current step
+	now   raft.Time // time of the current step
+	nanos int64     // the latest reading, in nanoseconds since the start of the run
+	date  int64     // Unix time of the start of the run, in nanoseconds
+	reads int       // number of reads in the current step
 	noise *rand.PCG
 }
 
@@ -38,7 +39,7 @@ func newClock(random rand.Source) clock {
 		noise: rand.NewPCG(random.Uint64(), random.Uint64())}
 }
 
-// advance begins a step, and returns the time since the previous one.
+// advance sets the clock for a new step, and returns the time elapsed since the previous step.
 func (c *clock) advance(now raft.Time) raft.Time {
 	elapsed := now - c.now
 	c.now, c.reads = now, 0
@@ -58,7 +59,7 @@ func (c *clock) read(monotonic bool) int64 {
 	return c.nanos + c.date
 }
 
-// after returns the time of the step in which a timeout has expired.
+// after returns the simulated time at which a timeout that starts now expires.
 func (c *clock) after(timeoutNanos uint64) raft.Time {
 	if timeoutNanos >= uint64(maxSleep) {
 		return step.Never

@@ -21,7 +21,7 @@ import (
 
 const (
 	pageSize = 64 << 10
-	// maxCached is the number of modules whose machine code is kept, at about 20 MB each.
+	// maxCached is the number of modules whose machine code is cached on disk, at about 20 MB each.
 	maxCached   = 12
 	cachePrefix = "wasi-"
 )
@@ -33,7 +33,8 @@ type engine struct {
 	module  wazero.CompiledModule
 }
 
-// compile uses the cache if it can. A cache that is damaged or cannot be written is not an error.
+// compile compiles a module to machine code, using the cache in cacheDir if possible. It falls back
+// to compiling without the cache if the cache is corrupt or not writable.
 func compile(ctx context.Context, binary []byte, cacheDir string) (*engine, error) {
 	if cacheDir != "" {
 		sum := sha256.Sum256(binary)
@@ -91,8 +92,8 @@ type hostFunction func(p *process, args []uint64) uint64
 // processKey is the context key of the process that calls a host function.
 type processKey struct{}
 
-// provideImports defines every function that the module imports. Those that this package does not
-// implement fail with ENOSYS.
+// provideImports defines every function that the module imports. Functions that this package does
+// not implement return ENOSYS.
 func (e *engine) provideImports(ctx context.Context) error {
 	builders := map[string]wazero.HostModuleBuilder{}
 	for _, imported := range e.module.ImportedFunctions() {

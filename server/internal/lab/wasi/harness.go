@@ -5,8 +5,8 @@ import (
 	"encoding/binary"
 )
 
-// labCalls are the functions of the import module "raftarium". The hooks use loop and report. The
-// others are for the harness of a program with the Course interface.
+// labCalls are the host functions in the import module "raftarium". The hooks package calls loop
+// and report. The MIT lab's harness (mit/guest/harness) calls send, load and watch.
 var labCalls = map[string]hostFunction{
 	"loop":   (*process).loop,
 	"report": (*process).report,
@@ -15,20 +15,21 @@ var labCalls = map[string]hostFunction{
 	"watch":  (*process).watch,
 }
 
-// harness is the host's side of the harness around a program with the Course interface.
+// harness is the host-side state for the harness that wraps a solution of the MIT lab.
 //
-// The harness reads messages from standard input. An empty line tells it that all goroutines are
-// waiting, at the end of a step in which something was sent, received or saved.
+// The guest reads messages from standard input. An empty line is an idle notification: all
+// goroutines are blocked, at the end of a step in which something was sent, received or saved.
 type harness struct {
 	// disk is the persistent state: the length of the Raft state in 4 bytes, the Raft state, and
 	// the snapshot.
 	disk []byte
 	// state and snapshot are the addresses of the persister's two slices, or 0 before watch.
 	state, snapshot uint64
-	active          bool // whether the harness is due an empty line in this step
+	active          bool // an idle notification is due in this step
 }
 
-// send(message, size, notify) emits one message. If notify is not 0, an empty line becomes due.
+// send is the host function send(message, size, notify). It emits one message. If notify is not 0,
+// the guest receives an idle notification at the end of the step.
 func (p *process) send(args []uint64) uint64 {
 	if message := p.memory.slice(args[0], args[1]); p.account(len(message)) {
 		p.result.Messages = append(p.result.Messages, bytes.Clone(message))
@@ -37,8 +38,8 @@ func (p *process) send(args []uint64) uint64 {
 	return 0
 }
 
-// load(part, buffer, size) copies the saved Raft state (part 0) or snapshot (part 1) to the buffer,
-// and returns its full size.
+// load is the host function load(part, buffer, size). It copies the saved Raft state (part 0) or
+// snapshot (part 1) to the buffer, and returns the full size of that part.
 func (p *process) load(args []uint64) uint64 {
 	part, snapshot := splitDisk(p.harness.disk)
 	if uint32(args[0]) == 1 {
@@ -48,9 +49,9 @@ func (p *process) load(args []uint64) uint64 {
 	return uint64(len(part))
 }
 
-// watch(state, snapshot) names two []byte variables on the heap. Their contents at the end of each
-// step are the persistent state. This works with any persister, however the student has changed
-// its methods, and the comparison is much faster in the host than in the module.
+// watch is the host function watch(state, snapshot). It registers the addresses of two []byte
+// variables whose contents are persisted at the end of each step. This works even if the student
+// has changed the persister's methods, and comparing the bytes is much faster in the host.
 func (p *process) watch(args []uint64) uint64 {
 	p.harness.state, p.harness.snapshot = uint64(uint32(args[0])), uint64(uint32(args[1]))
 	return 0
@@ -64,7 +65,8 @@ func splitDisk(disk []byte) (state, snapshot []byte) {
 	return disk[4 : 4+size], disk[4+size:]
 }
 
-// saveDisk sets the Disk of the result, and reports true, if the persister has changed.
+// saveDisk sets p.result.Disk if the persister's contents have changed, and reports whether they
+// have.
 func (p *process) saveDisk() bool {
 	h := &p.harness
 	if h.state == 0 {
@@ -81,7 +83,7 @@ func (p *process) saveDisk() bool {
 	return true
 }
 
-// notifyIdle gives the harness an empty line if one is due, and reports whether it did.
+// notifyIdle queues an idle notification for the guest if one is due, and reports whether it did.
 func (p *process) notifyIdle() bool {
 	if saved := p.saveDisk(); !saved && !p.harness.active {
 		return false

@@ -22,12 +22,12 @@ import (
 
 // dispatch is the jump table of a function.
 type dispatch struct {
-	at       int      // the index of the br_table instruction
-	segments int      // the number of blocks around it
+	at       int      // index of the br_table instruction
+	segments int      // number of blocks that enclose the br_table
 	targets  []uint64 // the segment for each value of local 0; the last is the default
 }
 
-// findDispatch reports false if the function does not start as described above.
+// findDispatch parses the jump table at the start of a function body. ok is false if there is none.
 func findDispatch(body []instruction) (d dispatch, ok bool) {
 	loop := slices.IndexFunc(body[:min(len(body), 4)],
 		func(in instruction) bool { return in.op == opLoop })
@@ -50,8 +50,8 @@ func findDispatch(body []instruction) (d dispatch, ok bool) {
 	return d, slices.Max(d.targets) < uint64(d.segments)
 }
 
-// directJumps replaces forward jumps with direct branches. It then removes the segments that can no
-// longer be reached through the table from it, which simplifies register allocation.
+// directJumps replaces forward jumps with direct branches. It then removes the jump table entries
+// that are no longer needed, which simplifies register allocation.
 func (w *rewriter) directJumps(name string, body []instruction) []instruction {
 	d, ok := findDispatch(body)
 	if !ok {
@@ -104,20 +104,22 @@ func (w *rewriter) directJumps(name string, body []instruction) []instruction {
 	}
 	body[d.at].code = table
 	if !loops && !mayRecurse(name) {
-		// Nothing branches to the loop any more. As a block, it consumes no fuel.
+		// Nothing branches back to the loop any more, so turn it into a block, which consumes no
+		// fuel.
 		body[d.at-d.segments-2] = instruction{op: opBlock, code: []byte{opBlock, typeNone}}
 	}
 	return body
 }
 
-// mayRecurse returns false for the most frequently called packages, whose recursion always ends.
+// mayRecurse reports whether a function must consume fuel in case it recurses forever. It exempts
+// the most frequently called standard packages, whose recursion always terminates.
 func mayRecurse(function string) bool {
 	return !slices.ContainsFunc([]string{"runtime.", "internal_", "reflect.", "sync.", "time."},
 		func(prefix string) bool { return strings.HasPrefix(function, prefix) })
 }
 
-// branchDirectly replaces the jump that ends at body[i] with a branch to a label. If the jump is
-// all that an if statement contains, both become one conditional branch.
+// branchDirectly replaces the jump that ends at body[i] with a branch to label. If the jump is the
+// only content of an if block, the two are merged into one br_if.
 func branchDirectly(body []instruction, i int, label uint64) {
 	body[i-2].code, body[i-1].code = nil, nil
 	if body[i-3].op == opIf && body[i+1].op == opEnd {

@@ -13,27 +13,27 @@ import (
 )
 
 const (
-	// maxFuel is the work that one step may do. A unit is a function call or an iteration of a
-	// loop, and this many take in the order of step.MaxBusy. Counting makes the verdict repeatable
-	// and independent of the load on the machine.
+	// maxFuel limits the work in one step. A function call or a loop iteration costs one unit of
+	// fuel, and this many units take roughly step.MaxBusy. Unlike a timeout, a count is
+	// deterministic and independent of the machine's load.
 	maxFuel = 300_000_000
-	// reserveFuel is the part of maxFuel that is left for the process to report its stack.
+	// reserveFuel is the part of maxFuel that is reserved for dumping the stack after a failure.
 	reserveFuel = 30_000_000
 	// loopFuel is charged for each call of the hook in a loop.
 	loopFuel = 256
 
-	// pollsBeforeSleep is the number of times that a loop may call Poll in one step, at 64
-	// iterations each, before it is taken to be polling.
+	// pollsBeforeSleep is the number of Poll calls in one step after which a loop is treated as a
+	// polling loop. A loop calls Poll once per 64 iterations.
 	pollsBeforeSleep = 128
 	// pollSleep is how long a polling loop sleeps in each call of Poll.
 	pollSleep = 2 * time.Millisecond
-	// pollMemory is how long after its last sleep a loop is still known to be polling.
+	// pollMemory is how long a loop remains classified as a polling loop after its last sleep.
 	pollMemory = 10 * raft.Millisecond
 
 	busyText = "computed for too long without waiting"
 )
 
-// The reasons for which the hooks call report.
+// The reasons for which the guest calls report. They must match the constants in guest/hooks.go.
 const (
 	reportExit = iota
 	reportAbort
@@ -42,22 +42,22 @@ const (
 	reportBlocked
 )
 
-// pollingLoop is what the host knows about one loop that calls Poll.
+// pollingLoop holds the host's statistics for one loop that calls Poll.
 type pollingLoop struct {
-	step  raft.Time // of the latest call
-	calls int       // in that step
+	step  raft.Time // time of the step with the latest call
+	calls int       // number of calls in that step
 	until raft.Time // before this time, every call sleeps
 }
 
-// burn consumes fuel, and returns what is left.
+// consumeFuel subtracts units from the step's fuel, and returns the remainder.
 func (p *process) burn(units int64) int64 {
 	left := int64(p.fuel.Get()) - units
 	p.fuel.Set(uint64(left))
 	return left
 }
 
-// abort records a failure. The process runs on until a loop in the user's code reports its stack,
-// the reserve is used up, or the step ends.
+// abort records a failure. The process keeps running until an instrumented loop reports its stack,
+// the reserve fuel is exhausted, or the step ends.
 func (p *process) abort(kind step.FailureKind, text string) {
 	if p.failure == nil {
 		p.failure = &step.Failure{Kind: kind, Text: text}
@@ -65,8 +65,9 @@ func (p *process) abort(kind step.FailureKind, text string) {
 	}
 }
 
-// loop(site) returns the nanoseconds that the calling goroutine must sleep, or -1 if it must report
-// its stack. The site is the number of a loop that may be polling, or -1 for any other loop.
+// loop is the host function loop(site). It returns the nanoseconds that the calling goroutine must
+// sleep, or -1 if the goroutine must report its stack. site identifies a loop that may be polling,
+// and is -1 for any other loop.
 func (p *process) loop(args []uint64) uint64 {
 	if p.burn(loopFuel) < reserveFuel {
 		p.abort(step.BusyLoop, busyText)
@@ -93,7 +94,8 @@ func (p *process) loop(args []uint64) uint64 {
 	return uint64(pollSleep)
 }
 
-// report(reason, value, text, size) receives stack traces from the hooks.
+// report is the host function report(reason, value, text, size). It receives a stack dump from the
+// guest.
 func (p *process) report(args []uint64) uint64 {
 	reason, value := uint32(args[0]), int(int32(args[1]))
 	text, code := string(p.memory.slice(args[2], args[3])), p.program.code
@@ -129,7 +131,7 @@ func (p *process) exited(status uint32) *step.Failure {
 	return &step.Failure{Kind: step.Exited, Text: text}
 }
 
-// explainEnd returns the failure of a module that ended with err without calling report.
+// explainEnd returns the failure of a module that terminated with err without calling report.
 func (p *process) explainEnd(err error) *step.Failure {
 	if p.output.crash != nil {
 		return p.program.code.explainCrash(string(p.output.crash))
@@ -140,7 +142,8 @@ func (p *process) explainEnd(err error) *step.Failure {
 	if exit := (*sys.ExitError)(nil); errors.As(err, &exit) {
 		return p.exited(exit.ExitCode())
 	}
-	// The module trapped. Only wazero's list of function names is available.
+	// The module hit a WebAssembly trap, so the only stack trace is wazero's list of function
+	// names.
 	failure := &step.Failure{Kind: step.Panicked, Text: firstLine(err)}
 	if p.burn(0) < 0 {
 		failure.Kind, failure.Text = step.BusyLoop, busyText
@@ -151,7 +154,7 @@ func (p *process) explainEnd(err error) *step.Failure {
 	return failure
 }
 
-// explainCrash reads the runtime's report of a panic or a fatal error.
+// explainCrash parses the Go runtime's output for a panic or a fatal error.
 func (c userCode) explainCrash(report string) *step.Failure {
 	line, _, _ := strings.Cut(report, "\n")
 	failure := &step.Failure{Kind: step.Panicked, Text: line[:min(len(line), step.MaxPrint)]}

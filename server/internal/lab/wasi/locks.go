@@ -8,9 +8,9 @@ import (
 	"strings"
 )
 
-// lockedLines returns, for each line that appears to run while its function holds a lock, the line
-// that acquired the lock. Go does not record the holder of a mutex, so this estimate is used to
-// explain a deadlock. It never decides whether there is one.
+// lockedLines maps each line that appears to run while its function holds a lock to the line that
+// acquired the lock. Go does not record the holder of a mutex, so this static estimate helps to
+// explain a deadlock. It is never used to detect a deadlock.
 func lockedLines(fset *token.FileSet, file *ast.File) map[int]int {
 	w := lockWalker{fset: fset, lockedAt: map[int]int{}}
 	// Outer functions are visited first, so a function literal overwrites the marks of its lines.
@@ -28,7 +28,7 @@ func lockedLines(fset *token.FileSet, file *ast.File) map[int]int {
 	return w.lockedAt
 }
 
-// heldLocks has the line that acquired each lock, by the expression that names the lock.
+// heldLocks maps the expression that names a lock, such as "rf.mu", to the line that acquired it.
 type heldLocks map[string]int
 
 type lockWalker struct {
@@ -36,8 +36,9 @@ type lockWalker struct {
 	lockedAt map[int]int
 }
 
-// block marks the lines of consecutive statements. What a nested block does to the locks is assumed
-// to end with that block, as in `if done { mu.Unlock(); return }`.
+// block records the held locks for each line of a list of statements. Lock operations in a nested
+// block are assumed not to affect the code after that block, as in `if done { mu.Unlock(); return
+// }`.
 func (w *lockWalker) block(statements []ast.Stmt, held heldLocks) {
 	held = maps.Clone(held)
 	for _, statement := range statements {
@@ -79,7 +80,8 @@ func (w *lockWalker) mark(first, last int, held heldLocks) {
 	}
 }
 
-// methodCall returns the receiver and the lower-case name of a statement that locks or unlocks.
+// methodCall returns the receiver and the lower-case method name of a Lock or Unlock statement. It
+// returns empty strings for any other statement.
 func methodCall(statement ast.Stmt) (receiver, method string) {
 	expression, ok := statement.(*ast.ExprStmt)
 	if !ok {

@@ -8,25 +8,25 @@ import (
 	"slices"
 )
 
-// loopHooks inserts calls of the hooks into the loops of the user's files. It adds no lines, so
-// stack traces keep their line numbers.
+// loopHooks instruments the loops in the user's files with calls to the hooks package. It adds no
+// lines, so stack traces keep their line numbers.
 //
 // Many working programs have a goroutine that polls without sleeping, such as
 //
 //	for !rf.killed() { rf.mu.Lock(); ...; rf.mu.Unlock() }
 //
-// On a real machine that only wastes a processor, but here it would stop virtual time. Such a loop
-// calls Poll, through which the host can put the goroutine to sleep. All other loops call Count,
-// which only lets the host get a stack trace when the process has exceeded a limit.
+// On a real machine that only wastes CPU time, but here it would keep virtual time from advancing.
+// Such a loop calls Poll, through which the host can put the goroutine to sleep. All other loops
+// call Count, which only lets the host get a stack trace when the process has exceeded a limit.
 //
-// Seeds of math/rand are passed through Salt. A program that seeds with a constant or with its own
-// number would otherwise draw the same timeouts on all servers, or in all runs.
+// Seeds for math/rand are passed through Salt. A program that seeds with a constant or with its
+// server number would otherwise choose the same timeouts on all servers, or in all runs.
 type loopHooks struct {
 	importPath string
 	sites      int // the number of polling loops so far
 }
 
-// insert returns the text of a file with hooks, or nil if it needs none.
+// insert returns the instrumented text of a file, or nil if the file needs no instrumentation.
 func (h *loopHooks) insert(fset *token.FileSet, file *ast.File, text []byte) []byte {
 	type insertion struct {
 		offset int
@@ -59,7 +59,7 @@ func (h *loopHooks) insert(fset *token.FileSet, file *ast.File, text []byte) []b
 				add(s.Body.Lbrace+1, count)
 				break
 			}
-			// The counter belongs to one execution of the loop, so short loops never call Poll.
+			// The counter is local to each execution of the loop, so short loops never call Poll.
 			poll := fmt.Sprintf("raftariumHooks.Poll(%d)", h.sites)
 			h.sites++
 			if hasClauses(fset, s, text) {
@@ -110,8 +110,8 @@ func hasClauses(fset *token.FileSet, loop *ast.ForStmt, text []byte) bool {
 	return loop.Init != nil || loop.Post != nil || slices.Contains(header, ';')
 }
 
-// mayPoll reports whether a loop could be waiting for another goroutine or for the clock. That is
-// assumed if it calls a function or uses a channel, unless it counts towards a bound.
+// mayPoll reports whether a loop could be waiting for another goroutine or for the clock. It
+// assumes so if the loop calls a function or uses a channel, unless the loop has a bounded counter.
 func mayPoll(loop *ast.ForStmt) bool {
 	communicates := false
 	counters := map[string]bool{}
@@ -141,7 +141,8 @@ func mayPoll(loop *ast.ForStmt) bool {
 	return communicates && !isBounded(loop.Cond, counters)
 }
 
-// isBounded reports whether a condition requires a comparison with one of the counters to hold.
+// isBounded reports whether a loop condition can be true only while a comparison with a counter
+// holds.
 func isBounded(condition ast.Expr, counters map[string]bool) bool {
 	binary, ok := ast.Unparen(condition).(*ast.BinaryExpr)
 	if !ok {

@@ -16,7 +16,7 @@ const (
 // memoryPool reuses the memory of closed processes, which saves the page faults of new memory.
 type memoryPool struct {
 	mu   sync.Mutex
-	free [][]byte // each has length 0, and is zero up to its capacity
+	free [][]byte // each buffer has length 0, and is zeroed up to its capacity
 }
 
 func (p *memoryPool) get() []byte {
@@ -68,7 +68,8 @@ func (m *memory) Reallocate(size uint64) []byte {
 // Free does nothing, because the process returns its memory to the pool when it is closed.
 func (m *memory) Free() {}
 
-// slice takes arguments of a host function, of which only the lower 32 bits are defined.
+// slice returns a range of the linear memory. It uses only the low 32 bits of address and size,
+// because the high bits of a host function's i32 arguments are undefined.
 func (m *memory) slice(address, size uint64) []byte {
 	return m.data[uint32(address):len(m.data):len(m.data)][:uint32(size)]
 }

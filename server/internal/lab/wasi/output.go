@@ -8,18 +8,19 @@ import (
 	"github.com/raftarium/raftarium/server/internal/lab/step"
 )
 
-// maxCrash is the number of bytes that are kept of the runtime's report of a crash.
+// maxCrash is the maximum number of bytes that are retained of the Go runtime's crash output.
 const maxCrash = 256 << 10
 
-// output splits what a process writes into lines.
+// output splits a process's output into lines.
 type output struct {
 	stdout, stderr []byte // incomplete lines
 	crash          []byte // the runtime's report of a panic or a fatal error
 	written        int    // bytes in the current step
-	lastPrint      string // in the current step, it often explains an exit
+	lastPrint      string // last line printed in the current step, which often explains an exit
 }
 
-// account reports whether size more bytes are within the limit of the step.
+// countOutput adds size bytes to the step's output, and aborts the process if that exceeds the
+// limit. It reports whether the process may continue.
 func (p *process) account(size int) bool {
 	p.output.written += size
 	if p.output.written > step.MaxOutput || len(p.output.stdout) > step.MaxOutput {
@@ -31,7 +32,7 @@ func (p *process) account(size int) bool {
 
 func (p *process) write(fd uint32, data []byte) {
 	o := &p.output
-	// The runtime begins its report with a separate write of one of these words.
+	// The Go runtime starts its crash output with a separate write of one of these prefixes.
 	if fd == stderrFD &&
 		(o.crash != nil || string(data) == "panic: " || string(data) == "fatal error: ") {
 		o.crash = append(o.crash, data[:min(len(data), maxCrash-len(o.crash))]...)
@@ -72,13 +73,14 @@ func (p *process) print(line []byte) {
 	p.result.Prints = append(p.result.Prints, p.output.lastPrint)
 }
 
-// flushCrash handles text that only looked like the start of a crash, because the process runs on.
+// flushCrash treats buffered crash output as ordinary output. It is called when the process has
+// survived the step, so the text only resembled a crash.
 func (p *process) flushCrash() {
 	p.split(false, p.output.crash)
 	p.output.crash, p.output.lastPrint = nil, ""
 }
 
-// flushLines prints the incomplete lines of a process that has ended.
+// flushLines emits the unterminated last lines of a process that has exited.
 func (p *process) flushLines() {
 	for _, pending := range []*[]byte{&p.output.stdout, &p.output.stderr} {
 		if len(*pending) > 0 {

@@ -22,7 +22,7 @@ type process struct {
 	program *program
 	// mu lets the program close a process that another goroutine is stepping.
 	mu     sync.Mutex
-	resume func() (struct{}, bool) // nil before the first step
+	resume func() (struct{}, bool) // resumes the coroutine; nil before the first step
 	stop   func()
 	yield  func(struct{}) bool
 	closed bool
@@ -31,7 +31,7 @@ type process struct {
 	fuel   api.MutableGlobal
 	random *rand.ChaCha8
 	clock  clock
-	input  []byte // what the program has not read yet
+	input  []byte // unread standard input
 	files  int    // the number of files that it has opened
 
 	output   output
@@ -39,8 +39,8 @@ type process struct {
 	watchdog watchdog
 	harness  harness
 
-	result  step.Result   // of the current step
-	failure *step.Failure // set as soon as it is known that the process must end
+	result  step.Result   // output of the current step
+	failure *step.Failure // set as soon as the process is known to have failed
 }
 
 var _ step.Process = (*process)(nil)
@@ -93,7 +93,8 @@ func (p *process) Step(now raft.Time, messages [][]byte) step.Result {
 	return result
 }
 
-// appendLine appends a message as one line. Line ends in valid JSON are only white space.
+// appendLine appends a JSON message as one line. Newlines in valid JSON can only be white space, so
+// they are replaced with spaces.
 func appendLine(input, message []byte) []byte {
 	start := len(input)
 	input = append(input, message...)
@@ -105,7 +106,8 @@ func appendLine(input, message []byte) []byte {
 	return append(input, '\n')
 }
 
-// run is the coroutine. When it returns, p.failure is set, unless the process is being closed.
+// run is the body of the coroutine. When it returns, p.failure is set unless the process is being
+// closed.
 func (p *process) run(yield func(struct{}) bool) {
 	p.yield = yield
 	p.memory.data = p.program.memories.get()

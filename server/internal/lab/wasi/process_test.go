@@ -18,7 +18,8 @@ import (
 	"github.com/raftarium/raftarium/server/internal/lab/step"
 )
 
-// tempDir holds the program in testdata/toy, outside this module, and the cache.
+// tempDir holds the compilation cache and a copy of testdata/toy, which must be outside this
+// module.
 var tempDir string
 
 func TestMain(m *testing.M) {
@@ -230,7 +231,7 @@ func TestConcurrentProcessesAreIndependentAndLeaveNothing(t *testing.T) {
 				if have := p.Step(0, ask("chance")); !reflect.DeepEqual(have, want) {
 					t.Errorf("want %q, have %q", texts(want), texts(have))
 				}
-				if i > 0 { // the first is left to the program
+				if i > 0 { // the first process is closed by Program.Close
 					p.Close()
 				}
 			}

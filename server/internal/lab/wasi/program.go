@@ -1,14 +1,15 @@
-// Package wasi runs unchanged Go programs as WebAssembly modules in virtual time.
+// Package wasi runs unmodified Go programs as WebAssembly modules in virtual time.
 //
-// A program is built for wasip1 with the user's Go toolchain. The build uses an overlay, so the
-// user's directory is only read. Each server is one instance of the module in wazero. This package
-// implements the WASI calls itself: the clock is the time given to Step, random numbers come from
-// the seed, and there are no real files, no network and no environment variables. Go schedules
-// goroutines cooperatively on WebAssembly, so a run is a function of its seed and its inputs.
+// A program is built for wasip1 with the user's Go toolchain. The build uses an overlay, so it
+// never writes to the user's directory. Each server is one instance of the module in wazero. This
+// package implements the WASI calls itself: the clock is the time passed to Step, random numbers
+// come from the seed, and there are no real files, no network and no environment variables. Go
+// schedules goroutines cooperatively on WebAssembly, so a run is a function of its seed and its
+// inputs.
 //
-// Two transformations make up for the lack of preemption. The user's loops call a hook (loops.go),
-// which puts a goroutine to sleep if it polls for a condition, so that virtual time can pass. The
-// compiled module counts its loop iterations as fuel (rewrite.go), which bounds the work of a step
+// Two transformations compensate for the lack of preemption. The user's loops call a hook
+// (loops.go) that puts a polling goroutine to sleep, so that virtual time can advance. The compiled
+// module also counts its loop iterations as fuel (rewrite.go), which bounds the work in a step
 // independently of the machine's speed.
 package wasi
 
@@ -39,21 +40,23 @@ type Source struct {
 	Dir string
 	// Main is the directory of the main package, which may exist only in Overlay.
 	Main string
-	// Root and Module are the directory and the path of a module that is assumed instead of the
-	// user's go.mod. If they are empty and there is no go.mod, Dir is the root of a module.
+	// Root and Module, if set, are the directory and path of a synthetic module that replaces the
+	// user's go.mod. If they are empty and there is no go.mod, Dir is used as the module root.
 	Root, Module string
 	// Overlay replaces or adds files of the user for this build. A nil value hides a file.
 	Overlay map[string][]byte
-	// Support adds files that are not the user's, so that failures are never located in them. They
-	// may import HooksImport.
+	// Support adds the lab's own files to the build. Failures are never attributed to these files.
+	// They may import HooksImport.
 	Support map[string][]byte
 	// Name and Interface are copied to step.Info. A program with the Course interface sends its
-	// messages through the host functions in harness.go, and all of its output is prints.
+	// messages through the host functions in harness.go, so all of its standard output is debug
+	// output.
 	Name      string
 	Interface step.Interface
 }
 
-// HooksImport stands for the import path of package guest in the files of Source.Support.
+// HooksImport is the import path that files in Source.Support use for the hooks package. The build
+// rewrites it to a path in the user's module.
 const HooksImport = "github.com/raftarium/raftarium/server/internal/lab/wasi/guest"
 
 // Open builds the Go main package in dir, which speaks Maelstrom's protocol on its standard input
@@ -83,7 +86,7 @@ func Resolve(dir string) (string, error) {
 	return path, nil
 }
 
-// Load is like Open for a program that needs additional files.
+// Load is like Open, but builds the program that source describes, including its overlay.
 func Load(ctx context.Context, source Source, cacheDir string) (step.Program, error) {
 	built, err := build(ctx, source)
 	if err != nil {

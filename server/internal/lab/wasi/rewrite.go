@@ -31,11 +31,11 @@ type section struct {
 	data []byte
 }
 
-// rewriter holds what the rewriting of function bodies needs to know about the module.
+// rewriter holds the module-level information that is needed to rewrite function bodies.
 type rewriter struct {
 	imports uint64            // the number of imported functions
-	names   map[uint64]string // of functions, by index
-	fuel    uint64            // the index of the fuel global; the next one is a scratch variable
+	names   map[uint64]string // function names, by index
+	fuel    uint64            // index of the fuel global; the next global is a scratch variable
 	exit    uint64            // the index of the function that replaces syscall.Exit, or 0
 }
 
@@ -101,7 +101,7 @@ func (w *rewriter) inspect(s section) {
 	}
 }
 
-// extend returns the vector in r with count more elements.
+// extend returns the encoded WebAssembly vector in r with count encoded elements appended.
 func extend(r *reader, count uint64, elements []byte) []byte {
 	out := binary.AppendUvarint(nil, r.unsigned()+count)
 	return append(append(out, r.data...), elements...)
@@ -128,7 +128,7 @@ func (w *rewriter) code(r *reader) []byte {
 	return out
 }
 
-// appendBody encodes the instructions of a function and adds the accounting of fuel.
+// appendBody encodes the instructions of a function, and inserts the code that consumes fuel.
 func (w *rewriter) appendBody(out []byte, name string, instructions []instruction) []byte {
 	copiesMemory := name == "runtime.memmove" || name == "runtime.memclrNoHeapPointers"
 	for _, in := range instructions {
@@ -149,12 +149,12 @@ func (w *rewriter) appendBody(out []byte, name string, instructions []instructio
 	return out
 }
 
-// mergeData returns a data section with a single segment.
+// mergeData merges the segments of the data section in r into a single segment.
 func mergeData(r *reader) []byte {
 	var image []byte
 	for n := r.unsigned(); n > 0 && r.more(); n-- {
 		active := bytes.Equal(r.bytes(2), []byte{0, opI32Const})
-		offset := r.unsigned() // a positive signed number has the same encoding
+		offset := r.unsigned() // the offset is signed, but a positive value decodes the same way
 		if !active || r.byte() != opEnd || offset >= step.MaxMemory {
 			r.failed = true
 			return nil

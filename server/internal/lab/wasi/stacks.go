@@ -12,10 +12,10 @@ import (
 
 const (
 	maxDetailLines = 60
-	maxFrames      = 12 // of one goroutine in a Detail
+	maxFrames      = 12 // max frames per goroutine in Failure.Detail
 )
 
-// userCode has the user's files, by the path that stack traces show.
+// userCode describes the user's source files, keyed by their paths in stack traces.
 type userCode map[string]userFile
 
 type userFile struct {
@@ -25,22 +25,22 @@ type userFile struct {
 
 // frame is a function call in the user's code.
 type frame struct {
-	function string // without its package, as "(*Raft).ticker"
-	where    string // as "raft.go:217"
+	function string // without the package, such as "(*Raft).ticker"
+	where    string // such as "raft.go:217"
 	lockedAt string // where this function acquired a lock that it appears to hold, or ""
 }
 
 // goroutine is one entry of a stack dump.
 type goroutine struct {
 	id     string
-	state  string   // as "chan send"
+	state  string   // such as "chan send"
 	frames []frame  // innermost first
-	inside []string // the other functions that the innermost frame has called, with their packages
+	inside []string // package-qualified library functions below the innermost user frame
 }
 
 var goroutineHeader = regexp.MustCompile(`^goroutine (\d+) [^\[]*\[([^,\]]*)`)
 
-// parseStacks returns the goroutines of a stack dump that are in the user's code.
+// parseStacks parses a stack dump, and returns the goroutines that have a frame in the user's code.
 func (c userCode) parseStacks(dump string) []goroutine {
 	var all []goroutine
 	function := ""

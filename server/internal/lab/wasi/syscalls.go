@@ -21,16 +21,16 @@ const (
 	stderrFD  = 2
 	rootFD    = 3 // an empty directory
 	requestFD = 4 // readable when the watchdog wants the stacks of all goroutines
-	// firstFileFD is the first file that the program creates. Programs create log files and give
-	// up if they cannot. So creating a file succeeds, what is written to it becomes prints, and
-	// nothing can be read back.
+	// firstFileFD is the descriptor of the first file that the program creates. Many programs exit
+	// if they cannot create a log file. Creating a file therefore succeeds, data written to it is
+	// treated as printed output, and nothing can be read back.
 	firstFileFD = 5
 )
 
 // programName is the only argument of a process, with the terminating zero byte.
 const programName = "program\x00"
 
-// systemCalls are the functions of WASI preview 1 that do more than fail with ENOSYS.
+// systemCalls are the implemented functions of WASI preview 1. All other functions return ENOSYS.
 var systemCalls = map[string]hostFunction{
 	"args_sizes_get":        sizes(1, len(programName)),
 	"args_get":              (*process).argsGet,
@@ -103,8 +103,8 @@ const (
 	eventRead        = 1
 )
 
-// pollOneoff waits for a timeout or for input, which ends the step unless either is at hand. It
-// reports one event, which is enough because the call is level-triggered.
+// pollOneoff implements poll_oneoff. It ends the step unless a timeout has expired or input is
+// available. It reports only one event, which is enough because the call is level-triggered.
 func (p *process) pollOneoff(args []uint64) uint64 {
 	var timer, stdin, requests, ready []byte
 	all := p.memory.slice(args[0], uint64(uint32(args[2]))*subscriptionSize)
@@ -122,8 +122,8 @@ func (p *process) pollOneoff(args []uint64) uint64 {
 	}
 	wake := step.Never
 	if timer != nil {
-		// The scheduler always waits for requests too. Without that, this is a short sleep inside
-		// the runtime, as in the middle of a panic, which must not end the step.
+		// The Go scheduler's poll always includes requestFD. A poll without it is a short sleep
+		// inside the runtime, for example during a panic, and must not end the step.
 		wake = p.clock.now
 		if timeout := binary.LittleEndian.Uint64(timer[24:]); timeout > 0 && requests != nil {
 			wake = p.clock.after(timeout)
@@ -185,8 +185,8 @@ func (p *process) fdWrite(args []uint64) uint64 {
 	return 0
 }
 
-// fdFdstatGet marks the inputs as non-blocking. The Go runtime then parks a goroutine that reads
-// them and goes on running the others.
+// fdFdstatGet reports the input descriptors as non-blocking. The Go runtime then parks a goroutine
+// that reads them, and keeps running the other goroutines.
 func (p *process) fdFdstatGet(args []uint64) uint64 {
 	const flagNonBlocking = 4
 	stat := p.memory.slice(args[1], 24)

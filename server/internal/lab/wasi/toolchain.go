@@ -35,7 +35,7 @@ func findToolchain(ctx context.Context, dir string) (*toolchain, goEnv, error) {
 			"is not in PATH: install Go 1.21 or later from https://go.dev/dl")
 	}
 	t := &toolchain{path: path, dir: dir, env: []string{"GO111MODULE=on", "CGO_ENABLED=0"}}
-	// GOOS is set only afterwards, because an old toolchain would reject it.
+	// GOOS=wasip1 is set only after this call, because an old toolchain would reject it.
 	out, err := t.run(ctx, "env", "-json", "GOVERSION", "GOMOD", "GOWORK")
 	if err != nil {
 		return nil, goEnv{}, err
@@ -77,7 +77,7 @@ func (t *toolchain) run(ctx context.Context, args ...string) ([]byte, error) {
 	return nil, fmt.Errorf("running %s %s: %w", t.path, args[0], err)
 }
 
-// useModule makes the go command update a copy of go.mod and go.sum in temp.
+// useModule points the go command at copies of go.mod and go.sum in temp, which it may modify.
 func (t *toolchain) useModule(root string, goMod []byte, temp string) error {
 	t.env = append(t.env, "GOWORK=off")
 	if isVendored(root) {

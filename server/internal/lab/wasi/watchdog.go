@@ -10,23 +10,24 @@ import (
 )
 
 const (
-	// sampleEvery is how long a Maelstrom program may be silent after it has received a message
-	// before its stacks are examined. A verdict needs two samples.
+	// sampleEvery is how long a Maelstrom program may send nothing after receiving a message before
+	// its stacks are sampled. Reporting a deadlock takes two samples.
 	sampleEvery = 4 * raft.Second
-	// watchdogTick is the most that one step adds to the silence, so that the time for which a
+	// watchdogTick caps how much one step adds to watchdog.silence, so that time during which the
 	// process was paused does not count.
 	watchdogTick = raft.Second
 )
 
-// watchdog detects deadlocks. For a Maelstrom program it also decides when to look for one. The
-// harness of a program with the Course interface decides that itself.
+// watchdog detects deadlocks by comparing stack dumps. For a Maelstrom program it also schedules
+// the dumps. For the MIT lab, the harness inside the module schedules them.
 type watchdog struct {
-	silent    bool      // whether the program has received a message since it last sent one
-	silence   raft.Time // for how long
-	samples   int       // taken during this silence
-	requested bool      // whether the hooks have yet to read a request for stacks
-	asleep    bool      // whether the program waits for neither time nor input
-	// waiters has the place of each goroutine that waited for a lock in the previous sample.
+	silent    bool      // the program has received a message since it last sent one
+	silence   raft.Time // how long silent has been true
+	samples   int       // stack dumps taken during this silence
+	requested bool      // a request for a stack dump is waiting to be read by the guest
+	asleep    bool      // the program is blocked on neither a timer nor input
+	// waiters maps each goroutine that was blocked on a lock in the previous dump to its source
+	// location.
 	waiters map[string]string
 }
 
@@ -46,15 +47,16 @@ func (w *watchdog) wake(now raft.Time) raft.Time {
 	return now + watchdogTick
 }
 
-// wantsStacks is called when all goroutines wait. If it reports true, judge is called next.
+// wantsStacks reports whether the guest must dump its stacks, which are then passed to diagnose. It
+// is called when all goroutines are blocked.
 func (w *watchdog) wantsStacks(asleep bool) bool {
 	w.asleep = asleep
 	w.requested = asleep || w.silence >= raft.Time(w.samples+1)*sampleEvery
 	return w.requested
 }
 
-// sample reports whether all goroutines that waited for a lock in the previous sample still do.
-// If not, the lock has changed hands, and the program is only slow.
+// sample records a stack dump, and reports whether every goroutine that was blocked on a lock in
+// the previous dump is still blocked there. If not, the program is slow but not deadlocked.
 func (w *watchdog) sample(goroutines []goroutine) bool {
 	previous := w.waiters
 	w.waiters = map[string]string{}
@@ -71,7 +73,8 @@ func (w *watchdog) sample(goroutines []goroutine) bool {
 	return true
 }
 
-// judge returns the failure of a silent program, or nil if it may only have nothing to say.
+// diagnose examines the stacks of a program that has stopped sending messages. It returns a failure
+// if the program is stuck, and nil if it may simply be idle.
 func (w *watchdog) judge(goroutines []goroutine, hasUnreadInput bool) *step.Failure {
 	if w.asleep {
 		return explainBlocked(goroutines, "", "all goroutines are blocked")
@@ -91,8 +94,9 @@ func (w *watchdog) judge(goroutines []goroutine, hasUnreadInput bool) *step.Fail
 		fmt.Sprintf("has not responded to any message for %d s", seconds))
 }
 
-// explainBlocked finds the goroutine that best explains why a program makes no progress. The method
-// is the one that has not returned, if any, and symptom begins the text of the failure.
+// explainBlocked returns a failure that points to the goroutine most likely to be blocking the
+// program. method is the Raft method that has not returned, if any. symptom is the start of the
+// failure's text.
 func explainBlocked(goroutines []goroutine, method, symptom string) *step.Failure {
 	failure := &step.Failure{Kind: step.Deadlock, Text: symptom}
 	if len(goroutines) == 0 {

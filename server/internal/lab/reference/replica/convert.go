@@ -1,7 +1,7 @@
 package replica
 
-// This file converts between RPCs and the bodies of the core's messages. An RPC has only the
-// paper's fields, so the rest of a body is derived from the local log or from the request.
+// This file converts between RPCs and the message bodies of raft.Node. An RPC has only the fields
+// in the paper, so the other fields of a body are derived from the local log or from the request.
 
 import "github.com/raftarium/raftarium/raft"
 
@@ -11,7 +11,8 @@ func (r *Replica) coreIndex(index int) raft.Index {
 	return raft.Index(max(index-r.variant.Shift, 0))
 }
 
-// wireTerm converts the term of an entry, which is 0 for the empty prefix of the log.
+// wireTerm converts an entry's term for an RPC. With a zero-based log, the empty log has the term
+// -1.
 func (r *Replica) wireTerm(term raft.Term) int {
 	if term == 0 && r.variant.Shift < 0 {
 		return -1
@@ -21,7 +22,7 @@ func (r *Replica) wireTerm(term raft.Term) int {
 
 func coreTerm(term int) raft.Term { return raft.Term(max(term, 0)) }
 
-// requestOf returns the request for a message of the core, or nil if the message is a reply.
+// requestOf converts a message from raft.Node to an RPC request. It returns nil for a reply.
 func (r *Replica) requestOf(m *raft.Message) *RPC {
 	request := &RPC{Term: int(m.Term), From: r.me}
 	switch b := m.Body.(type) {
@@ -49,7 +50,7 @@ func (r *Replica) requestOf(m *raft.Message) *RPC {
 	return request
 }
 
-// requestBody returns what the core is given for a request.
+// requestBody converts an incoming RPC request to a message body for raft.Node.
 func (r *Replica) requestBody(request *RPC, ref raft.Ref) raft.Body {
 	mark := raft.Mark{Index: r.coreIndex(request.Index), Term: coreTerm(request.LogTerm)}
 	switch request.Kind {
@@ -71,14 +72,16 @@ func (r *Replica) requestBody(request *RPC, ref raft.Ref) raft.Body {
 		ForTerm: raft.Term(request.Term)}
 }
 
-// coreEntries gives entries the byte positions that continue the local log. The core skips the
-// entries that it has committed, so the positions are anchored at the last of those.
+// coreEntries converts RPC entries for raft.Node, and assigns byte positions that continue the
+// local log. raft.Node skips entries that it has already committed, so the positions are computed
+// from the last committed entry in the batch.
 func (r *Replica) coreEntries(prev raft.Index, entries []Entry) []raft.Entry {
 	if len(entries) == 0 {
 		return nil
 	}
 	anchor := min(max(prev, r.node.Status().Commit), prev+raft.Index(len(entries)))
-	mark, _ := r.node.MarkAt(anchor) // if the log lacks it, the core stores none of the entries
+	// if the log lacks this entry, raft.Node rejects the append anyway
+	mark, _ := r.node.MarkAt(anchor)
 	pos := mark.Pos
 	for _, e := range entries[:anchor-prev] {
 		pos -= uint64(len(e.Command))
@@ -108,7 +111,8 @@ func (r *Replica) hint(rejection *raft.AppendEntriesReply) raft.Mark {
 	return hint
 }
 
-// replyBody returns what the core is given for a reply, or nil if the reply tells it nothing.
+// replyBody converts an RPC reply to a message body for raft.Node. It returns nil for a stale
+// reply.
 func (r *Replica) replyBody(call *Call, reply *RPC) raft.Body {
 	if vote, ok := call.body.(*raft.RequestVote); ok {
 		return &raft.RequestVoteReply{Pre: vote.Pre, ForTerm: vote.ForTerm, Granted: reply.OK}
@@ -129,7 +133,8 @@ func (r *Replica) replyBody(call *Call, reply *RPC) raft.Body {
 		if r.variant.MatchIndex {
 			match = r.coreIndex(reply.Match)
 		}
-		// The core ignores an acknowledgement beyond its log, where a student's Raft counts it.
+		// Clamp the index: raft.Node ignores an acknowledgement beyond its log, but a student's
+		// Raft would count it.
 		match = min(match, r.node.Status().Last.Index)
 		return &raft.AppendEntriesReply{Success: true, Match: match, Round: b.Round}
 	case *raft.InstallSnapshot:

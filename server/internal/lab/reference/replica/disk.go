@@ -14,23 +14,23 @@ type State struct {
 	Image raft.Image
 }
 
-// Save is the effect of replacing the persistent state atomically.
+// Save is an effect that asks the caller to replace the persistent state atomically.
 type Save struct {
 	State    State
 	Snapshot []byte
 }
 
-// disk simulates write latency. Without it no crash could fall between a reply and its write, so a
-// server that replies before it has saved would never be caught.
+// disk simulates write latency. Without latency no crash could occur between a reply and the write
+// that it depends on, so a server that replies before persisting would never be caught.
 type disk struct {
 	rand      rng.Rand
-	state     State  // what is saved
+	state     State  // the persisted state
 	snapshot  []byte // the bytes of state.Image.Snapshot
 	writes    []pendingWrite
-	lastWrite raft.WriteID // the newest write that the core has asked for
-	durable   raft.WriteID // the newest one that is complete
+	lastWrite raft.WriteID // the newest write that raft.Node has requested
+	durable   raft.WriteID // the newest completed write
 
-	// With bugResetsLogEarly or bugCompactsEarly, Save still has oldSnapshot until snapshotDue.
+	// With bugResetsLogEarly or bugCompactsEarly, each Save contains oldSnapshot until snapshotDue.
 	oldSnapshot []byte
 	snapshotDue raft.Time // 0 if the snapshot is saved
 }
@@ -42,14 +42,15 @@ type pendingWrite struct {
 
 const (
 	never = raft.Time(1) << 62
-	// lateSnapshot is how long after the trimmed log a snapshot is saved, if that bug is planted.
+	// lateSnapshot is the delay between persisting the compacted log and persisting its snapshot,
+	// with bugResetsLogEarly or bugCompactsEarly.
 	lateSnapshot = 30 * raft.Millisecond
 )
 
 func (d *disk) restore(saved Save) {
 	d.state, d.snapshot = saved.State, saved.Snapshot
 	d.state.Boot++
-	// Like a student's Raft, it does not check that the snapshot belongs to the log.
+	// Like a student's Raft, the replica does not verify that the snapshot matches the log.
 	d.state.Image.Snapshot.Size = uint64(len(d.snapshot))
 }
 
@@ -71,7 +72,7 @@ func (r *Replica) startWrite(w raft.Write) {
 	r.installing = r.installing || w.Finish != nil
 }
 
-// completeWrites saves the writes that are due, in their order.
+// completeWrites persists the pending writes that are due, in order.
 func (r *Replica) completeWrites() {
 	if r.snapshotDue != 0 && r.snapshotDue <= r.now {
 		r.snapshotDue = 0
@@ -92,7 +93,7 @@ func (r *Replica) completeWrites() {
 	}
 }
 
-// Snapshot does what the lab's Snapshot does: data is the state machine after the entry at index.
+// Snapshot implements the MIT lab's Snapshot. data is the state machine after the entry at index.
 func (r *Replica) Snapshot(now raft.Time, index int, data []byte) {
 	mark, held := r.node.MarkAt(raft.Index(index))
 	if r.variant.Stage >= NoSnapshots || !held || mark.Index <= r.node.Status().Snapshot.Index {
@@ -127,8 +128,8 @@ func (r *Replica) persist() {
 	r.emit(save)
 }
 
-// Encode returns the bytes that DecodeSave reads. They are a sequence of varints and of byte
-// strings with their lengths: gob and JSON would take most of the time of a run.
+// Encode serializes the state for DecodeSave, as varints and length-prefixed byte strings. With gob
+// or JSON, encoding would dominate the time of a run.
 func (s Save) Encode() []byte {
 	image := &s.State.Image
 	b := make([]byte, 0, 64+len(s.Snapshot)+8*len(image.Entries))
@@ -145,7 +146,7 @@ func (s Save) Encode() []byte {
 	return b
 }
 
-// DecodeSave reads the result of Encode. For no bytes it returns the zero Save.
+// DecodeSave decodes the result of Encode. It returns the zero Save for empty input.
 func DecodeSave(b []byte) (s Save, err error) {
 	if len(b) == 0 {
 		return s, nil

@@ -27,7 +27,8 @@ const (
 	maxTries      = 8
 )
 
-// forward sends an operation to the leader if one is known, which by now may be this server.
+// forward sends an operation to the current leader, if one is known, and schedules a retry. After
+// an election the leader may be this server.
 func (m *Maelstrom) forward(now raft.Time, f forwarding) {
 	if leader := m.replica.Leader(); leader >= 0 {
 		m.send(Encode(m.name, m.network.names[leader], forwardBody{Type: "forward", Op: f.op}))
@@ -36,7 +37,8 @@ func (m *Maelstrom) forward(now raft.Time, f forwarding) {
 	m.forwarded = append(m.forwarded, f)
 }
 
-// retry forwards the operations again whose results are overdue.
+// retry forwards each operation again whose result is overdue, and fails it after maxTries
+// attempts.
 func (m *Maelstrom) retry(now raft.Time) {
 	for len(m.forwarded) > 0 && m.forwarded[0].retryAt <= now {
 		f := m.forwarded[0]

@@ -24,11 +24,11 @@ func (e *Envelope) Int(name string) int64 {
 
 // Text returns a field of the body, or "" if it is not a string.
 func (e *Envelope) Text(name string) (text string) {
-	_ = json.Unmarshal(e.Body[name], &text) // it leaves text empty
+	_ = json.Unmarshal(e.Body[name], &text) // on error, text stays empty
 	return text
 }
 
-// Encode returns the message with a body of any type that encoding/json accepts.
+// Encode returns a JSON message. The body may be any value that encoding/json accepts.
 func Encode(src, dest string, body any) []byte {
 	line, err := json.Marshal(struct {
 		Src  string `json:"src"`
@@ -57,11 +57,12 @@ type token struct {
 	method *Method
 }
 
-// maxCalls bounds the calls that wait for a reply, since Maelstrom never reports a lost one.
+// maxCalls bounds the calls that await a reply, because Maelstrom never reports a lost message.
 const maxCalls = 4096
 
-// idFields returns the fields that pair a request with its reply. ReadIndex has the core's own
-// number instead of a message ID, so that the mutant that repeats those gets stale replies.
+// idFields returns the names of the fields that pair a request with its reply. ReadIndex uses
+// raft.Node's read ID instead of a message ID, so that a mutant that reuses read IDs receives stale
+// replies.
 func idFields(kind Kind) (request, reply string) {
 	if kind == ReadIndex {
 		return "id", "id"
@@ -69,8 +70,8 @@ func idFields(kind Kind) (request, reply string) {
 	return "msg_id", "in_reply_to"
 }
 
-// NewNetwork returns the network of the server that an init message names. The IDs of its requests
-// start after lastID.
+// NewNetwork returns the Network for the server named in an init message. Its request IDs start
+// after lastID.
 func NewNetwork(schema *Schema, init *Envelope, lastID int64) (*Network, error) {
 	n := &Network{schema: schema, lastID: lastID, calls: map[int64]*Call{}}
 	if err := json.Unmarshal(init.Body["node_ids"], &n.names); err != nil {
@@ -98,8 +99,8 @@ func (n *Network) Request(call *Call) []byte {
 	return n.encode(call.To, m.Name, idField, id, m.Args, call.Request)
 }
 
-// Reply returns the message for a response. If the core ignored the request, it returns nil in
-// Maelstrom's interface, and in the MIT lab's a reply with zero values, as a handler must return.
+// Reply returns the message for a response. If raft.Node ignored the request, Reply returns nil for
+// Maelstrom. For the MIT lab it returns a zero-valued reply, because an RPC handler must return.
 func (n *Network) Reply(response Response) []byte {
 	to, reply := response.Token.(*token), response.Reply
 	if reply == nil {
@@ -115,7 +116,7 @@ func (n *Network) Reply(response Response) []byte {
 // Forget discards a call that has failed.
 func (n *Network) Forget(id int64) { delete(n.calls, id) }
 
-// Receive gives a request or a reply to the replica. It ignores messages that are neither.
+// Receive passes a request or a reply to the replica. It ignores all other messages.
 func (n *Network) Receive(now raft.Time, r *Replica, kind string, e *Envelope) error {
 	from := slices.Index(n.names, e.Src)
 	for i := range n.schema.Methods {

@@ -5,7 +5,8 @@ import (
 	"encoding/json"
 )
 
-// operation is a client's request in Maelstrom's lin-kv workload, and the command of an entry.
+// operation is a client's request in Maelstrom's lin-kv workload. It is also the command in a log
+// entry.
 type operation struct {
 	Type   string          `json:"type"`
 	Key    json.RawMessage `json:"key"`
@@ -40,8 +41,8 @@ func (op *operation) failure(code int, text string) result {
 // store is the state machine. Its JSON encoding is its snapshot.
 type store struct {
 	Values map[string]json.RawMessage
-	// Sessions has the result of each client's latest operation. A follower repeats a
-	// forwarded request that gets no result, and it must not be executed twice.
+	// Sessions holds the result of each client's latest operation. A follower retries a forwarded
+	// request that gets no result, and the retry must not be executed twice.
 	Sessions map[string]result
 }
 
@@ -53,8 +54,8 @@ func restoreStore(snapshot []byte) (*store, error) {
 	return s, json.Unmarshal(snapshot, s)
 }
 
-// executeOnce executes an operation unless the client's session shows that it is a duplicate or
-// has been overtaken by a later one.
+// executeOnce executes an operation, unless the client's session shows that it is a duplicate or is
+// older than the client's latest operation.
 func (s *store) executeOnce(op *operation) result {
 	switch last, known := s.Sessions[op.Client]; {
 	case known && last.InReplyTo == op.ID:

@@ -20,14 +20,14 @@ type Maelstrom struct {
 	store   *store
 
 	waiting   map[raft.Ref]waiter
-	results   map[int]result // by index, of the entries that the current call has applied
-	forwarded []forwarding   // in the order of their retries
+	results   map[int]result // results of the entries applied in the current call, by index
+	forwarded []forwarding   // ordered by retry time
 }
 
 // waiter is an operation whose raft.Answer is outstanding.
 type waiter struct {
 	op  *operation
-	via string // the server that forwarded it; empty if it came from the client
+	via string // the server that forwarded the operation; empty if the client sent it
 }
 
 const (
@@ -37,7 +37,7 @@ const (
 )
 
 // NewMaelstrom returns a server that waits for its init message. It calls send with each message
-// and print with each line of its log, both without a line end.
+// and print with each line of debug output, both without a trailing newline.
 func NewMaelstrom(v Variant, seed uint64, send, print func([]byte)) *Maelstrom {
 	return &Maelstrom{variant: v.withDefaults(), seed: seed, send: send, print: print,
 		waiting: map[raft.Ref]waiter{}, results: map[int]result{}}
@@ -54,7 +54,7 @@ func (m *Maelstrom) Wake() raft.Time {
 	return m.replica.Wake()
 }
 
-// Advance does what is due.
+// Advance runs the timers, disk writes and retries that are due.
 func (m *Maelstrom) Advance(now raft.Time) error {
 	if m.replica == nil {
 		return nil
@@ -119,7 +119,7 @@ func (m *Maelstrom) init(now raft.Time, e *Envelope) error {
 	return nil
 }
 
-// submit starts an operation here, or forwards it.
+// submit starts an operation on this server, forwards it to the leader, or rejects it.
 func (m *Maelstrom) submit(now raft.Time, w waiter) {
 	v, leader := m.variant, m.replica.Leader()
 	_, leads := m.replica.State()
@@ -131,7 +131,7 @@ func (m *Maelstrom) submit(now raft.Time, w waiter) {
 	case leads:
 		command, err := json.Marshal(w.op)
 		if err != nil {
-			panic(err) // its fields were read as JSON
+			panic(err) // cannot happen: the fields were decoded from JSON
 		}
 		m.waiting[m.replica.Propose(now, command)] = w
 	case v.Forward && leader >= 0 && w.via == "":
@@ -146,14 +146,14 @@ func (m *Maelstrom) respond(w waiter, r result) {
 		m.send(Encode(m.name, w.op.Client, r))
 		return
 	}
-	// A refusal is not final, because another copy of the request may be executed.
+	// Do not relay a rejection, because a retry of the forwarded request may still be executed.
 	if r.Code != codeUnavailable && r.Code != codeCrash {
 		m.send(Encode(m.name, w.via,
 			forwardBody{Type: "forwarded", Client: w.op.Client, Result: &r}))
 	}
 }
 
-// drain carries out the replica's effects.
+// drain executes the replica's pending effects.
 func (m *Maelstrom) drain(now raft.Time) (err error) {
 	defer clear(m.results)
 	for effect := m.replica.Next(); effect != nil && err == nil; effect = m.replica.Next() {

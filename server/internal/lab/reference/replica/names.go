@@ -6,10 +6,10 @@ import (
 	"unicode"
 )
 
-// Schema has the names of a variant's RPCs and of the fields that they transmit.
+// Schema lists the RPC names and field names that a Variant uses on the wire.
 type Schema struct {
 	Methods []Method
-	Entry   []Field // their slots are fields of Entry
+	Entry   []Field // fields of a log entry; each Slot names a field of Entry
 
 	maelstrom bool
 }
@@ -27,8 +27,8 @@ type Field struct {
 	Slot string // the name of the field of RPC or Entry that holds its value
 }
 
-// styles has the method's name, its arguments and its reply for each Kind, and then the fields of
-// an entry. A field is written as Slot=Name, or as Slot if the two are equal.
+// styles defines the wire names of each Style. For each Kind it lists the method name, the argument
+// fields and the reply fields. A field is written as Slot=Name, or as Slot if the two are equal.
 var styles = [...]struct {
 	methods [ReadIndex + 1][3]string
 	entry   string

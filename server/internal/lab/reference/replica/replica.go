@@ -8,40 +8,40 @@ import (
 	"github.com/raftarium/raftarium/raft/rng"
 )
 
-// Replica is one Raft server. After calling any method that takes the time, the caller carries out
-// the effects that Next returns, and calls Advance at the time that Wake returns. A Replica is not
-// safe for concurrent use.
+// Replica is one Raft server. After calling any method that takes the current time, the caller must
+// execute the effects that Next returns, and call Advance at the time that Wake returns. A Replica
+// is not safe for concurrent use.
 type Replica struct {
 	variant Variant
 	me      int
 	node    *raft.Node
 	out     raft.Output
 	now     raft.Time
-	wake    raft.Time // of the core
+	wake    raft.Time // next timer of raft.Node
 	lastRef raft.Ref
 	effects []any
 
-	queue        []func()         // requests and replies that wait for their turn
-	open         []openRequest    // requests that the core has seen and not yet answered
+	queue        []func()         // incoming requests and replies that are not handled yet
+	open         []openRequest    // requests that raft.Node has received but not answered
 	reads        map[raft.Ref]any // the tokens of ReadIndex requests that are not yet answered
-	candidateLog raft.Mark        // of the RequestVote that is being handled
+	candidateLog raft.Mark        // last entry in the RequestVote that is being handled
 	installing   bool             // a snapshot from the leader is being saved
 	skipEntry    bool             // bugSkipsEntry: the next entry is not applied
 
 	disk
 }
 
-// Call is the effect of sending a request. Its reply, if one arrives, is given to Replied.
+// Call is an effect that asks the caller to send a request, and to pass any reply to Replied.
 type Call struct {
 	To      int
 	Request *RPC
-	body    raft.Body // as the core formed it
+	body    raft.Body // the original message body from raft.Node
 }
 
-// Response is the effect of answering the request that came with Token.
+// Response is an effect that asks the caller to answer the request identified by Token.
 type Response struct {
 	Token any
-	Reply *RPC // nil if the core ignores the request, which only happens with a planted bug
+	Reply *RPC // nil if raft.Node ignored the request, which requires a planted bug
 }
 
 // Apply is a committed entry that the caller must apply to its state machine.
@@ -50,17 +50,17 @@ type Apply struct {
 	Command []byte // empty for a leader's no-op
 }
 
-// Install is the effect of loading a snapshot from the leader into the state machine.
+// Install is an effect that asks the caller to load the leader's snapshot into its state machine.
 type Install struct {
 	Index, Term int
 	Data        []byte
 }
 
-// Print is the effect of printing a line for debugging.
+// Print is an effect that asks the caller to print a line of debug output.
 type Print string
 
-// New returns server me of a cluster, restored from its last Save, which is the zero Save at the
-// first start. The state machine must load the saved snapshot itself.
+// New returns the server with number me, restored from its last Save. Pass the zero Save for the
+// first start. The caller must load the saved snapshot into its state machine.
 func New(v Variant, me, servers int, seed uint64, saved Save, now raft.Time) (*Replica, error) {
 	if err := v.Validate(); err != nil {
 		return nil, err
@@ -75,7 +75,7 @@ func New(v Variant, me, servers int, seed uint64, saved Save, now raft.Time) (*R
 		return nil, err
 	}
 	r.node, r.skipEntry = node, v.Bug == bugSkipsEntry && image.Snapshot.Index > 0
-	r.persist() // the boot number
+	r.persist() // save the incremented boot number
 	r.Advance(now)
 	return r, nil
 }
@@ -110,12 +110,12 @@ func (r *Replica) Advance(now raft.Time) {
 	}
 }
 
-// blocked reports whether incoming RPCs must wait. The core would ignore them during the
-// installation of a snapshot, but an RPC needs a reply.
+// blocked reports whether incoming RPCs must be queued. For example, raft.Node would ignore them
+// while it installs a snapshot, but every RPC needs a reply.
 func (r *Replica) blocked() bool { return r.installing || len(r.open) > 0 && !r.variant.Overlap }
 
-// State returns what the lab's GetState does. It does not reveal a term that is not yet saved,
-// unless the server acts as its leader.
+// State implements the MIT lab's GetState. It returns only a persisted term, unless the server is
+// the leader.
 func (r *Replica) State() (term int, leader bool) {
 	if status := r.node.Status(); status.Role == raft.Leader {
 		return int(status.Term), true
@@ -126,7 +126,7 @@ func (r *Replica) State() (term int, leader bool) {
 // Leader returns the number of the server that leads the current term, or -1 if it is not known.
 func (r *Replica) Leader() int { return int(r.node.Status().Leader) - 1 }
 
-// Start does what the lab's Start does. The command must be JSON.
+// Start implements the MIT lab's Start. The command must be valid JSON.
 func (r *Replica) Start(now raft.Time, command []byte) (index, term int, leader bool) {
 	if r.variant.Stage == ElectionsOnly {
 		return -1, -1, true // as the course's skeleton does
@@ -142,7 +142,7 @@ func (r *Replica) Start(now raft.Time, command []byte) (index, term int, leader 
 	return -1, term, false
 }
 
-// Propose asks for a command to be committed. A raft.Answer with the returned Ref follows.
+// Propose proposes a command. The result is a later raft.Answer effect with the returned Ref.
 func (r *Replica) Propose(now raft.Time, command []byte) raft.Ref {
 	ref := r.newRef()
 	r.now = now
@@ -150,8 +150,8 @@ func (r *Replica) Propose(now raft.Time, command []byte) raft.Ref {
 	return ref
 }
 
-// Read asks for a linearizable read. A raft.Answer with the returned Ref follows, and if it is OK
-// the state machine may be read at that moment.
+// Read requests a linearizable read. The result is a later raft.Answer effect with the returned
+// Ref. If that answer is OK, the caller may read its state machine at that moment.
 func (r *Replica) Read(now raft.Time) raft.Ref {
 	ref := r.newRef()
 	r.now = now
@@ -164,7 +164,8 @@ func (r *Replica) newRef() raft.Ref {
 	return r.lastRef
 }
 
-// step gives the core a single input, so that it never merges the replies to several requests.
+// step passes exactly one input to raft.Node, so that the node never merges replies to several
+// requests.
 func (r *Replica) step(in raft.Input) {
 	r.node.Step(r.now, []raft.Input{in}, &r.out)
 	r.wake = r.out.Wake

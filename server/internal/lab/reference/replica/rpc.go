@@ -9,7 +9,7 @@ import (
 // Kind is the method of an RPC.
 type Kind int
 
-// The methods.
+// The values of Kind.
 const (
 	RequestVote Kind = iota
 	PreVote
@@ -18,7 +18,8 @@ const (
 	ReadIndex
 )
 
-// RPC is a request or a reply of any method. Methods lists which fields each one transmits.
+// RPC is a request or a reply of any method. Schema.Methods lists the fields that each method
+// transmits.
 type RPC struct {
 	Kind Kind
 	Term int
@@ -26,14 +27,14 @@ type RPC struct {
 	Pre  bool // the RequestVote is a pre-vote (Variant.PreVoteFlag)
 	OK   bool // the vote is granted, the entries are accepted, or the read is confirmed
 
-	// Index and LogTerm name the candidate's last entry, the entry before Entries, the snapshot's
-	// last entry, or in a rejection the last entry that may match. The reply to ReadIndex has the
-	// index to read at.
+	// Index and LogTerm identify a log entry. In a vote request it is the candidate's last entry,
+	// in an append the entry before Entries, in a snapshot its last entry, and in a rejection the
+	// last entry that may match. In the reply to ReadIndex, Index is the read index.
 	Index, LogTerm int
 
 	Entries []Entry
 	Commit  int
-	Match   int // Variant.MatchIndex
+	Match   int // acknowledged index; sent only with Variant.MatchIndex
 	Data    []byte
 }
 
@@ -43,17 +44,17 @@ type Entry struct {
 	Command     []byte // JSON; empty for a leader's no-op
 }
 
-// openRequest is a request whose reply the core may be holding back.
+// openRequest is a request whose reply raft.Node may be delaying until a write is durable.
 type openRequest struct {
 	ref   raft.Ref
 	token any
 	kind  Kind
 	term  raft.Term    // the server's term after it handled the request
-	write raft.WriteID // the reply waits for this write at most
+	write raft.WriteID // the latest write that the reply may depend on
 }
 
-// Request handles a request from another server. Except for ReadIndex, exactly one Response with
-// the token follows.
+// Request handles a request from another server. Except for ReadIndex, it leads to exactly one
+// Response effect with the same token.
 func (r *Replica) Request(now raft.Time, request *RPC, token any) {
 	r.queue = append(r.queue, func() {
 		ref := r.newRef()
@@ -85,8 +86,9 @@ func (r *Replica) Replied(now raft.Time, call *Call, reply *RPC) {
 	r.Advance(now)
 }
 
-// closeRequests answers the requests that the core will never answer. It discards a reply that it
-// was holding back when its term changes, and such a request is rejected with the new term.
+// closeRequests answers the open requests that raft.Node will never answer. When its term changes,
+// the node discards the replies that it was delaying. Those requests are rejected with the new
+// term.
 func (r *Replica) closeRequests() {
 	if len(r.open) == 0 && len(r.reads) == 0 {
 		return
@@ -113,7 +115,7 @@ func (r *Replica) message(from, term int, body raft.Body) raft.Message {
 		Body: body}
 }
 
-// send turns a message of the core into a Call or a Response.
+// send converts a message from raft.Node into a Call or a Response effect.
 func (r *Replica) send(m *raft.Message) {
 	if request := r.requestOf(m); request != nil {
 		r.emit(&Call{To: int(m.To) - 1, Request: request, body: m.Body})

@@ -1,7 +1,8 @@
-// Package replica adapts raft.Node to request/reply RPCs, as the MIT lab and Maelstrom use them.
-// It has no clock, goroutine or I/O, so the same code runs inside the lab's process and in the
-// programs that package subject writes. Those programs get a copy of these files, because Go does
-// not let them import an internal package. The files may therefore import no internal package.
+// Package replica adapts raft.Node to the request/reply RPCs of the MIT lab and of Maelstrom.
+//
+// It uses no clock, goroutines or I/O, so the same code runs inside the lab's process and in the
+// programs that package reference generates. Those programs contain a copy of these files, because
+// they cannot import an internal package. These files must therefore not import internal packages.
 package replica
 
 import (
@@ -12,52 +13,54 @@ import (
 	"github.com/raftarium/raftarium/raft/mutant"
 )
 
-// Variant selects one of the programs that the subject can be. Every Variant without a Bug is a
-// correct Raft as far as its Stage goes.
+// Variant selects the options, the naming style and the planted bug of the reference
+// implementation. A Variant without a Bug is a correct implementation of the features in its Stage.
 type Variant struct {
-	Bug   string // the name of a mutant of the museum; empty for none
+	Bug   string // name of a bug in package mutant; empty for none
 	Stage Stage
 	Style Style
 
-	// PreVote adds a PreVote RPC, whose term is the one that the sender would campaign in. A server
-	// that hears from a leader then also ignores the term of a RequestVote (thesis 4.2.3).
+	// PreVote adds a PreVote RPC, which carries the term in which the sender would campaign. A
+	// server that has a live leader then also ignores the term of a RequestVote (thesis section
+	// 4.2.3).
 	PreVote bool
 	// PreVoteFlag sends pre-votes as RequestVote with a boolean field. It implies PreVote.
 	PreVoteFlag bool
 	CheckQuorum bool // a leader steps down when it does not hear from a majority
-	NoNoop      bool // a new leader appends no empty entry; implies LogReads
-	MatchIndex  bool // a successful AppendEntries reply has the index that it acknowledges
+	NoNoop      bool // a new leader appends no no-op entry; implies LogReads
+	MatchIndex  bool // a successful AppendEntries reply carries the acknowledged index
 	// CoarseHints makes a rejection skip the follower's whole conflicting term (section 5.3), so
-	// that the leader may go back further than the logs differ.
+	// the leader may resend entries that the follower already has.
 	CoarseHints bool
 
-	// Shift is added to all log indexes in RPCs: 1 is a dummy entry at index 1, and -1 is a log
-	// that starts at index 0, whose empty prefix has the term -1. Start and ApplyMsg count from 1.
+	// Shift is added to all log indexes in RPCs. 1 models a dummy entry at index 1. -1 models a
+	// zero-based log, in which the empty log has the term -1. Start and ApplyMsg always count from
+	// 1.
 	Shift int
 
-	MaxBatch    int // entries in one AppendEntries; 0 means 256
-	MaxInflight int // unanswered AppendEntries with entries, for each follower; 0 means 64
+	MaxBatch    int // max entries per AppendEntries; 0 means 256
+	MaxInflight int // max unanswered non-empty AppendEntries per follower; 0 means 64
 
-	// SaveTime is the longest time that a save takes to reach the disk; 0 means 4 ms. Each save
-	// takes a random time from a quarter of it.
+	// SaveTime is the maximum latency of a disk write; 0 means 4 ms. Each write takes a random time
+	// between a quarter of SaveTime and SaveTime.
 	SaveTime raft.Time
-	// Overlap lets a server handle further RPCs while a reply waits for a save. Replies can then
-	// leave out of order, and a request whose entries were stored is rejected if the term changes
-	// before they are saved. Without it a handler blocks all others, as if it held a lock.
+	// Overlap lets a server handle further RPCs while a reply waits for a disk write. Replies can
+	// then be sent out of order, and an append is rejected if the term changes before its entries
+	// are durable. Without Overlap, each handler blocks all other handlers, as if it held a lock.
 	Overlap bool
 
 	// The remaining options apply only to Maelstrom's interface.
 
 	Forward       bool // a follower forwards requests to the leader, and retries them
 	LogReads      bool // reads go through the log instead of using ReadIndex
-	FollowerReads bool // a follower serves reads after it has asked the leader for its index
+	FollowerReads bool // a follower serves reads after it has obtained the leader's read index
 }
 
-// Stage says how much of the lab a program has implemented. Each stage also lacks what the stages
-// before it in this list lack.
+// Stage describes how much of Raft an unfinished program implements. Each value lacks one more
+// feature than the previous value.
 type Stage int
 
-// The stages of an implementation, which lack the features that a student adds later.
+// The values of Stage, from complete to least complete.
 const (
 	Complete      Stage = iota
 	NoSnapshots         // the log is never compacted
@@ -68,14 +71,14 @@ const (
 // Style is a set of names for RPCs and their fields.
 type Style int
 
-// The styles.
+// The values of Style, with examples of their field names.
 const (
 	Paper    Style = iota // Term, PrevLogIndex, VoteGranted
 	Terse                 // Term, PrevIndex, Granted
 	Prefixed              // LeaderTerm, PreviousLogIndex, Voted; entries have their index
 )
 
-// The mutants that are flaws of the code around the core, which this package reproduces itself.
+// These mutants are bugs outside raft.Node, so this package has to implement them itself.
 const (
 	bugResetsLogEarly  = "log-reset-early"
 	bugCompactsEarly   = "compacted-early"
@@ -83,7 +86,7 @@ const (
 	bugForgetsSessions = "sessions-not-in-snapshot"
 )
 
-// Validate returns an error if a field has a value that is not defined.
+// Validate returns an error if the bug is unknown or a field is out of range.
 func (v Variant) Validate() error {
 	if _, ok := mutant.Named(v.Bug); !ok && v.Bug != "" {
 		return fmt.Errorf("the museum has no bug named %q", v.Bug)
@@ -95,7 +98,7 @@ func (v Variant) Validate() error {
 	return nil
 }
 
-// withDefaults fills in the defaults and the options that others imply.
+// withDefaults returns v with its defaults and implied options filled in.
 func (v Variant) withDefaults() Variant {
 	if v.Stage == ElectionsOnly {
 		v.NoNoop, v.MatchIndex, v.Shift = true, false, 0
@@ -107,7 +110,7 @@ func (v Variant) withDefaults() Variant {
 	return v
 }
 
-// config returns the core's settings, with the timeouts that are usual in the lab.
+// config returns the configuration of raft.Node, with timeouts that are typical for the MIT lab.
 func (r *Replica) config(servers int, seed uint64) raft.Config {
 	v, cfg := r.variant, raft.DefaultConfig()
 	cfg.ID, cfg.Boot, cfg.Seed, cfg.Rules = nodeID(r.me), r.state.Boot, seed, r.rules()
@@ -123,17 +126,17 @@ func (r *Replica) config(servers int, seed uint64) raft.Config {
 	return cfg
 }
 
-// rules returns the mutant's rules, and bypasses two assertions of the core that a student's Raft
-// does not have. The core's detection of lost data needs no such treatment: it relies on boot
-// numbers and reminders, which the RPCs do not carry.
+// rules returns the rules of the planted bug, and bypasses two sanity checks of raft.Node that a
+// student's Raft does not have. The node's detection of lost data needs no bypass, because it
+// relies on message fields that these RPCs do not carry.
 func (r *Replica) rules() *raft.Rules {
 	m, _ := mutant.Named(r.variant.Bug) // the zero Mutant has the standard rules
 	rules := m.Rules()
 	if r.variant.NoNoop {
 		rules.BeginsTerm = func() bool { return false }
 	}
-	// The core drops a RequestVote whose last index and term cannot belong together, so it gets
-	// the request without them.
+	// raft.Node drops a RequestVote whose last index and term are inconsistent. requestBody
+	// therefore omits both fields, and this rule reads them from candidateLog instead.
 	isCurrent := rules.LogIsCurrent
 	rules.LogIsCurrent = func(_, voter raft.Mark) raft.Reason {
 		return isCurrent(r.candidateLog, voter)
@@ -141,8 +144,8 @@ func (r *Replica) rules() *raft.Rules {
 	if r.variant.Bug == "" {
 		return rules
 	}
-	// The core panics rather than delete an entry that it knows to be committed. Deleting only the
-	// other entries leaves it to the judge to notice the bug.
+	// raft.Node panics if it is asked to delete a committed entry. Delete only uncommitted entries,
+	// so that the bug has to be found by the lab's judge.
 	cutFrom := rules.CutFrom
 	rules.CutFrom = func(prev raft.Index, entries []raft.Entry, last raft.Index,
 		own func(raft.Index) raft.Term) raft.Index {
@@ -155,5 +158,5 @@ func (r *Replica) rules() *raft.Rules {
 	return rules
 }
 
-// nodeID converts a server's number, from 0, to the core's ID, from 1.
+// nodeID converts a zero-based server number to a one-based raft.NodeID.
 func nodeID(server int) raft.NodeID { return raft.NodeID(server + 1) }

@@ -1,8 +1,8 @@
-// Command write-subject writes one of the lab's test programs to a directory, to be given to
-// 'raftarium lab'. Without arguments it lists them as JSON. scripts/bench-lab uses it, because that
-// cannot import an internal package of the server.
+// Command write-reference writes one variant of the lab's reference implementation to a directory,
+// as input for 'raftarium lab'. Without arguments it lists the variants as JSON. It exists for
+// scripts/bench-lab, which cannot import the server's internal packages.
 //
-//	go run ./server/internal/lab/subject/write-subject [-year 2026] [NAME DIR]
+//	go run ./server/internal/lab/reference/write-reference [-year 2026] [NAME DIR]
 package main
 
 import (

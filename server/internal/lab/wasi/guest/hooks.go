@@ -13,16 +13,17 @@ import (
 	"unsafe"
 )
 
-// The reasons for a report. The host has the same constants.
+// The reasons for calling report. They must match the constants in wasi/limits.go.
 const (
 	reportExit    = 0 // os.Exit was called
 	reportAbort   = 1 // the host is ending the process because it exceeded a limit
 	reportRequest = 2 // the host asked for all stacks
-	reportSample  = 3 // a call has been blocked for some time
-	reportBlocked = 4 // it is still blocked
+	reportSample  = 3 // a Raft method has been blocked for some time
+	reportBlocked = 4 // the method is still blocked at the deadline
 )
 
-// requestFD becomes readable when the host wants all stacks.
+// requestFD is a file descriptor that becomes readable when the host wants a dump of all
+// goroutines.
 const requestFD = 4
 
 // loop returns how many nanoseconds the calling goroutine must sleep, or -1 to abort.
@@ -56,10 +57,11 @@ func init() {
 	}()
 }
 
-// Salt makes a seed that the program has chosen depend on the seed of the process.
+// Salt mixes the process's random seed into a seed that the program passes to math/rand.
 func Salt(seed int64) int64 { return seed ^ salt }
 
-// Count is called in every iteration of a loop that computes something.
+// Count is called in every iteration of a loop that is not a polling loop. It periodically lets the
+// host abort the program.
 func Count() {
 	iterations++
 	if iterations%256 == 0 {
@@ -67,7 +69,7 @@ func Count() {
 	}
 }
 
-// Due returns true in every 64th call. It serves loops that cannot have a counter of their own.
+// Due returns true on every 64th call. It is for loops to which no counter variable can be added.
 func Due() bool {
 	polls++
 	return polls%64 == 0
@@ -85,8 +87,8 @@ func Poll(site int32) {
 	}
 }
 
-// Blocked tells the host that a call of the named method has not returned. The host ends the
-// process if final is set and no goroutine has acquired a lock since the previous report.
+// Blocked reports to the host that a call of the named method has not returned. The host terminates
+// the process if final is set and no goroutine has acquired a lock since the previous report.
 func Blocked(method string, seconds int, final bool) {
 	reason := int32(reportSample)
 	if final {

@@ -22,7 +22,7 @@ type noOp struct{ Note string }
 
 type onlyInGob struct{ N int }
 
-// plain has only types for which rapid can make values.
+// plain has only fields for which rapid can generate values.
 type plain struct {
 	Int     int
 	Small   int8

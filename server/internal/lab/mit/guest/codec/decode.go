@@ -12,8 +12,8 @@ import (
 	"strconv"
 )
 
-// DecodeFields decodes a JSON object into the value to which target points. It ignores members for
-// which the value has no field.
+// DecodeFields decodes a JSON object into the value that target points to. It ignores unknown
+// fields.
 func DecodeFields(object []byte, target any) (err error) {
 	defer catch(&err)
 	v := reflect.ValueOf(target)
@@ -38,7 +38,7 @@ func DecodeFields(object []byte, target any) (err error) {
 	return nil
 }
 
-// allocate returns the value to which v points, and creates it if v is nil.
+// allocate dereferences the pointer v, allocating its target first if v is nil.
 func allocate(v reflect.Value) reflect.Value {
 	if v.IsNil() {
 		v.Set(reflect.New(v.Type().Elem()))
@@ -46,7 +46,7 @@ func allocate(v reflect.Value) reflect.Value {
 	return v.Elem()
 }
 
-// omitted reports whether gob would not transmit the next value if it were a field of this type.
+// omitted reports whether gob would omit the next JSON value, as it does for zero-valued fields.
 func (p *plan) omitted(s *Scanner) bool {
 	for p.kind == reflect.Pointer {
 		p = p.elem
@@ -134,7 +134,7 @@ func (p *plan) decodeStruct(s *Scanner, v reflect.Value) {
 	}
 }
 
-// decodeList decodes into the existing elements if there is enough capacity, as gob does.
+// decodeList decodes a slice or an array. Like gob, it reuses a slice that has enough capacity.
 func (p *plan) decodeList(s *Scanner, v reflect.Value) {
 	if p.isBytes() {
 		if data := s.bytes(); len(data) > 0 || v.Len() > 0 {
@@ -144,7 +144,8 @@ func (p *plan) decodeList(s *Scanner, v reflect.Value) {
 	}
 	s.Enter('[')
 	if p.kind == reflect.Slice {
-		// The exact capacity matters, because it decides whether a later append copies.
+		// Allocate the same capacity as gob, because it determines whether a later append aliases
+		// the slice.
 		n := 0
 		for ahead := *s; ahead.More(); n++ {
 			ahead.Skip()

@@ -16,8 +16,8 @@ import (
 	"unicode/utf8"
 )
 
-// AppendFields appends the fields of value to a JSON object that already has a member. It fails
-// where encoding/gob would.
+// AppendFields appends the fields of value to an unterminated JSON object that already has at least
+// one member. It returns an error for the same values as encoding/gob.
 func AppendFields(out []byte, value any) (_ []byte, err error) {
 	defer catch(&err)
 	v := reflect.ValueOf(value)
@@ -106,7 +106,7 @@ func (p *plan) appendList(out []byte, v reflect.Value) []byte {
 	return append(out, ']')
 }
 
-// appendMap writes a sorted list of pairs, because a key may have any type.
+// appendMap encodes a map as a sorted list of pairs, because JSON objects allow only string keys.
 func (p *plan) appendMap(out []byte, v reflect.Value) []byte {
 	var pairs [][]byte
 	for entries := v.MapRange(); entries.Next(); {
@@ -131,7 +131,7 @@ func appendInterface(out []byte, value any) []byte {
 		out = append(appendString(append(out, `{"type":`...), name), `,"value":`...)
 		return append(planOf(v.Type()).appendElement(out, v), '}')
 	}
-	// The type may be built in, or registered with encoding/gob directly. If not, gob fails.
+	// Fall back to gob, which knows built-in types and types registered with it directly.
 	var encoded bytes.Buffer
 	boxed := value // a copy, so that only this path allocates
 	check(gob.NewEncoder(&encoded).Encode(&boxed))
@@ -170,8 +170,8 @@ func appendBytes(out, data []byte) []byte {
 	return append(out, '"')
 }
 
-// invalidByte is added to a byte that is not valid UTF-8. The result is half of a surrogate pair,
-// which no valid string contains.
+// invalidByte is the offset with which a byte of invalid UTF-8 is escaped. The resulting code point
+// is an unpaired surrogate, which cannot occur in a valid string.
 const invalidByte = 0xdc00
 
 func appendString(out []byte, s string) []byte {

@@ -13,21 +13,23 @@ import (
 )
 
 // GobEncoder writes the same bytes as gob.Encoder, but is several times faster for the values that
-// Raft persists. Programs create an encoder for each write, so gob spends half of its time on
-// describing the same types again. Here the descriptions are cached, and simple values are encoded
-// directly. From the first value that is not simple, the stream is left to gob.
+// Raft persists. Programs create a new encoder for each write, so gob spends half of its time on
+// repeating type descriptions. GobEncoder caches the descriptions and encodes simple values (see
+// layoutOf) itself. At the first value that is not simple, it hands the stream over to gob.
 type GobEncoder struct {
 	w     io.Writer
 	state *streamState
 	slow  *gob.Encoder
 }
 
-// streamState is a gob stream in which values of a certain sequence of types have been written.
+// streamState is the state of a gob stream after a particular sequence of value types has been
+// written. The states form a trie that is shared by all encoders.
 type streamState struct {
 	previous *streamState
-	typ      reflect.Type // of the last value
+	typ      reflect.Type // type of the last value
 	layout   *layout      // nil if typ is not simple
-	// descriptions are the messages that gob writes before the last value, and id is its type ID.
+	// descriptions are the type definitions that gob writes before the last value. id is that
+	// value's encoded type ID.
 	descriptions, id []byte
 	next             []*streamState
 }
@@ -82,7 +84,8 @@ func (e *GobEncoder) encodeSimple(v reflect.Value) []byte {
 	return append(appendUint(out, uint64(len(message))), message...)
 }
 
-// after returns the state after a value of a type. It learns new states from gob itself.
+// after returns the state that follows s when a value of typ is written. For a new state it obtains
+// the type definitions by encoding a zero value with gob.
 func (s *streamState) after(typ reflect.Type) *streamState {
 	for _, next := range s.next {
 		if next.typ == typ {
@@ -107,28 +110,30 @@ func (s *streamState) after(typ reflect.Type) *streamState {
 	return next
 }
 
-// resume returns a gob encoder that has described the same types as the stream.
+// resume returns a real gob encoder that continues the stream, without repeating type definitions.
 func (s *streamState) resume(w io.Writer) *gob.Encoder {
 	target := &struct{ io.Writer }{io.Discard}
 	encoder := gob.NewEncoder(target)
 	for ; s.previous != nil; s = s.previous {
-		_ = encoder.EncodeValue(reflect.Zero(s.typ)) // it succeeded when the state was created
+		// this already succeeded when the state was created
+		_ = encoder.EncodeValue(reflect.Zero(s.typ))
 	}
 	target.Writer = w
 	return encoder
 }
 
-// layout describes a simple type in memory.
+// layout describes the memory layout of a type that GobEncoder can encode without gob.
 type layout struct {
 	kind   reflect.Kind
 	size   uintptr
-	offset uintptr // in the struct, if this is a field
+	offset uintptr // offset within the parent struct, for a field
 	elem   *layout
 	fields []*layout
 }
 
-// layoutOf returns nil unless a type consists only of booleans, common integers, strings, slices,
-// structs, pointers and empty interfaces.
+// layoutOf returns the layout of a simple type: one that consists only of booleans, common integer
+// types, strings, slices, structs, pointers and empty interfaces. It returns nil for any other
+// type.
 func layoutOf(typ reflect.Type, depth int) *layout {
 	const maxDepth = 6 // excludes recursive types
 	l := &layout{kind: typ.Kind(), size: typ.Size()}
@@ -191,7 +196,8 @@ func (l *layout) integer(p unsafe.Pointer) int64 {
 	return int64(*(*uint32)(p))
 }
 
-// append encodes the value at p. It returns nil if the value is not simple.
+// append appends the gob encoding of the value at p. It returns nil if the value needs the real
+// gob.
 func (l *layout) append(out []byte, p unsafe.Pointer) []byte {
 	switch l.kind {
 	case reflect.Int, reflect.Int32, reflect.Int64:
@@ -230,7 +236,8 @@ func (l *layout) append(out []byte, p unsafe.Pointer) []byte {
 	return appendUint(out, uint64(l.integer(p)))
 }
 
-// appendBoxed encodes nil or an int in an interface, and returns nil for anything else.
+// appendBoxed appends the encoding of an interface that holds nil or an int. It returns nil for any
+// other value.
 func appendBoxed(out []byte, value any) []byte {
 	if value == nil {
 		return append(out, 0)
@@ -239,7 +246,7 @@ func appendBoxed(out []byte, value any) []byte {
 	if !ok {
 		return nil
 	}
-	// The name of the type, its ID, the size of the rest, and the number of a single field.
+	// The bytes are the type name, the type ID, the length (set below), and gob's singleton marker.
 	out = append(out, 3, 'i', 'n', 't', 4, 0, 0)
 	start := len(out) - 1
 	out = appendSigned(out, int64(n))
@@ -260,7 +267,7 @@ func appendUint(out []byte, n uint64) []byte {
 	return out
 }
 
-// readUint returns a number and the size of its encoding.
+// readUint decodes an unsigned integer in gob's format, and returns it with its size in bytes.
 func readUint(data []byte) (n, size int) {
 	if data[0] < 0x80 {
 		return int(data[0]), 1

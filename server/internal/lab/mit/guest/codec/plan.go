@@ -24,7 +24,7 @@ import (
 type plan struct {
 	typ  reflect.Type
 	kind reflect.Kind
-	// opaque is true if the type encodes itself, as time.Time does.
+	// opaque is true if the type has its own gob or binary marshaler, as time.Time does.
 	opaque    bool
 	key, elem *plan
 	fields    []field
@@ -32,22 +32,23 @@ type plan struct {
 
 type field struct {
 	name  string
-	label string // the name in quotes, and a colon
+	label string // the quoted name followed by a colon
 	index []int
 	plan  *plan
 }
 
 var (
-	mu    sync.Mutex
-	plans []*plan                     // there are few, and hashing a type is slow
-	names = map[reflect.Type]string{} // of the registered types, without pointers
-	types = map[string]reflect.Type{} // as they were registered
+	mu sync.Mutex
+	// a slice, because there are few types and hashing a type is slow
+	plans []*plan
+	names = map[reflect.Type]string{} // name of each registered type, with pointers stripped
+	types = map[string]reflect.Type{} // registered type for each name
 
 	gobEncoder      = reflect.TypeOf((*gob.GobEncoder)(nil)).Elem()
 	binaryMarshaler = reflect.TypeOf((*encoding.BinaryMarshaler)(nil)).Elem()
 )
 
-// Register allows values of a type in interfaces. The name must be unique in the program.
+// Register allows values of value's type to be sent in interfaces. The name must be unique.
 func Register(name string, value any) {
 	mu.Lock()
 	defer mu.Unlock()
@@ -88,7 +89,8 @@ func makePlan(typ reflect.Type) *plan {
 		}
 	}
 	p := &plan{typ: typ, kind: typ.Kind(), opaque: encodesItself(typ)}
-	plans = append(plans, p) // before the parts, because the type may be recursive
+	// register p before its element types, because the type may be recursive
+	plans = append(plans, p)
 	switch {
 	case p.opaque:
 	case p.kind == reflect.Map:
@@ -129,8 +131,8 @@ func (p *plan) addFields() {
 	}
 }
 
-// promotes reports whether all fields of the struct that is embedded as field i are visible in p.
-// They are then written as fields of p.
+// promotes reports whether all fields of the struct embedded as field i are promoted to p's type.
+// Such fields are encoded as direct fields of the outer struct.
 func (p *plan) promotes(i int, embedded *plan) bool {
 	for _, f := range embedded.fields {
 		if visible, ok := p.typ.FieldByName(f.name); !ok || len(visible.Index) == 1 ||
@@ -150,10 +152,10 @@ func (f *field) of(v reflect.Value) reflect.Value {
 	return v
 }
 
-// valueField is the name under which arguments or a reply that are no struct are written.
+// valueField is the JSON field that holds RPC arguments or a reply whose type is not a struct.
 const valueField = "Value"
 
-// failure carries an error from deep inside the encoder or the decoder to catch.
+// failure is the panic value that carries an encoding or decoding error up to catch.
 type failure struct{ err error }
 
 func catch(err *error) {

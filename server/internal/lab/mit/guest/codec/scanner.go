@@ -11,7 +11,7 @@ import (
 	"unicode/utf8"
 )
 
-// Scanner reads JSON from the lab, which is known to be valid. Its methods panic if it is not.
+// Scanner is a minimal JSON reader for messages from the lab. Its methods panic on invalid JSON.
 type Scanner struct {
 	data []byte
 	at   int
@@ -20,7 +20,7 @@ type Scanner struct {
 // NewScanner returns a scanner at the start of data.
 func NewScanner(data []byte) Scanner { return Scanner{data: data} }
 
-// Rest returns what has not been read yet.
+// Rest returns the unread input.
 func (s *Scanner) Rest() []byte { return s.data[s.at:] }
 
 // peek returns the first byte of the next token. Commas and colons count as white space.
@@ -46,7 +46,8 @@ func (s *Scanner) mismatch(want string) {
 		want, s.Rest()))
 }
 
-// More reports whether the current object or array has another element. If not, it leaves it.
+// More reports whether the current object or array has another element. If it has none, More
+// consumes the closing bracket.
 func (s *Scanner) More() bool {
 	if c := s.peek(); c != '}' && c != ']' {
 		return true
@@ -55,7 +56,7 @@ func (s *Scanner) More() bool {
 	return false
 }
 
-// Raw returns the next string as it is written, without its quotes.
+// Raw returns the next string without its quotes and without decoding escape sequences.
 func (s *Scanner) Raw() []byte {
 	s.Enter('"')
 	data, end := s.data, s.at
@@ -69,7 +70,7 @@ func (s *Scanner) Raw() []byte {
 	return raw
 }
 
-// Text returns the next string.
+// Text returns the next string with its escape sequences decoded.
 func (s *Scanner) Text() string {
 	raw := s.Raw()
 	if bytes.IndexByte(raw, '\\') < 0 {
@@ -112,7 +113,7 @@ func (s *Scanner) bytes() []byte {
 	return data[:n]
 }
 
-// Int returns the next integer. An unsigned number wraps around.
+// Int returns the next integer. An unsigned value above the int64 range wraps around.
 func (s *Scanner) Int() int64 {
 	first := s.peek()
 	if first == '-' {
@@ -140,7 +141,7 @@ func (s *Scanner) word() []byte {
 	return s.data[start:s.at]
 }
 
-// Skip reads the next value.
+// Skip discards the next value.
 func (s *Scanner) Skip() {
 	switch s.peek() {
 	case '"':

@@ -1,7 +1,7 @@
 //go:build wasip1 && go1.21
 
-// Package harness is compiled into the student's module. It plays the service on top of one Raft
-// server, and exchanges the messages that are defined in step/course.go with the lab.
+// Package harness is compiled into the student's module. It acts as the replicated service on top
+// of one Raft server, and exchanges the messages defined in step/course.go with the lab.
 package harness
 
 import (
@@ -26,24 +26,24 @@ func hostLoad(part int32, buffer unsafe.Pointer, size int32) int32
 //go:wasmimport raftarium watch
 func hostWatch(state, snapshot unsafe.Pointer)
 
-// Program is what the generated main package knows about the student's package.
+// Program describes the student's package. The generated main package fills it in.
 type Program struct {
-	// Make is the student's function, whose types differ between years.
+	// Make is the student's constructor. Its parameter types differ between years of the course.
 	Make any
 	// Persister points to a new persister. If it is nil, Run creates one.
 	Persister any
-	// Methods returns the methods of a Raft value that may be RPC handlers. It names them with
-	// constants, which lets the linker remove the unused methods of all other types.
+	// Methods returns the methods of a Raft value that may be RPC handlers. It looks them up by
+	// constant names, so that the linker can still remove the unused methods of all other types.
 	Methods func(raft reflect.Value) map[string]reflect.Value
 	// CondInstall is true if the course's tester of that year calls CondInstallSnapshot.
 	CondInstall bool
 }
 
-// server is the state of the harness. Goroutines in a WebAssembly module are not preempted, so it
-// needs no lock.
+// server is the state of the harness. It needs no lock, because goroutines in a WebAssembly module
+// are not preempted.
 type server struct {
 	Program
-	name  string        // as "n0"
+	name  string        // such as "n0"
 	ready chan struct{} // closed when Make has returned
 	raft  any
 	rpc
@@ -51,7 +51,7 @@ type server struct {
 	watchdog
 }
 
-// message is the envelope of a message and the fields of its body that belong to the lab.
+// message is a partly parsed message: its sender, its type and its IDs.
 type message struct {
 	src, kind     string
 	id, inReplyTo int64
@@ -111,7 +111,7 @@ func parse(line []byte) (m message) {
 	return m
 }
 
-// find positions a scanner at a field of the body.
+// find returns a scanner that is positioned at the value of the named field of the body.
 func (m message) find(name string) (in codec.Scanner, ok bool) {
 	in = codec.NewScanner(m.body)
 	for in.Enter('{'); in.More(); in.Skip() {
@@ -171,7 +171,8 @@ func (s *server) start(init message) {
 	}()
 }
 
-// callMake passes each parameter what its type asks for, and returns the apply channel.
+// callMake calls the student's Make, matching the arguments to its parameters by type. It returns
+// the apply channel.
 func (s *server) callMake(peers []*ClientEnd, me int) (applyCh reflect.Value) {
 	function := reflect.ValueOf(s.Make)
 	args := make([]reflect.Value, function.Type().NumIn())
@@ -199,7 +200,7 @@ func (s *server) callMake(peers []*ClientEnd, me int) (applyCh reflect.Value) {
 	return applyCh
 }
 
-// begin returns the start of a message, up to the type in its body.
+// begin returns the JSON prefix of a message, up to and including the type field of its body.
 func (s *server) begin(dest, kind string) []byte {
 	out := append(append(make([]byte, 0, 256), `{"src":"`...), s.name...)
 	out = append(append(out, `","dest":"`...), dest...)
@@ -211,7 +212,8 @@ func appendInt(out []byte, name string, value int64) []byte {
 	return strconv.AppendInt(out, value, 10)
 }
 
-// send completes and sends a message. If notify is set, idle is called at the end of the step.
+// send closes the JSON of a message and sends it. If notify is set, the host triggers a call of
+// idle at the end of the step.
 func (s *server) send(out []byte, notify bool) {
 	out = append(out, '}', '}')
 	flag := int32(0)

@@ -16,7 +16,7 @@ type rpc struct {
 	lastID   int64
 	calls    map[int64]chan []byte // receives the body of the reply, or nil if the call failed
 	handlers map[string]reflect.Value
-	// workers are goroutines that wait for the next request. Reusing them avoids growing a new
+	// workers holds the task channels of idle goroutines. Reusing goroutines avoids growing a new
 	// stack for each request, which is slow in WebAssembly.
 	workers []chan func()
 }
@@ -29,13 +29,13 @@ type ClientEnd struct {
 
 func (s *server) initCalls() {
 	s.calls = map[int64]chan []byte{}
-	// A reply to an earlier process of this server must not match a call of this one.
+	// Derive the IDs from the clock, so that a reply from before a restart cannot match a new call.
 	s.lastID = time.Now().UnixMicro() % 1e8 * 1e6
 }
 
-// Call sends a request and waits for the reply. It returns false if the lab reports that either
-// was lost. The part of the name before the dot is ignored, and so are further arguments, which
-// some students add to the course's Call for their logs.
+// Call sends a request and waits for the reply. It returns false if the lab reports that the
+// request or the reply was lost. It ignores the service name before the dot, and any extra
+// arguments, which some students add to the course's Call for logging.
 func (e *ClientEnd) Call(name string, args any, reply any, _ ...any) bool {
 	s, method := e.server, name[strings.LastIndexByte(name, '.')+1:]
 	if s.handlers != nil && !isHandler(s.handlers[method]) {
@@ -105,7 +105,8 @@ func (s *server) handle(request message) []byte {
 	return out
 }
 
-// spawn runs a task in a goroutine that does nothing else meanwhile, once Make has returned.
+// spawn runs task on an idle worker goroutine, or on a new one. No task runs before Make has
+// returned.
 func (s *server) spawn(task func()) {
 	if last := len(s.workers) - 1; last >= 0 {
 		worker := s.workers[last]

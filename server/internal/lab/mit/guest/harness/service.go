@@ -19,8 +19,8 @@ type service struct {
 	snapshotEvery int
 	commands      []any // by index
 
-	snapshot      *[]byte // the persister's field
-	savedSnapshot []byte  // a copy of what it held when that was last reported
+	snapshot      *[]byte // points to the persister's snapshot field
+	savedSnapshot []byte  // copy of the persisted snapshot when it was last reported to the lab
 	// knownSnapshot is the latest snapshot that was encoded or decoded, and knownIndex its index.
 	knownSnapshot []byte
 	knownIndex    int
@@ -30,7 +30,7 @@ type service struct {
 	leader      bool
 }
 
-// restore fills the persister from the disk, and loads its snapshot into the service.
+// restore loads the saved state into the persister, and its snapshot into the state machine.
 func (s *server) restore() {
 	var fields []*[]byte
 	persister := reflect.ValueOf(s.Persister).Elem()
@@ -54,7 +54,8 @@ func (s *server) restore() {
 	}
 }
 
-// idle is called when all goroutines wait, in a step in which something has happened.
+// idle reports changes of the snapshot, term and role to the lab. It is called when all goroutines
+// are blocked, at the end of a step in which the program sent, received or saved something.
 func (s *server) idle() {
 	if s.snapshot == nil {
 		return
@@ -79,7 +80,8 @@ func (s *server) wantState() {
 	}
 }
 
-// reportState calls GetState in a goroutine of its own, because that may block.
+// reportState reports changes of term and role. It runs in its own goroutine, because GetState may
+// block.
 func (s *server) reportState() {
 	raft := s.raft.(interface{ GetState() (int, bool) })
 	for range s.stateWanted {
@@ -140,7 +142,8 @@ func (s *server) applyCommand(index int, value any) {
 	command, _ := value.(int)
 	out := appendInt(s.begin(lab, "applied"), "index", int64(index))
 	s.send(appendInt(out, "command", int64(max(command, 0))), true)
-	const maxGap = 1 << 16 // the lab reports a wrong index; it must not exhaust the memory here
+	// a wildly wrong index is reported by the lab, and must not exhaust memory here
+	const maxGap = 1 << 16
 	if index <= 0 || index > len(s.commands)+maxGap {
 		return
 	}
@@ -183,7 +186,8 @@ func (s *server) load(snapshot []byte) int64 {
 	return int64(s.knownIndex)
 }
 
-// encodeSnapshot uses the format of the course's tester, because some programs look inside.
+// encodeSnapshot uses the same format as the course's tester, because some programs parse
+// snapshots.
 func encodeSnapshot(index int, commands []any) []byte {
 	var out bytes.Buffer
 	encoder := codec.NewGobEncoder(&out)
@@ -193,7 +197,7 @@ func encodeSnapshot(index int, commands []any) []byte {
 	return out.Bytes()
 }
 
-// decodeSnapshot returns the index -1 for bytes that are not a snapshot.
+// decodeSnapshot is the inverse of encodeSnapshot. It returns the index -1 for invalid data.
 func decodeSnapshot(snapshot []byte) (index int, commands []any) {
 	decoder := gob.NewDecoder(bytes.NewReader(snapshot))
 	if decoder.Decode(&index) != nil || decoder.Decode(&commands) != nil {

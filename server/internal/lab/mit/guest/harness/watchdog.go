@@ -8,26 +8,27 @@ import (
 	hooks "github.com/raftarium/raftarium/server/internal/lab/wasi/guest"
 )
 
-// The watchdog counts its own ticks instead of reading the clock, so that the time for which the
-// lab pauses a process does not count.
+// The watchdog counts its own ticks instead of reading the clock, so that time during which the lab
+// has paused the process does not count.
 const (
 	ticksPerSecond = 2
-	// localLimit applies while no RPC is outstanding, so only this server can unblock the method.
+	// localLimit is how long a Raft method may block while no RPC is outstanding.
 	localLimit = 4 * ticksPerSecond
-	// remoteLimit applies while an RPC is outstanding. The program may hold its lock across that
-	// call, and the peer may do the same for several calls in a row.
+	// remoteLimit is how long a method may block while an RPC is outstanding. It is longer, because
+	// the program may hold its lock across the RPC, and so may the peer for several RPCs in a row.
 	remoteLimit = 12 * ticksPerSecond
-	// finalLimit applies even while RPCs begin and end.
+	// finalLimit is how long a method may block even while RPCs keep starting and completing.
 	finalLimit = 30 * ticksPerSecond
-	// sampleLead is how long before a verdict the stacks are sampled for comparison.
+	// sampleLead is the interval between the two stack dumps that are compared to confirm a
+	// deadlock.
 	sampleLead = 3 * ticksPerSecond
 )
 
-// watchdog is the part of the server that notices when a method of Raft does not return.
+// watchdog detects calls into the student's Raft that do not return.
 type watchdog struct {
 	entered    []*methodCall // oldest first
 	ticks      int
-	quietTicks int // since an RPC last began or ended
+	quietTicks int // ticks since an RPC last started or completed
 }
 
 // methodCall is a call from the service to Raft that has not returned.
@@ -57,7 +58,7 @@ func (s *server) watch() {
 		s.ticks++
 		s.quietTicks++
 		if len(s.entered) == 0 {
-			s.wantState() // finds a deadlock even if no message arrives
+			s.wantState() // calling GetState detects a deadlock even if no message arrives
 			continue
 		}
 		call, limit := s.entered[0], localLimit

@@ -1,6 +1,6 @@
 //go:build wasip1 && go1.21
 
-// Package labgob replaces the course's package of that name.
+// Package labgob replaces the package labgob of the MIT course.
 package labgob
 
 import (
@@ -23,7 +23,7 @@ func NewEncoder(w io.Writer) *LabEncoder { return codec.NewGobEncoder(w) }
 // NewDecoder returns a decoder that reads from r.
 func NewDecoder(r io.Reader) *LabDecoder { return gob.NewDecoder(r) }
 
-// Register allows values of a type in interfaces.
+// Register allows values of value's type to be sent in interfaces, like gob.Register.
 func Register(value any) {
 	gob.Register(value)
 	codec.Register(reflect.TypeOf(value).String(), value)

@@ -1,6 +1,6 @@
 //go:build wasip1 && go1.21
 
-// Package labrpc replaces the course's package of that name.
+// Package labrpc replaces the package labrpc of the MIT course.
 package labrpc
 
 import "github.com/raftarium/raftarium/server/internal/lab/mit/guest/harness"

@@ -1,9 +1,9 @@
 //go:build wasip1 && go1.21
 
-// Package raftapi is used if the checkout lacks the course's package of that name.
+// Package raftapi replaces the package raftapi of the MIT course if a checkout does not include it.
 package raftapi
 
-// Raft is what a service can call.
+// Raft is the interface that the student's Raft offers to the replicated service.
 type Raft interface {
 	GetState() (term int, isLeader bool)
 	Start(command any) (index, term int, isLeader bool)

@@ -2,8 +2,8 @@
 
 package tester
 
-// Persister holds what survives a restart. It has the methods of all years of the course. The host
-// reads its two fields at the end of each step.
+// Persister holds the state that survives a restart. It has the methods of every year's version of
+// the course. The host reads its two fields directly at the end of each step.
 type Persister struct {
 	raftstate []byte
 	snapshot  []byte
@@ -18,7 +18,7 @@ func (p *Persister) Save(state, snapshot []byte) {
 	p.snapshot = append(p.snapshot[:0], snapshot...)
 }
 
-// SaveStateAndSnapshot is the earlier name of Save.
+// SaveStateAndSnapshot is the name of Save in earlier years of the course.
 func (p *Persister) SaveStateAndSnapshot(state, snapshot []byte) { p.Save(state, snapshot) }
 
 // SaveRaftState replaces only the Raft state.
@@ -39,5 +39,5 @@ func (p *Persister) SnapshotSize() int { return len(p.snapshot) }
 // Copy returns another persister with the same contents.
 func (p *Persister) Copy() *Persister { return &Persister{p.ReadRaftState(), p.ReadSnapshot()} }
 
-// Checkpoint is the later name of Copy.
+// Checkpoint is the name of Copy in later years of the course.
 func (p *Persister) Checkpoint() *Persister { return p.Copy() }

@@ -1,6 +1,6 @@
 //go:build wasip1 && go1.21
 
-// Package tester replaces the course's package tester1. Annotations become prints.
+// Package tester replaces the package tester1 of the MIT course. It prints annotations as text.
 package tester
 
 import (
@@ -47,10 +47,10 @@ func annotate(parts ...string) {
 	fmt.Println(strings.Join(words, ": "))
 }
 
-// GetAnnotateTimestamp returns the start of an interval.
+// GetAnnotateTimestamp returns the current time, for use as the start of an annotated interval.
 func GetAnnotateTimestamp() int64 { return time.Now().UnixNano() }
 
-// GetAnnotatorTimestamp is the later name of GetAnnotateTimestamp.
+// GetAnnotatorTimestamp is the name of GetAnnotateTimestamp in later years of the course.
 func GetAnnotatorTimestamp() int64 { return GetAnnotateTimestamp() }
 
 // The following functions print their texts, and ignore times and colors.

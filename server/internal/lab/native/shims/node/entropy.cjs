@@ -1,8 +1,8 @@
-// Derives everything that is normally random from the seed.
+// Makes all sources of randomness deterministic functions of the seed.
 "use strict";
 const crypto = require("node:crypto");
 
-/** Returns a generator of 32-bit numbers, the algorithm sfc32. @param {number} seed */
+/** Returns an sfc32 generator of random 32-bit numbers. @param {number} seed */
 function generator(seed) {
 	let [a, b, c, counter] = [0, seed | 0, (seed / 2 ** 32) | 0, 1];
 	const next = () => {

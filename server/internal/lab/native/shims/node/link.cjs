@@ -8,12 +8,12 @@ const { inspect } = require("node:util");
 /** @typedef {{time: number, input?: string, seed?: number, shim?: Settings}} Request */
 
 const buffer = Buffer.allocUnsafe(1 << 16);
-/** @type {string[]} Each piece of text starts with the number of its stream. */
+/** @type {string[]} Chunks of output, each prefixed with its stream number, 1 or 2. */
 let output = [];
 let outputSize = 0;
 let maxOutput = 0;
 
-/** Ends the process without running the program's exit handlers. @returns {never} */
+/** Exits without running the program's exit handlers. @returns {never} */
 function quit() {
 	process.removeAllListeners("exit");
 	return exit(0);
@@ -57,7 +57,7 @@ function stack() {
 }
 
 /**
- * Reports a failure and ends the process.
+ * Reports a failure to the lab and exits.
  * @param {string} kind @param {string} text @param {string} detail @returns {never}
  */
 function fail(kind, text, detail) {
@@ -65,7 +65,7 @@ function fail(kind, text, detail) {
 	return quit();
 }
 
-/** Reports uncaught exceptions and the end of the process. @param {Settings} settings */
+/** Installs handlers that report uncaught exceptions and exits. @param {Settings} settings */
 function start(settings) {
 	maxOutput = settings.maxOutput;
 	process.on("uncaughtExceptionMonitor", (/** @type {unknown} */ error) => {

@@ -8,7 +8,7 @@ const link = require("./link.cjs");
 /** @typedef {{due: number, referenced: boolean, fire: () => void}} Timer */
 
 // An endless chain of setImmediate calls is a polling loop, which would stop the clock. After
-// MAX_ROUNDS rounds it therefore gets only IDLE_ROUNDS in every IDLE_MICROS.
+// MAX_ROUNDS rounds it is therefore throttled to IDLE_ROUNDS rounds per IDLE_MICROS.
 const MAX_ROUNDS = 64;
 const IDLE_ROUNDS = 8;
 const IDLE_MICROS = 5000;
@@ -16,11 +16,11 @@ const IDLE_MICROS = 5000;
 const loop = {
 	/** The lab's time in microseconds. */
 	now: 0,
-	/** The program's time, which every reading moves a little ahead of now. */
+	/** The program's time. Each read advances it slightly beyond now. */
 	clock: 0,
 	/** @type {string[]} The unread lines of input. */
 	input: [],
-	/** @type {Set<Timer>} In the order in which they were set. */
+	/** @type {Set<Timer>} The pending timers, in creation order. */
 	timers: new Set(),
 	/** @type {Set<Timer>} */
 	immediates: new Set(),
@@ -30,10 +30,10 @@ const loop = {
 	exchange,
 };
 
-/** @type {Timer[]} What is left of the current round of timers or immediates. */
+/** @type {Timer[]} The remaining timers or immediates of the current round. */
 let batch = [];
 let callbacks = 0;
-/** The rounds of immediates that may still run, and when more are allowed. */
+/** The remaining budget of setImmediate rounds, and the time at which it is refilled. */
 let rounds = 0;
 let nextRounds = 0;
 
@@ -54,13 +54,13 @@ function exchange(wake) {
 	beginStep(link.receive());
 }
 
-/** Runs the next callback. It returns without one only if the program has ended. */
+/** Runs the next callback. It exits the process if no callback can ever run again. */
 function runNext() {
 	callbacks++;
 	for (;;) {
 		const timer = batch.pop();
 		if (timer) {
-			// An earlier callback of the round may have cleared or restarted it.
+			// An earlier callback of the round may have cleared or restarted this timer.
 			if (timer.due > loop.now) continue;
 			if (loop.timers.delete(timer) || loop.immediates.delete(timer)) return timer.fire();
 			continue;
@@ -114,7 +114,7 @@ function start(request) {
 	beginStep(request);
 	watchRealLoop();
 	const emit = process.emit;
-	// The program's own listeners must not see these events, because it is not about to exit.
+	// The program's own listeners must not see beforeExit, because the process is not exiting.
 	Object.assign(process, {
 		/** @param {string} event @param {unknown[]} args */
 		emit(event, ...args) {

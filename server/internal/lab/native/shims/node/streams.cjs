@@ -1,4 +1,4 @@
-// Replaces standard input, standard output and standard error. The console follows them.
+// Replaces standard input, standard output and standard error. The console uses the replacements.
 "use strict";
 const fs = require("node:fs");
 const { Readable, Writable } = require("node:stream");
@@ -29,11 +29,12 @@ function descriptor(file) {
 	return ["/dev/stdin", "/dev/stdout", "/dev/stderr"].findIndex((path) => path === file);
 }
 
-/** The rest of a line of which readSync has returned a part. */
+/** The remainder of an input line that readSync has only partly returned. */
 let unread = Buffer.alloc(0);
 
 /**
- * Blocks like the real call: no timer fires until there is input.
+ * Implements fs.readSync for standard input.
+ * Like the real call, it blocks timers until input arrives.
  * @param {Uint8Array} buffer
  * @param {number | {offset?: number, length?: number}} [start] @param {number} [length]
  * @returns {number}
@@ -75,7 +76,7 @@ function install() {
 		Object.defineProperty(process, name, { value, configurable: true, enumerable: true });
 	});
 	loop.reader = {
-		// A paused stream counts, because readline pauses it when its iterator lags behind.
+		// A paused stream counts as listening, because readline pauses it for backpressure.
 		listening() {
 			const listeners = stdin.listenerCount("data") + stdin.listenerCount("readable");
 			return !stdin.destroyed && (stdin.readableFlowing || listeners > 0);

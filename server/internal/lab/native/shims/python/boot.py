@@ -1,4 +1,4 @@
-"""Starts the shim. Old interpreters must be able to parse this file, to report their age."""
+"""Starts the shim. This file must parse on old interpreters, so that it can reject them."""
 
 import sys
 

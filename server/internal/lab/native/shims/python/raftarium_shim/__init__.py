@@ -7,7 +7,7 @@ all of them wait, the shim replies to the lab and reads the next step (see link)
 
 
 def patch(target: object, **replacements: object) -> None:
-    """Replaces those attributes of a module or class that this version of Python has."""
+    """Replaces attributes of a module or class, skipping any that this Python version lacks."""
     for name, value in replacements.items():
         if hasattr(target, name):
             setattr(target, name, value)

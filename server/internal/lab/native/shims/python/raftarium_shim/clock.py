@@ -25,7 +25,7 @@ def read() -> int:
 
 
 class _Time:
-    """The replacements are bound methods, so that they can be class attributes like built-ins."""
+    """Replacements for time functions. Like built-ins, bound methods do not rebind in a class."""
 
     def wall(self) -> float:
         return (wall_start + read()) / 1e6
@@ -46,8 +46,9 @@ class _Time:
             scheduler.give_way()
             return
         task = scheduler.current
-        # A loop that compares the clock with a deadline every millisecond would cost 1,000 steps
-        # a second, so it oversleeps while nothing happens. A loop that counts its sleeps must not.
+        # A loop that polls the clock every millisecond would cost 1,000 steps per second, so its
+        # sleeps are extended while the server is idle. A loop that never reads the clock may be
+        # counting its sleeps, which must therefore stay exact.
         quiet = scheduler.now - scheduler.last_activity > SHORT_SLEEP * 1e6
         if seconds <= SHORT_SLEEP and task.has_read_clock and quiet:
             start = scheduler.clock

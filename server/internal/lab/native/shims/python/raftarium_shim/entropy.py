@@ -1,4 +1,4 @@
-"""Derives everything that is normally random from the seed."""
+"""Makes all sources of randomness deterministic functions of the seed."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ def urandom(size: int, flags: int = 0) -> bytes:
 
 
 def sequential_hash(self: Any) -> int:
-    """Replaces the hash by address, which would make the order in a set differ between runs."""
+    """Replaces the default address-based hash, which makes set order differ between runs."""
     try:
         number: int = self._raftarium_hash
     except AttributeError:

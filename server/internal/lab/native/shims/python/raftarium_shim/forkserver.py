@@ -1,10 +1,10 @@
 """Creates the servers' processes by forking, which is much faster than starting an interpreter.
 
-The lab sends one JSON object a line on descriptor 3, and each is answered with a number:
+The lab sends one JSON request per line on descriptor 3, and each response is a number:
 
     {"fork": true}                     with three descriptors; the answer is the child's PID
     {"wait": PID}                      the answer is the child's wait status
-    {"modules": [...], "files": [...]} imports and compiles these once for all later children
+    {"modules": [...], "files": [...]} preloads these modules and files for later children
 """
 
 from __future__ import annotations
@@ -34,7 +34,7 @@ def compile_file(path: str) -> CodeType:
 
 
 def _preload(modules: list[str], files: list[str]) -> None:
-    # Whatever fails here fails again in the child, which reports it.
+    # Errors are ignored here, because they recur in the child, which reports them.
     for name in modules:
         with contextlib.suppress(Exception):
             importlib.import_module(name)
@@ -68,7 +68,7 @@ def serve() -> None:
             request, descriptors = _receive(lab)
             answer = 0
             if "fork" in request:
-                gc.freeze()  # so that the child's collector does not copy the shared pages
+                gc.freeze()  # keeps the child's garbage collector from dirtying the shared pages
                 answer = os.fork()
                 for target, descriptor in enumerate(descriptors):
                     if answer == 0:
@@ -76,7 +76,8 @@ def serve() -> None:
                     os.close(descriptor)
                 if answer == 0:
                     return
-                os.setpgid(answer, answer)  # the child runs nothing before its first step
+                # not a race: the child runs no user code before its first step
+                os.setpgid(answer, answer)
             elif "wait" in request:
                 answer = os.waitpid(request["wait"], 0)[1]
             else:

@@ -1,4 +1,4 @@
-"""Ends a program that exceeds a limit or uses something that has no virtual replacement."""
+"""Terminates a program that exceeds a limit or uses a feature that cannot be virtualized."""
 
 from __future__ import annotations
 
@@ -28,7 +28,8 @@ _EVENT_LOOPS = {"eventlet", "gevent", "uvloop", "winloop"}
 def _audit(event: str, args: tuple[Any, ...]) -> None:
     if event in _FEATURES:
         stacks.unsupported(_FEATURES[event])
-    # The event also occurs for optional imports that fail, so only a submodule is evidence.
+    # The import event also fires for optional imports that fail. Only the import of a submodule
+    # proves that the package is in use.
     if event == "import" and "." in args[0] and args[0].partition(".")[0] in _EVENT_LOOPS:
         stacks.unsupported(args[0].partition(".")[0])
 
@@ -48,7 +49,7 @@ def _fail(kind: str, text: str = "") -> NoReturn:
 
 
 def _watch(max_busy: float, max_memory: int) -> None:
-    """Runs outside the scheduler. It counts ticks, so a suspended machine causes no failure."""
+    """The watchdog thread. It counts ticks, so that suspending the machine causes no failure."""
     step, ticks, start = 0, 0, 0.0
     while True:
         sleep(TICK)
@@ -61,7 +62,7 @@ def _watch(max_busy: float, max_memory: int) -> None:
         busy = process_time() - start
         if busy > max_busy:
             task = scheduler.current
-            # With preemption, another thread might have ended this loop.
+            # The loop may be waiting for another thread, which could run if threads were preempted.
             spins = len(scheduler.tasks) > 1 and not task.locks_held and not task.handles_input
             _fail("spin" if spins else "busyLoop")
         if ticks > BLOCKED_TICKS and busy < ticks * TICK / 100:

@@ -10,7 +10,7 @@ import os
 from _thread import allocate_lock
 from typing import Any, BinaryIO, NoReturn
 
-# These are saved before the shim replaces them.
+# Save the real functions before the shim patches them.
 _open = open
 _exit = os._exit
 
@@ -31,7 +31,7 @@ class Link:
         """Moves the connection away from the standard descriptors, which the program may use."""
         self.requests = _open(os.dup(0), "rb")
         self.replies = _open(os.dup(1), "wb")
-        # asyncio checks that descriptors 0 and 1 are pipes. Nothing is written to this one.
+        # asyncio requires descriptors 0 and 1 to be pipes, so attach an unused pipe to 0.
         os.dup2(os.pipe()[0], 0)
         os.dup2(2, 1)
 

@@ -1,4 +1,4 @@
-"""Locks that wait in the scheduler.
+"""Lock implementations that block in the shim's scheduler.
 
 The standard library builds Condition, Event, Semaphore, Barrier and the queues from these.
 """
@@ -11,15 +11,15 @@ _wanted: dict[Task, Lock] = {}  # the lock for which each thread waits without a
 
 
 class Lock:
-    """Replaces threading.Lock. It is handed to the waiting threads in order."""
+    """Replaces threading.Lock. Waiting threads acquire it in FIFO order."""
 
-    weight = 1  # what it adds to its owner's locks_held
+    weight = 1  # how much holding this lock adds to the owner's locks_held
 
     def __init__(self) -> None:
         self.owner: Task | None = None
         self.waiters: list[Task] = []
-        # Any thread may release a Lock, so waiting for one's own is not always a deadlock. It is
-        # one if the lock is scoped: only the owner will release it, as after a with statement.
+        # Any thread may release a Lock, so a thread that waits for its own lock is not always
+        # deadlocked. It is deadlocked if the lock is scoped, that is, acquired by a with statement.
         self.scoped = False
 
     def acquire(self, blocking: bool = True, timeout: float = -1) -> bool:
@@ -83,7 +83,7 @@ class Lock:
 
 
 class Signal(Lock):
-    """The lock on which Condition.wait blocks. It protects nothing."""
+    """The lock on which Condition.wait blocks. It does not count towards locks_held."""
 
     weight = 0
 

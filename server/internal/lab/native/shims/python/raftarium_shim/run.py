@@ -32,12 +32,12 @@ def _begin() -> None:
     guards.start(settings["maxBusyMillis"] / 1000, settings["maxMemory"])
     threads.start(settings["preempt"])
     patch(os, _exit=_exit)
-    gc.collect()  # resets the collector's counters, so that it runs at the same points in each run
+    gc.collect()  # reset the collector's counters, so that it runs at the same points in each run
 
 
 def _exit(status: object) -> NoReturn:
     error = sys.exc_info()[1]
-    if status and error:  # the program handles an exception by ending the process
+    if status and error:  # the program is exiting from an exception handler
         stacks.fail_with(error)
     stacks.fail_here("exit", f"exit status {status}")
 
@@ -87,6 +87,6 @@ def main() -> None:
         except Exception:
             traceback.print_exc(file=real_stderr)
             raise
-        link.output.clear()  # the warnings of the modules that were preloaded
+        link.output.clear()  # discard warnings from the preloaded modules
     _begin()
     _run(command)

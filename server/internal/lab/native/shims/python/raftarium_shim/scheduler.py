@@ -18,12 +18,12 @@ from typing import Any, Callable, NoReturn
 from . import stacks
 from .link import link
 
-POLL_BUDGET = 256  # a clock reading or a lock operation costs 1
+POLL_BUDGET = 256  # polling cost after which a thread is suspended; a clock or lock call costs 1
 EMPTY_POLL = 32  # the cost of checking for input that has not arrived
-# A polling thread is suspended for at most a tenth of the time since the last message, within these
-# bounds, so its timeouts are late by about that fraction.
+# A polling thread is suspended for at most a tenth of the time since the last message, clamped to
+# these bounds in microseconds. Its timeouts therefore fire at most about 10% late.
 MIN_IDLE, MAX_IDLE = 8_000, 40_000
-FOREVER = 1e9  # seconds; a longer timeout is none
+FOREVER = 1e9  # seconds; longer timeouts are treated as infinite
 
 
 class Task:
@@ -41,10 +41,10 @@ class Task:
         self.joiners: list[Task] = []
         self.done = False
         self.polls = 0
-        self.has_sent = False  # a message, since it last used up its polls
-        self.keeps_sending = False  # it had also sent one the time before
+        self.has_sent = False  # it has sent a message since it last exhausted its poll budget
+        self.keeps_sending = False  # it also sent a message during the previous budget
         self.locks_held = 0
-        self.has_read_clock = False  # since it last slept
+        self.has_read_clock = False  # it has read the clock since it last slept
         self.handles_input = False  # it has read standard input or run an event loop
 
 
@@ -52,9 +52,9 @@ class Scheduler:
     """Owns the clock, the unread input and the threads. Times are in microseconds."""
 
     def __init__(self) -> None:
-        self.started = False  # the fork server also takes locks and reads the clock
+        self.started = False  # False in the fork server, which also uses locks and the clock
         self.now = 0  # the lab's time
-        self.clock = 0  # the program's time, which every reading moves a little ahead of now
+        self.clock = 0  # the program's time; each read advances it slightly beyond now
         self.last_activity = 0  # when input last arrived or a message was sent
         self.input = bytearray()
         self.current = Task(1, "MainThread")
@@ -63,14 +63,15 @@ class Scheduler:
         self.timers: list[tuple[int, int, Task]] = []  # a heap of deadline, ticket and task
         self.readers: list[Task] = []  # waiting for input
         self.idlers: list[Task] = []  # suspended polling loops
-        self.idlers_due = False  # something happened that they may be polling for
+        # an event occurred that the suspended polling loops may be waiting for
+        self.idlers_due = False
         self.numbers = itertools.count(2)
         self.tickets = itertools.count(1)
         self.jitter = random.Random(0)
         self.report: Callable[[], dict[str, Any]] | None = None  # more fields for the next reply
 
     def start(self, request: dict[str, Any]) -> None:
-        """Begins the first step, from a state that does not depend on the fork server's past."""
+        """Starts the first step, after resetting the state inherited from the fork server."""
         self.started = True
         self.clock, self.current.has_read_clock = 0, False
         self.jitter.seed(request["seed"] + 1)
@@ -79,7 +80,7 @@ class Scheduler:
     def spawn(self, name: str, work: list[Callable[[], object]]) -> Task:
         """Starts a thread that removes the function from work and calls it.
 
-        The thread must drop its references to the program's objects before it passes the turn on,
+        The thread must drop its references to the program's objects before the next thread runs,
         because their finalizers would otherwise run concurrently with the next thread.
         """
         task = Task(next(self.numbers), name)
@@ -104,7 +105,7 @@ class Scheduler:
         self.wake_all(task.joiners)
 
     def wait(self, queue: list[Task] | None, seconds: float | None = None) -> bool:
-        """Suspends the current thread in queue. Returns False if the time ran out."""
+        """Suspends the current thread in queue. Returns False on timeout."""
         task = self.current
         task.ticket, task.queue, task.timed_out = next(self.tickets), queue, False
         task.polls = 0
@@ -128,19 +129,20 @@ class Scheduler:
             self.wake(queue[0])
 
     def poll(self, cost: int = 1) -> None:
-        """Counts a call that a polling loop would make, and suspends the thread after many."""
+        """Charges a call to the poll budget, and suspends a thread that has exhausted it."""
         if not self.started:
             return
         task = self.current
         task.polls += cost
-        # Suspending the holder of a lock would delay the other threads, so it is a last resort.
+        # Suspending a thread that holds a lock would block other threads, so its budget is larger.
         if task.polls < POLL_BUDGET * (50 if task.locks_held else 1):
             return
         if not task.has_sent:
             self.idle()
         elif task.keeps_sending:
-            # The loop resends until it gets a response. If responses ended this wait, each would
-            # cause another burst, and the number of messages would grow exponentially.
+            # This loop resends until it gets a response, so it sleeps for a fixed time. If each
+            # response woke it up, it would send another burst, and the traffic would grow
+            # exponentially.
             self.wait(None, MIN_IDLE / 1e6)
         else:
             task.polls = 0
@@ -154,7 +156,7 @@ class Scheduler:
             self.current.polls = POLL_BUDGET * 3 // 4
 
     def give_way(self, cost: int = EMPTY_POLL) -> None:
-        """Lets the other runnable threads run first. It stands for a wait with a zero timeout."""
+        """Yields to the other runnable threads. It implements waits with a zero timeout."""
         if self.ready:
             self.ready.append(self.current)
             self.switch()
@@ -208,7 +210,7 @@ class Scheduler:
             self.report = stacks.loaded_modules
 
     def deadlock(self, text: str, tasks: list[Task] | None) -> NoReturn:
-        """Reports the stacks of these threads, or of all threads with the input's reader first."""
+        """Fails with the stacks of tasks, or of all threads with the input reader first."""
         tasks = tasks or sorted(self.tasks.values(), key=lambda task: not task.handles_input)
         found = [(task.name, *stacks.describe_thread(task.real_ident)) for task in tasks]
         found = [entry for entry in found if entry[1]]

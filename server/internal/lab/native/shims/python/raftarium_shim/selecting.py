@@ -1,4 +1,4 @@
-"""Replaces select and selectors, and with them the waiting of asyncio's event loop."""
+"""Replaces select and selectors, which also puts asyncio's event loop in virtual time."""
 
 from __future__ import annotations
 
@@ -93,11 +93,11 @@ class Selector(selectors.SelectSelector):
 
 
 def _make_self_pipe(loop: Any) -> None:
-    """Gives the loop unconnected sockets, because Selector.interrupt takes their place."""
+    """Replaces asyncio's wakeup pipe with dummy sockets. Selector.interrupt wakes the loop."""
     loop._ssock, loop._csock = socket.socket(), socket.socket()
     loop._csock.setblocking(False)
     loop._internal_fds += 1
-    # The loop selects with a zero timeout between any two callbacks, which is rarely polling.
+    # asyncio calls select with a zero timeout between callbacks. That is rarely a polling loop.
     loop._selector.poll_cost = 1
 
 
@@ -107,7 +107,7 @@ def _write_to_self(loop: Any) -> None:
 
 
 def _install_asyncio() -> None:
-    # These modules create locks and look up the selector when they are imported.
+    # Import these modules only now, because they create locks and look up the selector on import.
     import asyncio
     import concurrent.futures
     from asyncio.selector_events import BaseSelectorEventLoop
@@ -115,7 +115,7 @@ def _install_asyncio() -> None:
     patch(BaseSelectorEventLoop, _make_self_pipe=_make_self_pipe, _write_to_self=_write_to_self)
     if sys.platform == "win32":
         asyncio.set_event_loop_policy(asyncio.WindowsSelectorEventLoopPolicy())
-    # asyncio.wait and concurrent.futures.wait return sets.
+    # asyncio.wait and concurrent.futures.wait return sets, whose order must be deterministic.
     patch(concurrent.futures.Future, __hash__=entropy.sequential_hash)
     hashed = {"__hash__": entropy.sequential_hash}
     future, task = type("Future", (asyncio.Future,), hashed), type("Task", (asyncio.Task,), hashed)

@@ -26,7 +26,7 @@ def is_users(path: str) -> bool:
 
 
 def describe(frames: Iterable[tuple[FrameType, int]]) -> tuple[str, str]:
-    """Returns the innermost place in the user's code and a trace. The outermost frame is first."""
+    """Returns the innermost user code location and a traceback, for frames outermost first."""
     where, lines = "", []
     for frame, number in frames:
         path = frame.f_code.co_filename
@@ -49,7 +49,7 @@ def fail_here(kind: str, text: str) -> NoReturn:
 
 
 def unsupported(feature: str) -> NoReturn:
-    """Reports that the program needs real time. The text follows "the program uses"."""
+    """Reports that the program needs real time. feature is a phrase such as "a socket"."""
     fail_here("unsupported", feature)
 
 

@@ -61,7 +61,7 @@ def _write(stream: str, text: str) -> None:
 
 
 class Binary(io.BufferedIOBase):
-    """A standard stream of bytes. Unlike the real ones it has no lock that could block a thread."""
+    """A binary standard stream. Unlike the real streams it has no lock that could block."""
 
     def __init__(self, descriptor: int) -> None:
         self.descriptor = descriptor

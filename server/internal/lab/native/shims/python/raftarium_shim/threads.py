@@ -15,7 +15,7 @@ from .scheduler import scheduler
 
 LINES_PER_POLL = 16
 
-_active: dict[int, Any] = vars(threading)["_active"]  # current_thread looks threads up here
+_active: dict[int, Any] = vars(threading)["_active"]  # the table that threading.current_thread uses
 _preempt = False
 _lines = 0
 
@@ -73,7 +73,7 @@ def _trace_call(frame: FrameType, event: str, arg: object) -> Any:
 
 
 def _trace_line(frame: FrameType, event: str, arg: object) -> Any:
-    """Counts executed lines as polls, for loops that wait for a variable to change."""
+    """Charges executed lines to the poll budget, to preempt loops that spin on a variable."""
     global _lines
     _lines += 1
     task = scheduler.current
@@ -99,7 +99,7 @@ def install() -> None:
 
 
 def start(preempt: bool) -> None:
-    """Makes the calling thread the first task. A fork needs its real identifier until then."""
+    """Registers the main thread as a task. Call it after the fork, which needs real thread IDs."""
     global _preempt
     main: Any = threading.main_thread()
     task = main._raftarium_task = scheduler.current

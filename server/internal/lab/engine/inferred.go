@@ -8,9 +8,9 @@ import (
 	"github.com/raftarium/raftarium/server/internal/lab/judge"
 )
 
-// picture is the best guess at a server's state: what a server that follows the paper would have
-// after the same messages. It records the changes as notes, for the page. The judge does not use
-// it.
+// inferredState estimates a server's internal state: it is the state that a server following the
+// paper would have after the same messages. Its changes are emitted as decision notes (raft.Note),
+// from which the page draws the server. The judge does not use this estimate.
 type picture struct {
 	e      *server
 	role   raft.Role
@@ -21,13 +21,13 @@ type picture struct {
 	match  map[raft.NodeID]raft.Index
 
 	log     []raft.Entry
-	marks   []raft.Mark // by index, from 0
+	marks   []raft.Mark // indexed by log index; marks[0] is the empty log
 	commit  raft.Index
-	applied raft.Index // as far as it was given to the host
+	applied raft.Index // last index passed to the host for applying
 	applyTo raft.Index
 
-	saved     raft.Write // the last write
-	savedLast raft.Index // how much of the log is unchanged since then
+	saved     raft.Write // the last write passed to the host
+	savedLast raft.Index // last index of the log prefix that is unchanged since that write
 	savedLen  raft.Index
 }
 
@@ -51,7 +51,7 @@ func (p *picture) note(n raft.Note) {
 	p.e.out.Notes = append(p.e.out.Notes, n)
 }
 
-// reach moves to a term, and reports whether that is the current one.
+// advanceTerm steps down to term if it is newer, and reports whether term is now the current term.
 func (p *picture) reach(term raft.Term) bool {
 	if term > p.term {
 		p.term, p.vote, p.leader = term, 0, 0
@@ -112,7 +112,7 @@ func (p *picture) count(voter raft.NodeID) {
 	}
 }
 
-// sent updates the picture for a message that the server sends.
+// sent updates the inferred state for a message that the server sends.
 func (p *picture) sent(m *judge.Message) {
 	switch {
 	case m.Kind == dialect.Other:
@@ -158,7 +158,7 @@ func (p *picture) replied(m *judge.Message, d *judge.Delivery) {
 	}
 }
 
-// delivered updates the picture for a reply that the server gets.
+// delivered updates the inferred state for a reply that the server receives.
 func (p *picture) delivered(m *judge.Message) {
 	d := m.Request
 	if d == nil || d.Term != p.term || !d.Accepted() {
@@ -174,7 +174,7 @@ func (p *picture) delivered(m *judge.Message) {
 	}
 }
 
-// body returns the message as the page draws it.
+// body converts a translated message into the raft.Body that the page draws.
 func (p *picture) body(m *judge.Message) raft.Body {
 	d := m.Request
 	switch {

@@ -8,11 +8,12 @@ import (
 	"github.com/raftarium/raftarium/server/internal/lab/dialect"
 )
 
-// maxJump limits how many entries one message can add to a picture. A program with a bug can name
-// any index.
+// maxJump limits how many entries one message can add to an inferred log, because a buggy program
+// can send an arbitrarily large index.
 const maxJump = 10_000
 
-// entry returns an entry as it is drawn on all servers. One without a known write is drawn empty.
+// entry returns the log entry that the page draws for an index and term. The result is cached so
+// that all servers show the same entry. An entry without a known client write is drawn as a no-op.
 func (s *Session) entry(at dialect.Mark, value int64) raft.Entry {
 	e, known := s.entries[at]
 	if known {
@@ -34,7 +35,8 @@ func (p *picture) has(e dialect.Mark) bool {
 	return e.Index <= p.last().Index && p.marks[e.Index].Term == e.Term
 }
 
-// show makes the log contain an entry and all that precede it, if they are known.
+// extendTo makes the inferred log contain the entry last and all entries before it, replacing any
+// conflicting entries. It does nothing if the judge does not know all of those entries.
 func (p *picture) show(last dialect.Mark, from raft.NodeID) {
 	history := p.e.Judge.History
 	var missing []dialect.Mark
@@ -52,7 +54,7 @@ func (p *picture) show(last dialect.Mark, from raft.NodeID) {
 	}
 }
 
-// showExactly makes the log end with an entry.
+// setLast extends or truncates the inferred log so that it ends with the given entry.
 func (p *picture) showExactly(last dialect.Mark) {
 	if p.show(last, 0); p.has(last) {
 		p.truncate(last.Index, 0)
@@ -90,8 +92,8 @@ func (p *picture) add(e raft.Entry, from raft.NodeID) {
 	p.note(n)
 }
 
-// created shows a write that the course's Start has taken. Entries before it that were not seen
-// yet, such as a new leader's empty one, are drawn empty.
+// created appends a write that the MIT lab's Start method has accepted. Earlier entries that have
+// not appeared in a message yet, such as a new leader's no-op, are added as no-ops.
 func (p *picture) created(index raft.Index, term raft.Term, value int64) {
 	if _, sent := p.e.Judge.History.Place(value); sent || p.role != raft.Leader || term != p.term ||
 		index > p.last().Index+maxJump {
@@ -111,7 +113,7 @@ func (p *picture) advanceCommit(index raft.Index, from raft.NodeID) {
 	}
 }
 
-// committed shows that the server has applied a write.
+// committed marks the entry that holds a written value as committed and applied.
 func (p *picture) committed(value int64) {
 	if at, ok := p.e.Judge.History.Place(value); ok && p.has(at) {
 		p.advanceCommit(at.Index, 0)
