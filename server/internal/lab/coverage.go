@@ -7,9 +7,9 @@ func (l *Lab) Stage() string {
 		return "It replicates no entries yet, so it is judged on elections only."
 	case !l.Persists:
 		return "It has elections and replication, and saves no state, so it is never restarted."
-	case l.course() && !l.Snapshots:
+	case l.isCourse() && !l.Snapshots:
 		return "It has elections, replication and persistence, and no snapshots yet."
-	case l.course():
+	case l.isCourse():
 		return "It has elections, replication, persistence and snapshots."
 	}
 	return "It has elections, replication and persistence."
@@ -27,12 +27,12 @@ func (l *Lab) NotChecked() []string {
 	add(!d.Votes, "votes, because no vote request was recognised")
 	add(!l.Replicates, "replication and commits, because no message carried an entry")
 	add(l.Replicates && !d.Logs, "logs and acknowledgements, because the appends could not be read")
-	add(d.Logs && !d.Claims, "lost entries, because vote requests do not show where a log ends")
+	add(d.Logs && !d.LastEntry, "lost entries, because vote requests do not show where a log ends")
 	add(d.Logs && !d.Values, "which write an entry holds, because no entry showed its value")
-	add(!l.Persists && l.course(), "restarts, because the persister was never given any state")
-	add(!l.Persists && !l.course(), "restarts, because the program saves nothing")
-	add(l.course() && l.Replicates && !l.Snapshots, "snapshots, because none was saved")
-	add(l.Replicates && !l.course(), "what followers apply, which their messages do not show")
-	add(!l.realTime(), "data races, because one thread runs at a time")
+	add(!l.Persists && l.isCourse(), "restarts, because the persister was never given any state")
+	add(!l.Persists && !l.isCourse(), "restarts, because the program saves nothing")
+	add(l.isCourse() && l.Replicates && !l.Snapshots, "snapshots, because none was saved")
+	add(l.Replicates && !l.isCourse(), "what followers apply, which their messages do not show")
+	add(!l.isRealTime(), "data races, because one thread runs at a time")
 	return append(list, "when election timers are reset", "membership changes")
 }

@@ -26,7 +26,7 @@ type driver struct {
 	written []int64
 	// onlyCrashes makes the script ignore all findings except crashes. The trial run sets it.
 	onlyCrashes bool
-	audits      int // number of calls to revealLog for servers suspected of losing entries
+	reveals     int // number of calls to revealLog for servers suspected of losing entries
 }
 
 // key is the only key that the lab's clients write and read.
@@ -51,35 +51,35 @@ func (d *driver) finish() {
 	d.run.End.At = d.Now() + 1
 }
 
-func (d *driver) over() bool {
+func (d *driver) stopped() bool {
 	f := d.finding()
 	return d.ctx.Err() != nil || f != nil && (!d.onlyCrashes || f.Rule.Kind == verdict.Crash)
 }
 
-func (d *driver) chance() bool { return d.rand.Below(2) == 0 }
+func (d *driver) coinFlip() bool { return d.rand.Below(2) == 0 }
 
 func (d *driver) between(lo, hi int) int { return int(d.rand.Between(int64(lo), int64(hi))) }
 
 // runUntil runs the cluster until done returns true or limit has elapsed, and reports whether done
 // was reached. It also runs the remaining events of that microsecond, so that the next command gets
 // a distinct timestamp.
-func (d *driver) until(limit raft.Time, done func() bool) bool {
+func (d *driver) runUntil(limit raft.Time, done func() bool) bool {
 	deadline, reached := d.Now()+limit, done()
-	for !reached && !d.over() && d.step(deadline) {
+	for !reached && !d.stopped() && d.step(deadline) {
 		reached = done()
 		id := d.session.Judge.TakeSuspect()
-		if id != 0 && !reached && d.audits < 2 && !d.onlyCrashes {
-			d.audits++
-			d.until(0, func() bool { return true })
-			d.audit(id)
+		if id != 0 && !reached && d.reveals < 2 && !d.onlyCrashes {
+			d.reveals++
+			d.runUntil(0, func() bool { return true })
+			d.revealLog(id)
 		}
 	}
-	for next := d.Now() + 1; reached && !d.over() && d.step(next); {
+	for next := d.Now() + 1; reached && !d.stopped() && d.step(next); {
 	}
-	return reached && !d.over()
+	return reached && !d.stopped()
 }
 
-func (d *driver) wait(span raft.Time) { d.until(span, func() bool { return false }) }
+func (d *driver) wait(span raft.Time) { d.runUntil(span, func() bool { return false }) }
 
 // await runs the cluster until an event matches, and returns that event. It returns nil on timeout.
 func (d *driver) await(limit raft.Time, match func(*trace.Event) bool) (found *trace.Event) {
@@ -94,7 +94,7 @@ func (d *driver) await(limit raft.Time, match func(*trace.Event) bool) (found *t
 		}
 	}
 	defer func() { d.observe = outer }()
-	if !d.until(limit, func() bool { return found != nil }) {
+	if !d.runUntil(limit, func() bool { return found != nil }) {
 		return nil
 	}
 	return found
@@ -111,12 +111,12 @@ func sends(from, to raft.NodeID, classes ...trace.Class) func(*trace.Event) bool
 }
 
 func (d *driver) command(cmd trace.Command) {
-	if !d.over() {
+	if !d.stopped() {
 		d.do(cmd)
 	}
 }
 
-func (d *driver) at(kind trace.CommandKind, id raft.NodeID) {
+func (d *driver) nodeCommand(kind trace.CommandKind, id raft.NodeID) {
 	d.command(trace.Command{Kind: kind, Node: id})
 }
 
@@ -132,7 +132,7 @@ func (d *driver) servers(except ...raft.NodeID) []raft.NodeID {
 }
 
 // randomServer returns a random server that is not in except. It returns S1 if all are excluded.
-func (d *driver) other(except ...raft.NodeID) raft.NodeID {
+func (d *driver) randomServer(except ...raft.NodeID) raft.NodeID {
 	ids := d.servers(except...)
 	if len(ids) == 0 {
 		return 1
@@ -151,7 +151,7 @@ func (d *driver) leader() raft.NodeID {
 
 // awaitLeader waits for a leader other than old and returns it. It returns 0 on timeout.
 func (d *driver) awaitLeader(old raft.NodeID) raft.NodeID {
-	if d.until(8*d.timeout, func() bool { return d.leader() != 0 && d.leader() != old }) {
+	if d.runUntil(8*d.timeout, func() bool { return d.leader() != 0 && d.leader() != old }) {
 		return d.leader()
 	}
 	return 0
@@ -170,7 +170,7 @@ func (d *driver) write(at raft.NodeID) int64 {
 const clientDelay = 9 * raft.Millisecond
 
 // writeN sends n writes to a server, waits until they have arrived, and returns the last value.
-func (d *driver) writes(at raft.NodeID, n int) (last int64) {
+func (d *driver) writeN(at raft.NodeID, n int) (last int64) {
 	for i := 0; i < n && len(d.written) < maxWrites && (d.Replicates || d.onlyCrashes); i++ {
 		last = d.write(at)
 		d.wait(raft.Millisecond)
@@ -181,13 +181,13 @@ func (d *driver) writes(at raft.NodeID, n int) (last int64) {
 
 // commit sends n writes to a server, and waits until the last write is committed.
 func (d *driver) commit(at raft.NodeID, n int) {
-	if last := d.writes(at, n); last != 0 {
-		d.until(2*d.timeout, func() bool { return d.session.Done(last) })
+	if last := d.writeN(at, n); last != 0 {
+		d.runUntil(2*d.timeout, func() bool { return d.session.Done(last) })
 	}
 }
 
 func (d *driver) read(at raft.NodeID) {
-	if d.Replicates && !d.course() {
+	if d.Replicates && !d.isCourse() {
 		d.command(trace.Command{Kind: trace.CommandRead, Node: at, Key: key})
 	}
 }
@@ -201,7 +201,7 @@ func (d *driver) isolate(ids ...raft.NodeID) {
 func (d *driver) heal() { d.command(trace.Command{Kind: trace.CommandHealAll}) }
 
 // cutOutbound cuts the links from one server to the given servers. The reverse links keep working.
-func (d *driver) mute(from raft.NodeID, to ...raft.NodeID) {
+func (d *driver) cutOutbound(from raft.NodeID, to ...raft.NodeID) {
 	for _, id := range to {
 		d.command(trace.Command{Kind: trace.CommandCut, From: from, To: id})
 	}
@@ -209,7 +209,7 @@ func (d *driver) mute(from raft.NodeID, to ...raft.NodeID) {
 
 // handleMessages holds or releases the matching in-flight messages. A from or to of 0 matches any
 // server.
-func (d *driver) messages(act trace.HandAct, from, to raft.NodeID, classes ...trace.Class) {
+func (d *driver) handleMessages(act trace.HandAct, from, to raft.NodeID, classes ...trace.Class) {
 	d.command(trace.Command{Kind: trace.CommandMessage, From: from, To: to,
 		Hand: trace.Handling{Act: act, Classes: trace.ClassesOf(classes...)}})
 }
@@ -229,20 +229,20 @@ func (d *driver) holdCopy(sent *trace.Event) {
 }
 
 // roundTrip is slightly longer than a round trip between two servers.
-const flightTime = 10 * raft.Millisecond
+const roundTrip = 10 * raft.Millisecond
 
 // release delivers the messages that are held for a server, and waits for that server's reply.
 func (d *driver) release(to raft.NodeID) {
-	d.messages(trace.HandRelease, 0, to)
-	d.await(flightTime, sends(to, 0, trace.ClassAppendReply, trace.ClassVoteReply,
+	d.handleMessages(trace.HandRelease, 0, to)
+	d.await(roundTrip, sends(to, 0, trace.ClassAppendReply, trace.ClassVoteReply,
 		trace.ClassSnapshotReply))
 }
 
 // crashAndRestart kills a server and restarts it. It does nothing if the program persists no state.
-func (d *driver) bounce(id raft.NodeID) {
+func (d *driver) crashAndRestart(id raft.NodeID) {
 	if d.Persists {
-		d.at(trace.CommandKill, id)
-		d.at(trace.CommandRestart, id)
+		d.nodeCommand(trace.CommandKill, id)
+		d.nodeCommand(trace.CommandRestart, id)
 		d.wait(raft.Millisecond)
 	}
 }
@@ -250,17 +250,17 @@ func (d *driver) bounce(id raft.NodeID) {
 // campaign forces a server to start an election. The timers of a program that runs in real time
 // cannot be forced, so in that case campaign waits for the election timeout.
 func (d *driver) campaign(id raft.NodeID) {
-	if d.realTime() {
+	if d.isRealTime() {
 		d.await(3*d.timeout, sends(id, 0, trace.ClassVote, trace.ClassPreVote))
 	} else {
-		d.at(trace.CommandCampaign, id)
+		d.nodeCommand(trace.CommandCampaign, id)
 	}
 }
 
 // revealLog forces a server to campaign, because its vote requests show the judge where its log
 // ends.
-func (d *driver) audit(id raft.NodeID) {
-	if d.realTime() {
+func (d *driver) revealLog(id raft.NodeID) {
+	if d.isRealTime() {
 		d.isolate(id)
 		defer d.heal()
 	}
@@ -274,14 +274,14 @@ func (d *driver) elect(id raft.NodeID) bool {
 			break
 		}
 		d.campaign(id)
-		d.until(d.timeout/3, func() bool { return d.leader() == id })
+		d.runUntil(d.timeout/3, func() bool { return d.leader() == id })
 	}
 	return d.leader() == id
 }
 
 // replaceLeader elects a successor to the isolated leader old, if possible the preferred server. It
 // returns the new leader, or 0 on timeout.
-func (d *driver) replace(old, preferred raft.NodeID) raft.NodeID {
+func (d *driver) replaceLeader(old, preferred raft.NodeID) raft.NodeID {
 	if d.elect(preferred) {
 		return preferred
 	}
@@ -292,40 +292,40 @@ func (d *driver) replace(old, preferred raft.NodeID) raft.NodeID {
 func (d *driver) endFaults() {
 	d.heal()
 	for _, id := range d.servers() {
-		d.at(trace.CommandResume, id)
-		d.at(trace.CommandRestart, id)
+		d.nodeCommand(trace.CommandResume, id)
+		d.nodeCommand(trace.CommandRestart, id)
 	}
 	for _, link := range d.session.AbnormalLinks() {
 		d.command(trace.Command{Kind: trace.CommandLink, From: link[0], To: link[1],
 			Link: normalLink})
 	}
-	d.messages(trace.HandRelease, 0, 0)
+	d.handleMessages(trace.HandRelease, 0, 0)
 }
 
 // awaitRecovery ends all faults, and then sends writes until the cluster has recovered or the
 // judge's liveness timeout has expired.
-func (d *driver) recover() {
+func (d *driver) awaitRecovery() {
 	d.endFaults()
 	j := d.session.Judge
-	well := j.Recovered
+	recovered := j.Recovered
 	if !d.Replicates {
-		well = j.Settled
+		recovered = j.Settled
 	}
 	limit := d.Now() + 5*j.Patience()
-	for !d.over() && !well() && d.Now() < limit {
+	for !d.stopped() && !recovered() && d.Now() < limit {
 		if d.leader() == 0 && d.Dialect.Votes {
 			d.awaitLeader(0)
 		}
 		if at := d.leader(); d.Replicates && !j.Commits() {
 			if at == 0 {
-				at = d.other()
+				at = d.randomServer()
 			}
 			d.write(at)
 		}
-		d.until(2*d.timeout, well)
+		d.runUntil(2*d.timeout, recovered)
 	}
-	d.read(d.other())
-	if !d.course() && d.Replicates {
+	d.read(d.randomServer())
+	if !d.isCourse() && d.Replicates {
 		d.await(d.timeout, func(ev *trace.Event) bool {
 			return ev.Body.Kind() == trace.KindReturned
 		})
@@ -333,13 +333,13 @@ func (d *driver) recover() {
 }
 
 // nemesis returns the weights of the random faults that the program is expected to survive.
-func (d *driver) accidents() *sim.Nemesis {
+func (d *driver) nemesis() *sim.Nemesis {
 	n := &sim.Nemesis{Pause: 1, Resume: 3, Cut: 2, OneWay: 2, Partition: 4, Heal: 4, Noise: 1,
 		Shape: 2, Link: 3}
 	if d.Persists {
 		n.Crash, n.Restart = 3, 8
 	}
-	if !d.realTime() && d.chance() {
+	if !d.isRealTime() && d.coinFlip() {
 		n.Campaign = 5
 	}
 	return n

@@ -42,7 +42,7 @@ func (l *Lab) Explain(ctx context.Context, failed *Outcome, limit time.Duration)
 			l.shrink(budget, &o)
 			cancel()
 		}
-		c, err := l.replayed(ctx, &o.Run, engine.Config{Print: func(p verdict.Print) {
+		c, err := l.replayRun(ctx, &o.Run, engine.Config{Print: func(p verdict.Print) {
 			o.prints = keepRecent(o.prints, p)
 		}})
 		if err != nil {
@@ -66,7 +66,7 @@ func (l *Lab) Explain(ctx context.Context, failed *Outcome, limit time.Duration)
 
 // replayRun replays a run to its end or first finding, stops its processes, and returns the
 // cluster.
-func (l *Lab) replayed(ctx context.Context, r *Run, cfg engine.Config) (*cluster, error) {
+func (l *Lab) replayRun(ctx context.Context, r *Run, cfg engine.Config) (*cluster, error) {
 	c, err := l.start(r, cfg)
 	if err != nil {
 		return nil, err
@@ -91,7 +91,7 @@ func (l *Lab) findEarlierLoss(ctx context.Context, o *Outcome) {
 	})
 	r.Actions = append(r.Actions, sim.Action{Position: trace.Position{At: f.At},
 		Command: trace.Command{Kind: trace.CommandCampaign, Node: f.Server}})
-	if c, err := l.replayed(ctx, &r, engine.Config{}); err == nil && c.finding() != nil &&
+	if c, err := l.replayRun(ctx, &r, engine.Config{}); err == nil && c.finding() != nil &&
 		!c.finding().Ambiguous && c.finding().Server == f.Server {
 		r.End.At = c.Now() + 1
 		o.Run, o.Finding = r, c.finding()
@@ -105,7 +105,7 @@ func (l *Lab) shrink(ctx context.Context, o *Outcome) {
 		if ctx.Err() != nil {
 			return 0, false
 		}
-		c, err := l.replayed(ctx, &r, engine.Config{})
+		c, err := l.replayRun(ctx, &r, engine.Config{})
 		if err != nil || c.finding() == nil {
 			return 0, false
 		}

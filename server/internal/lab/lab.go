@@ -58,8 +58,8 @@ func (l *Lab) newRun(seed uint64, nodes int) Run {
 	return Run{Case: scenario.Case{Config: cfg}}
 }
 
-func (l *Lab) course() bool   { return l.Program.Info().Interface == step.Course }
-func (l *Lab) realTime() bool { return l.Program.Info().RealTime }
+func (l *Lab) isCourse() bool   { return l.Program.Info().Interface == step.Course }
+func (l *Lab) isRealTime() bool { return l.Program.Info().RealTime }
 
 // cluster is a run in progress.
 type cluster struct {

@@ -60,7 +60,7 @@ func TestCorrectProgramsAreNotAccused(t *testing.T) {
 			l := labFor(t, c.Variant, c.Interface)
 			d, replicates := l.Dialect, c.Variant.Stage != reference.ElectionsOnly
 			if len(d.Unsure) > 0 || !d.Votes || l.Replicates != replicates || d.Logs != replicates ||
-				d.Claims != replicates || d.Values != replicates {
+				d.LastEntry != replicates || d.Values != replicates {
 				t.Errorf("recognised %+v, %q", d, d.Describe())
 			}
 			if failed, _ := search(t, l, 56); failed != nil {
@@ -152,7 +152,7 @@ func TestARunIsRepeatedFromItsCommands(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		c, err := l.replayed(t.Context(), &o.Run, engine.Config{})
+		c, err := l.replayRun(t.Context(), &o.Run, engine.Config{})
 		if err != nil {
 			t.Fatal(err)
 		}

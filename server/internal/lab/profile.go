@@ -93,7 +93,7 @@ func (t *trial) play() {
 	if leader = d.leader(); leader == 0 {
 		return
 	}
-	lagging := d.other(leader)
+	lagging := d.randomServer(leader)
 	t.phase = dialect.Campaign
 	d.isolate(lagging)
 	from := d.Now()
@@ -104,7 +104,7 @@ func (t *trial) play() {
 	t.phase = dialect.Disturbed
 	d.commit(leader, 2)
 	d.isolate(leader)
-	if d.until(10*d.timeout, func() bool { return d.leader() != leader && d.leader() != 0 }) {
+	if d.runUntil(10*d.timeout, func() bool { return d.leader() != leader && d.leader() != 0 }) {
 		d.commit(d.leader(), 1)
 	}
 }
@@ -112,12 +112,12 @@ func (t *trial) play() {
 // firstLeader waits for the first leader and returns it, or 0. If no leader can be recognised from
 // the messages, it sends writes and treats a server that acknowledges a write as the leader.
 func (d *driver) firstLeader() raft.NodeID {
-	for d.Now() < firstElection && !d.over() {
-		if d.until(raft.Second, func() bool { return d.leader() != 0 }) {
+	for d.Now() < firstElection && !d.stopped() {
+		if d.runUntil(raft.Second, func() bool { return d.leader() != 0 }) {
 			return d.leader()
 		}
-		if d.session.Messages > 0 && !d.course() && d.Now() >= 5*raft.Second {
-			d.write(d.other())
+		if d.session.Messages > 0 && !d.isCourse() && d.Now() >= 5*raft.Second {
+			d.write(d.randomServer())
 		}
 	}
 	return 0
@@ -130,7 +130,7 @@ func (t *trial) check() error {
 	case seen.Stray != "" && seen.Messages == 0:
 		return fmt.Errorf("%s sends messages to %q, which is no server: the lab has none of "+
 			"Maelstrom's services, so run a program that replicates by itself", name, seen.Stray)
-	case seen.Initialized || seen.Messages > 0 || t.course():
+	case seen.Initialized || seen.Messages > 0 || t.isCourse():
 		return nil
 	case f != nil && f.Rule.Kind == verdict.Crash && f.Rule.Check != string(step.Exited):
 		return nil // the search will report the crash with its stack trace

@@ -13,7 +13,7 @@ import (
 // Open returns the failing run as a source of events for the page. The source replays the run, or
 // plays a recording if the program runs in real time.
 func (f *Failure) Open() (trace.Source, error) {
-	if !f.lab.realTime() {
+	if !f.lab.isRealTime() {
 		return f.lab.open(&f.outcome.Run, f.outcome.Finding.Loss)
 	}
 	var recording bytes.Buffer
@@ -44,12 +44,12 @@ func (f *Failure) Record(w io.Writer) error {
 
 func (f *Failure) events() (trace.Header, []trace.Event, error) {
 	o := f.outcome
-	if f.lab.realTime() {
+	if f.lab.isRealTime() {
 		s := source{outbox: slices.Clone(o.events)}
 		for _, p := range o.prints {
-			s.tell(raft.Time(p.At), printEvent(p))
+			s.emit(raft.Time(p.At), printEvent(p))
 		}
-		s.tell(o.Run.End.At, violation(o.Finding))
+		s.emit(o.Run.End.At, violation(o.Finding))
 		slices.SortStableFunc(s.outbox, func(a, b trace.Event) int {
 			return cmp.Compare(a.At,
 				b.At)

@@ -91,7 +91,7 @@ func (l *Lab) Try(ctx context.Context, seed uint64) (*Outcome, error) {
 	defer c.session.Close()
 	if l.Program.Info().RealTime {
 		o.header = l.header(c)
-		c.observe = func(ev *trace.Event) { o.events = append(o.events, marked(ev)) }
+		c.observe = func(ev *trace.Event) { o.events = append(o.events, markInferred(ev)) }
 	}
 	d := l.newDriver(ctx, c, &run)
 	if seed == trialSeed {
@@ -105,11 +105,11 @@ func (l *Lab) Try(ctx context.Context, seed uint64) (*Outcome, error) {
 		if t.needs&atStart != 0 {
 			t.play(d, 0)
 		} else if leader := d.awaitLeader(0); leader != 0 || !l.Dialect.Votes {
-			d.wait(flightTime)
+			d.wait(roundTrip)
 			t.play(d, max(leader, 1))
 		}
 	}
-	d.recover()
+	d.awaitRecovery()
 	if d.finish(); ctx.Err() != nil { // cancellation kills processes, which would look like a crash
 		return o, nil
 	}
@@ -142,7 +142,7 @@ func (l *Lab) Search(ctx context.Context, s Search) (failed *Outcome, totals Tot
 	var mu sync.Mutex
 	var taken, failedAt int
 	totals.Traps = map[string]int{}
-	take := func() (seed uint64, place int, ok bool) {
+	take := func() (seed uint64, order int, ok bool) {
 		mu.Lock()
 		defer mu.Unlock()
 		if failed != nil || err != nil || ctx.Err() != nil {
@@ -155,14 +155,14 @@ func (l *Lab) Search(ctx context.Context, s Search) (failed *Outcome, totals Tot
 	var jobs sync.WaitGroup
 	for range max(s.Jobs, 1) {
 		jobs.Go(func() {
-			for seed, place, ok := take(); ok; seed, place, ok = take() {
+			for seed, order, ok := take(); ok; seed, order, ok = take() {
 				o, tryErr := l.Try(ctx, seed)
 				mu.Lock()
 				switch {
 				case tryErr != nil:
 					err = tryErr
-				case o.Finding != nil && (failed == nil || place < failedAt):
-					failed, failedAt = o, place
+				case o.Finding != nil && (failed == nil || order < failedAt):
+					failed, failedAt = o, order
 					fallthrough
 				case ctx.Err() == nil:
 					if totals.add(o); s.Progress != nil {

@@ -21,23 +21,23 @@ type source struct {
 	loss *judge.Loss
 	*cluster
 
-	script   int             // number of run.Actions executed so far
-	given    []viewerCommand // commands that the user issued from the page
-	outbox   []trace.Event
-	beside   uint64 // sequence number of the last event created by emit
-	printed  int    // lines printed in the current step
-	reported bool
+	actionsDone int             // number of run.Actions executed so far
+	commands    []viewerCommand // commands that the user issued from the page
+	outbox      []trace.Event
+	lastExtraID uint64 // sequence number of the last event created by emit
+	printed     int    // lines printed in the current step
+	reported    bool
 
 	events, hash uint64 // count and hash of the simulation events that Next has returned
-	began        sim.Rung
+	origin       sim.Rung
 }
 
 // viewerCommand is a command from the page, with the exact position at which Fork must repeat it.
 type viewerCommand struct {
 	trace.Command
-	steps  uint64
-	script int
-	at     raft.Time
+	steps       uint64
+	actionsDone int
+	at          raft.Time
 }
 
 var (
@@ -51,20 +51,20 @@ const maxPrintsInStep = 40
 
 // extraEventBoot is the Boot field in the IDs of events that the lab adds, such as prints and
 // violations. It keeps those IDs distinct from the IDs of the simulator's events.
-const besideBoot = 3
+const extraEventBoot = 3
 
 func (l *Lab) open(r *Run, loss *judge.Loss) (*source, error) {
 	s := &source{lab: l, run: r, loss: loss}
 	c, err := l.start(r, engine.Config{Loss: loss, Print: func(p verdict.Print) {
 		if s.printed++; s.printed <= maxPrintsInStep {
-			s.tell(raft.Time(p.At), printEvent(p))
+			s.emit(raft.Time(p.At), printEvent(p))
 		}
 	}})
 	if err != nil {
 		return nil, err
 	}
 	s.cluster = c
-	c.observe = func(ev *trace.Event) { s.outbox = append(s.outbox, marked(ev)) }
+	c.observe = func(ev *trace.Event) { s.outbox = append(s.outbox, markInferred(ev)) }
 	c.flush()
 	return s, nil
 }
@@ -91,7 +91,7 @@ func (l *Lab) Play(seed uint64) (trace.Source, error) {
 
 // markInferred returns a copy of ev. Decision events are marked as inferred, because the lab cannot
 // observe the program's internal decisions.
-func marked(ev *trace.Event) trace.Event {
+func markInferred(ev *trace.Event) trace.Event {
 	out := *ev
 	if ev.Body.Kind() == trace.KindDecided {
 		out.How = trace.Inferred
@@ -115,10 +115,10 @@ func violation(f *judge.Finding) trace.Body {
 	return v
 }
 
-func (s *source) tell(at raft.Time, body trace.Body) {
-	if s.beside++; body != nil {
+func (s *source) emit(at raft.Time, body trace.Body) {
+	if s.lastExtraID++; body != nil {
 		s.outbox = append(s.outbox, trace.Event{At: at, Body: body,
-			ID: trace.EventID{Node: trace.Checker, Boot: besideBoot, N: s.beside}})
+			ID: trace.EventID{Node: trace.Checker, Boot: extraEventBoot, N: s.lastExtraID}})
 	}
 }
 
@@ -135,16 +135,16 @@ func (l *Lab) header(c *cluster) trace.Header {
 func (s *source) Header() trace.Header { return s.lab.header(s.cluster) }
 
 // Began implements trace.Placed.
-func (s *source) Began() (events, hash uint64) { return s.began.Events, s.began.Hash }
+func (s *source) Began() (events, hash uint64) { return s.origin.Events, s.origin.Hash }
 
 // advance runs the next simulation step or scripted command that is due at or before until, and
 // reports whether there was any.
 func (s *source) advance(until raft.Time) bool {
 	s.printed = 0
 	happened := true
-	if s.script < len(s.run.Actions) && s.run.Actions[s.script].At <= until {
-		if a := &s.run.Actions[s.script]; !s.step(a.At) {
-			s.script++
+	if s.actionsDone < len(s.run.Actions) && s.run.Actions[s.actionsDone].At <= until {
+		if a := &s.run.Actions[s.actionsDone]; !s.step(a.At) {
+			s.actionsDone++
 			s.do(a.Command)
 		}
 	} else {
@@ -153,7 +153,7 @@ func (s *source) advance(until raft.Time) bool {
 	}
 	if f := s.finding(); f != nil && !s.reported {
 		s.reported = true
-		s.tell(s.Now(), violation(f))
+		s.emit(s.Now(), violation(f))
 	}
 	return happened
 }
@@ -188,10 +188,10 @@ func (s *source) take() trace.Event {
 // Do implements trace.Source.
 func (s *source) Do(cmd trace.Command) error {
 	if why := s.refusal(&cmd); why != "" {
-		s.tell(s.Now(), trace.Refused{Command: cmd.ID, Why: why})
+		s.emit(s.Now(), trace.Refused{Command: cmd.ID, Why: why})
 		return nil
 	}
-	s.given = append(s.given, viewerCommand{cmd, s.steps, s.script, s.Now()})
+	s.commands = append(s.commands, viewerCommand{cmd, s.steps, s.actionsDone, s.Now()})
 	s.do(cmd)
 	return nil
 }
@@ -203,11 +203,11 @@ func (s *source) refusal(cmd *trace.Command) string {
 			return "this program does not save its state, so a server cannot be restarted"
 		}
 	case trace.CommandRead:
-		if s.lab.course() {
+		if s.lab.isCourse() {
 			return "the Raft of the MIT lab has no reads"
 		}
 	case trace.CommandCampaign:
-		if s.lab.realTime() {
+		if s.lab.isRealTime() {
 			return "this program runs in real time, so its timeouts cannot be forced"
 		}
 	case trace.CommandTransfer, trace.CommandChange, trace.CommandWipe, trace.CommandStop,
@@ -219,39 +219,39 @@ func (s *source) refusal(cmd *trace.Command) string {
 
 // Fork implements trace.Forker.
 func (s *source) Fork(at trace.Position) (trace.Source, error) {
-	if s.lab.realTime() || at.Events > s.events || at.At > s.Now() {
+	if s.lab.isRealTime() || at.Events > s.events || at.At > s.Now() {
 		return nil, fmt.Errorf("this run cannot be replayed up to event %d", at.Events)
 	}
 	b, err := s.lab.open(s.run, s.loss)
 	if err != nil {
 		return nil, err
 	}
-	if !b.replayTo(at, s.given) {
+	if !b.replayTo(at, s.commands) {
 		b.Close()
 		return nil, fmt.Errorf("the program behaved differently when its run was replayed")
 	}
-	b.began = sim.Rung{Events: b.events, Hash: b.hash}
+	b.origin = sim.Rung{Events: b.events, Hash: b.hash}
 	return b, nil
 }
 
 // replayTo replays the run and the user's commands up to a position, and discards the events. It
 // returns false if the replay diverges and does not reach the position.
-func (s *source) replayTo(at trace.Position, given []viewerCommand) bool {
+func (s *source) replayTo(at trace.Position, commands []viewerCommand) bool {
 	for s.events < at.Events {
 		switch {
 		case len(s.outbox) > 0:
 			s.take()
-		case len(given) > 0 && given[0].steps == s.steps && given[0].script == s.script:
-			cmd := given[0].Command
-			s.Wait(given[0].at)
-			cmd.ID, given = 0, given[1:] // no client awaits this command's result
+		case len(commands) > 0 && commands[0].steps == s.steps && commands[0].actionsDone == s.actionsDone:
+			cmd := commands[0].Command
+			s.Wait(commands[0].at)
+			cmd.ID, commands = 0, commands[1:] // no client awaits this command's result
 			_ = s.Do(cmd)
 		case !s.advance(at.At) && len(s.outbox) == 0:
 			return false
 		}
 	}
-	if len(s.outbox) == 0 && (s.script == len(s.run.Actions) ||
-		s.run.Actions[s.script].At > at.At) {
+	if len(s.outbox) == 0 && (s.actionsDone == len(s.run.Actions) ||
+		s.run.Actions[s.actionsDone].At > at.At) {
 		s.idleTo(at.At)
 	}
 	return true

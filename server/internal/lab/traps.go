@@ -99,7 +99,7 @@ func (d *driver) holdNext(from, to raft.NodeID, duplicate bool, classes ...trace
 	if sent != nil && duplicate {
 		d.holdCopy(sent)
 	} else if sent != nil {
-		d.messages(trace.HandHold, from, to, classes...)
+		d.handleMessages(trace.HandHold, from, to, classes...)
 	}
 	return sent != nil
 }
@@ -109,8 +109,8 @@ func (d *driver) holdNext(from, to raft.NodeID, duplicate bool, classes ...trace
 func diverge(d *driver, old raft.NodeID) (leader raft.NodeID) {
 	d.commit(old, d.between(0, 2))
 	d.isolate(old)
-	d.writes(old, d.between(1, 4))
-	if leader = d.replace(old, d.other(old)); leader != 0 {
+	d.writeN(old, d.between(1, 4))
+	if leader = d.replaceLeader(old, d.randomServer(old)); leader != 0 {
 		d.commit(leader, d.between(1, 3))
 	}
 	return leader
@@ -120,25 +120,25 @@ func diverge(d *driver, old raft.NodeID) (leader raft.NodeID) {
 // leader, or 0 if none is elected.
 func abandon(d *driver, old raft.NodeID, n int) raft.NodeID {
 	d.commit(old, d.between(0, 1))
-	d.wait(flightTime)
+	d.wait(roundTrip)
 	d.isolate(old)
-	d.writes(old, n)
-	return d.replace(old, d.other(old))
+	d.writeN(old, n)
+	return d.replaceLeader(old, d.randomServer(old))
 }
 
 // randomFaults injects the simulator's random faults while clients write and read.
 func randomFaults(d *driver, _ raft.NodeID) {
-	accidents := d.accidents()
+	nemesis := d.nemesis()
 	for range d.between(8, 24) {
-		if d.over() {
+		if d.stopped() {
 			return
 		}
-		d.Accident(accidents)
+		d.Accident(nemesis)
 		d.flush()
 		d.requests()
 		d.wait(raft.Time(d.rand.Below(int64(d.timeout / 2))))
 		if d.rand.Below(4) == 0 {
-			from, by := d.other(), 1+raft.Time(d.rand.Below(int64(2*d.timeout)))
+			from, by := d.randomServer(), 1+raft.Time(d.rand.Below(int64(2*d.timeout)))
 			d.command(trace.Command{Kind: trace.CommandMessage, From: from,
 				Hand: trace.Handling{Act: trace.HandDelay, By: by}})
 		}
@@ -150,29 +150,29 @@ func randomFaults(d *driver, _ raft.NodeID) {
 func (d *driver) requests() {
 	for _, id := range d.servers() {
 		if status, _ := d.Status(id); status.Role == raft.Leader || id == d.leader() {
-			d.writes(id, d.between(0, 2))
+			d.writeN(id, d.between(0, 2))
 		}
 	}
-	d.read(d.other())
+	d.read(d.randomServer())
 }
 
 // frequentElections injects partitions, restarts and elections less than a round trip apart.
 func frequentElections(d *driver, _ raft.NodeID) {
 	for range d.between(10, 30) {
-		switch id := d.other(); d.rand.Below(8) {
+		switch id := d.randomServer(); d.rand.Below(8) {
 		case 0, 1:
 			d.isolate(id)
 		case 2:
 			d.heal()
 		case 3:
-			d.bounce(id)
+			d.crashAndRestart(id)
 		case 4:
-			d.messages([]trace.HandAct{trace.HandHold, trace.HandRelease}[d.rand.Below(2)], 0, id)
+			d.handleMessages([]trace.HandAct{trace.HandHold, trace.HandRelease}[d.rand.Below(2)], 0, id)
 		default:
 			d.campaign(id)
 		}
-		d.wait(raft.Time(d.rand.Below(int64(flightTime))))
-		if d.chance() {
+		d.wait(raft.Time(d.rand.Below(int64(roundTrip))))
+		if d.coinFlip() {
 			d.requests()
 		}
 	}

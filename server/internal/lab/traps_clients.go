@@ -34,7 +34,7 @@ func earlyRead(d *driver, old raft.NodeID) {
 	if leader == 0 {
 		return
 	}
-	d.messages(trace.HandHold, leader, 0, trace.ClassAppend)
+	d.handleMessages(trace.HandHold, leader, 0, trace.ClassAppend)
 	d.read(leader)
 	d.wait(d.timeout / 2)
 }
@@ -42,34 +42,34 @@ func earlyRead(d *driver, old raft.NodeID) {
 // oldReadReply delays the leader's reply to a follower's read, restarts the follower, and delivers
 // the stale reply during a new read.
 func oldReadReply(d *driver, leader raft.NodeID) {
-	follower := d.other(leader)
+	follower := d.randomServer(leader)
 	d.commit(leader, 1)
-	d.wait(flightTime)
+	d.wait(roundTrip)
 	if d.read(follower); !d.holdNext(leader, follower, false, trace.ClassOther) {
 		return
 	}
-	d.bounce(follower)
+	d.crashAndRestart(follower)
 	d.await(d.timeout, sends(follower, leader, trace.ClassAppendReply))
-	d.mute(leader, follower)
+	d.cutOutbound(leader, follower)
 	d.commit(leader, 1)
 	d.wait(clientDelay)
 	d.read(follower)
-	d.wait(clientDelay + 2*flightTime)
+	d.wait(clientDelay + 2*roundTrip)
 	d.heal()
-	d.messages(trace.HandRelease, leader, follower)
-	d.wait(2 * flightTime)
+	d.handleMessages(trace.HandRelease, leader, follower)
+	d.wait(2 * roundTrip)
 }
 
 // deposedWrite deposes a leader whose last write has reached a majority, before the leader receives
 // the acknowledgements.
 func deposedWrite(d *driver, old raft.NodeID) {
 	d.commit(old, d.between(1, 2))
-	d.wait(flightTime)
+	d.wait(roundTrip)
 	for _, id := range d.servers(old) {
-		d.mute(id, old)
+		d.cutOutbound(id, old)
 	}
-	d.writes(old, 1)
-	d.wait(flightTime)
+	d.writeN(old, 1)
+	d.wait(roundTrip)
 	d.isolate(old)
 	if leader := d.awaitLeader(old); leader != 0 {
 		d.heal()
@@ -83,9 +83,9 @@ func deposedWrite(d *driver, old raft.NodeID) {
 // follower retries, the duplicate reaches servers that have since restarted, possibly from a
 // snapshot.
 func lostResult(d *driver, leader raft.NodeID) {
-	follower := d.other(leader)
+	follower := d.randomServer(leader)
 	d.commit(leader, 1)
-	d.wait(flightTime)
+	d.wait(roundTrip)
 	if d.write(follower); d.await(d.timeout/2, sends(leader, 0, trace.ClassAppend)) == nil {
 		return
 	}
@@ -97,7 +97,7 @@ func lostResult(d *driver, leader raft.NodeID) {
 	}
 	d.wait(d.timeout / 2)
 	for _, id := range d.servers(follower) {
-		d.bounce(id)
+		d.crashAndRestart(id)
 	}
 	d.heal()
 	d.wait(4 * d.timeout)

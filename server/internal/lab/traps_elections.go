@@ -10,12 +10,12 @@ import (
 // twoCandidates makes two followers campaign in the same term. The first candidate's request is
 // delivered to the voter, and the second candidate's request is held back.
 func twoCandidates(d *driver, voter raft.NodeID) (first, second raft.NodeID) {
-	first = d.other(voter)
-	second = d.other(voter, first)
+	first = d.randomServer(voter)
+	second = d.randomServer(voter, first)
 	d.await(d.timeout/2, sends(voter, 0, appends...))
-	d.wait(flightTime)
+	d.wait(roundTrip)
 	d.campaign(second)
-	d.messages(trace.HandHold, second, 0, trace.ClassVote)
+	d.handleMessages(trace.HandHold, second, 0, trace.ClassVote)
 	d.campaign(first)
 	d.await(d.timeout, sends(voter, first, trace.ClassVoteReply))
 	return first, second
@@ -23,7 +23,7 @@ func twoCandidates(d *driver, voter raft.NodeID) (first, second raft.NodeID) {
 
 func splitElection(d *driver, leader raft.NodeID) {
 	first, _ := twoCandidates(d, leader)
-	if d.chance() { // the request arrives after the winner's first heartbeat
+	if d.coinFlip() { // the request arrives after the winner's first heartbeat
 		d.await(d.timeout, sends(leader, first, trace.ClassAppendReply))
 	}
 	d.release(0)
@@ -42,31 +42,31 @@ func splitVote(d *driver, _ raft.NodeID) {
 func crashAfterVote(d *driver, leader raft.NodeID) {
 	first, _ := twoCandidates(d, leader)
 	voter := leader
-	if d.chance() {
+	if d.coinFlip() {
 		voter = first
 		d.awaitLeader(leader)
 	}
-	d.mute(first, voter)
-	d.bounce(voter)
+	d.cutOutbound(first, voter)
+	d.crashAndRestart(voter)
 	d.release(voter)
 }
 
 // lateVotes delays the votes of one term until the candidate has started its next election.
 func lateVotes(d *driver, leader raft.NodeID) {
-	candidate := d.other(leader)
+	candidate := d.randomServer(leader)
 	d.await(d.timeout/2, sends(leader, 0, appends...))
-	d.wait(flightTime)
+	d.wait(roundTrip)
 	d.campaign(candidate)
 	for range d.run.Config.Nodes / 2 {
 		if !d.holdNext(0, candidate, false, trace.ClassVoteReply) {
 			break
 		}
 	}
-	d.mute(candidate, d.servers(candidate)...)
-	d.wait(flightTime / 4)
-	d.messages(trace.HandHold, 0, candidate, trace.ClassVoteReply)
+	d.cutOutbound(candidate, d.servers(candidate)...)
+	d.wait(roundTrip / 4)
+	d.handleMessages(trace.HandHold, 0, candidate, trace.ClassVoteReply)
 	d.campaign(candidate)
-	d.messages(trace.HandRelease, 0, candidate)
+	d.handleMessages(trace.HandRelease, 0, candidate)
 	d.wait(d.timeout / 3)
 }
 
@@ -74,13 +74,13 @@ func lateVotes(d *driver, leader raft.NodeID) {
 // or longer but with an older last term.
 func outdatedCandidate(d *driver, old raft.NodeID) {
 	candidate, leader := old, old
-	if d.chance() {
+	if d.coinFlip() {
 		leader = diverge(d, old)
-		d.campaign(d.other(old, leader)) // its vote request will depose the old leader
+		d.campaign(d.randomServer(old, leader)) // its vote request will depose the old leader
 	} else {
-		candidate = d.other(old)
+		candidate = d.randomServer(old)
 		d.commit(old, d.between(0, 2))
-		d.wait(flightTime)
+		d.wait(roundTrip)
 		d.isolate(candidate)
 		d.commit(old, d.between(1, 2))
 	}

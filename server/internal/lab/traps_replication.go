@@ -9,25 +9,25 @@ import (
 
 // lateAppend delays an append until the follower has acknowledged a later append.
 func lateAppend(d *driver, leader raft.NodeID) {
-	follower := d.other(leader)
+	follower := d.randomServer(leader)
 	d.commit(leader, d.between(0, 1))
 	classes := appends
 	if d.rand.Below(3) > 0 {
 		d.write(leader)
 		classes = appends[:1]
 	}
-	if d.holdNext(leader, follower, d.chance(), classes...) && d.replicate(leader, follower, 1) {
+	if d.holdNext(leader, follower, d.coinFlip(), classes...) && d.replicate(leader, follower, 1) {
 		d.release(follower)
-		d.audit(follower)
+		d.revealLog(follower)
 	}
 }
 
 // lostAppends drops a burst of appends to one follower, for less than an election timeout.
 func lostAppends(d *driver, leader raft.NodeID) {
 	d.commit(leader, 1)
-	d.wait(flightTime)
-	d.mute(leader, d.other(leader))
-	d.writes(leader, d.between(3, 8))
+	d.wait(roundTrip)
+	d.cutOutbound(leader, d.randomServer(leader))
+	d.writeN(leader, d.between(3, 8))
 }
 
 func divergingLogs(d *driver, old raft.NodeID) {
@@ -37,32 +37,32 @@ func divergingLogs(d *driver, old raft.NodeID) {
 	}
 	// a third leader starts probing in the middle of the conflicting entries
 	if d.rand.Below(3) > 0 {
-		if next := d.other(old, leader); d.elect(next) {
+		if next := d.randomServer(old, leader); d.elect(next) {
 			leader = next
 		}
 	}
-	d.writes(leader, d.between(0, 1))
+	d.writeN(leader, d.between(0, 1))
 	d.heal()
 	d.await(d.timeout, sends(old, leader, trace.ClassAppendReply))
 	d.commit(leader, 1)
 	d.wait(d.timeout / 2)
-	d.audit(old)
+	d.revealLog(old)
 }
 
 // figure8 reproduces Figure 8 of the paper: a re-elected leader replicates an entry from its
 // earlier term, and receives no new write.
 func figure8(d *driver, leader raft.NodeID) {
 	d.commit(leader, d.between(0, 1))
-	d.wait(flightTime)
+	d.wait(roundTrip)
 	d.isolate(leader)
-	d.writes(leader, d.between(1, 3))
-	away := d.servers(leader)[:(d.run.Config.Nodes-1)/2]
-	d.isolate(away...)
-	rival := d.other(append(away, leader)...)
-	d.mute(leader, d.servers(leader)...)
+	d.writeN(leader, d.between(1, 3))
+	minority := d.servers(leader)[:(d.run.Config.Nodes-1)/2]
+	d.isolate(minority...)
+	rival := d.randomServer(append(minority, leader)...)
+	d.cutOutbound(leader, d.servers(leader)...)
 	d.campaign(rival)
-	d.wait(flightTime)
-	d.isolate(away...)
+	d.wait(roundTrip)
+	d.isolate(minority...)
 	if d.elect(leader) {
 		d.wait(d.timeout)
 	}
@@ -71,16 +71,16 @@ func figure8(d *driver, leader raft.NodeID) {
 // lateAcks delays acknowledgements until the leader has appended entries that it cannot send.
 func lateAcks(d *driver, leader raft.NodeID) {
 	d.commit(leader, d.between(0, 1))
-	if d.chance() {
+	if d.coinFlip() {
 		d.write(leader)
 		d.await(d.timeout, sends(leader, 0, trace.ClassAppend))
 	}
 	for range d.run.Config.Nodes / 2 {
 		d.holdNext(0, leader, false, trace.ClassAppendReply)
 	}
-	d.mute(leader, d.servers(leader)...)
-	d.writes(leader, d.between(1, 2))
-	d.messages(trace.HandRelease, 0, leader)
+	d.cutOutbound(leader, d.servers(leader)...)
+	d.writeN(leader, d.between(1, 2))
+	d.handleMessages(trace.HandRelease, 0, leader)
 	d.wait(d.timeout / 2)
 }
 
@@ -91,25 +91,25 @@ func divergedAck(d *driver, old raft.NodeID) {
 	if d.heal(); leader == 0 || !d.holdNext(old, leader, false, trace.ClassAppendReply) {
 		return
 	}
-	d.mute(leader, d.servers(leader)...)
-	d.writes(leader, 3)
-	d.messages(trace.HandRelease, old, leader)
+	d.cutOutbound(leader, d.servers(leader)...)
+	d.writeN(leader, 3)
+	d.handleMessages(trace.HandRelease, old, leader)
 	d.wait(d.timeout / 2)
 }
 
 // oldAcks delays an acknowledgement until the leader has been deposed, has had its log overwritten,
 // and has been elected again.
 func oldAcks(d *driver, leader raft.NodeID) {
-	follower := d.other(leader)
+	follower := d.randomServer(leader)
 	d.isolate(leader, follower)
-	d.mute(leader, follower)
-	d.writes(leader, 6)
+	d.cutOutbound(leader, follower)
+	d.writeN(leader, 6)
 	d.isolate(leader, follower)
 	if d.await(2*d.timeout, acknowledges(follower, d.lastIndex(follower))) == nil {
 		return
 	}
-	d.messages(trace.HandHold, follower, leader, trace.ClassAppendReply)
-	next := d.replace(leader, d.other(leader, follower))
+	d.handleMessages(trace.HandHold, follower, leader, trace.ClassAppendReply)
+	next := d.replaceLeader(leader, d.randomServer(leader, follower))
 	if next == 0 {
 		return
 	}
@@ -117,42 +117,42 @@ func oldAcks(d *driver, leader raft.NodeID) {
 	if !d.replicate(next, leader, 1) || !d.elect(leader) {
 		return
 	}
-	d.wait(flightTime)
+	d.wait(roundTrip)
 	d.isolate(leader, next)
 	d.replicate(leader, next, 1)
 	d.command(trace.Command{Kind: trace.CommandHeal, From: follower, To: leader})
-	d.messages(trace.HandRelease, follower, leader)
+	d.handleMessages(trace.HandRelease, follower, leader)
 	d.wait(d.timeout / 2)
 }
 
 // oldLeader delivers a deposed leader's append to a follower that is already in a later term.
 func oldLeader(d *driver, old raft.NodeID) {
-	follower := d.other(old)
+	follower := d.randomServer(old)
 	d.write(old)
 	if d.await(d.timeout, sends(old, follower, trace.ClassAppend)) == nil {
 		return
 	}
-	d.messages(trace.HandHold, old, 0, appends...)
+	d.handleMessages(trace.HandHold, old, 0, appends...)
 	d.isolate(old)
-	leader := d.replace(old, d.other(old, follower))
+	leader := d.replaceLeader(old, d.randomServer(old, follower))
 	if leader == 0 {
 		return
 	}
-	if d.chance() {
+	if d.coinFlip() {
 		d.replicate(leader, follower, 1)
 	} else {
-		d.mute(leader, follower)
-		d.bounce(follower)
+		d.cutOutbound(leader, follower)
+		d.crashAndRestart(follower)
 	}
 	d.heal()
 	d.release(follower)
-	d.audit(follower)
+	d.revealLog(follower)
 }
 
 // crashAfterAck restarts a follower right after it acknowledges an entry, or a leader right after
 // it commits an entry.
 func crashAfterAck(d *driver, leader raft.NodeID) {
-	victim := d.other(leader)
+	victim := d.randomServer(leader)
 	d.commit(leader, d.between(0, 4))
 	if d.rand.Below(3) == 0 {
 		d.isolate(victim)
@@ -162,8 +162,8 @@ func crashAfterAck(d *driver, leader raft.NodeID) {
 		return
 	}
 	d.isolate(victim)
-	d.bounce(victim)
-	d.audit(victim)
+	d.crashAndRestart(victim)
+	d.revealLog(victim)
 }
 
 // crashAfterCommit restarts a leader as soon as it announces a commit whose majority includes its
@@ -178,10 +178,10 @@ func crashAfterCommit(d *driver, leader raft.NodeID) {
 		return ok && b.Message.From == leader && a.Commit > last
 	}
 	for n := 0; n < 12 && len(d.written) < maxWrites; n++ {
-		if d.write(leader); d.await(flightTime/2, announces) != nil {
+		if d.write(leader); d.await(roundTrip/2, announces) != nil {
 			d.isolate(leader)
-			d.bounce(leader)
-			d.audit(leader)
+			d.crashAndRestart(leader)
+			d.revealLog(leader)
 			return
 		}
 	}
@@ -191,8 +191,8 @@ func crashAfterCommit(d *driver, leader raft.NodeID) {
 // follower within a few milliseconds. It restarts the follower once the second entry is
 // acknowledged.
 func twoLeadersAtOnce(d *driver, old raft.NodeID) {
-	follower := d.other(old)
-	leader := d.other(old, follower)
+	follower := d.randomServer(old)
+	leader := d.randomServer(old, follower)
 	d.commit(old, 1)
 	d.wait(d.timeout / 4)
 	last := d.lastIndex(old)
@@ -202,23 +202,23 @@ func twoLeadersAtOnce(d *driver, old raft.NodeID) {
 	}
 	d.isolate(old)
 	d.campaign(leader)
-	d.messages(trace.HandHold, leader, follower, trace.ClassVote)
+	d.handleMessages(trace.HandHold, leader, follower, trace.ClassVote)
 	if d.awaitLeader(old) != leader {
 		return
 	}
-	d.messages(trace.HandHold, leader, follower, appends...)
+	d.handleMessages(trace.HandHold, leader, follower, appends...)
 	if d.write(leader); !d.holdNext(leader, follower, false, trace.ClassAppend) {
 		return
 	}
 	d.heal()
-	d.messages(trace.HandRelease, old, follower)
-	d.wait(flightTime / 2)
-	d.messages(trace.HandRelease, leader, follower, trace.ClassVote)
-	d.wait(flightTime / 2)
-	d.messages(trace.HandRelease, leader, follower)
+	d.handleMessages(trace.HandRelease, old, follower)
+	d.wait(roundTrip / 2)
+	d.handleMessages(trace.HandRelease, leader, follower, trace.ClassVote)
+	d.wait(roundTrip / 2)
+	d.handleMessages(trace.HandRelease, leader, follower)
 	if d.await(d.timeout, acknowledges(follower, last)) != nil {
 		d.isolate(follower)
-		d.bounce(follower)
-		d.audit(follower)
+		d.crashAndRestart(follower)
+		d.revealLog(follower)
 	}
 }

@@ -17,7 +17,7 @@ func (d *driver) commitSnapshot(leader raft.NodeID) {
 // staleSnapshot delivers a duplicate snapshot after the follower's log has grown past its last
 // index.
 func staleSnapshot(d *driver, leader raft.NodeID) {
-	follower := d.other(leader)
+	follower := d.randomServer(leader)
 	d.isolate(follower)
 	d.commitSnapshot(leader)
 	d.heal()
@@ -27,23 +27,23 @@ func staleSnapshot(d *driver, leader raft.NodeID) {
 	if leader = d.awaitLeader(0); leader == 0 || !d.replicate(leader, follower, 1) {
 		return
 	}
-	if d.chance() {
+	if d.coinFlip() {
 		d.commit(leader, 1)
 		d.wait(d.timeout / 2)
 	}
 	d.release(follower)
-	d.wait(flightTime)
-	if d.chance() {
+	d.wait(roundTrip)
+	if d.coinFlip() {
 		d.isolate(follower)
-		d.bounce(follower)
+		d.crashAndRestart(follower)
 	}
-	d.audit(follower)
+	d.revealLog(follower)
 }
 
 // snapshotAfterRestart delivers a duplicate of an old snapshot to a follower that has just
 // restarted from a newer snapshot.
 func snapshotAfterRestart(d *driver, leader raft.NodeID) {
-	follower := d.other(leader)
+	follower := d.randomServer(leader)
 	d.isolate(follower)
 	d.commitSnapshot(leader)
 	d.heal()
@@ -55,10 +55,10 @@ func snapshotAfterRestart(d *driver, leader raft.NodeID) {
 	}
 	d.commitSnapshot(leader)
 	d.wait(d.timeout / 2)
-	d.bounce(follower)
+	d.crashAndRestart(follower)
 	d.release(follower)
-	d.wait(flightTime)
-	d.audit(follower)
+	d.wait(roundTrip)
+	d.revealLog(follower)
 }
 
 // snapshotOverConflict sends a snapshot to a follower whose conflicting log extends past the

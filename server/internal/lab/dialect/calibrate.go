@@ -33,18 +33,18 @@ type Sample struct {
 // calibration holds the working state of Calibrate.
 type calibration struct {
 	*Dialect
-	requests map[string][]*Sample // by message type
-	replies  map[string][]*Sample // by the type of the request that they answer
-	given    Mapping
-	written  []int64
-	lastRaw  int64 // highest log index in phase Healthy, in the program's numbering
+	requests  map[string][]*Sample // by message type
+	replies   map[string][]*Sample // by the type of the request that they answer
+	overrides Mapping
+	written   []int64
+	lastRaw   int64 // highest log index in phase Healthy, in the program's numbering
 }
 
 // Calibrate derives a program's dialect from the messages of its trial run and the values that
 // clients wrote during that run. The shapes in overrides, which may be nil, take precedence over
 // the shapes that Calibrate recognises.
-func Calibrate(samples []*Sample, written []int64, given Mapping) *Dialect {
-	c := calibration{Dialect: &Dialect{Mapping: Mapping{}}, given: given, written: written,
+func Calibrate(samples []*Sample, written []int64, overrides Mapping) *Dialect {
+	c := calibration{Dialect: &Dialect{Mapping: Mapping{}}, overrides: overrides, written: written,
 		requests: map[string][]*Sample{}, replies: map[string][]*Sample{}}
 	for _, s := range samples {
 		if s.RequestType != "" {
@@ -62,7 +62,7 @@ func Calibrate(samples []*Sample, written []int64, given Mapping) *Dialect {
 	return c.Dialect
 }
 
-func raws(samples []*Sample) []*Raw {
+func rawMessages(samples []*Sample) []*Raw {
 	var all []*Raw
 	for _, s := range samples {
 		if s.Type() != "error" {
@@ -73,29 +73,29 @@ func raws(samples []*Sample) []*Raw {
 }
 
 func (c *calibration) recognize() {
-	for name, shape := range c.given {
+	for name, shape := range c.overrides {
 		s := *shape
 		c.Mapping[name] = &s
 	}
 	for _, name := range slices.Sorted(maps.Keys(c.requests)) {
-		if c.given[name] != nil {
+		if c.overrides[name] != nil {
 			continue
 		}
-		s := recognizeRequest(name, raws(c.requests[name]))
+		s := recognizeRequest(name, rawMessages(c.requests[name]))
 		c.Mapping[name] = s
 		if replies := c.replies[name]; s.Is != Other && len(replies) > 0 {
-			if s.Reply = recognizeReply(raws(replies)); replies[0].InReplyTo() == "" {
+			if s.Reply = recognizeReply(rawMessages(replies)); replies[0].InReplyTo() == "" {
 				s.Reply.Type = replies[0].Type()
 			}
 		}
-		f := fieldsOf(raws(c.requests[name]))
-		if s.Is == Other && !isClientType(name) && first[float64](f, termStems.in) != "" {
-			c.doubt("The purpose of %s is not clear from its name.", name)
+		f := fieldsOf(rawMessages(c.requests[name]))
+		if s.Is == Other && !isClientType(name) && firstField[float64](f, termStems.match) != "" {
+			c.warn("The purpose of %s is not clear from its name.", name)
 		}
 	}
 }
 
-func (c *calibration) doubt(format string, args ...any) {
+func (c *calibration) warn(format string, args ...any) {
 	c.Unsure = append(c.Unsure, fmt.Sprintf(format, args...))
 }
 
@@ -118,8 +118,8 @@ func (c *calibration) calibrateTerms() {
 				lowest = min(lowest, number(m.Body, s.Term))
 			}
 		}
-		if flag := c.varyingFlag(name); flag != "" && s.Pre == "" && c.given[name] == nil {
-			c.doubt("It is not clear whether %s in %s marks a pre-vote.", flag, name)
+		if flag := c.varyingFlag(name); flag != "" && s.Pre == "" && c.overrides[name] == nil {
+			c.warn("It is not clear whether %s in %s marks a pre-vote.", flag, name)
 			*s = Shape{Is: Other}
 			c.Votes = false
 			return
@@ -134,7 +134,7 @@ func (c *calibration) calibrateTerms() {
 // and false in others, or "" if there is no such field.
 func (c *calibration) varyingFlag(name string) string {
 	all := c.requests[name]
-	return first[bool](fieldsOf(raws(all)), func(p string) bool {
+	return firstField[bool](fieldsOf(rawMessages(all)), func(p string) bool {
 		return slices.ContainsFunc(all, func(m *Sample) bool {
 			return (lookup(m.Body, p) == true) != (lookup(all[0].Body, p) == true)
 		})
@@ -149,17 +149,17 @@ func (c *calibration) calibrateReply(name string) {
 	if len(accepted) == 0 {
 		return
 	}
-	f := fieldsOf(raws(c.replies[name]))
+	f := fieldsOf(rawMessages(c.replies[name]))
 	if s.Reply.OK != "" && !slices.ContainsFunc(accepted, func(m *Sample) bool {
 		return s.Reply.accepts(m.Raw)
 	}) {
 		s.Reply.OK, s.Reply.Yes = "", nil
 	}
 	if s.Reply.OK == "" {
-		s.Reply.OK, s.Reply.Yes = separating(f, accepted, refused)
+		s.Reply.OK, s.Reply.Yes = distinguishingField(f, accepted, refused)
 	}
 	if s.Reply.OK == "" && (s.Is == Vote || c.Logs && s.Entries != "") {
-		c.doubt("It is not clear which field of the reply to %s means yes.", name)
+		c.warn("It is not clear which field of the reply to %s means yes.", name)
 	}
 	if s.Is == Append && c.Logs {
 		c.calibrateMatch(s, f, accepted)
@@ -180,7 +180,7 @@ func (c *calibration) knownReplies(name string) (accepted, refused []*Sample) {
 		switch {
 		case s.Is == Vote && m.Phase == Healthy && c.votedForWinner(m, s):
 			accepted = append(accepted, m)
-		case s.Is == Vote && m.Phase == Disturbed && m.Request.Src == lagging && c.Claims &&
+		case s.Is == Vote && m.Phase == Disturbed && m.Request.Src == lagging && c.LastEntry &&
 			number(req, s.LastIndex)-c.lastOffset <= c.lastRaw-c.indexOffset:
 			refused = append(refused, m)
 		case s.Is != Append || !c.Logs:
@@ -224,7 +224,7 @@ func (c *calibration) votedForWinner(m *Sample, vote *Shape) bool {
 // distinguishingField returns a field that has the same value in all accepting replies and a
 // different value in every rejecting reply, together with the accepting value. A field that is not
 // a boolean qualifies only if it is named like a status code or a success flag.
-func separating(f fields, accepted, refused []*Sample) (path string, yes any) {
+func distinguishingField(f fields, accepted, refused []*Sample) (path string, yes any) {
 	if len(refused) == 0 {
 		return "", nil
 	}
@@ -233,7 +233,7 @@ func separating(f fields, accepted, refused []*Sample) (path string, yes any) {
 		_, isFlag := f[p].(bool)
 		r := ReplyShape{OK: p, Yes: lookup(accepted[0].Body, p)}
 		if _, isList := r.Yes.([]any); isList || r.Yes == nil ||
-			!isFlag && !codes.in(p) && !yesStems.in(p) {
+			!isFlag && !codes.match(p) && !yesStems.match(p) {
 			continue
 		}
 		says := func(m *Sample) bool { return r.accepts(m.Raw) }
@@ -252,9 +252,9 @@ func (c *calibration) calibrateMatch(s *Shape, f fields, accepted []*Sample) {
 		entries, _ := lookup(m.Request.Body, s.Entries).([]any)
 		return number(m.Body, path) - number(m.Request.Body, s.PrevIndex) - int64(len(entries))
 	}
-	s.match = first[float64](f, func(p string) bool {
-		named := stems{"match", "ack", "next", "index", "idx"}.in(p) && !stems{"prev",
-			"commit"}.in(p)
+	s.match = firstField[float64](f, func(p string) bool {
+		named := stems{"match", "ack", "next", "index", "idx"}.match(p) && !stems{"prev",
+			"commit"}.match(p)
 		differs := func(m *Sample) bool { return offset(m, p) != offset(accepted[0], p) }
 		return named && len(accepted) > 2 && !slices.ContainsFunc(accepted, differs)
 	})

@@ -123,7 +123,7 @@ func TestAMappingNamesWhatWasNotRecognised(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if d = Calibrate(samples, []int64{101}, given); !d.Logs || !d.Claims || len(d.Unsure) > 0 {
+	if d = Calibrate(samples, []int64{101}, given); !d.Logs || !d.LastEntry || len(d.Unsure) > 0 {
 		t.Errorf("with the mapping: %+v", d)
 	}
 }

@@ -14,12 +14,12 @@ func (c *calibration) calibrateLog() {
 			continue // this type is used only for heartbeats
 		}
 		if s.PrevIndex == "" || s.PrevTerm == "" || s.EntryTerm == "" {
-			c.doubt("The entries in %s, or the entry before them, were not found.", name)
+			c.warn("The entries in %s, or the entry before them, were not found.", name)
 			return
 		}
 		c.findValue(name)
 		if !c.indexesAgree(name) {
-			c.doubt("%s in %s is not the index before the entries.", s.PrevIndex, name)
+			c.warn("%s in %s is not the index before the entries.", s.PrevIndex, name)
 			return
 		}
 		if base, ok := c.baseOf(name); ok {
@@ -29,7 +29,7 @@ func (c *calibration) calibrateLog() {
 	if found {
 		c.Logs, c.indexOffset = true, lowest
 		c.calibrateCommit()
-		c.calibrateClaims()
+		c.calibrateLastEntry()
 	}
 }
 
@@ -52,7 +52,7 @@ func (c *calibration) findValue(name string) {
 		if s.entryValue == "" {
 			f := fields{}
 			f.add("", entry)
-			s.entryValue = first[float64](f, func(p string) bool {
+			s.entryValue = firstField[float64](f, func(p string) bool {
 				return slices.Contains(c.written, number(entry, p))
 			})
 		}
@@ -102,16 +102,16 @@ func (c *calibration) calibrateCommit() {
 			if m.Phase == Healthy && s.Commit != "" {
 				ahead := number(m.Body, s.Commit) - c.lastRaw
 				c.commitOffset = max(c.commitOffset, c.indexOffset+ahead)
-				c.commits = c.commits || ahead >= 0
+				c.hasCommit = c.hasCommit || ahead >= 0
 			}
 		}
 	}
-	c.commits = c.commits && c.commitOffset <= c.indexOffset+1
+	c.hasCommit = c.hasCommit && c.commitOffset <= c.indexOffset+1
 }
 
 // calibrateLastEntry measures the offset of lastLogIndex in vote requests, by comparing the
 // isolated follower's request with the log that this follower is known to have.
-func (c *calibration) calibrateClaims() {
+func (c *calibration) calibrateLastEntry() {
 	for _, name := range c.typesOf(Vote, PreVote) {
 		s := c.Mapping[name]
 		k := slices.IndexFunc(c.requests[name], func(m *Sample) bool { return m.Phase == Campaign })
@@ -119,9 +119,9 @@ func (c *calibration) calibrateClaims() {
 			continue
 		}
 		ahead := number(c.requests[name][k].Body, s.LastIndex) - c.lastRaw
-		c.Claims = s.LastIndex != "" && s.LastTerm != "" && ahead >= -1 && ahead <= 1
-		if c.lastOffset = c.indexOffset + ahead; !c.Claims {
-			c.doubt("The index and term of the candidate's last entry were not found in %s.", name)
+		c.LastEntry = s.LastIndex != "" && s.LastTerm != "" && ahead >= -1 && ahead <= 1
+		if c.lastOffset = c.indexOffset + ahead; !c.LastEntry {
+			c.warn("The index and term of the candidate's last entry were not found in %s.", name)
 		}
 		return
 	}

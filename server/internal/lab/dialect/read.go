@@ -16,12 +16,12 @@ type Dialect struct {
 	Unsure []string
 
 	// These flags record which information the trial run showed to be readable.
-	Votes  bool // vote requests, as distinct from pre-votes
-	Logs   bool // the indexes and terms in appends
-	Claims bool // lastLogIndex and lastLogTerm in vote requests
-	Values bool // the values that clients wrote, in log entries
+	Votes     bool // vote requests, as distinct from pre-votes
+	Logs      bool // the indexes and terms in appends
+	LastEntry bool // lastLogIndex and lastLogTerm in vote requests
+	Values    bool // the values that clients wrote, in log entries
 
-	commits bool
+	hasCommit bool
 	// The offsets are subtracted from the program's numbers, so that terms and indexes start at 1.
 	termOffset, indexOffset, lastOffset, commitOffset int64
 }
@@ -112,7 +112,7 @@ func (r *Reader) RequestType(m *Raw) string {
 			return request
 		}
 		if s.Is != Other && isReplyName(name) && kindByName(name) == s.Is &&
-			(best == "" || strings.HasPrefix(squash(name), squash(request))) {
+			(best == "" || strings.HasPrefix(normalize(name), normalize(request))) {
 			best = request
 		}
 	}
@@ -151,7 +151,7 @@ func (r *Reader) Request(m *Raw) Meaning {
 			out.Kind = PreVote
 		}
 		out.Last = r.mark(m.Body, s.LastIndex, s.LastTerm, r.lastOffset)
-		out.HasLast = r.Claims && s.LastIndex != "" && s.LastTerm != ""
+		out.HasLast = r.LastEntry && s.LastIndex != "" && s.LastTerm != ""
 		if out.Last.Term == 0 && out.Last.Index <= 1 { // the log holds only a dummy entry
 			out.Last = Mark{}
 		}
@@ -168,7 +168,7 @@ func (r *Reader) Request(m *Raw) Meaning {
 }
 
 func (r *Reader) readAppend(m *Raw, s *Shape, out *Meaning) {
-	if r.commits && s.Commit != "" {
+	if r.hasCommit && s.Commit != "" {
 		out.Commit = raft.Index(max(number(m.Body, s.Commit)-r.commitOffset, 0))
 	}
 	entries, _ := lookup(m.Body, s.Entries).([]any)

@@ -27,12 +27,12 @@ var (
 )
 
 // match reports whether name contains one of the stems, ignoring case and punctuation.
-func (s stems) in(name string) bool {
-	name = squash(name)
+func (s stems) match(name string) bool {
+	name = normalize(name)
 	return slices.ContainsFunc(s, func(stem string) bool { return strings.Contains(name, stem) })
 }
 
-func squash(name string) string {
+func normalize(name string) string {
 	return strings.Map(func(r rune) rune {
 		if unicode.IsLetter(r) || unicode.IsDigit(r) {
 			return unicode.ToLower(r)
@@ -50,30 +50,30 @@ func isClientType(name string) bool {
 
 // isReplyName reports whether a type is named like a reply.
 func isReplyName(name string) bool {
-	return replyStems.in(name) || slices.ContainsFunc(replyEndings, func(ending string) bool {
-		return strings.HasSuffix(squash(name), ending)
+	return replyStems.match(name) || slices.ContainsFunc(replyEndings, func(ending string) bool {
+		return strings.HasSuffix(normalize(name), ending)
 	})
 }
 
 // kindByName returns the kind of request that a type's name suggests.
 func kindByName(name string) Kind {
 	switch {
-	case isClientType(name), pullStems.in(name):
+	case isClientType(name), pullStems.match(name):
 		return Other
-	case stems{"prevot", "preelect", "prerequest", "precand", "votepre"}.in(name):
+	case stems{"prevot", "preelect", "prerequest", "precand", "votepre"}.match(name):
 		return PreVote
-	case stems{"vote", "elect", "ballot", "campaign"}.in(name):
+	case stems{"vote", "elect", "ballot", "campaign"}.match(name):
 		return Vote
-	case stems{"snap"}.in(name):
+	case stems{"snap"}.match(name):
 		return Snapshot
-	case stems{"append", "entr", "replic", "heart", "beat", "log"}.in(name):
+	case stems{"append", "entr", "replic", "heart", "beat", "log"}.match(name):
 		return Append
 	}
 	return Other
 }
 
 // firstField returns the shortest path whose value has type T and for which ok returns true, or "".
-func first[T any](f fields, ok func(path string) bool) string {
+func firstField[T any](f fields, ok func(path string) bool) string {
 	for _, p := range f.paths() {
 		if _, is := f[p].(T); is && ok(p) {
 			return p
@@ -86,10 +86,10 @@ func lastPart(path string) string { return path[strings.LastIndexByte(path, '.')
 
 // senderTerm returns the path of the field that holds the sender's current term.
 func senderTerm(f fields) string {
-	return first[float64](f, func(p string) bool {
+	return firstField[float64](f, func(p string) bool {
 		// Some programs name the term in a pre-vote request "nextTerm".
-		return termStems.in(lastPart(p)) && (!entryStems.in(p) || squash(p) == "nextterm" &&
-			first[float64](f, func(p string) bool { return squash(p) == "term" }) == "")
+		return termStems.match(lastPart(p)) && (!entryStems.match(p) || normalize(p) == "nextterm" &&
+			firstField[float64](f, func(p string) bool { return normalize(p) == "term" }) == "")
 	})
 }
 
@@ -98,15 +98,15 @@ func senderTerm(f fields) string {
 func entryFields(f fields, term string, preferred stems) (index, entryTerm string) {
 	pick := func(kind stems) string {
 		fits := func(p string) bool {
-			return p != term && kind.in(lastPart(p)) && !stems{"commit", "applied"}.in(p)
+			return p != term && kind.match(lastPart(p)) && !stems{"commit", "applied"}.match(p)
 		}
 		for _, stem := range preferred {
-			p := first[float64](f, func(p string) bool { return fits(p) && stems{stem}.in(p) })
+			p := firstField[float64](f, func(p string) bool { return fits(p) && stems{stem}.match(p) })
 			if p != "" {
 				return p
 			}
 		}
-		return first[float64](f, fits)
+		return firstField[float64](f, fits)
 	}
 	return pick(indexStems), pick(termStems)
 }
@@ -121,7 +121,7 @@ func recognizeRequest(name string, examples []*Raw) *Shape {
 	switch s.Is {
 	case Vote, PreVote:
 		s.LastIndex, s.LastTerm = entryFields(f, s.Term, stems{"last", "log"})
-		s.Pre = first[bool](f, func(p string) bool { return stems{"pre"}.in(p) })
+		s.Pre = firstField[bool](f, func(p string) bool { return stems{"pre"}.match(p) })
 	case Snapshot:
 		s.LastIndex, s.LastTerm = entryFields(f, s.Term, stems{"includ", "snap", "last"})
 	case Append:
@@ -129,7 +129,7 @@ func recognizeRequest(name string, examples []*Raw) *Shape {
 	}
 	// The judge treats the sender of an append or a snapshot as a leader. To avoid false reports, a
 	// type with an ambiguous name must also have the typical fields.
-	vague := !stems{"append", "heart", "beat", "install"}.in(name)
+	vague := !stems{"append", "heart", "beat", "install"}.match(name)
 	if s.Is == Other || vague && (s.Is == Append && (s.PrevTerm == "" || s.Commit == "") ||
 		s.Is == Snapshot && s.LastTerm == "") {
 		return &Shape{Is: Other}
@@ -139,18 +139,18 @@ func recognizeRequest(name string, examples []*Raw) *Shape {
 
 func (s *Shape) recognizeAppend(f fields) {
 	s.PrevIndex, s.PrevTerm = entryFields(f, s.Term, prevStems)
-	s.Commit = first[float64](f, func(p string) bool {
-		return stems{"commit", "comit"}.in(p) && !termStems.in(p)
+	s.Commit = firstField[float64](f, func(p string) bool {
+		return stems{"commit", "comit"}.match(p) && !termStems.match(p)
 	})
-	if s.Entries = first[[]any](f, entriesStems.in); s.Entries == "" {
-		s.Entries = first[[]any](f, func(string) bool { return true })
+	if s.Entries = firstField[[]any](f, entriesStems.match); s.Entries == "" {
+		s.Entries = firstField[[]any](f, func(string) bool { return true })
 	}
 	entries, _ := f[s.Entries].([]any)
 	inner := fields{}
 	for _, e := range entries {
 		inner.add("", e)
 	}
-	s.EntryTerm = first[float64](inner, func(p string) bool { return termStems.in(lastPart(p)) })
+	s.EntryTerm = firstField[float64](inner, func(p string) bool { return termStems.match(lastPart(p)) })
 }
 
 // recognizeReply guesses the shape of a reply from examples. It sets OK only if a boolean field has
@@ -159,12 +159,12 @@ func recognizeReply(examples []*Raw) ReplyShape {
 	f := fieldsOf(examples)
 	r := ReplyShape{Term: senderTerm(f)}
 	for _, stem := range yesStems {
-		r.OK = first[bool](f, func(p string) bool { return stems{stem}.in(p) && !noStems.in(p) })
+		r.OK = firstField[bool](f, func(p string) bool { return stems{stem}.match(p) && !noStems.match(p) })
 		if r.OK != "" {
 			return r
 		}
 	}
-	if r.OK = first[bool](f, noStems.in); r.OK != "" {
+	if r.OK = firstField[bool](f, noStems.match); r.OK != "" {
 		r.Yes = false
 	}
 	return r

@@ -21,11 +21,11 @@ const initClient = "c0"
 
 // clients translates the simulator's client requests into messages for the program.
 type clients struct {
-	byName  map[string]*request
-	byValue map[int64]*request
-	keys    []string         // the program sees each key as its index in this slice
-	latest  map[string]int64 // last acknowledged value of each key
-	spare   int64            // last number assigned to a write whose text is not a usable value
+	byName         map[string]*request
+	byValue        map[int64]*request
+	keys           []string         // the program sees each key as its index in this slice
+	latest         map[string]int64 // last acknowledged value of each key
+	lastSpareValue int64            // last number assigned to a write whose text is not a usable value
 
 	savesByMessage bool // the program persists its state by sending a message to "disk"
 	lastReader     raft.NodeID
@@ -34,19 +34,19 @@ type clients struct {
 
 // request is a client's read or write.
 type request struct {
-	server  *server // the server that received the request
-	ref     raft.Ref
-	command machine.Command
-	value   int64 // 0 for a read
-	cas     bool
-	ended   bool
-	refused bool
-	done    bool // some server has applied or acknowledged the write
+	server   *server // the server that received the request
+	ref      raft.Ref
+	command  machine.Command
+	value    int64 // 0 for a read
+	cas      bool
+	finished bool
+	refused  bool
+	done     bool // some server has applied or acknowledged the write
 }
 
 func newClients() clients {
 	return clients{byName: map[string]*request{}, byValue: map[int64]*request{},
-		latest: map[string]int64{}, spare: 1_000_000}
+		latest: map[string]int64{}, lastSpareValue: 1_000_000}
 }
 
 // Done reports whether a write has been applied or acknowledged by some server.
@@ -63,8 +63,8 @@ func (e *server) request(in *raft.Input) {
 	if in.Kind == raft.InputPropose {
 		if r.value, _ = strconv.ParseInt(command.Value, 10, 32); r.value < FirstValue ||
 			c.byValue[r.value] != nil {
-			c.spare++
-			r.value = c.spare
+			c.lastSpareValue++
+			r.value = c.lastSpareValue
 		}
 		c.byValue[r.value] = r
 	}
@@ -72,9 +72,9 @@ func (e *server) request(in *raft.Input) {
 	case !e.course:
 		e.sendKV(r)
 	case r.value != 0:
-		e.tell(step.Service, step.CourseBody{Type: step.CourseStart, Command: r.value})
+		e.enqueue(step.Service, step.CourseBody{Type: step.CourseStart, Command: r.value})
 	default: // the Raft API of the MIT lab has no reads
-		r.end(raft.OutcomeRefused, raft.WhyNone, machine.Result{})
+		r.finish(raft.OutcomeRefused, raft.WhyNone, machine.Result{})
 	}
 }
 
@@ -97,18 +97,18 @@ func (e *server) sendKV(r *request) {
 	}
 	name := "c" + strconv.Itoa(number)
 	c.byName[name] = r
-	e.tell(name, body)
+	e.enqueue(name, body)
 }
 
 // finish queues the result of a request. The server that received the request returns the result to
 // the simulator in its next step.
-func (r *request) end(outcome raft.Outcome, why raft.Reason, result machine.Result) {
-	if r.ended {
+func (r *request) finish(outcome raft.Outcome, why raft.Reason, result machine.Result) {
+	if r.finished {
 		return
 	}
 	e := r.server
 	r.refused = outcome == raft.OutcomeRefused
-	if r.ended = true; e.results == nil {
+	if r.finished = true; e.results == nil {
 		e.results = map[raft.Ref][]byte{}
 	}
 	answer := raft.Answer{Ref: r.ref, Outcome: outcome, Why: why}
@@ -138,23 +138,23 @@ func (e *server) respond(raw *dialect.Raw) {
 	r := c.byName[raw.Dest]
 	code, _ := raw.Body["code"].(float64)
 	switch kind := raw.Type(); {
-	case r.ended:
+	case r.finished:
 	case r.value == 0 && (kind == "read_ok" || kind == "error" && code == codeNoSuchKey):
 		c.lastReader = e.id
 		text := c.textOf(raw.Body["value"])
-		r.end(raft.OutcomeOK, raft.WhyNone, machine.Result{Found: text != "", Value: text})
+		r.finish(raft.OutcomeOK, raft.WhyNone, machine.Result{Found: text != "", Value: text})
 	case r.value != 0 && (kind == "write_ok" || kind == "cas_ok"):
 		r.done, e.Acknowledges, e.Acknowledger = true, true, r.server.id
 		c.latest[r.command.Key] = r.value
 		e.Judge.Acknowledged(e.id, r.value, r.cas)
-		e.picture.committed(r.value)
-		r.end(raft.OutcomeOK, raft.WhyNone, machine.Result{Done: true})
+		e.inferred.committed(r.value)
+		r.finish(raft.OutcomeOK, raft.WhyNone, machine.Result{Done: true})
 	case kind != "error" || code == codeTimeout || code == codeCrash || code >= firstCustomCode:
-		r.end(raft.OutcomeUnknown, raft.WhyNone, machine.Result{})
+		r.finish(raft.OutcomeUnknown, raft.WhyNone, machine.Result{})
 	case code == codeUnavailable:
-		r.end(raft.OutcomeRefused, raft.WhyNotLeader, machine.Result{})
+		r.finish(raft.OutcomeRefused, raft.WhyNotLeader, machine.Result{})
 	default:
-		r.end(raft.OutcomeRefused, raft.WhyNone, machine.Result{})
+		r.finish(raft.OutcomeRefused, raft.WhyNone, machine.Result{})
 	}
 }
 
@@ -188,13 +188,13 @@ func (e *server) fromService(line []byte) {
 	switch b.Type {
 	case step.CourseState:
 		e.Judge.State(e.id, term, b.Leader)
-		e.picture.state(term, b.Leader)
+		e.inferred.state(term, b.Leader)
 	case step.CourseStarted:
 		if !b.Leader {
-			r.end(raft.OutcomeRefused, raft.WhyNotLeader, machine.Result{})
+			r.finish(raft.OutcomeRefused, raft.WhyNotLeader, machine.Result{})
 		} else if b.Index > 0 {
 			e.Judge.Offered(e.id, b.Command)
-			e.picture.created(raft.Index(b.Index), term, b.Command)
+			e.inferred.created(raft.Index(b.Index), term, b.Command)
 		}
 	case step.CourseApplied:
 		e.applied(r, b)
@@ -216,8 +216,8 @@ func (e *server) applied(r *request, b *step.CourseBody) {
 	}
 	r.done, e.Applies = true, true
 	e.Judge.Applied(e.id, b.Index, b.Command)
-	e.picture.committed(b.Command)
+	e.inferred.committed(b.Command)
 	if r.server == e {
-		r.end(raft.OutcomeOK, raft.WhyNone, machine.Result{Done: true})
+		r.finish(raft.OutcomeOK, raft.WhyNone, machine.Result{Done: true})
 	}
 }

@@ -41,7 +41,7 @@ func (e *server) fail(failure *step.Failure) {
 	if failure.Where != "" {
 		f.Title += " at " + failure.Where
 	}
-	if a := e.last; a != nil {
+	if a := e.lastArrival; a != nil {
 		f.Story = append(f.Story, e.Judge.Arrival(a.delivery))
 	}
 	f.Story = append(f.Story, verdict.Step{At: int64(at), Server: uint32(e.id), Wrong: true,

@@ -6,7 +6,7 @@ import (
 )
 
 // faultTracker tracks the active faults, because liveness is required only while there are none.
-type health struct {
+type faultTracker struct {
 	normal trace.Link
 	faults map[fault]bool
 }
@@ -20,7 +20,7 @@ type fault struct {
 
 // observe reports whether an event starts or ends a fault. until is the time at which the event's
 // effect ends, which is in the future for a delayed message.
-func (h *health) observe(ev *trace.Event) (changed bool, until raft.Time) {
+func (h *faultTracker) observe(ev *trace.Event) (changed bool, until raft.Time) {
 	until = ev.At
 	switch b := ev.Body.(type) {
 	case trace.Crashed:
@@ -44,7 +44,7 @@ func (h *health) observe(ev *trace.Event) (changed bool, until raft.Time) {
 	return true, until
 }
 
-func (h *health) set(f fault, on bool) {
+func (h *faultTracker) set(f fault, on bool) {
 	if on {
 		h.faults[f] = true
 	} else {
@@ -56,7 +56,7 @@ func (h *health) set(f fault, on bool) {
 func (s *Session) AbnormalLinks() (links [][2]raft.NodeID) {
 	for from := range raft.NodeID(len(s.servers)) {
 		for to := range raft.NodeID(len(s.servers)) {
-			if to != 0 && s.health.faults[fault{server: from, peer: to}] {
+			if to != 0 && s.tracker.faults[fault{server: from, peer: to}] {
 				links = append(links, [2]raft.NodeID{from, to})
 			}
 		}

@@ -11,7 +11,7 @@ import (
 // inferredState estimates a server's internal state: it is the state that a server following the
 // paper would have after the same messages. Its changes are emitted as decision notes (raft.Note),
 // from which the page draws the server. The judge does not use this estimate.
-type picture struct {
+type inferredState struct {
 	e      *server
 	role   raft.Role
 	term   raft.Term
@@ -31,8 +31,8 @@ type picture struct {
 	savedLen  raft.Index
 }
 
-func newPicture(e *server, im *raft.Image) *picture {
-	p := &picture{e: e, term: im.Term, vote: im.Vote, log: slices.Clone(im.Entries),
+func newInferredState(e *server, im *raft.Image) *inferredState {
+	p := &inferredState{e: e, term: im.Term, vote: im.Vote, log: slices.Clone(im.Entries),
 		marks: []raft.Mark{{}}, saved: raft.Write{Term: im.Term, Vote: im.Vote}}
 	for _, entry := range p.log {
 		p.marks = append(p.marks, p.last().After(entry))
@@ -41,141 +41,141 @@ func newPicture(e *server, im *raft.Image) *picture {
 	return p
 }
 
-func (p *picture) status() raft.Status {
+func (p *inferredState) status() raft.Status {
 	return raft.Status{ID: p.e.id, Boot: p.e.boot, Role: p.role, Term: p.term, Vote: p.vote,
 		Leader: p.leader, Commit: p.commit, Applied: p.applied, Last: p.last(), Saved: p.savedLast}
 }
 
-func (p *picture) note(n raft.Note) {
+func (p *inferredState) emitNote(n raft.Note) {
 	n.Cause = p.e.cause
 	p.e.out.Notes = append(p.e.out.Notes, n)
 }
 
 // advanceTerm steps down to term if it is newer, and reports whether term is now the current term.
-func (p *picture) reach(term raft.Term) bool {
+func (p *inferredState) advanceTerm(term raft.Term) bool {
 	if term > p.term {
 		p.term, p.vote, p.leader = term, 0, 0
-		p.note(raft.Note{Kind: raft.NoteTermAdvanced, Term: term})
-		p.follow(0)
+		p.emitNote(raft.Note{Kind: raft.NoteTermAdvanced, Term: term})
+		p.becomeFollower(0)
 	}
 	return term == p.term
 }
 
-func (p *picture) follow(leader raft.NodeID) {
+func (p *inferredState) becomeFollower(leader raft.NodeID) {
 	if p.role != raft.Follower || p.leader != leader {
 		p.role, p.leader = raft.Follower, leader
-		p.note(raft.Note{Kind: raft.NoteBecameFollower, Term: p.term, Peer: leader})
+		p.emitNote(raft.Note{Kind: raft.NoteBecameFollower, Term: p.term, Peer: leader})
 	}
 }
 
-func (p *picture) lead(term raft.Term) bool {
-	if p.reach(term) && p.role != raft.Leader {
+func (p *inferredState) becomeLeader(term raft.Term) bool {
+	if p.advanceTerm(term) && p.role != raft.Leader {
 		p.role, p.leader, p.match = raft.Leader, p.e.id, map[raft.NodeID]raft.Index{}
-		p.note(raft.Note{Kind: raft.NoteBecameLeader, Term: term, Count: uint32(len(p.votes))})
+		p.emitNote(raft.Note{Kind: raft.NoteBecameLeader, Term: term, Count: uint32(len(p.votes))})
 	}
 	return term == p.term
 }
 
-func (p *picture) state(term raft.Term, leader bool) {
+func (p *inferredState) state(term raft.Term, leader bool) {
 	if leader {
-		p.lead(term)
-	} else if p.reach(term) && p.role == raft.Leader {
-		p.follow(0)
+		p.becomeLeader(term)
+	} else if p.advanceTerm(term) && p.role == raft.Leader {
+		p.becomeFollower(0)
 	}
 }
 
-func (p *picture) campaign(m *judge.Message) {
+func (p *inferredState) campaign(m *judge.Message) {
 	switch {
 	case m.Kind == dialect.PreVote && m.Term >= p.term && p.role != raft.PreCandidate:
 		p.role, p.leader = raft.PreCandidate, 0
-		p.note(raft.Note{Kind: raft.NoteBecamePreCand, Term: p.term + 1})
+		p.emitNote(raft.Note{Kind: raft.NoteBecamePreCand, Term: p.term + 1})
 	case m.Kind == dialect.Vote && (m.Term > p.term || m.Term == p.term && p.vote == 0):
 		if m.Term > p.term {
-			p.note(raft.Note{Kind: raft.NoteTermAdvanced, Term: m.Term})
+			p.emitNote(raft.Note{Kind: raft.NoteTermAdvanced, Term: m.Term})
 		}
 		p.role, p.term, p.vote, p.leader, p.votes = raft.Candidate, m.Term, p.e.id, 0, nil
-		p.note(raft.Note{Kind: raft.NoteBecameCandidate, Term: m.Term})
-		p.count(p.e.id)
+		p.emitNote(raft.Note{Kind: raft.NoteBecameCandidate, Term: m.Term})
+		p.countVote(p.e.id)
 	default:
 		return
 	}
 	if m.HasLast {
-		p.showExactly(m.Last)
+		p.setLast(m.Last)
 	}
 }
 
-func (p *picture) count(voter raft.NodeID) {
+func (p *inferredState) countVote(voter raft.NodeID) {
 	if !slices.Contains(p.votes, voter) {
 		p.votes = append(p.votes, voter)
-		p.note(raft.Note{Kind: raft.NoteVoteCounted, Term: p.term, Peer: voter,
+		p.emitNote(raft.Note{Kind: raft.NoteVoteCounted, Term: p.term, Peer: voter,
 			Count: uint32(len(p.votes))})
 	}
 }
 
 // sent updates the inferred state for a message that the server sends.
-func (p *picture) sent(m *judge.Message) {
+func (p *inferredState) sent(m *judge.Message) {
 	switch {
 	case m.Kind == dialect.Other:
 	case m.Reply && m.Request != nil:
 		p.replied(m, m.Request)
 	case m.Reply:
-		p.reach(m.Term)
+		p.advanceTerm(m.Term)
 	case m.Kind == dialect.Vote || m.Kind == dialect.PreVote:
 		p.campaign(m)
-	case p.lead(m.Term):
+	case p.becomeLeader(m.Term):
 		if len(m.Entries) > 0 {
-			p.show(m.End(), 0)
+			p.extendTo(m.End(), 0)
 		}
 		p.advanceCommit(m.Commit, 0)
 	}
 }
 
-func (p *picture) replied(m *judge.Message, d *judge.Delivery) {
+func (p *inferredState) replied(m *judge.Message, d *judge.Delivery) {
 	if d.Kind == dialect.PreVote {
 		return
 	}
-	p.reach(m.Term)
-	if (m.Answer == dialect.No && d.Term > p.term) || !p.reach(d.Term) {
+	p.advanceTerm(m.Term)
+	if (m.Answer == dialect.No && d.Term > p.term) || !p.advanceTerm(d.Term) {
 		return
 	}
 	switch {
 	case d.Kind == dialect.Vote && d.Accepted() && p.vote != d.From:
-		p.follow(p.leader)
+		p.becomeFollower(p.leader)
 		p.vote = d.From
-		p.note(raft.Note{Kind: raft.NoteVoteGranted, Term: p.term, Peer: d.From})
+		p.emitNote(raft.Note{Kind: raft.NoteVoteGranted, Term: p.term, Peer: d.From})
 	case d.Kind == dialect.Snapshot:
-		if p.follow(d.From); d.HasLast {
-			p.show(d.Last, d.From)
+		if p.becomeFollower(d.From); d.HasLast {
+			p.extendTo(d.Last, d.From)
 			p.advanceCommit(d.Last.Index, d.From)
 		}
 	case d.Kind == dialect.Append:
-		if p.follow(d.From); d.Accepted() && len(d.Entries) > 0 {
-			p.show(d.End(), d.From)
+		if p.becomeFollower(d.From); d.Accepted() && len(d.Entries) > 0 {
+			p.extendTo(d.End(), d.From)
 		}
-		if d.Accepted() && d.HasPrev && p.has(d.End()) {
+		if d.Accepted() && d.HasPrev && p.contains(d.End()) {
 			p.advanceCommit(min(d.Commit, d.End().Index), d.From)
 		}
 	}
 }
 
 // delivered updates the inferred state for a reply that the server receives.
-func (p *picture) delivered(m *judge.Message) {
+func (p *inferredState) delivered(m *judge.Message) {
 	d := m.Request
 	if d == nil || d.Term != p.term || !d.Accepted() {
 		return
 	}
 	switch end := d.End().Index; {
 	case d.Kind == dialect.Vote && p.role == raft.Candidate:
-		p.count(m.From)
+		p.countVote(m.From)
 	case d.Kind == dialect.Append && p.role == raft.Leader && end > p.match[m.From]:
 		p.match[m.From] = end
-		p.note(raft.Note{Kind: raft.NoteProgress, Peer: m.From, State: raft.Replicate, Match: end,
+		p.emitNote(raft.Note{Kind: raft.NoteProgress, Peer: m.From, State: raft.Replicate, Match: end,
 			Next: end + 1})
 	}
 }
 
 // body converts a translated message into the raft.Body that the page draws.
-func (p *picture) body(m *judge.Message) raft.Body {
+func (p *inferredState) body(m *judge.Message) raft.Body {
 	d := m.Request
 	switch {
 	case m.Kind == dialect.Other || m.Opaque:

@@ -29,18 +29,18 @@ func (s *Session) entry(at dialect.Mark, value int64) raft.Entry {
 	return e
 }
 
-func (p *picture) last() raft.Mark { return p.marks[len(p.marks)-1] }
+func (p *inferredState) last() raft.Mark { return p.marks[len(p.marks)-1] }
 
-func (p *picture) has(e dialect.Mark) bool {
+func (p *inferredState) contains(e dialect.Mark) bool {
 	return e.Index <= p.last().Index && p.marks[e.Index].Term == e.Term
 }
 
 // extendTo makes the inferred log contain the entry last and all entries before it, replacing any
 // conflicting entries. It does nothing if the judge does not know all of those entries.
-func (p *picture) show(last dialect.Mark, from raft.NodeID) {
+func (p *inferredState) extendTo(last dialect.Mark, from raft.NodeID) {
 	history := p.e.Judge.History
 	var missing []dialect.Mark
-	for e, known := last, true; !p.has(e); {
+	for e, known := last, true; !p.contains(e); {
 		missing = append(missing, e)
 		if e, known = history.At(last, e.Index-1); !known || len(missing) > maxJump {
 			return
@@ -55,25 +55,25 @@ func (p *picture) show(last dialect.Mark, from raft.NodeID) {
 }
 
 // setLast extends or truncates the inferred log so that it ends with the given entry.
-func (p *picture) showExactly(last dialect.Mark) {
-	if p.show(last, 0); p.has(last) {
+func (p *inferredState) setLast(last dialect.Mark) {
+	if p.extendTo(last, 0); p.contains(last) {
 		p.truncate(last.Index, 0)
 	}
 }
 
 // truncate removes the entries after an index.
-func (p *picture) truncate(last raft.Index, from raft.NodeID) {
+func (p *inferredState) truncate(last raft.Index, from raft.NodeID) {
 	if last >= p.last().Index {
 		return
 	}
 	m := p.marks[last]
-	p.note(raft.Note{Kind: raft.NoteTruncated, Peer: from, From: last + 1, To: p.last().Index,
+	p.emitNote(raft.Note{Kind: raft.NoteTruncated, Peer: from, From: last + 1, To: p.last().Index,
 		LogTerm: p.marks[last+1].Term, Digest: m.Digest, Pos: m.Pos})
 	p.log, p.marks = p.log[:last:last], p.marks[:last+1]
 	p.savedLast = min(p.savedLast, last)
 }
 
-func (p *picture) add(e raft.Entry, from raft.NodeID) {
+func (p *inferredState) add(e raft.Entry, from raft.NodeID) {
 	e.Pos = p.last().Pos
 	m := p.last().After(e)
 	p.log, p.marks = append(p.log, e), append(p.marks, m)
@@ -89,12 +89,12 @@ func (p *picture) add(e raft.Entry, from raft.NodeID) {
 	case k >= 0 && notes[k].Kind == raft.NoteAppended && notes[k].LogTerm == e.Term:
 		n.From, p.e.out.Notes = notes[k].From, notes[:k]
 	}
-	p.note(n)
+	p.emitNote(n)
 }
 
 // created appends a write that the MIT lab's Start method has accepted. Earlier entries that have
 // not appeared in a message yet, such as a new leader's no-op, are added as no-ops.
-func (p *picture) created(index raft.Index, term raft.Term, value int64) {
+func (p *inferredState) created(index raft.Index, term raft.Term, value int64) {
 	if _, sent := p.e.Judge.History.Place(value); sent || p.role != raft.Leader || term != p.term ||
 		index > p.last().Index+maxJump {
 		return
@@ -105,17 +105,17 @@ func (p *picture) created(index raft.Index, term raft.Term, value int64) {
 	p.add(p.e.entry(dialect.Mark{Index: p.last().Index + 1, Term: term}, value), 0)
 }
 
-func (p *picture) advanceCommit(index raft.Index, from raft.NodeID) {
+func (p *inferredState) advanceCommit(index raft.Index, from raft.NodeID) {
 	if index = min(index, p.last().Index); index > p.commit {
 		p.commit = index
-		p.note(raft.Note{Kind: raft.NoteCommitAdvanced, Peer: from, Index: index,
+		p.emitNote(raft.Note{Kind: raft.NoteCommitAdvanced, Peer: from, Index: index,
 			LogTerm: p.marks[index].Term})
 	}
 }
 
 // committed marks the entry that holds a written value as committed and applied.
-func (p *picture) committed(value int64) {
-	if at, ok := p.e.Judge.History.Place(value); ok && p.has(at) {
+func (p *inferredState) committed(value int64) {
+	if at, ok := p.e.Judge.History.Place(value); ok && p.contains(at) {
 		p.advanceCommit(at.Index, 0)
 		p.applyTo = max(p.applyTo, at.Index)
 	}
@@ -123,10 +123,10 @@ func (p *picture) committed(value int64) {
 
 // finishStep asks the host to save and apply the changes of this step, so that the page draws the
 // entries as saved and applied.
-func (p *picture) finishStep() {
+func (p *inferredState) finishStep() {
 	e := p.e
 	if l := e.Loss; l != nil && l.Server == e.id && l.At == e.now {
-		p.showExactly(l.Last)
+		p.setLast(l.Last)
 	}
 	if !e.course {
 		p.applyTo = p.commit

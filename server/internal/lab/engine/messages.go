@@ -42,7 +42,7 @@ const (
 	maxCall      = 4 * raft.Second
 )
 
-func (m *envelope) lose() {
+func (m *envelope) markLost() {
 	if m.request != nil {
 		m = m.request
 	}
@@ -51,7 +51,7 @@ func (m *envelope) lose() {
 
 // send passes a message that the process wrote to the judge and to the simulated network.
 func (e *server) send(raw *dialect.Raw, line []byte, to raft.NodeID) {
-	if e.floods() {
+	if e.exceedsTraffic() {
 		return
 	}
 	m := &envelope{line: line, sender: e, sample: dialect.Sample{Raw: raw},
@@ -73,7 +73,7 @@ func (e *server) send(raw *dialect.Raw, line []byte, to raft.NodeID) {
 		e.campaigned = e.campaigned || m.Kind == dialect.Vote || m.Kind == dialect.PreVote
 		e.Entries = e.Entries || m.Opaque || len(m.Entries) > 0
 		if e.course {
-			m.checkAt = e.now + raft.Time(e.chance.Between(int64(minCallCheck),
+			m.checkAt = e.now + raft.Time(e.random.Between(int64(minCallCheck),
 				int64(maxCallCheck)))
 			e.calls = append(e.calls, m)
 		}
@@ -82,12 +82,12 @@ func (e *server) send(raw *dialect.Raw, line []byte, to raft.NodeID) {
 		e.Sample(&m.sample)
 	}
 	e.Judge.Sent(&m.Message)
-	e.picture.sent(&m.Message)
-	body := e.picture.body(&m.Message)
-	e.byBody[body], e.unnumbered = m, append(e.unnumbered, m)
+	e.inferred.sent(&m.Message)
+	body := e.inferred.body(&m.Message)
+	e.byBody[body], e.awaitingID = m, append(e.awaitingID, m)
 	term := m.Term
 	if m.Reply || m.Kind == dialect.Other || m.Kind == dialect.PreVote {
-		term = e.picture.term
+		term = e.inferred.term
 	}
 	e.out.Send = append(e.out.Send, raft.Message{From: e.id, FromBoot: e.boot, To: to, Term: term,
 		Body: body, Cause: e.cause})
@@ -98,16 +98,16 @@ func (e *server) send(raw *dialect.Raw, line []byte, to raft.NodeID) {
 func (e *server) requestOf(raw *dialect.Raw, to raft.NodeID) *arrival {
 	if id := raw.InReplyTo(); id != "" {
 		key := requestKey{raw.Dest, id}
-		waiting := e.open[key]
+		waiting := e.unanswered[key]
 		if len(waiting) == 0 {
 			return nil
 		}
-		if e.open[key] = waiting[1:]; len(waiting) == 1 {
-			delete(e.open, key)
+		if e.unanswered[key] = waiting[1:]; len(waiting) == 1 {
+			delete(e.unanswered, key)
 		}
 		return waiting[0]
 	}
-	a := e.newest
+	a := e.stepRequest
 	if a == nil || a.envelope.From != to || e.Program.Info().RealTime ||
 		e.reader.RequestType(raw) != a.envelope.Name {
 		return nil
@@ -117,18 +117,18 @@ func (e *server) requestOf(raw *dialect.Raw, to raft.NodeID) *arrival {
 
 // receive queues a message for the process.
 func (e *server) receive(m *envelope) {
-	if !e.takes(m) {
+	if !e.accepts(m) {
 		return
 	}
 	m.delivered = true
-	e.last = &arrival{m, e.Judge.Delivered(&m.Message)}
+	e.lastArrival = &arrival{m, e.Judge.Delivered(&m.Message)}
 	if !m.Reply {
-		e.newest = e.last
+		e.stepRequest = e.lastArrival
 		if key := (requestKey{m.sample.Src, m.sample.ID()}); key.id != "" {
-			e.open[key] = append(e.open[key], e.last)
+			e.unanswered[key] = append(e.unanswered[key], e.lastArrival)
 		}
 	}
-	e.picture.delivered(&m.Message)
+	e.inferred.delivered(&m.Message)
 	e.inbox = append(e.inbox, m.line)
 }
 
@@ -136,7 +136,7 @@ func (e *server) receive(m *envelope) {
 // request gets at most one reply, and only the process that sent the request receives it.
 // Duplicates are delivered only for Raft's own messages, because a duplicate of a forwarded write
 // would be executed twice.
-func (e *server) takes(m *envelope) bool {
+func (e *server) accepts(m *envelope) bool {
 	if m.request == nil || m.sample.InReplyTo() == "" {
 		return !m.delivered || m.Kind != dialect.Other && m.sample.InReplyTo() == ""
 	}
@@ -160,7 +160,7 @@ func (e *server) failLostCalls() {
 		}
 		id, _ := strconv.ParseInt(m.sample.ID(), 10, 64)
 		m.answered = true
-		e.tell(step.Service, step.CourseBody{Type: step.CourseFail, MsgID: id})
+		e.enqueue(step.Service, step.CourseBody{Type: step.CourseFail, MsgID: id})
 		return true
 	})
 }

@@ -17,31 +17,31 @@ import (
 // server adapts one process of the user's program to host.Engine. A restart creates a new server.
 type server struct {
 	*Session
-	id      raft.NodeID
-	boot    uint32
-	process step.Process // nil once stopped
-	chance  rng.Rand
-	picture *picture
+	id       raft.NodeID
+	boot     uint32
+	process  step.Process // nil once stopped
+	random   rng.Rand
+	inferred *inferredState
 
-	now     raft.Time
-	out     *raft.Output
-	cause   raft.Ref  // the input that this step is handling
-	initAt  raft.Time // when the process receives init; 0 before the first step
-	running bool      // the process has received init
-	ahead   raft.Time // how far expireTimeout has advanced the process's clock
-	wake    raft.Time // next timer, on the process's clock
-	inbox   [][]byte  // messages for the next step of the process
-	failure *step.Failure
+	now         raft.Time
+	out         *raft.Output
+	cause       raft.Ref  // the input that this step is handling
+	initAt      raft.Time // when the process receives init; 0 before the first step
+	running     bool      // the process has received init
+	clockOffset raft.Time // how far expireTimeout has advanced the process's clock
+	wake        raft.Time // next timer, on the process's clock
+	inbox       [][]byte  // messages for the next step of the process
+	failure     *step.Failure
 
-	unnumbered []*envelope // sent messages whose trace.Sent event has not been observed yet
-	calls      []*envelope // requests for which labrpc's Call is still blocked
-	open       map[requestKey][]*arrival
-	newest     *arrival // the request that was delivered in this step
-	last       *arrival // the most recently delivered message
-	answers    []raft.Answer
-	results    map[raft.Ref][]byte
-	campaigned bool
-	traffic    traffic
+	awaitingID  []*envelope // sent messages whose trace.Sent event has not been observed yet
+	calls       []*envelope // requests for which labrpc's Call is still blocked
+	unanswered  map[requestKey][]*arrival
+	stepRequest *arrival // the request that was delivered in this step
+	lastArrival *arrival // the most recently delivered message
+	answers     []raft.Answer
+	results     map[raft.Ref][]byte
+	campaigned  bool
+	traffic     traffic
 }
 
 var (
@@ -59,13 +59,13 @@ const loopbackDelay = 100 * raft.Microsecond
 // Step implements host.Engine.
 func (e *server) Step(now raft.Time, in []raft.Input, out *raft.Output) {
 	out.Reset()
-	e.now, e.out, e.cause, e.newest = now, out, 0, nil
+	e.now, e.out, e.cause, e.stepRequest = now, out, 0, nil
 	e.Judge.Advance(now)
 	if e.failure != nil { // the previous step already emitted the process's last output
 		panic(raft.Broken{Node: e.id, What: e.failure.Text})
 	}
 	if e.initAt == 0 {
-		e.begin()
+		e.queueInit()
 	}
 	campaign := false
 	for i := range in {
@@ -82,20 +82,20 @@ func (e *server) Step(now raft.Time, in []raft.Input, out *raft.Output) {
 	}
 	e.failLostCalls()
 	if e.running = e.running || now >= e.initAt; e.running {
-		if len(e.inbox) > 0 || now+e.ahead >= e.wake {
+		if len(e.inbox) > 0 || now+e.clockOffset >= e.wake {
 			e.run()
 		}
 		if campaign {
 			e.expireTimeout()
 		}
 	}
-	e.picture.finishStep()
+	e.inferred.finishStep()
 	out.Answers, e.answers = append(out.Answers, e.answers...), e.answers[:0]
 	out.Wake = e.nextWake()
 }
 
 // queueInit queues Maelstrom's init message for a new process, and schedules its delivery.
-func (e *server) begin() {
+func (e *server) queueInit() {
 	body := map[string]any{"type": "init", "msg_id": 1, "node_id": nodeName(e.id)}
 	var ids []string
 	for id := 1; id < len(e.servers); id++ {
@@ -107,9 +107,9 @@ func (e *server) begin() {
 	} else if e.clients.savesByMessage && e.disks[e.id] != nil {
 		body["disk"] = string(e.disks[e.id])
 	}
-	e.tell(initClient, body)
+	e.enqueue(initClient, body)
 	if e.initAt = max(e.now, 1); e.boot == 1 {
-		e.initAt += raft.Time(e.chance.Below(int64(maxStagger)))
+		e.initAt += raft.Time(e.random.Below(int64(maxStagger)))
 	} else {
 		e.Judge.Restarted(e.id)
 	}
@@ -124,7 +124,7 @@ func (e *server) nextWake() raft.Time {
 	case len(e.inbox) > 0:
 		return e.now + loopbackDelay
 	}
-	wake := max(e.wake-e.ahead, e.now+1)
+	wake := max(e.wake-e.clockOffset, e.now+1)
 	for _, m := range e.calls {
 		wake = min(wake, m.checkAt)
 	}
@@ -132,7 +132,7 @@ func (e *server) nextWake() raft.Time {
 }
 
 // enqueue queues a message from the lab for the next step of the process.
-func (e *server) tell(src string, body any) {
+func (e *server) enqueue(src string, body any) {
 	line, _ := json.Marshal(map[string]any{"src": src, "dest": nodeName(e.id), "body": body})
 	e.inbox = append(e.inbox, line)
 }
@@ -141,7 +141,7 @@ func (e *server) tell(src string, body any) {
 func (e *server) run() {
 	inbox := e.inbox
 	e.inbox = nil
-	result := e.process.Step(e.now+e.ahead, inbox)
+	result := e.process.Step(e.now+e.clockOffset, inbox)
 	e.wake = result.Wake
 	if result.Disk != nil {
 		e.disks[e.id], e.Saves = result.Disk, true
@@ -192,14 +192,14 @@ func (e *server) route(raw *dialect.Raw, line []byte) {
 // expireTimeout advances the process's clock until the process starts an election. Raft's safety
 // does not depend on clocks, but lease reads do, so reads are no longer checked in this run.
 func (e *server) expireTimeout() {
-	if e.picture.role == raft.Leader {
+	if e.inferred.role == raft.Leader {
 		return
 	}
 	e.reads, e.campaigned = nil, false
 	e.Judge.Forced(e.id)
-	for limit := e.ahead + 4*e.Timeout; !e.campaigned && e.failure == nil &&
+	for limit := e.clockOffset + 4*e.Timeout; !e.campaigned && e.failure == nil &&
 		e.wake-e.now <= limit; e.run() {
-		e.ahead = max(e.ahead, e.wake-e.now)
+		e.clockOffset = max(e.clockOffset, e.wake-e.now)
 	}
 }
 
@@ -214,9 +214,9 @@ func (e *server) stop() {
 // crashed terminates the process, and marks the requests that it has not answered as lost.
 func (e *server) crashed() {
 	e.stop()
-	for _, arrivals := range e.open {
+	for _, arrivals := range e.unanswered {
 		for _, a := range arrivals {
-			a.envelope.lose()
+			a.envelope.markLost()
 		}
 	}
 }
@@ -233,14 +233,14 @@ func (s *Session) nodeNamed(name string) raft.NodeID {
 }
 
 // Status implements host.Engine.
-func (e *server) Status() raft.Status { return e.picture.status() }
+func (e *server) Status() raft.Status { return e.inferred.status() }
 
 // MarkAt implements host.Engine.
 func (e *server) MarkAt(i raft.Index) (raft.Mark, bool) {
-	if int(i) >= len(e.picture.marks) {
+	if int(i) >= len(e.inferred.marks) {
 		return raft.Mark{}, false
 	}
-	return e.picture.marks[i], true
+	return e.inferred.marks[i], true
 }
 
 // ConfigAt implements host.Engine. The members never change.
@@ -257,7 +257,7 @@ const maxTraffic = 10_000
 
 // exceedsTraffic counts a sent message, and fails the process if it has sent more than maxTraffic
 // messages in the current second. It reports whether the process has failed for any reason.
-func (e *server) floods() bool {
+func (e *server) exceedsTraffic() bool {
 	t := &e.traffic
 	if e.now >= t.since+raft.Second {
 		*t = traffic{since: e.now}

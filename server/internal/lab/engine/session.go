@@ -63,7 +63,7 @@ type Session struct {
 	byID    map[trace.EventID]*envelope
 	entries map[dialect.Mark]raft.Entry // log entries as the page draws them
 	clients clients
-	health  health
+	tracker faultTracker
 	reads   *told.Judge // nil if reads are not checked
 	events  int64
 }
@@ -75,7 +75,7 @@ func NewSession(cfg Config, cluster *sim.Config) *Session {
 		servers: make([]*server, cluster.Nodes+1), disks: make([][]byte, cluster.Nodes+1),
 		byBody: map[raft.Body]*envelope{}, byID: map[trace.EventID]*envelope{},
 		entries: map[dialect.Mark]raft.Entry{}, clients: newClients(),
-		health: health{normal: cluster.Link, faults: map[fault]bool{}}}
+		tracker: faultTracker{normal: cluster.Link, faults: map[fault]bool{}}}
 	s.Judge = judge.New(judge.Config{Dialect: cfg.Dialect, Servers: cluster.Nodes,
 		Applies: s.course, Timeout: cfg.Timeout})
 	if !s.course {
@@ -97,9 +97,9 @@ func (s *Session) start(cfg raft.Config, im raft.Image) (host.Engine, error) {
 	if err != nil {
 		return nil, err
 	}
-	e := &server{Session: s, id: cfg.ID, boot: cfg.Boot, process: process, chance: r,
-		open: map[requestKey][]*arrival{}}
-	e.picture = newPicture(e, &im)
+	e := &server{Session: s, id: cfg.ID, boot: cfg.Boot, process: process, random: r,
+		unanswered: map[requestKey][]*arrival{}}
+	e.inferred = newInferredState(e, &im)
 	s.servers[cfg.ID] = e
 	return e, nil
 }
@@ -120,18 +120,18 @@ func (s *Session) Observe(ev *trace.Event) {
 	switch b := ev.Body.(type) {
 	case trace.Sent:
 		e := s.servers[ev.ID.Node] // Sent events arrive in the order of sending
-		s.byID[ev.ID], e.unnumbered = e.unnumbered[0], e.unnumbered[1:]
+		s.byID[ev.ID], e.awaitingID = e.awaitingID[0], e.awaitingID[1:]
 	case trace.Dropped:
 		if m := s.byID[b.Msg]; m != nil && b.Copy == 0 {
-			m.lose()
+			m.markLost()
 		}
 	case trace.Crashed:
 		s.servers[b.Node].crashed()
 	case trace.Invoked, trace.Returned:
 		s.checkReads(ev)
 	}
-	if changed, from := s.health.observe(ev); changed {
-		s.Judge.Faulty(len(s.health.faults) > 0, from)
+	if changed, from := s.tracker.observe(ev); changed {
+		s.Judge.Faulty(len(s.tracker.faults) > 0, from)
 	}
 }
 

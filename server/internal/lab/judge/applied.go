@@ -9,7 +9,7 @@ import (
 // differ from the indexes in its messages, for example if the program hides no-op entries.
 
 // firstApply records which server first applied an index, when, and with which value.
-type application struct {
+type firstApply struct {
 	server raft.NodeID
 	at     raft.Time
 	value  int64
@@ -34,23 +34,23 @@ func (j *Judge) Applied(id raft.NodeID, index, value int64) {
 	how := textf("applies entry %d", index)
 	if value != 0 {
 		how += textf(" (%d)", value)
-		j.commitsValue(s, value, how)
+		j.checkValueCommit(s, value, how)
 	}
-	acts := wrong(j.at(id, "%v %s.", id, how))
+	wrongStep := wrong(j.at(id, "%v %s.", id, how))
 	first, seen := j.applied[index]
 	switch {
 	case seen && first.value != value:
-		j.find(&sameEntries, id, textf("%v and %v applied different entries at index %d",
+		j.violation(&sameEntries, id, textf("%v and %v applied different entries at index %d",
 			first.server, id, index), stepAt(first.at, first.server, "%v applies entry %d (%s).",
-			first.server, index, valueText(first.value)), acts)
+			first.server, index, valueText(first.value)), wrongStep)
 	case s.service.applies && index <= s.service.index:
-		j.find(&inOrder, id, textf("%v applied entry %d again, or out of order", id, index),
-			j.serviceStep(s), acts)
+		j.violation(&inOrder, id, textf("%v applied entry %d again, or out of order", id, index),
+			j.serviceStep(s), wrongStep)
 	case index > s.service.index+1:
-		j.checkSkipped(s, index, value, acts)
+		j.checkSkipped(s, index, value, wrongStep)
 	}
 	if !seen {
-		j.applied[index] = application{id, j.now, value}
+		j.applied[index] = firstApply{id, j.now, value}
 	}
 	s.service = service{index: index, at: j.now, how: how, applies: true}
 	j.progress.done(j.now, id, value, index)
@@ -71,7 +71,7 @@ func (j *Judge) serviceStep(s *server) step {
 }
 
 // checkSkipped checks a server that has skipped one or more indexes. Only no-ops may be skipped.
-func (j *Judge) checkSkipped(s *server, index, value int64, acts step) {
+func (j *Judge) checkSkipped(s *server, index, value int64, wrongStep step) {
 	for i := s.service.index + 1; i < min(index, s.service.index+1000); i++ {
 		skipped := j.applied[i].value
 		if places := j.History.places[value]; skipped == 0 && len(places) == 1 &&
@@ -84,8 +84,8 @@ func (j *Judge) checkSkipped(s *server, index, value int64, acts step) {
 			if s.bootedAt > 0 && !s.service.applies {
 				rule = &snapshotSaved
 			}
-			acts.Text += textf(" Its state machine has never had entry %d (%d).", i, skipped)
-			j.find(rule, s.id, textf("%v skipped entry %d", s.id, i), j.serviceStep(s), acts)
+			wrongStep.Text += textf(" Its state machine has never had entry %d (%d).", i, skipped)
+			j.violation(rule, s.id, textf("%v skipped entry %d", s.id, i), j.serviceStep(s), wrongStep)
 			return
 		}
 	}
@@ -112,7 +112,7 @@ func (j *Judge) Installed(id raft.NodeID, index, holds int64) {
 		if holds >= 0 {
 			has = textf("Its bytes end at entry %d.", holds)
 		}
-		j.find(&snapshotMatches, id, textf("%v loaded a snapshot that does not match its index",
+		j.violation(&snapshotMatches, id, textf("%v loaded a snapshot that does not match its index",
 			id),
 			j.serviceStep(s), wrong(j.at(id, "%v %s. %s", id, how, has)))
 	}

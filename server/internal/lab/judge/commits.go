@@ -9,13 +9,13 @@ import (
 
 // possibleMatch returns the last entry that follower s may have accepted from the leader of term,
 // whether or not the leader has received an acknowledgement.
-func (j *Judge) holding(s *server, term raft.Term) dialect.Mark {
+func (j *Judge) possibleMatch(s *server, term raft.Term) dialect.Mark {
 	var last dialect.Mark
 	if s.mayAnything {
 		return dialect.Mark{Index: unlimited, Term: term}
 	}
 	for _, d := range s.requests {
-		if d.Term == term && d.fits && d.answer != dialect.No && behind(last, d.End()) {
+		if d.Term == term && d.prevMatches && d.answer != dialect.No && lessUpToDate(last, d.End()) {
 			last = d.End()
 		}
 	}
@@ -23,10 +23,10 @@ func (j *Judge) holding(s *server, term raft.Term) dialect.Mark {
 }
 
 // possibleReplicas returns the leader of term and every server that may have accepted e from it.
-func (j *Judge) holders(term raft.Term, e dialect.Mark) []raft.NodeID {
+func (j *Judge) possibleReplicas(term raft.Term, e dialect.Mark) []raft.NodeID {
 	var ids []raft.NodeID
 	for _, s := range j.servers[1:] {
-		if s.id == j.leaders[term].id || j.History.mayContain(j.holding(s, term), e) {
+		if s.id == j.leaders[term].id || j.History.mayContain(j.possibleMatch(s, term), e) {
 			ids = append(ids, s.id)
 		}
 	}
@@ -38,7 +38,7 @@ func (j *Judge) holders(term raft.Term, e dialect.Mark) []raft.NodeID {
 func (j *Judge) committedIn(term raft.Term) dialect.Mark {
 	indexes := []raft.Index{unlimited}
 	for _, s := range j.servers[1:] {
-		if last := j.holding(s, term); s.id != j.leaders[term].id && last.Term == term {
+		if last := j.possibleMatch(s, term); s.id != j.leaders[term].id && last.Term == term {
 			indexes = append(indexes, last.Index)
 		}
 	}
@@ -80,48 +80,48 @@ func (j *Judge) mayCommit(e dialect.Mark) bool {
 }
 
 // checkLeaderCommit checks the commit index in a leader's message.
-func (j *Judge) leaderCommits(s *server, l *leadership, m *Message) {
+func (j *Judge) checkLeaderCommit(s *server, l *leadership, m *Message) {
 	e, known := j.History.At(dialect.Mark{Index: unlimited, Term: m.Term}, m.Commit)
 	// If the sender has already stepped down, its commit index may come from a later leader.
-	if !known || s.heardTerm > m.Term || j.History.Contains(j.committed, e) {
+	if !known || s.leaderTerm > m.Term || j.History.Contains(j.committed, e) {
 		return
 	}
-	j.commits(s, e, textf("tells %v that entry %d is committed", m.To, m.Commit))
+	j.checkCommit(s, e, textf("tells %v that entry %d is committed", m.To, m.Commit))
 }
 
 // checkCommit checks that s may treat e as committed. The argument how is a verb phrase for the
 // explanation, such as "applies entry 3".
-func (j *Judge) commits(s *server, e dialect.Mark, how string) {
+func (j *Judge) checkCommit(s *server, e dialect.Mark, how string) {
 	term := j.latestLeadership(s)
-	leader := term >= e.Term && term > s.heardTerm
+	leader := term >= e.Term && term > s.leaderTerm
 	if j.mayCommit(e) {
-		if leader && e.Term == term && len(j.holders(term, e)) == j.majority() &&
-			behind(s.acked.last, e) {
+		if leader && e.Term == term && len(j.possibleReplicas(term, e)) == j.majority() &&
+			lessUpToDate(s.acked.last, e) {
 			// the majority needed the leader's own copy, so the leader must keep it
-			s.acked = promise{last: e, at: j.now, term: term}
+			s.acked = requiredPrefix{last: e, at: j.now, term: term}
 		}
 		return
 	}
-	acts := wrong(j.at(s.id, "%v %s.", s.id, how))
+	wrongStep := wrong(j.at(s.id, "%v %s.", s.id, how))
 	if !leader {
 		rule, title := &followerCommit, textf("%v applied an entry that is not committed", s.id)
-		d := s.latest(promise{}, func(d *Delivery) bool { return d.Commit >= e.Index })
-		if d != nil && d.HasPrev && !d.fits && d.answer != dialect.No {
+		d := s.latest(requiredPrefix{}, func(d *Delivery) bool { return d.Commit >= e.Index })
+		if d != nil && d.HasPrev && !d.prevMatches && d.answer != dialect.No {
 			rule, title = &matching, textf("%v took a commit index although its log did not match",
 				s.id)
 		}
-		j.find(rule, s.id, title, append(j.followerSteps(s, e), acts)...)
+		j.violation(rule, s.id, title, append(j.followerSteps(s, e), wrongStep)...)
 		return
 	}
-	holders := j.holders(term, e)
+	holders := j.possibleReplicas(term, e)
 	story := []step{stepAt(j.leaders[term].since, s.id, "%v becomes the leader of term %d.", s.id,
 		term)}
 	if len(holders) >= j.majority() {
 		story = append(story, j.creation(e))
-		j.find(&ownTermCommit, s.id, textf("%v committed an entry of an earlier term by counting "+
+		j.violation(&ownTermCommit, s.id, textf("%v committed an entry of an earlier term by counting "+
 			"copies", s.id), append(story, j.at(s.id, "%s have %s, but no entry of term %d is on "+
 			"a "+
-			"majority.", Names(holders), j.entry(e), term), acts)...)
+			"majority.", Names(holders), j.entry(e), term), wrongStep)...)
 		return
 	}
 	rule := &majorityCommit
@@ -134,8 +134,8 @@ func (j *Judge) commits(s *server, e dialect.Mark, how string) {
 		}
 		story = append(story, j.arrival(d, "%s", text))
 	}
-	j.find(rule, s.id, textf("%v committed an entry that no majority has", s.id), append(story,
-		j.at(s.id, "In term %d, %s is only on %s.", term, j.entry(e), Names(holders)), acts)...)
+	j.violation(rule, s.id, textf("%v committed an entry that no majority has", s.id), append(story,
+		j.at(s.id, "In term %d, %s is only on %s.", term, j.entry(e), Names(holders)), wrongStep)...)
 }
 
 // latestLeadership returns the last term in which s was the leader, or 0.
@@ -184,7 +184,7 @@ func (j *Judge) creation(e dialect.Mark) step {
 // followerSteps describes how a follower came to apply an entry that is not committed.
 func (j *Judge) followerSteps(s *server, e dialect.Mark) []step {
 	story := []step{j.creation(e)}
-	if d := s.latest(promise{}, func(d *Delivery) bool { return d.Commit >= e.Index }); d != nil {
+	if d := s.latest(requiredPrefix{}, func(d *Delivery) bool { return d.Commit >= e.Index }); d != nil {
 		story = append(story, j.arrival(d, "%v gets %s from %v, whose own log is committed up to "+
 			"entry %d.", s.id, j.describe(d.Message), d.From, d.Commit))
 	}
@@ -196,22 +196,22 @@ func (j *Judge) followerSteps(s *server, e dialect.Mark) []step {
 func (j *Judge) Acknowledged(id raft.NodeID, value int64, cas bool) {
 	j.progress.done(j.now, id, value, 0)
 	if _, seen := j.History.Place(value); seen || !cas {
-		j.commitsValue(j.servers[id], value, textf("tells the client that %d is written", value))
+		j.checkValueCommit(j.servers[id], value, textf("tells the client that %d is written", value))
 	}
 }
 
 // checkValueCommit checks a server that treats a client's write as committed.
-func (j *Judge) commitsValue(s *server, value int64, how string) {
+func (j *Judge) checkValueCommit(s *server, value int64, how string) {
 	places := j.History.places[value]
 	if !j.Dialect.Logs || !j.Dialect.Values || j.Servers == 1 ||
 		slices.ContainsFunc(j.servers[1:], func(s *server) bool { return s.mayAnything }) {
 		return
 	}
 	if len(places) == 0 {
-		j.find(&majorityCommit, s.id, textf("%v committed an entry that no other server has", s.id),
+		j.violation(&majorityCommit, s.id, textf("%v committed an entry that no other server has", s.id),
 			j.at(0, "No message has carried the value %d.", value), wrong(j.at(s.id, "%v %s.", s.id,
 				how)))
 		return
 	}
-	j.commits(s, places[max(slices.IndexFunc(places, j.isCommitted), 0)], how)
+	j.checkCommit(s, places[max(slices.IndexFunc(places, j.isCommitted), 0)], how)
 }

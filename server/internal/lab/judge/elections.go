@@ -32,27 +32,27 @@ type leadership struct {
 }
 
 // checkCampaign checks a vote request or a pre-vote request.
-func (j *Judge) campaigns(s *server, m *Message) {
+func (j *Judge) checkCampaign(s *server, m *Message) {
 	c := campaign{m.Kind, m.Term, m.Last}
 	j.progress.campaigned(m)
-	if s.asked[c] {
+	if s.campaigns[c] {
 		return
 	}
-	s.asked[c] = true
+	s.campaigns[c] = true
 	if m.HasLast && j.claimIsFresh(s, m) {
 		j.checkClaim(s, m)
 	}
 	if m.Kind == dialect.PreVote {
 		return
 	}
-	if v, voted := j.binding(s, m.Term); voted && v.candidate != s.id {
-		j.votesTwice(s, m.Term, v, j.at(s.id, "%v becomes a candidate in term %d, and so votes "+
+	if v, voted := j.bindingVote(s, m.Term); voted && v.candidate != s.id {
+		j.reportDoubleVote(s, m.Term, v, j.at(s.id, "%v becomes a candidate in term %d, and so votes "+
 			"for "+
 			"itself.", s.id, m.Term))
 	} else if !voted {
 		s.votes[m.Term] = vote{candidate: s.id, at: j.now, last: m.Last, hasLast: m.HasLast}
 	}
-	s.shown.raise(m.Term, j.now, func() string {
+	s.observedTerm.raise(m.Term, j.now, func() string {
 		return textf("becomes a candidate in term %d", m.Term)
 	})
 }
@@ -61,7 +61,7 @@ func (j *Judge) campaigns(s *server, m *Message) {
 // acknowledgement. Only then must its last entry cover the acknowledged entries.
 func (j *Judge) claimIsFresh(s *server, m *Message) bool {
 	if m.Kind == dialect.Vote {
-		return s.heardTerm < m.Term && s.floor().term <= m.Term
+		return s.leaderTerm < m.Term && s.floor().term <= m.Term
 	}
 	// The term of a pre-vote request does not reveal its age. But a request created before the
 	// acknowledgement would already be in s.campaigns, and checkCampaign would have skipped it.
@@ -71,7 +71,7 @@ func (j *Judge) claimIsFresh(s *server, m *Message) bool {
 // bindingVote returns the vote that s cast in term, and whether s must still honour it. A candidate
 // may request votes before it has persisted its vote for itself, so after a restart that vote is
 // binding only if the candidate won the election.
-func (j *Judge) binding(s *server, term raft.Term) (vote, bool) {
+func (j *Judge) bindingVote(s *server, term raft.Term) (vote, bool) {
 	v, voted := s.votes[term]
 	if voted && v.request == nil && v.at < s.bootedAt {
 		l := j.leaders[term]
@@ -81,24 +81,24 @@ func (j *Judge) binding(s *server, term raft.Term) (vote, bool) {
 }
 
 // checkGrant checks a vote that a server grants.
-func (j *Judge) grants(s *server, d *Delivery) {
-	v, voted := j.binding(s, d.Term)
+func (j *Judge) checkGrant(s *server, d *Delivery) {
+	v, voted := j.bindingVote(s, d.Term)
 	if voted && v.candidate == d.From {
 		return
 	}
 	if voted {
-		j.votesTwice(s, d.Term, v, j.arrival(d, "%v also votes for %v in term %d.", s.id, d.From,
+		j.reportDoubleVote(s, d.Term, v, j.arrival(d, "%v also votes for %v in term %d.", s.id, d.From,
 			d.Term))
 		return
 	}
 	s.votes[d.Term] = vote{candidate: d.From, at: j.now, request: d}
-	s.promised.raise(d.Term, j.now, func() string {
+	s.durableTerm.raise(d.Term, j.now, func() string {
 		return textf("votes for %v in term %d", d.From, d.Term)
 	})
 	j.checkRestriction(s, d)
 }
 
-func (j *Judge) votesTwice(s *server, term raft.Term, first vote, second step) {
+func (j *Judge) reportDoubleVote(s *server, term raft.Term, first vote, second step) {
 	story := []step{stepAt(first.at, s.id, "%v becomes a candidate in term %d, and so votes for "+
 		"itself.", s.id, term)}
 	if first.request != nil {
@@ -116,7 +116,7 @@ func (j *Judge) votesTwice(s *server, term raft.Term, first vote, second step) {
 		story = append(story, j.arrival(d, "%v hears from %v, the leader of term %d.", s.id, d.From,
 			term))
 	}
-	j.find(rule, s.id, title, append(story, wrong(second))...)
+	j.violation(rule, s.id, title, append(story, wrong(second))...)
 }
 
 // checkRestriction checks that the voter's log is not more up to date than the candidate's log (the
@@ -130,20 +130,20 @@ func (j *Judge) checkRestriction(s *server, d *Delivery) {
 	candidate := j.servers[d.From]
 	best := j.bestPossible(candidate)
 	switch {
-	case d.HasLast && behind(d.Last, p.last), !d.HasLast && behind(best, p.last):
+	case d.HasLast && lessUpToDate(d.Last, p.last), !d.HasLast && lessUpToDate(best, p.last):
 		if d.HasLast {
 			best = d.Last
 		}
-		f := j.find(restrictionRule(best, p.last), s.id,
-			textf("%v voted for a candidate whose log is behind its own", s.id), j.promiseStep(s,
+		f := j.violation(restrictionRule(best, p.last), s.id,
+			textf("%v voted for a candidate whose log is behind its own", s.id), j.prefixStep(s,
 				p),
 			stepAt(d.SentAt, d.From, "%v asks for votes in term %d. Its log %s.", d.From, d.Term,
 				endsAt(best)),
 			wrong(j.arrival(d, "%v votes for %v.", s.id, d.From)))
 		f.Ambiguous = true
-	case d.HasLast && behind(best, p.last):
-		j.find(&honestClaim, d.From, textf("%v asked for votes with a log that it does not have",
-			d.From), j.promiseStep(s, p),
+	case d.HasLast && lessUpToDate(best, p.last):
+		j.violation(&honestClaim, d.From, textf("%v asked for votes with a log that it does not have",
+			d.From), j.prefixStep(s, p),
 			wrong(stepAt(d.SentAt, d.From, "%v asks for votes in term %d, and says that its log "+
 				"%s. "+
 				"At best it %s.", d.From, d.Term, endsAt(d.Last), endsAt(best))),
@@ -164,12 +164,12 @@ func restrictionRule(candidate, voter dialect.Mark) *Rule {
 }
 
 // reportOldTerm reports a server that accepted a request from an earlier term.
-func (j *Judge) acceptsOldTerm(s *server, d *Delivery) {
+func (j *Judge) reportOldTerm(s *server, d *Delivery) {
 	rule, title := &oldTerm, textf("%v accepted a request from an earlier term", s.id)
 	if d.floor.at < s.bootedAt {
 		rule, title = &termSaved, textf("%v forgot its term in a restart", s.id)
 	}
-	j.find(rule, s.id, title,
+	j.violation(rule, s.id, title,
 		stepAt(d.SentAt, d.From, "%v sends %s of term %d to %v.", d.From, j.describe(d.Message),
 			d.Term, s.id),
 		stepAt(d.floor.at, s.id, "%v %s.", s.id, d.floor.how),
@@ -178,21 +178,21 @@ func (j *Judge) acceptsOldTerm(s *server, d *Delivery) {
 
 // checkLeader checks a server that acts as the leader of term. The argument how is a verb phrase
 // for the explanation, such as "sends a heartbeat to S2".
-func (j *Judge) leads(s *server, term raft.Term, how string) {
+func (j *Judge) checkLeader(s *server, term raft.Term, how string) {
 	l := j.leaders[term]
 	if l != nil && l.id == s.id {
 		j.progress.led(j.now, s.id, term)
 		return
 	}
-	acts := wrong(j.at(s.id, "%v acts as the leader of term %d: it %s.", s.id, term, how))
+	wrongStep := wrong(j.at(s.id, "%v acts as the leader of term %d: it %s.", s.id, term, how))
 	if voters := j.voters(s, term); j.Dialect.Votes && len(voters) < j.majority() {
-		j.find(&elected, s.id, textf("%v led term %d without a majority", s.id, term),
-			append(j.electionSteps(s, term, voters), acts)...)
+		j.violation(&elected, s.id, textf("%v led term %d without a majority", s.id, term),
+			append(j.electionSteps(s, term, voters), wrongStep)...)
 		return
 	}
 	if l != nil {
-		j.find(&oneLeader, s.id, textf("%v and %v both led term %d", l.id, s.id, term),
-			stepAt(l.since, l.id, "%v becomes the leader of term %d.", l.id, term), acts)
+		j.violation(&oneLeader, s.id, textf("%v and %v both led term %d", l.id, s.id, term),
+			stepAt(l.since, l.id, "%v becomes the leader of term %d.", l.id, term), wrongStep)
 		return
 	}
 	l = &leadership{id: s.id, since: j.now}
@@ -201,12 +201,12 @@ func (j *Judge) leads(s *server, term raft.Term, how string) {
 		l.last = v.last
 		j.History.elected(term, v.last)
 	}
-	s.shown.raise(term, j.now, func() string { return textf("leads term %d", term) })
+	s.observedTerm.raise(term, j.now, func() string { return textf("leads term %d", term) })
 	j.progress.led(j.now, s.id, term)
 	if e := j.committed; e.Index > 0 && e.Term < term && !j.mayHave(s, e) &&
 		j.committedBefore(e, term) {
-		j.find(&completeLeader, s.id, textf("%v became leader without a committed entry", s.id),
-			j.at(0, "%s is committed, and has never reached %v.", capital(j.entry(e)), s.id), acts)
+		j.violation(&completeLeader, s.id, textf("%v became leader without a committed entry", s.id),
+			j.at(0, "%s is committed, and has never reached %v.", capitalize(j.entry(e)), s.id), wrongStep)
 	}
 }
 

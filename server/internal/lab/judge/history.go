@@ -97,7 +97,7 @@ func (h *History) elected(term raft.Term, last dialect.Mark) {
 
 // recordEntries records the entries of an append. If an entry has a different value than an earlier
 // entry with the same index and term, recordEntries returns that entry and true.
-func (h *History) learn(m *dialect.Meaning) (changed dialect.Entry, found bool) {
+func (h *History) recordEntries(m *dialect.Meaning) (changed dialect.Entry, found bool) {
 	prev := m.Prev
 	for _, e := range m.Entries {
 		if known := prev.Index == 0 || prev.Term != 0; known && prev.Term < e.Term &&
@@ -118,6 +118,6 @@ func (h *History) learn(m *dialect.Meaning) (changed dialect.Entry, found bool) 
 
 // lessUpToDate reports whether the log that ends with a is less up to date than the log that ends
 // with b (section 5.4.1).
-func behind(a, b dialect.Mark) bool {
+func lessUpToDate(a, b dialect.Mark) bool {
 	return a.Term < b.Term || a.Term == b.Term && a.Index < b.Index
 }

@@ -44,11 +44,11 @@ type Delivery struct {
 	*Message
 	At raft.Time
 
-	answer   dialect.Answer
-	answered bool
-	fits     bool      // the receiver may have the entry at prevLogIndex
-	floor    termFloor // lower bound on the receiver's term when the request arrived
-	required promise   // lower bound on the receiver's log when the request arrived
+	answer      dialect.Answer
+	answered    bool
+	prevMatches bool           // the receiver may have the entry at prevLogIndex
+	floor       termFloor      // lower bound on the receiver's term when the request arrived
+	required    requiredPrefix // lower bound on the receiver's log when the request arrived
 }
 
 // Accepted reports whether the receiver granted the vote or accepted the append.
@@ -87,7 +87,7 @@ type Judge struct {
 	servers   []*server // indexed by ID; element 0 is unused
 	leaders   map[raft.Term]*leadership
 	committed dialect.Mark // highest entry known to be committed
-	applied   map[int64]application
+	applied   map[int64]firstApply
 	progress  progress
 	finding   *Finding
 	suspect   raft.NodeID
@@ -95,21 +95,21 @@ type Judge struct {
 
 // server holds the facts and bounds that the judge has derived for one server.
 type server struct {
-	id       raft.NodeID
-	bootedAt raft.Time // time of the last restart; 0 if there was none
-	forcedAt raft.Time // when the lab last forced its election timeout to expire
-	votes    map[raft.Term]vote
-	asked    map[campaign]bool
+	id        raft.NodeID
+	bootedAt  raft.Time // time of the last restart; 0 if there was none
+	forcedAt  raft.Time // when the lab last forced its election timeout to expire
+	votes     map[raft.Term]vote
+	campaigns map[campaign]bool
 	// observedTerm is the highest term that the server has shown since its last restart.
 	// durableTerm is the highest term in which it voted or accepted entries, which must survive a
 	// restart.
-	shown, promised termFloor
-	heardTerm       raft.Term // highest term of any append or snapshot received
+	observedTerm, durableTerm termFloor
+	leaderTerm                raft.Term // highest term of any append or snapshot received
 
-	acked promise // entries that it must keep, even across a restart
-	sent  promise // entries that it sent as leader and may not have persisted yet
+	acked requiredPrefix // entries that it must keep, even across a restart
+	sent  requiredPrefix // entries that it sent as leader and may not have persisted yet
 	// upperBound maps each term to the highest index of that term that the server may have.
-	may map[raft.Term]raft.Index
+	upperBound map[raft.Term]raft.Index
 	// maySnapshot is set if the server may have received a snapshot, and so may have any committed
 	// entry. mayAnything is set if it received entries that the lab could not parse.
 	maySnapshot, mayAnything bool
@@ -130,10 +130,10 @@ type termFloor struct {
 // New returns a judge for a cluster that has not started yet.
 func New(cfg Config) *Judge {
 	j := &Judge{Config: cfg, History: newHistory(), leaders: map[raft.Term]*leadership{},
-		applied: map[int64]application{}}
+		applied: map[int64]firstApply{}}
 	for id := range cfg.Servers + 1 {
 		j.servers = append(j.servers, &server{id: raft.NodeID(id), votes: map[raft.Term]vote{},
-			asked: map[campaign]bool{}, may: map[raft.Term]raft.Index{}})
+			campaigns: map[campaign]bool{}, upperBound: map[raft.Term]raft.Index{}})
 	}
 	return j
 }
@@ -164,8 +164,8 @@ func (j *Judge) majority() int { return j.Servers/2 + 1 }
 // Restarted records that a server has restarted and lost its volatile state.
 func (j *Judge) Restarted(id raft.NodeID) {
 	s := j.servers[id]
-	s.bootedAt, s.shown, s.sent, s.service = j.now, termFloor{}, promise{}, service{}
-	clear(s.asked)
+	s.bootedAt, s.observedTerm, s.sent, s.service = j.now, termFloor{}, requiredPrefix{}, service{}
+	clear(s.campaigns)
 }
 
 // Forced records that the lab is forcing a server's election timeout to expire.
@@ -176,13 +176,13 @@ func (j *Judge) Sent(m *Message) {
 	s := j.servers[m.From]
 	switch {
 	case m.Reply && m.Request != nil:
-		j.replied(s, m)
+		j.checkReply(s, m)
 	case m.Reply:
 	case m.Kind == dialect.Vote || m.Kind == dialect.PreVote:
-		j.campaigns(s, m)
+		j.checkCampaign(s, m)
 	case m.Kind == dialect.Append || m.Kind == dialect.Snapshot:
-		j.leads(s, m.Term, "sends "+j.describe(m)+" to "+m.To.String())
-		j.replicates(s, m)
+		j.checkLeader(s, m.Term, "sends "+j.describe(m)+" to "+m.To.String())
+		j.checkReplication(s, m)
 	}
 }
 
@@ -191,7 +191,7 @@ func (j *Judge) Delivered(m *Message) *Delivery {
 	s := j.servers[m.To]
 	d := &Delivery{Message: m, At: j.now, floor: s.floor()}
 	if m.Opaque {
-		s.mayAnything, s.acked, s.sent = true, promise{}, promise{}
+		s.mayAnything, s.acked, s.sent = true, requiredPrefix{}, requiredPrefix{}
 	}
 	if m.Reply {
 		s.replies = append(s.replies, d)
@@ -200,7 +200,7 @@ func (j *Judge) Delivered(m *Message) *Delivery {
 	s.requests = append(s.requests, d)
 	switch m.Kind {
 	case dialect.Append, dialect.Snapshot:
-		j.hearsLeader(s, d)
+		j.updateBounds(s, d)
 	case dialect.Other:
 		s.maySnapshot = s.maySnapshot || !m.Forwarded
 	}
@@ -209,10 +209,10 @@ func (j *Judge) Delivered(m *Message) *Delivery {
 }
 
 func (s *server) floor() termFloor {
-	if s.shown.term > s.promised.term {
-		return s.shown
+	if s.observedTerm.term > s.durableTerm.term {
+		return s.observedTerm
 	}
-	return s.promised
+	return s.durableTerm
 }
 
 func (f *termFloor) raise(term raft.Term, at raft.Time, how func() string) {
@@ -222,7 +222,7 @@ func (f *termFloor) raise(term raft.Term, at raft.Time, how func() string) {
 }
 
 // checkReply checks a reply to a vote request or an append.
-func (j *Judge) replied(s *server, reply *Message) {
+func (j *Judge) checkReply(s *server, reply *Message) {
 	d := reply.Request
 	if d.answered {
 		return
@@ -233,27 +233,27 @@ func (j *Judge) replied(s *server, reply *Message) {
 		d.answer = dialect.No
 	}
 	if d.Kind == dialect.Append && d.answer == dialect.No {
-		j.rejects(s, d, reply)
+		j.recordRejection(s, d, reply)
 	}
 	if d.answer != dialect.Yes || d.Kind != dialect.Vote && d.Kind != dialect.Append {
 		return
 	}
 	if d.Term < d.floor.term && (d.Kind == dialect.Vote || len(d.Entries) > 0) {
-		j.acceptsOldTerm(s, d)
+		j.reportOldTerm(s, d)
 	}
 	if d.Kind == dialect.Vote {
-		j.grants(s, d)
+		j.checkGrant(s, d)
 	} else {
-		j.accepts(s, d, reply)
+		j.checkAccept(s, d, reply)
 	}
 }
 
 // State checks the term and role that a server reports through the MIT lab's GetState.
 func (j *Judge) State(id raft.NodeID, term raft.Term, leader bool) {
 	s := j.servers[id]
-	s.shown.raise(term, j.now, func() string { return textf("is in term %d", term) })
+	s.observedTerm.raise(term, j.now, func() string { return textf("is in term %d", term) })
 	j.progress.sawTerm(term)
 	if leader {
-		j.leads(s, term, "says so in GetState")
+		j.checkLeader(s, term, "says so in GetState")
 	}
 }

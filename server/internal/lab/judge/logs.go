@@ -8,7 +8,7 @@ import (
 )
 
 // requiredPrefix is a prefix of the log that a server must have, with the reason why.
-type promise struct {
+type requiredPrefix struct {
 	last dialect.Mark
 	at   raft.Time
 	term raft.Term // the term in which the server acknowledged or sent the prefix
@@ -16,8 +16,8 @@ type promise struct {
 }
 
 // required returns the longest prefix that the server must have now.
-func (s *server) required() promise {
-	if behind(s.acked.last, s.sent.last) {
+func (s *server) required() requiredPrefix {
+	if lessUpToDate(s.acked.last, s.sent.last) {
 		return s.sent
 	}
 	return s.acked
@@ -28,7 +28,7 @@ func (j *Judge) mayHave(s *server, e dialect.Mark) bool {
 	if l := j.leaders[e.Term]; e.Index == 0 || s.mayAnything || l != nil && l.id == s.id {
 		return true
 	}
-	for term, index := range s.may {
+	for term, index := range s.upperBound {
 		if j.History.mayContain(dialect.Mark{Index: index, Term: term}, e) {
 			return true
 		}
@@ -40,14 +40,14 @@ func (j *Judge) mayHave(s *server, e dialect.Mark) bool {
 func (j *Judge) bestPossible(s *server) dialect.Mark {
 	var best dialect.Mark
 	consider := func(m dialect.Mark) {
-		if behind(best, m) {
+		if lessUpToDate(best, m) {
 			best = m
 		}
 	}
 	if s.mayAnything {
 		return dialect.Mark{Index: unlimited, Term: unlimited}
 	}
-	for term, index := range s.may {
+	for term, index := range s.upperBound {
 		consider(dialect.Mark{Index: index, Term: term})
 	}
 	for term, l := range j.leaders {
@@ -64,27 +64,27 @@ func (j *Judge) bestPossible(s *server) dialect.Mark {
 const unlimited = 1 << 40
 
 // checkReplication checks an append or a snapshot that a leader sends.
-func (j *Judge) replicates(s *server, m *Message) {
+func (j *Judge) checkReplication(s *server, m *Message) {
 	l := j.leaders[m.Term]
 	if l == nil || l.id != s.id {
 		return
 	}
-	if e, changed := j.History.learn(&m.Meaning); changed {
-		j.find(&oneEntry, s.id, textf("%v sent two different entries %d of term %d", s.id, e.Index,
+	if e, changed := j.History.recordEntries(&m.Meaning); changed {
+		j.violation(&oneEntry, s.id, textf("%v sent two different entries %d of term %d", s.id, e.Index,
 			e.Term), j.firstSending(e.Mark), wrong(j.at(s.id, "%v sends %v as entry %d of term %d.",
 			s.id, e.Value, e.Index, e.Term)))
 		return
 	}
 	if end := m.End(); len(m.Entries) > 0 {
-		if behind(l.last, end) {
+		if lessUpToDate(l.last, end) {
 			l.last = end
 		}
-		if s.heardTerm < m.Term && l.since >= s.bootedAt && behind(s.sent.last, end) {
-			s.sent = promise{last: end, at: j.now, term: m.Term}
+		if s.leaderTerm < m.Term && l.since >= s.bootedAt && lessUpToDate(s.sent.last, end) {
+			s.sent = requiredPrefix{last: end, at: j.now, term: m.Term}
 		}
 	}
 	if m.Commit > 0 {
-		j.leaderCommits(s, l, m)
+		j.checkLeaderCommit(s, l, m)
 	}
 }
 
@@ -101,8 +101,8 @@ func (j *Judge) firstSending(e dialect.Mark) step {
 }
 
 // updateBounds updates the bounds on a server's log when an append or a snapshot arrives.
-func (j *Judge) hearsLeader(s *server, d *Delivery) {
-	s.heardTerm = max(s.heardTerm, d.Term)
+func (j *Judge) updateBounds(s *server, d *Delivery) {
+	s.leaderTerm = max(s.leaderTerm, d.Term)
 	if d.Kind == dialect.Snapshot {
 		s.maySnapshot = true
 	}
@@ -111,14 +111,14 @@ func (j *Judge) hearsLeader(s *server, d *Delivery) {
 		s.acked.last = j.sharedWith(l, d.Term, s.acked.last)
 		s.sent.last = j.sharedWith(l, d.Term, s.sent.last)
 	}
-	if !d.HasPrev || !j.fit(s, d) {
+	if !d.HasPrev || !j.extendBound(s, d) {
 		return
 	}
 	// A program may buffer an out-of-order append until the preceding append arrives.
 	for again := true; again; {
 		again = false
 		for _, waiting := range s.requests[max(len(s.requests)-64, 0):] {
-			if waiting.HasPrev && !waiting.fits && !waiting.answered && j.fit(s, waiting) {
+			if waiting.HasPrev && !waiting.prevMatches && !waiting.answered && j.extendBound(s, waiting) {
 				again = true
 			}
 		}
@@ -136,18 +136,18 @@ func (j *Judge) sharedWith(l *leadership, term raft.Term, last dialect.Mark) dia
 
 // extendBound adds the entries of an append to the upper bound on the receiver's log, provided that
 // the receiver may have the entry at prevLogIndex. It reports whether that is the case.
-func (j *Judge) fit(s *server, d *Delivery) bool {
-	if d.fits = d.Prev.Term == 0 || j.mayHave(s, d.Prev); d.fits {
+func (j *Judge) extendBound(s *server, d *Delivery) bool {
+	if d.prevMatches = d.Prev.Term == 0 || j.mayHave(s, d.Prev); d.prevMatches {
 		if end := d.End(); len(d.Entries) > 0 {
-			s.may[end.Term] = max(s.may[end.Term], end.Index)
+			s.upperBound[end.Term] = max(s.upperBound[end.Term], end.Index)
 		}
 	}
-	return d.fits
+	return d.prevMatches
 }
 
 // checkAccept checks an append that a server has accepted. Accepted heartbeats are ignored, because
 // a correct program may skip the log consistency check for them.
-func (j *Judge) accepts(s *server, d *Delivery, reply *Message) {
+func (j *Judge) checkAccept(s *server, d *Delivery, reply *Message) {
 	if len(d.Entries) == 0 {
 		return
 	}
@@ -158,25 +158,25 @@ func (j *Judge) accepts(s *server, d *Delivery, reply *Message) {
 		}
 		end = d.Entries[reply.Match-d.Prev.Index-1].Mark
 	}
-	if !d.fits && !j.mayHave(s, d.Prev) {
-		j.acceptsGap(s, d)
+	if !d.prevMatches && !j.mayHave(s, d.Prev) {
+		j.reportGap(s, d)
 		return
 	}
-	s.promised.raise(d.Term, j.now, func() string {
+	s.durableTerm.raise(d.Term, j.now, func() string {
 		return textf("accepts entries of %v in term %d", d.From, d.Term)
 	})
 	// A newer leader may have replaced the entries between the delivery and this reply.
-	if s.heardTerm == d.Term && !j.History.Contains(s.acked.last, end) {
-		s.acked = promise{last: end, at: j.now, term: d.Term, by: d}
+	if s.leaderTerm == d.Term && !j.History.Contains(s.acked.last, end) {
+		s.acked = requiredPrefix{last: end, at: j.now, term: d.Term, by: d}
 	}
 }
 
-func (j *Judge) acceptsGap(s *server, d *Delivery) {
+func (j *Judge) reportGap(s *server, d *Delivery) {
 	var story []step
 	if p := s.required(); p.last.Index > 0 {
-		story = append(story, j.promiseStep(s, p))
+		story = append(story, j.prefixStep(s, p))
 	}
-	j.find(&matching, s.id, textf("%v accepted entries although its log did not match", s.id),
+	j.violation(&matching, s.id, textf("%v accepted entries although its log did not match", s.id),
 		append(story, stepAt(d.SentAt, d.From, "%v sends %s to %v. The entry before is entry %d "+
 			"of "+
 			"term %d, which %v has never received.", d.From, j.describe(d.Message), s.id,
@@ -186,7 +186,7 @@ func (j *Judge) acceptsGap(s *server, d *Delivery) {
 
 // recordRejection records a rejected append. If the append matches entries that the server has
 // acknowledged, the server is suspected of having lost them.
-func (j *Judge) rejects(s *server, d *Delivery, reply *Message) {
+func (j *Judge) recordRejection(s *server, d *Delivery, reply *Message) {
 	if reply.Term > d.Term || !d.HasPrev {
 		return
 	}
@@ -201,7 +201,7 @@ func (j *Judge) rejects(s *server, d *Delivery, reply *Message) {
 // have.
 func (j *Judge) checkClaim(s *server, m *Message) {
 	p := s.required()
-	if !behind(m.Last, p.last) {
+	if !lessUpToDate(m.Last, p.last) {
 		return
 	}
 	reveals := j.at(s.id, "%v asks for votes, and says that its log %s.", s.id, endsAt(m.Last))
@@ -210,14 +210,14 @@ func (j *Judge) checkClaim(s *server, m *Message) {
 	}
 	rule, title, cause := j.explainLoss(s, p, m.Last)
 	if rule == nil {
-		j.find(&reportsLog, s.id, textf("%v reported a log that is behind what it must have", s.id),
-			j.promiseStep(s, p), wrong(reveals))
+		j.violation(&reportsLog, s.id, textf("%v reported a log that is behind what it must have", s.id),
+			j.prefixStep(s, p), wrong(reveals))
 		return
 	}
 	last := &cause[len(cause)-1]
 	last.Wrong, last.Inferred = true, true
-	story := append(cause, j.promiseStep(s, p), reveals)
-	if f := j.find(rule, s.id, title, story...); m.Last.Index < p.last.Index {
+	story := append(cause, j.prefixStep(s, p), reveals)
+	if f := j.violation(rule, s.id, title, story...); m.Last.Index < p.last.Index {
 		f.Loss = &Loss{Server: s.id, At: f.At, Last: m.Last}
 	}
 }
@@ -225,7 +225,7 @@ func (j *Judge) checkClaim(s *server, m *Message) {
 // explainLoss looks for the event that truncated a server's log from p.last to last. It returns the
 // violated rule, a title, and explanation steps that end with that event. The rule is nil if no
 // event explains the loss.
-func (j *Judge) explainLoss(s *server, p promise, last dialect.Mark) (*Rule, string, []step) {
+func (j *Judge) explainLoss(s *server, p requiredPrefix, last dialect.Mark) (*Rule, string, []step) {
 	lost := "an entry that it had acknowledged"
 	if p.by == nil {
 		lost = "an entry that it had sent as leader"
@@ -253,7 +253,7 @@ func (j *Judge) explainLoss(s *server, p promise, last dialect.Mark) (*Rule, str
 	if !j.History.Contains(p.last, last) {
 		return nil, "", nil // last is not in the old log, so this was not a plain truncation
 	}
-	if s.bootedAt > p.at && s.latest(promise{at: s.bootedAt}, func(d *Delivery) bool {
+	if s.bootedAt > p.at && s.latest(requiredPrefix{at: s.bootedAt}, func(d *Delivery) bool {
 		return d.Kind == dialect.Snapshot || d.Accepted() && len(d.Entries) > 0
 	}) == nil {
 		return &logSaved, textf("%v lost an acknowledged entry in a restart", s.id),
@@ -269,7 +269,7 @@ func (j *Judge) explainLoss(s *server, p promise, last dialect.Mark) (*Rule, str
 }
 
 // latest returns the most recent matching request that s received after p was established, or nil.
-func (s *server) latest(p promise, match func(*Delivery) bool) *Delivery {
+func (s *server) latest(p requiredPrefix, match func(*Delivery) bool) *Delivery {
 	for _, d := range slices.Backward(s.requests) {
 		if d == p.by || d.At < p.at {
 			break
@@ -282,7 +282,7 @@ func (s *server) latest(p promise, match func(*Delivery) bool) *Delivery {
 }
 
 // lateRequest returns the explanation steps for a request that caused a server to truncate its log.
-func (j *Judge) lateRequest(d *Delivery, p promise, cut string) []step {
+func (j *Judge) lateRequest(d *Delivery, p requiredPrefix, cut string) []step {
 	if d.SentAt >= p.at {
 		return []step{j.arrival(d, "%v gets %s from %v, and %s.", d.To, j.describe(d.Message),
 			d.From,

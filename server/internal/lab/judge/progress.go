@@ -30,7 +30,7 @@ type progress struct {
 	// commit is the first write of the current term that was applied or acknowledged. Earlier
 	// writes are ignored, because a new leader need not announce them until it commits in its own
 	// term.
-	commit application
+	commit firstApply
 	index  int64 // applied index of commit
 }
 
@@ -53,7 +53,7 @@ func (j *Judge) Faulty(faulty bool, from raft.Time) {
 
 func (p *progress) sawTerm(term raft.Term) {
 	if term > p.term {
-		p.term, p.leader, p.commit = term, 0, application{}
+		p.term, p.leader, p.commit = term, 0, firstApply{}
 		clear(p.lowest)
 	}
 }
@@ -111,7 +111,7 @@ func (p *progress) done(now raft.Time, id raft.NodeID, value, index int64) {
 		return
 	}
 	if p.first, p.settled = (offer{}), true; term == p.term && p.commit.server == 0 {
-		p.commit, p.index = application{id, now, value}, index
+		p.commit, p.index = firstApply{id, now, value}, index
 	}
 }
 
@@ -157,14 +157,14 @@ func (j *Judge) CheckProgress() {
 	if settled := j.Settled(); p.faulty || !late(p.since) || j.finding != nil {
 		return
 	} else if !settled && (j.Dialect.Votes || j.Applies || p.first.server == 0) {
-		j.noLeader()
+		j.reportNoLeader()
 		return
 	}
 	switch s := j.straggler(); {
 	case !j.Commits() && p.first.server != 0 && late(p.first.at) &&
 		(p.first.term == p.term && p.first.tries == 1 || p.first.tries >= 3):
-		j.noCommit()
+		j.reportNoCommit()
 	case j.Commits() && s != nil && late(p.commit.at):
-		j.leftBehind(s)
+		j.reportStraggler(s)
 	}
 }

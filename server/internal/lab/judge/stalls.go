@@ -39,7 +39,7 @@ func tally(requests []*Delivery) (yes, no, silent int) {
 	return yes, no, silent
 }
 
-func (j *Judge) noLeader() {
+func (j *Judge) reportNoLeader() {
 	p := &j.progress
 	story := []step{j.healthyStep()}
 	waited := seconds(j.now - p.since)
@@ -48,7 +48,7 @@ func (j *Judge) noLeader() {
 		for _, s := range j.servers[1:] {
 			appends += len(j.exchanges(s, dialect.Append))
 		}
-		j.find(&termsSettle, 0, "The elections never end", append(story,
+		j.violation(&termsSettle, 0, "The elections never end", append(story,
 			j.at(0, "%s are elected one after the other, and the term rises from %d to %d. "+
 				"Together they send %s.", count(p.leaders, "leader"), p.firstTerm, p.term,
 				count(appends, "append")),
@@ -57,7 +57,7 @@ func (j *Judge) noLeader() {
 		return
 	}
 	if len(p.candidates) == 0 {
-		j.find(&leaderElected, 0, "No server starts an election", append(story,
+		j.violation(&leaderElected, 0, "No server starts an election", append(story,
 			wrong(j.at(0, "After %s there is no leader, and no server has asked for votes.",
 				waited)))...)
 		return
@@ -72,11 +72,11 @@ func (j *Judge) noLeader() {
 				"unanswered.", s.id, count(len(all), "vote request"), yes, no, silent))
 		}
 	}
-	j.find(&leaderElected, 0, "No leader is elected", append(story,
+	j.violation(&leaderElected, 0, "No leader is elected", append(story,
 		wrong(j.at(0, "After %s there is still no leader.", waited)))...)
 }
 
-func (j *Judge) noCommit() {
+func (j *Judge) reportNoCommit() {
 	p := &j.progress
 	w := p.first
 	story := []step{j.healthyStep(), stepAt(w.at, w.server, "%v takes the write %d.", w.server,
@@ -93,11 +93,11 @@ func (j *Judge) noCommit() {
 	if j.Applies {
 		what = "no server has applied it"
 	}
-	j.find(&entriesCommit, p.leader, "A write is never committed", append(story,
+	j.violation(&entriesCommit, p.leader, "A write is never committed", append(story,
 		wrong(j.at(p.leader, "After %s, %s.", seconds(j.now-w.at), what)))...)
 }
 
-func (j *Judge) leftBehind(s *server) {
+func (j *Judge) reportStraggler(s *server) {
 	p := &j.progress
 	c := p.commit
 	title, last := textf("%v never gets a committed entry", s.id), textf("%v still lacks it", s.id)
@@ -105,7 +105,7 @@ func (j *Judge) leftBehind(s *server) {
 		title = textf("%v never applies a committed entry", s.id)
 		last = textf("%v has applied only up to entry %d", s.id, s.service.index)
 	}
-	j.find(&logsConverge, s.id, title, j.healthyStep(),
+	j.violation(&logsConverge, s.id, title, j.healthyStep(),
 		stepAt(c.at, c.server, "The write %d is committed.", c.value), j.replicationStep(s,
 			c.value),
 		wrong(j.at(s.id, "After %s, %s.", seconds(j.now-c.at), last)))

@@ -37,7 +37,7 @@ func wrong(s step) step {
 }
 
 // violation records a finding and returns it. One of the steps in story must be marked as wrong.
-func (j *Judge) find(rule *Rule, id raft.NodeID, title string, story ...step) *Finding {
+func (j *Judge) violation(rule *Rule, id raft.NodeID, title string, story ...step) *Finding {
 	slices.SortStableFunc(story, func(a, b step) int { return cmp.Compare(a.At, b.At) })
 	k := slices.IndexFunc(story, func(s step) bool { return s.Wrong })
 	f := &Finding{Rule: rule, Server: id, Title: title, At: raft.Time(story[k].At), Story: story}
@@ -46,7 +46,7 @@ func (j *Judge) find(rule *Rule, id raft.NodeID, title string, story ...step) *F
 }
 
 // prefixStep returns the explanation step that shows why s must keep its log up to p.last.
-func (j *Judge) promiseStep(s *server, p promise) step {
+func (j *Judge) prefixStep(s *server, p requiredPrefix) step {
 	if p.by == nil {
 		return stepAt(p.at, s.id, "%v, the leader of term %d, has %s.", s.id, p.term,
 			j.entry(p.last))
@@ -96,7 +96,7 @@ func endsAt(last dialect.Mark) string {
 	return textf("ends at entry %d of term %d", last.Index, last.Term)
 }
 
-func capital(s string) string { return strings.ToUpper(s[:1]) + s[1:] }
+func capitalize(s string) string { return strings.ToUpper(s[:1]) + s[1:] }
 
 func count(n int, noun string) string {
 	if n == 1 {

@@ -16,7 +16,7 @@ var errClosed = errors.New("the lab has stopped the program")
 // child is a running process together with its descendants.
 type child struct {
 	stdin, stdout, stderr *os.File // the lab's ends of the pipes
-	family                *family
+	processes             *processSet
 	// wait waits for the process and returns its status, such as "exit status 1". It is idempotent.
 	wait func() string
 
@@ -32,26 +32,26 @@ type usage struct {
 
 // processSet tracks the child processes of a program. All of them are killed when the set is closed
 // or the lab dies.
-type family struct {
+type processSet struct {
 	mu       sync.Mutex
 	children map[*child]*group
 	reaper   *reaper
 	closed   bool
 }
 
-func newFamily() (*family, error) {
+func newProcessSet() (*processSet, error) {
 	reaper, err := startReaper()
 	if err != nil {
 		return nil, fmt.Errorf("starting the process that cleans up after the lab: %w", err)
 	}
-	return &family{children: map[*child]*group{}, reaper: reaper}, nil
+	return &processSet{children: map[*child]*group{}, reaper: reaper}, nil
 }
 
 // removeAtEnd arranges for dir to be removed even if the lab is killed.
-func (f *family) removeAtEnd(dir string) { f.reaper.remove(dir) }
+func (f *processSet) removeAtEnd(dir string) { f.reaper.remove(dir) }
 
 // start runs a command in a new process group.
-func (f *family) start(cmd *exec.Cmd) (*child, error) {
+func (f *processSet) start(cmd *exec.Cmd) (*child, error) {
 	return f.create(func(stdio [3]*os.File) (*group, func() string, error) {
 		cmd.Stdin, cmd.Stdout, cmd.Stderr = stdio[0], stdio[1], stdio[2]
 		group, err := startGroup(cmd)
@@ -67,7 +67,7 @@ func (f *family) start(cmd *exec.Cmd) (*child, error) {
 
 // create creates the standard pipes, and calls spawn to start a process with them. If eager is set,
 // a goroutine waits for the process, so that its descendants are killed as soon as it exits.
-func (f *family) create(spawn func(stdio [3]*os.File) (*group, func() string, error), eager bool,
+func (f *processSet) create(spawn func(stdio [3]*os.File) (*group, func() string, error), eager bool,
 ) (*child, error) {
 	var ours, theirs [3]*os.File
 	defer func() { closeAll(theirs[:]...) }()
@@ -86,9 +86,9 @@ func (f *family) create(spawn func(stdio [3]*os.File) (*group, func() string, er
 		closeAll(ours[:]...)
 		return nil, err
 	}
-	c := &child{stdin: ours[0], stdout: ours[1], stderr: ours[2], family: f, group: group}
+	c := &child{stdin: ours[0], stdout: ours[1], stderr: ours[2], processes: f, group: group}
 	c.wait = sync.OnceValue(func() string {
-		defer c.ended()
+		defer c.onExit()
 		return wait()
 	})
 	if !f.add(c, group) {
@@ -101,7 +101,7 @@ func (f *family) create(spawn func(stdio [3]*os.File) (*group, func() string, er
 	return c, nil
 }
 
-func (f *family) add(c *child, g *group) bool {
+func (f *processSet) add(c *child, g *group) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if !f.closed {
@@ -111,21 +111,21 @@ func (f *family) add(c *child, g *group) bool {
 	return !f.closed
 }
 
-func (f *family) remove(c *child) {
+func (f *processSet) remove(c *child) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	delete(f.children, c)
 	f.reaper.watch(maps.Values(f.children))
 }
 
-func (f *family) isClosed() bool {
+func (f *processSet) isClosed() bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return f.closed
 }
 
 // close kills all children and waits for them.
-func (f *family) close() {
+func (f *processSet) close() {
 	f.mu.Lock()
 	f.closed = true
 	children := slices.Collect(maps.Keys(f.children))
@@ -140,7 +140,7 @@ func (f *family) close() {
 }
 
 // withGroup calls do with the child's process group, unless the process has already been reaped.
-func (c *child) with(do func(*group)) {
+func (c *child) withGroup(do func(*group)) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.group != nil {
@@ -148,22 +148,22 @@ func (c *child) with(do func(*group)) {
 	}
 }
 
-func (c *child) kill() { c.with((*group).kill) }
+func (c *child) kill() { c.withGroup((*group).kill) }
 
 // usage returns the resource usage of the process group. alive is false if the process has exited.
 func (c *child) usage() (u usage, alive bool) {
-	c.with(func(g *group) { u, alive = g.usage(), true })
+	c.withGroup(func(g *group) { u, alive = g.usage(), true })
 	return u, alive
 }
 
 // onExit kills the descendants of a process that has exited, and unregisters the process.
-func (c *child) ended() {
-	c.with(func(g *group) {
+func (c *child) onExit() {
+	c.withGroup(func(g *group) {
 		g.kill()
 		g.release()
 		c.group = nil
 	})
-	c.family.remove(c)
+	c.processes.remove(c)
 	// A descendant that has left the group may still hold the pipes open.
 	deadline := time.Now().Add(time.Second)
 	for _, pipe := range []*os.File{c.stdin, c.stdout, c.stderr} {

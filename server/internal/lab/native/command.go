@@ -251,14 +251,14 @@ func (c *command) sources() []string {
 }
 
 // inDir returns an exec.Cmd that runs in dir, or in the lab's working directory if dir is empty.
-func (c *command) in(dir string) *exec.Cmd {
+func (c *command) inDir(dir string) *exec.Cmd {
 	args := c.args
 	if c.language != "" {
 		args = slices.Concat(c.flags, c.target)
 	} else if dir != "" {
 		args = absolute(args)
 	}
-	cmd := c.with(args, "PYTHONUNBUFFERED=1", "PYTHONDONTWRITEBYTECODE=1")
+	cmd := c.withArgs(args, "PYTHONUNBUFFERED=1", "PYTHONDONTWRITEBYTECODE=1")
 	cmd.Dir = dir
 	return cmd
 }
@@ -266,7 +266,7 @@ func (c *command) in(dir string) *exec.Cmd {
 // withArgs returns an exec.Cmd for the executable with other arguments and extra environment
 // variables. RAFTARIUM_LAB lets a program detect that it may send messages to "disk", which
 // Maelstrom rejects.
-func (c *command) with(args []string, env ...string) *exec.Cmd {
+func (c *command) withArgs(args []string, env ...string) *exec.Cmd {
 	cmd := exec.Command(c.path, args...)
 	cmd.Env = append(append(os.Environ(), "RAFTARIUM_LAB=1"), env...)
 	return cmd

@@ -20,7 +20,7 @@ var (
 	outOfMemory = regexp.MustCompile(`heap out of memory|OutOfMemoryError`)
 
 	// frameLocation matches the file name and line number in a stack frame.
-	framePlace = regexp.MustCompile(`([^\s/\\():"']+\.[a-zA-Z]{1,5})(?::|", line )(\d+)`)
+	frameLocation = regexp.MustCompile(`([^\s/\\():"']+\.[a-zA-Z]{1,5})(?::|", line )(\d+)`)
 	// foreignFrame matches frames of runtimes, libraries and the shims.
 	foreignFrame = regexp.MustCompile(shimDirPrefix + `|\bnode:|node_modules|site-packages|` +
 		`/lib/(python|ruby)|/rustc/|\.cargo/|/src/runtime/|/pkg/mod/|at (java|jdk|kotlin|scala)\.`)
@@ -61,10 +61,10 @@ func exitFailure(status string, prints []string, l limits) *step.Failure {
 		}
 		// Most runtimes print the stack after the error, innermost frame first. Python prints it
 		// before the error, innermost frame last.
-		if f.Where = userPlace(prints[i:]); f.Where == "" {
+		if f.Where = userLocation(prints[i:]); f.Where == "" {
 			before := slices.Clone(prints[:i])
 			slices.Reverse(before)
-			f.Where = userPlace(before)
+			f.Where = userLocation(before)
 		}
 		break
 	}
@@ -72,9 +72,9 @@ func exitFailure(status string, prints []string, l limits) *step.Failure {
 }
 
 // userLocation returns the first file and line in a stack trace that belongs to the user's code.
-func userPlace(lines []string) string {
+func userLocation(lines []string) string {
 	for _, line := range lines {
-		if m := framePlace.FindStringSubmatch(line); m != nil && !foreignFrame.MatchString(line) {
+		if m := frameLocation.FindStringSubmatch(line); m != nil && !foreignFrame.MatchString(line) {
 			return m[1] + ":" + m[2]
 		}
 	}
@@ -89,12 +89,12 @@ func addNodeStack(f *step.Failure, lines []string) {
 			frames = append(frames, line)
 		}
 	}
-	f.Where, f.Detail = userPlace(frames), strings.Join(frames, "\n")
+	f.Where, f.Detail = userLocation(frames), strings.Join(frames, "\n")
 }
 
 // truncateFailure truncates the untrusted texts of a failure to the limits documented in package
 // step.
-func bounded(f *step.Failure) *step.Failure {
+func truncateFailure(f *step.Failure) *step.Failure {
 	cut := func(line string) string { return line[:min(len(line), step.MaxPrint)] }
 	text, _, _ := strings.Cut(f.Text, "\n")
 	lines := strings.SplitN(f.Detail, "\n", maxDetail+1)

@@ -23,17 +23,17 @@ const canFork = true
 // forkServer is a Python interpreter that has loaded the shim and forks a process for each server.
 // forkserver.py documents the protocol.
 type forkServer struct {
-	child  *child
-	ending func() string // memoizes explainEnd
+	child      *child
+	exitReason func() string // memoizes explainEnd
 
-	mu      sync.Mutex
-	conn    *net.UnixConn
-	answers *bufio.Reader
+	mu        sync.Mutex
+	conn      *net.UnixConn
+	responses *bufio.Reader
 }
 
 // startForkServer starts the fork server and waits until it is ready. If the interpreter fails to
 // start, the error is its last line of output.
-func startForkServer(f *family, cmd *exec.Cmd, timeout time.Duration) (*forkServer, error) {
+func startForkServer(f *processSet, cmd *exec.Cmd, timeout time.Duration) (*forkServer, error) {
 	conn, theirs, err := socketPair()
 	if err != nil {
 		return nil, err
@@ -45,16 +45,16 @@ func startForkServer(f *family, cmd *exec.Cmd, timeout time.Duration) (*forkServ
 		_ = conn.Close()
 		return nil, err
 	}
-	s := &forkServer{child: child, conn: conn, answers: bufio.NewReader(conn)}
-	s.ending = sync.OnceValue(s.explainEnd)
+	s := &forkServer{child: child, conn: conn, responses: bufio.NewReader(conn)}
+	s.exitReason = sync.OnceValue(s.explainEnd)
 	go func() {
 		child.wait()
 		_ = conn.Close()
 	}()
 	timer := time.AfterFunc(timeout, child.kill)
 	defer timer.Stop()
-	if _, err := s.answer(); err != nil {
-		return nil, errors.New(s.ending())
+	if _, err := s.readResponse(); err != nil {
+		return nil, errors.New(s.exitReason())
 	}
 	return s, nil
 }
@@ -91,9 +91,9 @@ func socketPair() (*net.UnixConn, *os.File, error) {
 }
 
 func (s *forkServer) fork() (*child, error) {
-	return s.child.family.create(func(stdio [3]*os.File) (*group, func() string, error) {
+	return s.child.processes.create(func(stdio [3]*os.File) (*group, func() string, error) {
 		rights := syscall.UnixRights(int(stdio[0].Fd()), int(stdio[1].Fd()), int(stdio[2].Fd()))
-		pid, err := s.ask(map[string]bool{"fork": true}, rights)
+		pid, err := s.call(map[string]bool{"fork": true}, rights)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -102,7 +102,7 @@ func (s *forkServer) fork() (*child, error) {
 }
 
 func (s *forkServer) wait(pid int) string {
-	answer, err := s.ask(map[string]int{"wait": pid}, nil)
+	answer, err := s.call(map[string]int{"wait": pid}, nil)
 	switch status := syscall.WaitStatus(answer); {
 	case err != nil:
 		return "an unknown status"
@@ -116,13 +116,13 @@ func (s *forkServer) wait(pid int) string {
 // preload imports and compiles the program's modules in the fork server, so that later children
 // start faster.
 func (s *forkServer) preload(l loaded) error {
-	_, err := s.ask(l, nil)
+	_, err := s.call(l, nil)
 	return err
 }
 
 func (s *forkServer) close() { s.child.close() }
 
-func (s *forkServer) ask(request any, rights []byte) (int, error) {
+func (s *forkServer) call(request any, rights []byte) (int, error) {
 	line, err := json.Marshal(request)
 	if err != nil {
 		return 0, err
@@ -136,19 +136,19 @@ func (s *forkServer) ask(request any, rights []byte) (int, error) {
 	}
 	answer := 0
 	if err == nil {
-		answer, err = s.answer()
+		answer, err = s.readResponse()
 	}
 	switch {
 	case err == nil:
 		return answer, nil
-	case s.child.family.isClosed():
+	case s.child.processes.isClosed():
 		return 0, errClosed
 	}
-	return 0, fmt.Errorf("the Python process that starts the servers has ended: %s", s.ending())
+	return 0, fmt.Errorf("the Python process that starts the servers has ended: %s", s.exitReason())
 }
 
-func (s *forkServer) answer() (int, error) {
-	line, err := s.answers.ReadString('\n')
+func (s *forkServer) readResponse() (int, error) {
+	line, err := s.responses.ReadString('\n')
 	if err != nil {
 		return 0, err
 	}

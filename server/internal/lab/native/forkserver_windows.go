@@ -11,7 +11,7 @@ const canFork = false
 
 type forkServer struct{}
 
-func startForkServer(*family, *exec.Cmd, time.Duration) (*forkServer, error) {
+func startForkServer(*processSet, *exec.Cmd, time.Duration) (*forkServer, error) {
 	return nil, errors.ErrUnsupported
 }
 

@@ -52,14 +52,14 @@ func (l limits) runtimeMemory() int64 { return 8 * l.memory }
 
 // program implements step.Program. The fields above mu do not change after Open.
 type program struct {
-	command command
-	limits  limits
-	mode    mode
-	info    step.Info
-	shim    *shim  // nil if there is none
-	temp    string // contains the processes' working directories
-	family  *family
-	stop    func() bool // unregisters the cleanup that runs when the context is cancelled
+	command   command
+	limits    limits
+	mode      mode
+	info      step.Info
+	shim      *shim  // nil if there is none
+	temp      string // contains the processes' working directories
+	processes *processSet
+	stop      func() bool // unregisters the cleanup that runs when the context is cancelled
 
 	mu     sync.RWMutex // Start holds it for reading
 	closed bool
@@ -91,14 +91,14 @@ func open(ctx context.Context, words []string, opt Options, limits limits) (*pro
 	}
 	p := &program{command: command, limits: limits,
 		info: step.Info{Name: strings.Join(words, " "), Native: true, Sources: command.sources()}}
-	if p.family, err = newFamily(); err != nil {
+	if p.processes, err = newProcessSet(); err != nil {
 		return nil, err
 	}
 	if p.temp, err = os.MkdirTemp("", "raftarium-lab-"); err != nil {
-		p.family.close()
+		p.processes.close()
 		return nil, fmt.Errorf("creating a directory for the program: %w", err)
 	}
-	p.family.removeAtEnd(p.temp)
+	p.processes.removeAtEnd(p.temp)
 	p.stop = context.AfterFunc(ctx, func() { _ = p.release() })
 	err = p.chooseMode(opt)
 	if ctx.Err() != nil {
@@ -143,7 +143,7 @@ func (p *program) Close() error {
 }
 
 func (p *program) release() error {
-	p.family.close() // before locking: Start may hold the lock while it waits for the fork server
+	p.processes.close() // before locking: Start may hold the lock while it waits for the fork server
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.closed = true

@@ -39,7 +39,7 @@ const (
 )
 
 // probeResult is the outcome of running a program briefly in one mode.
-type trial struct {
+type probeResult struct {
 	answered    bool // a server sent a message
 	failure     *step.Failure
 	prints      []string // the most recently printed lines
@@ -49,7 +49,7 @@ type trial struct {
 }
 
 // crashed reports whether the program ended before it had answered init.
-func (t *trial) crashed() bool {
+func (t *probeResult) crashed() bool {
 	return !t.answered && t.failure != nil &&
 		(t.failure.Kind == step.Panicked || t.failure.Kind == step.Exited)
 }
@@ -96,7 +96,7 @@ func (p *program) require(m mode) error {
 	return p.startError(t)
 }
 
-func (p *program) startError(t trial) error {
+func (p *program) startError(t probeResult) error {
 	var text string
 	switch {
 	case t.crashed():
@@ -124,7 +124,7 @@ func (p *program) chooseShim(cache string) error {
 	}
 	p.shim = &shim{dir: dir}
 	if p.command.language == python && canFork {
-		p.shim.server, err = startForkServer(p.family, p.shimCommand(true), p.limits.start)
+		p.shim.server, err = startForkServer(p.processes, p.shimCommand(true), p.limits.start)
 		if err != nil {
 			return p.useRealTime("the shim did not start: " + err.Error())
 		}
@@ -158,7 +158,7 @@ func (p *program) chooseShim(cache string) error {
 // compareWithRealTime reruns a program that did not answer init under the shim, this time without
 // the shim. If the program then works, it stays in real time. If it still crashes, the error
 // contains the interpreter's own output.
-func (p *program) compareWithRealTime(shimmed trial) error {
+func (p *program) compareWithRealTime(shimmed probeResult) error {
 	if f := shimmed.failure; f != nil && (f.Kind == step.Memory || f.Kind == step.Output) {
 		return nil
 	}
@@ -183,7 +183,7 @@ func (p *program) compareWithRealTime(shimmed trial) error {
 
 // try selects mode m and probes the program, first in private working directories and, if the
 // program crashes there, in the lab's directory.
-func (p *program) try(m mode) (t trial, err error) {
+func (p *program) try(m mode) (t probeResult, err error) {
 	for _, m.private = range []bool{true, false} {
 		p.mode = m
 		if t, err = p.probe(); err != nil || !t.crashed() {
@@ -196,7 +196,7 @@ func (p *program) try(m mode) (t trial, err error) {
 // probe runs the program briefly without faults. A program under a shim runs as a three-server
 // cluster with a client, so that the leader's code is exercised. Any other program only receives
 // init.
-func (p *program) probe() (trial, error) {
+func (p *program) probe() (probeResult, error) {
 	c := probeCluster{names: []string{"n0", "n1", "n2"}}
 	size, end := 1, raft.Time(0)
 	if p.mode.clock == shimClock {
@@ -205,7 +205,7 @@ func (p *program) probe() (trial, error) {
 	for i := range size {
 		process, err := p.Start(step.Boot{Node: i, Seed: uint64(i + 1)})
 		if err != nil {
-			return trial{}, err
+			return probeResult{}, err
 		}
 		defer process.Close()
 		c.servers = append(c.servers, &probeServer{process: process})
@@ -218,13 +218,13 @@ func (p *program) probe() (trial, error) {
 		s.Step(c.now, nil)
 		c.loaded = s.loaded
 	}
-	return c.trial, nil
+	return c.probeResult, nil
 }
 
 // probeCluster is a minimal network that delivers each message after one millisecond. The probe
 // cannot use the simulator, which needs to know the program's message types.
 type probeCluster struct {
-	trial
+	probeResult
 	names   []string
 	servers []*probeServer
 	now     raft.Time

@@ -40,9 +40,9 @@ type realProcess struct {
 	ended    chan struct{} // closed when all of its output has been read
 	workers  sync.WaitGroup
 
-	greeted bool      // the first input has been sent
-	zero    time.Time // the real time that corresponds to simulated time 0
-	second  raft.Time // start of the current one-second window for the output limit
+	initSent    bool      // the first input has been sent
+	origin      time.Time // the real time that corresponds to simulated time 0
+	windowStart raft.Time // start of the current one-second window for the output limit
 
 	mu        sync.Mutex
 	idleSince time.Time // the end of the last step; zero during a step
@@ -68,17 +68,17 @@ func (r *realProcess) Step(now raft.Time, messages [][]byte) step.Result {
 	result.Wake = now + pollInterval
 	if failure != nil {
 		r.child.kill()
-		result.Failure = bounded(failure)
+		result.Failure = truncateFailure(failure)
 	}
-	if now-r.second >= raft.Second {
-		r.second = now
+	if now-r.windowStart >= raft.Second {
+		r.windowStart = now
 		r.output.resetSize()
 	}
 	return result
 }
 
 func (r *realProcess) start() error {
-	c, err := r.program.family.start(r.program.command.in(r.dir))
+	c, err := r.program.processes.start(r.program.command.inDir(r.dir))
 	if err != nil {
 		return err
 	}
@@ -102,26 +102,26 @@ func (r *realProcess) send(messages [][]byte) *step.Failure {
 	default:
 		return &step.Failure{Kind: step.Deadlock, Text: "has stopped reading its standard input"}
 	}
-	if !r.greeted {
-		r.greeted = true
+	if !r.initSent {
+		r.initSent = true
 		select {
 		case <-r.answered:
 		case <-r.ended:
 		case <-time.After(r.program.limits.start):
 		}
-		r.zero = time.Time{}
+		r.origin = time.Time{}
 	}
 	return nil
 }
 
 func (r *realProcess) waitUntil(now raft.Time) {
 	elapsed := time.Duration(now) * time.Microsecond
-	if r.zero.IsZero() {
-		r.zero = time.Now().Add(-elapsed)
+	if r.origin.IsZero() {
+		r.origin = time.Now().Add(-elapsed)
 	}
-	wait := time.Until(r.zero.Add(elapsed))
+	wait := time.Until(r.origin.Add(elapsed))
 	if wait < -maxLag {
-		r.zero = r.zero.Add(-wait - maxLag)
+		r.origin = r.origin.Add(-wait - maxLag)
 	}
 	if wait > 0 {
 		select {
@@ -142,7 +142,7 @@ func (r *realProcess) failure() *step.Failure {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	switch {
-	case r.program.family.isClosed():
+	case r.program.processes.isClosed():
 		return &step.Failure{Kind: step.Exited, Text: errClosed.Error()}
 	case r.output.overflowed():
 		return l.exceeded(step.Output)
@@ -229,7 +229,7 @@ func (r *realProcess) suspendIfIdle() bool {
 	defer r.mu.Unlock()
 	if !r.suspended && !r.idleSince.IsZero() && time.Since(r.idleSince) > suspendAfter {
 		r.suspended = true
-		r.child.with((*group).suspend)
+		r.child.withGroup((*group).suspend)
 	}
 	return r.suspended
 }
@@ -240,7 +240,7 @@ func (r *realProcess) setIdle(since time.Time) {
 	r.idleSince = since
 	if r.suspended {
 		r.suspended = false
-		r.child.with((*group).resume)
+		r.child.withGroup((*group).resume)
 	}
 }
 

@@ -110,7 +110,7 @@ func (p *program) shimCommand(fork bool) *exec.Cmd {
 		// connections.
 		env = []string{"RAFTARIUM_SHIM=1", "UV_THREADPOOL_SIZE=1", "NODE_EXTRA_CA_CERTS="}
 	}
-	return c.with(args, env...)
+	return c.withArgs(args, env...)
 }
 
 // startShimmed starts the interpreter immediately, so that the servers of a run start up in
@@ -121,7 +121,7 @@ func startShimmed(p *program, m mode, dir string, boot step.Boot) (step.Process,
 	if p.shim.server != nil {
 		c, err = p.shim.server.fork()
 	} else {
-		c, err = p.family.start(p.shimCommand(false))
+		c, err = p.processes.start(p.shimCommand(false))
 	}
 	if err != nil {
 		return nil, err

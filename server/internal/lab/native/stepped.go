@@ -93,7 +93,7 @@ func (s *steppedProcess) attach(c *child) {
 
 func (s *steppedProcess) Step(now raft.Time, messages [][]byte) step.Result {
 	if s.child == nil {
-		c, err := s.program.family.start(s.program.command.in(s.dir))
+		c, err := s.program.processes.start(s.program.command.inDir(s.dir))
 		if err != nil {
 			return step.Result{Wake: step.Never,
 				Failure: &step.Failure{Kind: step.Exited, Text: err.Error()}}
@@ -108,7 +108,7 @@ func (s *steppedProcess) Step(now raft.Time, messages [][]byte) step.Result {
 	if failure != nil {
 		s.child.kill()
 		s.output.flush()
-		failure = bounded(failure)
+		failure = truncateFailure(failure)
 	}
 	result := s.output.take()
 	s.output.resetSize()
@@ -278,7 +278,7 @@ func (s *steppedProcess) explainEnd() *step.Failure {
 	s.output.flush()
 	f := s.aborted.Load()
 	switch {
-	case s.program.family.isClosed():
+	case s.program.processes.isClosed():
 		return &step.Failure{Kind: step.Exited, Text: errClosed.Error()}
 	case s.output.overflowed():
 		return s.program.limits.exceeded(step.Output)

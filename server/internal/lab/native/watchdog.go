@@ -92,7 +92,7 @@ func (s *steppedProcess) watchLimits() limits {
 func (s *steppedProcess) abort(f *step.Failure) {
 	s.aborted.Store(f)
 	if s.shim != nil && s.program.command.language == nodeJS {
-		s.child.with((*group).interrupt)
+		s.child.withGroup((*group).interrupt)
 		s.child.status()
 	}
 	s.child.kill()

@@ -15,7 +15,7 @@ const realTimeLag = 100 * raft.Millisecond
 // messages arrive, and the servers would start endless elections.
 type pacedSource struct {
 	trace.Source
-	began time.Time
+	start time.Time
 }
 
 // paced wraps a source whose program runs in real time, and returns any other source unchanged.
@@ -36,5 +36,5 @@ func (r *pacedSource) Header() trace.Header {
 
 // Next implements trace.Source.
 func (r *pacedSource) Next(until raft.Time, dst []trace.Event) ([]trace.Event, raft.Time, error) {
-	return r.Source.Next(min(until, raft.Time(time.Since(r.began).Microseconds())), dst)
+	return r.Source.Next(min(until, raft.Time(time.Since(r.start).Microseconds())), dst)
 }

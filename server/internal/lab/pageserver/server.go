@@ -35,14 +35,14 @@ type Server struct {
 	running  sync.WaitGroup // all goroutines and websocket handlers
 
 	mu      sync.Mutex
-	current *shown
+	current *activeShow
 	sockets int // open websockets
 }
 
 // Listen serves the page at address, a host:port, until ctx is cancelled or Close is called. If the
 // binary was installed without the compiled page, Listen builds the page in the background. It
 // reports progress to logLine, which may be called from another goroutine.
-func Listen(ctx context.Context, address string, tell func(line string)) (*Server, error) {
+func Listen(ctx context.Context, address string, logLine func(line string)) (*Server, error) {
 	l, err := net.Listen("tcp", address)
 	if err != nil {
 		remedy := hints.Listen(err, "stop it, or use a free port with --listen 127.0.0.1:0")
@@ -54,19 +54,19 @@ func Listen(ctx context.Context, address string, tell func(line string)) (*Serve
 	s := &Server{listener: l, again: make(chan struct{}, 1),
 		sources: make(chan struct{}, maxSources)}
 	s.ctx, s.cancel = context.WithCancel(ctx)
-	s.current = newShown(s.ctx, Show{})
+	s.current = newActiveShow(s.ctx, Show{})
 	web := &http.Server{Handler: s.handler(), ReadHeaderTimeout: 5 * time.Second,
 		ReadTimeout: 30 * time.Second, IdleTimeout: 2 * time.Minute, MaxHeaderBytes: 64 << 10}
 	s.running.Go(func() {
 		if err := web.Serve(l); s.ctx.Err() == nil {
-			tell("the page is no longer served: " + err.Error())
+			logLine("the page is no longer served: " + err.Error())
 		}
 	})
 	s.running.Go(func() {
 		<-s.ctx.Done()
 		_ = web.Close() // the websocket handlers watch s.ctx themselves
 	})
-	s.running.Go(func() { pagebuild.Provide(s.ctx, tell) })
+	s.running.Go(func() { pagebuild.Provide(s.ctx, logLine) })
 	return s, nil
 }
 
@@ -95,8 +95,8 @@ func (s *Server) Close() error {
 func (s *Server) handler() http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("/", serveFiles)
-	mux.HandleFunc("GET /v1/lab", s.counted(s.serveShows))
-	mux.HandleFunc("GET /v1/lab/runs/{id}", s.counted(s.serveRun))
+	mux.HandleFunc("GET /v1/lab", s.limitSockets(s.serveShows))
+	mux.HandleFunc("GET /v1/lab/runs/{id}", s.limitSockets(s.serveRun))
 	g := &authz.Guard{Bind: s.listener.Addr().String(), Public: static.Serves}
 	guarded := g.Wrap(mux)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -126,7 +126,7 @@ const maxSockets = 64
 
 // limitSockets limits the number of concurrent calls of a websocket handler. It also makes Close
 // wait for those calls, which http.Server does not do for hijacked connections.
-func (s *Server) counted(serve http.HandlerFunc) http.HandlerFunc {
+func (s *Server) limitSockets(serve http.HandlerFunc) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		s.mu.Lock()
 		admitted := s.ctx.Err() == nil && s.sockets < maxSockets

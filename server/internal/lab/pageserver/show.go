@@ -29,7 +29,7 @@ type Show struct {
 }
 
 // activeShow is the Show that is currently being served.
-type shown struct {
+type activeShow struct {
 	id      string // random, so that a page left open across a restart of the lab sees a new ID
 	open    func() (trace.Source, error)
 	json    []byte
@@ -46,8 +46,8 @@ type message struct {
 	Verdict *verdict.Verdict `json:"verdict,omitempty"`
 }
 
-func newShown(ctx context.Context, show Show) *shown {
-	n := &shown{id: rand.Text(), open: show.Open}
+func newActiveShow(ctx context.Context, show Show) *activeShow {
+	n := &activeShow{id: rand.Text(), open: show.Open}
 	n.ctx, n.cancel = context.WithCancel(ctx)
 	m := message{Title: trace.PlainText(show.Title), Status: show.Status}
 	if show.Open != nil {
@@ -68,7 +68,7 @@ func newShown(ctx context.Context, show Show) *shown {
 // Show replaces what all open pages display. It closes the sources of the previous Show and waits
 // until they are closed, so it must not be called from Open or from a method of a source.
 func (s *Server) Show(show Show) {
-	next := newShown(s.ctx, show)
+	next := newActiveShow(s.ctx, show)
 	s.mu.Lock()
 	previous := s.current
 	s.current = next
@@ -84,7 +84,7 @@ func (s *Server) serveShows(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	defer c.close()
-	var sent *shown
+	var sent *activeShow
 	for s.ctx.Err() == nil {
 		s.mu.Lock()
 		current := s.current

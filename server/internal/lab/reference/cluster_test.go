@@ -84,12 +84,12 @@ func (c *cluster) restart(i int) {
 	if err != nil {
 		c.t.Fatal(err)
 	}
-	c.tell(step.Service, i, map[string]any{"type": "init", "msg_id": 1, "node_id": names[i],
+	c.deliver(step.Service, i, map[string]any{"type": "init", "msg_id": 1, "node_id": names[i],
 		"node_ids": names, "disk": s.saved, step.SnapshotEvery: 10})
 }
 
 // deliver delivers a message immediately.
-func (c *cluster) tell(src string, to int, body any) {
+func (c *cluster) deliver(src string, to int, body any) {
 	c.step(to, replica.Encode(src, names[to], body))
 }
 

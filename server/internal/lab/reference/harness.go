@@ -93,7 +93,7 @@ func (h *harness) init(now raft.Time, e *replica.Envelope) error {
 	name, me, servers := h.network.Self()
 	h.name, h.snapshotEvery, h.savedSnapshot = name, int(e.Int(step.SnapshotEvery)), saved.Snapshot
 	if len(saved.Snapshot) > 0 {
-		h.report(step.CourseBody{Type: step.CourseRestored, Holds: holds(saved.Snapshot)})
+		h.report(step.CourseBody{Type: step.CourseRestored, Holds: snapshotIndex(saved.Snapshot)})
 	}
 	if h.replica, err = replica.New(h.variant, me, servers, h.boot.Seed, saved, now); err != nil {
 		return err
@@ -118,7 +118,7 @@ func (h *harness) drain(now raft.Time) {
 		case replica.Install:
 			body := step.CourseBody{Type: step.CourseInstalled, Index: int64(e.Index), Holds: -1}
 			if len(e.Data) > 0 {
-				body.Holds = holds(e.Data)
+				body.Holds = snapshotIndex(e.Data)
 			}
 			h.report(body)
 		case replica.Print:
@@ -131,7 +131,7 @@ func (h *harness) save(s replica.Save) {
 	h.result.Disk = s.Encode()
 	if !bytes.Equal(s.Snapshot, h.savedSnapshot) {
 		h.savedSnapshot = s.Snapshot
-		h.report(step.CourseBody{Type: step.CourseSnapshotSaved, Holds: holds(s.Snapshot)})
+		h.report(step.CourseBody{Type: step.CourseSnapshotSaved, Holds: snapshotIndex(s.Snapshot)})
 	}
 }
 
@@ -145,7 +145,7 @@ func (h *harness) apply(now raft.Time, e replica.Apply) {
 }
 
 // snapshotIndex returns the last index that a snapshot covers, or 0 for an empty snapshot.
-func holds(snapshot []byte) int64 {
+func snapshotIndex(snapshot []byte) int64 {
 	index, _ := strconv.ParseInt(string(snapshot), 10, 64)
 	return index
 }

@@ -76,7 +76,7 @@ func checkCourse(t *testing.T, p step.Program, v Variant, seed uint64) {
 	command, lastFaulty := 0, 0
 	c.exercise(v.Stage < NoPersistence, func() {
 		command++
-		c.tell(step.Service, command%3, step.CourseBody{Type: step.CourseStart,
+		c.deliver(step.Service, command%3, step.CourseBody{Type: step.CourseStart,
 			Command: int64(command)})
 	}, func() { lastFaulty = command })
 	if len(leaders) == 0 || v.Stage != ElectionsOnly && slices.Min(newest[:]) <= lastFaulty {
@@ -106,9 +106,9 @@ func checkMaelstrom(t *testing.T, p step.Program, v Variant, seed uint64) {
 	id, lastFaulty := 0, 0
 	c.exercise(v.Stage < NoPersistence, func() {
 		id += 2
-		c.tell("c1", id%3, map[string]any{"type": "write", "msg_id": id, "key": 1, "value": id})
+		c.deliver("c1", id%3, map[string]any{"type": "write", "msg_id": id, "key": 1, "value": id})
 		floor[id+1] = written
-		c.tell("c2", c.rand.IntN(3), map[string]any{"type": "read", "msg_id": id + 1, "key": 1})
+		c.deliver("c2", c.rand.IntN(3), map[string]any{"type": "read", "msg_id": id + 1, "key": 1})
 	}, func() { lastFaulty = id })
 	if v.Stage == ElectionsOnly && refusals != id || v.Stage != ElectionsOnly && read <= lastFaulty {
 		t.Errorf("the last read returned %d after write %d; %d refusals", read, lastFaulty, refusals)
@@ -131,7 +131,7 @@ func alone(t *testing.T, v Variant) (c *cluster, ask func(map[string]any) []mess
 		return taken
 	}
 	ask = func(body map[string]any) []message {
-		c.tell("n1", 0, body)
+		c.deliver("n1", 0, body)
 		return take()
 	}
 	wait = func() []message {
@@ -213,7 +213,7 @@ func TestSameSeedGivesSameMessages(t *testing.T) {
 		id := 0
 		c.exercise(true, func() {
 			id++
-			c.tell("c1", id%3, map[string]any{"type": "write", "msg_id": id, "key": id, "value": 1})
+			c.deliver("c1", id%3, map[string]any{"type": "write", "msg_id": id, "key": id, "value": 1})
 		}, func() {})
 		return all
 	}

@@ -26,7 +26,7 @@ var hooksSource []byte
 const hooksPackage = "raftariumhooks"
 
 // buildResult is a compiled WebAssembly module, with information about its source files.
-type built struct {
+type buildResult struct {
 	binary  []byte
 	code    userCode
 	sources []string // the directories of the user's packages
@@ -49,7 +49,7 @@ type listedPackage struct {
 	Module                struct{ Main bool }
 }
 
-func build(ctx context.Context, source Source) (*built, error) {
+func build(ctx context.Context, source Source) (*buildResult, error) {
 	tool, env, err := findToolchain(ctx, source.Dir)
 	if err != nil {
 		return nil, err
@@ -137,7 +137,7 @@ func guessModule(root string) string {
 	return "program"
 }
 
-func (b *builder) build(ctx context.Context) (*built, error) {
+func (b *builder) build(ctx context.Context) (*buildResult, error) {
 	packages, err := b.list(ctx)
 	if err != nil {
 		return nil, err
@@ -205,8 +205,8 @@ func (b *builder) list(ctx context.Context) ([]listedPackage, error) {
 }
 
 // instrument analyses the user's files, and returns an overlay in which their loops call the hooks.
-func (b *builder) instrument(packages []listedPackage) (*built, map[string][]byte, error) {
-	result, hooked := &built{code: userCode{}}, maps.Clone(b.files)
+func (b *builder) instrument(packages []listedPackage) (*buildResult, map[string][]byte, error) {
+	result, hooked := &buildResult{code: userCode{}}, maps.Clone(b.files)
 	loops := loopHooks{importPath: b.hooksPath}
 	for _, p := range packages {
 		for _, name := range p.GoFiles {

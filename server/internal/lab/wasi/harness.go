@@ -31,7 +31,7 @@ type harness struct {
 // send is the host function send(message, size, notify). It emits one message. If notify is not 0,
 // the guest receives an idle notification at the end of the step.
 func (p *process) send(args []uint64) uint64 {
-	if message := p.memory.slice(args[0], args[1]); p.account(len(message)) {
+	if message := p.memory.slice(args[0], args[1]); p.countOutput(len(message)) {
 		p.result.Messages = append(p.result.Messages, bytes.Clone(message))
 		p.harness.active = p.harness.active || uint32(args[2]) != 0
 	}

@@ -50,7 +50,7 @@ type pollingLoop struct {
 }
 
 // consumeFuel subtracts units from the step's fuel, and returns the remainder.
-func (p *process) burn(units int64) int64 {
+func (p *process) consumeFuel(units int64) int64 {
 	left := int64(p.fuel.Get()) - units
 	p.fuel.Set(uint64(left))
 	return left
@@ -69,7 +69,7 @@ func (p *process) abort(kind step.FailureKind, text string) {
 // sleep, or -1 if the goroutine must report its stack. site identifies a loop that may be polling,
 // and is -1 for any other loop.
 func (p *process) loop(args []uint64) uint64 {
-	if p.burn(loopFuel) < reserveFuel {
+	if p.consumeFuel(loopFuel) < reserveFuel {
 		p.abort(step.BusyLoop, busyText)
 	}
 	if p.failure != nil {
@@ -107,7 +107,7 @@ func (p *process) report(args []uint64) uint64 {
 		p.failure = p.exited(uint32(value))
 		locate(p.failure, code.parseStacks(text))
 	case reason == reportRequest:
-		p.failure = p.watchdog.judge(code.parseStacks(text), len(p.input) > 0)
+		p.failure = p.watchdog.diagnose(code.parseStacks(text), len(p.input) > 0)
 	default:
 		method, stacks, _ := strings.Cut(text, "\n")
 		goroutines := code.parseStacks(stacks)
@@ -145,7 +145,7 @@ func (p *process) explainEnd(err error) *step.Failure {
 	// The module hit a WebAssembly trap, so the only stack trace is wazero's list of function
 	// names.
 	failure := &step.Failure{Kind: step.Panicked, Text: firstLine(err)}
-	if p.burn(0) < 0 {
+	if p.consumeFuel(0) < 0 {
 		failure.Kind, failure.Text = step.BusyLoop, busyText
 	}
 	_, functions, _ := strings.Cut(err.Error(), "wasm stack trace:\n")

@@ -21,7 +21,7 @@ type output struct {
 
 // countOutput adds size bytes to the step's output, and aborts the process if that exceeds the
 // limit. It reports whether the process may continue.
-func (p *process) account(size int) bool {
+func (p *process) countOutput(size int) bool {
 	p.output.written += size
 	if p.output.written > step.MaxOutput || len(p.output.stdout) > step.MaxOutput {
 		p.abort(step.Output, fmt.Sprintf("wrote more than %d MiB without waiting",
@@ -38,7 +38,7 @@ func (p *process) write(fd uint32, data []byte) {
 		o.crash = append(o.crash, data[:min(len(data), maxCrash-len(o.crash))]...)
 		return
 	}
-	if p.account(len(data)) {
+	if p.countOutput(len(data)) {
 		p.split(fd == stdoutFD, data)
 	}
 }

@@ -86,7 +86,7 @@ func (p *process) clockTimeGet(args []uint64) uint64 {
 
 func (p *process) randomGet(args []uint64) uint64 {
 	_, _ = p.random.Read(p.memory.slice(args[0], args[1])) // it never fails
-	p.burn(int64(uint32(args[1]) / 8))
+	p.consumeFuel(int64(uint32(args[1]) / 8))
 	return 0
 }
 

@@ -75,7 +75,7 @@ func (w *watchdog) sample(goroutines []goroutine) bool {
 
 // diagnose examines the stacks of a program that has stopped sending messages. It returns a failure
 // if the program is stuck, and nil if it may simply be idle.
-func (w *watchdog) judge(goroutines []goroutine, hasUnreadInput bool) *step.Failure {
+func (w *watchdog) diagnose(goroutines []goroutine, hasUnreadInput bool) *step.Failure {
 	if w.asleep {
 		return explainBlocked(goroutines, "", "all goroutines are blocked")
 	}
