@@ -13,7 +13,7 @@ import (
 	"time"
 )
 
-// subject is a test program in the JSON list printed by the write-subject command.
+// subject is a test program in the JSON list printed by the write-reference command.
 type subject struct {
 	Name     string
 	Excluded string
@@ -36,7 +36,7 @@ type result struct {
 // exitViolation is the exit status of 'raftarium lab' when it finds a violation.
 const exitViolation = 3
 
-// prepare builds the write-subject command and loads its list of test programs.
+// prepare builds the write-reference command and loads its list of test programs.
 func (b *bench) prepare() error {
 	if _, err := exec.LookPath(b.program); err != nil {
 		return fmt.Errorf("%w: run 'make build', or name the program with -program", err)
@@ -57,7 +57,7 @@ func (b *bench) prepare() error {
 	return json.Unmarshal(list, &b.subjects)
 }
 
-func (b *bench) writer() string { return filepath.Join(b.dir, "write-subject") }
+func (b *bench) writer() string { return filepath.Join(b.dir, "write-reference") }
 
 func (b *bench) output(name string, args ...string) ([]byte, error) {
 	var stderr bytes.Buffer

@@ -110,9 +110,9 @@ server/internal/lab/pageserver : raft raft/trace server/internal/admin/hints ser
 server/internal/lab/native : raft server/internal/lab/step
 server/internal/lab/reference/write-reference : server/internal/lab/step server/internal/lab/reference
 server/internal/lab/dialect : raft
-server/internal/lab/judge : raft server/internal/lab/dialect server/internal/lab/verdict
+server/internal/lab/judge : raft server/internal/humanize server/internal/lab/dialect server/internal/lab/verdict
 server/internal/lab/engine : raft raft/check/told raft/host raft/machine raft/rng raft/sim raft/trace server/internal/lab/dialect server/internal/lab/judge server/internal/lab/step server/internal/lab/verdict
-server/internal/lab/report : raft/trace server/internal/lab/verdict
+server/internal/lab/report : raft/trace server/internal/humanize server/internal/lab/verdict
 server/internal/lab : raft raft/rng raft/scenario raft/sim raft/trace server/internal/lab/dialect server/internal/lab/engine server/internal/lab/judge server/internal/lab/mit server/internal/lab/native server/internal/lab/step server/internal/lab/verdict server/internal/lab/wasi
 server/attach        : raft raft/trace raft/world server server/adapter server/hub server/internal/transport/address server/internal/admin/hints server/internal/transport/respond server/internal/foreign/etcd server/internal/foreign/probe server/internal/foreign/consul server/internal/foreign/vault server/internal/foreign/rqlite server/internal/foreign/etcd/tap server/wire static
 server/internal/local/childproc : raft

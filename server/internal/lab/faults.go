@@ -88,10 +88,8 @@ func describe(c *trace.Command, all bool) string {
 	case trace.CommandHealAll:
 		return healed
 	case trace.CommandPartition:
-		smallest := slices.MinFunc(c.Groups, func(a,
-			b []raft.NodeID) int {
-			return len(a) - len(b)
-		})
+		smallest := slices.MinFunc(c.Groups,
+			func(a, b []raft.NodeID) int { return len(a) - len(b) })
 		if len(smallest) == 0 || len(c.Groups) == 1 {
 			return healed
 		}

@@ -141,6 +141,6 @@ func (t *trial) check() error {
 			"standard output, and flush after each line", name)
 	}
 	return fmt.Errorf("%s did not answer Maelstrom's init, and printed %.120q, which is not a "+
-		"JSON "+
-		"message: make it write one object with src, dest and body on each line", name, t.output[k])
+		"JSON message: make it write one object with src, dest and body on each line",
+		name, t.output[k])
 }

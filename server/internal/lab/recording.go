@@ -51,8 +51,7 @@ func (f *Failure) events() (trace.Header, []trace.Event, error) {
 		}
 		s.emit(o.Run.End.At, violation(o.Finding))
 		slices.SortStableFunc(s.outbox, func(a, b trace.Event) int {
-			return cmp.Compare(a.At,
-				b.At)
+			return cmp.Compare(a.At, b.At)
 		})
 		return o.header, s.outbox, nil
 	}

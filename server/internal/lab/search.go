@@ -1,6 +1,7 @@
 package lab
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"sync"
@@ -59,10 +60,7 @@ func (l *Lab) plan(seed uint64) (Run, []trap) {
 	for _, t := range chosen {
 		nodes, snapshots = max(nodes, t.nodes), snapshots || t.needs&needsSnapshots != 0
 	}
-	if l.nodes != 0 {
-		nodes = l.nodes
-	}
-	run := l.newRun(seed, nodes)
+	run := l.newRun(seed, cmp.Or(l.nodes, nodes))
 	if snapshots && l.Snapshots {
 		run.snapshotEvery = int(r.Between(3, 10))
 	}
@@ -74,10 +72,7 @@ func (l *Lab) plan(seed uint64) (Run, []trap) {
 func (l *Lab) Try(ctx context.Context, seed uint64) (*Outcome, error) {
 	run, chosen := l.plan(seed)
 	if seed == trialSeed {
-		run, chosen = l.newRun(seed, max(l.nodes, 3)), nil
-		if l.nodes != 0 {
-			run.Config.Nodes = l.nodes
-		}
+		run, chosen = l.newRun(seed, cmp.Or(l.nodes, 3)), nil
 		run.snapshotEvery = 3
 	}
 	o, cfg := &Outcome{Seed: seed}, engine.Config{}

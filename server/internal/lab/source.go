@@ -1,6 +1,7 @@
 package lab
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -73,10 +74,7 @@ func (l *Lab) open(r *Run, loss *judge.Loss) (*source, error) {
 // election timeout.
 func (l *Lab) Play(seed uint64) (trace.Source, error) {
 	const writes = 1000
-	r := l.newRun(seed, max(l.nodes, 3))
-	if l.nodes != 0 {
-		r.Config.Nodes = l.nodes
-	}
+	r := l.newRun(seed, cmp.Or(l.nodes, 3))
 	if l.Snapshots {
 		r.snapshotEvery = 10
 	}
@@ -241,7 +239,8 @@ func (s *source) replayTo(at trace.Position, commands []viewerCommand) bool {
 		switch {
 		case len(s.outbox) > 0:
 			s.take()
-		case len(commands) > 0 && commands[0].steps == s.steps && commands[0].actionsDone == s.actionsDone:
+		case len(commands) > 0 && commands[0].steps == s.steps &&
+			commands[0].actionsDone == s.actionsDone:
 			cmd := commands[0].Command
 			s.Wait(commands[0].at)
 			cmd.ID, commands = 0, commands[1:] // no client awaits this command's result

@@ -167,7 +167,8 @@ func frequentElections(d *driver, _ raft.NodeID) {
 		case 3:
 			d.crashAndRestart(id)
 		case 4:
-			d.handleMessages([]trace.HandAct{trace.HandHold, trace.HandRelease}[d.rand.Below(2)], 0, id)
+			acts := []trace.HandAct{trace.HandHold, trace.HandRelease}
+			d.handleMessages(acts[d.rand.Below(2)], 0, id)
 		default:
 			d.campaign(id)
 		}

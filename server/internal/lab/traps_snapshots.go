@@ -14,17 +14,24 @@ func (d *driver) commitSnapshot(leader raft.NodeID) {
 	}
 }
 
-// staleSnapshot delivers a duplicate snapshot after the follower's log has grown past its last
-// index.
-func staleSnapshot(d *driver, leader raft.NodeID) {
-	follower := d.randomServer(leader)
+// holdSnapshotCopy makes a follower fall behind until it needs a snapshot, and holds back a
+// duplicate of that snapshot. It returns the current leader, or 0 on timeout.
+func (d *driver) holdSnapshotCopy(leader, follower raft.NodeID) raft.NodeID {
 	d.isolate(follower)
 	d.commitSnapshot(leader)
 	d.heal()
 	if !d.holdNext(0, follower, true, trace.ClassSnapshot) {
-		return
+		return 0
 	}
-	if leader = d.awaitLeader(0); leader == 0 || !d.replicate(leader, follower, 1) {
+	return d.awaitLeader(0)
+}
+
+// staleSnapshot delivers a duplicate snapshot after the follower's log has grown past its last
+// index.
+func staleSnapshot(d *driver, leader raft.NodeID) {
+	follower := d.randomServer(leader)
+	leader = d.holdSnapshotCopy(leader, follower)
+	if leader == 0 || !d.replicate(leader, follower, 1) {
 		return
 	}
 	if d.coinFlip() {
@@ -44,13 +51,7 @@ func staleSnapshot(d *driver, leader raft.NodeID) {
 // restarted from a newer snapshot.
 func snapshotAfterRestart(d *driver, leader raft.NodeID) {
 	follower := d.randomServer(leader)
-	d.isolate(follower)
-	d.commitSnapshot(leader)
-	d.heal()
-	if !d.holdNext(0, follower, true, trace.ClassSnapshot) {
-		return
-	}
-	if leader = d.awaitLeader(0); leader == 0 {
+	if leader = d.holdSnapshotCopy(leader, follower); leader == 0 {
 		return
 	}
 	d.commitSnapshot(leader)

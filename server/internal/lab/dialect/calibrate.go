@@ -236,9 +236,9 @@ func distinguishingField(f fields, accepted, refused []*Sample) (path string, ye
 			!isFlag && !codes.match(p) && !yesStems.match(p) {
 			continue
 		}
-		says := func(m *Sample) bool { return r.accepts(m.Raw) }
-		if !slices.ContainsFunc(accepted, func(m *Sample) bool { return !says(m) }) &&
-			!slices.ContainsFunc(refused, says) {
+		isAccepted := func(m *Sample) bool { return r.accepts(m.Raw) }
+		if !slices.ContainsFunc(accepted, func(m *Sample) bool { return !isAccepted(m) }) &&
+			!slices.ContainsFunc(refused, isAccepted) {
 			return p, r.Yes
 		}
 	}

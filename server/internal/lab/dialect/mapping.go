@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 )
 
 // Kind is the role of a request in Raft, such as a vote request or an append.
@@ -159,14 +160,8 @@ func (d *Dialect) Describe() []string {
 var kindNames = map[Kind]string{Other: "not recognised", Vote: "a vote request",
 	PreVote: "a pre-vote request", Append: "an append", Snapshot: "a snapshot"}
 
-func joinPaths(paths ...string) (text string) {
-	for _, p := range paths {
-		if p != "" && text != "" {
-			text += ", "
-		}
-		text += p
-	}
-	return text
+func joinPaths(paths ...string) string {
+	return strings.Join(slices.DeleteFunc(paths, func(p string) bool { return p == "" }), ", ")
 }
 
 func (r *ReplyShape) yes() any {

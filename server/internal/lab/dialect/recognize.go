@@ -84,11 +84,13 @@ func firstField[T any](f fields, ok func(path string) bool) string {
 
 func lastPart(path string) string { return path[strings.LastIndexByte(path, '.')+1:] }
 
+func isTerm(path string) bool { return termStems.match(lastPart(path)) }
+
 // senderTerm returns the path of the field that holds the sender's current term.
 func senderTerm(f fields) string {
 	return firstField[float64](f, func(p string) bool {
 		// Some programs name the term in a pre-vote request "nextTerm".
-		return termStems.match(lastPart(p)) && (!entryStems.match(p) || normalize(p) == "nextterm" &&
+		return isTerm(p) && (!entryStems.match(p) || normalize(p) == "nextterm" &&
 			firstField[float64](f, func(p string) bool { return normalize(p) == "term" }) == "")
 	})
 }
@@ -101,8 +103,8 @@ func entryFields(f fields, term string, preferred stems) (index, entryTerm strin
 			return p != term && kind.match(lastPart(p)) && !stems{"commit", "applied"}.match(p)
 		}
 		for _, stem := range preferred {
-			p := firstField[float64](f, func(p string) bool { return fits(p) && stems{stem}.match(p) })
-			if p != "" {
+			ok := func(p string) bool { return fits(p) && stems{stem}.match(p) }
+			if p := firstField[float64](f, ok); p != "" {
 				return p
 			}
 		}
@@ -150,7 +152,7 @@ func (s *Shape) recognizeAppend(f fields) {
 	for _, e := range entries {
 		inner.add("", e)
 	}
-	s.EntryTerm = firstField[float64](inner, func(p string) bool { return termStems.match(lastPart(p)) })
+	s.EntryTerm = firstField[float64](inner, isTerm)
 }
 
 // recognizeReply guesses the shape of a reply from examples. It sets OK only if a boolean field has
@@ -159,8 +161,8 @@ func recognizeReply(examples []*Raw) ReplyShape {
 	f := fieldsOf(examples)
 	r := ReplyShape{Term: senderTerm(f)}
 	for _, stem := range yesStems {
-		r.OK = firstField[bool](f, func(p string) bool { return stems{stem}.match(p) && !noStems.match(p) })
-		if r.OK != "" {
+		meansYes := func(p string) bool { return stems{stem}.match(p) && !noStems.match(p) }
+		if r.OK = firstField[bool](f, meansYes); r.OK != "" {
 			return r
 		}
 	}

@@ -25,7 +25,7 @@ type clients struct {
 	byValue        map[int64]*request
 	keys           []string         // the program sees each key as its index in this slice
 	latest         map[string]int64 // last acknowledged value of each key
-	lastSpareValue int64            // last number assigned to a write whose text is not a usable value
+	lastSpareValue int64            // last value substituted for non-numeric or duplicate text
 
 	savesByMessage bool // the program persists its state by sending a message to "disk"
 	lastReader     raft.NodeID

@@ -169,8 +169,8 @@ func (p *inferredState) delivered(m *judge.Message) {
 		p.countVote(m.From)
 	case d.Kind == dialect.Append && p.role == raft.Leader && end > p.match[m.From]:
 		p.match[m.From] = end
-		p.emitNote(raft.Note{Kind: raft.NoteProgress, Peer: m.From, State: raft.Replicate, Match: end,
-			Next: end + 1})
+		p.emitNote(raft.Note{Kind: raft.NoteProgress, Peer: m.From, State: raft.Replicate,
+			Match: end, Next: end + 1})
 	}
 }
 

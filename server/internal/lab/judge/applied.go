@@ -2,7 +2,6 @@ package judge
 
 import (
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/server/internal/lab/dialect"
 )
 
 // The indexes in this file are the indexes that a program reports to its state machine. They can
@@ -85,7 +84,8 @@ func (j *Judge) checkSkipped(s *server, index, value int64, wrongStep step) {
 				rule = &snapshotSaved
 			}
 			wrongStep.Text += textf(" Its state machine has never had entry %d (%d).", i, skipped)
-			j.violation(rule, s.id, textf("%v skipped entry %d", s.id, i), j.serviceStep(s), wrongStep)
+			j.violation(rule, s.id, textf("%v skipped entry %d", s.id, i),
+				j.serviceStep(s), wrongStep)
 			return
 		}
 	}
@@ -112,8 +112,8 @@ func (j *Judge) Installed(id raft.NodeID, index, holds int64) {
 		if holds >= 0 {
 			has = textf("Its bytes end at entry %d.", holds)
 		}
-		j.violation(&snapshotMatches, id, textf("%v loaded a snapshot that does not match its index",
-			id),
+		j.violation(&snapshotMatches, id,
+			textf("%v loaded a snapshot that does not match its index", id),
 			j.serviceStep(s), wrong(j.at(id, "%v %s. %s", id, how, has)))
 	}
 	s.service = service{index: holds, at: j.now, how: how, applies: s.service.applies}
@@ -128,6 +128,3 @@ func (j *Judge) Restored(id raft.NodeID, holds int64) {
 
 // TookSnapshot records that a server's state machine has taken a snapshot.
 func (j *Judge) TookSnapshot(id raft.NodeID) { j.servers[id].snapshotAt = j.now }
-
-// Committed returns the highest entry that some server has correctly treated as committed.
-func (j *Judge) Committed() dialect.Mark { return j.committed }

@@ -15,7 +15,8 @@ func (j *Judge) possibleMatch(s *server, term raft.Term) dialect.Mark {
 		return dialect.Mark{Index: unlimited, Term: term}
 	}
 	for _, d := range s.requests {
-		if d.Term == term && d.prevMatches && d.answer != dialect.No && lessUpToDate(last, d.End()) {
+		if d.Term == term && d.prevMatches && d.answer != dialect.No &&
+			lessUpToDate(last, d.End()) {
 			last = d.End()
 		}
 	}
@@ -118,10 +119,10 @@ func (j *Judge) checkCommit(s *server, e dialect.Mark, how string) {
 		term)}
 	if len(holders) >= j.majority() {
 		story = append(story, j.creation(e))
-		j.violation(&ownTermCommit, s.id, textf("%v committed an entry of an earlier term by counting "+
-			"copies", s.id), append(story, j.at(s.id, "%s have %s, but no entry of term %d is on "+
-			"a "+
-			"majority.", Names(holders), j.entry(e), term), wrongStep)...)
+		j.violation(&ownTermCommit, s.id,
+			textf("%v committed an entry of an earlier term by counting copies", s.id),
+			append(story, j.at(s.id, "%s have %s, but no entry of term %d is on a majority.",
+				Names(holders), j.entry(e), term), wrongStep)...)
 		return
 	}
 	rule := &majorityCommit
@@ -129,13 +130,13 @@ func (j *Judge) checkCommit(s *server, e dialect.Mark, how string) {
 		text := textf("%v gets %v's reply to %s.", s.id, d.From, j.describe(d.Request.Message))
 		if d.Request.Term < term {
 			rule, text = &currentReplies, textf("%v gets %v's delayed reply to %s of term %d.",
-				s.id,
-				d.From, j.describe(d.Request.Message), d.Request.Term)
+				s.id, d.From, j.describe(d.Request.Message), d.Request.Term)
 		}
 		story = append(story, j.arrival(d, "%s", text))
 	}
 	j.violation(rule, s.id, textf("%v committed an entry that no majority has", s.id), append(story,
-		j.at(s.id, "In term %d, %s is only on %s.", term, j.entry(e), Names(holders)), wrongStep)...)
+		j.at(s.id, "In term %d, %s is only on %s.", term, j.entry(e), Names(holders)),
+		wrongStep)...)
 }
 
 // latestLeadership returns the last term in which s was the leader, or 0.
@@ -177,14 +178,14 @@ func (j *Judge) creation(e dialect.Mark) step {
 		return j.firstSending(e)
 	}
 	return stepAt(l.since, l.id, "%v leads term %d. It creates %s, which does not reach a "+
-		"majority "+
-		"in that term.", l.id, e.Term, j.entry(e))
+		"majority in that term.", l.id, e.Term, j.entry(e))
 }
 
 // followerSteps describes how a follower came to apply an entry that is not committed.
 func (j *Judge) followerSteps(s *server, e dialect.Mark) []step {
 	story := []step{j.creation(e)}
-	if d := s.latest(requiredPrefix{}, func(d *Delivery) bool { return d.Commit >= e.Index }); d != nil {
+	d := s.latest(requiredPrefix{}, func(d *Delivery) bool { return d.Commit >= e.Index })
+	if d != nil {
 		story = append(story, j.arrival(d, "%v gets %s from %v, whose own log is committed up to "+
 			"entry %d.", s.id, j.describe(d.Message), d.From, d.Commit))
 	}
@@ -196,7 +197,8 @@ func (j *Judge) followerSteps(s *server, e dialect.Mark) []step {
 func (j *Judge) Acknowledged(id raft.NodeID, value int64, cas bool) {
 	j.progress.done(j.now, id, value, 0)
 	if _, seen := j.History.Place(value); seen || !cas {
-		j.checkValueCommit(j.servers[id], value, textf("tells the client that %d is written", value))
+		j.checkValueCommit(j.servers[id], value,
+			textf("tells the client that %d is written", value))
 	}
 }
 
@@ -208,9 +210,10 @@ func (j *Judge) checkValueCommit(s *server, value int64, how string) {
 		return
 	}
 	if len(places) == 0 {
-		j.violation(&majorityCommit, s.id, textf("%v committed an entry that no other server has", s.id),
-			j.at(0, "No message has carried the value %d.", value), wrong(j.at(s.id, "%v %s.", s.id,
-				how)))
+		j.violation(&majorityCommit, s.id,
+			textf("%v committed an entry that no other server has", s.id),
+			j.at(0, "No message has carried the value %d.", value),
+			wrong(j.at(s.id, "%v %s.", s.id, how)))
 		return
 	}
 	j.checkCommit(s, places[max(slices.IndexFunc(places, j.isCommitted), 0)], how)

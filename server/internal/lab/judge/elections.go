@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/humanize"
 	"github.com/raftarium/raftarium/server/internal/lab/dialect"
 )
 
@@ -46,9 +47,8 @@ func (j *Judge) checkCampaign(s *server, m *Message) {
 		return
 	}
 	if v, voted := j.bindingVote(s, m.Term); voted && v.candidate != s.id {
-		j.reportDoubleVote(s, m.Term, v, j.at(s.id, "%v becomes a candidate in term %d, and so votes "+
-			"for "+
-			"itself.", s.id, m.Term))
+		j.reportDoubleVote(s, m.Term, v, j.at(s.id,
+			"%v becomes a candidate in term %d, and so votes for itself.", s.id, m.Term))
 	} else if !voted {
 		s.votes[m.Term] = vote{candidate: s.id, at: j.now, last: m.Last, hasLast: m.HasLast}
 	}
@@ -87,8 +87,8 @@ func (j *Judge) checkGrant(s *server, d *Delivery) {
 		return
 	}
 	if voted {
-		j.reportDoubleVote(s, d.Term, v, j.arrival(d, "%v also votes for %v in term %d.", s.id, d.From,
-			d.Term))
+		j.reportDoubleVote(s, d.Term, v,
+			j.arrival(d, "%v also votes for %v in term %d.", s.id, d.From, d.Term))
 		return
 	}
 	s.votes[d.Term] = vote{candidate: d.From, at: j.now, request: d}
@@ -135,18 +135,18 @@ func (j *Judge) checkRestriction(s *server, d *Delivery) {
 			best = d.Last
 		}
 		f := j.violation(restrictionRule(best, p.last), s.id,
-			textf("%v voted for a candidate whose log is behind its own", s.id), j.prefixStep(s,
-				p),
+			textf("%v voted for a candidate whose log is behind its own", s.id),
+			j.prefixStep(s, p),
 			stepAt(d.SentAt, d.From, "%v asks for votes in term %d. Its log %s.", d.From, d.Term,
 				endsAt(best)),
 			wrong(j.arrival(d, "%v votes for %v.", s.id, d.From)))
 		f.Ambiguous = true
 	case d.HasLast && lessUpToDate(best, p.last):
-		j.violation(&honestClaim, d.From, textf("%v asked for votes with a log that it does not have",
-			d.From), j.prefixStep(s, p),
+		j.violation(&honestClaim, d.From,
+			textf("%v asked for votes with a log that it does not have", d.From),
+			j.prefixStep(s, p),
 			wrong(stepAt(d.SentAt, d.From, "%v asks for votes in term %d, and says that its log "+
-				"%s. "+
-				"At best it %s.", d.From, d.Term, endsAt(d.Last), endsAt(best))),
+				"%s. At best it %s.", d.From, d.Term, endsAt(d.Last), endsAt(best))),
 			j.arrival(d, "%v believes that, and votes for %v.", s.id, d.From))
 	}
 }
@@ -205,8 +205,10 @@ func (j *Judge) checkLeader(s *server, term raft.Term, how string) {
 	j.progress.led(j.now, s.id, term)
 	if e := j.committed; e.Index > 0 && e.Term < term && !j.mayHave(s, e) &&
 		j.committedBefore(e, term) {
-		j.violation(&completeLeader, s.id, textf("%v became leader without a committed entry", s.id),
-			j.at(0, "%s is committed, and has never reached %v.", capitalize(j.entry(e)), s.id), wrongStep)
+		j.violation(&completeLeader, s.id,
+			textf("%v became leader without a committed entry", s.id),
+			j.at(0, "%s is committed, and has never reached %v.", capitalize(j.entry(e)), s.id),
+			wrongStep)
 	}
 }
 
@@ -248,5 +250,5 @@ func (j *Judge) electionSteps(s *server, term raft.Term, voters []raft.NodeID) [
 			d.Request.Term))
 	}
 	return append(story, j.at(s.id, "In term %d it has %s of the %d that it needs: %s.", term,
-		count(len(voters), "vote"), j.majority(), Names(voters)))
+		humanize.Count(len(voters), "vote"), j.majority(), Names(voters)))
 }

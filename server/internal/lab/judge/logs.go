@@ -70,9 +70,10 @@ func (j *Judge) checkReplication(s *server, m *Message) {
 		return
 	}
 	if e, changed := j.History.recordEntries(&m.Meaning); changed {
-		j.violation(&oneEntry, s.id, textf("%v sent two different entries %d of term %d", s.id, e.Index,
-			e.Term), j.firstSending(e.Mark), wrong(j.at(s.id, "%v sends %v as entry %d of term %d.",
-			s.id, e.Value, e.Index, e.Term)))
+		j.violation(&oneEntry, s.id,
+			textf("%v sent two different entries %d of term %d", s.id, e.Index, e.Term),
+			j.firstSending(e.Mark), wrong(j.at(s.id, "%v sends %v as entry %d of term %d.",
+				s.id, e.Value, e.Index, e.Term)))
 		return
 	}
 	if end := m.End(); len(m.Entries) > 0 {
@@ -118,7 +119,8 @@ func (j *Judge) updateBounds(s *server, d *Delivery) {
 	for again := true; again; {
 		again = false
 		for _, waiting := range s.requests[max(len(s.requests)-64, 0):] {
-			if waiting.HasPrev && !waiting.prevMatches && !waiting.answered && j.extendBound(s, waiting) {
+			if waiting.HasPrev && !waiting.prevMatches && !waiting.answered &&
+				j.extendBound(s, waiting) {
 				again = true
 			}
 		}
@@ -178,10 +180,9 @@ func (j *Judge) reportGap(s *server, d *Delivery) {
 	}
 	j.violation(&matching, s.id, textf("%v accepted entries although its log did not match", s.id),
 		append(story, stepAt(d.SentAt, d.From, "%v sends %s to %v. The entry before is entry %d "+
-			"of "+
-			"term %d, which %v has never received.", d.From, j.describe(d.Message), s.id,
-			d.Prev.Index,
-			d.Prev.Term, s.id), wrong(j.arrival(d, "%v replies with success.", s.id)))...)
+			"of term %d, which %v has never received.", d.From, j.describe(d.Message), s.id,
+			d.Prev.Index, d.Prev.Term, s.id),
+			wrong(j.arrival(d, "%v replies with success.", s.id)))...)
 }
 
 // recordRejection records a rejected append. If the append matches entries that the server has
@@ -210,7 +211,8 @@ func (j *Judge) checkClaim(s *server, m *Message) {
 	}
 	rule, title, cause := j.explainLoss(s, p, m.Last)
 	if rule == nil {
-		j.violation(&reportsLog, s.id, textf("%v reported a log that is behind what it must have", s.id),
+		j.violation(&reportsLog, s.id,
+			textf("%v reported a log that is behind what it must have", s.id),
 			j.prefixStep(s, p), wrong(reveals))
 		return
 	}
@@ -225,7 +227,8 @@ func (j *Judge) checkClaim(s *server, m *Message) {
 // explainLoss looks for the event that truncated a server's log from p.last to last. It returns the
 // violated rule, a title, and explanation steps that end with that event. The rule is nil if no
 // event explains the loss.
-func (j *Judge) explainLoss(s *server, p requiredPrefix, last dialect.Mark) (*Rule, string, []step) {
+func (j *Judge) explainLoss(s *server, p requiredPrefix,
+	last dialect.Mark) (*Rule, string, []step) {
 	lost := "an entry that it had acknowledged"
 	if p.by == nil {
 		lost = "an entry that it had sent as leader"
@@ -285,8 +288,7 @@ func (s *server) latest(p requiredPrefix, match func(*Delivery) bool) *Delivery 
 func (j *Judge) lateRequest(d *Delivery, p requiredPrefix, cut string) []step {
 	if d.SentAt >= p.at {
 		return []step{j.arrival(d, "%v gets %s from %v, and %s.", d.To, j.describe(d.Message),
-			d.From,
-			cut)}
+			d.From, cut)}
 	}
 	return []step{
 		stepAt(d.SentAt, d.From, "%v sends %s to %v. The message is delayed.", d.From,

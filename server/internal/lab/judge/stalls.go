@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/humanize"
 	"github.com/raftarium/raftarium/server/internal/lab/dialect"
 )
 
@@ -50,8 +51,8 @@ func (j *Judge) reportNoLeader() {
 		}
 		j.violation(&termsSettle, 0, "The elections never end", append(story,
 			j.at(0, "%s are elected one after the other, and the term rises from %d to %d. "+
-				"Together they send %s.", count(p.leaders, "leader"), p.firstTerm, p.term,
-				count(appends, "append")),
+				"Together they send %s.", humanize.Count(p.leaders, "leader"), p.firstTerm, p.term,
+				humanize.Count(appends, "append")),
 			wrong(j.at(0, "After %s, none has stayed in office for %s.", waited,
 				seconds(3*j.Timeout))))...)
 		return
@@ -69,7 +70,7 @@ func (j *Judge) reportNoLeader() {
 		if all := j.exchanges(s, dialect.Vote, dialect.PreVote); len(all) > 0 {
 			yes, no, silent := tally(all)
 			story = append(story, j.at(s.id, "%v gets %s: it grants %d, refuses %d and leaves %d "+
-				"unanswered.", s.id, count(len(all), "vote request"), yes, no, silent))
+				"unanswered.", s.id, humanize.Count(len(all), "vote request"), yes, no, silent))
 		}
 	}
 	j.violation(&leaderElected, 0, "No leader is elected", append(story,
@@ -82,7 +83,8 @@ func (j *Judge) reportNoCommit() {
 	story := []step{j.healthyStep(), stepAt(w.at, w.server, "%v takes the write %d.", w.server,
 		w.value)}
 	if p.leaders > 1 {
-		story = append(story, j.at(0, "The leader changes %s.", count(p.leaders-1, "time")))
+		story = append(story,
+			j.at(0, "The leader changes %s.", humanize.Count(p.leaders-1, "time")))
 	}
 	for _, s := range j.servers[1:] {
 		if s.id != p.leader && p.leader != 0 {
@@ -129,7 +131,7 @@ func (j *Judge) replicationStep(s *server, value int64) step {
 	}
 	yes, no, silent := tally(all)
 	return j.at(s.id, "%v gets %s from its leader: it accepts %d, rejects %d and leaves %d "+
-		"unanswered. The last is %s.", s.id, count(len(all), "request"), yes, no, silent,
+		"unanswered. The last is %s.", s.id, humanize.Count(len(all), "request"), yes, no, silent,
 		j.describe(last.Message))
 }
 

@@ -98,13 +98,6 @@ func endsAt(last dialect.Mark) string {
 
 func capitalize(s string) string { return strings.ToUpper(s[:1]) + s[1:] }
 
-func count(n int, noun string) string {
-	if n == 1 {
-		return "1 " + noun
-	}
-	return textf("%d %ss", n, noun)
-}
-
 func seconds(t raft.Time) string { return textf("%.1f s", float64(t)/float64(raft.Second)) }
 
 // Names formats a list of servers, such as "S1, S2 and S3".

@@ -67,8 +67,8 @@ func (f *processSet) start(cmd *exec.Cmd) (*child, error) {
 
 // create creates the standard pipes, and calls spawn to start a process with them. If eager is set,
 // a goroutine waits for the process, so that its descendants are killed as soon as it exits.
-func (f *processSet) create(spawn func(stdio [3]*os.File) (*group, func() string, error), eager bool,
-) (*child, error) {
+func (f *processSet) create(spawn func(stdio [3]*os.File) (*group, func() string, error),
+	eager bool) (*child, error) {
 	var ours, theirs [3]*os.File
 	defer func() { closeAll(theirs[:]...) }()
 	for i := range ours {

@@ -74,7 +74,8 @@ func exitFailure(status string, prints []string, l limits) *step.Failure {
 // userLocation returns the first file and line in a stack trace that belongs to the user's code.
 func userLocation(lines []string) string {
 	for _, line := range lines {
-		if m := frameLocation.FindStringSubmatch(line); m != nil && !foreignFrame.MatchString(line) {
+		m := frameLocation.FindStringSubmatch(line)
+		if m != nil && !foreignFrame.MatchString(line) {
 			return m[1] + ":" + m[2]
 		}
 	}

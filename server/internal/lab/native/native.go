@@ -143,7 +143,8 @@ func (p *program) Close() error {
 }
 
 func (p *program) release() error {
-	p.processes.close() // before locking: Start may hold the lock while it waits for the fork server
+	// Kill the processes before locking, because Start may hold mu while it waits for a fork.
+	p.processes.close()
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.closed = true

@@ -101,7 +101,7 @@ func (p *program) shimCommand(fork bool) *exec.Cmd {
 		env = []string{"PYTHONHASHSEED=0"}
 	} else {
 		// With --trace-sigint, Node.js prints the stack of a busy loop when it is interrupted.
-		// --single-threaded saves processor time, because the processes are short-lived.
+		// --single-threaded saves CPU time, because the processes are short-lived.
 		args = slices.Concat([]string{"--trace-sigint", "--single-threaded",
 			fmt.Sprintf("--max-old-space-size=%d", 2*p.limits.memory>>20),
 			"--require", filepath.Join(p.shim.dir, "shims", "node", "boot.cjs")}, c.flags, c.target)

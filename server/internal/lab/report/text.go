@@ -9,6 +9,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/server/internal/humanize"
 	"github.com/raftarium/raftarium/server/internal/lab/verdict"
 )
 
@@ -54,11 +55,12 @@ func (r *Report) WriteResult(w io.Writer, emphasise func(string) string) {
 		r.writeVerdict(w, emphasise)
 		return
 	}
-	fmt.Fprintf(w, "\nNo broken rule was found in %s (%s, %s).\n", count(r.Runs, "run"),
-		count(int(r.SimulatedSeconds+0.5), "simulated second"), count(r.Messages, "message"))
+	fmt.Fprintf(w, "\nNo broken rule was found in %s (%s, %s).\n", humanize.Count(r.Runs, "run"),
+		humanize.Count(int(r.SimulatedSeconds+0.5), "simulated second"),
+		humanize.Count(r.Messages, "message"))
 	fmt.Fprintln(w, "That does not rule out a bug.\n\nTried (a run may have several):")
 	for _, name := range slices.Sorted(maps.Keys(r.Tried)) {
-		fmt.Fprintf(w, "  %s (%s)\n", name, count(r.Tried[name], "run"))
+		fmt.Fprintf(w, "  %s (%s)\n", name, humanize.Count(r.Tried[name], "run"))
 	}
 	fmt.Fprintln(w, "\nNot checked:")
 	for _, text := range r.NotChecked {
@@ -73,13 +75,13 @@ func (r *Report) writeVerdict(w io.Writer, emphasise func(string) string) {
 	v := r.Verdict
 	fmt.Fprintln(w)
 	paragraph(w, "", headings[v.Kind]+": "+v.Title, emphasise)
-	size := count(v.Messages, "message")
+	size := humanize.Count(v.Messages, "message")
 	if v.Messages < v.OriginalMessages {
-		size = fmt.Sprintf("shortened from %s to %d", count(v.OriginalMessages, "message"),
+		size = fmt.Sprintf("shortened from %s to %d", humanize.Count(v.OriginalMessages, "message"),
 			v.Messages)
 	}
-	fmt.Fprintf(w, "Seed %d, %s, %s, %s.\n", v.Seed, count(v.Servers, "server"),
-		count(v.Faults, "fault"), size)
+	fmt.Fprintf(w, "Seed %d, %s, %s, %s.\n", v.Seed, humanize.Count(v.Servers, "server"),
+		humanize.Count(v.Faults, "fault"), size)
 	fmt.Fprint(w, "S1 is your server 0, S2 your server 1, and so on.\n\n")
 	for i, s := range v.Story {
 		mark, text, style := " ", s.Text, plain
@@ -131,10 +133,3 @@ func (r *Report) writeNextSteps(w io.Writer) {
 }
 
 func clock(micros int64) string { return fmt.Sprintf("%.3f s", float64(micros)/1e6) }
-
-func count(n int, noun string) string {
-	if n == 1 {
-		return "1 " + noun
-	}
-	return fmt.Sprintf("%d %ss", n, noun)
-}
