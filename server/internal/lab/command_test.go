@@ -3,6 +3,7 @@ package lab
 import (
 	"bufio"
 	"encoding/json"
+	"fmt"
 	"io"
 	"os"
 	"os/exec"
@@ -17,8 +18,11 @@ import (
 // These tests are not in server/cmd/raftarium because that package is tested under the race
 // detector, which makes compiling a WebAssembly module ten times slower.
 func TestTheCommand(t *testing.T) {
+	if testing.Short() {
+		t.Skip("builds a Go program")
+	}
 	program := filepath.Join(t.TempDir(), "raftarium")
-	build := exec.Command("go", "build", "-o", program, "../../cmd/raftarium")
+	build := exec.Command("go", "build", "-ldflags=-s -w", "-o", program, "../../cmd/raftarium")
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
@@ -33,30 +37,46 @@ func TestTheCommand(t *testing.T) {
 			"GOCACHE="+strings.TrimSpace(string(goCache)))
 		return cmd
 	}
-	t.Run("finds a bug in a checkout of the course", func(t *testing.T) { findsBug(t, command) })
+	t.Run("finds a bug in a checkout of the course", func(t *testing.T) {
+		findsBug(t, command, cache)
+	})
 	t.Run("tests again after a save", func(t *testing.T) { watches(t, command) })
 	t.Run("names the remedy for bad input", func(t *testing.T) { refuses(t, command) })
 }
 
-func findsBug(t *testing.T, command func(...string) *exec.Cmd) {
+// hashOfRuns builds the program in dir in this process, with the command's cache of machine code,
+// and returns the hash of its first runs.
+func hashOfRuns(t *testing.T, dir, cache string, runs int) string {
+	target := Target{Path: dir}
+	target.CacheDir = filepath.Join(cache, "raftarium", "lab")
+	program, err := target.Build(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer program.Close()
+	l, err := New(t.Context(), program, Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, totals := search(t, l, uint64(runs))
+	return fmt.Sprintf("%016x", totals.Hash)
+}
+
+func findsBug(t *testing.T, command func(...string) *exec.Cmd, cache string) {
 	dir, out := t.TempDir(), t.TempDir()
 	if err := reference.WriteCourse(dir, reference.Variant{Bug: "truncate-always"}, 2024); err != nil {
 		t.Fatal(err)
 	}
 	junit, recording := filepath.Join(out, "lab.xml"), filepath.Join(out, "bug.raftrace")
-	var hashes []string
-	for range 2 {
-		cmd := command("lab", "--json", "--jobs", "1", "--junit", junit, "--record", recording, dir)
-		text, _ := cmd.Output()
-		var r report.Report
-		if err := json.Unmarshal(text, &r); err != nil || cmd.ProcessState.ExitCode() != 3 ||
-			r.Verdict.Exhibit != "truncate-always" {
-			t.Fatalf("%v, %v: %s", err, cmd.ProcessState, text)
-		}
-		hashes = append(hashes, r.Hash)
+	cmd := command("lab", "--json", "--jobs", "1", "--junit", junit, "--record", recording, dir)
+	text, _ := cmd.Output()
+	var r report.Report
+	if err := json.Unmarshal(text, &r); err != nil || cmd.ProcessState.ExitCode() != 3 ||
+		r.Verdict.Exhibit != "truncate-always" {
+		t.Fatalf("%v, %v: %s", err, cmd.ProcessState, text)
 	}
-	if hashes[0] != hashes[1] {
-		t.Errorf("two processes had different runs: %v", hashes)
+	if hash := hashOfRuns(t, dir, cache, r.Runs); hash != r.Hash {
+		t.Errorf("two processes had different runs: %s and %s", r.Hash, hash)
 	}
 	if xml, _ := os.ReadFile(junit); !strings.Contains(string(xml), `failures="1"`) {
 		t.Errorf("JUnit: %s", xml)

@@ -1,6 +1,7 @@
 package lab
 
 import (
+	"runtime/debug"
 	"slices"
 	"strings"
 	"testing"
@@ -13,6 +14,12 @@ import (
 	"github.com/raftarium/raftarium/server/internal/lab/step"
 	"github.com/raftarium/raftarium/server/internal/lab/verdict"
 )
+
+func TestMain(m *testing.M) {
+	// Simulations allocate quickly but keep little, so the default setting mostly collects garbage.
+	debug.SetGCPercent(800)
+	m.Run()
+}
 
 func labFor(t *testing.T, v reference.Variant, i step.Interface) *Lab {
 	t.Helper()
@@ -57,6 +64,9 @@ func explained(t *testing.T, bug string, shrinking time.Duration) *Failure {
 func TestCorrectProgramsAreNotAccused(t *testing.T) {
 	for _, c := range reference.Correct() {
 		t.Run(c.Name, func(t *testing.T) {
+			if testing.Short() && !strings.HasSuffix(c.Name, "/plain") {
+				t.Skip("the plain variants are enough for a short test")
+			}
 			l := labFor(t, c.Variant, c.Interface)
 			d, replicates := l.Dialect, c.Variant.Stage != reference.ElectionsOnly
 			if len(d.Unsure) > 0 || !d.Votes || l.Replicates != replicates || d.Logs != replicates ||
@@ -111,7 +121,7 @@ func TestTheVerdictNamesTheFirstWrongDecision(t *testing.T) {
 	}
 }
 
-func TestADeletionIsToldAtItsMomentWithThePrintsOfThen(t *testing.T) {
+func TestADeletionIsReportedAtItsTimeWithTheOutputOfThatTime(t *testing.T) {
 	v := failureOf(t, "truncate-always").Verdict
 	k := slices.IndexFunc(v.Story, func(s verdict.Step) bool { return s.Wrong })
 	wrong, print := v.Story[k], v.Prints[len(v.Prints)-1]

@@ -39,7 +39,7 @@ func hashOf(hash uint64, events []trace.Event) uint64 {
 	return hash
 }
 
-func TestThePictureShowsTheDeletionWhenItHappens(t *testing.T) {
+func TestTheInferredLogShowsTheDeletionWhenItHappens(t *testing.T) {
 	f := failureOf(t, "truncate-always")
 	v := f.Verdict
 	var file bytes.Buffer
@@ -72,7 +72,7 @@ func TestThePictureShowsTheDeletionWhenItHappens(t *testing.T) {
 	}
 }
 
-func TestABranchRepeatsTheViewersCommandsAndGoesOnAlike(t *testing.T) {
+func TestAForkReplaysTheUsersCommandsAndContinuesIdentically(t *testing.T) {
 	src, err := labFor(t, reference.Variant{}, step.Course).Play(1)
 	if err != nil {
 		t.Fatal(err)

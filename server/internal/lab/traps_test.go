@@ -11,6 +11,9 @@ import (
 // The lab completes only 10 to 30 runs per second with a compiled program, so each bug must be
 // found within the first few hundred seeds.
 func TestPlantedBugsAreFoundEarly(t *testing.T) {
+	if testing.Short() {
+		t.Skip("searches for every planted bug")
+	}
 	// These bugs only delay or add elections, and a fault-free cluster almost always recovers from
 	// that.
 	missed := []string{"old-term-unanswered", "time-out-by-success", "refusal-restarts-time-out"}

@@ -23,6 +23,9 @@ type server struct {
 
 func startServer(t testing.TB, open func() (step.Program, error), boot step.Boot) *server {
 	t.Helper()
+	if testing.Short() {
+		t.Skip("builds a Go program")
+	}
 	program, err := open()
 	if err != nil {
 		t.Fatal(err)

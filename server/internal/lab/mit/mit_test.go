@@ -115,6 +115,9 @@ func TestFind(t *testing.T) {
 }
 
 func TestCompileErrorNamesTheStudentsFile(t *testing.T) {
+	if testing.Short() {
+		t.Skip("builds a Go program")
+	}
 	for body, want := range map[string]string{
 		"for { missing() }": "raft.go:3:40: undefined: missing\n",
 		"if {":              "raft.go:3:37: syntax error: missing condition in if statement\n",

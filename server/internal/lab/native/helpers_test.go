@@ -1,6 +1,7 @@
 package native
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"os"
@@ -28,6 +29,9 @@ func TestMain(m *testing.M) {
 		os.Exit(1)
 	}
 	status := m.Run()
+	for _, p := range sharedPrograms {
+		_ = p.Close()
+	}
 	_ = os.RemoveAll(cacheDir)
 	os.Exit(status)
 }
@@ -84,6 +88,34 @@ func openShimmed(t testing.TB, command []string, l limits) *program {
 		t.Fatalf("%s runs %s", p.Info().Name, p.Info().Mode)
 	}
 	return p
+}
+
+// sharedPrograms holds the programs that sharedCases has opened, by file name.
+var sharedPrograms = map[string]*program{}
+
+// sharedCases returns cases.py or cases.cjs under its shim. Opening a program probes it in three
+// interpreters, so the tests that neither modify nor close the program share one.
+func sharedCases(t *testing.T, file string) *program {
+	t.Helper()
+	if sharedPrograms[file] == nil {
+		opt := Options{CacheDir: cacheDir}
+		p, err := open(context.Background(), script(file, "iterate"), opt, defaultLimits)
+		if err != nil {
+			t.Fatal(err)
+		}
+		sharedPrograms[file] = p
+	}
+	p := sharedPrograms[file]
+	if p.Info().RealTime {
+		t.Fatalf("%s runs %s", p.Info().Name, p.Info().Mode)
+	}
+	return p
+}
+
+func skipIfShort(t *testing.T) {
+	if testing.Short() {
+		t.Skip("starts many interpreters, or waits for a limit")
+	}
 }
 
 // server steps one process as the simulator would, and records what it does.

@@ -83,6 +83,7 @@ func TestAMissingCommandGetsOneSentenceWithTheRemedy(t *testing.T) {
 }
 
 func TestAProgramThatDoesNotStartIsAnErrorInTheInterpretersWords(t *testing.T) {
+	skipIfShort(t)
 	for _, c := range []struct {
 		interpreter, file, content string
 		opt                        Options

@@ -29,7 +29,7 @@ var clocks = exchange{"clocks", []string{"3600000 elapsed [3600 3600 3600 3600 3
 	"3600000 distinct true", "3600000 instance true"}}
 
 func TestPythonWaitsInVirtualTime(t *testing.T) {
-	checkExchanges(t, openShimmed(t, script("cases.py", "iterate"), defaultLimits), []exchange{
+	checkExchanges(t, sharedCases(t, "cases.py"), []exchange{
 		clocks,
 		{"timer", []string{"250 fired"}},
 		{"locks", []string{"3 timeout false", "10 a", "20 b", "23 timeout false", "30 a", "40 b",
@@ -44,7 +44,7 @@ func TestPythonWaitsInVirtualTime(t *testing.T) {
 }
 
 func TestNodeWaitsInVirtualTime(t *testing.T) {
-	checkExchanges(t, openShimmed(t, script("cases.cjs", "iterate"), defaultLimits), []exchange{
+	checkExchanges(t, sharedCases(t, "cases.cjs"), []exchange{
 		clocks,
 		{"timer", []string{"10 tick", "20 tick", "90 refreshed", "140 AbortError", "150 iterated"}},
 		{"order", []string{"5 file", "5 tick", "5 microtask", "5 immediate"}},
@@ -57,7 +57,7 @@ func TestPollingLoopsLetTimePassInFewSteps(t *testing.T) {
 		"cases.py":  {"poll_clock", "poll_lock", "poll_select", "poll_sleep"},
 		"cases.cjs": {"poll_immediate"},
 	} {
-		p := openShimmed(t, script(file, "iterate"), defaultLimits)
+		p := sharedCases(t, file)
 		for _, loop := range loops {
 			s := boot(t, p, step.Boot{}).send(loop).run(995 * raft.Millisecond)
 			s.wantSent()
@@ -70,7 +70,7 @@ func TestPollingLoopsLetTimePassInFewSteps(t *testing.T) {
 
 func TestALoopThatResendsUntilItGetsAResponseIsNoFailure(t *testing.T) {
 	for _, file := range []string{"cases.py", "cases.cjs"} {
-		s := boot(t, openShimmed(t, script(file, "iterate"), defaultLimits), step.Boot{})
+		s := boot(t, sharedCases(t, file), step.Boot{})
 		s.send("resend").run(100 * raft.Millisecond).send("ping").run(raft.Second)
 		n := len(s.sent)
 		if s.failure != nil || n < 20 || n > 500 || !strings.HasSuffix(s.sent[n-1], "pong") {
@@ -80,6 +80,7 @@ func TestALoopThatResendsUntilItGetsAResponseIsNoFailure(t *testing.T) {
 }
 
 func TestShimsSupportTheUsualWaysToReadInput(t *testing.T) {
+	skipIfShort(t)
 	for file, ways := range map[string][]string{
 		"cases.py": {"input", "buffer", "wrapper", "open", "fileinput", "select", "selector",
 			"nonblocking", "thread", "executor", "pipe"},
@@ -96,8 +97,9 @@ func TestShimsSupportTheUsualWaysToReadInput(t *testing.T) {
 }
 
 func TestTheSeedDeterminesARun(t *testing.T) {
+	skipIfShort(t)
 	for _, file := range []string{"cases.py", "cases.cjs"} {
-		first := openShimmed(t, script(file, "iterate"), defaultLimits)
+		first := sharedCases(t, file)
 		second := openShimmed(t, script(file, "iterate"), defaultLimits)
 		run := func(p step.Program, seed uint64) []string {
 			return boot(t, p, step.Boot{Seed: seed}).send("random", "order").run(raft.Second).sent
@@ -116,7 +118,7 @@ func TestTheSeedDeterminesARun(t *testing.T) {
 
 func TestShimsKeepPrintsAndFilesApart(t *testing.T) {
 	for _, file := range []string{"cases.py", "cases.cjs"} {
-		p := openShimmed(t, script(file, "iterate"), defaultLimits)
+		p := sharedCases(t, file)
 		s := boot(t, p, step.Boot{}).send("prints", "file")
 		s.wantSent("0 exists false")
 		got := strings.ReplaceAll(strings.Join(s.prints, "|"), " ", "")
@@ -130,6 +132,7 @@ func TestShimsKeepPrintsAndFilesApart(t *testing.T) {
 }
 
 func TestShimsReportFailuresWithTheUsersLine(t *testing.T) {
+	skipIfShort(t)
 	type failure struct {
 		message    string
 		kind       step.FailureKind
@@ -173,6 +176,7 @@ func TestShimsReportFailuresWithTheUsersLine(t *testing.T) {
 }
 
 func TestAnESModuleRunsInVirtualTime(t *testing.T) {
+	skipIfShort(t)
 	p := openShimmed(t, script("module.mjs"), defaultLimits)
 	a := boot(t, p, step.Boot{}).send("ping").run(raft.Second)
 	b := boot(t, p, step.Boot{}).send("ping").run(raft.Second)
@@ -186,16 +190,19 @@ func TestAnESModuleRunsInVirtualTime(t *testing.T) {
 // The fork server acquires the standard library's locks at each fork. That must not affect later
 // runs.
 func TestARunDoesNotDependOnTheRunsBeforeIt(t *testing.T) {
-	p := openShimmed(t, script("cases.py", "iterate"), defaultLimits)
-	var first []string
-	for i := range 300 {
-		s := boot(t, p, step.Boot{}).send("readings").run(raft.Second)
-		s.process.Close()
-		if i == 0 {
-			first = s.sent
+	skipIfShort(t)
+	p := sharedCases(t, "cases.py")
+	first := boot(t, p, step.Boot{}).send("readings").run(raft.Second).sent
+	if len(first) != 1 {
+		t.Fatalf("the first run sent %q", first)
+	}
+	for i := range 300 { // more forks than the scheduler's POLL_BUDGET
+		process, err := p.Start(step.Boot{})
+		if err != nil {
+			t.Fatal(err)
 		}
-		if len(s.sent) != 1 || !slices.Equal(s.sent, first) {
-			t.Fatalf("run %d sent %q, the first %q; failure %+v", i, s.sent, first, s.failure)
+		if process.Close(); i%30 == 29 {
+			boot(t, p, step.Boot{}).send("readings").run(raft.Second).wantSent(first...)
 		}
 	}
 }
@@ -241,6 +248,7 @@ func TestAPackageRunsWithItsImportsAsSources(t *testing.T) {
 }
 
 func TestAThreadThatSpinsOnAVariableIsPreempted(t *testing.T) {
+	skipIfShort(t)
 	path := writeFile(t, "spin.py", `import json, sys, threading
 due = False
 def wait():
@@ -258,6 +266,7 @@ threading.Timer(0.1, lambda: globals().update(due=True)).start()
 }
 
 func TestSkeletonsAnswerInVirtualAndRealTime(t *testing.T) {
+	skipIfShort(t)
 	interpreters := map[string]string{"python": python3(), "javascript": "node"}
 	for language, interpreter := range interpreters {
 		name, content, ok := Skeleton(language)
@@ -276,6 +285,7 @@ func TestSkeletonsAnswerInVirtualAndRealTime(t *testing.T) {
 }
 
 func TestSkeletonsHaveWorkingTimersCallsAndSaves(t *testing.T) {
+	skipIfShort(t)
 	for language, code := range map[string]string{
 		"python": `node.after(0.02, lambda: node.save([saved])); node.after(0.01, node.log).cancel()
         node._last_id = 0

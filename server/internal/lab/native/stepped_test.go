@@ -36,6 +36,7 @@ func TestOtherLinesArePrintsOfTheSameStep(t *testing.T) {
 }
 
 func TestASteppedProgramThatMisbehavesFails(t *testing.T) {
+	skipIfShort(t)
 	p := mustOpen(t, script("stepper.py"), Options{Step: true}, tight())
 	for _, c := range []struct {
 		message    string

@@ -31,13 +31,12 @@ func TestEveryMutantIsPlantedOrExcluded(t *testing.T) {
 	}
 }
 
+// One seed per variant is enough here, because the tests of package lab run dozens more.
 func TestCorrectVariantsAgreeAndRecover(t *testing.T) {
-	for _, c := range Correct() {
-		for seed := range uint64(3) {
-			t.Run(fmt.Sprintf("%s/seed=%d", c.Name, seed), func(t *testing.T) {
-				check(t, InProcess(c.Variant, c.Interface), c.Variant, seed)
-			})
-		}
+	for seed, c := range Correct() {
+		t.Run(fmt.Sprintf("%s/seed=%d", c.Name, seed), func(t *testing.T) {
+			check(t, InProcess(c.Variant, c.Interface), c.Variant, uint64(seed))
+		})
 	}
 }
 

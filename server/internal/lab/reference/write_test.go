@@ -13,6 +13,9 @@ import (
 // interface. scripts/bench-lab builds the others.
 
 func TestWrittenCourseRuns(t *testing.T) {
+	if testing.Short() {
+		t.Skip("builds a Go program")
+	}
 	dir, v := t.TempDir(), Variant{Style: Prefixed, PreVote: true, MatchIndex: true, Shift: -1}
 	if err := WriteCourse(dir, v, 2021); err != nil {
 		t.Fatal(err)
@@ -21,6 +24,9 @@ func TestWrittenCourseRuns(t *testing.T) {
 }
 
 func TestWrittenMaelstromRuns(t *testing.T) {
+	if testing.Short() {
+		t.Skip("builds a Go program")
+	}
 	dir, v := t.TempDir(), Variant{Forward: true}
 	if err := WriteMaelstrom(dir, v); err != nil {
 		t.Fatal(err)

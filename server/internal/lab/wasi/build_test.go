@@ -45,6 +45,7 @@ func readTree(root string) tree {
 }
 
 func TestLayoutsBuildWithoutChanges(t *testing.T) {
+	skipIfShort(t)
 	const (
 		main = "package main\n\nimport \"example.com/lib/x\"\n\nfunc main() { for { x.F() } }\n"
 		lib  = "package x\n\nfunc F() { for range []int{1} {} }\n"
@@ -98,6 +99,7 @@ func TestLayoutsBuildWithoutChanges(t *testing.T) {
 }
 
 func TestEveryFormOfLoopGetsAHook(t *testing.T) {
+	skipIfShort(t)
 	dir := tree{"main.go": `package main // comment
 const debug, time = 1, 2
 func f() bool { return true }
@@ -120,6 +122,7 @@ outer:
 }
 
 func TestCompileErrorIsTheCompilersOutput(t *testing.T) {
+	skipIfShort(t)
 	dir := tree{"go.mod": "module app\ngo 1.21\n",
 		"main.go": "package main\n\nfunc main() {\n\tfor { missing() }\n}\n"}.write(t)
 	_, err := Open(t.Context(), dir, "")

@@ -34,6 +34,12 @@ func TestMain(m *testing.M) {
 	m.Run()
 }
 
+func skipIfShort(t testing.TB) {
+	if testing.Short() {
+		t.Skip("builds a Go program")
+	}
+}
+
 func openToy() (step.Program, error) {
 	return Open(context.Background(), filepath.Join(tempDir, "toy"), filepath.Join(tempDir, "cache"))
 }
@@ -42,6 +48,7 @@ var sharedToy = sync.OnceValues(openToy)
 
 func startToy(t testing.TB, boot step.Boot) step.Process {
 	t.Helper()
+	skipIfShort(t)
 	toy, err := sharedToy()
 	if err != nil {
 		t.Fatal(err)
@@ -98,6 +105,7 @@ func TestTimersRunWhileTheProgramReadsItsInput(t *testing.T) {
 }
 
 func TestSeedDeterminesClockAndRandomNumbers(t *testing.T) {
+	skipIfShort(t)
 	chance := func(p step.Process) []string {
 		return strings.Fields(texts(p.Step(0, ask("chance")))[0])
 	}
@@ -217,6 +225,7 @@ func TestPauseIsNoDeadlock(t *testing.T) {
 }
 
 func TestConcurrentProcessesAreIndependentAndLeaveNothing(t *testing.T) {
+	skipIfShort(t)
 	want := startToy(t, step.Boot{Seed: 5}).Step(0, ask("chance"))
 	defer goleak.VerifyNone(t, goleak.IgnoreCurrent())
 	toy, err := openToy()
