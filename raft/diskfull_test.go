@@ -46,7 +46,7 @@ func (r *rig) outcome(data string) raft.Answer {
 }
 
 // When all disks are nearly full, the leader accepts and commits only commands that free space.
-func TestWhatFreesRoomIsTakenOnFullDisks(t *testing.T) {
+func TestCommandsThatFreeSpaceAreAcceptedOnFullDisks(t *testing.T) {
 	r := shortOfRoom(t, 1, 2, 3)
 	if a := r.outcome("+x"); a.Outcome != raft.OutcomeRefused || a.Why != raft.WhyDiskFull {
 		t.Errorf("an ordinary command: %+v", a)
@@ -99,7 +99,7 @@ func TestALeaderKnowsOfFullDisks(t *testing.T) {
 // Commands that the leader accepted before it knew that all disks are full are still committed,
 // because they precede the command that frees space in the log. A follower with a full disk rejects
 // a command that a majority already has.
-func TestFullDisksTakeWhatWouldStayUncommitted(t *testing.T) {
+func TestFullDisksAcceptEntriesNeededForACommit(t *testing.T) {
 	r := shortOfRoom(t)
 	r.step(2, raft.Short(0, 0))
 	r.step(3, raft.Short(0, 0))

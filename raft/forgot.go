@@ -175,7 +175,7 @@ func (n *Node) sendWithReminder(p *progress, a *AppendEntries) {
 // follower from quorums until that entry is committed. Replies can be reordered, so message, the ID
 // of the reply, is used to ignore stale ones.
 func (n *Node) memberForgot(p *progress, message uint64, r *AppendEntriesReply) {
-	// detects a second loss even if the boot number is unchanged
+	// A rejection below the match index reveals a new loss, even if the boot number is unchanged.
 	lost := !r.Success && r.Hint < p.match
 	switch {
 	case message < p.reportedIn:

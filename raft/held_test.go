@@ -4,7 +4,7 @@ import "testing"
 
 // A reply that was held for an fsync must not report a loss of data once the server has recovered,
 // because a later reply may already have told the leader of the recovery.
-func TestAHeldAnswerSaysWhatIsSoWhenItLeaves(t *testing.T) {
+func TestAHeldReplyDoesNotReportAStaleLoss(t *testing.T) {
 	for _, forgot := range []bool{false, true} {
 		n := &Node{cfg: Config{PromptBeats: true}, forgot: forgot, durable: 2, term: 3,
 			out: &Output{}}

@@ -10,7 +10,7 @@ package raft
 // Timing carries a server's timeout setting and latency measurements to another server. A field is
 // 0 if it is not reported.
 type Timing struct {
-	// MinTimeout is the sender's Config.ElectionMin. A message without it counts as
+	// MinTimeout is the sender's Config.ElectionMin. If it is 0, the receiver assumes
 	// DefaultMinTimeout.
 	MinTimeout Time
 	Sent       Time // in a request: the sender's clock, to be echoed
@@ -53,20 +53,21 @@ type latency struct {
 	reportedSync Time // the value in the last NoteSlow for the disk; 0 if the disk is not slow
 	progressAt   Time // when the host last reported that a long write is advancing
 
-	// the Timing for messages without measurements; nil if MinTimeout is the default
+	// plain is the Timing for messages without measurements. It is nil if MinTimeout is the
+	// default.
 	plain    *Timing
 	stamping bool   // set while heartbeats are being sent, so that they get a timestamp
 	echoTo   NodeID // the sender of the last request with a timestamp in this step
 	echo     Time   // the timestamp to echo to echoTo
 }
 
-// peerLatency is what a leader has measured and learned about one member.
+// peerLatency holds a leader's latency estimates for one member.
 type peerLatency struct {
 	minTimeout Time // the member's configured ElectionMin; 0 means DefaultMinTimeout
 	sync       Time
 	// The smoothed round trip and its mean deviation, as TCP computes them (RFC 6298).
 	roundTrip, deviation Time
-	// the value in the last NoteSlow for this link; 0 if the link is not slow
+	// reportedRoundTrip is the value in the last NoteSlow for this link, or 0 if it is not slow.
 	reportedRoundTrip Time
 }
 
@@ -173,7 +174,7 @@ func (n *Node) learnFromFollower(p *progress, m *Message) {
 	difference := sample - p.roundTrip
 	p.deviation += (max(difference, -difference) - p.deviation) / 4
 	p.roundTrip += difference / 8
-	// report only a stable or a low estimate
+	// Report the estimate only if it is stable or low.
 	if 8*p.deviation < p.roundTrip || p.roundTrip < slowThreshold/2 {
 		n.noteSlow(WhySlowLink, p.id, &p.reportedRoundTrip, p.roundTrip, p.roundTrip)
 	}

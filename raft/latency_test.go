@@ -26,7 +26,7 @@ func TestALeaseUsesTheSmallestConfiguredTimeoutOfAllVoters(t *testing.T) {
 		{[3]raft.Time{800, 900, 90}, 90},
 		{[3]raft.Time{90, 800, 800}, 90},
 		{[3]raft.Time{800, 800, older}, 150},
-		// capped, so that a restart with other settings is safe
+		// The lease is capped, so that a restart with other settings is safe.
 		{[3]raft.Time{5000, 5000, 5000}, 1000},
 	} {
 		r := newRig(t, 3, func(cfg *raft.Config) {

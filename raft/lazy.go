@@ -31,7 +31,8 @@ func (n *Node) postpones(p *progress) bool {
 	return int(last-p.next)+1 < n.cfg.MaxBatch && n.log.bytes(p.next, last) < n.cfg.MaxBytes
 }
 
-// lazyWake returns when the first postponed entries are due, or latest if that is earlier.
+// lazyWake returns the earliest time at which postponed entries must be sent to a lazy follower,
+// but no later than latest.
 func (n *Node) lazyWake(latest Time) Time {
 	for i := range n.peers {
 		if p := &n.peers[i]; p.postponed {

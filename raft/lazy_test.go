@@ -163,7 +163,7 @@ func TestATransferToALazyFollowerDoesNotWait(t *testing.T) {
 
 // In this test S2 rejects a pre-vote from a server with a shorter log, before its own election
 // timeout has expired.
-func TestTheOnlyFollowerThatCanWinStandsEarly(t *testing.T) {
+func TestTheOnlyFollowerThatCanWinCampaignsEarly(t *testing.T) {
 	shortest := raft.DefaultConfig().ElectionMin
 	for name, c := range map[string]struct {
 		voters            int

@@ -41,7 +41,7 @@ func TestALeaderKeepsItsPlaceWhileDisksAreSlow(t *testing.T) {
 func TestAProbeIsNotRepeatedWithItsEntries(t *testing.T) {
 	r := newRig(t, 3, func(c *raft.Config) { c.PromptBeats = true })
 	r.step(1, raft.Campaign(0))
-	// stop as soon as S1 is leader, before the followers persist its first entry
+	// Stop as soon as S1 is leader, before the followers persist its first entry.
 	for r.m(1).node.Status().Role != raft.Leader {
 		r.saveAll()
 		r.deliver(r.wire[0].From, r.wire[0].To)

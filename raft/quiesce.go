@@ -48,7 +48,7 @@ func (n *Node) idle() bool {
 			return false
 		}
 	}
-	// a leader that is not the most preferred server still has to transfer leadership
+	// A leader that is not the most preferred server still has to transfer leadership.
 	return n.rank(n.cfg.ID) == 0
 }
 
@@ -125,7 +125,8 @@ func (n *Node) quiesce() {
 	}
 }
 
-// stayAwake ends quiescence, or the attempt to reach it, on this server's own initiative.
+// stayAwake ends quiescence, or a pending proposal to quiesce, and schedules a message to inform
+// the other side: a heartbeat on a leader, or a notification on a follower.
 func (n *Node) stayAwake(why Reason) {
 	q := &n.quiescence
 	q.changedAt = n.now

@@ -36,7 +36,7 @@ func TestANodeThatRestedIsNotLate(t *testing.T) {
 }
 
 // In each case the cluster has one kind of pending work, so MayRest must return false.
-func TestWhoHasWorkDoesNotRest(t *testing.T) {
+func TestMayRestIsFalseWithPendingWork(t *testing.T) {
 	for name, c := range map[string]struct {
 		adjust func(*raft.Config)
 		work   func(r *rig)

@@ -37,11 +37,11 @@ type adaptation struct {
 	backoff uint8 // how many times ElectionMin is doubled
 	relaxAt Time  // when the backoff is next reduced
 
-	// electingUntil is not zero while this server has voted and has not seen a winner. Before that
-	// time it refuses pre-votes, which would interrupt the election.
+	// electingUntil is the end of the election in which this server has voted, or 0 once there is a
+	// winner. Until then the server rejects pre-votes, which would interrupt the election.
 	electingUntil Time
-	// yielded is true if this server has already postponed its campaign for another server's since
-	// it last had a leader or changed its term.
+	// yielded is true if this server has already postponed its campaign in favour of another
+	// server. It is reset when a leader is known or the term changes.
 	yielded bool
 
 	wakeAt     Time // Output.Wake of the previous step
@@ -56,8 +56,8 @@ func (n *Node) heartbeatTimeout() Time { return max(n.cfg.ElectionMin, n.latency
 
 // electionTimeout returns the minimum time that this server allows for an election.
 func (n *Node) electionTimeout() Time {
-	// A voter may have to finish one fsync before it can start the one that saves its vote. The
-	// third is a safety margin.
+	// Allow for three fsyncs: one that a voter may already have in progress, one that persists its
+	// vote, and one as a safety margin.
 	measured := n.latency.network + 3*n.latency.slowestDisk()
 	adapted := max(measured, n.cfg.ElectionMin<<n.adaptation.backoff)
 	return max(n.cfg.ElectionMin, min(adapted, maxElectionTimeout))

@@ -154,7 +154,7 @@ func TestADirectoryWithoutANoteIsTakenAsItIs(t *testing.T) {
 }
 
 // Metadata that a file system does not report is ignored when origins are compared.
-func TestWhatIsNotKnownIsNoCopy(t *testing.T) {
+func TestUnknownMetadataDoesNotIndicateACopy(t *testing.T) {
 	noted := origin{"ext4", 12, 99}
 	for now, want := range map[origin]bool{
 		noted:             false,

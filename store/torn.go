@@ -22,7 +22,7 @@ func (d *reader) tailDamage(segment []byte, at int, stateFound bool) raft.Damage
 	stateLost := false
 	for p := at; p+recordHead <= len(segment); {
 		head := segment[p : p+recordHead]
-		// a sector boundary can fall inside a header
+		// Check both halves, because a sector boundary can fall inside a header.
 		if allFiller(head[:8]) || allFiller(head[8:]) {
 			return raft.DamageTornBatch
 		}

@@ -55,7 +55,7 @@ func TestAFilmIsStepped(t *testing.T) {
 }
 
 // A film uses the automatic playback speed too, and a film with too many frames is rejected.
-func TestAFilmGoesByWhatHappens(t *testing.T) {
+func TestAFilmUsesTheAutomaticSpeed(t *testing.T) {
 	p := running(t)
 	p.must(input.Intent{Type: input.Speed, Text: "auto"})
 	p.must(input.Intent{Type: input.Seek, A: 2e6})

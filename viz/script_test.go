@@ -13,7 +13,7 @@ import (
 
 // A scenario's script decides which server campaigns first, so the page must not predict a timeout
 // that would expire after the next scripted command.
-func TestNothingIsForetoldThatAScriptDecides(t *testing.T) {
+func TestNoTimeoutIsPredictedAfterAScriptedCommand(t *testing.T) {
 	cfg, err := sim.ParseURI("sim:?seed=3&clients=0")
 	if err != nil {
 		t.Fatal(err)

@@ -140,7 +140,7 @@ func (c *Client) Do(method, url, body string, header ...string) Response {
 	}
 }
 
-// Must is Do for a request that has to succeed. It fails the test unless the status is 200.
+// Must is like Do, but fails the test unless the status is 200.
 func (c *Client) Must(method, url, body string, header ...string) Response {
 	c.t.Helper()
 	r := c.Do(method, url, body, header...)
@@ -176,7 +176,7 @@ func (r Response) Unknown() bool {
 
 func (r Response) errorBody() (b wire.ErrorBody) {
 	if r.Status >= http.StatusBadRequest {
-		// a body that is not JSON has no outcome, so the request is not retried
+		// A body that is not JSON has no outcome, so the request is not retried.
 		_ = json.Unmarshal([]byte(r.Body), &b)
 	}
 	return b
@@ -219,7 +219,7 @@ func (c *Client) setAppended(path string, index uint64) {
 	c.appended[path] = index
 }
 
-// takeSession returns a session that no other request uses, with its next sequence number.
+// takeSession reserves an idle or new client session, and increments its sequence number.
 func (c *Client) takeSession() *session {
 	c.mu.Lock()
 	defer c.mu.Unlock()

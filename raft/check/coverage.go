@@ -14,7 +14,7 @@ import (
 type Coverage struct {
 	limits       Limits
 	sampledUntil raft.Time
-	// a browser client is waiting for its first key frame (full state) from the hub
+	// joining is set while a browser client waits for its first key frame (full state).
 	joining bool
 	servers []electionState
 }
@@ -155,7 +155,8 @@ func (c *Coverage) keyFrame(state *trace.State) {
 			continue
 		}
 		s, leads := c.server(n.ID), n.Role == raft.Leader
-		// The stream header already records whether the hub observed the run from its start.
+		// For the first key frame of a browser client, the stream header has already set MidRun if
+		// it applies.
 		c.add(MidRun, !s.known && (!c.joining || c.limits&Reported == 0))
 		c.add(ElectionGaps, s.known && s.hadGap && (n.Term > s.term ||
 			n.Alive && (n.Term != s.term || n.Vote != s.vote || leads != s.leads)))

@@ -11,7 +11,7 @@ import (
 
 // A leader may lower the match index of a follower that has not restarted only after it has learned
 // that the follower lost data.
-func TestLeaderCountsAnewForWhoHasForgotten(t *testing.T) {
+func TestMatchIndexMayDropAfterAFollowerLostData(t *testing.T) {
 	counts := func(match raft.Index) trace.Body {
 		return note(raft.Note{Kind: raft.NoteProgress, Peer: 2, Match: match, Next: match + 1})
 	}

@@ -55,7 +55,8 @@ var checkedByLab = [properties]bool{
 	snapshotsTrue: true,
 }
 
-// underLoad says how much of a property can be checked while servers sample their events.
+// underLoad classifies a property by how much of it can be checked while busy servers send only a
+// sample of their events.
 type underLoad uint8
 
 const (

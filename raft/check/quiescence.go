@@ -41,7 +41,8 @@ func (c *Checker) timedOutQuiescent(n *node, note *raft.Note) {
 	}
 	for i := range c.nodes {
 		l := &c.nodes[i]
-		// A leader that has removed a follower can quiesce without it, at a higher counter.
+		// Compare the counters, because a leader that has removed this follower can quiesce again
+		// without its agreement, at a higher counter.
 		if q := l.quiescence(); l.role == raft.Leader && l.term == n.term && q.quiescent &&
 			q.sent <= n.quiescence().sent {
 			c.violate(quiescenceAgreed, n, say.Textf("%v timed out because its leader %v is "+

@@ -117,8 +117,8 @@ func (h *Host) stepBatched() {
 	}
 }
 
-// RefuseHeld refuses the requests that were held back. Call it when the node stops serving: they
-// have not reached the core, so their outcome is certain.
+// RefuseHeld rejects the requests that batching has held back. Call it when the node stops serving.
+// These requests never reached the core, so clients can safely retry them.
 func (h *Host) RefuseHeld(why raft.Reason) {
 	held := slices.Concat(h.batch.writes, h.batch.reads)
 	h.batch.writes, h.batch.reads = nil, nil

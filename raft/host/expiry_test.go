@@ -48,7 +48,7 @@ func TestAKeyExpiresAfterItsTTLAndTheAllowedDrift(t *testing.T) {
 func TestANewLeaderRestartsTheTTLOfEveryKey(t *testing.T) {
 	g := newGroup(t, 3, host.Options{})
 	first, second := g.elect(), g.out[1]
-	for i := range 10 { // more keys than one step schedules
+	for i := range 10 { // more keys than a leader schedules in one step
 		b := machine.Batch{TTL: raft.Second}
 		for k := range 1000 {
 			b.Writes = append(b.Writes, machine.Write{Key: strconv.Itoa(1000*i + k)})

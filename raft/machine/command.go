@@ -53,8 +53,8 @@ type Command struct {
 	// Leave both zero for a request without a session.
 	Session [16]byte
 	Seq     uint64
-	// TTL makes the key expire that long after the write, at most MaxTTL. With 0, a put, cas or
-	// create makes the key permanent, and a renewal uses the TTL that the key already has.
+	// TTL is the time after this write at which the key expires, up to MaxTTL. If it is 0, a put,
+	// cas or create makes the key permanent, and a renewal reuses the key's existing TTL.
 	TTL raft.Time
 }
 
@@ -203,7 +203,7 @@ func encodeResult[T string | []byte](r Result, value T) []byte {
 	}
 	b := append(make([]byte, 0, 16+len(value)+len(r.Err)), flags)
 	b = appendText(appendText(b, value), r.Err)
-	// omitted if 0, so that the encoding stays identical to that of older versions
+	// Failed is omitted if it is 0, so that the encoding matches that of older versions.
 	if r.Failed > 0 {
 		b = binary.AppendUvarint(b, uint64(r.Failed))
 	}

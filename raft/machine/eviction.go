@@ -26,7 +26,8 @@ const maxTombstones = 1 << 16
 // eviction is the local, unreplicated state that a server needs for evicting sessions.
 type eviction struct {
 	limit int // maximum number of sessions
-	// cached log index at which the least recently used session was used; 0 if not computed
+	// oldest caches the log index at which the least recently used session was last used. It is 0
+	// if it must be recomputed.
 	oldest raft.Index
 	// tombstones maps the ID of an evicted session to its last sequence number. Element 0 is the
 	// newer generation.
@@ -125,7 +126,7 @@ func (kv *KV) Admit(write []byte, pending int) (proposal []byte, expired bool) {
 	case !known && (guarded && kv.mayHaveEvicted(since) || kv.tombstoned(id, seq)):
 		return nil, true
 	case guarded && pending < kept && decodeSession(b).seq < seq:
-		// no earlier attempt was applied, and a pending one is too recent to be evicted
+		// No earlier attempt was applied, and a pending one is too recent to be evicted.
 		return plain, false
 	}
 	return write, false

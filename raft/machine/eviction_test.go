@@ -89,8 +89,9 @@ func TestOrdinaryWritesEnterTheLogWithoutTheirGuard(t *testing.T) {
 	}
 }
 
-// Attempts are delayed and repeated at random, and pass Admit while others are pending. A second
-// machine is restored from a snapshot before each entry, and must return the same results.
+// The test delays and duplicates write attempts at random, and passes them through Admit while
+// other attempts are pending. A second machine is restored from a snapshot before each entry, and
+// must return the same results.
 func TestNoGuardedWriteIsAppliedTwice(t *testing.T) {
 	expirations := 0
 	for seed := range uint64(200) {

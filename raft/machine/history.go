@@ -9,7 +9,7 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// ChangeKind says what happened to a key.
+// ChangeKind is the type of a Change: put, delete or expiry.
 type ChangeKind uint8
 
 // The kinds of change. A renewal, a write whose condition fails and a delete of a missing key are
@@ -20,7 +20,7 @@ const (
 	ChangeExpire ChangeKind = 3 // deleted because its TTL ran out
 )
 
-// Change is one change of a key. The changes of one log entry have the same Index.
+// Change is a modification of one key. All changes made by one log entry have the same Index.
 type Change struct {
 	Index      raft.Index
 	Kind       ChangeKind
@@ -54,7 +54,7 @@ type segment struct {
 
 // Cursor is a watcher's position in a History. Create it as Cursor{Next: index}.
 type Cursor struct {
-	Next raft.Index // the first index whose changes were not read yet; do not modify it afterwards
+	Next raft.Index // the first log index that has not been read; only Read may change it
 
 	// segment and offset cache the position of Next, to avoid a search. offset is 0 if the position
 	// is not known.
@@ -161,7 +161,8 @@ func (r *recorder) rotate(capacity int) {
 	r.tail = segment{data: make([]byte, 0, capacity)}
 }
 
-// clone returns a recorder that continues independently and discards the same segments.
+// clone returns an independent copy. It preserves the capacity of the tail, so that the copy later
+// discards the same segments as the original.
 func (r *recorder) clone() recorder {
 	c := *r
 	c.tail.data = append(make([]byte, 0, cap(r.tail.data)), r.tail.data...)

@@ -10,7 +10,8 @@ import (
 // The limits of one page of a listing.
 const (
 	MaxPageKeys = 1000
-	// total size of keys and values; a larger entry is returned on a page of its own
+	// MaxPageBytes limits the total size of keys and values. A larger entry is returned on a page
+	// of its own.
 	MaxPageBytes = 1 << 20
 )
 

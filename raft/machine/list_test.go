@@ -25,7 +25,7 @@ func pages(t *testing.T, kv *KV, l List) (all []KeyValue, count int) {
 }
 
 // For any page size, the pages of a listing together equal a scan of all keys.
-func TestListIsWhatAWalkFinds(t *testing.T) {
+func TestListMatchesAFullScan(t *testing.T) {
 	for seed := range uint64(200) {
 		rng := rand.New(rand.NewPCG(seed, 1))
 		text := func() string { // a small alphabet, so that keys share prefixes

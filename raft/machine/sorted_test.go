@@ -47,7 +47,7 @@ func TestSortedIsAMap(t *testing.T) {
 		maps1 := []*sorted{newSorted()}
 		plain := []map[string]string{{}}
 		keys, size := 1<<rng.IntN(13), 1<<rng.IntN(13)
-		// some keys differ only after their first 16 bytes
+		// Make some keys differ only after their first 16 bytes.
 		prefix := strings.Repeat("long/", rng.IntN(6))
 		for range 6000 {
 			k := rng.IntN(len(maps1))

@@ -48,7 +48,7 @@ func (p *snapshotWriter) flushIfFull() bool {
 	case p.to != nil:
 		p.flush()
 	case cap(p.buf)-n < pieceSize:
-		// double the buffer, because append grows large slices more slowly
+		// Double the buffer, because append grows large slices in smaller steps.
 		p.buf = slices.Grow(p.buf, n)
 	}
 	return p.err == nil

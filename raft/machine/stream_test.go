@@ -85,7 +85,7 @@ func TestStreamsThatBreak(t *testing.T) {
 
 // A view is unaffected by entries that the machine applies later. Run this test with the race
 // detector.
-func TestViewsWhileTheMachineGoesOn(t *testing.T) {
+func TestViewsAreIsolatedFromLaterWrites(t *testing.T) {
 	kv := large(t)
 	want := kv.Snapshot()
 	var reading sync.WaitGroup

@@ -34,7 +34,8 @@ const keptEntries = 40
 // Run is a simulation that started from the state of another cluster.
 type Run struct {
 	*branch.Run
-	// the initial log entries, which Next sends in a first event because no other event has them
+	// bodies are the initial log entries. No simulator event contains them, so Next sends them in
+	// an extra event first.
 	bodies []raft.Entry
 }
 
@@ -109,7 +110,7 @@ func (r *Run) Link(trace.Position) (string, error) {
 type moment struct {
 	state   *trace.State
 	members []raft.NodeID // all servers, sorted
-	// position of the initial snapshot, after which the logs start
+	// base is the position of the initial snapshot, after which the logs start.
 	base   raft.Mark
 	config raft.Packed                 // the configuration stored in that snapshot
 	bodies map[raft.Index][]raft.Entry // all entries whose bodies are known

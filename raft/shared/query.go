@@ -38,7 +38,7 @@ func queryOf(text string) (q query, err error) {
 			len(text))
 	}
 	text = strings.ReplaceAll(text, "\r", "")
-	// an email client may have wrapped the link
+	// Remove line breaks, because an email client may have wrapped the link.
 	text = strings.ReplaceAll(textfile.Spaces(text), "\n", "")
 	for _, scheme := range [...]string{"sim:", "https://", "http://"} {
 		if i := strings.Index(text, scheme); i >= 0 {

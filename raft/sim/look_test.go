@@ -55,7 +55,7 @@ func TestLook(t *testing.T) {
 
 // A server that is killed before its next poll never handles its pending inputs. A paused server
 // handles them when it resumes.
-func TestWhatIsNotLookedAt(t *testing.T) {
+func TestPendingInputsOfAKilledOrPausedServer(t *testing.T) {
 	cfg := DefaultConfig()
 	cfg.Look, cfg.Clients = 200*ms, 0
 	cfg.Raft.ElectionMin, cfg.Raft.ElectionMax = 5*raft.Second, 6*raft.Second

@@ -59,7 +59,7 @@ func (v values) take(of any) {
 		if f := s.Field(i); f.Kind() != reflect.Struct && f.Kind() != reflect.Func {
 			v[name][fmt.Sprint(f)] = true
 		} else if f.Kind() == reflect.Struct {
-			// mark a nested struct as varied; its fields are checked separately
+			// Mark a nested struct as varied, because its fields are checked separately.
 			v[name]["a"], v[name]["b"] = true, true
 		}
 	}
@@ -77,7 +77,7 @@ func TestEverySettingIsDrawn(t *testing.T) {
 		seen.take(cfg.Nemesis)
 	}
 	options := reflect.TypeFor[host.Options]()
-	// the host's options are copied from the Config fields of the same name
+	// The host's options are copied from the Config fields of the same name.
 	for i := range options.NumField() {
 		name := options.Field(i).Name
 		seen["host.Options."+name] = seen["sim.Config."+name]
@@ -98,7 +98,7 @@ func TestEverySettingIsDrawn(t *testing.T) {
 
 // The randomized tests must inject every kind of disk, link and clock fault, and must pass every
 // kind of input to the core.
-func TestEveryFaultBefallsSomebody(t *testing.T) {
+func TestEveryFaultIsInjected(t *testing.T) {
 	seen := values{}
 	seen.take(trace.Disk{})
 	seen.take(trace.Link{})

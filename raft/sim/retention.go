@@ -26,8 +26,8 @@ type audit struct {
 	applied raft.Index // 0 for no sample
 }
 
-// auditRetention checks, independently of the host's own records, that the entries in the server's
-// last sample have been removed in time.
+// auditRetention reports a violation if a server still has entries that it had applied longer ago
+// than Config.RetainAge allows. It uses its own sample (s.audit), not the host's records.
 func (c *Cluster) auditRetention(s *server) {
 	if c.cfg.RetainAge == 0 || c.cfg.Machine != "ledger" || s.disk.set != (trace.Disk{}) {
 		return

@@ -29,7 +29,7 @@ func TestWhichRollbacksAreSkipped(t *testing.T) {
 		t.Run(test.name, func(t *testing.T) {
 			cfg := DefaultConfig()
 			cfg.Nodes, cfg.Reach, cfg.Raft.CatchUp = test.nodes, test.reach, 400*raft.Millisecond
-			// stop the load, so that the logs are equal and no newer backup is taken
+			// Stop the load, so that the logs are equal and no newer backup is taken.
 			cfg.Rest = 2*copyAge + copyAge/2
 			c := start(t, cfg)
 			runTo(t, c, 2*copyAge+copyAge/2)

@@ -164,7 +164,7 @@ func TestFailoverOnASlowClusterTakesOneElection(t *testing.T) {
 func TestALeaderWhoseDiskHangsIsReplacedWithinFiveSeconds(t *testing.T) {
 	eachCondition(t, func(p *production, roundTrip, sync raft.Time) {
 		if roundTrip > 0 && sync > 0 {
-			// if both the links and the disks are at their slowest, the election alone takes 3 s
+			// If both the links and the disks are at their slowest, the election alone takes 3 s.
 			return
 		}
 		p.slowDown(roundTrip, sync)

@@ -139,7 +139,8 @@ func (c *Cluster) openReal(s *server, damage trace.Damage) (_ trace.Damage, down
 			s.id, im.Last().Index, d.end()))
 		return damage, true
 	}
-	// The store cannot see all damage, and does not know whether a new server may have run before.
+	// Keep the simulator's flags too: the store cannot detect all damage, and cannot know whether
+	// an empty disk belongs to a server that has run before.
 	im.Doubtful, im.Forgot = im.Doubtful || d.image.Doubtful, im.Forgot || d.image.Forgot
 	d.image = im
 	return trace.DamageNone, false

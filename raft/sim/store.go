@@ -44,8 +44,8 @@ func (c *Config) auditedMachine(m machine.StateMachine) machine.StateMachine {
 	return &audited{StateMachine: kv}
 }
 
-// adaptWrite sets a unique value in a client's next write, and sometimes makes it a write or a
-// renewal of the expiring key.
+// adaptWrite gives a client's next write a unique value. Sometimes it turns the write into a put or
+// a renewal of expiringKey.
 func (c *Cluster) adaptWrite(cl *client) {
 	cmd := &cl.command
 	cmd.Value = strconv.Itoa(cl.number) + "." + strconv.FormatUint(cl.seq, 10)

@@ -74,7 +74,7 @@ type storeAudit struct {
 	changes  []effect              // all changes up to upTo, excluding renewals
 	written  map[string]raft.Index // the log index at which each value was written
 	expiring bool                  // expiringKey exists
-	// when the last write or renewal of expiringKey was first applied
+	// renewedAt is when the last write or renewal of expiringKey was first applied.
 	renewedAt raft.Time
 	watcher   watcher
 	unguarded bool // disables machine.Guard, so that a test can show that the audit then fails
@@ -131,8 +131,8 @@ func (c *Cluster) auditEffect(id raft.NodeID, e effect) {
 	if first, again := a.written[e.value]; again {
 		c.violation(checkAppliedOnce, id, say.Textf("The write %v=%v took effect at index %d, and "+
 			"again at index %d.", e.key, e.value, first, e.index))
-		// generated values contain a dot; values from a user need not be unique
 	} else if slices.Contains([]byte(e.value), '.') {
+		// Only generated values contain a dot. Values from a user need not be unique.
 		a.written[e.value] = e.index
 	}
 	if e.key != expiringKey || c.cfg.KeyTTL == 0 {

@@ -8,7 +8,7 @@ import (
 
 // If a stream is delayed, its requests may be older than events that the Merger has already
 // emitted. Only those requests are marked as late.
-func TestLateRequestsSaySo(t *testing.T) {
+func TestLateRequestsAreMarked(t *testing.T) {
 	var m trace.Merger
 	a, b := node(1), node(2)
 	m.Push(20, a.id, a.event(20, trace.Answered{}))

@@ -88,7 +88,7 @@ func (m *Merger) pair(p *pushed, at raft.Time) (made *Event) {
 	} else {
 		id = EventID{Node: p.receipt.From, Boot: 1, N: firstSynthetic + m.made}
 		m.made++
-		// streams are sorted by boot number, so the last match is the newest
+		// Streams are sorted by boot number, so the last match is the newest.
 		for _, s := range m.streams {
 			if s.id.Node == id.Node {
 				id.Boot = s.id.Boot

@@ -77,7 +77,7 @@ func TestSkippedSendsAreNotWaitedFor(t *testing.T) {
 
 // If the sender has no event stream, or its stream has stopped, the Merger synthesizes the Sent
 // event immediately.
-func TestSendsOfTheSilentAreMade(t *testing.T) {
+func TestSendsAreSynthesizedForASenderWithoutAStream(t *testing.T) {
 	var m trace.Merger
 	b := node(2)
 	seen := map[trace.EventID]bool{}

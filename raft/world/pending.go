@@ -31,9 +31,9 @@ func (w *why) explainPending(l *trace.NodeState) bool {
 // overdue is how long a write may stay uncommitted before the page explains the delay.
 const overdue = 100 * raft.Millisecond
 
-// routine reports whether the oldest uncommitted entry of a leader is a write that has only just
-// arrived. A healthy cluster has those all the time, and mentioning them would make the text
-// flicker.
+// routine reports whether the oldest uncommitted entry of a leader is a write that arrived less
+// than overdue ago. A healthy cluster has such entries all the time, so mentioning them would make
+// the explanation flicker.
 func (w *why) routine(l *trace.NodeState) bool {
 	if term, _ := l.Log.TermAt(l.Commit); term != l.Term {
 		return false

@@ -12,12 +12,13 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// NotVisible reports whether the observer cannot reach a server. It may well be healthy. If the
-// server is Known and not Silent, its state is what the leader currently reports about it.
+// NotVisible reports whether the observer cannot reach a server, which may nevertheless be healthy.
+// If n.Known is set and n.Silent is not, the state in n comes from the leader's reports.
 func NotVisible(n *trace.NodeState) bool { return factOf(n, trace.FactNotVisible) != "" }
 
-// Reported returns what the leader currently reports about a server that is not visible: one of the
-// values of trace.FactReported, or an empty string if there is no such report.
+// Reported returns the leader's view of a server that the observer cannot reach:
+// trace.ReportedActive, ReportedBehind or ReportedInactive. It returns an empty string if there is
+// no such report.
 func Reported(s *trace.State, n *trace.NodeState) string {
 	if !NotVisible(n) {
 		return ""

@@ -15,8 +15,8 @@ type Summary struct {
 	Trouble bool // a member reports a problem
 }
 
-// Summarize describes a cluster of which some members are not visible, from the reports of the
-// others. It returns the zero Summary if all members are visible.
+// Summarize describes a cluster in which the observer cannot reach some members, based on the
+// reports of the other members. It returns the zero Summary if all members are reachable.
 func Summarize(s *trace.State) Summary {
 	if !partlyVisible(s) {
 		return Summary{}
@@ -182,8 +182,8 @@ func (w *why) explainNotVisible(hidden []raft.NodeID) {
 	}
 }
 
-// NotVisibleText says why a server is not visible and what would help. It returns an empty string
-// for a visible server.
+// NotVisibleText explains why the observer cannot reach a server, and how to fix that. It returns
+// an empty string for a reachable server.
 func NotVisibleText(n *trace.NodeState) string {
 	if !NotVisible(n) {
 		return ""

@@ -45,7 +45,8 @@ func (in *Input) limits(s *trace.State) check.Limits {
 	}
 	known := 0
 	for i := range s.Nodes {
-		// A simulated server that has not started yet has done nothing that could be checked.
+		// Count a simulated server that has not started yet as known: it has done nothing that
+		// could have been missed.
 		if n := &s.Nodes[i]; n.Known || n.Boot == 0 && in.Header.Epoch == 0 {
 			known++
 		}

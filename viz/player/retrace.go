@@ -58,7 +58,7 @@ func (p *Player) RetraceLast(to, wall, frame raft.Time) []Moment {
 	}
 	n := int(wall / frame)
 	from := to - raft.Time(math.Ceil(float64(wall)*fastest))
-	// the most frames that slowing down for captions can add
+	// slowed is the maximum number of frames that slowing down for captions can add.
 	slowed := len(p.captions) * int(MinStepWall/frame+1)
 	all := p.Retrace(from, to, frame, int(float64(n)*fastest/slowest)+slowed+8)
 	return all[max(len(all)-n, 0):]

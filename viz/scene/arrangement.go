@@ -13,7 +13,7 @@ type Layout uint8
 
 // The layouts. Servers that do not fit into the chosen layout are arranged in a grid.
 const (
-	// the ring, or rows if the logs do not fit beside a ring, as on a phone
+	// LayoutAuto uses the ring, or rows if the logs do not fit beside a ring, as on a phone.
 	LayoutAuto Layout = iota
 	LayoutRing        // servers on a ring, each with its newest entries
 	LayoutRows        // one server per row, with entries aligned by index
@@ -67,7 +67,7 @@ func contentsOf(s *trace.State, v *View) contents {
 	for i := range s.Nodes {
 		last = max(last, s.Nodes[i].Log.Last().Index)
 	}
-	// only a few sizes, so that cells are rarely resized
+	// Use only a few different counts, so that cells are rarely resized.
 	for _, step := range [...]int{8, 5, 4, 3} {
 		if last <= raft.Index(step) {
 			c.slots = step

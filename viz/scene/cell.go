@@ -73,7 +73,7 @@ func (b *pen) writeCell(r rect, c cell) {
 	if r.hh < 17.6*b.k || !b.fits(detail, small, false, r) {
 		detail = ""
 	}
-	// All short labels get the same size: that at which "no-op" fits.
+	// Use the font size at which "no-op" fits, so that all short labels have the same size.
 	size := clamp(min(0.72*r.hh, 0.53*r.hw)/b.k, theme.TextSmall, 28)
 	text, size := b.shrink(b.cellText(c), float32(int(size)), r)
 	if detail == "" {

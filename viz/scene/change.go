@@ -10,7 +10,7 @@ import (
 // previous one. The animations run on wall time (View.Wall), so they finish even while playback is
 // paused.
 
-// logView is how one server's log was drawn in the last frame.
+// logView records how one server's log was drawn in the previous frame.
 type logView struct {
 	id     raft.NodeID
 	window window

@@ -16,7 +16,7 @@ const (
 	HideValues                             // applied values
 	HideCommit                             // whether an entry is committed
 	HideCaptions                           // small texts around servers and messages
-	// the badges that label each side of a network partition
+	// HideSides hides the badges that label each side of a network partition.
 	HideSides
 	HideViolations // the red marks for safety violations
 

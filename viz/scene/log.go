@@ -62,7 +62,7 @@ func (b *pen) drawLogs() {
 		if n := b.p.node(b.s, i); n.Known {
 			first := len(b.p.Shapes)
 			b.drawLog(i, n)
-			// the log is stale, because the server is unreachable
+			// The log of an unreachable server is stale, so dim it.
 			if n.Silent && world.NotVisible(n) {
 				b.dim(first, dimmed)
 			}

@@ -32,7 +32,7 @@ run 1s
 `
 
 // Texts must not overlap each other or a server, and must stay within the canvas.
-func TestWordsStandFree(t *testing.T) {
+func TestTextsDoNotOverlap(t *testing.T) {
 	all, err := scenario.All()
 	if err != nil {
 		t.Fatal(err)
@@ -46,14 +46,14 @@ func TestWordsStandFree(t *testing.T) {
 	}
 	frames := 0
 	for _, s := range all {
-		t.Run(s.Title, func(t *testing.T) { frames += wordsStandFree(t, s) })
+		t.Run(s.Title, func(t *testing.T) { frames += checkNoOverlaps(t, s) })
 	}
 	if frames < 5000 {
 		t.Errorf("only %d frames were looked at", frames)
 	}
 }
 
-func wordsStandFree(t *testing.T, s *scenario.Scenario) (frames int) {
+func checkNoOverlaps(t *testing.T, s *scenario.Scenario) (frames int) {
 	p, err := s.Play()
 	if err != nil {
 		t.Fatal(err)

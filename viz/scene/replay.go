@@ -15,8 +15,9 @@ import (
 // Limits of the replay.
 const (
 	maxReplay      = 20_000 // entries; no values are shown for longer logs
-	replayPerFrame = 200    // entries, so that a seek does not stall the page
-	// distinct logs; servers apply different entries only if a Raft rule is off
+	replayPerFrame = 200    // entries; limited so that a seek does not stall the page
+	// maxHistories limits the number of distinct logs. Servers apply different entries only if a
+	// Raft rule is switched off.
 	maxHistories = 4
 	maxValues    = 3 // keys shown per server
 )

@@ -32,7 +32,7 @@ func TestTheAutomaticLayoutIsRowsOnAnUprightPhone(t *testing.T) {
 	}
 }
 
-func TestRowsStandFree(t *testing.T) {
+func TestRowsDoNotOverlap(t *testing.T) {
 	for _, size := range sizes {
 		for n := 1; n <= 40; n++ {
 			standFree(t, fmt.Sprintf("%d rows on %v", n, size), inRows(example.Calm(n), size[0], size[1]))

@@ -26,7 +26,7 @@ const (
 	minTextCell  = 17 // the minimum height of a cell that has text
 	valuesHeight = 20 // the height of the applied values under a log
 	earlierWidth = 12 // the width of the stack of earlier entries before the first cell
-	stripGap     = 18 // between a server and its log
+	stripGap     = 18 // the distance between a server and its log
 )
 
 func (s stripPlan) width() float32 { return s.pitch * float32(s.slots) }
@@ -88,7 +88,7 @@ func (p *Picture) ringDiameter(w, h float32) float32 {
 	return clamp(d, theme.NodeSmall, theme.NodeGreat)
 }
 
-// widen returns the margins that a ring needs for its logs.
+// widen returns the margins that the ring of servers needs to leave space for the logs.
 func (l *layout) widen(m margins, plan stripPlan) margins {
 	switch plan.where {
 	case stripsBeside:

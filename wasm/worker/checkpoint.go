@@ -40,7 +40,7 @@ func (w *Worker) track(open func(string) (trace.Source, error)) func(string) (tr
 	}
 }
 
-// Unwrap lets wire.Session find the simulation's other interfaces.
+// Unwrap returns the wrapped simulation, so that wire.Session can detect its optional interfaces.
 func (t tracked) Unwrap() trace.Source { return t.simulation }
 
 // Do implements trace.Source.
