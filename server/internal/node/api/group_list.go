@@ -27,9 +27,6 @@ const (
 	listEnd    = "\x00groups0"
 )
 
-// Founding is the initial configuration of a group.
-type Founding = catalog.Founding
-
 // checkWritableKey returns an error if key is reserved for the list of groups.
 func checkWritableKey(key string) error {
 	if strings.HasPrefix(key, listPrefix) {
@@ -53,7 +50,7 @@ func hideGroups(l machine.List) machine.List {
 func (s *Service) HoldsGroups() bool { return s.Node.Machine.Name() == "kv" }
 
 // KnownGroups returns the list of groups from this server's state machine. The result may be stale.
-func (s *Service) KnownGroups(ctx context.Context) (map[string]*Founding, error) {
+func (s *Service) KnownGroups(ctx context.Context) (map[string]*catalog.Founding, error) {
 	query := machine.List{Prefix: s.groupKey("")}.Encode()
 	_, b, err := s.Stale(ctx, query)
 	if err != nil {
@@ -63,9 +60,9 @@ func (s *Service) KnownGroups(ctx context.Context) (map[string]*Founding, error)
 	if err != nil {
 		return nil, err
 	}
-	all := map[string]*Founding{}
+	all := map[string]*catalog.Founding{}
 	for _, e := range page.Entries {
-		f := &Founding{}
+		f := &catalog.Founding{}
 		if err := json.Unmarshal([]byte(e.Value), f); err != nil {
 			return nil, fmt.Errorf("the entry of the group %s: %w", respond.Quote(e.Key), err)
 		}
@@ -126,7 +123,7 @@ func (s *Service) addGroupLocal(ctx context.Context, g wire.GroupRequest) error 
 	if err != nil {
 		return err
 	}
-	f := Founding{Machine: g.Machine}
+	f := catalog.Founding{Machine: g.Machine}
 	if was := known[g.Name]; was != nil {
 		return checkSameMachine(g.Name, was, &f)
 	}
@@ -155,13 +152,13 @@ func (s *Service) addGroupLocal(ctx context.Context, g wire.GroupRequest) error 
 	if err != nil || res.Done {
 		return err
 	}
-	was := &Founding{} // a concurrent request created the group first
+	was := &catalog.Founding{} // a concurrent request created the group first
 	return errors.Join(json.Unmarshal([]byte(res.Value), was), checkSameMachine(g.Name, was, &f))
 }
 
 // checkSameMachine returns an error if an existing group has a different state machine than the one
 // requested.
-func checkSameMachine(name string, was, want *Founding) error {
+func checkSameMachine(name string, was, want *catalog.Founding) error {
 	if was.Machine == want.Machine {
 		return nil
 	}
