@@ -9,7 +9,7 @@ import (
 	"github.com/raftarium/raftarium/server/internal/auth/authz"
 )
 
-func TestGuardLetsInByHostAndOrigin(t *testing.T) {
+func TestGuardChecksHostAndOrigin(t *testing.T) {
 	t.Parallel()
 	g := &authz.Guard{Bind: "127.0.0.1:8080", Hosts: []string{"raft.example"},
 		Origins: []string{"https://page.example"}, Token: "t", Secret: "s"}

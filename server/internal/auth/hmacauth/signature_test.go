@@ -104,7 +104,7 @@ func TestARequestIsSentAgainWithTheChallenge(t *testing.T) {
 	}
 }
 
-func TestWhatWasRecordedOpensNothing(t *testing.T) {
+func TestReplayedRequestsAreRejected(t *testing.T) {
 	t.Parallel()
 	n := newNode()
 	url, c := serve(t, n, &hmacauth.Signer{Secret: secret})
@@ -161,9 +161,9 @@ func (a inProcess) RoundTrip(r *http.Request) (*http.Response, error) {
 	return w.Result(), nil
 }
 
-// TestAChallengeEnds checks that a signed request that was never delivered stops being valid when
+// TestAChallengeExpires checks that a signed request that was never delivered stops being valid when
 // its challenge expires.
-func TestAChallengeEnds(t *testing.T) {
+func TestAChallengeExpires(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		n, lost := newNode(), []*http.Request{}

@@ -105,9 +105,9 @@ func TestCertificatesAreReadAgain(t *testing.T) {
 	has("new.example")
 }
 
-// TestStrangersAreRefused covers clients and servers that have a certificate from another CA, or no
+// TestUntrustedCertificatesAreRejected covers clients and servers that have a certificate from another CA, or no
 // certificate.
-func TestStrangersAreRefused(t *testing.T) {
+func TestUntrustedCertificatesAreRejected(t *testing.T) {
 	_, files := issueFiles(t)
 	_, others := issueFiles(t)
 	log := slog.New(slog.NewTextHandler(io.Discard, nil))

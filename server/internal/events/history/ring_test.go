@@ -31,7 +31,7 @@ func all(r *Ring) []Event {
 	return events
 }
 
-func TestTheCauseStaysInSight(t *testing.T) {
+func TestRepeatedEventsDoNotEvictTheirCause(t *testing.T) {
 	s := feeder{ring: &Ring{}}
 	s.add(trace.Supervisor, trace.Crashed{Node: 3, Why: "killed"})
 	for i := range 2000 { // failed pre-votes
@@ -57,7 +57,7 @@ func TestTheCauseStaysInSight(t *testing.T) {
 	}
 }
 
-func TestEverydayEventsAreNotKept(t *testing.T) {
+func TestRoutineEventsAreNotKept(t *testing.T) {
 	s := feeder{ring: &Ring{}}
 	s.add(1, trace.Applied{From: 1, To: 2})
 	s.add(1, trace.Decided{Note: raft.Note{Kind: raft.NoteCommitAdvanced, Index: 3,
@@ -86,7 +86,7 @@ func TestACutIsOneLine(t *testing.T) {
 	}
 }
 
-func TestTwoRingsKnowTheSame(t *testing.T) {
+func TestMergeSkipsDuplicates(t *testing.T) {
 	a := feeder{ring: &Ring{}}
 	a.add(1, trace.Started{Restart: true})
 	a.add(1, asks(2))

@@ -167,7 +167,7 @@ func TestElectionEventsAreNeverLeftOut(t *testing.T) {
 	}
 }
 
-func TestAHubCanHaveEverything(t *testing.T) {
+func TestAHubCanDisableSampling(t *testing.T) {
 	l := newLoad(t, wire.StreamAll)
 	l.record(trace.Applied{From: 1, To: 1}, 3*sampleBudget)
 	if n := len(l.received()); n != 3*sampleBudget {

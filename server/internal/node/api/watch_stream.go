@@ -20,8 +20,8 @@ const (
 	// watchProgress is the interval between progress notifications, and between checks that the
 	// server is still connected to its cluster.
 	watchProgress = time.Second
-	// watchChunk is how many bytes a stream encodes before it writes them. It exceeds that by at
-	// most the changes of one log entry.
+	// watchChunk is how many bytes a stream encodes before writing them. A chunk can be larger,
+	// because the changes of one log entry are never split.
 	watchChunk = 64 << 10
 	// watchFinalTimeout is the write timeout for a stream's last lines during shutdown.
 	watchFinalTimeout = 100 * time.Millisecond
@@ -49,7 +49,7 @@ func (s *watchStream) run(ctx context.Context) {
 
 	ticker := time.NewTicker(watchProgress)
 	defer ticker.Stop()
-	unhealthy := false // at the previous tick
+	unhealthy := false // result of the previous check
 	for ok := s.sendLine(wire.WatchLine{}); ok; {
 		select {
 		case <-s.watcher.Ready():
@@ -89,7 +89,7 @@ func (s *watchStream) setDeadline(after time.Duration, final bool) {
 	defer s.mu.Unlock()
 	if !s.stopping {
 		s.stopping = final
-		_ = s.control.SetWriteDeadline(time.Now().Add(after)) // if it fails, so does the write
+		_ = s.control.SetWriteDeadline(time.Now().Add(after)) // on error, the next write fails too
 	}
 }
 

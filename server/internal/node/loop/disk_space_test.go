@@ -6,7 +6,7 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-func TestTheNextSnapshotNeedsRoomForWhatHasCome(t *testing.T) {
+func TestSpaceForSnapshotIncludesLogGrowth(t *testing.T) {
 	const MiB = 1 << 20
 	st := raft.Status{Last: raft.Mark{Pos: 90 * MiB}}
 	st.Snapshot.Size, st.Snapshot.Pos = 30*MiB, 80*MiB

@@ -16,7 +16,7 @@ func (d slowDisk) Write(b []byte) (int, error) {
 }
 
 // A snapshot write is throttled to half of the CPU and disk time, and aborts when the node stops.
-func TestSnapshotsLeaveTimeToOthers(t *testing.T) {
+func TestSnapshotWritesAreThrottled(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		quit := make(chan struct{})
 		began := time.Now()

@@ -27,7 +27,7 @@ type Config struct {
 	Log     *slog.Logger
 	Clock   func() raft.Time
 
-	SnapshotEvery uint64 // applied entries between snapshots
+	SnapshotEvery uint64 // number of applied entries between snapshots
 	SnapshotBytes uint64 // bytes of the log between snapshots
 	RetainBytes   uint64 // ledger retention; see server.Config
 	RetainAge     time.Duration

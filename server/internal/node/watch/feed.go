@@ -108,8 +108,8 @@ func (f *Feed) dispatch() {
 	}
 }
 
-// Watch returns a watcher of the changes from an index on, which may be in the future. The caller
-// must close it.
+// Watch returns a watcher that starts at index from, which may be in the future. The caller must
+// close the watcher.
 func (f *Feed) Watch(filter Filter, from raft.Index) (*Watcher, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()

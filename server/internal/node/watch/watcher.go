@@ -47,7 +47,7 @@ func (w *Watcher) Read(visit func(machine.Change) bool) (raft.Index, error) {
 	if !w.pending {
 		w.skipTo(f.cursor)
 	}
-	w.pending = true // so that the dispatcher does not move the cursor meanwhile
+	w.pending = true // stops the dispatcher from moving the cursor during the read
 	cursor := w.cursor
 	f.mu.Unlock()
 

@@ -108,7 +108,7 @@ func TestWhichAddressIsUsed(t *testing.T) {
 	}
 }
 
-func TestABookHasBounds(t *testing.T) {
+func TestBookSizeIsLimited(t *testing.T) {
 	b := testBook("", func() {})
 	for i := range 3 * MostServers {
 		b.Learn(map[raft.NodeID]string{raft.NodeID(10 + i): fmt.Sprintf("host:%d", i+1)}, FromGossip)

@@ -113,7 +113,7 @@ func (l *listener) Accept() (net.Conn, error) {
 		select {
 		case <-time.After(retryInterval):
 		case <-l.closed:
-			_ = inner.Close() // it was never used
+			_ = inner.Close() // nothing was written, so errors do not matter
 			return nil, net.ErrClosed
 		}
 	}

@@ -8,9 +8,9 @@ import (
 	"github.com/coder/websocket"
 )
 
-// TestAPeerThatDiedIsNamedInWords checks the error description when a connection is closed
+// TestAClosedConnectionIsDescribed checks the error description when a connection is closed
 // abruptly, as happens when the peer's process dies.
-func TestAPeerThatDiedIsNamedInWords(t *testing.T) {
+func TestAClosedConnectionIsDescribed(t *testing.T) {
 	peer := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if conn, err := websocket.Accept(w, r, nil); err == nil {
 			_ = conn.CloseNow()

@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-func TestTLSErrorsArePutInWords(t *testing.T) {
+func TestTLSErrorsAreDescribed(t *testing.T) {
 	expired := x509.CertificateInvalidError{Reason: x509.Expired,
 		Cert: &x509.Certificate{NotAfter: time.Date(2020, 1, 2, 0, 0, 0, 0, time.UTC)}}
 	for want, err := range map[string]error{

@@ -67,7 +67,7 @@ func await(t *testing.T, h *Heart, n uint64) {
 	}
 }
 
-func TestWhoIsNotHeardIsLetGo(t *testing.T) {
+func TestAnUnresponsivePeerIsDisconnected(t *testing.T) {
 	t.Parallel()
 	for name, h := range map[string]*Heart{"sender": ForSender(), "server": ForServer()} {
 		conn, _ := pair(t, h, ForReceiver())
@@ -121,7 +121,7 @@ func TestPingsOfTheReceiverAreEnough(t *testing.T) {
 	<-mine
 }
 
-func TestReceiverLeavesAloneWhoNeverPings(t *testing.T) {
+func TestReceiverKeepsASenderThatNeverPings(t *testing.T) {
 	t.Parallel()
 	for _, h := range []*Heart{ForReceiver(), ForStream()} {
 		leavesAlone(t, h)
