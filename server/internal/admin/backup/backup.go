@@ -42,7 +42,7 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// The first bytes of a backup. The last one is the format.
+// A backup starts with one of these magic strings. The last character is the format version.
 const (
 	magicName = "RFTBACK"
 	magicOne  = magicName + "1"
@@ -60,7 +60,8 @@ const (
 	kindRestart  = 7
 )
 
-// The sizes of payloads in bytes: about how much is put into a block, and how much is read.
+// BlockSize is the approximate payload size of the blocks that are written, in bytes. maxBlock is
+// the largest payload that a reader accepts.
 const (
 	BlockSize = 1 << 20
 	maxBlock  = 32 << 20
@@ -75,22 +76,23 @@ type contents struct {
 // Header describes the backup of one group.
 type Header struct {
 	Cluster uuid.UUID `json:"cluster"` // the UUID of the group; see catalog.ID
-	// Group is the name of the group. It is empty in a server's response and in files of ce07934.
+	// Group is the name of the group. It is empty in a server's response and in backups from
+	// release ce07934.
 	Group   string     `json:"group,omitempty"`
 	Machine string     `json:"machine"` // kv or ledger
 	Time    time.Time  `json:"time"`
-	Build   string     `json:"build,omitempty"` // of the server that sent it
-	After   Mark       `json:"after"`           // the state stands for the log up to here
-	Last    raft.Index `json:"last"`            // up to which the backup holds the log
+	Build   string     `json:"build,omitempty"` // version of the server that sent the data
+	After   Mark       `json:"after"`           // last log entry covered by the snapshot
+	Last    raft.Index `json:"last"`            // last log index in the backup
 }
 
-// HeaderOf returns the header of a backup with the state after a mark, and the entries that follow
-// up to an index.
+// HeaderOf returns the header for a backup that consists of a snapshot at the mark after, followed
+// by the log entries up to index last.
 func HeaderOf(after raft.Mark, last raft.Index) Header {
 	return Header{After: Mark{after.Index, after.Term, after.Pos, after.Digest}, Last: last}
 }
 
-// Mark is a raft.Mark in JSON.
+// Mark is the JSON form of raft.Mark, a position in the log.
 type Mark struct {
 	Index  raft.Index  `json:"index"`
 	Term   raft.Term   `json:"term"`
@@ -102,9 +104,10 @@ func (m Mark) mark() raft.Mark {
 	return raft.Mark{Index: m.Index, Term: m.Term, Pos: m.Pos, Digest: m.Digest}
 }
 
-// Sink receives the contents of a backup: for each group its header, the pieces of its state, and
-// its entries. A header with the same UUID as the one before it is a restart, which replaces the
-// incomplete group. Arguments are valid only during the call.
+// Sink receives the contents of a backup: for each group a header, the chunks of its snapshot, and
+// its log entries. A header with the same UUID as the previous one means that the transfer was
+// restarted; the incomplete data received for that group must be discarded. Arguments are valid
+// only during the call.
 type Sink interface {
 	Begin(h *Header) error
 	State(piece []byte) error

@@ -19,16 +19,16 @@ import (
 
 var rewrite = flag.Bool("rewrite", false, "write the sample anew; released ones must stay readable")
 
-// kept is a Sink that keeps what it is given.
-type kept struct {
+// memorySink is a Sink that stores one group in memory.
+type memorySink struct {
 	header  Header
 	state   []byte
 	entries []raft.Entry
 }
 
-func (k *kept) Begin(h *Header) error    { k.header = *h; return nil }
-func (k *kept) State(piece []byte) error { k.state = append(k.state, piece...); return nil }
-func (k *kept) Entries(es []raft.Entry) error {
+func (k *memorySink) Begin(h *Header) error    { k.header = *h; return nil }
+func (k *memorySink) State(piece []byte) error { k.state = append(k.state, piece...); return nil }
+func (k *memorySink) Entries(es []raft.Entry) error {
 	for _, e := range es {
 		e.Data = bytes.Clone(e.Data)
 		k.entries = append(k.entries, e)
@@ -36,9 +36,9 @@ func (k *kept) Entries(es []raft.Entry) error {
 	return nil
 }
 
-// example has a state and entries of all kinds.
-func example() *kept {
-	k := &kept{state: []byte("the state of a machine")}
+// example returns a group with a snapshot and log entries of every kind.
+func example() *memorySink {
+	k := &memorySink{state: []byte("the state of a machine")}
 	at := raft.Mark{Index: 7, Term: 2, Pos: 100, Digest: 1 << 63}
 	k.header = HeaderOf(at, 11)
 	k.header.Cluster = uuid.MustParse("5b0f9a4e-6a59-4a0c-9a57-0d8b0c7a4a11")
@@ -54,7 +54,7 @@ func example() *kept {
 	return k
 }
 
-func (k *kept) bytes(t *testing.T) []byte {
+func (k *memorySink) bytes(t *testing.T) []byte {
 	t.Helper()
 	var b bytes.Buffer
 	w := NewWriter(&b)
@@ -65,7 +65,8 @@ func (k *kept) bytes(t *testing.T) []byte {
 	return b.Bytes()
 }
 
-// TestABackupComesBack also reads the sample of format 1, which all later versions must read.
+// TestABackupComesBack round-trips a backup. It also reads the format 1 sample in testdata, which
+// all future versions must support.
 func TestABackupComesBack(t *testing.T) {
 	want, sample := example(), filepath.Join("testdata", "format1.backup")
 	b := want.bytes(t)
@@ -79,20 +80,21 @@ func TestABackupComesBack(t *testing.T) {
 		t.Fatal(err)
 	}
 	for name, b := range map[string][]byte{"now": b, "sample": released} {
-		got := &kept{}
+		got := &memorySink{}
 		if err := Read(bytes.NewReader(b), got); err != nil || !reflect.DeepEqual(got, want) {
 			t.Errorf("%s: %v\n%+v\n%+v", name, err, got, want)
 		}
 	}
 }
 
-// TestNoPartAndNoChangeIsTaken cuts a backup at every byte and changes every byte.
+// TestNoPartAndNoChangeIsTaken checks that Read rejects a backup that is truncated or corrupted at
+// any byte.
 func TestNoPartAndNoChangeIsTaken(t *testing.T) {
 	b := example().bytes(t)
 	refused := func(b []byte, what, says string) {
 		t.Helper()
 		var damage *DamageError
-		if err := Read(bytes.NewReader(b), &kept{}); !errors.As(err, &damage) ||
+		if err := Read(bytes.NewReader(b), &memorySink{}); !errors.As(err, &damage) ||
 			!strings.Contains(err.Error(), says) {
 			t.Errorf("%s: %v", what, err)
 		}
@@ -123,6 +125,6 @@ func FuzzRead(f *testing.F) {
 	f.Add([]byte(magicOne))
 	f.Add([]byte(magicMany))
 	f.Fuzz(func(_ *testing.T, b []byte) {
-		_ = Read(bytes.NewReader(b), &kept{}) // it must return
+		_ = Read(bytes.NewReader(b), &memorySink{}) // must neither panic nor hang
 	})
 }

@@ -14,20 +14,20 @@ import (
 // Summary describes one group of a backup that passed Check.
 type Summary struct {
 	Header
-	Term      raft.Term // of the last entry
-	StateSize uint64    // of the machine's snapshot, in bytes
+	Term      raft.Term // term of the last entry
+	StateSize uint64    // size of the snapshot in bytes
 	// Keys, Expiring and Sessions count the keys, the keys with a TTL and the client sessions in
 	// the snapshot of a key-value store.
 	Keys, Expiring, Sessions uint64
-	// Commands counts the commands after the snapshot, which in a ledger are its bodies, and
-	// CommandBytes is their total size.
+	// Commands counts the command entries after the snapshot, and CommandBytes is their total size.
+	// In a ledger, these entries are the user's data.
 	Commands, CommandBytes uint64
 
-	ordinal  int      // how many headers precede this one in its source
-	listed   []string // the other groups that the snapshot lists, if this is a first group
-	crc      uint32   // of the snapshot
-	changed  bool     // entries name members of the old cluster
-	stateErr error    // why the snapshot does not load
+	ordinal   int      // number of earlier headers in the same source
+	listed    []string // other groups named in the first group's snapshot
+	crc       uint32   // checksum of the snapshot
+	hasConfig bool     // the log has configuration entries of the old cluster
+	stateErr  error    // error from parsing the snapshot
 }
 
 // Check reads a whole backup in bounded memory and returns a summary of each group. It parses the
@@ -67,7 +67,7 @@ type checker struct {
 func (c *checker) Begin(h *Header) error {
 	c.endState()
 	if c.current != nil && c.current.Cluster == h.Cluster {
-		c.groups = c.groups[:len(c.groups)-1] // a restart
+		c.groups = c.groups[:len(c.groups)-1] // the transfer was restarted
 	}
 	s := &Summary{Header: *h, Term: h.After.Term, ordinal: c.headers}
 	c.groups, c.current = append(c.groups, s), s
@@ -120,7 +120,7 @@ func (c *checker) State(piece []byte) error {
 	c.current.StateSize += uint64(len(piece))
 	c.current.crc = crc32.Update(c.current.crc, castagnoli, piece)
 	if c.state != nil {
-		_, _ = c.state.Write(piece) // it fails once the parser has stopped, which sets stateErr
+		_, _ = c.state.Write(piece) // fails only after the parser has stopped and set stateErr
 	}
 	return nil
 }
@@ -130,7 +130,7 @@ func (c *checker) Entries(es []raft.Entry) error {
 	s := c.current
 	for i := range es {
 		s.Term = es[i].Term
-		s.changed = s.changed || es[i].Kind == raft.EntryConfig
+		s.hasConfig = s.hasConfig || es[i].Kind == raft.EntryConfig
 		if es[i].Kind == raft.EntryCommand {
 			s.Commands++
 			s.CommandBytes += uint64(len(es[i].Data))

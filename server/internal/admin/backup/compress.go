@@ -22,7 +22,7 @@ const (
 // it is not known whether it contains a backup.
 type WrappedError struct {
 	What    string // for example "compressed with zstd"
-	Command string // writes the contents of the file that is named after it to standard output
+	Command string // unpacks the file named after it to standard output
 }
 
 // Error implements error.
@@ -71,7 +71,8 @@ func decompress(from io.Reader) (*bufio.Reader, error) {
 	}
 }
 
-// recognise returns an error for an input that is not a backup but has a known format.
+// recognise returns an error if the input is in a known format that Read cannot unpack, or is a
+// backup that was corrupted by conversion to text.
 func recognise(r *bufio.Reader) error {
 	head, err := r.Peek(512)
 	if err != nil && !errors.Is(err, io.EOF) {
@@ -90,7 +91,7 @@ func recognise(r *bufio.Reader) error {
 	return nil
 }
 
-// gunzip reports the errors of a gzip stream as damage.
+// gunzip wraps a gzip.Reader and converts its format errors to *DamageError.
 type gunzip struct{ from *gzip.Reader }
 
 // Read implements io.Reader.
@@ -124,6 +125,6 @@ func IsBackup(path string) bool {
 	if err != nil {
 		return false
 	}
-	head, _ := r.Peek(len(magicName)) // a short result does not match
+	head, _ := r.Peek(len(magicName)) // a short read fails the comparison
 	return string(head) == magicName
 }

@@ -19,7 +19,7 @@ import (
 // maxJSON limits the size of a JSON response, in bytes.
 const maxJSON = 4 << 20
 
-// getJSON decodes the first successful response for a path.
+// getJSON requests a path, with failover, and decodes the first successful response.
 func getJSON[T any](ctx context.Context, s *Servers, path string) (v T, err error) {
 	err = s.request(ctx, path, func(_ string, body io.Reader) error {
 		v = *new(T)
@@ -28,7 +28,8 @@ func getJSON[T any](ctx context.Context, s *Servers, path string) (v T, err erro
 	return v, err
 }
 
-// discover returns the cluster's UUID and the groups to save: only, or all groups if only is empty.
+// discover returns the cluster's UUID and the names of the groups to back up. If only is not empty,
+// it is the only group; otherwise all groups are returned.
 func (s *Servers) discover(ctx context.Context, only string) (*contents, error) {
 	status, err := getJSON[wire.Metadata](ctx, s, "/v1/status")
 	if err != nil {
@@ -45,7 +46,7 @@ func (s *Servers) discover(ctx context.Context, only string) (*contents, error) 
 	c.Groups = []string{wire.FirstGroup}
 	running, err := getJSON[wire.Groups](ctx, s, "/v1/groups")
 	if errors.Is(err, ErrNoRoute) {
-		return c, nil // releases without this path have one group
+		return c, nil // older servers have no /v1/groups and only one group
 	}
 	if err != nil {
 		return nil, err
@@ -68,9 +69,9 @@ func (s *Servers) discover(ctx context.Context, only string) (*contents, error) 
 	return c, nil
 }
 
-// listedGroups returns the groups in the first group's list. GET /v1/groups shows only those that
-// one server has started, and that server may lag. This read is linearizable, so it includes every
-// group that was added before the backup began.
+// listedGroups reads the list of groups that is stored as keys in the first group. GET /v1/groups
+// is not enough, because it shows only the groups that one possibly lagging server has started.
+// This read is linearizable, so it includes every group that was added before the backup began.
 func (s *Servers) listedGroups(ctx context.Context, cluster uuid.UUID) (names []string, err error) {
 	type page struct {
 		Keys []struct{ Key string }

@@ -11,7 +11,7 @@ import (
 	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
 )
 
-// FatalError marks an error of Servers.Get that no other server would avoid, such as a wrong token.
+// FatalError marks an error from Servers.Get that failover cannot fix, such as a wrong token.
 type FatalError struct{ error }
 
 // Fatal returns err as a FatalError.
@@ -20,7 +20,8 @@ func Fatal(err error) error { return FatalError{err} }
 // Unwrap returns the marked error.
 func (e FatalError) Unwrap() error { return e.error }
 
-// BusyError marks an error of Servers.Get that may go away, such as a missing leader.
+// BusyError marks a temporary error from Servers.Get, such as a missing leader. The request is
+// retried.
 type BusyError struct{ error }
 
 // Busy returns err as a BusyError.
@@ -29,27 +30,28 @@ func Busy(err error) error { return BusyError{err} }
 // Unwrap returns the marked error.
 func (e BusyError) Unwrap() error { return e.error }
 
-// ErrNoRoute is wrapped by the error of Servers.Get if the server does not know the path.
+// ErrNoRoute is returned, possibly wrapped, by Servers.Get if the server is too old to have the
+// requested path.
 var ErrNoRoute = errors.New("it has an older version, which makes no backups")
 
-// retryPause is the pause before busy servers are asked again.
+// retryPause is the backoff before busy servers are retried.
 const retryPause = 100 * time.Millisecond
 
 // Servers sends read requests to the servers of a cluster, and fails over between them.
 type Servers struct {
 	// Addresses are tried in order. A server that fails is moved to the end.
 	Addresses []string
-	// Get sends a GET request and returns the body of a successful response. It, and reads of the
-	// body, must return when ctx ends.
+	// Get sends a GET request and returns the body of a successful response. Both Get and reads
+	// from the body must return when ctx is done.
 	Get func(ctx context.Context, address, path string) (io.ReadCloser, error)
 	// Timeout limits the time in which no server sends any data. A server that is silent for a
 	// third of it is abandoned if there is another one to try.
 	Timeout time.Duration
 }
 
-// request passes the response for a path to read, and tries other servers until read succeeds. A
-// server that fails after it has begun to respond is not asked again, which bounds the number of
-// restarts. One that is busy or silent is asked again until the timeout.
+// request fetches a path and passes the response body to read, failing over to other servers until
+// read succeeds. A server that fails in mid-response is not retried, which bounds the number of
+// restarts. A server that is busy or does not respond is retried until the timeout.
 func (s *Servers) request(ctx context.Context, path string,
 	read func(address string, body io.Reader) error) error {
 	failures := map[string]error{}
@@ -73,7 +75,8 @@ func (s *Servers) request(ctx context.Context, path string,
 		case w.expired || errors.As(err, new(BusyError)):
 			queue, retried = append(queue, address), retried+1
 		}
-		// The deadline may cut off a retry at once, which says less than the earlier error.
+		// Keep the earlier error if this retry merely ran into the deadline, because that error is
+		// more informative.
 		if failures[address] == nil || !w.expired || !w.received.IsZero() {
 			failures[address] = fmt.Errorf("%s: %w", address, err)
 		}

@@ -12,8 +12,8 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// Fetcher makes a backup of a running cluster. It downloads the groups one after another, so each
-// group is a consistent snapshot of its own moment.
+// Fetcher takes a backup of a running cluster. It downloads the groups one after another, so each
+// group is consistent in itself, but different groups are captured at different times.
 type Fetcher struct {
 	Servers
 	// Group is the only group to save. If it is empty, all groups are saved.
@@ -24,10 +24,10 @@ type Fetcher struct {
 	Restarted func(group string, why error)
 }
 
-// WriteError is an error of the output, which no other server would avoid.
+// WriteError wraps an error from writing the backup's output. Fetch does not fail over after it.
 type WriteError struct{ error }
 
-// Unwrap returns the error of the output.
+// Unwrap returns the underlying write error.
 func (e WriteError) Unwrap() error { return e.error }
 
 // Fetch writes a backup and returns a summary of each group. The backup has
@@ -45,7 +45,7 @@ func (f *Fetcher) Fetch(ctx context.Context, to io.Writer) ([]*Summary, error) {
 	}
 	d.out = NewWriter(d)
 	if len(c.Groups) > 1 {
-		if err := d.out.list(c); err != nil {
+		if err := d.out.writeContents(c); err != nil {
 			return nil, err
 		}
 	}
@@ -73,7 +73,8 @@ type download struct {
 	written int64
 }
 
-// Write implements io.Writer for the Writer.
+// Write writes to the output and reports progress. It marks errors as fatal, so that they are not
+// blamed on a server.
 func (d *download) Write(b []byte) (int, error) {
 	n, err := d.to.Write(b)
 	if d.written += int64(n); d.Progress != nil {
@@ -121,14 +122,15 @@ func (d *download) group(ctx context.Context, name string) (s *Summary, err erro
 	return s, d.out.End()
 }
 
-// relay is a Sink that copies a server's response to the backup and to the sink of Check.
+// relay is a Sink that copies a server's response to the output, and also to Check for
+// verification.
 type relay struct {
 	*download
 	name    string
-	start   position // of the Writer before this group
+	start   position // the Writer's position before this group
 	failure error    // set if the output ends with an incomplete copy of this group
 
-	address string // of the current attempt
+	address string // the server of the current attempt
 	check   Sink
 	begun   bool // the current attempt has written a header
 }

@@ -30,25 +30,25 @@ var (
 const testTimeout = 9 * time.Second
 
 // kvGroup returns what a server sends for a key-value group after some puts.
-func kvGroup(cluster uuid.UUID, name string, puts ...machine.Command) *kept {
+func kvGroup(cluster uuid.UUID, name string, puts ...machine.Command) *memorySink {
 	kv := machine.NewKV()
 	for i, put := range puts {
 		put.Op = machine.OpPut
 		kv.Apply(raft.Entry{Index: raft.Index(i + 1), Kind: raft.EntryCommand, Data: put.Encode()})
 	}
 	last := raft.Index(len(puts))
-	k := &kept{header: HeaderOf(raft.Mark{Index: last, Term: 2}, last), state: kv.Snapshot()}
+	k := &memorySink{header: HeaderOf(raft.Mark{Index: last, Term: 2}, last), state: kv.Snapshot()}
 	k.header.Cluster, k.header.Machine = catalog.ID(cluster, name), "kv"
 	k.header.Time = time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 	return k
 }
 
 // threeGroups returns the groups of a cluster: the first, a ledger, and one with a TTL.
-func threeGroups(cluster uuid.UUID) map[string]*kept {
+func threeGroups(cluster uuid.UUID) map[string]*memorySink {
 	log := example()
 	log.header.Cluster = catalog.ID(cluster, "log")
 	log.state = machine.LedgerBehind(log.header.After.mark()).Snapshot()
-	return map[string]*kept{
+	return map[string]*memorySink{
 		"first": kvGroup(cluster, "first", machine.Command{Key: "colour", Value: "blue"},
 			machine.Command{Key: catalog.Key(cluster, "log"), Value: "{}"},
 			machine.Command{Key: catalog.Key(cluster, "orders"), Value: "{}"}),
@@ -58,11 +58,11 @@ func threeGroups(cluster uuid.UUID) map[string]*kept {
 	}
 }
 
-// fakeCluster answers the requests of a Fetcher from memory. Its servers have started only the
-// first group, so the others must be found in the list.
+// fakeCluster serves a Fetcher's requests from memory. Its servers have started only the first
+// group, so the Fetcher must find the others in the first group's keys.
 type fakeCluster struct {
 	t      *testing.T
-	groups map[string]*kept
+	groups map[string]*memorySink
 	// fault may replace the response to a request for a group's backup.
 	fault func(ctx context.Context, address, group string, b []byte) (io.Reader, error)
 }
@@ -188,8 +188,8 @@ func readFile(t *testing.T, path string) []byte {
 	return b
 }
 
-// TestAServerFreezesInMidTransfer lets that happen in each group, for each kind of output. The
-// frozen server has other data than its successor, so a mixture of the two would show.
+// TestAServerFreezesInMidTransfer freezes a server during each group, for each kind of output. The
+// two servers hold different data, so the test detects a backup that mixes them.
 func TestAServerFreezesInMidTransfer(t *testing.T) {
 	for _, frozen := range []string{"first", "log", "orders", "only orders"} {
 		for _, output := range []string{"stream", "plain", "b.gz"} {

@@ -22,7 +22,7 @@ type File struct {
 	marked int64        // the offset that rewind returns to
 }
 
-// Create begins a backup file that only its owner can read. Call Commit or Discard at the end.
+// Create starts a backup file that only its owner can read. The caller must call Commit or Discard.
 func Create(path string) (*File, error) {
 	temp, err := os.CreateTemp(filepath.Dir(path), filepath.Base(path)+".part-")
 	if err != nil {

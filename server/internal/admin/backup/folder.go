@@ -16,11 +16,11 @@ type folder struct {
 	dir     string
 	info    os.FileInfo
 	created []string        // the directory and its parents, if they did not exist; deepest first
-	names   map[string]bool // the entries that it had; nil if it must not be cleared
+	names   map[string]bool // entries before the restore; if nil, rollback deletes nothing
 }
 
-// prepare creates the target directories and checks that they are distinct and hold no data. Even
-// with an error it returns what must be rolled back.
+// prepare creates the target directories and checks that they are distinct and hold no data. It
+// returns the directories to roll back even if it fails.
 func prepare(dirs []string) (all []folder, err error) {
 	for _, dir := range dirs {
 		all = append(all, folder{dir: dir})
@@ -38,7 +38,7 @@ func prepare(dirs []string) (all []folder, err error) {
 					"own", other.dir, dir)
 			}
 		}
-		if err := f.list(); err != nil {
+		if err := f.recordEntries(); err != nil {
 			return all, err
 		}
 	}
@@ -53,8 +53,8 @@ func within(dir, parent string) bool {
 	return errors.Join(err1, err2, err3) == nil && filepath.IsLocal(path)
 }
 
-// list records the entries of the directory, or returns an error if it holds a server's data.
-func (f *folder) list() error {
+// recordEntries records the entries of the directory, or returns an error if it holds a server's data.
+func (f *folder) recordEntries() error {
 	holds, err := store.Holds(f.dir, store.ReadOnly())
 	if err != nil {
 		return err
@@ -81,7 +81,7 @@ func rollBack(folders []folder) (err error) {
 			err = errors.Join(err, f.clear())
 		}
 		for _, dir := range f.created {
-			_ = os.Remove(dir) // it stays if somebody else has put a file there
+			_ = os.Remove(dir) // fails, as intended, if the directory is not empty
 		}
 	}
 	return err

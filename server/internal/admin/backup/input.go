@@ -17,7 +17,7 @@ const Stdin = "-"
 type Input struct {
 	ctx    context.Context
 	file   *os.File  // the input, if it was opened by name
-	stream io.Reader // what is left of an input that can be read only once
+	stream io.Reader // unread part of an input that is not seekable
 	spool  *os.File  // a copy of that stream; see Spool
 }
 
@@ -38,9 +38,9 @@ func Open(ctx context.Context, name string, stdin io.Reader) (*Input, error) {
 	return in, nil
 }
 
-// Spool allows a pipe to be read more than once: the first Read copies it to a temporary file. That
-// file is created on the disk of the directory near, which need not exist yet, because the system's
-// temporary directory is often small or in memory. Spool does nothing for a regular file.
+// Spool allows a pipe to be read more than once: the first Read copies it to a temporary file. The
+// file is created on the same disk as the directory near, which need not exist yet, because the
+// system's temporary directory is often small or in memory. Spool does nothing for a regular file.
 func (in *Input) Spool(near string) error {
 	if in.stream == nil {
 		return nil
@@ -52,14 +52,14 @@ func (in *Input) Spool(near string) error {
 		return fmt.Errorf("creating a temporary copy of the backup in %s: %w", dir,
 			errors.Unwrap(err))
 	}
-	// Where an open file can be unlinked, not even SIGKILL leaves it behind. Close handles the
-	// rest.
+	// Unlink the open file now, so that not even SIGKILL leaves it behind. On Windows this fails,
+	// and Close removes the file.
 	_ = os.Remove(f.Name())
 	in.spool = f
 	return nil
 }
 
-// Read is the Source of the backup.
+// Read sends the backup's contents to a sink. It has the signature of Source.
 func (in *Input) Read(to Sink) error {
 	from := in.stream
 	switch {
@@ -76,10 +76,10 @@ func (in *Input) Read(to Sink) error {
 // Close closes the input and removes its temporary copy.
 func (in *Input) Close() {
 	if in.file != nil {
-		_ = in.file.Close() // it was only read
+		_ = in.file.Close()
 	}
 	if in.spool != nil {
-		_ = in.spool.Close() // its contents are no longer needed
+		_ = in.spool.Close()
 		_ = os.Remove(in.spool.Name())
 	}
 }

@@ -35,8 +35,8 @@ func wantDamage(t *testing.T, b []byte, says string) {
 	}
 }
 
-// TestDamageToFormat2AndToGzipIsFound cuts at every byte, which includes the ends of groups, and
-// changes every byte.
+// TestDamageToFormat2AndToGzipIsFound truncates a backup at every byte, including the group
+// boundaries, and corrupts every byte.
 func TestDamageToFormat2AndToGzipIsFound(t *testing.T) {
 	b := readFile(t, filepath.Join("testdata", "format2.backup"))
 	for i := 1; i < len(b); i++ {
@@ -54,7 +54,7 @@ func TestDamageToFormat2AndToGzipIsFound(t *testing.T) {
 	for i := len(gzipMagic); i < len(z); i++ {
 		wantDamage(t, z[:i], "the gzip data is truncated")
 	}
-	z[len(z)-6]++ // in the checksum
+	z[len(z)-6]++ // corrupt the gzip checksum
 	wantDamage(t, z, "gzip data is damaged")
 	wantDamage(t, gzipped(t, []byte("colour: blue\n")), "not a backup")
 	wantDamage(t, []byte("\xff\xfeR\x00F\x00T\x00B\x00"), "converted to text")
@@ -64,7 +64,8 @@ func TestValidChecksumsAreNotEnough(t *testing.T) {
 	k := threeGroups(oldCluster)["orders"]
 	k.state = k.state[:len(k.state)-1]
 	wantDamage(t, k.bytes(t), "its state does not load")
-	wantDamage(t, example().bytes(t), "its state does not load") // it is not that of a ledger
+	// its snapshot is not a valid ledger
+	wantDamage(t, example().bytes(t), "its state does not load")
 
 	k = threeGroups(oldCluster)["orders"]
 	k.header.Group = "../outside"
@@ -73,7 +74,7 @@ func TestValidChecksumsAreNotEnough(t *testing.T) {
 	var b bytes.Buffer
 	w := NewWriter(&b)
 	k.header.Group, k.header.Cluster = "orders", catalog.ID(otherCluster, "orders")
-	if err := errors.Join(w.list(&contents{oldCluster, []string{"orders"}}), w.Begin(&k.header),
+	if err := errors.Join(w.writeContents(&contents{oldCluster, []string{"orders"}}), w.Begin(&k.header),
 		w.State(k.state), w.End()); err != nil {
 		t.Fatal(err)
 	}

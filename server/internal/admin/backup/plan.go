@@ -14,7 +14,7 @@ import (
 
 // Checked is a backup that has passed Check. Its source must allow a second read.
 type Checked struct {
-	Name   string // of the file, for messages
+	Name   string // the file's name, for messages
 	Source Source
 	Groups []*Summary
 }
@@ -22,7 +22,7 @@ type Checked struct {
 // Part is the backup of one group in a Plan.
 type Part struct {
 	*Summary
-	Name string // of the group in the new cluster
+	Name string // the group's name in the new cluster
 	From *Checked
 }
 
@@ -31,16 +31,17 @@ type Plan struct {
 	Parts []Part // one for each group: the first group, then the others by name
 	// Superseded are copies of groups that are not used, because another input has a newer one.
 	Superseded []Part
-	// Missing are the groups of the old cluster that no input contains, as far as they are known.
+	// Missing lists the groups that the old cluster is known to have had but that no input
+	// contains.
 	Missing []string
 }
 
-// NewPlan combines backups of one cluster, given in any order. If they contain only one group, that
+// NewPlan combines backups of one cluster, given in any order. If they contain only one group, it
 // becomes the first group of the new cluster.
 //
-// Backups of ce07934 have the UUID of their group but not its name. The UUID is a hash of the name,
-// so a candidate can be verified. Candidates are the names in the first group's list, those in
-// hints, and parts of the file's name.
+// Backups from release ce07934 record their group's UUID but not its name. The UUID is a hash of
+// the name, so NewPlan can test candidate names: those listed in the first group, those in hints,
+// and substrings of the file name.
 func NewPlan(inputs []*Checked, hints []string) (*Plan, error) {
 	var parts []Part
 	for _, in := range inputs {
@@ -59,7 +60,7 @@ func NewPlan(inputs []*Checked, hints []string) (*Plan, error) {
 	plan := &Plan{}
 	for _, p := range parts {
 		if p.Name = p.nameIn(first.Cluster, hints); p.Name == "" {
-			return nil, foreign(&p, first)
+			return nil, wrongClusterError(&p, first)
 		}
 		plan.add(p)
 	}
@@ -83,8 +84,9 @@ func compareGroups(a, b string) int {
 	return strings.Compare(key(a), key(b))
 }
 
-// findFirst returns the part that is the first group of the most parts, or nil if every part is
-// known to be another group.
+// findFirst identifies the cluster's first group. Every group's UUID is derived from the first
+// group's UUID, so it returns the part from which the most parts derive. It returns nil if no part
+// can be a first group.
 func findFirst(parts []Part, hints []string) (first *Part) {
 	if !slices.ContainsFunc(parts, func(p Part) bool { return p.Cluster != parts[0].Cluster }) {
 		return &parts[0]
@@ -133,8 +135,8 @@ func substrings(text string, limit int) (all []string) {
 	return all
 }
 
-// foreign returns the error for a part that does not belong to the cluster of first.
-func foreign(p, first *Part) error {
+// wrongClusterError returns the error for a part p that belongs to a different cluster than first.
+func wrongClusterError(p, first *Part) error {
 	const text = "%s and %s are backups of different clusters, which cannot be restored as one"
 	if p.Group != "" {
 		return fmt.Errorf(text, first.From.Name, p.From.Name)
@@ -160,7 +162,7 @@ func (plan *Plan) index(name string) int {
 	return slices.IndexFunc(plan.Parts, func(p Part) bool { return p.Name == name })
 }
 
-// Others returns the names of the groups after the first one.
+// Others returns the names of all groups except the first.
 func (plan *Plan) Others() (names []string) {
 	for _, p := range plan.Parts[1:] {
 		names = append(names, p.Name)

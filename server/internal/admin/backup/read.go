@@ -14,9 +14,9 @@ import (
 	"github.com/raftarium/raftarium/server/internal/node/catalog"
 )
 
-// DamageError says what is wrong with a backup.
+// DamageError reports that a backup is truncated, corrupt or not a backup at all.
 type DamageError struct {
-	At   int64 // the byte at which it was found
+	At   int64 // byte offset at which the damage was detected
 	What string
 }
 
@@ -26,17 +26,17 @@ func (e *DamageError) Error() string { return e.What }
 // reader reads a backup block by block.
 type reader struct {
 	from *bufio.Reader
-	at   int64 // how much was read
+	at   int64 // bytes read so far
 	sum  uint32
 	buf  []byte
 	to   Sink
-	head Header    // of the current group
-	last raft.Mark // the end of what was read of that group
+	head Header    // header of the current group
+	last raft.Mark // last log position read in the current group
 }
 
 // Read reads a backup, which may be gzipped, and sends it to a sink. It returns a *DamageError if
-// the backup is incomplete or was changed, a *WrappedError if another program must unpack it first,
-// and the errors of the sink and of from as they are.
+// the backup is truncated or corrupt, and a *WrappedError if another program must unpack it first.
+// Errors from the sink and the reader are returned unchanged.
 func Read(from io.Reader, to Sink) error {
 	plain, err := decompress(from)
 	if err != nil {
@@ -122,7 +122,7 @@ func (r *reader) group(want *Header) error {
 
 func (r *reader) damaged(what string) error { return &DamageError{At: r.at, What: what} }
 
-// fill reads as many bytes as b has.
+// fill reads exactly len(b) bytes. It reports an early EOF as a truncated backup.
 func (r *reader) fill(b []byte) error {
 	n, err := io.ReadFull(r.from, b)
 	r.at += int64(n)
@@ -133,11 +133,11 @@ func (r *reader) fill(b []byte) error {
 	return err
 }
 
-// magic reads and returns the first bytes, which name the format.
+// magic reads and validates the magic string, which identifies the format.
 func (r *reader) magic() (string, error) {
 	b := make([]byte, len(magicOne))
 	err := r.fill(b)
-	begun := min(int(r.at), len(magicName)) // how much of the name was read
+	begun := min(int(r.at), len(magicName)) // bytes of magicName that were read
 	var short *DamageError
 	switch {
 	case errors.As(err, &short) && r.at == 0:
@@ -188,7 +188,7 @@ func (r *reader) header(payload []byte, want *Header) error {
 	if err := json.Unmarshal(payload, &h); err != nil {
 		return r.damaged("its header cannot be read: " + err.Error())
 	}
-	// A restore uses the name as a path.
+	// Validate the group's name, because a restore uses it as a directory name.
 	if err := catalog.CheckName(h.Group); h.Group != "" && err != nil {
 		return r.damaged("its header cannot be read: " + err.Error())
 	}

@@ -16,17 +16,17 @@ import (
 	"github.com/raftarium/raftarium/store"
 )
 
-// Target is the new cluster that a backup is restored to. Its UUID must be a new one, so that the
-// old and the new servers refuse each other.
+// Target describes the new cluster that a backup is restored to. Its UUID must be new, so that
+// servers of the old and the new cluster reject each other.
 type Target struct {
 	Cluster uuid.UUID
-	Servers []raft.NodeID // all of them vote
-	Dirs    []string      // the data directory of each, in the same order
+	Servers []raft.NodeID // all are voters
+	Dirs    []string      // the data directory of each server, in the same order
 }
 
 // Restore creates the data directories of a new cluster with all groups of the plan, and then calls
-// finish for each. They must be empty or not exist. After an error, or when ctx ends, it removes
-// everything that it has created.
+// finish for each directory. The directories must be empty or not exist. If Restore fails or ctx is
+// cancelled, it removes everything that it has created.
 func (plan *Plan) Restore(ctx context.Context, t *Target,
 	finish func(dir string) error) (err error) {
 	var before []folder
@@ -66,7 +66,8 @@ func (p *Part) founding(t *Target) []byte {
 	return text
 }
 
-// writeFoundings writes the files that make a server open its additional groups.
+// writeFoundings writes the initial configuration file of each additional group. A server opens the
+// groups for which it finds such a file.
 func (plan *Plan) writeFoundings(dir string, t *Target) error {
 	for _, p := range plan.Parts[1:] {
 		path := catalog.Dir(dir, p.Name) + ".json"
@@ -77,8 +78,9 @@ func (plan *Plan) writeFoundings(dir string, t *Target) error {
 	return nil
 }
 
-// listCommands returns the commands that list the groups under the new cluster's UUID. Without
-// them, a server that joins later would not start the groups.
+// listCommands returns the put commands that register the additional groups in the first group,
+// under the new cluster's UUID. Without them, a server that joins later would not start those
+// groups.
 func (plan *Plan) listCommands(t *Target) (commands [][]byte) {
 	for _, p := range plan.Parts[1:] {
 		put := machine.Command{Op: machine.OpPut, Key: catalog.Key(t.Cluster, p.Name),
@@ -105,7 +107,7 @@ func (r *restorer) run() error {
 		err = r.endGroup()
 	}
 	if err == nil && r.headers <= r.from.Groups[len(r.from.Groups)-1].ordinal {
-		err = r.changed()
+		err = r.changedError()
 	}
 	if r.group != nil {
 		err = errors.Join(err, r.group.close())
@@ -113,7 +115,7 @@ func (r *restorer) run() error {
 	return err
 }
 
-func (r *restorer) changed() error {
+func (r *restorer) changedError() error {
 	return fmt.Errorf("%s was changed while it was being restored", r.from.Name)
 }
 
@@ -131,7 +133,7 @@ func (r *restorer) Begin(h *Header) error {
 	}
 	p := &r.plan.Parts[i]
 	if h.Cluster != p.Cluster || h.After != p.After || h.Last != p.Last {
-		return r.changed()
+		return r.changedError()
 	}
 	r.group = &groupWriter{ctx: r.ctx, part: p}
 	if p.Name == wire.FirstGroup && p.Machine == "kv" {

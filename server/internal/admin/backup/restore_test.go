@@ -30,8 +30,8 @@ func checked(t *testing.T, name string, b []byte) *Checked {
 	return &Checked{Name: name, Source: sourceOf(b), Groups: groups}
 }
 
-// TestFilesAreCombined uses files without the names of their groups, as ce07934 writes them, and
-// files of this version.
+// TestFilesAreCombined plans restores from current backups, and from backups of release ce07934,
+// which do not record the names of their groups.
 func TestFilesAreCombined(t *testing.T) {
 	groups := threeGroups(oldCluster)
 	c := &fakeCluster{t: t, groups: groups}
@@ -105,8 +105,8 @@ func planOf(t *testing.T, b []byte) *Plan {
 	return plan
 }
 
-// TestAllGroupsAreRestored restores a stream in which each group was restarted, and reads the
-// stores.
+// TestAllGroupsAreRestored restores a stream in which the transfer of each group was restarted, and
+// checks the resulting stores.
 func TestAllGroupsAreRestored(t *testing.T) {
 	t.Parallel()
 	groups, cut := threeGroups(oldCluster), map[string]bool{}
@@ -124,13 +124,13 @@ func TestAllGroupsAreRestored(t *testing.T) {
 	if err := plan.Restore(t.Context(), target, func(string) error { return nil }); err != nil {
 		t.Fatal(err)
 	}
-	got := map[string]*kept{}
+	got := map[string]*memorySink{}
 	for name, want := range groups {
 		saved, err := store.OpenSaved(catalog.Dir(target.Dirs[0], name), store.ReadOnly())
 		if err != nil {
 			t.Fatal(err)
 		}
-		got[name] = &kept{}
+		got[name] = &memorySink{}
 		source, err := Saved(saved, name, want.header.Machine)
 		if err == nil {
 			err = source(got[name])

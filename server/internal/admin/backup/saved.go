@@ -8,9 +8,10 @@ import (
 	"github.com/raftarium/raftarium/store"
 )
 
-// Saved returns a source of what a server has saved: its newest snapshot and all entries after it,
-// committed or not, because any of them may have been acknowledged. group is the name of the
-// group, and machine that of its state machine.
+// Saved returns a Source for the data in a stopped server's store: its newest snapshot and all
+// later log entries. Entries that are not known to be committed are included, because any of them
+// may have been acknowledged. group and machine are the names of the Raft group and its state
+// machine.
 func Saved(from *store.Saved, group, machine string) (Source, error) {
 	im, err := from.Image()
 	if err != nil {
@@ -24,7 +25,7 @@ func Saved(from *store.Saved, group, machine string) (Source, error) {
 			return err
 		}
 		if im.Snapshot.Index > 0 {
-			if err := state(from, im.Snapshot, to); err != nil {
+			if err := sendSnapshot(from, im.Snapshot, to); err != nil {
 				return err
 			}
 		}
@@ -42,8 +43,8 @@ func Saved(from *store.Saved, group, machine string) (Source, error) {
 	}, nil
 }
 
-// state hands over the pieces of a saved snapshot.
-func state(from *store.Saved, ref raft.SnapshotRef, to Sink) (err error) {
+// sendSnapshot sends a stored snapshot to a sink in chunks of BlockSize.
+func sendSnapshot(from *store.Saved, ref raft.SnapshotRef, to Sink) (err error) {
 	r, err := from.OpenSnapshot(ref)
 	if err != nil {
 		return err

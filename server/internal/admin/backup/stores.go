@@ -9,15 +9,15 @@ import (
 	"github.com/raftarium/raftarium/store"
 )
 
-// groupWriter fills the stores that one group has on the new servers.
+// groupWriter writes one group's data to its store on each of the new servers.
 type groupWriter struct {
 	ctx      context.Context
 	part     *Part
-	commands [][]byte // are appended after the entries of the backup
+	commands [][]byte // appended after the backup's entries
 
 	config raft.Packed
 	stores []*store.File
-	ref    raft.SnapshotRef // its index is 0 if there is no snapshot
+	ref    raft.SnapshotRef // the snapshot; its index is 0 if there is none
 	offset uint64           // how much of the snapshot has been written
 	begun  bool             // the snapshot is finished, and the log has begun
 	last   raft.Mark        // the end of the log, without its digest
@@ -40,7 +40,7 @@ func (g *groupWriter) open(t *Target) error {
 		return nil
 	}
 	g.ref = raft.SnapshotRef{Mark: p.After.mark(), Size: p.StateSize, CRC: p.crc, Config: g.config}
-	return g.state(nil) // a snapshot may have no bytes, and must still be begun
+	return g.state(nil) // create the snapshot file even if the snapshot is empty
 }
 
 // write applies a write to all stores.
@@ -89,8 +89,9 @@ func (g *groupWriter) advance(e *raft.Entry) {
 	g.last = raft.Mark{Index: e.Index, Term: e.Term, Pos: e.Pos + uint64(len(e.Data))}
 }
 
-// end appends the entries that the restore adds: the new members, if the log names those of the old
-// cluster, and the commands. All servers have these entries, so the first leader commits them.
+// end appends the entries that the restore adds: a configuration entry with the new members, if the
+// log contains configurations of the old cluster, and then g.commands. Every new server has these
+// entries, so the first leader commits them.
 func (g *groupWriter) end() error {
 	var es []raft.Entry
 	add := func(kind raft.EntryKind, data []byte) {
@@ -98,7 +99,7 @@ func (g *groupWriter) end() error {
 			Pos: g.last.Pos, Data: data})
 		g.advance(&es[len(es)-1])
 	}
-	if g.part.changed {
+	if g.part.hasConfig {
 		add(raft.EntryConfig, []byte(g.config))
 	}
 	for _, command := range g.commands {

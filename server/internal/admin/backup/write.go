@@ -26,17 +26,19 @@ type position struct {
 
 var _ Sink = (*Writer)(nil)
 
-// NewWriter returns a writer of a backup. It makes one call to Write for each block.
+// NewWriter returns a Writer that writes a backup to the given writer, with one Write call for each
+// block.
 func NewWriter(to io.Writer) *Writer { return &Writer{to: to} }
 
 // Begin implements Sink.
-func (w *Writer) Begin(h *Header) error { return w.describe(magicOne, kindHeader, h) }
+func (w *Writer) Begin(h *Header) error { return w.writeJSON(magicOne, kindHeader, h) }
 
-// list starts a backup of format 2. Without it, Begin starts one of format 1.
-func (w *Writer) list(c *contents) error { return w.describe(magicMany, kindContents, c) }
+// writeContents starts a format 2 backup with its list of groups. If it is not called, Begin starts
+// a format 1 backup.
+func (w *Writer) writeContents(c *contents) error { return w.writeJSON(magicMany, kindContents, c) }
 
-// describe writes a block with JSON, after the magic if it is the first block.
-func (w *Writer) describe(magic string, kind byte, v any) error {
+// writeJSON writes v as a JSON block. If this is the first block, it writes the magic string first.
+func (w *Writer) writeJSON(magic string, kind byte, v any) error {
 	text, err := json.Marshal(v)
 	if err != nil {
 		return err
@@ -62,7 +64,8 @@ func (w *Writer) State(piece []byte) error {
 	return nil
 }
 
-// Write implements io.Writer, for the snapshot of a state machine.
+// Write implements io.Writer by calling State, so that a state machine can write its snapshot
+// directly.
 func (w *Writer) Write(piece []byte) (int, error) {
 	if err := w.State(piece); err != nil {
 		return 0, err
@@ -91,10 +94,10 @@ func (w *Writer) Entries(es []raft.Entry) error {
 // End completes the current group.
 func (w *Writer) End() error { return w.block(kindEnd, nil) }
 
-// Fail ends a backup that cannot be completed, and says why.
+// Fail writes a failure block with the reason why the backup cannot be completed.
 func (w *Writer) Fail(why string) error { return w.block(kindFailure, []byte(why)) }
 
-// headSize is the size of what stands before a payload.
+// headSize is the size of a block's header: one byte for the kind and four for the payload length.
 const headSize = 1 + 4
 
 func (w *Writer) block(kind byte, payload []byte) error {
@@ -106,7 +109,7 @@ func (w *Writer) block(kind byte, payload []byte) error {
 // open begins a block in buf.
 func (w *Writer) open(kind byte) { w.buf = append(w.buf[:0], kind, 0, 0, 0, 0) }
 
-// close writes the block in buf.
+// close fills in the length and the checksum of the block in buf, and writes it.
 func (w *Writer) close() error {
 	binary.LittleEndian.PutUint32(w.buf[1:], uint32(len(w.buf)-headSize))
 	w.sum = crc32.Update(w.sum, castagnoli, w.buf)

@@ -2,8 +2,9 @@ package hints
 
 import "errors"
 
-// Refused reports whether a connection failed because nothing listens at its address. On Windows,
-// syscall.ECONNREFUSED and its like match no socket error, so callers must use these functions.
+// Refused reports whether a connection failed because nothing listens at its address. Use this
+// function instead of syscall.ECONNREFUSED, which matches no socket error on Windows. The same
+// applies to Reset and NoRoute.
 func Refused(err error) bool { return errors.Is(err, connectionRefused) }
 
 // Reset reports whether the other end has reset a connection.

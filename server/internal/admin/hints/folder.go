@@ -1,4 +1,5 @@
-// Package hints says what users can do when a server cannot start with what it was given.
+// Package hints diagnoses common operator mistakes, such as an address in use, a data directory
+// with unrelated files or a mistyped name, so that error messages can suggest a fix.
 package hints
 
 import (
@@ -8,17 +9,17 @@ import (
 	"strings"
 )
 
-// mostNamed is how many files an error names.
-const mostNamed = 3
+// maxListed is how many file names an error message lists.
+const maxListed = 3
 
-// made are names that systems create by themselves in the root of a disk. Hidden files are ignored
-// as well.
-var made = map[string]bool{"lost+found": true, "Thumbs.db": true, "desktop.ini": true,
+// systemFiles are names that operating systems create in the root of a volume. Folder ignores them,
+// as well as hidden files.
+var systemFiles = map[string]bool{"lost+found": true, "Thumbs.db": true, "desktop.ini": true,
 	"$RECYCLE.BIN": true, "System Volume Information": true}
 
-// Folder returns an error when a directory that is to be used for the first time holds other files
-// than Raftarium's own. One that does not exist or cannot be read is no error here: opening it will
-// tell more.
+// Folder returns an error if a directory that is about to become a data directory contains
+// unrelated files. own reports whether a name is one of Raftarium's files. A missing or unreadable
+// directory is accepted here, because opening it later gives a more precise error.
 func Folder(dir string, own func(name string) bool) error {
 	if info, err := os.Stat(dir); err == nil && !info.IsDir() {
 		return fmt.Errorf("--data %s: this is a file, not a directory", dir)
@@ -29,15 +30,15 @@ func Folder(dir string, own func(name string) bool) error {
 	}
 	var others []string
 	for _, e := range entries {
-		if name := e.Name(); !own(name) && !made[name] && !strings.HasPrefix(name, ".") {
+		if name := e.Name(); !own(name) && !systemFiles[name] && !strings.HasPrefix(name, ".") {
 			others = append(others, name)
 		}
 	}
 	if len(others) == 0 {
 		return nil
 	}
-	named := strings.Join(others[:min(len(others), mostNamed)], ", ")
-	if more := len(others) - mostNamed; more > 0 {
+	named := strings.Join(others[:min(len(others), maxListed)], ", ")
+	if more := len(others) - maxListed; more > 0 {
 		named += fmt.Sprintf(" and %d more", more)
 	}
 	return fmt.Errorf("--data %s: the directory holds other files (%s); use an empty or a new "+

@@ -7,7 +7,6 @@ import (
 	"testing"
 )
 
-// TestOnlyOthersFilesAreRefused looks at folders before their first use.
 func TestOnlyOthersFilesAreRefused(t *testing.T) {
 	own := func(name string) bool { return strings.HasPrefix(name, "own") }
 	for files, says := range map[string]string{

@@ -6,8 +6,8 @@ import (
 	"os"
 )
 
-// Listen says what can be done when nothing can listen at an address; empty when that is not known.
-// inUse is what to do when another process listens there.
+// Listen returns advice for an error from net.Listen, or "" if it has none. inUse is the caller's
+// advice for an address that is already in use.
 func Listen(err error, inUse string) string {
 	var op *net.OpError
 	if !errors.As(err, &op) || op.Op != "listen" {
@@ -16,7 +16,7 @@ func Listen(err error, inUse string) string {
 	switch {
 	case errors.Is(err, addressInUse):
 		return "another process listens there: " + inUse
-	case errors.Is(err, addressNotHere):
+	case errors.Is(err, addressNotAvailable):
 		return "this machine does not have that address"
 	case errors.Is(err, os.ErrPermission):
 		return "the system does not allow it: ports below 1024 may need more rights"

@@ -6,7 +6,6 @@ import (
 	"testing"
 )
 
-// TestAnAddressInUse listens twice at one address of this machine.
 func TestAnAddressInUse(t *testing.T) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

@@ -4,13 +4,13 @@ package hints
 
 import "syscall"
 
-// What the system says of an address on which nothing can listen.
+// Platform-specific errors from listening on an address.
 const (
-	addressInUse   = syscall.EADDRINUSE
-	addressNotHere = syscall.EADDRNOTAVAIL
+	addressInUse        = syscall.EADDRINUSE
+	addressNotAvailable = syscall.EADDRNOTAVAIL
 )
 
-// What the system says of a connection that fails.
+// Platform-specific errors from a failed connection.
 const (
 	connectionRefused  = syscall.ECONNREFUSED
 	connectionReset    = syscall.ECONNRESET

@@ -2,13 +2,13 @@ package hints
 
 import "golang.org/x/sys/windows"
 
-// What the system says of an address on which nothing can listen.
+// Platform-specific errors from listening on an address.
 const (
-	addressInUse   = windows.WSAEADDRINUSE
-	addressNotHere = windows.WSAEADDRNOTAVAIL
+	addressInUse        = windows.WSAEADDRINUSE
+	addressNotAvailable = windows.WSAEADDRNOTAVAIL
 )
 
-// What the system says of a connection that fails.
+// Platform-specific errors from a failed connection.
 const (
 	connectionRefused  = windows.WSAECONNREFUSED
 	connectionReset    = windows.WSAECONNRESET
