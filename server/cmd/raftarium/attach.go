@@ -15,26 +15,26 @@ import (
 
 	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/server/attach"
+	"github.com/raftarium/raftarium/server/internal/admin/exit"
 	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
+	"github.com/raftarium/raftarium/server/internal/foreign/connect"
 )
 
-// mostPassword bounds the file of a password, in bytes.
-const mostPassword = 4096
+// maxPasswordBytes limits the size of a password or token file.
+const maxPasswordBytes = 4096
 
-// tokenVariables are the environment variables in which the programs' own tools expect a token.
+// tokenVariables maps each product to the environment variable from which its own CLI reads a
+// token.
 var tokenVariables = map[string]string{"Consul": "CONSUL_HTTP_TOKEN", "Nomad": "NOMAD_TOKEN",
 	"Vault": "VAULT_TOKEN"}
 
-// attachOptions is what the command line says of a cluster that runs already.
+// attachOptions holds the flags of the attach and tap commands.
 type attachOptions struct {
-	cfg          attach.Config
-	access       attach.Access
-	members      map[string]string
-	preset       string
-	passwordFile string
-	tokenFile    string
-	logLevel     string
-	lines        terminal
+	connect.Options
+	access    attach.Access
+	tokenFile string
+	logLevel  string
+	lines     messageQueue
 }
 
 func attachCommand() *cobra.Command { return new(attachOptions).command() }
@@ -56,8 +56,7 @@ func (o *attachOptions) command() *cobra.Command {
 				"token that is used from then on.",
 			"The connection flags of etcdctl and its ETCDCTL_* variables work here, too. Flags "+
 				"override --preset, which overrides the variables. The variables are used only "+
-				"for "+
-				"an etcd. docs/etcd.md has a command for each Kubernetes distribution.",
+				"for an etcd. docs/etcd.md has a command for each Kubernetes distribution.",
 			"An address may also be that of a server of Consul, Nomad, Vault or rqlite, which is "+
 				"asked once a second and only watched: see docs/attaching.md.",
 			"Or it is that of your own program, if it uses go.etcd.io/raft or "+
@@ -77,7 +76,7 @@ func (o *attachOptions) command() *cobra.Command {
 			if err := errors.Join(err, planErr); err != nil {
 				return err
 			}
-			if err := p.choose(cmd); err != nil {
+			if err := p.Choose(cmd.Context(), passwordPrompt(cmd)); err != nil {
 				return err
 			}
 			return o.run(cmd.OutOrStdout(), &p)
@@ -90,56 +89,57 @@ func (o *attachOptions) command() *cobra.Command {
 	return cmd
 }
 
-// flags adds the flags that say how a cluster is reached, and where it is shown.
+// flags registers the flags that attach and tap share: how to connect to the cluster, and where to
+// serve the page.
 func (o *attachOptions) flags(cmd *cobra.Command) {
 	f := cmd.Flags()
 	f.StringVar(&o.access.Listen, "listen", "127.0.0.1:8080", "`host:port` of the page; :port for "+
 		"all addresses of this machine; port 0 picks a free one")
-	f.StringToStringVar(&o.members, "member", nil, "where a member is reached if not where it "+
+	f.StringToStringVar(&o.Members, "member", nil, "where a member is reached if not where it "+
 		"says, as `name=URL`")
-	f.Lookup("member").DefValue = "" // not []
+	f.Lookup("member").DefValue = "" // hide the default "[]" in the help
 	tlsFlags(cmd, new(tlsconfig.Files),
-		"`file` with a certificate for an etcd that asks clients for "+
-			"one",
+		"`file` with a certificate for an etcd that asks clients for one",
 		"`file` with the certificate of the authority that has signed those of the etcd")
 	f.String("tls-server-name", "", "`name` that the certificates of the servers must have, if it "+
 		"is not the host of their URL")
 	f.String("user", "", "`name` of a user, or name:password; without a password, it is prompted "+
 		"for")
-	f.StringVar(&o.passwordFile, "password-file", "", "`file` with the password")
-	f.BoolVar(&o.cfg.AllowAdmin, "allow-admin", false, "let the page on this machine change the "+
-		"leader and the members of the etcd")
+	f.StringVar(&o.PasswordFile, "password-file", "", "`file` with the password")
+	f.BoolVar(&o.Config.AllowAdmin, "allow-admin", false, "let the page on this machine change "+
+		"the leader and the members of the etcd")
 	allowFlags(cmd, &o.access.AllowHosts, &o.access.AllowOrigins)
 	logFlag(cmd, &o.logLevel, "warn")
 }
 
-// check reads the options that are not about the connection, and reports all that are wrong.
+// check validates the flags that do not concern the connection to the cluster, and reports all
+// errors at once.
 func (o *attachOptions) check() error {
 	var err error
-	o.access.Listen, err = listenAt(o.access.Listen)
+	o.access.Listen, err = parseListen(o.access.Listen)
 	errs := []error{err, checkAllowed(o.access.AllowHosts, o.access.AllowOrigins)}
-	o.lines = newTerminal()
-	o.cfg.Build, o.cfg.Log, o.cfg.Tell = version(), logger(o.logLevel), o.lines.tell
+	o.lines = newMessageQueue()
+	o.Config.Build, o.Config.Log, o.Config.Tell = version(), logger(o.logLevel), o.lines.add
 	token := ""
 	if o.tokenFile != "" {
-		text, err := server.ReadText(o.tokenFile, mostPassword)
+		text, err := server.ReadText(o.tokenFile, maxPasswordBytes)
 		if err != nil {
-			errs = append(errs, usagef("--token-file: %w", err))
+			errs = append(errs, exit.Usagef("--token-file: %w", err))
 		}
 		token = strings.TrimSpace(string(text))
 	}
-	o.cfg.Token = func(program string) string {
+	o.Config.Token = func(program string) string {
 		return cmp.Or(token, strings.TrimSpace(os.Getenv(tokenVariables[program])))
 	}
 	return errors.Join(errs...)
 }
 
-func (o *attachOptions) run(out io.Writer, how *plan) error {
+func (o *attachOptions) run(out io.Writer, how *connect.Plan) error {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, os.Interrupt)
 	defer stop()
-	c, err := how.open(ctx)
+	c, err := how.Open(ctx)
 	if err != nil && ctx.Err() != nil {
-		return nil // somebody has ended it while it waited
+		return nil // the user interrupted the connection attempt
 	}
 	if err != nil {
 		return err

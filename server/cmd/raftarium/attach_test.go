@@ -18,11 +18,14 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftarium/raftarium/server/internal/admin/exit"
 	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig/tlstest"
+	"github.com/raftarium/raftarium/server/internal/foreign/connect"
 )
 
-// planOf computes how attach would connect, without connecting. env has NAME=VALUE words.
-func planOf(t *testing.T, env, line string) (plan, error) {
+// planOf returns the connection plan for an attach command line, without connecting. env is a
+// space-separated list of NAME=VALUE pairs.
+func planOf(t *testing.T, env, line string) (connect.Plan, error) {
 	t.Helper()
 	var o attachOptions
 	cmd := o.command()
@@ -59,7 +62,7 @@ func TestAttachFindsItsEndpoints(t *testing.T) {
 		{"", "--preset rke2 a:1" + files, "https://a:1", true},
 	} {
 		p, err := planOf(t, c.env, c.line)
-		cfg := p.chosen.cfg
+		cfg := p.Chosen.Config
 		if err != nil || strings.Join(cfg.URLs, " ") != c.urls || cfg.EtcdOnly != c.etcdOnly {
 			t.Errorf("%s attach %s: %v, only etcd: %v, %v", c.env, c.line, cfg.URLs, cfg.EtcdOnly,
 				err)
@@ -67,7 +70,7 @@ func TestAttachFindsItsEndpoints(t *testing.T) {
 	}
 	p, err := planOf(t, "", "https://a --member m=http://b --cluster --dial-timeout 3s "+
 		"--command-timeout 4s")
-	cfg := p.chosen.cfg
+	cfg := p.Chosen.Config
 	if err != nil || cfg.Fallbacks["https://a:2379"] != "https://a:443" || !cfg.AllHosts ||
 		cfg.Fallbacks[cfg.Members["m"]] != "http://b:80" || cfg.DialTimeout != 3*time.Second ||
 		cfg.CommandTimeout != 4*time.Second {
@@ -89,7 +92,7 @@ func TestAttachRefusesWithoutPrintingAPassword(t *testing.T) {
 		"a:1 --password-file attach_test.go/x": "--password-file: ",
 	} {
 		_, err := planOf(t, "", line)
-		if statusOf(err) != exitUsage || !strings.Contains(err.Error(), want) ||
+		if exit.Status(err) != exit.Usage || !strings.Contains(err.Error(), want) ||
 			strings.Contains(err.Error(), "hush") {
 			t.Errorf("attach %s: got %v, want %q", line, err, want)
 		}
@@ -116,7 +119,7 @@ func attachProcess(t *testing.T, stdin string, env []string, args ...string) (st
 	}
 	defer time.AfterFunc(patience, func() { _ = cmd.Process.Kill() }).Stop()
 	lines := bufio.NewReader(stdout)
-	address, _ := lines.ReadString('\n') // empty if it has failed
+	address, _ := lines.ReadString('\n') // empty if attach has failed
 	title, _ := lines.ReadString('\n')
 	_ = cmd.Process.Kill()
 	_ = cmd.Wait()
@@ -128,7 +131,7 @@ func TestEtcdctlVariablesNeverReachAnotherProduct(t *testing.T) {
 	var mu sync.Mutex
 	var requests bytes.Buffer
 	rqlite := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		dump, _ := httputil.DumpRequest(r, true) // a broken request has nothing to record
+		dump, _ := httputil.DumpRequest(r, true) // a malformed request is recorded as empty
 		mu.Lock()
 		requests.Write(dump)
 		mu.Unlock()

@@ -13,11 +13,13 @@ import (
 	"golang.org/x/term"
 
 	"github.com/raftarium/raftarium/server"
+	"github.com/raftarium/raftarium/server/internal/admin/exit"
+	"github.com/raftarium/raftarium/server/internal/foreign/connect"
 	"github.com/raftarium/raftarium/server/internal/foreign/etcd/etcdctl"
 )
 
-// ownNames maps our own connection flags to the settings that they stand for.
-var ownNames = map[string]string{"tls-ca": etcdctl.CACert, "tls-cert": etcdctl.Cert,
+// etcdctlNames maps our TLS flags to the equivalent etcdctl settings.
+var etcdctlNames = map[string]string{"tls-ca": etcdctl.CACert, "tls-cert": etcdctl.Cert,
 	"tls-key": etcdctl.Key, "tls-server-name": etcdctl.ServerName}
 
 // addEtcdctlFlags adds etcdctl's flags, so that a command line of etcdctl can be reused. They are
@@ -38,10 +40,11 @@ func (o *attachOptions) addEtcdctlFlags(cmd *cobra.Command) {
 	f.Duration(etcdctl.DialTimeout, 0, "how long to wait for the first connection to an etcd")
 	f.Duration(etcdctl.CommandTimeout, 0, "how long to wait for each response of an etcd; a "+
 		"second unless set")
-	choiceFlag(cmd, &o.preset, "preset", "", etcdctl.Presets, "use the etcd endpoint and "+
+	choiceFlag(cmd, &o.Preset, "preset", "", etcdctl.Presets, "use the etcd endpoint and "+
 		"certificates of a control plane node of this Kubernetes distribution")
 
-	// These two are refused with an explanation, and the others have no effect.
+	// The first two hidden flags are rejected later with an explanation. The others are accepted
+	// and ignored.
 	f.StringP(etcdctl.DiscoverySRV, "d", "", "")
 	f.String(etcdctl.JWT, "", "")
 	f.StringP("write-out", "w", "", "")
@@ -60,14 +63,14 @@ func (o *attachOptions) addEtcdctlFlags(cmd *cobra.Command) {
 	}
 	commandLineOnly(cmd, "preset")
 	for _, name := range etcdctl.Names {
-		if name != etcdctl.User { // it is our own flag too
+		if name != etcdctl.User { // --user is also one of our own flags
 			commandLineOnly(cmd, name)
 		}
 	}
 }
 
-// withoutSubcommand removes the subcommand from a reused command line of etcdctl, so that its words
-// are not taken for host names.
+// withoutSubcommand removes a subcommand such as "member list" from a pasted etcdctl command line,
+// so that its words are not mistaken for host names.
 func withoutSubcommand(args []string) (rest []string, found bool) {
 	for i := 0; i+1 < len(args); i++ {
 		switch args[i] + " " + args[i+1] {
@@ -78,8 +81,9 @@ func withoutSubcommand(args []string) (rest []string, found bool) {
 	return args, false
 }
 
-// flagSettings returns the connection settings of the flags and the addresses in the arguments.
-// etcdctl's names override ours, because ours may come from RAFTARIUM_* or --config.
+// flagSettings collects the connection settings from the flags, and the addresses from the
+// arguments. An etcdctl flag overrides our equivalent flag, because ours may have been set by a
+// RAFTARIUM_* variable or by --config.
 func (o *attachOptions) flagSettings(cmd *cobra.Command, args []string) (etcdctl.Settings, error) {
 	s := etcdctl.Settings{}
 	take := func(flag, name string) {
@@ -87,49 +91,71 @@ func (o *attachOptions) flagSettings(cmd *cobra.Command, args []string) (etcdctl
 			s[name] = etcdctl.Setting{Value: f.Value.String(), Source: "--" + flag}
 		}
 	}
-	for flag, name := range ownNames {
+	for flag, name := range etcdctlNames {
 		take(flag, name)
 	}
 	for _, name := range etcdctl.Names {
 		take(name, name)
 	}
-	endpoints, _ := cmd.Flags().GetStringSlice(etcdctl.Endpoints) // tap does not have the flag
+	// the tap command has no such flag
+	endpoints, _ := cmd.Flags().GetStringSlice(etcdctl.Endpoints)
 	if _, given := s[etcdctl.Endpoints]; given || len(args) > 0 {
 		s[etcdctl.Endpoints] = etcdctl.Setting{Source: "--endpoints",
 			Value: strings.Join(append(endpoints, args...), ",")}
 	}
-	if o.passwordFile == "" || s[etcdctl.Password].Value != "" {
+	if o.PasswordFile == "" || s[etcdctl.Password].Value != "" {
 		return s, nil
 	}
-	text, err := server.ReadText(o.passwordFile, mostPassword)
+	text, err := server.ReadText(o.PasswordFile, maxPasswordBytes)
 	password := strings.TrimRight(string(text), "\r\n")
 	if err == nil && password == "" {
-		err = fmt.Errorf("%s is empty", o.passwordFile)
+		err = fmt.Errorf("%s is empty", o.PasswordFile)
 	}
 	if err != nil {
-		return s, usagef("--password-file: %w", err)
+		return s, exit.Usagef("--password-file: %w", err)
 	}
 	s[etcdctl.Password] = etcdctl.Setting{Value: password, Source: "--password-file"}
 	return s, nil
 }
 
-// askPassword prompts for a password on the terminal, or reads a line from standard input.
-func askPassword(cmd *cobra.Command, user string) (string, error) {
-	var line []byte
-	var err error
-	if in, ok := cmd.InOrStdin().(*os.File); ok && term.IsTerminal(int(in.Fd())) {
-		fmt.Fprint(cmd.ErrOrStderr(), "Password: ")
-		line, err = term.ReadPassword(int(in.Fd()))
-		fmt.Fprintln(cmd.ErrOrStderr())
-	} else {
-		line, err = bufio.NewReader(io.LimitReader(cmd.InOrStdin(), mostPassword)).ReadBytes('\n')
+// passwordPrompt returns a function that prompts for a password on the terminal, or reads
+// a line from standard input.
+func passwordPrompt(cmd *cobra.Command) func(user string) (string, error) {
+	return func(user string) (string, error) {
+		var line []byte
+		var err error
+		if in, ok := cmd.InOrStdin().(*os.File); ok && term.IsTerminal(int(in.Fd())) {
+			fmt.Fprint(cmd.ErrOrStderr(), "Password: ")
+			line, err = term.ReadPassword(int(in.Fd()))
+			fmt.Fprintln(cmd.ErrOrStderr())
+		} else {
+			line, err = bufio.NewReader(io.LimitReader(cmd.InOrStdin(),
+				maxPasswordBytes)).ReadBytes('\n')
+		}
+		if err != nil && !errors.Is(err, io.EOF) {
+			return "", fmt.Errorf("reading the password: %w", err)
+		}
+		password := strings.TrimRight(string(line), "\r\n")
+		if password == "" {
+			return "", exit.Usagef("the user %q needs a password: type it, or use --password-file",
+				user)
+		}
+		return password, nil
 	}
-	if err != nil && !errors.Is(err, io.EOF) {
-		return "", fmt.Errorf("reading the password: %w", err)
+}
+
+// plan returns the connection plan for the command line.
+func (o *attachOptions) plan(cmd *cobra.Command, args []string,
+	getenv func(string) string) (p connect.Plan, err error) {
+	args, subcommand := withoutSubcommand(args)
+	flags, err := o.flagSettings(cmd, args)
+	if err != nil {
+		return p, err
 	}
-	password := strings.TrimRight(string(line), "\r\n")
-	if password == "" {
-		return "", usagef("the user %q needs a password: type it, or use --password-file", user)
+	p, err = o.Plan(flags, subcommand || cmd.Flags().Changed("write-out") ||
+		slices.ContainsFunc(etcdctl.Names, cmd.Flags().Changed), getenv)
+	if errors.Is(err, connect.ErrNoAddress) {
+		err = exit.Usagef("%s %w", cmd.CommandPath(), err)
 	}
-	return password, nil
+	return p, err
 }

@@ -9,12 +9,13 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/server/internal/admin/exit"
 	"github.com/raftarium/raftarium/store"
 )
 
-// goOn starts the servers of a new cluster as the restore command says that they are started, but
-// with free ports.
-func (s *served) goOn(said string) *served {
+// startRestored starts the servers of a restored cluster with the command lines that restore
+// printed, but on free ports.
+func (s *served) startRestored(said string) *served {
 	s.t.Helper()
 	next := &served{t: s.t, dir: s.dir, secret: s.secret, api: s.api}
 	text := strings.ReplaceAll(said, "\\\n", " ")
@@ -42,21 +43,22 @@ func (s *served) goOn(said string) *served {
 		next.procs = append(next.procs, cmd)
 		s.t.Cleanup(func() {
 			_ = in.Close()
-			_ = cmd.Wait() // a killed one has an error
+			_ = cmd.Wait() // returns an error if the process was killed
 		})
 	}
 	return next
 }
 
-// refusedWith runs a command that must fail, and looks at its status and at what it says.
+// refusedWith checks that err has the given exit status and contains the given text.
 func refusedWith(t *testing.T, err error, status int, says string) {
 	t.Helper()
-	if statusOf(err) != status || !strings.Contains(fmt.Sprint(err), says) {
-		t.Errorf("it ends with %d, %v; want %d, %q", statusOf(err), err, status, says)
+	if exit.Status(err) != status || !strings.Contains(fmt.Sprint(err), says) {
+		t.Errorf("it ends with %d, %v; want %d, %q", exit.Status(err), err, status, says)
 	}
 }
 
-// TestABackupBecomesANewCluster makes one, refuses damaged ones, and goes on with a restored one.
+// TestABackupBecomesANewCluster takes a backup, checks that damaged copies are rejected, and starts
+// a cluster from the intact one.
 func TestABackupBecomesANewCluster(t *testing.T) {
 	s := serveThree(t)
 	s.put(1, "x", "1")
@@ -66,14 +68,14 @@ func TestABackupBecomesANewCluster(t *testing.T) {
 	}
 	s.put(1, "x", "2")
 	_, _, err := s.operate("", "backup", file)
-	refusedWith(t, err, exitFailed, "exists already")
+	refusedWith(t, err, exit.Failed, "exists already")
 	piped := s.must("backup", "-")
 	s.must("backup", file, "--force")
 	b, err := os.ReadFile(file)
 	if err != nil || len(b) != len(piped) {
 		t.Errorf("a file has %d bytes, standard output %d: %v", len(b), len(piped), err)
 	}
-	left, _ := filepath.Glob(file + ".*") // the pattern is good
+	left, _ := filepath.Glob(file + ".*") // the pattern is valid
 	if len(left) > 0 {
 		t.Errorf("left behind: %v", left)
 	}
@@ -86,9 +88,9 @@ func TestABackupBecomesANewCluster(t *testing.T) {
 		}
 	}
 	_, _, err = call("restore", cut, "--data", dirs[0])
-	refusedWith(t, err, exitViolation, "it was cut short")
+	refusedWith(t, err, exit.Violation, "it was cut short")
 	_, _, err = call("restore", changed, "--data", dirs[0])
-	refusedWith(t, err, exitViolation, "not a backup")
+	refusedWith(t, err, exit.Violation, "not a backup")
 	if _, err := os.Stat(dirs[0]); err == nil {
 		t.Error("a directory was made of a damaged backup")
 	}
@@ -98,15 +100,16 @@ func TestABackupBecomesANewCluster(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, _, err = call("restore", file, "--data", dirs[0])
-	refusedWith(t, err, exitFailed, "--data "+dirs[0])
-	r := s.goOn(said)
+	refusedWith(t, err, exit.Failed, "--data "+dirs[0])
+	r := s.startRestored(said)
 	r.put(2, "y", "3")
 	if got := r.must("get", "x"); got != "2" {
 		t.Errorf("x is %q", got)
 	}
 }
 
-// TestASurvivorBeginsANewCluster loses one server after the other.
+// TestASurvivorBeginsANewCluster kills the servers one by one. restore --from-node must be refused
+// until the quorum is lost.
 func TestASurvivorBeginsANewCluster(t *testing.T) {
 	s := serveThree(t)
 	s.put(1, "x", "1")
@@ -120,21 +123,21 @@ func TestASurvivorBeginsANewCluster(t *testing.T) {
 		return out, err
 	}
 	_, err := restore()
-	refusedWith(t, err, exitFailed, "stop it first")
+	refusedWith(t, err, exit.Failed, "stop it first")
 	s.kill(3)
 	_, err = restore()
-	refusedWith(t, err, exitFailed, "the old cluster still has a majority: S1, S2 can be reached")
+	refusedWith(t, err, exit.Failed, "the old cluster still has a majority: S1, S2 can be reached")
 	s.kill(1)
 	if err := os.Rename(filepath.Join(dir, "addresses"), filepath.Join(s.dir, "a")); err != nil {
 		t.Fatal(err)
 	}
 	_, err = restore()
-	refusedWith(t, err, exitFailed, "say so with --lost 1,2")
+	refusedWith(t, err, exit.Failed, "say so with --lost 1,2")
 	if err := os.Rename(filepath.Join(s.dir, "a"), filepath.Join(dir, "addresses")); err != nil {
 		t.Fatal(err)
 	}
 	_, err = restore()
-	refusedWith(t, err, exitFailed, "S2 can be reached")
+	refusedWith(t, err, exit.Failed, "S2 can be reached")
 	s.kill(2)
 	before, err := store.Inspect(dir, store.ReadOnly())
 	if err != nil {
@@ -153,14 +156,14 @@ func TestASurvivorBeginsANewCluster(t *testing.T) {
 		after.Identity != before.Identity {
 		t.Errorf("the old directory has changed: %+v, %v", after, err)
 	}
-	r := s.goOn(said)
+	r := s.startRestored(said)
 	r.put(1, "y", "2")
 	if got := r.must("get", "x"); got != "1" {
 		t.Errorf("x is %q", got)
 	}
 }
 
-// kill ends a server at once.
+// kill kills a server's process and waits for it to exit.
 func (s *served) kill(id int) {
 	s.t.Helper()
 	if err := s.procs[id-1].Process.Kill(); err != nil {

@@ -1,29 +1,25 @@
 package main
 
 import (
-	"context"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
-	"math/rand/v2"
-	"sync"
-	"sync/atomic"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
-	"github.com/raftarium/raftarium/server/client"
+	"github.com/raftarium/raftarium/server/internal/admin/exit"
+	"github.com/raftarium/raftarium/server/internal/admin/loadgen"
+	"github.com/raftarium/raftarium/server/internal/admin/remote"
+	"github.com/raftarium/raftarium/server/internal/humanize"
 )
 
-// benchOptions is what the command line says of a load.
+// benchOptions holds the flags of the bench command.
 type benchOptions struct {
-	access
-	clients int
-	size    int
-	reads   int
-	span    time.Duration
-	append  bool
-	json    bool
+	connection
+	load loadgen.Config
 }
 
 func benchCommand() *cobra.Command {
@@ -40,34 +36,32 @@ func benchCommand() *cobra.Command {
 		Example: `  raftarium bench
   raftarium bench --clients 256 --size 1000 --reads 90 --for 30s
   raftarium bench --json > result.json`,
-		Args: noArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
+		Args: noArgs, RunE: func(cmd *cobra.Command, _ []string) error {
 			return o.run(cmd)
 		},
 	}
-	o.longFlags(cmd, defaultTimeout, "how long to wait for each request, as 500ms or 1m")
+	o.gracefulFlags(cmd, remote.DefaultTimeout, "how long to wait for each request, as 500ms or 1m")
 	f := cmd.Flags()
-	f.IntVar(&o.clients, "clients", 64, "`number` of clients, 1 to 10000")
-	f.IntVar(&o.size, "size", 100, "`bytes` of a value, 1 to 1000000")
-	f.IntVar(&o.reads, "reads", 0, "`percent` of the requests that read")
-	f.DurationVar(&o.span, "for", 10*time.Second, "how long to go on, as 30s or 5m")
-	f.BoolVar(&o.append, "append", false, "append to the ledger of the cluster, for good")
-	jsonFlag(cmd, &o.json)
+	f.IntVar(&o.load.Clients, "clients", 64, "`number` of clients, 1 to 10000")
+	f.IntVar(&o.load.ValueBytes, "size", 100, "`bytes` of a value, 1 to 1000000")
+	f.IntVar(&o.load.ReadPercent, "reads", 0, "`percent` of the requests that read")
+	f.DurationVar(&o.load.Duration, "for", 10*time.Second, "how long to go on, as 30s or 5m")
+	f.BoolVar(&o.load.Append, "append", false, "append to the ledger of the cluster, for good")
 	return cmd
 }
 
 func (o *benchOptions) check() error {
 	switch {
-	case o.clients < 1 || o.clients > 10_000:
-		return usagef("--clients %d: must be between 1 and 10000", o.clients)
-	case o.size < 1 || o.size > 1_000_000:
-		return usagef("--size %d: must be between 1 and 1000000", o.size)
-	case o.reads < 0 || o.reads > 100:
-		return usagef("--reads %d: must be between 0 and 100", o.reads)
-	case o.span <= 0:
-		return usagef("--for %v: must be more than 0", o.span)
-	case o.append && o.reads > 0:
-		return usage(errors.New("--reads cannot be used with --append"))
+	case o.load.Clients < 1 || o.load.Clients > 10_000:
+		return exit.Usagef("--clients %d: must be between 1 and 10000", o.load.Clients)
+	case o.load.ValueBytes < 1 || o.load.ValueBytes > 1_000_000:
+		return exit.Usagef("--size %d: must be between 1 and 1000000", o.load.ValueBytes)
+	case o.load.ReadPercent < 0 || o.load.ReadPercent > 100:
+		return exit.Usagef("--reads %d: must be between 0 and 100", o.load.ReadPercent)
+	case o.load.Duration <= 0:
+		return exit.Usagef("--for %v: must be more than 0", o.load.Duration)
+	case o.load.Append && o.load.ReadPercent > 0:
+		return exit.Invalid(errors.New("--reads cannot be used with --append"))
 	}
 	return nil
 }
@@ -76,7 +70,7 @@ func (o *benchOptions) run(cmd *cobra.Command) error {
 	if err := o.check(); err != nil {
 		return err
 	}
-	c, err := o.connect(cmd.Context())
+	c, err := o.Connect(cmd.Context())
 	if err != nil {
 		return err
 	}
@@ -84,143 +78,70 @@ func (o *benchOptions) run(cmd *cobra.Command) error {
 	st, err := c.Status(cmd.Context())
 	switch {
 	case err != nil:
-		return firstError(o.unreachable(), o.failure("measuring", err))
-	case st.Machine == "ledger" && !o.append:
+		return cmp.Or(o.CheckReachable(), o.explainError("measuring", err))
+	case st.Machine == "ledger" && !o.load.Append:
 		return errors.New("this cluster has a ledger, and what is appended stays there; use " +
 			"--append if that does no harm")
-	case st.Machine != "ledger" && o.append:
+	case st.Machine != "ledger" && o.load.Append:
 		return errors.New("--append needs a cluster with --machine ledger")
 	}
-	b := bench{benchOptions: o, client: c, value: make([]byte, o.size)}
-	for i := range b.value {
-		b.value[i] = byte('a' + rand.IntN(26)) // does not compress well
-	}
-	ctx, abort := context.WithCancelCause(cmd.Context())
-	defer abort(nil)
-	b.abort = abort
-	r := b.measure(ctx, cmd.ErrOrStderr())
-	if err := context.Cause(ctx); isClusterError(err) {
-		return o.failure("measuring", err)
+	r, err := o.load.Run(cmd.Context(), c, cmd.ErrOrStderr())
+	if err != nil {
+		return o.explainError("measuring", err)
 	}
 	if o.json {
 		err = printJSON(cmd.OutOrStdout(), r)
 	} else {
-		r.print(cmd.OutOrStdout())
+		printBench(cmd.OutOrStdout(), r)
 	}
 	switch {
 	case err != nil || r.Writes.Count+r.Reads.Count > 0:
 		return err
-	case b.first == nil || ctx.Err() != nil:
+	case r.Err == nil || cmd.Context().Err() != nil:
 		return errors.New("no request succeeded before the measurement ended")
 	}
-	return fmt.Errorf("no request succeeded: %w", o.failure("the first one", b.first))
+	return fmt.Errorf("no request succeeded: %w", o.explainError("the first one", r.Err))
 }
 
-// bench is a load under way.
-type bench struct {
-	*benchOptions
-	client *client.Client
-	abort  context.CancelCauseFunc // ends the load early
-	value  []byte
-	done   atomic.Uint64
-	failed atomic.Uint64
-	once   sync.Once
-	first  error
-}
-
-// measure lets all clients work, and returns what they measured.
-func (b *bench) measure(ctx context.Context, remarks io.Writer) *benchResult {
-	all := make([]benchClient, b.clients)
-	timed, stop := context.WithTimeout(ctx, b.span)
-	defer stop()
-	begun := time.Now()
-	var wait sync.WaitGroup
-	for i := range all {
-		wait.Go(func() { all[i].work(ctx, timed, b, fmt.Sprintf("raftarium-bench/%d", i)) })
-	}
-	b.show(timed, begun, remarks)
-	wait.Wait()
-	took := time.Since(begun)
-	if !b.append {
-		b.deleteKeys(ctx)
-	}
-	r := &benchResult{Clients: b.clients, ValueBytes: b.size, Seconds: took.Seconds(),
-		Errors: b.failed.Load()}
-	if b.first != nil {
-		r.FirstError = b.first.Error()
-	}
-	writes, reads := &latencies{}, &latencies{}
-	for i := range all {
-		writes.merge(&all[i].writes)
-		reads.merge(&all[i].reads)
-	}
-	r.Writes, r.Reads = resultOf(writes, took), resultOf(reads, took)
-	return r
-}
-
-// deleteTime is how long the keys are still being deleted after the command was interrupted.
-const deleteTime = 700 * time.Millisecond
-
-// deleteKeys deletes the keys of all clients, also if ctx has ended.
-func (b *bench) deleteKeys(ctx context.Context) {
-	deleting, cancel := context.WithCancel(context.WithoutCancel(ctx))
-	defer cancel()
-	defer context.AfterFunc(ctx, func() { rest(deleting, deleteTime); cancel() })()
-	var wait sync.WaitGroup
-	for i := range b.clients {
-		wait.Go(func() { _, _ = b.client.Delete(deleting, fmt.Sprintf("raftarium-bench/%d", i)) })
-	}
-	wait.Wait()
-}
-
-// show shows the rate of each second on a terminal.
-func (b *bench) show(ctx context.Context, begun time.Time, remarks io.Writer) {
-	p := progress{out: remarks}
-	defer p.clear()
-	for last := uint64(0); rest(ctx, time.Second); {
-		now := b.done.Load()
-		p.now("%v of %v: %d requests per second, %d errors",
-			time.Since(begun).Round(time.Second), b.span, now-last, b.failed.Load())
-		last = now
-	}
-}
-
-// benchClient is one client of a load.
-type benchClient struct{ writes, reads latencies }
-
-// work makes one request after the other until timed ends, and at least one. The last one is
-// finished, unless ctx ends too.
-func (w *benchClient) work(ctx, timed context.Context, b *bench, key string) {
-	ctx, cancel := context.WithCancel(ctx) // clients would contend for a shared Done channel
-	defer cancel()
-	written := false
-	for first := true; first || timed.Err() == nil; first = false {
-		begun := time.Now()
-		to := &w.writes
-		var err error
-		switch {
-		case b.append:
-			_, err = b.client.Append(ctx, b.value)
-		case written && rand.IntN(100) < b.reads:
-			_, _, err = b.client.Get(ctx, key)
-			to = &w.reads
-		default:
-			_, err = b.client.Put(ctx, key, b.value)
-			written = written || err == nil
+func printBench(out io.Writer, r *loadgen.Result) {
+	fmt.Fprintf(out, "%s, values of %s, %.1f s\n", humanize.Count(r.Clients, "client"),
+		humanize.Count(r.ValueBytes, "byte"), r.Seconds)
+	for _, kind := range []struct {
+		name string
+		*loadgen.Stats
+	}{{"writes", &r.Writes}, {"reads", &r.Reads}} {
+		if kind.Count > 0 {
+			fmt.Fprintf(out, "\n%d %s, %.0f per second\n", kind.Count, kind.name, kind.PerSecond)
+			printLatency(out, kind.Stats)
 		}
-		if isClusterError(err) {
-			b.abort(err)
-		}
-		if err != nil && ctx.Err() != nil {
-			return
-		}
-		if err != nil {
-			b.failed.Add(1)
-			b.once.Do(func() { b.first = err })
-			rest(timed, 10*time.Millisecond) // a refusal may come at once
-			continue
-		}
-		to.add(time.Since(begun))
-		b.done.Add(1)
 	}
+	if r.Errors > 0 {
+		fmt.Fprintf(out, "\n%s; the first one: %s\n", humanize.Count(int(r.Errors),
+			"failed request"), r.FirstError)
+	}
+}
+
+// printLatency prints the percentiles and a bar chart of the histogram.
+func printLatency(out io.Writer, s *loadgen.Stats) {
+	fmt.Fprintf(out, "  mean %v, 50 %% %v, 90 %% %v, 99 %% %v, 99.9 %% %v, max %v\n\n",
+		roundMicros(s.Mean), roundMicros(s.P50), roundMicros(s.P90), roundMicros(s.P99),
+		roundMicros(s.P999), roundMicros(s.Max))
+	tallest := int64(1)
+	for _, b := range s.Histogram {
+		tallest = max(tallest, b.Count)
+	}
+	for _, b := range s.Histogram {
+		width := int((b.Count*40 + tallest - 1) / tallest)
+		fmt.Fprintf(out, "  up to %8v  %5.1f %%  %s\n", roundMicros(b.UpToMicros),
+			100*float64(b.Count)/float64(s.Count), strings.Repeat("#", width))
+	}
+}
+
+// roundMicros converts microseconds to a duration with three significant digits.
+func roundMicros(micros int64) time.Duration {
+	d, unit := time.Duration(micros)*time.Microsecond, time.Duration(1)
+	for d/unit >= 1000 {
+		unit *= 10
+	}
+	return d.Round(unit)
 }

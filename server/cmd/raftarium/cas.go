@@ -9,14 +9,16 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftarium/raftarium/server/client"
+	"github.com/raftarium/raftarium/server/internal/admin/exit"
+	"github.com/raftarium/raftarium/server/internal/humanize"
 )
 
 // casOptions holds the flags of cas.
 type casOptions struct {
-	access
-	input        valueInput
-	ttl          time.Duration
-	absent, json bool
+	connection
+	input  valueInput
+	ttl    time.Duration
+	absent bool
 }
 
 func casCommand() *cobra.Command {
@@ -29,7 +31,7 @@ func casCommand() *cobra.Command {
 			"set). Otherwise nothing changes, the exit status is 1, and the error has the present "+
 			"value. With --absent leave out OLD: the key must have no value. With --value-file "+
 			"leave out NEW. Values that begin with a hyphen need -- before the key; a single - is "+
-			"an ordinary value here.", onExpiry, onKeys),
+			"an ordinary value here.", ttlHelp, kvHelp),
 		Example: `  raftarium cas colour blue green
   raftarium cas --absent --ttl 30s lock "$HOSTNAME"`,
 		ValidArgsFunction: o.completeKeys,
@@ -40,7 +42,6 @@ func casCommand() *cobra.Command {
 	o.input.flags(cmd, "NEW")
 	refuseHelpAsValue(cmd, func() int { return o.arguments(cmd) })
 	ttlFlag(cmd, &o.ttl)
-	jsonFlag(cmd, &o.json)
 	cmd.Flags().BoolVar(&o.absent, "absent", false, "set the value only if the key has none")
 	return cmd
 }
@@ -63,8 +64,8 @@ func (o *casOptions) checkArgs(cmd *cobra.Command, args []string) error {
 		forms = "KEY OLD, or --absent KEY, with --value-file"
 	}
 	if len(args) != o.arguments(cmd) {
-		return usagef("%s takes %s, but got %s%s", cmd.CommandPath(), forms,
-			count(len(args), "argument"), strayAddress(cmd, args))
+		return exit.Usagef("%s takes %s, but got %s%s", cmd.CommandPath(), forms,
+			humanize.Count(len(args), "argument"), strayAddress(cmd, args))
 	}
 	return nil
 }
@@ -85,7 +86,7 @@ func (o *casOptions) run(cmd *cobra.Command, args []string) (err error) {
 		var other *client.ConditionError
 		switch {
 		case !errors.As(err, &other):
-			return committed(cmd, o.json, at, err)
+			return printCommit(cmd, o.json, at, err)
 		case !other.Found:
 			return errors.New("nothing was changed: the key has no value")
 		}

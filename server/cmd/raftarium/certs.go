@@ -11,14 +11,15 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftarium/raftarium/server"
+	"github.com/raftarium/raftarium/server/internal/admin/exit"
 	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
 )
 
-// issuer makes certificates.
-type issuer struct{ days int }
+// certsOptions holds the flags of the certs command.
+type certsOptions struct{ days int }
 
 func certsCommand() *cobra.Command {
-	var i issuer
+	var i certsOptions
 	cmd := &cobra.Command{
 		Use:        "certs DIR HOST...",
 		SuggestFor: []string{"cert", "tls", "ca"},
@@ -34,12 +35,12 @@ func certsCommand() *cobra.Command {
   raftarium certs tls db1.example,10.0.0.1 db2.example,10.0.0.2 --days 90`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) < 2 || args[0] == "" {
-				return usagef("%s needs a directory and the machines: write %s, as in 'raftarium "+
-					"certs tls 10.0.0.1'", cmd.CommandPath(), cmd.CommandPath()+" DIR HOST...")
+				return exit.Usagef("%s needs a directory and the machines: write %s, as in "+
+					"'raftarium certs tls 10.0.0.1'", cmd.CommandPath(),
+					cmd.CommandPath()+" DIR HOST...")
 			}
 			return nil
-		},
-		RunE: func(cmd *cobra.Command, args []string) error {
+		}, RunE: func(cmd *cobra.Command, args []string) error {
 			return i.run(cmd.OutOrStdout(), args[0], args[1:])
 		},
 	}
@@ -47,21 +48,21 @@ func certsCommand() *cobra.Command {
 	return cmd
 }
 
-// mostDays bounds --days: clients refuse certificates of hundreds of years.
-const mostDays = 36500
+// maxDays limits --days, because TLS clients reject certificates that are valid for centuries.
+const maxDays = 36500
 
-func (i *issuer) run(out io.Writer, dir string, machines []string) error {
-	if i.days < 1 || i.days > mostDays {
-		return usagef("--days %d: must be from 1 to %d", i.days, mostDays)
+func (i *certsOptions) run(out io.Writer, dir string, machines []string) error {
+	if i.days < 1 || i.days > maxDays {
+		return exit.Usagef("--days %d: must be from 1 to %d", i.days, maxDays)
 	}
 	all := make([][]string, len(machines))
 	for k, machine := range machines {
 		hosts, err := server.HostNames([]string{machine})
 		if err != nil {
-			return usage(err)
+			return exit.Invalid(err)
 		}
 		if len(hosts) == 0 {
-			return usagef("HOST %q is empty: write the name or address of a machine", machine)
+			return exit.Usagef("HOST %q is empty: write the name or address of a machine", machine)
 		}
 		all[k] = hosts
 	}
@@ -76,15 +77,15 @@ func (i *issuer) run(out io.Writer, dir string, machines []string) error {
 			filepath.Join(dir, "ca.key"))
 	}
 	for _, hosts := range all {
-		name := fileOf(hosts)
+		name := certFileName(hosts)
 		valid := time.Duration(i.days) * 24 * time.Hour
-		if err := authority.Issue(name, withLocal(hosts), valid); err != nil {
+		if err := authority.Issue(name, withLoopback(hosts), valid); err != nil {
 			return err
 		}
 		fmt.Fprintf(out, "%s and .key  for the server at %s\n", filepath.Join(dir, name+".crt"),
 			strings.Join(hosts, ", "))
 	}
-	first := filepath.Join(dir, fileOf(all[0]))
+	first := filepath.Join(dir, certFileName(all[0]))
 	fmt.Fprintf(out, `
 Next:
   raftarium serve ... --tls-ca %[1]s --tls-cert %[2]s.crt --tls-key %[2]s.key
@@ -93,11 +94,13 @@ Next:
 	return nil
 }
 
-// fileOf names the files of a machine. Those of Windows have no colons.
-func fileOf(hosts []string) string { return strings.ReplaceAll(hosts[0], ":", "_") }
+// certFileName returns the base name of a machine's certificate and key files. Colons in IPv6
+// addresses are replaced because Windows does not allow them in file names.
+func certFileName(hosts []string) string { return strings.ReplaceAll(hosts[0], ":", "_") }
 
-// withLocal adds the names by which clients on a machine reach its server.
-func withLocal(hosts []string) []string {
+// withLoopback returns hosts plus the loopback names, so that the certificate also works for local
+// clients.
+func withLoopback(hosts []string) []string {
 	all := slices.Clone(hosts)
 	for _, local := range []string{"localhost", "127.0.0.1", "::1"} {
 		if !slices.Contains(hosts, local) {

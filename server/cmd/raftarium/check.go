@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -12,6 +13,9 @@ import (
 	"github.com/raftarium/raftarium/raft/check/linear"
 	"github.com/raftarium/raftarium/raft/check/told"
 	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/server/internal/admin/exit"
+	"github.com/raftarium/raftarium/server/internal/admin/recording"
+	"github.com/raftarium/raftarium/server/internal/humanize"
 )
 
 func checkCommand() *cobra.Command {
@@ -50,14 +54,15 @@ func checkFile(stdout io.Writer, path string, linearly, asJSON bool) error {
 	if asJSON {
 		out = io.Discard
 	}
-	src, err := openRecording(path)
+	src, err := recording.Open(path)
 	if err != nil {
 		return err
 	}
-	f := findings{path: path, whole: src.whole, lost: src.lost, end: src.end, behind: src.behind}
-	c, h := check.New(src.header), told.NewHistory(mostOperations)
+	f := findings{path: path, whole: src.Complete, lost: src.Lost, end: src.End,
+		behind: src.Trailing}
+	c, h := check.New(src.Header), told.NewHistory(mostOperations)
 	for {
-		ev, err := src.next()
+		ev, err := src.Next()
 		if errors.Is(err, io.EOF) {
 			break
 		}
@@ -78,7 +83,7 @@ func checkFile(stdout io.Writer, path string, linearly, asJSON bool) error {
 		fmt.Fprintf(out, "%-18s %-14s section %-12s Not checked for a run of the lab.\n",
 			"linearizable", check.NotObservable, "8")
 	} else if linearly {
-		f.clients(out, h, f.midRun || !src.header.Fresh())
+		f.clients(out, h, f.midRun || !src.Header.Fresh())
 	}
 	if lab {
 		fmt.Fprintln(out, "This is a run of 'raftarium lab'. It was checked while it ran, and "+
@@ -95,7 +100,7 @@ func checkFile(stdout io.Writer, path string, linearly, asJSON bool) error {
 		verdict = reported{verdict}
 	}
 	if asJSON {
-		return firstError(f.printJSON(stdout, verdict), verdict)
+		return cmp.Or(f.printJSON(stdout, verdict), verdict)
 	}
 	return verdict
 }
@@ -175,7 +180,7 @@ func (f *findings) clients(out io.Writer, h *told.History, anything bool) {
 	f.note("linearizable", status, "8", "")
 	operations := "client operations"
 	if r.Operations > 0 {
-		operations = count(r.Operations, "client operation")
+		operations = humanize.Count(r.Operations, "client operation")
 	}
 	fmt.Fprintf(out, "%-18s %-14s section %-12s One order of all %s explains every answer.\n",
 		"linearizable", status, "8", operations)
@@ -193,15 +198,15 @@ func (f *findings) clients(out io.Writer, h *told.History, anything bool) {
 // verdict turns what was found into an exit status.
 func (f *findings) verdict(out io.Writer) error {
 	undecided := func(format string, args ...any) error {
-		return exitError{exitUndecided, fmt.Errorf(format, args...)}
+		return exit.Error{Status: exit.Undecided, Err: fmt.Errorf(format, args...)}
 	}
 	switch {
 	case len(f.broken) > 0:
 		for _, v := range f.broken {
 			fmt.Fprintf(out, "  %s: %s\n", v.Check, v.Text)
 		}
-		return exitError{exitViolation, fmt.Errorf("%s: %s", f.path,
-			count(len(f.broken), "violation"))}
+		return exit.Error{Status: exit.Violation, Err: fmt.Errorf("%s: %s", f.path,
+			humanize.Count(len(f.broken), "violation"))}
 	case f.events == 0 && f.lost != nil:
 		return undecided("%s: only the header can be read: %w; if the file was copied as text, "+
 			"copy it again as binary", f.path, f.lost)

@@ -14,6 +14,7 @@ import (
 	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/trace/ndjson"
+	"github.com/raftarium/raftarium/server/internal/admin/exit"
 )
 
 // recordings is a run in both forms.
@@ -113,32 +114,32 @@ func TestCheckSaysWhatHoldsByItsStatus(t *testing.T) {
 	}{
 		{"good.raftrace", string(b), 0, ""},
 		{"good.ndjson", lines, 0, ""},
-		{"broken.raftrace", bad.binary.String(), exitViolation, "violations"},
-		{"broken.ndjson", bad.lines.String(), exitViolation, "violations"},
-		{"told.ndjson", told.lines.String(), exitViolation, "told.ndjson: 1 violation"},
-		{"cut.raftrace", string(b[:len(b)/2]), exitUndecided, "is cut off"},
-		{"cut.ndjson", lines[:len(lines)-20], exitUndecided, "is cut off"},
-		{"twice.raftrace", string(b) + string(b), exitUndecided, fmt.Sprintf(
+		{"broken.raftrace", bad.binary.String(), exit.Violation, "violations"},
+		{"broken.ndjson", bad.lines.String(), exit.Violation, "violations"},
+		{"told.ndjson", told.lines.String(), exit.Violation, "told.ndjson: 1 violation"},
+		{"cut.raftrace", string(b[:len(b)/2]), exit.Undecided, "is cut off"},
+		{"cut.ndjson", lines[:len(lines)-20], exit.Undecided, "is cut off"},
+		{"twice.raftrace", string(b) + string(b), exit.Undecided, fmt.Sprintf(
 			"ends at byte %d, but %d more bytes follow", len(b), len(b))},
-		{"tail.raftrace", string(b) + "hello", exitUndecided, fmt.Sprintf(
+		{"tail.raftrace", string(b) + "hello", exit.Undecided, fmt.Sprintf(
 			"ends at byte %d, but 5 more bytes follow", len(b))},
-		{"marked.raftrace", string(b) + "RAFTEND1", exitUndecided, "but 8 more bytes follow"},
-		{"brokenTail.raftrace", bad.binary.String() + "hello", exitViolation, "violations"},
-		{"twice.ndjson", lines + lines, exitUndecided, fmt.Sprintf(
+		{"marked.raftrace", string(b) + "RAFTEND1", exit.Undecided, "but 8 more bytes follow"},
+		{"brokenTail.raftrace", bad.binary.String() + "hello", exit.Violation, "violations"},
+		{"twice.ndjson", lines + lines, exit.Undecided, fmt.Sprintf(
 			"ends at byte %d, but %d more bytes follow", len(lines), len(lines))},
-		{"gap.ndjson", gap.lines.String(), exitUndecided, "lacks 12 events"},
-		{"header.ndjson", head + "\n", exitUndecided, "does not have enough data about every server"},
-		{"damaged.raftrace", string(damaged), exitFailed, "checksum is wrong"},
-		{"newer.raftrace", string(newer), exitFailed, "major version 2"},
-		{"newer.ndjson", strings.Replace(lines, `"major":1`, `"major":2`, 1), exitFailed,
+		{"gap.ndjson", gap.lines.String(), exit.Undecided, "lacks 12 events"},
+		{"header.ndjson", head + "\n", exit.Undecided, "does not have enough data about every server"},
+		{"damaged.raftrace", string(damaged), exit.Failed, "checksum is wrong"},
+		{"newer.raftrace", string(newer), exit.Failed, "major version 2"},
+		{"newer.ndjson", strings.Replace(lines, `"major":1`, `"major":2`, 1), exit.Failed,
 			"major version 2"},
-		{"nonsense", "these are no events", exitFailed, "this is no recording"},
-		{"nonsense.ndjson", `{"hello":1}` + "\n", exitFailed, "line 1"},
-		{"halfline.ndjson", head + "\n{\"at\n" + rest, exitFailed, "line 2"},
-		{"asText", strings.ReplaceAll(string(b), "\n", "\r\n"), exitUndecided,
+		{"nonsense", "these are no events", exit.Failed, "this is no recording"},
+		{"nonsense.ndjson", `{"hello":1}` + "\n", exit.Failed, "line 1"},
+		{"halfline.ndjson", head + "\n{\"at\n" + rest, exit.Failed, "line 2"},
+		{"asText", strings.ReplaceAll(string(b), "\n", "\r\n"), exit.Undecided,
 			"copy it again as binary"},
-		{"empty", "", exitFailed, "the file is empty"},
-		{"brace", "{", exitFailed, "line 1"},
+		{"empty", "", exit.Failed, "the file is empty"},
+		{"brace", "{", exit.Failed, "line 1"},
 	} {
 		path := filepath.Join(dir, c.name)
 		if err := os.WriteFile(path, []byte(c.content), 0o600); err != nil {
@@ -152,14 +153,14 @@ func TestCheckSaysWhatHoldsByItsStatus(t *testing.T) {
 			!strings.Contains(err.Error(), c.name)) {
 			t.Errorf("%s: it says %q, without %q or the file's name", c.name, err, c.says)
 		}
-		if judged := status == 0 || status > exitUsage; judged && !strings.Contains(out, "leaderCompl") {
+		if judged := status == 0 || status > exit.Usage; judged && !strings.Contains(out, "leaderCompl") {
 			t.Errorf("%s: the properties are not named: %s", c.name, out)
 		}
 	}
 	for path, says := range map[string]string{dir: "is a directory", os.DevNull: "not a regular file",
 		filepath.Join(dir, "none"): "no such file"} {
 		_, status, err := call("check", path)
-		if status != exitFailed || !strings.Contains(err.Error(), says) {
+		if status != exit.Failed || !strings.Contains(err.Error(), says) {
 			t.Errorf("%s: %d %v", path, status, err)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/server/internal/admin/exit"
 )
 
 // labRecording writes a recording of a lab run that has a print, an inferred decision, and the
@@ -41,7 +42,7 @@ func TestCheckReportsOnlyWhatTheLabFound(t *testing.T) {
 		t.Errorf("status %d, %v:\n%s", status, err, out)
 	}
 	out, status, err = call("check", labRecording(t, trace.Violation{Check: "panic", Text: "Oh."}))
-	if status != exitViolation || !strings.Contains(out, "panic: Oh.") {
+	if status != exit.Violation || !strings.Contains(out, "panic: Oh.") {
 		t.Errorf("with a violation: status %d, %v:\n%s", status, err, out)
 	}
 }

@@ -11,10 +11,11 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/server/internal/admin/exit"
 )
 
-// A recording of real servers begins with a key frame. What could not be checked is never listed
-// as "holds".
+// A recording of a live cluster starts mid-run, so some properties cannot be checked. The check
+// command must never report those as "holds".
 func TestCheckSaysWhatItCouldNotCheck(t *testing.T) {
 	state := &trace.State{Nodes: []trace.NodeState{{ID: 1, Boot: 1, Known: true, Alive: true,
 		Members: []raft.NodeID{1}, Term: 3}}}
@@ -28,17 +29,17 @@ func TestCheckSaysWhatItCouldNotCheck(t *testing.T) {
 		status int
 		lines  []string
 	}{
-		{"idle", 0, []trace.Body{key}, exitUndecided, []string{"electionSafety holds", "commitRule holds",
+		{"idle", 0, []trace.Body{key}, exit.Undecided, []string{"electionSafety holds", "commitRule holds",
 			"timeoutsLawful not observable", "Not checked: the exact times",
 			"The recording begins in the middle of the run.", "No violation was found. Of ",
 			"could not be checked.", "The exit status is 4"}},
-		{"sampled", 0, sampled, exitUndecided, []string{"electionSafety holds",
+		{"sampled", 0, sampled, exit.Undecided, []string{"electionSafety holds",
 			"logMatching partly checked", "commitRule not observable", "Not checked now:",
 			"lacks 9 events"}},
-		{"polled", trace.Looked, []trace.Body{key}, exitUndecided, []string{
+		{"polled", trace.Looked, []trace.Body{key}, exit.Undecided, []string{
 			"electionSafety partly checked", "votesKept not observable"}},
 		{"reported", 0, []trace.Body{key, trace.Violation{Check: "commitRule", Text: "It did."}},
-			exitViolation, []string{"commitRule broken"}},
+			exit.Violation, []string{"commitRule broken"}},
 	} {
 		r := record(t, trace.Header{Major: trace.Major, Kind: trace.Live, Epoch: 1, Caps: c.caps})
 		for i, b := range c.events {
@@ -52,7 +53,7 @@ func TestCheckSaysWhatItCouldNotCheck(t *testing.T) {
 		if status != c.status {
 			t.Errorf("%s: status %d, want %d: %v", c.name, status, c.status, err)
 		}
-		if errors.As(err, new(reported)) != (c.status == exitUndecided) {
+		if errors.As(err, new(reported)) != (c.status == exit.Undecided) {
 			t.Errorf("%s: only a violation is printed as an error, but it is %#v", c.name, err)
 		}
 		var doc struct {
@@ -62,7 +63,7 @@ func TestCheckSaysWhatItCouldNotCheck(t *testing.T) {
 		}
 		text, status, _ := call("check", path, "--json")
 		if err := json.Unmarshal([]byte(text), &doc); err != nil || status != c.status ||
-			!doc.MidRun || (doc.Verdict == "broken") != (status == exitViolation) ||
+			!doc.MidRun || (doc.Verdict == "broken") != (status == exit.Violation) ||
 			len(doc.Properties) != strings.Count(out, " section ") {
 			t.Errorf("%s with --json: status %d, %v\n%s", c.name, status, err, text)
 		}

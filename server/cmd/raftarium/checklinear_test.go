@@ -10,6 +10,7 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/server/internal/admin/exit"
 )
 
 // What clients were told is judged when it is asked for: a made-up answer of a cluster that works
@@ -35,16 +36,16 @@ func TestCheckOfClients(t *testing.T) {
 		}
 	}
 	cfg.Clients = 0
-	silent, _ := played(t, cfg, 2*raft.Second)
+	unresponsive, _ := played(t, cfg, 2*raft.Second)
 	for name, c := range map[string]struct {
 		file   bytes.Buffer
 		status int
 		says   string
 	}{
 		"good.raftrace":   {good.binary, 0, "linearizable       holds"},
-		"lie.ndjson":      {lie.lines, exitViolation, `explains that client 1 read "x" = "2"`},
-		"old.ndjson":      {old.lines, exitUndecided, "linearizable       holds"},
-		"silent.raftrace": {silent.binary, exitUndecided, "linearizable       not observable"},
+		"lie.ndjson":      {lie.lines, exit.Violation, `explains that client 1 read "x" = "2"`},
+		"old.ndjson":      {old.lines, exit.Undecided, "linearizable       holds"},
+		"silent.raftrace": {unresponsive.binary, exit.Undecided, "linearizable       not observable"},
 	} {
 		path := filepath.Join(t.TempDir(), name)
 		if err := os.WriteFile(path, c.file.Bytes(), 0o600); err != nil {

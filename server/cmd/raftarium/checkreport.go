@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/raftarium/raftarium/raft/check"
+	"github.com/raftarium/raftarium/server/internal/admin/exit"
 )
 
 // checkedProperty is the result for one property in the output of 'check --json'.
@@ -13,16 +14,16 @@ type checkedProperty struct {
 	Name    string `json:"name"`
 	Status  string `json:"status"`
 	Section string `json:"section"`
-	Why     string `json:"why,omitempty"` // it was not checked completely
+	Why     string `json:"why,omitempty"` // why the property was not fully checked
 }
 
 func (f *findings) note(name string, status check.Status, section, why string) {
 	f.checked = append(f.checked, checkedProperty{name, status.String(), section, why})
 }
 
-// summarise explains on standard output what could be checked of a recording that begins in the
-// middle of a run and has no violation. Every recording of a running cluster begins like that, so
-// the result is not an error, although the exit status remains exitUndecided.
+// summarise prints how many properties could be checked in a recording that starts mid-run and
+// contains no violation. Every recording of a live cluster starts mid-run, so this is printed as a
+// normal result, although the exit status is still exit.Undecided.
 func (f *findings) summarise(out io.Writer) {
 	counts := map[string]int{}
 	for _, p := range f.checked {
@@ -47,10 +48,11 @@ func (f *findings) summarise(out io.Writer) {
 		fmt.Fprintln(out, "It does not have enough data about every server.")
 	}
 	fmt.Fprintf(out, "The exit status is %d, undecided, because the recording covers only a part "+
-		"of the run.\n", exitUndecided)
+		"of the run.\n", exit.Undecided)
 }
 
-// printJSON prints the findings as one document. verdict is the result of the command.
+// printJSON prints the findings as one JSON document. verdict is the error that the command
+// returns, or nil if all properties hold.
 func (f *findings) printJSON(out io.Writer, verdict error) error {
 	type violation struct {
 		Check string `json:"check"`

@@ -22,6 +22,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/admin/exit"
+	"github.com/raftarium/raftarium/server/internal/admin/remote"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -109,8 +111,9 @@ func frozenEndpoint(t *testing.T) net.Listener {
 
 const otherCluster = "77777777-6a59-4a0c-9a57-0d8b0c7a4a11"
 
-// mockCluster starts a server whose cluster UUID is the current result of identity. It counts in
-// carriedOut the requests, other than for its status, that a real server would have executed.
+// mockCluster starts a server that reports the current result of identity as its cluster UUID.
+// carriedOut counts the requests, other than status requests, that a real server would have
+// executed.
 func mockCluster(t *testing.T, identity func() string, carriedOut *atomic.Int32) (address string) {
 	leader := raft.NodeID(1)
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -145,7 +148,7 @@ func TestEveryClusterCommandRefusesEndpointsOfTwoClusters(t *testing.T) {
 	for _, line := range slices.Concat(clusterCommands, []string{"status --json"}) {
 		var out lines
 		err := execute(t, &out, line, "--endpoints", endpoints)
-		if statusOf(err) != exitFailed || !namesBothClusters(err.Error()) {
+		if exit.Status(err) != exit.Failed || !namesBothClusters(err.Error()) {
 			t.Errorf("%s: %v", line, err)
 		}
 		if strings.HasPrefix(line, "status") != namesBothClusters(out.String()) {
@@ -173,7 +176,7 @@ func TestEveryClusterCommandFailsWhenTheIdentityChanges(t *testing.T) {
 			line += " --wait 1h"
 		}
 		err := execute(t, io.Discard, line, "--endpoints", address)
-		if statusOf(err) != exitFailed || !namesBothClusters(err.Error()) || carriedOut.Load() > 0 {
+		if exit.Status(err) != exit.Failed || !namesBothClusters(err.Error()) || carriedOut.Load() > 0 {
 			t.Errorf("%s: %v, after %d requests to the new cluster", line, err, carriedOut.Load())
 		}
 	})
@@ -184,7 +187,7 @@ func TestEveryClusterCommandEndsAtItsTimeout(t *testing.T) {
 	concurrently(clusterCommands, func(line string) {
 		begun := time.Now()
 		err := execute(t, io.Discard, line, "--endpoints", address, "--timeout", "100ms")
-		if took := time.Since(begun); statusOf(err) != exitFailed || took >= defaultTimeout ||
+		if took := time.Since(begun); exit.Status(err) != exit.Failed || took >= remote.DefaultTimeout ||
 			!strings.Contains(err.Error(), address+" does not answer") {
 			t.Errorf("%s: %v, after %v", line, err, took)
 		}

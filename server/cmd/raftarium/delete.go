@@ -8,12 +8,14 @@ import (
 
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server/client"
+	"github.com/raftarium/raftarium/server/internal/admin/exit"
+	"github.com/raftarium/raftarium/server/internal/humanize"
 )
 
 // deleteOptions holds the flags of del.
 type deleteOptions struct {
-	access
-	prefix, all, json bool
+	connection
+	prefix, all bool
 }
 
 func delCommand() *cobra.Command {
@@ -29,12 +31,11 @@ func delCommand() *cobra.Command {
 				"were; none is not an error. It lists and deletes up to 1000 keys at a time. Only "+
 				"each such page is atomic: readers can see the deletion half done, and keys that "+
 				"are written meanwhile may remain. --timeout applies to each request. An empty "+
-				"prefix is refused; --all deletes every key.", onKeys),
+				"prefix is refused; --all deletes every key.", kvHelp),
 		Example: `  raftarium del colour
   raftarium del --prefix sessions/`,
 		Args:              o.checkArgs,
-		ValidArgsFunction: o.completeKeys,
-		RunE: func(cmd *cobra.Command, args []string) error {
+		ValidArgsFunction: o.completeKeys, RunE: func(cmd *cobra.Command, args []string) error {
 			switch {
 			case o.all:
 				return o.deletePrefix(cmd, "deleting all keys", "")
@@ -44,12 +45,11 @@ func delCommand() *cobra.Command {
 			return o.call(cmd, "deleting "+quote(args[0]), func(ctx context.Context,
 				c *client.Client) error {
 				at, err := c.Delete(ctx, args[0])
-				return committed(cmd, o.json, at, noValue(err))
+				return printCommit(cmd, o.json, at, noValue(err))
 			})
 		},
 	}
 	o.flags(cmd)
-	jsonFlag(cmd, &o.json)
 	cmd.Flags().BoolVar(&o.prefix, "prefix", false, "delete all keys that begin with KEY")
 	cmd.Flags().BoolVar(&o.all, "all", false, "delete every key; give no KEY")
 	commandLineOnly(cmd, "prefix", "all")
@@ -59,22 +59,22 @@ func delCommand() *cobra.Command {
 func (o *deleteOptions) checkArgs(cmd *cobra.Command, args []string) error {
 	switch {
 	case o.all && (o.prefix || len(args) > 0):
-		return usagef("--all deletes every key, and takes neither KEY nor --prefix; for some " +
-			"keys, write 'raftarium del --prefix PREFIX'")
+		return exit.Usagef("--all deletes every key, and takes neither KEY nor --prefix; for " +
+			"some keys, write 'raftarium del --prefix PREFIX'")
 	case o.all:
 		return nil
 	case o.prefix && (len(args) == 0 || len(args) == 1 && args[0] == ""):
-		return usagef("--prefix needs a prefix that is not empty; to delete every key, write " +
-			"'raftarium del --all'")
+		return exit.Usagef("--prefix needs a prefix that is not empty; to delete every key, " +
+			"write 'raftarium del --all'")
 	}
-	return words("KEY")(cmd, args)
+	return namedArgs("KEY")(cmd, args)
 }
 
 // deletePrefix deletes the keys that begin with a prefix, and prints their number.
 func (o *deleteOptions) deletePrefix(cmd *cobra.Command, what, prefix string) error {
 	deleted := 0
 	err := o.callMany(cmd.Context(), what, func(ctx context.Context, c *client.Client) error {
-		// A page has at most 1 MiB of keys, so its deletes always fit into one batch.
+		// A page holds at most 1 MiB of keys, so deleting one page always fits in a single batch.
 		l := machine.List{Prefix: prefix, NoValues: true,
 			Keys: min(machine.MaxPageKeys, machine.MaxBatch)}
 		for {
@@ -98,7 +98,7 @@ func (o *deleteOptions) deletePrefix(cmd *cobra.Command, what, prefix string) er
 	switch {
 	case err != nil && deleted > 0:
 		return fmt.Errorf("%w; %s had been deleted before that, and the same command deletes "+
-			"the rest", err, count(deleted, "key"))
+			"the rest", err, humanize.Count(deleted, "key"))
 	case err != nil:
 		return err
 	case o.json:
@@ -106,6 +106,6 @@ func (o *deleteOptions) deletePrefix(cmd *cobra.Command, what, prefix string) er
 			Deleted int `json:"deleted"`
 		}{deleted})
 	}
-	_, err = fmt.Fprintf(cmd.OutOrStdout(), "deleted %s\n", count(deleted, "key"))
+	_, err = fmt.Fprintf(cmd.OutOrStdout(), "deleted %s\n", humanize.Count(deleted, "key"))
 	return err
 }

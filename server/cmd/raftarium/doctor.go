@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 	"slices"
 	"time"
@@ -14,6 +13,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/admin/datadir"
+	"github.com/raftarium/raftarium/server/internal/admin/exit"
+	"github.com/raftarium/raftarium/server/internal/admin/repair"
+	"github.com/raftarium/raftarium/server/internal/humanize"
 	"github.com/raftarium/raftarium/store"
 )
 
@@ -46,13 +49,13 @@ func doctorCommand() *cobra.Command {
 		Args: oneArg("a data directory"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if !r.asLearner && (r.id != 0 || r.cluster != "") {
-				return usage(errors.New("--id and --cluster need --as-learner"))
+				return exit.Invalid(errors.New("--id and --cluster need --as-learner"))
 			}
 			if r.asLearner && r.moved {
-				return usage(errors.New("--as-learner and --moved cannot be used together"))
+				return exit.Invalid(errors.New("--as-learner and --moved cannot be used together"))
 			}
 			if r.timeout < 0 {
-				return usagef("--timeout %v: must not be negative", r.timeout)
+				return exit.Usagef("--timeout %v: must not be negative", r.timeout)
 			}
 			return r.run(cmd.OutOrStdout(), args[0])
 		},
@@ -72,8 +75,8 @@ func doctorCommand() *cobra.Command {
 
 // diagnosis is the verdict on a data directory and on the stores of its additional groups.
 type diagnosis struct {
-	*verdict
-	Groups []*verdict `json:"groups,omitempty"`
+	*datadir.Report
+	Groups []*datadir.Report `json:"groups,omitempty"`
 }
 
 func (r *remedy) run(out io.Writer, dir string) error {
@@ -122,11 +125,11 @@ func (r *remedy) diagnose(dir string) (*diagnosis, error) {
 }
 
 func (d *diagnosis) read(dir string) (err error) {
-	if d.verdict, err = verify(dir); err != nil {
+	if d.Report, err = datadir.Verify(dir); err != nil {
 		return err
 	}
-	for _, group := range otherGroups(dir) {
-		v, err := verify(group)
+	for _, group := range datadir.GroupDirs(dir) {
+		v, err := datadir.Verify(group)
 		if errors.Is(err, store.ErrNoStore) {
 			continue // the server creates it again
 		}
@@ -141,22 +144,22 @@ func (d *diagnosis) read(dir string) (err error) {
 // explainAll explains the first group's store and lists the others that are not whole. It returns
 // the error of the worst verdict.
 func (d *diagnosis) explainAll(out io.Writer) error {
-	worst := d.err()
-	isDamaged := func(g *verdict) bool { return g.Verdict == damaged }
-	if d.Verdict != damaged && slices.ContainsFunc(d.Groups, isDamaged) {
-		d.write(out) // the explanation would claim that the server can start
+	worst := d.Err()
+	isDamaged := func(g *datadir.Report) bool { return g.Verdict == datadir.Damaged }
+	if d.Verdict != datadir.Damaged && slices.ContainsFunc(d.Groups, isDamaged) {
+		printReport(out, d.Report) // the explanation would claim that the server can start
 	} else {
-		d.explain(out)
+		explain(out, d.Report)
 	}
 	for _, g := range d.Groups {
-		if g.Verdict == whole {
+		if g.Verdict == datadir.Whole {
 			continue
 		}
 		chapter(out, "The group "+filepath.Base(g.Directory), "Its store is %s, which affects the "+
 			"whole server. For details:", g.Verdict)
-		fmt.Fprintf(out, "    raftarium doctor %s\n", shellWord(g.Directory))
-		if worst == nil || g.Verdict == damaged && statusOf(worst) != exitViolation {
-			worst = g.err()
+		fmt.Fprintf(out, "    raftarium doctor %s\n", humanize.Shell(g.Directory))
+		if worst == nil || g.Verdict == datadir.Damaged && exit.Status(worst) != exit.Violation {
+			worst = g.Err()
 		}
 	}
 	return worst
@@ -164,13 +167,13 @@ func (d *diagnosis) explainAll(out io.Writer) error {
 
 // confirmMove ends the doubt of every store in a directory that was moved.
 func (d *diagnosis) confirmMove(out io.Writer) error {
-	err := d.moved(out)
-	if d.InUse || d.Verdict == damaged {
+	err := repair.ConfirmMove(out, d.Report)
+	if d.InUse || d.Verdict == datadir.Damaged {
 		return err
 	}
 	for _, g := range d.Groups {
 		if g.Copied {
-			err = errors.Join(err, g.moved(out))
+			err = errors.Join(err, repair.ConfirmMove(out, g))
 		}
 	}
 	return err
@@ -181,136 +184,126 @@ const untilCaughtUp = "until it has caught up with a leader it answers no reads,
 	"counts only if every member votes for the same candidate."
 
 // explain says what is wrong, what it means and what can be done.
-func (v *verdict) explain(out io.Writer) {
-	v.write(out)
-	if readOnly(v.Directory) {
+func explain(out io.Writer, v *datadir.Report) {
+	printReport(out, v)
+	if datadir.IsReadOnly(v.Directory) {
 		chapter(out, "What it means", "The disk is mounted read-only, so %s cannot start. Many "+
-			"systems do this when a disk fails.", v.name())
+			"systems do this when a disk fails.", v.Name())
 		chapter(out, "What you can do", "Check the system's log for disk errors, then mount the "+
 			"disk writable.")
 		return
 	}
-	defer v.explainMajority(out)
-	if v.Copied && v.Verdict != damaged {
-		v.explainCopy(out)
+	defer explainMajority(out, v)
+	if v.Copied && v.Verdict != datadir.Damaged {
+		explainCopy(out, v)
 		return
 	}
 	switch v.Verdict {
-	case whole:
+	case datadir.Whole:
 		if v.Term == 0 && v.Last == 0 {
 			chapter(out, "What it means", "%s has not saved anything here yet. Like every new "+
 				"server it starts in doubt, until it has reached every member or has caught up "+
-				"with a leader.", v.name())
+				"with a leader.", v.Name())
 			return
 		}
 		chapter(out, "What it means", "These files are in order, and %s can start on them. If "+
-			"the other servers have newer data, %s gets it from the leader.", v.name(), v.name())
-	case spoilt:
+			"the other servers have newer data, %s gets it from the leader.", v.Name(), v.Name())
+	case datadir.Spoilt:
 		chapter(out, "What it means", "One of two copies of a file is damaged. %s can start with "+
-			"the other copy. The disk may damage more files.", v.name())
+			"the other copy. The disk may damage more files.", v.Name())
 		chapter(out, "What you can do", "Start the server as usual: it replaces the damaged copy "+
 			"later. Check the disk.")
-	case doubtful:
+	case datadir.Doubtful:
 		chapter(out, "What it means", "The last record of the log is incomplete. Either power "+
 			"was lost while it was being written, and then nothing was acknowledged and nothing "+
 			"is lost. Or the file was damaged later, and then %s has lost data that it had "+
 			"acknowledged. The file does not show which. So %s starts in doubt: %s",
-			v.name(), v.name(),
-			untilCaughtUp)
+			v.Name(), v.Name(), untilCaughtUp)
 		chapter(out, "What you can do", "Start the server as usual: it catches up by itself.")
-	case damaged:
-		v.explainDamage(out)
+	case datadir.Damaged:
+		explainDamage(out, v)
 	}
 }
 
 // explainMajority says what can be done when no leader can be elected any more: the directory does
 // not show that.
-func (v *verdict) explainMajority(out io.Writer) {
-	if v.Verdict == damaged || v.Last == 0 || len(v.known.Voters) < 2 {
+func explainMajority(out io.Writer, v *datadir.Report) {
+	if v.Verdict == datadir.Damaged || v.Last == 0 || len(v.Config.Voters) < 2 {
 		return
 	}
 	chapter(out, "If a majority is gone for good", "%d of the %d voters must run. If fewer are "+
 		"left, and the others will never come back, begin a new cluster with the data of this "+
-		"directory. What only the others had is lost.", len(v.known.Voters)/2+1,
-		len(v.known.Voters))
+		"directory. What only the others had is lost.", len(v.Config.Voters)/2+1,
+		len(v.Config.Voters))
 	fmt.Fprintf(out, "    raftarium restore --from-node %s --data NEWDIR\n", v.Directory)
 }
 
-func (v *verdict) explainDamage(out io.Writer) {
+func explainDamage(out io.Writer, v *datadir.Report) {
 	chapter(out, "What it means", "Data that %s had acknowledged is damaged: by the disk, by an "+
 		"incomplete copy, or because somebody edited the files. %s refuses to start, because it "+
 		"could help to elect a leader that lacks committed entries. Nothing was removed or "+
-		"repaired.", v.name(), capital(v.name()))
-	switch voters := len(v.known.Voters); {
+		"repaired.", v.Name(), capital(v.Name()))
+	switch voters := len(v.Config.Voters); {
 	case voters == 1:
 		chapter(out, "For the cluster", "%s is its only voter, so no other server has the data "+
-			"that is lost here.", capital(v.name()))
+			"that is lost here.", capital(v.Name()))
 		chapter(out, "What you can do", "Restore the whole directory from a backup, if there is "+
 			"one. Everything written after the backup is lost. A new server cannot help, because "+
 			"it would find nobody to copy the data from.")
 		return
 	case voters > 1:
 		chapter(out, "For the cluster", "It works as long as %d of its %d voters run, and %s "+
-			"does not run.", voters/2+1, voters, v.name())
+			"does not run.", voters/2+1, voters, v.Name())
 	default:
 		chapter(out, "For the cluster", "It works as long as more than half of its voters run, "+
-			"and %s does not run.", v.name())
+			"and %s does not run.", v.Name())
 	}
-	if v.supervised() {
+	if v.Supervised() {
 		chapter(out, "What you can do", "Wipe %s in the page of 'raftarium run', or with POST "+
-			"/v1/admin/wipe {\"node\":%d}. A new server then replaces it.", v.name(), v.Node)
+			"/v1/admin/wipe {\"node\":%d}. A new server then replaces it.", v.Name(), v.Node)
 		return
 	}
 	chapter(out, "What you can do", "Replace it with a new server, with an id that the cluster "+
 		"has never used. The damaged files are kept in a folder. Do not restore an older copy of "+
-		"the directory: it lacks what %s acknowledged later.", v.name())
-	fmt.Fprintf(out, "    raftarium doctor %s --as-learner --id ID", serverOf(v.Directory))
+		"the directory: it lacks what %s acknowledged later.", v.Name())
+	fmt.Fprintf(out, "    raftarium doctor %s --as-learner --id ID", datadir.Root(v.Directory))
 	if v.Node == 0 {
 		fmt.Fprint(out, " --cluster UUID")
 	}
 	fmt.Fprintln(out)
 }
 
-// supervised reports whether 'raftarium run' looks after the directory.
-func (v *verdict) supervised() bool {
-	dir, err := filepath.Abs(serverOf(v.Directory))
-	if err == nil {
-		_, err = os.Stat(filepath.Join(filepath.Dir(dir), "cluster.json"))
-	}
-	return err == nil
-}
-
 // refusal says why a directory is not begun anew; nil if it may be.
 func (r *remedy) refusal(d *diagnosis) error {
-	v := d.verdict
+	v := d.Report
 	// A group with another server's id is left over from a replacement that was interrupted.
-	groupUnusable := slices.ContainsFunc(d.Groups, func(g *verdict) bool {
-		return g.Verdict == damaged || g.Node != v.Node
+	groupUnusable := slices.ContainsFunc(d.Groups, func(g *datadir.Report) bool {
+		return g.Verdict == datadir.Damaged || g.Node != v.Node
 	})
 	id := raft.NodeID(r.id)
-	members := slices.Concat(v.known.Voters, v.known.Outgoing, v.known.Learners)
-	unfinished := id == v.Node && v.boot == 0 // it was cut short, and is done again
+	members := slices.Concat(v.Config.Voters, v.Config.Outgoing, v.Config.Learners)
+	unfinished := id == v.Node && v.Boot == 0 // it was cut short, and is done again
 	switch {
 	case v.InUse:
 		return fmt.Errorf("%v is running on %s; stop it first", v.Node, v.Directory)
-	case serverOf(v.Directory) != v.Directory:
-		return usagef("%s holds one group, but a server is replaced as a whole: name %s",
-			v.Directory, serverOf(v.Directory))
-	case v.Verdict != damaged && !groupUnusable:
+	case datadir.Root(v.Directory) != v.Directory:
+		return exit.Usagef("%s holds one group, but a server is replaced as a whole: name %s",
+			v.Directory, datadir.Root(v.Directory))
+	case v.Verdict != datadir.Damaged && !groupUnusable:
 		return fmt.Errorf("%s is %s: %v can start on it and need not be replaced", v.Directory,
 			v.Verdict, v.Node)
-	case v.supervised():
+	case v.Supervised():
 		return fmt.Errorf("%s belongs to 'raftarium run': wipe %v in its page, and a new server "+
 			"replaces it", v.Directory, v.Node)
-	case len(v.known.Voters) == 1:
+	case len(v.Config.Voters) == 1:
 		return fmt.Errorf("%v is the only voter of its cluster: no other server has its data",
 			v.Node)
 	case id == 0:
-		return usage(errors.New("--id is missing: choose an id for the new server that the " +
-			"cluster has never used"))
+		return exit.Invalid(errors.New("--id is missing: choose an id for the new server that " +
+			"the cluster has never used"))
 	case !unfinished && (id == v.Node || slices.Contains(members, id)):
-		return usagef("--id %d: %v is already a server of the cluster; choose an id that it has "+
-			"never used", uint32(id), id)
+		return exit.Usagef("--id %d: %v is already a server of the cluster; choose an id that it "+
+			"has never used", uint32(id), id)
 	}
 	return nil
 }
@@ -320,20 +313,20 @@ func (r *remedy) replace(out io.Writer, d *diagnosis) error {
 	if err := r.refusal(d); err != nil {
 		return err
 	}
-	v := d.verdict
+	v := d.Report
 	text := v.Cluster
 	if v.Node == 0 {
 		text = r.cluster
 	}
 	cluster, err := uuid.Parse(text)
 	if err != nil {
-		return usagef("--cluster %q is not a UUID; the directory no longer says which cluster it "+
-			"belongs to, so name it", text)
+		return exit.Usagef("--cluster %q is not a UUID; the directory no longer says which "+
+			"cluster it belongs to, so name it", text)
 	}
 	id := raft.NodeID(r.id)
 	aside, err := store.Renew(v.Directory, store.Identity{Cluster: cluster, Node: id}, store.OS())
 	if err == nil {
-		err = moveGroups(v.Directory, aside)
+		err = datadir.MoveGroups(v.Directory, aside)
 	}
 	if err != nil {
 		return err

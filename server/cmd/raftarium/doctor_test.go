@@ -15,6 +15,8 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/admin/datadir"
+	"github.com/raftarium/raftarium/server/internal/admin/exit"
 	"github.com/raftarium/raftarium/store"
 )
 
@@ -85,7 +87,7 @@ func TestWhole(t *testing.T) {
 	says(t, 0, []string{"doctor", dir}, "These files are in order")
 	says(t, 0, []string{"wal", "dump", dir, "--bodies"}, "configuration of 6 bytes",
 		`2, term 1, command of 5 bytes "first"`, "never written")
-	says(t, exitFailed, []string{"doctor", dir, "--as-learner", "--id", "4"}, "need not be replaced")
+	says(t, exit.Failed, []string{"doctor", dir, "--as-learner", "--id", "4"}, "need not be replaced")
 	lines := strings.Split(strings.TrimSpace(says(t, 0, []string{"wal", "dump", dir, "--json"})), "\n")
 	for _, line := range lines {
 		if !json.Valid([]byte(line)) {
@@ -106,27 +108,27 @@ func TestDamaged(t *testing.T) {
 	dir := t.TempDir()
 	segment := patient(t, dir)
 	spoil(t, segment, "second")
-	says(t, exitViolation, []string{"wal", "verify", dir}, "damage: "+segment,
+	says(t, exit.Violation, []string{"wal", "verify", dir}, "damage: "+segment,
 		"the body of entry 3 (term 1), 6 bytes, has a wrong checksum", "S2 cannot start",
 		"run 'raftarium doctor "+dir+"'")
 	says(t, 0, []string{"wal", "dump", dir, "--bodies"}, "entry 3", `"third"`)
-	says(t, exitViolation, []string{"doctor", dir}, "as long as 2 of its 3 voters run", "--as-learner")
+	says(t, exit.Violation, []string{"doctor", dir}, "as long as 2 of its 3 voters run", "--as-learner")
 	secret := filepath.Join(t.TempDir(), "secret")
 	if err := os.WriteFile(secret, []byte(servedSecret), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	says(t, exitFailed, []string{"serve", "--id", "2", "--peers", "1=127.0.0.1:1,2=127.0.0.1:0",
+	says(t, exit.Failed, []string{"serve", "--id", "2", "--peers", "1=127.0.0.1:1,2=127.0.0.1:0",
 		"--cluster", servedCluster, "--secret-file", secret, "--data", dir},
 		"damage in "+segment+" at byte", "raftarium doctor "+dir)
-	var v verdict
-	if err := json.Unmarshal([]byte(says(t, exitViolation, []string{"wal", "verify", dir, "--json"})),
-		&v); err != nil || v.Verdict != damaged || len(v.Damage) != 1 || v.Damage[0].File != segment {
+	var v datadir.Report
+	if err := json.Unmarshal([]byte(says(t, exit.Violation, []string{"wal", "verify", dir, "--json"})),
+		&v); err != nil || v.Verdict != datadir.Damaged || len(v.Damage) != 1 || v.Damage[0].File != segment {
 		t.Errorf("%v, %+v", err, v)
 	}
 	anew := func(id string) []string { return []string{"doctor", dir, "--as-learner", "--id", id} }
-	says(t, exitUsage, anew("0"), "must be the id of a node")
+	says(t, exit.Usage, anew("0"), "must be the id of a node")
 	for _, id := range []string{"2", "3"} {
-		says(t, exitUsage, anew(id), "that it has never used")
+		says(t, exit.Usage, anew(id), "that it has never used")
 	}
 	says(t, 0, anew("4"), "an empty store for S4", "members replace 2 4=HOST:PORT", "aside-1")
 	_, err := store.OpenFile(dir, store.Identity{Cluster: uuid.MustParse(servedCluster), Node: 2},
@@ -134,7 +136,7 @@ func TestDamaged(t *testing.T) {
 	if err == nil || !strings.Contains(err.Error(), "belongs to S4") {
 		t.Errorf("the old server on the new store: %v", err)
 	}
-	says(t, exitViolation, []string{"doctor", filepath.Join(dir, "aside-1")}, "entry 3")
+	says(t, exit.Violation, []string{"doctor", filepath.Join(dir, "aside-1")}, "entry 3")
 	says(t, 0, []string{"wal", "verify", dir}, "S4 of", "log from 1 to 0")
 }
 
@@ -147,17 +149,17 @@ func TestNamelessAndEmpty(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	says(t, exitViolation, []string{"doctor", dir}, "of an unknown server", "--cluster UUID",
+	says(t, exit.Violation, []string{"doctor", dir}, "of an unknown server", "--cluster UUID",
 		"2 of its 3 voters")
 	anew := []string{"doctor", dir, "--as-learner", "--id", "4"}
-	says(t, exitUsage, anew, `--cluster "" is not a UUID`)
+	says(t, exit.Usage, anew, `--cluster "" is not a UUID`)
 	says(t, 0, append(anew, "--cluster", servedCluster), "an empty store for S4")
 	dir = t.TempDir()
 	patient(t, dir)
 	if err := os.RemoveAll(filepath.Join(dir, "log")); err != nil {
 		t.Fatal(err)
 	}
-	says(t, exitViolation, []string{"wal", "verify", dir}, "no segment of the log of S2")
+	says(t, exit.Violation, []string{"wal", "verify", dir}, "no segment of the log of S2")
 }
 
 // TestCopied explains a directory that was copied, and ends the doubt of one that was moved whole.
@@ -180,24 +182,24 @@ func TestCopied(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	says(t, exitFailed, moved, "stop it first")
+	says(t, exit.Failed, moved, "stop it first")
 	if err := f.Close(); err != nil {
 		t.Fatal(err)
 	}
-	says(t, exitUndecided, []string{"doctor", dir}, "was copied, moved to another disk or restored")
+	says(t, exit.Undecided, []string{"doctor", dir}, "was copied, moved to another disk or restored")
 	says(t, 0, moved, "starts on it without doubt")
 	says(t, 0, []string{"doctor", dir}, "These files are in order")
 	says(t, 0, moved, "nothing was changed")
-	says(t, exitUsage, append(moved, "--as-learner"), "cannot be used together")
+	says(t, exit.Usage, append(moved, "--as-learner"), "cannot be used together")
 }
 
 // TestDoubtful cuts the last batch.
 func TestDoubtful(t *testing.T) {
 	dir := t.TempDir()
 	spoil(t, patient(t, dir), "third")
-	says(t, exitUndecided, []string{"wal", "verify", dir}, "doubtful", "is incomplete")
-	says(t, exitUndecided, []string{"doctor", dir}, "it catches up by itself", "every member votes")
-	says(t, exitFailed, []string{"doctor", dir, "--moved"}, "not because it was moved")
+	says(t, exit.Undecided, []string{"wal", "verify", dir}, "doubtful", "is incomplete")
+	says(t, exit.Undecided, []string{"doctor", dir}, "it catches up by itself", "every member votes")
+	says(t, exit.Failed, []string{"doctor", dir, "--moved"}, "not because it was moved")
 }
 
 // TestASpoiltCopy damages one of the two identities.
@@ -207,15 +209,15 @@ func TestASpoiltCopy(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, "meta.a"), make([]byte, 512), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	says(t, exitUndecided, []string{"wal", "verify", dir}, "spoilt", "the other copy is used")
-	says(t, exitUndecided, []string{"doctor", dir}, "One of two copies of a file is damaged")
+	says(t, exit.Undecided, []string{"wal", "verify", dir}, "spoilt", "the other copy is used")
+	says(t, exit.Undecided, []string{"doctor", dir}, "One of two copies of a file is damaged")
 }
 
 // TestFounders explains damage in a cluster whose members never changed: its log names nobody.
 func TestFounders(t *testing.T) {
 	keep := func(dir string, members map[raft.NodeID]string) error {
-		b := foundersOf(members, "kv")
-		return b.keep(dir)
+		b := datadir.FoundersOf(members, "kv")
+		return b.Write(dir)
 	}
 	ask := func(members ...raft.NodeID) string {
 		dir := t.TempDir()
@@ -241,26 +243,26 @@ func TestFounders(t *testing.T) {
 		return dir
 	}
 	alone := ask(2)
-	says(t, exitViolation, []string{"doctor", alone}, "S2 is its only voter")
-	says(t, exitFailed, []string{"doctor", alone, "--as-learner", "--id", "4"}, "no other server has its data")
+	says(t, exit.Violation, []string{"doctor", alone}, "S2 is its only voter")
+	says(t, exit.Failed, []string{"doctor", alone, "--as-learner", "--id", "4"}, "no other server has its data")
 	three := ask(1, 2, 3)
-	says(t, exitViolation, []string{"doctor", three}, "as long as 2 of its 3 voters run")
-	says(t, exitUsage, []string{"doctor", three, "--as-learner", "--id", "3"}, "S3 is already a server")
+	says(t, exit.Violation, []string{"doctor", three}, "as long as 2 of its 3 voters run")
+	says(t, exit.Usage, []string{"doctor", three, "--as-learner", "--id", "3"}, "S3 is already a server")
 }
 
 // TestAnotherCluster starts a server on its data with other members, and another machine.
 func TestAnotherCluster(t *testing.T) {
 	dir, secret := t.TempDir(), filepath.Join(t.TempDir(), "secret")
 	patient(t, dir)
-	b := foundersOf(map[raft.NodeID]string{1: "", 2: "", 3: ""}, "ledger")
-	if err := errors.Join(b.keep(dir), os.WriteFile(secret, []byte(servedSecret), 0o600)); err != nil {
+	b := datadir.FoundersOf(map[raft.NodeID]string{1: "", 2: "", 3: ""}, "ledger")
+	if err := errors.Join(b.Write(dir), os.WriteFile(secret, []byte(servedSecret), 0o600)); err != nil {
 		t.Fatal(err)
 	}
 	for peers, want := range map[string]string{
 		"2=127.0.0.1:0": "started with S1, S2, S3, but --peers names S2",
 		"1=127.0.0.1:1,2=127.0.0.1:0,3=127.0.0.1:3": "has --machine ledger, not kv",
 	} {
-		says(t, exitUsage, []string{"serve", "--id", "2", "--peers", peers, "--cluster", servedCluster,
+		says(t, exit.Usage, []string{"serve", "--id", "2", "--peers", peers, "--cluster", servedCluster,
 			"--secret-file", secret, "--data", dir}, want)
 	}
 }
@@ -269,17 +271,17 @@ func TestAnotherCluster(t *testing.T) {
 func TestADirectoryOfAnotherServer(t *testing.T) {
 	dir, secret := t.TempDir(), filepath.Join(t.TempDir(), "secret")
 	patient(t, dir)
-	b := foundersOf(map[raft.NodeID]string{2: ""}, "kv")
-	if err := errors.Join(b.keep(dir), os.WriteFile(secret, []byte(servedSecret), 0o600)); err != nil {
+	b := datadir.FoundersOf(map[raft.NodeID]string{2: ""}, "kv")
+	if err := errors.Join(b.Write(dir), os.WriteFile(secret, []byte(servedSecret), 0o600)); err != nil {
 		t.Fatal(err)
 	}
 	serve := func(id, cluster string) []string {
 		return []string{"serve", "--id", id, "--peers", "1=127.0.0.1:1,2=127.0.0.1:0", "--cluster",
 			cluster, "--secret-file", secret, "--data", dir}
 	}
-	says(t, exitFailed, serve("1", servedCluster), "belongs to S2, not to S1")
+	says(t, exit.Failed, serve("1", servedCluster), "belongs to S2, not to S1")
 	other := "6f3b2c1a-0d4e-4f5a-8b6c-7d8e9fa0b1c2"
-	says(t, exitFailed, serve("2", other), "of cluster "+servedCluster+", not to S2 of cluster "+other)
+	says(t, exit.Failed, serve("2", other), "of cluster "+servedCluster+", not to S2 of cluster "+other)
 }
 
 // TestNoStore gives what is no data directory.
@@ -297,11 +299,11 @@ func TestNoStore(t *testing.T) {
 		filepath.Join(dir, "none"): "no such file",
 		filepath.Join(dir, "data"): "there is one in " + filepath.Join(dir, "data", "S2")} {
 		for _, cmd := range [][]string{{"wal", "dump", path}, {"wal", "verify", path}, {"doctor", path}} {
-			says(t, exitFailed, cmd, want)
+			says(t, exit.Failed, cmd, want)
 		}
 	}
-	says(t, exitFailed, []string{"doctor", empty}, "No server has run here yet")
-	says(t, exitUsage, []string{"doctor"}, "needs the path of a data directory")
+	says(t, exit.Failed, []string{"doctor", empty}, "No server has run here yet")
+	says(t, exit.Usage, []string{"doctor"}, "needs the path of a data directory")
 	if left, _ := os.ReadDir(empty); len(left) > 0 {
 		t.Errorf("%v were made", left)
 	}
@@ -335,7 +337,7 @@ func TestANewServerTakesThePlaceOfADamagedOne(t *testing.T) {
 	}
 	_ = s.procs[1].Wait() // it was killed
 	spoil(t, segment, "a-word")
-	says(t, exitViolation, []string{"doctor", dir}, "What you can do")
+	says(t, exit.Violation, []string{"doctor", dir}, "What you can do")
 	says(t, 0, []string{"doctor", dir, "--as-learner", "--id", "4"}, "Next:")
 	addr := freeAddresses(t)[0]
 	s.start(4, 2, "--joined", "4="+addr)

@@ -10,10 +10,13 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
+	"github.com/raftarium/raftarium/server/internal/admin/remote"
+	"github.com/raftarium/raftarium/server/internal/console"
 )
 
 func eventsCommand() *cobra.Command {
-	e := follower{}
+	var a connection
+	var e eventPrinter
 	cmd := &cobra.Command{
 		Use:        "events",
 		Short:      "Print what happens in a running cluster, with the reasons",
@@ -27,36 +30,36 @@ func eventsCommand() *cobra.Command {
 				"values of keys, use 'raftarium watch'."),
 		Example: `  raftarium events
   raftarium events --endpoints 10.0.0.1:7001,10.0.0.2:7001`,
-		Args: noArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			e.out, e.remarks, e.take = cmd.OutOrStdout(), cmd.ErrOrStderr(), e.printAll
-			return e.run(cmd.Context())
+		Args: noArgs, RunE: func(cmd *cobra.Command, _ []string) error {
+			e.Cluster, e.json = a.Cluster, a.json
+			e.out, e.Log, e.Consume = cmd.OutOrStdout(), cmd.ErrOrStderr(), e.printAll
+			return e.Run(cmd.Context())
 		},
 	}
-	e.longFlags(cmd, defaultTimeout, streamTimeout)
-	cmd.Flags().BoolVar(&e.json, "json", false, "print each event as a line of JSON")
-	cmd.Flags().BoolVar(&e.all, "all", false, "print every event: heartbeats, messages and "+
+	a.gracefulFlags(cmd, remote.DefaultTimeout, streamTimeoutHelp)
+	cmd.Flag("json").Usage = "print each event as a line of JSON"
+	cmd.Flags().BoolVar(&e.All, "all", false, "print every event: heartbeats, messages and "+
 		"saves, too. This slows down busy servers")
 	return cmd
 }
 
-// follower prints the events of a cluster.
-type follower struct {
-	watcher
+// eventPrinter prints the events of a cluster as they arrive.
+type eventPrinter struct {
+	remote.Watcher
 	out    io.Writer
 	json   bool
 	state  trace.State
 	bodies trace.Bodies
 }
 
-// printAll prints the events that are here.
-func (e *follower) printAll() error {
+// printAll prints all events that have been received so far.
+func (e *eventPrinter) printAll() error {
 	buf := make([]trace.Event, 0, 256)
 	for {
-		events, _, err := e.remote.Next(world.Never, buf[:0])
+		events, _, err := e.Stream.Next(world.Never, buf[:0])
 		for i := range events {
 			if err := e.print(&events[i]); err != nil {
-				return outputError{err}
+				return remote.OutputError{Err: err}
 			}
 			world.Apply(&e.state, &e.bodies, &events[i])
 		}
@@ -68,15 +71,16 @@ func (e *follower) printAll() error {
 
 // eventLine is an event in the output of --json.
 type eventLine struct {
-	Time    time.Time   `json:"time,omitzero"` // absent for what happened before the first viewer
+	// omitted for events that were replayed from a server's history
+	Time    time.Time   `json:"time,omitzero"`
 	Server  raft.NodeID `json:"server,omitempty"`
 	Kind    string      `json:"kind"`
 	Text    string      `json:"text"`
-	Section string      `json:"section,omitempty"` // of the Raft paper
+	Section string      `json:"section,omitempty"` // section of the Raft paper
 }
 
-func (e *follower) print(ev *trace.Event) error {
-	if !e.all && world.IconIn(ev, &e.state) == "" {
+func (e *eventPrinter) print(ev *trace.Event) error {
+	if !e.All && world.IconIn(ev, &e.state) == "" {
 		return nil
 	}
 	line := eventLine{Server: world.Subject(ev), Kind: ev.Body.Kind().String()}
@@ -84,8 +88,8 @@ func (e *follower) print(ev *trace.Event) error {
 		return nil
 	}
 	at := "earlier"
-	if ev.At > 0 { // what the servers still knew when the first viewer came has no time
-		line.Time = time.UnixMicro(e.remote.Header().Epoch + int64(ev.At/raft.Microsecond))
+	if ev.At > 0 { // events replayed from a server's history have no timestamp
+		line.Time = time.UnixMicro(e.Stream.Header().Epoch + int64(ev.At/raft.Microsecond))
 		at = line.Time.Format("15:04:05.000")
 	}
 	if e.json {
@@ -96,7 +100,7 @@ func (e *follower) print(ev *trace.Event) error {
 		text += " (" + line.Section + ")"
 	}
 	if _, broken := ev.Body.(trace.Violation); broken {
-		text = coloured(e.out, red, text)
+		text = console.Coloured(e.out, console.Red, text)
 	}
 	name := ""
 	if line.Server != 0 {

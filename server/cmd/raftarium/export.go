@@ -2,6 +2,7 @@ package main
 
 import (
 	"bufio"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -13,6 +14,8 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/export"
+	"github.com/raftarium/raftarium/server/internal/admin/exit"
+	"github.com/raftarium/raftarium/server/internal/admin/recording"
 	"github.com/raftarium/raftarium/viz/still"
 )
 
@@ -82,16 +85,16 @@ func same(a, b string) bool {
 func (o *exportOptions) run(out io.Writer, path string, atGiven bool) (err error) {
 	switch {
 	case o.as != "svg" && (atGiven || o.dark):
-		return usagef("--at and --dark need --as svg, but this is --as %s", o.as)
+		return exit.Usagef("--at and --dark need --as svg, but this is --as %s", o.as)
 	case o.at < 0:
-		return usagef("--at %v: must not be negative", o.at)
+		return exit.Usagef("--at %v: must not be negative", o.at)
 	}
-	data, err := readRecording(path)
+	data, err := recording.ReadFile(path)
 	if err != nil {
 		return err
 	}
 	if same(path, o.out) {
-		return usagef("--out %s: this is the recording itself; name another file", o.out)
+		return exit.Usagef("--out %s: this is the recording itself; name another file", o.out)
 	}
 	r, err := export.Open(data)
 	if err != nil {
@@ -102,7 +105,7 @@ func (o *exportOptions) run(out io.Writer, path string, atGiven bool) (err error
 		if err != nil {
 			return fmt.Errorf("exporting %s: %w", path, err)
 		}
-		err = firstError(o.write(f, r, atGiven), f.Close())
+		err = cmp.Or(o.write(f, r, atGiven), f.Close())
 		if err != nil {
 			return fmt.Errorf("exporting %s to %s: %w", path, o.out, errors.Join(err,
 				os.Remove(o.out)))
@@ -111,7 +114,7 @@ func (o *exportOptions) run(out io.Writer, path string, atGiven bool) (err error
 		return fmt.Errorf("exporting %s: %w", path, err)
 	}
 	if r.Lost() != "" {
-		return exitError{exitUndecided, fmt.Errorf("%s: %s", path, r.Lost())}
+		return exit.Error{Status: exit.Undecided, Err: fmt.Errorf("%s: %s", path, r.Lost())}
 	}
 	return nil
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/sim"
+	"github.com/raftarium/raftarium/server/internal/admin/exit"
 )
 
 // exported runs the command and gives what it wrote.
@@ -78,25 +79,25 @@ func TestExportTellsWhatIsWrong(t *testing.T) {
 		status int
 		want   string
 	}{
-		{[]string{}, exitUsage, "the path of a recording"},
-		{[]string{"--as", "gif", path}, exitUsage, `must be trace, ndjson`},
-		{[]string{"--as", "ndjson", "--dark", path}, exitUsage, "need --as svg"},
-		{[]string{"-o", path, path}, exitUsage, "this is the recording itself"},
+		{[]string{}, exit.Usage, "the path of a recording"},
+		{[]string{"--as", "gif", path}, exit.Usage, `must be trace, ndjson`},
+		{[]string{"--as", "ndjson", "--dark", path}, exit.Usage, "need --as svg"},
+		{[]string{"-o", path, path}, exit.Usage, "this is the recording itself"},
 		{[]string{filepath.Join(dir, "none")}, 0, "no such file"},
 		{[]string{dir}, 0, "directory"},
 		{[]string{foreign}, 0, "no recording"},
-		{[]string{"--as", "ndjson", "-o", out, cut}, exitUndecided, "is cut off"},
-		{[]string{"--as", "gotest", "-o", out + "2", cut}, exitUndecided, "is cut off"},
+		{[]string{"--as", "ndjson", "-o", out, cut}, exit.Undecided, "is cut off"},
+		{[]string{"--as", "gotest", "-o", out + "2", cut}, exit.Undecided, "is cut off"},
 		{[]string{"-o", filepath.Join(dir, "no", "where"), path}, 0, "no such file"},
 	} {
 		_, err := exported(c.args...)
-		var e exitError
+		var e exit.Error
 		if err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%v: %v", c.args, err)
 			continue
 		}
-		if errors.As(err, &e); e.status != c.status {
-			t.Errorf("%v: status %d and not %d", c.args, e.status, c.status)
+		if errors.As(err, &e); e.Status != c.status {
+			t.Errorf("%v: status %d and not %d", c.args, e.Status, c.status)
 		}
 	}
 	if _, err := os.Stat(out); err != nil {

@@ -4,16 +4,23 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"net"
 	"os"
 	"slices"
+	"strconv"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server"
+	"github.com/raftarium/raftarium/server/internal/admin/exit"
+	"github.com/raftarium/raftarium/server/internal/auth/credential"
+	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
 )
 
-// The words that flags of several commands take.
+// The allowed values of --store, --machine and --log-level.
 var (
 	stores    = []string{"file", "memory"}
 	machines  = []string{"kv", "ledger"}
@@ -44,20 +51,19 @@ func preferredFlag(cmd *cobra.Command, to *nodeList) {
 		"first, as 2,3")
 }
 
-// logFlag adds the flag that logger reads.
+// logFlag registers --log-level with the given default.
 func logFlag(cmd *cobra.Command, to *string, level string) {
-	choiceFlag(cmd, to, "log-level", level, logLevels,
-		"the least important messages to log")
+	choiceFlag(cmd, to, "log-level", level, logLevels, "the least important messages to log")
 }
 
-// logger makes the log for people, on standard error.
+// logger returns a text logger that writes to standard error.
 func logger(level string) *slog.Logger {
 	var l slog.Level
-	_ = l.UnmarshalText([]byte(level)) // the flag takes no other words
+	_ = l.UnmarshalText([]byte(level)) // --log-level accepts only valid levels
 	return slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: l}))
 }
 
-// retainFlags adds the flags that say how much a ledger keeps.
+// retainFlags registers the flags that limit how much data a ledger retains.
 func retainFlags(cmd *cobra.Command, bytes *uint64, age *time.Duration) {
 	f := cmd.Flags()
 	f.Uint64Var(bytes, "retain-bytes", 0, "`bytes` of the newest ledger bodies to keep; older "+
@@ -66,26 +72,136 @@ func retainFlags(cmd *cobra.Command, bytes *uint64, age *time.Duration) {
 		"0 keeps all")
 }
 
-// checkRetain says what is wrong with the flags of retainFlags.
+// checkRetain validates --retain-bytes and --retain-age.
 func checkRetain(machine string, bytes uint64, age time.Duration) error {
 	switch {
 	case age < 0:
-		return usagef("--retain-age %v: must not be negative", age)
+		return exit.Usagef("--retain-age %v: must not be negative", age)
 	case machine != "ledger" && (bytes != 0 || age != 0):
-		return usage(errors.New("--retain-bytes and --retain-age need --machine ledger"))
+		return exit.Invalid(errors.New("--retain-bytes and --retain-age need --machine ledger"))
 	}
 	return nil
 }
 
-// check says what is wrong with preferred nodes; known refuses those that are not of the cluster.
+// check validates --preferred. known must return an error for an ID that is not a cluster member.
 func (l nodeList) check(known func(raft.NodeID) error) error {
 	for i, id := range l {
 		if slices.Contains(l[:i], id) {
-			return usagef("--preferred names %v twice", id)
+			return exit.Usagef("--preferred names %v twice", id)
 		}
 		if err := known(id); err != nil {
-			return usage(fmt.Errorf("--preferred: %w", err))
+			return exit.Invalid(fmt.Errorf("--preferred: %w", err))
 		}
 	}
 	return nil
+}
+
+// tlsFlags registers --tls-cert, --tls-key and --tls-ca. cert and ca are help texts; if ca is
+// empty, --tls-ca is omitted.
+func tlsFlags(cmd *cobra.Command, f *tlsconfig.Files, cert, ca string) {
+	flags := cmd.Flags()
+	flags.StringVar(&f.Cert, "tls-cert", "", cert)
+	flags.StringVar(&f.Key, "tls-key", "", "`file` with the private key of --tls-cert")
+	if ca != "" {
+		flags.StringVar(&f.CA, "tls-ca", "", ca)
+	}
+}
+
+// rotationFlags registers the credential flags that serve and run share.
+func rotationFlags(cmd *cobra.Command, readTokenFile *string, grace *time.Duration) {
+	f := cmd.Flags()
+	f.StringVar(readTokenFile, "read-token-file", "", "`file` with a second token that allows "+
+		"only reads, status and metrics, as for Prometheus")
+	f.DurationVar(grace, "rotation-grace", credential.DefaultGrace, "how long the previous token "+
+		"or secret stays valid after its file has changed")
+}
+
+func checkGrace(grace time.Duration) error {
+	if grace <= 0 {
+		return exit.Usagef("--rotation-grace %v: must be more than 0", grace)
+	}
+	return nil
+}
+
+// allowFlags registers --allow-host and --allow-origin, which extend the accepted Host and Origin
+// headers.
+func allowFlags(cmd *cobra.Command, hosts, origins *[]string) {
+	f := cmd.Flags()
+	f.StringSliceVar(hosts, "allow-host", nil, "another host `name` under which browsers may "+
+		"open this server, as school.example; IP addresses are always allowed")
+	f.StringSliceVar(origins, "allow-origin", nil, "`origin` of other pages that may use this "+
+		"server, as https://school.example")
+}
+
+// checkAllowed validates --allow-host and --allow-origin.
+func checkAllowed(hosts, origins []string) error {
+	if _, err := server.HostNames(hosts); err != nil {
+		return exit.Invalid(fmt.Errorf("--allow-host: %w", err))
+	}
+	if _, err := server.PageOrigins(origins); err != nil {
+		return exit.Invalid(fmt.Errorf("--allow-origin: %w", err))
+	}
+	return nil
+}
+
+// parseListen parses the --listen address of the page. A bare port means that port on 127.0.0.1.
+func parseListen(written string) (string, error) {
+	addr := strings.TrimSpace(written)
+	if _, err := strconv.Atoi(addr); err == nil {
+		addr = "127.0.0.1:" + addr
+	}
+	host, port, err := net.SplitHostPort(addr)
+	if err == nil {
+		_, err = net.LookupPort("tcp", port)
+	}
+	if err != nil || port == "" || strings.Contains(host, "/") {
+		return "", exit.Usagef("--listen %q: must be host:port, as 127.0.0.1:8080, or :8080 for "+
+			"all addresses of this machine; ports go up to 65535", written)
+	}
+	return strings.TrimPrefix(addr, "*"), nil
+}
+
+// The range of --election-timeout.
+const (
+	minElectionTimeout = 10 * time.Millisecond
+	maxElectionTimeout = time.Minute
+)
+
+// timeoutOptions holds --election-timeout and --heartbeat-interval.
+type timeoutOptions struct {
+	election  time.Duration
+	heartbeat time.Duration // 0 means a fifth of election
+}
+
+func (o *timeoutOptions) flags(cmd *cobra.Command) {
+	f := cmd.Flags()
+	f.DurationVar(&o.election, "election-timeout", time.Duration(raft.DefaultMinTimeout)*
+		time.Microsecond, "the minimum time without a leader before an election; the actual "+
+		"timeout is up to twice as long, and grows by itself on slow disks and long links")
+	f.DurationVar(&o.heartbeat, "heartbeat-interval", 0, "the time between a leader's "+
+		"heartbeats, at most a third of --election-timeout; 0 means a fifth of it")
+}
+
+// check returns an error that names the flag whose value is out of range.
+func (o *timeoutOptions) check() error {
+	switch longest := (o.election / 3).Truncate(time.Millisecond); {
+	case o.election < minElectionTimeout || o.election > maxElectionTimeout:
+		return exit.Usagef("--election-timeout %v: must be from %v to %v", o.election,
+			minElectionTimeout, maxElectionTimeout)
+	case o.heartbeat != 0 && (o.heartbeat < time.Millisecond || o.heartbeat > o.election/3):
+		return exit.Usagef("--heartbeat-interval %v: must be from 1ms to %v, a third of "+
+			"--election-timeout", o.heartbeat, longest)
+	}
+	return nil
+}
+
+// config returns the default Raft configuration with these timeouts applied.
+func (o *timeoutOptions) config() raft.Config {
+	c := raft.DefaultConfig()
+	c.ElectionMin = raft.Time(o.election.Microseconds())
+	c.ElectionMax, c.Heartbeat = 2*c.ElectionMin, c.ElectionMin/5
+	if o.heartbeat != 0 {
+		c.Heartbeat = raft.Time(o.heartbeat.Microseconds())
+	}
+	return c
 }

@@ -3,28 +3,27 @@ package main
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"net/http"
 	"slices"
 	"text/tabwriter"
-	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/raftarium/raftarium/server"
+	"github.com/raftarium/raftarium/server/internal/admin/exit"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// groupsFlag adds the flag that names the groups of a cluster.
+// groupsFlag registers --groups, which lists the additional Raft groups of a cluster.
 func groupsFlag(cmd *cobra.Command, to *[]string) {
 	cmd.Flags().StringSliceVar(to, "groups", nil, "`names` of further Raft groups, each with data "+
 		"of its own, as orders,users")
 }
 
 func groupsCommand() *cobra.Command {
-	cmd := group(&cobra.Command{
+	cmd := parentCommand(&cobra.Command{
 		Use:   "groups",
 		Short: "List and add the Raft groups of a cluster",
 		Long: paragraphs("List and add the Raft groups of a cluster. Each has data and a leader "+
@@ -38,29 +37,26 @@ func groupsCommand() *cobra.Command {
 }
 
 func groupsListCommand() *cobra.Command {
-	var a access
-	asJSON := false
+	var a connection
 	cmd := &cobra.Command{
 		Use:     "list",
 		Short:   "List the groups with their leaders",
 		Example: `  raftarium groups list`,
-		Args:    noArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
+		Args:    noArgs, RunE: func(cmd *cobra.Command, _ []string) error {
 			var all wire.Groups
-			ctx, cancel := context.WithTimeout(cmd.Context(), a.timeout)
+			ctx, cancel := context.WithTimeout(cmd.Context(), a.Timeout)
 			defer cancel()
-			if err := a.groups(ctx, http.MethodGet, nil, &all); err != nil {
+			if err := a.Groups(ctx, http.MethodGet, nil, &all); err != nil {
 				return err
 			}
-			if asJSON {
+			if a.json {
 				return printJSON(cmd.OutOrStdout(), all.Groups)
 			}
 			return printGroups(cmd.OutOrStdout(), all.Groups)
 		},
 	}
 	a.flags(cmd)
-	_ = cmd.Flags().MarkHidden("group") // it has no effect here
-	jsonFlag(cmd, &asJSON)
+	_ = cmd.Flags().MarkHidden("group") // --group has no effect on this command
 	return cmd
 }
 
@@ -78,31 +74,30 @@ func printGroups(out io.Writer, all []wire.GroupStatus) error {
 }
 
 func groupsAddCommand() *cobra.Command {
-	var a access
-	machine, asJSON := "", false
+	var a connection
+	machine := ""
 	cmd := &cobra.Command{
 		Use:   "add NAME",
 		Short: "Add a group to all servers",
 		Long: paragraphs("Add a group to all servers. The command ends when the group has a " +
 			"leader. A group cannot be removed yet."),
 		Example: `  raftarium groups add orders --token-file data/token`,
-		Args:    words("NAME"),
-		RunE: func(cmd *cobra.Command, args []string) error {
+		Args:    namedArgs("NAME"), RunE: func(cmd *cobra.Command, args []string) error {
 			if err := server.CheckGroup(args[0]); err != nil {
-				return usage(err)
+				return exit.Invalid(err)
 			}
 			body, err := json.Marshal(wire.GroupRequest{Name: args[0], Machine: machine})
 			if err != nil {
 				return err
 			}
-			ctx, cancel := context.WithTimeout(cmd.Context(), a.timeout)
+			ctx, cancel := context.WithTimeout(cmd.Context(), a.Timeout)
 			defer cancel()
 			var before wire.Groups
-			if err := a.groups(ctx, http.MethodGet, nil, &before); err != nil {
+			if err := a.Groups(ctx, http.MethodGet, nil, &before); err != nil {
 				return err
 			}
 			var added wire.GroupStatus
-			err = a.groups(ctx, http.MethodPost, body, &added)
+			err = a.Groups(ctx, http.MethodPost, body, &added)
 			if err != nil {
 				return err
 			}
@@ -110,7 +105,7 @@ func groupsAddCommand() *cobra.Command {
 				return fmt.Errorf("the group %s was added, but it has no leader yet; 'raftarium "+
 					"groups list' shows when it has", args[0])
 			}
-			if asJSON {
+			if a.json {
 				return printJSON(cmd.OutOrStdout(), added)
 			}
 			how := "was added"
@@ -125,58 +120,8 @@ func groupsAddCommand() *cobra.Command {
 		},
 	}
 	a.flags(cmd)
-	_ = cmd.Flags().MarkHidden("group") // it has no effect here
+	_ = cmd.Flags().MarkHidden("group") // --group has no effect on this command
 	choiceFlag(cmd, &machine, "machine", "", machines, "the state machine of the group; that of "+
 		"the first group by default")
-	jsonFlag(cmd, &asJSON)
 	return cmd
-}
-
-// groups sends a request for /v1/groups to the endpoints that respond, until one of them answers it
-// or ctx ends. Adding a group is idempotent, so that request may be repeated as well.
-func (a *access) groups(ctx context.Context, method string, body []byte, to any) error {
-	a.group = ""
-	addresses, err := a.responsive(ctx)
-	if err != nil {
-		return err
-	}
-	limit := a.timeout
-	if len(addresses) > 1 {
-		limit /= 3
-	}
-	var failure error
-	uncertain := false // a request may have been carried out
-	for i := 0; i == 0 || rest(ctx, 100*time.Millisecond); i++ {
-		address := addresses[i%len(addresses)]
-		attempt, cancel := context.WithTimeout(ctx, limit)
-		b, err := a.ask(attempt, method, address, "/v1/groups", body)
-		cancel()
-		var r *refusal
-		switch {
-		case err == nil:
-			return json.Unmarshal(b, to)
-		case isClusterError(err):
-			return reason(err)
-		case !errors.As(err, &r):
-			uncertain = uncertain || !isDialError(err)
-			err = fmt.Errorf("%s does not answer: %w", address, reason(err))
-		case r.status == http.StatusUnauthorized:
-			return a.needsToken("asking " + address)
-		case r.status == http.StatusGatewayTimeout:
-			uncertain = true
-		case r.status != http.StatusServiceUnavailable:
-			return err
-		}
-		if failure == nil || ctx.Err() == nil {
-			failure = err
-		}
-	}
-	if uncertain && method == http.MethodPost {
-		return exitError{exitUndecided, fmt.Errorf("adding the group: the outcome is unknown, "+
-			"and it is safe to run the command again: %w", failure)}
-	}
-	if method == http.MethodPost {
-		return fmt.Errorf("adding the group: %w; 'raftarium status' shows the servers", failure)
-	}
-	return failure
 }

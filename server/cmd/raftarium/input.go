@@ -10,51 +10,57 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/raftarium/raftarium/raft/machine"
+	"github.com/raftarium/raftarium/server/internal/admin/exit"
+	"github.com/raftarium/raftarium/server/internal/admin/remote"
+	"github.com/raftarium/raftarium/server/internal/console"
 )
 
-// valueInput is where a command takes a value from: an argument, standard input or --value-file.
+// valueInput reads a value from an argument, from standard input or from --value-file.
 type valueInput struct{ file string }
 
-// flags adds --value-file. argument names the argument that the file replaces.
+// flags registers --value-file. argument is the name of the positional argument that the file
+// replaces.
 func (in *valueInput) flags(cmd *cobra.Command, argument string) {
 	cmd.Flags().StringVar(&in.file, "value-file", "", "take "+argument+" from this `file`, byte "+
 		"for byte; - is standard input")
 	commandLineOnly(cmd, "value-file")
 }
 
-// fromFile reports whether --value-file was given. An empty name counts, so that an unset shell
-// variable is an error and not a read of standard input.
+// applySettingsFile reports whether --value-file was given, even with an empty name. An unset shell
+// variable then causes an error instead of a read from standard input.
 func (in *valueInput) fromFile(cmd *cobra.Command) bool { return cmd.Flags().Changed("value-file") }
 
-// read returns the value. args holds its argument, if there is one.
+// read returns the value. args is either empty or holds the value argument.
 func (in *valueInput) read(cmd *cobra.Command, args []string) ([]byte, error) {
 	switch fromFile := in.fromFile(cmd); {
 	case fromFile && len(args) > 0:
-		return nil, usagef("%s got both --value-file and the argument %s; give only one of them",
-			cmd.CommandPath(), quote(args[0]))
+		return nil,
+			exit.Usagef("%s got both --value-file and the argument %s; give only one of them",
+				cmd.CommandPath(), quote(args[0]))
 	case fromFile && in.file == "":
-		return nil, usagef("--value-file is empty: name a file, or - for standard input")
+		return nil, exit.Usagef("--value-file is empty: name a file, or - for standard input")
 	case fromFile && in.file != "-":
 		f, err := os.Open(in.file)
 		if err != nil {
-			return nil, fmt.Errorf("--value-file %s: %w", in.file, reason(err))
+			return nil, fmt.Errorf("--value-file %s: %w", in.file, remote.Reason(err))
 		}
-		defer func() { _ = f.Close() }() // it was only read
+		defer func() { _ = f.Close() }()
 		return readValue(f, in.file)
 	case len(args) > 0 && args[0] != "-":
 		return []byte(args[0]), nil
 	}
-	if isTerminal(cmd.InOrStdin()) {
+	if console.IsTerminal(cmd.InOrStdin()) {
 		fmt.Fprintln(cmd.ErrOrStderr(), "Type the value. Ctrl-D ends it.")
 	}
 	return readValue(cmd.InOrStdin(), "standard input")
 }
 
-// readValue reads a value, and stops at the first byte beyond the limit.
+// readValue reads a value from r. It fails as soon as the value exceeds machine.MaxValue, without
+// reading further.
 func readValue(r io.Reader, name string) ([]byte, error) {
 	value, err := io.ReadAll(io.LimitReader(r, machine.MaxValue+1))
 	if err != nil {
-		return nil, fmt.Errorf("reading the value from %s: %w", name, reason(err))
+		return nil, fmt.Errorf("reading the value from %s: %w", name, remote.Reason(err))
 	}
 	if len(value) > machine.MaxValue {
 		return nil, fmt.Errorf("the value from %s has more than the %d bytes allowed", name,
@@ -63,7 +69,7 @@ func readValue(r io.Reader, name string) ([]byte, error) {
 	return value, nil
 }
 
-// errHelpAsValue is the reason for refusing -h or --help in the place of a value.
+// errHelpAsValue is returned when -h or --help appears where a value is expected.
 var errHelpAsValue = errors.New("-h and --help ask for help, so nothing was written; if it is a " +
 	"value, write -- before the arguments")
 
@@ -78,7 +84,8 @@ func refuseHelpAsValue(cmd *cobra.Command, arguments func() int) {
 	}}
 }
 
-// guardedHelp is the value of such a help flag.
+// guardedHelp is a --help flag value that fails with errHelpAsValue while valueExpected returns
+// true.
 type guardedHelp struct {
 	pflag.Value
 	valueExpected func() bool
@@ -92,13 +99,14 @@ func (h guardedHelp) Set(text string) error {
 	return h.Value.Set(text)
 }
 
-// commandLineOnlyKey is the annotation of a flag that settings leaves alone.
+// commandLineOnlyKey is the pflag annotation that commandLineOnly sets and settable checks.
 const commandLineOnlyKey = "command-line-only"
 
-// commandLineOnly keeps flags from being set by the environment or by a settings file. It is for
-// flags that change what the arguments mean.
+// commandLineOnly prevents flags from being set by environment variables or the settings file. Use
+// it for flags that change the meaning of the arguments, such as del --prefix.
 func commandLineOnly(cmd *cobra.Command, names ...string) {
 	for _, name := range names {
-		_ = cmd.Flags().SetAnnotation(name, commandLineOnlyKey, []string{"true"}) // it exists
+		// fails only for an unknown flag
+		_ = cmd.Flags().SetAnnotation(name, commandLineOnlyKey, []string{"true"})
 	}
 }

@@ -1,11 +1,9 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"errors"
-	"fmt"
-	"io"
+	"net/http"
 	"strings"
 	"time"
 
@@ -14,17 +12,18 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server/client"
+	"github.com/raftarium/raftarium/server/internal/admin/exit"
+	"github.com/raftarium/raftarium/server/internal/node/ttl"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// onKeys is how the help of a command for keys explains that.
-const onKeys = "This needs a cluster with --machine kv, which is the default."
+// kvHelp is the last paragraph in the help of every key-value command.
+const kvHelp = "This needs a cluster with --machine kv, which is the default."
 
 func putCommand() *cobra.Command {
-	var a access
+	var a connection
 	var input valueInput
 	var ttl time.Duration
-	asJSON := false
 	cmd := &cobra.Command{
 		Use:        "put KEY [VALUE|-]",
 		SuggestFor: []string{"set"},
@@ -33,14 +32,13 @@ func putCommand() *cobra.Command {
 			"from standard input, byte for byte. A value that begins with a hyphen needs -- "+
 			"before the key, as in 'put -- t -5'. Returns when the write is committed, and "+
 			"prints its index in the log.",
-			onExpiry, onKeys),
+			ttlHelp, kvHelp),
 		Example: `  raftarium put colour blue
   raftarium put picture < picture.png
   raftarium put picture --value-file picture.png
   raftarium put sessions/42 alice --ttl 30s`,
-		Args:              words("KEY", "[VALUE|-]"),
-		ValidArgsFunction: a.completeKeys,
-		RunE: func(cmd *cobra.Command, args []string) error {
+		Args:              namedArgs("KEY", "[VALUE|-]"),
+		ValidArgsFunction: a.completeKeys, RunE: func(cmd *cobra.Command, args []string) error {
 			if err := checkTTL(cmd, ttl); err != nil {
 				return err
 			}
@@ -52,10 +50,10 @@ func putCommand() *cobra.Command {
 				c *client.Client) error {
 				if ttl > 0 {
 					at, err := c.PutTTL(ctx, args[0], value, ttl)
-					return committed(cmd, asJSON, at, err)
+					return printCommit(cmd, a.json, at, err)
 				}
 				at, err := c.Put(ctx, args[0], value)
-				return committed(cmd, asJSON, at, err)
+				return printCommit(cmd, a.json, at, err)
 			})
 		},
 	}
@@ -63,13 +61,11 @@ func putCommand() *cobra.Command {
 	input.flags(cmd, "VALUE")
 	refuseHelpAsValue(cmd, func() int { return 2 })
 	ttlFlag(cmd, &ttl)
-	jsonFlag(cmd, &asJSON)
 	return cmd
 }
 
 func getCommand() *cobra.Command {
-	var a access
-	asJSON := false
+	var a connection
 	cmd := &cobra.Command{
 		Use: "get KEY",
 		Annotations: map[string]string{
@@ -81,12 +77,11 @@ func getCommand() *cobra.Command {
 		Short: "Print the value of a key",
 		Long: paragraphs("Print the value of a key, byte for byte; on a terminal a line break "+
 			"follows. The read is linearizable: it sees every write that was acknowledged before. "+
-			"The exit status is 1 if the key has no value.", onKeys),
+			"The exit status is 1 if the key has no value.", kvHelp),
 		Example: `  raftarium get colour
   raftarium get picture > picture.png`,
-		Args:              words("KEY"),
-		ValidArgsFunction: a.completeKeys,
-		RunE: func(cmd *cobra.Command, args []string) error {
+		Args:              namedArgs("KEY"),
+		ValidArgsFunction: a.completeKeys, RunE: func(cmd *cobra.Command, args []string) error {
 			return a.call(cmd, "getting "+quote(args[0]), func(ctx context.Context,
 				c *client.Client) error {
 				read := c.Get
@@ -97,11 +92,11 @@ func getCommand() *cobra.Command {
 				if err != nil {
 					return noValue(err)
 				}
-				if asJSON {
+				if a.json {
 					kv := machine.KeyValue{Key: args[0], Value: string(value)}
 					return printJSON(cmd.OutOrStdout(), struct {
 						wire.KeyValue
-						Index raft.Index `json:"index"` // up to which the read saw the log
+						Index raft.Index `json:"index"` // the log index that the read reflects
 					}{keyValueJSON(kv, true), at.Index})
 				}
 				return printBytes(cmd.OutOrStdout(), value)
@@ -109,25 +104,9 @@ func getCommand() *cobra.Command {
 		},
 	}
 	a.flags(cmd)
-	jsonFlag(cmd, &asJSON)
 	cmd.Flags().BoolVar(&a.stale, "stale", false, "take the value that one server has, which "+
 		"may be an older one; this works without a majority, too")
 	return cmd
-}
-
-// committed prints where a write is in the log, unless it failed.
-func committed(cmd *cobra.Command, asJSON bool, at client.Place, err error) error {
-	switch {
-	case err != nil:
-		return err
-	case asJSON:
-		return printJSON(cmd.OutOrStdout(), struct {
-			Index raft.Index `json:"index"`
-			Term  raft.Term  `json:"term"`
-		}{at.Index, at.Term})
-	}
-	_, err = fmt.Fprintf(cmd.OutOrStdout(), "committed at index %d\n", at.Index)
-	return err
 }
 
 func noValue(err error) error {
@@ -137,46 +116,66 @@ func noValue(err error) error {
 	return err
 }
 
-// quote writes a key for an error, shortened.
-func quote(key string) string {
-	const most = 60
-	if len(key) > most {
-		return fmt.Sprintf("%q...", key[:most])
-	}
-	return fmt.Sprintf("%q", key)
+// ttlHelp is the paragraph about --ttl in the help of commands that write a value.
+const ttlHelp = "With --ttl the key is deleted after that time, unless it is written again or " +
+	"'raftarium renew' restarts the time. It never expires early, but a change of the leader " +
+	"restarts the time. A write without --ttl makes the key permanent."
+
+// ttlFlag adds --ttl to a command that writes a value.
+func ttlFlag(cmd *cobra.Command, to *time.Duration) {
+	cmd.Flags().DurationVar(to, "ttl", 0, "delete the key after this time, as 30s or 24h")
 }
 
-// words checks the arguments of a command by their names in its help. Those in brackets may be left
-// out.
-func words(names ...string) cobra.PositionalArgs {
-	return func(cmd *cobra.Command, args []string) error {
-		for i, name := range names {
-			if strings.HasPrefix(name, "[") {
-				break
-			}
-			if len(args) <= i {
-				return usagef("%s needs %s: write %s %s", cmd.CommandPath(), name,
-					cmd.CommandPath(), strings.Join(names, " "))
-			}
-			if args[i] == "" {
-				return usagef("%s: %s is empty", cmd.CommandPath(), name)
-			}
-		}
-		if len(args) > len(names) {
-			return usagef("%s takes %s, but got %q too%s", cmd.CommandPath(),
-				strings.Join(names, " "), args[len(names)], cmp.Or(strayAddress(cmd, args),
-					"; put quotes around text with spaces"+hyphens(args[len(names):]...)))
-		}
-		return nil
+// checkTTL validates --ttl if it was given. That includes 0, so that a computed TTL cannot make a
+// key permanent by accident.
+func checkTTL(cmd *cobra.Command, d time.Duration) error {
+	if _, err := ttl.Of(d); err != nil && cmd.Flags().Changed("ttl") {
+		return exit.Usagef("--ttl: %w", err)
 	}
+	return nil
 }
 
-// printBytes prints a value as it is. On a terminal a line break follows, so that the prompt begins
-// a new line.
-func printBytes(out io.Writer, value []byte) error {
-	if isTerminal(out) && (len(value) == 0 || value[len(value)-1] != '\n') {
-		value = append(value, '\n')
+func renewCommand() *cobra.Command {
+	var a connection
+	var d time.Duration
+	cmd := &cobra.Command{
+		Use:        "renew KEY",
+		SuggestFor: []string{"keep-alive", "keepalive", "touch", "expire"},
+		Short:      "Restart the time to live of a key",
+		Long: paragraphs("Restart the time to live (TTL) of a key without changing its value. "+
+			"With --ttl the key gets that TTL, also if it had none. The exit status is 1 if the "+
+			"key has expired or does not exist.",
+			"It renews the key whoever wrote it. To keep a lock only while you own it, use "+
+				"'raftarium cas --ttl 30s KEY OWNER OWNER'.", kvHelp),
+		Example: `  raftarium renew sessions/42
+  raftarium renew sessions/42 --ttl 5m`,
+		Args:              namedArgs("KEY"),
+		ValidArgsFunction: a.completeKeys, RunE: func(cmd *cobra.Command, args []string) error {
+			if err := checkTTL(cmd, d); err != nil {
+				return err
+			}
+			return a.call(cmd, "renewing "+quote(args[0]), func(ctx context.Context,
+				c *client.Client) error {
+				at, err := c.Renew(ctx, args[0], d)
+				return printCommit(cmd, a.json, at, renewalError(err))
+			})
+		},
 	}
-	_, err := out.Write(value)
+	a.flags(cmd)
+	cmd.Flags().DurationVar(&d, "ttl", 0, "the new time to live, as 30s or 24h; by default the "+
+		"key keeps the one it has")
+	return cmd
+}
+
+// renewalError rewrites the errors of Client.Renew as messages for the command line.
+func renewalError(err error) error {
+	var refused *client.RefusedError
+	switch {
+	case errors.Is(err, client.ErrNotFound):
+		return errors.New("the key has expired or does not exist")
+	case errors.As(err, &refused) && refused.Status == http.StatusConflict &&
+		strings.Contains(refused.Text, "has no TTL"):
+		return errors.New("the key has no TTL to renew; give it one with --ttl")
+	}
 	return err
 }

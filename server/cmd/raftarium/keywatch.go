@@ -15,12 +15,13 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server/client"
+	"github.com/raftarium/raftarium/server/internal/admin/exit"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
 func watchCommand() *cobra.Command {
-	var a access
-	var prefix, asJSON bool
+	var a connection
+	var prefix bool
 	var from uint64
 	cmd := &cobra.Command{
 		Use:         "watch KEY",
@@ -30,33 +31,31 @@ func watchCommand() *cobra.Command {
 			"the index in the log, then put, delete or expire, the key, and the value of a put. "+
 			"Text that could be misread is quoted. With --prefix, KEY is a prefix; without KEY, "+
 			"that watches all keys.", "The command moves to another server when one fails. The "+
-			"exit status is 1 if no server retains the changes that it needs.", onKeys),
+			"exit status is 1 if no server retains the changes that it needs.", kvHelp),
 		Example: `  raftarium watch colour
   raftarium watch --prefix config/ --from 42 --json`,
-		ValidArgsFunction: a.completeKeys,
-		Args: func(cmd *cobra.Command, args []string) error {
+		ValidArgsFunction: a.completeKeys, Args: func(cmd *cobra.Command, args []string) error {
 			if prefix {
-				return words("[PREFIX]")(cmd, args)
+				return namedArgs("[PREFIX]")(cmd, args)
 			}
-			return words("KEY")(cmd, args)
-		},
-		RunE: func(cmd *cobra.Command, args []string) error {
+			return namedArgs("KEY")(cmd, args)
+		}, RunE: func(cmd *cobra.Command, args []string) error {
 			if cmd.Flags().Changed("from") && from == 0 {
-				return usagef("--from 0: indexes start at 1; leave --from out to start with the " +
-					"next change")
+				return exit.Usagef("--from 0: indexes start at 1; leave --from out to start with " +
+					"the next change")
 			}
 			opt := client.WatchOptions{Key: strings.Join(args, ""), From: raft.Index(from)}
 			if prefix {
 				opt.Key, opt.Prefix = "", opt.Key
 			}
-			if asJSON {
+			if a.json {
 				return a.watchKeys(cmd, opt, printChangeJSON)
 			}
 			return a.watchKeys(cmd, opt, printChange)
 		},
 	}
-	a.longFlags(cmd, 10*time.Second, "how long to wait for the first connection, as 500ms or 1m")
-	jsonFlag(cmd, &asJSON)
+	a.gracefulFlags(cmd, 10*time.Second,
+		"how long to wait for the first connection, as 500ms or 1m")
 	cmd.Flags().BoolVar(&prefix, "prefix", false, "watch all keys that start with KEY")
 	cmd.Flags().Uint64Var(&from, "from", 0, "start with the changes at this `index` of the log, "+
 		"instead of the next change")
@@ -64,10 +63,10 @@ func watchCommand() *cobra.Command {
 }
 
 // watchKeys prints changes until the command is interrupted or the watch fails.
-func (a *access) watchKeys(cmd *cobra.Command, opt client.WatchOptions,
+func (a *connection) watchKeys(cmd *cobra.Command, opt client.WatchOptions,
 	show func(io.Writer, client.Change) error) error {
 	ctx, what := cmd.Context(), "watching "+quote(opt.Key+opt.Prefix)
-	c, err := a.connect(ctx)
+	c, err := a.Connect(ctx)
 	if err != nil {
 		return unlessStopped(ctx, err)
 	}
@@ -82,7 +81,7 @@ func (a *access) watchKeys(cmd *cobra.Command, opt client.WatchOptions,
 				"from index %d on; read the keys again with 'raftarium list --json', and watch "+
 				"from the index after its own", what, compacted.From, compacted.First)
 		case err != nil:
-			return a.failure(what, err)
+			return a.explainError(what, err)
 		}
 		if err := show(cmd.OutOrStdout(), change); err != nil {
 			return err
@@ -94,7 +93,8 @@ func (a *access) watchKeys(cmd *cobra.Command, opt client.WatchOptions,
 var changeTypes = map[machine.ChangeKind]string{machine.ChangePut: wire.ChangePut,
 	machine.ChangeDelete: wire.ChangeDelete, machine.ChangeExpire: wire.ChangeExpire}
 
-// printChange prints a change as one line, whose fields a shell's read can split.
+// printChange prints a change on one line, with fields that a shell's read command can split at
+// spaces.
 func printChange(out io.Writer, c client.Change) error {
 	key := quoteIfUnclear(c.Key)
 	if strings.Contains(key, " ") {
@@ -108,7 +108,8 @@ func printChange(out io.Writer, c client.Change) error {
 	return err
 }
 
-// quoteIfUnclear quotes text that would not survive as part of a line, or that looks quoted.
+// quoteIfUnclear quotes text that is empty, starts with a quotation mark, has surrounding white
+// space, or contains unprintable characters.
 func quoteIfUnclear(text string) string {
 	if text == "" || text[0] == '"' || text != strings.TrimSpace(text) || !utf8.ValidString(text) ||
 		strings.ContainsFunc(text, func(r rune) bool { return !unicode.IsPrint(r) }) {

@@ -10,26 +10,26 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/client"
+	"github.com/raftarium/raftarium/server/internal/admin/exit"
+	"github.com/raftarium/raftarium/server/internal/admin/remote"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// onLedgers is how the help of a command for the ledger explains that.
-const onLedgers = "This needs a cluster with --machine ledger."
+// ledgerHelp is the last paragraph in the help of every ledger command.
+const ledgerHelp = "This needs a cluster with --machine ledger."
 
 func appendCommand() *cobra.Command {
-	var a access
+	var a connection
 	var input valueInput
-	asJSON := false
 	cmd := &cobra.Command{
 		Use:   "append [BODY|-]",
 		Short: "Append a body to the ledger",
 		Long: paragraphs("Append a body to the ledger. Without BODY, or with -, it is read from "+
 			"standard input, byte for byte. Returns when the body is committed, and prints its "+
-			"index, with which 'raftarium read' finds it.", onLedgers),
+			"index, with which 'raftarium read' finds it.", ledgerHelp),
 		Example: `  raftarium append hello
   raftarium append < order.json`,
-		Args: words("[BODY|-]"),
-		RunE: func(cmd *cobra.Command, args []string) error {
+		Args: namedArgs("[BODY|-]"), RunE: func(cmd *cobra.Command, args []string) error {
 			body, err := input.read(cmd, args)
 			if err != nil {
 				return err
@@ -38,7 +38,7 @@ func appendCommand() *cobra.Command {
 				at, err := c.Append(ctx, body)
 				switch {
 				case err != nil:
-				case asJSON:
+				case a.json:
 					err = printJSON(cmd.OutOrStdout(),
 						wire.LedgerEntry{Index: at.Index, Term: at.Term, Pos: at.Pos})
 				default:
@@ -50,45 +50,43 @@ func appendCommand() *cobra.Command {
 	}
 	a.flags(cmd)
 	input.flags(cmd, "BODY")
-	jsonFlag(cmd, &asJSON)
 	return cmd
 }
 
 func readCommand() *cobra.Command {
-	var a access
-	follow, asJSON := false, false
+	var a connection
+	follow := false
 	cmd := &cobra.Command{
 		Use:   "read INDEX",
 		Short: "Print a body of the ledger, or follow the ledger from there",
 		Long: paragraphs("Print the body of the ledger at an index, byte for byte; on a terminal "+
 			"a line break follows. The exit status is 1 if there is none.", "With --follow it "+
 			"prints that body and all that come after it, also new ones, each with a line break, "+
-			"until Ctrl-C. 'read 0 --follow' begins with the oldest one that is kept.", onLedgers),
+			"until Ctrl-C. 'read 0 --follow' begins with the oldest one that is kept.", ledgerHelp),
 		Example: `  raftarium read 5
   raftarium read 0 --follow`,
-		Args: words("INDEX"),
-		RunE: func(cmd *cobra.Command, args []string) error {
+		Args: namedArgs("INDEX"), RunE: func(cmd *cobra.Command, args []string) error {
 			n, err := strconv.ParseUint(args[0], 10, 64)
 			if err != nil || n == 0 && !follow {
-				return usagef("%s: INDEX %q must be a whole number from 1, as 'raftarium append' "+
-					"prints it", cmd.CommandPath(), args[0])
+				return exit.Usagef("%s: INDEX %q must be a whole number from 1, as 'raftarium "+
+					"append' prints it", cmd.CommandPath(), args[0])
 			}
 			if follow {
-				return a.follow(cmd, raft.Index(n), asJSON)
+				return a.follow(cmd, raft.Index(n))
 			}
-			return a.read(cmd, raft.Index(n), asJSON)
+			return a.read(cmd, raft.Index(n))
 		},
 	}
-	a.longFlags(cmd, defaultTimeout, "how long to wait for the cluster, as 500ms or 1m; with "+
-		"--follow, for the first connection")
-	cmd.Flags().BoolVar(&asJSON, "json", false, "print each entry as a line of JSON")
+	a.gracefulFlags(cmd, remote.DefaultTimeout, "how long to wait for the cluster, as 500ms or "+
+		"1m; with --follow, for the first connection")
+	cmd.Flag("json").Usage = "print each entry as a line of JSON"
 	cmd.Flags().BoolVar(&follow, "follow", false, "go on with all later bodies, and wait for new "+
 		"ones")
 	return cmd
 }
 
-// read prints one body of the ledger.
-func (a *access) read(cmd *cobra.Command, index raft.Index, asJSON bool) error {
+// read prints the body of the ledger entry at an index.
+func (a *connection) read(cmd *cobra.Command, index raft.Index) error {
 	what := fmt.Sprintf("reading index %d", index)
 	return a.call(cmd, what, func(ctx context.Context, c *client.Client) error {
 		body, at, err := c.Entry(ctx, index)
@@ -98,30 +96,31 @@ func (a *access) read(cmd *cobra.Command, index raft.Index, asJSON bool) error {
 		if err != nil {
 			return err
 		}
-		if asJSON {
+		if a.json {
 			return printJSONLine(cmd.OutOrStdout(), entryJSON(client.Entry{Place: at, Body: body}))
 		}
 		return printBytes(cmd.OutOrStdout(), body)
 	})
 }
 
-// follow prints the bodies of the ledger from an index on, until the user ends it.
-func (a *access) follow(cmd *cobra.Command, index raft.Index, asJSON bool) error {
+// follow prints the bodies of all ledger entries from an index on, and waits for new ones until the
+// user stops the command.
+func (a *connection) follow(cmd *cobra.Command, index raft.Index) error {
 	ctx := cmd.Context()
-	c, err := a.connect(ctx)
+	c, err := a.Connect(ctx)
 	if err != nil {
 		return unlessStopped(ctx, err)
 	}
 	defer c.Close()
-	_, _ = c.Status(ctx) // lets the client learn which servers are frozen before it picks one
+	_, _ = c.Status(ctx) // lets the client detect frozen servers before it picks one to follow
 	for entry, err := range c.Follow(ctx, index) {
 		if ctx.Err() != nil {
 			return nil
 		}
 		if err != nil {
-			return a.failure("following the ledger", err)
+			return a.explainError("following the ledger", err)
 		}
-		if asJSON {
+		if a.json {
 			err = printJSONLine(cmd.OutOrStdout(), entryJSON(entry))
 		} else {
 			_, err = cmd.OutOrStdout().Write(append(entry.Body, '\n'))

@@ -9,43 +9,15 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+
+	"github.com/raftarium/raftarium/server/internal/admin/exit"
 )
-
-// The exit statuses. Scripts and CI rely on them, so they keep their meaning.
-const (
-	exitFailed    = 1
-	exitUsage     = 2
-	exitViolation = 3
-	exitUndecided = 4
-)
-
-// exitError is an error that asks for a status of its own.
-type exitError struct {
-	status int
-	err    error
-}
-
-func (e exitError) Error() string { return e.err.Error() }
-
-func (e exitError) Unwrap() error { return e.err }
 
 // reported is an outcome that the command has already explained on standard output. It sets the
 // exit status, but is not printed as an error.
 type reported struct{ error }
 
 func (r reported) Unwrap() error { return r.error }
-
-// statusOf returns the exit status for how a command ended.
-func statusOf(err error) int {
-	var e exitError
-	switch {
-	case err == nil:
-		return 0
-	case errors.As(err, &e):
-		return e.status
-	}
-	return exitFailed
-}
 
 func main() {
 	cmd, err := command().ExecuteC()
@@ -59,8 +31,8 @@ func main() {
 	if !errors.As(err, new(reported)) {
 		fmt.Fprintln(os.Stderr, "raftarium:", strings.TrimPrefix(err.Error(), "raftarium "))
 	}
-	status := statusOf(err)
-	if status == exitUsage {
+	status := exit.Status(err)
+	if status == exit.Usage {
 		if cmd.Name() == "help" {
 			cmd = cmd.Parent()
 		}
@@ -71,7 +43,7 @@ func main() {
 
 // command builds the whole command line.
 func command() *cobra.Command {
-	root := group(&cobra.Command{
+	root := parentCommand(&cobra.Command{
 		Use:   "raftarium",
 		Short: "An aquarium for Raft: watch a real implementation, break it, and see why",
 		Example: `  raftarium run            the page and a real cluster of three processes
@@ -80,7 +52,7 @@ func command() *cobra.Command {
   raftarium sim --nodes 5 --seed 7 --for 60s --json
   raftarium check recording.raftrace`,
 		SilenceUsage: true, SilenceErrors: true,
-		PersistentPreRunE: func(cmd *cobra.Command, _ []string) error { return settings(cmd) },
+		PersistentPreRunE: func(cmd *cobra.Command, _ []string) error { return applySettings(cmd) },
 	})
 	root.PersistentFlags().String("config", "", "`file` with settings: a line for each flag, as "+
 		"'log-level: debug'")
@@ -121,7 +93,7 @@ func command() *cobra.Command {
 			c.Use, c.Short = "help [COMMAND]", "Explain a command and its flags"
 			c.Long, c.Run, c.RunE = "", nil, help
 		case "completion":
-			group(c)
+			parentCommand(c)
 			for _, shell := range c.Commands() {
 				shell.Args = noArgs
 			}
@@ -129,7 +101,7 @@ func command() *cobra.Command {
 			c.Long = paragraphs(c.Short + ". The help of each shell says how to load it.")
 		}
 	}
-	tolerate(root)
+	normalizeFlags(root)
 	return root
 }
 

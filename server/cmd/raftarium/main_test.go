@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/raftarium/raftarium/server/internal/admin/exit"
 )
 
 var rewrite = flag.Bool("rewrite", false, "write what is said into the golden file")
@@ -32,7 +34,7 @@ func call(args ...string) (out string, status int, err error) {
 	root.SetErr(&b)
 	root.SetArgs(args)
 	err = root.Execute()
-	return b.String(), statusOf(err), err
+	return b.String(), exit.Status(err), err
 }
 
 // TestWhatIsRefused holds the sentence and the status for command lines that are no good.

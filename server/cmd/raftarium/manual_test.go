@@ -9,16 +9,19 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"github.com/raftarium/raftarium/server/internal/admin/exit"
 )
 
-// manual is the page about the command line. Its part below reference is made from the commands.
+// manual is the command-line documentation. Everything after the reference heading is generated
+// from the commands.
 const (
 	manual    = "../../../docs/command-line.md"
 	reference = "\n## Commands\n"
 )
 
-// TestTheManualSaysWhatTheProgramDoes holds docs/command-line.md to the commands, flags and exit
-// statuses that there are; -rewrite writes its reference anew.
+// TestTheManualSaysWhatTheProgramDoes checks that docs/command-line.md matches the commands, flags
+// and exit statuses. Run it with -rewrite to regenerate the reference section.
 func TestTheManualSaysWhatTheProgramDoes(t *testing.T) {
 	b, err := os.ReadFile(manual)
 	if err != nil {
@@ -28,7 +31,7 @@ func TestTheManualSaysWhatTheProgramDoes(t *testing.T) {
 	if !ok {
 		t.Fatalf("%s has no part %q", manual, strings.TrimSpace(reference))
 	}
-	for status := range exitUndecided + 1 {
+	for status := range exit.Undecided + 1 {
 		if !strings.Contains(byHand, fmt.Sprintf("\n| %d | ", status)) {
 			t.Errorf("%s does not explain exit status %d", manual, status)
 		}
@@ -55,7 +58,7 @@ func TestTheManualSaysWhatTheProgramDoes(t *testing.T) {
 	}
 }
 
-// describeCommand writes what the help of a command says, and of those below it, as Markdown.
+// describeCommand writes the help of a command and its subcommands as Markdown.
 func describeCommand(out *strings.Builder, c *cobra.Command) {
 	if c.HasSubCommands() && c.Name() != "completion" {
 		for _, sub := range c.Commands() {
@@ -69,7 +72,7 @@ func describeCommand(out *strings.Builder, c *cobra.Command) {
 	}
 	fmt.Fprintf(out, "\n#### %s\n", strings.TrimPrefix(c.CommandPath(), "raftarium "))
 	for part := range strings.SplitSeq(text, "\n\n") {
-		if strings.HasPrefix(part, "  ") { // a list, whose lines stay as they are
+		if strings.HasPrefix(part, "  ") { // an indented list keeps its line breaks
 			part = "```text\n" + part + "\n```"
 		}
 		fmt.Fprintf(out, "\n%s\n", part)
@@ -110,7 +113,7 @@ func TestExamplesCanBeTyped(t *testing.T) {
 			}
 			for i, w := range words {
 				if strings.ContainsAny(w[:1], "|&<>") || i > 1 && words[i-1] == "run" && c.Name() == "raftarium" {
-					words = words[:i] // what follows is for the shell, or a remark
+					words = words[:i] // the remainder is shell syntax or a comment
 					break
 				}
 			}

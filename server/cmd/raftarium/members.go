@@ -4,16 +4,20 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"text/tabwriter"
 
 	"github.com/spf13/cobra"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/server/wire"
+	"github.com/raftarium/raftarium/server/internal/admin/exit"
+	"github.com/raftarium/raftarium/server/internal/admin/membership"
+	"github.com/raftarium/raftarium/server/internal/admin/survey"
+	"github.com/raftarium/raftarium/server/internal/humanize"
 )
 
 func membersCommand() *cobra.Command {
-	cmd := group(&cobra.Command{
+	cmd := parentCommand(&cobra.Command{
 		Use:     "members",
 		Aliases: []string{"member"},
 		Short:   "List, add, promote, replace and remove the servers of a cluster",
@@ -26,15 +30,13 @@ func membersCommand() *cobra.Command {
 }
 
 func membersListCommand() *cobra.Command {
-	var a access
-	asJSON := false
+	var a connection
 	cmd := &cobra.Command{
 		Use:     "list",
 		Short:   "List the members with their addresses",
 		Example: `  raftarium members list`,
-		Args:    noArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			s, err := a.survey(cmd.Context())
+		Args:    noArgs, RunE: func(cmd *cobra.Command, _ []string) error {
+			s, err := survey.Take(cmd.Context(), a.Cluster)
 			if err != nil {
 				return err
 			}
@@ -44,7 +46,7 @@ func membersListCommand() *cobra.Command {
 					members = append(members, listedMember{r.ID, r.Member, r.Address})
 				}
 			}
-			if asJSON {
+			if a.json {
 				return printJSON(cmd.OutOrStdout(), members)
 			}
 			table := tabwriter.NewWriter(cmd.OutOrStdout(), 0, 0, 2, ' ', 0)
@@ -55,7 +57,6 @@ func membersListCommand() *cobra.Command {
 		},
 	}
 	a.flags(cmd)
-	jsonFlag(cmd, &asJSON)
 	return cmd
 }
 
@@ -67,7 +68,7 @@ type listedMember struct {
 }
 
 func membersAddCommand() *cobra.Command {
-	m := membership{}
+	m := membersOptions{}
 	learner := false
 	cmd := &cobra.Command{
 		Use:         "add ID=HOST:PORT",
@@ -83,12 +84,10 @@ func membersAddCommand() *cobra.Command {
 		Example: `  raftarium members add 4=10.0.0.4:7001 --endpoints 10.0.0.1:7001 \
     --token-file token
   raftarium members add 4 --token-file data/token`,
-		Args: words("ID=HOST:PORT"),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			return m.run(cmd, func(ctx context.Context) error {
-				return m.join(ctx, args[0], learner, nil)
-			})
-		},
+		Args: namedArgs("ID=HOST:PORT"),
+		RunE: m.runE(func(ctx context.Context, args []string) error {
+			return m.join(ctx, args[0], learner, nil)
+		}),
 	}
 	m.flags(cmd)
 	cmd.Flags().BoolVar(&learner, "learner", false, "let it follow, but give it no vote")
@@ -96,32 +95,30 @@ func membersAddCommand() *cobra.Command {
 }
 
 func membersPromoteCommand() *cobra.Command {
-	m := membership{}
+	m := membersOptions{}
 	cmd := &cobra.Command{
 		Use:               "promote ID",
 		Short:             "Give a learner a vote when it has caught up",
 		Example:           `  raftarium members promote 4 --token-file data/token`,
 		ValidArgsFunction: m.completeMembers,
-		Args:              words("ID"),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			return m.run(cmd, func(ctx context.Context) error {
-				id, s, err := m.member(ctx, args[0])
-				if err != nil {
-					return err
-				}
-				if slices.Contains(s.members.Voters, id) {
-					return fmt.Errorf("%v has a vote already", id)
-				}
-				return m.promote(ctx, id, nil)
-			})
-		},
+		Args:              namedArgs("ID"),
+		RunE: m.runE(func(ctx context.Context, args []string) error {
+			id, s, err := m.member(ctx, args[0])
+			if err != nil {
+				return err
+			}
+			if slices.Contains(s.Members.Voters, id) {
+				return fmt.Errorf("%v has a vote already", id)
+			}
+			return m.changer.Promote(ctx, id, nil)
+		}),
 	}
 	m.flags(cmd)
 	return cmd
 }
 
 func membersReplaceCommand() *cobra.Command {
-	m := membership{}
+	m := membersOptions{}
 	cmd := &cobra.Command{
 		Use:   "replace OLD ID=HOST:PORT",
 		Short: "Replace a server by a new one",
@@ -130,23 +127,21 @@ func membersReplaceCommand() *cobra.Command {
 			"add'."),
 		Example:           `  raftarium members replace 2 4=10.0.0.4:7001 --token-file token`,
 		ValidArgsFunction: m.completeMembers,
-		Args:              words("OLD", "ID=HOST:PORT"),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			return m.run(cmd, func(ctx context.Context) error {
-				old, _, err := m.member(ctx, args[0])
-				if err != nil {
-					return err
-				}
-				return m.join(ctx, args[1], false, []raft.NodeID{old})
-			})
-		},
+		Args:              namedArgs("OLD", "ID=HOST:PORT"),
+		RunE: m.runE(func(ctx context.Context, args []string) error {
+			old, _, err := m.member(ctx, args[0])
+			if err != nil {
+				return err
+			}
+			return m.join(ctx, args[1], false, []raft.NodeID{old})
+		}),
 	}
 	m.flags(cmd)
 	return cmd
 }
 
 func membersRemoveCommand() *cobra.Command {
-	m := membership{}
+	m := membersOptions{}
 	cmd := &cobra.Command{
 		Use:   "remove ID",
 		Short: "Remove a server from the cluster",
@@ -154,18 +149,116 @@ func membersRemoveCommand() *cobra.Command {
 			"its ID again. If a majority of the others does not run, the cluster refuses this."),
 		Example:           `  raftarium members remove 2 --token-file data/token`,
 		ValidArgsFunction: m.completeMembers,
-		Args:              words("ID"),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			return m.run(cmd, func(ctx context.Context) error {
-				id, _, err := m.member(ctx, args[0])
-				if err != nil {
-					return err
-				}
-				return m.change(ctx, fmt.Sprintf("removing %v", id),
-					wire.ChangeRequest{Remove: []raft.NodeID{id}})
-			})
-		},
+		Args:              namedArgs("ID"),
+		RunE: m.runE(func(ctx context.Context, args []string) error {
+			id, _, err := m.member(ctx, args[0])
+			if err != nil {
+				return err
+			}
+			return m.changer.Remove(ctx, id)
+		}),
 	}
 	m.flags(cmd)
 	return cmd
+}
+
+// memberChange is the body of a command that changes the members.
+type memberChange func(ctx context.Context, args []string) error
+
+// membersOptions holds the flags of the commands that change the members.
+type membersOptions struct {
+	connection
+	changer membership.Changer
+}
+
+func (m *membersOptions) flags(cmd *cobra.Command) {
+	m.gracefulFlags(cmd, 0, "give up after this time, as 5m; 0 waits for as long as it takes")
+}
+
+// runE adapts run to the signature of cobra.Command.RunE.
+func (m *membersOptions) runE(do memberChange) func(*cobra.Command, []string) error {
+	return func(cmd *cobra.Command, args []string) error { return m.run(cmd, args, do) }
+}
+
+// run calls do, which performs a membership change, with --timeout as the deadline if it is set. It
+// then prints the resulting members.
+func (m *membersOptions) run(cmd *cobra.Command, args []string, do memberChange) error {
+	m.changer.Cluster, m.changer.Progress.Out = m.Cluster, cmd.ErrOrStderr()
+	ctx := cmd.Context()
+	if m.Timeout > 0 {
+		limited, cancel := context.WithTimeout(ctx, m.Timeout)
+		defer cancel()
+		ctx = limited
+	}
+	err := do(ctx, args)
+	m.changer.Progress.Clear()
+	if err != nil {
+		return err
+	}
+	s, err := m.changer.Result(ctx)
+	if err != nil {
+		return err
+	}
+	if m.json {
+		return printJSON(cmd.OutOrStdout(), s.Members)
+	}
+	text := fmt.Sprintf("%s: %s", humanize.Count(len(s.Members.Voters), "voter"),
+		humanize.List(s.Members.Voters))
+	if len(s.Members.Learners) > 0 {
+		text += fmt.Sprintf("; %s: %s", humanize.Count(len(s.Members.Learners), "learner"),
+			humanize.List(s.Members.Learners))
+	}
+	fmt.Fprintln(cmd.OutOrStdout(), text)
+	return nil
+}
+
+// member parses an ID and checks that it belongs to a member of the cluster.
+func (m *membersOptions) member(ctx context.Context, text string) (raft.NodeID, *survey.Survey,
+	error) {
+	id, err := parseID(text)
+	if err != nil {
+		return 0, nil, exit.Usagef("the server %q %w", text, err)
+	}
+	s, err := m.changer.Lookup(ctx, id)
+	return id, s, err
+}
+
+// join adds the server that text describes. Unless learner is set, it then promotes that server
+// and removes the servers in old.
+func (m *membersOptions) join(ctx context.Context, text string, learner bool,
+	old []raft.NodeID) error {
+	s, err := survey.Take(ctx, m.Cluster)
+	if err != nil {
+		return err
+	}
+	id, address, err := parseNewMember(text, s.Local)
+	if err != nil {
+		return err
+	}
+	if err := m.changer.Add(ctx, s, id, address); err != nil || learner {
+		return err
+	}
+	return m.changer.Promote(ctx, id, old)
+}
+
+// parseNewMember parses ID=HOST:PORT. For a local cluster it accepts only an ID, because 'raftarium
+// run' chooses the address itself.
+func parseNewMember(text string, local bool) (raft.NodeID, string, error) {
+	name, _, named := strings.Cut(text, "=")
+	id, err := parseID(name)
+	switch {
+	case err != nil:
+		return 0, "", exit.Usagef("the new server %q must be ID=HOST:PORT, as 4=10.0.0.4:7001",
+			text)
+	case local && named:
+		return 0, "", fmt.Errorf("this is a cluster of 'raftarium run', which starts the new "+
+			"server by itself: write %d without an address", id)
+	case local:
+		return id, "", nil
+	}
+	peers, err := parsePeers("the new server", text, false)
+	if err != nil {
+		return 0, "", exit.Invalid(err)
+	}
+	return id, peers[id], nil
 }

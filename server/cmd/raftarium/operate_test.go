@@ -11,26 +11,48 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/server/internal/admin/exit"
+	"github.com/raftarium/raftarium/server/internal/admin/recording"
+	"github.com/raftarium/raftarium/server/internal/admin/survey"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// operate runs a command for the servers of a test, with something on standard input.
+// lines is an output buffer that is safe for concurrent reads and writes.
+type lines struct {
+	mu sync.Mutex
+	b  bytes.Buffer
+}
+
+func (l *lines) Write(b []byte) (int, error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.b.Write(b)
+}
+
+func (l *lines) String() string {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.b.String()
+}
+
+// operate runs a command against the test cluster, with in as its standard input.
 func (s *served) operate(in string, args ...string) (out string, status int, err error) {
 	s.t.Helper()
 	ctx, cancel := context.WithTimeout(s.t.Context(), patience)
 	defer cancel()
 	var b bytes.Buffer
 	err = s.command(ctx, &b, strings.NewReader(in), args...)
-	return b.String(), statusOf(err), err
+	return b.String(), exit.Status(err), err
 }
 
-// command runs a command line whose end a context can bring.
+// command runs a command against the test cluster until it finishes or ctx is cancelled.
 func (s *served) command(ctx context.Context, out io.Writer, in io.Reader, args ...string) error {
 	access := []string{"--endpoints", strings.Join(s.addrs, ","), "--token-file", s.secret}
 	flags := len(args)
@@ -45,7 +67,7 @@ func (s *served) command(ctx context.Context, out io.Writer, in io.Reader, args 
 	return root.ExecuteContext(ctx)
 }
 
-// must is operate for a command that succeeds.
+// must runs a command and returns its output. It fails the test if the command fails.
 func (s *served) must(args ...string) string {
 	s.t.Helper()
 	out, _, err := s.operate("", args...)
@@ -58,7 +80,7 @@ func (s *served) must(args ...string) string {
 // TestValuesComeBackByteForByte puts values as arguments and from standard input.
 func TestValuesComeBackByteForByte(t *testing.T) {
 	s := serveThree(t)
-	s.put(1, "x", "1") // so that there is a leader
+	s.put(1, "x", "1") // wait for a leader
 	every := make([]byte, 256)
 	for i := range every {
 		every[i] = byte(i)
@@ -76,20 +98,20 @@ func TestValuesComeBackByteForByte(t *testing.T) {
 			t.Errorf("%q, as an argument, came back as %q", value, got)
 		}
 		s.must("del", key)
-		if out, status, err := s.operate("", "get", key); status != exitFailed || out != "" {
+		if out, status, err := s.operate("", "get", key); status != exit.Failed || out != "" {
 			t.Errorf("a deleted key: %q, %d, %v", out, status, err)
 		}
 	}
-	if _, status, err := s.operate("", "del", "none"); status != exitFailed {
+	if _, status, err := s.operate("", "del", "none"); status != exit.Failed {
 		t.Errorf("deleting what there is not: %d, %v", status, err)
 	}
-	if _, status, err := s.operate("", "append", "x"); status != exitFailed ||
+	if _, status, err := s.operate("", "append", "x"); status != exit.Failed ||
 		!strings.Contains(fmt.Sprint(err), "ledger") {
 		t.Errorf("appending without a ledger: %d, %v", status, err)
 	}
 }
 
-// TestKeysAreListedAndCompared lists keys, and sets values on conditions.
+// TestKeysAreListedAndCompared covers list, shell completion and cas.
 func TestKeysAreListedAndCompared(t *testing.T) {
 	s := serveThree(t)
 	s.put(1, "a%2F1", "one")
@@ -112,7 +134,7 @@ func TestKeysAreListedAndCompared(t *testing.T) {
 	s.must("cas", "--absent", "c", "y")
 	for _, args := range [][]string{{"cas", "b", "", "z"}, {"cas", "--absent", "b", "z"}} {
 		_, status, err := s.operate("", args...)
-		if status != exitFailed || !strings.Contains(fmt.Sprint(err), `the value is "x"`) {
+		if status != exit.Failed || !strings.Contains(fmt.Sprint(err), `the value is "x"`) {
 			t.Errorf("%v: %d, %v", args, status, err)
 		}
 	}
@@ -121,7 +143,7 @@ func TestKeysAreListedAndCompared(t *testing.T) {
 	}
 }
 
-// TestALedgerIsFollowed reads bodies one by one, and all as they come.
+// TestALedgerIsFollowed reads ledger entries both by index and with --follow.
 func TestALedgerIsFollowed(t *testing.T) {
 	s := serveThree(t, "--machine", "ledger")
 	until(t, "there is a leader", func() bool {
@@ -185,17 +207,18 @@ func TestMembersComeAndGo(t *testing.T) {
 	if got := s.must("transfer", "5"); !strings.HasPrefix(got, "S5 leads in term ") {
 		t.Errorf("after the transfer: %q", got)
 	}
-	if _, status, err := s.operate("", "members", "remove", "9"); status != exitFailed ||
+	if _, status, err := s.operate("", "members", "remove", "9"); status != exit.Failed ||
 		err.Error() != "S9 is not a member; the members are S1, S2, S5" {
 		t.Errorf("removing a stranger: %v", err)
 	}
 }
 
-// TestStatusTellsWhetherTheClusterCommits kills a majority.
+// TestStatusTellsWhetherTheClusterCommits checks status with all servers up, with one down, and
+// without a quorum.
 func TestStatusTellsWhetherTheClusterCommits(t *testing.T) {
 	s := serveThree(t)
 	s.put(1, "x", "1")
-	var got survey
+	var got survey.Survey
 	until(t, "all servers are there", func() bool {
 		if err := json.Unmarshal([]byte(s.must("status", "--json")), &got); err != nil {
 			t.Fatal(err)
@@ -209,14 +232,14 @@ func TestStatusTellsWhetherTheClusterCommits(t *testing.T) {
 		return n == 3 && got.CanCommit && got.Leader != 0
 	})
 	s.must("status", "--wait", "1m")
-	kill := func(nth int) { // process that was started
+	kill := func(nth int) { // nth counts processes in the order they were started
 		if err := s.procs[nth-1].Process.Kill(); err != nil {
 			t.Fatal(err)
 		}
-		_, _ = s.procs[nth-1].Process.Wait() // its port is closed then
+		_, _ = s.procs[nth-1].Process.Wait() // ensures that its port is closed
 	}
 	kill(3)
-	if _, status, err := s.operate("", "status", "--wait", "1ms"); status != exitFailed ||
+	if _, status, err := s.operate("", "status", "--wait", "1ms"); status != exit.Failed ||
 		!strings.HasPrefix(fmt.Sprint(err), "S3 is not ready: ") {
 		t.Errorf("without S3: %d, %v", status, err)
 	}
@@ -225,13 +248,13 @@ func TestStatusTellsWhetherTheClusterCommits(t *testing.T) {
 	kill(2)
 	kill(4) // S3
 	out, status, err := s.operate("", "status")
-	if status != exitFailed || !strings.Contains(fmt.Sprint(err), "S2, S3") ||
+	if status != exit.Failed || !strings.Contains(fmt.Sprint(err), "S2, S3") ||
 		!strings.Contains(out, "The cluster cannot commit.") {
 		t.Errorf("without a majority: %d, %v\n%s", status, err, out)
 	}
 }
 
-// TestEventsAreExplained waits for the sentence about an election.
+// TestEventsAreExplained transfers leadership until the events command reports an election.
 func TestEventsAreExplained(t *testing.T) {
 	s := serveThree(t)
 	s.put(1, "x", "1")
@@ -252,7 +275,7 @@ func TestEventsAreExplained(t *testing.T) {
 	}
 }
 
-// until waits until something is so.
+// until polls ok until it returns true, and fails the test on timeout.
 func until(t *testing.T, what string, ok func() bool) {
 	t.Helper()
 	for end := time.Now().Add(patience); !ok(); time.Sleep(20 * time.Millisecond) {
@@ -262,7 +285,8 @@ func until(t *testing.T, what string, ok func() bool) {
 	}
 }
 
-// TestARecordingKeepsTheNewestEvents records a cluster in two files, of which each can be read.
+// TestARecordingKeepsTheNewestEvents checks that record --last rotates its file, and that both
+// files can be read on their own.
 func TestARecordingKeepsTheNewestEvents(t *testing.T) {
 	s := serveThree(t)
 	s.put(1, "x", "1")
@@ -272,23 +296,23 @@ func TestARecordingKeepsTheNewestEvents(t *testing.T) {
 	ended := make(chan error, 1)
 	go func() { ended <- s.command(ctx, io.Discard, nil, "record", "--last", "10ms", path) }()
 	until(t, "there is an older file", func() bool {
-		_, err := os.Stat(before(path))
+		_, err := os.Stat(recording.RotatedPath(path))
 		return err == nil
 	})
 	cancel()
 	if err := <-ended; err != nil {
 		t.Errorf("it ends with %v", err)
 	}
-	for _, file := range []string{path, before(path)} {
-		rec, err := openRecording(file)
+	for _, file := range []string{path, recording.RotatedPath(path)} {
+		rec, err := recording.Open(file)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if first, err := rec.next(); err != nil || first.Body.Kind() != trace.KindKeyFrame {
+		if first, err := rec.Next(); err != nil || first.Body.Kind() != trace.KindKeyFrame {
 			t.Errorf("%s begins with %v, %v", file, first.Body, err)
 		}
-		if !rec.whole || len(rec.header.Members) != 3 {
-			t.Errorf("%s is whole: %v, with %d members", file, rec.whole, len(rec.header.Members))
+		if !rec.Complete || len(rec.Header.Members) != 3 {
+			t.Errorf("%s is whole: %v, with %d members", file, rec.Complete, len(rec.Header.Members))
 		}
 	}
 	if _, _, err := s.operate("", "record", path); err == nil ||
@@ -299,15 +323,15 @@ func TestARecordingKeepsTheNewestEvents(t *testing.T) {
 		t.Fatal(err)
 	}
 	if _, _, err := s.operate("", "record", "--last", "10ms", path); err == nil ||
-		!strings.Contains(err.Error(), before(path)+" exists") {
+		!strings.Contains(err.Error(), recording.RotatedPath(path)+" exists") {
 		t.Errorf("with an older file in the way it ends with %v", err)
 	}
 	other := filepath.Join(t.TempDir(), "x.raftrace")
-	if err := os.Mkdir(before(other), 0o755); err != nil {
+	if err := os.Mkdir(recording.RotatedPath(other), 0o755); err != nil {
 		t.Fatal(err)
 	}
 	_, _, err := s.operate("", "record", "--last", "10ms", "--force", other)
-	if !errors.Is(err, errRecording) {
+	if !errors.Is(err, recording.ErrWrite) {
 		t.Errorf("when the older file cannot be replaced it ends with %v", err)
 	}
 }

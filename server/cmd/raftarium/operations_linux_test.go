@@ -11,6 +11,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"strconv"
 	"strings"
 	"sync"
 	"syscall"
@@ -27,7 +28,7 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// limited is a process of the program that may open 128 files.
+// limited is a raftarium process with a limit of 128 open files.
 type limited struct {
 	*exec.Cmd
 	t      *testing.T
@@ -48,7 +49,7 @@ func startLimited(t *testing.T, terminal *os.File, args ...string) *limited {
 		t.Fatal(err)
 	}
 	go func() {
-		_ = p.Wait() // the test looks at ProcessState
+		_ = p.Wait() // the test inspects ProcessState
 		close(p.exited)
 	}()
 	t.Cleanup(func() {
@@ -77,7 +78,7 @@ func writeFile(t *testing.T, path, text string) string {
 	return path
 }
 
-// serveLimited starts a member of a cluster at the addresses.
+// serveLimited starts one member of a cluster whose servers have the given addresses.
 func serveLimited(t *testing.T, dir string, id int, addrs []string, args ...string) *limited {
 	t.Helper()
 	var peers []string
@@ -126,7 +127,7 @@ func TestIdleConnectionsStopNeitherSnapshotsNorPeers(t *testing.T) {
 	second.kill()
 	leakConnections(t, addrs[0], 140)
 	first.awaitOutput("too many connections")
-	serveLimited(t, dir, 2, addrs) // without it there is no majority
+	serveLimited(t, dir, 2, addrs) // needed for a quorum
 	c, err := client.New(addrs[:1], client.Options{Give: patience})
 	if err != nil {
 		t.Fatal(err)
@@ -146,8 +147,8 @@ func TestIdleConnectionsStopNeitherSnapshotsNorPeers(t *testing.T) {
 	writers.Wait()
 	first.awaitOutput("a snapshot was taken")
 	metrics := api.Must("GET", url+"/metrics", "").Body
-	if shed := sample(metrics, "raftarium_connections_shed_total", `why="idle"`); shed == nil ||
-		*shed < 300 {
+	shed := regexp.MustCompile(`(?m)^raftarium_connections_shed_total\{.*why="idle".* (\d+)$`)
+	if n, _ := strconv.Atoi(shed.ReplaceAllString(shed.FindString(metrics), "$1")); n < 300 {
 		t.Errorf("the metrics do not count the closed connections:\n%s", metrics)
 	}
 	if strings.Contains(first.output.String(), "too many open files") {
@@ -284,7 +285,8 @@ func TestRunRotatesCredentialsAndStopsWithItsTerminal(t *testing.T) {
 	}
 }
 
-// ownPageHeader returns what the page of 'raftarium run' learns when it connects with a token.
+// ownPageHeader connects to the event stream of 'raftarium run' with a token, as its page does, and
+// returns the stream's header.
 func ownPageHeader(t *testing.T, addr, token string) trace.Header {
 	t.Helper()
 	conn, _, err := websocket.Dial(t.Context(), "ws://"+addr+"/v1/watch",
@@ -295,7 +297,8 @@ func ownPageHeader(t *testing.T, addr, token string) trace.Header {
 	defer conn.CloseNow() //nolint:errcheck // nothing waits for the end
 	conn.SetReadLimit(wire.MaxDown)
 	remote := wire.NewRemote(1, func(b []byte) {
-		_ = conn.Write(t.Context(), websocket.MessageBinary, b) // reading will fail too
+		// a failed write also fails the next read
+		_ = conn.Write(t.Context(), websocket.MessageBinary, b)
 	})
 	remote.Hello(token)
 	remote.Open("")

@@ -13,18 +13,19 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// inNamespace says that a test runs in a network of its own.
+// inNamespace is the environment variable that marks the test process inside the network namespace.
 const inNamespace = "RAFTARIUM_TEST_NETWORK"
 
-// What a silent network lasts, and how soon after it writes must succeed. TCP alone would try its
-// old connections again after 10 to 13 s. The usual time is 1 s; the rest is for a busy machine.
+// outage is how long all packets are dropped, and soon is how quickly writes must succeed
+// afterwards. TCP's own backoff would retry the old connections only after 10 to 13 s. Recovery
+// usually takes 1 s; the margin is for busy machines.
 const (
 	outage = 15 * time.Second
 	soon   = 8 * time.Second
 )
 
-// TestAClusterSurvivesASilentNetwork drops all packets without an error, in a network namespace.
-// Where the machine allows none, the tests of package server have a relay for it.
+// TestAClusterSurvivesASilentNetwork silently drops all packets, inside a network namespace. It is
+// skipped if namespaces are unavailable; package server tests the same case with a relay.
 func TestAClusterSurvivesASilentNetwork(t *testing.T) {
 	if os.Getenv(inNamespace) == "" {
 		t.Parallel()
@@ -55,7 +56,7 @@ func TestAClusterSurvivesASilentNetwork(t *testing.T) {
 
 	s := serveThree(t)
 	for node := range s.addrs {
-		s.put(node+1, "x", "before") // so that requests are passed on, and connections kept
+		s.put(node+1, "x", "before") // open the connections that forward requests to the leader
 	}
 	ip(t, append([]string{"xfrm", "policy", "add"}, silence...)...)
 	time.Sleep(outage)
@@ -78,7 +79,7 @@ func ip(t *testing.T, args ...string) {
 	}
 }
 
-// status returns what a node says of the cluster.
+// status returns a server's /v1/status response.
 func (s *served) status(node int) (m wire.Metadata) {
 	s.t.Helper()
 	res, err := http.Get("http://" + s.addrs[node-1] + "/v1/status")
@@ -92,8 +93,8 @@ func (s *served) status(node int) (m wire.Metadata) {
 	return m
 }
 
-// TestAPausedServerIsTakenBack stops a follower until the others have given up their connections to
-// it. It comes back by new ones, and nobody is elected for it.
+// TestAPausedServerIsTakenBack suspends a follower until the other servers have closed their
+// connections to it. After it resumes, it must reconnect without causing an election.
 func TestAPausedServerIsTakenBack(t *testing.T) {
 	t.Parallel()
 	s := serveThree(t)

@@ -24,7 +24,7 @@ func pipeState(out io.Writer) (closed, full bool) {
 	if err != nil {
 		return false, false
 	}
-	_ = raw.Control(func(fd uintptr) { // after an error nothing is known, and the next poll retries
+	_ = raw.Control(func(fd uintptr) { // on error, report false; the next poll retries
 		fds := []unix.PollFd{{Fd: int32(fd), Events: unix.POLLOUT}}
 		if _, err := unix.Poll(fds, 0); err == nil {
 			closed = fds[0].Revents&(unix.POLLERR|unix.POLLHUP) != 0

@@ -15,11 +15,11 @@ import (
 	"github.com/raftarium/raftarium/raft/sim"
 )
 
-// promises is a file with a line for each command, flag and exit status that users rely on.
+// promises lists every released command, flag and exit status, one per line.
 const promises = "testdata/promises.txt"
 
-// TestCommandsFlagsAndStatusesStay holds the command line to what was released. Lines may only come
-// to the file, which -rewrite does; none may go.
+// TestCommandsFlagsAndStatusesStay checks that the command line stays backward compatible. Running
+// it with -rewrite adds new lines to the promises file; lines must never be removed.
 func TestCommandsFlagsAndStatusesStay(t *testing.T) {
 	now := append(surface(command()), statuses(t)...)
 	b, err := os.ReadFile(promises)
@@ -51,7 +51,7 @@ func TestCommandsFlagsAndStatusesStay(t *testing.T) {
 	}
 }
 
-// surface lists the commands and flags below a command, and the words that flags take.
+// surface lists the subcommands and flags of a command, and the allowed values of each flag.
 func surface(cmd *cobra.Command) []string {
 	path := cmd.CommandPath()
 	lines := []string{path}
@@ -84,9 +84,10 @@ func surface(cmd *cobra.Command) []string {
 	return lines
 }
 
-// statuses runs commands on files of every kind, and lists how they end.
+// statuses runs commands on files of every kind, and lists their exit statuses.
 func statuses(t *testing.T) (lines []string) {
 	t.Helper()
+	t.Setenv("RAFTARIUM_LISTEN", "127.0.0.1:0") // never bind the default port
 	dir := t.TempDir()
 	path := func(name string) string { return filepath.Join(dir, name) }
 	good, _ := played(t, sim.DefaultConfig(), 30*raft.Second)

@@ -2,28 +2,27 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
+	"io"
 	"os"
 	"os/signal"
-	"path/filepath"
 	"slices"
 	"strings"
 	"syscall"
 
-	"github.com/google/uuid"
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/internal/admin/backup"
-	"github.com/raftarium/raftarium/server/internal/admin/hints"
-	"github.com/raftarium/raftarium/server/supervisor"
+	"github.com/raftarium/raftarium/server/internal/admin/exit"
+	"github.com/raftarium/raftarium/server/internal/admin/repair"
+	"github.com/raftarium/raftarium/server/internal/console"
+	"github.com/raftarium/raftarium/server/internal/humanize"
 )
 
-// restorer makes a new cluster from backups, or from the data of one server.
-type restorer struct {
-	progress
+// restoreOptions holds the flags of the restore command.
+type restoreOptions struct {
+	console.Progress
 	data     []string
 	dataAt   *positionedFlag
 	groups   []string
@@ -33,7 +32,7 @@ type restorer struct {
 }
 
 func restoreCommand() *cobra.Command {
-	var r restorer
+	var r restoreOptions
 	cmd := &cobra.Command{
 		Use:   "restore FILE... --data DIR...",
 		Short: "Make a new cluster from a backup, or from the only server that is left",
@@ -53,9 +52,10 @@ func restoreCommand() *cobra.Command {
   ssh vault cat monday.backup.gz | raftarium restore - --data d1 d2 d3
   raftarium restore first.backup orders.backup --data d1 d2 d3
   raftarium restore --from-node d2 --data new1`,
-		Args: func(*cobra.Command, []string) error { return nil }, // run reads them with --data
+		// validated in run, together with --data
+		Args: func(*cobra.Command, []string) error { return nil },
 		RunE: func(cmd *cobra.Command, args []string) error {
-			r.progress.out = cmd.ErrOrStderr()
+			r.Out = cmd.ErrOrStderr()
 			ctx, stop := signal.NotifyContext(cmd.Context(), os.Interrupt, syscall.SIGTERM)
 			defer stop()
 			return r.run(ctx, cmd, args)
@@ -92,9 +92,10 @@ func (p *positionedFlag) Set(text string) error {
 	return p.Value.Set(text)
 }
 
-// split separates the backups from the directories among the arguments. Those before --data are
-// backups. If there are none, the first argument is one, and so are existing files that follow it.
-func (r *restorer) split(args []string) (files, dirs []string) {
+// split divides the positional arguments into backup files and data directories. Arguments before
+// --data are backups. If --data comes first, the first argument is a backup, as is each existing
+// file that directly follows it.
+func (r *restoreOptions) split(args []string) (files, dirs []string) {
 	n := r.dataAt.args
 	if r.fromNode != "" {
 		n = 0
@@ -108,15 +109,23 @@ func (r *restorer) split(args []string) (files, dirs []string) {
 	return args[:n], slices.Concat(r.data, args[n:])
 }
 
-func (r *restorer) run(ctx context.Context, cmd *cobra.Command, args []string) error {
+func (r *restoreOptions) run(ctx context.Context, cmd *cobra.Command, args []string) error {
 	files, dirs := r.split(args)
 	if err := r.checkSource(files); err != nil {
 		return err
 	}
-	if err := r.checkDirs(dirs); err != nil {
+	if len(r.data) == 0 {
+		hint := ""
+		if len(dirs) > 0 {
+			hint = ", as in --data " + strings.Join(dirs, " ")
+		}
+		return exit.Usagef("--data is missing: name an empty or new directory for each new "+
+			"server%s", hint)
+	}
+	if err := repair.CheckDirs(dirs); err != nil {
 		return err
 	}
-	defer r.clear()
+	defer r.Clear()
 	if r.fromNode != "" {
 		return r.fromSurvivor(ctx, cmd.OutOrStdout(), dirs)
 	}
@@ -130,10 +139,11 @@ func (r *restorer) run(ctx context.Context, cmd *cobra.Command, args []string) e
 		if err := in.Spool(dirs[0]); err != nil {
 			return err
 		}
-		r.now("checking %s", inputName(file))
+		r.Update("checking %s", inputName(file))
 		groups, err := backup.Check(in.Read)
 		if err != nil {
-			return backupError(ctx, file, "raftarium restore - --data "+shellWords(dirs), err)
+			return backupError(ctx, file, "raftarium restore - --data "+humanize.Shell(dirs...),
+				err)
 		}
 		inputs = append(inputs, &backup.Checked{Name: inputName(file), Source: in.Read,
 			Groups: groups})
@@ -142,7 +152,7 @@ func (r *restorer) run(ctx context.Context, cmd *cobra.Command, args []string) e
 	if err != nil {
 		return err
 	}
-	c, err := r.make(ctx, plan, dirs)
+	c, err := r.create(ctx, plan, dirs)
 	if err != nil {
 		return err
 	}
@@ -155,107 +165,65 @@ func (r *restorer) run(ctx context.Context, cmd *cobra.Command, args []string) e
 	return nil
 }
 
-// checkSource returns what is wrong with the arguments that name the data to restore.
-func (r *restorer) checkSource(files []string) error {
+// checkSource validates the arguments that name the data to restore.
+func (r *restoreOptions) checkSource(files []string) error {
 	switch {
 	case r.fromNode != "":
 		return nil
 	case len(files) == 0:
-		return usagef("FILE is missing: write raftarium restore FILE --data DIR..., where " +
+		return exit.Usagef("FILE is missing: write raftarium restore FILE --data DIR..., where " +
 			"FILE was made by 'raftarium backup'")
 	case len(r.lost) > 0:
-		return usagef("--lost needs --from-node")
+		return exit.Usagef("--lost needs --from-node")
 	}
 	for i, file := range files {
 		if slices.Contains(files[:i], file) {
-			return usagef("%s is named twice", inputName(file))
+			return exit.Usagef("%s is named twice", inputName(file))
 		}
 		if info, err := os.Stat(file); file != backup.Stdin && err == nil && info.IsDir() {
-			return usagef("%s is a directory, not a backup; for the data of a server write "+
+			return exit.Usagef("%s is a directory, not a backup; for the data of a server write "+
 				"--from-node %s", file, file)
 		}
 	}
 	return nil
 }
 
-// checkDirs returns what is wrong with the new data directories.
-func (r *restorer) checkDirs(dirs []string) error {
-	if len(r.data) == 0 {
-		hint := ""
-		if len(dirs) > 0 {
-			hint = ", as in --data " + strings.Join(dirs, " ")
-		}
-		return usagef("--data is missing: name an empty or new directory for each new server%s",
-			hint)
+// fromSurvivor implements --from-node: it creates a new cluster from the data directory of one
+// server of the old cluster.
+func (r *restoreOptions) fromSurvivor(ctx context.Context, out io.Writer, dirs []string) error {
+	s, err := repair.OpenSurvivor(ctx, r.fromNode, r.lost, &r.Progress)
+	if err != nil {
+		return err
 	}
-	if len(dirs) > raft.MaxMembers {
-		return usagef("--data names %d directories; a cluster has up to %d servers", len(dirs),
-			raft.MaxMembers)
+	defer s.Close()
+	plan, err := backup.NewPlan(s.Inputs, nil)
+	if err != nil {
+		return err
 	}
-	if data := ofRun(dirs); data != "" {
-		if _, err := os.Stat(filepath.Join(data, "cluster.json")); err == nil {
-			return fmt.Errorf("--data %s: %s holds a cluster of 'raftarium run' already; use "+
-				"another directory", dirs[0], data)
-		}
+	c, err := r.create(ctx, plan, dirs)
+	if err != nil {
+		return err
 	}
-	seen := map[string]bool{}
-	for _, dir := range dirs {
-		whole, err := filepath.Abs(dir)
-		if dir == "" || dir == backup.Stdin || err != nil {
-			return usagef("--data %q is not a directory", dir)
-		}
-		if seen[whole] {
-			return usagef("--data names %s twice: each server needs a directory of its own", dir)
-		}
-		seen[whole] = true
-		if err := hints.Folder(dir, func(string) bool { return false }); err != nil {
-			return err
-		}
+	if r.asJSON {
+		return printJSON(out, c)
 	}
+	fmt.Fprintf(out, "%s with all that %v had saved, up to index %d (term %d).\n",
+		describeDirs(dirs), s.Node, plan.Parts[0].Last, plan.Parts[0].Term)
+	c.printGroups(out)
+	printLossWarning(out, s)
+	c.printNext(out)
 	return nil
 }
 
-// make creates the data directories of a new cluster.
-func (r *restorer) make(ctx context.Context, plan *backup.Plan, dirs []string) (*restored, error) {
-	t := backup.Target{Cluster: uuid.New(), Dirs: dirs}
-	for i := range dirs {
-		t.Servers = append(t.Servers, raft.NodeID(i+1))
+// create writes the data directories of the new cluster, and returns its summary.
+func (r *restoreOptions) create(ctx context.Context, plan *backup.Plan,
+	dirs []string) (*restored, error) {
+	r.Update("writing %s", strings.Join(dirs, ", "))
+	defer r.Clear()
+	id, err := repair.NewCluster(ctx, plan, dirs)
+	c := &restored{Cluster: id.String(), Directories: dirs, Missing: plan.Missing, plan: plan}
+	for _, p := range plan.Parts {
+		c.Groups = append(c.Groups, restoredGroup{p.Name, p.Machine, p.Last, p.From.Name})
 	}
-	r.now("writing %s", strings.Join(dirs, ", "))
-	defer r.clear()
-	now := founders{t.Servers, plan.Parts[0].Machine}
-	err := plan.Restore(ctx, &t, func(dir string) error {
-		if err := now.keep(dir); err != nil || dir != dirs[len(dirs)-1] || ofRun(dirs) == "" {
-			return err
-		}
-		return supervisor.Adopt(ofRun(dirs), t.Cluster, now.machine, len(dirs))
-	})
-	switch {
-	case err == nil:
-		return restoredOf(plan, &t), nil
-	case ctx.Err() != nil:
-		err = errors.New("it was interrupted, and nothing was restored")
-	case errors.Is(err, syscall.ENOSPC):
-		err = fmt.Errorf("--data %s: the disk is full, and nothing was restored",
-			strings.Join(dirs, " "))
-	}
-	return nil, err
-}
-
-// mostLocal is how many nodes 'raftarium run' starts.
-const mostLocal = 9
-
-// ofRun returns the data directory of 'raftarium run' that directories are made for: DATA if they
-// are DATA/S1, DATA/S2 and so on; else nothing.
-func ofRun(dirs []string) string {
-	parent := filepath.Dir(dirs[0])
-	for i, dir := range dirs {
-		if filepath.Clean(dir) != filepath.Join(parent, fmt.Sprintf("S%d", i+1)) {
-			return ""
-		}
-	}
-	if len(dirs) > mostLocal {
-		return ""
-	}
-	return parent
+	return c, err
 }

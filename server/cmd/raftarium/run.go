@@ -12,6 +12,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/admin/exit"
+	"github.com/raftarium/raftarium/server/internal/admin/remote"
 	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
 	"github.com/raftarium/raftarium/server/internal/web/pagebuild"
 	"github.com/raftarium/raftarium/server/supervisor"
@@ -56,7 +58,7 @@ func runCommand() *cobra.Command {
 				return o.runEtcd(cmd)
 			}
 			if o.etcd != "" {
-				return usagef("--etcd needs --engine etcd")
+				return exit.Usagef("--etcd needs --engine etcd")
 			}
 			return o.run(cmd.OutOrStdout())
 		},
@@ -92,18 +94,19 @@ func runCommand() *cobra.Command {
 
 // check says everything that is wrong with the options.
 func (o *runOptions) check() error {
-	listen, err := listenAt(o.cfg.Listen)
+	listen, err := parseListen(o.cfg.Listen)
 	o.cfg.Listen = listen
 	o.cfg.TLSCert, o.cfg.TLSKey = o.files.Cert, o.files.Key
-	errs := []error{err, checkPair(&o.files), checkAllowed(o.cfg.AllowHosts, o.cfg.AllowOrigins),
+	errs := []error{err, remote.CheckKeyPair(&o.files), checkAllowed(o.cfg.AllowHosts,
+		o.cfg.AllowOrigins),
 		checkRetain(o.cfg.Machine, o.cfg.RetainBytes, o.cfg.RetainAge), o.timeouts.check(),
 		checkGrace(o.cfg.RotationGrace)}
 	if o.cfg.Dir == "" {
-		errs = append(errs, usagef("--data is empty: name a directory for the cluster's data"))
+		errs = append(errs, exit.Usagef("--data is empty: name a directory for the cluster's data"))
 	}
 	if o.cfg.Nodes < 1 || o.cfg.Nodes > 9 {
 		return errors.Join(append(errs,
-			usagef("--nodes %d: a local cluster has 1 to 9 nodes", o.cfg.Nodes))...)
+			exit.Usagef("--nodes %d: a local cluster has 1 to 9 nodes", o.cfg.Nodes))...)
 	}
 	return errors.Join(append(errs, o.preferred.check(func(id raft.NodeID) error {
 		if int(id) > o.cfg.Nodes {
@@ -130,11 +133,11 @@ func (o *runOptions) run(out io.Writer) error {
 	// Under nohup SIGHUP is ignored from the start, and the cluster is meant to outlive the
 	// terminal.
 	attached := !signal.Ignored(syscall.SIGHUP) && hasTerminal()
-	hangup, stopHangups := hangups()
+	hangup, stopHangups := notifyHangup()
 	defer stopHangups()
 	s, err := supervisor.Start(o.cfg)
 	if err != nil {
-		return flagOf(err)
+		return remote.TLSFlagError(err)
 	}
 	o.greet(out, s)
 	s.Report(out)
@@ -178,8 +181,8 @@ func (o *runOptions) greet(out io.Writer, s *supervisor.Supervisor) {
 	fmt.Fprintf(out, "Raftarium: %s\n", s.URL())
 	fmt.Fprintf(out, "  live cluster: %d nodes, %s store, data in %s\n", o.cfg.Nodes, o.cfg.Store,
 		o.cfg.Dir)
-	greetOthers(out, s)
+	printRemoteAccess(out, s)
 	if o.class {
-		greetClass(out, s)
+		printClassroom(out, s)
 	}
 }

@@ -14,6 +14,8 @@ import (
 
 	"github.com/raftarium/raftarium/raft/scenario"
 	"github.com/raftarium/raftarium/server"
+	"github.com/raftarium/raftarium/server/internal/admin/exit"
+	"github.com/raftarium/raftarium/server/internal/admin/hints"
 )
 
 // maxScenario is the largest file, in bytes, that is taken for a scenario.
@@ -32,8 +34,8 @@ func scenarioCommand() *cobra.Command {
   raftarium scenario ./mine.txt`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) > 1 {
-				return usagef("%s takes one name or file, but got %d arguments: %s%s",
-					cmd.CommandPath(), len(args), strings.Join(args, " "), hyphens(args...))
+				return exit.Usagef("%s takes one name or file, but got %d arguments: %s%s",
+					cmd.CommandPath(), len(args), strings.Join(args, " "), dashHint(args...))
 			}
 			return nil
 		},
@@ -69,7 +71,7 @@ func listScenarios(out io.Writer) error {
 func playScenario(out io.Writer, name string) error {
 	s, err := readScenario(name)
 	if err != nil {
-		return usage(err)
+		return exit.Invalid(err)
 	}
 	r, err := s.Run()
 	if err != nil {
@@ -79,7 +81,7 @@ func playScenario(out io.Writer, name string) error {
 		return err
 	}
 	if err := r.Err(); err != nil {
-		return exitError{exitViolation, err}
+		return exit.Error{Status: exit.Violation, Err: err}
 	}
 	return nil
 }
@@ -102,7 +104,7 @@ func readScenario(name string) (*scenario.Scenario, error) {
 // named finds a scenario of the library. The error names the one that may be meant.
 func named(name string) (*scenario.Scenario, error) {
 	names := scenario.Names()
-	meant := closest(name, names)
+	meant := hints.Closest(name, names)
 	switch {
 	case slices.Contains(names, name):
 		return scenario.Named(name)

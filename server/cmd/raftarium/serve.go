@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -17,7 +18,10 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server"
+	"github.com/raftarium/raftarium/server/internal/admin/datadir"
+	"github.com/raftarium/raftarium/server/internal/admin/exit"
 	"github.com/raftarium/raftarium/server/internal/admin/hints"
+	"github.com/raftarium/raftarium/server/internal/admin/remote"
 	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
 	"github.com/raftarium/raftarium/store"
 )
@@ -132,13 +136,13 @@ func (o *serveOptions) flags(cmd *cobra.Command) {
 }
 
 func (o *serveOptions) run(out io.Writer) error {
-	hangup, stopHangups := hangups()
+	hangup, stopHangups := notifyHangup()
 	defer stopHangups()
 	cfg, err := o.config()
 	if err != nil {
 		return err
 	}
-	was, now := founders{}, foundersOf(cfg.Members, o.machine)
+	was, now := datadir.Founders{}, datadir.FoundersOf(cfg.Members, o.machine)
 	if o.store == "file" {
 		if was, err = o.checkData(&cfg, now); err != nil {
 			return err
@@ -146,7 +150,7 @@ func (o *serveOptions) run(out io.Writer) error {
 	}
 	s, err := server.New(cfg)
 	if err != nil {
-		return usage(flagOf(err)) // it has only looked at the configuration
+		return exit.Invalid(remote.TLSFlagError(err)) // it has only looked at the configuration
 	}
 	if !s.Guard().Loopback() && s.TLS() == nil {
 		cfg.Log.Warn("connections are not encrypted: the token and all values cross the network " +
@@ -166,8 +170,8 @@ func (o *serveOptions) run(out io.Writer) error {
 	if err := s.Start(ctx); err != nil {
 		return withAdvice(err, o.data)
 	}
-	if o.store == "file" && len(was.voters) == 0 {
-		if err := now.keep(o.data); err != nil {
+	if o.store == "file" && len(was.Voters) == 0 {
+		if err := now.Write(o.data); err != nil {
 			cfg.Log.Warn("could not write the founders file; the next start cannot check --peers "+
 				"and --machine", "err", err)
 		}
@@ -181,7 +185,7 @@ func (o *serveOptions) run(out io.Writer) error {
 	view.close()
 	ending, cancel := context.WithTimeout(context.Background(), shutdownTime)
 	defer cancel()
-	return firstError(failed, s.Shutdown(ending))
+	return cmp.Or(failed, s.Shutdown(ending))
 }
 
 // wait returns nil when ctx ends, or the error that stopped the server. Meanwhile it reloads the

@@ -6,22 +6,26 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime/debug"
+	"slices"
 	"strings"
 
 	"github.com/google/uuid"
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server"
+	"github.com/raftarium/raftarium/server/internal/admin/datadir"
+	"github.com/raftarium/raftarium/server/internal/admin/exit"
 	"github.com/raftarium/raftarium/server/internal/admin/hints"
+	"github.com/raftarium/raftarium/server/internal/admin/remote"
 	"github.com/raftarium/raftarium/store"
 )
 
-// config makes a server's configuration of what the command line says. The error names everything
-// that is wrong.
+// config builds the server's configuration from the flags. It reports all invalid flags at once.
 func (o *serveOptions) config() (server.Config, error) {
-	peers, joined, wrong := o.servers()
+	peers, joined, peersErr := o.servers()
 	cluster, err := o.clusterID()
-	errs := []error{wrong, err, o.checkStore(), o.checkTLS(), o.timeouts.check(),
+	errs := []error{peersErr, err, o.checkStore(), o.checkTLS(), o.timeouts.check(),
 		checkGrace(o.grace),
 		checkAllowed(o.allowHosts, o.allowOrigins),
 		checkRetain(o.machine, o.retainBytes, o.retainAge)}
@@ -34,24 +38,25 @@ func (o *serveOptions) config() (server.Config, error) {
 		Build: version(), Log: logger(o.logLevel), TLS: server.TLSFiles{Cert: o.files.Cert,
 			Key: o.files.Key, CA: o.files.CA, RequireCert: o.requireCert}}
 	c.Raft.LeaseReads, c.Raft.Preferred = o.leaseReads, o.preferred
-	// 'raftarium run' never starts a node on the memory store twice; anybody else may.
+	// A server with the memory store may be restarted after losing its state, so it must assume
+	// that it has. The exception is 'raftarium run', which never restarts such a server.
 	c.Forgetful = o.store == store.KindMemory && !o.withParent
 	c.Cut.To = o.cut
-	if wrong == nil {
+	if peersErr == nil {
 		c.Listen, err = o.address(&c)
 		errs = append(errs, err)
 	}
 	if c.Secret, err = o.secret(); err != nil {
-		errs = append(errs, usage(err))
+		errs = append(errs, exit.Invalid(err))
 	}
 	if o.tokenFile != "" {
-		if c.Token, err = readSecret("--token-file", o.tokenFile); err != nil {
-			errs = append(errs, usage(err))
+		if c.Token, err = remote.ReadSecret("--token-file", o.tokenFile); err != nil {
+			errs = append(errs, exit.Invalid(err))
 		}
 	}
 	if o.readToken != "" {
-		if c.ReadToken, err = readSecret("--read-token-file", o.readToken); err != nil {
-			errs = append(errs, usage(err))
+		if c.ReadToken, err = remote.ReadSecret("--read-token-file", o.readToken); err != nil {
+			errs = append(errs, exit.Invalid(err))
 		}
 	}
 	c.SecretFile, c.TokenFile, c.ReadTokenFile = o.secretFile, o.tokenFile, o.readToken
@@ -59,26 +64,26 @@ func (o *serveOptions) config() (server.Config, error) {
 	return c, errors.Join(errs...)
 }
 
-// checkStore says that the file store lacks its directory.
+// checkStore returns an error if the file store is selected without --data.
 func (o *serveOptions) checkStore() error {
 	if o.store != store.KindFile || o.data != "" {
 		return nil
 	}
-	return usage(errors.New("--data is missing: name a directory for this server's data, or use " +
-		"--store memory"))
+	return exit.Invalid(errors.New("--data is missing: name a directory for this server's data, " +
+		"or use --store memory"))
 }
 
-// checkTLS says which of the flags about certificates is missing.
+// checkTLS returns an error if the TLS flags are incomplete.
 func (o *serveOptions) checkTLS() error {
-	if err := checkPair(&o.files); err != nil {
+	if err := remote.CheckKeyPair(&o.files); err != nil {
 		return err
 	}
 	switch {
 	case o.files.Cert != "" && o.files.CA == "" && o.requireCert:
-		return usagef("--tls-ca is missing: --tls-require-cert needs the certificate of the " +
+		return exit.Usagef("--tls-ca is missing: --tls-require-cert needs the certificate of the " +
 			"authority that signs those of the clients")
 	case o.files.Cert == "" && (o.files.CA != "" || o.requireCert):
-		return usagef("--tls-cert is missing: --tls-ca and --tls-require-cert need it")
+		return exit.Usagef("--tls-cert is missing: --tls-ca and --tls-require-cert need it")
 	}
 	return nil
 }
@@ -88,36 +93,36 @@ func (o *serveOptions) secret() (string, error) {
 		return "", errors.New("--secret-file is missing: write 16 random characters or more into " +
 			"a file, and give a copy to all servers of the cluster")
 	}
-	return readSecret("--secret-file", o.secretFile)
+	return remote.ReadSecret("--secret-file", o.secretFile)
 }
 
-// servers reads the flags that name servers, and holds them against each other.
+// servers parses --peers and --joined, and checks them against each other, --id and --preferred.
 func (o *serveOptions) servers() (peers, joined map[raft.NodeID]string, err error) {
 	if o.peers == "" {
-		return nil, nil, usage(errors.New("--peers is missing: list the servers that the cluster " +
-			"started with, as 1=host:port,2=host:port"))
+		return nil, nil, exit.Invalid(errors.New("--peers is missing: list the servers that the " +
+			"cluster started with, as 1=host:port,2=host:port"))
 	}
 	if peers, err = parsePeers("--peers", o.peers, true); err != nil {
-		return nil, nil, usage(err)
+		return nil, nil, exit.Invalid(err)
 	}
 	joined = map[raft.NodeID]string{}
 	if o.joined != "" {
 		if joined, err = parsePeers("--joined", o.joined, false); err != nil {
-			return nil, nil, usage(err)
+			return nil, nil, exit.Invalid(err)
 		}
 	}
 	for id := range joined {
 		if _, twice := peers[id]; twice {
-			return nil, nil, usagef("--joined names %v, which is also in --peers: remove it from "+
-				"one of them", id)
+			return nil, nil, exit.Usagef("--joined names %v, which is also in --peers: remove it "+
+				"from one of them", id)
 		}
 	}
 	if id := raft.NodeID(o.id); id == 0 {
-		return nil, nil, usage(errors.New("--id is missing: say which of the servers in --peers " +
-			"this one is"))
+		return nil, nil, exit.Invalid(errors.New("--id is missing: say which of the servers in " +
+			"--peers this one is"))
 	} else if peers[id] == "" && joined[id] == "" {
-		return nil, nil, usagef("--id %d: no server in --peers or --joined has this id and an "+
-			"address", id)
+		return nil, nil, exit.Usagef("--id %d: no server in --peers or --joined has this id and "+
+			"an address", id)
 	}
 	return peers, joined, o.preferred.check(func(id raft.NodeID) error {
 		if _, member := peers[id]; !member && joined[id] == "" {
@@ -130,42 +135,44 @@ func (o *serveOptions) servers() (peers, joined map[raft.NodeID]string, err erro
 func (o *serveOptions) clusterID() (uuid.UUID, error) {
 	text := strings.TrimSpace(o.cluster)
 	if text == "" {
-		return uuid.Nil, usage(errors.New("--cluster is missing: choose a UUID for the cluster, " +
-			"as from uuidgen, and give it to all its servers"))
+		return uuid.Nil, exit.Invalid(errors.New("--cluster is missing: choose a UUID for the " +
+			"cluster, as from uuidgen, and give it to all its servers"))
 	}
 	id, err := uuid.Parse(text)
 	if err != nil || id == uuid.Nil {
-		return uuid.Nil, usagef("--cluster %q is not a UUID, as "+
-			"5b0f9a4e-6a59-4a0c-9a57-0d8b0c7a4a11",
-			o.cluster)
+		return uuid.Nil, exit.Usagef("--cluster %q is not a UUID, as "+
+			"5b0f9a4e-6a59-4a0c-9a57-0d8b0c7a4a11", o.cluster)
 	}
 	return id, nil
 }
 
-// address reads --listen. Without a token, only this machine may reach the server.
+// address returns the listen address: --listen, or else this server's own peer address. An address
+// other than loopback requires --token-file.
 func (o *serveOptions) address(c *server.Config) (string, error) {
 	own := cmp.Or(c.Members[c.ID], c.Joined[c.ID])
 	listen := own
 	if text := strings.TrimPrefix(strings.TrimSpace(o.listen), "*"); text != "" {
 		if err := server.CheckAddress(text); err != nil {
-			return "", usagef("--listen: the address %q %w", text, err)
+			return "", exit.Usagef("--listen: the address %q %w", text, err)
 		}
 		listen = text
 	}
 	if guard := (&server.Guard{Bind: listen}); !guard.Loopback() && o.tokenFile == "" {
-		return "", usagef("--token-file is missing: other machines can reach %s, so clients need "+
-			"a token", listen)
+		return "", exit.Usagef("--token-file is missing: other machines can reach %s, so clients "+
+			"need a token", listen)
 	}
 	return listen, nil
 }
 
-// ofServer are the names of what a server writes into its data directory.
-var ofServer = []string{"LOCK", "meta.a", "meta.b", "reserve", "probe.tmp", "origin", "log", "snap",
-	foundersName, "addresses", "groups", "past", "ages"}
+// serverFiles lists the files and directories that a server creates in its data directory.
+var serverFiles = []string{"LOCK", "meta.a", "meta.b", "reserve", "probe.tmp", "origin", "log",
+	"snap", datadir.FoundersFile, "addresses", "groups", "past", "ages"}
 
-// checkData says that a server must not start on a data directory: because it is another server's,
-// or holds somebody else's files. It returns how the cluster began, as far as the directory says.
-func (o *serveOptions) checkData(cfg *server.Config, now founders) (was founders, err error) {
+// checkData returns an error if the data directory belongs to a different server or cluster, or
+// contains unrelated files. Otherwise it returns the initial configuration that is recorded in the
+// directory, if any.
+func (o *serveOptions) checkData(cfg *server.Config, now datadir.Founders) (was datadir.Founders,
+	err error) {
 	if there, _ := store.Holds(o.data, store.ReadOnly()); !there {
 		if _, err := os.Stat(filepath.Join(o.data, "cluster.json")); err == nil {
 			return was, fmt.Errorf("--data %s: the directory belongs to a cluster of 'raftarium "+
@@ -178,22 +185,30 @@ func (o *serveOptions) checkData(cfg *server.Config, now founders) (was founders
 	err = store.CheckOwner(o.data, store.Identity{Cluster: cfg.Cluster, Node: cfg.ID},
 		store.ReadOnly())
 	if err == nil {
-		was, err = readFounders(o.data)
+		was, err = datadir.ReadFounders(o.data)
 	}
 	if err == nil {
-		err = was.check(o.data, now)
+		err = was.Check(o.data, now)
 	}
 	return was, err
 }
 
-// owns reports whether a server has written the file of a name into its data directory, or was told
-// to read it there.
+// owns reports whether a file name is expected in the data directory: either the server creates
+// that file, or it is one of the configured secret and token files.
 func (o *serveOptions) owns(name string) bool {
-	for _, own := range append(ofServer, filepath.Base(o.secretFile), filepath.Base(o.tokenFile),
-		filepath.Base(o.readToken)) {
-		if name == own {
-			return true
-		}
+	return slices.Contains(serverFiles, name) || strings.HasPrefix(name, "aside-") ||
+		name == filepath.Base(o.secretFile) || name == filepath.Base(o.tokenFile) ||
+		name == filepath.Base(o.readToken)
+}
+
+// gcPercent is the default GOGC for servers. Most of a server's heap is long-lived data with few
+// pointers, so collections are cheap, and Go's default of 100 would double the memory for that
+// data.
+const gcPercent = 40
+
+// setGCPercent applies gcPercent, unless the operator has configured the garbage collector.
+func setGCPercent() {
+	if os.Getenv("GOGC") == "" && os.Getenv("GOMEMLIMIT") == "" {
+		debug.SetGCPercent(gcPercent)
 	}
-	return strings.HasPrefix(name, "aside-")
 }

@@ -1,77 +1,82 @@
 package main
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"maps"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 	"go.yaml.in/yaml/v2"
 
 	"github.com/raftarium/raftarium/server"
+	"github.com/raftarium/raftarium/server/internal/admin/exit"
+	"github.com/raftarium/raftarium/server/internal/admin/hints"
 )
 
-// mostSettings bounds the file of --config, in bytes.
-const mostSettings = 1 << 20
+// maxSettingsBytes limits the size of the --config file.
+const maxSettingsBytes = 1 << 20
 
-// variable returns the environment variable that stands for a flag: RAFTARIUM_TOKEN_FILE for
+// envName returns the environment variable for a flag, such as RAFTARIUM_TOKEN_FILE for
 // --token-file.
-func variable(flag string) string {
+func envName(flag string) string {
 	return "RAFTARIUM_" + strings.ToUpper(strings.ReplaceAll(flag, "-", "_"))
 }
 
-// settings sets the flags of a command that were not given: from the environment, or else from the
-// file of --config. The error names everything that is wrong there.
-func settings(cmd *cobra.Command) error {
+// applySettings fills in the flags that were not given on the command line, first from the
+// environment and then from the --config file. It reports all invalid settings at once.
+func applySettings(cmd *cobra.Command) error {
 	if parent := cmd.Flags().Lookup("with-parent"); parent != nil && parent.Changed {
-		return nil // 'raftarium run' has started this server and says all there is to say
+		return nil // 'raftarium run' started this server and passes every setting as a flag
 	}
-	open := map[string]*pflag.Flag{} // flags that were not given
-	any := false
+	unset := map[string]*pflag.Flag{} // flags that were not given
+	found := false
 	cmd.LocalFlags().VisitAll(func(f *pflag.Flag) {
 		if settable(f) {
-			any = true
+			found = true
 			if !f.Changed {
-				open[f.Name] = f
+				unset[f.Name] = f
 			}
 		}
 	})
-	if !any {
+	if !found {
 		return nil
 	}
 	var errs []error
-	for _, name := range slices.Sorted(maps.Keys(open)) {
-		if value := os.Getenv(variable(name)); value != "" {
-			errs = append(errs, set(cmd, name, variable(name), value))
-			delete(open, name)
+	for _, name := range slices.Sorted(maps.Keys(unset)) {
+		if value := os.Getenv(envName(name)); value != "" {
+			errs = append(errs, setFlag(cmd, name, envName(name), value))
+			delete(unset, name)
 		}
 	}
 	config := cmd.Flag("config")
 	path := config.Value.String()
 	if !config.Changed {
-		path = os.Getenv(variable("config"))
+		path = os.Getenv(envName("config"))
 	}
 	if path != "" {
-		errs = append(errs, fromFile(cmd, path, open))
+		errs = append(errs, applySettingsFile(cmd, path, unset))
 	}
 	if err := errors.Join(errs...); err != nil {
-		return usage(err)
+		return exit.Invalid(err)
 	}
 	return nil
 }
 
-// settable reports whether a flag may be set elsewhere than on the command line.
+// settable reports whether a flag may be set by an environment variable or the settings file.
 func settable(f *pflag.Flag) bool {
 	return !f.Hidden && f.Name != "help" && f.Name != "version" && f.Name != "config" &&
 		f.Annotations[commandLineOnlyKey] == nil
 }
 
-// set sets a flag; from names the place of the value in an error.
-func set(cmd *cobra.Command, name, from, value string) error {
+// setFlag sets a flag. from names the source of the value for error messages.
+func setFlag(cmd *cobra.Command, name, from, value string) error {
 	err := cmd.Flags().Set(name, value)
 	var invalid *pflag.InvalidValueError
 	if errors.As(err, &invalid) {
@@ -80,7 +85,7 @@ func set(cmd *cobra.Command, name, from, value string) error {
 	return err
 }
 
-// setting is a value in the file: one word, or a list.
+// setting is a value in the settings file. A YAML list is stored joined with commas.
 type setting string
 
 // UnmarshalYAML implements yaml.Unmarshaler.
@@ -93,10 +98,10 @@ func (s *setting) UnmarshalYAML(read func(any) error) error {
 	return read((*string)(s))
 }
 
-// fromFile sets flags from a file with a line for each, as in 'log-level: debug'. The file may have
-// settings of other commands, too.
-func fromFile(cmd *cobra.Command, path string, open map[string]*pflag.Flag) error {
-	text, err := server.ReadText(path, mostSettings)
+// applySettingsFile sets the flags in unset from a YAML file with lines such as 'log-level: debug'.
+// Settings that belong to other commands are ignored; unknown names are errors.
+func applySettingsFile(cmd *cobra.Command, path string, unset map[string]*pflag.Flag) error {
+	text, err := server.ReadText(path, maxSettingsBytes)
 	if err != nil {
 		return fmt.Errorf("--config: %w", err)
 	}
@@ -114,18 +119,18 @@ func fromFile(cmd *cobra.Command, path string, open map[string]*pflag.Flag) erro
 		switch {
 		case !slices.Contains(known, name):
 			hint := ""
-			if meant := closest(name, known); meant != "" {
+			if meant := hints.Closest(name, known); meant != "" {
 				hint = "; did you mean " + meant + "?"
 			}
 			errs = append(errs, fmt.Errorf("%s: there is no setting %q%s", path, name, hint))
-		case open[name] != nil:
-			errs = append(errs, set(cmd, name, path+": "+name, string(file[name])))
+		case unset[name] != nil:
+			errs = append(errs, setFlag(cmd, name, path+": "+name, string(file[name])))
 		}
 	}
 	return errors.Join(errs...)
 }
 
-// settableNames lists the flags of a command and all below it.
+// settableNames returns the names of the settable flags of a command and all its subcommands.
 func settableNames(cmd *cobra.Command) (names []string) {
 	cmd.LocalFlags().VisitAll(func(f *pflag.Flag) {
 		if settable(f) {
@@ -136,4 +141,29 @@ func settableNames(cmd *cobra.Command) (names []string) {
 		names = append(names, settableNames(sub)...)
 	}
 	return names
+}
+
+// oddSpace matches a line of a settings file up to a Unicode space that YAML does not accept as a
+// separator: in the indentation, within or after the name, or in front of the value. Such spaces
+// come with text that was copied from a web page. They are allowed in values and comments.
+var oddSpace = regexp.MustCompile(`^[ \t]*(?:-[ \t]*|[\w-]+[ \t]*(?::[ \t]*)?)?` +
+	`[\x{a0}\x{1680}\x{2000}-\x{200b}\x{202f}\x{205f}\x{3000}]`)
+
+// checkSpaces returns an error for the first line that matches oddSpace. Without this check, the
+// YAML parser would blame a later line, or read the space as part of a name or value.
+func checkSpaces(path string, text []byte) error {
+	number := 0
+	for line := range bytes.Lines(text) {
+		number++
+		if match := oddSpace.Find(line); match != nil {
+			space, _ := utf8.DecodeLastRune(match)
+			kind := "special"
+			if space == '\u00a0' || space == '\u202f' {
+				kind = "no-break"
+			}
+			return fmt.Errorf("--config %s: line %d has a %s space (%U) in column %d: replace it "+
+				"with an ordinary space", path, number, kind, space, utf8.RuneCount(match))
+		}
+	}
+	return nil
 }

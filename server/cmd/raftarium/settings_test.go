@@ -4,10 +4,12 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/raftarium/raftarium/server/internal/admin/exit"
 )
 
-// TestSettingsComeFromThreePlaces holds that flags count before the environment, and that before the
-// file.
+// TestSettingsComeFromThreePlaces checks the precedence: flags, then the environment, then the
+// settings file.
 func TestSettingsComeFromThreePlaces(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "raftarium.yaml")
 	write(t, file, []byte("# three of them\nnodes: 4\nseed: 6\nfor: 1s\nendpoints: [a:1, b:1]\n"))
@@ -20,13 +22,14 @@ func TestSettingsComeFromThreePlaces(t *testing.T) {
 	}
 }
 
-// TestAllWrongSettingsAreNamed has mistakes in the environment and in the file.
+// TestAllWrongSettingsAreNamed checks that mistakes in the environment and in the file are reported
+// together.
 func TestAllWrongSettingsAreNamed(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "raftarium.yaml")
 	write(t, file, []byte("store: tape\nlog_level: info\nfor: 5\n"))
 	t.Setenv("RAFTARIUM_NODES", "three")
 	_, status, err := call("sim", "--config", file)
-	if status != exitUsage {
+	if status != exit.Usage {
 		t.Fatalf("%d %v", status, err)
 	}
 	for _, want := range []string{`RAFTARIUM_NODES "three": must be a whole number`,

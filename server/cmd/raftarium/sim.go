@@ -2,6 +2,7 @@ package main
 
 import (
 	"bufio"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -22,6 +23,8 @@ import (
 	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
+	"github.com/raftarium/raftarium/server/internal/admin/exit"
+	"github.com/raftarium/raftarium/server/internal/humanize"
 )
 
 // simOptions is what the command line says of a simulation.
@@ -54,7 +57,7 @@ func simCommand() *cobra.Command {
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			o.remarks = cmd.ErrOrStderr()
 			if cmd.Flags().Changed("link") && strings.TrimSpace(o.link) == "" {
-				return usage(errors.New("--link is empty: give it a link of the page"))
+				return exit.Invalid(errors.New("--link is empty: give it a link of the page"))
 			}
 			return o.run(cmd.OutOrStdout(), cmd.Flags().Changed("for"))
 		},
@@ -134,24 +137,24 @@ func (o *simOptions) cluster(spanGiven bool) (*sim.Cluster, error) {
 // run runs it; spanGiven says that --for was given.
 func (o *simOptions) run(out io.Writer, spanGiven bool) (err error) {
 	if o.span < time.Microsecond || o.span > 1000*time.Hour {
-		return usagef("--for %v: must be between 1µs and 1000h", o.span)
+		return exit.Usagef("--for %v: must be between 1µs and 1000h", o.span)
 	}
 	if n := o.cfg.Nodes; o.link == "" && (n < 1 || n > sim.MaxNodes) {
-		return usagef("--nodes %d: must be between 1 and %d", n, sim.MaxNodes)
+		return exit.Usagef("--nodes %d: must be between 1 and %d", n, sim.MaxNodes)
 	}
 	o.span = o.span.Truncate(time.Microsecond) // simulated time has no finer moments
 	if o.json && o.events {
-		return usage(errors.New("--json and --events cannot be used together"))
+		return exit.Invalid(errors.New("--json and --events cannot be used together"))
 	}
 	if o.faults {
 		o.cfg.Nemesis = sim.AllFaults(300*raft.Millisecond, raft.Time(o.span.Microseconds())*4/5)
 	}
 	c, err := o.cluster(spanGiven)
 	if err != nil {
-		return usage(err)
+		return exit.Invalid(err)
 	}
 	w := bufio.NewWriter(out)
-	defer func() { err = firstError(err, w.Flush()) }()
+	defer func() { err = cmp.Or(err, w.Flush()) }()
 	r := simRun{cluster: c, checker: check.New(c.Header()), state: &trace.State{},
 		bodies: &trace.Bodies{}}
 	if o.events {
@@ -162,20 +165,13 @@ func (o *simOptions) run(out io.Writer, spanGiven bool) (err error) {
 		if err != nil {
 			return err
 		}
-		defer func() { err = firstError(err, closeFile()) }()
+		defer func() { err = cmp.Or(err, closeFile()) }()
 	}
 	began := time.Now()
 	if err := r.to(raft.Time(o.span.Microseconds())); err != nil {
 		return err
 	}
 	return o.report(w, r.result(o, time.Since(began)))
-}
-
-func firstError(a, b error) error {
-	if a != nil {
-		return a
-	}
-	return b
 }
 
 // simRun drives a cluster and folds what happens.
@@ -205,7 +201,7 @@ func (r *simRun) record(path, address string) (func() error, error) {
 		return nil, fmt.Errorf("writing the recording %s: %w", path, err)
 	}
 	return func() error {
-		return firstError(r.recording.Close(), f.Close())
+		return cmp.Or(r.recording.Close(), f.Close())
 	}, nil
 }
 
@@ -292,8 +288,8 @@ func (o *simOptions) report(w io.Writer, res simResult) error {
 		}
 	}
 	if n := len(res.Violations); n > 0 {
-		return exitError{exitViolation, fmt.Errorf("%s found; the first: %s",
-			count(n, "violation"), res.Violations[0].Text)}
+		return exit.Error{Status: exit.Violation, Err: fmt.Errorf("%s found; the first: %s",
+			humanize.Count(n, "violation"), res.Violations[0].Text)}
 	}
 	return nil
 }

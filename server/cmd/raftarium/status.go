@@ -1,18 +1,22 @@
 package main
 
 import (
-	"encoding/json"
+	"cmp"
 	"fmt"
 	"io"
 	"text/tabwriter"
 	"time"
 
 	"github.com/spf13/cobra"
+
+	"github.com/raftarium/raftarium/server/internal/admin/exit"
+	"github.com/raftarium/raftarium/server/internal/admin/survey"
+	"github.com/raftarium/raftarium/server/internal/console"
+	"github.com/raftarium/raftarium/server/internal/humanize"
 )
 
 func statusCommand() *cobra.Command {
-	var a access
-	var asJSON bool
+	var a connection
 	var wait time.Duration
 	cmd := &cobra.Command{
 		Use:        "status",
@@ -27,47 +31,39 @@ func statusCommand() *cobra.Command {
   raftarium status --endpoints 10.0.0.1:7001,10.0.0.2:7001 --token-file token
   raftarium status --wait 2m
   raftarium status --json`,
-		Args: noArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
+		Args: noArgs, RunE: func(cmd *cobra.Command, _ []string) error {
 			if wait < 0 {
-				return usagef("--wait %v: must be 0 or more", wait)
+				return exit.Usagef("--wait %v: must be 0 or more", wait)
 			}
-			s, missing := a.surveyFor(cmd.Context(), wait)
+			s, missing := survey.Wait(cmd.Context(), a.Cluster, wait)
 			if s == nil {
 				return missing
 			}
 			out := cmd.OutOrStdout()
 			var err error
-			if asJSON {
+			if a.json {
 				err = printJSON(out, s)
 			} else {
-				err = s.printAll(out)
+				err = printSurveys(out, s)
 			}
-			return firstError(err, missing)
+			return cmp.Or(err, missing)
 		},
 	}
 	a.flags(cmd)
-	cmd.Flags().BoolVar(&asJSON, "json", false, "print the result as JSON")
 	cmd.Flags().DurationVar(&wait, "wait", 0, "wait for up to this time, as 2m, until all members "+
 		"run and have caught up")
 	return cmd
 }
 
-func printJSON(out io.Writer, v any) error {
-	enc := json.NewEncoder(out)
-	enc.SetIndent("", "  ")
-	return enc.Encode(v)
-}
-
-// print writes a survey for people.
-func (s *survey) print(out io.Writer) error {
+// printSurvey prints a summary line and a table of the servers.
+func printSurvey(out io.Writer, s *survey.Survey) error {
 	head := fmt.Sprintf("There is no leader in term %d.", s.Term)
 	if s.Leader != 0 {
 		head = fmt.Sprintf("%v leads in term %d.", s.Leader, s.Term)
 	}
-	can := coloured(out, green, "The cluster can commit.")
+	can := console.Coloured(out, console.Green, "The cluster can commit.")
 	if !s.CanCommit {
-		can = coloured(out, red, "The cluster cannot commit.")
+		can = console.Coloured(out, console.Red, "The cluster cannot commit.")
 	}
 	fmt.Fprintf(out, "%s %s\nCluster %s, machine %s, store %s\n\n", head, can, s.Cluster, s.Machine,
 		s.Store)
@@ -81,15 +77,15 @@ func (s *survey) print(out io.Writer) error {
 			continue
 		}
 		fmt.Fprintf(table, "%s\t%d\t%d\t%d\t%s\t%s", r.Role, r.Term, r.CommitIndex, r.AppliedIndex,
-			orDash(r.Lag), r.disk())
+			orDash(r.Lag), formatDisk(r))
 		if r.Problem != "" {
 			fmt.Fprintf(table, "; %s", r.Problem)
 		}
 		fmt.Fprintln(table)
 	}
 	err := table.Flush()
-	s.printSlowness(out)
-	s.printWarnings(out)
+	printSlowness(out, s)
+	printWarnings(out, s)
 	return err
 }
 
@@ -100,24 +96,47 @@ func orDash(n *uint64) string {
 	return fmt.Sprint(*n)
 }
 
-// disk writes how much room there is on the disk of a server.
-func (r *surveyedServer) disk() string {
+// formatDisk formats a server's free and total disk space.
+func formatDisk(r *survey.Server) string {
 	if r.DiskFreeBytes == nil || r.DiskSizeBytes == nil {
 		return "-"
 	}
-	return fmt.Sprintf("%s free of %s", size(*r.DiskFreeBytes), size(*r.DiskSizeBytes))
+	return fmt.Sprintf("%s free of %s", humanize.Bytes(*r.DiskFreeBytes),
+		humanize.Bytes(*r.DiskSizeBytes))
 }
 
-// size writes a number of bytes for people.
-func size(bytes uint64) string {
-	n, unit := float64(bytes), 0
-	units := []string{"B", "kB", "MB", "GB", "TB", "PB"}
-	for n >= 1000 && unit < len(units)-1 {
-		n /= 1000
-		unit++
+// printSurveys prints a survey, followed by the surveys of any other clusters found at the
+// endpoints.
+func printSurveys(out io.Writer, s *survey.Survey) error {
+	err := printSurvey(out, s)
+	for _, other := range s.Others {
+		fmt.Fprint(out, "\nAnother cluster is among the endpoints:\n\n")
+		err = cmp.Or(err, printSurvey(out, other))
 	}
-	if unit == 0 || n >= 100 {
-		return fmt.Sprintf("%.0f %s", n, units[unit])
+	return err
+}
+
+// printSlowness prints the slow disks and links, if any, and the election timeout that they have
+// caused.
+func printSlowness(out io.Writer, s *survey.Survey) {
+	if len(s.Slow) == 0 {
+		return
 	}
-	return fmt.Sprintf("%.1f %s", n, units[unit])
+	var timeout int64
+	for i := range s.Servers {
+		timeout = max(timeout, s.Servers[i].ElectionTimeoutMillis)
+	}
+	fmt.Fprintf(out, "\nSlow disks or links (the election timeout is now %d ms):\n", timeout)
+	for _, cause := range s.Slow {
+		fmt.Fprintf(out, "  %s\n", cause)
+	}
+}
+
+func printWarnings(out io.Writer, s *survey.Survey) {
+	if len(s.Warnings) > 0 {
+		fmt.Fprintln(out)
+	}
+	for _, warning := range s.Warnings {
+		fmt.Fprintf(out, "Warning: %s; renew it.\n", warning)
+	}
 }

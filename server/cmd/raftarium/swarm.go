@@ -2,6 +2,7 @@ package main
 
 import (
 	"bufio"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -19,6 +20,8 @@ import (
 	"github.com/raftarium/raftarium/raft/scenario"
 	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/raft/sim/swarm"
+	"github.com/raftarium/raftarium/server/internal/admin/exit"
+	"github.com/raftarium/raftarium/server/internal/humanize"
 )
 
 // swarmOptions is what the command line says of a swarm.
@@ -71,7 +74,7 @@ func parseShard(shard string) (index, of uint64, err error) {
 	index, errs[0] = strconv.ParseUint(strings.TrimSpace(i), 10, 32)
 	of, errs[1] = strconv.ParseUint(strings.TrimSpace(n), 10, 32)
 	if !ok || errs[0] != nil || errs[1] != nil || index >= of {
-		return 0, 0, usagef("--shard %q: must be i/n with i from 0 to n-1, as 0/4", shard)
+		return 0, 0, exit.Usagef("--shard %q: must be i/n with i from 0 to n-1, as 0/4", shard)
 	}
 	return index, of, nil
 }
@@ -83,16 +86,16 @@ func (o *swarmOptions) parse() (err error) {
 	}
 	switch {
 	case o.seeds == 0 && o.seconds == 0:
-		return usage(errors.New("--seeds or --seconds is missing: say when to stop"))
+		return exit.Invalid(errors.New("--seeds or --seconds is missing: say when to stop"))
 	case o.seconds > 1<<31:
-		return usagef("--seconds %d: must be at most %d", o.seconds, 1<<31)
+		return exit.Usagef("--seconds %d: must be at most %d", o.seconds, 1<<31)
 	case o.jobs < 1 || o.jobs > 1024:
-		return usagef("--jobs %d: must be between 1 and 1024", o.jobs)
+		return exit.Usagef("--jobs %d: must be between 1 and 1024", o.jobs)
 	case o.most < 0:
-		return usagef("--shrink %d: must not be negative", o.most)
+		return exit.Usagef("--shrink %d: must not be negative", o.most)
 	}
 	if info, err := os.Stat(o.out); err == nil && !info.IsDir() { // better now than at a failure
-		return usagef("--out %s: this is a file; name a directory", o.out)
+		return exit.Usagef("--out %s: this is a file; name a directory", o.out)
 	}
 	return nil
 }
@@ -137,7 +140,7 @@ func (o *swarmOptions) run(out io.Writer) error {
 	all.Wait()
 	h.total.Seconds = time.Since(h.began).Seconds()
 	h.end()
-	return firstError(h.err, firstError(w.Flush(), h.verdict()))
+	return cmp.Or(h.err, cmp.Or(w.Flush(), h.verdict()))
 }
 
 // hive runs the seeds of a shard.
@@ -185,7 +188,7 @@ func (h *hive) done(r *swarm.Result, line *swarmFailure, err error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if err != nil {
-		h.err = firstError(h.err, err)
+		h.err = cmp.Or(h.err, err)
 		return
 	}
 	h.total.Seeds++
@@ -207,10 +210,10 @@ func (h *hive) done(r *swarm.Result, line *swarmFailure, err error) {
 			fmt.Fprintf(h.out, "  %s\n", line.Scenario)
 		}
 	}
-	h.err = firstError(h.err, h.out.Flush())
+	h.err = cmp.Or(h.err, h.out.Flush())
 }
 
-func (h *hive) line(v any) { h.err = firstError(h.err, json.NewEncoder(h.out).Encode(v)) }
+func (h *hive) line(v any) { h.err = cmp.Or(h.err, json.NewEncoder(h.out).Encode(v)) }
 
 func (h *hive) end() {
 	if h.options.json {
@@ -219,15 +222,15 @@ func (h *hive) end() {
 	}
 	t := &h.total
 	fmt.Fprintf(h.out, "%s, %d events in %.1f s: %d failed, %d recovered late\n",
-		count(int(t.Seeds), "seed"), t.Events, t.Seconds, t.Failed, t.Slow)
+		humanize.Count(int(t.Seeds), "seed"), t.Events, t.Seconds, t.Failed, t.Slow)
 }
 
 func (h *hive) verdict() error {
 	if h.total.Failed == 0 {
 		return nil
 	}
-	return exitError{exitViolation, fmt.Errorf("%d of %d seeds failed", h.total.Failed,
-		h.total.Seeds)}
+	return exit.Error{Status: exit.Violation, Err: fmt.Errorf("%d of %d seeds failed",
+		h.total.Failed, h.total.Seeds)}
 }
 
 // failure says how to see a failure again, and shrinks it into a scenario.

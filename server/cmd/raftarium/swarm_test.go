@@ -12,6 +12,7 @@ import (
 	"github.com/raftarium/raftarium/raft/mutant"
 	"github.com/raftarium/raftarium/raft/scenario"
 	"github.com/raftarium/raftarium/raft/sim/swarm"
+	"github.com/raftarium/raftarium/server/internal/admin/exit"
 )
 
 func swarmed(t *testing.T, args ...string) (out string, err error) {
@@ -37,9 +38,9 @@ func TestSwarmOptionsRefused(t *testing.T) {
 		{"--seeds 1 more", "takes no arguments"},
 	} {
 		_, err := swarmed(t, strings.Fields(c.args)...)
-		var e exitError
+		var e exit.Error
 		if err == nil || !strings.Contains(err.Error(), c.why) || !errors.As(err, &e) ||
-			e.status != exitUsage {
+			e.Status != exit.Usage {
 			t.Errorf("swarm %s: %v", c.args, err)
 		}
 	}

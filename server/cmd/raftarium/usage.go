@@ -10,40 +10,65 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"github.com/raftarium/raftarium/server/internal/admin/exit"
+	"github.com/raftarium/raftarium/server/internal/admin/hints"
+	"github.com/raftarium/raftarium/server/internal/humanize"
 )
 
-// usage makes an error one of the command line: its exit status is exitUsage.
-func usage(err error) error { return exitError{exitUsage, err} }
+// namedArgs returns a validator for positional arguments, given their names as shown in the help.
+// Names in brackets are optional.
+func namedArgs(names ...string) cobra.PositionalArgs {
+	return func(cmd *cobra.Command, args []string) error {
+		for i, name := range names {
+			if strings.HasPrefix(name, "[") {
+				break
+			}
+			if len(args) <= i {
+				return exit.Usagef("%s needs %s: write %s %s", cmd.CommandPath(), name,
+					cmd.CommandPath(), strings.Join(names, " "))
+			}
+			if args[i] == "" {
+				return exit.Usagef("%s: %s is empty", cmd.CommandPath(), name)
+			}
+		}
+		if len(args) > len(names) {
+			return exit.Usagef("%s takes %s, but got %q too%s", cmd.CommandPath(),
+				strings.Join(names, " "), args[len(names)], cmp.Or(strayAddress(cmd, args),
+					"; put quotes around text with spaces"+dashHint(args[len(names):]...)))
+		}
+		return nil
+	}
+}
 
-// usagef is usage with a text of its own.
-func usagef(format string, a ...any) error { return usage(fmt.Errorf(format, a...)) }
-
-// noArgs refuses any argument.
+// noArgs is the argument validator for commands that take no arguments.
 func noArgs(cmd *cobra.Command, args []string) error {
 	if len(args) > 0 {
-		return usagef("%s takes no arguments, but got %q%s", cmd.CommandPath(), args[0],
-			cmp.Or(strayAddress(cmd, args), meantFlag(cmd, args[0])))
+		return exit.Usagef("%s takes no arguments, but got %q%s", cmd.CommandPath(), args[0],
+			cmp.Or(strayAddress(cmd, args), flagHint(cmd, args[0])))
 	}
 	return nil
 }
 
-// oneArg wants one argument and names it in the error.
+// oneArg returns a validator that requires exactly one path argument. The text in what describes
+// that argument in errors.
 func oneArg(what string) cobra.PositionalArgs {
 	return func(cmd *cobra.Command, args []string) error {
 		switch {
 		case len(args) == 0 || len(args) == 1 && args[0] == "":
-			return usagef("%s needs the path of %s", cmd.CommandPath(), what)
+			return exit.Usagef("%s needs the path of %s", cmd.CommandPath(), what)
 		case len(args) == 1:
 			return nil
 		}
-		return usagef("%s takes the path of one %s, but got %d arguments: %s%s", cmd.CommandPath(),
-			strings.TrimPrefix(strings.TrimPrefix(what, "a "), "an "), len(args),
-			strings.Join(args, " "), hyphens(args...))
+		return exit.Usagef("%s takes the path of one %s, but got %d arguments: %s%s",
+			cmd.CommandPath(), strings.TrimPrefix(strings.TrimPrefix(what, "a "), "an "), len(args),
+			strings.Join(args, " "), dashHint(args...))
 	}
 }
 
-// meantFlag explains an argument that was meant for a flag, or to be one.
-func meantFlag(cmd *cobra.Command, arg string) string {
+// flagHint returns a hint if a stray argument looks like a flag name or a boolean flag value, and
+// "" otherwise.
+func flagHint(cmd *cobra.Command, arg string) string {
 	name, _, _ := strings.Cut(strings.TrimSpace(arg), "=")
 	switch strings.ToLower(name) {
 	case "true", "false", "yes", "no", "on", "off":
@@ -52,11 +77,12 @@ func meantFlag(cmd *cobra.Command, arg string) string {
 	if flag := cmd.Flags().Lookup(strings.ToLower(name)); flag != nil {
 		return "; did you mean --" + arg + "?"
 	}
-	return hyphens(arg)
+	return dashHint(arg)
 }
 
-// hyphens explains a flag that was copied from a text whose hyphens were made into dashes.
-func hyphens(args ...string) string {
+// dashHint returns a hint if an argument starts with a typographic dash, as happens when a flag is
+// pasted from a formatted document. Otherwise it returns "".
+func dashHint(args ...string) string {
 	for _, a := range args {
 		flag := strings.TrimLeft(a, "-–—−")
 		if flag != "" && strings.ContainsAny(strings.TrimSuffix(a, flag), "–—−") {
@@ -66,11 +92,12 @@ func hyphens(args ...string) string {
 	return ""
 }
 
-// group makes a command one that only holds others: alone it prints its help.
-func group(cmd *cobra.Command) *cobra.Command {
+// parentCommand configures cmd as a container for subcommands. Without a subcommand it prints its
+// help.
+func parentCommand(cmd *cobra.Command) *cobra.Command {
 	cmd.Args = func(cmd *cobra.Command, args []string) error {
 		if len(args) > 0 {
-			return noCommand(cmd, args[0])
+			return unknownCommand(cmd, args[0])
 		}
 		return nil
 	}
@@ -78,10 +105,11 @@ func group(cmd *cobra.Command) *cobra.Command {
 	return cmd
 }
 
-// noCommand says that a command is not among those of a group, and which one may be meant.
-func noCommand(in *cobra.Command, name string) error {
+// unknownCommand returns the usage error for an unknown subcommand, with a suggestion if one is
+// similar.
+func unknownCommand(in *cobra.Command, name string) error {
 	if hint := etcdctlCommands[name]; hint != "" && !in.HasParent() {
-		return usagef("unknown command %q; %s", name, hint)
+		return exit.Usagef("unknown command %q; %s", name, hint)
 	}
 	var names []string
 	for _, c := range in.Commands() {
@@ -89,37 +117,37 @@ func noCommand(in *cobra.Command, name string) error {
 			names = append(names, c.Name())
 		}
 	}
-	meant := closest(name, names)
+	meant := hints.Closest(name, names)
 	for _, c := range in.Commands() {
 		if slices.Contains(c.SuggestFor, name) {
 			meant = c.Name()
 		}
 	}
 	if meant == "" {
-		return usagef("unknown command %q%s; the commands are %s", name, hyphens(name),
+		return exit.Usagef("unknown command %q%s; the commands are %s", name, dashHint(name),
 			strings.Join(names, ", "))
 	}
-	return usagef("unknown command %q; did you mean '%s %s'?", name, in.CommandPath(), meant)
+	return exit.Usagef("unknown command %q; did you mean '%s %s'?", name, in.CommandPath(), meant)
 }
 
-// help shows the help of a command; one that there is not is an error.
+// help implements the help command. Unlike Cobra's default, it fails for an unknown command.
 func help(cmd *cobra.Command, args []string) error {
 	found, rest, err := cmd.Root().Find(args)
 	if err != nil {
-		return usage(err)
+		return exit.Invalid(err)
 	}
 	if len(rest) > 0 && found.HasSubCommands() {
-		return noCommand(found, rest[0])
+		return unknownCommand(found, rest[0])
 	}
 	found.InitDefaultHelpFlag()
 	found.InitDefaultVersionFlag()
 	return found.Help()
 }
 
-// flagError says what is wrong with a flag, and how it is written.
+// flagError converts a flag parsing error into a usage error that shows the correct form.
 func flagError(cmd *cobra.Command, err error) error {
 	if args := cmd.Flags().Args(); cmd.HasSubCommands() && len(args) > 0 {
-		return noCommand(cmd, args[0]) // the flag was meant for a command that there is not
+		return unknownCommand(cmd, args[0]) // the real mistake is the unknown subcommand
 	}
 	var (
 		unknown *pflag.NotExistError
@@ -128,22 +156,22 @@ func flagError(cmd *cobra.Command, err error) error {
 	)
 	switch {
 	case errors.Is(err, errHelpAsValue):
-		return usage(errHelpAsValue)
+		return exit.Invalid(errHelpAsValue)
 	case errors.As(err, &unknown):
-		return usage(unknownFlag(cmd, unknown))
+		return exit.Invalid(unknownFlag(cmd, unknown))
 	case errors.As(err, &missing):
 		flag := missing.GetFlag()
 		name, _ := pflag.UnquoteUsage(flag)
-		return usagef("--%s needs a value: --%s %s", flag.Name, flag.Name, name)
+		return exit.Usagef("--%s needs a value: --%s %s", flag.Name, flag.Name, name)
 	case errors.As(err, &invalid):
-		return usagef("--%s %q: %s", invalid.GetFlag().Name, invalid.GetValue(),
+		return exit.Usagef("--%s %q: %s", invalid.GetFlag().Name, invalid.GetValue(),
 			whyInvalid(invalid))
 	}
-	return usage(err)
+	return exit.Invalid(err)
 }
 
-// unknownFlag names the flag that may be meant. A command's annotations say what to write instead
-// of flags that similar programs have.
+// unknownFlag returns the error for an unknown flag, with a suggestion if possible. A command's
+// Annotations can map flags of similar tools, such as etcdctl, to hints.
 func unknownFlag(cmd *cobra.Command, e *pflag.NotExistError) error {
 	var names []string
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {
@@ -165,7 +193,7 @@ func unknownFlag(cmd *cobra.Command, e *pflag.NotExistError) error {
 		return fmt.Errorf("unknown flag %s%s; name a command first, as in 'raftarium status "+
 			"--endpoints HOST:PORT'", dashes, typed)
 	}
-	if meant := closest(typed, names); meant != "" {
+	if meant := hints.Closest(typed, names); meant != "" {
 		return fmt.Errorf("unknown flag %s%s; did you mean --%s?", dashes, typed, meant)
 	}
 	if strings.Contains(cmd.Use, "|-]") || strings.Contains(cmd.Use, " NEW") {
@@ -175,13 +203,13 @@ func unknownFlag(cmd *cobra.Command, e *pflag.NotExistError) error {
 	return fmt.Errorf("unknown flag %s%s", dashes, typed)
 }
 
-// whyInvalid says how the value of a flag is written.
+// whyInvalid describes the valid values of a flag whose value could not be parsed.
 func whyInvalid(e *pflag.InvalidValueError) string {
 	value := strings.TrimSpace(e.GetValue())
 	tooLarge := errors.Is(e, strconv.ErrRange)
 	switch kind := e.GetFlag().Value.Type(); {
 	case kind == "bool" && e.GetFlag().Name == "prefix":
-		return "takes no value after =; write --prefix " + shellWord(e.GetValue())
+		return "takes no value after =; write --prefix " + humanize.Shell(e.GetValue())
 	case kind == "bool":
 		return "must be true or false"
 	case kind == "duration" && strings.Trim(value, "0123456789") == "" && value != "":
@@ -193,7 +221,7 @@ func whyInvalid(e *pflag.InvalidValueError) string {
 	case strings.HasPrefix(kind, "uint") && strings.HasPrefix(value, "-"):
 		return "must not be negative"
 	case strings.Contains(kind, "int") && len(value) > 1 && value[0] == '0':
-		return "must be a whole number without a 0 in front" // which means octal
+		return "must be a whole number without a 0 in front" // a leading 0 means octal
 	case strings.Contains(kind, "int"):
 		return "must be a whole number, as 5"
 	}

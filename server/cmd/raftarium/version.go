@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"io"
+	"io/fs"
 	"regexp"
 	"runtime"
 	"runtime/debug"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/static"
 	"github.com/raftarium/raftarium/store"
 )
 
@@ -19,8 +21,7 @@ func versionCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "version",
 		Short: "Print the version, the commit, and the formats that this program writes",
-		Args:  noArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
+		Args:  noArgs, RunE: func(cmd *cobra.Command, _ []string) error {
 			if asJSON {
 				return printJSON(cmd.OutOrStdout(), versionJSON())
 			}
@@ -29,11 +30,11 @@ func versionCommand() *cobra.Command {
 		},
 	}
 	jsonFlag(cmd, &asJSON)
-	commandLineOnly(cmd, "json") // the version must be printed also if the settings are wrong
+	commandLineOnly(cmd, "json") // a broken settings file must not stop this command
 	return cmd
 }
 
-// versionJSON returns what printVersion prints.
+// versionJSON returns the output of 'raftarium version --json'.
 func versionJSON() map[string]any {
 	release, commit := build()
 	return map[string]any{"version": release, "commit": commit, "store": store.Format,
@@ -41,7 +42,7 @@ func versionJSON() map[string]any {
 		"go": runtime.Version(), "platform": runtime.GOOS + "/" + runtime.GOARCH}
 }
 
-// printVersion names what a report of a fault needs.
+// printVersion prints the version details that a bug report needs.
 func printVersion(out io.Writer) {
 	release, commit := build()
 	fmt.Fprintf(out, "raftarium %s\n", release)
@@ -52,11 +53,11 @@ func printVersion(out io.Writer) {
 	fmt.Fprintf(out, "built with %s for %s/%s\n", runtime.Version(), runtime.GOOS, runtime.GOARCH)
 }
 
-// ofCommit matches the versions that Go makes up for commits without a tag.
-var ofCommit = regexp.MustCompile(`-\d{14}-([0-9a-f]{12})$`)
+// pseudoVersion matches the Go pseudo-version of an untagged commit, and captures the commit hash.
+var pseudoVersion = regexp.MustCompile(`-\d{14}-([0-9a-f]{12})$`)
 
-// build returns the release and the commit that the program was built from, as far as Go has noted
-// them.
+// build returns the release and the commit from the binary's build information. Either may be
+// "unknown".
 func build() (release, commit string) {
 	release, commit = "unknown", "unknown"
 	info, ok := debug.ReadBuildInfo()
@@ -64,7 +65,7 @@ func build() (release, commit string) {
 		return release, commit
 	}
 	release = info.Main.Version
-	if m := ofCommit.FindStringSubmatch(release); m != nil {
+	if m := pseudoVersion.FindStringSubmatch(release); m != nil {
 		commit = m[1]
 	}
 	dirty := ""
@@ -77,4 +78,21 @@ func build() (release, commit string) {
 		}
 	}
 	return release, commit + dirty
+}
+
+func licensesCommand() *cobra.Command {
+	return &cobra.Command{
+		Use:   "licenses",
+		Short: "Print the licences of this program, its page and their libraries",
+		Args:  noArgs, RunE: func(cmd *cobra.Command, _ []string) error {
+			text, err := fs.ReadFile(static.Files(), "licenses.txt")
+			if err == nil {
+				_, err = cmd.OutOrStdout().Write(text)
+			}
+			if err != nil {
+				return fmt.Errorf("printing the licences: %w", err)
+			}
+			return nil
+		},
+	}
 }

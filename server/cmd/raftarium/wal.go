@@ -2,22 +2,18 @@ package main
 
 import (
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
-	"os"
-	"path/filepath"
-	"strings"
 
-	"github.com/google/uuid"
 	"github.com/spf13/cobra"
 
-	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/admin/datadir"
+	"github.com/raftarium/raftarium/server/internal/admin/exit"
 	"github.com/raftarium/raftarium/store"
 )
 
 func walCommand() *cobra.Command {
-	cmd := group(&cobra.Command{
+	cmd := parentCommand(&cobra.Command{
 		Use:   "wal",
 		Short: "Print or verify the log in a server's data directory",
 	})
@@ -36,7 +32,7 @@ func walDumpCommand() *cobra.Command {
   raftarium wal dump data/S1 --json --bodies`,
 		Args: oneArg("a data directory"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			in, err := inspect(args[0])
+			in, err := datadir.Inspect(args[0])
 			if err != nil {
 				return err
 			}
@@ -114,21 +110,21 @@ func walVerifyCommand() *cobra.Command {
 		Example: `  raftarium wal verify data/S1 --json`,
 		Args:    oneArg("a data directory"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			v, err := verify(args[0])
+			v, err := datadir.Verify(args[0])
 			if err != nil {
 				return err
 			}
 			if asJSON {
 				err = json.NewEncoder(cmd.OutOrStdout()).Encode(v)
 			} else {
-				v.write(cmd.OutOrStdout())
+				printReport(cmd.OutOrStdout(), v)
 			}
 			if err != nil {
 				return err
 			}
-			if err = v.err(); v.Verdict == damaged {
-				return exitError{exitViolation, fmt.Errorf("%w; run 'raftarium doctor %s' to see "+
-					"what you can do", err, v.Directory)}
+			if err = v.Err(); v.Verdict == datadir.Damaged {
+				return exit.Error{Status: exit.Violation, Err: fmt.Errorf("%w; run 'raftarium "+
+					"doctor %s' to see what you can do", err, v.Directory)}
 			}
 			return err
 		},
@@ -137,91 +133,14 @@ func walVerifyCommand() *cobra.Command {
 	return cmd
 }
 
-// The verdicts on a directory.
-const (
-	whole    = "whole"
-	spoilt   = "spoilt"
-	doubtful = "doubtful"
-	damaged  = "damaged"
-)
-
-// verdict is what wal verify says, also as JSON.
-type verdict struct {
-	Directory string      `json:"directory"`
-	Verdict   string      `json:"verdict"`
-	Node      raft.NodeID `json:"node"`
-	Cluster   string      `json:"cluster"`
-	InUse     bool        `json:"inUse"`
-	Copied    bool        `json:"copied"` // since the node ran on it, as far as that can be seen
-	Term      raft.Term   `json:"term"`
-	Vote      raft.NodeID `json:"vote"`
-	First     raft.Index  `json:"first"` // of the log; one more than last when it is empty
-	Last      raft.Index  `json:"last"`
-	LastTerm  raft.Term   `json:"lastTerm"` // of the last entry
-	Segments  int         `json:"segments"`
-	Snapshots int         `json:"snapshots"`
-	Notes     []string    `json:"notes"`
-	Damage    []damage    `json:"damage"`
-
-	known raft.Configuration // without voters when no file says it
-	boot  uint32
-}
-
-type damage struct {
-	File   string `json:"file"`
-	Offset int64  `json:"offset"`
-	Found  string `json:"found"`
-}
-
-// verify reads a directory and finds all that is damaged in it.
-func verify(dir string) (*verdict, error) {
-	in, err := inspect(dir)
-	if err != nil {
-		return nil, err
-	}
-	v := &verdict{Directory: dir, Verdict: whole, Node: in.Identity.Node,
-		Cluster: uuid.UUID(in.Identity.Cluster).String(), InUse: in.InUse, Term: in.Term,
-		Copied: in.Report.Copied,
-		Vote:   in.Vote, First: in.Base.Index + 1, Last: in.Last.Index, LastTerm: in.Last.Term,
-		boot:     in.Boot,
-		Segments: in.Report.Segments, Snapshots: len(in.Snapshots), Damage: []damage{},
-		Notes: append([]string{}, in.Report.Notes...)}
-	if in.Report.Spoilt {
-		v.Verdict = spoilt
-	}
-	if in.Report.Doubtful {
-		v.Verdict = doubtful
-	}
-	config := in.Config
-	if d := in.Damage; d != nil {
-		v.Verdict = damaged
-		v.Damage = append(v.Damage, damage{d.File, d.Offset, d.Found})
-		err = store.Walk(dir, store.ReadOnly(), func(it *store.Item) error {
-			if it.Kind == raft.EntryConfig {
-				config = raft.Packed(it.Data)
-			}
-			if it.What == "damage" && (it.File != d.File || it.Offset != d.Offset) {
-				v.Damage = append(v.Damage, damage{it.File, it.Offset, it.Problem})
-			}
-			return nil
-		})
-	}
-	if v.known, _ = config.Unpack(); len(v.known.Voters) == 0 { // it was never changed
-		if f, err := readFounders(dir); err == nil {
-			v.known.Voters = f.voters
-		}
-	}
-	return v, err
-}
-
-// write says it to people.
-func (v *verdict) write(out io.Writer) {
+// printReport says it to people.
+func printReport(out io.Writer, v *datadir.Report) {
 	whose := fmt.Sprintf("%v of cluster %s", v.Node, v.Cluster)
 	if v.Node == 0 {
 		whose = "of an unknown server"
 	}
 	fmt.Fprintf(out, "%s, %s: %s\n", v.Directory, whose, v.Verdict)
-	if v.Verdict != damaged {
+	if v.Verdict != datadir.Damaged {
 		fmt.Fprintf(out, "term %d, vote for %v, log from %d to %d (term %d), segments: %d, "+
 			"snapshots: %d\n", v.Term, v.Vote, v.First, v.Last, v.LastTerm, v.Segments, v.Snapshots)
 	}
@@ -237,55 +156,4 @@ func (v *verdict) write(out io.Writer) {
 	for _, n := range v.Notes {
 		fmt.Fprintf(out, "note: %s\n", n)
 	}
-}
-
-// name says whose the directory is.
-func (v *verdict) name() string {
-	if v.Node == 0 {
-		return "the server"
-	}
-	return v.Node.String()
-}
-
-// err gives the verdict as an exit status.
-func (v *verdict) err() error {
-	switch v.Verdict {
-	case damaged:
-		return exitError{exitViolation, fmt.Errorf("%s is damaged: %s cannot start on it",
-			v.Directory, v.name())}
-	case spoilt:
-		return exitError{exitUndecided, fmt.Errorf("%s: one of two copies of a file is damaged; "+
-			"%v can start with the other one", v.Directory, v.Node)}
-	case doubtful:
-		return exitError{exitUndecided, fmt.Errorf("%s is doubtful: %v can start on it, but must "+
-			"catch up with a leader before its vote counts fully", v.Directory, v.Node)}
-	}
-	return nil
-}
-
-// inspect looks at a data directory, and says what else was given in the place of one.
-func inspect(dir string) (*store.Inspection, error) {
-	info, err := os.Stat(dir)
-	if err != nil {
-		return nil, fmt.Errorf("opening the data directory: %w", err)
-	}
-	if err := refuseBackup(dir); err != nil {
-		return nil, err
-	}
-	if !info.IsDir() {
-		return nil, fmt.Errorf("%s is a file, not a data directory", dir)
-	}
-	in, err := store.Inspect(dir, store.ReadOnly())
-	if !errors.Is(err, store.ErrNoStore) {
-		return in, err
-	}
-	below, _ := filepath.Glob(filepath.Join(dir, "*", "meta.a")) // the pattern is good
-	if len(below) == 0 {
-		return nil, fmt.Errorf("%s %w", dir, store.ErrNoStore)
-	}
-	for i := range below {
-		below[i] = filepath.Dir(below[i])
-	}
-	return nil, fmt.Errorf("%s holds no store itself, but there is one in %s", dir,
-		strings.Join(below, ", "))
 }

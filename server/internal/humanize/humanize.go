@@ -1,4 +1,4 @@
-// Package humanize formats counts, sizes and lists for messages that people read.
+// Package humanize formats counts, sizes, lists and command lines for messages that people read.
 package humanize
 
 import (
@@ -33,4 +33,17 @@ func List[T fmt.Stringer](items []T) string {
 		texts[i] = item.String()
 	}
 	return strings.Join(texts, ", ")
+}
+
+// Shell joins words into a command line for a POSIX shell, quoting those that need it.
+func Shell(words ...string) string {
+	const safe = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789/._-+=:,@%"
+	var quoted []string
+	for _, word := range words {
+		if word == "" || strings.Trim(word, safe) != "" {
+			word = "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
+		}
+		quoted = append(quoted, word)
+	}
+	return strings.Join(quoted, " ")
 }

@@ -53,7 +53,8 @@ func within(dir, parent string) bool {
 	return errors.Join(err1, err2, err3) == nil && filepath.IsLocal(path)
 }
 
-// recordEntries records the entries of the directory, or returns an error if it holds a server's data.
+// recordEntries records the entries of the directory, or returns an error if it holds a server's
+// data.
 func (f *folder) recordEntries() error {
 	holds, err := store.Holds(f.dir, store.ReadOnly())
 	if err != nil {

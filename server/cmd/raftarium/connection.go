@@ -1,0 +1,151 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/raftarium/raftarium/server/client"
+	"github.com/raftarium/raftarium/server/internal/admin/exit"
+	"github.com/raftarium/raftarium/server/internal/admin/remote"
+	"github.com/raftarium/raftarium/server/internal/admin/survey"
+)
+
+// connection binds the flags that say how to reach a running cluster to a remote.Cluster.
+type connection struct {
+	*remote.Cluster
+	json  bool // --json
+	stale bool // --stale: any server may answer a read
+}
+
+// streamTimeoutHelp is the help text of --timeout for commands that run until they are stopped.
+const streamTimeoutHelp = "how long to wait for the first connection, as 500ms or 1m"
+
+// flags registers the flags shared by all commands that talk to a running cluster. It also wraps
+// cmd.RunE so that the process exits immediately on SIGINT, on SIGTERM, or when its output pipe is
+// closed.
+func (a *connection) flags(cmd *cobra.Command) { a.register(cmd, false) }
+
+// gracefulFlags is like flags, but for commands that stream or need to clean up: a signal or a
+// closed output pipe cancels cmd.Context() instead of exiting the process. timeout and usage
+// replace the default value and the help text of --timeout. A default of 0 means no limit; only
+// then may the user pass --timeout 0.
+func (a *connection) gracefulFlags(cmd *cobra.Command, timeout time.Duration, usage string) {
+	a.register(cmd, true)
+	f := cmd.Flags().Lookup("timeout")
+	a.Timeout, f.DefValue, f.Usage = timeout, timeout.String(), usage
+}
+
+func (a *connection) register(cmd *cobra.Command, graceful bool) {
+	body := cmd.RunE
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		if err := a.checkTimeout(cmd); err != nil {
+			return err
+		}
+		return runUntilStopped(cmd, graceful, func() error { return body(cmd, args) })
+	}
+	if cmd.ValidArgsFunction == nil {
+		cmd.ValidArgsFunction = cobra.NoFileCompletions
+	}
+	a.Cluster = remote.New()
+	f := cmd.Flags()
+	f.StringVar(&a.Endpoints, "endpoints", "127.0.0.1:8080", "`addresses` of servers of the "+
+		"cluster, or of 'raftarium run', as host:port,host:port")
+	f.StringVar(&a.TokenFile, "token-file", "", "`file` with the token; other machines need it, "+
+		"and so do changes of the members and of the leader")
+	f.StringVar(&a.Group, "group", "", "`name` of the Raft group; without it the first one, see "+
+		"'raftarium groups'")
+	f.DurationVar(&a.Timeout, "timeout", remote.DefaultTimeout, "how long to wait for the "+
+		"cluster, as 500ms or 1m")
+	jsonFlag(cmd, &a.json)
+	tlsFlags(cmd, &a.TLS, "`file` with a certificate for servers that ask clients for one",
+		"`file` with the certificate of the authority that has signed those of the servers; turns "+
+			"TLS on")
+}
+
+// checkTimeout rejects a negative --timeout, and also 0 unless the command's default is 0.
+func (a *connection) checkTimeout(cmd *cobra.Command) error {
+	// normalizeFlags has rewritten a default of "0s" to "0".
+	optional := cmd.Flags().Lookup("timeout").DefValue == "0"
+	switch {
+	case optional && a.Timeout < 0:
+		return exit.Usagef("--timeout %v: must not be negative", a.Timeout)
+	case !optional && a.Timeout <= 0:
+		return exit.Usagef("--timeout %v: must be more than 0", a.Timeout)
+	}
+	return nil
+}
+
+// call runs one client request, with --timeout as its deadline. It fails earlier if all endpoints
+// refuse the connection. The text in what, such as "putting k", prefixes any error.
+func (a *connection) call(cmd *cobra.Command, what string,
+	request func(context.Context, *client.Client) error) error {
+	ctx, cancel := context.WithTimeout(cmd.Context(), a.Timeout)
+	defer cancel()
+	return a.callMany(ctx, what, request)
+}
+
+// callMany is like call, but for a series of requests. --timeout applies to each request
+// separately.
+func (a *connection) callMany(ctx context.Context, what string,
+	request func(context.Context, *client.Client) error) error {
+	up, err := a.Responsive(ctx)
+	switch {
+	case errors.As(err, new(exit.Error)): // a usage error is not specific to this request
+		return err
+	case errors.As(err, new(remote.TokenError)):
+		return a.TokenRequired(what)
+	case err != nil:
+		return fmt.Errorf("%s: %w", what, err)
+	}
+	// The client gets only the responsive endpoints, so that it does not wait for the frozen ones a
+	// second time. A stale read is the exception: it may go to any server that the client has not
+	// found to be frozen, so the client must probe them all itself.
+	if all, _ := a.Addresses(); a.stale {
+		up = all
+	}
+	c, err := a.ClientFor(up)
+	if err != nil {
+		return err
+	}
+	defer c.Close()
+	if err = request(ctx, c); err != nil && exit.Interrupted(ctx) {
+		return fmt.Errorf("%s: %w", what, exit.ErrInterrupted)
+	}
+	return a.explainError(what, err)
+}
+
+// explainError converts an error from the client package into a message that suggests a remedy.
+func (a *connection) explainError(what string, err error) error {
+	var refused *client.RefusedError
+	var unknown *client.UnknownError
+	var foreign *client.ClusterError
+	switch {
+	case err == nil:
+		return nil
+	case errors.As(err, &unknown):
+		return exit.Error{Status: exit.Undecided, Err: fmt.Errorf("%s: the outcome is unknown, "+
+			"it may have happened or may still happen: %s", what,
+			strings.TrimPrefix(unknown.Err.Error(), "the outcome is unknown: "))}
+	case errors.As(err, &foreign):
+		return fmt.Errorf("%s: %w", what,
+			remote.ClusterChanged(foreign.Address, foreign.Want, foreign.Got))
+	case !errors.As(err, &refused):
+		return fmt.Errorf("%s: %w", what, err)
+	case refused.Status == 0, refused.Status == http.StatusBadRequest:
+		if err := a.CheckReachable(); err != nil {
+			return fmt.Errorf("%s: %w", what, err)
+		}
+	case refused.Status == http.StatusUnauthorized:
+		return a.TokenRequired(what)
+	case refused.Status == http.StatusServiceUnavailable:
+		return fmt.Errorf("%s: %w", what, survey.ExplainStall(a.Cluster, fmt.Errorf("%s; "+
+			"'raftarium status' shows the servers", refused.Text)))
+	}
+	return fmt.Errorf("%s: %s", what, refused.Text)
+}

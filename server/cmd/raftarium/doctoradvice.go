@@ -1,0 +1,39 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"io"
+
+	"github.com/raftarium/raftarium/server/internal/admin/datadir"
+	"github.com/raftarium/raftarium/store"
+)
+
+// explainEmpty prints advice for a data directory without a store if found is store.ErrNoStore. It
+// returns found unchanged.
+func explainEmpty(out io.Writer, dir string, found error) error {
+	if !errors.Is(found, store.ErrNoStore) {
+		return found
+	}
+	fmt.Fprintf(out, "%s: no store\n", dir)
+	chapter(out, "What it means", "No server has run here yet, or its data is gone, or its "+
+		"volume is not mounted.")
+	chapter(out, "What you can do", "If a server ran here before, stop it, mount the volume, and "+
+		"start it again. If the data is lost, start the server on the empty directory: it gets "+
+		"the data from the others. It waits until it can reach a leader or every member.")
+	return found
+}
+
+// explainCopy prints advice for a data directory that was copied, moved or restored.
+func explainCopy(out io.Writer, v *datadir.Report) {
+	chapter(out, "What it means", "This directory was copied, moved to another disk or restored "+
+		"from a backup since %s last ran on it. It may lack data that %s acknowledged later. So "+
+		"%s starts in doubt: %s", v.Name(), v.Name(), v.Name(), untilCaughtUp)
+	chapter(out, "What you can do", "If %s can reach every member, or a leader, start it: it "+
+		"catches up by itself. If the whole directory was moved after %s had stopped, and no "+
+		"other copy of it will be used, then nothing is missing. Confirm that with:", v.Name(),
+		v.Name())
+	fmt.Fprintf(out, "    raftarium doctor %s --moved\n", v.Directory)
+	chapter(out, "Warning", "Do not use --moved after you have restored an older copy: "+
+		"acknowledged writes could be lost.")
+}

@@ -1,0 +1,179 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server"
+)
+
+// choice is a pflag.Value that accepts one of a fixed list of words.
+type choice struct {
+	to    *string
+	words []string
+}
+
+// choiceFlag registers a flag that accepts one of the given words, with shell completion.
+func choiceFlag(cmd *cobra.Command, to *string, name, value string, words []string, text string) {
+	*to = value
+	cmd.Flags().Var(choice{to, words}, name, text)
+	_ = cmd.RegisterFlagCompletionFunc(name,
+		// fails only if registered twice
+		cobra.FixedCompletions(words, cobra.ShellCompDirectiveNoFileComp))
+}
+
+// String implements pflag.Value.
+func (c choice) String() string { return *c.to }
+
+// Type implements pflag.Value. The help shows the result as the flag's placeholder.
+func (c choice) Type() string { return strings.Join(c.words, "|") }
+
+// Set implements pflag.Value.
+func (c choice) Set(text string) error {
+	word := strings.ToLower(strings.TrimSpace(text))
+	if !slices.Contains(c.words, word) {
+		return errors.New("must be " + or(c.words))
+	}
+	*c.to = word
+	return nil
+}
+
+// or joins words as in "a, b or c".
+func or(words []string) string {
+	last := len(words) - 1
+	if last < 1 {
+		return strings.Join(words, "")
+	}
+	return strings.Join(words[:last], ", ") + " or " + words[last]
+}
+
+// nodeID is a pflag.Value for a node ID, written as 2 or S2.
+type nodeID raft.NodeID
+
+// String implements pflag.Value.
+func (id *nodeID) String() string {
+	if *id == 0 {
+		return ""
+	}
+	return strconv.FormatUint(uint64(*id), 10)
+}
+
+// Type implements pflag.Value.
+func (*nodeID) Type() string { return "id" }
+
+// Set implements pflag.Value.
+func (id *nodeID) Set(text string) error {
+	n, err := parseID(text)
+	*id = nodeID(n)
+	return err
+}
+
+// nodeList is a pflag.Value for a list of node IDs, written as 2,3 or S2,S3. The flag may be
+// repeated.
+type nodeList []raft.NodeID
+
+// String implements pflag.Value.
+func (l *nodeList) String() string { return strings.Join(l.GetSlice(), ",") }
+
+// Type implements pflag.Value.
+func (*nodeList) Type() string { return "ids" }
+
+// Set implements pflag.Value.
+func (l *nodeList) Set(text string) error {
+	for part := range strings.SplitSeq(text, ",") {
+		id, err := parseID(part)
+		if err != nil {
+			return errors.New("must be ids of nodes, as 2,3")
+		}
+		*l = append(*l, id)
+	}
+	return nil
+}
+
+// GetSlice implements cobra.SliceValue, so that shell completion offers the flag more than once.
+func (l *nodeList) GetSlice() []string {
+	texts := make([]string, len(*l))
+	for i, id := range *l {
+		texts[i] = strconv.FormatUint(uint64(id), 10)
+	}
+	return texts
+}
+
+// parseID parses a node ID, written as 2 or S2.
+func parseID(text string) (raft.NodeID, error) {
+	number := strings.TrimPrefix(strings.ToUpper(strings.TrimSpace(text)), "S")
+	n, err := strconv.ParseUint(number, 10, 32)
+	if err != nil || n == 0 || n >= uint64(raft.FirstOutsider) {
+		return 0, errors.New("must be the id of a node, as 2")
+	}
+	return raft.NodeID(n), nil
+}
+
+// normalizedValue wraps a pflag.Value, and trims and lowercases the text before it is parsed.
+type normalizedValue struct{ pflag.Value }
+
+// Set implements pflag.Value.
+func (s normalizedValue) Set(text string) error {
+	return s.Value.Set(strings.ToLower(strings.TrimSpace(text)))
+}
+
+// normalizeFlags makes the integer and duration flags of a command and all its subcommands ignore
+// surrounding spaces and letter case.
+func normalizeFlags(cmd *cobra.Command) {
+	cmd.Flags().VisitAll(func(f *pflag.Flag) {
+		switch f.Value.Type() {
+		case "int", "uint32", "uint64", "duration":
+			f.Value = normalizedValue{f.Value}
+			if f.DefValue == "0s" {
+				f.DefValue = "0" // pflag omits a default of "0" from the help, but not "0s"
+			}
+		}
+	})
+	for _, c := range cmd.Commands() {
+		normalizeFlags(c)
+	}
+}
+
+// parsePeers parses a list such as 1=host:port,2=host:port, tolerating spaces and a trailing comma.
+// If allowEmpty is set, an entry may omit its address, as in "3=" for a server that was removed.
+func parsePeers(flag, text string, allowEmpty bool) (map[raft.NodeID]string, error) {
+	peers, owner := map[raft.NodeID]string{}, map[string]raft.NodeID{}
+	text = strings.TrimSuffix(strings.TrimSpace(text), ",")
+	for part := range strings.SplitSeq(text, ",") {
+		name, addr, ok := strings.Cut(part, "=")
+		name, addr = strings.TrimSpace(name), strings.TrimSpace(addr)
+		n, err := strconv.ParseUint(strings.TrimPrefix(strings.ToUpper(name), "S"), 10, 31)
+		id := raft.NodeID(n)
+		if !ok || err != nil || n == 0 {
+			return nil, fmt.Errorf("%s: %q must be id=host:port, as 1=10.0.0.1:7001",
+				flag, strings.TrimSpace(part))
+		}
+		if strings.Contains(addr, "=") {
+			return nil, fmt.Errorf("%s: %q names several servers: put commas between them, as "+
+				"1=host:port,2=host:port", flag, strings.TrimSpace(part))
+		}
+		if _, twice := peers[id]; twice {
+			return nil, fmt.Errorf("%s names server %d twice", flag, n)
+		}
+		peers[id] = addr
+		if allowEmpty && addr == "" {
+			continue
+		}
+		if err := server.CheckAddress(addr); err != nil {
+			return nil, fmt.Errorf("%s: the address %q of server %d %w", flag, addr, n, err)
+		}
+		if other, twice := owner[strings.ToLower(addr)]; twice {
+			return nil, fmt.Errorf("%s: servers %d and %d have the same address, %s", flag, other,
+				n, addr)
+		}
+		owner[strings.ToLower(addr)] = id
+	}
+	return peers, nil
+}

@@ -1,0 +1,119 @@
+package main
+
+import (
+	"bufio"
+	"context"
+	"encoding/json"
+	"fmt"
+	"strconv"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/raftarium/raftarium/raft/machine"
+	"github.com/raftarium/raftarium/server/client"
+)
+
+// listOptions holds the flags of list.
+type listOptions struct {
+	connection
+	values bool
+	limit  uint32
+}
+
+func listCommand() *cobra.Command {
+	var o listOptions
+	cmd := &cobra.Command{
+		Use: "list [PREFIX]",
+		Annotations: map[string]string{
+			"--prefix":    "the prefix alone, as in 'raftarium list users/'",
+			"--keys-only": "no flag, as only --values prints values",
+		},
+		Short: "List the keys, or those that begin with a prefix",
+		Long: paragraphs("List the keys, or those that begin with a prefix, in the order of "+
+			"their bytes, one a line. Keys and values with quotation marks, backslashes, line "+
+			"breaks, tabs or other unprintable characters are written in quotes, as in Go; "+
+			"'raftarium get' prints a value as it is.",
+			"A long list is read in pages of up to 1000 keys, so it is not a snapshot of one "+
+				"moment. --timeout applies to each page.", kvHelp),
+		Example: `  raftarium list
+  raftarium list users/ --values
+  raftarium list users/ --limit 10 --json`,
+		Args:              namedArgs("[PREFIX]"),
+		ValidArgsFunction: o.completeKeys, RunE: func(cmd *cobra.Command, args []string) error {
+			return o.callMany(cmd.Context(), "listing", func(ctx context.Context,
+				c *client.Client) error {
+				return o.list(ctx, c, strings.Join(args, ""), bufio.NewWriter(cmd.OutOrStdout()))
+			})
+		},
+	}
+	o.flags(cmd)
+	f := cmd.Flags()
+	f.BoolVar(&o.values, "values", false, "print the value after each key and a tab")
+	f.Uint32Var(&o.limit, "limit", 0, "print at most this `number` of keys; 0 prints all")
+	f.BoolVar(&o.stale, "stale", false, "list what one server has, which may be older; this works "+
+		"without a majority, too")
+	return cmd
+}
+
+// list prints the keys page by page. JSON output is streamed as well, so memory use is bounded by
+// one page.
+func (o *listOptions) list(ctx context.Context, c *client.Client, prefix string,
+	out *bufio.Writer) error {
+	read := c.List
+	if o.stale {
+		read = c.ListStale
+	}
+	l := machine.List{Prefix: prefix, NoValues: !o.values}
+	for printed := uint32(0); ; {
+		if o.limit > 0 {
+			l.Keys = int(min(o.limit-printed, machine.MaxPageKeys))
+		}
+		page, at, err := read(ctx, l)
+		if err != nil {
+			return err
+		}
+		// Print the first page's index: a watch that starts after it misses no change.
+		if o.json && l.From == "" {
+			fmt.Fprintf(out, "{\n  \"index\": %d,\n  \"keys\": [", at.Index)
+		}
+		for _, kv := range page.Entries {
+			o.print(out, kv, printed == 0)
+			printed++
+		}
+		l.From = page.Next
+		last := l.From == "" || o.limit > 0 && printed >= o.limit
+		if last && o.json {
+			fmt.Fprintf(out, "\n  ],\n  \"more\": %t\n}\n", l.From != "")
+		}
+		if err := out.Flush(); err != nil || last {
+			return err
+		}
+	}
+}
+
+// print writes one key. Write errors are reported later by out.Flush.
+func (o *listOptions) print(out *bufio.Writer, kv machine.KeyValue, first bool) {
+	switch {
+	case o.json:
+		b, _ := json.Marshal(keyValueJSON(kv, o.values)) // marshalling strings cannot fail
+		if !first {
+			fmt.Fprint(out, ",")
+		}
+		fmt.Fprintf(out, "\n    %s", b)
+	case o.values:
+		fmt.Fprintf(out, "%s\t%s\n", printable(kv.Key), printable(kv.Value))
+	default:
+		fmt.Fprintln(out, printable(kv.Key))
+	}
+}
+
+// printable returns text unchanged, or quoted as in Go if it is empty or contains characters that
+// need escaping.
+func printable(text string) string {
+	quoted := strconv.Quote(text)
+	if quoted[1:len(quoted)-1] == text && text != "" {
+		return text
+	}
+	return quoted
+}

@@ -1,0 +1,118 @@
+package main
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/machine"
+	"github.com/raftarium/raftarium/server/client"
+	"github.com/raftarium/raftarium/server/internal/console"
+	"github.com/raftarium/raftarium/server/wire"
+)
+
+func printJSON(out io.Writer, v any) error {
+	enc := json.NewEncoder(out)
+	enc.SetIndent("", "  ")
+	return enc.Encode(v)
+}
+
+func jsonFlag(cmd *cobra.Command, to *bool) {
+	cmd.Flags().BoolVar(to, "json", false, "print the result as JSON")
+}
+
+// printJSONLine prints v as a single line of JSON, for commands that stream.
+func printJSONLine(out io.Writer, v any) error {
+	enc := json.NewEncoder(out)
+	enc.SetEscapeHTML(false)
+	return enc.Encode(v)
+}
+
+// keyValueJSON converts a key, and optionally its value, to the HTTP API's JSON form, in which data
+// that is not valid UTF-8 is base64-encoded.
+func keyValueJSON(kv machine.KeyValue, withValue bool) (j wire.KeyValue) {
+	j.Key, j.KeyBase64 = wire.Text(kv.Key)
+	if withValue {
+		j.Value, j.ValueBase64 = wire.Text(kv.Value)
+	}
+	return j
+}
+
+// entryJSON converts a ledger entry to the HTTP API's JSON form.
+func entryJSON(e client.Entry) wire.LedgerEntry {
+	j := wire.LedgerEntry{Index: e.Index, Term: e.Term, Pos: e.Pos}
+	j.Body, j.BodyBase64 = wire.Text(string(e.Body))
+	return j
+}
+
+// printCommit prints the log position of a committed write. If err is not nil, it returns err and
+// prints nothing.
+func printCommit(cmd *cobra.Command, asJSON bool, at client.Place, err error) error {
+	switch {
+	case err != nil:
+		return err
+	case asJSON:
+		return printJSON(cmd.OutOrStdout(), struct {
+			Index raft.Index `json:"index"`
+			Term  raft.Term  `json:"term"`
+		}{at.Index, at.Term})
+	}
+	_, err = fmt.Fprintf(cmd.OutOrStdout(), "committed at index %d\n", at.Index)
+	return err
+}
+
+// quote quotes a key or value for an error message, and truncates it if it is long.
+func quote(key string) string {
+	const maxLength = 60
+	if len(key) > maxLength {
+		return fmt.Sprintf("%q...", key[:maxLength])
+	}
+	return fmt.Sprintf("%q", key)
+}
+
+// printBytes prints a value verbatim. On a terminal it adds a final newline if there is none, so
+// that the shell prompt starts on its own line.
+func printBytes(out io.Writer, value []byte) error {
+	if console.IsTerminal(out) && (len(value) == 0 || value[len(value)-1] != '\n') {
+		value = append(value, '\n')
+	}
+	_, err := out.Write(value)
+	return err
+}
+
+// capital returns name with its first letter in upper case.
+func capital(name string) string { return strings.ToUpper(name[:1]) + name[1:] }
+
+// paragraphs wraps each text to 80 columns and joins the results with blank lines.
+func paragraphs(texts ...string) string {
+	for i, text := range texts {
+		texts[i] = wrap(text, "", 80)
+	}
+	return strings.Join(texts, "\n\n")
+}
+
+// chapter prints a heading followed by an indented, wrapped paragraph.
+func chapter(out io.Writer, title, format string, a ...any) {
+	fmt.Fprintf(out, "\n%s\n%s\n", title, wrap(fmt.Sprintf(format, a...), "  ", 90))
+}
+
+// wrap word-wraps text to the given width, and prefixes each line with indent.
+func wrap(text, indent string, columns int) string {
+	var lines []string
+	line := ""
+	for _, word := range strings.Fields(text) {
+		if line != "" && len(indent)+len(line)+1+len(word) > columns {
+			lines = append(lines, indent+line)
+			line = ""
+		}
+		if line != "" {
+			line += " "
+		}
+		line += word
+	}
+	return strings.Join(append(lines, indent+line), "\n")
+}

@@ -1,0 +1,153 @@
+package main
+
+import (
+	"fmt"
+	"io"
+	"strings"
+	"text/tabwriter"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/admin/backup"
+	"github.com/raftarium/raftarium/server/internal/admin/datadir"
+	"github.com/raftarium/raftarium/server/internal/admin/repair"
+	"github.com/raftarium/raftarium/server/internal/humanize"
+)
+
+// restored summarizes the cluster that a restore has created. It is printed as text or JSON.
+type restored struct {
+	Cluster     string          `json:"cluster"`     // the new UUID
+	Directories []string        `json:"directories"` // in server order: S1, S2 and so on
+	Groups      []restoredGroup `json:"groups"`
+	// Missing lists the groups of the old cluster that none of the inputs contained.
+	Missing []string `json:"missing,omitempty"`
+
+	plan *backup.Plan
+}
+
+type restoredGroup struct {
+	Name    string     `json:"name"`
+	Machine string     `json:"machine"`
+	Index   raft.Index `json:"index"` // last log index taken from the old cluster
+	From    string     `json:"from"`
+}
+
+// printOrigin prints which directories were made from which backups.
+func (c *restored) printOrigin(out io.Writer, inputs []*backup.Checked) {
+	if len(c.Groups) == 1 {
+		fmt.Fprintf(out, "%s with the data of %s, up to index %d.\n", describeDirs(c.Directories),
+			c.Groups[0].From, c.Groups[0].Index)
+		return
+	}
+	var files []string
+	for _, in := range inputs {
+		files = append(files, in.Name)
+	}
+	fmt.Fprintf(out, "%s with the data of %s.\n", describeDirs(c.Directories), strings.Join(files,
+		", "))
+}
+
+// printGroups prints a table of the groups if there are several, and notes about groups that were
+// not restored.
+func (c *restored) printGroups(out io.Writer) {
+	if len(c.Groups) > 1 {
+		table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
+		fmt.Fprintln(table, "\nGROUP\tMACHINE\tINDEX\tFROM")
+		for _, g := range c.Groups {
+			fmt.Fprintf(table, "%s\t%s\t%d\t%s\n", g.Name, g.Machine, g.Index, g.From)
+		}
+		_ = table.Flush() // the restore has succeeded even if printing fails
+	}
+	for _, p := range c.plan.Superseded {
+		fmt.Fprintf(out, "The group %s in %s, up to index %d, was not used: another file has it "+
+			"up to the same or a later index.\n", p.Name, p.From.Name, p.Last)
+	}
+	if len(c.Missing) > 0 {
+		chapter(out, "Missing groups", "The old cluster also had these groups, which the new one "+
+			"lacks: %s. To include them, restore again into empty directories, and name their "+
+			"backups as well.", strings.Join(c.Missing, ", "))
+	}
+}
+
+// describeDirs returns the start of a sentence that names the new data directories and their
+// servers.
+func describeDirs(dirs []string) string {
+	if len(dirs) == 1 {
+		return dirs[0] + " is the data directory of S1, the only server of a new cluster,"
+	}
+	return fmt.Sprintf("%s are the data directories of S1 to S%d, the servers of a new cluster,",
+		strings.Join(dirs, " "), len(dirs))
+}
+
+// Step 2 of the instructions that printNext prints, for one server and for several.
+const (
+	startOne = `  2. Start its server. To run it on another machine, first move the directory, the
+     secret and the token there, and write its address into --peers.
+`
+	startMany = `  2. Start its servers. To run them on several machines, first move each directory,
+     and copies of the secret and the token, to its machine, and write the addresses
+     of your machines into --peers.
+`
+)
+
+// printNext prints how to start the new cluster.
+func (c *restored) printNext(out io.Writer) {
+	cluster, dirs, kind := c.Cluster, c.Directories, ""
+	if machine := c.Groups[0].Machine; machine != "kv" {
+		kind = " --machine " + machine
+		// Only a key-value store records the cluster's groups. With any other state machine, a
+		// server that joins later needs --groups.
+		if others := c.plan.Others(); len(others) > 0 {
+			kind += " --groups " + strings.Join(others, ",")
+		}
+	}
+	if data := repair.RunDir(dirs); data != "" {
+		fmt.Fprintf(out, "\nNext:\n  raftarium run --nodes %d%s --data %s\n", len(dirs), kind,
+			humanize.Shell(data))
+		return
+	}
+	fmt.Fprint(out, `
+Next:
+  1. Make a secret and a token for it. This replaces files of these names:
+       head -c 32 /dev/urandom | base64 > secret
+       head -c 32 /dev/urandom | base64 > token
+`)
+	if len(dirs) == 1 {
+		fmt.Fprint(out, startOne)
+	} else {
+		fmt.Fprint(out, startMany)
+	}
+	var peers []string
+	for i := range dirs {
+		peers = append(peers, fmt.Sprintf("%d=127.0.0.1:%d", i+1, 7001+i))
+	}
+	for i, dir := range dirs {
+		fmt.Fprintf(out, "       raftarium serve --id %d --peers %s \\\n"+
+			"         --cluster %s%s \\\n"+
+			"         --secret-file secret --token-file token --data %s\n", i+1,
+			strings.Join(peers, ","), cluster, kind, humanize.Shell(dir))
+	}
+	if len(dirs) > 1 {
+		fmt.Fprint(out, "     After a move the first leader is elected when all servers run.\n")
+	} else {
+		fmt.Fprint(out, "     'raftarium members add' adds more servers.\n")
+	}
+}
+
+// printLossWarning explains how the new cluster's data may differ from what clients of the old
+// cluster saw.
+func printLossWarning(out io.Writer, s *repair.Survivor) {
+	chapter(out, "What may be missing", "Writes that were acknowledged by others and had not "+
+		"reached %v when it lost them. Nothing on this disk shows whether there are any.", s.Node)
+	chapter(out, "What may be there", "The last writes that %v had received. Their clients may "+
+		"have been told that the outcome is unknown.", s.Node)
+	if s.Verdict == datadir.Doubtful {
+		chapter(out, "In doubt", "%v was in doubt: it may also lack writes that it had "+
+			"acknowledged itself.", s.Node)
+	}
+	if len(s.Running) > 0 {
+		chapter(out, "Still running", "%s of the old cluster. If 'raftarium wal verify' shows a "+
+			"log there that ends with a higher term, or with the same term and a higher index, "+
+			"that server has newer data: make the new cluster from its directory.",
+			humanize.List(s.Running))
+	}
+}

@@ -1,0 +1,53 @@
+// Package exit defines the exit statuses of the raftarium command, and errors that carry one. The
+// packages that implement commands use it to tell a usage mistake or an unknown outcome from an
+// ordinary failure.
+package exit
+
+import (
+	"context"
+	"errors"
+	"fmt"
+)
+
+// The exit statuses. Scripts and CI rely on them, so their meanings must not change.
+const (
+	Failed    = 1 // any other error
+	Usage     = 2 // the command line is wrong
+	Violation = 3 // a check found a violation or damaged data
+	Undecided = 4 // the outcome or the verdict is unknown
+)
+
+// Error is an error with a specific exit status.
+type Error struct {
+	Status int
+	Err    error
+}
+
+// Error returns the text of the wrapped error.
+func (e Error) Error() string { return e.Err.Error() }
+
+// Unwrap returns the wrapped error.
+func (e Error) Unwrap() error { return e.Err }
+
+// Status returns the exit status for the result of a command.
+func Status(err error) int {
+	if e, ok := errors.AsType[Error](err); ok {
+		return e.Status
+	}
+	if err != nil {
+		return Failed
+	}
+	return 0
+}
+
+// Invalid marks err as a command-line mistake, which has the exit status Usage.
+func Invalid(err error) error { return Error{Status: Usage, Err: err} }
+
+// Usagef formats an error and marks it as a command-line mistake.
+func Usagef(format string, a ...any) error { return Invalid(fmt.Errorf(format, a...)) }
+
+// ErrInterrupted reports that the user stopped a command before it finished.
+var ErrInterrupted = errors.New("it was interrupted")
+
+// Interrupted reports whether ctx was cancelled, as opposed to having timed out.
+func Interrupted(ctx context.Context) bool { return errors.Is(ctx.Err(), context.Canceled) }

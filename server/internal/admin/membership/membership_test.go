@@ -1,0 +1,69 @@
+package membership
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"sync/atomic"
+	"testing"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/admin/exit"
+	"github.com/raftarium/raftarium/server/internal/admin/remote"
+	"github.com/raftarium/raftarium/server/wire"
+)
+
+// mockLeader returns a Changer for a cluster with the voter S1 and the learner S2. The leader
+// answers the first change requests with the given statuses and later ones with 200. It counts them
+// in changes, and reports lag() as the learner's lag.
+func mockLeader(t *testing.T, lag func() int, changes *atomic.Int32, statuses ...int) *Changer {
+	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		switch r.URL.Path {
+		case "/v1/status":
+			_ = json.NewEncoder(w).Encode(wire.Metadata{ID: 1, Leader: new(raft.NodeID(1)),
+				Members: []wire.MemberStatus{{ID: 1}, {ID: 2}},
+				Configuration: wire.Configuration{Voters: []raft.NodeID{1},
+					Learners: []raft.NodeID{2}}})
+		case "/metrics":
+			fmt.Fprintf(w, "raftarium_follower_lag_entries{peer=\"S2\"} %d\n", lag())
+		default:
+			if n := int(changes.Add(1)); n <= len(statuses) {
+				w.WriteHeader(statuses[n-1])
+			}
+		}
+	}))
+	t.Cleanup(s.Close)
+	m := &Changer{Cluster: remote.New()}
+	m.Cluster.Endpoints, m.Progress.Out = s.Listener.Addr().String(), io.Discard
+	return m
+}
+
+func TestALearnerIsPromotedOnlyAfterItHasCaughtUp(t *testing.T) {
+	var polls, changes atomic.Int32
+	m := mockLeader(t, func() int {
+		if polls.Add(1) <= 2 {
+			return 1_000_000
+		}
+		return 0
+	}, &changes)
+	// Three polls until the lag is 0, and one more to find the leader for the change.
+	if err := m.Promote(t.Context(), 2, nil); err != nil || polls.Load() < 4 || changes.Load() != 1 {
+		t.Errorf("%v after %d polls and %d changes", err, polls.Load(), changes.Load())
+	}
+}
+
+func TestAChangeIsRetriedOnlyIfItWasNotExecuted(t *testing.T) {
+	for status, want := range map[int]struct{ exit, requests int }{
+		http.StatusServiceUnavailable: {0, 2},
+		http.StatusGatewayTimeout:     {exit.Undecided, 1},
+		http.StatusConflict:           {exit.Failed, 1},
+	} {
+		var changes atomic.Int32
+		err := mockLeader(t, func() int { return 0 }, &changes, status).Remove(t.Context(), 2)
+		if exit.Status(err) != want.exit || int(changes.Load()) != want.requests {
+			t.Errorf("status %d: %v after %d requests, want %+v", status, err, changes.Load(), want)
+		}
+	}
+}

@@ -1,0 +1,171 @@
+package recording
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/raft/world"
+	"github.com/raftarium/raftarium/server/internal/admin/exit"
+	"github.com/raftarium/raftarium/server/internal/admin/remote"
+	"github.com/raftarium/raftarium/server/internal/humanize"
+)
+
+// Recorder writes the events of a running cluster to a file.
+type Recorder struct {
+	remote.Watcher
+	Path   string
+	Span   time.Duration // how long to record; 0 means until the context is done
+	Last   time.Duration // rotate the file after this long; 0 means never
+	Force  bool          // overwrite existing files
+	Events int           // how many events have been written
+
+	stop      context.CancelCauseFunc // stops recording, with the write error as the cause
+	file      *os.File
+	out       *trace.Writer
+	state     trace.State
+	bodies    trace.Bodies
+	began     raft.Time // time of the current file's first event
+	lastFlush time.Time
+}
+
+// Record writes events to r.Path until ctx is done or r.Span has elapsed.
+func (r *Recorder) Record(ctx context.Context) error {
+	if r.Span < 0 || r.Last < 0 {
+		return exit.Invalid(errors.New("--for and --last must not be negative"))
+	}
+	files := []string{r.Path}
+	if r.Last > 0 {
+		files = append(files, RotatedPath(r.Path))
+	}
+	for _, file := range files {
+		if _, err := os.Stat(file); err == nil && !r.Force {
+			return fmt.Errorf("%s exists; name another file, or replace it with --force", file)
+		}
+	}
+	if r.Span > 0 {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, r.Span)
+		defer cancel()
+	}
+	ctx, r.stop = context.WithCancelCause(ctx)
+	defer r.stop(nil)
+	r.Consume = r.write
+	err := r.Run(ctx)
+	if err == nil && errors.Is(context.Cause(ctx), ErrWrite) {
+		err = context.Cause(ctx)
+	}
+	if r.file == nil {
+		if err == nil && !exit.Interrupted(ctx) {
+			err = r.CheckReachable()
+		}
+		if err == nil {
+			err = errors.New("nothing was recorded: no events came")
+		}
+		return err
+	}
+	err = errors.Join(err, r.close())
+	fmt.Fprintf(r.Log, "%s has %s. Open it in the page, or look for broken properties with "+
+		"'raftarium check %s'.\n", r.Path, humanize.Count(r.Events, "event"), r.Path)
+	return err
+}
+
+// ErrWrite is wrapped by errors that occur while writing the file.
+var ErrWrite = errors.New("writing the recording")
+
+// write appends all events that have been received so far.
+func (r *Recorder) write() error {
+	buf := make([]trace.Event, 0, 256)
+	for {
+		events, _, err := r.Stream.Next(world.Never, buf[:0])
+		for i := range events {
+			if err := r.put(&events[i]); err != nil {
+				r.stop(fmt.Errorf("%w %s: %w", ErrWrite, r.Path, err))
+				return err
+			}
+		}
+		if err != nil || len(events) == 0 {
+			return errors.Join(err, r.flush())
+		}
+	}
+}
+
+// flushInterval is the minimum time between two flushes of buffered events to the file.
+const flushInterval = time.Second
+
+func (r *Recorder) flush() error {
+	if r.out == nil || time.Since(r.lastFlush) < flushInterval {
+		return nil
+	}
+	r.lastFlush = time.Now()
+	if err := r.out.Flush(); err != nil {
+		r.stop(fmt.Errorf("%w %s: %w", ErrWrite, r.Path, err))
+		return err
+	}
+	return nil
+}
+
+// put appends one event, and rotates the file at a key frame once it spans r.Last. Every file
+// starts with a key frame (a snapshot of the full state), so that it can be read on its own.
+func (r *Recorder) put(ev *trace.Event) error {
+	_, key := ev.Body.(trace.KeyFrame)
+	full := r.Last > 0 && r.out != nil && ev.At-r.began >= raft.Time(r.Last/time.Microsecond)
+	if key && full {
+		if err := r.close(); err != nil {
+			return err
+		}
+		if err := os.Rename(r.Path, RotatedPath(r.Path)); err != nil {
+			return err
+		}
+	}
+	if r.out == nil {
+		if err := r.create(ev.At); err != nil {
+			return err
+		}
+		if !key {
+			if err := r.out.KeyFrame(r.state.Clone(),
+				r.bodies.Newest(keyFrameBodyBytes)); err != nil {
+				return err
+			}
+		}
+	}
+	world.Apply(&r.state, &r.bodies, ev)
+	r.Events++
+	return r.out.Append(ev)
+}
+
+// keyFrameBodyBytes limits the entry bodies that are included in a file's first key frame.
+const keyFrameBodyBytes = 1 << 20
+
+// create creates the file and writes its header.
+func (r *Recorder) create(at raft.Time) (err error) {
+	if r.file, err = os.Create(r.Path); err != nil {
+		return err
+	}
+	r.began, r.lastFlush = at, time.Now()
+	r.out, err = trace.NewWriter(r.file, r.Stream.Header())
+	return err
+}
+
+// close writes the trailer and closes the file, if it is open.
+func (r *Recorder) close() error {
+	if r.out == nil {
+		return nil
+	}
+	err := errors.Join(r.out.Close(), r.file.Close())
+	r.out = nil
+	return err
+}
+
+// RotatedPath returns the name that a recording file gets when it is rotated: "a.raftrace" becomes
+// "a.before.raftrace".
+func RotatedPath(path string) string {
+	ext := filepath.Ext(path)
+	return strings.TrimSuffix(path, ext) + ".before" + ext
+}

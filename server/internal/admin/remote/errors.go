@@ -1,0 +1,117 @@
+package remote
+
+import (
+	"bytes"
+	"context"
+	"crypto/tls"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"strings"
+
+	"github.com/raftarium/raftarium/server/wire"
+)
+
+// StatusError is an error response from a server.
+type StatusError struct {
+	wire.ErrorBody
+	Status int
+}
+
+// Error implements error.
+func (r *StatusError) Error() string { return r.ErrorBody.Error }
+
+// unknownGroup reports whether the request named a Raft group that does not exist.
+func (r *StatusError) unknownGroup() bool {
+	return r.Status == http.StatusNotFound && strings.HasPrefix(r.Error(), "there is no group ")
+}
+
+// responseError converts a response whose status is not 200, with the body b, into an error.
+func responseError(address string, resp *http.Response, b []byte) error {
+	if resp.StatusCode == http.StatusBadRequest && bytes.Contains(b, []byte("HTTPS server")) {
+		return errEncrypted // net/http's reply to plain HTTP on a TLS port
+	}
+	r := &StatusError{Status: resp.StatusCode}
+	if json.Unmarshal(b, &r.ErrorBody) != nil || r.ErrorBody.Error == "" {
+		r.ErrorBody.Error = fmt.Sprintf("%s answered %s", address, resp.Status)
+		if r.Status == http.StatusNotFound {
+			r.ErrorBody.Error += ", so it is not a server of a Raftarium cluster"
+		}
+	}
+	return r
+}
+
+// TokenError reports that a server requires a token or has rejected the given one.
+type TokenError struct{ error }
+
+// TokenRequired returns a TokenError that tells the user where to find the cluster's token. The
+// text in what names the failed action.
+func (c *Cluster) TokenRequired(what string) error {
+	if c.TokenFile != "" {
+		return TokenError{fmt.Errorf("%s: the token in %s is not that of the cluster", what,
+			c.TokenFile)}
+	}
+	return TokenError{fmt.Errorf("%s: this needs the token of the cluster: name its file with "+
+		"--token-file; 'raftarium run' keeps it in DATA/token, as data/token", what)}
+}
+
+// Reason shortens a network or file error to its root cause, or to advice if it is a TLS failure.
+func Reason(err error) error {
+	if errors.Is(err, context.DeadlineExceeded) {
+		return errors.New("no answer in time")
+	}
+	if why := explainTLS(err); why != nil {
+		return why
+	}
+	for errors.Unwrap(err) != nil {
+		err = errors.Unwrap(err)
+	}
+	return err
+}
+
+// isDialError reports whether the connection could not be established, in which case the request
+// was certainly not sent.
+func isDialError(err error) bool {
+	var dial *net.OpError
+	return errors.As(err, &dial) && dial.Op == "dial"
+}
+
+// isTLSError reports whether a server was reached but the TLS settings of the two sides do not
+// match.
+func isTLSError(err error) bool {
+	var alert *net.OpError
+	return errors.Is(err, errEncrypted) || explainTLS(err) != nil ||
+		errors.As(err, new(*tls.CertificateVerificationError)) ||
+		errors.As(err, &alert) && alert.Op == "remote error"
+}
+
+// endpointErrors collects one error for each endpoint that failed.
+type endpointErrors struct {
+	errs []error
+	tls  bool // at least one server is running but failed the TLS handshake
+}
+
+func (e *endpointErrors) add(address string, err error) {
+	var r *StatusError
+	switch {
+	case errors.As(err, &r):
+		err = r
+	case isTLSError(err):
+		err, e.tls = fmt.Errorf("connecting to %s: %w", address, Reason(err)), true
+	default:
+		err = fmt.Errorf("%s does not answer: %w", address, Reason(err))
+	}
+	e.errs = append(e.errs, err)
+}
+
+// err joins the collected errors. It suggests starting the cluster, unless a TLS error shows that a
+// server is already running.
+func (e *endpointErrors) err() error {
+	if e.tls {
+		return errors.Join(e.errs...)
+	}
+	return fmt.Errorf("%w; start the cluster, or name running servers with --endpoints",
+		errors.Join(e.errs...))
+}

@@ -1,0 +1,203 @@
+package remote
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/coder/websocket"
+	"github.com/google/uuid"
+
+	"github.com/raftarium/raftarium/server/internal/humanize"
+	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
+	"github.com/raftarium/raftarium/server/wire"
+)
+
+// Watcher subscribes to a cluster's event stream over a WebSocket, and reconnects when the
+// connection is lost.
+type Watcher struct {
+	*Cluster
+	Log     io.Writer
+	All     bool         // disable sampling of events on busy servers
+	Consume func() error // called after each frame to drain Stream
+
+	Stream *wire.Remote
+	conn   *websocket.Conn
+	// connected reports whether the current connection has delivered the stream's header.
+	connected bool
+	frames    atomic.Uint64 // counts the frames received
+}
+
+const (
+	// dialTimeout limits the WebSocket handshake when reconnecting, and each liveness check.
+	dialTimeout = 2 * time.Second
+	redialPause = 500 * time.Millisecond
+	// idleTimeout is how long a server may send nothing before its liveness is checked.
+	idleTimeout = time.Second
+)
+
+// OutputError wraps an error from Watcher.Consume that stops the Watcher, because reconnecting
+// would not help.
+type OutputError struct{ Err error }
+
+// Error returns the text of the wrapped error.
+func (e OutputError) Error() string { return e.Err.Error() }
+
+// errFrozen reports that a server has stopped responding although its connection is still open.
+var errFrozen = errors.New("it does not respond")
+
+// Run receives events until ctx is done. When a connection is lost, it reconnects to another
+// server. It fails if the first connection cannot be established, if the cluster's UUID changes, or
+// if Consume returns an OutputError.
+func (w *Watcher) Run(ctx context.Context) error {
+	addresses, err := w.Validate()
+	if err != nil {
+		return err
+	}
+	w.Stream = wire.NewRemote(1, func(b []byte) {
+		_ = w.conn.Write(ctx, websocket.MessageBinary, b) // a failed write also fails the next read
+	})
+	for {
+		err := w.round(ctx, addresses)
+		switch {
+		case ctx.Err() != nil:
+			return nil
+		case !w.Stream.Ready(), IsClusterError(err), errors.As(err, new(OutputError)):
+			return err
+		case !wsconn.Sleep(ctx, redialPause):
+			return nil
+		}
+	}
+}
+
+// round probes the endpoints, then streams from each responsive one in turn until its connection
+// ends. An HTTP error counts as responsive, because 'raftarium attach' serves events but no
+// /v1/status.
+func (w *Watcher) round(ctx context.Context, addresses []string) error {
+	views := w.probe(ctx, addresses)
+	if err := w.Pin(addresses, views); err != nil {
+		return err
+	}
+	_, unreachable := w.Newest(addresses, views)
+	var errs endpointErrors
+	for i, address := range addresses {
+		if err := views[i].Err; err != nil && !errors.As(err, new(*StatusError)) {
+			continue
+		}
+		err := w.watch(ctx, address)
+		switch {
+		case IsClusterError(err):
+			return Reason(err)
+		case ctx.Err() != nil, errors.As(err, new(OutputError)):
+			return err
+		case w.connected:
+			fmt.Fprintf(w.Log, "raftarium: the connection to %s was lost: %v; trying again\n",
+				address, Reason(err))
+		}
+		w.connected = false
+		errs.add(address, err)
+	}
+	return cmp.Or(unreachable, errs.err())
+}
+
+// watch streams events from one server until the connection ends.
+func (w *Watcher) watch(ctx context.Context, address string) error {
+	limit := dialTimeout
+	if !w.Stream.Ready() {
+		limit = w.Timeout
+	}
+	dialing, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
+	t, err := w.transport()
+	if err != nil {
+		return err
+	}
+	path := "/v1/watch"
+	if w.All {
+		path += "?all"
+	}
+	conn, _, err := websocket.Dial(dialing, t.url(address, path),
+		&websocket.DialOptions{HTTPClient: t.http, HTTPHeader: t.header()})
+	if err != nil {
+		return err
+	}
+	defer func() { _ = conn.CloseNow() }() // the close handshake is not needed
+	conn.SetReadLimit(wire.MaxDown)
+	w.conn = conn
+	w.Stream.Hello(t.token)
+	w.Stream.Open("")
+
+	ctx, leave := context.WithCancelCause(ctx)
+	var monitor sync.WaitGroup
+	defer monitor.Wait()
+	defer leave(nil)
+	monitor.Go(func() { leave(w.monitor(ctx, address)) })
+	err = w.receive(ctx, address)
+	return cmp.Or(context.Cause(ctx), err)
+}
+
+// receive feeds frames from the connection into Stream, and calls Consume after each.
+func (w *Watcher) receive(ctx context.Context, address string) error {
+	first := !w.Stream.Ready()
+	for {
+		_, frame, err := w.conn.Read(ctx)
+		if err == nil {
+			err = w.Stream.Feed(frame)
+		}
+		if err != nil {
+			return err
+		}
+		w.frames.Add(1)
+		if w.Stream.Ready() && !w.connected {
+			if err := w.pinHeader(address); err != nil {
+				return err
+			}
+			w.connected = true
+			w.logConnected(first, address)
+		}
+		if err := w.Consume(); err != nil {
+			return err
+		}
+	}
+}
+
+// pinHeader checks the cluster UUID in the stream's header. This is needed for older servers, which
+// ignore the UUID in the request.
+func (w *Watcher) pinHeader(address string) error {
+	if w.pinned() == "" { // 'raftarium attach' has no status endpoint and no stable UUID
+		return nil
+	}
+	return w.pin(address, uuid.UUID(w.Stream.Header().Cluster).String())
+}
+
+// monitor returns errFrozen when the server neither sends frames nor responds to a request. A
+// frozen server keeps its connections open, so reading alone would never notice it.
+func (w *Watcher) monitor(ctx context.Context, address string) error {
+	for seen := w.frames.Load(); wsconn.Sleep(ctx, idleTimeout); seen = w.frames.Load() {
+		if w.frames.Load() != seen {
+			continue
+		}
+		limited, cancel := context.WithTimeout(ctx, dialTimeout)
+		err := w.FetchStatus(limited, address).Err
+		cancel()
+		if errors.Is(err, context.DeadlineExceeded) && w.frames.Load() == seen {
+			return errFrozen
+		}
+	}
+	return ctx.Err()
+}
+
+// logConnected reports that the stream has started or resumed.
+func (w *Watcher) logConnected(first bool, address string) {
+	if first {
+		fmt.Fprintf(w.Log, "Watching %s. Ctrl-C ends this.\n",
+			humanize.Count(len(w.Stream.Header().Members), "server"))
+		return
+	}
+	fmt.Fprintf(w.Log, "raftarium: connected to %s\n", address)
+}

@@ -1,0 +1,137 @@
+package session
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/textfile"
+	"github.com/raftarium/raftarium/server/internal/admin/exit"
+	"github.com/raftarium/raftarium/server/internal/console"
+	"github.com/raftarium/raftarium/server/internal/humanize"
+	"github.com/raftarium/raftarium/server/internal/lab"
+	"github.com/raftarium/raftarium/server/internal/lab/dialect"
+	"github.com/raftarium/raftarium/server/internal/lab/report"
+)
+
+// shrinkTimeout limits the time spent on minimizing a failing run.
+const shrinkTimeout = 8 * time.Second
+
+// nextSeed returns a generator of the seeds to run: first the seeds that failed in earlier rounds,
+// then this shard's seeds in ascending order.
+func (s *session) nextSeed() func() (uint64, bool) {
+	first, next := slices.Clone(s.failing), 1+s.ShardIndex
+	if s.OneSeed {
+		first = []uint64{s.Seed}
+	}
+	return func() (seed uint64, ok bool) {
+		if len(first) > 0 {
+			seed, first = first[0], first[1:]
+			return seed, true
+		}
+		seed, next = next, next+s.ShardCount
+		return seed, !s.OneSeed && (s.Seeds == 0 || seed <= s.Seeds)
+	}
+}
+
+// search runs seeds until one fails, then minimizes and explains that run. It returns nil if no
+// seed fails.
+func (s *session) search(ctx context.Context, l *lab.Lab, r *report.Report) (*lab.Failure,
+	error) {
+	limited, began, reported := ctx, time.Now(), time.Now()
+	if s.Timed {
+		var cancel context.CancelFunc
+		limited, cancel = context.WithTimeout(ctx, time.Duration(s.Seconds)*time.Second)
+		defer cancel()
+	}
+	failed, totals, err := l.Search(limited, lab.Search{Next: s.nextSeed(), Jobs: s.Jobs,
+		Progress: func(t *lab.Totals) {
+			text := fmt.Sprintf("Searching: %s and %d simulated seconds in %.0f s",
+				humanize.Count(t.Runs, "run"), t.Simulated/raft.Second, time.Since(began).Seconds())
+			if s.progress.Update("%s", text); !console.IsTerminal(s.log) &&
+				time.Since(reported) > 15*time.Second {
+				reported = time.Now()
+				fmt.Fprintln(s.log, text)
+			}
+		}})
+	r.Runs, r.Messages, r.Tried = totals.Runs, totals.Messages, totals.Traps
+	r.SimulatedSeconds = float64(totals.Simulated) / float64(raft.Second)
+	r.Hash, r.SearchSeconds = fmt.Sprintf("%016x", totals.Hash), time.Since(began).Seconds()
+	switch err = cmp.Or(ctx.Err(), err); {
+	case err != nil:
+		return nil, err
+	case failed == nil && totals.Runs == 0:
+		return nil, fmt.Errorf("no run of %s ended within %d s: raise --seconds", r.Program,
+			s.Seconds)
+	case failed == nil:
+		return nil, nil
+	}
+	s.failing = append([]uint64{failed.Seed}, slices.DeleteFunc(s.failing, func(seed uint64) bool {
+		return seed == failed.Seed
+	})...)
+	s.progress.Update("Seed %d failed. Shortening its run", failed.Seed)
+	failure, err := l.Explain(ctx, failed, shrinkTimeout)
+	if err != nil {
+		return nil, err
+	}
+	r.Verdict, r.Repeat = &failure.Verdict, s.repeatCommand(failed.Seed)
+	if s.Record != "" {
+		var recording bytes.Buffer
+		if err := cmp.Or(failure.Record(&recording),
+			os.WriteFile(s.Record, recording.Bytes(), 0o666)); err != nil {
+			fmt.Fprintln(s.log, "raftarium: writing the recording:", err)
+		} else {
+			r.Recording = s.Record
+		}
+	}
+	return failure, nil
+}
+
+// repeatCommand returns the command line that reproduces the run with the given seed.
+func (s *session) repeatCommand(seed uint64) string {
+	words := []string{"raftarium", "lab", "--seed", strconv.FormatUint(seed, 10)}
+	if s.Lab.Nodes != 0 {
+		words = append(words, "--nodes", strconv.Itoa(s.Lab.Nodes))
+	}
+	if s.Mapping != "" {
+		words = append(words, "--mapping", s.Mapping)
+	}
+	if s.Target.Step {
+		words = append(words, "--step")
+	}
+	words = append(append(words, cmp.Or(s.Target.Path, "--")), s.Target.Command...)
+	return humanize.Shell(words...)
+}
+
+const maxMappingBytes = 1 << 20
+
+// readMapping reads the --mapping file, which names the fields of the program's messages. It
+// returns nil if the flag is not set.
+func (o *Options) readMapping() (dialect.Mapping, error) {
+	if o.Mapping == "" {
+		return nil, nil
+	}
+	if info, err := os.Stat(o.Mapping); err == nil && info.Size() > maxMappingBytes {
+		return nil,
+			exit.Usagef("--mapping %s: the file is larger than 1 MiB; name the mapping file",
+				o.Mapping)
+	}
+	text, err := os.ReadFile(o.Mapping)
+	if err == nil {
+		text, err = textfile.Decode(text)
+	}
+	var mapping dialect.Mapping
+	if err == nil {
+		mapping, err = dialect.ParseMapping(text)
+	}
+	if err != nil {
+		return nil, exit.Usagef("--mapping %s: %w", o.Mapping, err)
+	}
+	return mapping, nil
+}

@@ -1,0 +1,252 @@
+// Package session runs the loop of 'raftarium lab': build the user's program, search seeds for a
+// violation, minimize and report the failing run, and start again when the sources change.
+package session
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"hash/crc32"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/server/internal/admin/exit"
+	"github.com/raftarium/raftarium/server/internal/console"
+	"github.com/raftarium/raftarium/server/internal/humanize"
+	"github.com/raftarium/raftarium/server/internal/lab"
+	"github.com/raftarium/raftarium/server/internal/lab/pageserver"
+	"github.com/raftarium/raftarium/server/internal/lab/report"
+	"github.com/raftarium/raftarium/server/internal/lab/step"
+)
+
+// Options configures a session. Most fields correspond to flags of 'raftarium lab'.
+type Options struct {
+	Target lab.Target
+	Lab    lab.Options
+
+	Seconds, Seed, Seeds   uint64
+	Shard                  string
+	ShardIndex, ShardCount uint64 // Shard parsed: this process runs part ShardIndex of ShardCount
+	Jobs                   int
+	OneSeed, Timed         bool // run only Seed; stop after Seconds
+	ForcePage              bool // serve the page even if the output is not a terminal
+
+	Watch, Play, JSON, NoPage bool
+	JUnit, Record, Mapping    string
+
+	// OpenPage starts serving the page. It is called when there is first something to show.
+	OpenPage func(context.Context) (*pageserver.Server, error)
+}
+
+// session is the state of one 'raftarium lab' command. It runs one round (build, search, report),
+// and further rounds after each save with --watch or when the user requests one on the page.
+type session struct {
+	*Options
+	out, log io.Writer
+	progress console.Progress
+	page     *pageserver.Server // nil until there is something to show
+	program  step.Program       // the build that is being tested or shown
+	sources  []string           // the files that --watch monitors
+	failing  []uint64           // the seeds that have failed, newest first
+}
+
+// Run tests the program until there is a final result or ctx is done. It writes results to out, and
+// progress to log. If a rule was broken, the error has the exit status exit.Violation.
+func Run(ctx context.Context, o *Options, out, log io.Writer) error {
+	s := &session{Options: o, out: out, log: log,
+		sources: append([]string{o.Target.Path, o.Mapping}, o.Target.Command...)}
+	s.progress.Out = s.log
+	defer s.close()
+	for {
+		round, again := context.WithCancel(ctx)
+		if o.Watch {
+			sources := s.sources
+			was := lab.Fingerprint(sources)
+			go func() {
+				lab.AwaitChange(round, sources, was)
+				again()
+			}()
+		}
+		err := s.round(ctx, round)
+		s.progress.Clear()
+		if exit.Status(err) != exit.Usage && (o.Watch || s.page != nil) && round.Err() == nil {
+			// idle has already printed the details
+			if s.idle(round, err); exit.Status(err) == exit.Failed {
+				err = fmt.Errorf("%s could not be tested", s.name())
+			}
+		}
+		again()
+		if ctx.Err() != nil || exit.Status(err) == exit.Usage || !o.Watch && s.page == nil {
+			if errors.Is(err, context.Canceled) {
+				return errors.New("the lab was interrupted before it had a result")
+			}
+			return err
+		}
+	}
+}
+
+// idle prints the error of a failed round, and then waits until the sources change, the page
+// requests another round, or the user stops the command.
+func (s *session) idle(round context.Context, err error) {
+	if exit.Status(err) == exit.Failed {
+		fmt.Fprintln(s.log, "raftarium:", err)
+		s.status(err.Error())
+	}
+	var again <-chan struct{}
+	if s.page != nil {
+		again = s.page.Again()
+		fmt.Fprintln(s.log, "On the page:", s.page.URL())
+	}
+	if s.Watch {
+		fmt.Fprintln(s.log, "Waiting for the next save. Ctrl-C ends the lab.")
+	} else {
+		fmt.Fprintln(s.log, "Ctrl-C ends the lab.")
+	}
+	select {
+	case <-round.Done():
+	case <-again:
+	}
+}
+
+// status replaces the contents of the page with a status message, if the page is being served.
+func (s *session) status(text string) {
+	if s.page != nil {
+		s.page.Show(pageserver.Show{Title: s.name(), Status: text})
+	}
+}
+
+func (s *session) name() string {
+	return cmp.Or(s.Target.Path, strings.Join(s.Target.Command, " "))
+}
+
+func (s *session) close() {
+	if s.page != nil {
+		s.page.Close()
+	}
+	if s.program != nil {
+		s.program.Close()
+	}
+}
+
+// round builds and tests the program once. Cancelling the round context aborts the build and the
+// search; the page is served until ctx is done.
+func (s *session) round(ctx, round context.Context) error {
+	r, began := &report.Report{Program: s.name(), Shard: s.Shard}, time.Now()
+	l, err := s.prepare(round, r)
+	if err == nil && s.Play {
+		seed := max(s.Seed, 1)
+		return s.show(ctx, pageserver.Show{Title: r.Program,
+			Open: func() (trace.Source, error) { return l.Play(seed) }})
+	}
+	var failure *lab.Failure
+	if err == nil {
+		failure, err = s.search(round, l, r)
+	}
+	s.progress.Clear()
+	if v := r.Verdict; v != nil && v.Check == string(step.Protocol) && !s.Target.Step &&
+		!s.Target.RealTime {
+		fmt.Fprintf(s.log, "Virtual time does not work for this program (%s), so it runs in real "+
+			"time.\n", trace.PlainText(v.Story[len(v.Story)-1].Text))
+		s.Target.RealTime = true
+		return s.round(ctx, round)
+	}
+	r.Seconds = time.Since(began).Seconds()
+	if s.JUnit != "" {
+		var document bytes.Buffer
+		_ = r.WriteJUnit(&document, err) // writing to a buffer cannot fail
+		err = cmp.Or(err, os.WriteFile(s.JUnit, document.Bytes(), 0o666))
+	}
+	if err != nil {
+		return err
+	}
+	if s.JSON {
+		err = r.WriteJSON(s.out)
+	} else {
+		r.WriteResult(s.out, func(text string) string {
+			return console.Coloured(s.out, console.Red, text)
+		})
+	}
+	if failure == nil {
+		s.status(fmt.Sprintf("No broken rule was found in %s.", humanize.Count(r.Runs, "run")))
+		return err
+	}
+	if !s.NoPage && !s.JSON && (s.Watch || console.IsTerminal(s.out) || s.ForcePage) {
+		if err := s.show(ctx, pageserver.Show{Title: r.Program, Open: failure.Open,
+			Verdict: r.Verdict}); err != nil {
+			fmt.Fprintln(s.log, "raftarium: the page cannot be shown:", err)
+		}
+	}
+	return exit.Error{Status: exit.Violation,
+		Err: fmt.Errorf("the lab found a failure with seed %d", r.Verdict.Seed)}
+}
+
+func (s *session) show(ctx context.Context, what pageserver.Show) (err error) {
+	if s.page == nil {
+		if s.page, err = s.OpenPage(ctx); err != nil {
+			return err
+		}
+	}
+	s.page.Show(what)
+	return nil
+}
+
+// prepare builds the program and does a trial run to detect its message format.
+func (s *session) prepare(ctx context.Context, r *report.Report) (l *lab.Lab, err error) {
+	if s.Lab.Mapping, err = s.readMapping(); err != nil {
+		return nil, err
+	}
+	// This also closes the page's event sources, which still use the old build.
+	s.status("Building and testing the program.")
+	if s.program != nil {
+		s.program.Close()
+		s.program = nil
+	}
+	s.progress.Update("Building %s", s.name())
+	program, err := s.Target.Build(ctx)
+	if err != nil {
+		return nil, cmp.Or(ctx.Err(), err)
+	}
+	s.program = program
+	info := program.Info()
+	s.sources = append([]string{s.Mapping}, info.Sources...)
+	if s.progress.Clear(); info.Native {
+		fmt.Fprintf(s.log, "%s is not sandboxed: it runs with your rights.\n",
+			trace.PlainText(info.Name))
+	}
+	s.progress.Update("Making a trial run of %s", info.Name)
+	if l, err = lab.New(ctx, program, s.Lab); err != nil {
+		return nil, err
+	}
+	r.Program, r.Mode, r.Repeatable, r.Stage = info.Name, info.Mode, !info.RealTime, l.Stage()
+	r.Recognised, r.Unsure, r.NotChecked = l.Dialect.Describe(), l.Dialect.Unsure, l.NotChecked()
+	if len(r.Unsure) > 0 && s.Mapping == "" {
+		r.Draft = s.writeDraft(l.Dialect.Draft())
+	}
+	if s.progress.Clear(); !s.JSON {
+		r.WriteProgram(s.out)
+	}
+	return l, nil
+}
+
+// writeDraft writes a suggested --mapping file to the cache directory and returns its path, or ""
+// on failure. The file name is a hash of the draft. An existing file is not overwritten, because
+// the user may have edited it.
+func (s *session) writeDraft(draft []byte) string {
+	path := filepath.Join(s.Target.CacheDir, "..", fmt.Sprintf("mapping-%08x.json",
+		crc32.ChecksumIEEE(draft)))
+	if _, err := os.Stat(path); err == nil {
+		return path
+	}
+	if err := cmp.Or(os.MkdirAll(filepath.Dir(path), 0o777),
+		os.WriteFile(path, draft, 0o666)); err != nil {
+		fmt.Fprintln(s.log, "raftarium: writing a draft of the mapping:", err)
+		return ""
+	}
+	return path
+}
