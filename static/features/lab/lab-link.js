@@ -1,5 +1,5 @@
 // The websocket connection to the `raftarium lab` process that serves this page
-// (server/internal/lab/stage).
+// (server/internal/lab/pageserver).
 
 /**
  * @typedef {object} Step one step in the explanation of a violation (server/internal/lab/verdict)
