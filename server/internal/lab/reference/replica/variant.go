@@ -8,6 +8,7 @@ package replica
 import (
 	"cmp"
 	"fmt"
+	"sync"
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/mutant"
@@ -86,9 +87,29 @@ const (
 	bugForgetsSessions = "sessions-not-in-snapshot"
 )
 
+// mutants indexes the planted bugs by name. mutant.Named rebuilds the whole list on each call,
+// which would take almost half of the time of a run.
+var mutants = sync.OnceValue(func() map[string]mutant.Mutant {
+	byName := map[string]mutant.Mutant{}
+	for _, m := range mutant.All() {
+		byName[m.Name] = m
+	}
+	return byName
+})
+
+// mutant returns the planted bug. Without a bug it returns the zero Mutant, whose rules are
+// correct. ok is false if the name is unknown.
+func (v Variant) mutant() (m mutant.Mutant, ok bool) {
+	if v.Bug == "" {
+		return m, true
+	}
+	m, ok = mutants()[v.Bug]
+	return m, ok
+}
+
 // Validate returns an error if the bug is unknown or a field is out of range.
 func (v Variant) Validate() error {
-	if _, ok := mutant.Named(v.Bug); !ok && v.Bug != "" {
+	if _, ok := v.mutant(); !ok {
 		return fmt.Errorf("the museum has no bug named %q", v.Bug)
 	}
 	if v.Stage < Complete || v.Stage > ElectionsOnly || v.Style < Paper || v.Style > Prefixed ||
@@ -130,7 +151,7 @@ func (r *Replica) config(servers int, seed uint64) raft.Config {
 // student's Raft does not have. The node's detection of lost data needs no bypass, because it
 // relies on message fields that these RPCs do not carry.
 func (r *Replica) rules() *raft.Rules {
-	m, _ := mutant.Named(r.variant.Bug) // the zero Mutant has the standard rules
+	m, _ := r.variant.mutant() // New has validated the name
 	rules := m.Rules()
 	if r.variant.NoNoop {
 		rules.BeginsTerm = func() bool { return false }
