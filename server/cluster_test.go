@@ -110,6 +110,7 @@ func (c *cluster) build(id raft.NodeID) *server.Server {
 	}
 	delete(c.listen, id)
 	c.ran[id] = true
+	useSparseReserve(c.t, &cfg)
 	s, err := server.New(cfg)
 	if err != nil {
 		c.t.Fatal(err)

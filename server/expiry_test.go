@@ -168,9 +168,7 @@ func TestKeysExpireAfterAFailoverAndARestart(t *testing.T) {
 
 func TestKeysExpireInAQuiescentGroup(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, 3, func(cfg *server.Config) {
-		cfg.Groups, cfg.Raft.QuiesceAfter = []string{"a"}, 200*raft.Millisecond
-	})
+	c := newCluster(t, 3, quiescingSoon("a"))
 	c.must(1, "PUT", "/v1/groups/a/kv/x?ttl=1h", "1")
 	c.awaitQuiescent(1) // a pending expiry does not keep the group awake
 	// Only stale reads follow this write, and they do not wake the group. Whether the group is

@@ -180,6 +180,13 @@ func TestMetricsOfOtherGroupsHaveTheirName(t *testing.T) {
 	}
 }
 
+// quiescingSoon configures additional groups that quiesce after 200 ms instead of the default 3 s.
+func quiescingSoon(groups ...string) func(*server.Config) {
+	return func(cfg *server.Config) {
+		cfg.Groups, cfg.Raft.QuiesceAfter = groups, 200*raft.Millisecond
+	}
+}
+
 // awaitQuiescent waits until every running server has the given number of additional groups, and
 // all of those are quiescent.
 func (c *cluster) awaitQuiescent(groups int) {
@@ -202,7 +209,7 @@ func (c *cluster) awaitQuiescent(groups int) {
 func TestAQuiescentGroupServesRequestsAndFailsOver(t *testing.T) {
 	t.Parallel()
 	names := []string{"a", "b", "c", "d", "e", "f"}
-	c := newCluster(t, 3, func(cfg *server.Config) { cfg.Groups = names })
+	c := newCluster(t, 3, quiescingSoon(names...))
 	for _, name := range names {
 		c.must(1, "PUT", "/v1/groups/"+name+"/kv/x", name)
 	}
@@ -243,7 +250,7 @@ func TestAQuiescentGroupServesRequestsAndFailsOver(t *testing.T) {
 // notice that and elect a new leader.
 func TestAQuiescentGroupReplacesAnUnreachableLeader(t *testing.T) {
 	t.Parallel()
-	c, links := newProxiedCluster(t, 3, func(cfg *server.Config) { cfg.Groups = []string{"a"} })
+	c, links := newProxiedCluster(t, 3, quiescingSoon("a"))
 	c.must(1, "PUT", "/v1/groups/a/kv/x", "1")
 	c.awaitQuiescent(1)
 	silent := *c.groups(1)[1].Leader

@@ -34,6 +34,7 @@ func withoutPipes(t *testing.T, addr string) string {
 
 // Conditional writes work both over a multiplexed connection and over plain HTTP.
 func TestWritesWithConditions(t *testing.T) {
+	t.Parallel()
 	g := newGroup(t, "kv")
 	ctx := context.Background()
 	for name, addr := range map[string]string{"pipe": g.addrs[0],
@@ -70,6 +71,7 @@ func TestWritesWithConditions(t *testing.T) {
 
 // The values in this test have the maximum size.
 func TestLargeWritesPassThroughAnyServer(t *testing.T) {
+	t.Parallel()
 	g := newGroup(t, "kv")
 	ctx := context.Background()
 	for i, addr := range g.addrs { // two of the servers must forward the write to the leader
@@ -86,6 +88,7 @@ func TestLargeWritesPassThroughAnyServer(t *testing.T) {
 }
 
 func TestKeysAreListed(t *testing.T) {
+	t.Parallel()
 	g := newGroup(t, "kv")
 	ctx := context.Background()
 	c := dial(t, client.Options{}, g.addrs...)
@@ -122,6 +125,7 @@ func TestKeysAreListed(t *testing.T) {
 
 // Follow continues on another server after a server has stopped.
 func TestTheLedgerIsFollowed(t *testing.T) {
+	t.Parallel()
 	g := newGroup(t, "ledger")
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
