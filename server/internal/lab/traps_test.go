@@ -17,7 +17,7 @@ func TestPlantedBugsAreFoundEarly(t *testing.T) {
 	// These bugs only delay or add elections, and a fault-free cluster almost always recovers from
 	// that.
 	missed := []string{"old-term-unanswered", "time-out-by-success", "refusal-restarts-time-out"}
-	// The first of these bugs makes the core panic, and the second makes it flood the network.
+	// The first of these bugs makes raft.Node panic, and the second makes it flood the network.
 	crashes := []string{"commit-beyond-end", "loss-not-repaired"}
 	exhibits := map[string]string{"refused-and-done": "refused-and-done",
 		"old-append-counts": "old-append-counts", "old-answer-counts": "old-answer-counts"}

@@ -88,6 +88,7 @@ func TestShimsSupportTheUsualWaysToReadInput(t *testing.T) {
 	} {
 		for _, way := range ways {
 			t.Run(file+"/"+way, func(t *testing.T) {
+				t.Parallel()
 				s := boot(t, openShimmed(t, script(file, way), defaultLimits), step.Boot{})
 				s.run(raft.Second).send("ping", "ping").run(raft.Second).send("ping")
 				s.wantSent("1000 pong", "1000 pong", "2000 pong")
