@@ -56,12 +56,14 @@ viz/draw/screen      : viz/draw
 viz                  : raft raft/trace raft/world raft/check/told viz/player viz/scene viz/panel viz/input viz/draw viz/draw/screen viz/theme
 
 server/internal/humanize :
+server/internal/timeutil :
 server/wire          : raft raft/say raft/trace
 internal/apitest     : raft server/wire
 server/internal/transport/wsconn :
 server/internal/node/ttl  : raft raft/machine
 server/internal/transport/multiplex : raft server/internal/transport/wsconn server/wire
 server/internal/node/watch : raft raft/machine server/wire
+server/internal/node/metafile : store
 server/internal/transport/address : raft store server/internal/node/metafile
 server/internal/transport/respond : raft server/wire
 server/internal/admin/hints :
@@ -74,19 +76,18 @@ server/internal/auth/tlsconfig/tlstest :
 server/internal/auth/tlsconfig : raft/textfile store
 server/internal/foreign/etcd/etcdctl : server/internal/auth/tlsconfig
 server/internal/node/metrics : raft raft/trace server/internal/transport/respond server/internal/node/diskspace server/wire store server/internal/transport/connlimit
-server/internal/transport/peers : raft raft/trace store server/internal/transport/address server/internal/transport/respond server/internal/transport/wsconn server/internal/auth/hmacauth server/internal/auth/tlsconfig server/internal/node/metrics server/wire server/internal/admin/hints server/internal/transport/connlimit
+server/internal/transport/peers : raft raft/trace store server/internal/transport/address server/internal/transport/respond server/internal/timeutil server/internal/transport/wsconn server/internal/auth/hmacauth server/internal/auth/tlsconfig server/internal/node/metrics server/wire server/internal/admin/hints server/internal/transport/connlimit
 server/internal/events/timeseries : raft
 server/internal/events/history : raft raft/trace raft/world
-server/internal/node/metafile : store
 server/internal/events/history/historyfile : server/internal/events/history server/internal/node/metafile store
 server/internal/events/stream : raft raft/trace raft/world server/internal/events/history server/internal/transport/wsconn server/wire
 server/adapter       : raft raft/trace server/internal/events/history server/internal/transport/wsconn server/internal/events/stream
 server/internal/node/loop : server/internal/node/watch raft raft/host raft/machine raft/trace store server/internal/node/diskspace server/internal/node/metrics server/internal/events/history server/internal/events/history/historyfile server/internal/transport/peers server/internal/node/metafile server/internal/events/stream server/wire
 server/internal/node/catalog : raft server/internal/transport/respond server/wire
-server/client        : server/internal/node/catalog server/internal/node/watch raft raft/machine server/internal/transport/multiplex server/internal/node/ttl server/wire server/internal/transport/wsconn
-server/internal/admin/backup : raft raft/machine server/internal/humanize server/internal/node/catalog server/internal/transport/wsconn server/wire store
-server/internal/node/api : server/internal/node/catalog raft/host server/internal/node/ttl server/internal/node/watch raft raft/machine raft/textfile raft/trace store server/internal/transport/address server/internal/transport/respond server/internal/admin/backup server/internal/transport/wsconn server/internal/auth/authz server/internal/node/loop server/internal/node/metrics server/internal/transport/peers server/internal/transport/multiplex server/internal/events/stream server/wire server/internal/transport/connlimit
-server/internal/node/groups : raft raft/host raft/machine store server/wire server/internal/humanize server/internal/events/history server/internal/events/history/historyfile server/internal/node/api server/internal/node/catalog server/internal/node/diskspace server/internal/node/loop server/internal/node/metafile server/internal/node/metrics server/internal/transport/peers server/internal/transport/respond server/internal/transport/wsconn
+server/client        : server/internal/node/catalog server/internal/node/watch raft raft/machine server/internal/transport/multiplex server/internal/node/ttl server/wire server/internal/timeutil
+server/internal/admin/backup : raft raft/machine server/internal/humanize server/internal/node/catalog server/internal/timeutil server/wire store
+server/internal/node/api : server/internal/node/catalog raft/host server/internal/node/ttl server/internal/node/watch raft raft/machine raft/textfile raft/trace store server/internal/transport/address server/internal/transport/respond server/internal/admin/backup server/internal/timeutil server/internal/transport/wsconn server/internal/auth/authz server/internal/node/loop server/internal/node/metrics server/internal/transport/peers server/internal/transport/multiplex server/internal/events/stream server/wire server/internal/transport/connlimit
+server/internal/node/groups : raft raft/host raft/machine store server/wire server/internal/humanize server/internal/events/history server/internal/events/history/historyfile server/internal/node/api server/internal/node/catalog server/internal/node/diskspace server/internal/node/loop server/internal/node/metafile server/internal/node/metrics server/internal/transport/peers server/internal/transport/respond server/internal/timeutil
 server               : raft raft/host raft/textfile raft/trace raft/machine store server/internal/auth/hmacauth server/internal/auth/tlsconfig server/internal/transport/address server/internal/transport/respond server/internal/node/api server/internal/node/catalog server/internal/transport/wsconn server/internal/auth/authz server/internal/node/loop server/internal/node/metrics server/internal/transport/peers server/internal/events/stream server/wire server/internal/transport/connlimit server/internal/auth/credential server/internal/node/groups
 server/hub           : raft raft/trace raft/world raft/check server server/internal/events/timeseries server/internal/events/history server/internal/auth/hmacauth server/internal/auth/tlsconfig server/internal/transport/wsconn server/wire
 server/internal/web/pagebuild : static
@@ -121,16 +122,16 @@ server/internal/foreign/etcd/runner : raft raft/trace server/attach server/inter
 server/supervisor    : raft raft/textfile raft/trace server server/attach server/internal/auth/tlsconfig server/internal/transport/address server/internal/admin/hints server/internal/transport/respond server/internal/node/api server/internal/transport/wsconn server/internal/transport/peers server/internal/web/qrcode server/hub server/wire store static server/internal/transport/connlimit server/internal/auth/credential server/internal/auth/authz server/internal/local/childproc server/internal/local/rundir server/internal/foreign/etcd/runner
 server/internal/console :
 server/internal/admin/exit :
-server/internal/admin/remote : server server/client server/internal/admin/backup server/internal/admin/exit server/internal/auth/tlsconfig server/internal/humanize server/internal/transport/wsconn server/wire
-server/internal/admin/survey : raft server server/internal/admin/exit server/internal/admin/remote server/internal/auth/tlsconfig server/internal/transport/wsconn server/wire
-server/internal/admin/membership : raft server/internal/admin/exit server/internal/admin/remote server/internal/admin/survey server/internal/console server/internal/humanize server/internal/transport/wsconn server/wire
-server/internal/admin/loadgen : server/client server/internal/admin/remote server/internal/console server/internal/transport/wsconn
+server/internal/admin/remote : server server/client server/internal/admin/backup server/internal/admin/exit server/internal/auth/tlsconfig server/internal/humanize server/internal/timeutil server/wire
+server/internal/admin/survey : raft server server/internal/admin/exit server/internal/admin/remote server/internal/auth/tlsconfig server/internal/timeutil server/wire
+server/internal/admin/membership : raft server/internal/admin/exit server/internal/admin/remote server/internal/admin/survey server/internal/console server/internal/humanize server/internal/timeutil server/wire
+server/internal/admin/loadgen : server/client server/internal/admin/remote server/internal/console server/internal/timeutil
 server/internal/admin/recording : raft raft/export raft/trace raft/trace/ndjson raft/world server/internal/admin/backup server/internal/admin/exit server/internal/admin/remote server/internal/humanize
 server/internal/admin/datadir : raft raft/textfile server server/internal/admin/backup server/internal/admin/exit server/internal/humanize server/internal/node/catalog store
 server/internal/admin/repair : raft server server/internal/admin/backup server/internal/admin/datadir server/internal/admin/exit server/internal/admin/hints server/internal/admin/survey server/internal/console server/internal/humanize server/internal/transport/address server/supervisor store
 server/internal/foreign/connect : server/attach server/internal/admin/exit server/internal/admin/hints server/internal/foreign/etcd/etcdctl
 server/internal/lab/session : raft raft/textfile raft/trace server/internal/admin/exit server/internal/console server/internal/humanize server/internal/lab server/internal/lab/dialect server/internal/lab/pageserver server/internal/lab/report server/internal/lab/step
-server/cmd/raftarium : raft raft/branch raft/check raft/check/linear raft/check/told raft/export raft/machine raft/mutant raft/scenario raft/shared raft/sim raft/sim/swarm raft/trace raft/world server server/attach server/client server/hub server/internal/admin/backup server/internal/admin/datadir server/internal/admin/exit server/internal/admin/hints server/internal/admin/loadgen server/internal/admin/membership server/internal/admin/recording server/internal/admin/remote server/internal/admin/repair server/internal/admin/survey server/internal/auth/credential server/internal/auth/tlsconfig server/internal/console server/internal/foreign/connect server/internal/foreign/etcd/etcdctl server/internal/humanize server/internal/lab/native server/internal/lab/pageserver server/internal/lab/session server/internal/node/ttl server/internal/transport/wsconn server/internal/web/pagebuild server/internal/web/qrcode server/supervisor server/wire static store viz/still
+server/cmd/raftarium : raft raft/branch raft/check raft/check/linear raft/check/told raft/export raft/machine raft/mutant raft/scenario raft/shared raft/sim raft/sim/swarm raft/trace raft/world server server/attach server/client server/hub server/internal/admin/backup server/internal/admin/datadir server/internal/admin/exit server/internal/admin/hints server/internal/admin/loadgen server/internal/admin/membership server/internal/admin/recording server/internal/admin/remote server/internal/admin/repair server/internal/admin/survey server/internal/auth/credential server/internal/auth/tlsconfig server/internal/console server/internal/foreign/connect server/internal/foreign/etcd/etcdctl server/internal/humanize server/internal/lab/native server/internal/lab/pageserver server/internal/lab/session server/internal/node/ttl server/internal/timeutil server/internal/web/pagebuild server/internal/web/qrcode server/supervisor server/wire static store viz/still
 
 wasm/line            : raft raft/trace server/wire
 wasm/stage           : raft raft/trace server/wire wasm/line viz viz/player viz/scene viz/panel viz/input viz/draw viz/theme

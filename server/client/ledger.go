@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
+	"github.com/raftarium/raftarium/server/internal/timeutil"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -96,7 +96,7 @@ func (c *Client) Follow(ctx context.Context, from raft.Index) iter.Seq2[Entry, e
 					return
 				}
 			}
-			wsconn.Sleep(ctx, pause)
+			timeutil.Sleep(ctx, pause)
 		}
 		yield(Entry{}, c.doneErr(ctx))
 	}

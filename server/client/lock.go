@@ -14,7 +14,7 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
-	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
+	"github.com/raftarium/raftarium/server/internal/timeutil"
 )
 
 // minLockTTL is the minimum TTL of a lock. A lock with a shorter TTL could not be renewed in time.
@@ -86,7 +86,7 @@ func (c *Client) Lock(ctx context.Context, key string, ttl time.Duration) (*Lock
 			if errors.As(err, &unknown) {
 				unknownErr = err
 			}
-			wsconn.Sleep(waiting, pauseMost)
+			timeutil.Sleep(waiting, pauseMost)
 		}
 		if err := c.ready(ctx); err != nil {
 			return nil, c.interrupted(ctx, orDoubt(unknownErr, err))
@@ -115,7 +115,7 @@ func (l *Lock) acquire(ctx context.Context) (Place, error) {
 func (c *Client) awaitRelease(ctx context.Context, key string, held raft.Index) {
 	for change, err := range c.Watch(ctx, WatchOptions{Key: key, From: held + 1}) {
 		if err != nil {
-			wsconn.Sleep(ctx, pauseMost) // if the error persists, the next create reports it
+			timeutil.Sleep(ctx, pauseMost) // if the error persists, the next create reports it
 		}
 		if err != nil || change.Kind != machine.ChangePut {
 			return
@@ -170,7 +170,7 @@ func (l *Lock) renewInTime() {
 	// on time even while a renewal is blocked.
 	defer time.AfterFunc(l.remaining(), func() { _ = l.Err() }).Stop()
 	pause := l.ttl/3 - time.Since(*l.renewed.Load())
-	for ; wsconn.Sleep(ctx, pause); pause = min(l.ttl/20, pauseMost) {
+	for ; timeutil.Sleep(ctx, pause); pause = min(l.ttl/20, pauseMost) {
 		_, err := l.renew(ctx)
 		var taken *ConditionError
 		if errors.As(err, &taken) {

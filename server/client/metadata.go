@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
+	"github.com/raftarium/raftarium/server/internal/timeutil"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -221,7 +221,7 @@ func (c *Client) update(ctx context.Context) {
 		for _, a := range c.metadata.toAsk() {
 			c.over.Go(func() { c.pollStatus(ctx, a) })
 		}
-		if !wsconn.Sleep(ctx, roundPause) {
+		if !timeutil.Sleep(ctx, roundPause) {
 			return
 		}
 		select {

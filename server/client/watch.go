@@ -12,7 +12,7 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
-	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
+	"github.com/raftarium/raftarium/server/internal/timeutil"
 )
 
 // WatchOptions selects the changes that Watch returns. If Key and Prefix are both empty, all keys
@@ -134,7 +134,7 @@ func (w *watcher) run(ctx context.Context) error {
 			return final
 		}
 		c.metadata.stir()
-		if !wsconn.Sleep(ctx, pause) {
+		if !timeutil.Sleep(ctx, pause) {
 			return c.doneErr(ctx)
 		}
 	}

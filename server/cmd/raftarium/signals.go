@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
+	"github.com/raftarium/raftarium/server/internal/timeutil"
 )
 
 const (
@@ -126,7 +126,7 @@ func terminalClosed(ctx context.Context) bool {
 		if !hasTerminal() {
 			return true
 		}
-		if !wsconn.Sleep(ctx, 50*time.Millisecond) {
+		if !timeutil.Sleep(ctx, 50*time.Millisecond) {
 			return false
 		}
 	}

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
+	"github.com/raftarium/raftarium/server/internal/timeutil"
 )
 
 // FatalError marks an error from Servers.Get that failover cannot fix, such as a wrong token.
@@ -83,7 +83,7 @@ func (s *Servers) request(ctx context.Context, path string,
 		s.demote(address)
 		if retried > 0 && retried >= len(queue) {
 			retried = 0
-			wsconn.Sleep(ctx, retryPause)
+			timeutil.Sleep(ctx, retryPause)
 		}
 	}
 	var errs []error

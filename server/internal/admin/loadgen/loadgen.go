@@ -16,7 +16,7 @@ import (
 	"github.com/raftarium/raftarium/server/client"
 	"github.com/raftarium/raftarium/server/internal/admin/remote"
 	"github.com/raftarium/raftarium/server/internal/console"
-	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
+	"github.com/raftarium/raftarium/server/internal/timeutil"
 )
 
 // Config describes a load.
@@ -152,7 +152,7 @@ func (r *run) work(ctx, timed context.Context, key string) {
 			return
 		}
 		if r.record(histogram, time.Since(begun), err); err != nil {
-			wsconn.Sleep(timed, 10*time.Millisecond) // back off: a rejection can be immediate
+			timeutil.Sleep(timed, 10*time.Millisecond) // back off: a rejection can be immediate
 		}
 	}
 }
@@ -172,7 +172,7 @@ func (r *run) record(h *hdrhistogram.Histogram, took time.Duration, err error) {
 func (r *run) showRate(ctx context.Context, begun time.Time, log io.Writer) {
 	p := console.Progress{Out: log}
 	defer p.Clear()
-	for last := int64(0); wsconn.Sleep(ctx, time.Second); {
+	for last := int64(0); timeutil.Sleep(ctx, time.Second); {
 		r.mu.Lock()
 		done, failed := r.writes.TotalCount()+r.reads.TotalCount(), r.result.Errors
 		r.mu.Unlock()
@@ -189,7 +189,7 @@ const deleteGrace = 700 * time.Millisecond
 func (r *run) deleteKeys(ctx context.Context) {
 	deleting, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	defer cancel()
-	defer context.AfterFunc(ctx, func() { wsconn.Sleep(deleting, deleteGrace); cancel() })()
+	defer context.AfterFunc(ctx, func() { timeutil.Sleep(deleting, deleteGrace); cancel() })()
 	var wait sync.WaitGroup
 	for i := range r.Clients {
 		wait.Go(func() { _, _ = r.client.Delete(deleting, keyOf(i)) })

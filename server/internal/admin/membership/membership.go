@@ -15,7 +15,7 @@ import (
 	"github.com/raftarium/raftarium/server/internal/admin/survey"
 	"github.com/raftarium/raftarium/server/internal/console"
 	"github.com/raftarium/raftarium/server/internal/humanize"
-	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
+	"github.com/raftarium/raftarium/server/internal/timeutil"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -36,7 +36,7 @@ func (m *Changer) Result(ctx context.Context) (*survey.Survey, error) {
 	defer cancel()
 	for {
 		s, err := survey.Take(ctx, m.Cluster)
-		if err != nil || s.Reflects(&m.changed) || !wsconn.Sleep(ctx, 50*time.Millisecond) {
+		if err != nil || s.Reflects(&m.changed) || !timeutil.Sleep(ctx, 50*time.Millisecond) {
 			return s, err
 		}
 	}
@@ -140,7 +140,7 @@ func (m *Changer) catchUp(ctx context.Context, id raft.NodeID) error {
 			m.Progress.Step("Waiting for %v: %s", id, why)
 			reported = why
 		}
-		if !wsconn.Sleep(ctx, 200*time.Millisecond) {
+		if !timeutil.Sleep(ctx, 200*time.Millisecond) {
 			return errors.New("the wait was ended")
 		}
 	}

@@ -14,7 +14,7 @@ import (
 	"github.com/raftarium/raftarium/server/internal/admin/remote"
 	"github.com/raftarium/raftarium/server/internal/admin/survey"
 	"github.com/raftarium/raftarium/server/internal/humanize"
-	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
+	"github.com/raftarium/raftarium/server/internal/timeutil"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -63,7 +63,7 @@ func submit(ctx context.Context, c *remote.Cluster, what, path string, request a
 			return c.TokenRequired(what)
 		case r.Status == http.StatusGatewayTimeout:
 			return exit.Error{Status: exit.Undecided, Err: fmt.Errorf("%s: %w", what, err)}
-		case time.Since(begun) > retryWindow(r) || !wsconn.Sleep(ctx, 200*time.Millisecond):
+		case time.Since(begun) > retryWindow(r) || !timeutil.Sleep(ctx, 200*time.Millisecond):
 			if r.Status == http.StatusServiceUnavailable && !exit.Interrupted(ctx) {
 				err = survey.ExplainStall(c, err)
 			}
@@ -123,7 +123,7 @@ func Transfer(ctx context.Context, c *remote.Cluster, to raft.NodeID) (*survey.S
 		if err == nil && s.Leader != 0 && (s.Leader == to || to == 0 && s.Term > before.Term) {
 			return s, nil
 		}
-		if !wsconn.Sleep(ctx, 50*time.Millisecond) {
+		if !timeutil.Sleep(ctx, 50*time.Millisecond) {
 			return nil, fmt.Errorf("leadership was transferred, but no server has said yet that "+
 				"it leads: %w", ctx.Err())
 		}

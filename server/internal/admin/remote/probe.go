@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
-	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
+	"github.com/raftarium/raftarium/server/internal/timeutil"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -77,7 +77,7 @@ func (c *Cluster) probe(ctx context.Context, addresses []string) []View {
 	for end := time.Now().Add(min(startupTimeout, c.probeTimeout()/2)); ; {
 		views := c.PollAll(ctx, addresses, probeGrace, false, c.FetchStatus)
 		if slices.ContainsFunc(views, connected) || time.Now().After(end) ||
-			!wsconn.Sleep(ctx, 50*time.Millisecond) {
+			!timeutil.Sleep(ctx, 50*time.Millisecond) {
 			return views
 		}
 	}
@@ -120,7 +120,7 @@ func (c *Cluster) PollAll(ctx context.Context, addresses []string, grace time.Du
 		wait.Go(func() {
 			select {
 			case <-first:
-				wsconn.Sleep(ctx, limit+2*took)
+				timeutil.Sleep(ctx, limit+2*took)
 			case <-ctx.Done():
 			}
 			giveUp()

@@ -13,7 +13,7 @@ import (
 
 	"github.com/raftarium/raftarium/server/internal/admin/backup"
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
-	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
+	"github.com/raftarium/raftarium/server/internal/timeutil"
 )
 
 // maxResponseBytes limits how much of a response body is read into memory.
@@ -101,7 +101,7 @@ func (c *Cluster) Groups(ctx context.Context, method string, body []byte, to any
 	}
 	var failure error
 	uncertain := false // an attempt may have been executed
-	for i := 0; i == 0 || wsconn.Sleep(ctx, 100*time.Millisecond); i++ {
+	for i := 0; i == 0 || timeutil.Sleep(ctx, 100*time.Millisecond); i++ {
 		address := addresses[i%len(addresses)]
 		attempt, cancel := context.WithTimeout(ctx, limit)
 		b, err := c.Request(attempt, method, address, "/v1/groups", body)

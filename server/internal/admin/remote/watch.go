@@ -14,7 +14,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/raftarium/raftarium/server/internal/humanize"
-	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
+	"github.com/raftarium/raftarium/server/internal/timeutil"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -69,7 +69,7 @@ func (w *Watcher) Run(ctx context.Context) error {
 			return nil
 		case !w.Stream.Ready(), IsClusterError(err), errors.As(err, new(OutputError)):
 			return err
-		case !wsconn.Sleep(ctx, redialPause):
+		case !timeutil.Sleep(ctx, redialPause):
 			return nil
 		}
 	}
@@ -178,7 +178,7 @@ func (w *Watcher) pinHeader(address string) error {
 // monitor returns errFrozen when the server neither sends frames nor responds to a request. A
 // frozen server keeps its connections open, so reading alone would never notice it.
 func (w *Watcher) monitor(ctx context.Context, address string) error {
-	for seen := w.frames.Load(); wsconn.Sleep(ctx, idleTimeout); seen = w.frames.Load() {
+	for seen := w.frames.Load(); timeutil.Sleep(ctx, idleTimeout); seen = w.frames.Load() {
 		if w.frames.Load() != seen {
 			continue
 		}

@@ -11,7 +11,7 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
 	"github.com/raftarium/raftarium/server/internal/admin/remote"
-	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
+	"github.com/raftarium/raftarium/server/internal/timeutil"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -95,7 +95,7 @@ func Wait(ctx context.Context, c *remote.Cluster, wait time.Duration) (*Survey, 
 			err = s.checkReady()
 		}
 		if err == nil || errors.As(err, new(exit.Error)) || remote.IsClusterError(err) ||
-			time.Now().After(end) || !wsconn.Sleep(ctx, 200*time.Millisecond) {
+			time.Now().After(end) || !timeutil.Sleep(ctx, 200*time.Millisecond) {
 			return s, err
 		}
 		c.ResetUnresponsive()

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/timeutil"
 	"github.com/raftarium/raftarium/server/internal/transport/multiplex"
-	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -62,7 +62,7 @@ func (w *leaderConn) get(ctx context.Context, s *Service,
 	s.Node.Peers.Sockets.Go(func() {
 		select {
 		case <-leaderCtx.Done(): // allow time for responses in flight
-			wsconn.Sleep(s.Node.Peers.Sockets.Live, deposedGrace)
+			timeutil.Sleep(s.Node.Peers.Sockets.Live, deposedGrace)
 		case <-s.Node.Peers.Sockets.Live.Done():
 		case <-conn.Done():
 		}

@@ -11,8 +11,8 @@ import (
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server/internal/node/loop"
 	"github.com/raftarium/raftarium/server/internal/node/metrics"
+	"github.com/raftarium/raftarium/server/internal/timeutil"
 	"github.com/raftarium/raftarium/server/internal/transport/respond"
-	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
 )
 
 // beginRequests admits n requests, or returns an error if the server is stopping or overloaded. On
@@ -167,7 +167,7 @@ func shouldRetryRead(why raft.Reason, hadLeader bool) bool {
 // stops first.
 func (s *Service) awaitLeader(ctx context.Context) bool {
 	for {
-		wsconn.Sleep(ctx, pollInterval)
+		timeutil.Sleep(ctx, pollInterval)
 		switch {
 		case ctx.Err() != nil || s.Node.Err() != nil || s.draining.Load():
 			return false

@@ -9,8 +9,8 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server/internal/node/loop"
+	"github.com/raftarium/raftarium/server/internal/timeutil"
 	"github.com/raftarium/raftarium/server/internal/transport/respond"
-	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
 )
 
 // helloWait is how long a write waits to learn a member's feature level. Just after a cluster
@@ -33,7 +33,7 @@ func (s *Service) awaitVersions(ctx context.Context, a *loop.Request) error {
 	ctx, cancel := context.WithTimeout(ctx, helloWait)
 	defer cancel()
 	for errors.As(err, &unknownVersion{}) && ctx.Err() == nil {
-		wsconn.Sleep(ctx, pollInterval)
+		timeutil.Sleep(ctx, pollInterval)
 		err = s.checkVersions(a)
 	}
 	return err

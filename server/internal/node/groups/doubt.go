@@ -8,7 +8,7 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/internal/humanize"
-	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
+	"github.com/raftarium/raftarium/server/internal/timeutil"
 	"github.com/raftarium/raftarium/server/wire"
 	"github.com/raftarium/raftarium/store"
 )
@@ -88,7 +88,7 @@ func (g *group) logEmptyDir() {
 func awaitNextSecond(ctx context.Context, clock func() raft.Time) (uint32, error) {
 	next := clock()/raft.Second + 1
 	for left := next*raft.Second - clock(); left > 0; left = next*raft.Second - clock() {
-		wsconn.Sleep(ctx, time.Duration(left)*time.Microsecond)
+		timeutil.Sleep(ctx, time.Duration(left)*time.Microsecond)
 		if err := ctx.Err(); err != nil {
 			return 0, fmt.Errorf("waiting for the next second: %w", err)
 		}

@@ -9,8 +9,8 @@ import (
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server/internal/node/api"
 	"github.com/raftarium/raftarium/server/internal/node/catalog"
+	"github.com/raftarium/raftarium/server/internal/timeutil"
 	"github.com/raftarium/raftarium/server/internal/transport/respond"
-	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -120,7 +120,7 @@ func (s *Set) checkRequest(req *wire.GroupRequest) error {
 // awaitLeader waits until a newly added group runs on this server and has a leader, or until ctx is
 // cancelled. It returns the group's status, which is the response to POST /v1/groups.
 func (s *Set) awaitLeader(ctx context.Context, name string) any {
-	for ; ; wsconn.Sleep(ctx, pollInterval) {
+	for ; ; timeutil.Sleep(ctx, pollInterval) {
 		g := s.find(name)
 		if g != nil && (g.node.Status().Leader != 0 || ctx.Err() != nil) {
 			return g.status()

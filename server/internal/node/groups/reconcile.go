@@ -9,8 +9,8 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/internal/node/catalog"
 	"github.com/raftarium/raftarium/server/internal/node/loop"
+	"github.com/raftarium/raftarium/server/internal/timeutil"
 	"github.com/raftarium/raftarium/server/internal/transport/respond"
-	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -61,7 +61,7 @@ func (s *Set) addConfigured(ctx context.Context) {
 				s.log.Error("could not add a group", "group", name, "why", err.Error())
 				break
 			}
-			wsconn.Sleep(ctx, catalogInterval)
+			timeutil.Sleep(ctx, catalogInterval)
 		}
 	}
 }
@@ -82,7 +82,7 @@ func (s *Set) watchCatalog(ctx context.Context) {
 			case <-ctx.Done():
 			}
 		}
-		wsconn.Sleep(ctx, catalogInterval)
+		timeutil.Sleep(ctx, catalogInterval)
 	}
 }
 
@@ -102,7 +102,7 @@ func (s *Set) startMissing(ctx context.Context) bool {
 		if err != nil {
 			complete = false
 			s.log.Error("could not begin a group; trying again", "why", err.Error())
-			wsconn.Sleep(ctx, time.Second)
+			timeutil.Sleep(ctx, time.Second)
 			continue
 		}
 		s.log.Info("a group was added", "group", name)
@@ -157,7 +157,7 @@ func (s *Set) awaitMembersSynced(ctx context.Context) {
 		}) {
 			return
 		}
-		wsconn.Sleep(ctx, pollInterval)
+		timeutil.Sleep(ctx, pollInterval)
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/server/internal/timeutil"
 	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
 	"github.com/raftarium/raftarium/store"
 )
@@ -127,7 +128,7 @@ func (l *link) run(ctx context.Context) {
 		}
 		// Time spent dialing counts towards the backoff. A dial is slow when packets are lost, and
 		// the network may have recovered in the meantime.
-		wsconn.Sleep(ctx, backoff-time.Since(begun))
+		timeutil.Sleep(ctx, backoff-time.Since(begun))
 		backoff = min(2*backoff, DialMost)
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/server/internal/timeutil"
 	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
 )
 
@@ -29,7 +30,7 @@ func (l *link) startPriorityLane(ctx context.Context) (stop func()) {
 		for ctx.Err() == nil {
 			l.runPriorityLane(ctx)
 			l.priorityUp.Store(false)
-			wsconn.Sleep(ctx, DialMost)
+			timeutil.Sleep(ctx, DialMost)
 		}
 	})
 	return func() {

@@ -12,8 +12,8 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/server/internal/timeutil"
 	book "github.com/raftarium/raftarium/server/internal/transport/address"
-	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
 )
 
 // TestAVoteArrivesWhileALargeMessageIsStuck uses a peer that stops reading its main connection
@@ -66,7 +66,7 @@ func TestAVoteArrivesWhileALargeMessageIsStuck(t *testing.T) {
 			t.Errorf("the connections are for %q, not %q", connections, lanes)
 		}
 		for !l.up.Load() || l.priorityUp.Load() != (lanes != "") {
-			wsconn.Sleep(ctx, 1)
+			timeutil.Sleep(ctx, 1)
 		}
 		for i := range 16 { // enough to overflow the socket buffers
 			e := []raft.Entry{{Index: raft.Index(i + 1), Data: make([]byte, 1<<20)}}

@@ -129,17 +129,6 @@ func (r reader) Read(b []byte) (int, error) {
 	return n, err
 }
 
-// Sleep waits for d or until ctx is done. It reports whether ctx is still active.
-func Sleep(ctx context.Context, d time.Duration) bool {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-	case <-ctx.Done():
-	}
-	return ctx.Err() == nil
-}
-
 // Busy suspends the timeout while the local reader is blocked on other work, and so cannot
 // observe traffic from the remote end.
 func (h *Heart) Busy(busy bool) { h.busy.Store(busy) }
