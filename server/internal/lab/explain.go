@@ -35,7 +35,7 @@ func (l *Lab) Explain(ctx context.Context, failed *Outcome, limit time.Duration)
 	// Runs that exceed a resource limit are not shrunk, because each replay would take seconds.
 	slow := slices.Contains([]step.FailureKind{step.BusyLoop, step.Memory, step.Output},
 		step.FailureKind(o.Finding.Rule.Check))
-	if !l.Program.Info().RealTime {
+	if !l.isRealTime() {
 		if !slow {
 			budget, cancel := context.WithTimeout(ctx, limit)
 			l.findEarlierLoss(budget, &o)

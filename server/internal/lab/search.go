@@ -11,7 +11,6 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/internal/lab/engine"
 	"github.com/raftarium/raftarium/server/internal/lab/judge"
-	"github.com/raftarium/raftarium/server/internal/lab/step"
 	"github.com/raftarium/raftarium/server/internal/lab/verdict"
 )
 
@@ -34,7 +33,7 @@ type Outcome struct {
 func (l *Lab) usableTraps() []trap {
 	has := atStart
 	for need, ok := range map[needs]bool{needsLog: l.Replicates, needsDisk: l.Persists,
-		needsSnapshots: l.Snapshots, needsReads: l.Program.Info().Interface == step.Maelstrom} {
+		needsSnapshots: l.Snapshots, needsReads: !l.isCourse()} {
 		if ok {
 			has |= need
 		}
@@ -76,7 +75,7 @@ func (l *Lab) Try(ctx context.Context, seed uint64) (*Outcome, error) {
 		run.snapshotEvery = 3
 	}
 	o, cfg := &Outcome{Seed: seed}, engine.Config{}
-	if l.Program.Info().RealTime {
+	if l.isRealTime() {
 		cfg.Print = func(p verdict.Print) { o.prints = keepRecent(o.prints, p) }
 	}
 	c, err := l.start(&run, cfg)
@@ -84,7 +83,7 @@ func (l *Lab) Try(ctx context.Context, seed uint64) (*Outcome, error) {
 		return nil, err
 	}
 	defer c.session.Close()
-	if l.Program.Info().RealTime {
+	if l.isRealTime() {
 		o.header = l.header(c)
 		c.observe = func(ev *trace.Event) { o.events = append(o.events, markInferred(ev)) }
 	}

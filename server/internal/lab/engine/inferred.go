@@ -195,8 +195,7 @@ func (p *inferredState) body(m *judge.Message) raft.Body {
 		return &raft.InstallSnapshot{Snapshot: snapshotAt(m.Last), Done: true}
 	case m.Kind == dialect.Append:
 		body := &raft.AppendEntries{PrevIndex: m.Prev.Index, PrevTerm: m.Prev.Term,
-			Commit: m.Commit,
-			Last:   p.last().Index}
+			Commit: m.Commit, Last: p.last().Index}
 		for _, e := range m.Entries {
 			body.Entries = append(body.Entries, p.e.entry(e.Mark, e.Value))
 		}

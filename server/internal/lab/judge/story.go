@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/humanize"
 	"github.com/raftarium/raftarium/server/internal/lab/dialect"
 	"github.com/raftarium/raftarium/server/internal/lab/verdict"
 )
@@ -51,8 +52,8 @@ func (j *Judge) prefixStep(s *server, p requiredPrefix) step {
 		return stepAt(p.at, s.id, "%v, the leader of term %d, has %s.", s.id, p.term,
 			j.entry(p.last))
 	}
-	return j.arrival(p.by, "%v gets %s from %v, and acknowledges it. So it has entry %d of term "+
-		"%d.",
+	return j.arrival(p.by,
+		"%v gets %s from %v, and acknowledges it. So it has entry %d of term %d.",
 		s.id, j.describe(p.by.Message), p.by.From, p.last.Index, p.last.Term)
 }
 
@@ -102,17 +103,10 @@ func seconds(t raft.Time) string { return textf("%.1f s", float64(t)/float64(raf
 
 // Names formats a list of servers, such as "S1, S2 and S3".
 func Names(ids []raft.NodeID) string {
-	text := ""
-	for i, id := range ids {
-		switch {
-		case i > 0 && i == len(ids)-1:
-			text += " and "
-		case i > 0:
-			text += ", "
-		}
-		text += id.String()
+	if last := len(ids) - 1; last > 0 {
+		return humanize.List(ids[:last]) + " and " + ids[last].String()
 	}
-	return text
+	return humanize.List(ids)
 }
 
 // Arrival returns an explanation step that describes the delivery of a message.
