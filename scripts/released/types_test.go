@@ -2,6 +2,7 @@ package released
 
 import (
 	"reflect"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -9,8 +10,8 @@ import (
 	"github.com/raftarium/raftarium/server/supervisor"
 )
 
-// aliases lists the types that package server exports as aliases of internal types. apidiff does
-// not compare them, so their fields and methods are compared with testdata/names/types.txt.
+// aliases lists the exported types that are aliases of internal types. apidiff does not
+// compare them, so their fields and methods are compared with testdata/names/types.txt.
 var aliases = map[string]reflect.Type{
 	"Guard":     reflect.TypeFor[server.Guard](),
 	"PeerHello": reflect.TypeFor[server.PeerHello](),
@@ -47,6 +48,9 @@ func isAlias(line string) bool {
 	was, is, ok := strings.Cut(strings.TrimSpace(change), " to ")
 	for name, typ := range aliases {
 		is = strings.ReplaceAll(is, typ.PkgPath()+"."+typ.Name(), name)
+		// In a release, the type may have been in a different internal package.
+		internal := regexp.MustCompile(module + `/server/internal/[\w/]+\.` + typ.Name() + `\b`)
+		was = internal.ReplaceAllString(was, name)
 	}
 	return ok && was == is
 }
