@@ -348,8 +348,8 @@ func TestAnEmptyServerWhoseClockIsBehindCatchesUp(t *testing.T) {
 }
 
 func TestCautionOutlastsTheDialBackoff(t *testing.T) {
-	if caution := time.Duration(host.MinCaution) * time.Microsecond; caution < 2*peers.DialMost {
+	if caution := time.Duration(host.MinCaution) * time.Microsecond; caution < 2*peers.MaxDialBackoff {
 		t.Errorf("a server waits for %v, but its peers may dial it only every %v", caution,
-			peers.DialMost)
+			peers.MaxDialBackoff)
 	}
 }

@@ -182,7 +182,7 @@ func FuzzPeer(f *testing.F) {
 		if err != nil {
 			h = hello
 		}
-		if n := len(s.book.All()); n > address.MostServers {
+		if n := len(s.book.All()); n > address.MaxServers {
 			t.Fatalf("it believes where %d servers are", n)
 		}
 		m, err := trace.DecodeMessage(frame)

@@ -17,7 +17,7 @@ import (
 )
 
 // roundTrip sends several requests in one websocket frame, and returns the responses by request ID.
-func (c *cluster) roundTrip(conn *websocket.Conn, requests ...multiplex.Request) map[uint64]multiplex.Answer {
+func (c *cluster) roundTrip(conn *websocket.Conn, requests ...multiplex.Request) map[uint64]multiplex.Response {
 	c.t.Helper()
 	var frame []byte
 	for i := range requests {
@@ -28,11 +28,11 @@ func (c *cluster) roundTrip(conn *websocket.Conn, requests ...multiplex.Request)
 	if err := conn.Write(ctx, websocket.MessageBinary, frame); err != nil {
 		c.t.Fatal(err)
 	}
-	answers := map[uint64]multiplex.Answer{}
+	answers := map[uint64]multiplex.Response{}
 	for len(answers) < len(requests) {
 		_, b, err := conn.Read(ctx)
 		if err == nil {
-			err = multiplex.ReadAnswers(b, func(a *multiplex.Answer) { answers[a.ID] = *a })
+			err = multiplex.ReadResponses(b, func(a *multiplex.Response) { answers[a.ID] = *a })
 		}
 		if err != nil {
 			c.t.Fatalf("after %d of %d answers: %v", len(answers), len(requests), err)

@@ -42,7 +42,7 @@ func (s *Server) poll(ctx context.Context) {
 	defer ticker.Stop()
 	for {
 		if revoked := s.credentials.Poll(time.Now()); len(revoked) > 0 {
-			s.connections.accepted.CloseIf(authz.Carries(revoked))
+			s.connections.accepted.CloseIf(authz.MatchTokens(revoked))
 		}
 		if s.secure != nil {
 			s.secure.Poll(time.Now())

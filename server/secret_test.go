@@ -170,7 +170,7 @@ func (c *cluster) throughPipe(id raft.NodeID) {
 	}
 	done := make(chan error, 1)
 	write := command(1, machine.OpPut, "y", "1")
-	if _, err = p.Send(ctx, write.Kind, write.Body, func(_ *multiplex.Answer, err error) {
+	if _, err = p.Send(ctx, write.Kind, write.Body, func(_ *multiplex.Response, err error) {
 		done <- err
 	}); err == nil {
 		err = <-done

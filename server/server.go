@@ -91,7 +91,7 @@ func New(cfg Config) (*Server, error) {
 	}
 	s.book = address.New(c.ID, c.Log, kept, c.Dir, func() { s.peers.BookChanged() }, c.Members,
 		c.Joined)
-	read := metrics.Reader{Status: s.Status, Build: c.Build, Peers: peers.Version,
+	read := metrics.Config{Status: s.Status, Build: c.Build, Peers: peers.Version,
 		Lag:    func() map[raft.NodeID]raft.Index { return s.node.Lag() },
 		Bodies: func() int64 { return s.api.Bodies() }, Dir: c.Dir}
 	s.api = &api.Service{Book: s.book, Meter: metrics.New(&read), Timeout: c.Timeout,

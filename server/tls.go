@@ -22,7 +22,7 @@ func (s *Server) loadTLS() (err error) {
 	if err != nil {
 		return err
 	}
-	return s.secure.Names(address.Host(s.cfg.own()))
+	return s.secure.RequireHost(address.Host(s.cfg.own()))
 }
 
 // TLS returns a function that provides the current TLS configuration for connections to other

@@ -41,7 +41,8 @@ func writeSite(o options) error {
 	if err != nil {
 		return fmt.Errorf("gathering the site: %w", err)
 	}
-	shown, err := cachedShowFiles(cache, s.files["dist/"+scenariosName], s.files["dist/"+museumName],
+	shown, err := cachedShowFiles(cache, s.files["dist/"+scenariosName],
+		s.files["dist/"+museumName],
 		o.address)
 	if err != nil {
 		return err

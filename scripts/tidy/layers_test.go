@@ -289,7 +289,7 @@ func TestPageCarriesNoServer(t *testing.T) {
 
 // TestAdaptersAreSmall looks at everything that programs with another Raft library link to be seen.
 func TestAdaptersAreSmall(t *testing.T) {
-	ours := []string{"raft", "server/adapter", "server/wire", "server/internal/events/history",
+	ours := []string{"raft", "internal/wordlist", "server/adapter", "server/wire", "server/internal/events/history",
 		"server/internal/transport/wsconn", "server/internal/events/stream"}
 	for _, p := range list(t, platforms[0]) {
 		if p.name() != "server/adapter" {

@@ -145,7 +145,7 @@ func (n *Node) serve(w http.ResponseWriter, r *http.Request, sockets *wsconn.Soc
 		f(clock())
 		return true
 	}
-	(&stream.Handler{Recorder: &n.recorder, Post: do, Clock: clock, Patience: writeTimeout,
+	(&stream.Handler{Recorder: &n.recorder, Post: do, Clock: clock, WriteTimeout: writeTimeout,
 		Do: func(_ <-chan struct{}, f func(raft.Time)) bool { return do(f) },
 		Header: func() trace.Header {
 			return trace.Header{Major: trace.Major, Minor: trace.Minor, Kind: trace.Live,

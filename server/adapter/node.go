@@ -40,7 +40,7 @@ type Node struct {
 func New(name, engine string) *Node {
 	n := &Node{ID: Number(name), Name: name, Engine: engine, boot: newBoot()}
 	n.names = map[raft.NodeID]string{n.ID: name}
-	n.recorder.Past = &history.Ring{}
+	n.recorder.History = &history.Ring{}
 	n.recorder.Last = func() (trace.EventID, raft.Time) {
 		return trace.EventID{Node: n.ID, Boot: n.boot, N: n.count}, n.at
 	}
@@ -80,7 +80,7 @@ func (n *Node) End() {
 
 // Heard reports whether events are being consumed, by a connected client or by the recording of the
 // node's startup. If it returns false, callers can skip recording messages.
-func (n *Node) Heard() bool { return n.recorder.Heard() }
+func (n *Node) Heard() bool { return n.recorder.HasConsumers() }
 
 // State returns the node's state according to the recorded events. The caller must not modify it.
 // It is nil before trace.Started has been recorded.

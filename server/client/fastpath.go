@@ -28,11 +28,11 @@ func (c *Client) send(ctx context.Context, q *request, addr string, conn *multip
 		return nil, err
 	}
 	command := q.command
-	if since, guarded := c.guard(q); guarded && conn.TakesGuards() {
+	if since, guarded := c.guard(q); guarded && conn.AcceptsGuards() {
 		command = machine.Guard(since, command)
 	}
 	p := &call{addr: addr, conn: conn, done: make(chan struct{})}
-	id, err := conn.Send(ctx, q.kind, command, func(got *multiplex.Answer, err error) {
+	id, err := conn.Send(ctx, q.kind, command, func(got *multiplex.Response, err error) {
 		if p.err = err; err == nil {
 			p.response = response{status: got.Status, at: Place{got.Index, got.Term, got.Pos},
 				body: append([]byte(nil), got.Body...)} // the connection reuses got.Body
@@ -98,7 +98,7 @@ func (c *call) wait(ctx context.Context, q *request) (response, error) {
 	select {
 	case <-c.done:
 	case <-ctx.Done():
-		if c.conn.Forget(c.id) {
+		if c.conn.Abandon(c.id) {
 			return response{}, adrift(c.addr, orCause(ctx, ctx.Err()))
 		}
 		<-c.done

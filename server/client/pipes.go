@@ -81,7 +81,7 @@ func (c *Client) pipe(ctx context.Context, addr string) (*multiplex.Conn, error)
 	head := http.Header{}
 	c.addHeaders(head)
 	conn, err := multiplex.Dial(ctx, c.http, c.url(addr, multiplex.Path), head)
-	if errors.Is(err, multiplex.ErrNone) {
+	if errors.Is(err, multiplex.ErrUnsupported) {
 		// A server of a different cluster also rejects the handshake. Rule that out before
 		// concluding that the server does not support pipes.
 		if err := c.probe(ctx, addr); err != nil {
@@ -133,7 +133,7 @@ func (p *pipes) sweep(now time.Time) {
 		if now.Sub(slot.activeAt) > idleTimeout && now.Sub(slot.unsupportedAt) > httpFallback {
 			delete(p.slots, addr)
 			if conn != nil {
-				conn.Finish(errIdle)
+				conn.CloseWhenIdle(errIdle)
 			}
 		}
 		<-slot.lock

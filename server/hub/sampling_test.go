@@ -49,7 +49,7 @@ func (s *busyServer) serve(t *testing.T) string {
 	web := httptest.NewServer(&stream.Handler{Recorder: &s.recorder, Post: post,
 		Do:     func(_ <-chan struct{}, f func(raft.Time)) bool { return post(f) },
 		Header: func() trace.Header { return trace.Header{Major: trace.Major, Cluster: cluster} },
-		Clock:  func() raft.Time { return raft.Time(time.Now().UnixMicro()) }, Patience: patience,
+		Clock:  func() raft.Time { return raft.Time(time.Now().UnixMicro()) }, WriteTimeout: patience,
 		Sockets: &wsconn.Sockets{Live: t.Context()}, Connections: uncounted{}})
 	t.Cleanup(web.Close)
 	return strings.TrimPrefix(web.URL, "http://")

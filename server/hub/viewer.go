@@ -75,7 +75,7 @@ func (h *Hub) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	defer h.viewing.Done()
-	heart := wsconn.Page(r)
+	heart := wsconn.ForBrowser(r)
 	conn, err := websocket.Accept(w, r, &websocket.AcceptOptions{InsecureSkipVerify: true,
 		OnPingReceived: heart.OnPing, OnPongReceived: heart.OnPong})
 	if err != nil {

@@ -70,7 +70,7 @@ func (c *classes) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	defer c.wait.Done()
-	heart := wsconn.Page(r)
+	heart := wsconn.ForBrowser(r)
 	conn, err := websocket.Accept(w, r, &websocket.AcceptOptions{InsecureSkipVerify: true,
 		OnPingReceived: heart.OnPing, OnPongReceived: heart.OnPong})
 	if err != nil {

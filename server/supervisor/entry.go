@@ -93,7 +93,7 @@ func (f *front) newProxy() *httputil.ReverseProxy {
 func (f *front) pass(w http.ResponseWriter, r *http.Request) {
 	id, works := f.super.entry()
 	limit := readTime + answerTime
-	if _, inner := api.OfGroup(r); strings.HasPrefix(inner.URL.Path, followPath) ||
+	if _, inner := api.SplitGroup(r); strings.HasPrefix(inner.URL.Path, followPath) ||
 		inner.URL.Path == backupPath || inner.URL.Path == watchPath {
 		limit = math.MaxInt64 // the time for the request must not end the answer
 		if err := http.NewResponseController(w).SetReadDeadline(time.Time{}); err != nil {

@@ -58,11 +58,11 @@ func newFront(s *Supervisor) (*front, error) {
 	mux.Handle("POST /v1/attach", f.asked)
 	mux.Handle("GET /v1/class/{name}", f.classes)
 	mux.HandleFunc("GET /v1/qr", qrcode.ServeSVG)
-	mux.Handle("GET /v1/status", api.OfCluster(s.cluster.UUID,
+	mux.Handle("GET /v1/status", api.RequireCluster(s.cluster.UUID,
 		f.guard.Client(http.HandlerFunc(f.status))))
 	mux.HandleFunc("GET /healthz", f.health)
 	mux.HandleFunc("GET /readyz", f.ready)
-	mux.Handle("POST /v1/admin/{what}", api.OfCluster(s.cluster.UUID,
+	mux.Handle("POST /v1/admin/{what}", api.RequireCluster(s.cluster.UUID,
 		f.guard.Admin(http.HandlerFunc(f.admin))))
 	mux.HandleFunc(others, func(w http.ResponseWriter, r *http.Request) {
 		respond.WriteProblem(w, api.NoRoute(mux, r, others))

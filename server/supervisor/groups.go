@@ -19,7 +19,7 @@ import (
 // it bypasses that check.
 func (f *front) routeGroups(forward, next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		switch name, inner := api.OfGroup(r); {
+		switch name, inner := api.SplitGroup(r); {
 		case name == "":
 			next.ServeHTTP(w, r)
 		case name == wire.FirstGroup:

@@ -52,7 +52,7 @@ func (s *Supervisor) poll() {
 	defer ticker.Stop()
 	for {
 		if revoked := s.credentials.Poll(time.Now()); len(revoked) > 0 {
-			s.front.accepted.CloseIf(authz.Carries(revoked))
+			s.front.accepted.CloseIf(authz.MatchTokens(revoked))
 		}
 		if s.identity != nil {
 			s.identity.Poll(time.Now())

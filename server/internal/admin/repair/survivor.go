@@ -116,7 +116,7 @@ const dialTimeout = 3 * time.Second
 // recorded address is assumed to be running unless it is listed in lost.
 func checkQuorumLost(ctx context.Context, v *datadir.Report,
 	lost []raft.NodeID) (running []raft.NodeID, err error) {
-	known, err := address.Kept(store.ReadOnly(), datadir.Root(v.Directory))
+	known, err := address.ReadSaved(store.ReadOnly(), datadir.Root(v.Directory))
 	if err != nil {
 		return nil, err
 	}

@@ -107,9 +107,9 @@ func (g *Guard) maxBody(r *http.Request) int64 {
 	return machine.MaxValue
 }
 
-// Admits reports whether r passes g's Host and Origin checks. Unlike Wrap, it
+// AllowsHostAndOrigin reports whether r passes g's Host and Origin checks. Unlike Wrap, it
 // makes no exception for health probes.
-func Admits(g *Guard, r *http.Request) bool { return g.checkHostAndOrigin(r) == nil }
+func AllowsHostAndOrigin(g *Guard, r *http.Request) bool { return g.checkHostAndOrigin(r) == nil }
 
 // checkHostAndOrigin returns an error response if r's Host or Origin is not allowed, or else nil.
 func (g *Guard) checkHostAndOrigin(r *http.Request) *respond.Problem {

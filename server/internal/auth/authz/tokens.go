@@ -61,9 +61,9 @@ func ReadOnly(g *Guard, r *http.Request, token string) bool {
 		(g.rightsOf(bearer(r)) == readRights || g.rightsOf(token) == readRights)
 }
 
-// Carries returns a predicate that reports whether an Authorization header contains any of the
+// MatchTokens returns a predicate that reports whether an Authorization header contains any of the
 // given bearer tokens.
-func Carries(tokens []string) func(header string) bool {
+func MatchTokens(tokens []string) func(header string) bool {
 	return func(header string) bool { return slices.Contains(tokens, bearerIn(header)) }
 }
 

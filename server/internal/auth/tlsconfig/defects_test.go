@@ -101,7 +101,7 @@ func TestDefectsAreCalledByTheirName(t *testing.T) {
 	} {
 		i, err := Load(test.files, false, quiet)
 		if err == nil {
-			err = i.Names("127.0.0.1")
+			err = i.RequireHost("127.0.0.1")
 		}
 		if err == nil || !strings.Contains(err.Error(), test.want) {
 			t.Errorf("got %v, want %q", err, test.want)

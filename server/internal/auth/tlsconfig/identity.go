@@ -196,9 +196,9 @@ func (f *Files) validPair() (*tls.Certificate, error) {
 	return pair, nil
 }
 
-// Names returns an error if the certificate is not valid for host, which is a name or an IP
+// RequireHost returns an error if the certificate is not valid for host, which is a name or an IP
 // address. On success, reloaded certificates must also be valid for that host.
-func (i *Identity) Names(host string) error {
+func (i *Identity) RequireHost(host string) error {
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	previous := i.host

@@ -73,10 +73,10 @@ func TestCertificatesAreReadAgain(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := errors.Join(i.Names("db.example"), i.Names("127.0.0.1")); err != nil {
+	if err := errors.Join(i.RequireHost("db.example"), i.RequireHost("127.0.0.1")); err != nil {
 		t.Error(err)
 	}
-	if err := i.Names("10.0.0.1"); err == nil || !strings.Contains(err.Error(),
+	if err := i.RequireHost("10.0.0.1"); err == nil || !strings.Contains(err.Error(),
 		"not for 10.0.0.1") {
 		t.Errorf("another host: %v", err)
 	}

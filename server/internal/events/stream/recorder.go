@@ -38,7 +38,7 @@ type Recorder struct {
 	Core     func() *raft.Node                 // nil for a node of another Raft library
 	Last     func() (trace.EventID, raft.Time) // returns the newest event's ID and the current time
 	Withhold bool                              // omit values and entry payloads
-	Past     *history.Ring                     // records important events; may be nil
+	History  *history.Ring                     // records important events; may be nil
 	Streams  sync.WaitGroup                    // counts the open streams
 
 	state    trace.State   // this node's state, derived from its events
@@ -48,9 +48,9 @@ type Recorder struct {
 	subs     []*Subscriber
 }
 
-// Heard reports whether anything consumes events: a subscribed hub, or the buffer of startup
+// HasConsumers reports whether anything consumes events: a subscribed hub, or the buffer of startup
 // events. If it is false, the caller may skip recording messages.
-func (r *Recorder) Heard() bool { return len(r.subs) > 0 || !r.opening.over }
+func (r *Recorder) HasConsumers() bool { return len(r.subs) > 0 || !r.opening.over }
 
 // HasViewers reports whether a browser is connected to any subscribed hub.
 func (r *Recorder) HasViewers() bool {
@@ -73,13 +73,13 @@ func (r *Recorder) Receiving(m *raft.Message) { r.received = m }
 func (r *Recorder) Record(ev *trace.Event) {
 	election := r.isElection(ev)
 	r.closeGap(ev, election)
-	r.Past.Observe(ev, ev.At, &r.state)
+	r.History.Observe(ev, ev.At, &r.state)
 	switch ev.Body.(type) {
 	case trace.Sent, trace.Delivered, trace.Dropped, trace.Requested, trace.Answered, trace.LinkSet:
 	default:
 		world.Apply(&r.state, nil, ev)
 	}
-	if !r.Heard() || r.opening.over && r.allDrop(ev) {
+	if !r.HasConsumers() || r.opening.over && r.allDrop(ev) {
 		return
 	}
 	it := wire.StreamItem{Event: r.redact(ev)}

@@ -23,12 +23,12 @@ type Handler struct {
 	Recorder *Recorder
 	// Do runs f on the node loop and waits for it to finish. It returns false if done is closed
 	// first or the loop has stopped.
-	Do       func(done <-chan struct{}, f func(raft.Time)) bool
-	Post     func(f func(raft.Time)) bool // schedules f on the node loop
-	Header   func() trace.Header          // describes the node and its cluster
-	Clock    func() raft.Time
-	Patience time.Duration // write timeout, after which the hub is disconnected
-	Sockets  *wsconn.Sockets
+	Do           func(done <-chan struct{}, f func(raft.Time)) bool
+	Post         func(f func(raft.Time)) bool // schedules f on the node loop
+	Header       func() trace.Header          // describes the node and its cluster
+	Clock        func() raft.Time
+	WriteTimeout time.Duration // write timeout, after which the hub is disconnected
+	Sockets      *wsconn.Sockets
 	// Connections is a gauge of the connected hubs.
 	Connections interface {
 		Inc()
@@ -58,7 +58,7 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if err := h.write(ctx, conn, websocket.MessageBinary, frame); err != nil {
 		return
 	}
-	kept, _ := h.Recorder.Past.Since(0)
+	kept, _ := h.Recorder.History.Since(0)
 	if len(kept) > 0 && r.Header.Get(wire.HeaderPast) != "" {
 		if err := h.write(ctx, conn, websocket.MessageText, history.Encode(kept)); err != nil {
 			return
@@ -121,7 +121,7 @@ func (h *Handler) pump(ctx context.Context, conn *websocket.Conn, sub *Subscribe
 // write sends one websocket message. The connection is closed if the write times out.
 func (h *Handler) write(ctx context.Context, conn *websocket.Conn, kind websocket.MessageType,
 	message []byte) error {
-	ctx, cancel := context.WithTimeout(ctx, h.Patience)
+	ctx, cancel := context.WithTimeout(ctx, h.WriteTimeout)
 	defer cancel()
 	return conn.Write(ctx, kind, message)
 }

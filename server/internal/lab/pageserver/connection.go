@@ -24,7 +24,7 @@ type connection struct {
 // accept upgrades an authorized request to a websocket. On error it has already written the
 // response.
 func accept(ctx context.Context, w http.ResponseWriter, r *http.Request) (*connection, error) {
-	heart := wsconn.Page(r)
+	heart := wsconn.ForBrowser(r)
 	conn, err := websocket.Accept(w, r, &websocket.AcceptOptions{
 		OnPingReceived: heart.OnPing, OnPongReceived: heart.OnPong})
 	if err != nil {
@@ -38,20 +38,20 @@ func accept(ctx context.Context, w http.ResponseWriter, r *http.Request) (*conne
 	return c, nil
 }
 
-func (c *connection) read(heart *wsconn.Heart) {
+func (c *connection) read(heart *wsconn.Keepalive) {
 	defer c.cancel()
 	for {
 		_, message, err := c.conn.Read(c.ctx)
 		if err != nil {
 			return
 		}
-		heart.Busy(true) // pongs are not read while the handler is busy
+		heart.SetBusy(true) // pongs are not read while the handler is busy
 		select {
 		case c.received <- message:
 		case <-c.ctx.Done():
 			return
 		}
-		heart.Busy(false)
+		heart.SetBusy(false)
 	}
 }
 

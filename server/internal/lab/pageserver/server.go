@@ -100,7 +100,7 @@ func (s *Server) handler() http.Handler {
 	g := &authz.Guard{Bind: s.listener.Addr().String(), Public: static.Serves}
 	guarded := g.Wrap(mux)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if authz.Admits(g, r) {
+		if authz.AllowsHostAndOrigin(g, r) {
 			guarded.ServeHTTP(w, r)
 			return
 		}

@@ -24,7 +24,7 @@ import (
 func (s *Service) requireFaults(next http.HandlerFunc) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if !s.AllowFaults {
-			s.Meter.Refuse(w, &respond.Problem{Status: http.StatusForbidden,
+			s.Meter.WriteError(w, &respond.Problem{Status: http.StatusForbidden,
 				Text: "faults are disabled on this server; start it with --allow-faults to " +
 					"inject them"})
 			return
@@ -40,16 +40,16 @@ func (s *Service) serveCut(w http.ResponseWriter, r *http.Request) {
 	dec := json.NewDecoder(http.MaxBytesReader(w, r.Body, 64<<10))
 	dec.DisallowUnknownFields()
 	if err := dec.Decode(&c); err != nil {
-		s.Meter.Refuse(w, respond.BadRequest("the cut is malformed: "+err.Error()))
+		s.Meter.WriteError(w, respond.BadRequest("the cut is malformed: "+err.Error()))
 		return
 	}
 	if id, ok := s.unknownPeer(&c); ok {
-		s.Meter.Refuse(w, respond.BadRequest(fmt.Sprintf(
+		s.Meter.WriteError(w, respond.BadRequest(fmt.Sprintf(
 			"%d is not the ID of another server in this cluster", id)))
 		return
 	}
 	if !s.Node.SetCut(r.Context().Done(), &c) {
-		s.Meter.Refuse(w, respond.Stopping())
+		s.Meter.WriteError(w, respond.Stopping())
 		return
 	}
 	s.cut.Store(&c)
@@ -72,7 +72,7 @@ func (s *Service) unknownPeer(c *wire.Cut) (raft.NodeID, bool) {
 // immediately.
 func (s *Service) serveCampaign(w http.ResponseWriter, r *http.Request) {
 	if !s.Node.Campaign(r.Context().Done()) {
-		s.Meter.Refuse(w, respond.Stopping())
+		s.Meter.WriteError(w, respond.Stopping())
 		return
 	}
 	respond.WriteJSON(w, http.StatusAccepted, map[string]bool{"accepted": true})
@@ -83,7 +83,7 @@ func (s *Service) serveTransfer(w http.ResponseWriter, r *http.Request) {
 	var t wire.TransferRequest
 	body, err := ReadJSON(r, "the transfer", &t)
 	if err != nil {
-		s.Meter.Refuse(w, err)
+		s.Meter.WriteError(w, err)
 		return
 	}
 	s.serveOrForward(w, r, body, func(ctx context.Context) error {
@@ -107,11 +107,11 @@ func (s *Service) serveChange(w http.ResponseWriter, r *http.Request) {
 		}
 	}
 	if err != nil {
-		s.Meter.Refuse(w, err)
+		s.Meter.WriteError(w, err)
 		return
 	}
 	if s.Group != "" {
-		s.Meter.Refuse(w, &respond.Problem{Status: http.StatusConflict,
+		s.Meter.WriteError(w, &respond.Problem{Status: http.StatusConflict,
 			Text: "all groups have the members of the first one; change those"})
 		return
 	}
@@ -121,8 +121,8 @@ func (s *Service) serveChange(w http.ResponseWriter, r *http.Request) {
 	s.serveOrForward(w, r, body, func(ctx context.Context) error {
 		place, err := s.Change(ctx, raft.Change{Vote: c.Vote, Learn: c.Learn, Remove: c.Remove,
 			Joint: c.Joint})
-		if err == nil && s.Followed != nil {
-			s.Followed(ctx)
+		if err == nil && s.AwaitGroups != nil {
+			s.AwaitGroups(ctx)
 		}
 		if err == nil {
 			respond.WriteJSON(w, http.StatusOK, wire.Accepted{Accepted: true, Index: place.Index,

@@ -30,21 +30,21 @@ type backupWriter struct {
 // it, so a server runs only one at a time.
 func (s *Service) serveBackup(w http.ResponseWriter, r *http.Request) {
 	if !s.backupMu.TryLock() {
-		s.Meter.Refuse(w, &respond.Problem{Status: http.StatusServiceUnavailable, Retry: true,
+		s.Meter.WriteError(w, &respond.Problem{Status: http.StatusServiceUnavailable, Retry: true,
 			Text: "this server is making another backup; wait for its end, or ask another server"})
 		return
 	}
 	defer s.backupMu.Unlock()
 	now, err := s.currentState(r.Context())
 	if err != nil {
-		s.Meter.Refuse(w, err)
+		s.Meter.WriteError(w, err)
 		return
 	}
 	c := &backupWriter{Service: s, Copy: now, to: w, control: http.NewResponseController(w),
 		disconnected: r.Context().Done()}
 	// The server's read timeout would otherwise cancel a long download.
 	if err := c.control.SetReadDeadline(time.Time{}); err != nil {
-		s.Meter.Refuse(w, err)
+		s.Meter.WriteError(w, err)
 		return
 	}
 	respond.SetContentType(w, "application/octet-stream")
@@ -99,7 +99,7 @@ func (c *backupWriter) write(out *backup.Writer) error {
 		}
 	}
 	for next := c.After.Index + 1; next <= c.Last; {
-		changed := c.Node.Grown()
+		changed := c.Node.StatusChanged()
 		es, err := c.Node.Store.Entries(next, min(c.Last, next+maxReadEntries-1), backup.BlockSize)
 		if errors.Is(err, store.ErrNotYet) { // committed, but not yet persisted on this server
 			select {

@@ -72,7 +72,7 @@ func (s *Service) serveConditional(w http.ResponseWriter, r *http.Request, cmd *
 		err = condErr
 	}
 	if err != nil {
-		s.Meter.Refuse(w, err)
+		s.Meter.WriteError(w, err)
 		return
 	}
 	cmd.Value, cmd.Expect = string(body), expect
@@ -110,7 +110,7 @@ func (s *Service) serveWrite(w http.ResponseWriter, r *http.Request, a *loop.Req
 		err = conditionFailed(place, &writes[max(res.Failed, 1)-1], &res)
 	}
 	if err != nil {
-		s.Meter.Refuse(w, err)
+		s.Meter.WriteError(w, err)
 		return
 	}
 	respond.SetIndexHeaders(w, place.Index, place.Term)

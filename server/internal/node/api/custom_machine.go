@@ -111,12 +111,12 @@ func (s *Service) servePropose(w http.ResponseWriter, r *http.Request) {
 		command, err = withGuard(r.Header, command)
 	}
 	if err != nil {
-		s.Meter.Refuse(w, err)
+		s.Meter.WriteError(w, err)
 		return
 	}
 	place, result, err := s.proposeLocal(r.Context(), command)
 	if err != nil {
-		s.Meter.Refuse(w, err)
+		s.Meter.WriteError(w, err)
 		return
 	}
 	respond.SetIndexHeaders(w, place.Index, place.Term)
@@ -128,14 +128,14 @@ func (s *Service) serveCall(w http.ResponseWriter, r *http.Request) {
 	body, release, err := s.readBody(r)
 	defer release()
 	if err != nil {
-		s.Meter.Refuse(w, err)
+		s.Meter.WriteError(w, err)
 		return
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), s.Timeout)
 	defer cancel()
 	out, err := s.Call(ctx, r.PathValue("name"), body)
 	if err != nil {
-		s.Meter.Refuse(w, err)
+		s.Meter.WriteError(w, err)
 		return
 	}
 	respond.WriteBody(w, out)

@@ -76,7 +76,7 @@ func (s *Service) serveRenew(w http.ResponseWriter, r *http.Request, cmd *machin
 		place, err = s.renew(r, cmd)
 	}
 	if err != nil {
-		s.Meter.Refuse(w, err)
+		s.Meter.WriteError(w, err)
 		return
 	}
 	respond.SetIndexHeaders(w, place.Index, place.Term)

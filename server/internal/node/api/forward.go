@@ -38,7 +38,7 @@ func (s *Service) serveOrForward(w http.ResponseWriter, r *http.Request, body []
 	remote, err := s.doOrForward(ctx, r, body, do)
 	switch {
 	case err != nil:
-		s.Meter.Refuse(w, err)
+		s.Meter.WriteError(w, err)
 	case remote != nil:
 		remote.write(w)
 	}

@@ -190,13 +190,13 @@ func (s *Service) ServeAddGroup(check func(*wire.GroupRequest) error,
 			err = check(&g)
 		}
 		if err != nil {
-			s.Meter.Refuse(w, err)
+			s.Meter.WriteError(w, err)
 			return
 		}
 		ctx, cancel := context.WithTimeout(r.Context(), s.timeout(r))
 		defer cancel()
 		if err := s.addGroup(ctx, r, body, g); err != nil {
-			s.Meter.Refuse(w, err)
+			s.Meter.WriteError(w, err)
 			return
 		}
 		respond.WriteJSON(w, http.StatusOK, added(ctx, g.Name))

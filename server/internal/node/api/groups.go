@@ -15,9 +15,9 @@ const groupsPath = "/v1/groups"
 // path converts an API path such as /v1/kv into the path for this Service's group.
 func (s *Service) path(path string) string { return wire.GroupPath(s.Group, path) }
 
-// OfGroup splits a request for /v1/groups/NAME/... into the group name and a copy of the request
+// SplitGroup splits a request for /v1/groups/NAME/... into the group name and a copy of the request
 // whose path is /v1/.... For any other path, it returns "" and r.
-func OfGroup(r *http.Request) (name string, inner *http.Request) {
+func SplitGroup(r *http.Request) (name string, inner *http.Request) {
 	path, found := strings.CutPrefix(r.URL.EscapedPath(), groupsPath+"/")
 	name, rest, more := strings.Cut(path, "/")
 	if !found || !more || name == "" {

@@ -15,9 +15,9 @@ import (
 // for example one that was restored from a backup at the leader's address.
 var errOtherCluster = errors.New("the server at the leader's address belongs to another cluster")
 
-// OfCluster wraps next so that API responses carry the cluster's ID, and requests that name a
+// RequireCluster wraps next so that API responses carry the cluster's ID, and requests that name a
 // different cluster are rejected.
-func OfCluster(cluster uuid.UUID, next http.Handler) http.Handler {
+func RequireCluster(cluster uuid.UUID, next http.Handler) http.Handler {
 	own := cluster.String()
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if strings.HasPrefix(r.URL.Path, "/v1/") {

@@ -24,7 +24,7 @@ func (s *Service) serveList(w http.ResponseWriter, r *http.Request) {
 		l, err = parseList(query)
 	}
 	if err != nil {
-		s.Meter.Refuse(w, respond.BadRequest(err.Error()))
+		s.Meter.WriteError(w, respond.BadRequest(err.Error()))
 		return
 	}
 	list := s.List

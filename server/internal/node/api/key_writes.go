@@ -42,7 +42,7 @@ func (s *Service) serveWrites(w http.ResponseWriter, r *http.Request) {
 		b.Session, b.Seq, err = parseSession(r)
 	}
 	if err != nil {
-		s.Meter.Refuse(w, err)
+		s.Meter.WriteError(w, err)
 		return
 	}
 	s.serveWrite(w, r, &loop.Request{Command: b.Encode()}, b.Writes)
@@ -67,7 +67,7 @@ func (s *Service) serveEncoded(w http.ResponseWriter, r *http.Request, body []by
 		_, err = resultOf(body, out)
 	}
 	if err != nil {
-		s.Meter.Refuse(w, err)
+		s.Meter.WriteError(w, err)
 		return
 	}
 	respond.SetIndexHeaders(w, place.Index, place.Term)

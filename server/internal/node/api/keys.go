@@ -41,7 +41,7 @@ func (s *Service) serveKV(w http.ResponseWriter, r *http.Request) {
 		cmd.Value = string(body)
 	}
 	if err != nil {
-		s.Meter.Refuse(w, err)
+		s.Meter.WriteError(w, err)
 		return
 	}
 	do := func(ctx context.Context, cmd machine.Command) (Place, machine.Result, error) {

@@ -128,7 +128,7 @@ func (s *Service) serveBytes(w http.ResponseWriter, r *http.Request) {
 	pos, posErr := pathNumber(r.PathValue("pos"), "position", false)
 	size, sizeErr := pathNumber(r.PathValue("size"), "size", true)
 	if err := cmp.Or(posErr, sizeErr); err != nil {
-		s.Meter.Refuse(w, err)
+		s.Meter.WriteError(w, err)
 		return
 	}
 	s.serveOrForward(w, r, nil, func(ctx context.Context) error {
@@ -178,7 +178,7 @@ func (s *Service) serveAppend(w http.ResponseWriter, r *http.Request) {
 			"append to the ledger is stored again")
 	}
 	if err != nil {
-		s.Meter.Refuse(w, err)
+		s.Meter.WriteError(w, err)
 		return
 	}
 	s.serveOrForward(w, r, body, func(ctx context.Context) error {
@@ -199,7 +199,7 @@ func (s *Service) serveAppend(w http.ResponseWriter, r *http.Request) {
 func (s *Service) serveEntry(w http.ResponseWriter, r *http.Request) {
 	i, err := pathNumber(r.PathValue("index"), "index", true)
 	if err != nil {
-		s.Meter.Refuse(w, err)
+		s.Meter.WriteError(w, err)
 		return
 	}
 	read := func(ctx context.Context) error {

@@ -27,7 +27,7 @@ func (s *Service) serveAppendAll(w http.ResponseWriter, r *http.Request) {
 		bodies, err = parseBodies(body)
 	}
 	if err != nil {
-		s.Meter.Refuse(w, err)
+		s.Meter.WriteError(w, err)
 		return
 	}
 	s.serveOrForward(w, r, body, func(ctx context.Context) error {

@@ -32,14 +32,14 @@ type ledgerStream struct {
 func (s *Service) serveFollow(w http.ResponseWriter, r *http.Request) {
 	i, err := pathNumber(r.PathValue("index"), "index", false)
 	if err = cmp.Or(err, s.requireMachine("ledger")); err != nil {
-		s.Meter.Refuse(w, err)
+		s.Meter.WriteError(w, err)
 		return
 	}
 	f := &ledgerStream{s, w, http.NewResponseController(w), json.NewEncoder(w)}
 	f.lines.SetEscapeHTML(false)
 	// The server's read timeout would otherwise cancel the stream.
 	if err := f.control.SetReadDeadline(time.Time{}); err != nil {
-		s.Meter.Refuse(w, err)
+		s.Meter.WriteError(w, err)
 		return
 	}
 	if i == 0 {
@@ -48,7 +48,7 @@ func (s *Service) serveFollow(w http.ResponseWriter, r *http.Request) {
 	respond.SetContentType(w, "application/x-ndjson")
 	next, err := f.send(raft.Index(i))
 	if err != nil && !errors.Is(err, store.ErrNotYet) {
-		s.Meter.Refuse(w, s.ledgerError("index "+strconv.FormatUint(i, 10), err))
+		s.Meter.WriteError(w, s.ledgerError("index "+strconv.FormatUint(i, 10), err))
 		return
 	}
 	f.follow(r.Context().Done(), next)
@@ -59,7 +59,7 @@ func (f *ledgerStream) follow(disconnected <-chan struct{}, next raft.Index) {
 	beat := time.NewTicker(followHeartbeat)
 	defer beat.Stop()
 	for {
-		changed := f.Node.Grown()
+		changed := f.Node.StatusChanged()
 		was := next
 		var err error
 		if next, err = f.send(next); err == nil && next > was {

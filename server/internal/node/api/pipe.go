@@ -25,7 +25,7 @@ const maxOpen = 4096
 type pipeConn struct {
 	*Service
 	conn      *websocket.Conn
-	keepalive *wsconn.Heart
+	keepalive *wsconn.Keepalive
 	slot      *connlimit.Conn // tracks whether the connection is idle
 	header    http.Header     // headers of the websocket handshake
 	ctx       context.Context // canceled when the connection closes
@@ -43,7 +43,7 @@ type pipeConn struct {
 type completion struct {
 	request  *loop.Request
 	reply    loop.Reply
-	response *multiplex.Answer
+	response *multiplex.Response
 	rejected bool // beginRequests rejected the request
 }
 
@@ -104,7 +104,7 @@ func (p *pipeConn) readLoop() error {
 			return err
 		}
 		p.submit(requests)
-		p.keepalive.Busy(true)
+		p.keepalive.SetBusy(true)
 		for p.full() {
 			select {
 			case <-p.capacity:
@@ -112,7 +112,7 @@ func (p *pipeConn) readLoop() error {
 				return nil
 			}
 		}
-		p.keepalive.Busy(false)
+		p.keepalive.SetBusy(false)
 	}
 }
 

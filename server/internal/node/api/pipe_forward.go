@@ -28,10 +28,10 @@ func (p *pipeConn) forwardAll(leader raft.NodeID, all []loop.Request) {
 		r := &all[i]
 		if err == nil {
 			command := r.Command
-			if p.guarded(r) && !conn.TakesGuards() {
+			if p.guarded(r) && !conn.AcceptsGuards() {
 				command, _, _ = machine.Unguard(command)
 			}
-			_, err = conn.Send(p.ctx, kindOf(r), command, func(a *multiplex.Answer, err error) {
+			_, err = conn.Send(p.ctx, kindOf(r), command, func(a *multiplex.Response, err error) {
 				p.onForwarded(r, leader, a, err)
 			})
 		}
@@ -42,7 +42,7 @@ func (p *pipeConn) forwardAll(leader raft.NodeID, all []loop.Request) {
 }
 
 // onForwarded handles the leader's response to a forwarded write, or the error from sending it.
-func (p *pipeConn) onForwarded(r *loop.Request, leader raft.NodeID, a *multiplex.Answer,
+func (p *pipeConn) onForwarded(r *loop.Request, leader raft.NodeID, a *multiplex.Response,
 	err error) {
 	switch {
 	case errors.Is(err, multiplex.ErrUnsent):
@@ -108,7 +108,7 @@ func (p *pipeConn) runSlowPath(r *loop.Request) {
 }
 
 // doSingle runs one request to completion and returns its response.
-func (p *pipeConn) doSingle(ctx context.Context, r *loop.Request) *multiplex.Answer {
+func (p *pipeConn) doSingle(ctx context.Context, r *loop.Request) *multiplex.Response {
 	req := *r
 	var place Place
 	var out []byte
@@ -157,12 +157,12 @@ func (p *pipeConn) asHTTP(r *loop.Request) (*http.Request, []byte) {
 }
 
 // fromHTTP converts the leader's response to a request from asHTTP into a multiplexed response.
-func fromHTTP(r *loop.Request, remote *leaderResponse) *multiplex.Answer {
+func fromHTTP(r *loop.Request, remote *leaderResponse) *multiplex.Response {
 	number := func(name string) uint64 {
 		n, _ := strconv.ParseUint(remote.Header.Get(name), 10, 64) // 0 if the header is missing
 		return n
 	}
-	a := &multiplex.Answer{ID: r.Tag, Status: remote.StatusCode,
+	a := &multiplex.Response{ID: r.Tag, Status: remote.StatusCode,
 		Index: raft.Index(number(wire.HeaderIndex)), Term: raft.Term(number(wire.HeaderTerm)),
 		Pos: number(wire.HeaderPos), Body: remote.body}
 	switch {

@@ -43,7 +43,7 @@ func (w *leaderConn) get(ctx context.Context, s *Service,
 	case w.leader == leader && w.conn != nil && w.conn.Err() == nil:
 		return w.conn, nil
 	case w.leader == leader && time.Since(w.failed) < leaderDialBackoff:
-		return nil, multiplex.ErrNone
+		return nil, multiplex.ErrUnsupported
 	}
 	// A dial takes up to three round trips, and the heartbeat timeout is at least one round trip
 	// even on a slow link.

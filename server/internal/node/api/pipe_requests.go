@@ -134,17 +134,17 @@ func (p *pipeConn) rejectAll(all []loop.Request, err error) {
 	p.Flush()
 }
 
-func errorResponse(r *loop.Request, err error) *multiplex.Answer {
+func errorResponse(r *loop.Request, err error) *multiplex.Response {
 	problem := respond.ProblemOf(err)
 	body, _ := json.Marshal(respond.ErrorBody(problem)) // an ErrorBody always encodes
-	return &multiplex.Answer{ID: r.Tag, Status: problem.Status, Index: problem.Index,
+	return &multiplex.Response{ID: r.Tag, Status: problem.Status, Index: problem.Index,
 		Term: problem.Term,
 		Pos:  problem.Pos, Body: body}
 }
 
 // responseFor records metrics for a finished request and returns its response. It returns nil if
 // the request is being retried.
-func (p *pipeConn) responseFor(f *completion) *multiplex.Answer {
+func (p *pipeConn) responseFor(f *completion) *multiplex.Response {
 	a, r := f.response, f.request
 	if a == nil {
 		if r.Kind == raft.InputRead {
@@ -166,11 +166,11 @@ func (p *pipeConn) responseFor(f *completion) *multiplex.Answer {
 
 // replyResponse converts the node loop's reply into a response. For a command or a query, the body
 // is the state machine's encoded result.
-func replyResponse(r *loop.Request, reply *loop.Reply) *multiplex.Answer {
+func replyResponse(r *loop.Request, reply *loop.Reply) *multiplex.Response {
 	if err := problemOf(reply); err != nil {
 		return errorResponse(r, err)
 	}
-	a := &multiplex.Answer{ID: r.Tag, Status: http.StatusOK, Index: reply.Index, Term: reply.Term,
+	a := &multiplex.Response{ID: r.Tag, Status: http.StatusOK, Index: reply.Index, Term: reply.Term,
 		Body: reply.Result}
 	if r.Op == "append" {
 		a.Pos, _ = binary.Uvarint(reply.Result)

@@ -27,7 +27,7 @@ func (s *Service) Routes() http.Handler {
 	client("GET /v1/backup", s.serveBackup)
 	mux.Handle("POST "+proposePath, g.Member(http.HandlerFunc(s.servePropose)))
 	mux.Handle("GET /v1/stream", g.Member(&stream.Handler{Recorder: s.Node.Recorder, Do: s.Node.Do,
-		Post: s.Node.Post, Header: s.header, Clock: s.Node.Clock, Patience: s.StreamTime,
+		Post: s.Node.Post, Header: s.header, Clock: s.Node.Clock, WriteTimeout: s.StreamTime,
 		Sockets: s.Node.Peers.Sockets, Connections: s.Meter.Connections}))
 	mux.Handle("POST /v1/admin/cut", g.Admin(s.requireFaults(s.serveCut)))
 	mux.Handle("POST /v1/admin/campaign", g.Admin(s.requireFaults(s.serveCampaign)))
@@ -43,12 +43,12 @@ func (s *Service) Routes() http.Handler {
 	all := Keys(g.Client(s.Meter.Instrument("", s.serveKV)), KeyWatches(watches, http.HandlerFunc(
 		func(w http.ResponseWriter, r *http.Request) {
 			if _, pattern := mux.Handler(r); pattern == "" {
-				s.Meter.Refuse(w, NoRoute(mux, r, ""))
+				s.Meter.WriteError(w, NoRoute(mux, r, ""))
 				return
 			}
 			mux.ServeHTTP(w, r)
 		})))
-	return OfCluster(s.Node.Peers.Self.Cluster, all)
+	return RequireCluster(s.Node.Peers.Self.Cluster, all)
 }
 
 // addServerRoutes registers the routes that belong to the whole server rather than to one group.

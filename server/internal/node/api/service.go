@@ -40,9 +40,10 @@ type Service struct {
 	AllowFaults bool
 	Build       string // the program's version
 
-	Handlers map[string]func(ctx context.Context, body []byte) ([]byte, error) // for /v1/call/NAME
-	Mounted  []Mount
-	Followed func(context.Context) // waits until all groups have the new members; may be nil
+	// Handlers serve /v1/call/NAME.
+	Handlers    map[string]func(ctx context.Context, body []byte) ([]byte, error)
+	Mounted     []Mount
+	AwaitGroups func(context.Context) // waits until all groups have the new members; may be nil
 
 	// admission is read-locked to admit a request, and write-locked to start draining. This ensures
 	// that requests.Add is never called after requests.Wait has started.
@@ -76,9 +77,9 @@ func (s *Service) Open(n *loop.Node) {
 // Bodies returns the memory used by the bodies of requests in progress, in bytes.
 func (s *Service) Bodies() int64 { return s.bodies.Load() }
 
-// Refuse makes the service reject new requests. It returns a WaitGroup for the requests in
+// Drain makes the service reject new requests. It returns a WaitGroup for the requests in
 // progress.
-func (s *Service) Refuse() *sync.WaitGroup {
+func (s *Service) Drain() *sync.WaitGroup {
 	s.admission.Lock()
 	defer s.admission.Unlock()
 	if !s.draining.Swap(true) {

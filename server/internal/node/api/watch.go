@@ -34,7 +34,7 @@ func KeyWatches(watches, next http.Handler) http.Handler {
 }
 
 func watchesKeys(r *http.Request) bool {
-	if _, inner := OfGroup(r); inner.URL.Path != watchPath {
+	if _, inner := SplitGroup(r); inner.URL.Path != watchPath {
 		return false
 	}
 	// Parse by hand, because URL.Query drops a malformed parameter that should cause an error.
@@ -51,14 +51,14 @@ func watchesKeys(r *http.Request) bool {
 func (s *Service) serveWatch(w http.ResponseWriter, r *http.Request) {
 	watcher, from, err := s.openWatch(r)
 	if err != nil {
-		s.Meter.Refuse(w, err)
+		s.Meter.WriteError(w, err)
 		return
 	}
 	defer watcher.Close()
 	control := http.NewResponseController(w)
 	// The server's read timeout would otherwise cancel the request.
 	if err := control.SetReadDeadline(time.Time{}); err != nil {
-		s.Meter.Refuse(w, err)
+		s.Meter.WriteError(w, err)
 		return
 	}
 	respond.SetContentType(w, "application/x-ndjson")

@@ -121,18 +121,18 @@ func (g *group) newNode(st store.Store, transport *peers.Peers) (*loop.Node, err
 	c.Store, c.Machine, c.Peers, c.Meter = st, g.machine, transport, g.api.Meter
 	c.SnapshotBytes, c.Space = loop.LogBytes, g.cfg.space
 	if st.Kind() == store.KindFile {
-		c.Past = &historyfile.File{Ring: &history.Ring{}, FS: c.FS, Dir: c.Dir}
+		c.History = &historyfile.File{Ring: &history.Ring{}, FS: c.FS, Dir: c.Dir}
 	}
 	if st.Kind() == store.KindMemory {
 		c.SnapshotBytes = g.cfg.Memory / 4 // compact the log before it fills the store
 	}
-	c.Raft.Boot, c.Further = g.boot, g.name != wire.FirstGroup
+	c.Raft.Boot, c.Additional = g.boot, g.name != wire.FirstGroup
 	if api.IsKV(g.machine) {
 		// The retry guard and the TTL that precede a command do not count towards its size limit.
 		c.Raft.MaxEntry += api.MaxPrefixBytes
 	}
 	c.Raft.QuiesceAfter = 0
-	if c.Further {
+	if c.Additional {
 		c.Raft.QuiesceAfter = cmp.Or(g.cfg.Node.Raft.QuiesceAfter, host.QuiesceAfter)
 	}
 	return loop.New(&c, g.image)

@@ -20,7 +20,7 @@ func (s *Set) Handler() http.Handler {
 	first, guard := s.first.routes(), s.first.api.Guard
 	unknown := guard.Wrap(guard.Client(http.HandlerFunc(s.serveUnknown)))
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		name, inner := api.OfGroup(r)
+		name, inner := api.SplitGroup(r)
 		switch g := s.find(name); {
 		case name == "" || name == wire.FirstGroup:
 			first.ServeHTTP(w, inner)
@@ -41,16 +41,16 @@ func (g *group) routes() http.Handler {
 // serveUnknown writes the error response for a request to a group that this server does not run.
 func (s *Set) serveUnknown(w http.ResponseWriter, r *http.Request) {
 	meter := s.first.api.Meter
-	name, _ := api.OfGroup(r)
+	name, _ := api.SplitGroup(r)
 	if err := s.confirmAbsent(r.Context(), name); err != nil {
-		meter.Refuse(w, respond.ProblemOf(err))
+		meter.WriteError(w, respond.ProblemOf(err))
 		return
 	}
 	var names []string
 	for _, g := range s.all() {
 		names = append(names, g.name)
 	}
-	meter.Refuse(w, &respond.Problem{Status: http.StatusNotFound, Text: "there is no group " +
+	meter.WriteError(w, &respond.Problem{Status: http.StatusNotFound, Text: "there is no group " +
 		respond.Quote(name) + "; there are: " + strings.Join(names, ", ")})
 }
 

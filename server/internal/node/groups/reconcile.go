@@ -72,7 +72,7 @@ func (s *Set) watchCatalog(ctx context.Context) {
 	node := s.first.node
 	var seen raft.Index
 	for ctx.Err() == nil {
-		grown := node.Grown()
+		grown := node.StatusChanged()
 		if applied := node.Status().Applied; applied != seen && s.startMissing(ctx) {
 			seen = applied
 		}

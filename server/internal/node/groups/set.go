@@ -49,7 +49,7 @@ type Set struct {
 func New(cfg *Config, service *api.Service) *Set {
 	s := &Set{first: &group{name: wire.FirstGroup, cfg: *cfg, api: service},
 		log: cfg.Node.Log.With("node", cfg.Node.Raft.ID.String())}
-	service.Followed = s.awaitMembersSynced
+	service.AwaitGroups = s.awaitMembersSynced
 	service.Mounted = []api.Mount{
 		{Pattern: "GET /v1/groups", Handler: service.Guard.Client(http.HandlerFunc(s.serveList))},
 		{Pattern: "POST /v1/groups",
@@ -65,7 +65,7 @@ func (s *Set) Open(ctx context.Context, m machine.StateMachine, transport *peers
 	loaded func()) (*loop.Node, error) {
 	s.first.machine = m
 	err := s.first.open(ctx, loaded, func(st store.Store) *peers.Peers {
-		transport.Book.Recall()
+		transport.Book.Load()
 		transport.Store, transport.Self.Boot = st, s.first.boot
 		return transport
 	})
@@ -112,7 +112,7 @@ func (s *Set) openGroup(ctx context.Context, name string, f *catalog.Founding) (
 	g.cfg.Node.Fatal = func(err error) {
 		s.first.node.Fail(fmt.Errorf("the group %s has stopped: %w", name, err))
 	}
-	read := metrics.Reader{Group: name, Status: func() raft.Status { return g.node.Status() },
+	read := metrics.Config{Group: name, Status: func() raft.Status { return g.node.Status() },
 		Lag: func() map[raft.NodeID]raft.Index { return g.node.Lag() }}
 	first, transport := s.first.api, s.first.node.Peers
 	g.api = &api.Service{Group: name, Book: first.Book, Meter: metrics.New(&read),

@@ -12,7 +12,7 @@ const StepTimeout = 2 * time.Second
 
 // Refuse makes all groups reject new requests, and waits for the requests in flight.
 func (s *Set) Refuse(ctx context.Context) {
-	s.parallel(ctx, func(ctx context.Context, g *group) { await(ctx, g.api.Refuse()) })
+	s.parallel(ctx, func(ctx context.Context, g *group) { await(ctx, g.api.Drain()) })
 }
 
 // StepDown transfers the leadership of every group that this server leads to another server.

@@ -21,7 +21,7 @@ func (n *Node) initChanges() {
 		return
 	}
 	limit := historyBytes
-	if n.Further {
+	if n.Additional {
 		limit = groupHistoryBytes
 	}
 	n.kv.KeepHistory(limit)

@@ -52,7 +52,7 @@ func (n *Node) maintainReserve(r reserver) {
 // reserve allocates the disk reserve. It skips additional groups that have no data yet, because a
 // server may have hundreds of them.
 func (n *Node) reserve(r reserver) error {
-	if n.Further && n.status.Load().Last.Pos == 0 {
+	if n.Additional && n.status.Load().Last.Pos == 0 {
 		return nil
 	}
 	return r.Reserve(reserveSize)

@@ -4,22 +4,22 @@ import "github.com/raftarium/raftarium/server/internal/events/history"
 
 // loadHistory returns the node's event history, including the events saved by previous runs.
 func loadHistory(c *Config) *history.Ring {
-	if c.Past == nil {
+	if c.History == nil {
 		return &history.Ring{}
 	}
-	if err := c.Past.Load(); err != nil {
+	if err := c.History.Load(); err != nil {
 		c.Log.Warn("could not read the important events from before this start; the page will not "+
 			"show them", "node", c.Raft.ID.String(), "err", err.Error())
 	}
-	return c.Past.Ring
+	return c.History.Ring
 }
 
 // saveHistory persists any new events in the history. It blocks on disk I/O.
 func (n *Node) saveHistory() {
-	if n.Past == nil {
+	if n.History == nil {
 		return
 	}
-	if err := n.Past.Save(); err != nil {
+	if err := n.History.Save(); err != nil {
 		n.Log.Debug("could not save the important events; it is tried again", "node", n.id.String(),
 			"err", err.Error())
 	}

@@ -37,7 +37,7 @@ func (n *Node) watchLeader() {
 		if !n.awaitAwake() {
 			return
 		}
-		n.Peers.Book.Keep()
+		n.Peers.Book.Save()
 		n.saveHistory()
 		st := *n.status.Load()
 		// A removed server may keep reporting its last leader forever. A joining server is not a

@@ -17,9 +17,9 @@ func (b *notifier) notify() {
 	}
 }
 
-// Grown returns a channel that is closed at the next change of the node's status, such as
+// StatusChanged returns a channel that is closed at the next change of the node's status, such as
 // an advance of the commit index. To avoid missing a change, call it before reading Status.
-func (n *Node) Grown() <-chan struct{} {
+func (n *Node) StatusChanged() <-chan struct{} {
 	n.onStatus.mu.Lock()
 	defer n.onStatus.mu.Unlock()
 	if n.onStatus.ch == nil {

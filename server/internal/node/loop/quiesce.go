@@ -37,7 +37,7 @@ func (n *Node) mustStayAwake() bool {
 // because a server may have hundreds of idle groups. It returns false if the node stops first.
 func (n *Node) awaitAwake() bool {
 	for n.Quiescent() {
-		changed := n.Grown()
+		changed := n.StatusChanged()
 		if !n.Quiescent() {
 			break
 		}

@@ -25,7 +25,7 @@ func newTestReporter() (*reporter, *bytes.Buffer) {
 		}}))}
 	conf := raft.Configuration{Voters: []raft.NodeID{1, 2, 3}}
 	cfg.Raft.ID = 1
-	cfg.Meter = metrics.New(&metrics.Reader{Status: func() raft.Status { return raft.Status{} },
+	cfg.Meter = metrics.New(&metrics.Config{Status: func() raft.Status { return raft.Status{} },
 		Lag: func() map[raft.NodeID]raft.Index { return nil }, Bodies: func() int64 { return 0 }})
 	return newReporter(&cfg, conf.Pack), &out
 }

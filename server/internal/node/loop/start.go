@@ -36,11 +36,11 @@ type Config struct {
 
 	Dir string   // the data directory; empty for an in-memory store
 	FS  store.FS // the file system that contains Dir
-	// Past persists the event history in Dir. It is nil for an in-memory store.
-	Past *historyfile.File
+	// History persists the event history in Dir. It is nil for an in-memory store.
+	History *historyfile.File
 	// Space returns the size of the disk that holds the data and its free space, in bytes.
-	Space   func() (size, free uint64, err error)
-	Further bool // this is not the server's first Raft group
+	Space      func() (size, free uint64, err error)
+	Additional bool // this is not the server's first Raft group
 	// Fatal, if not nil, is called when the node stops because of a fatal error.
 	Fatal func(err error)
 }
@@ -50,7 +50,7 @@ func New(c *Config, im *raft.Image) (*Node, error) {
 	n := &Node{Config: c, id: c.Raft.ID, mail: newMailbox(), failed: make(chan struct{}),
 		quit: make(chan struct{}), ended: make(chan struct{}), waiting: map[raft.Ref]*Request{},
 		cutFrom: map[raft.NodeID]bool{}}
-	n.Recorder = &stream.Recorder{Withhold: c.Withhold, Past: loadHistory(c),
+	n.Recorder = &stream.Recorder{Withhold: c.Withhold, History: loadHistory(c),
 		Core: func() *raft.Node { return n.host.Node() }, Last: func() (trace.EventID, raft.Time) {
 			return trace.EventID{Node: n.id, Boot: c.Raft.Boot, N: n.host.Events()}, n.now
 		}}

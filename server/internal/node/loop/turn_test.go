@@ -32,7 +32,7 @@ func newStill(t *testing.T) *still {
 	var im raft.Image
 	var err error
 	s.Node, err = New(&Config{Raft: timing, Store: st, Machine: machine.NewKV(), Log: log,
-		Meter: metrics.New(&metrics.Reader{}), Clock: func() raft.Time { return s.read() },
+		Meter: metrics.New(&metrics.Config{}), Clock: func() raft.Time { return s.read() },
 		Peers: &peers.Peers{Self: peers.Hello{From: 1}, Log: log, Sockets: sockets,
 			Book: address.New(1, log, nil, "", func() {}, nil, nil)}}, &im)
 	if err != nil {

@@ -50,8 +50,8 @@ type Meter struct {
 // namespace is the prefix of all metric names.
 const namespace = "raftarium"
 
-// Reader configures a Meter. Its functions are called on each scrape.
-type Reader struct {
+// Config configures a Meter. Its functions are called on each scrape.
+type Config struct {
 	Status func() raft.Status
 	// Lag returns how many entries each follower of this node is behind.
 	Lag    func() map[raft.NodeID]raft.Index
@@ -63,7 +63,7 @@ type Reader struct {
 }
 
 // New creates and registers the metrics of one Raft group.
-func New(r *Reader) *Meter {
+func New(r *Config) *Meter {
 	m := &Meter{Registry: prometheus.NewRegistry(), process: prometheus.NewRegistry()}
 	m.reg = m.Registry
 	if r.Group != "" {
@@ -202,8 +202,8 @@ func (m *Meter) Saved(entries, _ int, write, sync time.Duration) {
 	}
 }
 
-// Refuse writes err as an HTTP error response, and counts it by status.
-func (m *Meter) Refuse(w http.ResponseWriter, err error) {
+// WriteError writes err as an HTTP error response, and counts it by status.
+func (m *Meter) WriteError(w http.ResponseWriter, err error) {
 	p := respond.ProblemOf(err)
 	m.problems.WithLabelValues(strconv.Itoa(p.Status)).Inc()
 	respond.WriteProblem(w, p)

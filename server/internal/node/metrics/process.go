@@ -14,7 +14,7 @@ import (
 
 // exposeUsage registers the standard Go and process collectors, and gauges for request body memory
 // and disk space.
-func (m *Meter) exposeUsage(r *Reader) {
+func (m *Meter) exposeUsage(r *Config) {
 	m.process.MustRegister(
 		collectors.NewGoCollector(),
 		&serialized{Collector: collectors.NewProcessCollector(collectors.ProcessCollectorOpts{})},
@@ -42,7 +42,7 @@ func (s *serialized) Collect(out chan<- prometheus.Metric) {
 }
 
 // buildInfo returns a gauge whose labels describe this build. Its value is always 1.
-func buildInfo(r *Reader) prometheus.Collector {
+func buildInfo(r *Config) prometheus.Collector {
 	labels := prometheus.Labels{"version": r.Build, "go_version": runtime.Version(),
 		"store_format": strconv.Itoa(store.Format), "peer_protocol": strconv.Itoa(r.Peers)}
 	return prometheus.NewGaugeFunc(prometheus.GaugeOpts{Namespace: namespace, Name: "build_info",

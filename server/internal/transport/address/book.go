@@ -108,9 +108,9 @@ type Book struct {
 	file   bookFile
 }
 
-// MostServers is the capacity of a Book. It allows for the largest configuration plus the same
+// MaxServers is the capacity of a Book. It allows for the largest configuration plus the same
 // number of former members.
-const MostServers = 2 * raft.MaxMembers
+const MaxServers = 2 * raft.MaxMembers
 
 // New returns a Book for the server with ID self, initialized with the addresses from its flags.
 // The Book calls onChange when a peer's address changes. It is persisted in dir, unless fs is nil.
@@ -137,7 +137,7 @@ func (b *Book) Learn(addresses map[raft.NodeID]string, source Source) {
 	for id, addr := range addresses {
 		c := b.contacts[id]
 		if id == b.self || CheckServer(id, addr) != nil || !Dialable(addr) ||
-			c == nil && len(b.contacts) >= MostServers {
+			c == nil && len(b.contacts) >= MaxServers {
 			continue
 		}
 		if c == nil {

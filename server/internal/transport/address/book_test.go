@@ -110,10 +110,10 @@ func TestWhichAddressIsUsed(t *testing.T) {
 
 func TestBookSizeIsLimited(t *testing.T) {
 	b := testBook("", func() {})
-	for i := range 3 * MostServers {
+	for i := range 3 * MaxServers {
 		b.Learn(map[raft.NodeID]string{raft.NodeID(10 + i): fmt.Sprintf("host:%d", i+1)}, FromGossip)
 	}
-	if n := len(b.All()); n != MostServers {
+	if n := len(b.All()); n != MaxServers {
 		t.Errorf("it holds %d servers", n)
 	}
 }
@@ -128,12 +128,12 @@ func TestGroupsKeepOneBook(t *testing.T) {
 		for k := range raft.NodeID(groups) {
 			all.Go(func() {
 				b.LearnLevel(10+k, round+1)
-				b.Keep()
+				b.Save()
 			})
 		}
 		all.Wait()
 		kept := testBook(dir, func() {})
-		kept.Recall()
+		kept.Load()
 		for k := range raft.NodeID(groups) {
 			if level, _ := kept.Level(10 + k); level != round+1 {
 				t.Fatalf("round %d: level %d of %v was kept", round, level, 10+k)
@@ -150,14 +150,14 @@ func TestLevelsOutliveAServer(t *testing.T) {
 	b.LearnLevel(2, 1)
 	b.LearnLevel(3, 1)
 	b.LearnAuthMethod(2, false)
-	b.Keep()
+	b.Save()
 	if !b.NeedsSecret("settled:2") || b.NeedsSecret("settled:4") {
 		t.Error("not only S2 needs the secret")
 	}
 	b.LearnLevel(3, 0)
-	b.Keep()
+	b.Save()
 	b = testBook(dir, func() {})
-	b.Recall()
+	b.Load()
 	if level, known := b.Level(2); level != 1 || !known {
 		t.Errorf("S2 has level %d, heard %v", level, known)
 	}
@@ -171,9 +171,9 @@ func TestLevelsOutliveAServer(t *testing.T) {
 		t.Error("after a restart S2 does not need the secret")
 	}
 	b.LearnAuthMethod(2, true)
-	b.Keep()
+	b.Save()
 	b = testBook(dir, func() {})
-	b.Recall()
+	b.Load()
 	if b.NeedsSecret("settled:2") {
 		t.Error("S2 needs the secret after it was upgraded")
 	}
@@ -187,11 +187,11 @@ func TestAddressesOutliveAServer(t *testing.T) {
 	b.Learn(map[raft.NodeID]string{2: "moved:2", 5: "new:5", 6: "never reached:6"}, FromAdmin)
 	b.try(2, isThere)
 	b.try(5, isThere)
-	b.Keep()
+	b.Save()
 	for _, peers := range []string{"settled:2", "changed:2", "settled:2"} {
 		b = testBook(dir, func() {})
 		b.contacts[2].candidates[fromFlags] = peers
-		b.Recall()
+		b.Load()
 		want := "moved:2"
 		if peers != "settled:2" {
 			want = peers

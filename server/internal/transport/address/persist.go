@@ -20,7 +20,7 @@ import (
 const fileName = "addresses"
 
 // maxFileSize is the maximum size of the addresses file, in bytes.
-const maxFileSize = MostServers * (2*maxLength + 100)
+const maxFileSize = MaxServers * (2*maxLength + 100)
 
 // savedPeer is one entry of the addresses file. Address is the last working address, and is empty
 // if only the Level is known. Peers is the address that --peers or --joined specified at the time
@@ -39,9 +39,9 @@ type bookFile struct {
 	written string // current contents of the file
 }
 
-// Recall loads the saved addresses into the Book. If the --peers flag has changed since an address
+// Load loads the saved addresses into the Book. If the --peers flag has changed since an address
 // was saved, the flag takes precedence.
-func (b *Book) Recall() {
+func (b *Book) Load() {
 	text, err := b.file.read()
 	all := map[raft.NodeID]savedPeer{}
 	if err == nil && len(text) > 0 {
@@ -56,13 +56,13 @@ func (b *Book) Recall() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	for id, n := range all {
-		if n.Level > 0 && len(b.levels) < MostServers {
+		if n.Level > 0 && len(b.levels) < MaxServers {
 			b.levels[id] = n.Level
 		}
-		if !n.Proof && len(b.legacyAuth) < MostServers {
+		if !n.Proof && len(b.legacyAuth) < MaxServers {
 			b.legacyAuth[id] = true
 		}
-		if id == b.self || CheckServer(id, n.Address) != nil || len(b.contacts) >= MostServers {
+		if id == b.self || CheckServer(id, n.Address) != nil || len(b.contacts) >= MaxServers {
 			continue
 		}
 		c := b.contacts[id]
@@ -77,10 +77,10 @@ func (b *Book) Recall() {
 	}
 }
 
-// Keep writes the Book to disk if it has changed. It blocks on disk I/O, so the goroutines that
+// Save writes the Book to disk if it has changed. It blocks on disk I/O, so the goroutines that
 // send messages must not call it. The Raft groups of a server share one Book and may save it
 // concurrently.
-func (b *Book) Keep() {
+func (b *Book) Save() {
 	b.saving.Lock()
 	defer b.saving.Unlock()
 	b.mu.Lock()
@@ -127,8 +127,8 @@ func (b *Book) Keep() {
 	b.file.written = text
 }
 
-// Kept returns the peer addresses that are saved in a data directory.
-func Kept(fs store.FS, dir string) (map[raft.NodeID]string, error) {
+// ReadSaved returns the peer addresses that are saved in a data directory.
+func ReadSaved(fs store.FS, dir string) (map[raft.NodeID]string, error) {
 	all, kept := map[raft.NodeID]savedPeer{}, map[raft.NodeID]string{}
 	text, err := (&bookFile{fs: fs, dir: dir}).read()
 	if err == nil && len(text) > 0 {

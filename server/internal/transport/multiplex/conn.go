@@ -18,7 +18,7 @@ import (
 // Conn is the client side of a multiplexed connection. It is safe for concurrent use.
 type Conn struct {
 	socket    *websocket.Conn
-	keepalive *wsconn.Heart
+	keepalive *wsconn.Keepalive
 
 	cluster string
 
@@ -47,7 +47,7 @@ type frame struct {
 
 // Callback receives the response to a request, or an error if no response will arrive (see
 // ErrUnsent). It must not block. The response body is valid only until the callback returns.
-type Callback func(a *Answer, err error)
+type Callback func(a *Response, err error)
 
 type call struct {
 	done   Callback
@@ -58,9 +58,9 @@ type call struct {
 // written to the socket or the server shut down without accepting it.
 var ErrUnsent = errors.New("the request was not sent")
 
-// ErrNone is wrapped by the error from Dial if the server responds but rejects the websocket
+// ErrUnsupported is wrapped by the error from Dial if the server responds but rejects the websocket
 // upgrade. Either the server is too old, or a proxy does not support websockets.
-var ErrNone = errors.New("the server has no pipe")
+var ErrUnsupported = errors.New("the server has no pipe")
 
 // maxWeight limits the total weight of a connection's pending requests. A request weighs its size
 // in bytes plus requestOverhead, so at most a few thousand requests can be pending.
@@ -76,7 +76,7 @@ func Dial(ctx context.Context, client *http.Client, url string, header http.Head
 	switch {
 	case err == nil:
 	case resp != nil && resp.StatusCode != http.StatusSwitchingProtocols:
-		return nil, fmt.Errorf("%w: %s answered %s", ErrNone, url, resp.Status)
+		return nil, fmt.Errorf("%w: %s answered %s", ErrUnsupported, url, resp.Status)
 	default:
 		return nil, err
 	}
@@ -98,9 +98,9 @@ func Dial(ctx context.Context, client *http.Client, url string, header http.Head
 // releases up to ce07934.
 func (c *Conn) Cluster() string { return c.cluster }
 
-// TakesGuards reports whether the server accepts writes that are prefixed with a machine.Guard.
+// AcceptsGuards reports whether the server accepts writes that are prefixed with a machine.Guard.
 // Support for guards was added in the same release as the cluster ID in the handshake.
-func (c *Conn) TakesGuards() bool { return c.cluster != "" }
+func (c *Conn) AcceptsGuards() bool { return c.cluster != "" }
 
 // Close closes the connection, and fails all pending requests with err.
 func (c *Conn) Close(err error) {
@@ -108,8 +108,8 @@ func (c *Conn) Close(err error) {
 	<-c.done
 }
 
-// Finish closes the connection with err as soon as no requests are pending.
-func (c *Conn) Finish(err error) {
+// CloseWhenIdle closes the connection with err as soon as no requests are pending.
+func (c *Conn) CloseWhenIdle(err error) {
 	c.mu.Lock()
 	c.idleErr = err
 	idle := len(c.pending) == 0
@@ -227,9 +227,9 @@ func (c *Conn) release(weight int64) {
 	}
 }
 
-// Forget stops waiting for the response to a request. If it returns true, the request's callback
+// Abandon stops waiting for the response to a request. If it returns true, the request's callback
 // has not been called and never will be.
-func (c *Conn) Forget(id uint64) bool {
+func (c *Conn) Abandon(id uint64) bool {
 	return c.remove(id) != nil
 }
 

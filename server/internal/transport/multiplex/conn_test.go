@@ -39,7 +39,7 @@ func dialFake(t *testing.T, serve func(*websocket.Conn)) *Conn {
 func sendAsync(t *testing.T, c *Conn, body string) (id uint64, answer chan string, fails chan error) {
 	t.Helper()
 	answer, fails = make(chan string, 1), make(chan error, 1)
-	id, err := c.Send(t.Context(), Append, []byte(body), func(a *Answer, err error) {
+	id, err := c.Send(t.Context(), Append, []byte(body), func(a *Response, err error) {
 		if err != nil {
 			fails <- err
 			return
@@ -71,14 +71,14 @@ func TestAnswersFindTheirRequests(t *testing.T) {
 		var frame []byte
 		for i := range all {
 			r := &all[len(all)-1-i]
-			frame = AppendResponse(frame, &Answer{ID: r.ID, Status: 200, Body: r.Body})
+			frame = AppendResponse(frame, &Response{ID: r.ID, Status: 200, Body: r.Body})
 		}
 		_ = conn.Write(context.Background(), websocket.MessageBinary, frame)
 		_, _, _ = conn.Read(context.Background())
 	})
 	id, first, _ := sendAsync(t, c, "first")
 	_, second, _ := sendAsync(t, c, "second")
-	if !c.Forget(id) || c.Forget(id) {
+	if !c.Abandon(id) || c.Abandon(id) {
 		t.Error("the first request was not forgotten once")
 	}
 	_, third, _ := sendAsync(t, c, "third")
@@ -121,7 +121,7 @@ func TestAnOlderServerHasNoPipe(t *testing.T) {
 	defer s.Close()
 	client := &http.Client{Transport: &http.Transport{}}
 	defer client.CloseIdleConnections()
-	if _, err := Dial(t.Context(), client, s.URL, nil); !errors.Is(err, ErrNone) {
+	if _, err := Dial(t.Context(), client, s.URL, nil); !errors.Is(err, ErrUnsupported) {
 		t.Errorf("dialling it got %v", err)
 	}
 }
@@ -132,7 +132,7 @@ func TestShutdownFrameFailsRequestsAsUnsent(t *testing.T) {
 	sent := make(chan struct{})
 	c := dialFake(t, func(conn *websocket.Conn) {
 		<-sent
-		frame := AppendResponse(nil, &Answer{ID: 1, Body: []byte("done")})
+		frame := AppendResponse(nil, &Response{ID: 1, Body: []byte("done")})
 		_ = conn.Write(context.Background(), websocket.MessageBinary, append(frame, ShutdownFrame...))
 		for {
 			if _, _, err := conn.Read(context.Background()); err != nil {
@@ -159,7 +159,7 @@ func TestSendDoesNotWaitBehindForgottenRequests(t *testing.T) {
 	body := string(make([]byte, maxDirectBytes-1))
 	for n := range 512 {
 		id, _, _ := sendAsync(t, c, body)
-		if !c.Forget(id) {
+		if !c.Abandon(id) {
 			t.Fatalf("request %d waited until the pipe was closed: %v", n, c.Err())
 		}
 	}
@@ -182,14 +182,14 @@ func TestForgottenRequestsDoNotPileUp(t *testing.T) {
 	cancel()
 	body := make([]byte, 1<<20)
 	for taken := 0; ; taken += len(body) {
-		id, err := c.Send(ended, Append, body, func(*Answer, error) {})
+		id, err := c.Send(ended, Append, body, func(*Response, error) {})
 		if errors.Is(err, ErrUnsent) && errors.Is(err, context.Canceled) {
 			break
 		}
 		if err != nil || taken > 4*maxWeight {
 			t.Fatalf("the pipe took %d bytes that the server did not read: %v", taken, err)
 		}
-		c.Forget(id)
+		c.Abandon(id)
 	}
 	resume()
 	sendAsync(t, c, "there is room again")

@@ -37,9 +37,9 @@ type Request struct {
 	Text string // Body as a string; set by ReadRequests
 }
 
-// Answer is the server's response to a Request. Status is an HTTP status code. As in the
+// Response is the server's response to a Request. Status is an HTTP status code. As in the
 // HTTP API, the body of an error response is a JSON wire.ErrorBody.
-type Answer struct {
+type Response struct {
 	ID     uint64
 	Status int
 	Index  raft.Index
@@ -90,7 +90,7 @@ func ReadRequests(frame []byte) (all []Request, err error) {
 }
 
 // AppendResponse appends an encoded response to a frame.
-func AppendResponse(frame []byte, a *Answer) []byte {
+func AppendResponse(frame []byte, a *Response) []byte {
 	numbers := [...]uint64{a.ID, uint64(a.Status), uint64(a.Index), uint64(a.Term), a.Pos}
 	size := len(a.Body)
 	for _, n := range numbers {
@@ -106,11 +106,11 @@ func AppendResponse(frame []byte, a *Answer) []byte {
 // ShutdownFrame is the last frame that a server sends when it shuts down. It holds a response with
 // the reserved ID 0. Requests that are still unanswered were not accepted, so the client can safely
 // retry them on another server.
-var ShutdownFrame = AppendResponse(nil, &Answer{})
+var ShutdownFrame = AppendResponse(nil, &Response{})
 
-// ReadAnswers decodes the responses in a frame and calls visit for each one. Their bodies
+// ReadResponses decodes the responses in a frame and calls visit for each one. Their bodies
 // alias the frame.
-func ReadAnswers(frame []byte, visit func(*Answer)) error {
+func ReadResponses(frame []byte, visit func(*Response)) error {
 	for len(frame) > 0 {
 		part, rest, err := cutRecord(frame)
 		if err != nil {
@@ -124,7 +124,7 @@ func ReadAnswers(frame []byte, visit func(*Answer)) error {
 			}
 			part = part[n:]
 		}
-		visit(&Answer{ID: numbers[0], Status: int(numbers[1]), Index: raft.Index(numbers[2]),
+		visit(&Response{ID: numbers[0], Status: int(numbers[1]), Index: raft.Index(numbers[2]),
 			Term: raft.Term(numbers[3]), Pos: numbers[4], Body: part})
 		frame = rest
 	}

@@ -20,14 +20,14 @@ func TestFramesReturnWhatWasPutIntoThem(t *testing.T) {
 	if err != nil || !cmp.Equal(got, requests) {
 		t.Errorf("%v, %s", err, cmp.Diff(requests, got))
 	}
-	answers := []Answer{{ID: 1, Status: 200, Index: 7, Term: 2, Pos: 1 << 40, Body: []byte("x")},
+	answers := []Response{{ID: 1, Status: 200, Index: 7, Term: 2, Pos: 1 << 40, Body: []byte("x")},
 		{ID: 300, Status: 503, Body: []byte{}}}
 	frame = nil
 	for i := range answers {
 		frame = AppendResponse(frame, &answers[i])
 	}
-	var back []Answer
-	err = ReadAnswers(frame, func(a *Answer) { back = append(back, *a) })
+	var back []Response
+	err = ReadResponses(frame, func(a *Response) { back = append(back, *a) })
 	if err != nil || !cmp.Equal(back, answers) {
 		t.Errorf("%v, %s", err, cmp.Diff(answers, back))
 	}
@@ -36,7 +36,7 @@ func TestFramesReturnWhatWasPutIntoThem(t *testing.T) {
 // FuzzFrame decodes arbitrary frames, and checks that re-encoding them never makes them longer.
 func FuzzFrame(f *testing.F) {
 	f.Add(AppendRequest(nil, &Request{ID: 5, Kind: Command, Body: []byte("body")}))
-	f.Add(AppendResponse(nil, &Answer{ID: 5, Status: 200, Body: []byte("body")}))
+	f.Add(AppendResponse(nil, &Response{ID: 5, Status: 200, Body: []byte("body")}))
 	f.Add([]byte{0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 1})
 	f.Fuzz(func(t *testing.T, b []byte) {
 		requests, err := ReadRequests(b)
@@ -50,7 +50,7 @@ func FuzzFrame(f *testing.F) {
 			}
 		}
 		var again []byte
-		if ReadAnswers(b, func(a *Answer) { again = AppendResponse(again, a) }) == nil &&
+		if ReadResponses(b, func(a *Response) { again = AppendResponse(again, a) }) == nil &&
 			len(again) > len(b) {
 			t.Errorf("%d bytes of answers became %d", len(b), len(again))
 		}

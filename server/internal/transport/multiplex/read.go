@@ -36,7 +36,7 @@ func (c *Conn) readResponses() error {
 			return err
 		}
 		n := 0
-		if err = ReadAnswers(buf.Bytes(), func(a *Answer) { n++; c.dispatch(a) }); err != nil {
+		if err = ReadResponses(buf.Bytes(), func(a *Response) { n++; c.dispatch(a) }); err != nil {
 			return err
 		}
 		c.mu.Lock()
@@ -49,7 +49,7 @@ func (c *Conn) readResponses() error {
 }
 
 // dispatch passes a response to the callback of its request, unless the request was abandoned.
-func (c *Conn) dispatch(a *Answer) {
+func (c *Conn) dispatch(a *Response) {
 	if a.ID == 0 {
 		c.fail(errShutdown)
 		return

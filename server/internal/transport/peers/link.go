@@ -24,8 +24,8 @@ const (
 	writeTimeout   = 10 * time.Second
 	minDialBackoff = 10 * time.Millisecond
 
-	dialTimeout = 2 * time.Second        // per round trip of a dial
-	DialMost    = 500 * time.Millisecond // maximum backoff between dials
+	dialTimeout    = 2 * time.Second        // per round trip of a dial
+	MaxDialBackoff = 500 * time.Millisecond // maximum backoff between dials
 )
 
 // stableAfter is how long a new connection must stay open before it counts as successful. A peer
@@ -114,7 +114,7 @@ func (l *link) run(ctx context.Context) {
 			return
 		}
 		l.reportFailure(err, wasUp)
-		if wasUp && time.Since(begun) > DialMost {
+		if wasUp && time.Since(begun) > MaxDialBackoff {
 			backoff, l.outageLogged = minDialBackoff, false
 		}
 		if !l.outageLogged {
@@ -129,7 +129,7 @@ func (l *link) run(ctx context.Context) {
 		// Time spent dialing counts towards the backoff. A dial is slow when packets are lost, and
 		// the network may have recovered in the meantime.
 		timeutil.Sleep(ctx, backoff-time.Since(begun))
-		backoff = min(2*backoff, DialMost)
+		backoff = min(2*backoff, MaxDialBackoff)
 	}
 }
 
@@ -146,7 +146,7 @@ func (l *link) reportFailure(err error, wasUp bool) {
 }
 
 // dial opens a websocket to the peer. lane is empty for the main connection.
-func (l *link) dial(ctx context.Context, lane string) (*websocket.Conn, *wsconn.Heart,
+func (l *link) dial(ctx context.Context, lane string) (*websocket.Conn, *wsconn.Keepalive,
 	*http.Response, error) {
 	// TCP, TLS and HTTP each take a round trip, and all three are repeated after an HMAC challenge.
 	ctx, cancel := context.WithTimeout(ctx, 6*dialTimeout)
@@ -218,7 +218,7 @@ var ErrPingTimeout = wsconn.ErrPingTimeout
 
 // awaitClose runs the keepalive for an outbound connection until the connection ends, and returns
 // the cause. The peer sends only pings, pongs and a close frame on this connection.
-func awaitClose(ctx context.Context, conn *websocket.Conn, keepalive *wsconn.Heart) error {
+func awaitClose(ctx context.Context, conn *websocket.Conn, keepalive *wsconn.Keepalive) error {
 	watching, stop := context.WithCancel(ctx)
 	dead := make(chan bool, 1)
 	go func() { dead <- keepalive.Watch(watching, conn) }()

@@ -30,7 +30,7 @@ func (l *link) startPriorityLane(ctx context.Context) (stop func()) {
 		for ctx.Err() == nil {
 			l.runPriorityLane(ctx)
 			l.priorityUp.Store(false)
-			timeutil.Sleep(ctx, DialMost)
+			timeutil.Sleep(ctx, MaxDialBackoff)
 		}
 	})
 	return func() {
@@ -68,7 +68,7 @@ func (l *link) runPriorityLane(ctx context.Context) {
 
 // send writes one message to conn. It arms the watchdog timer, which closes the connection if the
 // write takes longer than writeTimeout.
-func (l *link) send(conn *websocket.Conn, keepalive *wsconn.Heart, watchdog *time.Timer,
+func (l *link) send(conn *websocket.Conn, keepalive *wsconn.Keepalive, watchdog *time.Timer,
 	buf *[]byte, m *raft.Message) error {
 	if m.Lacks() && !l.loadPayloads(m) {
 		l.peers.group(m.Group).OnUnsent(m)

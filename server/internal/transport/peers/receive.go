@@ -53,9 +53,9 @@ func (p *Peers) Greet(h Hello) error {
 		return fmt.Errorf("%d is not the ID of another server; this one is %v", h.From, p.Self.From)
 	case h.Boot == 0:
 		return fmt.Errorf("%v sent incarnation 0; incarnations count from 1", h.From)
-	case len(h.Addresses) > address.MostServers:
+	case len(h.Addresses) > address.MaxServers:
 		return fmt.Errorf("%v sent the addresses of %d servers; at most %d are allowed", h.From,
-			len(h.Addresses), address.MostServers)
+			len(h.Addresses), address.MaxServers)
 	}
 	p.Book.LearnLevel(h.From, h.Level)
 	if h.Address != "" {
@@ -90,14 +90,14 @@ func (p *Peers) Receive(h Hello, m raft.Message) error {
 func (p *Peers) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	from, err := strconv.ParseUint(r.URL.Query().Get("from"), 10, 32)
 	if err != nil {
-		p.Meter.Refuse(w,
+		p.Meter.WriteError(w,
 			respond.BadRequest("the query of /v1/peer must name the sender: from=ID"))
 		return
 	}
 	// Older servers do not send the "to" parameter.
 	to, err := strconv.ParseUint(r.URL.Query().Get("to"), 10, 32)
 	if err == nil && raft.NodeID(to) != p.Self.From {
-		p.Meter.Refuse(w, &respond.Problem{Status: http.StatusMisdirectedRequest,
+		p.Meter.WriteError(w, &respond.Problem{Status: http.StatusMisdirectedRequest,
 			Text: "this is " + p.Self.From.String() + ", not " + raft.NodeID(to).String()})
 		return
 	}
@@ -135,7 +135,7 @@ func (p *Peers) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 // read processes the frames of an inbound connection until it closes. It returns an error for a
 // protocol violation, and nil if the peer simply disconnected. local is true if the peer runs on
 // this machine.
-func (p *Peers) read(conn *websocket.Conn, keepalive *wsconn.Heart, from raft.NodeID,
+func (p *Peers) read(conn *websocket.Conn, keepalive *wsconn.Keepalive, from raft.NodeID,
 	local bool, conns *connections) error {
 	h, err := readHello(p.Sockets.Live, conn)
 	if errors.Is(err, io.EOF) {
@@ -186,9 +186,9 @@ func (p *Peers) read(conn *websocket.Conn, keepalive *wsconn.Heart, from raft.No
 		if err != nil {
 			return fmt.Errorf("decoding a message: %w", err)
 		}
-		keepalive.Busy(true) // Receive may block, which must not count as a ping timeout
+		keepalive.SetBusy(true) // Receive may block, which must not count as a ping timeout
 		err = p.Receive(h, m)
-		keepalive.Busy(false)
+		keepalive.SetBusy(false)
 		if err != nil {
 			return err
 		}

@@ -12,7 +12,7 @@ import (
 // Dial opens a websocket and reports its pings and pongs to keepalive. Each frame of up to
 // coalesceLimit bytes is written with a single system call.
 func Dial(ctx context.Context, client *http.Client, url string, header http.Header,
-	keepalive *Heart) (*websocket.Conn, *http.Response, error) {
+	keepalive *Keepalive) (*websocket.Conn, *http.Response, error) {
 	wrapped := *client
 	wrapped.Transport = coalescingTransport{client.Transport}
 	return websocket.Dial(ctx, url, &websocket.DialOptions{HTTPClient: &wrapped, HTTPHeader: header,

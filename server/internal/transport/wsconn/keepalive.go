@@ -45,7 +45,7 @@ var ErrPingTimeout = errors.New(
 //
 // If both ends use a Keepalive, each counts the other's pings as evidence of life. Liveness then
 // does not depend on pongs, which can queue after data on a slow connection.
-type Heart struct {
+type Keepalive struct {
 	role     role
 	interval time.Duration
 	beats    bool          // also send empty text frames; see ForBrowser
@@ -67,28 +67,28 @@ const (
 
 // ForSender returns a Keepalive for the end that dials and sends most of the data. It closes a dead
 // connection after about three seconds, because queued messages are waiting for a new connection.
-func ForSender() *Heart { return &Heart{role: sender, interval: PingInterval} }
+func ForSender() *Keepalive { return &Keepalive{role: sender, interval: PingInterval} }
 
 // ForReceiver returns a Keepalive for the end that reads from a ForSender connection. It never
 // times out a sender that does not ping. Such a sender is an older version, whose pongs may be
 // delayed by its own data.
-func ForReceiver() *Heart { return &Heart{role: receiver, interval: PingInterval} }
+func ForReceiver() *Keepalive { return &Keepalive{role: receiver, interval: PingInterval} }
 
 // ForServer returns a Keepalive for the end that accepts the connection and sends most of the data,
 // to a client that only responds to pings. Nothing waits for a reconnect, so it uses the longer
 // timeout.
-func ForServer() *Heart { return &Heart{role: server, interval: PingInterval} }
+func ForServer() *Keepalive { return &Keepalive{role: server, interval: PingInterval} }
 
 // ForStream returns a Keepalive for the end that streams data to a client that pings but may read
 // slowly. It sends no pings itself, because the websocket library closes the connection if a ping
 // is blocked for 5 seconds.
-func ForStream() *Heart { return &Heart{role: streamer, interval: PingInterval} }
+func ForStream() *Keepalive { return &Keepalive{role: streamer, interval: PingInterval} }
 
-// Page returns a server's Keepalive for a browser's websocket request r. JavaScript cannot
+// ForBrowser returns a server's Keepalive for a browser's websocket request r. JavaScript cannot
 // observe pings. If the URL has the "beats" parameter, the server therefore also sends an empty
 // text frame every second, which lets the page detect a dead connection
 // (static/connection/dead-socket.js).
-func Page(r *http.Request) *Heart {
+func ForBrowser(r *http.Request) *Keepalive {
 	h := ForServer()
 	h.beats = r.URL.Query().Has("beats")
 	return h
@@ -97,30 +97,30 @@ func Page(r *http.Request) *Heart {
 // OnPing implements the OnPingReceived callback of the websocket options, and reports whether to
 // reply with a pong. A sender does not reply, and relies on its own pings instead. Its pong would
 // queue after the data being written, and the library closes the connection if that takes too long.
-func (h *Heart) OnPing(context.Context, []byte) bool {
+func (h *Keepalive) OnPing(context.Context, []byte) bool {
 	h.pinged.Store(true)
 	h.MarkAlive()
 	return h.role != sender
 }
 
 // OnPong implements the OnPongReceived callback of the websocket options.
-func (h *Heart) OnPong(context.Context, []byte) { h.MarkAlive() }
+func (h *Keepalive) OnPong(context.Context, []byte) { h.MarkAlive() }
 
 // MarkAlive records that traffic has arrived from the remote end.
-func (h *Heart) MarkAlive() {
+func (h *Keepalive) MarkAlive() {
 	h.activity.Add(1)
 	h.sent.Store(0)
 }
 
 // Sent records that data is being sent to the remote end.
-func (h *Heart) Sent(bytes int) { h.sent.Add(int64(bytes)) }
+func (h *Keepalive) Sent(bytes int) { h.sent.Add(int64(bytes)) }
 
 // Reader wraps r so that every read counts as traffic from the remote end.
-func (h *Heart) Reader(r io.Reader) io.Reader { return reader{r, h} }
+func (h *Keepalive) Reader(r io.Reader) io.Reader { return reader{r, h} }
 
 type reader struct {
 	io.Reader
-	keepalive *Heart
+	keepalive *Keepalive
 }
 
 func (r reader) Read(b []byte) (int, error) {
@@ -129,13 +129,13 @@ func (r reader) Read(b []byte) (int, error) {
 	return n, err
 }
 
-// Busy suspends the timeout while the local reader is blocked on other work, and so cannot
+// SetBusy suspends the timeout while the local reader is blocked on other work, and so cannot
 // observe traffic from the remote end.
-func (h *Heart) Busy(busy bool) { h.busy.Store(busy) }
+func (h *Keepalive) SetBusy(busy bool) { h.busy.Store(busy) }
 
 // Watch pings the remote end every second. If no traffic arrives for too long, it closes the
 // websocket and returns true. It returns false when ctx is canceled.
-func (h *Heart) Watch(ctx context.Context, conn *websocket.Conn) bool {
+func (h *Keepalive) Watch(ctx context.Context, conn *websocket.Conn) bool {
 	ctx, cancel := context.WithCancel(ctx)
 	var pings sync.WaitGroup
 	defer pings.Wait()
@@ -168,7 +168,7 @@ func (h *Heart) Watch(ctx context.Context, conn *websocket.Conn) bool {
 }
 
 // maxMissed returns how many ping intervals may pass without traffic.
-func (h *Heart) maxMissed() int {
+func (h *Keepalive) maxMissed() int {
 	if h.role == sender && (h.pinged.Load() || h.sent.Load() < largeBacklog) {
 		return maxMissedFast
 	}
@@ -176,7 +176,7 @@ func (h *Heart) maxMissed() int {
 }
 
 // timeoutSuspended reports whether a lack of traffic is expected, and so must not cause a timeout.
-func (h *Heart) timeoutSuspended() bool {
+func (h *Keepalive) timeoutSuspended() bool {
 	return h.busy.Load() || (h.role == receiver || h.role == streamer) && !h.pinged.Load()
 }
 

@@ -20,7 +20,7 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 // pair returns both ends of a websocket. An end responds to pings only while the test reads from
 // it.
-func pair(t *testing.T, dials, accepts *Heart) (dialled, accepted *websocket.Conn) {
+func pair(t *testing.T, dials, accepts *Keepalive) (dialled, accepted *websocket.Conn) {
 	dials.interval, accepts.interval = quick, quick
 	conns, over := make(chan *websocket.Conn, 1), make(chan struct{})
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -57,7 +57,7 @@ func read(conn *websocket.Conn) (over chan struct{}) {
 }
 
 // await waits until h has recorded n more pings, pongs or reads.
-func await(t *testing.T, h *Heart, n uint64) {
+func await(t *testing.T, h *Keepalive, n uint64) {
 	t.Helper()
 	end := time.Now().Add(patience)
 	for from := h.activity.Load(); h.activity.Load() < from+n; time.Sleep(time.Millisecond) {
@@ -69,7 +69,7 @@ func await(t *testing.T, h *Heart, n uint64) {
 
 func TestAnUnresponsivePeerIsDisconnected(t *testing.T) {
 	t.Parallel()
-	for name, h := range map[string]*Heart{"sender": ForSender(), "server": ForServer()} {
+	for name, h := range map[string]*Keepalive{"sender": ForSender(), "server": ForServer()} {
 		conn, _ := pair(t, h, ForReceiver())
 		over := read(conn)
 		if !h.Watch(context.Background(), conn) {
@@ -105,7 +105,7 @@ func TestPingsOfTheReceiverAreEnough(t *testing.T) {
 	t.Parallel()
 	h, receiver := ForSender(), ForReceiver()
 	conn, other := pair(t, h, receiver)
-	receiver.Busy(true)
+	receiver.SetBusy(true)
 	receiver.pinged.Store(true) // simulate a receiver that read one ping and then stalled
 	mine := read(conn)
 	ctx, stop := context.WithCancel(context.Background())
@@ -123,13 +123,13 @@ func TestPingsOfTheReceiverAreEnough(t *testing.T) {
 
 func TestReceiverKeepsASenderThatNeverPings(t *testing.T) {
 	t.Parallel()
-	for _, h := range []*Heart{ForReceiver(), ForStream()} {
+	for _, h := range []*Keepalive{ForReceiver(), ForStream()} {
 		leavesAlone(t, h)
 	}
 }
 
-func leavesAlone(t *testing.T, receiver *Heart) {
-	conn, other := pair(t, &Heart{}, receiver)
+func leavesAlone(t *testing.T, receiver *Keepalive) {
+	conn, other := pair(t, &Keepalive{}, receiver)
 	ctx, stop := context.WithTimeout(context.Background(), (maxMissedSlow+2)*quick)
 	defer stop()
 	if receiver.Watch(ctx, other) {

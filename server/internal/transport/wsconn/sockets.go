@@ -26,7 +26,7 @@ func NewSockets() *Sockets {
 // upgrade fails, Accept writes an error response and returns nil. The websocket is closed when
 // keepalive times out. The caller must call done when it has finished with the connection.
 func (s *Sockets) Accept(w http.ResponseWriter, r *http.Request, readLimit int64,
-	keepalive *Heart) (conn *websocket.Conn, done func()) {
+	keepalive *Keepalive) (conn *websocket.Conn, done func()) {
 	// Skip the library's origin check, because authz.Guard has already checked the origin.
 	conn, err := websocket.Accept(w, r, &websocket.AcceptOptions{InsecureSkipVerify: true,
 		OnPingReceived: keepalive.OnPing, OnPongReceived: keepalive.OnPong})
