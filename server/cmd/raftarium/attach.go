@@ -45,22 +45,21 @@ func (o *attachOptions) command() *cobra.Command {
 		Use: "attach [URL...]",
 		Annotations: map[string]string{"--ca": "--tls-ca", "--ca-file": "--tls-ca",
 			"--cert-file": "--tls-cert", "--key-file": "--tls-key"},
-		Short: "Show a running etcd, Consul, Nomad, Vault or rqlite cluster in the page",
-		Long: paragraphs("Show a running etcd cluster, version 3.4 or later, in the page. Name "+
-			"the client URL of one member. The others are found by it if they are on the same "+
-			"host; members on other hosts are asked only if you name their URLs too, "+
-			"or with --cluster.",
-			"Nothing is installed at the etcd, and nothing is changed there without "+
-				"--allow-admin. Each member is asked for its state four times a second, which "+
-				"costs it less than a hundredth of a processor. The password is sent once, for a "+
-				"token that is used from then on.",
-			"The connection flags of etcdctl and its ETCDCTL_* variables work here, too. Flags "+
+		Short: "Show a running etcd, Consul, Nomad, Vault or rqlite cluster in the web UI",
+		Long: paragraphs("Show a running etcd cluster, version 3.4 or later, in the web UI. Pass "+
+			"the client URL of one member. Other members on the same host are discovered through "+
+			"it. Members on other hosts are polled only if you pass their URLs too, or use "+
+			"--cluster.",
+			"Nothing is installed on the etcd servers, and nothing is changed without "+
+				"--allow-admin. Each member is polled four times a second, which costs it less "+
+				"than 1 % of a core. The password is sent once, in exchange for an auth token.",
+			"The command also accepts etcdctl's connection flags and ETCDCTL_* variables. Flags "+
 				"override --preset, which overrides the variables. The variables are used only "+
-				"for an etcd. docs/etcd.md has a command for each Kubernetes distribution.",
-			"An address may also be that of a server of Consul, Nomad, Vault or rqlite, which is "+
-				"asked once a second and only watched: see docs/attaching.md.",
-			"Or it is that of your own program, if it uses go.etcd.io/raft or "+
-				"hashicorp/raft and serves its events: see docs/your-own-raft.md."),
+				"for etcd. docs/etcd.md has a command for each Kubernetes distribution.",
+			"The URL may also point to a Consul, Nomad, Vault or rqlite server. These are polled "+
+				"once a second and never modified; see docs/attaching.md.",
+			"The URL may also point to your own program, if it uses go.etcd.io/raft or "+
+				"hashicorp/raft with a Raftarium adapter; see docs/your-own-raft.md."),
 		Example: `  raftarium attach http://127.0.0.1:2379
   raftarium attach https://10.0.0.1:2379 https://10.0.0.2:2379 https://10.0.0.3:2379 \
     --tls-ca ca.crt --tls-cert client.crt --tls-key client.key
@@ -85,7 +84,7 @@ func (o *attachOptions) command() *cobra.Command {
 	o.flags(cmd)
 	o.addEtcdctlFlags(cmd)
 	cmd.Flags().StringVar(&o.tokenFile, "token-file", "", "`file` with the token for Consul, "+
-		"Nomad or Vault; without it, that of CONSUL_HTTP_TOKEN, NOMAD_TOKEN or VAULT_TOKEN")
+		"Nomad or Vault; defaults to CONSUL_HTTP_TOKEN, NOMAD_TOKEN or VAULT_TOKEN")
 	return cmd
 }
 
@@ -93,21 +92,20 @@ func (o *attachOptions) command() *cobra.Command {
 // serve the page.
 func (o *attachOptions) flags(cmd *cobra.Command) {
 	f := cmd.Flags()
-	f.StringVar(&o.access.Listen, "listen", "127.0.0.1:8080", "`host:port` of the page; :port for "+
-		"all addresses of this machine; port 0 picks a free one")
-	f.StringToStringVar(&o.Members, "member", nil, "where a member is reached if not where it "+
-		"says, as `name=URL`")
+	f.StringVar(&o.access.Listen, "listen", "127.0.0.1:8080", "`host:port` of the web UI; :port "+
+		"for all addresses of this machine; port 0 picks a free one")
+	f.StringToStringVar(&o.Members, "member", nil, "URL of a member, if it differs from the "+
+		"advertised one, as `name=URL`")
 	f.Lookup("member").DefValue = "" // hide the default "[]" in the help
 	tlsFlags(cmd, new(tlsconfig.Files),
-		"`file` with a certificate for an etcd that asks clients for one",
-		"`file` with the certificate of the authority that has signed those of the etcd")
-	f.String("tls-server-name", "", "`name` that the certificates of the servers must have, if it "+
-		"is not the host of their URL")
-	f.String("user", "", "`name` of a user, or name:password; without a password, it is prompted "+
-		"for")
+		"client certificate `file`, if etcd requires one",
+		"CA certificate `file` for verifying the servers")
+	f.String("tls-server-name", "", "`name` to expect in the servers' certificates, if it "+
+		"differs from the host in their URL")
+	f.String("user", "", "user `name`, or name:password; prompts for the password if it is missing")
 	f.StringVar(&o.PasswordFile, "password-file", "", "`file` with the password")
-	f.BoolVar(&o.Config.AllowAdmin, "allow-admin", false, "let the page on this machine change "+
-		"the leader and the members of the etcd")
+	f.BoolVar(&o.Config.AllowAdmin, "allow-admin", false, "allow the web UI on this machine to "+
+		"change etcd's leader and members")
 	allowFlags(cmd, &o.access.AllowHosts, &o.access.AllowOrigins)
 	logFlag(cmd, &o.logLevel, "warn")
 }

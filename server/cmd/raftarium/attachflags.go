@@ -26,20 +26,19 @@ var etcdctlNames = map[string]string{"tls-ca": etcdctl.CACert, "tls-cert": etcdc
 // not read from RAFTARIUM_* or --config, where "endpoints" means a Raftarium cluster.
 func (o *attachOptions) addEtcdctlFlags(cmd *cobra.Command) {
 	f := cmd.Flags()
-	f.StringSlice(etcdctl.Endpoints, nil, "`URLs` with commas between them, instead of arguments")
-	f.Bool(etcdctl.Cluster, false, "also ask the etcd members on hosts that the command does not "+
-		"name, with the same credentials")
+	f.StringSlice(etcdctl.Endpoints, nil, "comma-separated `URLs`, instead of arguments")
+	f.Bool(etcdctl.Cluster, false, "also poll etcd members on other hosts, with the same "+
+		"credentials")
 	f.String(etcdctl.CACert, "", "`file` with the CA certificate, like --tls-ca")
 	f.String(etcdctl.Cert, "", "`file` with the client certificate, like --tls-cert")
 	f.String(etcdctl.Key, "", "`file` with the private key, like --tls-key")
 	f.String(etcdctl.Password, "", "the `password` of --user; other users of this machine can see "+
 		"it, so prefer --password-file")
 	f.Bool(etcdctl.SkipVerify, false, "use TLS, but do not verify the certificates of servers")
-	f.Bool(etcdctl.InsecureTransport, true, "set it to false to use TLS for addresses without a "+
-		"scheme, also without certificate files")
-	f.Duration(etcdctl.DialTimeout, 0, "how long to wait for the first connection to an etcd")
-	f.Duration(etcdctl.CommandTimeout, 0, "how long to wait for each response of an etcd; a "+
-		"second unless set")
+	f.Bool(etcdctl.InsecureTransport, true, "if false, use TLS for addresses without a scheme, "+
+		"even without certificate files")
+	f.Duration(etcdctl.DialTimeout, 0, "timeout for the first connection to etcd")
+	f.Duration(etcdctl.CommandTimeout, 0, "timeout for each etcd request; one second by default")
 	choiceFlag(cmd, &o.Preset, "preset", "", etcdctl.Presets, "use the etcd endpoint and "+
 		"certificates of a control plane node of this Kubernetes distribution")
 

@@ -33,14 +33,14 @@ func backupCommand() *cobra.Command {
 		SuggestFor: []string{"snapshot", "save", "dump"},
 		Short:      "Save the data of a running cluster in one file, or verify such a file",
 		Long: paragraphs("Save the data of a running cluster in one file: the keys or the ledger "+
-			"of every Raft group, and the client sessions that make retries safe. The file has "+
-			"every write that was acknowledged before the command started. With --group it has "+
-			"only that group. 'raftarium restore' makes a new cluster from it.",
-			"The file appears when it is complete and checked, and is gzipped if its name ends "+
-				"in .gz. With - the backup goes to standard output. Anyone who can read it can "+
-				"read all values.",
-			"--verify reads an existing backup instead, and prints what it holds. It needs no "+
-				"cluster. The exit status is 3 if the backup is damaged."),
+			"of every Raft group, and the client sessions that make retries safe. The file "+
+			"contains every write that was acknowledged before the command started. With --group "+
+			"it contains only that group. 'raftarium restore' creates a new cluster from it.",
+			"The file is created only once it is complete and verified, and is gzipped if its "+
+				"name ends in .gz. With -, the backup is written to standard output. Backups are "+
+				"not encrypted.",
+			"With --verify, the command checks an existing backup and prints its contents, "+
+				"without contacting a cluster. The exit status is 3 if the backup is damaged."),
 		Example: `  raftarium backup monday.backup
   raftarium backup monday.backup.gz --endpoints 10.0.0.1:7001,10.0.0.2:7001 \
     --token-file token
@@ -57,13 +57,13 @@ func backupCommand() *cobra.Command {
 			return o.save(cmd.Context(), cmd.OutOrStdout(), args[0])
 		},
 	}
-	o.gracefulFlags(cmd, remote.DefaultTimeout, "how long to wait while no server sends any "+
-		"data; it does not limit the whole backup")
+	o.gracefulFlags(cmd, remote.DefaultTimeout, "give up if no server sends data for this long; "+
+		"does not limit the total time")
 	cmd.ValidArgsFunction = nil // let the shell complete file names
 	f := cmd.Flags()
-	f.Lookup("group").Usage = "`name` of the only Raft group to save; without it, all of them"
+	f.Lookup("group").Usage = "`name` of the only Raft group to save; all groups by default"
 	f.BoolVar(&o.force, "force", false, "replace FILE if it exists")
-	f.BoolVar(&o.verify, "verify", false, "check the backup in FILE instead of making one")
+	f.BoolVar(&o.verify, "verify", false, "verify the backup in FILE instead of creating one")
 	return cmd
 }
 

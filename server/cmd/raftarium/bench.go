@@ -27,12 +27,13 @@ func benchCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:        "bench",
 		SuggestFor: []string{"benchmark", "perf"},
-		Short:      "Measure how many requests a running cluster answers, and how fast",
-		Long: paragraphs("Measure how many requests a running cluster answers, and how fast. Each "+
-			"client waits for an answer before its next request. The result has percentiles and a "+
-			"histogram of the times.",
-			"It writes to keys that begin with raftarium-bench/ and deletes them at the end. What "+
-				"it appends to a ledger stays there, so a ledger needs --append."),
+		Short:      "Measure the throughput and latency of a running cluster",
+		Long: paragraphs("Measure the throughput and latency of a running cluster. Each client "+
+			"waits for a response before it sends its next request. The result includes latency "+
+			"percentiles and a histogram.",
+			"The benchmark writes keys that start with raftarium-bench/ and deletes them "+
+				"afterwards. Ledger entries cannot be deleted, so benchmarking a ledger requires "+
+				"--append."),
 		Example: `  raftarium bench
   raftarium bench --clients 256 --size 1000 --reads 90 --for 30s
   raftarium bench --json > result.json`,
@@ -40,13 +41,15 @@ func benchCommand() *cobra.Command {
 			return o.run(cmd)
 		},
 	}
-	o.gracefulFlags(cmd, remote.DefaultTimeout, "how long to wait for each request, as 500ms or 1m")
+	o.gracefulFlags(cmd, remote.DefaultTimeout, "how long to wait for each request, e.g. 500ms "+
+		"or 1m")
 	f := cmd.Flags()
 	f.IntVar(&o.load.Clients, "clients", 64, "`number` of clients, 1 to 10000")
-	f.IntVar(&o.load.ValueBytes, "size", 100, "`bytes` of a value, 1 to 1000000")
-	f.IntVar(&o.load.ReadPercent, "reads", 0, "`percent` of the requests that read")
-	f.DurationVar(&o.load.Duration, "for", 10*time.Second, "how long to go on, as 30s or 5m")
-	f.BoolVar(&o.load.Append, "append", false, "append to the ledger of the cluster, for good")
+	f.IntVar(&o.load.ValueBytes, "size", 100, "value size in `bytes`, 1 to 1000000")
+	f.IntVar(&o.load.ReadPercent, "reads", 0, "`percent` of requests that are reads")
+	f.DurationVar(&o.load.Duration, "for", 10*time.Second, "how long to run, e.g. 30s or 5m")
+	f.BoolVar(&o.load.Append, "append", false, "append to the cluster's ledger; the entries are "+
+		"permanent")
 	return cmd
 }
 

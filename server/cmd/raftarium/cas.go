@@ -26,12 +26,12 @@ func casCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:        "cas KEY OLD NEW",
 		SuggestFor: []string{"txn"},
-		Short:      "Set the value of a key if the present value is OLD (compare and set)",
-		Long: paragraphs("Set the value of a key to NEW if the present value is OLD (compare and "+
-			"set). Otherwise nothing changes, the exit status is 1, and the error has the present "+
-			"value. With --absent leave out OLD: the key must have no value. With --value-file "+
-			"leave out NEW. Values that begin with a hyphen need -- before the key; a single - is "+
-			"an ordinary value here.", ttlHelp, kvHelp),
+		Short:      "Set a key if its current value is OLD (compare and set)",
+		Long: paragraphs("Set a key to NEW if its current value is OLD (compare and set). "+
+			"Otherwise nothing changes, the exit status is 1, and the error shows the current "+
+			"value. With --absent, omit OLD: the key must not exist. With --value-file, omit "+
+			"NEW. Values that start with a hyphen need -- before the key; a single - is an "+
+			"ordinary value here.", ttlHelp, kvHelp),
 		Example: `  raftarium cas colour blue green
   raftarium cas --absent --ttl 30s lock "$HOSTNAME"`,
 		ValidArgsFunction: o.completeKeys,
@@ -42,7 +42,7 @@ func casCommand() *cobra.Command {
 	o.input.flags(cmd, "NEW")
 	refuseHelpAsValue(cmd, func() int { return o.arguments(cmd) })
 	ttlFlag(cmd, &o.ttl)
-	cmd.Flags().BoolVar(&o.absent, "absent", false, "set the value only if the key has none")
+	cmd.Flags().BoolVar(&o.absent, "absent", false, "set the key only if it does not exist")
 	return cmd
 }
 

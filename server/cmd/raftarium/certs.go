@@ -23,14 +23,14 @@ func certsCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:        "certs DIR HOST...",
 		SuggestFor: []string{"cert", "tls", "ca"},
-		Short:      "Make certificates for TLS, and an authority that signs them",
-		Long: paragraphs("Make a certificate for each HOST, the name or IP address of a machine, "+
-			"and an authority that signs them. Several names of one machine are written with "+
-			"commas between them. Each certificate also works for clients on the machine itself.",
-			"DIR/ca.crt is for all servers and clients. Whoever has DIR/ca.key can make "+
+		Short:      "Create a certificate authority and TLS certificates",
+		Long: paragraphs("Create a certificate authority (CA) and a certificate for each HOST, "+
+			"which is a machine's name or IP address. Separate several names of one machine with "+
+			"commas. Each certificate is also valid for connections to localhost.",
+			"All servers and clients need DIR/ca.crt. Anyone who has DIR/ca.key can issue "+
 				"certificates, so keep it off the servers. Run the command again with the same "+
-				"DIR for more machines, and for new certificates before the old ones expire: "+
-				"running servers take them without a restart."),
+				"DIR to add machines or to renew certificates. Running servers reload them "+
+				"without a restart."),
 		Example: `  raftarium certs tls 10.0.0.1 10.0.0.2 10.0.0.3
   raftarium certs tls db1.example,10.0.0.1 db2.example,10.0.0.2 --days 90`,
 		Args: func(cmd *cobra.Command, args []string) error {

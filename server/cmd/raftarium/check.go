@@ -23,16 +23,17 @@ func checkCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "check FILE",
 		Short: "Check whether a recording violates a safety property of Raft",
-		Long: paragraphs("Check whether a recording, in the binary form or as ndjson, violates "+
-			"a safety property of Raft. The exit status is 0 when all properties hold, 3 when "+
-			"one is violated, and 4 when that cannot be decided: a part of the run is missing, "+
-			"or more data follows after the end of the recording. With --linear it also checks "+
-			"whether the answers that clients got are linearizable.",
-			"A property that could not be checked is listed as 'not observable', and one that was "+
-				"checked only in part as 'partly checked', each with the reason. The limits that "+
-				"all recordings of real servers have do not change the exit status.",
-			"A recording of a running cluster begins in the middle of the run. If it has no "+
-				"violation, the command ends with a summary of what it could check, and status 4."),
+		Long: paragraphs("Check whether a binary or ndjson recording violates a safety property "+
+			"of Raft. The exit status is 0 if all properties hold and 3 if one is violated. It "+
+			"is 4 if that cannot be decided, because part of the run is missing or the file has "+
+			"trailing data. With --linear, the command also checks whether the clients' "+
+			"operations are linearizable.",
+			"A property that could not be checked is listed as 'not observable', and one that "+
+				"was checked only in part as 'partly checked', each with the reason. Limitations "+
+				"that apply to every recording of real servers do not affect the exit status.",
+			"A recording of a running cluster starts in the middle of the run. If it has no "+
+				"violation, the command prints a summary of what it could check, and exits with "+
+				"status 4."),
 		Example: `  raftarium check run.raftrace
   raftarium check run.ndjson || echo "status $?"`,
 		Args: oneArg("a recording"),
@@ -41,7 +42,7 @@ func checkCommand() *cobra.Command {
 		},
 	}
 	cmd.Flags().BoolVar(&linearly, "linear", false,
-		"also check whether the answers that clients got are linearizable")
+		"also check whether the clients' operations are linearizable")
 	jsonFlag(cmd, &asJSON)
 	return cmd
 }

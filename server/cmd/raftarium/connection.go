@@ -24,7 +24,7 @@ type connection struct {
 }
 
 // streamTimeoutHelp is the help text of --timeout for commands that run until they are stopped.
-const streamTimeoutHelp = "how long to wait for the first connection, as 500ms or 1m"
+const streamTimeoutHelp = "how long to wait for the first connection, e.g. 500ms or 1m"
 
 // flags registers the flags shared by all commands that talk to a running cluster. It also wraps
 // cmd.RunE so that the process exits immediately on SIGINT, on SIGTERM, or when its output pipe is
@@ -54,18 +54,17 @@ func (a *connection) register(cmd *cobra.Command, graceful bool) {
 	}
 	a.Cluster = remote.New()
 	f := cmd.Flags()
-	f.StringVar(&a.Endpoints, "endpoints", "127.0.0.1:8080", "`addresses` of servers of the "+
-		"cluster, or of 'raftarium run', as host:port,host:port")
-	f.StringVar(&a.TokenFile, "token-file", "", "`file` with the token; other machines need it, "+
-		"and so do changes of the members and of the leader")
-	f.StringVar(&a.Group, "group", "", "`name` of the Raft group; without it the first one, see "+
-		"'raftarium groups'")
+	f.StringVar(&a.Endpoints, "endpoints", "127.0.0.1:8080", "`addresses` of the cluster's "+
+		"servers, or of 'raftarium run', e.g. host:port,host:port")
+	f.StringVar(&a.TokenFile, "token-file", "", "`file` with the token; required from other "+
+		"machines, and for membership and leadership changes")
+	f.StringVar(&a.Group, "group", "", "`name` of the Raft group; the first group by default, "+
+		"see 'raftarium groups'")
 	f.DurationVar(&a.Timeout, "timeout", remote.DefaultTimeout, "how long to wait for the "+
-		"cluster, as 500ms or 1m")
+		"cluster, e.g. 500ms or 1m")
 	jsonFlag(cmd, &a.json)
-	tlsFlags(cmd, &a.TLS, "`file` with a certificate for servers that ask clients for one",
-		"`file` with the certificate of the authority that has signed those of the servers; turns "+
-			"TLS on")
+	tlsFlags(cmd, &a.TLS, "client certificate `file`, for servers that require one",
+		"CA certificate `file` for verifying the servers; enables TLS")
 }
 
 // checkTimeout rejects a negative --timeout, and also 0 unless the command's default is 0.

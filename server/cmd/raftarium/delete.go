@@ -25,12 +25,12 @@ func delCommand() *cobra.Command {
 		Aliases:    []string{"delete"},
 		SuggestFor: []string{"rm"},
 		Short:      "Delete a key, or all keys that begin with a prefix",
-		Long: paragraphs("Delete a key. Returns when that is committed, and prints its index in "+
-			"the log. The exit status is 1 if the key had no value.",
-			"With --prefix it deletes all keys that begin with KEY, and prints how many those "+
-				"were; none is not an error. It lists and deletes up to 1000 keys at a time. Only "+
-				"each such page is atomic: readers can see the deletion half done, and keys that "+
-				"are written meanwhile may remain. --timeout applies to each request. An empty "+
+		Long: paragraphs("Delete a key, wait until the delete is committed, and print its log "+
+			"index. The exit status is 1 if the key did not exist.",
+			"With --prefix, delete all keys that start with KEY and print their number, which "+
+				"may be zero. Keys are listed and deleted in batches of up to 1000, and only "+
+				"each batch is atomic: readers can see a partial deletion, and keys that are "+
+				"written meanwhile may remain. --timeout applies to each request. An empty "+
 				"prefix is refused; --all deletes every key.", kvHelp),
 		Example: `  raftarium del colour
   raftarium del --prefix sessions/`,
@@ -51,7 +51,7 @@ func delCommand() *cobra.Command {
 	}
 	o.flags(cmd)
 	cmd.Flags().BoolVar(&o.prefix, "prefix", false, "delete all keys that begin with KEY")
-	cmd.Flags().BoolVar(&o.all, "all", false, "delete every key; give no KEY")
+	cmd.Flags().BoolVar(&o.all, "all", false, "delete every key; takes no KEY")
 	commandLineOnly(cmd, "prefix", "all")
 	return cmd
 }

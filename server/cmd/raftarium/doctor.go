@@ -38,11 +38,11 @@ func doctorCommand() *cobra.Command {
 		Long: paragraphs("Explain what is wrong with a server's data directory, what that means "+
 			"for the cluster, and what you can do. It reads the stores of all Raft groups. "+
 			"Without --as-learner or --moved it changes nothing.",
-			"--as-learner moves damaged files aside and makes an empty store for a new server, "+
+			"--as-learner moves damaged files aside and creates an empty store for a new server, "+
 				"which then replaces the damaged one. --moved confirms that the whole directory "+
 				"was moved after its server had stopped, and that no other copy is in use. The "+
-				"server then starts without doubt.",
-			"The exit status is that of 'raftarium wal verify'."),
+				"server then no longer assumes that it may have lost data.",
+			"The exit status is the same as for 'raftarium wal verify'."),
 		Example: `  raftarium doctor d2
   raftarium doctor d2 --as-learner --id 4
   raftarium doctor d2 --moved`,
@@ -66,7 +66,8 @@ func doctorCommand() *cobra.Command {
 	f.BoolVar(&r.moved, "moved", false, "confirm that the whole directory was moved and no other "+
 		"copy is in use")
 	f.Var(&r.id, "id", "`id` of the new server; one that the cluster has never used")
-	f.StringVar(&r.cluster, "cluster", "", "`UUID` of the cluster, when the directory has lost it")
+	f.StringVar(&r.cluster, "cluster", "", "`UUID` of the cluster, if it cannot be read from the "+
+		"directory")
 	f.DurationVar(&r.timeout, "timeout", 0, "how long reading the directory may take, in case "+
 		"its disk hangs; 0 means no limit")
 	jsonFlag(cmd, &r.asJSON)

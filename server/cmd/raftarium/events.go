@@ -19,15 +19,14 @@ func eventsCommand() *cobra.Command {
 	var e eventPrinter
 	cmd := &cobra.Command{
 		Use:        "events",
-		Short:      "Print what happens in a running cluster, with the reasons",
+		Short:      "Stream the events of a running cluster, with explanations",
 		SuggestFor: []string{"watch-log", "logs"},
-		Long: paragraphs("Print what happens in a running cluster as it happens: elections, "+
-			"changes of the members, lost servers, writes. Each line has the time, the server, "+
-			"what it did and why, and the section of the Raft paper, as the page shows them. "+
-			"Ctrl-C ends it.",
-			"It may begin with what the servers still remember, marked 'earlier'.",
-			"If the connection is lost, it goes on at the next of --endpoints. To follow the "+
-				"values of keys, use 'raftarium watch'."),
+		Long: paragraphs("Stream the events of a running cluster until Ctrl-C: elections, "+
+			"membership changes, server failures and writes. Each line shows the time, the "+
+			"server, what it did and why, and the section of the Raft paper.",
+			"The output may start with events from the servers' history, marked 'earlier'.",
+			"If the connection is lost, the command reconnects to the next address in "+
+				"--endpoints. To follow the values of keys, use 'raftarium watch'."),
 		Example: `  raftarium events
   raftarium events --endpoints 10.0.0.1:7001,10.0.0.2:7001`,
 		Args: noArgs, RunE: func(cmd *cobra.Command, _ []string) error {
@@ -38,8 +37,8 @@ func eventsCommand() *cobra.Command {
 	}
 	a.gracefulFlags(cmd, remote.DefaultTimeout, streamTimeoutHelp)
 	cmd.Flag("json").Usage = "print each event as a line of JSON"
-	cmd.Flags().BoolVar(&e.All, "all", false, "print every event: heartbeats, messages and "+
-		"saves, too. This slows down busy servers")
+	cmd.Flags().BoolVar(&e.All, "all", false, "also print heartbeats, messages and disk writes; "+
+		"this slows down busy servers")
 	return cmd
 }
 

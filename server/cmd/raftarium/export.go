@@ -54,8 +54,8 @@ func exportCommand() *cobra.Command {
 		Use:   "export RECORDING",
 		Short: "Convert a recording for other programs, or into a picture",
 		Long: "Convert a recording, in the binary form or as ndjson, into one of these:\n\n" +
-			b.String() + "\n\n" + paragraphs("The exit status is 4 when the recording is cut off "+
-			"or damaged; the part before that is written."),
+			b.String() + "\n\n" + paragraphs("The exit status is 4 if the recording is truncated "+
+			"or damaged; the readable part is still written."),
 		Example: `  raftarium export --as ndjson run.raftrace | jq .kind
   raftarium export --as perfetto -o run.json run.raftrace
   raftarium export --as svg --at 1.5s --dark -o run.svg run.raftrace`,
@@ -67,9 +67,9 @@ func exportCommand() *cobra.Command {
 	f := cmd.Flags()
 	choiceFlag(cmd, &o.as, "as", "ndjson", exportNames(), "`format` to write: "+
 		or(exportNames()))
-	f.StringVarP(&o.out, "out", "o", "", "`file` to write; without it, standard output")
-	f.DurationVar(&o.at, "at", 0, "moment of the run that an svg shows, as 1.5s; without it, the "+
-		"end")
+	f.StringVarP(&o.out, "out", "o", "", "output `file`; standard output by default")
+	f.DurationVar(&o.at, "at", 0, "time in the run that an svg shows, e.g. 1.5s; the end by "+
+		"default")
 	f.BoolVar(&o.dark, "dark", false, "draw an svg for a dark background")
 	return cmd
 }

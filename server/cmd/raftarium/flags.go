@@ -42,18 +42,17 @@ func lazyFlag(cmd *cobra.Command, to *bool) {
 }
 
 func leaseFlag(cmd *cobra.Command, to *bool) {
-	cmd.Flags().BoolVar(to, "lease-reads", false, "let the leader answer reads during its lease, "+
-		"without asking the others; clocks must not drift apart by more than 1 %")
+	cmd.Flags().BoolVar(to, "lease-reads", false, "let the leader serve reads during its lease, "+
+		"without contacting a quorum; requires clock drift below 1 %")
 }
 
 func preferredFlag(cmd *cobra.Command, to *nodeList) {
-	cmd.Flags().Var(to, "preferred", "`ids` of the nodes that should lead when they can, best "+
-		"first, as 2,3")
+	cmd.Flags().Var(to, "preferred", "`ids` of the preferred leaders, best first, e.g. 2,3")
 }
 
 // logFlag registers --log-level with the given default.
 func logFlag(cmd *cobra.Command, to *string, level string) {
-	choiceFlag(cmd, to, "log-level", level, logLevels, "the least important messages to log")
+	choiceFlag(cmd, to, "log-level", level, logLevels, "minimum log level")
 }
 
 // logger returns a text logger that writes to standard error.
@@ -68,8 +67,8 @@ func retainFlags(cmd *cobra.Command, bytes *uint64, age *time.Duration) {
 	f := cmd.Flags()
 	f.Uint64Var(bytes, "retain-bytes", 0, "`bytes` of the newest ledger bodies to keep; older "+
 		"ones may be removed; 0 keeps all")
-	f.DurationVar(age, "retain-age", 0, "remove ledger bodies that are older than this, as 72h; "+
-		"0 keeps all")
+	f.DurationVar(age, "retain-age", 0, "remove ledger bodies that are older than this, e.g. "+
+		"72h; 0 keeps all")
 }
 
 // checkRetain validates --retain-bytes and --retain-age.
@@ -110,8 +109,8 @@ func tlsFlags(cmd *cobra.Command, f *tlsconfig.Files, cert, ca string) {
 // rotationFlags registers the credential flags that serve and run share.
 func rotationFlags(cmd *cobra.Command, readTokenFile *string, grace *time.Duration) {
 	f := cmd.Flags()
-	f.StringVar(readTokenFile, "read-token-file", "", "`file` with a second token that allows "+
-		"only reads, status and metrics, as for Prometheus")
+	f.StringVar(readTokenFile, "read-token-file", "", "`file` with a read-only token for reads, "+
+		"status and metrics, e.g. for Prometheus")
 	f.DurationVar(grace, "rotation-grace", credential.DefaultGrace, "how long the previous token "+
 		"or secret stays valid after its file has changed")
 }
@@ -128,9 +127,9 @@ func checkGrace(grace time.Duration) error {
 func allowFlags(cmd *cobra.Command, hosts, origins *[]string) {
 	f := cmd.Flags()
 	f.StringSliceVar(hosts, "allow-host", nil, "another host `name` under which browsers may "+
-		"open this server, as school.example; IP addresses are always allowed")
+		"open this server, e.g. school.example; IP addresses are always allowed")
 	f.StringSliceVar(origins, "allow-origin", nil, "`origin` of other pages that may use this "+
-		"server, as https://school.example")
+		"server, e.g. https://school.example")
 }
 
 // checkAllowed validates --allow-host and --allow-origin.
@@ -176,8 +175,8 @@ type timeoutOptions struct {
 func (o *timeoutOptions) flags(cmd *cobra.Command) {
 	f := cmd.Flags()
 	f.DurationVar(&o.election, "election-timeout", time.Duration(raft.DefaultMinTimeout)*
-		time.Microsecond, "the minimum time without a leader before an election; the actual "+
-		"timeout is up to twice as long, and grows by itself on slow disks and long links")
+		time.Microsecond, "minimum time without a leader before an election; the actual timeout "+
+		"is up to twice as long, and grows automatically on slow disks and links")
 	f.DurationVar(&o.heartbeat, "heartbeat-interval", 0, "the time between a leader's "+
 		"heartbeats, at most a third of --election-timeout; 0 means a fifth of it")
 }

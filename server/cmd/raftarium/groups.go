@@ -18,8 +18,8 @@ import (
 
 // groupsFlag registers --groups, which lists the additional Raft groups of a cluster.
 func groupsFlag(cmd *cobra.Command, to *[]string) {
-	cmd.Flags().StringSliceVar(to, "groups", nil, "`names` of further Raft groups, each with data "+
-		"of its own, as orders,users")
+	cmd.Flags().StringSliceVar(to, "groups", nil, "`names` of additional Raft groups, e.g. "+
+		"orders,users")
 }
 
 func groupsCommand() *cobra.Command {
@@ -79,8 +79,8 @@ func groupsAddCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "add NAME",
 		Short: "Add a group to all servers",
-		Long: paragraphs("Add a group to all servers. The command ends when the group has a " +
-			"leader. A group cannot be removed yet."),
+		Long: paragraphs("Add a Raft group on all servers, and wait until it has a leader. " +
+			"Groups cannot be removed yet."),
 		Example: `  raftarium groups add orders --token-file data/token`,
 		Args:    namedArgs("NAME"), RunE: func(cmd *cobra.Command, args []string) error {
 			if err := server.CheckGroup(args[0]); err != nil {
@@ -121,7 +121,7 @@ func groupsAddCommand() *cobra.Command {
 	}
 	a.flags(cmd)
 	_ = cmd.Flags().MarkHidden("group") // --group has no effect on this command
-	choiceFlag(cmd, &machine, "machine", "", machines, "the state machine of the group; that of "+
-		"the first group by default")
+	choiceFlag(cmd, &machine, "machine", "", machines, "the group's state machine; by default "+
+		"the same as the first group's")
 	return cmd
 }

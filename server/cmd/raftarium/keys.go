@@ -29,9 +29,9 @@ func putCommand() *cobra.Command {
 		SuggestFor: []string{"set"},
 		Short:      "Set the value of a key",
 		Long: paragraphs("Set the value of a key. Without VALUE, or with -, the value is read "+
-			"from standard input, byte for byte. A value that begins with a hyphen needs -- "+
-			"before the key, as in 'put -- t -5'. Returns when the write is committed, and "+
-			"prints its index in the log.",
+			"from standard input, byte for byte. A value that starts with a hyphen needs -- "+
+			"before the key, as in 'put -- t -5'. The command waits until the write is committed "+
+			"and prints its log index.",
 			ttlHelp, kvHelp),
 		Example: `  raftarium put colour blue
   raftarium put picture < picture.png
@@ -76,8 +76,8 @@ func getCommand() *cobra.Command {
 		},
 		Short: "Print the value of a key",
 		Long: paragraphs("Print the value of a key, byte for byte; on a terminal a line break "+
-			"follows. The read is linearizable: it sees every write that was acknowledged before. "+
-			"The exit status is 1 if the key has no value.", kvHelp),
+			"follows. The read is linearizable: it sees every write that was acknowledged before "+
+			"it started. The exit status is 1 if the key does not exist.", kvHelp),
 		Example: `  raftarium get colour
   raftarium get picture > picture.png`,
 		Args:              namedArgs("KEY"),
@@ -104,8 +104,8 @@ func getCommand() *cobra.Command {
 		},
 	}
 	a.flags(cmd)
-	cmd.Flags().BoolVar(&a.stale, "stale", false, "take the value that one server has, which "+
-		"may be an older one; this works without a majority, too")
+	cmd.Flags().BoolVar(&a.stale, "stale", false, "read from one server without a quorum; the "+
+		"result may be out of date")
 	return cmd
 }
 
@@ -118,12 +118,12 @@ func noValue(err error) error {
 
 // ttlHelp is the paragraph about --ttl in the help of commands that write a value.
 const ttlHelp = "With --ttl the key is deleted after that time, unless it is written again or " +
-	"'raftarium renew' restarts the time. It never expires early, but a change of the leader " +
-	"restarts the time. A write without --ttl makes the key permanent."
+	"renewed with 'raftarium renew'. A key never expires early, but a leader change restarts its " +
+	"TTL. A write without --ttl makes the key permanent."
 
 // ttlFlag adds --ttl to a command that writes a value.
 func ttlFlag(cmd *cobra.Command, to *time.Duration) {
-	cmd.Flags().DurationVar(to, "ttl", 0, "delete the key after this time, as 30s or 24h")
+	cmd.Flags().DurationVar(to, "ttl", 0, "delete the key after this time, e.g. 30s or 24h")
 }
 
 // checkTTL validates --ttl if it was given. That includes 0, so that a computed TTL cannot make a
@@ -143,10 +143,10 @@ func renewCommand() *cobra.Command {
 		SuggestFor: []string{"keep-alive", "keepalive", "touch", "expire"},
 		Short:      "Restart the time to live of a key",
 		Long: paragraphs("Restart the time to live (TTL) of a key without changing its value. "+
-			"With --ttl the key gets that TTL, also if it had none. The exit status is 1 if the "+
-			"key has expired or does not exist.",
-			"It renews the key whoever wrote it. To keep a lock only while you own it, use "+
-				"'raftarium cas --ttl 30s KEY OWNER OWNER'.", kvHelp),
+			"--ttl sets a new TTL, even if the key had none. The exit status is 1 if the key has "+
+			"expired or does not exist.",
+			"The command renews the key no matter who wrote it. To extend a lock only while you "+
+				"own it, use 'raftarium cas --ttl 30s KEY OWNER OWNER'.", kvHelp),
 		Example: `  raftarium renew sessions/42
   raftarium renew sessions/42 --ttl 5m`,
 		Args:              namedArgs("KEY"),
@@ -162,8 +162,8 @@ func renewCommand() *cobra.Command {
 		},
 	}
 	a.flags(cmd)
-	cmd.Flags().DurationVar(&d, "ttl", 0, "the new time to live, as 30s or 24h; by default the "+
-		"key keeps the one it has")
+	cmd.Flags().DurationVar(&d, "ttl", 0, "the new time to live, e.g. 30s or 24h; by default the "+
+		"key's current TTL")
 	return cmd
 }
 

@@ -27,12 +27,12 @@ func watchCommand() *cobra.Command {
 		Use:         "watch KEY",
 		Annotations: map[string]string{"--rev": "--from", "--revision": "--from"},
 		Short:       "Print the changes of a key or prefix as they happen",
-		Long: paragraphs("Print each change of a key once and in order, until Ctrl-C. A line has "+
-			"the index in the log, then put, delete or expire, the key, and the value of a put. "+
-			"Text that could be misread is quoted. With --prefix, KEY is a prefix; without KEY, "+
-			"that watches all keys.", "The command moves to another server when one fails. The "+
-			"exit status is 1 if no server retains the changes that it needs.", kvHelp),
-		Example: `  raftarium watch colour
+		Long: paragraphs("Print each change of a key exactly once and in order, until Ctrl-C. "+
+			"Each line shows the log index, the operation (put, delete or expire), the key and, "+
+			"for a put, the value. Ambiguous text is quoted. With --prefix, KEY is a prefix; "+
+			"omit it to watch all keys.", "The command fails over to another server when one "+
+			"fails. The exit status is 1 if no server still retains the requested changes.",
+			kvHelp), Example: `  raftarium watch colour
   raftarium watch --prefix config/ --from 42 --json`,
 		ValidArgsFunction: a.completeKeys, Args: func(cmd *cobra.Command, args []string) error {
 			if prefix {
@@ -55,7 +55,7 @@ func watchCommand() *cobra.Command {
 		},
 	}
 	a.gracefulFlags(cmd, 10*time.Second,
-		"how long to wait for the first connection, as 500ms or 1m")
+		"how long to wait for the first connection, e.g. 500ms or 1m")
 	cmd.Flags().BoolVar(&prefix, "prefix", false, "watch all keys that start with KEY")
 	cmd.Flags().Uint64Var(&from, "from", 0, "start with the changes at this `index` of the log, "+
 		"instead of the next change")

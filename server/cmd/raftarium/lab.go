@@ -34,11 +34,12 @@ func labCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "lab PATH | lab -- COMMAND...",
 		Short: "Find the bug in your own Raft, and show it",
-		Long: paragraphs("Run your own Raft, unchanged, in a simulated cluster with faults. If it "+
-			"breaks a rule, the run is shortened, explained and shown on the page.",
+		Long: paragraphs("Run your own Raft, unchanged, in a simulated cluster with faults. If "+
+			"it breaks a rule, the run is minimized, explained and shown in the web UI.",
 			"PATH is a checkout of the MIT 6.5840 labs, or a Go program that speaks Maelstrom's "+
-				"lin-kv protocol. These run in a sandbox, without files or network. COMMAND is "+
-				"any other program that speaks that protocol. It runs with your rights.",
+				"lin-kv protocol. These run in a sandbox, without access to files or the "+
+				"network. COMMAND is any other program that speaks that protocol. It runs "+
+				"unsandboxed, with your permissions.",
 			"The exit status is 0 if nothing was found, and 3 if a rule was broken."),
 		Example: `  raftarium lab ~/6.5840
   raftarium lab ./myraft --watch
@@ -60,23 +61,23 @@ func labCommand() *cobra.Command {
 		},
 	}
 	f := cmd.Flags()
-	f.Uint64Var(&o.Seconds, "seconds", 60, "stop searching after so many `seconds`")
+	f.Uint64Var(&o.Seconds, "seconds", 60, "stop searching after this many `seconds`")
 	f.Uint64Var(&o.Seed, "seed", 0, "run only this `seed`")
 	f.Uint64Var(&o.Seeds, "seeds", 0, "stop after this `number` of seeds, over all shards")
 	f.IntVar(&o.Lab.Nodes, "nodes", 0, "`number` of servers; by default each seed has 3 or 5")
 	f.StringVar(&o.Shard, "shard", "0/1", "run only part `i/n` of the seeds, with i from 0 to n-1")
 	f.IntVar(&o.Jobs, "jobs", 0, "`number` of runs at the same time; by default one for each core")
 	f.BoolVar(&o.Watch, "watch", false, "test again after each save, failing seeds first")
-	f.BoolVar(&o.Play, "play", false, "show a healthy cluster of the program on the page")
+	f.BoolVar(&o.Play, "play", false, "show a healthy cluster of the program in the web UI")
 	f.BoolVar(&o.JSON, "json", false, "print the result as a line of JSON")
 	f.StringVar(&o.JUnit, "junit", "", "write the result to a `file` as JUnit XML")
 	f.StringVar(&o.Record, "record", "", "write a failing run to a `file` as a recording")
 	f.StringVar(&o.Mapping, "mapping", "", "`file` that names the fields of the program's messages")
 	f.BoolVar(&o.Target.Step, "step", false, "COMMAND speaks the step protocol")
 	f.BoolVar(&o.Target.RealTime, "real-time", false, "run COMMAND in real time, without a shim")
-	f.StringVar(&o.listen, "listen", "127.0.0.1:0", "`address` of the page; port 0 is any free "+
+	f.StringVar(&o.listen, "listen", "127.0.0.1:0", "`address` of the web UI; port 0 is any free "+
 		"port")
-	f.BoolVar(&o.NoPage, "no-page", false, "exit after a verdict, instead of serving the page")
+	f.BoolVar(&o.NoPage, "no-page", false, "exit after a verdict, instead of serving the web UI")
 	f.StringVar(&o.skeleton, "new", "", "write a starter program in a `language`: python or "+
 		"javascript")
 	return cmd

@@ -23,10 +23,10 @@ func appendCommand() *cobra.Command {
 	var input valueInput
 	cmd := &cobra.Command{
 		Use:   "append [BODY|-]",
-		Short: "Append a body to the ledger",
-		Long: paragraphs("Append a body to the ledger. Without BODY, or with -, it is read from "+
-			"standard input, byte for byte. Returns when the body is committed, and prints its "+
-			"index, with which 'raftarium read' finds it.", ledgerHelp),
+		Short: "Append an entry to the ledger",
+		Long: paragraphs("Append an entry to the ledger. Without BODY, or with -, the body is "+
+			"read from standard input, byte for byte. The command waits until the entry is "+
+			"committed and prints its index, which you can pass to 'raftarium read'.", ledgerHelp),
 		Example: `  raftarium append hello
   raftarium append < order.json`,
 		Args: namedArgs("[BODY|-]"), RunE: func(cmd *cobra.Command, args []string) error {
@@ -58,11 +58,12 @@ func readCommand() *cobra.Command {
 	follow := false
 	cmd := &cobra.Command{
 		Use:   "read INDEX",
-		Short: "Print a body of the ledger, or follow the ledger from there",
-		Long: paragraphs("Print the body of the ledger at an index, byte for byte; on a terminal "+
-			"a line break follows. The exit status is 1 if there is none.", "With --follow it "+
-			"prints that body and all that come after it, also new ones, each with a line break, "+
-			"until Ctrl-C. 'read 0 --follow' begins with the oldest one that is kept.", ledgerHelp),
+		Short: "Print a ledger entry, or follow the ledger from an index",
+		Long: paragraphs("Print the body of the ledger entry at an index, byte for byte; on a "+
+			"terminal a line break follows. The exit status is 1 if there is no such entry.",
+			"With --follow, also print all later entries as they are committed, each followed "+
+				"by a line break, until Ctrl-C. 'read 0 --follow' starts at the oldest retained "+
+				"entry.", ledgerHelp),
 		Example: `  raftarium read 5
   raftarium read 0 --follow`,
 		Args: namedArgs("INDEX"), RunE: func(cmd *cobra.Command, args []string) error {
@@ -77,11 +78,11 @@ func readCommand() *cobra.Command {
 			return a.read(cmd, raft.Index(n))
 		},
 	}
-	a.gracefulFlags(cmd, remote.DefaultTimeout, "how long to wait for the cluster, as 500ms or "+
+	a.gracefulFlags(cmd, remote.DefaultTimeout, "how long to wait for the cluster, e.g. 500ms or "+
 		"1m; with --follow, for the first connection")
 	cmd.Flag("json").Usage = "print each entry as a line of JSON"
-	cmd.Flags().BoolVar(&follow, "follow", false, "go on with all later bodies, and wait for new "+
-		"ones")
+	cmd.Flags().BoolVar(&follow, "follow", false, "also print all later entries, and wait for "+
+		"new ones")
 	return cmd
 }
 

@@ -30,10 +30,9 @@ func listCommand() *cobra.Command {
 			"--keys-only": "no flag, as only --values prints values",
 		},
 		Short: "List the keys, or those that begin with a prefix",
-		Long: paragraphs("List the keys, or those that begin with a prefix, in the order of "+
-			"their bytes, one a line. Keys and values with quotation marks, backslashes, line "+
-			"breaks, tabs or other unprintable characters are written in quotes, as in Go; "+
-			"'raftarium get' prints a value as it is.",
+		Long: paragraphs("List all keys, or those with a prefix, in byte order, one per line. "+
+			"Keys and values that contain quotes, backslashes or unprintable characters are "+
+			"quoted as in Go; 'raftarium get' prints a value unchanged.",
 			"A long list is read in pages of up to 1000 keys, so it is not a snapshot of one "+
 				"moment. --timeout applies to each page.", kvHelp),
 		Example: `  raftarium list
@@ -51,8 +50,8 @@ func listCommand() *cobra.Command {
 	f := cmd.Flags()
 	f.BoolVar(&o.values, "values", false, "print the value after each key and a tab")
 	f.Uint32Var(&o.limit, "limit", 0, "print at most this `number` of keys; 0 prints all")
-	f.BoolVar(&o.stale, "stale", false, "list what one server has, which may be older; this works "+
-		"without a majority, too")
+	f.BoolVar(&o.stale, "stale", false, "read from one server without a quorum; the result may "+
+		"be out of date")
 	return cmd
 }
 

@@ -46,7 +46,7 @@ func command() *cobra.Command {
 	root := parentCommand(&cobra.Command{
 		Use:   "raftarium",
 		Short: "An aquarium for Raft: watch a real implementation, break it, and see why",
-		Example: `  raftarium run            the page and a real cluster of three processes
+		Example: `  raftarium run            the web UI and a real cluster of three processes
   raftarium put colour blue
   raftarium status
   raftarium sim --nodes 5 --seed 7 --for 60s --json
@@ -97,7 +97,7 @@ func command() *cobra.Command {
 			for _, shell := range c.Commands() {
 				shell.Args = noArgs
 			}
-			c.Short = "Print a script with which a shell completes commands and flags"
+			c.Short = "Print a shell completion script"
 			c.Long = paragraphs(c.Short + ". The help of each shell says how to load it.")
 		}
 	}

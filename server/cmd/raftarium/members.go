@@ -73,14 +73,14 @@ func membersAddCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:         "add ID=HOST:PORT",
 		Annotations: map[string]string{"--peer-urls": "ID=HOST:PORT, as 4=10.0.0.4:7001"},
-		Short:       "Add a server, let it catch up, and give it a vote",
-		Long: paragraphs("Add a server, let it catch up, and give it a vote. It follows as a "+
-			"learner until it has the log, so the cluster never waits for it. The command says "+
-			"what it waits for; after Ctrl-C, 'members promote' goes on.",
-			"Use an ID that no server had before. The server may be started before or after this: "+
-				"with an empty --data, itself in --joined, and the --peers, --cluster and secret "+
-				"of the others. A cluster of 'raftarium run' starts it by itself: write the ID "+
-				"alone."),
+		Short:       "Add a server, and promote it to a voter once it has caught up",
+		Long: paragraphs("Add a server as a learner, and promote it to a voter once it has "+
+			"caught up, so that the cluster never waits for it. The command prints its progress. "+
+			"If you interrupt it, finish with 'raftarium members promote'.",
+			"Use an ID that no server had before. Start the server before or after this command, "+
+				"with an empty --data, its own address in --joined, and the same --peers, "+
+				"--cluster and secret as the others. With 'raftarium run', pass only the ID; the "+
+				"server is started for you."),
 		Example: `  raftarium members add 4=10.0.0.4:7001 --endpoints 10.0.0.1:7001 \
     --token-file token
   raftarium members add 4 --token-file data/token`,
@@ -90,7 +90,7 @@ func membersAddCommand() *cobra.Command {
 		}),
 	}
 	m.flags(cmd)
-	cmd.Flags().BoolVar(&learner, "learner", false, "let it follow, but give it no vote")
+	cmd.Flags().BoolVar(&learner, "learner", false, "add it as a learner, without a vote")
 	return cmd
 }
 
@@ -98,7 +98,7 @@ func membersPromoteCommand() *cobra.Command {
 	m := membersOptions{}
 	cmd := &cobra.Command{
 		Use:               "promote ID",
-		Short:             "Give a learner a vote when it has caught up",
+		Short:             "Promote a learner to a voter once it has caught up",
 		Example:           `  raftarium members promote 4 --token-file data/token`,
 		ValidArgsFunction: m.completeMembers,
 		Args:              namedArgs("ID"),
@@ -121,10 +121,10 @@ func membersReplaceCommand() *cobra.Command {
 	m := membersOptions{}
 	cmd := &cobra.Command{
 		Use:   "replace OLD ID=HOST:PORT",
-		Short: "Replace a server by a new one",
-		Long: paragraphs("Replace a server by a new one, which gets its vote in one step when it " +
-			"has caught up. The old server may be down. For the new one see 'raftarium members " +
-			"add'."),
+		Short: "Replace a server with a new one",
+		Long: paragraphs("Replace a server with a new one. Once the new server has caught up, " +
+			"one membership change promotes it and removes the old server, which may be down. " +
+			"'raftarium members add' explains how to start the new server."),
 		Example:           `  raftarium members replace 2 4=10.0.0.4:7001 --token-file token`,
 		ValidArgsFunction: m.completeMembers,
 		Args:              namedArgs("OLD", "ID=HOST:PORT"),
@@ -146,7 +146,8 @@ func membersRemoveCommand() *cobra.Command {
 		Use:   "remove ID",
 		Short: "Remove a server from the cluster",
 		Long: paragraphs("Remove a server from the cluster. Stop it afterwards, and do not use " +
-			"its ID again. If a majority of the others does not run, the cluster refuses this."),
+			"its ID again. The cluster refuses the removal unless a quorum of the remaining " +
+			"servers is running."),
 		Example:           `  raftarium members remove 2 --token-file data/token`,
 		ValidArgsFunction: m.completeMembers,
 		Args:              namedArgs("ID"),
@@ -172,7 +173,7 @@ type membersOptions struct {
 }
 
 func (m *membersOptions) flags(cmd *cobra.Command) {
-	m.gracefulFlags(cmd, 0, "give up after this time, as 5m; 0 waits for as long as it takes")
+	m.gracefulFlags(cmd, 0, "give up after this time, e.g. 5m; 0 waits for as long as it takes")
 }
 
 // runE adapts run to the signature of cobra.Command.RunE.

@@ -12,16 +12,16 @@ func recordCommand() *cobra.Command {
 	var r recording.Recorder
 	cmd := &cobra.Command{
 		Use:        "record FILE",
-		Short:      "Record all events of a running cluster in a file, for the page and 'check'",
+		Short:      "Record the events of a running cluster to a file, for the web UI and 'check'",
 		SuggestFor: []string{"capture", "trace"},
-		Long: paragraphs("Record all events of a running cluster in a file, until Ctrl-C. Open "+
-			"the file in the page to see what happened, and go back in time in it; 'raftarium "+
-			"check' looks for broken properties, and 'raftarium export' converts it.",
-			"To have a recording when something goes wrong, let this run all the time with "+
-				"--last: it keeps about the last hour, or what you choose, in two files. The "+
-				"older one has '.before' in its name.",
-			"The file can be opened while the recording goes on, and also if this command is "+
-				"killed. Values that clients write are in it."),
+		Long: paragraphs("Record the events of a running cluster to a file, until Ctrl-C. Open "+
+			"the file in the web UI to replay it. 'raftarium check' checks it for violations of "+
+			"Raft's properties, and 'raftarium export' converts it.",
+			"To have a recording when something goes wrong, run this command continuously with "+
+				"--last. It retains at least that much history in two files; the older one has "+
+				"'.before' in its name.",
+			"The file is readable during the recording, and after this command is killed. It "+
+				"contains the values that clients write."),
 		Example: `  raftarium record incident.raftrace
   raftarium record --for 10m --endpoints 10.0.0.1:7001,10.0.0.2:7001 incident.raftrace
   raftarium record --last 1h /var/tmp/cluster.raftrace`,
@@ -40,10 +40,10 @@ func recordCommand() *cobra.Command {
 	}
 	a.gracefulFlags(cmd, remote.DefaultTimeout, streamTimeoutHelp)
 	f := cmd.Flags()
-	f.DurationVar(&r.Span, "for", 0, "how long to record, as 30s or 5m; 0 for until Ctrl-C")
-	f.DurationVar(&r.Last, "last", 0, "how much to keep at least, as 1h; 0 keeps all")
-	f.BoolVar(&r.All, "all", false, "record everything also under load, which slows the servers "+
-		"down; else a part is left out then")
-	f.BoolVar(&r.Force, "force", false, "replace the file if there is one")
+	f.DurationVar(&r.Span, "for", 0, "how long to record, e.g. 30s or 5m; 0 means until Ctrl-C")
+	f.DurationVar(&r.Last, "last", 0, "minimum history to retain, e.g. 1h; 0 retains everything")
+	f.BoolVar(&r.All, "all", false, "record every event even under load, which slows the servers "+
+		"down; by default events are sampled under load")
+	f.BoolVar(&r.Force, "force", false, "overwrite the file if it exists")
 	return cmd
 }

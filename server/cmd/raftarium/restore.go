@@ -35,19 +35,20 @@ func restoreCommand() *cobra.Command {
 	var r restoreOptions
 	cmd := &cobra.Command{
 		Use:   "restore FILE... --data DIR...",
-		Short: "Make a new cluster from a backup, or from the only server that is left",
-		Long: paragraphs("Make a new cluster with all Raft groups in a file of 'raftarium "+
-			"backup'. Each DIR becomes the data directory of a new server, S1, S2 and so on, so "+
-			"the cluster can have another size than before. It has an identity of its own: "+
-			"servers of the old cluster cannot mix with it. The command prints how to start it. "+
-			"Directories named DATA/S1, DATA/S2 and so on are for 'raftarium run --data DATA'.",
+		Short: "Create a new cluster from a backup, or from one surviving server",
+		Long: paragraphs("Create a new cluster from a file written by 'raftarium backup', with "+
+			"all of its Raft groups. Each DIR becomes the data directory of a new server (S1, S2 "+
+			"and so on), so the cluster size may change. The cluster gets a new UUID, so servers "+
+			"of the old cluster cannot join it. The command prints how to start it. For "+
+			"'raftarium run --data DATA', name the directories DATA/S1, DATA/S2 and so on.",
 			"FILE may be gzipped, a pipe, or - for standard input. Several files with groups of "+
 				"the same cluster are restored as one cluster. If the command fails, it removes "+
 				"what it has created.",
-			"--from-node is for a cluster that lost a majority of its servers for good. The new "+
-				"cluster begins with all that one server had saved, in all groups. What only the "+
-				"lost servers had is missing. This is refused while a majority of the old "+
-				"cluster can still be reached. The old directory stays as it is."),
+			"Use --from-node when a cluster has permanently lost its quorum. The new cluster "+
+				"starts with everything that one surviving server had persisted, in all groups. "+
+				"Writes that reached only the lost servers are missing. The command refuses "+
+				"while a quorum of the old cluster is reachable, and does not modify the old "+
+				"directory."),
 		Example: `  raftarium restore monday.backup --data d1 d2 d3
   ssh vault cat monday.backup.gz | raftarium restore - --data d1 d2 d3
   raftarium restore first.backup orders.backup --data d1 d2 d3
@@ -63,16 +64,16 @@ func restoreCommand() *cobra.Command {
 	}
 	f := cmd.Flags()
 	f.StringSliceVar(&r.data, "data", nil, "empty or new `directories`, one for each new server, "+
-		"as d1 d2 d3")
+		"e.g. d1 d2 d3")
 	data := f.Lookup("data")
 	r.dataAt = &positionedFlag{Value: data.Value, flags: f, args: -1}
 	data.Value = r.dataAt
-	f.StringSliceVar(&r.groups, "groups", nil, "`names` of the groups in backups of earlier "+
-		"releases; needed only if the command cannot find them out")
-	f.StringVar(&r.fromNode, "from-node", "", "take the data of the server in this `directory`, "+
-		"not a backup")
-	f.Var(&r.lost, "lost", "with --from-node: `ids` of servers that are gone for good, where the "+
-		"directory does not have their addresses, as 1,3")
+	f.StringSliceVar(&r.groups, "groups", nil, "`names` of the groups in backups from earlier "+
+		"releases; needed only if the command cannot detect them")
+	f.StringVar(&r.fromNode, "from-node", "", "restore from this data `directory` of a server, "+
+		"instead of a backup")
+	f.Var(&r.lost, "lost", "with --from-node: `ids` of permanently lost servers whose addresses "+
+		"the directory lacks, e.g. 1,3")
 	jsonFlag(cmd, &r.asJSON)
 	return cmd
 }

@@ -36,14 +36,15 @@ func runCommand() *cobra.Command {
 	var o runOptions
 	cmd := &cobra.Command{
 		Use:   "run",
-		Short: "Serve the page and run a real local cluster, each node a process",
-		Long: paragraphs("Serve the page and run a real local cluster, each node a process. The "+
-			"page can kill nodes (SIGKILL), pause them (SIGSTOP) and cut their links. A node "+
-			"that the page killed stays down until the page restarts it. A node that ends for "+
-			"another reason is restarted after a second.",
-			"A later start with the same --data continues the same cluster.",
-			"With --engine etcd, the nodes are real etcd processes, and the page shows each "+
-				"message between them. It can kill and pause them, cut their links and write."),
+		Short: "Serve the web UI and run a real local cluster, with one process per node",
+		Long: paragraphs("Serve the web UI and run a real local cluster, with one process per "+
+			"node. From the web UI you can kill nodes (SIGKILL), pause them (SIGSTOP) and cut "+
+			"their links. A node that you kill there stays down until you restart it. A node "+
+			"that exits for any other reason is restarted after a second.",
+			"Running the command again with the same --data resumes the same cluster.",
+			"With --engine etcd, the nodes are real etcd processes, and the web UI shows every "+
+				"message between them. You can kill and pause them, cut their links and write "+
+				"keys."),
 		Example: `  raftarium run
   raftarium run --class
   raftarium run --engine etcd --etcd /opt/etcd/etcd
@@ -64,29 +65,29 @@ func runCommand() *cobra.Command {
 		},
 	}
 	f := cmd.Flags()
-	f.StringVar(&o.cfg.Listen, "listen", "127.0.0.1:8080", "`host:port` of the page; :port for "+
+	f.StringVar(&o.cfg.Listen, "listen", "127.0.0.1:8080", "`host:port` of the web UI; :port for "+
 		"all addresses of this machine; port 0 picks a free one")
-	f.BoolVar(&o.class, "class", false, "let a class on other machines follow your page: "+
-		"listens on :8080 unless --listen says otherwise, and prints the address")
+	f.BoolVar(&o.class, "class", false, "let a class on other machines follow your view; listens "+
+		"on :8080 unless --listen is set, and prints the address")
 	f.IntVar(&o.cfg.Nodes, "nodes", 3, "`number` of nodes, 1 to 9")
 	f.StringVar(&o.cfg.Dir, "data", "data", "`directory` for the cluster's data")
 	choiceFlag(cmd, &o.engine, "engine", "raftarium", []string{"raftarium", "etcd"},
-		"what the nodes run")
-	f.StringVar(&o.etcd, "etcd", "", "`file` of the etcd program, for --engine etcd; without it, "+
-		"the etcd on the PATH")
+		"the Raft implementation that the nodes run")
+	f.StringVar(&o.etcd, "etcd", "", "the etcd executable `file`, for --engine etcd; by default "+
+		"etcd from the PATH")
 	storeFlag(cmd, &o.cfg.Store)
 	machineFlag(cmd, &o.cfg.Machine)
 	groupsFlag(cmd, &o.cfg.Groups)
 	retainFlags(cmd, &o.cfg.RetainBytes, &o.cfg.RetainAge)
 	choiceFlag(cmd, &o.restart, "restart", "always", []string{"always", "never"},
-		"whether to restart nodes that end without having been killed")
+		"whether to restart nodes that exit unexpectedly")
 	o.timeouts.flags(cmd)
 	leaseFlag(cmd, &o.cfg.LeaseReads)
 	lazyFlag(cmd, &o.cfg.LazyReplication)
 	preferredFlag(cmd, &o.preferred)
 	allowFlags(cmd, &o.cfg.AllowHosts, &o.cfg.AllowOrigins)
-	tlsFlags(cmd, &o.files, "`file` with a certificate for the page and the API, which are then "+
-		"at https://; 'raftarium certs' makes one", "")
+	tlsFlags(cmd, &o.files, "certificate `file` for serving the web UI and the API over HTTPS; "+
+		"'raftarium certs' creates one", "")
 	rotationFlags(cmd, &o.cfg.ReadTokenFile, &o.cfg.RotationGrace)
 	logFlag(cmd, &o.logLevel, "warn")
 	return cmd

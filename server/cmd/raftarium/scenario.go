@@ -26,9 +26,9 @@ func scenarioCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "scenario [NAME | FILE]",
 		Short: "Run a scenario, and print what is done and what happens",
-		Long: paragraphs("Run a scenario of the library, or from a file of your own, and print " +
-			"each step and what happened. Without an argument it lists the library. The exit " +
-			"status is 3 when something did not happen as the scenario expects."),
+		Long: paragraphs("Run a built-in scenario or your own scenario file, and print each step " +
+			"and its outcome. Without an argument, the command lists the built-in scenarios. The " +
+			"exit status is 3 if an expectation of the scenario was not met."),
 		Example: `  raftarium scenario
   raftarium scenario figure8
   raftarium scenario ./mine.txt`,
@@ -51,7 +51,7 @@ func scenarioCommand() *cobra.Command {
 			return playScenario(out, args[0])
 		},
 	}
-	cmd.Flags().BoolVar(&grammar, "grammar", false, "print the language of scenarios")
+	cmd.Flags().BoolVar(&grammar, "grammar", false, "print the syntax of scenario files")
 	return cmd
 }
 

@@ -70,13 +70,13 @@ func serveCommand() *cobra.Command {
 		Use:   "serve",
 		Short: "Run one server of a cluster on several machines",
 		Long: paragraphs("Run one server of a cluster on several machines. Give all servers the "+
-			"same --peers, --cluster and secret. A new cluster elects its first leader when all "+
-			"servers in --peers run; after that a majority is enough.",
-			"A server that is added later goes into --joined and starts with an empty --data. "+
-				"'raftarium members add' makes it a member. To watch the cluster, open any "+
-				"Raftarium page and connect it to ws://host:port of any server.",
-			"The files of the secret, the tokens and the certificates are read again when they "+
-				"change, and on SIGHUP."),
+			"same --peers, --cluster and secret. A new cluster elects its first leader once all "+
+			"servers in --peers are running; after that a quorum is enough.",
+			"To add a server later, list it in --joined, start it with an empty --data, and run "+
+				"'raftarium members add'. To watch the cluster, open the web UI and connect it "+
+				"to ws://host:port of any server.",
+			"The secret, token and certificate files are reloaded when they change, and on "+
+				"SIGHUP."),
 		Example: `  raftarium serve --id 1 --peers 1=10.0.0.1:7001,2=10.0.0.2:7001,3=10.0.0.3:7001 \
     --cluster 5b0f9a4e-6a59-4a0c-9a57-0d8b0c7a4a11 --secret-file secret --token-file token \
     --data d1`,
@@ -91,9 +91,9 @@ func serveCommand() *cobra.Command {
 func (o *serveOptions) flags(cmd *cobra.Command) {
 	f := cmd.Flags()
 	f.Var(&o.id, "id", "`id` of this server, one of those in --peers or --joined")
-	f.StringVar(&o.peers, "peers", "", "the `servers` that the cluster started with, as "+
-		"1=host:port,2=host:port; write 2= for one that was removed for good")
-	f.StringVar(&o.joined, "joined", "", "`servers` that were added later, as 4=host:port")
+	f.StringVar(&o.peers, "peers", "", "the `servers` that the cluster started with, e.g. "+
+		"1=host:port,2=host:port; write 2= for one that was removed permanently")
+	f.StringVar(&o.joined, "joined", "", "`servers` that were added later, e.g. 4=host:port")
 	o.timeouts.flags(cmd)
 	leaseFlag(cmd, &o.leaseReads)
 	lazyFlag(cmd, &o.lazy)
@@ -101,7 +101,7 @@ func (o *serveOptions) flags(cmd *cobra.Command) {
 	f.BoolVar(&o.eager, "eager-replication", false, "deprecated: send each write to all followers "+
 		"at once, which is the default; overrides --lazy-replication")
 	preferredFlag(cmd, &o.preferred)
-	f.StringVar(&o.cluster, "cluster", "", "`UUID` of the cluster, as from uuidgen")
+	f.StringVar(&o.cluster, "cluster", "", "`UUID` of the cluster, e.g. from uuidgen")
 	f.StringVar(&o.listen, "listen", "",
 		"`host:port` to listen on; without it, this server's address in --peers or --joined")
 	f.StringVar(&o.data, "data", "", "`directory` for this server's data; needed with --store file")
@@ -114,15 +114,15 @@ func (o *serveOptions) flags(cmd *cobra.Command) {
 	f.StringVar(&o.secretFile, "secret-file", "", "`file` with the secret that all servers share")
 	f.StringVar(&o.tokenFile, "token-file", "", "`file` with the token for administrators")
 	rotationFlags(cmd, &o.readToken, &o.grace)
-	tlsFlags(cmd, &o.files, "`file` with this server's certificate: encrypts all connections with "+
-		"TLS; needs --tls-key, and TLS at all servers; 'raftarium certs' makes the files",
-		"`file` with the certificate of the authority that has signed those of all servers; "+
-			"without it, the system's authorities")
-	f.BoolVar(&o.requireCert, "tls-require-cert", false, "refuse clients without a certificate "+
-		"that the authority in --tls-ca has signed")
+	tlsFlags(cmd, &o.files, "this server's certificate `file`; enables TLS, which all servers "+
+		"must then use; needs --tls-key; 'raftarium certs' creates the files",
+		"CA certificate `file` for verifying the other servers; the system's CAs by default")
+	f.BoolVar(&o.requireCert, "tls-require-cert", false, "require clients to present a "+
+		"certificate signed by the CA in --tls-ca")
 	f.BoolVar(&o.allowFaults, "allow-faults", false, "allow holders of the token to cut links "+
 		"and force elections")
-	f.BoolVar(&o.withhold, "withhold-values", false, "do not show values to viewers")
+	f.BoolVar(&o.withhold, "withhold-values", false, "hide values from the web UI and other "+
+		"event subscribers")
 	allowFlags(cmd, &o.allowHosts, &o.allowOrigins)
 	logFlag(cmd, &o.logLevel, "info")
 	f.BoolVar(&o.withParent, "with-parent", false, "stop when standard input is closed")

@@ -47,8 +47,8 @@ func simCommand() *cobra.Command {
 		Use:   "sim",
 		Short: "Run a simulated cluster from a seed, checked as it runs",
 		Long: paragraphs("Run a simulated cluster, faster than real time. The same seed and " +
-			"flags give the same events, and so the same hash, on every machine. The exit status " +
-			"is 3 when a property of Raft is violated."),
+			"flags produce the same events, and so the same hash, on every machine. The exit " +
+			"status is 3 if a property of Raft is violated."),
 		Example: `  raftarium sim --nodes 5 --seed 7 --for 60s --json
   raftarium sim --faults --seed 3 --for 30s --events | less
   raftarium sim --for 10s --out run.raftrace && raftarium check run.raftrace
@@ -64,8 +64,8 @@ func simCommand() *cobra.Command {
 	}
 	f := cmd.Flags()
 	f.IntVar(&o.cfg.Nodes, "nodes", o.cfg.Nodes, "`number` of nodes, 1 to 101")
-	f.Uint64Var(&o.cfg.Seed, "seed", o.cfg.Seed, "`number` from which all random choices follow")
-	f.DurationVar(&o.span, "for", time.Minute, "simulated time to run, as 30s or 5m")
+	f.Uint64Var(&o.cfg.Seed, "seed", o.cfg.Seed, "`number` that seeds all random choices")
+	f.DurationVar(&o.span, "for", time.Minute, "simulated time to run, e.g. 30s or 5m")
 	choiceFlag(cmd, &o.cfg.Store, "store", o.cfg.Store, append(slices.Clone(stores), "browser"),
 		"where nodes save their state; with memory, a killed node loses all; browser is like file")
 	machineFlag(cmd, &o.cfg.Machine)
@@ -76,8 +76,8 @@ func simCommand() *cobra.Command {
 	f.BoolVar(&o.json, "json", false, "print the result as JSON")
 	f.BoolVar(&o.events, "events", false, "print a line for each important event")
 	f.StringVar(&o.out, "out", "", "write a recording to this `file`")
-	f.StringVar(&o.link, "link", "", "run what this `link` of the page shows, up to the same "+
-		"moment; it replaces the flags that describe the cluster")
+	f.StringVar(&o.link, "link", "", "replay this `link` from the web UI, up to the same moment; "+
+		"replaces the flags that describe the cluster")
 	return cmd
 }
 

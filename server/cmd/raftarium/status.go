@@ -24,14 +24,14 @@ func statusCommand() *cobra.Command {
 		Short:      "Show the servers of a cluster, which one leads, and whether it can commit",
 		Long: paragraphs("Show the servers of a cluster, which one leads, and whether it can "+
 			"commit writes. If it cannot, the exit status is 1. With --wait it is also 1 if a "+
-			"member does not run or has not caught up when the time is over.",
-			"LAG is how many entries of the leader's log a server has not saved yet, and DISK the "+
-				"free space where its data is. To follow what happens, use 'raftarium events'."),
+			"member is still down or has not caught up when the wait ends.",
+			"LAG is the number of the leader's log entries that a server has not persisted yet. "+
+				"DISK is the free space on its data disk. To follow what happens, use 'raftarium "+
+				"events'."),
 		Example: `  raftarium status
   raftarium status --endpoints 10.0.0.1:7001,10.0.0.2:7001 --token-file token
   raftarium status --wait 2m
-  raftarium status --json`,
-		Args: noArgs, RunE: func(cmd *cobra.Command, _ []string) error {
+  raftarium status --json`, Args: noArgs, RunE: func(cmd *cobra.Command, _ []string) error {
 			if wait < 0 {
 				return exit.Usagef("--wait %v: must be 0 or more", wait)
 			}
@@ -50,8 +50,8 @@ func statusCommand() *cobra.Command {
 		},
 	}
 	a.flags(cmd)
-	cmd.Flags().DurationVar(&wait, "wait", 0, "wait for up to this time, as 2m, until all members "+
-		"run and have caught up")
+	cmd.Flags().DurationVar(&wait, "wait", 0, "wait up to this long, e.g. 2m, until all members "+
+		"are running and have caught up")
 	return cmd
 }
 

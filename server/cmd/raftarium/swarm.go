@@ -43,10 +43,10 @@ func swarmCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "swarm",
 		Short: "Test many simulated clusters under random faults",
-		Long: paragraphs("Run one simulated cluster for each seed. The seed decides its size, " +
-			"options, load and faults. No property of Raft may be violated, and the cluster " +
-			"must serve clients again soon after the last fault. A run that fails is shortened " +
-			"and written as a scenario. The exit status is 3 when a seed failed."),
+		Long: paragraphs("Run one simulated cluster per seed. The seed determines its size, " +
+			"options, load and faults. A run fails if a Raft property is violated, or if the " +
+			"cluster does not serve clients again soon after the last fault. A failing run is " +
+			"minimized and saved as a scenario. The exit status is 3 if any seed failed."),
 		Example: `  raftarium swarm --seconds 1800
   raftarium swarm --seeds 10000 --shard 3/16 --json
   raftarium swarm --from 4711 --seeds 1`,
@@ -56,12 +56,12 @@ func swarmCommand() *cobra.Command {
 	f := cmd.Flags()
 	f.Uint64Var(&o.from, "from", 1, "first `seed`")
 	f.Uint64Var(&o.seeds, "seeds", 0, "`number` of seeds, over all shards; 0 for no limit")
-	f.Uint64Var(&o.seconds, "seconds", 0, "stop after so many `seconds`; 0 for no limit")
+	f.Uint64Var(&o.seconds, "seconds", 0, "stop after this many `seconds`; 0 for no limit")
 	f.StringVar(&o.shard, "shard", "0/1", "run only part `i/n` of the seeds, with i from 0 to n-1")
 	f.IntVar(&o.jobs, "jobs", 1, "`number` of clusters to run at the same time")
 	f.BoolVar(&o.json, "json", false,
 		"print a line of JSON for each seed that failed, and one with the totals")
-	f.IntVar(&o.most, "shrink", 2000, "`number` of runs to spend on shortening a failure; 0 for "+
+	f.IntVar(&o.most, "shrink", 2000, "`number` of runs to spend on minimizing a failure; 0 for "+
 		"none")
 	f.StringVar(&o.out, "out", ".", "`directory` for the scenarios of failures")
 	return cmd

@@ -16,15 +16,15 @@ func tapCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "tap ANNOUNCED=LISTENS...",
 		Short: "Show each message between the members of an etcd test cluster",
-		Long: paragraphs("Stand between the members of an etcd cluster, version 3.4 or later, and "+
-			"show each message between them in the page, which can also cut links. This is for "+
-			"test clusters only: all that the members send to each other passes through this "+
-			"program, and they lose each other when it ends.",
-			"Each argument is for one member: the address that it announces to the others "+
-				"(--initial-advertise-peer-urls), where this program listens, and the one where "+
-				"the member itself listens for them (--listen-peer-urls). A port alone is one of "+
-				"this machine. Members whose peer URLs use TLS are not supported.",
-			"docs/etcd.md says how a cluster that runs already is led through here."),
+		Long: paragraphs("Proxy the peer traffic of an etcd cluster, version 3.4 or later, and "+
+			"show every message in the web UI, where you can also cut links. Use this only with "+
+			"test clusters: all peer traffic passes through this program, so the members lose "+
+			"contact when it exits.",
+			"Each argument describes one member. This program listens on ANNOUNCED, the address "+
+				"that the member advertises (--initial-advertise-peer-urls), and forwards to "+
+				"LISTENS, the address where the member listens (--listen-peer-urls). A bare port "+
+				"means localhost. Peer URLs with TLS are not supported.",
+			"docs/etcd.md explains how to route a running cluster through the proxy."),
 		Example: `  raftarium tap 12380=2380 22380=22381 32380=32381
   raftarium tap 10.0.0.9:12380=10.0.0.1:2380 10.0.0.9:22380=10.0.0.2:2380`,
 		Args: func(cmd *cobra.Command, args []string) error {

@@ -16,9 +16,9 @@ func transferCommand() *cobra.Command {
 		Use:        "transfer [NODE]",
 		SuggestFor: []string{"move-leader"},
 		Short:      "Transfer leadership to a server",
-		Long: paragraphs("Transfer leadership to a server, as before maintenance of the one that " +
-			"leads. Without NODE the leader chooses the one that has most of the log. Returns " +
-			"when another server leads."),
+		Long: paragraphs("Transfer leadership to a server, for example before maintenance on the " +
+			"leader. Without NODE, the leader picks the most up-to-date follower. The command " +
+			"returns once there is a new leader."),
 		Example: `  raftarium transfer 2 --token-file data/token
   raftarium transfer --endpoints 10.0.0.1:7001 --token-file token`,
 		Args:              namedArgs("[NODE]"),

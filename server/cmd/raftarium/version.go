@@ -83,7 +83,7 @@ func build() (release, commit string) {
 func licensesCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "licenses",
-		Short: "Print the licences of this program, its page and their libraries",
+		Short: "Print the licences of this program, its web UI and their libraries",
 		Args:  noArgs, RunE: func(cmd *cobra.Command, _ []string) error {
 			text, err := fs.ReadFile(static.Files(), "licenses.txt")
 			if err == nil {

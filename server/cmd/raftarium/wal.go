@@ -103,10 +103,11 @@ func walVerifyCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "verify DIR",
 		Short: "Check whether a server can start on its data directory, and what is damaged",
-		Long: paragraphs("Read everything in a server's data directory, as the server does when " +
-			"it starts. This changes nothing, and the server may be running. The exit status is " +
-			"0 when all is well, 3 when the server would refuse to start, and 4 when it would " +
-			"start in doubt, or one of two copies of a file is damaged."),
+		Long: paragraphs("Read and verify a server's data directory, as the server does at " +
+			"startup. This changes nothing, and the server may be running. The exit status is 0 " +
+			"if the data is intact, and 3 if the server would refuse to start. It is 4 if the " +
+			"server may have lost data and would start in doubt, or if one copy of a redundant " +
+			"file is damaged."),
 		Example: `  raftarium wal verify data/S1 --json`,
 		Args:    oneArg("a data directory"),
 		RunE: func(cmd *cobra.Command, args []string) error {
