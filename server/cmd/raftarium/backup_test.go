@@ -60,6 +60,7 @@ func refusedWith(t *testing.T, err error, status int, says string) {
 // TestABackupBecomesANewCluster takes a backup, checks that damaged copies are rejected, and starts
 // a cluster from the intact one.
 func TestABackupBecomesANewCluster(t *testing.T) {
+	t.Parallel()
 	s := serveThree(t)
 	s.put(1, "x", "1")
 	file := filepath.Join(s.dir, "monday.backup")
@@ -111,6 +112,7 @@ func TestABackupBecomesANewCluster(t *testing.T) {
 // TestASurvivorBeginsANewCluster kills the servers one by one. restore --from-node must be refused
 // until the quorum is lost.
 func TestASurvivorBeginsANewCluster(t *testing.T) {
+	t.Parallel()
 	s := serveThree(t)
 	s.put(1, "x", "1")
 	dir, fresh := filepath.Join(s.dir, "3"), filepath.Join(s.dir, "new")

@@ -177,19 +177,3 @@ func moveWithGroups(t *testing.T, dir string) {
 		t.Errorf("after --moved: %v\n%s", err, out)
 	}
 }
-
-// TestAnUnknownGroupIsNamed runs each command with a --group that does not exist.
-func TestAnUnknownGroupIsNamed(t *testing.T) {
-	s := serveThree(t)
-	s.put(1, "x", "0") // wait until the cluster can commit
-	file := filepath.Join(s.dir, "file")
-	for _, args := range [][]string{{"get", "x"}, {"put", "x", "1"}, {"del", "x"}, {"list"},
-		{"cas", "x", "1", "2"}, {"status"}, {"transfer"}, {"members", "list"}, {"backup", file},
-		{"bench", "--for", "1s"}, {"events"}, {"record", file, "--for", "1s"}} {
-		_, _, err := s.operate("", append(args, "--group", "none")...)
-		refusedWith(t, err, exit.Failed, `there is no group "none"; there are: first`)
-		if err != nil && strings.Contains(err.Error(), "does not answer") {
-			t.Errorf("%v: %v", args, err)
-		}
-	}
-}

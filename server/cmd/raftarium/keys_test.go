@@ -37,9 +37,12 @@ func TestEverydayTasks(t *testing.T) {
 	}
 	t.Run("JSON and value files are binary-safe", on(checkBinaryValues))
 	t.Run("prefixes are listed and deleted in pages", on(checkPrefixes))
+	t.Run("keys are listed, completed and compared", on(checkListAndCAS)) // after del --all
+	t.Run("values come back byte for byte", on(checkRoundTrips))
 	t.Run("a backup is not taken for a recording", on(checkBackupHint))
 	t.Run("keys expire unless they are renewed", on(checkExpiry))
 	t.Run("events need no status, as at raftarium attach", on(checkEventsWithoutStatus))
+	t.Run("an unknown group is named", on(checkUnknownGroup))
 	t.Run("commands move on from a frozen server", on(checkFrozenServer))
 }
 
@@ -223,6 +226,83 @@ func checkFrozenServer(t *testing.T, s *served) {
 		var ev eventLine
 		if err := json.Unmarshal([]byte(line), &ev); err != nil || ev.Kind == "" || ev.Text == "" {
 			t.Errorf("events prints %q: %v", line, err)
+		}
+	}
+}
+
+// checkRoundTrips puts values as arguments and from standard input.
+func checkRoundTrips(t *testing.T, s *served) {
+	every := make([]byte, 256)
+	for i := range every {
+		every[i] = byte(i)
+	}
+	for i, value := range []string{string(every), "", "\n", "a\r\n", " x ", "-5"} {
+		key := fmt.Sprintf("a/key %d ü", i)
+		if _, _, err := s.operate(value, "put", key); err != nil {
+			t.Fatal(err)
+		}
+		if got := s.must("get", key); got != value {
+			t.Errorf("%q came back as %q", value, got)
+		}
+		s.must("put", "--", key, value)
+		if got := s.must("get", key); got != value {
+			t.Errorf("%q, as an argument, came back as %q", value, got)
+		}
+		s.must("del", key)
+		if out, status, err := s.operate("", "get", key); status != exit.Failed || out != "" {
+			t.Errorf("a deleted key: %q, %d, %v", out, status, err)
+		}
+	}
+	if _, status, err := s.operate("", "del", "none"); status != exit.Failed {
+		t.Errorf("deleting what there is not: %d, %v", status, err)
+	}
+	if _, status, err := s.operate("", "append", "x"); status != exit.Failed ||
+		!strings.Contains(fmt.Sprint(err), "ledger") {
+		t.Errorf("appending without a ledger: %d, %v", status, err)
+	}
+}
+
+// checkListAndCAS covers list, shell completion and cas. It needs an empty store.
+func checkListAndCAS(t *testing.T, s *served) {
+	s.put(1, "a%2F1", "one")
+	s.must("put", "a/2", "two\n")
+	s.must("put", "b", "")
+	if got := s.must("list"); got != "a/1\na/2\nb\n" {
+		t.Errorf("all keys: %q", got)
+	}
+	if got := s.must("list", "a/", "--values"); got != "a/1\tone\na/2\t\"two\\n\"\n" {
+		t.Errorf("keys with a prefix: %q", got)
+	}
+	t.Setenv("RAFTARIUM_ENDPOINTS", s.addrs[0])
+	if got, _, err := call("__complete", "get", "a/"); !strings.HasPrefix(got, "a/1\na/2\n:4\n") {
+		t.Errorf("a shell completes %q, %v", got, err)
+	}
+	if got, _, err := call("__complete", "transfer", ""); !strings.Contains(got, "2\tvoter at") {
+		t.Errorf("a shell completes %q, %v", got, err)
+	}
+	s.must("cas", "b", "", "x")
+	s.must("cas", "--absent", "c", "y")
+	for _, args := range [][]string{{"cas", "b", "", "z"}, {"cas", "--absent", "b", "z"}} {
+		_, status, err := s.operate("", args...)
+		if status != exit.Failed || !strings.Contains(fmt.Sprint(err), `the value is "x"`) {
+			t.Errorf("%v: %d, %v", args, status, err)
+		}
+	}
+	if got := s.must("get", "b") + s.must("get", "c"); got != "xy" {
+		t.Errorf("the values are %q", got)
+	}
+}
+
+// checkUnknownGroup runs each command with a --group that does not exist.
+func checkUnknownGroup(t *testing.T, s *served) {
+	file := filepath.Join(s.dir, "file")
+	for _, args := range [][]string{{"get", "x"}, {"put", "x", "1"}, {"del", "x"}, {"list"},
+		{"cas", "x", "1", "2"}, {"status"}, {"transfer"}, {"members", "list"}, {"backup", file},
+		{"bench", "--for", "1s"}, {"events"}, {"record", file, "--for", "1s"}} {
+		_, _, err := s.operate("", append(args, "--group", "none")...)
+		refusedWith(t, err, exit.Failed, `there is no group "none"; there are: first`)
+		if err != nil && strings.Contains(err.Error(), "does not answer") {
+			t.Errorf("%v: %v", args, err)
 		}
 	}
 }

@@ -77,74 +77,9 @@ func (s *served) must(args ...string) string {
 	return out
 }
 
-// TestValuesComeBackByteForByte puts values as arguments and from standard input.
-func TestValuesComeBackByteForByte(t *testing.T) {
-	s := serveThree(t)
-	s.put(1, "x", "1") // wait for a leader
-	every := make([]byte, 256)
-	for i := range every {
-		every[i] = byte(i)
-	}
-	for i, value := range []string{string(every), "", "\n", "a\r\n", " x ", "-5"} {
-		key := fmt.Sprintf("a/key %d ü", i)
-		if _, _, err := s.operate(value, "put", key); err != nil {
-			t.Fatal(err)
-		}
-		if got := s.must("get", key); got != value {
-			t.Errorf("%q came back as %q", value, got)
-		}
-		s.must("put", "--", key, value)
-		if got := s.must("get", key); got != value {
-			t.Errorf("%q, as an argument, came back as %q", value, got)
-		}
-		s.must("del", key)
-		if out, status, err := s.operate("", "get", key); status != exit.Failed || out != "" {
-			t.Errorf("a deleted key: %q, %d, %v", out, status, err)
-		}
-	}
-	if _, status, err := s.operate("", "del", "none"); status != exit.Failed {
-		t.Errorf("deleting what there is not: %d, %v", status, err)
-	}
-	if _, status, err := s.operate("", "append", "x"); status != exit.Failed ||
-		!strings.Contains(fmt.Sprint(err), "ledger") {
-		t.Errorf("appending without a ledger: %d, %v", status, err)
-	}
-}
-
-// TestKeysAreListedAndCompared covers list, shell completion and cas.
-func TestKeysAreListedAndCompared(t *testing.T) {
-	s := serveThree(t)
-	s.put(1, "a%2F1", "one")
-	s.must("put", "a/2", "two\n")
-	s.must("put", "b", "")
-	if got := s.must("list"); got != "a/1\na/2\nb\n" {
-		t.Errorf("all keys: %q", got)
-	}
-	if got := s.must("list", "a/", "--values"); got != "a/1\tone\na/2\t\"two\\n\"\n" {
-		t.Errorf("keys with a prefix: %q", got)
-	}
-	t.Setenv("RAFTARIUM_ENDPOINTS", s.addrs[0])
-	if got, _, err := call("__complete", "get", "a/"); !strings.HasPrefix(got, "a/1\na/2\n:4\n") {
-		t.Errorf("a shell completes %q, %v", got, err)
-	}
-	if got, _, err := call("__complete", "transfer", ""); !strings.Contains(got, "2\tvoter at") {
-		t.Errorf("a shell completes %q, %v", got, err)
-	}
-	s.must("cas", "b", "", "x")
-	s.must("cas", "--absent", "c", "y")
-	for _, args := range [][]string{{"cas", "b", "", "z"}, {"cas", "--absent", "b", "z"}} {
-		_, status, err := s.operate("", args...)
-		if status != exit.Failed || !strings.Contains(fmt.Sprint(err), `the value is "x"`) {
-			t.Errorf("%v: %d, %v", args, status, err)
-		}
-	}
-	if got := s.must("get", "b") + s.must("get", "c"); got != "xy" {
-		t.Errorf("the values are %q", got)
-	}
-}
-
 // TestALedgerIsFollowed reads ledger entries both by index and with --follow.
 func TestALedgerIsFollowed(t *testing.T) {
+	t.Parallel()
 	s := serveThree(t, "--machine", "ledger")
 	until(t, "there is a leader", func() bool {
 		_, _, err := s.operate("", "status")
@@ -179,6 +114,7 @@ func TestALedgerIsFollowed(t *testing.T) {
 
 // TestMembersComeAndGo adds a server that is started later, replaces one, and transfers leadership.
 func TestMembersComeAndGo(t *testing.T) {
+	t.Parallel()
 	s := serveThree(t)
 	s.put(1, "x", "1")
 	more := freeAddresses(t)
@@ -216,6 +152,7 @@ func TestMembersComeAndGo(t *testing.T) {
 // TestStatusTellsWhetherTheClusterCommits checks status with all servers up, with one down, and
 // without a quorum.
 func TestStatusTellsWhetherTheClusterCommits(t *testing.T) {
+	t.Parallel()
 	s := serveThree(t)
 	s.put(1, "x", "1")
 	var got survey.Survey
@@ -256,6 +193,7 @@ func TestStatusTellsWhetherTheClusterCommits(t *testing.T) {
 
 // TestEventsAreExplained transfers leadership until the events command reports an election.
 func TestEventsAreExplained(t *testing.T) {
+	t.Parallel()
 	s := serveThree(t)
 	s.put(1, "x", "1")
 	ctx, cancel := context.WithCancel(t.Context())
@@ -288,11 +226,22 @@ func until(t *testing.T, what string, ok func() bool) {
 // TestARecordingKeepsTheNewestEvents checks that record --last rotates its file, and that both
 // files can be read on their own.
 func TestARecordingKeepsTheNewestEvents(t *testing.T) {
+	t.Parallel()
 	s := serveThree(t)
 	s.put(1, "x", "1")
 	path := filepath.Join(t.TempDir(), "cluster.raftrace")
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
+	// Rotation waits for the next key frame, which takes seconds. So a second recording, whose
+	// rotation must fail, runs at the same time.
+	other, blocked := filepath.Join(t.TempDir(), "x.raftrace"), make(chan error, 1)
+	if err := os.Mkdir(recording.RotatedPath(other), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	go func() {
+		_, _, err := s.operate("", "record", "--last", "10ms", "--force", other)
+		blocked <- err
+	}()
 	ended := make(chan error, 1)
 	go func() { ended <- s.command(ctx, io.Discard, nil, "record", "--last", "10ms", path) }()
 	until(t, "there is an older file", func() bool {
@@ -326,12 +275,7 @@ func TestARecordingKeepsTheNewestEvents(t *testing.T) {
 		!strings.Contains(err.Error(), recording.RotatedPath(path)+" exists") {
 		t.Errorf("with an older file in the way it ends with %v", err)
 	}
-	other := filepath.Join(t.TempDir(), "x.raftrace")
-	if err := os.Mkdir(recording.RotatedPath(other), 0o755); err != nil {
-		t.Fatal(err)
-	}
-	_, _, err := s.operate("", "record", "--last", "10ms", "--force", other)
-	if !errors.Is(err, recording.ErrWrite) {
+	if err := <-blocked; !errors.Is(err, recording.ErrWrite) {
 		t.Errorf("when the older file cannot be replaced it ends with %v", err)
 	}
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"encoding/json"
 	"net/http"
 	"os"
@@ -28,15 +29,22 @@ const (
 // skipped if namespaces are unavailable; package server tests the same case with a relay.
 func TestAClusterSurvivesASilentNetwork(t *testing.T) {
 	if os.Getenv(inNamespace) == "" {
-		t.Parallel()
 		cmd := exec.Command("unshare", "--map-root-user", "--net", os.Args[0], "-test.v",
 			"-test.run=^"+t.Name()+"$")
 		cmd.Env = append(os.Environ(), inNamespace+"=1")
-		out, err := cmd.CombinedOutput()
+		// Start before t.Parallel, so that the outage overlaps with the sequential tests.
+		var output bytes.Buffer
+		cmd.Stdout, cmd.Stderr = &output, &output
+		err := cmd.Start()
+		t.Parallel()
+		if err == nil {
+			err = cmd.Wait()
+		}
+		out := output.String()
 		switch {
-		case strings.Contains(string(out), "--- FAIL"), strings.Contains(string(out), "panic: "):
+		case strings.Contains(out, "--- FAIL"), strings.Contains(out, "panic: "):
 			t.Errorf("%s", out)
-		case err != nil || !strings.Contains(string(out), "--- PASS"):
+		case err != nil || !strings.Contains(out, "--- PASS"):
 			t.Skipf("there is no network namespace to test in: %v\n%s", err, out)
 		}
 		return

@@ -30,6 +30,7 @@ func certify(t *testing.T) (servers, clients []string) {
 
 // TestCommandsUseTLS runs commands against a TLS cluster, with and without the CA certificate.
 func TestCommandsUseTLS(t *testing.T) {
+	t.Parallel()
 	servers, clients := certify(t)
 	s := serveThree(t, servers...)
 	with := func(args ...string) (string, error) {
@@ -65,15 +66,14 @@ func TestCommandsUseTLS(t *testing.T) {
 	}
 	_, _, err := call("status", "--endpoints", "https://"+s.addrs[0], "--token-file", s.secret)
 	refusedWith(t, err, exit.Failed, "name the certificate of its authority with --tls-ca")
-	plain := serveThree(t)
-	plain.put(1, "x", "1")
-	_, _, err = plain.operate("", append([]string{"status"}, clients...)...)
+	_, _, err = call(append([]string{"status", "--endpoints", oneServer(t)}, clients...)...)
 	refusedWith(t, err, exit.Failed, "it does not use TLS")
 }
 
 // TestAServerCanWantACertificate connects to servers that require a client certificate, with and
 // without one.
 func TestAServerCanWantACertificate(t *testing.T) {
+	t.Parallel()
 	servers, clients := certify(t)
 	s := serveThree(t, append([]string{"--tls-require-cert"}, servers...)...)
 	until(t, "a write is committed", func() bool {
@@ -87,6 +87,7 @@ func TestAServerCanWantACertificate(t *testing.T) {
 }
 
 func TestRunServesThePageWithTLS(t *testing.T) {
+	t.Parallel()
 	servers, clients := certify(t)
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
