@@ -94,7 +94,7 @@ func (o *casOptions) run(cmd *cobra.Command, args []string) (err error) {
 	})
 }
 
-// set makes the conditional write. args is KEY, for a key without a value, or KEY OLD.
+// set performs the conditional write. args is KEY with --absent, and KEY OLD otherwise.
 func (o *casOptions) set(ctx context.Context, c *client.Client, args []string,
 	value []byte) (client.Place, error) {
 	switch {

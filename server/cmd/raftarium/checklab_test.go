@@ -11,8 +11,8 @@ import (
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
 )
 
-// labRecording writes a recording of a lab run that has a print, an inferred decision, and the
-// given events, and returns its path.
+// labRecording writes a recording of a lab run that contains a line of program output, an
+// inferred decision and the given events. It returns the path.
 func labRecording(t *testing.T, more ...trace.Body) string {
 	t.Helper()
 	r := record(t, trace.Header{Major: trace.Major, Engine: trace.LabEngine, URI: "sim:?nodes=1"})

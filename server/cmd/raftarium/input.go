@@ -26,7 +26,7 @@ func (in *valueInput) flags(cmd *cobra.Command, argument string) {
 	commandLineOnly(cmd, "value-file")
 }
 
-// applySettingsFile reports whether --value-file was given, even with an empty name. An unset shell
+// fromFile reports whether --value-file was given, even with an empty name. An unset shell
 // variable then causes an error instead of a read from standard input.
 func (in *valueInput) fromFile(cmd *cobra.Command) bool { return cmd.Flags().Changed("value-file") }
 

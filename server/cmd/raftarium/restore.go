@@ -78,7 +78,8 @@ func restoreCommand() *cobra.Command {
 	return cmd
 }
 
-// positionedFlag records how many arguments precede the first use of a flag.
+// positionedFlag wraps a flag value, and records how many positional arguments precede the first
+// use of that flag.
 type positionedFlag struct {
 	pflag.Value
 	flags *pflag.FlagSet

@@ -115,7 +115,7 @@ func Inspect(dir string) (*store.Inspection, error) {
 	if !errors.Is(err, store.ErrNoStore) {
 		return in, err
 	}
-	below, _ := filepath.Glob(filepath.Join(dir, "*", "meta.a")) // the pattern is good
+	below, _ := filepath.Glob(filepath.Join(dir, "*", "meta.a")) // the pattern is valid
 	if len(below) == 0 {
 		return nil, fmt.Errorf("%s %w", dir, store.ErrNoStore)
 	}

@@ -31,14 +31,15 @@ type Options struct {
 	Lab    lab.Options
 
 	Seconds, Seed, Seeds   uint64
-	Shard                  string
-	ShardIndex, ShardCount uint64 // Shard parsed: this process runs part ShardIndex of ShardCount
+	Shard                  string // as typed: "i/n"
+	ShardIndex, ShardCount uint64 // i and n of Shard
 	Jobs                   int
-	OneSeed, Timed         bool // run only Seed; stop after Seconds
+	OneSeed                bool // run only Seed
+	Timed                  bool // stop searching after Seconds
 	ForcePage              bool // serve the page even if the output is not a terminal
 
 	Watch, Play, JSON, NoPage bool
-	JUnit, Record, Mapping    string
+	JUnit, Record, Mapping    string // file paths; empty if unused
 
 	// OpenPage starts serving the page. It is called when there is first something to show.
 	OpenPage func(context.Context) (*pageserver.Server, error)
