@@ -42,8 +42,7 @@ func writeSite(o options) error {
 		return fmt.Errorf("gathering the site: %w", err)
 	}
 	shown, err := cachedShowFiles(cache, s.files["dist/"+scenariosName],
-		s.files["dist/"+museumName],
-		o.address)
+		s.files["dist/"+museumName], o.address)
 	if err != nil {
 		return err
 	}
