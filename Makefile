@@ -39,8 +39,8 @@ test: ## everything that CI judges; as root on Debian it installs what is missin
 quick: ## what needs no browser: format, vet, layers, style, unit tests
 	bash scripts/check.sh --quick
 
-e2e: dev-page build ## the page in a real browser
-	$(GO) run -trimpath ./scripts/internal/gotest -trimpath -count=1 -parallel 3 ./scripts/e2e
+e2e: dev-page build ## the page in a real browser: ARGS=-shots saves screenshots in _shots
+	$(GO) run -trimpath ./scripts/internal/gotest -trimpath -count=1 -parallel 3 ./scripts/e2e -args $(ARGS)
 
 bench: ## the figures of docs/benchmarks.md
 	bash scripts/bench.sh
