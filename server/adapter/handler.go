@@ -66,7 +66,7 @@ type Status struct {
 	Nodes     []Member `json:"nodes"`     // the nodes that this handler serves
 	Members   []Member `json:"members"`   // all known members, including Nodes
 	Peers     []string `json:"peers"`     // the URLs of the other members
-	Why       string   `json:"why"`       // why a node is unsupported; usually empty
+	Why       string   `json:"why"`       // the reason if a node is unsupported
 	Hint      string   `json:"hint"`      // the command that attaches to this program
 }
 

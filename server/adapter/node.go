@@ -23,7 +23,8 @@ type Node struct {
 	ID     raft.NodeID // Number(Name)
 	Name   string      // the node's name in the program
 	Engine string      // the Raft library
-	// Why is the reason why the node cannot be shown, without a final period. It is usually empty.
+	// The Why field holds the reason why the node cannot be shown, without a final period. It is
+	// usually empty.
 	Why string
 
 	mu       sync.Mutex
@@ -52,8 +53,9 @@ const bootEpoch = 17_672_256_000
 
 var lastBoot atomic.Uint32
 
-// newBoot returns a boot number for a new node. It is based on the wall clock, so that it exceeds
-// the boot numbers of earlier nodes, even those of earlier processes.
+// newBoot returns the boot number for a new node. Event IDs contain this number to distinguish the
+// restarts of a node. It is based on the wall clock, so that it exceeds all earlier boot numbers,
+// even those of earlier processes.
 func newBoot() uint32 {
 	for {
 		last := lastBoot.Load()
@@ -78,8 +80,9 @@ func (n *Node) End() {
 	n.mu.Unlock()
 }
 
-// Heard reports whether events are being consumed, by a connected client or by the recording of the
-// node's startup. If it returns false, callers can skip recording messages.
+// Heard reports whether events are being consumed, either by a connected client or because the node
+// has just started and its first events are retained. If Heard returns false, callers can skip
+// recording messages.
 func (n *Node) Heard() bool { return n.recorder.HasConsumers() }
 
 // State returns the node's state according to the recorded events. The caller must not modify it.

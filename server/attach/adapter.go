@@ -42,8 +42,9 @@ const maxPrograms = 64
 
 const whyProgramReadOnly = "the cluster of your own program is only watched"
 
-// openPrograms attaches to programs that embed package adapter. If no such program responds, it
-// returns before, the error from the earlier attempt to attach to etcd.
+// openPrograms attaches to programs that embed package adapter. The parameter named before is the
+// error from the earlier attempt to attach to etcd. openPrograms returns that error if no program
+// responds.
 func openPrograms(ctx context.Context, cfg Config, before error) (*Cluster, error) {
 	p := &programs{Cluster: &Cluster{cfg: cfg}, joined: map[string]string{},
 		printed: map[raft.NodeID]int{}, allowed: addresses{named: cfg.URLs},
@@ -197,10 +198,11 @@ func (p *programs) join(found []programStatus) {
 	}
 }
 
-// shouldMove reports whether a node's event stream should be switched to the URL at, where the node
-// was just found. A working stream is never switched, because at may be a load balancer that
-// reaches a different node each time. Otherwise the last URL at which the node was found wins,
-// which prefers advertised URLs to those from the command line.
+// shouldMove reports whether a node's event stream should be switched to the URL at which the node
+// was just found. A working stream is never switched, because the new URL may belong to a load
+// balancer that reaches a different node each time. If the node was found at several URLs, the last
+// of them is used. Advertised URLs come after those from the command line, and are therefore
+// preferred.
 func (p *programs) shouldMove(n adapter.Member, at string, found []programStatus) bool {
 	now := p.joined[n.Name]
 	if now == at {

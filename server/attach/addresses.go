@@ -19,7 +19,7 @@ import (
 type addresses struct {
 	named     []string           // URLs from the command line
 	mapped    map[string]string  // URLs from --member, by member name or ID
-	responded map[etcd.ID]string // the command-line URL at which only this member has responded
+	responded map[etcd.ID]string // by member: a command-line URL where only it has responded
 	shared    map[string]bool    // URLs that several members advertise
 	allHosts  bool               // allow advertised URLs on any host
 }
@@ -75,8 +75,8 @@ func (c *Config) ReadURL(written string, secure bool) (string, error) {
 	return at, nil
 }
 
-// urlFor returns the URL at which to poll a member. If no URL is allowed, it returns "" and the
-// disallowed URLs that only this member advertises.
+// urlFor returns the URL at which to poll a member. If none of the member's URLs is allowed, at is
+// empty and others lists the disallowed URLs, except those that other members also advertise.
 func (a *addresses) urlFor(m *etcd.Member) (at string, others []string) {
 	if at := a.mappedURL(m); at != "" {
 		return at, nil

@@ -11,7 +11,7 @@ func TestAddressesAreReadAsPeopleWriteThem(t *testing.T) {
 	for _, test := range []struct {
 		written string
 		secure  bool
-		want    string // the expected URL, or part of the error if it contains a space
+		want    string // the expected URL; a value with a space is part of the expected error
 	}{
 		{"http://127.0.0.1:2379", false, "http://127.0.0.1:2379"},
 		{" HTTPS://etcd.example:2379/ ", false, "https://etcd.example:2379"},

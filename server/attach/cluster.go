@@ -63,8 +63,8 @@ type Config struct {
 
 	Build string
 	Log   *slog.Logger
-	// Tell is called with a line for the terminal whenever the cluster's state changes. It may be
-	// nil, and must not block.
+	// The Tell callback receives a line for the terminal whenever the cluster's state changes. It
+	// may be nil, and must not block.
 	Tell func(line string)
 }
 
@@ -115,8 +115,8 @@ func (c *Cluster) Close() {
 // Title returns a description of the cluster's software and the sampling rate.
 func (c *Cluster) Title() string { return c.title }
 
-// metrics fetches a member's /metrics. The response does not identify the member, so metrics are
-// never read through a load balancer.
+// metrics fetches a member's /metrics. It never uses a load balancer's URL, because the response
+// does not identify its sender and could then come from any member.
 func (c *Cluster) metrics(ctx context.Context, m trace.Member) ([]byte, error) {
 	at := make(chan string, 1)
 	c.do(func() {
@@ -175,8 +175,8 @@ func (c *Cluster) printf(format string, args ...any) {
 	}
 }
 
-// every calls f immediately, then once per interval, and also shortly after soon is signalled. A
-// call that takes longer than the interval delays the next call.
+// every calls f immediately and then once per interval. A signal on the channel soon triggers an
+// earlier call. A call that takes longer than the interval delays the next call.
 func every(ctx context.Context, interval time.Duration, soon <-chan struct{}, f func()) {
 	t := time.NewTicker(interval)
 	defer t.Stop()

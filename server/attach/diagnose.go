@@ -20,7 +20,8 @@ const (
 	maxDetectBytes = 64 << 10 // the maximum number of response bytes to read
 )
 
-// diagnose describes the server at an address, given the result err of attaching to it.
+// diagnose describes the server at an address. err is the result of the attempt to attach to that
+// server.
 func diagnose(ctx context.Context, at string, err error) Standing {
 	var unknown *net.DNSError
 	switch {

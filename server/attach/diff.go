@@ -34,7 +34,8 @@ func diffState(was, is *trace.NodeState) (all []trace.Body) {
 	return append(all, diffLog(was, is)...)
 }
 
-// roleNote returns the note (such as NoteBecameLeader) that announces a member's current role.
+// roleNote returns the decision record (a raft.Note of a kind such as NoteBecameLeader) that
+// announces a member's current role.
 func roleNote(n *trace.NodeState) raft.Note {
 	switch n.Role {
 	case raft.Leader:

@@ -23,7 +23,7 @@ const (
 )
 
 // operatorKey is the context key that marks a request as coming from the operator, the user who
-// started the command.
+// started raftarium.
 type operatorKey struct{}
 
 // asOperator marks a request as coming from the operator, the only user who may send commands.

@@ -24,7 +24,7 @@ func TestTheOperatorChangesTheClusterAndEachChangeIsReported(t *testing.T) {
 	}
 	for _, test := range []struct {
 		cmd  trace.Command
-		want string // the expected change, or an error if it does not start with "infra"
+		want string // the request that etcd receives ("infra..."), or part of the error
 	}{
 		{trace.Command{Kind: trace.CommandTransfer, Node: 3},
 			`infra2 transfer-leadership {"targetID":"3"}`},

@@ -228,7 +228,8 @@ func (in *installation) enableUsers() {
 }
 
 // forwarder is a TCP load balancer. It picks a random backend for each connection, but never the
-// same backend twice in a row, so that it is never mistaken for a single member by chance.
+// same backend twice in a row. Otherwise a run of identical picks could make the load balancer look
+// like a single member.
 type forwarder struct {
 	net.Listener
 	grpcOnly bool // HTTP/1 connections are closed

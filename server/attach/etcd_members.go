@@ -93,8 +93,8 @@ func (c *Cluster) name(m *etcd.Member) string {
 	return fmt.Sprintf("%s (%s)", node, cmp.Or(m.Name, m.ID.String()))
 }
 
-// refresh polls the member list until the cluster is closed. listed is whether the list has been
-// read before.
+// refresh polls the member list until the cluster is closed. The listed argument is true if the
+// list has already been read once.
 func (c *Cluster) refresh(listed bool) {
 	for {
 		interval := listInterval

@@ -139,7 +139,7 @@ func bodyOf(m *tap.Message) raft.Body {
 		case m.Reject:
 			return &raft.AppendEntriesReply{Rejected: index, Hint: raft.Index(m.RejectHint),
 				HintTerm: term, Why: raft.WhyLogConflict}
-		case m.Index == 0: // etcd's log is never empty, so index 0 is the reply to a stale leader.
+		case m.Index == 0: // only a reply to a stale leader has index 0; etcd's log is never empty
 			return &raft.AppendEntriesReply{Why: raft.WhyStaleTerm}
 		}
 		return &raft.AppendEntriesReply{Success: true, Match: index}

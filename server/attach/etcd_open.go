@@ -42,8 +42,8 @@ type contactResult struct {
 	cluster, member etcd.ID
 	version         string
 	members         []etcd.Member
-	// limit explains why etcd provides less detail than usual, for example a missing permission.
-	// err explains why the URL cannot be used at all.
+	// The limit field explains why etcd provides less detail than usual, for example a missing
+	// permission. The err field explains why the URL cannot be used at all.
 	limit, err error
 }
 

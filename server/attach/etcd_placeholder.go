@@ -14,8 +14,9 @@ import (
 // placeholderID is the etcd member ID of the placeholder node.
 const placeholderID = etcd.ID(math.MaxUint64)
 
-// suffrageFact returns the trace.Fact that records whether the set of voters is known. While the
-// member list is unavailable (listed is false), this fact stops the UI from computing a quorum.
+// suffrageFact returns the trace.Fact that tells the UI whether the set of voters is known. The set
+// is unknown while the member list is unavailable (listed is false), and the UI must then not
+// compute a quorum.
 func suffrageFact(listed bool) trace.Fact {
 	if listed {
 		return trace.Fact{Name: trace.FactSuffrage}

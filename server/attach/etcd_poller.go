@@ -20,11 +20,13 @@ type poller struct {
 	stop context.CancelFunc
 	soon chan struct{} // signalled to request an early poll after a relayed message
 
-	// detailed is set while the URL serves /debug/vars, which has more detail than the status call.
+	// The detailed flag is set while the URL serves /debug/vars, which has more detail than the
+	// status call.
 	detailed atomic.Bool
-	// several is set if more than one member has responded at the URL.
+	// The several flag is set if more than one member has responded at the URL.
 	several atomic.Bool
-	// want is the number of members to search for behind the URL. Cluster.loop sets it.
+	// The want field is the number of members to search for behind the URL, in case the URL belongs
+	// to a load balancer. Cluster.loop sets it.
 	want atomic.Int64
 
 	// The fields below are only accessed by the Cluster.loop goroutine.

@@ -22,10 +22,11 @@ type Host interface {
 // Life is a state change of a member's process.
 type Life struct {
 	Member string
-	// What is the kind of change: kill (for any exit of the process), restart, pause or resume.
+	// The What field holds the kind of change: kill (for any exit of the process), restart, pause
+	// or resume.
 	What trace.CommandKind
-	// Why is the cause of an exit: "killed" or "died". Stays means that the process will not be
-	// restarted automatically.
+	// The Why field holds the cause of an exit: "killed" or "died". The Stays field is true if the
+	// process will not be restarted automatically.
 	Why   string
 	Stays bool
 }
@@ -54,8 +55,9 @@ func (p *model) processEvents(id raft.NodeID, l *Life) []trace.Event {
 		body = trace.Paused{Node: id}
 	case trace.CommandResume:
 		body = trace.Resumed{Node: id}
-	// A restart is published only when the member responds again. Start a new boot number now,
-	// because the process may send messages before that.
+	// The process was restarted. The restart event is published only when the member responds
+	// again, but the process may send messages before that. Increment the boot number in the
+	// member's event IDs now, so that those messages are attributed to the new process.
 	default:
 		last := p.nextID(id)
 		p.lastEvent[id] = trace.EventID{Node: id, Boot: last.Boot + 1}
@@ -75,7 +77,8 @@ func (p *model) down(id raft.NodeID) bool {
 	return d != nil && (d.state.Nodes[0].Paused || !d.state.Nodes[0].Alive)
 }
 
-// restart returns the event for a member that was down and responds again with the state found.
+// restart returns the Started event for a member that was down and responds again. The found
+// argument is the member's newly sampled state.
 func (p *model) restart(d *memberView, found *trace.NodeState) trace.Event {
 	return p.emit(d, trace.Started{Restart: true, Term: found.Term, Vote: found.Vote,
 		Base: found.Log.Base, Runs: found.Log.Runs})

@@ -15,7 +15,8 @@ import (
 const laggingSamples = 4
 
 // observeProgress records an etcd leader's replication progress, and uses it to derive the state of
-// the followers that cannot be polled. before is the previous sample of the same member.
+// the followers that cannot be polled. r and before are the current and the previous sample of the
+// same member.
 func (p *model) observeProgress(r, before *etcd.Raft) (events []trace.Event) {
 	id := p.node(r.ID)
 	if r.State != "StateLeader" || len(r.Progress) == 0 || r.ID != p.log.leader {
@@ -44,8 +45,8 @@ func (p *model) observeProgress(r, before *etcd.Raft) (events []trace.Event) {
 
 // classifyProgress classifies a follower as active, behind or inactive from the leader's
 // replication progress. committed is the leader's commit index at the previous sample, which a
-// healthy follower has reached by now. etcd moves a follower to StateProbe when it cannot send to
-// that follower.
+// healthy follower has reached by now. A follower that stays in StateProbe counts as inactive,
+// because etcd uses that state when it cannot send to a follower.
 func (p *model) classifyProgress(id raft.NodeID, progress etcd.Progress,
 	committed uint64) leaderReport {
 	state, known := progressStates[progress.State]

@@ -19,13 +19,13 @@ const (
 	// maxRetries limits the extra requests per round to reach members that responded recently.
 	maxRetries = 6
 	// The first search for members makes maxProbes requests to detect a load balancer, and up to
-	// maxSearch requests to find all members behind it. A balancer that picks randomly among three
-	// members goes undetected in one of 6,500 attempts.
+	// maxSearch requests to find all members behind it. If a load balancer picks randomly among
+	// three members, the chance that it goes undetected is 1 in 6,500.
 	maxProbes = 8
 	maxSearch = 40
-	// Each later search for members makes one request. Searches are infrequent unless the URL is
-	// known to be a load balancer, because 'kubectl port-forward' prints a line for each new
-	// connection.
+	// Each later search for members makes one request, on a new connection. Searches are infrequent
+	// unless the URL is known to be a load balancer, because the URL may belong to 'kubectl
+	// port-forward', which prints a line for each new connection.
 	searchInterval         = 15 * time.Second
 	balancedSearchInterval = time.Second
 )

@@ -110,7 +110,8 @@ func (c *Cluster) reconcile() {
 		if s.at, s.others = c.addresses.urlFor(&c.members[i]); s.at != "" {
 			urls = append(urls, s.at)
 		}
-		// the member list came from the operator's own peer ports, so its URLs are trusted
+		// With relays, the member list comes from the peer ports that the user named, so the URLs
+		// in the list may receive the password.
 		if c.relays != nil {
 			c.etcd.Trust(s.at)
 		}
@@ -222,7 +223,8 @@ func (c *Cluster) whyNotVisible(m *etcd.Member, s *memberState) (reason, remedy 
 		return reasonSharedURL, remedy, nil
 	}
 	if at, err := ReadURL(s.others[0], false); err != nil || address.Loopback(hostOf(at)) {
-		// the advertised URL would not reach the member from this machine
+		// The advertised URL is invalid or a loopback address, so do not suggest adding it to the
+		// command line.
 		return reasonOtherHost, remedy, nil
 	}
 	return reasonOtherHost, nameURL(s.others[0]) + ", or --cluster for all members", nil

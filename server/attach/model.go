@@ -16,7 +16,8 @@ import (
 // and does no I/O. Events derived from polling are marked trace.Sampled, and contain only observed
 // values.
 type model struct {
-	boot        uint32                        // used in event IDs; higher for each new model
+	// the boot number in event IDs; higher for each new model
+	boot        uint32
 	lastEvent   map[raft.NodeID]trace.EventID // the ID of each member's last event
 	nodes       map[etcd.ID]raft.NodeID
 	lastNode    raft.NodeID // the highest NodeID assigned so far
@@ -24,9 +25,10 @@ type model struct {
 	configIndex raft.Index // the commit index when config was first seen; 0 for the initial config
 	views       map[raft.NodeID]*memberView
 	log         inferredLog
-	// managed is set if this program runs the members' processes or relays. An unresponsive member
-	// is then shown as down, with the cause in downReasons. Otherwise it is only shown as not
-	// visible, because the network between us and the member may be at fault.
+	// The managed flag is set if this program runs the members' processes or proxies their traffic.
+	// An unresponsive member is then shown as down, with the cause in downReasons. Without the
+	// flag, the member is only shown as not visible, because the network between this program and
+	// the member may be at fault.
 	managed     bool
 	downReasons map[raft.NodeID]string
 	visibility  map[raft.NodeID]*visibility
@@ -122,8 +124,8 @@ func (p *model) observe(r etcd.Raft) []trace.Event {
 	return slices.Concat(events, p.visible(id), p.observeProgress(&r, &before))
 }
 
-// update returns the events that change a member's published state to want. If incremental events
-// are not sufficient, it appends a key frame with the full state.
+// update returns the events that change a member's published state to the wanted state. If
+// incremental events are not sufficient, it appends an event with the full state (a key frame).
 func (p *model) update(d *memberView, want trace.NodeState) (events []trace.Event) {
 	if !d.state.Nodes[0].Alive {
 		events = append(events, p.restart(d, &want))

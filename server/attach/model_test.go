@@ -25,7 +25,8 @@ func (v *viewer) take(events []trace.Event) {
 		if ev.How != trace.Sampled {
 			v.t.Errorf("%v says that it is exact", ev.Body.Kind())
 		}
-		// merge a member's key frame into the cluster state, as the hub does
+		// A key frame holds one member's full state. Merge it into the cluster state, as hub.Hub
+		// does.
 		if k, ok := ev.Body.(trace.KeyFrame); ok {
 			n := k.State.Nodes[0]
 			for id := raft.NodeID(len(v.state.Nodes)) + 1; id <= n.ID; id++ {

@@ -40,8 +40,8 @@ type session struct {
 	idle    *time.Timer // closes the session some time after its last client disconnects
 }
 
-// NewAsked returns a handler with no attached clusters. may reports whether a request is
-// authorized.
+// NewAsked returns a handler with no attached clusters. The may callback reports whether a request
+// is authorized.
 func NewAsked(cfg Config, may func(*http.Request) bool) *Asked {
 	return &Asked{cfg: cfg, may: may, sessions: map[string]*session{}}
 }
@@ -73,8 +73,8 @@ func (s *session) close() {
 
 // Standing is the JSON response that describes which kind of server was found at an address.
 type Standing struct {
-	Kind string `json:"kind"` // "etcd", "raftarium", "program" for other supported kinds, or ""
-	Why  string `json:"why"`  // why the server cannot be shown; empty if unknown
+	Kind string `json:"kind"` // "etcd", "raftarium", "program" (any other product) or ""
+	Why  string `json:"why"`  // the reason that the server cannot be shown, if known
 }
 
 // ServeHTTP attaches to the cluster at the URL in the address query parameter. A POST returns a

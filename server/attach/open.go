@@ -75,9 +75,9 @@ func (c *Config) withFallbacks(replace map[string]string) Config {
 	return next
 }
 
-// closedPorts returns those fallbacks whose primary URL accepts no TCP connection while the
-// fallback URL does. Switching to them early avoids Open's long timeouts when a firewall drops
-// packets to port 2379.
+// closedPorts returns the entries of fallbacks whose primary URL accepts no TCP connection while
+// the fallback URL does. Open switches to these fallback URLs at once, which avoids a long timeout
+// when a firewall drops packets to port 2379.
 func closedPorts(ctx context.Context, fallbacks map[string]string) map[string]string {
 	accepts := func(at string) bool {
 		u, err := url.Parse(at)

@@ -136,8 +136,8 @@ func TestTheFallbackIsUsedIfTheFirstPortHasNoKnownProgram(t *testing.T) {
 	}
 }
 
-// TestAMemberThatDiesBehindALoadBalancerIsReportedOnce also shows that the others stay visible
-// while some connections fail.
+// TestAMemberThatDiesBehindALoadBalancerIsReportedOnce also checks that the surviving members stay
+// visible while the connections to the dead member fail.
 func TestAMemberThatDiesBehindALoadBalancerIsReportedOnce(t *testing.T) {
 	t.Parallel()
 	m := newMock(t, leader(1, 2, 8, 8, 8, 8), follower(2, 1, 2, 8), follower(3, 1, 2, 8))

@@ -252,9 +252,10 @@ func (p *product) handleSamples(s *productServer, samples []productSample) {
 	p.publish()
 }
 
-// learn extracts information about any member from the latest response at a URL. A response proves
-// who leads its term only if the server's last log entry has that same term, because the server
-// must then have received the entry from that leader.
+// learn updates p.history from the latest response at a URL. The response names a leader, but that
+// may still be the leader of an earlier term. learn attributes the server's current term to that
+// leader only if the server's last log entry has the current term, because the server must then
+// have received the entry from the leader of that term.
 func (p *product) learn(s *productServer) {
 	found := &s.found
 	for i := range p.reported {
@@ -271,8 +272,8 @@ func (p *product) learn(s *productServer) {
 	}
 }
 
-// handleReport applies a new member list and publishes the changes to the UI. all is empty if no
-// server provided the list.
+// handleReport applies a new member list and publishes the changes to the UI. The list is empty if
+// no server provided one.
 func (p *product) handleReport(all []probe.Member) {
 	if len(all) == 0 {
 		for i := range p.reported {

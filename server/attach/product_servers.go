@@ -66,7 +66,8 @@ func (s *productServer) record(got *productSample) {
 }
 
 // differentServers reports whether two responses are known to come from different servers. A Vault
-// standby does not identify itself, but it must differ from the leader that it reports.
+// standby does not identify itself, but it names its leader. If the other response comes from that
+// leader, the servers are different.
 func differentServers(a, b *probe.Server) bool {
 	switch {
 	case a.ID != "" || b.ID != "":
@@ -174,8 +175,8 @@ func isFrom(found *probe.Server, m *probe.Member) bool {
 }
 
 // serverOf returns the polled URL that belongs to a member, or nil. It prefers a URL that is
-// responding. A response is matched by the ID or address that it contains, and by its URL only if
-// it contains neither.
+// responding. A response is matched to the member by the server ID or Raft address in the response.
+// If the response contains neither, the polled URL is compared with the member's URL instead.
 func (p *product) serverOf(m *probe.Member) (best *productServer) {
 	expected := cmp.Or(p.mappedURL(m), m.URL)
 	for _, at := range slices.Sorted(maps.Keys(p.servers)) {

@@ -125,8 +125,9 @@ func (p *product) reportOn(m *probe.Member) leaderReport {
 	return reportNone
 }
 
-// mayLead reports whether a member may be shown as the leader of a term that it did not report
-// itself. Reports lag behind elections, so the term may still be that of the previous leader.
+// mayLead reports whether a member may be shown as the leader of n.Term, when that term comes from
+// the member list and not from the member itself. The member list lags behind elections, so the
+// term may still be the previous leader's term.
 func (p *product) mayLead(n *trace.NodeState) bool {
 	if n.Term == p.term {
 		return n.ID == p.termLeader
@@ -141,7 +142,7 @@ func (p *product) mayLead(n *trace.NodeState) bool {
 	return true
 }
 
-// update returns the events that change a member's published state to want.
+// update returns the events that change a member's published state to the wanted state.
 func (p *product) update(m *probe.Member, own *probe.Server, want trace.NodeState) []trace.Event {
 	var events []trace.Event
 	d := p.model.views[want.ID]

@@ -31,8 +31,8 @@ const (
 	reportInactive leaderReport = trace.ReportedInactive
 )
 
-// current reports whether the leader is in contact with the member, so that the leader's
-// information about that member is up to date.
+// current reports whether the leader is in contact with the member. If so, the leader's information
+// about that member is up to date.
 func (r leaderReport) current() bool { return r == reportActive || r == reportBehind }
 
 // visibility tracks whether this program can poll a member, and if not, why.

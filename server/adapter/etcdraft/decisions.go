@@ -139,8 +139,8 @@ func (w *observer) advanceTerm(term raft.Term) {
 	}
 }
 
-// recordRole records the changes from the previous term, vote, role and leader to those in is, with
-// their inferred reasons.
+// recordRole records how the node's term, vote, role and leader have changed, and infers the reason
+// for each change. The argument holds the new values.
 func (w *observer) recordRole(is roleState) {
 	s := w.State()
 	was := roleState{s.Term, s.Vote, s.Role, s.Leader}
@@ -242,8 +242,8 @@ func (w *observer) append(es []*raftpb.Entry, term raft.Term) {
 	w.Note(n)
 }
 
-// digest returns a hash that identifies an entry. Unlike in package raft, it covers only this entry
-// and not the log prefix, because the earlier entries may have been compacted.
+// digest returns a hash that identifies an entry. Unlike the digests of Raftarium's own Raft core,
+// the hash covers only this entry and not the preceding entries, which may have been compacted.
 func digest(e *raftpb.Entry) raft.Digest {
 	return raft.Digest(0).Append(raft.Term(e.GetTerm()), raft.EntryKind(e.GetType()), e.GetData())
 }

@@ -9,8 +9,8 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// prepare translates an outgoing message of a Ready and queues it in d, to be recorded as sent at
-// Advance.
+// prepare converts an outgoing message of a Ready and appends it to d.sends. The message is
+// recorded as sent when the program calls Advance.
 func (w *observer) prepare(d *pendingReady, m *raftpb.Message) {
 	s := outgoing{}
 	switch m.GetType() {
@@ -43,8 +43,8 @@ func (w *observer) prepare(d *pendingReady, m *raftpb.Message) {
 	d.sends = append(d.sends, s)
 }
 
-// refusal returns the note for a rejected vote request. The library does not report its reason, so
-// the reason is inferred from the request where possible.
+// refusal returns the raft.Note that records why this node rejected a vote request. The library
+// does not report the reason, so refusal infers it from the request where possible.
 func (w *observer) refusal(m *raftpb.Message) raft.Note {
 	s, to := w.State(), number(m.GetTo())
 	r, pre, last := w.voteRequests[to], m.GetType() == raftpb.MsgPreVoteResp, s.Log.Last()

@@ -12,14 +12,14 @@ import (
 const campaignTransfer = "CampaignTransfer"
 
 // translate converts a library message to a raft.Message, and also returns the payload size of its
-// entries. It uses only data that the receiver also has, so that both sides compute the same
-// message ID.
+// entries. The message ID is a hash of fields that both the sender and the receiver see, so both
+// compute the same ID.
 func translate(m *raftpb.Message) (raft.Message, int) {
 	out := raft.Message{From: number(m.GetFrom()), To: number(m.GetTo()),
 		Term: raft.Term(m.GetTerm()), Body: body(m)}
 	out.ID = adapter.Sum(out)
-	// Add the snapshot's details after computing the ID, because a program may modify them in
-	// transit.
+	// Add the snapshot's metadata only after computing the ID. A program may modify the metadata in
+	// transit, and the receiver would then compute a different ID.
 	if s, ok := out.Body.(*raft.InstallSnapshot); ok {
 		s.Snapshot = snapshot(m.GetSnapshot())
 	}

@@ -43,7 +43,8 @@ type pendingReady struct {
 	loads *raft.SnapshotRef
 }
 
-// outgoing is a message in a Ready, with an optional note that is recorded together with it.
+// outgoing is a message in a Ready. If the message results from a decision, such as rejecting a
+// vote, note describes that decision and is recorded together with the message.
 type outgoing struct {
 	message raft.Message
 	size    int
@@ -148,7 +149,8 @@ func (w *observer) know(cs *raftpb.ConfState) {
 	}
 }
 
-// ready records the decisions in a Ready, and stores the Ready's pending work for advance.
+// ready records the role changes, appends and commits in a Ready. It stores the writes, messages
+// and committed entries in w.pending, to be recorded when the program calls Advance.
 func (w *observer) ready(rd *etcd.Ready) {
 	if w.Why != "" {
 		return
@@ -221,7 +223,7 @@ func (w *observer) after(record func()) {
 	}
 }
 
-// campaign notes that the next election was requested by the program and not caused by a timeout.
+// campaign records that the next election was requested by the program and not caused by a timeout.
 func (w *observer) campaign() {
 	w.Begin()
 	defer w.End()

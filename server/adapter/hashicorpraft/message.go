@@ -8,7 +8,8 @@ import (
 )
 
 // request converts a library RPC request to a Raftarium message, and also returns its payload size.
-// It uses only data that the receiver also has, so that both sides compute the same message ID.
+// The message ID is a hash of fields that both the sender and the receiver see, so both compute the
+// same ID.
 func (w *observer) request(from, to raft.ServerID, command any) (m core.Message, size int) {
 	m = core.Message{From: number(from), To: number(to)}
 	switch c := command.(type) {

@@ -27,7 +27,8 @@ type observer struct {
 	transferring bool       // a TimeoutNow was received, so the next election is a transfer
 	ids          map[string]raft.ServerID
 	next         map[core.NodeID]core.Index // the index after the last entry sent to each member
-	// the latest two, because a truncation can revert the latest
+	// confs holds the two latest configurations. If the entry of the latest configuration is
+	// truncated, the node reverts to the previous configuration.
 	confs      []configured
 	installing *raft.InstallSnapshotRequest
 }
@@ -101,8 +102,8 @@ func logOf(logs raft.LogStore, snapshot core.Mark) (log trace.Log) {
 	return log
 }
 
-// runsOf returns the terms of the entries from first to last as runs, using binary search. If it
-// finds a missing entry, the last run has term 0.
+// runsOf returns the terms of the entries from first to last as runs, which are ranges of entries
+// with the same term. It uses binary search. If it finds a missing entry, the last run has term 0.
 func runsOf(logs raft.LogStore, first, last uint64) (runs []trace.Run) {
 	termAt := func(i uint64) uint64 {
 		var l raft.Log

@@ -66,15 +66,16 @@ func (s *snapshotSink) finish(report func()) {
 	})
 }
 
-// snapshotted records a completed snapshot. It distinguishes snapshots received from the leader,
-// written by Raft.Restore, and taken of the node's own state.
+// snapshotted records a completed snapshot. There are three cases: the leader sent the snapshot,
+// Raft.Restore wrote it from a backup, or the node took it of its own state.
 func (w *observer) snapshotted(s *snapshotSink) {
 	w.pollIndexes()
 	switch sent := w.installing; {
 	case sent != nil && core.Index(sent.LastLogIndex) == s.mark.Index:
 		w.installed(s, w.State().Leader)
 	case s.mark.Index > w.State().Log.Last().Index:
-		// Restore skips at least one index, so that every follower needs the snapshot.
+		// Only Raft.Restore writes a snapshot beyond the end of the log. It skips at least one
+		// index, which forces every follower to install the snapshot.
 		w.installed(s, w.ID)
 	default:
 		w.Note(core.Note{Kind: core.NoteSnapshotTaken, Index: s.mark.Index, LogTerm: s.mark.Term,

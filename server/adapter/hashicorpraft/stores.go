@@ -202,8 +202,8 @@ func (w *observer) append(logs []*raft.Log) {
 	w.Note(n)
 }
 
-// digest returns a hash that identifies an entry. Unlike in Raftarium's core, it covers only this
-// entry and not the log prefix, because the earlier entries may have been compacted.
+// digest returns a hash that identifies an entry. Unlike the digests of Raftarium's own Raft core,
+// the hash covers only this entry and not the preceding entries, which may have been compacted.
 func digest(l *raft.Log) core.Digest {
 	return core.Digest(0).Append(core.Term(l.Term), core.EntryKind(l.Type), l.Data)
 }

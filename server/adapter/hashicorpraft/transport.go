@@ -50,7 +50,7 @@ func (w *observer) send(to raft.ServerID, command any) (sent trace.EventID) {
 		switch c := command.(type) {
 		case *raft.RequestPreVoteRequest:
 			if w.campaigning && w.lastPreVote != c {
-				w.lastPreVote = c // one request value is sent to all members, so record it once
+				w.lastPreVote = c // all members get the same request; record the pre-vote once
 				w.Note(core.Note{Kind: core.NoteBecamePreCand, Why: core.WhyElectionTimeout,
 					Term: core.Term(c.Term)})
 				w.Note(core.Note{Kind: core.NoteVoteCounted, Term: core.Term(c.Term), Peer: w.ID,
@@ -154,8 +154,8 @@ func (t *transport) AppendEntries(id raft.ServerID, at raft.ServerAddress,
 	sent, response := t.observer.send(id, c), raft.AppendEntriesResponse{}
 	err := t.Transport.AppendEntries(id, at, c, &response)
 	t.observer.recordResponse(sent, id, c, &response, err)
-	// The library reuses a across requests, so a failed RPC could leave a stale response in it.
-	// That is why a fresh value is recorded and then copied.
+	// The library reuses *a across requests, so after a failed RPC *a could still hold an earlier
+	// response. The RPC therefore fills a fresh value, which is recorded and then copied to *a.
 	*a = response
 	return err
 }

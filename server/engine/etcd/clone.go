@@ -23,7 +23,8 @@ func (c *core) CloneEngine() host.Engine {
 	d := *c
 	copied := copier{}
 	d.node = copyOf(copied, c.node)
-	// the same copy that d.node refers to
+	// The copier has already copied the storage as part of the node, and returns that same copy
+	// here.
 	d.disk.MemoryStorage = copyOf(copied, c.disk.MemoryStorage)
 	rebindTick(d.node)
 	d.log.entries, d.log.marks = slices.Clip(c.log.entries), slices.Clip(c.log.marks)
@@ -153,8 +154,8 @@ type method struct {
 	receiver unsafe.Pointer
 }
 
-// rebindTick binds a copied node's tick function to the copy. The function is a method value, so
-// after copying it would still tick the original node.
+// rebindTick makes the tick function of a copied node operate on that copy. The function is a
+// method value, so without rebinding it would still tick the original node.
 func rebindTick(n *etcd.RawNode) {
 	r := field(reflect.ValueOf(n).Elem(), 0) // RawNode.raft
 	tick := r.Elem().FieldByName("tick").Addr().UnsafePointer()

@@ -27,7 +27,7 @@ type core struct {
 	log        log
 	confs      []confAt // configurations applied since the snapshot, oldest first
 	snapshot   raft.SnapshotRef
-	noted      roleState                   // the term, vote, role and leader last reported in notes
+	noted      roleState                   // the last reported term, vote, role and leader
 	votes      []raft.NodeID               // the votes that this candidate has received
 	rejections map[raft.NodeID]raft.Reason // why each candidate's last vote request failed
 	commit     raft.Index
@@ -143,9 +143,10 @@ func (c *core) Step(now raft.Time, in []raft.Input, out *raft.Output) {
 	out.Wake = c.wake()
 }
 
-// start initializes the timers. If the store found a torn write, that write may have been
-// acknowledged, but etcd assumes that it was not. The node is therefore reported as trusted
-// immediately.
+// start initializes the timers. If the store found a torn write at startup, the node may have lost
+// data that it had acknowledged (NoteDoubtful). etcd assumes that a torn write was never
+// acknowledged and carries on normally, so start immediately reports the node as recovered
+// (NoteTrusted).
 func (c *core) start() {
 	c.ticked, c.deadline = c.now, c.now+c.randomTimeout()
 	if c.doubtful {
@@ -231,8 +232,8 @@ func (c *core) tickFollower() {
 }
 
 // timers ticks a leader, starts an election if the timeout has expired, and expires requests. After
-// a pause, a leader catches up by at most one heartbeat, because a time.Ticker also drops missed
-// ticks.
+// a pause, a leader receives at most one heartbeat interval's worth of missed ticks. This mimics
+// real programs, whose time.Ticker drops missed ticks.
 func (c *core) timers() {
 	c.ticked = max(c.ticked, c.now-heartbeatTicks*c.tick())
 	for c.leads() && c.ticked+c.tick() <= c.now {

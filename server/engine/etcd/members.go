@@ -45,8 +45,9 @@ func (c *core) useConf(i raft.Index, conf raft.Configuration) {
 	c.note(raft.Note{Kind: raft.NoteConfigured, Index: i, Config: conf.Pack()})
 }
 
-// applyConf applies a configuration entry to the etcd node. A leader that is no longer a voter
-// simply steps down in etcd, so applyConf also transfers the leadership, as raft.Node does.
+// applyConf applies a configuration entry to the etcd node. If the entry removes the leader from
+// the voters, etcd's leader only steps down. To match Raftarium's raft.Node, applyConf also
+// transfers the leadership in that case.
 func (c *core) applyConf(e *raft.Entry) {
 	next, err := raft.Packed(e.Data).Unpack()
 	c.must(err)
@@ -60,10 +61,11 @@ func (c *core) applyConf(e *raft.Entry) {
 	c.useConf(e.Index, next)
 }
 
-// difference returns the etcd configuration change that transforms was into next.
+// difference returns the etcd configuration change that transforms the old configuration (was) into
+// the new one (next).
 func difference(was, next *raft.Configuration) (cc raftpb.ConfChangeV2) {
 	if was.Joint() {
-		return cc // an empty change leaves the joint configuration
+		return cc // in etcd, an empty change exits joint consensus
 	}
 	add := func(kind raftpb.ConfChangeType, id raft.NodeID) {
 		cc.Changes = append(cc.Changes, raftpb.ConfChangeSingle{Type: kind, NodeID: uint64(id)})
@@ -107,7 +109,8 @@ func toConfChange(ch *raft.Change) (cc raftpb.ConfChangeV2) {
 	return cc
 }
 
-// configAfter returns the configuration that results from applying cc to was, by etcd's rules.
+// configAfter returns the configuration that results from applying the change cc to a
+// configuration, by etcd's rules.
 func configAfter(was *raft.Configuration, cc raftpb.ConfChangeV2) (raft.Configuration, error) {
 	t := tracker.MakeProgressTracker(1, 0)
 	var err error

@@ -138,8 +138,9 @@ func (c *core) toEtcdMessage(in *raft.Message) raftpb.Message {
 }
 
 // toEtcdSnapshot converts a snapshot's metadata to etcd's type. etcd rejects a snapshot whose
-// configuration does not include the receiver, so a new member adds itself as a learner. The log
-// entry that really adds it follows the snapshot.
+// configuration does not include the receiver. A new member can receive a snapshot that predates
+// the log entry that adds the member, so the member inserts itself into the snapshot's
+// configuration as a learner.
 func (c *core) toEtcdSnapshot(s *raft.SnapshotRef) *raftpb.Snapshot {
 	conf, err := snapshotConf(&c.cfg, s.Config)
 	c.must(err)
@@ -160,7 +161,8 @@ func (c *core) receive(in *raft.Message) {
 		c.arriving = s
 	}
 	if c.loading && c.out.Save.Finish != nil {
-		// Drop the message, because one raft.Write cannot hold both a snapshot and later entries.
+		// This step's raft.Write already installs a snapshot, and cannot also hold later entries.
+		// Drop the message.
 		return
 	}
 	c.received = *in

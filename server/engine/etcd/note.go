@@ -41,7 +41,7 @@ func (c *core) role(st *etcd.BasicStatus) raft.Role {
 	return raft.Learner
 }
 
-// noteRole emits notes for any changes of the term, vote, role and leader.
+// noteRole emits a raft.Note for each change of the term, vote, role and leader.
 func (c *core) noteRole() {
 	st, was := c.node.BasicStatus(), c.noted
 	is := roleState{raft.Term(st.Term), raft.NodeID(st.Vote), c.role(&st), raft.NodeID(st.Lead)}
@@ -99,7 +99,7 @@ func (c *core) noteRole() {
 	}
 }
 
-// noteVote emits a note for a vote response that this candidate is about to count.
+// noteVote emits a raft.Note for a vote response that this candidate is about to count.
 func (c *core) noteVote(m *raftpb.Message) {
 	term, voter, pre := raft.Term(m.Term), raft.NodeID(m.From), m.Type == raftpb.MsgPreVoteResp
 	switch {
@@ -129,9 +129,10 @@ func (c *core) countSaved(i raft.Index) (count uint32) {
 	return count
 }
 
-// resetElectionTimer restarts the election timeout. It emits a note only with CheckQuorum. Without
-// that option, etcd lets a partitioned node disrupt a healthy leader, so the checks of timeouts
-// must not run.
+// resetElectionTimer restarts the election timeout. It reports the new deadline in a raft.Note only
+// if CheckQuorum is enabled, because that report activates the safety checks of timeouts. Without
+// CheckQuorum, etcd lets a partitioned node disrupt a healthy leader, which would fail those
+// checks.
 func (c *core) resetElectionTimer(why raft.Reason, peer raft.NodeID) {
 	c.deadline = c.now + c.randomTimeout()
 	if c.cfg.CheckQuorum {
@@ -156,8 +157,8 @@ func (c *core) noteCommit() {
 		LogTerm: m.Term, Count: count})
 }
 
-// noteRejection emits a note with the reason why the node rejects a vote or append request. etcd
-// does not report the reason, so it is inferred from the request being processed.
+// noteRejection emits a raft.Note with the reason why the node rejects a vote or append request.
+// etcd does not report the reason, so it is inferred from the request being processed.
 func (c *core) noteRejection(m *raftpb.Message) {
 	last := c.log.last()
 	switch b := c.received.Body.(type) {
@@ -190,7 +191,7 @@ func (c *core) noteRejection(m *raftpb.Message) {
 	}
 }
 
-// noteEntry emits a note for the entry that was just appended to the log.
+// noteEntry emits a raft.Note for the entry that was just appended to the log.
 func (c *core) noteEntry() {
 	m, i := c.log.last(), c.log.last().Index
 	n := raft.Note{From: i, To: i, Digest: m.Digest, Pos: m.Pos}

@@ -21,12 +21,12 @@ type played struct {
 	failed      string       // the first scenario step that failed
 }
 
-// checkpoint is the cluster's state at one caption of a scenario.
+// checkpoint is the cluster's state at one caption (a line of narration) in a scenario.
 type checkpoint struct {
 	caption string
 	servers []string
-	// mixed means that running members are in different terms, so the outcome depends on the order
-	// of messages.
+	// The mixed flag is set if running members are in different terms. The outcome then depends on
+	// the order of messages.
 	mixed bool
 }
 
@@ -107,8 +107,9 @@ func (w *watcher) take(ev *trace.Event) {
 func (w *watcher) checkpoint(caption string) checkpoint {
 	r := checkpoint{caption: caption}
 	conf, led, term := w.members()
-	// Raftarium's core learns a committed configuration from the leader, while etcd restores it at
-	// startup.
+	// Without a leader, keep the previous configuration, because the engines may disagree: after a
+	// restart, etcd restores the committed configuration at once, while Raftarium's core learns
+	// from the leader that the configuration is committed.
 	if led || len(w.conf.Voters) == 0 {
 		w.conf = conf
 	}
@@ -140,8 +141,8 @@ func (w *watcher) checkpoint(caption string) checkpoint {
 		logs = append(logs, last)
 		line := fmt.Sprintf("%v %s, term %d, vote %v, log to %d of term %d like that of S%d", n.ID,
 			role, n.Term, vote, last.Index, last.Term, like+1)
-		// Without a leader, etcd's followers may have learned of a commit that Raftarium's have
-		// not.
+		// Compare applied indexes only under a leader. Without a leader, etcd's followers may have
+		// learned of a commit that Raftarium's followers have not.
 		if led && n.Term == term {
 			line += fmt.Sprintf(", applied %d", w.applied[n.ID])
 		}
@@ -171,9 +172,9 @@ func (w *watcher) members() (conf raft.Configuration, led bool, term raft.Term) 
 	return conf, led, term
 }
 
-// differs describes the first caption at which the two runs differ, or returns "" if they agree.
-// raced means that members were in different terms before that, so that a difference may be
-// legitimate.
+// differs describes the first checkpoint at which the two runs differ, or returns "" if they agree.
+// raced is true if members were in different terms at that checkpoint or the previous one. The
+// difference may then be due to message order and not to a bug.
 func (p *played) differs(etcd *played) (how string, raced bool) {
 	for i := range min(len(p.checkpoints), len(etcd.checkpoints)) {
 		a, b := &p.checkpoints[i], &etcd.checkpoints[i]

@@ -8,8 +8,8 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// pendingRead is a linearizable read in progress. index is its read index, and is valid once known
-// is set.
+// pendingRead is a linearizable read in progress. The index field holds its read index, and is
+// valid only if the known field is true.
 type pendingRead struct {
 	ref   raft.Ref
 	id    uint64
@@ -89,8 +89,8 @@ func (c *core) answerReads() {
 	})
 }
 
-// roundOf maps the ReadIndex context of a heartbeat to a round number, and emits a note when a new
-// round starts. Round 1 is used for heartbeats without a context.
+// roundOf maps the ReadIndex context of a heartbeat to a round number, and emits NoteReadBegun when
+// a new round starts. Round 1 is used for heartbeats without a context.
 func (c *core) roundOf(read []byte) uint64 {
 	if len(read) == 0 {
 		return 1
@@ -113,7 +113,8 @@ func (c *core) contextOf(round uint64) []byte {
 	return encodeID(c.rounds[round-2])
 }
 
-// noteReadConfirmed emits a note that a quorum has acknowledged the heartbeats for a read.
+// noteReadConfirmed reports in a raft.Note that a quorum has acknowledged the heartbeats for a
+// read.
 func (c *core) noteReadConfirmed(id uint64) {
 	c.note(raft.Note{Kind: raft.NoteReadConfirmed, Why: raft.WhyQuorumAnswered, Index: c.commit,
 		Round: c.roundOf(encodeID(id))})

@@ -26,7 +26,8 @@ func (c *core) processReady() {
 			for _, m := range ready.Messages {
 				switch {
 				case m.To == etcd.LocalAppendThread, m.To == etcd.LocalApplyThread:
-				// like Raftarium's core, request votes only after persisting the own vote
+				// As in Raftarium's core, a candidate requests votes only after persisting its own
+				// vote.
 				case m.Type == raftpb.MsgVote:
 					c.sendSaved(m)
 				default:

@@ -35,7 +35,7 @@ type deferredChange struct {
 	change raft.Change
 }
 
-// pendingTransfer is a leader transfer in progress. to is 0 if there is none.
+// pendingTransfer is a leader transfer in progress. The to field is 0 if there is no transfer.
 type pendingTransfer struct {
 	ref raft.Ref
 	to  raft.NodeID
@@ -69,8 +69,9 @@ func (c *core) propose(data []byte) {
 	c.trackProposal(c.node.Propose(data))
 }
 
-// trackProposal handles the result err of proposing an entry. It either rejects the request, or
-// registers it to be answered when the entry is applied.
+// trackProposal handles the result of proposing an entry. If etcd dropped the proposal,
+// trackProposal rejects the request. Otherwise it registers the request, to be answered when the
+// entry is applied.
 func (c *core) trackProposal(err error) {
 	switch {
 	case errors.Is(err, etcd.ErrProposalDropped) && c.leads():
@@ -83,9 +84,10 @@ func (c *core) trackProposal(err error) {
 	}
 }
 
-// change proposes a membership change under the same conditions as raft.Node: no other change is in
-// progress, and the leader has committed an entry in its term. etcd alone would accept a change
-// earlier, and would reject one only by appending an empty entry.
+// change proposes a membership change under the same conditions as Raftarium's raft.Node: no other
+// change is in progress, and the leader has committed an entry in its term. The conditions are
+// checked here because etcd accepts a change earlier, and rejects a change silently, by appending
+// an empty entry in its place.
 func (c *core) change(ch *raft.Change) {
 	want, err := configAfter(c.conf(), toConfChange(ch))
 	m, _ := c.log.mark(c.commit)
@@ -148,7 +150,8 @@ func (c *core) dropRequests(why raft.Reason) {
 	c.proposals, c.reads, c.sent, c.deferred = nil, nil, nil, deferredChange{}
 }
 
-// transfer handles a request to transfer the leadership. If to is 0, it chooses the target itself.
+// transfer handles a request to transfer the leadership. If the request names no target (0),
+// transfer chooses the target.
 func (c *core) transfer(to raft.NodeID) {
 	if to == 0 {
 		to = c.transferTarget(c.conf())

@@ -26,8 +26,8 @@ func withFault(f fault) func(raft.Config, raft.Image) (host.Engine, error) {
 
 // swarmOf returns the random simulation settings for a seed, without the features that etcd's
 // library lacks: clock-based leases, preferred leaders, entry bodies stored only on disk, and
-// recovery from data loss. It stays below swarm reach 5, which adds disks and links that need
-// adaptive timeouts.
+// recovery from data loss. It uses version 4 of the settings generator (see sim.NewestReach),
+// because version 5 adds disks and links that need adaptive timeouts.
 func swarmOf(seed uint64, f fault) sim.Config {
 	cfg := sim.SwarmWithin(4, seed, 10*raft.Second)
 	cfg.Engine = withFault(f)

@@ -88,7 +88,7 @@ func (v *Viewer) verify() {
 			v.t.Errorf("no message was seen of the class %v", class)
 		}
 	}
-	for _, b := range v.State.Broken { // violations that the hub detected
+	for _, b := range v.State.Broken { // violations detected on the server side
 		v.t.Errorf("%s: %s", b.Check, b.Text)
 	}
 	for _, r := range v.Checker.Report() {
@@ -99,9 +99,9 @@ func (v *Viewer) verify() {
 	}
 }
 
-// unobservable lists the checks that may be skipped for programs with an adapter. Exact times are
-// unknown, etcd activates a configuration only when it is applied, and adapters do not see client
-// requests.
+// unobservable lists the safety checks that may be skipped for programs with an adapter. These
+// checks need exact times or client requests, which adapters do not see, or they assume that a
+// configuration takes effect when it is appended, whereas etcd waits until it is applied.
 var unobservable = map[string]bool{"termsUndisturbed": true, "timeoutsLawful": true,
 	"configInForce": true, "readsFresh": true, "readsProven": true, "writesKept": true,
 	"oneOutcome": true}

@@ -26,7 +26,7 @@ import (
 
 var debug = os.Getenv("DEBUG") != ""
 
-// Patience is the timeout of every wait.
+// Patience is how long the tests wait for any condition before they fail.
 const Patience = 30 * time.Second
 
 // Viewer is a websocket client that receives a cluster's events in the same way as the web UI, and
@@ -35,7 +35,7 @@ type Viewer struct {
 	State   trace.State
 	Checker *check.Checker
 	Seen    map[trace.Class]int // the number of delivered messages, by class
-	// Snapshots holds each node's NoteSnapshotTaken and NoteSnapshotInstalled notes.
+	// Snapshots holds the records of the snapshots that each node has taken or installed.
 	Snapshots map[raft.NodeID][]raft.Note
 
 	t      *testing.T
@@ -75,7 +75,8 @@ func Look(t *testing.T, urls ...string) *Viewer {
 	return v
 }
 
-// Until processes events until holds returns true. It fails the test after a timeout.
+// Until processes events until the condition holds() is true. After a timeout it fails the test,
+// using what to describe the condition.
 func (v *Viewer) Until(what string, holds func() bool) {
 	v.t.Helper()
 	ctx, cancel := context.WithTimeout(v.t.Context(), Patience)

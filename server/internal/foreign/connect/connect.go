@@ -26,7 +26,8 @@ type Options struct {
 	PasswordFile string
 }
 
-// ErrNoAddress reports that no address was given. Its text follows the name of a command.
+// ErrNoAddress reports that no address was given. Its text is meant to be printed after the name of
+// a command.
 var ErrNoAddress = errors.New("needs the client URL of an etcd, as http://127.0.0.1:2379, or " +
 	"--preset")
 
@@ -43,8 +44,9 @@ type Target struct {
 // with the variables and accepts only etcd.
 type Plan struct {
 	Chosen Target
-	// bare is the target without the ETCDCTL_* variables. It is nil if no variable is set, or if
-	// the address is known to be etcd's because it came from a variable or a preset.
+	// bare is the target without the ETCDCTL_* variables. It is nil if no variable is set. It is
+	// also nil if the address came from a variable or a preset, because the cluster is then known
+	// to be etcd.
 	bare *Target
 	// variables lists the ETCDCTL_* variables that Chosen uses.
 	variables []string
@@ -134,8 +136,9 @@ func (p *Plan) Open(ctx context.Context) (*attach.Cluster, error) {
 	if err == nil || len(p.variables) == 0 {
 		return c, err
 	}
-	// The TLS settings in the variables may be for a different cluster, so try without them. This
-	// attempt has no login, so a failed handshake cannot cause a password to be sent unencrypted.
+	// The TLS settings in the variables may be for a different cluster, so retry without the
+	// variables. The retry may be unencrypted, so it is made only if it involves no login.
+	// Otherwise a failed TLS handshake could cause a password to be sent in plain text.
 	variables := strings.Join(p.variables, ", ")
 	if b := p.bare; b != nil && b.Config.User == "" && !slices.Equal(b.Config.URLs,
 		p.Chosen.Config.URLs) {
@@ -147,8 +150,10 @@ func (p *Plan) Open(ctx context.Context) (*attach.Cluster, error) {
 	return nil, fmt.Errorf("%w\nthese environment variables were used: %s", err, variables)
 }
 
-// OpenRelays parses arguments of the form ANNOUNCED=LISTENS, one for each etcd member, and listens
-// on each announced peer address. On failure it closes all listeners.
+// OpenRelays parses arguments of the form ANNOUNCED=LISTENS, one for each etcd member. ANNOUNCED is
+// the peer address that the member advertises, and LISTENS is the address on which the member
+// really listens. OpenRelays listens on each advertised address. On failure it closes all
+// listeners.
 func OpenRelays(args []string) (relays []attach.Relay, err error) {
 	for _, arg := range args {
 		var r attach.Relay

@@ -123,7 +123,7 @@ func (c *Client) health(ctx context.Context, at string) (all []probe.Member) {
 			leaders++
 		}
 		contact := reachable[h.SerfStatus]
-		// a new leader has had no response from this member yet
+		// A newly elected leader reports term 0 for a member that has not responded to it yet.
 		if contact == probe.Yes && h.LastTerm == 0 {
 			contact = probe.Unknown
 		}

@@ -74,7 +74,7 @@ func needsLogin(err error, token string) bool {
 	case textNoUser, textInvalidToken, textOldRevision:
 		return true
 	case textDenied:
-		return token == "" // etcd has used the common name of the client certificate as the user
+		return token == "" // without a token, etcd uses the certificate's common name as user
 	}
 	return false
 }

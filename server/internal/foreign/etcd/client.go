@@ -114,7 +114,8 @@ func (c *Client) send(ctx context.Context, at, token string, r *request) error {
 		if !r.readOnly || !errors.As(err, &unexpected) && !isOtherProtocol(err) {
 			return err
 		}
-		// The server or the proxy at this URL may have been reconfigured.
+		// The route no longer works, perhaps because the server or its proxy was reconfigured.
+		// Detect the route again.
 	}
 	if r.readOnly {
 		return c.findRoute(ctx, at, token, r)

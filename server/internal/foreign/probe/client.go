@@ -52,9 +52,9 @@ func NoRedirect(*http.Request, []*http.Request) error { return http.ErrUseLastRe
 // Close closes idle connections. The client remains usable.
 func (c *Client) Close() { c.http.CloseIdleConnections() }
 
-// Get requests at+path and unmarshals the JSON response into result. It accepts status 200 and the
-// status codes in also, because some products send a valid report with an error status. Errors are
-// one-sentence messages for the user.
+// Get requests at+path and unmarshals the JSON response into result. It accepts status 200 and any
+// status codes passed as the last arguments, because some products send a valid report with an
+// error status. Errors are one-sentence messages for the user.
 func (c *Client) Get(ctx context.Context, at, path string, result any, also ...int) error {
 	if err := c.identify(ctx, at); err != nil {
 		return err

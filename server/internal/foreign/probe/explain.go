@@ -155,12 +155,12 @@ func Unreachable(err error) bool {
 		isTimeout(err)
 }
 
-// NetworkProblem returns a user-facing explanation of why a request to at got no response, or "" if
-// the cause is unknown. If the connection was refused, it appends question, such as "is Consul
-// running?".
+// NetworkProblem returns a user-facing explanation of why a request to a URL got no response, or ""
+// if the cause is unknown. If the connection was refused, it appends the given question, such as
+// "is Consul running?".
 func NetworkProblem(at string, err error, question string) string {
 	var dns *net.DNSError
-	u, _ := url.Parse(at) // at has already been validated
+	u, _ := url.Parse(at) // the URL has already been validated
 	switch {
 	case errors.As(err, &dns) && dns.IsNotFound:
 		return fmt.Sprintf("cannot be found: there is no host named %s", u.Hostname())

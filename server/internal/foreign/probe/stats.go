@@ -15,8 +15,9 @@ type Stats struct {
 var states = map[Enum]State{"leader": Leader, "follower": Follower, "candidate": Candidate}
 
 // Server converts the statistics to a Server. hashicorp/raft does not read the fields atomically,
-// so they can be inconsistent during an election. A leader starts its term by appending an entry,
-// so if a leader's last entry has a different term, Server returns the state Changing.
+// so they can be inconsistent during an election. A leader starts its term by appending an entry.
+// If the statistics show a leader whose last entry is from another term, they are therefore
+// inconsistent, and Server returns the state Changing.
 func (s *Stats) Server() Server {
 	all := Server{State: states[s.State], Term: uint64(s.Term), Commit: uint64(s.Commit),
 		Applied: uint64(s.Applied), LastIndex: uint64(s.LastIndex), LastTerm: uint64(s.LastTerm),

@@ -17,9 +17,9 @@ import (
 // Name is the product's name in messages.
 const Name = "Vault"
 
-// Refresh intervals for the members' client URLs. Every authenticated request adds an entry to
-// Vault's audit log and the URLs rarely change, so they are cached. The shorter interval applies
-// while some member's URL is missing.
+// Refresh intervals for the cache of the members' client URLs. The URLs are cached because they
+// rarely change, and because every authenticated request adds an entry to Vault's audit log. The
+// shorter interval applies while some member's URL is missing.
 const (
 	urlsRefresh       = 30 * time.Second
 	missingURLRefresh = 5 * time.Second
@@ -94,7 +94,8 @@ func (c *Client) get(ctx context.Context, at, path string, result any) error {
 		Err: ErrSealed}
 	var s sealStatus
 	switch {
-	// Check this response first, because a second request may reach another server.
+	// Check the original response before requesting the seal status, because behind a load balancer
+	// a second request may reach another server.
 	case bytes.Contains(unexpected.Body, []byte("is sealed")):
 		return sealed
 	case c.api.Get(ctx, at, "/v1/sys/seal-status", &s) != nil || s.Sealed == nil:

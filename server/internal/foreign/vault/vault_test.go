@@ -10,7 +10,7 @@ import (
 	"github.com/raftarium/raftarium/server/internal/foreign/probe/probetest"
 )
 
-// TestAClusterIsRead reads what Vault 2.0.1 answered.
+// TestAClusterIsRead parses recorded responses of Vault 2.0.1.
 func TestAClusterIsRead(t *testing.T) {
 	c := probetest.Serve(t, 3, probetest.Read(t, "testdata/vault.json"))
 	if !Recognise(t.Context(), c.URLs[2], nil) {
@@ -33,8 +33,8 @@ func TestAClusterIsRead(t *testing.T) {
 	}
 }
 
-// TestAMemberThatIsDownIsNotHeardOf reads what the new leader says of the killed one: that it is
-// alive.
+// TestAMemberThatIsDownIsNotHeardOf checks that a killed leader does not count as reachable,
+// although the new leader still reports its status as "alive".
 func TestAMemberThatIsDownIsNotHeardOf(t *testing.T) {
 	c := probetest.Serve(t, 2, probetest.Read(t, "testdata/vault-elected.json"))
 	client := New(nil, "secret")
@@ -46,7 +46,8 @@ func TestAMemberThatIsDownIsNotHeardOf(t *testing.T) {
 	}
 }
 
-// TestTheLeaderAndItsTermComeFromOneResponse has an election between the two requests.
+// TestTheLeaderAndItsTermComeFromOneResponse simulates an election between the request for the Raft
+// configuration and the request for the autopilot state.
 func TestTheLeaderAndItsTermComeFromOneResponse(t *testing.T) {
 	const state = "2 /v1/sys/storage/raft/autopilot/state"
 	r := probetest.Read(t, "testdata/vault.json")

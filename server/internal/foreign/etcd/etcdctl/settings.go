@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// The names of the settings. All but ServerName are flags of etcdctl.
+// The names of the settings. Each of them except ServerName is also the name of an etcdctl flag.
 const (
 	Endpoints         = "endpoints"
 	Cluster           = "cluster"

@@ -27,7 +27,7 @@ type Config struct {
 	Page    attach.Access // where the web UI is served
 	Build   string
 	Log     *slog.Logger
-	Tell    func(line string) // as in attach.Config
+	Tell    func(line string) // receives status lines for the terminal
 }
 
 // Cluster is a set of etcd processes on this machine. It runs from Start until Stop.

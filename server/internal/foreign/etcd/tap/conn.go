@@ -149,8 +149,9 @@ func (c *conn) allow(x *exchange) Fate {
 	t, forward := c.relay.tap, link{c.dialer, c.member()}
 	t.mu.Lock()
 	cut := t.cuts[x.direction]
-	// Requests without Raft messages need both directions of the link, and some of them do not
-	// identify their sender.
+	// A request without Raft messages is refused if either direction of the link is cut. If the
+	// request does not identify its sender, it is refused only if all links of the receiver are
+	// cut.
 	if x.kind == other {
 		cut = t.cuts[forward] || t.cuts[link{forward.to, forward.from}] ||
 			forward.from == 0 && t.isolated(forward.to)

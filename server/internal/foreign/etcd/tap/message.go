@@ -98,8 +98,8 @@ func (f *fields) number() (n uint64, err error) {
 	return n, errFormat
 }
 
-// field is a protobuf field header. value is the field's value for a varint, and its length for a
-// length-delimited field.
+// field is the header of a protobuf field. For a varint, value holds the number itself. For a
+// length-delimited field, value holds the length.
 type field struct {
 	number    uint64
 	value     uint64
@@ -153,7 +153,7 @@ func (f *fields) inner(size uint64) fields {
 }
 
 // each calls visit for every field of the message. For a length-delimited field, visit may read the
-// content from in; any unread content is skipped.
+// content from its second argument; any unread content is skipped.
 func (f *fields) each(visit func(d field, in *fields) error) error {
 	for f.left > 0 {
 		d, err := f.next()

@@ -77,8 +77,8 @@ func listen(t *testing.T) net.Listener {
 	return l
 }
 
-// member starts a fake member that accepts one connection, reads asked bytes and then writes
-// answer.
+// member starts a fake member that accepts one connection, reads the given number of bytes and then
+// writes the answer.
 func member(t *testing.T, asked int, answer []byte) (at string, got <-chan []byte) {
 	l, read := listen(t), make(chan []byte, 1)
 	go func() {

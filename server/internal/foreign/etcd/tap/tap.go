@@ -33,7 +33,7 @@ type Config struct {
 	// Message is called for each Raft message before the message is forwarded.
 	Message func(m *Message, fate Fate)
 	// ParseError is called when the traffic on a connection can no longer be parsed. The traffic is
-	// still forwarded. from or to is 0 if that member is unknown.
+	// still forwarded. The ID of an unknown member is 0.
 	ParseError func(from, to ID, err error)
 	Log        *slog.Logger
 }
@@ -70,8 +70,8 @@ type relay struct {
 	member   ID     // 0 until a request header names the member; guarded by tap.mu
 }
 
-// Relay starts forwarding the connections of l to a member that listens on the host:port to. Close
-// closes l.
+// Relay starts forwarding the connections that l accepts to the member at the given host:port.
+// Tap.Close closes l.
 func (t *Tap) Relay(l net.Listener, to string) {
 	r := &relay{tap: t, listener: l, to: to}
 	t.mu.Lock()

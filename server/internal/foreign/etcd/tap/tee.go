@@ -11,10 +11,10 @@ const maxBuffered = 1 << 20
 // errBufferFull means that a request's headers exceed maxBuffered.
 var errBufferFull = errors.New("the request is too long to be looked at before it is passed on")
 
-// teeReader is like io.TeeReader, but writes each chunk only at the start of the next Read. By then
-// the caller has parsed the chunk and reported its messages, so a message is always reported before
-// its reply. Writing before the next Read blocks also ensures that no chunk is delayed while
-// waiting for more input.
+// teeReader is like io.TeeReader, but forwards each chunk only at the start of the next Read. By
+// then the caller has parsed the chunk and reported its messages, so a message is always reported
+// before its reply. The chunk is forwarded before that Read blocks, so no chunk has to wait for
+// more input.
 type teeReader struct {
 	from io.Reader
 	to   io.Writer
