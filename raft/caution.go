@@ -4,11 +4,11 @@ package raft
 // uses the membership that it finds there. If the membership has changed since, the servers of that
 // obsolete configuration could elect a leader among themselves, which would be a split brain.
 //
-// The current members connect to the server soon after it starts, so it waits for Config.Caution
-// before it campaigns. If it receives a message from a server that its configuration does not list,
-// it does not campaign at all until it has heard from a leader. After that, mustListen prevents it
-// from campaigning with a log that is less up to date than the leader's. In the meantime the server
-// votes and follows as usual.
+// The server therefore waits for Config.Caution before it campaigns, which gives the current
+// members time to connect to it. If it receives a message from a server that its configuration does
+// not list, it does not campaign at all until it has heard from a leader. After that, mustListen
+// prevents it from campaigning with a log that is less up to date than the leader's. In the
+// meantime the server votes and follows as usual.
 
 // caution holds the conditions under which a server that may have lost its whole store
 // (Image.Forgot) delays its campaign.
@@ -30,8 +30,8 @@ func (n *Node) beginCaution() {
 
 // watchSender checks whether m comes from a server that the configuration does not list, which
 // shows that the configuration is obsolete. It ignores a candidate whose log is not more up to date
-// than ours: that is a removed server which is still running, and waiting because of it could leave
-// the cluster without any candidate.
+// than ours, because that candidate is a removed server which is still running. If such a message
+// stopped servers from campaigning, the cluster could be left without any candidate.
 func (n *Node) watchSender(m *Message) {
 	c := &n.caution
 	if !n.forgot || c.unlisted != 0 || m.Term == 0 || n.conf().Member(m.From) {

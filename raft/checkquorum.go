@@ -8,8 +8,8 @@ import "github.com/raftarium/raftarium/raft/quorum"
 func (n *Node) checkQuorum() {
 	n.quorumAt = n.now + n.quorumInterval()
 	n.countRoom()
-	// A transfer target that was sent TimeoutNow receives no heartbeats, so it counts as reachable
-	// even though it sends no replies.
+	// The leader stops sending heartbeats to a transfer target once it has sent TimeoutNow. The
+	// target then has nothing to reply to, so it counts as reachable without replies.
 	voters, outgoing := n.tallyPeers(func(p *progress) bool {
 		return p.contact == contactRecent || n.toldToStand(p)
 	})

@@ -16,7 +16,8 @@ const (
 	// DamageShortened means that an unknown amount is missing at the end of the log.
 	DamageShortened
 	// DamageUnknown means that an earlier start had already marked the store as possibly
-	// incomplete, and that the cause was either not recorded or worse than a torn batch.
+	// incomplete. Either that start did not record the cause, or the cause was worse than a torn
+	// batch.
 	DamageUnknown
 )
 

@@ -69,8 +69,9 @@ func TestCommandsThatFreeSpaceAreAcceptedOnFullDisks(t *testing.T) {
 	}
 }
 
-// A leader that has free space learns from acknowledgements that no quorum has any. From a
-// rejection it learns that the followers cannot even store commands that free space.
+// This test checks what a leader with free disk space learns about its followers. Their
+// acknowledgements show that no quorum has free space. A rejection shows that they cannot even
+// store commands that free space.
 func TestALeaderKnowsOfFullDisks(t *testing.T) {
 	r := shortOfRoom(t, 2)
 	if a := r.outcome("+x"); a.Outcome != raft.OutcomeOK {

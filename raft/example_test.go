@@ -56,8 +56,8 @@ func step(now raft.Time, m *machine, all map[raft.NodeID]*machine, out *raft.Out
 }
 
 // snapshot saves the state machine. The Node compacts its log when it is told that the snapshot is
-// durable, so the image must refer to the snapshot by then. Image.Save sets that reference only for
-// snapshots that were received from a leader.
+// durable, so m.disk must refer to the snapshot by then. This function sets the reference itself,
+// because Image.Save sets it only for snapshots that were received from a leader.
 func (m *machine) snapshot(applied raft.Index) {
 	mark, _ := m.node.MarkAt(applied)
 	m.file = strings.Join(m.words, " ")

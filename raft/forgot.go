@@ -5,15 +5,17 @@ import "slices"
 // Recovery from a lost or rolled-back disk (Image.Forgot). If a disk is replaced by an empty one or
 // by an older copy of itself, the server loses its term and vote as well as log entries. It may
 // have voted in a later term, and thereby promised to reject further entries from the current
-// leader. Its acknowledgements therefore do not count until the leader has committed, without its
-// help, an entry that was created after its restart: the regain entry. A candidate that still holds
-// the forgotten vote cannot win after that, because the servers with the regain entry reject it.
+// leader. The leader therefore appends a new entry, called the regain entry, and does not count the
+// server's acknowledgements until the other servers have committed that entry. A candidate that
+// still holds the forgotten vote cannot win after that, because the servers with the regain entry
+// reject the candidate.
 //
 // The server may also have lost membership changes. The servers that lost data can be a majority of
 // an obsolete configuration even if they are a minority of the current one. The server therefore
-// first listens for twice the maximum election timeout, during which every server without a leader
-// campaigns. After that it neither campaigns with, nor votes for, a log that is less up to date
-// than the best log that it has heard of.
+// first stays out of elections for twice the maximum election timeout. In that time every server
+// without a leader campaigns, and thereby reveals where its log ends. Afterwards the server neither
+// campaigns with, nor votes for, a log that is less up to date than the best log that it has heard
+// of.
 //
 // The host can detect an empty disk, and sets Image.Forgot. An older copy may be undetectable for
 // both the host and the Node. For that case, a leader remembers how much each member has
@@ -22,9 +24,10 @@ import "slices"
 
 // lossTracker is the state with which a leader detects that a member has lost data.
 type lossTracker struct {
-	acked      Index  // the member's highest match index before that was last reset
-	short      bool   // since its last restart, the member's log has appeared to end before acked
-	remind     bool   // appends carry a Reminder until the member acknowledges acked again
+	acked Index // the member's highest match index before the leader last reset it
+	// the member's log has appeared to end before index acked since the member's last restart
+	short      bool
+	remind     bool   // appends carry a Reminder until the member acknowledges index acked again
 	shortEnd   Index  // where the log appeared to end, if short is set
 	reportedIn uint64 // ID of the newest message in which the member reported a loss of data
 	// regained is the first heartbeat round after the member confirmed that it has recovered. A
@@ -38,10 +41,11 @@ type unsavedLog struct {
 	end    Mark
 }
 
-// recordLogEnd records where another server's log ends, for mustListen. If that log was durable,
-// the record is permanent. Otherwise the other server can still lose those entries in a power
-// failure, and then no log might ever reach that far again. Such a record is therefore replaced
-// when the same server reports another end.
+// recordLogEnd records where another server's log ends, so that mustListen can refuse logs that are
+// less up to date. If the other server's log was durable (saved is true), the record is permanent.
+// Otherwise the other server can still lose its newest entries in a power failure, and a permanent
+// record could then block every candidate forever. The record of an unsaved log is therefore
+// replaced when the same server reports another end.
 func (n *Node) recordLogEnd(server NodeID, end Mark, saved bool) {
 	if !n.forgot {
 		return
@@ -57,8 +61,9 @@ func (n *Node) recordLogEnd(server NodeID, end Mark, saved bool) {
 	}
 }
 
-// recordLeaderLogEnd records the end of the leader's log. That end is durable if the append has a
-// Reminder with a regain entry (see sendWithReminder).
+// recordLeaderLogEnd records the end of the leader's log. The leader's log is known to be durable
+// if the append has Reminder.Regain set, because sendWithReminder delays such an append until the
+// leader's fsync has completed.
 func (n *Node) recordLeaderLogEnd(m *Message, a *AppendEntries) {
 	n.recordLogEnd(m.From, Mark{Index: a.Last, Term: m.Term}, a.Reminder.regains())
 	n.caution.watching = false
@@ -73,7 +78,8 @@ func (r *Reminder) regains() bool { return r != nil && r.Regain != 0 }
 func (n *Node) listen() { n.listenTo = n.now + 2*n.cfg.ElectionMax }
 
 // mustListen returns the reason why a server that may have lost its configuration must not vote
-// for, or campaign with, a log that ends at last. It returns WhyNone if there is no objection.
+// for, or campaign with, a log whose final entry is the argument last. It returns WhyNone if there
+// is no objection.
 func (n *Node) mustListen(last Mark) Reason {
 	switch {
 	case !n.forgot:
@@ -100,7 +106,9 @@ func (n *Node) detectRollback(m *Message, r *Reminder, agrees func() Index) {
 	}
 	n.doubtful, n.forgot = true, true
 	if n.cfg.StrictRollback {
-		n.doubtFrom = 0 // catching up is enough after a torn batch, but not after a rollback
+		// Discard the recovery target of an earlier torn batch. Catching up with the leader is
+		// enough to recover from a torn batch, but not from a rollback.
+		n.doubtFrom = 0
 		n.listen()
 		if a, ok := m.Body.(*AppendEntries); ok {
 			n.recordLeaderLogEnd(m, a)
@@ -172,8 +180,8 @@ func (n *Node) sendWithReminder(p *progress, a *AppendEntries) {
 
 // memberForgot runs at the leader and processes the Forgot flag of a follower's reply. When a
 // follower first reports that it has lost data, the leader appends a no-op and excludes the
-// follower from quorums until that entry is committed. Replies can be reordered, so message, the ID
-// of the reply, is used to ignore stale ones.
+// follower from quorums until that entry is committed. The message argument is the ID of the reply.
+// It is used to ignore stale replies, because the network can reorder them.
 func (n *Node) memberForgot(p *progress, message uint64, r *AppendEntriesReply) {
 	// A rejection below the match index reveals a new loss, even if the boot number is unchanged.
 	lost := !r.Success && r.Hint < p.match

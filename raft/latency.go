@@ -16,8 +16,8 @@ type Timing struct {
 	Sent       Time // in a request: the sender's clock, to be echoed
 	Echo       Time // in a reply: the Sent value of the request
 	Network    Time // in a request: the sender's time budget for a round trip
-	// Sync is an fsync duration. In a reply it is the sender's own; in a request it is the longest
-	// that the sender knows of among the voters.
+	// The Sync field holds an fsync duration. In a reply it is the sender's own fsync time. In a
+	// request it is the longest fsync time of any voter, as far as the sender knows.
 	Sync Time
 }
 
@@ -45,16 +45,17 @@ type latency struct {
 	disk       Time // this server's fsync time: the longer of its last two samples
 	otherDisks Time // the longest fsync time that other voters have reported
 
-	// leaderTimeout is DefaultMinTimeout if the leader may run an older version, which computes its
-	// lease without regard to this server's settings. Otherwise it is 0.
+	// leaderTimeout is the election timeout on which the leader may base its lease regardless of
+	// this server's settings. It is DefaultMinTimeout if the leader may run an older version, which
+	// ignores those settings, and 0 otherwise.
 	leaderTimeout Time
 
 	lastSync     Time // the previous fsync sample
 	reportedSync Time // the value in the last NoteSlow for the disk; 0 if the disk is not slow
 	progressAt   Time // when the host last reported that a long write is advancing
 
-	// plain is the Timing for messages without measurements. It is nil if MinTimeout is the
-	// default.
+	// The plain field holds the Timing for messages without measurements. It is nil if MinTimeout
+	// has its default value.
 	plain    *Timing
 	stamping bool   // set while heartbeats are being sent, so that they get a timestamp
 	echoTo   NodeID // the sender of the last request with a timestamp in this step
@@ -174,7 +175,8 @@ func (n *Node) learnFromFollower(p *progress, m *Message) {
 	difference := sample - p.roundTrip
 	p.deviation += (max(difference, -difference) - p.deviation) / 4
 	p.roundTrip += difference / 8
-	// Report the estimate only if it is stable or low.
+	// Report the round-trip estimate only if it has stabilized, or if it is well below
+	// slowThreshold.
 	if 8*p.deviation < p.roundTrip || p.roundTrip < slowThreshold/2 {
 		n.noteSlow(WhySlowLink, p.id, &p.reportedRoundTrip, p.roundTrip, p.roundTrip)
 	}

@@ -51,11 +51,11 @@ func (n *Node) skipLazyDelay(id NodeID) {
 }
 
 // campaignsEarly reports whether this follower should campaign before its election timeout expires,
-// after it has rejected a pre-vote. When a leader fails, the log of a lazy follower is usually too
-// short to win. With three voters, this server is then the only possible winner, so its random
-// delay prevents no split vote. It still waits for ElectionMin, on which leases rely. A follower
-// that has just left quiescence waits for its whole timeout, because its leader had stopped sending
-// heartbeats on purpose.
+// after it has rejected a pre-vote from a server with a shorter log. When a leader fails, the log
+// of a lazy follower is usually too short to win. With three voters, this server is then the only
+// possible winner, so there is no split vote for its random delay to prevent. It still waits for
+// ElectionMin, on which leases rely. A follower that has just left quiescence waits for its whole
+// timeout, because its leader had stopped sending heartbeats on purpose.
 func (n *Node) campaignsEarly(refusal Reason) bool {
 	return n.cfg.LazyInterval > 0 && refusal == WhyLogBehindIndex && n.cfg.PreVote &&
 		n.role == Follower && n.leader != 0 && len(n.conf().Voters) == 3 &&

@@ -1,11 +1,11 @@
 package raft
 
 // Prompt heartbeats (Config.PromptBeats). A follower acknowledges an append only after it has
-// persisted the entries up to that point. An ordinary heartbeat follows the last entry that was
-// sent, so its reply waits for the follower's fsync. If that takes an election timeout,
-// check-quorum makes the leader step down although the follower is alive. The leader therefore also
-// sends a heartbeat at the follower's match index, which the follower can answer without waiting
-// for its disk.
+// persisted the entries up to that point. An ordinary heartbeat has the last entry that was sent as
+// its PrevIndex, so the reply waits for the follower's fsync. If the fsync takes an election
+// timeout, check-quorum makes the leader step down although the follower is alive. The leader
+// therefore also sends a heartbeat whose PrevIndex is the follower's match index, which the
+// follower can answer without waiting for its disk.
 
 // sendPromptBeats sends a heartbeat at the match index to each member that has unacknowledged
 // entries.

@@ -169,8 +169,8 @@ func (n *Node) notifyLeader() {
 	}
 }
 
-// wakes reports whether an input ends quiescence. Heartbeats of the current term and their replies
-// are governed by the counter instead.
+// wakes reports whether an input ends quiescence. It returns false for heartbeats of the current
+// term and their replies, because the quiescence counter in those messages decides instead.
 func (n *Node) wakes(in *Input) bool {
 	switch in.Kind {
 	case InputWake, InputSaved, InputApplied, InputSnapshotted, InputProgress:

@@ -32,7 +32,8 @@ func (r *rig) timeOut(id raft.NodeID, times int) {
 	}
 }
 
-// S3 is down, S2 restarts with a torn last batch, and S1 has stepped down in the meantime.
+// S3 is down, S2 restarts after a torn write of its last batch and so may have lost entries, and S1
+// has stepped down in the meantime.
 func TestADoubtfulVoteCountsOnlyForTheFormerLeader(t *testing.T) {
 	for _, test := range []struct {
 		name      string
@@ -191,8 +192,8 @@ func TestCaution(t *testing.T) {
 	}
 }
 
-// An append that was in flight matches the log of the older copy, so the server never rejects an
-// append.
+// S2 restarts from an older copy of its disk and receives a delayed append that matches that older
+// log. S2 therefore never rejects an append, but must still detect the rollback.
 func TestARollbackIsNoticedWithoutARefusal(t *testing.T) {
 	r := led(t, 3, nil)
 	older := r.m(2).image

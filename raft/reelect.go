@@ -2,8 +2,9 @@ package raft
 
 // Re-election of the former leader (Config.Reelect). Suppose that one of three servers is down and
 // a second one loses power during a write. The leader steps down because it has no quorum. The
-// second server restarts as doubtful (doubt.go), so its vote counts only in a unanimous election.
-// The cluster would stay unavailable although no data is missing.
+// second server restarts as doubtful, meaning that it may have lost entries (doubt.go), so its vote
+// counts only in a unanimous election. The cluster would stay unavailable although no data is
+// missing.
 //
 // With Config.Reelect, that vote does count for one candidate: the former leader. A doubtful server
 // still has its term, so any entries that it lost are from the term T with which it restarted, or
@@ -22,8 +23,9 @@ func (n *Node) grantReason(r *RequestVote) Reason {
 	return WhyNone
 }
 
-// recordLastLed records the end of the log when a leader steps down. The value is not persisted: a
-// leader sends entries before its own fsync, so after a restart its log may lack entries that
+// recordLastLed records the end of the log when a leader steps down, which later identifies this
+// server as the former leader. The value must not survive a restart, so it is not persisted: a
+// leader sends entries before its own fsync, and after a restart its log may lack entries that
 // followers have.
 func (n *Node) recordLastLed() {
 	if last := n.log.last(); n.cfg.Reelect && last.Term == n.term {

@@ -192,7 +192,9 @@ func (n *Node) detectStall() {
 	}
 	switch {
 	case a.graceUntil != 0 && n.now >= a.graceUntil:
-		a.graceUntil = 0 // even if this step is late too: timeouts must fire eventually
+		// End the grace period even if this step is late too, because timeouts must fire
+		// eventually.
+		a.graceUntil = 0
 	case a.graceUntil == 0 && a.stall > 0:
 		a.graceUntil = n.now + stallGrace + n.latency.network
 	}

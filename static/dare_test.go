@@ -16,13 +16,14 @@ import (
 	"github.com/raftarium/raftarium/raft/world"
 )
 
-// These values mirror the rules of the dare game in features/dare.
+// These values mirror the rules of the game in features/dare, in which a player injects faults to
+// make the cluster lose a write.
 const (
 	dareMoves = 5
 	dareAfter = 3 * raft.Second // how long the cluster runs after the last move
 )
 
-// player plays the dare game with random moves.
+// player plays the fault-injection game (features/dare) with random moves.
 type player struct {
 	cluster *sim.Cluster
 	checker *check.Checker

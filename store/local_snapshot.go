@@ -13,12 +13,12 @@ import (
 
 // smallSnapshot is the size in bytes up to which a local snapshot is buffered in memory and may use
 // the reserved disk space. Using the reserve is worthwhile, because the log can be compacted
-// afterwards, which frees far more space. For a ledger, this is the only way to recover from a full
-// disk.
+// afterwards, which frees far more space. For the ledger state machine, which has no deletes, this
+// is the only way to recover from a full disk.
 const smallSnapshot = 64 << 10
 
 // syncStep is the number of bytes of a large snapshot that are written between two fsyncs. It is
-// small because an fsync of the log may have to wait for one of them.
+// small because an fsync of the log may have to wait for an fsync of the snapshot.
 const syncStep = 1 << 20
 
 // localSnapshot is a snapshot of this node's own state machine that is being written, as opposed to
@@ -35,9 +35,10 @@ type localSnapshot struct {
 }
 
 // saveLocal writes a snapshot of this node's state machine to a temporary file, fsyncs it and
-// renames it into place. It returns ErrFull if the disk is full, and ErrMisuse if write fails or
-// the snapshot is invalid; in both cases the temporary file is removed. reserved is File.reserved,
-// which lets a write use the reserved disk space.
+// renames it into place. It returns ErrFull if the disk is full, and ErrMisuse if the write
+// callback fails or the snapshot is invalid; in both cases the temporary file is removed. The
+// reserved argument is the method File.reserved, which runs an operation that may use the reserved
+// disk space.
 func (s *snapshots) saveLocal(at raft.Mark, config raft.Packed, write func(to io.Writer) error,
 	reserved func(func() error) error) (ref raft.SnapshotRef, err error) {
 	s.saving.Lock()
@@ -63,7 +64,7 @@ func (s *snapshots) saveLocal(at raft.Mark, config raft.Packed, write func(to io
 	return ref, err
 }
 
-// holds reports whether an identical snapshot is already on disk and readable.
+// holds reports whether the snapshot that ref describes is already on disk and readable.
 func (s *snapshots) holds(ref raft.SnapshotRef) (bool, error) {
 	refs := s.refs()
 	if err := checkOther(refs, ref); err != nil || !slices.Contains(refs, ref) {

@@ -11,9 +11,9 @@ import (
 
 // Detection of copied data directories. A directory that was copied or restored from a backup may
 // lack votes and entries that its server has acknowledged since. The copy looks intact, but its
-// files have new inodes. The first start therefore writes a file that contains its own inode number
-// and creation time, which no copy preserves together. The device number is not used, because it
-// can change when the machine reboots.
+// files have new inodes. The first start therefore writes a file that contains the file's own inode
+// number and creation time. No copy preserves both, so a mismatch reveals a copy. The device number
+// is not used, because it can change when the machine reboots.
 
 // originName is the name of the file that detects copies of the directory.
 const originName = "origin"
@@ -42,7 +42,8 @@ type locator interface {
 // originNote is the content of the origin file.
 type originNote struct {
 	origin
-	// copied is set if the copy is the only reason why the log is marked as possibly incomplete.
+	// The copied field is set if the log is marked as possibly incomplete for no other reason than
+	// that the directory is a copy.
 	copied bool
 }
 
@@ -133,8 +134,9 @@ func (f *File) detectCopy(rep *Report) (n originNote, known bool, err error) {
 }
 
 // applyCopyState marks the log of a copied directory as doubtful (possibly incomplete). If the
-// operator has declared that the directory was moved (FileOptions.Moved), it instead clears that
-// mark, provided that the copy was its only cause. It reports whether the hard state changed.
+// operator has declared that the directory was moved (FileOptions.Moved), applyCopyState instead
+// clears the mark, provided that copying was the only reason for the mark. It reports whether the
+// hard state changed.
 func (f *File) applyCopyState(n *originNote) bool {
 	was := f.state
 	switch {

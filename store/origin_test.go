@@ -64,7 +64,8 @@ func copied(t *testing.T, dir string) string {
 	return to
 }
 
-// A store that was restored from a copy is marked as doubtful, and the mark survives a restart.
+// A store that was restored from a copy is marked as doubtful (it may have lost data), and the mark
+// survives a restart.
 func TestACopyStartsInDoubt(t *testing.T) {
 	dir := written(t)
 	copy := copied(t, dir)
@@ -94,7 +95,7 @@ func TestACopyStartsInDoubt(t *testing.T) {
 	}
 }
 
-// The Moved option is set at the first start in the new location.
+// The Moved option is needed only at the first start in the new location.
 func TestADirectoryThatWasMovedWholeIsTrusted(t *testing.T) {
 	dir := copied(t, written(t))
 	for _, opt := range []FileOptions{{Moved: true}, {}} {
@@ -104,7 +105,8 @@ func TestADirectoryThatWasMovedWholeIsTrusted(t *testing.T) {
 	}
 }
 
-// The copy also has a torn log tail, so it must stay doubtful despite the Moved option.
+// The copy also has a torn log tail, so it must stay doubtful (possibly incomplete) despite the
+// Moved option.
 func TestMovedEndsNoOtherDoubt(t *testing.T) {
 	dir := copied(t, written(t))
 	logs, err := filepath.Glob(filepath.Join(dir, "log", "*.seg"))
@@ -171,8 +173,8 @@ func TestUnknownMetadataDoesNotIndicateACopy(t *testing.T) {
 	}
 }
 
-// A copy may have lost its vote, so it gets Image.Forgot even if it also has a torn last batch, or
-// was made while the original was recovering from one.
+// A copy may have lost its vote, so it must get Image.Forgot. That also holds if the copy has a
+// torn last batch, or was made while the original was recovering from a torn batch.
 func TestACopyWithATornBatchIsForgot(t *testing.T) {
 	forgot := func(dir string) bool {
 		f, err := OpenFile(dir, Identity{Cluster: [16]byte{1}, Node: 1}, OS())

@@ -11,13 +11,13 @@ import (
 const minStateBatch = 2*(recordHead+stateSize) + recordHead + (endSize+7)/8*8
 
 // tailDamage classifies the unreadable tail of the newest segment, which starts at offset at. It
-// returns DamageTornBatch only if those bytes cannot contain a term or vote that the server has
-// acted on. stateFound is true if a valid state record was found in them.
+// returns DamageTornBatch only if the tail cannot contain a term or vote that the server has acted
+// on. stateFound is true if the tail contains a valid state record (term and vote).
 //
-// It walks the record headers, which have their own checksums. Filler bytes (from preallocation) in
-// place of a header prove that the write never completed, so it was never acknowledged. Otherwise
-// the batch may have been fsynced and corrupted later. In that case it changed the term or the vote
-// only if it starts with a state record.
+// tailDamage walks the record headers, which have their own checksums. Filler bytes (from
+// preallocation) in place of a header prove that the write never completed, so the batch was never
+// acknowledged. Otherwise the batch may have been fsynced and corrupted later. In that case the
+// batch changed the term or the vote only if it starts with a state record.
 func (d *reader) tailDamage(segment []byte, at int, stateFound bool) raft.Damage {
 	stateLost := false
 	for p := at; p+recordHead <= len(segment); {
@@ -38,8 +38,9 @@ func (d *reader) tailDamage(segment []byte, at int, stateFound bool) raft.Damage
 			return tornUnless(stateLost || !allFiller(segment[p:]))
 		}
 	}
-	// The file ends within the batch. A write that extends the file can tear in this way, but a
-	// truncated file looks the same, and may have had any number of later batches.
+	// The file ends within the batch. The cause may be a torn write that was extending the file.
+	// But the file may also have been truncated, and have lost any number of later batches, so
+	// assume the worse case.
 	return raft.DamageShortened
 }
 
@@ -52,7 +53,7 @@ func tornUnless(moreMayBeLost bool) raft.Damage {
 
 // mayHideState reports whether the bytes between offset from and the trailing filler could be the
 // remains of a complete batch that changed the term or the vote. Such a batch spans at least two
-// sectors.
+// sectors, because it stores the term and vote twice, in different sectors.
 func mayHideState(segment []byte, from int) bool {
 	end := len(segment)
 	for end > from && segment[end-1] == filler {
@@ -69,9 +70,9 @@ func (s *hardState) addDamage(d raft.Damage) {
 	s.doubtful, s.forgot = s.doubtful || doubtful, s.forgot || forgot
 }
 
-// classify adds the damage found during recovery to the stored hard state. If keepsCause (from the
-// meta file) is false, an earlier release may have opened the directory and found more damage
-// without recording it, so the stored cause is not trusted.
+// classify adds the damage found during recovery to the stored hard state. keepsCause comes from
+// the meta file. If it is false, an earlier release may have opened the directory and found more
+// damage without recording the cause. The stored cause of an earlier data loss is then not trusted.
 func (r *recovery) classify(keepsCause bool) {
 	stored := r.state
 	if stored.doubtful && !keepsCause {

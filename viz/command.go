@@ -11,8 +11,8 @@ const (
 	valueLimit = 1 << 20 // bytes
 )
 
-// command validates a command and sends it to the cluster. The result is reported to the page under
-// ticket.
+// command validates a command and sends it to the cluster. The result is reported to the page
+// together with ticket, the ID of the page's request.
 func (g *Game) command(cmd *trace.Command, ticket uint64) {
 	c := *cmd
 	c.ID = ticket

@@ -25,10 +25,11 @@ type film struct {
 	frame   raft.Time  // the wall time for which each frame is shown
 }
 
-// beginFilm prepares the export of the current run between the times from and to, at the current
-// playback speed. If last is true, from is instead the duration of the film in wall time, and the
-// film ends at to. It returns JSON with the time of each frame, and a [frame, title, text] triple
-// for each change of the subtitle.
+// beginFilm prepares the export of the current run as an animation, at the current playback speed.
+// The animation normally covers the run between the times from and to. If the last argument is
+// true, from is instead the animation's duration in wall time, and to is still its end. beginFilm
+// returns JSON with the time of each frame, and a [frame, title, text] triple for each change of
+// the subtitle.
 func (g *Game) beginFilm(from, to, frame raft.Time, last bool) []byte {
 	p := g.player
 	frame = max(frame, minFrameTime)

@@ -23,7 +23,7 @@ func scriptIn(uri string) (times []raft.Time) {
 		return v
 	}
 	skip := func(n uint64) { b = b[min(n, uint64(len(b))):] }
-	number() // the simulator version, followed by two numbers for the linked position
+	number() // skip the simulator version and the two numbers of the linked position
 	number()
 	number()
 	skip(number()) // settings

@@ -29,7 +29,7 @@ import (
 const retryTime = 30 * time.Second
 
 // Client sends the requests of one test to one cluster. It is safe for concurrent use, except that
-// appends to the same ledger must be sequential.
+// appends to the same ledger (the append-only state machine) must be sequential.
 type Client struct {
 	// HTTP has its own connection pool, so that one test cannot close the connections of another.
 	HTTP *http.Client
@@ -95,7 +95,7 @@ func (c *Client) Once(method, url, body string, header ...string) (r Response) {
 }
 
 // Do sends a request and retries it while it fails because of an election. It returns the first
-// response that has another cause.
+// response that is a success or a failure of another kind.
 //
 // A refused request is always safe to retry. A request whose outcome is unknown is retried only if
 // it is idempotent: a read, a membership change, or a key-value write, to which Do adds a session.
@@ -188,16 +188,17 @@ func (r Response) index() uint64 {
 	return i
 }
 
-// findAppend searches the ledger at url for an append whose outcome is unknown, and returns the
-// response to reading that entry. Appends are sequential, so the only candidate is the newest entry
-// after the last acknowledged append. Only the length is compared, because a server may modify a
-// body (raft.Config.Patch).
+// findAppend finds out whether an append with an unknown outcome was applied to the ledger
+// (append-only log) at url. If so, entry is the response to a GET of the appended entry. Appends
+// are sequential, so the only candidate is the newest entry after the last acknowledged append.
+// Only the length of the body is compared, because a server may modify a body (raft.Config.Patch).
 func (c *Client) findAppend(url, body string, header []string) (entry Response, found bool) {
 	c.t.Helper()
 	read := func(i uint64) Response {
 		return c.Do(http.MethodGet, url+"/"+strconv.FormatUint(i, 10), "", header...)
 	}
-	// Reading beyond the end is a linearizable read, and its response has the commit index.
+	// Read an index far beyond the end of the log. The server handles that as a linearizable read,
+	// and includes the commit index in its 404 response.
 	end := read(1 << 40)
 	if end.Status != http.StatusNotFound || end.index() == 0 {
 		c.t.Fatalf("reading the end of %s: %d %s", url, end.Status, end.Body)

@@ -1,5 +1,5 @@
-// Package wordlist joins words into an English list, such as "S1, S2 and S5". The page links this
-// package, so it must not import fmt.
+// Package wordlist joins words into an English list, such as "S1, S2 and S5". It is linked into the
+// web UI's WebAssembly binary, so it must not import fmt, which would enlarge that binary.
 package wordlist
 
 import (

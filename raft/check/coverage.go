@@ -8,21 +8,21 @@ import (
 )
 
 // Coverage observes an event stream and determines which properties can be checked on it. Every
-// Checker has a Coverage. A browser client needs its own, because it only receives the violations
-// from a checker that runs elsewhere. Coverage never sets ServerUnknown and NothingKnown: the
-// caller must add them, because only it has the state of the servers.
+// Checker has a Coverage. A browser client needs a separate Coverage, because its Checker runs
+// elsewhere and sends it only the violations. Coverage never sets the limits ServerUnknown and
+// NothingKnown. The caller must add them, because only the caller has the state of the servers.
 type Coverage struct {
 	limits       Limits
 	sampledUntil raft.Time
-	// joining is set while a browser client waits for its first key frame (full state).
+	// The joining field is set while a browser client waits for its first key frame (full state).
 	joining bool
 	servers []electionState
 }
 
 // electionState is the last reported term, vote and leadership of a server. After a gap in the
-// server's events, Coverage compares it with the next key frame (full state). Terms only grow, so
-// if nothing differs, no election event was lost in the gap. This method needs no support from the
-// server, so it also works with older versions.
+// server's events, Coverage compares these values with the next key frame (full state). Terms only
+// grow, so if nothing differs, no election event was lost in the gap. The comparison needs no
+// support from the server, so it also works with older versions.
 type electionState struct {
 	id       raft.NodeID
 	known    bool
@@ -49,8 +49,8 @@ func NewCoverage(h trace.Header) *Coverage {
 }
 
 // NewViewerCoverage is like NewCoverage, but for a browser client. A live cluster is checked on the
-// server side, by the hub, so the result includes the limits that the hub reports for the time
-// before the client connected.
+// server side by the hub, which merges the servers' event streams. The result therefore includes
+// the limits that the hub reports for the time before the client connected.
 func NewViewerCoverage(h trace.Header) *Coverage {
 	c := NewCoverage(h)
 	if h.Kind == trace.Live {
@@ -74,7 +74,7 @@ func (c *Coverage) add(l Limits, applies bool) {
 // Observe updates the limits with the next event of the stream.
 func (c *Coverage) Observe(ev *trace.Event) {
 	if c.limits&MessagesOnly != 0 {
-		return // lab runs always have inferred events, so these do not indicate a gap
+		return // inferred events normally indicate a gap, but in 'raftarium lab' they are routine
 	}
 	if c.limits&Sampling != 0 {
 		if c.joining { // the header reported the sampling, but not when it started
@@ -146,8 +146,8 @@ func (c *Coverage) keyFrame(state *trace.State) {
 	if state == nil {
 		return
 	}
-	// An older hub does not report its limits, but its key frames include the number of events that
-	// it has missed.
+	// An older version of the hub (which merges and checks the servers' events) does not report its
+	// limits, but its key frames (full states) include the number of events that it has missed.
 	c.add(Gaps, c.limits&Reported == 0 && state.Missed > 0)
 	for i := range state.Nodes {
 		n := &state.Nodes[i]
@@ -155,8 +155,9 @@ func (c *Coverage) keyFrame(state *trace.State) {
 			continue
 		}
 		s, leads := c.server(n.ID), n.Role == raft.Leader
-		// For the first key frame of a browser client, the stream header has already set MidRun if
-		// it applies.
+		// A server that first appears in a key frame (full state) started before the stream did.
+		// The first key frame of a browser client is an exception if the stream header reported the
+		// limits, because the header then already says whether MidRun applies.
 		c.add(MidRun, !s.known && (!c.joining || c.limits&Reported == 0))
 		c.add(ElectionGaps, s.known && s.hadGap && (n.Term > s.term ||
 			n.Alive && (n.Term != s.term || n.Vote != s.vote || leads != s.leads)))

@@ -29,8 +29,8 @@ func (c *Checker) resumeElections(n *node, f *trace.NodeState) {
 		c.termTo(n, f.Term, false)
 	}
 	if f.Vote != 0 && f.Term > n.gone {
-		// The server counts as doubtful (may have lost data) only if it was so both before and
-		// after the gap.
+		// The checker treats the server as doubtful (it may have lost data) only if it was doubtful
+		// both before and after the gap in its events.
 		n.doubtful = n.doubtful && f.Doubtful
 		c.voted(n, f.Term, f.Vote)
 	}

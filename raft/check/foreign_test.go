@@ -9,8 +9,8 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// judgeAs checks the story's events as if the given engine had reported them, and returns the names
-// of the violated properties.
+// judgeAs checks the story's events as if the named Raft implementation had reported them, and
+// returns the names of the violated properties.
 func (s *story) judgeAs(engine string) (broken []string) {
 	c := check.New(trace.Header{Engine: engine})
 	for i := range s.evs {

@@ -9,9 +9,9 @@ type Limits uint32
 
 // The limits.
 const (
-	// Reported is set in every value that this version computes. If it is missing in the header
-	// from a hub, the hub runs an older version, which suspends all checks while servers sample
-	// their events.
+	// Reported is set in every Limits value that this version computes. If a stream header lacks
+	// it, the hub (which merges and checks the servers' events) runs an older version. That version
+	// suspends all checks while busy servers send only a sample of their events.
 	Reported Limits = 1 << iota
 	// Sampling means that a busy server is sending only a sample of its events right now.
 	Sampling
@@ -60,16 +60,17 @@ var checkedByLab = [properties]bool{
 type underLoad uint8
 
 const (
-	// suspended is the default class. Its checks compare the current states of two servers, or
-	// depend on the order of events across servers. When sampling drops a Delivered event, the
-	// causal order between sender and receiver is lost, so these checks would raise false alarms.
+	// suspended is the default class: the property is not checked while servers drop events. Its
+	// checks compare the current states of two servers, or depend on the order of events across
+	// servers. When sampling drops a Delivered event, the causal order between sender and receiver
+	// is lost, so these checks would raise false alarms.
 	suspended underLoad = iota
-	// onSample checks still run while events are sampled. They use only a server's own events since
-	// its last key frame (full state), and facts that do not depend on the order of events, such as
-	// the digest of an entry.
+	// onSample means that the checks run on the events that are still sent. These checks use only a
+	// server's own events since its last key frame (full state), and facts that do not depend on
+	// the order of events, such as the digest of an entry.
 	onSample
-	// complete checks are unaffected by sampling, because they need only election events, which
-	// servers always send.
+	// complete means that sampling does not affect the checks, because they need only election
+	// events, which servers always send.
 	complete
 )
 
@@ -83,7 +84,7 @@ var loadSpecs = [properties]underLoad{
 }
 
 // Status returns the status of the named property, assuming that no event has violated it. If the
-// status is not Holds, why is a sentence that explains the reason.
+// status is not Holds, the second result is a sentence that explains the reason.
 func (l Limits) Status(name string) (status Status, why string) {
 	p := slices.IndexFunc(propertySpecs[:], func(s Property) bool { return s.Name == name })
 	if p < 0 {

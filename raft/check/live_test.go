@@ -9,7 +9,8 @@ import (
 )
 
 // Events of a live cluster are timestamped on arrival. Here S2 heard from its leader long before it
-// changed its term, but both events arrive together, which must not be reported as a violation.
+// changed its term, but both events arrive together. S2 then seems to abandon an active leader,
+// which must not be reported as a violation.
 func TestTimesAreNotJudgedOnALiveCluster(t *testing.T) {
 	s := asksFor(led().tell(2, deadline(raft.WhyHeardLeader, 1)), false).tell(2, advanced(2),
 		note(raft.Note{Kind: raft.NoteVoteRefused, Term: 2, Peer: 3, Why: raft.WhyLogBehindIndex}))

@@ -31,9 +31,9 @@ func (c *Checker) quiescenceChanged(n *node, note *raft.Note) {
 	q.quiescent, q.since = note.Kind == raft.NoteQuiesced, c.at
 }
 
-// timedOutQuiescent checks a follower whose election timeout has expired. If its leader is
-// quiescent, the follower must have sent a message that it needs heartbeats again. The message need
-// not have arrived.
+// timedOutQuiescent checks a follower whose election timeout has expired. If the follower's leader
+// is quiescent, the follower must have sent the leader a request to resume heartbeats. The request
+// need not have arrived.
 func (c *Checker) timedOutQuiescent(n *node, note *raft.Note) {
 	if note.Why != raft.WhyElectionTimeout || n.role != raft.Follower ||
 		n.quiescence().sent%2 == 0 {
@@ -41,8 +41,8 @@ func (c *Checker) timedOutQuiescent(n *node, note *raft.Note) {
 	}
 	for i := range c.nodes {
 		l := &c.nodes[i]
-		// Compare the counters, because a leader that has removed this follower can quiesce again
-		// without its agreement, at a higher counter.
+		// Compare the quiescence counters. A higher counter on the leader is no violation: a leader
+		// that has removed this follower can quiesce again without the follower's agreement.
 		if q := l.quiescence(); l.role == raft.Leader && l.term == n.term && q.quiescent &&
 			q.sent <= n.quiescence().sent {
 			c.violate(quiescenceAgreed, n, say.Textf("%v timed out because its leader %v is "+

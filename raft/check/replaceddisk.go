@@ -36,7 +36,7 @@ func (n *node) markRolledBack() {
 }
 
 // rollbackNoticeSent records the first append from which a server can detect that its disk was
-// rolled back. That is the first one with entries that the leader sends after it has learned of the
+// rolled back. That is the first non-empty append that the leader sends after it has learned of the
 // server's restart.
 func (c *Checker) rollbackNoticeSent(m *raft.Message, a *raft.AppendEntries) {
 	if len(a.Entries) == 0 {
@@ -49,8 +49,8 @@ func (c *Checker) rollbackNoticeSent(m *raft.Message, a *raft.AppendEntries) {
 
 // rollbackNoticeDelivered records where the log of a rolled-back server ends when the append
 // recorded by rollbackNoticeSent, or a later message, arrives. Appends that were in flight during
-// the restart may have restored some entries by then, and the server cannot detect that it had lost
-// those.
+// the restart may have restored some of the lost entries by then, and the server cannot be expected
+// to detect the loss of entries that it has again.
 func (n *node) rollbackNoticeDelivered(msg trace.EventID) {
 	h := &n.harm
 	if h.older && !h.reached && h.notice.N != 0 && msg.Node == h.notice.Node &&
@@ -84,8 +84,8 @@ func (h *harm) recordMatch(leader raft.NodeID, term raft.Term, match raft.Index)
 }
 
 // checkRollbackNoticed checks an acknowledgement from a server that runs on an older copy of its
-// disk. If the server had acknowledged more entries to the same leader than the copy contains, it
-// must have detected the rollback by now.
+// disk. If the server had acknowledged more entries to the same leader than the copy contains, the
+// server must have detected the rollback by now.
 func (c *Checker) checkRollbackNoticed(n *node, to raft.NodeID, term raft.Term, match raft.Index) {
 	h := &n.harm
 	if !h.older || match <= h.copyEnd {

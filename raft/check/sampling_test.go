@@ -95,7 +95,8 @@ func TestReorderedEventsRaiseNoAlarmWhileServersSample(t *testing.T) {
 	}
 }
 
-// A key frame (full state) from the hub has stale data for a server that is still dropping events.
+// A key frame (full state) of the whole cluster has stale data for a server that is still dropping
+// events.
 func TestAStaleKeyFrameDoesNotEndAGap(t *testing.T) {
 	s := led().tell(1, trace.Missed{Why: trace.WhySampled})
 	s.tell(trace.FirstHub, trace.KeyFrame{State: s.state()})

@@ -5,7 +5,8 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// only formats a clause such as "only S1 has saved it". done is the part after the verb "has".
+// The only function formats a clause such as "only S1 has saved it". The done argument is the text
+// after the verb "has".
 func only(ids []raft.NodeID, done string) string {
 	switch len(ids) {
 	case 0:

@@ -31,16 +31,18 @@ func (h *Host) KV() *machine.KV {
 	}
 }
 
-// admit passes the queued proposals through machine.KV.Admit. It runs immediately before the core
-// appends them, because only then is there an upper bound on their log indexes.
+// admit passes the queued proposals through machine.KV.Admit. Admit needs an upper bound on the
+// proposals' log indexes, which is known only immediately before the core appends them, so admit
+// must run at that point.
 func (h *Host) admit() {
 	if h.kv == nil || !h.proposed {
 		return
 	}
 	h.proposed = false
 	st := h.node.Status()
-	// pending is an upper bound. A server that appends a proposal in this step has not received
-	// entries from a leader in the same step, but it may append a no-op and a configuration entry.
+	// pending is an upper bound on the number of entries that will be applied before a proposal.
+	// Only a leader appends proposals, so no entries arrive from another server in this step. The 2
+	// allows for a no-op and a configuration entry that the leader may append too.
 	pending := int(st.Last.Index-min(h.applied, st.Last.Index)) + len(h.queue) + 2
 	n := 0
 	for i := range h.queue {
@@ -61,7 +63,8 @@ func (h *Host) admit() {
 }
 
 // rejectExpired answers a write whose session may have been evicted. The answer includes the
-// applied index, which the client can pass to machine.Guard for its next write.
+// applied index, which the client can pass to machine.Guard to protect its next write against being
+// applied twice.
 func (h *Host) rejectExpired(ref raft.Ref, leader raft.NodeID) {
 	body := trace.Answered{Request: h.requests[ref].event, Outcome: raft.OutcomeUnknown,
 		Leader: leader, Index: h.applied}

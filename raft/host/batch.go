@@ -8,17 +8,19 @@ import (
 )
 
 // Request batching (Options.Batch). While a leader's disk is busy, the host holds new writes back,
-// so that they share one fsync and one message to each follower. It also holds new reads back while
-// earlier reads wait for a heartbeat round, until the new ones are as many as the earlier ones or
-// those are answered. A single client is never delayed.
+// so that they share one fsync and one message to each follower. While earlier reads wait for a
+// heartbeat round, the host also holds new reads back. It releases them when the earlier reads are
+// answered, or when the held reads are at least as many as the waiting reads. A single client is
+// never delayed.
 
 const (
 	// If a read takes longer than slowRound, the cause is assumed to be network latency and not
 	// load. Reads are then not batched, because each would wait for an extra round trip.
 	slowRound = 5 * raft.Millisecond
 	// afterStall is how long a leader holds requests back after its process was stalled for an
-	// election timeout. If it was deposed during the stall, this gives it time to find out and
-	// reject the requests, instead of appending entries whose outcome would be unknown.
+	// election timeout. The leader may have been deposed during the stall. The delay gives it time
+	// to find that out and reject the requests, instead of appending entries whose outcome would be
+	// unknown.
 	afterStall = 25 * raft.Millisecond
 )
 

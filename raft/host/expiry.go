@@ -10,12 +10,12 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// Key expiry. Only the leader tracks deadlines. It starts a key's TTL on its monotonic clock when
-// it applies the write or renewal, or when it finds the key after being elected. Both happen after
-// the client sent the request, and the TTL is extended by the maximum clock drift, so a key never
-// expires early. When the deadline passes, the leader proposes a machine.ExpireCommand. That
-// command has no effect if the key was renewed since, so it is harmless even if the leader has been
-// deposed or a renewal is in flight.
+// Key expiry. Only the leader tracks deadlines, on its monotonic clock. It starts a key's TTL when
+// it applies the write or renewal, or when it finds the key after being elected. In both cases the
+// TTL starts after the client sent the request. The TTL is also extended by the maximum clock
+// drift, so a key never expires early. When the deadline passes, the leader proposes a
+// machine.ExpireCommand. That command has no effect if the key was renewed since, so it is harmless
+// even if the leader has been deposed or a renewal is in flight.
 
 const (
 	// expiryScan is the maximum number of existing keys that a new leader schedules per step, so

@@ -8,10 +8,11 @@ import (
 	"github.com/raftarium/raftarium/raft/machine"
 )
 
-// Retention (Options.RetainBytes and RetainAge). Each server trims its own ledger, whether it is
-// leader or not, and also while it is quiescent. To trim, the host saves a snapshot of an empty
-// ledger at the cut-off index, and the core then compacts the log up to that index. A server may
-// exceed either limit by one eighth, so that it does not trim continuously.
+// Retention (Options.RetainBytes and RetainAge) applies to the ledger, the state machine whose data
+// is the Raft log itself. Each server trims its own ledger, whether it is leader or not, and also
+// while it is quiescent. To trim, the host saves a snapshot of an empty ledger at the cut-off
+// index, and the core then compacts the log up to that index. A server may exceed either limit by
+// one eighth, so that it does not trim continuously.
 
 // trimInterval is the minimum time between two trims.
 const trimInterval = raft.Second
@@ -34,9 +35,10 @@ type AgeKeeper interface {
 	SaveAges(ages []Age)
 }
 
-// retention holds the state for trimming the ledger.
+// retention holds the state for removing old entries from the ledger (append-only log).
 type retention struct {
-	// ages covers the entries still in the ledger, oldest first. Its elements are never modified.
+	// The ages slice covers the entries that have not been trimmed, oldest first. Its elements are
+	// never modified.
 	ages   []Age
 	trimAt raft.Time // the earliest time for the next trim
 }
@@ -57,8 +59,8 @@ func (h *Host) loadAges() {
 	}
 }
 
-// retain trims the ledger if it exceeds RetainAge or RetainBytes, and schedules a wake-up for the
-// next check.
+// retain removes the oldest entries of the ledger (append-only log) if it exceeds RetainAge or
+// RetainBytes, and schedules a wake-up for the next check.
 func (h *Host) retain() {
 	st, r := h.node.Status(), &h.retention
 	if st.Stopped {

@@ -80,7 +80,7 @@ func (w *Write) append(b []byte) []byte {
 	return b
 }
 
-// DecodeBatch decodes an encoded batch. It ignores the prefix that Guard adds.
+// DecodeBatch decodes an encoded batch. It ignores the retry-protection prefix that Guard adds.
 func DecodeBatch(from []byte) (b Batch, err error) {
 	e, err := openEnvelope(from)
 	if err != nil {

@@ -98,7 +98,7 @@ func (c Command) Encode() []byte {
 	return appendSession(b, c.Session, c.Seq)
 }
 
-// DecodeCommand decodes an encoded command. It ignores the prefix that Guard adds.
+// DecodeCommand decodes an encoded command. It ignores the retry-protection prefix that Guard adds.
 func DecodeCommand(b []byte) (Command, error) {
 	c, err := readCommand(b)
 	return Command{Op: c.op, Key: string(c.key), Value: string(c.value), Expect: string(c.expect),

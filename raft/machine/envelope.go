@@ -25,7 +25,7 @@ type envelope struct {
 	write   []byte
 }
 
-// openEnvelope splits the guard and TTL prefixes off an encoded write.
+// openEnvelope splits the OpGuard and OpTTL prefixes off an encoded write.
 func openEnvelope(b []byte) (e envelope, err error) {
 	if len(b) > 0 && Op(b[0]) == OpGuard {
 		if b, e.since, e.guarded = Unguard(b); !e.guarded {
@@ -54,16 +54,17 @@ func appendTTL(b []byte, ttl raft.Time) []byte {
 	return binary.AppendUvarint(append(b, byte(OpTTL)), uint64(ttl))
 }
 
-// Guard protects an encoded write that has a session against being applied twice after the session
-// was evicted. since is a committed index that the client saw before its first attempt, and must be
-// the same in every retry. If the machine cannot tell whether an earlier attempt was applied, it
-// changes nothing and returns a Result with SessionExpired set.
+// Guard adds a prefix to an encoded write, which prevents a retry from being applied twice even if
+// the write's client session has been evicted. The since argument is a committed index that the
+// client saw before its first attempt, and must be the same in every retry. If the machine cannot
+// tell whether an earlier attempt was applied, it changes nothing and returns a Result with
+// SessionExpired set.
 func Guard(since raft.Index, write []byte) []byte {
 	b := append(make([]byte, 0, 1+binary.MaxVarintLen64+len(write)), byte(OpGuard))
 	return append(binary.AppendUvarint(b, uint64(since)), write...)
 }
 
-// Unguard is the inverse of Guard. It returns a write that has no guard unchanged.
+// Unguard removes the prefix that Guard adds. It returns a write without that prefix unchanged.
 func Unguard(b []byte) (write []byte, since raft.Index, guarded bool) {
 	if len(b) == 0 || Op(b[0]) != OpGuard {
 		return b, 0, false
@@ -75,8 +76,8 @@ func Unguard(b []byte) (write []byte, since raft.Index, guarded bool) {
 	return b[1+n:], raft.Index(index), true
 }
 
-// OpOf returns the operation of an encoded request, without its guard and TTL. It returns 0 if the
-// request is empty or its prefixes are malformed.
+// OpOf returns the operation of an encoded request, skipping any OpGuard and OpTTL prefixes. It
+// returns 0 if the request is empty or its prefixes are malformed.
 func OpOf(b []byte) Op {
 	e, err := openEnvelope(b)
 	if err != nil || len(e.write) == 0 {

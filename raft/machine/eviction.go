@@ -49,8 +49,9 @@ func (e *eviction) clone() eviction {
 // entry on.
 func (kv *KV) LimitSessions(n int) { kv.eviction.limit = max(n, 1) }
 
-// sessionsKept returns the number of sessions that remain after an eviction. A session can
-// therefore be evicted only after at least that many entries have followed its last use.
+// sessionsKept returns the number of sessions that remain after an eviction. Each log entry uses at
+// most one session, so a session can be evicted only after at least that many entries have followed
+// its last use.
 func (kv *KV) sessionsKept() int { return kv.eviction.limit + 1 - max(kv.eviction.limit/8, 1) }
 
 // evictSessions removes the least recently used eighth of the sessions if the table is over its
@@ -83,8 +84,8 @@ func (kv *KV) evictSessions() {
 	kv.eviction.oldest = uses[evicted].at
 }
 
-// mayHaveEvicted reports whether a session that was last used after the log index since could have
-// been evicted.
+// mayHaveEvicted reports whether a session that was last used at a log index greater than since
+// could have been evicted.
 func (kv *KV) mayHaveEvicted(since raft.Index) bool {
 	kept := kv.sessionsKept()
 	if kv.sessions.len() < kept || since+raft.Index(kept) > kv.applied {
@@ -105,9 +106,9 @@ func (kv *KV) mayHaveEvicted(since raft.Index) bool {
 // expired is true, the write must not be proposed, because an earlier attempt may have been applied
 // and its session has been evicted.
 //
-// Admit removes the prefix added by Guard whenever it cannot affect the result, which is nearly
-// always. The log then contains only commands that earlier releases understand, so a server can
-// still be downgraded.
+// Admit removes the retry-protection prefix (see Guard) whenever the prefix cannot affect the
+// result, which is nearly always. The log then contains only commands that earlier releases
+// understand, so a server can still be downgraded.
 func (kv *KV) Admit(write []byte, pending int) (proposal []byte, expired bool) {
 	plain, since, guarded := Unguard(write)
 	kept := kv.sessionsKept()
@@ -126,7 +127,9 @@ func (kv *KV) Admit(write []byte, pending int) (proposal []byte, expired bool) {
 	case !known && (guarded && kv.mayHaveEvicted(since) || kv.tombstoned(id, seq)):
 		return nil, true
 	case guarded && pending < kept && decodeSession(b).seq < seq:
-		// No earlier attempt was applied, and a pending one is too recent to be evicted.
+		// The Guard prefix is not needed. No earlier attempt of this write has been applied. If one
+		// is still pending, it will refresh the session too recently for an eviction before this
+		// attempt.
 		return plain, false
 	}
 	return write, false

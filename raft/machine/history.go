@@ -34,7 +34,8 @@ var ErrCompacted = errors.New("the changes at that index are no longer retained"
 // not part of the replicated state: after a restore it starts at the snapshot.
 //
 // A History value is immutable, so other goroutines may read it while the machine applies further
-// entries. The machine shares its buffers with the value, but only appends beyond their lengths.
+// entries. The machine shares its buffers with the History value, but writes only past the part
+// that the value covers.
 type History struct {
 	// First and Last are the range of log indexes whose changes are all present. First is Last+1
 	// if the range is empty.
@@ -150,7 +151,8 @@ func (r *recorder) add(index raft.Index, kind ChangeKind, key, value []byte) {
 // rotate starts a new segment of the given capacity, and discards the oldest ones beyond the limit.
 func (r *recorder) rotate(capacity int) {
 	if len(r.tail.data) > 0 {
-		// Clip forces a copy, so that discarded segments can be freed
+		// Clip forces append to copy the slice, so that the old backing array no longer keeps
+		// discarded segments from being garbage collected.
 		r.full = append(slices.Clip(r.full), r.tail)
 		r.size += cap(r.tail.data)
 	}

@@ -11,13 +11,13 @@ type leaf struct {
 	head    head   // the first 16 bytes of the first key
 	owner   *owner // the map that may modify entries in place
 	entries []byte
-	// marks is a sparse index into entries. marks[k] is the offset of the entry that covers byte
-	// k*leafSize/8, or of the last entry if the leaf is shorter than that.
+	// The marks array is a sparse index into entries. marks[k] is the offset of the entry that
+	// covers byte k*leafSize/8, or of the last entry if the leaf is shorter than that.
 	marks [8]uint16
 }
 
-// head holds the first 16 bytes of a key. It decides most comparisons during a search, which avoids
-// a cache miss on the leaf's entries.
+// head holds the first 16 bytes of a key. These bytes decide most comparisons during a search,
+// which avoids a cache miss on the leaf's entries.
 type head [2]uint64
 
 func headOf(key []byte) head {

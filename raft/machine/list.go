@@ -36,8 +36,8 @@ type Page struct {
 // KeyValue is a key and its value.
 type KeyValue struct{ Key, Value string }
 
-// pageMark is the first byte of an encoded Page. It distinguishes a Page from the Result that is
-// returned for a malformed query, whose first byte is at most 3.
+// pageMark is the first byte of an encoded Page. A malformed query returns an encoded Result
+// instead, whose first byte is at most 3, so this byte distinguishes the two.
 const pageMark = 4
 
 // Encode returns the binary encoding of the query.

@@ -142,9 +142,10 @@ func (s *sorted) set(key, value []byte) (found bool) {
 	return found
 }
 
-// split splits an oversized leaf until each part fits into leafSize or has a single entry. If the
-// new key is the greatest in the map, last is its offset, and otherwise 0. The leaf is then split
-// at last instead of in the middle, so that inserting keys in order produces full leaves.
+// split splits an oversized leaf until each part fits into leafSize or has a single entry. The last
+// argument is the offset of the new key if that key is the greatest in the map, and 0 otherwise. If
+// last is not 0, the leaf is split there instead of in the middle, so that inserting keys in order
+// produces full leaves.
 func (s *sorted) split(b, n, last int) {
 	br := s.branches[b]
 	for l := br.leaves[n]; len(l.entries) > leafSize; n++ {

@@ -27,15 +27,15 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// keptEntries is the number of committed entries that are left in the logs, if they are known,
-// instead of being compacted into the initial snapshot.
+// keptEntries is the number of committed entries that stay in the simulated logs instead of being
+// compacted into the initial snapshot. Fewer stay if the observed state does not include that many.
 const keptEntries = 40
 
 // Run is a simulation that started from the state of another cluster.
 type Run struct {
 	*branch.Run
-	// bodies are the initial log entries. No simulator event contains them, so Next sends them in
-	// an extra event first.
+	// The bodies field holds the initial log entries. No simulator event contains them, so Next
+	// sends them in an extra event first.
 	bodies []raft.Entry
 }
 

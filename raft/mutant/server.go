@@ -5,7 +5,8 @@ import (
 	"github.com/raftarium/raftarium/raft/sim"
 )
 
-// lateHeartbeatWakes is the mutant in which quiescence can depose a healthy leader.
+// lateHeartbeatWakes returns the injected bug in which a delayed heartbeat wakes a quiescent
+// follower, which can then depose a healthy leader.
 func lateHeartbeatWakes() Mutant {
 	return Mutant{Name: "late-heartbeat-wakes", Section: "5.2", remembers: true,
 		Title: "A delayed heartbeat woke a follower that had agreed to become quiescent, and " +
@@ -20,8 +21,8 @@ func lateHeartbeatWakes() Mutant {
 		}}
 }
 
-// idleLedgerKeepsAll is the mutant in which a quiescent server never removes expired ledger
-// entries.
+// idleLedgerKeepsAll returns the injected bug in which a quiescent server never removes expired
+// entries from its ledger (append-only log).
 func idleLedgerKeepsAll() Mutant {
 	return Mutant{Name: "idle-ledger-keeps-all", Section: "7", remembers: true,
 		Title: "A server looked for expired entries only while its heartbeats or its election " +

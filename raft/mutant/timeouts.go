@@ -5,8 +5,8 @@ import (
 	"github.com/raftarium/raftarium/raft/sim"
 )
 
-// timeouts returns the mutants in which a follower mishandles its election timeout or disrupts a
-// healthy leader.
+// timeouts returns the injected bugs in which a follower mishandles its election timeout or
+// disrupts a healthy leader.
 func timeouts() []Mutant {
 	return []Mutant{
 		{Name: "leader-not-heeded", Section: "thesis 4.2.3", remembers: true,

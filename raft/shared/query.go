@@ -83,8 +83,8 @@ func (q *query) value(key string) string {
 	return ""
 }
 
-// only returns the first value of each of the given parameters, skipping those that are missing or
-// empty.
+// The only method returns the first value of each of the given parameters, skipping parameters that
+// are missing or empty.
 func (q *query) only(keys []string) (kept []pair) {
 	for _, key := range keys {
 		if v := q.value(key); v != "" {

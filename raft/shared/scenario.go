@@ -82,7 +82,8 @@ func scenarioNamed(name string) (*scenario.Scenario, error) {
 }
 
 // edition returns the checksum of a scenario's address: the last six characters of its "run"
-// parameter, as on the page. It differs if another version plays the scenario differently.
+// parameter. The web UI computes the same value. The checksum changes if another version of the
+// simulator plays the scenario differently.
 func edition(address string) string {
 	_, run, _ := strings.Cut(address, "run=")
 	run, _, _ = strings.Cut(run, "&")

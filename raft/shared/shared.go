@@ -69,7 +69,8 @@ func Read(text string) (Link, error) {
 		kept = append(kept, u)
 	}
 	others := q.only(optionalKeys[:])
-	if bare && len(others) == 0 { // the same special case as in fromPage in static/addresses/uri.js
+	// a link without parameters disables pre-vote, like fromPage in static/addresses/uri.js
+	if bare && len(others) == 0 {
 		others = []pair{{"preVote", "off"}}
 	}
 	return Link{Address: "sim:" + q.text(append(kept, others...))}, nil

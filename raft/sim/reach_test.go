@@ -8,9 +8,9 @@ import (
 	"testing"
 )
 
-// A seed must always produce the same settings for a given Config.Reach, which is the version of
-// the random generator of settings. Put a new random choice under a new Reach if the current one
-// has been released. Otherwise update the golden file with -rewrite.
+// Config.Reach is the version of the generator of random settings, and a seed must always produce
+// the same settings for a given version. To add a random choice after the current version has been
+// released, add a new version. If it has not been released, update the golden file with -rewrite.
 func TestReachIsKept(t *testing.T) {
 	var b strings.Builder
 	none := regexp.MustCompile(` ?\w+:0\b`)

@@ -11,9 +11,9 @@ import (
 // its own, a read-only one, or another server's. A real server refuses to start in the last two
 // cases, and so does a simulated one.
 //
-// The boot number is stored on the disk, but it still increases after a replacement, as it does in
-// the real store, which also derives it from the clock. Repeated boot numbers are tested in package
-// raft.
+// The boot number, which identifies each start of a server, is stored on the disk. It nevertheless
+// increases after a disk replacement, because the real store also derives it from the clock.
+// Repeated boot numbers are tested in package raft.
 
 // copyAge is the interval between disk backups. The copy that a rollback restores is between one
 // and two intervals old.
@@ -137,9 +137,10 @@ func (c *Cluster) mayForget(id raft.NodeID) bool {
 		})
 }
 
-// leaderWillNotice reports whether the leader would promptly detect a rollback of server id. No
-// server can protect against the rollback before that, so the cluster must be stable: all running
-// servers must be healthy, follow the same leader, and have persisted every entry that id has.
+// leaderWillNotice reports whether the leader would promptly detect a rollback of server id. Until
+// the rollback is detected, no server can protect against it. The cluster must therefore be stable:
+// all running servers must be healthy, follow the same leader, and have persisted every entry that
+// server id has.
 func (c *Cluster) leaderWillNotice(id raft.NodeID) bool {
 	lead := c.bestLeader()
 	until := c.cfg.Nemesis.Until

@@ -19,21 +19,24 @@ func (e env) LoadAges() []host.Age { return e.c.server(e.id).disk.ages }
 // SaveAges implements host.AgeKeeper.
 func (e env) SaveAges(ages []host.Age) { e.c.server(e.id).disk.ages = ages }
 
-// audit records a server's applied index at one time, by that server's clock. auditRetention later
-// checks that those entries were removed. Any fault that may delay trimming resets the sample.
+// audit is a sample of a server's applied index, with the time on that server's clock.
+// auditRetention later checks that the entries up to that index were removed. Any fault that may
+// delay trimming discards the sample.
 type audit struct {
 	at      raft.Time
 	applied raft.Index // 0 for no sample
 }
 
 // auditRetention reports a violation if a server still has entries that it had applied longer ago
-// than Config.RetainAge allows. It uses its own sample (s.audit), not the host's records.
+// than Config.RetainAge allows. It relies on the applied index and time that it recorded earlier in
+// s.audit, not on the host's records of entry ages.
 func (c *Cluster) auditRetention(s *server) {
 	if c.cfg.RetainAge == 0 || c.cfg.Machine != "ledger" || s.disk.set != (trace.Disk{}) {
 		return
 	}
 	now, st := s.clock.reads(c.now), s.host.Status()
-	// A trim may have to wait for the previous one, and each needs up to two fsyncs.
+	// Allow some extra time, because a trim of the log may have to wait for the previous trim, and
+	// each needs up to two fsyncs.
 	allowed := c.cfg.RetainAge*9/8 + 2*raft.Second + 8*c.cfg.Fsync
 	switch {
 	case st.Snapshot.Index >= s.audit.applied:

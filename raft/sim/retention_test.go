@@ -10,7 +10,8 @@ import (
 
 const retainAge = 80 * raft.Second
 
-// newLedger returns a quiescent ledger, and the index of a body that was just appended to it.
+// newLedger returns a quiescent cluster that runs the ledger (append-only log) state machine, and
+// the index of an entry that was just appended.
 func newLedger(t *testing.T) (*production, raft.Index) {
 	p := newQuiescent(t, 1, func(c *Config) { c.Machine, c.RetainAge = "ledger", retainAge })
 	p.put("x")

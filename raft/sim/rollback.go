@@ -7,9 +7,10 @@ import (
 )
 
 // A server that restarts from an older copy of its disk cannot distinguish that from an ordinary
-// restart. If it can form a quorum with servers that are equally out of date, and no leader reaches
-// it first, they elect a second leader. No algorithm can prevent that (see docs/failure-model.md),
-// so the fault injector skips rollbacks for which both conditions hold.
+// restart. Suppose that the server can form a quorum with servers that are equally out of date, and
+// that no leader reaches it before it campaigns. These servers then elect a second leader. No
+// algorithm can prevent that (see docs/failure-model.md), so the fault injector skips such
+// rollbacks.
 
 // leaderArrivesFirst reports whether the leader is certain to reach server id after a restart
 // before that server can campaign. The server must be a member, heartbeats must be frequent and
@@ -32,8 +33,8 @@ func (c *Cluster) leaderArrivesFirst(id raft.NodeID) bool {
 }
 
 // revivesOldQuorum reports whether rolling back server id would let a stale candidate win an
-// election. That is a candidate which the server rejects now but would vote for after the rollback.
-// Quorums are counted in the configuration on the candidate's disk.
+// election. A stale candidate is one that server id rejects now, but would vote for after the
+// rollback. Quorums are counted in the configuration on the candidate's disk.
 func (c *Cluster) revivesOldQuorum(id raft.NodeID) bool {
 	rolledBack := &c.server(id).disk
 	imageOf := func(at raft.NodeID) *raft.Image {
@@ -51,7 +52,8 @@ func (c *Cluster) revivesOldQuorum(id raft.NodeID) bool {
 		if c.cfg.DetectCopies && slices.ContainsFunc(conf.Members(), func(m raft.NodeID) bool {
 			return !grants(m)
 		}) {
-			return false // a server that detects its rollback counts only in a unanimous election
+			// the vote of a server that detects its rollback counts only in a unanimous election
+			return false
 		}
 		return !c.lost(candidate) && isAhead(lastIn(&rolledBack.image), last) &&
 			(candidate == id || conf.Voter(id)) &&

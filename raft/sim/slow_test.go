@@ -146,8 +146,8 @@ func TestAClusterThatBecomesSlowRecoversAndTimeoutsShrinkAfterwards(t *testing.T
 	})
 }
 
-// Failover needs the heartbeat timeout, two round trips and two fsyncs, each of which may have to
-// wait for an earlier one. A split vote would exceed that.
+// Failover may take the heartbeat timeout plus two round trips and two fsyncs, and each fsync may
+// have to wait for an earlier one. A split vote would exceed that time.
 func TestFailoverOnASlowClusterTakesOneElection(t *testing.T) {
 	eachCondition(t, func(p *production, roundTrip, sync raft.Time) {
 		p.slowDown(roundTrip, sync)

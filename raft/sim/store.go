@@ -11,7 +11,7 @@ import (
 // key expiry (Config.KeyTTL). store_audit.go checks the results.
 
 // expiringKey is the key that clients write with a TTL. They never read it, so its expiry does not
-// concern the linearizability check.
+// affect the linearizability check.
 const expiringKey = "lock"
 
 // auditsStore reports whether the run tests session eviction, key expiry or watches.
@@ -19,8 +19,8 @@ func (c *Config) auditsStore() bool {
 	return c.Machine == "kv" && (c.MaxSessions > 0 || c.KeyTTL > 0 || c.WatchHistory > 0)
 }
 
-// store randomizes the settings for sessions, key expiry and watches. It is used if Config.Reach is
-// at least 6.
+// store randomizes the settings for sessions, key expiry and watches. It is used from version 6 of
+// the settings generator (Config.Reach) on.
 func (d *drawer) store(cfg *Config) {
 	if cfg.Machine != "kv" || !d.chance(3) {
 		return
@@ -60,8 +60,8 @@ func (c *Cluster) adaptWrite(cl *client) {
 	}
 }
 
-// guard holds the state that a simulated client needs to retry a write safely. It mirrors the logic
-// of the Go client.
+// guard holds the state that a simulated client needs to retry a write without applying it twice
+// (see machine.Guard). It mirrors the logic of the Go client.
 type guard struct {
 	seen         raft.Index // the highest committed index in any answer
 	seq          uint64     // sequence number of the current write
@@ -69,7 +69,7 @@ type guard struct {
 	maybeApplied bool       // an earlier attempt of the write may have been applied
 }
 
-// guarded wraps an encoded write with machine.Guard if the run evicts sessions.
+// guarded adds retry protection (machine.Guard) to an encoded write if the run evicts sessions.
 func (c *Cluster) guarded(cl *client, write []byte) []byte {
 	if c.cfg.MaxSessions == 0 || c.audit.unguarded {
 		return write

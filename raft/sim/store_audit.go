@@ -132,7 +132,8 @@ func (c *Cluster) auditEffect(id raft.NodeID, e effect) {
 		c.violation(checkAppliedOnce, id, say.Textf("The write %v=%v took effect at index %d, and "+
 			"again at index %d.", e.key, e.value, first, e.index))
 	} else if slices.Contains([]byte(e.value), '.') {
-		// Only generated values contain a dot. Values from a user need not be unique.
+		// Check only values that the simulated clients generated, which are unique and contain a
+		// dot. Values from a user may legitimately be written twice.
 		a.written[e.value] = e.index
 	}
 	if e.key != expiringKey || c.cfg.KeyTTL == 0 {

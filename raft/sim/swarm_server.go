@@ -12,9 +12,9 @@ const (
 	slowestSync      = raft.Second
 )
 
-// server randomizes the settings that model a real server. It is used if Config.Reach is at least
-// 5. A third of the seeds use the production configuration, and half of those also get slow disks,
-// slow links or both.
+// server randomizes the settings that model a real server. It is used from version 5 of the
+// settings generator (Config.Reach) on. A third of the seeds use the production configuration, and
+// half of those seeds also get slow disks, slow links or both.
 func (d *drawer) server(cfg *Config) {
 	cfg.Raft.Adaptive, cfg.Batch = d.chance(2) && cfg.Raft.PreVote, d.chance(2)
 	if d.chance(3) {

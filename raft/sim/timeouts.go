@@ -19,8 +19,8 @@ func (c *Cluster) scaleTimeouts(cfg *raft.Config) {
 }
 
 // longestTimeout estimates the longest election timeout that a healthy server needs in this
-// cluster. The liveness checks allow ten times this value, which is at most 30 s on slow disks and
-// links.
+// cluster. Slow disks and links raise the estimate to at most 3 s. The liveness checks wait for ten
+// times the estimate.
 func (c *Config) longestTimeout() raft.Time {
 	if !c.Raft.Adaptive {
 		return c.Raft.ElectionMax

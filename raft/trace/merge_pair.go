@@ -65,8 +65,8 @@ func (m *Merger) pairOf(p *pushed) int {
 }
 
 // mayPair reports whether the Sent event for the received message p may still arrive. That is the
-// case if the sender has an event stream, and that stream has not advanced more than pairSlack past
-// p. Closed streams count too, because the sender may reconnect.
+// case if the sender has an event stream, and the newest event of that stream is less than
+// pairSlack later than p. Closed streams count too, because the sender may reconnect.
 func (m *Merger) mayPair(p *pushed) bool {
 	sender := Event{ID: EventID{Node: p.receipt.From}}
 	known := false

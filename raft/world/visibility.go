@@ -26,8 +26,8 @@ func Reported(s *trace.State, n *trace.NodeState) string {
 	if report := factOf(n, trace.FactReported); report != "" {
 		return report
 	}
-	// Programs that use an adapter do not set FactReported, so use the leader's progress for the
-	// server instead.
+	// Programs that run another Raft library through an adapter do not set FactReported. For them,
+	// derive the report from the leader's replication progress for the server.
 	id, _ := ReportedLeader(s)
 	if l := find(s, id); up(l) {
 		for _, p := range l.Progress {

@@ -72,7 +72,7 @@ export function onPopState(place, show) {
 	history.replaceState({ entry: currentEntry }, "");
 	addEventListener("popstate", () => {
 		const to = entryId();
-		// a jump to an anchor
+		// An entry without an ID comes from a jump to an anchor within the page.
 		if (to === undefined) return history.replaceState({ entry: currentEntry }, "");
 		if (to === currentEntry) return;
 		const from = currentEntry;

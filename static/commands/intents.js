@@ -1,6 +1,7 @@
-// Validates intents: the user actions that panels, shortcut keys and the public API send to the Go
-// program that draws the cluster (the stage). An intent is passed either as intent(type, a, b, c,
-// text, text2) or as an encoded command.
+// Validates intents: the user actions that panels, shortcut keys and the public API send to the
+// stage, which is the Go program that draws the cluster. An intent is passed to Go either as the
+// call intent(type, a, b, c, text, text2), with three numbers and two strings, or as an encoded
+// command.
 
 import { flag, malformed, node, number, oneOf, text } from "./arguments.js";
 import { command, isCommand } from "./commands.js";

@@ -12,8 +12,8 @@ export function nearness(host) {
 	return privateHost.test(host) || !/[.:]/.test(host) ? 1 : 0;
 }
 
-// Permission names, indexed by nearness. Chrome first had only local-network-access, and later
-// split it in two.
+// The browser permissions to query, indexed by the result of nearness. Chrome first had only
+// local-network-access, and later split it into local-network and loopback-network.
 const PERMISSIONS = [[], ["local-network", "local-network-access"], ["loopback-network", "local-network-access"]];
 
 /**

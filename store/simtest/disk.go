@@ -33,9 +33,9 @@ type disk struct {
 	file   *store.File // nil while the server is down
 	bodies store.Bodies
 	saved  raft.Index // the last log index that the store has reported as durable
-	// flipped is set if a bit was flipped since the last successful start. Only one flip is allowed
-	// at a time, because a batch stores the term and vote twice, and a second flip could destroy
-	// the other copy.
+	// The flipped field is set if a bit was flipped since the last successful start. Only one flip
+	// is allowed at a time. A batch stores the term and vote twice so that it survives one flip,
+	// but a second flip could destroy the other copy.
 	flipped bool
 
 	older, recent *crashfs.FS // the last two backups
@@ -195,7 +195,7 @@ func (d *disk) open(id raft.NodeID, at raft.Time) (im raft.Image, err error) {
 // flip permanently flips a random bit in the given batch, or anywhere in the log if batch is zero.
 func (d *disk) flip(batch store.Item) {
 	if d.flipped {
-		return // the previous start was interrupted by a power failure
+		return // the start after the last flip was interrupted, so that flip is still on the disk
 	}
 	if batch.Size == 0 {
 		// Unreadable parts of the log are skipped.

@@ -16,10 +16,11 @@ type Plan struct {
 	Nodes int         // initial number of servers; 0 lets the seed choose
 	Span  raft.Time   // duration of the phase with fault injection
 	Rules *raft.Rules // nil means raft.Standard()
-	// Unsynced makes all disks ignore fsync, which simulates a store that omits it.
+	// The Unsynced option makes all disks ignore fsync, which simulates a store that never calls
+	// it.
 	Unsynced bool
-	// Blind names a property that is not checked, so that a test can observe the later consequences
-	// of violating it.
+	// The Blind field names a property that is not checked, so that a test can observe the later
+	// consequences of violating that property.
 	Blind string
 }
 

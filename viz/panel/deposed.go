@@ -16,8 +16,8 @@ const (
 	deposedLive  = 8 * raft.Second // how long it is shown for a cluster that runs in real time
 )
 
-// depositions detects when a healthy leader steps down because another server had raised its term
-// while it was partitioned. The cluster state does not show that cause afterwards, so without an
+// depositions detects when a healthy leader steps down because a partitioned server raised its own
+// term and then rejoined. The cluster state does not show that cause afterwards, so without an
 // explanation it would look as if healing the network had broken the cluster.
 type depositions struct {
 	raised raft.Term   // the highest term that a partitioned server has caused
@@ -25,8 +25,8 @@ type depositions struct {
 	all    []deposition
 }
 
-// deposition is one such step-down. Its explanation is shown from event k until the next fault,
-// which is event end.
+// deposition is one step-down of a healthy leader. Its explanation is shown from event number k
+// until event number end, which is the next fault.
 type deposition struct {
 	k, end uint64
 	at     raft.Time
@@ -43,8 +43,8 @@ func (d *depositions) observe(k uint64, ev *trace.Event, before *trace.State) {
 			d.fault(k)
 		}
 	case trace.Decided:
-		// These cases occur only without pre-vote: with it, a timeout never leads directly to a
-		// candidacy.
+		// These cases occur only without pre-vote. With pre-vote, a timeout never leads directly to
+		// a candidacy.
 		switch n := &body.Note; {
 		case n.Kind == raft.NoteBecameCandidate && n.Why == raft.WhyElectionTimeout:
 			d.campaigned(ev.ID.Node, n.Term, before)

@@ -34,9 +34,9 @@ type Lost struct {
 	Term  raft.Term
 }
 
-// lost returns the lost write that is easiest for the user to see: the one that most servers have
-// overwritten with a different value, and of those the newest. It searches only after the checker
-// has reported a lost write.
+// lost returns the lost write that is easiest for the user to see. That is the write which the most
+// servers have overwritten with a different value; the newest write wins a tie. It searches only
+// after the checker has reported a lost write.
 func (b *Book) lost(in *Input, s *trace.State) (found Lost) {
 	broken := false
 	for i := range s.Broken {
@@ -67,7 +67,9 @@ func visibleLoss(s *trace.State, bodies *trace.Bodies, a ack) (seen int) {
 		t, held := n.Log.TermAt(a.index)
 		if !held || t == a.term || a.index <= n.Log.Base.Index ||
 			a.index > n.Commit && n.Role != raft.Leader {
-			continue // a follower's uncommitted entry may still be replaced by this write
+			// The server has no conflicting entry, or it is a follower whose conflicting entry is
+			// uncommitted and may yet be replaced by the write.
+			continue
 		}
 		if write.Index == 0 {
 			var ok bool

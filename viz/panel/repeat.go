@@ -45,7 +45,8 @@ func attemptOf(ev *trace.Event, text string) attempt {
 }
 
 // repeats returns the earlier row with the same attempt, or nil if there is none or another kind of
-// event has occurred since. Collapsing such rows keeps their cause visible in the event list.
+// event has occurred since. Collapsing repeated rows keeps the event that caused them from
+// scrolling out of the event list.
 func (b *Book) repeats(a attempt) *Row {
 	if a == (attempt{}) {
 		return nil

@@ -8,7 +8,8 @@ import (
 )
 
 // MinStepWall is the minimum wall time for playing from one caption to the next. A single slow
-// frame can use up to one second of it, so each caption is visible for at least two seconds.
+// frame can use up to one second of that time, which leaves each caption visible for at least two
+// seconds.
 const MinStepWall = 3 * raft.Second
 
 // SetCaptions sets the times at which the captions of a lesson change; nil clears them. Playback
@@ -40,9 +41,9 @@ func (p *Player) speedAt(t raft.Time) float64 {
 	return min(p.speed, float64(p.captions[i]-p.captions[i-1])/float64(MinStepWall))
 }
 
-// shownSpeed returns the current playback speed. While paused at a caption, it returns the speed of
-// the step that has just ended, because visual effects fade according to the speed and must not
-// jump.
+// shownSpeed returns the current playback speed. While playback is paused at a caption, it returns
+// the speed of the step that has just ended. Visual effects fade according to the speed, so
+// switching to the next step's speed would make them jump.
 func (p *Player) shownSpeed() float64 {
 	if p.playing {
 		return p.speedAt(p.head)

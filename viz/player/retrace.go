@@ -46,8 +46,8 @@ func (p *Player) Retrace(from, to, frame raft.Time, maxFrames int) []Moment {
 	return append(all, Moment{to, q.speedAt(to - 1)})
 }
 
-// RetraceLast is like Retrace, but returns the frames for the last wall microseconds of playback
-// before the time to.
+// RetraceLast is like Retrace, but returns the frames of a playback that ends at the time to, and
+// whose duration in wall time is the argument wall.
 func (p *Player) RetraceLast(to, wall, frame raft.Time) []Moment {
 	fastest, slowest := p.speed, p.speed
 	if p.tempo.on {

@@ -67,7 +67,8 @@ func contentsOf(s *trace.State, v *View) contents {
 	for i := range s.Nodes {
 		last = max(last, s.Nodes[i].Log.Last().Index)
 	}
-	// Use only a few different counts, so that cells are rarely resized.
+	// Round the number of cells per row up to one of a few values, so that cells are rarely
+	// resized.
 	for _, step := range [...]int{8, 5, 4, 3} {
 		if last <= raft.Index(step) {
 			c.slots = step

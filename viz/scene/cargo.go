@@ -97,8 +97,8 @@ func (b *pen) drawCargo(f *trace.Flight, from, to int, c *course, t float32, sti
 }
 
 // cargoRect returns the area of the cell for entry i at the fraction t of its path. In the ring
-// layout the cell moves from the sender's log onto the link, where it stays offset cells from the
-// centre of its message.
+// layout the cell moves from the sender's log onto the link. On the link, offset is the cell's
+// distance from the centre of its message, in cell widths.
 func (b *pen) cargoRect(from, to int, i raft.Index, c *course, t, offset float32) rect {
 	src, dst := b.slot(from, i), b.slot(to, i)
 	const merge = 0.3 // the fraction of the path over which a cell joins or leaves the link
@@ -186,8 +186,8 @@ func (b *pen) drawMismatches() {
 }
 
 // drawMismatch marks the leader's and the follower's entries at index i. The canvas has space for
-// only one detailed comparison. spelled is true if that has already been drawn, and the updated
-// value is returned.
+// only one detailed comparison (drawMismatchDetail). The spelled argument is true if that
+// comparison has already been drawn, and the result is true if it has been drawn after this call.
 func (b *pen) drawMismatch(f *trace.Flight, follower, leader int, i raft.Index, spelled bool) bool {
 	own, has := b.p.node(b.s, follower).Log.TermAt(i)
 	expected, known := b.p.node(b.s, leader).Log.TermAt(i)

@@ -17,8 +17,9 @@ type logView struct {
 	log    trace.Log // a copy of the end of the log
 	commit raft.Index
 
-	// The scroll animation, which started at slidAt. The columns from slidesFrom on begin slideBy
-	// columns to the right of their final position, and slide is their current offset.
+	// These fields describe the scroll animation, which started at the time slidAt. It moves the
+	// columns from slidesFrom on. slideBy is their initial offset to the right of their final
+	// position, in columns, and slide is their current offset.
 	slidAt         raft.Time
 	slideBy, slide float32
 	slidesFrom     int
@@ -60,7 +61,7 @@ func (p *Picture) Animating() bool {
 }
 
 // advanceAnimations removes finished animations, and determines whether this frame continues the
-// previous one. After a seek or a switch to another run it does not, and nothing is animated.
+// previous one. Nothing is animated in the first frame after a seek or a switch to another run.
 func (b *pen) advanceAnimations() {
 	p, v := b.p, b.v
 	if p.bodies != v.Bodies {

@@ -8,7 +8,7 @@ import (
 	"github.com/raftarium/raftarium/viz/theme"
 )
 
-// light describes how the Spotlight affects one server.
+// light describes how the Spotlight (the selection of items to highlight) affects one server.
 type light struct {
 	halo   bool // the spotlight selects the server itself
 	dim    bool // the spotlight selects something, but nothing on this server

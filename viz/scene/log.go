@@ -42,9 +42,9 @@ func savedUpTo(n *trace.NodeState) raft.Index {
 	if saved.Index <= n.Log.Base.Index || ok && (t == saved.Term || saved.Term == 0) {
 		return saved.Index
 	}
-	// The log was truncated in memory, and the disk still has the old suffix. The state does not
-	// record where the two diverge, so count only the terms before the one that replaced the
-	// suffix.
+	// The log was truncated in memory, and the disk still has the old suffix. The cluster state
+	// does not record where the two logs diverge. Count an entry as saved only if it is committed,
+	// or precedes the term whose entries replaced the suffix.
 	upTo := max(min(n.Commit, saved.Index-1), n.Log.Base.Index)
 	for _, r := range n.Log.Runs {
 		if r.From <= saved.Index {

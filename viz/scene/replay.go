@@ -58,8 +58,8 @@ type replayed struct {
 	base   raft.Mark   // the last compacted entry
 }
 
-// replayKey identifies a server's applied entries by the applied index and a later position in the
-// same log, whose digest covers them.
+// replayKey identifies the entries that a server has applied. It holds the applied index, and a log
+// position at or after that index whose digest covers the applied entries.
 type replayKey struct {
 	applied raft.Index
 	end     raft.Mark
@@ -103,9 +103,9 @@ func (r *replay) find(log *logReader, key replayKey) *values {
 		}
 		h := r.histories[k]
 		known := min(key.applied, raft.Index(len(h.steps)-1))
-		// Verifying a log takes as long as replaying it, so a history that is far behind first
-		// catches up over several frames. If the log diverges from it, verification fails
-		// afterwards.
+		// Verifying that a log matches the history takes as long as replaying the log. A history
+		// that is far behind therefore first catches up over several frames, without verification.
+		// If the log turns out to diverge from the history, verification fails in a later frame.
 		if key.applied-known > raft.Index(r.budget) {
 			r.behind = r.extend(h, log, known+raft.Index(r.budget)) || r.behind
 			return nil

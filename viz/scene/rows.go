@@ -124,7 +124,8 @@ func (b *pen) drawHeader() {
 	if width(p.words.number(entryAt, uint64(w.last())), size, false)*k*longer < pl.strip.pitch {
 		form = entryAt
 	}
-	// Omit the indexes if the spotlight outlines a set of servers, because they would overlap.
+	// Omit the indexes if the spotlight outlines a set of servers, because the outline would
+	// overlap the indexes.
 	for c := w.n - 1; c >= 0 && len(b.v.Spotlight.sets) == 0; c-- {
 		from, to := w.column(c)
 		text := p.words.number(form, uint64(to))

@@ -112,8 +112,8 @@ func runLength(places []int) (n int) {
 	return n
 }
 
-// rowsBox returns the outline around the rows first to last. The outline of the second set is
-// shifted, so that its edges do not coincide with those of the first.
+// rowsBox returns the outline around the rows first to last. The outline of the second highlighted
+// set of servers is shifted, so that its edges do not coincide with the first set's outline.
 func (b *pen) rowsBox(which, first, last int) rect {
 	l, top, bottom := &b.p.lay, &b.p.Places[first], &b.p.Places[last]
 	shift := float32(which) * 6 * b.k

@@ -42,7 +42,7 @@ class CourseCard extends Panel {
 		const focused = this.contains(document.activeElement) || this.hidden;
 		this.hidden = phase === "exam";
 		setAttr(this, "data-phase", phase);
-		// keep the previous step while the next loads
+		// Keep showing the previous step while the next step loads.
 		if (phase === "loading" && this.#shown) return;
 		setAttr(this, "data-step", step.id);
 		this.#showText(course);

@@ -58,7 +58,8 @@ export class Course {
 	 */
 	async open() {
 		await this.go(this.index);
-		// Runs with a rule switched off are simulated by a second program (wasm/kit), so prefetch it.
+		// Runs with a Raft rule switched off are simulated by a second WebAssembly module
+		// (wasm/kit), so prefetch that module.
 		fetch((await built).kit.url, { priority: "low" }).then(r => r.blob()).catch(() => {});
 		return true;
 	}
@@ -93,7 +94,10 @@ export class Course {
 		return true;
 	}
 
-	/** next plays the current step and advances to the next one. During playback it skips ahead. */
+	/**
+	 * next plays the current step and advances to the next one. If the step is already playing, it
+	 * advances immediately.
+	 */
 	async next() {
 		if (this.phase === "loading") return;
 		if (this.phase === "exam" && page.dare?.playing) return;
@@ -157,11 +161,13 @@ export class Course {
 	allowsShortcut({ type }) { return isCommand(type) || SHORTCUTS.includes(type); }
 
 	/**
-	 * observe is called with every view update, and detects when the user has started a detour.
+	 * observe is called with every view update. It detects when the user has deviated from the
+	 * step's prerecorded run (a detour).
 	 * @param {any} view
 	 */
 	observe(view) {
-		if (view.message) ask({ type: "escape" }); // the message details card would pause playback
+		// Close the details of a selected message, because they would pause playback.
+		if (view.message) ask({ type: "escape" });
 		if (["loading", "exam"].includes(this.phase) || !branched(view)) return;
 		if (hasCut(view, this.step.action?.groups)) {
 			this.#toastOnError(this.go(this.index).then(shown => (shown ? this.next() : undefined)));
@@ -257,7 +263,8 @@ export async function start() {
 	find("#theatre").after(await summon("course/course-card", document.body, board));
 	const key = (/** @type {string} */ act) => ({ type: "courseStep", act });
 	page.keys = { " ": key("next"), arrowright: key("next"), arrowleft: key("back") };
-	// the caption already describes the cluster, without undefined jargon
+	// Stop screen readers from announcing the cluster summary. The caption already describes the
+	// cluster, and uses only terms that the course has defined.
 	find("#summary").ariaLive = "off";
 	api.on("view", () => course.observe(board.view));
 	api.ready.catch(() => drawable() || course.useStills());

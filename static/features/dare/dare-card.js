@@ -1,5 +1,5 @@
-// The card of the dare game: the move buttons, the status of the safety checks, and the final
-// result.
+// The card of the dare, a game in which the player injects faults to lose a write. It shows the
+// move buttons, the status of the safety checks, and the final result.
 
 import { element, fill, html, icon, pool, setAttr, setText } from "../../text/html.js";
 import { section, source, termColour } from "../../text/format.js";
@@ -58,7 +58,7 @@ class DareCard extends Panel {
 		this.listen("click", "[data-act]", (/** @type {HTMLElement} */ b) =>
 			this.#do(b.dataset.act ?? ""));
 		new ResizeObserver(() => this.intent("covered")).observe(this);
-		this.intent("clients"); // start checking the clients' history
+		this.intent("clients"); // start the check of the clients' operation history
 	}
 
 	/** @param {string} act */
@@ -181,8 +181,8 @@ const names = servers => servers.map(s => s.name).join(", ");
 function checkText(view, judged, shown) {
 	const violation = lost(view);
 	if (violation) {
-		// The check reports the first lost write, but the card may show another that is easier to
-		// see.
+		// The violation names the first lost write, but the card may show another lost write that
+		// is easier to see in the picture.
 		const { index } = placeIn(violation.text);
 		return !shown || !index || index === shown ? "✗ A confirmed write is lost."
 			: `✗ Confirmed writes are lost, among them entries ${Math.min(index, shown)} and ${Math.max(index, shown)}.`;

@@ -18,7 +18,8 @@ const page = /** @type {any} */ (untypedPage);
 
 const SETTLE_MICROS = 3e6; // how long the cluster runs after the last move
 const SPEED = 0.1;  // fraction of real time, slow enough for the player to react
-const PREVIEW_PAGE = document.documentElement.dataset.site ? "show/dare.html" : ""; // has link preview tags
+// The page that a shared link points to on the published site. It has the tags for link previews.
+const PREVIEW_PAGE = document.documentElement.dataset.site ? "show/dare.html" : "";
 const LEAD_IN_MICROS = 0.2e6; // a replay starts this long before the first move
 
 const TAP_HINT = "To make a move, tap a server.";
@@ -43,7 +44,9 @@ export class Dare {
 	#actsAtStart = page.acts;
 	#settledAt = 0;   // simulated time at which the "wait" phase ends
 	#lostAt = 0;  // simulated time at which the write was lost
-	#placeFixed = false; // place was computed at #lostAt, so every replay shows the same write
+	// Set once this.place has been computed at the time #lostAt. The value is then final, so that
+	// every replay shows the same lost write.
+	#placeFixed = false;
 
 	/** @param {Level} level @param {string} uri */
 	constructor(level, uri) {
@@ -190,7 +193,7 @@ export class Dare {
 const card = () => summon("dare/dare-card", document.body, board);
 
 /**
- * open makes dare the current game and opens its simulation.
+ * open makes its argument the current game and opens that game's simulation.
  * @param {Dare} dare
  * @returns {Promise<{accepted: boolean, why?: string}>}
  */
@@ -217,7 +220,7 @@ async function open(dare) {
 export async function begin(name) {
 	const level = levelOf(name);
 	const dare = new Dare(level, uriOf(level));
-	// a retry of the same level
+	// When the player retries the same level, keep the shared win that they were challenged with.
 	if (page.dare?.level === level) dare.challenge = page.dare.challenge;
 	const answer = await open(dare);
 	if (answer.accepted && !dare.challenge) addressTo("?dare" + (level.bug && "=" + level.bug));

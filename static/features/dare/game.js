@@ -1,5 +1,5 @@
-// The rules of the dare game: converts moves to commands, detects lost writes, and explains why a
-// write survived.
+// The rules of the dare, a game in which the player injects faults to lose a write. This module
+// converts moves to commands, detects lost writes, and explains why a write survived.
 
 import { isolated, leaderOf, most } from "../../commands/actions.js";
 

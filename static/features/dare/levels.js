@@ -1,6 +1,6 @@
-// The levels of the dare game. All use the same three-server cluster: first with correct Raft, then
-// with one bug from the museum enabled. static/dare_test.go checks that each buggy level can be
-// won, and finds no win against correct Raft.
+// The levels of the fault-injection game (the dare). All use the same three-server cluster: first
+// with correct Raft, then with one historical bug from the museum enabled. static/dare_test.go
+// checks that each buggy level can be won, and finds no win against correct Raft.
 
 /**
  * @typedef {object} Level

@@ -120,7 +120,7 @@ class FilmCard extends Card {
 		if (part === "last") return { seconds: SECONDS };
 		const steps = captions(), last = steps.length - 1;
 		if (part === "lesson") return { from: steps[0].at, to: steps[last].at };
-		// the last step has no duration
+		// The last step has no duration, so export the step before it instead.
 		const step = Math.min(stepAt(steps, this.#view.time.at), last - 1);
 		return { from: steps[step].at, to: steps[step + 1].at };
 	}
@@ -205,7 +205,7 @@ class FilmCard extends Card {
 			: "The browser did not allow it. Save the film instead.");
 	}
 
-	// rejects if the user cancels
+	// navigator.share rejects if the user cancels, which is not an error.
 	#send() { navigator.share({ files: [this.#file()] }).catch(() => {}); }
 }
 

@@ -185,12 +185,13 @@ class Frames {
 	}
 
 	/**
-	 * picture renders frame i. A frame that is held for reading is drawn with all transitions
-	 * finished.
+	 * picture renders frame i. If the film pauses on this frame so that a caption can be read, the
+	 * frame is drawn with all transitions finished.
 	 * @param {number} i
 	 */
 	picture(i) {
-		// The first frame is drawn after the colour samples, and must not animate from the last of them.
+		// The first frame is drawn right after the frames that were sampled for the GIF palette,
+		// and must not show a transition from the last sampled frame.
 		const settled = i === 0 || this.delays[i] > FRAME_MILLIS;
 		const svg = stage.ask("frame", i, WIDTH, HEIGHT, settled ? "settled" : "");
 		if (!svg) throw new Error("The picture is too complex for a film.");

@@ -12,7 +12,7 @@ export class Gif {
 	#waiting = null;
 	/** @type {Promise<any>} */
 	#last = Promise.resolve();
-	/** @type {{picture: ImageData, delay: number} | null} buffered, as dropped frames extend its delay */
+	/** @type {{picture: ImageData, delay: number} | null} the last kept frame; dropped frames extend its delay */
 	#buffered = null;
 	#frames;
 	#count = 0;

@@ -119,8 +119,8 @@ function buildRows(epoch, nodes) {
 
 /**
  * beginning returns the start time of the current outage. If the outage began before the page
- * connected, the time is estimated from the event history; the result is null if that shows no
- * cause.
+ * connected, the time is estimated from the event history. The result is null if the history shows
+ * no cause for the outage.
  * @param {View} view
  * @param {Row[]} events
  */

@@ -63,7 +63,7 @@ class IncidentView extends Panel {
 
 	render(/** @type {any} */ view) {
 		this.#view = view;
-		// the source is no longer a live cluster
+		// Close the incident view if the source is no longer a live cluster.
 		if (!this.hidden && !view.source.epoch) this.hidden = true;
 		if (this.hidden) return;
 		const { source: { epoch, uri, looked }, time: { at } } = view;
@@ -111,7 +111,8 @@ class IncidentView extends Panel {
 	#servers(/** @type {any} */ { nodes, source: { uri, looked } }, /** @type {number[]} */ faults) {
 		const all = measured(uri), members = nodes.filter((/** @type {any} */ n) => !n.gone);
 		const { from, to, x } = axis(all);
-		// The newest fault can be later than the newest sample.
+		// The newest fault can be later than the newest metric sample, so clamp its mark to the
+		// chart.
 		const marks = faults.filter(at => at >= from).map(at => `M${Math.min(100, x(at)).toFixed(1)} -0.05v1.1`).join("");
 		this.#element(".legend").hidden = all.length === 0 || marks === "";
 		setText(this.#element(".servers .none"), all.length > 0 ? "" : "The servers have not sent any metrics yet.");

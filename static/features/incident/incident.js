@@ -8,7 +8,8 @@ import { beginning, CAUSES } from "./event-history.js";
 /** @import { Row } from "./event-history.js" */
 
 const BEFORE_MICROS = 30e6;  // faults this long before an outage are listed as causes
-const AFTER_MICROS = 1e6;  // and this long after its start, to allow for clock skew
+// faults this long after an outage starts are listed too, to allow for clock skew
+const AFTER_MICROS = 1e6;
 const MAX_CAUSES = 5;
 const MAX_LISTED = 4;   // with more outages, only the longest is named
 const CONNECT_MICROS = 1e5; // time that the page may need to learn the leader

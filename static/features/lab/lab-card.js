@@ -84,7 +84,7 @@ class LabCard extends Panel {
 			<p class="unseen" aria-live="polite" translate="no" lang="en"></p></div></section>`);
 		this.listen("click", "[data-act]", (/** @type {HTMLElement} */ b) =>
 			this.intent("lab", { act: b.dataset.act, of: Number(b.dataset.of) }));
-		// only Left and Right reach the page; other keys scroll
+		// Let only the Left and Right keys reach the page's shortcuts. Other keys scroll the card.
 		this.addEventListener("keydown", e => {
 			const steps = /^Arrow(Left|Right)$/.test(e.key) && !this.find("pre:focus");
 			if (!steps) e.stopPropagation();

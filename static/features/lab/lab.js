@@ -58,7 +58,7 @@ export class Lab {
 	#stageRuns = false;
 	#calls = 0; // counts calls of present, to detect superseded ones
 	#spotlight = "";
-	#acts = 0;  // page.acts when the run was opened
+	#acts = 0;  // the number of user commands (page.acts) when the run was opened
 
 	/**
 	 * open is called once the canvas is running. It returns true, so that the page does not open

@@ -10,7 +10,8 @@ export function runSummary({ title, status, run, verdict }) {
 	if (verdict && verdict.originalMessages > verdict.messages) {
 		facts.push(`shortened from ${grouped(verdict.originalMessages)} messages to ${grouped(verdict.messages)}`);
 	}
-	// without a run, the card shows the status
+	// Include the status only if there is a run. Without a run, the lab's card already shows the
+	// status.
 	const words = run && status && html` · <bdi translate="no" lang="en">${status}</bdi>`;
 	return html`<bdi translate="no">${title}</bdi>${facts.map(fact => html` · <span>${fact}</span>`)}${words}`;
 }

@@ -4,8 +4,9 @@ import { ask, board } from "../../page/page.js";
 import { api } from "../../start/ready.js";
 
 const LEAD_IN_MICROS = 2000;  // shown before the first step
-const WAIT_SECONDS = 0.8;     // playback time until a step's message is sent
-// playback time of the message's flight, or until a step with no message
+const WAIT_SECONDS = 0.8;     // wall time for playing up to the sending of a step's message
+// The wall time for playing the flight of a step's message, or for playing up to a step that has no
+// message.
 const STEP_SECONDS = 1.4;
 const READING_MILLIS = 900;   // pause after each step
 const [SLOWEST, FASTEST] = [1 / 1000, 10]; // the supported range of playback speeds

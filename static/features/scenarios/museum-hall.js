@@ -67,7 +67,8 @@ function filterCards(main, words) {
 			const text = li.textContent?.toLowerCase() ?? "";
 			li.hidden = !all.every(word => text.includes(word));
 		}
-		// avoids duplicate results
+		// Hide the starter section during a search, because its cards also appear in the other
+		// sections.
 		const repeats = section.matches(".start") && words.trim() !== "";
 		section.hidden = repeats || cards.every(li => li.hidden);
 	}

@@ -13,9 +13,9 @@ import { exhibitNamed } from "../scenarios/exhibits.js";
 const fileUrl = (rules, file) => new URL(`../../earlier/${rules}/${file}`, import.meta.url).href;
 
 /**
- * engine returns the URLs that engine-worker.js must load for an engine version or for "etcd". It
- * returns null if that version is unavailable; the current engine then replays the run until it
- * diverges.
+ * engine returns the URLs that engine-worker.js must load for a version of the simulator, or for
+ * "etcd". It returns null if that version is unavailable. The current simulator then replays the
+ * run up to the first event that differs from the original.
  * @param {number | "etcd"} rules
  * @param {Programs} programs
  * @param {{say(text: string, shown?: number): void}} toast
@@ -34,8 +34,9 @@ export function engine(rules, programs, toast) {
 }
 
 /**
- * edition searches earlier engine versions for the named lesson in the edition that a link
- * specifies. It returns null if there is none.
+ * edition searches earlier versions of the simulator for the named lesson. wanted is the checksum
+ * of the lesson's run, taken from a shared link. It returns null if no version has a matching
+ * lesson.
  * @param {string} name
  * @param {string} wanted
  * @param {Programs} programs

@@ -27,8 +27,9 @@ function load() {
 	}
 }
 
-// Saves the newest copies. If they exceed the storage quota, it saves only the last one, or else
-// only the origins, so that the link back still works after a reload.
+// Saves the newest copies. If they exceed the storage quota, it saves only the newest copy. If that
+// fails too, it saves only the URIs of the original clusters, so that the link back to the original
+// still works after a reload.
 function store() {
 	const newest = copies.slice(-MAX_STORED);
 	for (const list of [newest, newest.slice(-1), newest.map(c => ({ ...c, state: "" }))]) {

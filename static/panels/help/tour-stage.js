@@ -7,9 +7,9 @@ import { stepAt, strayed } from "./tour-progress.js";
 /** @typedef {{time: {at: number, playing: boolean}, branches: {on: boolean}[]}} View */
 
 /**
- * spotlightAt returns the spotlight tokens to highlight at the given time. Items that a caption
- * only mentions are highlighted only while the step is paused at its start, because highlighting
- * dims the rest of the picture.
+ * spotlightAt returns the tokens (see scene.ParseSpotlight) for the items to highlight at the given
+ * time. Highlighting dims the rest of the picture, so items that a caption merely mentions are
+ * highlighted only while playback is paused at the start of the step.
  * @param {Step[]} steps
  * @param {View["time"]} time
  */

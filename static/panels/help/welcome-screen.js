@@ -68,7 +68,8 @@ class WelcomeScreen extends Panel {
 		}
 		if (step === "kill") return this.intent("kill", { node: leader.id });
 		if (step === "cut") return this.intent("partition", { groups: halves(view, leader) });
-		const value = String(++this.#writes); // the simulated clients never write the key "a"
+		// Write a new value to the key "a", which the simulated clients never write.
+		const value = String(++this.#writes);
 		this.#begin({ kind: "write", name: leader.name, write: `a = ${value}` });
 		this.intent("propose", { key: "a", value, node: leader.id });
 	}
