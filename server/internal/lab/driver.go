@@ -24,7 +24,8 @@ type driver struct {
 	rand    rng.Rand
 	timeout raft.Time
 	written []int64
-	// onlyCrashes makes the script ignore all findings except crashes. The trial run sets it.
+	// onlyCrashes makes the script continue after any violation except a crash of the program. It
+	// is set for the trial run.
 	onlyCrashes bool
 	reveals     int // number of calls to revealLog for servers suspected of losing entries
 }
@@ -61,8 +62,8 @@ func (d *driver) coinFlip() bool { return d.rand.Below(2) == 0 }
 func (d *driver) between(lo, hi int) int { return int(d.rand.Between(int64(lo), int64(hi))) }
 
 // runUntil runs the cluster until done returns true or limit has elapsed, and reports whether done
-// was reached. It also runs the remaining events of that microsecond, so that the next command gets
-// a distinct timestamp.
+// returned true. In that case it also runs the remaining events of the current microsecond, so that
+// the next command gets a later timestamp than all events so far.
 func (d *driver) runUntil(limit raft.Time, done func() bool) bool {
 	deadline, reached := d.Now()+limit, done()
 	for !reached && !d.stopped() && d.step(deadline) {
@@ -257,8 +258,8 @@ func (d *driver) campaign(id raft.NodeID) {
 	}
 }
 
-// revealLog forces a server to campaign, because its vote requests show the judge where its log
-// ends.
+// revealLog forces a server to campaign. Its vote requests then disclose its last log entry, which
+// lets the judge check whether the server has lost entries.
 func (d *driver) revealLog(id raft.NodeID) {
 	if d.isRealTime() {
 		d.isolate(id)

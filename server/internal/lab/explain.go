@@ -29,7 +29,7 @@ const (
 	maxPrints, shownPrints = 20_000, 8
 )
 
-// Explain shrinks a failing run, spending at most limit on that, and builds its verdict.
+// Explain minimizes a failing run and builds its verdict. It spends at most limit on minimizing.
 func (l *Lab) Explain(ctx context.Context, failed *Outcome, limit time.Duration) (*Failure, error) {
 	o := *failed
 	// Runs that exceed a resource limit are not shrunk, because each replay would take seconds.
@@ -77,10 +77,10 @@ func (l *Lab) replayRun(ctx context.Context, r *Run, cfg engine.Config) (*cluste
 	return c, nil
 }
 
-// findEarlierLoss distinguishes two causes of a wrongly granted vote: a wrong log comparison, and a
-// voter that had already lost entries. It replays the run and forces the voter to campaign just
-// before the vote. If the vote request shows that entries are missing, that loss becomes the
-// finding.
+// findEarlierLoss distinguishes two causes of a wrongly granted vote: the voter compared the logs
+// incorrectly, or the voter had already lost entries. It replays the run and forces the voter to
+// campaign just before the vote. If the voter's own vote request shows that entries are missing,
+// the loss of those entries replaces the finding in o.
 func (l *Lab) findEarlierLoss(ctx context.Context, o *Outcome) {
 	f, r := o.Finding, o.Run
 	if !f.Ambiguous {
@@ -130,7 +130,8 @@ func keepRecent(prints []verdict.Print, p verdict.Print) []verdict.Print {
 	return append(prints, p)
 }
 
-// printsAround returns the last lines that the faulty server printed up to its wrong decision.
+// printsAround returns the last lines that the faulty server printed up to the time of the
+// violation.
 func printsAround(all []verdict.Print, f *judge.Finding) []verdict.Print {
 	const recent = 200 * raft.Millisecond
 	var prints []verdict.Print

@@ -34,8 +34,8 @@ func faultsOf(r *Run) []sim.Action {
 // last faults that were injected.
 func withFaults(f *judge.Finding, r *Run) []verdict.Step {
 	var steps []verdict.Step
-	// Only a crash needs every command. Other findings already mention the relevant writes and
-	// messages.
+	// The explanation of a crash lists every command. Other explanations list only the faults,
+	// because they already mention the relevant writes and messages.
 	all, partitioned := f.Rule.Kind == verdict.Crash, false
 	for i := range r.Actions {
 		a := &r.Actions[i]
@@ -74,7 +74,7 @@ func joinSentences(first, second string) string {
 }
 
 // describe returns a sentence for a command. Unless all is set, it returns "" for writes, reads,
-// forced elections and faults of single messages.
+// forced elections and faults that affect individual messages.
 func describe(c *trace.Command, all bool) string {
 	switch c.Kind {
 	case trace.CommandKill:

@@ -35,7 +35,8 @@ type Lab struct {
 type Profile struct {
 	Dialect *dialect.Dialect
 	Timeout raft.Time // approximate election timeout
-	// These flags record the implemented features. Traps that need a missing feature are skipped.
+	// These flags record the implemented features. Fault scripts that need a missing feature are
+	// skipped.
 	Replicates, Persists, Snapshots bool
 }
 
@@ -45,7 +46,8 @@ type Run struct {
 	snapshotEvery int
 }
 
-// normalLink has a low latency, because the programs are written for test harnesses that have none.
+// normalLink is the default network link. Its latency is low, because users write their programs
+// for test harnesses that have no network latency.
 var normalLink = trace.Link{Delay: 2 * raft.Millisecond, Jitter: 2 * raft.Millisecond}
 
 // newRun returns a run without any faults or writes.
@@ -65,7 +67,7 @@ func (l *Lab) isRealTime() bool { return l.Program.Info().RealTime }
 type cluster struct {
 	*sim.Cluster
 	session *engine.Session
-	observe func(*trace.Event) // optional; called with each event after the session
+	observe func(*trace.Event) // optional; called with each event after session.Observe
 	steps   uint64
 	buffer  []trace.Event
 }

@@ -109,8 +109,9 @@ func (t *trial) play() {
 	}
 }
 
-// firstLeader waits for the first leader and returns it, or 0. If no leader can be recognised from
-// the messages, it sends writes and treats a server that acknowledges a write as the leader.
+// firstLeader waits for the first leader and returns its ID, or 0. If the program's messages do not
+// reveal a leader, firstLeader sends writes and treats a server that acknowledges a write as the
+// leader.
 func (d *driver) firstLeader() raft.NodeID {
 	for d.Now() < firstElection && !d.stopped() {
 		if d.runUntil(raft.Second, func() bool { return d.leader() != 0 }) {

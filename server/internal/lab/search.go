@@ -29,7 +29,7 @@ type Outcome struct {
 	prints []verdict.Print
 }
 
-// usableTraps returns the traps whose required features the program implements.
+// usableTraps returns the fault scripts (traps) whose required features the program implements.
 func (l *Lab) usableTraps() []trap {
 	has := atStart
 	for need, ok := range map[needs]bool{needsLog: l.Replicates, needsDisk: l.Persists,
@@ -43,8 +43,9 @@ func (l *Lab) usableTraps() []trap {
 	})
 }
 
-// plan chooses the configuration and the traps for a seed. The first seeds run one trap each, so
-// that common bugs are found early and in short runs. Later seeds combine up to three traps.
+// plan chooses the configuration and the fault scripts for a seed. The first seeds run one script
+// each, so that common bugs are found early and in short runs. Later seeds combine up to three
+// scripts.
 func (l *Lab) plan(seed uint64) (Run, []trap) {
 	usable, r := l.usableTraps(), rng.New(seed).Split("plan", 0)
 	count := uint64(len(usable))
@@ -117,7 +118,7 @@ type Totals struct {
 	Runs      int
 	Simulated raft.Time
 	Messages  int
-	Traps     map[string]int // number of runs by trap name
+	Traps     map[string]int // number of runs of each fault script, by name
 	Hash      uint64         // the sum of the runs' hashes
 }
 

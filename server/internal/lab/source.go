@@ -87,8 +87,8 @@ func (l *Lab) Play(seed uint64) (trace.Source, error) {
 	return l.open(&r, nil)
 }
 
-// markInferred returns a copy of ev. Decision events are marked as inferred, because the lab cannot
-// observe the program's internal decisions.
+// markInferred returns a copy of ev. If ev describes an internal decision of a server, the copy is
+// marked as inferred, because the lab only deduces such decisions from the program's messages.
 func markInferred(ev *trace.Event) trace.Event {
 	out := *ev
 	if ev.Body.Kind() == trace.KindDecided {

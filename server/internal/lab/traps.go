@@ -15,7 +15,7 @@ type trap struct {
 	play  func(d *driver, leader raft.NodeID)
 }
 
-// needs is a bit set of the features that a program must implement for a trap to apply.
+// needs is a bit set of the features that a program must implement for a fault script to apply.
 type needs uint8
 
 const (
@@ -23,7 +23,7 @@ const (
 	needsDisk
 	needsSnapshots
 	needsReads
-	// atStart is not a feature: it makes the trap start before the first leader is elected.
+	// atStart is not a feature: it makes the script start before the first leader is elected.
 	atStart
 )
 
@@ -81,7 +81,8 @@ func (d *driver) lastIndex(id raft.NodeID) raft.Index {
 func (d *driver) replicate(leader, follower raft.NodeID, n int) bool {
 	status, _ := d.Status(leader)
 	last := status.Last.Index
-	// with another last term, the follower's log may conflict
+	// The follower's last index is used only if its last entry is from the leader's term. Otherwise
+	// its log may conflict with the leader's log and be truncated.
 	if other, _ := d.Status(follower); other.Last.Term == status.Term {
 		last = max(last, other.Last.Index)
 	}

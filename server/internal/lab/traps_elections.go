@@ -76,7 +76,7 @@ func outdatedCandidate(d *driver, old raft.NodeID) {
 	candidate, leader := old, old
 	if d.coinFlip() {
 		leader = diverge(d, old)
-		d.campaign(d.randomServer(old, leader)) // its vote request will depose the old leader
+		d.campaign(d.randomServer(old, leader)) // raises the term, which later deposes old
 	} else {
 		candidate = d.randomServer(old)
 		d.commit(old, d.between(0, 2))

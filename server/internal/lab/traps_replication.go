@@ -35,7 +35,8 @@ func divergingLogs(d *driver, old raft.NodeID) {
 	if leader == 0 {
 		return
 	}
-	// a third leader starts probing in the middle of the conflicting entries
+	// Usually elect a third leader, whose first nextIndex for the old leader falls in the middle of
+	// the old leader's conflicting entries.
 	if d.rand.Below(3) > 0 {
 		if next := d.randomServer(old, leader); d.elect(next) {
 			leader = next
@@ -68,7 +69,9 @@ func figure8(d *driver, leader raft.NodeID) {
 	}
 }
 
-// lateAcks delays acknowledgements until the leader has appended entries that it cannot send.
+// lateAcks holds back acknowledgements, cuts the leader's outgoing links, and lets the leader
+// append more entries. It then delivers the acknowledgements, which must not count for the new
+// entries.
 func lateAcks(d *driver, leader raft.NodeID) {
 	d.commit(leader, d.between(0, 1))
 	if d.coinFlip() {
@@ -84,8 +87,9 @@ func lateAcks(d *driver, leader raft.NodeID) {
 	d.wait(d.timeout / 2)
 }
 
-// divergedAck delays a reply from a follower with a long, conflicting log until the leader has
-// appended entries that it cannot send.
+// divergedAck holds back a reply from a follower with a long, conflicting log. It then cuts the
+// leader's outgoing links, lets the leader append more entries, and delivers the reply, which must
+// not count for the new entries.
 func divergedAck(d *driver, old raft.NodeID) {
 	leader := abandon(d, old, 3)
 	if d.heal(); leader == 0 || !d.holdNext(old, leader, false, trace.ClassAppendReply) {
@@ -166,8 +170,9 @@ func crashAfterAck(d *driver, leader raft.NodeID) {
 	d.revealLog(victim)
 }
 
-// crashAfterCommit restarts a leader as soon as it announces a commit whose majority includes its
-// own copy. A stream of writes makes the leader send appends, and so its commit index, frequently.
+// crashAfterCommit restarts a leader as soon as it announces the commit of an entry that is on a
+// majority only if the leader's own copy is counted. A stream of writes makes the leader send
+// frequent appends, each of which carries its commit index.
 func crashAfterCommit(d *driver, leader raft.NodeID) {
 	d.isolate(d.servers(leader)[:(d.run.Config.Nodes-1)/2]...)
 	d.commit(leader, 1)

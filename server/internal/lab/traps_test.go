@@ -14,8 +14,8 @@ func TestPlantedBugsAreFoundEarly(t *testing.T) {
 	if testing.Short() {
 		t.Skip("searches for every planted bug")
 	}
-	// These bugs only delay or add elections, and a fault-free cluster almost always recovers from
-	// that.
+	// The lab is not expected to find these bugs. They only delay elections or cause extra ones,
+	// and a fault-free cluster almost always recovers in time.
 	missed := []string{"old-term-unanswered", "time-out-by-success", "refusal-restarts-time-out"}
 	// The first of these bugs makes raft.Node panic, and the second makes it flood the network.
 	crashes := []string{"commit-beyond-end", "loss-not-repaired"}

@@ -6,7 +6,8 @@ import (
 	"slices"
 )
 
-// Phase is a part of the trial run, the short fixed scenario from which the dialect is learned.
+// Phase is a part of the trial run, the short fixed scenario from which the lab learns a program's
+// message format (its Dialect).
 type Phase uint8
 
 // The phases of the trial run, in order.
@@ -37,7 +38,7 @@ type calibration struct {
 	replies   map[string][]*Sample // by the type of the request that they answer
 	overrides Mapping
 	written   []int64
-	lastRaw   int64 // highest log index in phase Healthy, in the program's numbering
+	lastRaw   int64 // highest log index seen in phase Healthy, in the program's numbering
 }
 
 // Calibrate derives a program's dialect from the messages of its trial run and the values that
@@ -207,8 +208,8 @@ func (c *calibration) laggingServer() string {
 	return ""
 }
 
-// votedForWinner reports whether the vote reply m went to the candidate that won the term, from a
-// server that did not campaign in that term.
+// votedForWinner reports whether the vote reply m was sent to the candidate that won the term, by a
+// server that was not itself a candidate in that term.
 func (c *calibration) votedForWinner(m *Sample, vote *Shape) bool {
 	term := number(m.Request.Body, vote.Term)
 	sent := func(kind Kind, src string) bool {

@@ -96,7 +96,8 @@ func TestAWrongTermInAVoteRequestIsNoEmptyLog(t *testing.T) {
 	}
 }
 
-// If such replies were treated as requests, their senders would count as leaders or candidates.
+// If replies without in_reply_to were treated as requests, their senders would be mistaken for
+// leaders or candidates.
 func TestRepliesWithoutInReplyToAreNoRequests(t *testing.T) {
 	r := Calibrate(trial(t, "append"), []int64{101}, nil).NewReader()
 	for name, request := range map[string]string{"append_nack": "append", "AppendFailed": "append",

@@ -64,8 +64,9 @@ func (c *calibration) hasClientValue(s *Shape, entries []any) bool {
 	return !c.Values || slices.ContainsFunc(entries, func(e any) bool { return s.valueOf(e) != 0 })
 }
 
-// indexesAgree reports whether written values and log indexes correspond one to one in phase
-// Healthy. If they do not, the field that was guessed to be prevLogIndex is something else.
+// indexesAgree reports whether, in phase Healthy, the values that clients wrote map one to one to
+// log indexes. A mismatch means that the field that was guessed to be prevLogIndex is something
+// else.
 func (c *calibration) indexesAgree(name string) bool {
 	indexOf, valueAt, agree := map[int64]int64{}, map[int64]int64{}, true
 	c.eachEntry(name, func(m *Sample, index int64, entry any) {
@@ -80,7 +81,8 @@ func (c *calibration) indexesAgree(name string) bool {
 	return agree
 }
 
-// baseOf returns the index before the first entry that a leader created. It also updates lastRaw.
+// baseOf returns the index that precedes the first entry created by a leader, in the program's own
+// numbering. It also updates lastRaw.
 func (c *calibration) baseOf(name string) (base int64, ok bool) {
 	base = maxNumber
 	c.eachEntry(name, func(m *Sample, index int64, entry any) {
@@ -91,9 +93,10 @@ func (c *calibration) baseOf(name string) (base int64, ok bool) {
 	return base, ok
 }
 
-// calibrateCommit measures the offset of the commit index by comparing it with the last log index
-// while the cluster is idle. A commit index that is lower is treated as lag and not as an offset,
-// because a wrong negative offset would make the leader appear to commit too much.
+// calibrateCommit measures the offset of the program's commit index, by comparing it with the last
+// log index while the cluster is idle. If the commit index is below the last log index, the
+// difference is treated as lag and not as an offset. Correcting for an offset that does not exist
+// would make the leader appear to commit too much.
 func (c *calibration) calibrateCommit() {
 	c.commitOffset = c.indexOffset
 	for _, name := range c.typesOf(Append) {

@@ -39,7 +39,7 @@ type Shape struct {
 	PrevIndex string `json:"prevIndex,omitempty"`
 	PrevTerm  string `json:"prevTerm,omitempty"`
 	Entries   string `json:"entries,omitempty"`
-	EntryTerm string `json:"entryTerm,omitempty"` // relative to one entry
+	EntryTerm string `json:"entryTerm,omitempty"` // path within one element of Entries
 	Commit    string `json:"commit,omitempty"`
 
 	Reply ReplyShape `json:"reply,omitzero"`
@@ -54,7 +54,8 @@ type ReplyShape struct {
 	// Type is the reply's message type. It is needed only for replies without in_reply_to.
 	Type string `json:"type,omitempty"`
 	Term string `json:"term,omitempty"`
-	// OK is the path of the field that equals Yes if the vote is granted or the append is accepted.
+	// OK is the path of the reply field that indicates success. That field has the value in Yes if
+	// the vote is granted or the append is accepted.
 	OK  string `json:"ok,omitempty"`
 	Yes any    `json:"yes,omitempty"` // defaults to true
 }

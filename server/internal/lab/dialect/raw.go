@@ -75,8 +75,8 @@ func lookup(v any, path string) any {
 	return v
 }
 
-// maxNumber is the upper bound on terms and indexes. A larger number is assumed to be -1 that has
-// wrapped around in an unsigned type.
+// maxNumber is the upper bound on terms and indexes. A larger number is assumed to be the result of
+// storing -1 in an unsigned integer.
 const maxNumber = 1 << 31
 
 // number returns the integer at a path. A missing field counts as 0, because encoders omit zeros.
@@ -88,8 +88,8 @@ func number(v any, path string) int64 {
 	return int64(f)
 }
 
-// fields maps each path that occurs in a set of JSON values to an example value, preferably not
-// null.
+// fields maps each path that occurs in a set of JSON values to an example value. A non-null example
+// is preferred.
 type fields map[string]any
 
 // add records the paths in v, each preceded by prefix. It does not descend into nested arrays.

@@ -11,11 +11,12 @@ import (
 // Dialect describes the message format of one program. It is immutable after Calibrate returns.
 type Dialect struct {
 	Mapping Mapping
-	// Unsure holds a sentence for the user about each field that could not be recognised or
-	// verified.
+	// The Unsure field holds one warning for the user about each message field that could not be
+	// recognised or verified.
 	Unsure []string
 
-	// These flags record which information the trial run showed to be readable.
+	// These flags record what the lab can extract from the program's messages, as verified in the
+	// trial run.
 	Votes     bool // vote requests, as distinct from pre-votes
 	Logs      bool // the indexes and terms in appends
 	LastEntry bool // lastLogIndex and lastLogTerm in vote requests
@@ -59,7 +60,9 @@ type Meaning struct {
 	Last    Mark // last entry of a candidate's log or of a snapshot
 	HasLast bool
 
-	Prev    Mark // entry before Entries; with a positive Index, Term 0 means unknown
+	// Prev is the entry before Entries. If its Index is positive, a Term of 0 means that the term
+	// is unknown.
+	Prev    Mark
 	HasPrev bool
 	Entries []Entry
 	Commit  raft.Index // the leader's commit index; 0 if unknown
@@ -87,8 +90,10 @@ func (m *Meaning) End() Mark {
 // recognised by name when they first appear.
 type Reader struct {
 	*Dialect
-	shapes   Mapping
-	examined map[string]bool // late request types whose reply shape has been recognised
+	shapes Mapping
+	// The examined field holds the request types that first appeared after the trial run, and whose
+	// reply shape has since been recognised.
+	examined map[string]bool
 }
 
 // NewReader returns a Reader for one run.
@@ -98,8 +103,8 @@ func (d *Dialect) NewReader() *Reader {
 	return r
 }
 
-// RequestType pairs a message that has no in_reply_to with a request type, by name. It returns the
-// type of request that m answers, or "" if m is not a reply.
+// RequestType uses the type name of m, a message without in_reply_to, to determine whether m is a
+// reply. It returns the type of the request that m answers, or "" if m is not a reply.
 func (r *Reader) RequestType(m *Raw) string {
 	name := m.Type()
 	if r.shapes[name] != nil {

@@ -12,7 +12,8 @@ type stems []string
 var (
 	termStems  = stems{"term", "trem", "epoch"}
 	indexStems = stems{"index", "idx", "length", "len", "size", "indx"}
-	// entryStems distinguish the term of an entry from the term of the sender.
+	// entryStems occur in the names of fields that hold a log entry's term, such as prevLogTerm, as
+	// opposed to the sender's current term.
 	entryStems = stems{"prev", "prel", "pret", "last", "before", "prefix", "log", "includ", "snap",
 		"conflict", "xterm", "first", "hint", "commit", "match", "entry", "next", "args", "req"}
 	prevStems    = stems{"prev", "pre", "before", "last"}

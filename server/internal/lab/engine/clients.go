@@ -21,11 +21,13 @@ const initClient = "c0"
 
 // clients translates the simulator's client requests into messages for the program.
 type clients struct {
-	byName         map[string]*request
-	byValue        map[int64]*request
-	keys           []string         // the program sees each key as its index in this slice
-	latest         map[string]int64 // last acknowledged value of each key
-	lastSpareValue int64            // last value substituted for non-numeric or duplicate text
+	byName  map[string]*request
+	byValue map[int64]*request
+	keys    []string         // the program sees each key as its index in this slice
+	latest  map[string]int64 // last acknowledged value of each key
+	// lastSpareValue is the last number that was generated for a write whose own text was not
+	// usable as a unique numeric value.
+	lastSpareValue int64
 
 	savesByMessage bool // the program persists its state by sending a message to "disk"
 	lastReader     raft.NodeID

@@ -8,7 +8,8 @@ import (
 	"github.com/raftarium/raftarium/server/internal/lab/verdict"
 )
 
-// failures holds two texts for each kind of process failure: what happened, and the rule it breaks.
+// failures maps each kind of process failure to two texts for the user: what the server did, and
+// the rule that it broke.
 var failures = map[step.FailureKind]struct{ did, rule string }{
 	step.Panicked: {"crashed", "A server does not crash by itself, whatever the timing of its " +
 		"messages and timers."},

@@ -18,8 +18,8 @@ type fault struct {
 	copy         uint32
 }
 
-// observe reports whether an event starts or ends a fault. until is the time at which the event's
-// effect ends, which is in the future for a delayed message.
+// observe reports whether an event starts or ends a fault. It also returns the time until which the
+// event affects the cluster. That time is in the future if the event delays a message.
 func (h *faultTracker) observe(ev *trace.Event) (changed bool, until raft.Time) {
 	until = ev.At
 	switch b := ev.Body.(type) {

@@ -9,8 +9,8 @@ import (
 )
 
 // inferredState estimates a server's internal state: it is the state that a server following the
-// paper would have after the same messages. Its changes are emitted as decision notes (raft.Note),
-// from which the page draws the server. The judge does not use this estimate.
+// paper would have after the same messages. Each change is emitted as a raft.Note, from which the
+// browser page draws the server. The safety checks in package judge do not use this estimate.
 type inferredState struct {
 	e      *server
 	role   raft.Role

@@ -36,7 +36,8 @@ func (p *inferredState) contains(e dialect.Mark) bool {
 }
 
 // extendTo makes the inferred log contain the entry last and all entries before it, replacing any
-// conflicting entries. It does nothing if the judge does not know all of those entries.
+// conflicting entries. It does nothing if one of the missing entries cannot be found in
+// judge.History.
 func (p *inferredState) extendTo(last dialect.Mark, from raft.NodeID) {
 	history := p.e.Judge.History
 	var missing []dialect.Mark

@@ -35,7 +35,8 @@ type arrival struct {
 type requestKey struct{ src, id string }
 
 // In the MIT lab, labrpc's Call returns false shortly after its request or reply is dropped, and
-// after maxCall at the latest. The other two constants bound the interval between checks.
+// after maxCall at the latest. The other two constants are the minimum and maximum interval at
+// which failLostCalls checks a pending call.
 const (
 	minCallCheck = 10 * raft.Millisecond
 	maxCallCheck = 100 * raft.Millisecond
@@ -49,7 +50,8 @@ func (m *envelope) markLost() {
 	m.lost = true
 }
 
-// send passes a message that the process wrote to the judge and to the simulated network.
+// send takes a message that the process has written, and passes it to the judge for checking and to
+// the simulated network for delivery.
 func (e *server) send(raw *dialect.Raw, line []byte, to raft.NodeID) {
 	if e.exceedsTraffic() {
 		return

@@ -189,8 +189,9 @@ func (e *server) route(raw *dialect.Raw, line []byte) {
 	}
 }
 
-// expireTimeout advances the process's clock until the process starts an election. Raft's safety
-// does not depend on clocks, but lease reads do, so reads are no longer checked in this run.
+// expireTimeout advances the process's clock until the process starts an election. A clock jump
+// cannot break Raft's safety, but it can make a correct lease-based read return stale data. Reads
+// are therefore not checked for the remainder of this run.
 func (e *server) expireTimeout() {
 	if e.inferred.role == raft.Leader {
 		return

@@ -24,8 +24,9 @@ type Config struct {
 	// SnapshotEvery is the number of entries between snapshots in the MIT lab; 0 disables
 	// snapshots.
 	SnapshotEvery int
-	// Loss, if set, is a loss of log entries that the judge inferred in an earlier execution of
-	// this run. The replay shows the log being truncated at that moment.
+	// The Loss field, if set, describes log entries that a server was found to have lost in an
+	// earlier execution of this run. The replay truncates that server's displayed log at the time
+	// of the loss.
 	Loss *judge.Loss
 	// Sample, if set, is called with every message between two servers.
 	Sample func(*dialect.Sample)

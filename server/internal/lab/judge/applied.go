@@ -19,8 +19,8 @@ type service struct {
 	index int64 // last index that was applied or loaded from a snapshot
 	at    raft.Time
 	how   string // verb phrase for explanations, such as "applies entry 3"
-	// applies is false until the first entry is applied. After a restart that entry may repeat an
-	// index that the snapshot already covers.
+	// The applies field is false until the server applies its first entry. After a restart, that
+	// first entry may have an index that the snapshot already covers.
 	applies bool
 }
 
@@ -91,8 +91,9 @@ func (j *Judge) checkSkipped(s *server, index, value int64, wrongStep step) {
 	}
 }
 
-// appliedBelow reports whether value was applied at an index lower than the given one. That means
-// that the program numbers applied entries differently from the entries in its messages.
+// appliedBelow reports whether value was applied at an index lower than the given one. If so, the
+// entry was not skipped: the program just uses different indexes when it applies entries than in
+// its messages.
 func (j *Judge) appliedBelow(value, index int64) bool {
 	for i, a := range j.applied {
 		if i < index && a.value == value {
@@ -102,8 +103,8 @@ func (j *Judge) appliedBelow(value, index int64) bool {
 	return false
 }
 
-// Installed checks a snapshot that a server loads into its state machine. holds is the last index
-// encoded in the snapshot's data, or -1 if the data is not a valid snapshot.
+// Installed checks a snapshot that a server loads into its state machine. The argument holds is the
+// last index encoded in the snapshot's data, or -1 if the data is not a valid snapshot.
 func (j *Judge) Installed(id raft.NodeID, index, holds int64) {
 	s := j.servers[id]
 	how := textf("gives its service a snapshot up to entry %d", index)
@@ -119,7 +120,8 @@ func (j *Judge) Installed(id raft.NodeID, index, holds int64) {
 	s.service = service{index: holds, at: j.now, how: how, applies: s.service.applies}
 }
 
-// Restored records that a restarted server's state machine loaded a snapshot up to index holds.
+// Restored records that a restarted server loaded a snapshot into its state machine. The argument
+// holds is the last index that the snapshot covers.
 func (j *Judge) Restored(id raft.NodeID, holds int64) {
 	holds = max(holds, 0)
 	j.servers[id].service = service{index: holds, at: j.now,

@@ -65,9 +65,9 @@ func (j *Judge) isCommitted(e dialect.Mark) bool {
 	return j.History.Contains(j.committed, e) || j.committedBefore(e, unlimited)
 }
 
-// mayCommit reports whether a server that treats e as committed may be right, and if so advances
-// j.committed. Unlike isCommitted it also accepts an entry that every server stores, as the paper
-// does.
+// mayCommit reports whether a server is allowed to treat e as committed, and if so advances
+// j.committed. Unlike isCommitted, it also accepts an entry that may be stored on every server,
+// which the paper allows.
 func (j *Judge) mayCommit(e dialect.Mark) bool {
 	if !j.isCommitted(e) && slices.ContainsFunc(j.servers[1:], func(s *server) bool {
 		return !j.mayHave(s, e)
@@ -98,7 +98,8 @@ func (j *Judge) checkCommit(s *server, e dialect.Mark, how string) {
 	if j.mayCommit(e) {
 		if leader && e.Term == term && len(j.possibleReplicas(term, e)) == j.majority() &&
 			lessUpToDate(s.acked.last, e) {
-			// the majority needed the leader's own copy, so the leader must keep it
+			// The entry is on a majority only if the leader's own copy is counted, so the leader
+			// must never lose that copy.
 			s.acked = requiredPrefix{last: e, at: j.now, term: term}
 		}
 		return
@@ -149,8 +150,9 @@ func (j *Judge) latestLeadership(s *server) (latest raft.Term) {
 	return latest
 }
 
-// misleadingReply returns the reply that probably made a leader overcount the replicas of an entry:
-// the last reply from a server outside holders. A reply from an earlier term takes precedence.
+// misleadingReply returns the reply that probably made a leader overcount the replicas of an entry.
+// That is the last reply from a server that does not have the entry, and so is not in holders. A
+// reply from an earlier term takes precedence.
 func (j *Judge) misleadingReply(s *server, term raft.Term,
 	holders []raft.NodeID) (found *Delivery) {
 	for _, d := range slices.Backward(s.replies) {
@@ -193,7 +195,8 @@ func (j *Judge) followerSteps(s *server, e dialect.Mark) []step {
 }
 
 // Acknowledged checks a server that acknowledges a client's write. A compare-and-set is checked
-// only if its value was seen in an entry, because the entry may store it in an unrecognised field.
+// only if its new value has been seen in a log entry, because the program may store that value in a
+// field that the lab does not recognise.
 func (j *Judge) Acknowledged(id raft.NodeID, value int64, cas bool) {
 	j.progress.done(j.now, id, value, 0)
 	if _, seen := j.History.Place(value); seen || !cas {

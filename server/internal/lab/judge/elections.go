@@ -14,7 +14,7 @@ type vote struct {
 	at        raft.Time
 	request   *Delivery // nil if the server voted for itself
 	last      dialect.Mark
-	hasLast   bool // last is valid: it is the last entry named in the server's own vote request
+	hasLast   bool // last is valid; it was read from the server's own vote request
 }
 
 // campaign identifies one election attempt, so that retransmitted vote requests are checked only
@@ -57,8 +57,9 @@ func (j *Judge) checkCampaign(s *server, m *Message) {
 	})
 }
 
-// claimIsFresh reports whether a vote request was certainly created after the server's last
-// acknowledgement. Only then must its last entry cover the acknowledged entries.
+// claimIsFresh reports whether the server certainly created the vote request m after it last
+// acknowledged entries. Only such a request has to describe a log that includes the acknowledged
+// entries.
 func (j *Judge) claimIsFresh(s *server, m *Message) bool {
 	if m.Kind == dialect.Vote {
 		return s.leaderTerm < m.Term && s.floor().term <= m.Term
@@ -125,7 +126,9 @@ func (j *Judge) checkRestriction(s *server, d *Delivery) {
 	p := d.required
 	if p.last = j.History.common(p.last, s.required().last); p.last.Index == 0 ||
 		p.term >= d.Term {
-		return // a delayed request may come from the leader that later sent these entries
+		// Only entries that the voter acknowledged before the request's term count. The request may
+		// have been delayed, and its sender may since have won the election and sent more entries.
+		return
 	}
 	candidate := j.servers[d.From]
 	best := j.bestPossible(candidate)
@@ -151,8 +154,9 @@ func (j *Judge) checkRestriction(s *server, d *Delivery) {
 	}
 }
 
-// restrictionRule returns the variant of the election restriction rule whose example bug best
-// matches the wrong comparison of these two logs.
+// restrictionRule returns the rule to report for a vote that violates the election restriction. The
+// rules differ in the example bug that they cite. It picks the bug that best explains why the voter
+// misjudged these two logs.
 func restrictionRule(candidate, voter dialect.Mark) *Rule {
 	switch {
 	case candidate.Term == voter.Term:

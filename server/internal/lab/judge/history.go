@@ -17,7 +17,8 @@ type History struct {
 // termStart records the entry that precedes the first entry of a term.
 type termStart struct {
 	after dialect.Mark
-	// certain is false as long as the only evidence is the leader's vote request.
+	// The certain field is false if the entry was only inferred from the leader's vote request, and
+	// has not been confirmed by an append.
 	certain bool
 }
 
@@ -29,7 +30,7 @@ func newHistory() *History {
 // Value returns the value that a client wrote in an entry, or 0.
 func (h *History) Value(e dialect.Mark) int64 { return h.values[e] }
 
-// Place returns the first entry in which a value was seen.
+// Place returns the first log entry in which a client's value was seen.
 func (h *History) Place(value int64) (dialect.Mark, bool) {
 	if places := h.places[value]; len(places) > 0 {
 		return places[0], true

@@ -24,7 +24,8 @@ import (
 type Config struct {
 	Dialect *dialect.Dialect
 	Servers int
-	// Applies is true if the servers report the entries that they apply, as in the MIT lab.
+	// The Applies field is true if the servers report the entries that they apply, as in the MIT
+	// lab.
 	Applies bool
 	// Timeout is the program's election timeout, as measured in the trial run.
 	Timeout raft.Time
@@ -62,11 +63,11 @@ type Finding struct {
 	At     raft.Time // time of the wrong decision
 	Story  []verdict.Step
 	Detail string
-	// Loss is set if the server lost log entries. A replay uses it to draw the loss when it
-	// happens.
+	// The Loss field is set if the server lost log entries. A replay uses it to display the
+	// truncation at the time when it happened.
 	Loss *Loss
-	// Ambiguous is set if the finding could also be explained by an earlier loss of entries.
-	// Forcing the server to campaign just before At shows whether it had lost any.
+	// Ambiguous is set if the finding could also be explained by an earlier loss of entries. The
+	// caller can find out by replaying the run and forcing the server to campaign just before At.
 	Ambiguous bool
 }
 
@@ -106,8 +107,8 @@ type server struct {
 	observedTerm, durableTerm termFloor
 	leaderTerm                raft.Term // highest term of any append or snapshot received
 
-	acked requiredPrefix // entries that it must keep, even across a restart
-	sent  requiredPrefix // entries that it sent as leader and may not have persisted yet
+	acked requiredPrefix // entries that the server must keep, even across a restart
+	sent  requiredPrefix // entries that the server sent as leader, possibly unpersisted
 	// upperBound maps each term to the highest index of that term that the server may have.
 	upperBound map[raft.Term]raft.Index
 	// maySnapshot is set if the server may have received a snapshot, and so may have any committed

@@ -27,9 +27,9 @@ type progress struct {
 
 	offered map[int64]raft.Term // values that a leader has accepted, with the term
 	first   offer               // first write accepted since the last commit
-	// commit is the first write of the current term that was applied or acknowledged. Earlier
-	// writes are ignored, because a new leader need not announce them until it commits in its own
-	// term.
+	// The commit field records the first write of the current term that was applied or
+	// acknowledged. Writes from earlier terms are ignored, because a new leader need not report
+	// them as committed until it has committed an entry of its own term.
 	commit firstApply
 	index  int64 // applied index of commit
 }
@@ -39,12 +39,12 @@ type offer struct {
 	server raft.NodeID
 	at     raft.Time
 	value  int64
-	tries  int       // number of writes accepted since, including this write
-	term   raft.Term // term in which the latest of those writes was accepted
+	tries  int       // tries counts this write and the writes that were accepted after it.
+	term   raft.Term // term in which the last write counted in tries was accepted
 }
 
-// Faulty records whether any fault is active, and restarts the liveness checks. The recovery time
-// is measured from the given time, which is in the future if a delayed message is still in flight.
+// Faulty records whether any fault is active, and restarts the liveness checks. The time to recover
+// is measured starting at from, which is in the future if a delayed message is still in flight.
 func (j *Judge) Faulty(faulty bool, from raft.Time) {
 	p := &j.progress
 	*p = progress{faulty: faulty, since: max(p.since, from), term: p.term, leader: p.leader,
@@ -116,7 +116,8 @@ func (p *progress) done(now raft.Time, id raft.NodeID, value, index int64) {
 }
 
 // Patience returns the liveness timeout: how long a fault-free cluster may take for each stage of
-// recovery. It is longer than the deadlock detectors need, so that a deadlock is reported as such.
+// recovery. The timeout is long enough for the deadlock detectors to fire first, so that a deadlock
+// is not reported as a mere lack of progress.
 func (j *Judge) Patience() raft.Time { return max(14*raft.Second, 15*j.Timeout) }
 
 // Leader returns the leader of the highest term, or 0.

@@ -37,7 +37,8 @@ func wrong(s step) step {
 	return s
 }
 
-// violation records a finding and returns it. One of the steps in story must be marked as wrong.
+// violation records a finding and returns it. The argument story is the step-by-step explanation,
+// in which one step must have Wrong set.
 func (j *Judge) violation(rule *Rule, id raft.NodeID, title string, story ...step) *Finding {
 	slices.SortStableFunc(story, func(a, b step) int { return cmp.Compare(a.At, b.At) })
 	k := slices.IndexFunc(story, func(s step) bool { return s.Wrong })

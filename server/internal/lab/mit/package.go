@@ -15,9 +15,9 @@ import (
 	"strings"
 )
 
-// courseDeclaration matches declarations that occur only in the course's test harness: config.go
-// until 2024, and server.go, test.go and proxy.go since. File names are not enough, because a
-// student's own file may have one of these names.
+// courseDeclaration matches declarations that occur only in the course's test harness. The harness
+// is in config.go until 2024, and in server.go, test.go and proxy.go in later years. It cannot be
+// recognised by file name, because a student's own file may have one of these names.
 var courseDeclaration = regexp.MustCompile(`(?m)^(func (make_config|[mM]akeConfig|makeTest|` +
 	`newTesterProxy)\(|type rfsrv struct)|labrpc\.MakeNetwork\(`)
 

@@ -167,7 +167,8 @@ func (c *child) onExit() {
 	// A descendant that has left the group may still hold the pipes open.
 	deadline := time.Now().Add(time.Second)
 	for _, pipe := range []*os.File{c.stdin, c.stdout, c.stderr} {
-		// unsupported on Windows, where a process cannot leave its job
+		// Deadlines are unsupported on Windows, but are not needed there, because a process cannot
+		// leave its job object.
 		_ = pipe.SetDeadline(deadline)
 	}
 }

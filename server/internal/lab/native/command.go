@@ -264,8 +264,8 @@ func (c *command) inDir(dir string) *exec.Cmd {
 }
 
 // withArgs returns an exec.Cmd for the executable with other arguments and extra environment
-// variables. RAFTARIUM_LAB lets a program detect that it may send messages to "disk", which
-// Maelstrom rejects.
+// variables. It also sets RAFTARIUM_LAB, so that a program can detect that it runs in the lab. Only
+// there can it persist state by sending a message to "disk"; Maelstrom rejects such messages.
 func (c *command) withArgs(args []string, env ...string) *exec.Cmd {
 	cmd := exec.Command(c.path, args...)
 	cmd.Env = append(append(os.Environ(), "RAFTARIUM_LAB=1"), env...)

@@ -31,9 +31,9 @@ func (g *group) suspend()   { g.signal(syscall.SIGSTOP) }
 func (g *group) resume()    { g.signal(syscall.SIGCONT) }
 func (g *group) release()   {}
 
-// reaper is a shell process that kills the process groups when its standard input is closed. That
-// happens however the lab exits, even by SIGKILL. Linux's parent-death signal is not enough,
-// because it reaches only direct children.
+// reaper is a shell process that kills the servers' process groups when its standard input is
+// closed. The input is closed whenever the lab exits, even after SIGKILL. Linux's parent-death
+// signal is not enough, because it reaches only direct children.
 type reaper struct {
 	input io.WriteCloser
 	stop  func()

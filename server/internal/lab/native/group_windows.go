@@ -11,8 +11,8 @@ import (
 
 const sampleInterval = 100 * time.Millisecond
 
-// group is a job object. Windows kills the job's processes when the lab's handle is closed, which
-// happens however the lab exits.
+// group is a Windows job object. Windows kills the job's processes when the lab's handle to the job
+// is closed, which happens even if the lab crashes or is killed.
 type group struct{ job windows.Handle }
 
 func startGroup(cmd *exec.Cmd) (*group, error) {

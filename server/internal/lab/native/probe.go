@@ -24,8 +24,9 @@ const (
 // mode describes how the processes of a program are started.
 type mode struct {
 	clock clock
-	// private gives each process an empty working directory, so that the files it writes cannot
-	// affect other runs. It is false for programs that start only in the lab's working directory.
+	// If private is set, each process gets an empty working directory, so that the files it writes
+	// cannot affect other runs. It is false for programs that fail to start anywhere but in the
+	// lab's working directory.
 	private bool
 	// preempt makes the Python shim count executed lines, so that it can suspend any loop.
 	preempt bool

@@ -13,7 +13,7 @@ import (
 const (
 	// pollInterval is the simulated time between two steps of a real-time process.
 	pollInterval = 2 * raft.Millisecond
-	// maxLag is the largest lag behind the wall clock that the simulation makes up by running
+	// maxLag is how far simulated time may fall behind the wall clock and still catch up by running
 	// faster.
 	maxLag = 10 * time.Millisecond
 	// suspendAfter is how long a process may go without a step before it is suspended.

@@ -29,8 +29,9 @@ func TestAProgramWithoutAShimRunsInRealTime(t *testing.T) {
 // This test checks only lower bounds on wall time, so it also passes on a heavily loaded machine.
 func TestSimulatedTimeNeverRunsFasterThanTheProgramsTime(t *testing.T) {
 	p := mustOpen(t, script("server.sh", "0.2"), Options{}, defaultLimits)
-	// boot expects the reply to init in the first step, even though the program starts slowly.
-	// Starting the second server stalls the simulation for the first server.
+	// The helper boot expects the reply to init in the first step, even though the program starts
+	// slowly. While the second server starts, the first server is not stepped, so its simulated
+	// time falls behind the wall clock.
 	first, second := boot(t, p, step.Boot{}), boot(t, p, step.Boot{Node: 1})
 	for name, s := range map[string]*server{"stalled": first, "slow to start": second} {
 		start := time.Now()

@@ -188,8 +188,8 @@ func TestAnESModuleRunsInVirtualTime(t *testing.T) {
 	a.send("raises").wantFailure(step.Panicked, "TypeError: thrown", "module.mjs", "raises")
 }
 
-// The fork server acquires the standard library's locks at each fork. That must not affect later
-// runs.
+// The fork server acquires the standard library's locks at each fork, and the shim counts lock
+// calls to detect polling loops. The fork server's calls must not be counted against later runs.
 func TestARunDoesNotDependOnTheRunsBeforeIt(t *testing.T) {
 	skipIfShort(t)
 	p := sharedCases(t, "cases.py")

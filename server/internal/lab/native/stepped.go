@@ -52,7 +52,8 @@ const (
 	spinKind        step.FailureKind = "spin"        // a busy loop that another thread might end
 )
 
-// maxSeed is the largest seed that survives in languages that parse JSON numbers as float64.
+// maxSeed is the largest seed that is represented exactly in languages that parse JSON numbers as
+// float64.
 const maxSeed = 1<<53 - 1
 
 // steppedProcess is a process that implements the step protocol, by itself or through a shim.

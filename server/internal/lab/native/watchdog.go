@@ -13,8 +13,9 @@ const minProgress = 100 * time.Millisecond
 // watch kills the process if it exceeds a limit, which unblocks a Step that is waiting for the
 // reply.
 //
-// Busy loops are measured in CPU time, and unresponsiveness in sampling ticks, so that a heavily
-// loaded or suspended machine does not cause false failures.
+// Neither time limit uses the wall clock, so that a heavily loaded or suspended machine does not
+// cause false failures. A busy loop is detected by its CPU time, and an unresponsive process by
+// counting the watchdog's own ticks.
 func (s *steppedProcess) watch() {
 	l := s.watchLimits()
 	ticker := time.NewTicker(sampleInterval)

@@ -17,7 +17,8 @@ const (
 	// maxSources limits the open trace sources across all pages, including forks. Each source runs
 	// one instance of the user's program per server.
 	maxSources = 16
-	// eventsPerTurn is the number of events to produce before checking for frames from the page.
+	// eventsPerTurn is the number of events to produce before checking for websocket messages from
+	// the browser.
 	eventsPerTurn = 1024
 	// pollInterval is how often a source that runs in real time is polled for new events.
 	pollInterval = 20 * time.Millisecond

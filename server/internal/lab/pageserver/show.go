@@ -21,8 +21,8 @@ type Show struct {
 	// Open starts the run from its beginning. It is called once per page, possibly concurrently,
 	// and the page displays any error. Open is nil if there is only a Status to display.
 	Open func() (trace.Source, error)
-	// Verdict explains a failure. If it is nil, the page opens its full view instead of the
-	// verdict.
+	// Verdict explains a failure. If it is nil, the page displays the run in its normal, complete
+	// user interface instead of the failure view.
 	Verdict *verdict.Verdict
 	// Status is a sentence such as "Running seed 12", or the lines of a compiler's output.
 	Status string

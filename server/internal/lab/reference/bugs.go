@@ -7,8 +7,9 @@ import (
 	"github.com/raftarium/raftarium/server/internal/lab/step"
 )
 
-// Bug is a deliberately wrong Raft rule from package mutant. Either Case names a program in which
-// the bug can cause harm, or Excluded explains why no such program exists.
+// Bug is a deliberately wrong Raft rule from package mutant. Its Case describes a test program in
+// which the bug can cause harm. If no such program exists, Case has only a name, and the Excluded
+// field holds the reason.
 type Bug struct {
 	Case
 	Excluded string
@@ -54,15 +55,15 @@ var planted = []struct {
 	// These bugs need an AppendEntries that stops short of the leader's last entry.
 	{step.Course, Variant{NoNoop: true, MaxBatch: 1, CoarseHints: true}, []string{
 		"commit-beyond-proven", "commit-beyond-end", "time-out-by-success"}},
-	// This bug needs pre-vote. Without it, a starved follower forces an election, which repairs its
-	// log.
+	// This bug causes harm only with pre-vote. Without pre-vote, a follower that receives no
+	// appends forces an election, after which its log is repaired.
 	{step.Course, Variant{NoNoop: true, PreVote: true, MaxBatch: 1, MaxInflight: 2}, []string{
 		"silent-when-full"}},
 	// This bug needs replies that carry a match index.
 	{step.Course, Variant{NoNoop: true, MaxBatch: 1, MatchIndex: true}, []string{
 		"ack-own-last-index"}},
-	// This bug needs pre-vote. Without it, an unanswered candidate catches up by incrementing its
-	// term.
+	// This bug causes harm only with pre-vote. Without pre-vote, a candidate whose requests are
+	// ignored keeps incrementing its term until it reaches the cluster's term.
 	{step.Course, Variant{NoNoop: true, PreVote: true}, []string{"old-term-unanswered"}},
 	// These bugs need a disk write that takes longer than a round trip.
 	{step.Course, Variant{NoNoop: true, Overlap: true, SaveTime: slowSave}, []string{

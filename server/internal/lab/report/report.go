@@ -24,7 +24,7 @@ type Report struct {
 	Runs             int            `json:"runs"`
 	SimulatedSeconds float64        `json:"simulatedSeconds"`
 	Messages         int            `json:"messages"`
-	Tried            map[string]int `json:"tried"` // number of runs by trap name
+	Tried            map[string]int `json:"tried"` // number of runs of each fault script, by name
 	NotChecked       []string       `json:"notChecked"`
 	// Hash is a hash of the events of all runs. In virtual time the same seeds produce the same
 	// hash.
@@ -33,7 +33,7 @@ type Report struct {
 	Seconds       float64 `json:"seconds"`
 
 	Verdict *verdict.Verdict `json:"verdict,omitempty"` // nil if nothing was found
-	// command line that reproduces the verdict
+	// The Repeat field holds the command line that reproduces the verdict.
 	Repeat    string `json:"repeat,omitempty"`
 	Recording string `json:"recording,omitempty"`
 }

@@ -77,7 +77,7 @@ func Run(ctx context.Context, o *Options, out, log io.Writer) error {
 		err := s.round(ctx, round)
 		s.progress.Clear()
 		if exit.Status(err) != exit.Usage && (o.Watch || s.page != nil) && round.Err() == nil {
-			// idle has already printed the details
+			// s.idle prints the details of err, so the returned error is only a summary.
 			if s.idle(round, err); exit.Status(err) == exit.Failed {
 				err = fmt.Errorf("%s could not be tested", s.name())
 			}

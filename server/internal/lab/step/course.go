@@ -33,16 +33,17 @@ const (
 	// CourseApplied reports an ApplyMsg with CommandValid, in Index and Command. Command is 0 if
 	// the entry did not come from Start, such as a leader's no-op.
 	CourseApplied = "applied"
-	// CourseInstalled reports that the state machine has loaded an ApplyMsg with SnapshotValid.
-	// Index is its SnapshotIndex. Holds is the last index encoded in its data, or -1 if that is
-	// invalid.
+	// CourseInstalled reports that the state machine has loaded an ApplyMsg with SnapshotValid. The
+	// Index field is the message's SnapshotIndex. The Holds field is the last index encoded in the
+	// snapshot's data, or -1 if the data is invalid.
 	CourseInstalled = "installed"
-	// CourseRestored is sent before Make if the persister has a snapshot. Holds is its last index.
+	// CourseRestored is sent before Make if the persister has a snapshot. The Holds field is the
+	// last index that the snapshot covers.
 	CourseRestored = "restored"
 	// CourseSnapshot is sent just before the harness calls Snapshot with Index.
 	CourseSnapshot = "snapshot"
-	// CourseSnapshotSaved is sent when the program persists a new snapshot. Holds is the last index
-	// encoded in the snapshot, 0 if the snapshot is empty, or -1 if it is invalid.
+	// CourseSnapshotSaved is sent when the program persists a new snapshot. The Holds field is the
+	// last index encoded in the snapshot, 0 if the snapshot is empty, or -1 if it is invalid.
 	CourseSnapshotSaved = "snapshotSaved"
 )
 

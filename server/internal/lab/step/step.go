@@ -70,8 +70,8 @@ const Never = raft.Time(1) << 62
 type Result struct {
 	// Messages are the lines of standard output that are JSON objects with dest and body.
 	Messages [][]byte
-	// Prints are all other lines of standard output and standard error, without line endings. They
-	// are untrusted input, and each is truncated to MaxPrint bytes.
+	// The Prints field holds all lines of standard output and standard error that are not messages,
+	// without line endings. They are untrusted input, and each is truncated to MaxPrint bytes.
 	Prints []string
 	// Disk replaces the server's persistent state, unless it is nil. The write is atomic, and is
 	// durable before any of Messages is sent.

@@ -7,7 +7,8 @@ type Verdict struct {
 	Program string `json:"program"`
 	Seed    uint64 `json:"seed,string"`
 	Kind    Kind   `json:"kind"`
-	// Check is the violated property's name, as defined in package check, or the kind of crash.
+	// The Check field holds the name of the violated property, as defined in package check, or the
+	// kind of crash.
 	Check string `json:"check"`
 	// Title names the first wrong decision: "S2 deleted an entry that it had acknowledged".
 	Title  string `json:"title"`
@@ -47,7 +48,7 @@ type Step struct {
 	// From and SentAt are set if the step is the arrival of a message at Server.
 	From   uint32 `json:"from,omitempty"`
 	SentAt int64  `json:"sentAtMicros,omitempty"`
-	// Wrong marks the step at which the program violated the rule.
+	// The Wrong field is set on the step at which the program violated the rule.
 	Wrong bool `json:"wrong,omitempty"`
 	// Inferred marks a step that was not observed, but follows from what the server did later.
 	Inferred bool `json:"inferred,omitempty"`

@@ -17,8 +17,9 @@ var labCalls = map[string]hostFunction{
 
 // harness is the host-side state for the harness that wraps a solution of the MIT lab.
 //
-// The guest reads messages from standard input. An empty line is an idle notification: all
-// goroutines are blocked, at the end of a step in which something was sent, received or saved.
+// The harness inside the module (the guest) reads messages from standard input. An empty line is an
+// idle notification. The host sends it at the end of a step, when all goroutines are blocked, if
+// the program sent, received or saved something in that step.
 type harness struct {
 	// disk is the persistent state: the length of the Raft state in 4 bytes, the Raft state, and
 	// the snapshot.
@@ -50,8 +51,9 @@ func (p *process) load(args []uint64) uint64 {
 }
 
 // watch is the host function watch(state, snapshot). It registers the addresses of two []byte
-// variables whose contents are persisted at the end of each step. This works even if the student
-// has changed the persister's methods, and comparing the bytes is much faster in the host.
+// variables whose contents are persisted at the end of each step. Reading the variables directly
+// works even if the student has changed the persister's methods. It is also much faster to detect
+// changes in the host than inside the module.
 func (p *process) watch(args []uint64) uint64 {
 	p.harness.state, p.harness.snapshot = uint64(uint32(args[0])), uint64(uint32(args[1]))
 	return 0

@@ -17,9 +17,10 @@ const (
 	// fuel, and this many units take roughly step.MaxBusy. Unlike a timeout, a count is
 	// deterministic and independent of the machine's load.
 	maxFuel = 300_000_000
-	// reserveFuel is the part of maxFuel that is reserved for dumping the stack after a failure.
+	// reserveFuel is the part of the work limit maxFuel that is reserved for dumping the stack
+	// after a failure.
 	reserveFuel = 30_000_000
-	// loopFuel is charged for each call of the hook in a loop.
+	// loopFuel is the amount charged against maxFuel each time an instrumented loop calls the host.
 	loopFuel = 256
 
 	// pollsBeforeSleep is the number of Poll calls in one step after which a loop is treated as a
@@ -49,7 +50,7 @@ type pollingLoop struct {
 	until raft.Time // before this time, every call sleeps
 }
 
-// consumeFuel subtracts units from the step's fuel, and returns the remainder.
+// consumeFuel subtracts units from the step's work budget (see maxFuel), and returns the remainder.
 func (p *process) consumeFuel(units int64) int64 {
 	left := int64(p.fuel.Get()) - units
 	p.fuel.Set(uint64(left))

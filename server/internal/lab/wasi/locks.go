@@ -37,8 +37,9 @@ type lockWalker struct {
 }
 
 // block records the held locks for each line of a list of statements. Lock operations in a nested
-// block are assumed not to affect the code after that block, as in `if done { mu.Unlock(); return
-// }`.
+// block are assumed not to affect the code after that block, because the block usually returns:
+//
+//	if done { mu.Unlock(); return }
 func (w *lockWalker) block(statements []ast.Stmt, held heldLocks) {
 	held = maps.Clone(held)
 	for _, statement := range statements {

@@ -20,7 +20,8 @@ const (
 	sectionData   = 11
 )
 
-// fuelExport is the name of the global variable that holds the remaining fuel of a step.
+// fuelExport is the name of the WebAssembly global that holds the remaining work budget (fuel) of a
+// step. See maxFuel.
 const fuelExport = "raftarium_fuel"
 
 var errMalformed = errors.New("the Go linker wrote WebAssembly that this version cannot read: " +
@@ -118,7 +119,8 @@ func (w *rewriter) code(r *reader) []byte {
 		instructions = function.instructions(instructions[:0])
 		r.failed = r.failed || function.failed
 		if name == "syscall.Exit" && w.exit != 0 {
-			// Both functions take their argument from the Go stack, so this is a tail call.
+			// Replace the body with a call of the exit hook. Both functions take their argument
+			// from the Go stack, so no argument has to be copied.
 			body = append(appendOp(append(body, opLocalGet, 0), opCall, w.exit), opEnd)
 		} else {
 			body = w.appendBody(body, name, w.directJumps(name, instructions))
@@ -133,7 +135,8 @@ func (w *rewriter) appendBody(out []byte, name string, instructions []instructio
 	copiesMemory := name == "runtime.memmove" || name == "runtime.memclrNoHeapPointers"
 	for _, in := range instructions {
 		if copiesMemory && in.op == opPrefixed && in.value >= opMemoryCopy {
-			// The size is on top of the stack. Every 128 bytes cost one unit.
+			// Charge one unit of fuel per 128 bytes that the instruction copies or fills. The byte
+			// count is on top of the operand stack.
 			out = appendOp(out, opGlobalSet, w.fuel+1)
 			out = appendOp(appendOp(out, opGlobalGet, w.fuel), opGlobalGet, w.fuel+1)
 			out = append(out, opI32Const, 7, opI32ShrU, opI64ExtendU, opI64Sub)

@@ -122,8 +122,8 @@ func (p *process) pollOneoff(args []uint64) uint64 {
 	}
 	wake := step.Never
 	if timer != nil {
-		// The Go scheduler's poll always includes requestFD. A poll without it is a short sleep
-		// inside the runtime, for example during a panic, and must not end the step.
+		// The Go scheduler's poll always includes requestFD. A poll without that descriptor is a
+		// short sleep inside the runtime, for example during a panic, and must not end the step.
 		wake = p.clock.now
 		if timeout := binary.LittleEndian.Uint64(timer[24:]); timeout > 0 && requests != nil {
 			wake = p.clock.after(timeout)

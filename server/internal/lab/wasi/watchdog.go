@@ -25,7 +25,7 @@ type watchdog struct {
 	silence   raft.Time // how long silent has been true
 	samples   int       // stack dumps taken during this silence
 	requested bool      // a request for a stack dump is waiting to be read by the guest
-	asleep    bool      // the program is blocked on neither a timer nor input
+	asleep    bool      // no timer and no input can wake the program
 	// waiters maps each goroutine that was blocked on a lock in the previous dump to its source
 	// location.
 	waiters map[string]string

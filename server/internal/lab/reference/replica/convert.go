@@ -72,9 +72,10 @@ func (r *Replica) requestBody(request *RPC, ref raft.Ref) raft.Body {
 		ForTerm: raft.Term(request.Term)}
 }
 
-// coreEntries converts RPC entries for raft.Node, and assigns byte positions that continue the
-// local log. raft.Node skips entries that it has already committed, so the positions are computed
-// from the last committed entry in the batch.
+// coreEntries converts RPC entries for raft.Node. The RPC does not carry the byte position of an
+// entry in the log, so coreEntries computes the positions from the local log. It counts from the
+// entry at prev or, if the batch includes committed entries, from the last committed one, because
+// raft.Node skips entries that it has already committed.
 func (r *Replica) coreEntries(prev raft.Index, entries []Entry) []raft.Entry {
 	if len(entries) == 0 {
 		return nil
@@ -133,8 +134,8 @@ func (r *Replica) replyBody(call *Call, reply *RPC) raft.Body {
 		if r.variant.MatchIndex {
 			match = r.coreIndex(reply.Match)
 		}
-		// Clamp the index: raft.Node ignores an acknowledgement beyond its log, but a student's
-		// Raft would count it.
+		// raft.Node would ignore an acknowledgement beyond the end of its log, but a student's Raft
+		// would count it. Clamp the index so that raft.Node counts it too.
 		match = min(match, r.node.Status().Last.Index)
 		return &raft.AppendEntriesReply{Success: true, Match: match, Round: b.Round}
 	case *raft.InstallSnapshot:

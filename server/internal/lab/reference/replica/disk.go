@@ -30,7 +30,8 @@ type disk struct {
 	lastWrite raft.WriteID // the newest write that raft.Node has requested
 	durable   raft.WriteID // the newest completed write
 
-	// With bugResetsLogEarly or bugCompactsEarly, each Save contains oldSnapshot until snapshotDue.
+	// The planted bugs bugResetsLogEarly and bugCompactsEarly persist the compacted log before its
+	// snapshot. To model that, each Save contains oldSnapshot until the time snapshotDue.
 	oldSnapshot []byte
 	snapshotDue raft.Time // 0 if the snapshot is saved
 }

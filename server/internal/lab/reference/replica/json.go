@@ -57,12 +57,13 @@ type token struct {
 	method *Method
 }
 
-// maxCalls bounds the calls that await a reply, because Maelstrom never reports a lost message.
+// maxCalls limits the number of calls that await a reply. Maelstrom never reports a lost message,
+// so the number would otherwise grow forever.
 const maxCalls = 4096
 
-// idFields returns the names of the fields that pair a request with its reply. ReadIndex uses
-// raft.Node's read ID instead of a message ID, so that a mutant that reuses read IDs receives stale
-// replies.
+// idFields returns the names of the fields that pair a request with its reply. ReadIndex is paired
+// by raft.Node's read ID instead of a unique message ID. Otherwise the planted bug that reuses read
+// IDs would never receive a stale reply, and could cause no harm.
 func idFields(kind Kind) (request, reply string) {
 	if kind == ReadIndex {
 		return "id", "id"

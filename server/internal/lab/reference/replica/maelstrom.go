@@ -32,7 +32,8 @@ type waiter struct {
 
 const (
 	snapshotEvery = 10 // entries
-	// idsPerBoot keeps message IDs unique across restarts, because a reply can outlive its caller.
+	// idsPerBoot is the size of the range of message IDs that each start of the server uses. IDs
+	// must be unique across restarts, because a reply can arrive after a restart.
 	idsPerBoot = 1_000_000_000
 )
 
@@ -146,7 +147,8 @@ func (m *Maelstrom) respond(w waiter, r result) {
 		m.send(Encode(m.name, w.op.Client, r))
 		return
 	}
-	// Do not relay a rejection, because a retry of the forwarded request may still be executed.
+	// Do not report a rejection to the server that forwarded the request. That server would tell
+	// the client that the request failed, although one of its retries may still be executed.
 	if r.Code != codeUnavailable && r.Code != codeCrash {
 		m.send(Encode(m.name, w.via,
 			forwardBody{Type: "forwarded", Client: w.op.Client, Result: &r}))

@@ -110,12 +110,13 @@ func (r *Replica) Advance(now raft.Time) {
 	}
 }
 
-// blocked reports whether incoming RPCs must be queued. For example, raft.Node would ignore them
-// while it installs a snapshot, but every RPC needs a reply.
+// blocked reports whether incoming RPCs must be queued. They are queued while raft.Node installs a
+// snapshot, because it would ignore them and every RPC needs a reply. Unless Variant.Overlap is
+// set, they are also queued while an earlier request is unanswered.
 func (r *Replica) blocked() bool { return r.installing || len(r.open) > 0 && !r.variant.Overlap }
 
-// State implements the MIT lab's GetState. It returns only a persisted term, unless the server is
-// the leader.
+// State implements the MIT lab's GetState. A leader returns its current term. Any other server
+// returns the last term that it has persisted.
 func (r *Replica) State() (term int, leader bool) {
 	if status := r.node.Status(); status.Role == raft.Leader {
 		return int(status.Term), true

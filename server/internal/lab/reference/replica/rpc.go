@@ -27,9 +27,13 @@ type RPC struct {
 	Pre  bool // the RequestVote is a pre-vote (Variant.PreVoteFlag)
 	OK   bool // the vote is granted, the entries are accepted, or the read is confirmed
 
-	// Index and LogTerm identify a log entry. In a vote request it is the candidate's last entry,
-	// in an append the entry before Entries, in a snapshot its last entry, and in a rejection the
-	// last entry that may match. In the reply to ReadIndex, Index is the read index.
+	// Index and LogTerm identify a log entry:
+	//   - In a vote request, the candidate's last entry.
+	//   - In an append, the entry before Entries.
+	//   - In a snapshot, the last entry that it covers.
+	//   - In a rejection, the last entry that may match.
+	//
+	// In the reply to ReadIndex, Index is the read index.
 	Index, LogTerm int
 
 	Entries []Entry

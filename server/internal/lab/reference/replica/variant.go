@@ -34,9 +34,9 @@ type Variant struct {
 	// the leader may resend entries that the follower already has.
 	CoarseHints bool
 
-	// Shift is added to all log indexes in RPCs. 1 models a dummy entry at index 1. -1 models a
-	// zero-based log, in which the empty log has the term -1. Start and ApplyMsg always count from
-	// 1.
+	// Shift is added to all log indexes in RPCs. A value of 1 models a dummy entry at index 1. A
+	// value of -1 models a zero-based log, in which the empty log has the term -1. The indexes in
+	// Start and ApplyMsg always count from 1.
 	Shift int
 
 	MaxBatch    int // max entries per AppendEntries; 0 means 256
@@ -147,9 +147,10 @@ func (r *Replica) config(servers int, seed uint64) raft.Config {
 	return cfg
 }
 
-// rules returns the rules of the planted bug, and bypasses two sanity checks of raft.Node that a
-// student's Raft does not have. The node's detection of lost data needs no bypass, because it
-// relies on message fields that these RPCs do not carry.
+// rules returns the raft.Rules that implement the planted bug. It also bypasses two sanity checks
+// that raft.Node has and a student's Raft does not, because they would mask the bug. A third check,
+// which detects that a server has lost data, is inactive anyway, because it relies on message
+// fields that these RPCs do not carry.
 func (r *Replica) rules() *raft.Rules {
 	m, _ := r.variant.mutant() // New has validated the name
 	rules := m.Rules()

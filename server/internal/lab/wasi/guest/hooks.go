@@ -40,7 +40,8 @@ var (
 	salt              = rand.Int63()
 )
 
-// Keep prevents the linker from removing exit, to which the host redirects syscall.Exit.
+// The Keep variable references the function exit, so that the linker does not remove it. The lab
+// redirects syscall.Exit to that function after linking.
 var Keep func(int)
 
 func init() {
@@ -69,7 +70,8 @@ func Count() {
 	}
 }
 
-// Due returns true on every 64th call. It is for loops to which no counter variable can be added.
+// Due returns true on every 64th call. It replaces a per-loop counter in three-clause for loops,
+// whose init and post statements are already taken.
 func Due() bool {
 	polls++
 	return polls%64 == 0

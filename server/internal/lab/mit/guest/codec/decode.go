@@ -144,8 +144,8 @@ func (p *plan) decodeList(s *Scanner, v reflect.Value) {
 	}
 	s.Enter('[')
 	if p.kind == reflect.Slice {
-		// Allocate the same capacity as gob, because it determines whether a later append aliases
-		// the slice.
+		// Allocate the same capacity as gob would. The capacity determines whether a later append
+		// shares the slice's array, so aliasing bugs behave as they do with gob.
 		n := 0
 		for ahead := *s; ahead.More(); n++ {
 			ahead.Skip()

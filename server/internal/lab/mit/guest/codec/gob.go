@@ -28,8 +28,8 @@ type streamState struct {
 	previous *streamState
 	typ      reflect.Type // type of the last value
 	layout   *layout      // nil if typ is not simple
-	// descriptions are the type definitions that gob writes before the last value. id is that
-	// value's encoded type ID.
+	// The descriptions field holds the type definitions that gob writes before the last value. The
+	// id field holds that value's encoded type ID.
 	descriptions, id []byte
 	next             []*streamState
 }
@@ -115,7 +115,7 @@ func (s *streamState) resume(w io.Writer) *gob.Encoder {
 	target := &struct{ io.Writer }{io.Discard}
 	encoder := gob.NewEncoder(target)
 	for ; s.previous != nil; s = s.previous {
-		// this already succeeded when the state was created
+		// This cannot fail: the same value was encoded when the state was created.
 		_ = encoder.EncodeValue(reflect.Zero(s.typ))
 	}
 	target.Writer = w
@@ -196,8 +196,8 @@ func (l *layout) integer(p unsafe.Pointer) int64 {
 	return int64(*(*uint32)(p))
 }
 
-// append appends the gob encoding of the value at p. It returns nil if the value needs the real
-// gob.
+// append appends the gob encoding of the value at p. It returns nil if only encoding/gob can encode
+// the value.
 func (l *layout) append(out []byte, p unsafe.Pointer) []byte {
 	switch l.kind {
 	case reflect.Int, reflect.Int32, reflect.Int64:

@@ -39,7 +39,7 @@ type field struct {
 
 var (
 	mu sync.Mutex
-	// a slice, because there are few types and hashing a type is slow
+	// This cache is a slice and not a map, because there are few types and hashing a type is slow.
 	plans []*plan
 	names = map[reflect.Type]string{} // name of each registered type, with pointers stripped
 	types = map[string]reflect.Type{} // registered type for each name

@@ -30,7 +30,7 @@ func hostWatch(state, snapshot unsafe.Pointer)
 type Program struct {
 	// Make is the student's constructor. Its parameter types differ between years of the course.
 	Make any
-	// Persister points to a new persister. If it is nil, Run creates one.
+	// The Persister field points to a new persister. If it is nil, Run creates the persister.
 	Persister any
 	// Methods returns the methods of a Raft value that may be RPC handlers. It looks them up by
 	// constant names, so that the linker can still remove the unused methods of all other types.
@@ -200,7 +200,8 @@ func (s *server) callMake(peers []*ClientEnd, me int) (applyCh reflect.Value) {
 	return applyCh
 }
 
-// begin returns the JSON prefix of a message, up to and including the type field of its body.
+// begin returns the JSON prefix of a message, up to and including the type field of its body. The
+// caller appends further fields to the body, and send adds the closing braces.
 func (s *server) begin(dest, kind string) []byte {
 	out := append(append(make([]byte, 0, 256), `{"src":"`...), s.name...)
 	out = append(append(out, `","dest":"`...), dest...)
@@ -212,8 +213,8 @@ func appendInt(out []byte, name string, value int64) []byte {
 	return strconv.AppendInt(out, value, 10)
 }
 
-// send closes the JSON of a message and sends it. If notify is set, the host triggers a call of
-// idle at the end of the step.
+// send adds the two closing braces to a message that begin started, and sends the message. If
+// notify is set, the lab triggers a call of s.idle at the end of the step.
 func (s *server) send(out []byte, notify bool) {
 	out = append(out, '}', '}')
 	flag := int32(0)

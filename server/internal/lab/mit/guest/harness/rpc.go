@@ -86,7 +86,9 @@ func isHandler(method reflect.Value) bool {
 
 func (s *server) serve(request message) { s.send(s.handle(request), true) }
 
-// handle calls the handler of a request, and returns the reply without its closing braces.
+// handle calls the student's RPC handler for a request, and returns the reply as a JSON message.
+// Like the result of begin, the JSON is unterminated: the caller must close the body and the
+// message, usually by calling send.
 func (s *server) handle(request message) []byte {
 	handler := s.handlers[request.kind]
 	if !isHandler(handler) {

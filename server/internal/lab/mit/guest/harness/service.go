@@ -142,7 +142,8 @@ func (s *server) applyCommand(index int, value any) {
 	command, _ := value.(int)
 	out := appendInt(s.begin(lab, "applied"), "index", int64(index))
 	s.send(appendInt(out, "command", int64(max(command, 0))), true)
-	// a wildly wrong index is reported by the lab, and must not exhaust memory here
+	// Do not grow s.commands for a wildly wrong index, which could exhaust memory. The lab reports
+	// the wrong index as a violation.
 	const maxGap = 1 << 16
 	if index <= 0 || index > len(s.commands)+maxGap {
 		return

@@ -14,8 +14,9 @@ const (
 	ticksPerSecond = 2
 	// localLimit is how long a Raft method may block while no RPC is outstanding.
 	localLimit = 4 * ticksPerSecond
-	// remoteLimit is how long a method may block while an RPC is outstanding. It is longer, because
-	// the program may hold its lock across the RPC, and so may the peer for several RPCs in a row.
+	// remoteLimit is how long a method may block while an RPC is outstanding. It is longer than
+	// localLimit, because the program may hold its lock during the RPC, and the peer may in turn
+	// hold its own lock during several consecutive RPCs.
 	remoteLimit = 12 * ticksPerSecond
 	// finalLimit is how long a method may block even while RPCs keep starting and completing.
 	finalLimit = 30 * ticksPerSecond

@@ -3,7 +3,7 @@
 package tester
 
 // Persister holds the state that survives a restart. It has the methods of every year's version of
-// the course. The host reads its two fields directly at the end of each step.
+// the course. The lab reads both fields from the module's memory at the end of each step.
 type Persister struct {
 	raftstate []byte
 	snapshot  []byte

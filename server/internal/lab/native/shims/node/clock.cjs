@@ -3,7 +3,7 @@
 const link = require("./link.cjs");
 const loop = require("./loop.cjs");
 
-/** Returns the time in microseconds. Each reading advances it, so a loop can wait for a time. */
+/** Returns the time in microseconds. Each call advances the clock, so that a busy-wait ends. */
 function read() {
 	return ++loop.clock;
 }

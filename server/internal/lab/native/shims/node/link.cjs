@@ -65,7 +65,7 @@ function fail(kind, text, detail) {
 	return quit();
 }
 
-/** Installs handlers that report uncaught exceptions and exits. @param {Settings} settings */
+/** Installs handlers that report an uncaught exception or an exit. @param {Settings} settings */
 function start(settings) {
 	maxOutput = settings.maxOutput;
 	process.on("uncaughtExceptionMonitor", (/** @type {unknown} */ error) => {

@@ -25,7 +25,11 @@ def read() -> int:
 
 
 class _Time:
-    """Replacements for time functions. Like built-ins, bound methods do not rebind in a class."""
+    """Replacements for the functions of the time module.
+
+    They are bound methods so that they behave like the built-ins if a program stores one as a
+    class attribute. A plain function would then receive the instance as an extra argument.
+    """
 
     def wall(self) -> float:
         return (wall_start + read()) / 1e6
@@ -47,8 +51,8 @@ class _Time:
             return
         task = scheduler.current
         # A loop that polls the clock every millisecond would cost 1,000 steps per second, so its
-        # sleeps are extended while the server is idle. A loop that never reads the clock may be
-        # counting its sleeps, which must therefore stay exact.
+        # sleeps are extended while the server is idle. A loop that never reads the clock may
+        # measure time by counting its sleeps, so the sleeps of such a loop are not extended.
         quiet = scheduler.now - scheduler.last_activity > SHORT_SLEEP * 1e6
         if seconds <= SHORT_SLEEP and task.has_read_clock and quiet:
             start = scheduler.clock
@@ -64,7 +68,7 @@ wall, monotonic = _time.wall, _time.monotonic
 
 
 class _DatetimeType(type):
-    """Makes isinstance accept the real class too, whose instances C code still creates."""
+    """Makes isinstance(x, Datetime) true for real datetimes, which C code still creates."""
 
     def __instancecheck__(cls, instance: object) -> bool:
         return type.__instancecheck__(_RealDatetime if cls is Datetime else cls, instance)

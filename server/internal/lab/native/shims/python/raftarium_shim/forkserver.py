@@ -76,7 +76,8 @@ def serve() -> None:
                     os.close(descriptor)
                 if answer == 0:
                     return
-                # not a race: the child runs no user code before its first step
+                # Setting the process group from the parent is not a race, because the child runs no
+                # user code before its first step.
                 os.setpgid(answer, answer)
             elif "wait" in request:
                 answer = os.waitpid(request["wait"], 0)[1]

@@ -49,7 +49,7 @@ def _fail(kind: str, text: str = "") -> NoReturn:
 
 
 def _watch(max_busy: float, max_memory: int) -> None:
-    """The watchdog thread. It counts ticks, so that suspending the machine causes no failure."""
+    """The watchdog thread. It counts its own ticks, so a suspended machine causes no failure."""
     step, ticks, start = 0, 0, 0.0
     while True:
         sleep(TICK)

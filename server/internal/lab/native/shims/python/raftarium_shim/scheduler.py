@@ -36,16 +36,16 @@ class Task:
         self.gate = allocate_lock()  # released to let the thread run
         self.gate.acquire()
         self.ticket = 0  # identifies the current wait; 0 if the thread is not waiting
-        self.queue: list[Task] | None = None  # the list in which it waits
+        self.queue: list[Task] | None = None  # the wait queue that the thread is in
         self.timed_out = False
         self.joiners: list[Task] = []
         self.done = False
         self.polls = 0
-        self.has_sent = False  # it has sent a message since it last exhausted its poll budget
-        self.keeps_sending = False  # it also sent a message during the previous budget
+        self.has_sent = False  # sent a message since it last exhausted its poll budget
+        self.keeps_sending = False  # value of has_sent when the budget was last exhausted
         self.locks_held = 0
-        self.has_read_clock = False  # it has read the clock since it last slept
-        self.handles_input = False  # it has read standard input or run an event loop
+        self.has_read_clock = False  # the thread has read the clock since it last slept
+        self.handles_input = False  # the thread has read standard input or run an event loop
 
 
 class Scheduler:
@@ -78,7 +78,7 @@ class Scheduler:
         self.begin_step(request)
 
     def spawn(self, name: str, work: list[Callable[[], object]]) -> Task:
-        """Starts a thread that removes the function from work and calls it.
+        """Starts a thread that pops a function from the list work and calls it.
 
         The thread must drop its references to the program's objects before the next thread runs,
         because their finalizers would otherwise run concurrently with the next thread.
@@ -140,9 +140,9 @@ class Scheduler:
         if not task.has_sent:
             self.idle()
         elif task.keeps_sending:
-            # This loop resends until it gets a response, so it sleeps for a fixed time. If each
-            # response woke it up, it would send another burst, and the traffic would grow
-            # exponentially.
+            # The thread is in a loop that resends a message until it gets a response. Suspend it
+            # for a fixed time. If each response woke the thread, it would send another burst, and
+            # the traffic would grow exponentially.
             self.wait(None, MIN_IDLE / 1e6)
         else:
             task.polls = 0
@@ -210,7 +210,10 @@ class Scheduler:
             self.report = stacks.loaded_modules
 
     def deadlock(self, text: str, tasks: list[Task] | None) -> NoReturn:
-        """Fails with the stacks of tasks, or of all threads with the input reader first."""
+        """Reports a deadlock with the stacks of the given tasks.
+
+        If no tasks are given, it reports all threads, starting with those that handle input.
+        """
         tasks = tasks or sorted(self.tasks.values(), key=lambda task: not task.handles_input)
         found = [(task.name, *stacks.describe_thread(task.real_ident)) for task in tasks]
         found = [entry for entry in found if entry[1]]

@@ -26,7 +26,7 @@ def is_users(path: str) -> bool:
 
 
 def describe(frames: Iterable[tuple[FrameType, int]]) -> tuple[str, str]:
-    """Returns the innermost user code location and a traceback, for frames outermost first."""
+    """Returns the innermost user code location and a traceback. frames is outermost first."""
     where, lines = "", []
     for frame, number in frames:
         path = frame.f_code.co_filename
