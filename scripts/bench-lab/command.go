@@ -89,7 +89,7 @@ func (b *bench) lab(c caches, path string, flags ...string) (*result, error) {
 	cmd := exec.CommandContext(b.ctx, b.program,
 		slices.Concat([]string{"lab", "--json"}, flags, []string{path})...)
 	cmd.Env = append(os.Environ(), "GOCACHE="+c.build, "XDG_CACHE_HOME="+c.lab)
-	// so that it stops its children
+	// Interrupt the lab instead of killing it, so that it can stop its child processes.
 	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) }
 	cmd.WaitDelay = 10 * time.Second
 	var stdout, stderr bytes.Buffer

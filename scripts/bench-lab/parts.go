@@ -9,7 +9,8 @@ import (
 
 const (
 	commonBug = "truncate-always"
-	// latestYear is the default layout of the MIT lab. Only the part "correct" uses other years.
+	// latestYear selects the default layout of the MIT lab, which changes from year to year. Only
+	// the measurement named "correct" uses other years.
 	latestYear = 2026
 	// speedSeconds is the length of the search in the speed measurement.
 	speedSeconds = "10"

@@ -14,7 +14,8 @@ const (
 	// probeInterval is the interval at which probe writes are started. Each write runs in its own
 	// goroutine, so a write that blocks while there is no leader does not delay the next one.
 	probeInterval = 5 * time.Millisecond
-	// probeTimeout is the timeout of a probe write. It also limits how many are in flight.
+	// probeTimeout is the timeout of a probe write. It indirectly limits the number of probe writes
+	// in flight.
 	probeTimeout = 3 * time.Second
 	// With injected latency, failovers take seconds and many clusters run at once. Probe writes are
 	// therefore less frequent and use the longer operationTimeout, and the number of rounds is

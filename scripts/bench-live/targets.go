@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// The names of the figures that have targets.
+// The names of the metrics (figures) that have performance targets.
 const (
 	throughputFigure  = "operations/s"
 	arrivalFigure     = "from a write to its watcher, p50, ms"

@@ -91,7 +91,8 @@ func (w *watchers) write(s system, keys int) func(context.Context) error {
 }
 
 // finish waits until every acknowledged write has been delivered, and stops the watchers. It
-// returns the sorted delays of the events that arrived during the interval that used describes.
+// returns the sorted delays of the events that arrived during the measurement interval, which has
+// the length used.length and ends at used.at.
 func (w *watchers) finish(used usage) (delays []time.Duration, err error) {
 	ctx, cancel := context.WithTimeout(w.ctx, operationTimeout)
 	defer cancel()

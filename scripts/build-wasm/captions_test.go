@@ -56,9 +56,9 @@ func verifyStep(t *testing.T, name string, p *player.Player, steps []caption, i 
 	}
 }
 
-// claimsByStep returns, for each step, the scenario's expectations that are adjacent to its
-// captions, with no command or elapsed time in between. The end of the scenario counts as a
-// caption.
+// claimsByStep returns, for each step, the scenario's expect conditions that apply to the step's
+// captions. A condition applies to a caption if there is no command and no elapsed time between the
+// two. Conditions at the very end of the scenario are assigned to the last step.
 func claimsByStep(r *scenario.Result, steps []caption) [][]string {
 	claims := make([][]string, len(steps))
 	var pending []string

@@ -20,9 +20,9 @@ import (
 // exhibits of that version.
 const earlierDir = "earlier"
 
-// kitName is the file name of an earlier version's gzipped kit. It avoids the suffix .gz, because
-// some hosts serve such files with Content-Encoding, and the browser would then decompress the file
-// before the page does.
+// kitName is the file name of an earlier version's gzipped WebAssembly program (see earlierDir). It
+// avoids the suffix .gz, because some hosts serve such files with Content-Encoding, and the browser
+// would then decompress the file before the page does.
 const kitName = "kit.bin"
 
 // earlier returns the versions archived in earlierDir, in ascending order.
@@ -41,8 +41,9 @@ func earlier(root string) ([]int, error) {
 	return versions, nil
 }
 
-// archiveEngine builds the kit of a commit with that commit's own build script, and saves it under
-// earlierDir. The output is reproducible for a given commit and Go version.
+// archiveEngine builds a commit's kit, the WebAssembly program that can open any run, and saves it
+// under earlierDir. It uses that commit's own build script. The output is reproducible for a given
+// commit and Go version.
 func archiveEngine(root, commit string) error {
 	tree, err := os.MkdirTemp("", "raftarium-earlier-*")
 	if err != nil {
@@ -86,8 +87,9 @@ func checkOut(root, commit, to string) error {
 	return os.Remove(archive)
 }
 
-// buildKit builds only the kit in the checkout at tree. It first writes a manifest and empty files
-// for the other programs, so that the build treats them as already built.
+// buildKit builds only the kit, the WebAssembly program that can open any run, in the checkout at
+// tree. It first writes a manifest and empty files for the other WebAssembly programs, so that the
+// build treats them as already built.
 func buildKit(tree, dist string) error {
 	var m Manifest
 	m.Stage.File, m.Engine.File = "stage-0.wasm", "engine-0.wasm"

@@ -67,8 +67,8 @@ func (p *previewer) paint(kind, title, text string, pic scene.Picture) ([]byte, 
 	return b.Bytes(), err
 }
 
-// cluster replays a link with the same safety checks as the page. Of the given moments, it returns
-// the picture of the one with the most shapes.
+// cluster replays a link with the same safety checks as the page, and draws the cluster at each of
+// the given moments. It returns the picture with the most shapes.
 func (p *previewer) cluster(uri string, moments []raft.Time) (best scene.Picture, err error) {
 	run, err := branch.OpenIn(uri, mutant.Break)
 	if err != nil {

@@ -43,7 +43,7 @@ type previewPage struct {
 
 	kind    string      // category, printed above the title in the image
 	uri     string      // the run shown in the image
-	moments []raft.Time // candidate times for the image; the busiest is used
+	moments []raft.Time // candidate times for the image; the picture with the most shapes wins
 }
 
 const (
@@ -51,8 +51,9 @@ const (
 	kindBug      = "The museum of bugs"
 )
 
-// previewPages returns the front page and one page for each lesson, each museum exhibit and the
-// dare game. library and museum are the contents of scenarios.json and museum.json.
+// previewPages returns the link preview pages for the site's root, each lesson, each exhibit of the
+// bug museum, and the game at /?dare. The arguments library and museum are the contents of
+// scenarios.json and museum.json.
 func previewPages(library, museum []byte) ([]previewPage, error) {
 	var tours []lesson
 	var bugs []exhibit
@@ -92,7 +93,8 @@ var frontPage = previewPage{Name: "raftarium", Title: "An aquarium for Raft", Qu
 	Description: "Watch servers elect a leader and copy its log. Kill some, and see why it holds.",
 	kind:        "In your browser", uri: "sim:?nodes=5&seed=7", moments: []raft.Time{dareAt}}
 
-// The run and the time shown in the preview image of the dare game.
+// The run and the time shown in the preview image of /?dare, the game in which the visitor tries to
+// make a cluster lose a write.
 const (
 	dareURI = "sim:?nodes=3&seed=7&clients=4"
 	dareAt  = 700 * raft.Millisecond

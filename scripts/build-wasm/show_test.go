@@ -8,8 +8,8 @@ import (
 	"testing"
 )
 
-// Each lesson, each bug and the dare game must have a link preview with a title, a description and
-// an image of the standard size. The output must be deterministic.
+// Each lesson, each bug and the game at /?dare must have a link preview with a title, a description
+// and an image of the standard size. The output must be deterministic.
 func TestASiteHasAPageAndAPictureForEachScenarioAndBug(t *testing.T) {
 	library := []byte(`[{"name": "first", "title": "One <leader>", "lesson": "A majority elects.",
 		"uri": "sim:?nodes=3", "steps": [{"at": 0}, {"at": 300000}]}]`)

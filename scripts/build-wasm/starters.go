@@ -14,7 +14,8 @@ import (
 // page.
 const startersName = "starters.json"
 
-// starter is an exhibit recommended to beginners, with an SVG of its final state in each theme.
+// starter is an exhibit of the bug museum that is recommended to beginners, with an SVG of its
+// final state in each theme.
 type starter struct {
 	Name  string `json:"name"`
 	Light string `json:"light"`

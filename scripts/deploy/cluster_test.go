@@ -82,8 +82,8 @@ func (c *cluster) path(parts ...string) string {
 	return filepath.Join(append([]string{c.dir}, parts...)...)
 }
 
-// start starts the next server from its spec. pairs lists old and new strings, which replace the
-// file's addresses and paths with local ones.
+// start starts the next server from its spec. The argument pairs alternates old and new strings, as
+// for strings.NewReplacer. It replaces the deployment file's addresses and paths with local ones.
 func (c *cluster) start(s serverSpec, pairs ...string) {
 	c.t.Helper()
 	here := strings.NewReplacer(pairs...)

@@ -97,7 +97,7 @@ func runPage(t *testing.T, path string, all []block) {
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, "bash", "-c", script.String())
-	// lets the shell stop its servers
+	// Send SIGTERM instead of killing the shell, so that it can stop its servers.
 	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
 	cmd.WaitDelay = 10 * time.Second
 	cmd.Dir = t.TempDir()

@@ -42,8 +42,9 @@ func main() {
 	}
 }
 
-// builds lists the distributed programs by platform. For the WebAssembly build of etcd's core, only
-// that module is included, because its other dependencies are stubbed out (wasm/etcd/lean).
+// builds lists the distributed programs by platform. For the WebAssembly build of etcd's Raft
+// library, only the library's own licence is included, because its dependencies are replaced with
+// stubs (wasm/etcd/lean).
 var builds = []struct{ os, arch, dir, packages, only string }{
 	{"linux", "amd64", ".", "./server/cmd/raftarium", ""},
 	{"darwin", "arm64", ".", "./server/cmd/raftarium", ""},

@@ -21,8 +21,8 @@ const (
 // not covered by the compatibility promise.
 var unpromised = regexp.MustCompile(`^- (\./|package .*/raftarium/)(viz|wasm|scripts)\b`)
 
-// newestReach is apidiff's finding for sim.NewestReach, a constant that is documented to increase
-// between releases.
+// newestReach is apidiff's finding for sim.NewestReach, the version number of the simulator's
+// generator of random settings. That constant is documented to increase between releases.
 const newestReach = "- ./raft/sim.NewestReach: value changed"
 
 // TestExportedNamesKeepWorking compares today's API with each release. testdata/COMMIT.api.gz is

@@ -3,8 +3,8 @@
 // one cluster. The tests run the raftarium binary as users do.
 //
 // testdata/COMMIT.tar.gz contains files that the release at that commit wrote. Data directories are
-// stored without their reserve, LOCK and addresses files. Each archive contains one recording in
-// two formats, run.raftrace and run.ndjson, and also:
+// stored without the files named reserve, LOCK and addresses. Each archive contains one recording
+// in two formats, run.raftrace and run.ndjson, and also:
 //
 //   - aa2e095: kv/1 to kv/4, a cluster of three servers that a fourth has joined, after 10,100
 //     writes and a snapshot; ledger/1, a single server with 60 ledger entries.

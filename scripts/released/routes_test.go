@@ -65,7 +65,7 @@ func routes(t *testing.T, programs map[string]*cluster) (all []string) {
 			for _, full := range c.expandWildcard(path, code) {
 				for _, method := range c.methods(hole.ReplaceAllString(full, "1")) {
 					if method+" "+full == "GET /v1/ledger/batch" {
-						continue // this path matches GET /v1/ledger/{index}, which rejects it
+						continue // not a route: the path only matches GET /v1/ledger/{index}
 					}
 					all = append(all, name+" "+method+" "+full)
 				}

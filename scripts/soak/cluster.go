@@ -156,7 +156,7 @@ func (c *cluster) founded(part string) bool {
 }
 
 // stop signals a server and waits for it to exit. After SIGKILL it also adds a Crashed event to the
-// event stream, because the server could not.
+// event stream, because the killed server cannot emit that event itself.
 func (c *cluster) stop(s *server, sig syscall.Signal) {
 	if !s.up() {
 		return
@@ -239,8 +239,9 @@ func (c *cluster) addresses() (list []string) {
 	return list
 }
 
-// claim reserves a server for one fault: the leader if leader is true, and otherwise a random other
-// server. The server must satisfy fits and must not be busy. claim returns nil if there is none.
+// claim reserves a server for one fault: the leader if leader is true, and otherwise a random
+// server that is not the leader. The server must not be busy, and the function fits must return
+// true for it. claim returns nil if there is no such server.
 func (c *cluster) claim(r *rand.Rand, leader bool, fits func(*server) bool) *server {
 	leads := c.leader()
 	c.mu.Lock()

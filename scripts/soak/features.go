@@ -102,7 +102,9 @@ func (f *features) settle(ctx context.Context) error {
 		return err
 	}
 	var stopped atomic.Bool
-	f.writers.Go(func() { // repeat, because a write may fail or fall into a compaction gap
+	// Write lastKey repeatedly, because a write may fail, or may be compacted away before a watcher
+	// has received it.
+	f.writers.Go(func() {
 		for ; !stopped.Load(); harness.Sleep(ctx, 10*thinkTime) {
 			_, _ = c.Put(ctx, lastKey, nil)
 		}

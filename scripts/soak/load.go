@@ -16,8 +16,8 @@ import (
 	"github.com/raftarium/raftarium/server/client"
 )
 
-// goClients clients use the Go client. rawClients clients send plain HTTP requests to random
-// servers and never retry.
+// goClients is the number of clients that use the Go client library. rawClients is the number of
+// clients that send plain HTTP requests to random servers and never retry.
 const (
 	goClients      = 12
 	rawClients     = 4

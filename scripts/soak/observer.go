@@ -41,11 +41,13 @@ type observer struct {
 	missed uint64
 }
 
-// emitTimeout limits the wait for the hub to add an event to the merged stream.
+// emitTimeout limits the wait until an emitted event appears in the merged stream of all servers'
+// events.
 const emitTimeout = 2 * time.Second
 
-// watch starts a new hub, replacing any previous one. It must be called again after a data-loss
-// fault, because the old hub's checks would report the server's missing entries as a violation.
+// watch starts a new hub.Hub, which merges and checks the servers' events, and stops any previous
+// hub. It must be called again after a data-loss fault, because the old hub's checks would report
+// the server's missing entries as a violation.
 func (w *observer) watch() error {
 	w.close()
 	w.mu.Lock()
@@ -226,8 +228,8 @@ func (r *recording) close() {
 	r.file = nil
 }
 
-// violationHandler is the hub's log handler. The hub logs failed safety checks at error level, so
-// the handler reports every error record as a violation.
+// violationHandler is the log handler of the hub.Hub that checks the servers' events. The hub logs
+// failed safety checks at error level, so the handler reports every error record as a violation.
 type violationHandler struct {
 	slog.Handler
 	report *report

@@ -33,8 +33,8 @@ type faultRecord struct {
 	what       string
 	change     bool          // a membership change, not a fault
 	start, end time.Time     // end is zero while the fault is active
-	outage     time.Duration // longest interval without a success attributed to this fault
-	after      time.Duration // part of the outage that came after end
+	outage     time.Duration // longest interval without a successful request, blamed on this fault
+	after      time.Duration // part of the outage that came after the fault ended
 }
 
 func newReport(out io.Writer) *report {
@@ -65,10 +65,10 @@ func (r *report) request(kind string, out outcome, took time.Duration, err error
 	r.last = now
 }
 
-// cause returns the fault most likely to explain the outage since the last successful request: the
-// latest fault that had started by then, or else the first one that started afterwards. Membership
-// changes run concurrently with faults and rarely cause outages, so one is returned only if no
-// fault qualifies.
+// cause returns the fault most likely to explain the outage since the last successful request. That
+// is the latest fault that had started when the outage began, or else the first fault that started
+// later. Membership changes run concurrently with faults and rarely cause outages, so cause returns
+// a membership change only if no fault qualifies.
 func (r *report) cause() *faultRecord {
 	var fault, change *faultRecord
 	for i := len(r.faults) - 1; i >= 0 && i >= len(r.faults)-10; i-- {
@@ -89,7 +89,7 @@ func (r *report) cause() *faultRecord {
 }
 
 // attributionSlack is how long after the last successful request a fault may start and still count
-// as the start of the outage.
+// as having been active when the outage began.
 const attributionSlack = 200 * time.Millisecond
 
 // fault records and logs the start of a fault. The caller calls end when the fault is over.

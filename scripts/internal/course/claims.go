@@ -59,8 +59,8 @@ func (s *Step) findEntry(n *trace.NodeState, write string) (raft.Mark, bool) {
 	return raft.Mark{}, false
 }
 
-// hasValue reports whether a server is running and write is the latest one that it has applied to
-// that key.
+// hasValue reports whether a server is running and its state machine reflects write, a text such as
+// "x = 5". That is the case if write is the last write to its key that the server has applied.
 func (s *Step) hasValue(n *trace.NodeState, write string) bool {
 	key, _, _ := strings.Cut(write, " = ")
 	for index := n.Applied; n.Alive && index > 0; index-- {

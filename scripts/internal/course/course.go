@@ -15,8 +15,8 @@ var chapterFiles embed.FS
 // Course is the compiled course. The page reads it as JSON.
 type Course struct {
 	Chapters []string `json:"chapters"` // titles
-	// Messages lists the message classes that are hidden while a step is paused, because frozen
-	// messages would cover the servers and entries that the caption describes.
+	// Messages lists the message classes that are hidden while a step is paused. Messages that
+	// stand still in flight would cover the servers and entries that the caption describes.
 	Messages []string `json:"messages"`
 	Runs     []Run    `json:"runs"`
 	Steps    []*Step  `json:"steps"`
@@ -61,8 +61,8 @@ type Step struct {
 	State  *trace.State  `json:"-"`
 	Bodies *trace.Bodies `json:"-"`
 
-	claims    []string // entry and value lines
-	expects   int      // number of expect lines that are checked at At
+	claims    []string // the step's "entry" and "value" lines
+	expects   int      // number of "expect" lines that are checked at the time At
 	light     []string
 	lightOnly bool
 }
@@ -71,7 +71,7 @@ type Step struct {
 type Action struct {
 	Type   string        `json:"type"` // as in the page's API, such as "kill"
 	Taps   []raft.NodeID `json:"taps"`
-	Groups [][]int       `json:"groups,omitempty"` // of a partition
+	Groups [][]int       `json:"groups,omitempty"` // the sides of a partition
 }
 
 // Build compiles the course and verifies the claims of every step.

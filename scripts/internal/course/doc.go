@@ -16,19 +16,20 @@
 //	- ANSWER, + ANSWER   a wrong and the right answer to the caption's question
 //	verdict              this step says whether the last question was answered correctly
 //	button LABEL         the step's button; "Next" by default
-//	you COMMAND          a command that the visitor gives, by the button or on the stage
-//	tap S1 S2            servers that can be tapped to give it; by default the one that it acts on
-//	layout ring|rows     the stage's layout, from this step on
-//	hide NAME...         everything that the stage leaves out (scene.ParseHidden), from here on
-//	show NAME...         removes names from that list
-//	light [only] TOKEN...  lights these (scene.ParseSpotlight) with, or instead of, what is named
+//	you COMMAND          a command that the visitor gives, with the button or on the canvas
+//	tap S1 S2            servers that can be tapped to give that command; by default its target
+//	layout ring|rows     the canvas layout, from this step on
+//	hide NAME...         the complete list of hidden elements (scene.ParseHidden), from here on
+//	show NAME...         removes names from the list of hidden elements
+//	light [only] TOKEN...  highlights the tokens (scene.ParseSpotlight) in addition to the items
+//	                       that the caption names; with "only", instead of those items
 //	entry x = 5 on S1 S2   claims that exactly these servers ("none": no server) have the entry
 //	value x = 5 on S1 S2   claims that exactly these running servers have applied the value
 //
 // Every step needs at least one claim: an entry, value or expect line before time passes.
 //
 // In a caption, *word* defines a technical term. Servers (S1), entries (x = 5) and terms (term 2)
-// take their colour from the stage and light up there. [text|TOKEN] does the same for any other
-// text, with a spotlight token. Each text needs a translation in
+// have the same colour as on the canvas, and are highlighted there. [text|TOKEN] does the same for
+// any other text, with a highlight token. Each text needs a translation in
 // static/features/languages/texts/course.txt.
 package course

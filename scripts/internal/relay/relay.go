@@ -136,8 +136,8 @@ var usedPorts sync.Map
 // restarts.
 func FreeAddress() (string, error) {
 	if runtime.GOOS == "linux" { // on other systems net.Listen may take this lock itself
-		// A child forked during the test bind would inherit the socket and hold the port until
-		// exec.
+		// Block forks while the port is probed. A child forked at that moment would inherit the
+		// listening socket and hold the port until it calls exec.
 		syscall.ForkLock.RLock()
 		defer syscall.ForkLock.RUnlock()
 	}

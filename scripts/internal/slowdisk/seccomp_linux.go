@@ -28,8 +28,8 @@ type response struct {
 func New() (*Disk, error) {
 	d := &Disk{thread: make(chan func())}
 	go func() {
-		// The filter applies to this thread and its children. The thread is never unlocked, so
-		// it runs no other goroutine and exits with this one.
+		// The filter applies to this thread and its children. The thread is never unlocked, so it
+		// runs no other goroutine and exits when this goroutine returns.
 		runtime.LockOSThread()
 		for f := range d.thread {
 			f()
