@@ -16,7 +16,8 @@ import (
 // and does no I/O. Events derived from polling are marked trace.Sampled, and contain only observed
 // values.
 type model struct {
-	// the boot number in event IDs; higher for each new model
+	// boot is the initial boot number in event IDs, which distinguishes restarts. It is higher for
+	// each new model.
 	boot        uint32
 	lastEvent   map[raft.NodeID]trace.EventID // the ID of each member's last event
 	nodes       map[etcd.ID]raft.NodeID

@@ -96,7 +96,7 @@ func (o *attachOptions) flagSettings(cmd *cobra.Command, args []string) (etcdctl
 	for _, name := range etcdctl.Names {
 		take(name, name)
 	}
-	// the tap command has no such flag
+	// The error is ignored because the tap command has no --endpoints flag.
 	endpoints, _ := cmd.Flags().GetStringSlice(etcdctl.Endpoints)
 	if _, given := s[etcdctl.Endpoints]; given || len(args) > 0 {
 		s[etcdctl.Endpoints] = etcdctl.Setting{Source: "--endpoints",

@@ -142,9 +142,9 @@ func openBackup(ctx context.Context, name string, stdin io.Reader) (*backup.Inpu
 	return in, nil
 }
 
-// backupError explains why a backup could not be read. command is the current command line
-// rewritten to read from standard input; it is suggested if the file must first be unpacked by
-// another program.
+// backupError explains why a backup could not be read. If the file must first be unpacked by
+// another program, the error suggests piping it into the given command, which is the current
+// command line rewritten to read from standard input.
 func backupError(ctx context.Context, name, command string, err error) error {
 	var wrapped *backup.WrappedError
 	var path *os.PathError

@@ -94,7 +94,8 @@ func (o *casOptions) run(cmd *cobra.Command, args []string) (err error) {
 	})
 }
 
-// set performs the conditional write. args is KEY with --absent, and KEY OLD otherwise.
+// set performs the conditional write. args holds the key and, unless --absent is set, the expected
+// old value.
 func (o *casOptions) set(ctx context.Context, c *client.Client, args []string,
 	value []byte) (client.Place, error) {
 	switch {

@@ -99,7 +99,7 @@ func execute(t *testing.T, out io.Writer, line string, flags ...string) error {
 }
 
 // frozenEndpoint returns a listener that behaves like a server after SIGSTOP: the kernel completes
-// the handshake, and nothing is ever read or written.
+// the TCP handshake, but the server never reads or writes.
 func frozenEndpoint(t *testing.T) net.Listener {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -111,9 +111,9 @@ func frozenEndpoint(t *testing.T) net.Listener {
 
 const otherCluster = "77777777-6a59-4a0c-9a57-0d8b0c7a4a11"
 
-// mockCluster starts a server that reports the current result of identity as its cluster UUID.
-// carriedOut counts the requests, other than status requests, that a real server would have
-// executed.
+// mockCluster starts a server that calls identity() on every request and reports the result as its
+// cluster UUID. carriedOut counts the requests, other than status requests, that a real server
+// would have executed.
 func mockCluster(t *testing.T, identity func() string, carriedOut *atomic.Int32) (address string) {
 	leader := raft.NodeID(1)
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -163,7 +163,7 @@ func TestEveryClusterCommandRefusesEndpointsOfTwoClusters(t *testing.T) {
 func TestEveryClusterCommandFailsWhenTheIdentityChanges(t *testing.T) {
 	concurrently(clusterCommands, func(line string) {
 		if line == "members list" {
-			return // it requests the status only once
+			return // this command requests the status only once
 		}
 		var requests, carriedOut atomic.Int32
 		address := mockCluster(t, func() string {

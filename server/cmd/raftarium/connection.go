@@ -32,9 +32,9 @@ const streamTimeoutHelp = "how long to wait for the first connection, e.g. 500ms
 func (a *connection) flags(cmd *cobra.Command) { a.register(cmd, false) }
 
 // gracefulFlags is like flags, but for commands that stream or need to clean up: a signal or a
-// closed output pipe cancels cmd.Context() instead of exiting the process. timeout and usage
-// replace the default value and the help text of --timeout. A default of 0 means no limit; only
-// then may the user pass --timeout 0.
+// closed output pipe cancels cmd.Context() instead of exiting the process. The timeout and usage
+// arguments replace the default value and the help text of --timeout. If that default is 0 (no
+// limit), the user may also pass --timeout 0; otherwise 0 is rejected.
 func (a *connection) gracefulFlags(cmd *cobra.Command, timeout time.Duration, usage string) {
 	a.register(cmd, true)
 	f := cmd.Flags().Lookup("timeout")
@@ -102,9 +102,10 @@ func (a *connection) callMany(ctx context.Context, what string,
 	case err != nil:
 		return fmt.Errorf("%s: %w", what, err)
 	}
-	// The client gets only the responsive endpoints, so that it does not wait for the frozen ones a
-	// second time. A stale read is the exception: it may go to any server that the client has not
-	// found to be frozen, so the client must probe them all itself.
+	// Normally the client gets only the endpoints that have just responded, so that it does not
+	// wait for an unresponsive server a second time. With --stale it gets all endpoints. A stale
+	// read can go to any member of the cluster, so the client has to probe every endpoint itself to
+	// learn which members to avoid.
 	if all, _ := a.Addresses(); a.stale {
 		up = all
 	}

@@ -42,8 +42,8 @@ func TestAllGroupsAreSavedAndRestored(t *testing.T) {
 		if strings.TrimSpace(got) != "01body" {
 			t.Errorf("the three groups have %q", got)
 		}
-		// This fails only if the restore has preserved the list of groups, which servers that join
-		// later depend on.
+		// Adding "log" again with another state machine must fail. That proves that the restore has
+		// preserved the list of groups, which servers that join later depend on.
 		_, _, err := r.operate("", "groups", "add", "log", "--machine", "kv")
 		refusedWith(t, err, exit.Failed, "with the state machine ledger")
 	}
@@ -85,7 +85,8 @@ func TestAllGroupsAreSavedAndRestored(t *testing.T) {
 }
 
 // replaceForADamagedGroup corrupts the "orders" group of a stopped server, so that the server
-// cannot start. Its replacement must not inherit any of the groups' stores.
+// cannot start. It then replaces the server with doctor --as-learner, and checks that the new
+// server inherits none of the groups' stores.
 func replaceForADamagedGroup(t *testing.T, dir string) {
 	t.Helper()
 	group := filepath.Join(dir, "groups", "orders")

@@ -26,8 +26,8 @@ func (in *valueInput) flags(cmd *cobra.Command, argument string) {
 	commandLineOnly(cmd, "value-file")
 }
 
-// fromFile reports whether --value-file was given, even with an empty name. An unset shell
-// variable then causes an error instead of a read from standard input.
+// fromFile reports whether --value-file was given, even with an empty name. As a result,
+// --value-file "$FILE" with an unset variable is an error and does not read from standard input.
 func (in *valueInput) fromFile(cmd *cobra.Command) bool { return cmd.Flags().Changed("value-file") }
 
 // read returns the value. args is either empty or holds the value argument.
@@ -73,9 +73,10 @@ func readValue(r io.Reader, name string) ([]byte, error) {
 var errHelpAsValue = errors.New("-h and --help ask for help, so nothing was written; if it is a " +
 	"value, write -- before the arguments")
 
-// refuseHelpAsValue makes the help flag an error where a value is expected, because 'put KEY
-// "$VALUE"' must not exit with 0 without writing if the value is -h. arguments returns how many
-// arguments the command takes, given the flags that have been parsed so far.
+// refuseHelpAsValue makes the help flag an error where a value is expected. Otherwise 'put KEY
+// "$VALUE"' with the value -h would print the help and exit with status 0 without writing anything.
+// The arguments callback returns how many arguments the command takes, given the flags parsed so
+// far.
 func refuseHelpAsValue(cmd *cobra.Command, arguments func() int) {
 	cmd.InitDefaultHelpFlag()
 	help := cmd.Flags().Lookup("help")

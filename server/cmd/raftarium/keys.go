@@ -126,8 +126,8 @@ func ttlFlag(cmd *cobra.Command, to *time.Duration) {
 	cmd.Flags().DurationVar(to, "ttl", 0, "delete the key after this time, e.g. 30s or 24h")
 }
 
-// checkTTL validates --ttl if it was given. That includes 0, so that a computed TTL cannot make a
-// key permanent by accident.
+// checkTTL validates --ttl if it was given. An explicit --ttl 0 is rejected, so that a script that
+// computes a TTL of 0 does not make a key permanent by accident.
 func checkTTL(cmd *cobra.Command, d time.Duration) error {
 	if _, err := ttl.Of(d); err != nil && cmd.Flags().Changed("ttl") {
 		return exit.Usagef("--ttl: %w", err)

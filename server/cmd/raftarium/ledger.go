@@ -113,7 +113,7 @@ func (a *connection) follow(cmd *cobra.Command, index raft.Index) error {
 		return unlessStopped(ctx, err)
 	}
 	defer c.Close()
-	_, _ = c.Status(ctx) // lets the client detect frozen servers before it picks one to follow
+	_, _ = c.Status(ctx) // lets the client find unresponsive servers and avoid following them
 	for entry, err := range c.Follow(ctx, index) {
 		if ctx.Err() != nil {
 			return nil

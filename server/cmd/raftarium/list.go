@@ -72,7 +72,8 @@ func (o *listOptions) list(ctx context.Context, c *client.Client, prefix string,
 		if err != nil {
 			return err
 		}
-		// Print the first page's index: a watch that starts after it misses no change.
+		// Print the log index at which the first page was read. A watch that starts after that
+		// index misses no change.
 		if o.json && l.From == "" {
 			fmt.Fprintf(out, "{\n  \"index\": %d,\n  \"keys\": [", at.Index)
 		}

@@ -181,8 +181,8 @@ func (m *membersOptions) runE(do memberChange) func(*cobra.Command, []string) er
 	return func(cmd *cobra.Command, args []string) error { return m.run(cmd, args, do) }
 }
 
-// run calls do, which performs a membership change, with --timeout as the deadline if it is set. It
-// then prints the resulting members.
+// run performs a membership change by calling the given function, with --timeout as the deadline if
+// it is set. It then prints the resulting members.
 func (m *membersOptions) run(cmd *cobra.Command, args []string, do memberChange) error {
 	m.changer.Cluster, m.changer.Progress.Out = m.Cluster, cmd.ErrOrStderr()
 	ctx := cmd.Context()

@@ -232,8 +232,8 @@ func TestARecordingKeepsTheNewestEvents(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "cluster.raftrace")
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	// Rotation waits for the next key frame, which takes seconds. So a second recording, whose
-	// rotation must fail, runs at the same time.
+	// Rotation waits for the next full-state event (key frame), which takes seconds. To save time,
+	// a second recording runs concurrently and tests a rotation that fails.
 	other, blocked := filepath.Join(t.TempDir(), "x.raftrace"), make(chan error, 1)
 	if err := os.Mkdir(recording.RotatedPath(other), 0o755); err != nil {
 		t.Fatal(err)

@@ -198,7 +198,8 @@ func TestExpiringCertificatesAreReported(t *testing.T) {
 			t.Errorf("status %s: %v\n%s", flag, err, out)
 		}
 	}
-	// A certificate that is valid only for a moment may expire before the server has read it.
+	// The server must load a certificate that expires soon afterwards. The certificate may expire
+	// before the server has read it, so the loop below retries with longer lifetimes.
 	probe := &http.Client{Transport: &http.Transport{DisableKeepAlives: true,
 		TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}}
 	for life := time.Second; !strings.Contains(p.output.String(), "read new cert"); life *= 2 {

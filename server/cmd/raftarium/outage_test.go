@@ -17,9 +17,9 @@ import (
 // inNamespace is the environment variable that marks the test process inside the network namespace.
 const inNamespace = "RAFTARIUM_TEST_NETWORK"
 
-// outage is how long all packets are dropped, and soon is how quickly writes must succeed
-// afterwards. TCP's own backoff would retry the old connections only after 10 to 13 s. Recovery
-// usually takes 1 s; the margin is for busy machines.
+// The outage constant is how long all packets are dropped, and soon is the time within which writes
+// must succeed afterwards. TCP's own backoff would retry the old connections only after 10 to 13 s.
+// Recovery usually takes 1 s; the margin is for busy machines.
 const (
 	outage = 15 * time.Second
 	soon   = 8 * time.Second

@@ -53,7 +53,7 @@ func restoreCommand() *cobra.Command {
   ssh vault cat monday.backup.gz | raftarium restore - --data d1 d2 d3
   raftarium restore first.backup orders.backup --data d1 d2 d3
   raftarium restore --from-node d2 --data new1`,
-		// validated in run, together with --data
+		// The run method validates the arguments together with --data.
 		Args: func(*cobra.Command, []string) error { return nil },
 		RunE: func(cmd *cobra.Command, args []string) error {
 			r.Out = cmd.ErrOrStderr()

@@ -94,8 +94,8 @@ func (c *restored) printNext(out io.Writer) {
 	cluster, dirs, kind := c.Cluster, c.Directories, ""
 	if machine := c.Groups[0].Machine; machine != "kv" {
 		kind = " --machine " + machine
-		// Only a key-value store records the cluster's groups. With any other state machine, a
-		// server that joins later needs --groups.
+		// The list of groups is stored as keys in the first group, which is possible only in a
+		// key-value store. With any other state machine, a server that joins later needs --groups.
 		if others := c.plan.Others(); len(others) > 0 {
 			kind += " --groups " + strings.Join(others, ",")
 		}

@@ -38,8 +38,9 @@ func (o *serveOptions) config() (server.Config, error) {
 		Build: version(), Log: logger(o.logLevel), TLS: server.TLSFiles{Cert: o.files.Cert,
 			Key: o.files.Key, CA: o.files.CA, RequireCert: o.requireCert}}
 	c.Raft.LeaseReads, c.Raft.Preferred = o.leaseReads, o.preferred
-	// A server with the memory store may be restarted after losing its state, so it must assume
-	// that it has. The exception is 'raftarium run', which never restarts such a server.
+	// The memory store loses everything at a restart, and a server cannot tell whether it has run
+	// before. It must therefore assume that it has lost data. The exception is a server started by
+	// 'raftarium run', which never restarts servers with the memory store.
 	c.Forgetful = o.store == store.KindMemory && !o.withParent
 	c.Cut.To = o.cut
 	if peersErr == nil {

@@ -38,10 +38,12 @@ func (e signalError) exit() {
 	os.Exit(128 + int(e.signal))
 }
 
-// runUntilStopped runs the body of a command until it returns, SIGINT or SIGTERM arrives, or the
-// reader of standard output exits. If graceful is set, a stop cancels cmd.Context(), and the body
-// has cleanupTimeout to return. Otherwise, or after that time, the body is abandoned wherever it is
-// blocked, and the result is a signalError, with which main ends the process.
+// runUntilStopped runs the body of a command until the body returns or the command is stopped. The
+// command is stopped by SIGINT, by SIGTERM, or when the reader of standard output exits.
+//
+// If graceful is set, a stop cancels cmd.Context() and the body has cleanupTimeout to return. If
+// graceful is not set or the body does not return in time, runUntilStopped abandons the body and
+// returns a signalError, and main then ends the process.
 func runUntilStopped(cmd *cobra.Command, graceful bool, body func() error) error {
 	signals := make(chan os.Signal, 1)
 	signal.Notify(signals, os.Interrupt, syscall.SIGTERM)
@@ -63,8 +65,8 @@ func runUntilStopped(cmd *cobra.Command, graceful bool, body func() error) error
 		case s := <-signals:
 			stopped.signal = s.(syscall.Signal)
 		case <-poll.C:
-			// Wait for three polls, so that a short command such as put can finish even though
-			// nobody reads its output.
+			// Stop only after three polls have found the pipe closed, so that a short command such
+			// as put can finish even though nobody reads its output.
 			if closed, _ := pipeState(out); closed {
 				closedPolls++
 			}

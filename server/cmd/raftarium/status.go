@@ -116,8 +116,8 @@ func printSurveys(out io.Writer, s *survey.Survey) error {
 	return err
 }
 
-// printSlowness prints the slow disks and links, if any, and the election timeout that they have
-// caused.
+// printSlowness prints the slow disks and links, if any, and the current election timeout, which
+// grows to allow for them.
 func printSlowness(out io.Writer, s *survey.Survey) {
 	if len(s.Slow) == 0 {
 		return

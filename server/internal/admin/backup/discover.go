@@ -28,8 +28,8 @@ func getJSON[T any](ctx context.Context, s *Servers, path string) (v T, err erro
 	return v, err
 }
 
-// discover returns the cluster's UUID and the names of the groups to back up. If only is not empty,
-// it is the only group; otherwise all groups are returned.
+// discover returns the cluster's UUID and the names of the groups to back up. If the only argument
+// names a group, just that group is returned. If the argument is empty, all groups are returned.
 func (s *Servers) discover(ctx context.Context, only string) (*contents, error) {
 	status, err := getJSON[wire.Metadata](ctx, s, "/v1/status")
 	if err != nil {
@@ -69,9 +69,10 @@ func (s *Servers) discover(ctx context.Context, only string) (*contents, error) 
 	return c, nil
 }
 
-// listedGroups reads the list of groups that is stored as keys in the first group. GET /v1/groups
-// is not enough, because it shows only the groups that one possibly lagging server has started.
-// This read is linearizable, so it includes every group that was added before the backup began.
+// listedGroups reads the list of groups, which is stored as keys in the cluster's first Raft group.
+// The read is linearizable, so it includes every group that was added before the backup began. GET
+// /v1/groups is not enough, because it shows only the groups that one server has started, and that
+// server may be lagging.
 func (s *Servers) listedGroups(ctx context.Context, cluster uuid.UUID) (names []string, err error) {
 	type page struct {
 		Keys []struct{ Key string }

@@ -44,8 +44,8 @@ type Servers struct {
 	// Get sends a GET request and returns the body of a successful response. Both Get and reads
 	// from the body must return when ctx is done.
 	Get func(ctx context.Context, address, path string) (io.ReadCloser, error)
-	// Timeout limits the time in which no server sends any data. A server that is silent for a
-	// third of it is abandoned if there is another one to try.
+	// Timeout is how long to keep trying while no server sends any data. If a server sends nothing
+	// for a third of Timeout, the request fails over to another server, if there is one.
 	Timeout time.Duration
 }
 

@@ -68,7 +68,7 @@ type download struct {
 	*Fetcher
 	cluster uuid.UUID
 	to      io.Writer
-	file    *File // the same as to, or nil if that is a stream
+	file    *File // the output if it is a file; nil if it is a stream
 	out     *Writer
 	written int64
 }

@@ -43,7 +43,8 @@ func kvGroup(cluster uuid.UUID, name string, puts ...machine.Command) *memorySin
 	return k
 }
 
-// threeGroups returns the groups of a cluster: the first, a ledger, and one with a TTL.
+// threeGroups returns the three Raft groups of a cluster: the first group, a ledger group, and a
+// key-value group in which one key has a TTL.
 func threeGroups(cluster uuid.UUID) map[string]*memorySink {
 	log := example()
 	log.header.Cluster = catalog.ID(cluster, "log")
@@ -153,8 +154,8 @@ func describe(b []byte) string {
 const allThree = "first@3 keys=1 ttl=0 bodies=0, log@11 keys=0 ttl=0 bodies=2, " +
 	"orders@2 keys=2 ttl=1 bodies=0"
 
-// TestOneBackupHoldsAllGroups also reads the sample of format 2, which all later versions must
-// read.
+// TestOneBackupHoldsAllGroups backs up a cluster with several groups. It also reads the format 2
+// backup in testdata, which all future versions must support.
 func TestOneBackupHoldsAllGroups(t *testing.T) {
 	c := &fakeCluster{t: t, groups: threeGroups(oldCluster)}
 	b, sample := c.backup(""), filepath.Join("testdata", "format2.backup")
@@ -188,8 +189,9 @@ func readFile(t *testing.T, path string) []byte {
 	return b
 }
 
-// TestAServerFreezesInMidTransfer freezes a server during each group, for each kind of output. The
-// two servers hold different data, so the test detects a backup that mixes them.
+// TestAServerFreezesInMidTransfer makes a server stop responding during the transfer of each group,
+// for each kind of output. The two servers hold different data, so the test detects a backup that
+// mixes data from both.
 func TestAServerFreezesInMidTransfer(t *testing.T) {
 	for _, frozen := range []string{"first", "log", "orders", "only orders"} {
 		for _, output := range []string{"stream", "plain", "b.gz"} {

@@ -38,9 +38,9 @@ func Open(ctx context.Context, name string, stdin io.Reader) (*Input, error) {
 	return in, nil
 }
 
-// Spool allows a pipe to be read more than once: the first Read copies it to a temporary file. The
-// file is created on the same disk as the directory near, which need not exist yet, because the
-// system's temporary directory is often small or in memory. Spool does nothing for a regular file.
+// Spool allows a pipe to be read more than once: the first Read copies the data to a temporary
+// file. The system's temporary directory is often small or in memory, so the file is created in the
+// given directory, or in its closest existing parent. Spool does nothing for a regular file.
 func (in *Input) Spool(near string) error {
 	if in.stream == nil {
 		return nil

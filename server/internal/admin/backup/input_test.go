@@ -64,7 +64,7 @@ func TestValidChecksumsAreNotEnough(t *testing.T) {
 	k := threeGroups(oldCluster)["orders"]
 	k.state = k.state[:len(k.state)-1]
 	wantDamage(t, k.bytes(t), "its state does not load")
-	// its snapshot is not a valid ledger
+	// The example backup claims to be a ledger, but its snapshot is not a valid ledger snapshot.
 	wantDamage(t, example().bytes(t), "its state does not load")
 
 	k = threeGroups(oldCluster)["orders"]

@@ -84,9 +84,9 @@ func compareGroups(a, b string) int {
 	return strings.Compare(key(a), key(b))
 }
 
-// findFirst identifies the cluster's first group. Every group's UUID is derived from the first
-// group's UUID, so it returns the part from which the most parts derive. It returns nil if no part
-// can be a first group.
+// findFirst identifies the cluster's first group. Every other group's UUID is derived from the
+// first group's UUID, so findFirst tries each part as the first group and returns the candidate
+// that explains the most UUIDs. It returns nil if no part can be a first group.
 func findFirst(parts []Part, hints []string) (first *Part) {
 	if !slices.ContainsFunc(parts, func(p Part) bool { return p.Cluster != parts[0].Cluster }) {
 		return &parts[0]
@@ -135,7 +135,8 @@ func substrings(text string, limit int) (all []string) {
 	return all
 }
 
-// wrongClusterError returns the error for a part p that belongs to a different cluster than first.
+// wrongClusterError returns the error for a part p that does not belong to the same cluster as the
+// first group.
 func wrongClusterError(p, first *Part) error {
 	const text = "%s and %s are backups of different clusters, which cannot be restored as one"
 	if p.Group != "" {

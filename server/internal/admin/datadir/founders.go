@@ -56,9 +56,9 @@ func ReadFounders(dir string) (f Founders, err error) {
 	return f, nil
 }
 
-// Check returns a usage error if a server is started with an initial configuration, now, that
-// differs from the recorded one. The server would compute quorums over the wrong voters, or apply
-// the log to the wrong state machine.
+// Check returns a usage error if the initial configuration that a server is now started with
+// differs from the recorded configuration f. Such a server would compute quorums over the wrong
+// voters, or apply the log to the wrong state machine.
 func (f *Founders) Check(dir string, now Founders) error {
 	switch {
 	case len(f.Voters) > 0 && !slices.Equal(f.Voters, now.Voters):

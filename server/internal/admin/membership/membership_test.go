@@ -15,9 +15,9 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// mockLeader returns a Changer for a cluster with the voter S1 and the learner S2. The leader
-// answers the first change requests with the given statuses and later ones with 200. It counts them
-// in changes, and reports lag() as the learner's lag.
+// mockLeader returns a Changer for a mock cluster with the voter S1 and the learner S2. The leader
+// answers the first change requests with the given HTTP statuses, and later requests with 200. The
+// changes counter counts these requests, and lag() supplies the learner's reported lag.
 func mockLeader(t *testing.T, lag func() int, changes *atomic.Int32, statuses ...int) *Changer {
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch r.URL.Path {

@@ -140,7 +140,8 @@ func (r *Recorder) put(ev *trace.Event) error {
 	return r.out.Append(ev)
 }
 
-// keyFrameBodyBytes limits the entry bodies that are included in a file's first key frame.
+// keyFrameBodyBytes limits the total size of the log entry payloads in the full state (key frame)
+// at the start of a file.
 const keyFrameBodyBytes = 1 << 20
 
 // create creates the file and writes its header.

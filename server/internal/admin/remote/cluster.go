@@ -1,7 +1,7 @@
-// Package remote connects administrative commands to a running cluster. It parses the endpoints,
-// sets up TLS and the token, probes all servers in parallel so that a frozen one causes little
-// delay, and pins a command to one cluster UUID so that it never acts on a different cluster. Its
-// errors name the command-line flag that would fix them.
+// Package remote connects administrative commands to a running cluster. It parses the endpoints and
+// sets up TLS and the token. It probes all servers in parallel, so that an unresponsive server
+// causes little delay. It pins a command to one cluster UUID, so that the command never acts on a
+// different cluster. Its errors name the command-line flag that would fix them.
 package remote
 
 import (

@@ -56,7 +56,8 @@ func (k *knownServers) setUnresponsive(address string, unresponsive bool) {
 	k.unresponsive[address] = unresponsive
 }
 
-// ResetUnresponsive forgets which servers timed out, so that they get the full grace period again.
+// ResetUnresponsive forgets which servers timed out, so that the next probe waits as long for them
+// as for any other server.
 func (k *knownServers) ResetUnresponsive() {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -75,7 +76,8 @@ func IsClusterError(err error) bool {
 	return errors.As(err, new(*clusterError)) || errors.As(err, new(*client.ClusterError))
 }
 
-// ClusterChanged returns the error for a server that reports the cluster UUID now instead of was.
+// ClusterChanged returns the error for a server whose cluster UUID (now) differs from the UUID that
+// the command started with (was).
 func ClusterChanged(address, was, now string) error {
 	return &clusterError{fmt.Sprintf("the cluster's identity changed: the command began with "+
 		"cluster %s, but %s belongs to cluster %s, as after a restore; check --endpoints with "+

@@ -15,8 +15,8 @@ import (
 )
 
 const (
-	// probeGrace is how long to wait for the remaining endpoints after the first response. A frozen
-	// endpoint delays a command by about this much.
+	// probeGrace is how long to wait for the remaining endpoints after the first response. An
+	// unresponsive endpoint delays a command by about this much.
 	probeGrace = 300 * time.Millisecond
 	// shortGrace replaces the grace period for a server whose last request timed out.
 	shortGrace = 100 * time.Millisecond
@@ -96,9 +96,9 @@ func (c *Cluster) FetchStatus(ctx context.Context, address string) (v View) {
 }
 
 // PollAll calls fetch for all addresses in parallel and returns the results in the same order. It
-// waits up to the timeout for the first response, unless reached says that the cluster has
-// responded before. The remaining servers then get the grace period plus twice the latency of the
-// first response, which allows for slow links and busy machines.
+// waits up to the timeout for the first response. The remaining servers then get the grace period
+// plus twice the latency of the first response, which allows for slow links and busy machines. If
+// reached is true, the cluster has responded before, and the grace period starts immediately.
 func (c *Cluster) PollAll(ctx context.Context, addresses []string, grace time.Duration,
 	reached bool, fetch func(context.Context, string) View) []View {
 	ctx, cancel := context.WithTimeout(ctx, c.probeTimeout())

@@ -62,8 +62,9 @@ func readBody(body io.ReadCloser) ([]byte, error) {
 	return io.ReadAll(io.LimitReader(body, maxResponseBytes))
 }
 
-// PostAny posts a request to the first address that accepts both the connection and the token. sent
-// reports whether any server may have received the request.
+// PostAny tries the addresses in order, and posts a request to the first server that accepts both
+// the connection and the token. The sent result is true if any server may have received the
+// request.
 func (c *Cluster) PostAny(ctx context.Context, addresses []string, path string,
 	body []byte) (sent bool, err error) {
 	var errs endpointErrors
@@ -86,9 +87,9 @@ func (c *Cluster) PostAny(ctx context.Context, addresses []string, path string,
 	return false, errs.err()
 }
 
-// Groups sends a request to /v1/groups and decodes the response into to. It cycles through the
-// responsive endpoints until one succeeds or ctx is done. Retrying a POST is safe because adding a
-// group is idempotent.
+// Groups sends a request to /v1/groups and decodes the response into the last argument. It cycles
+// through the responsive endpoints until one succeeds or ctx is done. Retrying a POST is safe
+// because adding a group is idempotent.
 func (c *Cluster) Groups(ctx context.Context, method string, body []byte, to any) error {
 	c.Group = ""
 	addresses, err := c.Responsive(ctx)

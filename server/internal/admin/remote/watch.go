@@ -75,9 +75,9 @@ func (w *Watcher) Run(ctx context.Context) error {
 	}
 }
 
-// round probes the endpoints, then streams from each responsive one in turn until its connection
-// ends. An HTTP error counts as responsive, because 'raftarium attach' serves events but no
-// /v1/status.
+// round probes the endpoints, and then streams from each responsive endpoint in turn, moving on
+// when the connection ends. An endpoint that answers the probe with an HTTP error counts as
+// responsive, because 'raftarium attach' serves events but no /v1/status.
 func (w *Watcher) round(ctx context.Context, addresses []string) error {
 	views := w.probe(ctx, addresses)
 	if err := w.Pin(addresses, views); err != nil {
@@ -176,7 +176,8 @@ func (w *Watcher) pinHeader(address string) error {
 }
 
 // monitor returns errFrozen when the server neither sends frames nor responds to a request. A
-// frozen server keeps its connections open, so reading alone would never notice it.
+// suspended or hung server keeps its connections open, so a read from the stream would just block
+// forever.
 func (w *Watcher) monitor(ctx context.Context, address string) error {
 	for seen := w.frames.Load(); timeutil.Sleep(ctx, idleTimeout); seen = w.frames.Load() {
 		if w.frames.Load() != seen {

@@ -102,8 +102,8 @@ func RunDir(dirs []string) string {
 }
 
 // ConfirmMove records that a data directory was moved after a clean stop and so has lost no
-// acknowledged data. Without this, a server on a copied directory assumes that it may have lost
-// data ("doubt") until it has caught up with a leader. ConfirmMove changes nothing if the directory
+// acknowledged data. Without this confirmation, a server on a copied directory assumes that it may
+// have lost data until it has caught up with a leader. ConfirmMove changes nothing if the directory
 // was not copied.
 func ConfirmMove(out io.Writer, v *datadir.Report) error {
 	switch {

@@ -9,7 +9,8 @@ import (
 	"github.com/raftarium/raftarium/server/internal/admin/datadir"
 )
 
-// The data directory has no addresses, so no member is dialled and only --lost rules one out.
+// The data directory records no addresses, so no member can be probed. Each member then counts as
+// running unless --lost names it.
 func TestMembersCountAsRunningUnlessDeclaredLost(t *testing.T) {
 	three, joint := []raft.NodeID{1, 2, 3}, []raft.NodeID{1, 4, 5}
 	for _, c := range []struct {

@@ -19,8 +19,9 @@ import (
 // learner is promoted, the leader replicates the remaining entries first, and gives up after 30 s.
 const MaxLag = 10_000
 
-// assess sets CanCommit and Why. A cluster can commit if it has a leader whose disk is not full,
-// and a quorum of voters that are working in the leader's term.
+// assess sets s.CanCommit and, if the cluster cannot commit, the reason in s.Why. A cluster can
+// commit if it has a leader whose disk is not full, and a quorum of voters that are working in the
+// leader's term.
 func (s *Survey) assess() {
 	leader := slices.IndexFunc(s.Servers, func(r Server) bool { return r.ID == s.Leader })
 	var missing []string
@@ -64,8 +65,8 @@ func (s *Survey) Reflects(c *wire.ChangeRequest) bool {
 	})
 }
 
-// HasQuorum reports whether the servers in up include a majority of voters and, during joint
-// consensus, also a majority of outgoing.
+// HasQuorum reports whether the servers that are up include a majority of the voters and, during
+// joint consensus, also a majority of the outgoing voters.
 func HasQuorum(voters, outgoing []raft.NodeID, up map[raft.NodeID]bool) bool {
 	for _, set := range [][]raft.NodeID{voters, outgoing} {
 		n := 0

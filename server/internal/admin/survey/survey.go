@@ -100,8 +100,8 @@ func Take(ctx context.Context, c *remote.Cluster) (*Survey, error) {
 	return all[0], mixed
 }
 
-// foreignError reports that a member's address is served by a different cluster, whose UUID it
-// holds.
+// foreignError reports that a server of a different cluster responds at a member's address. Its
+// value is the UUID of that cluster.
 type foreignError string
 
 // Error implements error.
@@ -121,8 +121,8 @@ func surveyCluster(ctx context.Context, c *remote.Cluster, cluster string, addre
 		return v
 	}
 	newest := newestOfCluster()
-	// A server reports details only about itself, so poll the other members too. 'raftarium run',
-	// whose ID is 0, reports on all its servers.
+	// A server reports details only about itself, so poll the other members too. That is
+	// unnecessary for the supervisor of 'raftarium run' (ID 0), which reports on all its servers.
 	if newest.ID != 0 {
 		var more []string
 		for _, m := range newest.Members {
