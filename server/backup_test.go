@@ -57,7 +57,8 @@ type write struct {
 }
 
 // This test takes a backup from each server of a cluster under load, and restores the backups into
-// clusters of different sizes. Each must contain exactly the writes up to the backup's index.
+// clusters of different sizes. Each restored cluster must contain exactly the writes up to the
+// backup's index.
 func TestABackupHasEveryWriteUpToItsIndex(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3, func(cfg *server.Config) { cfg.SnapshotEvery = 100 })
@@ -172,8 +173,8 @@ func (c *cluster) values() map[string]string {
 	return has
 }
 
-// A restored ledger keeps its indexes and byte positions, even after a membership change and after
-// retention has removed its oldest entries.
+// A ledger that is restored from a backup keeps its indexes and byte positions, even if the
+// original had a membership change and its oldest entries were removed by retention.
 func TestALedgerIsRestored(t *testing.T) {
 	t.Parallel()
 	ledger := func(cfg *server.Config) { cfg.Machine, cfg.RetainBytes = "ledger", 20_000 }

@@ -12,8 +12,8 @@ import (
 	"github.com/raftarium/raftarium/server"
 )
 
-// upload starts a PUT request with a 1 MiB value, but sends only the headers and the first sent
-// bytes of the body.
+// upload starts a PUT request with a 1 MiB value, but sends only the headers and the start of the
+// body. The parameter sent is the number of body bytes to send.
 func (c *cluster) upload(key string, sent int) net.Conn {
 	c.t.Helper()
 	conn, err := net.Dial("tcp", c.members[1])
@@ -43,7 +43,7 @@ func TestSlowUploadsLeaveRoomForOthers(t *testing.T) {
 	const most = 4 << 20
 	c := newCluster(t, 1, func(cfg *server.Config) { cfg.MaxBytes = most })
 	c.leader()
-	for i := range 50 { // these announce 50 MiB in total, but send only 250 bytes
+	for i := range 50 { // these uploads declare 50 MiB in total, but send only 250 bytes
 		c.upload(fmt.Sprint("slow", i), 5)
 	}
 	c.until("all uploads have begun", func() bool { return c.bodies() >= 50*5 })
@@ -70,7 +70,7 @@ func TestABodyArrivesWhole(t *testing.T) {
 	c.leader()
 	for _, size := range []int{0, 1, 4095, 4096, 4097, 100_000, server.MaxValue} {
 		value := strings.Repeat("v", size)
-		// with and without Content-Length
+		// send the body once with Content-Length and once without
 		for _, body := range []io.Reader{strings.NewReader(value),
 			io.MultiReader(strings.NewReader(value))} {
 			req, err := http.NewRequest("PUT", "http://"+c.members[1]+"/v1/kv/x", body)

@@ -10,8 +10,9 @@ import (
 // These file descriptors are reserved for the server's own use, so that client connections cannot
 // exhaust them.
 const (
-	// filesPerServer covers the listener, DNS lookups and reads of credentials and /proc (8), reads
-	// of the log for clients and followers (8), and snapshot transfers (8).
+	// filesPerServer is the sum of three allowances of 8 descriptors each. The first is for the
+	// listener, DNS lookups and reads of credentials and /proc. The second is for reading the log
+	// for clients and followers, and the third is for snapshot transfers.
 	filesPerServer = 24
 	// filesPerGroup covers the lock file, the active log segment, a new segment or metadata file, a
 	// snapshot that is being written, and the connection that forwards requests to the leader.
@@ -54,7 +55,8 @@ type budget struct {
 
 func (s *Server) budget() budget {
 	groups := s.groups.Len()
-	// Reserve two extra peers for joining servers, which connect before their addresses are known.
+	// Reserve descriptors for two extra peers, because a joining server connects before it is in
+	// the address book.
 	peers := max(len(s.book.All())-1, 0) + 2
 	free := s.connections.files - filesPerServer - groups*filesPerGroup - peers*filesPerPeer
 	forwards, streams := max(free/6, minDials), max(free/8, minDials)

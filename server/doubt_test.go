@@ -52,8 +52,8 @@ func (c *cluster) preVotes(id raft.NodeID) (n int) {
 }
 
 // wantNoElection waits until the running servers have started six more pre-vote rounds, and fails
-// the test if any server becomes leader. It counts the total, because a server that has lost its
-// data may not campaign.
+// the test if any server becomes leader. The rounds are summed over all servers, because a server
+// that has lost its data may never start one.
 func (c *cluster) wantNoElection() {
 	c.t.Helper()
 	asked := func() (n int) {
@@ -73,8 +73,8 @@ func (c *cluster) wantNoElection() {
 	})
 }
 
-// One server is down while x is written, and another then loses its data directory. These two must
-// not elect a leader, because neither has x.
+// One server is down while x is written, and another server then loses its data directory. These
+// two servers must not elect a leader, because neither has x.
 func TestAnEmptyDirectoryHasNoVote(t *testing.T) {
 	t.Parallel()
 	for _, order := range [][3]raft.NodeID{{1, 2, 3}, {3, 1, 2}} {
@@ -100,8 +100,8 @@ func TestAnEmptyDirectoryHasNoVote(t *testing.T) {
 	}
 }
 
-// Only one server keeps its data. The other two must not elect a leader with an empty log while it
-// is down, and must recover all data from it when it returns.
+// Only one of three servers keeps its data. While that server is down, the other two must not elect
+// a leader with an empty log. When it returns, they must recover all data from it.
 func TestTwoOfThreeDirectoriesAreLost(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3, nil)
@@ -323,8 +323,9 @@ func TestANewClusterNeedsAllItsServersOnce(t *testing.T) {
 	c.must(c.leader(), "PUT", "/v1/kv/x", "a majority is enough now")
 }
 
-// A server with an empty store takes its incarnation number from the clock. If the clock is behind,
-// the new number is lower than the number that the leader remembers.
+// A server with an empty store derives its boot number, which must grow with each restart, from the
+// clock. If the clock is behind, the new boot number is lower than the one that the leader
+// remembers. The server must still catch up.
 func TestAnEmptyServerWhoseClockIsBehindCatchesUp(t *testing.T) {
 	t.Parallel()
 	var behind atomic.Int64

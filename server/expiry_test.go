@@ -13,8 +13,8 @@ import (
 	"github.com/raftarium/raftarium/server/internal/transport/multiplex"
 )
 
-// awaitExpiry waits until a key has expired on every server, and checks that at least ttl has
-// passed since sent. It uses stale reads, which do not wake a quiescent group.
+// awaitExpiry waits until a key has expired on every server, and checks that it did not expire
+// before sent+ttl. It uses stale reads, which do not wake a quiescent group.
 func (c *cluster) awaitExpiry(path string, sent time.Time, ttl time.Duration) {
 	c.t.Helper()
 	for id := range c.servers {

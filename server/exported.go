@@ -31,11 +31,17 @@ func HostNames(written []string) ([]string, error) { return authz.HostNames(writ
 // is invalid.
 func PageOrigins(written []string) ([]string, error) { return authz.PageOrigins(written) }
 
-// Problem is the error type of a failed request. Status is the HTTP status, and Text is the
-// message. If Outcome is raft.OutcomeUnknown, the request may still be applied; otherwise it never
-// will be. Retry is true if the same request may succeed soon. Why is the Raft core's reason and
-// Leader is the current leader, if they are known. Index, Term and Pos give the log position of a
-// read that found nothing, or of the oldest retained entry.
+// Problem is the error type of a failed request. Its main fields are:
+//
+//   - Status: the HTTP status code.
+//   - Text: the error message.
+//   - Outcome: raft.OutcomeUnknown if the request may still be applied. With any other value, the
+//     request will never be applied.
+//   - Retry: true if the same request may succeed soon.
+//   - Why: the reason for which Raft rejected the request, if there is one.
+//   - Leader: the current leader, or 0 if it is unknown.
+//   - Index, Term and Pos: for a read that found nothing, the log position at which it was served.
+//     For a read of compacted data, the position of the oldest retained entry.
 type Problem = respond.Problem
 
 // PeerHello is the JSON handshake that a member sends when it connects to another member. It
@@ -54,28 +60,30 @@ type PeerProtocol interface {
 
 var _ PeerProtocol = (*peers.Peers)(nil)
 
-// ClientProtocol is the interface that a server offers to clients and administrators. It covers the
-// requests of the first release; the HTTP API offers more. All errors are of type *Problem. If a
-// request needs the leader, a follower sets Problem.Leader, and the caller should retry there.
+// ClientProtocol is the interface that a server offers to clients and administrators. It covers
+// only the basic requests; the HTTP API offers more. All errors are of type *Problem. If a request
+// needs the leader, a follower sets Problem.Leader, and the caller should retry on that server.
 type ClientProtocol interface {
 	// Do executes a key-value command. Reads are linearizable: this server obtains a read index
 	// from the leader, and responds after it has applied that index.
 	Do(ctx context.Context, c machine.Command) (Place, machine.Result, error)
 	// Append appends a body to the ledger.
 	Append(ctx context.Context, body []byte) (Place, error)
-	// Entry reads the body of a committed ledger entry from this server. Before it reports that the
-	// entry does not exist, it confirms the commit index with the leader.
+	// Entry reads the body of a committed ledger entry from this server. If this server does not
+	// have the entry, Entry confirms the commit index with the leader before reporting that the
+	// entry does not exist.
 	Entry(ctx context.Context, i raft.Index) (Place, []byte, error)
 	// Bytes reads the concatenated bodies of the committed ledger entries, starting at byte
-	// position pos. It returns at most size bytes, and at most MaxValue bytes. Place locates the
-	// first byte returned, which is after pos if pos falls within a membership change entry.
+	// position pos. It returns at most min(size, MaxValue) bytes. The returned Place is the
+	// position of the first byte. Membership changes also occupy byte positions, but are skipped,
+	// so the first byte may be after pos.
 	Bytes(ctx context.Context, pos, size uint64) (Place, []byte, error)
 	// Call invokes a handler that was registered with Server.Handle.
 	Call(ctx context.Context, name string, body []byte) ([]byte, error)
 	// Metadata returns this server's view of the cluster's members and leader.
 	Metadata() wire.Metadata
-	// Transfer transfers leadership to the server to, and waits until that server is the leader. If
-	// to is 0, the leader chooses the most suitable follower.
+	// Transfer transfers leadership to the given server, and waits until that server is the leader.
+	// If the ID is 0, the leader chooses the most suitable follower.
 	Transfer(ctx context.Context, to raft.NodeID) (Place, error)
 	// Change proposes a membership change and waits until it is committed.
 	Change(ctx context.Context, change raft.Change) (Place, error)
@@ -90,13 +98,15 @@ type Place = api.Place
 // Written is the JSON response to a successful write.
 type Written = api.Written
 
-// Keys returns a handler that passes requests for individual keys to kv, and all other requests to
-// next. The key is the rest of the URL path, unescaped once. Keys must wrap any http.ServeMux,
-// because a ServeMux cleans the path: it would redirect a request for the key a//b to a/b.
+// Keys returns a handler that passes requests for individual keys (/v1/kv/KEY) to kv, and all other
+// requests to next. The key is the rest of the URL path, unescaped once. Put this handler in front
+// of any http.ServeMux, because a ServeMux cleans the path: it would redirect a request for the key
+// a//b to a/b.
 func Keys(kv, next http.Handler) http.Handler { return api.Keys(kv, next) }
 
 // Methods returns the HTTP methods that mux accepts for the path of r, formatted for the Allow
-// header, or "" if there are none. It omits methods that match only the catch-all pattern rest.
+// header, or "" if there are none. The parameter rest is the catch-all pattern of mux. Methods that
+// match only that pattern are omitted.
 func Methods(mux *http.ServeMux, r *http.Request, rest string) string {
 	return api.Methods(mux, r, rest)
 }

@@ -24,7 +24,8 @@ const MaxGroups = wire.MaxGroups
 func CheckGroup(name string) error { return catalog.CheckName(name) }
 
 // ClusterOf returns the UUID that identifies a Raft group of a cluster. FirstGroup has the
-// cluster's own UUID; that of any other group is derived from the cluster's UUID and the name.
+// cluster's own UUID. The UUID of any other group is derived from the cluster's UUID and the
+// group's name.
 func ClusterOf(cluster uuid.UUID, group string) uuid.UUID { return catalog.ID(cluster, group) }
 
 // Groups returns this server's view of each Raft group, starting with FirstGroup. It must not be

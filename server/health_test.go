@@ -90,9 +90,9 @@ func TestNotReadyWhenTheDiskIsFullAndOthersGoOn(t *testing.T) {
 	c.ready(id)
 }
 
-// Load balancers and Kubernetes send health probes with arbitrary Host headers, so the probes must
-// accept any host. A DNS rebinding page can do the same, but must learn nothing beyond the server's
-// health.
+// Load balancers and Kubernetes send health probes with arbitrary Host headers, so the health
+// endpoints must accept any host. A malicious page can then reach them too, through DNS rebinding,
+// so they must reveal nothing except the server's health.
 func TestProbesNeedNoNameAndNoOrigin(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 1, nil)

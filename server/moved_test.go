@@ -34,7 +34,7 @@ func (c *cluster) moveToNewPort(id raft.NodeID) {
 	}
 }
 
-// member returns the status that the server at reports for the member id.
+// member asks the server with the ID at for the status of the member with the ID id.
 func (c *cluster) member(at, id raft.NodeID) wire.MemberStatus {
 	c.t.Helper()
 	var m wire.Metadata

@@ -33,8 +33,8 @@ func TestOnlyAdditionalGroupsQuiesce(t *testing.T) {
 	}
 }
 
-// A leader that runs release ce07934 requests quiescence with a websocket text frame. The receiver
-// must ignore that frame and keep the connection open.
+// A leader that runs an older release (commit ce07934) requests quiescence with a websocket text
+// frame. The receiver must ignore that frame and keep the connection open.
 func TestAnOlderServersRequestToQuiesceIsIgnored(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 2, nil)

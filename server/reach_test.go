@@ -8,8 +8,9 @@ import (
 	"github.com/raftarium/raftarium/server"
 )
 
-// Fault injection cuts one link in each direction. The TCP connections stay open, so the report
-// must be based on the node's list of cut links.
+// Fault injection cuts one link in each direction, and the server must report both peers as
+// unreachable. The TCP connections stay open, so the server can know this only from its list of cut
+// links.
 func TestACutOffServerReportsThatItReachesNobody(t *testing.T) {
 	t.Parallel()
 	var log lockedBuffer

@@ -103,7 +103,7 @@ func (c *cluster) attempts() map[string]attempt {
 		"pipe": piped,
 		"large on a pipe": func(id raft.NodeID, cmd machine.Command, since string) (int, string,
 			string) {
-			// so large that a follower forwards it over HTTP
+			// Make the value so large that a follower forwards it over HTTP.
 			cmd.Value = strings.Repeat("first", 20_000)
 			return piped(id, cmd, since)
 		},
@@ -136,8 +136,8 @@ func TestARetryIsNeverAppliedTwice(t *testing.T) {
 			c.evictSessions()
 			expired("a late retry", cmd, since)
 			expired("a late retry without an index", cmd, "")
-			// No server has a tombstone for this session, so only the retry guard's index can
-			// reject the write.
+			// No server remembers evicting this new session, so the write can be rejected only
+			// because of the old index in its retry guard.
 			cmd.Session = uuid.New()
 			fresh := expired("a write that may be a retry", cmd, since)
 			if got := c.must(1, "GET", "/v1/kv/owner", "").body; got != "second" {

@@ -108,7 +108,7 @@ func TestWatchStreamsChangesFromEveryServer(t *testing.T) {
 	all := c.watchKeys(3, "/v1/watch?prefix=&from=1")
 	all.expect(before, `{"type":"put","key":"a/1","value":"before"}`)
 
-	// must not appear in the watch
+	// This write adds a group, and must not appear in the watch.
 	c.must(1, "POST", "/v1/groups", `{"name":"g"}`, "Authorization", "Bearer a token")
 	other := c.must(1, "PUT", "/v1/kv/a", "")
 	batch := c.must(1, "POST", "/v1/kv", `{"writes":[{"key":"a/1","delete":true},`+

@@ -50,9 +50,9 @@ func (c *Client) Renew(ctx context.Context, key string, ttl time.Duration) (Plac
 		" has no TTL to renew; specify one"}
 }
 
-// commitTTL commits cmd with the TTL d, which may be 0 only for a renewal. The command is always
-// sent in its binary encoding. A server that predates TTLs rejects such a command, whereas it would
-// silently ignore a TTL in a query parameter.
+// commitTTL commits cmd with the TTL d, which may be 0 only for a renewal. The TTL is always sent
+// inside the binary-encoded command, never as a query parameter. A server that predates TTLs
+// rejects the encoded command, whereas it would ignore the parameter and store the key permanently.
 func (c *Client) commitTTL(ctx context.Context, cmd machine.Command, d time.Duration) (at Place,
 	err error) {
 	if d != 0 || cmd.Op != machine.OpRenew {

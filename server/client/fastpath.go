@@ -43,9 +43,9 @@ func (c *Client) send(ctx context.Context, q *request, addr string, conn *multip
 	return p, err
 }
 
-// tryFastPath sends q to the leader if a multiplexed connection to it is open, and waits until the
-// response arrives or is overdue. Almost all requests complete here, which avoids allocating the
-// contexts that the retry loop needs. It returns nil if nothing was sent.
+// tryFastPath sends q to the leader if a multiplexed connection to the leader is open, and waits
+// until the response arrives or is overdue. It returns nil if nothing was sent. Almost all requests
+// complete on this path, which is cheaper than the retry loop because it allocates no contexts.
 func (c *Client) tryFastPath(ctx context.Context, q *request) *call {
 	if q.kind == 0 || q.stale {
 		return nil

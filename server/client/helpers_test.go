@@ -65,8 +65,8 @@ func hiding(next http.Handler, suffixes ...string) http.Handler {
 	})
 }
 
-// older is a frontend that makes a server behave like release ce07934, which neither checks nor
-// sends wire.HeaderCluster.
+// older is a frontend that makes a server behave like an older release (commit ce07934), which
+// neither checks nor sends wire.HeaderCluster.
 func older(p *httputil.ReverseProxy) http.Handler {
 	p.ModifyResponse = func(r *http.Response) error {
 		r.Header.Del(wire.HeaderCluster)
@@ -190,7 +190,7 @@ func everyCall(c *client.Client) map[string]func(context.Context) error {
 func last[T any](_ T, err error) error          { return err }
 func third[T, U any](_ T, _ U, err error) error { return err }
 
-// first returns the error that accompanies the first element of seq.
+// first returns the error that seq yields with its first element.
 func first[T any](seq func(func(T, error) bool)) error {
 	for _, err := range seq {
 		return err
@@ -225,6 +225,6 @@ func (g *group) awaitLeader(c *client.Client) (leader raft.NodeID) {
 	return leader
 }
 
-// drain reads the request body. Until that is done, net/http does not cancel the request's context
-// when the client disconnects.
+// drain reads the request body. Until the body has been read, net/http does not cancel the
+// request's context when the client disconnects.
 func drain(r *http.Request) { _, _ = io.Copy(io.Discard, r.Body) }

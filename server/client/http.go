@@ -52,8 +52,9 @@ func (c *Client) overHTTP(ctx context.Context, q *request, addr string) (respons
 	}
 	defer func() { _ = resp.Body.Close() }() // a close error does not affect the result
 	if err := c.metadata.observe(addr, resp.Header.Get(wire.HeaderCluster)); err != nil {
-		// The server executed the request instead of rejecting it, so a proxy must have removed
-		// wire.HeaderCluster from the request.
+		// The server belongs to another cluster, and should have rejected the request with status
+		// 409. Any other status means that a proxy removed wire.HeaderCluster from the request, so
+		// the server may have executed the request.
 		if resp.StatusCode != http.StatusConflict {
 			return response{}, adrift(addr, err)
 		}

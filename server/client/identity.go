@@ -20,16 +20,19 @@ import (
 // From then on every request carries the UUID in a header, and a server of another cluster rejects
 // the request.
 //
-// Releases up to ce07934 ignore that header, so the client checks their status instead. It does so
-// before each plain HTTP request, and once after opening a multiplexed connection or a stream. Once
-// is enough there, because the connection cannot outlive the server process.
+// Older servers (up to commit ce07934) ignore that header, so the client checks the UUID in their
+// status response instead. It does so before each plain HTTP request, and once after opening a
+// multiplexed connection or a stream. One check per connection is enough, because a connection
+// cannot outlive the server process.
 
 const (
-	// agreeTimeout is how long a new client waits for the remaining seeds after the first status
-	// response. Twice the round-trip time of that response is added.
+	// agreeTimeout is how long a new client waits for its other seed addresses to report their
+	// cluster, after the first one has responded. The client adds twice the round-trip time of that
+	// first response.
 	agreeTimeout = 400 * time.Millisecond
-	// recentFailure decides which failed seeds are probed again. A seed that failed longer than
-	// this before the first status response may have started since.
+	// recentFailure decides which unreachable seed addresses a new client probes again when the
+	// first status response arrives. A seed whose failure is older than recentFailure is probed
+	// again, because its server may have started in the meantime.
 	recentFailure = 100 * time.Millisecond
 )
 
@@ -75,11 +78,13 @@ type identity struct {
 	source   string   // see ClusterError.Source
 
 	firstResponse time.Time     // when the first status response arrived
-	maxWait       time.Duration // how long a request waits for the other seeds
-	agreed        bool          // whether the wait for the other seeds has ended
+	maxWait       time.Duration // how long a request waits for all seed addresses to respond
+	agreed        bool          // whether the wait for the seed addresses has ended
 
-	conflict  *ClusterError // while conflict is set, all requests fail
-	permanent bool          // conflict is never cleared, because the seeds disagreed at startup
+	conflict *ClusterError // while conflict is set, all requests fail
+	// permanent is set if the seed addresses led to different clusters at startup. The conflict is
+	// then never cleared.
+	permanent bool
 	changed   chan struct{} // closed and replaced after each probe, until agreed is set
 }
 
@@ -108,8 +113,9 @@ func (i *identity) foreign(cluster string) bool {
 // errForeign reports that one server belongs to a different cluster.
 var errForeign = errors.New("it belongs to another cluster")
 
-// pin records the cluster UUID from a server's status response. The first acceptable UUID becomes
-// the client's. pin returns an error if the caller must ignore the response.
+// pin records the cluster UUID from a server's status response. The first UUID that Options.Cluster
+// allows becomes the UUID of the client's cluster. pin returns an error if the caller must ignore
+// the response.
 func (m *metadata) pin(addr, cluster string, took time.Duration) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -135,9 +141,10 @@ func (m *metadata) pin(addr, cluster string, took time.Duration) error {
 	return m.record(addr, cluster)
 }
 
-// setOpaque records that the cluster of the server at addr cannot be determined, because the server
-// runs an older release and a proxy hides its status endpoint. The client then sends requests to it
-// without checking. If Options.Cluster is set, setOpaque returns an error instead.
+// setOpaque records that the client cannot determine which cluster the server at addr belongs to,
+// because the server runs an older release and a proxy hides its status endpoint. The client then
+// sends requests to that server without checking its cluster. If Options.Cluster is set, setOpaque
+// returns an error instead.
 func (m *metadata) setOpaque(addr string) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -182,15 +189,16 @@ func (m *metadata) record(addr, cluster string) error {
 }
 
 // probeFailed records that a status request failed. reached is true if the server sent an error
-// response. If the server was unreachable, its cluster is forgotten, because a different server may
-// start at the same address.
+// response. If the server was unreachable, the client forgets the server's cluster UUID, because a
+// different server may start at the same address.
 func (m *metadata) probeFailed(addr string, reached bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if s := m.servers[addr]; s != nil {
 		if s.failed = time.Now(); !reached {
 			s.cluster, s.enforces, s.opaque = "", false, false
-			// Wake awaitLeader, which should not wait for a status that a proxy hides.
+			// If the server sent an error response, a proxy may be hiding the status endpoint. Wake
+			// awaitLeader, which would otherwise keep waiting for this server's status.
 		} else if time.Since(m.begun) < startupWait {
 			close(m.news)
 			m.news = make(chan struct{})
@@ -199,10 +207,13 @@ func (m *metadata) probeFailed(addr string, reached bool) {
 	}
 }
 
-// updateConflict recomputes m.conflict. A seed that belongs to another cluster always causes a
-// conflict. An address from the member list may lead to an unrelated server on the client's
-// network, so the client merely avoids it; it causes a conflict only if no server of the client's
-// own cluster responds. The caller must hold m.mu.
+// updateConflict recomputes m.conflict, the error that fails all requests when the client's
+// addresses lead to another cluster. The caller must hold m.mu.
+//
+// A seed address (one passed to New) that belongs to another cluster always causes a conflict. An
+// address from the cluster's member list causes a conflict only if no server of the client's own
+// cluster responds. Otherwise the client just avoids that address, which may lead to an unrelated
+// server when dialed from the client's network.
 func (m *metadata) updateConflict() {
 	if !m.permanent {
 		m.conflict = nil
@@ -230,16 +241,17 @@ func (m *metadata) updateConflict() {
 	}
 }
 
-// failedEarlier reports whether a seed last failed more than recentFailure before the first status
-// response, in which case it may be up by now. The caller must hold m.mu.
+// failedEarlier reports whether the last probe of a seed address failed more than recentFailure
+// before the client received its first status response. Such a failure is outdated, because the
+// server may have started since. The caller must hold m.mu.
 func (m *metadata) failedEarlier(seed string) bool {
 	failed := m.servers[seed].failed
 	return !failed.IsZero() && failed.Before(m.firstResponse.Add(-recentFailure))
 }
 
 // agreement returns an error if the servers disagree about the cluster's UUID. If the caller should
-// keep waiting for seeds to respond, it returns a channel that is closed after the next probe.
-// waited is how long the caller has already waited.
+// keep waiting for seed addresses to respond, agreement returns a channel that is closed after the
+// next probe. waited is how long the caller has already waited.
 func (m *metadata) agreement(waited time.Duration) (changed <-chan struct{}, err error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -261,11 +273,12 @@ func (m *metadata) agreement(waited time.Duration) (changed <-chan struct{}, err
 	return nil, nil
 }
 
-// awaitAgreement waits until every seed has reported its cluster, failed or timed out. It returns a
-// *RefusedError if the seeds disagree or ctx is cancelled.
+// awaitAgreement waits until every seed address has reported its cluster, failed or timed out. It
+// returns a *RefusedError if the seeds disagree or ctx is cancelled.
 //
-// It counts ticks instead of reading the clock. If the process is suspended during the wait, it
-// therefore still has time to read the responses that arrived meanwhile.
+// The timeout counts ticks instead of reading the clock, so time during which the process is
+// suspended does not count. After resuming, the client can still read the responses that arrived
+// meanwhile.
 func (m *metadata) awaitAgreement(ctx context.Context) error {
 	changed, err := m.agreement(0)
 	if changed == nil {

@@ -18,7 +18,7 @@ import (
 )
 
 // wantOtherCluster checks that err is a *RefusedError that wraps a *ClusterError, and returns the
-// latter.
+// *ClusterError.
 func wantOtherCluster(t *testing.T, what string, err error) *client.ClusterError {
 	t.Helper()
 	var other *client.ClusterError
@@ -46,7 +46,8 @@ func TestNoRequestReachesAReplacedCluster(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), patience)
 			defer cancel()
 			old := newSingle(t, "127.0.0.1:0", "kv", front)
-			// Each call gets a client that has not noticed the replacement yet.
+			// Each call gets its own client, which has not yet noticed that the cluster was
+			// replaced.
 			calls := map[string]func(context.Context) error{}
 			for method := range everyCall(nil) {
 				opt := client.Options{Refresh: time.Hour}

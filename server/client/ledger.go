@@ -88,8 +88,8 @@ func (c *Client) Follow(ctx context.Context, from raft.Index) iter.Seq2[Entry, e
 			}
 			var refused *RefusedError
 			if isFinal(err) && errors.As(err, &refused) {
-				// On status 410, try the other servers first. They may retain older entries than a
-				// server that joined recently.
+				// Status 410 means that this server has discarded the next entry. Try the other
+				// servers before giving up, because they may retain older entries.
 				misses++
 				if refused.Status != http.StatusGone || misses >= len(c.metadata.addresses()) {
 					yield(Entry{}, err)

@@ -48,9 +48,10 @@ func (c *Client) doneErr(ctx context.Context) error {
 	return ctx.Err()
 }
 
-// interrupted is called with the last error of a request that will not be retried. If the client
-// was closed or ctx was cancelled, it makes the error match that cause under errors.Is. A refused
-// request stays refused, and an unknown outcome stays unknown.
+// interrupted returns the final error of a request that will not be retried, given the error of its
+// last attempt. If the client was closed or ctx was cancelled, the result also matches that cause
+// under errors.Is. A *RefusedError remains a *RefusedError, and an *UnknownError remains an
+// *UnknownError.
 func (c *Client) interrupted(ctx context.Context, err error) error {
 	reason := ctx.Err()
 	if c.life.Err() != nil {

@@ -27,7 +27,7 @@ func TestNothingIsSentWithAnEndedContextOrAfterClose(t *testing.T) {
 			for method, call := range everyCall(c) {
 				err := call(ctx)
 				var refused *client.RefusedError
-				// these return ctx.Err() unwrapped
+				// Follow and Watch return ctx.Err() unwrapped
 				stream := method == "Follow" || method == "Watch"
 				if !errors.Is(err, want) || !stream && !errors.As(err, &refused) {
 					t.Errorf("%s: %s returned %v, want a refusal that matches %v", name, method, err,
@@ -41,8 +41,8 @@ func TestNothingIsSentWithAnEndedContextOrAfterClose(t *testing.T) {
 		expired, cancel := context.WithDeadline(t.Context(), time.Now())
 		defer cancel()
 		check(expired, context.DeadlineExceeded)
-		// Requests on one connection are ordered, so this write would reveal any earlier write by
-		// its index.
+		// Requests on one connection are ordered. If any call above had sent a write, this write
+		// would get a higher index than expected.
 		if next, err := c.Put(t.Context(), "k", nil); err != nil || next.Index != at.Index+1 {
 			t.Errorf("%s: the write after index %d got %+v, %v", name, at.Index, next, err)
 		}

@@ -58,8 +58,9 @@ func (c *Client) Lock(ctx context.Context, key string, ttl time.Duration) (*Lock
 	}
 	waiting, cancel := c.bind(ctx)
 	defer cancel()
-	// Each attempt writes a different value. That way the lock is only ever held through a create
-	// that was acknowledged, and whose index is therefore known for use as the fencing token.
+	// Each attempt to create the key writes a different value, so that a key left by an attempt
+	// whose response was lost is never mistaken for the lock. The client needs the response,
+	// because the log index in it is the fencing token.
 	prefix := uuid.NewString() + "/"
 	var unknownErr error
 	for n := 1; ; n++ {
@@ -95,7 +96,8 @@ func (c *Client) Lock(ctx context.Context, key string, ttl time.Duration) (*Lock
 }
 
 // acquire creates the lock's key. If the response was slow, for example during a failover, the key
-// may already have expired. In that case acquire renews the key to confirm that it holds the lock.
+// may already have expired. In that case acquire renews the key to confirm that this client still
+// holds the lock.
 func (l *Lock) acquire(ctx context.Context) (Place, error) {
 	sent := time.Now()
 	at, err := l.client.CreateTTL(ctx, l.key, []byte(l.holder), l.ttl)
@@ -110,8 +112,8 @@ func (l *Lock) acquire(ctx context.Context) (Place, error) {
 	return at, err
 }
 
-// awaitRelease watches a key that existed at index held. It returns when the key is deleted or
-// expires, when the watch fails, or when ctx is cancelled.
+// awaitRelease watches a key that is known to exist at the log index given by held. It returns when
+// the key is deleted or expires, when the watch fails, or when ctx is cancelled.
 func (c *Client) awaitRelease(ctx context.Context, key string, held raft.Index) {
 	for change, err := range c.Watch(ctx, WatchOptions{Key: key, From: held + 1}) {
 		if err != nil {
@@ -141,10 +143,10 @@ func (l *Lock) renew(ctx context.Context) (Place, error) {
 	return at, err
 }
 
-// remaining returns how much longer the lock is certain to be held without a renewal. It measures
-// from the time when the request was sent, which is conservative: the leader starts the TTL later,
-// and extends it by the allowed clock drift. A tenth of the TTL is subtracted in case a timer fires
-// late.
+// remaining returns how much longer the lock is certain to be held without a renewal. It counts the
+// TTL from the time when the last successful create or renewal was sent. That is conservative,
+// because the leader starts the TTL later and extends it by the allowed clock drift. A tenth of the
+// TTL is subtracted in case a timer fires late.
 func (l *Lock) remaining() time.Duration {
 	return l.ttl - l.ttl/10 - time.Since(*l.renewed.Load())
 }
@@ -166,8 +168,8 @@ func (l *Lock) start() {
 func (l *Lock) renewInTime() {
 	ctx, cancel := context.WithTimeout(l.held, l.remaining())
 	defer cancel()
-	// Err marks an overdue lock as lost. Call it from a timer, so that the Done channel is closed
-	// on time even while a renewal is blocked.
+	// l.Err marks the lock as lost once its TTL has run out. Call l.Err from a timer, so that the
+	// Done channel is closed on time even while a renewal is blocked.
 	defer time.AfterFunc(l.remaining(), func() { _ = l.Err() }).Stop()
 	pause := l.ttl/3 - time.Since(*l.renewed.Load())
 	for ; timeutil.Sleep(ctx, pause); pause = min(l.ttl/20, pauseMost) {
@@ -192,8 +194,9 @@ func (l *Lock) lost(why string) error {
 // make that resource reject any token below the highest that it has seen.
 func (l *Lock) Token() raft.Index { return l.token }
 
-// Done returns a channel that is closed when the lock is no longer held. If renewals fail, that
-// happens before the cluster can expire the key, as measured by this process's monotonic clock.
+// Done returns a channel that is closed when the lock is no longer held. If renewals fail, the
+// channel is closed before the cluster can expire the key, as measured by this process's monotonic
+// clock.
 func (l *Lock) Done() <-chan struct{} {
 	_ = l.Err() // check the deadline: after a process pause the timer may be late
 	return l.held.Done()

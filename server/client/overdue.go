@@ -21,8 +21,9 @@ const (
 	minPollInterval = 50 * time.Millisecond
 	maxPollInterval = 500 * time.Millisecond
 
-	// unresponsiveAfter is how long a status request must be pending before the client abandons a
-	// request that it cannot retry. Idempotent requests use the shorter otherTime.
+	// unresponsiveAfter is how long a server must leave a status request unanswered before the
+	// client abandons a non-idempotent request to that server. For idempotent requests the limit is
+	// otherTime, which is shorter.
 	unresponsiveAfter = 300 * time.Millisecond
 )
 
@@ -89,9 +90,10 @@ func (c *Client) monitor(ctx context.Context, q *request, addr string,
 	}
 }
 
-// superseded reports whether an attempt on addr should be abandoned because another server is the
-// leader. That is the case if addr does not respond to status requests. An idempotent request is
-// also abandoned if addr has reported an outdated term after the time since.
+// superseded reports whether a request to addr should be abandoned. That requires that another
+// server is the leader, and that addr does not respond to status requests. For an idempotent
+// request, it is also enough that addr does respond but reports an outdated term. Only responses
+// that arrived later than the parameter since count.
 func (m *metadata) superseded(addr string, idempotent bool, since time.Time) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -107,8 +109,9 @@ func (m *metadata) superseded(addr string, idempotent bool, since time.Time) boo
 	return s.overdue(time.Now(), unresponsiveAfter)
 }
 
-// replaceable reports whether the server at addr is unresponsive while some other server has
-// responded after the time since. A stale read can then move to that server, even without a leader.
+// replaceable reports whether a stale read should move from the server at addr to another server,
+// which is possible even without a leader. That is the case if addr is unresponsive, and another
+// server has responded later than the parameter since.
 func (m *metadata) replaceable(addr string, since time.Time) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -171,8 +174,9 @@ func (m *metadata) discovered() bool {
 	return true
 }
 
-// backoff sleeps for the duration pause before a retry. It returns early if a leader with a term
-// above led is discovered, and returns false if ctx is cancelled.
+// backoff sleeps for the duration pause before a retry. It returns early if the client discovers a
+// new leader, meaning one whose term is greater than the parameter led. It returns false if ctx is
+// cancelled.
 func (c *Client) backoff(ctx context.Context, pause time.Duration, led raft.Term) bool {
 	t := time.NewTimer(pause)
 	defer t.Stop()

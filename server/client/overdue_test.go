@@ -101,7 +101,7 @@ func (s *fakeCluster) lead(id raft.NodeID) {
 var longTimeouts = client.Options{Attempt: time.Hour, Give: time.Hour}
 
 // The leader hangs while it is handling a request, and another server becomes leader only
-// afterwards. The hung server is the client's only seed address.
+// afterwards. The hung server's address is the only one that the client is given.
 func TestHungLeaderIsGivenUp(t *testing.T) {
 	for name, ask := range map[string]func(context.Context, *client.Client) error{
 		"write": func(ctx context.Context, c *client.Client) error {

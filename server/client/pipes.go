@@ -31,15 +31,16 @@ type pipes struct {
 
 // pipeSlot holds the multiplexed connection to one server.
 type pipeSlot struct {
-	// a mutex whose acquisition can be cancelled; guards the fields below, except for reads of conn
+	// lock is a mutex, implemented as a channel so that waiting for it can be cancelled. It guards
+	// the fields below, but conn may be read without it.
 	lock          chan struct{}
 	conn          atomic.Pointer[multiplex.Conn]
 	unsupportedAt time.Time // when the server was last found not to support pipes
 	requests      uint64    // conn.Requests() at the last sweep
-	activeAt      time.Time // when a sweep last saw that number change
+	activeAt      time.Time // when a sweep last saw conn.Requests() change
 }
 
-// errIdle is the reason for closing a pipe that was unused for idleTimeout.
+// errIdle is the reason for closing a multiplexed connection that was unused for idleTimeout.
 var errIdle = errors.New("the connection was idle")
 
 func (p *pipes) slot(addr string) (*pipeSlot, error) {
@@ -82,8 +83,8 @@ func (c *Client) pipe(ctx context.Context, addr string) (*multiplex.Conn, error)
 	c.addHeaders(head)
 	conn, err := multiplex.Dial(ctx, c.http, c.url(addr, multiplex.Path), head)
 	if errors.Is(err, multiplex.ErrUnsupported) {
-		// A server of a different cluster also rejects the handshake. Rule that out before
-		// concluding that the server does not support pipes.
+		// The server rejected the websocket handshake. Before concluding that it does not support
+		// multiplexing, check that it does not belong to another cluster.
 		if err := c.probe(ctx, addr); err != nil {
 			return nil, err
 		}

@@ -93,7 +93,8 @@ func TestEveryAttemptCarriesTheIndexFromBeforeTheFirst(t *testing.T) {
 		body         string
 	}{
 		{"0", "7", 200, ""},
-		// no attempt has an unknown outcome, so the client retries with a newer index
+		// The session has expired on a write's first attempt, so nothing can have been applied yet.
+		// The client therefore retries with the newer index from this response.
 		{"7", "20", 409, expired},
 		{"20", "", 504, `{"error":"late","outcome":"unknown"}`},
 		{"20", "", 503, `{"error":"no leader","outcome":"refused"}`},

@@ -83,8 +83,9 @@ func better(a, b *wire.Metadata) bool {
 // statusError is an error response to a status request.
 type statusError struct {
 	text string
-	// refusal is the error to return for a request that this response prevents. It is nil if the
-	// response did not come from Raftarium, for example from a proxy that forwards only some paths.
+	// refusal is the error for client calls that cannot proceed because the status request failed.
+	// It is nil if the response did not come from a Raftarium server, but for example from a proxy
+	// that forwards only some paths.
 	refusal *RefusedError
 }
 

@@ -93,15 +93,16 @@ func (c *Client) Watch(ctx context.Context, opt WatchOptions) iter.Seq2[Change, 
 type watcher struct {
 	client *Client
 	opt    WatchOptions // From advances with each line that is received
-	// yield is nil if the watcher runs only to determine opt.From. It then stops after the first
-	// line.
+	// yield passes a change to the caller. It is nil if the watcher runs only to determine
+	// opt.From, in which case the watcher stops after the first line of the response.
 	yield     func(Change, error) bool
 	connected bool // a server has accepted the watch at least once
 
 	// These fields describe the attempts since a server last accepted the watch.
-	unable      map[string]bool // the servers that predate watches or have compacted opt.From
-	compacted   *CompactedError // set if a server has compacted opt.From; has the lowest First
-	compactedAt time.Time       // when a server first reported that compaction
+	unable map[string]bool // the servers that predate watches or have discarded index opt.From
+	// set if any server has discarded index opt.From; its First is the lowest that was reported
+	compacted   *CompactedError
+	compactedAt time.Time // when a server first reported that it had discarded opt.From
 }
 
 // errOldServer reports that a server runs a release without the watch API.
@@ -167,9 +168,10 @@ func (w *watcher) handleError(ctx context.Context, addr string, err error) error
 	return nil
 }
 
-// checkExhausted returns an error if no server can continue the watch. Servers retain different
-// amounts of history, so after one has reported a compaction, the watcher still waits up to
-// Options.Attempt for any servers that are unavailable.
+// checkExhausted returns an error if no server can continue the watch. One server may have
+// discarded the next changes while another still retains them. After the first report of discarded
+// changes, the watcher therefore waits up to Options.Attempt for the servers that have not
+// responded.
 func (w *watcher) checkExhausted() error {
 	undecided := slices.ContainsFunc(w.client.metadata.addresses(), func(addr string) bool {
 		return !w.unable[addr]

@@ -12,14 +12,14 @@ import (
 // called asides. A browser opts in with the query parameter "aside" in its websocket URL. Older
 // pages and other clients do not, and never receive text frames.
 
-// aside is the JSON of one such text frame. For compatibility, fields may be added but never
-// removed or changed.
+// aside is a JSON message with supplementary data, which the hub sends to browsers as a websocket
+// text frame. For compatibility, fields may be added but never removed or changed.
 type aside struct {
 	// Past holds the entries of the event history that are new or have been updated.
 	Past     []history.Event `json:"past,omitempty"`
 	Measured []metricSample  `json:"measured,omitempty"`
-	// Groups lists the names of the cluster's Raft groups, if it has more than one. wire.GroupPath
-	// returns the path at which each can be watched.
+	// Groups lists the names of the cluster's Raft groups, if the cluster has more than one.
+	// wire.GroupPath returns the URL path at which a browser can watch each group.
 	Groups []string `json:"groups,omitempty"`
 }
 

@@ -42,7 +42,7 @@ func Example() {
 	}
 	defer s.Shutdown(ctx)
 
-	// two paths that a browser requests
+	// Request two of the paths that a browser uses.
 	for _, path := range []string{"/start/begin.js", "/v1/watch"} {
 		answer, err := http.Get("http://" + address + path)
 		if err != nil {

@@ -6,11 +6,11 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// detectLateStart handles the first frame from a node that started before the hub connected to it.
-// The node replays its earliest events, but those depend on events of other nodes that the hub has
-// missed. The safety checker must be told about that gap. Otherwise it would report the entries of
-// a newly joined server as entries that no leader has created. Browser clients have missed nothing,
-// so they are not notified.
+// detectLateStart tells the safety checker that events are missing, if a node's first frame has
+// events from before the hub connected. The node replays its events since startup, but the hub may
+// have missed the events of other nodes that caused them. For example, the checker would see a
+// newly joined server receive entries, without having seen a leader create them, and would report a
+// violation. Browser clients are not notified, because they have missed nothing.
 func (in *ingest) detectLateStart(at, came raft.Time, items []wire.StreamItem) {
 	if in.boot == 0 && len(items) > 0 && items[0].Event.At < at-came {
 		in.hub.checker.Observe(&trace.Event{At: in.hub.given, Body: trace.Missed{Count: 1}})

@@ -35,7 +35,7 @@ func TestAHubThatComesLateSeesNoViolation(t *testing.T) {
 	}
 }
 
-// sendAged sends events with timestamps that are age in the past.
+// sendAged sends events whose timestamps are backdated by age.
 func (s *fakeStream) sendAged(age time.Duration, items ...wire.StreamItem) {
 	s.node.t.Helper()
 	frame := s.enc.Begin(nil)

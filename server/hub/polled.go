@@ -5,8 +5,8 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// polledLag replaces Lag for a cluster that is only polled. Such a cluster reports no messages, so
-// playback need not wait to learn whether a message was delivered.
+// polledLag is the playback delay that replaces Lag when the hub only polls the servers' status.
+// Polling reveals no messages, so playback need not wait to learn whether a message was delivered.
 const polledLag = 50 * raft.Millisecond
 
 // Found publishes events that were derived by polling a server that has no event stream. It stamps

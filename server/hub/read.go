@@ -30,9 +30,9 @@ func (h *Hub) TellRead(key, value string, index raft.Index) {
 	})
 }
 
-// publishReads publishes each pending read result whose request has completed in the event stream.
-// It matches by key and index. Two reads of a key at the same index return the same value, so any
-// matching request will do.
+// publishReads publishes each pending read result once the event stream shows that its request has
+// completed. Results are matched to requests by key and log index. That is precise enough, because
+// all reads of a key at the same index return the same value.
 func (h *Hub) publishReads() {
 	for i := 0; i < len(h.reads); i++ {
 		r := h.reads[i]

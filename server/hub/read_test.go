@@ -10,7 +10,9 @@ import (
 func TestViewersAreToldWhatWasRead(t *testing.T) {
 	f, one, _ := two(t, Config{})
 	v := f.watch()
-	f.hub.TellRead("x", "11", 16) // once before the server reports the read, and once after
+	// This result is passed to the hub before the server reports the read. The test passes another
+	// result afterwards.
+	f.hub.TellRead("x", "11", 16)
 	one.send(event(2, trace.Requested{Op: "get", Key: "x"}),
 		event(3, trace.Answered{Request: trace.EventID{Node: 1, Boot: 1, N: 2}, Outcome: raft.OutcomeOK,
 			Index: 15}),

@@ -73,8 +73,8 @@ func (s *busyServer) record(bodies ...trace.Body) {
 	s.recorder.Flush()
 }
 
-// Two servers become leader in the same term. Each has already exceeded its rate limits for both
-// frequent and rare events, and is therefore sampling.
+// Two servers become leader in the same term. Both are under so much load that they stream only a
+// sample of their events, including the rare ones. The hub must still report the violation.
 func TestTwoLeadersAreReportedWhileServersSample(t *testing.T) {
 	var cfg Config
 	var servers []*busyServer
@@ -143,7 +143,7 @@ func newReplay(t *testing.T, seed uint64, servers int) *replay {
 func (r *replay) take(ev *trace.Event) {
 	if b, ok := ev.Body.(trace.Crashed); ok {
 		s := r.streams[b.Node-1]
-		if r.rand.Below(2) == 0 { // otherwise its last frame is lost
+		if r.rand.Below(2) == 0 { // otherwise the crashed server's last frame is lost
 			r.deliver(s, ev.At)
 		}
 		s.sub = nil

@@ -14,8 +14,9 @@ const (
 	remedyProgram   = "add the URL of its program to the command"
 )
 
-// markPending marks a new member of a polled cluster as not visible, until the poller clears the
-// mark. Otherwise the member would be shown as failed while the first poll is in flight.
+// markPending marks a new member of a polled cluster as "not visible", which tells the web UI that
+// the member's state is unknown. The poller clears the mark. Without it, the member would be shown
+// as failed while the first poll is in flight.
 func (h *Hub) markPending(m trace.Member) {
 	if h.streams() || h.cfg.Tapped {
 		return
@@ -28,8 +29,9 @@ func (h *Hub) markPending(m trace.Member) {
 		Facts: append(facts, trace.Fact{Name: trace.FactNotVisible, Value: reasonNotYet})})
 }
 
-// updateVisibility applies to third-party programs that stream events through an adapter. It marks
-// each member as not visible while its state is unknown, and clears the mark otherwise.
+// updateVisibility marks each member as "not visible" while its state is unknown, and clears the
+// mark otherwise. It applies only to clusters of third-party programs that stream their events
+// through package adapter.
 func (h *Hub) updateVisibility() {
 	if !h.cfg.Streams {
 		return

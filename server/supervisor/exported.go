@@ -25,8 +25,8 @@ func FreeAddresses(n int) ([]string, error) { return childproc.FreeAddresses(n) 
 type EtcdConfig = runner.Config
 
 // Etcd is a cluster of real etcd processes on this machine ('raftarium run --engine etcd'). It runs
-// from StartEtcd until Stop. Addr returns the address of the web UI, and Clients those of the
-// members.
+// from StartEtcd until Stop. Its Addr method returns the address of the web UI, and its Clients
+// method returns the members' client addresses.
 type Etcd = runner.Cluster
 
 // StartEtcd starts a local etcd cluster, waits until it responds, and serves the web UI for it.

@@ -11,12 +11,12 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// The supervisor's hub shows only the first Raft group. Requests for additional groups, including
-// those of the web UI, are forwarded to a node.
+// The supervisor collects events only for the first Raft group. Requests for additional groups,
+// including those of the web UI, are forwarded to a node.
 
-// routeGroups passes requests for the first group to next, and requests for additional groups to
-// forward, which checks the client's token. The web UI's websocket needs no token in any group, so
-// it bypasses that check.
+// routeGroups passes requests for the first group to the handler next. It passes requests for
+// additional groups to the handler forward, which checks the client's token. The web UI's websocket
+// needs no token, so for an additional group it is sent straight to a node.
 func (f *front) routeGroups(forward, next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch name, inner := api.SplitGroup(r); {

@@ -17,10 +17,10 @@ import (
 // therefore lost its data, and must not rejoin under the same ID. It could vote twice in one term,
 // or help elect a leader that lacks entries that the node had acknowledged.
 
-// createStores creates the stores of a new cluster, and then clears Making in cluster.json. It can
-// resume an interrupted attempt, because no node starts while Making is set. An older release
-// ignores that flag and may have started the nodes. In that case createStores only checks that no
-// store is missing.
+// createStores creates the stores of a new cluster, and then clears the Making flag in
+// cluster.json. No node starts while that flag is set, so createStores can safely resume an
+// interrupted attempt. However, an older release ignores the flag and may have started the nodes.
+// If any node has run, createStores only checks that no store is missing.
 func (c *cluster) createStores() error {
 	for _, id := range c.ids() {
 		in, err := store.Inspect(c.path(id.String()), store.ReadOnly())
@@ -68,8 +68,8 @@ func (c *cluster) createStore(id raft.NodeID) error {
 }
 
 // checkStoresExist returns an error if any node has lost its store. A node that is still joining as
-// the replacement for another node is exempt: it restarts empty, as a server that may have lost
-// data.
+// the replacement for another node is exempt. Such a node restarts with an empty store, and its
+// vote is restricted like that of any server that may have lost data.
 func (c *cluster) checkStoresExist() error {
 	var lost []raft.NodeID
 	for _, id := range c.ids() {

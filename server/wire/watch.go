@@ -10,8 +10,9 @@ type WatchLine struct {
 	// Changes are all the watched changes of the entry at Index. A progress line has none.
 	Changes []KeyChange `json:"changes,omitempty"`
 
-	// Error is set in the last line if the server ends the stream. Status is then the HTTP status
-	// that describes the error, and with status 410 FirstIndex is the oldest index still retained.
+	// Error is set in the last line if the server ends the stream. The Status field then holds the
+	// HTTP status that describes the error. If that status is 410, FirstIndex holds the oldest
+	// index still retained.
 	Error      string     `json:"error,omitempty"`
 	Status     int        `json:"status,omitempty"`
 	FirstIndex raft.Index `json:"firstIndex,omitempty"`

@@ -51,8 +51,9 @@ type Guard struct {
 	Credentials *credential.Set
 	// Mutual requires members to present a TLS certificate in addition to the secret.
 	Mutual bool
-	// Verified means that the listener verifies client certificates itself, and also accepts
-	// certificates that allow only serverAuth. ClientAuth restricts such certificates to members.
+	// Verified is true if the TLS listener verifies client certificates with its own callback,
+	// which also accepts certificates whose only key usage is serverAuth. If ClientAuth is true,
+	// the Guard allows such a certificate only in requests from cluster members.
 	Verified, ClientAuth bool
 	// MaxBody is the maximum size of a request body, in bytes. If it is 0, the limit is
 	// machine.MaxValue, or 4 MiB for batches and for requests from members, which may be forwarded
@@ -163,8 +164,8 @@ func (g *Guard) Client(next http.Handler) http.Handler {
 }
 
 // Near reports whether a request appears to come from this machine. The server must listen only on
-// loopback, and the request must have no proxy headers. Because some proxies add no such headers,
-// the Host must also not be empty or a non-loopback IP address.
+// loopback, and the request must have no proxy headers such as X-Forwarded-For. Some proxies add no
+// such headers, so the Host header is checked too: it must be a host name or a loopback IP address.
 func (g *Guard) Near(r *http.Request) bool {
 	name := address.Host(r.Host)
 	return g.Loopback() && !slices.ContainsFunc(proxyHeaders, func(header string) bool {
@@ -252,7 +253,7 @@ func (g *Guard) originListed(origin string) bool {
 	return listed(g.Origins, strings.ToLower(origin), PageOrigins)
 }
 
-// listed reports whether item is in a user-supplied list. The list is usually normalized at
+// listed reports whether value is in a user-supplied list. The list is usually normalized at
 // startup, so an exact match is tried before parsing each element.
 func listed(list []string, value string, parse func([]string) ([]string, error)) bool {
 	if slices.Contains(list, value) {

@@ -34,7 +34,7 @@ func TestGuardChecksHostAndOrigin(t *testing.T) {
 		{"[::]:8080", "", 403},
 		{"10.0.0.1:8080", "http://10.0.0.1:8080", 200},
 		{"10.0.0.1:8080", "http://evil.example", 403},
-		// a foreign origin can be an IP address too
+		// a cross-origin request is also rejected if its origin is an IP address
 		{"10.0.0.1:8080", "http://203.0.113.9:8080", 403},
 		{"10.0.0.1.evil.example", "", 403},
 		{"raft.example.", "", 200},

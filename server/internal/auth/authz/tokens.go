@@ -54,8 +54,9 @@ func (g *Guard) secrets() []string {
 	return nil
 }
 
-// ReadOnly reports whether the request's bearer token or the token argument is the read-only token.
-// The argument is for browser clients, which send their token after opening the websocket.
+// ReadOnly reports whether a client has authenticated with the read-only token, either as the
+// bearer token of r or in the parameter token. The parameter is for browser clients, which send
+// their token after opening the websocket.
 func ReadOnly(g *Guard, r *http.Request, token string) bool {
 	return g.Credentials != nil && g.Credentials.ReadToken.Current() != "" &&
 		(g.rightsOf(bearer(r)) == readRights || g.rightsOf(token) == readRights)

@@ -29,7 +29,7 @@ type Source struct {
 	grace time.Duration
 	log   *slog.Logger
 
-	valid atomic.Pointer[[]string] // listed values, then replaced values; read without mu
+	valid atomic.Pointer[[]string] // all accepted values (listed, then replaced); read without mu
 
 	mu       sync.Mutex
 	listed   []string // the values in the file, the current one first
@@ -44,9 +44,9 @@ type replaced struct {
 	until time.Time
 }
 
-// Open returns a Source that reloads the file at path when it changes. The Source has the fixed
-// value instead if path is empty, or if path is a named pipe from which the caller has already read
-// value.
+// Open returns a Source that reads a credential from the file at path, and reloads the file when it
+// changes. If path is empty, the Source always holds the parameter value. The same applies if path
+// is a named pipe, which can be read only once, and the caller has already read it into value.
 func Open(name, path, value string, grace time.Duration, log *slog.Logger) (*Source, error) {
 	s := &Source{name: name, grace: grace, log: log}
 	if regular(path) {
@@ -137,9 +137,10 @@ func isProperPrefix(part, whole string) bool {
 	return len(part) < len(whole) && strings.HasPrefix(whole, part)
 }
 
-// adopt replaces the listed values with those just read from the file. The previous primary value
-// stays valid for the grace period, unless it was a prefix read from a partially written file. A
-// value whose "also:" line was removed is revoked immediately.
+// adopt replaces s.listed with the values that were just read from the file. The previous primary
+// value stays valid for the grace period. The exception is a previous value that is a prefix of the
+// new one, because it came from a partially written file. An additional value, from an "also:"
+// line, is revoked as soon as its line is removed.
 func (s *Source) adopt(values []string) {
 	s.replaced = slices.DeleteFunc(s.replaced, func(r replaced) bool {
 		return slices.Contains(values, r.value)

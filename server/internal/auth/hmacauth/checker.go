@@ -9,8 +9,8 @@ import (
 	"time"
 )
 
-// A challenge is offered for challengeLifetime, and remains valid for one more rotation. It is
-// rotated early once maxClients have used it.
+// The server replaces its challenge after challengeLifetime, or earlier once maxClients clients
+// have used it. The replaced challenge remains valid until the next replacement.
 const (
 	challengeLifetime = 5 * time.Minute
 	maxClients        = 1000

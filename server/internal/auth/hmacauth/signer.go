@@ -14,8 +14,9 @@ import (
 // first use.
 type Signer struct {
 	Secret string
-	// Secrets, if not nil, overrides Secret. It returns the valid secrets, newest first. Each is
-	// tried in turn, because during a rotation the other server may accept only one of them.
+	// Secrets, if not nil, overrides Secret. It returns the valid secrets, newest first. The Signer
+	// tries each secret in turn, because during a rotation the other server may accept only one of
+	// them.
 	Secrets func() []string
 	// NeedsSecret reports whether the server at host:port predates HMAC authentication, and must be
 	// sent the secret as a bearer token. If it is nil, the secret is never sent.
@@ -77,10 +78,10 @@ func (t *transport) send(r *http.Request, secret string) (*http.Response, error)
 	s, addr := t.signer, r.URL.Host
 	c := s.sign(r, secret)
 	if c.challenge == "" && r.ContentLength != 0 && s.needsSecret(addr) {
-		// Send the bearer token right away. An older server may reject a signed request and close
-		// the connection before reading the body, which loses its response. Requests without a
-		// body, such as peer dials, still try HMAC first and so detect when the server has been
-		// upgraded.
+		// This server predates HMAC authentication, so send the secret as a bearer token right
+		// away. The server would reject a signed request, and might close the connection before
+		// reading the body, so that its response is lost. Requests without a body, such as peer
+		// dials, still try HMAC first, and so detect when the server has been upgraded.
 		return t.Transport.RoundTrip(withAuthorization(r, "Bearer "+secret))
 	}
 	resp, err := t.Transport.RoundTrip(withAuthorization(r, c.header()))

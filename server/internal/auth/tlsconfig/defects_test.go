@@ -118,7 +118,8 @@ func TestAServerOnlyCertificateMustStillBeSignedByTheAuthority(t *testing.T) {
 	if _, err := handshake(t, server, server.Client); err != nil {
 		t.Errorf("a member is refused: %v", err)
 	}
-	// The other CA has the same subject name, so the client does present its certificate.
+	// The client's certificate is from a different CA with the same subject name as the trusted CA.
+	// The names must match, or the client would not present its certificate at all.
 	stranger, err := filesOf(tlstest.Authority(t).Issue(t), ca).Client()
 	if err != nil {
 		t.Fatal(err)

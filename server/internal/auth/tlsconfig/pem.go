@@ -23,7 +23,8 @@ func readPEM(part, path string) ([]*pem.Block, error) {
 		}
 		return nil, &FileError{part, path, err}
 	}
-	// If decoding fails, the blocks may still be intact: comments can be in any encoding.
+	// A decoding error is not fatal yet. The PEM blocks may be intact even if the comments around
+	// them use an unknown encoding.
 	text, encodingErr := textfile.Decode(b)
 	if encodingErr != nil {
 		text = b

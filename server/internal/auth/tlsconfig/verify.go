@@ -88,13 +88,13 @@ func verifyOwn(pair *tls.Certificate, roots *x509.CertPool) (expiry time.Time, e
 }
 
 // verifyClient returns a tls.Config.VerifyConnection callback that verifies client certificates.
-// Unlike crypto/tls, it also accepts certificates that allow only serverAuth, because public CAs
-// issue no others and members use their server certificates to dial each other. Package authz
-// accepts such a certificate only together with the cluster secret.
+// Unlike crypto/tls, it also accepts certificates whose only key usage is serverAuth. Members dial
+// each other with their server certificates, and public CAs issue those without clientAuth. Package
+// authz accepts such a certificate only together with the cluster secret.
 func verifyClient(roots *x509.CertPool) func(tls.ConnectionState) error {
 	return func(state tls.ConnectionState) error {
 		if len(state.PeerCertificates) == 0 {
-			return nil // ClientAuth decides whether one is required
+			return nil // tls.Config.ClientAuth decides whether a certificate is required
 		}
 		_, err := verifyChain(state.PeerCertificates, roots, x509.ExtKeyUsageClientAuth,
 			x509.ExtKeyUsageServerAuth)

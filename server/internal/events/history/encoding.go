@@ -5,8 +5,8 @@ import (
 	"encoding/json"
 )
 
-// MaxBytes is the maximum size of an encoded ring, and maxTextBytes that of one event's text.
-// Decode ignores anything larger.
+// MaxBytes is the maximum size of an encoded Ring, and maxTextBytes is the maximum size of one
+// event's text. Decode ignores anything larger.
 const (
 	MaxBytes     = 256 << 10
 	maxTextBytes = 1 << 10
@@ -38,8 +38,8 @@ func Decode(text []byte) (events []Event) {
 }
 
 // TakeUnsaved returns all events in encoded form if any were added since the last call. Repetitions
-// of an existing event do not count, so a server without a quorum does not write to disk
-// continuously.
+// of an existing event do not count as additions. Otherwise a server without a quorum would write
+// to disk after every failed election.
 func (r *Ring) TakeUnsaved() (text []byte, changed bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -44,7 +44,8 @@ type Event struct {
 	version uint64 // value of Ring.version when this event was last modified
 }
 
-// ID is a trace.EventID in compact form: node, boot number and sequence number.
+// ID is a trace.EventID in compact form: the node's ID, its boot number (which grows with each
+// restart) and the event's sequence number.
 type ID [3]uint64
 
 func idOf(id trace.EventID) ID { return ID{uint64(id.Node), uint64(id.Boot), id.N} }
@@ -172,8 +173,10 @@ func (r *Ring) add(e *Event) {
 	}
 }
 
-// findRepeat returns the index of the earlier event that e repeats, or -1. It searches only the
-// trailing run of repeatable events. Collapsing repetitions keeps their original cause in the ring.
+// findRepeat returns the index of the earlier event that e repeats, or -1. It searches backwards,
+// and stops at the first event that is not repeatable (see isRepeatable). Repetitions are counted
+// instead of stored, so that many failed elections do not push the fault that caused them out of
+// the ring.
 func (r *Ring) findRepeat(e *Event) int {
 	if !isRepeatable(e.Icon) {
 		return -1
@@ -196,8 +199,10 @@ func (e *Event) summary() string {
 	return text
 }
 
-// evict removes the oldest repeatable event, or the oldest event of any kind if there are few
-// repeatable ones. A long loss of quorum must not evict the events that caused it.
+// evict removes one event from a full ring. It prefers the oldest repeatable event (see
+// isRepeatable), so that a long series of failed elections does not evict the fault that caused
+// them. If the older three quarters of the ring have no repeatable event, it removes the oldest
+// event.
 func (r *Ring) evict() {
 	k := slices.IndexFunc(r.events, func(e Event) bool { return isRepeatable(e.Icon) })
 	if k < 0 || k > maxEvents*3/4 {

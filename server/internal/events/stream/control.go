@@ -12,11 +12,12 @@ import (
 )
 
 // idleFlushInterval is how long routine events are batched while no browser is connected to the
-// hub. It is shorter than the time that the hub waits for late events (trace.HoldReceipt).
+// hub, which merges the event streams of all servers. It is shorter than the time that the hub
+// waits for late events (trace.HoldReceipt).
 const idleFlushInterval = 200 * time.Millisecond
 
-// readControl starts reading the hub's control messages, which select the stream mode. The returned
-// context is canceled when the connection closes.
+// readControl starts reading the control messages with which the subscriber selects the stream mode
+// (see setMode). The returned context is canceled when the connection closes.
 func (h *Handler) readControl(ctx context.Context, conn *websocket.Conn,
 	sub *Subscriber) context.Context {
 	ctx, end := context.WithCancel(ctx)
@@ -28,16 +29,17 @@ func (h *Handler) readControl(ctx context.Context, conn *websocket.Conn,
 				return
 			}
 			sub.setMode(string(b))
-			// run the node loop, so that a quiescent group wakes up for a new viewer
+			// Run the node loop once, so that a quiescent group notices a new browser client and
+			// wakes up.
 			h.Post(func(raft.Time) {})
 		}
 	}()
 	return ctx
 }
 
-// setMode applies a control message from the hub: wire.StreamLive, wire.StreamCalm or
-// wire.StreamAll. StreamCalm means that no browser is connected, so routine events may be delayed
-// by up to idleFlushInterval.
+// setMode applies a control message from the subscriber: wire.StreamLive, wire.StreamCalm or
+// wire.StreamAll. StreamCalm means that no browser is watching, so routine events may be delayed by
+// up to idleFlushInterval.
 func (s *Subscriber) setMode(text string) {
 	s.mu.Lock()
 	s.noViewers, s.sampler.disabled = text == wire.StreamCalm, text == wire.StreamAll

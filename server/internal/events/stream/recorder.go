@@ -18,10 +18,11 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// These limits are in bytes. Once streamLimit bytes are buffered for a hub, further events are
-// dropped until the hub has drained the buffer and received a key frame. Election events may use
-// electionReserve more, so that a slow hub still receives them. maxBody is the largest entry
-// payload that is streamed, and keyFrameBodies limits the total payload in a key frame.
+// These limits are in bytes. Once streamLimit bytes are buffered for a subscriber, further events
+// are dropped until the subscriber has drained the buffer and received a key frame (the node's full
+// state). Election events may exceed streamLimit by electionReserve, so that a slow subscriber
+// still receives them. maxBody is the largest entry payload that is streamed, and keyFrameBodies
+// limits the total payload in a key frame.
 const (
 	streamLimit     = 2 << 20
 	electionReserve = 1 << 20
@@ -29,11 +30,12 @@ const (
 	keyFrameBodies  = 1 << 20
 )
 
-// whySlow is the reason reported when events were dropped because the hub read too slowly.
+// whySlow is the reason reported when events were dropped because a subscriber read too slowly.
 const whySlow = "the hub was too slow"
 
-// Recorder distributes a node's events to subscribed hubs. It also maintains the state needed for
-// key frames, even when there are no subscribers. Its methods must be called on the node loop.
+// Recorder distributes a node's events to its subscribers. It also tracks the node's state, even
+// when there are no subscribers, so that it can send a key frame (the full state) at any time. Its
+// methods must be called on the node loop.
 type Recorder struct {
 	Core     func() *raft.Node                 // nil for a node of another Raft library
 	Last     func() (trace.EventID, raft.Time) // returns the newest event's ID and the current time
@@ -42,17 +44,17 @@ type Recorder struct {
 	Streams  sync.WaitGroup                    // counts the open streams
 
 	state    trace.State   // this node's state, derived from its events
-	ahead    bool          // Last reports an event not yet applied to state
+	ahead    bool          // the event that Last returns has not been applied to state yet
 	received *raft.Message // the message currently being delivered
 	opening  opening
 	subs     []*Subscriber
 }
 
-// HasConsumers reports whether anything consumes events: a subscribed hub, or the buffer of startup
-// events. If it is false, the caller may skip recording messages.
+// HasConsumers reports whether anything consumes events: a subscriber, or the buffer of startup
+// events. If it returns false, the caller may skip recording messages.
 func (r *Recorder) HasConsumers() bool { return len(r.subs) > 0 || !r.opening.over }
 
-// HasViewers reports whether a browser is connected to any subscribed hub.
+// HasViewers reports whether a browser is watching this node through any subscriber.
 func (r *Recorder) HasViewers() bool {
 	return slices.ContainsFunc(r.subs, func(s *Subscriber) bool {
 		s.mu.Lock()
@@ -69,7 +71,8 @@ func (r *Recorder) Node(id raft.NodeID) *trace.NodeState { return r.state.Node(i
 func (r *Recorder) Receiving(m *raft.Message) { r.received = m }
 
 // Record processes the node's next event. Message, request and link events are streamed but not
-// applied to r.state, because a single node's key frame does not include them.
+// applied to r.state. That state is used to build key frames (a single node's full state), which do
+// not include messages, requests or links.
 func (r *Recorder) Record(ev *trace.Event) {
 	election := r.isElection(ev)
 	r.closeGap(ev, election)
@@ -134,8 +137,9 @@ func (r *Recorder) last() (trace.EventID, raft.Time) {
 	return id, now
 }
 
-// resume sends a hub the number of events it missed, if any, followed by a key frame with up to
-// bodies bytes of entry payloads. The caller must hold s.mu.
+// resume sends a subscriber the number of events it missed, if any, followed by a key frame (the
+// node's full state). The parameter bodies limits the entry payloads in the key frame, in bytes.
+// The caller must hold s.mu.
 func (r *Recorder) resume(s *Subscriber, why string, bodies int) {
 	var ev trace.Event
 	ev.ID, ev.At = r.last()
@@ -148,7 +152,8 @@ func (r *Recorder) resume(s *Subscriber, why string, bodies int) {
 	s.add(&wire.StreamItem{Event: ev})
 }
 
-// keyFrame returns the node's full state, with the newest committed entries up to budget bytes.
+// keyFrame returns the node's full state. It includes as many of the newest committed entries as
+// fit in budget, which is in bytes.
 func (r *Recorder) keyFrame(budget int) trace.KeyFrame {
 	st := r.state.Clone()
 	id, now := r.last()
@@ -172,8 +177,8 @@ func (r *Recorder) keyFrame(budget int) trace.KeyFrame {
 	return trace.KeyFrame{State: st, Bodies: bodies}
 }
 
-// CatchUp sends a key frame to a hub that missed events by reading too slowly, and resumes its
-// stream.
+// CatchUp resumes the stream of a subscriber that missed events by reading too slowly. It first
+// sends a key frame (the node's full state).
 func (r *Recorder) CatchUp(s *Subscriber) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -183,8 +188,8 @@ func (r *Recorder) CatchUp(s *Subscriber) {
 	}
 }
 
-// Subscribe starts streaming to a hub. If the node started recently, the hub first receives all
-// events since startup. It then receives a key frame.
+// Subscribe starts streaming events to s. If the node started recently, s first receives all events
+// since startup. In any case, s then receives a key frame (the node's full state).
 func (r *Recorder) Subscribe(s *Subscriber) {
 	s.mu.Lock()
 	r.opening.tell(s)
@@ -195,13 +200,13 @@ func (r *Recorder) Subscribe(s *Subscriber) {
 	r.Streams.Add(1)
 }
 
-// Unsubscribe stops streaming to a hub.
+// Unsubscribe stops streaming events to s.
 func (r *Recorder) Unsubscribe(s *Subscriber) {
 	r.subs = slices.DeleteFunc(r.subs, func(o *Subscriber) bool { return o == s })
 }
 
-// Flush wakes the goroutines that write to the hubs. The node loop calls it once per step, so that
-// the step's events are sent together.
+// Flush wakes the goroutines that write to the subscribers. The node loop calls it once per
+// iteration, so that the events of an iteration are sent together.
 func (r *Recorder) Flush() {
 	for _, s := range r.subs {
 		s.mu.Lock()

@@ -6,20 +6,24 @@ import (
 )
 
 // Under load, a server samples its events, because streaming all of them would cost a third of its
-// write throughput. It sends the first events of each period and drops the remainder. The next
-// period starts with a key frame (full state). Periods are aligned across servers, so that both the
-// send and the receipt of most sampled messages are included.
+// write throughput. It sends the first events of each samplePeriod and drops the remainder, which
+// leaves a gap in the stream. The next period starts with a key frame (full state). Periods start
+// at the same time on all servers, so if a message's send event is sampled, its delivery event on
+// the other server usually is too.
 //
-// A non-routine event is sent along with some of the events that follow it, up to maxRareEvents
-// times per period. Election events are never dropped.
+// A non-routine event, such as a fault, is sent even during a gap, along with some of the events
+// that follow it. This happens up to maxRareEvents times per period. Election events are never
+// dropped.
 const (
-	samplePeriod    = 250 * raft.Millisecond
-	sampleBudget    = 1000 // events sent per period
-	busyBudget      = 400  // the same, after a period that dropped over 4*sampleBudget
-	rareEventBudget = 150  // events sent after a non-routine event
-	maxRareEvents   = 10   // non-routine events per period that interrupt a gap
+	samplePeriod = 250 * raft.Millisecond
+	sampleBudget = 1000 // events sent per period
+	// replaces sampleBudget after a period that dropped over 4*sampleBudget events
+	busyBudget      = 400
+	rareEventBudget = 150 // events sent after a non-routine event
+	maxRareEvents   = 10  // non-routine events per period that may exceed the budget
 
-	sampledBodies = 8 << 10 // entry payload bytes in a key frame that ends a gap
+	// maximum bytes of entry payloads in the key frame (full state) that follows dropped events
+	sampledBodies = 8 << 10
 )
 
 // sampler tracks one subscriber's event budget for the current sampling period.
@@ -29,7 +33,7 @@ type sampler struct {
 	rare      int
 	exhausted bool // the budget is used up, so events are being dropped
 	busy      bool // use busyBudget instead of sampleBudget
-	disabled  bool // the hub has turned sampling off
+	disabled  bool // the subscriber has turned sampling off
 }
 
 // shouldDrop counts an event at the given time, and reports whether it exceeds the budget.
@@ -50,8 +54,8 @@ func (m *sampler) budget() int {
 	return sampleBudget
 }
 
-// startPeriod resumes a sampled stream with a key frame once the next period has started. The
-// caller must hold s.mu.
+// startPeriod resumes a stream that has exhausted its sampling budget, once the next period has
+// started. It first sends a key frame (the node's full state). The caller must hold s.mu.
 func (r *Recorder) startPeriod(s *Subscriber) {
 	if !s.sampler.exhausted || !s.hasSpace(false) {
 		return
@@ -80,8 +84,9 @@ func (r *Recorder) allDrop(ev *trace.Event) bool {
 	return true
 }
 
-// closeGap ends a gap of dropped events before a non-routine event, so that the hub receives that
-// event with the state that preceded it. It must be called before ev is applied to r.state.
+// closeGap runs before a non-routine event is streamed. It sends a key frame (the node's full
+// state) to subscribers whose events are being dropped, so that they see ev together with the state
+// that preceded it. It must be called before ev is applied to r.state.
 func (r *Recorder) closeGap(ev *trace.Event, election bool) {
 	if len(r.subs) == 0 || !election && isRoutine(ev) {
 		return
@@ -96,7 +101,9 @@ func (r *Recorder) closeGap(ev *trace.Event, election bool) {
 			m.sent, m.exhausted = m.budget()-rareEventBudget, false
 			r.resume(s, trace.WhySampled, sampledBodies)
 		case election && m.exhausted:
-			m.sent, m.exhausted = m.budget(), false // the next non-election event starts a new gap
+			// Let only this election event through. The next event of any other kind is dropped
+			// again.
+			m.sent, m.exhausted = m.budget(), false
 			r.resume(s, trace.WhySampled, 0)
 		case election && s.missed > 0:
 			r.resume(s, whySlow, 0)
@@ -107,8 +114,9 @@ func (r *Recorder) closeGap(ev *trace.Event, election bool) {
 }
 
 // isElection reports whether an event changes a term, a vote, a role or the right to vote, or is an
-// election message. The hub's election safety checks need every such event. Election timeouts limit
-// their rate.
+// election message. Such events are never dropped by sampling, because the checks of election
+// safety need all of them. They cannot flood the stream, because election timeouts limit their
+// rate.
 func (r *Recorder) isElection(ev *trace.Event) bool {
 	switch b := ev.Body.(type) {
 	case trace.Started:

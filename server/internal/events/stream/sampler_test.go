@@ -9,7 +9,7 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// load is a Recorder with one subscribed hub.
+// load is a Recorder with one subscriber.
 type load struct {
 	t   *testing.T
 	n   uint64
@@ -38,7 +38,7 @@ func (l *load) record(body trace.Body, times int) {
 	l.r.Flush()
 }
 
-// received returns the events sent to the hub since the last call.
+// received returns the events sent to the subscriber since the last call.
 func (l *load) received() (all []trace.Event) {
 	frame, _ := l.s.Take(nil)
 	if len(frame) == 0 {
@@ -55,7 +55,7 @@ func (l *load) received() (all []trace.Event) {
 }
 
 // TestEventsAreSampledUnderLoad checks that dropped events are counted, and that the next period
-// starts with a key frame.
+// starts with a key frame (the node's full state).
 func TestEventsAreSampledUnderLoad(t *testing.T) {
 	l := newLoad(t, wire.StreamLive)
 	applied := trace.Applied{From: 1, To: 1}
@@ -134,7 +134,7 @@ func TestRareEventsSurviveSampling(t *testing.T) {
 }
 
 // TestElectionEventsAreNeverLeftOut records more than maxRareEvents elections in one period. It
-// covers a hub that receives a sample and a hub that has stopped reading.
+// covers a subscriber whose events are being sampled, and a subscriber that has stopped reading.
 func TestElectionEventsAreNeverLeftOut(t *testing.T) {
 	const elections = 5 * maxRareEvents
 	for _, pace := range []string{wire.StreamLive, wire.StreamAll} {

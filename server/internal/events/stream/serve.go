@@ -18,7 +18,8 @@ import (
 // flushInterval is the minimum time between frames. Events are batched in the meantime.
 const flushInterval = 2 * time.Millisecond
 
-// Handler serves GET /v1/stream, the websocket that streams a node's events to a hub.
+// Handler serves GET /v1/stream, the websocket that streams a node's events. The usual client is a
+// hub (package hub), which merges the streams of all servers for the web UI.
 type Handler struct {
 	Recorder *Recorder
 	// Do runs f on the node loop and waits for it to finish. It returns false if done is closed
@@ -27,17 +28,25 @@ type Handler struct {
 	Post         func(f func(raft.Time)) bool // schedules f on the node loop
 	Header       func() trace.Header          // describes the node and its cluster
 	Clock        func() raft.Time
-	WriteTimeout time.Duration // write timeout, after which the hub is disconnected
+	WriteTimeout time.Duration // a client is disconnected if a write takes longer
 	Sockets      *wsconn.Sockets
-	// Connections is a gauge of the connected hubs.
+	// Connections is a gauge of the connected clients.
 	Connections interface {
 		Inc()
 		Dec()
 	}
 }
 
-// ServeHTTP sends a wire.Header, followed by frames from a wire.StreamEncoder. The stream starts
-// with a key frame, preceded by all events since startup if the node started recently.
+// ServeHTTP upgrades the request to a websocket, and streams the node's events on it. The client
+// receives, in this order:
+//
+//  1. A wire.Header, which describes the node and its cluster.
+//  2. The history of important events, if the request asks for it with wire.HeaderPast.
+//  3. All events since startup, if the node started recently.
+//  4. The node's full current state (a trace.KeyFrame).
+//  5. Each new event as it occurs.
+//
+// Items 3 to 5 are encoded by a wire.StreamEncoder.
 func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set(wire.HeaderCalm, "1")
 	conn, done := h.Sockets.Accept(w, r, 1<<10, wsconn.ForStream())
@@ -67,9 +76,9 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	h.pump(ctx, conn, sub)
 }
 
-// subscribe registers sub on the node loop, and reports whether it did. If ctx is canceled while
-// the loop is busy, the queued registration must not run later, because nothing would unsubscribe
-// it.
+// subscribe registers sub with the Recorder, on the node loop, and reports whether it did. If ctx
+// is canceled while the registration is still queued, the registration is skipped, because nothing
+// would ever unsubscribe sub.
 func (h *Handler) subscribe(ctx context.Context, sub *Subscriber) (subscribed bool) {
 	var once sync.Once
 	h.Do(ctx.Done(), func(raft.Time) {
@@ -82,7 +91,7 @@ func (h *Handler) subscribe(ctx context.Context, sub *Subscriber) (subscribed bo
 	return subscribed
 }
 
-// pump writes buffered events to the hub until the hub disconnects or the node stops.
+// pump writes buffered events to conn until the client disconnects or the node stops.
 func (h *Handler) pump(ctx context.Context, conn *websocket.Conn, sub *Subscriber) {
 	var frame []byte
 	flush, idleFlush := time.NewTicker(flushInterval), time.NewTicker(idleFlushInterval)
@@ -106,7 +115,7 @@ func (h *Handler) pump(ctx context.Context, conn *websocket.Conn, sub *Subscribe
 			h.Post(func(raft.Time) { h.Recorder.CatchUp(sub) })
 		}
 		if last {
-			// the hub may have disconnected
+			// an error only means that the client has already disconnected
 			_ = conn.Close(websocket.StatusNormalClosure, "the node has stopped")
 			return
 		}

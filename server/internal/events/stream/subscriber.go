@@ -7,17 +7,17 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// Subscriber buffers the events for one hub. The node loop fills the buffer, and the goroutine that
-// serves the hub's connection drains it.
+// Subscriber buffers the events for one client of the event stream, usually a hub (package hub).
+// The node loop fills the buffer, and the goroutine that serves the client's connection drains it.
 type Subscriber struct {
 	mu        sync.Mutex
 	enc       wire.StreamEncoder
 	frame     []byte // encoded events that have not been sent yet
-	missed    uint64 // events dropped since the last key frame
+	missed    uint64 // events dropped since the full state was last sent
 	sampler   sampler
 	dirty     bool // events were recorded since the last flush
 	urgent    bool // frame contains a non-routine event
-	noViewers bool // no browser is connected to the hub
+	noViewers bool // no browser is watching through this subscriber
 	finished  bool // the node has recorded its last event
 	wake      chan struct{}
 }
@@ -61,8 +61,8 @@ func (s *Subscriber) add(it *wire.StreamItem) {
 	s.frame = s.enc.Append(s.frame, it)
 }
 
-// Behind reports whether events were dropped since the last key frame because the hub read too
-// slowly.
+// Behind reports whether the subscriber has missed events by reading too slowly, and so needs the
+// node's full state again (see Recorder.CatchUp).
 func (s *Subscriber) Behind() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -31,8 +31,8 @@ import (
 // A value that is not available is omitted. Names may be added but never removed.
 type Values map[string]float64
 
-// source defines how a value is computed. metrics holds the name of the Raftarium metric, followed
-// by that of the etcd metric.
+// source defines how a value is computed. Its metrics field holds the name of the Raftarium metric,
+// followed by the name of the equivalent etcd metric.
 type source struct {
 	name    string
 	compute func(was, is *dto.MetricFamily, seconds float64) float64

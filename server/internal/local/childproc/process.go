@@ -60,8 +60,8 @@ func (p *Process) Backoff() time.Duration {
 }
 
 // Kill sends SIGKILL to the running process of server id, and waits until Exited is closed. The
-// caller must hold the owner's mutex mu. Kill always unlocks mu, so that the owner can handle the
-// exit.
+// caller must hold mu, the mutex that guards p. Kill always unlocks mu, so that the goroutine that
+// handles the exit can acquire it.
 func (p *Process) Kill(ctx context.Context, id raft.NodeID, mu sync.Locker) error {
 	p.Killed = true
 	err := p.Cmd.Process.Signal(syscall.SIGKILL)

@@ -135,8 +135,8 @@ func (s *Service) serveChange(w http.ResponseWriter, r *http.Request) {
 // maxAdminBody is the maximum size of the body of an administrative request, in bytes.
 const maxAdminBody = 64 << 10
 
-// ReadJSON strictly decodes the request body into v, and returns the raw body. what names the
-// request in error messages.
+// ReadJSON decodes the request body into v, rejecting unknown fields, and returns the raw body. The
+// parameter what names the request in error messages.
 func ReadJSON(r *http.Request, what string, v any) ([]byte, error) {
 	b, err := io.ReadAll(io.LimitReader(r.Body, maxAdminBody+1))
 	switch {

@@ -26,8 +26,8 @@ type backupWriter struct {
 }
 
 // serveBackup handles GET /v1/backup. The backup contains every write that was acknowledged before
-// the request. A backup pins a view of the state machine in memory until the client has downloaded
-// it, so a server runs only one at a time.
+// the request. A server runs only one backup at a time, because each pins a view of the state
+// machine in memory until the download has finished.
 func (s *Service) serveBackup(w http.ResponseWriter, r *http.Request) {
 	if !s.backupMu.TryLock() {
 		s.Meter.WriteError(w, &respond.Problem{Status: http.StatusServiceUnavailable, Retry: true,
@@ -81,7 +81,7 @@ func (c *backupWriter) Write(b []byte) (int, error) {
 		return 0, errors.New("the server is shutting down")
 	default:
 	}
-	// supported, since SetReadDeadline succeeded
+	// Ignore the error: the connection supports deadlines, since SetReadDeadline succeeded.
 	_ = c.control.SetWriteDeadline(time.Now().Add(c.StreamTime))
 	return c.to.Write(b)
 }

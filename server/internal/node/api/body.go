@@ -19,9 +19,10 @@ const (
 	firstRead  = 4 << 10 // initial buffer size for a request body
 )
 
-// readBody reads a request body within the server's memory budget. It charges for bytes as they
-// arrive rather than for Content-Length, because a client may announce a large body and never send
-// it. The caller must call release when the request is finished, even after an error.
+// readBody reads a request body within the server's memory budget. It counts bytes against the
+// budget as they arrive, instead of reserving Content-Length up front, because a client may
+// announce a large body and never send it. The caller must call release when the request is
+// finished, even after an error.
 func (s *Service) readBody(r *http.Request) (b []byte, release func(), err error) {
 	taken := int64(0)
 	release = func() { s.bodies.Add(-taken) }
@@ -49,8 +50,8 @@ func (s *Service) readBody(r *http.Request) (b []byte, release func(), err error
 	}
 }
 
-// nextSize returns the next buffer size for a body of which received bytes have been read.
-// announced is the Content-Length, or -1 if that is unknown.
+// nextSize returns the size to which the buffer for a request body should grow. received is the
+// number of bytes read so far. announced is the Content-Length, or -1 if that is unknown.
 func nextSize(received, announced int64) int64 {
 	size := max(2*received, firstRead)
 	if announced >= 0 {

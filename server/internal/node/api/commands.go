@@ -21,7 +21,8 @@ import (
 var opList = machine.OpList.String()
 
 // parseCommand validates the encoded machine.Command or machine.Batch in a.Command, and fills in
-// the other fields of a. text is a.Command as a string, which avoids a copy.
+// the request's other fields. text holds the same bytes as a.Command, and is passed separately to
+// avoid a conversion to string.
 func (s *Service) parseCommand(a *loop.Request, text string) error {
 	a.Kind = raft.InputPropose
 	if err := s.requireMachine("kv"); err != nil {
@@ -72,7 +73,8 @@ func malformed(what string, err error) error {
 	return respond.BadRequest("the " + what + " is malformed: " + err.Error())
 }
 
-// checkBatch validates a batch. It labels a with the key and value of the first write, for tracing.
+// checkBatch validates a batch. For tracing, it copies the key and value of the first write into
+// the request.
 func checkBatch(b *machine.Batch, a *loop.Request) error {
 	switch {
 	case len(b.Writes) == 0:
@@ -121,9 +123,9 @@ func sessionOf(command []byte) (id uuid.UUID, seq uint64) {
 }
 
 // setSession prepares an encoded command for forwarding over HTTP. It sets the session headers,
-// which make the request safe to retry, and returns the command without its machine.Guard prefix.
-// The guard moves to a header, which an older leader ignores. If the guard stayed in the body, an
-// older leader would append it to the log.
+// which make the request safe to retry. It also moves the command's retry guard (a machine.Guard
+// prefix; see retries.go) to a header, and returns the command without it. An older leader ignores
+// the header, whereas it would append the unknown prefix to its log.
 func setSession(h http.Header, command []byte) []byte {
 	command, since, guarded := machine.Unguard(command)
 	if guarded {

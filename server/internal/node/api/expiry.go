@@ -16,8 +16,9 @@ import (
 // ttlName is the query parameter that sets a key's time to live (TTL).
 const ttlName = "ttl"
 
-// ttlParameter parses the TTL in a request's query. A parameter that resembles a TTL is never
-// ignored, even if it is malformed, because the key would then silently never expire.
+// ttlParameter parses the TTL in a request's query. It accepts the parameter's name in any case,
+// and returns an error for a malformed TTL. If such a parameter were ignored, the key would
+// silently never expire.
 func ttlParameter(r *http.Request) (t raft.Time, given bool, err error) {
 	if r.URL.RawQuery == "" {
 		return 0, false, nil
@@ -44,8 +45,9 @@ func ttlParameter(r *http.Request) (t raft.Time, given bool, err error) {
 	return t, true, nil
 }
 
-// checkExpiring validates an encoded write that uses a TTL feature. It rejects malformed writes,
-// expiry commands, which only the leader may create, and state machines without TTL support.
+// checkExpiring validates an encoded write that uses a TTL feature. It returns an error if the
+// write is malformed, if it is an expiry command (only the leader may create those), or if the
+// state machine does not support TTLs.
 func (s *Service) checkExpiring(write []byte) error {
 	switch op := machine.OpOf(write); {
 	case op == machine.OpExpire:

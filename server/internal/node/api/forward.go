@@ -21,9 +21,9 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// These are the grace periods for a response from a leader that has just been deposed.
-// Administrative requests get longer, because a leadership transfer deposes the leader before it
-// responds.
+// These constants set how long a forwarded request keeps waiting for a response after the leader
+// has been deposed. Administrative requests wait longer, because in a leadership transfer the old
+// leader steps down before it responds.
 const (
 	deposedGrace      = 200 * time.Millisecond
 	deposedGraceAdmin = 2 * time.Second
@@ -44,11 +44,12 @@ func (s *Service) serveOrForward(w http.ResponseWriter, r *http.Request, body []
 	}
 }
 
-// doOrForward runs do locally. If do fails with an error that the leader could avoid, it forwards r
-// to the leader and returns the leader's response. The response is nil if do succeeded.
+// doOrForward calls the function do, which handles the request locally. If do fails for a reason
+// that would not apply on the leader, doOrForward forwards r to the leader and returns the leader's
+// response. The response is nil if do succeeded.
 //
 // A request is forwarded at most one hop. If the leader is replaced before it responds, the request
-// is retried with the new leader, provided that it is idempotent or was never sent.
+// is retried with the new leader, provided that the request is idempotent or was never sent.
 func (s *Service) doOrForward(ctx context.Context, r *http.Request, body []byte,
 	do func(context.Context) error) (*leaderResponse, error) {
 	var unknownErr error // set once a forwarded write may have been applied
@@ -80,9 +81,10 @@ func (s *Service) doOrForward(ctx context.Context, r *http.Request, body []byte,
 	}
 }
 
-// reachedMachine reports whether a status shows that a write reached the state machine. The state
-// machine deduplicates retries, so such a status also settles the outcome of earlier attempts. Any
-// other status describes only the last attempt.
+// reachedMachine reports whether an HTTP status shows that a write reached the state machine. The
+// state machine answers a retry with the result of the original write, so such a status is also the
+// outcome of any earlier attempts. After any other status, an earlier attempt may still have been
+// applied.
 func reachedMachine(status int) bool {
 	return status == http.StatusOK || status == http.StatusNotFound
 }
@@ -148,8 +150,8 @@ func (s *Service) timeout(r *http.Request) time.Duration {
 }
 
 // forward sends r to the leader and reads the response. sent reports whether the request may have
-// reached the leader. If the context from Node.LeaderContext is canceled first, err is that
-// context's cause.
+// reached the leader. If the leader is deposed or stops responding first, err is the cause that
+// Node.LeaderContext reports.
 func (s *Service) forward(ctx context.Context, r *http.Request, leader raft.NodeID,
 	body []byte) (remote *leaderResponse, sent bool, err error) {
 	leaderCtx := s.Node.LeaderContext(leader)

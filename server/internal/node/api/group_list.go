@@ -17,8 +17,9 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// The list of Raft groups is stored in the first group's key-value store, so it is replicated to
-// every server, including older versions. Clients can neither write nor list these keys.
+// The list of Raft groups is stored under reserved keys in the first group's key-value store. It is
+// therefore replicated to every server, even to servers that run an older version. Clients can
+// neither write nor list these keys.
 
 // listPrefix and listEnd delimit the range of keys that hold the list of groups. Each key includes
 // the cluster's UUID, so a cluster restored from a backup ignores the original cluster's groups.
@@ -115,7 +116,7 @@ func (s *Service) addGroupLocal(ctx context.Context, g wire.GroupRequest) error 
 			"the first one runs --machine kv; here, name them with --groups at all servers"}
 	}
 	if _, _, err := s.read(ctx, &loop.Request{Kind: raft.InputRead, Op: opList,
-		// read barrier for KnownGroups
+		// The result is unused. This linearizable read ensures that KnownGroups is up to date.
 		Command: machine.List{Prefix: listPrefix}.Encode()}); err != nil {
 		return err
 	}
@@ -178,9 +179,9 @@ func (s *Service) checkGroupSupport(members []raft.NodeID) error {
 	return nil
 }
 
-// ServeAddGroup returns the handler for POST /v1/groups. check validates the request and fills in
-// defaults. added waits until the new group is usable on this server, and returns the response
-// body.
+// ServeAddGroup returns the handler for POST /v1/groups. The callback check validates the request
+// and fills in defaults. The callback added waits until the new group is usable on this server, and
+// returns the response body.
 func (s *Service) ServeAddGroup(check func(*wire.GroupRequest) error,
 	added func(context.Context, string) any) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {

@@ -79,8 +79,8 @@ func (s *Service) Do(ctx context.Context, cmd machine.Command) (Place, machine.R
 	return s.do(ctx, cmd, nil)
 }
 
-// do implements Do. If h has a wire.HeaderSince header, do adds the matching machine.Guard to a
-// write.
+// do implements Do. If the command is a write and h contains wire.HeaderSince, do prefixes the
+// write with a retry guard for that index (see retries.go).
 func (s *Service) do(ctx context.Context, cmd machine.Command, h http.Header) (Place,
 	machine.Result, error) {
 	var res machine.Result
@@ -127,8 +127,9 @@ func checkCommand(cmd *machine.Command) error {
 }
 
 // conflict returns the error for a command that the state machine rejected. seq is the command's
-// sequence number, or 0 if it has no session. A command with a session is rejected when a later one
-// has been applied, so an earlier attempt may have succeeded and the outcome is unknown.
+// sequence number, or 0 if it has no session. A command with a session is rejected if the session
+// has already applied a later command. The rejected command may then be a retry of one that
+// succeeded, so its outcome is reported as unknown.
 func conflict(seq uint64, why string) *respond.Problem {
 	p := &respond.Problem{Status: http.StatusConflict, Text: why}
 	if seq != 0 {

@@ -93,8 +93,8 @@ func (s *Service) fromLedger(ctx context.Context, what string,
 }
 
 // ledgerError converts a store error into an API error. The error names the leader, which may still
-// have data that is compacted or unreadable here. It uses the current status, because the log may
-// have been compacted since the read began.
+// have data that is compacted or unreadable here. ledgerError fetches the node's status again,
+// because the log may have been compacted since the read began.
 func (s *Service) ledgerError(what string, err error) error {
 	st := s.Node.Status()
 	switch {
@@ -110,7 +110,8 @@ func (s *Service) ledgerError(what string, err error) error {
 		Text: fmt.Sprintf("%s of the ledger cannot be read here: %v", what, err)}
 }
 
-// pathNumber parses a numeric segment of a URL path. what names the segment in the error message.
+// pathNumber parses a numeric segment of a URL path. The parameter what names the segment in the
+// error message.
 func pathNumber(text, what string, positive bool) (uint64, error) {
 	n, err := strconv.ParseUint(text, 10, 64)
 	if err == nil && (n > 0 || !positive) {

@@ -71,7 +71,9 @@ func (f *ledgerStream) follow(disconnected <-chan struct{}, next raft.Index) {
 		select {
 		case <-changed:
 		case <-beat.C:
-			if f.Node.Status().Leader != 0 { // without a leader, this server may be partitioned
+			// Send no keepalive without a leader. This server may be partitioned, so the client
+			// should time out and try another server.
+			if f.Node.Status().Leader != 0 {
 				f.extendDeadline()
 				_, _ = f.Write([]byte("\n")) // the next Flush reports any error
 			}
@@ -110,6 +112,6 @@ func (f *ledgerStream) send(from raft.Index) (next raft.Index, err error) {
 
 // extendDeadline resets the write deadline, which disconnects a client that stops reading.
 func (f *ledgerStream) extendDeadline() {
-	// supported, since SetReadDeadline succeeded
+	// Ignore the error: the connection supports deadlines, since SetReadDeadline succeeded.
 	_ = f.control.SetWriteDeadline(time.Now().Add(f.StreamTime))
 }

@@ -42,8 +42,9 @@ func (l *ledger) read(i raft.Index, size int) ([]raft.Entry, error) {
 }
 
 // bytes returns up to size contiguous bytes of ledger data, starting at byte offset pos.
-// Configuration entries occupy offsets in the same log, so the result starts after such an entry or
-// ends before it.
+// Configuration entries also occupy byte offsets, but are not ledger data. If pos is inside a
+// configuration entry, the result starts after that entry. The result ends early at the next
+// configuration entry.
 func (l *ledger) bytes(pos uint64, size int) (at Place, data []byte, err error) {
 	if pos < l.base.Pos {
 		return at, nil, store.ErrGone

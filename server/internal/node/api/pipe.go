@@ -29,8 +29,8 @@ type pipeConn struct {
 	slot      *connlimit.Conn // tracks whether the connection is idle
 	header    http.Header     // headers of the websocket handshake
 	ctx       context.Context // canceled when the connection closes
-	capacity  chan struct{}   // signals readLoop that open has decreased
-	wake      chan struct{}   // signals writeLoop that done is not empty
+	capacity  chan struct{}   // signals readLoop that the count of unanswered requests has dropped
+	wake      chan struct{}   // signals writeLoop that responses are ready to send
 
 	mu       sync.Mutex
 	done     []completion
@@ -219,7 +219,8 @@ func (p *pipeConn) discard(all ...completion) {
 	p.release(&l)
 }
 
-// release returns the resources in l to the connection's and the server's limits.
+// release frees the resources that l records, so that they no longer count against the connection's
+// and the server's limits.
 func (p *pipeConn) release(l *usage) {
 	p.slot.End(l.open)
 	p.endRequests(l.admitted)

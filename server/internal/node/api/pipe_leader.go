@@ -45,8 +45,8 @@ func (w *leaderConn) get(ctx context.Context, s *Service,
 	case w.leader == leader && time.Since(w.failed) < leaderDialBackoff:
 		return nil, multiplex.ErrUnsupported
 	}
-	// A dial takes up to three round trips, and the heartbeat timeout is at least one round trip
-	// even on a slow link.
+	// Extend the timeout on a slow link. A dial takes up to three round trips, and the heartbeat
+	// timeout is an upper bound on one round trip.
 	slow := 3 * time.Duration(s.Node.Status().HeartbeatTimeout) * time.Microsecond
 	ctx, cancel := context.WithTimeout(ctx, max(leaderDialTimeout, slow))
 	defer cancel()

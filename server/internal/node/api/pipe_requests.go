@@ -15,8 +15,8 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// submit routes the requests of one frame to the node loop, the leader or the slow path.
-// Consecutive local requests are submitted as one slice, without copying.
+// submit routes each request of a frame to the local node loop, to the leader, or to a goroutine of
+// its own (runSlowPath). Consecutive local requests are submitted as one slice, without copying.
 func (p *pipeConn) submit(requests []multiplex.Request) {
 	refusal := p.admit(requests)
 	st, now := p.Node.Status(), p.Node.Clock()
@@ -52,7 +52,8 @@ func (p *pipeConn) submit(requests []multiplex.Request) {
 		default:
 			if !guardsSupported && p.guarded(a) {
 				plain := withoutGuard(a)
-				// keep in step with usage.size
+				// Adjust the memory accounting, because the request is later released with the size
+				// of the shortened command.
 				p.bodies.Add(int64(len(plain.Command) - len(a.Command)))
 				*a = *plain
 			}
@@ -102,8 +103,8 @@ func (p *pipeConn) admit(requests []multiplex.Request) error {
 	return nil
 }
 
-// decode validates r and converts it into a. It sets a.Tag and a.Command even if it returns an
-// error.
+// decode validates the multiplexed request r, and converts it into the loop.Request that a points
+// to. It sets a.Tag and a.Command even if it returns an error.
 func (p *pipeConn) decode(r *multiplex.Request, a *loop.Request) error {
 	*a = loop.Request{Tag: r.ID, Kind: raft.InputPropose, Command: r.Body, Op: "other"}
 	switch r.Kind {
@@ -157,7 +158,8 @@ func (p *pipeConn) responseFor(f *completion) *multiplex.Response {
 		}
 		a = replyResponse(r, &f.reply)
 	}
-	if p.header.Get(wire.HeaderForwarded) == "" { // the first server measures a forwarded request
+	// a forwarded request is measured by the server that first received it
+	if p.header.Get(wire.HeaderForwarded) == "" {
 		size := max(len(r.Command), len(a.Body))
 		p.Meter.ObserveRequest(r.Op, int64(size), a.Status, p.Node.Age(r))
 	}
@@ -177,7 +179,7 @@ func replyResponse(r *loop.Request, reply *loop.Reply) *multiplex.Response {
 		a.Body = nil
 		return a
 	}
-	if r.Op == opList { // the result is a machine.Page, and the query was validated
+	if r.Op == opList { // a list query was validated earlier, so its result needs no check
 		return a
 	}
 	if machine.Succeeded(reply.Result) {

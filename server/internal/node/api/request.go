@@ -66,7 +66,8 @@ func (s *Service) propose(ctx context.Context, a *loop.Request) (Place, []byte, 
 	return placeOf(&r), r.Result, problemOf(&r)
 }
 
-// request submits a to the node loop and waits for the reply. Any error is a *respond.Problem.
+// request submits a request to the node loop and waits for the reply. Any error is a
+// *respond.Problem.
 func (s *Service) request(ctx context.Context, a *loop.Request) (loop.Reply, error) {
 	if err := s.beginRequests(1); err != nil {
 		return loop.Reply{}, err

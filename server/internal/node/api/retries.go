@@ -14,17 +14,18 @@ import (
 )
 
 // This file supports safe retries of writes. The state machine deduplicates retries by session, but
-// it evicts old sessions. A client therefore sends a guard: a log index that was committed before
-// its first attempt, either in wire.HeaderSince or as a machine.Guard prefix on an encoded write.
-// From that index, the leader can detect that the session may have been evicted in the meantime
-// (raft/machine/eviction.go).
+// it evicts old sessions, and would then apply a late retry a second time. A client therefore sends
+// a retry guard with each write: a log index that was committed before its first attempt. From that
+// index, the state machine can detect that the session may have been evicted since the first
+// attempt (raft/machine/eviction.go). The guard is sent either in wire.HeaderSince or as a
+// machine.Guard prefix on an encoded write.
 
 // MaxPrefixBytes is the maximum number of bytes that the machine.Guard and TTL prefixes add to an
 // encoded write.
 const MaxPrefixBytes = 2 * (1 + binary.MaxVarintLen64)
 
-// IsKV reports whether m is a machine.KV or wraps one. The host supports guarded retries and TTLs
-// only for such a machine.
+// IsKV reports whether m is a machine.KV or wraps one. Retry guards (machine.Guard) and TTLs are
+// supported only for such a state machine.
 func IsKV(m machine.StateMachine) bool {
 	if w, wraps := m.(host.Wrapper); wraps {
 		return IsKV(w.Unwrap())
@@ -36,14 +37,15 @@ func IsKV(m machine.StateMachine) bool {
 // usesKVEncoding reports whether this group's commands use the encoding of machine.KV.
 func (s *Service) usesKVEncoding() bool { return s.Node.Machine.Name() == "kv" }
 
-// guarded reports whether a is a write with a machine.Guard prefix.
+// guarded reports whether the request is a write with a retry guard (a machine.Guard prefix).
 func (s *Service) guarded(a *loop.Request) bool {
 	_, _, guarded := machine.Unguard(a.Command)
 	return guarded && a.Kind == raft.InputPropose && s.usesKVEncoding()
 }
 
-// withGuard prefixes an encoded write with a machine.Guard for the index in the wire.HeaderSince
-// header. It does nothing if the header is missing or the write already has a guard.
+// withGuard prefixes an encoded write with a retry guard (machine.Guard) that holds the index from
+// the wire.HeaderSince header. It does nothing if the header is missing or the write already has
+// the prefix.
 func withGuard(h http.Header, write []byte) ([]byte, error) {
 	text := h.Get(wire.HeaderSince)
 	if _, _, guarded := machine.Unguard(write); guarded || text == "" {
@@ -61,15 +63,15 @@ func withGuard(h http.Header, write []byte) ([]byte, error) {
 	return machine.Guard(raft.Index(since), write), nil
 }
 
-// withoutGuard returns a copy of a with the machine.Guard prefix removed from its command.
+// withoutGuard returns a copy of the request whose command has no machine.Guard prefix.
 func withoutGuard(a *loop.Request) *loop.Request {
 	plain := *a
 	plain.Command, _, _ = machine.Unguard(a.Command)
 	return &plain
 }
 
-// unprefixedSize returns the size of an encoded write without its guard and TTL prefixes, which do
-// not count towards size limits.
+// unprefixedSize returns the size of an encoded write without its machine.Guard and TTL prefixes,
+// which do not count towards size limits.
 func unprefixedSize(write []byte) int {
 	write, _, _ = machine.Unguard(write)
 	if len(write) == 0 || machine.Op(write[0]) != machine.OpTTL {
@@ -79,8 +81,9 @@ func unprefixedSize(write []byte) int {
 	return len(write) - 1 - max(n, 0)
 }
 
-// sessionExpired returns the error for a write whose session may have been evicted. If this was the
-// client's first attempt, it can safely resend the write with applied as the guard index.
+// sessionExpired returns the error for a write whose session may have been evicted. The error
+// carries the server's applied index. If this was the client's first attempt, the client can safely
+// resend the write with that index in wire.HeaderSince.
 func sessionExpired(applied raft.Index) *respond.Problem {
 	return &respond.Problem{Status: http.StatusConflict, Outcome: raft.OutcomeUnknown,
 		Code: wire.WhySessionExpired, Index: applied,

@@ -29,7 +29,7 @@ import (
 type Service struct {
 	Group string // group name; empty for the first group
 	Node  *loop.Node
-	Book  *address.Book // addresses and feature levels of the peers
+	Book  *address.Book // addresses of the peers, and the features that they support
 	Meter *metrics.Meter
 	Guard *authz.Guard
 

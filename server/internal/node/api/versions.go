@@ -13,8 +13,9 @@ import (
 	"github.com/raftarium/raftarium/server/internal/transport/respond"
 )
 
-// helloWait is how long a write waits to learn a member's feature level. Just after a cluster
-// starts, some members have not connected yet.
+// helloWait is how long a write waits to learn which commands a member supports. A member announces
+// that in its handshake (peers.Level), and just after a cluster starts, some members have not
+// connected yet.
 const helloWait = time.Second
 
 // unknownVersion is the error for a member that has not announced its feature level yet.
@@ -23,8 +24,8 @@ type unknownVersion struct{ *respond.Problem }
 // Unwrap returns the underlying Problem.
 func (u unknownVersion) Unwrap() error { return u.Problem }
 
-// awaitVersions is like checkVersions, but waits up to helloWait for members whose level is
-// unknown.
+// awaitVersions is like checkVersions, but waits up to helloWait for members that have not
+// announced their feature level (peers.Level) yet.
 func (s *Service) awaitVersions(ctx context.Context, a *loop.Request) error {
 	err := s.checkVersions(a)
 	if !errors.As(err, &unknownVersion{}) {
@@ -39,7 +40,8 @@ func (s *Service) awaitVersions(ctx context.Context, a *loop.Request) error {
 	return err
 }
 
-// prefixLevel is the first peers.Level that supports guarded retries, TTLs and TTL renewals.
+// prefixLevel is the first peers.Level that supports retry guards (machine.Guard), TTLs and TTL
+// renewals.
 const prefixLevel = 3
 
 // levelOf returns the peers.Level that a server needs to apply a request. It ignores a
@@ -76,7 +78,8 @@ func (s *Service) checkVersions(a *loop.Request) error {
 		return err
 	}
 	if st.Leader != 0 {
-		// An older leader does not check what is forwarded to it, so this server must.
+		// An older leader does not check the members' versions for a command that is forwarded to
+		// it, so this server must check before forwarding.
 		if err := s.checkLeaderVersion(st.Leader, a); err != nil {
 			return err
 		}
@@ -85,7 +88,8 @@ func (s *Service) checkVersions(a *loop.Request) error {
 		switch err := s.requireLevel(id, needed); {
 		case err == nil:
 		case st.Role != raft.Leader:
-			// the leader may know the member's level
+			// Have the request forwarded to the leader, which may know the member's version even if
+			// this server does not.
 			return respond.Refused(raft.WhyNotLeader, st.Leader)
 		default:
 			return err
@@ -94,8 +98,9 @@ func (s *Service) checkVersions(a *loop.Request) error {
 	return nil
 }
 
-// checkLeaderVersion returns an error if the leader is too old to be forwarded the command. Level 1
-// writes need no check, because the first release lacks their routes and so rejects them.
+// checkLeaderVersion returns an error if the leader's version is too old for the command. Commands
+// below prefixLevel need no check. A leader that is too old for those lacks the HTTP routes on
+// which they are forwarded, and so rejects them by itself.
 func (s *Service) checkLeaderVersion(leader raft.NodeID, a *loop.Request) error {
 	if s.levelOf(a) < prefixLevel {
 		return nil

@@ -20,9 +20,9 @@ import (
 
 const watchPath = "/v1/watch"
 
-// KeyWatches routes key watch requests for any group to watches, and all other requests to next.
-// The web UI's public websocket uses the same path, so the two are distinguished by their query
-// parameters.
+// KeyWatches returns a handler that passes requests to watch keys, in any Raft group, to the
+// handler watches, and all other requests to next. The web UI's websocket uses the same URL path as
+// key watches, so the two are distinguished by their query parameters.
 func KeyWatches(watches, next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if watchesKeys(r) {

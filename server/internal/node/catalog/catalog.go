@@ -33,7 +33,8 @@ type Founding struct {
 	Machine string        `json:"machine"`
 	Members []raft.NodeID `json:"members"` // the voters, sorted
 	// Boots holds the boot number of each member that was running when the group was added. A
-	// member that is still in that boot and has no data for the group is new to it, and has not
+	// server's boot number grows with each restart. If a member has no data for the group but still
+	// has this boot number, it has not restarted since, so it is new to the group and cannot have
 	// lost data.
 	Boots map[raft.NodeID]uint32 `json:"boots,omitempty"`
 }
@@ -49,8 +50,8 @@ func CheckName(name string) error {
 	return nil
 }
 
-// ID returns the UUID of a group. The first group has the cluster's UUID, and those of the others
-// are derived from it and from their names.
+// ID returns the UUID of a group. The first group has the cluster's UUID. The UUID of any other
+// group is derived from the cluster's UUID and the group's name.
 func ID(cluster uuid.UUID, group string) uuid.UUID {
 	if group == wire.FirstGroup || group == "" {
 		return cluster
@@ -58,8 +59,9 @@ func ID(cluster uuid.UUID, group string) uuid.UUID {
 	return uuid.NewSHA1(cluster, []byte(group))
 }
 
-// Key returns the key that lists a group. It contains the cluster's UUID, so a restored cluster
-// ignores the list that it inherits from the old one.
+// Key returns the key under which a group is recorded in the first group's key-value store. The key
+// contains the cluster's UUID, so a cluster that was restored from a backup ignores the records of
+// the original cluster.
 func Key(cluster uuid.UUID, group string) string {
 	return KeyPrefix + cluster.String() + "/" + group
 }

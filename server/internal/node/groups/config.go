@@ -14,8 +14,8 @@ import (
 	"github.com/raftarium/raftarium/store"
 )
 
-// Config holds the settings of the first group. Those of the additional groups are derived from it.
-// Except for Node, the fields are documented in server.Config.
+// Config holds the settings of the server's first Raft group, from which the settings of the
+// additional groups are derived. Except for Node, the fields are documented in server.Config.
 type Config struct {
 	// Node is the template for a group's node. The group fills in the store, the state machine, the
 	// transport and the metrics.
@@ -29,13 +29,14 @@ type Config struct {
 	Groups         []string
 }
 
-// RaftID returns the ID that the Raft messages of the group with the given UUID carry. It is never
-// zero.
+// RaftID derives, from a group's UUID, the ID that identifies the group in Raft messages. The ID is
+// never zero.
 func RaftID(group uuid.UUID) raft.GroupID {
 	return raft.GroupID(binary.BigEndian.Uint64(group[:8]) | 1)
 }
 
-// forGroup returns the settings of an additional group. boot is the server's incarnation number.
+// forGroup returns the settings of an additional group. boot is the server's boot number, which
+// grows with each restart.
 func (c Config) forGroup(name string, f *catalog.Founding, boot uint32) Config {
 	n := &c.Node
 	c.Cluster = catalog.ID(c.Cluster, name)

@@ -83,8 +83,9 @@ func (g *group) logEmptyDir() {
 }
 
 // awaitNextSecond sleeps until the clock reaches the next full second, and returns that Unix time.
-// A server that has no reliable record of its earlier runs uses this time as its incarnation
-// number. All earlier runs started in an earlier second, so their numbers are lower.
+// A server needs a boot number that is greater than those of its earlier runs. If it has no
+// reliable record of them, it uses this time. The sleep ensures that no earlier run started in the
+// same second.
 func awaitNextSecond(ctx context.Context, clock func() raft.Time) (uint32, error) {
 	next := clock()/raft.Second + 1
 	for left := next*raft.Second - clock(); left > 0; left = next*raft.Second - clock() {

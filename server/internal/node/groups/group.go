@@ -28,7 +28,7 @@ type group struct {
 	cfg     Config
 	machine machine.StateMachine
 	api     *api.Service
-	boot    uint32 // the server's incarnation number, which is the same in all groups
+	boot    uint32 // counts up with each restart of the server; the same in all groups
 	node    *loop.Node
 	image   *raft.Image // the state that was loaded from the store; nil once the node has started
 
@@ -39,8 +39,8 @@ type group struct {
 }
 
 // open opens the store and creates the node from its contents, without starting the node. It calls
-// loaded once the store has been read, and connect to obtain the group's transport. If open fails,
-// it closes the store.
+// the callback loaded once the store has been read, and the callback connect to obtain the group's
+// transport. If open fails, it closes the store.
 func (g *group) open(ctx context.Context, loaded func(),
 	connect func(store.Store) *peers.Peers) (err error) {
 	st, err := g.openStore(ctx)
@@ -57,7 +57,7 @@ func (g *group) open(ctx context.Context, loaded func(),
 		return err
 	}
 	if g.mayHaveLostData(&im) {
-		im.AddDamage(raft.DamageEmpty) // the store has classified all other damage
+		im.AddDamage(raft.DamageEmpty) // the store itself records every other kind of data loss
 	}
 	bodies := store.Bodies{Store: st}
 	if err = bodies.Newest(&im, g.cfg.Node.Raft.KeepBytes); err != nil {
@@ -77,8 +77,8 @@ func (g *group) open(ctx context.Context, loaded func(),
 	return err
 }
 
-// openStore opens the group's store. For the first group it also assigns the server's incarnation
-// number, which must be greater than that of every earlier run.
+// openStore opens the group's store. For the first group it also assigns the server's boot number,
+// which identifies this run and must be greater than that of every earlier run.
 func (g *group) openStore(ctx context.Context) (store.Store, error) {
 	n, first := &g.cfg.Node, g.name == wire.FirstGroup
 	if g.cfg.Store == store.KindMemory {
@@ -128,7 +128,8 @@ func (g *group) newNode(st store.Store, transport *peers.Peers) (*loop.Node, err
 	}
 	c.Raft.Boot, c.Additional = g.boot, g.name != wire.FirstGroup
 	if api.IsKV(g.machine) {
-		// The retry guard and the TTL that precede a command do not count towards its size limit.
+		// A command may be prefixed with a machine.Guard and a TTL, which do not count towards its
+		// size limit.
 		c.Raft.MaxEntry += api.MaxPrefixBytes
 	}
 	c.Raft.QuiesceAfter = 0

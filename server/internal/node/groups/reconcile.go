@@ -144,8 +144,9 @@ func (s *Set) syncMembers(ctx context.Context, wg *sync.WaitGroup) {
 }
 
 // awaitMembersSynced waits until every group has committed the first group's membership, or until
-// the request timeout expires. The response to a membership change is delayed in this way because
-// the operator may stop a removed server as soon as the response arrives.
+// the request timeout expires. The response to a membership change waits for this, because the
+// operator may stop a removed server as soon as the response arrives, and no group may depend on
+// that server by then.
 func (s *Set) awaitMembersSynced(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, s.first.api.Timeout)
 	defer cancel()
@@ -161,7 +162,7 @@ func (s *Set) awaitMembersSynced(ctx context.Context) {
 	}
 }
 
-// diff returns the membership change that turns the configuration has into want.
+// diff returns the membership change that turns the first configuration into the second.
 func diff(has, want *raft.Configuration) (c raft.Change) {
 	for _, id := range want.Voters {
 		if !slices.Contains(has.Voters, id) {

@@ -3,7 +3,7 @@
 //
 // Every server runs the first group (wire.FirstGroup), and may run additional groups. Each group
 // has its own log, state machine and leader. All groups share the server's port, peer connections,
-// address book and incarnation number.
+// address book and boot number (which grows with each restart).
 //
 // The first group is the source of truth for the others. Its key-value store holds the catalog of
 // groups (see package catalog), and its membership is the membership that every group should have.
@@ -58,9 +58,9 @@ func New(cfg *Config, service *api.Service) *Set {
 }
 
 // Open recovers all groups from their stores without starting them, and returns the first group's
-// node. That group uses the state machine m, or Config.Machine if m is nil. Open sets the store and
-// the incarnation number in transport, and calls loaded once the first group's store has been read.
-// If Open fails, it closes all stores.
+// node. That group uses the state machine m, or Config.Machine if m is nil. Open fills in the store
+// and the boot number of transport, and calls the callback loaded once the first group's store has
+// been read. If Open fails, it closes all stores.
 func (s *Set) Open(ctx context.Context, m machine.StateMachine, transport *peers.Peers,
 	loaded func()) (*loop.Node, error) {
 	s.first.machine = m
@@ -85,8 +85,9 @@ func (s *Set) openAdditional(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	// Only a key-value store can hold the catalog, through which Reconcile adds Config.Groups. With
-	// any other state machine, each server creates these groups directly.
+	// Normally Reconcile creates Config.Groups by adding them to the catalog of groups, which is
+	// stored in the first group. Only a key-value machine can store the catalog. With any other
+	// state machine, each server creates these groups directly.
 	if s.first.machine.Name() != "kv" {
 		for _, name := range cfg.Groups {
 			if known[name] == nil && name != wire.FirstGroup {
@@ -105,7 +106,7 @@ func (s *Set) openAdditional(ctx context.Context) error {
 	return nil
 }
 
-// openGroup recovers or creates an additional group. It neither starts the group nor inserts it.
+// openGroup recovers or creates an additional group. It neither starts the group nor adds it to s.
 func (s *Set) openGroup(ctx context.Context, name string, f *catalog.Founding) (*group, error) {
 	g := &group{name: name, cfg: s.first.cfg.forGroup(name, f, s.first.boot), boot: s.first.boot}
 	// All groups share a disk, so the failure of one group stops the whole server.

@@ -28,9 +28,9 @@ func (p *applyLag) observe(m *raft.Message) {
 	}
 }
 
-// update picks the next goal once the current one has been applied. A leader uses its last log
-// index. If it is deposed, that index may never commit, so the goal is lowered to the new leader's
-// commit index.
+// update sets a new goal index once the current goal has been applied. A follower uses the commit
+// index that it last received, and a leader uses its last log index. If the leader is deposed, its
+// goal may never commit, so update lowers the goal to the new leader's commit index.
 func (p *applyLag) update(now raft.Time, st *raft.Status) {
 	next := p.commit
 	if st.Role == raft.Leader {
@@ -51,8 +51,8 @@ func (p *applyLag) update(now raft.Time, st *raft.Status) {
 // entries.
 func (n *Node) Behind() bool {
 	p, st := &n.applyLag, n.status.Load()
-	// With slow disks or links, a normal commit can exceed maxApplyDelay but not the election
-	// timeout.
+	// Allow at least an election timeout. With slow disks or links, a healthy commit can take
+	// longer than maxApplyDelay, but not longer than the election timeout.
 	late := n.Clock()-raft.Time(p.since.Load()) > max(maxApplyDelay, st.ElectionTimeout)
 	return !p.caughtUp.Load() || late && st.Applied < raft.Index(p.goal.Load())
 }

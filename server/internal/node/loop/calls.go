@@ -95,8 +95,8 @@ func (n *Node) SetCut(done <-chan struct{}, c *wire.Cut) bool {
 	return n.Do(done, func(now raft.Time) { n.setCut(now, c) })
 }
 
-// setCut applies c, and records a trace event for each link direction that changed. The cut also
-// applies to connections that are opened later.
+// setCut replaces the set of links that fault injection has cut, and records a trace event for each
+// link direction that changed. A cut also applies to connections that are opened later.
 func (n *Node) setCut(now raft.Time, c *wire.Cut) {
 	change := func(cut map[raft.NodeID]bool, want []raft.NodeID, record func(id raft.NodeID)) {
 		for _, id := range sortedIDs(cut, want) {
@@ -123,8 +123,8 @@ func sortedIDs(m map[raft.NodeID]bool, list []raft.NodeID) []raft.NodeID {
 	return slices.Compact(ids)
 }
 
-// applyInitialCut applies the link cuts configured at startup. It records no events, because no hub
-// is subscribed yet.
+// applyInitialCut applies the link cuts configured at startup. It records no events, because the
+// event stream has no subscribers yet.
 func (n *Node) applyInitialCut(c *wire.Cut) {
 	for _, id := range c.To {
 		n.Peers.Cut[id] = true
@@ -147,10 +147,10 @@ func newLeadership(leader raft.NodeID) *leadership {
 	return &leadership{leader, ctx, end}
 }
 
-// LeaderContext returns a context that is canceled when requests forwarded to leader should be
-// abandoned. The cause is ErrDeposed if another server has become the leader, or
-// peers.ErrPingTimeout if leader has stopped responding. It returns nil if leader is not the last
-// known leader.
+// LeaderContext returns a context that is canceled when requests forwarded to the given leader
+// should be abandoned. The cause is ErrDeposed if another server has become the leader, or
+// peers.ErrPingTimeout if the leader has stopped responding. LeaderContext returns nil if the given
+// server is not the last known leader.
 func (n *Node) LeaderContext(leader raft.NodeID) context.Context {
 	if n.Quiescent() {
 		n.Post(n.unquiesce) // resume election timeouts, in case the leader is dead

@@ -8,9 +8,9 @@ import (
 	"github.com/raftarium/raftarium/raft/machine"
 )
 
-// Copy is a point-in-time view of a node, for a backup. It consists of the state machine as of
-// After, plus the log entries after that up to Last. For a ledger, those entries are the data. For
-// other state machines, the range is empty.
+// Copy is a point-in-time view of a node, for a backup. It consists of the state machine at the log
+// position in the After field, plus the following log entries up to Last. A ledger keeps its data
+// in those log entries. For other state machines, there are no such entries.
 type Copy struct {
 	After raft.Mark
 	Last  raft.Index

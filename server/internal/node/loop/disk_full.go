@@ -10,9 +10,9 @@ import (
 
 // Deleting keys frees no disk space until a smaller snapshot is durable and the log before it has
 // been compacted. A node therefore declares its disk full while the next snapshot still fits, and
-// from then on accepts only deletes. This normally leaves the store's emergency reserve untouched.
-// If the reserve is used anyway, because other programs fill the disk, deletes are accepted while
-// three quarters of it remain.
+// from then on accepts only deletes. This normally leaves the store's reserve untouched, which is
+// disk space that is preallocated for emergencies. If the reserve is used anyway, because other
+// programs fill the disk, deletes are accepted as long as three quarters of the reserve remain.
 
 // spaceLevel classifies free disk space by the kinds of writes that the node still accepts.
 type spaceLevel uint8
@@ -23,9 +23,9 @@ const (
 	spaceExhausted              // only writes that Raft cannot do without
 )
 
-// minFree is the disk space that must remain free in addition to the next snapshot, in bytes. The
-// log grows while the snapshot is written, and the store does not let a snapshot fill the disk.
-// Small disks use a lower value.
+// minFree is the disk space that must remain free in addition to the size of the next snapshot, in
+// bytes. The margin is needed because the log grows while the snapshot is written, and because the
+// store rejects a snapshot that would fill the disk. Small disks use a lower value.
 const minFree = 5 << 20
 
 // spaceSaver is a store with a mode that minimizes its disk usage; see store.File.Thrift.
@@ -50,7 +50,7 @@ type diskState struct {
 // spaceSample is one measurement of the disk's free space.
 type spaceSample struct {
 	size, free uint64
-	full       bool      // the store has used its reserve, and free is what remains of it
+	full       bool      // the disk has filled up; free is what remains of the emergency reserve
 	low        bool      // free space barely covers the next snapshot
 	last       raft.Mark // end of the log at the time of the sample
 }
@@ -82,8 +82,9 @@ func (n *Node) sampleSpace(r reserver) (low bool) {
 	return sample.low
 }
 
-// classify returns the current space level and, for spaceDeletesOnly, the maximum size of a
-// snapshot that can be accepted from the leader. full is whether the store has used its reserve.
+// classify returns the current space level. For spaceDeletesOnly, spare is the maximum size of a
+// snapshot that can be accepted from the leader. The parameter full is true if the store has
+// started to use its emergency reserve.
 func (s *diskState) classify(st *raft.Status, full bool) (level spaceLevel, spare uint64) {
 	sample := s.sample.Load()
 	if sample == nil || full && !sample.full {
@@ -128,7 +129,9 @@ func (n *Node) reclaimSpace(now raft.Time) {
 	if sample == nil || !sample.low {
 		return
 	}
-	if n.space.level == spaceDeletesOnly && st.Full { // otherwise it was just reported
+	// Update the core's limit on the size of incoming snapshots. If st.Full is still false,
+	// updateSpaceLevel has only just passed that limit to the core.
+	if n.space.level == spaceDeletesOnly && st.Full {
 		_, spare := n.space.classify(st, sample.full)
 		n.host.Short(now, spare)
 	}

@@ -40,8 +40,9 @@ func (n *Node) watchLeader() {
 		n.Peers.Book.Save()
 		n.saveHistory()
 		st := *n.status.Load()
-		// A removed server may keep reporting its last leader forever. A joining server is not a
-		// member yet either, but its status keeps changing while it catches up.
+		// A server that was removed from the cluster may keep reporting its last leader forever, so
+		// treat a non-member as leaderless. The exception is a joining server, which is recognized
+		// by its status changing as it catches up.
 		outside := !isMember(&st) && st == last
 		last = st
 		elapsed := time.Since(since).Round(time.Second)

@@ -52,11 +52,11 @@ type Node struct {
 	disk     *diskWorker
 	Recorder *stream.Recorder // streams trace events to hubs
 	reporter *reporter
-	stats    turnStats // statistics of the current turn
+	stats    turnStats // statistics of the current iteration of the loop
 
 	now         raft.Time
 	waiting     map[raft.Ref]*Request
-	toFlush     []Replier // repliers to flush at the end of this turn
+	toFlush     []Replier // repliers to flush at the end of this iteration
 	drops       []dropped
 	cutFrom     map[raft.NodeID]bool
 	lastWrite   raft.WriteID // the last write submitted to the store
@@ -137,9 +137,9 @@ func (n *Node) receive(l *letter) {
 	}
 }
 
-// mustDefer reports whether a read arrived after this turn sampled the clock, and so must wait for
-// the next turn. Otherwise the leader's lease would be checked against a stale time, which could be
-// arbitrarily old if the process was suspended.
+// mustDefer reports whether a read must wait for the next iteration of the loop, because it arrived
+// after this iteration read the clock. Otherwise the leader's lease would be checked against a
+// stale time, which could be arbitrarily old if the process was suspended.
 func (n *Node) mustDefer(r *Request) bool { return r.Kind == raft.InputRead && r.Arrived > n.now }
 
 // startRequest submits a request to the host, and tracks it until the reply.
@@ -181,8 +181,8 @@ func (n *Node) saved(id raft.WriteID, err error) {
 	n.updateSpaceLevel(n.now)
 }
 
-// step runs the core on the inputs of this turn. It then publishes the results: dropped messages,
-// the new status, replies and events.
+// step runs the core on the inputs of this iteration of the loop. It then publishes the results:
+// dropped messages, the new status, replies and events.
 func (n *Node) step() {
 	n.reportProgress()
 	if n.Raft.QuiesceAfter > 0 && n.mustStayAwake() {

@@ -8,9 +8,9 @@ import "github.com/raftarium/raftarium/raft"
 // Quiescent reports whether the group is idle and has stopped sending heartbeats.
 func (n *Node) Quiescent() bool { return n.status.Load().Quiescent }
 
-// connectionLost wakes the group from quiescence because a peer connection has closed. It does so
-// even if the group is awake, because a heartbeat that asks it to quiesce may still be in the
-// mailbox.
+// connectionLost wakes the group from quiescence because a peer connection has closed. The wake-up
+// is queued even if the group is awake now, because an earlier heartbeat in the mailbox may be
+// about to quiesce the group.
 func (n *Node) connectionLost() {
 	if n.Raft.QuiesceAfter > 0 {
 		n.Post(n.unquiesce)
@@ -19,9 +19,9 @@ func (n *Node) connectionLost() {
 
 func (n *Node) unquiesce(raft.Time) { n.host.Unquiesce() }
 
-// mustStayAwake reports whether the group must not quiesce, because a browser is displaying it or
-// fault injection has cut one of its links. A cut leaves the connection open, so only missed
-// heartbeats can reveal it.
+// mustStayAwake reports whether the group must not quiesce, because a browser is displaying the
+// group or fault injection has cut one of its links. A cut leaves the connection open, so the group
+// can detect a cut only through missed heartbeats.
 func (n *Node) mustStayAwake() bool {
 	for _, cuts := range []map[raft.NodeID]bool{n.Peers.Cut, n.cutFrom} {
 		for _, cut := range cuts {

@@ -18,8 +18,8 @@ type reporter struct {
 	id       raft.NodeID
 	log      *slog.Logger
 	meter    *metrics.Meter
-	slowTurn time.Duration // log loop iterations that take longer: they delay heartbeats
-	slowSync time.Duration // log disk writes that take longer: they can cause elections
+	slowTurn time.Duration // a longer loop iteration is logged, because it delays heartbeats
+	slowSync time.Duration // a longer disk write is logged, because it can cause an election
 	campaign *campaign     // the election in progress, or nil
 	isLeader bool
 	leader   raft.NodeID // the leader that was last logged
@@ -79,8 +79,8 @@ func (r *reporter) saved(entries, bytes int, write, sync time.Duration) {
 	}
 }
 
-// snapshotSaved records that a snapshot is durable. making is the time spent serializing the state
-// machine, and saving the time spent writing to disk.
+// snapshotSaved records that a snapshot is durable. The parameter making is the time spent
+// serializing the state machine, and the parameter saving is the time spent writing to disk.
 func (r *reporter) snapshotSaved(ref *raft.SnapshotRef, making, saving time.Duration) {
 	r.meter.SnapshotMade.Observe(making.Seconds())
 	r.meter.SnapshotSaved.Observe(saving.Seconds())

@@ -117,8 +117,8 @@ var errQuit = errors.New("the node is stopping")
 
 // throttleQuantum is how long a snapshot writer works before it sleeps for an equal time. The 50%
 // duty cycle leaves CPU and disk bandwidth for the node loop, log fsyncs and other processes.
-// Longer sleeps would force the state machine to copy more data on write while the snapshot is
-// open.
+// Longer sleeps would keep the snapshot open for longer, and the state machine must copy any data
+// that is modified in that time (copy-on-write).
 const throttleQuantum = time.Millisecond
 
 // throttledWriter throttles a snapshot write, and measures serialization time and disk time

@@ -19,7 +19,7 @@ import (
 
 // Config holds a node's settings and dependencies.
 type Config struct {
-	Raft    raft.Config // includes the boot number of this run
+	Raft    raft.Config // includes the boot number, which grows with each restart
 	Store   store.Store
 	Machine machine.StateMachine
 	Peers   *peers.Peers // New sets its callbacks
@@ -67,8 +67,9 @@ func New(c *Config, im *raft.Image) (*Node, error) {
 		n.space.measure = c.Space
 	}
 	if n.isLedger() {
-		// A ledger's data lives only in the log, so only retention may compact it. A follower that
-		// needs compacted entries restarts at the leader's first index.
+		// A ledger's data lives only in the log, so disable periodic snapshots and let only
+		// retention compact the log. A follower that needs compacted entries skips them, and
+		// continues at the leader's first index.
 		opt.SnapshotEvery, cfg.Trailing = 0, 0
 	}
 	n.reporter = newReporter(c, func() raft.Packed { return n.status.Load().Config })

@@ -137,8 +137,9 @@ func (s *scanner) text() ([]byte, bool) {
 	if end >= len(quoted) {
 		return nil, false
 	}
-	// strconv.Unquote is safe for JSON here. Escapes that exist in both Go and JSON have the same
-	// meaning, and Unquote rejects the JSON-only ones, which triggers the fallback.
+	// strconv.Unquote is safe for this JSON string. Escapes that exist in both Go and JSON have the
+	// same meaning. Unquote rejects the JSON-only escapes, and Decode then falls back to
+	// encoding/json.
 	text, err := strconv.Unquote(string(quoted[:end+1]))
 	*s = quoted[end+1:]
 	return []byte(text), err == nil

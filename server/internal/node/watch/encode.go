@@ -50,9 +50,9 @@ func (e *Encoder) Lines() []byte { return e.lines }
 // Reset discards the lines and keeps their memory.
 func (e *Encoder) Reset() { e.lines = e.lines[:0] }
 
-// appendText finishes a JSON field whose name has been started, and appends its value. Like
-// wire.Text, it writes valid UTF-8 as a string. Anything else is written as base64, with "Base64"
-// added to the field name.
+// appendText completes a JSON field. b must end with the field's name, without the closing quote.
+// Like wire.Text, appendText writes a valid UTF-8 value as a string. It writes any other value as
+// base64, and adds "Base64" to the field name.
 func appendText(b, text []byte) []byte {
 	if !utf8.Valid(text) {
 		return append(base64.StdEncoding.AppendEncode(append(b, `Base64":"`...), text), '"')

@@ -2,9 +2,9 @@
 //
 // The node loop publishes the machine's History, which is immutable, and never waits for a watcher.
 // A dispatcher goroutine matches each new change once against the watched keys and prefixes, and
-// notifies only the watchers that it concerns. These then read the History themselves, at their own
-// pace. There are no queues: a watcher is a position in the History, and one that is too slow finds
-// that its position is no longer retained.
+// notifies only the matching watchers. Each watcher then reads the History at its own pace. There
+// are no queues: a watcher is just a position in the History. A watcher that is too slow gets an
+// error, because the changes at its position have been discarded.
 package watch
 
 import (
@@ -99,7 +99,8 @@ func (f *Feed) dispatch() {
 		return
 	}
 	// Changes were discarded before they were dispatched, for example because a snapshot was
-	// installed. Any watcher may have missed one, so wake all of them to detect the gap.
+	// installed. Any watcher may have missed a change, so wake all watchers to let them detect the
+	// gap.
 	f.cursor = machine.Cursor{Next: h.Last + 1}
 	for _, table := range []map[string][]*Watcher{f.keys, f.prefixes} {
 		for _, watchers := range table {
@@ -116,7 +117,9 @@ func (f *Feed) Watch(filter Filter, from raft.Index) (*Watcher, error) {
 	if f.watchers.Load() >= int64(f.maxWatchers) {
 		return nil, ErrTooMany
 	}
-	if f.watchers.Add(1) == 1 { // the dispatcher does not run while there are no watchers
+	// The dispatcher does not run while there are no watchers, so the first watcher must bring the
+	// feed's cursor up to date.
+	if f.watchers.Add(1) == 1 {
 		f.cursor = machine.Cursor{Next: f.history.Load().Last + 1}
 	}
 	w := &Watcher{feed: f, filter: filter, ready: make(chan struct{}, 1),

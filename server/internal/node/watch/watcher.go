@@ -26,8 +26,9 @@ type Watcher struct {
 	filter Filter
 	ready  chan struct{}
 
-	// The feed's mutex guards these fields. While pending is false, no change between this cursor
-	// and the feed's matches the filter. That is how an idle watcher keeps up without running.
+	// The feed's mutex guards these fields. While pending is false, no change between the watcher's
+	// cursor and the feed's cursor matches the filter. The watcher can then skip to the feed's
+	// cursor, so it does not fall behind while it is idle.
 	cursor  machine.Cursor
 	pending bool
 }

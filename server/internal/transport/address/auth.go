@@ -18,9 +18,10 @@ func (b *Book) LearnAuthMethod(id raft.NodeID, usedHMAC bool) {
 	b.dirty = true
 }
 
-// NeedsSecret reports whether the peer at addr requires the cluster secret as a bearer token,
-// because that is how it last authenticated itself. The secret is never sent to other peers, since
-// an impostor could be listening at the address.
+// NeedsSecret reports whether the peer at addr must be sent the cluster secret itself, as a bearer
+// token. That is the case only if the peer last authenticated itself with a bearer token, as older
+// versions do. The secret is never sent to any other peer, since an impostor could be listening at
+// its address.
 func (b *Book) NeedsSecret(addr string) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -54,9 +54,10 @@ func (c *contact) switchTo(source Source, addr string) {
 	c.candidates[source], c.source, c.moved = addr, source, false
 }
 
-// record stores a candidate address. It switches to that address if an administrator set it or no
-// address is known yet. While connections are failing, it also switches if the address comes from
-// the peer itself or from the source that is in use.
+// record stores a candidate address. It also switches to that address if an administrator set it,
+// or if no address is known yet. While connections to the peer are failing, record switches in two
+// more cases: if the peer itself announced the address, or if the address comes from the same
+// source as the address in use.
 func (c *contact) record(source Source, addr string) {
 	switch {
 	case source == FromAdmin, c.address() == "", c.lastErr != nil && source == FromPeer:

@@ -22,9 +22,10 @@ const fileName = "addresses"
 // maxFileSize is the maximum size of the addresses file, in bytes.
 const maxFileSize = MaxServers * (2*maxLength + 100)
 
-// savedPeer is one entry of the addresses file. Address is the last working address, and is empty
-// if only the Level is known. Peers is the address that --peers or --joined specified at the time
-// of saving. Proof is false if the peer does not support HMAC authentication.
+// savedPeer is one entry of the addresses file. Address is the peer's last working address, and is
+// empty if only its feature level (Level) is known. The Peers field holds the address that --peers
+// or --joined specified at the time of saving. The Proof field is false if the peer does not
+// support HMAC authentication.
 type savedPeer struct {
 	Address string `json:"address"`
 	Peers   string `json:"peers,omitempty"`

@@ -12,16 +12,17 @@ import (
 
 // These are the minimum times that a connection must spend in each state before it can be evicted.
 const (
-	// silentAge applies to a connection that has not sent any bytes. It is short because real
-	// clients send immediately, and because the server cannot accept a flood of empty connections
-	// any faster than it evicts them.
+	// silentAge applies to a connection that has not sent any bytes. It can be short, because real
+	// clients send immediately. It must be short, because during a flood of empty connections the
+	// server can accept new connections only as fast as it evicts old ones.
 	silentAge = 20 * time.Millisecond
 	// handshakeAge applies to a connection that has sent some bytes but no complete request.
 	handshakeAge = 250 * time.Millisecond
 	// idleAge applies to a client with no request in progress when another client needs a slot.
 	idleAge = 50 * time.Millisecond
-	// idleAgeAtAccept replaces idleAge when the new connection has not sent a request yet, so that
-	// a flood of empty connections cannot evict active clients.
+	// idleAgeAtAccept replaces idleAge when an idle client would be evicted for a new connection
+	// that has not sent a request yet. It is longer, so that a flood of empty connections cannot
+	// evict active clients.
 	idleAgeAtAccept = time.Second
 	// streamAge applies to a long-running read such as a watch, which the client can resume.
 	streamAge = time.Second

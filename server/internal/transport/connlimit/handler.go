@@ -40,7 +40,8 @@ func (l *Limiter) Handler(next http.Handler) http.Handler {
 }
 
 // essential reports whether r is a peer connection or a health probe. These requests need no client
-// slot, because they finish immediately unless they come from an authenticated peer.
+// slot. An attacker cannot use them to hold connections open, because they finish immediately
+// unless they come from an authenticated peer.
 func essential(r *http.Request) bool {
 	path := r.URL.Path
 	return r.ContentLength == 0 && (path == "/v1/peer" || path == "/healthz" || path == "/readyz")

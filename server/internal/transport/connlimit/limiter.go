@@ -33,8 +33,8 @@ type Limits struct {
 	Total   int // clients, peers, probes and connections with no request yet
 }
 
-// minLimits is the lower bound on Limits. It applies even if the open-file limit is too low for it,
-// because a server must be able to serve some clients.
+// minLimits is the lower bound on Limits. It applies even if it exceeds the process's limit on open
+// files, because a server must be able to serve some clients.
 var minLimits = Limits{Clients: 8, Total: 16}
 
 // Split divides a budget of file descriptors between client slots and headroom for new connections.
@@ -235,8 +235,8 @@ func (l *Limiter) Trim() {
 	}
 }
 
-// CloseIf closes the connections for which revoked returns true, given the Authorization header of
-// their last request.
+// CloseIf calls the predicate revoked with the Authorization header of each connection's last
+// request, and closes the connection if the predicate returns true.
 func (l *Limiter) CloseIf(revoked func(authorization string) bool) {
 	var toClose []*Conn
 	l.mu.Lock()

@@ -62,8 +62,8 @@ var ErrUnsent = errors.New("the request was not sent")
 // upgrade. Either the server is too old, or a proxy does not support websockets.
 var ErrUnsupported = errors.New("the server has no pipe")
 
-// maxWeight limits the total weight of a connection's pending requests. A request weighs its size
-// in bytes plus requestOverhead, so at most a few thousand requests can be pending.
+// maxWeight limits the total weight of a connection's pending requests. The weight of a request is
+// its size in bytes plus requestOverhead. The overhead limits even tiny requests to a few thousand.
 const (
 	maxWeight       = 16 << 20
 	requestOverhead = 4 << 10
@@ -94,12 +94,13 @@ func Dial(ctx context.Context, client *http.Client, url string, header http.Head
 	return c, nil
 }
 
-// Cluster returns the cluster ID that the server reported in the handshake. It is empty for
-// releases up to ce07934.
+// Cluster returns the cluster ID that the server reported in the handshake. It is empty for older
+// servers (up to commit ce07934).
 func (c *Conn) Cluster() string { return c.cluster }
 
-// AcceptsGuards reports whether the server accepts writes that are prefixed with a machine.Guard.
-// Support for guards was added in the same release as the cluster ID in the handshake.
+// AcceptsGuards reports whether the server accepts writes with a machine.Guard prefix, which makes
+// late retries safe. Exactly the servers that report a cluster ID in the handshake do, because both
+// features were added in the same release.
 func (c *Conn) AcceptsGuards() bool { return c.cluster != "" }
 
 // Close closes the connection, and fails all pending requests with err.

@@ -28,10 +28,11 @@ type connection struct {
 
 // connections tracks the newest inbound connection from each peer.
 type connections struct {
-	mu       sync.Mutex
-	conns    map[raft.NodeID]connection
-	replaced map[raft.NodeID]incarnation // the last incarnation whose connection was replaced
-	warned   map[string]time.Time        // when each warning was last logged
+	mu    sync.Mutex
+	conns map[raft.NodeID]connection
+	// the last process whose connection was replaced, by server ID
+	replaced map[raft.NodeID]incarnation
+	warned   map[string]time.Time // when each warning was last logged
 }
 
 // maxPeers is the maximum number of peers that can be connected at once.
@@ -40,8 +41,9 @@ const maxPeers = 2 * raft.MaxMembers
 // register records a peer's new connection and closes its previous one. ok is false if too many
 // peers are connected.
 //
-// If two incarnations keep replacing each other's connection, then two processes are running with
-// the same server ID. In that case other is the incarnation that was just replaced.
+// If two processes run with the same server ID, they keep replacing each other's connection. When
+// register detects that, the result other identifies the process whose connection was just
+// replaced.
 func (c *connections) register(id raft.NodeID, conn connection) (other *incarnation, ok bool) {
 	old, other, ok := c.replace(id, conn)
 	if old.Conn != nil {
@@ -78,7 +80,8 @@ func (c *connections) connected() []raft.NodeID {
 	return slices.Sorted(maps.Keys(c.conns))
 }
 
-// Boots returns the boot number (incarnation) of this server and of each connected peer.
+// Boots returns the boot number of this server and of each connected peer. A server's boot number
+// grows with each restart.
 func (p *Peers) Boots() map[raft.NodeID]uint32 {
 	p.inbound.mu.Lock()
 	defer p.inbound.mu.Unlock()

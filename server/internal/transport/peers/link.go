@@ -73,8 +73,8 @@ func (l *link) resendHello() {
 // enqueue queues a message without blocking. It returns 0, or the reason for dropping the message.
 func (l *link) enqueue(m raft.Message) trace.DropWhy { return l.enqueueAfter(m, &l.last) }
 
-// enqueueAfter is like enqueue, but uses last as the last log index sent. Each Raft group tracks
-// that index separately.
+// enqueueAfter is like enqueue, but takes a pointer to the last log index sent to the peer. Each
+// Raft group that shares the link tracks its own index.
 func (l *link) enqueueAfter(m raft.Message, last *raft.Index) trace.DropWhy {
 	if !l.up.Load() {
 		return trace.DropClosed
@@ -94,8 +94,8 @@ func (l *link) enqueueAfter(m raft.Message, last *raft.Index) trace.DropWhy {
 // errWrongSecret means that the peer rejected this server's cluster secret.
 var errWrongSecret = errors.New("it has a different secret: all members need the same one")
 
-// errNoHMAC means that the peer does not support HMAC authentication. This server sends it the
-// plain secret only after the peer has connected and presented that secret itself.
+// errNoHMAC means that the peer does not support HMAC authentication. This server sends the plain
+// secret to such a peer only after the peer has connected and presented the secret itself.
 var errNoHMAC = errors.New("it has an older version, which needs the secret itself: upgrade it, " +
 	"or let it connect to this server first")
 

@@ -9,9 +9,9 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// A server maintains links to the members of its current configuration, and to any server that has
-// connected to it, since that server may have a newer configuration. Unless stated otherwise, the
-// methods in this file must be called on the node loop.
+// A server maintains links to the members of its current configuration. It also maintains a link to
+// any other server that has connected to it, because that server may be a member of a newer
+// configuration. Unless stated otherwise, the methods in this file must be called on the node loop.
 
 // lingerTime is how long the link to a removed server stays open, so that the server can learn that
 // its removal was committed.

@@ -18,7 +18,7 @@ func TestSmallMessagesPassLargeOnes(t *testing.T) {
 	}{
 		{&raft.AppendEntries{PrevIndex: 7}, false},
 		{&raft.AppendEntries{PrevIndex: 7, Entries: entries}, false},
-		// the follower would reject it if it overtook the entries
+		// the follower would reject this heartbeat if it overtook the entries
 		{&raft.AppendEntries{PrevIndex: 9}, false},
 		{&raft.AppendEntries{PrevIndex: 7}, true}, // a heartbeat at an acknowledged index
 		{&raft.AppendEntries{}, true},

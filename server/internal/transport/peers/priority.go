@@ -95,12 +95,12 @@ const (
 	maxReusedBuffer = 256 << 10 // larger encoding buffers are not reused
 )
 
-// mayOvertake reports whether m may be delivered before messages that were sent earlier. last is
-// the last log index sent to the peer; mayOvertake updates it.
+// mayOvertake reports whether m may be delivered before messages that were sent earlier. The
+// parameter last is the last log index sent to the peer, and mayOvertake updates it.
 //
-// Log entries and snapshot chunks must stay in order. So must an empty AppendEntries that follows
-// the last entries sent: if it arrived first, the follower would reject it and the leader would
-// resend the entries. Replies to these messages also stay in order, because a later reply
+// Log entries and snapshot chunks must stay in order. So must an empty AppendEntries that refers to
+// the last entries sent: if it arrived before them, the follower would reject it and the leader
+// would resend the entries. Replies to these messages also stay in order, because a later reply
 // supersedes an earlier one.
 func mayOvertake(m *raft.Message, last *raft.Index) bool {
 	switch b := m.Body.(type) {

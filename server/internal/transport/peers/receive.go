@@ -33,8 +33,9 @@ const (
 // helloTimeout is how long a peer may take to send its hello after connecting.
 const helloTimeout = 5 * time.Second
 
-// legacyQuiescence starts the text frames with which older servers negotiate quiescence. They are
-// ignored: an older leader quiesces only if every member agrees, so it keeps sending heartbeats.
+// legacyQuiescence is the prefix of the text frames with which older servers negotiate quiescence.
+// This server ignores those frames. That is safe: an older leader quiesces only if every member
+// agrees, so it just keeps sending heartbeats.
 var legacyQuiescence = []byte(`{"rest":`)
 
 var errShutdown = errors.New("the server is shutting down")

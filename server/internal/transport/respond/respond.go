@@ -21,7 +21,7 @@ type Problem struct {
 	Text    string
 	Outcome raft.Outcome // OutcomeUnknown if the request may still take effect
 	Why     raft.Reason  // the Raft core's reason, if any
-	Code    string       // overrides Why in the JSON, as with wire.WhySessionExpired
+	Code    string       // if set, replaces the Why field in the JSON; see wire.WhySessionExpired
 	Leader  raft.NodeID  // the leader known to this server, or 0
 	Retry   bool         // the same request may succeed shortly
 	// Index, Term and Pos (the byte offset in the ledger) give the log position at which a read
@@ -41,7 +41,8 @@ func (p *Problem) Error() string { return p.Text }
 // BadRequest returns a status 400 error for a malformed request.
 func BadRequest(text string) *Problem { return &Problem{Status: http.StatusBadRequest, Text: text} }
 
-// NotAllowed returns a status 405 error. what names the resource, and allowed lists its methods.
+// NotAllowed returns a status 405 error. The parameter what names the resource, and allowed lists
+// the methods that the resource supports.
 func NotAllowed(r *http.Request, what, allowed string) *Problem {
 	return &Problem{Status: http.StatusMethodNotAllowed, Allow: allowed, Text: Quote(r.Method) +
 		" is not allowed for " + what + "; use " + allowed}

@@ -20,10 +20,11 @@ import (
 // PingInterval is the time between two pings.
 const PingInterval = time.Second
 
-// These constants set how many ping intervals may pass with no traffic from the remote end. A ping
-// queues after any data sent before it, which delays its pong. So if pongs are the only traffic
-// from the remote end, a sender applies the higher limit while largeBacklog bytes or more are in
-// flight.
+// maxMissedFast and maxMissedSlow set how many ping intervals may pass with no traffic from the
+// remote end. A sender (see ForSender) normally uses maxMissedFast, and all other roles use
+// maxMissedSlow. A sender also uses maxMissedSlow if the remote end sends no pings of its own and
+// at least largeBacklog bytes are in flight. The sender's pings then queue after that data, which
+// delays the pongs.
 const (
 	maxMissedFast = 3
 	maxMissedSlow = 10
@@ -75,8 +76,8 @@ func ForSender() *Keepalive { return &Keepalive{role: sender, interval: PingInte
 func ForReceiver() *Keepalive { return &Keepalive{role: receiver, interval: PingInterval} }
 
 // ForServer returns a Keepalive for the end that accepts the connection and sends most of the data,
-// to a client that only responds to pings. Nothing waits for a reconnect, so it uses the longer
-// timeout.
+// to a client that only responds to pings. It uses the longer timeout (maxMissedSlow), because no
+// queued messages are waiting for a new connection.
 func ForServer() *Keepalive { return &Keepalive{role: server, interval: PingInterval} }
 
 // ForStream returns a Keepalive for the end that streams data to a client that pings but may read
@@ -95,8 +96,9 @@ func ForBrowser(r *http.Request) *Keepalive {
 }
 
 // OnPing implements the OnPingReceived callback of the websocket options, and reports whether to
-// reply with a pong. A sender does not reply, and relies on its own pings instead. Its pong would
-// queue after the data being written, and the library closes the connection if that takes too long.
+// reply with a pong. A sender (see ForSender) does not reply, because its pong would queue after
+// the data being written, and the library closes the connection if a pong is blocked for too long.
+// The sender's own pings show the remote end that it is alive.
 func (h *Keepalive) OnPing(context.Context, []byte) bool {
 	h.pinged.Store(true)
 	h.MarkAlive()

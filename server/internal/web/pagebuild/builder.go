@@ -43,8 +43,9 @@ func (b *builder) done() bool {
 	return err == nil
 }
 
-// nextStep is used for progress reports. When scripts/build-wasm prints a file name with one of
-// these prefixes, it has moved on to the WebAssembly program that the value describes.
+// nextStep is used for progress reports. scripts/build-wasm prints the name of each WebAssembly
+// file that it has finished. The keys are prefixes of those names, and each value describes the
+// program that is built next.
 var nextStep = map[string]string{
 	"stage-":  "the engine, which simulates",
 	"engine-": "the kit, which reads recordings",
