@@ -30,10 +30,9 @@ func TestTwoRunsSideBySide(t *testing.T) {
 			eval[int](b, `document.querySelectorAll("tbody tr").length`) > 0
 	})
 	for k := range 2 {
-		if eval[int](b, `document.querySelectorAll("iframe")[%d].contentDocument.querySelectorAll(
-			"node-layer [data-ringed]").length`, k) == 0 {
-			t.Errorf("frame %d rings nobody", k+1)
-		}
+		// Each frame draws the rings in its own next animation frame, after the verdict is shown.
+		b.waitFor("both frames mark the servers that differ", `document.querySelectorAll("iframe")[%d]
+			.contentDocument.querySelector("node-layer [data-ringed]")`, k)
 	}
 	b.shot("compare")
 	eval[any](b, `document.querySelector("input[type=range]").value = 100000,

@@ -57,12 +57,13 @@ func (v visitor) leaveStep(s courseStep) {
 	}
 }
 
-// TestTheCourseIsFinishedWithOneDevice goes from the first screen to the end of the course.
+// TestTheCourseIsFinishedWithOneDevice goes from the welcome screen to the end of the course, in the
+// smallest supported windows. TestTheCourseCopesWithTheUnexpected covers the mouse.
 func TestTheCourseIsFinishedWithOneDevice(t *testing.T) {
 	for _, c := range []struct {
 		device        string
 		width, height int
-	}{{"touch", 360, 740}, {"touch", 844, 390}, {"keyboard", 1366, 625}, {"mouse", 1920, 1080}} {
+	}{{"touch", 360, 740}, {"touch", 844, 390}, {"keyboard", 1366, 625}} {
 		t.Run(fmt.Sprintf("%s-%dx%d", c.device, c.width, c.height), func(t *testing.T) {
 			v := newVisitor(t, served(t).url+"/", c.device, c.width, c.height)
 			v.waitFor("the stage is drawn", `document.querySelector("#stage[data-drawn]")`)

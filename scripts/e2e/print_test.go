@@ -38,8 +38,10 @@ func TestAScenarioIsPrinted(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := os.WriteFile("../../_shots/print.pdf", pdf, 0o644); err != nil {
-		t.Fatal(err)
+	if *saveShots {
+		if err := os.WriteFile("../../_shots/print.pdf", pdf, 0o644); err != nil {
+			t.Fatal(err)
+		}
 	}
 	if n := bytes.Count(pdf, []byte("/Type /Page\n")); n < 2 {
 		t.Errorf("it takes %d pages, and the rest is cut off", n)
