@@ -36,7 +36,7 @@ site: ## the page as files for any web host, no server needed, in the folder SIT
 test: ## everything that CI judges; as root on Debian it installs what is missing
 	bash scripts/check.sh
 
-quick: ## what needs no browser: format, vet, layers, style, unit tests
+quick: ## format, vet, structure tests and short unit tests
 	bash scripts/check.sh --quick
 
 e2e: dev-page build ## the page in a real browser: ARGS=-shots saves screenshots in _shots

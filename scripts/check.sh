@@ -1,10 +1,9 @@
 #!/usr/bin/env bash
-# The one judge: people and CI run this file. With --quick it leaves out what needs a browser or a
-# race detector. A test that is skipped because the machine lacks something fails the run, except
-# with --quick or ALLOW_SKIPS=1.
+# Runs all checks; both developers and CI use this script. A test that is skipped because the machine
+# lacks something fails the run, unless ALLOW_SKIPS=1. With --quick it only checks the formatting,
+# vets, and runs the structure tests and the short unit tests of the main module.
 set -euo pipefail
 cd "$(dirname "$0")/.."
-quick=${1:-}
 export CGO_ENABLED=0
 # With the same flags everywhere, also in the builds that tests start, each package is compiled once.
 # -trimpath lets the cache serve other checkouts too, such as those of earlier releases.
@@ -33,22 +32,36 @@ report_skips() {
 	fi
 }
 
-step "what this machine needs"
-if [ "$quick" = "--quick" ]; then
-	ALLOW_SKIPS=1
-	bash scripts/prerequisites.sh curl python3 node --optional git ruff mypy
-else
-	bash scripts/prerequisites.sh curl chromium python3 node ${ALLOW_SKIPS:+--optional} git npm gcc \
-		nginx ip compose kubectl promtool systemd-analyze ruff mypy
+step "format"
+unformatted=$(gofmt -l internal raft store server viz wasm static scripts)
+if [ -n "$unformatted" ]; then
+	printf 'not formatted (gofmt -w them):\n%s\n' "$unformatted" >&2
+	exit 1
 fi
 go build -o bin/gotest ./scripts/internal/gotest
+
+if [ "${1:-}" = --quick ]; then
+	step "vet"
+	go vet ./...
+	step "structure tests and short unit tests"
+	# The tests of these packages build and run whole programs.
+	slow='/(scripts/(build-wasm|deploy|docs|e2e|install|released?)|server/(cmd/raftarium|supervisor))$'
+	# Many of the other tests mostly wait for timers, so run four packages at once.
+	GOROOT=$(go env GOROOT) gotest -short -p 4 $(go list ./... | grep -vE "$slow")
+	step "the quick checks have passed; make test runs the rest"
+	exit 0
+fi
+
+step "what this machine needs"
+bash scripts/prerequisites.sh curl chromium python3 node ${ALLOW_SKIPS:+--optional} git npm gcc \
+	nginx ip compose kubectl promtool systemd-analyze ruff mypy
 
 # What the race detector runs need not run without it too. It would find nothing in server/wire and
 # store/simtest, which start no goroutines, and would make them ten times slower. The lab's tests run
 # without it too, because they compile WebAssembly, which takes ten times as long under it.
 packages=$(go list ./... | grep -vE '/scripts/(tidy|e2e)$')
 raced=
-if [ "$quick" != "--quick" ] && CGO_ENABLED=1 go build runtime/cgo 2>/dev/null; then
+if CGO_ENABLED=1 go build runtime/cgo 2>/dev/null; then
 	raced=$(grep -E '/raftarium/(server|store)(/|$)' <<<"$packages" |
 		grep -vE '/(wire|simtest)$|/server/internal/lab(/|$)')
 	packages=$(grep -vxF "$raced" <<<"$packages")
@@ -56,23 +69,14 @@ if [ "$quick" != "--quick" ] && CGO_ENABLED=1 go build runtime/cgo 2>/dev/null; 
 	raced=$(grep /store <<<"$raced"; grep -v /store <<<"$raced")
 fi
 
-step "format"
-unformatted=$(gofmt -l internal raft store server viz wasm static scripts)
-if [ -n "$unformatted" ]; then
-	printf 'not formatted (gofmt -w them):\n%s\n' "$unformatted" >&2
-	exit 1
-fi
-
 # The cluster under faults mostly waits, so the next steps run beside it. None of them listens on a
 # port, which could be that of a server that is down at the moment.
-if [ "$quick" != "--quick" ]; then
-	step "start a real cluster under faults"
-	go build -o bin/soak ./scripts/soak
-	go build -o bin/soaked ./server/cmd/raftarium
-	bin/soak -program bin/soaked -for 2m >bin/soak.log 2>&1 &
-	soak=$!
-	trap 'kill $soak 2>/dev/null || true' EXIT
-fi
+step "start a real cluster under faults"
+go build -o bin/soak ./scripts/soak
+go build -o bin/soaked ./server/cmd/raftarium
+bin/soak -program bin/soaked -for 2m >bin/soak.log 2>&1 &
+soak=$!
+trap 'kill $soak 2>/dev/null || true' EXIT
 
 step "vet, for the server and for the page"
 go vet ./...
@@ -98,15 +102,13 @@ step "the same schedules through etcd's core (a module of its own)"
 step "what make bench-live calculates (a module of its own)"
 (cd scripts/bench-live && go vet . && gotest .)
 
-if [ "$quick" != "--quick" ]; then
-	step "a second of fuzzing for what takes in bytes (make fuzz takes its time)"
-	bash scripts/fuzz.sh 1 raft raft/trace server/wire store
+step "a second of fuzzing for what takes in bytes (make fuzz takes its time)"
+bash scripts/fuzz.sh 1 raft raft/trace server/wire store
 
-	step "the result of two minutes of a real cluster under faults"
-	wait $soak || { cat bin/soak.log; exit 1; }
-	trap - EXIT
-	cat bin/soak.log
-fi
+step "the result of two minutes of a real cluster under faults"
+wait $soak || { cat bin/soak.log; exit 1; }
+trap - EXIT
+cat bin/soak.log
 
 step "unit tests"
 gotest $packages
@@ -115,12 +117,6 @@ step "programs that use other Raft libraries, and their adapters (modules of the
 for module in etcdraft hashicorpraft example; do
 	(cd server/adapter/$module && go vet ./... && gotest ./...)
 done
-
-if [ "$quick" = "--quick" ]; then
-	report_skips
-	step "quick: the browser and the race detector were left out"
-	exit 0
-fi
 
 step "the race detector, where there are goroutines"
 if [ -n "$raced" ]; then
