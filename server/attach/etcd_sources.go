@@ -110,8 +110,8 @@ func (c *Cluster) reconcile() {
 		if s.at, s.others = c.addresses.urlFor(&c.members[i]); s.at != "" {
 			urls = append(urls, s.at)
 		}
-		// With relays, the member list comes from the peer ports that the user named, so the URLs
-		// in the list may receive the password.
+		// With relays, the member list comes from peer ports that the user named explicitly. Those
+		// ports are trusted, so it is safe to send the password to the URLs that they list.
 		if c.relays != nil {
 			c.etcd.Trust(s.at)
 		}

@@ -153,8 +153,9 @@ func (b *pen) labelSets() {
 	}
 }
 
-// rowsLabel returns the position of a set's label: on the top edge of the first set, and on the
-// bottom edge of the second.
+// rowsLabel returns the position of the label for one of two outlined sets of servers, such as the
+// old and the new voters of a joint configuration. The label of set 0 is on its outline's top edge,
+// and the label of set 1 is on its bottom edge.
 func (b *pen) rowsLabel(which int, places []int, text string) Point {
 	r := b.rowsBox(which, places[0], places[len(places)-1])
 	x := r.x + r.hw - (width(text, max(b.noteSize(), theme.TextSmall), true)/2+22)*b.k

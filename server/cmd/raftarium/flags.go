@@ -37,8 +37,8 @@ func machineFlag(cmd *cobra.Command, to *string) {
 }
 
 func lazyFlag(cmd *cobra.Command, to *bool) {
-	cmd.Flags().BoolVar(to, "lazy-replication", false, "under load, send writes to followers "+
-		"beyond the fastest majority in batches, up to 5 ms later")
+	cmd.Flags().BoolVar(to, "lazy-replication", false, "under load, send writes immediately only "+
+		"to the fastest quorum; other followers get them in batches, up to 5 ms later")
 }
 
 func leaseFlag(cmd *cobra.Command, to *bool) {
@@ -65,9 +65,9 @@ func logger(level string) *slog.Logger {
 // retainFlags registers the flags that limit how much data a ledger retains.
 func retainFlags(cmd *cobra.Command, bytes *uint64, age *time.Duration) {
 	f := cmd.Flags()
-	f.Uint64Var(bytes, "retain-bytes", 0, "`bytes` of the newest ledger bodies to keep; older "+
-		"ones may be removed; 0 keeps all")
-	f.DurationVar(age, "retain-age", 0, "remove ledger bodies that are older than this, e.g. "+
+	f.Uint64Var(bytes, "retain-bytes", 0, "keep at least this many `bytes` of the newest "+
+		"ledger entries; older ones may be removed; 0 keeps all")
+	f.DurationVar(age, "retain-age", 0, "remove ledger entries that are older than this, e.g. "+
 		"72h; 0 keeps all")
 }
 

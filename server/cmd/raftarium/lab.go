@@ -74,10 +74,10 @@ func labCommand() *cobra.Command {
 	f.StringVar(&o.Record, "record", "", "write a failing run to a `file` as a recording")
 	f.StringVar(&o.Mapping, "mapping", "", "`file` that names the fields of the program's messages")
 	f.BoolVar(&o.Target.Step, "step", false, "COMMAND speaks the step protocol")
-	f.BoolVar(&o.Target.RealTime, "real-time", false, "run COMMAND in real time, without a shim")
+	f.BoolVar(&o.Target.RealTime, "real-time", false, "run COMMAND in real, not virtual, time")
 	f.StringVar(&o.listen, "listen", "127.0.0.1:0", "`address` of the web UI; port 0 is any free "+
 		"port")
-	f.BoolVar(&o.NoPage, "no-page", false, "exit after a verdict, instead of serving the web UI")
+	f.BoolVar(&o.NoPage, "no-page", false, "exit after the result, instead of serving the web UI")
 	f.StringVar(&o.skeleton, "new", "", "write a starter program in a `language`: python or "+
 		"javascript")
 	return cmd

@@ -59,10 +59,11 @@ func readCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "read INDEX",
 		Short: "Print a ledger entry, or follow the ledger from an index",
-		Long: paragraphs("Print the body of the ledger entry at an index, byte for byte; on a "+
-			"terminal a line break follows. The exit status is 1 if there is no such entry.",
+		Long: paragraphs("Print the body of the ledger entry at an index, byte for byte. A "+
+			"newline is added only if the output is a terminal. The exit status is 1 if there is "+
+			"no such entry.",
 			"With --follow, also print all later entries as they are committed, each followed "+
-				"by a line break, until Ctrl-C. 'read 0 --follow' starts at the oldest retained "+
+				"by a newline, until Ctrl-C. 'read 0 --follow' starts at the oldest retained "+
 				"entry.", ledgerHelp),
 		Example: `  raftarium read 5
   raftarium read 0 --follow`,

@@ -48,7 +48,7 @@ func listCommand() *cobra.Command {
 	}
 	o.flags(cmd)
 	f := cmd.Flags()
-	f.BoolVar(&o.values, "values", false, "print the value after each key and a tab")
+	f.BoolVar(&o.values, "values", false, "also print each value, separated from its key by a tab")
 	f.Uint32Var(&o.limit, "limit", 0, "print at most this `number` of keys; 0 prints all")
 	f.BoolVar(&o.stale, "stale", false, "read from one server without a quorum; the result may "+
 		"be out of date")

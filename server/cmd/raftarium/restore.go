@@ -73,7 +73,7 @@ func restoreCommand() *cobra.Command {
 	f.StringVar(&r.fromNode, "from-node", "", "restore from this data `directory` of a server, "+
 		"instead of a backup")
 	f.Var(&r.lost, "lost", "with --from-node: `ids` of permanently lost servers whose addresses "+
-		"the directory lacks, e.g. 1,3")
+		"are not stored in the directory, e.g. 1,3")
 	jsonFlag(cmd, &r.asJSON)
 	return cmd
 }

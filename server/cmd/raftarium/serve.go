@@ -112,7 +112,8 @@ func (o *serveOptions) flags(cmd *cobra.Command) {
 	groupsFlag(cmd, &o.groups)
 	retainFlags(cmd, &o.retainBytes, &o.retainAge)
 	f.StringVar(&o.secretFile, "secret-file", "", "`file` with the secret that all servers share")
-	f.StringVar(&o.tokenFile, "token-file", "", "`file` with the token for administrators")
+	f.StringVar(&o.tokenFile, "token-file", "", "`file` with the token that clients and "+
+		"administrators must send")
 	rotationFlags(cmd, &o.readToken, &o.grace)
 	tlsFlags(cmd, &o.files, "this server's certificate `file`; enables TLS, which all servers "+
 		"must then use; needs --tls-key; 'raftarium certs' creates the files",

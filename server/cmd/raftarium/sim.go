@@ -70,7 +70,7 @@ func simCommand() *cobra.Command {
 		"where nodes save their state; with memory, a killed node loses all; browser is like file")
 	machineFlag(cmd, &o.cfg.Machine)
 	choiceFlag(cmd, &o.cfg.Scenario, "scenario", o.cfg.Scenario, sim.Scenarios(),
-		"load and timing of the run")
+		"preset for the client load and the network timing")
 	f.BoolVar(&o.faults, "faults", false, "add random faults: crashes, pauses, cut links, lost "+
 		"messages")
 	f.BoolVar(&o.json, "json", false, "print the result as JSON")

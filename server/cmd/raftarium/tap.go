@@ -14,15 +14,15 @@ import (
 func tapCommand() *cobra.Command {
 	var o attachOptions
 	cmd := &cobra.Command{
-		Use:   "tap ANNOUNCED=LISTENS...",
+		Use:   "tap ADVERTISED=LISTEN...",
 		Short: "Show each message between the members of an etcd test cluster",
 		Long: paragraphs("Proxy the peer traffic of an etcd cluster, version 3.4 or later, and "+
 			"show every message in the web UI, where you can also cut links. Use this only with "+
 			"test clusters: all peer traffic passes through this program, so the members lose "+
 			"contact when it exits.",
-			"Each argument describes one member. This program listens on ANNOUNCED, the address "+
+			"Each argument describes one member. This program listens on ADVERTISED, the address "+
 				"that the member advertises (--initial-advertise-peer-urls), and forwards to "+
-				"LISTENS, the address where the member listens (--listen-peer-urls). A bare port "+
+				"LISTEN, the address where the member listens (--listen-peer-urls). A bare port "+
 				"means localhost. Peer URLs with TLS are not supported.",
 			"docs/etcd.md explains how to route a running cluster through the proxy."),
 		Example: `  raftarium tap 12380=2380 22380=22381 32380=32381

@@ -26,8 +26,8 @@ func (d *driver) holdSnapshotCopy(leader, follower raft.NodeID) raft.NodeID {
 	return d.awaitLeader(0)
 }
 
-// staleSnapshot delivers a duplicate snapshot after the follower's log has grown past its last
-// index.
+// staleSnapshot delivers a duplicate of a snapshot after the follower has appended entries beyond
+// the snapshot's last index.
 func staleSnapshot(d *driver, leader raft.NodeID) {
 	follower := d.randomServer(leader)
 	leader = d.holdSnapshotCopy(leader, follower)

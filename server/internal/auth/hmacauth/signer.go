@@ -139,7 +139,7 @@ func (s *Signer) candidates(addr string) []string {
 	return slices.Concat(secrets[i:], secrets[:i])
 }
 
-// prefer makes a secret the first candidate for a server.
+// prefer records which secret to try first when signing requests to addr.
 func (s *Signer) prefer(addr, secret string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -150,9 +150,9 @@ func (p *Plan) Open(ctx context.Context) (*attach.Cluster, error) {
 	return nil, fmt.Errorf("%w\nthese environment variables were used: %s", err, variables)
 }
 
-// OpenRelays parses arguments of the form ANNOUNCED=LISTENS, one for each etcd member. ANNOUNCED is
-// the peer address that the member advertises, and LISTENS is the address on which the member
-// really listens. OpenRelays listens on each advertised address. On failure it closes all
+// OpenRelays parses arguments of the form ADVERTISED=LISTEN, one for each etcd member.
+// ADVERTISED is the peer address that the member advertises, and LISTEN is the address on which the
+// member really listens. OpenRelays listens on each advertised address. On failure it closes all
 // listeners.
 func OpenRelays(args []string) (relays []attach.Relay, err error) {
 	for _, arg := range args {

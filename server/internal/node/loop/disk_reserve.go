@@ -105,9 +105,9 @@ func (n *Node) snapshotFailed(err error) {
 // spaceWarnInterval is how often watchSpace checks the free disk space.
 const spaceWarnInterval = 10 * time.Second
 
-// watchSpace logs a warning when the next snapshot may not fit on the disk. A new snapshot must be
-// written before the old snapshot and the log can be deleted, so the node will soon accept only
-// deletes.
+// watchSpace logs a warning when the next snapshot may not fit on the disk. The log can be
+// compacted only after a new snapshot has been written. To keep space for that snapshot, the node
+// will soon reject all client writes except deletions of keys.
 func (n *Node) watchSpace() {
 	if n.Dir == "" || n.isLedger() { // a ledger's snapshot contains no data
 		return
