@@ -17,7 +17,7 @@ func (b *browser) dare(part string) string {
 func (b *browser) move(name string, server, left int) {
 	b.t.Helper()
 	b.pressDare("[data-move=" + name + "]")
-	eval[any](b, `document.querySelector("node-layer [data-node='%d']").click()`, server)
+	b.click(fmt.Sprintf("node-layer [data-node='%d']", server))
 	b.is(fmt.Sprintf("%d moves are left", left), fmt.Sprintf(
 		`!document.querySelector("dare-card .left").innerText || document.querySelector("dare-card .left")
 			.innerText.startsWith("%d ")`, left))
@@ -25,7 +25,7 @@ func (b *browser) move(name string, server, left int) {
 
 func (b *browser) pressDare(part string) {
 	b.t.Helper()
-	eval[any](b, `document.querySelector("dare-card %s").click()`, part)
+	b.click("dare-card " + part)
 }
 
 func (b *browser) phase(is string) {

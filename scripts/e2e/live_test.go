@@ -144,7 +144,7 @@ func TestAWatcherBringsTheToken(t *testing.T) {
 		t.Error("a page from elsewhere killed a node without the token")
 	}
 	b.click("page-header .watching")
-	b.waitFor("the token is asked for", `!document.querySelector("token-card")?.hidden`)
+	b.waitFor("the token is asked for", `document.querySelector("token-card:not([hidden]) form")`)
 	b.shot("live-token")
 	token, err := os.ReadFile(filepath.Join(a.dir, "token"))
 	if err != nil {

@@ -29,6 +29,17 @@ const startPainting = `import(new URL("stage/frames.js", document.baseURI)).then
 	return new Promise(done => frames.afterFrame(done));
 })`
 
+// phoneShot saves a screenshot at the size of a phone if the tests run with -shots, and then
+// restores the default window size.
+func (b *browser) phoneShot(name string) {
+	b.t.Helper()
+	if *saveShots {
+		b.size(360, 780, 1)
+		b.shot(name)
+		b.size(1280, 800, 1)
+	}
+}
+
 // TestTheCanvasShowsTheServers checks the pixels that WebGL produces.
 func TestTheCanvasShowsTheServers(t *testing.T) {
 	b := visit(t, served(t), "?nodes=3&seed=5&theme=light")

@@ -25,9 +25,7 @@ func TestAScenarioAsksWhatWillCome(t *testing.T) {
 		return b.asked("#asked-text") == "Who leads term 1?"
 	})
 	b.shot("question")
-	b.size(360, 780, 1)
-	b.shot("question-360")
-	b.size(1280, 800, 1)
+	b.phoneShot("question-360")
 	answer := func(nth int) {
 		t.Helper()
 		eval[any](b, `document.querySelectorAll("tour-question button")[%d].focus()`, nth)
@@ -49,9 +47,7 @@ func TestAScenarioAsksWhatWillCome(t *testing.T) {
 		t.Error("the focus is lost with the answers")
 	}
 	b.shot("question-told")
-	b.size(360, 780, 1)
-	b.shot("question-told-360")
-	b.size(1280, 800, 1)
+	b.phoneShot("question-told-360")
 	b.click("tour-card .back")
 	b.until("who goes back is asked again", func(state) bool {
 		return b.asked(".verdict") == "" && b.asked("#asked-text") != ""

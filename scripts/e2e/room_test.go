@@ -19,13 +19,11 @@ func TestLogsLeaveRoomForEvents(t *testing.T) {
 				func() bool { return b.roomy() })
 			b.shot(fmt.Sprintf("crowd-%d-%d", nodes, size[0]))
 		}
-		if !eval[bool](b, `(() => {
+		b.is(fmt.Sprintf("the leader's log is in view among %d", nodes), `(() => {
 			const rows = document.querySelector("log-panel .rows").getBoundingClientRect();
 			const row = document.querySelector("log-panel .row[data-leader]").getBoundingClientRect();
 			return row.top >= rows.top - 1 && row.bottom <= rows.bottom + 1;
-		})()`) {
-			t.Errorf("%d nodes: the leader's log is out of sight", nodes)
-		}
+		})()`)
 		b.quiet()
 		b.close()
 	}

@@ -46,9 +46,7 @@ func TestAScenarioIsTakenStepByStep(t *testing.T) {
 		t.Errorf("the address asks for %s", q)
 	}
 	goAstray(b)
-	b.size(360, 780, 1)
-	b.shot("tour-360")
-	b.size(1280, 800, 1)
+	b.phoneShot("tour-360")
 	seeTheBug(b)
 	eval[any](b, `(c => (c.focus(), c.click()))(document.querySelector("tour-card .close"))`)
 	b.until("the card is gone", func(s state) bool {

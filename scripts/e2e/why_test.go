@@ -65,6 +65,8 @@ func TestThePageRunsUntil(t *testing.T) {
 	b.until("the kill is shown again", func(s state) bool { return s.Time < at })
 	b.strike(">")
 	b.until("the leader is shown again", func(s state) bool { return s.Time == at })
+	b.is("so is its explanation", fmt.Sprintf(
+		`/^S%d becomes leader of term/.test(document.querySelector("why-line p").textContent)`, next))
 	b.shot("why-chain")
 	b.click("why-line .before button")
 	b.is("one goes back along the causes", `/^S\d (votes for|would vote)/.test(
