@@ -156,7 +156,7 @@ func (n *Node) restartTimers(why Reason) {
 	}
 }
 
-// notifyLeader tells the leader that this follower needs heartbeats again. The notification has the
+// notifyLeader notifies the leader that this follower needs heartbeats again. The message has the
 // form of a reply to a heartbeat.
 func (n *Node) notifyLeader() {
 	q := &n.quiescence

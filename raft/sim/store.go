@@ -44,8 +44,8 @@ func (c *Config) auditedMachine(m machine.StateMachine) machine.StateMachine {
 	return &audited{StateMachine: kv}
 }
 
-// adaptWrite gives a client's next write a unique value. Sometimes it turns the write into a put or
-// a renewal of expiringKey.
+// adaptWrite assigns a unique value to a client's next write. Sometimes it turns the write into a
+// put or a renewal of expiringKey.
 func (c *Cluster) adaptWrite(cl *client) {
 	cmd := &cl.command
 	cmd.Value = strconv.Itoa(cl.number) + "." + strconv.FormatUint(cl.seq, 10)

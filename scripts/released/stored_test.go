@@ -86,7 +86,7 @@ func TestBackupsAreRestored(t *testing.T) {
 	ledger.hasLedger(1, "/v1")
 }
 
-// hasFirstGroup checks that a server has exactly the keys that release ce07934 wrote to the default
+// hasFirstGroup checks that a server has exactly the keys that release ce07934 wrote to the first
 // Raft group.
 func (c *cluster) hasFirstGroup(id int) {
 	c.t.Helper()

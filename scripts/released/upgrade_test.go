@@ -18,7 +18,7 @@ func TestServersAreUpgradedOneByOne(t *testing.T) {
 }
 
 // upgrade upgrades a cluster from a release and downgrades it again. The client writes to the named
-// Raft group, or to the default group if the name is empty.
+// Raft group, or to the first group if the name is empty.
 func upgrade(t *testing.T, from *release, group string) {
 	old := from.program(t)
 	t.Parallel()

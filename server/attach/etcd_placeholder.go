@@ -14,7 +14,7 @@ import (
 // placeholderID is the etcd member ID of the placeholder node.
 const placeholderID = etcd.ID(math.MaxUint64)
 
-// suffrageFact returns the trace.Fact that tells the UI whether the set of voters is known. The set
+// suffrageFact returns the trace.Fact that reports whether the set of voters is known. The set
 // is unknown while the member list is unavailable (listed is false), and the UI must then not
 // compute a quorum.
 func suffrageFact(listed bool) trace.Fact {

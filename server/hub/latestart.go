@@ -6,7 +6,7 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// detectLateStart tells the safety checker that events are missing, if a node's first frame has
+// detectLateStart reports a gap in the events to the safety checker if a node's first frame has
 // events from before the hub connected. The node replays its events since startup, but the hub may
 // have missed the events of other nodes that caused them. For example, the checker would see a
 // newly joined server receive entries, without having seen a leader create them, and would report a

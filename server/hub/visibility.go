@@ -14,7 +14,7 @@ const (
 	remedyProgram   = "add the URL of its program to the command"
 )
 
-// markPending marks a new member of a polled cluster as "not visible", which tells the web UI that
+// markPending marks a new member of a polled cluster as "not visible", which indicates that
 // the member's state is unknown. The poller clears the mark. Without it, the member would be shown
 // as failed while the first poll is in flight.
 func (h *Hub) markPending(m trace.Member) {

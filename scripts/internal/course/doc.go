@@ -16,7 +16,7 @@
 //	- ANSWER, + ANSWER   a wrong and the right answer to the caption's question
 //	verdict              this step says whether the last question was answered correctly
 //	button LABEL         the step's button; "Next" by default
-//	you COMMAND          a command that the visitor gives, with the button or on the canvas
+//	you COMMAND          a command that the visitor issues, with the button or on the canvas
 //	tap S1 S2            servers that can be tapped to give that command; by default its target
 //	layout ring|rows     the canvas layout, from this step on
 //	hide NAME...         the complete list of hidden elements (scene.ParseHidden), from here on

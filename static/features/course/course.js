@@ -1,7 +1,7 @@
 // The controller of the course (/?course). It tracks the current step and handles the user's
 // actions.
 //
-// Each prerecorded run already contains the commands that its steps ask for. When the user gives
+// Each prerecorded run already contains the commands that its steps ask for. When the user issues
 // the expected command, playback simply continues. Any other command is sent to the simulation and
 // starts a new branch, called a detour, from which the user can return to the step.
 

@@ -19,7 +19,7 @@ var systemFiles = map[string]bool{"lost+found": true, "Thumbs.db": true, "deskto
 
 // Folder returns an error if a directory that is about to become a data directory contains
 // unrelated files. own reports whether a name is one of Raftarium's files. A missing or unreadable
-// directory is accepted here, because opening it later gives a more precise error.
+// directory is accepted here, because opening it later returns a more precise error.
 func Folder(dir string, own func(name string) bool) error {
 	if info, err := os.Stat(dir); err == nil && !info.IsDir() {
 		return fmt.Errorf("--data %s: this is a file, not a directory", dir)

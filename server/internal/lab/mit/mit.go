@@ -126,7 +126,7 @@ func main() {
 `
 
 // seedSetting is a source file that makes rand.Seed a no-op on Go 1.24 and later. In the course's
-// tester all servers share one generator, so even a constant seed gives them different timeouts.
+// tester all servers share one generator, so their timeouts differ even with a constant seed.
 // Here each server has its own generator, and a constant seed would make the timeouts equal.
 const seedSetting = `//go:build go1.24
 

@@ -1,5 +1,5 @@
 // Package respond writes the responses of the HTTP API: JSON values, raw bytes and errors. An API
-// error is a Problem, which carries the HTTP status and tells the client whether the request may
+// error is a Problem, which carries the HTTP status and indicates whether the request may
 // have taken effect and whether to retry.
 package respond
 

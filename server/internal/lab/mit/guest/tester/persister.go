@@ -2,8 +2,8 @@
 
 package tester
 
-// Persister holds the state that survives a restart. It has the methods of every year's version of
-// the course. The lab reads both fields from the module's memory at the end of each step.
+// Persister holds the state that survives a restart. It has the methods of all versions of the MIT
+// 6.5840 labs. After each step, 'raftarium lab' reads both fields from the WebAssembly memory.
 type Persister struct {
 	raftstate []byte
 	snapshot  []byte
