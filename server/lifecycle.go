@@ -101,7 +101,7 @@ func (s *Server) Shutdown(ctx context.Context) error {
 	s.stopBackground()
 	s.background.Wait()
 	s.cfg.Observe(StepRefuse)
-	s.groups.Refuse(ctx)
+	s.groups.Drain(ctx)
 	s.cfg.Observe(StepStepDown)
 	s.groups.StepDown(ctx)
 	s.cfg.Observe(StepDrain)

@@ -72,13 +72,13 @@ func (s *Set) watchCatalog(ctx context.Context) {
 	node := s.first.node
 	var seen raft.Index
 	for ctx.Err() == nil {
-		grown := node.StatusChanged()
+		changed := node.StatusChanged()
 		if applied := node.Status().Applied; applied != seen && s.startMissing(ctx) {
 			seen = applied
 		}
 		if seen == node.Status().Applied {
 			select {
-			case <-grown:
+			case <-changed:
 			case <-ctx.Done():
 			}
 		}

@@ -10,7 +10,7 @@
 // Set.Reconcile applies both.
 //
 // The server calls the methods of a Set in this order: Open, Start, Reconcile, and then, after
-// Reconcile has returned, Refuse, StepDown, Stop, AwaitStreams, Flush and Close.
+// Reconcile has returned, Drain, StepDown, Stop, AwaitStreams, Flush and Close.
 package groups
 
 import (

@@ -10,8 +10,8 @@ import (
 // StepTimeout limits each step of a graceful shutdown, in addition to the caller's context.
 const StepTimeout = 2 * time.Second
 
-// Refuse makes all groups reject new requests, and waits for the requests in flight.
-func (s *Set) Refuse(ctx context.Context) {
+// Drain makes all groups reject new requests, and waits for the requests in flight.
+func (s *Set) Drain(ctx context.Context) {
 	s.parallel(ctx, func(ctx context.Context, g *group) { await(ctx, g.api.Drain()) })
 }
 
