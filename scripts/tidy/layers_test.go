@@ -310,7 +310,7 @@ func TestAdaptersAreSmall(t *testing.T) {
 // TestFolders holds the shape of the house.
 func TestFolders(t *testing.T) {
 	given := []string{"raft", "store", "server", "viz", "wasm", "static", "scripts", "docs",
-		"internal"} // test helpers that both server and scripts import
+		"internal"} // helpers that several of the other folders import; see DECISIONS.md
 	entries, err := os.ReadDir("../..")
 	if err != nil {
 		t.Fatal(err)
