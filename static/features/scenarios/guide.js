@@ -50,7 +50,8 @@ async function named(name, edition) {
 export async function take(name, at = 0, edition = "", search = location.search) {
 	const found = await named(name, edition);
 	if (!found) return false;
-	const tour = { ...found, uri: variedUri(found.uri, search) };
+	// The card waits until the run is open, because playback and answers need its player.
+	const tour = { ...found, uri: variedUri(found.uri, search), opening: true };
 	const before = page.tour;
 	page.tour = tour;
 	const { accepted, why } = await send("open", args({ type: "open", uri: tour.uri }));
@@ -61,7 +62,7 @@ export async function take(name, at = 0, edition = "", search = location.search)
 		toast.say(why);
 		return false;
 	}
-	page.tour = { ...tour }; // a new object makes the card set up the player that was just opened
+	tour.opening = false;
 	board.refresh();
 	notice.hidden = true;
 	carryOut({ type: "tool", tool: "point" }); // what was in the hand is of another run

@@ -44,7 +44,7 @@ class TourCard extends Panel {
 	}
 
 	render(view, page) {
-		const here = page.tour?.uri === view.source.uri.split("#")[0];
+		const here = page.tour?.uri === view.source.uri.split("#")[0] && !page.tour.opening;
 		const before = this.#tour;
 		this.#tour = here ? page.tour : null;
 		this.#stage.update(this.#tour, view);
