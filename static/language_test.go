@@ -19,6 +19,8 @@ import (
 	"github.com/raftarium/raftarium/raft/scenario"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
+
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 // row is a row of features/languages/texts: its English and its text in each other language.
@@ -128,10 +130,7 @@ type translated struct{ Said, Missing []string }
 
 func translate(t *testing.T, file, code string, texts []string) (out translated) {
 	t.Helper()
-	node, err := exec.LookPath("node")
-	if err != nil {
-		t.Skip("there is no node")
-	}
+	node := testenv.Node(t)
 	dir := t.TempDir()
 	script, err := os.ReadFile("testdata/translate.mjs")
 	if err != nil {

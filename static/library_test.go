@@ -5,19 +5,14 @@ import (
 	"os/exec"
 	"path/filepath"
 	"testing"
+
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 // TestLibrary runs the tests in testdata of modules that need no document. It
 // needs Node and is skipped without; the browser tests use the same modules in a page.
 func TestLibrary(t *testing.T) {
-	node, err := exec.LookPath("node")
-	if err != nil {
-		t.Skip("there is no node")
-	}
-	const tooOld = "process.exit(+(parseInt(process.versions.node) < 20))"
-	if exec.Command(node, "-e", tooOld).Run() != nil {
-		t.Skip("these tests need Node.js 20 or later")
-	}
+	node := testenv.Node(t)
 	dir := t.TempDir()
 	if err := os.CopyFS(dir, files); err != nil {
 		t.Fatal(err)
@@ -25,7 +20,7 @@ func TestLibrary(t *testing.T) {
 	if err := os.CopyFS(dir, os.DirFS("testdata")); err != nil {
 		t.Fatal(err)
 	}
-	err = os.WriteFile(filepath.Join(dir, "package.json"), []byte(`{"type":"module"}`), 0o644)
+	err := os.WriteFile(filepath.Join(dir, "package.json"), []byte(`{"type":"module"}`), 0o644)
 	if err != nil {
 		t.Fatal(err)
 	}

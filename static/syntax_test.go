@@ -7,6 +7,8 @@ import (
 	"os/exec"
 	"strings"
 	"testing"
+
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 const parseModules = `
@@ -21,10 +23,7 @@ for (const [name, source] of Object.entries(modules)) {
 
 // TestEveryModuleParses finds syntax errors in modules that the page loads only on demand.
 func TestEveryModuleParses(t *testing.T) {
-	node, err := exec.LookPath("node")
-	if err != nil {
-		t.Skip("node is not installed")
-	}
+	node := testenv.Node(t)
 	modules := map[string]string{}
 	if err := fs.WalkDir(files, ".", func(name string, _ fs.DirEntry, err error) error {
 		if err == nil && strings.HasSuffix(name, ".js") {

@@ -8,6 +8,8 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 // deep panics some calls deep, and tells what it has seen of its callers.
@@ -53,10 +55,7 @@ func main() {
 // A program without its places still collects garbage, grows stacks, recovers, and names the
 // functions in its last words. That another version of Go writes the same table is held by this.
 func TestProgramsRunWithoutTheirLines(t *testing.T) {
-	node, err := exec.LookPath("node")
-	if err != nil {
-		t.Skip("there is no node to run it")
-	}
+	node := testenv.Node(t)
 	dir := t.TempDir()
 	program := filepath.Join(dir, "deep.wasm")
 	if err := os.WriteFile(filepath.Join(dir, "deep.go"), []byte(deep), 0o644); err != nil {

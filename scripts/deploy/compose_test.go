@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"go.yaml.in/yaml/v2"
+
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 // TestContainersFormACluster starts the servers of compose.yaml and restarts them.
@@ -54,7 +56,7 @@ func TestComposeKnowsEachField(t *testing.T) {
 	if exec.Command("docker", "compose", "version").Run() == nil {
 		compose = []string{"docker", "compose"}
 	}
-	installed(t, compose[0])
+	testenv.Program(t, compose[0])
 	if version := output(t, exec.Command(compose[0], append(compose[1:], "version",
 		"--short")...)); strings.HasPrefix(version, "1.") {
 		t.Skipf("compose.yaml needs Compose 2, and this is %s", version)

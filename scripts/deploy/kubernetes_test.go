@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"go.yaml.in/yaml/v2"
+
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 // manifest holds the fields of a Kubernetes object that the tests inspect.
@@ -103,7 +105,7 @@ func TestPodsFormACluster(t *testing.T) {
 // TestKubectlKnowsEachField round-trips the StatefulSet through kubectl, which drops unknown
 // fields. This needs no Kubernetes cluster.
 func TestKubectlKnowsEachField(t *testing.T) {
-	kubectl := installed(t, "kubectl")
+	kubectl := testenv.Program(t, "kubectl")
 	_, set := manifests(t)
 	cmd := exec.Command(kubectl, "set", "image", "--local", "-f", "-", "-o", "json", "raftarium=x")
 	// Some builds of kubectl ask the server for its version first, by default at localhost:8080.

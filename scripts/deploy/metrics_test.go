@@ -15,6 +15,8 @@ import (
 	"testing"
 
 	"go.yaml.in/yaml/v2"
+
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 // rule is a Prometheus alerting or recording rule.
@@ -144,7 +146,7 @@ func metrics(t *testing.T) map[string][]string {
 // TestPrometheusReadsTheQueries runs promtool on the alerts, their unit tests and the dashboard's
 // queries.
 func TestPrometheusReadsTheQueries(t *testing.T) {
-	promtool := installed(t, "promtool")
+	promtool := testenv.Program(t, "promtool")
 	output(t, exec.Command(promtool, "test", "rules", "alerts_test.yaml"))
 	queries, err := yaml.Marshal(rules{[]group{{"dashboard", dashboardQueries(t)}}})
 	if err != nil {

@@ -8,6 +8,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 var (
@@ -76,7 +78,7 @@ func TestMachinesFormACluster(t *testing.T) {
 // TestSystemdKnowsEachSetting runs systemd-analyze, because systemd silently ignores unknown
 // settings.
 func TestSystemdKnowsEachSetting(t *testing.T) {
-	analyze := installed(t, "systemd-analyze")
+	analyze := testenv.Program(t, "systemd-analyze")
 	dir := t.TempDir()
 	unit := filepath.Join(dir, "raftarium.service")
 	// systemd-analyze requires the executable to exist.

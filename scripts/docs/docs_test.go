@@ -13,6 +13,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 //go:embed prelude.sh
@@ -53,11 +55,8 @@ func pages(t *testing.T) []string {
 }
 
 func TestTheCommandsOfThePagesWork(t *testing.T) {
-	for _, needed := range []string{"bash", "curl"} {
-		if _, err := exec.LookPath(needed); err != nil {
-			t.Fatalf("the examples need %s: %v", needed, err)
-		}
-	}
+	testenv.Program(t, "bash")
+	testenv.Program(t, "curl")
 	for _, path := range pages(t) {
 		all := blocks(t, path)
 		t.Run(filepath.Base(path), func(t *testing.T) {

@@ -15,6 +15,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 // forLinux builds the binary for a Linux release. It changes to the repository root, where the
@@ -44,9 +46,7 @@ func output(t *testing.T, cmd *exec.Cmd) string {
 // unpacked builds the Debian package, extracts it with dpkg-deb, and returns the directory.
 func unpacked(t *testing.T, b *binary) (root string) {
 	t.Helper()
-	if _, err := exec.LookPath("dpkg-deb"); err != nil {
-		t.Skip("there is no dpkg-deb to read the package")
-	}
+	testenv.Program(t, "dpkg-deb")
 	var packed bytes.Buffer
 	if err := b.writeDeb(&packed); err != nil {
 		t.Fatal(err)

@@ -16,6 +16,7 @@ raft/say             :
 raft/textfile        : raft/say
 raft                 : raft/quorum raft/rng raft/say
 internal/wordlist    : raft
+internal/testenv     :
 raft/machine         : raft raft/say
 raft/trace           : raft raft/say
 raft/trace/tracetest : raft raft/trace
@@ -147,7 +148,7 @@ scripts/install      :
 scripts/deploy       :
 scripts/released     : server/client
 scripts/docs         :
-scripts/internal/gotest :
+scripts/internal/gotest : internal/testenv
 scripts/internal/harness :
 scripts/internal/relay : raft
 scripts/internal/slowdisk :
@@ -157,7 +158,7 @@ scripts/build-wasm   : scripts/internal/course static raft raft/trace raft/world
 scripts/bench        : raft raft/trace raft/sim raft/check raft/world viz/scene viz/draw viz/theme
 scripts/soak         : scripts/internal/harness scripts/internal/relay scripts/internal/slowdisk scripts/internal/stable raft raft/machine raft/trace raft/check/linear raft/check/told server/wire server/client server/hub server/supervisor
 scripts/bench-lab    :
-scripts/e2e          : raft raft/trace raft/sim server/wire
+scripts/e2e          : raft raft/branch raft/trace raft/sim server/wire
 `
 
 // pure is all of the standard library that code under raft/ may import: no clock, thread, chance,

@@ -14,6 +14,8 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
+
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 // realCluster is a cluster of three real etcd processes.
@@ -23,25 +25,11 @@ type realCluster struct {
 	processes []*exec.Cmd
 }
 
-// etcdProgram returns the path of the etcd binary, from $ETCD or else from $PATH.
-func etcdProgram(t *testing.T) string {
-	t.Helper()
-	program := os.Getenv("ETCD")
-	if program == "" {
-		found, err := exec.LookPath("etcd")
-		if err != nil {
-			t.Skip("this needs an etcd, on the PATH or named by ETCD; scripts/check.sh builds one")
-		}
-		program = found
-	}
-	return program
-}
-
 // startEtcd starts three members. If relays are given, the members advertise the relays' addresses
 // as their peer URLs.
 func startEtcd(t *testing.T, relays ...Relay) *realCluster {
 	t.Helper()
-	program := etcdProgram(t)
+	program := testenv.Etcd(t)
 	c := &realCluster{t: t}
 	ports := freePorts(t, 6)
 	var peers, announced []string

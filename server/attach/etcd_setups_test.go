@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
@@ -34,7 +35,7 @@ type setup struct {
 // TestAttachToRealInstallations attaches to real etcd clusters in common production setups. With -v
 // it logs how long each setup took to show the leader.
 func TestAttachToRealInstallations(t *testing.T) {
-	etcdProgram(t)
+	testenv.Etcd(t)
 	// not t.Parallel: the tests mostly wait, so -parallel should not limit them
 	var wait sync.WaitGroup
 	for name, test := range map[string]func(*testing.T){"plain": testPlain, "hidden": testHidden,

@@ -9,21 +9,9 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-)
 
-// realEtcd returns the path of the etcd binary from $ETCD or the PATH. It skips the test if there
-// is none.
-func realEtcd(t *testing.T) string {
-	t.Helper()
-	if named := os.Getenv("ETCD"); named != "" {
-		return named
-	}
-	found, err := exec.LookPath("etcd")
-	if err != nil {
-		t.Skip("this needs an etcd, on the PATH or named by ETCD; scripts/check.sh builds one")
-	}
-	return found
-}
+	"github.com/raftarium/raftarium/internal/testenv"
+)
 
 // delivered reports whether a message of the given class was sent and delivered in
 // v.events[since:].
@@ -68,7 +56,7 @@ func (v *page) settled() (leader raft.NodeID) {
 // This test injects each fault that the web UI offers into three real etcd processes, and checks
 // the Raft messages that result.
 func TestARealEtcdIsRunAndBroken(t *testing.T) {
-	dir, args := t.TempDir(), []string{"--engine", "etcd", "--etcd", realEtcd(t)}
+	dir, args := t.TempDir(), []string{"--engine", "etcd", "--etcd", testenv.Etcd(t)}
 	p := run(t, dir, args...)
 	v := p.own()
 	leader, began := v.settled(), len(v.events)

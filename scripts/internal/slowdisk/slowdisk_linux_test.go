@@ -9,6 +9,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 // TestMain also acts as the child process. The child reads one system call name per line, makes the
@@ -31,7 +33,8 @@ func startChild(t *testing.T) (d *Disk, call func(name string) time.Duration) {
 	t.Helper()
 	d, err := New()
 	if err != nil {
-		t.Fatal(err)
+		t.Log(err)
+		testenv.Missing(t, "Linux 5.19 or later and permission to install a seccomp filter")
 	}
 	t.Cleanup(d.Close)
 	cmd := exec.Command(os.Args[0])

@@ -21,6 +21,8 @@ import (
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
 	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig/tlstest"
 	"github.com/raftarium/raftarium/server/internal/foreign/connect"
+
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 // planOf returns the connection plan for an attach command line, without connecting. env is a
@@ -160,13 +162,7 @@ func TestEtcdctlVariablesNeverReachAnotherProduct(t *testing.T) {
 // startEtcdWithLogin starts one member with a plain client port and one that requires client
 // certificates. Its own certificate has only the name etcd.test, and root's password is "hu:sh".
 func startEtcdWithLogin(t *testing.T, ca *tlstest.Cert) (plain, encrypted string) {
-	program := os.Getenv("ETCD")
-	if program == "" {
-		var err error
-		if program, err = exec.LookPath("etcd"); err != nil {
-			t.Skip("this needs an etcd, on the PATH or named by ETCD; scripts/check.sh builds one")
-		}
-	}
+	program := testenv.Etcd(t)
 	own := ca.Issue(t, tlstest.Nameless, func(c *x509.Certificate) {
 		c.DNSNames = []string{"etcd.test"}
 	})

@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"github.com/raftarium/raftarium/server/wire"
+
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 // inNamespace is the environment variable that marks the test process inside the network namespace.
@@ -45,7 +47,8 @@ func TestAClusterSurvivesASilentNetwork(t *testing.T) {
 		case strings.Contains(out, "--- FAIL"), strings.Contains(out, "panic: "):
 			t.Errorf("%s", out)
 		case err != nil || !strings.Contains(out, "--- PASS"):
-			t.Skipf("there is no network namespace to test in: %v\n%s", err, out)
+			t.Log(err, out)
+			testenv.Missing(t, "ip, unshare and permission to create a network namespace")
 		}
 		return
 	}

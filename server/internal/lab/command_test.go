@@ -13,6 +13,8 @@ import (
 
 	"github.com/raftarium/raftarium/server/internal/lab/reference"
 	"github.com/raftarium/raftarium/server/internal/lab/report"
+
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 // These tests are not in server/cmd/raftarium because that package is tested under the race
@@ -88,6 +90,7 @@ func findsBug(t *testing.T, command func(...string) *exec.Cmd, cache string) {
 }
 
 func watches(t *testing.T, command func(...string) *exec.Cmd) {
+	testenv.Python(t)
 	dir := t.TempDir()
 	if text, err := command("lab", "--new", "python", dir).CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, text)

@@ -56,7 +56,7 @@ func TestAllProcessesEndWithTheirServerOrProgram(t *testing.T) {
 		t.Run(how, func(t *testing.T) {
 			ctx, cancel := context.WithCancel(t.Context())
 			defer cancel()
-			p, err := open(ctx, script("server.sh"), Options{}, defaultLimits)
+			p, err := open(ctx, script(t, "server.sh"), Options{}, defaultLimits)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -74,7 +74,7 @@ func TestAllProcessesEndWithTheirServerOrProgram(t *testing.T) {
 }
 
 func TestClosingAProgramEndsAStepThatIsWaiting(t *testing.T) {
-	p := openShimmed(t, script("cases.py", "iterate"), defaultLimits)
+	p := openShimmed(t, script(t, "cases.py", "iterate"), defaultLimits)
 	s := boot(t, p, step.Boot{})
 	go p.Close()
 	s.send("busy").wantFailure(step.Exited, "the lab has stopped", "", "")
@@ -84,7 +84,7 @@ func TestClosingAProgramEndsAStepThatIsWaiting(t *testing.T) {
 }
 
 func TestAServerInRealTimeIsSuspendedWhileItIsNotStepped(t *testing.T) {
-	s, pids := withChild(t, mustOpen(t, script("server.sh"), Options{}, defaultLimits))
+	s, pids := withChild(t, mustOpen(t, script(t, "server.sh"), Options{}, defaultLimits))
 	awaitState(t, "T", pids...)
 	s.now += 10 * raft.Millisecond
 	if s.send("ping").await(2); s.failure != nil {

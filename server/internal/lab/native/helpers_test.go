@@ -5,15 +5,15 @@ import (
 	"encoding/json"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/internal/lab/step"
+
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 // cacheDir is shared by all tests, so that Python compiles the shim once.
@@ -36,20 +36,15 @@ func TestMain(m *testing.M) {
 	os.Exit(status)
 }
 
-// python3 returns the path of the real interpreter, because python3 may be a slow wrapper script.
-var python3 = sync.OnceValue(func() string {
-	out, err := exec.Command("python3", "-c", "import sys; print(sys.executable)").Output()
-	if err != nil {
-		return "python3" // Open will report the missing interpreter
-	}
-	return strings.TrimSpace(string(out))
-})
-
 // script returns the command for a program in testdata.
-func script(name string, args ...string) []string {
-	interpreter := map[string]string{".py": python3(), ".sh": "sh"}[filepath.Ext(name)]
-	if interpreter == "" {
-		interpreter = "node"
+func script(t testing.TB, name string, args ...string) []string {
+	t.Helper()
+	interpreter := "sh"
+	switch filepath.Ext(name) {
+	case ".py":
+		interpreter = testenv.Python(t)
+	case ".cjs", ".mjs":
+		interpreter = testenv.Node(t)
 	}
 	return append([]string{interpreter, filepath.Join("testdata", name)}, args...)
 }
@@ -99,7 +94,7 @@ func sharedCases(t *testing.T, file string) *program {
 	t.Helper()
 	if sharedPrograms[file] == nil {
 		opt := Options{CacheDir: cacheDir}
-		p, err := open(context.Background(), script(file, "iterate"), opt, defaultLimits)
+		p, err := open(context.Background(), script(t, file, "iterate"), opt, defaultLimits)
 		if err != nil {
 			t.Fatal(err)
 		}

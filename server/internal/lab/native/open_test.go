@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/server/internal/lab/step"
 )
 
@@ -57,7 +58,7 @@ func TestCommandsAreMatchedWithShims(t *testing.T) {
 }
 
 func TestAMissingCommandGetsOneSentenceWithTheRemedy(t *testing.T) {
-	interpreter := python3()
+	interpreter := testenv.Python(t)
 	script := writeFile(t, "raft.py", "", 0o600)
 	plain := writeFile(t, "server", "", 0o600)
 	ruby := writeFile(t, "raft.rb", "#!/usr/bin/env ruby\n", 0o700)
@@ -89,9 +90,9 @@ func TestAProgramThatDoesNotStartIsAnErrorInTheInterpretersWords(t *testing.T) {
 		opt                        Options
 		want                       []string
 	}{
-		{python3(), "a.py", "\ndef f(:\n", Options{},
+		{testenv.Python(t), "a.py", "\ndef f(:\n", Options{},
 			[]string{`a.py", line 2`, "^", "SyntaxError"}},
-		{"node", "a.mjs", "\nlet let\n", Options{}, []string{"a.mjs:2", "^", "SyntaxError"}},
+		{testenv.Node(t), "a.mjs", "\nlet let\n", Options{}, []string{"a.mjs:2", "^", "SyntaxError"}},
 		{"sh", "a.sh", "echo hello; exit 4", Options{},
 			[]string{"before it answered init (exit status 4)", "hello"}},
 		{"sh", "a.sh", "echo hello; read a; read b", Options{},
@@ -121,7 +122,7 @@ func TestWhatAShimCannotRunFallsBackToRealTime(t *testing.T) {
 		"it failed under the shim: AssertionError": "import io, sys\n" +
 			"assert isinstance(sys.stdin, io.TextIOWrapper)\n",
 	} {
-		command := []string{python3(), writeFile(t, "a.py", code+pythonEcho, 0o600)}
+		command := []string{testenv.Python(t), writeFile(t, "a.py", code+pythonEcho, 0o600)}
 		p := mustOpen(t, command, Options{}, defaultLimits)
 		if info := p.Info(); !info.RealTime || info.Mode != "in real time, because "+reason {
 			t.Errorf("got %+v, want %q", info, reason)
@@ -132,5 +133,5 @@ func TestWhatAShimCannotRunFallsBackToRealTime(t *testing.T) {
 
 func TestAProgramThatReadsAFileAtItsStartRunsInTheUsersDirectory(t *testing.T) {
 	path := writeFile(t, "a.py", "open('testdata/cases.py')\n"+pythonEcho, 0o600)
-	boot(t, openShimmed(t, []string{python3(), path}, defaultLimits), step.Boot{})
+	boot(t, openShimmed(t, []string{testenv.Python(t), path}, defaultLimits), step.Boot{})
 }

@@ -11,7 +11,7 @@ import (
 )
 
 func TestAProgramWithoutAShimRunsInRealTime(t *testing.T) {
-	p := mustOpen(t, script("server.sh"), Options{}, tight())
+	p := mustOpen(t, script(t, "server.sh"), Options{}, tight())
 	if info := p.Info(); !info.RealTime || !info.Native || !strings.Contains(info.Mode, "because") {
 		t.Errorf("%+v", info)
 	}
@@ -28,7 +28,7 @@ func TestAProgramWithoutAShimRunsInRealTime(t *testing.T) {
 
 // This test checks only lower bounds on wall time, so it also passes on a heavily loaded machine.
 func TestSimulatedTimeNeverRunsFasterThanTheProgramsTime(t *testing.T) {
-	p := mustOpen(t, script("server.sh", "0.2"), Options{}, defaultLimits)
+	p := mustOpen(t, script(t, "server.sh", "0.2"), Options{}, defaultLimits)
 	// The helper boot expects the reply to init in the first step, even though the program starts
 	// slowly. While the second server starts, the first server is not stepped, so its simulated
 	// time falls behind the wall clock.

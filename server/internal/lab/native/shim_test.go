@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/internal/lab/step"
 )
@@ -89,7 +90,7 @@ func TestShimsSupportTheUsualWaysToReadInput(t *testing.T) {
 		for _, way := range ways {
 			t.Run(file+"/"+way, func(t *testing.T) {
 				t.Parallel()
-				s := boot(t, openShimmed(t, script(file, way), defaultLimits), step.Boot{})
+				s := boot(t, openShimmed(t, script(t, file, way), defaultLimits), step.Boot{})
 				s.run(raft.Second).send("ping", "ping").run(raft.Second).send("ping")
 				s.wantSent("1000 pong", "1000 pong", "2000 pong")
 			})
@@ -101,7 +102,7 @@ func TestTheSeedDeterminesARun(t *testing.T) {
 	skipIfShort(t)
 	for _, file := range []string{"cases.py", "cases.cjs"} {
 		first := sharedCases(t, file)
-		second := openShimmed(t, script(file, "iterate"), defaultLimits)
+		second := openShimmed(t, script(t, file, "iterate"), defaultLimits)
 		run := func(p step.Program, seed uint64) []string {
 			return boot(t, p, step.Boot{Seed: seed}).send("random", "order").run(raft.Second).sent
 		}
@@ -162,7 +163,7 @@ func TestShimsReportFailuresWithTheUsersLine(t *testing.T) {
 			{"socket", step.Protocol, "uses a socket", ""},
 		},
 	} {
-		p := openShimmed(t, script(file, "iterate"), defaultLimits)
+		p := openShimmed(t, script(t, file, "iterate"), defaultLimits)
 		for _, f := range append(failures, common...) {
 			t.Run(file+"/"+f.message, func(t *testing.T) {
 				p.limits = tight()
@@ -178,7 +179,7 @@ func TestShimsReportFailuresWithTheUsersLine(t *testing.T) {
 
 func TestAnESModuleRunsInVirtualTime(t *testing.T) {
 	skipIfShort(t)
-	p := openShimmed(t, script("module.mjs"), defaultLimits)
+	p := openShimmed(t, script(t, "module.mjs"), defaultLimits)
 	a := boot(t, p, step.Boot{}).send("ping").run(raft.Second)
 	b := boot(t, p, step.Boot{}).send("ping").run(raft.Second)
 	if len(a.sent) != 1 || !strings.HasPrefix(a.sent[0], "500 pong ") {
@@ -210,7 +211,7 @@ func TestARunDoesNotDependOnTheRunsBeforeIt(t *testing.T) {
 
 // Windows has no fork, so the Python shim must also work without the fork server.
 func TestPythonRunsWithoutTheForkServer(t *testing.T) {
-	p := openShimmed(t, script("cases.py", "iterate"), defaultLimits)
+	p := openShimmed(t, script(t, "cases.py", "iterate"), defaultLimits)
 	forked := boot(t, p, step.Boot{}).send("random", "futures").run(raft.Second)
 	p.shim.server = nil
 	boot(t, p, step.Boot{}).send("random", "futures").run(raft.Second).wantSent(forked.sent...)
@@ -226,7 +227,7 @@ func TestAPackageRunsWithItsImportsAsSources(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	interpreter := python3()
+	interpreter := testenv.Python(t)
 	t.Chdir(dir)
 	main, echo := filepath.Join(dir, "pkg", "__main__.py"), filepath.Join(dir, "pkg", "echo.py")
 	if os.Mkdir("pkg", 0o700) != nil || os.WriteFile(echo, []byte(pythonEcho), 0o600) != nil ||
@@ -259,7 +260,7 @@ def wait():
 threading.Thread(target=wait).start()
 threading.Timer(0.1, lambda: globals().update(due=True)).start()
 `+pythonEcho, 0o600)
-	s := boot(t, openShimmed(t, []string{python3(), path}, tight()), step.Boot{})
+	s := boot(t, openShimmed(t, []string{testenv.Python(t), path}, tight()), step.Boot{})
 	s.run(99 * raft.Millisecond).wantSent()
 	if s.run(15 * raft.Millisecond); len(s.sent) != 1 {
 		t.Errorf("sent %q, failure %+v", s.sent, s.failure)
@@ -268,7 +269,7 @@ threading.Timer(0.1, lambda: globals().update(due=True)).start()
 
 func TestSkeletonsAnswerInVirtualAndRealTime(t *testing.T) {
 	skipIfShort(t)
-	interpreters := map[string]string{"python": python3(), "javascript": "node"}
+	interpreters := map[string]string{"python": testenv.Python(t), "javascript": testenv.Node(t)}
 	for language, interpreter := range interpreters {
 		name, content, ok := Skeleton(language)
 		if !ok {
@@ -287,6 +288,8 @@ func TestSkeletonsAnswerInVirtualAndRealTime(t *testing.T) {
 
 func TestSkeletonsHaveWorkingTimersCallsAndSaves(t *testing.T) {
 	skipIfShort(t)
+	testenv.Python(t)
+	testenv.Node(t)
 	for language, code := range map[string]string{
 		"python": `node.after(0.02, lambda: node.save([saved])); node.after(0.01, node.log).cancel()
         node._last_id = 0
@@ -315,7 +318,7 @@ func BenchmarkStart(b *testing.B) {
 	for _, name := range []string{"cases.py", "cases.py without fork", "cases.cjs"} {
 		b.Run(name, func(b *testing.B) {
 			file, cold := strings.CutSuffix(name, " without fork")
-			p := openShimmed(b, script(file, "iterate"), defaultLimits)
+			p := openShimmed(b, script(b, file, "iterate"), defaultLimits)
 			if cold {
 				p.shim.server = nil
 			}
@@ -330,7 +333,7 @@ func BenchmarkStart(b *testing.B) {
 func BenchmarkStep(b *testing.B) {
 	for _, file := range []string{"cases.py", "cases.cjs"} {
 		b.Run(file, func(b *testing.B) {
-			s := boot(b, openShimmed(b, script(file, "iterate"), defaultLimits), step.Boot{})
+			s := boot(b, openShimmed(b, script(b, file, "iterate"), defaultLimits), step.Boot{})
 			for b.Loop() {
 				s.send("ping")
 			}

@@ -10,7 +10,7 @@ import (
 )
 
 func TestTheStepProtocolCarriesTimeSeedAndDisk(t *testing.T) {
-	p := mustOpen(t, script("stepper.py"), Options{Step: true}, defaultLimits)
+	p := mustOpen(t, script(t, "stepper.py"), Options{Step: true}, defaultLimits)
 	s := boot(t, p, step.Boot{Seed: 7}).send("boot", "save").run(raft.Millisecond)
 	s.send("timer").run(raft.Second).wantSent("0 boot [7 <nil>]", "6 woken 6000")
 
@@ -25,7 +25,7 @@ func TestTheStepProtocolCarriesTimeSeedAndDisk(t *testing.T) {
 }
 
 func TestOtherLinesArePrintsOfTheSameStep(t *testing.T) {
-	p := mustOpen(t, script("stepper.py"), Options{Step: true}, defaultLimits)
+	p := mustOpen(t, script(t, "stepper.py"), Options{Step: true}, defaultLimits)
 	s := boot(t, p, step.Boot{}).send("prints")
 	s.wantSent("0 direct")
 	total := len(s.prints)
@@ -37,7 +37,7 @@ func TestOtherLinesArePrintsOfTheSameStep(t *testing.T) {
 
 func TestASteppedProgramThatMisbehavesFails(t *testing.T) {
 	skipIfShort(t)
-	p := mustOpen(t, script("stepper.py"), Options{Step: true}, tight())
+	p := mustOpen(t, script(t, "stepper.py"), Options{Step: true}, tight())
 	for _, c := range []struct {
 		message    string
 		kind       step.FailureKind
