@@ -2,6 +2,7 @@
 // first; after that both sides send frames as ArrayBuffers, and to the kit (wasm/kit) the page sends
 // {file}, {export} and {question} too. Each of them takes {clients}: what those were told, to be judged.
 // Says {ready: true}, {died: text} and {run} (wasm/worker/checkpoint.go).
+// The browser tests send {idle: true}, and get the same back when all earlier messages are handled.
 // {engine: url, glue: url} starts an engine of an earlier version
 // (static/earlier), which is gzipped, with the wasm_exec.js of the Go that built it. So what this file
 // and a program call of each other may only grow.
@@ -45,7 +46,9 @@ Object.defineProperty(globalThis, "raftariumEngine", {
 
 function feed(frame) {
 	try {
-		engine.take(frame);
+		if (!frame.idle) engine.take(frame);
+		else if (engine.reportIdle) engine.reportIdle();
+		else postMessage(frame); // an engine of an earlier version
 	} catch (error) {
 		died(error);
 	}

@@ -7,7 +7,7 @@ import "testing"
 func TestANonsenseAddressIsNoDeadEnd(t *testing.T) {
 	a := served(t)
 	b := open(t, a.url+"/?seed=abc&nodes=999", 1280, 800)
-	eventually(t, b.ctx, "the banner says what is wrong", func() bool {
+	b.eventually("the banner says what is wrong", func() bool {
 		return eval[bool](b, `(() => {
 			const banner = document.querySelector("alert-banner");
 			return banner?.checkVisibility() && /seed|nodes/.test(banner.textContent);

@@ -13,6 +13,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 // aquarium is a "raftarium run" for a test: the page, and a cluster of real processes.
@@ -67,6 +69,9 @@ func served(t *testing.T) *aquarium {
 
 func beside(t testing.TB) {
 	t.Helper()
+	if testenv.Chromium() == "" {
+		testenv.Missing(t, "Chromium")
+	}
 	if _, err := os.Stat(program); err != nil {
 		t.Skip("bin/raftarium is missing: make build")
 	}

@@ -30,7 +30,7 @@ func TestBackShowsWhatWasWatchedBefore(t *testing.T) {
 	first := b.entries()
 	b.pick("nodes", "7")
 	b.until("seven nodes", func(s state) bool { return len(s.Nodes) == 7 })
-	eventually(t, b.ctx, "the library is there", func() bool {
+	b.eventually("the library is there", func() bool {
 		return eval[bool](b, `!!document.querySelector("page-header [data-tour=figure8]")`)
 	})
 	b.pick("scenario", "tour:figure8")
@@ -59,7 +59,7 @@ func TestBackShowsWhatWasWatchedBefore(t *testing.T) {
 	// A reload discards the page's in-memory state, so the run must be restored from the URL.
 	b.reload()
 	eval[any](b, "history.back()")
-	eventually(t, b.ctx, "the page of the address", func() bool {
+	b.eventually("the page of the address", func() bool {
 		// Ignore errors, because the page may be in the middle of navigating.
 		n, err := tried[int](b, `globalThis.raftarium?.state?.()?.nodes?.length ?? 0`)
 		return err == nil && n == 7

@@ -25,7 +25,7 @@ func TestTheBannerTurnsRed(t *testing.T) {
 	b := visit(t, a, strings.TrimPrefix(bug.URI, "sim:"))
 	b.standAt(bug.At)
 	b.until("the broken promise is told", func(s state) bool { return len(s.Violations) > 0 })
-	eventually(t, b.ctx, "the banner says what is broken", func() bool {
+	b.eventually("the banner says what is broken", func() bool {
 		return eval[bool](b, `(() => {
 			const banner = document.querySelector("alert-banner");
 			return banner.checkVisibility() && banner.textContent.includes(%q);

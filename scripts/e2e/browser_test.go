@@ -21,6 +21,8 @@ import (
 	"github.com/chromedp/cdproto/page"
 	"github.com/chromedp/cdproto/runtime"
 	"github.com/chromedp/chromedp"
+
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 // browser is a tab with the page in it.
@@ -84,6 +86,7 @@ func TestMain(m *testing.M) {
 func launch(parent context.Context, width, height int, more ...chromedp.ExecAllocatorOption) (
 	context.Context, context.CancelFunc) {
 	opts := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.NoSandbox,
+		chromedp.ExecPath(testenv.Chromium()),
 		chromedp.WindowSize(width, height), chromedp.Flag("use-gl", "angle"),
 		chromedp.Flag("use-angle", "swiftshader"), chromedp.Flag("enable-unsafe-swiftshader", true),
 		chromedp.Flag("disable-gpu-rasterization", true), chromedp.Flag("disable-quic", true),
@@ -127,10 +130,10 @@ func open(t testing.TB, url string, width, height int) *browser {
 	})
 	if !bench {
 		b.do(func(ctx context.Context, tab *chromedp.Target) error {
-			_, err := cdp.Call(ctx, tab, runtime.AddBinding, runtime.AddBindingParams{Name: "testFrame"})
+			_, err := cdp.Call(ctx, tab, runtime.AddBinding, runtime.AddBindingParams{Name: "testStep"})
 			return err
 		})
-		b.beforePage(fewFrames)
+		b.beforePage(clockScript)
 		if !*saveShots {
 			b.beforePage(skipPainting)
 		}
@@ -151,17 +154,6 @@ func newBrowser(t testing.TB, ctx context.Context, stop context.CancelFunc) *bro
 	b.ctx = context.WithValue(ctx, stepsKey{}, &b.steps)
 	return b
 }
-
-// fewFrames lets animation frames come ten times a second: here a processor does what a GPU should, and
-// tests look at states. It counts the frames that were asked for and those that have come, and reports
-// each to the test.
-const fewFrames = `(raf => {
-	const frames = window.testFrames = { asked: 0, come: 0 };
-	window.requestAnimationFrame = f => {
-		frames.asked++;
-		return setTimeout(() => raf(t => { frames.come++; window.testFrame?.(""); f(t); }), 85);
-	};
-})(window.requestAnimationFrame.bind(window));`
 
 // witness keeps what there is to see of a test that has failed.
 func (b *browser) witness() {
@@ -258,6 +250,9 @@ func (b *browser) size(width, height int, ratio float64) {
 				DeviceScaleFactor: ratio})
 		return err
 	})
+	if _, err := evaluate[any](b, `globalThis.testClock?.render()`); err != nil {
+		b.t.Fatal(err)
+	}
 }
 
 func (b *browser) do(f func(context.Context, *chromedp.Target) error) {
@@ -276,8 +271,18 @@ func eval[T any](b *browser, script string, args ...any) T {
 	return v
 }
 
-// tried runs a script in a page that may go away meanwhile.
-func tried[T any](b *browser, script string) (v T, err error) {
+// tried runs a script when the page is idle, and returns an error if the page is left meanwhile. If
+// the script's value is a promise, the page's time passes until it settles.
+func tried[T any](b *browser, script string) (T, error) {
+	if v, err := evaluate[T](b, `globalThis.testClock?.idle()`); err != nil {
+		return v, err
+	}
+	quoted, _ := json.Marshal(script) // a string can always be encoded
+	return evaluate[T](b, fmt.Sprintf(`(globalThis.testClock?.settle ?? (v => v))((0, eval)(%s))`, quoted))
+}
+
+// evaluate runs a script at once, and waits if its value is a promise.
+func evaluate[T any](b *browser, script string) (v T, err error) {
 	yes := true
 	_, err = call(b, chromedp.Func(func(ctx context.Context, tab *chromedp.Target) error {
 		r, err := cdp.Call(ctx, tab, runtime.Evaluate, runtime.EvaluateParams{Expression: script,
@@ -378,7 +383,7 @@ func (b *browser) state() (s state) {
 // until waits for a state of the page.
 func (b *browser) until(what string, holds func(state) bool) (s state) {
 	b.t.Helper()
-	eventually(b.t, b.ctx, what, func() bool {
+	b.eventually(what, func() bool {
 		s = b.state()
 		return holds(s)
 	})

@@ -19,7 +19,7 @@ const countLooks = `(() => {
 // clients waits for a verdict on what clients were told.
 func (b *browser) clients(status string) (text string) {
 	b.t.Helper()
-	eventually(b.t, b.ctx, "the clients' history "+status, func() bool {
+	b.eventually("the clients' history "+status, func() bool {
 		return eval[bool](b, `document.querySelector("check-list .clients").dataset.status === %q`,
 			status)
 	})
@@ -44,7 +44,7 @@ func TestClientsAreJudgedWhileTheRunGoesOn(t *testing.T) {
 		t.Errorf("the page says %q", said)
 	}
 	b.shot("clients-hold")
-	eventually(t, b.ctx, "it goes on", func() bool { return b.clients("holds") != said })
+	b.eventually("it goes on", func() bool { return b.clients("holds") != said })
 
 	b.click("tab-set [data-name=Events]")
 	before := eval[int](b, `new Promise(done => requestAnimationFrame(() => setTimeout(() =>
@@ -84,7 +84,7 @@ func TestALieToAClientIsShown(t *testing.T) {
 	}
 	b.shot("clients-lie")
 	b.click("tab-set .diagram")
-	eventually(t, b.ctx, "the lane of the clients says so", func() bool {
+	b.eventually("the lane of the clients says so", func() bool {
 		return eval[bool](b, `document.querySelector("space-time .names [data-status=broken]")
 			?.textContent.includes("broken") ?? false`)
 	})

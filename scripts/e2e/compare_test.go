@@ -16,15 +16,15 @@ func TestTwoRunsSideBySide(t *testing.T) {
 		return eval[string](b, `String((w => %s)(document.querySelectorAll("iframe")[%d]
 			?.contentWindow.raftarium?.state()))`, script, k)
 	}
-	eventually(t, b.ctx, "both show their cluster", func() bool {
+	b.eventually("both show their cluster", func() bool {
 		return side(0, "w?.nodes.length") == "5" && side(1, "w?.nodes.length") == "5"
 	})
-	eventually(t, b.ctx, "the caption is there", func() bool {
+	b.eventually("the caption is there", func() bool {
 		return eval[string](b, `document.querySelector(".caption")?.textContent ?? ""`) != ""
 	})
 	eval[any](b, `(s => { s.value = s.options[s.options.length - 1].value;
 		s.dispatchEvent(new Event("change")); })(document.querySelector("select"))`)
-	eventually(t, b.ctx, "it says where they differ", func() bool {
+	b.eventually("it says where they differ", func() bool {
 		return strings.Contains(eval[string](b, `document.querySelector(".verdict").textContent`),
 			"Servers that differ now") &&
 			eval[int](b, `document.querySelectorAll("tbody tr").length`) > 0
@@ -37,10 +37,10 @@ func TestTwoRunsSideBySide(t *testing.T) {
 	b.shot("compare")
 	eval[any](b, `document.querySelector("input[type=range]").value = 100000,
 		document.querySelector("input[type=range]").dispatchEvent(new Event("input"))`)
-	eventually(t, b.ctx, "both go back to one moment", func() bool {
+	b.eventually("both go back to one moment", func() bool {
 		return side(0, "w.time") == "100000" && side(1, "w.time") == "100000"
 	})
-	eventually(t, b.ctx, "where nothing differed yet", func() bool {
+	b.eventually("where nothing differed yet", func() bool {
 		return strings.Contains(eval[string](b, `document.querySelector(".verdict").textContent`),
 			"the same up to here")
 	})
@@ -80,7 +80,7 @@ func TestWhatCanStandBeside(t *testing.T) {
 	b.waitFor("the example has the other setting", `document.querySelector(".watch a").search === %q`,
 		"?scenario=returning&compare=preVote%3Doff&theme=dark")
 	b.run(chromedp.Navigate(a.url + "/" + links[3]))
-	eventually(t, b.ctx, "one run has lost S1, the other one has not", func() bool {
+	b.eventually("one run has lost S1, the other one has not", func() bool {
 		return eval[string](b, `[...document.querySelectorAll("iframe")].map(f => f.contentWindow
 			.raftarium?.state().nodes.filter(n => n.alive).length ?? 0).join()`) == "3,2"
 	})

@@ -14,6 +14,7 @@ const nextButton = "course-card .next"
 
 type courseStep struct {
 	ID      string
+	Chapter int
 	At      int64
 	Seconds float64
 	Answers []string
@@ -47,14 +48,12 @@ func (b *browser) textOf(selector string) string {
 	return eval[string](b, `document.querySelector(%q).innerText`, selector)
 }
 
-// leaveStep answers a step's question correctly, or presses its button.
-func (v visitor) leaveStep(s courseStep) {
-	v.t.Helper()
+// button returns the selector of a step's right answer, or else of its button.
+func (s courseStep) button() string {
 	if len(s.Answers) > 0 {
-		v.use(fmt.Sprintf("course-card .answers [data-of='%d']", s.Right))
-	} else {
-		v.use(nextButton)
+		return fmt.Sprintf("course-card .answers [data-of='%d']", s.Right)
 	}
+	return nextButton
 }
 
 // TestTheCourseIsFinishedWithOneDevice goes from the welcome screen to the end of the course, in the
@@ -101,7 +100,7 @@ func (v visitor) takeStep(s courseStep) {
 	if s.Verdict != "" && v.textOf("course-card .verdict") != "Right." {
 		v.t.Errorf("step %s does not confirm the right answer", s.ID)
 	}
-	v.leaveStep(s)
+	v.use(s.button())
 	if s.Seconds > 0 {
 		v.waitFor("step "+s.ID+" plays",
 			`!document.querySelector("course-card[data-step=%s][data-phase=paused]")`, s.ID)
@@ -178,7 +177,7 @@ func TestTheCourseCopesWithTheUnexpected(t *testing.T) {
 // loading.
 func (b *browser) waitForLoaded(what, script string) {
 	b.t.Helper()
-	eventually(b.t, b.ctx, what, func() bool {
+	b.eventually(what, func() bool {
 		holds, _ := tried[bool](b, script) // fails during navigation
 		return holds
 	})
@@ -204,7 +203,7 @@ func TestTheCourseWorksWithoutWebGL(t *testing.T) {
 		if !strings.Contains(picture, "S1") || s.ID == "commit" && !strings.Contains(picture, "x = 5") {
 			t.Errorf("the picture of step %s says %q", s.ID, picture)
 		}
-		v.leaveStep(s)
+		v.use(s.button())
 	}
 	for _, id := range []string{"exam-intro", "exam"} {
 		v.atStep(id, "paused")

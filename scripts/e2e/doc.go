@@ -1,4 +1,4 @@
-// Package e2e tries the page in a real browser, beside a real cluster: what a visitor does, and
-// the facts about Ebitengine that the page rests on. It is tests alone; they need bin/raftarium
-// with the page in it, and Chromium. With -shots, screenshots go to _shots at the root.
+// Package e2e tests the web UI in real browsers, beside real clusters. It contains only tests,
+// which need Chromium and a bin/raftarium that includes the page. The tests control the page's
+// clock; see clock.js. With -shots, they save screenshots in _shots at the root of the checkout.
 package e2e

@@ -15,6 +15,8 @@ import (
 	"testing"
 
 	"github.com/chromedp/chromedp"
+
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 // firstRelease is the commit of the first release, whose sim.Version is 4.
@@ -33,9 +35,7 @@ type earlierPage struct {
 
 func serveEarlier(t *testing.T) *earlierPage {
 	t.Helper()
-	if exec.Command("git", "cat-file", "-e", firstRelease).Run() != nil {
-		t.Skip("this checkout has no history to build the first release from")
-	}
+	testenv.History(t, firstRelease)
 	git, err := exec.Command("git", "rev-parse", "--absolute-git-dir").Output()
 	if err != nil {
 		t.Fatal(err)

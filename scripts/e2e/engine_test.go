@@ -37,7 +37,7 @@ func TestAVisitorChoosesEtcd(t *testing.T) {
 	}
 	eval[any](b, `(s => { s.value = "etcd"; s.dispatchEvent(new Event("change", {bubbles: true})); })(
 		document.querySelector("[name=engine]"))`)
-	eventually(t, b.ctx, "the page turns to it", func() bool {
+	b.eventually("the page turns to it", func() bool {
 		return strings.Contains(eval[string](b, `location.search`), "&engine=etcd")
 	})
 	b.until("etcd's engine commits", commits)

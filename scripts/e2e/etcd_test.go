@@ -42,7 +42,7 @@ func TestTheAddressOfAnEtcdIsEnough(t *testing.T) {
 	b.until("its leader", func(s state) bool {
 		return len(s.Nodes) == 1 && s.Nodes[0].Role == "leader" && s.Nodes[0].Term == 12
 	})
-	eventually(t, b.ctx, "the header says how it is seen", func() bool {
+	b.eventually("the header says how it is seen", func() bool {
 		return eval[string](b, `document.querySelector("page-header .real").textContent`) ==
 			"etcd 3.7.4, sampled 4 times a second"
 	})

@@ -18,7 +18,7 @@ func TestFactsAboutEbitengine(t *testing.T) {
 	}
 	for _, ratio := range []float64{1, 1.25, 2, 3} {
 		b.size(1280, 800, ratio)
-		eventually(t, b.ctx, "the canvas has as many pixels as its cell", func() bool {
+		b.eventually("the canvas has as many pixels as its cell", func() bool {
 			return eval[bool](b, `(() => {
 				const c = document.querySelector("#stage canvas"), r = devicePixelRatio;
 				const s = document.querySelector("#stage");
@@ -42,21 +42,18 @@ func TestAStillPageDrawsNoFrame(t *testing.T) {
 	b.act(`{type: "hold"}`)
 	frames := func() int { return eval[int](b, `raftariumStage.frames()`) }
 	held := frames()
-	// That no frame is drawn for a while proves nothing: the browser may be too busy for those that
-	// the page has asked for. The page is still when it has had all of them and asks for no more.
-	eventually(t, b.ctx, "no frame is asked for in 4 seconds", func() bool {
-		// The page draws 60 frames at its start whatever happens, and two for each late reply.
-		if n := frames() - held; n > 120 {
-			t.Fatalf("%d frames were drawn in a page where nothing moves", n)
-		}
-		return eval[bool](b, `(async () => {
-			const { come } = testFrames, drawn = raftariumStage.frames();
-			const still = () => testFrames.asked === come && raftariumStage.frames() === drawn;
-			for (let i = 0; i < 40 && still(); i++) await new Promise(f => setTimeout(f, 100));
-			return still();
-		})()`)
-	})
+	b.waitFor("no frame is requested", `!testClock.requestsFrame()`)
+	b.pass(4000)
+	// The page draws 60 frames at its start whatever happens, and two for each late reply.
+	if n := frames() - held; n > 70 || eval[bool](b, `testClock.requestsFrame()`) {
+		t.Fatalf("%d frames were drawn in a page where nothing moves, and it may request more", n)
+	}
+	still := frames()
+	b.pass(4000)
+	if n := frames() - still; n > 0 {
+		t.Fatalf("%d frames were drawn after the page had come to rest", n)
+	}
 	before := frames()
 	b.act(`{type: "step", by: "event"}`)
-	eventually(t, b.ctx, "a step is drawn", func() bool { return frames() > before })
+	b.eventually("a step is drawn", func() bool { return frames() > before })
 }

@@ -102,7 +102,7 @@ func (b *browser) drawn(n int) {
 	eval[any](b, `window.drawn = 0`)
 	for seen := 0; seen < n; {
 		before := seen
-		eventually(b.t, b.ctx, "another frame was drawn", func() bool {
+		b.eventually("another frame was drawn", func() bool {
 			seen = eval[int](b, `window.drawn`)
 			return seen > before
 		})

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/chromedp/chromedp"
 )
@@ -48,7 +47,7 @@ func (b *browser) saying() string {
 
 func (b *browser) toasts(text string) {
 	b.t.Helper()
-	eventually(b.t, b.ctx, "it says "+text, func() bool { return strings.Contains(b.saying(), text) })
+	b.eventually("it says "+text, func() bool { return strings.Contains(b.saying(), text) })
 }
 
 const cardOpen = `!!document.querySelector("message-menu:not([hidden])")`
@@ -66,9 +65,9 @@ func aquariumWithMessages(t *testing.T, more string) *browser {
 // takeOne walks to a message on its way by keyboard; the time stands still then.
 func (b *browser) takeOne() *grip {
 	b.t.Helper()
-	eventually(b.t, b.ctx, "a message is chosen", func() bool {
+	b.eventually("a message is chosen", func() bool {
 		b.strike("m")
-		time.Sleep(100 * time.Millisecond)
+		b.step()
 		return b.grip() != nil
 	})
 	return b.grip()

@@ -31,7 +31,7 @@ func (b *browser) reads(key string) (said string) {
 	eval[any](b, `(() => {
 		document.querySelector("tool-rail [data-tool=write]").click();
 	})()`)
-	eventually(b.t, b.ctx, "the value is read", func() bool {
+	b.eventually("the value is read", func() bool {
 		said = eval[string](b, `(() => {
 			const box = document.querySelector("write-box");
 			const field = box.querySelector("[name=key]");
@@ -120,11 +120,11 @@ func TestTheLastPageHasTheDisks(t *testing.T) {
 		document.body.append(frame);
 		window.other = () => frame.contentWindow.raftarium?.state() ?? { nodes: [] };
 	})()`, a.url+"/"+keptRun+"&embed")
-	eventually(t, b.ctx, "the other page goes on with the terms", func() bool {
+	b.eventually("the other page goes on with the terms", func() bool {
 		return eval[bool](b, `other().nodes.some(n => n.role === "leader" && n.term > %d)`, term)
 	})
 	b.act(`{type: "propose", key: "town", value: "Oslo"}`)
-	eventually(t, b.ctx, "this page says that it keeps nothing", func() bool {
+	b.eventually("this page says that it keeps nothing", func() bool {
 		return strings.Contains(b.banner(), "another tab is using them")
 	})
 }
@@ -144,14 +144,14 @@ func TestAFullBrowserIsTold(t *testing.T) {
 	for range 3 {
 		b.act(`{type: "propose", key: "much", value: "v".repeat(1048576)}`)
 	}
-	eventually(t, b.ctx, "the page says that nothing is kept", func() bool {
+	b.eventually("the page says that nothing is kept", func() bool {
 		return strings.Contains(b.banner(), "storage is full")
 	})
 	b.shot("kept-full")
 	before := b.state()
 	b.until("the run goes on", func(s state) bool { return hasLeader(s) && s.Time > before.Time })
 	b.click("alert-banner button")
-	eventually(t, b.ctx, "who has understood sees it no more", func() bool { return b.banner() == "" })
+	b.eventually("who has understood sees it no more", func() bool { return b.banner() == "" })
 	b.reload()
 	b.until("the nodes have their terms", func(s state) bool {
 		_, term := s.leader()
@@ -206,7 +206,7 @@ func TestForeignDisksAreRefused(t *testing.T) {
 		}
 	})()`)
 	b.run(chromedp.Navigate(a.url + "/" + keptRun))
-	eventually(t, b.ctx, "the page says that it cannot read them", func() bool {
+	b.eventually("the page says that it cannot read them", func() bool {
 		return strings.Contains(b.banner(), "Wipe it to begin anew")
 	})
 	b.shot("kept-foreign")

@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"github.com/chromedp/chromedp"
+
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 // startLab runs 'raftarium lab' until the test ends, and returns the address of its page.
@@ -60,7 +62,7 @@ const hostileVerdict = `(parse => {
 // TestAVerdictIsShownAndItsRunBranches uses German, to check that the output of the user's program
 // is not translated.
 func TestAVerdictIsShownAndItsRunBranches(t *testing.T) {
-	url := startLab(t, "node", "testdata/generous.cjs")
+	url := startLab(t, testenv.Node(t), "testdata/generous.cjs")
 	v := newVisitor(t, "about:blank", "keyboard", 1000, 600)
 	v.beforePage(hostileVerdict)
 	v.run(chromedp.Navigate(url + "/?lab&lang=de"))

@@ -16,7 +16,7 @@ func (b *browser) press(key string) {
 func (b *browser) waitFor(what, script string, args ...any) {
 	b.t.Helper()
 	script = fmt.Sprintf(script, args...)
-	eventually(b.t, b.ctx, what, func() bool { return eval[bool](b, `Boolean(%s)`, script) })
+	b.eventually(what, func() bool { return eval[bool](b, `Boolean(%s)`, script) })
 }
 
 const partitioned = `{type: "partition", groups: [[1, 2], [3, 4, 5]]}`

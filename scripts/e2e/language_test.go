@@ -40,7 +40,7 @@ func TestAllThatAVisitorSeesIsTranslated(t *testing.T) {
 		open(selector)
 	}
 	for _, panel := range []string{"server-tray", "file-menu", "share-card", "space-time"} {
-		eventually(t, b.ctx, panel+" is there", func() bool {
+		b.eventually(panel+" is there", func() bool {
 			return eval[bool](b, `document.querySelector(%q) !== null`, panel)
 		})
 	}
@@ -141,7 +141,7 @@ func (b *browser) speaks(code, events string) {
 	b.t.Helper()
 	script := fmt.Sprintf(`document.querySelector("page-header .language b").textContent === %q
 		&& document.querySelector("[data-name=Events]").textContent.trim() === %q`, code, events)
-	eventually(b.t, b.ctx, "the page speaks "+code, func() (yes bool) {
+	b.eventually("the page speaks "+code, func() (yes bool) {
 		b.do(func(ctx context.Context, tab *chromedp.Target) error {
 			r, err := cdp.Call(ctx, tab, runtime.Evaluate, runtime.EvaluateParams{Expression: script})
 			yes = err == nil && string(r.Result.Value) == "true"

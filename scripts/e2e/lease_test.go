@@ -21,12 +21,12 @@ func TestALeaseIsTold(t *testing.T) {
 		b.act(`{type: "hold"}`)
 	}
 	at("360000")
-	eventually(t, b.ctx, "the table says how long the lease holds", func() bool {
+	b.eventually("the table says how long the lease holds", func() bool {
 		return strings.Contains(row(), "ms")
 	})
 	b.shot("lease")
 	at("470000")
-	eventually(t, b.ctx, "the table says that the lease is over", func() bool {
+	b.eventually("the table says that the lease is over", func() bool {
 		return strings.Contains(row(), "expired")
 	})
 	b.shot("lease-over")

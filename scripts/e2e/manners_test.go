@@ -93,7 +93,9 @@ func TestThePageIsReadable(t *testing.T) {
 			leader, _ := b.until("a leader leads", hasLeader).leader()
 			b.act(fmt.Sprintf(`{type: "kill", node: %d}`, leader))
 			b.standAt(1_000_000)
+			b.waitFor("the toast has gone", `!document.querySelector("quick-toast[data-on]")`)
 			b.act(partitioned)
+			b.waitFor("the toast has gone", `!document.querySelector("quick-toast[data-on]")`)
 			b.act(`{type: "propose", key: "x", value: "7"}`)
 			b.standAt(1_200_000)
 			for _, tab := range []string{"Servers", "Checks", "Events"} {

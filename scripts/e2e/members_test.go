@@ -64,7 +64,7 @@ func TestMembersComeAndGo(t *testing.T) {
 		}
 		return true
 	})
-	eventually(t, b.ctx, "who left and is down has left the picture", func() bool {
+	b.eventually("who left and is down has left the picture", func() bool {
 		return eval[int](b, `document.querySelectorAll("node-layer button").length`) == 3
 	})
 	b.shot("members-left")
@@ -84,7 +84,7 @@ func handOver(b *browser, to int) {
 		id, now := s.leader()
 		return id == to && now > term
 	})
-	eventually(b.t, b.ctx, "the events tell of it", func() bool {
+	b.eventually("the events tell of it", func() bool {
 		return eval[bool](b,
 			`document.querySelector("event-list").textContent.includes("hands over leadership to S%d")`, to)
 	})
@@ -94,12 +94,12 @@ func handOver(b *browser, to int) {
 func readsBack(b *browser, key, value string) {
 	b.t.Helper()
 	b.click("[data-tool=write]")
-	eventually(b.t, b.ctx, "the box for a key is there", func() bool {
+	b.eventually("the box for a key is there", func() bool {
 		return eval[bool](b, `!document.querySelector("write-box").hidden`)
 	})
 	eval[any](b, `document.querySelector("write-box [name=key]").value = %q;
 		document.querySelector("write-box .read").click()`, key)
-	eventually(b.t, b.ctx, "the value is told", func() bool {
+	b.eventually("the value is told", func() bool {
 		return eval[bool](b, `document.querySelector("write-box .told").textContent
 			.startsWith(%q)`, key+" = "+value)
 	})

@@ -8,7 +8,7 @@ import (
 // shows waits until a script says that the page shows something, also while a page is being loaded.
 func (b *browser) shows(what, script string) {
 	b.t.Helper()
-	eventually(b.t, b.ctx, what, func() bool {
+	b.eventually(what, func() bool {
 		is, err := tried[bool](b, script)
 		return is && err == nil
 	})

@@ -94,17 +94,17 @@ func TestTheTempoIsAutomatic(t *testing.T) {
 	pressed := func() string {
 		return eval[string](b, `document.querySelector("transport-bar .auto").ariaPressed`)
 	}
-	eventually(t, b.ctx, "the quiet is played fast, and the page says so", func() bool {
+	b.eventually("the quiet is played fast, and the page says so", func() bool {
 		return pressed() == "true" &&
 			eval[string](b, `document.querySelector("transport-bar output").textContent`) == "×1/8"
 	})
 	b.act(`{type: "speed", factor: 0.02}`)
-	eventually(t, b.ctx, "the chosen speed is in force", func() bool {
+	b.eventually("the chosen speed is in force", func() bool {
 		return pressed() == "false" &&
 			eval[string](b, `document.querySelector("transport-bar output").textContent`) == "×1/50"
 	})
 	b.click("transport-bar .auto")
-	eventually(t, b.ctx, "it is automatic again", func() bool { return pressed() == "true" })
+	b.eventually("it is automatic again", func() bool { return pressed() == "true" })
 	b.quiet()
 }
 

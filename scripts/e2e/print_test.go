@@ -16,7 +16,7 @@ func TestAScenarioIsPrinted(t *testing.T) {
 	b := open(t, a.url+"/?print&scenario=figure8&theme=dark", 900, 1100)
 	sheet := func(what, selector string) {
 		t.Helper()
-		eventually(t, b.ctx, what, func() bool {
+		b.eventually(what, func() bool {
 			return eval[bool](b, `document.querySelector(".paper-sheet %s") !== null`, selector)
 		})
 	}

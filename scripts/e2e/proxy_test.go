@@ -12,6 +12,8 @@ import (
 	"testing"
 
 	"github.com/chromedp/chromedp"
+
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 // foreignHostName is a host name that browsers resolve to loopback, and that the server does not accept by
@@ -23,13 +25,7 @@ const foreignHostName = "school.localhost"
 // a free port.
 func nginx(t *testing.T, a *aquarium, servers ...string) (urls []string) {
 	t.Helper()
-	path, err := exec.LookPath("nginx")
-	if err != nil {
-		path, err = exec.LookPath("/usr/sbin/nginx")
-	}
-	if err != nil {
-		t.Skip("nginx is not installed")
-	}
+	path := testenv.Program(t, "nginx", "/usr/sbin/nginx")
 	dir := t.TempDir()
 	var all strings.Builder
 	for _, server := range servers {
@@ -59,7 +55,7 @@ func nginx(t *testing.T, a *aquarium, servers ...string) (urls []string) {
 		_ = cmd.Wait() // the exit status after a signal does not matter
 	})
 	for _, url := range urls {
-		eventually(t, t.Context(), "nginx listens", func() bool {
+		poll(t, "nginx listens", func() bool {
 			conn, err := net.Dial("tcp", "127.0.0.1"+url[strings.LastIndex(url, ":"):])
 			if err == nil {
 				_ = conn.Close()

@@ -64,3 +64,29 @@ func TestAScenarioAsksWhatWillCome(t *testing.T) {
 	})
 	b.quiet()
 }
+
+// slowEngine is a script that delays the start of the engine until the test calls startEngine.
+const slowEngine = `window.Worker = class extends Worker {
+	postMessage(message, ...rest) {
+		if (message.engine) window.startEngine = () => super.postMessage(message);
+		else super.postMessage(message, ...rest);
+	}
+}`
+
+// TestAnEarlyAnswerGetsItsVerdict answers a question in the first frame that shows it, on a machine
+// on which the engine starts long after the stage.
+func TestAnEarlyAnswerGetsItsVerdict(t *testing.T) {
+	a := served(t)
+	b := open(t, "about:blank", 1280, 800)
+	b.beforePage(slowEngine)
+	b.run(chromedp.Navigate(a.url + "/?scenario=split-vote"))
+	b.waitFor("the stage has started", `window.startEngine && window.raftariumStage?.frames() > 0`)
+	eval[any](b, `setTimeout(startEngine, 2000)`)
+	b.eventually("the question is shown", func() bool { return b.asked("#asked-text") != "" })
+	b.click("tour-question [data-answer='2']")
+	b.eventually("step 2 is shown", func() bool { return strings.HasPrefix(b.card("output"), "step 2") })
+	if verdict := b.asked(".verdict"); !strings.HasPrefix(verdict, "✓ You were right.") {
+		t.Errorf("step 2 is shown with the verdict %q", verdict)
+	}
+	b.quiet()
+}

@@ -26,7 +26,7 @@ func TestTheBrowserIsNamedThatLetsNoPageConnect(t *testing.T) {
 		chromedp.Flag("unsafely-treat-insecure-origin-as-secure", from))
 	b := newBrowser(t, ctx, stop)
 	b.run(chromedp.Navigate(from + "/?attach=" + other.host()))
-	eventually(t, ctx, "the browser is named", func() bool {
+	b.eventually("the browser is named", func() bool {
 		return strings.Contains(b.banner(), "Your browser")
 	})
 }

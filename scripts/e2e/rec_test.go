@@ -27,7 +27,7 @@ const keepFiles = `(() => {
 func (b *browser) choose(item string) {
 	b.t.Helper()
 	b.click("page-header .end .files")
-	eventually(b.t, b.ctx, "the menu is open", func() bool {
+	b.eventually("the menu is open", func() bool {
 		return eval[bool](b, `document.querySelector("file-menu")?.checkVisibility() ?? false`)
 	})
 	eval[any](b, `document.querySelector("file-menu %s").click()`, item)
@@ -36,7 +36,7 @@ func (b *browser) choose(item string) {
 // file waits for a file of that ending and gives its name.
 func (b *browser) file(ending string) (name string) {
 	b.t.Helper()
-	eventually(b.t, b.ctx, "there is a file "+ending, func() bool {
+	b.eventually("there is a file "+ending, func() bool {
 		name = eval[string](b, `Object.keys(files).find(n => n.endsWith(%q)) ?? ""`, ending)
 		return name != ""
 	})
@@ -53,7 +53,7 @@ func (b *browser) drop(script string) {
 			{ dataTransfer: data, bubbles: true, cancelable: true }));
 		fire("dragenter");
 	})()`, script)
-	eventually(b.t, b.ctx, "the page says what dropping does", func() bool {
+	b.eventually("the page says what dropping does", func() bool {
 		return eval[bool](b, `document.querySelector("file-drop")?.checkVisibility() ?? false`)
 	})
 	b.shot("drop")
@@ -159,7 +159,7 @@ func TestFilesThatAreNoRecordings(t *testing.T) {
 		`new File([files["` + name + `"].slice(0, 30)], "head.raftrace")`: "header",
 	} {
 		b.drop(file)
-		eventually(t, b.ctx, file+" is refused", func() bool {
+		b.eventually(file+" is refused", func() bool {
 			return strings.Contains(b.toast(), want)
 		})
 		if s := b.state(); s.Source != "simulation" {
@@ -173,7 +173,7 @@ func TestFilesThatAreNoRecordings(t *testing.T) {
 	b.until("what is before the damage is watched", func(s state) bool {
 		return s.Source == "recording"
 	})
-	eventually(t, b.ctx, "the banner says that it is not whole", func() bool {
+	b.eventually("the banner says that it is not whole", func() bool {
 		return eval[bool](b, `/not whole.*is damaged/.test(
 			document.querySelector("alert-banner").textContent)`)
 	})
@@ -242,7 +242,7 @@ func TestABrokenHistoryIsShown(t *testing.T) {
 		"stale.raftrace")`, stale(t)))
 	b.until("the recording is watched", func(s state) bool { return s.Source == "recording" })
 	b.click("page-header .verdict .safe")
-	eventually(t, b.ctx, "the verdict", func() bool {
+	b.eventually("the verdict", func() bool {
 		return eval[bool](b, `document.querySelector("check-list .clients").dataset.status
 			=== "broken" && document.querySelectorAll("check-list .clients li").length === 3`)
 	})
@@ -257,7 +257,7 @@ func TestABrokenHistoryIsShown(t *testing.T) {
 	b.until("the read is shown", func(s state) bool { return s.Time == 300_000 })
 	eval[any](b, `document.dispatchEvent(new CustomEvent("intent", { detail: { type: "file",
 		wish: "open", file: { name: "huge.raftrace", size: 3e8 } } }))`)
-	eventually(t, b.ctx, "a huge file is refused", func() bool {
+	b.eventually("a huge file is refused", func() bool {
 		return strings.Contains(b.toast(), "“huge.raftrace” is 287 MB")
 	})
 	b.quiet()

@@ -50,7 +50,7 @@ func (b *browser) reloadWhenDown(id int) {
 			location.reload();
 		});
 		raftarium.do({type: "kill", node: %[1]d}), 1`, id)
-	eventually(b.t, b.ctx, fmt.Sprintf("the page reloads after S%d went down", id), func() bool {
+	b.eventually(fmt.Sprintf("the page reloads after S%d went down", id), func() bool {
 		loaded, err := tried[bool](b, `!window.before && !!window.raftarium`)
 		return err == nil && loaded
 	})

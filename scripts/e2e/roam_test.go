@@ -119,7 +119,7 @@ func TestThePageGoesOnAtTheNextNode(t *testing.T) {
 		})()`)
 	}
 	close(first.end)
-	eventually(t, b.ctx, "the page says that it goes on at the second node", func() bool {
+	b.eventually("the page says that it goes on at the second node", func() bool {
 		said := banner()
 		return strings.Contains(said, "Reconnecting to the cluster.") &&
 			strings.Contains(said, "Going on at S2, "+header.Members[1].Address)
@@ -132,9 +132,9 @@ func TestThePageGoesOnAtTheNextNode(t *testing.T) {
 	if hello := <-second.hellos; len(hello.Seen) == 0 || hello.Since < raft.Second {
 		t.Errorf("the page does not say where it was: %+v", hello)
 	}
-	eventually(t, b.ctx, "the page's address is that of the second", func() bool {
+	b.eventually("the page's address is that of the second", func() bool {
 		return strings.Contains(eval[string](b, `decodeURIComponent(location.search)`),
 			header.Members[1].Address)
 	})
-	eventually(t, b.ctx, "the banner goes", func() bool { return banner() == "" })
+	b.eventually("the banner goes", func() bool { return banner() == "" })
 }

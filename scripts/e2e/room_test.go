@@ -15,7 +15,7 @@ func TestLogsLeaveRoomForEvents(t *testing.T) {
 		b.act(`{type: "hold"}`)
 		for _, size := range [][2]int{{1280, 720}, {1440, 900}} {
 			b.size(size[0], size[1], 1)
-			eventually(t, b.ctx, fmt.Sprintf("%d logs and their events have room in %v", nodes, size),
+			b.eventually(fmt.Sprintf("%d logs and their events have room in %v", nodes, size),
 				func() bool { return b.roomy() })
 			b.shot(fmt.Sprintf("crowd-%d-%d", nodes, size[0]))
 		}
@@ -51,7 +51,7 @@ func TestNarrowPagesDoNotOverlap(t *testing.T) {
 	b.act(`{type: "hold"}`)
 	for _, size := range [][2]int{{320, 640}, {360, 780}, {485, 780}, {525, 780}, {720, 450}, {768, 1024}} {
 		b.size(size[0], size[1], 1)
-		eventually(t, b.ctx, fmt.Sprintf("the page is laid out in %v", size), func() bool {
+		b.eventually(fmt.Sprintf("the page is laid out in %v", size), func() bool {
 			return eval[int](b, `innerWidth`) == size[0]
 		})
 		if bad := eval[[]string](b, overlaps); len(bad) > 0 {
@@ -116,7 +116,7 @@ func TestAReasonIsSaidOnce(t *testing.T) {
 	b.act(`{type: "kill", node: 2}`)
 	b.until("it is down", func(s state) bool { return !s.Nodes[1].Alive })
 	b.click("node-layer [data-node='2']")
-	eventually(t, b.ctx, "the menu says it once", func() bool {
+	b.eventually("the menu says it once", func() bool {
 		text := eval[string](b, `document.querySelector("node-menu").textContent`)
 		return strings.Count(text, "S2 is down.") == 1
 	})

@@ -22,7 +22,7 @@ func TestThePageLeavesASilentNode(t *testing.T) {
 	b.until("it is seen at the second", func(s state) bool {
 		return len(s.Nodes) == 2 && s.Nodes[0].Term == 2
 	})
-	eventually(t, b.ctx, "the page's address is that of the second", func() bool {
+	b.eventually("the page's address is that of the second", func() bool {
 		return strings.Contains(eval[string](b, `decodeURIComponent(location.search)`),
 			header.Members[1].Address)
 	})

@@ -105,7 +105,7 @@ func writeEverywhere(b *browser) {
 		}
 		return true
 	})
-	eventually(b.t, b.ctx, "the log shows the value", func() bool {
+	b.eventually("the log shows the value", func() bool {
 		return eval[bool](b, `window.valueShown === true`)
 	})
 }
@@ -136,7 +136,7 @@ func TestASnapshotIsInstalled(t *testing.T) {
 		n := s.Nodes[4]
 		return s.Time > 620_000 && n.SnapshotIndex > 0 && n.LastIndex >= n.SnapshotIndex
 	})
-	eventually(t, b.ctx, "the events tell of it", func() bool {
+	b.eventually("the events tell of it", func() bool {
 		return eval[bool](b,
 			`document.querySelector("event-list").textContent.includes("snapshot")`)
 	})

@@ -99,7 +99,7 @@ func TestTheSiteWorksBelowAnyFolderAndWithoutANetwork(t *testing.T) {
 	eval[any](b, `raftarium.ready.then(() => 1)`)
 	first := b.buildShown()
 	b.elected()
-	eventually(t, b.ctx, "the build is kept", func() bool {
+	b.eventually("the build is kept", func() bool {
 		return b.kept() == first && eval[bool](b, `navigator.serviceWorker.controller !== null`)
 	})
 	if path := h.missing.Load(); path != nil {
@@ -116,7 +116,7 @@ func TestTheSiteWorksBelowAnyFolderAndWithoutANetwork(t *testing.T) {
 		return strings.HasPrefix(b.card("output"), "step 1 of") && len(s.Nodes) == 5
 	})
 	b.click(".end .share")
-	eventually(t, b.ctx, "what comes on demand comes too", func() bool {
+	b.eventually("what comes on demand comes too", func() bool {
 		return eval[bool](b, `document.querySelector("share-card")?.checkVisibility() ?? false`)
 	})
 	b.shot("site-offline")
@@ -132,7 +132,7 @@ func TestALiveClusterTakesThePlaceOfASite(t *testing.T) {
 	h.start(writeSite(t, "."))
 	b := open(t, h.url("?nodes=3"), 1280, 800)
 	eval[any](b, `raftarium.ready.then(() => 1)`)
-	eventually(t, b.ctx, "the site is kept", func() bool {
+	b.eventually("the site is kept", func() bool {
 		return b.buildShown() != "" && b.kept() == b.buildShown() &&
 			eval[bool](b, `navigator.serviceWorker.controller !== null`)
 	})
@@ -150,7 +150,7 @@ func TestALiveClusterTakesThePlaceOfASite(t *testing.T) {
 	// Do not wait until the page has loaded: it reloads itself when the site's service worker is
 	// removed, and then the first load may never finish.
 	eval[any](b, `void (location.href = %q)`, a.url+"/?nodes=3")
-	eventually(t, b.ctx, "the page of the cluster is shown, and nothing is kept of the site", func() bool {
+	b.eventually("the page of the cluster is shown, and nothing is kept of the site", func() bool {
 		own, err := tried[bool](b, `document.documentElement.dataset.site === undefined &&
 			document.readyState === "complete" &&
 			Promise.all([caches.keys(), navigator.serviceWorker.getRegistrations()])
@@ -196,7 +196,7 @@ func anotherBuild(t *testing.T, b *browser, h *host, first string) {
 		t.Errorf("the second load shows the build %q again", second)
 	}
 	// The browser keeps the page before for the way back, for a while, and that one its build.
-	eventually(t, b.ctx, "a later visit lets the old build go", func() bool {
+	b.eventually("a later visit lets the old build go", func() bool {
 		eval[any](b, `navigator.serviceWorker.ready.then(r => r.active.postMessage("sweep"))`)
 		return b.kept() == second
 	})

@@ -23,7 +23,7 @@ func shotsOf(b *browser, name string, sizes ...[2]int) {
 		for _, theme := range []string{"light", "dark"} {
 			eval[any](b, `delete document.documentElement.dataset.theme`)
 			b.media("prefers-color-scheme", theme) // the stage follows this, too
-			eval[any](b, `new Promise(done => setTimeout(done, 300))`)
+			b.pass(300)
 			b.shot(fmt.Sprintf("%s-%d-%s", name, size[0], theme))
 		}
 	}
@@ -97,7 +97,7 @@ func TestThePageAroundAFrameKeepsItsFocusAndItsWheel(t *testing.T) {
 	eval[any](b, `localStorage.clear()`) // the frame must get it from its address
 	eval[any](b, `navigator.clipboard.writeText = text => { window.copied = text; return Promise.resolve(); },
 		document.querySelector(".end .share").click()`)
-	eventually(t, b.ctx, "the card is there", func() bool {
+	b.eventually("the card is there", func() bool {
 		return eval[bool](b, `document.querySelector("share-card")?.checkVisibility() ?? false`)
 	})
 	b.shot("share")
@@ -117,7 +117,7 @@ func TestThePageAroundAFrameKeepsItsFocusAndItsWheel(t *testing.T) {
 	}
 	b.run(chromedp.Navigate(h.url("around.html")))
 	eval[any](b, `document.querySelector("iframe").scrollIntoView({ block: "center" })`)
-	eventually(t, b.ctx, "the frame shows its cluster", func() bool {
+	b.eventually("the frame shows its cluster", func() bool {
 		return eval[bool](b, `(document.querySelector("iframe").contentWindow.raftarium?.state()
 			.nodes.length ?? 0) === 3`)
 	})
@@ -128,7 +128,7 @@ func TestThePageAroundAFrameKeepsItsFocusAndItsWheel(t *testing.T) {
 	}
 	before := eval[float64](b, `scrollY`)
 	b.wheel(640, 300, 200)
-	eventually(t, b.ctx, "the page around scrolls", func() bool { return eval[float64](b, `scrollY`) > before })
+	b.eventually("the page around scrolls", func() bool { return eval[float64](b, `scrollY`) > before })
 	b.shot("embed-around")
 	b.quiet()
 }

@@ -33,7 +33,7 @@ func TestAScenarioLeavesRoomForItsCluster(t *testing.T) {
 	b := open(t, a.url+"/?scenario=figure8", 1440, 900)
 	eval[any](b, `raftarium.ready.then(() => 1)`)
 	b.act(`{type: "speed", factor: 10}`)
-	eventually(t, b.ctx, "a question is asked", func() bool {
+	b.eventually("a question is asked", func() bool {
 		return eval[bool](b, `(() => {
 			const question = document.querySelector("tour-question");
 			if (question?.checkVisibility()) return true;
@@ -46,7 +46,7 @@ func TestAScenarioLeavesRoomForItsCluster(t *testing.T) {
 		b.size(size[0], size[1], 1)
 		bad := []string{"no nodes"}
 		b.shot(fmt.Sprintf("room-%dx%d", size[0], size[1]))
-		eventually(t, b.ctx, fmt.Sprintf("all nodes are seen in %v", size), func() bool {
+		b.eventually(fmt.Sprintf("all nodes are seen in %v", size), func() bool {
 			before := strings.Join(bad, "; ")
 			if bad = eval[[]string](b, covered); len(bad) > 0 && strings.Join(bad, "; ") != before {
 				t.Logf("%v: %s", size, strings.Join(bad, "; "))

@@ -20,11 +20,11 @@ func TestThePageIsNeverReadyWhenItsAddressNamesNothing(t *testing.T) {
 			if why := b.unready(); !strings.Contains(why, want) {
 				t.Errorf("raftarium.ready of %s was rejected with %q", query, why)
 			}
-			eventually(t, b.ctx, "the banner says so too", func() bool {
+			b.eventually("the banner says so too", func() bool {
 				return eval[bool](b, `document.querySelector("alert-banner").checkVisibility()`)
 			})
 			// It comes with the third frame: the banner can be there before.
-			eventually(t, b.ctx, "the header is shown, to choose something else", func() bool {
+			b.eventually("the header is shown, to choose something else", func() bool {
 				return eval[bool](b, `document.querySelector("page-header .segments").checkVisibility(
 					{visibilityProperty: true})`)
 			})
@@ -37,7 +37,7 @@ func (b *browser) unready() (why string) {
 	b.t.Helper()
 	eval[any](b, `raftarium.ready.then(() => window.why = "it is ready",
 		e => window.why = e instanceof Error ? e.message : "no Error"), 1`)
-	eventually(b.t, b.ctx, "the page gives up", func() bool {
+	b.eventually("the page gives up", func() bool {
 		why = eval[string](b, `window.why ?? ""`)
 		return why != ""
 	})

@@ -22,7 +22,7 @@ func BenchmarkRest(b *testing.B) {
 	tab.act(`{type: "hold"}`)
 	drawn := func() int { return eval[int](tab, `raftariumStage.frames()`) }
 	last := -1
-	eventually(b, tab.ctx, "no frame is drawn any more", func() bool {
+	tab.eventually("no frame is drawn any more", func() bool {
 		was := last
 		last = drawn()
 		time.Sleep(3 * time.Second) // what is fetched ahead has come by then

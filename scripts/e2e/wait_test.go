@@ -13,7 +13,7 @@ import (
 // step for the duration patience, or if patience has elapsed and the page has taken maxSteps steps.
 const (
 	patience = 60 * time.Second
-	maxSteps = 600 // 60 s at the ten frames a second that fewFrames allows
+	maxSteps = 600 // 60 s of the page's time
 )
 
 // stepsKey is the context key of a tab's *atomic.Int64, which counts its frames and requests.
@@ -58,14 +58,24 @@ func withDeadline(parent context.Context, limit time.Duration) (context.Context,
 	return ctx, cancel
 }
 
-// eventually polls until holds returns true. On a timeout it fails the test with the description
-// what.
-func eventually(t testing.TB, ctx context.Context, what string, holds func() bool) {
-	t.Helper()
-	for d := newDeadline(ctx, patience); !holds(); sleep(ctx, 30*time.Millisecond) {
-		if d.expired() || ctx.Err() != nil {
-			t.Fatalf("waited %v and %d frames or requests in vain until %s",
+// eventually advances the page's clock step by step until holds returns true. On a timeout it fails
+// the test with the description what.
+func (b *browser) eventually(what string, holds func() bool) {
+	b.t.Helper()
+	for d := newDeadline(b.ctx, patience); !holds(); b.step() {
+		if d.expired() || b.ctx.Err() != nil {
+			b.t.Fatalf("waited %v and %d frames or requests in vain until %s",
 				time.Since(d.began).Round(time.Second), d.last-d.first, what)
+		}
+	}
+}
+
+// poll waits in real time for a condition outside the browser.
+func poll(t testing.TB, what string, holds func() bool) {
+	t.Helper()
+	for d := newDeadline(t.Context(), patience); !holds(); sleep(t.Context(), 30*time.Millisecond) {
+		if d.expired() {
+			t.Fatalf("waited %v in vain until %s", patience, what)
 		}
 	}
 }

@@ -35,7 +35,7 @@ func TestWhatIfIsACopyThatSurvivesAReload(t *testing.T) {
 
 	eval[any](b, `addEventListener("pagehide", () => sessionStorage.clear()), window.before = true,
 		location.reload(), 1`)
-	eventually(t, b.ctx, "a tab without the copy says so", func() bool {
+	b.eventually("a tab without the copy says so", func() bool {
 		gone, _ := tried[bool](b, `!window.before && /no longer has the copy/.test(
 			document.querySelector("alert-banner").textContent) && !!document.querySelector("copy-note")`)
 		return gone

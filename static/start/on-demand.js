@@ -10,6 +10,7 @@ export function fetched(name, sheet = true) {
 			.catch(error => { throw new Error(why(), { cause: error }); });
 		both.catch(() => waiting.delete(name)); // the next use tries again
 		waiting.set(name, both);
+		globalThis.raftariumLoading?.(both); // set only by the browser tests, which wait for it
 	}
 	return waiting.get(name).then(([module]) => module);
 }

@@ -32,6 +32,8 @@ type Worker struct {
 	ask     func(wish js.Value)
 	clients told.Follower
 	changed simulation // since the last checkpoint; nil if none
+
+	idleRequests int // unanswered calls of reportIdle
 }
 
 // Serve serves sources for ever. open makes a source of what the page asks for. ask takes what else
@@ -41,7 +43,8 @@ func Serve(open func(uri string) (trace.Source, error), ask func(wish js.Value))
 		clock: js.Global().Get("performance"), ask: ask}
 	w.session = wire.NewSession(w.track(open), post)
 	w.takeTurns()
-	js.Global().Set("raftariumEngine", map[string]any{"take": js.FuncOf(w.take)})
+	js.Global().Set("raftariumEngine", map[string]any{"take": js.FuncOf(w.take),
+		"reportIdle": js.FuncOf(w.reportIdle)})
 	for {
 		w.serve()
 	}
@@ -58,6 +61,14 @@ func post(frame []byte) {
 // servers is thousands of them.
 func (w *Worker) take(_ js.Value, args []js.Value) any {
 	w.wishes = append(w.wishes, args[0])
+	signal(w.wished)
+	return nil
+}
+
+// reportIdle makes the worker post {idle: true} as soon as it has no work left. The browser tests
+// wait for that message before they advance the page's clock.
+func (w *Worker) reportIdle(js.Value, []js.Value) any {
+	w.idleRequests++
 	signal(w.wished)
 	return nil
 }
@@ -81,6 +92,9 @@ func (w *Worker) serve() {
 			w.yield()
 		}
 		more = w.drain() || more
+	}
+	for ; w.idleRequests > 0; w.idleRequests-- {
+		js.Global().Call("postMessage", map[string]any{"idle": true})
 	}
 }
 

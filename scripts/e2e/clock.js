@@ -1,0 +1,216 @@
+// The tests' clock. The tests inject this script into every page and frame before the page's own
+// scripts. It replaces timers, animation frames and performance.now, so that time passes only when a
+// test calls testClock.step(). The simulation follows, because it advances only on request from a
+// frame.
+//
+// A step ends when the page is idle: no download, compilation or worker request is pending. A slow
+// machine therefore needs longer for a step, but the page goes through the same states.
+//
+// A page with an open WebSocket talks to a real process. Its clock then runs by itself in real time.
+
+(() => {
+	const FRAME_MILLIS = 100;
+
+	const realTimeout = setTimeout.bind(window);
+	const realFrame = requestAnimationFrame.bind(window);
+	const realNow = performance.now.bind(performance);
+
+	let now = 0, lastId = 0;
+	const timers = new Map(); // by ID: {at, interval, callback}
+	const frameCallbacks = new Map();
+	const pending = new Set(); // operations that the page is waiting for
+	const sockets = new Set();
+
+	// Timers and frames
+
+	const schedule = repeats => (callback, millis = 0, ...args) => {
+		const delay = Math.max(1, millis); // a timer that sets itself again must not stop the clock
+		timers.set(++lastId, { at: now + delay, interval: repeats && delay, callback: () => callback(...args) });
+		return lastId;
+	};
+	window.setTimeout = schedule(false);
+	window.setInterval = schedule(true);
+	window.clearTimeout = window.clearInterval = id => void timers.delete(id);
+	window.requestAnimationFrame = callback => (frameCallbacks.set(++lastId, callback), lastId);
+	window.cancelAnimationFrame = id => void frameCallbacks.delete(id);
+	performance.now = () => now;
+
+	function invoke(callback) {
+		try {
+			callback(now);
+		} catch (error) {
+			reportError(error);
+		}
+	}
+
+	async function runTimers(millis) {
+		const end = now + millis;
+		for (;;) {
+			const [id, timer] = [...timers].sort(([, a], [, b]) => a.at - b.at)[0] ?? [];
+			if (!timer || timer.at > end) break;
+			now = Math.max(now, timer.at);
+			if (timer.interval) timer.at += timer.interval;
+			else timers.delete(id);
+			invoke(timer.callback);
+			await idle();
+		}
+		now = end;
+	}
+
+	function runFrame() {
+		for (const id of [...frameCallbacks.keys()]) {
+			const callback = frameCallbacks.get(id);
+			if (frameCallbacks.delete(id)) invoke(callback);
+		}
+	}
+
+	// Pending operations
+
+	function track(promise) {
+		pending.add(promise);
+		const done = () => pending.delete(promise);
+		promise.then(done, done);
+		return promise;
+	}
+
+	for (const [owner, ...names] of [
+		[window, "fetch", "createImageBitmap"],
+		[Response.prototype, "arrayBuffer", "blob", "json", "text"],
+		[Blob.prototype, "arrayBuffer", "text"],
+		[HTMLImageElement.prototype, "decode"],
+		[WebAssembly, "compile", "compileStreaming", "instantiate", "instantiateStreaming"],
+	]) {
+		for (const name of names) {
+			const original = owner[name];
+			owner[name] = function (...args) { return track(original.apply(this, args)); };
+		}
+	}
+	window.raftariumLoading = track; // import() cannot be wrapped; see static/start/on-demand.js
+
+	// Each message to an engine is followed by an idle request; see static/engine-worker.js.
+	window.Worker = class extends Worker {
+		#unanswered = 0;
+		#isEngine;
+
+		constructor(url, options) {
+			super(url, options);
+			this.#isEngine = String(url).endsWith("/engine-worker.js");
+			this.addEventListener("error", () => this.#stop());
+			this.addEventListener("message", e => {
+				if (e.data.died !== undefined) this.#stop();
+				if (!e.data.idle) return;
+				e.stopImmediatePropagation();
+				if (--this.#unanswered === 0) pending.delete(this);
+			});
+		}
+
+		postMessage(...args) {
+			super.postMessage(...args);
+			if (!this.#isEngine) return;
+			this.#unanswered++;
+			pending.add(this);
+			super.postMessage({ idle: true });
+		}
+
+		terminate() {
+			this.#stop();
+			super.terminate();
+		}
+
+		#stop() {
+			this.#isEngine = false;
+			pending.delete(this);
+		}
+	};
+
+	window.WebSocket = class extends WebSocket {
+		constructor(...args) {
+			super(...args);
+			sockets.add(this);
+			this.addEventListener("close", () => sockets.delete(this));
+			top.testClock.followRealTime();
+		}
+	};
+
+	navigation.addEventListener("navigate", e => {
+		if (e.destination.sameDocument || e.downloadRequest !== null) return;
+		pending.add(navigation);
+		e.signal.addEventListener("abort", () => pending.delete(navigation));
+	});
+
+	// Steps. Only the top window's clock is stepped, and it advances the clocks of its frames.
+
+	const clocks = () => Array.from(window.frames).flatMap(frame => frame.testClock?.clocks() ?? [])
+		.concat(window.testClock);
+	const busy = () => pending.size > 0 || document.readyState !== "complete";
+	const inRealTime = () => clocks().some(clock => clock.sockets.size > 0);
+	const sleep = millis => new Promise(done => realTimeout(done, millis));
+	const nextTask = () => scheduler.postTask(() => {});
+
+	// idle also ends CSS transitions, which would otherwise run in real time.
+	async function idle() {
+		await nextTask();
+		while (clocks().some(clock => clock.busy())) await sleep(1);
+		for (const animation of document.getAnimations()) {
+			if (animation.effect.getComputedTiming().endTime < Infinity) animation.finish();
+		}
+	}
+
+	// render calls f in a real frame, and resolves after the browser has laid that frame out.
+	const render = (f = () => {}) => new Promise(done => realFrame(() => done(f()))).then(nextTask);
+
+	async function advance(millis) {
+		await idle();
+		for (const clock of clocks()) await clock.runTimers(millis - 1);
+		await render(() => clocks().forEach(clock => clock.runFrame()));
+		await idle();
+		for (const clock of clocks()) await clock.runTimers(1); // the stage publishes its view here
+		window.testStep?.("");
+	}
+
+	let lastStep = Promise.resolve(), following = false;
+	const enqueue = millis => (lastStep = lastStep.then(() => advance(millis)));
+
+	async function followRealTime() {
+		if (following) return;
+		following = true;
+		for (let last = realNow(); inRealTime();) {
+			await sleep(last + FRAME_MILLIS - realNow());
+			const elapsed = realNow() - last;
+			last += elapsed;
+			await enqueue(elapsed);
+		}
+		following = false;
+	}
+
+	const step = () => (following ? sleep(30) : enqueue(FRAME_MILLIS));
+
+	// A call must return when the page is left, also if the browser keeps the page for its Back button.
+	let leave;
+	const untilLeft = promise => new Promise((resolve, reject) => {
+		leave = () => reject(new Error("the page was left"));
+		promise.then(resolve, reject);
+	});
+	addEventListener("pagehide", () => {
+		pending.delete(navigation);
+		leave?.();
+	});
+
+	// settle lets time pass until a value settles, if it is a promise.
+	async function settle(result) {
+		if (!(result instanceof Promise)) return result;
+		let settled = false;
+		result.catch(() => {}).then(() => { settled = true; });
+		for (await idle(); !settled;) await step();
+		return result;
+	}
+
+	window.testClock = {
+		step: () => untilLeft(step()),
+		idle: () => untilLeft(idle()),
+		settle: value => untilLeft(settle(value)),
+		render: () => untilLeft(render()),
+		requestsFrame: () => frameCallbacks.size > 0,
+		clocks, busy, sockets, runTimers, runFrame, followRealTime,
+	};
+})();

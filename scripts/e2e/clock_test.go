@@ -1,0 +1,65 @@
+package e2e
+
+import (
+	_ "embed"
+	"strings"
+	"testing"
+)
+
+// clockScript gives the tests control of the page's time. The file explains how.
+//
+//go:embed clock.js
+var clockScript string
+
+// step advances the page's time by one frame of 100 ms, and returns when the page is idle. If the
+// page navigates meanwhile, it returns when the next page has loaded.
+func (b *browser) step() {
+	b.t.Helper()
+	for {
+		_, err := evaluate[any](b, `globalThis.testClock?.step() ??
+			new Promise(done => setTimeout(done, 30)) // a page in real time`)
+		if err == nil || b.ctx.Err() != nil {
+			return
+		}
+		if !leftPage(err) {
+			b.t.Fatal(err)
+		}
+	}
+}
+
+// leftPage reports whether a script failed because the tab went on to another page.
+func leftPage(err error) bool {
+	text := err.Error()
+	return strings.Contains(text, "the page was left") || strings.Contains(text, "navigated or closed") ||
+		strings.Contains(text, "context was destroyed") || strings.Contains(text, "Cannot find context")
+}
+
+// pass advances the page's time by the given number of milliseconds.
+func (b *browser) pass(millis int) {
+	b.t.Helper()
+	eval[any](b, `new Promise(done => setTimeout(done, %d))`, millis)
+}
+
+// TestTheSpeedOfTheMachineDoesNotChangeWhatThePageShows takes the same steps in two tabs, one of
+// them with a throttled CPU, and compares the state and the panels after each step.
+func TestTheSpeedOfTheMachineDoesNotChangeWhatThePageShows(t *testing.T) {
+	a := served(t)
+	fast, slow := visit(t, a, "?nodes=3&seed=5"), visit(t, a, "?nodes=3&seed=5")
+	slow.throttle(4)
+	const shown = `JSON.stringify(raftarium.state()) + document.querySelector("#side").innerText`
+	start := fast.state().Time
+	for step := range 10 {
+		for _, b := range []*browser{fast, slow} {
+			if step == 3 {
+				b.act(`{type: "kill", node: 2}`)
+			}
+			b.step()
+		}
+		if got, want := eval[string](slow, shown), eval[string](fast, shown); got != want {
+			t.Fatalf("after step %d the slow page shows\n%s\nand the fast page\n%s", step, got, want)
+		}
+	}
+	if s := fast.state(); s.Time-start < 500_000 || s.Nodes[1].Alive {
+		t.Errorf("after ten steps the run has advanced by %d us, and S2 is %+v", s.Time-start, s.Nodes[1])
+	}
+}
