@@ -2,7 +2,7 @@
 GO ?= go
 export CGO_ENABLED ?= 0
 
-.PHONY: help need-go run build page dev-page site release test quick e2e bench bench-live bench-lab fuzz soak soak-live crash simtest swarm museum clean
+.PHONY: help need-go run build page dev-page site release test check quick e2e bench bench-live bench-lab fuzz soak soak-live crash simtest swarm museum clean
 
 help: ## what there is
 	@grep -hE '^[a-z0-9-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 14
@@ -13,7 +13,7 @@ need-go:
 	@$(GO) list -m >/dev/null || { echo "Raftarium needs Go 1.26: install it from https://go.dev/dl" \
 		"and add its bin directory to PATH" >&2; exit 1; }
 
-build page dev-page site test quick: need-go
+build page dev-page site test check quick e2e: need-go
 
 run: dev-page build ## build the page and the program, start the page and a real local cluster
 	./bin/raftarium run
@@ -33,14 +33,19 @@ release: ## archives, packages and the site, for others, into dist/
 site: ## the page as files for any web host, no server needed, in the folder SITE (default _site)
 	$(GO) run -trimpath ./scripts/build-wasm -release -site $(or $(SITE),_site) $(if $(URL),-address $(URL))
 
-test: ## everything that CI judges; as root on Debian it installs what is missing
-	bash scripts/check.sh
+test: ## the Go tests of all modules; needs only Go and installs nothing
+	@$(GO) run -trimpath ./scripts/internal/gotest $(if $(RACE),-race) $(if $(FORBID_SKIPS),-forbid-skips) test
+
+check: ## everything that CI checks; as root on Debian it installs what is missing
+	bash scripts/check.sh prerequisites
+	$(MAKE) test RACE=1 FORBID_SKIPS=$(if $(ALLOW_SKIPS),,1)
+	bash scripts/check.sh rest
 
 quick: ## format, vet, structure tests and short unit tests
-	bash scripts/check.sh --quick
+	bash scripts/check.sh quick
 
-e2e: dev-page build ## the page in a real browser: ARGS=-shots saves screenshots in _shots
-	$(GO) run -trimpath ./scripts/internal/gotest -trimpath -count=1 -parallel 3 ./scripts/e2e -args $(ARGS)
+e2e: ## the page in real browsers: ARGS=-shots saves screenshots in _shots
+	@$(GO) run -trimpath ./scripts/internal/gotest e2e $(ARGS)
 
 bench: ## the figures of docs/benchmarks.md
 	bash scripts/bench.sh

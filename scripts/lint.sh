@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
 # Lints the files that were added after the first release: Go with staticcheck, JavaScript with
 # ESLint and the TypeScript compiler, which checks its JSDoc types, and Python with ruff and mypy.
-# Findings in older files are ignored. prerequisites.sh installs ruff and mypy. This script
-# downloads the other linters, at the versions below, into the user's cache directory.
+# actionlint checks the GitHub workflows.
+# Findings in older files are ignored. prerequisites.sh installs ruff, mypy and actionlint.
+# This script downloads the other linters, at the versions below, into the user's cache directory.
 #
-# usage: lint.sh [go] [js] [python]
+# usage: lint.sh [go] [js] [python] [workflows]
 set -euo pipefail
 cd "$(dirname "$0")/.."
 base=aa2e095f984d5d19c85125181560987aabdf0c6e
@@ -16,8 +17,11 @@ PATH=$PWD/bin/tools/bin:$PATH
 tools=${XDG_CACHE_HOME:-$HOME/.cache}/raftarium/lint
 mkdir -p "$tools"
 
-# skipped reports a check that cannot run here. scripts/check.sh fails on such lines in SKIP_LOG.
-skipped() { echo "unexpected: $*" | tee -a "${SKIP_LOG:-/dev/null}"; }
+# skipped reports a check that cannot run here, and fails unless ALLOW_SKIPS is set.
+skipped() {
+	echo "skipped $*" >&2
+	[ -n "${ALLOW_SKIPS:-}" ] || { echo "Install what is missing, or set ALLOW_SKIPS=1." >&2 && exit 1; }
+}
 
 if ! git cat-file -e "$base" 2>/dev/null; then
 	skipped "the linters: this checkout has no history, so it cannot tell which files are new"
@@ -96,6 +100,7 @@ lint_js() {
 		--module esnext --moduleResolution bundler --lib es2023,dom,dom.iterable,webworker \
 		--skipLibCheck --types "" $files 2>&1) || true
 	fail_on tsc "$files" "$out"
+	"$tools/node_modules/.bin/eslint" -c "$tools/eslint.config.js" scripts/e2e/*.js
 	lint_node
 }
 
@@ -121,5 +126,13 @@ lint_python() {
 	mypy --strict --no-error-summary --cache-dir "$tools/mypy" $files
 }
 
-[ $# -gt 0 ] || set -- go js python
+lint_workflows() {
+	if command -v actionlint >/dev/null; then
+		actionlint
+	else
+		skipped "the linter of the workflows: actionlint is missing"
+	fi
+}
+
+[ $# -gt 0 ] || set -- go js python workflows
 for language in "$@"; do "lint_$language"; done

@@ -18,6 +18,7 @@ have() {
 	case $1 in
 	chromium) command -v chromium || command -v chromium-browser || command -v google-chrome ;;
 	compose) { docker compose version --short || docker-compose version --short; } | at_least 2.21 ;;
+	firefox) command -v firefox-esr || command -v firefox ;;
 	gcc) echo '#include <stdlib.h>' | "$(go env CC)" -E -x c - ;;
 	mypy) mypy --version | cut -d' ' -f2 | at_least 1.15 ;;
 	python3) python3 --version | cut -d' ' -f2 | at_least 3.8 ;;
@@ -32,12 +33,15 @@ packages() {
 	for program in "$@"; do
 		case $program in
 		compose) echo docker-compose ;;
+		firefox) echo firefox-esr libegl1 libgl1 libgl1-mesa-dri ;;
+		WebKitWebDriver) echo webkit2gtk-driver libegl1 libgles2 libgl1-mesa-dri ;;
+		Xvfb) echo xvfb ;;
 		gcc) echo gcc libc6-dev ;;
 		ip) echo iproute2 ;;
 		kubectl) echo kubernetes-client ;;
 		nginx) echo nginx-light ;;
 		node) echo nodejs ;;
-		mypy | ruff) ;; # from conda-forge only
+		actionlint | geckodriver | mypy | ruff) ;; # from conda-forge only
 		promtool) echo prometheus ;;
 		systemd-analyze) echo systemd ;;
 		*) echo "$program" ;;
@@ -49,7 +53,9 @@ packages() {
 advise() {
 	[ -z "$(packages "$@")" ] || echo "On Debian: sudo apt-get install $(packages "$@")"
 	case " $* " in
-	*" mypy "* | *" ruff "*) echo "For ruff and mypy: install micromamba, or both with pipx." ;;
+	*" actionlint "* | *" geckodriver "* | *" mypy "* | *" ruff "*)
+		echo "For actionlint, geckodriver, mypy and ruff: install micromamba, or put them on the PATH."
+		;;
 	esac
 }
 
@@ -64,6 +70,7 @@ from_conda() {
 	local program names=() verb=create
 	for program in "$@"; do
 		case $program in
+		actionlint | geckodriver) names+=("$program") ;;
 		compose) names+=(docker-compose) ;;
 		kubectl) names+=(kubernetes-client) ;;
 		mypy) names+=('mypy=2.3') ;;

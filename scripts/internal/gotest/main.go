@@ -1,98 +1,93 @@
 //go:build unix
 
-// Command gotest runs 'go test' with the given arguments, and replaces its timeout with a watchdog.
-// A fixed timeout for a whole package fails on a slow machine even though every test passes. The
-// watchdog stops the tests, and prints their stack traces, only when no test has started or
-// finished for ten minutes.
+// Command gotest runs one of the project's test suites, shows its progress, and ends with a summary
+// of what passed, failed and was skipped. It needs no program other than Go.
 //
-// It prints the output of failed tests, each skipped test with its reason, each slow test, and the
-// result of each package. If SKIP_LOG names a file, gotest appends a line to it for each skipped
-// test, marked as intended or unexpected. scripts/check.sh fails on unexpected skips.
+// Usage, from the root of the checkout:
+//
+//	gotest [-race] [-forbid-skips] test|quick|rest|e2e [flags for the test binaries]
+//
+// suites.go defines the suites.
 package main
 
 import (
-	"bufio"
-	"errors"
+	"flag"
 	"fmt"
 	"io"
 	"os"
-	"os/exec"
-	"os/signal"
-	"syscall"
-	"time"
+	"path/filepath"
+	"runtime"
+	"strings"
 )
 
-const maxStall = 10 * time.Minute
-
 func main() {
-	if err := run(os.Stdout, maxStall, os.Args[1:]...); err != nil {
-		fmt.Fprintln(os.Stderr, "go test:", err)
+	race := flag.Bool("race", false, "run the tests of concurrent code under the race detector")
+	forbid := flag.Bool("forbid-skips", false,
+		"fail if a test is skipped because the machine lacks something")
+	flag.Parse()
+	passed, err := runSuite(os.Stdout, flag.Args(), *race, *forbid)
+	if err != nil {
+		fmt.Fprintln(os.Stderr, "gotest:", err)
+	}
+	if !passed {
 		os.Exit(1)
 	}
 }
 
-// run runs the tests, and returns an error if one fails or if they stall.
-func run(w io.Writer, stall time.Duration, args ...string) error {
-	skips, err := openSkipLog()
-	if err != nil {
-		return err
+// runSuite runs the suite that args names. It returns an error if it cannot run the suite to its
+// end.
+func runSuite(w io.Writer, args []string, race, forbidSkips bool) (passed bool, err error) {
+	if len(args) == 0 || suites[args[0]] == nil {
+		return false, fmt.Errorf("%q is not a test suite: name test, quick, rest or e2e", args)
 	}
-	defer func() { _ = skips.Close() }() // write errors are checked where they occur
-	cmd := exec.Command("go", append([]string{"test", "-json", "-timeout=0"}, args...)...)
-	cmd.Stderr = os.Stderr
-	// Use a process group so that signals also reach the test binaries and the servers that they
-	// start.
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
-	out, err := cmd.StdoutPipe()
-	if err != nil {
-		return err
+	if err := setEnvironment(); err != nil {
+		return false, err
 	}
-	signals := make(chan os.Signal, 1)
-	signal.Notify(signals, syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP)
-	defer signal.Stop(signals)
-	if err := cmd.Start(); err != nil {
-		return err
+	r := newReport(w)
+	r.status("finding the tests; Go first downloads any missing modules")
+	p := &plan{summary: r.summary, race: race, testFlags: args[1:]}
+	if err := suites[args[0]](p); err != nil {
+		return false, err
 	}
-	// the group may be empty
-	kill := func(s syscall.Signal) { _ = syscall.Kill(-cmd.Process.Pid, s) }
-	r, lines, watchdog := newReport(w, skips), readLines(out), time.NewTimer(stall)
-	defer watchdog.Stop()
-	var stalled error
-	for {
-		select {
-		case line, ok := <-lines:
-			if !ok {
-				return errors.Join(stalled, r.err, cmd.Wait())
-			}
-			if r.add(line) {
-				watchdog.Reset(stall)
-			}
-		case s := <-signals:
-			kill(s.(syscall.Signal))
-		case <-watchdog.C:
-			// while no package is running, the compiler is still building the tests
-			if r.packages > 0 {
-				stalled = fmt.Errorf("stopped because no test has started or ended for %v", stall)
-				kill(syscall.SIGQUIT)
-			}
+	for _, j := range p.jobs {
+		r.total += len(j.packages)
+	}
+	for _, j := range p.jobs {
+		if err := j.run(r, maxStall); err != nil {
+			return false, err
 		}
 	}
+	return r.summary.print(w, r.elapsed(), forbidSkips), nil
 }
 
-// readLines returns the lines of r, and closes the channel after the last one.
-func readLines(r io.Reader) <-chan []byte {
-	lines := make(chan []byte)
-	go func() {
-		defer close(lines)
-		for b := bufio.NewReader(r); ; {
-			line, err := b.ReadBytes('\n')
-			if len(line) > 0 {
-				lines <- line
-			}
-			if err != nil {
-				return
-			}
+// setEnvironment prepares the environment of all builds and tests.
+func setEnvironment() error {
+	root, err := os.Getwd()
+	if err != nil {
+		return err
+	}
+	out, err := goOutput(".", "env", "GOFLAGS", "GOROOT")
+	if err != nil {
+		return err
+	}
+	flags, goroot, _ := strings.Cut(strings.TrimSuffix(out, "\n"), "\n")
+	// With the same flags everywhere, also in the builds that tests start, each package is compiled
+	// once. -trimpath lets the cache serve other checkouts too, such as those of earlier releases.
+	env := map[string]string{"GOFLAGS": strings.TrimSpace(flags + " -trimpath"), "CGO_ENABLED": "0",
+		"GOROOT": goroot, // scripts/tidy reads the sources of the standard library
+		// By default each process sleeps for a second before it exits, and the tests start
+		// hundreds.
+		"GORACE": "atexit_sleep_ms=0 " + os.Getenv("GORACE"),
+		// scripts/prerequisites.sh installs some programs in bin/tools.
+		"PATH": filepath.Join(root, "bin/tools/bin") + ":" + os.Getenv("PATH") + ":/usr/sbin"}
+	for name, value := range env {
+		if err := os.Setenv(name, value); err != nil {
+			return err
 		}
-	}()
-	return lines
+	}
+	return nil
 }
+
+// packagesAtOnce is the number of packages that are built or tested at the same time. It exceeds
+// the number of processors because many tests mostly wait for timers and disks.
+var packagesAtOnce = runtime.GOMAXPROCS(0) + 1

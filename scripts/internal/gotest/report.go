@@ -4,16 +4,13 @@ package main
 
 import (
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"maps"
 	"slices"
 	"strings"
+	"time"
 )
-
-// slowSeconds is the duration above which a passing test is listed as slow.
-const slowSeconds = 20
 
 // event is a line of 'go test -json'.
 type event struct {
@@ -21,17 +18,21 @@ type event struct {
 	Elapsed                       float64
 }
 
-// report formats the events of 'go test -json' as text.
+// report prints the progress of 'go test -json': a line for each package, and the output of each
+// test that fails.
 type report struct {
-	w        io.Writer
-	skips    io.Writer                      // receives a line for each skipped test
-	err      error                          // errors from writing to skips
-	packages int                            // number of running packages
-	output   map[string]map[string][]string // buffered output, by package and test
+	w       io.Writer
+	summary *summary
+	began   time.Time
+	printed time.Time // of the last line
+
+	total, done int                            // numbers of packages
+	running     map[string]map[string][]string // buffered output, by package and test
 }
 
-func newReport(w, skips io.Writer) *report {
-	return &report{w: w, skips: skips, output: map[string]map[string][]string{}}
+func newReport(w io.Writer) *report {
+	return &report{w: w, summary: &summary{skipped: map[string][]string{}}, began: time.Now(),
+		running: map[string]map[string][]string{}}
 }
 
 // add processes one line of 'go test -json', and reports whether it counts as progress. Log output
@@ -41,57 +42,92 @@ func (r *report) add(line []byte) (progress bool) {
 	if json.Unmarshal(line, &ev) != nil {
 		ev = event{Action: "build-output", Output: string(line)}
 	}
-	if r.output[ev.Package] == nil {
-		r.output[ev.Package] = map[string][]string{}
-	}
-	tests := r.output[ev.Package]
-	switch ev.Action {
-	case "build-output":
+	if ev.Package == "" {
 		r.print(ev.Output)
 		return false
+	}
+	name := strings.TrimPrefix(ev.Package, module+"/")
+	if r.running[name] == nil {
+		r.running[name] = map[string][]string{}
+	}
+	tests := r.running[name]
+	switch ev.Action {
 	case "output":
 		if !strings.HasPrefix(ev.Output, "=== ") {
 			tests[ev.Test] = append(tests[ev.Test], ev.Output)
 		}
 		return false
-	case "start":
-		r.packages++
 	case "pass", "fail", "skip":
 		if ev.Test == "" {
-			r.endPackage(ev, tests)
-		} else if ev.Action != "pass" {
-			r.print(tests[ev.Test]...)
-		} else if ev.Elapsed >= slowSeconds {
-			r.print(fmt.Sprintf("--- PASS: %s (%.0fs)\n", ev.Test, ev.Elapsed))
+			r.endPackage(name, ev)
+		} else {
+			r.endTest(name, ev)
 		}
-		if ev.Action == "skip" && ev.Test != "" {
-			r.err = errors.Join(r.err, recordSkip(r.skips, ev, tests[ev.Test]))
-		}
-		delete(tests, ev.Test)
 	}
 	return true
 }
 
+func (r *report) endTest(pkg string, ev event) {
+	output, topLevel := r.running[pkg][ev.Test], !strings.Contains(ev.Test, "/")
+	delete(r.running[pkg], ev.Test)
+	switch {
+	case ev.Action == "skip":
+		r.summary.skip(pkg+" "+ev.Test, skipReason(output))
+	case ev.Action == "fail":
+		r.print(output...)
+		if topLevel {
+			r.summary.failed = append(r.summary.failed, pkg+" "+ev.Test)
+		}
+	case topLevel:
+		r.summary.passedTests++
+	}
+}
+
 // endPackage prints the result of a package. After a panic or a signal, the stack traces are in the
 // output of a test that never ended.
-func (r *report) endPackage(ev event, tests map[string][]string) {
-	r.packages--
-	own := tests[""]
-	if ev.Action == "pass" {
-		r.print(own[max(len(own)-1, 0):]...)
-	}
-	if ev.Action != "fail" {
-		return
-	}
-	for _, name := range slices.Sorted(maps.Keys(tests)) {
-		if name != "" {
-			r.print("--- UNFINISHED: " + name + "\n")
+func (r *report) endPackage(pkg string, ev event) {
+	tests, result := r.running[pkg], "ok  "
+	delete(r.running, pkg)
+	if ev.Action == "fail" {
+		for _, name := range slices.Sorted(maps.Keys(tests)) {
+			if name != "" {
+				r.print("--- UNFINISHED: " + name + "\n")
+			}
 			r.print(tests[name]...)
 		}
+		result = "FAIL"
+		r.summary.failPackage(pkg)
 	}
-	r.print(own...)
+	r.done++
+	r.summary.packages++
+	r.status(fmt.Sprintf("%s %s (%.0f s)", result, pkg, ev.Elapsed))
+}
+
+func (r *report) printRunning() {
+	if len(r.running) == 0 {
+		r.status("compiling")
+		return
+	}
+	r.status(fmt.Sprintf("%d tests have passed; running %s", r.summary.passedTests,
+		strings.Join(slices.Sorted(maps.Keys(r.running)), ", ")))
+}
+
+// status prints a line that starts with the elapsed time and the number of finished packages.
+func (r *report) status(text string) {
+	count := ""
+	if r.total > 0 {
+		count = fmt.Sprintf("%3d/%d ", r.done, r.total)
+	}
+	r.print(fmt.Sprintf("%5s %s%s\n", r.elapsed(), count, text))
+}
+
+// elapsed returns the time since the start, in minutes and seconds.
+func (r *report) elapsed() string {
+	seconds := int(time.Since(r.began).Seconds())
+	return fmt.Sprintf("%d:%02d", seconds/60, seconds%60)
 }
 
 func (r *report) print(texts ...string) {
+	r.printed = time.Now()
 	_, _ = io.WriteString(r.w, strings.Join(texts, "")) // the exit status reports the result
 }

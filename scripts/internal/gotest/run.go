@@ -1,0 +1,125 @@
+//go:build unix
+
+package main
+
+import (
+	"bufio"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"os/signal"
+	"slices"
+	"strings"
+	"syscall"
+	"time"
+)
+
+const (
+	// maxStall replaces the timeout of 'go test'. A fixed timeout for a whole package fails on a
+	// slow machine even though every test passes. The tests are stopped, and their stack traces
+	// printed, only when no test has started or finished for this long.
+	maxStall = 10 * time.Minute
+	// maxSilence is the longest time without a line of output.
+	maxSilence = 30 * time.Second
+)
+
+// job is one call of 'go test'.
+type job struct {
+	dir       string
+	before    [][]string // the arguments of go commands that must succeed first
+	packages  []string
+	flags     []string
+	testFlags []string
+}
+
+// run runs the job and passes its results to r. A failed test is a result. The error reports that
+// the remaining jobs should not run.
+func (j job) run(r *report, stall time.Duration) error {
+	for _, args := range j.before {
+		r.status("go " + strings.Join(args, " "))
+		if _, err := goOutput(j.dir, args...); err != nil {
+			return err
+		}
+	}
+	cmd := exec.Command("go", slices.Concat([]string{"test", "-json", "-timeout=0", "-vet=off",
+		"-count=1", fmt.Sprint("-p=", packagesAtOnce)}, j.flags, j.packages, j.testFlags)...)
+	cmd.Dir, cmd.Stderr = j.dir, os.Stderr
+	if slices.Contains(j.flags, "-race") {
+		cmd.Env = append(os.Environ(), "CGO_ENABLED=1")
+	}
+	// Use a process group so that signals also reach the test binaries and the servers that they
+	// start.
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	out, err := cmd.StdoutPipe()
+	if err == nil {
+		err = cmd.Start()
+	}
+	if err != nil {
+		return err
+	}
+	failures := len(r.summary.failed)
+	// The group may be empty by the time of a signal.
+	stopped := watch(r, readLines(out), stall, func(s syscall.Signal) {
+		_ = syscall.Kill(-cmd.Process.Pid, s)
+	})
+	if err := cmd.Wait(); err != nil && len(r.summary.failed) == failures {
+		return errors.Join(stopped, fmt.Errorf("running go test in %s: %w", j.dir, err))
+	}
+	return stopped
+}
+
+// watch passes lines to r until there are no more. It forwards signals to kill, and calls kill when
+// the tests stall. In both cases it returns an error.
+func watch(r *report, lines <-chan []byte, stall time.Duration,
+	kill func(syscall.Signal)) (stopped error) {
+	signals := make(chan os.Signal, 1)
+	signal.Notify(signals, syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP)
+	defer signal.Stop(signals)
+	watchdog, silence := time.NewTimer(stall), time.NewTicker(time.Second)
+	defer watchdog.Stop()
+	defer silence.Stop()
+	for {
+		select {
+		case line, ok := <-lines:
+			if !ok {
+				return stopped
+			}
+			if r.add(line) {
+				watchdog.Reset(stall)
+			}
+		case s := <-signals:
+			stopped = fmt.Errorf("stopped by a signal (%v)", s)
+			kill(s.(syscall.Signal))
+		case <-silence.C:
+			if time.Since(r.printed) >= maxSilence {
+				r.printRunning()
+			}
+		case <-watchdog.C:
+			// While no package is running, the compiler is still building the tests.
+			if len(r.running) > 0 {
+				stopped = fmt.Errorf("stopped because no test has started or ended for %v", stall)
+				kill(syscall.SIGQUIT)
+			}
+		}
+	}
+}
+
+// readLines returns the lines of r, and closes the channel after the last one.
+func readLines(r io.Reader) <-chan []byte {
+	lines := make(chan []byte)
+	go func() {
+		defer close(lines)
+		for b := bufio.NewReader(r); ; {
+			line, err := b.ReadBytes('\n')
+			if len(line) > 0 {
+				lines <- line
+			}
+			if err != nil {
+				return
+			}
+		}
+	}()
+	return lines
+}

@@ -1,0 +1,116 @@
+//go:build unix
+
+package main
+
+import (
+	"errors"
+	"go/build"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+)
+
+const sample = `package sample
+
+import (
+	"testing"
+	"time"
+)
+
+func TestPasses(t *testing.T) { t.Log("noise") }
+func TestSkips(t *testing.T)  { t.Skip("needs a tool") }
+func TestDraws(t *testing.T)  { t.Log("first"); t.Skip("only with -pictures") }
+func TestFails(t *testing.T)  { t.Error("wrong answer") }
+func TestPanics(t *testing.T) { go func() { panic("broken") }(); select {} }
+func TestHangs(t *testing.T) {
+	for {
+		t.Log("waiting")
+		time.Sleep(100 * time.Millisecond)
+	}
+}
+`
+
+func TestResultsAreReported(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for name, text := range map[string]string{"go.mod": "module sample\n", "a_test.go": sample,
+		"broken/a_test.go": "package broken\n\nvar _ = missing\n"} {
+		if err := os.MkdirAll(filepath.Dir(name), 0o750); err != nil {
+			t.Fatal(err)
+		}
+		if err := os.WriteFile(name, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for _, test := range []struct {
+		arg         string
+		forbidSkips bool
+		stall       time.Duration
+		passed      bool
+		prints      []string
+	}{
+		{"-run=Passes|Skips|Draws", false, maxStall, true, []string{"ok   sample",
+			"Passed: 1 tests in 1 packages", "Skipped:\n  needs a tool: 1 in sample\nNo test failed."}},
+		{"-run=Passes|Skips", true, maxStall, false, []string{"FAILED because tests were skipped"}},
+		{"-run=Passes|Draws", true, maxStall, true, []string{"No test failed."}},
+		{"-run=Passes|Fails", false, maxStall, false, []string{"wrong answer", "above:\n  sample TestFails\n"}},
+		{"-run=Panics", false, maxStall, false, []string{"panic: broken", "above:\n  sample"}},
+		{"./broken", false, maxStall, false, []string{"undefined: missing", "above:\n  sample/broken\n"}},
+		{"-run=Hangs", false, time.Second, false, []string{"UNFINISHED: TestHangs", "no test has started or ended"}},
+	} {
+		var out strings.Builder
+		r := newReport(&out)
+		if err := (job{dir: ".", flags: []string{test.arg}}).run(r, test.stall); err != nil {
+			out.WriteString(err.Error())
+		}
+		if passed := r.summary.print(&out, "0:01", test.forbidSkips); passed != test.passed {
+			t.Errorf("%s: passed is %v, want %v", test.arg, passed, test.passed)
+		}
+		for _, want := range test.prints {
+			if got := out.String(); !strings.Contains(got, want) || strings.Contains(got, "noise") {
+				t.Errorf("%s: want %q and no log of a passed test in:\n%s", test.arg, want, got)
+			}
+		}
+	}
+}
+
+// TestCheckRunsEveryPackageOnce compares the suites of 'make check' with the directories that
+// contain tests.
+func TestCheckRunsEveryPackageOnce(t *testing.T) {
+	t.Chdir("../../..")
+	p := &plan{summary: newReport(io.Discard).summary}
+	if err := errors.Join(suites["test"](p), suites["rest"](p)); err != nil {
+		t.Fatal(err)
+	}
+	runs := map[string]int{}
+	for _, j := range p.jobs {
+		for _, name := range j.packages {
+			runs[strings.TrimPrefix(name, module+"/")]++
+		}
+	}
+	if err := filepath.WalkDir(".", func(path string, _ fs.DirEntry, err error) error {
+		dir := filepath.Dir(path)
+		if dir == "bin" || filepath.Base(dir) == "testdata" {
+			return fs.SkipDir
+		}
+		built, _ := build.Default.MatchFile(dir, filepath.Base(path))
+		if built && strings.HasSuffix(path, "_test.go") && dir != "scripts/e2e" && runs[dir] != 1 {
+			t.Errorf("%s is run %d times", path, runs[dir])
+		}
+		return err
+	}); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestOnlyStartsAndEndsAreProgress(t *testing.T) {
+	r := newReport(io.Discard)
+	for action, want := range map[string]bool{"run": true, "pass": true, "output": false} {
+		if got := r.add([]byte(`{"Action":"` + action + `","Package":"p","Test":"T"}`)); got != want {
+			t.Errorf("%s is progress: %v, want %v", action, got, want)
+		}
+	}
+}

@@ -1,0 +1,163 @@
+//go:build unix
+
+package main
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/raftarium/raftarium/internal/testenv"
+)
+
+const module = "github.com/raftarium/raftarium"
+
+var (
+	// checkOnly matches the packages that 'make test' leaves to 'make check'. They test earlier
+	// releases, installation and deployment files.
+	checkOnly = regexp.MustCompile(`/scripts/(deploy|install|released?)$`)
+	// buildsPrograms matches the packages that 'make quick' also leaves out.
+	buildsPrograms = regexp.MustCompile(
+		`/(scripts/(build-wasm|docs)|server/(cmd/raftarium|supervisor))$`)
+	// concurrent matches the packages that the race detector runs, except for those that notRaced
+	// matches. server/wire and store/simtest start no goroutines. The lab's tests compile
+	// WebAssembly, which takes ten times as long under the race detector.
+	concurrent = regexp.MustCompile(`/raftarium/(server|store)(/|$)`)
+	notRaced   = regexp.MustCompile(`/(wire|simtest)$|/server/internal/lab(/|$)`)
+	// slowest matches the packages whose tests take longest. They start first, so that the other
+	// processors are not idle at the end.
+	slowest = regexp.MustCompile(
+		`/raftarium/(store|server|server/cmd/raftarium|server/internal/lab|scripts/docs)$`)
+)
+
+// shortBrowserTests are the browser tests of 'make test'.
+const shortBrowserTests = "^(TestAVisitorBreaksTheClusterInThePage|TestAttachByTheAddress)$"
+
+// suites add their jobs to a plan. Together, "test" and "rest" run every test.
+var suites = map[string]func(*plan) error{
+	"test": func(p *plan) error {
+		selected := func(name string) bool { return !checkOnly.MatchString(name) }
+		err := errors.Join(p.addMainModule(selected), p.addOtherModules())
+		p.addBrowser("-run=" + shortBrowserTests)
+		return err
+	},
+	"rest": func(p *plan) error {
+		err := p.addMainModule(checkOnly.MatchString)
+		p.addBrowser("-skip=" + shortBrowserTests)
+		return err
+	},
+	"quick": func(p *plan) error {
+		p.summary.short = true
+		return p.addMainModule(func(name string) bool {
+			return !checkOnly.MatchString(name) && !buildsPrograms.MatchString(name)
+		}, "-short")
+	},
+	"e2e": func(p *plan) error {
+		p.addBrowser()
+		return nil
+	},
+}
+
+// plan collects the jobs of a suite.
+type plan struct {
+	jobs      []job
+	summary   *summary // receives what the plan has to leave out
+	race      bool
+	testFlags []string // for the test binaries
+}
+
+func (p *plan) add(dir string, packages []string, flags ...string) {
+	if len(packages) > 0 {
+		p.jobs = append(p.jobs, job{dir: dir, packages: packages, flags: flags,
+			testFlags: p.testFlags})
+	}
+}
+
+// addMainModule adds the selected packages of the main module, except for the browser tests.
+func (p *plan) addMainModule(selected func(name string) bool, flags ...string) error {
+	all, err := packagesWithTests(".")
+	if p.race && !hasCCompiler() {
+		p.race = false
+		p.summary.skip("the race detector", "needs a C compiler")
+	}
+	var plain, raced []string
+	for _, name := range all {
+		switch {
+		case !selected(name) || name == module+"/scripts/e2e":
+		case p.race && concurrent.MatchString(name) && !notRaced.MatchString(name):
+			raced = append(raced, name)
+		default:
+			plain = append(plain, name)
+		}
+	}
+	p.add(".", slowestFirst(plain), flags...)
+	p.add(".", slowestFirst(raced), append(flags, "-race")...)
+	return err
+}
+
+func slowestFirst(packages []string) []string {
+	first := slices.DeleteFunc(slices.Clone(packages), func(name string) bool {
+		return !slowest.MatchString(name)
+	})
+	return append(first, slices.DeleteFunc(packages, slowest.MatchString)...)
+}
+
+// addOtherModules adds every nested module that has tests.
+func (p *plan) addOtherModules() error {
+	return filepath.WalkDir(".", func(dir string, d fs.DirEntry, err error) error {
+		if err != nil || !d.IsDir() || dir == "." {
+			return err
+		}
+		if name := d.Name(); name == "testdata" || dir == "bin" || name[0] == '.' ||
+			name[0] == '_' {
+			return fs.SkipDir
+		}
+		if _, err := os.Stat(filepath.Join(dir, "go.mod")); err != nil {
+			return nil // not the root of a module
+		}
+		packages, err := packagesWithTests(dir)
+		p.add(dir, packages)
+		return err
+	})
+}
+
+// addBrowser adds the browser tests, and the builds that they need.
+func (p *plan) addBrowser(flags ...string) {
+	if testenv.Chromium() == "" {
+		p.summary.skip("scripts/e2e", "needs Chromium")
+		return
+	}
+	p.add(".", []string{module + "/scripts/e2e"},
+		append(flags, fmt.Sprint("-parallel=", packagesAtOnce))...)
+	p.jobs[len(p.jobs)-1].before = [][]string{
+		{"run", "./scripts/build-wasm"}, {"build", "-o", "bin/raftarium", "./server/cmd/raftarium"}}
+}
+
+func packagesWithTests(dir string) ([]string, error) {
+	out, err := goOutput(dir, "list", "-f",
+		"{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}", "./...")
+	return strings.Fields(out), err
+}
+
+func hasCCompiler() bool {
+	cmd := exec.Command("go", "build", "runtime/cgo")
+	cmd.Env = append(os.Environ(), "CGO_ENABLED=1")
+	return cmd.Run() == nil
+}
+
+// goOutput runs the go command in dir, and returns its standard output.
+func goOutput(dir string, args ...string) (string, error) {
+	cmd := exec.Command("go", args...)
+	cmd.Dir = dir
+	out, err := cmd.Output()
+	if exit, ok := errors.AsType[*exec.ExitError](err); ok {
+		err = fmt.Errorf("running go %s in %s: %w\n%s", args[0], dir, err, exit.Stderr)
+	}
+	return string(out), err
+}

@@ -1,0 +1,98 @@
+//go:build unix
+
+package main
+
+import (
+	"fmt"
+	"io"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// intendedSkips are the only skip reasons that are allowed on a machine with all prerequisites
+// installed.
+var intendedSkips = []string{
+	"only with -pictures",               // tests that write images for manual inspection
+	"the store is not a store.Receiver", // tests of an optional interface
+	"the page plays these links with the engine of version 4, as a test in scripts/e2e shows",
+}
+
+// logLine matches the "file:line: " prefix of a test's log message, such as "    a_test.go:12: ".
+var logLine = regexp.MustCompile(`^\s+\S+\.go:\d+: `)
+
+// skipReason returns the first line of the last message in the output of a skipped test.
+func skipReason(output []string) string {
+	for _, line := range slices.Backward(output) {
+		if prefix := logLine.FindString(line); prefix != "" {
+			return strings.TrimSpace(line[len(prefix):])
+		}
+	}
+	return ""
+}
+
+// summary collects the results of a suite.
+type summary struct {
+	packages, passedTests int
+	failed                []string            // "PACKAGE TEST", or only the package
+	skipped               map[string][]string // the same, by reason; without intended skips
+	short                 bool                // the suite runs with -short, which skips slow tests
+}
+
+func (s *summary) skip(test, reason string) {
+	if !slices.Contains(intendedSkips, reason) &&
+		(!s.short || strings.HasPrefix(reason, "needs ")) {
+		s.skipped[reason] = append(s.skipped[reason], test)
+	}
+}
+
+// failPackage records that a package failed, unless one of its tests is already recorded.
+func (s *summary) failPackage(pkg string) {
+	if !slices.ContainsFunc(s.failed, func(test string) bool {
+		return strings.HasPrefix(test,
+			pkg+" ")
+	}) {
+		s.failed = append(s.failed, pkg)
+	}
+}
+
+// print writes the summary, and reports whether the suite has passed.
+func (s *summary) print(w io.Writer, elapsed string, forbidSkips bool) (passed bool) {
+	fmt.Fprintf(w, "\nPassed: %d tests in %d packages, in %s.\n", s.passedTests, s.packages,
+		elapsed)
+	if len(s.skipped) > 0 {
+		fmt.Fprintln(w, "Skipped:")
+	}
+	for _, reason := range slices.Sorted(maps.Keys(s.skipped)) {
+		fmt.Fprintf(w, "  %s: %s\n", reason, byPackage(s.skipped[reason]))
+	}
+	switch {
+	case len(s.failed) > 0:
+		fmt.Fprintf(w, "FAILED, with the details above:\n  %s\n", strings.Join(s.failed, "\n  "))
+	case forbidSkips && len(s.skipped) > 0:
+		fmt.Fprintln(w, "FAILED because tests were skipped. "+
+			"Install what they need, or set ALLOW_SKIPS=1.")
+	default:
+		fmt.Fprintln(w, "No test failed.")
+		return true
+	}
+	return false
+}
+
+// byPackage lists the packages of the given tests, each with its number of tests.
+func byPackage(tests []string) string {
+	counts := map[string]int{}
+	for _, test := range tests {
+		pkg, _, _ := strings.Cut(test, " Test")
+		counts[pkg] += min(1, len(test)-len(pkg))
+	}
+	var parts []string
+	for _, pkg := range slices.Sorted(maps.Keys(counts)) {
+		if counts[pkg] > 0 {
+			pkg = fmt.Sprintf("%d in %s", counts[pkg], pkg)
+		}
+		parts = append(parts, pkg)
+	}
+	return strings.Join(parts, ", ")
+}
