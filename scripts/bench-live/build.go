@@ -6,8 +6,9 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
+
+	"github.com/raftarium/raftarium/scripts/internal/harness"
 )
 
 // module is the directory of this program's go.mod, which pins the version of etcd.
@@ -40,12 +41,13 @@ func checkout() (string, error) {
 
 // build compiles Raftarium and etcd into bin. The go command skips binaries that are up to date.
 func build(ctx context.Context, root string) (p programs, err error) {
+	fmt.Fprintln(os.Stderr, "building Raftarium and etcd")
 	p.raftarium = filepath.Join(root, "bin", "bench-live-raftarium")
 	p.etcd = filepath.Join(root, "bin", "bench-live-etcd")
-	if err := goBuild(ctx, root, p.raftarium, "./server/cmd/raftarium"); err != nil {
+	if err := harness.Build(ctx, root, p.raftarium, harness.Raftarium); err != nil {
 		return p, err
 	}
-	err = goBuild(ctx, filepath.Join(root, module), p.etcd, "go.etcd.io/etcd/server/v3")
+	err = harness.Build(ctx, filepath.Join(root, module), p.etcd, "go.etcd.io/etcd/server/v3")
 	if err != nil {
 		return p, err
 	}
@@ -55,15 +57,4 @@ func build(ctx context.Context, root string) (p programs, err error) {
 	}
 	p.etcdVersion = info.Main.Version
 	return p, nil
-}
-
-func goBuild(ctx context.Context, dir, output, pkg string) error {
-	cmd := exec.CommandContext(ctx, "go", "build", "-o", output, pkg)
-	cmd.Dir = dir
-	cmd.Env = append(os.Environ(), "CGO_ENABLED=0")
-	cmd.Stdout, cmd.Stderr = os.Stderr, os.Stderr
-	if err := cmd.Run(); err != nil {
-		return fmt.Errorf("building %s: %w", pkg, err)
-	}
-	return nil
 }

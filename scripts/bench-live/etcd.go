@@ -5,12 +5,15 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"path/filepath"
 	"strings"
 	"sync/atomic"
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
+
+	"github.com/raftarium/raftarium/scripts/internal/harness"
 )
 
 // etcdOptions configures the etcd clients.
@@ -31,7 +34,7 @@ type etcd struct {
 }
 
 func newEtcd(dir string, p programs, in condition, opt etcdOptions) (*cluster, error) {
-	free, err := freeAddresses(clusterSize)
+	free, err := harness.FreeAddresses(clusterSize)
 	if err != nil {
 		return nil, err
 	}
@@ -52,8 +55,12 @@ func newEtcd(dir string, p programs, in condition, opt etcdOptions) (*cluster, e
 		}
 		s.clients = append(s.clients, c)
 	}
-	c, err := newCluster(etcdName, dir, p.etcd, in, s, func(i int, data string) []string {
-		return []string{"--name", fmt.Sprintf("s%d", i+1), "--data-dir", data,
+	c, err := newCluster(etcdName, dir, in, s)
+	if err != nil {
+		return nil, errors.Join(err, s.close())
+	}
+	for i := range clusterSize {
+		command := []string{p.etcd, "--name", fmt.Sprintf("s%d", i+1), "--data-dir", c.dataDir(i),
 			"--listen-client-urls", s.urls[i], "--advertise-client-urls", s.urls[i],
 			"--listen-peer-urls", "http://" + r.listen[i],
 			"--initial-advertise-peer-urls", "http://" + r.advertised[i],
@@ -61,9 +68,8 @@ func newEtcd(dir string, p programs, in condition, opt etcdOptions) (*cluster, e
 			"--log-level", "error", "--enable-pprof",
 			// Long runs would exceed the default quota of 2 GiB.
 			"--quota-backend-bytes", "8589934592"}
-	})
-	if err != nil {
-		return nil, errors.Join(err, s.close())
+		log := filepath.Join(dir, fmt.Sprintf("etcd%d.log", i+1))
+		c.servers = append(c.servers, server{&harness.Process{Log: log}, command, c.dataDir(i)})
 	}
 	if err := c.slowDown(r, ""); err != nil {
 		c.destroy()

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"sync"
+	"syscall"
 	"time"
 
 	"github.com/raftarium/raftarium/scripts/internal/harness"
@@ -45,7 +46,7 @@ func (b *bench) slowFailovers(ctx context.Context, bc benchCase, c *cluster) err
 		}
 		b.results.fail(bc.String(), c.name, err)
 		for _, p := range c.servers {
-			p.kill()
+			p.Kill()
 		}
 	}
 	return nil
@@ -82,8 +83,8 @@ func (b *bench) failover(ctx context.Context, bc benchCase, c *cluster) error {
 	}
 	failed := time.Now()
 	if c.condition.roundTrip == 0 {
-		c.servers[leader].kill()
-	} else if err := c.servers[leader].freeze(); err != nil {
+		c.servers[leader].Kill()
+	} else if err := c.servers[leader].Signal(syscall.SIGSTOP); err != nil {
 		return err
 	}
 	if err := p.await(ctx, failed); err != nil {
@@ -100,7 +101,7 @@ func (b *bench) failover(ctx context.Context, bc benchCase, c *cluster) error {
 	gap := longestGap(ends, failed)
 	b.results.add(bc.String(), failoverFigure, c.name, millis(gap))
 	progress(bc.String(), c.name, millis(gap), "ms")
-	c.servers[leader].kill()
+	c.servers[leader].Kill()
 	_, err = c.start(ctx)
 	return err
 }

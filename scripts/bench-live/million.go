@@ -76,8 +76,8 @@ func measureRestarts(ctx context.Context, c *cluster, add func(figure string, v 
 	var slowest time.Duration
 	for i, p := range c.servers {
 		for _, signal := range []syscall.Signal{syscall.SIGTERM, syscall.SIGKILL} {
-			memory, err := p.memory(harness.PeakRSS)
-			p.stop(signal)
+			memory, err := p.Memory(harness.PeakRSS)
+			_ = p.Stop(signal) // the exit status is not measured
 			took, err2 := startUntilReady(ctx, c, i)
 			if err := errors.Join(err, err2); err != nil {
 				return err
@@ -86,7 +86,7 @@ func measureRestarts(ctx context.Context, c *cluster, add func(figure string, v 
 		}
 	}
 	add(startFigure, slowest.Seconds())
-	c.servers[0].stop(syscall.SIGTERM)
+	_ = c.servers[0].Stop(syscall.SIGTERM)
 	if err := os.RemoveAll(c.servers[0].data); err != nil {
 		return err
 	}
@@ -96,7 +96,7 @@ func measureRestarts(ctx context.Context, c *cluster, add func(figure string, v 
 	}
 	add("start without data until clients are served, s", took.Seconds())
 	for _, p := range c.servers {
-		memory, err := p.memory(harness.PeakRSS)
+		memory, err := p.Memory(harness.PeakRSS)
 		if err != nil {
 			return err
 		}
@@ -109,7 +109,7 @@ func measureRestarts(ctx context.Context, c *cluster, add func(figure string, v 
 // startUntilReady starts a Raftarium server and returns the time until /readyz responds with 200.
 func startUntilReady(ctx context.Context, c *cluster, server int) (time.Duration, error) {
 	start := time.Now()
-	if err := c.servers[server].start(nil); err != nil {
+	if err := c.servers[server].Start(c.servers[server].command); err != nil {
 		return 0, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, startTimeout)
@@ -120,7 +120,7 @@ func startUntilReady(ctx context.Context, c *cluster, server int) (time.Duration
 		return err == nil && resp.Body.Close() == nil && resp.StatusCode == http.StatusOK
 	}); err != nil {
 		return 0, errors.Join(fmt.Errorf("waiting for server %d to be ready: %w", server+1, err),
-			c.servers[server].exitError())
+			c.servers[server].ExitError())
 	}
 	return time.Since(start), nil
 }

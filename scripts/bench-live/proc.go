@@ -34,18 +34,17 @@ func parseStat(text string) (time.Duration, error) {
 	return time.Duration(user+system) * tick, nil
 }
 
-// cpuTime returns the CPU time that the process has used.
-func (p *process) cpuTime() (time.Duration, error) {
-	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", p.cmd.Process.Pid))
+// cpuTime returns the CPU time that a running process has used.
+func cpuTime(p *harness.Process) (time.Duration, error) {
+	pid, err := p.PID()
+	if err != nil {
+		return 0, err
+	}
+	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
 	if err != nil {
 		return 0, err
 	}
 	return parseStat(string(text))
-}
-
-// memory returns the harness.RSS or harness.PeakRSS of the process in bytes.
-func (p *process) memory(field string) (uint64, error) {
-	return harness.Memory(p.cmd.Process.Pid, field)
 }
 
 // ownCPUTime returns the CPU time that the benchmark process has used.

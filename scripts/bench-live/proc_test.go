@@ -27,29 +27,16 @@ func TestProcessorTimeOfAProcess(t *testing.T) {
 	}
 }
 
-// TestProcessIsMeasuredAndEnds reads the CPU time and memory use of a real process.
-func TestProcessIsMeasuredAndEnds(t *testing.T) {
-	dir := t.TempDir()
-	p := &process{program: "/bin/sh", args: []string{"-c", "echo ready; exec sleep 60"},
-		log: filepath.Join(dir, "log")}
-	if err := p.start(nil); err != nil {
+func TestProcessorTimeIsReadWhileAProcessRuns(t *testing.T) {
+	p := &harness.Process{Log: filepath.Join(t.TempDir(), "log")}
+	if err := p.Start([]string{"sleep", "60"}); err != nil {
 		t.Fatal(err)
 	}
-	defer p.kill()
-	if _, err := p.cpuTime(); err != nil {
+	if _, err := cpuTime(p); err != nil {
 		t.Error(err)
 	}
-	if rss, err := p.memory(harness.RSS); err != nil || rss == 0 {
-		t.Errorf("its memory is %d, %v", rss, err)
-	}
-	if err := p.exitError(); err != nil {
-		t.Errorf("ended reports that a running process has ended: %v", err)
-	}
-	p.kill()
-	if err := p.exitError(); err == nil {
-		t.Error("ended returns no error after the process was killed")
-	}
-	if _, err := p.cpuTime(); err == nil {
+	p.Kill()
+	if _, err := cpuTime(p); err == nil {
 		t.Error("the processor time of a process that has ended can be read")
 	}
 }

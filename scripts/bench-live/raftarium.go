@@ -6,13 +6,11 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"os"
-	"path/filepath"
-	"strings"
 	"time"
 
 	"github.com/google/uuid"
 
+	"github.com/raftarium/raftarium/scripts/internal/harness"
 	"github.com/raftarium/raftarium/server/client"
 	"github.com/raftarium/raftarium/server/wire"
 )
@@ -25,34 +23,26 @@ type raftarium struct {
 }
 
 func newRaftarium(dir string, p programs, in condition) (*cluster, error) {
-	r, err := newRoutes(in)
+	s := &raftarium{token: uuid.NewString()}
+	launcher, err := harness.NewCluster(harness.Config{Dir: dir, ID: uuid.NewString(),
+		Secret: uuid.NewString(), Token: s.token, Founders: clusterSize, Relayed: in.roundTrip > 0})
 	if err != nil {
 		return nil, err
 	}
-	s := &raftarium{addresses: r.listen, token: uuid.NewString()}
-	secretFile, tokenFile := filepath.Join(dir, "secret"), filepath.Join(dir, "token")
-	if err := os.WriteFile(secretFile, []byte(uuid.NewString()), 0o600); err != nil {
-		return nil, err
-	}
-	if err := os.WriteFile(tokenFile, []byte(s.token), 0o600); err != nil {
-		return nil, err
-	}
-	if s.client, err = client.New(r.listen, client.Options{Token: s.token}); err != nil {
-		return nil, err
-	}
-	var peers []string
-	for i, a := range r.advertised {
-		peers = append(peers, fmt.Sprintf("%d=%s", i+1, a))
-	}
-	id := uuid.NewString()
-	c, err := newCluster(ourName, dir, p.raftarium, in, s, func(i int, data string) []string {
-		return []string{"serve", "--id", fmt.Sprint(i + 1), "--peers", strings.Join(peers, ","),
-			"--cluster", id, "--secret-file", secretFile, "--token-file", tokenFile,
-			"--listen", r.listen[i], "--data", data, "--log-level", "error"}
-	})
+	c, err := newCluster(ourName, dir, in, s)
 	if err != nil {
-		return nil, errors.Join(err, s.close())
+		return nil, err
 	}
+	for i, member := range launcher.Servers() {
+		member.Data = c.dataDir(i)
+		s.addresses = append(s.addresses, member.Listen)
+		c.servers = append(c.servers, server{&member.Process,
+			member.Command(p.raftarium, "--log-level", "error"), member.Data})
+	}
+	if s.client, err = client.New(s.addresses, client.Options{Token: s.token}); err != nil {
+		return nil, err
+	}
+	r := routes{listen: s.addresses, advertised: launcher.Addresses()}
 	if err := c.slowDown(r, s.token); err != nil {
 		c.destroy()
 		return nil, err

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/scripts/internal/harness"
 	"github.com/raftarium/raftarium/scripts/internal/relay"
 	"github.com/raftarium/raftarium/scripts/internal/slowdisk"
 )
@@ -20,11 +21,11 @@ type routes struct {
 }
 
 func newRoutes(in condition) (r routes, err error) {
-	if r.listen, err = freeAddresses(clusterSize); err != nil {
+	if r.listen, err = harness.FreeAddresses(clusterSize); err != nil {
 		return r, err
 	}
 	if r.advertised = r.listen; in.roundTrip > 0 {
-		r.advertised, err = freeAddresses(clusterSize)
+		r.advertised, err = harness.FreeAddresses(clusterSize)
 	}
 	return r, err
 }
@@ -41,6 +42,9 @@ func (c *cluster) slowDown(r routes, clientToken string) (err error) {
 			return err
 		}
 		c.disk.SetDelay(c.condition.sync)
+		for _, s := range c.servers {
+			s.Disk = c.disk
+		}
 	}
 	if c.condition.roundTrip == 0 {
 		return nil

@@ -8,7 +8,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"sync"
 	"time"
 
@@ -63,39 +62,38 @@ type watchLoop func(receive func(value []byte)) error
 // errNoLeader is returned by leaderOf if the server has no known leader.
 var errNoLeader = errors.New("the server knows no leader")
 
+// server is a Raftarium or etcd process.
+type server struct {
+	*harness.Process
+	command []string
+	data    string // path of the data directory
+}
+
 // cluster is a set of Raftarium or etcd server processes, with a client for them.
 type cluster struct {
 	system
 	name      string
 	dir       string // parent of the servers' data directories
-	servers   []*process
+	servers   []server
 	condition condition
 	network   *relay.Network // nil unless network latency is injected
 	disk      *slowdisk.Disk // nil unless fsync latency is injected
 }
 
-// newCluster creates a cluster without starting it. arguments returns the command line for a
-// server, given its index and data directory.
-func newCluster(name, dir, program string, in condition, s system,
-	arguments func(server int, data string) []string) (*cluster, error) {
+// newCluster creates a cluster without servers, and the directory for their data.
+func newCluster(name, dir string, in condition, s system) (*cluster, error) {
 	c := &cluster{system: s, name: name, condition: in, dir: filepath.Join(dir, name)}
-	if err := os.Mkdir(c.dir, 0o700); err != nil {
-		return nil, err
-	}
-	for i := range clusterSize {
-		n := strconv.Itoa(i + 1)
-		data := filepath.Join(c.dir, n)
-		c.servers = append(c.servers, &process{program: program, args: arguments(i, data),
-			data: data, log: filepath.Join(dir, name+n+".log")})
-	}
-	return c, nil
+	return c, os.Mkdir(c.dir, 0o700)
 }
+
+// dataDir returns the path of a server's data directory.
+func (c *cluster) dataDir(server int) string { return filepath.Join(c.dir, fmt.Sprint(server+1)) }
 
 // start starts every server that is not running, waits for a leader and returns its index.
 func (c *cluster) start(ctx context.Context) (leader int, err error) {
 	for _, p := range c.servers {
-		if p.exited == nil || p.exitError() != nil {
-			if err := p.start(c.disk); err != nil {
+		if !p.Running() {
+			if err := p.Start(p.command); err != nil {
 				return 0, err
 			}
 		}
@@ -113,7 +111,7 @@ func (c *cluster) await(ctx context.Context) (int, error) {
 			return leader, nil
 		}
 		for _, p := range c.servers {
-			if err := p.exitError(); err != nil {
+			if err := p.ExitError(); err != nil {
 				return 0, err
 			}
 		}
@@ -148,7 +146,7 @@ func (c *cluster) leader(ctx context.Context) (int, error) {
 // cpuTime returns the total CPU time used by the servers.
 func (c *cluster) cpuTime() (sum time.Duration, err error) {
 	for _, p := range c.servers {
-		used, err := p.cpuTime()
+		used, err := cpuTime(p.Process)
 		if err != nil {
 			return 0, err
 		}
@@ -160,7 +158,7 @@ func (c *cluster) cpuTime() (sum time.Duration, err error) {
 // memory returns the total resident memory of the servers in bytes.
 func (c *cluster) memory() (sum uint64, err error) {
 	for _, p := range c.servers {
-		rss, err := p.memory(harness.RSS)
+		rss, err := p.Memory(harness.RSS)
 		if err != nil {
 			return 0, err
 		}
@@ -172,7 +170,7 @@ func (c *cluster) memory() (sum uint64, err error) {
 // destroy kills the servers, closes the client and the relays, and removes the data.
 func (c *cluster) destroy() {
 	for _, p := range c.servers {
-		p.kill()
+		p.Kill()
 	}
 	if c.network != nil {
 		c.network.Close()

@@ -1,10 +1,9 @@
 package deploy
 
 import (
-	"bytes"
+	"context"
 	"errors"
 	"fmt"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -12,6 +11,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"github.com/raftarium/raftarium/scripts/internal/harness"
 )
 
 // program is the path of the raftarium binary built by TestMain.
@@ -21,15 +22,13 @@ func TestMain(m *testing.M) {
 	dir, err := os.MkdirTemp("", "deploy")
 	if err == nil {
 		program = filepath.Join(dir, "raftarium")
-		build := exec.Command("go", "build", "-o", program, "../../server/cmd/raftarium")
-		build.Stderr = os.Stderr
-		err = build.Run()
+		err = harness.Build(context.Background(), "../..", program, harness.Raftarium)
 	}
 	status := 1
 	if err == nil {
 		status = m.Run()
 	} else {
-		fmt.Fprintln(os.Stderr, "building the program:", err)
+		fmt.Fprintln(os.Stderr, err)
 	}
 	_ = os.RemoveAll(dir)
 	os.Exit(status)
@@ -47,21 +46,16 @@ type cluster struct {
 	dir       string   // holds the secrets and one data directory per server
 	addresses []string // of S1, S2, ..., including spares for servers added later
 	servers   []serverSpec
-	processes []*exec.Cmd
-	logs      []*bytes.Buffer
+	processes []*harness.Process
 }
 
 // newCluster writes a cluster's secret files and picks free ports. It starts no servers.
 func newCluster(t *testing.T) *cluster {
-	c := &cluster{t: t, dir: t.TempDir()}
-	for range 5 {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer l.Close() // hold all ports until the end, so that they are distinct
-		c.addresses = append(c.addresses, l.Addr().String())
+	addresses, err := harness.FreeAddresses(5)
+	if err != nil {
+		t.Fatal(err)
 	}
+	c := &cluster{t: t, dir: t.TempDir(), addresses: addresses}
 	if err := errors.Join(os.WriteFile(c.path("secret"), []byte("secret-of-the-servers"), 0o600),
 		os.WriteFile(c.path("read-token"), []byte("token-for-prometheus"), 0o600),
 		os.WriteFile(c.path("token"), []byte("token-for-clients"), 0o600)); err != nil {
@@ -94,36 +88,26 @@ func (c *cluster) start(s serverSpec, pairs ...string) {
 		}
 	}
 	c.servers = append(c.servers, s)
-	c.logs = append(c.logs, &bytes.Buffer{})
-	c.processes = append(c.processes, nil)
+	log := c.path(fmt.Sprintf("S%d.log", len(c.servers)))
+	c.processes = append(c.processes, &harness.Process{Log: log, Env: s.env})
 	c.launch(len(c.servers))
 }
 
 func (c *cluster) launch(id int) {
 	c.t.Helper()
-	s := c.servers[id-1]
-	cmd := exec.Command(s.command[0], s.command[1:]...)
-	cmd.Env, cmd.Stdout, cmd.Stderr = s.env, c.logs[id-1], c.logs[id-1]
-	if err := cmd.Start(); err != nil {
+	if err := c.processes[id-1].Start(c.servers[id-1].command); err != nil {
 		c.t.Fatal(err)
 	}
-	c.processes[id-1] = cmd
 }
 
 // end stops a server with SIGTERM, as systemd and Kubernetes do.
-func (c *cluster) end(id int) error {
-	p := c.processes[id-1]
-	c.processes[id-1] = nil
-	return errors.Join(p.Process.Signal(syscall.SIGTERM), p.Wait())
-}
+func (c *cluster) end(id int) error { return c.processes[id-1].Stop(syscall.SIGTERM) }
 
 func (c *cluster) stop() {
 	for i, p := range c.processes {
-		if p != nil {
-			_ = c.end(i + 1) // it may have exited already
-		}
+		_ = c.end(i + 1) // it may have exited already
 		if c.t.Failed() {
-			c.t.Logf("the log of S%d:\n%s", i+1, c.logs[i])
+			c.t.Logf("the log of S%d:\n%s", i+1, p.Output())
 		}
 	}
 }

@@ -68,9 +68,13 @@ func TestMachinesFormACluster(t *testing.T) {
 		0o600); err != nil {
 		t.Fatal(err)
 	}
-	execute("Reload", c.processes[0].Process.Pid)
+	pid, err := c.processes[0].PID()
+	if err != nil {
+		t.Fatal(err)
+	}
+	execute("Reload", pid)
 	c.run(1, "transfer", "1") // needs the new token
-	if err := c.end(1); err != nil || !strings.Contains(c.logs[0].String(), "SIGHUP: reloaded") {
+	if err := c.end(1); err != nil || !strings.Contains(c.processes[0].Output(), "SIGHUP: reloaded") {
 		t.Errorf("S1 was not reloaded, and ended with %v", err)
 	}
 }

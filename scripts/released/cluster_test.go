@@ -1,20 +1,14 @@
 package released
 
 import (
-	"bytes"
-	"fmt"
-	"io"
-	"net"
 	"net/http"
-	"os"
-	"os/exec"
-	"path/filepath"
 	"strings"
 	"syscall"
 	"testing"
 	"time"
 
 	"github.com/raftarium/raftarium/internal/apitest"
+	"github.com/raftarium/raftarium/scripts/internal/harness"
 )
 
 // waitTimeout is the timeout of each wait. It is long because the machine may be busy.
@@ -27,38 +21,33 @@ const pollInterval = 5 * time.Millisecond
 // secret is the shared secret with which the members of a test cluster authenticate to each other.
 const secret = "0123456789abcdefXYZ"
 
+// clusterID is the UUID of every test cluster, including those whose data is in testdata.
+const clusterID = "5b0f9a4e-6a59-4a0c-9a57-0d8b0c7a4a11"
+
 // cluster is a set of local server processes, which may run different releases.
 type cluster struct {
 	t         *testing.T
-	dir       string // contains one data directory per server, named by its ID
-	machine   string
-	addresses []string // indexed by server ID - 1
-	flags     []string // extra flags for 'raftarium serve'; they override the defaults
-	founders  int      // number of servers in the initial configuration
-	processes []*exec.Cmd
-	logs      []*bytes.Buffer
-	token     string // bearer token that request sends
+	dir       string            // contains one data directory per server, named by its ID
+	servers   []*harness.Server // indexed by server ID - 1
+	addresses []string          // indexed by server ID - 1
+	flags     []string          // flags for 'raftarium serve'; they override the defaults
+	token     string            // bearer token that request sends
 	api       *apitest.Client
 }
 
-// newCluster allocates addresses for a cluster whose data directories are in dir. It starts no
-// server.
-func newCluster(t *testing.T, dir, machine string, servers, founders int) *cluster {
-	c := &cluster{t: t, dir: dir, machine: machine, founders: founders, token: secret,
-		api:       apitest.New(t),
-		processes: make([]*exec.Cmd, servers), logs: make([]*bytes.Buffer, servers)}
-	for i := range servers {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer l.Close() // hold every port until all are allocated, so that they differ
-		c.addresses = append(c.addresses, l.Addr().String())
-		c.logs[i] = &bytes.Buffer{}
+// newCluster allocates addresses for a cluster whose data directories are in dir. Its initial
+// configuration consists of the first founders servers. It starts no server.
+func newCluster(t *testing.T, dir string, servers, founders int) *cluster {
+	launcher, err := harness.NewCluster(harness.Config{Dir: dir, ID: clusterID, Secret: secret,
+		Founders: founders})
+	for id := founders + 1; id <= servers && err == nil; id++ {
+		_, err = launcher.Add()
 	}
-	if err := os.WriteFile(filepath.Join(dir, "secret"), []byte(secret+"\n"), 0o600); err != nil {
+	if err != nil {
 		t.Fatal(err)
 	}
+	c := &cluster{t: t, dir: dir, servers: launcher.Servers(), addresses: launcher.Addresses(),
+		token: secret, api: apitest.New(t)}
 	t.Cleanup(c.stopAll)
 	return c
 }
@@ -66,45 +55,30 @@ func newCluster(t *testing.T, dir, machine string, servers, founders int) *clust
 // start starts the server id with the given raftarium binary.
 func (c *cluster) start(program string, id int) {
 	c.t.Helper()
-	var began, joined []string
-	for i, a := range c.addresses {
-		if i < c.founders {
-			began = append(began, fmt.Sprintf("%d=%s", i+1, a))
-		} else {
-			joined = append(joined, fmt.Sprintf("%d=%s", i+1, a))
-		}
-	}
-	args := []string{"serve", "--id", fmt.Sprint(id), "--peers", strings.Join(began, ","),
-		"--cluster", "5b0f9a4e-6a59-4a0c-9a57-0d8b0c7a4a11", "--machine", c.machine,
-		"--secret-file", filepath.Join(c.dir, "secret"),
-		"--data", filepath.Join(c.dir, fmt.Sprint(id))}
-	if len(joined) > 0 {
-		args = append(args, "--joined", strings.Join(joined, ","))
-	}
-	cmd := exec.Command(program, append(args, c.flags...)...)
-	cmd.Stdout, cmd.Stderr = c.logs[id-1], c.logs[id-1]
-	if err := cmd.Start(); err != nil {
+	s := c.servers[id-1]
+	if err := s.Start(s.Command(program, c.flags...)); err != nil {
 		c.t.Fatal(err)
 	}
-	c.processes[id-1] = cmd
+}
+
+// startAll starts all servers with the given raftarium binary.
+func (c *cluster) startAll(program string) {
+	c.t.Helper()
+	for i := range c.servers {
+		c.start(program, i+1)
+	}
 }
 
 // stop sends SIGTERM to a server and waits until it has exited.
 func (c *cluster) stop(id int) {
-	if p := c.processes[id-1]; p != nil {
-		_ = p.Process.Signal(syscall.SIGTERM) // the process may already have exited
-		_ = p.Wait()
-		c.processes[id-1] = nil
-	}
+	_ = c.servers[id-1].Stop(syscall.SIGTERM) // the process may already have exited
 }
 
 func (c *cluster) stopAll() {
-	for i := range c.processes {
+	for i, s := range c.servers {
 		c.stop(i + 1)
-	}
-	if c.t.Failed() {
-		for i, l := range c.logs {
-			c.t.Logf("the log of S%d:\n%s", i+1, l)
+		if c.t.Failed() {
+			c.t.Logf("the log of %v:\n%s", s.ID, s.Output())
 		}
 	}
 }
@@ -134,19 +108,9 @@ func (c *cluster) awaitGroup(id int, name string) {
 // request sends a single request to the first server, without retries, and returns the response.
 func (c *cluster) request(method, path, body string) (status int, header http.Header, answer string) {
 	c.t.Helper()
-	req, err := http.NewRequest(method, "http://"+c.addresses[0]+path, strings.NewReader(body))
-	if err != nil {
-		c.t.Fatal(err)
+	r := c.api.Once(method, "http://"+c.addresses[0]+path, body, "Authorization", "Bearer "+c.token)
+	if r.Status == 0 {
+		c.t.Fatalf("%s %s: %s", method, path, r.Body)
 	}
-	req.Header.Set("Authorization", "Bearer "+c.token)
-	resp, err := http.DefaultClient.Do(req)
-	if err != nil {
-		c.t.Fatal(err)
-	}
-	defer func() { _ = resp.Body.Close() }()
-	b, err := io.ReadAll(resp.Body)
-	if err != nil {
-		c.t.Fatalf("%s %s: %v", method, path, err)
-	}
-	return resp.StatusCode, resp.Header, string(b)
+	return r.Status, r.Header, r.Body
 }

@@ -19,7 +19,7 @@ import (
 func TestTTLsWaitForTheLastUpgrade(t *testing.T) {
 	old := latest.program(t)
 	t.Parallel()
-	c := newCluster(t, t.TempDir(), "kv", 2, 2)
+	c := newCluster(t, t.TempDir(), 2, 2)
 	c.start(currentBinary, 1)
 	c.start(old, 2)
 	for _, leader := range []int{2, 1} {
@@ -90,7 +90,7 @@ func dial(t *testing.T, addresses ...string) *client.Client {
 func TestAClientNoticesThatAReleasedClusterWasReplaced(t *testing.T) {
 	old := latest.program(t)
 	t.Parallel()
-	c := newCluster(t, t.TempDir(), "kv", 1, 1)
+	c := newCluster(t, t.TempDir(), 1, 1)
 	c.start(old, 1)
 	cl := dial(t, c.addresses...)
 	if _, err := cl.Put(t.Context(), "k", nil); err != nil {

@@ -3,6 +3,7 @@ package released
 import (
 	"archive/tar"
 	"compress/gzip"
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -10,6 +11,8 @@ import (
 	"os/exec"
 	"path/filepath"
 	"testing"
+
+	"github.com/raftarium/raftarium/scripts/internal/harness"
 )
 
 // currentBinary is the path of the raftarium binary that is built from this checkout.
@@ -19,25 +22,15 @@ func TestMain(m *testing.M) {
 	dir, err := os.MkdirTemp("", "released")
 	if err == nil {
 		currentBinary = filepath.Join(dir, "raftarium")
-		err = build(currentBinary, "../..")
+		err = harness.Build(context.Background(), "../..", currentBinary, harness.Raftarium)
 	}
 	if err != nil {
-		fmt.Fprintln(os.Stderr, "building the program:", err)
+		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
 	status := m.Run()
 	_ = os.RemoveAll(dir)
 	os.Exit(status)
-}
-
-// build compiles the raftarium binary from the given checkout.
-func build(to, checkout string) error {
-	cmd := exec.Command("go", "build", "-trimpath", "-o", to, "./server/cmd/raftarium")
-	cmd.Dir = checkout
-	if out, err := cmd.CombinedOutput(); err != nil {
-		return fmt.Errorf("%w: %s", err, out)
-	}
-	return nil
 }
 
 // run runs raftarium and returns its output. It fails the test if the exit status is not 0.

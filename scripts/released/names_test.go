@@ -1,10 +1,8 @@
 package released
 
 import (
-	"bytes"
 	"flag"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -67,10 +65,8 @@ func TestNamesOfTheServersStay(t *testing.T) {
 
 // servers starts two servers with 'raftarium serve', and returns when both can serve clients.
 func servers(t *testing.T, program string) *cluster {
-	c := newCluster(t, t.TempDir(), "kv", 2, 2)
-	for id := 1; id <= 2; id++ {
-		c.start(program, id)
-	}
+	c := newCluster(t, t.TempDir(), 2, 2)
+	c.startAll(program)
 	for id := 1; id <= 2; id++ {
 		c.do(id, "PUT", "/v1/kv/x", "1")
 	}
@@ -80,15 +76,11 @@ func servers(t *testing.T, program string) *cluster {
 // local starts a cluster with 'raftarium run', and returns when it can serve clients. The returned
 // cluster has one address, that of the supervisor.
 func local(t *testing.T, program string) *cluster {
-	c := newCluster(t, t.TempDir(), "kv", 1, 1)
-	cmd := exec.Command(program, "run", "--nodes", "2", "--listen", c.addresses[0], "--data",
-		filepath.Join(c.dir, "run"))
-	c.logs[0] = &bytes.Buffer{}
-	cmd.Stdout, cmd.Stderr = c.logs[0], c.logs[0]
-	if err := cmd.Start(); err != nil {
+	c := newCluster(t, t.TempDir(), 1, 1)
+	if err := c.servers[0].Start([]string{program, "run", "--nodes", "2", "--listen",
+		c.addresses[0], "--data", filepath.Join(c.dir, "run")}); err != nil {
 		t.Fatal(err)
 	}
-	c.processes[0] = cmd
 	c.do(1, "PUT", "/v1/kv/x", "1")
 	token, err := os.ReadFile(filepath.Join(c.dir, "run", "token"))
 	if err != nil {

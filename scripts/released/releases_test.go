@@ -8,6 +8,8 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
+	"github.com/raftarium/raftarium/scripts/internal/harness"
 )
 
 // release is a released commit.
@@ -50,7 +52,7 @@ func (r *release) program(t *testing.T) string {
 			r.err = fmt.Errorf("%w: %s", err, out)
 			return
 		}
-		r.err = build(r.path, dir)
+		r.err = harness.Build(t.Context(), dir, r.path, harness.Raftarium)
 	})
 	if r.err != nil {
 		t.Fatalf("building %s: %v", r.name(), r.err)

@@ -13,10 +13,8 @@ func TestDataDirectoriesOpenWhole(t *testing.T) {
 	t.Parallel()
 	dir := unpack(t, "aa2e095.tar.gz")
 	t.Run("key-value cluster with a snapshot and a server that joined", func(t *testing.T) {
-		c := newCluster(t, filepath.Join(dir, "kv"), "kv", 4, 3)
-		for id := range 4 {
-			c.start(currentBinary, id+1)
-		}
+		c := newCluster(t, filepath.Join(dir, "kv"), 4, 3)
+		c.startAll(currentBinary)
 		for i := range 50 {
 			want := fmt.Sprintf("last %d", i)
 			if got := c.do(1+i%4, "GET", fmt.Sprintf("/v1/kv/key%d", i), ""); got != want {
@@ -29,7 +27,8 @@ func TestDataDirectoriesOpenWhole(t *testing.T) {
 		c.do(2, "PUT", "/v1/kv/new", "written by this version")
 	})
 	t.Run("ledger", func(t *testing.T) {
-		c := newCluster(t, filepath.Join(dir, "ledger"), "ledger", 1, 1)
+		c := newCluster(t, filepath.Join(dir, "ledger"), 1, 1)
+		c.flags = []string{"--machine", "ledger"}
 		c.start(currentBinary, 1)
 		seen := map[string]bool{}
 		for index := 2; index <= 61; index++ {
@@ -47,10 +46,8 @@ func TestDataDirectoriesOpenWhole(t *testing.T) {
 // directories.
 func TestDataDirectoriesWithGroupsOpenWhole(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, filepath.Join(unpack(t, "ce07934.tar.gz"), "groups"), "kv", 3, 3)
-	for id := 1; id <= 3; id++ {
-		c.start(currentBinary, id)
-	}
+	c := newCluster(t, filepath.Join(unpack(t, "ce07934.tar.gz"), "groups"), 3, 3)
+	c.startAll(currentBinary)
 	for id := 1; id <= 3; id++ {
 		c.hasFirstGroup(id)
 		c.hasLedger(id, "/v1/groups/log")
@@ -72,12 +69,13 @@ func TestBackupsAreRestored(t *testing.T) {
 	t.Parallel()
 	dir := unpack(t, "ce07934.tar.gz")
 	restored := func(backup, machine string) *cluster {
-		c := newCluster(t, t.TempDir(), machine, 1, 1)
+		c := newCluster(t, t.TempDir(), 1, 1)
 		out := run(t, "restore", filepath.Join(dir, backup), "--data", filepath.Join(c.dir, "1"))
 		c.flags = strings.Fields(regexp.MustCompile(`--cluster \S+`).FindString(out))
 		if len(c.flags) == 0 {
 			t.Fatalf("restore does not name the new cluster:\n%s", out)
 		}
+		c.flags = append(c.flags, "--machine", machine)
 		c.start(currentBinary, 1)
 		return c
 	}

@@ -22,14 +22,12 @@ func TestServersAreUpgradedOneByOne(t *testing.T) {
 func upgrade(t *testing.T, from *release, group string) {
 	old := from.program(t)
 	t.Parallel()
-	c := newCluster(t, t.TempDir(), "kv", 3, 3)
+	c := newCluster(t, t.TempDir(), 3, 3)
 	keys := "/v1/kv/"
 	if group != "" {
 		c.flags, keys = []string{"--groups", group}, "/v1/groups/"+group+"/kv/"
 	}
-	for id := 1; id <= 3; id++ {
-		c.start(old, id)
-	}
+	c.startAll(old)
 	for id := 1; id <= 3 && group != ""; id++ {
 		c.awaitGroup(id, group)
 	}

@@ -12,10 +12,8 @@ import (
 // the same data.
 func TestNewWritesWaitForTheLastUpgrade(t *testing.T) {
 	old := first.program(t)
-	c := newCluster(t, t.TempDir(), "kv", 3, 3)
-	for id := 1; id <= 3; id++ {
-		c.start(old, id)
-	}
+	c := newCluster(t, t.TempDir(), 3, 3)
+	c.startAll(old)
 	const write = `{"writes":[{"key":"new","value":"1","ifAbsent":true}]}`
 	for id := 1; id <= 2; id++ {
 		c.do(id, "PUT", "/v1/kv/x", "1")

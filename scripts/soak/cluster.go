@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"maps"
 	"math/rand/v2"
@@ -20,9 +19,9 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/scripts/internal/harness"
 	"github.com/raftarium/raftarium/scripts/internal/relay"
 	"github.com/raftarium/raftarium/scripts/internal/slowdisk"
-	"github.com/raftarium/raftarium/server/supervisor"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -32,155 +31,130 @@ const (
 	token  = "the token of the soak's administrator"
 )
 
+// stopTimeout is how long a server may take to exit after SIGTERM before it is killed.
+const stopTimeout = 10 * time.Second
+
 // cluster manages the server processes under test.
 type cluster struct {
 	program  string // path of the raftarium binary
 	dir      string // contains the logs and one directory per server
 	id       uuid.UUID
-	founders string // value of --peers; identical on all servers and never changed
-	children *supervisor.Children
+	launcher *harness.Cluster
 	network  *relay.Network
 	observer *observer
 	report   *report
 
 	mu        sync.Mutex
 	servers   map[raft.NodeID]*server
-	next      raft.NodeID
 	slowDisks bool // whether fsync latency can be injected on every server
 }
 
-// server is a current or prospective member of the cluster.
+// server is a current or prospective member of the cluster. Its Disk is nil if the system cannot
+// delay fsync.
 type server struct {
-	process
-	proxy  proxy
-	busy   bool   // claimed by a fault or a membership change
-	backup string // path of an older copy of the data directory, or ""
+	*harness.Server
+	dir    string       // parent of the data directory
+	small  bool         // dir is a small tmpfs that a fault can fill
+	proxy  net.Listener // the relay in front of the server; see openProxy
+	busy   bool         // claimed by a fault or a membership change
+	backup string       // path of an older copy of the data directory, or ""
 }
 
 // newCluster creates a cluster with the given number of initial members, without starting them.
 func newCluster(program, dir string, founders int, r *report) (*cluster, error) {
 	c := &cluster{program: program, dir: dir, id: uuid.New(), network: relay.New(sender),
-		report: r, children: supervisor.NewChildren(), servers: map[raft.NodeID]*server{},
-		next: 1}
+		report: r, servers: map[raft.NodeID]*server{}}
 	c.observer = &observer{cluster: c}
 	var err error
-	if c.observer.log, err = os.Create(c.path("checks.log")); err == nil {
-		err = os.WriteFile(c.path("secret"), []byte(secret+"\n"), 0o600)
+	if c.observer.log, err = os.Create(c.path("checks.log")); err != nil {
+		return nil, err
 	}
-	if err == nil {
-		err = os.WriteFile(c.path("token"), []byte(token+"\n"), 0o600)
-	}
+	c.launcher, err = harness.NewCluster(harness.Config{Dir: dir, ID: c.id.String(), Secret: secret,
+		Token: token, Founders: founders, Relayed: true})
 	if err != nil {
 		return nil, err
 	}
-	var peers []string
-	for range founders {
-		s, err := c.add()
-		if err != nil {
+	for _, s := range c.launcher.Servers() {
+		if _, err := c.prepare(s); err != nil {
 			return nil, err
 		}
-		peers = append(peers, fmt.Sprintf("%d=%s", s.id, s.proxy.address))
 	}
-	c.founders = strings.Join(peers, ",")
 	return c, nil
 }
 
 func (c *cluster) path(name string) string { return filepath.Join(c.dir, name) }
 
-// add registers a new server without starting it. Servers with odd IDs get their own small tmpfs
-// for the full-disk fault, if mounting is permitted.
+// add registers a new server without starting it.
 func (c *cluster) add() (*server, error) {
-	listen, err := relay.FreeAddress()
-	address, err2 := relay.FreeAddress()
-	if err := errors.Join(err, err2); err != nil {
+	s, err := c.launcher.Add()
+	if err != nil {
 		return nil, err
 	}
+	return c.prepare(s)
+}
+
+// prepare sets up the disk of a new server. Servers with odd IDs get their own small tmpfs for the
+// full-disk fault, if mounting is permitted.
+func (c *cluster) prepare(added *harness.Server) (*server, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	s := &server{process: process{id: c.next, listen: listen}}
-	s.dir, s.log = c.path(s.id.String()), c.path(s.id.String()+".log")
-	s.proxy.address = address
-	if err := os.Mkdir(s.dir, 0o700); err != nil {
+	s := &server{Server: added, dir: c.path(added.ID.String())}
+	s.Data, s.StopTimeout = filepath.Join(s.dir, "data"), stopTimeout
+	s.OnExit = func(state *os.ProcessState) {
+		c.report.violation("a server has ended by itself",
+			fmt.Sprintf("%v: %v; its log is %s", s.ID, state, s.Log))
+	}
+	err := os.Mkdir(s.dir, 0o700)
+	if err != nil {
 		return nil, err
 	}
-	s.small = s.id%2 == 1 && mountSmall(s.dir) == nil
-	if s.disk, err = slowdisk.New(); err != nil && s.id == 1 {
+	s.small = s.ID%2 == 1 && mountSmall(s.dir) == nil
+	if s.Disk, err = slowdisk.New(); err != nil && s.ID == 1 {
 		c.report.note("slow and hung disks are left out: %v", err)
 	} else if err != nil && c.slowDisks {
 		return nil, err
 	}
 	c.slowDisks = err == nil
-	c.servers[s.id] = s
-	c.next++
+	c.servers[s.ID] = s
 	return s, nil
 }
 
-// start starts a server that is down. The command line is the same on every start, except for
-// --joined, which lists the servers added later.
+// start starts a server that is down.
 func (c *cluster) start(s *server) error {
-	args := []string{"serve", "--id", fmt.Sprint(uint32(s.id)), "--peers", c.founders,
-		"--listen", s.listen, "--cluster", c.id.String(), "--secret-file", c.path("secret"),
-		"--token-file", c.path("token"), "--data", filepath.Join(s.dir, "data"), "--allow-faults",
-		"--with-parent", "--log-level", "info"}
-	if joined := c.joined(); joined != "" {
-		args = append(args, "--joined", joined)
-	}
-	if err := s.process.start(c.children, c.program, args, c.died); err != nil {
+	if err := s.Start(s.Command(c.program, "--allow-faults", "--log-level", "info")); err != nil {
 		return err
 	}
-	for s.up() { // open the relay only once the server is listening
-		if conn, err := net.Dial("tcp", s.listen); err == nil {
+	for s.Running() { // open the relay only once the server is listening
+		if conn, err := net.Dial("tcp", s.Listen); err == nil {
 			_ = conn.Close()
-			return s.proxy.open(c.network, &s.process)
+			return s.openProxy(c.network)
 		}
 		time.Sleep(10 * time.Millisecond)
 	}
-	return nil // the process exited, which c.died reports
-}
-
-// joined returns the value of --joined: the servers that are not initial members.
-func (c *cluster) joined() string {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	var list []string
-	for _, id := range slices.Sorted(maps.Keys(c.servers)) {
-		if part := fmt.Sprintf("%d=%s", id, c.servers[id].proxy.address); !c.founded(part) {
-			list = append(list, part)
-		}
-	}
-	return strings.Join(list, ",")
-}
-
-func (c *cluster) founded(part string) bool {
-	return slices.Contains(strings.Split(c.founders, ","), part)
+	return nil // the process exited, which s.OnExit reports
 }
 
 // stop signals a server and waits for it to exit. After SIGKILL it also adds a Crashed event to the
 // event stream, because the killed server cannot emit that event itself.
 func (c *cluster) stop(s *server, sig syscall.Signal) {
-	if !s.up() {
+	if !s.Running() {
 		return
 	}
-	s.proxy.close() // refuse connections while the server is down
-	s.terminate(sig)
+	s.closeProxy()  // refuse connections while the server is down
+	_ = s.Stop(sig) // a server that is killed has no exit status
 	if sig == syscall.SIGKILL {
-		c.observer.emit(trace.Crashed{Node: s.id, Why: "killed", Stays: true})
+		c.observer.emit(trace.Crashed{Node: s.ID, Why: "killed", Stays: true})
 	}
-}
-
-// died reports a violation for a server that exited without being stopped.
-func (c *cluster) died(p *process, why string) {
-	c.report.violation("a server has ended by itself", fmt.Sprintf("%v: %s; its log is %s", p.id,
-		why, p.log))
 }
 
 // remove stops a server that has left the configuration and deletes its data.
 func (c *cluster) remove(s *server) {
 	c.stop(s, syscall.SIGTERM)
-	c.observer.leave(s.id)
+	c.observer.leave(s.ID)
+	c.launcher.Remove(s.Server)
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	delete(c.servers, s.id)
+	delete(c.servers, s.ID)
 	if s.small {
 		unmount(s.dir)
 	}
@@ -198,12 +172,11 @@ func (c *cluster) close() {
 	wait.Wait()
 	c.observer.close()
 	c.network.Close()
-	c.children.Close()
 	for _, s := range c.all() {
 		s.closeDisk()
 		if s.small && c.report.isBroken() {
-			if err := os.CopyFS(c.path("kept-"+s.id.String()), os.DirFS(s.dir)); err != nil {
-				c.report.note("keeping the data of %v: %v", s.id, err)
+			if err := os.CopyFS(c.path("kept-"+s.ID.String()), os.DirFS(s.dir)); err != nil {
+				c.report.note("keeping the data of %v: %v", s.ID, err)
 			}
 		}
 		if s.small {
@@ -212,11 +185,19 @@ func (c *cluster) close() {
 	}
 }
 
+// closeDisk releases the disk of a server that will not start again.
+func (s *server) closeDisk() {
+	if s.Disk != nil {
+		s.Disk.Close()
+	}
+}
+
 // memory formats the resident memory of each server for the summary.
 func (c *cluster) memory() string {
 	var list []string
 	for _, s := range c.all() {
-		list = append(list, fmt.Sprintf("%v %d MB", s.id, s.process.memory()>>20))
+		size, _ := s.Memory(harness.RSS) // 0 if the server is down
+		list = append(list, fmt.Sprintf("%v %d MB", s.ID, size>>20))
 	}
 	return strings.Join(list, ", ")
 }
@@ -232,12 +213,7 @@ func (c *cluster) all() (all []*server) {
 }
 
 // addresses returns the relay addresses through which clients reach the servers.
-func (c *cluster) addresses() (list []string) {
-	for _, s := range c.all() {
-		list = append(list, s.proxy.address)
-	}
-	return list
-}
+func (c *cluster) addresses() []string { return c.launcher.Addresses() }
 
 // claim reserves a server for one fault: the leader if leader is true, and otherwise a random
 // server that is not the leader. The server must not be busy, and the function fits must return
@@ -312,7 +288,7 @@ func (c *cluster) statuses() (all []wire.Metadata) {
 	for _, s := range c.all() {
 		wait.Go(func() {
 			var st wire.Metadata
-			b, err := rawRequest(ctx, "GET", s.listen, "/v1/status", nil)
+			b, err := rawRequest(ctx, "GET", s.Listen, "/v1/status", nil)
 			if err != nil || json.Unmarshal(b, &st) != nil {
 				return // the server is down or suspended
 			}

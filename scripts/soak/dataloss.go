@@ -2,17 +2,16 @@ package main
 
 import (
 	"os"
-	"path/filepath"
 	"slices"
 	"syscall"
 )
 
 // backUp copies the data directory of a stopped server, for later use by restoreCopy.
 func (c *cluster) backUp(s *server) {
-	to := c.path("copy-" + s.id.String())
+	to := c.path("copy-" + s.ID.String())
 	_ = os.RemoveAll(to) // remove the previous copy
-	if err := os.CopyFS(to, os.DirFS(filepath.Join(s.dir, "data"))); err != nil {
-		c.report.note("copying the directory of %v: %v", s.id, err)
+	if err := os.CopyFS(to, os.DirFS(s.Data)); err != nil {
+		c.report.note("copying the directory of %v: %v", s.ID, err)
 		return
 	}
 	s.backup = to
@@ -67,11 +66,10 @@ func (f *faults) loseData(s *server, fresh func(data string) error) {
 // replace replaces the data directory of s with one created by fresh. It restarts the event checks,
 // which would otherwise report the lost entries as a violation.
 func (f *faults) replace(s *server, fresh func(data string) error) error {
-	data := filepath.Join(s.dir, "data")
-	if err := os.RemoveAll(data); err != nil {
+	if err := os.RemoveAll(s.Data); err != nil {
 		return err
 	}
-	if err := fresh(data); err != nil {
+	if err := fresh(s.Data); err != nil {
 		return err
 	}
 	return f.cluster.observer.watch()

@@ -36,7 +36,7 @@ type faultKind struct {
 
 func anyServer(*server) bool      { return true }
 func hasSmallDisk(s *server) bool { return s.small }
-func hasSlowDisk(s *server) bool  { return s.disk != nil }
+func hasSlowDisk(s *server) bool  { return s.Disk != nil }
 func hasBackup(s *server) bool    { return s.backup != "" }
 
 var kinds = []faultKind{
@@ -101,7 +101,7 @@ func (f *faults) inject(k *faultKind) {
 		return
 	}
 	defer f.cluster.release(s)
-	what := s.id.String()
+	what := s.ID.String()
 	if leads {
 		what += ", which leads"
 	}
@@ -134,11 +134,11 @@ func (f *faults) start(s *server) {
 }
 
 func (f *faults) pause(s *server) {
-	s.signal(syscall.SIGSTOP)
-	f.cluster.observer.emit(trace.Paused{Node: s.id})
+	_ = s.Signal(syscall.SIGSTOP) // OnExit reports a server that is not running
+	f.cluster.observer.emit(trace.Paused{Node: s.ID})
 	f.sleepBetween(0.2, 5)
-	s.signal(syscall.SIGCONT)
-	f.cluster.observer.emit(trace.Resumed{Node: s.id})
+	_ = s.Signal(syscall.SIGCONT)
+	f.cluster.observer.emit(trace.Resumed{Node: s.ID})
 }
 
 // cut makes a server drop its incoming Raft messages, its outgoing ones, or both, for a while.
@@ -152,7 +152,7 @@ func (f *faults) cut(s *server) {
 
 // silence blocks all network traffic to and from a server for a while, including client traffic.
 func (f *faults) silence(s *server) {
-	f.cluster.network.Silence(func(from, to raft.NodeID) bool { return from == s.id })
+	f.cluster.network.Silence(func(from, to raft.NodeID) bool { return from == s.ID })
 	f.sleepBetween(0.3, 6)
 	f.cluster.network.Silence(nil)
 }
@@ -165,7 +165,7 @@ func (f *faults) silenceAll(*server) {
 }
 
 func (f *faults) transfer(s *server) {
-	f.admin(s, "transfer", wire.TransferRequest{Node: s.id * raft.NodeID(f.rand.IntN(2))})
+	f.admin(s, "transfer", wire.TransferRequest{Node: s.ID * raft.NodeID(f.rand.IntN(2))})
 }
 
 func (f *faults) campaign(s *server) { f.admin(s, "campaign", struct{}{}) }
@@ -197,7 +197,7 @@ func (f *faults) releaseAll(all []*server) {
 func (f *faults) fillDisk(s *server) {
 	empty, err := fill(s.dir)
 	if err != nil {
-		f.report.note("%v: %v", s.id, err)
+		f.report.note("%v: %v", s.ID, err)
 		return
 	}
 	f.sleepBetween(1, 5)
@@ -212,8 +212,8 @@ func (f *faults) admin(s *server, what string, body any) {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
 	defer cancel()
-	if _, err := rawRequest(ctx, "POST", s.listen, "/v1/admin/"+what, b); err != nil {
-		f.report.note("%s at %v: %.150s", what, s.id, err)
+	if _, err := rawRequest(ctx, "POST", s.Listen, "/v1/admin/"+what, b); err != nil {
+		f.report.note("%s at %v: %.150s", what, s.ID, err)
 	}
 }
 

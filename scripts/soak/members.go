@@ -47,14 +47,14 @@ func (m *members) replace() {
 	}
 	m.cluster.observer.join(s)
 	is := func(list func(*wire.Configuration) []raft.NodeID) func(*wire.Configuration) bool {
-		return func(c *wire.Configuration) bool { return slices.Contains(list(c), s.id) }
+		return func(c *wire.Configuration) bool { return slices.Contains(list(c), s.ID) }
 	}
 	learns := is(func(c *wire.Configuration) []raft.NodeID { return c.Learners })
 	votes := is(func(c *wire.Configuration) []raft.NodeID { return c.Voters })
 	known := func(c *wire.Configuration) bool { return learns(c) || votes(c) }
-	if !m.change("learn", s, wire.ChangeRequest{Learn: []raft.NodeID{s.id},
-		Addresses: map[raft.NodeID]string{s.id: s.proxy.address}}, known) ||
-		!m.change("promote", s, wire.ChangeRequest{Vote: []raft.NodeID{s.id}}, votes) {
+	if !m.change("learn", s, wire.ChangeRequest{Learn: []raft.NodeID{s.ID},
+		Addresses: map[raft.NodeID]string{s.ID: s.Address}}, known) ||
+		!m.change("promote", s, wire.ChangeRequest{Vote: []raft.NodeID{s.ID}}, votes) {
 		m.remove(s)
 		return
 	}
@@ -70,9 +70,9 @@ func (m *members) replace() {
 
 // remove removes a server from the configuration and, if that succeeds, stops and deletes it.
 func (m *members) remove(s *server) {
-	if m.change("remove", s, wire.ChangeRequest{Remove: []raft.NodeID{s.id}},
+	if m.change("remove", s, wire.ChangeRequest{Remove: []raft.NodeID{s.ID}},
 		func(c *wire.Configuration) bool {
-			return !slices.Contains(slices.Concat(c.Voters, c.Outgoing, c.Learners), s.id)
+			return !slices.Contains(slices.Concat(c.Voters, c.Outgoing, c.Learners), s.ID)
 		}) {
 		m.cluster.remove(s)
 		return
@@ -84,7 +84,7 @@ func (m *members) remove(s *server) {
 // false on timeout.
 func (m *members) change(kind string, s *server, c wire.ChangeRequest,
 	holds func(*wire.Configuration) bool) bool {
-	defer m.report.fault(kind, s.id.String())()
+	defer m.report.fault(kind, s.ID.String())()
 	body, err := json.Marshal(c)
 	if err != nil {
 		panic(err) // wire types always marshal
@@ -99,13 +99,13 @@ func (m *members) change(kind string, s *server, c wire.ChangeRequest,
 			}
 		}
 		for _, o := range m.cluster.all() {
-			if o.id == leader {
-				_, err = rawRequest(ctx, "POST", o.listen, "/v1/admin/change", body)
+			if o.ID == leader {
+				_, err = rawRequest(ctx, "POST", o.Listen, "/v1/admin/change", body)
 			}
 		}
 		harness.Sleep(ctx, 200*time.Millisecond)
 	}
-	m.report.note("%s %v: not done after %v; the last answer was: %v", kind, s.id,
+	m.report.note("%s %v: not done after %v; the last answer was: %v", kind, s.ID,
 		changeTimeout, err)
 	return false
 }

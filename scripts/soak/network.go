@@ -2,7 +2,6 @@ package main
 
 import (
 	"bytes"
-	"net"
 	"regexp"
 	"strconv"
 
@@ -10,23 +9,17 @@ import (
 	"github.com/raftarium/raftarium/scripts/internal/relay"
 )
 
-// proxy is the TCP relay in front of one server. All client and peer traffic to the server passes
-// through it. It refuses connections while the server is down.
-type proxy struct {
-	address  string // the address advertised to peers and clients
-	listener net.Listener
-}
-
-// open starts accepting connections and forwarding them to p.
-func (f *proxy) open(n *relay.Network, p *process) (err error) {
-	f.listener, err = n.Listen(p.id, f.address, p.listen)
+// openProxy opens the TCP relay in front of the server, at its advertised address. All client and
+// peer traffic to the server passes through it.
+func (s *server) openProxy(n *relay.Network) (err error) {
+	s.proxy, err = n.Listen(s.ID, s.Address, s.Listen)
 	return err
 }
 
-// close refuses new connections until open is called again.
-func (f *proxy) close() {
-	if f.listener != nil {
-		_ = f.listener.Close()
+// closeProxy refuses new connections until openProxy is called again.
+func (s *server) closeProxy() {
+	if s.proxy != nil {
+		_ = s.proxy.Close()
 	}
 }
 

@@ -86,7 +86,7 @@ func (w *observer) watch() error {
 }
 
 func (w *observer) member(s *server) trace.Member {
-	return trace.Member{ID: s.id, Name: s.id.String(), Address: s.listen}
+	return trace.Member{ID: s.ID, Name: s.ID.String(), Address: s.Listen}
 }
 
 // close stops the hub and the recorder. It waits without holding w.mu, because the recorder needs

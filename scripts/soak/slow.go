@@ -36,13 +36,13 @@ func (f *faults) slowLinks(*server) {
 func (f *faults) slowSyncs(s *server) {
 	delay, everywhere := syncDelays[f.rand.IntN(len(syncDelays))], f.rand.IntN(3) > 0
 	f.whileHealthy(func(others []*server) {
-		slow, where := []*server{s}, s.id.String()
+		slow, where := []*server{s}, s.ID.String()
 		if everywhere {
 			slow, where = append(slow, others...), "all servers"
 		}
 		for _, s := range slow {
-			s.disk.SetDelay(delay)
-			defer s.disk.SetDelay(0)
+			s.Disk.SetDelay(delay)
+			defer s.Disk.SetDelay(0)
 		}
 		f.requireProgress(fmt.Sprintf("syncs of %v on %s", delay, where))
 	})
@@ -51,19 +51,19 @@ func (f *faults) slowSyncs(s *server) {
 // hangDisk blocks all fsyncs of the leader and checks that another server takes over and commits.
 func (f *faults) hangDisk(s *server) {
 	f.whileHealthy(func([]*server) {
-		s.disk.Hang()
-		defer s.disk.Resume()
+		s.Disk.Hang()
+		defer s.Disk.Resume()
 		start := time.Now()
 		for f.ctx.Err() == nil {
 			took := time.Since(start).Round(100 * time.Millisecond)
-			if leader := f.cluster.leader(); leader != 0 && leader != s.id {
-				f.report.note("%v leads %v after the disk of %v hung", leader, took, s.id)
-				f.requireProgress(fmt.Sprintf("a hung disk on %v", s.id))
+			if leader := f.cluster.leader(); leader != 0 && leader != s.ID {
+				f.report.note("%v leads %v after the disk of %v hung", leader, took, s.ID)
+				f.requireProgress(fmt.Sprintf("a hung disk on %v", s.ID))
 				return
 			}
 			if took > maxReplaceTime {
 				f.report.violation("progress", fmt.Sprintf("the disk of the leader %v has hung "+
-					"for %v, and no other server leads", s.id, took))
+					"for %v, and no other server leads", s.ID, took))
 				return
 			}
 			harness.Sleep(f.ctx, 100*time.Millisecond)

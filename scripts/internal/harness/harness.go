@@ -1,5 +1,8 @@
-// Package harness contains helpers shared by the programs that run real server processes: the live
-// benchmark and the soak test.
+// Package harness builds, starts, stops and measures real server processes. The soak test, the live
+// benchmark, the compatibility tests and the deployment tests all launch their servers through it.
+//
+// A Process runs any command. A Cluster provides the addresses, credentials and command lines for
+// the processes of a Raftarium cluster.
 package harness
 
 import (
@@ -49,8 +52,12 @@ const (
 	PeakRSS = "VmHWM" // highest resident set size since the process started
 )
 
-// Memory returns the RSS or PeakRSS of a process in bytes. It works only on Linux.
-func Memory(pid int, field string) (uint64, error) {
+// Memory returns the RSS or PeakRSS of the running process in bytes. It works only on Linux.
+func (p *Process) Memory(field string) (uint64, error) {
+	pid, err := p.PID()
+	if err != nil {
+		return 0, err
+	}
 	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
 	if err != nil {
 		return 0, err

@@ -5,14 +5,10 @@
 package relay
 
 import (
-	"errors"
 	"fmt"
 	"io"
-	"math/rand/v2"
 	"net"
-	"runtime"
 	"sync"
-	"syscall"
 	"time"
 
 	"github.com/raftarium/raftarium/raft"
@@ -126,29 +122,4 @@ func (n *Network) release(c io.Closer) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	delete(n.open, c)
-}
-
-// usedPorts is the set of ports that FreeAddress has already returned or found in use.
-var usedPorts sync.Map
-
-// FreeAddress returns a loopback address with an unused port, and never returns the same one twice.
-// The port is below the ephemeral range, so an outgoing connection cannot take it while its server
-// restarts.
-func FreeAddress() (string, error) {
-	if runtime.GOOS == "linux" { // on other systems net.Listen may take this lock itself
-		// Block forks while the port is probed. A child forked at that moment would inherit the
-		// listening socket and hold the port until it calls exec.
-		syscall.ForkLock.RLock()
-		defer syscall.ForkLock.RUnlock()
-	}
-	for range 1000 {
-		port := 11000 + rand.IntN(20000)
-		if _, used := usedPorts.LoadOrStore(port, true); used {
-			continue
-		}
-		if l, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", port)); err == nil {
-			return l.Addr().String(), l.Close()
-		}
-	}
-	return "", errors.New("no free port was found on 127.0.0.1")
 }

@@ -1,0 +1,22 @@
+package harness
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+)
+
+// Raftarium is the package of the raftarium binary, relative to the root of a checkout.
+const Raftarium = "./server/cmd/raftarium"
+
+// Build compiles the package pkg of the module in dir into the file output. It uses the same
+// settings as the Makefile, so that all builds share the cache, also across checkouts.
+func Build(ctx context.Context, dir, output, pkg string) error {
+	cmd := exec.CommandContext(ctx, "go", "build", "-trimpath", "-o", output, pkg)
+	cmd.Dir, cmd.Env = dir, append(os.Environ(), "CGO_ENABLED=0")
+	if out, err := cmd.CombinedOutput(); err != nil {
+		return fmt.Errorf("building %s in %s: %w\n%s", pkg, dir, err, out)
+	}
+	return nil
+}
