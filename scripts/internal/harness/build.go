@@ -11,9 +11,11 @@ import (
 const Raftarium = "./server/cmd/raftarium"
 
 // Build compiles the package pkg of the module in dir into the file output. It uses the same
-// settings as the Makefile, so that all builds share the cache, also across checkouts.
+// compiler settings as the Makefile, so that all builds share the cache, also across checkouts. The
+// binary has no version stamp, so the build does not need git.
 func Build(ctx context.Context, dir, output, pkg string) error {
-	cmd := exec.CommandContext(ctx, "go", "build", "-trimpath", "-o", output, pkg)
+	cmd := exec.CommandContext(ctx, "go", "build", "-trimpath", "-buildvcs=false",
+		"-o", output, pkg)
 	cmd.Dir, cmd.Env = dir, append(os.Environ(), "CGO_ENABLED=0")
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return fmt.Errorf("building %s in %s: %w\n%s", pkg, dir, err, out)
