@@ -25,17 +25,22 @@ var unpromised = regexp.MustCompile(`^- (\./|package .*/raftarium/)(viz|wasm|scr
 // generator of random settings. That constant is documented to increase between releases.
 const newestReach = "- ./raft/sim.NewestReach: value changed"
 
-// TestExportedNamesKeepWorking compares today's API with each release. testdata/COMMIT.api.gz is
-// the output of 'apidiff -m -w FILE MODULE' in a checkout of that commit. The output is a zip file,
-// from which packages outside the compatibility promise may be removed.
+// TestExportedNamesKeepWorking compares today's API with each release. testdata/VERSION.api.gz is
+// the output of 'apidiff -m -w FILE MODULE' in a checkout of that release. The output is a zip
+// file, from which packages outside the compatibility promise may be removed.
 func TestExportedNamesKeepWorking(t *testing.T) {
+	dir := t.TempDir()
+	program, current := filepath.Join(dir, "apidiff"), filepath.Join(dir, "current")
+	runGoTool(t, dir, "go", "install", apidiff)
+	runGoTool(t, dir, program, "-m", "-w", current, module)
 	for _, r := range releases {
-		t.Run(r.name(), func(t *testing.T) {
-			incompatible, compatible := diffAPI(t, r)
+		t.Run(r.version, func(t *testing.T) {
+			report := runGoTool(t, dir, program, "-m", r.unpackAPI(t), current)
+			incompatible, compatible, _ := strings.Cut(report, "Compatible changes:\n")
 			for line := range strings.Lines(incompatible) {
 				if strings.HasPrefix(line, "- ") && !unpromised.MatchString(line) &&
 					!isAlias(line) && !strings.HasPrefix(line, newestReach) {
-					t.Errorf("a program written against %s breaks: %s", r.name(), line[2:])
+					t.Errorf("a program written against %s breaks: %s", r.version, line[2:])
 				}
 			}
 			if r == latest {
@@ -45,9 +50,23 @@ func TestExportedNamesKeepWorking(t *testing.T) {
 	}
 }
 
-// diffAPI returns the two sections of apidiff's report on the changes since a release.
-func diffAPI(t *testing.T, r *release) (incompatible, compatible string) {
-	f, err := os.Open(filepath.Join("testdata", r.name()+".api.gz"))
+// runGoTool runs a command in the root of the checkout, and returns its output. Programs are
+// installed into bin. Packages are compiled as by harness.Build, so that they come from the cache.
+func runGoTool(t *testing.T, bin string, command ...string) string {
+	t.Helper()
+	cmd := exec.Command(command[0], command[1:]...)
+	cmd.Dir = "../.."
+	cmd.Env = append(os.Environ(), "GOBIN="+bin, "CGO_ENABLED=0", "GOFLAGS=-trimpath -buildvcs=false")
+	out, err := cmd.CombinedOutput()
+	if err != nil {
+		t.Fatalf("%q: %v\n%s", command, err, out)
+	}
+	return string(out)
+}
+
+// unpackAPI decompresses the release's API into a temporary file, and returns its path.
+func (r *release) unpackAPI(t *testing.T) string {
+	f, err := os.Open(filepath.Join("testdata", r.version+".api.gz"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -60,18 +79,11 @@ func diffAPI(t *testing.T, r *release) (incompatible, compatible string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	old := filepath.Join(t.TempDir(), "api")
-	if err := os.WriteFile(old, api, 0o600); err != nil {
+	path := filepath.Join(t.TempDir(), "api")
+	if err := os.WriteFile(path, api, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	cmd := exec.Command("go", "run", apidiff, "-m", old, module)
-	cmd.Dir = "../.."
-	out, err := cmd.CombinedOutput()
-	if err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
-	incompatible, compatible, _ = strings.Cut(string(out), "Compatible changes:\n")
-	return incompatible, compatible
+	return path
 }
 
 // addition matches apidiff's line for a new package, or for a new name in a package. It captures
@@ -80,18 +92,16 @@ var addition = regexp.MustCompile(
 	`^- (?:package ` + module + `/(\S+)|\./([^.]+)(\.\S+)): added`)
 
 // checkAdditions fails for each name that is newly exported outside the supported packages, because
-// every exported name has to keep working. testdata/unsupported-exports.txt lists the names that
-// were added after the latest release but before this check existed.
+// every exported name has to keep working.
 func checkAdditions(t *testing.T, changes string) {
 	supported := supportedPackages(t)
-	known := strings.Fields(readFile(t, "testdata/unsupported-exports.txt"))
 	for line := range strings.Lines(changes) {
 		m := addition.FindStringSubmatch(line)
 		if m == nil || unpromised.MatchString(line) {
 			continue
 		}
 		pkg, name := m[1]+m[2], m[1]+m[2]+m[3]
-		if !slices.Contains(supported, pkg) && !slices.Contains(known, name) {
+		if !slices.Contains(supported, pkg) {
 			t.Errorf("%s is newly exported, but docs/go-packages.md does not list %s as supported. "+
 				"Unexport it, or move it to a package under internal/.", name, pkg)
 		}

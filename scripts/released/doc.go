@@ -1,14 +1,21 @@
 // Package released tests compatibility with earlier releases: data that they stored opens without
 // loss, their links and recordings show the same run, and servers of neighbouring versions work in
-// one cluster. The tests run the raftarium binary as users do.
+// one cluster. The tests run the raftarium binary as users do. Those that run a released binary
+// build it from the git history, and are skipped without it.
 //
-// testdata/COMMIT.tar.gz contains files that the release at that commit wrote. Data directories are
-// stored without the files named reserve, LOCK and addresses. Each archive contains one recording
-// in two formats, run.raftrace and run.ndjson, and also:
+// testdata/VERSION.tar.gz contains files that the binary of that release wrote. Data directories
+// are stored without the files named reserve, LOCK and addresses. Each archive contains one
+// recording in two formats, run.raftrace and run.ndjson, and also:
 //
-//   - aa2e095: kv/1 to kv/4, a cluster of three servers that a fourth has joined, after 10,100
-//     writes and a snapshot; ledger/1, a single server with 60 ledger entries.
-//   - ce07934: groups/1 to groups/3, a cluster with three Raft groups. The first group has
-//     conditional writes and a batch, "orders" has 10,100 writes and a snapshot, and "log" is a
-//     ledger with 20 entries. first.backup and log.backup are backups of two of these groups.
+//   - 0.1: kv/1 to kv/4, a cluster of three servers that a fourth has joined, after 10,100 writes
+//     and a snapshot; ledger/1, a single server with 60 ledger entries.
+//   - 0.2: groups/1 to groups/3, a cluster with three Raft groups. The first group has conditional
+//     writes and a batch, "orders" has 10,100 writes and a snapshot, and "log" is a ledger with 20
+//     entries. first.backup and log.backup are backups of two of these groups.
+//   - 0.3: ttl/1 to ttl/3, a cluster with the same three groups. The log of the first group has
+//     writes with TTLs, a renewal and an expiry, and watch.ndjson is the watch stream of that log.
+//     "orders" has a kv2 snapshot with two TTLs and 3,801 sessions, and after it renewals and a
+//     write with a retry guard. all.backup.gz is a backup of all groups in format 2, and
+//     orders.backup is one in format 1. lab.raftrace and lab.ndjson are a recording of the lab,
+//     with printed lines and one violation.
 package released

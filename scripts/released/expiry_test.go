@@ -13,11 +13,11 @@ import (
 	"github.com/raftarium/raftarium/server/client"
 )
 
-// A server of release ce07934 would skip a write with a TTL, or store the key without the TTL.
+// A server of release 0.2 would skip a write with a TTL, or store the key without the TTL.
 // While such a server is a member, the write must be rejected regardless of which version leads.
 // Writes with retry protection and the released client must keep working.
 func TestTTLsWaitForTheLastUpgrade(t *testing.T) {
-	old := latest.program(t)
+	old := v02.program(t)
 	t.Parallel()
 	c := newCluster(t, t.TempDir(), 2, 2)
 	c.start(currentBinary, 1)
@@ -58,7 +58,7 @@ func TestTTLsWaitForTheLastUpgrade(t *testing.T) {
 	c.do(1, "PUT", "/v1/kv/k?ttl=1h", "1")
 	out, err := exec.Command(old, "put", "k", "2", "--endpoints", c.addresses[0]).CombinedOutput()
 	if got := c.do(2, "GET", "/v1/kv/k", ""); err != nil || got != "2" {
-		t.Errorf("the client of %s: %v, %s; the key has %q", latest.name(), err, out, got)
+		t.Errorf("the client of %s: %v, %s; the key has %q", v02.version, err, out, got)
 	}
 }
 
@@ -85,10 +85,10 @@ func dial(t *testing.T, addresses ...string) *client.Client {
 	return c
 }
 
-// Servers of release ce07934 ignore the cluster ID in a request, so the client must check the ID in
+// Servers of release 0.2 ignore the cluster ID in a request, so the client must check the ID in
 // the response.
 func TestAClientNoticesThatAReleasedClusterWasReplaced(t *testing.T) {
-	old := latest.program(t)
+	old := v02.program(t)
 	t.Parallel()
 	c := newCluster(t, t.TempDir(), 1, 1)
 	c.start(old, 1)

@@ -16,7 +16,8 @@ var jsonTypes = map[string]any{
 	"status": wire.Metadata{}, "error": wire.ErrorBody{}, "written": server.Written{},
 	"transfer": wire.TransferRequest{}, "change": wire.ChangeRequest{}, "accepted": wire.Accepted{},
 	"cut": wire.Cut{}, "hello": server.PeerHello{}, "page": wire.KeyPage{},
-	"batch": wire.KeyWrites{}, "ledger": wire.LedgerEntries{},
+	"batch": wire.KeyWrites{}, "ledger": wire.LedgerEntries{}, "watch": wire.WatchLine{},
+	"groups": wire.Groups{}, "addGroup": wire.GroupRequest{},
 }
 
 // fields returns each field of the types in jsonTypes, with its JSON type.
@@ -50,8 +51,11 @@ func fieldsOf(t reflect.Type, path string) map[string]string {
 	case t.Kind() == reflect.Struct:
 		for i := range t.NumField() {
 			name, options, _ := strings.Cut(t.Field(i).Tag.Get("json"), ",")
-			below := fieldsOf(t.Field(i).Type, path+"."+name)
-			for p, is := range below {
+			below := path + "." + name
+			if t.Field(i).Anonymous && name == "" {
+				below = path // JSON flattens an embedded struct
+			}
+			for p, is := range fieldsOf(t.Field(i).Type, below) {
 				if strings.Contains(options, "string") {
 					is = strings.Replace(is, "number", "string", 1)
 				}
@@ -75,6 +79,7 @@ func checkResponseTypes(t *testing.T, c *cluster) {
 		{"PUT", "/v1/kv/x", "1", "written"},
 		{"POST", "/v1/kv", `{"writes":[{"key":"x","value":"1"}]}`, "written"},
 		{"GET", "/v1/kv", "", "page"},
+		{"GET", "/v1/groups", "", "groups"},
 		{"PUT", "/v1/kv/x?if-absent", "2", "error"},
 		{"DELETE", "/v1/kv/none", "", "error"},
 		{"GET", "/v1/nowhere", "", "error"},
@@ -87,19 +92,24 @@ func checkResponseTypes(t *testing.T, c *cluster) {
 		} else {
 			body = c.do(1, test.method, test.path, test.body)
 		}
-		var answer any
-		if err := json.Unmarshal([]byte(body), &answer); err != nil {
-			t.Errorf("%s %s: %v: %s", test.method, test.path, err, body)
-			continue
-		}
-		known := fieldsOf(reflect.TypeOf(jsonTypes[test.is]), test.is)
-		each(answer, test.is, func(path, is string) {
-			if want := known[path]; !strings.Contains(want, is) {
-				t.Errorf("%s %s answers with %s, a %s, which should be %q: %s", test.method,
-					test.path, path, is, want, body)
-			}
-		})
+		checkFields(t, test.method+" "+test.path, test.is, body)
 	}
+}
+
+// checkFields checks that every field in the response to a request belongs to jsonTypes[typ].
+func checkFields(t *testing.T, request, typ, body string) {
+	t.Helper()
+	var response any
+	if err := json.Unmarshal([]byte(body), &response); err != nil {
+		t.Errorf("%s: %v: %s", request, err, body)
+		return
+	}
+	known := fieldsOf(reflect.TypeOf(jsonTypes[typ]), typ)
+	each(response, typ, func(path, is string) {
+		if want := known[path]; !strings.Contains(want, is) {
+			t.Errorf("%s responds with %s, a %s, which should be %q: %s", request, path, is, want, body)
+		}
+	})
 }
 
 // each calls f with the path and the JSON type of every leaf value in v.

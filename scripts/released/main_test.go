@@ -43,9 +43,10 @@ func run(t *testing.T, args ...string) string {
 	return string(out)
 }
 
-// unpack extracts an archive of a release's files into a temporary directory, and returns its path.
-func unpack(t *testing.T, archive string) string {
+// unpack extracts the release's sample files into a temporary directory, and returns its path.
+func (r *release) unpack(t *testing.T) string {
 	t.Helper()
+	archive := r.version + ".tar.gz"
 	f, err := os.Open(filepath.Join("testdata", archive))
 	if err != nil {
 		t.Fatal(err)

@@ -12,9 +12,10 @@ import (
 	"github.com/raftarium/raftarium/scripts/internal/harness"
 )
 
-// release is a released commit.
+// release is a released version. Its files in testdata are named after the version.
 type release struct {
-	commit string
+	version string
+	commit  string
 
 	once sync.Once // guards the build of the binary
 	path string
@@ -22,19 +23,19 @@ type release struct {
 }
 
 var (
-	first    = &release{commit: "aa2e095f984d5d19c85125181560987aabdf0c6e"}
-	latest   = &release{commit: "ce079340d2cc4252e78dfb421e7b1881a6dd193e"}
-	releases = []*release{first, latest}
+	v01      = &release{version: "0.1", commit: "aa2e095f984d5d19c85125181560987aabdf0c6e"}
+	v02      = &release{version: "0.2", commit: "ce079340d2cc4252e78dfb421e7b1881a6dd193e"}
+	v03      = &release{version: "0.3", commit: "91d5d96ab892cb55847ecb0a1be69a8c10577d3a"}
+	releases = []*release{v01, v02, v03}
+	latest   = releases[len(releases)-1]
 )
 
-// name returns the short commit hash, which also names the release's files in testdata.
-func (r *release) name() string { return r.commit[:7] }
-
-// needHistory skips the test if the checkout lacks the commit, as a shallow clone does.
+// needHistory skips the test if git is missing or the checkout lacks the commit, as a shallow clone
+// or an unpacked archive does.
 func (r *release) needHistory(t *testing.T) {
 	t.Helper()
 	if exec.Command("git", "cat-file", "-e", r.commit).Run() != nil {
-		t.Skipf("this checkout lacks commit %s: run git fetch --unshallow", r.name())
+		t.Skip("needs git and a clone with the whole history")
 	}
 }
 
@@ -44,7 +45,7 @@ func (r *release) program(t *testing.T) string {
 	t.Helper()
 	r.needHistory(t)
 	r.once.Do(func() {
-		r.path = filepath.Join(filepath.Dir(currentBinary), "raftarium-"+r.name())
+		r.path = filepath.Join(filepath.Dir(currentBinary), "raftarium-"+r.version)
 		dir := t.TempDir()
 		out, err := exec.Command("sh", "-c", `git -C ../.. archive "$0" | tar -x -C "$1"`, r.commit,
 			dir).CombinedOutput()
@@ -55,24 +56,30 @@ func (r *release) program(t *testing.T) string {
 		r.err = harness.Build(t.Context(), dir, r.path, harness.Raftarium)
 	})
 	if r.err != nil {
-		t.Fatalf("building %s: %v", r.name(), r.err)
+		t.Fatalf("building %s: %v", r.version, r.err)
 	}
 	return r.path
 }
 
 // The other tests compare the current names with the lists in testdata/names. This test fails if
 // someone removed a released name from those lists to make the other tests pass.
-func TestNamesOfTheLatestReleaseAreStillListed(t *testing.T) {
-	latest.needHistory(t)
-	files, err := exec.Command("git", "ls-tree", "--name-only", latest.commit, "testdata/names/").
+func TestNamesOfTheReleasesAreStillListed(t *testing.T) {
+	for _, r := range releases[1:] { // 0.1 has no lists
+		t.Run(r.version, r.checkListedNames)
+	}
+}
+
+func (r *release) checkListedNames(t *testing.T) {
+	r.needHistory(t)
+	files, err := exec.Command("git", "ls-tree", "--name-only", r.commit, "testdata/names/").
 		Output()
 	if err != nil || len(files) == 0 {
-		t.Fatalf("listing testdata/names of %s: %q, %v", latest.name(), files, err)
+		t.Fatalf("listing testdata/names of %s: %q, %v", r.version, files, err)
 	}
 	for _, file := range strings.Fields(string(files)) {
-		released, err := exec.Command("git", "show", latest.commit+":./"+file).Output()
+		released, err := exec.Command("git", "show", r.commit+":./"+file).Output()
 		if err != nil {
-			t.Fatalf("reading %s of %s: %v", file, latest.name(), err)
+			t.Fatalf("reading %s of %s: %v", file, r.version, err)
 		}
 		listed, err := os.ReadFile(file)
 		if err != nil {
@@ -81,7 +88,7 @@ func TestNamesOfTheLatestReleaseAreStillListed(t *testing.T) {
 		for line := range strings.Lines(string(released)) {
 			if !strings.Contains("\n"+string(listed), "\n"+line) {
 				t.Errorf("%s lacks %q, which %s released", file, strings.TrimSpace(line),
-					latest.name())
+					r.version)
 			}
 		}
 	}

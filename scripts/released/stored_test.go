@@ -2,7 +2,7 @@ package released
 
 import (
 	"fmt"
-	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -11,7 +11,7 @@ import (
 
 func TestDataDirectoriesOpenWhole(t *testing.T) {
 	t.Parallel()
-	dir := unpack(t, "aa2e095.tar.gz")
+	dir := v01.unpack(t)
 	t.Run("key-value cluster with a snapshot and a server that joined", func(t *testing.T) {
 		c := newCluster(t, filepath.Join(dir, "kv"), 4, 3)
 		c.startAll(currentBinary)
@@ -46,17 +46,12 @@ func TestDataDirectoriesOpenWhole(t *testing.T) {
 // directories.
 func TestDataDirectoriesWithGroupsOpenWhole(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, filepath.Join(unpack(t, "ce07934.tar.gz"), "groups"), 3, 3)
+	c := newCluster(t, filepath.Join(v02.unpack(t), "groups"), 3, 3)
 	c.startAll(currentBinary)
 	for id := 1; id <= 3; id++ {
 		c.hasFirstGroup(id)
 		c.hasLedger(id, "/v1/groups/log")
-		for i := range 50 {
-			path, want := fmt.Sprintf("/v1/groups/orders/kv/key%d", i), fmt.Sprintf("last %d", i)
-			if got := c.do(id, "GET", path, ""); got != want {
-				t.Errorf("%s at S%d is %q, want %q", path, id, got, want)
-			}
-		}
+		c.hasLastValues(id, orders)
 	}
 	if got := c.do(1, "GET", "/v1/groups/orders/kv?prefix=gone", ""); strings.Contains(got, "soon") {
 		t.Errorf("a deleted key is back: %s", got)
@@ -67,24 +62,26 @@ func TestDataDirectoriesWithGroupsOpenWhole(t *testing.T) {
 
 func TestBackupsAreRestored(t *testing.T) {
 	t.Parallel()
-	dir := unpack(t, "ce07934.tar.gz")
-	restored := func(backup, machine string) *cluster {
-		c := newCluster(t, t.TempDir(), 1, 1)
-		out := run(t, "restore", filepath.Join(dir, backup), "--data", filepath.Join(c.dir, "1"))
-		c.flags = strings.Fields(regexp.MustCompile(`--cluster \S+`).FindString(out))
-		if len(c.flags) == 0 {
-			t.Fatalf("restore does not name the new cluster:\n%s", out)
-		}
-		c.flags = append(c.flags, "--machine", machine)
-		c.start(currentBinary, 1)
-		return c
-	}
-	kv, ledger := restored("first.backup", "kv"), restored("log.backup", "ledger")
-	kv.hasFirstGroup(1)
-	ledger.hasLedger(1, "/v1")
+	dir := v02.unpack(t)
+	restore(t, filepath.Join(dir, "first.backup"), "kv").hasFirstGroup(1)
+	restore(t, filepath.Join(dir, "log.backup"), "ledger").hasLedger(1, "/v1")
 }
 
-// hasFirstGroup checks that a server has exactly the keys that release ce07934 wrote to the first
+// restore starts a single server from a backup. machine is the state machine of its first group.
+func restore(t *testing.T, backup, machine string) *cluster {
+	t.Helper()
+	c := newCluster(t, t.TempDir(), 1, 1)
+	out := run(t, "restore", backup, "--data", c.servers[0].Data)
+	id := regexp.MustCompile(`--cluster (\S+)`).FindStringSubmatch(out)
+	if id == nil {
+		t.Fatalf("restore does not name the new cluster:\n%s", out)
+	}
+	c.flags = []string{"--cluster", id[1], "--machine", machine}
+	c.start(currentBinary, 1)
+	return c
+}
+
+// hasFirstGroup checks that a server has exactly the keys that release 0.2 wrote to the first
 // Raft group.
 func (c *cluster) hasFirstGroup(id int) {
 	c.t.Helper()
@@ -95,8 +92,8 @@ func (c *cluster) hasFirstGroup(id int) {
 	}
 }
 
-// hasLedger checks that a server has the ledger entries that release ce07934 appended, at their
-// original indexes.
+// hasLedger checks that a server has the ledger entries that releases 0.2 and 0.3 appended, at
+// their original indexes.
 func (c *cluster) hasLedger(id int, prefix string) {
 	c.t.Helper()
 	for i := range 20 {
@@ -109,25 +106,27 @@ func (c *cluster) hasLedger(id int, prefix string) {
 
 func TestRecordingsOpenWhole(t *testing.T) {
 	for _, r := range releases {
-		t.Run(r.name(), func(t *testing.T) { readRecordings(t, unpack(t, r.name()+".tar.gz")) })
+		t.Run(r.version, func(t *testing.T) { readRecording(t, filepath.Join(r.unpack(t), "run"), 0) })
 	}
+	const violation = 3 // the exit status of 'raftarium check'
+	t.Run("0.3 lab", func(t *testing.T) {
+		readRecording(t, filepath.Join(v03.unpack(t), "lab"), violation)
+	})
 }
 
-// readRecordings checks the binary and the NDJSON recording in an unpacked archive.
-func readRecordings(t *testing.T, dir string) {
-	text, err := os.ReadFile(filepath.Join(dir, "run.ndjson"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, form := range []string{"run.raftrace", "run.ndjson"} {
-		path := filepath.Join(dir, form)
-		out := run(t, "check", path)
-		want := fmt.Sprintf("%d events", strings.Count(string(text), "\n")-1)
-		if !strings.Contains(out, want) {
-			t.Errorf("raftarium check %s does not read %s:\n%s", form, want, out)
+// readRecording checks both formats of the recording at path, which has no extension. status is
+// the expected exit status of 'raftarium check'.
+func readRecording(t *testing.T, path string, status int) {
+	text := readFile(t, path+".ndjson")
+	want := fmt.Sprintf("%d events", strings.Count(text, "\n")-1)
+	for _, file := range []string{path + ".raftrace", path + ".ndjson"} {
+		check := exec.Command(currentBinary, "check", file)
+		out, err := check.CombinedOutput()
+		if check.ProcessState.ExitCode() != status || !strings.Contains(string(out), want) {
+			t.Errorf("raftarium check %s: %v, want %s and status %d:\n%s", file, err, want, status, out)
 		}
-		if run(t, "export", "--as", "ndjson", path) != string(text) {
-			t.Errorf("%s as ndjson differs from what the release wrote", form)
+		if run(t, "export", "--as", "ndjson", file) != text {
+			t.Errorf("%s as ndjson differs from what the release wrote", file)
 		}
 	}
 }
@@ -143,6 +142,9 @@ func TestLinksShowTheSameRun(t *testing.T) {
 		{"nodes=5&seed=8&store=file&machine=kv&scenario=swarm&at=12000000", "3070b7dc9769fa3d"},
 		{"nodes=3&seed=9&store=memory&machine=ledger&scenario=away&at=4000000&clients=3&" +
 			"loss=20000&preVote=off", "060bc74997a56302"},
+		// Release 0.3 added the reaches 5 and 6. With this seed, each changes the run.
+		{"nodes=5&seed=21&store=file&machine=kv&scenario=swarm&reach=5&at=12000000", "82370158383b7c93"},
+		{"nodes=5&seed=21&store=file&machine=kv&scenario=swarm&reach=6&at=12000000", "7eb8b2a65a733195"},
 	} {
 		if out := run(t, "sim", "--link", page+l.link); !strings.Contains(out, "hash "+l.hash) {
 			t.Errorf("%s: the hash is not %s:\n%.200s", l.link, l.hash, out)

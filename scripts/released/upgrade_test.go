@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/raftarium/raftarium/server/client"
 )
@@ -12,14 +13,19 @@ import (
 // This test performs a rolling upgrade of three servers from a release to the current version, and
 // then a rolling downgrade, while a client writes. Each version is leader at some point.
 func TestServersAreUpgradedOneByOne(t *testing.T) {
-	t.Run(first.name(), func(t *testing.T) { upgrade(t, first, "") })
-	t.Run(latest.name(), func(t *testing.T) { upgrade(t, latest, "") })
-	t.Run(latest.name()+" with a second group", func(t *testing.T) { upgrade(t, latest, "orders") })
+	t.Run("0.1", func(t *testing.T) { upgrade(t, v01, "", 0) })
+	t.Run("0.2", func(t *testing.T) { upgrade(t, v02, "", 0) })
+	t.Run("0.2 with a second group", func(t *testing.T) { upgrade(t, v02, "orders", 0) })
+	t.Run("0.3", func(t *testing.T) { upgrade(t, v03, "", 0) })
+	t.Run("0.3 with TTLs in a second group", func(t *testing.T) {
+		upgrade(t, v03, "orders", 24*time.Hour)
+	})
 }
 
 // upgrade upgrades a cluster from a release and downgrades it again. The client writes to the named
-// Raft group, or to the first group if the name is empty.
-func upgrade(t *testing.T, from *release, group string) {
+// Raft group, or to the first group if the name is empty. Its keys have the given TTL, unless that
+// is 0.
+func upgrade(t *testing.T, from *release, group string, ttl time.Duration) {
 	old := from.program(t)
 	t.Parallel()
 	c := newCluster(t, t.TempDir(), 3, 3)
@@ -42,8 +48,7 @@ func upgrade(t *testing.T, from *release, group string) {
 	done := make(chan error, 1)
 	go func() {
 		for i := 1; ctx.Err() == nil; i++ {
-			_, err := cl.Put(context.Background(), fmt.Sprintf("key%d", i), fmt.Append(nil, i))
-			if err != nil {
+			if err := put(cl, fmt.Sprintf("key%d", i), fmt.Append(nil, i), ttl); err != nil {
 				done <- fmt.Errorf("write %d: %w", i, err)
 				return
 			}
@@ -76,5 +81,18 @@ func upgrade(t *testing.T, from *release, group string) {
 		if got != fmt.Sprint(i) {
 			t.Fatalf("key%d is %q after the upgrade", i, got)
 		}
+		if ttl > 0 && i%20 == 1 { // at least 20 keys were written between two restarts
+			c.hasTTL(int(i%3)+1, fmt.Sprintf("%skey%d", keys, i), true)
+		}
 	}
+}
+
+// put writes a key with a TTL, or without one if ttl is 0.
+func put(cl *client.Client, key string, value []byte, ttl time.Duration) (err error) {
+	if ttl > 0 {
+		_, err = cl.PutTTL(context.Background(), key, value, ttl)
+	} else {
+		_, err = cl.Put(context.Background(), key, value)
+	}
+	return err
 }

@@ -7,11 +7,11 @@ import (
 	"time"
 )
 
-// Servers of the first release skip operations that they do not know. The current leader must
+// Servers of release 0.1 skip operations that they do not know. The current leader must
 // therefore reject such writes until the last server is upgraded, so that all servers end up with
 // the same data.
 func TestNewWritesWaitForTheLastUpgrade(t *testing.T) {
-	old := first.program(t)
+	old := v01.program(t)
 	c := newCluster(t, t.TempDir(), 3, 3)
 	c.startAll(old)
 	const write = `{"writes":[{"key":"new","value":"1","ifAbsent":true}]}`
@@ -30,7 +30,7 @@ func TestNewWritesWaitForTheLastUpgrade(t *testing.T) {
 			break
 		}
 		if status == http.StatusOK || time.Now().After(end) {
-			t.Fatalf("while S3 has the first release: %d %s", status, answer)
+			t.Fatalf("while S3 runs 0.1: %d %s", status, answer)
 		}
 	}
 	c.stop(3)
