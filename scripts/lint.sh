@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Lints the files that were added after the first release: Go with staticcheck, JavaScript with
+# Lints the files that were added after release 0.1: Go with staticcheck, JavaScript with
 # ESLint and the TypeScript compiler, which checks its JSDoc types, and Python with ruff and mypy.
 # actionlint checks the GitHub workflows.
 # Findings in older files are ignored. prerequisites.sh installs ruff, mypy and actionlint.
@@ -35,7 +35,7 @@ current_names() { # pattern
 		<(git diff --name-status -M45% --diff-filter=R "$moved" -- "$1") -
 }
 
-# added lists the files that match a pattern and were added after the first release. A renamed file
+# added lists the files that match a pattern and were added after release 0.1. A renamed file
 # does not count as added if at least 45 % of it is unchanged. The comparison is made in two steps,
 # through the commit $moved, because a file that was moved and then edited further would otherwise
 # no longer resemble its original.

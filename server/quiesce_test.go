@@ -33,7 +33,7 @@ func TestOnlyAdditionalGroupsQuiesce(t *testing.T) {
 	}
 }
 
-// A leader that runs an older release (commit ce07934) requests quiescence with a websocket text
+// A leader that runs release 0.2 requests quiescence with a websocket text
 // frame. The receiver must ignore that frame and keep the connection open.
 func TestAnOlderServersRequestToQuiesceIsIgnored(t *testing.T) {
 	t.Parallel()

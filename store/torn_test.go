@@ -177,9 +177,9 @@ func TestTheWorstCauseOfDoubtIsKept(t *testing.T) {
 	}
 }
 
-// testdata/doubt-ce07934 has a torn write and was then opened by release ce07934, which marks a
+// testdata/doubt-ce07934 has a torn write and was then opened by release 0.2, which marks a
 // store as possibly incomplete without recording the cause. In testdata/doubt-downgraded a newer
-// release recorded the cause, but ce07934 has opened the directory since.
+// release recorded the cause, but 0.2 has opened the directory since.
 func TestDoubtOfAnEarlierReleaseIsForgot(t *testing.T) {
 	for _, name := range []string{"doubt-ce07934", "doubt-downgraded"} {
 		dir := t.TempDir()

@@ -8,7 +8,7 @@ import (
 	"github.com/raftarium/raftarium/raft/say"
 )
 
-// An encoded Command or Batch can have two prefixes, in this order. Releases up to ce07934 support
+// An encoded Command or Batch can have two prefixes, in this order. Releases 0.1 and 0.2 support
 // neither, and skip a write that has one.
 //
 //	OpGuard  index          see Guard

@@ -14,7 +14,7 @@ var (
 )
 
 // The snapshot formats. formatExpiries adds a table of key TTLs after the sessions. It is used only
-// while some key has a TTL, because releases up to ce07934 cannot read it.
+// while some key has a TTL, because releases 0.1 and 0.2 cannot read it.
 const (
 	formatPlain    = "kv1"
 	formatExpiries = "kv2"

@@ -47,12 +47,12 @@ func storage() []Mutant {
 		{Name: "empty-disk-trusted", Section: "thesis 3.8", remembers: true,
 			Title: "A server whose disk was replaced by an empty one voted as if it had never " +
 				"run.",
-			Source: "this project's first release", Rule: "Flaw: TrustsEmpty",
+			Source: "Raftarium 0.1", Rule: "Flaw: TrustsEmpty",
 			Catches: []string{"restartsTrue", "damageTold"}, stage: exchanging,
 			flaw: sim.TrustsEmpty},
 		{Name: "older-copy-trusted", Section: "thesis 3.8", remembers: true,
 			Title:  "A server was started with an older copy of its disk, and nobody noticed.",
-			Source: "this project's first release", Rule: "HasAcked",
+			Source: "Raftarium 0.1", Rule: "HasAcked",
 			Catches: []string{"damageTold"}, stage: exchanging,
 			change: func(r *raft.Rules) {
 				r.HasAcked = func(_, _ raft.Index) bool { return true }

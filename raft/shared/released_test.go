@@ -14,7 +14,7 @@ import (
 	"github.com/raftarium/raftarium/raft/sim"
 )
 
-// The links in the test data were created by the first release, after random faults, writes and
+// The links in the test data were created by release 0.1, after random faults, writes and
 // membership changes. For each link, that release also recorded the event count and the hash of the
 // run two seconds after the linked time. Links to scenarios include a checksum of their run.
 //

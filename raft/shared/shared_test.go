@@ -74,7 +74,7 @@ func TestALinkIsTheSameWhateverItCameThrough(t *testing.T) {
 	}
 }
 
-// The links and the expected numbers were both taken from the page of the first release.
+// The links and the expected numbers were both taken from the page of release 0.1.
 func TestScenariosAreRunUpToTheMomentThatTheirLinkNames(t *testing.T) {
 	events, hash, l := run(t, "http://x/?scenario=figure8&at=155757&edition=x_cE9A")
 	if events != 196 || hash != "b28f45237ef92096" || l.At != 155757 || l.Remark != "" {

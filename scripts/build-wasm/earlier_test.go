@@ -11,7 +11,7 @@ import (
 	"github.com/raftarium/raftarium/raft/sim"
 )
 
-// firstReleased is the version of the simulation in the first release.
+// firstReleased is the version of the simulation in release 0.1.
 const firstReleased = 4
 
 // A share link records the simulation version that created it. When that version is raised, the

@@ -65,7 +65,7 @@ func hiding(next http.Handler, suffixes ...string) http.Handler {
 	})
 }
 
-// older is a frontend that makes a server behave like an older release (commit ce07934), which
+// older is a frontend that makes a server behave like release 0.2, which
 // neither checks nor sends wire.HeaderCluster.
 func older(p *httputil.ReverseProxy) http.Handler {
 	p.ModifyResponse = func(r *http.Response) error {

@@ -20,7 +20,7 @@ import (
 // From then on every request carries the UUID in a header, and a server of another cluster rejects
 // the request.
 //
-// Older servers (up to commit ce07934) ignore that header, so the client checks the UUID in their
+// Servers of releases 0.1 and 0.2 ignore that header, so the client checks the UUID in their
 // status response instead. It does so before each plain HTTP request, and once after opening a
 // multiplexed connection or a stream. One check per connection is enough, because a connection
 // cannot outlive the server process.

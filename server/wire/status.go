@@ -12,7 +12,7 @@ const (
 	HeaderForwarded = "X-Raftarium-Forwarded" // passed on by that member; it is not passed on again
 	HeaderSince     = "X-Raftarium-Since"     // a committed index from before the first attempt
 	// HeaderCluster is Metadata.Cluster. Responses have it, and a request that has another value is
-	// refused. Releases up to ce07934 neither send nor check it.
+	// refused. Releases 0.1 and 0.2 neither send nor check it.
 	HeaderCluster = "X-Raftarium-Cluster"
 )
 

@@ -68,8 +68,8 @@ func restoreCommand() *cobra.Command {
 	data := f.Lookup("data")
 	r.dataAt = &positionedFlag{Value: data.Value, flags: f, args: -1}
 	data.Value = r.dataAt
-	f.StringSliceVar(&r.groups, "groups", nil, "`names` of the groups in backups from earlier "+
-		"releases; needed only if the command cannot detect them")
+	f.StringSliceVar(&r.groups, "groups", nil, "`names` of the groups in backups from release "+
+		"0.2; needed only if the command cannot detect them")
 	f.StringVar(&r.fromNode, "from-node", "", "restore from this data `directory` of a server, "+
 		"instead of a backup")
 	f.Var(&r.lost, "lost", "with --from-node: `ids` of permanently lost servers whose addresses "+

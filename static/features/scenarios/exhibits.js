@@ -24,7 +24,7 @@ export function exhibitNamed(all, name, library = []) {
 		const tour = !right && library.find(t => t.name === scenario);
 		return tour ? { ...tour, ...shared, ...about, section } : undefined;
 	}
-	// Exhibits from the first release have no heading, steps or rule.
+	// Exhibits from release 0.1 have no heading, steps or rule.
 	const { heading = title, wrong = title, steps = [{ at: 0, text: "" }, { at, text }] } = all[place];
 	const [first, last] = steps;
 	const base = { ...shared, title: heading, lesson: wrong, section, layout };

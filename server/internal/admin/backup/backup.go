@@ -28,7 +28,7 @@
 //	group    = (header state* entries* restart)* header state* entries* end
 //
 // A restart occurs only if a server failed in mid-transfer and the output was a stream, which
-// cannot be truncated. Releases up to ce07934 read format 1 without restarts.
+// cannot be truncated. Release 0.2 reads format 1 without restarts.
 //
 // A snapshot of the key-value store has all keys and sessions, so no entries follow it. In a ledger
 // the entries are the data.
@@ -77,7 +77,7 @@ type contents struct {
 type Header struct {
 	Cluster uuid.UUID `json:"cluster"` // the UUID of the group; see catalog.ID
 	// Group is the name of the group. It is empty in a server's response and in backups from
-	// release ce07934.
+	// release 0.2.
 	Group   string     `json:"group,omitempty"`
 	Machine string     `json:"machine"` // kv or ledger
 	Time    time.Time  `json:"time"`

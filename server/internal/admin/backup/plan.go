@@ -39,7 +39,7 @@ type Plan struct {
 // NewPlan combines backups of one cluster, given in any order. If they contain only one group, it
 // becomes the first group of the new cluster.
 //
-// Backups from release ce07934 record their group's UUID but not its name. The UUID is a hash of
+// Backups from release 0.2 record their group's UUID but not its name. The UUID is a hash of
 // the name, so NewPlan can test candidate names: those listed in the first group, those in hints,
 // and substrings of the file name.
 func NewPlan(inputs []*Checked, hints []string) (*Plan, error) {

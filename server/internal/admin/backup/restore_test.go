@@ -30,7 +30,7 @@ func checked(t *testing.T, name string, b []byte) *Checked {
 	return &Checked{Name: name, Source: sourceOf(b), Groups: groups}
 }
 
-// TestFilesAreCombined plans restores from current backups, and from backups of release ce07934,
+// TestFilesAreCombined plans restores from current backups, and from backups of release 0.2,
 // which do not record the names of their groups.
 func TestFilesAreCombined(t *testing.T) {
 	groups := threeGroups(oldCluster)

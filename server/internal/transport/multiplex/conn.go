@@ -94,8 +94,8 @@ func Dial(ctx context.Context, client *http.Client, url string, header http.Head
 	return c, nil
 }
 
-// Cluster returns the cluster ID that the server reported in the handshake. It is empty for older
-// servers (up to commit ce07934).
+// Cluster returns the cluster ID that the server reported in the handshake. It is empty for
+// servers of releases 0.1 and 0.2.
 func (c *Conn) Cluster() string { return c.cluster }
 
 // AcceptsGuards reports whether the server accepts writes with a machine.Guard prefix, which makes
