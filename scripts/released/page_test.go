@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/viz/panel"
@@ -16,10 +17,7 @@ import (
 // TestNamesOfThePageStay loads the page's JavaScript modules in Node.js, and checks the names in
 // the page's API and its URL parameters.
 func TestNamesOfThePageStay(t *testing.T) {
-	node, err := exec.LookPath("node")
-	if err != nil {
-		t.Skip("there is no node")
-	}
+	node := testenv.Node(t)
 	dir := t.TempDir()
 	if err := os.CopyFS(dir, os.DirFS("../../static")); err != nil {
 		t.Fatal(err)

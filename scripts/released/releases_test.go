@@ -9,6 +9,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/scripts/internal/harness"
 )
 
@@ -30,20 +31,11 @@ var (
 	latest   = releases[len(releases)-1]
 )
 
-// needHistory skips the test if git is missing or the checkout lacks the commit, as a shallow clone
-// or an unpacked archive does.
-func (r *release) needHistory(t *testing.T) {
-	t.Helper()
-	if exec.Command("git", "cat-file", "-e", r.commit).Run() != nil {
-		t.Skip("needs git and a clone with the whole history")
-	}
-}
-
 // program returns the path of the release's binary, which is built from the git history on first
 // use.
 func (r *release) program(t *testing.T) string {
 	t.Helper()
-	r.needHistory(t)
+	testenv.History(t, r.commit)
 	r.once.Do(func() {
 		r.path = filepath.Join(filepath.Dir(currentBinary), "raftarium-"+r.version)
 		dir := t.TempDir()
@@ -70,7 +62,7 @@ func TestNamesOfTheReleasesAreStillListed(t *testing.T) {
 }
 
 func (r *release) checkListedNames(t *testing.T) {
-	r.needHistory(t)
+	testenv.History(t, r.commit)
 	files, err := exec.Command("git", "ls-tree", "--name-only", r.commit, "testdata/names/").
 		Output()
 	if err != nil || len(files) == 0 {
