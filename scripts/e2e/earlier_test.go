@@ -19,11 +19,11 @@ import (
 	"github.com/raftarium/raftarium/internal/testenv"
 )
 
-// firstRelease is the commit of the first release, whose sim.Version is 4.
+// firstRelease is the commit of release 0.1, whose sim.Version is 4.
 const firstRelease = "aa2e095f984d5d19c85125181560987aabdf0c6e"
 
 // earlierPage serves the page as if sim.Version were already 5. For links of version 4 it serves
-// the engine that 'build-wasm -keep' builds from the first release.
+// the engine that 'build-wasm -keep' builds from release 0.1.
 type earlierPage struct {
 	url string
 
@@ -45,7 +45,7 @@ func serveEarlier(t *testing.T) *earlierPage {
 	keep.Dir = "../.."
 	keep.Env = append(os.Environ(), "GIT_DIR="+strings.TrimSpace(string(git)))
 	if out, err := keep.CombinedOutput(); err != nil {
-		t.Fatalf("keeping the engine of the first release: %v\n%s", err, out)
+		t.Fatalf("keeping the engine of release 0.1: %v\n%s", err, out)
 	}
 	p := &earlierPage{rules: 5, earlier: []int{4}}
 	page := http.FileServer(http.Dir("../../static"))
@@ -115,7 +115,7 @@ func (p *earlierPage) fetched(part string) bool {
 	return strings.Contains(strings.Join(p.asked, "\n"), part)
 }
 
-// releasedLink returns a link that the first release created, and the hash of its run after two
+// releasedLink returns a link that release 0.1 created, and the hash of its run after two
 // more simulated seconds.
 func releasedLink(t *testing.T, part string) (query, hash string) {
 	t.Helper()
@@ -133,11 +133,11 @@ func releasedLink(t *testing.T, part string) (query, hash string) {
 			return words[0], words[2]
 		}
 	}
-	t.Fatalf("the first release made no link with %s", part)
+	t.Fatalf("release 0.1 made no link with %s", part)
 	return "", ""
 }
 
-// TestLinksArePlayedByTheEngineThatMadeThem opens links from the first release in a page with a
+// TestLinksArePlayedByTheEngineThatMadeThem opens links from release 0.1 in a page with a
 // newer simulation version.
 func TestLinksArePlayedByTheEngineThatMadeThem(t *testing.T) {
 	p := serveEarlier(t)

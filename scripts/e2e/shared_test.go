@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// Share links that the first release created, one during a scenario and one in a free simulation.
+// Share links that release 0.1 created, one during a scenario and one in a free simulation.
 const (
 	onTheWay   = "?scenario=figure8&at=155757&edition=x_cE9A"
 	inFreePlay = "?nodes=5&seed=7&store=file&machine=kv&scenario=quiet&at=5000000&run=AQTID8CWsQIAA9gG" +
