@@ -76,7 +76,7 @@ lint_go() {
 
 lint_js() {
 	local files out
-	files=$(added 'static/*.js' | grep -v /encoders/ || true) # skip vendored libraries
+	files=$(added 'static/*.js')
 	[ -n "$files" ] || return 0
 	if ! node -e 'process.exit(parseInt(process.versions.node) < 20 ? 1 : 0)' 2>/dev/null; then
 		skipped "the linters of the page's modules: ESLint needs Node.js 20 or later"

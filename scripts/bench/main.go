@@ -23,6 +23,7 @@ func main() {
 		{"stage, brotli", []string{"stage-"}, 2_400_000},
 		{"engine, brotli", []string{"engine-"}, 700_000},
 		{"kit, on demand, brotli", []string{"kit-"}, 1_000_000},
+		{"film, on demand, brotli", []string{"film-"}, 1_200_000},
 		{"etcd's engine, if chosen", []string{"etcd-"}, 2_000_000},
 	}
 	for _, b := range budgets {

@@ -30,9 +30,9 @@ import (
 	"github.com/raftarium/raftarium/raft/sim"
 )
 
-// programs are the page's, in the order of the manifest. The kit is fetched when it is
-// asked for.
-var programs = [...]string{"stage", "engine", "kit", etcdName}
+// programs are the page's, in the order of the manifest. The kit and the film encoder are
+// fetched on demand.
+var programs = [...]string{"stage", "engine", "kit", "film", etcdName}
 
 // Program is one program in manifest.json.
 type Program struct {
@@ -45,6 +45,7 @@ type Manifest struct {
 	Stage  Program `json:"stage"`
 	Engine Program `json:"engine"`
 	Kit    Program `json:"kit"`
+	Film   Program `json:"film"`
 	Etcd   Program `json:"etcd"`  // names no file where it could not be built
 	Build  string  `json:"build"` // changes when a program does
 
@@ -54,7 +55,7 @@ type Manifest struct {
 
 // all gives the programs in the order of their names.
 func (m *Manifest) all() []*Program {
-	return []*Program{&m.Stage, &m.Engine, &m.Kit, &m.Etcd}
+	return []*Program{&m.Stage, &m.Engine, &m.Kit, &m.Film, &m.Etcd}
 }
 
 // Package static finds files by these two; a test holds them equal there and here.

@@ -89,9 +89,9 @@ func cacheIn(cache string) (string, error) {
 // onDemand says that a file is fetched only when somebody asks for what it holds.
 func onDemand(name string) bool {
 	base := path.Base(name)
-	return strings.HasPrefix(base, "kit-") || base == scenariosName ||
-		base == printoutsName || base == museumName || base == startersName ||
-		strings.Contains(name, "/features/") ||
+	return strings.HasPrefix(base, "kit-") || strings.HasPrefix(base, "film-") ||
+		base == scenariosName || base == printoutsName || base == museumName ||
+		base == startersName || strings.Contains(name, "/features/") ||
 		strings.Contains(name, "/"+earlierDir+"/")
 }
 

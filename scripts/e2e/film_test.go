@@ -3,12 +3,15 @@ package e2e
 import (
 	"bytes"
 	"encoding/base64"
+	"encoding/binary"
 	"image"
 	"image/draw"
 	"image/gif"
 	"image/png"
 	"strings"
 	"testing"
+
+	"github.com/abema/go-mp4"
 )
 
 // TestAFilmShowsTheRun exports the last second of playback as a GIF and decodes it. The first and
@@ -61,19 +64,69 @@ func TestAFilmShowsTheRun(t *testing.T) {
 				c.name, own, other)
 		}
 	}
-	if video := b.blob("made.video"); !bytes.Contains(video[:64], []byte("ftyp")) ||
-		!bytes.Contains(video, []byte("avc1")) {
-		t.Errorf("the video begins with %q", video[:64])
-	}
+	checkVideo(t, b.blob("made.video"), 25, 2460)
 	if why := b.ask(`{type: "film", from: 900000, to: 100000}`); why != "The end must be after the start." {
 		t.Errorf("a film that ends before its start is refused with %q", why)
 	}
+	eval[any](b, reclaimThirdFrame+`;
+		raftarium.do({type: "film", from: 1, to: 240001}).then(answer => { window.made = answer; })`)
+	checkVideo(t, b.blob("made.video"), 7, 1740)
 	eval[any](b, `VideoEncoder.prototype.flush = () => Promise.reject(new Error("a broken encoder"));
 		raftarium.do({type: "film", from: 1, to: 90000}).then(answer => { window.made = answer; })`)
 	if !eval[bool](b, `made.accepted && made.film.size > 0 && made.video === null`) {
 		t.Errorf("with an encoder that fails at the end: %s", eval[string](b, `JSON.stringify(made)`))
 	}
+	eval[any](b, `import(new URL("start/ready.js", location.href)).then(async ({ built }) => {
+		(await built).film.url = "licenses.txt";
+	})`)
+	if why := b.ask(`{type: "film", from: 1, to: 90000}`); !strings.Contains(why, "could not be loaded") {
+		t.Errorf("a film whose encoder cannot be loaded is refused with %q", why)
+	}
 	b.quiet()
+}
+
+// reclaimThirdFrame closes the video encoder after its third frame, as a browser does to the idle
+// encoder of a background tab.
+const reclaimThirdFrame = `(() => {
+	const Real = VideoEncoder;
+	let frames = 0;
+	window.VideoEncoder = class extends Real {
+		constructor(init) { super(init); this.init = init; }
+		get encodeQueueSize() { return frames === 3 ? Infinity : super.encodeQueueSize; }
+		addEventListener() {} // without dequeue events, the page waits until the error below
+		encode(...args) {
+			super.encode(...args);
+			if (++frames !== 3) return;
+			this.flush().then(() => {
+				this.close();
+				window.VideoEncoder = Real;
+				this.init.error(new DOMException("Codec reclaimed due to inactivity.", "QuotaExceededError"));
+			});
+		}
+	};
+})()`
+
+// checkVideo checks that an MP4 file has an H.264 track of the given length, and that each sample
+// starts with a plausible NAL unit length, which shows that the header matches the data.
+func checkVideo(t *testing.T, file []byte, frames, millis int) {
+	t.Helper()
+	info, err := mp4.Probe(bytes.NewReader(file))
+	if err != nil || len(info.Tracks) != 1 || info.Tracks[0].Codec != mp4.CodecAVC1 {
+		t.Fatalf("the video has no H.264 track: %v", err)
+	}
+	track := info.Tracks[0]
+	if length := int(1000 * track.Duration / uint64(track.Timescale)); length != millis ||
+		len(track.Samples) != frames || track.AVC.Width != 1920 {
+		t.Errorf("the video is %d pixels wide and has %d frames in %d ms, want 1920, %d and %d",
+			track.AVC.Width, len(track.Samples), length, frames, millis)
+	}
+	data := file[track.Chunks[0].DataOffset:]
+	for i, s := range track.Samples {
+		if size := binary.BigEndian.Uint32(data); size == 0 || size > s.Size-4 {
+			t.Fatalf("sample %d has %d bytes, and starts with a unit of %d", i, s.Size, size)
+		}
+		data = data[s.Size:]
+	}
 }
 
 // blob returns the bytes of the Blob in the named JavaScript variable.

@@ -62,12 +62,8 @@ type notice struct {
 const head = `Raftarium is licensed under the Apache License 2.0. The program and the page contain
 parts of the following projects, under the licences and with the notices below. The page
 contains a modified copy of Ebitengine; scripts/build-wasm/lean.txt in Raftarium's source lists
-the changed files. The source of Mediabunny is at https://github.com/Vanilagy/mediabunny.
+the changed files.
 `
-
-// libraries is the glob for vendored JavaScript libraries, whose directories are named
-// NAME-VERSION.
-const libraries = "static/features/*/encoders/*-*"
 
 // generate returns the contents of licenses.txt.
 func generate() ([]byte, error) {
@@ -114,15 +110,6 @@ func notices() (map[string]string, error) {
 	all := map[string]string{}
 	if err := add(all, "Go", strings.TrimSpace(string(root)), ""); err != nil {
 		return nil, err
-	}
-	folders, err := filepath.Glob(libraries)
-	if err != nil {
-		return nil, err
-	}
-	for _, dir := range folders {
-		if err := add(all, filepath.Base(dir), dir, ""); err != nil {
-			return nil, err
-		}
 	}
 	for _, b := range builds {
 		cmd := exec.Command("go", "list", "-deps", "-json=Dir,Module", b.packages)

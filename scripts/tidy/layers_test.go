@@ -139,6 +139,9 @@ wasm/stage           : raft raft/trace server/wire wasm/line viz viz/player viz/
 wasm/worker          : raft raft/trace raft/check/told server/wire
 wasm/engine          : raft raft/say raft/trace raft/branch server/wire wasm/worker
 wasm/kit             : raft raft/say raft/trace raft/world raft/branch raft/kept raft/moment raft/mutant raft/export server/wire wasm/worker
+wasm/film/internal/gifstream :
+wasm/film/internal/mp4header :
+wasm/film            : wasm/film/internal/gifstream wasm/film/internal/mp4header
 viz/cmd/viz          : raft raft/trace raft/sim raft/branch viz viz/input viz/draw/face
 
 scripts/tidy         :
@@ -308,6 +311,9 @@ func TestAdaptersAreSmall(t *testing.T) {
 	}
 }
 
+// outputFolders are the top-level folders that builds and tests create.
+var outputFolders = []string{"bin", "dist", "_trace", "_shots", "data", "_swarm", "_site"}
+
 // TestFolders holds the shape of the house.
 func TestFolders(t *testing.T) {
 	given := []string{"raft", "store", "server", "viz", "wasm", "static", "scripts", "docs",
@@ -316,11 +322,10 @@ func TestFolders(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	ignored := []string{"bin", "dist", "_trace", "_shots", "data", "_swarm", "_site"}
 	for _, e := range entries {
 		name := e.Name()
 		if e.IsDir() && !strings.HasPrefix(name, ".") && !slices.Contains(given, name) &&
-			!slices.Contains(ignored, name) {
+			!slices.Contains(outputFolders, name) {
 			t.Errorf("folder %s: the design does not know it", name)
 		}
 	}

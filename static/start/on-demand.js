@@ -31,7 +31,7 @@ export async function summon(name, parent, board) {
 	return panel;
 }
 
-const why = () => (navigator.onLine
+export const why = () => (navigator.onLine
 	? "This part of the page could not be loaded. Reload the page and try again."
 	: "This part of the page is not available offline.");
 

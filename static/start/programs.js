@@ -13,6 +13,7 @@ export async function programs() {
 		stage: { url: at(manifest.stage.file), bytes: manifest.stage.bytes },
 		engine: { url: at(manifest.engine.file), bytes: manifest.engine.bytes },
 		kit: { url: at(manifest.kit.file), bytes: manifest.kit.bytes },
+		film: { url: at(manifest.film.file) },
 		etcd: manifest.etcd?.file ? { url: at(manifest.etcd.file) } : null, // a build may lack it
 		build: manifest.build,
 		rules: manifest.rules, // the version of the simulation

@@ -3,6 +3,8 @@
 
 import { ask, board, page, stage } from "../../page/page.js";
 import { stepAt, strayed } from "../../panels/help/tour-progress.js";
+import { built } from "../../start/ready.js";
+import { Encoder } from "./encoder.js";
 import { Gif } from "./gif.js";
 import { rasterize, Captioner } from "./picture.js";
 import { encodes, Video } from "./video.js";
@@ -74,6 +76,23 @@ async function render({ from, to, seconds = SECONDS, onProgress = () => {}, sign
 			: "That part is too short for a film. Choose a longer one, or a lower speed.");
 	}
 	const sequence = new Frames(plan, steps);
+	const encoder = new Encoder((await built).film.url, signal);
+	try {
+		return await encode(sequence, encoder, onProgress, signal);
+	} finally {
+		encoder.close();
+		stage.ask("frame", frames); // asking for a frame past the end releases the film in Go
+	}
+}
+
+/**
+ * encode renders every frame, and adds it to the GIF and the video.
+ * @param {Frames} sequence @param {Encoder} encoder
+ * @param {(part: number, seconds: number) => void} onProgress @param {AbortSignal} [signal]
+ * @returns {Promise<Film>}
+ */
+async function encode(sequence, encoder, onProgress, signal) {
+	const frames = sequence.delays.length;
 	const length = sequence.delays.reduce((sum, delay) => sum + delay) / 1000;
 	const [large, small] = [VIDEO_WIDTH, GIF_WIDTH].map(width =>
 		Object.assign(document.createElement("canvas"), { width }));
@@ -86,8 +105,8 @@ async function render({ from, to, seconds = SECONDS, onProgress = () => {}, sign
 	}
 	large.height = VIDEO_WIDTH * small.height / small.width;
 	context2d(small).imageSmoothingQuality = "high"; // resizing a canvas resets this
-	const gif = new Gif(frames, samples, sequence.colours());
-	const video = await Video.begin(large);
+	const gif = new Gif(encoder, frames, samples, sequence.colours());
+	const video = await Video.begin(encoder, large);
 	try {
 		for (let i = 0; i < frames; i++) {
 			signal?.throwIfAborted();
@@ -97,11 +116,11 @@ async function render({ from, to, seconds = SECONDS, onProgress = () => {}, sign
 			await Promise.all([gif.add(pixels(small), delay), video?.add(delay)]);
 			onProgress((i + 1) / frames, length);
 		}
-		return { film: await gif.end(), video: await video?.end() ?? null, seconds: length };
+		const made = { film: await gif.end(), video: await video?.end() ?? null, seconds: length };
+		signal?.throwIfAborted(); // video.end returns null if it was cancelled
+		return made;
 	} finally {
-		gif.close();
-		await video?.close();
-		stage.ask("frame", frames); // asking for a frame past the end releases the film in Go
+		video?.close();
 	}
 }
 

@@ -7,9 +7,9 @@ const CAPTION_MILLIS = 500; // a frame this long shows a caption and is never dr
 
 /** Gif encodes a sequence of frames in a web worker. */
 export class Gif {
-	#worker = new Worker(new URL("./gif-worker.js", import.meta.url), { type: "module" });
-	/** @type {{resolve: (value: any) => void, reject: (error: Error) => void} | null} */
-	#waiting = null;
+	#encoder;
+	/** @type {BlobPart[]} the parts of the file so far */
+	#parts = [];
 	/** @type {Promise<any>} */
 	#last = Promise.resolve();
 	/** @type {{picture: ImageData, delay: number} | null} the last kept frame; dropped frames extend its delay */
@@ -19,16 +19,17 @@ export class Gif {
 	#size = 0;
 
 	/**
+	 * @param {import("./encoder.js").Encoder} encoder
 	 * @param {number} frames the total number of frames
 	 * @param {ImageData[]} samples frames from which to build the palette
 	 * @param {number[][]} colours RGB colours that the palette must contain
 	 */
-	constructor(frames, samples, colours) {
+	constructor(encoder, frames, samples, colours) {
+		this.#encoder = encoder;
 		this.#frames = frames;
-		this.#worker.onerror = e => this.#waiting?.reject(
-			new Error(e.message || "The picture could not be encoded."));
-		this.#worker.onmessage = ({ data }) => this.#waiting?.resolve(data);
-		this.#worker.postMessage({ begin: { samples: samples.map(s => s.data), colours } });
+		const { width, height } = samples[0], pixels = samples.map(s => s.data);
+		this.#append({ type: "gif-header", width, height, samples: pixels, colours },
+			pixels.map(p => p.buffer));
 	}
 
 	/**
@@ -53,25 +54,27 @@ export class Gif {
 		await this.#last;
 		this.#flush();
 		await this.#last;
-		const { done } = await this.#request({ end: true });
-		return new Blob([done], { type: "image/gif" });
+		this.#append({ type: "gif-trailer" });
+		await this.#last;
+		return new Blob(this.#parts, { type: "image/gif" });
 	}
-
-	close() { this.#worker.terminate(); }
 
 	#flush() {
 		if (!this.#buffered) return;
-		this.#last = this.#request(this.#buffered, [this.#buffered.picture.data.buffer])
-			.then(({ taken }) => { this.#size = taken; });
-		this.#last.catch(() => {}); // the next add or end reports the error
+		const { picture: { data: pixels }, delay } = this.#buffered;
+		this.#append({ type: "gif-frame", pixels, delayMillis: delay }, [pixels.buffer]);
 		this.#buffered = null;
 	}
 
-	/** @param {object} message @param {Transferable[]} [transfer] */
-	#request(message, transfer = []) {
-		return new Promise((resolve, reject) => {
-			this.#waiting = { resolve, reject };
-			this.#worker.postMessage(message, transfer);
+	/**
+	 * Requests the next part of the file. The previous request must have finished.
+	 * @param {{type: string} & Record<string, unknown>} message @param {Transferable[]} [transfer]
+	 */
+	#append(message, transfer) {
+		this.#last = this.#encoder.request(message, transfer).then(part => {
+			this.#parts.push(part);
+			this.#size += part.length;
 		});
+		this.#last.catch(() => {}); // the next add or end reports the error
 	}
 }

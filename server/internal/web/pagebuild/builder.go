@@ -49,6 +49,7 @@ func (b *builder) done() bool {
 var nextStep = map[string]string{
 	"stage-":  "the engine, which simulates",
 	"engine-": "the kit, which reads recordings",
+	"kit-":    "the film encoder, which exports GIF and MP4 files",
 }
 
 // build compiles the web UI and moves the result into the cache. It works in a copy of the source,
