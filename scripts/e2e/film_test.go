@@ -196,6 +196,14 @@ func distance(a, b image.Image) (n int) {
 	return n
 }
 
+// paceFilm makes each frame of a film take one step of the tests' clock. A step lasts until the page
+// is idle, so a whole export would otherwise finish within one, and its progress could not be seen.
+const paceFilm = `(decode => {
+	HTMLImageElement.prototype.decode = function () {
+		return new Promise(done => setTimeout(done, 100)).then(() => decode.call(this));
+	};
+})(HTMLImageElement.prototype.decode)`
+
 // TestAFilmIsMadeWhileThePageGoesOn starts a video export from the export dialog, cancels it, and
 // completes a second one.
 func TestAFilmIsMadeWhileThePageGoesOn(t *testing.T) {
@@ -213,6 +221,7 @@ func TestAFilmIsMadeWhileThePageGoesOn(t *testing.T) {
 	}
 	shown(".make")
 	b.shot("film-card")
+	eval[any](b, paceFilm)
 	b.click("film-card .make")
 	shown(".stop")
 	b.waitFor("it has begun", `document.querySelector("film-card progress").value > 0`)
@@ -263,6 +272,7 @@ func TestAPictureHasTheCaptionOfItsScenario(t *testing.T) {
 	// the current step.
 	at := b.state().Time
 	b.act(`{type: "speed", factor: 1}`)
+	eval[any](b, paceFilm)
 	b.choose("[data-as=film]")
 	b.is("the whole lesson is offered", `document.querySelector("film-card select")?.value === "lesson"`)
 	b.click("film-card .make")
