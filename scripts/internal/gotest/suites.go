@@ -44,8 +44,13 @@ var suites = map[string]func(*plan) error{
 	"test": func(p *plan) error {
 		selected := func(name string) bool { return !checkOnly.MatchString(name) }
 		err := errors.Join(p.addMainModule(selected), p.addOtherModules())
+		if err != nil {
+			return err
+		}
+		// Several packages' tests build the program, and would otherwise compile it side by side.
+		p.jobs[0].before = [][]string{{"build", "-o", os.DevNull, "./server/cmd/raftarium"}}
 		p.addBrowser("-run=" + shortBrowserTests)
-		return err
+		return nil
 	},
 	"rest": func(p *plan) error {
 		err := p.addMainModule(checkOnly.MatchString)
