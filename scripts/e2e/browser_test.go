@@ -55,8 +55,9 @@ var economical = []chromedp.ExecAllocatorOption{
 	chromedp.Flag("disable-features", "Translate,BlinkGenPropertyTrees,WebUIOmniboxPopup,"+
 		"WebUIOmniboxAimPopup,WebUIOmniboxFullPopup,PreloadTopChromeWebUI,InitialWebUI,"+
 		"WebUIReloadButton,SpareRendererForSitePerProcess"),
-	// Few tests last long enough to gain from optimizing WebAssembly that is only moderately hot.
-	chromedp.Flag("js-flags", "--wasm-tiering-budget=1000000000"),
+	// Few tests last long enough to gain from optimizing WebAssembly that is only moderately hot,
+	// and no test calls more than a part of its functions.
+	chromedp.Flag("js-flags", "--wasm-tiering-budget=1000000000 --wasm-lazy-validation"),
 	// The software compositor is faster than a GPU compositor on an emulated GPU.
 	chromedp.Flag("disable-gpu-compositing", true),
 }

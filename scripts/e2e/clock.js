@@ -143,6 +143,7 @@
 	const clocks = () => Array.from(window.frames).flatMap(frame => frame.testClock?.clocks() ?? [])
 		.concat(window.testClock);
 	const busy = () => pending.size > 0 || document.readyState !== "complete";
+	const anyBusy = () => clocks().some(clock => clock.busy());
 	const inRealTime = () => clocks().some(clock => clock.sockets.size > 0);
 	const sleep = millis => new Promise(done => realTimeout(done, millis));
 	const nextTask = () => scheduler.postTask(() => {});
@@ -150,19 +151,22 @@
 	// idle also ends CSS transitions, which would otherwise run in real time.
 	async function idle() {
 		await nextTask();
-		while (clocks().some(clock => clock.busy())) await sleep(1);
+		while (anyBusy()) await sleep(1);
 		for (const animation of document.getAnimations()) {
 			if (animation.effect.getComputedTiming().endTime < Infinity) animation.finish();
 		}
 	}
 
-	// render calls f in a real frame, and resolves after the browser has laid that frame out.
-	const render = (f = () => {}) => new Promise(done => realFrame(() => done(f()))).then(nextTask);
+	// render calls f in a real frame, and resolves to its result after the browser has laid that frame out.
+	const render = (f = () => {}) => new Promise(done => realFrame(() => done(f()))).finally(nextTask);
 
 	async function advance(millis) {
 		await idle();
 		for (const clock of clocks()) await clock.runTimers(millis - 1);
-		await render(() => clocks().forEach(clock => clock.runFrame()));
+		for (let drawn = false; !drawn;) { // the page may start an operation before the real frame
+			await idle();
+			drawn = await render(() => !anyBusy() && clocks().map(clock => clock.runFrame()));
+		}
 		await idle();
 		for (const clock of clocks()) await clock.runTimers(1); // the stage publishes its view here
 		window.testStep?.("");
