@@ -46,6 +46,10 @@ func TestTheSpeedOfTheMachineDoesNotChangeWhatThePageShows(t *testing.T) {
 	a := served(t)
 	fast, slow := visit(t, a, "?nodes=3&seed=5"), visit(t, a, "?nodes=3&seed=5")
 	slow.throttle(4)
+	for _, b := range []*browser{fast, slow} {
+		b.standAt(10_000) // a page can start between two frames, which shifts its run by microseconds
+		b.act(`{type: "play"}`)
+	}
 	const shown = `JSON.stringify(raftarium.state()) + document.querySelector("#side").innerText`
 	start := fast.state().Time
 	for step := range 10 {
