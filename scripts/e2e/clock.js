@@ -10,6 +10,8 @@
 
 (() => {
 	const FRAME_MILLIS = 100;
+	// A step goes on for this long after its frame, because the stage publishes its view from a timer.
+	const AFTER_FRAME_MILLIS = 4;
 
 	const realTimeout = setTimeout.bind(window);
 	const realFrame = requestAnimationFrame.bind(window);
@@ -34,6 +36,9 @@
 	window.requestAnimationFrame = callback => (frameCallbacks.set(++lastId, callback), lastId);
 	window.cancelAnimationFrame = id => void frameCallbacks.delete(id);
 	performance.now = () => now;
+	// Go adds Date.now to its clock. Only multiples of 4 ms become nanoseconds without a rounding error.
+	const realDate = Date.now;
+	Date.now = () => 4 * Math.floor(realDate() / 4);
 
 	function invoke(callback) {
 		try {
@@ -62,6 +67,20 @@
 			const callback = frameCallbacks.get(id);
 			if (frameCallbacks.delete(id)) invoke(callback);
 		}
+	}
+
+	// The browser also renders between steps, so size changes are reported only after a step's frame.
+	const resized = new Map(); // callbacks by observer
+	window.ResizeObserver = class extends ResizeObserver {
+		constructor(callback) {
+			super((entries, observer) => resized.set(observer, () => callback(entries, observer)));
+		}
+	};
+
+	function reportSizes() {
+		const callbacks = [...resized.values()];
+		resized.clear();
+		callbacks.forEach(invoke);
 	}
 
 	// Pending operations
@@ -158,17 +177,22 @@
 	}
 
 	// render calls f in a real frame, and resolves to its result after the browser has laid that frame out.
-	const render = (f = () => {}) => new Promise(done => realFrame(() => done(f()))).finally(nextTask);
+	async function render(f = () => {}) {
+		const result = await new Promise(done => realFrame(() => done(f())));
+		await nextTask();
+		for (const clock of clocks()) clock.reportSizes();
+		return result;
+	}
 
 	async function advance(millis) {
 		await idle();
-		for (const clock of clocks()) await clock.runTimers(millis - 1);
+		for (const clock of clocks()) await clock.runTimers(millis - AFTER_FRAME_MILLIS);
 		for (let drawn = false; !drawn;) { // the page may start an operation before the real frame
 			await idle();
 			drawn = await render(() => !anyBusy() && clocks().map(clock => clock.runFrame()));
 		}
 		await idle();
-		for (const clock of clocks()) await clock.runTimers(1); // the stage publishes its view here
+		for (const clock of clocks()) await clock.runTimers(AFTER_FRAME_MILLIS);
 		window.testStep?.("");
 	}
 
@@ -215,6 +239,6 @@
 		settle: value => untilLeft(settle(value)),
 		render: () => untilLeft(render()),
 		requestsFrame: () => frameCallbacks.size > 0,
-		clocks, busy, sockets, runTimers, runFrame, followRealTime,
+		clocks, busy, sockets, runTimers, runFrame, reportSizes, followRealTime,
 	};
 })();

@@ -47,7 +47,7 @@ func TestTheSpeedOfTheMachineDoesNotChangeWhatThePageShows(t *testing.T) {
 	fast, slow := visit(t, a, "?nodes=3&seed=5"), visit(t, a, "?nodes=3&seed=5")
 	slow.throttle(4)
 	for _, b := range []*browser{fast, slow} {
-		b.standAt(10_000) // a page can start between two frames, which shifts its run by microseconds
+		b.standAt(120_000) // the engine and the stage start concurrently, which can cost one frame
 		b.act(`{type: "play"}`)
 	}
 	const shown = `JSON.stringify(raftarium.state()) + document.querySelector("#side").innerText`
