@@ -211,7 +211,7 @@
 		following = false;
 	}
 
-	const step = () => (following ? sleep(30) : enqueue(FRAME_MILLIS));
+	const step = (frames = 1) => (following ? sleep(30) : enqueue(frames * FRAME_MILLIS));
 
 	// A call must return when the page is left, also if the browser keeps the page for its Back button.
 	let leave;
@@ -234,7 +234,7 @@
 	}
 
 	window.testClock = {
-		step: () => untilLeft(step()),
+		step: frames => untilLeft(step(frames)),
 		idle: () => untilLeft(idle()),
 		settle: value => untilLeft(settle(value)),
 		render: () => untilLeft(render()),

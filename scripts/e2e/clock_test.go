@@ -2,6 +2,7 @@ package e2e
 
 import (
 	_ "embed"
+	"fmt"
 	"strings"
 	"testing"
 )
@@ -11,13 +12,20 @@ import (
 //go:embed clock.js
 var clockScript string
 
-// step advances the page's time by one frame of 100 ms, and returns when the page is idle. If the
-// page navigates meanwhile, it returns when the next page has loaded.
+// step advances the page's time by one frame of 100 ms.
 func (b *browser) step() {
 	b.t.Helper()
+	b.longStep(1)
+}
+
+// longStep advances the page's time by the given number of frames, draws only the last one, and
+// returns when the page is idle. If the page navigates meanwhile, it returns when the next page has
+// loaded.
+func (b *browser) longStep(frames int) {
+	b.t.Helper()
 	for {
-		_, err := evaluate[any](b, `globalThis.testClock?.step() ??
-			new Promise(done => setTimeout(done, 30)) // a page in real time`)
+		_, err := evaluate[any](b, fmt.Sprintf(`globalThis.testClock?.step(%d) ??
+			new Promise(done => setTimeout(done, 30)) // a page in real time`, frames))
 		if err == nil || b.ctx.Err() != nil {
 			return
 		}

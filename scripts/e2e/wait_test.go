@@ -13,7 +13,7 @@ import (
 // step for the duration patience, or if patience has elapsed and the page has taken maxSteps steps.
 const (
 	patience = 60 * time.Second
-	maxSteps = 600 // 60 s of the page's time
+	maxSteps = 600 // at least 60 s of the page's time
 )
 
 // stepsKey is the context key of a tab's *atomic.Int64, which counts its frames and requests.
@@ -58,15 +58,17 @@ func withDeadline(parent context.Context, limit time.Duration) (context.Context,
 	return ctx, cancel
 }
 
-// eventually advances the page's clock step by step until holds returns true. On a timeout it fails
-// the test with the description what.
+// eventually advances the page's clock step by step until holds returns true. The steps grow
+// from 100 to 400 ms, which saves frames in long waits. On a timeout it fails the test with the
+// description what.
 func (b *browser) eventually(what string, holds func() bool) {
 	b.t.Helper()
-	for d := newDeadline(b.ctx, patience); !holds(); b.step() {
+	for d, steps := newDeadline(b.ctx, patience), 0; !holds(); steps++ {
 		if d.expired() || b.ctx.Err() != nil {
 			b.t.Fatalf("waited %v and %d frames or requests in vain until %s",
 				time.Since(d.began).Round(time.Second), d.last-d.first, what)
 		}
+		b.longStep(min(1+steps/5, 4))
 	}
 }
 
