@@ -53,7 +53,10 @@ func (w *webDriver) takeFirstChapter() {
 // consoleScript posts everything that the page would log as an error or a warning to /console.
 // WebDriver has no command that reads the console.
 const consoleScript = `(() => {
-	const report = (...parts) => navigator.sendBeacon("/console", parts.map(String).join(" "));
+	const logged = []; // Go logs a panic before it warns of its exit
+	const report = (...parts) => navigator.sendBeacon("/console",
+		[location.search + ": " + parts.map(String).join(" "), ...logged.splice(0)].join("\n"));
+	console.log = line => logged.push(line);
 	console.error = console.warn = report;
 	addEventListener("error", e => report(e.message ?? "could not load " + e.target.outerHTML), true);
 	addEventListener("unhandledrejection", e => report("unhandled rejection:", e.reason));

@@ -27,7 +27,9 @@ func startFirefox(t *testing.T) *webDriver {
 	firefox := testenv.Program(t, "firefox-esr", "firefox")
 	prefs := map[string]any{"network.dns.disabled": true, "network.trr.mode": 5, "network.proxy.type": 0,
 		"network.captive-portal-service.enabled": false, "network.connectivity-service.enabled": false,
-		"dom.push.connection.enabled": false, "media.gmp-manager.updateEnabled": false}
+		"dom.push.connection.enabled": false, "media.gmp-manager.updateEnabled": false,
+		// On exit Firefox would abort a frame halfway and still deliver messages, so that Go panics.
+		"dom.abort_script_on_child_shutdown": false}
 	return startWebDriver(t, testenv.Program(t, "geckodriver"), map[string]any{
 		"moz:firefoxOptions": map[string]any{"binary": firefox, "prefs": prefs}})
 }
