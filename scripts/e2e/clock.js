@@ -213,7 +213,7 @@
 
 	const step = (frames = 1) => (following ? sleep(30) : enqueue(frames * FRAME_MILLIS));
 
-	// A call must return when the page is left, also if the browser keeps the page for its Back button.
+	// A test's pending call must end when the tab navigates, even if the page enters the back/forward cache.
 	let leave;
 	const untilLeft = promise => new Promise((resolve, reject) => {
 		leave = () => reject(new Error("the page was left"));

@@ -26,8 +26,8 @@ var unpromised = regexp.MustCompile(`^- (\./|package .*/raftarium/)(viz|wasm|scr
 const newestReach = "- ./raft/sim.NewestReach: value changed"
 
 // TestExportedNamesKeepWorking compares today's API with each release. testdata/VERSION.api.gz is
-// the output of 'apidiff -m -w FILE MODULE' in a checkout of that release. The output is a zip
-// file, from which packages outside the compatibility promise may be removed.
+// the output of 'apidiff -m -w FILE MODULE' in a checkout of that release. Despite its name, the
+// file is a zip archive. You can delete packages from it that the compatibility promise omits.
 func TestExportedNamesKeepWorking(t *testing.T) {
 	dir := t.TempDir()
 	program, current := filepath.Join(dir, "apidiff"), filepath.Join(dir, "current")
@@ -51,7 +51,7 @@ func TestExportedNamesKeepWorking(t *testing.T) {
 }
 
 // runGoTool runs a command in the root of the checkout, and returns its output. Programs are
-// installed into bin. Packages are compiled as by harness.Build, so that they come from the cache.
+// installed into bin. It uses the build flags of harness.Build, so that Go can reuse cached packages.
 func runGoTool(t *testing.T, bin string, command ...string) string {
 	t.Helper()
 	cmd := exec.Command(command[0], command[1:]...)

@@ -60,7 +60,7 @@ func New(width, height int, palette color.Palette) (e *Encoder, header []byte, e
 		palette: palette,
 		nearest: bytes.Repeat([]uint8{unchanged}, buckets),
 		config:  image.Config{ColorModel: table, Width: width, Height: height},
-		// No colour matches this index, so the first frame is stored in full.
+		// No colour has this index, so every pixel of the first frame counts as changed.
 		shown: bytes.Repeat([]uint8{unchanged}, width*height),
 		delta: image.NewPaletted(image.Rect(0, 0, width, height), table),
 	}

@@ -49,7 +49,7 @@ func sampleEntry(track Track) (box, error) {
 		MatrixCoefficients:      cmp.Or(matrices[space.Matrix], unspecified),
 		FullRangeFlag:           space.FullRange,
 	}
-	// If the browser reports nothing, the box must not override what the H.264 stream declares.
+	// If the browser reports no colour space, omit the box, so that players use the stream's own.
 	if colr.ColourPrimaries != unspecified || colr.TransferCharacteristics != unspecified ||
 		colr.MatrixCoefficients != unspecified {
 		entry.children = append(entry.children, newBox(colr))

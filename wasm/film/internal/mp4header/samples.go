@@ -8,7 +8,7 @@ import (
 )
 
 // sampleTable returns the box that locates each sample in time and in the file. All samples form
-// one chunk, whose position is in offsets.
+// one chunk. The argument offsets holds that chunk's position in the file.
 func sampleTable(track Track, offsets *mp4.Stco) (box, error) {
 	entry, err := sampleEntry(track)
 	if err != nil {
