@@ -206,7 +206,8 @@
 			await sleep(last + FRAME_MILLIS - realNow());
 			const elapsed = realNow() - last;
 			last += elapsed;
-			await enqueue(elapsed);
+			// After a stall, a browser does not make up for the ticks that an interval has missed.
+			await enqueue(Math.min(elapsed, 1000));
 		}
 		following = false;
 	}

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/chromedp/chromedp"
 )
 
 // clockScript gives the tests control of the page's time. The file explains how.
@@ -73,5 +75,26 @@ func TestTheSpeedOfTheMachineDoesNotChangeWhatThePageShows(t *testing.T) {
 	}
 	if s := fast.state(); s.Time-start < 500_000 || s.Nodes[1].Alive {
 		t.Errorf("after ten steps the run has advanced by %d us, and S2 is %+v", s.Time-start, s.Nodes[1])
+	}
+}
+
+// TestAStalledPageKeepsItsConnection blocks the page for longer than its heartbeat timeout. A
+// browser does not make up for the timer ticks that a page has missed, and neither may the clock.
+func TestAStalledPageKeepsItsConnection(t *testing.T) {
+	a := start(t, "--nodes", "1")
+	b := open(t, "about:blank", 1280, 800)
+	b.beforePage(`window.WebSocket = class extends WebSocket {
+		constructor(url) {
+			super(url);
+			this.addEventListener("message", e => { window.heartbeat ||= e.data === ""; });
+		}
+		close() { window.closedSocket = true; super.close(); }
+	}`)
+	b.run(chromedp.Navigate(a.url + "/?attach=" + a.host()))
+	b.waitFor("a heartbeat has arrived", `window.heartbeat`)
+	eval[any](b, `for (const end = Date.now() + 5000; Date.now() < end;);`)
+	b.pass(500)
+	if eval[bool](b, `!!window.closedSocket`) {
+		t.Error("the page gave up its connection")
 	}
 }
