@@ -1,71 +1,13 @@
-// The lab's card. It shows the verdict (the violation that the lab found) with its story (the
-// numbered steps that led to it), or the lab's status if there is no verdict.
-//
-// Texts from the lab are English and may contain the program's output. They are escaped like all
-// text, and marked translate="no".
+// The card of the lab's page. It shows the verdict, or the lab's status if there is no verdict.
 
-import { LOOKS, mannered } from "../../addresses/uri.js";
-import { define, Panel } from "../../panels/panel.js";
-import { section, source, time } from "../../text/format.js";
-import { fill, html, setAttr, setText } from "../../text/html.js";
+import { define } from "../../panels/panel.js";
+import { html, setAttr, setText } from "../../text/html.js";
 import { explanation } from "./explanation.js";
-
-/** @typedef {import("./lab-link.js").Verdict} Verdict */
-/** @typedef {import("./lab.js").Lab} Lab */
-
-const HEADINGS = { safety: "Your Raft broke a rule", liveness: "Your Raft made no progress",
-	crash: "Your program failed" };
+import { verbatim, VerdictCard, verdictMarkup } from "./verdict-card.js";
 
 const NOTES = { connecting: "Connecting", open: "",
 	lost: "The lab has stopped. Start it again at the same address, and this page will follow.",
 	absent: "No lab is running at this address." };
-
-const ANNOUNCE_MILLIS = 700; // a status that changes faster than this is not read aloud
-
-/** @param {string} text */
-const verbatim = text => html`<span translate="no" lang="en">${text}</span>`;
-
-/**
- * linesMarkup lists the lines of a step. The card adds their code when it has been fetched.
- * @param {import("./lab-link.js").Step["lines"]} lines @param {number} step
- */
-const linesMarkup = (lines, step) => lines && html`<ul class="lines">${lines.map(({ file, line, effect }, i) =>
-	html`<li><button type="button" data-step="${step}" data-line="${i}" title="Show this line in the source"
-		>${verbatim(`${file}:${line}`)} <code translate="no"></code> <b>${verbatim(effect?.replaceAll(" -> ", " → ") ?? "")}</b></button></li>`)}</ul>`;
-
-/** @param {import("./lab-link.js").Step} step @param {number} index */
-const stepMarkup = ({ text, wrong, inferred, lines }, index) => html`<li><button type="button" data-act="goTo"
-	data-of="${index}">${wrong ? html`<strong>${verbatim(text)}</strong>` : verbatim(text)}${inferred
-		&& html` <i title="This was not observed. It follows from the messages that the server sent.">inferred</i>`
-	}</button>${linesMarkup(lines, index)}</li>`;
-
-/** @param {Verdict} verdict */
-function ruleMarkup({ rule, section: place, exhibit }) {
-	const links = [];
-	if (place) links.push([source(place), section(place)]);
-	if (exhibit) {
-		links.push([mannered(`?museum=${encodeURIComponent(exhibit)}`, location.search, LOOKS),
-			"A similar bug in the museum"]);
-	}
-	return html`${verbatim(rule)} ${links.map(([href, text], i) => html`${i > 0 && " · "}<a href="${href}"
-		target="_blank" rel="noopener noreferrer">${text}</a>`)}`;
-}
-
-/** @param {Verdict} verdict */
-function verdictMarkup(verdict) {
-	const { kind, title, story, prints = [], detail, names } = verdict;
-	const lines = prints.map(p => `${time(p.atMicros).replace(" s", "")} ${names[p.server - 1]}  ${p.text}`)
-		.join("\n");
-	return html`<p class="kind">${HEADINGS[kind] ?? HEADINGS.crash}</p>
-		<h2 id="lab-title">${verbatim(title)}</h2>
-		<ol class="story">${(story ?? []).map(stepMarkup)}</ol>
-		<p class="rule">${ruleMarkup(verdict)}</p>
-		<story-diagram></story-diagram>
-		${lines && html`<pre class="prints" tabindex="0" role="group" aria-label="What the program printed"
-			>${verbatim(lines)}</pre>`}
-		${detail && html`<details ${kind === "crash" && "open"}><summary>Stack traces</summary><pre tabindex="0"
-			>${verbatim(detail)}</pre></details>`}`;
-}
 
 /** @param {import("./lab-link.js").Show} show */
 function statusMarkup({ title, status }) {
@@ -74,47 +16,23 @@ function statusMarkup({ title, status }) {
 		${output ? html`<pre class="output" tabindex="0">${verbatim(status)}</pre>` : html`<p>${verbatim(status)}</p>`}`;
 }
 
-class LabCard extends Panel {
+class LabCard extends VerdictCard {
 	/** @type {object | null} the Show being displayed, or the LabLink if no lab runs */ #shown = null;
-	#announced = "";
-	#timer = 0;
-	#layout = "";
-	/** @type {unknown} the program whose code the story shows */ #program = null;
-	/** @type {number | undefined} the step last rendered; undefined after the text changed */ #index;
 
 	build() {
-		fill(this, html`<section class="calm-card" aria-labelledby="lab-title"><div>
-			<div class="words"></div>
-			<p class="note" role="status"></p>
-			<div class="buttons">
-				<button type="button" class="button filled" data-act="play"></button>
-				<button type="button" class="button" data-act="back">Step back</button>
-				<button type="button" class="button source">Source</button>
-				<button type="button" class="button" data-act="again"
-					title="Build the program and test it again">Run again</button>
-			</div>
-			<p class="unseen" aria-live="polite" translate="no" lang="en"></p></div></section>`);
-		this.listen("click", "[data-act]", (/** @type {HTMLElement} */ b) =>
-			this.intent("lab", { act: b.dataset.act, of: Number(b.dataset.of) }));
-		this.listen("click", "[data-line]", (/** @type {HTMLElement} */ { dataset: { step, line } }) =>
-			this.intent("lab", { act: "showLine", of: { step: Number(step), line: Number(line) } }));
+		this.buildCard(html`<button type="button" class="button filled" data-act="play"></button>
+			<button type="button" class="button" data-act="back">Step back</button>
+			<button type="button" class="button source">Source</button>
+			<button type="button" class="button" data-act="again"
+				title="Build the program and test it again">Run again</button>`);
 		this.listen("click", ".source", () => this.intent("source"));
-		// Let only the Left and Right keys reach the page's shortcuts. Other keys scroll the card.
-		this.addEventListener("keydown", e => {
-			const steps = /^Arrow(Left|Right)$/.test(e.key) && !this.find("pre:focus");
-			if (!steps) e.stopPropagation();
-		});
 	}
 
 	/** @param {any} view @param {any} page */
 	render(view, page) {
-		/** @type {Lab} */
-		const { show, story, staged, link, source: labSource } = page.lab;
+		/** @type {import("./lab.js").Lab} */
+		const { show, story, staged, link } = page.lab;
 		const shown = link.state === "absent" ? link : show;
-		if (shown !== this.#shown) this.#showText(show, shown === link);
-		// Reopening a run replaces its program, and cancels the old program's requests.
-		if (labSource?.program !== this.#program) this.#showCode(show.verdict?.story ?? [], labSource);
-		this.#shown = shown;
 		setAttr(this, "data-staged", Boolean(show.verdict && show.run));
 		setText(this.find(".note"), NOTES[link.state] || staged && view.source.error || "");
 		setText(this.find("[data-act=play]"), story?.phase === "playing" ? "Pause" : "Play it");
@@ -123,61 +41,12 @@ class LabCard extends Panel {
 			setAttr(button, "aria-disabled", !staged && "true");
 		}
 		this.find("[data-act=again]").hidden = link.state !== "open";
-		this.querySelectorAll(".story [data-act]").forEach((button, i) =>
-			setAttr(button, "aria-current", i === story?.index && "step"));
-		this.find("story-diagram")?.render(view, page);
-		if (story && story.index !== (this.#index ?? story.index)) this.#revealStep(story.steps[story.index]?.text);
-		this.#index = story?.index;
-	}
-
-	/** settle shows the current step, and if possible the title, after the card's size has changed. */
-	settle() {
-		const words = this.find(".words"), step = this.find(".story [aria-current]");
-		const layout = `${words.clientWidth} ${words.clientHeight} ${words.scrollHeight}`;
-		if (layout !== this.#layout && !this.find("details[open]")) {
-			words.scrollTop = 0;
-			step?.scrollIntoView({ block: "nearest" });
+		if (shown !== this.#shown) {
+			this.showText(shown === link ? html`<h2 id="lab-title">Find the bug in your own Raft</h2>${explanation()}`
+				: show.verdict ? verdictMarkup(show.verdict) : statusMarkup(show), show.verdict?.title ?? show.status);
 		}
-		this.#layout = layout;
-	}
-
-	/** @param {import("./lab-link.js").Show} show @param {boolean} absent */
-	#showText(show, absent) {
-		const words = this.find(".words");
-		const focused = words.contains(document.activeElement);
-		fill(words, absent ? html`<h2 id="lab-title">Find the bug in your own Raft</h2>${explanation()}`
-			: show.verdict ? verdictMarkup(show.verdict) : statusMarkup(show));
-		words.scrollTop = 0;
-		if (focused) this.find("[data-act=again]").focus();
-		this.#index = undefined;
-		this.#announce(show.verdict?.title ?? show.status);
-	}
-
-	/** @param {import("./lab-link.js").Step[]} steps @param {Lab["source"]} labSource */
-	#showCode(steps, labSource) {
-		const lines = steps.flatMap(step => step.lines ?? []);
-		const program = this.#program = labSource?.program;
-		this.querySelectorAll(".lines code").forEach(async (code, i) => {
-			const text = await labSource?.lineText(lines[i].file, lines[i].line);
-			if (program === this.#program) code.textContent = text ?? "";
-		});
-	}
-
-	/**
-	 * Scrolls to the current step and announces it to screen readers.
-	 * @param {string} [text]
-	 */
-	#revealStep(text = "") {
-		this.find(".story [aria-current]")?.parentElement.scrollIntoView({ block: "nearest" });
-		this.#announce(text);
-	}
-
-	/** @param {string} text */
-	#announce(text) {
-		if (text === this.#announced) return;
-		this.#announced = text;
-		clearTimeout(this.#timer);
-		this.#timer = setTimeout(() => { this.find("[aria-live]").textContent = text; }, ANNOUNCE_MILLIS);
+		this.#shown = shown;
+		this.renderStory(view, page);
 	}
 }
 

@@ -3,16 +3,9 @@
 
 import { board } from "../../page/page.js";
 import { lineText } from "../source/syntax.js";
-import { LabProgram } from "./lab-program.js";
 
 /** @typedef {import("./lab-link.js").Step} Step */
-
-const NO_SOURCE = {
-	noMarkers: "This program has no line markers, so the lab cannot show its source. The lab adds markers to Go, "
-		+ "Python and JavaScript programs that run in virtual time.",
-	notLocal: "The lab shows source code only on its own machine. Start it with “--listen 127.0.0.1:0”, and open the "
-		+ "address that it prints.",
-};
+/** @typedef {import("../source/follower.js").Program} Program */
 
 /** The window sizes at which the source fits beside the verdict, and beside the events. */
 const FITS_VERDICT = "(min-width: 1000px) and (min-height: 500px) and (min-aspect-ratio: 1001/1000)";
@@ -21,9 +14,9 @@ const FITS_FULL_VIEW = "(min-width: 1200px) and (min-height: 500px)";
 /** @param {Step} step @returns {number} the index of the line on which a step opens */
 const mainLine = ({ lines = [] }) => Math.max(0, lines.findIndex(line => line.main));
 
-/** LabSource controls the source view of the lab's page. */
+/** LabSource controls the source view of the lab's page, or the editor of the levels. */
 export class LabSource {
-	/** @type {LabProgram | null} null if the current result has no source */ program = null;
+	/** @type {Program | null} null if the current result has no source */ program = null;
 	#view;
 	/** @type {Step | null} the step whose line was last shown */ #shownStep = null;
 	/** @type {boolean | null} whether the last run had source; null before the first run */ #hadSource = null;
@@ -31,17 +24,25 @@ export class LabSource {
 	/** @param {import("../source/source-view.js").SourceView} view */
 	constructor(view) { this.#view = view; }
 
-	/** prepare is called before the run of a result is opened. @param {import("./lab-link.js").Show} show */
-	prepare({ run, noSource }) {
-		this.program?.close();
-		this.program = run && !noSource ? new LabProgram(run) : null;
+	/**
+	 * prepare is called before a run is opened.
+	 * @param {Program | null} program @param {string} [noSource] why there is no program
+	 */
+	prepare(program, noSource = "") {
+		this.program = program;
 		this.#shownStep = null;
-		this.#view.attach(null, noSource ? NO_SOURCE[noSource] : "");
-		if (!run) return;
-		// After a save with --watch, the view stays open or closed as the user left it.
+		this.#view.attach(null, noSource);
+	}
+
+	/**
+	 * openIfItFits opens or closes the view for a new run. After a save with --watch, the view stays
+	 * as the user left it.
+	 * @param {boolean} hasSource
+	 */
+	openIfItFits(hasSource) {
 		const fits = matchMedia(FITS_VERDICT).matches;
-		if (this.#hadSource !== !noSource || !fits) this.#view.open = !noSource && fits;
-		this.#hadSource = !noSource;
+		if (this.#hadSource !== hasSource || !fits) this.#view.open = hasSource && fits;
+		this.#hadSource = hasSource;
 	}
 
 	/** attach is called once the run is on the stage. */

@@ -1,0 +1,177 @@
+// Shows a run of the lab in the simplified layout (styles/calm.css), plays its verdict's story, and
+// switches to the full view on request. The lab's page and the levels (features/build) extend it.
+
+import { isCommand } from "../../commands/commands.js";
+import { tellLayout } from "../../page/page-intents.js";
+import { ask, board, page as untypedPage, stageBox, tellSize } from "../../page/page.js";
+import { classesOf } from "../../panels/tools/class-chips.js";
+import { StoryPlayer } from "./story-player.js";
+
+/**
+ * @typedef {object} Run
+ * @property {string} [uri] the source that the stage opens; without it, only the card is shown
+ * @property {import("./lab-link.js").Verdict} [verdict]
+ * @property {import("../source/follower.js").Program | null} [program]
+ * @property {string} [noSource] why there is no program
+ */
+
+const page = /** @type {any} */ (untypedPage);
+const root = document.documentElement;
+
+/** HIDDEN lists the parts of the cluster picture that are hidden while a verdict is shown. */
+const HIDDEN = ["values", "client"];
+
+/** Keyboard shortcuts allowed while a verdict is shown, in addition to commands to the cluster. */
+const SHORTCUTS = ["select", "menu", "walk", "messageCard", "dismiss", "theme"];
+
+/** @param {string} act */
+const key = act => ({ type: "lab", act });
+const KEYS = { " ": key("play"), arrowleft: key("back"), arrowright: key("forward") };
+
+/**
+ * The checks for which truncated entries are highlighted. For other violations, a recent truncation
+ * may have been correct.
+ */
+const ABOUT_LOST_ENTRIES = ["committedStays", "restartsTrue", "snapshotsTrue"];
+const MAX_MARKED = 16; // the picture shows at most this many entries per log
+
+/**
+ * deletedEntries returns spotlight tokens that highlight the entries that the server wrongly
+ * truncated.
+ * @param {import("./lab-link.js").Verdict} verdict @param {any} view
+ */
+function deletedEntries({ check, server, atMicros }, view) {
+	const cut = view.log.rows.find((/** @type {any} */ row) => row.id === server)?.cuts[0];
+	if (!ABOUT_LOST_ENTRIES.includes(check) || view.time.at < atMicros || !cut) return "";
+	return Array.from({ length: Math.min(cut.to - cut.from + 1, MAX_MARKED) },
+		(_, i) => `lost:S${server}:e${cut.from + i}`).join(" ");
+}
+
+/**
+ * RunPresenter is stored in page.lab, and also in page.calm while its card is shown. The "lab" intent
+ * calls its methods by name.
+ */
+export class RunPresenter {
+	/** @type {Run} */ run = {};
+	/** @type {StoryPlayer | null} */ story = null;
+	/** @type {import("./lab-source.js").LabSource | null} set before the first run */ source = null;
+	/** whether this.run is open on the canvas */ staged = false;
+	#layout;
+	#stageRuns = false;
+	#calls = 0; // counts calls of presentRun, to detect superseded ones
+	#spotlight = "";
+	#acts = 0;  // the number of user commands (page.acts) when the run was opened
+
+	/** @param {string} layout the value of the root element's data-bare while the card is shown */
+	constructor(layout) { this.#layout = layout; }
+
+	/**
+	 * open is called once the canvas is running. It returns true, so that the page does not open
+	 * its default simulation.
+	 */
+	open() {
+		this.#stageRuns = true;
+		if (this.run.uri) this.presentRun(this.run);
+		return true;
+	}
+
+	/**
+	 * presentRun returns to the card and opens a run, which discards the user's changes to the previous one.
+	 * @param {Run} run
+	 */
+	async presentRun(run) {
+		const call = ++this.#calls;
+		this.run = run;
+		this.story?.stop();
+		this.story = run.verdict ? new StoryPlayer(run.verdict) : null;
+		this.staged = false;
+		this.source?.prepare(run.program ?? null, run.noSource);
+		this.#enterCalm();
+		if (!run.uri || !this.#stageRuns) return;
+		ask({ type: "layout", layout: "rows" });
+		ask({ type: "filter", hidden: HIDDEN });
+		const opened = await ask({ type: "open", uri: run.uri });
+		if (!opened || call !== this.#calls) return;
+		this.staged = true;
+		this.#acts = page.acts;
+		this.source?.attach();
+		this.observe();
+		board.refresh();
+		this.onStaged();
+	}
+
+	/** onStaged is called when a run has been opened on the canvas. */
+	onStaged() {}
+
+	/**
+	 * fullView switches to the layout with all controls, keeping the run and the playback position.
+	 */
+	fullView() {
+		if (page.calm !== this || !this.staged) return;
+		if (this.story?.phase === "playing") ask({ type: "hold" });
+		this.story?.stop();
+		page.calm = null;
+		page.keys = {};
+		delete root.dataset.bare;
+		this.source?.enterFullView();
+		ask({ type: "filter", hidden: classesOf(page.hidden) });
+		if (this.story) ask({ type: "speed", auto: true });
+		this.observe();
+		tellLayout();
+		tellSize();
+		board.refresh();
+		stageBox.focus({ preventScroll: true });
+	}
+
+	/** @param {number} index */
+	goTo(index) {
+		if (!this.staged) return;
+		this.story?.goTo(index);
+		this.source?.forgetStep();
+		this.observe();
+	}
+
+	/**
+	 * Shows one of the story's source lines.
+	 * @param {{step: number, line: number}} at an index into the story, and into that step's lines
+   */
+	showLine({ step, line }) {
+		if (!this.staged || !this.story) return;
+		this.story.stop();
+		this.story.index = step;
+		this.source?.showLine(this.story.steps[step], line);
+	}
+
+	back() { this.goTo((this.story?.index ?? 0) - 1); }
+	forward() { this.goTo((this.story?.index ?? 0) + 1); }
+	play() { return this.staged && this.story?.toggle(); }
+
+	/** takes reports whether this controller has handled an intent. @param {any} _intent */
+	takes(_intent) { return false; }
+
+	/**
+	 * allowsShortcut reports whether a keyboard shortcut is enabled while the card is shown.
+	 * @param {{type: string}} intent
+	 */
+	allowsShortcut({ type }) { return this.staged && (isCommand(type) || SHORTCUTS.includes(type)); }
+
+	/**
+	 * observe updates the highlighted entries and the source view. If the user has changed the run, it
+	 * switches to the full view, because the verdict no longer applies.
+	 */
+	observe() {
+		if (this.story && page.acts > this.#acts) this.fullView();
+		if (page.calm === this && this.staged && this.story) this.source?.observe(this.story);
+		const verdict = this.story?.verdict;
+		const spotlight = page.calm === this && this.staged && verdict ? deletedEntries(verdict, board.view) : "";
+		if (spotlight !== this.#spotlight) ask({ type: "spotlight", spotlight });
+		this.#spotlight = spotlight;
+	}
+
+	#enterCalm() {
+		page.calm = this;
+		page.keys = KEYS;
+		root.dataset.bare = this.#layout;
+		board.refresh();
+	}
+}

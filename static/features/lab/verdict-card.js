@@ -1,0 +1,158 @@
+// The base of the cards that show a verdict (the violation that the lab found) with its story (the
+// numbered steps that led to it). Its controller is page.lab, a RunPresenter.
+//
+// Texts from the lab are English and may contain the program's output. They are escaped like all
+// text, and marked translate="no".
+
+import { LOOKS, mannered } from "../../addresses/uri.js";
+import { Panel } from "../../panels/panel.js";
+import { section, source, time } from "../../text/format.js";
+import { fill, html, setAttr } from "../../text/html.js";
+
+/** @typedef {import("./lab-link.js").Verdict} Verdict */
+/** @typedef {import("./run-presenter.js").RunPresenter} RunPresenter */
+
+const HEADINGS = { safety: "Your Raft broke a rule", liveness: "Your Raft made no progress",
+	crash: "Your program failed" };
+
+const ANNOUNCE_MILLIS = 700; // a status that changes faster than this is not read aloud
+
+/** verbatim marks text from the lab. @param {string} text */
+export const verbatim = text => html`<span translate="no" lang="en">${text}</span>`;
+
+/**
+ * linesMarkup lists the lines of a step. The card adds their code when it has been fetched.
+ * @param {import("./lab-link.js").Step["lines"]} lines @param {number} step
+ */
+const linesMarkup = (lines, step) => lines && html`<ul class="lines">${lines.map(({ file, line, effect }, i) =>
+	html`<li><button type="button" data-step="${step}" data-line="${i}" title="Show this line in the source"
+		>${verbatim(`${file}:${line}`)} <code translate="no"></code> <b>${verbatim(effect?.replaceAll(" -> ", " → ") ?? "")}</b></button></li>`)}</ul>`;
+
+/** @param {import("./lab-link.js").Step} step @param {number} index */
+const stepMarkup = ({ text, wrong, inferred, lines }, index) => html`<li><button type="button" data-act="goTo"
+	data-of="${index}">${wrong ? html`<strong>${verbatim(text)}</strong>` : verbatim(text)}${inferred
+		&& html` <i title="This was not observed. It follows from the messages that the server sent.">inferred</i>`
+	}</button>${linesMarkup(lines, index)}</li>`;
+
+/** @param {Verdict} verdict */
+function ruleMarkup({ rule, section: place, exhibit }) {
+	const links = [];
+	if (place) links.push([source(place), section(place)]);
+	if (exhibit) {
+		links.push([mannered(`?museum=${encodeURIComponent(exhibit)}`, location.search, LOOKS),
+			"A similar bug in the museum"]);
+	}
+	return html`${verbatim(rule)} ${links.map(([href, text], i) => html`${i > 0 && " · "}<a href="${href}"
+		target="_blank" rel="noopener noreferrer">${text}</a>`)}`;
+}
+
+/** verdictMarkup returns the title, the story and the details of a verdict. @param {Verdict} verdict */
+export function verdictMarkup(verdict) {
+	const { kind, title, story, prints = [], detail, names } = verdict;
+	const lines = prints.map(p => `${time(p.atMicros).replace(" s", "")} ${names[p.server - 1]}  ${p.text}`)
+		.join("\n");
+	return html`<p class="kind">${HEADINGS[kind] ?? HEADINGS.crash}</p>
+		<h2 id="lab-title">${verbatim(title)}</h2>
+		<ol class="story">${(story ?? []).map(stepMarkup)}</ol>
+		<p class="rule">${ruleMarkup(verdict)}</p>
+		<story-diagram></story-diagram>
+		${lines && html`<pre class="prints" tabindex="0" role="group" aria-label="What the program printed"
+			>${verbatim(lines)}</pre>`}
+		${detail && html`<details ${kind === "crash" && "open"}><summary>Stack traces</summary><pre tabindex="0"
+			>${verbatim(detail)}</pre></details>`}`;
+}
+
+export class VerdictCard extends Panel {
+	#announced = "";
+	#timer = 0;
+	#layout = "";
+	/** @type {unknown} the program whose code the story shows */ #program = null;
+	/** @type {number | undefined} the step last rendered; undefined after the text changed */ #index;
+
+	/**
+	 * buildCard creates the card. A click on an element with data-act calls that method of page.lab.
+	 * @param {unknown} buttons the markup of the buttons
+	 */
+	buildCard(buttons) {
+		this.classList.add("verdict-card");
+		fill(this, html`<section class="calm-card" aria-labelledby="lab-title"><div>
+			<div class="words"></div>
+			<p class="note" role="status"></p>
+			<div class="buttons">${buttons}</div>
+			<p class="unseen" aria-live="polite" translate="no" lang="en"></p></div></section>`);
+		this.listen("click", "[data-act]", (/** @type {HTMLElement} */ b) =>
+			this.intent("lab", { act: b.dataset.act, of: Number(b.dataset.of) }));
+		this.listen("click", "[data-line]", (/** @type {HTMLElement} */ { dataset: { step, line } }) =>
+			this.intent("lab", { act: "showLine", of: { step: Number(step), line: Number(line) } }));
+		// Let only the Left and Right keys reach the page's shortcuts. Other keys scroll the card.
+		this.addEventListener("keydown", e => {
+			const steps = /^Arrow(Left|Right)$/.test(e.key) && !this.find("pre:focus");
+			if (!steps) e.stopPropagation();
+		});
+	}
+
+	/**
+	 * showText replaces the card's text. If the focus was in the old text, it moves to a button.
+	 * @param {unknown} markup @param {string} announcement what screen readers say
+	 */
+	showText(markup, announcement) {
+		const words = this.find(".words");
+		const focused = words.contains(document.activeElement);
+		fill(words, markup);
+		words.scrollTop = 0;
+		if (focused) this.find(".buttons > :not([hidden])")?.focus();
+		[this.#index, this.#program] = [undefined, null];
+		this.#announce(announcement);
+	}
+
+	/** renderStory marks the current step. @param {any} view @param {any} page */
+	renderStory(view, page) {
+		/** @type {RunPresenter} */
+		const { story, source: labSource } = page.lab;
+		// Reopening a run replaces its program, and cancels the old program's requests.
+		if (labSource?.program !== this.#program) this.#showCode(story?.steps ?? [], labSource);
+		this.querySelectorAll(".story [data-act]").forEach((button, i) =>
+			setAttr(button, "aria-current", i === story?.index && "step"));
+		this.find("story-diagram")?.render(view, page);
+		if (story && story.index !== (this.#index ?? story.index)) this.#revealStep(story.steps[story.index]?.text);
+		this.#index = story?.index;
+	}
+
+	/** settle shows the current step, and if possible the title, after the card's size has changed. */
+	settle() {
+		const words = this.find(".words"), step = this.find(".story [aria-current]");
+		const layout = `${words.clientWidth} ${words.clientHeight} ${words.scrollHeight}`;
+		if (layout !== this.#layout && !this.find("details[open]")) {
+			words.scrollTop = 0;
+			step?.scrollIntoView({ block: "nearest" });
+		}
+		this.#layout = layout;
+	}
+
+	/** @param {import("./lab-link.js").Step[]} steps @param {RunPresenter["source"]} labSource */
+	#showCode(steps, labSource) {
+		const lines = steps.flatMap(step => step.lines ?? []);
+		const program = this.#program = labSource?.program;
+		this.querySelectorAll(".lines code").forEach(async (code, i) => {
+			const text = await labSource?.lineText(lines[i].file, lines[i].line);
+			if (program === this.#program) code.textContent = text ?? "";
+		});
+	}
+
+	/**
+	 * Scrolls to the current step and announces it to screen readers.
+	 * @param {string} [text]
+	 */
+	#revealStep(text = "") {
+		this.find(".story [aria-current]")?.parentElement.scrollIntoView({ block: "nearest" });
+		this.#announce(text);
+	}
+
+	/** @param {string} text */
+	#announce(text) {
+		if (text === this.#announced) return;
+		this.#announced = text;
+		clearTimeout(this.#timer);
+		this.#timer = setTimeout(() => { this.find("[aria-live]").textContent = text; }, ANNOUNCE_MILLIS);
+	}
+}
