@@ -112,6 +112,12 @@ server/internal/foreign/rqlite : server/internal/foreign/probe
 server/internal/foreign/etcd/tap :
 server/internal/web/qrcode : server/internal/transport/respond
 server/internal/local/childproc : raft
+internal/wasmcode :
+internal/wasmcache :
+internal/quickjs :
+internal/quickjs/confined : internal/quickjs internal/wasmcode
+internal/quickjs/wazerohost : internal/quickjs internal/quickjs/confined internal/wasmcache
+internal/quickjs/browserhost : internal/quickjs
 internal/lab/step : raft
 server/internal/lab/wasi/gostate : internal/lab/step
 server/internal/lab/wasi/markers :
