@@ -127,8 +127,11 @@ export function tourIn(search) {
 	return own ? "" : name;
 }
 
-/** isLabRun reports whether a uri is a run that `raftarium lab` serves. */
-export const isLabRun = uri => /^wss?:\/\/[^?#]*\/v1\/lab\/runs\//.test(uri);
+/** isBuildRun reports whether a uri is a run of code that was written in the page. */
+export const isBuildRun = uri => uri.startsWith("build:?");
+
+/** isLabRun reports whether a uri is such a run, or one that `raftarium lab` serves. */
+export const isLabRun = uri => isBuildRun(uri) || /^wss?:\/\/[^?#]*\/v1\/lab\/runs\//.test(uri);
 
 /** toQuery is the page's query that asks for a uri; a token never enters it, nor does a file. */
 export const toQuery = uri => (uri.startsWith("rec:") ? "?" : isLabRun(uri) ? "?lab" : uri.startsWith("sim:")

@@ -5,7 +5,7 @@ import { watchHeartbeats, withHeartbeats } from "./dead-socket.js";
 import { askLocalServer } from "./attach-fallback.js";
 import { fetched } from "../start/on-demand.js";
 import { LocalAccess } from "./local-network.js";
-import { barred, engineOf, rulesOf } from "../addresses/uri.js";
+import { barred, engineOf, isBuildRun, rulesOf } from "../addresses/uri.js";
 
 const WATCH = "v1/watch"; // below the server's path
 
@@ -16,6 +16,9 @@ export function address(uri) {
 	if (url.pathname.endsWith("/")) url.pathname += WATCH;
 	return url.href;
 }
+
+/** @type {Record<string, (uri: string) => object>} transports that features add, by scheme */
+export const transports = {};
 
 /** Carrier holds the transports, each under the number of its stream. */
 export class Carrier {
@@ -98,6 +101,7 @@ export class Carrier {
 	}
 
 	#make(uri) {
+		if (isBuildRun(uri)) return transports.build(uri);
 		if (uri.startsWith("rec:")) {
 			return new Engine(() => this.#program("kit", uri), this.#to.file(uri).then(file => ({ file })),
 				about => this.#to.told(uri, about));

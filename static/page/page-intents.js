@@ -248,7 +248,7 @@ export async function noteLink() {
 export async function comeBackTo({ uri, name, at, dare, link, playing, left, lost }) {
 	if (name) return (await guide()).take(name, at, editionOf(uri), uri.replace(/^sim:/, ""));
 	if (dare !== undefined) return own.dare({ level: dare });
-	const opened = await ask({ type: "open", uri: link ?? (/^(sim|rec):/.test(uri) ? uri : liveUri(uri)) });
+	const opened = await ask({ type: "open", uri: link ?? (/^(sim|rec|build):/.test(uri) ? uri : liveUri(uri)) });
 	if (!opened) return false;
 	if (left) await (await guide()).comeBack(left, link);
 	if (lost) toast.say("This run had too many actions to be restored, so it starts again.");

@@ -14,7 +14,7 @@ import { zone } from "../text/format.js";
 import { receiptReader } from "./receipts.js";
 import { narrator } from "./screen-reader.js";
 import { setAddress } from "../addresses/history.js";
-import { fromPage, home, liveUri, mannered, toQuery } from "../addresses/uri.js";
+import { fromPage, home, isBuildRun, liveUri, mannered, toQuery } from "../addresses/uri.js";
 import { Board } from "../panels/view.js";
 
 /** find is the first element that matches. */
@@ -134,7 +134,7 @@ function follow(uri) {
 	page.uri = bare;
 	if (page.tour?.uri === bare || page.dare?.uri === bare) return; // its name is in the address
 	page.tour = page.dare = null;
-	addressTo(toQuery(bare));
+	if (!isBuildRun(bare)) addressTo(toQuery(bare));
 }
 
 /** addressTo lets the page's address ask for something else, in the same manner. The first screen and

@@ -29,7 +29,8 @@ func Read(uri string) (Address, error) {
 		}
 		a.Token = t
 	}
-	if strings.HasPrefix(plain, "sim:") || strings.HasPrefix(plain, "rec:") {
+	if strings.HasPrefix(plain, "sim:") || strings.HasPrefix(plain, "rec:") ||
+		strings.HasPrefix(plain, "build:?") {
 		return a, nil
 	}
 	if bare(plain) {

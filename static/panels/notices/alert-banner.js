@@ -3,7 +3,7 @@
 import { fill, html, icon, setAttr, setText } from "../../text/html.js";
 import { define, Panel } from "../panel.js";
 import { section, time, upper } from "../../text/format.js";
-import { liveUri } from "../../addresses/uri.js";
+import { isBuildRun, liveUri } from "../../addresses/uri.js";
 import { brokenPromise, strayed } from "../help/tour-progress.js";
 
 class AlertBanner extends Panel {
@@ -60,7 +60,7 @@ class AlertBanner extends Panel {
 
 	#lost(view, page) {
 		const never = view.nodes.length === 0 || page.uri.startsWith("rec:");
-		const sim = /^(sim|rec):/.test(page.uri);
+		const sim = /^(sim|rec|build):/.test(page.uri);
 		const { error, retrying } = view.source;
 		const strayed = sim && !never && error.includes("the run that was shared");
 		// An address that never gave a cluster will not give one the second time. With varied=1 what
@@ -71,7 +71,7 @@ class AlertBanner extends Panel {
 		setText(this.find("b"), retrying ? "Reconnecting to the cluster." : gone);
 		const said = error.replace(/^sim: /, "");
 		setText(this.find("span"), " " + (/^\w+=/.test(said) ? said : upper(said))); // a key as it is
-		this.find("button").hidden = retrying;
+		this.find("button").hidden = retrying || isBuildRun(page.uri);
 		setText(this.find("button"), strayed ? "Continue anyway"
 			: sim ? (never ? "Open a plain cluster" : "Start it again") : "Reconnect");
 	}
