@@ -32,7 +32,7 @@ import (
 
 // programs are the page's, in the order of the manifest. The kit and the film encoder are
 // fetched on demand.
-var programs = [...]string{"stage", "engine", "kit", "film", etcdName}
+var programs = [...]string{"stage", "engine", "kit", "film", etcdName, quickJSName}
 
 // Program is one program in manifest.json.
 type Program struct {
@@ -49,13 +49,15 @@ type Manifest struct {
 	Etcd   Program `json:"etcd"`  // names no file where it could not be built
 	Build  string  `json:"build"` // changes when a program does
 
+	QuickJS Program `json:"quickjs"` // runs a visitor's Raft; fetched on demand
+
 	Rules   int   `json:"rules"`   // sim.Version
 	Earlier []int `json:"earlier"` // versions whose engines are in earlierDir
 }
 
 // all gives the programs in the order of their names.
 func (m *Manifest) all() []*Program {
-	return []*Program{&m.Stage, &m.Engine, &m.Kit, &m.Film, &m.Etcd}
+	return []*Program{&m.Stage, &m.Engine, &m.Kit, &m.Film, &m.Etcd, &m.QuickJS}
 }
 
 // Package static finds files by these two; a test holds them equal there and here.
@@ -188,6 +190,9 @@ var copying = []string{"-gcflags=" + engine + "=", "-gcflags=" + engine + "/inte
 
 // build compiles a program and gives it the name of its content.
 func build(o options, dist, name string) (Program, error) {
+	if name == quickJSName {
+		return buildQuickJS(dist)
+	}
 	raw := filepath.Join(dist, name+".building")
 	defer os.Remove(raw)
 	args := append([]string{"build", "-trimpath", "-buildvcs=false", "-ldflags=-s -w"}, small...)
@@ -227,6 +232,11 @@ func build(o options, dist, name string) (Program, error) {
 			body = lean
 		}
 	}
+	return writeProgram(dist, name, body)
+}
+
+// writeProgram writes a program into dist, with the hash of its content in its name.
+func writeProgram(dist, name string, body []byte) (Program, error) {
 	p := Program{File: name + "-" + hash(body) + ".wasm", Bytes: len(body)}
 	if err := os.WriteFile(filepath.Join(dist, p.File), body, 0o644); err != nil {
 		return Program{}, fmt.Errorf("writing %s: %w", name, err)

@@ -15,6 +15,7 @@ export async function programs() {
 		kit: { url: at(manifest.kit.file), bytes: manifest.kit.bytes },
 		film: { url: at(manifest.film.file) },
 		etcd: manifest.etcd?.file ? { url: at(manifest.etcd.file) } : null, // a build may lack it
+		quickjs: { url: at(manifest.quickjs.file) },
 		build: manifest.build,
 		rules: manifest.rules, // the version of the simulation
 		earlier: manifest.earlier ?? [], // versions whose engines are in earlier/

@@ -34,7 +34,8 @@ func (w *rewriter) meter(body *wasmcode.Reader, params uint64) []byte {
 		// A function keeps the remaining depth in a variable and passes it to each callee, so
 		// nothing has to be undone when it returns.
 		a.get(depthLeft).constant(int32(frameOverhead + variables)).op(wasmcode.OpI32Sub)
-		a.indexed(wasmcode.OpLocalTee, depth).constant(0).op(wasmcode.OpI32LtS).trapIf(quickjs.Stack)
+		a.indexed(wasmcode.OpLocalTee, depth)
+		a.constant(0).op(wasmcode.OpI32LtS).trapIf(quickjs.Stack)
 		a.countStep()
 	}
 	for _, in := range instructions {
