@@ -21,7 +21,7 @@ export class LabSource {
 	/** @type {Step | null} the step whose line was last shown */ #shownStep = null;
 	/** @type {boolean | null} whether the last run had source; null before the first run */ #hadSource = null;
 
-	/** @param {import("../source/source-view.js").SourceView} view */
+	/** @param {import("../source/run-view.js").RunView} view */
 	constructor(view) { this.#view = view; }
 
 	/**
@@ -71,7 +71,7 @@ export class LabSource {
 	showLine(step, index) {
 		this.#view.open = true;
 		this.#show(step, index, true);
-		this.#view.focus();
+		this.#view.focusLines();
 	}
 
 	/** @param {Step} step @param {number} index @param {boolean} movesStage */

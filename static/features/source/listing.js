@@ -1,13 +1,11 @@
 // The listing of one source file, with the lines of an execution marked and their effects beside them.
 
 import { fill, html, setAttr } from "../../text/html.js";
-import { effectsOf, limited } from "./effects.js";
+import { marksOf } from "./marks.js";
 import { colouredLines } from "./syntax.js";
 
 const MAX_ROWS = 4000; // of a longer file, only the part around the current line is listed
 const MAX_INDENT = 20; // columns
-const MAX_EFFECTS = 3; // beside a line
-const MAX_CURRENT_EFFECTS = 12; // beside the current line
 
 /** Listing draws into a scrolling element. It keeps the rows while the file stays the same. */
 export class Listing {
@@ -41,37 +39,20 @@ export class Listing {
 			this.#list(file, text, current);
 		}
 		this.clear();
-		/** @type {Map<number, number[]>} the indexes at which each line ran */
-		const runs = new Map();
-		execution.lines.forEach(({ file: name, line = 0 }, i) => {
-			if (name !== file) return;
-			if (!runs.has(line)) runs.set(line, []);
-			runs.get(line)?.push(i);
-		});
-		for (const [line, indexes] of runs) {
-			const row = this.#row(line);
+		for (const mark of marksOf(execution, index, wrong, nameOf)) {
+			const row = this.#row(mark.line);
 			if (!row) continue;
-			const isCurrent = line === current;
-			setAttr(row, "data-run", indexes[0] <= index ? "earlier" : "later");
-			setAttr(row, "data-index", indexes.find(i => i > index) ?? indexes[0]); // where a click goes
-			setAttr(row, "data-wrong", indexes.includes(wrong));
-			setAttr(row, "aria-current", isCurrent && "step");
-			const effects = (isCurrent ? [index] : indexes).flatMap(i => effectsOf(execution, i, nameOf));
-			fill(row.querySelector(".effects"), html`${indexes.includes(wrong) && html`<b>✗ <span>at the wrong decision</span></b> `}${
-				limited(effects, isCurrent ? MAX_CURRENT_EFFECTS : MAX_EFFECTS)}`);
+			for (const [name, value] of Object.entries(mark.attributes)) setAttr(row, name, value);
+			setAttr(row, "data-index", mark.nextIndex);
+			fill(row.querySelector(".effects"), mark.effects);
 			this.#marked.push(row);
 		}
 	}
 
-	/** reveal scrolls the current line to the middle, unless it is well within view. */
+	/** reveal scrolls to the current line. */
 	reveal() {
 		const row = /** @type {HTMLElement | null} */ (this.#box.querySelector("[aria-current]"));
-		if (!row) return;
-		const { scrollTop, clientHeight } = this.#box;
-		const top = row.offsetTop - scrollTop, margin = clientHeight / 6;
-		if (top < margin || top + row.offsetHeight > clientHeight - margin) {
-			this.#box.scrollTop = row.offsetTop - Math.max(0, clientHeight - row.offsetHeight) / 2;
-		}
+		if (row) centerRow(this.#box, row);
 	}
 
 	/** @param {number} line */
@@ -91,5 +72,17 @@ export class Listing {
 			const indent = code.textContent.replaceAll("\t", "  ").search(/\S/);
 			if (indent > 0) code.style.setProperty("--indent", `${Math.min(indent, MAX_INDENT)}ch`);
 		}
+	}
+}
+
+/**
+ * centerRow scrolls a row to the middle of its box, unless it is well within view.
+ * @param {HTMLElement} box @param {HTMLElement} row
+ */
+export function centerRow(box, row) {
+	const { scrollTop, clientHeight } = box;
+	const top = row.offsetTop - scrollTop, margin = clientHeight / 6;
+	if (top < margin || top + row.offsetHeight > clientHeight - margin) {
+		box.scrollTop = row.offsetTop - Math.max(0, clientHeight - row.offsetHeight) / 2;
 	}
 }

@@ -45,10 +45,11 @@ export const lineText = (file, text, number) =>
 	shortened(normalized(file, text).split("\n", number)[number - 1]?.trim() ?? "");
 
 /**
- * colouredLines returns the escaped markup of each line of a file.
+ * colouredLines returns the escaped markup of each line of a file. A very long line has no colours,
+ * and is shortened unless `whole` is set.
  * @param {string} file @param {string} source
  */
-export function colouredLines(file, source) {
+export function colouredLines(file, source, { whole = false } = {}) {
 	const text = normalized(file, source);
 	/** @type {unknown[][]} */
 	const lines = [[]];
@@ -65,5 +66,6 @@ export function colouredLines(file, source) {
 		end = match.index + match[0].length;
 	}
 	add(text.slice(end));
-	return text.split("\n").map((line, i) => html`${line.length > MAX_LINE_CHARACTERS ? shortened(line) : lines[i]}`);
+	return text.split("\n").map((line, i) =>
+		html`${line.length <= MAX_LINE_CHARACTERS ? lines[i] : whole ? line : shortened(line)}`);
 }

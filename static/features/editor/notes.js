@@ -1,0 +1,40 @@
+// Turns the run's current moment and a problem into notes at the lines of the editor's text. A note
+// moves with its line when the visitor edits other lines, and disappears when its own line changes.
+
+import { element, html } from "../../text/html.js";
+import { inputsOf } from "../source/effects.js";
+import { marksOf } from "../source/marks.js";
+import { lineMap } from "./lines.js";
+
+/** @typedef {import("./text-box.js").Note} Note */
+/** @typedef {{line?: number, column?: number, text: string}} Problem lines and columns count from 1 */
+
+/** @param {ReturnType<typeof html>} markup */
+const content = markup => ({
+	key: document.documentElement.lang + markup,
+	render: () => /** @type {HTMLElement} */ (element(markup)),
+});
+
+/**
+ * markNotes returns a note for each executed line. The first line also shows the message that
+ * started the execution.
+ * @param {import("../source/run-view.js").Moment} moment @param {string} text @returns {Note[]}
+ */
+export function markNotes({ execution, index, wrong, nameOf, text: runText }, text) {
+	const moved = lineMap(runText, text);
+	return marksOf(execution, index, wrong, nameOf).map(({ line, attributes, effects }, i) => {
+		const chips = html`${i === 0 && execution.received?.length ? inputsOf(execution, nameOf) : ""}${effects}`;
+		const note = { line: moved(line), attributes, ...content(html`<span class="effects">${chips}</span>`) };
+		return String(chips) ? note : { ...note, key: "" };
+	}).filter(note => note.line > 0);
+}
+
+/**
+ * problemNote returns the note of a problem, or null if its line has changed.
+ * @param {Problem} problem @param {string} problemText the text in which it was found @param {string} text
+ */
+export function problemNote({ line = 0, column = 0, text: message }, problemText, text) {
+	const now = lineMap(problemText, text)(Math.min(Math.max(line, 1), problemText.split("\n").length));
+	if (now === 0) return null;
+	return { line: now, column, attributes: { "data-problem": "" }, ...content(html`<p class="problem">${message}</p>`) };
+}

@@ -1,0 +1,54 @@
+// The contract between <code-editor> and the text box inside it, and the choice of that text box:
+// CodeMirror (scripts/codemirror) if this build has it, and otherwise PlainBox.
+
+import { PlainBox } from "./plain-box.js";
+
+/** @typedef {import("./lines.js").Section} Section */
+
+/**
+ * Note is something to show at a line.
+ * @typedef {object} Note
+ * @property {number} line from 1
+ * @property {Record<string, string>} attributes of the line's row
+ * @property {string} key is equal for notes whose elements are equal, and empty if there is no element
+ * @property {() => HTMLElement} render returns a new element
+ */
+
+/**
+ * @typedef {object} Annotations
+ * @property {Note[]} marks their elements are chips beside the line
+ * @property {Note & {column: number} | null} problem its element is a message at the line; column 0 is unknown
+ * @property {string} label the text box's accessible name
+ * @property {string} hint its accessible description
+ */
+
+/**
+ * Host is what a text box needs from the editor.
+ * @typedef {object} Host
+ * @property {(text: string) => boolean} accepts reports whether the visitor may change the text to this
+ * @property {() => void} changed is called after the visitor has changed the text
+ * @property {(text: string) => Section[]} sectionsOf
+ * @property {(english: string) => string} translate
+ */
+
+/**
+ * @typedef {object} TextBox
+ * @property {() => string} text
+ * @property {(text: string) => void} replace sets the text as one step that can be undone
+ * @property {(text: string) => void} reset sets the text and clears the undo history
+ * @property {(direction: "undo" | "redo") => void} step
+ * @property {(readOnly: boolean) => void} setReadOnly
+ * @property {(annotations: Annotations) => void} annotate
+ * @property {(level: number | null) => void} foldExcept folds all sections but one, or none for null
+ * @property {(line: number) => void} moveCursor
+ * @property {(line: number, align: "start" | "center") => void} scrollTo does not center a line that is well within view
+ * @property {() => void} focus
+ */
+
+/**
+ * createTextBox creates the best available text box in an empty element.
+ * @param {HTMLElement} parent @param {Host} host @returns {Promise<TextBox>}
+ */
+export async function createTextBox(parent, host) {
+	return new PlainBox(parent, host);
+}
