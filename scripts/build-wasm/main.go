@@ -142,6 +142,9 @@ func run(o options) error {
 	if err := writeCourse(dist); err != nil {
 		return err
 	}
+	if err := writeLevels(dist); err != nil {
+		return err
+	}
 	if err := writeMuseum(dist); err != nil {
 		return err
 	}

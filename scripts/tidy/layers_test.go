@@ -141,6 +141,7 @@ server/internal/lab/pageserver : raft raft/trace server/internal/admin/hints ser
 server/internal/lab/report : raft/trace internal/humanize internal/lab/engine internal/lab/verdict server/internal/console
 internal/lab/decision : raft internal/humanize internal/lab/dialect internal/lab/engine internal/lab/step internal/lab/verdict
 internal/lab : internal/lab/observed internal/lab/decision internal/naming raft raft/rng raft/scenario raft/sim raft/trace internal/lab/dialect internal/lab/engine internal/lab/judge internal/lab/step internal/lab/verdict internal/lab/linelog
+internal/lab/levels : internal/lab internal/lab/judge internal/lab/verdict
 server/internal/lab/target : internal/lab/step server/internal/lab/mit server/internal/lab/native server/internal/lab/wasi
 server/attach        : raft raft/trace raft/world server server/adapter server/hub server/internal/transport/address server/internal/admin/hints server/internal/transport/respond server/internal/foreign/etcd server/internal/foreign/probe server/internal/foreign/consul server/internal/foreign/vault server/internal/foreign/rqlite server/internal/foreign/etcd/tap server/wire static
 server/internal/local/rundir : server store internal/jsonfile
@@ -182,7 +183,7 @@ scripts/internal/slowdisk :
 scripts/internal/harness : raft scripts/internal/slowdisk
 scripts/internal/stable :
 scripts/internal/course : internal/goal raft raft/trace raft/world raft/machine raft/sim raft/branch raft/mutant raft/scenario raft/shared viz/player internal/receipts
-scripts/build-wasm   : internal/quickjs/confined scripts/internal/course static raft raft/trace raft/world raft/check raft/sim raft/branch raft/mutant raft/scenario raft/museum raft/shared viz/player viz/scene viz/draw viz/draw/face viz/still viz/theme
+scripts/build-wasm   : internal/lab/levels internal/quickjs/confined scripts/internal/course static raft raft/trace raft/world raft/check raft/sim raft/branch raft/mutant raft/scenario raft/museum raft/shared viz/player viz/scene viz/draw viz/draw/face viz/still viz/theme
 scripts/bench        : raft raft/trace raft/sim raft/check raft/world viz/scene viz/draw viz/theme
 scripts/soak         : scripts/internal/harness scripts/internal/relay scripts/internal/slowdisk scripts/internal/stable raft raft/machine raft/trace raft/check/linear raft/check/told server/wire server/client server/hub
 scripts/bench-lab    :

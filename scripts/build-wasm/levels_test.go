@@ -1,0 +1,25 @@
+package main
+
+import (
+	"testing"
+
+	"github.com/raftarium/raftarium/internal/lab/levels"
+	"github.com/raftarium/raftarium/scripts/internal/course"
+)
+
+func TestEveryLevelLinksToAStepOfTheCourse(t *testing.T) {
+	c, err := course.Build()
+	if err != nil {
+		t.Fatal(err)
+	}
+	steps := map[string]bool{}
+	for _, s := range c.Steps {
+		steps[s.ID] = true
+	}
+	for _, l := range append(levels.All(), levels.Final()) {
+		if !steps[l.CourseStep] || l.PaperSection == "" {
+			t.Errorf("level %s links to the step %q and to the section %q of the paper", l.ID,
+				l.CourseStep, l.PaperSection)
+		}
+	}
+}
