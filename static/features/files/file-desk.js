@@ -5,6 +5,7 @@ import { args } from "../../commands/intents.js";
 import { withHistoryEntry } from "../../addresses/history.js";
 import { place } from "../../page/page-intents.js";
 import { fetched } from "../../start/on-demand.js";
+import { saveFile } from "./save-file.js";
 
 const MOST = 256; // MB of a file
 
@@ -52,7 +53,7 @@ class FileDesk {
 	async #save() {
 		const file = await this.#recording();
 		const binary = !/\.(nd)?jsonl?$/i.test(file.name ?? "");
-		give(binary ? file : await this.#made(file, { export: "trace" }), this.#name() + ".raftrace");
+		saveFile(binary ? file : await this.#made(file, { export: "trace" }), this.#name() + ".raftrace");
 		this.#say("Saved. Open the file here again, or check it with “raftarium check”.");
 	}
 
@@ -106,11 +107,11 @@ class FileDesk {
 	async #export(as) {
 		if (as === "png" || as === "svg") {
 			const { still } = await fetched("film/still", false);
-			return give(await still(as), `${this.#name()}.${as}`);
+			return saveFile(await still(as), `${this.#name()}.${as}`);
 		}
 		this.#say("Creating the file …");
 		const made = await this.#made(await this.#recording(), { export: as });
-		give(made, this.#name() + SUFFIXES[as]);
+		saveFile(made, this.#name() + SUFFIXES[as]);
 		this.#say("The file is in your downloads.");
 	}
 
@@ -155,13 +156,4 @@ function unfit(file) {
 	const size = Math.ceil(file.size / 1048576);
 	return size > MOST ? `“${file.name}” is ${size} MB, and this page opens files up to ${MOST} MB. `
 		+ "“raftarium check” reads larger ones." : "";
-}
-
-/** give lets the browser download a file. */
-export function give(blob, name) {
-	const link = document.createElement("a");
-	link.href = URL.createObjectURL(blob);
-	link.download = name;
-	link.click();
-	setTimeout(() => URL.revokeObjectURL(link.href), 60000);
 }

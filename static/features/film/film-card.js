@@ -4,7 +4,7 @@ import { Card } from "../../panels/card.js";
 import { stepAt } from "../../panels/help/tour-progress.js";
 import { define } from "../../panels/panel.js";
 import { fill, html, icon, setText } from "../../text/html.js";
-import { give } from "../files/file-desk.js";
+import { saveFile } from "../files/save-file.js";
 import { captions, film, SECONDS, videos } from "./film.js";
 
 /** @typedef {import("./film.js").Film} Film */
@@ -195,7 +195,7 @@ class FilmCard extends Card {
 	}
 
 	/** @param {Blob | null | undefined} blob @param {string} ending */
-	#save(blob, ending) { if (blob) give(blob, this.#name + ending); }
+	#save(blob, ending) { if (blob) saveFile(blob, this.#name + ending); }
 
 	async #copy() {
 		const { film: gif } = /** @type {Film} */ (this.#result);

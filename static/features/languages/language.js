@@ -25,8 +25,8 @@ export async function speak(code) {
 // space within is the sign 31.
 const any = (next, word) => [word, ...next.sought(word)].join("|").replaceAll(" ", "\x1f");
 
-const FILES = ["shell", "welcome", "page", "features", "stage", "events", "checks", "lessons", "scenarios",
-	"museum", "course", "course-two", "exam", "lab", "source", "editor"];
+const FILES = ["shell", "welcome", "page", "features", "stage", "events", "checks", "lessons",
+	"scenarios", "museum", "course", "course-two", "exam", "lab", "source", "editor", "saved-work"];
 
 async function texts() {
 	const files = await Promise.all(FILES.map(async name => {
