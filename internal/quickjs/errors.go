@@ -30,8 +30,8 @@ type Error struct {
 	Name    string
 	Message string
 	// File, Line and Column are the position of the innermost frame of Stack that is in a loaded
-	// script. They count from 1, and are zero if the position is unknown. For a limit, the position
-	// is that of the frame's latest call or property access.
+	// script. They count from 1, and are zero if the position is unknown. QuickJS records positions
+	// only for some statements and operations, so the position can precede the failing expression.
 	File         string
 	Line, Column int
 	// Stack is QuickJS's backtrace, with a line "    at name (file:line:column)" for each frame.

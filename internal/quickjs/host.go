@@ -29,7 +29,7 @@ type Function int
 
 // The functions that package confined adds to QuickJS. Each takes and returns one i32.
 const (
-	// Refuel sets the number of steps that remain, and resets the call depth.
+	// Refuel sets the number of steps that remain, and returns the previous number.
 	Refuel Function = iota
 	// Resize sets the size of the memory, in pages. It does not clear the memory.
 	Resize

@@ -118,6 +118,7 @@ internal/quickjs :
 internal/quickjs/confined : internal/quickjs internal/wasmcode
 internal/quickjs/wazerohost : internal/quickjs internal/quickjs/confined internal/wasmcache
 internal/quickjs/browserhost : internal/quickjs
+internal/quickjs/limittest : internal/quickjs
 internal/lab/step : raft
 server/internal/lab/wasi/gostate : internal/lab/step
 server/internal/lab/wasi/markers :

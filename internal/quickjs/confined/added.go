@@ -46,7 +46,7 @@ func (w *rewriter) initialGlobals() [addedGlobals]int32 {
 	}
 }
 
-// added returns the index of an added function.
+// added returns the index of an added function, or of the entry point of a C function.
 func (w *rewriter) added(f quickjs.Function) uint64 { return uint64(len(w.types) + int(f)) }
 
 // addedBodies returns the code of the added functions, which package quickjs documents.
@@ -55,7 +55,7 @@ func (w *rewriter) addedBodies() [addedFunctions][]byte {
 	stackEnd := w.stackPage * quickjs.PageSize
 
 	refuel := w.function().get(stepsLeft) // the result
-	refuel.local(argument).set(stepsLeft).constant(maxDepth).set(depthLeft)
+	refuel.local(argument).set(stepsLeft)
 
 	resize := w.function().get(pages) // the result
 	resize.local(argument).get(pageLimit).op(wasmcode.OpI32GtU).trapIf(quickjs.Memory)
@@ -78,6 +78,15 @@ func (w *rewriter) addedBodies() [addedFunctions][]byte {
 
 	return [...][]byte{quickjs.Refuel: refuel.end(), quickjs.Resize: resize.end(),
 		quickjs.Grow: grow.end(), quickjs.Rescue: rescue.end()}
+}
+
+// entryBody returns the code through which the host calls a C function. It resets the call depth.
+func (w *rewriter) entryBody(function uint64) []byte {
+	a := w.function().constant(maxDepth).set(depthLeft)
+	for param := range w.params[w.types[function]] {
+		a.local(param)
+	}
+	return a.indexed(wasmcode.OpCall, function).end()
 }
 
 // stub returns the code that replaces a WASI function. The clock reads 0, the environment is

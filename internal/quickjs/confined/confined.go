@@ -41,6 +41,7 @@ type rewriter struct {
 	params      []uint64 // the number of parameters, by type
 	imports     []string // the names of the imported functions
 	types       []uint64 // the type of each function of the original, starting with the imports
+	exported    []uint64 // the functions of the original that are in quickjs.Exports
 	stackPage   int32    // the first page of the new C stack
 	firstGlobal uint64   // the index of the first added global
 }
@@ -49,6 +50,9 @@ func rewrite(module []byte) ([]byte, error) {
 	in := &wasmcode.Reader{Data: module}
 	out := slices.Clone(in.Bytes(wasmcode.HeaderSize))
 	w := &rewriter{}
+	if !w.readExports(*in) {
+		return nil, errUnexpected
+	}
 	for in.More() {
 		id, data := in.Byte(), in.Vector()
 		r := &wasmcode.Reader{Data: data}
@@ -67,7 +71,7 @@ func rewrite(module []byte) ([]byte, error) {
 		case wasmcode.SectionGlobal:
 			data = w.globalSection(r)
 		case wasmcode.SectionExport:
-			data = w.exportSection(r)
+			data = w.exportSection()
 		case wasmcode.SectionCode:
 			data = w.codeSection(r)
 		}
@@ -110,17 +114,21 @@ func (w *rewriter) readImports(r *wasmcode.Reader) {
 	}
 }
 
-// functionSection declares the stubs first, so that all functions keep their indexes.
+// functionSection declares the stubs first, so that all functions keep their indexes. The added
+// functions and the entry points come last.
 func (w *rewriter) functionSection(r *wasmcode.Reader) []byte {
 	for n := r.Unsigned(); n > 0 && r.More(); n-- {
 		w.types = append(w.types, r.Unsigned())
 	}
-	out := binary.AppendUvarint(nil, uint64(len(w.types)+addedFunctions))
+	out := binary.AppendUvarint(nil, uint64(len(w.types)+len(quickjs.Exports)))
 	for _, index := range w.types {
 		out = binary.AppendUvarint(out, index)
 	}
 	for range addedFunctions {
 		out = binary.AppendUvarint(out, uint64(len(w.params)))
+	}
+	for _, function := range w.exported {
+		out = binary.AppendUvarint(out, w.types[function])
 	}
 	return out
 }
@@ -153,28 +161,41 @@ func (w *rewriter) globalSection(r *wasmcode.Reader) []byte {
 	return out
 }
 
-func (w *rewriter) exportSection(r *wasmcode.Reader) []byte {
+// readExports looks ahead through the sections, and reports whether it found all C functions.
+func (w *rewriter) readExports(in wasmcode.Reader) bool {
 	functions := map[string]uint64{}
-	for n := r.Unsigned(); n > 0 && r.More(); n-- {
-		if name, kind, index := r.Vector(), r.Byte(), r.Unsigned(); kind == kindFunction {
-			functions[string(name)] = index
+	for in.More() {
+		id, r := in.Byte(), &wasmcode.Reader{Data: in.Vector()}
+		if id != wasmcode.SectionExport {
+			continue
+		}
+		for n := r.Unsigned(); n > 0 && r.More(); n-- {
+			if name, kind, index := r.Vector(), r.Byte(), r.Unsigned(); kind == kindFunction {
+				functions[string(name)] = index
+			}
 		}
 	}
-	for f := range quickjs.Function(addedFunctions) {
-		functions[quickjs.Exports[f].Name] = w.added(f)
-	}
-	out := binary.AppendUvarint(nil, uint64(len(quickjs.Exports)+1))
-	for _, export := range quickjs.Exports {
+	for _, export := range quickjs.Exports[addedFunctions:] {
 		index, ok := functions[export.Name]
-		r.Failed = r.Failed || !ok
+		if !ok {
+			return false
+		}
+		w.exported = append(w.exported, index)
+	}
+	return true
+}
+
+func (w *rewriter) exportSection() []byte {
+	out := binary.AppendUvarint(nil, uint64(len(quickjs.Exports)+1))
+	for f, export := range quickjs.Exports {
 		out = append(wasmcode.AppendVector(out, []byte(export.Name)), kindFunction)
-		out = binary.AppendUvarint(out, index)
+		out = binary.AppendUvarint(out, w.added(quickjs.Function(f)))
 	}
 	return append(wasmcode.AppendVector(out, []byte("memory")), kindMemory, 0)
 }
 
 func (w *rewriter) codeSection(r *wasmcode.Reader) []byte {
-	out := binary.AppendUvarint(nil, uint64(len(w.types)+addedFunctions))
+	out := binary.AppendUvarint(nil, uint64(len(w.types)+len(quickjs.Exports)))
 	for _, name := range w.imports {
 		out = wasmcode.AppendVector(out, w.stub(name))
 	}
@@ -186,6 +207,9 @@ func (w *rewriter) codeSection(r *wasmcode.Reader) []byte {
 	}
 	for _, body := range w.addedBodies() {
 		out = wasmcode.AppendVector(out, body)
+	}
+	for _, function := range w.exported {
+		out = wasmcode.AppendVector(out, w.entryBody(function))
 	}
 	return out
 }
