@@ -14,7 +14,7 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// Failure is a failing run that has been shrunk and explained.
+// Failure is a failing run with its verdict.
 type Failure struct {
 	Verdict verdict.Verdict
 	lab     *Lab
@@ -30,6 +30,16 @@ const (
 // Explain minimizes a failing run and builds its verdict. The result does not depend on the
 // speed of the machine.
 func (l *Lab) Explain(ctx context.Context, failed *Outcome) (*Failure, error) {
+	return l.explain(ctx, failed, l.shrink)
+}
+
+// Describe builds the verdict of a failing run without minimizing it, which is much faster.
+func (l *Lab) Describe(ctx context.Context, failed *Outcome) (*Failure, error) {
+	return l.explain(ctx, failed, func(context.Context, *Outcome) {})
+}
+
+func (l *Lab) explain(ctx context.Context, failed *Outcome,
+	shrink func(context.Context, *Outcome)) (*Failure, error) {
 	o := *failed
 	var executed decision.History
 	// Runs that exceed a resource limit are not shrunk, because each replay would take seconds.
@@ -38,7 +48,7 @@ func (l *Lab) Explain(ctx context.Context, failed *Outcome) (*Failure, error) {
 	if !l.isRealTime() {
 		if !slow {
 			l.findEarlierLoss(ctx, &o)
-			l.shrink(ctx, &o)
+			shrink(ctx, &o)
 		}
 		c, err := l.replayRun(ctx, &o.Run, engine.Config{Print: func(p verdict.Print) {
 			o.prints = keepRecent(o.prints, p)

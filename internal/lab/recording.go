@@ -3,6 +3,7 @@ package lab
 import (
 	"bytes"
 	"cmp"
+	"context"
 	"io"
 	"slices"
 
@@ -21,6 +22,16 @@ func (f *Failure) Open() (trace.Source, error) {
 		return nil, err
 	}
 	return trace.OpenRecording(recording.Bytes())
+}
+
+// OpenSeed returns the run of a seed as a source of events for the page. The program must run in
+// virtual time.
+func (l *Lab) OpenSeed(seed uint64) (trace.Source, error) {
+	o, err := l.Try(context.Background(), seed)
+	if err != nil {
+		return nil, err
+	}
+	return l.openWithLines(&o.Run, nil, nil)
 }
 
 // Record writes the failing run to w as a recording. The recording contains the program's messages

@@ -126,7 +126,7 @@ server/internal/lab/wasi : raft internal/lab/step server/internal/lab/wasi/gosta
 server/internal/lab/mit/guest/adapt :
 server/internal/lab/mit/guest/codec :
 server/internal/lab/mit : internal/lab/step server/internal/lab/wasi
-internal/lab/verdict :
+internal/lab/verdict : raft/trace
 internal/lab/jsmark :
 internal/lab/variables : internal/lab/step
 internal/lab/observed : raft raft/trace raft/world internal/lab/step internal/lab/variables
@@ -143,6 +143,7 @@ server/internal/lab/report : raft/trace internal/humanize internal/lab/engine in
 internal/lab/decision : raft internal/humanize internal/lab/dialect internal/lab/engine internal/lab/step internal/lab/verdict
 internal/lab : internal/lab/observed internal/lab/decision internal/naming raft raft/rng raft/scenario raft/sim raft/trace internal/lab/dialect internal/lab/engine internal/lab/judge internal/lab/step internal/lab/verdict internal/lab/linelog
 internal/lab/levels : internal/lab internal/lab/judge internal/lab/verdict
+internal/lab/leveltest : internal/quickjs internal/lab internal/lab/engine internal/lab/levels internal/lab/step
 server/internal/lab/target : internal/lab/step server/internal/lab/mit server/internal/lab/native server/internal/lab/wasi
 server/attach        : raft raft/trace raft/world server server/adapter server/hub server/internal/transport/address server/internal/admin/hints server/internal/transport/respond server/internal/foreign/etcd server/internal/foreign/probe server/internal/foreign/consul server/internal/foreign/vault server/internal/foreign/rqlite server/internal/foreign/etcd/tap server/wire static
 server/internal/local/rundir : server store internal/jsonfile
@@ -163,7 +164,8 @@ server/cmd/raftarium : internal/naming raft raft/branch raft/check raft/check/li
 
 wasm/line            : raft raft/trace server/wire
 wasm/stage           : raft raft/trace server/wire wasm/line viz viz/player viz/scene viz/panel viz/input viz/draw viz/theme
-wasm/worker          : raft raft/trace raft/check/told server/wire
+wasm/internal/yield  :
+wasm/worker          : wasm/internal/yield raft raft/trace raft/check/told server/wire
 wasm/engine          : raft raft/say raft/trace raft/branch server/wire wasm/worker
 wasm/kit             : internal/naming raft raft/say raft/trace raft/world raft/branch raft/kept raft/moment raft/mutant raft/export server/wire wasm/worker
 wasm/film/internal/gifstream :

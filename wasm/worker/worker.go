@@ -11,6 +11,7 @@ import (
 	"github.com/raftarium/raftarium/raft/check/told"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/wire"
+	"github.com/raftarium/raftarium/wasm/internal/yield"
 )
 
 // sliceMillis is how long a program works before it lets the Worker take messages, and stepMost how
@@ -26,8 +27,7 @@ type Worker struct {
 	session *wire.Session
 	wishes  []js.Value    // that wait, in order
 	wished  chan struct{} // one has come
-	resumed chan struct{}
-	turn    js.Value // a MessagePort: a message to itself is the quickest way to yield
+	yield   func()
 	clock   js.Value // the browser's; package time would weigh 37 kB
 	ask     func(wish js.Value)
 	clients told.Follower
@@ -39,10 +39,9 @@ type Worker struct {
 // Serve serves sources for ever. open makes a source of what the page asks for. ask takes what else
 // the page wants, an object, in the goroutine that serves; it may be nil.
 func Serve(open func(uri string) (trace.Source, error), ask func(wish js.Value)) {
-	w := &Worker{wished: make(chan struct{}, 1), resumed: make(chan struct{}, 1),
+	w := &Worker{wished: make(chan struct{}, 1), yield: yield.New(),
 		clock: js.Global().Get("performance"), ask: ask}
 	w.session = wire.NewSession(w.track(open), post)
-	w.takeTurns()
 	js.Global().Set("raftariumEngine", map[string]any{"take": js.FuncOf(w.take),
 		"reportIdle": js.FuncOf(w.reportIdle)})
 	for {
@@ -137,19 +136,4 @@ func Bytes(buffer js.Value) []byte {
 	b := make([]byte, from.Get("length").Int())
 	js.CopyBytesToGo(b, from)
 	return b
-}
-
-func (w *Worker) takeTurns() {
-	ch := js.Global().Get("MessageChannel").New()
-	ch.Get("port1").Set("onmessage", js.FuncOf(func(js.Value, []js.Value) any {
-		signal(w.resumed)
-		return nil
-	}))
-	w.turn = ch.Get("port2")
-}
-
-// yield lets the Worker take its messages.
-func (w *Worker) yield() {
-	w.turn.Call("postMessage", 0)
-	<-w.resumed
 }

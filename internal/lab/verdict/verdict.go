@@ -2,6 +2,12 @@
 // as JSON and on the page. All strings are plain text, and some contain the program's own output.
 package verdict
 
+import (
+	"slices"
+
+	"github.com/raftarium/raftarium/raft/trace"
+)
+
 // Verdict describes one run in which a program broke a rule or made no progress.
 type Verdict struct {
 	Program string `json:"program"`
@@ -44,6 +50,17 @@ func (v *Verdict) Name(id uint32) string {
 		return ""
 	}
 	return v.Names[id-1]
+}
+
+// WithPlainPrints returns a copy of v for the page, whose printed lines have no terminal escape
+// sequences or control characters.
+func (v *Verdict) WithPlainPrints() *Verdict {
+	plain := *v
+	plain.Prints = slices.Clone(v.Prints)
+	for i := range plain.Prints {
+		plain.Prints[i].Text = trace.PlainText(v.Prints[i].Text)
+	}
+	return &plain
 }
 
 // Kind is the class of a verdict.

@@ -5,6 +5,7 @@ package pageserver
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"net/http"
 
 	"github.com/raftarium/raftarium/internal/lab/linelog"
@@ -12,20 +13,13 @@ import (
 	"github.com/raftarium/raftarium/server/internal/transport/respond"
 )
 
-// lineSource is a trace.Source that knows the executed lines of its run.
-type lineSource interface {
-	Lines(context.Context, linelog.Query) (linelog.Answer, error)
-}
-
 // viewer is one page's connection to a run. The page chooses its ID, and passes it in the viewer
 // parameter of the websocket's URL.
 type viewer struct {
 	ctx context.Context // cancelled when the connection ends
 	// tasks are run by the goroutine that serves the connection, which owns the sources.
-	tasks chan func()
-	// branches are the run and its forks in the order of their creation, which is also their order
-	// in the page. An element is nil if its source is closed or has no lines.
-	branches []lineSource
+	tasks    chan func()
+	branches linelog.Branches
 }
 
 // register makes a viewer known under its ID, until the returned function is called.
@@ -137,12 +131,10 @@ func (v *viewer) lines(ctx context.Context, branch int, q linelog.Query) (answer
 	done := make(chan struct{})
 	task := func() {
 		defer close(done)
-		if branch < 0 || branch >= len(v.branches) || v.branches[branch] == nil {
-			return
-		}
 		var err error
-		problem = nil
-		if answer, err = v.branches[branch].Lines(ctx, q); err != nil {
+		if answer, err = v.branches.Lines(ctx, branch, q); err == nil {
+			problem = nil
+		} else if !errors.Is(err, linelog.ErrNoBranch) {
 			problem = &respond.Problem{Status: http.StatusInternalServerError,
 				Text: "replaying the run to find the line: " + err.Error()}
 		}

@@ -44,7 +44,15 @@ func (s *Server) serveRun(w http.ResponseWriter, r *http.Request) {
 	defer c.close()
 	v := &viewer{ctx: c.ctx, tasks: make(chan func())}
 	defer s.register(r.URL.Query().Get("viewer"), v)()
-	session := wire.NewSession(func(string) (trace.Source, error) { return s.openLimited(v, open) },
+	openBranch := func() (trace.Source, error) {
+		src, err := open()
+		if err != nil {
+			return nil, err
+		}
+		return v.branches.Add(src), nil
+	}
+	session := wire.NewSession(
+		func(string) (trace.Source, error) { return s.openLimited(openBranch) },
 		func(frame []byte) { c.write(websocket.MessageBinary, frame) })
 	defer session.Close()
 	pump(c.ctx, session, c.received, v.tasks)
@@ -75,8 +83,8 @@ func pump(ctx context.Context, session *wire.Session, frames <-chan []byte, task
 	}
 }
 
-// openLimited opens a source for a viewer, unless maxSources are open.
-func (s *Server) openLimited(v *viewer, open func() (trace.Source, error)) (trace.Source, error) {
+// openLimited opens a source, unless maxSources are open.
+func (s *Server) openLimited(open func() (trace.Source, error)) (trace.Source, error) {
 	select {
 	case s.sources <- struct{}{}:
 	default:
@@ -88,17 +96,13 @@ func (s *Server) openLimited(v *viewer, open func() (trace.Source, error)) (trac
 		<-s.sources
 		return nil, err
 	}
-	lines, _ := src.(lineSource)
-	v.branches = append(v.branches, lines)
-	return &limitedSource{paced(src), s, v, len(v.branches) - 1}, nil
+	return &limitedSource{paced(src), s}, nil
 }
 
 // limitedSource occupies a slot in Server.sources until it is closed. Each fork takes its own slot.
 type limitedSource struct {
 	trace.Source
 	server *Server
-	viewer *viewer
-	branch int // index in viewer.branches
 }
 
 var _ trace.Forker = (*limitedSource)(nil)
@@ -112,13 +116,11 @@ func (l *limitedSource) Fork(at trace.Position) (trace.Source, error) {
 	if !ok {
 		return nil, errors.New("this program cannot be replayed, so its run has no branches")
 	}
-	return l.server.openLimited(l.viewer,
-		func() (trace.Source, error) { return forker.Fork(at) })
+	return l.server.openLimited(func() (trace.Source, error) { return forker.Fork(at) })
 }
 
 // Close implements trace.Source. A session calls it exactly once.
 func (l *limitedSource) Close() error {
 	defer func() { <-l.server.sources }()
-	l.viewer.branches[l.branch] = nil
 	return l.Source.Close()
 }

@@ -63,12 +63,7 @@ func newActiveShow(ctx context.Context, show Show) *activeShow {
 		m.Run = n.id
 	}
 	if show.Verdict != nil {
-		v := *show.Verdict
-		v.Prints = slices.Clone(v.Prints)
-		for i := range v.Prints {
-			v.Prints[i].Text = trace.PlainText(v.Prints[i].Text)
-		}
-		m.Verdict = &v
+		m.Verdict = show.Verdict.WithPlainPrints()
 	}
 	if show.Source == nil {
 		m.NoSource = "noMarkers"
