@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftarium/raftarium/internal/humanize"
+	"github.com/raftarium/raftarium/internal/wasmcache"
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
 	"github.com/raftarium/raftarium/server/internal/lab/native"
 	"github.com/raftarium/raftarium/server/internal/lab/pageserver"
@@ -137,11 +138,7 @@ func (o *labOptions) parse(cmd *cobra.Command, args []string) (err error) {
 			return exit.Usagef("%s cannot be written: create its directory first", file)
 		}
 	}
-	cache, err := os.UserCacheDir()
-	if err != nil {
-		cache = os.TempDir()
-	}
-	o.Target.CacheDir = filepath.Join(cache, "raftarium", "lab")
+	o.Target.CacheDir = wasmcache.Dir()
 	return nil
 }
 

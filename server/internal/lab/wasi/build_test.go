@@ -2,7 +2,6 @@ package wasi
 
 import (
 	"errors"
-	"fmt"
 	"io/fs"
 	"maps"
 	"os"
@@ -11,7 +10,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 )
 
 type tree map[string]string
@@ -149,41 +147,5 @@ func TestOtherErrorsNameTheRemedy(t *testing.T) {
 	if runtime.GOOS != "windows" {
 		t.Setenv("PATH", filepath.Join(root, "old"))
 		check("lib", "go1.20.3 is too old")
-	}
-}
-
-// emptyModule returns a valid module whose only content is a custom section.
-func emptyModule(name string) []byte {
-	return appendVector([]byte("\x00asm\x01\x00\x00\x00\x00"),
-		append(appendVector(nil, []byte(name)), 0))
-}
-
-func TestCacheKeepsTheNewestEntriesAndSurvivesDamage(t *testing.T) {
-	cache := tree{"other/file": "not ours"}.write(t)
-	load := func(name string) {
-		t.Helper()
-		e, err := compile(t.Context(), emptyModule(name), cache)
-		if err != nil {
-			t.Fatal(err)
-		}
-		_ = e.close()
-	}
-	for i := range maxCached {
-		old := filepath.Join(cache, fmt.Sprint(cachePrefix, i))
-		_ = os.Mkdir(old, 0o700)
-		_ = os.Chtimes(old, time.Time{}, time.Unix(int64(1e9+i), 0))
-	}
-	load("new")
-	entries, _ := os.ReadDir(cache)
-	if _, err := os.Stat(filepath.Join(cache, cachePrefix+"0")); err == nil ||
-		len(entries) != maxCached+1 || entries[0].Name() != "other" {
-		t.Errorf("the cache has %v", entries)
-	}
-	files := readTree(cache)
-	for name := range files {
-		_ = os.WriteFile(filepath.Join(cache, name), []byte("damaged"), 0o600)
-	}
-	if load("new"); len(files) != 2 {
-		t.Errorf("the cache had %d files", len(files))
 	}
 }

@@ -2,86 +2,30 @@ package wasi
 
 import (
 	"context"
-	"crypto/sha256"
 	"errors"
-	"fmt"
-	"os"
-	"path/filepath"
-	"runtime"
-	"slices"
-	"strings"
-	"time"
 
 	"github.com/tetratelabs/wazero"
 	"github.com/tetratelabs/wazero/api"
-	"github.com/tetratelabs/wazero/experimental"
 
 	"github.com/raftarium/raftarium/internal/lab/step"
+	"github.com/raftarium/raftarium/internal/wasmcache"
 )
 
-const (
-	pageSize = 64 << 10
-	// maxCached is the number of modules whose machine code is cached on disk, at about 20 MB each.
-	maxCached   = 12
-	cachePrefix = "wasi-"
-)
+const pageSize = 64 << 10
 
 // engine is a module that has been compiled to machine code, with the host functions it imports.
-type engine struct {
-	runtime wazero.Runtime
-	cache   wazero.CompilationCache // nil if there is none
-	module  wazero.CompiledModule
-}
+type engine struct{ *wasmcache.Compiled }
 
-// compile compiles a module to machine code, using the cache in cacheDir if possible. It falls back
-// to compiling without the cache if the cache is corrupt or not writable.
+// compile compiles a module to machine code, using the cache in cacheDir unless that is empty.
 func compile(ctx context.Context, binary []byte, cacheDir string) (*engine, error) {
-	if cacheDir != "" {
-		sum := sha256.Sum256(binary)
-		entry := filepath.Join(cacheDir, fmt.Sprintf("%s%x", cachePrefix, sum[:16]))
-		if cache, err := wazero.NewCompilationCacheWithDir(entry); err == nil {
-			now := time.Now()
-			_ = os.Chtimes(entry, now, now)
-			evict(cacheDir)
-			e, err := newEngine(ctx, binary, cache)
-			if err == nil || ctx.Err() != nil {
-				return e, err
-			}
-			_ = os.RemoveAll(entry)
-		}
-	}
-	return newEngine(ctx, binary, nil)
-}
-
-// evict removes all but the most recently used entries of the cache.
-func evict(cacheDir string) {
-	entries, _ := os.ReadDir(cacheDir)
-	var cached []os.FileInfo
-	for _, entry := range entries {
-		if info, err := entry.Info(); err == nil && strings.HasPrefix(entry.Name(), cachePrefix) {
-			cached = append(cached, info)
-		}
-	}
-	slices.SortFunc(cached, func(a, b os.FileInfo) int { return b.ModTime().Compare(a.ModTime()) })
-	for _, info := range cached[min(len(cached), maxCached):] {
-		_ = os.RemoveAll(filepath.Join(cacheDir, info.Name()))
-	}
-}
-
-func newEngine(ctx context.Context, binary []byte, cache wazero.CompilationCache) (*engine, error) {
 	cfg := wazero.NewRuntimeConfig().WithMemoryLimitPages(step.MaxMemory / pageSize)
-	if cache != nil {
-		cfg = cfg.WithCompilationCache(cache)
-	}
-	e := &engine{runtime: wazero.NewRuntimeWithConfig(ctx, cfg), cache: cache}
-	var err error
-	e.module, err = e.runtime.CompileModule(
-		experimental.WithCompilationWorkers(ctx, min(runtime.GOMAXPROCS(0), 8)), binary)
-	if err == nil {
-		err = e.provideImports(ctx)
-	}
+	compiled, err := wasmcache.Compile(ctx, cfg, binary, cacheDir)
 	if err != nil {
-		return nil, errors.Join(ctx.Err(), err, e.close())
+		return nil, err
+	}
+	e := &engine{compiled}
+	if err := e.provideImports(ctx); err != nil {
+		return nil, errors.Join(ctx.Err(), err, e.Close())
 	}
 	return e, nil
 }
@@ -96,10 +40,10 @@ type processKey struct{}
 // not implement return ENOSYS.
 func (e *engine) provideImports(ctx context.Context) error {
 	builders := map[string]wazero.HostModuleBuilder{}
-	for _, imported := range e.module.ImportedFunctions() {
+	for _, imported := range e.Module.ImportedFunctions() {
 		module, name, _ := imported.Import()
 		if builders[module] == nil {
-			builders[module] = e.runtime.NewHostModuleBuilder(module)
+			builders[module] = e.Runtime.NewHostModuleBuilder(module)
 		}
 		function := systemCalls[name]
 		if module == "raftarium" {
@@ -124,12 +68,4 @@ func (e *engine) provideImports(ctx context.Context) error {
 		}
 	}
 	return nil
-}
-
-func (e *engine) close() error {
-	err := e.runtime.Close(context.Background())
-	if e.cache != nil {
-		err = errors.Join(err, e.cache.Close(context.Background()))
-	}
-	return err
 }

@@ -4,6 +4,8 @@ import (
 	"encoding/binary"
 	"slices"
 	"strings"
+
+	"github.com/raftarium/raftarium/internal/wasmcode"
 )
 
 // The Go compiler has no structured control flow for WebAssembly. It splits a function into
@@ -22,37 +24,37 @@ import (
 
 // dispatch is the jump table of a function.
 type dispatch struct {
-	at       int      // index of the br_table instruction
+	at       int      // index of the br_table wasmcode.Instruction
 	segments int      // number of blocks that enclose the br_table
 	targets  []uint64 // the segment for each value of local 0; the last is the default
 }
 
 // findDispatch parses the jump table at the start of a function body. ok is false if there is none.
-func findDispatch(body []instruction) (d dispatch, ok bool) {
+func findDispatch(body []wasmcode.Instruction) (d dispatch, ok bool) {
 	loop := slices.IndexFunc(body[:min(len(body), 4)],
-		func(in instruction) bool { return in.op == opLoop })
+		func(in wasmcode.Instruction) bool { return in.Op == wasmcode.OpLoop })
 	if loop < 0 {
 		return d, false
 	}
 	i := loop + 1
-	for i < len(body) && body[i].op == opBlock {
+	for i < len(body) && body[i].Op == wasmcode.OpBlock {
 		i++
 	}
-	if i+2 >= len(body) || body[i].op != opLocalGet || body[i].value != 0 ||
-		body[i+1].op != opBrTable || body[i+2].op != opEnd {
+	if i+2 >= len(body) || body[i].Op != wasmcode.OpLocalGet || body[i].Value != 0 ||
+		body[i+1].Op != wasmcode.OpBrTable || body[i+2].Op != wasmcode.OpEnd {
 		return d, false
 	}
 	d = dispatch{at: i + 1, segments: i - loop - 1}
-	r := &reader{data: body[d.at].code[1:]}
-	for range r.unsigned() + 1 {
-		d.targets = append(d.targets, r.unsigned())
+	r := &wasmcode.Reader{Data: body[d.at].Code[1:]}
+	for range r.Unsigned() + 1 {
+		d.targets = append(d.targets, r.Unsigned())
 	}
 	return d, slices.Max(d.targets) < uint64(d.segments)
 }
 
 // directJumps replaces forward jumps with direct branches. It then removes the jump table entries
 // that are no longer needed, which simplifies register allocation.
-func (w *rewriter) directJumps(name string, body []instruction) []instruction {
+func (w *rewriter) directJumps(name string, body []wasmcode.Instruction) []wasmcode.Instruction {
 	d, ok := findDispatch(body)
 	if !ok {
 		return body
@@ -62,32 +64,32 @@ func (w *rewriter) directJumps(name string, body []instruction) []instruction {
 	loops := false
 	segment, depth := 0, 0 // depth counts the blocks that were opened inside the segment
 	for i := d.at + 2; i < len(body) && segment < d.segments; i++ {
-		switch in := body[i]; in.op {
-		case opBlock, opLoop, opIf:
+		switch in := body[i]; in.Op {
+		case wasmcode.OpBlock, wasmcode.OpLoop, wasmcode.OpIf:
 			depth++
-		case opEnd:
+		case wasmcode.OpEnd:
 			if depth > 0 {
 				depth--
 			} else {
 				segment++
 			}
-		case opCall, opCallIndirect:
+		case wasmcode.OpCall, wasmcode.OpCallIndirect:
 			// A goroutine resumes after a call. After a recovered panic it resumes before the
 			// call of deferreturn.
 			needed[segment+1] = needed[segment+1] || depth == 0
-			if in.op == opCall && w.names[in.value] == "runtime.deferreturn" {
+			if in.Op == wasmcode.OpCall && w.names[in.Value] == "runtime.deferreturn" {
 				needed[segment] = true
 			}
-		case opBr, opBrIf:
-			if in.value != uint64(depth+d.segments-1-segment) {
+		case wasmcode.OpBr, wasmcode.OpBrIf:
+			if in.Value != uint64(depth+d.segments-1-segment) {
 				break
 			}
 			set, constant := body[i-1], body[i-2]
-			if in.op != opBr || set.op != opLocalSet || set.value != 0 ||
-				constant.op != opI32Const {
+			if in.Op != wasmcode.OpBr || set.Op != wasmcode.OpLocalSet || set.Value != 0 ||
+				constant.Op != wasmcode.OpI32Const {
 				return body // an unknown kind of jump may need any entry of the table
 			}
-			target := int(d.targets[min(constant.value, uint64(len(d.targets)-1))])
+			target := int(d.targets[min(constant.Value, uint64(len(d.targets)-1))])
 			if target <= segment {
 				needed[target], loops = true, true
 				break
@@ -95,18 +97,19 @@ func (w *rewriter) directJumps(name string, body []instruction) []instruction {
 			branchDirectly(body, i, uint64(depth+target-segment-1))
 		}
 	}
-	table := appendOp(nil, opBrTable, uint64(len(d.targets)-1))
+	table := wasmcode.AppendOp(nil, wasmcode.OpBrTable, uint64(len(d.targets)-1))
 	for _, target := range d.targets {
 		if !needed[target] {
 			target = 0
 		}
 		table = binary.AppendUvarint(table, target)
 	}
-	body[d.at].code = table
+	body[d.at].Code = table
 	if !loops && !mayRecurse(name) {
 		// Nothing branches back to the loop any more, so turn it into a block, which consumes no
 		// fuel.
-		body[d.at-d.segments-2] = instruction{op: opBlock, code: []byte{opBlock, typeNone}}
+		body[d.at-d.segments-2] = wasmcode.Instruction{Op: wasmcode.OpBlock,
+			Code: []byte{wasmcode.OpBlock, wasmcode.TypeNone}}
 	}
 	return body
 }
@@ -120,12 +123,12 @@ func mayRecurse(function string) bool {
 
 // branchDirectly replaces the jump that ends at body[i] with a branch to label. If the jump is the
 // only content of an if block, the two are merged into one br_if.
-func branchDirectly(body []instruction, i int, label uint64) {
-	body[i-2].code, body[i-1].code = nil, nil
-	if body[i-3].op == opIf && body[i+1].op == opEnd {
-		body[i-3].code, body[i+1].code = nil, nil
-		body[i].code = appendOp(nil, opBrIf, label-1)
+func branchDirectly(body []wasmcode.Instruction, i int, label uint64) {
+	body[i-2].Code, body[i-1].Code = nil, nil
+	if body[i-3].Op == wasmcode.OpIf && body[i+1].Op == wasmcode.OpEnd {
+		body[i-3].Code, body[i+1].Code = nil, nil
+		body[i].Code = wasmcode.AppendOp(nil, wasmcode.OpBrIf, label-1)
 		return
 	}
-	body[i].code = appendOp(nil, opBr, label)
+	body[i].Code = wasmcode.AppendOp(nil, wasmcode.OpBr, label)
 }

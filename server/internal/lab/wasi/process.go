@@ -130,7 +130,7 @@ func (p *process) run(yield func(struct{}) bool) {
 	p.memory.data = p.program.memories.get()
 	ctx := experimental.WithMemoryAllocator(context.Background(), &p.memory)
 	engine := p.program.engine
-	module, err := engine.runtime.InstantiateModule(ctx, engine.module,
+	module, err := engine.Runtime.InstantiateModule(ctx, engine.Module,
 		wazero.NewModuleConfig().WithName("").WithStartFunctions())
 	if err != nil {
 		p.failure = &step.Failure{Kind: step.Memory, Text: "could not start: " + firstLine(err)}

@@ -167,5 +167,5 @@ func (p *program) Close() error {
 		running.Close()
 	}
 	p.memories.drain()
-	return p.engine.close()
+	return p.engine.Close()
 }

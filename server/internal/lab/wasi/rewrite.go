@@ -8,16 +8,7 @@ import (
 	"strings"
 
 	"github.com/raftarium/raftarium/internal/lab/step"
-)
-
-// The sections of a WebAssembly module that rewrite reads or changes.
-const (
-	sectionCustom = 0
-	sectionImport = 2
-	sectionGlobal = 6
-	sectionExport = 7
-	sectionCode   = 10
-	sectionData   = 11
+	"github.com/raftarium/raftarium/internal/wasmcode"
 )
 
 // fuelExport is the name of the WebAssembly global that holds the remaining work budget (fuel) of a
@@ -50,57 +41,58 @@ var replacements = map[string]string{"syscall.Exit": "exit", "runtime.notetsleep
 //   - Forward jumps become direct branches, which is faster (jumps.go).
 //   - The data segments, of which there are tens of thousands, are merged.
 func rewrite(module []byte) ([]byte, error) {
-	const headerSize = 8
-	in := &reader{data: module}
-	out := slices.Clone(in.bytes(headerSize))
+	in := &wasmcode.Reader{Data: module}
+	out := slices.Clone(in.Bytes(wasmcode.HeaderSize))
 	var sections []section
 	w := &rewriter{names: map[uint64]string{}, hooks: map[string]uint64{}}
-	for in.more() {
-		s := section{id: in.byte(), data: in.vector()}
+	for in.More() {
+		s := section{id: in.Byte(), data: in.Vector()}
 		sections = append(sections, s)
 		w.inspect(s)
 	}
-	if in.failed || len(w.names) == 0 {
+	if in.Failed || len(w.names) == 0 {
 		return nil, errMalformed
 	}
 	for _, s := range sections {
-		r := &reader{data: s.data}
+		r := &wasmcode.Reader{Data: s.data}
 		switch s.id {
-		case sectionGlobal:
-			s.data = extend(r, 2, []byte{typeI64, 1, opI64Const, 0, opEnd,
-				typeI32, 1, opI32Const, 0, opEnd})
-		case sectionExport:
+		case wasmcode.SectionGlobal:
+			s.data = wasmcode.Extend(r, 2,
+				[]byte{wasmcode.TypeI64, 1, wasmcode.OpI64Const, 0, wasmcode.OpEnd,
+					wasmcode.TypeI32, 1, wasmcode.OpI32Const, 0, wasmcode.OpEnd})
+		case wasmcode.SectionExport:
 			const kindGlobal = 3
 			export := func(name string, global uint64) []byte {
-				return binary.AppendUvarint(append(appendVector(nil, []byte(name)), kindGlobal),
+				return binary.AppendUvarint(append(wasmcode.AppendVector(nil, []byte(name)),
+					kindGlobal),
 					global)
 			}
-			s.data = extend(r, 3, slices.Concat(export(fuelExport, w.fuel),
+			s.data = wasmcode.Extend(r, 3, slices.Concat(export(fuelExport, w.fuel),
 				export(stackExport, stackGlobal), export(goroutineExport, goroutineGlobal)))
-		case sectionCode:
+		case wasmcode.SectionCode:
 			s.data = w.code(r)
-		case sectionData:
+		case wasmcode.SectionData:
 			s.data = mergeData(r)
 		}
-		if r.failed {
+		if r.Failed {
 			return nil, errMalformed
 		}
-		out = appendVector(append(out, s.id), s.data)
+		out = wasmcode.AppendVector(append(out, s.id), s.data)
 	}
 	return out, nil
 }
 
 func (w *rewriter) inspect(s section) {
-	r := &reader{data: s.data}
+	r := &wasmcode.Reader{Data: s.data}
 	switch {
-	case s.id == sectionImport:
-		w.imports = r.unsigned() // Go imports only functions
-	case s.id == sectionGlobal:
-		w.fuel = r.unsigned()
-	case s.id == sectionCustom && string(r.vector()) == "name" && r.byte() == 1:
-		r = &reader{data: r.vector()}
-		for n := r.unsigned(); n > 0 && r.more(); n-- {
-			index, name := r.unsigned(), string(r.vector())
+	case s.id == wasmcode.SectionImport:
+		w.imports = r.Unsigned() // Go imports only functions
+	case s.id == wasmcode.SectionGlobal:
+		w.fuel = r.Unsigned()
+	case s.id == wasmcode.SectionCustom && string(r.Vector()) == "name" && r.Byte() == 1:
+		r = &wasmcode.Reader{Data: r.Vector()}
+		for n := r.Unsigned(); n > 0 && r.More(); n-- {
+			index, name := r.Unsigned(), string(r.Vector())
 			w.names[index] = name
 			if _, hook, ok := strings.Cut(name, hooksPackage+"."); ok {
 				w.hooks[hook] = index
@@ -109,69 +101,70 @@ func (w *rewriter) inspect(s section) {
 	}
 }
 
-// extend returns the encoded WebAssembly vector in r with count encoded elements appended.
-func extend(r *reader, count uint64, elements []byte) []byte {
-	out := binary.AppendUvarint(nil, r.unsigned()+count)
-	return append(append(out, r.data...), elements...)
-}
-
-func (w *rewriter) code(r *reader) []byte {
-	count := r.unsigned()
-	out := binary.AppendUvarint(make([]byte, 0, len(r.data)*9/8), count)
-	var instructions []instruction
+func (w *rewriter) code(r *wasmcode.Reader) []byte {
+	count := r.Unsigned()
+	out := binary.AppendUvarint(make([]byte, 0, len(r.Data)*9/8), count)
+	var instructions []wasmcode.Instruction
 	var body []byte
-	for i := uint64(0); i < count && r.more(); i++ {
-		name, function := w.names[w.imports+i], &reader{data: r.vector()}
-		body = append(body[:0], function.locals()...)
-		instructions = function.instructions(instructions[:0])
-		r.failed = r.failed || function.failed
+	for i := uint64(0); i < count && r.More(); i++ {
+		name, function := w.names[w.imports+i], &wasmcode.Reader{Data: r.Vector()}
+		body = append(body[:0], function.Locals()...)
+		instructions = function.Instructions(instructions[:0])
+		r.Failed = r.Failed || function.Failed
 		if hook, ok := w.hooks[replacements[name]]; ok {
 			// Replace the body with a call of the hook. Both functions take their arguments
 			// from the Go stack, so no argument has to be copied.
-			body = append(appendOp(append(body, opLocalGet, 0), opCall, hook), opEnd)
+			body = append(wasmcode.AppendOp(append(body, wasmcode.OpLocalGet, 0), wasmcode.OpCall,
+				hook), wasmcode.OpEnd)
 		} else {
 			body = w.appendBody(body, name, w.directJumps(name, instructions))
 		}
-		out = appendVector(out, body)
+		out = wasmcode.AppendVector(out, body)
 	}
 	return out
 }
 
 // appendBody encodes the instructions of a function, and inserts the code that consumes fuel.
-func (w *rewriter) appendBody(out []byte, name string, instructions []instruction) []byte {
+func (w *rewriter) appendBody(out []byte, name string, instructions []wasmcode.Instruction) []byte {
 	copiesMemory := name == "runtime.memmove" || name == "runtime.memclrNoHeapPointers"
 	for _, in := range instructions {
-		if copiesMemory && in.op == opPrefixed && in.value >= opMemoryCopy {
+		if copiesMemory && in.Op == wasmcode.OpPrefixed && in.Value >= wasmcode.OpMemoryCopy {
 			// Charge one unit of fuel per 128 bytes that the instruction copies or fills. The byte
 			// count is on top of the operand stack.
-			out = appendOp(out, opGlobalSet, w.fuel+1)
-			out = appendOp(appendOp(out, opGlobalGet, w.fuel), opGlobalGet, w.fuel+1)
-			out = append(out, opI32Const, 7, opI32ShrU, opI64ExtendU, opI64Sub)
-			out = appendOp(appendOp(out, opGlobalSet, w.fuel), opGlobalGet, w.fuel+1)
+			out = wasmcode.AppendOp(out, wasmcode.OpGlobalSet, w.fuel+1)
+			out = wasmcode.AppendOp(wasmcode.AppendOp(out, wasmcode.OpGlobalGet, w.fuel),
+				wasmcode.OpGlobalGet, w.fuel+1)
+			out = append(out, wasmcode.OpI32Const, 7, wasmcode.OpI32ShrU, wasmcode.OpI64ExtendU,
+				wasmcode.OpI64Sub)
+			out = wasmcode.AppendOp(wasmcode.AppendOp(out, wasmcode.OpGlobalSet, w.fuel),
+				wasmcode.OpGlobalGet, w.fuel+1)
 		}
-		out = append(out, in.code...)
-		if in.op == opLoop && !isMarker(name) {
-			out = append(appendOp(out, opGlobalGet, w.fuel), opI64Const, 1, opI64Sub)
-			out = appendOp(appendOp(out, opGlobalSet, w.fuel), opGlobalGet, w.fuel)
-			out = append(out, opI64Const, 0, opI64LtS, opIf, typeNone, opUnreachable, opEnd)
+		out = append(out, in.Code...)
+		if in.Op == wasmcode.OpLoop && !isMarker(name) {
+			out = append(wasmcode.AppendOp(out, wasmcode.OpGlobalGet, w.fuel), wasmcode.OpI64Const,
+				1, wasmcode.OpI64Sub)
+			out = wasmcode.AppendOp(wasmcode.AppendOp(out, wasmcode.OpGlobalSet, w.fuel),
+				wasmcode.OpGlobalGet, w.fuel)
+			out = append(out, wasmcode.OpI64Const, 0, wasmcode.OpI64LtS, wasmcode.OpIf,
+				wasmcode.TypeNone, wasmcode.OpUnreachable, wasmcode.OpEnd)
 		}
 	}
 	return out
 }
 
 // mergeData merges the segments of the data section in r into a single segment.
-func mergeData(r *reader) []byte {
+func mergeData(r *wasmcode.Reader) []byte {
 	var image []byte
-	for n := r.unsigned(); n > 0 && r.more(); n-- {
-		active := bytes.Equal(r.bytes(2), []byte{0, opI32Const})
-		offset := r.unsigned() // the offset is signed, but a positive value decodes the same way
-		if !active || r.byte() != opEnd || offset >= step.MaxMemory {
-			r.failed = true
+	for n := r.Unsigned(); n > 0 && r.More(); n-- {
+		active := bytes.Equal(r.Bytes(2), []byte{0, wasmcode.OpI32Const})
+		offset := r.Unsigned() // the offset is signed, but a positive value decodes the same way
+		if !active || r.Byte() != wasmcode.OpEnd || offset >= step.MaxMemory {
+			r.Failed = true
 			return nil
 		}
-		data := r.vector()
+		data := r.Vector()
 		image = append(image, make([]byte, max(int(offset)+len(data)-len(image), 0))...)
 		copy(image[offset:], data)
 	}
-	return appendVector([]byte{1, 0, opI32Const, 0, opEnd}, image)
+	return wasmcode.AppendVector([]byte{1, 0, wasmcode.OpI32Const, 0, wasmcode.OpEnd}, image)
 }
