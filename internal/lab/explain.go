@@ -41,7 +41,7 @@ func (l *Lab) Describe(ctx context.Context, failed *Outcome) (*Failure, error) {
 func (l *Lab) explain(ctx context.Context, failed *Outcome,
 	shrink func(context.Context, *Outcome)) (*Failure, error) {
 	o := *failed
-	var executed decision.History
+	executed := decision.History{Stalled: o.Finding.Rule.Kind == verdict.Liveness}
 	// Runs that exceed a resource limit are not shrunk, because each replay would take seconds.
 	slow := slices.Contains([]step.FailureKind{step.BusyLoop, step.Memory, step.Output},
 		step.FailureKind(o.Finding.Rule.Check))
@@ -114,7 +114,11 @@ func (l *Lab) findEarlierLoss(ctx context.Context, o *Outcome) {
 
 // shrink replaces o.Run with the smallest run that it can find that violates the same rule.
 func (l *Lab) shrink(ctx context.Context, o *Outcome) {
-	fails := l.newRetrier(ctx, o).fails
+	retrier := l.newRetrier(ctx, o)
+	if retrier.simplifyStall(o) {
+		return
+	}
+	fails := retrier.fails
 	if without := o.Run; without.snapshotEvery != 0 {
 		without.snapshotEvery = 0
 		if _, failed := fails(without); failed {

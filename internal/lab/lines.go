@@ -10,12 +10,8 @@ import (
 )
 
 // addLines adds the lines of the wrong decision to the story of f. If they show that the decision
-// was made at another step, it also moves f.At. A crash gets no lines, because it has a stack
-// trace, and neither does a lack of progress, which has no single decision.
+// was made at another step, it also moves f.At, and f.Server if that step is another server's.
 func (l *Lab) addLines(f *judge.Finding, h *decision.History, o *Outcome) {
-	if f.Rule.Kind != verdict.Safety {
-		return
-	}
 	term, vote, log, commit := l.Fields.Names()
 	v := &decision.Violation{Check: f.Rule.Check, Story: f.Story, Source: l.Program.Info().Source,
 		Variables: map[decision.Role]string{decision.Term: term, decision.Vote: vote,
@@ -31,8 +27,18 @@ func (l *Lab) addLines(f *judge.Finding, h *decision.History, o *Outcome) {
 				StaleWrite: p.Write != 0 && p.NewTerm > p.OldTerm})
 		}
 	}
-	f.Story = h.Explain(v)
+	switch f.Rule.Kind {
+	case verdict.Safety:
+		f.Story = h.Explain(v)
+	case verdict.Liveness:
+		f.Story = h.ExplainStall(v, f.Omissions)
+	case verdict.Crash:
+		f.Story = h.ExplainCrash(v, f.Where)
+	}
 	if k := slices.IndexFunc(f.Story, func(s verdict.Step) bool { return s.Wrong }); k >= 0 {
 		f.At = raft.Time(f.Story[k].At)
+		if len(f.Story[k].Lines) > 0 {
+			f.Server = raft.NodeID(f.Story[k].Server)
+		}
 	}
 }

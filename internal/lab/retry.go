@@ -43,7 +43,7 @@ func (l *Lab) newRetrier(ctx context.Context, o *Outcome) *retrier {
 // fails reports whether and when r violates the same rule as the original run. It returns false
 // without a replay if the rest of the budget does not suffice for one.
 func (t *retrier) fails(r Run) (raft.Time, bool) {
-	if t.left < t.next || t.ctx.Err() != nil {
+	if t.left < t.next || t.ctx.Err() != nil || t.needsWrite() && len(writesOf(&r)) == 0 {
 		return 0, false
 	}
 	c, err := t.start(&r, engine.Config{})
@@ -72,7 +72,8 @@ func (t *retrier) recovered(c *cluster, r *Run) func() bool {
 		}
 	}
 	return func() bool {
+		j := c.session.Judge
 		return t.want.Kind == verdict.Liveness && c.Now() > lastChange &&
-			(c.session.Judge.Recovered() || c.session.Judge.MajorityCommits())
+			(j.Recovered() || j.MajorityCommits() || !t.needsWrite() && j.HasSettled())
 	}
 }

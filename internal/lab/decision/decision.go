@@ -4,7 +4,8 @@
 // For each kind of violation it first finds the statements that changed the relevant variable, or
 // that sent the wrong message (causes.go, elections.go, logs.go). From each of them it follows the
 // conditions, calls and local variables on which the statement depended (slice.go). The lines with
-// the highest scores are added to the story.
+// the highest scores are added to the story. A lack of progress is explained by the lines that ran
+// where a necessary action did not happen (stalls.go, omitted.go), and a crash by its location.
 //
 // The choice uses the names of variables and the indentation of the source, so it is a heuristic.
 // What it says about a line was recorded, however, and it never decides whether there is a verdict.
@@ -56,6 +57,8 @@ type explainer struct {
 	// it.
 	decided      *event
 	decidedStory string
+	// complete is true if the timeline lasts until the end of a run without progress.
+	complete bool
 }
 
 // candidate is the execution of a statement that explains the violation best.
@@ -75,9 +78,7 @@ func (h *History) Explain(v *Violation) []verdict.Step {
 	if k < 0 || v.Source == nil {
 		return story
 	}
-	x := &explainer{Violation: v, marked: story[k], roles: map[string]Role{},
-		timeline: newTimeline(h.steps[raft.NodeID(story[k].Server)], v.Source),
-		scores:   map[*statement]candidate{}, followed: map[*event]float64{}}
+	x := h.newExplainer(v, story[k])
 	for _, s := range story {
 		if s.Server == x.marked.Server {
 			x.shown = s
@@ -88,6 +89,17 @@ func (h *History) Explain(v *Violation) []verdict.Step {
 	if x.decided != nil {
 		story = x.moveMark(story, k)
 	}
+	return x.addLines(story)
+}
+
+func (h *History) newExplainer(v *Violation, marked verdict.Step) *explainer {
+	return &explainer{Violation: v, marked: marked, focus: marked, roles: map[string]Role{},
+		timeline: newTimeline(h.steps[raft.NodeID(marked.Server)], v.Source),
+		scores:   map[*statement]candidate{}, followed: map[*event]float64{}}
+}
+
+// addLines adds the best candidates to the steps of a story, and returns the story.
+func (x *explainer) addLines(story []verdict.Step) []verdict.Step {
 	best := x.best()
 	var main candidate
 	for _, c := range best {

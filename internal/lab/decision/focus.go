@@ -88,6 +88,20 @@ func (x *explainer) sender(words ...string) (found *event) {
 	return found
 }
 
+// requestSender returns the statement that sent a request to another server in x.focus, or nil.
+func (x *explainer) requestSender() *event {
+	for _, m := range x.sent {
+		if m.at != raft.Time(x.focus.At) || m.sender == nil {
+			continue
+		}
+		if raw := dialect.Parse(m.text); raw != nil && strings.HasPrefix(raw.Dest, "n") &&
+			raw.InReplyTo() == "" {
+			return m.sender
+		}
+	}
+	return nil
+}
+
 // followReply proposes the conditions that led to the reply of x.focus. The reply's own
 // line is often a plain return, so it gets a low score.
 func (x *explainer) followReply(score float64, about topic) {

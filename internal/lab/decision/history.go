@@ -13,6 +13,11 @@ const maxRetained = 200_000
 
 // History retains the recorded steps of one run. The zero value is an empty history.
 type History struct {
+	// Stalled prepares the history for explaining a lack of progress. It then retains the first
+	// steps rather than the last ones, including those in which nothing happened.
+	Stalled bool
+
+	full  map[raft.NodeID]bool // later steps were dropped
 	steps map[raft.NodeID][]*engine.Execution
 	lines map[raft.NodeID]int
 }
@@ -21,12 +26,16 @@ type History struct {
 // output or changes are dropped, because a program that polls has very many of them.
 func (h *History) Add(e *engine.Execution) {
 	lines := e.Result.Trace.Lines
-	if len(e.Inbox) == 0 && len(e.Result.Messages) == 0 && !slices.ContainsFunc(lines,
-		func(l step.Line) bool { return len(l.Changes) > 0 || l.Saved }) {
+	if isIdle(e) && (!h.Stalled || h.lines[e.Server] > maxRetained/2) {
 		return
 	}
 	if h.steps == nil {
 		h.steps, h.lines = map[raft.NodeID][]*engine.Execution{}, map[raft.NodeID]int{}
+		h.full = map[raft.NodeID]bool{}
+	}
+	if h.Stalled && (h.full[e.Server] || h.lines[e.Server]+len(lines) > maxRetained) {
+		h.full[e.Server] = true
+		return
 	}
 	steps := append(h.steps[e.Server], e)
 	for h.lines[e.Server] += len(lines); h.lines[e.Server] > maxRetained; steps = steps[1:] {
@@ -34,4 +43,10 @@ func (h *History) Add(e *engine.Execution) {
 		steps[0] = nil
 	}
 	h.steps[e.Server] = steps
+}
+
+func isIdle(e *engine.Execution) bool {
+	return len(e.Inbox) == 0 && len(e.Result.Messages) == 0 && e.Result.Failure == nil &&
+		!slices.ContainsFunc(e.Result.Trace.Lines,
+			func(l step.Line) bool { return len(l.Changes) > 0 || l.Saved })
 }

@@ -39,16 +39,17 @@ type message struct {
 type timeline struct {
 	events         []*event
 	sent, received []message
+	code           *sourceCode
 }
 
 func newTimeline(steps []*engine.Execution, source func(string) (string, bool)) *timeline {
 	type thread struct{ boot, id int }
-	t, code, latest := &timeline{}, newSourceCode(source), map[thread]*event{}
+	t, latest := &timeline{code: newSourceCode(source)}, map[thread]*event{}
 	for _, s := range steps {
 		trace, first := s.Result.Trace, len(t.events)
 		for i := range trace.Lines {
 			line := &trace.Lines[i]
-			e := &event{Line: line, statement: code.statement(line.File, line.Number),
+			e := &event{Line: line, statement: t.code.statement(line.File, line.Number),
 				index: len(t.events), at: s.At, boot: s.Boot, saves: line.Saved}
 			if t.events = append(t.events, e); e.statement != nil {
 				key := thread{s.Boot, line.Thread}

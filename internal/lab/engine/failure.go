@@ -44,7 +44,7 @@ func (e *server) fail(failure *step.Failure) {
 		known.did = "floods the network with messages"
 	}
 	at := e.now + 1 // the simulator crashes the server in its next step
-	f := &judge.Finding{Server: e.id, At: at, Detail: failure.Detail,
+	f := &judge.Finding{Server: e.id, At: at, Detail: failure.Detail, Where: failure.Where,
 		Verbatim: []string{failure.Where, ": " + failure.Text},
 		Rule:     &judge.Rule{Kind: verdict.Crash, Check: string(failure.Kind), Text: known.rule},
 		Title:    fmt.Sprintf("%v %s", e.id, known.did)}

@@ -78,6 +78,10 @@ type Finding struct {
 	Ambiguous bool
 	// Lost lists the messages that had been lost by the time of the finding.
 	Lost []LostMessage
+	// Omissions lists the possible causes of a lack of progress, the likeliest first.
+	Omissions []Omission
+	// Where is the location of a crash, such as "raft.go:217". It is empty if that is unknown.
+	Where string
 }
 
 // Loss records that a server's log was truncated after the entry Last at time At.
@@ -166,8 +170,11 @@ func (j *Judge) Finding() *Finding { return j.finding }
 
 // Report records a finding, unless an earlier finding exists.
 func (j *Judge) Report(f *Finding) {
-	if j.finding == nil {
-		j.finding, f.Lost = f, j.lost
+	if j.finding != nil {
+		return
+	}
+	if j.finding, f.Lost = f, j.lost; f.Rule.Kind == verdict.Liveness && f.Omissions == nil {
+		f.Omissions = j.omissions(f)
 	}
 }
 

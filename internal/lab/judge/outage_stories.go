@@ -42,15 +42,17 @@ func (j *Judge) blockedSteps(s *server, kind dialect.Kind, at raft.Time) []step 
 	return nil
 }
 
-// unusedMajority returns the first vote in the outage that completed a candidate's majority, or
-// nil. It also returns the number of elections in which a candidate received a majority.
-func (j *Judge) unusedMajority() (first *Delivery, elections int) {
+// unusedMajority returns the first vote since the given time that completed a candidate's majority,
+// or nil. It also returns the number of elections in which a candidate received a majority. It
+// ignores the votes for which counts returns false.
+func (j *Judge) unusedMajority(since raft.Time, counts func(*Delivery) bool) (first *Delivery,
+	elections int) {
 	for _, s := range j.reachableServers() {
 		voters := map[raft.Term][]raft.NodeID{}
 		for _, d := range s.replies {
 			r := d.Request
-			if r == nil || r.Kind != dialect.Vote || !r.Accepted() || r.SentAt < j.outage.since ||
-				slices.Contains(voters[r.Term], d.From) {
+			if r == nil || r.Kind != dialect.Vote || !r.Accepted() || r.SentAt < since ||
+				slices.Contains(voters[r.Term], d.From) || !counts(d) {
 				continue
 			}
 			if voters[r.Term] = append(voters[r.Term],
@@ -65,18 +67,27 @@ func (j *Judge) unusedMajority() (first *Delivery, elections int) {
 	return first, elections
 }
 
+func (j *Judge) majorityVoteStep(d *Delivery) step {
+	return j.arrival(d, "%v gets %v's vote in term %d. With its own vote it has a "+
+		"majority, but it does not act as leader.", d.To, d.From, d.Request.Term)
+}
+
+func (j *Judge) majorityAckStep(d *Delivery, w offer) step {
+	return j.arrival(d, "%v gets %v's acknowledgement. A majority now "+
+		"has the entry with %d, but the write is not completed.", d.To, d.From, w.value)
+}
+
 func (j *Judge) reportNoLeaderInOutage() {
 	o, title := &j.outage, j.duringOutage("No leader is elected")
 	story := []step{j.outageStep()}
 	end := j.at(0, "After %s there is still no leader.", seconds(j.now-o.since))
-	if d, elections := j.unusedMajority(); d != nil {
+	if d, elections := j.unusedMajority(o.since, func(*Delivery) bool { return true }); d != nil {
 		if elections > 1 {
 			end.Text += textf(" In %d elections, a candidate has received a majority.", elections)
 		}
 		j.violation(&majorityElects, d.To, title, append(append(story,
 			j.blockedSteps(j.servers[d.To], dialect.Vote, d.At)...),
-			wrong(j.arrival(d, "%v gets %v's vote in term %d. With its own vote it has a "+
-				"majority, but it does not act as leader.", d.To, d.From, d.Request.Term)), end)...)
+			wrong(j.majorityVoteStep(d)), end)...)
 		return
 	}
 	for _, s := range j.reachableServers() {
@@ -126,8 +137,7 @@ func (j *Judge) reportNoCommitInOutage(w offer) {
 		"%v, the leader of term %d, takes the write %d.", w.server, w.term, w.value)}
 	story = append(story, j.blockedSteps(leader, dialect.Append, w.at+j.Timeout)...)
 	if d := j.majorityAck(leader, w); d != nil {
-		story = append(story, wrong(j.arrival(d, "%v gets %v's acknowledgement. A majority now "+
-			"has the entry with %d, but the write is not completed.", d.To, d.From, w.value)))
+		story = append(story, wrong(j.majorityAckStep(d, w)))
 	} else {
 		for _, s := range j.reachableServers() {
 			if s != leader {

@@ -137,6 +137,9 @@ func (j *Judge) Settled() bool {
 	return p.settled
 }
 
+// HasSettled reports whether the cluster has no faults, and was found to be settled since the last.
+func (j *Judge) HasSettled() bool { return !j.progress.faulty && j.progress.settled }
+
 // Commits reports whether a write has been committed since the last fault.
 func (j *Judge) Commits() bool { return j.progress.commit.server != 0 }
 

@@ -70,22 +70,18 @@ func (d *Delivery) isRoutine() bool {
 	return d.Kind == dialect.Append && len(d.Entries) == 0 && !d.Opaque && d.Accepted()
 }
 
-// repetitionSteps returns the steps that name a repetition. They show one of its last rounds, in
-// which the server that must change something is marked: the sender if the answer was one to act
-// on, and otherwise the receiver.
+// repetitionSteps returns the steps that name a repetition. They show its second round, in which
+// the server that must change something is marked: the sender if the answer was one to act on, and
+// otherwise the receiver.
 func (j *Judge) repetitionSteps(same []*Delivery) []step {
-	d := same[len(same)-2]     // the reply to the last request may still be in flight
-	if len(same) >= minStorm { // and in a storm, so may many others
-		d = same[len(same)*9/10]
-	}
-	sender := j.servers[d.From]
+	d := same[1]
 	request := j.arrival(d, "%s", j.repetitionText(same))
-	k := slices.IndexFunc(sender.replies, func(r *Delivery) bool { return r.Request == d })
+	reply := j.replyTo(d)
 	then := "sends the same request again"
 	switch {
 	case d.isRoutine():
 		return []step{request}
-	case k < 0:
+	case reply == nil:
 		return []step{wrong(request)}
 	case d.Kind == dialect.Vote && d.Term == same[0].Term:
 		then = "asks again in the same term"
@@ -94,7 +90,7 @@ func (j *Judge) repetitionSteps(same []*Delivery) []step {
 	case d.Kind == dialect.Vote || d.Kind == dialect.PreVote:
 		then = "starts another election"
 	}
-	return []step{request, wrong(j.arrival(sender.replies[k], "%v gets the reply, and later %s.",
+	return []step{request, wrong(j.arrival(reply, "%v gets the reply, and later %s.",
 		d.From, then))}
 }
 

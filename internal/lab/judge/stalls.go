@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
@@ -105,29 +106,52 @@ func (j *Judge) reportNoLeader() {
 	j.stall(&leaderElected, 0, "No leader is elected", append(story, end)...)
 }
 
-// deposingSteps returns the last round of endless elections: a leader is elected, and a server
+// firstDeposal returns the first leadership since the last fault that an election ended, the server
+// that started this election, and the leader's term. It returns nil if there is none.
+func (j *Judge) firstDeposal() (l *leadership, rival *server, term raft.Term) {
+	p := &j.progress
+	for _, term := range slices.Sorted(maps.Keys(j.leaders)) {
+		if l = j.leaders[term]; l.since < p.since {
+			continue
+		}
+		for _, s := range j.servers[1:] {
+			v := s.votes[term+1]
+			if v.candidate == s.id && v.at >= l.since &&
+				(rival == nil || v.at < rival.votes[term+1].at) {
+				rival = s
+			}
+		}
+		// A server may time out while the leader's first heartbeat is still on its way.
+		if rival != nil && rival.votes[term+1].at > l.since+maxLatency {
+			return l, rival, term
+		}
+		rival = nil
+	}
+	return nil, nil, 0
+}
+
+// lastAppend returns the last append of a leader's term that s received up to a time, or nil.
+func (s *server) lastAppend(l *leadership, term raft.Term, until raft.Time) *Delivery {
+	return s.latest(requiredPrefix{at: l.since}, func(d *Delivery) bool {
+		return d.Kind == dialect.Append && d.Term == term && d.At <= until
+	})
+}
+
+// deposingSteps returns the first round of endless elections: a leader is elected, and a server
 // starts the next election all the same.
 func (j *Judge) deposingSteps() []step {
-	for term := j.progress.term; term > j.progress.firstTerm; term-- {
-		l := j.leaders[term-1]
-		for _, s := range j.servers[1:] {
-			v := s.votes[term]
-			if l == nil || v.candidate != s.id || v.at < l.since {
-				continue
-			}
-			next := stepAt(v.at, s.id, "%v starts the election for term %d.", s.id, term)
-			if d := s.latest(requiredPrefix{at: l.since}, func(d *Delivery) bool {
-				return d.Kind == dialect.Append && d.Term == term-1 && d.At <= v.at
-			}); d != nil {
-				next.Text += textf(" It last heard from the leader %d ms ago.",
-					(v.at-d.At)/raft.Millisecond)
-			} else if s.id != l.id {
-				next.Text += " It has had no append from the leader."
-			}
-			return append(j.leaderSteps(term-1), wrong(next))
-		}
+	l, s, term := j.firstDeposal()
+	if l == nil {
+		return nil
 	}
-	return nil
+	at := s.votes[term+1].at
+	next := stepAt(at, s.id, "%v starts the election for term %d.", s.id, term+1)
+	if d := s.lastAppend(l, term, at); d != nil {
+		next.Text += textf(" It last heard from the leader %d ms ago.", (at-d.At)/raft.Millisecond)
+	} else if s.id != l.id {
+		next.Text += " It has had no append from the leader."
+	}
+	return append(j.leaderSteps(term), wrong(next))
 }
 
 func (j *Judge) reportNoCommit() {

@@ -178,8 +178,8 @@ var stories = map[string]struct {
 	}, `A write is never committed []
 		0 All servers start. No message is lost or delayed.
 		3 S1 takes the write 101.
-		13943 S1 sends the same append (after entry 4 of term 1) 140 times, and S2 rejects each.
-		> 13944 S1 gets the reply, and later sends the same request again.
+		106 S1 sends the same append (after entry 4 of term 1) 140 times, and S2 rejects each.
+		> 107 S1 gets the reply, and later sends the same request again.
 		14143 No append at all has reached S3.
 		14143 After 14.1 s, no server has applied it.`},
 }

@@ -1,0 +1,54 @@
+package decision
+
+import (
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/raftarium/raftarium/internal/lab/verdict"
+	"github.com/raftarium/raftarium/raft"
+)
+
+// stoppedHere is the effect of the line at which a program crashed, or was stopped by a limit.
+const stoppedHere = "stopped here"
+
+// ExplainCrash returns a copy of the story of a crash, in which the wrong step has the line of the
+// crash and the lines that led to it. The argument where is a location such as "raft.go:217".
+func (h *History) ExplainCrash(v *Violation, where string) []verdict.Step {
+	story := slices.Clone(v.Story)
+	k := slices.IndexFunc(story, func(s verdict.Step) bool { return s.Wrong })
+	colon := strings.LastIndexByte(where, ':')
+	if k < 0 || v.Source == nil || colon < 0 {
+		return story
+	}
+	file := where[:colon]
+	line, _ := strconv.Atoi(where[colon+1:])
+	x := h.newExplainer(v, story[k])
+	at := raft.Time(story[k].At) - 1 // the simulator crashes a server just after its last step
+	failed := x.latest(len(x.events), func(e *event) bool {
+		return e.statement != nil && e.at == at && path.Base(e.File) == path.Base(file) &&
+			e.Number <= line && line < e.nextLine
+	})
+	if failed != nil {
+		file = failed.File
+		x.follow(failed, 1, aboutAnything)
+		story = x.addLines(story)
+	}
+	if x.code.statement(file, line) == nil {
+		return story
+	}
+	// The location is more exact than the first line of its statement, and is known even if the
+	// recording has ended before it.
+	main := verdict.Line{File: file, Number: line, At: int64(at), Effect: stoppedHere, Main: true}
+	for i := range story {
+		story[i].Lines = slices.DeleteFunc(story[i].Lines, func(l verdict.Line) bool {
+			return l.File == file && l.Number == failed.Number
+		})
+		for j := range story[i].Lines {
+			story[i].Lines[j].Main = false
+		}
+	}
+	story[k].Lines = append(story[k].Lines, main)
+	return story
+}

@@ -1,0 +1,217 @@
+package judge
+
+// This file finds the moments of a stalled election at which a server did not do what would have
+// led to progress. They only explain a finding, and never cause one.
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/raftarium/raftarium/internal/lab/dialect"
+	"github.com/raftarium/raftarium/internal/lab/verdict"
+	"github.com/raftarium/raftarium/raft"
+)
+
+// Omission is a step at which a server may have left out an action that progress needs.
+type Omission struct {
+	Action Action
+	// Step says what the server's messages show. For StartElection it has no text, and its time is
+	// the start of the server's silence.
+	Step verdict.Step
+	// Until is the time at which a follower started an election, for SendHeartbeat.
+	Until raft.Time
+}
+
+// Action is something that a server must do for the cluster to make progress.
+type Action uint8
+
+// The values of Action.
+const (
+	StartElection  Action = iota + 1 // ask for votes after an election timeout
+	RaiseTerm                        // start each election in a new term
+	AskMajority                      // send the vote request to enough servers
+	VaryTimeout                      // time out at another moment than the other candidates
+	AdoptTerm                        // take over the higher term of a vote request
+	GrantVote                        // vote for a candidate
+	Lead                             // become leader after a majority has voted
+	KeepLeading                      // start no election as leader
+	ResetTimer                       // postpone the election after a heartbeat
+	AwaitHeartbeat                   // wait long enough for the next heartbeat
+	SendHeartbeat                    // send the next heartbeat in time
+	KeepTimer                        // leave the election timer alone when refusing a vote
+	AppendCommand                    // add a client's command to the leader's log
+	SendEntry                        // send a new entry to a follower
+	AcceptEntries                    // accept an append that matches the log
+	StoreEntries                     // add accepted entries to the log
+	Backtrack                        // send earlier entries after a rejection
+	Advance                          // send later entries after an acceptance
+	CommitEntry                      // commit and apply an entry that a majority has
+	AnnounceCommit                   // send the commit index to a follower
+	FollowCommit                     // commit and apply what the leader has committed
+)
+
+// minElectionTimeout is the silence after which a follower may reasonably start an election. If it
+// waits less, its timeout explains the election better than the leader's heartbeats do.
+const minElectionTimeout = 100 * raft.Millisecond
+
+// omissions returns the possible causes of a lack of progress, the likeliest first.
+func (j *Judge) omissions(f *Finding) []Omission {
+	since := j.progress.since
+	if len(j.outage.unreachable) > 0 {
+		since = j.outage.since
+	}
+	switch f.Rule.Check {
+	case leaderElected.Check:
+		return slices.Concat(j.unusedVotes(since), j.repeatedTerms(since), j.refusals(since),
+			j.silences(since), j.lostElections(since))
+	case termsSettle.Check:
+		return j.deposals()
+	case timerRuns.Check:
+		k := slices.IndexFunc(f.Story, func(s step) bool { return s.Wrong })
+		return []Omission{{Action: KeepTimer, Step: f.Story[max(k, 0)]}}
+	}
+	return j.replicationOmissions(since)
+}
+
+// voteRequests returns the vote requests that have arrived since the given time, in that order.
+func (j *Judge) voteRequests(since raft.Time) (all []*Delivery) {
+	for _, s := range j.reachableServers() {
+		all = append(all, receivedSince(s, since, dialect.Vote)...)
+	}
+	slices.SortStableFunc(all, func(a, b *Delivery) int { return cmp.Compare(a.At, b.At) })
+	return all
+}
+
+// replyTo returns the arrival of the reply to a request, or nil.
+func (j *Judge) replyTo(d *Delivery) *Delivery {
+	replies := j.servers[d.From].replies
+	if k := slices.IndexFunc(replies, func(r *Delivery) bool { return r.Request == d }); k >= 0 {
+		return replies[k]
+	}
+	return nil
+}
+
+// unusedVotes finds a candidate that has a majority of the votes in its term, and does not lead.
+func (j *Judge) unusedVotes(since raft.Time) []Omission {
+	d, _ := j.unusedMajority(since, func(d *Delivery) bool {
+		return j.leaders[d.Request.Term] == nil && d.floor.term <= d.Request.Term
+	})
+	if d == nil {
+		return nil
+	}
+	return []Omission{{Action: Lead, Step: j.majorityVoteStep(d)}}
+}
+
+// repeatedTerms finds a candidate that asks for votes in the same term until the end.
+func (j *Judge) repeatedTerms(since raft.Time) []Omission {
+	requests := j.voteRequests(since)
+	if len(requests) == 0 {
+		return nil
+	}
+	last := requests[len(requests)-1]
+	same := slices.DeleteFunc(requests, func(d *Delivery) bool {
+		return d.From != last.From || d.To != last.To || d.Term != last.Term
+	})
+	if len(same) < minRepetitions || last.At-same[0].At < j.Patience()/2 {
+		return nil
+	}
+	return []Omission{{Action: RaiseTerm, Step: stepAt(same[1].SentAt, last.From,
+		"%v asks for votes again, but still in term %d.", last.From, last.Term)}}
+}
+
+// refusals finds the first vote request that was not granted, although neither the voter's term,
+// nor an earlier vote, nor its log is known to forbid that.
+func (j *Judge) refusals(since raft.Time) []Omission {
+	for _, d := range j.voteRequests(since) {
+		s, reply := j.servers[d.To], j.replyTo(d)
+		_, voted := s.votes[d.Term]
+		if voted && s.votes[d.Term].at <= d.At || d.floor.term > d.Term || d.At == j.now ||
+			d.answered && d.answer != dialect.No || reply != nil && reply.Term > d.Term ||
+			s.mayBeAhead(d.Last) {
+			continue
+		}
+		o := Omission{Action: GrantVote, Step: j.arrival(d, "%v gets %v's vote request for term "+
+			"%d. It has not voted in that term, but does not grant the vote.", d.To, d.From, d.Term)}
+		if reply != nil && reply.Term < d.Term {
+			return []Omission{{Action: AdoptTerm, Step: o.Step}, o}
+		}
+		return []Omission{o}
+	}
+	return nil
+}
+
+// mayBeAhead reports whether the log of s may be more up to date than one that ends with last.
+func (s *server) mayBeAhead(last dialect.Mark) bool {
+	if v := s.votes[s.latestCampaign()]; v.hasLast && s.latestCampaign() > s.leaderTerm {
+		return lessUpToDate(last, v.last)
+	}
+	for term, index := range s.upperBound {
+		if lessUpToDate(last, dialect.Mark{Index: index, Term: term}) {
+			return true
+		}
+	}
+	return s.mayAnything
+}
+
+// silences lists the servers that have sent no request for a long time.
+func (j *Judge) silences(since raft.Time) (all []Omission) {
+	for _, s := range j.reachableServers() {
+		if from := max(since, s.requestedAt+1); j.now-from > j.Patience()/2 {
+			all = append(all, Omission{Action: StartElection,
+				Step: step{At: int64(from), Server: uint32(s.id)}})
+		}
+	}
+	return all
+}
+
+// lostElections explains elections in which no request is refused without a reason. Either the
+// candidates keep starting them at the same time, or they ask too few servers.
+func (j *Judge) lostElections(since raft.Time) []Omission {
+	requests := j.voteRequests(since)
+	if len(requests) == 0 {
+		return nil
+	}
+	d := requests[0]
+	o := Omission{Step: stepAt(d.SentAt, d.From, "%v starts the election for term %d.", d.From,
+		d.Term)}
+	asked := map[raft.NodeID]bool{}
+	for _, r := range requests {
+		if r.From == d.From {
+			asked[r.To] = true
+		}
+	}
+	last := requests[len(requests)-1]
+	switch rival := j.servers[last.To].votes[last.Term]; {
+	case len(asked)+1 < j.majority():
+		o.Action = AskMajority
+	case rival.candidate == last.To:
+		o.Action = VaryTimeout
+	default:
+		return nil
+	}
+	return []Omission{o}
+}
+
+// deposals explains the election that ended the first leadership.
+func (j *Judge) deposals() []Omission {
+	l, s, term := j.firstDeposal()
+	if l == nil {
+		return nil
+	}
+	at := s.votes[term+1].at
+	if s.id == l.id {
+		return []Omission{{Action: KeepLeading,
+			Step: stepAt(at, s.id, "%v starts the election for term %d.", s.id, term+1)}}
+	}
+	d := s.lastAppend(l, term, at)
+	if d == nil {
+		return []Omission{{Action: SendHeartbeat, Step: j.leaderSteps(term)[0], Until: at}}
+	}
+	all := []Omission{{Action: ResetTimer, Step: j.Arrival(d)}}
+	if at-d.At < minElectionTimeout {
+		all = append(all, Omission{Action: AwaitHeartbeat, Step: j.Arrival(d)})
+	}
+	return append(all, Omission{Action: SendHeartbeat, Until: at, Step: stepAt(d.SentAt, l.id,
+		"%v sends %s to %v. No further one arrives before the next election.", l.id,
+		j.describe(d.Message), s.id)})
+}
