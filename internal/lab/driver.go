@@ -192,7 +192,7 @@ func (d *driver) commit(at raft.NodeID, n int) {
 }
 
 func (d *driver) read(at raft.NodeID) {
-	if d.Replicates && !d.isCourse() {
+	if d.Replicates && d.hasReads() {
 		d.command(trace.Command{Kind: trace.CommandRead, Node: at, Key: key})
 	}
 }
@@ -338,6 +338,8 @@ func (d *driver) awaitRecovery() {
 		d.await(d.timeout, func(ev *trace.Event) bool {
 			return ev.Body.Kind() == trace.KindReturned
 		})
+	} else if d.Replicates && d.hasReads() {
+		d.awaitRead()
 	}
 }
 

@@ -75,6 +75,7 @@ func (l *Lab) newRun(seed uint64, nodes int) Run {
 
 func (l *Lab) isCourse() bool   { return l.Program.Info().Interface == step.Course }
 func (l *Lab) isRealTime() bool { return l.Program.Info().RealTime }
+func (l *Lab) hasReads() bool   { return !l.isCourse() || l.Program.Info().Reads }
 
 // cluster is a run in progress.
 type cluster struct {

@@ -73,6 +73,9 @@ func (t *retrier) recovered(c *cluster, r *Run) func() bool {
 	}
 	return func() bool {
 		j := c.session.Judge
+		if t.want.Check == judge.ReadsAnswered.Check {
+			return c.Now() > lastChange && j.AnswersReads()
+		}
 		return t.want.Kind == verdict.Liveness && c.Now() > lastChange &&
 			(j.Recovered() || j.MajorityCommits() || !t.needsWrite() && j.HasSettled())
 	}

@@ -6,6 +6,7 @@ package lab
 import (
 	"slices"
 
+	"github.com/raftarium/raftarium/internal/lab/judge"
 	"github.com/raftarium/raftarium/internal/lab/verdict"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/sim"
@@ -14,7 +15,8 @@ import (
 
 // needsWrite reports whether only a run with a client's write can violate the wanted rule.
 func (t *retrier) needsWrite() bool {
-	return t.want.Check == "entriesCommit" || t.want.Check == "logsConverge"
+	return t.want.Check == "entriesCommit" || t.want.Check == "logsConverge" ||
+		t.want.Check == judge.ReadsAnswered.Check
 }
 
 func writesOf(r *Run) []sim.Action {
@@ -24,7 +26,7 @@ func writesOf(r *Run) []sim.Action {
 }
 
 // simplifyStall replaces a run without progress by a simpler one that violates the same rule. It
-// reports whether the result has no faults and at most one write, so that it cannot be shrunk.
+// reports whether the result has no faults and only the requests that the rule needs.
 func (t *retrier) simplifyStall(o *Outcome) bool {
 	if t.want.Kind != verdict.Liveness {
 		return false
@@ -36,10 +38,16 @@ func (t *retrier) simplifyStall(o *Outcome) bool {
 			simplest[0].At, simplest[0].Command.Node = at, 0 // the client finds the leader
 		}
 	}
+	for i := 0; i < judge.MinReads && t.want.Check == judge.ReadsAnswered.Check; i++ {
+		simplest = append(simplest, sim.Action{
+			Position: trace.Position{At: raft.Time(3+i) * t.Timeout},
+			Command:  trace.Command{Kind: trace.CommandRead, Key: key}})
+	}
 	if t.tryActions(o, simplest) {
 		return true
 	}
-	// While the lab waits for the cluster to recover, it keeps sending writes. One usually suffices.
+	// While the lab waits for the cluster to recover, it keeps sending writes. One usually
+	// suffices.
 	actions, end := o.Run.Actions, len(o.Run.Actions)
 	for end > 0 && actions[end-1].Command.Kind == trace.CommandPropose {
 		end--

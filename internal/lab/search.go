@@ -39,7 +39,7 @@ type Outcome struct {
 func (l *Lab) usableTraps() []trap {
 	has := atStart | slowFailures
 	for need, ok := range map[needs]bool{needsLog: l.Replicates, needsDisk: l.Persists,
-		needsSnapshots: l.Snapshots, needsReads: !l.isCourse(),
+		needsSnapshots: l.Snapshots, needsReads: l.hasReads(), needsForwarding: !l.isCourse(),
 		needsPauses: len(l.points) > 0} {
 		if ok {
 			has |= need

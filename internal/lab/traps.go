@@ -23,6 +23,7 @@ const (
 	needsDisk
 	needsSnapshots
 	needsReads
+	needsForwarding // any server takes a client's request, and may forward it to the leader
 	needsPauses
 	// atStart is not a feature: it makes the script start before the first leader is elected.
 	atStart
@@ -56,8 +57,9 @@ var traps = []trap{
 	{"frequent elections", 0, 3, frequentElections},
 	{"several lost appends in a row", needsLog, 3, lostAppends},
 	{"a candidate whose log was truncated", needsLog, 3, truncatedCandidate},
-	{"a forwarded write whose result is lost", needsLog | needsReads, 3, lostResult},
-	{"a read's reply from before a restart", needsLog | needsReads | needsDisk, 3, oldReadReply},
+	{"a forwarded write whose result is lost", needsLog | needsForwarding, 3, lostResult},
+	{"a read's reply from before a restart", needsLog | needsForwarding | needsDisk, 3,
+		oldReadReply},
 	{"appends of two leaders at once", needsLog | needsDisk, 5, twoLeadersAtOnce},
 	{"a leader that stays unreachable", slowFailures, 3, unreachableLeader},
 	{"a follower that stays unreachable", needsLog | slowFailures, 3, unreachableFollower},

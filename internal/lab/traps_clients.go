@@ -7,6 +7,17 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
+// awaitRead sends reads to the leader of a cluster that has recovered, until one is answered or the
+// judge's liveness timeout has expired.
+func (d *driver) awaitRead() {
+	j := d.session.Judge
+	for limit := d.Now() + 2*j.Patience(); !d.stopped() && j.Recovered() && !j.AnswersReads() &&
+		d.Now() < limit; {
+		d.read(d.leader())
+		d.runUntil(2*d.timeout, j.AnswersReads)
+	}
+}
+
 // staleRead sends reads to a leader that has been deposed. It does not force an election, because
 // that advances a server's clock, which would break a correct program that uses lease reads.
 func staleRead(d *driver, old raft.NodeID) {

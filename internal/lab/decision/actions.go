@@ -81,3 +81,15 @@ var (
 	applying = &action{missing: "ends without applying the entry",
 		statement: pattern(`apply\w*(?:\(| *<-)`), function: pattern(`appl|commit`)}
 )
+
+// The actions of snapshots and reads.
+var (
+	installingSnapshot = &action{missing: "ends without applying the snapshot",
+		statement: pattern(`applysnapshot\(|snapshotvalid|apply\w* *<-`),
+		function:  pattern(`install`)}
+	resettingLog = &action{missing: storingEntries.missing,
+		statement: pattern(`\.log` + assigns + `|compact\w*\(`), function: pattern(`install`)}
+	answeringRead = &action{missing: "ends without answering the read",
+		statement: pattern(`answerread\(`), function: pattern(`reads?$`)}
+	refusesRead = call{pattern(`this\.refuseread\(`)}
+)

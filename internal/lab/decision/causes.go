@@ -65,6 +65,9 @@ func (x *explainer) findCauses() {
 		x.appliedOutOfOrder()
 	case "snapshotsTrue":
 		x.wrongSnapshot()
+	case "linearizable":
+		x.focus = x.marked
+		x.follow(x.sender("read"), 1, aboutAnything)
 	}
 	if x.focus = x.marked; len(x.scores) == 0 {
 		x.follow(x.during(func(e *event) bool { return e.statement != nil && len(e.Changes) > 0 }),

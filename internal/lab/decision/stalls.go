@@ -104,6 +104,14 @@ func (x *explainer) examine(o judge.Omission) {
 		x.noCommit()
 	case judge.FollowCommit:
 		x.notApplied(followingCommit)
+	case judge.InstallSnapshot:
+		x.omitted(installingSnapshot)
+	case judge.ResetLog:
+		if x.tracks(Log) && x.during(x.changes(Log)) == nil {
+			x.omitted(resettingLog)
+		}
+	case judge.AnswerRead:
+		x.noAnswer()
 	}
 }
 
@@ -118,7 +126,9 @@ func (x *explainer) moveTo(e *event, text string) {
 // shows nothing.
 func (x *explainer) tracks(role Role) bool {
 	return slices.ContainsFunc(x.events, func(e *event) bool {
-		return slices.ContainsFunc(e.Changes, func(c step.Change) bool { return x.roleOf(c) == role })
+		return slices.ContainsFunc(e.Changes, func(c step.Change) bool {
+			return x.roleOf(c) == role
+		})
 	})
 }
 
@@ -174,6 +184,28 @@ func (x *explainer) noCommit() {
 		return
 	}
 	x.notApplied(committing)
+}
+
+// noAnswer explains a read that is refused or never answered. A leader usually answers in a later
+// step, so the first step in which it looks at its reads again is preferred.
+func (x *explainer) noAnswer() {
+	refusal := x.earliest(x.start(), len(x.events), refusesRead.ran)
+	later := x.earliest(x.end(), len(x.events), func(e *event) bool {
+		return e.statement != nil && answeringRead.function.MatchString(e.function.name) &&
+			e.function.name != "onread"
+	})
+	switch {
+	case refusal != nil:
+		if refusal.index >= x.end() {
+			x.moveTo(refusal, "refuses the read.")
+		}
+		x.follow(refusal, 1, aboutAnything)
+	case later != nil && x.during(func(e *event) bool { return len(e.Changes) > 0 }) != nil:
+		x.moveTo(later, "still does not answer the read.")
+		fallthrough
+	default:
+		x.omitted(answeringRead)
+	}
 }
 
 // notApplied explains a server that does not apply a committed entry: either its commit index does

@@ -23,8 +23,10 @@ const initClient = "c0"
 type clients struct {
 	byName  map[string]*request
 	byValue map[int64]*request
-	keys    []string         // the program sees each key as its index in this slice
-	latest  map[string]int64 // last acknowledged value of each key
+	// the reads of a program with the Course interface; IDs count from 1
+	courseReads []*request
+	keys        []string         // the program sees each key as its index in this slice
+	latest      map[string]int64 // last acknowledged value of each key
 	// lastSpareValue is the last number that was generated for a write whose own text was not
 	// usable as a unique numeric value.
 	lastSpareValue int64
@@ -44,7 +46,7 @@ type request struct {
 	cas      bool
 	finished bool
 	refused  bool
-	response response // set only in Maelstrom's protocol
+	response response // set for a refusal, and for any response in Maelstrom's protocol
 	done     bool     // some server has applied or acknowledged the write
 }
 
@@ -77,6 +79,8 @@ func (e *server) request(in *raft.Input) {
 		e.sendKV(r)
 	case r.value != 0:
 		e.enqueue(step.Service, step.CourseBody{Type: step.CourseStart, Command: r.value})
+	case e.Program.Info().Reads:
+		e.sendRead(r)
 	default: // the Raft API of the MIT lab has no reads
 		r.finish(raft.OutcomeRefused, raft.WhyNone, machine.Result{})
 	}
@@ -212,6 +216,7 @@ func (e *server) fromService(line []byte) {
 		e.inferred.state(term, b.Leader)
 	case step.CourseStarted:
 		if !b.Leader {
+			r.response = response{e.id, e.now}
 			r.finish(raft.OutcomeRefused, raft.WhyNotLeader, machine.Result{})
 		} else if b.Index > 0 {
 			e.Judge.Offered(e.id, b.Command)
@@ -230,6 +235,8 @@ func (e *server) fromService(line []byte) {
 		e.Snapshots = e.Snapshots || b.Holds > 0
 		e.Judge.SavedSnapshot(e.id, b.Holds)
 		e.ChangesSnapshots = e.ChangesSnapshots || b.Holds < 0
+	case step.CourseReadAnswered, step.CourseReadRefused:
+		e.finishRead(b)
 	case step.CourseNote:
 		e.note(b.Note)
 	}

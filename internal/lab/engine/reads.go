@@ -4,15 +4,54 @@ import (
 	"fmt"
 
 	"github.com/raftarium/raftarium/internal/lab/judge"
+	"github.com/raftarium/raftarium/internal/lab/step"
 	"github.com/raftarium/raftarium/internal/lab/verdict"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/check/told"
+	"github.com/raftarium/raftarium/raft/machine"
 )
 
 // response records which server answered a client's request, and when.
 type response struct {
 	server raft.NodeID
 	at     raft.Time
+}
+
+// sendRead queues a read for a program with the Course interface.
+func (e *server) sendRead(r *request) {
+	c := &e.clients
+	c.courseReads = append(c.courseReads, r)
+	e.Judge.ReadOffered(e.id)
+	e.enqueue(step.Service, step.CourseBody{Type: step.CourseRead,
+		MsgID: int64(len(c.courseReads))})
+}
+
+// finishRead handles the response of a program with the Course interface to a read. The value is
+// that of the last write to the key that the server has applied.
+func (e *server) finishRead(b *step.CourseBody) {
+	c := &e.clients
+	if b.MsgID < 1 || b.MsgID > int64(len(c.courseReads)) {
+		return
+	}
+	r := c.courseReads[b.MsgID-1]
+	if r.server != e || r.finished {
+		return
+	}
+	answered := b.Type == step.CourseReadAnswered
+	if e.Judge.ReadFinished(e.id, answered); !answered {
+		r.finish(raft.OutcomeRefused, raft.WhyNotLeader, machine.Result{})
+		return
+	}
+	c.lastReader, c.lastRead = response{e.id, e.now}, nil
+	var result machine.Result
+	for value := range e.Judge.Contents(e.id) {
+		if w := c.byValue[value]; w != nil && w.command.Key == r.command.Key {
+			c.lastRead, result = w, machine.Result{Found: true, Value: w.command.Value}
+			break
+		}
+	}
+	c.lastReadFound = result.Found
+	r.finish(raft.OutcomeOK, raft.WhyNone, result)
 }
 
 // reportRead reports that the latest read, whose result has reached its client now, is not

@@ -109,7 +109,7 @@ func NewSession(cfg Config, cluster *sim.Config) *Session {
 	s.outages.cut = map[fault]bool{}
 	s.Judge = judge.New(judge.Config{Dialect: cfg.Dialect, Servers: cluster.Nodes,
 		Applies: s.course, Timeout: cfg.Timeout})
-	if !s.course {
+	if !s.course || cfg.Program.Info().Reads {
 		s.reads = told.NewJudge(false)
 	}
 	cluster.Engine, cluster.EngineName = s.start, trace.LabEngine

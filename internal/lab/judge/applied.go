@@ -51,6 +51,7 @@ func (j *Judge) Applied(id raft.NodeID, index, value int64) {
 	}
 	if !seen {
 		j.applied[index] = firstApply{id, j.now, value}
+		j.highestApplied = max(j.highestApplied, index)
 	}
 	s.service = service{index: index, at: j.now, how: how, applies: true}
 	j.done(id, value, index)

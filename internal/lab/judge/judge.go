@@ -108,6 +108,8 @@ type Judge struct {
 	finding   *Finding
 	suspect   raft.NodeID
 
+	highestApplied int64 // the highest key of applied
+
 	outage         outage
 	blocked        []blockedCall
 	disturbedUntil raft.Time // until when the lab interferes with messages or threads

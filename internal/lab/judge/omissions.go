@@ -27,27 +27,30 @@ type Action uint8
 
 // The values of Action.
 const (
-	StartElection  Action = iota + 1 // ask for votes after an election timeout
-	RaiseTerm                        // start each election in a new term
-	AskMajority                      // send the vote request to enough servers
-	VaryTimeout                      // time out at another moment than the other candidates
-	AdoptTerm                        // take over the higher term of a vote request
-	GrantVote                        // vote for a candidate
-	Lead                             // become leader after a majority has voted
-	KeepLeading                      // start no election as leader
-	ResetTimer                       // postpone the election after a heartbeat
-	AwaitHeartbeat                   // wait long enough for the next heartbeat
-	SendHeartbeat                    // send the next heartbeat in time
-	KeepTimer                        // leave the election timer alone when refusing a vote
-	AppendCommand                    // add a client's command to the leader's log
-	SendEntry                        // send a new entry to a follower
-	AcceptEntries                    // accept an append that matches the log
-	StoreEntries                     // add accepted entries to the log
-	Backtrack                        // send earlier entries after a rejection
-	Advance                          // send later entries after an acceptance
-	CommitEntry                      // commit and apply an entry that a majority has
-	AnnounceCommit                   // send the commit index to a follower
-	FollowCommit                     // commit and apply what the leader has committed
+	StartElection   Action = iota + 1 // ask for votes after an election timeout
+	RaiseTerm                         // start each election in a new term
+	AskMajority                       // send the vote request to enough servers
+	VaryTimeout                       // time out at another moment than the other candidates
+	AdoptTerm                         // take over the higher term of a vote request
+	GrantVote                         // vote for a candidate
+	Lead                              // become leader after a majority has voted
+	KeepLeading                       // start no election as leader
+	ResetTimer                        // postpone the election after a heartbeat
+	AwaitHeartbeat                    // wait long enough for the next heartbeat
+	SendHeartbeat                     // send the next heartbeat in time
+	KeepTimer                         // leave the election timer alone when refusing a vote
+	AppendCommand                     // add a client's command to the leader's log
+	SendEntry                         // send a new entry to a follower
+	AcceptEntries                     // accept an append that matches the log
+	StoreEntries                      // add accepted entries to the log
+	Backtrack                         // send earlier entries after a rejection
+	Advance                           // send later entries after an acceptance
+	CommitEntry                       // commit and apply an entry that a majority has
+	AnnounceCommit                    // send the commit index to a follower
+	FollowCommit                      // commit and apply what the leader has committed
+	InstallSnapshot                   // load a leader's snapshot into the state machine
+	ResetLog                          // make the log continue after an installed snapshot
+	AnswerRead                        // answer a client's read
 )
 
 // minElectionTimeout is the silence after which a follower may reasonably start an election. If it
@@ -60,6 +63,7 @@ func (j *Judge) omissions(f *Finding) []Omission {
 	if len(j.outage.unreachable) > 0 {
 		since = j.outage.since
 	}
+	marked := f.Story[max(slices.IndexFunc(f.Story, func(s step) bool { return s.Wrong }), 0)]
 	switch f.Rule.Check {
 	case leaderElected.Check:
 		return slices.Concat(j.unusedVotes(since), j.repeatedTerms(since), j.refusals(since),
@@ -67,8 +71,9 @@ func (j *Judge) omissions(f *Finding) []Omission {
 	case termsSettle.Check:
 		return j.deposals()
 	case timerRuns.Check:
-		k := slices.IndexFunc(f.Story, func(s step) bool { return s.Wrong })
-		return []Omission{{Action: KeepTimer, Step: f.Story[max(k, 0)]}}
+		return []Omission{{Action: KeepTimer, Step: marked}}
+	case ReadsAnswered.Check:
+		return []Omission{{Action: AnswerRead, Step: marked}}
 	}
 	return j.replicationOmissions(since)
 }
@@ -131,7 +136,8 @@ func (j *Judge) refusals(since raft.Time) []Omission {
 			continue
 		}
 		o := Omission{Action: GrantVote, Step: j.arrival(d, "%v gets %v's vote request for term "+
-			"%d. It has not voted in that term, but does not grant the vote.", d.To, d.From, d.Term)}
+			"%d. It has not voted in that term, but does not grant the vote.", d.To, d.From,
+			d.Term)}
 		if reply != nil && reply.Term < d.Term {
 			return []Omission{{Action: AdoptTerm, Step: o.Step}, o}
 		}

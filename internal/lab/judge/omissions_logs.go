@@ -61,7 +61,7 @@ func (j *Judge) followerOmissions(s *server, w offer, since raft.Time) (all []Om
 	if slices.ContainsFunc(requests, func(d *Delivery) bool { return d.delivers(w.value) }) {
 		return nil
 	}
-	all = j.storeOmissions(s)
+	all = append(j.snapshotOmissions(s), j.storeOmissions(s)...)
 	if same := repetition(withoutRoutine(requests)); same != nil {
 		steps := j.repetitionSteps(same)
 		o := Omission{Action: AcceptEntries, Step: steps[len(steps)-1]}
@@ -88,6 +88,24 @@ func (j *Judge) sendOmission(d *Delivery) Omission {
 		j.describe(d.Message), d.To)}
 }
 
+// snapshotOmissions returns the first snapshot that s received from the current leader, and whose
+// entries its state machine still lacks. If there is none, it returns the last one that s
+// installed, after which its log may not have the snapshot's last entry.
+func (j *Judge) snapshotOmissions(s *server) []Omission {
+	for _, d := range s.requests {
+		if j.Applies && d.Kind == dialect.Snapshot && d.Term == j.progress.term &&
+			d.At >= s.bootedAt && int64(d.Last.Index) > s.service.index {
+			return []Omission{{Action: InstallSnapshot, Step: j.Arrival(d)}}
+		}
+	}
+	if d := s.latest(requiredPrefix{at: s.bootedAt}, func(d *Delivery) bool {
+		return d.Kind == dialect.Snapshot && d.At == s.installed.at
+	}); d != nil && s.service.index == int64(d.Last.Index) {
+		return []Omission{{Action: ResetLog, Step: j.Arrival(d)}}
+	}
+	return nil
+}
+
 // storeOmissions returns the first append with entries that s accepted, which had to change its
 // log. Only the server's variables can show whether it did.
 func (j *Judge) storeOmissions(s *server) []Omission {
@@ -107,7 +125,7 @@ func (j *Judge) storeOmissions(s *server) []Omission {
 // commitOmissions returns the possible reasons why a follower does not apply the committed write w,
 // which it has accepted.
 func (j *Judge) commitOmissions(s *server, w offer) []Omission {
-	all := j.storeOmissions(s)
+	all := append(j.snapshotOmissions(s), j.storeOmissions(s)...)
 	place, known := j.History.Place(w.value)
 	later := slices.DeleteFunc(receivedSince(s, j.progress.commit.at, dialect.Append),
 		func(d *Delivery) bool { return d.SentAt <= j.progress.commit.at })
@@ -118,9 +136,10 @@ func (j *Judge) commitOmissions(s *server, w offer) []Omission {
 	for _, d := range later {
 		announced = announced || d.Commit >= place.Index
 		if d.Commit >= place.Index && d.End().Index >= place.Index && d.Accepted() {
-			return append(all, Omission{Action: FollowCommit, Step: j.arrival(d, "%v has entry %d, "+
-				"and learns from %v that it is committed, but does not apply it.", s.id,
-				place.Index, d.From)})
+			return append(all, Omission{Action: FollowCommit,
+				Step: j.arrival(d, "%v has entry %d, "+
+					"and learns from %v that it is committed, but does not apply it.", s.id,
+					place.Index, d.From)})
 		}
 	}
 	if same := repetition(withoutRoutine(later)); same != nil && same[0].answer == dialect.No {

@@ -32,6 +32,8 @@ type progress struct {
 	// them as committed until it has committed an entry of its own term.
 	commit firstApply
 	index  int64 // applied index of commit
+
+	reads reads
 }
 
 // offer is a client write that a leader has accepted.
@@ -179,5 +181,7 @@ func (j *Judge) CheckProgress() {
 		j.reportNoCommit()
 	case j.Commits() && s != nil && late(p.commit.at):
 		j.reportStraggler(s)
+	case j.Recovered():
+		j.checkReads()
 	}
 }

@@ -104,6 +104,10 @@ var Linearizable = safety("linearizable", "8", "read-without-round",
 var TrueRefusal = safety("oneOutcome", "8", "refused-and-done",
 	"A server reports a definite failure only for a write that can never be committed.")
 
+// ReadsAnswered is the rule that a cluster without faults answers reads.
+var ReadsAnswered = liveness("requestsAnswered", "8",
+	"When all servers run and can reach each other, the leader answers reads.")
+
 // The liveness rules.
 var (
 	leaderElected = liveness("leaderElected", "5.2",

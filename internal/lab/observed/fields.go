@@ -106,6 +106,12 @@ func (l *logLayout) bounds(s *variables.Set) (bounds, bool) {
 		base++
 	}
 	base = max(base, 0)
+	// A program may delete entries by setting them to null, so that the others keep their places.
+	// The element after such a gap stands for the last entry of the snapshot.
+	for index := base + 1; s.Value(l.element(bounds{first: first}, raft.Index(index))) == "null"; {
+		index++
+		base = min(index, first+int64(length)-1)
+	}
 	return bounds{first, raft.Index(base), raft.Index(max(first+int64(length)-1, base))},
 		ok && l.name != "" && length < variables.MaxVariables
 }

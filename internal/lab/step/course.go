@@ -21,6 +21,9 @@ const (
 	// CourseFail makes the labrpc Call with the request ID MsgID return false. The harness never
 	// times out a Call by itself.
 	CourseFail = "fail"
+	// CourseRead is a client's read, which MsgID identifies. Only a program with Info.Reads
+	// receives it. It responds, in any later step, with CourseReadAnswered or CourseReadRefused.
+	CourseRead = "read"
 )
 
 // The types of CourseBody that the harness sends.
@@ -45,6 +48,11 @@ const (
 	// CourseSnapshotSaved is sent when the program persists a new snapshot. The Holds field is the
 	// last index encoded in the snapshot, 0 if the snapshot is empty, or -1 if it is invalid.
 	CourseSnapshotSaved = "snapshotSaved"
+	// CourseReadAnswered answers the read MsgID from the state machine. The lab computes the value
+	// from the entries and snapshots that the server has reported as applied so far.
+	CourseReadAnswered = "readAnswered"
+	// CourseReadRefused tells the client of the read MsgID to ask another server.
+	CourseReadRefused = "readRefused"
 	// CourseNote carries a Note.
 	CourseNote = "note"
 )

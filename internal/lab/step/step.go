@@ -38,6 +38,8 @@ type Info struct {
 	Mode      string // how it is run, such as "as a WASI module in virtual time"
 	// RealTime is true if the program uses the real clock, so that its runs cannot be repeated.
 	RealTime bool
+	// Reads is true if a program with the Course interface handles CourseRead.
+	Reads bool
 	// Native is true if the program runs with the user's rights, and not in a sandbox.
 	Native bool
 	// ThreadNoun is the language's word for a thread, such as "goroutine". It is empty unless the
