@@ -33,6 +33,7 @@ type Lab struct {
 	nodes        int          // cluster size; 0 chooses a size for each seed
 	points       []pausePoint // empty if no thread can be paused
 	shrinkBudget int          // the constant of that name, except in tests
+	exercise     *Exercise    // nil unless Options has one
 }
 
 // Profile describes the features of a program, as detected in the trial run.
@@ -93,6 +94,9 @@ type cluster struct {
 func (l *Lab) start(r *Run, cfg engine.Config) (*cluster, error) {
 	cfg.Program, cfg.Dialect, cfg.Timeout = l.Program, l.Dialect, l.Timeout
 	cfg.SnapshotEvery, cfg.SlowFailures = r.snapshotEvery, r.slowFailures
+	if l.exercise != nil {
+		cfg.Strict, cfg.NeedsNoVotes = true, l.exercise.NeedsNoVotes
+	}
 	simulation := r.Config
 	session := engine.NewSession(cfg, &simulation)
 	c, err := sim.New(simulation)

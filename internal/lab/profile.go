@@ -17,6 +17,8 @@ import (
 type Options struct {
 	Nodes   int             // cluster size; 0 chooses 3 or 5 for each seed
 	Mapping dialect.Mapping // overrides the recognised message formats; may be nil
+	// Exercise, if set, states what the program must do, whatever its trial run shows.
+	Exercise *Exercise
 }
 
 const (
@@ -42,7 +44,8 @@ type trial struct {
 // New performs the trial run of a program, and returns a Lab that tests the program.
 func New(ctx context.Context, program step.Program, opt Options) (*Lab, error) {
 	l := &Lab{Program: program, nodes: opt.Nodes, shrinkBudget: shrinkBudget,
-		Profile: Profile{Dialect: &dialect.Dialect{Mapping: opt.Mapping}, Timeout: raft.Second}}
+		exercise: opt.Exercise,
+		Profile:  Profile{Dialect: &dialect.Dialect{Mapping: opt.Mapping}, Timeout: raft.Second}}
 	t, err := l.runTrial(ctx)
 	if err != nil {
 		return nil, err
@@ -69,6 +72,9 @@ func New(ctx context.Context, program step.Program, opt Options) (*Lab, error) {
 	l.noRestarts, l.Warnings = noted(seen, step.NoteNoRestarts), warnings(seen)
 	if guess := noted(seen, step.NoteGuessed); guess != "" {
 		l.Warnings = append(l.Warnings, guess+".")
+	}
+	if err := l.require(); err != nil {
+		return nil, err
 	}
 	if err := l.findFields(ctx); err != nil {
 		return nil, err
@@ -134,8 +140,11 @@ func (t *trial) play() {
 	t.phase = dialect.Campaign
 	d.isolate(lagging)
 	from := d.Now()
-	if d.await(firstElection, sends(lagging, 0, trace.ClassVote, trace.ClassPreVote,
-		trace.ClassOther)) != nil {
+	timedOut := []trace.Class{trace.ClassVote, trace.ClassPreVote, trace.ClassOther}
+	if d.exercise != nil && d.exercise.NeedsNoVotes {
+		timedOut = append(timedOut, appends...)
+	}
+	if d.await(firstElection, sends(lagging, 0, timedOut...)) != nil {
 		d.timeout = max(d.timeout, d.Now()-from)
 	}
 	t.phase = dialect.Disturbed

@@ -34,6 +34,8 @@ func (l *Lab) Recheck(ctx context.Context, earlier *Failure) (Recheck, error) {
 	switch {
 	case err != nil || ctx.Err() != nil:
 		return Recheck{}, err
+	case l.isPending(c.finding()):
+		return Recheck{Passes: true}, nil // the seed has passed, and the shrunk run shows nothing
 	case c.finding() == nil:
 		return Recheck{Passes: !c.session.OverBudget()}, nil
 	}

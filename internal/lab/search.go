@@ -45,7 +45,11 @@ func (l *Lab) usableTraps() []trap {
 			has |= need
 		}
 	}
-	return slices.DeleteFunc(slices.Clone(traps), func(t trap) bool {
+	all := slices.Clone(traps)
+	if l.exercise != nil {
+		all = append(all, exerciseTraps...)
+	}
+	return slices.DeleteFunc(all, func(t trap) bool {
 		return t.needs&^has != 0 || l.nodes != 0 && t.nodes > max(l.nodes, 3)
 	})
 }
@@ -80,10 +84,18 @@ func (l *Lab) plan(seed uint64) (Run, []trap) {
 // Try runs the simulation of one seed. If ctx is cancelled first, the outcome is incomplete and
 // must be ignored.
 func (l *Lab) Try(ctx context.Context, seed uint64) (*Outcome, error) {
-	run, chosen := l.plan(seed)
-	if seed == trialSeed {
-		run, chosen = l.newTrialRun(cmp.Or(l.nodes, 3)), nil
+	switch {
+	case l.hasScripts():
+		return l.tryScript(ctx, seed)
+	case seed == trialSeed:
+		return l.try(ctx, seed, l.newTrialRun(cmp.Or(l.nodes, 3)), nil)
 	}
+	run, chosen := l.plan(seed)
+	return l.try(ctx, seed, run, chosen)
+}
+
+// try plays the chosen fault scripts in a run, or the trial run's script if there are none.
+func (l *Lab) try(ctx context.Context, seed uint64, run Run, chosen []trap) (*Outcome, error) {
 	o, cfg := &Outcome{Seed: seed}, engine.Config{}
 	if l.isRealTime() {
 		cfg.Print = func(p verdict.Print) { o.prints = keepRecent(o.prints, p) }
@@ -98,7 +110,7 @@ func (l *Lab) Try(ctx context.Context, seed uint64) (*Outcome, error) {
 		c.observe = func(ev *trace.Event) { o.events = append(o.events, markInferred(ev)) }
 	}
 	d := l.newDriver(ctx, c, &run)
-	if seed == trialSeed {
+	if len(chosen) == 0 {
 		o.Traps = []string{"a change of leader"}
 		(&trial{driver: d}).play()
 	}

@@ -53,6 +53,14 @@ func divergingLogs(d *driver, old raft.NodeID) {
 // figure8 reproduces Figure 8 of the paper: a re-elected leader replicates an entry from its
 // earlier term, and receives no new write.
 func figure8(d *driver, leader raft.NodeID) {
+	if reelectWithEntries(d, leader) {
+		d.wait(d.timeout)
+	}
+}
+
+// reelectWithEntries gives a leader entries that it cannot replicate, and has it elected again by a
+// bare majority. It reports whether that succeeded.
+func reelectWithEntries(d *driver, leader raft.NodeID) bool {
 	d.commit(leader, d.between(0, 1))
 	d.wait(roundTrip)
 	d.isolate(leader)
@@ -64,9 +72,7 @@ func figure8(d *driver, leader raft.NodeID) {
 	d.campaign(rival)
 	d.wait(roundTrip)
 	d.isolate(minority...)
-	if d.elect(leader) {
-		d.wait(d.timeout)
-	}
+	return d.elect(leader)
 }
 
 // lateAcks holds back acknowledgements, cuts the leader's outgoing links, and lets the leader

@@ -220,6 +220,7 @@ func (e *server) fromService(line []byte) {
 			r.finish(raft.OutcomeRefused, raft.WhyNotLeader, machine.Result{})
 		} else if b.Index > 0 {
 			e.Judge.Offered(e.id, b.Command)
+			e.Judge.Created(e.id, raft.Index(b.Index), b.Command)
 			e.inferred.created(raft.Index(b.Index), term, b.Command)
 		}
 	case step.CourseApplied:

@@ -26,6 +26,8 @@ type Config struct {
 	SnapshotEvery int
 	// SlowFailures makes a call of the MIT lab to an unreachable server block for several seconds.
 	SlowFailures bool
+	// Strict and NeedsNoVotes are passed to the judge; see judge.Config.
+	Strict, NeedsNoVotes bool
 	// The Loss field, if set, describes log entries that a server was found to have lost in an
 	// earlier execution of this run. The replay truncates that server's displayed log at the time
 	// of the loss.
@@ -108,7 +110,8 @@ func NewSession(cfg Config, cluster *sim.Config) *Session {
 		tracker: faultTracker{normal: cluster.Link, faults: map[fault]bool{}}}
 	s.outages.cut = map[fault]bool{}
 	s.Judge = judge.New(judge.Config{Dialect: cfg.Dialect, Servers: cluster.Nodes,
-		Applies: s.course, Timeout: cfg.Timeout})
+		Applies: s.course, Timeout: cfg.Timeout, Strict: cfg.Strict,
+		NeedsNoVotes: cfg.NeedsNoVotes})
 	if !s.course || cfg.Program.Info().Reads {
 		s.reads = told.NewJudge(false)
 	}
@@ -166,6 +169,9 @@ func (s *Session) Observe(ev *trace.Event) {
 	s.observeOutage(ev)
 	if changed, from := s.tracker.observe(ev); changed {
 		s.Judge.Faulty(len(s.tracker.faults) > 0, from)
+		for id := raft.NodeID(1); int(id) < len(s.servers); id++ {
+			s.Judge.Stopped(id, s.tracker.faults[fault{server: id}])
+		}
 	}
 }
 

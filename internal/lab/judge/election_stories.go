@@ -24,6 +24,11 @@ func (j *Judge) reportDoubleVote(s *server, term raft.Term, first vote, second s
 				[]step{second})...)
 		return
 	}
+	if j.Strict && first.request == nil {
+		j.violation(&ownVote, s.id, textf("%v voted for a rival in its own election", s.id), voted,
+			wrong(second))
+		return
+	}
 	title := textf("%v voted for two candidates in term %d", s.id, term)
 	k := slices.IndexFunc(s.requests, func(d *Delivery) bool {
 		return d.Kind == dialect.Append && d.Term == term && d.At >= first.at &&

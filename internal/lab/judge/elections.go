@@ -174,7 +174,9 @@ func (j *Judge) checkLeader(s *server, term raft.Term, how string) {
 	}
 	leads := j.at(s.id, "%v acts as the leader of term %d: it %s.", s.id, term, how)
 	j.confirmCampaign(s, term, how)
-	if voters := j.voters(s, term); j.Dialect.Votes && len(voters) < j.majority() {
+	if j.NeedsNoVotes {
+		j.checkEarlyTimeout(s, term)
+	} else if voters := j.voters(s, term); j.Dialect.Votes && len(voters) < j.majority() {
 		j.reportNoMajority(s, term, voters, leads)
 		return
 	}

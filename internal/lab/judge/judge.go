@@ -29,6 +29,12 @@ type Config struct {
 	Applies bool
 	// Timeout is the program's election timeout, as measured in the trial run.
 	Timeout raft.Time
+	// Strict adds the checks in strict.go and strict_timers.go. They are sound only if the program
+	// handles each message completely when it arrives, reports every change of its term and role,
+	// and numbers its entries in messages as it does for its state machine.
+	Strict bool
+	// NeedsNoVotes allows a server to lead without the votes of a majority.
+	NeedsNoVotes bool
 }
 
 // Message is a message between two servers.
@@ -103,6 +109,7 @@ type Judge struct {
 	committed dialect.Mark // highest entry known to be committed
 	applied   map[int64]firstApply
 	offeredAt map[int64]raft.Time // when each client's value reached a server
+	created   map[int64]creation  // by value
 	lost      []LostMessage
 	progress  progress
 	finding   *Finding
@@ -147,6 +154,11 @@ type server struct {
 
 	requestedAt raft.Time    // when it last sent a request
 	installed   installation // the last snapshot that it loaded into its state machine
+
+	reported reported
+	stopped  bool // it is down or paused
+	// excusedAt is when it last started, heard from a leader or granted a vote.
+	excusedAt raft.Time
 }
 
 // termFloor is a lower bound on a server's current term, with the evidence for it.
@@ -159,7 +171,8 @@ type termFloor struct {
 // New returns a judge for a cluster that has not started yet.
 func New(cfg Config) *Judge {
 	j := &Judge{Config: cfg, History: newHistory(), leaders: map[raft.Term]*leadership{},
-		applied: map[int64]firstApply{}, offeredAt: map[int64]raft.Time{}}
+		applied: map[int64]firstApply{}, offeredAt: map[int64]raft.Time{},
+		created: map[int64]creation{}}
 	for id := range cfg.Servers + 1 {
 		j.servers = append(j.servers, &server{id: raft.NodeID(id), votes: map[raft.Term]vote{},
 			campaigns: map[campaign]bool{}, upperBound: map[raft.Term]raft.Index{}})
@@ -199,6 +212,7 @@ func (j *Judge) Restarted(id raft.NodeID) {
 	s.crashed = s.storage
 	s.crashed.applied = s.service
 	s.bootedAt, s.observedTerm, s.sent, s.service = j.now, termFloor{}, requiredPrefix{}, service{}
+	s.reported = reported{}
 	clear(s.campaigns)
 }
 
@@ -214,6 +228,8 @@ func (j *Judge) Sent(m *Message) {
 	case m.Reply:
 	case m.Kind == dialect.Vote || m.Kind == dialect.PreVote:
 		j.checkTimer(s)
+		j.checkNewTerm(s, m)
+		j.checkEarlyTimeout(s, m.Term)
 		j.checkCampaign(s, m)
 	case m.Kind == dialect.Append || m.Kind == dialect.Snapshot:
 		j.checkLeader(s, m.Term, "sends "+j.describe(m)+" to "+m.To.String())
@@ -227,6 +243,7 @@ func (j *Judge) Sent(m *Message) {
 // Delivered records the arrival of a message.
 func (j *Judge) Delivered(m *Message) *Delivery {
 	s := j.servers[m.To]
+	j.checkAdopted(s)
 	d := &Delivery{Message: m, At: j.now, floor: s.floor()}
 	if m.Opaque {
 		s.mayAnything, s.acked, s.sent = true, requiredPrefix{}, requiredPrefix{}
@@ -236,6 +253,9 @@ func (j *Judge) Delivered(m *Message) *Delivery {
 		return d
 	}
 	s.requests = append(s.requests, d)
+	if m.Kind != dialect.Vote && m.Kind != dialect.PreVote {
+		s.excusedAt = j.now
+	}
 	switch m.Kind {
 	case dialect.Append, dialect.Snapshot:
 		j.updateBounds(s, d)
@@ -289,6 +309,7 @@ func (j *Judge) checkReply(s *server, reply *Message) {
 		j.reportOldTerm(s, d)
 	}
 	if d.Kind == dialect.Vote {
+		s.excusedAt = j.now
 		j.checkGrant(s, d)
 	} else {
 		j.checkAccept(s, d, reply)
@@ -298,6 +319,7 @@ func (j *Judge) checkReply(s *server, reply *Message) {
 // State checks the term and role that a server reports through the MIT lab's GetState.
 func (j *Judge) State(id raft.NodeID, term raft.Term, leader bool) {
 	s := j.servers[id]
+	j.checkState(s, term, leader)
 	s.observedTerm.raise(term, j.now, func() string { return textf("is in term %d", term) })
 	j.progress.sawTerm(term)
 	if leader {

@@ -74,6 +74,7 @@ func (j *Judge) checkReplication(s *server, m *Message) {
 	if l == nil || l.id != s.id {
 		return
 	}
+	j.checkAppend(s, m)
 	if e, changed := j.History.recordEntries(&m.Meaning); changed {
 		j.reportChangedEntry(s, e)
 		return

@@ -121,8 +121,14 @@ func (p *progress) done(now raft.Time, id raft.NodeID, value, index int64) {
 
 // Patience returns the liveness timeout: how long a fault-free cluster may take for each stage of
 // recovery. The timeout is long enough for the deadlock detectors to fire first, so that a deadlock
-// is not reported as a mere lack of progress.
-func (j *Judge) Patience() raft.Time { return max(14*raft.Second, 15*j.Timeout) }
+// is not reported as a mere lack of progress. A program for Config.Strict has no threads, so it
+// cannot deadlock.
+func (j *Judge) Patience() raft.Time {
+	if j.Strict {
+		return max(6*raft.Second, 15*j.Timeout)
+	}
+	return max(14*raft.Second, 15*j.Timeout)
+}
 
 // SeesLeaders reports whether the judge would notice a leader, from its messages or from GetState.
 // If not, it cannot check progress.
@@ -167,6 +173,7 @@ func (j *Judge) CheckProgress() {
 	if !j.SeesLeaders() {
 		return
 	}
+	j.checkSilence()
 	p := &j.progress
 	late := func(from raft.Time) bool { return j.now > max(from, p.searchAt)+j.Patience() }
 	if settled := j.Settled(); p.faulty || !late(p.since) || j.finding != nil {

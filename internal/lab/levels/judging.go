@@ -1,27 +1,87 @@
 package levels
 
+// This file says with which fault scripts and rules the lab judges each level.
+
 import (
-	"strings"
+	"slices"
 
 	"github.com/raftarium/raftarium/internal/lab"
-	"github.com/raftarium/raftarium/internal/lab/verdict"
+	"github.com/raftarium/raftarium/internal/lab/judge"
 )
 
-// Options returns the fault scripts and rules with which the lab judges the level.
-func (l Level) Options() lab.Options { return lab.Options{} }
+// The levels from which the lab requires votes, writes and restarts.
+const firstVotes, firstWrites, firstRestarts = 2, 5, 9
 
-// Blame returns the earlier level whose code has the bug that v describes. The source is the file
-// that was tested. It returns false if the bug is in this level's code, or if it cannot tell.
-func (l Level) Blame(source string, v *verdict.Verdict) (earlier Level, ok bool) {
-	numbers := levelOfLines(strings.Split(source, "\n"))
-	for _, s := range v.Story {
-		for _, line := range s.Lines {
-			if line.Main && line.Number >= 1 && line.Number <= len(numbers) {
-				if n := numbers[line.Number-1]; n >= 1 && n < l.Number {
-					return all[n-1], true
-				}
-			}
+// lesson is what a required level adds to the test.
+type lesson struct {
+	// subject names the rules that apply from this level on. Until then, its placeholder may break
+	// them.
+	subject judge.Subject
+	// scripts are the fault scripts that aim at the level's mistakes. The first exposes its
+	// placeholder. None may need the code of a later level.
+	scripts []string
+}
+
+var lessons = map[int]lesson{
+	1: {judge.Heartbeats, []string{"no faults", "a leader that falls silent"}},
+	2: {judge.Campaigning, []string{"a split vote", "two candidates that ask each other",
+		"too few votes in two elections"}},
+	3: {judge.Voting, []string{"two candidates in one term",
+		"a refused vote request that is repeated"}},
+	4: {judge.Terms, []string{"votes from an earlier term",
+		"a leader that steps down and is cut off"}},
+	5: {judge.Appending, []string{"a series of writes", "several lost appends in a row",
+		"writes in several terms"}},
+	6: {judge.Repairing, []string{"a conflict at the previous entry", "a long conflicting log",
+		"delayed and duplicated appends", "diverging logs", "appends from an earlier term"}},
+	7: {judge.Committing, []string{"a follower that stays unreachable", "a leader with a minority",
+		"delayed acknowledgements", "a follower that is far behind"}},
+	8: {judge.Restricting, []string{"a candidate with a shorter log",
+		"a longer log from an earlier term", "a candidate whose log was truncated"}},
+	9: {judge.Saving, []string{"a crash right after a vote",
+		"a crash right after an acknowledgement", "a restart of all servers",
+		"a crash after a vote in a known term", "a crash right after a commit"}},
+	10: {judge.CommittingOldEntries, []string{"Figure 8", "Figure 8 with a new write"}},
+}
+
+// scriptsOf returns the script of each run of a required level. The level's own scripts run with
+// three servers, with five, and once more with three after those of the earlier levels.
+func scriptsOf(number int) []string {
+	own := lessons[number].scripts
+	scripts := slices.Concat(own, own)
+	for earlier := 1; earlier < number; earlier++ {
+		scripts = append(scripts, lessons[earlier].scripts...)
+	}
+	return append(scripts, own...)
+}
+
+// withRuns sets the number of runs of the required levels.
+func withRuns(levels []Level) []Level {
+	for i := range levels[:required] {
+		levels[i].Runs = len(scriptsOf(levels[i].Number))
+	}
+	return levels
+}
+
+// levelOfRule returns the number of the level that is about the rule with the given text, or 0.
+func levelOfRule(text string) int {
+	subject := judge.SubjectOf(text)
+	for number, l := range lessons {
+		if l.subject == subject {
+			return number
 		}
 	}
-	return Level{}, false
+	return 0
+}
+
+// Options returns the fault scripts and rules with which the lab judges the level.
+func (l Level) Options() lab.Options {
+	n := l.reach()
+	e := &lab.Exercise{Replicates: n >= firstWrites, Persists: n >= firstRestarts,
+		NeedsNoVotes: n < firstVotes}
+	if l.ID != final.ID {
+		e.Scripts = scriptsOf(n)
+		e.Pending = func(r *judge.Rule) bool { return levelOfRule(r.Text) > n }
+	}
+	return lab.Options{Exercise: e}
 }

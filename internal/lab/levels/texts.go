@@ -3,9 +3,9 @@ package levels
 // This file lists the levels. The page's translations of these texts are in
 // static/features/languages/texts/levels.txt.
 
-var all = []Level{{
+var all = withRuns([]Level{{
 	ID: "heartbeats", Number: 1, Title: "Heartbeats",
-	CourseStep: "heartbeats", PaperSection: "5.2", Runs: 6,
+	CourseStep: "heartbeats", PaperSection: "5.2",
 	Task: "The leader sends a heartbeat every 100 ms, but its followers time out anyway and " +
 		"take over. Add one line to onAppendEntries, so that each heartbeat restarts the " +
 		"follower's election timer.",
@@ -15,7 +15,7 @@ var all = []Level{{
 	},
 }, {
 	ID: "ask-for-votes", Number: 2, Title: "Ask for votes",
-	CourseStep: "candidate", PaperSection: "5.2", Runs: 12,
+	CourseStep: "candidate", PaperSection: "5.2",
 	Task: "So far, a server that times out simply declares itself leader. Make " +
 		"onElectionTimeout start an election instead: begin a new term, become a candidate, " +
 		"vote for yourself, and ask every peer with askForVote. If nobody wins, the timer must " +
@@ -30,7 +30,7 @@ var all = []Level{{
 	},
 }, {
 	ID: "grant-votes", Number: 3, Title: "Grant votes",
-	CourseStep: "rivals", PaperSection: "5.2", Runs: 16,
+	CourseStep: "rivals", PaperSection: "5.2",
 	Task: "A follower votes for everyone who asks, so two candidates can win the same term. In " +
 		"onRequestVote, grant the vote only if this server has not voted for another in this " +
 		"term, and remember whom it chose. After granting a vote, restart the election timer, " +
@@ -43,7 +43,7 @@ var all = []Level{{
 	},
 }, {
 	ID: "terms", Number: 4, Title: "Terms",
-	CourseStep: "higher-term", PaperSection: "5.1", Runs: 20,
+	CourseStep: "higher-term", PaperSection: "5.1",
 	Task: "Messages can arrive late, from a term that is over. checkTerm sees the term of every " +
 		"message, and already steps down for a later one. Make it return false for an earlier " +
 		"term, and true otherwise. A leader has stopped its election timer, so restart the " +
@@ -56,7 +56,7 @@ var all = []Level{{
 	},
 }, {
 	ID: "append", Number: 5, Title: "Append entries",
-	CourseStep: "leader", PaperSection: "5.3", Runs: 20,
+	CourseStep: "leader", PaperSection: "5.3",
 	Task: "The leader adds commands to its log, but sends only empty heartbeats. Make replicate " +
 		"send a peer all entries from index this.nextIndex[peer] on. prevLogIndex and " +
 		"prevLogTerm describe the entry just before them. leaderCommit is the leader's " +
@@ -69,7 +69,7 @@ var all = []Level{{
 	},
 }, {
 	ID: "repair", Number: 6, Title: "Repair a log",
-	CourseStep: "conflict", PaperSection: "5.3", Runs: 24,
+	CourseStep: "conflict", PaperSection: "5.3",
 	Task: "A follower may hold entries that the new leader lacks. In storeEntries, refuse the " +
 		"request unless the entry at prevLogIndex has prevLogTerm. Then store the entries. If " +
 		"one conflicts with yours (same index, different term), first delete yours and all " +
@@ -84,7 +84,7 @@ var all = []Level{{
 	},
 }, {
 	ID: "commit", Number: 7, Title: "Commit",
-	CourseStep: "commit", PaperSection: "5.3", Runs: 24,
+	CourseStep: "commit", PaperSection: "5.3",
 	Task: "The leader commits an entry only when every server has it, so one unreachable " +
 		"follower stops all writes. Make majorityIndex return the highest index that a majority " +
 		"has stored, or 0. A peer has all entries up to this.matchIndex[peer], and the leader " +
@@ -97,7 +97,7 @@ var all = []Level{{
 	},
 }, {
 	ID: "who-may-lead", Number: 8, Title: "Who may lead",
-	CourseStep: "blind-vote", PaperSection: "5.4.1", Runs: 24,
+	CourseStep: "blind-vote", PaperSection: "5.4.1",
 	Task: "A server that missed committed entries can win an election, and then overwrites " +
 		"them. Make isUpToDate return true only if the candidate's log is at least as up to " +
 		"date as this server's. The log whose last entry has the later term is more up to " +
@@ -111,7 +111,7 @@ var all = []Level{{
 	},
 }, {
 	ID: "save", Number: 9, Title: "Save to disk",
-	CourseStep: "power-back", PaperSection: "5.2", Runs: 28,
+	CourseStep: "power-back", PaperSection: "5.2",
 	Task: "From now on, servers crash and restart with an empty memory. A server must not " +
 		"forget its term, its vote or its log. Save these with this.save in persist, which " +
 		"the other methods already call, and read them back in restore. Everything else " +
@@ -124,7 +124,7 @@ var all = []Level{{
 	},
 }, {
 	ID: "figure-8", Number: 10, Title: "Figure 8",
-	CourseStep: "majority-has-it", PaperSection: "5.4.2", Runs: 28,
+	CourseStep: "majority-has-it", PaperSection: "5.4.2",
 	Task: "One bug is left. An entry from an earlier term can be on a majority and still be " +
 		"overwritten by a later leader. Change advanceCommitIndex so that a leader commits by " +
 		"counting copies only if the entry is from its own term. Earlier entries are then " +
@@ -133,7 +133,7 @@ var all = []Level{{
 		"Look at the term of the entry at index, not at the last entry of the log.",
 		"Return without committing unless this.termAt(index) equals this.currentTerm.",
 	},
-}}
+}})
 
 var final = Level{
 	ID: "final", Title: "The last test", CourseStep: "end", PaperSection: "5", Runs: 150,

@@ -1,0 +1,88 @@
+package lab
+
+// This file lets the lab judge an exercise, in which it is known what the program must do.
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/raftarium/raftarium/internal/lab/dialect"
+	"github.com/raftarium/raftarium/internal/lab/judge"
+)
+
+// Exercise states what a program must do, in place of what its trial run shows. So a program cannot
+// avoid a check by leaving a feature out. The program must speak dialect.Figure2 and meet the
+// conditions of judge.Config.Strict.
+type Exercise struct {
+	// Scripts names the fault script of each seed, from seed 1 on and then again from the start. A
+	// script has five servers every second time that it runs. If Scripts is empty, the search is
+	// the usual one, with exerciseTraps added.
+	Scripts []string
+	// Replicates makes clients write, and Persists makes servers restart. Without Replicates, a
+	// cluster has recovered once it has a stable leader.
+	Replicates, Persists bool
+	// NeedsNoVotes allows a server to lead without an election.
+	NeedsNoVotes bool
+	// Pending, if set, reports whether the program is not yet expected to follow a rule. A run that
+	// breaks such a rule proves nothing, and is replaced by another with the same script.
+	Pending func(*judge.Rule) bool
+}
+
+// maxAttempts limits the runs for one seed of an exercise. The scripts avoid the pending rules, so
+// a program that breaks one in so many runs is reported all the same.
+const maxAttempts = 16
+
+// require replaces the results of the trial run with the requirements of the exercise, if any.
+func (l *Lab) require() error {
+	e := l.exercise
+	if e == nil {
+		return nil
+	}
+	l.Dialect, l.Replicates, l.Persists = dialect.Figure2(l.Dialect), e.Replicates, e.Persists
+	for _, name := range e.Scripts {
+		if trapNamed(name).play == nil {
+			return fmt.Errorf("the lab has no fault script %q", name)
+		}
+	}
+	return nil
+}
+
+func trapNamed(name string) trap {
+	for _, t := range slices.Concat(traps, exerciseTraps) {
+		if t.name == name {
+			return t
+		}
+	}
+	return trap{}
+}
+
+func (l *Lab) hasScripts() bool { return l.exercise != nil && len(l.exercise.Scripts) > 0 }
+
+func (l *Lab) isPending(f *judge.Finding) bool {
+	return f != nil && l.exercise != nil && l.exercise.Pending != nil && l.exercise.Pending(f.Rule)
+}
+
+// tryScript runs the exercise's script for a seed, until a run breaks no pending rule.
+func (l *Lab) tryScript(ctx context.Context, seed uint64) (o *Outcome, err error) {
+	scripts := l.exercise.Scripts
+	round, k := (seed-1)/uint64(len(scripts)), (seed-1)%uint64(len(scripts))
+	t, earlierRuns := trapNamed(scripts[k]), round
+	for _, name := range scripts[:k] {
+		if name == t.name {
+			earlierRuns++
+		}
+	}
+	nodes := cmp.Or(l.nodes, max(t.nodes, 3+2*int(earlierRuns%2)))
+	for attempt := range uint64(maxAttempts) {
+		run := l.newRun(seed+attempt<<32, nodes)
+		if t.needs&needsSnapshots != 0 {
+			run.snapshotEvery = 3 + int(seed%4)
+		}
+		if o, err = l.try(ctx, seed, run, []trap{t}); err != nil || !l.isPending(o.Finding) {
+			break
+		}
+	}
+	return o, err
+}
