@@ -64,6 +64,14 @@ func (j *Judge) omissions(f *Finding) []Omission {
 		since = j.outage.since
 	}
 	marked := f.Story[max(slices.IndexFunc(f.Story, func(s step) bool { return s.Wrong }), 0)]
+	switch f.Rule {
+	case &timerWaits:
+		return []Omission{{Action: ResetTimer, Step: marked},
+			{Action: AwaitHeartbeat, Step: marked}}
+	case &timerFires, &timerRepeats, &timerResumes:
+		return []Omission{{Action: StartElection,
+			Step: step{At: marked.At + 1, Server: marked.Server}}}
+	}
 	switch f.Rule.Check {
 	case leaderElected.Check:
 		return slices.Concat(j.unusedVotes(since), j.repeatedTerms(since), j.refusals(since),

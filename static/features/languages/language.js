@@ -26,7 +26,8 @@ export async function speak(code) {
 const any = (next, word) => [word, ...next.sought(word)].join("|").replaceAll(" ", "\x1f");
 
 const FILES = ["shell", "welcome", "page", "features", "stage", "events", "checks", "lessons",
-	"scenarios", "museum", "course", "course-two", "exam", "lab", "source", "editor", "saved-work"];
+	"scenarios", "museum", "course", "course-two", "exam", "lab", "source", "editor", "saved-work",
+	"levels"];
 
 async function texts() {
 	const files = await Promise.all(FILES.map(async name => {
