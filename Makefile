@@ -27,10 +27,10 @@ page: ## the page into static/dist, with .br and .gz beside each file
 dev-page: ## the same page without them, for now
 	$(GO) run -trimpath ./scripts/build-wasm
 
-release: ## archives, packages and the site, for others, into dist/
+release: ## archives, packages and the site, for others, into dist/; needs npm
 	bash scripts/release.sh
 
-site: ## the page as files for any web host, no server needed, in the folder SITE (default _site)
+site: ## the page as files for any web host, no server needed, in the folder SITE (default _site); needs npm
 	$(GO) run -trimpath ./scripts/build-wasm -release -site $(or $(SITE),_site) $(if $(URL),-address $(URL))
 
 test: ## the Go tests of all modules; needs only Go and installs nothing

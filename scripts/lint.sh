@@ -102,6 +102,25 @@ lint_js() {
 	fail_on tsc "$files" "$out"
 	"$tools/node_modules/.bin/eslint" -c "$tools/eslint.config.js" scripts/e2e/*.js
 	lint_node
+	lint_codemirror
+}
+
+# lint_codemirror checks the sources of the CodeMirror bundle against the types of the locked packages.
+lint_codemirror() {
+	local from=scripts/internal/codemirror to=$tools/codemirror files
+	files=$(added "$from/*.js")
+	if ! cmp -s "$from/package-lock.json" "$to/installed"; then
+		mkdir -p "$to" && cp "$from"/package*.json "$to/"
+		(cd "$to" && npm ci --ignore-scripts --omit=dev --silent --no-audit)
+		cp "$from/package-lock.json" "$to/installed"
+	fi
+	"$tools/node_modules/.bin/eslint" -c "$tools/eslint.config.js" $files
+	cat >"$to/tsconfig.json" <<-EOF
+		{"include": ["$PWD/$from/*.js"], "compilerOptions": {"noEmit": true, "checkJs": true,
+		"allowJs": true, "strict": true, "target": "es2023", "module": "esnext", "skipLibCheck": true,
+		"moduleResolution": "bundler", "types": [], "paths": {"*": ["./node_modules/*"]}}}
+	EOF
+	fail_on tsc "$files" "$("$tools/node_modules/.bin/tsc" -p "$to" 2>&1 || true)"
 }
 
 # lint_node checks the JavaScript that runs in Node.js: the lab's shim and its skeleton program.

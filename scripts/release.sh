@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Builds the release artifacts in dist/ (see scripts/release/main.go). It needs only Go and git.
-# and git.
+# Builds the release artifacts in dist/ (see scripts/release/main.go). It needs Go, git, and
+# npm for the web UI's code editor.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -8,7 +8,7 @@ cd "$(dirname "$0")/.."
 # go command downloads it if necessary. Update it with each Go security release.
 version=go1.27.3
 
-for tool in go git; do
+for tool in go git npm; do
 	if ! command -v "$tool" >/dev/null; then
 		echo "release.sh: $tool is missing: install it and try again" >&2
 		exit 1

@@ -25,6 +25,9 @@ jobs:
       - uses: actions/setup-go@v5
         with:
           go-version: "1.26"
+      - uses: actions/setup-node@v4 # for the code editor
+        with:
+          node-version: "22"
       - id: pages
         uses: actions/configure-pages@v5
       - run: make site URL="$BASE_URL/"

@@ -6,6 +6,8 @@
 //	go run ./scripts/build-wasm -site DIR  and writes the page into DIR, for any host of the web
 //	go run ./scripts/build-wasm -keep COMMIT  keeps what plays the links of an earlier version
 //
+// If npm works, the build includes the CodeMirror editor (editor.go). -site fails without it.
+//
 // Each program's name carries the hash of its content, and manifest.json names both, so that
 // browsers keep them for ever. wasm_exec.js is copied from the very Go that compiles. The stage is
 // compiled against a copy of Ebitengine without what a page does not need (lean.txt). Compressed
@@ -50,6 +52,8 @@ type Manifest struct {
 	Build  string  `json:"build"` // changes when a program does
 
 	QuickJS Program `json:"quickjs"` // runs a visitor's Raft; fetched on demand
+
+	CodeMirror Program `json:"codeMirror"` // names no file in a build without npm
 
 	Rules   int   `json:"rules"`   // sim.Version
 	Earlier []int `json:"earlier"` // versions whose engines are in earlierDir
@@ -120,6 +124,11 @@ func run(o options) error {
 		return err
 	}
 	m := readManifest(dist)
+	var notice string
+	if m.CodeMirror, notice, err = writeCodeMirror(o, dist); err != nil {
+		return err
+	}
+	defer fmt.Print(notice) // last, so that it is not overlooked
 	for i, p := range m.all() {
 		if o.only != "" && o.only != programs[i] && (p.File != "" || p == &m.Etcd) {
 			continue
@@ -316,6 +325,7 @@ func sweep(dist string, m Manifest, release bool) error {
 		old := isProgram && !slices.ContainsFunc(m.all(), func(p *Program) bool {
 			return p.File == name
 		})
+		old = old || strings.HasPrefix(name, codeMirrorPrefix) && name != m.CodeMirror.File
 		if old || isProgram && name != e.Name() && !release {
 			errs = append(errs, os.Remove(filepath.Join(dist, e.Name())))
 		}

@@ -94,6 +94,7 @@ func cacheIn(cache string) (string, error) {
 func onDemand(name string) bool {
 	base := path.Base(name)
 	return strings.HasPrefix(base, "kit-") || strings.HasPrefix(base, "film-") ||
+		strings.HasPrefix(base, codeMirrorPrefix) ||
 		base == scenariosName || base == printoutsName || base == museumName ||
 		base == startersName || strings.Contains(name, "/features/") ||
 		strings.Contains(name, "/"+earlierDir+"/")

@@ -12,11 +12,14 @@ import (
 	"testing"
 
 	"github.com/chromedp/chromedp"
+
+	"github.com/raftarium/raftarium/internal/testenv"
 )
 
 // writeSite writes the page as it stands in a repository's static into a folder.
 func writeSite(t *testing.T, root string) string {
 	t.Helper()
+	testenv.Program(t, "npm")
 	to := filepath.Join(t.TempDir(), "site")
 	cmd := exec.Command("go", "run", "./scripts/build-wasm", "-only", "nothing", "-root", root,
 		"-site", to)

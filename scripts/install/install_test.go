@@ -43,6 +43,16 @@ func newUser(t *testing.T) *user {
 	return u
 }
 
+// breakNPM gives the user an npm that fails, so that the page must be built with Go alone.
+func (u *user) breakNPM() {
+	dir := u.t.TempDir()
+	script := "#!/bin/sh\necho no network\nexit 1\n"
+	if err := os.WriteFile(filepath.Join(dir, "npm"), []byte(script), 0o700); err != nil {
+		u.t.Fatal(err)
+	}
+	u.env = append(u.env, "PATH="+dir+string(os.PathListSeparator)+os.Getenv("PATH"))
+}
+
 // command returns a command that runs in the user's environment, in an empty directory.
 func (u *user) command(name string, args ...string) *exec.Cmd {
 	cmd := exec.Command(name, args...)
@@ -71,6 +81,7 @@ func TestAnInstalledProgramHasAPage(t *testing.T) {
 		t.Skip("go install needs git and a clone with its whole history")
 	}
 	u := newUser(t)
+	u.breakNPM()
 	commit := output(t, exec.Command("git", "rev-parse", "HEAD"))
 	output(t, u.command("go", "install", module+"/server/cmd/raftarium@"+commit))
 	program := filepath.Join(u.home, "go", "bin", "raftarium")
@@ -106,8 +117,14 @@ func TestAnInstalledProgramHasAPage(t *testing.T) {
 				t.Errorf("the page answers %d: %s", status, body)
 			}
 			_ = cmd.Process.Signal(syscall.SIGTERM)
-			if text := <-said; strings.Contains(text, "is built now") != (built == "builds it") {
+			text := <-said
+			if strings.Contains(text, "is built now") != (built == "builds it") {
 				t.Errorf("the second start must not build, the first must:\n%s", text)
+			}
+			for _, want := range []string{"is a plain text box", "no network", "delete " + u.home} {
+				if built == "builds it" && !strings.Contains(text, want) {
+					t.Errorf("the notice about the code editor lacks %q:\n%s", want, text)
+				}
 			}
 		})
 	}

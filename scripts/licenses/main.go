@@ -24,6 +24,9 @@ import (
 
 const file = "static/licenses.txt"
 
+// separator is the line before each licence.
+var separator = strings.Repeat("=", 80)
+
 func main() {
 	check := flag.Bool("check", false, "compare instead of writing")
 	flag.Parse()
@@ -85,7 +88,7 @@ func generate() ([]byte, error) {
 	var out bytes.Buffer
 	fmt.Fprint(&out, head)
 	for _, n := range all {
-		fmt.Fprintf(&out, "\n%s\n%s\n\n%s\n", strings.Repeat("=", 80), strings.Join(n.parts, "\n"),
+		fmt.Fprintf(&out, "\n%s\n%s\n\n%s\n", separator, strings.Join(n.parts, "\n"),
 			n.text)
 	}
 	return out.Bytes(), nil
@@ -109,6 +112,9 @@ func notices() (map[string]string, error) {
 	}
 	all := map[string]string{}
 	if err := add(all, "Go", strings.TrimSpace(string(root)), ""); err != nil {
+		return nil, err
+	}
+	if err := addNPM(all); err != nil {
 		return nil, err
 	}
 	for _, b := range builds {

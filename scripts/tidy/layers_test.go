@@ -174,7 +174,8 @@ wasm/film            : wasm/film/internal/gifstream wasm/film/internal/mp4header
 viz/cmd/viz          : raft raft/trace raft/sim raft/branch viz viz/input viz/draw/face
 
 scripts/tidy         :
-scripts/licenses     :
+scripts/internal/codemirror :
+scripts/licenses     : scripts/internal/codemirror
 scripts/release      :
 scripts/install      :
 scripts/deploy       :
@@ -186,7 +187,7 @@ scripts/internal/slowdisk :
 scripts/internal/harness : raft scripts/internal/slowdisk
 scripts/internal/stable :
 scripts/internal/course : internal/goal raft raft/trace raft/world raft/machine raft/sim raft/branch raft/mutant raft/scenario raft/shared viz/player internal/receipts
-scripts/build-wasm   : internal/lab/levels internal/quickjs/confined scripts/internal/course static raft raft/trace raft/world raft/check raft/sim raft/branch raft/mutant raft/scenario raft/museum raft/shared viz/player viz/scene viz/draw viz/draw/face viz/still viz/theme
+scripts/build-wasm   : scripts/internal/codemirror internal/lab/levels internal/quickjs/confined scripts/internal/course static raft raft/trace raft/world raft/check raft/sim raft/branch raft/mutant raft/scenario raft/museum raft/shared viz/player viz/scene viz/draw viz/draw/face viz/still viz/theme
 scripts/bench        : raft raft/trace raft/sim raft/check raft/world viz/scene viz/draw viz/theme
 scripts/soak         : scripts/internal/harness scripts/internal/relay scripts/internal/slowdisk scripts/internal/stable raft raft/machine raft/trace raft/check/linear raft/check/told server/wire server/client server/hub
 scripts/bench-lab    :

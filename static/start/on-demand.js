@@ -35,7 +35,8 @@ export const why = () => (navigator.onLine
 	? "This part of the page could not be loaded. Reload the page and try again."
 	: "This part of the page is not available offline.");
 
-function styled(name) {
+/** styled adds the style sheet features/NAME.css. @param {string} name @param {ParentNode} parent */
+export function styled(name, parent = document.head) {
 	return new Promise((done, failed) => {
 		const link = document.createElement("link");
 		link.rel = "stylesheet";
@@ -45,6 +46,6 @@ function styled(name) {
 			link.remove();
 			failed(new Error(`${name}.css could not be fetched`));
 		};
-		document.head.append(link);
+		parent.append(link);
 	});
 }

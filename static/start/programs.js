@@ -16,6 +16,7 @@ export async function programs() {
 		film: { url: at(manifest.film.file) },
 		etcd: manifest.etcd?.file ? { url: at(manifest.etcd.file) } : null, // a build may lack it
 		quickjs: { url: at(manifest.quickjs.file) },
+		codeMirror: manifest.codeMirror?.file ? { url: at(manifest.codeMirror.file) } : null, // needs npm to build
 		build: manifest.build,
 		rules: manifest.rules, // the version of the simulation
 		earlier: manifest.earlier ?? [], // versions whose engines are in earlier/

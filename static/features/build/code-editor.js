@@ -9,6 +9,7 @@ import { fill, html, icon, setAttr, setText, spoken } from "../../text/html.js";
 import { Attention } from "../editor/attention.js";
 import { normalized, sectionsOf } from "../editor/lines.js";
 import { markNotes, problemNote } from "../editor/notes.js";
+import { suggestionsAt } from "../editor/suggestions.js";
 import { createTextBox } from "../editor/text-box.js";
 import { CONTROLS, FOOTER, RunView } from "../source/run-view.js";
 
@@ -56,6 +57,7 @@ export class CodeEditor extends RunView {
 		this.listen("click", "[data-history]", (/** @type {any} */ button) => this.#box?.step(button.dataset.history));
 		new ResizeObserver(() => this.#scroll?.()).observe(listing);
 		this.ready = this.#load(listing);
+		/** @type {any} */ (globalThis).raftariumLoading?.(this.ready); // set only by the browser tests
 	}
 
 	/** value is the text. Setting it is one step that the visitor can undo. */
@@ -148,6 +150,7 @@ export class CodeEditor extends RunView {
 				this.dispatchEvent(new Event("change"));
 			},
 			sectionsOf,
+			suggestionsAt,
 			translate: english => spoken.text(english),
 		});
 		this.#box = box;
@@ -187,7 +190,8 @@ export class CodeEditor extends RunView {
 		const problem = this.#problem && problemNote(this.#problem.problem, this.#problem.text, this.#text);
 		this.#currentLine = marks.find(mark => "aria-current" in mark.attributes)?.line ?? 0;
 		setAttr(this, "data-edited", moment !== null && normalized(moment.text) !== this.#text);
-		this.#box?.annotate({ marks, problem, label: spoken.text("Code"), hint: spoken.text(KEYS) });
+		this.#box?.annotate({ marks, problem, steady: Boolean(this.#attention?.editing),
+			label: spoken.text("Code"), hint: spoken.text(KEYS) });
 		return problem;
 	}
 

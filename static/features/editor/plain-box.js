@@ -31,7 +31,8 @@ export class PlainBox {
 	constructor(parent, host) {
 		fill(parent, html`<div class="plain"><div><textarea translate="no" spellcheck="false" autocapitalize="off"
 			autocomplete="off" autocorrect="off"></textarea><div class="rows"></div></div></div>`);
-		[this.#scroller, this.#host] = [/** @type {HTMLElement} */ (parent.firstElementChild), host];
+		this.#host = host;
+		this.#scroller = /** @type {HTMLElement} */ (parent.firstElementChild);
 		this.#area = /** @type {HTMLTextAreaElement} */ (parent.querySelector("textarea"));
 		this.#rows = /** @type {HTMLElement} */ (parent.querySelector(".rows"));
 		this.#area.addEventListener("keydown", e => this.#key(e));

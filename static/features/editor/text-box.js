@@ -1,6 +1,8 @@
 // The contract between <code-editor> and the text box inside it, and the choice of that text box:
-// CodeMirror (scripts/codemirror) if this build has it, and otherwise PlainBox.
+// CodeMirror (scripts/internal/codemirror) if this build has it, and otherwise PlainBox.
 
+import { styled } from "../../start/on-demand.js";
+import { programs } from "../../start/programs.js";
 import { PlainBox } from "./plain-box.js";
 
 /** @typedef {import("./lines.js").Section} Section */
@@ -18,6 +20,7 @@ import { PlainBox } from "./plain-box.js";
  * @typedef {object} Annotations
  * @property {Note[]} marks their elements are chips beside the line
  * @property {Note & {column: number} | null} problem its element is a message at the line; column 0 is unknown
+ * @property {boolean} steady the visitor is typing, so marks must not fold or unfold anything
  * @property {string} label the text box's accessible name
  * @property {string} hint its accessible description
  */
@@ -28,6 +31,7 @@ import { PlainBox } from "./plain-box.js";
  * @property {(text: string) => boolean} accepts reports whether the visitor may change the text to this
  * @property {() => void} changed is called after the visitor has changed the text
  * @property {(text: string) => Section[]} sectionsOf
+ * @property {typeof import("./suggestions.js").suggestionsAt} suggestionsAt
  * @property {(english: string) => string} translate
  */
 
@@ -46,9 +50,23 @@ import { PlainBox } from "./plain-box.js";
  */
 
 /**
- * createTextBox creates the best available text box in an empty element.
+ * createTextBox creates the best available text box in an empty element. If CodeMirror cannot be
+ * downloaded, the visitor gets the plain one.
  * @param {HTMLElement} parent @param {Host} host @returns {Promise<TextBox>}
  */
 export async function createTextBox(parent, host) {
+	const container = document.createElement("div");
+	try {
+		const { codeMirror } = await programs();
+		if (codeMirror) {
+			parent.append(container);
+			const root = container.attachShadow({ mode: "open" });
+			const [{ CodeMirrorBox }] = await Promise.all([import(codeMirror.url), styled("editor/codemirror", root)]);
+			const listing = Object.assign(document.createElement("div"), { className: "listing editable" });
+			return new CodeMirrorBox(root.appendChild(listing), host);
+		}
+	} catch (error) {
+		console.info("raftarium: the editor is a plain text box, because CodeMirror could not be loaded:", error);
+	}
 	return new PlainBox(parent, host);
 }

@@ -19,6 +19,8 @@ import (
 type builder struct {
 	module, version string
 	cacheDir        string // the cache directory for the built UI
+
+	notice []string // the lines in which the build explained that it lacks CodeMirror
 }
 
 // newBuilder reads the module path and version from the binary's build info. It fails for a binary
@@ -33,8 +35,8 @@ func newBuilder() (*builder, error) {
 	if err != nil {
 		cache = os.TempDir()
 	}
-	return &builder{info.Main.Path, info.Main.Version,
-		filepath.Join(cache, "raftarium", "page-"+info.Main.Version)}, nil
+	return &builder{module: info.Main.Path, version: info.Main.Version,
+		cacheDir: filepath.Join(cache, "raftarium", "page-"+info.Main.Version)}, nil
 }
 
 // done reports whether the cache already holds the built UI.
@@ -51,6 +53,9 @@ var nextStep = map[string]string{
 	"engine-": "the kit, which reads recordings",
 	"kit-":    "the film encoder, which exports GIF and MP4 files",
 }
+
+// noticeStart starts the notice that scripts/build-wasm prints last if npm is missing or fails.
+const noticeStart = "The code editor "
 
 // build compiles the web UI and moves the result into the cache. It works in a copy of the source,
 // because the module cache is read-only.
@@ -125,6 +130,9 @@ func (b *builder) compile(ctx context.Context, work string, step func(string)) e
 		return fmt.Errorf("starting the build: %w", err)
 	}
 	for lines := bufio.NewScanner(out); lines.Scan(); {
+		if b.notice != nil || strings.HasPrefix(lines.Text(), noticeStart) {
+			b.notice = append(b.notice, lines.Text())
+		}
 		for prefix, next := range nextStep {
 			if strings.HasPrefix(lines.Text(), prefix) {
 				step("building " + next)

@@ -34,6 +34,12 @@ func Provide(ctx context.Context, report func(line string)) {
 		})
 		if err == nil {
 			report(fmt.Sprintf("the page is ready after %.0f s", time.Since(begun).Seconds()))
+			for _, line := range b.notice {
+				report(line)
+			}
+			if b.notice != nil {
+				report("To build the page again, delete " + b.cacheDir + " and restart.")
+			}
 		}
 	}
 	switch {
