@@ -8,13 +8,12 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/raftarium/raftarium/internal/lab/dialect"
 	"github.com/raftarium/raftarium/internal/lab/judge"
 )
 
 // Exercise states what a program must do, in place of what its trial run shows. So a program cannot
-// avoid a check by leaving a feature out. The program must speak dialect.Figure2 and meet the
-// conditions of judge.Config.Strict.
+// avoid a check by leaving a feature out. The program must be one of package jsraft, whose
+// messages have a fixed format, and which meets the conditions of judge.Config.Strict.
 type Exercise struct {
 	// Scripts names the fault script of each seed, from seed 1 on and then again from the start. A
 	// script has five servers every second time that it runs. If Scripts is empty, the search is
@@ -40,7 +39,7 @@ func (l *Lab) require() error {
 	if e == nil {
 		return nil
 	}
-	l.Dialect, l.Replicates, l.Persists = dialect.Figure2(l.Dialect), e.Replicates, e.Persists
+	l.Replicates, l.Persists = e.Replicates, e.Persists
 	for _, name := range e.Scripts {
 		if trapNamed(name).play == nil {
 			return fmt.Errorf("the lab has no fault script %q", name)
