@@ -43,7 +43,7 @@ func (l *Lab) understood(seen *engine.Observed, f *judge.Finding) error {
 	if reason := noted(seen, step.NoteUnsupported); reason != "" {
 		return fmt.Errorf("%s cannot be tested: %s; %s", name, reason, advice)
 	}
-	if f == nil || f.Rule.Kind == verdict.Safety || !l.isCourse() {
+	if f == nil || f.Rule.Kind == verdict.Safety || !l.isCourse() || l.hasHandlers() {
 		return nil
 	}
 	if reason := noted(seen, step.NoteGuessed); reason != "" {
@@ -67,7 +67,7 @@ var sandboxError = regexp.MustCompile(`(?i)not implemented on wasip1|no such fil
 // denied it something.
 func (t *trial) checkSandbox() error {
 	f := t.finding()
-	if f == nil || f.Rule.Kind != verdict.Crash || t.Program.Info().Native {
+	if f == nil || f.Rule.Kind != verdict.Crash || t.Program.Info().Native || t.hasHandlers() {
 		return nil
 	}
 	for _, text := range []string{f.Story[len(f.Story)-1].Text, t.lastOutput} {

@@ -41,16 +41,17 @@ func (l *Lab) NotChecked() []string {
 	add(l.Replicates && !d.Logs, "logs and acknowledgements, because the appends could not be read")
 	add(d.Logs && !d.LastEntry, "lost entries, because vote requests do not show where a log ends")
 	add(d.Logs && !d.Values, "which write an entry holds, because no entry showed its value")
-	add(!l.Persists && l.isCourse(), "restarts, because "+
+	hasPersister := l.isCourse() && !l.hasHandlers()
+	add(!l.Persists && hasPersister, "restarts, because "+
 		cmp.Or(l.noRestarts, "the persister was never given any state"))
-	add(!l.Persists && !l.isCourse(), "restarts, because the program saves nothing")
+	add(!l.Persists && !hasPersister, "restarts, because the program saves nothing")
 	add(l.isCourse() && l.Replicates && !l.Snapshots, "snapshots, because "+
 		cmp.Or(l.noSnapshots, "none was saved"))
 	add(l.Replicates && !l.isCourse(), "what followers apply, which their messages do not show")
 	add(l.Persists && len(l.points) > 0 &&
 		!slices.ContainsFunc(l.points, func(p pausePoint) bool { return p.Save }),
 		"crashes just before a save, because no call that saves was recognised")
-	add(!l.isRealTime(), "data races, because one thread runs at a time")
+	add(!l.isRealTime() && !l.hasHandlers(), "data races, because one thread runs at a time")
 	return append(list, "election timers that only cause extra or late elections",
 		"membership changes")
 }

@@ -74,9 +74,10 @@ func (l *Lab) newRun(seed uint64, nodes int) Run {
 	return Run{Case: scenario.Case{Config: cfg}}
 }
 
-func (l *Lab) isCourse() bool   { return l.Program.Info().Interface == step.Course }
-func (l *Lab) isRealTime() bool { return l.Program.Info().RealTime }
-func (l *Lab) hasReads() bool   { return !l.isCourse() || l.Program.Info().Reads }
+func (l *Lab) isCourse() bool    { return l.Program.Info().Interface == step.Course }
+func (l *Lab) hasHandlers() bool { return l.Program.Info().Handlers }
+func (l *Lab) isRealTime() bool  { return l.Program.Info().RealTime }
+func (l *Lab) hasReads() bool    { return !l.isCourse() || l.Program.Info().Reads }
 
 // cluster is a run in progress.
 type cluster struct {

@@ -4,11 +4,21 @@ import (
 	"github.com/raftarium/raftarium/internal/lab/judge"
 	"github.com/raftarium/raftarium/internal/lab/verdict"
 	"github.com/raftarium/raftarium/internal/naming"
+	"github.com/raftarium/raftarium/raft"
 )
 
 // names returns the names that the program has for the servers of a cluster: S0, S1 and so on after
-// the variable "me" in the MIT lab, and Maelstrom's node IDs otherwise.
+// the variable "me" in the MIT lab, S1, S2 and so on for package jsraft, and Maelstrom's node IDs
+// otherwise.
 func (l *Lab) names(servers int) naming.Names {
+	if l.hasHandlers() {
+		names := make(naming.Names, servers)
+		for i := range names {
+			names[i].ID = raft.NodeID(i + 1)
+			names[i].Name = names[i].ID.String()
+		}
+		return names
+	}
 	if l.isCourse() {
 		return naming.FromZero("S", servers)
 	}

@@ -46,6 +46,9 @@ func New(ctx context.Context, program step.Program, opt Options) (*Lab, error) {
 	l := &Lab{Program: program, nodes: opt.Nodes, shrinkBudget: shrinkBudget,
 		exercise: opt.Exercise,
 		Profile:  Profile{Dialect: &dialect.Dialect{Mapping: opt.Mapping}, Timeout: raft.Second}}
+	if l.hasHandlers() {
+		l.Dialect = dialect.Handlers()
+	}
 	t, err := l.runTrial(ctx)
 	if err != nil {
 		return nil, err
@@ -66,8 +69,11 @@ func New(ctx context.Context, program step.Program, opt Options) (*Lab, error) {
 			"trial run, which exceeds its budget: let it sleep longer between polls",
 			program.Info().Name, engine.MaxSteps, t.Now()/raft.Millisecond)
 	}
-	l.Dialect, l.Timeout = dialect.Calibrate(t.samples, t.written, opt.Mapping), t.timeout
-	l.Replicates = seen.Applies || l.Dialect.Logs || seen.Entries
+	l.Timeout, l.Replicates = t.timeout, seen.Applies || seen.Entries
+	if !l.hasHandlers() {
+		l.Dialect = dialect.Calibrate(t.samples, t.written, opt.Mapping)
+		l.Replicates = l.Replicates || l.Dialect.Logs
+	}
 	l.Persists, l.Snapshots = seen.Saves, seen.Snapshots && l.noSnapshots == ""
 	l.noRestarts, l.Warnings = noted(seen, step.NoteNoRestarts), warnings(seen)
 	if guess := noted(seen, step.NoteGuessed); guess != "" {
@@ -94,7 +100,11 @@ func (l *Lab) newTrialRun(nodes int) Run {
 // runTrial performs the trial run, and stops its processes.
 func (l *Lab) runTrial(ctx context.Context) (*trial, error) {
 	t, r := &trial{}, l.newTrialRun(3)
-	c, err := l.start(&r, engine.Config{Sample: t.sample, Print: t.print})
+	var cfg engine.Config
+	if !l.hasHandlers() { // otherwise the message format is known
+		cfg.Sample, cfg.Print = t.sample, t.print
+	}
+	c, err := l.start(&r, cfg)
 	if err != nil {
 		return nil, err
 	}

@@ -214,6 +214,9 @@ func (s *source) refusal(cmd *trace.Command) string {
 			return "this program does not save its state, so a server cannot be restarted"
 		}
 	case trace.CommandRead:
+		if s.lab.hasHandlers() {
+			return "this Raft has no reads"
+		}
 		if s.lab.isCourse() {
 			return "the Raft of the MIT lab has no reads"
 		}

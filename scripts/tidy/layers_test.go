@@ -75,7 +75,7 @@ server/internal/console :
 server/internal/homedir :
 internal/jsonfile :
 server/internal/transport/respond : raft server/wire
-server/internal/admin/hints :
+server/internal/admin/hints : internal/spelling
 server/internal/auth/credential : raft/textfile
 server/internal/transport/connlimit : server/internal/transport/respond
 server/internal/auth/hmacauth :
@@ -128,6 +128,8 @@ server/internal/lab/mit/guest/codec :
 server/internal/lab/mit : internal/lab/step server/internal/lab/wasi
 internal/lab/verdict : raft/trace
 internal/lab/jsmark :
+internal/lab/jsraft : raft raft/rng raft/textfile raft/trace internal/lab/dialect internal/lab/engine internal/lab/jsmark internal/lab/step internal/quickjs internal/spelling
+internal/spelling :
 internal/lab/variables : internal/lab/step
 internal/lab/observed : raft raft/trace raft/world internal/lab/step internal/lab/variables
 internal/lab/reference/replica : raft raft/mutant raft/rng

@@ -56,5 +56,18 @@ func (e *server) fail(failure *step.Failure) {
 	}
 	f.Story = append(f.Story, verdict.Step{At: int64(at), Server: uint32(e.id), Wrong: true,
 		Text: f.Title + ": " + failure.Text})
+	if e.handlers && failure.Line != 0 {
+		e.describeHandlerFailure(f, failure)
+	}
 	e.Judge.Report(f)
+}
+
+// describeHandlerFailure rewrites the finding for a failure that explains itself and has a line.
+func (e *server) describeHandlerFailure(f *judge.Finding, failure *step.Failure) {
+	f.Title = fmt.Sprintf("%v stopped with an error in line %d", e.id, failure.Line)
+	f.Rule.Text = failures[step.Panicked].rule
+	last := &f.Story[len(f.Story)-1]
+	last.Text = failure.Text
+	last.Lines = []verdict.Line{{File: e.Program.Info().Name, Number: failure.Line,
+		At: int64(e.now), Main: true}}
 }

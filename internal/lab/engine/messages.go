@@ -76,7 +76,7 @@ func (e *server) send(raw *dialect.Raw, line []byte, to raft.NodeID) {
 		m.Meaning = e.reader.Request(raw)
 		e.campaigned = e.campaigned || m.Kind == dialect.Vote || m.Kind == dialect.PreVote
 		e.Entries = e.Entries || m.Opaque || len(m.Entries) > 0
-		if e.course {
+		if e.course && !e.handlers {
 			m.checkAt = e.now + raft.Time(e.random.Between(int64(minCallCheck),
 				int64(maxCallCheck)))
 			e.calls = append(e.calls, m)

@@ -211,6 +211,14 @@ func (e *server) expireTimeout() {
 	}
 	e.reads, e.campaigned = nil, false
 	e.Judge.Forced(e.id)
+	if timer, ok := e.process.(step.ElectionTimer); ok && e.failure == nil &&
+		timer.ElectionDue() != step.Never {
+		term := e.inferred.term
+		e.clockOffset = max(e.clockOffset, timer.ElectionDue()-e.now)
+		if e.run(); e.inferred.term > term {
+			return
+		}
+	}
 	for limit := e.clockOffset + 4*e.Timeout; !e.campaigned && e.failure == nil &&
 		!e.isPausedInSave() && e.wake-e.now <= limit; e.run() {
 		e.clockOffset = max(e.clockOffset, e.wake-e.now)

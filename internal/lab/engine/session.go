@@ -81,18 +81,19 @@ type Session struct {
 	Pauses         []*ThreadPause
 	pauseTooCostly bool // see excusedByPause
 
-	course  bool
-	rand    rng.Rand
-	reader  *dialect.Reader
-	servers []*server // the current process of each server, by ID
-	disks   [][]byte
-	byBody  map[raft.Body]*envelope
-	byID    map[trace.EventID]*envelope
-	entries map[dialect.Mark]raft.Entry // log entries as the page draws them
-	clients clients
-	tracker faultTracker
-	reads   *told.Judge // nil if reads are not checked
-	events  int64
+	course   bool
+	handlers bool // see step.Info.Handlers
+	rand     rng.Rand
+	reader   *dialect.Reader
+	servers  []*server // the current process of each server, by ID
+	disks    [][]byte
+	byBody   map[raft.Body]*envelope
+	byID     map[trace.EventID]*envelope
+	entries  map[dialect.Mark]raft.Entry // log entries as the page draws them
+	clients  clients
+	tracker  faultTracker
+	reads    *told.Judge // nil if reads are not checked
+	events   int64
 
 	outages       outageTracker
 	budgetChecked bool
@@ -108,9 +109,10 @@ func NewSession(cfg Config, cluster *sim.Config) *Session {
 		byBody: map[raft.Body]*envelope{}, byID: map[trace.EventID]*envelope{},
 		entries: map[dialect.Mark]raft.Entry{}, clients: newClients(),
 		tracker: faultTracker{normal: cluster.Link, faults: map[fault]bool{}}}
+	s.handlers = cfg.Program.Info().Handlers
 	s.outages.cut = map[fault]bool{}
 	s.Judge = judge.New(judge.Config{Dialect: cfg.Dialect, Servers: cluster.Nodes,
-		Applies: s.course, Timeout: cfg.Timeout, Strict: cfg.Strict,
+		Applies: s.course, Handlers: s.handlers, Timeout: cfg.Timeout, Strict: cfg.Strict,
 		NeedsNoVotes: cfg.NeedsNoVotes})
 	if !s.course || cfg.Program.Info().Reads {
 		s.reads = told.NewJudge(false)
@@ -123,7 +125,7 @@ func NewSession(cfg Config, cluster *sim.Config) *Session {
 func (s *Session) start(cfg raft.Config, im raft.Image) (host.Engine, error) {
 	r := s.rand.Split("process", uint64(cfg.ID)<<32|uint64(cfg.Boot))
 	boot := step.Boot{Node: int(cfg.ID) - 1, Seed: r.Uint64(), Trace: s.Executed != nil}
-	boot.ListPoints = s.Reached != nil
+	boot.ListPoints, boot.Quiet = s.Reached != nil, s.Print == nil
 	disk, viaInit := s.disks[cfg.ID], s.clients.savesByMessage
 	if !viaInit {
 		boot.Disk = disk

@@ -39,6 +39,10 @@ const MaxSize = 1 << 20
 // Mark returns the source of a script or module with markers. They pass file to enter. If Mark
 // returns an error, the caller should run the source as it is.
 func Mark(source string, file int) (string, error) {
+	return (&marker{file: file}).mark(source)
+}
+
+func (m *marker) mark(source string) (string, error) {
 	switch {
 	case len(source) > MaxSize:
 		return "", fmt.Errorf("it is larger than %d MiB", MaxSize>>20)
@@ -49,12 +53,10 @@ func Mark(source string, file int) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	tokens, err := tokenize(source)
-	if err != nil {
+	if m.tokens, err = tokenize(source); err != nil {
 		return "", err
 	}
-	m := &marker{tokens: tokens, file: file}
-	m.function(0, len(tokens)-1, false)
+	m.function(0, len(m.tokens)-1, false)
 	marked := m.apply(source)
 	if got, err := outline(marked); err != nil || !slices.Equal(got, want) {
 		return "", errors.New("it uses syntax in which the lab cannot place markers")
@@ -81,6 +83,7 @@ type marker struct {
 	file       int
 	insertions []insertion
 	scope      *scope
+	details    *Detailed // nil unless MarkDetailed was called
 }
 
 type insertion struct {
@@ -106,7 +109,12 @@ func (m *marker) after(i int, text string) {
 }
 
 // at returns the call that marks the line of a token.
-func (m *marker) at(i int) string { return fmt.Sprintf("%s.at(%d)", frameName, m.token(i).line) }
+func (m *marker) at(i int) string {
+	if m.details != nil {
+		m.details.Statements = append(m.details.Statements, m.token(i).line)
+	}
+	return fmt.Sprintf("%s.at(%d)", frameName, m.token(i).line)
+}
 
 // apply makes the insertions. Those at the same offset keep the order in which they were added.
 func (m *marker) apply(source string) string {

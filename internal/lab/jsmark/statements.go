@@ -64,11 +64,11 @@ func (m *marker) markedStatement(i int) int {
 		m.after(end-1, ";"+frameName+".leave()}")
 		return end
 	case t.is(js.ForToken):
-		return m.body(m.forHeader(i))
+		return m.loopBody(i, m.forHeader(i))
 	case t.is(js.WhileToken):
-		return m.body(m.condition(i))
+		return m.loopBody(i, m.condition(i))
 	case t.is(js.DoToken):
-		return m.semicolon(m.condition(m.body(i + 1)))
+		return m.semicolon(m.condition(m.loopBody(i, i+1)))
 	case t.is(js.SwitchToken, js.WithToken):
 		return m.body(m.group(i + 1))
 	case t.is(js.ReturnToken) && endsHere:
@@ -124,7 +124,13 @@ func (m *marker) body(i int) int {
 // condition instruments the condition after the keyword at i, so that each evaluation is recorded.
 func (m *marker) condition(i int) int {
 	m.after(i+1, m.at(i)+",")
-	return m.group(i + 1)
+	if m.details == nil {
+		return m.group(i + 1)
+	}
+	m.after(i+1, frameName+".test((")
+	end := m.group(i + 1)
+	m.before(end-1, "))")
+	return end
 }
 
 func (m *marker) ifStatement(i int) int {

@@ -66,6 +66,7 @@ func input(source string) *parse.Input {
 }
 
 // tokenize returns the tokens of a file, followed by an ErrorToken at the end of the last of them.
+// With an error, it returns the tokens before the error.
 func tokenize(source string) ([]token, error) {
 	in := input(source)
 	lexer := js.NewLexer(in)
@@ -85,7 +86,7 @@ func tokenize(source string) ([]token, error) {
 			t.offset = previous.offset + len(previous.text)
 			return append(tokens, t), nil
 		case kind == js.ErrorToken || t.closes() && len(open) == 0:
-			return nil, fmt.Errorf("line %d could not be split into tokens", t.line)
+			return tokens, fmt.Errorf("line %d could not be split into tokens", t.line)
 		case t.is(js.LineTerminatorToken, js.CommentLineTerminatorToken):
 			newline = true
 			continue

@@ -36,7 +36,7 @@ func (o *outliner) Enter(node js.INode) js.IVisitor {
 	switch n := node.(type) {
 	case *js.CallExpr:
 		if method, ok := markerMethod(n.X); ok {
-			if method == "leave" || method == "resume" {
+			if method == "leave" || method == "resume" || method == "test" {
 				js.Walk(o, &n.Args)
 			}
 			return nil

@@ -26,7 +26,8 @@ type Config struct {
 	Servers int
 	// The Applies field is true if the servers report the entries that they apply, as in the MIT
 	// lab.
-	Applies bool
+	Applies  bool
+	Handlers bool // see step.Info.Handlers
 	// Timeout is the program's election timeout, as measured in the trial run.
 	Timeout raft.Time
 	// Strict adds the checks in strict.go and strict_timers.go. They are sound only if the program
@@ -323,6 +324,10 @@ func (j *Judge) State(id raft.NodeID, term raft.Term, leader bool) {
 	s.observedTerm.raise(term, j.now, func() string { return textf("is in term %d", term) })
 	j.progress.sawTerm(term)
 	if leader {
-		j.checkLeader(s, term, "says so in GetState")
+		how := "says so in GetState"
+		if j.Handlers {
+			how = "has the role of a leader"
+		}
+		j.checkLeader(s, term, how)
 	}
 }

@@ -35,7 +35,11 @@ const (
 type Info struct {
 	Name      string // display name, such as "src/raft1" or "python3 raft.py"
 	Interface Interface
-	Mode      string // how it is run, such as "as a WASI module in virtual time"
+	// Handlers is true if the program is written for package jsraft, which speaks Course for it.
+	// Its message format is known, its servers count from 1, and it has no blocking calls. The Text
+	// of its failures is whole sentences.
+	Handlers bool
+	Mode     string // how it is run, such as "as a WASI module in virtual time"
 	// RealTime is true if the program uses the real clock, so that its runs cannot be repeated.
 	RealTime bool
 	// Reads is true if a program with the Course interface handles CourseRead.
@@ -62,6 +66,8 @@ type Boot struct {
 	Env []string
 	// Trace makes the process set Result.Trace, if the program has line markers.
 	Trace bool
+	// Quiet allows the process to leave Result.Prints empty, because nobody reads it.
+	Quiet bool
 }
 
 // Process is one running server. It is not safe for concurrent use.
@@ -73,6 +79,12 @@ type Process interface {
 	Step(now raft.Time, messages [][]byte) Result
 	// Close terminates the process immediately.
 	Close()
+}
+
+// ElectionTimer is implemented by a Process that knows which of its timers is the election timer.
+type ElectionTimer interface {
+	// ElectionDue returns the time at which the timer fires, or Never if it is not set.
+	ElectionDue() raft.Time
 }
 
 // Never is the value of Result.Wake for a process that has no pending timer.
@@ -118,6 +130,7 @@ type Failure struct {
 	Kind   FailureKind
 	Text   string // one line, such as the panic's message
 	Where  string // innermost user code location, such as "raft.go:217"; empty if unknown
+	Line   int    // the line of Where, if the program has Info.Handlers
 	Detail string // stack traces with the user's frames, at most 60 lines
 	// Denied is set if the process ended in a step in which the sandbox denied an operation, such
 	// as `open the file "config.json"`. The failure may then not be the program's fault.

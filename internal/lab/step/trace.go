@@ -25,8 +25,10 @@ type Line struct {
 	Thread int `json:"thread,omitempty"`
 	// Condition is "true" or "false" if the statement is a condition whose outcome is known.
 	Condition string `json:"condition,omitempty"`
-	// Saved is true if the statement changed the contents of the MIT lab's persister.
+	// Saved is true if the statement changed the server's saved state.
 	Saved bool `json:"saved,omitempty"`
+	// FiresInMillis is the rounded duration of a timer that the statement set, if that is known.
+	FiresInMillis int `json:"firesInMillis,omitempty"`
 	// Changes are the changes that the statement made to the server's variables. Applying all
 	// changes of a process in order yields its variables at any moment.
 	Changes []Change `json:"changes,omitempty"`

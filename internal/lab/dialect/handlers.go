@@ -1,0 +1,21 @@
+package dialect
+
+// HandlersPayload is the field of a message's body in which package jsraft puts the object that the
+// program sent. The program's own fields therefore cannot collide with type and msg_id.
+const HandlersPayload = "rpc"
+
+// Handlers returns the dialect of the programs of package jsraft. Their messages have the fields of
+// Figure 2 of the Raft paper, and terms and indexes start at 1, so nothing has to be calibrated.
+func Handlers() *Dialect {
+	const p = HandlersPayload + "."
+	return &Dialect{Votes: true, Logs: true, LastEntry: true, Values: true, hasCommit: true,
+		Mapping: Mapping{
+			"RequestVote": {Is: Vote, Term: p + "term", LastIndex: p + "lastLogIndex",
+				LastTerm: p + "lastLogTerm",
+				Reply:    ReplyShape{Term: p + "term", OK: p + "voteGranted"}},
+			"AppendEntries": {Is: Append, Term: p + "term", PrevIndex: p + "prevLogIndex",
+				PrevTerm: p + "prevLogTerm", Entries: p + "entries", EntryTerm: "term",
+				entryValue: "command", Commit: p + "leaderCommit",
+				Reply: ReplyShape{Term: p + "term", OK: p + "success"}},
+		}}
+}

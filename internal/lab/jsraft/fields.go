@@ -1,0 +1,158 @@
+package jsraft
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/tdewolff/parse/v2/js"
+
+	"github.com/raftarium/raftarium/internal/spelling"
+)
+
+// missing is a read of a field that a value does not have. That is often correct, for example if a
+// field is optional or is created later.
+type missing struct {
+	line int // of the statement
+	name string
+	// kind is server, request, reply, entry, array, Set, Map, or a result of typeof.
+	kind  string
+	known []string // the names that the value has
+}
+
+func newMissing(line int, fields []string) *missing {
+	return &missing{line, fields[0], fields[1], strings.Fields(fields[2])}
+}
+
+// findRead returns the token that made a read, or -1. The parameters of a function are read before
+// its first statement, so a pattern anywhere is the second choice.
+func (c *code) findRead(m *missing) int {
+	reads := c.reads[m.name]
+	k := slices.IndexFunc(reads, func(i int) bool { return c.inStatement(i, m.line) })
+	if k < 0 {
+		k = slices.IndexFunc(reads, func(i int) bool { return c.chainStart(i) == i })
+	}
+	if k < 0 {
+		return -1
+	}
+	return reads[k]
+}
+
+// checkMissing returns a problem if the read is certainly a mistake. The call of a missing method
+// throws an exception, which explainException then explains.
+func (c *code) checkMissing(m *missing) *problem {
+	i := c.findRead(m)
+	if i < 0 || c.token(i+1).Is(js.OpenParenToken) || !c.isMistake(m, i) {
+		return nil
+	}
+	return c.explainMissing(m, i)
+}
+
+func (c *code) isMistake(m *missing, i int) bool {
+	caution, isCreated := c.cautionAt(i), c.created[m.name]
+	if !isCreated && !c.onServer[m.name] && misspelled(m.name, m.known) != "" {
+		return true
+	}
+	switch m.kind {
+	case "server":
+		return caution == careless && !c.onServer[m.name] && !c.hasDynamicFields
+	case "request", "reply":
+		// Another kind of message may have the field, but a handler gets only its own kind.
+		isMixedUp := isMessageField(m.name, m.kind == "request") &&
+			slices.Contains(handlerNames(), c.methodAround(i))
+		return caution != deliberate && (!isCreated || isMixedUp)
+	case "entry":
+		return caution != deliberate && !isCreated
+	case "array", "Set", "Map", "number":
+		return caution == careless
+	}
+	return false
+}
+
+// equivalents lists the names that are easily confused although they are spelled differently.
+var equivalents = [][]string{{"length", "size", "count"}, {"push", "add", "append"},
+	{"includes", "has", "contains"}, {"role", "state", "status"}, {"currentTerm", "term"},
+	{"success", "voteGranted", "ok"}, {"leaderCommit", "commitIndex"}, {"id", "me"},
+	{"lastLogIndex", "prevLogIndex"}, {"lastLogTerm", "prevLogTerm"}, {"command", "cmd"}}
+
+func (c *code) explainMissing(m *missing, i int) *problem {
+	owner := map[string]string{"server": "this", "request": "request", "reply": "reply",
+		"entry": "entry"}[m.kind]
+	owner = codeOf(cmp.Or(owner, m.kind))
+	if first := c.chainStart(i); first < i {
+		owner = c.sourceOf(first, i-2)
+	}
+	meant := similar(m.name, m.known)
+	var mistake *problem
+	switch name := codeOf(m.name); {
+	case m.kind == "number":
+		mistake = fieldOfNumber.problem(owner, name)
+	case c.token(i+1).Is(js.OpenParenToken) && meant != "":
+		mistake = misspelledMethod.problem(owner, name, codeOf(meant))
+	case c.token(i + 1).Is(js.OpenParenToken):
+		mistake = noMethod.problem(owner, name)
+	case meant != "":
+		mistake = misspelledField.problem(owner, name, codeOf(meant))
+	case m.kind == "server":
+		mistake = neverSet.problem(codeOf("this." + m.name))
+	case m.kind == "array" || m.kind == "Set" || m.kind == "Map":
+		mistake = fieldOfCollection.problem(owner, name)
+	default:
+		mistake = noField.problem(owner, name, codeOf(strings.Join(m.known, ", ")))
+	}
+	mistake.line = c.token(i).Line
+	return mistake
+}
+
+func normalize(name string) string { return strings.ToLower(strings.ReplaceAll(name, "_", "")) }
+
+// misspelled returns the known name that differs from name only by a typing error, or "".
+func misspelled(name string, known []string) (meant string) {
+	const maxLength = 64
+	if len(name) > maxLength {
+		return ""
+	}
+	best := 1 + min(len(name)/4, 1) + min(len(name)/12, 1)
+	for _, k := range known {
+		if k == name || len(k) > maxLength ||
+			strings.HasPrefix(k, "_") != strings.HasPrefix(name, "_") {
+			continue
+		}
+		if d := spelling.Distance(normalize(name), normalize(k)); d < best {
+			meant, best = k, d
+		}
+	}
+	return meant
+}
+
+// similar returns the known name that was probably meant, or "". It is less strict than
+// misspelled, so it only makes the suggestion for what is known to be a mistake.
+func similar(name string, known []string) string {
+	if meant := misspelled(name, known); meant != "" {
+		return meant
+	}
+	for _, group := range equivalents {
+		for _, other := range group {
+			if other != name && slices.Contains(group, name) && slices.Contains(known, other) {
+				return other
+			}
+		}
+	}
+	meant, best := "", 0
+	for _, k := range known {
+		short, long := normalize(name), normalize(k)
+		if len(short) > len(long) {
+			short, long = long, short
+		}
+		if len(short) < 3 || len(long) > 2*len(short) || k == name {
+			continue
+		}
+		// One name abbreviates the other, as prevIndex does prevLogIndex.
+		extra := len(long) - len(short)
+		if d := spelling.Distance(short, long); d <= max(extra, len(short)/4) &&
+			(meant == "" || d < best) {
+			meant, best = k, d
+		}
+	}
+	return meant
+}

@@ -1,0 +1,51 @@
+package jsraft
+
+import (
+	"embed"
+	"encoding/json"
+	"fmt"
+	"strings"
+
+	"github.com/raftarium/raftarium/internal/lab/jsmark"
+	"github.com/raftarium/raftarium/internal/lab/step"
+	"github.com/raftarium/raftarium/internal/quickjs"
+)
+
+//go:embed prelude/*.js
+var preludeFiles embed.FS
+
+// preludeOrder lists the files of the prelude in the order in which they run.
+var preludeOrder = []string{"realm", "inspect", "frames", "watch", "recorder", "mistakes", "server"}
+
+const (
+	// stepFunction is the only function of the prelude that a process calls.
+	stepFunction = jsmark.RuntimeName + "Step"
+	// scriptName is the name of the program in QuickJS's backtraces.
+	scriptName = "program.js"
+)
+
+// scripts returns the prelude and the program. The program becomes the body of a function, which
+// each server calls when it starts, so that its top-level code has that server's random numbers.
+func (c *code) scripts() []quickjs.Script {
+	var names []string
+	for _, r := range rpcs {
+		names = append(names, r.name)
+	}
+	settings, _ := json.Marshal([]map[string]any{
+		{"fuel": maxFuel, "lateFuel": maxFuel / 2, "sends": maxSends, "prints": maxPrints,
+			"printLength": step.MaxPrint, "lines": maxTraceLines},
+		{"rpcs": names, "reads": c.watchedNames(), "mayChange": c.mayChange(), "run": nil},
+	})
+	var prelude strings.Builder
+	prelude.WriteString(`(function (limits, program) {"use strict";`)
+	for _, name := range preludeOrder {
+		text, _ := preludeFiles.ReadFile("prelude/" + name + ".js") // it is embedded
+		prelude.Write(text)
+	}
+	fmt.Fprintf(&prelude, "})(...%s);", settings)
+	program := fmt.Sprintf("%[1]sLoad(function (%[1]s) {var %s; return (() => {%s\n"+
+		`;return typeof Raft === "function" ? Raft : null;})();});`,
+		jsmark.RuntimeName, strings.Join(c.guardVariables, ","), c.marked.Code)
+	return []quickjs.Script{{Name: "prelude.js", Source: prelude.String()},
+		{Name: scriptName, Source: program}}
+}

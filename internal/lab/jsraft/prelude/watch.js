@@ -1,0 +1,131 @@
+// Detects the changes of the server's fields, as step.Change describes them.
+
+const MAX_WATCH_DEPTH = 5;
+const MAX_ELEMENTS = 4096; // of a larger collection, only the length is recorded
+// Only this many elements at the end of an array are checked for changes inside them. The
+// replacement of an element is detected at any position.
+const ACTIVE_ELEMENTS = 32;
+
+/** The readers of private fields, by the prototype of their class. */
+const privateFields = new Map();
+/** The number of values that have been compared in this call. */
+let watchWork = 0;
+
+function scalar(value) {
+	if (typeof value === "number") return Number.isFinite(value) ? `${value}` : `"${value}"`;
+	if (typeof value === "string") return inspect(value, 60);
+	return value === null || value === undefined || typeof value === "boolean" ? `${value}` : "";
+}
+
+/** A value that has parts, as it was last read. */
+class Watched {
+	keys = []; // not used for an array
+	values = [];
+	children = []; // for each part, a Watched or null
+	length = "";
+
+	constructor(name, value, parent) {
+		this.name = name;
+		this.value = value;
+		this.parent = parent;
+		this.depth = parent === null ? 0 : parent.depth + 1;
+		this.isArray = isArray(value);
+		this.isCollection = this.isArray || value instanceof Map || value instanceof Set;
+		this.readers = [];
+		for (let p = Object.getPrototypeOf(value); privateFields.has(p); p = Object.getPrototypeOf(p)) {
+			this.readers.push(...Object.entries(privateFields.get(p)));
+		}
+	}
+
+	/** Adds the changes since the last call to a list. If isGone is set, all parts are removed. */
+	refresh(changes, isGone) {
+		const { value } = this;
+		let keys = [];
+		let values = [];
+		const size = !this.isCollection ? 0 : this.isArray ? value.length : value.size;
+		if (isGone || size > MAX_ELEMENTS) {
+			// It has no parts.
+		} else if (this.isArray) {
+			values = value;
+		} else if (this.isCollection) {
+			keys = [...value.keys()];
+			values = value instanceof Set ? keys.map(() => true) : [...value.values()];
+		} else {
+			keys = Object.keys(value);
+			values = Object.values(value);
+			if (this.readers.length > 0) this.readPrivateFields(keys, values);
+		}
+		const length = this.isCollection && !isGone ? `${size}` : "";
+		if (length !== this.length) changes.push({ name: this.name, length: true, old: this.length, new: length });
+		this.length = length;
+		this.compare(changes, keys, values);
+	}
+
+	readPrivateFields(keys, values) {
+		for (const [name, read] of this.readers) {
+			try {
+				values.push(read(this.value));
+				keys.push(name);
+			} catch {
+				// The field has not been initialized yet.
+			}
+		}
+	}
+
+	compare(changes, keys, values) {
+		const { keys: oldKeys, values: old, children } = this;
+		const count = values.length;
+		watchWork += 4 + count;
+		let common = Math.min(count, old.length);
+		for (let i = 0; i < common && !this.isArray; i++) if (keys[i] !== oldKeys[i]) common = i;
+		if (common < old.length) this.removeFrom(common, changes);
+		this.keys = keys;
+		const active = this.isArray ? count - ACTIVE_ELEMENTS : 0;
+		for (let i = 0; i < count; i++) {
+			if (i >= common || (values[i] !== old[i] && !Object.is(values[i], old[i]))) this.set(i, values[i], changes);
+			else if (i >= active && children[i] !== null) children[i].refresh(changes, false);
+		}
+	}
+
+	removeFrom(first, changes) {
+		for (let i = first; i < this.values.length; i++) this.set(i, Watched, changes); // a function has no value
+		this.values.length = this.children.length = first;
+	}
+
+	set(i, value, changes) {
+		watchWork += 16;
+		const name = this.partName(i);
+		const old = i < this.values.length ? scalar(this.values[i]) : "";
+		this.children[i]?.refresh(changes, true);
+		this.values[i] = value;
+		this.children[i] = null;
+		if (name === "") return;
+		if (old !== scalar(value)) changes.push({ name, length: false, old, new: scalar(value) });
+		if (typeof value !== "object" || value === null || this.depth === MAX_WATCH_DEPTH) return;
+		for (let outer = this; outer !== null; outer = outer.parent) if (outer.value === value) return;
+		this.children[i] = new Watched(name, value, this);
+		this.children[i].refresh(changes, false);
+	}
+
+	/** Returns the name of a part, or "" if its key is an object. */
+	partName(i) {
+		const key = this.isArray ? i : this.keys[i];
+		if (!this.isCollection && `${+key}` === key) return `${this.name}[${key}]`;
+		if (!this.isCollection && IDENTIFIER.test(key)) return this.name === "" ? key : `${this.name}.${key}`;
+		return scalar(key) && `${this.name}[${scalar(key)}]`;
+	}
+}
+
+/** Returns the changes of a root. A variable that was removed and added again has one change. */
+function changesOf(root) {
+	const changes = [];
+	root.refresh(changes, false);
+	if (changes.length < 2) return changes;
+	const merged = new Map();
+	for (const change of changes) {
+		const key = `${change.length}${change.name}`;
+		if (merged.has(key)) merged.get(key).new = change.new;
+		else merged.set(key, change);
+	}
+	return [...merged.values()].filter(change => change.old !== change.new);
+}
