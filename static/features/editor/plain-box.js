@@ -29,7 +29,7 @@ export class PlainBox {
 
 	/** @param {HTMLElement} parent @param {import("./text-box.js").Host} host */
 	constructor(parent, host) {
-		fill(parent, html`<div class="plain"><div><textarea translate="no" spellcheck="false" autocapitalize="off"
+		fill(parent, html`<div class="plain-box"><div><textarea translate="no" spellcheck="false" autocapitalize="off"
 			autocomplete="off" autocorrect="off"></textarea><div class="rows"></div></div></div>`);
 		this.#host = host;
 		this.#scroller = /** @type {HTMLElement} */ (parent.firstElementChild);

@@ -6,7 +6,7 @@ import { ENTRY, GLOBALS, HANDLERS, MEMBERS } from "./api-names.js";
 /** @import { Fields, Member } from "./api-names.js" */
 /** @typedef {{name: string, parameters?: string, description?: string}} Suggestion */
 
-const COMMENT_OR_STRING = /\/\/.*|\/\*[^]*?\*\/|"(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'/g;
+const COMMENT_OR_STRING = /\/\/.*|\/\*[^]*?(?:\*\/|$)|"(?:[^"\\\n]|\\.)*"?|'(?:[^'\\\n]|\\.)*'?/g;
 const METHOD = /^[ \t]*(?!(?:if|for|while|switch|catch)\b)([\w$]+)[ \t]*\(([^()]*)\)\s*\{/gm;
 const LOOKBEHIND = 200; // characters before the position that can decide what is offered
 
