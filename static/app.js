@@ -85,13 +85,14 @@ begin().catch(cannotBegin);
 
 async function begin() {
 	const { bare, site } = document.documentElement.dataset;
-	const isSim = bare !== "lab" && page.uri.startsWith("sim:");
+	const isSim = bare !== "lab" && bare !== "build" && page.uri.startsWith("sim:");
 	if (isSim) carrier.warm(page.uri);
 	if (tourIn(location.search)) guide().catch(() => {}); // it comes while the stage starts
 	if (bare === "welcome") page.calm = welcome;
 	else if (bare === "course") await (await fetched("course/course-start", false)).start();
 	else if (bare === "lesson") await (await fetched("scenarios/calm-lesson", false)).start();
 	else if (bare === "lab") await (await fetched("lab/lab", false)).start();
+	else if (bare === "build") await (await fetched("build/build-start")).start();
 	else if (bare) await stand(bare);
 	const canvas = adopt(stageBox, tellSize);
 	new ResizeObserver(tellSize).observe(find("alert-banner")); // the layout avoids the banner

@@ -91,7 +91,7 @@ const own = {
 	servers: () => (board.view.source.lab ? toast.say("The lab cannot change the members of a cluster.")
 		: toggle(summon("servers/server-tray", find("#theatre"), board))),
 	spaceTime: () => toggle(summon("space-time/space-time", document.body, board)),
-	source: () => toggle(summon("source/source-view", document.body, board)),
+	source: () => (page.lab?.editor ? page.lab.toggleCode() : toggle(summon("source/source-view", document.body, board))),
 	incident: () => toggle(summon("incident/incident-view", document.body, board)),
 	zone: async () => (await fetched("incident/event-history", false)).toggleUTC(board),
 	async whatIf() {

@@ -34,7 +34,7 @@
 	const first = (query.has("live") || kept("view") !== "full" && !kept("tried"))
 		&& [...query.keys()].every(key => /^(live|theme|lang|layout|ref|utm_\w+|\w+clid)$/.test(key));
 	if (first && query.has("live") && !("site" in dataset)) dataset.live = "";
-	const bare = ["embed", "present", "print", "compare", "course", "lab", "lessons"].find(name => query.has(name))
+	const bare = ["embed", "present", "print", "compare", "course", "lab", "build", "lessons"].find(name => query.has(name))
 		?? (query.get("museum") === "" ? "museum" // with a name it shows a bug
 			: query.has("calm") && (query.get("scenario") || query.get("museum")) ? "lesson"
 			: first ? "welcome" : "");

@@ -146,8 +146,8 @@ export class RunPresenter {
 	forward() { this.goTo((this.story?.index ?? 0) + 1); }
 	play() { return this.staged && this.story?.toggle(); }
 
-	/** takes reports whether this controller has handled an intent. @param {any} _intent */
-	takes(_intent) { return false; }
+	/** takes reports whether this controller has handled an intent. @type {(intent: any) => boolean} */
+	takes() { return false; }
 
 	/**
 	 * allowsShortcut reports whether a keyboard shortcut is enabled while the card is shown.

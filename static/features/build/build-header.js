@@ -1,0 +1,79 @@
+// The header above a level: the progress through the levels, their list, and a link to the full view.
+
+import { LOOKS, mannered } from "../../addresses/uri.js";
+import { languagePicker, showLanguage } from "../../panels/layout/language-picker.js";
+import { define, Panel } from "../../panels/panel.js";
+import { element, fill, html, icon, pool, setAttr, setText } from "../../text/html.js";
+import { addressOf, FINAL, levelName, WATCH } from "./levels.js";
+
+/** @typedef {import("./build.js").Build} Build */
+/** @typedef {import("./levels.js").Level} Level */
+
+/** @param {Build} build */
+function position({ levels, level, watching }) {
+	if (watching) return "A finished Raft";
+	if (level.id === FINAL) return level.title;
+	return level.optional ? `Optional level ${level.number}`
+		: `Level ${level.number} of ${levels.findIndex(({ id }) => id === FINAL)}`;
+}
+
+/** @param {Build} build */
+function contentsMarkup({ levels, level: current, watching, work: { passed } }) {
+	/** @param {Level} level */
+	const item = level => html`<li><a class="button" href="${addressOf(level.id)}" data-level="${level.id}"
+		aria-current="${String(level === current && !watching)}"><b>${level.number || icon("leader")}</b><span
+		>${level.title}</span>${level.optional && html`<small>optional</small>`}${passed.has(level.id)
+			&& html`${icon("commit")}<span class="unseen">passed</span>`}</a></li>`;
+	return html`<a class="button watch" href="${addressOf(WATCH)}" data-level="${WATCH}"
+		aria-current="${String(watching)}">${icon("play")}<span>Watch a finished Raft run</span></a>
+		<ol>${levels.map(item)}</ol>`;
+}
+
+class BuildHeader extends Panel {
+	/** @type {Build | null} */ #build = null;
+
+	build() {
+		fill(this, html`<header class="calm-header">
+			<h1><a href="${location.pathname + mannered("", location.search, LOOKS).replace("&", "?")}">Raftarium</a></h1>
+			<button type="button" class="progress" aria-haspopup="dialog" title="All levels">
+				<span class="bars" aria-hidden="true"></span><span class="unseen">All levels</span>
+				<span class="current"><span class="name">Build your own Raft</span> <span class="position"></span></span></button>
+			<a class="link watch" data-level="${WATCH}" href="${addressOf(WATCH)}">Watch a finished Raft run</a>
+			<button type="button" class="link explore"><span class="long">Explore this moment</span><span
+				class="short">Explore</span></button>
+			</header>
+			<dialog aria-labelledby="build-contents">
+				<header><h2 id="build-contents">Build your own Raft</h2>${languagePicker()}
+					<button type="button" class="button only-icon close" aria-label="Close">${icon("close")}</button></header>
+				<div class="levels"></div>
+			</dialog>`);
+		const dialog = this.find("dialog");
+		this.listen("click", ".progress", () => {
+			if (this.#build) fill(this.find(".levels"), contentsMarkup(this.#build));
+			dialog.showModal();
+			this.find("[aria-current=true]")?.focus();
+		});
+		this.listen("click", ".explore", () => this.intent("lab", { act: "fullView" }));
+		this.listen("click", ".close, dialog a", () => dialog.close());
+		this.listen("change", "select", (/** @type {HTMLSelectElement} */ s) =>
+			this.intent("language", { code: s.value }));
+		dialog.addEventListener("keydown", (/** @type {Event} */ e) => e.stopPropagation());
+	}
+
+	/** @param {any} _ @param {{lab: Build}} page */
+	render(_, { lab: build }) {
+		const { levels, level, watching, staged, work: { passed } } = this.#build = build;
+		setText(this.find(".position"), position(build));
+		setText(document.querySelector("title"), `${watching ? "A finished Raft" : levelName(level)} · Raftarium`);
+		this.find(".link.watch").hidden = watching;
+		setAttr(this.find(".explore"), "aria-disabled", !staged && "true");
+		showLanguage(this);
+		[...pool(this.find(".bars"), levels.length, () => element(html`<i></i>`))].forEach((bar, i) => {
+			setAttr(bar, "data-kind", levels[i].id === FINAL ? FINAL : levels[i].optional && "optional");
+			setAttr(bar, "data-done", passed.has(levels[i].id));
+			setAttr(bar, "data-current", levels[i] === level && !watching);
+		});
+	}
+}
+
+define("build-header", BuildHeader);

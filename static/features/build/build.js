@@ -1,0 +1,211 @@
+// The controller of "Build your own Raft" (/?build). It opens the level that the address names, runs
+// its tests, and presents their results.
+
+import { ask, board, page as untypedPage } from "../../page/page.js";
+import { reducedMotion } from "../course/stage-picture.js";
+import { RunPresenter } from "../lab/run-presenter.js";
+import { LabWorker } from "./lab-worker.js";
+import { LevelEditing } from "./level-editing.js";
+import { addressedLevel, addressOf, FINAL, findLevel, WATCH } from "./levels.js";
+import { readLink } from "./links.js";
+import { SavedWork } from "./saved-work.js";
+import { download } from "./transfer.js";
+
+/** @typedef {import("./levels.js").Level} Level */
+/**
+ * Result is the latest update of the lab, or one of the page's own states: "held" if the tests were not
+ * started because the last run never ended, and "watching" for a run of our finished Raft.
+ * @typedef {import("./lab-worker.js").Update | {state: "held"}
+ *   | import("./lab-worker.js").Shown & {state: "watching"}} Result
+ */
+
+const page = /** @type {any} */ (untypedPage);
+const root = document.documentElement;
+
+const WATCHING_SPEED = 1 / 20; // a heartbeat every two seconds
+const PHONE = "(max-width: 559px), (max-height: 499px) and (pointer: coarse)";
+const UNKNOWN_LEVEL = "This address names no level, so another one was opened.";
+
+export class Build extends RunPresenter {
+	work = new SavedWork();
+	/** whether our finished Raft is shown; the level is then the last test */ watching = false;
+	/** @type {Result} */ result = { state: "loading" };
+	/** the code that the result belongs to */ testedCode = "";
+	/** counts the levels that were opened */ visits = 0;
+	#worker = new LabWorker();
+	/** counts the tests and plays that were started */ requests = 0;
+	#unfoldedEarlier = false; // the section of an earlier level is open in place of this level's
+
+	/**
+	 * @param {Level[]} levels
+	 * @param {import("./code-editor.js").CodeEditor} editor
+	 * @param {{importFile: (file: File) => unknown}} workMenu
+	 */
+	constructor(levels, editor, workMenu) {
+		super("build");
+		this.levels = levels;
+		this.level = levels[0];
+		this.editor = editor;
+		this.workMenu = workMenu;
+		this.editing = new LevelEditing(this);
+	}
+
+	/** stale reports whether the code has changed since the result. */
+	get stale() { return this.result.state !== "held" && this.testedCode !== this.editor.value; }
+
+	/** @returns {Level | undefined} */
+	get nextLevel() { return this.levels[this.levels.indexOf(this.level) + 1]; }
+
+	/** earlierLevel is the level to whose code the lab attributes the failure, if it is an earlier one. */
+	get earlierLevel() {
+		return this.result.state === "failed" ? findLevel(this.levels, this.result.earlierLevel ?? "") : undefined;
+	}
+
+	/** openAddress opens the level, the link or the finished Raft that the address names. */
+	async openAddress() {
+		const visit = ++this.visits, { levels, work } = this;
+		let problem = "";
+		const shared = await readLink(location).catch(error => { problem = error.message; });
+		if (visit !== this.visits) return;
+		const name = shared?.level ?? addressedLevel(), named = findLevel(levels, name);
+		this.watching = !shared && (name === WATCH || !name && !work.lastLevel && matchMedia(PHONE).matches);
+		this.level = named ?? findLevel(levels, this.watching ? FINAL : work.lastLevel) ?? levels[0];
+		if (name && !named && !this.watching) problem ||= UNKNOWN_LEVEL;
+		// Back must return to this level, even after the visitor has worked on another.
+		history.replaceState(history.state, "", addressOf(this.watching ? WATCH : this.level.id) + location.hash);
+		if (!this.watching && !shared) work.lastLevel = this.level.id;
+		this.#unfoldedEarlier = false;
+		this.editing.open(this.watching ? this.level.solution : shared?.code);
+		if (problem) this.editing.say({ text: problem });
+		if (this.watching) this.#watch();
+		else if (visit === 1 && work.hungLastTime) this.#show({ state: "held" });
+		else this.runTests(shared?.seed);
+	}
+
+	/** go opens a level with its saved code, or WATCH. @param {string} id */
+	go(id) {
+		this.showAddress(id);
+		return this.openAddress();
+	}
+
+	/** showAddress adds a history entry for a level, unless it is the current one. @param {string} id */
+	showAddress(id) {
+		// An embedded page must not add entries to the history of its parent.
+		const replaces = id === addressedLevel() && !location.hash || window.parent !== window;
+		history[replaces ? "replaceState" : "pushState"](history.state, "", addressOf(id));
+	}
+
+	/** runTests tests the code in the editor. @param {string} [seed] the run to try first */
+	runTests(seed) {
+		if (this.watching) return;
+		const code = this.#begin({ state: "running", done: 0, total: this.level.runs });
+		this.work.beginRun();
+		this.#worker.test({ code, level: this.level.id, seed }, update => {
+			const busy = update.state === "loading" || update.state === "running" || update.state === "failed" && !update.shrunk;
+			if (!busy && update.state !== "stopped") this.work.endRun();
+			if (update.state === "passed") this.editing.own?.pass(code);
+			this.#show(update);
+		});
+	}
+
+	/** present returns to the card, and opens the run of the latest result. */
+	present() {
+		const { result } = this;
+		if (!("uri" in result) && this.staged) ask({ type: "hold" });
+		root.toggleAttribute("data-source", true);
+		return this.presentRun("uri" in result ? result : {});
+	}
+
+	onStaged() {
+		if (this.story) return;
+		ask(this.watching ? { type: "speed", factor: WATCHING_SPEED } : { type: "speed", auto: true });
+		ask({ type: reducedMotion() ? "hold" : "play" });
+	}
+
+	/** play starts or pauses the story, or a run that has none. */
+	play() {
+		return this.story || !this.staged ? super.play() : ask({ type: board.view.time.playing ? "hold" : "play" });
+	}
+
+	/** @param {{step: number, line: number}} at */
+	showLine(at) {
+		this.showPane("code");
+		super.showLine(at);
+	}
+
+	/** showProblem moves the cursor to the line of the result's problem. */
+	showProblem() {
+		this.showPane("code");
+		if ("line" in this.result && this.result.line) this.editor.reveal(this.result.line);
+		this.editor.focus();
+	}
+
+	/** showEarlierCode opens the section of the level to which the bug belongs. */
+	showEarlierCode() {
+		this.showPane("code");
+		this.editor.focusLevel(this.earlierLevel?.number ?? null);
+		this.editor.focus();
+	}
+
+	/** showPane chooses what a screen shows that has no room for both. @param {"code" | "result"} pane */
+	showPane(pane) {
+		root.dataset.pane = pane;
+		board.refresh();
+	}
+
+	/** toggleCode shows or hides the editor in the full view. */
+	toggleCode() {
+		root.toggleAttribute("data-source");
+		board.refresh();
+	}
+
+	download() { download(this.editor.value); }
+
+	/** edit calls a method of LevelEditing. @param {"useSolution" | "askToRestart" | "dismiss"} method */
+	edit(method) { this.editing[method](); }
+
+	/** takes imports a file that is dropped on a level. @param {any} intent */
+	takes({ type, wish, file }) {
+		if (type !== "file" || wish !== "open") return false;
+		if (!this.watching) this.workMenu.importFile(file);
+		return true;
+	}
+
+	async #watch() {
+		this.#worker.cancel();
+		if (this.visits > 1) this.work.endRun();
+		const code = this.#begin({ state: "loading" }), request = this.requests;
+		/** @param {Result} result */
+		const show = result => { if (request === this.requests) this.#show(result); };
+		await this.#worker.play({ code, level: FINAL }, show)
+			.then(run => show({ state: "watching", ...run }), error => show(error.update));
+	}
+
+	/** begin discards the result, and returns the code to run. @param {Result} result */
+	#begin(result) {
+		this.requests++;
+		this.result = result;
+		this.editor.showProblem(null);
+		this.showPane("result");
+		this.present();
+		return this.testedCode = this.editor.value;
+	}
+
+	/** @param {Result} result */
+	#show(result) {
+		const hadRun = "uri" in this.result;
+		this.result = result;
+		if ("text" in result && "line" in result && !this.stale) this.editor.showProblem(result);
+		if (result.state === "failed") this.#unfoldBlamedSection();
+		// A shrunk run waits while the visitor explores the first one in the full view.
+		if ("uri" in result ? page.calm === this : hadRun) this.present();
+		board.refresh();
+	}
+
+	#unfoldBlamedSection() {
+		const { earlierLevel } = this;
+		if (this.stale || !earlierLevel && !this.#unfoldedEarlier) return;
+		this.editor.focusLevel((earlierLevel ?? this.level).number || null);
+		this.#unfoldedEarlier = Boolean(earlierLevel);
+	}
+}

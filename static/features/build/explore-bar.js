@@ -1,0 +1,23 @@
+// The levels' buttons in the header of the full view.
+
+import { define, Panel } from "../../panels/panel.js";
+import { fill, html, icon, setAttr, setText } from "../../text/html.js";
+
+class ExploreBar extends Panel {
+	build() {
+		fill(this, html`<button type="button" class="button" value="present">${icon("back")}<span></span></button>
+			<button type="button" class="button" value="toggleCode">Code</button>`);
+		this.listen("click", "button", (/** @type {HTMLButtonElement} */ b) => {
+			this.intent("lab", { act: b.value });
+			if (b.value === "present") /** @type {HTMLElement} */ (document.querySelector("build-header .explore")).focus();
+		});
+	}
+
+	/** @param {any} _ @param {{lab: import("./build.js").Build}} page */
+	render(_, { lab: { watching } }) {
+		setText(this.find("span"), watching ? "Back" : "Back to the level");
+		setAttr(this.find("[value=toggleCode]"), "aria-pressed", String("source" in document.documentElement.dataset));
+	}
+}
+
+define("explore-bar", ExploreBar);

@@ -1,0 +1,80 @@
+// The level's task with its links, the notices about its code, and the switch between the code and
+// the result on narrow screens.
+
+import { LOOKS, mannered } from "../../addresses/uri.js";
+import { board, toast } from "../../page/page.js";
+import { define, Panel } from "../../panels/panel.js";
+import { summon } from "../../start/on-demand.js";
+import { section, source } from "../../text/format.js";
+import { fill, html, icon, setAttr } from "../../text/html.js";
+import { prose } from "./prose.js";
+
+/** @typedef {import("./build.js").Build} Build */
+
+const root = document.documentElement;
+
+const API = html`<button type="button" class="api" aria-controls="api-reference">API reference</button>`;
+
+/** @param {Build} build */
+function taskMarkup({ level, watching, editing }) {
+	if (watching) {
+		return html`<h2 id="task-title" tabindex="-1">A finished Raft</h2>
+			<p>Every server runs this file. The lines light up as one of them executes them.</p>`;
+	}
+	const course = mannered(`?course=${level.courseStep}`, location.search, LOOKS);
+	return html`<h2 id="task-title" tabindex="-1">${level.title}</h2><p>${prose(level.task)}</p>
+		<p class="links"><a href="${course}" target="_blank" rel="noopener">In the course</a>
+			<a href="${source(level.paperSection)}" target="_blank" rel="noopener noreferrer">Paper ${section(level.paperSection)}</a>
+			${API} ${editing.own && html`<button type="button" data-edit="askToRestart">Start over</button>`}</p>`;
+}
+
+/** @param {import("./level-editing.js").Notice} notice */
+const noticeMarkup = ({ text, actions = [], permanent }) => html`<p>${text}</p>
+	${actions.map(([label, method]) => html`<button type="button" class="button" data-edit="${method}">${label}</button>`)}
+	${!permanent && html`<button type="button" class="button only-icon" data-edit="dismiss" aria-label="Close"
+		>${icon("close")}</button>`}`;
+
+class LevelTask extends Panel {
+	/** @type {unknown[]} what the task was rendered from */ #shown = [];
+	/** @type {unknown} */ #notice = null;
+
+	build() {
+		fill(this, html`<section class="task" aria-labelledby="task-title"></section>
+			<div class="notice" role="status"></div>
+			<div class="segments" role="group" aria-label="What is shown">
+				<button type="button" value="result">Result</button><button type="button" value="code">Code</button></div>`);
+		this.listen("click", "[data-edit]", (/** @type {HTMLElement} */ b) => this.intent("lab", { act: "edit", of: b.dataset.edit }));
+		this.listen("click", "[value]", (/** @type {HTMLButtonElement} */ b) => this.intent("lab", { act: "showPane", of: b.value }));
+		this.listen("click", ".api", (/** @type {HTMLElement} */ button) => summon("build/api-reference", document.body, board)
+			.then(reference => reference.toggle(button), error => toast.say(error.message)));
+		this.addEventListener("keydown", e => e.stopPropagation());
+	}
+
+	/** @param {any} _ @param {{lab: Build}} page */
+	render(_, { lab: build }) {
+		const { level, watching, editing: { own, notice } } = build;
+		const state = [level, watching, own === null, root.lang];
+		if (state.some((part, i) => part !== this.#shown[i])) {
+			const moved = this.#shown.length > 0 && root.lang === this.#shown.at(-1);
+			fill(this.find(".task"), taskMarkup(build));
+			this.find(".task").scrollTop = 0;
+			if (moved) this.find("h2").focus();
+		}
+		this.#shown = state;
+		if (notice !== this.#notice) this.#showNotice(notice);
+		setAttr(root, "data-watching", watching);
+		for (const button of this.querySelectorAll("[value]")) {
+			setAttr(button, "aria-pressed", String(button.getAttribute("value") === root.dataset.pane));
+		}
+	}
+
+	/** @param {import("./level-editing.js").Notice | null} notice */
+	#showNotice(notice) {
+		const box = this.find(".notice"), focused = box.contains(document.activeElement);
+		fill(box, notice ? noticeMarkup(notice) : html``);
+		if (focused) (box.querySelector("button") ?? this.find("h2")).focus();
+		this.#notice = notice;
+	}
+}
+
+define("level-task", LevelTask);

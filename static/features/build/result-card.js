@@ -1,0 +1,79 @@
+// The card below the stage. It shows the progress of the tests and their result: a verdict with its
+// story, a problem in the code, or a pass.
+
+import { define } from "../../panels/panel.js";
+import { html, icon, setAttr, setText, spoken } from "../../text/html.js";
+import { VerdictCard } from "../lab/verdict-card.js";
+import { addressOf, FINAL } from "./levels.js";
+import { resultText } from "./result-text.js";
+
+/** @typedef {import("./build.js").Build} Build */
+
+const STALE = "This result belongs to the code before your last change. Run the tests again.";
+const SHRINKING = "The lab is looking for a shorter run that fails in the same way.";
+
+class ResultCard extends VerdictCard {
+	/** @type {unknown} the result that is shown; only the state while the tests are running */ #shown = null;
+
+	build() {
+		this.buildCard(html`<a class="button filled next" data-level=""></a>
+			<button type="button" class="button filled" data-act="fullView">Kill, cut and rewind it</button>
+			<button type="button" class="button" data-act="download">Download it</button>
+			<button type="button" class="button" data-act="back" aria-label="Step back">${icon("back")}<span>Step</span></button>
+			<button type="button" class="button" data-act="forward" aria-label="Step forward"><span>Step</span>${icon("on")}</button>
+			<button type="button" class="button" data-act="play"></button>
+			<button type="button" class="button again">Try again</button>`);
+		this.listen("click", ".lab", () => this.intent("labIntro"));
+		this.listen("click", ".again", () => this.intent("lab", { act: "openAddress" }));
+	}
+
+	/** @param {any} view @param {{lab: Build}} page */
+	render(view, page) {
+		const build = page.lab, { result, run, staged, stale } = build;
+		const shown = result.state === "running" ? result.state : result;
+		if (shown !== this.#shown) {
+			const { title, markup } = resultText(build);
+			this.showText(markup, spoken.text(title));
+		}
+		this.#shown = shown;
+		if (result.state === "running") {
+			Object.assign(this.find("progress"), { max: result.total || 1, value: result.done });
+			setText(this.find(".count"), `${result.done} of ${result.total} runs`);
+		}
+		setAttr(this, "data-state", result.state);
+		setAttr(this, "data-stale", stale);
+		setAttr(this, "data-staged", staged);
+		setAttr(this, "data-has-run", Boolean(run.uri));
+		setAttr(this, "data-alone", !run.uri && view.nodes.length === 0);
+		const shrinking = result.state === "failed" && !result.shrunk;
+		setText(this.find(".note"), stale ? STALE : staged && view.source.error || (shrinking ? SHRINKING : ""));
+		this.#renderButtons(build, view);
+		this.renderStory(view, page);
+	}
+
+	/** @param {Build} build @param {any} view */
+	#renderButtons({ result, level, levels, nextLevel, watching, story, staged, editing }, view) {
+		const passed = result.state === "passed";
+		// The last test and the last optional level end with the visitor's Raft in their own hands.
+		const finished = passed && (level.id === FINAL || !nextLevel);
+		const next = watching ? levels[0] : passed && !finished && editing.own && nextLevel;
+		const link = this.find(".next");
+		link.hidden = !next;
+		if (next) {
+			setText(link, watching ? "Build your own" : next.id === FINAL ? "Take the last test" : "Next level");
+			setAttr(link, "href", addressOf(next.id));
+			setAttr(link, "data-level", next.id);
+		}
+		const shown = { fullView: finished, download: finished, back: story, forward: story, play: "uri" in result && !finished };
+		for (const [act, visible] of Object.entries(shown)) {
+			const button = this.find(`.buttons [data-act=${act}]`);
+			button.hidden = !visible;
+			setAttr(button, "aria-disabled", !staged && act !== "download" && "true");
+		}
+		this.find(".again").hidden = !watching || result.state !== "stopped";
+		const playing = story ? story.phase === "playing" : staged && view.time.playing;
+		setText(this.find("[data-act=play]"), playing ? "Pause" : "Play it");
+	}
+}
+
+define("result-card", ResultCard);

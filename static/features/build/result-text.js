@@ -1,0 +1,73 @@
+// The text of the result card for each state of a level's tests.
+
+import { grouped } from "../../text/format.js";
+import { html } from "../../text/html.js";
+import { verdictMarkup } from "../lab/verdict-card.js";
+import { addressOf, FINAL, levelName } from "./levels.js";
+
+/** @typedef {import("./build.js").Build} Build */
+/** @typedef {{title: string, markup: unknown}} Text the title is what screen readers announce */
+
+/** @param {string} title @param {unknown} body @returns {Text} */
+const titled = (title, body) => ({ title, markup: html`<h2 id="lab-title">${title}</h2>${body}` });
+
+/** @param {import("./levels.js").Level} level */
+const levelLink = level => html`<a href="${addressOf(level.id)}" data-level="${level.id}">${levelName(level)}</a>`;
+
+/** @param {Build} build @param {import("./lab-worker.js").Failed} result @returns {Text} */
+function failureText({ earlierLevel, editing }, { verdict }) {
+	const blame = earlierLevel && html`<p class="blame"><b>${editing.own
+		? `This bug is in your code of level ${earlierLevel.number}.` : `This bug is in the code of level ${earlierLevel.number}.`}</b>
+		<button type="button" data-act="showEarlierCode">Show that code</button></p>`;
+	return { title: verdict.title, markup: html`${blame}${verdictMarkup(verdict)}` };
+}
+
+/** @param {import("./lab-worker.js").Passed} result */
+function triedMarkup({ traps, notChecked }) {
+	const scripts = Object.entries(traps).sort(([a], [b]) => a.localeCompare(b));
+	return html`<details><summary>What was tried</summary>
+		<ul class="tried">${scripts.map(([name, runs]) => html`<li><span>${name}</span> <b>×${runs}</b></li>`)}</ul>
+		${notChecked?.length > 0 && html`<p>Not checked:</p>
+			<ul class="unchecked">${notChecked.map(text => html`<li>${text}</li>`)}</ul>`}</details>`;
+}
+
+/** @param {Build} build @param {import("./lab-worker.js").Passed} result @returns {Text} */
+function passText({ level, nextLevel, editing: { own } }, result) {
+	const { runs, messages, simulatedSeconds } = result;
+	const totals = `The lab tried ${runs} runs with ${grouped(messages)} messages in `
+		+ `${grouped(Math.round(simulatedSeconds))} simulated seconds, and found no broken rule.`;
+	if (level.id !== FINAL) {
+		return titled(`Level ${level.number} passed`, html`<p>${totals}</p>${triedMarkup(result)}`);
+	}
+	return titled(own && !own.borrowed ? "Your Raft passed the last test" : "This Raft passed the last test",
+		html`<p><span>${totals}</span> <span>Other runs could still find a bug.</span></p>
+		<p><span>Are you writing a real Raft, in any language?</span>
+			<button type="button" class="lab">Test it with “raftarium lab”</button></p>
+		${nextLevel && html`<p><span>Optional:</span> ${levelLink(nextLevel)}</p>`}${triedMarkup(result)}`);
+}
+
+/** @param {string} title @param {{text: string, line?: number}} problem @returns {Text} */
+const problemText = (title, { text, line }) => titled(title, html`<p>${text}</p>
+	${Boolean(line) && html`<p><button type="button" data-act="showProblem">Go to line ${line}</button></p>`}`);
+
+/** resultText describes the build's result. @param {Build} build @returns {Text} */
+export function resultText(build) {
+	const { result } = build;
+	switch (result.state) {
+	case "loading":
+		return titled("Loading the lab", html`<progress aria-labelledby="lab-title"></progress>
+			<p>The lab runs in your browser. The code is sent nowhere.</p>`);
+	case "running":
+		return titled("Running the tests", html`<progress aria-labelledby="lab-title"></progress><p class="count"></p>`);
+	case "held":
+		return titled("The tests were not started", html`<p>The last run did not finish, so the code may hang.
+			Look at it, and run the tests when you are ready.</p>`);
+	case "watching":
+		return titled("Watch it run", html`<p>Time is slowed down. Select a server to follow its lines, or to kill it.</p>`);
+	case "failed": return failureText(build, result);
+	case "passed": return passText(build, result);
+	case "invalid": return problemText("The code cannot run", result);
+	case "inconclusive": return problemText("The lab could not judge this code", result);
+	case "stopped": return problemText("The lab has stopped", result);
+	}
+}

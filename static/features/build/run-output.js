@@ -1,0 +1,40 @@
+// What the visitor's code has printed with console.log, around the moment on the stage.
+
+import { define, Panel } from "../../panels/panel.js";
+import { time } from "../../text/format.js";
+import { fill, html } from "../../text/html.js";
+
+/** @typedef {{at: number, node: string, text: string, icon: string, times: number}} Row an event of the stage */
+
+class RunOutput extends Panel {
+	#searched = "";
+	#listed = "";
+
+	build() {
+		this.hidden = true;
+		fill(this, html`<details open><summary>Output of console.log</summary>
+			<ol tabindex="0" translate="no" dir="ltr"></ol></details>`);
+		this.addEventListener("keydown", e => e.stopPropagation());
+	}
+
+	/** @param {any} view @param {any} page */
+	render({ source, time: { at, events, edge } }, page) {
+		const { staged } = page.lab, moment = [staged, source.uri, events, Math.floor(edge / 1e5)].join();
+		if (moment === this.#searched) return;
+		this.#searched = moment;
+		/** @type {Row[]} */
+		const found = staged && page.ask("search", 0, 0, 0, "print")?.rows || [];
+		const rows = found.filter(row => row.icon === "print");
+		this.hidden = rows.length === 0;
+		const markup = html`${rows.map(row => html`<li class="${row.at > at && "later"}"><time>${time(row.at)}</time>
+			<b>${row.node}</b> <span>${row.text.replace(/^prints: /, "")}${row.times > 1 && ` (×${row.times})`}</span></li>`)}`;
+		if (String(markup) === this.#listed) return;
+		this.#listed = String(markup);
+		const list = this.find("ol");
+		fill(list, markup);
+		const last = list.children[rows.findLastIndex(row => row.at <= at)];
+		list.scrollTop = last ? last.offsetTop + last.offsetHeight - list.clientHeight : 0;
+	}
+}
+
+define("run-output", RunOutput);
