@@ -31,6 +31,8 @@ globalThis.raftariumPost = bytes => {
 };
 
 globalThis.raftariumDisks = name => import("./features/offline/kept-disks.js").then(m => m.open(name));
+globalThis.raftariumQuickJS = (url, loaded) => import("./features/build/quickjs-host.js")
+	.then(m => m.loadQuickJS(url)).then(loaded, died);
 
 // Go sets its object while it starts; frames that came before wait for it.
 let engine;

@@ -8,10 +8,13 @@
 // worker serves any build. So a new one need not push out the old one, which goes wrong if the page
 // asks for something just then: Chromium wakes the old one again, lets the new one wait for minutes,
 // and a reload meanwhile may never be answered. It takes over when no page is open.
+//
+// labFiles are the files that only /?build needs. They are cached only after the visitor has used that
+// page, and from then on with every new build.
 
 "use strict";
 
-const { build, files } = self.site ?? {};
+const { build, files, labFiles } = self.site ?? {};
 const OURS = `raftarium ${self.registration.scope} `; // other pages of this host have their own
 const mine = OURS + build;
 const PAGE = OURS + "page"; // where the page of the newest build lies that is kept whole
@@ -34,6 +37,9 @@ self.addEventListener("fetch", e => {
 // A page says this when it holds the lock that tells which build it is of.
 self.addEventListener("message", e => {
 	if (build && e.data === "sweep") e.waitUntil(sweep());
+	if (build && e.data === "cacheLab") {
+		e.waitUntil(self.navigator.locks.request(held(build), { mode: "shared" }, cacheLab));
+	}
 });
 
 /** keep fetches the whole build, and only then its page takes the place of the one before; if a file
@@ -48,12 +54,21 @@ function keep() {
 		const cache = await caches.open(mine);
 		try {
 			for (const name of files) await take(cache, new URL(name, scope).href);
+			await cacheLab();
 			await (await caches.open(PAGE)).put(scope, page);
 		} catch (error) {
 			await caches.delete(mine);
 			throw error;
 		}
 	});
+}
+
+/** cacheLab caches labFiles, if features/offline/offline.js has recorded that they are used. */
+async function cacheLab() {
+	const { scope } = self.registration;
+	if (!await caches.match(scope + "uses-lab", { cacheName: PAGE })) return;
+	const cache = await caches.open(mine);
+	for (const name of labFiles) await take(cache, new URL(name, scope).href);
 }
 
 async function take(cache, url) {

@@ -34,7 +34,7 @@ import (
 
 // programs are the page's, in the order of the manifest. The kit and the film encoder are
 // fetched on demand.
-var programs = [...]string{"stage", "engine", "kit", "film", etcdName, quickJSName}
+var programs = [...]string{"stage", "engine", "kit", "film", etcdName, quickJSName, labName}
 
 // Program is one program in manifest.json.
 type Program struct {
@@ -52,6 +52,7 @@ type Manifest struct {
 	Build  string  `json:"build"` // changes when a program does
 
 	QuickJS Program `json:"quickjs"` // runs a visitor's Raft; fetched on demand
+	Lab     Program `json:"lab"`     // tests it; fetched on demand
 
 	CodeMirror Program `json:"codeMirror"` // names no file in a build without npm
 
@@ -61,7 +62,7 @@ type Manifest struct {
 
 // all gives the programs in the order of their names.
 func (m *Manifest) all() []*Program {
-	return []*Program{&m.Stage, &m.Engine, &m.Kit, &m.Film, &m.Etcd, &m.QuickJS}
+	return []*Program{&m.Stage, &m.Engine, &m.Kit, &m.Film, &m.Etcd, &m.QuickJS, &m.Lab}
 }
 
 // Package static finds files by these two; a test holds them equal there and here.

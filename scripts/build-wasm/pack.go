@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"compress/gzip"
 	"fmt"
 	"io"
@@ -52,14 +53,17 @@ func pack(root, cache string) error {
 	if err := os.MkdirAll(packed, 0o755); err != nil {
 		return err
 	}
-	total, more := 0, 0
+	total, more, lab := 0, 0, 0
 	err := filepath.WalkDir(page, func(name string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() || !wanted(name) {
 			return err
 		}
 		n, err := packFile(name, packed, cache)
+		relative, _ := filepath.Rel(page, name) // name is below page
 		switch {
 		case isEtcd(filepath.Base(name)): // it has a line and a budget of its own
+		case countsForLab(filepath.ToSlash(relative)):
+			lab += n
 		case onDemand(filepath.ToSlash(name)):
 			more += n
 		default:
@@ -69,8 +73,8 @@ func pack(root, cache string) error {
 	})
 	fmt.Printf("%-40s %9d bytes with brotli, of a budget of %d\n", "what a visitor waits for",
 		total, firstLoadBudget)
-	fmt.Printf("%-40s %9d bytes with brotli\n", "all that is there on demand", more)
-	return err
+	fmt.Printf("%-40s %9d bytes with brotli\n", "everything else on demand", more)
+	return cmp.Or(err, checkLabBudget(lab))
 }
 
 // cacheIn gives the folder of what need not be made again: compressed copies, and the lean one of
@@ -94,7 +98,6 @@ func cacheIn(cache string) (string, error) {
 func onDemand(name string) bool {
 	base := path.Base(name)
 	return strings.HasPrefix(base, "kit-") || strings.HasPrefix(base, "film-") ||
-		strings.HasPrefix(base, codeMirrorPrefix) ||
 		base == scenariosName || base == printoutsName || base == museumName ||
 		base == startersName || strings.Contains(name, "/features/") ||
 		strings.Contains(name, "/"+earlierDir+"/")

@@ -210,16 +210,19 @@ func (s *site) top(from string) (map[string][]byte, error) {
 // about is the line that a site's service worker begins with: which build it keeps, and which files
 // that are beside the page.
 func (s *site) about() ([]byte, error) {
-	var files []string
+	var files, labFiles []string
 	for _, name := range slices.Sorted(maps.Keys(s.files)) {
-		if !isEtcd(path.Base(name)) { // few visitors want it
+		if isLabFile(name) {
+			labFiles = append(labFiles, path.Join(s.build, name))
+		} else if !isEtcd(path.Base(name)) { // few visitors want it
 			files = append(files, path.Join(s.build, name))
 		}
 	}
 	b, err := json.Marshal(struct {
-		Build string   `json:"build"`
-		Files []string `json:"files"`
-	}{s.build, files})
+		Build    string   `json:"build"`
+		Files    []string `json:"files"`
+		LabFiles []string `json:"labFiles"`
+	}{s.build, files, labFiles})
 	return []byte("self.site = " + string(b) + ";\n"), err
 }
 

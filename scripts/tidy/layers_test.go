@@ -170,6 +170,7 @@ wasm/internal/yield  :
 wasm/worker          : wasm/internal/yield raft raft/trace raft/check/told server/wire
 wasm/engine          : raft raft/say raft/trace raft/branch server/wire wasm/worker
 wasm/kit             : internal/naming raft raft/say raft/trace raft/world raft/branch raft/kept raft/moment raft/mutant raft/export server/wire wasm/worker
+wasm/lab             : raft raft/trace internal/quickjs internal/quickjs/browserhost internal/lab internal/lab/jsraft internal/lab/levels internal/lab/leveltest internal/lab/linelog internal/lab/step internal/lab/verdict wasm/internal/yield wasm/worker
 wasm/film/internal/gifstream :
 wasm/film/internal/mp4header :
 wasm/film            : wasm/film/internal/gifstream wasm/film/internal/mp4header

@@ -1,14 +1,15 @@
 // One Web Worker that runs wasm/lab: its start, its messages, and its end. The messages are
 // described in wasm/lab/messages.go.
 
+import { fetched } from "../../start/on-demand.js";
+import { programs } from "../../start/programs.js";
 import { Watchdog } from "./watchdog.js";
 
 /** @typedef {import("../source/follower.js").Answer} Answer */
 /** @typedef {{open(): void, frame(bytes: Uint8Array): void, lost(text: string): void}} Receiver */
 
 const HUNG = "Your code did not return from one call for a long time, so the lab was stopped. Look for a "
-	+ "built-in function that is given a huge array, string or number, or for a slow regular expression. "
-	+ "Then run the code again.";
+	+ "built-in function that is given a huge array, string or number. Then run the code again.";
 const NOT_LOADED = "The lab could not be downloaded. Check the connection, and run your code again. If that "
 	+ "does not help, reload the page.";
 const CRASHED = "The lab stopped unexpectedly, perhaps because the browser ran out of memory. Run your code again.";
@@ -36,11 +37,8 @@ export class LabThread {
 
 	async #load() {
 		const { lab, quickjs } = await programs();
-		this.#worker.postMessage({ engine: lab });
-		const response = await fetch(quickjs);
-		if (!response.ok) throw new Error(`fetching ${quickjs}: ${response.status}`);
-		const bytes = await response.arrayBuffer();
-		this.#worker.postMessage({ quickjs: bytes }, [bytes]);
+		this.#worker.postMessage({ engine: lab.url });
+		this.#worker.postMessage({ request: JSON.stringify({ type: "load", uri: quickjs.url }) });
 	}
 
 	/** @param {object} request */
@@ -112,6 +110,7 @@ export class LabThread {
 			this.ready = true;
 			for (const request of this.#early.splice(0)) this.send(request);
 			this.#stage?.open();
+			cacheForOffline();
 		} else if (type === "heartbeat") {
 			this.runningJob = id;
 			this.#watchdog.start();
@@ -127,9 +126,9 @@ export class LabThread {
 	}
 }
 
-/** programs returns the URLs of the lab and of QuickJS. */
-async function programs() {
-	const url = new URL("../../dist/manifest.json", import.meta.url);
-	const { lab, quickjs } = await (await fetch(url)).json();
-	return { lab: new URL(lab.file, url).href, quickjs: new URL(quickjs.file, url).href };
+/** cacheForOffline makes the static site's service worker cache the lab. */
+function cacheForOffline() {
+	if (!document.documentElement.dataset.site) return;
+	fetched("offline/offline", false).then(offline => offline.keepLab())
+		.catch(error => console.info("raftarium: the lab is not cached:", error.message));
 }

@@ -149,7 +149,7 @@ export class LabWorker {
 		if (update.state === "passed") this.#seeds.delete(level);
 		if (update.uri) {
 			/** @type {Program} */
-			const program = { text: async () => update.source ?? code,
+			const program = { text: async () => code,
 				lines: (query, branch) => thread.lines(update.uri, query, branch) };
 			update.program = program;
 		}

@@ -9,7 +9,7 @@ import { settingsOf } from "../../page/checkpoint.js";
 import { withLayout } from "../../page/layout.js";
 import { choices } from "./choices.js";
 
-const NEEDS_PROGRAM = "A run of the lab cannot be compared, because the browser does not have the program.";
+const NEEDS_PROGRAM = "A run of your own program cannot be compared.";
 
 /** OTHER is what the other engine is called, by the one that plays the run. */
 const OTHER = {

@@ -27,7 +27,7 @@ const EXPORTS = [
 ];
 
 const NOT_AGAIN = "Only a simulation can be run again.";
-const NEEDS_PROGRAM = "Only “raftarium lab” can run your program again.";
+const NEEDS_PROGRAM = "This format would run Raftarium’s own Raft core, and not your program.";
 
 class FileMenu extends Card {
 	build() {

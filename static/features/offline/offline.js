@@ -11,6 +11,17 @@ export async function keep() {
 	else registration.active?.postMessage("sweep"); // older builds that nobody looks at any more
 }
 
+/** keepLab is like keep, but also caches the files of /?build, for this build and all later ones. */
+export async function keepLab() {
+	await keep();
+	const scope = new URL(".", document.baseURI).href;
+	const registration = await navigator.serviceWorker?.getRegistration(scope);
+	if (registration?.scope !== scope) return;
+	await (await caches.open(cachePrefix(scope) + "page")).put(scope + "uses-lab", new Response());
+	// The newest worker knows the build that the next visit gets.
+	(registration.installing ?? registration.waiting ?? registration.active)?.postMessage("cacheLab");
+}
+
 /** withdrawn checks the server for a new service worker, which a browser may put off until a later
  * visit. It reports whether the cached page is gone afterwards: the service worker of a live cluster
  * at this address deletes it. */

@@ -49,9 +49,10 @@ func (b *builder) done() bool {
 // file that it has finished. The keys are prefixes of those names, and each value describes the
 // program that is built next.
 var nextStep = map[string]string{
-	"stage-":  "the engine, which simulates",
-	"engine-": "the kit, which reads recordings",
-	"kit-":    "the film encoder, which exports GIF and MP4 files",
+	"stage-":   "the engine, which simulates",
+	"engine-":  "the kit, which reads recordings",
+	"kit-":     "the film encoder, which exports GIF and MP4 files",
+	"quickjs-": "the lab, which tests a Raft that is written in the page",
 }
 
 // noticeStart starts the notice that scripts/build-wasm prints last if npm is missing or fails.
