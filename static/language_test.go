@@ -62,9 +62,13 @@ func catalog(t *testing.T) string {
 	return all.String()
 }
 
-func rows(t *testing.T) (rows []row) {
+func rows(t *testing.T) []row {
 	t.Helper()
-	for line := range strings.SplitSeq(catalog(t), "\n") {
+	return parseRows(catalog(t))
+}
+
+func parseRows(file string) (rows []row) {
+	for line := range strings.SplitSeq(file, "\n") {
 		m := translation.FindStringSubmatch(line)
 		switch {
 		case m == nil && line != "" && line[0] != '#':

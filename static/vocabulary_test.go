@@ -50,7 +50,7 @@ var awkward = []struct {
 }
 
 func TestTheTranslationsAvoidAwkwardWording(t *testing.T) {
-	for _, r := range rows(t) {
+	for _, r := range append(rows(t), labRows(t)...) {
 		for _, a := range awkward {
 			if found := a.wording.FindString(r.texts[a.language]); found != "" {
 				t.Errorf("row %s says %q; use %s: %s", r.id, found, a.instead, r.texts[a.language])

@@ -127,6 +127,7 @@ server/internal/lab/mit/guest/adapt :
 server/internal/lab/mit/guest/codec :
 server/internal/lab/mit : internal/lab/step server/internal/lab/wasi
 internal/lab/verdict : raft/trace
+internal/testenv/labtexts : internal/testenv internal/lab/verdict
 internal/lab/jsmark :
 internal/lab/jsraft : raft raft/rng raft/textfile raft/trace internal/lab/dialect internal/lab/engine internal/lab/jsmark internal/lab/step internal/quickjs internal/spelling
 internal/spelling :

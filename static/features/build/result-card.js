@@ -2,7 +2,7 @@
 // story, a problem in the code, or a pass.
 
 import { define } from "../../panels/panel.js";
-import { html, icon, setAttr, setText, spoken } from "../../text/html.js";
+import { html, icon, setAttr, setText } from "../../text/html.js";
 import { VerdictCard } from "../lab/verdict-card.js";
 import { addressOf, FINAL } from "./levels.js";
 import { resultText } from "./result-text.js";
@@ -33,7 +33,7 @@ class ResultCard extends VerdictCard {
 		const shown = result.state === "running" ? result.state : result;
 		if (shown !== this.#shown) {
 			const { title, markup } = resultText(build);
-			this.showText(markup, spoken.text(title));
+			this.showText(markup, title);
 		}
 		this.#shown = shown;
 		if (result.state === "running") {

@@ -2,6 +2,7 @@
 
 import { grouped } from "../../text/format.js";
 import { html } from "../../text/html.js";
+import { labText } from "../lab/lab-text.js";
 import { verdictMarkup } from "../lab/verdict-card.js";
 import { addressOf, FINAL, levelName } from "./levels.js";
 
@@ -26,9 +27,9 @@ function failureText({ earlierLevel, editing }, { verdict }) {
 function triedMarkup({ traps, notChecked }) {
 	const scripts = Object.entries(traps).sort(([a], [b]) => a.localeCompare(b));
 	return html`<details><summary>What was tried</summary>
-		<ul class="tried">${scripts.map(([name, runs]) => html`<li><span>${name}</span> <b>×${runs}</b></li>`)}</ul>
+		<ul class="tried">${scripts.map(([name, runs]) => html`<li>${labText(name)} <b>×${runs}</b></li>`)}</ul>
 		${notChecked?.length > 0 && html`<p>Not checked:</p>
-			<ul class="unchecked">${notChecked.map(text => html`<li>${text}</li>`)}</ul>`}</details>`;
+			<ul class="unchecked">${notChecked.map(text => html`<li>${labText(text)}</li>`)}</ul>`}</details>`;
 }
 
 /** @param {Build} build @param {import("./lab-worker.js").Passed} result @returns {Text} */
@@ -47,7 +48,7 @@ function passText({ level, nextLevel, editing: { own } }, result) {
 }
 
 /** @param {string} title @param {{text: string, line?: number}} problem @returns {Text} */
-const problemText = (title, { text, line }) => titled(title, html`<p>${text}</p>
+const problemText = (title, { text, line }) => titled(title, html`<p>${labText(text)}</p>
 	${Boolean(line) && html`<p><button type="button" data-act="showProblem">Go to line ${line}</button></p>`}`);
 
 /** resultText describes the build's result. @param {Build} build @returns {Text} */

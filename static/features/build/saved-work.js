@@ -33,13 +33,14 @@ const DAMAGED = "The saved code of this level was damaged. What is left of it is
 const NEWER = "A later version of this page has saved work that this version cannot read. That work "
 	+ "is left untouched. Reload the page to get the later version.";
 
-/** digest returns the 64-bit FNV-1a hash of a text's code points. @param {string} text */
+/** digest identifies a text by its length and two 32-bit hashes. @param {string} text */
 function digest(text) {
-	let hash = 0xcbf29ce484222325n;
-	for (const character of text) {
-		hash = BigInt.asUintN(64, (hash ^ BigInt(character.codePointAt(0) ?? 0)) * 0x100000001b3n);
+	let low = 0x811c9dc5, high = 0;
+	for (let i = 0; i < text.length; i++) {
+		low = Math.imul(low ^ text.charCodeAt(i), 0x01000193); // FNV-1a
+		high = Math.imul(high ^ high >>> 15 ^ low, 0x85ebca6b);
 	}
-	return hash.toString(36);
+	return [text.length, low >>> 0, high >>> 0].map(n => n.toString(36)).join("-");
 }
 
 export class SavedWork {

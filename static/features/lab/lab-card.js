@@ -3,6 +3,7 @@
 import { define } from "../../panels/panel.js";
 import { html, setAttr, setText } from "../../text/html.js";
 import { explanation } from "./explanation.js";
+import { labText } from "./lab-text.js";
 import { verbatim, VerdictCard, verdictMarkup } from "./verdict-card.js";
 
 const NOTES = { connecting: "Connecting", open: "",
@@ -13,7 +14,7 @@ const NOTES = { connecting: "Connecting", open: "",
 function statusMarkup({ title, status }) {
 	const output = status.trim().includes("\n");
 	return html`<h2 id="lab-title">${verbatim(title || "raftarium lab")}</h2>
-		${output ? html`<pre class="output" tabindex="0">${verbatim(status)}</pre>` : html`<p>${verbatim(status)}</p>`}`;
+		${output ? html`<pre class="output" tabindex="0">${verbatim(status)}</pre>` : html`<p>${labText(status)}</p>`}`;
 }
 
 class LabCard extends VerdictCard {

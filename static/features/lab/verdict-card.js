@@ -1,13 +1,14 @@
 // The base of the cards that show a verdict (the violation that the lab found) with its story (the
 // numbered steps that led to it). Its controller is page.lab, a RunPresenter.
 //
-// Texts from the lab are English and may contain the program's output. They are escaped like all
-// text, and marked translate="no".
+// Texts from the lab may contain the program's output. They are escaped like all text, and only
+// the lab's own words in them are translated.
 
 import { LOOKS, mannered } from "../../addresses/uri.js";
 import { Panel } from "../../panels/panel.js";
 import { section, source, time } from "../../text/format.js";
 import { fill, html, setAttr } from "../../text/html.js";
+import { labText } from "./lab-text.js";
 
 /** @typedef {import("./lab-link.js").Verdict} Verdict */
 /** @typedef {import("./run-presenter.js").RunPresenter} RunPresenter */
@@ -17,7 +18,7 @@ const HEADINGS = { safety: "Your Raft broke a rule", liveness: "Your Raft made n
 
 const ANNOUNCE_MILLIS = 700; // a status that changes faster than this is not read aloud
 
-/** verbatim marks text from the lab. @param {string} text */
+/** verbatim marks text from the program. @param {string} text */
 export const verbatim = text => html`<span translate="no" lang="en">${text}</span>`;
 
 /**
@@ -26,11 +27,11 @@ export const verbatim = text => html`<span translate="no" lang="en">${text}</spa
  */
 const linesMarkup = (lines, step) => lines && html`<ul class="lines">${lines.map(({ file, line, effect }, i) =>
 	html`<li><button type="button" data-step="${step}" data-line="${i}" title="Show this line in the source"
-		>${verbatim(`${file}:${line}`)} <code translate="no"></code> <b>${verbatim(effect?.replaceAll(" -> ", " → ") ?? "")}</b></button></li>`)}</ul>`;
+		>${verbatim(`${file}:${line}`)} <code translate="no"></code> <b>${labText(effect?.replaceAll(" -> ", " → ") ?? "")}</b></button></li>`)}</ul>`;
 
 /** @param {import("./lab-link.js").Step} step @param {number} index */
 const stepMarkup = ({ text, wrong, inferred, lines }, index) => html`<li><button type="button" data-act="goTo"
-	data-of="${index}">${wrong ? html`<strong>${verbatim(text)}</strong>` : verbatim(text)}${inferred
+	data-of="${index}">${wrong ? html`<strong>${labText(text)}</strong>` : labText(text)}${inferred
 		&& html` <i title="This was not observed. It follows from the messages that the server sent.">inferred</i>`
 	}</button>${linesMarkup(lines, index)}</li>`;
 
@@ -42,7 +43,7 @@ function ruleMarkup({ rule, section: place, exhibit }) {
 		links.push([mannered(`?museum=${encodeURIComponent(exhibit)}`, location.search, LOOKS),
 			"A similar bug in the museum"]);
 	}
-	return html`${verbatim(rule)} ${links.map(([href, text], i) => html`${i > 0 && " · "}<a href="${href}"
+	return html`${labText(rule)} ${links.map(([href, text], i) => html`${i > 0 && " · "}<a href="${href}"
 		target="_blank" rel="noopener noreferrer">${text}</a>`)}`;
 }
 
@@ -52,7 +53,7 @@ export function verdictMarkup(verdict) {
 	const lines = prints.map(p => `${time(p.atMicros).replace(" s", "")} ${names[p.server - 1]}  ${p.text}`)
 		.join("\n");
 	return html`<p class="kind">${HEADINGS[kind] ?? HEADINGS.crash}</p>
-		<h2 id="lab-title">${verbatim(title)}</h2>
+		<h2 id="lab-title">${labText(title)}</h2>
 		<ol class="story">${(story ?? []).map(stepMarkup)}</ol>
 		<p class="rule">${ruleMarkup(verdict)}</p>
 		<story-diagram></story-diagram>
@@ -79,7 +80,7 @@ export class VerdictCard extends Panel {
 			<div class="words"></div>
 			<p class="note" role="status"></p>
 			<div class="buttons">${buttons}</div>
-			<p class="unseen" aria-live="polite" translate="no" lang="en"></p></div></section>`);
+			<p class="unseen" aria-live="polite"></p></div></section>`);
 		this.listen("click", "[data-act]", (/** @type {HTMLElement} */ b) =>
 			this.intent("lab", { act: b.dataset.act, of: Number(b.dataset.of) }));
 		this.listen("click", "[data-line]", (/** @type {HTMLElement} */ { dataset: { step, line } }) =>
@@ -153,6 +154,6 @@ export class VerdictCard extends Panel {
 		if (text === this.#announced) return;
 		this.#announced = text;
 		clearTimeout(this.#timer);
-		this.#timer = setTimeout(() => { this.find("[aria-live]").textContent = text; }, ANNOUNCE_MILLIS);
+		this.#timer = setTimeout(() => fill(this.find("[aria-live]"), labText(text)), ANNOUNCE_MILLIS);
 	}
 }

@@ -6,19 +6,44 @@ import { Phrases, rowsOf } from "./phrases.js";
 const WORD = /\p{L}{2,}(?![\p{L}:])/gu; // term:4 is none
 
 let phrases = null; // none for English
+let labPhrases = null; // for the elements with data-lab-text; none until they are loaded
+let labIncluded = false;
 const origins = new WeakMap(); // of texts and attributes in the page: what they are in English
 
 /** speak puts a language in the place of the one before, in what the page shows already too. */
 export async function speak(code) {
-	const next = code === "en" ? null : new Phrases(rowsOf(await texts(), code));
+	const next = code === "en" ? null : new Phrases(rowsOf(await texts(FILES), code));
 	const last = phrases;
 	phrases = next;
+	labPhrases = null;
 	spoken.text = text => (next ? next.say(text) : text);
 	spoken.sought = text => (next ? text.replace(WORD, word => any(next, word)) : text);
 	spoken.markup = root => translate(root, text => text);
 	document.documentElement.lang = code;
 	// What was not remembered with its English is looked up by its words.
 	translate(document.documentElement, text => (last ? last.english(text) : text));
+	await translateLabTexts();
+}
+
+/** includeLabTexts loads the translations of the lab's texts, now and for every later language. */
+export function includeLabTexts() {
+	labIncluded = true;
+	const loaded = translateLabTexts();
+	globalThis.raftariumLoading?.(loaded); // see start/on-demand.js
+}
+
+// If the files cannot be loaded, the lab's texts stay in English.
+async function translateLabTexts() {
+	const own = phrases, code = document.documentElement.lang;
+	if (!own || !labIncluded) return;
+	try {
+		const [{ LabPhrases }, file] = await Promise.all([import("./lab-phrases.js"), texts(LAB_FILES)]);
+		if (own !== phrases) return; // the language has changed meanwhile
+		labPhrases = new LabPhrases(rowsOf(file, code), text => own.say(text));
+		for (const element of document.querySelectorAll("[data-lab-text]")) translate(element, text => text);
+	} catch (error) {
+		console.info("raftarium: reading the translations of the lab:", error);
+	}
 }
 
 // any gives the search of the stage what a word may be in English; a|b is one of both there, and a
@@ -29,8 +54,10 @@ const FILES = ["shell", "welcome", "page", "features", "stage", "events", "check
 	"scenarios", "museum", "course", "course-two", "exam", "lab", "source", "editor", "saved-work",
 	"levels"];
 
-async function texts() {
-	const files = await Promise.all(FILES.map(async name => {
+const LAB_FILES = ["lab/stories", "lab/rules"];
+
+async function texts(names) {
+	const files = await Promise.all(names.map(async name => {
 		const file = await fetch(new URL(`texts/${name}.txt`, import.meta.url));
 		if (!file.ok) throw new Error(`reading the translations in ${name}.txt: ${file.status}`);
 		return file.text();
@@ -64,7 +91,8 @@ function translate(root, englishOf) {
 	const renewed = (owner, key, text, own) => {
 		const known = origins.get(owner)?.[key];
 		const english = own ?? (known?.text === text ? known.english : englishOf(text));
-		const now = spoken.text(english);
+		const fromLab = owner.parentElement?.hasAttribute("data-lab-text");
+		const now = fromLab ? labPhrases?.say(english) ?? english : spoken.text(english);
 		if (now !== english) origins.set(owner, { ...origins.get(owner), [key]: { text: now, english } });
 		return now;
 	};

@@ -15,6 +15,9 @@ const HALF = "0.5"; // its row says how a language writes them
 const POINT = /(?<=\d)\.(?=\d+ (?:s|ms|us|KB|MB|%)(?![\p{L}\d]))/gu;
 const COMMA = /(?<=\d),(?=\d+ (?:s|ms|us|KB|MB|%)(?![\p{L}\d]))/gu;
 
+/** withoutHanSpaces removes the spaces that Chinese does not have. */
+export const withoutHanSpaces = text => text.replace(HAN_SPACE, "");
+
 /**
  * rowsOf reads a file of texts: [English, text] for each row that a language has, and one more for
  * each earlier English wording of it.
@@ -89,7 +92,7 @@ export class Phrases {
 		if (known) return known;
 		const core = english.trim();
 		const hit = this.#look(core);
-		const text = english.replace(core, () => hit.text).replace(HAN_SPACE, "");
+		const text = withoutHanSpaces(english.replace(core, () => hit.text));
 		if (this.#known.size > MOST) this.#known.clear();
 		this.#known.set(text, { text, lost: [], english });
 		this.#known.set(english, { text, lost: hit.lost, english });

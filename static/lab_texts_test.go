@@ -1,0 +1,194 @@
+package static
+
+import (
+	"fmt"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"io/fs"
+	"maps"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/raftarium/raftarium/internal/testenv/labtexts"
+)
+
+var (
+	labPlaceholder = regexp.MustCompile(`\{(server|number|phrase|name|place|code|message)\}`)
+	formatVerb     = regexp.MustCompile(`%[0-9.]*[a-z]`)
+	sentenceEnd    = regexp.MustCompile(`\.(%s)?( |$)`)
+	twoWords       = regexp.MustCompile(`[a-zA-Z]{2,}.* | .*[a-zA-Z]{2,}`)
+)
+
+// labSources are the packages whose texts the page shows.
+var labSources = []string{".", "judge", "engine", "decision", "leveltest"}
+
+// notShown lists the files, and the starts of single texts, that only the terminal shows, that
+// explain why a Go or Maelstrom program cannot be tested, or that are no messages.
+var notShown = []string{
+	"assumptions.go", "unsupported.go", "profile.go", "engine/maelstrom.go", "engine/clients.go",
+	"It has elections", "It replicates no entries", "ended after it tried", "starting %s",
+	"the lab has no fault script", "extends Server",
+}
+
+func labRows(t *testing.T) (all []row) {
+	t.Helper()
+	names, err := fs.Glob(files, "features/languages/texts/lab/*.txt")
+	if err != nil || len(names) == 0 {
+		t.Fatalf("no texts: %v", err)
+	}
+	for _, name := range names {
+		id := strings.TrimSuffix(strings.TrimPrefix(name, "features/languages/texts/"), ".txt")
+		if !strings.Contains(read(t, "features/languages/language.js"), `"`+id+`"`) {
+			t.Errorf("language.js does not read %s", name)
+		}
+		all = append(all, parseRows(read(t, name))...)
+	}
+	return all
+}
+
+func TestEveryLabRowHasAllLanguagesAndUsesEachPlaceholder(t *testing.T) {
+	offered, seen := slices.Sorted(slices.Values(languages(t))), map[string]bool{}
+	for _, r := range labRows(t) {
+		if seen[r.id] || seen[r.english] {
+			t.Errorf("the ID or the English of %s is used twice", r.id)
+		}
+		seen[r.id], seen[r.english] = true, true
+		if has := slices.Sorted(maps.Keys(r.texts)); !slices.Equal(has, offered) {
+			t.Errorf("%s has the languages %v, want %v", r.id, has, offered)
+		}
+		var want []string
+		for i := range labPlaceholder.FindAllString(r.english, -1) {
+			want = append(want, fmt.Sprintf("{%d}", i+1))
+		}
+		for code, text := range r.texts {
+			if !slices.Equal(holes(text), want) {
+				t.Errorf("%s in %s has the placeholders %v, want %v", r.id, code, holes(text), want)
+			}
+		}
+	}
+}
+
+// formatOf returns a string literal, or a concatenation with %s for each part that is not one. Raw
+// strings are regular expressions or JSON, and do not count.
+func formatOf(n ast.Node) (format string, ok bool) {
+	switch n := n.(type) {
+	case *ast.BasicLit:
+		if text, err := strconv.Unquote(n.Value); err == nil && n.Value[0] == '"' {
+			return text, true
+		}
+	case *ast.BinaryExpr:
+		if n.Op == token.ADD {
+			left, leftOK := formatOf(n.X)
+			right, rightOK := formatOf(n.Y)
+			return left + right, leftOK || rightOK
+		}
+	}
+	return "%s", false
+}
+
+// labFormats returns the texts in the lab's source, each with its position.
+func labFormats(t *testing.T) map[string]token.Position {
+	t.Helper()
+	const root = "../internal/lab/"
+	formats, set := map[string]token.Position{}, token.NewFileSet()
+	for _, dir := range labSources {
+		names, err := filepath.Glob(filepath.Join(root, dir, "*.go"))
+		if err != nil || len(names) == 0 {
+			t.Fatalf("no source in %s: %v", dir, err)
+		}
+		for _, name := range names {
+			if strings.HasSuffix(name, "_test.go") ||
+				slices.Contains(notShown, strings.TrimPrefix(filepath.ToSlash(name), root)) {
+				continue
+			}
+			file, err := parser.ParseFile(set, name, nil, 0)
+			if err != nil {
+				t.Fatal(err)
+			}
+			ast.Inspect(file, func(n ast.Node) bool {
+				format, ok := formatOf(n)
+				if ok && !slices.ContainsFunc(notShown, func(start string) bool {
+					return strings.HasPrefix(format, start)
+				}) {
+					formats[format] = set.Position(n.Pos())
+				}
+				return !ok
+			})
+		}
+	}
+	return formats
+}
+
+// TestEverySentenceInTheLabsSourceHasARow also covers the sentences that no test provokes. It
+// cannot see how phrases are combined; the tests of the levels check that on real verdicts.
+func TestEverySentenceInTheLabsSourceHasARow(t *testing.T) {
+	var english []string
+	for _, r := range labRows(t) {
+		english = append(english, r.english)
+		if !strings.HasPrefix(r.english, "{") { // it may be a verb phrase
+			english = append(english, "{server} "+r.english, "{server} is "+r.english)
+		}
+	}
+	for _, r := range rows(t) {
+		english = append(english, strings.TrimSuffix(r.english, "."))
+	}
+	all := strings.Join(english, "\n")
+	for format, position := range labFormats(t) {
+		sentences := sentenceEnd.Split(format, -1)
+		for i, sentence := range sentences {
+			pieces := formatVerb.Split(strings.TrimSpace(sentence), -1)
+			if !twoWords.MatchString(strings.Join(pieces, "")) {
+				continue
+			}
+			for k := range pieces {
+				pieces[k] = regexp.QuoteMeta(pieces[k])
+			}
+			pattern := strings.Join(pieces, ".*")
+			if i < len(sentences)-1 { // text without a full stop may be any part of a row
+				pattern = `(?m)^(\{server\} )?` + pattern + "$"
+			}
+			if !regexp.MustCompile(pattern).MatchString(all) {
+				t.Errorf("%v: features/languages/texts/lab has no row for %q", position, sentence)
+			}
+		}
+	}
+}
+
+func TestLabTextsAreTranslatedExceptForTheProgramsOwnWords(t *testing.T) {
+	cases := [][3]string{
+		{"S2 gets an append with entries 2 to 4 from S1, and acknowledges it. So it has entry 4 of term 1.",
+			"S2 bekommt von S1 ein Append mit den Einträgen 2 bis 4 und bestätigt das. Er hat also Eintrag 4 aus Term 1.",
+			"S2 从 S1 收到带有条目 2 到 4 的追加请求，并予以确认。因此它拥有任期 1 的条目 4。"},
+		{"The link between n0 and n1 is cut. From 1.250 s, n0, n1 and n4 are cut off from the others until 2.000 s.",
+			"Die Verbindung zwischen n0 und n1 ist getrennt. Ab 1,250 s: n0, n1 und n4 sind von den anderen getrennt (bis 2,000 s).",
+			"n0 和 n1 之间的链路被切断。从 1.250 s 起，n0、n1 和 n4 与其他服务器隔离，直到 2.000 s。"},
+		{`was true, term: [1, 2] → "slow", log: 3 entries → 1, and 2 more`,
+			`war wahr, term: [1, 2] → "slow", log: 3 Einträge → 1, und 2 weitere`,
+			`结果为真，term: [1, 2] → "slow"，log: 3 个条目 → 1，另有 2 项`},
+		{"S1 crashed at raft.go:12: index out of range [3] with length 2",
+			"S1 ist abgestürzt (raft.go:12): index out of range [3] with length 2",
+			"S1 崩溃了（raft.go:12）：index out of range [3] with length 2"},
+		{"S1 restarts. Nothing matches this.",
+			"S1 startet neu. Nothing matches this.", "S1 重启。Nothing matches this."},
+	}
+	for column, language := range map[int]string{1: "de", 2: "zh"} {
+		var texts []string
+		for _, c := range cases {
+			texts = append(texts, c[0])
+		}
+		translated, missing := labtexts.Translate(t, language, texts)
+		for i, c := range cases {
+			if translated[i] != c[column] {
+				t.Errorf("got  %s\nwant %s", translated[i], c[column])
+			}
+		}
+		if !slices.Contains(missing, "Nothing matches this.") {
+			t.Errorf("the sentence without a row is not among the missing ones: %q", missing)
+		}
+	}
+}
