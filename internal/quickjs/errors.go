@@ -38,6 +38,7 @@ type Error struct {
 	Stack string
 }
 
+// Error returns the position, the name and the message.
 func (e *Error) Error() string {
 	text := e.Message
 	if e.Name != "" {

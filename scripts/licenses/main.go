@@ -65,7 +65,9 @@ type notice struct {
 const head = `Raftarium is licensed under the Apache License 2.0. The program and the page contain
 parts of the following projects, under the licences and with the notices below. The page
 contains a modified copy of Ebitengine; scripts/build-wasm/lean.txt in Raftarium's source lists
-the changed files.
+the changed files. Both contain a modified copy of QuickJS-NG, from go-quickjs-wasi-reactor;
+internal/quickjs/confined describes the changes. That build includes parts of wasi-libc, which is
+available under the Apache License 2.0 and other permissive licences.
 `
 
 // generate returns the contents of licenses.txt.

@@ -10,11 +10,14 @@ import (
 	"os/signal"
 	"path/filepath"
 	"runtime"
+	"slices"
+	"strings"
 	"syscall"
 
 	"github.com/spf13/cobra"
 
 	"github.com/raftarium/raftarium/internal/humanize"
+	"github.com/raftarium/raftarium/internal/lab/levels"
 	"github.com/raftarium/raftarium/internal/wasmcache"
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
 	"github.com/raftarium/raftarium/server/internal/lab/native"
@@ -26,8 +29,8 @@ import (
 // labOptions holds the flags and arguments of the lab command.
 type labOptions struct {
 	session.Options
-	listen, skeleton string
-	env              []string
+	listen, skeleton, level string
+	env                     []string
 }
 
 const maxLabNodes = 9
@@ -39,13 +42,14 @@ func labCommand() *cobra.Command {
 		Short: "Find the bug in your own Raft, and show it",
 		Long: paragraphs("Run your own Raft, unchanged, in a simulated cluster with faults. If "+
 			"it breaks a rule, the run is minimized, explained and shown in the web UI.",
-			"PATH is a checkout of the MIT 6.5840 labs, or a Go program that speaks Maelstrom's "+
-				"lin-kv protocol. These run in a sandbox, without access to files or the "+
-				"network. COMMAND is any other program that speaks that protocol. It runs "+
-				"unsandboxed, with your permissions.",
+			"PATH is a checkout of the MIT 6.5840 labs, a Go program that speaks Maelstrom's "+
+				"lin-kv protocol, or a JavaScript file from the web UI's levels. These run in a "+
+				"sandbox, without access to files or the network. COMMAND is any other program "+
+				"that speaks Maelstrom's protocol. It runs unsandboxed, with your permissions.",
 			"The exit status is 0 if nothing was found, and 3 if a rule was broken."),
 		Example: `  raftarium lab ~/6.5840
   raftarium lab ./myraft --watch
+  raftarium lab --level 3 myraft.js
   raftarium lab --seconds 300 -- python3 raft.py
   raftarium lab --play ~/6.5840`, RunE: func(cmd *cobra.Command, args []string) error {
 			if o.skeleton != "" {
@@ -70,6 +74,8 @@ func labCommand() *cobra.Command {
 	f.IntVar(&o.Lab.Nodes, "nodes", 0, "`number` of servers; by default each seed has 3 or 5")
 	f.StringVar(&o.Shard, "shard", "0/1", "run only part `i/n` of the seeds, with i from 0 to n-1")
 	f.IntVar(&o.Jobs, "jobs", 0, "`number` of runs at the same time; by default one for each core")
+	f.StringVar(&o.level, "level", "", "test a file from the web UI at this `level`, given by its "+
+		"number or ID")
 	f.BoolVar(&o.Watch, "watch", false, "test again after each save, failing seeds first")
 	f.BoolVar(&o.Play, "play", false, "show a healthy cluster of the program in the web UI")
 	f.BoolVar(&o.JSON, "json", false, "print the result as a line of JSON")
@@ -113,6 +119,9 @@ func (o *labOptions) parse(cmd *cobra.Command, args []string) (err error) {
 	changed := cmd.Flags().Changed
 	o.OneSeed, o.ForcePage = changed("seed"), changed("listen")
 	o.Timed = changed("seconds") || !o.OneSeed && o.Seeds == 0
+	if err := o.parseLevel(changed); err != nil {
+		return err
+	}
 	switch n := o.Lab.Nodes; {
 	case changed("nodes") && (n < 1 || n > maxLabNodes):
 		return exit.Usagef("--nodes %d: must be between 1 and %d", n, maxLabNodes)
@@ -139,6 +148,32 @@ func (o *labOptions) parse(cmd *cobra.Command, args []string) (err error) {
 		}
 	}
 	o.Target.CacheDir = wasmcache.Dir()
+	return nil
+}
+
+// parseLevel checks --level, and notes whether other flags replace the runs of the page's test.
+func (o *labOptions) parseLevel(changed func(flag string) bool) error {
+	choosers := []string{"seeds", "shard", "nodes", "mapping"}
+	o.CustomSearch = changed("seconds") || slices.ContainsFunc(choosers, changed)
+	if !changed("level") {
+		return nil
+	}
+	level, ok := levels.Find(o.level)
+	if !ok {
+		var ids []string
+		for _, l := range levels.All() {
+			ids = append(ids, l.ID)
+		}
+		return exit.Usagef("--level %q: must be a number from 1 to %d, or one of %s and %s",
+			o.level, len(ids), strings.Join(ids, ", "), levels.Final().ID)
+	}
+	if i := slices.IndexFunc(choosers, changed); i >= 0 {
+		return exit.Usagef("--level has a fixed set of runs: leave out --%s", choosers[i])
+	}
+	if o.Target.Path == "" {
+		return exit.Usagef("--level does not test commands: name the JavaScript file, without --")
+	}
+	o.Level, o.Timed = &level, changed("seconds")
 	return nil
 }
 

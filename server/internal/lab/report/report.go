@@ -44,6 +44,11 @@ type Report struct {
 	SearchSeconds float64 `json:"searchSeconds"`
 	Seconds       float64 `json:"seconds"`
 
+	// Level is set if the runs are those of the page's test of a level.
+	Level *LevelTest `json:"level,omitempty"`
+	// EarlierLevel is the level in whose code the verdict's bug is, if that is an earlier one.
+	EarlierLevel *Level `json:"earlierLevel,omitempty"`
+
 	Verdict *verdict.Verdict `json:"verdict,omitempty"` // nil if nothing was found
 	// Source is the program's step.Info.Source. Only WriteResult shows source text.
 	Source func(file string) (text string, ok bool) `json:"-"`
@@ -86,6 +91,9 @@ func (r Report) WriteJUnit(w io.Writer) error {
 	r.Verbose = true
 	suite := junitSuite{Name: "raftarium lab", Tests: 1, Time: r.Seconds,
 		Case: junitCase{Class: r.Program, Name: "shard " + r.Shard, Time: r.Seconds}}
+	if r.Level != nil {
+		suite.Case.Name = "level " + r.Level.ID
+	}
 	var text strings.Builder
 	switch v := r.Verdict; {
 	case r.Error != "":

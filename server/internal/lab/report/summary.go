@@ -16,7 +16,9 @@ const maxNotCheckedLines = 7
 
 // writeSummary writes the result of a search that found no violation.
 func (r *Report) writeSummary(w io.Writer) {
-	fmt.Fprintf(w, "\nNo broken rule was found in %s (%s, %s).\n", humanize.Count(r.Runs, "run"),
+	fmt.Fprintln(w)
+	r.writeLevel(w)
+	fmt.Fprintf(w, "No broken rule was found in %s (%s, %s).\n", humanize.Count(r.Runs, "run"),
 		humanize.Count(int(r.SimulatedSeconds+0.5), "simulated second"),
 		humanize.Count(r.Messages, "message"))
 	if r.Inconclusive > 0 {
@@ -24,7 +26,7 @@ func (r *Report) writeSummary(w io.Writer) {
 			humanize.Count(r.Inconclusive, "run"), Budget), plain)
 	}
 	fmt.Fprint(w, "That does not rule out a bug.")
-	if r.Verbose {
+	if r.Verbose || r.Level != nil && r.Level.Number > 0 {
 		fmt.Fprintln(w, "\n\nTried (a run may have several):")
 		for _, name := range slices.Sorted(maps.Keys(r.Tried)) {
 			fmt.Fprintf(w, "  %s (%s)\n", name, humanize.Count(r.Tried[name], "run"))

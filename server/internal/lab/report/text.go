@@ -149,6 +149,7 @@ func (r *Report) writeVerdict(w io.Writer) {
 
 func (r *Report) writeNextSteps(w io.Writer) {
 	fmt.Fprintln(w)
+	r.writeLevel(w)
 	switch {
 	case r.Repeatable && r.Repeat != "":
 		fmt.Fprintln(w, "Repeat it:", r.Repeat)

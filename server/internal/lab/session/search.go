@@ -63,10 +63,8 @@ func (s *session) search(ctx context.Context, l *lab.Lab, r *report.Report) (*la
 				fmt.Fprintln(s.log, text)
 			}
 		}})
-	r.Runs, r.Messages, r.Tried = totals.Runs, totals.Messages, totals.Traps
-	r.Inconclusive = totals.Inconclusive
-	r.SimulatedSeconds = float64(totals.Simulated) / float64(raft.Second)
-	r.Hash, r.SearchSeconds = fmt.Sprintf("%016x", totals.Hash), time.Since(began).Seconds()
+	addTotals(r, &totals)
+	r.SearchSeconds = time.Since(began).Seconds()
 	switch err = cmp.Or(ctx.Err(), err); {
 	case err != nil:
 		return nil, err
@@ -86,6 +84,12 @@ func (s *session) search(ctx context.Context, l *lab.Lab, r *report.Report) (*la
 	return s.explain(ctx, l, failed, r)
 }
 
+func addTotals(r *report.Report, totals *lab.Totals) {
+	r.Runs, r.Messages, r.Tried = totals.Runs, totals.Messages, totals.Traps
+	r.Inconclusive, r.Hash = totals.Inconclusive, fmt.Sprintf("%016x", totals.Hash)
+	r.SimulatedSeconds = float64(totals.Simulated) / float64(raft.Second)
+}
+
 // explain minimizes a failing run, and adds its verdict to the report.
 func (s *session) explain(ctx context.Context, l *lab.Lab, failed *lab.Outcome,
 	r *report.Report) (*lab.Failure, error) {
@@ -94,10 +98,17 @@ func (s *session) explain(ctx context.Context, l *lab.Lab, failed *lab.Outcome,
 	if err != nil {
 		return nil, err
 	}
-	r.Source = l.Program.Info().Source
+	s.addFailure(r, failure)
+	return failure, nil
+}
+
+// addFailure adds the verdict of a failure to the report, and writes the file of --record.
+func (s *session) addFailure(r *report.Report, failure *lab.Failure) {
+	r.Source = s.program.Info().Source
 	// The failure keeps the program's short name, because a recording should not reveal a path.
 	verdict := failure.Verdict
 	verdict.Program, r.Verdict, s.unfixed = r.Program, &verdict, failure
+	s.blame(r)
 	if s.Record != "" {
 		var recording bytes.Buffer
 		if err := cmp.Or(failure.Record(&recording),
@@ -107,12 +118,14 @@ func (s *session) explain(ctx context.Context, l *lab.Lab, failed *lab.Outcome,
 			r.Recording = s.Record
 		}
 	}
-	return failure, nil
 }
 
 // repeatCommand returns the command line that reproduces the run with the given seed.
 func (s *session) repeatCommand(seed uint64) string {
 	words := []string{"raftarium", "lab", "--seed", strconv.FormatUint(seed, 10)}
+	if s.Level != nil {
+		words = append(words, "--level", s.Level.ID)
+	}
 	if s.Lab.Nodes != 0 {
 		words = append(words, "--nodes", strconv.Itoa(s.Lab.Nodes))
 	}

@@ -17,6 +17,8 @@ import (
 
 	"github.com/raftarium/raftarium/internal/humanize"
 	"github.com/raftarium/raftarium/internal/lab"
+	"github.com/raftarium/raftarium/internal/lab/levels"
+	"github.com/raftarium/raftarium/internal/lab/leveltest"
 	"github.com/raftarium/raftarium/internal/lab/step"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
@@ -30,6 +32,7 @@ import (
 type Options struct {
 	Target target.Target
 	Lab    lab.Options
+	Level *levels.Level // nil without --level
 
 	Seconds, Seed, Seeds   uint64
 	Shard                  string // as typed: "i/n"
@@ -37,6 +40,7 @@ type Options struct {
 	Jobs                   int
 	OneSeed                bool // run only Seed
 	Timed                  bool // stop searching after Seconds
+	CustomSearch bool // a flag chooses the runs, instead of the page's last test
 	ForcePage              bool // serve the page even if the output is not a terminal
 
 	Watch, Play, JSON, NoPage, Verbose bool
@@ -57,6 +61,8 @@ type session struct {
 	sources  []string           // the files that --watch monitors
 	failing  []uint64           // the seeds that have failed, newest first
 	unfixed  *lab.Failure       // the latest failure, until a later build passes it
+	// levelFailure is the failure of the previous test of a level, which the next one reruns first.
+	levelFailure *leveltest.Failure
 }
 
 var errInterrupted = errors.New("the lab was interrupted before it had a result")
@@ -143,19 +149,30 @@ func (s *session) close() {
 // search; the page is served until ctx is done.
 func (s *session) round(ctx, round context.Context) error {
 	r, began := &report.Report{Program: s.name(), Shard: s.Shard, Verbose: s.Verbose}, time.Now()
-	l, err := s.prepare(round, r)
+	if s.Level != nil && !s.OneSeed {
+		r.Level = &report.LevelTest{Level: *describeLevel(*s.Level)}
+	}
+	limited, cancel := s.limitLevel(round)
+	defer cancel()
+	l, err := s.prepare(limited, r)
 	if err == nil && s.Play {
 		seed := max(s.Seed, 1)
 		return s.show(ctx, pageserver.Show{Title: l.Program.Info().Name,
 			Open: func() (trace.Source, error) { return l.Play(seed) }})
 	}
 	var failure *lab.Failure
-	if err == nil {
-		failure, err = s.search(round, l, r)
+	if err == nil && s.testsLevel() {
+		failure, err = s.testLevel(limited, r)
+	} else if err == nil {
+		failure, err = s.search(limited, l, r)
+	}
+	if err != nil && errors.Is(limited.Err(), context.DeadlineExceeded) {
+		err = context.Cause(limited)
 	}
 	s.progress.Clear()
+	_, isScript := s.level()
 	if v := r.Verdict; v != nil && v.Check == string(step.Protocol) && !s.Target.Step &&
-		!s.Target.RealTime {
+		!s.Target.RealTime && !isScript {
 		fmt.Fprintf(s.log, "Virtual time does not work for this program (%s), so it runs in real "+
 			"time.\n", console.Escape(v.Story[len(v.Story)-1].Text))
 		s.Target.RealTime = true
@@ -223,7 +240,7 @@ func (s *session) prepare(ctx context.Context, r *report.Report) (l *lab.Lab, er
 		s.program = nil
 	}
 	s.progress.Update("Building %s", s.name())
-	program, err := s.Target.Build(ctx)
+	program, err := s.build(ctx)
 	if err != nil {
 		return nil, cmp.Or(ctx.Err(), err)
 	}
@@ -238,7 +255,7 @@ func (s *session) prepare(ctx context.Context, r *report.Report) (l *lab.Lab, er
 			console.Escape(info.Name))
 	}
 	s.progress.Update("Making a trial run of %s", info.Name)
-	if l, err = lab.New(ctx, program, s.Lab); err != nil {
+	if l, err = lab.New(ctx, program, s.labOptions()); err != nil {
 		return nil, err
 	}
 	r.Mode, r.Repeatable, r.Stage = info.Mode, !info.RealTime, l.Stage()

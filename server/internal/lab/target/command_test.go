@@ -44,6 +44,7 @@ func TestTheCommand(t *testing.T) {
 	})
 	t.Run("reports a compile error as JSON", func(t *testing.T) { doesNotCompile(t, command) })
 	t.Run("tests again after a save", func(t *testing.T) { watches(t, command) })
+	t.Run("tests a file from the page", func(t *testing.T) { testsScript(t, command) })
 	t.Run("names the remedy for bad input", func(t *testing.T) { refuses(t, command) })
 }
 
@@ -144,6 +145,10 @@ func refuses(t *testing.T, command func(...string) *exec.Cmd) {
 		{[]string{"python3", "raft.py"}, 2, "put the whole command after --"},
 		{[]string{"--shard", "2/2", empty}, 2, "must be i/n"},
 		{[]string{"--nodes", "0", empty}, 2, "between 1 and 9"},
+		{[]string{"--level", "99", empty}, 2, "must be a number from 1 to"},
+		{[]string{"--level", "1", "--seeds", "5", empty}, 2, "leave out --seeds"},
+		{[]string{"--level", "1", "--", "node", "raft.js"}, 2, "name the JavaScript file"},
+		{[]string{"--level", "1", empty}, 1, "is not a file"},
 		{[]string{empty}, 1, "has neither of the two interfaces that the lab supports"},
 		{[]string{filepath.Join(empty, "missing")}, 1, "was not found"},
 		{[]string{"--", "sh", "-c", "echo hello"}, 1, "init"},

@@ -37,6 +37,9 @@ func (t *Target) Build(ctx context.Context) (step.Program, error) {
 	dir := t.Path
 	if !info.IsDir() {
 		if filepath.Ext(t.Path) != ".go" {
+			if isScript(t.Path) {
+				return t.BuildScript(ctx)
+			}
 			path, _ := filepath.Abs(t.Path) // a bare name would be looked up in PATH
 			return native.Open(ctx, []string{path}, t.Options)
 		}

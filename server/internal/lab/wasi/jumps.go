@@ -24,7 +24,7 @@ import (
 
 // dispatch is the jump table of a function.
 type dispatch struct {
-	at       int      // index of the br_table wasmcode.Instruction
+	at       int      // index of the br_table instruction
 	segments int      // number of blocks that enclose the br_table
 	targets  []uint64 // the segment for each value of local 0; the last is the default
 }

@@ -1,0 +1,41 @@
+package report
+
+import (
+	"fmt"
+	"io"
+)
+
+// Level identifies one of the page's levels.
+type Level struct {
+	ID     string `json:"id"`
+	Number int    `json:"number"` // 0 for the last test
+	Title  string `json:"title"`
+}
+
+// LevelTest is the result of all runs of a level.
+type LevelTest struct {
+	Level
+	Passed bool `json:"passed"`
+}
+
+// name returns the level's name in the middle of a sentence.
+func (l *Level) name() string {
+	if l.Number == 0 {
+		return "the last test"
+	}
+	return fmt.Sprintf("level %d (%s)", l.Number, l.Title)
+}
+
+// writeLevel writes whether the program passed its level, and to which level its bug belongs.
+func (r *Report) writeLevel(w io.Writer) {
+	switch {
+	case r.Level == nil:
+	case r.Level.Passed:
+		paragraph(w, "", r.Program+" passes "+r.Level.name()+".", plain)
+	default:
+		paragraph(w, "", r.Program+" does not pass "+r.Level.name()+".", plain)
+	}
+	if r.EarlierLevel != nil {
+		paragraph(w, "", "The bug appears to be in the code of "+r.EarlierLevel.name()+".", plain)
+	}
+}

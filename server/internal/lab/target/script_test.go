@@ -1,0 +1,133 @@
+package target
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+	"unicode/utf16"
+
+	"github.com/raftarium/raftarium/internal/lab/levels"
+	"github.com/raftarium/raftarium/internal/lab/leveltest"
+	"github.com/raftarium/raftarium/server/internal/lab/report"
+)
+
+func writeScript(t *testing.T, content string) string {
+	t.Helper()
+	path := filepath.Join(t.TempDir(), "my raft.js")
+	if err := os.WriteFile(path, []byte(content), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	return path
+}
+
+func inUTF16(text string) string {
+	encoded := []byte{0xff, 0xfe}
+	for _, unit := range utf16.Encode([]rune(text)) {
+		encoded = append(encoded, byte(unit), byte(unit>>8))
+	}
+	return string(encoded)
+}
+
+func TestScriptIsReadAsPeopleSaveIt(t *testing.T) {
+	// In UTF-16 the file has more than 64 KiB, but the limit applies to its text.
+	clean := levels.Final().Solution() + "// " + strings.Repeat("ä.", 15_000) + "\n"
+	crlf := strings.ReplaceAll(clean, "\n", "\r\n")
+	for name, content := range map[string]string{"BOM": "\uFEFF" + crlf, "UTF-16": inUTF16(crlf)} {
+		path := writeScript(t, content)
+		program, err := (&Target{Path: path}).Build(t.Context())
+		if err != nil {
+			t.Fatalf("%s: %v", name, err)
+		}
+		info := program.Info()
+		if text, _ := info.Source("my raft.js"); text != clean || info.Sources[0] != path {
+			t.Errorf("%s: the source of %q is %.80q", name, info.Sources, text)
+		}
+		program.Close()
+	}
+}
+
+func TestBadScriptIsRefusedWithItsCause(t *testing.T) {
+	const class = "class Raft extends Server {\n}\n"
+	for content, want := range map[string]string{
+		class:                                  `add "// raftarium api 1" as its first line`,
+		"// Ada\n" + marker + "\n" + class:     "in line 2: move it to the first line",
+		"// raftarium api 99\n" + class:        "version 99",
+		marker + "\n" + class + "let a = ;\n":  "my raft.js:4: ",
+		marker + "\n// Gr\xfc\xdfe\n" + class:  "line 2 has the byte 0xFC",
+		"// Gr\xfc\xdfe\n" + class:             "line 1 has the byte 0xFC",
+		marker + strings.Repeat("\n", 64<<10):  "64 KiB",
+		marker + strings.Repeat("\nä", 1<<20):  "64 KiB",
+		marker + "\n" + class + "for (;;) {}\n": "my raft.js:4: ",
+	} {
+		_, err := (&Target{Path: writeScript(t, content)}).Build(t.Context())
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%.60q: want %q, have %v", content, want, err)
+		}
+	}
+}
+
+func TestProgramsForNodeAreNotScripts(t *testing.T) {
+	for _, content := range []string{
+		"#!/usr/bin/env node\nprocess.stdin.resume()\n",
+		"class Server {}\nclass Raft extends Server {}\n",
+		"const { Server } = require('./server')\nclass Raft extends Server {}\n",
+		"import Server from './server.js'\nclass Raft extends Server {}\n",
+	} {
+		path := writeScript(t, content)
+		if isScript(path) {
+			t.Errorf("%q is taken for a file from the page", content)
+		}
+		if _, err := (&Target{Path: path}).BuildScript(t.Context()); err == nil {
+			t.Errorf("BuildScript accepts %q", content)
+		}
+	}
+}
+
+// testsScript is a part of TestTheCommand.
+func testsScript(t *testing.T, command func(...string) *exec.Cmd) {
+	run := func(status int, args ...string) (r report.Report) {
+		t.Helper()
+		cmd := command(append([]string{"lab", "--json"}, args...)...)
+		cmd.Env = append(cmd.Env, "PATH=") // neither Node.js nor Go is needed
+		text, _ := cmd.Output()
+		if err := json.Unmarshal(text, &r); err != nil || cmd.ProcessState.ExitCode() != status {
+			t.Fatalf("%q: %v, %v: %s", args, err, cmd.ProcessState, text)
+		}
+		return r
+	}
+	level, _ := levels.Find("3")
+	solution, starter := writeScript(t, level.Solution()), writeScript(t, level.Starter())
+	want, err := leveltest.Run(t.Context(), open(t, Target{Path: solution}).Program,
+		leveltest.Test{Level: level, Source: level.Solution()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if r := run(0, "--level", "3", solution); !r.Level.Passed || r.Runs != level.Runs ||
+		r.Hash != fmt.Sprintf("%016x", want.Totals.Hash) {
+		t.Errorf("the solution: %+v", r)
+	}
+
+	junit := filepath.Join(t.TempDir(), "lab.xml")
+	failed := run(3, "--level", level.ID, "--junit", junit, starter)
+	seed := fmt.Sprint(failed.Verdict.Seed)
+	if xml, _ := os.ReadFile(junit); failed.Level.Passed ||
+		!strings.Contains(string(xml), `name="level `+level.ID) ||
+		!strings.Contains(failed.Repeat, "--seed "+seed+" --level "+level.ID) {
+		t.Errorf("the starter: %+v\n%s", failed, xml)
+	}
+	if r := run(3, "--seed", seed, "--level", level.ID, starter); r.Level != nil ||
+		r.Verdict.Title != failed.Verdict.Title || r.Verdict.At != failed.Verdict.At {
+		t.Errorf("repeating %+v gave %+v", failed.Verdict, r.Verdict)
+	}
+	if r := run(3, starter); r.Level.ID != levels.Final().ID {
+		t.Errorf("the default level is %+v", r.Level)
+	}
+	if r := run(0, "--seeds", "2", writeScript(t, levels.Final().Solution())); r.Level != nil ||
+		r.Runs != 2 {
+		t.Errorf("with --seeds: %+v", r)
+	}
+}
