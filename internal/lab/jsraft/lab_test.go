@@ -46,14 +46,19 @@ func newLab(t testing.TB, source string) *lab.Lab {
 	return l
 }
 
-// edited returns the file testdata/raft.js after replacing each old text by the new one after it.
-func edited(t testing.TB, oldAndNew ...string) string {
+func readTestdata(t testing.TB, name string) string {
 	t.Helper()
-	text, err := os.ReadFile("testdata/raft.js")
+	text, err := os.ReadFile("testdata/" + name)
 	if err != nil {
 		t.Fatal(err)
 	}
-	source := string(text)
+	return string(text)
+}
+
+// edited returns the file testdata/raft.js after replacing each old text by the new one after it.
+func edited(t testing.TB, oldAndNew ...string) string {
+	t.Helper()
+	source := readTestdata(t, "raft.js")
 	for i := 0; i < len(oldAndNew); i += 2 {
 		if !strings.Contains(source, oldAndNew[i]) {
 			t.Fatalf("the program does not contain %q", oldAndNew[i])
