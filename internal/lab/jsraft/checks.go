@@ -100,7 +100,7 @@ func (c *code) isRead(name string) bool {
 func (c *code) isReadFromThis(name string) bool {
 	return slices.ContainsFunc(c.reads[name], func(i int) bool {
 		return !c.isAssigned(i) && (c.token(i-2).Is(js.ThisToken) ||
-			c.token(c.token(c.parents[i]).Last+2).Is(js.ThisToken))
+			c.chainStart(i) == i && c.token(c.token(c.parents[i]).Last+2).Is(js.ThisToken))
 	})
 }
 

@@ -149,7 +149,7 @@ func similar(name string, known []string) string {
 		}
 		// One name abbreviates the other, as prevIndex does prevLogIndex.
 		extra := len(long) - len(short)
-		if d := spelling.Distance(short, long); d <= max(extra, len(short)/4) &&
+		if d := spelling.Distance(short, long); d <= max(extra, len(short)/4, 1) &&
 			(meant == "" || d < best) {
 			meant, best = k, d
 		}

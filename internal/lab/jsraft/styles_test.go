@@ -66,7 +66,7 @@ func TestChangedBuiltInsCannotHideABug(t *testing.T) {
 
 func TestAMessageIsCheckedAsItIsSent(t *testing.T) {
 	checkMistakes(t, []mistake{
-		{inTimeout, "Object.prototype.toJSON = () => '\\n';", "this.sendRequestVote(", "missing"},
+		{inStart, "Object.prototype.toJSON = () => '\\n';", "this.sendRequestVote(", "missing"},
 		{"candidateId: this.id,", "toJSON() {},", "this.sendRequestVote(", "cannot read"},
 	})
 }
@@ -77,11 +77,11 @@ func TestHasMarker(t *testing.T) {
 		wide = append(wide, byte(unit), byte(unit>>8))
 	}
 	for text, want := range map[string]bool{
-		"// raftarium api 1\nclass Raft {}":       true,
-		"\ufeff  //Raftarium\u00a0 API\t2 \r\n":   true,
-		"\n// raftarium api 1\n// caf\xe9":        true,
-		string(wide):                              true,
-		"":                                        false,
+		"// raftarium api 1\nclass Raft {}":     true,
+		"\ufeff  //Raftarium\u00a0 API\t2 \r\n": true,
+		"\n// raftarium api 1\n// caf\xe9":      true,
+		string(wide):                            true,
+		"":                                      false,
 		"#!/usr/bin/env node\n// raftarium api 1": false,
 		"// uses the raftarium api 1":             false,
 	} {

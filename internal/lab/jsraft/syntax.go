@@ -47,7 +47,7 @@ func (c *code) loadError(err error) error {
 var (
 	typographic  = regexp.MustCompile(`[“”„‘’（）；，：｛｝【】≤≥≠]`)
 	functionWord = regexp.MustCompile(`^\s*(function|const|let|var) `)
-	unexpected   = regexp.MustCompile(`^unexpected token in expression: '(.+)'$`)
+	unexpected   = regexp.MustCompile(`(?i)^unexpected [a-z ]+:? '(.+)'$`)
 	expecting    = regexp.MustCompile(`^expecting '(.+)'$`)
 )
 
