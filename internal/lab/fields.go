@@ -31,7 +31,9 @@ func (l *Lab) findFields(ctx context.Context) error {
 	t := &trial{driver: l.newDriver(ctx, c, &r)}
 	t.onlyCrashes = true
 	t.play()
-	l.Fields = evidence.Confirm(t.written)
+	if l.Fields = evidence.Confirm(t.written); l.hasHandlers() {
+		l.Fields = evidence.Complete(l.Fields)
+	}
 	return ctx.Err()
 }
 
@@ -53,7 +55,8 @@ func (l *Lab) startShown(r *Run, cfg engine.Config, emit func(*trace.Event)) (*c
 		}})
 	executed := cfg.Executed
 	cfg.Executed = func(e *engine.Execution) {
-		if overlay.Executed(e.Server, uint32(e.Boot), e.Result.Trace); executed != nil {
+		overlay.Executed(e.Server, uint32(e.Boot), e.Result.Trace)
+		if overlay.SetElectionTimer(e.Server, e.ElectionDue); executed != nil {
 			executed(e)
 		}
 	}

@@ -46,6 +46,11 @@ func sampledText(n *raft.Note) string {
 			return say.Textf("is a learner and follows %v in term %d", n.Peer, n.Term)
 		}
 		return say.Textf("follows %v in term %d", n.Peer, n.Term)
+	case raft.NoteDeadlineSet:
+		if n.Left == 0 {
+			return "stops its election timer"
+		}
+		return say.Textf("sets its election timer to %s", span(n.Left))
 	case raft.NoteTransferBegun:
 		return say.Textf("hands over to %v", n.Peer)
 	case raft.NoteTransferEnded:

@@ -75,6 +75,7 @@ server/internal/console :
 server/internal/homedir :
 internal/jsonfile :
 server/internal/transport/respond : raft server/wire
+internal/spelling :
 server/internal/admin/hints : internal/spelling
 server/internal/auth/credential : raft/textfile
 server/internal/transport/connlimit : server/internal/transport/respond
@@ -129,8 +130,6 @@ server/internal/lab/mit : internal/lab/step server/internal/lab/wasi
 internal/lab/verdict : raft/trace
 internal/testenv/labtexts : internal/testenv internal/lab/verdict
 internal/lab/jsmark :
-internal/lab/jsraft : raft raft/rng raft/textfile raft/trace internal/lab/dialect internal/lab/engine internal/lab/jsmark internal/lab/step internal/quickjs internal/spelling
-internal/spelling :
 internal/lab/variables : internal/lab/step
 internal/lab/observed : raft raft/trace raft/world internal/lab/step internal/lab/variables
 internal/lab/reference/replica : raft raft/mutant raft/rng
@@ -140,6 +139,7 @@ internal/lab/reference/write-reference : internal/lab/step internal/lab/referenc
 internal/lab/dialect : raft internal/jsonfile
 internal/lab/judge : raft internal/humanize internal/lab/dialect internal/lab/verdict
 internal/lab/engine : raft raft/check/told raft/host raft/machine raft/rng raft/sim raft/trace internal/lab/dialect internal/lab/judge internal/lab/step internal/lab/verdict
+internal/lab/jsraft : raft raft/rng raft/textfile raft/trace internal/lab/dialect internal/lab/engine internal/lab/jsmark internal/lab/step internal/quickjs internal/spelling
 internal/lab/linelog : raft raft/trace internal/lab/dialect internal/lab/engine internal/lab/step internal/lab/variables
 server/internal/lab/pageserver : raft raft/trace server/internal/admin/hints server/internal/transport/respond server/internal/auth/authz internal/lab/verdict server/internal/web/pagebuild server/internal/transport/wsconn server/wire static internal/lab/linelog server/internal/transport/address
 server/internal/lab/report : raft/trace internal/humanize internal/lab/engine internal/lab/verdict server/internal/console

@@ -154,7 +154,7 @@ func (e *server) run() {
 	e.notePauses(&result)
 	if result.Trace != nil {
 		e.Executed(&Execution{At: e.now, Server: e.id, Boot: int(e.boot), Inbox: inbox,
-			Result: &result})
+			Result: &result, ElectionDue: e.electionDue()})
 	}
 	if result.Disk != nil {
 		e.disks[e.id], e.Saves = result.Disk, true
@@ -211,10 +211,9 @@ func (e *server) expireTimeout() {
 	}
 	e.reads, e.campaigned = nil, false
 	e.Judge.Forced(e.id)
-	if timer, ok := e.process.(step.ElectionTimer); ok && e.failure == nil &&
-		timer.ElectionDue() != step.Never {
+	if due := e.electionDue(); due != 0 && e.failure == nil {
 		term := e.inferred.term
-		e.clockOffset = max(e.clockOffset, timer.ElectionDue()-e.now)
+		e.clockOffset += max(due-e.now, 0)
 		if e.run(); e.inferred.term > term {
 			return
 		}
@@ -223,6 +222,14 @@ func (e *server) expireTimeout() {
 		!e.isPausedInSave() && e.wake-e.now <= limit; e.run() {
 		e.clockOffset = max(e.clockOffset, e.wake-e.now)
 	}
+}
+
+// electionDue implements Execution.ElectionDue.
+func (e *server) electionDue() raft.Time {
+	if timer, ok := e.process.(step.ElectionTimer); ok && timer.ElectionDue() != step.Never {
+		return timer.ElectionDue() - e.clockOffset
+	}
+	return 0
 }
 
 // stop terminates the process, if it is still running.

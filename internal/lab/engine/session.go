@@ -51,6 +51,9 @@ type Execution struct {
 	Boot   int      // 1 for the server's first process, 2 after a restart, and so on
 	Inbox  [][]byte // the messages that the process received in this step
 	Result *step.Result
+	// ElectionDue is when the election timer fires after this step. It is 0 if the timer is not
+	// set, or if the process is not a step.ElectionTimer.
+	ElectionDue raft.Time
 }
 
 // Observed records which capabilities a program has shown during a run.

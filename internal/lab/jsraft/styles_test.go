@@ -66,7 +66,8 @@ func TestChangedBuiltInsCannotHideABug(t *testing.T) {
 
 func TestAMessageIsCheckedAsItIsSent(t *testing.T) {
 	checkMistakes(t, []mistake{
-		{inStart, "Object.prototype.toJSON = () => '\\n';", "this.sendRequestVote(", "missing"},
+		{inStart, "Object.prototype.toJSON = () => '\\n';", "term: this.currentTerm,\n      cand",
+			"missing"},
 		{"candidateId: this.id,", "toJSON() {},", "this.sendRequestVote(", "cannot read"},
 	})
 }

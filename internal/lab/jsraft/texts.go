@@ -29,8 +29,8 @@ const (
 		"another name, or assign to it without const or let."
 	badAssignment template = "The left side of = is not a variable or a field. To " +
 		"compare two values, write ===."
-	unexpectedToken template = "JavaScript did not expect {1} here. Check whether " +
-		"something is missing just before it."
+	unexpectedToken template = "JavaScript did not expect {1} here. Check whether a " +
+		"comma, a bracket or a value is missing just before it."
 	expectedToken template = "JavaScript expected {1} here. Check this line and the " +
 		"one before it for a missing comma, bracket or operator."
 	badSyntax template = "JavaScript cannot read this line, and reports {1}. Check " +

@@ -18,6 +18,7 @@ import (
 type Fields struct {
 	term, vote, commit number
 	log                logLayout
+	role               string // see Trial.Complete
 }
 
 // number is a variable from which offset is subtracted to obtain the lab's numbering, in which

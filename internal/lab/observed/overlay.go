@@ -51,6 +51,8 @@ type server struct {
 	changed bool
 	notes   []raft.Note // inferred notes that are passed on
 	writes  raft.WriteID
+	// answersAppend is set if the current step replies to an append.
+	answersAppend bool
 }
 
 // NewOverlay returns an overlay for a run that has not started yet.
@@ -111,6 +113,7 @@ func (o *Overlay) Observe(ev *trace.Event) {
 		s.cause = ev.ID
 	case trace.Sent:
 		o.processOf(s, ev.ID.Boot).check(claimOf(&b.Message, o.HasLast))
+		_, s.answersAppend = b.Message.Body.(*raft.AppendEntriesReply)
 		s.changed = true
 		o.show(s)
 	case trace.Answered:
@@ -124,7 +127,7 @@ func (o *Overlay) EndStep(now raft.Time) {
 	o.now = now
 	for i := range o.servers {
 		o.show(&o.servers[i])
-		o.servers[i].cause = trace.EventID{}
+		o.servers[i].cause, o.servers[i].answersAppend = trace.EventID{}, false
 	}
 }
 

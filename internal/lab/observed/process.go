@@ -22,6 +22,7 @@ type process struct {
 	heldEntries        map[mark]bool // every entry that the log has contained
 	longest            raft.Index    // the highest index that the log has reached
 	highestBase        raft.Index
+	electionDue        raft.Time // see Overlay.SetElectionTimer
 }
 
 // state says whether a variable can be shown.

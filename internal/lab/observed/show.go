@@ -12,6 +12,7 @@ func (o *Overlay) show(s *server) {
 		return
 	}
 	o.showElection(s, shown, inferred)
+	o.showElectionTimer(s, shown)
 	o.showLog(s, shown, inferred)
 	for _, n := range s.notes {
 		if n.Kind == raft.NoteProgress && shown.Role == raft.Leader && shown.Term == inferred.Term {
@@ -31,7 +32,8 @@ func (r *reading) or(inferred int64) (int64, trace.How) {
 	return inferred, trace.Inferred
 }
 
-// showElection shows the term, the vote and the role. The role is always inferred.
+// showElection shows the term, the vote and the role. The role is inferred, unless Trial.Complete
+// has found it.
 func (o *Overlay) showElection(s *server, shown, inferred *trace.NodeState) {
 	p := s.process
 	value, termHow := p.term.or(int64(inferred.Term))
@@ -55,9 +57,16 @@ func (o *Overlay) showElection(s *server, shown, inferred *trace.NodeState) {
 	case isNewTerm:
 		role = raft.Follower
 	}
+	roleHow := trace.Inferred
+	if actual, ok := p.fields.readRole(&p.variables); ok {
+		if actual != role {
+			leader = 0
+		}
+		role, roleHow = actual, trace.Sampled
+	}
 	switch changed := role != shown.Role; {
 	case role == raft.Candidate && (changed || isNewTerm):
-		o.note(s, trace.Inferred, raft.Note{Kind: raft.NoteBecameCandidate, Term: term})
+		o.note(s, roleHow, raft.Note{Kind: raft.NoteBecameCandidate, Term: term})
 		how := voteHow
 		if vote != s.id {
 			how = trace.Inferred
@@ -78,7 +87,7 @@ func (o *Overlay) showElection(s *server, shown, inferred *trace.NodeState) {
 		}
 	}
 	if role == raft.Leader && (shown.Role != raft.Leader || isNewTerm) {
-		o.note(s, trace.Inferred, raft.Note{Kind: raft.NoteBecameLeader, Term: term,
+		o.note(s, roleHow, raft.Note{Kind: raft.NoteBecameLeader, Term: term,
 			Count: uint32(len(shown.Tally))})
 	}
 }

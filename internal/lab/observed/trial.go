@@ -18,6 +18,7 @@ type Trial struct {
 	servers  []trialServer // by ID, minus 1
 	evidence []evidence
 	seen     map[sentClaim]bool
+	initial  *variables.Set // after the first step of the first server that started
 }
 
 type trialServer struct {
@@ -52,7 +53,9 @@ func (t *Trial) Executed(id raft.NodeID, r *step.Result) {
 	if len(r.Messages) > 0 {
 		s.before = s.now.Clone()
 	}
-	s.now.ApplyTrace(r.Trace)
+	if s.now.ApplyTrace(r.Trace); t.initial == nil {
+		t.initial = s.now.Clone()
+	}
 }
 
 // Observe takes the next event. Repeated messages count once, so that heartbeats do not outweigh

@@ -3,7 +3,7 @@
 
 const MOST = 5000; // texts that are remembered; beyond it all are forgotten
 const SOUGHT = 24; // parts of English that stand for a word that is looked for
-const ARGUMENTS = /\bhttps?:\/\/\S+|--member \S+/g; // of a command
+const ARGUMENTS = /\bhttps?:\/\/\S+|--member \S+|`[^`]*`/g; // of a command, and quoted code
 const UNITS = /\b(?:ms|us|KB|MB|ppm)\b/g;
 // Chinese has no spaces beside its own signs, nor between two characters.
 const HAN_SPACE = /(?<=[，。；：！？、（）]) +| +(?=[，。；：！？、（）])|(?<=\p{sc=Han}) +(?=\p{sc=Han})/gu;
@@ -185,7 +185,7 @@ const DIVIDERS = [": ", "; ", " (", " §", " thesis §"];
 function fits({ parts, numbers }, holes) {
 	return holes.every((hole, i) => {
 		const own = Math.max(0, DIVIDERS.findIndex(d => parts[i + 1].startsWith(d)));
-		const free = /(: |“|^ · )$/.test(parts[i]) || parts[i + 1] === ".";
+		const free = /(: |“|^ · )$/.test(parts[i]) || parts[i + 1] === "." || /^`[^`]*`$/.test(hole);
 		return hole === holes[numbers.indexOf(numbers[i])]
 			&& (free || !DIVIDERS.slice(own, 2).some(d => hole.includes(d)));
 	});

@@ -51,6 +51,8 @@ export const effectsOf = ({ lines, sent = [] }, index, nameOf) => [
 	...sent.filter(m => m.index === index).map(m => messageMarkup(m,
 		m.peer ? `sent to ${nameOf(m.peer)}` : m.type === "save" ? "sent to the disk" : "sent to a client",
 		"Go to the line that receives it")),
+	...lines[index].saved ? [html`<span>saved</span>`] : [],
+	...lines[index].firesInMillis ? [html`<span>${`fires in ${lines[index].firesInMillis} ms`}</span>`] : [],
 ];
 
 /**

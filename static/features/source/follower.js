@@ -20,7 +20,7 @@ import { api } from "../../start/ready.js";
  */
 /** @typedef {{position?: Position, execution?: Execution}} Answer */
 /** @typedef {{name: string, length?: boolean, old?: string, new?: string}} Change */
-/** @typedef {{file?: string, line?: number, changes?: Change[]}} Line */
+/** @typedef {{file?: string, line?: number, changes?: Change[], saved?: boolean, firesInMillis?: number}} Line */
 /** @typedef {{peer?: number, type: string, index: number, other?: Position}} Message */
 /** @typedef {{name: string, length?: boolean, value: string}} Variable */
 /**
