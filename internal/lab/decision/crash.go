@@ -30,8 +30,9 @@ func (h *History) ExplainCrash(v *Violation, where string) []verdict.Step {
 		return e.statement != nil && e.at == at && path.Base(e.File) == path.Base(file) &&
 			e.Number <= line && line < e.nextLine
 	})
+	first := line // of the statement
 	if failed != nil {
-		file = failed.File
+		file, first = failed.File, failed.Number
 		x.follow(failed, 1, aboutAnything)
 		story = x.addLines(story)
 	}
@@ -43,7 +44,7 @@ func (h *History) ExplainCrash(v *Violation, where string) []verdict.Step {
 	main := verdict.Line{File: file, Number: line, At: int64(at), Effect: stoppedHere, Main: true}
 	for i := range story {
 		story[i].Lines = slices.DeleteFunc(story[i].Lines, func(l verdict.Line) bool {
-			return l.File == file && l.Number == failed.Number
+			return l.File == file && l.Number == first
 		})
 		for j := range story[i].Lines {
 			story[i].Lines[j].Main = false

@@ -126,6 +126,22 @@ func testsScript(t *testing.T, command func(...string) *exec.Cmd) {
 	if r := run(3, starter); r.Level.ID != levels.Final().ID {
 		t.Errorf("the default level is %+v", r.Level)
 	}
+	// The engine's limit ends the handler, so no line of it is recorded.
+	const backtracking = marker + `
+class Raft extends Server {
+  onStart() {
+    this.role = "follower";
+    this.currentTerm = 0;
+    this.setElectionTimer(300);
+  }
+  onElectionTimeout() {
+    /(a*)*b/.test("a".repeat(60));
+  }
+}`
+	story := run(3, "--level", "1", writeScript(t, backtracking)).Verdict.Story
+	if lines := story[len(story)-1].Lines; len(lines) == 0 || lines[len(lines)-1].Number != 9 {
+		t.Errorf("a regular expression that does not end: %+v", story)
+	}
 	if r := run(0, "--seeds", "2", writeScript(t, levels.Final().Solution())); r.Level != nil ||
 		r.Runs != 2 {
 		t.Errorf("with --seeds: %+v", r)
