@@ -58,12 +58,16 @@ func (c *code) startsSection(first, last int) bool {
 	return strings.Contains(c.text[c.token(first).Offset:c.token(last).Offset], "// Level ")
 }
 
+// maxKnownFields bounds the work of checkAssignments, which compares each pair of fields.
+const maxKnownFields = 100
+
 // checkAssignments finds an assignment to a field of this whose name is a misspelling of another.
 func (c *code) checkAssignments() *SourceError {
 	fields := slices.Sorted(maps.Keys(c.assignments))
 	known := append(slices.DeleteFunc(slices.Clone(fields), func(name string) bool {
 		return !c.isRead(name)
 	}), "currentTerm", "role")
+	known = known[max(len(known)-maxKnownFields, 0):]
 	for _, name := range fields {
 		first, meant := c.assignments[name][0], ""
 		switch {
@@ -116,4 +120,45 @@ func (c *code) otherCase(name string, known []string) string {
 		}
 	}
 	return ""
+}
+
+// checkUses checks each use of a field or method of the server.
+func (c *code) checkUses() *SourceError {
+	methods := map[string]bool{}
+	for _, name := range callNames() {
+		methods[name] = true
+	}
+	for _, i := range c.members {
+		methods[c.token(i).Text] = c.token(i + 1).Is(js.OpenParenToken)
+	}
+	for i, t := range c.tokens {
+		if !c.token(i-2).Is(js.ThisToken) || !c.token(i-1).Is(js.DotToken) || !c.inClass(i) {
+			continue
+		}
+		next, operand := c.token(i+1), c.token(i+2)
+		switch use := codeOf("this." + t.Text); {
+		case next.Is(js.EqToken) && c.token(c.parents[i]-1).Is(js.IfToken):
+			return c.errorAt(i+1, assignsInCondition.format(use))
+		case t.Text == "role" && isEquality(next) && operand.Is(js.StringToken) && !isRole(operand):
+			return c.errorAt(i+2, unknownRole.format(codeOf(operand.Text)))
+		case methods[t.Text] && c.assignments[t.Text] == nil && c.lacksCall(i):
+			return c.errorAt(i, notCalled.format(use))
+		}
+	}
+	return nil
+}
+
+// lacksCall reports whether the method that is named at i is used as a statement, as a condition or
+// as a number. A condition may test for the method just before it is called.
+func (c *code) lacksCall(i int) bool {
+	previous, next := c.token(i-3), c.token(i+1)
+	if slices.ContainsFunc(c.tokens[i+1:min(i+7, len(c.tokens))], func(t jsmark.Token) bool {
+		return t.Text == c.token(i).Text
+	}) || next.Is(js.OpenParenToken, js.DotToken, js.OptChainToken) {
+		return false
+	}
+	return c.cautionAt(i) == asCondition ||
+		next.Is(js.AddToken, js.SubToken, js.LtToken, js.GtToken, js.LtEqToken, js.GtEqToken) ||
+		next.Is(js.SemicolonToken) && previous.Is(js.SemicolonToken, js.OpenBraceToken,
+			js.CloseBraceToken, js.CloseParenToken, js.ElseToken)
 }

@@ -44,18 +44,18 @@ func analyze(engine quickjs.Engine, source string) (*code, error) {
 	}
 	var err error
 	if c.tokens, err = jsmark.Tokens(c.text); err != nil {
-		return nil, c.syntaxError(engine)
+		return nil, c.syntaxError(engine, err)
 	}
 	c.findParents()
 	if mistake := c.checkKeywords(); mistake != nil {
 		return nil, mistake
 	}
 	if c.marked, err = jsmark.MarkDetailed(c.text, c.guards()); err != nil {
-		return nil, c.syntaxError(engine)
+		return nil, c.syntaxError(engine, err)
 	}
 	c.findClass()
 	c.findNames()
-	if mistake := cmp.Or(c.checkMembers(), c.checkAssignments()); mistake != nil {
+	if mistake := cmp.Or(c.checkMembers(), c.checkAssignments(), c.checkUses()); mistake != nil {
 		return nil, mistake
 	}
 	return c, nil
@@ -103,13 +103,20 @@ func (c *code) inClass(i int) bool {
 	return c.class >= 0 && i > c.class && i < c.token(c.class).Last
 }
 
+// memberAround returns the index in c.members of the member that contains a token, or -1.
+func (c *code) memberAround(i int) int {
+	if k, _ := slices.BinarySearch(c.members, i+1); c.inClass(i) {
+		return k - 1
+	}
+	return -1
+}
+
 // methodAround returns the name of the member of the class Raft that contains a token, or "".
 func (c *code) methodAround(i int) string {
-	k, _ := slices.BinarySearch(c.members, i+1)
-	if k == 0 || !c.inClass(i) {
-		return ""
+	if k := c.memberAround(i); k >= 0 {
+		return c.token(c.members[k]).Text
 	}
-	return c.token(c.members[k-1]).Text
+	return ""
 }
 
 // lineOfMethod returns the line of a method of the class Raft, or else of the class, or else 1.

@@ -19,6 +19,7 @@ var (
 	undeclaredName = regexp.MustCompile(`^ReferenceError: (\S+) is not defined$`)
 	earlyUse       = regexp.MustCompile(`^ReferenceError: (\S+) is not initialized$`)
 	constantName   = regexp.MustCompile(`^TypeError: '(\S+)' is read-only$`)
+	fieldOfNothing = regexp.MustCompile(`^TypeError: cannot \w+ property '(\S+)' of undefined$`)
 	backtraceLine  = regexp.MustCompile(regexp.QuoteMeta(scriptName) + `:(\d+):`)
 )
 
@@ -40,6 +41,8 @@ func (c *code) explainException(r *record) *problem {
 			return c.explainMissing(m, i)
 		}
 		return notAFunction.problem()
+	case fieldOfNothing.MatchString(message) && c.usesThis(r.line, named(fieldOfNothing)):
+		return thisIsLost.problem(codeOf("peer => this.replicate(peer)"))
 	case undeclaredName.MatchString(message):
 		mistake := c.explainUndeclared(named(undeclaredName))
 		mistake.line = c.lineOfKey(r.line, named(undeclaredName))
@@ -63,6 +66,13 @@ func (c *code) explainException(r *record) *problem {
 		return outOfMemory.limit(step.Memory, quickjs.MaxMemory>>20)
 	}
 	return thrown.problem(quoted(message, 200))
+}
+
+// usesThis reports whether the statement at a line uses a field of this.
+func (c *code) usesThis(line int, name string) bool {
+	return slices.ContainsFunc(slices.Concat(c.reads[name], c.assignments[name]), func(i int) bool {
+		return c.token(i-2).Is(js.ThisToken) && c.inStatement(i, line)
+	})
 }
 
 // explainAbsent explains that an expression whose field was needed is null or undefined.

@@ -64,9 +64,29 @@ func (c *code) isMistake(m *missing, i int) bool {
 	case "entry":
 		return caution != deliberate && !isCreated
 	case "array", "Set", "Map", "number":
-		return caution == careless
+		return caution == careless || caution == asCondition && c.signatureFor(m, i) != ""
 	}
 	return false
+}
+
+// signatureFor returns the signature of the handler around the read at i, if the read shows that
+// the handler takes the sender's number for the message. Otherwise it returns "".
+func (c *code) signatureFor(m *missing, i int) string {
+	handler := c.methodAround(i)
+	name, isReply := strings.CutSuffix(strings.TrimPrefix(handler, "on"), "Reply")
+	if m.kind != "number" || findRPC(name) == nil || !isMessageField(m.name, !isReply) {
+		return ""
+	}
+	first := c.chainStart(i)
+	parameter := c.members[c.memberAround(i)] + 2
+	switch {
+	case first == i && c.parents[i] != parameter,
+		first != i && (first != i-2 || c.token(first).Text != c.token(parameter).Text):
+		return ""
+	case isReply:
+		return handler + "(from, reply, request)"
+	}
+	return handler + "(from, request)"
 }
 
 // equivalents lists the names that are easily confused although they are spelled differently.
@@ -85,6 +105,8 @@ func (c *code) explainMissing(m *missing, i int) *problem {
 	meant := similar(m.name, m.known)
 	var mistake *problem
 	switch name := codeOf(m.name); {
+	case c.signatureFor(m, i) != "":
+		mistake = senderFirst.problem(codeOf(c.methodAround(i)), codeOf(c.signatureFor(m, i)))
 	case m.kind == "number":
 		mistake = fieldOfNumber.problem(owner, name)
 	case c.token(i+1).Is(js.OpenParenToken) && meant != "":

@@ -66,6 +66,8 @@ func (p *process) send(r *record) *problem {
 		to, isServer = wholeNumber(text, 1, int64(p.servers))
 	}
 	switch method := "send" + kind.name; {
+	case r.fields[1] == `"0"`:
+		return positionAsReceiver.problem(codeOf(r.fields[1]))
 	case !isServer:
 		return badReceiver.problem(codeOf(method), codeOf(r.fields[1]))
 	case int(to) == p.id:

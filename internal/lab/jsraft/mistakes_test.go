@@ -115,6 +115,22 @@ func TestMisspelledNames(t *testing.T) {
 	})
 }
 
+func TestMisleadingCode(t *testing.T) {
+	checkMistakes(t, []mistake{
+		{"onRequestVote(from, request)", "onRequestVote(request)", "request.term) || ",
+			"Declare it as `onRequestVote(from, request)`"},
+		{"onRequestVoteReply(from, reply)", "onRequestVoteReply({ term }, reply)", "",
+			"Declare it as `onRequestVoteReply(from, reply, request)`"},
+		{`if (this.role === "leader")`, `if (this.role = "leader")`, "", "Write === instead"},
+		{`if (this.role === "leader")`, `if (this.role === "Leader")`, "", "is never `\"Leader\"`"},
+		{"this.becomeLeader();", "this.becomeLeader;", "", "does not call it"},
+		{"!this.isUpToDate(request)", "!this.isUpToDate", "", "does not call it"},
+		{"peer of this.peers) this.askF", "peer in this.peers) this.askF", "this.sendRequestVote(",
+			"with of instead of in"},
+		{inTimeout, "this.peers.forEach(function (p) { this.askForVote(p); });", "", "arrow func"},
+	})
+}
+
 func TestExceptions(t *testing.T) {
 	checkMistakes(t, []mistake{
 		{"this.termAt(this.log.length),", "this.log[this.log.length - 1].term,", "",

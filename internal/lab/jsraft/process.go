@@ -160,7 +160,8 @@ func (p *process) create(servers int) {
 	for i := range seed {
 		seed[i] = int32(random.Uint64())
 	}
-	boot, _ := json.Marshal(map[string]any{"id": p.id, "peers": peers, "seed": seed})
+	boot, _ := json.Marshal(map[string]any{"id": p.id, "peers": peers, "seed": seed,
+		"record": false})
 	p.call(&call{arguments: [][]byte{boot}})
 }
 

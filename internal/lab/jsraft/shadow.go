@@ -43,7 +43,7 @@ func (s *shadow) repeat(input, output string, result *step.Result) []int {
 		return nil
 	}
 	if !s.started {
-		input, s.started = strings.Replace(input, "{", `{"record":true,`, 1), true
+		input, s.started = strings.Replace(input, `"record":false`, `"record":true`, 1), true
 	}
 	var r recording
 	text, err := s.vm.Call(stepFunction, input)

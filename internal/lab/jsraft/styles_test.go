@@ -1,6 +1,7 @@
 package jsraft_test
 
 import (
+	"strings"
 	"testing"
 	"unicode/utf16"
 
@@ -38,6 +39,8 @@ func TestCorrectCodeIsNotReported(t *testing.T) {
 		"this.setHeartbeatTimer(0); this.setHeartbeatTimer(-1); this.setHeartbeatTimer(Infinity);",
 		"this.apply(0, null); if (+new Date() !== Date.now()) throw 1;",
 		"this._role = this.role; this.LOG = this.log; this.LOG.length; this.self = this;",
+		"this.peers.map(this.termAt, this); if (this.persist) this.persist(); const f = this.save;",
+		"if ((this.next = this.log[99])) throw 1; this.log.length; this.peers.includes(from);",
 		"new Proxy({}, { get: (_, key) => key }).anything.length;",
 	} {
 		source := "const Intl_ = { Thing: class { a = 1; } };" + edited(t, inAppend, inAppend+code+"\n")
@@ -70,6 +73,15 @@ func TestAMessageIsCheckedAsItIsSent(t *testing.T) {
 			"missing"},
 		{"candidateId: this.id,", "toJSON() {},", "this.sendRequestVote(", "cannot read"},
 	})
+}
+
+func TestTheLargestFileRunsWithWindowsLineEndings(t *testing.T) {
+	source := "\ufeff" + strings.ReplaceAll(edited(t, inTimeout, "this.log[9].term;"), "\n", "\r\n")
+	const filler = "function f(a) { if (a.b[0].c) a.b[1].d(); }\r\n"
+	source += strings.Repeat(filler, (jsraft.MaxSource-len(source))/len(filler))
+	if line, text := firstError(t, source); line != lineOf(t, source, "this.log[9]") {
+		t.Errorf("line %d: %s", line, text)
+	}
 }
 
 func TestHasMarker(t *testing.T) {

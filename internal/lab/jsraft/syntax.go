@@ -2,6 +2,7 @@ package jsraft
 
 import (
 	"errors"
+	"fmt"
 	"regexp"
 	"strings"
 
@@ -10,8 +11,9 @@ import (
 	"github.com/raftarium/raftarium/internal/quickjs"
 )
 
-// syntaxError explains why a source could not be marked. QuickJS finds the position.
-func (c *code) syntaxError(engine quickjs.Engine) error {
+// syntaxError explains why a source could not be marked. QuickJS finds the position, unless it
+// accepts what package jsmark has refused with cause.
+func (c *code) syntaxError(engine quickjs.Engine, cause error) error {
 	// The throw keeps a valid source from running.
 	_, err := engine.Load(quickjs.Script{Name: scriptName, Source: "throw 0;" + c.text})
 	e, ok := errors.AsType[*quickjs.Error](err)
@@ -19,7 +21,9 @@ func (c *code) syntaxError(engine quickjs.Engine) error {
 		return err
 	}
 	if e.Kind != quickjs.Syntax {
-		return &SourceError{Line: 1, Text: unsupportedSyntax.format()}
+		mistake := &SourceError{Line: 1, Text: unsupportedSyntax.format()}
+		_, _ = fmt.Sscanf(cause.Error(), "line %d", &mistake.Line) // not every cause has a line
+		return mistake
 	}
 	if mistake := c.checkBrackets(e.Line); mistake != nil {
 		return mistake

@@ -64,6 +64,22 @@ const (
 		"from 0 on. Set it in onStart, and check what is assigned to it."
 	badRole template = "this.role is {1}. Set it to \"follower\", \"candidate\" " +
 		"or \"leader\", starting in onStart."
+	senderFirst template = "The first parameter of {1} is the sender's number, and " +
+		"the message is the second. Declare it as {2}."
+)
+
+// Valid JavaScript that does something else than it seems to.
+const (
+	assignsInCondition template = "This condition assigns to {1} instead of comparing it. " +
+		"Write === instead of =."
+	unknownRole template = "this.role is never {1}. Compare it with \"follower\", " +
+		"\"candidate\" or \"leader\"."
+	notCalled template = "{1} is a method, and this line does not call it. Add " +
+		"parentheses after its name."
+	positionAsReceiver template = "The receiver is {1}, which is a position in an array and " +
+		"not a server. Loop over this.peers with of instead of in."
+	thisIsLost template = "this is not the server here, because the function was " +
+		"called without it. Use an arrow function, such as {1}."
 )
 
 // Names that do not exist.
