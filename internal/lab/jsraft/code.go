@@ -98,9 +98,14 @@ func (c *code) findClass() {
 	}
 }
 
-// inClass reports whether a token is in the class Raft.
+// inClass reports whether the innermost class around a token is Raft.
 func (c *code) inClass(i int) bool {
-	return c.class >= 0 && i > c.class && i < c.token(c.class).Last
+	for i = c.parents[i]; i >= 0 && i != c.class; i = c.parents[i] {
+		if c.token(i).Is(js.OpenBraceToken) && c.isClassBody(i) {
+			return false
+		}
+	}
+	return i >= 0
 }
 
 // memberAround returns the index in c.members of the member that contains a token, or -1.

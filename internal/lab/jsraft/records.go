@@ -75,7 +75,8 @@ func (p *process) processRecord(c *call, r *record) *problem {
 	case "state":
 		return p.setState(r)
 	case "missing":
-		return p.code.checkMissing(newMissing(r.line, r.fields[:]))
+		line := cmp.Or(r.line, p.code.lineOfMethod(c.handler)) // parameters precede all statements
+		return p.code.checkMissing(newMissing(line, r.fields[:]))
 	case "exception":
 		return p.code.explainException(r)
 	case "loop":

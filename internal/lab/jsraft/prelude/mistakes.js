@@ -15,6 +15,7 @@ const currentLine = () => (current === null ? 0 : current.line);
 
 function kindOf(value) {
 	if (value instanceof Server) return "server";
+	if (value instanceof Number) return "number"; // destructuring converts a number to an object
 	if (typeof value !== "object") return typeof value;
 	if (value === handlerArguments[1]) return handlerArguments.length === 3 ? "reply" : "request";
 	if (value === handlerArguments[2]) return "request";
