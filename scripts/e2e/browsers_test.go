@@ -30,6 +30,7 @@ func TestOtherBrowsers(t *testing.T) {
 
 			w.click("welcome-screen .learn")
 			w.takeFirstChapter()
+			w.solveFirstLevel(site)
 
 			w.navigate(site + "/?attach=" + strings.TrimPrefix(site, "http://"))
 			w.waitFor("the live cluster has a leader", `(s => s.source === "live" && s.nodes.length === 3 &&

@@ -15,7 +15,7 @@ class ExploreBar extends Panel {
 
 	/** @param {any} _ @param {{lab: import("./build.js").Build}} page */
 	render(_, { lab: { watching } }) {
-		setText(this.find("span"), watching ? "Back" : "Back to the level");
+		setText(this.find("span"), watching ? "Back to the finished Raft" : "Back to the level");
 		setAttr(this.find("[value=toggleCode]"), "aria-pressed", String("source" in document.documentElement.dataset));
 	}
 }

@@ -9,8 +9,8 @@ import { fill, html, setAttr, setText } from "../../text/html.js";
 function statusOf(result) {
 	switch (result.state) {
 	case "running": return ["", `${result.done} of ${result.total} runs`];
-	case "failed": return [result.done > 0 ? `${result.done} passed` : "", "1 failed"];
-	case "passed": return [`${result.runs} passed`, ""];
+	case "failed": return [result.done > 0 ? `Runs passed: ${result.done}` : "", "1 failed"];
+	case "passed": return [`Runs passed: ${result.runs}`, ""];
 	default: return ["", ""];
 	}
 }

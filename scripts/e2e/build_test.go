@@ -1,0 +1,203 @@
+package e2e
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/chromedp/cdproto/cdp"
+	"github.com/chromedp/cdproto/input"
+	"github.com/chromedp/chromedp"
+
+	"github.com/raftarium/raftarium/internal/lab/levels"
+)
+
+const (
+	editorCode = `document.querySelector("code-editor").value`
+	// editorRoot is the element or shadow root that contains the editor's lines.
+	editorRoot = `(box => box.firstElementChild?.shadowRoot ?? box)(
+		document.querySelector("code-editor .listing"))`
+	// resultIs is true if the result card is in a state, with its final run on the stage.
+	resultIs = `document.querySelector("result-card[data-state=%s][data-staged] .note:empty")`
+	// toBlankLine puts the cursor on the blank line after a starter's instruction for a level.
+	toBlankLine = `(editor => {
+		const lines = editor.value.split("\n");
+		const section = lines.findIndex(line => line.includes("// Level %d:"));
+		editor.reveal(1 + lines.findIndex((line, i) => i > section && line === ""));
+		editor.focus();
+		return true;
+	})(document.querySelector("code-editor"))`
+
+	firstFix = "this.resetElectionTimer();"
+	lastFix  = "if (this.termAt(index) !== this.currentTerm) return;"
+)
+
+// write inserts text at the editor's cursor.
+func (v visitor) write(text string) {
+	v.t.Helper()
+	v.do(func(ctx context.Context, tab *chromedp.Target) error {
+		_, err := cdp.Call(ctx, tab, input.InsertText, input.InsertTextParams{Text: text})
+		return err
+	})
+	v.waitFor("the editor has the text", editorCode+`.includes(%q)`, text)
+}
+
+func (v visitor) pressCtrlEnter() {
+	v.t.Helper()
+	v.do(func(ctx context.Context, tab *chromedp.Target) error {
+		_, err := cdp.Call(ctx, tab, input.DispatchKeyEvent, input.DispatchKeyEventParams{
+			Type: "keyDown", Key: "Enter", Code: "Enter", WindowsVirtualKeyCode: 13, Modifiers: 2})
+		return err
+	})
+}
+
+// awaitResult waits for a result of the tests. Each sign of progress starts a new wait, so that a
+// slow machine has the time that it needs.
+func (v visitor) awaitResult(state string) {
+	v.t.Helper()
+	const card = `document.querySelector("result-card")?.textContent ?? ""`
+	for !eval[bool](v.browser, "!!"+resultIs, state) {
+		v.waitFor("the result is "+state, resultIs+` || (`+card+`) !== %q`, state,
+			eval[string](v.browser, card))
+	}
+}
+
+func (v visitor) awaitLevel(title string) {
+	v.t.Helper()
+	v.waitFor(title+" is open", `document.querySelector("level-task h2")?.textContent === %q`, title)
+}
+
+// TestTheFirstLevelIsSolvedInTheEditor also makes a mistake on the way, and returns to the level.
+func TestTheFirstLevelIsSolvedInTheEditor(t *testing.T) {
+	first, second := levels.All()[0], levels.All()[1]
+	v := newVisitor(t, served(t).url+"/?build", "mouse", 1366, 625)
+	v.awaitResult("failed")
+	v.waitFor("the wrong step is current", `document.querySelector("result-card [aria-current] strong")`)
+	v.shot("build-failure")
+
+	eval[any](v.browser, toBlankLine, 1)
+	v.write(firstFix + ` console.log("` + markup + `")(`)
+	v.waitFor("the verdict is marked as older", `document.querySelector("result-card[data-stale] .note").textContent`)
+	v.pressCtrlEnter()
+	v.waitFor("the syntax error is at its line", `document.querySelector("result-card[data-state=invalid]") && `+
+		editorRoot+`.querySelector("[data-problem]")`)
+	v.key("Backspace", 8, "")
+	v.use("run-bar .run")
+	v.awaitResult("passed")
+	v.waitFor("the output is shown as text", `!document.querySelector("img") &&
+		document.querySelector("run-output").innerText.includes(%q)`, markup)
+	v.shot("build-pass")
+
+	solved := eval[string](v.browser, editorCode)
+	v.use("result-card .next")
+	v.awaitLevel(second.Title)
+	if got := eval[string](v.browser, editorCode); got != solved {
+		t.Errorf("the second level starts from\n%s\nwant the visitor's code", got)
+	}
+	v.useTheSolutionAndUndoIt(second)
+
+	eval[any](v.browser, `history.back()`)
+	v.awaitLevel(first.Title)
+	v.waitFor("the level has its code and its tick", editorCode+` === %q &&
+		document.querySelector("build-header [data-current][data-done]")`, solved)
+	v.quiet()
+}
+
+func (v visitor) useTheSolutionAndUndoIt(level levels.Level) {
+	v.t.Helper()
+	before := eval[string](v.browser, editorCode)
+	v.use("run-bar .hint")
+	for _, hint := range level.Hints {
+		v.waitFor("the hint is shown", `document.querySelector("level-help .text").innerText.trim() === %q`, hint)
+		v.use("level-help .next")
+	}
+	v.waitFor("the solution is shown, but not applied", `document.querySelector("level-help pre") && `+
+		editorCode+` === %q`, before)
+	v.use("level-help .next")
+	v.waitFor("the solution stands beside the visitor's code", `[%q, %q].every(text => `+
+		editorCode+`.includes(text))`, level.Section(), markup)
+	v.use("level-task [data-edit=undo]")
+	v.waitFor("the visitor's code is back", editorCode+` === %q`, before)
+}
+
+// TestTheLastLevelLeadsToTheLastTestAndTheFullView starts from our code of the earlier levels.
+func TestTheLastLevelLeadsToTheLastTestAndTheFullView(t *testing.T) {
+	v := newVisitor(t, served(t).url+"/?build=10", "mouse", 1366, 625)
+	v.awaitResult("failed")
+	v.waitFor("the wrong line is marked", editorRoot+`.querySelector("[data-wrong]")`)
+	v.shot("build-figure-8")
+	eval[any](v.browser, toBlankLine, 10)
+	v.write(lastFix)
+	v.pressCtrlEnter()
+	v.awaitResult("passed")
+
+	v.use("result-card .next")
+	v.awaitLevel(levels.Final().Title)
+	v.waitFor("the last test shows its progress", `document.querySelector("result-card progress")?.value > 0`)
+	v.awaitResult("passed")
+	text := eval[string](v.browser, `document.querySelector("result-card").innerText`)
+	if !strings.Contains(text, "Your Raft passed") || strings.Contains(text, "correct") ||
+		!strings.Contains(text, fmt.Sprintf("tried %d runs", levels.Final().Runs)) {
+		t.Errorf("after the last test, the card says %q", text)
+	}
+	v.shot("build-last-test")
+
+	v.use("result-card [data-act=fullView]")
+	leader, term := v.elected().leader()
+	v.act(fmt.Sprintf(`{type: "kill", node: %d}`, leader))
+	v.until("the visitor's Raft elects another leader", func(s state) bool {
+		id, later := s.leader()
+		return id != 0 && id != leader && later > term
+	})
+	v.waitFor("the code is beside the events", `["code-editor", "event-list"].every(tag =>
+		document.querySelector(tag).checkVisibility()) && `+editorCode+`.includes(%q)`, lastFix)
+	v.shot("build-full-view")
+	v.use("explore-bar [value=present]")
+	v.use("result-card .lab")
+	v.waitFor("the lab is introduced", `document.querySelector("lab-intro dialog[open]")`)
+	v.quiet()
+}
+
+// TestAPhoneFirstShowsAFinishedRaft also checks that a run that never ended is not started again.
+func TestAPhoneFirstShowsAFinishedRaft(t *testing.T) {
+	url := served(t).url
+	v := newVisitor(t, url+"/?build&lang=de", "touch", 360, 740)
+	v.awaitResult("watching")
+	v.waitFor("a line lights up", editorRoot+`.querySelector("[data-run]")`)
+	v.shot("build-phone-watch")
+	if keys := eval[[]string](v.browser, `Object.keys(localStorage).filter(k => k.includes("build"))`); len(keys) > 0 {
+		t.Errorf("watching has stored %q", keys)
+	}
+
+	eval[any](v.browser, `import("./features/build/saved-work.js").then(m => new m.SavedWork().beginRun())`)
+	v.run(chromedp.Navigate(url + "/?build=1&lang=de"))
+	v.waitFor("the tests wait for the visitor", `document.querySelector("result-card[data-state=held]")`)
+	v.use("run-bar .run")
+	v.awaitResult("failed")
+	v.use("run-bar .hint")
+	v.waitFor("the code and a hint are shown", `document.querySelector("level-help .text p")?.checkVisibility() &&
+		document.querySelector("code-editor").checkVisibility()`)
+	v.shot("build-phone-level")
+	if missing := eval[[]string](v.browser, `import("./features/languages/language.js").then(m => m.missing())`); len(missing) > 0 {
+		t.Errorf("without a translation: %q", missing)
+	}
+	v.quiet()
+}
+
+// solveFirstLevel types the first level's missing line.
+func (w *webDriver) solveFirstLevel(site string) {
+	w.t.Helper()
+	w.navigate(site + "/?build=1")
+	w.waitFor("the starter fails", resultIs, "failed")
+	w.waitFor("the cursor is in the editor", toBlankLine, 1)
+	var keys []map[string]string
+	for _, key := range firstFix {
+		keys = append(keys, map[string]string{"type": "keyDown", "value": string(key)},
+			map[string]string{"type": "keyUp", "value": string(key)})
+	}
+	w.must("/actions", map[string]any{"actions": []any{
+		map[string]any{"type": "key", "id": "keyboard", "actions": keys}}}, nil)
+	w.click("run-bar .run")
+	w.waitFor("the level is passed", resultIs, "passed")
+}
