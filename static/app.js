@@ -96,10 +96,10 @@ async function begin() {
 	else if (bare) await stand(bare);
 	const canvas = adopt(stageBox, tellSize);
 	new ResizeObserver(tellSize).observe(find("alert-banner")); // the layout avoids the banner
-	install({ before: canvas.check, after: turns => drawn(turns) });
 	offer();
-	await document.fonts.ready;
-	stage.attach(await start(compiled, died));
+	await Promise.all([document.fonts.ready, compiled]);
+	const restoreFrames = install({ before: canvas.check, after: turns => drawn(turns) });
+	stage.attach(await start(compiled, died).finally(restoreFrames));
 	if (dead) return;
 	canvas.canvas();
 	keepContext();

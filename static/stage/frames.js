@@ -23,7 +23,11 @@ function turn(callback, moment) {
 	for (const f of drawn.splice(0)) f();
 }
 
-/** install puts the gate in place; call it before any Go program starts. */
+/**
+ * install puts the gate in place; call it before the stage's program starts. Ebitengine keeps the
+ * function that it finds then. The gate parks only one callback, so call the returned function once the
+ * program has started: it gives other libraries, such as the code editor, the browser's function back.
+ */
 export function install({ before, after }) {
 	Object.assign(hooks, { before, after });
 	window.requestAnimationFrame = callback => {
@@ -31,6 +35,7 @@ export function install({ before, after }) {
 		parked = callback;
 		return 0;
 	};
+	return () => { window.requestAnimationFrame = raf; };
 }
 
 /** wake grants n frames; each is one update, one drawing and the copy to the canvas. */

@@ -2,8 +2,9 @@
 // switches to the full view on request. The lab's page and the levels (features/build) extend it.
 
 import { isCommand } from "../../commands/commands.js";
+import { args } from "../../commands/intents.js";
 import { tellLayout } from "../../page/page-intents.js";
-import { ask, board, page as untypedPage, stageBox, tellSize } from "../../page/page.js";
+import { ask, board, page as untypedPage, send, stageBox, tellSize, toast } from "../../page/page.js";
 import { classesOf } from "../../panels/tools/class-chips.js";
 import { StoryPlayer } from "./story-player.js";
 
@@ -90,8 +91,9 @@ export class RunPresenter {
 		if (!run.uri || !this.#stageRuns) return;
 		ask({ type: "layout", layout: "rows" });
 		ask({ type: "filter", hidden: HIDDEN });
-		const opened = await ask({ type: "open", uri: run.uri });
-		if (!opened || call !== this.#calls) return;
+		const { accepted, why } = await send("open", args({ type: "open", uri: run.uri }));
+		if (call !== this.#calls) return;
+		if (!accepted) return toast.say(why);
 		this.staged = true;
 		this.#acts = page.acts;
 		this.source?.attach();

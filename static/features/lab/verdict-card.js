@@ -25,8 +25,8 @@ export const verbatim = text => html`<span translate="no" lang="en">${text}</spa
  * linesMarkup lists the lines of a step. The card adds their code when it has been fetched.
  * @param {import("./lab-link.js").Step["lines"]} lines @param {number} step
  */
-const linesMarkup = (lines, step) => lines && html`<ul class="lines">${lines.map(({ file, line, effect }, i) =>
-	html`<li><button type="button" data-step="${step}" data-line="${i}" title="Show this line in the source"
+const linesMarkup = (lines, step) => lines && html`<ul class="lines">${lines.map(({ file, line, effect, main }, i) =>
+	html`<li ${main && "data-main"}><button type="button" data-step="${step}" data-line="${i}" title="Show this line in the source"
 		>${verbatim(`${file}:${line}`)} <code translate="no"></code> <b>${labText(effect?.replaceAll(" -> ", " → ") ?? "")}</b></button></li>`)}</ul>`;
 
 /** @param {import("./lab-link.js").Step} step @param {number} index */
