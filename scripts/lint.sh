@@ -102,6 +102,7 @@ lint_js() {
 	fail_on tsc "$files" "$out"
 	"$tools/node_modules/.bin/eslint" -c "$tools/eslint.config.js" scripts/e2e/*.js
 	lint_node
+	lint_prelude
 	lint_codemirror
 }
 
@@ -131,6 +132,20 @@ lint_node() {
 	"$tools/node_modules/.bin/tsc" --noEmit --allowJs --checkJs --strict --target es2023 \
 		--module nodenext --lib es2023 --skipLibCheck --typeRoots "$tools/node_modules/@types" \
 		--types node $files
+}
+
+# lint_prelude checks the JavaScript that runs in QuickJS before a visitor's Raft. Its files share
+# one scope, so they are joined as in prelude.go, and the findings name lines of that copy.
+lint_prelude() {
+	local dir=internal/lab/jsraft joined=bin/prelude.js name
+	mkdir -p bin
+	echo 'export const { limits, program } = /** @type {any} */ ({});' >"$joined"
+	for name in $(sed -n '/^var preludeOrder/,/^$/p' "$dir/prelude.go" | grep -o '"[a-z]*"' | tr -d '"'); do
+		cat "$dir/prelude/$name.js" >>"$joined"
+	done
+	"$tools/node_modules/.bin/eslint" -c "$tools/eslint.config.js" "$joined"
+	"$tools/node_modules/.bin/tsc" --noEmit --allowJs --checkJs --strict false \
+		--target es2023 --lib es2023 --types "" "$joined"
 }
 
 lint_python() {

@@ -9,6 +9,7 @@ const HandlersPayload = "rpc"
 func Handlers() *Dialect {
 	const p = HandlersPayload + "."
 	return &Dialect{Votes: true, Logs: true, LastEntry: true, Values: true, hasCommit: true,
+		payload: p,
 		Mapping: Mapping{
 			"RequestVote": {Is: Vote, Term: p + "term", LastIndex: p + "lastLogIndex",
 				LastTerm: p + "lastLogTerm",

@@ -153,6 +153,9 @@ func (d *Dialect) Describe() []string {
 			line += fmt.Sprintf("; its reply means yes if %s is %v", s.Reply.OK, s.Reply.yes()) +
 				describeGuards(d.guards[name])
 		}
+		if d.payload != "" {
+			line = strings.ReplaceAll(line, d.payload, "")
+		}
 		lines = append(lines, line)
 	}
 	return lines

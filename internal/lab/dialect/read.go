@@ -26,6 +26,7 @@ type Dialect struct {
 
 	guards    map[string][]guard // by request type
 	hasCommit bool
+	payload   string // a prefix of all paths that the program does not see
 	// The offsets are subtracted from the program's numbers, so that terms and indexes start at 1.
 	termOffset, indexOffset, lastOffset, commitOffset int64
 }

@@ -3,26 +3,27 @@
 
 /** The records of this call, each a line of fields that are separated by tabs. See records.go. */
 let records = "";
-/** The Frame of the function that is running. An exception leaves it at the throwing function. */
+/** @type {Frame | null} The Frame of the function that is running. An exception leaves it at the throwing function. */
 let current = null;
 /** The last line of the function that has returned most recently. */
 let returnedAt = 0;
 /** The work that this call may still do: each iteration and each function call costs 1. */
 let fuel = 0;
-/** The outermost loop that has started an iteration in the second half of the fuel. */
+/** @type {{frame: Frame, line: number} | null} The outermost loop that has started an iteration in the second half of the fuel. */
 let suspect = null;
 /** Set once the call has reached a limit. The program cannot undo that by catching the error. */
 let stopped = false;
-/** The recorder, or null in a process that does not record. */
+/** @type {Recorder | null} The recorder, or null in a process that does not record. */
 let recorder = null;
 
+/** @param {string} kind @param {string} fields @param {number} [line] */
 function emit(kind, fields, line = current === null ? 0 : current.line) {
 	if (stopped) return;
 	records += `${kind}\t${line}\t${fields}\n`;
 	if (recorder !== null) recorder.emitted(line);
 }
 
-/** Ends the call with a record. */
+/** Ends the call with a record. @param {string} kind @param {string} fields @param {number} [line] */
 function stop(kind, fields, line) {
 	emit(kind, fields, line);
 	stopped = true;
@@ -30,6 +31,7 @@ function stop(kind, fields, line) {
 	throw new Error("the handler was stopped");
 }
 
+/** @param {number} amount */
 function spend(amount) {
 	if ((fuel -= amount) >= 0) return;
 	if (suspect === null) stop("busy", "");
@@ -47,13 +49,16 @@ class Frame {
 
 	get recording() { return false; } // only the server's fields are watched, not variables
 	self() {}
+	/** @param {any} value */
 	test(value) { return value; }
 
+	/** @param {number} line */
 	at(line) {
 		this.line = line;
 		current = this;
 	}
 
+	/** @param {number} line */
 	loop(line) {
 		if (--fuel > limits.lateFuel) return;
 		if (suspect === null || this.fuel > suspect.frame.fuel || (this === suspect.frame && line < suspect.line)) {
@@ -62,6 +67,7 @@ class Frame {
 		spend(0);
 	}
 
+	/** @param {any} value */
 	leave(value) {
 		returnedAt = this.line;
 		current = this.caller;

@@ -1,5 +1,6 @@
 // Prepares the built-in objects. The files of the prelude are joined into one function, in the
-// order of prelude.go, so the program cannot reach their variables.
+// order of prelude.go, so the program cannot reach their variables. That function's parameters,
+// limits and program, are described there too.
 
 const { Array, Date: HostDate, Error, Map, Math, Number, Object, Reflect, Set, String } = globalThis;
 const { parse, stringify } = JSON;
@@ -19,12 +20,14 @@ Math.random = function random() {
 	return (sum >>> 0) / 2 ** 32;
 };
 
-globalThis.Date = function Date(...parts) {
+/** @param {any[]} parts */
+function Date(...parts) {
 	if (!new.target) return new HostDate(now).toString();
 	return Reflect.construct(HostDate, parts.length > 0 ? parts : [now], new.target);
-};
-Object.assign(globalThis.Date, { prototype: HostDate.prototype, now: () => now, parse: HostDate.parse, UTC: HostDate.UTC });
-HostDate.prototype.constructor = globalThis.Date;
+}
+Object.assign(globalThis, { Date });
+Object.assign(Date, { prototype: HostDate.prototype, now: () => now, parse: HostDate.parse, UTC: HostDate.UTC });
+HostDate.prototype.constructor = Date;
 
 // These run code after a handler has returned or without line markers, read another clock, or
 // depend on the garbage collector.
@@ -34,7 +37,10 @@ for (const name of ["Promise", "queueMicrotask", "eval", "performance", "WeakRef
 // The getters of watchMissingFields must not make undeclared variables exist.
 Object.setPrototypeOf(globalThis, null);
 
-/** Makes the existing properties of an object constant. The program may still add others. */
+/**
+ * Makes the existing properties of an object constant. The program may still add others.
+ * @param {any} object
+ */
 function lock(object) {
 	for (const key of Reflect.ownKeys(object)) {
 		const isData = Object.hasOwn(Reflect.getOwnPropertyDescriptor(object, key), "value");
@@ -48,4 +54,4 @@ for (const type of [Array, Map, Set, String, Number, RegExp]) {
 	lock(type.prototype);
 }
 for (const iterable of [[], new Map(), new Set()]) lock(Object.getPrototypeOf(iterable[Symbol.iterator]()));
-[Object, JSON, Math, Reflect, globalThis.Date].forEach(lock);
+[Object, JSON, Math, Reflect, Date].forEach(lock);

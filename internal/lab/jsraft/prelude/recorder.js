@@ -1,20 +1,22 @@
 // Records the lines that run, and what they change. It runs in a second VM, whose messages and
 // errors are ignored, so it cannot change a run. See shadow.go.
 
+/** @typedef {{line: number, changes: Change[], condition: string, saved: boolean, firesInMillis: number}} Line */
+
 const MAX_WATCH_WORK = 60_000; // in one call; it keeps the recorder below QuickJS's step limit
 
 class Recorder {
-	lines = [];
+	/** @type {Line[]} */ lines = [];
 	omitted = 0;
-	indexes = []; // for each record, the index of its line in lines, or -1
-	prints = [];
-	root = null; // the Watched of the server
+	/** @type {number[]} */ indexes = []; // for each record, the index of its line in lines, or -1
+	/** @type {string[]} */ prints = [];
+	/** @type {Watched | null} */ root = null; // the Watched of the server
 	isDirty = false; // a line has run that may have changed the server
 	isPaused = false; // the program's code runs only because the prelude reads a getter
 
 	get isFull() { return this.lines.length >= limits.lines || watchWork > MAX_WATCH_WORK; }
 
-	/** Makes a line the last of lines, and returns it. */
+	/** Makes a line the last of lines, and returns it. @param {number} line */
 	add(line) {
 		const last = this.lines.at(-1);
 		if (last?.line === line) return last;
@@ -22,7 +24,7 @@ class Recorder {
 		return this.lines.at(-1);
 	}
 
-	/** Attributes the latest changes to a line. */
+	/** Attributes the latest changes to a line. @param {number} line */
 	attribute(line) {
 		this.isDirty = false;
 		if (this.root === null) return;
@@ -34,8 +36,9 @@ class Recorder {
 		if (this.isDirty && !this.isFull) this.attribute(current === null ? 0 : current.line);
 	}
 
-	/** Calls a function that may run getters of the program. */
+	/** Calls a function that may run getters of the program. @param {any} read */
 	unrecorded(read) {
+		/** @type {[Frame | null, number, number, boolean]} */
 		const before = [current, fuel, returnedAt, this.isPaused];
 		this.isPaused = true;
 		try {
@@ -45,16 +48,20 @@ class Recorder {
 		}
 	}
 
+	/** @param {number} line */
 	emitted(line) {
 		const isKnown = line !== 0 && !this.isFull;
 		if (isKnown) this.add(line);
 		this.indexes.push(isKnown ? this.lines.length - 1 : -1);
 	}
 
-	/** Sets a field of the running line, and of the lines that have called it. */
+	/**
+	 * Sets a field of the running line, and of the lines that have called it.
+	 * @param {"saved" | "firesInMillis"} field @param {any} value
+	 */
 	annotate(field, value) {
 		for (let frame = current; frame !== null; frame = frame.caller) {
-			if (frame.entry !== null) frame.entry[field] = value;
+			if (frame instanceof RecordedFrame && frame.entry !== null) Reflect.set(frame.entry, field, value);
 		}
 	}
 
@@ -69,8 +76,9 @@ class Recorder {
 }
 
 class RecordedFrame extends Frame {
-	entry = null; // the element of recorder.lines for the running statement
+	/** @type {Line | null} */ entry = null; // the element of recorder.lines for the running statement
 
+	/** @param {number} line */
 	at(line) {
 		if (recorder.isDirty) recorder.flush();
 		this.line = line;
@@ -80,11 +88,13 @@ class RecordedFrame extends Frame {
 		if (this.entry === null) recorder.omitted++;
 	}
 
+	/** @param {any} value */
 	test(value) {
 		if (this.entry !== null) this.entry.condition = value ? "true" : "false";
 		return value;
 	}
 
+	/** @param {any} value */
 	leave(value) {
 		if (recorder.isDirty) recorder.flush();
 		super.leave(value);

@@ -1,9 +1,11 @@
 // The API that the program uses, and the functions that the Go code calls. It turns the program's
 // calls into records. The Go code checks them, and keeps the timers and the pending requests.
 
-/** The argument of start: id, peers, seed and record. */
+/** @typedef {{id: number, peers: number[], seed: number[], record: boolean}} Boot */
+
+/** @type {Boot} The argument of start. */
 let boot = null;
-/** The instance of the program's class Raft. */
+/** @type {any} The instance of the program's class Raft. */
 let server = null;
 let savedText = "";
 /** The term and role of the last "state" record. */
@@ -13,7 +15,7 @@ let isRunning = false;
 
 const CALL_COST = 10; // the fuel for copying a value, which also costs 1 for each 16 bytes
 
-/** Returns a message as JSON, followed by the result of findLoss. */
+/** Returns a message as JSON, followed by the result of findLoss. @param {any} message */
 function encode(message) {
 	if (typeof message !== "object" || message === null || isArray(message)) return `\t\t${describe(message)}`;
 	const text = `${stringify(message)}`;
@@ -21,6 +23,7 @@ function encode(message) {
 	return `${text}\t${text.includes("null") || text.includes("{}") ? findLoss(message) : "\t"}`;
 }
 
+/** @param {string} name @param {any} duration */
 function setTimer(name, duration) {
 	spend(1);
 	emit("timer", `${name}\t${describe(duration)}`);
@@ -30,12 +33,14 @@ function setTimer(name, duration) {
 class Server {
 	constructor() {
 		// They are not enumerable, so that they are neither saved nor shown as state.
+		/** @param {any} value */
 		const field = value => ({ __proto__: null, value, writable: true, configurable: true });
 		Object.defineProperty(this, "id", field(boot.id));
 		Object.defineProperty(this, "peers", field([...boot.peers]));
 		if (recorder !== null) recorder.root ??= new Watched("", this, null);
 	}
 
+	/** @param {any} state */
 	save(state) {
 		const text = stringify(state);
 		if (text === undefined) return emit("save", `\t\t${describe(state)}`);
@@ -46,22 +51,27 @@ class Server {
 		return emit("save", `${text}\t${text.includes("{}") ? findLoss(state) : "\t"}`);
 	}
 
+	/** @param {any} index @param {any} command */
 	apply(index, command) {
 		spend(1);
 		emit("apply", `${describe(index)}\t${describe(command)}`);
 	}
 
+	/** @param {any} duration */
 	setElectionTimer(duration) { setTimer("Election", duration); }
+	/** @param {any} duration */
 	setHeartbeatTimer(duration) { setTimer("Heartbeat", duration); }
 }
 
 for (const type of program.rpcs) {
+	/** @param {any} to @param {any} message */
 	Server.prototype[`send${type}`] = function (to, message) {
 		if (++counts.sends > limits.sends) stop("sends", "");
 		emit("send", `${type}\t${describe(to)}\t${encode(message)}`);
 	};
 }
 
+/** @param {any[]} values */
 function print(...values) {
 	if (recorder?.isPaused) return;
 	if (++counts.prints > limits.prints) stop("prints", "");
@@ -72,6 +82,7 @@ function print(...values) {
 globalThis.Server = Server;
 globalThis.console = {};
 for (const name of ["log", "info", "debug", "warn", "error", "table", "dir", "trace"]) globalThis.console[name] = print;
+/** @param {any} holds @param {any[]} values */
 globalThis.console.assert = (holds, ...values) => void (holds || print("Assertion failed:", ...values));
 
 function reportState() {
@@ -82,7 +93,7 @@ function reportState() {
 	emit("state", `${describe(term)}\t${describe(role)}\t${assignedAt.currentTerm}\t${assignedAt.role}`, 0);
 }
 
-/** Runs the program's file, and creates the server. */
+/** Runs the program's file, and creates the server. @param {Boot} parameters */
 function start(parameters) {
 	boot = parameters;
 	seed = boot.seed;
@@ -98,7 +109,10 @@ function start(parameters) {
 	recorder?.attribute(0);
 }
 
-/** Calls a handler. The result is "reply" or "value" if the Go code needs what it returns. */
+/**
+ * Calls a handler. The result is "reply" or "value" if the Go code needs what it returns.
+ * @param {string} name @param {string} result @param {any[]} values
+ */
 function handle(name, result, values) {
 	handlerArguments = values;
 	const handler = server[name];
@@ -112,7 +126,10 @@ function handle(name, result, values) {
 	else recorder.unrecorded(reportState);
 }
 
-/** The input is the time, the name of a handler or "", the result for handle, and the arguments. */
+/**
+ * The input is the time, the name of a handler or "", the result for handle, and the arguments.
+ * @param {string} input
+ */
 function step(input) {
 	if (isRunning) return "";
 	const call = parse(input);
@@ -134,6 +151,7 @@ function step(input) {
 }
 
 Object.defineProperty(globalThis, "$raftariumStep", { value: step });
+/** @param {any} run */
 globalThis.$raftariumLoad = run => {
 	delete globalThis.$raftariumLoad;
 	program.run = run;

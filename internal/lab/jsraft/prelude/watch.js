@@ -1,5 +1,7 @@
 // Detects the changes of the server's fields, as step.Change describes them.
 
+/** @typedef {{name: string, length: boolean, old: string, new: string}} Change */
+
 const MAX_WATCH_DEPTH = 5;
 const MAX_ELEMENTS = 4096; // of a larger collection, only the length is recorded
 // Only this many elements at the end of an array are checked for changes inside them. The
@@ -11,6 +13,7 @@ const privateFields = new Map();
 /** The number of values that have been compared in this call. */
 let watchWork = 0;
 
+/** @param {any} value */
 function scalar(value) {
 	if (typeof value === "number") return Number.isFinite(value) ? `${value}` : `"${value}"`;
 	if (typeof value === "string") return inspect(value, 60);
@@ -19,15 +22,17 @@ function scalar(value) {
 
 /** A value that has parts, as it was last read. */
 class Watched {
-	keys = []; // not used for an array
-	values = [];
-	children = []; // for each part, a Watched or null
+	/** @type {any[]} */ keys = []; // not used for an array
+	/** @type {any[]} */ values = [];
+	/** @type {(Watched | null)[]} */ children = []; // for each part, a Watched or null
 	length = "";
 
+	/** @param {string} name @param {any} value @param {Watched | null} parent */
 	constructor(name, value, parent) {
 		this.name = name;
 		this.value = value;
 		this.parent = parent;
+		/** @type {number} */
 		this.depth = parent === null ? 0 : parent.depth + 1;
 		this.isArray = isArray(value);
 		this.isCollection = this.isArray || value instanceof Map || value instanceof Set;
@@ -37,7 +42,10 @@ class Watched {
 		}
 	}
 
-	/** Adds the changes since the last call to a list. If isGone is set, all parts are removed. */
+	/**
+	 * Adds the changes since the last call to a list. If isGone is set, all parts are removed.
+	 * @param {Change[]} changes @param {boolean} isGone
+	 */
 	refresh(changes, isGone) {
 		const { value } = this;
 		let keys = [];
@@ -61,6 +69,7 @@ class Watched {
 		this.compare(changes, keys, values);
 	}
 
+	/** @param {any[]} keys @param {any[]} values */
 	readPrivateFields(keys, values) {
 		for (const [name, read] of this.readers) {
 			try {
@@ -72,6 +81,7 @@ class Watched {
 		}
 	}
 
+	/** @param {Change[]} changes @param {any[]} keys @param {any[]} values */
 	compare(changes, keys, values) {
 		const { keys: oldKeys, values: old, children } = this;
 		const count = values.length;
@@ -87,11 +97,13 @@ class Watched {
 		}
 	}
 
+	/** @param {number} first @param {Change[]} changes */
 	removeFrom(first, changes) {
 		for (let i = first; i < this.values.length; i++) this.set(i, Watched, changes); // a function has no value
 		this.values.length = this.children.length = first;
 	}
 
+	/** @param {number} i @param {any} value @param {Change[]} changes */
 	set(i, value, changes) {
 		watchWork += 16;
 		const name = this.partName(i);
@@ -102,12 +114,12 @@ class Watched {
 		if (name === "") return;
 		if (old !== scalar(value)) changes.push({ name, length: false, old, new: scalar(value) });
 		if (typeof value !== "object" || value === null || this.depth === MAX_WATCH_DEPTH) return;
-		for (let outer = this; outer !== null; outer = outer.parent) if (outer.value === value) return;
+		for (let /** @type {Watched} */ outer = this; outer !== null; outer = outer.parent) if (outer.value === value) return;
 		this.children[i] = new Watched(name, value, this);
 		this.children[i].refresh(changes, false);
 	}
 
-	/** Returns the name of a part, or "" if its key is an object. */
+	/** Returns the name of a part, or "" if its key is an object. @param {number} i */
 	partName(i) {
 		const key = this.isArray ? i : this.keys[i];
 		if (!this.isCollection && `${+key}` === key) return `${this.name}[${key}]`;
@@ -116,7 +128,10 @@ class Watched {
 	}
 }
 
-/** Returns the changes of a root. A variable that was removed and added again has one change. */
+/**
+ * Returns the changes of a root. A variable that was removed and added again has one change.
+ * @param {Watched} root
+ */
 function changesOf(root) {
 	const changes = [];
 	root.refresh(changes, false);
