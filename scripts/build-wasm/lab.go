@@ -12,11 +12,15 @@ const labName = "lab"
 // labBudget is the limit in bytes on what /?build downloads in addition to the first load.
 const labBudget = 2_500_000
 
+// editorResetSheet is part of the page's joined style sheet, but CodeMirror's shadow root imports
+// it as a file.
+const editorResetSheet = "styles/reset.css"
+
 // isLabFile reports whether only /?build uses a file. The name is relative to static. A site's
 // service worker caches such files only for visitors who have used that page.
 func isLabFile(name string) bool {
 	return hasAnyPrefix(name, "features/build/", "features/editor/", "dist/"+labName+"-",
-		"dist/"+quickJSName+"-", "dist/"+codeMirrorPrefix, "dist/levels.json")
+		"dist/"+quickJSName+"-", "dist/"+codeMirrorPrefix, "dist/levels.json", editorResetSheet)
 }
 
 // countsForLab reports whether a file counts towards labBudget. That includes the verdict's card

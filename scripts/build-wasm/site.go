@@ -145,7 +145,7 @@ func readSite(from string) (*site, error) {
 // inSite says which files of static the page asks for.
 func inSite(name string) bool {
 	switch dir, ext := path.Dir(name), path.Ext(name); {
-	case ext == ".js" && name != workerName:
+	case ext == ".js" && name != workerName, name == editorResetSheet:
 		return true
 	case strings.HasPrefix(dir, earlierDir+"/"):
 		return true
