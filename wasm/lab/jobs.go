@@ -36,7 +36,8 @@ func (w *labWorker) start(ctx context.Context, r *request, work func(*job) (*upd
 	j := &job{request: r, worker: w, ctx: ctx}
 	j.report(&update{State: "started"})
 	go func() {
-		w.yield() // the goroutine that started this one is still running
+		w.yield()        // the goroutine that started this one is still running
+		w.takeTurn(r.ID) // so that the watchdog also covers the parsing of the code
 		var final *update
 		err := j.build()
 		if err == nil {

@@ -8,8 +8,8 @@ import { Watchdog } from "./watchdog.js";
 /** @typedef {import("../source/follower.js").Answer} Answer */
 /** @typedef {{open(): void, frame(bytes: Uint8Array): void, lost(text: string): void}} Receiver */
 
-const HUNG = "Your code did not return from one call for a long time, so the lab was stopped. Look for a "
-	+ "built-in function that is given a huge array, string or number. Then run the code again.";
+const HUNG = "The lab did not respond for a long time, so it was stopped. Your code may do too much work in one "
+	+ "handler, or the computer may be overloaded. Run your code again.";
 const NOT_LOADED = "The lab could not be downloaded. Check the connection, and run your code again. If that "
 	+ "does not help, reload the page.";
 const CRASHED = "The lab stopped unexpectedly, perhaps because the browser ran out of memory. Run your code again.";

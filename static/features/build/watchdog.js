@@ -1,9 +1,9 @@
-// Detects a worker that is stuck in one call of the visitor's code. QuickJS limits the steps of a
-// call, but cannot interrupt a built-in function.
+// Detects a worker that is stuck. QuickJS limits the steps of each call to a fraction of a second, so
+// this is the safeguard for what those limits miss, such as a bug in the lab or in the browser.
 //
-// The worker sends a heartbeat before it calls the code, at least four times per second, so long work
-// is not silence. The watchdog counts timer ticks instead of reading a clock, so that the time for
-// which the computer sleeps or the tab is frozen does not count.
+// While the worker runs the visitor's code, it sends four heartbeats per second between the calls, so
+// long work is not silence. The watchdog counts timer ticks instead of reading a clock, so that the
+// time for which the computer sleeps or the tab is frozen does not count.
 
 const TICK_MILLIS = 1000;
 const MAX_SILENT_TICKS = 15;
