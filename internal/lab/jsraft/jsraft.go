@@ -54,6 +54,7 @@ type SourceError struct {
 	Text         string
 }
 
+// Error implements error.
 func (e *SourceError) Error() string { return fmt.Sprintf("line %d: %s", e.Line, e.Text) }
 
 // program implements step.Program.
