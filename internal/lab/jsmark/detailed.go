@@ -50,8 +50,11 @@ type Detailed struct {
 	Loops      []Loop
 }
 
-// Loop is the extent of a loop statement, in lines.
-type Loop struct{ First, Last int }
+// Loop describes a loop statement.
+type Loop struct {
+	First, Last int  // its lines
+	HasElements bool // it is a for...of or for...in loop
+}
 
 // MarkDetailed is like Mark, but the frames need two more methods:
 //
@@ -83,6 +86,10 @@ func (m *marker) loopBody(keyword, body int) int {
 	m.before(body, fmt.Sprintf("{%s.loop(%d);", frameName, line))
 	end := m.body(body)
 	m.after(end-1, "}")
-	m.details.Loops = append(m.details.Loops, Loop{line, m.token(end - 1).line})
+	hasElements := m.token(keyword).is(js.ForToken) &&
+		!slices.ContainsFunc(m.tokens[keyword:body], func(t token) bool {
+			return t.is(js.SemicolonToken)
+		})
+	m.details.Loops = append(m.details.Loops, Loop{line, m.token(end - 1).line, hasElements})
 	return end
 }

@@ -172,11 +172,12 @@ func (c *code) explainLimit(err error) *problem {
 	return mistake
 }
 
-// enclosingLoop returns the line of the outermost loop around the lines of a backtrace, or 0.
+// enclosingLoop returns the line of the outermost loop around the lines of a backtrace, or 0. It
+// ignores loops over the elements of a value, which are rarely endless.
 func (c *code) enclosingLoop(backtrace []int) (found int) {
 	for _, line := range backtrace {
 		for _, loop := range c.marked.Loops { // an inner loop precedes the loop around it
-			if loop.First <= line && line <= loop.Last {
+			if !loop.HasElements && loop.First <= line && line <= loop.Last {
 				found = loop.First
 			}
 		}

@@ -131,13 +131,17 @@ func normalize(name string) string { return strings.ToLower(strings.ReplaceAll(n
 // misspelled returns the known name that differs from name only by a typing error, or "".
 func misspelled(name string, known []string) (meant string) {
 	const maxLength = 64
-	if len(name) > maxLength {
+	if name == "" || len(name) > maxLength {
 		return ""
 	}
 	best := 1 + min(len(name)/4, 1) + min(len(name)/12, 1)
 	for _, k := range known {
 		if k == name || len(k) > maxLength ||
 			strings.HasPrefix(k, "_") != strings.HasPrefix(name, "_") {
+			continue
+		}
+		// Names such as voted and votes, or timer1 and timer2, are different words.
+		if last := len(name) - 1; len(k) == len(name) && k[:last] == name[:last] {
 			continue
 		}
 		if d := spelling.Distance(normalize(name), normalize(k)); d < best {

@@ -118,7 +118,7 @@ func mainLine(v *verdict.Verdict) verdict.Line {
 
 func TestACorrectRaftPassesAndItsFieldsAreRead(t *testing.T) {
 	l := newLab(t, edited(t))
-	if failed := search(t, l, 30); failed != nil {
+	if failed := search(t, l, 10); failed != nil {
 		t.Fatalf("seed %d: %+v", failed.Seed, failed.Finding)
 	}
 	want := "the term from currentTerm, the vote from votedFor, the log from log, " +

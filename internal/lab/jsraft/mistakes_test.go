@@ -191,7 +191,7 @@ func TestLimits(t *testing.T) {
 		{inTimeout, "for (const p of this.peers) {\ndo {\n} while (p);\n}", "do {", loop},
 		{inTimeout, "while (true) {\ntry { for (;;); } catch {}\n}", "try {", loop},
 		{inTimeout, "while (true) {\nthis.persist();\n}", "while (tr", loop},
-		{inTimeout, "while (true) {\nArray(9999).fill(0);\n}", "while (tr", loop},
+		{inTimeout, "for (const p of [1])\nwhile (true) {\nArray(9999).fill(0);\n}", "while (tr", loop},
 		{inTimeout, "/(a*)*b/.test('a'.repeat(50));", "", "ran for too long"},
 		{"const entry = this", "this.termAt(index);\nconst entry = this", "this.termAt(index);",
 			"calls itself"},

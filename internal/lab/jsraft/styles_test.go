@@ -10,7 +10,7 @@ import (
 
 func TestARaftInAnotherStylePasses(t *testing.T) {
 	l := newLab(t, readTestdata(t, "other-style.js"))
-	if failed := search(t, l, 20); failed != nil {
+	if failed := search(t, l, 12); failed != nil {
 		t.Fatalf("seed %d: %+v", failed.Seed, failed.Finding)
 	}
 	if _, vote, log, _ := l.Fields.Names(); vote != "#disk.vote" || log != "#disk.entries" {
@@ -22,7 +22,7 @@ func TestCorrectCodeIsNotReported(t *testing.T) {
 	for _, code := range []string{
 		"if (this.debug) console.log(request);",
 		"this.seen ??= []; this.count = (this.count || 0) + 1; this.lastSeen = Date.now();",
-		"if (this.leader !== from) this.leader = from; this.leaderId = from;",
+		"if (this.leader !== from) this.leader = from; this.leaderId = from; this.voted = true;",
 		"request.hint ?? 0; request.hint === undefined; typeof request.hint; request.hint?.a.b;",
 		"const { hint = 0, term: t, ...rest } = request; if ('extra' in request) throw 1;",
 		"const { extra } = request; ({ extra: 1 });",

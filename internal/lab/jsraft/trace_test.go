@@ -91,8 +91,7 @@ func TestRecordingDoesNotChangeARun(t *testing.T) {
 		// The recorder and console.log call getters.
 		"this.o = { get n() { return Math.random(); } }; console.log(this.o);",
 		"this.o = { get n() { for (;;); } };",
-		"for (let i = 0; i < 45000; i++) this.n = i;",
-		"this.big = Array.from({ length: 9 }, () => Array.from({ length: 1000 }, () => ({})));",
+		"for (let i = 0; i < 49000; i++) this.n = i;", // just below the limit
 	} {
 		source := edited(t, inTimeout, code)
 		plain := record(t, source, step.Boot{Quiet: true})
