@@ -26,9 +26,12 @@ const (
 	maxPending = 8192
 )
 
-// maxMessageRate is the number of messages that a server may send in a simulated second. It is just
-// below the engine's limit, whose verdict has no line.
-const maxMessageRate = 9_900
+// A server may send maxMessageRate messages in each rateWindow. That is just below the engine's
+// limit, whose verdict has no line. The short window ends an exponential flood early.
+const (
+	maxMessageRate = 990
+	rateWindow     = 100 * raft.Millisecond
+)
 
 // budget is a token bucket. It limits what a server uses over many handlers.
 type budget struct {

@@ -11,7 +11,6 @@ import (
 
 	"github.com/raftarium/raftarium/internal/lab/dialect"
 	"github.com/raftarium/raftarium/internal/lab/step"
-	"github.com/raftarium/raftarium/raft"
 )
 
 // envelope is a message between two servers. Only the payload comes from the program, so it can
@@ -100,7 +99,7 @@ func (p *process) reply(c *call, r *record) *problem {
 // transmit checks a message and sends it. lostValue is a part of it that JSON has lost, or "".
 func (p *process) transmit(m *envelope, fields []field, lostKey, lostValue string,
 	r *record) *problem {
-	if p.now >= p.rateSince+raft.Second {
+	if p.now >= p.rateSince+rateWindow {
 		p.rateSince, p.rate = p.now, 0
 	}
 	switch p.rate++; {
