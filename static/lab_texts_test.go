@@ -32,7 +32,7 @@ var labSources = []string{".", "judge", "engine", "decision", "leveltest"}
 var notShown = []string{
 	"assumptions.go", "unsupported.go", "profile.go", "engine/maelstrom.go", "engine/clients.go",
 	"It has elections", "It replicates no entries", "ended after it tried", "starting %s",
-	"the lab has no fault script", "extends Server",
+	"the lab has no fault script", "the lab cannot judge this code", "extends Server",
 }
 
 func labRows(t *testing.T) (all []row) {

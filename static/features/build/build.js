@@ -167,7 +167,7 @@ export class Build extends RunPresenter {
 	/** takes imports a file that is dropped on a level. @param {any} intent */
 	takes({ type, wish, file }) {
 		if (type !== "file" || wish !== "open") return false;
-		if (!this.watching) this.workMenu.importFile(file);
+		this.workMenu.importFile(file);
 		return true;
 	}
 

@@ -57,14 +57,14 @@ function verdictOf({ data, step, index, answers, calledImpossible }) {
 /** @param {Course} course */
 function nextLabel({ data, step, phase, index, play }) {
 	if (phase === "playing") return "Skip";
-	if (step.ending) return data.steps[index + 1] ? "Go on to part two" : "Museum of bugs";
+	if (step.ending) return data.steps[index + 1] ? "Go on to part two" : "Build your own Raft";
 	if (step.goal) return play && step.goal.impossible ? "I think it is impossible" : "Show me";
 	return step.button ?? (step.seconds > 0 ? "Watch" : "Next");
 }
 
 /** @param {Course} course */
 function endingNotes({ data, step, index }) {
-	const last = index + 1 === data.steps.length; // then the main button leads to the museum
+	const last = index + 1 === data.steps.length; // then the main button leads to the levels
 	return html`<ul class="learned">${(step.learned ?? []).map(item => html`<li>${item}</li>`)}</ul>
-		${furtherLinks({ museum: !last, lessons: last, share: true })}`;
+		${furtherLinks({ build: !last, museum: last, lessons: false, share: true })}`;
 }

@@ -5,20 +5,21 @@ import { nearness } from "../../connection/local-network.js";
 import { source } from "../../text/format.js";
 import { html } from "../../text/html.js";
 
-/** museumAddress returns the address of the museum of bugs. */
-export const museumAddress = () => mannered("?museum", location.search, LOOKS);
+/** buildAddress returns the address of the levels in which the visitor writes a Raft. */
+export const buildAddress = () => mannered("?build", location.search, LOOKS);
 
 /** shareable reports whether other people can open this page's address. */
 const shareable = () => nearness(location.hostname) < 2;
 
 /**
  * furtherLinks returns the links. A static site has no live cluster.
- * @param {{museum?: boolean, lessons?: boolean, share?: boolean}} offer
+ * @param {{build?: boolean, museum?: boolean, lessons?: boolean, share?: boolean}} offer
  */
-export function furtherLinks({ museum = true, lessons = true, share = false }) {
+export function furtherLinks({ build = true, museum = true, lessons = true, share = false }) {
 	const live = !("site" in document.documentElement.dataset);
 	return html`<div class="further">
-		${museum && html`<a class="button museum" href="${museumAddress()}">Museum of bugs</a>`}
+		${build && html`<a class="button build" href="${buildAddress()}">Build your own Raft</a>`}
+		${museum && html`<a class="button museum" href="${mannered("?museum", location.search, LOOKS)}">Museum of bugs</a>`}
 		${lessons && html`<a class="button lessons" href="${mannered("?lessons", location.search, LOOKS)}">All lessons</a>`}
 		${live && html`<a class="button live" href="${mannered("?live", location.search, LOOKS)}">Live cluster</a>`}
 		<a class="button paper" href="${source("5")}" target="_blank" rel="noopener">The Raft paper</a>

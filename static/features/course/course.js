@@ -15,7 +15,7 @@ import { shareLink } from "../../page/share-link.js";
 import { spoken } from "../../text/html.js";
 import { BesidePictures } from "./beside-pictures.js";
 import { contentOf } from "./course-content.js";
-import { museumAddress } from "./course-links.js";
+import { buildAddress } from "./course-links.js";
 import { experiment, hasCut } from "./detour.js";
 import { nextIndex, pass, previousIndex } from "./exam.js";
 import { GoalPlay } from "./goal-play.js";
@@ -123,7 +123,7 @@ export class Course {
 		const { step, play } = this;
 		if (this.phase === "loading") return;
 		if (this.phase === "detour") return void await this.go(this.index);
-		if (this.index + 1 === this.data.steps.length) return location.assign(museumAddress());
+		if (this.index + 1 === this.data.steps.length) return location.assign(buildAddress());
 		if (play && step.goal?.impossible) this.calledImpossible = step;
 		if (play) return step.goal?.impossible && play.tried ? this.#finishGoal() : this.showMe();
 		await this.#advance();

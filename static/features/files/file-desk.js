@@ -91,6 +91,9 @@ class FileDesk {
 	}
 
 	async #open(file) {
+		if (/\.[cm]?js$|^raftarium-work.*\.json$/i.test(file.name)) {
+			return (await fetched("build/dropped-file", false)).openInLevels(file);
+		}
 		const why = unfit(file);
 		if (why) return this.#say(why, 12000);
 		const uri = "rec:" + encodeURIComponent(file.name);

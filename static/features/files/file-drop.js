@@ -7,7 +7,7 @@ class FileDrop extends Panel {
 	build() {
 		this.hidden = true;
 		fill(this, html`<div role="status">${icon("file")}<p><b>Drop the file to open it</b>
-			<span>A recording: .raftrace or .ndjson. It stays on this machine.</span></p></div>`);
+			<span>A recording (.raftrace or .ndjson), or your own Raft (.js). It stays on this machine.</span></p></div>`);
 	}
 
 	show() { this.hidden = false; }

@@ -60,8 +60,7 @@ class WelcomeScreen extends Panel {
 
 	build() {
 		this.find("header").append(element(languagePicker()));
-		this.find(".learn").href = mannered("?course", location.search);
-		this.find(".museum").href = mannered("?museum", location.search);
+		for (const a of this.querySelectorAll("a")) a.href = mannered(a.search, location.search);
 		const offerContinue = () => rememberedStep() && setText(this.find(".learn"), "Continue the course");
 		offerContinue();
 		addEventListener("pageshow", offerContinue); // the Back button can restore this page unchanged
