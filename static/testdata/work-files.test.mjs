@@ -23,6 +23,7 @@ const SAVED_AS = {
 	"CR": text => text.replaceAll("\n", "\r"),
 	"UTF-16LE with a BOM and CRLF": text => utf16("\uFEFF" + text.replaceAll("\n", "\r\n")),
 	"UTF-16BE with a BOM": text => utf16("\uFEFF" + text).swap16(),
+	"a block of Markdown": text => "```js\n" + text + "```\n",
 	"UTF-16LE": utf16,
 	"UTF-16BE": text => utf16(text).swap16(),
 };
@@ -35,6 +36,10 @@ for (const [name, save] of Object.entries(SAVED_AS)) {
 		assert.equal(exportText(contents), EXPORT);
 	});
 }
+
+test("an export with a comment before it is not taken for code", async () => {
+	assert.equal(exportText((await imported("// my backup\n" + EXPORT)).contents), EXPORT);
+});
 
 test("a wrong file gets a message that names the cause", async () => {
 	const edited = change => JSON.stringify({ ...JSON.parse(EXPORT), ...change });

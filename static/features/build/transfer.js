@@ -10,7 +10,9 @@ import { isLevelId, isTooLarge, parseObject } from "./work-limits.js";
 const FORMAT_NAME = "raftarium-work";
 const FORMAT = 1;
 const API_VERSION = 1;
-const MARKER = /^[^\S\n]*\/\/\s*raftarium\s+api\s+(\d+)/i;
+const MARKER = /^[^\S\n]*\/\/+\s*raftarium\s*api\s*(\d+)/i;
+const EXPORT_MARKER = new RegExp(`"format"\\s*:\\s*"${FORMAT_NAME}"`);
+const MARKDOWN_FENCE = /^\s*```\w*\n(.*\n)```\s*$/s; // around text that was copied from a chat
 const MAX_FILE_BYTES = 32 << 20; // more than an export of a full localStorage, even in UTF-16
 
 /**
@@ -42,10 +44,12 @@ export async function importFile(file) {
 	const { name, size } = file;
 	if (size > MAX_FILE_BYTES) throw new Error(tooLarge(name));
 	const bytes = await file.arrayBuffer().catch(() => new ArrayBuffer(0));
-	const text = decodeFile(name, new Uint8Array(bytes));
+	const text = decodeFile(name, new Uint8Array(bytes)).replace(MARKDOWN_FENCE, "$1");
 	const start = text.trimStart();
 	if (start === "") throw new Error(`“${name}” is empty, or a folder.`);
-	if (start.startsWith("{")) return { contents: readExport(name, start.trimEnd()) };
+	if (start.startsWith("{") || EXPORT_MARKER.test(text) && !MARKER.test(start)) {
+		return { contents: readExport(name, text.slice(text.indexOf("{")).trimEnd()) };
+	}
 	if (start.startsWith("<")) throw new Error(`“${name}” is a web page. Choose the plain .js or .json file.`);
 	const version = MARKER.exec(start)?.[1];
 	if (Number(version) > API_VERSION) throw new Error(newer(name));
@@ -66,7 +70,7 @@ const newer = name => `“${name}” was made for a later version of this page. 
 function readExport(name, text) {
 	const damaged = new Error(`“${name}” is incomplete or damaged. Export your work again.`);
 	const file = parseObject(text);
-	if (!file && text.includes(FORMAT_NAME)) throw damaged;
+	if (!file && EXPORT_MARKER.test(text)) throw damaged;
 	if (file?.format !== FORMAT_NAME) throw new Error(`“${name}” is JSON, but not work exported from this page.`);
 	if (file.version > FORMAT) throw new Error(newer(name));
 	const { code, passed = [], lastLevel = "", versions = [] } = file;
