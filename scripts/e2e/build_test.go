@@ -179,9 +179,7 @@ func TestAPhoneFirstShowsAFinishedRaft(t *testing.T) {
 	v.waitFor("the code and a hint are shown", `document.querySelector("level-help .text p")?.checkVisibility() &&
 		document.querySelector("code-editor").checkVisibility()`)
 	v.shot("build-phone-level")
-	if missing := eval[[]string](v.browser, `import("./features/languages/language.js").then(m => m.missing())`); len(missing) > 0 {
-		t.Errorf("without a translation: %q", missing)
-	}
+	v.translated()
 	v.quiet()
 }
 
