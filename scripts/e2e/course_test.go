@@ -96,9 +96,16 @@ func TestTheCourseIsFinishedWithOneDevice(t *testing.T) {
 					`!document.querySelector(".bars i:not([data-done])")`)
 				v.is("the ending does not offer to share a loopback address",
 					`!document.querySelector("course-card [data-act=share]")`)
+				v.is("the ending offers the levels", `[...document.querySelectorAll("course-card .button")]
+					.some(b => b.checkVisibility() && b.innerText.trim() === "Build your own Raft")`)
+				v.shot("course-" + s.ID)
 				if i+1 < len(steps) {
 					v.use(nextButton)
 				}
+			}
+			if c.parts == 2 {
+				v.use(nextButton)
+				v.waitForLoaded("the course ends at the levels", `location.search.startsWith("?build")`)
 			}
 			v.quiet()
 		})

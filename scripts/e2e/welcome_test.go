@@ -52,6 +52,8 @@ func TestTheFirstScreenOffersFaultsAndRepairs(t *testing.T) {
 	eval[any](v.browser, `raftarium.ready.then(() => 1)`)
 	v.waitForSentence("Try to break it.")
 	leader, _ := v.elected().leader()
+	v.is("the links lead to the course, the levels and the museum", `[".learn", ".build", ".museum"]
+		.map(link => document.querySelector("welcome-screen " + link).search).join() === "?course,?build,?museum"`)
 	v.fitsEverywhere("welcome")
 	v.act(`{type: "speed", factor: 0.25}`)
 	const kill, cut = killButton, cutButton
