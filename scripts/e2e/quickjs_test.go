@@ -35,6 +35,7 @@ const limitsWorker = `importScripts("wasm_exec.js");
 // TestQuickJSStopsAtTheSameLinesInEveryBrowser also shows that QuickJS reaches its limit on the
 // stack before the browser does, whose error would have no kind.
 func TestQuickJSStopsAtTheSameLinesInEveryBrowser(t *testing.T) {
+	beside(t)
 	engine, err := wazerohost.New(t.Context())
 	if err != nil {
 		t.Fatal(err)

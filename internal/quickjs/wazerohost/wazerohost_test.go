@@ -29,12 +29,27 @@ var compiled = sync.OnceValues(func() (*wasmcache.Compiled, error) {
 // countingHost counts the instances that an engine creates.
 type countingHost struct {
 	host
-	instances int // the engine serializes its calls of Instantiate
+	instances int  // the engine serializes its calls of Instantiate
+	impatient bool // new instances get only a part of their steps
 }
 
 func (h *countingHost) Instantiate() (quickjs.Instance, error) {
 	h.instances++
-	return h.host.Instantiate()
+	instance, err := h.host.Instantiate()
+	if h.impatient {
+		instance = impatientInstance{instance}
+	}
+	return instance, err
+}
+
+// impatientInstance lowers the limit on steps, so that an endless loop takes less time.
+type impatientInstance struct{ quickjs.Instance }
+
+func (i impatientInstance) Call(f quickjs.Function, args []uint64) (uint64, error) {
+	if f == quickjs.Refuel {
+		args[0] = min(args[0], 2_000_000)
+	}
+	return i.Instance.Call(f, args)
 }
 
 func (h *countingHost) Close() error { return nil }
@@ -80,7 +95,16 @@ func evaluate(image quickjs.Image, pieces ...string) (output string) {
 
 func TestLimitsHold(t *testing.T) {
 	engine, _ := newEngine(t)
-	cases := append([]limittest.Case(nil), limittest.Cases...)
+	for _, c := range limittest.Cases {
+		if err := c.Check(c.Run(engine)); err != nil {
+			t.Error(err)
+		}
+	}
+}
+
+func TestEveryFormOfEndlessWorkIsStopped(t *testing.T) {
+	engine, h := newEngine(t)
+	h.impatient = true
 	for _, body := range []string{
 		`while (true);`,
 		`again: do { continue again } while (true)`,
@@ -98,21 +122,27 @@ func TestLimitsHold(t *testing.T) {
 		`Error.prepareStackTrace = () => { for (;;); }; for (;;);`,
 		`} for (;;); {`, // at the top level
 	} {
-		cases = append(cases, limittest.Case{Name: body, Body: body, Kind: quickjs.Steps})
+		checkLimit(t, engine, body, quickjs.Steps)
 	}
+}
+
+func TestMemoryAndStackAreLimitedInEveryPhase(t *testing.T) {
+	engine, _ := newEngine(t)
 	for _, body := range []string{
 		`for (const a = []; ; ) try { a.push(new Float64Array(1e5)) } catch {}`,
 		`for (let s = "x"; ; ) (s += s).indexOf("x")`,
 		`} new ArrayBuffer(33 << 20); {`,
 	} {
-		cases = append(cases, limittest.Case{Name: body, Body: body, Kind: quickjs.Memory})
+		checkLimit(t, engine, body, quickjs.Memory)
 	}
-	cases = append(cases, limittest.Case{Name: "deep source", Kind: quickjs.Stack,
-		Body: strings.Repeat("(", 60_000)})
-	for _, c := range cases {
-		if err := c.Check(c.Run(engine)); err != nil {
-			t.Error(err)
-		}
+	checkLimit(t, engine, strings.Repeat("(", 60_000), quickjs.Stack)
+}
+
+func checkLimit(t *testing.T, engine quickjs.Engine, body string, kind quickjs.ErrorKind) {
+	t.Helper()
+	c := limittest.Case{Name: body[:min(len(body), 80)], Body: body, Kind: kind}
+	if err := c.Check(c.Run(engine)); err != nil {
+		t.Error(err)
 	}
 }
 
