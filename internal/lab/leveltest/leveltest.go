@@ -73,6 +73,11 @@ func Run(ctx context.Context, program step.Program, t Test) (*Result, error) {
 	if err != nil {
 		return nil, cmp.Or(ctx.Err(), err)
 	}
+	return RunIn(ctx, l, t)
+}
+
+// RunIn is like Run, for a caller that has already created a lab with the level's options.
+func RunIn(ctx context.Context, l *lab.Lab, t Test) (*Result, error) {
 	r := &Result{Lab: l}
 	failed, replayed, err := t.rerun(ctx, l)
 	if err == nil && failed == nil {

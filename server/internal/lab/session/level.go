@@ -67,11 +67,12 @@ func (s *session) limitLevel(ctx context.Context) (context.Context, context.Canc
 }
 
 // testLevel makes the runs that the page makes. It returns nil if none of them fails.
-func (s *session) testLevel(ctx context.Context, r *report.Report) (*lab.Failure, error) {
+func (s *session) testLevel(ctx context.Context, l *lab.Lab,
+	r *report.Report) (*lab.Failure, error) {
 	level, _ := s.level()
 	r.Level = &report.LevelTest{Level: *describeLevel(level)}
 	began := time.Now()
-	result, err := leveltest.Run(ctx, s.program, leveltest.Test{Level: level, Jobs: s.Jobs,
+	result, err := leveltest.RunIn(ctx, l, leveltest.Test{Level: level, Jobs: s.Jobs,
 		Source: s.program.(*target.Script).Text, Previous: s.levelFailure,
 		Progress: func(done, total int) {
 			r.SearchSeconds = time.Since(began).Seconds()

@@ -32,7 +32,7 @@ import (
 type Options struct {
 	Target target.Target
 	Lab    lab.Options
-	Level *levels.Level // nil without --level
+	Level  *levels.Level // nil without --level
 
 	Seconds, Seed, Seeds   uint64
 	Shard                  string // as typed: "i/n"
@@ -40,7 +40,7 @@ type Options struct {
 	Jobs                   int
 	OneSeed                bool // run only Seed
 	Timed                  bool // stop searching after Seconds
-	CustomSearch bool // a flag chooses the runs, instead of the page's last test
+	CustomSearch           bool // a flag chooses the runs, instead of the page's last test
 	ForcePage              bool // serve the page even if the output is not a terminal
 
 	Watch, Play, JSON, NoPage, Verbose bool
@@ -162,7 +162,7 @@ func (s *session) round(ctx, round context.Context) error {
 	}
 	var failure *lab.Failure
 	if err == nil && s.testsLevel() {
-		failure, err = s.testLevel(limited, r)
+		failure, err = s.testLevel(limited, l, r)
 	} else if err == nil {
 		failure, err = s.search(limited, l, r)
 	}

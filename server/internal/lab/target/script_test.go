@@ -11,7 +11,6 @@ import (
 	"unicode/utf16"
 
 	"github.com/raftarium/raftarium/internal/lab/levels"
-	"github.com/raftarium/raftarium/internal/lab/leveltest"
 	"github.com/raftarium/raftarium/server/internal/lab/report"
 )
 
@@ -53,14 +52,14 @@ func TestScriptIsReadAsPeopleSaveIt(t *testing.T) {
 func TestBadScriptIsRefusedWithItsCause(t *testing.T) {
 	const class = "class Raft extends Server {\n}\n"
 	for content, want := range map[string]string{
-		class:                                  `add "// raftarium api 1" as its first line`,
-		"// Ada\n" + marker + "\n" + class:     "in line 2: move it to the first line",
-		"// raftarium api 99\n" + class:        "version 99",
-		marker + "\n" + class + "let a = ;\n":  "my raft.js:4: ",
-		marker + "\n// Gr\xfc\xdfe\n" + class:  "line 2 has the byte 0xFC",
-		"// Gr\xfc\xdfe\n" + class:             "line 1 has the byte 0xFC",
-		marker + strings.Repeat("\n", 64<<10):  "64 KiB",
-		marker + strings.Repeat("\nä", 1<<20):  "64 KiB",
+		class:                                   `add "// raftarium api 1" as its first line`,
+		"// Ada\n" + marker + "\n" + class:      "in line 2: move it to the first line",
+		"// raftarium api 99\n" + class:         "version 99",
+		marker + "\n" + class + "let a = ;\n":   "my raft.js:4: ",
+		marker + "\n// Gr\xfc\xdfe\n" + class:   "line 2 has the byte 0xFC",
+		"// Gr\xfc\xdfe\n" + class:              "line 1 has the byte 0xFC",
+		marker + strings.Repeat("\n", 64<<10):   "64 KiB",
+		marker + strings.Repeat("\nä", 1<<20):   "64 KiB",
 		marker + "\n" + class + "for (;;) {}\n": "my raft.js:4: ",
 	} {
 		_, err := (&Target{Path: writeScript(t, content)}).Build(t.Context())
@@ -101,13 +100,8 @@ func testsScript(t *testing.T, command func(...string) *exec.Cmd) {
 	}
 	level, _ := levels.Find("3")
 	solution, starter := writeScript(t, level.Solution()), writeScript(t, level.Starter())
-	want, err := leveltest.Run(t.Context(), open(t, Target{Path: solution}).Program,
-		leveltest.Test{Level: level, Source: level.Solution()})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if r := run(0, "--level", "3", solution); !r.Level.Passed || r.Runs != level.Runs ||
-		r.Hash != fmt.Sprintf("%016x", want.Totals.Hash) {
+	// A browser test compares the hash of these runs with the page's.
+	if r := run(0, "--level", "3", solution); !r.Level.Passed || r.Runs != level.Runs {
 		t.Errorf("the solution: %+v", r)
 	}
 
@@ -123,9 +117,6 @@ func testsScript(t *testing.T, command func(...string) *exec.Cmd) {
 		r.Verdict.Title != failed.Verdict.Title || r.Verdict.At != failed.Verdict.At {
 		t.Errorf("repeating %+v gave %+v", failed.Verdict, r.Verdict)
 	}
-	if r := run(3, starter); r.Level.ID != levels.Final().ID {
-		t.Errorf("the default level is %+v", r.Level)
-	}
 	// The engine's limit ends the handler, so no line of it is recorded.
 	const backtracking = marker + `
 class Raft extends Server {
@@ -138,7 +129,11 @@ class Raft extends Server {
     /(a*)*b/.test("a".repeat(60));
   }
 }`
-	story := run(3, "--level", "1", writeScript(t, backtracking)).Verdict.Story
+	failed = run(3, writeScript(t, backtracking))
+	if failed.Level.ID != levels.Final().ID {
+		t.Errorf("the default level is %+v", failed.Level)
+	}
+	story := failed.Verdict.Story
 	if lines := story[len(story)-1].Lines; len(lines) == 0 || lines[len(lines)-1].Number != 9 {
 		t.Errorf("a regular expression that does not end: %+v", story)
 	}
