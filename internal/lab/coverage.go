@@ -47,6 +47,8 @@ func (l *Lab) NotChecked() []string {
 	add(!l.Persists && !hasPersister, "restarts, because the program saves nothing")
 	add(l.isCourse() && l.Replicates && !l.Snapshots, "snapshots, because "+
 		cmp.Or(l.noSnapshots, "none was saved"))
+	add(l.Replicates && l.hasHandlers() && !l.Program.Info().Reads,
+		"reads, because there is no method onRead")
 	add(l.Replicates && !l.isCourse(), "what followers apply, which their messages do not show")
 	add(l.Persists && len(l.points) > 0 &&
 		!slices.ContainsFunc(l.points, func(p pausePoint) bool { return p.Save }),

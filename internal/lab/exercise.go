@@ -5,6 +5,7 @@ package lab
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -22,6 +23,9 @@ type Exercise struct {
 	// Replicates makes clients write, and Persists makes servers restart. Without Replicates, a
 	// cluster has recovered once it has a stable leader.
 	Replicates, Persists bool
+	// Snapshots and Reads require these features. Without them, an exercise with Scripts does not
+	// use the feature even if the program has it.
+	Snapshots, Reads bool
 	// NeedsNoVotes allows a server to lead without an election.
 	NeedsNoVotes bool
 	// Pending, if set, reports whether the program is not yet expected to follow a rule. A run that
@@ -33,13 +37,30 @@ type Exercise struct {
 // a program that breaks one in so many runs is reported all the same.
 const maxAttempts = 16
 
+// The errors for a program that lacks the feature which an exercise is about.
+var (
+	errNoReads = errors.New("this level needs the method onRead: add it, or start from " +
+		"our code")
+	errNoSnapshots = errors.New("this level needs a method onSnapshot that saves the snapshot: " +
+		"add it, or start from our code")
+)
+
 // require replaces the results of the trial run with the requirements of the exercise, if any.
-func (l *Lab) require() error {
+func (l *Lab) require(trial *trial) error {
 	e := l.exercise
 	if e == nil {
 		return nil
 	}
 	l.Replicates, l.Persists = e.Replicates, e.Persists
+	seen := &trial.session.Observed
+	switch {
+	case e.Reads && !l.Program.Info().Reads:
+		return errNoReads
+	case e.Snapshots && !seen.Snapshots && seen.Applies && trial.finding() == nil:
+		return errNoSnapshots
+	case l.hasScripts():
+		l.Snapshots = e.Snapshots
+	}
 	for _, name := range e.Scripts {
 		if trapNamed(name).play == nil {
 			return fmt.Errorf("the lab has no fault script %q", name)
@@ -76,7 +97,7 @@ func (l *Lab) tryScript(ctx context.Context, seed uint64) (o *Outcome, err error
 	nodes := cmp.Or(l.nodes, max(t.nodes, 3+2*int(earlierRuns%2)))
 	for attempt := range uint64(maxAttempts) {
 		run := l.newRun(seed+attempt<<32, nodes)
-		if t.needs&needsSnapshots != 0 {
+		if l.Snapshots {
 			run.snapshotEvery = 3 + int(seed%4)
 		}
 		if o, err = l.try(ctx, seed, run, []trap{t}); err != nil || !l.isPending(o.Finding) {

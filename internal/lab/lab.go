@@ -77,7 +77,11 @@ func (l *Lab) newRun(seed uint64, nodes int) Run {
 func (l *Lab) isCourse() bool    { return l.Program.Info().Interface == step.Course }
 func (l *Lab) hasHandlers() bool { return l.Program.Info().Handlers }
 func (l *Lab) isRealTime() bool  { return l.Program.Info().RealTime }
-func (l *Lab) hasReads() bool    { return !l.isCourse() || l.Program.Info().Reads }
+
+// hasReads reports whether the lab's clients send reads.
+func (l *Lab) hasReads() bool {
+	return !l.isCourse() || l.Program.Info().Reads && (!l.hasScripts() || l.exercise.Reads)
+}
 
 // cluster is a run in progress.
 type cluster struct {

@@ -79,7 +79,7 @@ func New(ctx context.Context, program step.Program, opt Options) (*Lab, error) {
 	if guess := noted(seen, step.NoteGuessed); guess != "" {
 		l.Warnings = append(l.Warnings, guess+".")
 	}
-	if err := l.require(); err != nil {
+	if err := l.require(t); err != nil {
 		return nil, err
 	}
 	if err := l.findFields(ctx); err != nil {

@@ -28,6 +28,8 @@ var exerciseTraps = []trap{
 	{"a longer log from an earlier term", needsLog, 3, longerCandidate},
 	{"a restart of all servers", needsLog | needsDisk, 3, restartAll},
 	{"Figure 8 with a new write", needsLog, 3, figure8WithWrite},
+	{"a snapshot of entries that the follower has", needsSnapshots, 3, coveredSnapshot},
+	{"a read before old acknowledgements", needsLog | needsReads, 3, readBeforeOldAcks},
 }
 
 // startup is longer than it takes all servers to start.

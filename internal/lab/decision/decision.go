@@ -38,6 +38,9 @@ type Violation struct {
 	Variables map[Role]string
 	// Resumptions lists when paused threads of the server continued.
 	Resumptions []Resumption
+	// Handlers is the program's step.Info.Handlers. Such a program numbers its servers from 1, and
+	// sets its timers through known calls.
+	Handlers bool
 	// Source is the program's step.Info.Source.
 	Source func(file string) (text string, ok bool)
 }

@@ -99,7 +99,7 @@ func (x *explainer) wrongMatch(commit *event) (raise *event, server raft.NodeID,
 			if e.boot != commit.boot || c.Length || x.roleOf(c) != match || m == nil {
 				continue
 			}
-			if id := raft.NodeID(number(m[1]) + 1); c.New == "" || number(c.New) < index {
+			if id := x.peer(number(m[1])); c.New == "" || number(c.New) < index {
 				delete(reached, id)
 			} else if reached[id].event == nil && e.statement != nil {
 				reached[id] = raised{e, number(c.New)}
@@ -112,6 +112,14 @@ func (x *explainer) wrongMatch(commit *event) (raise *event, server raft.NodeID,
 		}
 	}
 	return raise, server, value
+}
+
+// peer returns the ID of the server for which the program has the given number.
+func (x *explainer) peer(number int64) raft.NodeID {
+	if x.Handlers {
+		return raft.NodeID(number)
+	}
+	return raft.NodeID(number + 1)
 }
 
 // followerCommit explains a server that applied an entry which is not committed.
@@ -137,6 +145,13 @@ func (x *explainer) appliedOutOfOrder() {
 	x.follow(x.latest(end, x.changesIf(applied, func(c step.Change) bool {
 		return c.Old != "" && number(c.New) != number(c.Old)+1
 	})), 0.95, aboutApplying)
+	if commit := x.latest(end, x.changes(Commit)); !x.tracks(applied) && commit != nil {
+		// The commit index then is the applied index too, and installing a snapshot moves it.
+		x.follow(x.latest(end, func(e *event) bool {
+			return x.changes(Commit)(e) && e.boot == commit.boot &&
+				installs.MatchString(e.function.name)
+		}), 1, aboutApplying)
+	}
 	last := x.latest(end, x.changes(applied))
 	if x.follow(last, 0.85, aboutApplying); last != nil {
 		x.follow(x.latest(last.index, func(e *event) bool {
@@ -150,6 +165,11 @@ func (x *explainer) appliedOutOfOrder() {
 func (x *explainer) wrongSnapshot() {
 	if x.marked.From != 0 {
 		x.removedEntries()
+		// A helper that compacts the log is also used for the server's own snapshots.
+		if e := x.during(x.changesIf(Log, removesEntries)); x.Handlers && e != nil &&
+			e.caller != nil && installs.MatchString(e.caller.function.name) {
+			x.add(e.caller, 1.05)
+		}
 		return
 	}
 	x.follow(x.sender("install"), 0.9, aboutApplying)

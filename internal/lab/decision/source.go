@@ -14,6 +14,8 @@ var (
 	// namedBlock matches a function that is assigned to a variable, or a method of a class.
 	namedBlock = regexp.MustCompile(`^(?:const |let |var )?(\w+) *:?= *(?:async )?` +
 		`(?:func(?:tion)?\b.*|.*=> *)\{$|^(?:static |async )*#?(\w+) *\([^()]*\) *\{$`)
+	// emptyMethod matches the first line of a method. Only if it has no statements does it run.
+	emptyMethod    = regexp.MustCompile(`^\s+(\w+) *\([^()]*\) *\{ *\}?$`)
 	anonymousBlock = regexp.MustCompile(`(?:\bfunc(?:tion)? *\(.*|=> *)\{$`)
 	condition      = regexp.MustCompile(`^(?:\} *)?(?:else )?(?:if|elif|case|switch|for|while)\b`)
 	// assignment captures the local variables on the left side of an assignment.
@@ -145,6 +147,10 @@ func (c *sourceCode) enclosing(file string, number int) *function {
 	if m := declaration.FindStringSubmatch(lines[number-1]); m != nil && limit == 0 &&
 		strings.HasSuffix(lines[number-1], "}") {
 		start, name = number, m[1] // a function of one line
+	}
+	if m := emptyMethod.FindStringSubmatch(lines[number-1]); m != nil &&
+		!condition.MatchString(m[1]) && m[1] != "func" {
+		start, name = number, m[1]
 	}
 	for i := number - 2; i >= 0 && start == 0; i-- {
 		text := strings.TrimSpace(lines[i])

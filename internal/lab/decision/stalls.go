@@ -75,7 +75,7 @@ func (x *explainer) examine(o judge.Omission) {
 	case judge.KeepLeading:
 		x.follow(x.during(x.changesIf(Term, rises)), 1, aboutLeading)
 	case judge.ResetTimer:
-		if x.hasTimerAPI() && x.during(setsElectionTimer.ran) == nil {
+		if x.Handlers && x.during(setsElectionTimer.ran) == nil {
 			x.omitted(resettingTimer)
 		}
 	case judge.SendHeartbeat:

@@ -5,8 +5,6 @@ package decision
 
 import (
 	"regexp"
-	"slices"
-	"strings"
 
 	"github.com/raftarium/raftarium/raft"
 )
@@ -26,13 +24,6 @@ func (c call) ran(e *event) bool {
 	return e.statement != nil && c.MatchString(e.text) && e.Condition != "false"
 }
 
-// hasTimerAPI reports whether the program sets its timers through the calls of package jsraft.
-func (x *explainer) hasTimerAPI() bool {
-	e := x.earliest(0, len(x.events), inFunction("onstart"))
-	return e != nil && slices.ContainsFunc(x.code.lines(e.File),
-		func(line string) bool { return strings.Contains(line, "extends Server") })
-}
-
 // inFunction returns a condition that holds for the events of a function, named in lower case.
 func inFunction(name string) func(*event) bool {
 	return func(e *event) bool { return e.statement != nil && e.function.name == name }
@@ -41,7 +32,7 @@ func inFunction(name string) func(*event) bool {
 // noElection explains a server that asks for no votes from the time of x.marked on.
 func (x *explainer) noElection() {
 	from := x.start()
-	if !x.hasTimerAPI() {
+	if !x.Handlers {
 		if e := x.earliest(from, len(x.events), x.changesIf(Term, rises)); e != nil &&
 			len(x.received) == 0 {
 			x.moveTo(e, "enters a new term.")
@@ -96,7 +87,7 @@ func (x *explainer) noHeartbeat(until raft.Time) {
 		x.follow(e, 1, aboutTerms)
 		return
 	}
-	if !x.hasTimerAPI() {
+	if !x.Handlers {
 		return
 	}
 	fires := inFunction("onheartbeattimeout")

@@ -5,7 +5,8 @@ package dialect
 const HandlersPayload = "rpc"
 
 // Handlers returns the dialect of the programs of package jsraft. Their messages have the fields of
-// Figure 2 of the Raft paper, and terms and indexes start at 1, so nothing has to be calibrated.
+// Figures 2 and 13 of the Raft paper, and terms and indexes start at 1, so nothing has to be
+// calibrated.
 func Handlers() *Dialect {
 	const p = HandlersPayload + "."
 	return &Dialect{Votes: true, Logs: true, LastEntry: true, Values: true, hasCommit: true,
@@ -18,5 +19,7 @@ func Handlers() *Dialect {
 				PrevTerm: p + "prevLogTerm", Entries: p + "entries", EntryTerm: "term",
 				entryValue: "command", Commit: p + "leaderCommit",
 				Reply: ReplyShape{Term: p + "term", OK: p + "success"}},
+			"InstallSnapshot": {Is: Snapshot, Term: p + "term", LastIndex: p + "lastIncludedIndex",
+				LastTerm: p + "lastIncludedTerm", Reply: ReplyShape{Term: p + "term"}},
 		}}
 }

@@ -76,6 +76,10 @@ func (m *marker) closeScope(i, end int) {
 }
 
 func (m *marker) functionBody(open int, hasThis bool) int {
+	if m.details != nil && m.token(open).last == open+1 {
+		// An empty function runs its first line, so that a trace shows that it was called.
+		m.after(open, m.enter(hasThis)+m.at(open)+";"+frameName+".leave();")
+	}
 	m.function(open+1, m.token(open).last, hasThis)
 	return m.token(open).last + 1
 }

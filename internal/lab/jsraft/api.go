@@ -26,6 +26,7 @@ const (
 	senderField
 	flagField
 	entriesField
+	snapshotField
 )
 
 var rpcs = []rpc{
@@ -37,6 +38,10 @@ var rpcs = []rpc{
 		[]field{{"term", termField}, {"leaderId", senderField}, {"prevLogIndex", indexField},
 			{"prevLogTerm", logTermField}, {"entries", entriesField}, {"leaderCommit", indexField}},
 		[]field{{"term", termField}, {"success", flagField}}},
+	{"InstallSnapshot",
+		[]field{{"term", termField}, {"leaderId", senderField}, {"lastIncludedIndex", indexField},
+			{"lastIncludedTerm", termField}, {"data", snapshotField}},
+		[]field{{"term", termField}}},
 }
 
 // findRPC returns the kind of request that has a name, or nil.
@@ -57,7 +62,7 @@ const (
 
 // handlerNames returns the methods that the lab calls.
 func handlerNames() []string {
-	names := []string{"onStart", "onCommand"}
+	names := []string{"onStart", "onCommand", "onSnapshot", "onRead"}
 	for _, timer := range timerNames {
 		names = append(names, "on"+timer+"Timeout")
 	}
@@ -69,7 +74,7 @@ func handlerNames() []string {
 
 // callNames returns the methods of the class Server.
 func callNames() []string {
-	names := []string{"save", "apply"}
+	names := []string{"save", "apply", "saveSnapshot", "applySnapshot", "answerRead", "refuseRead"}
 	for _, timer := range timerNames {
 		names = append(names, "set"+timer+"Timer")
 	}

@@ -99,7 +99,8 @@ func (p *program) probe() error {
 // Info implements step.Program.
 func (p *program) Info() step.Info {
 	return step.Info{Name: p.name, Interface: step.Course, Handlers: true,
-		Mode: "in QuickJS in virtual time", Sources: []string{p.name},
+		Reads: p.code.onServer["onRead"],
+		Mode:  "in QuickJS in virtual time", Sources: []string{p.name},
 		Source: func(file string) (string, bool) {
 			if file != p.name {
 				return "", false

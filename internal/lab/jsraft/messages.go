@@ -150,6 +150,11 @@ func (p *process) checkField(object map[string]any, f field) (*problem, string) 
 	switch f.kind {
 	case entriesField:
 		return checkEntries(value), f.name
+	case snapshotField:
+		if text, _ := value.(string); snapshotIndex(text) < 0 {
+			return notSnapshotData.problem(jsonOf(value)), f.name
+		}
+		return nil, ""
 	case flagField:
 		if _, ok := value.(bool); !ok {
 			return notAFlag.problem(codeOf(f.name), jsonOf(value)), f.name

@@ -15,7 +15,8 @@ import (
 var preludeFiles embed.FS
 
 // preludeOrder lists the files of the prelude in the order in which they run.
-var preludeOrder = []string{"realm", "inspect", "frames", "watch", "recorder", "mistakes", "server"}
+var preludeOrder = []string{"realm", "inspect", "frames", "watch", "recorder", "mistakes", "server",
+	"optional"}
 
 const (
 	// stepFunction is the only function of the prelude that a process calls.

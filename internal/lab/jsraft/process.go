@@ -27,6 +27,8 @@ type process struct {
 	lastID  int64
 	term    int64
 	role    string
+	machine stateMachine
+	disk    disk
 
 	fuel, bytes, prints budget
 	rateSince           raft.Time
@@ -130,7 +132,8 @@ func (p *process) fromLab(line []byte) {
 	var m struct {
 		Body struct {
 			step.CourseBody
-			Servers []string `json:"node_ids"`
+			Servers       []string `json:"node_ids"`
+			SnapshotEvery int64    `json:"snapshot_every"`
 		}
 	}
 	if json.Unmarshal(line, &m) != nil {
@@ -139,8 +142,10 @@ func (p *process) fromLab(line []byte) {
 	switch b := &m.Body; b.Type {
 	case "init":
 		p.create(len(b.Servers))
-		saved := []byte(cmp.Or(string(p.boot.Disk), "null"))
-		p.call(&call{handler: "onStart", arguments: [][]byte{saved}})
+		p.disk, p.machine.snapshotEvery = decodeDisk(p.boot.Disk), b.SnapshotEvery
+		p.call(&call{handler: "onStart", arguments: [][]byte{p.disk.state, p.disk.snapshot}})
+	case step.CourseRead:
+		p.offerRead(b.MsgID)
 	case step.CourseStart:
 		p.call(&call{handler: "onCommand", arguments: [][]byte{number(b.Command)},
 			command: b.Command})
@@ -188,6 +193,7 @@ func (p *process) call(c *call) {
 		indexes = p.shadow.repeat(input, output, &p.result)
 	}
 	p.processRecords(c, output, indexes)
+	p.offerSnapshot()
 }
 
 // problem is a mistake that ends a process.

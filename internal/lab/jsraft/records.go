@@ -72,6 +72,12 @@ func (p *process) processRecord(c *call, r *record) *problem {
 		return p.save(r)
 	case "apply":
 		return p.apply(r)
+	case "saveSnapshot":
+		return p.saveSnapshot(r)
+	case "applySnapshot":
+		return p.applySnapshot(r)
+	case "answerRead", "refuseRead":
+		return p.finishRead(r)
 	case "state":
 		return p.setState(r)
 	case "missing":
@@ -144,7 +150,8 @@ func (p *process) save(r *record) *problem {
 	case len(text) > maxSavedBytes:
 		return saveTooLarge.limit(step.Output, maxSavedBytes>>10)
 	}
-	p.result.Disk = []byte(text)
+	p.disk.state = []byte(text)
+	p.result.Disk = p.disk.encode()
 	return nil
 }
 
@@ -160,6 +167,7 @@ func (p *process) apply(r *record) *problem {
 	case !isCommand(command) && r.fields[1] != "null":
 		return badApplyCommand.problem(codeOf(r.fields[1]))
 	}
+	p.machine.applied = index
 	p.tellLab(step.CourseBody{Type: step.CourseApplied, Index: index, Command: command}, r.index)
 	return nil
 }

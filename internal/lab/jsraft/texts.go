@@ -190,6 +190,18 @@ const (
 		"client's command. Pass the field command of the entry."
 )
 
+// Snapshots and reads.
+const (
+	notSnapshotData template = "The snapshot's data is {1}, which no state machine has made. " +
+		"Pass on the data that onSnapshot got, unchanged."
+	notASnapshot template = "The argument of this.saveSnapshot is {1}. Pass an object with " +
+		"the fields {2}."
+	badSnapshotIndex template = "The first argument of this.applySnapshot is {1}. Pass the " +
+		"index of the last entry that the snapshot covers."
+	notARead template = "The argument of {1} is {2}, which is not a read. Pass the " +
+		"argument that onRead got, unchanged."
+)
+
 // Limits.
 const (
 	endlessLoop template = "The loop in this line does not end. Make sure that each " +

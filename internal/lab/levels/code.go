@@ -1,6 +1,6 @@
 package levels
 
-// This file assembles the starters and solutions from the sections of two files.
+// This file assembles the starters and solutions from the sections of the files in code/.
 
 import (
 	_ "embed"
@@ -14,9 +14,14 @@ var (
 	solutionFile string
 	//go:embed code/placeholders.js
 	placeholderFile string
+	//go:embed code/optional-solutions.js
+	optionalSolutionFile string
+	//go:embed code/optional-placeholders.js
+	optionalPlaceholderFile string
 
 	// The sections by level. Section 0 of the solution is the given code.
-	solutions, placeholders = sectionsOf(solutionFile), sectionsOf(placeholderFile)
+	solutions    = withOptional(sectionsOf(solutionFile), optionalSolutionFile)
+	placeholders = withOptional(sectionsOf(placeholderFile), optionalPlaceholderFile)
 )
 
 // heading matches the line that starts a section.
@@ -45,6 +50,16 @@ func sectionsOf(file string) map[int]string {
 	}
 	for number, text := range sections {
 		sections[number] = strings.TrimRight(text, "\n") + "\n"
+	}
+	return sections
+}
+
+// withOptional adds the sections of the optional levels in a file to those of the required ones.
+func withOptional(sections map[int]string, file string) map[int]string {
+	for number, text := range sectionsOf(file) {
+		if number > required {
+			sections[number] = text
+		}
 	}
 	return sections
 }
@@ -81,6 +96,9 @@ func (l Level) Addition() string {
 func (l Level) file(solved int) string {
 	var sections []string
 	for number := range max(required, l.Number) + 1 {
+		if number > required && number != l.Number {
+			continue // the optional levels do not depend on each other
+		}
 		if number <= solved {
 			sections = append(sections, solutions[number])
 		} else {

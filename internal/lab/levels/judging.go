@@ -76,6 +76,9 @@ func levelOfRule(text string) int {
 
 // Options returns the fault scripts and rules with which the lab judges the level.
 func (l Level) Options() lab.Options {
+	if l.Optional {
+		return lab.Options{Exercise: new(optionalExercises[l.ID])}
+	}
 	n := l.reach()
 	e := &lab.Exercise{Replicates: n >= firstWrites, Persists: n >= firstRestarts,
 		NeedsNoVotes: n < firstVotes}

@@ -3,7 +3,7 @@ package levels
 // This file lists the levels. The page's translations of these texts are in
 // static/features/languages/texts/levels.txt.
 
-var all = withRuns([]Level{{
+var all = append(withRuns([]Level{{
 	ID: "heartbeats", Number: 1, Title: "Heartbeats",
 	CourseStep: "heartbeats", PaperSection: "5.2",
 	Task: "The leader sends a heartbeat every 100 ms, but its followers time out anyway and " +
@@ -133,7 +133,7 @@ var all = withRuns([]Level{{
 		"Look at the term of the entry at index, not at the last entry of the log.",
 		"Return without committing unless this.termAt(index) equals this.currentTerm.",
 	},
-}})
+}}), optional...)
 
 var final = Level{
 	ID: "final", Title: "The last test", CourseStep: "end", PaperSection: "5", Runs: 150,

@@ -22,7 +22,7 @@ function carriedCode(levels, level, work) {
 	/** @type {string | null} */
 	let code = work.code(earlier[last].id) ?? carriedCode(levels, earlier[last], work) ?? earlier[last].starter;
 	for (const { number, section, optional } of earlier.slice(last + 1)) {
-		if (code && section) code = withSection(code, number, section) ?? (optional ? withAddition(code, number, section) : null);
+		if (code && section && !optional) code = withSection(code, number, section); // nothing depends on an optional level
 	}
 	return code && level.addition ? withAddition(code, level.number, level.addition) : code;
 }
@@ -51,7 +51,7 @@ export class LevelCode {
 	/** borrowed reports whether the file has just been made with our code for a level that was skipped. */
 	get borrowed() {
 		const { passed } = this.#work, earlier = this.#levels.slice(0, this.#levels.indexOf(this.#level));
-		const previous = earlier.findLast(level => level.section);
+		const previous = earlier.findLast(level => level.section && !level.optional);
 		return !this.saved && previous !== undefined && (!passed.has(previous.id) || this.carried === null);
 	}
 

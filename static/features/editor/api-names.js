@@ -28,6 +28,13 @@ const APPEND_REQUEST = {
 };
 const APPEND_REPLY = { ...TERM, success: "True if the follower's log matched prevLogIndex and prevLogTerm" };
 
+const SNAPSHOT = {
+	lastIncludedIndex: "The index of the last entry that the snapshot covers",
+	lastIncludedTerm: "The term of the entry at lastIncludedIndex",
+	data: "The state machine's snapshot",
+};
+const SNAPSHOT_REQUEST = { ...TERM, leaderId: APPEND_REQUEST.leaderId, ...SNAPSHOT };
+
 /**
  * Member is a property, a call or a handler of a server.
  * @typedef {object} Member
@@ -51,6 +58,13 @@ export const HANDLERS = {
 		description: "Receives the reply to entries or a heartbeat" },
 	onCommand: { parameters: { command: {} },
 		description: "Receives a client's command, and returns its index or null" },
+	onSnapshot: { parameters: { index: {}, data: {} },
+		description: "Runs when the state machine has taken a snapshot up to index" },
+	onInstallSnapshot: { parameters: { from: {}, request: SNAPSHOT_REQUEST }, returns: TERM,
+		description: "Receives a leader's snapshot, and returns the reply" },
+	onInstallSnapshotReply: { parameters: { from: {}, reply: TERM, request: SNAPSHOT_REQUEST },
+		description: "Receives the reply to a snapshot" },
+	onRead: { parameters: { read: {} }, description: "Receives a client's read, for answerRead or refuseRead" },
 };
 
 /** @type {Record<string, Member>} what follows "this." */
@@ -66,6 +80,11 @@ export const MEMBERS = {
 	apply: { parameters: { index: {}, command: {} }, description: "Gives a committed command to the state machine" },
 	setElectionTimer: { parameters: { ms: {} }, description: "Restarts the election timer; null stops it" },
 	setHeartbeatTimer: { parameters: { ms: {} }, description: "Restarts the heartbeat timer; null stops it" },
+	sendInstallSnapshot: { parameters: { to: {}, request: SNAPSHOT_REQUEST }, description: "Sends a snapshot to a server" },
+	saveSnapshot: { parameters: { snapshot: SNAPSHOT }, description: "Copies a snapshot to the disk, for onStart" },
+	applySnapshot: { parameters: { index: {}, data: {} }, description: "Replaces the state machine with a snapshot" },
+	answerRead: { parameters: { read: {} }, description: "Answers a read from the state machine as it is now" },
+	refuseRead: { parameters: { read: {} }, description: "Tells the client of a read to ask another server" },
 };
 
 /** @type {Record<string, Record<string, Member>>} the members of global objects that a Raft needs */

@@ -1,0 +1,57 @@
+package levels
+
+// This file defines the optional levels. Each adds a section to a file that passes the last test.
+
+import (
+	"slices"
+
+	"github.com/raftarium/raftarium/internal/lab"
+)
+
+var optional = []Level{{
+	ID: "snapshots", Number: 11, Optional: true, Title: "Snapshots",
+	CourseStep: "snapshot", PaperSection: "7", Runs: len(snapshotScripts),
+	Task: "Servers now replace old entries with a snapshot, so a follower that is far behind " +
+		"gets the leader's snapshot instead. Install it in onInstallSnapshot: save it with " +
+		"compact, apply it, and raise commitIndex. Ignore a snapshot that covers nothing newly " +
+		"committed. Keep your later entries only if your log has the snapshot's last entry.",
+	Hints: []string{
+		"A snapshot can arrive late or twice. Do nothing unless lastIncludedIndex is greater " +
+			"than this.commitIndex.",
+		"compact keeps the entries after the snapshot. If this.termAt(lastIncludedIndex) is not " +
+			"lastIncludedTerm, they conflict with it, so first set this.log to [].",
+		"Then call this.compact(lastIncludedIndex, lastIncludedTerm, data) and " +
+			"this.applySnapshot(lastIncludedIndex, data), and set this.commitIndex.",
+	},
+}, {
+	ID: "reads", Number: 12, Optional: true, Title: "Reads",
+	CourseStep: "stale-read", PaperSection: "8", Runs: len(readScripts),
+	Task: "A leader that is cut off still believes that it leads, and answers reads with old " +
+		"values. Make it prove that it leads: in onRead, append a no-op and let the read wait. " +
+		"In finishReads, answer once that very entry is applied. Refuse if this server does not " +
+		"lead, or if another leader has replaced the entry.",
+	Hints: []string{
+		"If this.onCommand(null) returns an index, add the read, that index and " +
+			"this.currentTerm to this.waitingReads. Otherwise refuse the read.",
+		"In finishReads, handle the waiting reads whose index has been reached, and remove them " +
+			"from the list. The others must keep waiting.",
+		"The no-op has survived if this.termAt returns, for its index, the term in which the " +
+			"read arrived.",
+	},
+}}
+
+// The scripts of the optional levels. Each runs with three servers, with five, and again with
+// three. The first exposes the placeholder.
+var (
+	snapshotScripts = slices.Repeat([]string{"a stale snapshot",
+		"a snapshot over a conflicting log",
+		"a stale snapshot after a restart", "a snapshot of entries that the follower has",
+		"a restart of all servers", "delayed and duplicated appends"}, 3)
+	readScripts = slices.Repeat([]string{"reads at a deposed leader", "a read at a new leader",
+		"a read before old acknowledgements", "a write whose leader is deposed"}, 3)
+)
+
+var optionalExercises = map[string]lab.Exercise{
+	"snapshots": {Scripts: snapshotScripts, Replicates: true, Persists: true, Snapshots: true},
+	"reads":     {Scripts: readScripts, Replicates: true, Persists: true, Reads: true},
+}
