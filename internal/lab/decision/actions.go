@@ -15,6 +15,9 @@ type action struct {
 	// function matches the name of a function that is responsible for the action, and decider that
 	// of a function whose result decides about it.
 	function, decider *regexp.Regexp
+	// local is set if other functions take the action for reasons of their own. That they skipped
+	// it then explains nothing.
+	local bool
 }
 
 func pattern(text string) *regexp.Regexp { return regexp.MustCompile(text) }
@@ -43,11 +46,11 @@ var (
 	timerCall = pattern(`(?:set|start)\w*election\w*\(|(?:reset|restart)_?time`)
 
 	startingTimer = &action{missing: "ends without setting the election timer",
-		statement: timerCall, function: pattern(`^onstart$|timer`)}
+		statement: timerCall, function: pattern(`^onstart$|timer`), local: true}
 	restartingTimer = &action{missing: startingTimer.missing,
-		statement: timerCall, function: pattern(`^onelectiontimeout$|timer`)}
+		statement: timerCall, function: pattern(`^onelectiontimeout$|timer`), local: true}
 	resettingTimer = &action{missing: startingTimer.missing, statement: timerCall,
-		function: pattern(`^onappendentries$|timer`), decider: pattern(`check`)}
+		function: pattern(`^onappendentries$|timer`), decider: pattern(`check`), local: true}
 	settingHeartbeatTimer = &action{missing: "ends without setting the heartbeat timer",
 		statement: pattern(`setheartbeattimer\( *[^n]`), function: pattern(`heartbeat|leader`)}
 )

@@ -25,6 +25,9 @@ func (x *explainer) omitted(a *action) {
 		}
 	}
 	for _, e := range ran {
+		if a.local && !a.function.MatchString(e.function.name) {
+			continue
+		}
 		if line := x.skippedBy(e, ran, a.statement); line == e.Number {
 			x.blame(e, a, "")
 			return
@@ -46,8 +49,8 @@ func matches(pattern *regexp.Regexp, text string) bool {
 	return pattern != nil && pattern.MatchString(text)
 }
 
-// blame proposes e and what it depended on. If it only passes on what another statement has decided,
-// that statement gets the highest score.
+// blame proposes e and what it depended on. If it only passes on what another statement has
+// decided, that statement gets the highest score.
 func (x *explainer) blame(e *event, a *action, remark string) {
 	x.follow(e, 0.98, aboutAnything)
 	x.remark(e, remark)

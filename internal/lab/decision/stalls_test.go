@@ -8,7 +8,7 @@ import (
 	"github.com/raftarium/raftarium/internal/lab/verdict"
 )
 
-const leader = `package p
+const replicator = `package p
 
 func (s *server) handleReply(a *request, r *reply) {
 	if r.Term != s.term-1 {
@@ -43,7 +43,7 @@ func (r *run) violation(story ...verdict.Step) *Violation {
 }
 
 func TestAStallIsExplainedByTheFirstOmissionThatTheLinesDoNotRefute(t *testing.T) {
-	r := &run{source: leader, History: History{Stalled: true}}
+	r := &run{source: replicator, History: History{Stalled: true}}
 	r.step(1, "s.log = append | #log 0 1").step(2, "if r.Term != | true\nreturn")
 	omissions := []judge.Omission{
 		{Action: judge.AppendCommand, Step: verdict.Step{At: 1, Server: 1, Text: "write"}},
@@ -59,7 +59,7 @@ func TestAStallIsExplainedByTheFirstOmissionThatTheLinesDoNotRefute(t *testing.T
 }
 
 func TestACrashHasItsLineEvenIfThatWasNotRecorded(t *testing.T) {
-	r := &run{source: leader}
+	r := &run{source: replicator}
 	r.step(1, "s.log = append | #log 0 1")
 	v := r.violation(verdict.Step{At: 2, Server: 1, Text: "panic", Wrong: true})
 	for where, want := range map[string]string{"f:14": "panic; 14 true stopped here",

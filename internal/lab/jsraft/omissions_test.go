@@ -59,9 +59,17 @@ func explainExercise(t *testing.T, source string) *verdict.Verdict {
 		t.Fatal(err)
 	}
 	l, err := lab.New(t.Context(), program, lab.Options{Exercise: &lab.Exercise{Replicates: true,
-		Scripts: []string{"diverging logs", "writes in several terms"}}})
+		Scripts: []string{"no faults", "a candidate with a shorter log", "a conflict at the previous entry"}}})
 	if err != nil {
 		t.Fatal(err)
 	}
-	return explain(t, l)
+	failed := search(t, l, 4)
+	if failed == nil {
+		t.Fatal("the lab found no bug")
+	}
+	failure, err := l.Explain(t.Context(), failed)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return &failure.Verdict
 }

@@ -17,6 +17,7 @@ type progress struct {
 	ledFrom raft.Time
 	ledLast raft.Time // when the leader last acted as leader
 	settled bool      // a leader has been stable, or has committed a write
+	lasted  bool      // a leader has been stable
 
 	firstTerm  raft.Term // value of term when the last fault ended
 	leaders    int
@@ -141,7 +142,8 @@ func (j *Judge) Leader() raft.NodeID { return j.progress.leader }
 // leader for three election timeouts.
 func (j *Judge) Settled() bool {
 	p := &j.progress
-	p.settled = p.settled || p.leader != 0 && p.leaders > 0 && j.now-p.ledFrom >= 3*j.Timeout
+	p.lasted = p.lasted || p.leader != 0 && p.leaders > 0 && j.now-p.ledFrom >= 3*j.Timeout
+	p.settled = p.settled || p.lasted
 	return p.settled
 }
 
@@ -168,6 +170,16 @@ func (j *Judge) straggler() *server {
 	return nil
 }
 
+// keepsElecting reports whether, for Config.Strict, many leaders have followed each other for the
+// whole liveness timeout without a reason. That they commit writes does not excuse it.
+func (j *Judge) keepsElecting() bool {
+	const minLeaders = 5
+	return j.Strict && !j.progress.lasted && j.progress.leaders >= minLeaders &&
+		!slices.ContainsFunc(j.servers, func(s *server) bool {
+			return j.now <= s.forcedAt+j.Patience()
+		})
+}
+
 // CheckProgress reports a liveness violation if a fault-free cluster has not recovered in time.
 func (j *Judge) CheckProgress() {
 	if !j.SeesLeaders() {
@@ -178,7 +190,8 @@ func (j *Judge) CheckProgress() {
 	late := func(from raft.Time) bool { return j.now > max(from, p.searchAt)+j.Patience() }
 	if settled := j.Settled(); p.faulty || !late(p.since) || j.finding != nil {
 		return
-	} else if !settled && (j.Dialect.Votes || j.Applies || p.first.server == 0) {
+	} else if !settled && (j.Dialect.Votes || j.Applies || p.first.server == 0) ||
+		j.keepsElecting() {
 		j.reportNoLeader()
 		return
 	}
