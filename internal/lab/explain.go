@@ -131,6 +131,7 @@ func (l *Lab) shrink(ctx context.Context, o *Outcome) {
 			r.Case = *k
 			return fails(r)
 		}}.Shrink(o.Run.Case, maxShrinkRuns)
+	o.Run.End.At = max(o.Run.End.At, retrier.failedAt+1)
 }
 
 func keepRecent(prints []verdict.Print, p verdict.Print) []verdict.Print {

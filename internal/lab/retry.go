@@ -5,9 +5,7 @@ import (
 
 	"github.com/raftarium/raftarium/internal/lab/engine"
 	"github.com/raftarium/raftarium/internal/lab/judge"
-	"github.com/raftarium/raftarium/internal/lab/verdict"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/trace"
 )
 
 // Shrinking is bounded by counts, so that a seed gives the same verdict on every machine.
@@ -34,6 +32,8 @@ type retrier struct {
 	want *judge.Rule
 	left int // the remaining budget
 	next int // the expected cost of a replay: that of the smallest failing run so far
+
+	failedAt raft.Time // when the last failing replay failed
 }
 
 func (l *Lab) newRetrier(ctx context.Context, o *Outcome) *retrier {
@@ -43,40 +43,23 @@ func (l *Lab) newRetrier(ctx context.Context, o *Outcome) *retrier {
 // fails reports whether and when r violates the same rule as the original run. It returns false
 // without a replay if the rest of the budget does not suffice for one.
 func (t *retrier) fails(r Run) (raft.Time, bool) {
-	if t.left < t.next || t.ctx.Err() != nil || t.needsWrite() && len(writesOf(&r)) == 0 {
+	if t.left < t.next || t.ctx.Err() != nil || t.lacksWrite(&r) {
 		return 0, false
+	}
+	if t.isStall() {
+		r.End.At += 4 * t.Timeout // a simpler run may reach the liveness timeout a little later
 	}
 	c, err := t.start(&r, engine.Config{})
 	if err != nil {
 		return 0, false
 	}
 	defer c.session.Close()
-	c.replay(t.ctx, &r, t.recovered(c, &r))
+	c.replay(t.ctx, &r, t.cannotStall(c, &r))
 	t.left -= c.cost()
 	f := c.finding()
 	if f == nil || f.Rule.Check != t.want.Check || f.Rule.Text != t.want.Text {
 		return 0, false
 	}
-	t.next = c.cost()
+	t.next, t.failedAt = c.cost(), c.Now()
 	return c.Now(), true
-}
-
-// recovered returns a function that reports whether a replay can no longer violate the wanted
-// liveness rule, because the cluster has recovered and only client requests remain. Such a replay
-// need not wait for the liveness timeout.
-func (t *retrier) recovered(c *cluster, r *Run) func() bool {
-	var lastChange raft.Time
-	for _, a := range r.Actions {
-		if kind := a.Command.Kind; kind != trace.CommandPropose && kind != trace.CommandRead {
-			lastChange = a.At
-		}
-	}
-	return func() bool {
-		j := c.session.Judge
-		if t.want.Check == judge.ReadsAnswered.Check {
-			return c.Now() > lastChange && j.AnswersReads()
-		}
-		return t.want.Kind == verdict.Liveness && c.Now() > lastChange &&
-			(j.Recovered() || j.MajorityCommits() || !t.needsWrite() && j.HasSettled())
-	}
 }

@@ -32,7 +32,7 @@ func TestALackOfProgressHasItsLineAndAShortStory(t *testing.T) {
 			"while (this.commitIndex < index)", "without applying", 0},
 		{"nextIndex never goes back", "this.nextIndex[from] -= 1; // try again from one entry earlier\n" +
 			"      this.replicate(from);", "this.rejected = true;",
-			"this.rejected = true", "without lowering the next index", 2},
+			"this.rejected = true", "without lowering the next index", 3},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()

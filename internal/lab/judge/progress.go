@@ -147,8 +147,11 @@ func (j *Judge) Settled() bool {
 	return p.settled
 }
 
-// HasSettled reports whether the cluster has no faults, and was found to be settled since the last.
-func (j *Judge) HasSettled() bool { return !j.progress.faulty && j.progress.settled }
+// HasFaults reports whether any fault is active.
+func (j *Judge) HasFaults() bool { return j.progress.faulty }
+
+// HasSettled reports whether a leader is known to have been stable since the last fault.
+func (j *Judge) HasSettled() bool { return j.progress.lasted }
 
 // Commits reports whether a write has been committed since the last fault.
 func (j *Judge) Commits() bool { return j.progress.commit.server != 0 }

@@ -1,6 +1,10 @@
 package judge
 
-import "github.com/raftarium/raftarium/internal/lab/verdict"
+import (
+	"slices"
+
+	"github.com/raftarium/raftarium/internal/lab/verdict"
+)
 
 // Rule is a requirement of Raft that the judge checks. Its Text states what must hold, and
 // deliberately not how to implement it, because the lab is used for coursework.
@@ -10,6 +14,12 @@ type Rule struct {
 	Section string // section of the Raft paper
 	Exhibit string // name of the most similar bug in package mutant
 	Text    string
+}
+
+// NeedsHealth reports whether the rule applies only while the cluster has no faults.
+func (r *Rule) NeedsHealth() bool {
+	return slices.Contains([]Rule{leaderElected, termsSettle, entriesCommit, logsConverge, noStorm,
+		ReadsAnswered}, *r)
 }
 
 func safety(check, section, exhibit, text string) Rule {
