@@ -32,7 +32,7 @@ const membersMarkup = (prefix, members) => Object.entries(members).map(([name, m
 
 class ApiReference extends Panel {
 	/** @type {HTMLElement | null} */ #opener = null;
-	/** @type {number | undefined} */ #requests;
+	#requests = 0;
 
 	build() {
 		this.hidden = true;
@@ -63,10 +63,12 @@ class ApiReference extends Panel {
 		(this.hidden ? this.#opener : this.find("section > div"))?.focus();
 	}
 
-	/** render closes the reference when the tests start, because it would cover their result.
-	 * @param {any} _ @param {{lab: import("./build.js").Build}} page */
+	/**
+	 * render closes the reference when the tests start, because it would cover their result.
+	 * @param {any} _ @param {{lab: import("./build.js").Build}} page
+	 */
 	render(_, { lab: { requests } }) {
-		if (this.#requests !== undefined && requests !== this.#requests) this.hidden = true;
+		if (requests !== this.#requests) this.hidden = true;
 		this.#requests = requests;
 	}
 }

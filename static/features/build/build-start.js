@@ -2,7 +2,7 @@
 // history. build-start.css lays them out.
 
 import { board, find, page as untypedPage } from "../../page/page.js";
-import { fetched, summon } from "../../start/on-demand.js";
+import { fetched } from "../../start/on-demand.js";
 import { api } from "../../start/ready.js";
 import { element, html } from "../../text/html.js";
 import { LabSource } from "../lab/lab-source.js";
@@ -16,14 +16,14 @@ const WORKBENCH = ["level-task", "code-editor", "run-output", "level-help", "run
 
 /** start shows the level's task and code, and starts its tests. The stage and the lab load meanwhile. */
 export async function start() {
-	const panels = [...WORKBENCH, "build-header", "result-card", "work-menu", "explore-bar"];
+	const tags = ["build-header", "result-card", "api-reference", "work-menu", "explore-bar", ...WORKBENCH];
 	const [levels] = await Promise.all([loadLevels(), fetched("lab/verdict-card"), fetched("lab/story-diagram"),
-		...panels.map(name => fetched(`build/${name}`))]);
+		...tags.map(tag => fetched(`build/${tag}`))]);
 	const workbench = /** @type {HTMLElement} */ (element(html`<div class="workbench"></div>`));
-	const [header, card, workMenu, exploreBar, ...column] = /** @type {any[]} */ (
-		["build-header", "result-card", "work-menu", "explore-bar", ...WORKBENCH].map(tag => document.createElement(tag)));
+	const panels = tags.map(tag => /** @type {any} */ (document.createElement(tag)));
+	const [header, card, reference, workMenu, exploreBar, ...column] = panels;
 	workbench.append(...column);
-	document.body.prepend(header, workbench, card);
+	document.body.prepend(header, workbench, card, reference);
 	find("run-bar .status").before(workMenu);
 	find("page-header .end").prepend(exploreBar);
 
@@ -33,8 +33,7 @@ export async function start() {
 	attachWorkMenu(build, workMenu);
 	listen(build);
 	await build.openAddress();
-	for (const panel of [header, card, exploreBar, ...column]) board.add(panel);
-	summon("build/api-reference", document.body, board).catch(() => {}); // its button tries again
+	for (const panel of panels) board.add(panel);
 }
 
 /** @param {Build} build @param {any} workMenu */
@@ -57,6 +56,12 @@ function listen(build) {
 	addEventListener("popstate", () => build.openAddress());
 	build.editor.addEventListener("run", () => build.runTests());
 	build.editor.addEventListener("navigate", () => build.story?.stop());
+	// Once the visitor operates the stage or the story, the editor shows the lines that belong to it.
+	for (const kind of ["pointerdown", "keydown", "click"]) {
+		document.addEventListener(kind, e => {
+			if (!/** @type {Element} */ (e.target).closest(".listing, level-task, level-help, run-bar")) build.editor.pinned = false;
+		}, true);
+	}
 	// The panels keep their keys from the page's shortcuts, so listen in the capture phase.
 	document.addEventListener("keydown", e => {
 		const elsewhere = /** @type {Element} */ (e.target).closest("code-editor .listing, dialog");

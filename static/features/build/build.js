@@ -3,6 +3,7 @@
 
 import { ask, board, page as untypedPage } from "../../page/page.js";
 import { reducedMotion } from "../course/stage-picture.js";
+import { sectionsOf } from "../editor/lines.js";
 import { RunPresenter } from "../lab/run-presenter.js";
 import { LabWorker } from "./lab-worker.js";
 import { LevelEditing } from "./level-editing.js";
@@ -34,6 +35,7 @@ export class Build extends RunPresenter {
 	/** counts the levels that were opened */ visits = 0;
 	#worker = new LabWorker();
 	/** counts the tests and plays that were started */ requests = 0;
+	#entering = false; // the tests were started by opening the level, and not by the visitor
 	#unfoldedEarlier = false; // the section of an earlier level is open in place of this level's
 
 	/**
@@ -51,7 +53,7 @@ export class Build extends RunPresenter {
 	}
 
 	/** stale reports whether the code has changed since the result. */
-	get stale() { return this.result.state !== "held" && this.testedCode !== this.editor.value; }
+	get stale() { return !["held", "loading"].includes(this.result.state) && this.testedCode !== this.editor.value; }
 
 	/** @returns {Level | undefined} */
 	get nextLevel() { return this.levels[this.levels.indexOf(this.level) + 1]; }
@@ -59,6 +61,14 @@ export class Build extends RunPresenter {
 	/** earlierLevel is the level to whose code the lab attributes the failure, if it is an earlier one. */
 	get earlierLevel() {
 		return this.result.state === "failed" ? findLevel(this.levels, this.result.earlierLevel ?? "") : undefined;
+	}
+
+	/** Whether the line of the wrong decision is in the section that is unfolded. */
+	get #blamesOpenSection() {
+		const steps = this.result.state === "failed" && this.result.verdict.story || [];
+		const line = steps.flatMap(step => step.lines ?? []).find(({ main }) => main)?.line ?? 0;
+		const section = sectionsOf(this.testedCode).find(s => s.level === (this.earlierLevel ?? this.level).number);
+		return !section || section.first <= line && line <= section.last;
 	}
 
 	/** openAddress opens the level, the link or the finished Raft that the address names. */
@@ -77,9 +87,7 @@ export class Build extends RunPresenter {
 		this.#unfoldedEarlier = false;
 		this.editing.open(this.watching ? this.level.solution : shared?.code);
 		if (problem) this.editing.say({ text: problem });
-		if (this.watching) this.#watch();
-		else if (visit === 1 && work.hungLastTime) this.#show({ state: "held" });
-		else this.runTests(shared?.seed);
+		this.editor.ready.then(() => visit === this.visits && this.#enter(shared?.seed));
 	}
 
 	/** go opens a level with its saved code, or WATCH. @param {string} id */
@@ -112,6 +120,8 @@ export class Build extends RunPresenter {
 	present() {
 		const { result } = this;
 		if (!("uri" in result) && this.staged) ask({ type: "hold" });
+		// Whoever enters a level must first see its section, and after a pass their own lines.
+		this.editor.pinned = result.state === "passed" || this.#entering && !this.#blamesOpenSection;
 		root.toggleAttribute("data-source", true);
 		return this.presentRun("uri" in result ? result : {});
 	}
@@ -140,10 +150,10 @@ export class Build extends RunPresenter {
 		this.editor.focus();
 	}
 
-	/** showEarlierCode opens the section of the level to which the bug belongs. */
-	showEarlierCode() {
+	/** showSection moves the cursor to the section of a level. @param {number} number */
+	showSection(number) {
 		this.showPane("code");
-		this.editor.focusLevel(this.earlierLevel?.number ?? null);
+		this.editor.focusLevel(number);
 		this.editor.focus();
 	}
 
@@ -171,6 +181,14 @@ export class Build extends RunPresenter {
 		return true;
 	}
 
+	/** enter starts what a level shows first. @param {string} [seed] */
+	#enter(seed) {
+		if (this.watching) return this.#watch();
+		if (this.visits === 1 && this.work.hungLastTime) return this.#show({ state: "held" });
+		this.runTests(seed);
+		this.#entering = this.editing.own !== null;
+	}
+
 	async #watch() {
 		this.#worker.cancel();
 		if (this.visits > 1) this.work.endRun();
@@ -184,6 +202,7 @@ export class Build extends RunPresenter {
 	/** begin discards the result, and returns the code to run. @param {Result} result */
 	#begin(result) {
 		this.requests++;
+		this.#entering = false;
 		this.result = result;
 		this.editor.showProblem(null);
 		this.showPane("result");

@@ -26,6 +26,7 @@ const fits = text => new TextEncoder().encode(text).length <= MAX_BYTES;
 
 export class CodeEditor extends RunView {
 	/** resolves when the text box is shown */ ready = Promise.resolve();
+	/** while set, the editor does not scroll to the lines of the run */ pinned = false;
 	/** @type {TextBox | null} */ #box = null;
 	/** @type {((box: TextBox) => void)[]} the calls that wait for the text box */ #waiting = [];
 	/** @type {Attention | null} */ #attention = null;
@@ -134,7 +135,7 @@ export class CodeEditor extends RunView {
 	}
 
 	revealCurrent() {
-		if (this.#attention?.editing || this.#attention?.reading || this.#currentLine === 0) return;
+		if (this.pinned || this.#attention?.editing || this.#attention?.reading || this.#currentLine === 0) return;
 		this.#scrollTo(this.#currentLine, "center");
 	}
 

@@ -104,7 +104,7 @@ export class LevelEditing {
 		if (!this.own) return;
 		this.own.edit(this.#editor.value);
 		const level = this.own.notReached;
-		if (level !== this.#notReached) {
+		if (!level || level !== this.#notReached) {
 			this.say(level && { text: `“${level.title}” has its own version of this code, so your change does not reach that level.` });
 		}
 		this.#notReached = level;

@@ -1,10 +1,10 @@
 // The level's hints, one at a time, and after them its solution.
 
 import { define, Panel } from "../../panels/panel.js";
-import { fill, html, icon, setText } from "../../text/html.js";
+import { fill, html, icon, setAttr, setText } from "../../text/html.js";
 import { colouredLines } from "../source/syntax.js";
-import { sectionOf } from "./sections.js";
 import { prose } from "./prose.js";
+import { sectionOf } from "./sections.js";
 
 /** @typedef {import("./build.js").Build} Build */
 
@@ -18,6 +18,7 @@ export class LevelHelp extends Panel {
 	/** the index of the hint; the solution follows the last one */ #index = 0;
 	/** @type {Build["level"] | null} */ #level = null;
 	#shown = "";
+	#requests = 0;
 
 	build() {
 		this.hidden = true;
@@ -52,8 +53,12 @@ export class LevelHelp extends Panel {
 	render(_, { lab: build }) {
 		const { level, editing } = build, index = level === this.#level ? this.#index : 0;
 		if (level !== this.#level) [this.#level, this.#index, this.hidden] = [level, 0, true];
+		// The solution covers the result of the tests.
+		if (build.requests !== this.#requests && index === level.hints.length) this.hidden = true;
+		this.#requests = build.requests;
 		if (this.hidden) return;
 		const hint = level.hints[index];
+		setAttr(this, "data-solution", !hint);
 		setText(this.find("h3"), hint ? `Hint ${index + 1} of ${level.hints.length}` : "Our solution");
 		setText(this.find(".next"), !hint ? "Use this solution" : level.hints[index + 1] ? "Next hint" : "Show the solution");
 		this.find(".next").hidden = !hint && !editing.own;

@@ -2,9 +2,8 @@
 // the result on narrow screens.
 
 import { LOOKS, mannered } from "../../addresses/uri.js";
-import { board, toast } from "../../page/page.js";
+import { find } from "../../page/page.js";
 import { define, Panel } from "../../panels/panel.js";
-import { summon } from "../../start/on-demand.js";
 import { section, source } from "../../text/format.js";
 import { fill, html, icon, setAttr } from "../../text/html.js";
 import { prose } from "./prose.js";
@@ -12,8 +11,6 @@ import { prose } from "./prose.js";
 /** @typedef {import("./build.js").Build} Build */
 
 const root = document.documentElement;
-
-const API = html`<button type="button" class="api" aria-controls="api-reference">API reference</button>`;
 
 /** @param {Build} build */
 function taskMarkup({ level, watching, editing }) {
@@ -25,7 +22,9 @@ function taskMarkup({ level, watching, editing }) {
 	return html`<h2 id="task-title" tabindex="-1">${level.title}</h2><p>${prose(level.task)}</p>
 		<p class="links"><a href="${course}" target="_blank" rel="noopener">In the course</a>
 			<a href="${source(level.paperSection)}" target="_blank" rel="noopener noreferrer">Paper ${section(level.paperSection)}</a>
-			${API} ${editing.own && html`<button type="button" data-edit="askToRestart">Start over</button>`}</p>`;
+			<button type="button" class="api">API reference</button>
+			${editing.own && level.section && html`<button type="button" class="section" data-number="${level.number}">Where to write</button>`}
+			${editing.own && html`<button type="button" data-edit="askToRestart">Start over</button>`}</p>`;
 }
 
 /** @param {import("./level-editing.js").Notice} notice */
@@ -45,8 +44,9 @@ class LevelTask extends Panel {
 				<button type="button" value="result">Result</button><button type="button" value="code">Code</button></div>`);
 		this.listen("click", "[data-edit]", (/** @type {HTMLElement} */ b) => this.intent("lab", { act: "edit", of: b.dataset.edit }));
 		this.listen("click", "[value]", (/** @type {HTMLButtonElement} */ b) => this.intent("lab", { act: "showPane", of: b.value }));
-		this.listen("click", ".api", (/** @type {HTMLElement} */ button) => summon("build/api-reference", document.body, board)
-			.then(reference => reference.toggle(button), error => toast.say(error.message)));
+		this.listen("click", ".section", (/** @type {HTMLElement} */ b) =>
+			this.intent("lab", { act: "showSection", of: Number(b.dataset.number) }));
+		this.listen("click", ".api", (/** @type {HTMLElement} */ button) => find("api-reference").toggle(button));
 		this.addEventListener("keydown", e => e.stopPropagation());
 	}
 

@@ -19,7 +19,7 @@ const levelLink = level => html`<a href="${addressOf(level.id)}" data-level="${l
 function failureText({ earlierLevel, editing }, { verdict }) {
 	const blame = earlierLevel && html`<p class="blame"><b>${editing.own
 		? `This bug is in your code of level ${earlierLevel.number}.` : `This bug is in the code of level ${earlierLevel.number}.`}</b>
-		<button type="button" data-act="showEarlierCode">Show that code</button></p>`;
+		<button type="button" data-act="showSection" data-of="${earlierLevel.number}">Show that code</button></p>`;
 	return { title: verdict.title, markup: html`${blame}${verdictMarkup(verdict)}` };
 }
 
