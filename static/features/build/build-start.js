@@ -4,36 +4,36 @@
 import { board, find, page as untypedPage } from "../../page/page.js";
 import { fetched } from "../../start/on-demand.js";
 import { api } from "../../start/ready.js";
-import { element, html } from "../../text/html.js";
+import { fill, html } from "../../text/html.js";
 import { LabSource } from "../lab/lab-source.js";
 import { Build } from "./build.js";
 import { findLevel, levelName, loadLevels } from "./levels.js";
 
 const page = /** @type {any} */ (untypedPage);
 
-/** The panels of the column beside the stage, from the top. */
-const WORKBENCH = ["level-task", "code-editor", "run-output", "level-help", "run-bar"];
+const PANELS = ["build-header", "level-task", "code-editor", "run-output", "level-help", "run-bar", "work-menu",
+	"result-card", "api-reference", "explore-bar"];
 
 /** start shows the level's task and code, and starts its tests. The stage and the lab load meanwhile. */
 export async function start() {
-	const tags = ["build-header", "result-card", "api-reference", "work-menu", "explore-bar", ...WORKBENCH];
 	const [levels] = await Promise.all([loadLevels(), fetched("lab/verdict-card"), fetched("lab/story-diagram"),
-		...tags.map(tag => fetched(`build/${tag}`))]);
-	const workbench = /** @type {HTMLElement} */ (element(html`<div class="workbench"></div>`));
-	const panels = tags.map(tag => /** @type {any} */ (document.createElement(tag)));
-	const [header, card, reference, workMenu, exploreBar, ...column] = panels;
-	workbench.append(...column);
-	document.body.prepend(header, workbench, card, reference);
-	find("run-bar .status").before(workMenu);
-	find("page-header .end").prepend(exploreBar);
+		...PANELS.map(tag => fetched(`build/${tag}`))]);
+	const template = document.createElement("template");
+	fill(template, html`<build-header></build-header>
+		<div class="workbench"><level-task></level-task>
+			<div class="code"><code-editor></code-editor><run-output></run-output><level-help></level-help></div>
+			<run-bar></run-bar></div>
+		<result-card></result-card><api-reference></api-reference>`);
+	document.body.prepend(template.content);
+	find("page-header .end").prepend(document.createElement("explore-bar"));
 
-	const editor = find("code-editor");
+	const editor = find("code-editor"), workMenu = find("work-menu");
 	const build = page.lab = page.calm = new Build(levels, editor, workMenu);
 	build.source = new LabSource(editor);
 	attachWorkMenu(build, workMenu);
 	listen(build);
 	await build.openAddress();
-	for (const panel of panels) board.add(panel);
+	for (const tag of PANELS) board.add(find(tag));
 }
 
 /** @param {Build} build @param {any} workMenu */

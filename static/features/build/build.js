@@ -85,6 +85,9 @@ export class Build extends RunPresenter {
 		history.replaceState(history.state, "", addressOf(this.watching ? WATCH : this.level.id) + location.hash);
 		if (!this.watching && !shared) work.lastLevel = this.level.id;
 		this.#unfoldedEarlier = false;
+		root.toggleAttribute("data-watching", this.watching);
+		this.showPane("result");
+		root.toggleAttribute("data-source", true);
 		this.editing.open(this.watching ? this.level.solution : shared?.code);
 		if (problem) this.editing.say({ text: problem });
 		this.editor.ready.then(() => visit === this.visits && this.#enter(shared?.seed));

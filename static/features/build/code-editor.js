@@ -26,7 +26,7 @@ const fits = text => new TextEncoder().encode(text).length <= MAX_BYTES;
 
 export class CodeEditor extends RunView {
 	/** resolves when the text box is shown */ ready = Promise.resolve();
-	/** while set, the editor does not scroll to the lines of the run */ pinned = false;
+	/** while set, the editor neither scrolls to the lines of the run nor unfolds them */ pinned = false;
 	/** @type {TextBox | null} */ #box = null;
 	/** @type {((box: TextBox) => void)[]} the calls that wait for the text box */ #waiting = [];
 	/** @type {Attention | null} */ #attention = null;
@@ -191,7 +191,7 @@ export class CodeEditor extends RunView {
 		const problem = this.#problem && problemNote(this.#problem.problem, this.#problem.text, this.#text);
 		this.#currentLine = marks.find(mark => "aria-current" in mark.attributes)?.line ?? 0;
 		setAttr(this, "data-edited", moment !== null && normalized(moment.text) !== this.#text);
-		this.#box?.annotate({ marks, problem, steady: Boolean(this.#attention?.editing),
+		this.#box?.annotate({ marks, problem, steady: this.pinned || Boolean(this.#attention?.editing),
 			label: spoken.text("Code"), hint: spoken.text(KEYS) });
 		return problem;
 	}

@@ -62,7 +62,6 @@ class LevelTask extends Panel {
 		}
 		this.#shown = state;
 		if (notice !== this.#notice) this.#showNotice(notice);
-		setAttr(root, "data-watching", watching);
 		for (const button of this.querySelectorAll("[value]")) {
 			setAttr(button, "aria-pressed", String(button.getAttribute("value") === root.dataset.pane));
 		}

@@ -56,8 +56,7 @@ export function resultText(build) {
 	const { result } = build;
 	switch (result.state) {
 	case "loading":
-		return titled("Loading the lab", html`<progress aria-labelledby="lab-title"></progress>
-			<p>The lab runs in your browser. The code is sent nowhere.</p>`);
+		return titled("Loading the lab", html`<p>The lab runs in your browser. The code is sent nowhere.</p>`);
 	case "running":
 		return titled("Running the tests", html`<progress aria-labelledby="lab-title"></progress><p class="count"></p>`);
 	case "held":

@@ -20,6 +20,7 @@ class RunBar extends Panel {
 		fill(this, html`<button type="button" class="button filled run" title="Run the tests (Ctrl+Enter)"
 				aria-keyshortcuts="Control+Enter Meta+Enter">Run the tests</button>
 			<button type="button" class="button hint" aria-controls="level-help">Hint</button>
+			<work-menu></work-menu>
 			<p class="status"><b class="passed"></b> <b class="other"></b></p>`);
 		this.listen("click", ".run", () => this.intent("lab", { act: "runTests" }));
 		this.listen("click", ".hint", () => this.#help.toggle());
