@@ -93,6 +93,30 @@ func (b *browser) kept() string {
 		.filter(build => build !== "page").join(" "))`)
 }
 
+// keptLabFiles returns the cached files of a build that only /?build needs.
+func (b *browser) keptLabFiles(build string) string {
+	b.t.Helper()
+	return eval[string](b, `caches.keys().then(keys => caches.open(keys.find(k => k.endsWith(%q))))
+		.then(cache => cache.keys()).then(all => all.map(request => request.url)
+		.filter(url => /features\/(build|editor)\/|dist\/(lab-|quickjs-|codemirror-|levels)|reset/.test(url))
+		.join(" "))`, build)
+}
+
+// keepsWholeLab reports whether the cache has the last of the lab's files, which are cached in
+// alphabetical order.
+func (b *browser) keepsWholeLab(build string) bool {
+	b.t.Helper()
+	return strings.Contains(b.keptLabFiles(build), "styles/reset.css")
+}
+
+// awaitShrunkFailure waits until /?build has tested the level's starter.
+func (b *browser) awaitShrunkFailure(what string) {
+	b.t.Helper()
+	eval[any](b, `import("./" + document.documentElement.dataset.site + "/page/page.js")
+		.then(module => void (window.app = module.page))`)
+	b.eventually(what, func() bool { return eval[bool](b, `app.lab?.result.shrunk === true`) })
+}
+
 // TestTheSiteWorksBelowAnyFolderAndWithoutANetwork visits the page on a host that knows nothing of
 // it, takes the network away, and publishes another build.
 func TestTheSiteWorksBelowAnyFolderAndWithoutANetwork(t *testing.T) {
@@ -105,6 +129,12 @@ func TestTheSiteWorksBelowAnyFolderAndWithoutANetwork(t *testing.T) {
 	b.eventually("the build is kept", func() bool {
 		return b.kept() == first && eval[bool](b, `navigator.serviceWorker.controller !== null`)
 	})
+	if kept := b.keptLabFiles(first); kept != "" {
+		t.Errorf("the visitor has not opened /?build, but the browser keeps %s", kept)
+	}
+	b.run(chromedp.Navigate(h.url("?build")))
+	b.awaitShrunkFailure("the first level is tested")
+	b.eventually("the lab is kept", func() bool { return b.keepsWholeLab(first) })
 	if path := h.missing.Load(); path != nil {
 		t.Errorf("the site asked for %s, which it does not have", path)
 	}
@@ -112,6 +142,9 @@ func TestTheSiteWorksBelowAnyFolderAndWithoutANetwork(t *testing.T) {
 
 	h.stop()
 	b.run(chromedp.Reload())
+	b.awaitShrunkFailure("the first level is tested without a network")
+	b.quiet()
+	b.run(chromedp.Navigate(h.url("?nodes=5&seed=7")))
 	eval[any](b, `raftarium.ready.then(() => 1)`)
 	b.until("a leader leads without a network", hasLeader)
 	b.run(chromedp.Navigate(h.url("?scenario=figure8-bug")))
@@ -195,6 +228,9 @@ func anotherBuild(t *testing.T, b *browser, h *host, first string) {
 	b.run(chromedp.Reload())
 	eval[any](b, `raftarium.ready.then(() => 1)`)
 	second := b.buildShown()
+	if !b.keepsWholeLab(second) {
+		t.Errorf("of the new build's lab, the browser keeps only %s", b.keptLabFiles(second))
+	}
 	if second == first || second == "" {
 		t.Errorf("the second load shows the build %q again", second)
 	}
