@@ -3,6 +3,7 @@ package e2e
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -50,15 +51,16 @@ func BenchmarkBuild(b *testing.B) {
 	b.ReportMetric(0, "ns/op")
 }
 
-// BenchmarkBuildMemory measures the memory of the page's process while a starter is tested again and
+// BenchmarkBuildMemory measures the memory of the page's process while code that throws is tested again and
 // again, and each failing run is put on the stage.
 func BenchmarkBuildMemory(b *testing.B) {
 	a := start(b, "--nodes", "1")
-	level, _ := levels.Find("grant-votes")
+	level := levels.Final()
+	code := strings.Replace(level.Solution(), "onElectionTimeout() {", "onElectionTimeout() { null.x;", 1)
 	for range b.N {
 		tab := openLab(b, a)
 		for tests := 1; tests <= 120; tests++ {
-			eval[any](tab, `ask({type: "open", uri: %q})`, tab.testCode(level, level.Starter()).URI)
+			eval[any](tab, `ask({type: "open", uri: %q})`, tab.testCode(level, code).URI)
 			if tests%40 == 0 {
 				b.ReportMetric(memory(b), fmt.Sprintf("MB-after-%03d-tests", tests))
 			}
