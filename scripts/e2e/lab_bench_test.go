@@ -10,42 +10,48 @@ import (
 	"github.com/raftarium/raftarium/internal/lab/levels"
 )
 
-// BenchmarkBuild measures the waits of "Build your own Raft" in real time, from the call of
-// LabWorker.test to its updates. It tests each level's starter and then its solution, as a visitor
-// would, in a browser with an empty profile. The first test includes the download from loopback.
+// BenchmarkBuild measures the waits of "Build your own Raft", from the call of LabWorker.test to its
+// updates. It tests each level's starter and then its solution, as a visitor would, in a browser with
+// an empty profile. The first test includes the start of the worker. Each wait is also reported as the
+// CPU time of the page's process, which depends less on the machine's load.
 func BenchmarkBuild(b *testing.B) {
 	a := start(b, "--nodes", "1")
 	for range b.N {
 		tab := openLab(b, a)
-		var failures, stories, passes []float64
-		for _, level := range levels.All() {
-			shrunk := tab.testCode(level, level.Starter())
-			failure := eval[float64](tab, `updates.find(u => u.state === "failed")?.millis`)
-			passed := tab.testCode(level, level.Solution())
-			if shrunk.State != "failed" || passed.State != "passed" {
-				b.Fatalf("%s: the starter gives %+v, and the solution %+v", level.ID, shrunk, passed)
+		waits := map[string][]float64{}
+		var cpuAtStart time.Duration
+		begin := func(level levels.Level, code string) {
+			fmt.Printf("\n%-14s", level.ID)
+			cpuAtStart = pageCPU()
+			tab.runNow(`window.ended = runTest(` + testRequest(level, code) + `); 1`)
+		}
+		await := func(wait, promise, state string) {
+			u := eval[labUpdate](tab, "%s", promise)
+			cpu := float64((pageCPU() - cpuAtStart).Milliseconds())
+			if u.State != state {
+				b.Fatalf("want the state %s, got %+v", state, u)
 			}
-			fmt.Printf("%-14s failure %5.0f ms, shrunk %5.0f ms, pass of %3d runs %5.0f ms\n",
-				level.ID, failure, shrunk.Millis, passed.Runs, passed.Millis)
-			failures, stories = append(failures, failure), append(stories, shrunk.Millis)
-			passes = append(passes, passed.Millis)
+			fmt.Printf("  %s %.0f ms (CPU %.0f ms)", wait, u.Millis, cpu)
+			waits[wait], waits[wait+"-cpu"] = append(waits[wait], u.Millis), append(waits[wait+"-cpu"], cpu)
 		}
-		for name, millis := range map[string][]float64{"failure": failures, "shrunk": stories,
-			"pass": passes} {
-			b.ReportMetric(median(millis), name+"-median-ms")
-			b.ReportMetric(slices.Max(millis), name+"-max-ms")
+		for _, level := range levels.All() {
+			begin(level, level.Starter())
+			await("failure", "firstResult", "failed")
+			await("shrunk", "ended", "failed")
+			begin(level, level.Solution())
+			await("pass", "ended", "passed")
 		}
-		eval[any](tab, `window.longestTask = 0; new PerformanceObserver(list => {
+		tab.runNow(`window.longestTask = 0; new PerformanceObserver(list => {
 			longestTask = Math.max(longestTask, ...list.getEntries().map(e => e.duration));
 		}).observe({ type: "longtask" })`)
-		before := pageCPU()
-		final := tab.testCode(levels.Final(), levels.Final().Solution())
-		if final.State != "passed" {
-			b.Fatalf("the last test gives %+v", final)
+		begin(levels.Final(), levels.Final().Solution())
+		await("last-test", "ended", "passed")
+		fmt.Println()
+		for wait, millis := range waits {
+			b.ReportMetric(median(millis), wait+"-median-ms")
+			b.ReportMetric(slices.Max(millis), wait+"-max-ms")
 		}
-		b.ReportMetric(final.Millis, "last-test-ms")
-		b.ReportMetric(float64((pageCPU() - before).Milliseconds()), "last-test-cpu-ms")
-		b.ReportMetric(eval[float64](tab, `longestTask`), "last-test-longest-task-ms")
+		b.ReportMetric(eval[float64](tab, `longestTask`), "longest-main-thread-task-ms")
 		tab.close()
 	}
 	b.ReportMetric(0, "ns/op")

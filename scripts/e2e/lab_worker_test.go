@@ -16,18 +16,20 @@ import (
 )
 
 // labHelpers defines the global lab, and runTest, which resolves to the last update of a test. The
-// global updates has all of them, each with the milliseconds since the start.
+// global updates has all of them, each with the milliseconds since the start, and firstResult resolves
+// to the first that is not about progress.
 const labHelpers = `(async () => {
 	const { LabWorker } = await import("./features/build/lab-worker.js");
 	window.ask = (await import("./page/page.js")).ask;
 	window.lab = new LabWorker();
 	window.runTest = what => new Promise(done => {
 		const all = window.updates = [], start = performance.now();
-		lab.test(what, update => {
+		window.firstResult = new Promise(first => lab.test(what, update => {
 			all.push({ ...update, millis: performance.now() - start });
-			const more = ["loading", "running"].includes(update.state) || update.state === "failed" && !update.shrunk;
-			if (!more) done(all.at(-1));
-		});
+			if (["loading", "running"].includes(update.state)) return;
+			first(all.at(-1));
+			if (update.state !== "failed" || update.shrunk) done(all.at(-1));
+		}));
 	});
 	return raftarium.ready.then(() => 1);
 })()`
