@@ -28,7 +28,16 @@ func (l *Lab) findFields(ctx context.Context) error {
 	}
 	defer c.session.Close()
 	c.observe = evidence.Observe
-	t := &trial{driver: l.newDriver(ctx, c, &r)}
+	trialCtx, stop := context.WithCancel(ctx)
+	defer stop()
+	c.endStep = func(now raft.Time) {
+		// Recording a stalled trial run to its end is slow and confirms little. With handlers, the
+		// variables can be found by their names instead.
+		if l.hasHandlers() && !c.session.Applies && now > 4*l.Timeout {
+			stop()
+		}
+	}
+	t := &trial{driver: l.newDriver(trialCtx, c, &r)}
 	t.onlyCrashes = true
 	t.play()
 	if l.Fields = evidence.Confirm(t.written); l.hasHandlers() {
