@@ -8,6 +8,8 @@ import (
 func TestRead(t *testing.T) {
 	for _, c := range []struct{ uri, want, token string }{
 		{"sim:?nodes=3", "sim:?nodes=3", ""},
+		{"build:?id=1f", "build:?id=1f", ""},
+		{"build:8080", "ws://build:8080", ""},
 		{"ws://127.0.0.1:7000", "ws://127.0.0.1:7000", ""},
 		{" wss://a.example/v1/watch ", "wss://a.example/v1/watch", ""},
 		{"localhost:7000", "ws://localhost:7000", ""},

@@ -110,7 +110,7 @@ export class LabThread {
 			this.ready = true;
 			for (const request of this.#early.splice(0)) this.send(request);
 			this.#stage?.open();
-			cacheForOffline();
+			cacheForOffline().catch(reason => console.info("raftarium: the lab is not cached:", reason.message));
 		} else if (type === "heartbeat") {
 			this.runningJob = id;
 			this.#watchdog.start();
@@ -127,8 +127,6 @@ export class LabThread {
 }
 
 /** cacheForOffline makes the static site's service worker cache the lab. */
-function cacheForOffline() {
-	if (!document.documentElement.dataset.site) return;
-	fetched("offline/offline", false).then(offline => offline.keepLab())
-		.catch(error => console.info("raftarium: the lab is not cached:", error.message));
+async function cacheForOffline() {
+	if (document.documentElement.dataset.site) await (await fetched("offline/offline", false)).keepLab();
 }
