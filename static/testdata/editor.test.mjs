@@ -5,7 +5,7 @@ import { readFileSync } from "node:fs";
 import test from "node:test";
 import * as names from "./features/editor/api-names.js";
 import { History } from "./features/editor/history.js";
-import { lineMap, sectionsOf } from "./features/editor/lines.js";
+import { lineMap, missingIndent, sectionsOf } from "./features/editor/lines.js";
 import { suggestionsAt } from "./features/editor/suggestions.js";
 
 /** Returns the names that are offered at the "|" in the body of a class. */
@@ -61,6 +61,13 @@ test("a line keeps its mark only if it is unchanged", () => {
 	assert.deepEqual(moved("\uFEFFa\r\nb\r\nc", "a\nb\nc"), [1, 2, 3, 0]);
 	assert.deepEqual(moved("a\nb\nc", "a\nx\ny\nc"), [1, 0, 4, 0]);
 	assert.deepEqual(moved("a\nb\nc", "b\nc"), [0, 1, 2, 0]);
+});
+
+test("only the first character on an empty line is indented", () => {
+	assert.equal(missingIndent("  f() {\n\n\n  }", 9, "t"), "    ");
+	assert.equal(missingIndent("  f();\n\n", 7, "t"), "  ");
+	assert.equal(missingIndent("  f();\n\n", 7, " "), "");
+	assert.equal(missingIndent("  f();\n}\n", 7, "t"), "");
 });
 
 test("adjacent edits of one kind are undone together", () => {

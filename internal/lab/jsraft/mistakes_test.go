@@ -35,6 +35,8 @@ func TestSyntaxErrors(t *testing.T) {
 		{"win\n    }", "win\n", "if (voteGranted) {", "The `{` in this line is never closed"},
 		{"return true;\n  }", "return true;", "storeEntries({", "never closed. Add the missing `}`"},
 		{"this.commitUpTo(index);\n  }\n}", "this.commitUpTo(index);\n  }", "class Raft", "never"},
+		{"    this.commitUpTo(index);\n  }\n}", "this.commitUpTo(index));\n  }\n}",
+			"this.commitUpTo(index));", "closes nothing"},
 		{"if (voteGranted) {", "if (voteGranted)", "    }\n    this.persist();\n    return { term",
 			"which looks too early"},
 		{"this.votes.add(from);", "this.votes.add(from;", "", "The `(` in this line is never"},

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/tdewolff/parse/v2/js"
@@ -117,7 +118,8 @@ func (c *code) checkBrackets(errorLine int) *SourceError {
 		case closers[t.Text] != "":
 			open = append(open, bracket{i, indent})
 		case !isCloser:
-		case opener == "{" && t.Text != "}" && unclosed < 0:
+		case opener == "{" && t.Text != "}" && (unclosed < 0 || !slices.ContainsFunc(open,
+			func(b bracket) bool { return closers[c.token(b.token).Text] == t.Text })):
 			return c.errorAt(i, extraBracket.format(codeOf(t.Text)))
 		case t.Text != closers[opener]:
 			return c.unclosedError(top.token)

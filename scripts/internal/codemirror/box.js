@@ -27,6 +27,15 @@ const highlighting = HighlightStyle.define([
 	{ tag: tags.comment, class: "comment" },
 ]);
 
+/** indentEmptyLines indents an empty line when the visitor starts to type on it. @param {Host} host */
+const indentEmptyLines = host => EditorView.inputHandler.of((view, from, to, typed) => {
+	const indent = !view.compositionStarted && host.missingIndent(view.state.doc.toString(), from, typed);
+	if (!indent) return false;
+	const insert = indent + typed;
+	view.dispatch({ changes: { from, to, insert }, selection: { anchor: from + insert.length }, userEvent: "input.type" });
+	return true;
+});
+
 /** @implements {TextBox} */
 export class CodeMirrorBox {
 	#view;
@@ -141,6 +150,7 @@ export class CodeMirrorBox {
 			javascriptLanguage, syntaxHighlighting(highlighting), highlightSpecialChars(),
 			lineNumbers(), EditorView.lineWrapping, EditorState.tabSize.of(2),
 			history(), bracketMatching(), closeBrackets(), indentOnInput(),
+			indentEmptyLines(host),
 			completion(host), notes, folds(host),
 			EditorView.scrollHandler.of((_, { head }, { y }) => y === "center" && this.#scroll(head)),
 			tooltips({ tooltipSpace: view => view.dom.getBoundingClientRect() }),

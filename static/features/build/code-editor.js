@@ -7,10 +7,11 @@
 import { define } from "../../panels/panel.js";
 import { fill, html, icon, setAttr, setText, spoken } from "../../text/html.js";
 import { Attention } from "../editor/attention.js";
-import { normalized, sectionsOf } from "../editor/lines.js";
+import { missingIndent, normalized, sectionsOf } from "../editor/lines.js";
 import { markNotes, problemNote } from "../editor/notes.js";
 import { suggestionsAt } from "../editor/suggestions.js";
 import { createTextBox } from "../editor/text-box.js";
+import { labText } from "../lab/lab-text.js";
 import { CONTROLS, FOOTER, RunView } from "../source/run-view.js";
 
 /** @typedef {import("../editor/notes.js").Problem} Problem */
@@ -78,6 +79,7 @@ export class CodeEditor extends RunView {
 	reset(text) {
 		if (!this.#set(normalized(text), "reset")) return false;
 		this.#moment = null;
+		this.#attention?.release();
 		this.showProblem(null);
 		return true;
 	}
@@ -95,10 +97,11 @@ export class CodeEditor extends RunView {
 
 	/**
 	 * focusLevel scrolls to a level's section, puts the cursor there and folds the other sections.
-	 * If the level is null or has no section, nothing is folded.
+	 * If the level is null or has no section, nothing is folded. It does nothing while the visitor types.
 	 * @param {number | null} level
 	 */
 	focusLevel(level) {
+		if (this.#attention?.editing) return;
 		const section = sectionsOf(this.#text).find(s => s.level === level);
 		this.#withBox(box => {
 			if (section) box.moveCursor(section.first);
@@ -111,7 +114,7 @@ export class CodeEditor extends RunView {
 	showProblem(problem) {
 		this.#problem = problem && { problem, text: this.#text };
 		fill(this.find(".spoken-problem"),
-			problem ? html`${problem.line ? html`<span>Line ${problem.line}</span>: ` : ""}<span>${problem.text}</span>` : html``);
+			problem ? html`${problem.line ? html`<span>Line ${problem.line}</span>: ` : ""}${labText(problem.text)}` : html``);
 		const line = this.#annotate()?.line;
 		if (line && !this.#attention?.editing) this.#scrollTo(line, "center");
 	}
@@ -152,6 +155,7 @@ export class CodeEditor extends RunView {
 			},
 			sectionsOf,
 			suggestionsAt,
+			missingIndent,
 			translate: english => spoken.text(english),
 		});
 		this.#box = box;

@@ -20,6 +20,8 @@ export class Attention {
 		box.addEventListener("focusout", () => {
 			if (document.hasFocus()) this.#editing = this.#tabIndents = false; // not for another window
 		});
+		// On a phone, tapping a button does not take the focus from the text.
+		document.addEventListener("pointerdown", e => e.composedPath().includes(box) || this.release(), true);
 		for (const kind of ["wheel", "touchmove"]) {
 			box.addEventListener(kind, () => { this.#scrolledAt = performance.now(); }, { passive: true });
 		}
@@ -31,6 +33,9 @@ export class Attention {
 	/** reading is whether the visitor has just scrolled the text. */
 	get reading() { return performance.now() - this.#scrolledAt < READING_MILLISECONDS; }
 
+	/** release notes that the visitor has stopped typing. */
+	release() { this.#editing = false; }
+
 	/**
 	 * Tab indents only once the visitor works in the text, and no longer after Escape. Otherwise the
 	 * text box does not receive it, so that it moves the focus and the editor is no keyboard trap.
@@ -40,7 +45,7 @@ export class Attention {
 		if (e.key === "Enter" && (e.ctrlKey || e.metaKey)) {
 			e.preventDefault();
 			e.stopPropagation();
-			this.#editing = false;
+			this.release();
 			if (!e.repeat) run();
 		} else if (e.key === "Tab" && !this.#tabIndents) {
 			e.stopPropagation();

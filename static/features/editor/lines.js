@@ -50,3 +50,23 @@ export function lineMap(earlier, current) {
 		return line > before.length - tail ? line + after.length - before.length : 0;
 	};
 }
+
+/** INDENT is one step of indentation. */
+export const INDENT = "  ";
+
+/** startOfLine returns the start of the line that contains a position. @param {string} text @param {number} at */
+export const startOfLine = (text, at) => text.slice(0, at).lastIndexOf("\n") + 1;
+
+/** indentAfter returns the indentation of the line that follows another. @param {string} line */
+export const indentAfter = line => /^\s*/.exec(line)?.[0] + (/[{[(]\s*$/.test(line) ? INDENT : "");
+
+/**
+ * missingIndent returns the indentation to insert before a character that starts a word on an empty
+ * line. For any other input it returns "".
+ * @param {string} text @param {number} at @param {string} typed
+ */
+export function missingIndent(text, at, typed) {
+	if (!/^[\w$]$/.test(typed) || text[at - 1] !== "\n" || text[at] !== "\n") return "";
+	const above = text.slice(0, at).trimEnd();
+	return indentAfter(above.slice(startOfLine(above, above.length)));
+}

@@ -2,6 +2,7 @@
 // moves with its line when the visitor edits other lines, and disappears when its own line changes.
 
 import { element, html } from "../../text/html.js";
+import { labText } from "../lab/lab-text.js";
 import { inputsOf } from "../source/effects.js";
 import { marksOf } from "../source/marks.js";
 import { lineMap } from "./lines.js";
@@ -36,5 +37,6 @@ export function markNotes({ execution, index, wrong, nameOf, text: runText }, te
 export function problemNote({ line = 0, column = 0, text: message }, problemText, text) {
 	const now = lineMap(problemText, text)(Math.min(Math.max(line, 1), problemText.split("\n").length));
 	if (now === 0) return null;
-	return { line: now, column, attributes: { "data-problem": "" }, ...content(html`<p class="problem">${message}</p>`) };
+	const markup = html`<p class="problem">${labText(message)}</p>`;
+	return { line: now, column, attributes: { "data-problem": "" }, ...content(markup) };
 }

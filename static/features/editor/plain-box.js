@@ -6,12 +6,11 @@ import { fill, html, setAttr } from "../../text/html.js";
 import { centerRow } from "../source/listing.js";
 import { colouredLines } from "../source/syntax.js";
 import { History } from "./history.js";
-import { commonEnds } from "./lines.js";
+import { commonEnds, INDENT, indentAfter, missingIndent, startOfLine } from "./lines.js";
 
 /** @typedef {import("./history.js").Snapshot} Snapshot */
 /** @typedef {import("./text-box.js").TextBox} TextBox */
 
-const INDENT = "  ";
 const MERGED_INPUTS = ["insertText", "insertCompositionText", "deleteContentBackward", "deleteContentForward"];
 const MIN_LINES_ABOVE_PROBLEM = 4; // the space that the message needs above its line
 
@@ -163,10 +162,13 @@ export class PlainBox {
 	#beforeInput(e) {
 		const { text, start, end } = this.#before = this.#snapshot();
 		const lineStart = startOfLine(text, start), typed = text.slice(lineStart, start);
+		const indent = e.inputType === "insertText" && missingIndent(text, start, e.data ?? "");
 		if (e.inputType === "historyUndo" || e.inputType === "historyRedo") {
 			this.step(e.inputType === "historyUndo" ? "undo" : "redo");
 		} else if (e.inputType === "insertLineBreak") {
-			this.#edit("\n" + /^\s*/.exec(typed)?.[0] + (/[{[(]\s*$/.test(typed) ? INDENT : ""), start, end);
+			this.#edit("\n" + indentAfter(typed), start, end);
+		} else if (indent) {
+			this.#edit(indent + e.data, start, end);
 		} else if (e.inputType === "insertText" && e.data === "}" && /^ {2,}$/.test(typed)) {
 			this.#edit("}", start - INDENT.length, end);
 		} else {
@@ -205,6 +207,3 @@ export class PlainBox {
 		this.#commit("");
 	}
 }
-
-/** @param {string} text @param {number} at */
-const startOfLine = (text, at) => text.slice(0, at).lastIndexOf("\n") + 1;

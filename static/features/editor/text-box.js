@@ -32,6 +32,7 @@ import { PlainBox } from "./plain-box.js";
  * @property {() => void} changed is called after the visitor has changed the text
  * @property {(text: string) => Section[]} sectionsOf
  * @property {typeof import("./suggestions.js").suggestionsAt} suggestionsAt
+ * @property {typeof import("./lines.js").missingIndent} missingIndent
  * @property {(english: string) => string} translate
  */
 
