@@ -8,6 +8,8 @@ import (
 // Stage returns a sentence that describes which parts of Raft the program implements so far.
 func (l *Lab) Stage() string {
 	switch {
+	case l.hasScripts():
+		return "It is judged only on this level and the earlier ones."
 	case !l.Replicates:
 		return "It replicates no entries yet, so it is judged on elections only."
 	case l.noRestarts != "":
@@ -28,6 +30,9 @@ func (l *Lab) Stage() string {
 
 // NotChecked lists the properties that a search cannot check for this program, with the reasons.
 func (l *Lab) NotChecked() []string {
+	if l.hasScripts() {
+		return []string{"the faults and rules of later levels and of the last test"}
+	}
 	var list []string
 	add := func(missing bool, text string) {
 		if missing {

@@ -176,7 +176,11 @@ const clientDelay = 9 * raft.Millisecond
 
 // writeN sends n writes to a server, waits until they have arrived, and returns the last value.
 func (d *driver) writeN(at raft.NodeID, n int) (last int64) {
-	for i := 0; i < n && len(d.written) < maxWrites && (d.Replicates || d.onlyCrashes); i++ {
+	writes := d.Replicates || d.onlyCrashes
+	if d.exercise != nil {
+		writes = d.exercise.Replicates
+	}
+	for i := 0; i < n && len(d.written) < maxWrites && writes; i++ {
 		last = d.write(at)
 		d.wait(raft.Millisecond)
 	}
@@ -325,7 +329,8 @@ func (d *driver) awaitRecovery() {
 		if d.leader() == 0 && d.seesElections() {
 			d.awaitLeader(0)
 		}
-		if at := d.leader(); d.Replicates && !j.Commits() {
+		if at := d.leader(); d.Replicates && !j.Commits() &&
+			(d.exercise == nil || !j.AwaitsOnlyWrite()) {
 			if at == 0 {
 				at = d.randomServer()
 			}

@@ -33,9 +33,13 @@ type Exercise struct {
 	Pending func(*judge.Rule) bool
 }
 
-// maxAttempts limits the runs for one seed of an exercise. The scripts avoid the pending rules, so
-// a program that breaks one in so many runs is reported all the same.
-const maxAttempts = 16
+// maxAttempts limits the runs for one seed of an exercise. If all of them break a pending rule, the
+// last one counts as far as it got.
+const maxAttempts = 4
+
+// exerciseShrinkBudget replaces shrinkBudget. The runs of an exercise are short already, and a step
+// takes several times as long in a browser.
+const exerciseShrinkBudget = 40_000
 
 // The errors for a program that lacks the feature which an exercise is about.
 var (
@@ -52,6 +56,7 @@ func (l *Lab) require(trial *trial) error {
 		return nil
 	}
 	l.Replicates, l.Persists = e.Replicates, e.Persists
+	l.shrinkBudget = exerciseShrinkBudget
 	seen := &trial.session.Observed
 	switch {
 	case e.Reads && !l.Program.Info().Reads:
@@ -101,8 +106,9 @@ func (l *Lab) tryScript(ctx context.Context, seed uint64) (o *Outcome, err error
 			run.snapshotEvery = 3 + int(seed%4)
 		}
 		if o, err = l.try(ctx, seed, run, []trap{t}); err != nil || !l.isPending(o.Finding) {
-			break
+			return o, err
 		}
 	}
-	return o, err
+	o.Finding = nil
+	return o, nil
 }

@@ -42,7 +42,8 @@ func longConflict(d *driver, old raft.NodeID) {
 }
 
 // previousConflict elects a leader whose log is as long as that of a deposed leader, but ends with
-// an entry of another term. The first append between them has no entries, or else a new one.
+// an entry of another term. The first append between them has a new entry if there are three
+// servers, and none otherwise.
 func previousConflict(d *driver, old raft.NodeID) {
 	leader := abandon(d, old, 1)
 	if leader == 0 {
@@ -53,7 +54,7 @@ func previousConflict(d *driver, old raft.NodeID) {
 		return
 	}
 	if d.wait(roundTrip); d.elect(next) {
-		d.writeN(next, d.run.Config.Nodes/4)
+		d.writeN(next, (5-d.run.Config.Nodes)/2)
 		d.heal()
 		d.wait(d.timeout / 2)
 	}

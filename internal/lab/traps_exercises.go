@@ -64,6 +64,8 @@ func scatteredVotes(d *driver, _ raft.NodeID) {
 		d.campaign(candidate)
 		d.wait(roundTrip)
 	}
+	d.heal()
+	d.campaign(candidate) // before a server that has missed both elections repeats their terms
 }
 
 // repeatedRefusal lets a server vote, and then hear nothing but copies of a rival's request for the

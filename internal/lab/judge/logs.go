@@ -211,12 +211,14 @@ func (j *Judge) recordRejection(s *server, d *Delivery, reply *Message) {
 // have.
 func (j *Judge) checkClaim(s *server, m *Message) {
 	p := s.required()
-	if !lessUpToDate(m.Last, p.last) {
+	if !lessUpToDate(m.Last, p.last) && !j.isInvented(s, m) {
 		return
 	}
 	reveals := j.at(s.id, "%v asks for votes, and says that its log %s.", s.id, endsAt(m.Last))
 	if s.forcedAt == j.now {
 		reveals.Text = textf("The lab lets %v's election timeout expire. %s", s.id, reveals.Text)
 	}
-	j.reportLoss(s, p, m.Last, reveals)
+	if !j.reportStored(s, m, reveals) {
+		j.reportLoss(s, p, m.Last, reveals)
+	}
 }

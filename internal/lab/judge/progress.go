@@ -156,6 +156,13 @@ func (j *Judge) HasSettled() bool { return j.progress.lasted }
 // Commits reports whether a write has been committed since the last fault.
 func (j *Judge) Commits() bool { return j.progress.commit.server != 0 }
 
+// AwaitsOnlyWrite reports whether the current leader has accepted exactly one write that is not
+// yet committed. It must commit that write without the help of another.
+func (j *Judge) AwaitsOnlyWrite() bool {
+	p := &j.progress
+	return p.first.tries == 1 && p.first.term == p.term
+}
+
 // Recovered reports whether a write that was committed after the last fault has reached all
 // servers.
 func (j *Judge) Recovered() bool { return j.Commits() && j.straggler() == nil }

@@ -134,3 +134,38 @@ func (j *Judge) checkAppend(s *server, m *Message) {
 		j.checkIndex(s, e)
 	}
 }
+
+// isInvented reports whether the vote request m names an entry that s cannot have received,
+// although s has accepted entries and the entry's term has had a leader.
+func (j *Judge) isInvented(s *server, m *Message) bool {
+	return j.Strict && j.leaders[m.Last.Term] != nil && m.Last.Term < m.Term &&
+		s.acked.by != nil && s.bootedAt <= s.acked.at && !j.mayHave(s, m.Last)
+}
+
+// reportStored reports that s has not stored the entries as it accepted them, if that is what its
+// vote request m shows in the step reveals. It returns false if the request shows something else.
+func (j *Judge) reportStored(s *server, m *Message, reveals step) bool {
+	p := s.acked
+	if !j.Strict || p.by == nil || s.bootedAt > p.at {
+		return false
+	}
+	d := s.latest(p, func(d *Delivery) bool { return d.Accepted() && len(d.Entries) > 0 })
+	switch {
+	case j.isInvented(s, m):
+		accepts := j.prefixStep(s, p)
+		if d != nil {
+			accepts = j.Arrival(d)
+		}
+		reveals.Text += " No leader has sent it such an entry."
+		j.violation(&replacesConflict, s.id, textf("%v stored an entry at the wrong index", s.id),
+			inferred(accepts), reveals)
+	case m.Last.Term < p.last.Term && m.Last.Index >= p.last.Index && j.mayHave(s, m.Last) &&
+		(d == nil || d.Term == p.term):
+		j.violation(&replacesConflict, s.id,
+			textf("%v kept an entry that conflicts with its leader's", s.id),
+			j.creation(m.Last), inferred(j.prefixStep(s, p)), reveals)
+	default:
+		return false
+	}
+	return true
+}

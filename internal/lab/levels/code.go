@@ -39,11 +39,11 @@ func levelOfLines(lines []string) []int {
 	return numbers
 }
 
-// sectionsOf splits one of our files into sections, each of which ends with one newline. The
+// sectionsOf splits a file into sections, each of which ends with one newline. The
 // closing brace of the class belongs to none.
 func sectionsOf(file string) map[int]string {
-	file = strings.ReplaceAll(file, "\r\n", "\n") // Git may have converted the line ends
-	lines := strings.SplitAfter(strings.TrimSuffix(file, "}\n"), "\n")
+	file = strings.TrimRight(strings.ReplaceAll(file, "\r\n", "\n"), " \n")
+	lines := strings.SplitAfter(strings.TrimSuffix(file, "}"), "\n")
 	sections := map[int]string{}
 	for i, number := range levelOfLines(lines) {
 		sections[number] += lines[i]

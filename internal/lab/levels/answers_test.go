@@ -1,0 +1,119 @@
+package levels_test
+
+import (
+	"flag"
+	"fmt"
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/raftarium/raftarium/internal/lab/levels"
+)
+
+var (
+	rewrite  = flag.Bool("rewrite", false, "rewrite the expected verdicts in testdata/wrong")
+	everyRun = flag.Bool("every-run", false, "make every run of each level, and shrink every failure")
+)
+
+// answer is an edit of our solution. See testdata/README.md for the format.
+type answer struct {
+	name  string
+	edits []string // the lines that start with - or +
+	want  string   // the lines that start with >
+}
+
+func readAnswers(t *testing.T, path string) (answers []*answer) {
+	t.Helper()
+	text, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for line := range strings.Lines(strings.ReplaceAll(string(text), "\r\n", "\n")) {
+		switch last := len(answers) - 1; line[0] {
+		case '=':
+			answers = append(answers, &answer{name: strings.TrimSpace(line[1:])})
+		case '-', '+':
+			answers[last].edits = append(answers[last].edits, line)
+		case '>':
+			answers[last].want += line
+		}
+	}
+	return answers
+}
+
+func writeAnswers(t *testing.T, path string, answers []*answer) {
+	t.Helper()
+	var blocks []string
+	for _, a := range answers {
+		blocks = append(blocks, "= "+a.name+"\n"+strings.Join(a.edits, "")+a.want)
+	}
+	if err := os.WriteFile(path, []byte(strings.Join(blocks, "\n")), 0o644); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// edit applies the answer's edits to the level's section of a file.
+func (a *answer) edit(t *testing.T, l levels.Level, file string) string {
+	t.Helper()
+	section := l.Section()
+	for rest := a.edits; len(rest) > 0; {
+		var before, after []string
+		for ; len(rest) > 0 && rest[0][0] == '-'; rest = rest[1:] {
+			before = append(before, regexp.QuoteMeta(strings.TrimSpace(rest[0][1:])))
+		}
+		for ; len(rest) > 0 && rest[0][0] == '+'; rest = rest[1:] {
+			after = append(after, strings.TrimSuffix(rest[0][2:], "\n"))
+		}
+		old := regexp.MustCompile(strings.Join(before, `\s*`))
+		if n := len(old.FindAllString(section, -1)); n != 1 {
+			t.Fatalf("the section has %q %d times, want once", old, n)
+		}
+		section = old.ReplaceAllLiteralString(section, strings.Join(after, "\n"))
+	}
+	return strings.Replace(file, l.Section(), section, 1)
+}
+
+// A wrong answer must fail at its own level, with a line of that level's section.
+func TestStartersAndWrongAnswersFail(t *testing.T) {
+	for _, l := range requiredLevels() {
+		t.Run(l.ID, func(t *testing.T) {
+			t.Parallel()
+			path := "testdata/wrong/" + l.ID + ".txt"
+			answers := readAnswers(t, path)
+			if len(answers) < 4 || len(answers[0].edits) > 0 {
+				t.Fatalf("%s must have the starter and at least three wrong answers", path)
+			}
+			for _, a := range answers {
+				t.Run(a.name, func(t *testing.T) { a.check(t, l) })
+			}
+			if *rewrite {
+				writeAnswers(t, path, answers)
+			}
+		})
+	}
+}
+
+func (a *answer) check(t *testing.T, l levels.Level) {
+	source := l.Starter()
+	if len(a.edits) > 0 {
+		source = a.edit(t, l, l.Solution())
+	}
+	f := failure(t, l, source, len(a.edits) == 0 || *everyRun)
+	v := &f.Verdict
+	t.Log(describe(source, f))
+	if earlier := f.EarlierLevel; earlier != nil {
+		t.Errorf("the bug is blamed on level %d", earlier.Number)
+	}
+	line := levels.MainLine(v)
+	if levelAt(source, line) != l.Number {
+		t.Errorf("the main line, %d, is not in the level's section", line)
+	}
+	title := regexp.MustCompile(`\d+`).ReplaceAllString(v.Title, "#")
+	got := fmt.Sprintf("> %s: %s\n> %s\n", v.Check, title, textAt(source, line))
+	if *rewrite {
+		a.want = got
+	} else if got != a.want {
+		t.Errorf("got\n%swant\n%s", got, a.want)
+	}
+}

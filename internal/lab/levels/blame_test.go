@@ -1,0 +1,93 @@
+package levels_test
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/raftarium/raftarium/internal/lab/levels"
+)
+
+// blamed tests a source at a level, and returns the ID of the earlier level that is blamed, or "".
+func blamed(t *testing.T, l levels.Level, source string) string {
+	t.Helper()
+	f := failure(t, l, source, false)
+	t.Log(describe(source, f))
+	if f.EarlierLevel == nil {
+		return ""
+	}
+	return f.EarlierLevel.ID
+}
+
+func find(t *testing.T, id string) levels.Level {
+	t.Helper()
+	l, ok := levels.Find(id)
+	if !ok {
+		t.Fatalf("there is no level %q", id)
+	}
+	return l
+}
+
+func TestBugsOfEarlierLevelsAreReportedAsSuch(t *testing.T) {
+	for _, c := range []struct{ level, earlier, old, new string }{
+		{"terms", "heartbeats", "this.resetElectionTimer();\n    const", "const"},
+		{"append", "grant-votes", "this.votedFor = from;", ""},
+		{"commit", "repair", "this.log.push(entry);", "this.log.puhs(entry);"},
+		{"who-may-lead", "grant-votes", " || !this.isUpToDate(request)", ""},
+		{"save", "grant-votes", "this.persist();\n    return { term", "return { term"},
+		{"final", "who-may-lead", "return lastLogIndex >= this.log.length", "return true"},
+	} {
+		t.Run(c.level, func(t *testing.T) {
+			t.Parallel()
+			l := find(t, c.level)
+			if got := blamed(t, l, strings.Replace(l.Solution(), c.old, c.new, 1)); got != c.earlier {
+				t.Errorf("the bug is blamed on %q, want %q", got, c.earlier)
+			}
+		})
+	}
+}
+
+func TestFileWithoutSectionsIsBlamedByTheRule(t *testing.T) {
+	l := find(t, "append")
+	source := strings.Replace(l.Solution(), "this.votedFor = from;", "", 1)
+	source = regexp.MustCompile(`// Level.*`).ReplaceAllString(source, "")
+	if got := blamed(t, l, source); got != "grant-votes" {
+		t.Errorf("the bug is blamed on %q, want grant-votes", got)
+	}
+}
+
+// The visitor's earlier sections are correct, but differ from ours.
+func TestPlaceholderIsNotBlamedOnEarlierAnswers(t *testing.T) {
+	for _, l := range requiredLevels()[1:] {
+		t.Run(l.ID, func(t *testing.T) {
+			t.Parallel()
+			source := l.Starter()
+			for _, earlier := range requiredLevels()[:l.Number-1] {
+				source = readAnswers(t, "testdata/right/"+earlier.ID+".txt")[0].edit(t, earlier, source)
+			}
+			if got := blamed(t, l, source); got != "" {
+				t.Errorf("the bug is blamed on %q", got)
+			}
+		})
+	}
+}
+
+// The trial run of these programs shows no elections, no entries, no commits or no saves. That must
+// not switch the checks off.
+func TestLeavingAFeatureOutDoesNotPass(t *testing.T) {
+	for _, c := range []struct{ level, removed string }{
+		{"heartbeats", `this\.setElectionTimer\(300.*`},
+		{"ask-for-votes", `for .* this\.askForVote.*`},
+		{"append", `(?s)this\.log\.push\(\{ term.*?return this\.log\.length;`},
+		{"commit", `this\.apply\(.*`},
+		{"final", `this\.save\(\{.*`},
+		{"final", `this\.apply\(.*`},
+	} {
+		t.Run(c.level, func(t *testing.T) {
+			t.Parallel()
+			l := find(t, c.level)
+			source := regexp.MustCompile(c.removed).ReplaceAllString(l.Solution(), "")
+			t.Log(describe(source, failure(t, l, source, false)))
+		})
+	}
+}

@@ -1,0 +1,4 @@
+package levels
+
+// MainLine is exported for the tests in package levels_test.
+var MainLine = mainLine
