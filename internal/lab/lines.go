@@ -14,7 +14,7 @@ import (
 func (l *Lab) addLines(f *judge.Finding, h *decision.History, o *Outcome) {
 	term, vote, log, commit := l.Fields.Names()
 	v := &decision.Violation{Check: f.Rule.Check, Story: f.Story, Source: l.Program.Info().Source,
-		Handlers: l.hasHandlers(),
+		Handlers: l.hasHandlers(), Subject: judge.SubjectOf(f.Rule.Text),
 		Variables: map[decision.Role]string{decision.Term: term, decision.Vote: vote,
 			decision.Log: log, decision.Commit: commit}}
 	for id := raft.NodeID(1); f.Holders != nil && int(id) <= o.Run.Config.Nodes; id++ {

@@ -16,6 +16,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/raftarium/raftarium/internal/lab/judge"
 	"github.com/raftarium/raftarium/internal/lab/verdict"
 	"github.com/raftarium/raftarium/raft"
 )
@@ -29,6 +30,8 @@ const minScore = 0.33
 // Violation describes what a server did wrong.
 type Violation struct {
 	Check string // the name of the violated property
+	// Subject is the subject of the violated rule.
+	Subject judge.Subject
 	// Story has one step with Wrong set. Its texts name the servers as raft.NodeID prints them.
 	Story []verdict.Step
 	// Lacking lists the servers that do not have an entry that a leader has committed.
@@ -60,6 +63,9 @@ type explainer struct {
 	// it.
 	decided      *event
 	decidedStory string
+	// main is set if one event is known to explain the violation best. It is shown at the wrong
+	// step.
+	main *event
 	// complete is true if the timeline lasts until the end of a run without progress.
 	complete bool
 }
@@ -89,9 +95,13 @@ func (h *History) Explain(v *Violation) []verdict.Step {
 	}
 	x.findCauses()
 	x.followResumptions()
+	if v.Handlers {
+		x.findMain()
+	}
 	if x.decided != nil {
 		story = x.moveMark(story, k)
 	}
+	x.markMain(story)
 	return x.addLines(story)
 }
 
@@ -162,7 +172,7 @@ func (x *explainer) stepFor(story []verdict.Step, e *event) int {
 	same := slices.IndexFunc(story, func(s verdict.Step) bool {
 		return s.Server == x.marked.Server && s.At == int64(e.at)
 	})
-	if same < 0 || story[wrong].At == int64(e.at) {
+	if same < 0 || e == x.main || story[wrong].At == int64(e.at) {
 		return wrong
 	}
 	return same

@@ -33,6 +33,12 @@ func (x *explainer) during(matches func(*event) bool) *event {
 	return nil
 }
 
+// ran returns the events of x.focus that have source code.
+func (x *explainer) ran() []*event {
+	return slices.DeleteFunc(slices.Clone(x.events[x.start():x.end()]),
+		func(e *event) bool { return e.statement == nil })
+}
+
 // reply returns the reply to the request that arrives in x.focus, or nil.
 func (x *explainer) reply() *message {
 	at, requester, id := raft.Time(x.focus.At), "n"+strconv.Itoa(int(x.focus.From)-1), ""

@@ -2,7 +2,6 @@ package decision
 
 import (
 	"regexp"
-	"slices"
 
 	"github.com/raftarium/raftarium/internal/lab/step"
 	"github.com/raftarium/raftarium/raft"
@@ -86,8 +85,7 @@ func (x *explainer) leaderCommit() {
 // wrongMatch finds a server in x.Lacking whose match index had reached the new commit index at the
 // time of the commit. It returns the statement that raised the match index that far.
 func (x *explainer) wrongMatch(commit *event) (raise *event, server raft.NodeID, value int64) {
-	i := slices.IndexFunc(commit.Changes, func(c step.Change) bool { return x.roleOf(c) == Commit })
-	index := number(commit.Changes[i].New)
+	index := number(x.changeOf(commit, Commit).New)
 	type raised struct {
 		*event
 		value int64

@@ -13,8 +13,7 @@ import (
 // preference, that is a statement that tried, a condition that skipped it, or the end of the
 // function that is responsible for it.
 func (x *explainer) omitted(a *action) {
-	ran := slices.DeleteFunc(slices.Clone(x.events[x.start():x.end()]),
-		func(e *event) bool { return e.statement == nil })
+	ran := x.ran()
 	if len(ran) == 0 {
 		return
 	}

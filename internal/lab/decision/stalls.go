@@ -62,8 +62,10 @@ func (x *explainer) examine(o judge.Omission) {
 		}
 	case judge.AskMajority:
 		x.omitted(askingForVotes)
-	case judge.VaryTimeout, judge.AwaitHeartbeat, judge.KeepTimer:
+	case judge.VaryTimeout, judge.AwaitHeartbeat:
 		x.follow(x.during(setsElectionTimer.ran), 1, aboutAnything)
+	case judge.KeepTimer:
+		x.follow(origin(x.during(setsElectionTimer.ran)), 1, aboutAnything)
 	case judge.AdoptTerm:
 		if x.tracks(Term) && x.during(x.changesIf(Term, rises)) == nil {
 			x.omitted(raisingTerm)
@@ -212,7 +214,7 @@ func (x *explainer) noAnswer() {
 // not rise, or nothing follows from that.
 func (x *explainer) notApplied(commit *action) {
 	raise := x.during(x.changesIf(Commit, rises))
-	if raise == nil {
+	if raise == nil || x.Handlers && x.during(appliesEntry.ran) != nil { // it rose too little
 		x.omitted(commit)
 		return
 	}

@@ -40,11 +40,13 @@ type timeline struct {
 	events         []*event
 	sent, received []message
 	code           *sourceCode
+	disks          map[int][]byte // the last state that each process saved
 }
 
 func newTimeline(steps []*engine.Execution, source func(string) (string, bool)) *timeline {
 	type thread struct{ boot, id int }
-	t, latest := &timeline{code: newSourceCode(source)}, map[thread]*event{}
+	t := &timeline{code: newSourceCode(source), disks: map[int][]byte{}}
+	latest := map[thread]*event{}
 	for _, s := range steps {
 		trace, first := s.Result.Trace, len(t.events)
 		for i := range trace.Lines {
@@ -69,6 +71,9 @@ func newTimeline(steps []*engine.Execution, source func(string) (string, bool)) 
 func (t *timeline) addMessages(s *engine.Execution, events []*event) {
 	for _, text := range s.Inbox {
 		t.received = append(t.received, message{at: s.At, text: text})
+	}
+	if s.Result.Disk != nil {
+		t.disks[s.Boot] = s.Result.Disk
 	}
 	sentBy := s.Result.Trace.SentBy
 	unattributed := s.Result.Disk != nil &&

@@ -70,7 +70,7 @@ func (j *Judge) followerOmissions(s *server, w offer, since raft.Time) (all []Om
 		} else if len(steps) > 1 {
 			o.Action = Advance
 		}
-		return append(all, o, j.sendOmission(same[1]))
+		return append(all, o, j.sendOmission(same[1], w))
 	}
 	k := slices.IndexFunc(requests, func(d *Delivery) bool {
 		return d.From == w.server && d.SentAt > w.at
@@ -79,13 +79,16 @@ func (j *Judge) followerOmissions(s *server, w offer, since raft.Time) (all []Om
 		return append(all, Omission{Action: SendEntry, Step: stepAt(w.at, w.server,
 			"%v takes the write %d.", w.server, w.value)})
 	}
-	return append(all, j.sendOmission(requests[k]))
+	return append(all, j.sendOmission(requests[k], w))
 }
 
 // sendOmission returns the sending of a request that does not bring the follower any closer.
-func (j *Judge) sendOmission(d *Delivery) Omission {
-	return Omission{Action: SendEntry, Step: stepAt(d.SentAt, d.From, "%v sends %s to %v.", d.From,
-		j.describe(d.Message), d.To)}
+func (j *Judge) sendOmission(d *Delivery, w offer) Omission {
+	sends := stepAt(d.SentAt, d.From, "%v sends %s to %v.", d.From, j.describe(d.Message), d.To)
+	if j.Strict && d.Kind == dialect.Append && len(d.Entries) == 0 && d.SentAt >= w.at {
+		sends.Text += textf(" The write %d is not in it.", w.value)
+	}
+	return Omission{Action: SendEntry, Step: sends}
 }
 
 // snapshotOmissions returns the first snapshot that s received from the current leader, and whose

@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/lab/levels"
+	"github.com/raftarium/raftarium/internal/lab/verdict"
+	"github.com/raftarium/raftarium/internal/testenv/labtexts"
 )
 
 var (
@@ -74,9 +76,10 @@ func (a *answer) edit(t *testing.T, l levels.Level, file string) string {
 	return strings.Replace(file, l.Section(), section, 1)
 }
 
-// A wrong answer must fail at its own level, with a line of that level's section.
+// A wrong answer must fail at its own level, with a line of that level's section. Only an
+// exception may happen in the given code instead.
 func TestStartersAndWrongAnswersFail(t *testing.T) {
-	for _, l := range requiredLevels() {
+	for _, l := range levels.All() {
 		t.Run(l.ID, func(t *testing.T) {
 			t.Parallel()
 			path := "testdata/wrong/" + l.ID + ".txt"
@@ -84,9 +87,11 @@ func TestStartersAndWrongAnswersFail(t *testing.T) {
 			if len(answers) < 4 || len(answers[0].edits) > 0 {
 				t.Fatalf("%s must have the starter and at least three wrong answers", path)
 			}
+			var texts []string
 			for _, a := range answers {
-				t.Run(a.name, func(t *testing.T) { a.check(t, l) })
+				t.Run(a.name, func(t *testing.T) { texts = append(texts, a.check(t, l)...) })
 			}
+			t.Run("translations", func(t *testing.T) { labtexts.Check(t, texts) })
 			if *rewrite {
 				writeAnswers(t, path, answers)
 			}
@@ -94,7 +99,8 @@ func TestStartersAndWrongAnswersFail(t *testing.T) {
 	}
 }
 
-func (a *answer) check(t *testing.T, l levels.Level) {
+// check tests a wrong answer, and returns the texts of its verdict.
+func (a *answer) check(t *testing.T, l levels.Level) []string {
 	source := l.Starter()
 	if len(a.edits) > 0 {
 		source = a.edit(t, l, l.Solution())
@@ -102,11 +108,13 @@ func (a *answer) check(t *testing.T, l levels.Level) {
 	f := failure(t, l, source, len(a.edits) == 0 || *everyRun)
 	v := &f.Verdict
 	t.Log(describe(source, f))
-	if earlier := f.EarlierLevel; earlier != nil {
+	// A visitor's earlier sections are correct too, but differ from ours.
+	reworded := regexp.MustCompile(`(?m)^  }$`).ReplaceAllString(source, "  };")
+	if earlier, ok := l.Blame(reworded, v); ok {
 		t.Errorf("the bug is blamed on level %d", earlier.Number)
 	}
 	line := levels.MainLine(v)
-	if levelAt(source, line) != l.Number {
+	if at := levelAt(source, line); at != l.Number && (at != 0 || v.Kind != verdict.Crash) {
 		t.Errorf("the main line, %d, is not in the level's section", line)
 	}
 	title := regexp.MustCompile(`\d+`).ReplaceAllString(v.Title, "#")
@@ -116,4 +124,5 @@ func (a *answer) check(t *testing.T, l levels.Level) {
 	} else if got != a.want {
 		t.Errorf("got\n%swant\n%s", got, a.want)
 	}
+	return labtexts.Of(v)
 }

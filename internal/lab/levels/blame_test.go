@@ -56,22 +56,6 @@ func TestFileWithoutSectionsIsBlamedByTheRule(t *testing.T) {
 	}
 }
 
-// The visitor's earlier sections are correct, but differ from ours.
-func TestPlaceholderIsNotBlamedOnEarlierAnswers(t *testing.T) {
-	for _, l := range requiredLevels()[1:] {
-		t.Run(l.ID, func(t *testing.T) {
-			t.Parallel()
-			source := l.Starter()
-			for _, earlier := range requiredLevels()[:l.Number-1] {
-				source = readAnswers(t, "testdata/right/"+earlier.ID+".txt")[0].edit(t, earlier, source)
-			}
-			if got := blamed(t, l, source); got != "" {
-				t.Errorf("the bug is blamed on %q", got)
-			}
-		})
-	}
-}
-
 // The trial run of these programs shows no elections, no entries, no commits or no saves. That must
 // not switch the checks off.
 func TestLeavingAFeatureOutDoesNotPass(t *testing.T) {

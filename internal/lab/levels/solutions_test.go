@@ -26,7 +26,7 @@ func mustPass(t *testing.T, l levels.Level, source string) {
 }
 
 func TestOurSolutionsPass(t *testing.T) {
-	for _, l := range append(requiredLevels(), levels.Final()) {
+	for _, l := range append(levels.All(), levels.Final()) {
 		t.Run(l.ID, func(t *testing.T) {
 			t.Parallel()
 			mustPass(t, l, l.Solution())
