@@ -24,6 +24,7 @@ const page = /** @type {any} */ (untypedPage);
 const root = document.documentElement;
 
 const WATCHING_SPEED = 1 / 20; // a heartbeat every two seconds
+const WATCHING_START_MICROS = 290_000; // just before the first election timer can fire
 const PHONE = "(max-width: 559px), (max-height: 499px) and (pointer: coarse)";
 const UNKNOWN_LEVEL = "This address names no level, so another one was opened.";
 
@@ -131,6 +132,7 @@ export class Build extends RunPresenter {
 
 	onStaged() {
 		if (this.story) return;
+		if (this.watching) ask({ type: "seek", time: WATCHING_START_MICROS });
 		ask(this.watching ? { type: "speed", factor: WATCHING_SPEED } : { type: "speed", auto: true });
 		ask({ type: reducedMotion() ? "hold" : "play" });
 	}

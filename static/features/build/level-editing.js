@@ -6,8 +6,9 @@ import { LevelCode } from "./level-code.js";
 
 /** @typedef {import("./levels.js").Level} Level */
 /**
- * Notice is a message above the editor. An action names a method of LevelEditing.
- * @typedef {{text: string, actions?: [label: string, method: string][], permanent?: boolean}} Notice
+ * Notice is a message above the editor. An action names a method of LevelEditing. A permanent notice
+ * cannot be closed, and a small screen shows a minor one only with the code.
+ * @typedef {{text: string, actions?: [label: string, method: string][], permanent?: boolean, minor?: boolean}} Notice
  */
 
 const KEPT = "Your previous code is kept under “Your work”.";
@@ -44,7 +45,7 @@ export class LevelEditing {
 		this.#editor.reset(own?.text ?? foreign ?? "");
 		this.#editor.focusLevel(level.number || null);
 		this.#notReached = null;
-		this.say(own?.borrowed ? { text: BORROWED } : own || watching ? null : SHARED);
+		this.say(own?.borrowed ? { text: BORROWED, minor: true } : own || watching ? null : SHARED);
 	}
 
 	/** @param {Notice | null} notice */

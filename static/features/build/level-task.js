@@ -71,6 +71,7 @@ class LevelTask extends Panel {
 	#showNotice(notice) {
 		const box = this.find(".notice"), focused = box.contains(document.activeElement);
 		fill(box, notice ? noticeMarkup(notice) : html``);
+		setAttr(box, "data-minor", Boolean(notice?.minor));
 		if (focused) (box.querySelector("button") ?? this.find("h2")).focus();
 		this.#notice = notice;
 	}

@@ -2,10 +2,10 @@
 // story, a problem in the code, or a pass.
 
 import { define } from "../../panels/panel.js";
-import { html, icon, setAttr, setText } from "../../text/html.js";
+import { element, fill, html, icon, setAttr, setText } from "../../text/html.js";
 import { VerdictCard } from "../lab/verdict-card.js";
 import { addressOf, FINAL } from "./levels.js";
-import { resultText } from "./result-text.js";
+import { blameMarkup, resultText } from "./result-text.js";
 
 /** @typedef {import("./build.js").Build} Build */
 
@@ -23,6 +23,7 @@ class ResultCard extends VerdictCard {
 			<button type="button" class="button" data-act="forward" aria-label="Step forward"><span>Step</span>${icon("on")}</button>
 			<button type="button" class="button" data-act="play"></button>
 			<button type="button" class="button again">Try again</button>`);
+		this.find(".words").after(element(html`<p class="blame" role="status"></p>`));
 		this.listen("click", ".lab", () => this.intent("labIntro"));
 		this.listen("click", ".again", () => this.intent("lab", { act: "openAddress" }));
 	}
@@ -34,6 +35,7 @@ class ResultCard extends VerdictCard {
 		if (shown !== this.#shown) {
 			const { title, markup } = resultText(build);
 			this.showText(markup, title);
+			fill(this.find(".blame"), blameMarkup(build));
 		}
 		this.#shown = shown;
 		if (result.state === "running") {

@@ -15,13 +15,10 @@ const titled = (title, body) => ({ title, markup: html`<h2 id="lab-title">${titl
 /** @param {import("./levels.js").Level} level */
 const levelLink = level => html`<a href="${addressOf(level.id)}" data-level="${level.id}">${levelName(level)}</a>`;
 
-/** @param {Build} build @param {import("./lab-worker.js").Failed} result @returns {Text} */
-function failureText({ earlierLevel, editing }, { verdict }) {
-	const blame = earlierLevel && html`<p class="blame"><b>${editing.own
-		? `This bug is in your code of level ${earlierLevel.number}.` : `This bug is in the code of level ${earlierLevel.number}.`}</b>
-		<button type="button" data-act="showSection" data-of="${earlierLevel.number}">Show that code</button></p>`;
-	return { title: verdict.title, markup: html`${blame}${verdictMarkup(verdict)}` };
-}
+/** blameMarkup says to which earlier level a failure belongs. @param {Build} build */
+export const blameMarkup = ({ earlierLevel: level, editing: { own } }) => html`${level && html`<b>${own && !own.borrowed
+	? `This bug is in your code of level ${level.number}.` : `This bug is in the code of level ${level.number}.`}</b>
+	<button type="button" data-act="showSection" data-of="${level.number}">Show that code</button>`}`;
 
 /** @param {import("./lab-worker.js").Passed} result */
 function triedMarkup({ traps, notChecked }) {
@@ -64,7 +61,7 @@ export function resultText(build) {
 			Look at it, and run the tests when you are ready.</p>`);
 	case "watching":
 		return titled("Watch it run", html`<p>Time is slowed down. Select a server to follow its lines, or to kill it.</p>`);
-	case "failed": return failureText(build, result);
+	case "failed": return { title: result.verdict.title, markup: verdictMarkup(result.verdict) };
 	case "passed": return passText(build, result);
 	case "invalid": return problemText("The code cannot run", result);
 	case "inconclusive": return problemText("The lab could not judge this code", result);
