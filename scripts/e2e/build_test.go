@@ -78,7 +78,7 @@ func TestTheFirstLevelIsSolvedInTheEditor(t *testing.T) {
 
 	eval[any](v.browser, toBlankLine, 1)
 	v.write(firstFix + ` console.log("` + markup + `")(`)
-	v.waitFor("the verdict is marked as older", `document.querySelector("result-card[data-stale] .note").textContent`)
+	v.waitFor("the verdict is marked as older", `document.querySelector("result-card[data-stale] .note")?.textContent`)
 	v.pressCtrlEnter()
 	v.waitFor("the syntax error is at its line", `document.querySelector("result-card[data-state=invalid]") && `+
 		editorRoot+`.querySelector("[data-problem]")`)
