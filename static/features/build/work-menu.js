@@ -76,7 +76,9 @@ class WorkMenu extends Panel {
 		this.#attached = host;
 		host.work.onStatus(() => this.#showStatus());
 		this.#showStatus();
-		addEventListener("beforeunload", e => { if (host.work.problem) e.preventDefault(); });
+		addEventListener("beforeunload", e => {
+			if (host.work.problem && Object.keys(host.work.contents().code).length > 0) e.preventDefault();
+		});
 	}
 
 	/** open shows the dialog. */
