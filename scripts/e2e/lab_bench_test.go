@@ -76,6 +76,34 @@ func BenchmarkBuildMemory(b *testing.B) {
 	b.ReportMetric(0, "ns/op")
 }
 
+// BenchmarkBuildBranch measures how long a command in the past takes after 20 simulated seconds of
+// the finished Raft. The branch replays the run from its start, and records the executed lines.
+func BenchmarkBuildBranch(b *testing.B) {
+	a := start(b, "--nodes", "1")
+	for range b.N {
+		tab := openLab(b, a)
+		eval[any](tab, `lab.play(%s).then(({uri}) => ask({type: "open", uri}))`,
+			testRequest(levels.Final(), levels.Final().Solution()))
+		await := func(holds func(state) bool) {
+			for !holds(tab.state()) {
+				time.Sleep(100 * time.Millisecond)
+			}
+		}
+		tab.act(`{type: "hold"}`)
+		for _, micros := range []int64{20_000_000, 19_000_000} {
+			tab.act(fmt.Sprintf(`{type: "seek", time: %d}`, micros))
+			await(func(s state) bool { return s.Time == micros })
+		}
+		began, cpu := time.Now(), pageCPU()
+		tab.act(`{type: "kill", node: 1}`)
+		await(func(s state) bool { return !s.Nodes[0].Alive })
+		b.ReportMetric(float64(time.Since(began).Milliseconds()), "branch-ms")
+		b.ReportMetric(float64((pageCPU() - cpu).Milliseconds()), "branch-cpu-ms")
+		tab.close()
+	}
+	b.ReportMetric(0, "ns/op")
+}
+
 // openLab opens a paused simulation, with labHelpers.
 func openLab(b *testing.B, a *aquarium) *browser {
 	tab := open(b, a.url+"/?nodes=3", 1280, 720)
