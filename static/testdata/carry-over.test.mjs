@@ -43,7 +43,10 @@ test("passed code carries over, and an optional level adds its section", () => {
 	solve("three", "c");
 	assert.equal(open("final").text, file("a", "b", "c"));
 	assert.deepEqual([open("four").text, open("four").borrowed], [file("a", "b", "c", "todo"), false]);
-	assert.equal(open("five").text, file("a", "b", "c", "ours", "todo"));
+	const fifth = (...bodies) => `${file(...bodies).slice(0, -2)}\n${section(5, "todo")}}\n`;
+	assert.deepEqual([open("five").text, open("five").borrowed], [fifth("a", "b", "c"), false]);
+	solve("four", "d");
+	assert.equal(open("five").text, fifth("a", "b", "c", "d"));
 });
 
 test("our code stands in for skipped levels, and looking at a level saves nothing", () => {

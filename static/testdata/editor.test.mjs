@@ -42,6 +42,12 @@ test("a message offers the fields that it lacks, and the class its handlers", ()
 	assert.ok(handlers.includes("onCommand") && !handlers.includes("onStart"));
 });
 
+test("snapshots and reads are completed", () => {
+	assert.ok(offered("onInstallSnapshot(from, r) {\n r.|").includes("lastIncludedIndex"));
+	for (const name of ["applySnapshot", "answerRead"]) assert.ok(offered("f() {\n this.|").includes(name), name);
+	assert.ok(offered("onStart() {}\n|").includes("onRead"));
+});
+
 test("every description has translations", () => {
 	const texts = readFileSync("features/languages/texts/editor.txt", "utf8");
 	const check = value => (typeof value === "string" ? assert.ok(texts.includes(`\ten: ${value}\n`), value)
