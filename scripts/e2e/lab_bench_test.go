@@ -7,6 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/chromedp/chromedp"
+
 	"github.com/raftarium/raftarium/internal/lab/levels"
 )
 
@@ -65,10 +67,10 @@ func BenchmarkBuildMemory(b *testing.B) {
 	code := strings.Replace(level.Solution(), "onElectionTimeout() {", "onElectionTimeout() { null.x;", 1)
 	for range b.N {
 		tab := openLab(b, a)
-		for tests := 1; tests <= 120; tests++ {
+		for tests := 1; tests <= 60; tests++ {
 			eval[any](tab, `ask({type: "open", uri: %q})`, tab.testCode(level, code).URI)
-			if tests%40 == 0 {
-				b.ReportMetric(memory(b), fmt.Sprintf("MB-after-%03d-tests", tests))
+			if tests%20 == 0 {
+				b.ReportMetric(memory(b), fmt.Sprintf("MB-after-%d-tests", tests))
 			}
 		}
 		tab.close()
@@ -106,7 +108,9 @@ func BenchmarkBuildBranch(b *testing.B) {
 
 // openLab opens a paused simulation, with labHelpers.
 func openLab(b *testing.B, a *aquarium) *browser {
-	tab := open(b, a.url+"/?nodes=3", 1280, 720)
+	tab := open(b, "about:blank", 1280, 720)
+	tab.beforePage(noDraws) // without a GPU, painting would compete with the worker
+	tab.run(chromedp.Navigate(a.url + "/?nodes=3"))
 	eval[any](tab, labHelpers)
 	eval[any](tab, `ask({type: "hold"})`)
 	return tab
