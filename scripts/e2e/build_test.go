@@ -125,6 +125,7 @@ func (v visitor) useTheSolutionAndUndoIt(level levels.Level) {
 func TestTheLastLevelLeadsToTheLastTestAndTheFullView(t *testing.T) {
 	v := newVisitor(t, served(t).url+"/?build=10", "mouse", 1366, 625)
 	v.awaitResult("failed")
+	v.click("result-card .lines [data-main] button")
 	v.waitFor("the wrong line is marked", editorRoot+`.querySelector("[data-wrong]")`)
 	v.shot("build-figure-8")
 	eval[any](v.browser, toBlankLine, 10)
