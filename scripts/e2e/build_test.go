@@ -188,7 +188,10 @@ func TestAPhoneFirstShowsAFinishedRaft(t *testing.T) {
 func (w *webDriver) solveFirstLevel(site string) {
 	w.t.Helper()
 	w.navigate(site + "/?build=1")
-	w.waitFor("the starter fails", resultIs, "failed")
+	w.waitFor("the task is shown", `document.querySelector("level-task h2")`)
+	w.waitFor("the lab has started", `document.querySelector("result-card:not([data-state=loading])")`)
+	w.waitFor("the starter fails", `document.querySelector("result-card[data-state=failed]")`)
+	w.waitFor("its run is on the stage", resultIs, "failed")
 	w.waitFor("the cursor is in the editor", toBlankLine, 1)
 	var keys []map[string]string
 	for _, key := range firstFix {

@@ -91,7 +91,8 @@ export class RunPresenter {
 		if (!run.uri || !this.#stageRuns) return;
 		ask({ type: "layout", layout: "rows" });
 		ask({ type: "filter", hidden: HIDDEN });
-		const { accepted, why } = await send("open", args({ type: "open", uri: run.uri }));
+		const intent = { type: "open", uri: run.uri };
+		const { accepted, why } = await send(intent.type, args(intent));
 		if (call !== this.#calls) return;
 		if (!accepted) return toast.say(why);
 		this.staged = true;
