@@ -98,8 +98,8 @@ func shorterCandidate(d *driver, leader raft.NodeID) {
 	d.wait(roundTrip)
 }
 
-// longerCandidate leaves a majority that includes a deposed leader with the longest log. It must
-// lose its election, and must then vote for a shorter log of a later term.
+// longerCandidate sets up a majority in which a deposed leader has the longest log. That server
+// must lose its election, and then vote for a candidate whose shorter log ends in a later term.
 func longerCandidate(d *driver, old raft.NodeID) {
 	leader := abandon(d, old, 4)
 	if leader == 0 {

@@ -57,8 +57,8 @@ func (r *runs) open(uri string) (trace.Source, error) {
 	return r.branches.Add(src), nil
 }
 
-// lines answers a query of the source view. A query about a run that has just left the stage gets
-// an empty answer.
+// lines answers a query from the source view. The answer is empty if the run is no longer the one
+// that is displayed.
 func (r *runs) lines(q *request) response {
 	var answer linelog.Answer
 	var err error

@@ -39,8 +39,8 @@ func (h *History) ExplainCrash(v *Violation, where string) []verdict.Step {
 	if x.code.statement(file, line) == nil {
 		return story
 	}
-	// The location is more exact than the first line of its statement, and is known even if the
-	// recording has ended before it.
+	// Use the error's own line. It is more exact than the first line of the statement, and is known
+	// even if the recording of lines stopped earlier.
 	main := verdict.Line{File: file, Number: line, At: int64(at), Effect: stoppedHere, Main: true}
 	for i := range story {
 		story[i].Lines = slices.DeleteFunc(story[i].Lines, func(l verdict.Line) bool {

@@ -148,7 +148,8 @@ type payload struct {
 
 func (p *payload) end() int64 { return p.PrevLogIndex + int64(len(p.Entries)) }
 
-// arrived returns the last message that arrived in x.focus. It is empty if there is none.
+// arrived returns the last message that was delivered in the step that is being explained, or an
+// empty payload if there is none.
 func (x *explainer) arrived() *payload {
 	var m struct{ Body struct{ RPC payload } }
 	for _, r := range slices.Backward(x.received) {

@@ -180,7 +180,8 @@ func (p *process) checkField(object map[string]any, f field) (*problem, string) 
 	return nil, ""
 }
 
-// missingField explains that an object lacks a field, and returns the key to blame.
+// missingField returns the error for a field that an object lacks. The second result is the key
+// that is probably a misspelling of the field, or else the field's name.
 func missingField(object map[string]any, name string, otherwise template) (*problem, string) {
 	others := slices.DeleteFunc(slices.Sorted(maps.Keys(object)), func(key string) bool {
 		return isMessageField(key, true) || isMessageField(key, false)

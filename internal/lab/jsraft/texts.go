@@ -89,7 +89,7 @@ const (
 		"{3}."
 	fieldOfNumber template = "{1} is a number, so it has no field {2}. Use the number " +
 		"itself."
-	fieldOfCollection template = "{1} holds several values, and has no field {2}. Choose " +
+	fieldOfCollection template = "{1} is a collection, and has no field {2}. Choose " +
 		"one of its elements first."
 	neverSet template = "{1} is used here, but nothing in the file sets it. Check " +
 		"the name, or give it a value in onStart."
@@ -173,7 +173,7 @@ const (
 	entryLacks template = "An entry in this message has no {1}. Give each entry a " +
 		"term and a command, which is null for a no-op."
 	badEntryTerm template = "An entry in this message has the term {1}. Give a new " +
-		"entry the leader's current term, and do not send a placeholder entry."
+		"entry the leader's current term, and do not send a dummy entry."
 	badEntryCommand template = "An entry in this message has the command {1}. Store the " +
 		"argument of onCommand unchanged, or null for a no-op."
 	notJSON template = "Only JSON can be saved or sent, and it would lose the " +

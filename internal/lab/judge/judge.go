@@ -158,7 +158,8 @@ type server struct {
 
 	reported reported
 	stopped  bool // it is down or paused
-	// excusedAt is when it last started, heard from a leader or granted a vote.
+	// excusedAt is when the server last had a reason to reset its election timer: it started,
+	// heard from a leader or granted a vote.
 	excusedAt raft.Time
 }
 

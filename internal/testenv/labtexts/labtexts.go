@@ -78,8 +78,8 @@ func Of(v *verdict.Verdict) []string {
 	return texts
 }
 
-// Check fails the test for each sentence of the texts that has no translation. Every row has all
-// languages, so it tries only one.
+// Check fails the test for each sentence of the texts that has no translation. Every row of the
+// translation table has all languages, so checking one language is enough.
 func Check(t testing.TB, texts []string) {
 	t.Helper()
 	_, missing := Translate(t, "de", texts)

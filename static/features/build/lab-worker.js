@@ -46,7 +46,7 @@ import { LabThread } from "./lab-thread.js";
  * @property {"sent" | "started" | "finished"} phase
  */
 
-/** A new job replaces the worker if code that is no longer wanted blocks it for this long. */
+/** If a superseded job keeps the worker busy for this long, the worker is replaced, so that the new job can start. */
 const START_MILLIS = 2000;
 
 const REPLACED = "This run kept the lab busy, so it was ended to start the new test.";

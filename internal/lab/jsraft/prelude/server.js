@@ -15,7 +15,10 @@ let isRunning = false;
 
 const CALL_COST = 10; // the fuel for copying a value, which also costs 1 for each 16 bytes
 
-/** Returns a message as JSON, followed by the result of findLoss. @param {any} message */
+/**
+ * Returns a message as JSON, followed by a description of any value in it that JSON cannot represent.
+ * @param {any} message
+ */
 function encode(message) {
 	if (typeof message !== "object" || message === null || isArray(message)) return `\t\t${describe(message)}`;
 	const text = `${stringify(message)}`;

@@ -26,7 +26,8 @@ func (l *Level) name() string {
 	return fmt.Sprintf("level %d (%s)", l.Number, l.Title)
 }
 
-// writeLevel writes whether the program passed its level, and to which level its bug belongs.
+// writeLevel writes whether the program passed the level and, if it did not, which level the bug
+// belongs to.
 func (r *Report) writeLevel(w io.Writer) {
 	switch {
 	case r.Level == nil:
