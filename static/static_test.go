@@ -193,9 +193,11 @@ func TestEveryNamedFileIsThere(t *testing.T) {
 		named[string(m[1])] = true
 	}
 	asked := regexp.MustCompile(`(?:fetched|summon)\("([a-z/-]+)"`)
+	dynamic := regexp.MustCompile(`import\("(\.[^"]+\.js)"\)`)
 	modules := modules(t)
 	for name, body := range modules {
-		for _, m := range imports.FindAllStringSubmatch(body, -1) {
+		for _, m := range append(imports.FindAllStringSubmatch(body, -1),
+			dynamic.FindAllStringSubmatch(body, -1)...) {
 			named[path.Join(path.Dir(name), m[1])] = true
 		}
 		for _, m := range asked.FindAllStringSubmatch(body, -1) {

@@ -17,7 +17,9 @@ const PANELS = ["build-header", "level-task", "code-editor", "run-output", "leve
 /** start shows the level's task and code, and starts its tests. The stage and the lab load meanwhile. */
 export async function start() {
 	const [levels] = await Promise.all([loadLevels(), fetched("lab/verdict-card"), fetched("lab/story-diagram"),
-		...PANELS.map(tag => fetched(`build/${tag}`))]);
+		fetched("build/build-header"), fetched("build/level-task"), fetched("build/code-editor"), fetched("build/run-output"),
+		fetched("build/level-help"), fetched("build/run-bar"), fetched("build/work-menu"), fetched("build/result-card"),
+		fetched("build/api-reference"), fetched("build/explore-bar")]);
 	const template = document.createElement("template");
 	fill(template, html`<build-header></build-header>
 		<div class="workbench"><level-task></level-task>
