@@ -18,8 +18,8 @@ var all = append(withRuns([]Level{{
 	CourseStep: "candidate", PaperSection: "5.2",
 	Task: "So far, a server that times out simply declares itself leader. Make " +
 		"onElectionTimeout start an election instead: begin a new term, become a candidate, " +
-		"vote for yourself, and ask every peer with askForVote. If nobody wins, the timer must " +
-		"fire again. onRequestVoteReply already counts the votes.",
+		"vote for yourself, and ask every peer with askForVote. A timer fires only once, so " +
+		"restart it in case nobody wins. onRequestVoteReply already counts the votes.",
 	Hints: []string{
 		"Do not call becomeLeader here. onRequestVoteReply calls it once this.role is " +
 			"\"candidate\" and this.votes holds a majority.",
@@ -126,9 +126,9 @@ var all = append(withRuns([]Level{{
 	ID: "figure-8", Number: 10, Title: "Figure 8",
 	CourseStep: "majority-has-it", PaperSection: "5.4.2",
 	Task: "One bug is left. An entry from an earlier term can be on a majority and still be " +
-		"overwritten by a later leader. Change advanceCommitIndex so that a leader commits by " +
-		"counting copies only if the entry is from its own term. Earlier entries are then " +
-		"committed together with that one.",
+		"overwritten by a later leader. Change advanceCommitIndex so that a leader commits the " +
+		"index from majorityIndex only if that entry is from its own term. Earlier entries are " +
+		"then committed together with that one.",
 	Hints: []string{
 		"Look at the term of the entry at index, not at the last entry of the log.",
 		"Return without committing unless this.termAt(index) equals this.currentTerm.",

@@ -28,6 +28,7 @@ class Raft extends Server {
   onElectionTimeout() {
     // Write here, in place of the next two lines, which ask nobody.
     // You need this.role, this.votedFor, this.votes, this.id and this.peers.
+    // this.votes still holds the votes of the last election.
     this.currentTerm += 1;
     this.becomeLeader();
 
@@ -67,7 +68,7 @@ class Raft extends Server {
   // Sees the term of every message. Returns whether the message counts.
   checkTerm(term) {
     if (term > this.currentTerm) {
-      // Write here: a leader's election timer is stopped.
+      // Write here: if this server was the leader, restart its election timer.
 
       this.currentTerm = term;
       this.role = "follower";
@@ -128,6 +129,7 @@ class Raft extends Server {
     // Write here, in place of the next line, which accepts every log.
     // The arguments describe the candidate's last entry. The last entry of
     // this log has the index this.log.length; this.termAt(index) is its term.
+    // Two equal logs are equally up to date.
     return true;
   }
 
