@@ -1,7 +1,6 @@
 package jsraft
 
 import (
-	"bytes"
 	"cmp"
 	"slices"
 	"strings"
@@ -151,24 +150,6 @@ func (c *code) lineOfKey(line int, name string) int {
 		}
 	}
 	return line
-}
-
-// mutators are the built-in methods that change an object.
-var mutators = []string{"push", "pop", "shift", "unshift", "splice", "sort", "reverse", "fill",
-	"copyWithin", "set", "add", "delete", "clear", "assign", "defineProperty"}
-
-// mayChange returns a string with a 1 at each line whose statement may change a field. The recorder
-// compares the server's fields only after these statements, and at the end of a handler.
-func (c *code) mayChange() string {
-	flags := bytes.Repeat([]byte("0"), c.lineCount+1)
-	for i, t := range c.tokens {
-		declares := c.token(i-2).Is(js.ConstToken, js.LetToken, js.VarToken)
-		if k, _ := slices.BinarySearch(c.marked.Statements, t.Line+1); k > 0 &&
-			(isAssignment(t) && !declares || slices.Contains(mutators, t.Text)) {
-			flags[c.marked.Statements[k-1]] = '1'
-		}
-	}
-	return string(flags)
 }
 
 func isAssignment(t jsmark.Token) bool {

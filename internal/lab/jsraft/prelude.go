@@ -35,7 +35,7 @@ func (c *code) scripts() []quickjs.Script {
 	settings, _ := json.Marshal([]map[string]any{
 		{"fuel": maxFuel, "lateFuel": maxFuel / 2, "sends": maxSends, "prints": maxPrints,
 			"printLength": step.MaxPrint, "lines": maxTraceLines},
-		{"rpcs": names, "reads": c.watchedNames(), "mayChange": c.mayChange(), "run": nil},
+		{"rpcs": names, "reads": c.watchedNames(), "writes": c.writes(), "run": nil},
 	})
 	var prelude strings.Builder
 	prelude.WriteString(`(function (limits, program) {"use strict";`)

@@ -1,7 +1,9 @@
 package jsraft
 
 import (
+	"cmp"
 	"encoding/json"
+	"strconv"
 	"strings"
 
 	"github.com/raftarium/raftarium/internal/lab/step"
@@ -31,9 +33,38 @@ func (s *shadow) close() {
 
 // recording is the result of a call in the shadow.
 type recording struct {
-	step.Trace
+	Lines []int // the numbers of the lines that ran
+	// Conditions has an element for each tested condition: twice its index in Lines, plus 1 if it
+	// was true.
+	Conditions []int
+	Effects    []struct {
+		Index int // in Lines
+		step.Line
+	}
+	Omitted int
 	Indexes []int // for each record, the index of its line in Lines, or -1
 	Prints  []string
+}
+
+// lines returns the lines with their conditions and effects.
+func (r *recording) lines() []step.Line {
+	lines := make([]step.Line, len(r.Lines))
+	for i, number := range r.Lines {
+		lines[i].Number = number
+	}
+	for _, c := range r.Conditions {
+		if c >= 0 && c/2 < len(lines) {
+			lines[c/2].Condition = strconv.FormatBool(c%2 == 1)
+		}
+	}
+	for _, e := range r.Effects {
+		if e.Index >= 0 && e.Index < len(lines) {
+			line := &lines[e.Index]
+			line.Changes, line.Saved = append(line.Changes, e.Changes...), line.Saved || e.Saved
+			line.FiresInMillis = cmp.Or(e.FiresInMillis, line.FiresInMillis)
+		}
+	}
+	return lines
 }
 
 // repeat makes the call that gave output in the process, and adds its prints and lines to result.
@@ -69,7 +100,7 @@ func (s *shadow) repeat(input, output string, result *step.Result) []int {
 func (s *shadow) addLines(t *step.Trace, r *recording) []int {
 	first := len(t.Lines)
 	t.Omitted += max(r.Omitted, 0)
-	for _, line := range r.Lines {
+	for _, line := range r.lines() {
 		if line.File = s.name; line.Number < 1 || line.Number > s.code.lineCount {
 			line = step.Line{Changes: line.Changes}
 		}

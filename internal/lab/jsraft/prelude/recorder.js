@@ -1,35 +1,42 @@
 // Records the lines that run, and what they change. It runs in a second VM, whose messages and
 // errors are ignored, so it cannot change a run. See shadow.go.
 
-/** @typedef {{line: number, changes: Change[], condition: string, saved: boolean, firesInMillis: number}} Line */
-
 const MAX_WATCH_WORK = 60_000; // in one call; it keeps the recorder below QuickJS's step limit
+// The end of a call looks for changes that writes.go did not expect. It compares the fields and
+// their parts, and in one of this many calls everything.
+const FULL_COMPARISON_INTERVAL = 16;
 
+// The result consists mostly of numbers, because QuickJS builds and encodes objects slowly. The
+// type recording in shadow.go describes it.
 class Recorder {
-	/** @type {Line[]} */ lines = [];
+	/** @type {number[]} */ lines = [];
+	/** @type {number[]} */ conditions = [];
+	/** @type {object[]} */ effects = [];
 	omitted = 0;
-	/** @type {number[]} */ indexes = []; // for each record, the index of its line in lines, or -1
+	/** @type {number[]} */ indexes = [];
 	/** @type {string[]} */ prints = [];
 	/** @type {Watched | null} */ root = null; // the Watched of the server
+	lastLine = -1; // the last element of lines
+	calls = 0;
+	isFull = false; // no further lines are recorded in this call
 	isDirty = false; // a line has run that may have changed the server
 	isPaused = false; // the program's code runs only because the prelude reads a getter
 
-	get isFull() { return this.lines.length >= limits.lines || watchWork > MAX_WATCH_WORK; }
-
-	/** Makes a line the last of lines, and returns it. @param {number} line */
+	/** Makes a line the last of lines, and returns its index. @param {number} line */
 	add(line) {
-		const last = this.lines.at(-1);
-		if (last?.line === line) return last;
-		this.lines.push({ line, changes: [], condition: "", saved: false, firesInMillis: 0 });
-		return this.lines.at(-1);
+		if (line === this.lastLine) return this.lines.length - 1;
+		const count = this.lines.push(this.lastLine = line);
+		if (count >= limits.lines) this.isFull = true;
+		return count - 1;
 	}
 
-	/** Attributes the latest changes to a line. @param {number} line */
-	attribute(line) {
+	/** Attributes the latest changes to a line. @param {number} line @param {number} depth see changesOf */
+	attribute(line, depth = MAX_WATCH_DEPTH) {
 		this.isDirty = false;
 		if (this.root === null) return;
-		const changes = this.unrecorded(() => changesOf(this.root));
-		if (changes.length > 0) this.add(line).changes.push(...changes);
+		const changes = this.unrecorded(() => changesOf(this.root, program.writes[line], depth));
+		if (changes.length > 0) this.effects.push({ index: this.add(line), changes });
+		if (watchWork > MAX_WATCH_WORK) this.isFull = true;
 	}
 
 	flush() {
@@ -38,21 +45,18 @@ class Recorder {
 
 	/** Calls a function that may run getters of the program. @param {any} read */
 	unrecorded(read) {
-		/** @type {[Frame | null, number, number, boolean]} */
-		const before = [current, fuel, returnedAt, this.isPaused];
+		const before = { current, fuel, returnedAt, isPaused: this.isPaused };
 		this.isPaused = true;
 		try {
 			return read();
 		} finally {
-			[current, fuel, returnedAt, this.isPaused] = before;
+			({ current, fuel, returnedAt, isPaused: this.isPaused } = before);
 		}
 	}
 
 	/** @param {number} line */
 	emitted(line) {
-		const isKnown = line !== 0 && !this.isFull;
-		if (isKnown) this.add(line);
-		this.indexes.push(isKnown ? this.lines.length - 1 : -1);
+		this.indexes.push(line === 0 || this.isFull ? -1 : this.add(line));
 	}
 
 	/**
@@ -61,36 +65,41 @@ class Recorder {
 	 */
 	annotate(field, value) {
 		for (let frame = current; frame !== null; frame = frame.caller) {
-			if (frame instanceof RecordedFrame && frame.entry !== null) Reflect.set(frame.entry, field, value);
+			if (frame instanceof RecordedFrame && frame.index >= 0) this.effects.push({ index: frame.index, [field]: value });
 		}
 	}
 
 	/** Ends the call, and returns its result for shadow.go. */
 	take() {
 		this.flush();
-		this.attribute(0);
-		const result = stringify({ lines: this.lines, omitted: this.omitted, indexes: this.indexes, prints: this.prints });
-		[this.lines, this.omitted, this.indexes, this.prints, watchWork] = [[], 0, [], [], 0];
+		this.attribute(0, this.isFull || ++this.calls % FULL_COMPARISON_INTERVAL === 0 ? MAX_WATCH_DEPTH : 1);
+		const { lines, conditions, effects, omitted, indexes, prints } = this;
+		const result = stringify({ lines, conditions, effects, omitted, indexes, prints });
+		lines.length = conditions.length = effects.length = indexes.length = prints.length = this.omitted = watchWork = 0;
+		this.lastLine = -1;
+		this.isFull = false;
 		return result;
 	}
 }
 
 class RecordedFrame extends Frame {
-	/** @type {Line | null} */ entry = null; // the element of recorder.lines for the running statement
+	constructor() {
+		super();
+		this.index = -1; // in recorder.lines, of the running statement
+	}
 
 	/** @param {number} line */
 	at(line) {
 		if (recorder.isDirty) recorder.flush();
 		this.line = line;
 		current = this;
-		recorder.isDirty = program.mayChange[line] === "1";
-		this.entry = recorder.isFull ? null : recorder.add(line);
-		if (this.entry === null) recorder.omitted++;
+		recorder.isDirty = program.writes[line] !== null;
+		if ((this.index = recorder.isFull ? -1 : recorder.add(line)) < 0) recorder.omitted++;
 	}
 
 	/** @param {any} value */
 	test(value) {
-		if (this.entry !== null) this.entry.condition = value ? "true" : "false";
+		if (this.index >= 0) recorder.conditions.push(2 * this.index + (value ? 1 : 0));
 		return value;
 	}
 
@@ -98,13 +107,13 @@ class RecordedFrame extends Frame {
 	leave(value) {
 		if (recorder.isDirty) recorder.flush();
 		super.leave(value);
-		recorder.isDirty = current !== null && program.mayChange[current.line] === "1";
+		recorder.isDirty = current !== null && program.writes[current.line] !== null;
 		return value;
 	}
 }
 
 function enterRecorded() {
 	if (recorder.isPaused) return new Frame();
-	recorder.flush();
+	if (recorder.isDirty) recorder.flush();
 	return new RecordedFrame();
 }

@@ -1,6 +1,7 @@
 // Detects the changes of the server's fields, as step.Change describes them.
 
 /** @typedef {{name: string, length: boolean, old: string, new: string}} Change */
+/** @typedef {{field: string, depth: number}} Write See writes.go. */
 
 const MAX_WATCH_DEPTH = 5;
 const MAX_ELEMENTS = 4096; // of a larger collection, only the length is recorded
@@ -12,6 +13,19 @@ const ACTIVE_ELEMENTS = 32;
 const privateFields = new Map();
 /** The number of values that have been compared in this call. */
 let watchWork = 0;
+/** @type {Map<object, number>} For each object, the number of paths by which it is watched. */
+const pathCounts = new Map();
+/** The number of paths that lead to an object which has another path. A write changes all of them. */
+let aliases = 0;
+
+/** @param {object} value @param {1 | -1} difference */
+function countPath(value, difference) {
+	const before = pathCounts.get(value) ?? 0;
+	const after = before + difference;
+	if (after === 0) pathCounts.delete(value);
+	else pathCounts.set(value, after);
+	if (before > 0 && after > 0) aliases += difference;
+}
 
 /** @param {any} value */
 function scalar(value) {
@@ -43,10 +57,11 @@ class Watched {
 	}
 
 	/**
-	 * Adds the changes since the last call to a list. If isGone is set, all parts are removed.
-	 * @param {Change[]} changes @param {boolean} isGone
+	 * Adds the changes since the last call to a list. It compares the value's own parts, and depth
+	 * further levels below them. If isGone is set, all parts are removed.
+	 * @param {Change[]} changes @param {number} depth @param {boolean} [isGone]
 	 */
-	refresh(changes, isGone) {
+	refresh(changes, depth, isGone) {
 		const { value } = this;
 		let keys = [];
 		let values = [];
@@ -66,7 +81,21 @@ class Watched {
 		const length = this.isCollection && !isGone ? `${size}` : "";
 		if (length !== this.length) changes.push({ name: this.name, length: true, old: this.length, new: length });
 		this.length = length;
-		this.compare(changes, keys, values);
+		this.compare(changes, depth, keys, values);
+	}
+
+	/**
+	 * Is like refresh, but compares only the field of a write. It reports whether that field is known.
+	 * @param {Change[]} changes @param {Write} write
+	 */
+	refreshField(changes, { field, depth }) {
+		const i = field === "" ? -1 : this.keys.indexOf(field);
+		if (i < 0) return false;
+		watchWork += 4;
+		const value = field[0] === "#" ? this.readers.find(([name]) => name === field)[1](this.value) : this.value[field];
+		if (!Object.is(value, this.values[i])) this.set(i, value, changes);
+		else if (depth > 0) this.children[i]?.refresh(changes, depth - 1);
+		return true;
 	}
 
 	/** @param {any[]} keys @param {any[]} values */
@@ -81,19 +110,21 @@ class Watched {
 		}
 	}
 
-	/** @param {Change[]} changes @param {any[]} keys @param {any[]} values */
-	compare(changes, keys, values) {
+	/** @param {Change[]} changes @param {number} depth @param {any[]} keys @param {any[]} values */
+	compare(changes, depth, keys, values) {
 		const { keys: oldKeys, values: old, children } = this;
 		const count = values.length;
 		watchWork += 4 + count;
-		let common = Math.min(count, old.length);
-		for (let i = 0; i < common && !this.isArray; i++) if (keys[i] !== oldKeys[i]) common = i;
+		let common = count < old.length ? count : old.length;
+		if (!this.isArray) for (let i = 0; i < common; i++) if (keys[i] !== oldKeys[i]) common = i;
 		if (common < old.length) this.removeFrom(common, changes);
 		this.keys = keys;
-		const active = this.isArray ? count - ACTIVE_ELEMENTS : 0;
-		for (let i = 0; i < count; i++) {
+		const active = depth === 0 ? common : this.isArray ? count - ACTIVE_ELEMENTS : 0;
+		let i = 0;
+		while (i < active && i < common && values[i] === old[i]) i++;
+		for (; i < count; i++) {
 			if (i >= common || (values[i] !== old[i] && !Object.is(values[i], old[i]))) this.set(i, values[i], changes);
-			else if (i >= active && children[i] !== null) children[i].refresh(changes, false);
+			else if (i >= active && children[i] !== null) children[i].refresh(changes, depth - 1);
 		}
 	}
 
@@ -108,15 +139,23 @@ class Watched {
 		watchWork += 16;
 		const name = this.partName(i);
 		const old = i < this.values.length ? scalar(this.values[i]) : "";
-		this.children[i]?.refresh(changes, true);
+		if (this.children[i]) {
+			this.children[i].refresh(changes, 0, true);
+			countPath(this.values[i], -1);
+		}
 		this.values[i] = value;
 		this.children[i] = null;
 		if (name === "") return;
 		if (old !== scalar(value)) changes.push({ name, length: false, old, new: scalar(value) });
 		if (typeof value !== "object" || value === null || this.depth === MAX_WATCH_DEPTH) return;
-		for (let /** @type {Watched} */ outer = this; outer !== null; outer = outer.parent) if (outer.value === value) return;
+		for (let /** @type {Watched} */ outer = this; outer !== null; outer = outer.parent) {
+			if (outer.value !== value) continue;
+			aliases++; // a cycle is not watched, so it is never subtracted
+			return;
+		}
+		countPath(value, 1);
 		this.children[i] = new Watched(name, value, this);
-		this.children[i].refresh(changes, false);
+		this.children[i].refresh(changes, 0);
 	}
 
 	/** Returns the name of a part, or "" if its key is an object. @param {number} i */
@@ -129,12 +168,15 @@ class Watched {
 }
 
 /**
- * Returns the changes of a root. A variable that was removed and added again has one change.
- * @param {Watched} root
+ * Returns the changes of a root. It compares only what some writes name if that is enough, and
+ * otherwise everything down to a depth. A variable that was removed and added again has one change.
+ * @param {Watched} root @param {Write[] | null} writes @param {number} depth
  */
-function changesOf(root) {
+function changesOf(root, writes, depth) {
 	const changes = [];
-	root.refresh(changes, false);
+	let isComplete = writes !== null && aliases === 0;
+	for (let i = 0; isComplete && i < writes.length; i++) isComplete = root.refreshField(changes, writes[i]);
+	if (!isComplete) root.refresh(changes, depth);
 	if (changes.length < 2) return changes;
 	const merged = new Map();
 	for (const change of changes) {
