@@ -21,6 +21,7 @@ type engine struct {
 	mu     sync.Mutex
 	idle   []Instance
 	closed bool
+	memo   *memo // of the image that has most recently started a memoized VM
 }
 
 // NewEngine returns an Engine that runs on host, and closes host when it is closed.
@@ -58,7 +59,7 @@ func (e *engine) Close() error {
 	for _, instance := range e.idle {
 		instance.Close()
 	}
-	e.idle, e.closed = nil, true
+	e.idle, e.memo, e.closed = nil, nil, true
 	return e.host.Close()
 }
 
@@ -112,13 +113,22 @@ func (i *image) Start() (VM, error) {
 	if memory == nil {
 		return nil, ErrClosed
 	}
+	v, err := i.startFrom(*memory)
+	if err != nil {
+		return nil, err
+	}
+	return v, nil
+}
+
+// startFrom starts a VM from the image's memory, or from a later state of that memory.
+func (i *image) startFrom(memory []byte) (*vm, error) {
 	instance, err := i.engine.acquire()
 	if err != nil {
 		return nil, err
 	}
 	v := &vm{engine: i.engine, instance: instance, realm: i.realm}
-	v.call(Resize, uint64(len(*memory)/PageSize))
-	v.write(0, *memory)
+	v.call(Resize, uint64(len(memory)/PageSize))
+	v.write(0, memory)
 	if err := v.finish(nil); err != nil {
 		v.Close()
 		return nil, err

@@ -43,8 +43,17 @@ var (
 	_ step.ElectionTimer = (*process)(nil)
 )
 
+// startVM starts a VM for a process. The runs with traces are those that are shown, and each branch
+// replays one of them from its start, so their VMs are memoized.
+func (p *program) startVM(boot step.Boot) (quickjs.VM, error) {
+	if boot.Trace {
+		return p.image.StartMemoized()
+	}
+	return p.image.Start()
+}
+
 func (p *program) start(boot step.Boot) (*process, error) {
-	vm, err := p.image.Start()
+	vm, err := p.startVM(boot)
 	if err != nil {
 		return nil, err
 	}
@@ -56,7 +65,7 @@ func (p *program) start(boot step.Boot) (*process, error) {
 		s.timers[i] = step.Never
 	}
 	if boot.Trace || !boot.Quiet {
-		if s.shadow, err = newShadow(p); err != nil {
+		if s.shadow, err = newShadow(p, boot); err != nil {
 			vm.Close()
 			return nil, err
 		}

@@ -19,8 +19,8 @@ type shadow struct {
 	started bool
 }
 
-func newShadow(p *program) (*shadow, error) {
-	vm, err := p.image.Start()
+func newShadow(p *program, boot step.Boot) (*shadow, error) {
+	vm, err := p.startVM(boot)
 	return &shadow{program: p, vm: vm}, err
 }
 

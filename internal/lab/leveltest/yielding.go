@@ -28,8 +28,13 @@ type yieldingImage struct {
 	yield func()
 }
 
-func (i yieldingImage) Start() (quickjs.VM, error) {
-	vm, err := i.Image.Start()
+func (i yieldingImage) Start() (quickjs.VM, error) { return i.wrap(i.Image.Start()) }
+
+func (i yieldingImage) StartMemoized() (quickjs.VM, error) {
+	return i.wrap(i.Image.StartMemoized())
+}
+
+func (i yieldingImage) wrap(vm quickjs.VM, err error) (quickjs.VM, error) {
 	if err != nil {
 		return nil, err
 	}
