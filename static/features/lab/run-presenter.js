@@ -20,7 +20,7 @@ const page = /** @type {any} */ (untypedPage);
 const root = document.documentElement;
 
 /** HIDDEN lists the parts of the cluster picture that are hidden while a verdict is shown. */
-const HIDDEN = ["values", "client"];
+const HIDDEN = ["values", "client", "you"];
 
 /** Keyboard shortcuts allowed while a verdict is shown, in addition to commands to the cluster. */
 const SHORTCUTS = ["select", "menu", "walk", "messageCard", "dismiss", "theme"];
