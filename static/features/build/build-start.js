@@ -56,6 +56,7 @@ function attachWorkMenu(build, workMenu) {
 function listen(build) {
 	api.on("view", () => build.observe());
 	addEventListener("popstate", () => location.hash === "#stage" || build.openAddress()); // not for the skip link
+	addEventListener("pagehide", () => build.leave());
 	build.editor.addEventListener("run", () => build.runTests());
 	build.editor.addEventListener("navigate", () => build.story?.stop());
 	// Once the visitor operates the stage or the story, the editor shows the lines that belong to it.

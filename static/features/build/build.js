@@ -28,6 +28,9 @@ const WATCHING_START_MICROS = 290_000; // just before the first election timer c
 const PHONE = "(max-width: 559px), (max-height: 499px) and (pointer: coarse)";
 const UNKNOWN_LEVEL = "This address names no level, so another one was opened.";
 
+/** @param {Result} result */
+const isUnfinished = result => ["loading", "running"].includes(result.state) || result.state === "failed" && !result.shrunk;
+
 export class Build extends RunPresenter {
 	work = new SavedWork();
 	/** whether our finished Raft is shown; the level is then the last test */ watching = false;
@@ -113,12 +116,14 @@ export class Build extends RunPresenter {
 		const code = this.#begin({ state: "running", done: 0, total: this.level.runs });
 		this.work.beginRun();
 		this.#worker.test({ code, level: this.level.id, seed }, update => {
-			const busy = update.state === "loading" || update.state === "running" || update.state === "failed" && !update.shrunk;
-			if (!busy && update.state !== "stopped") this.work.endRun();
+			if (!isUnfinished(update) && update.state !== "stopped") this.work.endRun();
 			if (update.state === "passed") this.editing.own?.pass(code);
 			this.#show(update);
 		});
 	}
+
+	/** leave is called when the page is closed or reloaded. A test that this interrupts does not count as hung. */
+	leave() { if (!this.watching && isUnfinished(this.result)) this.work.endRun(); }
 
 	/** present returns to the card, and opens the run of the latest result. */
 	present() {
