@@ -174,13 +174,8 @@ func TestAPhoneFirstShowsAFinishedRaft(t *testing.T) {
 	eval[any](v.browser, `import("./features/build/saved-work.js").then(m => new m.SavedWork().beginRun())`)
 	v.run(chromedp.Navigate(url + "/?build=1&lang=de"))
 	v.waitFor("the tests wait for the visitor", `document.querySelector("result-card[data-state=held]")`)
-	if eval[bool](v.browser, `import("./features/build/saved-work.js").then(m => {
-		document.querySelector("run-bar .run").click();
-		dispatchEvent(new Event("pagehide"));
-		return new m.SavedWork().hungLastTime;
-	})`) {
-		t.Error("a test that was interrupted by leaving the page counts as hung")
-	}
+	v.use("run-bar .run")
+	v.run(chromedp.Reload()) // a test that the visitor interrupts does not count as hung
 	v.awaitResult("failed")
 	v.use("run-bar .hint")
 	v.waitFor("the code and a hint are shown", `document.querySelector("level-help .text p")?.checkVisibility() &&
