@@ -20,6 +20,7 @@ var (
 	aboutCommitOrLog = regexp.MustCompile(`commit|prev|log|entr|match|major|quorum|/ *2`)
 	aboutReplies     = regexp.MustCompile(`match|term|success|next|leader|index|entr|log|last`)
 	aboutLeading     = regexp.MustCompile(`leader|candidate|vote|major|quorum|/ *2|term`)
+	aboutRole        = regexp.MustCompile(`role|state|status|mode|leader`)
 	aboutApplying    = regexp.MustCompile(`appl|commit|snap|includ`)
 	aboutSnapshots   = regexp.MustCompile(`snap|includ|persist|save`)
 	aboutSaving      = regexp.MustCompile(`persist|save|encode|decode`)

@@ -50,6 +50,22 @@ func (h *History) ExplainCrash(v *Violation, where string) []verdict.Step {
 			story[i].Lines[j].Main = false
 		}
 	}
+	if v.Handlers && failed != nil && aboutEntries.MatchString(failed.text) &&
+		x.blameLeaderRemoval() != nil {
+		return x.explainByDecision(main)
+	}
 	story[k].Lines = append(story[k].Lines, main)
 	return story
+}
+
+// explainByDecision returns the story of a crash in which x.decided is the wrong step. The crash
+// itself keeps only its own line.
+func (x *explainer) explainByDecision(crash verdict.Line) []verdict.Step {
+	story := slices.Clone(x.Story)
+	k := slices.IndexFunc(story, func(s verdict.Step) bool { return s.Wrong })
+	crash.Main = false
+	story[k].Lines = []verdict.Line{crash}
+	x.main = x.decided
+	x.add(x.main.caller, 0.6)
+	return x.addLines(x.moveMark(story, k))
 }

@@ -63,6 +63,9 @@ type explainer struct {
 	// it.
 	decided      *event
 	decidedStory string
+	// corrected replaces the text of the marked step, if the recording refutes the judge's
+	// inference.
+	corrected string
 	// main is set if one event is known to explain the violation best. It is shown at the wrong
 	// step.
 	main *event
@@ -97,6 +100,9 @@ func (h *History) Explain(v *Violation) []verdict.Step {
 	x.followResumptions()
 	if v.Handlers {
 		x.findMain()
+	}
+	if x.corrected != "" {
+		story[k].Text, story[k].Inferred = x.corrected, false
 	}
 	if x.decided != nil {
 		story = x.moveMark(story, k)

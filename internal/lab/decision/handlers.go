@@ -40,6 +40,27 @@ const mainScore = 2
 // findMain sets x.main to the statement that made the wrong decision, if it finds one.
 func (x *explainer) findMain() {
 	x.focus = x.marked
+	if x.Check == "acksTrue" || x.Check == "stateMachineSafety" {
+		x.main = x.blameShortCut()
+	}
+	if x.main == nil && x.Subject == judge.Appending {
+		x.main = x.blameLeaderRemoval()
+	}
+	if x.main == nil {
+		x.findMainByCheck()
+	}
+	if x.main != nil && x.main.statement != nil {
+		x.follow(x.main, 0.8, aboutAnything)
+		maps.DeleteFunc(x.scores, func(_ *statement, c candidate) bool {
+			return c.event != nil && c.boot == 1 && inFunction("onstart")(c.event) // initial values
+		})
+		c := x.scores[x.main.statement]
+		c.event, c.score = x.main, mainScore
+		x.scores[x.main.statement] = c
+	}
+}
+
+func (x *explainer) findMainByCheck() {
 	switch x.Check {
 	case "votesKept":
 		x.main = x.lostVote()
@@ -80,15 +101,6 @@ func (x *explainer) findMain() {
 		}))
 	case "snapshotsTrue":
 		x.main = origin(x.during(x.changesIf(Log, removesEntries)))
-	}
-	if x.main != nil && x.main.statement != nil {
-		x.follow(x.main, 0.8, aboutAnything)
-		maps.DeleteFunc(x.scores, func(_ *statement, c candidate) bool {
-			return c.event != nil && c.boot == 1 && inFunction("onstart")(c.event) // initial values
-		})
-		c := x.scores[x.main.statement]
-		c.event, c.score = x.main, mainScore
-		x.scores[x.main.statement] = c
 	}
 }
 
@@ -142,8 +154,8 @@ func (x *explainer) resultOf(name *regexp.Regexp) *event {
 
 // payload holds the fields of a message that the choice of a line depends on.
 type payload struct {
-	Term, PrevLogIndex, LeaderCommit int64
-	Entries                          []json.RawMessage
+	Term, PrevLogIndex, PrevLogTerm, LeaderCommit int64
+	Entries                                       []json.RawMessage
 }
 
 func (p *payload) end() int64 { return p.PrevLogIndex + int64(len(p.Entries)) }
@@ -151,13 +163,17 @@ func (p *payload) end() int64 { return p.PrevLogIndex + int64(len(p.Entries)) }
 // arrived returns the last message that was delivered in the step that is being explained, or an
 // empty payload if there is none.
 func (x *explainer) arrived() *payload {
-	var m struct{ Body struct{ RPC payload } }
 	for _, r := range slices.Backward(x.received) {
 		if r.at == raft.Time(x.focus.At) {
-			_ = json.Unmarshal(r.text, &m) // a field of another type stays 0
-			break
+			return decodePayload(r.text)
 		}
 	}
+	return &payload{}
+}
+
+func decodePayload(text []byte) *payload {
+	var m struct{ Body struct{ RPC payload } }
+	_ = json.Unmarshal(text, &m) // a field of another type stays 0
 	return &m.Body.RPC
 }
 

@@ -77,8 +77,9 @@ func (x *explainer) wrongElection() *event {
 	if term != nil && term.at < elected.at && x.latest(elected.index, func(e *event) bool {
 		return e.at >= term.at && clearsVotes.ran(e)
 	}) == nil { // the votes of earlier elections may have been counted
-		return cmp.Or(x.earliest(x.since(term.at), x.since(term.at+1), usesVotes.ran),
+		e := cmp.Or(x.earliest(x.since(term.at), x.since(term.at+1), usesVotes.ran),
 			origin(elected))
+		return x.remarked(e, x.staleVotes(term))
 	}
 	return origin(elected)
 }
@@ -94,13 +95,16 @@ func (x *explainer) wrongCommit() *event {
 		return raise
 	}
 	if len(x.Lacking) > 0 {
-		return cmp.Or(decider(commit, committing.decider), origin(commit))
+		e := x.remarked(cmp.Or(decider(commit, committing.decider), origin(commit)), "")
+		x.showProgress(e)
+		x.dropMiscount()
+		return e
 	}
 	if origin(commit) == commit {
 		return commit
 	}
 	for c := commit.caller; c != nil; c = c.previous { // the method that chose the index
-		if c.isCondition && aboutTerms.MatchString(c.text) {
+		if checksEntryTerm(c) {
 			return c
 		}
 	}
@@ -131,6 +135,8 @@ func (x *explainer) lostState(role Role) *event {
 		value = "[{"
 	}
 	switch disk, key := x.disks[restart.boot-1], `"`+name+`":`; {
+	case len(x.disks) == 0:
+		return x.remarked(save, "saves nothing")
 	case disk != nil && !bytes.Contains(disk, []byte(key)): // it may have another name there
 		return x.remarked(save, "the saved state has no field "+name)
 	case !bytes.Contains(disk, []byte(key+value)):

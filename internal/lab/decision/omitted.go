@@ -27,11 +27,8 @@ func (x *explainer) omitted(a *action) {
 		if a.local && !a.function.MatchString(e.function.name) {
 			continue
 		}
-		if line := x.skippedBy(e, ran, a.statement); line == e.Number {
-			x.blame(e, a, "")
-			return
-		} else if line != 0 {
-			x.blame(e, a, fmt.Sprintf("so line %d did not run", line))
+		if line := x.skippedBy(e, ran, a.statement); line != 0 {
+			x.blameSkip(e, line, a)
 			return
 		}
 	}
@@ -55,6 +52,15 @@ func (x *explainer) blame(e *event, a *action, remark string) {
 	x.remark(e, remark)
 	if d := decider(e, a.decider); d != nil {
 		x.follow(d, 1, aboutAnything)
+	}
+}
+
+// blameSkip proposes the condition e, which skipped the given line.
+func (x *explainer) blameSkip(e *event, line int, a *action) {
+	if line == e.Number {
+		x.blame(e, a, "")
+	} else {
+		x.blame(e, a, fmt.Sprintf("so line %d did not run", line))
 	}
 }
 

@@ -4,6 +4,7 @@ package decision
 // that the recorded lines and variables do not refute.
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -186,6 +187,10 @@ func (x *explainer) noCommit() {
 		return
 	}
 	x.notApplied(committing)
+	if best := x.best(); x.Handlers && len(best) > 0 {
+		x.showProgress(slices.MaxFunc(best,
+			func(a, b candidate) int { return cmp.Compare(a.score, b.score) }).event)
+	}
 }
 
 // noAnswer explains a read that is refused or never answered. A leader usually answers in a later

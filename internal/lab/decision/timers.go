@@ -75,8 +75,20 @@ func (x *explainer) stoppedTimer(stop *event) {
 		return
 	}
 	x.moveTo(change, "steps down. Its election timer is stopped, and it never sets it again.")
-	x.follow(change, 1, aboutTerms)
 	x.add(stop, 0.8)
+	ran := x.ran()
+	for _, e := range ran {
+		if e.function != change.function || e.Condition != "false" ||
+			!aboutRole.MatchString(e.text) {
+			continue
+		}
+		if line := x.skippedBy(e, ran, timerCall); line != 0 {
+			x.follow(change, 0.9, aboutTerms)
+			x.blameSkip(e, line, restartingTimer)
+			return
+		}
+	}
+	x.follow(change, 1, aboutTerms)
 }
 
 // noHeartbeat explains a leader that is silent from x.marked until a follower starts an election.

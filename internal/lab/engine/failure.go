@@ -65,7 +65,7 @@ func (e *server) fail(failure *step.Failure) {
 // describeHandlerFailure rewrites the finding for a failure that explains itself and has a line.
 func (e *server) describeHandlerFailure(f *judge.Finding, failure *step.Failure) {
 	f.Title = fmt.Sprintf("%v stopped with an error in line %d", e.id, failure.Line)
-	f.Rule.Text = failures[step.Panicked].rule
+	f.Rule.Text = "" // the failure's text already says what to do
 	last := &f.Story[len(f.Story)-1]
 	last.Text = failure.Text
 	last.Lines = []verdict.Line{{File: e.Program.Info().Name, Number: failure.Line,

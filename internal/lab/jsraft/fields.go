@@ -102,11 +102,13 @@ func (c *code) explainMissing(m *missing, i int) *problem {
 	if first := c.chainStart(i); first < i {
 		owner = c.sourceOf(first, i-2)
 	}
-	meant := similar(m.name, m.known)
+	meant, retyped := similar(m.name, m.known), c.explainRetyped(m, i)
 	var mistake *problem
 	switch name := codeOf(m.name); {
 	case c.signatureFor(m, i) != "":
 		mistake = senderFirst.problem(codeOf(c.methodAround(i)), codeOf(c.signatureFor(m, i)))
+	case retyped != nil:
+		mistake = retyped
 	case m.kind == "number":
 		mistake = fieldOfNumber.problem(owner, name)
 	case c.token(i+1).Is(js.OpenParenToken) && meant != "":

@@ -106,6 +106,8 @@ func TestMisspelledNames(t *testing.T) {
 		{"this.votes.size", "this.votes.length", "", "Did you mean `size`?"},
 		{inTimeout, "this.log.lenght - 1;", "", "`this.log` has no field `lenght`. Did you mean"},
 		{"this.votes.add(", "this.votes.push(", "", "no method `push`. Did you mean `add`?"},
+		{"new Set([this.id])", "[this.id]", "this.votes.add(", "gives it the type `Array`. Give it"},
+		{"new Set([this.id])", "1", "this.votes.add(", "`Number`. Give it the type `Set` there"},
 		{"this.sendRequestVote(", "this.sendRequestVotes(", "", "Did you mean `sendRequestVote`?"},
 		{inTimeout, "this.banana();", "", "`this` has no method `banana`. Check"},
 		{inTimeout, "Math.mim(1, 2);", "", "Did you mean `min`?"},

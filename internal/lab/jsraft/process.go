@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strconv"
 
 	"github.com/raftarium/raftarium/internal/lab/step"
@@ -220,6 +221,12 @@ func (p *process) fail(c *call, mistake *problem) {
 	}
 	p.result.Failure = &step.Failure{Kind: cmp.Or(mistake.kind, step.Panicked), Text: mistake.text,
 		Where: p.name + ":" + strconv.Itoa(line), Line: line}
+	// The source view can show only the lines of a trace. This one is not among them if it is the
+	// head of a method, or in the middle of a statement.
+	if t := p.result.Trace; t != nil && len(t.Lines) < step.MaxLines &&
+		!slices.ContainsFunc(t.Lines, func(l step.Line) bool { return l.Number == line }) {
+		t.Lines = append(t.Lines, step.Line{File: p.name, Number: line})
+	}
 }
 
 // emit adds a message to the result. sentBy is the index of its line in the trace, or -1.

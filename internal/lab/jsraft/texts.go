@@ -98,6 +98,8 @@ const (
 	misspelledMethod template = "{1} has no method {2}. Did you mean {3}?"
 	noMethod         template = "{1} has no method {2}. Check the name, or write that " +
 		"method."
+	retypedField template = "{1} has no {2}, because line {3} gives it the type {4}. " +
+		"Give it the type {5} there, as line {6} does."
 	misspelledAssignment template = "This line creates a new field {1}. Did you mean {2}?"
 	misspelledVariable   template = "There is no variable or function {1}. Did you mean {2}?"
 	undeclared           template = "There is no variable or function {1} at this line. Check " +

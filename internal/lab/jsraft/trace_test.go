@@ -174,3 +174,22 @@ func TestTheStageShowsTheRoleTermAndTimerOfAnUnfinishedRaft(t *testing.T) {
 		t.Errorf("after a forced timeout, S2 is %+v", n)
 	}
 }
+
+// The source view shows a verdict's line by finding it in the trace.
+func TestTraceHasTheLineOfAFailure(t *testing.T) {
+	program, err := newProgram(t, "// raftarium api 1\nclass Raft extends Server {\n"+
+		"  onStart() {\n    this.currentTerm = 0;\n  }\n}\n")
+	if err != nil {
+		t.Fatal(err)
+	}
+	p, err := program.Start(step.Boot{Trace: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer p.Close()
+	r := p.Step(0, [][]byte{[]byte(`{"body":{"type":"init","node_ids":["n0","n1","n2"]}}`)})
+	if r.Failure == nil || r.Failure.Line != 3 ||
+		!slices.ContainsFunc(r.Trace.Lines, func(l step.Line) bool { return l.Number == 3 }) {
+		t.Errorf("got the failure %+v and the lines %+v, want line 3 in both", r.Failure, r.Trace.Lines)
+	}
+}

@@ -76,7 +76,8 @@ var (
 		"A follower accepts entries or a commit index only if its log has the preceding entry "+
 			"that the request names, with the same term.")
 	replacesConflict = safety("acksTrue", "5.3", "never-truncates",
-		"A follower that accepts an append has the leader's entries at its indexes from then on.")
+		"A follower that accepts an append stores each entry at the same index as the leader. "+
+			"If one of its own entries conflicts, it deletes that entry and all that follow it.")
 	keepsEntries   = safety("committedStays", "5.3", "truncate-always", keepsText)
 	keepsOnRefusal = safety("committedStays", "5.3", "truncate-by-hint", keepsText)
 	keepsSuffix    = safety("snapshotsTrue", "7", "log-reset-early",

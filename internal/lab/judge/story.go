@@ -69,6 +69,14 @@ func (j *Judge) prefixStep(s *server, p requiredPrefix) step {
 		s.id, j.describe(p.by.Message), p.by.From, p.last.Index, p.last.Term)
 }
 
+// claimStep returns the step in which s acknowledged p, for a story in which it may not have stored
+// the entries.
+func (j *Judge) claimStep(s *server, p requiredPrefix) step {
+	return j.arrival(p.by,
+		"%v gets %s from %v, and acknowledges it. So it claims to have entry %d of term %d.",
+		s.id, j.describe(p.by.Message), p.by.From, p.last.Index, p.last.Term)
+}
+
 // describe returns a noun phrase for a request, such as "an append with entries 2 to 4".
 func (j *Judge) describe(m *Message) string {
 	switch n := len(m.Entries); {

@@ -152,7 +152,7 @@ func (j *Judge) reportStored(s *server, m *Message, reveals step) bool {
 	d := s.latest(p, func(d *Delivery) bool { return d.Accepted() && len(d.Entries) > 0 })
 	switch {
 	case j.isInvented(s, m):
-		accepts := j.prefixStep(s, p)
+		accepts := j.claimStep(s, p)
 		if d != nil {
 			accepts = j.Arrival(d)
 		}
@@ -161,9 +161,11 @@ func (j *Judge) reportStored(s *server, m *Message, reveals step) bool {
 			inferred(accepts), reveals)
 	case m.Last.Term < p.last.Term && m.Last.Index >= p.last.Index && j.mayHave(s, m.Last) &&
 		(d == nil || d.Term == p.term):
+		accepts := j.claimStep(s, p)
+		accepts.Text += " It must also delete its own entries from the first conflict on."
 		j.violation(&replacesConflict, s.id,
 			textf("%v kept an entry that conflicts with its leader's", s.id),
-			j.creation(m.Last), inferred(j.prefixStep(s, p)), reveals)
+			j.creation(m.Last), inferred(accepts), reveals)
 	default:
 		return false
 	}

@@ -22,6 +22,7 @@ var (
 type answer struct {
 	name  string
 	edits []string // the lines that start with - or +
+	says  []string // the lines that start with ~
 	want  string   // the lines that start with >
 }
 
@@ -37,6 +38,8 @@ func readAnswers(t *testing.T, path string) (answers []*answer) {
 			answers = append(answers, &answer{name: strings.TrimSpace(line[1:])})
 		case '-', '+':
 			answers[last].edits = append(answers[last].edits, line)
+		case '~':
+			answers[last].says = append(answers[last].says, line)
 		case '>':
 			answers[last].want += line
 		}
@@ -48,7 +51,8 @@ func writeAnswers(t *testing.T, path string, answers []*answer) {
 	t.Helper()
 	var blocks []string
 	for _, a := range answers {
-		blocks = append(blocks, "= "+a.name+"\n"+strings.Join(a.edits, "")+a.want)
+		blocks = append(blocks, "= "+a.name+"\n"+strings.Join(a.edits, "")+
+			strings.Join(a.says, "")+a.want)
 	}
 	if err := os.WriteFile(path, []byte(strings.Join(blocks, "\n")), 0o644); err != nil {
 		t.Fatal(err)
@@ -107,7 +111,16 @@ func (a *answer) check(t *testing.T, l levels.Level) []string {
 	}
 	f := failure(t, l, source, len(a.edits) == 0 || *everyRun)
 	v := &f.Verdict
-	t.Log(describe(source, f))
+	story := describe(source, f)
+	t.Log(story)
+	for _, line := range a.says {
+		if text := strings.TrimSpace(line[1:]); !strings.Contains(story, text) {
+			t.Errorf("the story does not say %q", text)
+		}
+	}
+	if v.Kind == verdict.Crash && v.Rule != "" {
+		t.Errorf("an error is shown with the rule %q", v.Rule)
+	}
 	// A visitor's earlier sections are correct too, but differ from ours.
 	reworded := regexp.MustCompile(`(?m)^  }$`).ReplaceAllString(source, "  };")
 	if earlier, ok := l.Blame(reworded, v); ok {

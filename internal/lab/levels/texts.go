@@ -18,8 +18,9 @@ var all = append(withRuns([]Level{{
 	CourseStep: "candidate", PaperSection: "5.2",
 	Task: "So far, a server that times out simply declares itself leader. Make " +
 		"onElectionTimeout start an election instead: begin a new term, become a candidate, " +
-		"vote for yourself, and ask every peer with askForVote. A timer fires only once, so " +
-		"restart it in case nobody wins. onRequestVoteReply already counts the votes.",
+		"vote for yourself (in this.votedFor, and in a new this.votes), and ask every peer " +
+		"with askForVote. A timer fires only once, so restart it in case nobody wins. " +
+		"onRequestVoteReply already counts the votes.",
 	Hints: []string{
 		"Do not call becomeLeader here. onRequestVoteReply calls it once this.role is " +
 			"\"candidate\" and this.votes holds a majority.",

@@ -22,8 +22,9 @@ type Verdict struct {
 	At     int64  `json:"atMicros"`         // time of the wrong decision
 	End    int64  `json:"endMicros"`        // end of the run, after the last step of Story
 
-	Story   []Step  `json:"story"`
-	Rule    string  `json:"rule"`              // the violated rule, as a sentence
+	Story []Step `json:"story"`
+	// the violated rule; empty for an error in JavaScript
+	Rule    string  `json:"rule"`
 	Section string  `json:"section,omitempty"` // section of the Raft paper
 	Exhibit string  `json:"exhibit,omitempty"` // name of a similar bug in package mutant
 	Prints  []Print `json:"prints,omitempty"`  // the server's output shortly before At

@@ -66,7 +66,10 @@ func Translate(t testing.TB, language string, texts []string) (translated, missi
 
 // Of returns the texts of a verdict that the page translates.
 func Of(v *verdict.Verdict) []string {
-	texts := []string{v.Title, v.Rule}
+	texts := []string{v.Title}
+	if v.Rule != "" {
+		texts = append(texts, v.Rule)
+	}
 	for _, step := range v.Story {
 		texts = append(texts, step.Text)
 		for _, line := range step.Lines {

@@ -55,7 +55,7 @@ export function verdictMarkup(verdict) {
 	return html`<p class="kind">${HEADINGS[kind] ?? HEADINGS.crash}</p>
 		<h2 id="lab-title">${labText(title)}</h2>
 		<ol class="story">${(story ?? []).map(stepMarkup)}</ol>
-		<p class="rule">${ruleMarkup(verdict)}</p>
+		${verdict.rule && html`<p class="rule">${ruleMarkup(verdict)}</p>`}
 		<story-diagram></story-diagram>
 		${lines && html`<pre class="prints" tabindex="0" role="group" aria-label="What the program printed"
 			>${verbatim(lines)}</pre>`}

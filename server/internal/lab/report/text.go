@@ -117,8 +117,10 @@ func (r *Report) writeVerdict(w io.Writer) {
 	if v.Section != "" {
 		rule = fmt.Sprintf("The rule (section %s of the paper): %s", v.Section, v.Rule)
 	}
-	fmt.Fprintln(w)
-	paragraph(w, "", rule, plain)
+	if v.Rule != "" {
+		fmt.Fprintln(w)
+		paragraph(w, "", rule, plain)
+	}
 	if v.Exhibit != "" {
 		fmt.Fprintf(w, "A similar bug is in the museum, at /?museum=%s of Raftarium's page.\n",
 			v.Exhibit)
