@@ -174,7 +174,7 @@ func TestAPhoneFirstShowsAFinishedRaft(t *testing.T) {
 	eval[any](v.browser, `import("./features/build/saved-work.js").then(m => new m.SavedWork().beginRun())`)
 	v.run(chromedp.Navigate(url + "/?build=1&lang=de"))
 	v.waitFor("the tests wait for the visitor", `document.querySelector("result-card[data-state=held]")`)
-	v.use("run-bar .run")
+	eval[any](v.browser, `document.querySelector("run-bar .run").click(), 1`)
 	v.run(chromedp.Reload()) // a test that the visitor interrupts does not count as hung
 	v.awaitResult("failed")
 	v.use("run-bar .hint")
