@@ -62,7 +62,7 @@ func TestCodeMirrorIsInstalledWithoutScriptsAndCached(t *testing.T) {
 		dist := t.TempDir()
 		p, notice, err := writeCodeMirror(o, dist)
 		body, _ := os.ReadFile(filepath.Join(dist, p.File))
-		if err != nil || notice != "" || string(body) != "export {}\n" || !onDemand(p.File) {
+		if err != nil || notice != "" || string(body) != "export {}\n" || !isLabFile("dist/"+p.File) {
 			t.Errorf("%s: %s has %q; the notice is %q, the error %v", build, p.File, body, notice, err)
 		}
 		fakeNPM(t, "")

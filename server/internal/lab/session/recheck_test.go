@@ -21,6 +21,7 @@ func TestAFixIsAnnouncedOnce(t *testing.T) {
 			t.Fatal(err)
 		}
 		out.Reset()
+		s.program = program
 		failure, err := s.search(t.Context(), l, &report.Report{})
 		if err != nil || (failure != nil) != (bug != "") ||
 			strings.Contains(out.String(), "now passes") != (round == 2) {
