@@ -28,6 +28,8 @@ type Exercise struct {
 	Snapshots, Reads bool
 	// NeedsNoVotes allows a server to lead without an election.
 	NeedsNoVotes bool
+	// KeepsTimer allows a server to grant a vote without restarting its election timer.
+	KeepsTimer bool
 	// Pending, if set, reports whether the program is not yet expected to follow a rule. A run that
 	// breaks such a rule proves nothing, and is replaced by another with the same script.
 	Pending func(*judge.Rule) bool

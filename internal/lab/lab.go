@@ -101,6 +101,7 @@ func (l *Lab) start(r *Run, cfg engine.Config) (*cluster, error) {
 	cfg.SnapshotEvery, cfg.SlowFailures = r.snapshotEvery, r.slowFailures
 	if l.exercise != nil {
 		cfg.Strict, cfg.NeedsNoVotes = true, l.exercise.NeedsNoVotes
+		cfg.KeepsTimer = l.exercise.KeepsTimer
 	}
 	simulation := r.Config
 	session := engine.NewSession(cfg, &simulation)

@@ -3,6 +3,8 @@ package lab
 // This file contains those fault scripts (traps) of exercises in which clients write.
 
 import (
+	"slices"
+
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -68,6 +70,28 @@ func leaderInMinority(d *driver, leader raft.NodeID) {
 	d.isolate(reached...)
 	d.replicate(leader, reached[len(reached)-1], 1)
 	d.wait(roundTrip)
+}
+
+// unevenFollowers lets one follower confirm an entry, and another that entry and the next. A
+// majority then has the first entry, although no two followers have confirmed the same index.
+func unevenFollowers(d *driver, leader raft.NodeID) {
+	d.commit(leader, 1)
+	d.wait(roundTrip)
+	first := len(d.written)
+	for _, follower := range d.minority(d.servers(leader)...) {
+		groups := [][]raft.NodeID{{leader, follower}}
+		for _, id := range d.servers(leader, follower) {
+			groups = append(groups, []raft.NodeID{id}) // so that they elect no other leader
+		}
+		d.command(trace.Command{Kind: trace.CommandPartition, Groups: groups})
+		if !d.replicate(leader, follower, 1) {
+			return
+		}
+		d.wait(roundTrip)
+	}
+	d.runUntil(d.session.Judge.Patience()+d.timeout, func() bool {
+		return slices.ContainsFunc(d.written[first:], d.session.Done)
+	})
 }
 
 // farBehind gives the leader and its followers three different log lengths, of one and two digits.

@@ -4,6 +4,7 @@ package lab
 // Each aims at one mistake of beginners, and needs as little of the rest of Raft as possible.
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/raftarium/raftarium/raft"
@@ -16,6 +17,8 @@ var exerciseTraps = []trap{
 	{"a leader that falls silent", 0, 3, silentLeader},
 	{"two candidates that ask each other", atStart, 3, mutualCandidates},
 	{"too few votes in two elections", atStart, 5, scatteredVotes},
+	{"each leader is cut off in turn", 0, 3, leadersInTurn},
+	{"a vote just before a timeout", atStart, 3, lateVote},
 	{"a refused vote request that is repeated", atStart, 3, repeatedRefusal},
 	{"a leader that steps down and is cut off", 0, 3, deposedAndAlone},
 	{"a series of writes", needsLog, 3, seriesOfWrites},
@@ -23,6 +26,7 @@ var exerciseTraps = []trap{
 	{"a long conflicting log", needsLog, 3, longConflict},
 	{"a conflict at the previous entry", needsLog, 3, previousConflict},
 	{"a leader with a minority", needsLog, 5, leaderInMinority},
+	{"followers that confirm different entries", needsLog, 5, unevenFollowers},
 	{"a follower that is far behind", needsLog, 3, farBehind},
 	{"a candidate with a shorter log", needsLog, 3, shorterCandidate},
 	{"a longer log from an earlier term", needsLog, 3, longerCandidate},
@@ -66,6 +70,48 @@ func scatteredVotes(d *driver, _ raft.NodeID) {
 	}
 	d.heal()
 	d.campaign(candidate) // before a server that has missed both elections repeats their terms
+}
+
+// leadersInTurn elects each of three servers and then cuts it off, so that every pair of them must
+// elect a leader. It targets candidates that do not ask every peer.
+func leadersInTurn(d *driver, _ raft.NodeID) {
+	for _, id := range d.servers()[:min(3, d.run.Config.Nodes)] {
+		if d.heal(); !d.elect(id) {
+			continue
+		}
+		d.wait(roundTrip)
+		down := d.minority(append([]raft.NodeID{id}, d.servers(id)...)...)
+		d.isolate(down...)
+		d.wait(roundTrip)
+		d.campaign(d.randomServer(down...)) // before two servers can time out together
+		d.awaitMajority(false)
+		// The old leader must learn the new term before the others get its outdated heartbeats.
+		d.heal()
+		d.cutOutbound(id, d.servers(id)...)
+		d.await(d.timeout, sends(0, id, trace.ClassAppend))
+		d.wait(roundTrip)
+	}
+}
+
+// lateVote lets a server grant a vote a few milliseconds before its first election timeout. The
+// reply is lost, so no heartbeat follows that could restart the timer.
+func lateVote(d *driver, _ raft.NodeID) {
+	const lead = 6 * raft.Millisecond // slightly longer than the request takes
+	d.wait(startup)
+	due := d.session.ElectionDue
+	voter := slices.MinFunc(d.servers(), func(a, b raft.NodeID) int {
+		return cmp.Compare(due(a), due(b))
+	})
+	left := due(voter) - d.Now()
+	if left < lead || left > 4*d.timeout {
+		return
+	}
+	candidate := d.randomServer(voter)
+	d.isolate(candidate, voter)
+	d.cutOutbound(voter, candidate)
+	d.wait(left - lead)
+	d.campaign(candidate)
+	d.wait(roundTrip)
 }
 
 // repeatedRefusal lets a server vote, and then hear nothing but copies of a rival's request for the

@@ -51,6 +51,8 @@ var (
 		statement: timerCall, function: pattern(`^onelectiontimeout$|timer`), local: true}
 	resettingTimer = &action{missing: startingTimer.missing, statement: timerCall,
 		function: pattern(`^onappendentries$|timer`), decider: pattern(`check`), local: true}
+	yieldingToCandidate = &action{missing: startingTimer.missing, statement: timerCall,
+		function: pattern(`^onrequestvote$|timer`), local: true}
 	settingHeartbeatTimer = &action{missing: "ends without setting the heartbeat timer",
 		statement: pattern(`setheartbeattimer\( *[^n]`), function: pattern(`heartbeat|leader`)}
 )

@@ -63,6 +63,12 @@ func (x *explainer) examine(o judge.Omission) {
 		}
 	case judge.AskMajority:
 		x.omitted(askingForVotes)
+	case judge.AskEveryone:
+		x.unaskedPeer()
+	case judge.AwaitCandidate:
+		if x.during(setsElectionTimer.ran) == nil {
+			x.omitted(yieldingToCandidate)
+		}
 	case judge.VaryTimeout, judge.AwaitHeartbeat:
 		x.follow(x.during(setsElectionTimer.ran), 1, aboutAnything)
 	case judge.KeepTimer:
@@ -83,6 +89,14 @@ func (x *explainer) examine(o judge.Omission) {
 		}
 	case judge.SendHeartbeat:
 		x.noHeartbeat(o.Until)
+	default:
+		x.examineReplication(o)
+	}
+}
+
+// examineReplication is the part of examine for logs, snapshots and reads.
+func (x *explainer) examineReplication(o judge.Omission) {
+	switch o.Action {
 	case judge.AppendCommand, judge.StoreEntries:
 		if x.tracks(Log) && x.during(x.changes(Log)) == nil {
 			x.omitted(storingEntries)
@@ -103,6 +117,8 @@ func (x *explainer) examine(o judge.Omission) {
 		if x.during(changesNextIndex) == nil {
 			x.omitted(advancing)
 		}
+	case judge.CountCopies:
+		x.uncountedCopy()
 	case judge.CommitEntry:
 		x.noCommit()
 	case judge.FollowCommit:

@@ -232,6 +232,14 @@ func (e *server) electionDue() raft.Time {
 	return 0
 }
 
+// ElectionDue returns when a server's election timer fires, or 0 if that is unknown.
+func (s *Session) ElectionDue(id raft.NodeID) raft.Time {
+	if e := s.servers[id]; e != nil {
+		return e.electionDue()
+	}
+	return 0
+}
+
 // stop terminates the process, if it is still running.
 func (e *server) stop() {
 	if e.process != nil {

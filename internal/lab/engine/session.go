@@ -26,8 +26,8 @@ type Config struct {
 	SnapshotEvery int
 	// SlowFailures makes a call of the MIT lab to an unreachable server block for several seconds.
 	SlowFailures bool
-	// Strict and NeedsNoVotes are passed to the judge; see judge.Config.
-	Strict, NeedsNoVotes bool
+	// Strict, NeedsNoVotes and KeepsTimer are passed to the judge; see judge.Config.
+	Strict, NeedsNoVotes, KeepsTimer bool
 	// The Loss field, if set, describes log entries that a server was found to have lost in an
 	// earlier execution of this run. The replay truncates that server's displayed log at the time
 	// of the loss.
@@ -116,7 +116,7 @@ func NewSession(cfg Config, cluster *sim.Config) *Session {
 	s.outages.cut = map[fault]bool{}
 	s.Judge = judge.New(judge.Config{Dialect: cfg.Dialect, Servers: cluster.Nodes,
 		Applies: s.course, Handlers: s.handlers, Timeout: cfg.Timeout, Strict: cfg.Strict,
-		NeedsNoVotes: cfg.NeedsNoVotes})
+		NeedsNoVotes: cfg.NeedsNoVotes, KeepsTimer: cfg.KeepsTimer})
 	if !s.course || cfg.Program.Info().Reads {
 		s.reads = told.NewJudge(false)
 	}

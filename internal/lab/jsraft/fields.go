@@ -15,7 +15,7 @@ import (
 type missing struct {
 	line int // of the statement
 	name string
-	// kind is server, request, reply, entry, array, Set, Map, or a result of typeof.
+	// kind is server, saved, request, reply, entry, array, Set, Map, or a result of typeof.
 	kind  string
 	known []string // the names that the value has
 }
@@ -42,10 +42,48 @@ func (c *code) findRead(m *missing) int {
 // throws an exception, which explainException then explains.
 func (c *code) checkMissing(m *missing) *problem {
 	i := c.findRead(m)
-	if i < 0 || c.token(i+1).Is(js.OpenParenToken) || !c.isMistake(m, i) {
+	switch {
+	case i < 0 || c.token(i+1).Is(js.OpenParenToken):
+		return nil
+	case c.isMistake(m, i):
+		return c.explainMissing(m, i)
+	case m.kind == "saved":
+		return c.checkSavedName(m, i)
+	}
+	return nil
+}
+
+// checkSavedName returns a problem if the field that is read at i was saved under a similar name,
+// which nothing reads back. A field that is saved as undefined is missing too, but is no mistake.
+func (c *code) checkSavedName(m *missing, i int) *problem {
+	if _, isKey := c.keys[m.name]; isKey {
 		return nil
 	}
-	return c.explainMissing(m, i)
+	unread := slices.DeleteFunc(slices.Clone(m.known), func(name string) bool {
+		_, isKey := c.keys[name]
+		return !isKey || slices.ContainsFunc(c.reads[name], func(k int) bool {
+			return c.chainStart(k) == k || c.token(k-2).Text == c.token(i-2).Text
+		})
+	})
+	meant := similar(m.name, unread)
+	if meant == "" || misspelled(m.name, unread) == "" &&
+		!c.savesOnlyKeys(c.parents[c.keys[meant]]) {
+		return nil
+	}
+	mistake := misspelledSave.problem(codeOf(meant), c.token(i).Line, codeOf(m.name))
+	mistake.line = c.token(c.keys[meant]).Line
+	return mistake
+}
+
+// savesOnlyKeys reports whether the object literal at open is the argument of save, and spreads no
+// other object.
+func (c *code) savesOnlyKeys(open int) bool {
+	for i := open; i < c.token(open).Last; i++ {
+		if c.parents[i] == open && c.token(i).Is(js.EllipsisToken) {
+			return false
+		}
+	}
+	return c.token(open-2).Text == "save"
 }
 
 func (c *code) isMistake(m *missing, i int) bool {

@@ -1,6 +1,7 @@
 package jsraft
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -20,6 +21,8 @@ type names struct {
 	// of classes, the fields that are assigned through another name than this, and all strings.
 	// The keys of an object that is written as the argument of save do not count.
 	created map[string]bool
+	// keys holds a token for each key of an object literal, if possible in an argument of save.
+	keys map[string]int
 	// onServer holds the names that the server may have.
 	onServer map[string]bool
 	// hasDynamicFields is set if fields of this are assigned without being named.
@@ -29,7 +32,7 @@ type names struct {
 
 func (c *code) findNames() {
 	c.names = names{reads: map[string][]int{}, assignments: map[string][]int{},
-		created: map[string]bool{}, onServer: map[string]bool{}}
+		created: map[string]bool{}, keys: map[string]int{}, onServer: map[string]bool{}}
 	for i, t := range c.tokens {
 		previous, next, parent := c.token(i-1), c.token(i+1), c.parents[i]
 		switch {
@@ -51,8 +54,10 @@ func (c *code) findNames() {
 		case !previous.Is(js.OpenBraceToken, js.CommaToken, js.GetToken):
 		case c.isPattern(parent):
 			c.reads[t.Text] = append(c.reads[t.Text], i)
-		case c.token(parent-2).Text != "save":
-			c.created[t.Text] = true
+		case c.token(parent-2).Text == "save":
+			c.keys[t.Text] = i
+		default:
+			c.created[t.Text], c.keys[t.Text] = true, cmp.Or(c.keys[t.Text], i)
 		}
 	}
 }

@@ -213,6 +213,10 @@ func (p *process) setState(r *record) *problem {
 	role, _ := strconv.Unquote(r.fields[1])
 	var mistake *problem
 	switch {
+	case r.fields[0] == "undefined" && r.fields[2] == "0":
+		mistake = noState.problem(codeOf("this.currentTerm"))
+	case r.fields[1] == "undefined" && r.fields[3] == "0":
+		mistake = noState.problem(codeOf("this.role"))
 	case !isTerm:
 		mistake = badTerm.problem(codeOf(r.fields[0]))
 		mistake.line, _ = strconv.Atoi(r.fields[2])

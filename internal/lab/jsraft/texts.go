@@ -60,6 +60,9 @@ const (
 		"the new entry, which is 1 for the first entry."
 	followerAccepts template = "onCommand returns {1}, although this.role is {2}. Only a " +
 		"leader accepts commands, so return null on other servers."
+	noState template = "{1} is not set. The lab reads this.currentTerm, a whole number " +
+		"from 0 on, and this.role, which is \"follower\", \"candidate\" or \"leader\". Set both " +
+		"in onStart, or write a getter for each."
 	badTerm template = "this.currentTerm is {1}, but it must be a whole number " +
 		"from 0 on. Set it in onStart, and check what is assigned to it."
 	badRole template = "this.role is {1}. Set it to \"follower\", \"candidate\" " +
@@ -101,8 +104,10 @@ const (
 	retypedField template = "{1} has no {2}, because line {3} gives it the type {4}. " +
 		"Give it the type {5} there, as line {6} does."
 	misspelledAssignment template = "This line creates a new field {1}. Did you mean {2}?"
-	misspelledVariable   template = "There is no variable or function {1}. Did you mean {2}?"
-	undeclared           template = "There is no variable or function {1} at this line. Check " +
+	misspelledSave       template = "The field {1} is saved here, but line {2} reads {3} after a " +
+		"restart. Use the same name in both lines."
+	misspelledVariable template = "There is no variable or function {1}. Did you mean {2}?"
+	undeclared         template = "There is no variable or function {1} at this line. Check " +
 		"the name, or declare it with const or let."
 	noTimeouts template = "A server cannot use {1}. Call this.setElectionTimer or " +
 		"this.setHeartbeatTimer instead."

@@ -30,12 +30,14 @@ type Config struct {
 	Handlers bool // see step.Info.Handlers
 	// Timeout is the program's election timeout, as measured in the trial run.
 	Timeout raft.Time
-	// Strict adds the checks in strict.go and strict_timers.go. They are sound only if the program
+	// Strict adds the checks in the files strict*.go. They are sound only if the program
 	// handles each message completely when it arrives, reports every change of its term and role,
 	// and numbers its entries in messages as it does for its state machine.
 	Strict bool
 	// NeedsNoVotes allows a server to lead without the votes of a majority.
 	NeedsNoVotes bool
+	// KeepsTimer allows a server to grant a vote without restarting its election timer.
+	KeepsTimer bool
 }
 
 // Message is a message between two servers.
@@ -54,6 +56,7 @@ type Delivery struct {
 
 	answer      dialect.Answer
 	answered    bool
+	isCurrent   bool           // it is a reply that its receiver awaits; see server.awaits
 	resumedAt   raft.Time      // time of the reply, if a pause has delayed it; otherwise 0
 	prevMatches bool           // the receiver may have the entry at prevLogIndex
 	floor       termFloor      // lower bound on the receiver's term when the request arrived
@@ -153,6 +156,8 @@ type server struct {
 	service    service
 	pauses     pauses
 
+	voteRequests []*Message // all that it has sent, oldest first
+
 	requestedAt raft.Time    // when it last sent a request
 	installed   installation // the last snapshot that it loaded into its state machine
 
@@ -232,7 +237,9 @@ func (j *Judge) Sent(m *Message) {
 		j.checkTimer(s)
 		j.checkNewTerm(s, m)
 		j.checkEarlyTimeout(s, m.Term)
+		j.checkTimeoutAfterVote(s, m.Term)
 		j.checkCampaign(s, m)
+		s.voteRequests = append(s.voteRequests, m)
 	case m.Kind == dialect.Append || m.Kind == dialect.Snapshot:
 		j.checkLeader(s, m.Term, "sends "+j.describe(m)+" to "+m.To.String())
 		j.checkReplication(s, m)
@@ -251,7 +258,9 @@ func (j *Judge) Delivered(m *Message) *Delivery {
 		s.mayAnything, s.acked, s.sent = true, requiredPrefix{}, requiredPrefix{}
 	}
 	if m.Reply {
+		d.isCurrent = s.awaits(d)
 		s.replies = append(s.replies, d)
+		j.checkKnownMajority(s)
 		return d
 	}
 	s.requests = append(s.requests, d)

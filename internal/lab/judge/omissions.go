@@ -30,12 +30,14 @@ const (
 	StartElection   Action = iota + 1 // ask for votes after an election timeout
 	RaiseTerm                         // start each election in a new term
 	AskMajority                       // send the vote request to enough servers
+	AskEveryone                       // send the vote request to every peer
 	VaryTimeout                       // time out at another moment than the other candidates
 	AdoptTerm                         // take over the higher term of a vote request
 	GrantVote                         // vote for a candidate
 	Lead                              // become leader after a majority has voted
 	KeepLeading                       // start no election as leader
 	ResetTimer                        // postpone the election after a heartbeat
+	AwaitCandidate                    // postpone the election after granting a vote
 	AwaitHeartbeat                    // wait long enough for the next heartbeat
 	SendHeartbeat                     // send the next heartbeat in time
 	KeepTimer                         // leave the election timer alone when refusing a vote
@@ -45,6 +47,7 @@ const (
 	StoreEntries                      // add accepted entries to the log
 	Backtrack                         // send earlier entries after a rejection
 	Advance                           // send later entries after an acceptance
+	CountCopies                       // count every follower that has an entry
 	CommitEntry                       // commit and apply an entry that a majority has
 	AnnounceCommit                    // send the commit index to a follower
 	FollowCommit                      // commit and apply what the leader has committed
@@ -68,6 +71,11 @@ func (j *Judge) omissions(f *Finding) []Omission {
 	case &timerWaits:
 		return []Omission{{Action: ResetTimer, Step: marked},
 			{Action: AwaitHeartbeat, Step: marked}}
+	case &timerYields:
+		return []Omission{{Action: AwaitCandidate, Step: marked},
+			{Action: AwaitHeartbeat, Step: marked}}
+	case &confirmedCommits:
+		return []Omission{{Action: CountCopies, Step: marked}, {Action: CommitEntry, Step: marked}}
 	case &timerFires, &timerRepeats, &timerResumes:
 		return []Omission{{Action: StartElection,
 			Step: step{At: marked.At + 1, Server: marked.Server}}}
@@ -75,7 +83,7 @@ func (j *Judge) omissions(f *Finding) []Omission {
 	switch f.Rule.Check {
 	case leaderElected.Check:
 		return slices.Concat(j.unusedVotes(since), j.repeatedTerms(since), j.refusals(since),
-			j.silences(since), j.lostElections(since))
+			j.silences(since), j.unaskedPeers(since), j.lostElections(since))
 	case termsSettle.Check:
 		return j.deposals()
 	case timerRuns.Check:
@@ -176,6 +184,27 @@ func (j *Judge) silences(since raft.Time) (all []Omission) {
 		}
 	}
 	return all
+}
+
+// unaskedPeers finds a candidate that starts several elections, and in none of them asks a certain
+// peer that it can reach. It applies only to Config.Strict, where no call can hold up the next.
+func (j *Judge) unaskedPeers(since raft.Time) []Omission {
+	for _, s := range j.reachableServers() {
+		k := slices.IndexFunc(s.voteRequests, func(m *Message) bool { return m.SentAt > since })
+		if !j.Strict || k < 0 || s.voteRequests[k].Term == s.latestCampaign() {
+			continue
+		}
+		sent := s.voteRequests[k:]
+		for _, peer := range j.reachableServers() {
+			isAsked := slices.ContainsFunc(sent, func(m *Message) bool { return m.To == peer.id })
+			if peer != s && !isAsked {
+				return []Omission{{Action: AskEveryone, Step: stepAt(sent[0].SentAt, s.id,
+					"%v starts the election for term %d, but does not ask %v for its vote.", s.id,
+					sent[0].Term, peer.id)}}
+			}
+		}
+	}
+	return nil
 }
 
 // lostElections explains elections in which no request is refused without a reason. Either the

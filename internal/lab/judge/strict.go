@@ -1,7 +1,7 @@
 package judge
 
-// This file and strict_timers.go contain the checks of Config.Strict. They report a mistake when it
-// is made, whereas the other checks would see only its consequences, or nothing.
+// The files strict*.go contain the checks of Config.Strict. They report a mistake when it is
+// made, whereas the other checks would see only its consequences, or nothing.
 
 import (
 	"github.com/raftarium/raftarium/internal/lab/dialect"

@@ -11,6 +11,8 @@ import (
 var (
 	timerWaits = liveness("timeoutsLawful", "5.2",
 		"A follower starts no election as long as the leader's messages keep arriving.")
+	timerYields = liveness("timeoutsLawful", "5.2",
+		"A server that grants a vote restarts its election timer.")
 	timerRepeats = liveness("timeoutsLawful", "5.2",
 		"A candidate starts a new election if its election timeout passes without a winner.")
 	timerResumes = liveness("timeoutsLawful", "5.2",
@@ -46,6 +48,25 @@ func (j *Judge) checkEarlyTimeout(s *server, term raft.Term) {
 		append(j.leaderSteps(term-1), inferred(j.Arrival(d)),
 			j.at(s.id, "Only %d ms later, the election timeout of %v expires. It starts term %d.",
 				(j.now-d.At)/raft.Millisecond, s.id, term))...)
+}
+
+// checkTimeoutAfterVote is called when s asks for votes in the given term. That is too early if s
+// has only just granted a vote, and nothing has happened to it since. The limit is about one round
+// trip, because no election timeout can be that short.
+func (j *Judge) checkTimeoutAfterVote(s *server, term raft.Term) {
+	const limit = 10 * raft.Millisecond
+	if !j.Strict || j.KeepsTimer || len(s.requests) == 0 || s.arrivedAt(j.now) != nil {
+		return
+	}
+	d := s.requests[len(s.requests)-1]
+	if s.votes[d.Term].request != d || term <= d.Term || j.now-d.At > limit ||
+		d.At <= max(s.forcedAt, s.bootedAt) {
+		return
+	}
+	j.violation(&timerYields, s.id, textf("%v timed out although it had just voted", s.id),
+		inferred(j.arrival(d, "%v votes for %v in term %d.", s.id, d.From, d.Term)),
+		j.at(s.id, "Only %d ms later, the election timeout of %v expires. It starts term %d.",
+			(j.now-d.At+raft.Millisecond-1)/raft.Millisecond, s.id, term))
 }
 
 // checkSilence reports a server that does not lead, and has started no election for longer than the

@@ -21,11 +21,11 @@ const (
 var subjects = map[Subject][]*Rule{
 	Heartbeats:           {&timerWaits},
 	Campaigning:          {&newTerm, &timerRepeats},
-	Voting:               {&oneVote, &oneLeader, &timerRuns},
+	Voting:               {&oneVote, &oneLeader, &timerRuns, &timerYields},
 	Terms:                {&termRises, &adoptsTerm, &stepsDown, &oldTerm, &timerResumes},
 	Appending:            {&trueIndex, &truePrevious},
 	Repairing:            {&matching, &replacesConflict, &keepsEntries, &followerCommit},
-	Committing:           {&majorityCommits},
+	Committing:           {&majorityCommits, &confirmedCommits},
 	Restricting:          {&restriction, &completeLeader},
 	Saving:               {&voteSaved, &termSaved, &logSaved, &appliesAgain},
 	CommittingOldEntries: {&ownTermCommit},

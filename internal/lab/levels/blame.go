@@ -13,7 +13,8 @@ import (
 // that was tested. It returns false if the bug is in this level's code, or if it cannot tell.
 //
 // The evidence is the section of the verdict's main line, or else the level that is about the
-// broken rule. A section that has the same code as our solution is never blamed.
+// broken rule. A level is never blamed if the file lacks its section, or if that section has the
+// same code as our solution.
 func (l Level) Blame(source string, v *verdict.Verdict) (earlier Level, ok bool) {
 	current := min(l.Number, required+1)
 	if l.ID == final.ID {
@@ -26,7 +27,7 @@ func (l Level) Blame(source string, v *verdict.Verdict) (earlier Level, ok bool)
 		byLine, text = numbers[n-1], lines[n-1]
 	}
 	suspect := func(number int) bool {
-		return number >= 1 && number < current &&
+		return number >= 1 && number < current && sections[number] != "" &&
 			codeOf(sections[number]) != codeOf(solutions[number])
 	}
 	switch {

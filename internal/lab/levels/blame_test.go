@@ -47,12 +47,12 @@ func TestBugsOfEarlierLevelsAreReportedAsSuch(t *testing.T) {
 	}
 }
 
-func TestFileWithoutSectionsIsBlamedByTheRule(t *testing.T) {
+func TestFileWithoutSectionsNamesNoLevel(t *testing.T) {
 	l := find(t, "append")
 	source := strings.Replace(l.Solution(), "this.votedFor = from;", "", 1)
 	source = regexp.MustCompile(`// Level.*`).ReplaceAllString(source, "")
-	if got := blamed(t, l, source); got != "grant-votes" {
-		t.Errorf("the bug is blamed on %q, want grant-votes", got)
+	if got := blamed(t, l, source); got != "" {
+		t.Errorf("the bug is blamed on %q, want no level", got)
 	}
 }
 

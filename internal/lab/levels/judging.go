@@ -9,8 +9,8 @@ import (
 	"github.com/raftarium/raftarium/internal/lab/judge"
 )
 
-// The levels from which the lab requires votes, writes and restarts.
-const firstVotes, firstWrites, firstRestarts = 2, 5, 9
+// The levels from which the lab requires votes, correctly granted votes, writes and restarts.
+const firstVotes, firstGrants, firstWrites, firstRestarts = 2, 3, 5, 9
 
 // lesson is what a required level adds to the test.
 type lesson struct {
@@ -29,10 +29,10 @@ var lessons = map[int]lesson{
 		"no faults", "a leader that falls silent"}},
 	2: {judge.Campaigning, "onElectionTimeout", []string{
 		"a split vote", "two candidates that ask each other",
-		"too few votes in two elections"}},
+		"too few votes in two elections", "each leader is cut off in turn"}},
 	3: {judge.Voting, "onRequestVote", []string{
 		"two candidates in one term",
-		"a refused vote request that is repeated"}},
+		"a refused vote request that is repeated", "a vote just before a timeout"}},
 	4: {judge.Terms, "checkTerm", []string{
 		"votes from an earlier term",
 		"a leader that steps down and is cut off"}},
@@ -44,7 +44,8 @@ var lessons = map[int]lesson{
 		"delayed and duplicated appends", "diverging logs"}},
 	7: {judge.Committing, "majorityIndex", []string{
 		"a follower that stays unreachable", "a leader with a minority",
-		"delayed acknowledgements", "a follower that is far behind"}},
+		"delayed acknowledgements", "a follower that is far behind",
+		"followers that confirm different entries"}},
 	8: {judge.Restricting, "isUpToDate", []string{
 		"a candidate with a shorter log",
 		"a longer log from an earlier term", "a candidate whose log was truncated",
@@ -94,7 +95,7 @@ func (l Level) Options() lab.Options {
 	}
 	n := l.reach()
 	e := &lab.Exercise{Replicates: n >= firstWrites, Persists: n >= firstRestarts,
-		NeedsNoVotes: n < firstVotes}
+		NeedsNoVotes: n < firstVotes, KeepsTimer: n < firstGrants}
 	if l.ID != final.ID {
 		e.Scripts = scriptsOf(n)
 		e.Pending = func(r *judge.Rule) bool { return levelOfRule(r.Text) > n }

@@ -41,7 +41,7 @@ func TestBothOptionalSolutionsPassTheLastTest(t *testing.T) {
 	snapshots, reads := optionalLevels()
 	final := levels.Final()
 	if !*everyRun {
-		final.Runs = 55 // each script once
+		final.Runs = 58 // each script once
 	}
 	mustPass(t, final, withSections(snapshots.Section(), reads.Section()))
 }

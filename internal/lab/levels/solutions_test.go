@@ -29,8 +29,38 @@ func TestOurSolutionsPass(t *testing.T) {
 	for _, l := range append(levels.All(), levels.Final()) {
 		t.Run(l.ID, func(t *testing.T) {
 			t.Parallel()
-			mustPass(t, l, l.Solution())
+			if l.Optional || l.ID == levels.Final().ID {
+				mustPass(t, l, l.Solution())
+			} else {
+				mustPassWithoutLaterLevels(t, l)
+			}
 		})
+	}
+}
+
+// mustPassWithoutLaterLevels makes every run of a required level with our solution. A run in which
+// a later level's placeholder breaks its rule is cut short, and replaced. The level's own scripts
+// must avoid that, so all rules apply to their first runs.
+func mustPassWithoutLaterLevels(t *testing.T, l levels.Level) {
+	options := l.Options()
+	tested, err := lab.New(t.Context(), untraced{load(t, l.Solution())}, options)
+	if err != nil {
+		t.Fatal(err)
+	}
+	pending, own := options.Exercise.Pending, shortened(l).Runs
+	options.Exercise.Pending = nil
+	for run := range l.Runs {
+		if run == own {
+			options.Exercise.Pending = pending
+		}
+		switch o, err := tested.Try(t.Context(), uint64(run+1)); {
+		case err != nil:
+			t.Fatal(err)
+		case o.Finding != nil:
+			t.Errorf("seed %d %q: %s", o.Seed, o.Traps, o.Finding.Title)
+		case o.Inconclusive:
+			t.Errorf("seed %d %q exceeds its budget", o.Seed, o.Traps)
+		}
 	}
 }
 
@@ -108,31 +138,6 @@ func TestCompleteRaftsPassEveryLevel(t *testing.T) {
 			}
 			if *everyRun {
 				mustPass(t, levels.Final(), string(source))
-			}
-		})
-	}
-}
-
-// A run in which a later level's placeholder breaks its rule is cut short, and replaced. The scripts
-// should avoid that.
-func TestScriptsDoNotNeedALaterLevel(t *testing.T) {
-	for _, l := range requiredLevels() {
-		t.Run(l.ID, func(t *testing.T) {
-			t.Parallel()
-			options := l.Options()
-			options.Exercise.Pending = nil
-			tested, err := lab.New(t.Context(), untraced{load(t, l.Solution())}, options)
-			if err != nil {
-				t.Fatal(err)
-			}
-			for seed := range uint64(shortened(l).Runs) {
-				o, err := tested.Try(t.Context(), seed+1)
-				if err != nil {
-					t.Fatal(err)
-				}
-				if o.Finding != nil {
-					t.Errorf("seed %d %q: %s", o.Seed, o.Traps, o.Finding.Title)
-				}
 			}
 		})
 	}

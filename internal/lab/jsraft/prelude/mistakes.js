@@ -23,6 +23,7 @@ function kindOf(value) {
 	if (isArray(value)) return "array";
 	if (value instanceof Set) return "Set";
 	if (value instanceof Map) return "Map";
+	if (value === handlerArguments[0]) return "saved"; // only onStart gets an object first
 	return Object.hasOwn(value, "term") && Object.hasOwn(value, "command") ? "entry" : "object";
 }
 
