@@ -11,10 +11,11 @@ import (
 var optional = []Level{{
 	ID: "snapshots", Number: 11, Optional: true, Title: "Snapshots",
 	CourseStep: "snapshot", PaperSection: "7", Runs: len(snapshotScripts),
-	Task: "Servers now replace old entries with a snapshot, so a follower that is far behind " +
-		"gets the leader's snapshot instead. Install it in onInstallSnapshot: save it with " +
-		"compact, apply it, and raise commitIndex. Ignore a snapshot that covers nothing newly " +
-		"committed. Keep your later entries only if your log has the snapshot's last entry.",
+	Task: "Servers now replace old entries with a snapshot, so a follower that is far " +
+		"behind gets the leader's snapshot. In onInstallSnapshot, ignore one that ends at " +
+		"or before commitIndex. If your entry at lastIncludedIndex is missing or has " +
+		"another term, empty this.log. Then save the snapshot with compact, apply it, and " +
+		"raise commitIndex.",
 	Hints: []string{
 		"A snapshot can arrive late or twice. Do nothing unless lastIncludedIndex is greater " +
 			"than this.commitIndex.",
@@ -26,10 +27,10 @@ var optional = []Level{{
 }, {
 	ID: "reads", Number: 12, Optional: true, Title: "Reads",
 	CourseStep: "stale-read", PaperSection: "8", Runs: len(readScripts),
-	Task: "A leader that is cut off still believes that it leads, and answers reads with old " +
-		"values. Make it prove that it leads: in onRead, append a no-op and let the read wait. " +
-		"In finishReads, answer once that very entry is applied. Refuse if this server does not " +
-		"lead, or if another leader has replaced the entry.",
+	Task: "A leader can answer reads with old values: it may be cut off, or newly elected. " +
+		"In onRead, refuse if this server does not lead. Otherwise append a no-op, and " +
+		"put the read into this.waitingReads. In finishReads, answer once that very entry " +
+		"is applied, and refuse if another leader has replaced it.",
 	Hints: []string{
 		"If this.onCommand(null) returns an index, add the read, that index and " +
 			"this.currentTerm to this.waitingReads. Otherwise refuse the read.",
