@@ -17,10 +17,12 @@ import (
 	"github.com/raftarium/raftarium/internal/quickjs/wazerohost"
 )
 
-// limitsPage starts limitsWorker, and posts its results or its error to the test.
+// limitsPage starts limitsWorker, and posts its results or its error to the test. It posts only the
+// first message, because the worker also reports a normal exit, and requests can overtake each other.
 const limitsPage = `<!doctype html><link rel="icon" href="data:,"><script>
 	const worker = new Worker("worker.js");
-	worker.onmessage = worker.onerror = e => fetch("results", {method: "POST", body: e.data ?? e.message});
+	new Promise(first => worker.onmessage = worker.onerror = first)
+		.then(e => fetch("results", {method: "POST", body: e.data ?? e.message}));
 </script>`
 
 const limitsWorker = `importScripts("wasm_exec.js");
