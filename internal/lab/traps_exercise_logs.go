@@ -94,7 +94,7 @@ func unevenFollowers(d *driver, leader raft.NodeID) {
 	})
 }
 
-// farBehind gives the leader and its followers three different log lengths, of one and two digits.
+// farBehind produces three different log lengths, of one and two digits, in one cluster.
 // It targets a majority that is computed by sorting indexes as text.
 func farBehind(d *driver, leader raft.NodeID) {
 	d.commit(leader, 3)

@@ -58,8 +58,8 @@ func figure8(d *driver, leader raft.NodeID) {
 	}
 }
 
-// reelectWithEntries gives a leader entries that it cannot replicate, and has it elected again by a
-// bare majority. It reports whether that succeeded.
+// reelectWithEntries makes a leader append entries that it cannot replicate, and then win another
+// election with a bare majority. It reports whether that succeeded.
 func reelectWithEntries(d *driver, leader raft.NodeID) bool {
 	d.commit(leader, d.between(0, 1))
 	d.wait(roundTrip)

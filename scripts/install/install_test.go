@@ -43,7 +43,7 @@ func newUser(t *testing.T) *user {
 	return u
 }
 
-// breakNPM gives the user an npm that fails, so that the page must be built with Go alone.
+// breakNPM installs an npm that always fails, so that the page must be built with Go alone.
 func (u *user) breakNPM() {
 	dir := u.t.TempDir()
 	script := "#!/bin/sh\necho no network\nexit 1\n"

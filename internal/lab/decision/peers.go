@@ -7,7 +7,7 @@ var (
 	loops            = pattern(`^(?:for|while)\b|\.(?:foreach|map)\(`)
 )
 
-// matchEquality matches a test whether a follower's match index equals another value.
+// matchEquality matches source code that compares a match index with == or ===.
 var matchEquality = pattern(`match\w*(?:\[[^=]*\]|\.get\(\w+\))? *===? *\w|=== *[\w.]*match`)
 
 // uncountedCopy proposes the comparison that counted only followers with one exact index, if any.

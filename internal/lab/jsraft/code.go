@@ -12,7 +12,7 @@ import (
 	"github.com/raftarium/raftarium/internal/quickjs"
 )
 
-// code is a program's source, and what is known about it without running it. It is immutable after
+// code is a program's source and the results of its static analysis. It is immutable after
 // analyze returns. Its methods take and return indexes of tokens.
 type code struct {
 	text      string

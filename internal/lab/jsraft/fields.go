@@ -180,7 +180,7 @@ func misspelled(name string, known []string) (meant string) {
 			strings.HasPrefix(k, "_") != strings.HasPrefix(name, "_") {
 			continue
 		}
-		// Names such as voted and votes, or timer1 and timer2, are different words.
+		// Names that differ only in the last character, such as voted and votes, are not typos.
 		if last := len(name) - 1; len(k) == len(name) && k[:last] == name[:last] {
 			continue
 		}

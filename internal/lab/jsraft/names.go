@@ -19,7 +19,7 @@ type names struct {
 	assignments map[string][]int
 	// created holds the names that any object may have: the keys of object literals, the members
 	// of classes, the fields that are assigned through another name than this, and all strings.
-	// The keys of an object that is written as the argument of save do not count.
+	// It excludes the keys of an object literal that is passed directly to save.
 	created map[string]bool
 	// keys holds a token for each key of an object literal, if possible in an argument of save.
 	keys map[string]int

@@ -118,7 +118,7 @@ func (j *Judge) checkIndex(s *server, e dialect.Entry) {
 			"prevLogIndex.", s.id, e.Index)))
 }
 
-// checkAppend compares an append with what is known of its sender's log.
+// checkAppend checks that an append is consistent with the log inferred for its sender.
 func (j *Judge) checkAppend(s *server, m *Message) {
 	if !j.Strict || !m.HasPrev {
 		return
@@ -142,8 +142,8 @@ func (j *Judge) isInvented(s *server, m *Message) bool {
 		s.acked.by != nil && s.bootedAt <= s.acked.at && !j.mayHave(s, m.Last)
 }
 
-// reportStored reports that s has not stored the entries as it accepted them, if that is what its
-// vote request m shows in the step reveals. It returns false if the request shows something else.
+// reportStored reports a violation if the vote request m shows that s did not store the entries
+// that it acknowledged, and returns whether it did so. reveals is the story step that describes m.
 func (j *Judge) reportStored(s *server, m *Message, reveals step) bool {
 	p := s.acked
 	if !j.Strict || p.by == nil || s.bootedAt > p.at {

@@ -51,7 +51,7 @@ const (
 	// CourseReadAnswered answers the read MsgID from the state machine. The lab computes the value
 	// from the entries and snapshots that the server has reported as applied so far.
 	CourseReadAnswered = "readAnswered"
-	// CourseReadRefused tells the client of the read MsgID to ask another server.
+	// CourseReadRefused rejects the read MsgID. The client may retry at another server.
 	CourseReadRefused = "readRefused"
 	// CourseNote carries a Note.
 	CourseNote = "note"

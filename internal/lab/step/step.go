@@ -66,7 +66,7 @@ type Boot struct {
 	Env []string
 	// Trace makes the process set Result.Trace, if the program has line markers.
 	Trace bool
-	// Quiet allows the process to leave Result.Prints empty, because nobody reads it.
+	// Quiet allows the process to leave Result.Prints empty, because the caller ignores it.
 	Quiet bool
 }
 

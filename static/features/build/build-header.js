@@ -1,4 +1,4 @@
-// The header above a level: the progress through the levels, their list, and a link to the full view.
+// The header of /?build. It has the progress bar, the list of levels, and a link to the full view.
 
 import { LOOKS, mannered } from "../../addresses/uri.js";
 import { languagePicker, showLanguage } from "../../panels/layout/language-picker.js";

@@ -119,7 +119,7 @@ class Raft extends Server {
   // Returns the last index that a majority of the servers has stored.
   majorityIndex() {
     // Write here, in place of the next line, which waits for every peer.
-    // this.isMajority(count) tells whether that many servers are enough.
+    // this.isMajority(count) returns true if count servers are a majority.
     return Math.min(...this.peers.map((peer) => this.matchIndex[peer]));
   }
 

@@ -95,7 +95,7 @@ func (s *session) testLevel(ctx context.Context, l *lab.Lab,
 	return result.Failure.Failure, nil
 }
 
-// blame names the earlier level to which the bug in the report's verdict belongs, if there is one.
+// blame records in the report which earlier level's code caused the failure, if any.
 func (s *session) blame(r *report.Report) {
 	level, ok := s.level()
 	if !ok {
