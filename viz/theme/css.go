@@ -25,6 +25,7 @@ func appendColors(b []byte, indent string, t *Theme) []byte {
 	}
 	for i, c := range t.Term {
 		b = append(b, indent+"--term-"+strconv.Itoa(i+1)+": "+c.CSS()+";\n"...)
+		b = append(b, indent+"--term-solid-"+strconv.Itoa(i+1)+": "+t.Solid[i].CSS()+";\n"...)
 	}
 	s := t.Shadow
 	shadow := "0 1px 2px " + s.Alpha(0.5).CSS() + ", 0 4px 16px " + s.Alpha(0.6).CSS()
@@ -40,6 +41,7 @@ func (t *Theme) properties() []property {
 	return []property{
 		{"page", t.Page}, {"card", t.Card}, {"hairline", t.Hairline},
 		{"ink", t.Ink}, {"ink-2", t.Ink2}, {"ink-3", t.Ink3},
+		{"stage", t.Stage}, {"on-solid", t.OnSolid},
 		{"stage-centre", t.Centre}, {"stage-rim", t.Rim}, {"link", t.Link},
 		{"on-term", t.OnTerm}, {"hatch", t.Hatch}, {"fog", t.Fog},
 		{"append", t.Append}, {"vote", t.Vote}, {"snapshot", t.Snap}, {"read", t.Read},
