@@ -107,7 +107,7 @@ func (g *Game) fill(in *panel.Input) {
 		Playing: c.Playing, Speed: c.Speed, Auto: c.Auto, Lag: c.Lag, Goal: c.Goal,
 		Seeking: c.Seeking, Until: c.Until, Frozen: c.Frozen, Folded: c.Folded,
 		Election: panel.Election{Winner: c.Election.Winner, At: c.Election.At,
-			Took: c.Election.Took, Replaying: c.Replaying}}
+			Took: c.Election.Took, Failover: c.Election.Failover, Replaying: c.Replaying}}
 	if !p.Ready() {
 		return
 	}

@@ -136,6 +136,7 @@ func (c *Clock) write(w *writer) {
 		numberAt(w, "winner", e.Winner)
 		numberAt(w, "at", e.At)
 		numberAt(w, "took", e.Took)
+		numberAt(w, "failover", e.Failover)
 		w.boolAt("replaying", e.Replaying)
 		w.close('}')
 	}

@@ -86,6 +86,7 @@ type Clock struct {
 type Election struct {
 	Winner    raft.NodeID // 0 if there is none
 	At, Took  raft.Time   // when the election was won, and its duration
+	Failover  raft.Time   // from the loss of the previous leader to the win; 0 if not observed
 	Replaying bool
 }
 

@@ -12,6 +12,7 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/raft/world"
 )
 
 // The wall-clock durations of the steps of a replay.
@@ -35,6 +36,9 @@ type Election struct {
 	Winner raft.NodeID // 0 if there has been no election
 	At     raft.Time   // when it was won
 	Took   raft.Time   // the time from the start of the winner's campaign to the win
+	// Failover is the time from the fault that left the cluster without a working leader to the win.
+	// It is 0 if no such fault was observed, as in the first election or a leadership transfer.
+	Failover raft.Time
 
 	ordinal uint64 // of the event that reports the win
 }
@@ -49,10 +53,26 @@ type replayStep struct {
 type elections struct {
 	started map[raft.NodeID]raft.Time // when each server started its current election
 	last    Election
+	faultAt raft.Time // of the last fault that hit a working cluster; 0 if the cluster survived it
+}
+
+// observeFault tracks the fault that started the current outage.
+func (e *elections) observeFault(ev *trace.Event, before *trace.State) {
+	switch ev.Body.(type) {
+	case trace.Crashed, trace.Stopped, trace.Paused, trace.LinkSet:
+		if world.TakesWrites(before) {
+			e.faultAt = ev.At
+		}
+	default:
+		if e.faultAt != 0 && world.TakesWrites(before) {
+			e.faultAt = 0
+		}
+	}
 }
 
 // observe processes the k-th event, given the cluster state just before that event.
 func (e *elections) observe(k uint64, ev *trace.Event, before *trace.State) {
+	e.observeFault(ev, before)
 	d, ok := ev.Body.(trace.Decided)
 	if !ok || ev.How != trace.Exact {
 		return
@@ -71,6 +91,9 @@ func (e *elections) observe(k uint64, ev *trace.Event, before *trace.State) {
 	case raft.NoteBecameLeader:
 		if start, ok := e.started[id]; ok {
 			e.last = Election{Winner: id, At: ev.At, Took: ev.At - start, ordinal: k}
+			if e.faultAt != 0 {
+				e.last.Failover = ev.At - e.faultAt
+			}
 		}
 	}
 }

@@ -105,3 +105,33 @@ func TestThePlaybackControlsEndAReplay(t *testing.T) {
 		}
 	}
 }
+
+func TestTheFailoverTimeStartsAtTheFaultThatStoppedTheLeader(t *testing.T) {
+	p, source := afterFailover(t)
+	if e := p.Clock().Election; e.At-e.Failover != 2*raft.Second {
+		t.Errorf("the leader was killed at 2 s, but the election is %+v", e)
+	}
+	do := func(c trace.Command) Election {
+		p.Do(c)
+		source.frames(p, 2*raft.Second)
+		return p.Clock().Election
+	}
+	for id := raft.NodeID(1); id <= 3; id++ {
+		do(trace.Command{Kind: trace.CommandRestart, Node: id})
+	}
+
+	// The leader survives the loss of one link, but not of both.
+	old := p.Clock().Election.Winner
+	do(trace.Command{Kind: trace.CommandCut, From: old, To: old%3 + 1, Both: true})
+	isolatedAt := source.now
+	e := do(trace.Command{Kind: trace.CommandCut, From: old, To: (old+1)%3 + 1, Both: true})
+	if e.Winner == old || e.At-e.Failover != isolatedAt {
+		t.Errorf("%v was isolated at %d, but the election is %+v", old, isolatedAt, e)
+	}
+
+	do(trace.Command{Kind: trace.CommandHealAll})
+	e = do(trace.Command{Kind: trace.CommandTransfer, Node: old})
+	if e.Winner != old || e.Failover != 0 {
+		t.Errorf("after a transfer to %v the election is %+v, want no failover", old, e)
+	}
+}

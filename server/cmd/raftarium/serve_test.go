@@ -197,6 +197,11 @@ func TestAnyNodeShowsTheWholeCluster(t *testing.T) {
 	other := int(leader)%3 + 1
 	v := s.visit(other)
 	v.whole(0)
+	v.until("the server reports its process, address and store", func() bool {
+		n := v.state.Node(raft.NodeID(other))
+		return n.Fact("Process") == fmt.Sprint(s.procs[other-1].Process.Pid) &&
+			n.Fact("Address") == s.addrs[other-1] && n.Store != ""
+	})
 	if err := s.procs[leader-1].Process.Kill(); err != nil {
 		t.Fatal(err)
 	}

@@ -3,7 +3,9 @@ package main
 import (
 	"cmp"
 	"net/http"
+	"os"
 	"slices"
+	"strconv"
 	"sync"
 	"time"
 
@@ -114,7 +116,7 @@ func (w *watch) follow(h *hub.Hub, done <-chan struct{}) {
 		for _, m := range w.members() {
 			h.Join(m)
 			if !first { // what the servers still know of the past has to come before
-				tellAddress(h, m)
+				w.reportProcess(h, m)
 			}
 		}
 		select {
@@ -125,11 +127,15 @@ func (w *watch) follow(h *hub.Hub, done <-chan struct{}) {
 	}
 }
 
-// tellAddress tells viewers where a server is reached, if they do not know.
-func tellAddress(h *hub.Hub, m trace.Member) {
-	n, address := h.State().Node(m.ID), trace.Fact{Name: "Address", Value: m.Address}
-	if n != nil && m.Address != "" && !slices.Contains(n.Facts, address) {
-		h.Tell(trace.Measured{Node: m.ID, Facts: []trace.Fact{address}})
+// reportProcess sends viewers the address of a server if it has changed. For this server it also
+// sends the process ID; those of the others are not known here.
+func (w *watch) reportProcess(h *hub.Hub, m trace.Member) {
+	facts := []trace.Fact{{Name: "Address", Value: m.Address}}
+	if m.ID == w.cfg.ID {
+		facts = append(facts, trace.Fact{Name: "Process", Value: strconv.Itoa(os.Getpid())})
+	}
+	if n := h.State().Node(m.ID); n != nil && m.Address != "" && n.Fact("Address") != m.Address {
+		h.Tell(trace.Measured{Node: m.ID, Facts: facts})
 	}
 }
 
