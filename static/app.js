@@ -9,7 +9,7 @@ import { Carrier } from "./connection/carrier.js";
 import { report, reported, settingsOf } from "./page/checkpoint.js";
 import { takeDrops } from "./page/file-drops.js";
 import { passKey, press, putAway, tapped } from "./page/gestures.js";
-import { carryOut, comeBackTo, files, guide, noteLink, place, stand, tellLayout } from "./page/page-intents.js";
+import { carryOut, comeBackTo, files, guide, noteLink, place, stand, tellFilters, tellLayout } from "./page/page-intents.js";
 import { acts, answers, ask, board, find, notice, page, send, stage, stageBox, tellLook, tellSize, toast }
 	from "./page/page.js";
 import * as theme from "./page/theme.js";
@@ -29,10 +29,13 @@ import { setAttr, setText } from "./text/html.js";
 import "./panels/events/check-list.js";
 import "./panels/events/event-list.js";
 import "./panels/events/why-line.js";
-import "./panels/help/first-steps.js";
 import "./panels/help/help-sheet.js";
 import "./panels/help/welcome-screen.js";
+import "./panels/layout/cluster-menu.js";
+import "./panels/layout/cluster-status.js";
+import "./panels/layout/more-menu.js";
 import "./panels/layout/page-header.js";
+import "./panels/layout/source-note.js";
 import "./panels/layout/tab-set.js";
 import "./panels/notices/alert-banner.js";
 import "./panels/notices/quick-toast.js";
@@ -46,8 +49,7 @@ import "./panels/servers/side-badges.js";
 import "./panels/time/branch-list.js";
 import "./panels/time/time-line.js";
 import "./panels/time/transport-bar.js";
-import "./panels/tools/class-chips.js";
-import "./panels/tools/tool-rail.js";
+import "./panels/tools/action-bar.js";
 import "./panels/tools/write-box.js";
 
 const carrier = new Carrier(built, {
@@ -95,7 +97,6 @@ async function begin() {
 	else if (bare === "build") await (await fetched("build/build-start")).start();
 	else if (bare) await stand(bare);
 	const canvas = adopt(stageBox, tellSize);
-	new ResizeObserver(tellSize).observe(find("alert-banner")); // the layout avoids the banner
 	offer();
 	await Promise.all([document.fonts.ready, compiled]);
 	const restoreFrames = install({ before: canvas.check, after: turns => drawn(turns) });
@@ -106,6 +107,7 @@ async function begin() {
 	tellSize();
 	tellLook();
 	if ("layout" in document.documentElement.dataset) tellLayout();
+	if (!bare) tellFilters();
 	watchZoom(stageBox, ask);
 	listen(stageBox, stage, tapped);
 	setText(find("#load-text"), isSim ? "Starting the cluster" : "Connecting");

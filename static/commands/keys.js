@@ -91,7 +91,7 @@ const OWN = new Set([" ", "enter", "arrowleft", "arrowright", "home", "end",
 	"shift+arrowleft", "shift+arrowright"]);
 
 // A tool or a button for time that was pressed with the mouse has done its work: keys are the page's.
-const pressed = at => at.closest("transport-bar button, tool-rail button, class-chips button")
+const pressed = at => at.closest("transport-bar button, action-bar button")
 	&& !at.matches(":focus-visible");
 
 /** ignored reports whether a key belongs to what has the focus, not to the page. */

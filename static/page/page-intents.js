@@ -1,12 +1,14 @@
 // Carries out what panels and keys ask for. Intents that concern the page alone are in the table
 // `own`; all others go to the stage.
 
-import { classesOf } from "../panels/tools/class-chips.js";
+import { classesOf } from "../commands/filters.js";
 import { built } from "../start/ready.js";
 import { fetched, summon } from "../start/on-demand.js";
 import { nearestSpeed, SPEEDS } from "../text/format.js";
 import { args, known } from "../commands/intents.js";
 import * as layouts from "./layout.js";
+import { saveOpened } from "./opened.js";
+import { closeMenu } from "../panels/menu.js";
 import * as theme from "./theme.js";
 import { acts, ask, board, choose, find, help, links, menu, page, send, stage, stageBox, tellLook,
 	tellSize, toast } from "./page.js";
@@ -27,6 +29,15 @@ export function carryOut(detail) {
 
 /** tellLayout asks the stage for the layout that was chosen or suggested. */
 export const tellLayout = () => ask({ type: "layout", layout: layouts.wanted() });
+
+/** tellFilters sends the stage the parts of the picture that the visitor has hidden. */
+export const tellFilters = () => ask({ type: "filter", hidden: classesOf(page.hidden) });
+
+/** setOpened changes what is open in Explore, and remembers it for the next visit. */
+function setOpened(change) {
+	saveOpened(Object.assign(page, change));
+	board.refresh();
+}
 
 function chooseLayout(layout) {
 	layouts.choose(layout);
@@ -69,6 +80,11 @@ const own = {
 		if (page.uri.startsWith("sim:") && detail.uri.startsWith("ws")) page.aside = left;
 		return left;
 	}, () => ask(detail)),
+	switchSource: ({ mode }) => find("cluster-menu").switchSource(mode),
+	attach() {
+		carryOut({ type: "fullView" });
+		find("cluster-menu").askForAddress();
+	},
 	backTo: ({ uri }) => withHistoryEntry(place, () => comeBackTo({ uri, ...page.aside })),
 
 	// What is fetched when it is first asked for
@@ -85,9 +101,9 @@ const own = {
 	},
 	compare: () => toggle(summon("compare/compare-card", find("page-header"), board),
 		of => send("share", args({ type: "share", ...of }))),
-	tree: () => toggle(summon("compare/branch-tree", find("#foot"), board)),
+	tree: () => toggle(summon("compare/branch-tree", document.body, board)),
 	why: ({ question }) => (asks(page.tour, board.view.time) ? toast.say(ASKS_FIRST)
-		: toggle(summon("why/why-card", find("#foot"), board), question)),
+		: toggle(summon("why/why-card", find("#side"), board), question)),
 	servers: () => (board.view.source.lab ? toast.say("The lab cannot change the members of a cluster.")
 		: toggle(summon("servers/server-tray", find("#theatre"), board))),
 	spaceTime: () => toggle(summon("space-time/space-time", document.body, board)),
@@ -101,7 +117,7 @@ const own = {
 		const { begin } = await fetched("what-if/what-if", false);
 		return own.open({ type: "open", uri: begin(board.view, moment) });
 	},
-	copyNote: () => summon("what-if/copy-note", find("#foot"), board),
+	copyNote: () => summon("what-if/copy-note", find("#context"), board),
 	class: async ({ act }) => (await summon("classroom/class-bar", document.body, board))[act](),
 	share: async () => (await guide()).share(),
 	clients: async () => (await fetched("why/clients", false)).follow(page, board, stage, await built),
@@ -129,11 +145,7 @@ const own = {
 		tellSize();
 		board.refresh();
 	},
-	covered: () => tellSize(), // something stands over the picture now, or no longer
-	async language({ code }) {
-		await (await fetched("languages/language", false)).choose(code);
-		tellLook(); // the picture has words as well
-	},
+	translated: tellLook, // the picture has words as well
 	theme() {
 		page.theme = theme.next(page.theme);
 		theme.choose(page.theme);
@@ -144,9 +156,10 @@ const own = {
 		tellLayout();
 	},
 	showTab({ name }) {
-		page.tab = name;
-		board.refresh();
+		setOpened({ tab: name });
+		find("tab-set").scrollIntoView({ block: "nearest" });
 	},
+	toggleTimeline: () => setOpened({ timeline: !page.timeline }),
 	find() {
 		own.showTab({ name: "Events" });
 		find("event-list").seek();
@@ -155,15 +168,17 @@ const own = {
 	// Tools and nodes
 	tool({ tool }) {
 		page.tool = tool;
-		if (tool === "write") toast.hush(); // its form stands there
 		if (HINTS[tool]) toast.say(HINTS[tool]);
 		board.refresh();
 		ask({ type: "tool", tool });
 	},
 	toggleClass({ name }) {
 		if (!page.hidden.delete(name)) page.hidden.add(name);
-		board.refresh();
-		ask({ type: "filter", hidden: classesOf(page.hidden) });
+		setOpened({ hidden: page.hidden });
+		tellFilters();
+	},
+	async nextMessage() {
+		if (await ask({ type: "walk" })) own.messageCard();
 	},
 	messageCard() {
 		ask({ type: "card", open: true });
@@ -196,7 +211,7 @@ const own = {
 
 	/** dismiss puts away what was opened last, one thing at a time. */
 	dismiss() {
-		if (find("page-header").fold()) return;
+		if (closeMenu()) return;
 		if (document.activeElement?.matches("input, textarea")) return stageBox.focus({ preventScroll: true });
 		if (menu.open) return menu.close();
 		if (links.open) return links.close();

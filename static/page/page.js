@@ -5,12 +5,12 @@ import { Answers } from "../commands/api.js";
 import { api, built } from "../start/ready.js";
 import { Stage } from "../stage/bridge.js";
 import { pixels } from "../stage/canvas.js";
-import { coveredEdges } from "../stage/covered.js";
 import { fetched } from "../start/on-demand.js";
 import { Acts } from "./acts.js";
 import { args } from "../commands/intents.js";
 import * as theme from "./theme.js";
 import { zone } from "../text/format.js";
+import { loadOpened } from "./opened.js";
 import { receiptReader } from "./receipts.js";
 import { narrator } from "./screen-reader.js";
 import { setAddress } from "../addresses/history.js";
@@ -37,7 +37,7 @@ function firstUri() {
 }
 
 /** What only the page knows; all else is in the view. */
-export const page = { tool: "point", hidden: new Set(), theme: theme.chosen(), tab: "Events",
+export const page = { tool: "point", theme: theme.chosen(), ...loadOpened(),
 	uri: firstUri(), tour: null, lesson: null, left: null, dare: null, calm: null, lab: null, tours: [], zoom: 1, keys: {}, recordings: {},
 	judged: null, acts: 0, aside: {}, groups: { of: "", names: [] }, past: () => [], down: view => view.service.down,
 	switched: () => {}, // the visitor has chosen another of the branches
@@ -94,11 +94,10 @@ export function chosen() {
 	return board.view.nodes.find(n => (id ? n.id === id : n.selected));
 }
 
-/** tellSize says how large the picture is, and what of it is covered. */
+/** tellSize says how large the picture is. */
 export function tellSize() {
 	const { w, h, scale } = pixels;
-	const { top, bottom, left } = coveredEdges(stageBox);
-	stage.resize(w, h, scale * page.zoom, top * scale, 0, bottom * scale, left * scale);
+	stage.resize(w, h, scale * page.zoom, 0, 0, 0, 0);
 }
 
 /** tellLook says how the page looks now. */

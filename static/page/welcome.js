@@ -3,7 +3,7 @@
 
 import { fromPage, toQuery } from "../addresses/uri.js";
 import { isCommand } from "../commands/commands.js";
-import { classesOf } from "../panels/tools/class-chips.js";
+import { classesOf } from "../commands/filters.js";
 import { api } from "../start/ready.js";
 import { addressTo, ask, board, page as untypedPage, stageBox, tellSize } from "./page.js";
 

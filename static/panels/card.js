@@ -5,8 +5,6 @@ import { Panel } from "./panel.js";
 // In CSS pixels:
 const GAP = 14;   // between a card and what it is about
 const EDGE = 8;   // and the stage's edge
-const TOOLS = 64; // what the tools take at its left
-const FOOT = 68;  // and its lower one, where it is told what an act means
 
 /**
  * Card is closed by its button and by Escape, and then gives the focus back to who had it. Up and down
@@ -56,9 +54,9 @@ export class Card extends Panel {
 	 */
 	stand({ x, y, r }, nodes) {
 		const { offsetWidth: w, offsetHeight: h, parentElement: stage } = this;
-		const [right, low] = [stage.clientWidth - w - EDGE, stage.clientHeight - h - FOOT];
+		const [right, low] = [stage.clientWidth - w - EDGE, stage.clientHeight - h - EDGE];
 		const within = (at, most) => Math.round(Math.max(EDGE, Math.min(at, most)));
-		const places = [x + r + GAP, x - r - GAP - w, x - w / 2, right / 2, TOOLS].flatMap(left =>
+		const places = [x + r + GAP, x - r - GAP - w, x - w / 2, right / 2, EDGE].flatMap(left =>
 			[y - 60, y - h + 60, y + r + GAP, y - r - GAP - h, EDGE, low, low / 2].map(top =>
 				[within(left, right), within(top, low)]));
 		const covers = (n, [left, top]) => overlap(n.x, n.r, left, w) * overlap(n.y, n.r, top, h);

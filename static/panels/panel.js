@@ -1,5 +1,7 @@
 // What all panels have in common.
 
+import { setAttr } from "../text/html.js";
+
 /**
  * Panel is a custom element that shows a part of the view. It is built once, keeps no truth, and
  * speaks by one bubbling event, "intent", whose detail is {type, ...arguments} (commands/intents.js).
@@ -37,6 +39,11 @@ export class Panel extends HTMLElement {
 
 	/** find is the first element inside that matches. */
 	find(selector) { return this.querySelector(selector); }
+
+	/** showOnly takes a condition for each selector, and hides the elements whose condition is false. */
+	showOnly(conditions) {
+		for (const [selector, shown] of Object.entries(conditions)) setAttr(this.find(selector), "hidden", !shown);
+	}
 
 	/** listen calls f(element, event) for an event on an element inside that matches. */
 	listen(kind, selector, f) {

@@ -2,6 +2,9 @@
 
 import { raf } from "../stage/frames.js";
 
+/** The panels in these elements are visible only in Explore, so other parts do not update them. */
+const EXPLORE_ONLY = "#side, #foot, page-header > .end";
+
 const list = value => (Array.isArray(value) ? value : []);
 const decoder = new TextDecoder();
 
@@ -99,7 +102,8 @@ export class Board {
 		this.#due = true;
 		raf(() => {
 			this.#due = false;
-			this.#show(this.#panels);
+			const { bare } = document.documentElement.dataset;
+			this.#show(bare ? this.#panels.filter(panel => !panel.closest?.(EXPLORE_ONLY)) : this.#panels);
 		});
 	}
 

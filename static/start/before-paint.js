@@ -22,17 +22,16 @@
 	const tongue = query.get("lang") ?? kept("language") ?? navigator.language;
 	document.documentElement.lang = document.currentScript.dataset
 		.languages.split(" ").find(code => tongue.startsWith(code)) ?? "en";
-	if (query.has("attach") || kept("tried")) dataset.tried = "";
 	if (kept("utc")) dataset.utc = "";
 	// While this page is open its build is kept: it may still need a part (service-worker.js).
 	if (dataset.site) navigator.locks?.request("raftarium build " + dataset.site, { mode: "shared" },
 		() => new Promise(() => {}));
 	// The picture and little beside it: in a frame, before a class, on paper, two side by side.
 	// The first screen is for an address that asks for nothing but a look, or only says where a visitor
-	// came from, until the visitor has chosen the full view.
+	// came from, until the visitor has chosen Explore. ?welcome always shows it.
 	// With ?live it shows the cluster that serves the page; a static site has none.
-	const first = (query.has("live") || kept("view") !== "full" && !kept("tried"))
-		&& [...query.keys()].every(key => /^(live|theme|lang|layout|ref|utm_\w+|\w+clid)$/.test(key));
+	const first = (query.has("live") || query.has("welcome") || kept("view") !== "full" && !kept("tried"))
+		&& [...query.keys()].every(key => /^(live|welcome|theme|lang|layout|ref|utm_\w+|\w+clid)$/.test(key));
 	if (first && query.has("live") && !("site" in dataset)) dataset.live = "";
 	const bare = ["embed", "present", "print", "compare", "course", "lab", "build", "lessons"].find(name => query.has(name))
 		?? (query.get("museum") === "" ? "museum" // with a name it shows a bug

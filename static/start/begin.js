@@ -16,7 +16,7 @@ const translated = lang !== "en" && speak().catch(error => {
 	console.info("raftarium: reading the translations:", error);
 });
 
-shown.then(() => translated).then(first).catch(error => {
+shown.then(() => translated).then(() => Promise.all([import("../panels/layout/page-header.js"), first()])).catch(error => {
 	api.fail(error.message);
 	say("A part of this page could not be loaded. Check the connection and reload the page.");
 	console.error("raftarium:", error);

@@ -62,7 +62,7 @@ export async function lay() {
 	const main = document.createElement("main");
 	main.className = "compare-desk";
 	if (!differs) return nothing(main, first);
-	fill(main, html`<header><a class="brand" href="${first}">Raftarium</a><h1></h1>
+	fill(main, html`<header><a class="back-to-run" href="${first}">Back to the run</a><h1></h1>
 			<p class="watch">${branches ? PARTED_WAYS : SAME} <b>${watch}</b>${better && html`
 				<a href="${better}">Show a run in which it matters</a>`}</p>
 			<p class="caption" aria-live="polite"></p></header>
@@ -77,7 +77,7 @@ export async function lay() {
 				html`<option value="${v}">${speed(v)}</option>`)}</select></div>
 			<p class="verdict" role="status"></p>
 			<table><thead></thead><tbody></tbody></table></footer>`);
-	document.body.replaceChildren(document.querySelector(".sprite"), main);
+	document.body.replaceChildren(...document.querySelectorAll(".sprite, page-header"), main);
 	document.documentElement.dataset.ready = "";
 	const runs = await Promise.all([shown(main.querySelector(".one"), first),
 		shown(main.querySelector(".two"), second)]);
@@ -109,11 +109,11 @@ function label(main, queries, branches) {
 
 // An address that names nothing that could be different is told what it may name.
 function nothing(main, first) {
-	fill(main, html`<header><a class="brand" href="${first}">Raftarium</a>
+	fill(main, html`<header><a class="back-to-run" href="${first}">Back to the run</a>
 		<h1>There is nothing to compare</h1>
 		<p>Set compare= to what is different in the second run, for example compare=preVote%3Doff.</p>
 		<p translate="no">${OWN.join(", ")}</p></header>`);
-	document.body.replaceChildren(main);
+	document.body.replaceChildren(document.querySelector("page-header"), main);
 	document.documentElement.dataset.ready = "";
 }
 

@@ -49,7 +49,6 @@ class DareCard extends Panel {
 		this.listen("click", ".close", () => this.#dare?.leave());
 		this.listen("click", "[data-act]", (/** @type {HTMLElement} */ b) =>
 			this.#do(b.dataset.act ?? ""));
-		new ResizeObserver(() => this.intent("covered")).observe(this);
 		this.intent("clients"); // start the check of the clients' operation history
 	}
 

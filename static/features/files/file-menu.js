@@ -71,18 +71,6 @@ class FileMenu extends Card {
 	toggle() {
 		if (this.open) return this.close();
 		this.enter(this.find(".items button"));
-		this.#tell(true);
-	}
-
-	close() {
-		super.close();
-		this.#tell(false);
-	}
-
-	#tell(open) {
-		for (const button of document.querySelectorAll(".button.files")) {
-			setAttr(button, "aria-expanded", String(open));
-		}
 	}
 
 	#choose(button) {

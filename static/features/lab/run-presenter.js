@@ -5,7 +5,7 @@ import { isCommand } from "../../commands/commands.js";
 import { args } from "../../commands/intents.js";
 import { tellLayout } from "../../page/page-intents.js";
 import { ask, board, page as untypedPage, send, stageBox, tellSize, toast } from "../../page/page.js";
-import { classesOf } from "../../panels/tools/class-chips.js";
+import { classesOf } from "../../commands/filters.js";
 import { StoryPlayer } from "./story-player.js";
 
 /**

@@ -6,7 +6,7 @@ import { LOOKS, mannered, scenarioQuery, toQuery } from "../../addresses/uri.js"
 import { isCommand } from "../../commands/commands.js";
 import { ask, board, page as untypedPage, tellSize } from "../../page/page.js";
 import { guide } from "../../page/page-intents.js";
-import { classesOf } from "../../panels/tools/class-chips.js";
+import { classesOf } from "../../commands/filters.js";
 import { summon } from "../../start/on-demand.js";
 import { api } from "../../start/ready.js";
 import { hallOf } from "./lesson-notes.js";

@@ -30,12 +30,6 @@ class ServerTray extends Card {
 		if (this.open) return this.close();
 		this.enter(this.find("[data-add]"));
 		if (this.#view) this.render(this.#view);
-		this.intent("covered");
-	}
-
-	close() {
-		super.close();
-		this.intent("covered");
 	}
 
 	render(view) {

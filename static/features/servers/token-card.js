@@ -27,7 +27,7 @@ class TokenCard extends Card {
 				<button class="button">Reconnect with it</button>
 			</form>`);
 		this.find("form").addEventListener("submit", e => this.#keep(e));
-		this.closeBeside("page-header .watching");
+		this.closeBeside("source-note .watching");
 	}
 
 	toggle() {

@@ -8,24 +8,23 @@ export const PALE = 0.13;
 
 const COUNT = 36;  // CSS pixels that a number of entries takes
 const DENSE = 500; // messages in sight; with more their heads are dots
-const REPLY = [5, 3], ASKS = [1.5, 3];
 
-/** STYLE is how messages of a class are drawn: colour, width, dashes, and the sign at the end. */
+/** STYLE is how messages of a class are drawn: colour, width, and the sign at the end. */
 const STYLE = {
-	heartbeat: { colour: "append", width: 1, dash: [], head: "heartbeat" },
-	append: { colour: "append", width: 1.7, dash: [], head: "append" },
-	appendReply: { colour: "append", width: 1.2, dash: REPLY },
-	preVote: { colour: "vote", width: 1.5, dash: ASKS, head: "preVote" },
-	preVoteReply: { colour: "vote", width: 1.2, dash: REPLY },
-	vote: { colour: "vote", width: 1.8, dash: [], head: "vote" },
-	voteReply: { colour: "vote", width: 1.3, dash: REPLY },
-	snapshot: { colour: "snapshot", width: 2.4, dash: [], head: "snapshot" },
-	snapshotReply: { colour: "snapshot", width: 1.2, dash: REPLY },
-	transfer: { colour: "snapshot", width: 1.6, dash: [8, 3, 2, 3], head: "transfer" },
-	read: { colour: "read", width: 1.5, dash: [], head: "eye" },
-	readReply: { colour: "read", width: 1.2, dash: REPLY },
-	client: { colour: "ink2", width: 1.3, dash: [2, 2], head: "client" },
-	other: { colour: "ink3", width: 1, dash: [] },
+	heartbeat: { colour: "ink", width: 1, head: "heartbeat" },
+	append: { colour: "ink", width: 1.7, head: "append" },
+	appendReply: { colour: "ink3", width: 0.8 },
+	preVote: { colour: "ink", width: 1.5, head: "preVote" },
+	preVoteReply: { colour: "ink3", width: 0.8 },
+	vote: { colour: "ink", width: 1.8, head: "vote" },
+	voteReply: { colour: "ink3", width: 0.8 },
+	snapshot: { colour: "ink", width: 2.4, head: "snapshot" },
+	snapshotReply: { colour: "ink3", width: 0.8 },
+	transfer: { colour: "ink", width: 1.6, head: "transfer" },
+	read: { colour: "ink", width: 1.5, head: "eye" },
+	readReply: { colour: "ink3", width: 0.8 },
+	client: { colour: "ink2", width: 1.3, head: "client" },
+	other: { colour: "ink3", width: 1 },
 };
 
 /** messages draws all of one style in one go, what is in the cone last. */
@@ -73,7 +72,7 @@ export function messages(pen, s, hit) {
 
 function tick(pen, s, m, from, to, end) {
 	pen.globalAlpha = s.cone ? PALE : 0.6;
-	pen.fillStyle = s.c.append;
+	pen.fillStyle = s.c.ink2;
 	const down = Math.sign(to.y - from.y);
 	pen.fillRect(s.x(m.at), from.y + down * (from.thick + 1) + (down < 0 ? -4 : 0), 1, 4);
 	if (m.fate === "arrived") {
@@ -85,14 +84,12 @@ function strokes(pen, s, lines, style, bold) {
 	if (lines.length === 0) return;
 	pen.strokeStyle = s.c[style.colour];
 	pen.lineWidth = style.width + (bold ? 0.8 : 0);
-	pen.setLineDash(style.dash);
 	pen.beginPath();
 	for (const l of lines) {
 		pen.moveTo(l.x1, l.y1);
 		pen.lineTo(l.x2, l.y2);
 	}
 	pen.stroke();
-	pen.setLineDash([]);
 }
 
 /** point draws the end of a message: what it is, what it says, or that it died. */
@@ -100,7 +97,7 @@ function point(pen, s, { m, x1, y1, x2, y2, open }, simple) {
 	const { c } = s;
 	const style = STYLE[m.cls];
 	if (m.fate === "died") {
-		pen.strokeStyle = c.fault;
+		pen.strokeStyle = c.ink;
 		pen.lineWidth = 1.8;
 		pen.beginPath();
 		pen.moveTo(x2 - 4, y2 - 4);
@@ -118,7 +115,7 @@ function point(pen, s, { m, x1, y1, x2, y2, open }, simple) {
 		pen.fillRect(x - 1.5, y - 1.5, 3, 3);
 		return;
 	}
-	if (m.yes || m.no) return verdict(pen, c, style, x, y, m.yes);
+	if (m.yes || m.no) return verdict(pen, c, x, y, m.yes);
 	if (!style.head) {
 		pen.fillStyle = c[style.colour];
 		pen.beginPath();
@@ -140,13 +137,14 @@ function point(pen, s, { m, x1, y1, x2, y2, open }, simple) {
 	}
 }
 
-function verdict(pen, c, style, x, y, yes) {
-	pen.fillStyle = c[style.colour];
+function verdict(pen, c, x, y, yes) {
+	pen.fillStyle = c.card;
+	pen.strokeStyle = c.ink;
+	pen.lineWidth = 1.2;
 	pen.beginPath();
-	pen.arc(x, y, 4.6, 0, 7);
+	pen.arc(x, y, 5, 0, 7);
 	pen.fill();
-	pen.strokeStyle = c.onClass;
-	pen.lineWidth = 1.5;
+	pen.stroke();
 	pen.beginPath();
 	if (yes) {
 		pen.moveTo(x - 2.3, y + 0.2);

@@ -51,7 +51,7 @@ function ticks(pen, s) {
 
 function shade(pen, s, [from, to]) {
 	const left = s.x(from);
-	pen.fillStyle = pen.strokeStyle = s.c.fault;
+	pen.fillStyle = pen.strokeStyle = s.c.ink2;
 	pen.globalAlpha = 0.07;
 	pen.fillRect(left, s.top, s.x(to < 0 ? s.edge : to) - left, s.h - s.top);
 	pen.globalAlpha = 1;

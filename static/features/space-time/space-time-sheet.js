@@ -3,7 +3,7 @@
 
 import { pool, setAttr, setText } from "../../text/html.js";
 import { fit, palette } from "../../panels/time/lane-pen.js";
-import { CHIPS } from "../../panels/tools/class-chips.js";
+import { FILTERS } from "../../commands/filters.js";
 import { paint } from "./space-time-pen.js";
 import { Signs } from "./space-time-signs.js";
 import { CLIENTS } from "./space-time-weave.js";
@@ -20,7 +20,7 @@ const MARKED = { append: "append", commit: "append", preVote: "vote", vote: "vot
 
 /** hides reports whether the chips that are off hide a mark or a message. */
 export const hides = (off, it) => (it.cls
-	? CHIPS.some(c => off.has(c.name) && c.classes.includes(it.cls)) : off.has(MARKED[it.icon]));
+	? FILTERS.some(c => off.has(c.name) && c.classes.includes(it.cls)) : off.has(MARKED[it.icon]));
 
 /** Sheet draws the diagram, and knows what stands where in it. */
 export class Sheet {

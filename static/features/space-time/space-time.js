@@ -60,7 +60,8 @@ class SpaceTime extends Panel {
 			<div class="sheet"><div class="names"></div>
 				<canvas tabindex="0" role="application" aria-roledescription="diagram"></canvas>
 				<div class="tip" hidden></div></div>
-			<footer><class-chips></class-chips><p class="hint" aria-live="polite"></p></footer>`);
+			<footer><p class="hint" aria-live="polite"></p></footer>`);
+		setAttr(this, "data-beside", true);
 		const sheet = this.find(".sheet");
 		this.#sheet = new Sheet(sheet);
 		this.#gestures = new Gestures(this, this.find("canvas"), this.#sheet, this.#window);
@@ -104,7 +105,6 @@ class SpaceTime extends Panel {
 			this.#window.length = this.#sheet.width * (view.source.kind === "live" ? LIVE : FIRST);
 			this.#window.follows = true;
 		}
-		this.find("class-chips").render(view, page);
 		setAttr(this, "data-many", view.nodes.length > 6);
 		this.#show();
 		this.#run();

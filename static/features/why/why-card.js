@@ -33,6 +33,7 @@ class WhyCard extends Card {
 
 	build() {
 		super.build();
+		document.querySelector("why-line").before(this);
 		setAttr(this, "role", "dialog");
 		setAttr(this, "aria-label", "Why");
 		fill(this, html`<header><div class="segments" role="group" aria-label="Question"></div>

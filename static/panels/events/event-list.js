@@ -1,18 +1,16 @@
-// What happened, oldest first, up to the play-head; or, in the whole run, what is searched for.
+// What happened, newest first, up to the play-head; or, in the whole run, what is searched for.
 
 import { element, fill, html, icon, setAttr, setIcon, setText, spoken } from "../../text/html.js";
 import { define, Panel } from "../panel.js";
 import { clock, grouped, section, time, zone } from "../../text/format.js";
 
 const LATE = 8;  // rows from the end: what several nodes say at once is one row, a little back
-const NEAR = 48; // CSS pixels from the end within which the list goes on following it
 const AGAIN = 250; // milliseconds between two searches while time runs
 const HOW = "Search for words, S3, term:4 or index:12. Enter goes to the previous match, Shift+Enter to the next.";
 
 class EventList extends Panel {
 	#rows = new Map();
 	#list;
-	#follows = true;
 	#current = -1;
 	#view = null;
 	#page = null;
@@ -21,30 +19,27 @@ class EventList extends Panel {
 	#asked = { text: "", at: 0 };
 
 	build() {
-		fill(this, html`<form class="find" role="search">
-				<input type="search" class="field" placeholder="Search the whole run   /"
+		fill(this, html`<form class="find" role="search" hidden>
+				<input type="search" class="field" placeholder="Search the whole run"
 					aria-label="Search the events of the whole run" title="${HOW}" maxlength="200"
 					autocomplete="off" spellcheck="false" aria-keyshortcuts="/">
-				<output></output><button type="button" class="zone" title="Switch between local time and UTC"
-					></button>
-				<p class="sampled" hidden>The servers are busy and report only a sample of their events.</p></form>
-			<p class="folded"></p><p class="none"></p>
-			<div role="log" aria-label="Events"><ol></ol></div>`);
+				<output></output></form>
+			<p class="sampled" hidden>The servers are busy and report only a sample of their events.</p>
+			<p class="none"></p>
+			<div role="log" aria-label="Events"><ol></ol></div><p class="folded"></p>`);
 		this.#list = this.find("ol");
 		const box = this.find("input");
 		box.addEventListener("input", () => this.#search(true));
 		box.addEventListener("keydown", e => this.#type(e));
 		this.find("form").addEventListener("submit", e => e.preventDefault());
 		this.listen("click", "li button", b => this.#take(Number(b.dataset.k)));
-		this.listen("click", ".zone", () => this.intent("zone"));
+		box.addEventListener("blur", () => { box.form.hidden = box.value === ""; });
 		this.addEventListener("keydown", e => this.#key(e));
-		this.addEventListener("scroll", () => {
-			this.#follows = this.scrollHeight - this.scrollTop - this.clientHeight < NEAR;
-		}, { passive: true });
 	}
 
 	/** seek puts the cursor into the search. */
 	seek() {
+		this.find("form").hidden = false;
 		setTimeout(() => this.find("input").select(), 50); // the tab is shown with the next frame
 	}
 
@@ -55,13 +50,10 @@ class EventList extends Panel {
 		const rows = this.#found
 			? this.#found.rows.map(r => ({ ...r, current: r.k === view.events.chosen }))
 			: [...page.past(view), ...view.events.rows];
-		const { epoch } = view.source;
-		setAttr(this, "data-wall", Boolean(epoch));
-		setText(this.find(".zone"), epoch ? zone.utc ? "UTC" : "local time" : "");
 		// While time runs, reading each event aloud would be noise; step by step it is the story.
 		setAttr(this.#list.parentElement, "aria-live", view.time.playing ? "off" : "polite");
 		this.find(".none").hidden = rows.length > 0;
-		setText(this.find(".none"), this.#found ? this.#page.hidden.size > 0
+		setText(this.find(".none"), this.#found ? [...page.hidden].some(name => name !== "values")
 			? "No visible event matches. Hidden events are not searched."
 			: "No event in this run matches."
 			: view.source.looked ? "Nothing has changed since this page connected."
@@ -72,7 +64,7 @@ class EventList extends Panel {
 		setText(this.find(".folded"), folded && !this.#found
 			? `Events before ${time(start, 1)} were summarised to save memory.` : "");
 		this.#drop(new Set(rows.map(r => r.k)));
-		rows.forEach((row, i) => this.#show(row, i));
+		rows.toReversed().forEach((row, i) => this.#show(row, i));
 		this.#shown = rows;
 	}
 
@@ -87,7 +79,7 @@ class EventList extends Panel {
 		this.#found = text ? this.#page.ask("search", 0, 0, 0, spoken.sought(text)) : null;
 		setText(this.find("output"), this.#found ? this.#count(this.#found) : "");
 		if (typed) {
-			this.#follows = true;
+			this.scrollTop = 0;
 			this.intent("refresh");
 		}
 	}
@@ -143,7 +135,7 @@ class EventList extends Panel {
 		setAttr(button, "data-later", row.at > this.#view.time.at);
 		const text = row.also ? `${row.text} (${row.also} too)` : row.text;
 		setText(button.querySelector(".text"), row.times > 1 ? `${text} (${row.times} times)` : text);
-		button.tabIndex = row.current || (this.#current < 0 && place === 0) ? 0 : -1;
+		setAttr(button, "tabindex", row.current || (this.#current < 0 && place === 0) ? 0 : -1);
 	}
 
 	// In another branch another event may have the same place in the order.
@@ -161,8 +153,8 @@ class EventList extends Panel {
 		const { epoch } = this.#view.source;
 		const item = element(html`<li><button type="button" data-k="${row.k}">
 			<time>${row.k < 0 ? "" : html`<span>${time(row.at)}</span>`}${epoch
-				? html`<i>${clock(epoch + row.at)}</i>` : ""}</time>${icon("follower")}<b>${row.node ?? ""}</b>
-			<span class="what"><span class="text"></span> <small>${section(row.section)}</small></span>
+				? html`<i>${clock(epoch + row.at)}</i>` : ""}</time>${icon("follower")}
+			<span class="what"><b>${row.node ?? ""}</b> <span class="text"></span> <small>${section(row.section)}</small></span>
 			</button></li>`);
 		setIcon(item, row.icon);
 		item.classList.toggle("print", row.icon === "print");
@@ -175,8 +167,7 @@ class EventList extends Panel {
 		const moved = current !== this.#current;
 		this.#current = current;
 		const late = rows.slice(-LATE).some(r => r.k === current);
-		if (this.#follows && (late || !moved || current < 0)) this.scrollTop = this.scrollHeight;
-		else if (moved && current >= 0) this.#reveal(this.#rows.get(current));
+		if (moved && current >= 0 && !(late && this.#view.time.playing)) this.#reveal(this.#rows.get(current));
 	}
 
 	// scrollIntoView would also move the page, so only this list is moved.

@@ -2,7 +2,7 @@
 
 import { element, fill, html, pool, setAttr, setText } from "../../text/html.js";
 import { define, Panel } from "../panel.js";
-import { section, source, upper } from "../../text/format.js";
+import { section, source } from "../../text/format.js";
 import { asks as waitsFor, ASKS_FIRST, whyIsSilent } from "../help/tour-progress.js";
 
 /** ASKS are the questions that features/why/why-card.js answers, as they stand on buttons. */
@@ -11,38 +11,27 @@ export const ASKS = { leader: "Why no leader?", commit: "Why not committed?",
 
 class WhyLine extends Panel {
 	build() {
-		fill(this, html`<button type="button" class="tag" title="Ask why (Y)">WHY</button><span class="asks">
-			${Object.entries(ASKS).map(([question, text]) => html`<button type="button" class="button"
-				title="Ask why (Y)" value="${question}" hidden>${text}</button>`)}</span>
-			<p><b></b><span></span><span class="before"></span></p><button type="button" class="button whole"
-				aria-label="All of it" title="All of it" hidden>…</button><a target="_blank" rel="noopener noreferrer"></a>`);
-		this.listen("click", ".whole", () => setAttr(this, "data-whole", !this.hasAttribute("data-whole")));
-		this.listen("click", ".tag", () => this.intent("why", {}));
-		this.listen("click", ".asks button", b => this.intent("why", { question: b.value }));
+		fill(this, html`<p><b></b> <span></span><span class="before"></span></p>
+			<button type="button" class="button ask" title="Ask why (Y)"></button>
+			<a target="_blank" rel="noopener noreferrer"></a>`);
+		this.listen("click", ".ask", b => this.intent("why", { question: b.value || undefined }));
 		this.listen("click", ".before button", b => this.intent("selectEvent", { event: Number(b.value) }));
 	}
 
 	render(view, page) {
 		const silent = whyIsSilent(view, page.tour);
 		setAttr(this, "data-silent", silent);
-		const asks = silent ? [] : open(view, page);
-		for (const b of this.querySelectorAll(".asks button")) b.hidden = !asks.includes(b.value);
-		const { title, text, section: place, before = [] } = silent ? hint
+		const question = !silent && open(view, page).at(-1) || "";
+		setAttr(this.find(".ask"), "value", question);
+		setText(this.find(".ask"), ASKS[question] ?? "Ask why");
+		const { title, text, section: place, before = [] } = silent ? blank
 			: waitsFor(page.tour, view.time) ? waits : why(view);
-		if (this.find("b").textContent !== title) setAttr(this, "data-whole", false);
 		setText(this.find("b"), title);
-		const told = title.endsWith("?") || /^[a-z]/.test(text); // what a server does, and no reason
-		setText(this.find("p span"), (title && text ? told ? " " : ": " : "") + text);
+		setText(this.find("p span"), text);
 		this.#follow(before);
 		const link = this.find("a");
 		setAttr(link, "href", place ? source(place) : null);
-		setText(link, place ? where(place) + " ↗" : "");
-	}
-
-	// Where there is no room for all of it a button brings the rest.
-	settle() {
-		const p = this.find("p");
-		if (!this.hasAttribute("data-whole")) this.find(".whole").hidden = p.scrollHeight <= p.clientHeight + 2;
+		setText(link, place ? section(place) : "");
 	}
 
 	// What a chosen event follows from can be chosen in its turn: so one walks back to the beginning.
@@ -67,20 +56,16 @@ export function open({ nodes, time }, page) {
 	const patience = time.playing ? PATIENCE : 0;
 	return [nodes.some(n => n.known) && !leader && "leader",
 		(write >= patience || !time.playing && leader?.commitIndex < leader?.lastIndex) && "commit",
-		read >= patience && "read",
-		!("tried" in document.documentElement.dataset) && "words"].filter(Boolean);
+		read >= patience && "read"].filter(Boolean);
 }
-
-// Several sections may be named, the paper's first: "Raft §5.2, §5.4.1, thesis §9.6".
-const where = place => (place.startsWith("thesis") ? upper(section(place)) : "Raft " + section(place));
 
 // What the scenario asks is not to be answered here.
 const waits = { title: "What do you think?", text: ASKS_FIRST, section: "" };
 
-const hint = { title: "", text: "For an explanation, press WHY, or select a server or an event.", section: "" };
+const blank = { title: "", text: "", section: "" };
 
 const nothing = { title: "Nothing to explain yet", section: "",
-	text: "“raftarium run” starts a cluster on this machine; “In this page” simulates one." };
+	text: "“raftarium run” starts a cluster on this machine; “Simulation” simulates one." };
 
 /** why is what a view says of why: before there is a reason, the newest event is the story. */
 export function why({ why, events, source }) {

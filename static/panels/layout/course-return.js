@@ -3,14 +3,12 @@
 import { mannered } from "../../addresses/uri.js";
 import { element, html, icon } from "../../text/html.js";
 
-/** offerReturn replaces the header's logo with a link to the course if the URL has return=STEP. */
+/** offerReturn adds a link to the course to the side column if the URL has return=STEP. */
 export function offerReturn() {
 	const step = new URLSearchParams(location.search).get("return");
 	if (!step) return;
 	const address = mannered(`?course=${encodeURIComponent(step)}`, location.search, ["theme", "lang"]);
 	const link = /** @type {Element} */ (element(html`<a href="${address}"
-		class="button filled course-return" aria-label="Back to the course">${icon("back")}Course</a>`));
-	const brand = document.querySelector("page-header .brand");
-	brand?.classList.add("unseen"); // keep the heading for screen readers
-	brand?.after(link);
+		class="button filled course-return">${icon("back")}Back to the course</a>`));
+	document.querySelector("#context")?.append(link);
 }

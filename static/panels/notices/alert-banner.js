@@ -1,6 +1,6 @@
-// One line over the stage: a broken promise (the only red of the page), or a source that is lost.
+// A notice about a broken promise, or about a source that is lost.
 
-import { fill, html, icon, setAttr, setText } from "../../text/html.js";
+import { fill, html, setAttr, setText } from "../../text/html.js";
 import { define, Panel } from "../panel.js";
 import { section, time, upper } from "../../text/format.js";
 import { isBuildRun, liveUri } from "../../addresses/uri.js";
@@ -12,7 +12,7 @@ class AlertBanner extends Panel {
 
 	build() {
 		this.hidden = true;
-		fill(this, html`<div role="alert">${icon("violation")}<p><b></b><span></span></p>
+		fill(this, html`<div role="alert"><p><b></b><span></span></p>
 			<button type="button" class="button"></button></div>`);
 		this.listen("click", "button", () => {
 			if (this.dataset.kind === "part") this.intent("file", { wish: "know" });

@@ -8,7 +8,7 @@ import { grouped, termColour, termLap } from "../../text/format.js";
 const COMMITTED = 1, APPLIED = 2, NOOP = 4, SAVED = 8;
 const MARKS = ["data-term", "data-lap", "data-committed", "data-applied", "data-unsaved",
 	"data-text", "data-noop"];
-const NARROWEST = 47; // CSS pixels of a column: "x = 12" and "no-op" fit
+const NARROWEST = 47; // CSS pixels of a column: "x = 12" fits
 const LETTER = 6.2;   // and of a character in a cell
 const MOST = 40;      // columns
 const MANY = 5;       // nodes; with more the rows are lower
@@ -33,7 +33,7 @@ class LogPanel extends Panel {
 
 	build() {
 		fill(this, html`
-			<header><h2>Logs</h2><p class="what"></p><p class="held"></p>
+			<header><p class="what"></p><p class="held"></p>
 				<button type="button" class="follow" hidden>Follow the newest committed entry</button></header>
 			<div class="sheet">
 				<div class="map" role="slider" tabindex="0" aria-label="Visible part of the log"
@@ -41,8 +41,8 @@ class LogPanel extends Panel {
 				<div class="indexes" aria-hidden="true"></div>
 				<div class="rows" role="list"></div>
 				<div class="commit" aria-hidden="true"></div>
-				<p class="notes"><span class="foot"></span><b class="mark"></b></p>
-			</div>`);
+			</div>
+			<p class="notes"><b class="mark"></b><span class="foot"></span></p>`);
 		this.#listenMap();
 		this.listen("click", ".follow", () => this.intent("log", { from: 0 }));
 		this.listen("click", ".cell", cell => this.#because(cell));
@@ -63,7 +63,7 @@ class LogPanel extends Panel {
 		const width = this.find(".indexes").offsetWidth;
 		if (width === this.#width) return;
 		this.#width = width;
-		this.#room = Math.max(6, Math.min(MOST, Math.floor(width / NARROWEST)));
+		this.#room = Math.max(4, Math.min(MOST, Math.floor(width / NARROWEST)));
 		this.#letters = Math.floor((width / this.#room - 3) / LETTER);
 		if (this.#view) this.render(this.#view);
 	}
@@ -71,6 +71,7 @@ class LogPanel extends Panel {
 	render(view, page = this.#page) {
 		this.#view = view;
 		this.#page = page;
+		if (this.hidden) return;
 		const { log } = view;
 		// The room for the rows is there before they are, so that nothing moves when they come.
 		const count = log.rows.length || Number(simOf(page.uri).nodes);
@@ -103,10 +104,9 @@ class LogPanel extends Panel {
 		const held = this.find(".held");
 		setText(held, log.holdText && `Entry ${grouped(log.holdIndex)} is ${log.holdText}`);
 		const pending = log.holdIndex > log.commit;
-		setAttr(held, "data-pending", pending);
 		setAttr(held, "title", !log.holdText ? null : pending
 			? "The first entry that is not known to be committed"
-			: "The last committed entry. A bracket at the green line marks each server that has saved it.");
+			: "The last committed entry. A bracket at the line marks each server that has saved it.");
 		this.find(".follow").hidden = !log.fixed;
 		setText(this.find(".foot"), log.foot);
 		setAttr(this.find(".foot"), "title", log.foot
@@ -172,8 +172,6 @@ class LogPanel extends Panel {
 		setAttr(this, "data-no-line", !seen);
 		this.style.setProperty("--commit", place / columns);
 		setText(this.find(".mark"), log.rows.length > 0 ? log.commitText : "");
-		setAttr(this.find(".mark"), "data-none", log.commit === 0);
-		setAttr(this.find(".notes"), "data-left", place / columns < 0.5);
 	}
 
 	// A log that the window shows whole lies in the map as in the window, index under index.

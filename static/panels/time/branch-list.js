@@ -24,10 +24,10 @@ class BranchList extends Panel {
 		this.listen("click", "[data-index]", b => this.intent("branch", { index: Number(b.dataset.index) }));
 	}
 
-	render({ branches, source }) {
+	render({ branches, source }, { timeline }) {
 		this.find(".compare").hidden = source.lab;
-		this.hidden = branches.length < 2;
-		const text = JSON.stringify(branches);
+		this.hidden = branches.length < 2 || !timeline;
+		const text = JSON.stringify([branches, timeline]);
 		if (text === this.#shown) return;
 		this.#shown = text;
 		const at = document.activeElement;

@@ -29,9 +29,7 @@ export function fit(canvas, w, h) {
 }
 
 const NAMES = { ink: "ink", ink2: "ink-2", ink3: "ink-3", card: "card", page: "page",
-	hairline: "hairline", hatch: "hatch", fault: "fault", broken: "broken", append: "append",
-	vote: "vote", snapshot: "snapshot", read: "read", committed: "committed", accent: "accent",
-	onClass: "on-class", onTerm: "on-term" };
+	hairline: "hairline", hatch: "hatch", broken: "broken", accent: "accent", onTerm: "on-term" };
 
 /**
  * palette reads the colours of the theme in force, as a canvas knows no custom properties; it gives
@@ -58,8 +56,8 @@ export function band(pen, c, { left, right, y, height, term, kind }) {
 	pen.lineWidth = kind === LEADER ? 1.5 : 1;
 	pen.strokeStyle = kind === LEADER ? c.ink : c.hatch;
 	if (kind === DOWN || kind === UNKNOWN) {
-		pen.setLineDash([2, 2]);
-		pen.strokeStyle = c.ink3;
+		pen.fillStyle = kind === DOWN ? c.ink3 : c.card;
+		pen.fill();
 	} else {
 		pen.fillStyle = c.terms[termColour(term)];
 		pen.fill();
@@ -68,12 +66,8 @@ export function band(pen, c, { left, right, y, height, term, kind }) {
 			box();
 		}
 	}
-	if (kind === CANDIDATE) {
-		pen.setLineDash([3, 2]);
-		pen.strokeStyle = c.vote;
-	}
+	if (kind === CANDIDATE) pen.strokeStyle = c.ink2;
 	pen.stroke();
-	pen.setLineDash([]);
 }
 
 function hatch(pen, colour, left, width, y, height) {

@@ -1,20 +1,23 @@
 // Draws the timeline: ticks, lanes, faults, marks, the steps of a scenario, the play-head.
 
-import { time, UNTIL } from "../../text/format.js";
+import { termColour, time, UNTIL } from "../../text/format.js";
 import { spoken } from "../../text/html.js";
 import { band, LEADER, tickStep } from "./lane-pen.js";
 
 const LEFT = 36, RIGHT = 26, TOP = 22, FOOT = 20; // CSS pixels around the lanes
+const CLOCK = 64;   // CSS pixels for the time beside the closed timeline
+const NARROW = 200; // a narrower one omits the time
 const LINE = 12;    // CSS pixels that a name needs
 const BEHIND = 1e6; // microseconds that now may be behind what is known
 
 /** scaleOf gives the place of a time and the time of a place, where lanes have a width. */
-export function scaleOf({ from, to }, width) {
+export function scaleOf({ from, to }, width, open) {
+	const [left, right] = open ? [LEFT, RIGHT] : [2, width < NARROW ? 2 : CLOCK];
 	const length = Math.max(1, to - from);
-	const room = Math.max(1, width - LEFT - RIGHT);
+	const room = Math.max(1, width - left - right);
 	return {
-		x: t => LEFT + room * (Math.min(to, Math.max(from, t)) - from) / length,
-		t: x => Math.round(from + length * Math.min(1, Math.max(0, (x - LEFT) / room))),
+		x: t => left + room * (Math.min(to, Math.max(from, t)) - from) / length,
+		t: x => Math.round(from + length * Math.min(1, Math.max(0, (x - left) / room))),
 		length,
 		room,
 	};
@@ -31,8 +34,9 @@ export function paint(pen, s) {
 	if (lanes.nodes.length === 0) return;
 	pen.font = s.c.font;
 	pen.textBaseline = "middle";
+	if (!s.open) return paintRow(pen, { ...s, ...scaleOf(lanes, w, false), bottom: h - 9 });
 	const pitch = Math.min(20, (h - TOP - FOOT) / lanes.nodes.length);
-	const on = { ...s, ...scaleOf(lanes, w), pitch, bottom: TOP + pitch * lanes.nodes.length };
+	const on = { ...s, ...scaleOf(lanes, w, true), pitch, bottom: TOP + pitch * lanes.nodes.length };
 	ticks(pen, on);
 	const named = Math.ceil(LINE / pitch); // on a low timeline only every second lane has its name
 	lanes.nodes.forEach((lane, i) => {
@@ -48,6 +52,36 @@ export function paint(pen, s) {
 	for (const { at } of s.steps) step(pen, on, at);
 	future(pen, on);
 	head(pen, on);
+}
+
+// The closed timeline shows the leaders, the start of each fault, and the playback position.
+function paintRow(pen, on) {
+	const { w, h, x, room, c, dragged, view: { lanes, nodes, time: { at, edge } } } = on;
+	const bar = (colour, left, width, inset) => {
+		pen.fillStyle = colour;
+		pen.beginPath();
+		pen.roundRect(left, inset, width, h - 2 * inset, 4);
+		pen.fill();
+	};
+	bar(c.page, x(lanes.from), room, 7);
+	const terms = lanes.nodes.flatMap(({ id, spans }) => spans.filter(span => span[3] === LEADER)
+		.map(([from, to, term]) => ({ id, term, left: x(from), right: x(to < 0 ? edge : to) })))
+		.sort((a, b) => a.left - b.left);
+	pen.textAlign = "start";
+	terms.forEach(({ id, term, left, right }, i) => {
+		bar(c.terms[termColour(term)], left, right - left, 7);
+		const leader = nodes.find(n => n.id === id)?.name ?? "S" + id;
+		const space = Math.min(right, terms[i + 1]?.left ?? right) - left - 12;
+		const label = [spoken.text(`${leader} leads term ${term}`), leader].find(text => pen.measureText(text).width < space);
+		pen.fillStyle = c.ink;
+		if (label) pen.fillText(label, left + 8, h / 2 + 1);
+	});
+	for (const [from] of lanes.faults) mark(pen, on, from, "fault");
+	for (const [when, kind] of lanes.marks) mark(pen, on, when, kind);
+	for (const { at: when } of on.steps) step(pen, on, when, 5);
+	bar(c.accent, x(dragged ?? at) - 2, 4, 2);
+	pen.fillStyle = c.ink2;
+	if (w >= NARROW) pen.fillText(time(dragged ?? at, 2), w - CLOCK + 10, h / 2 + 1, CLOCK - 10);
 }
 
 function ticks(pen, { x, length, room, c, view: { lanes: { from, to } } }) {
@@ -80,22 +114,20 @@ function drawLane(pen, { x, pitch, c, view: { time: { edge } } }, { spans }, y) 
 
 function shade(pen, { x, bottom, c, view: { time: { edge } } }, [from, to]) {
 	const left = x(from);
-	pen.fillStyle = pen.strokeStyle = c.fault;
+	pen.fillStyle = pen.strokeStyle = c.ink2;
 	pen.globalAlpha = 0.11;
 	pen.fillRect(left, TOP - 4, Math.max(1, x(to < 0 ? edge : to) - left), bottom - TOP + 8);
 	pen.globalAlpha = 1;
 	pen.lineWidth = 1.2;
-	pen.setLineDash([3, 3]);
 	pen.beginPath();
 	pen.moveTo(left, TOP - 4);
 	pen.lineTo(left, bottom + 4);
 	pen.stroke();
-	pen.setLineDash([]);
 }
 
 // Names stand below, and give way to the one before them, and to the play-head.
 function faultNames(pen, { x, bottom, c, dragged, view: { time: { at }, lanes: { faults } } }) {
-	pen.fillStyle = c.fault;
+	pen.fillStyle = c.ink2;
 	pen.textAlign = "start";
 	const dot = x(dragged ?? at);
 	let free = LEFT;
@@ -112,7 +144,7 @@ function faultNames(pen, { x, bottom, c, dragged, view: { time: { at }, lanes: {
 
 // A line below the lanes shows when no write could be committed.
 function outage(pen, { x, bottom, c }, [from, to]) {
-	pen.fillStyle = c.fault;
+	pen.fillStyle = c.ink2;
 	pen.fillRect(x(from), bottom + 1, Math.max(2, x(to) - x(from)), 3);
 }
 
@@ -135,10 +167,10 @@ function mark(pen, { x, bottom, c }, at, kind) {
 }
 
 // A step of the scenario is a ring, and full when it has been reached.
-function step(pen, { x, c, view }, at) {
+function step(pen, { x, c, view }, at, y = TOP - 3) {
 	if (at > view.lanes.to) return;
 	pen.beginPath();
-	pen.arc(x(at), TOP - 3, 3, 0, 2 * Math.PI);
+	pen.arc(x(at), y, 3, 0, 2 * Math.PI);
 	pen.fillStyle = at <= view.time.at ? c.accent : c.card;
 	pen.strokeStyle = c.accent;
 	pen.lineWidth = 1.4;

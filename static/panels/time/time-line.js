@@ -1,4 +1,4 @@
-// The run as a whole: a lane for each node, coloured by term, thick while it leads; faults shaded.
+// The timeline. It is one row that shows the leaders, and opens into a lane for each server.
 
 import { fill, html, setAttr, setText } from "../../text/html.js";
 import { define, Panel } from "../panel.js";
@@ -14,18 +14,28 @@ class TimeLine extends Panel {
 	#dragged = null;  // the time under a finger that drags
 	#asked = null;    // the next seek, sent once a frame
 	#resume = false;
+	#open = false;
+	#size = { width: 0, height: 0 }; // cached, because measuring would force a layout in every frame
 
 	build() {
-		fill(this, html`
-			<canvas aria-hidden="true"></canvas>
-			<div class="track" role="slider" tabindex="0" aria-label="Time"></div>
-			<div class="tip" hidden></div>`);
+		fill(this, html`<div class="lanes"><canvas aria-hidden="true"></canvas>
+				<div class="track" role="slider" tabindex="0" aria-label="Time"></div>
+				<div class="tip" hidden></div></div>
+			<button type="button" class="quiet opens"></button>`);
 		this.#listenTrack(this.find(".track"));
-		new ResizeObserver(() => this.#draw()).observe(this);
+		this.listen("click", "button", () => this.intent("toggleTimeline"));
+		new ResizeObserver(([{ contentRect }]) => {
+			this.#size = contentRect;
+			this.#draw();
+		}).observe(this.find(".lanes"));
 	}
 
-	render(view, { tour }) {
+	render(view, { tour, timeline }) {
 		this.#view = view;
+		this.#open = timeline;
+		setAttr(this, "data-open", timeline);
+		setAttr(this.find("button"), "aria-expanded", String(timeline));
+		setText(this.find("button"), view.branches.length > 1 ? `${view.branches.length} branches` : "Timeline");
 		this.#steps = tour?.uri === view.source.uri.split("#")[0] ? tour.steps : [];
 		const track = this.find(".track");
 		setAttr(track, "aria-valuemin", view.time.start);
@@ -37,16 +47,16 @@ class TimeLine extends Panel {
 	settle() { this.#draw(); }
 
 	#draw() {
-		const { clientWidth: w, clientHeight: h } = this;
+		const { width: w, height: h } = this.#size;
 		if (!this.#view || w === 0 || h === 0) return;
 		this.#colours = palette(this, this.#colours);
 		paint(fit(this.find("canvas"), w, h), { w, h, view: this.#view, c: this.#colours,
-			steps: this.#steps, dragged: this.#dragged });
+			steps: this.#steps, dragged: this.#dragged, open: this.#open });
 	}
 
 	#listenTrack(track) {
-		const at = e => scaleOf(this.#view.lanes, this.clientWidth)
-			.t(e.clientX - this.getBoundingClientRect().left);
+		const at = e => scaleOf(this.#view.lanes, this.#size.width, this.#open)
+			.t(e.clientX - e.target.getBoundingClientRect().left);
 		track.addEventListener("pointerdown", e => {
 			if (!this.#view || e.button !== 0) return;
 			track.setPointerCapture(e.pointerId);
@@ -92,8 +102,8 @@ class TimeLine extends Panel {
 		const out = this.#view.lanes.outages.some(([from, to]) => from <= moment && moment < to);
 		setText(tip, out ? `${time(moment)}: no write can be committed`
 			: moment === edge ? time(moment) : `${time(moment)}, ${span(edge - moment)} ago`);
-		const x = e.clientX - this.getBoundingClientRect().left;
-		tip.style.translate = `calc(${Math.max(60, Math.min(this.clientWidth - 60, x))}px - 50%) 0`;
+		const x = e.clientX - e.target.getBoundingClientRect().left;
+		tip.style.translate = `calc(${Math.max(60, Math.min(this.#size.width - 60, x))}px - 50%) 0`;
 	}
 
 	#key(e) {

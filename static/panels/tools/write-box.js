@@ -21,10 +21,15 @@ class WriteBox extends Panel {
 					autocomplete="off" spellcheck="false">
 				<label class="pick"><span class="unseen">Where</span>
 					<select name="node"></select></label>
-				<button class="button write">Write</button>
+				<button class="button filled write">Write</button>
 				<button type="button" class="button read">Read</button>
 				<output class="told"></output>
+				<button type="button" class="button close" title="Esc">Close</button>
 			</form>`);
+		this.listen("click", ".close", () => {
+			this.intent("tool", { tool: "point" });
+			document.querySelector("#stage").focus({ preventScroll: true });
+		});
 		this.listen("click", ".read", () => this.#read());
 		this.listen("click", "[name=value]", field => {
 			if (field.value === this.#offered) field.select(); // what is typed replaces it
@@ -51,7 +56,7 @@ class WriteBox extends Panel {
 		this.#fillNodes(view.nodes);
 		this.#at = view.time.at;
 		const why = lacking(view, "propose");
-		for (const button of this.querySelectorAll(".button")) {
+		for (const button of this.querySelectorAll(".write, .read")) {
 			setAttr(button, "disabled", why !== "");
 			setAttr(button, "title", why || null);
 		}

@@ -1,0 +1,29 @@
+// What the page can say about a live cluster: its measured failover time, and a command for a terminal.
+
+import { groupOf, placeOf } from "../../addresses/uri.js";
+import { span } from "../../text/format.js";
+
+/**
+ * failoverSentence says how long the cluster needed to replace its last leader. It returns an empty
+ * string if the page has not seen that happen, or if the winner no longer leads.
+ * @param {any} view
+ */
+export function failoverSentence({ time: { election, at }, nodes }) {
+	const winner = nodes.find((/** @type {any} */ n) => n.id === election?.winner && n.alive && n.role === "leader");
+	if (!winner || !election.failover || at < election.at) return "";
+	return `${winner.name} took over as leader after ${span(election.failover)}.`;
+}
+
+/**
+ * terminalCommand returns a command that works against the cluster, or an empty string if one would
+ * need a token or a certificate. Only the local cluster of `raftarium run` is offered a write, because
+ * any other may hold real data.
+ * @param {any} view
+ */
+export function terminalCommand({ source: { kind, engine, uri, machine, caps, error } }) {
+	const place = placeOf(uri), local = /^(localhost|127\.0\.0\.1|\[::1\]):\d+$/.test(place);
+	if (kind !== "live" || engine !== "raftarium" || error || !local || !uri.startsWith("ws:")) return "";
+	const group = groupOf(uri), path = group === "first" ? "v1" : `v1/groups/${group}`;
+	const url = (/** @type {string} */ rest) => (place.startsWith("[") ? `"${place}/${path}/${rest}"` : `${place}/${path}/${rest}`);
+	return machine === "kv" && caps.includes("kill") ? `curl -X PUT -d 6 ${url("kv/x")}` : `curl ${url("status")}`;
+}

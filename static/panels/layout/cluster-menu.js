@@ -1,0 +1,103 @@
+// The header's Cluster menu in Explore: the settings of a simulation, the address of a live cluster,
+// and recordings.
+
+import { engineOf, groupOf, home, inGroup, isLabRun, liveUri, placeOf } from "../../addresses/uri.js";
+import { fill, html, setAttr } from "../../text/html.js";
+import { closeMenu, connectMenu, menuItem } from "../menu.js";
+import { define, Panel } from "../panel.js";
+import "./simulation-settings.js";
+
+/** The address of the cluster that serves the page. A static site has none. */
+const OWN_CLUSTER = document.documentElement.dataset.site === undefined ? home() : "";
+
+/** @param {string} uri */
+const modeOf = uri => /^(sim|rec):/.exec(uri)?.[1] ?? (isLabRun(uri) ? "lab" : "live");
+
+class ClusterMenu extends Panel {
+	#uri = "";
+
+	build() {
+		fill(this, html`<span class="running" title="The servers run etcd’s Raft engine" translate="no" hidden>etcd</span>
+			<button type="button" class="quiet opens more">Cluster</button>
+			<div class="drop-down">
+				<simulation-settings></simulation-settings>
+				<label class="line pick" title="The Raft group that is shown"><span>Group</span>
+					<select name="group" translate="no"></select></label>
+				${menuItem("again", "Run it again")}
+				${menuItem("servers", "Add or remove servers", "G")}
+				${menuItem("files", "Save, open or export a recording", "O")}
+				<h3>Attach to another cluster</h3>
+				<form class="line live">
+					<input class="field" name="address" placeholder="localhost:7000" autocomplete="off"
+						spellcheck="false" autocapitalize="off" aria-label="Address of a server">
+					<button class="button">Connect</button>
+				</form>
+			</div>
+			<button type="button" class="quiet share" title="Share a link to what you see (S)">Share</button>
+			<button type="button" class="quiet attach" hidden>Other cluster…</button>`);
+		connectMenu(this);
+		for (const [name, intent] of Object.entries({ share: "shareCard", files: "files", servers: "servers", attach: "attach" })) {
+			this.listen("click", "." + name, () => this.intent(intent));
+		}
+		this.listen("click", ".again", (/** @type {HTMLElement} */ b) => this.#open(b.dataset.uri ?? ""));
+		this.listen("change", "[name=group]", (/** @type {HTMLSelectElement} */ s) => this.#open(inGroup(this.#uri, s.value)));
+		this.addEventListener("submit", e => this.#connect(e));
+	}
+
+	/** @param {any} view @param {any} page */
+	render({ source }, page) {
+		const uri = source.uri || page.uri, mode = modeOf(uri);
+		if (uri !== this.#uri && mode === "live") {
+			this.find("[name=address]").value = inGroup(uri, "first").split("#")[0].replace(/^ws:\/\//, "");
+		}
+		this.#uri = uri;
+		/** @type {any} */ (this.closest("page-header")).showMode(mode);
+		const run = page.recordings[uri]?.run;
+		setAttr(this.find(".again"), "data-uri", run);
+		this.showOnly({ ".again": run, ".running": engineOf(uri), ".attach": mode === "live",
+			".share": mode === "sim", ".servers": !source.lab });
+		this.#showGroups(page.groups);
+	}
+
+	/** @param {{of: string, names: string[]}} groups */
+	#showGroups({ of, names }) {
+		const select = this.find("[name=group]"), key = names.join() + this.#uri.split("#")[0];
+		setAttr(select.parentElement, "hidden", names.length === 0 || of !== placeOf(this.#uri));
+		if (select.dataset.key === key) return;
+		select.dataset.key = key;
+		fill(select, html`${names.map(name => html`<option>${name}</option>`)}`);
+		select.value = groupOf(this.#uri);
+	}
+
+	/** switchSource returns to the last simulation or live cluster. @param {string} mode */
+	switchSource(mode) {
+		const current = modeOf(this.#uri), address = this.find("[name=address]").value || OWN_CLUSTER;
+		if (mode === "sim") {
+			if (current !== "sim") this.intent("backTo", { uri: this.find("simulation-settings").uri });
+		} else if (current !== "live" && address) this.#open(liveUri(address));
+		else this.askForAddress();
+	}
+
+	/** askForAddress opens the menu with the focus in the address field. */
+	askForAddress() {
+		this.find(".drop-down").showPopover();
+		this.find("[name=address]").focus();
+		this.find("[name=address]").select();
+	}
+
+	/** @param {Event} e */
+	#connect(e) {
+		e.preventDefault();
+		const field = this.find("[name=address]"), uri = liveUri(field.value.trim() || field.placeholder);
+		setAttr(field, "aria-invalid", String(!URL.canParse(uri)));
+		if (URL.canParse(uri)) this.#open(uri);
+	}
+
+	/** @param {string} uri */
+	#open(uri) {
+		closeMenu();
+		this.intent("open", { uri });
+	}
+}
+
+define("cluster-menu", ClusterMenu);

@@ -1,0 +1,110 @@
+// The buttons below the stage in Explore: write, kill, cut, heal, more faults, undo and the layout.
+
+import { actions, anyCut, lacking, leaderOf } from "../../commands/actions.js";
+import { element, fill, html, pool, setAttr, setText } from "../../text/html.js";
+import { halves } from "../help/halves.js";
+import { connectMenu, menuItem, setRefusal } from "../menu.js";
+import { define, Panel } from "../panel.js";
+
+/**
+ * @typedef {object} Action
+ * @property {string} text the label
+ * @property {string} why the reason that it is unavailable, or ""
+ * @property {any} intent
+ * @property {string} [note] the tooltip
+ */
+
+const NO_LEADER = "There is no leader right now. Play until one is elected.";
+
+/** @param {any} view @returns {Action} */
+function killAction(view) {
+	const down = view.nodes.find((/** @type {any} */ n) => !n.alive && !n.gone && n.canRestart !== false);
+	const leader = leaderOf(view), why = lacking(view, "kill"), note = "Or select a server, and press K to kill it or R to restart it";
+	return down ? { text: `Restart ${down.name}`, why, note, intent: { type: "restart", node: down.id } }
+		: { text: "Kill the leader", why: why || (leader ? "" : NO_LEADER), note, intent: { type: "kill", node: leader?.id } };
+}
+
+/** @param {any} view @returns {Action} */
+function cutAction(view) {
+	const why = lacking(view, "cut") || (view.nodes.length < 2 ? "There is no other server to cut it off from." : "");
+	if (anyCut(view)) return { text: "Heal the network", why, note: "Heal all cuts (H)", intent: { type: "healAll" } };
+	return { text: "Cut the network", why, note: "Or draw a line between the servers (X)",
+		get intent() { return { type: "partition", groups: halves(view, leaderOf(view) ?? view.nodes[0]) }; } };
+}
+
+class ActionBar extends Panel {
+	/** @type {WeakMap<Element, Action>} */ #actions = new WeakMap();
+	/** @type {any} */ #view = null;
+	#target = 0; // the server that the menu acts on; it does not change while the menu is open
+
+	build() {
+		fill(this, html`<button type="button" class="button" data-step="write" data-tool="write"><span></span></button>
+			<button type="button" class="button" data-step="kill"><span></span></button>
+			<button type="button" class="button" data-step="cut"><span></span></button>
+			<button type="button" class="button opens faults">More faults</button>
+			<div class="drop-down">
+				${menuItem("cut", "", "X")}${menuItem("lasso", "", "L")}${menuItem("message", "", "M")}
+				<h3></h3><div class="server"></div></div>
+			<button type="button" class="button filled point" hidden><span></span></button>
+			<button type="button" class="button undo"><span></span></button>
+			<button type="button" class="segments layout" title="Switch between the ring and the rows (Shift L)"
+				><span>Ring</span> <span>Rows</span></button>`);
+		connectMenu(this, () => {
+			const { nodes } = this.#view;
+			this.#target = (nodes.find((/** @type {any} */ n) => n.selected) ?? leaderOf(this.#view) ?? nodes[0])?.id;
+			this.#renderMenu(this.#view);
+		});
+		this.listen("click", ".layout", () => this.intent("layout", { layout: this.#view.layout === "rows" ? "ring" : "rows" }));
+		this.listen("click", "button", (/** @type {Element} */ button) => {
+			const action = this.#actions.get(button);
+			if (action?.why) this.intent("say", { text: action.why });
+			else if (action) this.intent(action.intent.type, action.intent);
+		});
+	}
+
+	/** @param {any} view @param {any} page */
+	render(view, page) {
+		this.#view = view;
+		setAttr(this, "hidden", Boolean(page.dare?.playing)); // the game has its own moves
+		setAttr(this, "data-writing", page.tool === "write");
+		this.#offer(this.find("[data-step=write]"), { text: "Write", why: lacking(view, "propose"),
+			note: "Write or read a value (W)", intent: { type: "write", node: 0 } });
+		this.#offer(this.find("[data-step=kill]"), killAction(view));
+		this.#offer(this.find("[data-step=cut]"), cutAction(view));
+		this.#offer(this.find(".undo"), { text: "Undo", why: "", note: "Undo your last action (U)", intent: { type: "undo" } });
+		this.#offer(this.find(".point"), { text: "Stop drawing", why: "", note: "V", intent: { type: "tool", tool: "point" } });
+		const drawing = page.tool === "cut" || page.tool === "lasso";
+		this.showOnly({ ".undo": view.source.caps.includes("fork"), ".point": drawing, ".faults": !drawing });
+		const [ring, rows] = this.find(".layout").children;
+		setAttr(ring, "data-on", view.layout !== "rows");
+		setAttr(rows, "data-on", view.layout === "rows");
+		setAttr(this.find(".layout"), "aria-pressed", String(view.layout === "rows"));
+		if (this.find(":popover-open")) this.#renderMenu(view);
+	}
+
+	/** @param {any} view */
+	#renderMenu(view) {
+		const why = lacking(view, "cut");
+		this.#offer(this.find(".cut"), { text: "Cut: draw across links", why, intent: { type: "tool", tool: "cut" } });
+		this.#offer(this.find(".lasso"), { text: "Cut: draw around servers", why, intent: { type: "tool", tool: "lasso" } });
+		this.#offer(this.find(".message"), { text: "Drop or delay a message", why, intent: { type: "nextMessage" } });
+		const node = view.nodes.find((/** @type {any} */ n) => n.id === this.#target);
+		setText(this.find("h3"), node ? `For ${node.name} (or click another server)` : "");
+		// Actions that need a confirmation are only in the server's own menu.
+		const offered = node ? actions(view, node).filter((/** @type {any} */ a) => !a.sure && !["write", "because"].includes(a.type)) : [];
+		const items = pool(this.find(".server"), offered.length, () => element(menuItem("", "")));
+		offered.forEach((/** @type {any} */ action, /** @type {number} */ i) => {
+			this.#offer(items[i], { intent: { type: action.type, node: node.id }, ...action });
+			setText(items[i].lastElementChild, action.key ?? "");
+		});
+	}
+
+	/** @param {Element} button @param {Action} action */
+	#offer(button, action) {
+		this.#actions.set(button, action);
+		setText(button.firstElementChild, action.text);
+		setRefusal(button, action.why, action.note);
+	}
+}
+
+define("action-bar", ActionBar);
