@@ -13,6 +13,7 @@ import { zone } from "../text/format.js";
 import { loadOpened } from "./opened.js";
 import { receiptReader } from "./receipts.js";
 import { narrator } from "./screen-reader.js";
+import { OPENING_URI } from "../addresses/opening.js";
 import { setAddress } from "../addresses/history.js";
 import { fromPage, home, isBuildRun, liveUri, mannered, toQuery } from "../addresses/uri.js";
 import { Board } from "../panels/view.js";
@@ -26,14 +27,11 @@ export const [menu, links, toast, notice, help] =
 export const stage = new Stage();
 zone.utc = "utc" in document.documentElement.dataset;
 
-/**
- * firstUri returns the source that the page opens first. The simulation on the welcome screen has no
- * clients of its own, so that its logs show only the visitor's writes.
- */
+/** firstUri returns the source that the page opens first. */
 function firstUri() {
 	const { bare, live } = document.documentElement.dataset;
 	if (bare !== "welcome") return fromPage(location.search);
-	return live === undefined ? fromPage("?clients=0&preVote=off") : liveUri(home()).split("#")[0];
+	return live === undefined ? OPENING_URI : liveUri(home()).split("#")[0];
 }
 
 /** What only the page knows; all else is in the view. */

@@ -1,6 +1,7 @@
 // The controller of the welcome screen. It simplifies the cluster picture, handles taps on servers,
 // and switches to the full view.
 
+import { OPENING_MICROS, OPENING_URI } from "../addresses/opening.js";
 import { fromPage, toQuery } from "../addresses/uri.js";
 import { isCommand } from "../commands/commands.js";
 import { classesOf } from "../commands/filters.js";
@@ -10,7 +11,9 @@ import { addressTo, ask, board, page as untypedPage, stageBox, tellSize } from "
 const page = /** @type {any} */ (untypedPage);
 
 /** HIDDEN lists the parts of the cluster picture that are hidden on the welcome screen. */
-const HIDDEN = ["values", "captions", "client", "terms", "noops"];
+const HIDDEN = ["values", "captions", "client"];
+
+const OPENING_SPEED = 1 / 250; // the write is then confirmed after about six seconds
 
 /**
  * Keyboard shortcuts that work without leaving the welcome screen, in addition to cluster commands.
@@ -29,6 +32,7 @@ export const welcome = {
 		// Show the visitor's card from the start, so that the first write does not shift the
 		// layout.
 		ask({ type: "spotlight", spotlight: "you" });
+		if (page.uri === OPENING_URI) playOpening();
 		let first = "";
 		const off = api.on("view", () => {
 			const { uri } = board.view.source;
@@ -67,6 +71,24 @@ export const welcome = {
 		return true;
 	},
 };
+
+// Plays the opening write slowly enough to read about it. The usual speed returns when the write is
+// confirmed, or when the visitor acts.
+function playOpening() {
+	let started = false;
+	const off = api.on("view", () => {
+		const { time, source, receipts } = board.view;
+		if (!started) {
+			if (source.uri && source.uri !== OPENING_URI) return off(); // a reload has restored a later moment
+			started = time.at >= OPENING_MICROS;
+			if (started && time.auto) ask({ type: "speed", factor: OPENING_SPEED });
+			if (started) ask({ type: "play" });
+		} else if (page.acts > 0 || page.calm !== welcome || receipts.at(-1)?.status !== "waiting") {
+			if (Math.abs(time.speed / OPENING_SPEED - 1) < 0.01) ask({ type: "speed", auto: true });
+			if (!time.auto) off(); // otherwise the stage has not applied the slow speed yet
+		}
+	});
+}
 
 function leave() {
 	if (page.calm !== welcome) return;

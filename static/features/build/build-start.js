@@ -2,6 +2,7 @@
 // history. build-start.css lays them out.
 
 import { board, find, page as untypedPage } from "../../page/page.js";
+import { focusOnEntry } from "../../panels/main-button.js";
 import { fetched } from "../../start/on-demand.js";
 import { api } from "../../start/ready.js";
 import { fill, html } from "../../text/html.js";
@@ -11,23 +12,22 @@ import { findLevel, levelName, loadLevels } from "./levels.js";
 
 const page = /** @type {any} */ (untypedPage);
 
-const PANELS = ["build-header", "level-task", "code-editor", "run-output", "level-help", "run-bar", "work-menu",
+const PANELS = ["level-menu", "level-task", "code-editor", "run-output", "level-help", "run-bar", "work-menu",
 	"result-card", "api-reference", "explore-bar"];
 
 /** start shows the level's task and code, and starts its tests. The stage and the lab load meanwhile. */
 export async function start() {
 	const [levels] = await Promise.all([loadLevels(), fetched("lab/verdict-card"), fetched("lab/story-diagram"),
-		fetched("build/build-header"), fetched("build/level-task"), fetched("build/code-editor"), fetched("build/run-output"),
+		fetched("build/level-menu"), fetched("build/level-task"), fetched("build/code-editor"), fetched("build/run-output"),
 		fetched("build/level-help"), fetched("build/run-bar"), fetched("build/work-menu"), fetched("build/result-card"),
 		fetched("build/api-reference"), fetched("build/explore-bar")]);
 	const template = document.createElement("template");
-	fill(template, html`<build-header></build-header>
-		<div class="workbench"><level-task></level-task>
+	fill(template, html`<div class="workbench"><level-menu></level-menu><level-task></level-task>
 			<div class="code"><code-editor></code-editor><run-output></run-output><level-help></level-help></div>
 			<run-bar></run-bar></div>
 		<result-card></result-card><api-reference></api-reference>`);
-	document.body.prepend(template.content);
-	find("page-header .end").prepend(document.createElement("explore-bar"));
+	find("page-header").after(template.content);
+	find("#context").prepend(document.createElement("explore-bar"));
 
 	const editor = find("code-editor"), workMenu = find("work-menu");
 	const build = page.lab = page.calm = new Build(levels, editor, workMenu);
@@ -36,6 +36,7 @@ export async function start() {
 	listen(build);
 	await build.openAddress();
 	for (const tag of PANELS) board.add(find(tag));
+	focusOnEntry(find(build.watching ? "result-card .filled:not([hidden])" : "run-bar .run"));
 }
 
 /** @param {Build} build @param {any} workMenu */

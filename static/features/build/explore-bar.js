@@ -1,4 +1,4 @@
-// The levels' buttons in the header of the full view.
+// The levels' buttons in the side column of Explore.
 
 import { define, Panel } from "../../panels/panel.js";
 import { fill, html, icon, setAttr, setText } from "../../text/html.js";
@@ -9,7 +9,7 @@ class ExploreBar extends Panel {
 			<button type="button" class="button" value="toggleCode">Code</button>`);
 		this.listen("click", "button", (/** @type {HTMLButtonElement} */ b) => {
 			this.intent("lab", { act: b.value });
-			if (b.value === "present") /** @type {HTMLElement} */ (document.querySelector("build-header .explore")).focus();
+			if (b.value === "present") /** @type {HTMLElement} */ (document.querySelector("level-menu .explore")).focus();
 		});
 	}
 

@@ -44,7 +44,6 @@ class WorkMenu extends Panel {
 		fill(this, html`<button type="button" class="button opener" data-do="open" aria-haspopup="dialog"
 				>Your work</button>
 			<div class="warning" hidden><p role="alert"></p>
-				<button type="button" class="button" data-do="open">Your work</button>
 				<button type="button" class="button only-icon" data-do="dismiss" aria-label="Close"
 					>${icon("close")}</button></div>
 			<dialog aria-labelledby="work-title">

@@ -1,17 +1,18 @@
 // The card of the course and of lessons, with the caption of the current step and the navigation
 // buttons. Its buttons raise the intent "courseStep" with their data-act and data-of.
 
+import { captionNodes } from "../../panels/caption.js";
+import { focusOnEntry } from "../../panels/main-button.js";
 import { define, Panel } from "../../panels/panel.js";
 import { element, fill, html, icon, pool, setAttr, setText, spoken } from "../../text/html.js";
-import { captionNodes } from "./caption.js";
 
 /**
  * @typedef {object} Content what the card shows; all texts are in English
  * @property {string} id names the step
  * @property {string} phase the card keeps its content while "loading"
- * @property {string} place such as "Chapter 2 of 6"
+ * @property {string} place the chapter, or the position of a lesson in its group
  * @property {string} [count] shown after place
- * @property {string} [ruleOff] the label of the rule that is switched off
+ * @property {string} [ruleOff] the label of the rule that is switched off, for screen readers
  * @property {string} title
  * @property {string} text the caption, with the markup of caption.js
  * @property {Record<string, number>} terms see captionNodes
@@ -33,10 +34,12 @@ import { captionNodes } from "./caption.js";
 class CourseCard extends Panel {
 	#shown = ""; // key of the current text, so that screen readers announce it only once
 	#notes = "";
+	#changedAt = 0; // when the card last changed to another step, as an event's timeStamp
+	/** @type {() => Content | null | undefined} */ #content = () => null;
 
 	build() {
 		fill(this, html`<section aria-labelledby="course-title">
-			<p class="chapter"><span class="place"></span><span class="count"></span><b class="rule-off"></b></p>
+			<p class="chapter"><span class="place"></span><span class="count"></span><b class="rule-off unseen"></b></p>
 			<div class="words" aria-live="polite" aria-atomic="true">
 				<h2 id="course-title"></h2>
 				<p class="caption"><b class="verdict"></b> <span></span></p>
@@ -47,24 +50,35 @@ class CourseCard extends Panel {
 			<div class="answers" role="group" aria-labelledby="course-title"></div>
 			<div class="buttons">
 				<button type="button" class="button next" data-act="next"></button>
-				<button type="button" class="button only-icon" data-act="back" aria-label="Back"
-					title="Back">${icon("back")}</button>
+				<button type="button" class="button" data-act="back">Back</button>
 				<button type="button" class="button only-icon" data-act="replay">${icon("restart")}</button>
 			</div></section>`);
-		this.listen("click", "[data-act]", (/** @type {HTMLElement} */ b) =>
-			this.intent("courseStep", { act: b.dataset.act, of: Number(b.dataset.of) }));
+		this.listen("click", "[data-act]", (/** @type {HTMLElement} */ b, /** @type {Event} */ e) => {
+			if (this.#showedCurrentStep(e)) this.intent("courseStep", { act: b.dataset.act, of: Number(b.dataset.of) });
+		});
+	}
+
+	/**
+	 * showedCurrentStep reports whether the card showed the current step at the time of a click. If it
+	 * did not, the click was meant for another step.
+	 * @param {Event} click
+	 */
+	#showedCurrentStep({ timeStamp }) {
+		const { id, phase } = this.#content() ?? {};
+		return id === this.dataset.step && phase !== "loading" && timeStamp >= this.#changedAt;
 	}
 
 	/** @param {any} _ @param {any} page */
 	render(_, page) {
-		/** @type {Content | null | undefined} */
-		const content = page.calm?.content ?? page.lesson?.content;
+		this.#content = () => page.calm?.content ?? page.lesson?.content;
+		const content = this.#content(), entering = page.calm && !this.#shown;
 		const focused = this.contains(document.activeElement) || this.hidden && (page.calm?.content || focusIsLost());
 		this.hidden = !content;
 		if (!content) return;
 		setAttr(this, "data-phase", content.phase);
 		// Keep showing the previous step while the next step loads.
 		if (content.phase === "loading" && this.#shown) return;
+		if (content.id !== this.dataset.step) this.#changedAt = new Event("change").timeStamp;
 		setAttr(this, "data-step", content.id);
 		const lesson = !page.calm?.content;
 		setAttr(this, "data-lesson", lesson);
@@ -72,11 +86,12 @@ class CourseCard extends Panel {
 		this.#showText(content);
 		this.#showAnswers(content);
 		this.#showButtons(content);
+		const main = this.find("[data-task]") ?? this.find(content.next ? ".next" : ".answers button");
+		if (entering) focusOnEntry(main);
 		// If the focused button has disappeared, move the focus to another button in the card.
 		const focus = document.activeElement;
 		if (focused && !this.hidden && !(this.contains(focus) && focus?.checkVisibility({ visibilityProperty: true }))) {
-			const first = this.find("[data-task]") ?? this.find(content.next ? ".next" : ".answers button");
-			first?.focus({ preventScroll: true });
+			main?.focus({ preventScroll: true });
 		}
 	}
 

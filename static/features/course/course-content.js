@@ -3,7 +3,6 @@
 import { html } from "../../text/html.js";
 import { furtherLinks } from "./course-links.js";
 import { examContent } from "./exam.js";
-import { chaptersOf } from "./steps.js";
 
 /** @typedef {import("./course.js").Course} Course */
 
@@ -18,13 +17,11 @@ const DETOUR = { title: "Your own experiment", terms: {}, next: "Back to the cou
  */
 export function contentOf(course) {
 	const { data, step, phase, index, answers } = course;
-	const last = chaptersOf(data, step.part).at(-1) ?? 0;
-	const common = { id: step.id, phase, place: `Chapter ${step.chapter + 1} of ${last + 1}`,
-		ruleOff: data.runs[step.run].ruleOff };
+	const common = { id: step.id, phase, place: data.chapters[step.chapter], ruleOff: data.runs[step.run].ruleOff };
 	if (phase === "detour") return { ...common, ...DETOUR };
 	const chosen = answers.get(step.id), answered = chosen !== undefined;
 	return { ...common,
-		count: step.goal && !common.ruleOff ? "Your turn" : "",
+		count: step.goal ? "Your turn" : "",
 		title: step.title,
 		text: course.calledImpossible === step ? "It is impossible. Watch this attempt fail." : step.text,
 		// The colours of the recorded run may be wrong for the visitor's own cluster.

@@ -18,11 +18,10 @@ export async function start() {
 	const index = findStep(data.steps, asked || rememberedStep());
 	if (asked && index < 0) toast.say("This address names no step of the course, so it starts at the beginning.", 12000);
 	const course = page.calm = new Course(data, Math.max(0, index));
-	await Promise.all([fetched("course/course-header"), fetched("course/course-card"), fetched("course/goal-tools")]);
-	const header = await summon("course/course-header", document.body, board);
-	document.body.prepend(header);
+	await Promise.all([fetched("course/chapter-menu"), fetched("course/course-card"), fetched("course/goal-tools")]);
 	const card = await summon("course/course-card", document.body, board);
 	find("#theatre").after(card);
+	card.prepend(await summon("course/chapter-menu", card, board));
 	card.find(".buttons").before(await summon("course/goal-tools", card, board));
 	addEventListener("popstate", () => {
 		const to = findStep(data.steps, addressedStep());

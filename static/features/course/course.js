@@ -18,6 +18,7 @@ import { contentOf } from "./course-content.js";
 import { buildAddress } from "./course-links.js";
 import { experiment, hasCut } from "./detour.js";
 import { nextIndex, pass, previousIndex } from "./exam.js";
+import { behindFreezeFrame } from "./freeze-frame.js";
 import { GoalPlay } from "./goal-play.js";
 import { MajorityPick } from "./majority-pick.js";
 import { branched, reducedMotion, StagePicture, sendOrThrow } from "./stage-picture.js";
@@ -51,6 +52,7 @@ export class Course {
 	ownOutcome = null;
 	/** @type {Step | null} the goal that the user has rightly called impossible */ calledImpossible = null;
 	/** @type {StagePicture | StillPicture} */ #picture;
+	#calls = 0; // counts calls of go and showMe, to detect superseded ones
 	#beside = new BesidePictures(find("#theatre"));
 
 	/** @param {import("./steps.js").Data} data @param {number} index the first step to show */
@@ -94,25 +96,31 @@ export class Course {
 	}
 
 	/**
-	 * go shows the step at index, updating the caption only after the picture is ready. It returns
+	 * go shows the step at index, changing the picture and the caption together. It returns
 	 * false if a later call superseded it.
 	 * @param {number} index
 	 * @param {import("./step-address.js").HistoryMode} [mode]
 	 */
 	async go(index, mode = "push") {
-		const step = this.data.steps[index];
+		const step = this.data.steps[index], picture = this.#picture, call = ++this.#calls;
+		const change = async () => {
+			if (call !== this.#calls || !await picture.show(step)) return false;
+			await this.#beside.show(step);
+			if (call !== this.#calls) return false;
+			this.answers.delete(step.id);
+			this.#arrive(index, mode, null);
+			this.#toastOnError(this.#startStep(step));
+			return true;
+		};
 		this.#setPhase("loading");
 		try {
-			if (!await this.#picture.show(step)) return false;
-			await this.#beside.show(step);
+			if (!(picture instanceof StagePicture) || picture.isAt(step)) return await change();
+			picture.stop();
+			return await behindFreezeFrame(change);
 		} catch (error) {
 			this.#setPhase("paused"); // lets the user retry
 			throw error;
 		}
-		this.answers.delete(step.id);
-		this.#arrive(index, mode, null);
-		await this.#startStep(step);
-		return true;
 	}
 
 	/**
@@ -134,7 +142,8 @@ export class Course {
 		if (this.phase !== "paused") return;
 		this.#setPhase("loading");
 		try {
-			if (!await this.#picture.show(this.step)) return;
+			const call = ++this.#calls;
+			if (!await behindFreezeFrame(async () => call === this.#calls && this.#picture.show(this.step))) return;
 		} catch (error) {
 			this.#setPhase("paused");
 			throw error;

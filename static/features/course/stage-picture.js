@@ -3,8 +3,8 @@
 import { args } from "../../commands/intents.js";
 import { board, find, send } from "../../page/page.js";
 import { raf } from "../../stage/frames.js";
-import { api } from "../../start/ready.js";
 import { element, html, icon } from "../../text/html.js";
+import { untilView } from "./freeze-frame.js";
 
 /** @typedef {import("./steps.js").Step} Step */
 
@@ -43,13 +43,19 @@ export class StagePicture {
 	/** @param {import("./steps.js").Data} data */
 	constructor(data) { this.#data = data; }
 
+	/** @param {Step} step */
+	#isOpen(step) { return this.#run === step.run && board.view.source.uri === this.#opened && !branched(board.view); }
+
+	/** isAt reports whether the stage already shows the moment of a step. @param {Step} step */
+	isAt(step) { return this.#isOpen(step) && board.view.time.at === step.at; }
+
 	/**
 	 * show seeks to a step and pauses there. It resolves to false if it was cancelled.
 	 * @param {Step} step
 	 */
 	async show(step) {
 		const call = ++this.#call;
-		if (this.#run !== step.run || board.view.source.uri !== this.#opened || branched(board.view)) {
+		if (!this.#isOpen(step)) {
 			const uri = this.#data.runs[step.run].uri.replace(/&at=\d+/, `&at=${step.at}`);
 			this.#run = -1;
 			await sendOrThrow({ type: "open", uri });
@@ -140,15 +146,8 @@ export class StagePicture {
 	 * @param {(time: number) => boolean} arrived
 	 * @returns {Promise<boolean>}
 	 */
-	#waitUntil(call, arrived) {
-		return new Promise(resolve => {
-			const check = () => {
-				if (call === this.#call && !arrived(board.view.time.at)) return;
-				off();
-				resolve(call === this.#call);
-			};
-			const off = api.on("view", check);
-			check();
-		});
+	async #waitUntil(call, arrived) {
+		await untilView(({ time }) => call !== this.#call || arrived(time.at));
+		return call === this.#call;
 	}
 }

@@ -1,4 +1,4 @@
-// The lab's controls in the full view's header: a run summary, and buttons to return to the verdict
+// The lab's controls in the side column of Explore: a run summary, and buttons to return to the verdict
 // and to test again.
 
 import { define, Panel } from "../../panels/panel.js";
@@ -12,10 +12,7 @@ class LabBar extends Panel {
 		fill(this, html`<p></p><button type="button" class="button" value="present"></button>
 			<button type="button" class="button" value="again"
 				title="Build the program and test it again">Run again</button>`);
-		this.listen("click", "button", (/** @type {HTMLButtonElement} */ b) => {
-			/** @type {any} */ (this.closest("page-header")).fold();
-			this.intent("lab", { act: b.value });
-		});
+		this.listen("click", "button", (/** @type {HTMLButtonElement} */ b) => this.intent("lab", { act: b.value }));
 	}
 
 	/** @param {any} _ @param {any} page */

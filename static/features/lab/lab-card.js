@@ -1,9 +1,11 @@
 // The card of the lab's page. It shows the verdict, or the lab's status if there is no verdict.
 
+import { focusOnEntry } from "../../panels/main-button.js";
 import { define } from "../../panels/panel.js";
-import { html, setAttr, setText } from "../../text/html.js";
+import { element, fill, html, setAttr, setText } from "../../text/html.js";
 import { explanation } from "./explanation.js";
 import { labText } from "./lab-text.js";
+import { runSummary } from "./run-summary.js";
 import { verbatim, VerdictCard, verdictMarkup } from "./verdict-card.js";
 
 const NOTES = { connecting: "Connecting", open: "",
@@ -26,6 +28,8 @@ class LabCard extends VerdictCard {
 			<button type="button" class="button source">Source</button>
 			<button type="button" class="button" data-act="again"
 				title="Build the program and test it again">Run again</button>`);
+		this.find(".words").before(element(html`<div class="part-nav"><p></p>
+			<button type="button" class="explore" data-act="fullView">Explore this moment</button></div>`));
 		this.listen("click", ".source", () => this.intent("source"));
 	}
 
@@ -42,9 +46,12 @@ class LabCard extends VerdictCard {
 			setAttr(button, "aria-disabled", !staged && "true");
 		}
 		this.find("[data-act=again]").hidden = link.state !== "open";
+		this.find(".explore").hidden = !staged;
 		if (shown !== this.#shown) {
+			fill(this.find(".part-nav p"), show.run ? runSummary(show) : html``);
 			this.showText(shown === link ? html`<h2 id="lab-title">Find the bug in your own Raft</h2>${explanation()}`
 				: show.verdict ? verdictMarkup(show.verdict) : statusMarkup(show), show.verdict?.title ?? show.status);
+			focusOnEntry(this.find("[data-act=play]"));
 		}
 		this.#shown = shown;
 		this.renderStory(view, page);

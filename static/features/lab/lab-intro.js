@@ -1,4 +1,4 @@
-// The dialog that introduces the lab, opened from a link on the welcome screen.
+// The dialog that introduces the lab, opened from a link in the levels.
 
 import { define, Panel } from "../../panels/panel.js";
 import { fill, html, icon } from "../../text/html.js";

@@ -54,15 +54,15 @@ export class Lab extends RunPresenter {
 /** start shows the card, and connects to the lab. */
 export async function start() {
 	const lab = page.lab = page.calm = new Lab("lab");
-	await Promise.all(["lab/verdict-card", "lab/lab-card", "lab/lab-header", "lab/story-diagram", "source/source-view"]
+	await Promise.all(["lab/verdict-card", "lab/lab-card", "lab/story-diagram", "source/source-view"]
 		.map(name => fetched(name)));
-	document.body.prepend(await summon("lab/lab-header", document.body, board));
+	document.body.prepend(await summon(document.body, board));
 	const diagram = await summon("lab/story-diagram", document.body, board);
 	const sourceView = await summon("source/source-view", document.body, board);
 	sourceView.addEventListener("navigate", () => lab.story?.stop());
 	lab.source = new LabSource(sourceView);
 	find("#theatre").after(diagram, await summon("lab/lab-card", document.body, board), sourceView);
-	find("page-header .settings").prepend(await summon("lab/lab-bar", document.body, board));
+	find("#context").prepend(await summon("lab/lab-bar", document.body, board));
 	api.on("view", () => lab.observe());
 	lab.link.connect(show => lab.receive(show), () => board.refresh());
 }

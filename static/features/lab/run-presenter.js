@@ -1,4 +1,4 @@
-// Shows a run of the lab in the simplified layout (styles/calm.css), plays its verdict's story, and
+// Shows a run of the lab in the simplified layout (styles/frame.css), plays its verdict's story, and
 // switches to the full view on request. The lab's page and the levels (features/build) extend it.
 
 import { isCommand } from "../../commands/commands.js";

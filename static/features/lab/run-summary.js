@@ -1,4 +1,4 @@
-// The one-line description of a lab run that both headers show.
+// The one-line description of a lab run at the top of the side column.
 
 import { grouped } from "../../text/format.js";
 import { html } from "../../text/html.js";

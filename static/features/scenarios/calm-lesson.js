@@ -7,8 +7,9 @@ import { isCommand } from "../../commands/commands.js";
 import { ask, board, page as untypedPage, tellSize } from "../../page/page.js";
 import { guide } from "../../page/page-intents.js";
 import { classesOf } from "../../commands/filters.js";
-import { summon } from "../../start/on-demand.js";
+import { styled } from "../../start/on-demand.js";
 import { api } from "../../start/ready.js";
+import { element, html, icon } from "../../text/html.js";
 import { hallOf } from "./lesson-notes.js";
 
 const page = /** @type {any} */ (untypedPage);
@@ -55,7 +56,7 @@ const calmLesson = {
 		page.calm = null;
 		page.keys = {};
 		delete document.documentElement.dataset.bare;
-		document.querySelector("lesson-header")?.setAttribute("hidden", "");
+		document.querySelector("course-card .part-nav")?.remove();
 		if (board.view.source.kind) ask({ type: "filter", hidden: classesOf(page.hidden) });
 		tellSize();
 		board.refresh();
@@ -71,10 +72,21 @@ async function openFullView() {
 	location.assign(mannered(target ?? location.search.replace(/&calm\b[^&]*/, ""), location.search));
 }
 
+// Returns the first row of the card, with links to the list of lessons or exhibits and to Explore.
+function navigation() {
+	const { query, title } = hallOf({ museum: new URLSearchParams(location.search).has("museum") });
+	const row = /** @type {Element} */ (element(html`<div class="part-nav">
+		<a class="hall" href="${mannered(query, location.search, LOOKS)}">${icon("back")}<span>${title}</span></a>
+		<button type="button" class="explore">Explore this moment</button></div>`));
+	row.lastElementChild?.addEventListener("click", openFullView);
+	return row;
+}
+
 /** start sets up the layout, before the page opens the lesson. */
 export async function start() {
 	page.calm = calmLesson;
-	document.body.prepend(await summon("scenarios/lesson-header", document.body, board));
+	await Promise.all([styled("scenarios/calm-lesson"), guide().then(() => page.lesson.loadCard())]);
+	document.querySelector("course-card")?.prepend(navigation());
 	const key = (/** @type {string} */ act) => ({ type: "courseStep", act });
 	page.keys = { " ": key("next"), arrowright: key("next"), arrowleft: key("back") };
 	// The caption describes the cluster, so screen readers need not announce the summary too.

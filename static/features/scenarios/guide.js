@@ -9,6 +9,7 @@ import { args } from "../../commands/intents.js";
 import { addressTo, ask, board, notice, page, send, toast } from "../../page/page.js";
 import { editionOf, engineOf, scenarioQuery, sharedQuery, variedUri } from "../../addresses/uri.js";
 import { carryOut } from "../../page/page-intents.js";
+import { behindFreezeFrame, untilView } from "../course/freeze-frame.js";
 import { Lesson } from "./lesson.js";
 import { missing, tourNamed, tours } from "./library.js";
 
@@ -54,9 +55,11 @@ async function named(name, edition) {
 /** take begins a scenario, at its first caption or a moment; false if there is none such. */
 export async function take(name, at = 0, edition = "", search = location.search) {
 	const [found] = await Promise.all([named(name, edition), page.lesson.loadCard()]);
-	if (!found) return false;
-	// The card waits until the run is open, because playback and answers need its player.
-	const tour = { ...found, uri: variedUri(found.uri, search), opening: true };
+	return Boolean(found) && behindFreezeFrame(() => open({ ...found, uri: variedUri(found.uri, search), opening: true }, at));
+}
+
+// Opens the run of a lesson. Its card waits until the stage has reached the moment that it describes.
+async function open(tour, at) {
 	const before = page.tour;
 	page.tour = tour;
 	const { accepted, why } = await send("open", args({ type: "open", uri: tour.uri }));
@@ -67,13 +70,13 @@ export async function take(name, at = 0, edition = "", search = location.search)
 		toast.say(why);
 		return false;
 	}
-	tour.opening = false;
-	board.refresh();
 	notice.hidden = true;
 	carryOut({ type: "tool", tool: "point" }); // what was in the hand is of another run
 	(page.calm?.addressTo ?? addressTo)(scenarioQuery(tour));
 	const from = at || tour.steps[0].at;
-	if (from > 0) ask({ type: "hold" }), ask({ type: "seek", time: from });
+	if (from > 0) await Promise.all([ask({ type: "hold" }), ask({ type: "seek", time: from })]);
+	await untilView(({ time, source }) => page.tour !== tour || !time.seeking || Boolean(source.error));
+	tour.opening = false;
 	return true;
 }
 

@@ -18,7 +18,7 @@ export async function lay() {
 		<span>${lesson}</span></a></li>`;
 	const main = document.createElement("main");
 	main.className = "museum-hall";
-	fill(main, html`<header><a href="${linkTo("?")}"><b>Raftarium</b></a><h1>All lessons</h1>
+	fill(main, html`<header><h1>All lessons</h1>
 		<p>Each lesson plays one situation on a simulated cluster, step by step, and lets you change it.</p>
 		<p class="more"><a class="button filled" href="${linkTo("?course")}">Learn Raft in 10 minutes</a>
 			<a class="button" href="${linkTo("?museum")}">Museum of bugs</a></p>

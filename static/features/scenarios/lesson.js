@@ -24,6 +24,7 @@ export class Lesson {
 	/** @type {{pause: number, on: number, time: number} | null} the idle part of the playing step */
 	#skip = null;
 	/** @type {Promise<unknown> | null} */ #card = null;
+	#shown = false; // whether the card shows a lesson
 
 	/** @returns {Tour | null} the lesson whose run is shown. Playback needs the run to be open. */
 	get tour() {
@@ -45,6 +46,8 @@ export class Lesson {
 	/** @param {any} view */
 	render(view) {
 		const { tour } = this;
+		if (page.tour?.opening) return;
+		this.#shown = Boolean(tour);
 		this.#stage.update(/** @type {any} */ (tour), view);
 		if (!tour) {
 			if (!page.calm && document.activeElement?.closest("course-card")) stageBox.focus({ preventScroll: true });
@@ -77,6 +80,8 @@ export class Lesson {
 	/** @returns {import("../course/course-card.js").Content | null} what the card shows */
 	get content() {
 		const { tour } = this, { view } = board;
+		// The card keeps the previous lesson while the next one opens.
+		if (!tour && page.tour?.opening && this.#shown) return { id: "", phase: "loading", place: "", title: "", text: "", terms: {}, next: "" };
 		if (!tour) return null;
 		const { at, playing } = view.time, { steps } = tour;
 		const index = stepAt(steps, at), step = steps[index];

@@ -2,6 +2,7 @@
 // bug.
 
 import { mannered } from "../../addresses/uri.js";
+import { focusOnEntry } from "../../panels/main-button.js";
 import { fill, html, spoken } from "../../text/html.js";
 import { section } from "../../text/format.js";
 import { museum, starters } from "./library.js";
@@ -20,7 +21,7 @@ export async function lay() {
 	const count = origin => all.filter(bug => bug.origin === origin).length;
 	const main = document.createElement("main");
 	main.className = "museum-hall";
-	fill(main, html`<header><a href="${linkTo("?")}"><b>Raftarium</b></a><h1>The museum of bugs</h1>
+	fill(main, html`<header><h1>The museum of bugs</h1>
 		<p><span>Here are ${all.length} ways to get Raft wrong.</span>
 			<span>${count("reported")} come from public reports about real systems, ${count("common")} are
 				mistakes for which no report is cited, and ${count("own")} were found in Raftarium itself.</span>
@@ -47,8 +48,10 @@ export function showHall(main, title) {
 	main.querySelector("input")?.addEventListener("input", e =>
 		filterCards(main, /** @type {HTMLInputElement} */ (e.target).value));
 	document.title = `${spoken.text(title)} \u2013 Raftarium`;
-	document.body.replaceChildren(main);
+	document.body.querySelectorAll(":scope > :not(page-header, .sprite)").forEach(panel => panel.remove());
+	document.body.append(main);
 	document.documentElement.dataset.ready = "";
+	focusOnEntry(main.querySelector("a.filled"));
 }
 
 /**

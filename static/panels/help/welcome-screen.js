@@ -2,21 +2,21 @@
 // result, and a link to the course. Its markup is in index.html, so that it is painted before the
 // WebAssembly loads. With ?live in the address, the cluster is the one that serves the page.
 
-import { LOOKS, mannered } from "../../addresses/uri.js";
+import { OPENING_MICROS } from "../../addresses/opening.js";
+import { mannered } from "../../addresses/uri.js";
 import { anyCut, leaderOf, votersOf } from "../../commands/actions.js";
-import { element, setAttr, setText } from "../../text/html.js";
-import { languagePicker, showLanguage } from "../layout/language-picker.js";
+import { setAttr, setText, spoken } from "../../text/html.js";
+import { captionNodes } from "../caption.js";
 import { define, Panel } from "../panel.js";
 import { rememberedStep } from "../progress.js";
 import { halves } from "./halves.js";
-import { change, forecast, replayStory, story } from "./welcome-story.js";
+import { terminalCommand } from "./live-facts.js";
+import { change, forecast, introduction, replayStory, story } from "./welcome-story.js";
 
 const LIVE = "live" in document.documentElement.dataset; // set by start/before-paint.js
 
-// The minimum time for which a sentence is shown, unless the user acts. The time is shorter for a
-// live cluster, whose state changes too quickly for a sentence to stay accurate.
-const READING_MILLIS = 6000;
-const LIVE_READING_MILLIS = 1500;
+const LIVE_INTRODUCTION = "Nothing here is simulated: each server is a running program. Kill one, and its process really ends.";
+const NO_LEADER_YET = "There is no leader yet. Your move comes as soon as there is one.";
 
 // How long the outlook must stay "unsure" before the text changes. This hides brief uncertainty,
 // for example while a process starts.
@@ -44,50 +44,39 @@ function obstacle({ source, nodes }) {
 	if (source.error) return "The page is not connected to the cluster, so it cannot tell what the servers are doing.";
 	if (nodes.length === 0) return "Connecting";
 	return source.caps.includes("kill") ? ""
-		: "This is a real cluster, but this screen can only watch it. “All controls” shows more.";
+		: "This is a real cluster, but this screen can only watch it. “Explore” shows more.";
 }
 
 class WelcomeScreen extends Panel {
 	/** @type {any} */ #view = null; // the last view of the present, never one from a replay
 	/** @type {import("./welcome-story.js").Action | null} */ #action = null;
-	#sentence = "";
-	#readUntil = 0;
+	#text = ""; // the sentence that is shown, translated
 	#sureAt = 0; // when the outlook was last sure
 	#pending = ""; // the button that was pressed while there was no leader
 	#writes = 0;
 	#replaying = false;
-	#replayed = 0; // the time of the last election that was replayed
 
 	build() {
-		this.find("header").append(element(languagePicker()));
 		for (const a of this.querySelectorAll("a")) a.href = mannered(a.search, location.search);
 		const offerContinue = () => rememberedStep() && setText(this.find(".learn"), "Continue the course");
 		offerContinue();
 		addEventListener("pageshow", offerContinue); // the Back button can restore this page unchanged
-		const other = this.find("[data-view=live]");
-		other.hidden = "site" in document.documentElement.dataset;
-		other.href = mannered(LIVE ? "?" : "?live", location.search, LOOKS);
 		if (LIVE) {
-			setText(other, "Simulation");
 			setText(this.find("h2"), "Live cluster");
-			this.#sayNow("Connecting", 0);
+			this.#say("Connecting");
 		}
 		this.listen("click", "[data-step]", (/** @type {HTMLElement} */ b) =>
 			b.ariaDisabled === "true" || this.#press(b.dataset.step ?? ""));
 		this.listen("click", ".replay", () => this.intent(this.#replaying ? "now" : "replay"));
-		this.listen("click", "[data-view=full]", () => this.intent("fullView"));
-		this.listen("click", ".lab", () => this.intent("labIntro"));
-		this.listen("change", "select", (/** @type {HTMLSelectElement} */ s) =>
-			this.intent("language", { code: s.value }));
+		this.listen("click", ".attach", () => this.intent("attach"));
 	}
 
 	/** @param {any} view */
 	render(view) {
 		if (document.documentElement.dataset.bare !== "welcome") return;
-		showLanguage(this);
-		if (LIVE && !this.#renderLive(view) || view.nodes.length === 0) return;
+		if (LIVE ? !this.#renderLive(view) : view.time.at < OPENING_MICROS || view.time.seeking) return;
 		const action = this.#view && change(this.#view, view);
-		if (action) this.#begin(action);
+		if (action) this.#action = action;
 		this.#view = view;
 		if (this.#pending && (leaderOf(view) || view.outlook.verdict === "blocked")) this.#press(this.#pending);
 		this.#label("kill", repair(view)?.label ?? false, "Kill the leader");
@@ -103,19 +92,21 @@ class WelcomeScreen extends Panel {
 	#renderLive(view) {
 		const { election } = view.time, why = obstacle(view), replaying = Boolean(election?.replaying);
 		this.#replaying = replaying;
-		if (replaying) this.#replayed = election.at;
 		const button = this.find(".replay");
 		setAttr(button, "data-offered", Boolean(election));
-		button.classList.toggle("filled", replaying || election?.at !== this.#replayed);
-		setText(button, replaying ? "Back to live" : "Replay slowly");
+		setText(button, replaying ? "Back to live" : "Replay the election slowly");
 		setText(this.find("h2"), replaying ? "Slow replay"
 			: why ? "Live cluster" : "These are real processes");
 		for (const b of this.querySelectorAll("[data-step]")) {
 			const alone = b.matches("[data-step=cut]") && votersOf(view).length < 2 && !anyCut(view);
 			setAttr(b, "aria-disabled", why || replaying || alone ? "true" : null);
 		}
+		const command = replaying || view.outlook.verdict === "blocked" ? "" : terminalCommand(view);
+		const code = this.find(".terminal code");
+		this.find(".terminal").hidden = !command;
+		if (code.textContent !== command) code.textContent = command;
 		if (!why && !replaying) return true;
-		this.#sayNow(replaying ? replayStory(view) : why, 0);
+		this.#say(replaying ? replayStory(view) : why);
 		return false;
 	}
 
@@ -126,10 +117,8 @@ class WelcomeScreen extends Panel {
 		else if (now < this.#sureAt + MIN_UNSURE_MILLIS) return;
 		if (this.#action) this.#say(story(this.#action, view));
 		else if (verdict === "blocked") this.#say(forecast(view));
-		else if (LIVE) {
-			this.#say("Nothing here is simulated: each server is a running program. Kill one, and its process "
-				+ "really ends.");
-		}
+		else if (LIVE) this.#say(LIVE_INTRODUCTION);
+		else this.#say(introduction(view));
 	}
 
 	/** @param {string} step @param {string | false} undo @param {string} fault */
@@ -149,7 +138,7 @@ class WelcomeScreen extends Panel {
 		if (step === "kill") return this.intent("kill", { node: leader.id });
 		if (step === "cut") return this.intent("partition", { groups: halves(view, leader) });
 		const write = { key: "a", value: String(++this.#writes) };
-		this.#begin({ kind: "write", write: { ...write, at: view.time.at } });
+		this.#action = { kind: "write", write: { ...write, at: view.time.at } };
 		this.intent("propose", { ...write, node: leader.id });
 	}
 
@@ -157,27 +146,19 @@ class WelcomeScreen extends Panel {
 	#waitForLeader(step) {
 		const blocked = this.#view?.outlook.verdict === "blocked";
 		this.#pending = blocked ? "" : step;
-		this.#sayNow(blocked ? `There is no leader. ${this.#view.outlook.remedy}`
-			: "There is no leader yet. Your move comes as soon as there is one.", READING_MILLIS);
-	}
-
-	/** @param {import("./welcome-story.js").Action} action */
-	#begin(action) {
-		this.#action = action;
-		this.#readUntil = 0;
+		if (blocked) this.#action = { kind: "refused" };
+		// Before the first view, it is not known whether there is a leader.
+		if (this.#view) this.#say(blocked ? story({ kind: "refused" }, this.#view) : NO_LEADER_YET);
 	}
 
 	/** @param {string} sentence empty to keep the current one */
 	#say(sentence) {
-		if (!sentence || sentence === this.#sentence || performance.now() < this.#readUntil) return;
-		this.#sayNow(sentence, LIVE ? LIVE_READING_MILLIS : READING_MILLIS);
-	}
-
-	/** @param {string} sentence @param {number} millis how long it stays at least */
-	#sayNow(sentence, millis) {
-		this.#sentence = sentence;
-		this.#readUntil = performance.now() + millis;
-		setText(this.find(".story"), sentence);
+		/** @type {{key: string, value: string, term: number}[]} */
+		const receipts = this.#view?.receipts ?? [], text = spoken.text(sentence);
+		if (!text || text === this.#text) return;
+		this.#text = text;
+		const terms = Object.fromEntries(receipts.map(r => [`${r.key} = ${r.value}`, r.term || -1]));
+		this.find(".story").replaceChildren(...captionNodes(text, terms));
 	}
 }
 

@@ -2,16 +2,17 @@
 // Whatever a sentence claims about the future comes from view.outlook (viz/internal/outlook), which
 // is tested against the simulator.
 
-import { anyCut, leaderOf } from "../../commands/actions.js";
+import { anyCut, leaderOf, votersOf } from "../../commands/actions.js";
 import { span } from "../../text/format.js";
+import { failoverSentence } from "./live-facts.js";
 
 /** @typedef {{id: number, name: string, known: boolean, alive: boolean, role: string, term: number}} Server */
-/** @typedef {{key: string, value: string, status: string, node: number, at: number}} Receipt */
+/** @typedef {{key: string, value: string, status: string, node: number, index: number, at: number}} Receipt */
 /**
  * @typedef {object} View the parts of a view (panels/view.js) that are read here
  * @property {Server[]} nodes
  * @property {{from: number, to: number, cut: boolean}[]} links
- * @property {{verdict: string, leader: number, minority: number[], text: string}} outlook
+ * @property {{verdict: string, leader: number, minority: number[], text: string, remedy: string}} outlook
  * @property {Receipt[]} receipts
  * @property {{broken: any[]}} checks
  * @property {{election: {winner: number, took: number, at: number}, at: number}} time
@@ -19,7 +20,8 @@ import { span } from "../../text/format.js";
 
 /**
  * @typedef {object} Action something that the user did
- * @property {"kill" | "restart" | "join" | "cut" | "heal" | "write"} kind
+ * @property {"kill" | "restart" | "join" | "cut" | "heal" | "write" | "refused"} kind "refused" is an
+ * action that needed a leader while none could be elected
  * @property {string} [name] the server that was killed, restarted or added
  * @property {Server} [leader] the leader that reached a majority just before the action
  * @property {{key: string, value: string, at: number}} [write]
@@ -55,12 +57,15 @@ export function change(before, view) {
 export function story(action, view) {
 	if (action.write) return written(action.write, view);
 	const { verdict, minority, text } = view.outlook;
+	if (action.kind === "refused") return verdict === "blocked" ? `There is no leader. ${view.outlook.remedy}` : text;
 	if (verdict === "blocked" || verdict === "unsure" || view.checks.broken.length > 0) return forecast(view);
 	const leader = serverOf(view, view.outlook.leader);
 	const same = leader !== undefined && leader.term === action.leader?.term;
+	const failover = same ? "" : failoverSentence(view);
 	switch (action.kind) {
 	case "kill":
 		if (!leader) return `${action.name} is down. The others notice the silence and elect a new leader.`;
+		if (failover) return `${action.name} is down. ${failover} No confirmed write was lost.`;
 		return same ? `${action.name} is down. The others are still a majority, so they carry on.`
 			: `${action.name} is down. The others have elected ${leader.name}, and no confirmed write was lost.`;
 	case "restart":
@@ -69,6 +74,7 @@ export function story(action, view) {
 	case "cut":
 		if (minority.length === 0) return text;
 		if (!leader) return "The network is cut. The larger side has a majority, so it elects its own leader.";
+		if (failover) return `${failover} The smaller side cannot confirm any write.`;
 		return same ? "The network is cut, but the leader still reaches a majority, so it carries on."
 			: `${leader.name} now leads the larger side. The smaller side cannot confirm any write, so the two never disagree.`;
 	case "heal":
@@ -105,8 +111,20 @@ function written({ key, value, at }, view) {
 	if (server && (verdict === "blocked" || minority.includes(server.id))) {
 		return `${server.name} cannot reach a majority, so it cannot confirm ${write}.`;
 	}
-	if (!server || server.id !== leader) return "";
-	return `${server.name} adds ${write} to its log, the list of all writes, and sends copies to the others.`;
+	if (!server || server.id !== leader || !receipt.index) return `${write} is on its way to the leader.`;
+	const majority = Math.floor(votersOf(view).length / 2) + 1;
+	return `The leader copies ${write} to the others. You get your answer when ${majority} servers have saved it.`;
+}
+
+/**
+ * introduction describes the simulation before the user's first action: the write that is under way,
+ * or else what Raft is for.
+ * @param {View} view
+ */
+export function introduction(view) {
+	const write = view.receipts.at(-1);
+	return write?.status === "waiting" ? written(write, view)
+		: "Raft keeps copies of data identical through crashes and network splits. Kubernetes relies on it. Try to break it.";
 }
 
 /**

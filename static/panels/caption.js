@@ -1,16 +1,16 @@
-// Renders the markup of a course caption. Defined words are bold. Names of servers, entries and
-// terms get the same colours as in the cluster picture.
+// Renders the markup of a caption. Defined words and names of servers are bold. Entries and terms
+// get the same colours as in the cluster picture.
 
-import { termColour } from "../../text/format.js";
+import { termColour } from "../text/format.js";
 
 // Matches everything that namePattern in scripts/internal/course matches, and also *definitions*.
-const MARKUP = /\[([^|\]]+)\|([^\]]+)\]|(S\d|[a-z] = \d)|(?:[Tt]erm|任期) (\d)|\*([^*]+)\*/g;
+const MARKUP = /\[([^|\]]+)\|([^\]]+)\]|(S\d+|\b[a-z] = \d+)|(?:[Tt]erm|任期) (\d+)|\*([^*]+)\*/g;
 
 /**
  * captionNodes returns the DOM nodes of a caption that is already translated.
  * @param {string} text
  * @param {Record<string, number>} terms the Raft term of each visible name; 0 while terms are
- * hidden, and -1 for a server that is down
+ * hidden, and -1 for a server that is down. A value whose term is unknown is grey.
  * @returns {(Node | string)[]}
  */
 export function captionNodes(text, terms) {
@@ -32,7 +32,8 @@ export function captionNodes(text, terms) {
 /** @param {HTMLElement} node @param {string} name @param {Record<string, number>} terms */
 function markName(node, name, terms) {
 	node.className = "name";
-	if (!(name in terms)) return;
-	node.dataset.kind = /^S\d$/.test(name) ? "server" : /^t\d$/.test(name) ? "term" : "entry";
-	node.dataset.t = String(terms[name] < 0 ? -1 : termColour(terms[name]));
+	const term = terms[name] ?? (name.includes(" = ") ? -1 : undefined);
+	if (term === undefined) return;
+	node.dataset.kind = /^S\d+$/.test(name) ? "server" : /^t\d$/.test(name) ? "term" : "entry";
+	node.dataset.t = String(term < 0 ? -1 : termColour(term));
 }

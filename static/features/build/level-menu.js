@@ -1,7 +1,5 @@
-// The header of /?build. It has the progress bar, the list of levels, and a link to the full view.
+// The top of a level's side column: the menu of levels, the progress bar, and links to the lab and to Explore.
 
-import { LOOKS, mannered } from "../../addresses/uri.js";
-import { languagePicker, showLanguage } from "../../panels/layout/language-picker.js";
 import { define, Panel } from "../../panels/panel.js";
 import { element, fill, html, icon, pool, setAttr, setText } from "../../text/html.js";
 import { addressOf, FINAL, levelName, WATCH } from "./levels.js";
@@ -29,34 +27,30 @@ function contentsMarkup({ levels, level: current, watching, work: { passed } }) 
 		<ol>${levels.map(item)}</ol>`;
 }
 
-class BuildHeader extends Panel {
+class LevelMenu extends Panel {
 	/** @type {Build | null} */ #build = null;
 
 	build() {
-		fill(this, html`<header class="calm-header">
-			<h1><a href="${location.pathname + mannered("", location.search, LOOKS).replace("&", "?")}">Raftarium</a></h1>
-			<button type="button" class="progress" aria-haspopup="dialog" title="All levels">
-				<span class="bars" aria-hidden="true"></span><span class="unseen">All levels</span>
-				<span class="current"><span class="name">Build your own Raft</span> <span class="position"></span></span></button>
-			<a class="link watch" data-level="${WATCH}" href="${addressOf(WATCH)}">Watch a finished Raft run</a>
-			<button type="button" class="link explore"><span class="long">Explore this moment</span><span
-				class="short">Explore</span></button>
-			</header>
+		fill(this, html`<div class="part-nav">
+				<button type="button" class="contents position" aria-haspopup="dialog" title="All levels"></button>
+				<a class="link watch" data-level="${WATCH}" href="${addressOf(WATCH)}">Watch a finished Raft run</a>
+				<button type="button" class="lab">Test yours</button>
+				<button type="button" class="explore">Explore this moment</button></div>
+			<div class="bars" aria-hidden="true"></div>
 			<dialog aria-labelledby="build-contents">
-				<header><h2 id="build-contents">Build your own Raft</h2>${languagePicker()}
+				<header><h2 id="build-contents">Build your own Raft</h2>
 					<button type="button" class="button only-icon close" aria-label="Close">${icon("close")}</button></header>
 				<div class="levels"></div>
 			</dialog>`);
 		const dialog = this.find("dialog");
-		this.listen("click", ".progress", () => {
+		this.listen("click", ".contents", () => {
 			if (this.#build) fill(this.find(".levels"), contentsMarkup(this.#build));
 			dialog.showModal();
 			this.find("[aria-current=true]")?.focus();
 		});
 		this.listen("click", ".explore", () => this.intent("lab", { act: "fullView" }));
 		this.listen("click", ".close, dialog a", () => dialog.close());
-		this.listen("change", "select", (/** @type {HTMLSelectElement} */ s) =>
-			this.intent("language", { code: s.value }));
+		this.listen("click", ".lab", () => this.intent("labIntro"));
 		dialog.addEventListener("keydown", (/** @type {Event} */ e) => e.stopPropagation());
 	}
 
@@ -67,7 +61,6 @@ class BuildHeader extends Panel {
 		setText(document.querySelector("title"), `${watching ? "A finished Raft" : levelName(level)} · Raftarium`);
 		this.find(".link.watch").hidden = watching;
 		setAttr(this.find(".explore"), "aria-disabled", !staged && "true");
-		showLanguage(this);
 		[...pool(this.find(".bars"), levels.length, () => element(html`<i></i>`))].forEach((bar, i) => {
 			setAttr(bar, "data-kind", levels[i].id === FINAL ? FINAL : levels[i].optional && "optional");
 			setAttr(bar, "data-done", passed.has(levels[i].id));
@@ -76,4 +69,4 @@ class BuildHeader extends Panel {
 	}
 }
 
-define("build-header", BuildHeader);
+define("level-menu", LevelMenu);

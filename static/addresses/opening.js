@@ -1,0 +1,8 @@
+// The run of the first screen. static/opening_test.go records it and checks this link.
+
+/** OPENING_URI is a cluster that has committed x = 5, at the moment when its leader copies y = 7. */
+export const OPENING_URI =
+	"sim:?nodes=5&seed=7&store=file&machine=kv&scenario=first&clients=0&at=388000&run=AQTbAaDXFwIXAAJfkKEPCgAJAQAAAAF4ATVwyNAHCgAJAQAAAAF5ATcB2wHfyyVmvv3tuDLAqw8";
+
+/** OPENING_MICROS is the time at which that run opens. */
+export const OPENING_MICROS = Number(/&at=(\d+)/.exec(OPENING_URI)?.[1]);

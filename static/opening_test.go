@@ -1,0 +1,58 @@
+package static
+
+import (
+	"os"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/branch"
+	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/raft/world"
+)
+
+// This test records the run of the first screen. If the page has another link, it prints the right one.
+func TestTheFirstScreenOpensWhileASecondWriteIsBeingCopied(t *testing.T) {
+	run, err := branch.Open("sim:?nodes=5&seed=7&store=file&machine=kv&scenario=first&clients=0&preVote=off")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var state trace.State
+	runTo := func(until raft.Time) {
+		for reached := raft.Time(0); reached < until; {
+			var events []trace.Event
+			if events, reached, err = run.Next(until, nil); err != nil {
+				t.Fatal(err)
+			}
+			for i := range events {
+				world.Apply(&state, nil, &events[i])
+			}
+		}
+	}
+	write := func(at raft.Time, key, value string) {
+		runTo(at)
+		if err := run.Do(trace.Command{Kind: trace.CommandPropose, Node: 1, Key: key, Value: value}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	write(250*raft.Millisecond, "x", "5")
+	write(375*raft.Millisecond, "y", "7")
+	const opensAt = 388 * raft.Millisecond
+	runTo(opensAt)
+
+	// Entry 1 is the leader's empty entry, 2 is x = 5, and 3 is y = 7.
+	for _, n := range state.Nodes {
+		if last := n.Log.Last().Index; n.Commit != 2 || (last == 3) != (n.Role == raft.Leader) {
+			t.Errorf("%v is a %v with %d entries, of which %d are committed", n.ID, n.Role, last, n.Commit)
+		}
+	}
+	link, err := run.Link(trace.Position{Events: state.Events, At: opensAt})
+	if err != nil {
+		t.Fatal(err)
+	}
+	source, err := os.ReadFile("addresses/opening.js")
+	if err != nil || !strings.Contains(string(source), strconv.Quote(link)) {
+		t.Errorf("addresses/opening.js does not contain %q (%v)", link, err)
+	}
+}
