@@ -100,7 +100,7 @@ func TestTheFirstLevelIsSolvedInTheEditor(t *testing.T) {
 	eval[any](v.browser, `history.back()`)
 	v.awaitLevel(first.Title)
 	v.waitFor("the level has its code and its tick", editorCode+` === %q &&
-		document.querySelector("build-header [data-current][data-done]")`, solved)
+		document.querySelector("level-menu [data-current][data-done]")`, solved)
 	v.quiet()
 }
 

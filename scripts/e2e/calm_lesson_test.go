@@ -33,7 +33,7 @@ func TestTheMuseumIsVisitedInTheCalmLayout(t *testing.T) {
 			const name = "empty-disk-trusted"
 			v := newVisitor(t, served(t).url+"/", c.device, c.width, c.height)
 			v.waitFor("the stage is drawn", `document.querySelector("#stage[data-drawn]")`)
-			v.use("welcome-screen .museum")
+			v.use("page-header [data-part=museum]")
 			const card = ".museum-hall a[href='?museum=" + name + "&calm']"
 			v.waitForLoaded("the hall is shown", fmt.Sprintf(`!!document.querySelector(%q)`, card))
 			heading := v.textOf(card + " > b")
@@ -51,7 +51,7 @@ func TestTheMuseumIsVisitedInTheCalmLayout(t *testing.T) {
 			if c.device == "keyboard" { // loading the page is slow, so only one device does it
 				v.run(chromedp.Reload())
 				v.atLessonStep("lesson", name, 2)
-				v.use("lesson-header .full")
+				v.use("course-card .explore")
 				v.atLessonStep("", name, 2)
 				eval[any](v.browser, `history.back()`)
 				v.atLessonStep("lesson", name, 2)
@@ -63,7 +63,7 @@ func TestTheMuseumIsVisitedInTheCalmLayout(t *testing.T) {
 			v.use(nextButton)
 			v.waitFor("the next exhibit is open", `/^\?museum=[\w-]+&calm$/.test(location.search) &&
 				!location.search.includes(%q)`, name)
-			v.use("lesson-header .hall")
+			v.use("course-card .hall")
 			v.waitForLoaded("the hall is back", `!!document.querySelector(".museum-hall")`)
 			v.quiet()
 		})
@@ -102,7 +102,7 @@ func TestALessonIsTakenInTheCalmLayout(t *testing.T) {
 
 	v.run(chromedp.Navigate(a.url + "/?scenario=no-such-lesson&calm"))
 	v.waitForLoaded("an unknown name leads to the full view and its menu", `!!document.querySelector(
-		"stage-notice:not([hidden])") && document.querySelector("page-header").checkVisibility()`)
+		"stage-notice:not([hidden])") && !document.documentElement.dataset.bare`)
 }
 
 func TestALessonLeavesRoomForEvents(t *testing.T) {

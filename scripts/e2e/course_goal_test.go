@@ -140,8 +140,8 @@ func TestGoalsWorkWithTheKeyboardAndWithoutMotion(t *testing.T) {
 		t.Errorf("the rewind is announced as %q", got)
 	}
 
-	v.use("course-header .progress")
-	v.use("course-header dialog li:nth-child(4) button")
+	v.use("chapter-menu .contents")
+	v.use("chapter-menu dialog li:nth-child(4) button")
 	v.atStep("split", "paused")
 	for _, id := range []string{"split", "split-brain", "split-again", "minority"} {
 		v.takeStep(courseStepNamed(t, id))

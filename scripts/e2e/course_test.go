@@ -26,12 +26,12 @@ type courseStep struct {
 	Goal          *struct{ Impossible bool }
 }
 
-// maxControls is 5 fixed controls (home, contents, Explore, Back and Replay) and those of the step.
+// maxControls is 4 fixed controls (contents, Explore, Back and Replay) and those of the step.
 func (s courseStep) maxControls() int {
 	if s.Goal != nil {
-		return 13
+		return 12
 	}
-	return 9
+	return 8
 }
 
 func courseSteps(t *testing.T) []courseStep {
@@ -78,7 +78,7 @@ func TestTheCourseIsFinishedWithOneDevice(t *testing.T) {
 		t.Run(fmt.Sprintf("%s-%dx%d", c.device, c.width, c.height), func(t *testing.T) {
 			v := newVisitor(t, served(t).url+"/", c.device, c.width, c.height)
 			v.waitFor("the stage is drawn", `document.querySelector("#stage[data-drawn]")`)
-			v.fits("the first screen", 10)
+			v.fits("the first screen", 5)
 			v.use("welcome-screen .learn")
 			v.waitForLoaded("the course has loaded", `!!document.querySelector("course-card")`)
 			steps := slices.DeleteFunc(courseSteps(t), func(s courseStep) bool { return s.Part >= c.parts || s.Exam })
@@ -192,7 +192,7 @@ func TestTheCourseCopesWithTheUnexpected(t *testing.T) {
 
 	// Opening the full view keeps the simulated time, and the view has a link back to the course.
 	moment := v.state().Time
-	v.use("course-header .explore")
+	v.use("chapter-menu .explore")
 	v.waitForLoaded("the full view shows the moment", fmt.Sprintf(
 		`!document.documentElement.dataset.bare && raftarium.state().time === %d`, moment))
 	v.use(".course-return")
@@ -215,6 +215,7 @@ func TestBackReturnsToThePreviousStep(t *testing.T) {
 	a := served(t)
 	v := newVisitor(t, a.url+"/?course=heal", "mouse", 1024, 730) // the address of a removed step
 	v.atStep("conflict", "paused")
+	v.is("the main button has the focus", `document.activeElement.matches("course-card .next")`)
 	const places = `["next", "back", "replay"].map(act => {
 		const { x, y } = document.querySelector("course-card [data-act=" + act + "]").getBoundingClientRect();
 		return Math.round(x) + "," + Math.round(y);
@@ -222,8 +223,23 @@ func TestBackReturnsToThePreviousStep(t *testing.T) {
 	before := eval[string](v.browser, places)
 	v.takeStep(courseStepNamed(t, "conflict"))
 	v.atStep("overwritten", "paused")
+
+	// The next step has another cluster. Until its card is shown, the old picture must stay, and
+	// clicks must do nothing.
+	eval[any](v.browser, `{
+		const card = document.querySelector("course-card"), { time } = raftarium.state();
+		window.covered = [];
+		const off = raftarium.on("view", state => {
+			if (card.dataset.step !== "overwritten") return off();
+			if (state.time === time) return;
+			covered.push(!!document.querySelector("#freeze-frame"));
+			setTimeout(() => card.querySelector(".next").click());
+		});
+	}`)
 	v.use(nextButton)
 	v.atStep("blind-vote", "paused")
+	v.is("the picture changed with the card",
+		`covered.length > 0 && covered.every(Boolean) && !document.querySelector("#freeze-frame")`)
 	if now := eval[string](v.browser, places); now != before {
 		t.Errorf("the buttons have moved from %s to %s", before, now)
 	}
@@ -264,7 +280,7 @@ func TestTheCourseWorksWithoutWebGL(t *testing.T) {
 		}`)
 	v.run(chromedp.Navigate(a.url + "/?lang=de"))
 	v.waitFor("the notice offers the course", `document.querySelector("stage-notice:not([hidden]) .still")`)
-	v.fits("the first screen", 10)
+	v.fits("the first screen", 5)
 	v.run(chromedp.Navigate(a.url + "/?course&lang=de"))
 	steps := courseSteps(t)
 	for i, s := range steps {

@@ -84,7 +84,7 @@ func (v visitor) stepThroughTheVerdictsLines() {
 	eval[any](v.browser, `document.querySelector("lab-card [aria-current] + .lines li:last-child button").click()`)
 	atLine("a line of the story leads back", `view.follower.server === verdict.server &&
 		raftarium.state().time === verdict.atMicros`)
-	eval[any](v.browser, `document.querySelector("lab-header button").focus()`)
+	eval[any](v.browser, `document.querySelector("lab-card .explore").focus()`)
 }
 
 // TestAVerdictIsShownAndItsRunBranches uses German, to check that the output of the user's program
@@ -98,7 +98,7 @@ func TestAVerdictIsShownAndItsRunBranches(t *testing.T) {
 		raftarium.state().time === verdict.atMicros && document.querySelector(
 		"lab-card [aria-current] strong") && !document.querySelector("lab-card [aria-disabled]")`)
 	const printed = markup + " votes for S1 in term"
-	for selector, want := range map[string]string{"lab-header p": markup, "lab-card h2": markup,
+	for selector, want := range map[string]string{"lab-card .part-nav p": markup, "lab-card h2": markup,
 		"lab-card .story": markup, "lab-card details": markup, "lab-card .prints": printed,
 		"lab-card .kind": "Dein Raft hat eine Regel verletzt"} {
 		got := eval[string](v.browser, `document.querySelector(%q).textContent`, selector)
@@ -109,7 +109,7 @@ func TestAVerdictIsShownAndItsRunBranches(t *testing.T) {
 
 	v.stepThroughTheVerdictsLines()
 
-	v.use("lab-header button")
+	v.use("lab-card .explore")
 	v.waitFor("a print is among the events", `[...document.querySelectorAll("event-list .print")]
 		.some(row => row.textContent.includes(%q))`, printed)
 	if eval[bool](v.browser, `!!document.querySelector("img, check-list [data-status=holds]")`) {

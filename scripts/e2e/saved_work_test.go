@@ -83,6 +83,10 @@ func TestWorkIsNeverLost(t *testing.T) {
 	eval[any](v.browser, toBlankLine, 1)
 	v.write("/* more than fits: " + strings.Repeat(".", 100) + " */")
 	v.awaitText("work-menu .warning", "Speicher des Browsers voll")
+	v.is("the warning covers nothing", `["#theatre", "level-task", "code-editor"].every(other => {
+		const [a, b] = ["work-menu .warning", other].map(s => document.querySelector(s).getBoundingClientRect());
+		return a.top >= b.bottom || a.left >= b.right;
+	})`)
 	v.shot("work-storage-full")
 	v.quiet()
 }

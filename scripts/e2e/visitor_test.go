@@ -72,15 +72,15 @@ func (v visitor) key(name string, code int64, text string) {
 }
 
 // layoutProblems is a JavaScript function that lists the layout problems of the welcome screen or a
-// course step. Its argument is the maximum number of controls outside the canvas.
+// course step. Its argument is the maximum number of controls in the side column.
 const layoutProblems = `(maxControls => {
 	const shown = selector => [...document.querySelectorAll(selector)]
 		.filter(e => e.checkVisibility({ visibilityProperty: true }));
 	const problems = [], root = document.documentElement;
-	const controls = shown("button, a, select, input").filter(e => !e.closest("#theatre"));
+	const controls = shown("button, a, select, input").filter(e => !e.closest("#theatre, page-header"));
 	if (controls.length > maxControls) problems.push(controls.length + " controls");
 	if (root.scrollHeight > innerHeight || root.scrollWidth > innerWidth) problems.push("the page scrolls");
-	for (const card of shown(".calm-card, course-card, dare-card, .calm-header")) {
+	for (const card of shown(".calm-card, course-card, dare-card, page-header")) {
 		if (card.scrollHeight > card.clientHeight + 1 || card.scrollWidth > card.clientWidth + 1) {
 			problems.push(card.localName + " overflows");
 		}

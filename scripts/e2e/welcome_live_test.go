@@ -3,6 +3,7 @@ package e2e
 import (
 	"fmt"
 	"net/http"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -21,7 +22,7 @@ const (
 	replayButton = "welcome-screen .replay"
 )
 
-// replay presses "Replay slowly", waits until the picture is live again, and returns the sentences
+// replay presses the replay button, waits until the picture is live again, and returns the sentences
 // that were shown while the three buttons were disabled. A replay runs in real time, so the page
 // records them itself. With interrupt, the page presses "Back to live" at the first sentence.
 func (v visitor) replay(interrupt bool) string {
@@ -38,7 +39,7 @@ func (v visitor) replay(interrupt bool) string {
 	}`, cutButton, interrupt, replayButton)
 	v.use(replayButton)
 	v.waitFor("the replay has ended", `replayed.length > 0 && raftarium.state().live`)
-	v.waitForSentence("is down. The others have elected")
+	v.waitForSentence("took over as leader after")
 	return eval[string](v.browser, `replayed.join("\n")`)
 }
 
@@ -46,11 +47,22 @@ func TestANewcomerBreaksTheLiveClusterAndReplaysTheElection(t *testing.T) {
 	a := start(t)
 	v := newVisitor(t, a.url+"/", "keyboard", 1024, 730)
 	v.waitFor("the stage is drawn", `document.querySelector("#stage[data-drawn]")`)
-	v.use("welcome-screen [data-view=live]")
+	v.use("page-header [data-mode=live]")
 	v.waitForLoaded("the card says that the servers are real",
 		`document.querySelector("welcome-screen h2")?.innerText === "These are real processes"`)
 	v.waitForSentence("Nothing here is simulated")
 	v.shot("live-calm")
+
+	if got := apitest.New(t).Do(http.MethodGet, a.url+"/v1/kv/x", ""); got.Status != http.StatusNotFound {
+		t.Errorf("the page has written x = %q unasked", got.Body)
+	}
+	command := strings.Fields(v.textOf("welcome-screen code"))
+	if out, err := exec.Command(command[0], command[1:]...).CombinedOutput(); err != nil {
+		t.Fatalf("%q: %v\n%s", command, err, out)
+	}
+	if got := apitest.New(t).Must(http.MethodGet, a.url+"/v1/kv/x", ""); string(got.Body) != "6" {
+		t.Errorf("after %q the cluster has x = %q, want 6", command, got.Body)
+	}
 
 	v.use(writeButton)
 	v.waitForSentence("a = 1 is committed")
@@ -59,7 +71,7 @@ func TestANewcomerBreaksTheLiveClusterAndReplaysTheElection(t *testing.T) {
 	}
 
 	v.use(killButton)
-	v.waitForSentence("is down. The others have elected")
+	v.waitForSentence("took over as leader after")
 	v.shot("live-calm-elected")
 	replayed := v.replay(false)
 	if !regexp.MustCompile(`(?s)recorded events.*asks the others for their votes.*has the votes of a majority`).
@@ -82,7 +94,7 @@ func TestANewcomerBreaksTheLiveClusterAndReplaysTheElection(t *testing.T) {
 	v.run(chromedp.Reload())
 	v.waitForLoaded("a reload shows the same outage",
 		`document.querySelector("welcome-screen .story")?.innerText.includes("No side has a majority")`)
-	v.use("welcome-screen [data-view=full]")
+	v.use("page-header [data-part=explore]")
 	v.waitFor("the full view has its usual address", `location.search.startsWith("?attach=")`)
 	v.waitFor("the status is complete", `(sign => /no writes/.test(sign.innerText) && !/\d\/\d/.test(sign.innerText)
 		&& sign.scrollWidth <= sign.clientWidth)(document.querySelector("page-header .verdict"))`)
@@ -128,4 +140,6 @@ func TestTheLiveScreenReplacesAServerThatRanInMemory(t *testing.T) {
 	if got := v.textOf(killButton); got != "Kill the leader" {
 		t.Errorf("after the replacement the button says %q", got)
 	}
+	v.use("welcome-screen .attach")
+	v.waitFor("the page asks for an address", `document.activeElement.name === "address"`)
 }

@@ -13,10 +13,14 @@ func (v visitor) waitForSentence(sentence string) {
 	v.t.Helper()
 	v.waitFor("the first screen says "+sentence,
 		`document.querySelector("welcome-screen .story").innerText.includes(%q)`, sentence)
-	v.fits(sentence, 10)
-	text := eval[string](v.browser, `[...document.querySelectorAll("welcome-screen :is(h1, h2, p, button, a)")]
-		.filter(e => e.checkVisibility({ visibilityProperty: true })).map(e => e.innerText).join(" ")`)
-	if words := len(strings.Fields(text)); words > 50 {
+	v.fits(sentence, 5)
+	const shown = `[...document.querySelectorAll(%q)].filter(e => e.checkVisibility({ visibilityProperty: true }))`
+	if n := eval[int](v.browser, shown+".length", ":is(a[href], button, select, input):not(#theatre *, .skip)"); n > 12 {
+		v.t.Errorf("the first screen has %d controls", n)
+	}
+	text := eval[string](v.browser, shown+`.filter((e, _, all) => !all.includes(e.parentElement))
+		.map(e => e.innerText).join(" ")`, ":is(page-header, welcome-screen) :is(h1, h2, p, button, a, b)")
+	if words := len(strings.Fields(text)); words > 55 {
 		v.t.Errorf("the first screen has %d words: %s", words, text)
 	}
 }
@@ -27,14 +31,14 @@ func (v visitor) fitsEverywhere(name string) {
 	v.t.Helper()
 	for _, lang := range []string{"de", "zh", "en"} {
 		eval[any](v.browser, `(select => { select.value = %q;
-			select.dispatchEvent(new Event("change", {bubbles: true})); })(document.querySelector("welcome-screen select"))`, lang)
+			select.dispatchEvent(new Event("change", {bubbles: true})); })(document.querySelector("page-header [name=language]"))`, lang)
 		v.waitFor("the page speaks "+lang,
-			`document.querySelector("welcome-screen .language-picker b").textContent === %q`, languageLabels[lang])
+			`document.querySelector("page-header .language-picker b").textContent === %q`, languageLabels[lang])
 		for _, size := range [][2]int{{1920, 1080}, {1366, 625}, {1024, 730}, {844, 390}, {360, 740}} {
 			v.size(size[0], size[1], 1)
 			v.waitFor("the window has its size", `innerWidth === %d`, size[0])
 			// The servers move to their new places some frames later.
-			problems := eval[[]string](v.browser, `%s(10).filter(p => !p.startsWith("server"))`, layoutProblems)
+			problems := eval[[]string](v.browser, `%s(5).filter(p => !p.startsWith("server"))`, layoutProblems)
 			if len(problems) > 0 {
 				v.t.Errorf("%s in %s at %v: %q", name, lang, size, problems)
 			}
@@ -50,12 +54,14 @@ func TestTheFirstScreenOffersFaultsAndRepairs(t *testing.T) {
 	a := served(t)
 	v := newVisitor(t, a.url+"/?utm_source=chat", "touch", 360, 740)
 	eval[any](v.browser, `raftarium.ready.then(() => 1)`)
+	v.waitForSentence("The leader copies y = 7 to the others")
+	v.is("every server already holds x = 5", `raftarium.state().nodes.every(n => n.commitIndex === 2)`)
+	v.act(`{type: "speed", factor: 0.25}`)
 	v.waitForSentence("Try to break it.")
 	leader, _ := v.elected().leader()
-	v.is("the links lead to the course, the levels and the museum", `[".learn", ".build", ".museum"]
-		.map(link => document.querySelector("welcome-screen " + link).search).join() === "?course,?build,?museum"`)
+	v.is("the links lead to the course and the dare", `[".learn", ".dare"]
+		.map(link => document.querySelector("welcome-screen " + link).search).join() === "?course,?dare"`)
 	v.fitsEverywhere("welcome")
-	v.act(`{type: "speed", factor: 0.25}`)
 	const kill, cut = killButton, cutButton
 
 	v.waitFor("the screen knows the leader", `document.querySelector("node-layer").textContent.includes("leader")`)
@@ -69,8 +75,8 @@ func TestTheFirstScreenOffersFaultsAndRepairs(t *testing.T) {
 	v.use("welcome-screen [data-step=write]")
 	v.waitForSentence("a = 1 is committed")
 	v.shot("welcome-written")
-	// The logs hold one entry for each leader, and the visitor's write.
-	if s := v.state(); s.Nodes[0].CommitIndex > 3 {
+	// The logs hold one entry for each leader, the two opening writes, and the visitor's write.
+	if s := v.state(); s.Nodes[0].CommitIndex > 5 {
 		t.Errorf("%d entries are committed, but the visitor wrote only one", s.Nodes[0].CommitIndex)
 	}
 	v.use(cut)
@@ -78,8 +84,8 @@ func TestTheFirstScreenOffersFaultsAndRepairs(t *testing.T) {
 	v.use(cut)
 	v.waitForSentence("The network is healed.")
 
-	const full = `document.querySelector("page-header").checkVisibility()`
-	v.use("welcome-screen [data-view=full]")
+	const full = `!document.documentElement.dataset.bare`
+	v.use("page-header [data-part=explore]")
 	v.waitFor("the full view is shown", full)
 	v.run(chromedp.Navigate(a.url + "/"))
 	v.waitFor("the full view is remembered", full)

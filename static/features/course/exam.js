@@ -64,13 +64,13 @@ export function examContent(course) {
 	const score = passed > 0 ? `Exam passed: ${passed} of ${total} rules` : "Exam not passed yet";
 	if (step.id === END) return { count: score, canReplay: false };
 	if (!step.exam) return {};
-	if (step.goal) return { place: "The final exam", canReplay: Boolean(course.play) };
+	if (step.goal) return { place: "", canReplay: Boolean(course.play) };
 	const leave = passed > 0 || !animated ? "Finish the course" : "Skip the exam";
 	if (index === choiceIndex(data)) {
 		return { place: score, notes: taskButtons(data, animated), next: leave, quiet: passed === 0 && animated,
 			canReplay: false };
 	}
-	return { place: "The final exam",
+	return { place: "",
 		verdict: ownOutcome ? { right: true, text: "Passed." } : { text: "This was our solution, so it does not count." },
 		notes: html`<div class="tasks"><button type="button" class="button another" data-act="go"
 			data-of="${choiceIndex(data)}">Another rule</button></div>`,

@@ -56,7 +56,6 @@ export async function start() {
 	const lab = page.lab = page.calm = new Lab("lab");
 	await Promise.all(["lab/verdict-card", "lab/lab-card", "lab/story-diagram", "source/source-view"]
 		.map(name => fetched(name)));
-	document.body.prepend(await summon(document.body, board));
 	const diagram = await summon("lab/story-diagram", document.body, board);
 	const sourceView = await summon("source/source-view", document.body, board);
 	sourceView.addEventListener("navigate", () => lab.story?.stop());
