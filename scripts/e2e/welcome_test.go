@@ -33,7 +33,7 @@ func (v visitor) fitsEverywhere(name string) {
 		eval[any](v.browser, `(select => { select.value = %q;
 			select.dispatchEvent(new Event("change", {bubbles: true})); })(document.querySelector("page-header [name=language]"))`, lang)
 		v.waitFor("the page speaks "+lang,
-			`document.querySelector("page-header .language-picker b").textContent === %q`, languageLabels[lang])
+			`document.querySelector("page-header .language b").textContent === %q`, languageLabels[lang])
 		for _, size := range [][2]int{{1920, 1080}, {1366, 625}, {1024, 730}, {844, 390}, {360, 740}} {
 			v.size(size[0], size[1], 1)
 			v.waitFor("the window has its size", `innerWidth === %d`, size[0])

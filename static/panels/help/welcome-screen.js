@@ -75,6 +75,7 @@ class WelcomeScreen extends Panel {
 	render(view) {
 		if (document.documentElement.dataset.bare !== "welcome") return;
 		if (LIVE ? !this.#renderLive(view) : view.time.at < OPENING_MICROS || view.time.seeking) return;
+		setAttr(this, "data-arrived", true);
 		const action = this.#view && change(this.#view, view);
 		if (action) this.#action = action;
 		this.#view = view;
