@@ -50,9 +50,26 @@ func TestAMemberThatIsTooOldGetsAnErrorAndNoData(t *testing.T) {
 	}
 }
 
+func TestAReleasedSnapshotKeepsItsLevelAndSessions(t *testing.T) {
+	t.Parallel()
+	c := restore(t, filepath.Join(v04.unpack(t), "level.backup"), "kv")
+	if got := c.do(1, "GET", "/v1/kv/k", ""); got != strings.Repeat("v", 100_000) {
+		t.Errorf("the restored value has %d bytes", len(got))
+	}
+	c.do(1, "PUT", "/v1/kv/k", "other")
+	if !strings.Contains(c.do(1, "GET", "/metrics", ""), "\nraftarium_feature_level 3\n") {
+		t.Error("the restored cluster does not have feature level 3")
+	}
+	retry := c.api.Do("PUT", "http://"+c.addresses[0]+"/v1/kv/k?if-value=other", "",
+		"X-Raftarium-Seq", "1", "X-Raftarium-Session", "00000000-0000-4000-8000-000000000001")
+	if retry.Status != http.StatusPreconditionFailed {
+		t.Errorf("the retry of a failed write is answered with %d", retry.Status)
+	}
+}
+
 // The current version records the group's level in snapshots, and omits long values from sessions.
 // Release 0.3 must still read them, and a restored cluster must know its level.
-func TestSnapshotsKeepTheLevelAndOpenInTheLatestRelease(t *testing.T) {
+func TestSnapshotsKeepTheLevelAndOpenInRelease03(t *testing.T) {
 	old := v03.program(t)
 	t.Parallel()
 	c := newCluster(t, t.TempDir(), 1, 1)

@@ -27,7 +27,8 @@ var (
 	v01      = &release{version: "0.1", commit: "aa2e095f984d5d19c85125181560987aabdf0c6e"}
 	v02      = &release{version: "0.2", commit: "ce079340d2cc4252e78dfb421e7b1881a6dd193e"}
 	v03      = &release{version: "0.3", commit: "91d5d96ab892cb55847ecb0a1be69a8c10577d3a"}
-	releases = []*release{v01, v02, v03}
+	v04      = &release{version: "0.4", commit: "de6cabb4927aa1ab23d96f50a89832d4c899c0d7"}
+	releases = []*release{v01, v02, v03, v04}
 	latest   = releases[len(releases)-1]
 )
 

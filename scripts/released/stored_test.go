@@ -145,6 +145,8 @@ func TestLinksShowTheSameRun(t *testing.T) {
 		// Release 0.3 added the reaches 5 and 6. With this seed, each changes the run.
 		{"nodes=5&seed=21&store=file&machine=kv&scenario=swarm&reach=5&at=12000000", "82370158383b7c93"},
 		{"nodes=5&seed=21&store=file&machine=kv&scenario=swarm&reach=6&at=12000000", "7eb8b2a65a733195"},
+		// Release 0.4 added reach 7.
+		{"nodes=5&seed=21&store=file&machine=kv&scenario=swarm&reach=7&at=12000000", "64692c81d1aba247"},
 	} {
 		if out := run(t, "sim", "--link", page+l.link); !strings.Contains(out, "hash "+l.hash) {
 			t.Errorf("%s: the hash is not %s:\n%.200s", l.link, l.hash, out)
