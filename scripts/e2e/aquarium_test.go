@@ -30,8 +30,14 @@ const program = "../../bin/raftarium"
 // waits.
 func start(t testing.TB, args ...string) *aquarium {
 	t.Helper()
+	return startBinary(t, program, args...)
+}
+
+// startBinary is like start, but runs the given build of the program.
+func startBinary(t testing.TB, binary string, args ...string) *aquarium {
+	t.Helper()
 	beside(t)
-	a, err := begin(filepath.Join(t.TempDir(), "data"), args...)
+	a, err := begin(binary, filepath.Join(t.TempDir(), "data"), args...)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -49,7 +55,7 @@ var pages = sync.OnceValues(func() (*aquarium, error) {
 	if err != nil {
 		return nil, err
 	}
-	a, err := begin(dir, "--nodes", "1")
+	a, err := begin(program, dir, "--nodes", "1")
 	if err == nil {
 		atEnd(func() { _, _ = a.end(), os.RemoveAll(dir) })
 	}
@@ -81,9 +87,9 @@ func beside(t testing.TB) {
 }
 
 // begin runs the program and waits until it says its address.
-func begin(dir string, args ...string) (*aquarium, error) {
+func begin(binary, dir string, args ...string) (*aquarium, error) {
 	a := &aquarium{dir: dir}
-	a.cmd = exec.Command(program, append([]string{"run", "--listen", "127.0.0.1:0", "--data", a.dir},
+	a.cmd = exec.Command(binary, append([]string{"run", "--listen", "127.0.0.1:0", "--data", a.dir},
 		args...)...)
 	a.cmd.Stderr = os.Stderr
 	out, err := a.cmd.StdoutPipe()

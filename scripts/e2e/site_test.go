@@ -174,7 +174,7 @@ func TestALiveClusterTakesThePlaceOfASite(t *testing.T) {
 	})
 	b.run(chromedp.Navigate("about:blank")) // it keeps a connection, and the port is needed
 	h.stop()
-	a, err := begin(filepath.Join(t.TempDir(), "data"), "--nodes", "1", "--listen", h.addr)
+	a, err := begin(program, filepath.Join(t.TempDir(), "data"), "--nodes", "1", "--listen", h.addr)
 	if err != nil {
 		t.Fatal(err)
 	}

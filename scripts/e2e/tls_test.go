@@ -14,7 +14,7 @@ func TestTheLiveClusterIsThereWithTLS(t *testing.T) {
 	if out, err := exec.Command(program, "certs", dir, "127.0.0.1").CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
-	a, err := begin(filepath.Join(dir, "data"), "--nodes", "1", "--tls-cert",
+	a, err := begin(program, filepath.Join(dir, "data"), "--nodes", "1", "--tls-cert",
 		filepath.Join(dir, "127.0.0.1.crt"), "--tls-key", filepath.Join(dir, "127.0.0.1.key"))
 	if err != nil {
 		t.Fatal(err)

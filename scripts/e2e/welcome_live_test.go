@@ -110,7 +110,7 @@ func TestANewcomerBreaksTheLiveClusterAndReplaysTheElection(t *testing.T) {
 
 func TestTheLiveScreenSaysWhenItCannotTell(t *testing.T) {
 	beside(t)
-	a, err := begin(filepath.Join(t.TempDir(), "data"), "--nodes", "1")
+	a, err := begin(program, filepath.Join(t.TempDir(), "data"), "--nodes", "1")
 	if err != nil {
 		t.Fatal(err)
 	}
