@@ -193,7 +193,10 @@ func (g *Game) Update() error {
 }
 
 // Draw implements ebiten.Game.
-func (g *Game) Draw(dst *ebiten.Image) {
+func (g *Game) Draw(dst *ebiten.Image) { g.Paint(dst) }
+
+// Paint draws a frame on an image or directly on the screen.
+func (g *Game) Paint(dst ebiten.FinalScreen) {
 	defer g.guard("draw")
 	if g.painter == nil {
 		p, err := screen.NewPainter()

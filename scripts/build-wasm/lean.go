@@ -162,8 +162,10 @@ var unnamed = regexp.MustCompile(`(?m)^const _ =`)
 // watchful is how Ebitengine looks whether its sound must be suspended.
 const watchful = "time.NewTicker(interval)"
 
-// slimmed gives a file without the log and the watch over the sound, and the texts of the shaders
-// with names.
+// clearsScreen starts the method by which Ebitengine decides to fill the canvas before each frame.
+const clearsScreen = "NeedsClearingScreen() bool {\n\treturn "
+
+// slimmed returns a file of Ebitengine with the edits that lean.txt describes.
 func slimmed(name string, body []byte) []byte {
 	switch {
 	case name == "internal/builtinshader/defs.go":
@@ -174,6 +176,8 @@ func slimmed(name string, body []byte) []byte {
 		})
 	case name == "internal/ui/ui_js.go":
 		return bytes.Replace(body, []byte(watchful), []byte("time.NewTicker(time.Hour)"), 1)
+	case name == "internal/graphicsdriver/opengl/graphics.go":
+		return bytes.Replace(body, []byte(clearsScreen+"true"), []byte(clearsScreen+"false"), 1)
 	case path.Ext(name) == ".go":
 		quiet := `slog "` + engine + `/internal/quiet"`
 		return bytes.Replace(body, []byte(`"log/slog"`), []byte(quiet), 1)

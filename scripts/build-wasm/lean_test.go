@@ -61,6 +61,11 @@ func TestTheLeanCopyReplacesWhatIsThere(t *testing.T) {
 	if calm := slimmed(loop, watch); bytes.Equal(calm, watch) || bytes.Contains(calm, []byte("slog")) {
 		t.Errorf("%s has no watch over the sound any more, or has a log", loop)
 	}
+	const driver = "internal/graphicsdriver/opengl/graphics.go"
+	source, err := os.ReadFile(filepath.Join(from, filepath.FromSlash(driver)))
+	if err != nil || bytes.Equal(slimmed(driver, source), source) {
+		t.Errorf("%s was not changed to skip clearing the canvas: %v", driver, err)
+	}
 	if !bytes.Contains(named, []byte("\nconst source8 =")) ||
 		bytes.Contains(named, []byte("const source9")) {
 		t.Error("defs.go has not the nine shaders that lean.txt names")

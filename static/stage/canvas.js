@@ -51,11 +51,12 @@ function takeBody(stage) {
 		append.call(child instanceof HTMLCanvasElement ? stage : body, child);
 }
 
-// The batch smooths its own edges, so multisampling would only cost.
+// The batch smooths its own edges, so multisampling would only cost. The picture is opaque, and
+// saying so saves the browser from painting and blending what lies behind the canvas.
 function plainContext() {
 	const getContext = HTMLCanvasElement.prototype.getContext;
 	HTMLCanvasElement.prototype.getContext = function (type, attributes) {
-		const wanted = type === "webgl2" ? { ...attributes, antialias: false } : attributes;
+		const wanted = type === "webgl2" ? { alpha: false, antialias: false, depth: false } : attributes;
 		const context = getContext.call(this, type, wanted);
 		if (type === "webgl2" && !context) refused = true;
 		return context;

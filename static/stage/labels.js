@@ -5,7 +5,7 @@ import { spoken } from "../text/html.js";
 const box = document.createElement("canvas");
 const pen = box.getContext("2d", { willReadFrequently: true });
 
-const LONGEST = 64; // characters; the stage draws short marks, sentences stay in the document
+const LONGEST = 96; // characters; the stage draws short marks, sentences stay in the document
 let family = "";
 
 const touch = matchMedia("(pointer: coarse)");
@@ -18,7 +18,7 @@ function wordsOf(text) {
 
 function fontOf(size, bold) {
 	family ||= getComputedStyle(document.body).fontFamily;
-	return `${bold ? 650 : 400} ${size}px ${family}`;
+	return `${bold ? 600 : 400} ${size}px ${family}`;
 }
 
 /**

@@ -24,16 +24,16 @@ func Baseline(size int) int { return (size*21 + 10) / 20 }
 
 // The side of the atlas, and how wide a label may be.
 const (
-	AtlasSize = 1024
-	maxWidth  = 512
+	AtlasSize = 2048
+	maxWidth  = AtlasSize - 1
 )
 
 // Atlas holds the coverage of whole short strings on one page, packed in shelves.
 type Atlas struct {
-	Alpha []byte          // AtlasSize * AtlasSize
-	Dirty image.Rectangle // what has changed since the caller last set it to the empty one
-	Full  bool            // something found no room
+	Dirty []image.Rectangle // the texels of the labels added since the caller last emptied it
+	Full  bool              // something found no room
 
+	alpha   []byte // AtlasSize bytes for each row that is in use
 	labels  Labels
 	places  map[label]place
 	widths  map[label]float32
@@ -53,8 +53,7 @@ type shelf struct{ y, h, x int }
 
 // NewAtlas makes an empty atlas.
 func NewAtlas(labels Labels) *Atlas {
-	return &Atlas{Alpha: make([]byte, AtlasSize*AtlasSize), labels: labels,
-		places: map[label]place{}, widths: map[label]float32{}}
+	return &Atlas{labels: labels, places: map[label]place{}, widths: map[label]float32{}}
 }
 
 // Clear throws all labels away; they are made anew when they are needed. It is due when the font
@@ -62,9 +61,22 @@ func NewAtlas(labels Labels) *Atlas {
 func (a *Atlas) Clear() {
 	clear(a.places)
 	clear(a.widths)
-	clear(a.Alpha)
 	a.shelves, a.bottom, a.Full = a.shelves[:0], 0, false
-	a.Dirty = image.Rect(0, 0, AtlasSize, AtlasSize)
+	a.alpha, a.Dirty = a.alpha[:0], a.Dirty[:0]
+}
+
+// Texel returns the coverage of a pixel and of its left, upper and upper left neighbours. With these
+// in the four channels of a texture, the shader needs only one read to interpolate between pixels.
+func (a *Atlas) Texel(x, y int) [4]byte {
+	i := y*AtlasSize + x // the last column is empty, so it serves as the neighbour of the first
+	return [4]byte{a.at(i), a.at(i - 1), a.at(i - AtlasSize), a.at(i - AtlasSize - 1)}
+}
+
+func (a *Atlas) at(i int) byte {
+	if i < 0 || i >= len(a.alpha) {
+		return 0
+	}
+	return a.alpha[i]
 }
 
 // maxWidths limits the number of cached text widths.
@@ -110,10 +122,10 @@ func (a *Atlas) find(text string, size int, bold bool) (place, bool) {
 		return place{}, false
 	}
 	for row := range h {
-		copy(a.Alpha[(e.y+row)*AtlasSize+e.x:][:w], alpha[row*w:][:w])
+		copy(a.alpha[(e.y+row)*AtlasSize+e.x:][:w], alpha[row*w:][:w])
 	}
 	a.places[key] = e
-	a.Dirty = a.Dirty.Union(image.Rect(e.x, e.y, e.x+w, e.y+h))
+	a.Dirty = append(a.Dirty, image.Rect(e.x, e.y, e.x+w+1, e.y+h+1))
 	return e, true
 }
 
@@ -134,5 +146,6 @@ func (a *Atlas) room(w, h int) (place, bool) {
 	a.shelves = append(a.shelves, shelf{y: a.bottom, h: h, x: w + 1})
 	e := place{0, a.bottom, w, h}
 	a.bottom += h + 1
+	a.alpha = append(a.alpha, make([]byte, (h+1)*AtlasSize)...)
 	return e, true
 }

@@ -8,16 +8,21 @@ import (
 	"github.com/raftarium/raftarium/viz/theme"
 )
 
-// Batch is a picture as triangles: all that goes to the screen in one call. It keeps its memory
-// from frame to frame.
+// Batch is a picture as triangles. It keeps its memory from frame to frame.
 type Batch struct {
 	Vertices []Vertex
 	Indices  []uint32
 	Atlas    *Atlas
+	// Flats lists the large quads of one colour, in order, for which a painter can use a cheaper
+	// shader. Each has four vertices and six indices.
+	Flats []Offset
 
 	r, g, b, a float32 // the colour of what is being added, premultiplied
 	pic        *scene.Picture
 }
+
+// Offset is a position between two shapes in Batch.Vertices and Batch.Indices.
+type Offset struct{ Vertex, Index int }
 
 // NewBatch makes an empty batch whose texts are made by labels.
 func NewBatch(labels Labels) *Batch { return &Batch{Atlas: NewAtlas(labels)} }
@@ -34,7 +39,7 @@ func (b *Batch) Set(p *scene.Picture) {
 }
 
 func (b *Batch) fill(p *scene.Picture) {
-	b.Vertices, b.Indices, b.pic = b.Vertices[:0], b.Indices[:0], p
+	b.Vertices, b.Indices, b.Flats, b.pic = b.Vertices[:0], b.Indices[:0], b.Flats[:0], p
 	for i := range p.Shapes {
 		b.add(&p.Shapes[i])
 	}
@@ -45,7 +50,7 @@ func (b *Batch) add(s *scene.Shape) {
 	b.color(s.Color)
 	switch s.Kind {
 	case scene.Stage:
-		b.ground(s)
+		b.flat(0, 0, s.X2, s.Y2)
 	case scene.Disc:
 		b.disc(s.X, s.Y, s.R, s.W)
 	case scene.Arc:
@@ -56,10 +61,6 @@ func (b *Batch) add(s *scene.Shape) {
 		b.path(s)
 	case scene.Box:
 		b.box(s)
-	case scene.Glow:
-		b.near(s.X, s.Y, straight{ux: 1}, s.R, modeGlow)
-	case scene.GlowBox:
-		b.near(s.X, s.Y, straight{s.X2, s.Y2, 1, 0}, s.R, modeGlow)
 	case scene.Poly:
 		b.poly(s)
 	case scene.Text:
@@ -113,17 +114,6 @@ func (b *Batch) square4() {
 	b.Indices = append(b.Indices, n, n+1, n+2, n, n+2, n+3)
 }
 
-// ground fills the stage: the rim's colour, and over it a glow of the middle's.
-func (b *Batch) ground(s *scene.Shape) {
-	b.color(s.Second)
-	b.quad(corner{0, 0, 0, 0}, corner{s.X2, 0, 0, 0}, corner{s.X2, s.Y2, 0, 0},
-		corner{0, s.Y2, 0, 0}, 0, modePlain)
-	b.color(s.Color)
-	rx, ry := max(s.X, s.X2-s.X)*1.25, max(s.Y, s.Y2-s.Y)*1.25
-	at := func(x, y float32) corner { return corner{x, y, (x - s.X) / rx, (y - s.Y) / ry} }
-	b.quad(at(0, 0), at(s.X2, 0), at(s.X2, s.Y2), at(0, s.Y2), 1, modeGlow)
-}
-
 // straight is what round shapes are round about: a rectangle, half as wide as x and half as high
 // as y, along the unit vector ux, uy. Of a disc it is a point, of a line with round ends the
 // line.
@@ -131,10 +121,7 @@ type straight struct{ x, y, ux, uy float32 }
 
 // near covers all that is no further than outer from a rectangle around x, y.
 func (b *Batch) near(x, y float32, r straight, outer, inner float32) {
-	w, h := r.x+outer, r.y+outer
-	if inner != modeGlow {
-		w, h = w+1, h+1 // half of the edge's pixel lies outside
-	}
+	w, h := r.x+outer+1, r.y+outer+1 // half of the edge's pixel lies outside
 	v := Vertex{SrcX: r.x, SrcY: r.y, ColorR: b.r, ColorG: b.g, ColorB: b.b, ColorA: b.a,
 		Outer: outer, Inner: inner}
 	wx, wy, hx, hy := w*r.ux, w*r.uy, -h*r.uy, h*r.ux
@@ -155,24 +142,6 @@ func (b *Batch) disc(x, y, r, w float32) {
 	b.near(x, y, straight{ux: 1}, r, inner)
 }
 
-// box draws a rounded box or its outline. Its corners are a pixel round at least; one that is
-// smaller than they wish keeps the width of its stroke.
-func (b *Batch) box(s *scene.Shape) {
-	if s.Dash > 0 && s.W > 0 {
-		b.dashedBox(s)
-		return
-	}
-	outer, inner := min(max(s.R, 1), s.X2, s.Y2), float32(0)
-	if s.W > 0 {
-		inner = max(outer-s.W, 0.01)
-	}
-	r := straight{s.X2 - outer, s.Y2 - outer, s.DX, s.DY}
-	if r.ux == 0 && r.uy == 0 {
-		r.ux = 1
-	}
-	b.near(s.X, s.Y, r, outer, inner)
-}
-
 // text puts a label from the atlas so that the middle of its figures is at Y.
 func (b *Batch) text(s *scene.Shape) {
 	e, ok := b.Atlas.find(s.Text, int(s.Size), s.Bold)
@@ -186,14 +155,25 @@ func (b *Batch) text(s *scene.Shape) {
 	case scene.ToRight:
 		x -= float32(e.w)
 	}
-	x = float32(math.Round(float64(x)))
-	y := float32(math.Round(float64(s.Y+0.36*float32(s.Size)))) - float32(Baseline(int(s.Size)))
-	w, h, u, v := float32(e.w), float32(e.h), float32(e.x), float32(e.y)
+	x, shiftX := snapText(x, false)
+	y, shiftY := snapText(s.Y+0.36*float32(s.Size)-float32(Baseline(int(s.Size))), false)
+	w, h, u, v := float32(e.w+1), float32(e.h+1), float32(e.x), float32(e.y)
 	b.square4()
 	for _, c := range [...][2]float32{{0, 0}, {w, 0}, {w, h}, {0, h}} {
 		b.Vertices = append(b.Vertices, Vertex{DstX: x + c[0], DstY: y + c[1], SrcX: u + c[0],
-			SrcY: v + c[1], Inner: modeGlyph, ColorR: b.r, ColorG: b.g, ColorB: b.b, ColorA: b.a})
+			SrcY: v + c[1], OffX: shiftX, OffY: shiftY, Inner: modeGlyph,
+			ColorR: b.r, ColorG: b.g, ColorB: b.b, ColorA: b.a})
 	}
+}
+
+// snapText splits a coordinate into whole pixels and a fraction. Text at rest has no fraction, so
+// that it is crisp. Moving text keeps it, so that it does not jitter inside its box.
+func snapText(at float32, moving bool) (whole, fraction float32) {
+	if !moving {
+		return float32(math.Round(float64(at))), 0
+	}
+	whole = float32(math.Floor(float64(at)))
+	return whole, at - whole
 }
 
 func length(x, y float32) float32 { return float32(math.Sqrt(float64(x*x + y*y))) }

@@ -1,6 +1,7 @@
 package draw
 
 import (
+	"fmt"
 	"image"
 	"math"
 	"testing"
@@ -108,10 +109,9 @@ func TestShapesStandWhereTheyShould(t *testing.T) {
 	if at(12, 50) > 20 || at(88, 50) < 230 {
 		t.Error("a line that fades begins transparent")
 	}
-	img = drawn(nil, scene.Shape{Kind: scene.Stage, X: 50, Y: 50, X2: 100, Y2: 100,
-		Color: theme.Hex(0xff0000), Second: theme.Hex(0x0000ff)})
-	if c, rim := img.RGBAAt(50, 50), img.RGBAAt(0, 0); c.R < 240 || rim.B < 240 || c.A != 255 {
-		t.Errorf("the stage is %v in the middle and %v at the rim", c, rim)
+	img = drawn(nil, scene.Shape{Kind: scene.Stage, X2: 100, Y2: 100, Color: white})
+	if covered, _ := area(img); covered != 100*100 {
+		t.Errorf("the stage covers %v pixels", covered)
 	}
 }
 
@@ -134,17 +134,33 @@ func TestAtlas(t *testing.T) {
 				t.Fatalf("%v overlaps %v", e, f)
 			}
 		}
-		if !image.Rect(e.x, e.y, e.x+e.w, e.y+e.h).In(a.Dirty) {
-			t.Fatalf("%v is not in the dirty rectangle %v", e, a.Dirty)
+		if !image.Rect(e.x, e.y, e.x+e.w, e.y+e.h).In(a.Dirty[i]) {
+			t.Fatalf("%v is not in the dirty rectangle %v", e, a.Dirty[i])
 		}
 	}
 	made := b.made
-	a.Dirty = image.Rectangle{}
-	if _, ok := a.find("aa", 12, true); !ok || b.made != made || !a.Dirty.Empty() {
+	a.Dirty = nil
+	if _, ok := a.find("aa", 12, true); !ok || b.made != made || len(a.Dirty) > 0 {
 		t.Error("a label that is there is not made again")
 	}
-	if a.Clear(); a.Dirty.Dx() != AtlasSize {
-		t.Error("a cleared atlas is dirty all over")
+	a.Clear()
+	if e, _ := a.find("a", 12, true); len(a.Dirty) != 1 || a.Texel(e.w, 1) != [4]byte{0, 255, 0, 255} {
+		t.Error("a cleared atlas shows parts of old labels beside a new one")
+	}
+}
+
+func TestAtlasHoldsABusyStageAtHighDensity(t *testing.T) {
+	for _, scale := range []int{2, 3} {
+		a := NewAtlas(&blocks{})
+		for i := range 300 {
+			length := 8
+			if i%20 == 0 {
+				length = 50 // at least 300 CSS pixels
+			}
+			if e, _ := a.find(fmt.Sprintf("%*d", length, i), (12+i%3)*scale, false); e.w == 0 {
+				t.Fatalf("at scale %d there is no room for label %d", scale, i)
+			}
+		}
 	}
 }
 

@@ -9,7 +9,7 @@ type Vertex struct {
 	// The colour is premultiplied with its alpha.
 	ColorR, ColorG, ColorB, ColorA float32
 	// OffX and OffY lead here from the centre, in device pixels; Outer is a radius. Inner is the
-	// inner radius, or one of the modes.
+	// inner radius, or one of the modes. For a glyph, OffX and OffY shift it by part of a pixel.
 	OffX, OffY, Outer, Inner float32
 }
 
@@ -17,16 +17,12 @@ type Vertex struct {
 const (
 	modePlain float32 = -1 // the colour
 	modeGlyph float32 = -2 // the colour where the atlas has coverage
-	modeGlow  float32 = -3 // the colour, softly down to nothing at the outer radius
 )
 
 // coverage is the formula of the shader, for the software painter: how much of a pixel is covered.
 func coverage(ox, oy, sx, sy, outer, inner, atlas float32) float32 {
 	d := length(max(abs(ox)-sx, 0), max(abs(oy)-sy, 0))
 	switch {
-	case inner < -2.5:
-		g := max(1-d/outer, 0)
-		return g * g * (3 - 2*g)
 	case inner < -1.5:
 		return atlas
 	case inner < -0.5:

@@ -30,7 +30,7 @@ func main() {
 	})
 	b.announce()
 	ebiten.SetTPS(ebiten.SyncWithFPS)
-	err := ebiten.RunGameWithOptions(b.game,
+	err := ebiten.RunGameWithOptions(direct{b.game},
 		&ebiten.RunGameOptions{InitUnfocused: true, DisableHiDPI: true})
 	if err != nil {
 		b.died("the stage cannot draw: " + err.Error())

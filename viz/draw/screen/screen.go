@@ -16,55 +16,78 @@ import (
 //go:embed stage.kage
 var shaderSource []byte
 
+//go:embed flat.kage
+var flatSource []byte
+
 // The two types of vertex are of one size, field for field.
 var _ [unsafe.Sizeof(ebiten.Vertex{})]byte = [unsafe.Sizeof(draw.Vertex{})]byte{}
 
-// Painter paints batches with Ebitengine, each in one draw call.
+// Painter paints batches with Ebitengine.
 type Painter struct {
-	shader  *ebiten.Shader
-	atlas   *ebiten.Image
-	pixels  []byte
-	options ebiten.DrawTrianglesShaderOptions
+	shader, flat *ebiten.Shader
+	atlas        *ebiten.Image
+	pixels       []byte
+	indices      []uint32
 }
 
-// NewPainter compiles the shader. It is to be called when Ebitengine runs.
+// NewPainter compiles the shaders. It is to be called when Ebitengine runs.
 func NewPainter() (*Painter, error) {
 	shader, err := ebiten.NewShader(shaderSource)
 	if err != nil {
 		return nil, fmt.Errorf("compile the shader of the stage: %w", err)
 	}
-	return &Painter{shader: shader}, nil
+	flat, err := ebiten.NewShader(flatSource)
+	if err != nil {
+		return nil, fmt.Errorf("compile the shader for flat areas: %w", err)
+	}
+	return &Painter{shader: shader, flat: flat}, nil
 }
 
-// Paint brings what is new in the batch's atlas to the screen's memory and draws the batch over
-// dst, which need not be cleared when the batch has a ground.
-func (p *Painter) Paint(dst *ebiten.Image, b *draw.Batch) {
+// Paint draws a batch over dst, which need not be cleared if the batch has a ground. A software
+// renderer runs every branch of a shader for every pixel, so flat areas have a shader of their own,
+// and opaque ones are not blended.
+func (p *Painter) Paint(dst ebiten.FinalScreen, b *draw.Batch) {
+	p.upload(b.Atlas)
+	vertices := unsafe.Slice((*ebiten.Vertex)(unsafe.Pointer(unsafe.SliceData(b.Vertices))), len(b.Vertices))
+	var from draw.Offset
+	paintUpTo := func(to draw.Offset, shader *ebiten.Shader, blend ebiten.Blend) {
+		if to == from {
+			return
+		}
+		p.indices = append(p.indices[:0], b.Indices[from.Index:to.Index]...)
+		for i := range p.indices {
+			p.indices[i] -= uint32(from.Vertex)
+		}
+		dst.DrawTrianglesShader32(vertices[from.Vertex:to.Vertex], p.indices, shader,
+			&ebiten.DrawTrianglesShaderOptions{Images: [4]*ebiten.Image{p.atlas}, Blend: blend})
+		from = to
+	}
+	for _, quad := range b.Flats {
+		paintUpTo(quad, p.shader, ebiten.BlendSourceOver)
+		blend := ebiten.BlendSourceOver
+		if vertices[quad.Vertex].ColorA == 1 {
+			blend = ebiten.BlendCopy
+		}
+		paintUpTo(draw.Offset{Vertex: quad.Vertex + 4, Index: quad.Index + 6}, p.flat, blend)
+	}
+	paintUpTo(draw.Offset{Vertex: len(vertices), Index: len(b.Indices)}, p.shader, ebiten.BlendSourceOver)
+}
+
+// upload copies the atlas's new labels to the texture.
+func (p *Painter) upload(a *draw.Atlas) {
 	if p.atlas == nil {
 		p.atlas = ebiten.NewImageWithOptions(image.Rect(0, 0, draw.AtlasSize, draw.AtlasSize),
 			&ebiten.NewImageOptions{Unmanaged: true})
-		p.options.Images[0] = p.atlas
-		b.Atlas.Dirty = image.Rect(0, 0, draw.AtlasSize, draw.AtlasSize)
 	}
-	p.upload(b.Atlas)
-	if len(b.Indices) == 0 {
-		return
-	}
-	vs := unsafe.Slice((*ebiten.Vertex)(unsafe.Pointer(&b.Vertices[0])), len(b.Vertices))
-	dst.DrawTrianglesShader32(vs, b.Indices, p.shader, &p.options)
-}
-
-// upload writes the changed rectangle of the atlas, white with the coverage as its alpha.
-func (p *Painter) upload(a *draw.Atlas) {
-	r := a.Dirty
-	if r.Empty() {
-		return
-	}
-	a.Dirty = image.Rectangle{}
-	p.pixels = p.pixels[:0]
-	for y := r.Min.Y; y < r.Max.Y; y++ {
-		for _, v := range a.Alpha[y*draw.AtlasSize+r.Min.X : y*draw.AtlasSize+r.Max.X] {
-			p.pixels = append(p.pixels, v, v, v, v)
+	for _, r := range a.Dirty {
+		p.pixels = p.pixels[:0]
+		for y := r.Min.Y; y < r.Max.Y; y++ {
+			for x := r.Min.X; x < r.Max.X; x++ {
+				t := a.Texel(x, y)
+				p.pixels = append(p.pixels, t[0], t[1], t[2], t[3])
+			}
 		}
+		p.atlas.SubImage(r).(*ebiten.Image).WritePixels(p.pixels)
 	}
-	p.atlas.SubImage(r).(*ebiten.Image).WritePixels(p.pixels)
+	a.Dirty = a.Dirty[:0]
 }

@@ -1,0 +1,31 @@
+//go:build js
+
+package main
+
+import (
+	"github.com/hajimehoshi/ebiten/v2"
+
+	"github.com/raftarium/raftarium/viz"
+)
+
+// direct paints a game straight onto the canvas. By default Ebitengine clears an offscreen image,
+// lets the game draw on it and then copies it, and without a GPU those passes take longer than the
+// picture itself.
+type direct struct{ game *viz.Game }
+
+var _ ebiten.FinalScreenDrawer = direct{}
+
+// Update implements ebiten.Game.
+func (d direct) Update() error { return d.game.Update() }
+
+// Layout implements ebiten.Game. It shrinks the unused offscreen image to one pixel. Ebitengine
+// still clears that pixel, which it takes as the sign that the frame has changed.
+func (direct) Layout(int, int) (int, int) { return 1, 1 }
+
+// Draw implements ebiten.Game.
+func (direct) Draw(*ebiten.Image) {}
+
+// DrawFinalScreen implements ebiten.FinalScreenDrawer.
+func (d direct) DrawFinalScreen(canvas ebiten.FinalScreen, _ *ebiten.Image, _ ebiten.GeoM) {
+	d.game.Paint(canvas)
+}
