@@ -152,7 +152,7 @@ func TestLinksArePlayedByTheEngineThatMadeThem(t *testing.T) {
 	if !p.fetched("/earlier/4/kit.bin") || p.fetched("/dist/engine-") {
 		t.Errorf("the page fetched %s", p.asked)
 	}
-	b.is("the header names the version", `document.querySelector("page-header .rules").innerText ===
+	b.is("the header names the version", `document.querySelector("source-note .rules").innerText ===
 		"version 4"`)
 	b.shot("earlier-1366")
 	t.Run("it can be acted on", func(t *testing.T) { branchInEarlierVersion(t, b) })
@@ -218,7 +218,7 @@ func todaysLink(t *testing.T, p *earlierPage, link string) {
 	if p.fetched("earlier") {
 		t.Errorf("the page fetched %s", p.asked)
 	}
-	b.is("no version is named", `document.querySelector("page-header .rules").hidden`)
+	b.is("no version is named", `document.querySelector("source-note .rules").hidden`)
 	b.quiet()
 }
 

@@ -43,7 +43,7 @@ func TestTheAddressOfAnEtcdIsEnough(t *testing.T) {
 		return len(s.Nodes) == 1 && s.Nodes[0].Role == "leader" && s.Nodes[0].Term == 12
 	})
 	b.eventually("the header says how it is seen", func() bool {
-		return eval[string](b, `document.querySelector("page-header .real").textContent`) ==
+		return eval[string](b, `document.querySelector("source-note .real").textContent`) ==
 			"etcd 3.7.4, sampled 4 times a second"
 	})
 }

@@ -29,7 +29,7 @@ func (b *browser) reload() {
 func (b *browser) reads(key string) (said string) {
 	b.t.Helper()
 	eval[any](b, `(() => {
-		document.querySelector("tool-rail [data-tool=write]").click();
+		document.querySelector("action-bar [data-tool=write]").click();
 	})()`)
 	b.eventually("the value is read", func() bool {
 		said = eval[string](b, `(() => {
@@ -101,10 +101,10 @@ func TestAReloadIsAPowerCut(t *testing.T) {
 // wipe empties all disks that the browser keeps: at the first press the page only says so.
 func (b *browser) wipe() {
 	b.t.Helper()
-	b.click("page-header .wipe")
+	b.choose("page-header .wipe")
 	b.is("it asks first", `document.querySelector("page-header .wipe").textContent === "Wipe all?" &&
 		document.querySelector("quick-toast").textContent.includes("all clusters")`)
-	b.click("page-header .wipe")
+	b.choose("page-header .wipe")
 }
 
 // TestTheLastPageHasTheDisks opens the same cluster in another page: that goes on with it, and the first

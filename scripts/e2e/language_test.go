@@ -36,6 +36,7 @@ func TestAllThatAVisitorSeesIsTranslated(t *testing.T) {
 	b.act(`{type: "healAll"}`)
 	b.act(fmt.Sprintf(`{type: "kill", node: %d}`, id))
 	for _, selector := range []string{`[data-name="Nodes"]`, `[data-name="Checks"]`, ".servers",
+		".faults", `[data-name="Logs"]`,
 		`[data-tool="write"]`, "page-header .files", "page-header .end .share", "tab-set .diagram"} {
 		open(selector)
 	}
@@ -83,7 +84,7 @@ func TestALanguageIsChosenAndKept(t *testing.T) {
 	if eval[bool](b, `performance.getEntriesByType("resource").some(e => /texts/.test(e.name))`) {
 		t.Error("who reads English has fetched the translations")
 	}
-	const words = `[...document.querySelectorAll("page-header, tool-rail, first-steps, [role=tab]")]
+	const words = `[...document.querySelectorAll("page-header, action-bar, [role=tab]")]
 		.map(e => e.innerText).join(" ")`
 	eval[any](b, `window.same = true`)
 	b.act(`{type: "hold"}`)

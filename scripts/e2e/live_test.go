@@ -55,7 +55,7 @@ func (b *browser) goesOnInASimulation(down int) {
 	b.t.Helper()
 	live := b.until("the last write is committed", committed)
 	b.is("the panels show it", `!document.querySelector(".what-if").hidden`)
-	b.click(".what-if")
+	b.choose(".what-if")
 	b.until("a simulation has a leader and goes on", func(s state) bool {
 		id, term := s.leader()
 		if s.Source != "simulation" || id == 0 {
@@ -145,7 +145,7 @@ func TestAWatcherBringsTheToken(t *testing.T) {
 	if why := b.ask(`{type: "kill", node: 1}`); why == "" {
 		t.Error("a page from elsewhere killed a node without the token")
 	}
-	b.click("page-header .watching")
+	b.click("source-note .watching")
 	b.waitFor("the token is asked for", `document.querySelector("token-card:not([hidden]) form")`)
 	b.shot("live-token")
 	token, err := os.ReadFile(filepath.Join(a.dir, "token"))
@@ -154,7 +154,7 @@ func TestAWatcherBringsTheToken(t *testing.T) {
 	}
 	eval[any](b, `document.querySelector("token-card [name=token]").value = %q`, token)
 	eval[any](b, `document.querySelector("token-card form").requestSubmit()`)
-	b.waitFor("it may act", `document.querySelector("page-header .watching").hidden`)
+	b.waitFor("it may act", `document.querySelector("source-note .watching").hidden`)
 	b.act(`{type: "kill", node: 1}`)
 	b.until("the node is down", func(s state) bool { return !s.Nodes[0].Alive })
 	b.quiet()

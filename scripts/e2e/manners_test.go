@@ -104,7 +104,7 @@ func TestThePageIsReadable(t *testing.T) {
 			b.waitFor("the toast has gone", `!document.querySelector("quick-toast[data-on]")`)
 			b.act(`{type: "propose", key: "x", value: "7"}`)
 			b.standAt(1_200_000)
-			for _, tab := range []string{"Servers", "Checks", "Events"} {
+			for _, tab := range []string{"Logs", "Servers", "Checks", "Events"} {
 				eval[any](b, `[...document.querySelectorAll("[role=tab]")].find(x =>
 					x.textContent.trim() === %q)?.click()`, tab)
 				b.readable(tab)

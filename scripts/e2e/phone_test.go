@@ -5,11 +5,11 @@ import (
 	"testing"
 )
 
-// inSight is a script: whether a part of the page is seen whole, above the controls of time.
+// inSight is a script: whether a part of the page is seen whole, with nothing over it.
 const inSight = `(() => {
-	const r = document.querySelector("%s").getBoundingClientRect();
-	const time = document.querySelector("#transport").getBoundingClientRect();
-	return r.height > 0 && r.top >= 0 && r.bottom <= time.top + 1 && r.right <= innerWidth;
+	const part = document.querySelector("%s"), r = part.getBoundingClientRect();
+	return r.height > 0 && r.top >= 0 && r.right <= innerWidth
+		&& part.contains(document.elementFromPoint(r.x + r.width / 2, r.bottom - 1));
 })()`
 
 // TestAPhoneTellsScenarios holds that one goes on in a scenario without scrolling, in the language
@@ -23,13 +23,13 @@ func TestAPhoneTellsScenarios(t *testing.T) {
 	b.is("and while it plays", fmt.Sprintf(inSight, "course-card .next"))
 	b.is("nothing reaches out of the page", `document.documentElement.scrollWidth === innerWidth`)
 	b.shot("phone-scenario")
-	open := `document.querySelector("page-header").hasAttribute("data-open")`
+	open := `document.querySelector("cluster-menu .drop-down").checkVisibility()`
 	b.click("page-header .more")
 	b.is("the menu is open", open)
 	b.strike("Escape")
 	b.is("Escape closes it", "!"+open)
 	b.click("page-header .more")
-	b.fingerOn("course-card .caption")
+	b.fingerOn("page-header [data-part=explore]")
 	b.is("so does a touch beside it", "!"+open)
 	b.size(844, 390, 1)
 	b.is("held sideways time is at hand", `(() => {
@@ -41,23 +41,19 @@ func TestAPhoneTellsScenarios(t *testing.T) {
 	b.quiet()
 }
 
-// TestALongReasonCanBeRead opens the whole of a long explanation on small screens.
+// TestALongReasonCanBeRead checks that a long explanation scrolls, or on a phone is shown whole.
 func TestALongReasonCanBeRead(t *testing.T) {
 	a := served(t)
 	b := visit(t, a, "?scenario=joint&at=180000")
 	b.size(1024, 768, 1)
 	b.is("the lesson is open", `!!document.querySelector("course-card:not([hidden])")`)
 	b.click("course-card .close") // WHY is silent in a lesson
-	b.is("a reason is too long", `!document.querySelector("why-line .whole").hidden`)
-	b.click("why-line .whole")
-	b.is("all of it is there", `(p => p.scrollHeight <= p.clientHeight + 1)(
-		document.querySelector("why-line p"))`)
-	b.shot("whole-reason")
+	const reason = `(document.querySelector("why-line p"))`
+	b.is("a long reason scrolls", `(p => p.scrollHeight > p.clientHeight
+		&& getComputedStyle(p).overflowY === "auto")`+reason)
 	b.size(360, 780, 1)
-	b.is("on a phone as well, with nothing over it", `(([p, a, whole]) => a.bottom <= p.top + 1
-		&& whole.top >= p.bottom - 25 && document.querySelector("why-line").scrollHeight
-			<= document.querySelector("why-line").clientHeight + 1)(["p", "a", ".whole"].map(part =>
-		document.querySelector("why-line " + part).getBoundingClientRect()))`)
+	b.is("on a phone all of it is there, with nothing over it", `(p => p.scrollHeight <= p.clientHeight + 1
+		&& p.getBoundingClientRect().bottom <= p.nextElementSibling.getBoundingClientRect().top)`+reason)
 	b.shot("whole-reason-360")
 	b.quiet()
 }

@@ -6,43 +6,25 @@ import (
 	"testing"
 )
 
-// TestLogsLeaveRoomForEvents holds that both are in sight, however many nodes there are.
-func TestLogsLeaveRoomForEvents(t *testing.T) {
-	a := served(t)
-	for _, nodes := range []int{15, 25} {
-		b := visit(t, a, fmt.Sprintf("?nodes=%d&seed=3", nodes))
-		b.elected()
-		b.act(`{type: "hold"}`)
-		for _, size := range [][2]int{{1280, 720}, {1440, 900}} {
-			b.size(size[0], size[1], 1)
-			b.eventually(fmt.Sprintf("%d logs and their events have room in %v", nodes, size),
-				func() bool { return b.roomy() })
-			b.shot(fmt.Sprintf("crowd-%d-%d", nodes, size[0]))
-		}
-		b.is(fmt.Sprintf("the leader's log is in view among %d", nodes), `(() => {
-			const rows = document.querySelector("log-panel .rows").getBoundingClientRect();
-			const row = document.querySelector("log-panel .row[data-leader]").getBoundingClientRect();
-			return row.top >= rows.top - 1 && row.bottom <= rows.bottom + 1;
-		})()`)
-		b.quiet()
-		b.close()
-	}
-}
-
-// roomy reports whether the logs scroll within their panel, and the events have room below them.
-func (b *browser) roomy() bool {
-	return eval[bool](b, `(() => {
-		const side = document.querySelector("#side").getBoundingClientRect();
-		const logs = document.querySelector("log-panel").getBoundingClientRect();
-		const events = document.querySelector("event-list").getBoundingClientRect();
-		const rows = document.querySelector("log-panel .rows");
-		return logs.bottom < events.top && events.bottom <= side.bottom + 1 && events.height > 120 &&
-			rows.scrollHeight > rows.clientHeight + 20 && rows.clientHeight > 100;
+// TestManyLogsScrollWithinTheirTab also checks that the leader's log stays in view.
+func TestManyLogsScrollWithinTheirTab(t *testing.T) {
+	b := visit(t, served(t), "?nodes=25&seed=3")
+	b.elected()
+	b.act(`{type: "hold"}`)
+	b.click("tab-set [data-name=Logs]")
+	b.size(1280, 720, 1)
+	b.is("the rows scroll", `(rows => rows.scrollHeight > rows.clientHeight + 20 && rows.clientHeight > 100
+		&& rows.getBoundingClientRect().bottom <= innerHeight)(document.querySelector("log-panel .rows"))`)
+	b.is("the leader's log is in view", `(() => {
+		const rows = document.querySelector("log-panel .rows").getBoundingClientRect();
+		const row = document.querySelector("log-panel .row[data-leader]").getBoundingClientRect();
+		return row.top >= rows.top - 1 && row.bottom <= rows.bottom + 1;
 	})()`)
+	b.quiet()
 }
 
 // TestNarrowPagesDoNotOverlap holds that what stands beside one another in the header, among the
-// first steps and in the transport does not overlap, nor reach out of the page.
+// actions and in the transport does not overlap, nor reach out of the page.
 func TestNarrowPagesDoNotOverlap(t *testing.T) {
 	a := served(t)
 	b := visit(t, a, "?nodes=5&seed=7")
@@ -64,25 +46,25 @@ func TestNarrowPagesDoNotOverlap(t *testing.T) {
 	eval[any](b, `document.querySelector("quick-toast").say("A message that stays.", 1e9)`)
 	for _, size := range [][2]int{{844, 390}, {360, 740}, {1240, 625}, {1366, 625}} {
 		b.size(size[0], size[1], 1)
-		b.waitFor(fmt.Sprintf("in %v the header and the first steps can be pressed", size),
+		b.waitFor(fmt.Sprintf("in %v the header and the actions can be pressed", size),
 			`innerWidth === %d && %s.length === 0 && %s`, size[0], overlaps, uncovered)
 	}
 
 	b.size(360, 740, 1)
 	b.pick("scenario", "tour:leader-killed") // a lesson with questions has a taller card
 	b.is("the stage and the lesson fill a phone", `(([stage, card]) => card.height > 0 &&
-		stage.height > 380 && stage.top >= 48 && card.bottom <= innerHeight)(["#stage", "course-card"]
+		stage.height >= innerHeight / 2 && stage.top >= 40 && card.bottom <= innerHeight)(["#stage", "course-card"]
 		.map(part => document.querySelector(part).getBoundingClientRect()))`)
 	eval[any](b, `import("./panels/progress.js").then(m => m.complete("election"))`)
 	b.strike("b") // the menu is drawn again
-	b.is("the menu starts with the course and ticks a finished lesson", `(options =>
-		options[0].value === "course" && options.filter(o => o.text.startsWith("✓")).map(o => o.value)
+	b.is("the menu ticks a finished lesson", `(options =>
+		options.filter(o => o.text.startsWith("✓")).map(o => o.value)
 			.join() === "tour:election")([...document.querySelector("[name=scenario]").options])`)
 }
 
-// uncovered is a script: whether the buttons of the header and the first steps are on the screen, with
+// uncovered is a script: whether the buttons of the header and the actions are on the screen, with
 // nothing over them, and the toast leaves the header free.
-const uncovered = `[...document.querySelectorAll("page-header button, first-steps [data-step]")]
+const uncovered = `[...document.querySelectorAll("page-header button, action-bar [data-step]")]
 	.filter(e => e.checkVisibility({ visibilityProperty: true })).every(e => {
 		const r = e.getBoundingClientRect();
 		return e.contains(document.elementFromPoint(r.x + r.width / 2, r.bottom - 3));
@@ -90,8 +72,8 @@ const uncovered = `[...document.querySelectorAll("page-header button, first-step
 
 const overlaps = `(() => {
 	const bad = [];
-	for (const parts of ["page-header :is(.brand, .segments, .setup > *, .language, .end > *)", "first-steps button",
-		"transport-bar button, transport-bar select, transport-bar input, transport-bar output"]) {
+	for (const parts of ["page-header :is(.brand, nav a, .language, button)", "action-bar button",
+		"#transport :is(button, .track)"]) {
 		const seen = [...document.querySelectorAll(parts)].filter(e => e.checkVisibility())
 			.map(e => [e.className + " " + e.textContent.trim().slice(0, 12), e.getBoundingClientRect()])
 			.filter(([, r]) => r.width > 2);

@@ -92,6 +92,7 @@ func sameTerm(s state) bool {
 func writeEverywhere(b *browser) {
 	b.t.Helper()
 	before := b.state().Nodes[0].CommitIndex
+	b.click("tab-set [data-name=Logs]")
 	// Other clients write too, so the entry soon scrolls out of the log panel.
 	eval[any](b, `(panel => new MutationObserver(() => {
 		window.valueShown ||= panel.textContent.includes("q = 5");

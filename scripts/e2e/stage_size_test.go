@@ -10,7 +10,7 @@ import (
 // another element overlaps.
 const covered = `(() => {
 	const nodes = [...document.querySelectorAll("node-layer button")];
-	const over = ["course-card", ".stage-foot > *", "tool-rail button", "page-header", "#transport"]
+	const over = ["course-card", "action-bar", "alert-banner", "page-header", "#transport"]
 		.flatMap(s => [...document.querySelectorAll(s)]).filter(e => e.checkVisibility());
 	return nodes.flatMap(node => {
 		const r = node.getBoundingClientRect();

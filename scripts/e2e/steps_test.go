@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// TestTheFirstSteps takes what a first visitor is offered, and hears it told as a screen reader does.
-func TestTheFirstSteps(t *testing.T) {
+// TestTheActionBar presses Explore's buttons, and checks what a screen reader is told.
+func TestTheActionBar(t *testing.T) {
 	a := served(t)
 	b := visit(t, a, "?nodes=5&seed=5")
 	b.elected()
@@ -16,7 +16,7 @@ func TestTheFirstSteps(t *testing.T) {
 		.includes("S%d leads")`, leader))
 	press := func(step string) {
 		t.Helper()
-		eval[any](b, `document.querySelector("first-steps [data-step=%s]").click()`, step)
+		eval[any](b, `document.querySelector("action-bar [data-step=%s]").click()`, step)
 	}
 	press("kill")
 	b.until("another leads", func(s state) bool {
@@ -27,11 +27,11 @@ func TestTheFirstSteps(t *testing.T) {
 		.includes("S`+fmt.Sprint(leader)+` leads")`)
 	b.is("the panels show who leads", `document.querySelector("node-layer").textContent
 		.includes("leader")`) // a busy page draws them later
-	b.is("the server can be restarted", fmt.Sprintf(`document.querySelector("first-steps [data-step=kill]")
+	b.is("the server can be restarted", fmt.Sprintf(`document.querySelector("action-bar [data-step=kill]")
 		.textContent === "Restart S%d"`, leader))
 	press("cut")
 	b.until("the network is cut", func(s state) bool { return cuts(s) > 0 })
-	b.is("it can be healed", `document.querySelector("first-steps [data-step=cut]")
+	b.is("it can be healed", `document.querySelector("action-bar [data-step=cut]")
 		.textContent === "Heal the network"`)
 	press("cut")
 	b.until("it is whole again", func(s state) bool { return cuts(s) == 0 })
@@ -40,19 +40,19 @@ func TestTheFirstSteps(t *testing.T) {
 	b.quiet()
 }
 
-// TestChipsHideTheirClass holds that what is not shown on the stage is not listed either.
-func TestChipsHideTheirClass(t *testing.T) {
+// TestFiltersHideTheirClass holds that what is not shown on the stage is not listed either.
+func TestFiltersHideTheirClass(t *testing.T) {
 	a := served(t)
 	b := visit(t, a, "?nodes=3&seed=5")
 	b.elected()
 	b.act(`{type: "hold"}`)
 	const votes = `document.querySelector("event-list").textContent.includes("votes for")`
 	b.is("votes are listed", votes)
-	const chip = `document.querySelector("class-chips [data-name=vote]")`
-	eval[any](b, chip+`.click()`)
+	const filter = `document.querySelector("more-menu .show-vote")`
+	b.choose("more-menu .show-vote")
 	b.is("they no longer are", "!"+votes)
-	b.is("the chip says so", chip+`.getAttribute("aria-pressed") === "false"`)
-	eval[any](b, chip+`.click()`)
+	b.is("the filter says so", filter+`.getAttribute("aria-pressed") === "false"`)
+	b.choose("more-menu .show-vote")
 	b.is("they are again", votes)
 	b.quiet()
 }
@@ -72,6 +72,7 @@ func TestWhatIsClickedSaysWhy(t *testing.T) {
 		t.Helper()
 		b.is(what, fmt.Sprintf(`document.querySelector("why-line").textContent.includes(%q)`, text))
 	}
+	b.click("tab-set [data-name=Logs]")
 	b.click("log-panel .row[data-leader] .cell[data-i='2']")
 	says("an entry says how it came to be safe", "commits entry 2")
 	b.is("and what that follows from", `document.querySelectorAll("why-line .before button").length > 0`)

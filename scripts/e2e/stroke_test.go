@@ -67,11 +67,12 @@ func TestByTouchAlone(t *testing.T) {
 	b.until("S2 is down", func(s state) bool { return !s.Nodes[1].Alive })
 	const lefts = `[...document.querySelectorAll("node-layer button")]
 		.map(e => e.getBoundingClientRect().x)`
-	b.fingerOn(`tool-rail .layout`)
+	b.fingerOn(`action-bar .layout`)
 	b.is("the servers move from rows to a ring", `(x => x[2] + 40 < x[0])(`+lefts+`)`)
-	b.fingerOn(`tool-rail .layout`)
+	b.fingerOn(`action-bar .layout`)
 	b.is("they are in rows again", `new Set(`+lefts+`).size === 1`)
-	b.fingerOn(`tool-rail [data-tool=cut]`)
+	b.fingerOn(`action-bar .faults`)
+	b.fingerOn(`action-bar .cut`)
 	_, y3, _ := b.place(3)
 	gap := (y + y3) / 2
 	b.finger(x+50, gap, x+100, gap, x+150, gap)

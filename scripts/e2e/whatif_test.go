@@ -12,11 +12,11 @@ func TestWhatIfIsACopyThatSurvivesAReload(t *testing.T) {
 	b.act(`{type: "hold"}`) // a real election must not change the moment that is copied
 	live := b.until("playback is paused", func(s state) bool { return !s.Live })
 	b.is("What if? is offered", `!document.querySelector(".what-if").hidden`)
-	b.click(".what-if")
+	b.choose(".what-if")
 	b.until("a simulation runs", func(s state) bool { return s.Source == "simulation" })
 	const says = `/real cluster is untouched.*new election/s.test(
 		document.querySelector("copy-note:not([hidden])")?.textContent)
-		&& document.querySelector("page-header .copy").checkVisibility()`
+		&& document.querySelector("copy-note")?.checkVisibility()`
 	b.is("the page says that it is a copy", says)
 	b.standAt(2_000_000)
 	s := b.state()

@@ -12,8 +12,7 @@ func TestThePageAnswersWhy(t *testing.T) {
 	a := served(t)
 	b := visit(t, a, "?nodes=5&seed=7&clients=0")
 	leader, _ := b.elected().leader()
-	b.is("who is new may ask what a term is, and nothing else is asked", `[...document
-		.querySelectorAll("why-line .asks button:not([hidden])")].map(b => b.value).join() === "words"`)
+	b.is("no particular question is offered", `document.querySelector("why-line .ask").value === ""`)
 
 	// The leader is left with one other, and a client writes there.
 	b.act(`{type: "hold"}`)
@@ -23,7 +22,7 @@ func TestThePageAnswersWhy(t *testing.T) {
 	b.act(fmt.Sprintf(`{type: "propose", node: %d, key: "x", value: "9"}`, leader))
 	b.act(fmt.Sprintf(`{type: "seek", time: %d}`, b.state().Time+60_000))
 	b.is("it is asked why the write is not committed",
-		`!document.querySelector("why-line button[value=commit]").hidden`)
+		`document.querySelector("why-line .ask").innerText === "Why not committed?"`)
 	b.click("why-line button[value=commit]")
 	b.is("the card says why", `/^x = 9 is not committed.*3 of 5 must save it\.\s+§5.3/s.test(
 		document.querySelector("why-card .answer")?.textContent)`)
@@ -46,11 +45,7 @@ func TestThePageRunsUntil(t *testing.T) {
 	leader, term := b.elected().leader()
 	b.act(`{type: "hold"}`) // else the next one may lead before it is looked for
 	b.act(fmt.Sprintf(`{type: "kill", node: %d}`, leader))
-	eval[any](b, `(() => {
-		const list = document.querySelector("transport-bar .by");
-		list.value = "leader";
-		list.dispatchEvent(new Event("change", { bubbles: true }));
-	})()`)
+	b.choose("transport-bar .until-leader")
 	next, _ := b.until("another leads", func(s state) bool {
 		id, now := s.leader()
 		return id != 0 && now > term
@@ -72,7 +67,7 @@ func TestThePageRunsUntil(t *testing.T) {
 	b.is("one goes back along the causes", `/^S\d (votes for|would vote)/.test(
 		document.querySelector("why-line p").textContent)`)
 	b.is("a step is still an event",
-		`document.querySelector("transport-bar .by").value === "event"`)
+		`document.querySelector("transport-bar .by-event").ariaPressed === "true"`)
 
 	if why := b.ask(`{type: "runUntil", what: "commit", value: 1}`); why != "nothing would change" {
 		t.Errorf("until an entry is committed that is: %q", why)

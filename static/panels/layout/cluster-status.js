@@ -58,7 +58,6 @@ class ClusterStatus extends Panel {
 		setAttr(this.find("button"), "data-down", unknown ? trouble : !writes && started);
 		setAttr(this.find("button"), "data-new", unknown ? !trouble : !writes && !started);
 		const sign = this.find(".available");
-		sign.classList.toggle("unseen", writes && !unknown);
 		setAttr(sign, "title", !writes && !unknown && "Why are writes failing?");
 		setText(sign, unknown ? (trouble ? "no leader" : "not visible")
 			: writes ? "✓ available" : started ? outage(page.down(view)) : "no leader yet");

@@ -304,7 +304,7 @@ function paint(cell, entry, index, letters) {
 	setAttr(cell, "data-unsaved", (entry.s & SAVED) === 0);
 	setAttr(cell, "data-noop", (entry.s & NOOP) !== 0);
 	setAttr(cell, "data-text", entry.w || null);
-	setText(cell, cellText(entry, letters));
+	setText(cell, entry.s & NOOP ? "" : cellText(entry, letters));
 }
 
 define("log-panel", LogPanel);

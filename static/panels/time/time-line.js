@@ -7,6 +7,8 @@ import { raf } from "../../stage/frames.js";
 import { fit, palette } from "./lane-pen.js";
 import { paint, scaleOf } from "./time-line-pen.js";
 
+const REDRAW_MILLIS = 200; // the minimum time between two drawings during playback
+
 class TimeLine extends Panel {
 	#view = null;
 	#steps = []; // of the scenario
@@ -15,6 +17,7 @@ class TimeLine extends Panel {
 	#asked = null;    // the next seek, sent once a frame
 	#resume = false;
 	#open = false;
+	#drawnAt = 0;
 	#size = { width: 0, height: 0 }; // cached, because measuring would force a layout in every frame
 
 	build() {
@@ -44,7 +47,12 @@ class TimeLine extends Panel {
 		setAttr(track, "aria-valuetext", time(view.time.at) + (view.time.live ? ", now" : ""));
 	}
 
-	settle() { this.#draw(); }
+	// Without a GPU, each repaint here enlarges the area that the browser composites with the stage.
+	settle() {
+		if (this.#view.time.playing && performance.now() < this.#drawnAt + REDRAW_MILLIS) return;
+		this.#drawnAt = performance.now();
+		this.#draw();
+	}
 
 	#draw() {
 		const { width: w, height: h } = this.#size;

@@ -1,0 +1,79 @@
+package e2e
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/chromedp/chromedp"
+)
+
+// choose opens the menu that contains an item, and clicks the item once it is visible.
+func (b *browser) choose(item string) {
+	b.t.Helper()
+	b.waitFor(item+" is offered in its menu", `(item => {
+		const menu = item?.closest(".drop-down"), opener = menu?.previousElementSibling;
+		if (!opener?.checkVisibility()) return false;
+		if (!menu.checkVisibility()) opener.click();
+		return item.checkVisibility() && (item.click(), true);
+	})(document.querySelector(%q))`, item)
+}
+
+// exploreControls is a script that returns the labels of Explore's controls. The servers on the
+// stage are not counted, and the event list counts once, as it does for the Tab key.
+const exploreControls = `[...document.querySelectorAll("a[href], button, input, select, [role=slider]")]
+	.filter(e => e.checkVisibility({ visibilityProperty: true })
+		&& !e.matches(".skip, node-layer *, event-list li + li *"))
+	.map(e => e.matches("transport-bar [data-act], .track") ? "playback" : e.innerText.trim())`
+
+// frameEdges is a script that returns the positions that all parts of the page share.
+const frameEdges = `(() => {
+	const box = selector => document.querySelector(selector).getBoundingClientRect();
+	const { x, y, width, height } = box("#stage");
+	return JSON.stringify([box("page-header"), box("[data-part=museum]"), box("page-header .language"),
+		x, y, width, innerWidth < innerHeight && height]);
+})()`
+
+func TestExploreKeepsTheFrameAndHasFewControls(t *testing.T) {
+	a := served(t)
+	b := visit(t, a, "?course")
+	frames := map[[2]int]string{}
+	atEachSize := func(part string, check func(size [2]int)) {
+		for _, size := range [][2]int{{360, 740}, {844, 390}, {1366, 625}} {
+			b.size(size[0], size[1], 1)
+			b.waitFor("the window has its size", `innerWidth === %d`, size[0])
+			got := eval[string](b, frameEdges)
+			if want, ok := frames[size]; ok && got != want {
+				t.Errorf("%v: the frame of %s is\n%s, want\n%s", size, part, got, want)
+			}
+			frames[size] = got
+			check(size)
+		}
+	}
+	load := func(query string) {
+		b.run(chromedp.Navigate(a.url + query))
+		b.waitFor("the page is shown", `"ready" in document.documentElement.dataset`)
+	}
+	atEachSize("the course", func([2]int) {})
+	load("/?welcome")
+	b.elected()
+	b.act(`{type: "hold"}`)
+	atEachSize("the first screen", func([2]int) {})
+	b.click("[data-part=explore]")
+	b.is("Explore lists events", `!!document.querySelector("event-list li")?.checkVisibility()`)
+	atEachSize("Explore", func(size [2]int) {
+		labels := eval[[]string](b, exploreControls)
+		if len(labels) > 30 || slices.Contains(labels, "") {
+			t.Errorf("%v: got %d controls, want at most 30, all labelled: %q", size, len(labels), labels)
+		}
+		b.is(fmt.Sprint("the stage has half of ", size), `(stage => 2 * stage.clientWidth
+			* stage.clientHeight >= document.body.clientWidth * innerHeight)(document.querySelector("#stage"))`)
+	})
+
+	b.click("tab-set [data-name=Logs]")
+	b.click("time-line button")
+	load("/?explore")
+	b.is("the next visit has the same tab and timeline", `["log-panel .row", "time-line[data-open]"]
+		.every(selector => document.querySelector(selector)?.checkVisibility())`)
+	b.quiet()
+}
