@@ -73,6 +73,8 @@ func TestThePastGoesOnDifferently(t *testing.T) {
 	b.shot("branch")
 	link := eval[string](b, `raftarium.do({type: "share"}).then(a => a.link ?? a.why)`)
 
+	b.click("time-line button")
+	b.is("the open timeline lists them", `document.querySelector("branch-list").checkVisibility()`)
 	b.click("branch-list [data-index]")
 	b.standAt(2_000_000)
 	if s := b.state(); hashOf(s) != hashOf(edge) {

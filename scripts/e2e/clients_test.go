@@ -83,7 +83,7 @@ func TestALieToAClientIsShown(t *testing.T) {
 		t.Errorf("the page says %q", said)
 	}
 	b.shot("clients-lie")
-	b.choose("tab-set .diagram")
+	b.chooseInMenu("tab-set .diagram")
 	b.eventually("the lane of the clients says so", func() bool {
 		return eval[bool](b, `document.querySelector("space-time .names [data-status=broken]")
 			?.textContent.includes("broken") ?? false`)

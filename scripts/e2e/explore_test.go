@@ -8,8 +8,8 @@ import (
 	"github.com/chromedp/chromedp"
 )
 
-// choose opens the menu that contains an item, and clicks the item once it is visible.
-func (b *browser) choose(item string) {
+// chooseInMenu opens the menu that contains an item, and clicks the item once it is visible.
+func (b *browser) chooseInMenu(item string) {
 	b.t.Helper()
 	b.waitFor(item+" is offered in its menu", `(item => {
 		const menu = item?.closest(".drop-down"), opener = menu?.previousElementSibling;

@@ -101,10 +101,10 @@ func TestAReloadIsAPowerCut(t *testing.T) {
 // wipe empties all disks that the browser keeps: at the first press the page only says so.
 func (b *browser) wipe() {
 	b.t.Helper()
-	b.choose("page-header .wipe")
+	b.chooseInMenu("page-header .wipe")
 	b.is("it asks first", `document.querySelector("page-header .wipe").textContent === "Wipe all?" &&
 		document.querySelector("quick-toast").textContent.includes("all clusters")`)
-	b.choose("page-header .wipe")
+	b.chooseInMenu("page-header .wipe")
 }
 
 // TestTheLastPageHasTheDisks opens the same cluster in another page: that goes on with it, and the first

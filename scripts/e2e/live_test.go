@@ -55,7 +55,7 @@ func (b *browser) goesOnInASimulation(down int) {
 	b.t.Helper()
 	live := b.until("the last write is committed", committed)
 	b.is("the panels show it", `!document.querySelector(".what-if").hidden`)
-	b.choose(".what-if")
+	b.chooseInMenu(".what-if")
 	b.until("a simulation has a leader and goes on", func(s state) bool {
 		id, term := s.leader()
 		if s.Source != "simulation" || id == 0 {

@@ -26,7 +26,7 @@ const keepFiles = `(() => {
 // choose opens the menu and takes an item of it.
 func (b *browser) choose(item string) {
 	b.t.Helper()
-	b.choose("page-header .files")
+	b.chooseInMenu("page-header .files")
 	b.eventually("the menu is open", func() bool {
 		return eval[bool](b, `document.querySelector("file-menu")?.checkVisibility() ?? false`)
 	})
@@ -101,7 +101,7 @@ func TestARunIsSavedAndOpened(t *testing.T) {
 	}
 	b.shot("recording")
 	b.exports()
-	b.choose("page-header .again")
+	b.chooseInMenu("page-header .again")
 	b.until("it runs again", func(s state) bool { return s.Source == "simulation" })
 	if !strings.Contains(eval[string](b, `location.search`), "run=") {
 		t.Error("the address does not say what was done")

@@ -49,10 +49,10 @@ func TestFiltersHideTheirClass(t *testing.T) {
 	const votes = `document.querySelector("event-list").textContent.includes("votes for")`
 	b.is("votes are listed", votes)
 	const filter = `document.querySelector("more-menu .show-vote")`
-	b.choose("more-menu .show-vote")
+	b.chooseInMenu("more-menu .show-vote")
 	b.is("they no longer are", "!"+votes)
 	b.is("the filter says so", filter+`.getAttribute("aria-pressed") === "false"`)
-	b.choose("more-menu .show-vote")
+	b.chooseInMenu("more-menu .show-vote")
 	b.is("they are again", votes)
 	b.quiet()
 }

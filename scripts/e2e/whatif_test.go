@@ -12,7 +12,7 @@ func TestWhatIfIsACopyThatSurvivesAReload(t *testing.T) {
 	b.act(`{type: "hold"}`) // a real election must not change the moment that is copied
 	live := b.until("playback is paused", func(s state) bool { return !s.Live })
 	b.is("What if? is offered", `!document.querySelector(".what-if").hidden`)
-	b.choose(".what-if")
+	b.chooseInMenu(".what-if")
 	b.until("a simulation runs", func(s state) bool { return s.Source == "simulation" })
 	const says = `/real cluster is untouched.*new election/s.test(
 		document.querySelector("copy-note:not([hidden])")?.textContent)

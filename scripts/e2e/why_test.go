@@ -45,7 +45,7 @@ func TestThePageRunsUntil(t *testing.T) {
 	leader, term := b.elected().leader()
 	b.act(`{type: "hold"}`) // else the next one may lead before it is looked for
 	b.act(fmt.Sprintf(`{type: "kill", node: %d}`, leader))
-	b.choose("transport-bar .until-leader")
+	b.chooseInMenu("transport-bar .until-leader")
 	next, _ := b.until("another leads", func(s state) bool {
 		id, now := s.leader()
 		return id != 0 && now > term
