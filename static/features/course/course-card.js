@@ -34,6 +34,7 @@ import { element, fill, html, icon, pool, setAttr, setText, spoken } from "../..
 class CourseCard extends Panel {
 	#shown = ""; // key of the current text, so that screen readers announce it only once
 	#notes = "";
+	#entered = false; // whether the first step has loaded
 	#changedAt = 0; // when the card last changed to another step, as an event's timeStamp
 	/** @type {() => Content | null | undefined} */ #content = () => null;
 
@@ -71,7 +72,7 @@ class CourseCard extends Panel {
 	/** @param {any} _ @param {any} page */
 	render(_, page) {
 		this.#content = () => page.calm?.content ?? page.lesson?.content;
-		const content = this.#content(), entering = page.calm && !this.#shown;
+		const content = this.#content();
 		const focused = this.contains(document.activeElement) || this.hidden && (page.calm?.content || focusIsLost());
 		this.hidden = !content;
 		if (!content) return;
@@ -87,7 +88,8 @@ class CourseCard extends Panel {
 		this.#showAnswers(content);
 		this.#showButtons(content);
 		const main = this.find("[data-task]") ?? this.find(content.next ? ".next" : ".answers button");
-		if (entering) focusOnEntry(main);
+		if (page.calm && !this.#entered) focusOnEntry(main);
+		this.#entered ||= content.phase !== "loading";
 		// If the focused button has disappeared, move the focus to another button in the card.
 		const focus = document.activeElement;
 		if (focused && !this.hidden && !(this.contains(focus) && focus?.checkVisibility({ visibilityProperty: true }))) {
