@@ -89,7 +89,8 @@ func (g *Game) fill(in *panel.Input) {
 		Hidden: uint32(g.view.Hidden &^ scene.HideParts), Scale: g.view.Scale}
 	g.board.places, g.board.sides = g.board.places[:0], g.board.sides[:0]
 	for _, p := range g.picture.Places {
-		g.board.places = append(g.board.places, panel.Place{ID: p.ID, X: p.X, Y: p.Y, R: p.R})
+		g.board.places = append(g.board.places, panel.Place{ID: p.ID, X: p.X, Y: p.Y, R: p.R,
+			Box: p.Bounds()})
 	}
 	for _, s := range g.picture.Sides {
 		g.board.sides = append(g.board.sides, panel.Side{Nodes: s.Nodes, Up: s.Up, Of: s.Of,

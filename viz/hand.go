@@ -198,11 +198,11 @@ var purposes = map[trace.Class]string{
 }
 
 // Hit tells what the picture shows at a place, in device pixels.
-func (g *Game) Hit(x, y float32, touch bool) scene.TargetKind {
+func (g *Game) Hit(x, y float32, touch bool) scene.Target {
 	if touch {
-		return scene.Touch(&g.picture, x, y).Kind
+		return scene.Touch(&g.picture, x, y)
 	}
-	return scene.Hit(&g.picture, x, y).Kind
+	return scene.Hit(&g.picture, x, y)
 }
 
 // handWords says in few words what is done to messages.

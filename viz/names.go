@@ -16,8 +16,12 @@ func (g *Game) names() naming.Names {
 	return naming.Of(&h)
 }
 
-// buildPicture is scene.Build with the server names of the current source.
+// buildPicture is scene.Build with the disabled rule and the server names of the current source.
 func (g *Game) buildPicture(p *scene.Picture, s *trace.State, v scene.View) {
+	if g.player != nil {
+		h := g.player.Header()
+		v.DisabledRule = scene.DisabledRule(&h)
+	}
 	scene.Build(p, s, v)
 	if names := g.names(); names != nil {
 		for i := range p.Shapes {

@@ -89,6 +89,7 @@ func (g *Game) compose() {
 	if v.Drag != nil && v.Tool == scene.ToolPoint {
 		v.Tool = scene.ToolKnife
 	}
+	v.Pointer = g.reader.Pointer()
 	g.approach()
 	g.buildPicture(&g.picture, g.state(), *v)
 }

@@ -104,7 +104,7 @@ func (p *previewer) draw(state *trace.State, bodies *trace.Bodies) (pic scene.Pi
 		Scale: previewScale, Theme: p.theme, Now: state.At, Speed: 1.0 / 60, Bodies: bodies,
 		Hidden: scene.HideValues})
 	pic.Shapes = slices.DeleteFunc(pic.Shapes, func(s scene.Shape) bool {
-		return s.Kind == scene.Stage || s.Kind == scene.Glow || s.Kind == scene.GlowBox
+		return s.Kind == scene.Stage
 	})
 	return pic
 }

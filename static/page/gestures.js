@@ -9,48 +9,22 @@ import { mods } from "../stage/pointer.js";
 import { actions } from "../commands/actions.js";
 import { carryOut } from "./page-intents.js";
 
-const TOUCH = 12; // CSS pixels around a node that still mean it
-const NEAR = 7;   // and beside a link
-
 /** tapped: a tap opens a node's menu, or with the write tool chooses the node that gets the value. */
 export function tapped(x, y, kind, e) {
 	const [k, touch] = [pixels.scale, e.pointerType === "touch"];
-	const over = page.tool === "point" && stage.hit(x * k, y * k, touch);
-	if (over === HIT.flight) return; // the stage opens the card of the message
-	const { nodes } = board.view;
-	const node = nodeAt(nodes, x, y);
-	if (!node) {
-		const ends = page.tool === "point" && linkAt(nodes, x, y);
-		return ends && links.show(...ends, board.view);
-	}
+	const [over, from, to] = stage.hit(x * k, y * k, touch);
+	if (page.tool === "point" && over === HIT.link) return links.show(from, to, board.view);
+	// With the pointing tool, the stage itself handles a tap on a message or a cut that covers a card.
+	const node = board.view.nodes.find(n => (over === HIT.node ? n.id === from
+		: page.tool !== "point" && contains(n, x, y)));
+	if (!node) return;
 	if (page.tool === "write" && node.alive) find("write-box").aim(node.id);
 	else if (page.tool === "write" || page.tool === "point" || kind !== "tap") { // or restart it first
 		carryOut({ type: "menu", node: node.id, keyboard: false });
 	}
 }
 
-// nodeAt is the node that is meant; undefined for none.
-function nodeAt(nodes, x, y) {
-	const apart = n => Math.hypot(n.x - x, n.y - y) - n.r;
-	return nodes.filter(n => !n.gone && apart(n) < TOUCH).sort((a, b) => apart(a) - apart(b))[0];
-}
-
-// linkAt is both ends of the link that is meant, if it is one alone; null for none.
-function linkAt(nodes, x, y) {
-	const there = nodes.filter(n => !n.gone);
-	const near = there.flatMap((a, i) => there.slice(i + 1).map(b => [away(x, y, a, b), a, b]))
-		.filter(([d]) => d < NEAR).sort(([d], [e]) => d - e);
-	if (near.length === 0 || near[1]?.[0] < near[0][0] + 2) return null;
-	return [near[0][1].id, near[0][2].id];
-}
-
-// away is how far a place is from the line between two nodes.
-function away(x, y, a, b) {
-	const [dx, dy] = [b.x - a.x, b.y - a.y];
-	const part = ((x - a.x) * dx + (y - a.y) * dy) / Math.max(1, dx * dx + dy * dy);
-	if (part < 0.1 || part > 0.9) return Infinity;
-	return Math.hypot(x - a.x - part * dx, y - a.y - part * dy);
-}
+const contains = (n, x, y) => x > n.left && x < n.left + n.width && y > n.top && y < n.top + n.height;
 
 /** putAway closes the menus that something is pressed beside. */
 export function putAway(e) {

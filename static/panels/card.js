@@ -49,18 +49,21 @@ export class Card extends Panel {
 	}
 
 	/**
-	 * stand puts the card beside one thing {x, y, r} on the stage: it covers as little as can be of that
+	 * stand puts the card beside a node or a circle {x, y, r} on the stage: it covers as little as can be of that
 	 * and of the nodes, and is as near as can be then.
 	 */
-	stand({ x, y, r }, nodes) {
+	stand(subject, nodes) {
+		const { x, y } = subject;
+		const box = "width" in subject ? subject
+			: { left: x - subject.r, top: y - subject.r, width: 2 * subject.r, height: 2 * subject.r };
 		const { offsetWidth: w, offsetHeight: h, parentElement: stage } = this;
 		const [right, low] = [stage.clientWidth - w - EDGE, stage.clientHeight - h - EDGE];
 		const within = (at, most) => Math.round(Math.max(EDGE, Math.min(at, most)));
-		const places = [x + r + GAP, x - r - GAP - w, x - w / 2, right / 2, EDGE].flatMap(left =>
-			[y - 60, y - h + 60, y + r + GAP, y - r - GAP - h, EDGE, low, low / 2].map(top =>
+		const places = [box.left + box.width + GAP, box.left - GAP - w, x - w / 2, right / 2, EDGE].flatMap(left =>
+			[y - 60, y - h + 60, box.top + box.height + GAP, box.top - GAP - h, EDGE, low, low / 2].map(top =>
 				[within(left, right), within(top, low)]));
-		const covers = (n, [left, top]) => overlap(n.x, n.r, left, w) * overlap(n.y, n.r, top, h);
-		const cost = place => 4 * covers({ x, y, r }, place)
+		const covers = (n, [left, top]) => overlap(n.left, n.width, left, w) * overlap(n.top, n.height, top, h);
+		const cost = place => 4 * covers(box, place)
 			+ nodes.reduce((sum, n) => sum + (n.gone ? 0 : covers(n, place)), 0)
 			+ Math.hypot(place[0] + w / 2 - x, place[1] + h / 2 - y);
 		const [, [left, top]] = places.map(p => [cost(p), p]).sort(([a], [b]) => a - b)[0];
@@ -84,5 +87,5 @@ export class Card extends Panel {
 }
 
 // overlap is how much of a node's extent lies within a card's.
-const overlap = (middle, r, from, size) =>
-	Math.max(0, Math.min(middle + r, from + size) - Math.max(middle - r, from));
+const overlap = (start, extent, from, size) =>
+	Math.max(0, Math.min(start + extent, from + size) - Math.max(start, from));

@@ -5,7 +5,7 @@ import { close, wake } from "./frames.js";
 const decoder = new TextDecoder();
 
 /** HIT names what hit tells. */
-export const HIT = { flight: 5 };
+export const HIT = { node: 1, link: 2, flight: 5 };
 
 /** Stage is globalThis.raftariumStage, safe to call at any time. */
 export class Stage {
@@ -33,8 +33,8 @@ export class Stage {
 	}
 
 	look(dark, reducedMotion, contrast) { this.#call("look", dark, reducedMotion, contrast); }
-	/** hit is what kind of thing the picture shows at a place, in device pixels (HIT). */
-	hit(x, y, touch) { return this.#call("hit", x, y, touch) ?? 0; }
+	/** hit returns what is at a position in device pixels: its kind (HIT), and up to two servers. */
+	hit(x, y, touch) { return this.#call("hit", x, y, touch) ?? []; }
 
 	key(code, mods, down) { this.#call("key", code, mods, down); }
 	record(address) { return this.#call("record", address) ?? "The picture is not running."; }

@@ -155,8 +155,8 @@ func (b *Batch) text(s *scene.Shape) {
 	case scene.ToRight:
 		x -= float32(e.w)
 	}
-	x, shiftX := snapText(x, false)
-	y, shiftY := snapText(s.Y+0.36*float32(s.Size)-float32(Baseline(int(s.Size))), false)
+	x, shiftX := snapText(x, s.Moving)
+	y, shiftY := snapText(s.Y+0.36*float32(s.Size)-float32(Baseline(int(s.Size))), s.Moving)
 	w, h, u, v := float32(e.w+1), float32(e.h+1), float32(e.x), float32(e.y)
 	b.square4()
 	for _, c := range [...][2]float32{{0, 0}, {w, 0}, {w, h}, {0, h}} {

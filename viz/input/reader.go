@@ -34,6 +34,7 @@ type Reader struct {
 	moved   bool
 	path    []scene.Point
 
+	at     scene.Point // see Pointer
 	hover  scene.Target
 	last   raft.Time // when the pointer last did something
 	cursor string
@@ -63,11 +64,14 @@ func (r *Reader) Give() {
 // Forget forgets what the pointer is over: the picture is another one.
 func (r *Reader) Forget() {
 	r.Give()
-	r.hover, r.on = scene.Target{}, scene.Target{}
+	r.hover, r.on, r.at = scene.Target{}, scene.Target{}, scene.Point{}
 }
 
 // Hover gives what the pointer is over.
 func (r *Reader) Hover() scene.Target { return r.hover }
+
+// Pointer returns the position of the mouse or of the last tap; the zero Point if there is none.
+func (r *Reader) Pointer() scene.Point { return r.at }
 
 // Frozen reports whether at the wall time now the playing time should stand still: the pointer is
 // over a message, has just come over a node, or a gesture is under way.
@@ -106,6 +110,11 @@ func (r *Reader) OneWay() bool { return r.mods&Shift != 0 }
 // the intents that it completes.
 func (r *Reader) Read(now raft.Time, rec Record, p *scene.Picture, dst []Intent) []Intent {
 	r.last = now
+	if r.moved || rec.Kind == Cancel && !rec.Touch {
+		r.at = scene.Point{}
+	} else if rec.Kind != Cancel { // a finger leaves the stage after every tap
+		r.at = scene.Point{X: rec.X, Y: rec.Y}
+	}
 	switch rec.Kind {
 	case Down:
 		r.down(now, rec, p)

@@ -247,6 +247,9 @@ func (n *Node) write(w *writer) {
 	w.floatAt("x", float64(n.X))
 	w.floatAt("y", float64(n.Y))
 	w.floatAt("r", float64(n.R))
+	for i, name := range [...]string{"left", "top", "width", "height"} {
+		w.floatAt(name, float64(n.Box[i]))
+	}
 	w.close('}')
 }
 

@@ -52,6 +52,7 @@ type Input struct {
 type Place struct {
 	ID      raft.NodeID
 	X, Y, R float32
+	Box     [4]float32 // left, top, width and height of its card, lane or circle
 }
 
 // Build makes the view of in, using the memory of v.

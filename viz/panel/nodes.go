@@ -39,6 +39,9 @@ func node(in *Input, s *trace.State, n *trace.NodeState) Node {
 	for i := range in.Places {
 		if p := &in.Places[i]; p.ID == n.ID && in.Scale > 0 {
 			v.X, v.Y, v.R = round(p.X/in.Scale), round(p.Y/in.Scale), round(p.R/in.Scale)
+			for j, length := range p.Box {
+				v.Box[j] = round(length / in.Scale)
+			}
 		}
 	}
 	return v

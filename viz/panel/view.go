@@ -167,6 +167,7 @@ type Node struct {
 	Facts      []trace.Fact // what it says of itself beside Raft
 	Selected   bool
 	X, Y, R    float32
+	Box        [4]float32 // see Place
 }
 
 // Violation is a property that was broken.

@@ -15,7 +15,7 @@ const pull = 0.8
 // bend lets a way between two places of a large ring leave and reach them on the side of the
 // ring's middle.
 func (p *Picture) bend(c *course, from, to *Place, gap float32) {
-	if len(p.Places) <= linksMost || p.lay.grid {
+	if len(p.Places) <= maxDetailed || p.lay.style != circles {
 		return
 	}
 	mid := Point{(from.X + to.X) / 2, (from.Y + to.Y) / 2}
@@ -37,7 +37,7 @@ func (q Point) from(pl *Place, gap float32) Point {
 // drawBundles draws the links of those who have something to say to all.
 func (b *pen) drawBundles() {
 	p := b.p
-	if p.lay.grid {
+	if p.lay.style == grid {
 		if p.lay.hub >= 0 {
 			b.drawStreets(p.lay.hub)
 		}
@@ -60,12 +60,12 @@ func (b *pen) drawBundles() {
 // something.
 func (b *pen) drawLone() {
 	w := &b.p.net
-	if w.lone > loneMost {
+	if w.lone > maxSingleCuts {
 		return
 	}
 	for i := range b.p.Places {
 		for j := range i {
-			if (w.cut[i*w.n+j] || w.cut[j*w.n+i]) && !w.apart(i, j) &&
+			if w.singleCut(i, j) &&
 				!speaks(b.p.node(b.s, i)) && !speaks(b.p.node(b.s, j)) {
 				b.drawBowed(i, j)
 			}
@@ -78,29 +78,18 @@ func speaks(n *trace.NodeState) bool {
 	return n.Known && n.Alive && !n.Paused && (n.Role == raft.Leader || n.Role == raft.Candidate)
 }
 
-// drawBowed draws the bent link of two places on a ring; where nothing passes it is dotted.
+// drawBowed draws the bent link of two places on a ring, unless a partition severs it.
 func (b *pen) drawBowed(i, j int) {
 	const steps = 12
-	from, to := &b.p.Places[i], &b.p.Places[j]
-	c, ok := b.course(from, to)
-	if !ok {
+	if b.p.net.severed(i, j) {
 		return
 	}
+	c := b.course(i, j)
 	f := b.begin()
 	for k := range steps + 1 {
 		b.at(c.at(c.length * float32(k) / steps))
 	}
-	b.end(f, b.hairline(i, j))
-}
-
-// hairline is how a link among many looks.
-func (b *pen) hairline(i, j int) Shape {
-	s := Shape{Kind: Path, W: max(1.2*b.k, 1), Color: b.t.Link}
-	if w := &b.p.net; w.cut[i*w.n+j] && w.cut[j*w.n+i] {
-		s.W, s.Dash, s.Gap, s.Round = 1.7*b.k, 0.1*b.k, 8*b.k, true
-		s.Color = b.t.Fault.Alpha(0.32)
-	}
-	return s
+	b.end(f, Shape{Kind: Path, W: max(b.k, 1), Color: b.t.Link})
 }
 
 // street gives the corners of the way from a hub to another node in rows: to the street beside its
@@ -142,9 +131,9 @@ func (b *pen) drawStreets(hub int) {
 		}
 		last = way
 		top, bottom = min(top, way[2].Y), max(bottom, way[2].Y)
-		s := b.hairline(hub, i)
-		s.Kind, s.X, s.Y, s.X2, s.Y2 = Line, way[3].X, way[3].Y, way[4].X, way[4].Y
-		b.put(s)
+		if !p.net.severed(hub, i) {
+			b.line(way[3].X, way[3].Y, way[4].X, way[4].Y, max(1.2*b.k, 1), b.t.Link)
+		}
 		if (i+1)%p.lay.cols == 0 || i+1 == len(p.Places) {
 			x, y := way[2].X, way[2].Y
 			b.line(min(first[3].X, x), y, max(last[3].X, x), y, max(1.2*b.k, 1), b.t.Link)

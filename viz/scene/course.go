@@ -1,39 +1,48 @@
 package scene
 
-import "math"
-
 // course is the way of a message from the edge of one node to that of another, a little to the
 // right of the link, so that there and back are told apart. It is straight, or bends by bow at its
 // middle, or has corners.
 type course struct {
-	x, y    float32 // where it begins
-	dx, dy  float32 // unit vector
-	length  float32
-	bow     Point
-	round   bool     // the bend is half an ellipse, not a parabola
+	x, y   float32 // where it begins
+	dx, dy float32 // unit vector
+	length float32
+	bow    Point
+
 	corners [5]Point // in the order of going; none while the first two are one
 }
 
-func (b *pen) course(from, to *Place) (c course, ok bool) {
-	c.dx, c.dy = to.X-from.X, to.Y-from.Y
-	d := hypot(c.dx, c.dy)
-	if d < 1 {
-		return c, false
+// course returns the path of a message between two places.
+func (b *pen) course(i, j int) (c course) {
+	from, to := &b.p.Places[i], &b.p.Places[j]
+	if b.p.lay.style == grid {
+		return b.p.alongStreets(from, to, 2*b.k)
 	}
-	if b.p.lay.rows {
-		return b.p.arcBetween(from, to), true
+	start, end := b.p.linkEnds(i, j)
+	c.dx, c.dy, c.length = direction(start.X, start.Y, end.X, end.Y)
+	aside := b.keepRight(i, j)
+	if aside > 0 && b.p.lay.style == lanes {
+		start.X = b.p.lay.traffic + 1.3*aside
 	}
-	if b.p.lay.grid {
-		return b.p.alongStreets(from, to, 2*b.k), true
+	c.x, c.y, c.length = start.X-c.dy*aside, start.Y+c.dx*aside, max(c.length, 1)
+	b.p.bend(&c, from, to, 4*b.k)
+	return c
+}
+
+// keepRight returns how far to the right of their link the messages between two places travel. They
+// stay on the link unless the spotlight pins a request together with its reply.
+func (b *pen) keepRight(i, j int) float32 {
+	l := &b.p.lay
+	for _, e := range b.v.Spotlight.said {
+		if !e.reply || min(e.from, e.to) != l.ids[min(i, j)] || max(e.from, e.to) != l.ids[max(i, j)] {
+			continue
+		}
+		if l.style == lanes {
+			return (l.trafficEnd - l.traffic) / 4
+		}
+		return min(19*b.k, 0.4*b.p.Places[i].R)
 	}
-	c.dx, c.dy = c.dx/d, c.dy/d
-	gap := 10 * b.k * b.rel(from)
-	off := 5.5 * b.k
-	c.length = max(d-from.R-to.R-2*gap, 1)
-	c.x = from.X + c.dx*(from.R+gap) - c.dy*off
-	c.y = from.Y + c.dy*(from.R+gap) + c.dx*off
-	b.p.bend(&c, from, to, gap)
-	return c, true
+	return 0
 }
 
 // alongStreets gives the way between two nodes in rows. There and back are the same streets, seen
@@ -70,12 +79,7 @@ func (c *course) bent() bool { return c.corners[0] != c.corners[1] }
 func (c *course) at(s float32) (x, y float32) {
 	if !c.bent() {
 		t := clamp(s/c.length, 0, 1)
-		if c.round {
-			sin, cos := sincos(t * math.Pi)
-			s, t = c.length*(1-cos)/2, sin
-		} else {
-			t *= 4 * (1 - t)
-		}
+		t *= 4 * (1 - t)
 		return c.x + c.dx*s + c.bow.X*t, c.y + c.dy*s + c.bow.Y*t
 	}
 	last := len(c.corners) - 1

@@ -49,7 +49,7 @@ func wayIsClear(t *testing.T, b *pen, i, j int) {
 		}
 		for k := range b.p.Places {
 			pl := &b.p.Places[k]
-			if d := hypot(pl.X-x, pl.Y-y); d < pl.R && b.p.lay.grid {
+			if d := hypot(pl.X-x, pl.Y-y); d < pl.R && b.p.lay.style == grid {
 				t.Fatalf("of %d nodes the way from %v to %v runs through %v", len(b.p.Places), from.ID,
 					to.ID, pl.ID)
 			}

@@ -1,6 +1,6 @@
 package scene
 
-// This file bends the line of a partition around the logs on a ring.
+// This file bends the line of a partition around the cards on a ring.
 
 import "slices"
 
@@ -12,22 +12,18 @@ const (
 	detourSlope = 4
 )
 
-// onAnyLog reports whether a point is within a margin of some server's log or values.
-func (p *Picture) onAnyLog(q Point, margin float32) bool {
-	for i := 0; i < len(p.Places) && p.lay.slots > 0 && !p.lay.mini; i++ {
-		if p.stripArea(i).distance(q.X, q.Y) <= margin {
-			return true
-		}
-	}
-	return false
+// onAnyCard reports whether a point is within a margin of a server's or the visitor's card.
+func (p *Picture) onAnyCard(q Point, margin float32) bool {
+	return p.lay.style == cards && (p.lay.visitor.area.distance(q.X, q.Y) <= margin ||
+		slices.ContainsFunc(p.Places, func(pl Place) bool { return pl.box.distance(q.X, q.Y) <= margin }))
 }
 
-// avoidLogs moves the points of a line so that it runs between the logs. It finds the cheapest
+// avoidCards moves the points of a line so that it runs between the cards. It finds the cheapest
 // sequence of sideways offsets by dynamic programming. The last point stays in place if pinned.
-func (p *Picture) avoidLogs(pts []Point, pinned bool) {
+func (p *Picture) avoidCards(pts []Point, pinned bool) {
 	k := p.lay.k
 	gliding := len(p.glide.was) > 0 // the search is too slow to repeat in every frame
-	if gliding || !slices.ContainsFunc(pts, func(q Point) bool { return p.onAnyLog(q, 5*k) }) {
+	if gliding || !slices.ContainsFunc(pts, func(q Point) bool { return p.onAnyCard(q, 10*k) }) {
 		return
 	}
 	const offsets = 2*detourSteps + 1
@@ -67,7 +63,7 @@ func (p *Picture) avoidLogs(pts []Point, pinned bool) {
 }
 
 // obstruction returns the cost of a partition's line passing through a point. The line should stay
-// on the canvas, avoid the servers and their logs, and not run between a server and its log.
+// on the canvas and avoid the cards.
 func (p *Picture) obstruction(q Point) (cost float32) {
 	l := &p.lay
 	within := func(distance, margin float32) float32 {
@@ -76,14 +72,9 @@ func (p *Picture) obstruction(q Point) (cost float32) {
 	}
 	cost = within(min(q.X-l.inset.Left, l.w-l.inset.Right-q.X, q.Y-l.inset.Top,
 		l.h-l.inset.Bottom-q.Y), 14)
+	outside := func(r rect) float32 { return r.distance(q.X, q.Y) - r.overlap(rect{x: q.X, y: q.Y}) }
 	for i := range p.Places {
-		pl, log := &p.Places[i], p.stripArea(i)
-		depth := log.overlap(rect{x: q.X, y: q.Y})
-		nearest := Point{clamp(pl.X, log.x-log.hw, log.x+log.hw),
-			clamp(pl.Y, log.y-log.hh, log.y+log.hh)}
-		cost += within(log.distance(q.X, q.Y)-depth, 14) +
-			within(hypot(q.X-pl.X, q.Y-pl.Y)-pl.R, 16) +
-			within(far(q.X, q.Y, pl.X, pl.Y, nearest.X, nearest.Y), 24)
+		cost += within(outside(p.Places[i].box), 18)
 	}
-	return cost
+	return cost + within(outside(l.visitor.area), 14)
 }

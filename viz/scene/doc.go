@@ -1,17 +1,25 @@
 // Package scene turns the state of a cluster into a picture: a flat list of shapes in device
-// pixels, with what can be hit and where nodes stand. It draws nothing itself and knows no screen,
-// so a picture can be tested as text and looked at as SVG.
+// pixels, with the areas that can be clicked. It does not paint, so a picture can be tested as text
+// and viewed as SVG.
 //
-// One channel has one meaning. A node's fill is its term, its outline is its role; a saturated
-// colour with its shape is a class of message; vermillion is a fault; green is committed; red is
-// a broken promise.
+// Each mark has one meaning. A hue is a term. An entry is hollow in memory, pale on disk, and solid
+// with a tick when it is committed. Red is harm, green is a confirmed answer, grey is a server that
+// is down, and a dashed line is a cut. Messages are drawn in ink: requests filled, replies hollow.
 //
-// Servers are arranged on a ring or in rows (Layout), each with its log. A log that is too long is
-// abbreviated around the place where the logs differ (window.go). Applied values are not part of a
-// state: they are replayed from the entries (replay.go).
+// Build lists the steps of a frame. The files are named for what they draw:
 //
-// While playback is slow or paused, labels say what messages contain (label.go). Messages that have
-// already arrived are not part of a state either: they come from the recent events (past.go).
+//	layout*.go      where the servers are: cards on a ring, lanes, or circles in a large cluster
+//	server*.go      a server's name, role and status; also timer.go and votes.go
+//	cause*.go       the sentence at a server that explains why something happened
+//	log*.go         which entries are visible, and their animations; also entry*.go and snapshot.go
+//	message*.go     messages as icons, entries or words
+//	link.go, cut.go the network; scar.go computes the line of a partition, side.go its labels
+//	visitor*.go     the visitor's receipts and requests; request.go draws those of other clients
+//	harm.go         lost writes and other safety violations
+//	legend.go       the names of the marks; rule.go names a rule that is switched off
+//
+// A trace.State has no history and no applied values. Recent events come from a Past, and values
+// are computed by replaying the entries (replay.go).
 //
 // All lengths that go in and out of the package are device pixels; View.Scale says how many of them
 // make a CSS pixel.

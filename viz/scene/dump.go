@@ -54,13 +54,13 @@ func (w *writer) shape(p *Picture, s *Shape) {
 	w.text(s.Kind.String())
 	w.lengths(s.X, s.Y)
 	switch s.Kind {
-	case Disc, Glow:
+	case Disc:
 		w.lengths(s.R)
 	case Arc:
 		w.lengths(s.R, s.A0*180/3.14159265, s.A1*180/3.14159265)
 	case Line, Stage:
 		w.lengths(s.X2, s.Y2)
-	case Box, GlowBox:
+	case Box:
 		w.lengths(s.X2, s.Y2)
 	case Path, Poly:
 		for _, q := range p.Points[s.First : s.First+s.Count] {

@@ -109,57 +109,6 @@ func (b *pen) queued(i int, c *course) (t float32) {
 	return clamp(1-float32(before)*26*b.k/c.length, 0, 1)
 }
 
-// drawFlights draws the messages that look like log cells if cells is true, and otherwise the rest.
-// The two passes let cells be drawn in front of labels, and small message icons behind them.
-func (b *pen) drawFlights(cells bool) {
-	if !cells { // the first of the two passes
-		b.p.losses = b.p.losses[:0]
-	} else if b.flights > maxCargo {
-		return
-	}
-	for i := range b.s.Flights {
-		f := &b.s.Flights[i]
-		if _, _, ok := b.cargo(f); ok != cells {
-			continue
-		}
-		class := classOf(&f.Message)
-		if b.v.Hidden.Has(class) || b.alike(i) {
-			continue
-		}
-		g, shown := progress(f, b.v)
-		if !shown {
-			continue
-		}
-		from, to := b.p.lay.find(f.Message.From), b.p.lay.find(f.Message.To)
-		if from < 0 || to < 0 {
-			continue
-		}
-		c, ok := b.route(f, from, to)
-		if !ok {
-			continue
-		}
-		switch g.fate {
-		case trace.Flying:
-			still, t := f.Held, ease(g.t)
-			if !still && b.flights <= denseAt && b.stuck(f) {
-				still, t = true, b.queued(i, &c)
-			}
-			b.drawTrack(f, &c, t)
-			if b.drawCargo(f, from, to, &c, t, still) {
-				continue
-			}
-			if c.bow != (Point{}) {
-				c = c.near(t)
-			}
-			b.drawFlight(f, class, &c, t, still)
-		case trace.Arrived:
-			b.drawPulse(class, &c, g.age)
-		case trace.Died:
-			b.drawBurst(i, class, &c, from, to, g)
-		}
-	}
-}
-
 // classOf sorts a message; those of other engines say their class themselves.
 func classOf(m *raft.Message) trace.Class {
 	f, ok := m.Body.(*raft.Foreign)
@@ -181,20 +130,4 @@ func classOf(m *raft.Message) trace.Class {
 		return trace.ClassAppendReply
 	}
 	return trace.ClassOther
-}
-
-func (b *pen) hue(c trace.Class) theme.Color {
-	switch c {
-	case trace.ClassHeartbeat, trace.ClassAppend, trace.ClassAppendReply:
-		return b.t.Append
-	case trace.ClassPreVote, trace.ClassPreVoteReply, trace.ClassVote, trace.ClassVoteReply:
-		return b.t.Vote
-	case trace.ClassSnapshot, trace.ClassSnapshotReply:
-		return b.t.Snap
-	case trace.ClassTransfer:
-		return b.t.Snap
-	case trace.ClassRead, trace.ClassReadReply:
-		return b.t.Read
-	}
-	return b.t.Ink3
 }

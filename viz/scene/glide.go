@@ -21,7 +21,7 @@ func (p *Picture) leave(v *View, shows contents) {
 	moving := len(g.was) > 0
 	g.was = g.was[:0]
 	if (v.Playing || moving || shows != l.shows) && v.Wall != 0 && !v.ReducedMotion &&
-		l.w == v.Width && l.h == v.Height && l.k == v.Scale && p.bodies == v.Bodies {
+		l.w == v.Width && l.h == v.Height && l.scale == v.Scale && p.bodies == v.Bodies {
 		g.was, g.since = append(g.was, p.Places...), v.Wall
 	}
 }
@@ -45,16 +45,11 @@ func (p *Picture) move(v *View) bool {
 		copy(p.Places, g.goal)
 		return true
 	}
-	t = ease(t)
+	t = t * t * (3 - 2*t)
 	for i, q := range g.goal {
 		if old := placeOf(g.was, q.ID); old != nil {
 			q.X, q.Y, q.R = mix(old.X, q.X, t), mix(old.Y, q.Y, t), mix(old.R, q.R, t)
-			if a, b := &old.strip, &q.strip; a.pitch > 0 {
-				*b = strip{mix(a.x, b.x, t), mix(a.y, b.y, t), mix(a.pitch, b.pitch, t),
-					mix(a.h, b.h, t), mix(a.align, b.align, t)}
-			}
-		} else {
-			q.R *= mix(0.3, 1, t)
+			q.box, q.badge, q.log = old.box.mix(q.box, t), old.badge.mix(q.badge, t), old.log.mix(q.log, t)
 		}
 		p.Places[i] = q
 	}

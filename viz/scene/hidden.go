@@ -9,7 +9,7 @@ import (
 // The parts of the picture that can be hidden, besides messages and clients.
 const (
 	HideTerms    Hidden = 1 << (30 - iota) // term numbers and term colours
-	HideRoles                              // crowns, role outlines and role captions
+	HideRoles                              // crowns and the names of roles
 	HideTimers                             // election countdowns and leases
 	HideVotes                              // the marks that count a candidate's votes
 	HideLogs                               // log cells
@@ -21,19 +21,15 @@ const (
 	HideViolations // the red marks for safety violations
 
 	// HideParts is the set of all of the above.
-	HideParts = HideNoops | HideTerms | HideRoles | HideTimers | HideVotes | HideLogs | HideValues |
+	HideParts = HideTerms | HideRoles | HideTimers | HideVotes | HideLogs | HideValues |
 		HideCommit | HideCaptions | HideSides | HideViolations | HideYou | HideLabels
 )
 
-// HideLabels hides the text labels of messages, timers and tallies. It is one of HideParts.
+// HideLabels hides the words of messages, the causes and the legend. It is one of HideParts.
 const HideLabels Hidden = 1 << 16
 
 // HideYou hides the visitor's card with its receipts. It is one of HideParts.
 const HideYou Hidden = 1 << 18
-
-// HideNoops replaces the word "no-op" in a new leader's first entry with a crown. It is one of
-// HideParts, and its name is noops.
-const HideNoops Hidden = 1 << 17
 
 // HidePrints hides the output of a user's program in 'raftarium lab'. It affects only the event
 // list.
@@ -42,7 +38,7 @@ const HidePrints Hidden = 1 << 20
 var hiddenNames = map[string]Hidden{
 	"client": HideClients, "terms": HideTerms, "roles": HideRoles, "timers": HideTimers,
 	"votes": HideVotes, "logs": HideLogs, "values": HideValues, "commit": HideCommit,
-	"noops":    HideNoops,
+
 	"captions": HideCaptions, "sides": HideSides, "violations": HideViolations,
 	"print": HidePrints, "you": HideYou, "labels": HideLabels,
 }

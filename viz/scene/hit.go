@@ -9,7 +9,7 @@ import (
 const slack = 7
 
 // Hit tells what a picture shows at a place: the nearest, and of two things that are both under the
-// place the smaller one. A link is hit only where nothing else is.
+// place the smaller one. A link is hit only where nothing else is, or where it crosses a lane.
 func Hit(p *Picture, x, y float32) Target { return hit(p, x, y, slack) }
 
 // Touch is Hit for a finger.
@@ -20,8 +20,9 @@ func hit(p *Picture, x, y, slack float32) Target {
 	bestAway, bestR, linkAway := float32(1e9), float32(1e9), float32(1e9)
 	for i := range p.Spots {
 		s := &p.Spots[i]
-		away := max(far(x, y, s.X, s.Y, s.X2, s.Y2)-s.R, 0)
-		if away > slack*p.Scale {
+		away := max(s.distance(x, y), 0)
+		// A card is large enough without slack, and a stroke must be able to start between two.
+		if away > slack*p.Scale || away > 0 && s.Target.Kind == TargetNode && s.HW > 0 {
 			continue
 		}
 		if s.Target.Kind == TargetLink {
@@ -30,14 +31,22 @@ func hit(p *Picture, x, y, slack float32) Target {
 			}
 			continue
 		}
-		if away < bestAway || away == bestAway && s.R <= bestR {
-			best, bestAway, bestR = s.Target, away, s.R
+		if away < bestAway || away == bestAway && s.R+s.HW <= bestR {
+			best, bestAway, bestR = s.Target, away, s.R+s.HW
 		}
 	}
-	if best.Kind == Nothing {
+	if best.Kind == Nothing || best.Kind == TargetNode && p.lay.style == lanes && linkAway == 0 {
 		return link
 	}
 	return best
+}
+
+// distance returns how far a point is outside of the spot.
+func (s *Spot) distance(x, y float32) float32 {
+	if s.HW > 0 || s.HH > 0 {
+		return rect{s.X, s.Y, s.HW, s.HH}.distance(x, y) - s.R
+	}
+	return far(x, y, s.X, s.Y, s.X2, s.Y2) - s.R
 }
 
 // Near reports whether a place is still as good as on a target, with a hand's breadth of room
@@ -45,7 +54,7 @@ func hit(p *Picture, x, y, slack float32) Target {
 func Near(p *Picture, t Target, x, y float32) bool {
 	for i := range p.Spots {
 		if s := &p.Spots[i]; s.Target == t {
-			return far(x, y, s.X, s.Y, s.X2, s.Y2)-s.R <= 3*slack*p.Scale
+			return s.distance(x, y) <= 3*slack*p.Scale
 		}
 	}
 	return false
@@ -66,8 +75,8 @@ func Crossed(p *Picture, stroke []Point, dst []Pair) []Pair {
 
 // crossing reports whether a stroke cuts the link between two places in the current layout.
 func (p *Picture) crossing(i, j int, stroke []Point) (pair Pair, at Point, ok bool) {
-	if p.lay.rows {
-		return p.crossingRows(&p.Places[i], &p.Places[j], stroke)
+	if p.lay.style == lanes {
+		return p.crossingLanes(i, j, stroke)
 	}
 	return crossing(&p.Places[i], &p.Places[j], stroke)
 }
@@ -121,10 +130,7 @@ func (b *pen) drawDrag() {
 	if len(b.v.Drag) < 2 || b.v.Tool != ToolKnife && b.v.Tool != ToolLasso {
 		return
 	}
-	k, c := b.k, b.t.Fault
-	if b.v.Tool == ToolLasso {
-		c = b.t.Accent
-	}
+	k, c := b.k, b.t.Accent
 	f := b.begin()
 	b.p.Points = append(b.p.Points, b.v.Drag...)
 	if b.v.Tool == ToolLasso {
@@ -137,7 +143,7 @@ func (b *pen) drawDrag() {
 	b.p.Points = append(b.p.Points, b.v.Drag...)
 	b.end(f, Shape{Kind: Path, W: 2.4 * k, Color: c, Round: true})
 	for i := range b.p.Places {
-		for j := i + 1; j < len(b.p.Places) && len(b.p.Places) <= linksMost; j++ {
+		for j := i + 1; j < len(b.p.Places) && len(b.p.Places) <= maxDetailed; j++ {
 			if pair, at, ok := b.p.crossing(i, j, b.v.Drag); ok {
 				b.drawNick(pair, at)
 			}
@@ -150,7 +156,7 @@ func (b *pen) drawNick(pair Pair, at Point) {
 	k := b.k
 	if !b.v.OneWay {
 		b.disc(at.X, at.Y, 5*k, b.t.Card)
-		b.ring(at.X, at.Y, 5*k, 2*k, b.t.Fault)
+		b.ring(at.X, at.Y, 5*k, 2*k, b.t.Accent)
 		return
 	}
 	from, to := b.p.lay.find(pair.From), b.p.lay.find(pair.To)
@@ -160,5 +166,5 @@ func (b *pen) drawNick(pair Pair, at Point) {
 	x, y := &b.p.Places[from], &b.p.Places[to]
 	d := max(hypot(y.X-x.X, y.Y-x.Y), 1)
 	dx, dy := (y.X-x.X)/d, (y.Y-x.Y)/d
-	b.arrow(at.X-dx*26*k, at.Y-dy*26*k, at.X-dx*2*k, at.Y-dy*2*k)
+	b.arrow(at.X-dx*26*k, at.Y-dy*26*k, at.X-dx*2*k, at.Y-dy*2*k, b.t.Accent)
 }

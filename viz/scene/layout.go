@@ -1,7 +1,7 @@
 package scene
 
 import (
-	"math"
+	"fmt"
 	"slices"
 
 	"github.com/raftarium/raftarium/raft"
@@ -9,48 +9,111 @@ import (
 	"github.com/raftarium/raftarium/viz/theme"
 )
 
-// ringMost is how many nodes stand on a ring; more stand in a grid.
-const ringMost = 25
+// Layout selects how the servers are arranged.
+type Layout uint8
 
-// ringLeast is the least diameter, in CSS pixels, of more than nine nodes on a ring: each has room
-// for its name.
-const ringLeast = 27
+// The layouts. Servers that do not fit into the chosen layout are drawn as circles.
+const (
+	LayoutAuto Layout = iota // a ring, or rows if the cards would be too small, as on a phone
+	LayoutRing               // cards on a ring
+	LayoutRows               // one lane per server, with entries aligned by index
+)
 
-// commitsFrom is the diameter, in CSS pixels, from which a node says its commit index.
-const commitsFrom = 70
+var layoutNames = [...]string{"auto", "ring", "rows"}
 
-// linksMost is up to how many nodes all links are drawn; among more they are bundled.
-const linksMost = 9
-
-// layout remembers what the places were worked out for, and what follows from it.
-type layout struct {
-	w, h, k  float32
-	given    Inset // View.Inset
-	inset    Inset // View.Inset plus the space reserved for the visitor's card
-	card     card
-	ids      []raft.NodeID
-	at       []int   // of each place, where its node stands in the state
-	outer    []bool  // of each place, whether its node is no member
-	cx, cy   float32 // the ring's middle
-	rx, ry   float32 // and its half axes
-	start    float64 // the angle of the first node
-	captions bool    // there is room for a caption at every node
-	commits  bool    // and in every node for its commit index
-	roomy    bool    // and between two for what goes without saying
-	wide     bool    // and beside it for the words of a request
-	grid     bool    // the nodes stand in a grid
-	cols     int     // so many in each of its rows
-	dx, dy   float32 // and so far apart
-	hub      int     // the place of who leads; -1 for nobody
-
-	shows  contents
-	rows   bool       // one server per row, dy apart
-	strips stripPlace // where the logs are on a ring
-	slots  int        // the number of cells per log; 0 if no logs or values are drawn
-	mini   bool       // the cells are too small for text
-	// In rows: the width of the links, and the left edge and width of the last column.
-	arcs, aside, asideWidth float32
+// String returns the name that ParseLayout accepts.
+func (l Layout) String() string {
+	if int(l) < len(layoutNames) {
+		return layoutNames[l]
+	}
+	return "unknown"
 }
+
+// ParseLayout parses "auto", "ring" or "rows". The empty string means "auto".
+func ParseLayout(name string) (Layout, error) {
+	for l, known := range layoutNames {
+		if name == known || name == "" {
+			return Layout(l), nil
+		}
+	}
+	return LayoutAuto, fmt.Errorf("unknown layout %q: use ring, rows or auto", name)
+}
+
+// Layout returns the layout that the picture was built with: LayoutRing or LayoutRows. A grid
+// counts as a ring.
+func (p *Picture) Layout() Layout {
+	if p.lay.style == lanes {
+		return LayoutRows
+	}
+	return LayoutRing
+}
+
+// serverStyle is the shape in which servers are drawn.
+type serverStyle uint8
+
+const (
+	cards serverStyle = iota // on a ring
+	lanes
+	circles // on a ring
+	grid    // circles in rows and columns
+)
+
+// maxDetailed is the size of the largest cluster that has cards, all its links, and messages in
+// words.
+const maxDetailed = 9
+
+// contents holds the inputs of the layout other than the canvas size and the list of servers.
+type contents struct {
+	layout       Layout
+	logs, values bool
+	facts        bool // some server reports its process, port or name
+	legend       bool
+	visitor      bool
+	// The widths of the longest status of a receipt, and of the notice about a disabled rule. They
+	// depend on the language. ruleWidth is 0 if no rule is disabled.
+	statusWidth, ruleWidth float32
+}
+
+func (p *Picture) contentsOf(s *trace.State, v *View) contents {
+	c := contents{layout: v.Layout, logs: v.Hidden&HideLogs == 0,
+		values: v.Hidden&HideValues == 0 && v.Bodies != nil,
+		legend: v.Hidden&HideLabels == 0, visitor: v.showsVisitor(),
+		statusWidth: p.words.width(lostText, theme.TextPanel, true), ruleWidth: p.ruleWidth(v)}
+	for i := 0; i < len(s.Nodes) && !c.facts; i++ {
+		c.facts = hasFacts(&s.Nodes[i])
+	}
+	return c
+}
+
+// layout holds the inputs from which the places were computed, and the results that all places
+// share. Lengths are in device pixels. The functions that compute a layout work in units of k.
+type layout struct {
+	w, h, scale float32
+	given       Inset // View.Inset
+	shows       contents
+	ids         []raft.NodeID
+	at          []int  // by place: the server's index in State.Nodes
+	outer       []bool // by place: the server is not a member
+
+	zoom         float32 // everything is drawn larger on a large canvas
+	k            float32 // scale times zoom
+	inset        Inset   // given, plus the space for the legend and the top bar
+	style        serverStyle
+	visitor      visitorCard
+	rule, legend rect    // zero if not shown
+	causeHeight  float32 // the space for a cause under each server
+	hub          int     // the place of the leader or candidate whose links are emphasized, or -1
+
+	cx, cy float32 // the centre of a ring
+	cols   int     // the columns of a grid
+	dx, dy float32 // the distance between the columns of a grid, and between rows or lanes
+	// A lane has an area for values and facts that starts at aside, and ends with the area in which
+	// messages travel, from traffic to trafficEnd.
+	aside, traffic, trafficEnd float32
+}
+
+// round reports whether the servers are drawn as circles.
+func (l *layout) round() bool { return l.style >= circles }
 
 func (l *layout) find(id raft.NodeID) int {
 	if i := int(id) - 1; i >= 0 && i < len(l.ids) && l.ids[i] == id {
@@ -62,19 +125,14 @@ func (l *layout) find(id raft.NodeID) int {
 	return -1
 }
 
-// node gives the node at a place.
+// node returns the state of the server at a place.
 func (p *Picture) node(s *trace.State, place int) *trace.NodeState {
 	return &s.Nodes[p.lay.at[place]]
 }
 
-// same reports whether the places stand as they should.
-func (p *Picture) same(s *trace.State, v *View) bool {
-	l := &p.lay
-	if l.w != v.Width || l.h != v.Height || l.k != v.Scale || l.given != v.Inset ||
-		l.shows != p.contentsOf(s, v) {
-		return false
-	}
-	k := 0
+// sameServers reports whether the layout was computed for the servers of s, and updates layout.at.
+func (p *Picture) sameServers(s *trace.State) bool {
+	l, k := &p.lay, 0
 	for i := range s.Nodes {
 		n := &s.Nodes[i]
 		if !p.shown(n) {
@@ -89,26 +147,25 @@ func (p *Picture) same(s *trace.State, v *View) bool {
 	return k == len(l.ids)
 }
 
-// center finds who leads: from there the streets go out among rows.
-func (p *Picture) center(s *trace.State) {
+func (p *Picture) findHub(s *trace.State) {
 	p.lay.hub = -1
 	if n := speaker(s); n != nil && speaks(n) {
 		p.lay.hub = p.lay.find(n.ID)
 	}
 }
 
-// arrange gives every node its place, if the stage or the nodes have changed; it reports whether
-// any place is another than before.
+// arrange recomputes the places if their inputs have changed. It reports whether any place differs
+// from the last frame.
 func (p *Picture) arrange(s *trace.State, v *View) bool {
-	l := &p.lay
-	if p.same(s, v) {
+	l, shows := &p.lay, p.contentsOf(s, v)
+	if l.w == v.Width && l.h == v.Height && l.scale == v.Scale && l.given == v.Inset &&
+		l.shows == shows && p.sameServers(s) {
 		return p.move(v)
 	}
-	shows := p.contentsOf(s, v)
 	p.leave(v, shows)
-	l.shows = shows
-	l.w, l.h, l.k, l.given, l.inset = v.Width, v.Height, v.Scale, v.Inset, v.Inset
-	l.ids, l.at, l.outer, p.Places = l.ids[:0], l.at[:0], l.outer[:0], p.Places[:0]
+	*l = layout{w: v.Width, h: v.Height, scale: v.Scale, k: v.Scale, given: v.Inset, inset: v.Inset,
+		shows: shows, ids: l.ids[:0], at: l.at[:0], outer: l.outer[:0]}
+	p.Places = p.Places[:0]
 	for i := range s.Nodes {
 		if n := &s.Nodes[i]; p.shown(n) {
 			l.ids, l.at = append(l.ids, n.ID), append(l.at, i)
@@ -116,12 +173,11 @@ func (p *Picture) arrange(s *trace.State, v *View) bool {
 			p.Places = append(p.Places, Place{ID: n.ID})
 		}
 	}
-	p.chooseWithCard()
-	p.enlargeShortLogs()
-	for i := range p.Places {
-		if l.outer[i] {
-			p.Places[i].R *= theme.OuterSize
-		}
+	l.chooseZoom()
+	l.reserveLegend()
+	if p.placeServers(); !p.useCorners() {
+		l.reserveTopBar()
+		p.placeServers()
 	}
 	p.glide.goal = append(p.glide.goal[:0], p.Places...)
 	p.settleGlide()
@@ -129,153 +185,42 @@ func (p *Picture) arrange(s *trace.State, v *View) bool {
 	return true
 }
 
-// room is the free rectangle of the stage in CSS pixels.
+// chooseZoom enlarges the picture if the canvas is larger than the cluster needs. It uses steps of
+// a twentieth, so that resizing the window does not render texts in ever new sizes.
+func (l *layout) chooseZoom() {
+	_, _, w, h := l.room()
+	zoom := min(w/980, h/560)
+	if len(l.ids) <= fewServers {
+		zoom = min(w/840, h/490)
+	}
+	l.zoom = float32(int(clamp(zoom, 1, 2)*20)) / 20
+	l.k = l.scale * l.zoom
+}
+
+// room returns the area that is available for the servers, in units of l.k.
 func (l *layout) room() (x, y, w, h float32) {
 	x, y = l.inset.Left/l.k, l.inset.Top/l.k
 	return x, y, max(l.w/l.k-x-l.inset.Right/l.k, 40), max(l.h/l.k-y-l.inset.Bottom/l.k, 40)
 }
 
-// margins are what a ring keeps free for captions, crowns and clients.
-type margins struct{ top, side, bottom float32 }
-
-func (l *layout) margins(w, h float32) margins {
-	l.captions = h >= 400 && w >= 420
-	m := margins{top: 28, side: 26, bottom: 16}
-	if l.captions {
-		m.top, m.bottom = 62, 50
-	}
-	if w >= 640 {
-		m.side = clientGap + clientHalf + 2
-	} else if w >= 420 {
-		m.side = 70
-	}
-	return m
+// bounds returns the part of the canvas that the page does not cover, less a small margin.
+func (l *layout) bounds() rect {
+	in := &l.given
+	return rectAt(in.Left, in.Top, l.w-in.Left-in.Right, l.h-in.Top-in.Bottom).grown(-3 * l.k)
 }
 
-// ring puts the nodes on an ellipse, the first at the top, clockwise; false if there is no room.
-// All is worked out in CSS pixels and scaled at the end.
-func (p *Picture) ring(plan stripPlan) bool {
-	l := &p.lay
-	n := len(l.ids)
-	x, y, w, h := l.room()
-	m := l.margins(w, h)
-	d := plan.d
-	l.start = -math.Pi / 2
-	if n == 2 {
-		l.start = -math.Pi
-	} else if n == 4 {
-		l.start = -math.Pi * 3 / 4
+// placeServers uses the requested layout, or else the most detailed one that fits.
+func (p *Picture) placeServers() {
+	_, _, w, _ := p.lay.room()
+	n, wanted := len(p.Places), p.lay.shows.layout
+	auto := wanted == LayoutAuto && n <= maxDetailed
+	switch {
+	case n == 0:
+	case wanted == LayoutRows && p.inLanes(minLanePitch):
+	case auto && w >= narrowCanvas && p.asCards(comfortableCard):
+	case auto && (n <= 5 || w < 700) && p.inLanes(legibleLanePitch):
+	case p.asCards(0), p.asCircles():
+	default:
+		p.inGrid()
 	}
-	loX, hiX, loY, hiY := extent(n, l.start)
-	room, many := float32(0.64), n > linksMost
-	if many { // their clients have no words, and each pixel counts
-		room = 0.72
-		m = margins{top: min(m.top, 48), side: min(m.side, 48), bottom: min(m.bottom, 26)}
-	}
-	m = l.widen(m, plan)
-	for range 3 { // the ring and the nodes' size depend on each other
-		l.rx = fit(w-2*m.side-d, hiX-loX)
-		l.ry = fit(h-m.top-m.bottom-d, hiY-loY)
-		if many {
-			l.rx, l.ry = min(l.rx, 1.6*l.ry), min(l.ry, 1.4*l.rx)
-		} else {
-			widest := 1.32 * l.ry
-			if plan.where == stripsBeside { // a low ring is flatter, to keep the logs apart
-				widest = max(widest, min(2.1*l.ry, 3*d))
-			}
-			l.rx, l.ry = min(l.rx, widest, 4.4*d), min(l.ry, 1.2*l.rx, 4.4*d)
-		}
-		l.cx = x + w/2 - l.rx*(hiX+loX)/2
-		free := h - m.top - m.bottom - d - l.ry*(hiY-loY)
-		l.cy = y + m.top + d/2 - l.ry*loY + free/2
-		if n == 1 {
-			l.rx, l.ry, l.cy = 1, 1, y+h/2
-			if plan.where == stripsBeside {
-				l.cx -= (stripGap + plan.width()) / 2
-			}
-		}
-		d = min(d, room*p.gap(n))
-	}
-	if n > 9 && d < ringLeast {
-		return false
-	}
-	l.commits = d >= commitsFrom
-	l.wide = w >= 480 && p.gap(n) >= d+115
-	l.roomy = p.gap(n) >= d+72
-	for i := range p.Places {
-		pl := &p.Places[i]
-		a := l.angle(float64(i))
-		sin, cos := sincos(float32(a))
-		pl.X, pl.Y = (l.cx+l.rx*cos)*l.k, (l.cy+l.ry*sin)*l.k
-		pl.R, pl.Angle = d/2*l.k, float32(a)
-		pl.Above = sin < 0.05
-		pl.Side = 1
-		if cos < -0.01 {
-			pl.Side = -1
-		}
-	}
-	l.cx, l.cy, l.rx, l.ry = l.cx*l.k, l.cy*l.k, l.rx*l.k, l.ry*l.k
-	return true
-}
-
-// angle is where on the ring a place is; places between two nodes have fractions.
-func (l *layout) angle(i float64) float64 {
-	return l.start + 2*math.Pi*i/float64(len(l.ids))
-}
-
-func fit(room, extent float32) float32 {
-	if room = max(room, 10); extent < 0.01 {
-		return room
-	}
-	return room / extent
-}
-
-// extent is the bounding box of n places on the unit circle.
-func extent(n int, start float64) (loX, hiX, loY, hiY float32) {
-	for i := range n {
-		s, c := math.Sincos(start + 2*math.Pi*float64(i)/float64(n))
-		loX, hiX = min(loX, float32(c)), max(hiX, float32(c))
-		loY, hiY = min(loY, float32(s)), max(hiY, float32(s))
-	}
-	if n == 1 {
-		return 0, 0, 0, 0
-	}
-	return loX, hiX, loY, hiY
-}
-
-// gap is the smallest distance between two neighbours on the ring.
-func (p *Picture) gap(n int) float32 {
-	if n < 2 {
-		return 1e6
-	}
-	l := &p.lay
-	least := float32(1e6)
-	for i := range n {
-		s1, c1 := math.Sincos(l.angle(float64(i)))
-		s2, c2 := math.Sincos(l.angle(float64(i + 1)))
-		least = min(least, hypot(l.rx*float32(c2-c1), l.ry*float32(s2-s1)))
-	}
-	return least
-}
-
-// inGrid puts many nodes into a grid.
-func (p *Picture) inGrid() {
-	l := &p.lay
-	x, y, w, h := l.room()
-	h = max(h-28, 40) // a line for the badges of cuts
-	n := len(l.ids)
-	l.cols = max(int(math.Ceil(math.Sqrt(float64(n)*float64(w/h)))), 1)
-	rows := (n + l.cols - 1) / l.cols
-	l.cols = (n + rows - 1) / rows
-	dx, dy := (w-24)/float32(l.cols), (h-24)/float32(rows)
-	d := clamp(0.62*min(dx, dy), 14, 72)
-	l.captions, l.commits, l.roomy, l.wide = false, false, false, false
-	for i := range p.Places {
-		pl := &p.Places[i]
-		pl.X = (x + 12 + dx*(float32(i%l.cols)+0.5)) * l.k
-		pl.Y = (y + 12 + dy*(float32(i/l.cols)+0.5)) * l.k
-		pl.R, pl.Side = d/2*l.k, 1
-	}
-	l.dx, l.dy = dx*l.k, dy*l.k
-	l.cx, l.cy, l.rx, l.ry = l.w/2, l.h/2, l.w/2, l.h/2
 }

@@ -77,6 +77,7 @@ func (p *Picture) look(x, y float32) {
 	}
 	for i := range p.Places {
 		p.Places[i].X, p.Places[i].Y = p.Places[i].X+dx, p.Places[i].Y+dy
+		p.Places[i].box.x, p.Places[i].box.y = p.Places[i].box.x+dx, p.Places[i].box.y+dy
 	}
 	for i := range p.Sides {
 		p.Sides[i].X, p.Sides[i].Y = p.Sides[i].X+dx, p.Sides[i].Y+dy

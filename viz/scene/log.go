@@ -1,6 +1,7 @@
 package scene
 
 import (
+	"math"
 	"slices"
 
 	"github.com/raftarium/raftarium/raft"
@@ -9,30 +10,28 @@ import (
 	"github.com/raftarium/raftarium/viz/theme"
 )
 
-// showsLogs reports whether log cells are drawn.
-func (b *pen) showsLogs() bool { return b.p.lay.slots > 0 && b.p.lay.shows.logs }
+// showsLogs reports whether the servers have logs with columns.
+func (b *pen) showsLogs() bool { return b.p.lay.shows.logs && !b.p.lay.round() }
 
-// cellRect returns the area of column c in the log of the server at index place.
-func (b *pen) cellRect(place, c int) rect {
-	s, log := &b.p.Places[place].strip, &b.p.logs[place]
-	if !b.p.lay.shows.logs {
-		return s.bounds(1) // the applied values are drawn in place of the log
+// columnRect returns the area of column c in the log of the server at a place.
+func (b *pen) columnRect(place, c int) rect {
+	area, w := b.p.Places[place].log, &b.p.servers[place].window
+	if w.n == 0 {
+		return area.part(0, min(36*b.k/max(area.hw, 1), 1))
 	}
-	at := float32(c) + 0.5 + s.align*float32(b.p.lay.slots-log.window.n)
-	if c >= log.slidesFrom {
-		at += log.slide
-	}
-	gap := clamp(0.08*s.pitch, min(b.k, s.pitch/4), 14*b.k)
-	if b.p.lay.rows && !b.p.lay.mini {
-		gap = max(gap, min(6*b.k, s.pitch/11)) // leave space for the commit line
-	}
-	return rect{s.x + at*s.pitch, s.y, max(s.pitch-gap, 1) / 2, s.h / 2}
+	left := w.before(c).right
+	return rectAt(area.left()+left, area.top(), max(w.cols[c].right-left-columnGap*b.k, 0.5), 2*area.hh)
 }
 
-// slot returns the area of the column that shows log index i, or of the nearest column if i is not
-// visible.
+// slot returns the area of the column that shows log index i, or of the nearest column.
 func (b *pen) slot(place int, i raft.Index) rect {
-	return b.cellRect(place, b.p.logs[place].window.find(i))
+	return b.columnRect(place, b.p.servers[place].window.find(i))
+}
+
+// columns returns the area of the columns of a server's log from one index to another.
+func (b *pen) columns(place int, from, to raft.Index) rect {
+	first := b.slot(place, from)
+	return rectAt(first.left(), first.top(), b.slot(place, to).right()-first.left(), 2*first.hh)
 }
 
 // savedUpTo returns the last index of a server's log that is on its disk.
@@ -54,157 +53,156 @@ func savedUpTo(n *trace.NodeState) raft.Index {
 	return upTo
 }
 
-func (b *pen) drawLogs() {
-	if !b.showsLogs() {
-		return
-	}
-	for i := range b.p.Places {
-		if n := b.p.node(b.s, i); n.Known {
-			first := len(b.p.Shapes)
-			b.drawLog(i, n)
-			// The log of an unreachable server is stale, so dim it.
-			if n.Silent && world.NotVisible(n) {
-				b.dim(first, dimmed)
-			}
-			b.dimServer(first, i)
-		}
-	}
+// committedUpTo returns the last entry that is drawn as committed in a server's log. A server can
+// learn of a commit before its own copy is on disk, but such a copy is not safe yet.
+func committedUpTo(n *trace.NodeState) raft.Index {
+	return min(n.Commit, max(savedUpTo(n), n.Log.Base.Index), n.Log.Last().Index)
 }
 
 func (b *pen) drawLog(place int, n *trace.NodeState) {
-	log := &b.p.logs[place]
-	w, base, last, saved := &log.window, n.Log.Base.Index, n.Log.Last().Index, savedUpTo(n)
-	c := 0
-	for c < w.n && w.ends[c] <= base {
-		c++
+	if !n.Known || !b.p.lay.shows.logs {
+		return
 	}
-	// An incoming snapshot is drawn instead of the columns in the range [hidden, hiddenTo].
-	hidden, hiddenTo := w.n, w.n
-	if t := b.incoming(n); t.Index > 0 && w.n > 0 {
-		hidden, hiddenTo = w.find(b.incomingFrom(place, t.Index)), w.find(t.Index)
-		b.drawIncoming(place, n, t)
+	first := len(b.p.Shapes)
+	if b.p.lay.round() {
+		b.drawSmallLog(b.p.Places[place].log, n)
+	} else {
+		b.drawColumns(place, n)
 	}
-	if c > 0 && hidden > 0 {
-		b.drawCompacted(b.columns(place, 1, w.ends[c-1]), n)
+	// Keep the difference between saved and committed entries visible on a server that is down.
+	down := b.p.servers[place].down
+	if n.Silent && world.NotVisible(n) {
+		down = 1 // its log may be out of date
 	}
-	if c == 0 && w.first > 1 && last > 0 {
-		b.drawEarlier(b.cellRect(place, 0), n, min(w.first-1, last))
-	}
-	for ; c < w.n; c++ {
-		first, r := len(b.p.Shapes), b.cellRect(place, c)
-		switch from, to := w.column(c); {
-		case c >= hidden && c <= hiddenTo:
-		case from > last && slices.Contains(b.v.Spotlight.deleted, entryName{n.ID, from, 0}):
-			b.drawDeleted(r)
-		case from > last:
-			if !b.p.lay.rows || from == last+1 && from == to {
-				b.drawEmptySlot(r)
-			}
-		case from < to:
-			b.drawRange(r, n, from, to)
-		default:
-			b.drawOwnEntry(r, place, n, from, from <= saved)
-		}
-		if c == w.n-1 && log.slide > 0 {
-			b.fade(first, 1-log.slide)
+	for i := first; i < len(b.p.Shapes) && down > 0; i++ {
+		if s := &b.p.Shapes[i]; s.Color != b.t.Broken {
+			s.Color = s.Color.Mix(s.Color.Grey(), 0.6*down)
 		}
 	}
 }
 
-// drawEarlier draws the entries up to index upTo, which have scrolled out of view, as a stack of
-// cards behind the first cell.
-func (b *pen) drawEarlier(first rect, n *trace.NodeState, upTo raft.Index) {
-	term, _ := n.Log.TermAt(upTo)
-	fill, _ := b.fill(term)
-	edge := b.t.Ink2
-	if upTo <= committedUpTo(n) && !b.hides(HideCommit) {
-		edge = b.t.Committed
+func (b *pen) drawColumns(place int, n *trace.NodeState) {
+	view := &b.p.servers[place]
+	w, last, c := &view.window, n.Log.Last().Index, 0
+	if used := max(last, view.incoming.Index); used > 0 && b.p.lay.style == lanes {
+		b.reserve(b.columns(place, 1, used))
 	}
-	for _, depth := range [...]float32{2, 1} {
-		r := rect{first.x - first.hw + (5-depth*earlierWidth/2)*b.k, first.y, 5 * b.k,
-			max(first.hh-2*depth*b.k, b.k)}
-		b.box(r.x, r.y, r.hw, r.hh, 3*b.k, 0, fill)
-		b.box(r.x, r.y, r.hw, r.hh, 3*b.k, 1.4*b.k, edge)
+	if area := b.p.Places[place].log; w.n == 0 && b.p.lay.style == cards {
+		b.fillRect(area, b.corner(area), b.t.Stage)
+		b.writeIn(area, theme.TextSmall, b.t.Ink2, "no entries yet")
+	}
+	for c < w.n && w.cols[c].to <= n.Log.Base.Index {
+		c++
+	}
+	covered := raft.Index(math.MaxUint64) // the first index under an incoming snapshot
+	if t := view.incoming; t.Index > 0 {
+		covered = b.incomingFrom(place, t.Index)
+		b.drawIncoming(b.columns(place, covered, t.Index), n, t)
+	}
+	if c > 0 && covered > 1 {
+		b.drawCompacted(b.columns(place, 1, w.cols[c-1].to), n)
+	}
+	for ; c < w.n; c++ {
+		r := b.columnRect(place, c)
+		switch from, to := w.indexes(c); {
+		case to >= covered && from <= view.incoming.Index:
+		case from > last && from == view.harm.lost.index:
+		case from > last && slices.Contains(b.v.Spotlight.deleted, entryName{n.ID, from, 0}):
+			b.reserve(r)
+			b.drawLostEntry(r, "deleted")
+		case from > last:
+			b.drawMismatch(r, place, from, true)
+		case from < to:
+			b.drawFold(r, n, from, min(to, last))
+		default:
+			b.drawOwnEntry(r, place, n, from)
+			b.drawMismatch(r, place, from, false)
+		}
 	}
 }
 
 // drawOwnEntry draws an entry in a server's log.
-func (b *pen) drawOwnEntry(r rect, place int, n *trace.NodeState, i raft.Index, saved bool) {
+func (b *pen) drawOwnEntry(r rect, place int, n *trace.NodeState, i raft.Index) {
+	view, first := &b.p.servers[place], len(b.p.Shapes)
 	term, _ := n.Log.TermAt(i)
-	first, lit := len(b.p.Shapes), b.v.Spotlight.hasEntry(n.ID, i, term)
-	if lit {
-		b.boxHalo(r, b.corner(r))
+	c := cell{index: i, term: term, saved: view.saved.at(i), committed: view.committed.at(i),
+		holder: n}
+	c.matters = slices.Contains(b.p.pinned, i) || b.classify(i) == contestedIndex
+	b.drawEntry(r, c)
+	if view.harm.disputed == i {
+		b.outlineRect(r.grown(3*b.k), b.corner(r)+3*b.k, 2.4*b.k, b.t.Broken)
 	}
-	committed := saved && i <= n.Commit
-	b.drawCell(r, cell{index: i, term: term, saved: saved, committed: committed, holder: n})
-	if l := b.p.lights[place]; l.picked && !l.halo && !lit {
-		b.dim(first, receded)
-	}
-}
-
-func (b *pen) drawEmptySlot(r rect) {
-	s := Shape{Kind: Box, X: r.x, Y: r.y, X2: r.hw, Y2: r.hh, R: b.corner(r), W: b.k,
-		Color: b.t.Ink.Alpha(0.22)}
-	if !b.p.lay.mini {
-		s.Dash, s.Gap = 2*b.k, 4*b.k
-	}
-	b.put(s)
-}
-
-// drawDeleted marks the empty cell of an entry that a server wrongly deleted.
-func (b *pen) drawDeleted(r rect) {
-	b.put(Shape{Kind: Box, X: r.x, Y: r.y, X2: r.hw, Y2: r.hh, R: b.corner(r), W: 2 * b.k,
-		Dash: 3 * b.k, Gap: 3 * b.k, Color: b.t.Broken})
-	const word = "deleted"
-	if size := b.detailSize(r); b.fits(word, size, true, r) {
-		b.bold(r.x, r.y, size, Centred, b.t.Broken, word)
-	} else {
-		b.cross(r.x, r.y, min(r.hw, r.hh)/2, 2*b.k, b.t.Broken)
+	if view.focus == partlyNamed && !c.matters && !b.v.Spotlight.hasEntry(n.ID, i, term) {
+		b.dim(first, 0.6, b.t.Card)
 	}
 }
 
-// drawRange draws a range of entries that share one column as a stack of cards.
-func (b *pen) drawRange(r rect, n *trace.NodeState, from, to raft.Index) {
-	to = min(to, n.Log.Last().Index)
+// drawFold draws a run of entries as a stack, in the colour of the last one.
+func (b *pen) drawFold(r rect, n *trace.NodeState, from, to raft.Index) {
 	term, _ := n.Log.TermAt(to)
-	fill, _ := b.fill(term)
-	edge := b.t.Ink3
-	committed := to <= committedUpTo(n) && !b.hides(HideCommit)
-	if committed {
-		edge = b.t.Committed
+	fill, solid := b.termColors(term)
+	ink, k := b.t.Ink, b.k
+	if to <= committedUpTo(n) && !b.hides(HideCommit) {
+		fill, ink = solid, b.t.OnSolid
 	}
-	if b.p.lay.mini {
-		b.box(r.x, r.y, r.hw, r.hh*0.3, b.k, 0, edge.Alpha(0.6))
-		return
+	if b.mark(markFold, r) {
+		b.tip.title = b.p.words.entries(from, to)
 	}
-	step := 3 * b.k
-	r.hw -= step
-	for _, shift := range [...]float32{-step, 0, step} {
-		back, hh := fill.Mix(b.t.Centre, 0.45), r.hh-(step-shift)/2
-		ink := edge.Alpha(0.7)
-		if shift < step && from <= n.Log.Base.Index { // the range begins in the snapshot
-			ink = b.t.Snap
+	for i := float32(0); i < 2 && r.hw > 8*k; i++ {
+		b.box(r.left()+k, r.y, 0.8*k, r.hh*(0.6+0.2*i), 0.8*k, 0, solid)
+		r.x, r.hw = r.x+1.5*k, r.hw-1.5*k
+	}
+	b.fillRect(r, b.corner(r), fill)
+	b.writeIn(r, theme.TextSmall, ink, b.p.words.span(from, to), "…")
+}
+
+// drawSmallLog draws, under a circle, which of the cluster's newest entries the server has.
+func (b *pen) drawSmallLog(area rect, n *trace.NodeState) {
+	count := min(b.p.last, circleEntries)
+	pitch, saved, committed := 2*area.hw/circleEntries, savedUpTo(n), committedUpTo(n)
+	for c := range count {
+		i := b.p.last - count + 1 + c
+		r := rect{area.x + pitch*(float32(c)-float32(count-1)/2), area.y, 0.42 * pitch, area.hh}
+		term, held := n.Log.TermAt(max(i, n.Log.Base.Index))
+		if !held {
+			return
 		}
-		b.box(r.x+shift, r.y, r.hw, hh, b.corner(r), 0, back)
-		b.box(r.x+shift, r.y, r.hw, hh, b.corner(r), 1.2*b.k, ink)
-	}
-	r.x += step
-	b.firstThatFits(r, b.t.OnTerm, b.p.words.span(from, to), "…")
-	if committed {
-		b.drawSeal(r)
+		if b.classify(i) == emptyIndex {
+			r.hw *= 0.4
+		}
+		pale, solid := b.termColors(term)
+		switch corner := 0.35 * r.hw; {
+		case i <= committed && !b.hides(HideCommit):
+			b.mark(markCommitted, r)
+			b.fillRect(r, corner, solid)
+		case i <= saved:
+			b.mark(markSaved, r)
+			b.fillRect(r, corner, pale.Mix(solid, 0.2))
+		default:
+			b.mark(markInMemory, r)
+			b.outlineRect(r, corner, b.k, solid)
+		}
 	}
 }
 
-// firstThatFits draws the first of texts that fits into the cell r.
-func (b *pen) firstThatFits(r rect, c theme.Color, texts ...string) {
-	if 2*r.hh < minTextCell*b.k {
+// drawRuler writes the log indexes above the first lane, starting with the wide columns.
+func (b *pen) drawRuler() {
+	if b.p.lay.style != lanes || !b.showsLogs() {
 		return
 	}
-	for _, text := range texts {
-		for _, size := range [...]float32{b.detailSize(r), theme.TextSmall} {
-			if b.fits(text, size, false, r) {
-				b.text(r.x, r.y, size, Centred, c, text)
-				return
+	w, y := &b.p.servers[0].window, b.p.Places[0].box.top()-9*b.k
+	for _, wide := range [...]bool{true, false} {
+		for c := range w.n {
+			r := b.columnRect(0, c)
+			from, to := w.indexes(c)
+			text, size := b.fit(2*r.hw+8*b.k, theme.TextSmall, false, b.p.words.span(from, to))
+			if long := b.p.words.entries(from, to); b.width(long, size, false)*b.k < 2*r.hw-8*b.k {
+				text = long
+			}
+			area := rect{r.x, y, (b.width(text, size, false)/2 + 2) * b.k, 6 * b.k}
+			if wide == (2*r.hw > sliverWidth*b.k) && text != "" && b.vacant(area) {
+				b.reserve(area)
+				b.text(r.x, y, size, Centred, b.t.Ink2, text)
 			}
 		}
 	}

@@ -6,194 +6,132 @@ import (
 	"github.com/raftarium/raftarium/viz/theme"
 )
 
-// drawFlight draws a message that is t of its way; still says that it is kept from going on.
-func (b *pen) drawFlight(f *trace.Flight, class trace.Class, c *course, t float32, still bool) {
+// drawMessages draws the messages between servers, and those of the visitor. The most important
+// ones are drawn as words (message_pill.go), entries as cells (message_entry.go), and the rest as
+// icons.
+func (b *pen) drawMessages() {
+	first := len(b.p.Shapes)
+	b.reserveMovingEntries()
+	b.placePills()
+	b.drawPillPaths()
+	for i := len(b.s.Flights) - 1; i >= 0; i-- { // newest first; see drawDropped
+		f := &b.s.Flights[i]
+		g, from, to, ok := b.visibleFlight(i)
+		if !ok || g.fate == trace.Arrived || b.hasPill(f) {
+			continue
+		}
+		c := b.course(from, to)
+		if g.fate == trace.Died {
+			b.drawDropped(f, &c, from, to, g)
+			continue
+		}
+		held, t := f.Held, ease(g.t)
+		if !held && b.flights <= denseAt && b.stuck(f) {
+			held, t = true, b.queued(i, &c)
+		}
+		if !b.drawMovingEntries(f, from, to, t) {
+			b.drawFlight(f, &c, t)
+		}
+		if held {
+			at := &b.p.Spots[b.spot]
+			b.pauseSign(at.X+at.HW+13*b.k, at.Y-13*b.k)
+		}
+		b.done()
+	}
+	b.labelDropped()
+	b.drawPills()
+	b.drawVisitorMessages()
+	for i := first; i < len(b.p.Shapes) && b.v.Playing; i++ {
+		b.p.Shapes[i].Moving = b.p.Shapes[i].Spot >= 0
+	}
+}
+
+// visibleFlight returns the progress of the i-th flight, and the places of its sender and receiver.
+// ok is false if the flight is not drawn.
+func (b *pen) visibleFlight(i int) (g stage, from, to int, ok bool) {
+	f := &b.s.Flights[i]
+	if g, ok = progress(f, b.v); !ok || b.v.Hidden.Has(classOf(&f.Message)) || b.alike(i) {
+		return g, 0, 0, false
+	}
+	from, to = b.p.lay.find(f.Message.From), b.p.lay.find(f.Message.To)
+	return g, from, to, from >= 0 && to >= 0 && from != to
+}
+
+func targetOf(f *trace.Flight) Target { return Target{Kind: TargetFlight, Event: f.Msg, Copy: f.Copy} }
+
+// picked reports whether the user points at a target, or has selected or focused it.
+func (b *pen) picked(t Target) bool { return b.v.Hover == t || b.v.Selected == t || b.v.Focus == t }
+
+// drawFlight draws a message as an icon, at the fraction t of its path.
+func (b *pen) drawFlight(f *trace.Flight, c *course, t float32) {
+	k, class := b.k, classOf(&f.Message)
 	x, y := c.at(c.length * t)
-	target := Target{Kind: TargetFlight, Event: f.Msg, Copy: f.Copy}
-	b.shows(target, x, y, 9*b.k)
-	defer b.done()
-	if b.flights > denseAt || b.p.lay.grid || b.p.lay.rows && b.p.lay.mini {
-		b.drawSpeck(class, x, y)
+	b.shows(targetOf(f), x, y, 9*k)
+	if b.flights > denseAt || b.p.lay.style == grid {
+		if class.Reply() {
+			b.ring(x, y, 2.6*k, k, b.t.Ink2)
+		} else {
+			b.disc(x, y, 2.6*k, b.t.Ink2)
+		}
 		return
 	}
-	if b.v.Hover == target || b.v.Selected == target || b.v.Focus == target {
-		b.glow(x, y, 26*b.k, b.t.Accent.Alpha(0.4))
-		b.ring(x, y, 17*b.k, 1.8*b.k, b.t.Accent)
+	if b.picked(targetOf(f)) {
+		b.ring(x, y, 16*k, 2*k, b.t.Accent)
 	}
-	if still {
-		defer b.pauseSign(x, y)
+	if b.flights <= busyAt && !class.Reply() {
+		x0, y0 := c.at(max(c.length*t-44*k, 0))
+		b.trail(x0, y0, x, y, 2*k, b.t.Ink.Alpha(0.4))
 	}
-	if class == trace.ClassAppendReply && b.flights <= busyAt && b.routine(f) {
-		b.disc(x, y, 3*b.k, b.t.Append.Alpha(0.45)) // a heartbeat reply is just a faint dot
+	b.drawIcon(f, x, y, b.t.Ink)
+}
+
+// drawIcon draws the icon for the class of a message.
+func (b *pen) drawIcon(f *trace.Flight, x, y float32, ink theme.Color) {
+	r, kind := 8*b.k, markOther
+	if b.p.lay.round() || !b.slow {
+		r = 6 * b.k
+	}
+	switch class := classOf(&f.Message); {
+	case class == trace.ClassHeartbeat:
+		kind = markHeartbeat
+	case class == trace.ClassAppend:
+		box, c := rect{x, y, 1.3 * r, 0.9 * r}, cell{}
+		if m, ok := f.Message.Body.(*raft.AppendEntries); ok && len(m.Entries) > 0 {
+			c.term = m.Entries[len(m.Entries)-1].Term
+		}
+		b.mark(markInMemory, box)
+		b.fillEntry(box, c)
 		return
-	}
-	if back := min(c.length*t, 44*b.k); b.flights <= busyAt && !still &&
-		class != trace.ClassAppend {
-		b.trail(x-c.dx*back, y-c.dy*back, x, y, 2.6*b.k, b.hue(class).Alpha(0.42))
-	}
-	switch class {
-	case trace.ClassHeartbeat:
-		b.drawHeartbeat(x, y)
-	case trace.ClassAppend:
-		b.drawTrain(f, c, t, still)
-	case trace.ClassVote, trace.ClassPreVote:
-		b.drawVote(x, y, c, class == trace.ClassPreVote)
-	case trace.ClassSnapshot:
-		b.drawSmallPiece(f, x, y)
-	case trace.ClassTransfer:
-		b.bolt(x, y, theme.Bolt*b.k)
-	case trace.ClassRead:
-		b.eye(x, y, theme.Eye*b.k)
-	case trace.ClassOther:
-		b.box(x, y, 5*b.k, 5*b.k, 1.5*b.k, 0, b.t.Ink3)
-	default:
-		b.drawAnswer(f, class, c, x, y)
-	}
-}
-
-// drawSpeck is a message among very many.
-func (b *pen) drawSpeck(class trace.Class, x, y float32) {
-	r, hue := 3*b.k, b.hue(class)
-	if b.flights > denseAt { // a storm is shaded by how dense it is
-		r, hue = 2.5*b.k, hue.Alpha(0.5)
-	}
-	switch class {
-	case trace.ClassHeartbeat:
-		b.ring(x, y, r, 1.3*b.k, hue)
-	case trace.ClassAppend, trace.ClassSnapshot:
-		b.box(x, y, r, r, b.k, 0, hue)
-	default:
-		b.disc(x, y, r*0.9, hue)
-	}
-}
-
-// drawTrain draws an append: a wagon an entry in the colour of the entry's term, up to four. It
-// comes out of its sender and goes into its addressee as out of and into a tunnel.
-func (b *pen) drawTrain(f *trace.Flight, c *course, t float32, still bool) {
-	k := b.k
-	pitch, half := (theme.Wagon+1)*k, theme.Wagon*k/2
-	var entries []raft.Entry
-	if m, ok := f.Message.Body.(*raft.AppendEntries); ok {
-		entries = m.Entries
-	}
-	n := min(max(len(entries), 1), 4)
-	train := 9*k + float32(n)*pitch
-	head := t * (c.length + train)
-	tail := head - 9*k - float32(n)*pitch
-	if b.flights <= busyAt && tail > 0 && !still {
-		x, y := c.at(min(tail, c.length))
-		x0, y0 := c.at(max(tail-40*k, 0))
-		b.trail(x0, y0, x, y, 2.6*k, b.t.Append.Alpha(0.42))
-	}
-	for i := range n {
-		at := head - 9*k - pitch*float32(i) - half
-		if a := tunnel(at, c.length, k); a > 0 {
-			x, y := c.at(at)
-			fill, lap := b.t.Fog, 0
-			if i < len(entries) {
-				fill, lap = b.fill(entries[i].Term)
-			}
-			wagon := Shape{Kind: Box, X: x, Y: y, X2: half, Y2: half, R: 3 * k, DX: c.dx, DY: c.dy,
-				Color: fill.Alpha(a)}
-			b.put(wagon)
-			if lap > 0 {
-				b.line(x-half*0.6, y+half*0.6, x+half*0.6, y-half*0.6, 2*k, b.t.Hatch)
-			}
-			wagon.W, wagon.Color = 1.9*k, b.t.Append.Alpha(a)
-			b.put(wagon)
+	case class == trace.ClassVote || class == trace.ClassPreVote:
+		kind = markVote
+	case class == trace.ClassSnapshot:
+		kind = markSnapshot
+	case class == trace.ClassTransfer:
+		kind = markTransfer
+	case class == trace.ClassRead:
+		kind = markRead
+	case refuses(&f.Message):
+		kind = markRefusal
+	case class.Reply():
+		if kind = markReply; b.flights <= busyAt && b.routine(f) {
+			r, ink = 0.7*r, b.t.Ink3
 		}
 	}
-	if a := tunnel(head-4*k, c.length, k); a > 0 {
-		x, y := c.at(head)
-		p := b.begin()
-		b.turned(x, y, c.dx, c.dy, Point{0, 0}, Point{-8 * k, -6 * k}, Point{-8 * k, 6 * k})
-		b.end(p, Shape{Kind: Poly, X: x - c.dx*5*k, Y: y - c.dy*5*k, Color: b.t.Append.Alpha(a)})
+	if b.mark(kind, rect{x, y, r, r}) {
+		b.tip.title, _ = b.messageText(&f.Message, b.routine(f))
 	}
-	if at := tail - 11*k; len(entries) > 4 && at > 0 && at < c.length {
-		x, y := c.at(at)
-		b.remark(x-c.dy*9*k, y+c.dx*9*k, Centred, b.t.Append,
-			b.p.words.number(entriesOf, uint64(len(entries))))
-	}
-	b.spotAt(c, clamp(head-train/2, 0, c.length), max(train/2, 9*k))
+	b.drawMark(kind, x, y, r, ink)
 }
 
-// spotAt moves the spot of what is being drawn.
-func (b *pen) spotAt(c *course, s, r float32) {
-	if b.spot >= 0 {
-		sp := &b.p.Spots[b.spot]
-		sp.X, sp.Y = c.at(s)
-		sp.X2, sp.Y2, sp.R = sp.X, sp.Y, min(r, 16*b.k)
-	}
-}
-
-// tunnel is how much is seen of what is at s of a way.
-func tunnel(s, length, k float32) float32 {
-	return clamp(min(s+5*k, length-s+5*k)/(7*k), 0, 1)
-}
-
-// drawVote draws a triangle that points where it goes; that of a pre-vote is dotted.
-func (b *pen) drawVote(x, y float32, c *course, pre bool) {
-	r := theme.Triangle * b.k
-	f := b.begin()
-	b.turned(x, y, c.dx, c.dy, Point{r, 0}, Point{-0.62 * r, -0.92 * r}, Point{-0.62 * r, 0.92 * r})
-	if !pre {
-		b.end(f, Shape{Kind: Poly, X: x, Y: y, Color: b.t.Vote})
-		return
-	}
-	b.end(f, Shape{Kind: Poly, X: x, Y: y, Color: b.t.Centre})
-	first := b.p.Points[f]
-	f2 := b.begin()
-	b.p.Points = append(b.p.Points, b.p.Points[f:f2]...)
-	b.at(first.X, first.Y)
-	b.end(f2, Shape{Kind: Path, W: 2.1 * b.k, Dash: 0.2 * b.k, Gap: 3.5 * b.k, Color: b.t.Vote,
-		Round: true})
-}
-
-// drawAnswer draws half of a question's size, with a tick or a cross.
-func (b *pen) drawAnswer(f *trace.Flight, class trace.Class, c *course, x, y float32) {
-	yes, why := b.answer(&f.Message)
-	hue, r := b.hue(class), theme.Answer*b.k
-	switch {
-	case !yes:
-		b.disc(x, y, r, b.t.Centre)
-		b.ring(x, y, r, 1.7*b.k, hue)
-		b.cross(x, y, r*0.5, 1.8*b.k, hue)
-	case class == trace.ClassPreVoteReply:
-		b.disc(x, y, r, b.t.Centre)
-		b.dashes(x, y, r, 1.9*b.k, 11, 0.06, hue)
-		b.tick(x, y, r*0.62, 1.8*b.k, hue)
-	default:
-		b.disc(x, y, r, hue)
-		b.tick(x, y, r*0.68, 1.8*b.k, b.t.OnClass)
-	}
-	if why != "" && b.flights <= busyAt && !b.showsLabels() {
-		b.remarkBehind(c, x, y, r+5*b.k, why)
-	}
-}
-
-func (b *pen) answer(m *raft.Message) (yes bool, why string) {
+// refuses reports whether a message is a negative reply.
+func refuses(m *raft.Message) bool {
 	switch r := m.Body.(type) {
 	case *raft.RequestVoteReply:
-		return r.Granted, refusal(r.Granted, r.Why)
+		return !r.Granted
 	case *raft.AppendEntriesReply:
-		switch {
-		case r.Success:
-			return true, ""
-		case r.Why == raft.WhyLogConflict:
-			return false, b.p.words.number(differs, uint64(r.Rejected))
-		case r.Why == raft.WhyLogTooShort:
-			return false, b.p.words.number(endsAt, uint64(r.Hint))
-		}
-		return false, refusal(false, r.Why)
+		return !r.Success
 	case *raft.ReadIndexReply:
-		return r.Granted, refusal(r.Granted, r.Why)
+		return !r.Granted
 	}
-	return true, ""
-}
-
-func refusal(granted bool, why raft.Reason) string {
-	if granted {
-		return ""
-	}
-	return reason(why)
+	return false
 }

@@ -11,16 +11,16 @@ import (
 // Limits of a Past.
 const (
 	pastEvents     = 1024 // events that are read again after a seek
-	pastEventsKept = 8192 // replaces pastEvents if the spotlight pins a message
+	pastEventsKept = 8192 // replaces pastEvents if a message is pinned, or Raft is broken
 	maxPastRecords = 512
 )
 
 // Past holds the recent history that a picture needs and that trace.State lacks: the last messages
-// on each link, and how much of each election timeout was left at its last reset. Fill it with
+// on each link, and each server's last timer reset, campaign, commit and truncation. Fill it with
 // either Add or Follow. The zero Past is empty and ready to use.
 type Past struct {
 	messages []pastMessage // in the order of sending
-	resets   []timerReset
+	servers  []pastServer
 
 	line    *world.Timeline
 	ordinal uint64 // the position in the timeline up to which events are read
@@ -36,15 +36,6 @@ type pastMessage struct {
 	routine bool   // a heartbeat or an acknowledgement with no new information
 	piece   uint32 // the chunk size of a snapshot transfer, or 0 if unknown
 	faded   bool   // its label has faded, and must not return when playback speeds up
-}
-
-// timerReset is the last reset of a server's election timer.
-type timerReset struct {
-	id           raft.NodeID
-	at, deadline raft.Time
-	before       raft.Time // the time of the previous reset; 0 if unknown
-	left         float32   // the fraction of the timeout that was left
-	byLeader     bool
 }
 
 // Follow sets the timeline that p reads, which may be nil, and the position in it: ordinal is the
@@ -66,7 +57,7 @@ func (p *Past) catchUp(depth uint64) {
 		p.cursor = p.line.Cursor()
 	}
 	if at := p.cursor.Ordinal(); at > p.ordinal || p.ordinal-at > depth || p.depth < depth {
-		p.messages, p.resets, p.depth = p.messages[:0], p.resets[:0], depth
+		p.messages, p.servers, p.depth = p.messages[:0], p.servers[:0], depth
 		p.cursor.SeekOrdinal(p.ordinal - min(p.ordinal, depth))
 	}
 	for p.cursor.Ordinal() < p.ordinal {
@@ -93,10 +84,7 @@ func (p *Past) Add(ev *trace.Event) {
 			m.Fate, m.FateAt, m.Why = trace.Died, ev.At, body.Why
 		}
 	case trace.Decided:
-		if note := &body.Note; note.Kind == raft.NoteDeadlineSet {
-			p.timerSet(timerReset{id: ev.ID.Node, at: ev.At, deadline: ev.At + note.Left,
-				byLeader: note.Why == raft.WhyHeardLeader})
-		}
+		p.decided(ev.ID.Node, ev.At, &body.Note)
 	}
 }
 
@@ -130,29 +118,6 @@ func (p *Past) sent(f trace.Flight) {
 	p.messages = append(p.messages, m)
 }
 
-func (p *Past) timerSet(r timerReset) {
-	old := p.reset(r.id)
-	switch {
-	case old == nil && len(p.resets) < maxPastRecords:
-		p.resets = append(p.resets, r)
-	case old != nil && old.at == r.at:
-		old.deadline, old.byLeader = r.deadline, r.byLeader
-	case old != nil:
-		r.before, r.left = old.at, fractionLeft(old.at, old.deadline, r.at)
-		*old = r
-	}
-}
-
-// reset returns the last reset of a server's timer, or nil.
-func (p *Past) reset(id raft.NodeID) *timerReset {
-	for i := range p.resets {
-		if p.resets[i].id == id {
-			return &p.resets[i]
-		}
-	}
-	return nil
-}
-
 // find returns the record of a message, or nil.
 func (p *Past) find(id trace.EventID) *pastMessage {
 	for i := len(p.messages) - 1; i >= 0; i-- {
@@ -174,14 +139,13 @@ func (p *Past) last(from, to raft.NodeID, classes Hidden) *pastMessage {
 	return nil
 }
 
-// superseded reports whether the sender of the i-th message has since sent a non-routine message of
-// another class. If byAnyone is true, such a request from any other server counts too.
-func (p *Past) superseded(i int, byAnyone bool) bool {
-	m := &p.messages[i]
+// superseded reports whether a message other than a routine one has since been sent on the link of
+// the i-th message, in either direction.
+func (p *Past) superseded(i int) bool {
+	m := &p.messages[i].Message
 	for j := i + 1; j < len(p.messages); j++ {
-		o := &p.messages[j]
-		if !o.routine && o.class != m.class && (o.Message.From == m.Message.From ||
-			byAnyone && !o.class.Reply()) {
+		if o := &p.messages[j].Message; !p.messages[j].routine &&
+			(o.From == m.From && o.To == m.To || o.From == m.To && o.To == m.From) {
 			return true
 		}
 	}
@@ -212,12 +176,12 @@ var noPast Past
 // recall decides whether this frame can show labels, and reads the recent events that they need.
 func (b *pen) recall() {
 	v := b.v
-	b.slow = len(b.p.Places) <= linksMost && !b.p.lay.grid &&
-		(!v.Playing || v.Speed > 0 && v.Speed <= maxLabelSpeed)
+	b.unhurried = !v.Playing || v.Speed > 0 && v.Speed <= maxLabelSpeed
+	b.slow = b.unhurried && len(b.p.Places) <= maxDetailed && b.p.lay.style != grid
 	switch b.past = v.Past; {
-	case v.Past != nil && len(v.Spotlight.said) > 0:
+	case v.Past != nil && (len(v.Spotlight.said) > 0 || len(b.s.Broken) > 0 || b.lostWrite().index > 0):
 		v.Past.catchUp(pastEventsKept)
-	case v.Past != nil && b.slow:
+	case v.Past != nil && b.unhurried && len(b.p.Places) <= maxOnRing:
 		v.Past.catchUp(pastEvents)
 	default:
 		b.past = &noPast

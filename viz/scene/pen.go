@@ -3,6 +3,7 @@ package scene
 import (
 	"math"
 
+	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/viz/theme"
 )
@@ -22,8 +23,17 @@ type pen struct {
 	flights   int  // to be shown
 	continues bool // this frame follows the last one, so changes are animated
 
-	slow bool  // playback is slow enough, and the cluster small enough, for labels
-	past *Past // never nil
+	elapsed raft.Time // wall time since the last frame
+	step    float32   // the fraction of the remaining distance that a transition covers in this frame
+
+	unhurried bool  // playback is paused or slow enough for texts to be read
+	slow      bool  // and the cluster is small enough for messages in words
+	harmed    bool  // a committed entry was erased or is disputed, so other texts are left out
+	past      *Past // never nil
+
+	marks, focusedMarks markSet // those drawn so far; those on the server that has the focus
+	focused             bool    // the server that has the focus is being drawn
+	tip                 tooltip
 }
 
 func (b *pen) put(s Shape) {
@@ -37,6 +47,13 @@ func (b *pen) put(s Shape) {
 func (b *pen) shows(t Target, x, y, r float32) {
 	b.p.Spots = append(b.p.Spots, Spot{Target: t, X: x, Y: y, X2: x, Y2: y, R: r})
 	b.spot = int32(len(b.p.Spots) - 1)
+}
+
+// showsArea is like shows, for a rectangle.
+func (b *pen) showsArea(t Target, r rect) {
+	corner := min(r.hw, r.hh, theme.RadiusLarge*b.k)
+	b.shows(t, r.x, r.y, corner)
+	b.p.Spots[b.spot].HW, b.p.Spots[b.spot].HH = r.hw-corner, r.hh-corner
 }
 
 func (b *pen) done() { b.spot = -1 }
@@ -58,15 +75,6 @@ func (b *pen) arc(x, y, r, w, a0, a1 float32, c theme.Color) {
 	b.put(Shape{Kind: Arc, X: x, Y: y, R: r, W: w, A0: a0, A1: a1, Color: c, Round: true})
 }
 
-// dashes draws a circle in n dashes, each of which takes the given part of its share.
-//
-//go:noinline
-func (b *pen) dashes(x, y, r, w float32, n int, part float32, c theme.Color) {
-	share := 2 * math.Pi * (r - w/2) / float32(n)
-	b.put(Shape{Kind: Arc, X: x, Y: y, R: r, W: w, A1: 2 * math.Pi, Color: c, Round: true,
-		Dash: share * part, Gap: share * (1 - part)})
-}
-
 //go:noinline
 func (b *pen) line(x, y, x2, y2, w float32, c theme.Color) {
 	b.put(Shape{Kind: Line, X: x, Y: y, X2: x2, Y2: y2, W: w, Color: c})
@@ -75,12 +83,6 @@ func (b *pen) line(x, y, x2, y2, w float32, c theme.Color) {
 //go:noinline
 func (b *pen) stroke(x, y, x2, y2, w float32, c theme.Color) {
 	b.put(Shape{Kind: Line, X: x, Y: y, X2: x2, Y2: y2, W: w, Color: c, Round: true})
-}
-
-//go:noinline
-func (b *pen) dashed(x, y, x2, y2, w, dash, gap float32, c theme.Color) {
-	b.put(Shape{Kind: Line, X: x, Y: y, X2: x2, Y2: y2, W: w, Color: c, Dash: dash, Gap: gap,
-		Round: true})
 }
 
 // trail is a line that begins transparent.
@@ -97,20 +99,29 @@ func (b *pen) box(x, y, hw, hh, r, w float32, c theme.Color) {
 	b.put(Shape{Kind: Box, X: x, Y: y, X2: hw, Y2: hh, R: r, W: w, Color: c})
 }
 
-//go:noinline
-func (b *pen) glow(x, y, r float32, c theme.Color) {
-	b.put(Shape{Kind: Glow, X: x, Y: y, R: r, Color: c})
-}
+func (b *pen) fillRect(r rect, corner float32, c theme.Color) { b.outlineRect(r, corner, 0, c) }
 
 //go:noinline
+func (b *pen) outlineRect(r rect, corner, width float32, c theme.Color) {
+	if r.hw > 0 && r.hh > 0 {
+		b.box(r.x, r.y, r.hw, r.hh, corner, width, c)
+	}
+}
+
+// text writes a string. size is in CSS pixels, and is rounded down so that the text is no wider
+// than it was measured.
+//
+//go:noinline
 func (b *pen) text(x, y, size float32, align Align, c theme.Color, s string) {
-	b.put(Shape{Kind: Text, X: x, Y: y, Size: int32(size*b.k + 0.5), Align: align, Color: c,
-		Text: s})
+	if s != "" {
+		b.put(Shape{Kind: Text, X: x, Y: y, Size: int32(size*b.k + 0.01), Align: align, Color: c, Text: s})
+	}
 }
 
 func (b *pen) bold(x, y, size float32, align Align, c theme.Color, s string) {
-	b.text(x, y, size, align, c, s)
-	b.p.Shapes[len(b.p.Shapes)-1].Bold = true
+	if b.text(x, y, size, align, c, s); s != "" {
+		b.p.Shapes[len(b.p.Shapes)-1].Bold = true
+	}
 }
 
 // begin and end make a polygon or a path of the points that at adds between them.

@@ -11,22 +11,18 @@ type Kind uint8
 
 // The kinds of shape.
 const (
-	// Stage is the ground: a radial gradient around X, Y over the rectangle X2, Y2 wide and high
-	// from 0, from Color in the middle to Second.
-	Stage   Kind = iota
-	Disc         // a disc around X, Y of radius R, or with a width W a ring whose outer radius is R
-	Arc          // a ring from A0 to A1, radians clockwise from the top; with Dash it is dashed
-	Line         // from X, Y to X2, Y2; with Fade it begins transparent
-	Path         // along Count points from First; with Dash it is dashed
-	Box          // around X, Y, half as wide as X2, half as high as Y2, along DX, DY, corners of R
-	Poly         // Count points from First, closed, star-shaped as seen from X, Y
-	Glow         // a soft disc around X, Y that ends at R
-	GlowBox      // a soft box around X, Y, half X2 by Y2 inside, that ends R further out
-	Text         // a short string whose middle is at the height of Y
+	// Stage is the background: a rectangle from the origin, X2 wide and Y2 high.
+	Stage Kind = iota
+	Disc       // a disc around X, Y of radius R, or with a width W a ring whose outer radius is R
+	Arc        // a ring from A0 to A1, radians clockwise from the top; with Dash it is dashed
+	Line       // from X, Y to X2, Y2; with Fade it begins transparent
+	Path       // along Count points from First; with Dash it is dashed
+	Box        // around X, Y, half as wide as X2, half as high as Y2, along DX, DY, corners of R
+	Poly       // Count points from First, closed, star-shaped as seen from X, Y
+	Text       // a short string whose middle is at the height of Y
 )
 
-var kindNames = [...]string{"stage", "disc", "arc", "line", "path", "box", "poly", "glow",
-	"glowbox", "text"}
+var kindNames = [...]string{"stage", "disc", "arc", "line", "path", "box", "poly", "text"}
 
 // String gives the kind's name.
 func (k Kind) String() string {
@@ -53,9 +49,9 @@ type Shape struct {
 	Align  Align
 	Bold   bool
 	Fade   bool // a line begins transparent
+	Moving bool // a text travels, so it is not aligned to whole pixels
 	Round  bool // a stroke has round ends
 	Color  theme.Color
-	Second theme.Color
 	X, Y   float32
 	X2, Y2 float32
 	R, W   float32
@@ -104,19 +100,24 @@ type Spot struct {
 	X, Y   float32
 	X2, Y2 float32
 	R      float32
+	HW, HH float32 // if not 0, the point is a rectangle with this half width and half height
 }
 
-// Place is where a node stands.
+// Place is where a server is drawn.
 type Place struct {
-	ID   raft.NodeID
-	X, Y float32
-	R    float32 // of its fill
-	// Above says that its caption stands above it, Side on which side its clients are: -1 or 1.
-	Above bool
-	Side  float32
-	Angle float32 // on the ring, radians clockwise from the right
+	ID raft.NodeID
+	// X and Y are the centre of its card or circle, and R is half of the height. In a lane, they
+	// describe the badge with its name.
+	X, Y, R float32
 
-	strip strip
+	box   rect // the card or lane, or the circle with its log
+	badge rect // the name, inside the timer
+	log   rect
+}
+
+// Bounds returns the top left corner and the size of the server's card, lane or circle.
+func (pl *Place) Bounds() [4]float32 {
+	return [4]float32{pl.box.left(), pl.box.top(), 2 * pl.box.hw, 2 * pl.box.hh}
 }
 
 // Side is one part of a cluster that links are cut into.
@@ -132,6 +133,8 @@ type Side struct {
 	Short   string  // 2 of 5
 	X, Y    float32 // the middle of its badge
 	W, H    float32 // half of the badge's size
+
+	anchor Point // the preferred position of the badge
 }
 
 // Pair is one direction of a link.
@@ -162,40 +165,37 @@ type Picture struct {
 	configs configs
 	scars   []scar
 	rifts   [][]Point // the same curves, without their gaps
-	deaths  []deaths
-	losses  []lossLabel
 	words   words
-	reqs    []int16 // requests drawn per place
-	waiting []int16 // unanswered requests per place that are not drawn
-	// remarks are the words said beside messages in this frame.
-	remarks []remark
-	badges  bool    // the badges of the sides are drawn
-	lights  []light // by place
-	running []bool  // by place, when the sides were counted
 	scratch []int
-	picked  []int // the receipts that the visitor's card shows
 
-	logs    []logView  // by place
-	last    raft.Index // the end of the longest log
-	changes []change
-	valued  bool // some server shows its values beside its log
-	// bodies, events and now identify the run and the moment of the last frame.
-	bodies    *trace.Bodies
-	events    uint64
-	now       raft.Time
-	cellTexts map[cellKey]string
-	replay    replay
+	// These fields are valid for one frame.
+	taken      []rect           // the areas that texts must not cover
+	visitor    rect             // the part of the visitor's card that is drawn
+	picked     []int            // the receipts that the visitor's card shows
+	requests   []clientRequests // by place
+	dropped    []dropped
+	mismatches []mismatch
+	pinned     []raft.Index // the entries that must not be folded
+	classes    [64]classified
+	last       raft.Index // the end of the longest log
 
-	labels, oldLabels []label // of this frame and of the last one
-	taken             []rect  // the areas that labels must not cover
-	reigns            []reign // by place
-	played            bool    // playback was running in the last frame
+	// bodies, events, now and wall identify the run and the moment of the last frame.
+	bodies          *trace.Bodies
+	events          uint64
+	now, wall       raft.Time
+	easing          bool         // a transition has not reached its goal
+	servers         []serverView // by place
+	exits           []exit
+	pills, oldPills []pill // of this frame and of the last one
+	legend          legend
+	cellTexts       map[cellKey]string
+	replay          replay
 }
 
 // Reset empties the picture and keeps its memory, its layout and its strings.
 func (p *Picture) Reset() {
 	p.Shapes, p.Points, p.Spots = p.Shapes[:0], p.Points[:0], p.Spots[:0]
-	p.remarks = p.remarks[:0]
+	p.taken, p.dropped = p.taken[:0], p.dropped[:0]
 }
 
 // Place tells where a node stands and the radius of its fill; false if it is not in the picture.

@@ -21,11 +21,11 @@ func (p *Picture) carve() {
 	if w.groups < 2 || len(p.Places) < 2 {
 		return
 	}
-	if p.lay.rows {
-		p.divideRows()
+	if p.lay.style == lanes {
+		p.divideLanes()
 		return
 	}
-	if p.lay.grid {
+	if p.lay.style == grid {
 		p.borders()
 		return
 	}
@@ -55,7 +55,7 @@ func (p *Picture) around(a, b int) []Point {
 	in1, in2 := &p.Places[(a+1)%n], &p.Places[b]
 	out1, out2 := &p.Places[a], &p.Places[(b+1)%n]
 	f := float32(0.5)
-	if run := (b - a + n) % n; n > linksMost && min(run, n-run)*3 <= n {
+	if run := (b - a + n) % n; n > maxDetailed && min(run, n-run)*3 <= n {
 		return p.hug(a, b, run)
 	}
 	if run := (b - a + n) % n; n >= 7 && 2*run != n { // leave room around a small run
@@ -84,10 +84,11 @@ func (p *Picture) hug(a, b, run int) []Point {
 		first, last = a+n, b+1
 	}
 	out := []Point{p.beyond(a), p.between(a)}
-	mid := Point{p.lay.cx, p.lay.cy}
+
 	for _, i := range [...]int{first, (first + last) / 2, last} {
-		pl := &p.Places[i%n]
-		out = append(out, mid.from(pl, 20*p.lay.k))
+		pl, before, after := &p.Places[i%n], &p.Places[(i+n-1)%n], &p.Places[(i+1)%n]
+		inward := Point{pl.X - (after.Y - before.Y), pl.Y + (after.X - before.X)}
+		out = append(out, inward.from(pl, pl.R+8*p.lay.k))
 	}
 	return append(out, p.between(b), p.beyond(b))
 }
@@ -97,7 +98,8 @@ func (p *Picture) hug(a, b, run int) []Point {
 func (p *Picture) clear(bend *Point, pl *Place) {
 	dx, dy := p.lay.cx-pl.X, p.lay.cy-pl.Y
 	d := hypot(dx, dy)
-	if least := pl.R + 26*p.lay.k; d > least && hypot(bend.X-pl.X, bend.Y-pl.Y) < least {
+	if least := pl.box.grown(34*p.lay.k).toEdge(dx/d, dy/d); d > least &&
+		hypot(bend.X-pl.X, bend.Y-pl.Y) < least {
 		bend.X, bend.Y = pl.X+dx/d*least, pl.Y+dy/d*least
 	}
 }
@@ -109,18 +111,15 @@ func (p *Picture) between(i int) Point {
 
 // beyond is the end of a scar, outside of the ring.
 func (p *Picture) beyond(i int) Point {
-	l := &p.lay
-	sin, cos := sincos(float32(l.angle(float64(i) + 0.5)))
-	r := p.Places[i].R
-	ry := l.ry
-	if len(p.Places) == 2 {
-		ry = min(l.ry, 3*r)
+	a, b, mid := &p.Places[i], &p.Places[(i+1)%len(p.Places)], p.between(i)
+	dx, dy, _ := direction(a.X, a.Y, b.X, b.Y)
+	if p.lay.style == cards { // leave the ring diagonally between two wide cards
+		dx, dy, _ = direction(0, 0, dx*a.box.hh, dy*a.box.hw)
 	}
-	far := r + 26*l.k
-	x, y := l.cx+cos*(l.rx+far), l.cy+sin*(ry+far)
-	m := (theme.HandleSize + 5) * l.k
-	return Point{clamp(x, l.inset.Left+m, l.w-l.inset.Right-m),
-		clamp(y, l.inset.Top+m, l.h-l.inset.Bottom-m)}
+	reach, margin := 1.3*a.R+24*p.lay.k, (theme.HandleSize+2)*p.lay.k
+	x, y, w, h := p.lay.room()
+	end := rect{mid.X + dy*reach, mid.Y - dx*reach, margin, margin}.inside(rectAt(x, y, w, h).scaled(p.lay.k))
+	return Point{end.x, end.y}
 }
 
 func (p *Picture) star(edges []int) {
@@ -158,11 +157,11 @@ func (p *Picture) islands(edges []int) {
 	}
 }
 
-// curve smooths the bends and keeps the curve open where a living link passes, and at a log
+// curve smooths the bends and keeps the curve open where a living link passes, and at a card
 // that it cannot avoid.
 func (p *Picture) curve(bends []Point, held bool) {
 	pts := smooth(bends)
-	p.avoidLogs(pts, len(bends) == 3 && len(p.Places) > 2) // pin the point where the curves meet
+	p.avoidCards(pts, len(bends) == 3 && len(p.Places) > 2) // pin the point where the curves meet
 	if pts[0].Y > pts[len(pts)-1].Y+1 && len(bends) != 3 {
 		reverse(pts)
 	}
@@ -170,7 +169,7 @@ func (p *Picture) curve(bends []Point, held bool) {
 	s := scar{handle: pts[0], held: held}
 	for i, q := range pts {
 		near := held && hypot(q.X-s.handle.X, q.Y-s.handle.Y) < theme.HandleSize*p.lay.k
-		if p.gate(q) || near || p.onAnyLog(q, 2*p.lay.k) {
+		if p.gate(q) || near || p.onAnyCard(q, 2*p.lay.k) {
 			if len(s.pts) > 1 {
 				p.scars = append(p.scars, s)
 				s.held = false
@@ -186,7 +185,7 @@ func (p *Picture) curve(bends []Point, held bool) {
 // gate reports whether a link that lives passes close to a point.
 func (p *Picture) gate(q Point) bool {
 	w := &p.net
-	if w.n > linksMost {
+	if w.n > maxDetailed {
 		return false // few of them are drawn
 	}
 	for a := range p.Places {

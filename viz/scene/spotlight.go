@@ -27,6 +27,7 @@ type Spotlight struct {
 	said     []exchange
 	you      bool     // the visitor's card is shown even if it is empty
 	receipts []string // "x=5" for a write, "x" for a read
+	off      string   // a key of ruleNames
 }
 
 // entryName selects the entries at an index. A zero server or term matches any.
@@ -49,10 +50,11 @@ func (e entryName) matches(id raft.NodeID, i raft.Index, t raft.Term) bool {
 //	v, S3:v       the applied values of every server, or of one
 //	count:e2@2    the entry, with the number of servers that have saved it
 //	set:S1,S2,S3  an outline around servers; at most two sets
-//	tap:S1        a ring that invites a tap; it dims nothing
+//	tap:S1        an outline that invites a tap; it dims nothing
 //	lost:S2:e3    marks the empty place of an entry that was wrongly deleted; it dims nothing
 //	you:x=5       the visitor's receipt for a write, or with you:x for a read; it dims nothing
 //	you           shows the visitor's card even before the first request
+//	off:pre-vote  says that a setting is switched off: pre-vote or snapshots
 //	say:S3>S2     keeps the last message from S3 to S2 on the stage, with its label
 //	say:S3<>S2    the same for the last request and its reply
 //	say:S3<>S2:vote  the same, but only for one class of message (see trace.Class)
@@ -89,6 +91,9 @@ func (s *Spotlight) add(token string) bool {
 			s.receipts = append(s.receipts, rest)
 		}
 		return !qualified || rest != ""
+	case head == "off":
+		s.off = rest
+		return ruleNames[rest] != ""
 	case head == "tap":
 		id := raft.NodeID(numberAfter("S", rest))
 		s.taps = append(s.taps, id)
@@ -174,14 +179,4 @@ func (s *Spotlight) setsWith(id raft.NodeID) (n int) {
 		}
 	}
 	return n
-}
-
-// focus returns the lowest log index that the spotlight selects, or 0.
-func (s *Spotlight) focus() (first raft.Index) {
-	for _, e := range s.entries {
-		if first == 0 || e.index < first {
-			first = e.index
-		}
-	}
-	return first
 }

@@ -22,36 +22,17 @@ func (w *writer) element(p *Picture, s *Shape, n int) {
 		w.points(p, s)
 	case Box:
 		w.box(s)
-	case Glow:
-		w.gradient(s, n)
-		w.text("<circle")
-		w.attr("cx", s.X)
-		w.attr("cy", s.Y)
-		w.attr("r", s.R)
-		w.text(` fill="url(#g` + strconv.Itoa(n) + `)"/>` + "\n")
-	case GlowBox:
-		w.text("<rect")
-		w.rect(s.X, s.Y, s.X2+s.R/2, s.Y2+s.R/2)
-		w.attr("rx", s.R/2)
-		w.text(` filter="blur(`)
-		w.number(s.R / 4)
-		w.text(`px)"`)
-		w.paint("fill", s.Color)
-		w.text("/>\n")
 	case Text:
 		w.words(s)
 	}
 }
 
 func (w *writer) stage(s *Shape) {
-	w.text(`<radialGradient id="stage" r="0.8"><stop`)
-	w.paint("stop-color", s.Color)
-	w.text(`/><stop offset="1"`)
-	w.paint("stop-color", s.Second)
-	w.text(`/></radialGradient><rect`)
+	w.text("<rect")
 	w.attr("width", s.X2)
 	w.attr("height", s.Y2)
-	w.text(` fill="url(#stage)"/>` + "\n")
+	w.paint("fill", s.Color)
+	w.text("/>\n")
 }
 
 func (w *writer) circle(s *Shape) {
@@ -180,19 +161,6 @@ func (w *writer) box(s *Shape) {
 	}
 	w.ink(s)
 	w.text("/>\n")
-}
-
-// gradient is that of a glow: the shader's soft step in a few stops.
-func (w *writer) gradient(s *Shape, n int) {
-	w.text(`<radialGradient id="g` + strconv.Itoa(n) + `">`)
-	for i := range 5 {
-		d := 1 - float32(i)/4
-		w.text("<stop")
-		w.attr("offset", 1-d)
-		w.paint("stop-color", s.Color.Alpha(d*d*(3-2*d)))
-		w.text("/>")
-	}
-	w.text("</radialGradient>")
 }
 
 var escape = strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;", `"`, "&quot;")

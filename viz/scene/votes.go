@@ -1,26 +1,47 @@
 package scene
 
 import (
-	"math"
-
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-const (
-	pipsMost = 11 // the maximum number of voters for which each vote has its own icon
-	pipRoom  = 16 // how far vote icons and the crown extend past the timer ring, in CSS pixels
-)
-
-// count is the vote count of one candidate.
-type count struct {
+// tally is a server's progress towards a majority: the votes of a candidate, or the saved copies of
+// an entry that a leader knows of. The zero tally is not drawn.
+type tally struct {
 	yes, no, of int
-	needs       int // 0 in a joint configuration, where no single number is enough
+	needs       int        // 0 in a joint configuration, where no single number is enough
+	pre         bool       // it counts pre-votes
+	entry       raft.Index // the entry whose copies are counted; 0 for votes
 }
 
-func (b *pen) countOf(n *trace.NodeState) count {
+func campaigns(n *trace.NodeState) bool {
+	return isActive(n) && (n.Role == raft.Candidate || n.Role == raft.PreCandidate)
+}
+
+// tallyOf returns what a server is counting, or has just finished counting.
+func (b *pen) tallyOf(i int, n *trace.NodeState) tally {
+	switch {
+	case b.hides(HideRoles) || !isActive(n):
+	case campaigns(n) && !b.hides(HideVotes):
+		return b.votesOf(n)
+	case n.Role == raft.Leader:
+		if copies := b.copiesOf(i, n); copies.of > 1 {
+			return copies
+		}
+		if votes := b.votesOf(n); !b.hides(HideVotes) && votes.of > 1 &&
+			votes.yes >= max(votes.needs, 1) && b.recent(n.Since, &b.p.servers[i].oldElection) {
+			return votes
+		}
+	}
+	return tally{}
+}
+
+func (b *pen) votesOf(n *trace.NodeState) tally {
 	conf := b.p.configs.of(n)
-	c := count{of: len(conf.Voters), needs: len(conf.Voters)/2 + 1}
+	c := tally{of: len(conf.Voters), needs: len(conf.Voters)/2 + 1, pre: n.Pre}
+	if c.of == 0 {
+		return tally{}
+	}
 	if conf.Joint() {
 		c.needs = 0
 		for _, id := range conf.Outgoing {
@@ -42,121 +63,99 @@ func (b *pen) countOf(n *trace.NodeState) count {
 	return c
 }
 
-// gauge draws an arc around a candidate that shows its share of the votes, with a line at the
-// majority threshold.
-func (b *pen) gauge(pl *Place, c count) {
-	k := b.k * b.rel(pl)
-	r, w, of := pl.R+arcGap*k, 3.8*k, float32(c.of)
-	b.ring(pl.X, pl.Y, r, w, b.t.Vote.Alpha(0.2))
-	if c.yes > 0 {
-		b.arc(pl.X, pl.Y, r, w, 0, float32(c.yes)/of*2*math.Pi, b.t.Vote)
+// copiesOf counts the copies of the write that a leader has just committed, or else of the one that
+// it commits next. It returns the zero tally if there is none, or the source does not report them.
+func (b *pen) copiesOf(i int, n *trace.NodeState) tally {
+	conf := b.p.configs.of(n)
+	if !b.unhurried || b.hides(HideCommit|HideLogs) || b.v.Sampled || conf.Joint() {
+		return tally{}
 	}
-	sin, cos := sincos(float32(c.of/2+1)/of*2*math.Pi - math.Pi/2)
-	b.line(pl.X+(r-w-2*k)*cos, pl.Y+(r-w-2*k)*sin, pl.X+(r+2*k)*cos, pl.Y+(r+2*k)*sin, 2*k, b.t.Ink)
+	c := tally{of: len(conf.Voters), needs: len(conf.Voters)/2 + 1, entry: n.Commit + 1}
+	if n.Commit >= n.Log.Last().Index {
+		done := b.past.server(n.ID).commit
+		if c.yes, c.entry = done.copies, done.index; done.index != n.Commit || c.yes < c.needs ||
+			b.isEmpty(n, c.entry) || !b.recent(done.at, &b.p.servers[i].oldCommit) {
+			return tally{}
+		}
+		return c
+	}
+	if b.isEmpty(n, c.entry) {
+		c.entry++
+	}
+	reported := false
+	for _, peer := range n.Progress {
+		if reported = reported || peer.Match > 0; peer.Match >= c.entry && conf.Voter(peer.Peer) {
+			c.yes++
+		}
+	}
+	if conf.Voter(n.ID) && savedUpTo(n) >= c.entry {
+		c.yes++
+	}
+	// A leader commits by counting copies only for entries of its own term.
+	if term, _ := n.Log.TermAt(c.entry); term != n.Term || !reported || c.yes >= c.needs {
+		return tally{}
+	}
+	return c
 }
 
-// pips draws one small circle per voter above a candidate. Granted votes fill the circles from the
-// left, and rejections cross them out from the right. Circles still needed for a majority are
-// hollow, and the rest are grey. A granted pre-vote is a dot inside its circle.
-func (b *pen) pips(n *trace.NodeState, pl *Place) {
-	c := b.countOf(n)
-	if c.of == 0 || b.hides(HideVotes) {
+// tallyText returns a text such as "1 vote, needs 3".
+func (b *pen) tallyText(c tally) string {
+	one, many := " vote, needs ", " votes, needs "
+	if c.entry > 0 {
+		one, many = " copy, needs ", " copies, needs "
+	} else if c.pre {
+		one, many = " would vote, needs ", " would vote, needs "
+	}
+	if c.yes == 1 {
+		many = one
+	}
+	w := &b.p.words
+	return w.pair(w.number(plain, uint64(c.yes)), many, w.number(plain, uint64(c.needs)))
+}
+
+// drawTally draws one dot per voter at the right end of r. Agreement fills the dots from the left,
+// and refusals cross them out from the right. The dots that a majority needs have a strong outline.
+// If the dots do not fit, it draws a bar with a line at the majority.
+func (b *pen) drawTally(c tally, r rect) {
+	k := b.k
+	if c.of == 0 || r.hw < 7*k {
 		return
 	}
-	if c.of > pipsMost {
-		b.gauge(pl, c)
+	pitch := min(2*r.hw/float32(c.of), 13*k)
+	r = r.part(1-pitch*float32(c.of)/(2*r.hw), 1)
+	b.mark(markTally, r)
+	if pitch < 7*k {
+		r.hh = 2.5 * k
+		b.fillRect(r, k, b.t.Link)
+		b.fillRect(r.part(0, float32(c.yes)/float32(c.of)), 0, b.t.Ink)
+		x := r.left() + pitch*float32(c.needs)
+		b.line(x, r.y-5*k, x, r.y+5*k, 1.5*k, b.t.Ink)
 		return
 	}
-	k := b.k * b.rel(pl)
-	r := pl.R + pipGap*k
-	step := min(18*k/r, 2.6/float32(c.of))
-	size := min(7.2*k, 0.44*step*r)
 	for i := range c.of {
-		sin, cos := sincos(-math.Pi/2 + step*(float32(i)-float32(c.of-1)/2))
-		x, y := pl.X+r*cos, pl.Y+r*sin
-		if i < c.yes && !n.Pre {
-			b.disc(x, y, size, b.t.Vote)
-			continue
-		}
-		b.disc(x, y, size, b.t.Centre)
-		switch {
+		switch x, radius := r.left()+pitch*(float32(i)+0.5), 0.41*pitch; {
+		case i < c.yes:
+			b.disc(x, r.y, radius, b.t.Ink)
 		case i >= c.of-c.no:
-			b.cross(x, y, 0.9*size, 2.4*k, b.t.Fault)
-		case i < c.needs || i < c.yes || c.needs == 0:
-			b.ring(x, y, size, 2*k, b.t.Vote)
+			b.cross(x, r.y, 0.85*radius, 1.7*k, b.t.Ink)
+		case i < c.needs:
+			b.ring(x, r.y, radius, 1.4*k, b.t.Ink)
 		default:
-			b.ring(x, y, size, 1.4*k, b.t.Ink3.Alpha(0.55))
-		}
-		if i < c.yes {
-			b.disc(x, y, 0.42*size, b.t.Vote)
+			b.ring(x, r.y, radius, 1.2*k, b.t.Link)
 		}
 	}
-}
-
-func campaigns(n *trace.NodeState) bool {
-	return n.Known && n.Alive && !n.Paused && !n.Silent &&
-		(n.Role == raft.Candidate || n.Role == raft.PreCandidate)
-}
-
-// labelElections proposes labels for each candidate's tally and for the rejections that it has
-// received. The labels stay until the election ends.
-func (b *pen) labelElections() {
-	if b.hides(HideVotes|HideRoles|HideLabels) || len(b.p.Places) > linksMost {
-		return
-	}
-	for i := range b.p.Places {
-		n := b.p.node(b.s, i)
-		if len(n.Tally) == 0 || !campaigns(n) && !b.justElected(i) {
-			continue
-		}
-		if text := b.tallyText(n); text != "" && (campaigns(n) || b.violationTag(i) == "") {
-			b.propose(label{from: i, to: i, text: text, hue: b.t.Vote, rank: rankTally,
-				style: tally, alpha: 1})
-		}
-		if !campaigns(n) || !b.showsLabels() {
-			continue
-		}
-		for _, ballot := range n.Tally {
-			if voter := b.refuser(n, ballot); voter >= 0 {
-				b.propose(label{from: voter, to: i, text: b.no(ballot.Why), hue: b.t.Fault,
-					rank: rankRefusal, alpha: 1, kept: true, fate: trace.Arrived, t: 1})
-			}
-		}
-	}
-}
-
-// tallyText returns a text such as "1 of 3 votes, needs 2". It is empty for a leader whose votes
-// are not all known.
-func (b *pen) tallyText(n *trace.NodeState) string {
-	w, c := &b.p.words, b.countOf(n)
-	votes := w.pair(w.share(c.yes, c.of), " ", "votes")
-	switch {
-	case c.of == 0 || n.Role == raft.Leader && c.yes < c.needs:
-		return ""
-	case n.Role == raft.Leader:
-		return w.pair(votes, ": ", "elected")
-	case n.Pre:
-		return w.pair(w.share(c.yes, c.of), " ", "would vote")
-	case c.yes >= c.needs:
-		return votes
-	case b.tied(n, c):
-		return w.pair(votes, ": ", "a tie")
-	case len(b.p.Places) > fewServers:
-		return votes // space is short, and the vote icons show how many are needed
-	}
-	return w.pair(votes, ", needs ", w.number(plain, uint64(c.needs)))
 }
 
 // tied reports whether a candidate and a rival share the highest vote count, and every running
 // server has voted.
-func (b *pen) tied(n *trace.NodeState, own count) bool {
+func (b *pen) tied(n *trace.NodeState, own tally) bool {
 	conf, open, level := b.p.configs.of(n), own.of, false
 	for i := range b.p.Places {
 		switch o := b.p.node(b.s, i); {
 		case o.Known && !o.Alive && conf.Voter(o.ID) && (o.Term != n.Term || o.Vote == 0):
 			open--
 		case campaigns(o) && !o.Pre && o.Term == n.Term:
-			yes := b.countOf(o).yes
+			yes := b.votesOf(o).yes
 			if yes > own.yes {
 				return false
 			}
@@ -164,4 +163,15 @@ func (b *pen) tied(n *trace.NodeState, own count) bool {
 		}
 	}
 	return level && open <= 0
+}
+
+// refuser returns the index in Places of the voter that rejected the candidate with this ballot. It
+// returns -1 if the vote was granted, or if the voter has since moved to a later term.
+func (b *pen) refuser(candidate *trace.NodeState, ballot trace.Ballot) int {
+	voter := b.p.lay.find(ballot.Peer)
+	if ballot.Granted || voter < 0 || ballot.Peer == candidate.ID ||
+		b.p.node(b.s, voter).Term > candidate.Term && !candidate.Pre {
+		return -1
+	}
+	return voter
 }

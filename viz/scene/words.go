@@ -1,6 +1,7 @@
 package scene
 
 import (
+	"cmp"
 	"strconv"
 
 	"github.com/raftarium/raftarium/raft"
@@ -28,23 +29,9 @@ const (
 	plain form = iota
 	named
 	termOf
-	termShort
-	droppedOf
-	leads
-	leadsAlone
-	follows
 	okAt
 	waits
-	differs
-	endsAt
-	fogged
-	percent
 	moreOf
-	handsTo
-	clientOf
-	moreAsk
-	entryAt
-	entriesOf
 	indexOf
 )
 
@@ -71,16 +58,6 @@ func (f form) write(n uint64) string {
 		return "S" + d
 	case termOf:
 		return "term " + d
-	case termShort:
-		return "t" + d
-	case droppedOf:
-		return d + " dropped"
-	case leads:
-		return "leader of term " + d
-	case leadsAlone:
-		return "leader of term " + d + " · no majority"
-	case follows:
-		return "follower of S" + d
 	case okAt:
 		return "saved as entry " + d
 	case waits:
@@ -88,28 +65,10 @@ func (f form) write(n uint64) string {
 			return "waiting"
 		}
 		return "waiting " + strconv.FormatUint(n/10, 10) + "." + strconv.FormatUint(n%10, 10) + " s"
-	case differs:
-		return "differs at entry " + d
-	case endsAt:
-		return "log ends at entry " + d
-	case fogged:
-		return "S" + d + " ?"
-	case percent:
-		return d + " %"
 	case moreOf:
 		return "+" + d
-	case clientOf:
-		return "client " + d
-	case moreAsk:
-		return d + " more"
-	case entryAt:
-		return "entry " + d
-	case entriesOf:
-		return d + " entries"
 	case indexOf:
 		return "#" + d
-	case handsTo:
-		return "handing over to S" + d
 	}
 	return d
 }
@@ -136,6 +95,27 @@ func (w *words) span(from, to raft.Index) string {
 		return w.number(plain, uint64(to))
 	}
 	return w.pair(w.number(plain, uint64(from)), "–", w.number(plain, uint64(to)))
+}
+
+// around returns the concatenation of before, the number n, and after.
+func (w *words) around(before string, n uint64, after string) string {
+	return w.pair(before, w.number(plain, n), after)
+}
+
+// join joins two texts with a dot. Either may be empty.
+func (w *words) join(a, b string) string {
+	if a == "" || b == "" {
+		return cmp.Or(a, b)
+	}
+	return w.pair(a, " · ", b)
+}
+
+// entries returns a text such as "entry 2" or "entries 2–4".
+func (w *words) entries(from, to raft.Index) string {
+	if from == to {
+		return w.around("entry ", uint64(to), "")
+	}
+	return w.pair("entries", " ", w.span(from, to))
 }
 
 // share returns a text such as "3 of 5".

@@ -16,10 +16,7 @@ import (
 func Paper(s *trace.State, v View) string {
 	p := build(s, v)
 	p.Shapes = slices.DeleteFunc(p.Shapes, func(s scene.Shape) bool {
-		emptySlot := s.Kind == scene.Box && s.Dash > 0 && s.Color.A < 64
-		idleLink := s.Kind == scene.Path && s.Color.A < 24
-		return s.Kind == scene.Stage || s.Kind == scene.Glow || s.Kind == scene.GlowBox ||
-			emptySlot || idleLink
+		return s.Kind == scene.Stage
 	})
 	for i := range p.Shapes {
 		s := &p.Shapes[i]

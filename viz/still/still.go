@@ -31,7 +31,7 @@ type View struct {
 	// Past holds the events that led to the state, or is nil. Only Paper needs it; SVG derives its
 	// own.
 	Past *scene.Past
-	// Header describes the source. It is needed only for the server names of a lab run.
+	// Header describes the source. It supplies a disabled rule, and the server names of a lab run.
 	Header trace.Header
 }
 
@@ -90,7 +90,8 @@ func build(s *trace.State, v View) *scene.Picture {
 	var p scene.Picture
 	scene.Build(&p, s, scene.View{Width: side(v.Width) * k, Height: side(v.Height) * k, Scale: k,
 		Theme: look(v), Now: s.At, Speed: 1.0 / 60, Hidden: v.Hidden, Layout: v.Layout,
-		Spotlight: v.Spotlight, Bodies: v.Bodies, Receipts: v.Receipts, Past: v.Past})
+		Spotlight: v.Spotlight, Bodies: v.Bodies, Receipts: v.Receipts, Past: v.Past,
+		DisabledRule: scene.DisabledRule(&v.Header)})
 	return &p
 }
 

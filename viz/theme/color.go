@@ -23,6 +23,12 @@ func (c Color) Mix(d Color, t float32) Color {
 	return Color{f(c.R, d.R), f(c.G, d.G), f(c.B, d.B), f(c.A, d.A)}
 }
 
+// Grey returns the grey of about the same brightness.
+func (c Color) Grey() Color {
+	v := uint8((3*int(c.R) + 6*int(c.G) + int(c.B)) / 10)
+	return Color{v, v, v, c.A}
+}
+
 // CSS gives the colour as a style sheet writes it: #rrggbb, or #rrggbbaa when it is not opaque.
 func (c Color) CSS() string {
 	const digits = "0123456789abcdef"

@@ -42,13 +42,10 @@ func (t *Theme) properties() []property {
 		{"page", t.Page}, {"card", t.Card}, {"hairline", t.Hairline},
 		{"ink", t.Ink}, {"ink-2", t.Ink2}, {"ink-3", t.Ink3},
 		{"stage", t.Stage}, {"on-solid", t.OnSolid},
-		{"stage-centre", t.Centre}, {"stage-rim", t.Rim}, {"link", t.Link},
+		{"link", t.Link},
 		{"on-term", t.OnTerm}, {"hatch", t.Hatch}, {"fog", t.Fog},
-		{"append", t.Append}, {"vote", t.Vote}, {"snapshot", t.Snap}, {"read", t.Read},
-		{"on-class", t.OnClass},
-		{"fault", t.Fault}, {"committed", t.Committed}, {"broken", t.Broken},
+		{"committed", t.Committed}, {"broken", t.Broken},
 		{"accent", t.Accent}, {"accent-bg", t.AccentBg}, {"on-accent", t.OnAccent},
-		{"spotlight", t.Spotlight}, {"on-spotlight", t.OnSpotlight},
 	}
 }
 

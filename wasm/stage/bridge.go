@@ -120,10 +120,11 @@ func (b *bridge) command(args []js.Value) any {
 	return float64(b.game.Intend(input.Intent{Command: &c}))
 }
 
-// hit is hit(x, y, touch): what kind of thing the picture shows at a place (scene.TargetKind).
+// hit is hit(x, y, touch): the scene.Target at a position, as [kind, node, to].
 func (b *bridge) hit(args []js.Value) any {
 	touch := len(args) > 2 && args[2].Truthy()
-	return float64(b.game.Hit(float32(number(args, 0)), float32(number(args, 1)), touch))
+	t := b.game.Hit(float32(number(args, 0)), float32(number(args, 1)), touch)
+	return []any{float64(t.Kind), float64(t.Node), float64(t.To)}
 }
 
 // resize is resize(w, h, scale, top, right, bottom, left): the last four are what the page has

@@ -2,7 +2,7 @@ package course
 
 import (
 	"fmt"
-	"math"
+
 	"slices"
 	"strings"
 
@@ -14,8 +14,6 @@ type area struct{ x, y, hw, hh float32 }
 
 func abs(x float32) float32 { return max(x, -x) }
 
-func hypot(x, y float32) float32 { return float32(math.Hypot(float64(x), float64(y))) }
-
 // depth returns how deeply two areas overlap. It is negative if they are apart.
 func (a area) depth(o area) float32 {
 	return min(a.hw+o.hw-abs(a.x-o.x), a.hh+o.hh-abs(a.y-o.y))
@@ -24,12 +22,6 @@ func (a area) depth(o area) float32 {
 // excess returns how far an area sticks out of another.
 func (a area) excess(o area) float32 {
 	return max(abs(a.x-o.x)+a.hw-o.hw, abs(a.y-o.y)+a.hh-o.hh)
-}
-
-// reach returns the distances from a point to the nearest and to the farthest point of the area.
-func (a area) reach(x, y float32) (near, far float32) {
-	dx, dy := abs(a.x-x), abs(a.y-y)
-	return hypot(max(dx-a.hw, 0), max(dy-a.hh, 0)), hypot(dx+a.hw, dy+a.hh)
 }
 
 // inspection collects the flaws of one picture.
@@ -62,7 +54,7 @@ func flaws(p *scene.Picture, v *scene.View, wantHints int) []string {
 			if s.Text == "tap here" || s.Text == "tap" {
 				hints++
 			}
-		case s.Kind == scene.Path && s.Color == v.Theme.Fault && s.Count > 3:
+		case s.Kind == scene.Path && s.Dash > 4*v.Scale:
 			in.checkCut(s)
 		}
 	}
@@ -123,7 +115,7 @@ func (in *inspection) checkText(i int) {
 	background := -1 // the topmost box or round badge under the middle of the text
 	for j := range in.p.Shapes[:i] {
 		s := &in.p.Shapes[j]
-		isBadge := s.Kind == scene.Disc && s.W == 0 && s.R < 14
+		isBadge := s.Kind == scene.Disc && s.W == 0 && s.R >= 14
 		if o, ok := in.bounds(s); ok && (isOpaqueBox(s) || isBadge) && !in.moves(s) &&
 			o.depth(area{x: a.x, y: a.y}) > 0 {
 			background = j
@@ -138,18 +130,9 @@ func (in *inspection) checkText(i int) {
 			in.report("%q sticks out of its box", text.Text)
 		case j < i && s.Kind == scene.Text && a.depth(o) > 0:
 			in.report("%q overlaps %q", text.Text, s.Text)
-		case j > background && isOpaqueBox(s) && a.depth(o) > 0.5:
+		case j > background && (isOpaqueBox(s) || s.Kind == scene.Disc && s.R >= 14 &&
+			o.depth(area{x: a.x, y: a.y}) <= 0) && a.depth(o) > 0.5:
 			in.report("%q overlaps a box", text.Text)
-		}
-	}
-	for _, pl := range in.p.Places {
-		near, far := a.reach(pl.X, pl.Y)
-		own := text.Spot >= 0 && in.p.Spots[text.Spot].Target.Node == pl.ID &&
-			hypot(a.x-pl.X, a.y-pl.Y) < pl.R
-		if own && far > pl.R+1 {
-			in.report("%q sticks out of %v", text.Text, pl.ID)
-		} else if !own && near < pl.R-1 {
-			in.report("%q overlaps %v", text.Text, pl.ID)
 		}
 	}
 }
@@ -160,7 +143,8 @@ func (in *inspection) checkCut(cut *scene.Shape) {
 	for i := range in.p.Shapes {
 		s := &in.p.Shapes[i]
 		a, _ := in.bounds(s)
-		isEntry := isOpaqueBox(s) && slices.Contains(in.v.Theme.Term[:], s.Color)
+		isEntry := isOpaqueBox(s) && (slices.Contains(in.v.Theme.Term[:], s.Color) ||
+			slices.Contains(in.v.Theme.Solid[:], s.Color))
 		isValue := s.Kind == scene.Text && strings.Contains(s.Text, " = ")
 		if !isEntry && !isValue || in.moves(s) {
 			continue

@@ -84,7 +84,8 @@ func framesOf(t *testing.T, c *Course) (frames []frame) {
 			t.Fatal(err)
 		}
 		v := scene.View{Scale: 1, Theme: theme.Light(), Speed: 1.0 / 60, Layout: layout,
-			Inset: scene.Inset{Bottom: 16}, Hidden: scene.ParseHidden(strings.Join(step.Hidden, ",")),
+			DisabledRule: scene.DisabledRule(&trace.Header{URI: c.Runs[step.Run].URI}),
+			Hidden:       scene.ParseHidden(strings.Join(step.Hidden, ",")),
 			ExpectsRequests: slices.ContainsFunc(c.Steps, func(s *Step) bool {
 				return s.Run == step.Run && len(s.Receipts) > 0
 			})}

@@ -46,11 +46,12 @@ class NodeLayer extends Panel {
 		setAttr(button, "data-node", n.id);
 		setAttr(button, "aria-pressed", String(Boolean(n.selected)));
 		setText(button, sentence(n));
-		const place = `${Math.round(n.x)} ${Math.round(n.y)} ${Math.round(n.r)}`;
+		const place = `${n.left} ${n.top} ${n.width} ${n.height}`;
 		if (this.#places.get(button) === place) return;
 		this.#places.set(button, place);
-		button.style.translate = `${n.x - n.r}px ${n.y - n.r}px`;
-		button.style.width = button.style.height = 2 * n.r + "px";
+		button.style.translate = `${n.left}px ${n.top}px`;
+		button.style.width = n.width + "px";
+		button.style.height = n.height + "px";
 	}
 
 	// Arrows go from node to node, as they go along the ring.

@@ -1,0 +1,134 @@
+package scene
+
+import (
+	"cmp"
+	"strings"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/trace"
+)
+
+// A cause is a short sentence at a server that says why something is happening there. This file
+// derives the causes from the state and the recent events, and cause_tab.go draws them.
+
+// tone is how prominently a cause is drawn.
+type tone uint8
+
+const (
+	plainTone tone = iota
+	quiet
+	alarming // the cause describes harm
+)
+
+// cause has up to three texts. text is the sentence, detail is a second line that is shown if there
+// is room, and brief replaces a text that is too wide.
+type cause struct {
+	text, detail, brief string
+	tone                tone
+}
+
+// causeOf returns the most important cause at a server. While harm is shown, there are no others.
+func (b *pen) causeOf(i int, n *trace.NodeState) (c cause) {
+	view := &b.p.servers[i]
+	if c = view.harm.cause; c.text != "" {
+		return c
+	}
+	if !b.hides(HideLabels) && !b.harmed && view.focus != ignored && isActive(n) {
+		c = cmp.Or(b.snapshotCause(n), b.tallyCause(i, n), b.timerCause(i, n), b.restartCause(n))
+	}
+	if b.v.Spotlight.setsWith(n.ID) > 1 {
+		c = cause{text: "In both groups"}
+	}
+	return cmp.Or(c, cause{text: view.overflow, tone: quiet})
+}
+
+// tallyCause explains an election or a commit.
+func (b *pen) tallyCause(i int, n *trace.NodeState) cause {
+	w, c := &b.p.words, b.tallyOf(i, n)
+	if c.of == 0 {
+		return cause{}
+	}
+	share := w.share(c.yes, c.of)
+	switch {
+	case c.entry > 0 && c.yes < c.needs:
+		return cause{text: w.pair(b.entryName(n, c.entry), " ", "waits for a majority"),
+			brief: b.tallyText(c)}
+	case c.entry > 0:
+		return cause{text: w.pair("Saved on ", share, ": committed"), brief: "Committed",
+			detail: w.pair(share, " ", "is a majority")}
+	case n.Role == raft.Leader && c.needs == 0:
+		return cause{text: "Elected"}
+	case n.Role == raft.Leader:
+		return cause{text: w.pair("Elected: ", share, " is a majority"),
+			brief: w.pair("Elected by", " ", share)}
+	case b.aheadOf(n) >= 0:
+		voter := b.p.node(b.s, b.aheadOf(n))
+		lacks := w.pair("It lacks", " ", b.entryName(voter, voter.Log.Last().Index))
+		return cause{text: "Refused: its log is behind", detail: lacks, brief: "Log is behind"}
+	case !c.pre && c.yes < c.needs && b.tied(n, c):
+		return cause{text: "A tie: nobody has a majority", brief: "A tie"}
+	case c.pre:
+		return cause{text: "Asks whether it could win", brief: "Pre-vote"}
+	case c.yes > 1 || c.no > 0 || n.Vote != n.ID:
+		return cause{}
+	case b.past.server(n.ID).timedOut:
+		return cause{text: "Timed out, and votes for itself", brief: "Votes for itself"}
+	}
+	return cause{text: "Its first vote is its own", brief: "Votes for itself"}
+}
+
+// aheadOf returns the place of a voter that refused a candidate because the candidate's log is
+// behind its own, or -1.
+func (b *pen) aheadOf(candidate *trace.NodeState) int {
+	for _, ballot := range candidate.Tally {
+		if voter := b.refuser(candidate, ballot); voter >= 0 &&
+			(ballot.Why == raft.WhyLogBehindIndex || ballot.Why == raft.WhyLogBehindTerm) {
+			return voter
+		}
+	}
+	return -1
+}
+
+// snapshotCause explains a snapshot transfer, at the sender and at the receiver.
+func (b *pen) snapshotCause(n *trace.NodeState) cause {
+	w := &b.p.words
+	for j := 0; j < len(b.p.Places) && len(b.p.Places) <= maxDetailed && !b.hides(HideLogs); j++ {
+		receiver, transfer := b.p.node(b.s, j), &b.p.servers[j].incoming
+		sender, next := b.p.lay.find(transfer.From), receiver.Log.Last().Index+1
+		if transfer.Index == 0 || sender < 0 {
+			continue
+		}
+		switch base := b.p.node(b.s, sender).Log.Base.Index; {
+		case n == receiver && next <= base:
+			return cause{text: w.pair("Lacks", " ", w.entries(next, base)), brief: "Far behind"}
+		case n.ID == transfer.From && next <= base:
+			return cause{text: w.pair("Has discarded what ", w.name(receiver.ID), " lacks"),
+				detail: "So it sends its snapshot", brief: "Sends a snapshot"}
+		}
+	}
+	return cause{}
+}
+
+// restartCause explains why a server that has restarted shows no committed entries: Raft does not
+// save the commit index.
+func (b *pen) restartCause(n *trace.NodeState) cause {
+	if !b.slow || b.hides(HideCommit|HideLogs) || n.Boot < 2 || n.Commit > n.Log.Base.Index ||
+		len(n.Log.Runs) == 0 || n.CommitUntold() {
+		return cause{}
+	}
+	return cause{text: "Restarted: must relearn what is committed", brief: "Ticks lost in the restart",
+		tone: quiet}
+}
+
+// entryName returns the name of an entry in a sentence: the write if it is known, or its index.
+func (b *pen) entryName(n *trace.NodeState, i raft.Index) string {
+	term, _ := n.Log.TermAt(i)
+	return b.nameOf(cell{index: i, term: term, holder: n})
+}
+
+func (b *pen) nameOf(c cell) string {
+	if text := b.cellText(c); strings.Contains(text, " = ") {
+		return text
+	}
+	return b.p.words.entries(c.index, c.index)
+}

@@ -1,0 +1,178 @@
+package scene
+
+import (
+	"cmp"
+
+	"github.com/raftarium/raftarium/viz/theme"
+)
+
+// maxCircleCaptions limits the number of servers that have a caption in a large cluster.
+const maxCircleCaptions = 6
+
+// drawCauses draws each server's cause: inside its lane if there is room, and otherwise on a tab
+// under its card or lane.
+func (b *pen) drawCauses() {
+	if b.p.lay.round() {
+		return
+	}
+	l := &b.p.lay
+	for i := range b.p.Places {
+		n, view, first := b.p.node(b.s, i), &b.p.servers[i], len(b.p.Shapes)
+		c := b.causeOf(i, n)
+		if width := 1.7 * b.p.Places[i].box.hw; l.style == lanes && l.aside == l.traffic {
+			if values := b.valuesText(n, width); values != "" && b.v.Spotlight.hasValues(n.ID) {
+				c = cause{text: values}
+			} else if c.text == "" {
+				c.text = cmp.Or(b.factsText(n, width), values)
+			}
+		}
+		if c.text != "" {
+			view.cause = c
+		}
+		open := b.toggle(&view.causeOpen, c.text != "")
+		if open > 0 && (l.style != lanes || !b.causeInLane(i, view.cause)) &&
+			!b.causeOnTab(i, view.cause) && l.style == lanes {
+			b.causeInLane(i, cause{text: view.cause.brief, tone: view.cause.tone})
+		}
+		b.fade(first, open)
+	}
+}
+
+// causeLines is a cause that has been fitted into an area.
+type causeLines struct {
+	cause
+	size          float32
+	width, height float32
+}
+
+// fitCause chooses the lines and the font size of a cause. The text is "" if nothing fits.
+func (b *pen) fitCause(c cause, width, height, maxSize float32) causeLines {
+	if height < (causeLine-1)*b.k {
+		return causeLines{}
+	}
+	if c.tone == quiet || height < (causeLine+3)*b.k {
+		maxSize = theme.TextSmall
+	}
+	f := causeLines{cause: c}
+	f.text, f.size = b.fit(width, maxSize, c.tone != quiet, c.text, c.brief)
+	f.width, f.height = b.width(f.text, f.size, c.tone != quiet)*b.k, (f.size+3)*b.k
+	second := b.width(c.detail, f.size, false) * b.k
+	if f.text != c.text || c.detail == "" || second > width || 2*f.height > height {
+		f.detail = ""
+		return f
+	}
+	f.width, f.height = max(f.width, second), 2*f.height
+	return f
+}
+
+func (b *pen) writeCause(f *causeLines, x, y float32, align Align, ink theme.Color) {
+	if f.detail != "" {
+		b.text(x, y+f.height/4, f.size, align, ink, f.detail)
+		y -= f.height / 4
+	}
+	if f.tone == quiet {
+		b.text(x, y, f.size, align, b.t.Ink2, f.text)
+		return
+	}
+	b.bold(x, y, f.size, align, ink, f.text)
+}
+
+// causeInLane writes a cause after the end of a lane's log, and reports whether it fits there.
+func (b *pen) causeInLane(i int, c cause) bool {
+	pl, right, ink := &b.p.Places[i], b.p.lay.aside, b.t.Ink
+	if c.brief = ""; c.tone == alarming {
+		right, ink = pl.box.right()-6*b.k, b.t.Broken
+	}
+	left := pl.log.left() + b.p.servers[i].window.width() + 14*b.k
+	f := b.fitCause(c, right-left, 2*pl.box.hh-4*b.k, theme.TextBody)
+	area := rect{left + f.width/2, pl.Y, f.width / 2, f.height / 2}
+	if f.text == "" || !b.vacant(area) {
+		return false
+	}
+	b.reserve(area.grown(2 * b.k))
+	b.writeCause(&f, left, pl.Y, FromLeft, ink)
+	return true
+}
+
+// causeOnTab writes a cause on a tab that hangs from the lower edge of a card or a lane. It reports
+// whether the tab fits.
+func (b *pen) causeOnTab(i int, c cause) bool {
+	box, l, k := b.p.Places[i].box, &b.p.lay, b.k
+	fill, ink := b.t.Fog, b.t.Ink
+	if c.tone == alarming {
+		fill, ink = b.t.Broken, b.t.Card
+	}
+	for _, c := range [...]cause{c, {text: c.text, tone: c.tone}, {text: c.brief, tone: c.tone}} {
+		f := b.fitCause(c, 2*box.hw-20*k, l.causeHeight, theme.TextPanel)
+		tab := rectAt(box.left()+16*k, box.bottom()+0.01, f.width+12*k, min(f.height+5*k, l.causeHeight))
+		if l.style == cards {
+			tab.x = box.x
+		}
+		for !b.vacant(tab) && tab.right() < box.right()-14*k {
+			tab.x += 8 * k
+		}
+		if f.text != "" && b.vacant(tab) {
+			b.reserve(tab)
+			b.fillRect(rectAt(tab.left(), tab.top(), 2*tab.hw, 7*k), 0, fill)
+			b.fillRect(tab, 7*k, fill)
+			b.writeCause(&f, tab.x, tab.y, Centred, ink)
+			return true
+		}
+	}
+	return false
+}
+
+// captionCircles names the leaders of a large cluster, and then other servers that are not plain
+// followers.
+func (b *pen) captionCircles() {
+	if !b.p.lay.round() || b.hides(HideLabels|HideRoles) {
+		return
+	}
+	w, left := &b.p.words, maxCircleCaptions
+	for _, leaders := range [...]bool{true, false} {
+		for i := 0; i < len(b.p.Places) && left > 0; i++ {
+			n, view := b.p.node(b.s, i), &b.p.servers[i]
+			role, _ := b.roleText(i, n)
+			harm := view.harm.cause
+			if b.leads(n) != leaders ||
+				role == "Follower" && view.overflow == "" && harm.text == "" {
+				continue
+			}
+			left--
+			c := cause{text: w.join(w.name(n.ID), role), tone: harm.tone}
+			if c.detail = cmp.Or(harm.text, b.status(i, n), b.tallyCause(i, n).text); leaders {
+				c.text, c.brief = w.join(c.text, b.termText(n)), c.text
+			} else if !campaigns(n) && harm.text == "" {
+				c = cause{text: w.join(c.text, view.overflow), tone: quiet}
+			}
+			b.captionCircle(&b.p.Places[i], c)
+		}
+	}
+}
+
+// captionCircle writes a cause beside a circle on the inside of the ring, or under the grid.
+func (b *pen) captionCircle(pl *Place, c cause) {
+	l, k, ink := &b.p.lay, b.k, b.t.Ink
+	height, shift := 40*k, 40*k
+	if l.style == grid {
+		c.text, height, shift = b.p.words.join(c.text, c.detail), 18*k, l.w/2
+	}
+	f := b.fitCause(c, 0.55*l.w, height, 14)
+	r := rect{l.cx, l.h - l.inset.Bottom - 16*k, f.width/2 + 8*k, f.height/2 + 4*k}
+	if l.style == circles {
+		dx, dy, _ := direction(pl.X, pl.Y, l.cx, l.cy)
+		reach := r.grown(1.5*pl.R).toEdge(dx, dy)
+		r.x, r.y = pl.X+dx*reach, pl.Y+dy*reach
+	}
+	r, ok := b.nearestVacant(r, shift)
+	if !ok || f.text == "" {
+		return
+	}
+	if c.tone == alarming {
+		ink = b.t.Broken
+	}
+	b.reserve(r)
+	b.fillRect(r, 7*k, b.t.Card)
+	b.outlineRect(r, 7*k, k, b.t.Link)
+	b.writeCause(&f, r.x, r.y, Centred, ink)
+}

@@ -1,0 +1,144 @@
+package scene
+
+import (
+	"strings"
+	"unicode/utf8"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/viz/theme"
+)
+
+// minTextCell is the minimum height, in CSS pixels, of a cell that has text.
+const minTextCell = 17
+
+// cell describes a log entry on one server, for drawing.
+type cell struct {
+	index            raft.Index
+	term             raft.Term
+	saved, committed float32          // 0 or 1, and in between while the entry fills up
+	matters          bool             // its index and term are written on it even on a card
+	holder           *trace.NodeState // the server that stores or sends the entry
+}
+
+// termColors returns the fills of saved and of committed entries of a term.
+func (b *pen) termColors(term raft.Term) (pale, solid theme.Color) {
+	if b.hides(HideTerms) {
+		term = 1
+	}
+	return b.t.Fills(term)
+}
+
+func (b *pen) corner(r rect) float32 { return min(0.4*r.hh, 0.5*r.hw, 6*b.k) }
+
+// drawEntry draws an entry, with as much text as fits.
+func (b *pen) drawEntry(r rect, c cell) {
+	if b.hides(HideCommit) {
+		c.committed = 0
+	}
+	b.fillEntry(r, c)
+	text, w := b.cellText(c), &b.p.words
+	kind := markInMemory
+	switch {
+	case text == emptyText && 2*r.hw < barWidth*b.k:
+		kind = markEmpty
+	case c.committed > 0:
+		kind = markCommitted
+	case c.saved > 0:
+		kind = markSaved
+	}
+	if b.mark(kind, r) {
+		b.tip.title = w.join(w.join(w.entries(c.index, c.index), b.entryTerm(c)), text)
+	}
+	ink := b.t.Ink
+	if c.committed > 0.5 {
+		ink = b.t.OnSolid
+	}
+	if 2*r.hh >= minTextCell*b.k && r.hw >= 17*b.k {
+		b.writeEntry(r, c, text, ink)
+	} else if c.committed > 0.5 && min(r.hw, r.hh) >= 5*b.k {
+		b.tick(r.x, r.y, 4.5*b.k, 1.5*b.k, ink)
+	}
+}
+
+// fillEntry draws the box of an entry. It fills from the bottom, first pale and then solid.
+func (b *pen) fillEntry(r rect, c cell) {
+	pale, solid := b.termColors(c.term)
+	corner := b.corner(r)
+	if c.committed == 1 {
+		b.fillRect(r, corner, solid)
+		return
+	}
+	under, over, level := b.t.Card, pale, c.saved
+	if c.saved == 1 {
+		under, over, level = pale, solid, c.committed
+	}
+	b.fillRect(r, corner, under)
+	if hh := r.hh * level; hh > 0 {
+		b.box(r.x, r.bottom()-hh, r.hw, hh, min(corner, hh), 0, over)
+	}
+	b.outlineRect(r, corner, min(mix(1.6, 1, c.saved)*b.k, r.hw/2), solid)
+}
+
+// entryTerm returns a text such as "term 2", or "" if the term is hidden or unknown.
+func (b *pen) entryTerm(c cell) string {
+	if b.hides(HideTerms) || c.term == 0 {
+		return ""
+	}
+	return b.p.words.number(termOf, uint64(c.term))
+}
+
+// writeEntry writes the command of an entry, its tick, and on a second line its term.
+func (b *pen) writeEntry(r rect, c cell, text string, ink theme.Color) {
+	k, w := b.k, &b.p.words
+	width, term, detail := 2*r.hw-6*k, b.entryTerm(c), ""
+	switch {
+	case r.hh < 13*k:
+	case b.p.lay.style == lanes:
+		detail, _ = b.fit(width+2*k, theme.TextSmall, false, term)
+	case c.matters:
+		index := w.number(indexOf, uint64(c.index))
+		detail, _ = b.fit(width+2*k, theme.TextSmall, false, w.join(index, term), term)
+	}
+	size, y := clamp(0.9*r.hh/k, theme.TextSmall, max(15, 0.66*r.hh/k)), r.y
+	if detail != "" {
+		size = clamp(0.68*r.hh/k, theme.TextSmall, 19)
+		y -= clamp(0.3*r.hh, 6*k, 8*k)
+		b.text(r.x, y+(size+0.5)*k, theme.TextSmall, Centred, ink, detail)
+	}
+	bold, tick := text != emptyText, 13*k
+	if !bold {
+		size = min(size, theme.TextPanel)
+	}
+	if b.width(text, theme.TextSmall, bold)*k > width-tick {
+		tick = 0
+	}
+	if bold {
+		text, size = b.shrink(text, size, width-tick)
+		b.bold(r.x-tick/2*c.committed, y, size, Centred, ink, text)
+	} else {
+		text, size = b.fit(width-tick, size, false, text)
+		b.text(r.x-tick/2*c.committed, y, size, Centred, ink, text)
+	}
+	if c.committed > 0.5 && tick > 0 {
+		b.tick(r.x+(b.width(text, size, bold)/2+2.5)*k, y, 5.5*k, 1.8*k, ink)
+	} else if c.committed > 0.5 {
+		b.tick(r.right()-5*k, r.top()+4.5*k, 3.5*k, 1.3*k, ink)
+	}
+}
+
+// shrink fits bold text into a width, and returns the text and font size to use. It first reduces
+// the size, then removes the spaces around "=", and finally truncates the text.
+func (b *pen) shrink(text string, size, width float32) (string, float32) {
+	w, tight := &b.p.words, text
+	if key, value, ok := strings.Cut(text, " = "); ok {
+		tight = w.pair(key, "=", value)
+	}
+	text, size = b.fit(width, size, true, text, tight)
+	for text == "" && tight != "" {
+		_, n := utf8.DecodeLastRuneInString(tight)
+		tight = tight[:len(tight)-n]
+		text, _ = b.fit(width, size, true, w.pair(tight, "", "…"))
+	}
+	return text, size
+}

@@ -1,0 +1,179 @@
+package scene
+
+import (
+	"slices"
+
+	"github.com/raftarium/raftarium/internal/receipts"
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/trace"
+)
+
+// harm is the damage that is shown at one server.
+type harm struct {
+	cause    cause
+	lost     cell       // a committed entry that the server deleted; its index is 0 if there is none
+	disputed raft.Index // an index at which another server has committed a different entry
+}
+
+// findHarm determines the harm at each server. Lost entries, disputed entries and two leaders of
+// one term are always shown. HideViolations hides only the checker's other findings.
+func (b *pen) findHarm() {
+	p := b.p
+	for i := range p.servers {
+		p.servers[i].harm = harm{}
+	}
+	lost := b.lostWrite()
+	if len(b.s.Broken) == 0 && lost.index == 0 {
+		return
+	}
+	for i := range p.servers {
+		if h := &p.servers[i].harm; !b.hides(HideLogs) {
+			if h.lost = b.deletedBy(p.node(b.s, i), lost); h.lost.index > 0 {
+				lost, b.harmed = h.lost, true
+				h.cause = cause{text: p.words.pair(b.nameOf(lost), " ", "was erased here"),
+					detail: "although it was committed", brief: "Erased", tone: alarming}
+			}
+		}
+	}
+	if !b.harmed && !b.hides(HideLogs|HideCommit) {
+		b.findDispute()
+	}
+	for i := range p.servers {
+		h := &p.servers[i].harm
+		if h.cause.text == "" {
+			h.cause = b.leaderHarm(p.node(b.s, i), lost)
+		}
+		if h.cause.text == "" && !b.hides(HideViolations) {
+			h.cause = b.violationOf(p.Places[i].ID)
+		}
+	}
+}
+
+// lostWrite returns the entry of the visitor's first lost write. Its index is 0 if there is none.
+func (b *pen) lostWrite() cell {
+	for i := range b.v.Receipts {
+		if r := &b.v.Receipts[i]; r.Status == receipts.Lost && len(b.p.Places) > 0 {
+			return cell{index: r.Index, term: r.Term, holder: b.p.node(b.s, 0)}
+		}
+	}
+	return cell{}
+}
+
+// holds reports whether a server's log has an entry.
+func holds(n *trace.NodeState, i raft.Index, term raft.Term) bool {
+	own, ok := n.Log.TermAt(i)
+	return ok && own == term
+}
+
+// deletedBy returns a committed entry that a server has truncated and still lacks. It prefers the
+// entry of a lost write.
+func (b *pen) deletedBy(n *trace.NodeState, write cell) cell {
+	run := b.past.server(n.ID).truncated
+	c := cell{index: run.From, term: run.Term, holder: n}
+	committed := write.term == run.Term && write.index >= run.From && write.index <= run.To
+	if committed {
+		c.index = write.index
+	}
+	for i := 0; i < len(b.p.Places) && run.From > 0; i++ {
+		o := b.p.node(b.s, i)
+		committed = committed || o.Commit >= c.index && holds(o, c.index, c.term)
+	}
+	if !committed || c.index <= n.Log.Base.Index || holds(n, c.index, c.term) {
+		return cell{}
+	}
+	return c
+}
+
+// findDispute marks the first two servers that have committed different entries at one index.
+func (b *pen) findDispute() {
+	w := &b.p.words
+	for i := range min(len(b.p.Places), maxDetailed) {
+		for j := range i {
+			x, y := b.p.node(b.s, i), b.p.node(b.s, j)
+			at := firstDifference(&x.Log, &y.Log)
+			if at == 0 || at > min(committedUpTo(x), committedUpTo(y)) {
+				continue
+			}
+			for _, pair := range [...][2]int{{i, j}, {j, i}} {
+				b.p.servers[pair[0]].harm = harm{disputed: at, cause: cause{tone: alarming,
+					text:   w.pair("Disagrees with", " ", w.name(b.p.Places[pair[1]].ID)),
+					detail: w.around("on committed entry ", uint64(at), ""), brief: "Disagrees"}}
+			}
+			b.harmed = true
+			return
+		}
+	}
+}
+
+// leaderHarm describes a leader that shares its term with another, or lacks a lost entry.
+func (b *pen) leaderHarm(n *trace.NodeState, lost cell) cause {
+	if !b.leads(n) {
+		return cause{}
+	}
+	w := &b.p.words
+	for i := range b.p.Places {
+		if o := b.p.node(b.s, i); o != n && o.Term == n.Term && b.leads(o) {
+			return cause{text: w.around("Two leaders in term ", uint64(n.Term), ""),
+				brief: "Two leaders", tone: alarming}
+		}
+	}
+	if lost.index > n.Log.Base.Index && n.Term > lost.term && !holds(n, lost.index, lost.term) {
+		return cause{text: w.pair("Leads without", " ", b.nameOf(lost)),
+			detail: "Followers copy the leader’s log"}
+	}
+	return cause{}
+}
+
+// violationOf describes the checker's finding about a server. The first server of a violation is
+// the one at fault and the others are only involved, except that all leaders of one term are marked.
+func (b *pen) violationOf(id raft.NodeID) cause {
+	for i := range b.s.Broken {
+		v := &b.s.Broken[i]
+		if k := slices.Index(v.Nodes, id); k < 0 || k > 0 && v.Check != "electionSafety" {
+			continue
+		}
+		c := cause{text: "Broken promise", brief: "Violation", tone: alarming}
+		if v.Check == "leaderCompleteness" {
+			c.text = "Won without a committed entry"
+		} else if v.Check == "votesLawful" && len(v.Nodes) > 1 { // the second is the candidate
+			c.text = "Voted for an outdated log"
+		}
+		return c
+	}
+	return cause{}
+}
+
+// drawLostEntries draws each erased entry under the position in the log that it had.
+func (b *pen) drawLostEntries() {
+	for i := 0; i < len(b.p.Places) && b.showsLogs(); i++ {
+		view, k := &b.p.servers[i], b.k
+		fallen := b.toggle(&view.fallen, view.harm.lost.index > 0)
+		if view.harm.lost.index == 0 {
+			continue
+		}
+		slot := b.slot(i, view.harm.lost.index)
+		space := b.p.Places[i].box.bottom() + b.p.lay.causeHeight - slot.bottom()
+		r := rectAt(slot.left(), slot.bottom()+k, 2*slot.hw, min(space-k, 1.6*slot.hh))
+		if view.harm.lost.index > view.log.Last().Index {
+			r = slot // nothing has taken its place
+		} else if shows := &b.p.lay.shows; b.p.lay.style == cards && (shows.values || shows.facts) {
+			r = rectAt(slot.left(), b.p.Places[i].box.bottom(), 2*slot.hw, (causeLine+4)*k)
+		}
+		b.reserve(r)
+		b.drawLostEntry(slot.mix(r, fallen), b.cellText(view.harm.lost))
+	}
+}
+
+// drawLostEntry draws the mark of an entry that was committed and is lost: red, with a cross in
+// place of its tick.
+func (b *pen) drawLostEntry(r rect, text string) {
+	k, x := b.k, r.x
+	b.mark(markLost, r)
+	b.fillRect(r, b.corner(r), b.t.Broken)
+	if 2*r.hh >= minTextCell*k && text != "" {
+		text, size := b.shrink(text, min(r.hh/k, 21), 2*r.hw-16*k)
+		b.bold(x-6*k, r.y, size, Centred, b.t.Card, text)
+		x += b.width(text, size, true)/2*k + min(0.06*r.hw, 4*k)
+	}
+	b.cross(x, r.y, clamp(0.25*r.hh, 3.6*k, 6*k), 1.8*k, b.t.Card)
+}

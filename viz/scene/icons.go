@@ -1,0 +1,119 @@
+package scene
+
+import "github.com/raftarium/raftarium/viz/theme"
+
+// drawMark draws the icon of a mark within a circle of radius r. Marks that are not icons, such as
+// entries, are drawn in miniature.
+func (b *pen) drawMark(m mark, x, y, r float32, ink theme.Color) {
+	k, box := b.k, rect{x, y, 1.1 * r, 0.85 * r}
+	switch m {
+	case markInMemory:
+		b.fillEntry(box, cell{term: 1})
+	case markSaved:
+		b.fillEntry(box, cell{term: 1, saved: 1})
+	case markCommitted:
+		b.fillEntry(box, cell{term: 1, saved: 1, committed: 1})
+		b.tick(x, y, 0.6*r, 1.5*k, b.t.OnSolid)
+	case markEmpty:
+		b.fillEntry(rect{x, y, 2.2 * k, r}, cell{term: 1, saved: 1, committed: 1})
+	case markFold:
+		b.line(x-r, y-0.6*r, x-r, y+0.6*r, 1.5*k, b.t.Solid[0])
+		b.fillRect(box.part(0.2, 1), 2*k, b.t.Solid[0])
+	case markLost:
+		b.drawLostEntry(box, "")
+	case markSnapshot:
+		b.box(x, y, 0.9*r, 0.9*r, 2*k, 0, b.t.Ink2)
+	case markUnknown:
+		b.fillRect(box, 2*k, b.t.Fog)
+	case markCompared:
+		b.stroke(x-r, y+0.5*r, x+r, y+0.5*r, 2.6*k, ink)
+	case markTimer, markLease:
+		b.ring(x, y, r, 2.4*k, b.t.Hairline)
+		b.arc(x, y, r, 2.4*k, 0, 4.2, b.t.Ink2)
+	case markCrown:
+		b.crown(x, y, r/10, 0, ink)
+	case markTally:
+		b.disc(x-0.6*r, y, 0.52*r, ink)
+		b.ring(x+0.6*r, y, 0.52*r, 1.2*k, ink)
+	case markCut:
+		b.scissors(x, y, r, ink)
+	case markHeartbeat:
+		b.heart(x, y, r, ink)
+	case markVote:
+		b.polygon(x, y, r, ink, Point{0, -1}, Point{1, 0.8}, Point{-1, 0.8})
+	case markClient:
+		b.polygon(x, y, r, ink, Point{0, -1}, Point{1, 0}, Point{0, 1}, Point{-1, 0})
+	case markTransfer:
+		b.polygon(x, y, r/8, ink, Point{1.8, -9}, Point{-5.6, 1.6}, Point{-0.7, 1.6}, Point{-1.8, 9},
+			Point{5.6, -1.6}, Point{0.7, -1.6})
+	case markRead:
+		b.polygon(x, y, r/7, ink, Point{-8.5, 0}, Point{-4.5, -3.8}, Point{0, -5}, Point{4.5, -3.8},
+			Point{8.5, 0}, Point{4.5, 3.8}, Point{0, 5}, Point{-4.5, 3.8})
+		b.disc(x, y, 0.35*r, b.t.Card)
+	case markReply, markRefusal:
+		b.disc(x, y, 0.8*r, b.t.Card)
+		if b.ring(x, y, 0.8*r, 1.5*k, ink); m == markRefusal {
+			b.cross(x, y, 0.4*r, 1.5*k, ink)
+		}
+	case markDropped:
+		b.cross(x, y, 0.8*r, 2*k, ink)
+	default:
+		b.disc(x, y, 0.6*r, ink)
+	}
+}
+
+// polygon fills a polygon whose points are given around the origin.
+func (b *pen) polygon(x, y, scale float32, c theme.Color, pts ...Point) {
+	first := b.begin()
+	b.turned(x, y, scale, 0, pts...)
+	b.end(first, Shape{Kind: Poly, X: x, Y: y, Color: c})
+}
+
+// heartOutline is the shape of a heartbeat, within a circle of radius 1.
+var heartOutline = [...]Point{{0, -0.5}, {0.22, -0.8}, {0.52, -0.9}, {0.83, -0.76}, {1, -0.42},
+	{0.93, -0.02}, {0.6, 0.42}, {0, 0.98}, {-0.6, 0.42}, {-0.93, -0.02}, {-1, -0.42},
+	{-0.83, -0.76}, {-0.52, -0.9}, {-0.22, -0.8}}
+
+func (b *pen) heart(x, y, r float32, c theme.Color) { b.polygon(x, y, r, c, heartOutline[:]...) }
+
+// crown draws a crown that is about 20 times scale wide, and is rotated by tilt radians.
+func (b *pen) crown(x, y, scale, tilt float32, c theme.Color) {
+	sin, cos := sincos(tilt)
+	first := b.begin()
+	b.turned(x, y, scale*cos, scale*sin, Point{-9, 6.5}, Point{-10.6, -4}, Point{-5, 0.6}, Point{0, -7},
+		Point{5, 0.6}, Point{10.6, -4}, Point{9, 6.5})
+	b.end(first, Shape{Kind: Poly, X: x - 3.5*scale*sin, Y: y + 3.5*scale*cos, Color: c})
+}
+
+// person draws a head and shoulders.
+func (b *pen) person(x, y float32) {
+	b.disc(x, y-4.5*b.k, 4.2*b.k, b.t.Ink)
+	b.polygon(x, y+5*b.k, 0.78*b.k, b.t.Ink, Point{-10, 4}, Point{-9.2, -0.4}, Point{-6.8, -3.6},
+		Point{-3.6, -5.4}, Point{0, -6}, Point{3.6, -5.4}, Point{6.8, -3.6}, Point{9.2, -0.4}, Point{10, 4})
+}
+
+func (b *pen) scissors(x, y, r float32, c theme.Color) {
+	for _, side := range [...]float32{-r, r} {
+		b.ring(x-0.6*r, y+0.55*side, 0.42*r, 0.18*r, c)
+		b.stroke(x-0.35*r, y+0.35*side, x+0.95*r, y-0.55*side, 0.2*r, c)
+	}
+}
+
+// pauseSign marks a message that is held, or a server that is paused.
+func (b *pen) pauseSign(x, y float32) {
+	k := b.k
+	b.disc(x, y, 8*k, b.t.Card)
+	b.ring(x, y, 8*k, 1.4*k, b.t.Ink2)
+	b.line(x-2*k, y-3.5*k, x-2*k, y+3.5*k, 2*k, b.t.Ink)
+	b.line(x+2*k, y-3.5*k, x+2*k, y+3.5*k, 2*k, b.t.Ink)
+}
+
+// arrow draws a line with an arrowhead at its second point.
+func (b *pen) arrow(x, y, x2, y2 float32, c theme.Color) {
+	k := b.k
+	dx, dy, _ := direction(x, y, x2, y2)
+	b.line(x, y, x2-dx*6*k, y2-dy*6*k, 1.8*k, c)
+	first := b.begin()
+	b.turned(x2, y2, dx*k, dy*k, Point{}, Point{-9, -5.5}, Point{-9, 5.5})
+	b.end(first, Shape{Kind: Poly, X: x2 - dx*6*k, Y: y2 - dy*6*k, Color: c})
+}

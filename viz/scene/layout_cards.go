@@ -1,0 +1,105 @@
+package scene
+
+import "math"
+
+// cardSize is one of the sizes of a server's card.
+type cardSize struct {
+	width, header, cell float32
+	gap                 float32 // the minimum distance between two cards, in which messages travel
+}
+
+var cardSizes = [...]cardSize{{248, 56, 36, 56}, {228, 52, 32, 44}, {204, 48, 30, 36},
+	{180, 44, 28, 30}, {156, 42, 28, 24}, {138, 38, 24, 18}, {124, 36, 20, 8}}
+
+const (
+	comfortableCard = 180 // the automatic layout prefers lanes to narrower cards
+	narrowCanvas    = 480 // the automatic layout prefers lanes on a narrower canvas
+	footerLine      = 18  // the height of a line of values or facts in a card
+	causeLine       = 16  // the height of a line of a cause
+)
+
+// padding returns the distance between a card's outline and its log.
+func (c cardSize) padding() float32 { return float32(int(c.width / 22)) }
+
+// height returns the height of a card with the given contents.
+func (c cardSize) height(shows *contents) float32 {
+	h := c.header
+	if shows.logs || shows.values {
+		h += c.cell + c.padding()
+	}
+	if shows.logs && shows.values {
+		h += footerLine
+	}
+	if shows.facts {
+		h += footerLine
+	}
+	return h
+}
+
+// asCards arranges the largest cards that fit on a ring. It returns false if they would be narrower
+// than minWidth.
+func (p *Picture) asCards(minWidth float32) bool {
+	for _, size := range cardSizes {
+		if len(p.Places) > maxDetailed || size.width < minWidth {
+			break
+		}
+		// A squarer ring uses the corners of the canvas, and so has room for larger cards.
+		for _, squareness := range [...]float32{0, 0.5, 1} {
+			if p.placeCards(size, squareness) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// ringPoint returns the position of server i of n on a ring, clockwise from the top. The ring is
+// stretched so that both coordinates range from -1 to 1.
+func ringPoint(i, n int, squareness float32) (x, y float32) {
+	if n <= 2 {
+		return float32(2*i - n + 1), 0
+	}
+	step := 2 * math.Pi / float32(n)
+	sin, cos := sincos(step * float32(i))
+	widest, _ := sincos(step * float32((n+2)/4))
+	_, lowest := sincos(step * float32(n/2))
+	x, y = sin/widest, 2*(1-cos)/(1-lowest)-1
+	evenY := 2*float32(min(i, n-i))/float32(n/2) - 1
+	return mix(x, x*(2-abs(x)), squareness), mix(y, evenY, squareness)
+}
+
+// placeCards arranges cards of one size, and reports whether they are far enough apart.
+func (p *Picture) placeCards(size cardSize, squareness float32) bool {
+	l, n := &p.lay, len(p.Places)
+	x, y, w, h := l.room()
+	height, margin, cause := size.height(&l.shows), clamp(w/45, 6, 24), float32(causeLine+4)
+	if h > 4.6*height && n <= 5 || h > 3.4*height && n <= fewServers {
+		cause += causeLine
+	}
+	top := clamp(h/36, 10, 20)
+	rx, ry := (w-size.width)/2-margin, (h-height-cause-top-3)/2
+	if rx < 0 || ry < 0 {
+		return false
+	}
+	rx = min(rx, size.width*(0.4+0.24*float32(n)))
+	ry = min(ry, max(1.05*rx, 2*height))
+	l.style, l.causeHeight = cards, cause*l.k
+	l.cx, l.cy = (x+w/2)*l.k, (y+(h+top-cause-3)/2)*l.k
+	pad, radius := size.padding(), 0.36*size.header
+	for i := range p.Places {
+		pl := &p.Places[i]
+		px, py := ringPoint(i, n, squareness)
+		left := float32(int(l.cx/l.k + px*rx - size.width/2))
+		top := float32(int(l.cy/l.k + py*ry - height/2))
+		pl.box = rectAt(left, top, size.width, height).scaled(l.k)
+		pl.badge = rect{left + pad + radius, top + size.header/2, radius, radius}.scaled(l.k)
+		pl.log = rectAt(left+pad, top+size.header, size.width-2*pad, size.cell).scaled(l.k)
+		pl.X, pl.Y, pl.R = pl.box.x, pl.box.y, pl.box.hh
+		for _, other := range p.Places[:i] {
+			if pl.box.grown(size.gap * l.k).touches(other.box) {
+				return false
+			}
+		}
+	}
+	return true
+}

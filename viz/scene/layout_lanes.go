@@ -1,0 +1,95 @@
+package scene
+
+// From left to right, a lane has the server's name and role, its log, its values and facts, and an
+// area that is left empty for messages. There each link is a vertical track between two lanes.
+
+const (
+	minLanePitch     = 16
+	legibleLanePitch = 30 // lanes that are closer together have no text in their entries
+	rulerHeight      = 17 // above the lanes, for the indexes
+)
+
+// inLanes arranges one lane per server. It returns false if they would be less than minPitch apart.
+func (p *Picture) inLanes(minPitch float32) bool {
+	l, n := &p.lay, float32(len(p.Places))
+	x, y, w, h := l.room()
+	pitch := float32(int(min((h-rulerHeight-3)/n, 150)))
+	if pitch < minPitch || w < 200 {
+		return false
+	}
+	height := float32(int(min(max(0.64*pitch, min(pitch-18, 44), min(pitch-3, 28)), 84, w/6.4)))
+	margin, radius := clamp(w/40, 9, 24), min(0.4*height, clamp(w/26, 14, 21))
+	pad := clamp(0.2*height-4, 2, 14)
+	x, w = x+margin, w-2*margin
+	header, traffic, aside := clamp(0.25*w, 116, 230), clamp(0.4*w-130, 24, 220), float32(0)
+	if w >= 600 && (l.shows.values && l.shows.logs || l.shows.facts) {
+		aside, traffic = 0.18*w, 0.8*traffic
+	}
+	y += rulerHeight + float32(int((h-rulerHeight-3-n*pitch)/2+max(pitch-height-40, 0)/2))
+	for i := range p.Places {
+		pl, top := &p.Places[i], y+pitch*float32(i)
+		pl.box = rectAt(x, top, w, height).scaled(l.k)
+		pl.badge = rect{x + margin/2 + max(radius, 12), top + height/2, radius, radius}.scaled(l.k)
+		pl.log = rectAt(x+header, top+pad, w-header-aside-traffic, height-2*pad).scaled(l.k)
+		pl.X, pl.Y, pl.R = pl.badge.x, pl.badge.y, pl.badge.hw
+	}
+	l.style, l.dy, l.causeHeight = lanes, pitch*l.k, (pitch-height-1)*l.k
+	l.aside, l.traffic, l.trafficEnd = (x+w-traffic-aside)*l.k, (x+w-traffic)*l.k, (x+w)*l.k
+	l.cx, l.cy = (x+w/2)*l.k, (y+n*pitch/2)*l.k
+	return true
+}
+
+// track returns the x coordinate of the link between two lanes. The links of one server all have
+// different tracks.
+func (l *layout) track(i, j int) float32 {
+	n := len(l.ids)
+	return mix(l.traffic, l.trafficEnd, mix(0.1, 0.68, (float32((i+j+n-1)%n)+0.5)/float32(n)))
+}
+
+// divideLanes adds a partition's line between adjacent lanes that are cut off from each other.
+func (p *Picture) divideLanes() {
+	for i := 1; i < len(p.Places); i++ {
+		if !p.net.apart(i-1, i) {
+			continue
+		}
+		lane := p.Places[i].box
+		y := mix(p.Places[i-1].box.bottom(), lane.top(), 0.6)
+		pts := []Point{{lane.left(), y}, {lane.right(), y}}
+		p.rifts = append(p.rifts, pts)
+		p.scars = append(p.scars, scar{pts: pts, held: len(p.scars) == 0,
+			handle: Point{lane.left() + 3*p.lay.k, y}})
+	}
+}
+
+// crossingLanes reports whether a stroke cuts the link between two lanes, and if so where and in
+// which direction. A stroke that stays in the area for messages cuts only the tracks that it
+// crosses. Any other horizontal stroke partitions the cluster.
+func (p *Picture) crossingLanes(i, j int, stroke []Point) (pair Pair, at Point, ok bool) {
+	if len(stroke) < 2 {
+		return pair, at, false
+	}
+	lo, hi := stroke[0].X, stroke[0].X
+	for _, q := range stroke {
+		lo, hi = min(lo, q.X), max(hi, q.X)
+	}
+	a, b := p.Places[i], p.Places[j]
+	switch {
+	case lo+p.at.X >= p.lay.traffic:
+		a.X = p.lay.track(i, j) - p.at.X
+	case hi-lo < 30*p.lay.k:
+		return pair, at, false
+	default:
+		a.X = clamp(a.X, lo+p.lay.k, hi-p.lay.k)
+	}
+	b.X = a.X
+	for s := 1; s < len(stroke); s++ {
+		// A stroke that loops around the lanes between i and j crosses twice, which cancels out.
+		if (stroke[s-1].X < a.X) == (stroke[s].X < a.X) {
+			continue
+		}
+		if crossed, where, met := crossing(&a, &b, stroke[s-1:s+1]); met {
+			pair, at, ok = crossed, where, !ok
+		}
+	}
+	return pair, at, ok
+}

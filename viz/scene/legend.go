@@ -1,0 +1,198 @@
+package scene
+
+import (
+	"slices"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/viz/theme"
+)
+
+// mark identifies a visual element that has a name. If the legend cannot show all marks, it prefers
+// the earlier ones.
+type mark uint8
+
+const (
+	noMark mark = iota
+	markLost
+	markCommitted
+	markSaved
+	markInMemory
+	markEmpty
+	markTimer
+	markHeartbeat
+	markSnapshot
+	markVote
+	markDropped
+	markRefusal
+	markReply
+	markCompared
+	markFold
+	markClient
+	markLease
+	markRead
+	markTransfer
+	markUnknown
+	markOther
+	// The remaining marks always have words beside them, so they appear only in tooltips.
+	markCrown
+	markTally
+	markCut
+	markCount
+)
+
+// markNames has the name of each mark, and the explanation that its tooltip adds.
+var markNames = [markCount]struct{ name, meaning string }{
+	markLost:      {"committed, and lost", "Correct Raft never does this"},
+	markCommitted: {"committed", "A majority has saved it"},
+	markSaved:     {"saved on disk", "Not known here to be committed"},
+	markInMemory:  {"not saved yet", "In memory or in flight"},
+	markEmpty:     {"a new leader’s empty entry", "Each leader starts its term with one"},
+	markTimer:     {"election timer", "When it runs out, an election starts"},
+	markHeartbeat: {"heartbeat", "It refills the receiver’s timer"},
+	markSnapshot:  {"snapshot", "It replaces old entries"},
+	markVote:      {"request for a vote", ""},
+	markDropped:   {"dropped message", ""},
+	markRefusal:   {"refusal", ""},
+	markReply:     {"reply", ""},
+	markCompared:  {"reason for the refusal", "The two logs differ here"},
+	markFold:      {"several entries", ""},
+	markClient:    {"another client’s request", ""},
+	markLease:     {"lease", "Until it runs out, reads need no check"},
+	markRead:      {"check before a read", ""},
+	markTransfer:  {"leadership transfer", ""},
+	markUnknown:   {"entries whose contents are unknown", ""},
+	markOther:     {"other message", ""},
+	markCrown:     {"leader", "It takes all writes of its term"},
+	markTally:     {"votes or saved copies", "A majority fills the strong outlines"},
+	markCut:       {"network cut", "No message gets across"},
+}
+
+// markSet has one bit for each mark.
+type markSet uint32
+
+func (s markSet) has(m mark) bool { return s&(1<<m) != 0 }
+
+// legend is the state of the line that names marks. During playback it lists the marks that have
+// recently appeared for the first time. While paused, it lists those that are on the stage.
+type legend struct {
+	named  markSet // the marks that were listed during playback
+	recent []mark
+	left   raft.Time // how much longer the recent marks are listed, in wall time of playback
+	shown  float32   // its opacity
+}
+
+// tooltip describes what the pointer is over.
+type tooltip struct {
+	mark  mark
+	title string
+	at    rect
+}
+
+// mark records that a mark is drawn in an area, and reports whether the pointer is over it.
+func (b *pen) mark(m mark, r rect) bool {
+	b.marks |= 1 << m
+	if b.focused {
+		b.focusedMarks |= 1 << m
+	}
+	over := b.pointsAt(r)
+	if over {
+		b.tip = tooltip{mark: m, at: r}
+	}
+	return over
+}
+
+func (b *pen) pointsAt(r rect) bool {
+	q := b.v.Pointer
+	return q != Point{} && r.grown(2*b.k).touches(rect{x: q.X + b.v.Lens.X, y: q.Y + b.v.Lens.Y})
+}
+
+func (b *pen) legendWidth(m mark) float32 {
+	return (b.width(markNames[m].name, theme.TextSmall, false) + 38) * b.k
+}
+
+// introduceMarks adds marks that have not been named yet to the legend, as far as they fit.
+func (b *pen) introduceMarks(width float32) {
+	l := &b.p.legend
+	if l.left -= min(b.elapsed, raft.Second); l.left <= 0 && l.shown == 0 {
+		l.recent = l.recent[:0]
+	}
+	for _, m := range l.recent {
+		width -= b.legendWidth(m)
+	}
+	for m := markLost; m < markCrown; m++ {
+		if (b.marks &^ l.named).has(m) && b.legendWidth(m) <= width {
+			width -= b.legendWidth(m)
+			l.recent, l.named, l.left = append(l.recent, m), l.named|1<<m, theme.LegendTime
+		}
+	}
+}
+
+func (b *pen) drawLegend() {
+	area, l, first := b.p.lay.legend, &b.p.legend, len(b.p.Shapes)
+	if area.hw <= 0 {
+		return
+	}
+	x, right := area.left(), area.right()+16*b.k
+	write := func(m mark) {
+		if x+b.legendWidth(m) <= right {
+			b.drawMark(m, x+8*b.k, area.y, 7*b.k, b.t.Ink)
+			b.text(x+21*b.k, area.y, theme.TextSmall, FromLeft, b.t.Ink2, markNames[m].name)
+			x += b.legendWidth(m)
+		}
+	}
+	if b.v.Playing {
+		b.introduceMarks(right - x)
+		for _, m := range l.recent {
+			write(m)
+		}
+	}
+	for m := markLost; m < markCrown && !b.v.Playing; m++ {
+		if b.marks.has(m) {
+			write(m)
+		}
+	}
+	b.fade(first, b.toggle(&l.shown, !b.v.Playing || l.left > 0))
+}
+
+// drawTooltip names the mark under the pointer, or all marks of the server that has the focus.
+func (b *pen) drawTooltip() {
+	k, tip, marks := b.k, b.tip, markSet(1)<<b.tip.mark
+	if i := b.p.lay.find(b.v.Focus.Node); tip.mark == noMark && i >= 0 {
+		marks, tip.at = b.focusedMarks, b.p.Places[i].box
+	}
+	type line struct {
+		icon mark
+		text string
+	}
+	lines := append(make([]line, 0, markCount+2), line{text: tip.title})
+	for m := markLost; m < markCount; m++ {
+		if marks.has(m) {
+			lines = append(lines, line{m, markNames[m].name})
+		}
+	}
+	lines = append(lines, line{text: markNames[tip.mark].meaning})
+	lines = slices.DeleteFunc(lines, func(l line) bool { return l.text == "" })
+	if len(lines) == 0 || len(b.v.Drag) > 0 {
+		return
+	}
+	const pitch = 19
+	r := rect{x: tip.at.x, hh: (pitch*float32(len(lines))/2 + 5) * k}
+	for _, l := range lines {
+		r.hw = max(r.hw, (b.width(l.text, theme.TextSmall, l.icon != noMark)/2+21)*k)
+	}
+	if r.y = tip.at.bottom() + r.hh + 12*k; r.bottom() > b.p.lay.bounds().bottom() {
+		r.y = tip.at.top() - r.hh - 8*k
+	}
+	r = r.inside(b.p.lay.bounds())
+	b.fillRect(r, 8*k, b.t.Card)
+	b.outlineRect(r, 8*k, k, b.t.Ink3)
+	for i, l := range lines {
+		y := r.top() + (5+pitch*(float32(i)+0.5))*k
+		if l.icon == noMark {
+			b.text(r.left()+32*k, y, theme.TextSmall, FromLeft, b.t.Ink2, l.text)
+			continue
+		}
+		b.drawMark(l.icon, r.left()+17*k, y, 7*k, b.t.Ink)
+		b.bold(r.left()+32*k, y, theme.TextSmall, FromLeft, b.t.Ink, l.text)
+	}
+}

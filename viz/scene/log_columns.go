@@ -1,0 +1,205 @@
+package scene
+
+import (
+	"slices"
+
+	"github.com/raftarium/raftarium/raft"
+)
+
+// A log is usually longer than its card or lane. The entries that matter most get a cell with text.
+// The entries between them narrow to slivers, and longer runs fold into one column.
+
+const (
+	maxColumns  = 64
+	maxCells    = 14 // the maximum number of entries with text
+	maxSlivers  = 8  // before each cell
+	searchDepth = 32 // how many of the newest entries may get a cell
+)
+
+// Widths in CSS pixels, each including the gap after the column.
+const (
+	columnGap   = 3
+	barWidth    = 9
+	sliverWidth = 17
+)
+
+// column shows the entries after those of the previous column, up to the index to.
+type column struct {
+	to    raft.Index
+	right float32 // the distance of its right edge from the start of the log
+}
+
+// window maps the indexes of a log, from 1 on, to columns.
+type window struct {
+	cols [maxColumns]column
+	n    int
+}
+
+func (w *window) last() raft.Index { return w.before(w.n).to }
+func (w *window) width() float32   { return w.before(w.n).right }
+
+// before returns the column to the left of column c; the zero column for the first.
+func (w *window) before(c int) column {
+	if c == 0 {
+		return column{}
+	}
+	return w.cols[c-1]
+}
+
+// add appends a column. If the window is full, it extends the last column instead.
+func (w *window) add(to raft.Index, width float32) {
+	next := column{to, w.width() + width}
+	w.n = min(w.n+1, maxColumns)
+	w.cols[w.n-1] = next
+}
+
+// indexes returns the first and last index of a column.
+func (w *window) indexes(c int) (from, to raft.Index) { return w.before(c).to + 1, w.cols[c].to }
+
+// find returns the column of an index, or the nearest column.
+func (w *window) find(i raft.Index) (c int) {
+	for c < w.n-1 && w.cols[c].to < i {
+		c++
+	}
+	return c
+}
+
+// edge returns the position of the right edge of entry i, which may be inside a folded column.
+func (w *window) edge(i raft.Index) float32 {
+	if i >= w.last() {
+		return w.width()
+	}
+	c := w.find(i)
+	left, own := w.before(c), w.cols[c]
+	return mix(left.right, own.right, float32(i-left.to)/float32(max(own.to-left.to, 1)))
+}
+
+// columnPlan describes a log and the space for it. Widths are in device pixels.
+type columnPlan struct {
+	last                        raft.Index
+	base                        raft.Index // the end of the snapshot, which gets a column of its own
+	shortest                    raft.Index // the end of the shortest log, where a column should end too
+	width, cell, fold, snapshot float32
+	slivers                     raft.Index           // how many entries at the end of a folded run stay visible
+	cells                       [maxCells]raft.Index // the entries that get a cell, in order
+	n                           int                  // the length of cells
+}
+
+// layOut fills w with the columns of a plan, and reports whether they fit.
+func (b *pen) layOut(w *window, plan *columnPlan) bool {
+	w.n = 0
+	for _, i := range plan.cells[:plan.n] {
+		b.addRun(w, plan, i-1)
+		w.add(i, plan.cell)
+	}
+	b.addRun(w, plan, plan.last)
+	return w.width() <= plan.width && w.n < maxColumns
+}
+
+// addRun appends narrow columns for the entries up to the index to.
+func (b *pen) addRun(w *window, plan *columnPlan, to raft.Index) {
+	if plan.shortest > w.last() && plan.shortest < min(to, plan.base) {
+		b.addRun(w, plan, plan.shortest)
+	}
+	if plan.base > w.last() && plan.base <= to {
+		w.add(plan.base, plan.snapshot)
+	}
+	if to > w.last() && to-w.last() > plan.slivers+2 {
+		w.add(to-plan.slivers, plan.fold)
+	}
+	for w.last() < to {
+		if i := w.last() + 1; b.classify(i) == emptyIndex {
+			w.add(i, barWidth*b.k)
+		} else {
+			w.add(i, sliverWidth*b.k)
+		}
+	}
+}
+
+// with returns a copy of the plan in which entry i has a cell.
+func (c columnPlan) with(i raft.Index) columnPlan {
+	if at, found := slices.BinarySearch(c.cells[:c.n], i); !found && i > 0 && i <= c.last &&
+		c.n < maxCells {
+		copy(c.cells[at+1:], c.cells[at:c.n])
+		c.cells[at], c.n = i, c.n+1
+	}
+	return c
+}
+
+// chooseColumns fills w with the columns for a log in the given area. Pinned entries always get a
+// cell, then the entry at the index differs, and then the newest writes, as far as they fit.
+func (b *pen) chooseColumns(w *window, plan columnPlan, area rect, differs raft.Index) {
+	k := b.k
+	plan.width = 2*area.hw + columnGap*k
+	plan.cell = clamp(max(2.8*area.hh, plan.width/3.9), 50*k, max(60*k, min(3*area.hh, plan.width/4)))
+	plan.fold = clamp(plan.width/5.5, 22*k, 58*k)
+	if plan.snapshot = plan.fold; plan.last-plan.base <= 3 || plan.shortest < plan.base {
+		plan.snapshot = max(min(0.48*plan.width, 220*k), plan.fold)
+	}
+	for _, i := range b.p.pinned {
+		plan = plan.with(i)
+	}
+	if differs > 0 && b.classify(differs) >= dataIndex && plan.width > 3*plan.cell {
+		if wider := plan.with(differs); b.layOut(w, &wider) {
+			plan = wider
+		}
+	}
+	for i := plan.last; i > 0 && plan.last-i < searchDepth; i-- {
+		if b.classify(i) < dataIndex || i <= plan.base && b.p.lay.style == cards {
+			continue
+		}
+		wider := plan.with(i)
+		if !b.layOut(w, &wider) && plan.n > 0 {
+			break
+		}
+		plan = wider
+	}
+	for plan.slivers = maxSlivers; !b.layOut(w, &plan) && plan.slivers > 0; {
+		plan.slivers--
+	}
+	if spare := plan.width - w.width(); plan.n > 0 {
+		plan.cell = clamp(plan.cell+spare/float32(plan.n), 40*k, max(4.4*area.hh, 72*k))
+		b.layOut(w, &plan)
+	}
+	for c, squeeze := 0, plan.width/w.width(); c < w.n && squeeze < 1; c++ {
+		w.cols[c].right *= squeeze
+	}
+}
+
+// indexClass says what the logs of all servers hold at one index.
+type indexClass uint8
+
+const (
+	unheldIndex indexClass = iota // no log has an entry there
+	emptyIndex                    // only leaders' empty entries
+	dataIndex
+	contestedIndex // the logs have different entries there
+)
+
+// classified is an element of the cache of classify, which is cleared for each frame.
+type classified struct {
+	index raft.Index
+	class indexClass
+}
+
+func (b *pen) classify(i raft.Index) indexClass {
+	cached := &b.p.classes[i%raft.Index(len(b.p.classes))]
+	if cached.index == i {
+		return cached.class
+	}
+	*cached = classified{index: i}
+	var first raft.Term
+	for place := range b.p.Places {
+		n := b.p.node(b.s, place)
+		switch term, ok := n.Log.TermAt(i); {
+		case !ok || !n.Known || i <= n.Log.Base.Index:
+		case cached.class == unheldIndex && b.isEmpty(n, i):
+			first, cached.class = term, emptyIndex
+		case cached.class == unheldIndex:
+			first, cached.class = term, dataIndex
+		case term != first && (cached.class != emptyIndex || !b.isEmpty(n, i)):
+			cached.class = contestedIndex
+		}
+	}
+	return cached.class
+}

@@ -1,0 +1,68 @@
+package scene
+
+import (
+	"slices"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/viz/theme"
+)
+
+// mismatch is a position in a server's log that is the reason for a refusal.
+type mismatch struct {
+	place int
+	index raft.Index
+}
+
+// findMismatches lists the entries that were compared for one refusal: a rejected append that is in
+// flight, or else a vote that was refused because the candidate's log is behind.
+func (b *pen) findMismatches() {
+	p := b.p
+	p.mismatches = p.mismatches[:0]
+	if !b.showsLogs() || len(b.s.Flights) > busyAt {
+		return
+	}
+	for i := 0; i < len(b.s.Flights) && !b.v.Hidden.Has(trace.ClassAppendReply); i++ {
+		f := &b.s.Flights[i]
+		m, ok := f.Message.Body.(*raft.AppendEntriesReply)
+		if !ok || m.Success || m.Why != raft.WhyLogConflict && m.Why != raft.WhyLogTooShort {
+			continue
+		}
+		follower, leader := p.lay.find(f.Message.From), p.lay.find(f.Message.To)
+		if g, shown := progress(f, b.v); !shown || g.fate != trace.Flying || follower < 0 || leader < 0 {
+			continue
+		}
+		// A later message may already have repaired the log.
+		if term, ok := p.node(b.s, leader).Log.TermAt(m.Rejected); ok &&
+			!holds(p.node(b.s, follower), m.Rejected, term) {
+			p.mismatches = append(p.mismatches, mismatch{leader, m.Rejected}, mismatch{follower, m.Rejected})
+			return
+		}
+	}
+	for i := 0; i < len(p.Places) && !b.hides(HideVotes|HideLabels); i++ {
+		if n := p.node(b.s, i); campaigns(n) && b.aheadOf(n) >= 0 {
+			voter := b.aheadOf(n)
+			own, theirs := n.Log.Last().Index, p.node(b.s, voter).Log.Last().Index
+			if theirs > own {
+				own++
+			}
+			p.mismatches = append(p.mismatches, mismatch{voter, theirs}, mismatch{i, own})
+			return
+		}
+	}
+}
+
+// drawMismatch underlines the column r if it is the reason for a refusal. missing is true if the
+// server has no entry there.
+func (b *pen) drawMismatch(r rect, place int, i raft.Index, missing bool) {
+	if !slices.Contains(b.p.mismatches, mismatch{place, i}) {
+		return
+	}
+	y := r.bottom() + min(4*b.k, (b.p.Places[place].box.bottom()-r.bottom())/2)
+	b.stroke(r.left()+2*b.k, y, r.right()-2*b.k, y, 2.6*b.k, b.t.Ink)
+	b.mark(markCompared, rect{r.x, y, r.hw, 2 * b.k})
+	if missing {
+		b.reserve(r)
+		b.writeIn(r, theme.TextBody, b.t.Ink, "missing", "?")
+	}
+}

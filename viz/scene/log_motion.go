@@ -1,0 +1,206 @@
+package scene
+
+import (
+	"slices"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/viz/theme"
+)
+
+// logView is how one server's log was drawn in the last frame.
+type logView struct {
+	window           window
+	area             rect           // for which the window was laid out
+	log              trace.Log      // a copy of the end of the log
+	incoming         trace.Transfer // the snapshot that the server is receiving
+	saved, committed level
+	fallen           float32 // how far a lost entry has fallen out of the log, from 0 to 1
+}
+
+// level is an index up to which entries are filled. When it rises, the fill follows it smoothly.
+type level struct {
+	index raft.Index
+	lag   float32 // by how many entries the fill is behind
+}
+
+func (b *pen) raise(l *level, to raft.Index) {
+	if to > l.index {
+		l.lag = min(l.lag+float32(to-l.index), 3)
+	}
+	l.index, l.lag = to, b.approach(l.lag, 0, 0.03)
+}
+
+// at returns how far entry i is filled, from 0 to 1.
+func (l level) at(i raft.Index) float32 {
+	if i > l.index {
+		return 0
+	}
+	return clamp(float32(l.index-i)+1-l.lag, 0, 1)
+}
+
+// exit is the animation of an entry that was truncated, lost in a crash, or compacted.
+type exit struct {
+	place     int
+	index     raft.Index
+	term      raft.Term
+	from      rect
+	compacted bool
+	since     raft.Time
+}
+
+// maxExits bounds the number of such animations that run at once.
+const maxExits = 48
+
+// fitLogs chooses the columns of every log, and starts the animations for the changes since the
+// last frame. Lanes share their columns, and each card has its own.
+func (b *pen) fitLogs() {
+	p := b.p
+	clear(p.classes[:])
+	p.exits = slices.DeleteFunc(p.exits, func(e exit) bool {
+		return !b.continues || !b.showsLogs() || b.v.Wall < e.since || b.v.Wall-e.since >= theme.ExitTime
+	})
+	all, differs := p.survey(b.s)
+	if p.last = all.last; !b.showsLogs() {
+		for i := range p.servers {
+			p.servers[i].window.n = 0
+		}
+		return
+	}
+	all.last = max(all.last, b.pinEntries())
+	var w window
+	for i := range p.Places {
+		n, view := p.node(b.s, i), &p.servers[i]
+		view.incoming = b.incoming(n)
+		if p.lay.style == cards {
+			own := n.Log.Last().Index
+			plan := columnPlan{last: max(own, view.incoming.Index, view.harm.lost.index),
+				shortest: own, base: max(n.Log.Base.Index, view.incoming.Index)}
+			if plan.last < all.last && (slices.Contains(p.pinned, own+1) || b.expectsEntries(n)) {
+				plan.last = max(plan.last, own+1)
+			}
+			b.chooseColumns(&w, plan, p.Places[i].log, 0)
+		} else if i == 0 {
+			b.chooseColumns(&w, all, p.Places[i].log, differs)
+		}
+		b.followLog(i, n, w)
+	}
+}
+
+// pinEntries lists the entries that must not be folded, because a text refers to them. It returns
+// the highest index of an entry that was wrongly deleted, which may be past the end of all logs.
+func (b *pen) pinEntries() (deleted raft.Index) {
+	p := b.p
+	p.pinned = p.pinned[:0]
+	for _, e := range b.v.Spotlight.entries {
+		p.pinned = append(p.pinned, e.index)
+	}
+	for _, e := range b.v.Spotlight.deleted {
+		p.pinned, deleted = append(p.pinned, e.index), max(deleted, e.index)
+	}
+	for i := range b.v.Receipts {
+		if r := &b.v.Receipts[i]; !r.IsRead() && b.v.Spotlight.hasReceipt(r) {
+			p.pinned = append(p.pinned, r.Index)
+		}
+	}
+	p.pinned = append(p.pinned, b.lostWrite().index)
+	for i := range p.servers {
+		h := &p.servers[i].harm
+		p.pinned, deleted = append(p.pinned, h.lost.index, h.disputed), max(deleted, h.lost.index)
+	}
+	for _, m := range p.mismatches {
+		p.pinned = append(p.pinned, m.index)
+	}
+	return deleted
+}
+
+// survey returns the extent of all logs together, and the first index at which they differ.
+func (p *Picture) survey(s *trace.State) (all columnPlan, differs raft.Index) {
+	var longest *trace.Log
+	for i := range p.Places {
+		if n := p.node(s, i); n.Known && (longest == nil || n.Log.Last().Index > all.last) {
+			longest, all.last = &n.Log, n.Log.Last().Index
+		}
+	}
+	all.shortest = all.last
+	for i := 0; i < len(p.Places) && p.lay.style == lanes; i++ {
+		if n := p.node(s, i); n.Known && !p.lay.outer[i] {
+			all.base, all.shortest = max(all.base, n.Log.Base.Index), min(all.shortest, n.Log.Last().Index)
+			if at := firstDifference(longest, &n.Log); at > 0 && (differs == 0 || at < differs) {
+				differs = at
+			}
+		}
+	}
+	return all, differs
+}
+
+// firstDifference returns the first index at which two logs differ or only one has an entry; 0 if
+// they are equal. Compacted entries are committed and count as equal.
+func firstDifference(a, b *trace.Log) raft.Index {
+	endA, endB := a.Last().Index, b.Last().Index
+	// By the Log Matching Property the logs agree on a prefix, so binary search finds its end.
+	lo, hi := max(a.Base.Index, b.Base.Index), min(endA, endB)
+	for lo < hi {
+		mid := hi - (hi-lo)/2
+		termA, _ := a.TermAt(mid)
+		if termB, _ := b.TermAt(mid); termA == termB {
+			lo = mid
+		} else {
+			hi = mid - 1
+		}
+	}
+	if hi == endA && hi == endB {
+		return 0
+	}
+	return hi + 1
+}
+
+// followLog moves the columns of a server's log towards those of goal.
+func (b *pen) followLog(place int, n *trace.NodeState, goal window) {
+	view, area := &b.p.servers[place], b.p.Places[place].log
+	// A log that grows by many entries per frame would never settle, so it is not animated.
+	if b.continues && n.Known && view.area == area && goal.last() <= view.window.last()+4 {
+		b.findExits(place, n)
+		for c := range goal.n {
+			col := &goal.cols[c]
+			col.right = b.approach(view.window.edge(col.to), col.right, 0.4*b.k)
+		}
+	}
+	view.window, view.area = goal, area
+	b.raise(&view.saved, savedUpTo(n))
+	b.raise(&view.committed, committedUpTo(n))
+	runs := n.Log.Runs[max(len(n.Log.Runs)-searchDepth, 0):]
+	view.log = trace.Log{Base: n.Log.Base, Runs: append(view.log.Runs[:0], runs...)}
+}
+
+// findExits starts an animation for each visible entry that has left a log since the last frame.
+func (b *pen) findExits(place int, n *trace.NodeState) {
+	old := &b.p.servers[place]
+	for c := 0; c < old.window.n && len(b.p.exits) < maxExits; c++ {
+		from, i := old.window.indexes(c)
+		term, had := old.log.TermAt(i)
+		compacted := i <= n.Log.Base.Index
+		if from == i && had && i > old.log.Base.Index && i != old.harm.lost.index &&
+			(compacted || !holds(n, i, term)) {
+			b.p.exits = append(b.p.exits, exit{place, i, term, b.columnRect(place, c), compacted, b.v.Wall})
+		}
+	}
+}
+
+// drawExits lets truncated entries fall out of their log, and compacted ones fold into the snapshot.
+func (b *pen) drawExits() {
+	for _, e := range b.p.exits {
+		t := float32(b.v.Wall-e.since) / float32(theme.ExitTime)
+		first, r, n := len(b.p.Shapes), e.from, b.p.node(b.s, e.place)
+		c := cell{index: e.index, term: e.term, saved: 1, holder: n}
+		if e.compacted {
+			c.committed = 1
+			r.x = mix(r.x, b.columns(e.place, 1, n.Log.Base.Index).x, ease(t))
+			r.hw *= 1 - 0.85*ease(t)
+		} else {
+			r.x, r.y = r.x+0.4*r.hw*t, r.y+r.hh*(0.8*t+1.6*t*t)
+		}
+		b.drawEntry(r, c)
+		b.fade(first, 1-t*t*t)
+	}
+}

@@ -1,0 +1,180 @@
+package scene
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/viz/theme"
+)
+
+// This file chooses the messages that are drawn as words.
+
+const (
+	maxLabelSpeed = 1.0 / 5 // at a higher playback speed, words could not be read
+	maxPills      = 4       // in one frame, not counting those that a spotlight pins
+	fewServers    = 3       // a larger cluster shows the same words only once
+)
+
+// proposePills lists the messages that could be drawn as words, the most important first.
+func (b *pen) proposePills() {
+	b.pinExchanges()
+	if b.slow && !b.hides(HideLabels) && !b.harmed && b.flights <= busyAt {
+		b.proposeFlights()
+		b.proposeArrivals()
+		b.proposeRefusals()
+	}
+	slices.SortStableFunc(b.p.pills, func(x, y pill) int {
+		// Of a broadcast, prefer the longest link, which has the most room.
+		return cmp.Or(cmp.Compare(y.rank, x.rank), cmp.Compare(b.reach(&y), b.reach(&x)),
+			x.from-y.from, x.to-y.to)
+	})
+}
+
+// reach returns the length of a pill's path in whole pixels, or 0 if it cannot arrive.
+func (b *pen) reach(p *pill) int {
+	if !b.p.node(b.s, p.to).Alive || b.p.net.apart(p.from, p.to) {
+		return 0
+	}
+	return int(b.course(p.from, p.to).length + 0.5)
+}
+
+// worthShowing reports whether p should be shown in addition to the pills that are already placed.
+func (b *pen) worthShowing(p *pill, placed []pill) bool {
+	if p.rank == rankPinned {
+		return true
+	}
+	once := len(b.p.Places) > fewServers || b.reach(p) == 0
+	return len(placed) < maxPills && !slices.ContainsFunc(placed, func(o pill) bool {
+		return once && (o.text == p.text || p.rank == rankRoutine)
+	})
+}
+
+// pillOf returns the pill for a message that has arrived. ok is false if the message has no words.
+func (b *pen) pillOf(f *trace.Flight, routine bool) (p pill, ok bool) {
+	m := &f.Message
+	p = pill{from: b.p.lay.find(m.From), to: b.p.lay.find(m.To), class: classOf(m),
+		target: targetOf(f), sentAt: f.SentAt, fate: trace.Arrived, t: 1, alpha: 1}
+	p.text, p.rank = b.messageText(m, routine)
+	return p, p.text != "" && p.from >= 0 && p.to >= 0 && p.from != p.to
+}
+
+// propose adds a candidate. A link keeps only its newest message, so that a reply replaces its
+// request. A pinned message is never replaced, and a routine one replaces no other.
+func (b *pen) propose(p pill) {
+	for i := range b.p.pills {
+		o := &b.p.pills[i]
+		same, opposite := o.from == p.from && o.to == p.to, o.from == p.to && o.to == p.from
+		if !same && (!opposite || p.rank == rankPinned) {
+			continue
+		}
+		if o.rank != rankPinned && (o.rank == rankRoutine && p.rank > rankRoutine ||
+			p.sentAt > o.sentAt && (p.rank > rankRoutine || o.rank == rankRoutine)) {
+			*o = p
+		}
+		return
+	}
+	b.p.pills = append(b.p.pills, p)
+}
+
+// wordless reports whether a message is drawn without words, unless the spotlight pins it. That
+// includes the messages of an election that is over.
+func (b *pen) wordless(f *trace.Flight, routine bool) bool {
+	class := classOf(&f.Message)
+	if _, _, cells := b.payload(f); cells || b.v.Hidden.Has(class) || routine && class.Reply() {
+		return true
+	}
+	is := func(id raft.NodeID, role raft.Role) bool {
+		n := b.s.Node(id)
+		return n != nil && n.Role == role
+	}
+	switch class {
+	case trace.ClassAppend, trace.ClassAppendReply:
+		return b.hides(HideLogs)
+	case trace.ClassVote:
+		return is(f.Message.From, raft.Leader)
+	case trace.ClassPreVote:
+		return !is(f.Message.From, raft.PreCandidate)
+	case trace.ClassPreVoteReply:
+		return !is(f.Message.To, raft.PreCandidate)
+	}
+	return false
+}
+
+func (b *pen) proposeFlights() {
+	for i := range b.s.Flights {
+		f := &b.s.Flights[i]
+		g, _, _, ok := b.visibleFlight(i)
+		if !ok || g.fate != trace.Flying || f.Held || b.stuck(f) || b.wordless(f, b.routine(f)) {
+			continue
+		}
+		if p, ok := b.pillOf(f, b.routine(f)); ok {
+			p.t, p.fate = ease(g.t), trace.Flying
+			b.propose(p)
+		}
+	}
+}
+
+// proposeArrivals lets a message stay for a moment at its receiver, because it is in flight too
+// briefly to be read. It disappears at once if a later message on its link replaces it.
+func (b *pen) proposeArrivals() {
+	for i := range b.past.messages {
+		m := &b.past.messages[i]
+		if m.Fate != trace.Arrived || m.faded || m.routine || b.wordless(&m.Flight, false) ||
+			b.past.superseded(i) {
+			continue
+		}
+		end := m.FateAt
+		if m.Due <= m.SentAt {
+			_, shownUntil := b.v.unplanned(&m.Flight)
+			end = max(end, shownUntil)
+		}
+		age := float32(float64(b.v.Now-end) / b.v.span(theme.LabelTime))
+		m.faded = age >= 1 && b.v.Playing
+		if p, ok := b.pillOf(&m.Flight, false); ok && age >= 0 && age < 1 {
+			if b.v.Playing && !b.v.ReducedMotion {
+				p.alpha = clamp(4*(1-age), 0, 1)
+			}
+			b.propose(p)
+		}
+	}
+}
+
+// proposeRefusals keeps the refusals that a candidate has received until its election ends.
+func (b *pen) proposeRefusals() {
+	for i := 0; i < len(b.p.Places) && !b.hides(HideVotes|HideRoles); i++ {
+		n := b.p.node(b.s, i)
+		for _, ballot := range n.Tally {
+			if voter := b.refuser(n, ballot); voter >= 0 && campaigns(n) {
+				b.propose(pill{from: voter, to: i, text: b.no(ballot.Why), class: trace.ClassVoteReply,
+					rank: rankRefusal, sentAt: b.v.Now, fate: trace.Arrived, t: 0.8, alpha: 1})
+			}
+		}
+	}
+}
+
+// pinExchanges proposes the messages that the "say:" tokens of the spotlight name.
+func (b *pen) pinExchanges() {
+	pin := func(m *pastMessage, routine bool, t float32) {
+		if p, ok := b.pillOf(&m.Flight, routine); ok {
+			p.rank, p.fate, p.t = rankPinned, m.Fate, t
+			b.propose(p)
+		}
+	}
+	for _, e := range b.v.Spotlight.said {
+		request, t := b.past.last(e.from, e.to, e.classes), float32(0.5)
+		if request == nil {
+			continue
+		}
+		if class, answered := replyClasses[request.class]; e.reply && answered &&
+			request.Fate == trace.Arrived {
+			if reply := b.past.replyTo(request, class); reply != nil {
+				t = 0.1 // each stays near its sender
+				pin(reply, reply.routine, t)
+			}
+		}
+		// If the token selects heartbeats, use the routine text, which omits the commit index.
+		pin(request, request.routine || e.classes == Hide(trace.ClassHeartbeat), t)
+	}
+}

@@ -1,0 +1,85 @@
+package scene
+
+import (
+	"slices"
+
+	"github.com/raftarium/raftarium/raft/trace"
+)
+
+// dropped is a message that is drawn in this frame and did not arrive.
+type dropped struct {
+	from, to int
+	why      trace.DropWhy
+	at       Point
+	alpha    float32 // of its cross; 0 while it is still on its way there
+}
+
+// drawDropped draws a message that travels to where it is dropped, and there turns into a cross. Of
+// the messages that were dropped on one link, it draws only the first that it is given.
+func (b *pen) drawDropped(f *trace.Flight, c *course, from, to int, g stage) {
+	if len(b.p.dropped) >= busyAt || slices.ContainsFunc(b.p.dropped,
+		func(d dropped) bool { return d.from == from && d.to == to }) {
+		return
+	}
+	const travel = 0.35 // the part of the animation in which the message still moves
+	k, stop, age := b.k, b.dropPoint(f, c, from, to, g), g.age
+	t := stop
+	if b.slow && !b.v.ReducedMotion && ease(g.t) < stop {
+		t, age = mix(ease(g.t), stop, ease(min(age/travel, 1))), (age-travel)/(1-travel)
+	}
+	x, y := c.at(c.length * t)
+	b.shows(targetOf(f), x, y, 10*k)
+	d, first := dropped{from: from, to: to, why: f.Why, at: Point{x, y}}, len(b.p.Shapes)
+	if age < 0 {
+		b.drawIcon(f, x, y, b.t.Ink)
+	} else {
+		if b.slow && !b.v.ReducedMotion && age < 0.5 { // the message drops off its link
+			b.drawIcon(f, x, y+70*k*age*age, b.t.Ink3)
+			b.fade(first, 0.7-1.4*age)
+		}
+		d.alpha = 1 - age*age
+		x0, y0 := c.at(max(c.length*t-50*k, 0))
+		b.trail(x0, y0, x, y, 2*k, b.t.Ink.Alpha(0.3*d.alpha))
+		b.mark(markDropped, rect{x, y, 7 * k, 7 * k})
+		b.drawMark(markDropped, x, y, 8*k, b.t.Ink2.Alpha(d.alpha))
+		b.reserve(rect{x, y, 10 * k, 10 * k})
+	}
+	b.p.dropped = append(b.p.dropped, d)
+	b.done()
+}
+
+// dropPoint returns the fraction of its path at which a message is dropped.
+func (b *pen) dropPoint(f *trace.Flight, c *course, from, to int, g stage) float32 {
+	margin := 12 * b.k / c.length
+	switch {
+	case f.Why == trace.DropDown:
+		return max(1-margin, 0.5)
+	case f.Why == trace.DropCut && b.p.net.apart(from, to):
+		return clamp(b.p.torn(c)-margin, 0.05, 0.95)
+	case f.Why == trace.DropCut:
+		return max(b.p.net.scarAt(from, to)-2*margin, 0.05)
+	}
+	return clamp(ease(g.t), 0.25, 0.92)
+}
+
+// labelDropped names each reason for which messages were dropped, once. A cut has its own label.
+func (b *pen) labelDropped() {
+	if !b.unhurried || b.harmed || b.hides(HideLabels) || b.flights > busyAt {
+		return
+	}
+	var named uint64
+	for _, d := range b.p.dropped {
+		text := "dropped" // "lost" is reserved for lost writes
+		switch {
+		case d.alpha == 0 || d.why == trace.DropCut || named&(1<<d.why) != 0:
+			continue
+		case d.why == trace.DropDown:
+			text = b.p.words.pair(b.p.words.name(b.p.Places[d.to].ID), " ", "is down")
+		case d.why != trace.DropLoss:
+			text = b.p.words.join(text, d.why.String())
+		}
+		if b.caption(d.at.X, d.at.Y, 56, b.t.Ink2.Alpha(d.alpha), text) {
+			named |= 1 << d.why
+		}
+	}
+}

@@ -1,0 +1,176 @@
+package scene
+
+import (
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/trace"
+)
+
+// pill is a message that is drawn as its words. It travels along the part of its link where it
+// covers nothing.
+type pill struct {
+	from, to int // places
+	text     string
+	class    trace.Class
+	rank     rank
+	target   Target
+	sentAt   raft.Time
+	fate     trace.Fate
+	t        float32 // the fraction of its path that the message has covered
+	alpha    float32
+
+	area  rect
+	size  float32 // of its font
+	shown float32 // rises from 0 to 1 as the pill appears
+}
+
+// placePills chooses the pills of this frame and their areas.
+func (b *pen) placePills() {
+	p := b.p
+	p.pills, p.oldPills = p.oldPills[:0], p.pills
+	b.proposePills()
+	placed := p.pills[:0]
+	for _, next := range p.pills {
+		if !b.worthShowing(&next, placed) || !b.placePill(&next) {
+			continue
+		}
+		b.reserve(next.area.grown(2 * b.k))
+		for _, old := range p.oldPills {
+			if old.from == next.from && old.to == next.to && old.text == next.text && old.t <= next.t+0.2 {
+				next.area.x = b.approach(old.area.x, next.area.x, 0.4*b.k)
+				next.area.y = b.approach(old.area.y, next.area.y, 0.4*b.k)
+				next.shown = old.shown
+			}
+		}
+		b.toggle(&next.shown, true)
+		placed = append(placed, next)
+	}
+	p.pills = placed
+}
+
+// pillArea returns the size of a pill with a font size.
+func (b *pen) pillArea(text string, size float32) rect {
+	return rect{hw: (b.width(text, size, true)/2 + 3*size - 29) * b.k, hh: (2.5*size - 21) * b.k}
+}
+
+// placePill finds an area on a pill's link or beside it, and reports whether there is one.
+func (b *pen) placePill(p *pill) bool {
+	c := b.course(p.from, p.to)
+	for try := range 14 {
+		// Try both font sizes at each distance from the link.
+		p.size = 14 - 2*float32(try%2)
+		if p.area = b.pillArea(p.text, p.size); p.class == trace.ClassHeartbeat {
+			p.area.hw += 8 * b.k
+		}
+		if b.placeAlong(p, &c, alternate(try/2)*20*b.k) {
+			return true
+		}
+	}
+	shift, ok := 110*b.k, false
+	if p.rank == rankPinned {
+		shift = b.v.Height
+	}
+	if p.rank > rankRoutine {
+		p.area.x, p.area.y = c.at(c.length / 2)
+		p.area, ok = b.nearestVacant(p.area, shift)
+	}
+	return ok
+}
+
+// placeAlong finds the longest vacant stretch of a line that is parallel to a pill's path, and puts
+// the pill at its fraction of that stretch. It returns false if no part of the line is vacant.
+func (b *pen) placeAlong(p *pill, c *course, offset float32) bool {
+	bounds, steps := b.p.lay.bounds(), int(clamp(c.length/(4*b.k), 2, 48))
+	at := func(step float32) rect {
+		x, y := c.at(c.length * step / float32(steps))
+		return rect{x - c.dy*offset, y + c.dx*offset, p.area.hw, p.area.hh}.inside(bounds)
+	}
+	end, longest := 0, 0
+	ends := [...]rect{{x: c.x, y: c.y}, {x: c.x + c.dx*c.length, y: c.y + c.dy*c.length}}
+	for step, run := 0, 0; step <= steps; step++ {
+		// Both ends of the path stay visible, so that the sender and the arrowhead can be seen.
+		r := at(float32(step))
+		if run++; !b.vacant(r.grown(b.k)) || r.grown(5*b.k).touches(ends[0]) ||
+			r.grown(11*b.k).touches(ends[1]) {
+			run = 0
+		}
+		if run > longest {
+			end, longest = step, run
+		}
+	}
+	if longest > 0 {
+		p.area = at(float32(end) - float32(longest-1)*(1-p.t))
+	}
+	return longest > 0
+}
+
+// hasPill reports whether a message is drawn as words in this frame.
+func (b *pen) hasPill(f *trace.Flight) bool {
+	for i := range b.p.pills {
+		if b.p.pills[i].target == targetOf(f) {
+			return true
+		}
+	}
+	return false
+}
+
+// drawPillPaths draws a line from each pill's sender to the pill, and an arrow to its receiver.
+func (b *pen) drawPillPaths() {
+	for i := range b.p.pills {
+		p, k, first := &b.p.pills[i], b.k, len(b.p.Shapes)
+		c, r := b.course(p.from, p.to), p.area
+		x, y := c.at(c.length)
+		// The line passes through the point of the pill's axis that is nearest to the link.
+		via := Point{r.x, r.y}
+		if abs(c.dy) > 0.5 {
+			via.X = clamp(c.x+c.dx*(r.y-c.y)/c.dy, r.left()+r.hh, r.right()-r.hh)
+		}
+		dx, dy, distance := direction(via.X, via.Y, x, y)
+		tip := distance
+		if p.fate != trace.Arrived {
+			for tip = r.hh; tip < distance && r.distance(via.X+dx*tip, via.Y+dy*tip) < 10*k; {
+				tip += k
+			}
+			b.line(via.X, via.Y, x, y, 1.2*k, b.t.Link)
+		}
+		x, y = via.X+dx*tip, via.Y+dy*tip
+		b.disc(c.x, c.y, 3*k, b.t.Ink2)
+		b.line(c.x, c.y, via.X, via.Y, 1.8*k, b.t.Ink2)
+		if p.fate == trace.Died {
+			b.drawMark(markDropped, x, y, 8*k, b.t.Ink2)
+		} else {
+			b.arrow(via.X, via.Y, x, y, b.t.Ink)
+		}
+		b.fade(first, p.alpha*p.shown)
+	}
+}
+
+func (b *pen) drawPills() {
+	for i := range b.p.pills {
+		p, first := &b.p.pills[i], len(b.p.Shapes)
+		r, x := p.area, p.area.x
+		if p.fate == trace.Flying {
+			b.showsArea(p.target, r)
+		}
+		fill, ink := b.t.Ink, b.t.Card
+		if p.class.Reply() {
+			fill, ink = ink, fill
+		} else if p.rank == rankRoutine {
+			fill = b.t.Ink2
+		}
+		if b.fillRect(r, r.hh, fill); p.class.Reply() {
+			b.outlineRect(r, r.hh, 1.4*b.k, b.t.Ink)
+		}
+		if p.fate == trace.Flying && b.picked(p.target) {
+			b.outlineRect(r.grown(4*b.k), r.hh+4*b.k, 2*b.k, b.t.Accent)
+		}
+		if p.class == trace.ClassHeartbeat {
+			heart := rect{r.left() + 1.2*r.hh, r.y, 5.5 * b.k, 5.5 * b.k}
+			b.mark(markHeartbeat, heart)
+			b.heart(heart.x, heart.y, heart.hw, ink)
+			x += 8 * b.k
+		}
+		b.bold(x, r.y, p.size, Centred, ink, p.text)
+		b.fade(first, p.alpha*min(2*p.shown, 1))
+		b.done()
+	}
+}

@@ -1,0 +1,188 @@
+package scene
+
+import (
+	"slices"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/raft/world"
+	"github.com/raftarium/raftarium/viz/theme"
+)
+
+// drawServers draws each server with its log.
+func (b *pen) drawServers() {
+	for i := range b.p.Places {
+		n, pl, view := b.p.node(b.s, i), &b.p.Places[i], &b.p.servers[i]
+		first, target := len(b.p.Shapes), Target{Kind: TargetNode, Node: n.ID}
+		b.toggle(&view.down, isDown(n))
+		b.toggle(&view.crown, b.leads(n))
+		b.focused = b.v.Focus == target
+		if b.p.lay.round() {
+			b.shows(target, pl.X, pl.Y, pl.R+2*b.k)
+			b.drawCircle(i, n, target)
+		} else {
+			b.showsArea(target, pl.box)
+			b.drawCard(i, target)
+			b.drawHeader(i, n)
+		}
+		b.done()
+		b.drawLog(i, n)
+		b.drawFooter(i, n)
+		b.dim(first, b.toggle(&view.dim, view.focus == ignored), b.t.Stage)
+		if b.p.lay.style != lanes {
+			b.reserve(pl.box)
+		}
+	}
+	b.focused = false
+}
+
+// isDown reports whether a server is known to be down. One that the observer cannot reach may be
+// healthy.
+func isDown(n *trace.NodeState) bool { return n.Known && !n.Alive && !world.NotVisible(n) }
+
+// isActive reports whether a server is known to be running.
+func isActive(n *trace.NodeState) bool { return n.Known && n.Alive && !n.Paused && !n.Silent }
+
+// leads reports whether a server is drawn as a leader. For a server that the observer cannot reach,
+// it relies on what the others report.
+func (b *pen) leads(n *trace.NodeState) bool {
+	if b.hides(HideRoles) {
+		return false
+	}
+	if world.NotVisible(n) {
+		leader, _ := world.ReportedLeader(b.s)
+		return leader == n.ID
+	}
+	return n.Known && n.Alive && !n.Silent && n.Role == raft.Leader
+}
+
+// drawCard draws the background and the outline of a card or a lane.
+func (b *pen) drawCard(i int, target Target) {
+	box, view := b.p.Places[i].box, &b.p.servers[i]
+	corner := min(theme.RadiusLarge*b.k, 0.6*box.hh)
+	b.fillRect(box, corner, b.t.Card.Mix(b.t.Down, view.down))
+	edge, width := b.t.Link.Mix(b.t.Ink, view.crown), mix(1, 2, view.crown)
+	if view.harm.cause.tone == alarming {
+		edge, width = b.t.Broken, 2
+	}
+	b.outlineRect(box, corner, width*b.k, edge)
+	b.drawSelection(i, target, box, corner)
+}
+
+// drawSelection outlines a server that the user points at, has selected, or is asked to tap.
+func (b *pen) drawSelection(i int, target Target, r rect, corner float32) {
+	c := b.t.Accent
+	switch {
+	case b.v.Selected == target || b.v.Focus == target || b.caught(&b.p.Places[i]) ||
+		slices.Contains(b.v.Spotlight.taps, target.Node):
+	case b.v.Hover == target:
+		c = c.Alpha(0.45)
+	default:
+		return
+	}
+	b.outlineRect(r.grown(3.5*b.k), corner+3.5*b.k, 2*b.k, c)
+}
+
+// drawBadge draws a server's name on the colour of its term, inside its timer.
+func (b *pen) drawBadge(i int, n *trace.NodeState) {
+	r, view := b.p.Places[i].badge, &b.p.servers[i]
+	radius, name := r.hw-b.timerWidth(r)-0.5*b.k, b.p.words.name(n.ID)
+	fill, _ := b.termColors(n.Term)
+	if !isActive(n) || b.p.lay.outer[i] || b.hides(HideTerms) {
+		fill = b.t.Fog
+	}
+	ink := b.t.Ink.Mix(b.t.Card, view.down)
+	if r.hw < 11*b.k && !b.p.lay.round() { // a thin lane has room only for the name
+		b.bold(r.x, r.y, theme.TextSmall, Centred, b.t.Ink, name)
+		return
+	}
+	b.disc(r.x, r.y, mix(radius, r.hw-b.k, view.down), fill.Mix(b.t.Ink3, view.down))
+	b.drawTimer(n, r)
+	size := clamp(1.5*radius/b.k/b.width(name, 1, true), theme.TextSmall, 15)
+	name, size = b.fit(2*r.hw-2*b.k, size, true, name, b.p.words.number(plain, uint64(n.ID)))
+	if r.hw >= 9*b.k {
+		b.bold(r.x, r.y, size, Centred, ink, name)
+	}
+}
+
+// drawHeader draws the badge, the role, and below the role the server's term and status.
+func (b *pen) drawHeader(i int, n *trace.NodeState) {
+	pl, view, k := &b.p.Places[i], &b.p.servers[i], b.k
+	b.drawBadge(i, n)
+	left, right := pl.badge.x+max(1.4*pl.badge.hw, 16*k), pl.log.right()
+	if b.p.lay.style == lanes {
+		right = pl.log.left() - min(0.2*pl.badge.hw, 8*k)
+		b.reserve(rectAt(pl.badge.left(), pl.badge.top(), right-pl.badge.left(), 2*pl.badge.hh))
+	}
+	term, detail := b.termText(n), b.status(i, n)
+	both := b.p.words.join(term, detail)
+	status, statusSize := b.fit(right-left, theme.TextPanel, false, both, detail, term)
+	if pl.box.hh < 14*k {
+		status = ""
+	}
+	if view.overflow = ""; status != both && status != detail {
+		view.overflow = b.condition(i, n)
+	}
+	long, brief := b.roleText(i, n)
+	role, size := b.fit(right-left, clamp(0.82*pl.badge.hw/k, 0, 16), true, long, brief)
+	y := pl.badge.y
+	if status != "" {
+		y -= (0.8*size - 3.6) * k
+		b.text(left, 2*pl.badge.y-y+0.5*k, statusSize, FromLeft, b.t.Ink2, status)
+	}
+	b.bold(left, y, size, FromLeft, b.t.Ink.Mix(b.t.Ink2, view.down), role)
+	left += (b.width(role, size, true) + 5) * k
+	if scale := size / 18 * k; right-left >= 20*scale {
+		b.drawCrown(i, n, left+11*scale, y-k, scale)
+		left += 26 * scale * view.crown
+	} else {
+		b.drawCrown(i, n, pl.badge.x, pl.badge.top(), 0.6*k)
+	}
+	b.drawTally(b.tallyOf(i, n), rectAt(left, y-6*k, right-left, 12*k))
+}
+
+// drawCrown draws a leader's crown. It descends on a new leader, and falls from a deposed one.
+func (b *pen) drawCrown(i int, n *trace.NodeState, x, y, scale float32) {
+	shown := b.p.servers[i].crown
+	if shown == 0 {
+		return
+	}
+	away, tilt := 1-shown, float32(0)
+	if b.leads(n) {
+		y -= 18 * scale * away
+		b.mark(markCrown, rect{x, y, 11 * scale, 8 * scale})
+	} else {
+		x, y, tilt = x+16*scale*away, y+34*scale*away*away*away, 1.3*away
+	}
+	b.crown(x, y, scale, tilt, b.t.Ink.Alpha(4*shown))
+}
+
+// drawCircle draws a server of a large cluster. Its role is named by captionCircles.
+func (b *pen) drawCircle(i int, n *trace.NodeState, target Target) {
+	r, view := b.p.Places[i].badge, &b.p.servers[i]
+	b.drawBadge(i, n)
+	switch width, count := b.timerWidth(r), b.tallyOf(i, n); {
+	case view.harm.cause.tone == alarming:
+		b.ring(r.x, r.y, r.hw+b.k, width+2*b.k, b.t.Broken)
+	case b.leads(n):
+		b.ring(r.x, r.y, r.hw, width, b.t.Ink)
+	case count.of > 0:
+		b.drawTally(count, rect{r.x, r.top() - 5*b.k, r.hw, 4 * b.k})
+	}
+	scale := clamp(r.hw/24, 0.4*b.k, b.k)
+	b.drawCrown(i, n, r.x, r.top()-8*scale, scale)
+	if view.crown > 0 {
+		b.reserve(rect{r.x, r.top() - 8*scale, 11 * scale, 8 * scale})
+	}
+	if n.Paused {
+		b.pauseSign(r.x+0.8*r.hw, r.y-0.8*r.hw)
+	}
+	b.drawSelection(i, target, r, r.hw)
+	view.overflow = b.condition(i, n)
+	if b.pointsAt(r) || b.focused {
+		role, _ := b.roleText(i, n)
+		w := &b.p.words
+		b.tip.title = w.join(w.join(w.name(n.ID), role), w.join(b.termText(n), b.status(i, n)))
+		b.tip.at = r
+	}
+}

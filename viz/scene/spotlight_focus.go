@@ -1,0 +1,125 @@
+package scene
+
+import (
+	"slices"
+
+	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/viz/theme"
+)
+
+// focus is how the spotlight affects one server.
+type focus uint8
+
+const (
+	inView      focus = iota
+	partlyNamed       // the spotlight names some of its entries, so its other entries are dimmed
+	ignored           // the spotlight names something, but nothing on this server, so it is dimmed
+)
+
+// applySpotlight decides what is dimmed. Nothing is dimmed while the spotlight matches nothing, for
+// example before the selected entry is created. Harm is never dimmed.
+func (b *pen) applySpotlight() {
+	p, sp, found := b.p, &b.v.Spotlight, false
+	for i := range p.servers {
+		n, view := p.node(b.s, i), &p.servers[i]
+		switch {
+		case slices.Contains(sp.servers, n.ID) || sp.setsWith(n.ID) > 0 || sp.hasValues(n.ID) ||
+			n.Known && n.Alive && slices.Contains(sp.terms, n.Term):
+			view.focus, found = inView, true
+		case n.Known && !b.hides(HideLogs) && holdsNamed(sp, n):
+			view.focus, found = partlyNamed, true
+		case slices.Contains(sp.taps, n.ID) || sp.says(n.ID) || view.harm.cause.text != "":
+			view.focus = inView
+		default:
+			view.focus = ignored
+		}
+	}
+	for i := 0; i < len(p.servers) && !found; i++ {
+		p.servers[i].focus = inView
+	}
+}
+
+// holdsNamed reports whether a server's log contains an entry that the spotlight selects.
+func holdsNamed(sp *Spotlight, n *trace.NodeState) bool {
+	for _, e := range sp.entries {
+		if t, ok := n.Log.TermAt(e.index); ok && e.matches(n.ID, e.index, t) {
+			return true
+		}
+	}
+	for _, t := range sp.terms {
+		if slices.ContainsFunc(n.Log.Runs, func(r trace.Run) bool { return r.Term == t }) {
+			return true
+		}
+	}
+	return false
+}
+
+// dim blends all shapes from index first on into the background. amount ranges from 0 to 1. Text is
+// blended less, so that it stays legible.
+func (b *pen) dim(first int, amount float32, background theme.Color) {
+	for i := first; i < len(b.p.Shapes) && amount > 0; i++ {
+		s, by := &b.p.Shapes[i], 0.45*amount
+		if s.Kind == Text {
+			by = 0.36 * amount
+		}
+		background.A = s.Color.A
+		s.Color = s.Color.Mix(background, by)
+	}
+}
+
+// drawTaps labels each server that the user should tap. On a device with a mouse, the page shows
+// "click" instead.
+func (b *pen) drawTaps() {
+	for _, id := range b.v.Spotlight.taps {
+		if i := b.p.lay.find(id); i >= 0 {
+			pl := &b.p.Places[i]
+			x, y := pl.X, pl.box.bottom()+13*b.k
+			if b.p.lay.style == lanes {
+				x, y = pl.log.left()+b.p.servers[i].window.width()+56*b.k, pl.Y
+			}
+			if !b.tag(x, y, 20, b.t.Accent, b.t.OnAccent, "tap here") {
+				b.tag(x, y, 120, b.t.Accent, b.t.OnAccent, "tap")
+			}
+		}
+	}
+}
+
+// hasSaved reports whether a server's disk holds an entry, in its log or in its snapshot.
+func (b *pen) hasSaved(n *trace.NodeState, e entryName) bool {
+	if !n.Known || e.index > savedUpTo(n) {
+		return false
+	}
+	t, ok := n.Log.TermAt(e.index)
+	if !ok && e.index < n.Log.Base.Index {
+		t, ok = compactedTerm(b.v.Bodies, n.Log.Base, e.index), true
+	}
+	return ok && e.matches(n.ID, e.index, t)
+}
+
+// drawCount writes how many voters have saved the entry that a "count:" token names. In lanes, the
+// label is under the last copy, and a line joins the copies.
+func (b *pen) drawCount() {
+	p, e := b.p, b.v.Spotlight.count
+	if e.index == 0 || len(p.Places) == 0 {
+		return
+	}
+	saved, voters, at := 0, 0, Point{p.lay.cx, p.lay.cy}
+	for i := range p.Places {
+		if len(p.Config.Voters) > 0 && !has(p.Config.Voters, p.Places[i].ID) {
+			continue
+		}
+		if voters++; !b.hasSaved(p.node(b.s, i), e) {
+			continue
+		}
+		if saved++; p.lay.style == lanes && b.showsLogs() {
+			r := b.slot(i, e.index)
+			at = Point{r.x, r.y + p.lay.dy/2}
+			end := at.Y
+			if i+1 < len(p.Places) && b.hasSaved(p.node(b.s, i+1), e) {
+				end = r.top() + p.lay.dy
+			}
+			b.line(r.x, r.bottom(), r.x, end, 2*b.k, b.t.Ink)
+		}
+	}
+	b.tag(at.X, at.Y, 400, b.t.Ink, b.t.Card, p.words.pair("saved on", " ", p.words.share(saved, voters)))
+}

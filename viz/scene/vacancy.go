@@ -1,0 +1,94 @@
+package scene
+
+import "github.com/raftarium/raftarium/viz/theme"
+
+// This file finds space for texts that have no fixed position. Everything that must stay visible
+// reserves its area when it is drawn.
+
+// reserve keeps later texts out of an area.
+func (b *pen) reserve(r rect) { b.p.taken = append(b.p.taken, r) }
+
+// vacant reports whether an area overlaps nothing that is reserved.
+func (b *pen) vacant(r rect) bool {
+	for _, o := range b.p.taken {
+		if r.touches(o) {
+			return false
+		}
+	}
+	return !r.touches(b.p.lay.legend) || b.p.lay.legend.hw == 0
+}
+
+// nearestVacant moves r by at most maxShift to a vacant position on the canvas. It returns false if
+// it finds none.
+func (b *pen) nearestVacant(r rect, maxShift float32) (rect, bool) {
+	bounds, step := b.p.lay.bounds(), 5*b.k
+	best, least := r, maxShift+1
+	if r.hw > bounds.hw {
+		return r, false
+	}
+	// Try rows at growing distances above and below, and in each row shifts to both sides.
+	for row := 0; row < 160 && abs(alternate(row))*step < least; row++ {
+		for col := range 60 {
+			dx, dy := 2*step*alternate(col), step*alternate(row)
+			if hypot(dx, dy) >= least {
+				break
+			}
+			if at := (rect{r.x + dx, r.y + dy, r.hw, r.hh}).inside(bounds); b.vacant(at) {
+				best, least = at, hypot(dx, dy)
+			}
+		}
+	}
+	return best, least <= maxShift
+}
+
+// alternate returns element i of the sequence 0, 1, -1, 2, -2, and so on.
+func alternate(i int) float32 { return float32((i + 1) / 2 * (i%2*2 - 1)) }
+
+// caption writes small text near a point, on a background that hides the links. It returns false
+// if there is no space within maxShift CSS pixels.
+func (b *pen) caption(x, y, maxShift float32, c theme.Color, text string) bool {
+	r, ok := b.nearestVacant(rect{x, y, (b.width(text, theme.TextSmall, false)/2 + 4) * b.k, 8 * b.k},
+		maxShift*b.k)
+	if ok {
+		b.reserve(r)
+		b.fillRect(r, 5*b.k, b.t.Stage.Alpha(float32(c.A)/255))
+		b.text(r.x, r.y, theme.TextSmall, Centred, c, text)
+	}
+	return ok
+}
+
+// tag is like caption, but writes bold text on a filled box. If that does not fit, it tries a
+// smaller one.
+func (b *pen) tag(x, y, maxShift float32, fill, ink theme.Color, text string) bool {
+	for _, size := range [...]float32{14, theme.TextSmall} {
+		r := rect{x, y, (b.width(text, size, true)/2 + size/2) * b.k, (2*size - 16) * b.k}
+		if r, ok := b.nearestVacant(r, maxShift*b.k); ok {
+			b.reserve(r)
+			b.fillRect(r, 5*b.k, fill)
+			b.bold(r.x, r.y, size, Centred, ink, text)
+			return true
+		}
+	}
+	return false
+}
+
+// fit returns the first non-empty text that fits into a width in device pixels, and the largest
+// font size up to size at which it does. It returns "" if none fits.
+func (b *pen) fit(width, size float32, bold bool, texts ...string) (string, float32) {
+	for _, text := range texts {
+		if text == "" {
+			continue
+		}
+		if largest := width / b.k / b.width(text, 1, bold); largest >= theme.TextSmall {
+			return text, float32(int(clamp(largest, theme.TextSmall, max(size, theme.TextSmall))))
+		}
+	}
+	return "", theme.TextSmall
+}
+
+// writeIn writes the first of the texts that fits into the middle of r.
+func (b *pen) writeIn(r rect, size float32, c theme.Color, texts ...string) {
+	if text, size := b.fit(2*r.hw-4*b.k, size, false, texts...); 2*r.hh >= minTextCell*b.k {
+		b.text(r.x, r.y, size, Centred, c, text)
+	}
+}

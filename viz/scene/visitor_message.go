@@ -1,0 +1,190 @@
+package scene
+
+import (
+	"math"
+	"slices"
+
+	"github.com/raftarium/raftarium/internal/receipts"
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/viz/theme"
+)
+
+// This file draws the visitor's requests and the responses to them, on their way between the
+// visitor's card and a server.
+
+// maxAttempts is the number of recent requests whose messages are drawn.
+const maxAttempts = 4
+
+// route is a quadratic Bézier curve from the visitor's card to a server.
+type route struct{ from, via, to Point }
+
+func (r *route) at(t float32) (x, y float32) {
+	return mix(mix(r.from.X, r.via.X, t), mix(r.via.X, r.to.X, t), t),
+		mix(mix(r.from.Y, r.via.Y, t), mix(r.via.Y, r.to.Y, t), t)
+}
+
+// routeSteps is the number of line segments that approximate a route.
+const routeSteps = 20
+
+// routeTo returns the route from the visitor's card to the edge of a server. It passes to the left
+// of lanes, and on a ring it bends around the other servers.
+func (b *pen) routeTo(pl *Place) (best route) {
+	l, card := &b.p.lay, b.p.visitor
+	if l.style == lanes {
+		edge := l.given.Left + 3*l.k
+		return route{Point{card.left(), card.y}, Point{2*edge - card.left(), pl.Y}, Point{pl.box.left(), pl.Y}}
+	}
+	from, fewest := Point{card.right(), card.top() + 18*b.k}, math.MaxInt
+	if pl.X < from.X+pl.box.hw {
+		from = Point{card.x, card.bottom()}
+	}
+	for _, via := range [...]Point{{(from.X + pl.X) / 2, (from.Y + pl.Y) / 2},
+		{mix(from.X, l.cx, 0.5), l.cy}, {l.cx, l.cy}, {l.cx, mix(from.Y, l.cy, 0.6)}} {
+		dx, dy, _ := direction(pl.X, pl.Y, via.X, via.Y)
+		reach := pl.box.toEdge(dx, dy)
+		r, hidden := route{from, via, Point{pl.X + dx*reach, pl.Y + dy*reach}}, 0
+		for s := 1; s < routeSteps && l.style == cards; s++ {
+			for i := range b.p.Places {
+				if b.p.Places[i].box.distance(r.at(float32(s)/routeSteps)) < 2*l.k {
+					hidden++
+				}
+			}
+		}
+		if hidden < fewest {
+			best, fewest = r, hidden
+		}
+	}
+	return best
+}
+
+// attempt is the part of an exchange between the visitor and a server that is visible now.
+type attempt struct {
+	part     float32 // the position of the message, from 0 at the card to 1 at the server
+	flying   bool    // a message is in flight
+	response bool    // that message is the response
+	resting  bool    // the response is a redirect, which stays on its route until the next attempt
+}
+
+// attemptOf returns the progress of a request's last attempt, and whether the attempt is visible.
+// The messages of a live cluster are too fast to see, so playback slows them down.
+func (v *View) attemptOf(r *receipts.Receipt) (e attempt, visible bool) {
+	a := r.Last
+	if a.Due == 0 && v.Playing {
+		flight := raft.Time(v.span(theme.LiveFlight))
+		a.Due = a.SentAt + flight
+		a.AnsweredAt = max(a.AnsweredAt, a.Due)
+		a.Back = a.AnsweredAt + flight
+	}
+	part := func(from, to raft.Time) float32 {
+		return ease(v.stepped(clamp(float32(v.Now-from)/float32(max(to-from, 1)), 0, 1)))
+	}
+	stop := float32(0)
+	if a.Leader != 0 && r.Status == receipts.Waiting {
+		stop = 0.5
+	}
+	switch {
+	case v.Now < a.Due:
+		return attempt{part: part(a.SentAt, a.Due), flying: true}, true
+	case a.Outcome != 0 && v.Now >= a.AnsweredAt && v.Now < a.Back:
+		return attempt{part: mix(1, stop, part(a.AnsweredAt, a.Back)), flying: true,
+			response: true}, true
+	case stop > 0 && v.Now >= a.Back:
+		return attempt{part: stop, response: true, resting: true}, true
+	}
+	return attempt{}, r.Open()
+}
+
+// receipt returns the receipt with index i as the card shows it. While the slowed messages of a
+// live request are still on their way, the request is shown as waiting.
+func (b *pen) receipt(i int) receipts.Receipt {
+	r := b.v.Receipts[i]
+	if e, _ := b.v.attemptOf(&r); e.flying && r.Last.Due == 0 {
+		r.Status = receipts.Waiting
+	}
+	return r
+}
+
+// recentReceipts returns the receipts whose messages are drawn.
+func (b *pen) recentReceipts() []receipts.Receipt {
+	if !b.p.lay.visitor.shown() {
+		return nil
+	}
+	return b.v.Receipts[max(len(b.v.Receipts)-maxAttempts, 0):]
+}
+
+// drawRoutes draws a line to each server from which the visitor expects a response.
+func (b *pen) drawRoutes() {
+	all := b.recentReceipts()
+	for i := range all {
+		at := b.p.lay.find(all[i].Last.Node)
+		if _, visible := b.v.attemptOf(&all[i]); !visible || at < 0 {
+			continue
+		}
+		r, first := b.routeTo(&b.p.Places[at]), b.begin()
+		for s := range routeSteps + 1 {
+			b.at(r.at(float32(s) / routeSteps))
+		}
+		b.end(first, Shape{Kind: Path, W: 1.5 * b.k, Color: b.t.Link.Mix(b.t.Ink2, 0.45)})
+	}
+}
+
+// drawVisitorMessages draws the visitor's messages in flight. While playback is paused they move
+// aside to cover nothing, and if clients are hidden too, only a redirect is drawn.
+func (b *pen) drawVisitorMessages() {
+	all := b.recentReceipts()
+	for i := range all {
+		r, at := &all[i], b.p.lay.find(all[i].Last.Node)
+		e, _ := b.v.attemptOf(r)
+		if at < 0 || !e.resting && (!e.flying || b.hides(HideClients) && !b.v.Playing) {
+			continue
+		}
+		text, ink, fill := b.requestText(r), b.t.Card, b.t.Ink
+		if e.response {
+			text, ink = b.responseText(r)
+			fill = b.t.Card
+		}
+		path, area, ok := b.routeTo(&b.p.Places[at]), b.pillArea(text, theme.TextPanel), true
+		area.x, area.y = path.at(e.part)
+		if area = area.inside(b.p.lay.bounds()); !b.v.Playing {
+			if area, ok = b.nearestVacant(area, 70*b.k); !ok {
+				continue
+			}
+			b.reserve(area)
+		}
+		b.showsArea(Target{Kind: TargetRequest, Node: r.Last.Node, Event: r.Last.Request}, area)
+		if b.fillRect(area, area.hh, fill); e.response {
+			b.outlineRect(area, area.hh, 1.6*b.k, ink)
+		}
+		b.bold(area.x, area.y, theme.TextPanel, Centred, ink, text)
+		b.done()
+	}
+}
+
+// responseText returns the label text and the colour of a server's response.
+func (b *pen) responseText(r *receipts.Receipt) (string, theme.Color) {
+	w := &b.p.words
+	switch a := &r.Last; {
+	case a.Outcome == raft.OutcomeOK && r.IsRead():
+		return "answer", b.t.Committed
+	case a.Outcome == raft.OutcomeOK:
+		return "confirmed", b.t.Committed
+	case a.Leader != 0:
+		return w.pair("Ask the leader,", " ", w.name(a.Leader)), b.t.Ink
+	case a.Outcome != raft.OutcomeRefused:
+		return "unknown", b.t.Ink
+	case a.Why != raft.WhyNone:
+		return reason(a.Why), b.t.Ink
+	}
+	return "refused", b.t.Ink
+}
+
+// isYours reports whether a request is on the visitor's card, and so needs no icon at its server. A
+// live server reports the same request again with client ID 0, which also matches.
+func (b *pen) isYours(q *trace.Request) bool {
+	return b.p.lay.visitor.shown() && slices.ContainsFunc(b.v.Receipts,
+		func(r receipts.Receipt) bool {
+			same := q.Op == r.Op && q.Key == r.Key && (r.IsRead() || q.Value == r.Value)
+			return same && (q.Client == r.Client || q.Client == 0)
+		})
+}
