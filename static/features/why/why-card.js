@@ -36,9 +36,9 @@ class WhyCard extends Card {
 		document.querySelector("why-line").before(this);
 		setAttr(this, "role", "dialog");
 		setAttr(this, "aria-label", "Why");
-		fill(this, html`<header><div class="segments" role="group" aria-label="Question"></div>
-			<button type="button" class="close" aria-label="Close">${icon("close")}</button></header>
-			<div class="answer" aria-live="polite"><h2></h2><ul></ul></div>`);
+		fill(this, html`<button type="button" class="close" aria-label="Close">${icon("close")}</button>
+			<div class="answer" aria-live="polite"><h2></h2><ul></ul></div>
+			<div class="segments" role="group" aria-label="Question"></div>`);
 		this.listen("click", ".segments > button", b => this.#ask(b.value));
 	}
 
