@@ -76,7 +76,7 @@ func drawStep(step *course.Step, messages []string, view still.View) (svg string
 		return "", err
 	}
 	view.Hidden = scene.ParseHidden(strings.Join(slices.Concat(step.Hidden, messages), ","))
-	view.Header = step.Line.Header()
+	view.Header.URI = step.Line.Header().URI
 	view.Bodies, view.Receipts = step.Bodies, step.Receipts
 	view.Past = &scene.Past{}
 	view.Past.Follow(step.Line, step.Ordinal)
