@@ -58,7 +58,8 @@ func TestWhatTheSourceSaysHasRows(t *testing.T) {
 		"../raft/world/why.go", "../raft/world/pending.go", "../raft/world/leaderless.go",
 		"../raft/world/tolerance.go", "../raft/world/electorate.go",
 		"../raft/world/ask*.go", "../raft/world/absence.go", "../viz/player/hunt.go",
-		"../raft/sim/command.go", "../viz/scene/words.go", "../viz/scene/caption.go",
+		"../raft/sim/command.go", "../viz/scene/words.go", "../viz/scene/[cmtv]*.go",
+		"../viz/scene/server*.go", "../viz/scene/harm.go", "../viz/scene/legend.go", "../viz/scene/rule.go",
 		"../viz/panel/[bcglmnr]*[a-z].go", "../viz/internal/outlook/*.go") {
 		if words.MatchString(piece) && !strings.Contains(all.String(), strings.TrimSpace(piece)) {
 			t.Errorf("features/languages/texts has no row with %q", piece)

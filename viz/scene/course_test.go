@@ -29,11 +29,7 @@ func TestWaysLeadFromNodeToNode(t *testing.T) {
 func wayIsClear(t *testing.T, b *pen, i, j int) {
 	t.Helper()
 	from, to := &b.p.Places[i], &b.p.Places[j]
-	c, ok := b.course(from, to)
-	back, ok2 := b.course(to, from)
-	if !ok || !ok2 {
-		t.Fatalf("there is no way from %v to %v", from.ID, to.ID)
-	}
+	c, back := b.course(i, j), b.course(j, i)
 	for step := range 41 {
 		part := float32(step) / 40
 		x, y := c.at(c.length * part)
@@ -57,7 +53,7 @@ func wayIsClear(t *testing.T, b *pen, i, j int) {
 	}
 	x, y := c.at(0)
 	x2, y2 := c.at(c.length)
-	if hypot(x-from.X, y-from.Y) > from.R+25 || hypot(x2-to.X, y2-to.Y) > to.R+25 {
+	if from.box.distance(x, y) > 25 || to.box.distance(x2, y2) > 25 {
 		t.Fatalf("the way from %v to %v begins at %v, %v and ends at %v, %v", from.ID, to.ID, x, y, x2,
 			y2)
 	}

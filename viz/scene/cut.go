@@ -148,8 +148,10 @@ func (b *pen) labelCuts() {
 			continue
 		}
 		shift := (b.width(text, theme.TextSmall, false)/2+6)*b.k + s.R
-		if !b.caption(s.X+shift, s.Y, 6, b.t.Ink2, text) {
-			b.caption(s.X-shift, s.Y, 60, b.t.Ink2, text)
+		if l := &b.p.lay; l.style == lanes && s.Target.Kind == TargetScar {
+			b.caption(l.trafficEnd-shift, s.Y, 6, b.t.Ink2, text)
+		} else if !b.caption(s.X+shift, s.Y, 6, b.t.Ink2, text) {
+			b.caption(s.X-shift, s.Y, 40, b.t.Ink2, text)
 		}
 	}
 }

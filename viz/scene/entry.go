@@ -48,7 +48,7 @@ func (b *pen) drawEntry(r rect, c cell) {
 		kind = markSaved
 	}
 	if b.mark(kind, r) {
-		b.tip.title = w.join(w.join(w.entries(c.index, c.index), b.entryTerm(c)), text)
+		b.p.tip.title = w.join(w.join(w.entries(c.index, c.index), b.entryTerm(c)), text)
 	}
 	ink := b.t.Ink
 	if c.committed > 0.5 {

@@ -45,7 +45,8 @@ func Overlaps(p *Picture) (found []string) {
 			found = append(found, digits(b.text)+" leaves the stage")
 		}
 		for k := range p.Places {
-			pl := &p.Places[k]
+			badge := p.Places[k].badge
+			pl := Place{X: badge.x, Y: badge.y, R: badge.hw}
 			inside := hypot(b.x-pl.X, b.y-pl.Y) < pl.R
 			dx, dy := max(max(b.x-pl.X, pl.X-b.x)-b.w, 0), max(max(b.y-pl.Y, pl.Y-b.y)-b.h, 0)
 			if !inside && hypot(dx, dy) < pl.R-2 {
@@ -58,13 +59,13 @@ func Overlaps(p *Picture) (found []string) {
 
 // LogArea returns the centre and half the size of a server's log.
 func LogArea(p *Picture, id raft.NodeID) (x, y, hw, hh float32) {
-	r := p.Places[p.lay.find(id)].strip.bounds(p.lay.slots)
+	r := p.Places[p.lay.find(id)].log
 	return r.x, r.y, r.hw, r.hh
 }
 
 // SlotAt returns the centre of the column that shows an index in a server's log.
 func SlotAt(p *Picture, id raft.NodeID, i raft.Index) (x, y float32) {
-	b := pen{p: p, k: p.Scale}
+	b := pen{p: p, k: p.lay.k}
 	r := b.slot(p.lay.find(id), i)
 	return r.x, r.y
 }
@@ -99,17 +100,14 @@ func digits(s string) string {
 	}, s)
 }
 
-// LabelsCovering returns how many labels a picture has, and those that cover another text.
+// LabelsCovering returns how many pills a picture has, and those that cover another text.
 func LabelsCovering(p *Picture) (labels int, covering []string) {
-	for _, l := range p.labels {
-		if l.size == 0 {
-			continue
-		}
+	for _, l := range p.pills {
 		labels++
 		for _, s := range p.Shapes {
 			r := rect{s.X, s.Y, p.words.width(s.Text, float32(s.Size), s.Bold) / 2, float32(s.Size) / 2}
 			r.x += [...]float32{Centred: 0, FromLeft: r.hw, ToRight: -r.hw}[s.Align]
-			own := s.X == l.area.x && s.Y == l.area.y
+			own := s.Text == l.text && s.Y == l.area.y
 			if s.Kind == Text && s.Text != "" && !own && r.overlap(l.area) > 0 {
 				covering = append(covering, l.text+" / "+s.Text)
 			}
@@ -118,31 +116,19 @@ func LabelsCovering(p *Picture) (labels int, covering []string) {
 	return labels, covering
 }
 
-// LabelOnPath returns the text of a label that lies on the path from one server to another, or "".
-func LabelOnPath(p *Picture, from, to raft.NodeID) string {
-	b := pen{p: p, k: p.Scale}
-	c, _ := b.course(&p.Places[p.lay.find(from)], &p.Places[p.lay.find(to)])
-	for _, l := range p.labels {
-		for s := float32(0); l.size > 0 && !l.kept && s < c.length; s += 2 {
-			core := rect{l.area.x, l.area.y, l.area.hw - l.area.hh, 0}
-			if core.distance(c.at(s)) < l.area.hh+10 {
-				return l.text
-			}
-		}
-	}
-	return ""
+// BadgeAt returns the centre of the badge with a server's name.
+func BadgeAt(p *Picture, id raft.NodeID) (x, y float32) {
+	r := p.Places[p.lay.find(id)].badge
+	return r.x, r.y
 }
 
-// JoinedLabels returns two labels that stand on one line with less than 20 pixels between them.
-func JoinedLabels(p *Picture) string {
-	for i, l := range p.labels {
-		for _, o := range p.labels[:i] {
-			if l.area.hw += 20; l.size > 0 && o.size > 0 && l.style != note && o.style != note &&
-				l.area.overlap(o.area) > 0 {
-				return l.text + " / " + o.text
-			}
-			l.area.hw -= 20
-		}
+// HasRuleName reports whether the rule that a bug disables has a name.
+func HasRuleName(bug string) bool { return ruleNames[bug] != "" }
+
+// Exits returns the indexes of the entries that are falling out of a log or folding into a snapshot.
+func Exits(p *Picture) (indexes []raft.Index) {
+	for _, e := range p.exits {
+		indexes = append(indexes, e.index)
 	}
-	return ""
+	return indexes
 }

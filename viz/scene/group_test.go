@@ -2,6 +2,7 @@ package scene_test
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/raftarium/raftarium/raft"
@@ -24,9 +25,8 @@ func TestWhoHasAPlace(t *testing.T) {
 	if got := places(&p); !slices.Equal(got, []raft.NodeID{1, 3, 4, 5, 6}) {
 		t.Errorf("places have %v: who left and is down has none", got)
 	}
-	_, _, member, _ := p.Place(1)
-	if _, _, r, _ := p.Place(5); r >= member {
-		t.Errorf("who is no member is as large (%v) as a member (%v)", r, member)
+	if !strings.Contains(scene.Dump(&p), "Not a member") {
+		t.Error("S5 looks like a member")
 	}
 	for _, sp := range p.Spots {
 		if l := sp.Target; l.Kind == scene.TargetLink && (l.Node == 5 || l.To == 5) {

@@ -217,7 +217,7 @@ func (p *Picture) placeServers() {
 	switch {
 	case n == 0:
 	case wanted == LayoutRows && p.inLanes(minLanePitch):
-	case auto && w >= narrowCanvas && p.asCards(comfortableCard):
+	case auto && w >= max(narrowCanvas, 130*float32(n)) && p.asCards(comfortableCard):
 	case auto && (n <= 5 || w < 700) && p.inLanes(legibleLanePitch):
 	case p.asCards(0), p.asCircles():
 	default:

@@ -81,7 +81,7 @@ func (p *Picture) placeCards(size cardSize, squareness float32) bool {
 	if rx < 0 || ry < 0 {
 		return false
 	}
-	rx = min(rx, size.width*(0.4+0.24*float32(n)))
+	rx = min(rx, size.width*(0.4+0.24*float32(max(n, 3))))
 	ry = min(ry, max(1.05*rx, 2*height))
 	l.style, l.causeHeight = cards, cause*l.k
 	l.cx, l.cy = (x+w/2)*l.k, (y+(h+top-cause-3)/2)*l.k

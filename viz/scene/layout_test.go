@@ -30,30 +30,34 @@ func TestNodesStandFree(t *testing.T) {
 
 func standFree(t *testing.T, where string, p *scene.Picture) {
 	t.Helper()
-	for i, a := range p.Places {
-		if a.X-a.R < 0 || a.Y-a.R < 0 || a.X+a.R > p.Width || a.Y+a.R > p.Height {
-			t.Errorf("%s: S%d leaves the stage: %v", where, a.ID, a)
+	for i, pl := range p.Places {
+		a := pl.Bounds()
+		if a[0] < 0 || a[1] < 0 || a[0]+a[2] > p.Width || a[1]+a[3] > p.Height {
+			t.Errorf("%s: %v leaves the stage: %v", where, pl.ID, a)
 		}
-		for _, b := range p.Places[i+1:] {
-			if d := math.Hypot(float64(a.X-b.X), float64(a.Y-b.Y)); d < float64(a.R+b.R)*1.2 {
-				t.Errorf("%s: S%d and S%d are %.0f apart, radius %.0f", where, a.ID, b.ID, d, a.R)
+		for _, other := range p.Places[i+1:] {
+			b := other.Bounds()
+			touch := a[0] < b[0]+b[2] && b[0] < a[0]+a[2] && a[1] < b[1]+b[3] && b[1] < a[1]+a[3]
+			if a[2] < a[3] { // circles
+				touch = math.Hypot(near(pl.X, other.X), near(pl.Y, other.Y)) < float64(pl.R+other.R)*1.2
+			}
+			if touch {
+				t.Errorf("%s: %v at %v touches %v at %v", where, pl.ID, a, other.ID, b)
 			}
 		}
 	}
 }
 
-func TestNodeSizes(t *testing.T) {
-	cases := []struct {
-		w, h, least, most float32
-	}{{830, 670, 80, 96}, {390, 340, 56, 64}, {320, 280, 52, 64}, {2560, 1600, 100, 114}}
-	for _, c := range cases {
+func TestCardsShrinkToCirclesAsTheClusterGrows(t *testing.T) {
+	last := float32(1000)
+	for _, n := range []int{3, 5, 7, 9, 12, 25, 101} {
 		var p scene.Picture
-		v := view(c.w, c.h, 1)
-		v.Layout, v.Hidden = scene.LayoutRing, scene.HideLogs
-		scene.Build(&p, example.Calm(5), v)
-		if d := 2 * p.Places[0].R; d < c.least || d > c.most {
-			t.Errorf("on %v by %v a node is %.0f wide, want %v to %v", c.w, c.h, d, c.least, c.most)
+		scene.Build(&p, example.Calm(n), view(1000, 480, 1))
+		box := p.Places[0].Bounds()
+		if isCard := box[2] > box[3]; box[2] > last || isCard != (n <= 9) {
+			t.Errorf("one of %d servers is %v by %v", n, box[2], box[3])
 		}
+		last = box[2]
 	}
 }
 
@@ -132,35 +136,6 @@ func named(name string) *trace.State {
 	return nil
 }
 
-// TestCaptionsAreClear holds that no caption covers another node.
-func TestCaptionsAreClear(t *testing.T) {
-	for _, size := range sizes {
-		for _, e := range example.All() {
-			var p scene.Picture
-			scene.Build(&p, e.State, view(size[0], size[1], 1))
-			for i := range p.Shapes {
-				s := &p.Shapes[i]
-				if s.Kind == scene.Text && s.Spot < 0 && s.Size == 13 {
-					captionIsClear(t, fmt.Sprintf("%s on %v", e.Name, size), &p, s)
-				}
-			}
-		}
-	}
-}
-
-func captionIsClear(t *testing.T, where string, p *scene.Picture, s *scene.Shape) {
-	t.Helper()
-	half := float64(len([]rune(s.Text))) * 3.1
-	x := s.X + map[scene.Align]float32{scene.FromLeft: 1, scene.ToRight: -1}[s.Align]*float32(half)
-	for _, n := range p.Places {
-		dx := max(near(x, n.X)-half, 0)
-		dy := max(near(s.Y, n.Y)-5, 0)
-		if math.Hypot(dx, dy) < float64(n.R) {
-			t.Errorf("%s: %q covers S%d", where, s.Text, n.ID)
-		}
-	}
-}
-
 // TestAnythingGoes draws states that no cluster has.
 func TestAnythingGoes(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
@@ -209,4 +184,16 @@ func TestAnythingGoes(t *testing.T) {
 		scene.Moving(s, &v)
 	}
 	scene.Build(&p, &trace.State{}, scene.View{})
+}
+
+func TestNoExampleHasOverlappingTexts(t *testing.T) {
+	for _, size := range sizes {
+		for _, e := range example.All() {
+			var p scene.Picture
+			scene.Build(&p, e.State, view(size[0], size[1], 1))
+			if found := scene.Overlaps(&p); len(found) > 0 {
+				t.Errorf("%s on %v: %q", e.Name, size, found)
+			}
+		}
+	}
 }

@@ -1,6 +1,7 @@
 package scene_test
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/raftarium/raftarium/raft"
@@ -8,7 +9,7 @@ import (
 	"github.com/raftarium/raftarium/viz/scene/example"
 )
 
-// A leader's lease is a gauge in the colour of reads, which runs out when nobody answers; where
+// A leader's lease is a gauge , which runs out when nobody answers; where
 // leases are not in use there is none.
 func TestTheLeaseRunsOut(t *testing.T) {
 	s := example.Leased()
@@ -20,10 +21,10 @@ func TestTheLeaseRunsOut(t *testing.T) {
 		scene.Build(&p, s, v)
 		for i := range p.Shapes {
 			sh := &p.Shapes[i]
-			if sh.Kind == scene.Arc && sh.Color == v.Theme.Read {
+			if sh.Kind == scene.Arc && sh.Spot >= 0 && p.Spots[sh.Spot].Target.Node == 1 {
 				around = sh.A1 - sh.A0
 			}
-			if len(sh.Text) > 6 && sh.Text[:6] == "leader" {
+			if strings.HasPrefix(sh.Text, "term 2 · ") {
 				says = sh.Text
 			}
 		}
@@ -34,8 +35,8 @@ func TestTheLeaseRunsOut(t *testing.T) {
 		left raft.Time
 		says string
 	}{
-		{100, "leader of term 2 · lease expiring"}, {40, "leader of term 2 · lease expiring"},
-		{0, "leader of term 2 · lease expired"},
+		{100, "term 2 · lease expiring"}, {40, "term 2 · lease expiring"},
+		{0, "term 2 · lease expired"},
 	} {
 		lead.Lease = example.Now + c.left*raft.Millisecond
 		lead.LeaseFrom = lead.Lease - 130*raft.Millisecond
@@ -46,7 +47,7 @@ func TestTheLeaseRunsOut(t *testing.T) {
 		last = around
 	}
 	lead.Lease, lead.LeaseFrom = 0, 0
-	if around, says := gauge(); around != 0 || says != "leader of term 2 · no majority" {
+	if around, says := gauge(); around != 0 || says != "term 2 · no majority" {
 		t.Errorf("without leases the gauge goes %v around, and %q is said", around, says)
 	}
 }

@@ -96,7 +96,7 @@ func (b *pen) mark(m mark, r rect) bool {
 	}
 	over := b.pointsAt(r)
 	if over {
-		b.tip = tooltip{mark: m, at: r}
+		b.p.tip = tooltip{mark: m, at: r}
 	}
 	return over
 }
@@ -156,7 +156,7 @@ func (b *pen) drawLegend() {
 
 // drawTooltip names the mark under the pointer, or all marks of the server that has the focus.
 func (b *pen) drawTooltip() {
-	k, tip, marks := b.k, b.tip, markSet(1)<<b.tip.mark
+	k, tip, marks := b.k, b.p.tip, markSet(1)<<b.p.tip.mark
 	if i := b.p.lay.find(b.v.Focus.Node); tip.mark == noMark && i >= 0 {
 		marks, tip.at = b.focusedMarks, b.p.Places[i].box
 	}

@@ -29,8 +29,11 @@ func (b *pen) drawEachLink() {
 
 func (b *pen) drawLink(i, j int) {
 	p, k := b.p, b.k
-	busy := speaks(p.node(b.s, i)) || speaks(p.node(b.s, j)) || p.net.singleCut(i, j) || len(b.v.Drag) > 0
-	if p.lay.style == lanes && (!busy || b.harmed || len(b.v.Spotlight.said) > 0) || b.keepRight(i, j) > 0 {
+	busy := speaks(p.node(b.s, i)) || speaks(p.node(b.s, j))
+	// Tracks cross the lanes, so they are drawn only where they help.
+	idle := !busy || b.harmed || len(b.v.Spotlight.said) > 0 || p.lay.trafficEnd-p.lay.traffic < 60*k
+	if p.lay.style == lanes && idle && !p.net.singleCut(i, j) && len(b.v.Drag) == 0 ||
+		b.keepRight(i, j) > 0 {
 		return
 	}
 	from, to := p.linkEnds(i, j)

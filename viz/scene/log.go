@@ -146,7 +146,7 @@ func (b *pen) drawFold(r rect, n *trace.NodeState, from, to raft.Index) {
 		fill, ink = solid, b.t.OnSolid
 	}
 	if b.mark(markFold, r) {
-		b.tip.title = b.p.words.entries(from, to)
+		b.p.tip.title = b.p.words.entries(from, to)
 	}
 	for i := float32(0); i < 2 && r.hw > 8*k; i++ {
 		b.box(r.left()+k, r.y, 0.8*k, r.hh*(0.6+0.2*i), 0.8*k, 0, solid)

@@ -133,7 +133,7 @@ func (b *pen) chooseColumns(w *window, plan columnPlan, area rect, differs raft.
 	plan.width = 2*area.hw + columnGap*k
 	plan.cell = clamp(max(2.8*area.hh, plan.width/3.9), 50*k, max(60*k, min(3*area.hh, plan.width/4)))
 	plan.fold = clamp(plan.width/5.5, 22*k, 58*k)
-	if plan.snapshot = plan.fold; plan.last-plan.base <= 3 || plan.shortest < plan.base {
+	if plan.snapshot = plan.fold; plan.last-plan.base <= 3 || plan.shortest <= plan.base {
 		plan.snapshot = max(min(0.48*plan.width, 220*k), plan.fold)
 	}
 	for _, i := range b.p.pinned {

@@ -8,32 +8,30 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/receipts"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/viz/scene"
 	"github.com/raftarium/raftarium/viz/theme"
 )
 
-// lookOf describes the shapes that are drawn for entry i in a server's log.
+// lookOf describes how entry i in a server's log is filled.
 func lookOf(p *playback, id raft.NodeID, i raft.Index) string {
-	pic := p.draw()
-	x, y := scene.SlotAt(pic, id, i)
-	var look []string
-	for _, s := range find(pic, func(s *scene.Shape) bool {
-		return s.Kind == scene.Box && s.X == x && s.Y == y && s.Spot < 0
+	x, y := scene.SlotAt(p.draw(), id, i)
+	for _, s := range find(&p.picture, func(s *scene.Shape) bool {
+		return s.Kind == scene.Box && s.X == x && s.Y == y && s.Spot < 0 && s.W == 0
 	}) {
 		switch th := &p.view.Theme; {
-		case s.W == 0 && s.Color == th.Card:
-			look = append(look, "hollow")
-		case s.W == 0:
-			look = append(look, "filled")
-		case s.Dash > 0:
-			look = append(look, "dashed")
-		case s.Color == th.Committed:
-			look = append(look, "green")
+		case i > p.state.Node(id).Log.Last().Index:
+		case s.Color == th.Card:
+			return "hollow"
+		case slices.Contains(th.Term[:], s.Color):
+			return "pale"
+		case slices.Contains(th.Solid[:], s.Color):
+			return "solid"
 		}
 	}
-	return strings.Join(look, " ")
+	return "absent"
 }
 
 func TestAnEntryTravelsLandsIsSavedAndIsCommitted(t *testing.T) {
@@ -61,11 +59,11 @@ func TestAnEntryTravelsLandsIsSavedAndIsCommitted(t *testing.T) {
 		for p.step() {
 			looks = append(looks, lookOf(p, 3, 2))
 		}
-		want := []string{"dashed", "hollow dashed", "filled dashed", "filled green"}
+		want := []string{"absent", "hollow", "pale", "solid"}
 		if looks = slices.Compact(looks); !slices.Equal(looks, want) {
 			t.Errorf("the slot of S3 looks %q, want %q", looks, want)
 		}
-		if got := cellTexts(p.draw(), 3); !slices.Equal(got, []string{"no-op", "x = 5"}) {
+		if got := cellTexts(p.draw(), 3); !slices.Equal(got, []string{"x = 5"}) {
 			t.Errorf("the log of S3 reads %q", got)
 		}
 	})
@@ -77,15 +75,15 @@ func TestAnEntryThatReplacesASavedOneIsUnsaved(t *testing.T) {
 		n := p.state.Node(3)
 		return n != nil && n.Log.Last().Term == 3
 	})
-	if one, two := lookOf(p, 3, 1), lookOf(p, 3, 2); one != "filled green" || two != "hollow dashed" {
+	if one, two := lookOf(p, 3, 1), lookOf(p, 3, 2); one != "solid" || two != "hollow" {
 		t.Errorf("entry 1 looks %q and entry 2 %q", one, two)
 	}
 }
 
-func faultBoxes(p *playback) []scene.Shape {
-	fault := p.view.Theme.Fault
+// underlines returns the lines under the entries that are the reason for a refusal.
+func underlines(p *playback) []scene.Shape {
 	return find(p.draw(), func(s *scene.Shape) bool {
-		return s.Kind == scene.Box && s.Color.R == fault.R && s.Color.G == fault.G
+		return s.Kind == scene.Line && s.Color == p.view.Theme.Ink && s.Y == s.Y2 && s.X2-s.X > 30 && s.Round
 	})
 }
 
@@ -101,13 +99,13 @@ func TestARejectionMarksBothEntries(t *testing.T) {
 		})
 		for _, id := range []raft.NodeID{f.Message.From, f.Message.To} {
 			x, y := scene.SlotAt(p.draw(), id, 2)
-			if !slices.ContainsFunc(faultBoxes(p), func(s scene.Shape) bool {
-				return s.X == x && s.Y == y
+			if !slices.ContainsFunc(underlines(p), func(s scene.Shape) bool {
+				return s.X < x && s.X2 > x && s.Y > y && s.Y < y+40
 			}) {
 				t.Errorf("entry 2 of %v is not marked", id)
 			}
 		}
-		if marks := faultBoxes(p.finish()); len(marks) > 0 {
+		if marks := underlines(p.finish()); len(marks) > 0 {
 			t.Errorf("%d marks remain when all logs are equal", len(marks))
 		}
 	})
@@ -127,15 +125,15 @@ func TestATruncatedEntryDropsOutWhileThePlayHeadHolds(t *testing.T) {
 			p.draw()
 			return last() != 2
 		})
-		start := faultBoxes(p)
-		p.view.Wall += theme.DropTime / 2
-		later := faultBoxes(p)
-		if reduced != (len(start) == 0) || !reduced && later[0].Y <= start[0].Y ||
+		start := scene.Exits(p.draw())
+		p.view.Wall += theme.ExitTime / 2
+		later := scene.Exits(p.draw())
+		if reduced != (len(start) == 0) || !reduced && len(later) == 0 ||
 			p.picture.Animating() == reduced {
 			t.Errorf("reduced motion %v: the entry is at %v and then at %v", reduced, start, later)
 		}
-		p.view.Wall += theme.DropTime / 2
-		if len(faultBoxes(p)) > 0 || p.picture.Animating() {
+		p.view.Wall += theme.ExitTime
+		if len(scene.Exits(p.draw())) > 0 || p.picture.Animating() {
 			t.Error("the animation does not end")
 		}
 	}
@@ -148,7 +146,7 @@ func TestSeekingBackDropsNoEntry(t *testing.T) {
 	p.view.Wall = raft.Second
 	p.finish().draw()
 	p.state, p.view.Now = *early, early.At
-	if len(faultBoxes(p)) > 0 {
+	if len(scene.Exits(p.draw())) > 0 {
 		t.Error("a seek looks like a truncation")
 	}
 }
@@ -161,17 +159,18 @@ func TestASnapshotIsFoldedAndCarried(t *testing.T) {
 			p.draw()
 			return p.state.Node(1) != nil && p.state.Node(1).Log.Base.Index > 0
 		})
-		if layout == scene.LayoutRows && !slices.Contains(cellTexts(p.draw(), 1), "b = 2") {
+		if len(scene.Exits(p.draw())) == 0 {
 			t.Error("the compacted entries vanish at once")
 		}
-		p.view.Wall += theme.FoldTime
+		p.view.Wall += theme.ExitTime
 		if got := cellTexts(p.draw(), 1); slices.Contains(got, "b = 2") {
 			t.Errorf("after the compaction S1 has %q", got)
 		}
 		p.until("the snapshot is sent", func() bool {
 			return flight(p, func(*trace.Flight, *raft.InstallSnapshot) bool { return true }) != nil
 		})
-		pieces := append(saying(p.draw(), "1 of 4"), saying(&p.picture, "1/4")...)
+		p.view.Now += 4 * raft.Millisecond
+		pieces := saying(p.draw(), "piece 1 of 4")
 		if !slices.ContainsFunc(pieces, func(s scene.Shape) bool {
 			return s.Spot >= 0 && p.picture.Spots[s.Spot].Target.Kind == scene.TargetFlight
 		}) {
@@ -200,7 +199,7 @@ func TestLongLogsShowWhereTheyDiffer(t *testing.T) {
 			t.Errorf("S2 shows %q", got)
 		}
 		got := cellTexts(p.draw(), 4)
-		if got[len(got)-1] != "k = 39" || layout == scene.LayoutRows && got[1] != "no-op" {
+		if got[len(got)-1] != "k = 39" || layout == scene.LayoutRows && !p.says("empty") {
 			t.Errorf("S4 shows %q", got)
 		}
 		if got := cellTexts(p.spotlight("e9"), 4); !slices.Contains(got, "k = 7") {
@@ -209,19 +208,43 @@ func TestLongLogsShowWhereTheyDiffer(t *testing.T) {
 	})
 }
 
-func TestNoStaleEntryIsLeftOfTheCommitLine(t *testing.T) {
+func TestNoStaleEntryLooksCommitted(t *testing.T) {
 	p := script(t, 5, diverged(), scene.LayoutRows).finish()
-	pic := p.draw()
-	for _, pl := range pic.Places {
-		lines := find(pic, func(s *scene.Shape) bool {
-			return s.Kind == scene.Line && s.Color == p.view.Theme.Committed && s.Spot < 0 &&
-				s.Y < pl.Y && s.Y2 > pl.Y
-		})
-		x, _ := scene.SlotAt(pic, pl.ID, 22)
-		if stale := pl.ID <= 2; len(lines) != 1 || (lines[0].X < x) != stale {
-			t.Errorf("entry 22 of %v is at %v, and the line is %+v", pl.ID, x, lines)
+	for i, want := range []string{"pale", "pale", "solid", "solid", "solid"} {
+		if got := lookOf(p, raft.NodeID(i+1), 22); got != want {
+			t.Errorf("entry 22 of S%d is %s, want %s", i+1, got, want)
 		}
 	}
+}
+
+func TestEntriesThatTheTextNamesAreNeverFolded(t *testing.T) {
+	bothLayouts(t, func(t *testing.T, layout scene.Layout) {
+		p := script(t, 5, diverged(), layout).finish()
+		for i := 2; i < 12; i++ {
+			got := strings.ReplaceAll(fmt.Sprint(cellTexts(p.spotlight(fmt.Sprintf("e%d e30", i)), 4)), " = ", "=")
+			if !strings.HasPrefix(got, fmt.Sprintf("[k=%d ", i-2)) || !strings.Contains(got, " k=7") {
+				t.Errorf("with entries %d and 30 named, S4 shows %s", i, got)
+			}
+		}
+		p.view.Receipts = []receipts.Receipt{{Op: "put", Status: receipts.Lost, Index: 12}}
+		if got := cellTexts(p.spotlight(""), 4); !slices.Contains(got, "k = 10") {
+			t.Errorf("the position of a lost write is folded: %q", got)
+		}
+	})
+}
+
+func TestEmptyEntriesDoNotDisplaceData(t *testing.T) {
+	bothLayouts(t, func(t *testing.T, layout scene.Layout) {
+		p := script(t, 3, "campaign S1\nrun 100ms\npropose a=1\nrun 100ms\n"+
+			strings.Repeat("campaign S2\nrun 100ms\ncampaign S1\nrun 100ms\n", 7), layout).finish()
+		p.view.Hidden = scene.HideValues
+		if last := p.state.Node(3).Log.Last().Index; last != 16 || len(saying(p.draw(), "a = 1")) != 3 || p.says("empty") {
+			t.Errorf("a log of %d entries shows %q", last, cellTexts(&p.picture, 3))
+		}
+		if len(saying(p.spotlight("e16"), "empty")) != 3 {
+			t.Error("an empty entry that the text names is still a bar")
+		}
+	})
 }
 
 // An external cluster ('raftarium attach') reports the indexes and terms of entries, but not their
@@ -242,16 +265,17 @@ func TestEntriesWithoutBodiesShowTheirIndex(t *testing.T) {
 func TestShortLogsAreLegibleOnTheStagesOfTheCourse(t *testing.T) {
 	const steps = "campaign S1\nrun 100ms\npropose x=1\nrun 50ms\npropose y=2\nrun 50ms\n" +
 		"propose x=3\nrun 50ms\npropose z=4\nrun 300ms\n"
-	all := []string{"no-op", "x = 1", "y = 2", "x = 3", "z = 4"}
+	all := []string{"x = 1", "y = 2", "x = 3", "z = 4"}
 	bothLayouts(t, func(t *testing.T, layout scene.Layout) {
 		for _, n := range []int{1, 3, 5} {
 			p := script(t, n, steps, layout).finish()
+			p.view.Hidden = scene.HideValues
 			for _, size := range [][2]float32{{360, 430}, {500, 345}, {600, 320}, {850, 265},
 				{940, 575}, {1400, 1000}} {
 				p.view.Width, p.view.Height = size[0], size[1]
 				got := cellTexts(p.draw(), raft.NodeID(n))
 				if len(got) < 2 || !slices.Equal(got, all[len(all)-len(got):]) ||
-					layout == scene.LayoutRows && len(got) < len(all) {
+					layout == scene.LayoutRows && len(got) < 3 {
 					t.Errorf("%d servers on %v show %q", n, size, got)
 				}
 				if small := find(&p.picture, func(s *scene.Shape) bool {

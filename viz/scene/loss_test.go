@@ -29,8 +29,10 @@ func TestLossLabelsCoverNoMark(t *testing.T) {
 	for _, size := range youCanvases {
 		var p Picture
 		v := youView(size)
-		v.ExpectsRequests, v.Layout = false, LayoutRing
-		Build(&p, s, v)
+		v.ExpectsRequests, v.Layout, v.ReducedMotion = false, LayoutRing, true
+		if Build(&p, s, v); len(p.dropped) != 4 {
+			t.Errorf("six messages that were dropped on four links have %d marks", len(p.dropped))
+		}
 		for _, text := range p.Shapes {
 			if !strings.Contains(text.Text, "dropped · ") {
 				continue

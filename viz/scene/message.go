@@ -118,7 +118,7 @@ func (b *pen) drawIcon(f *trace.Flight, x, y float32, ink theme.Color) {
 		}
 	}
 	if b.mark(kind, rect{x, y, r, r}) {
-		b.tip.title, _ = b.messageText(&f.Message, b.routine(f))
+		b.p.tip.title, _ = b.messageText(&f.Message, b.routine(f))
 	}
 	b.drawMark(kind, x, y, r, ink)
 }

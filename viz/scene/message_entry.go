@@ -114,7 +114,7 @@ func (b *pen) drawMovingEntries(f *trace.Flight, from, to int, t float32) bool {
 		}
 		b.drawEntry(r, cell{index: last, term: m.Entries[top].Term, holder: b.p.node(b.s, from)})
 		if b.pointsAt(r) && first < last {
-			b.tip.title = b.p.words.entries(first, last)
+			b.p.tip.title = b.p.words.entries(first, last)
 		}
 	}
 	if b.picked(targetOf(f)) {

@@ -55,7 +55,7 @@ func (b *pen) pillArea(text string, size float32) rect {
 // placePill finds an area on a pill's link or beside it, and reports whether there is one.
 func (b *pen) placePill(p *pill) bool {
 	c := b.course(p.from, p.to)
-	for try := range 14 {
+	for try := range 10 {
 		// Try both font sizes at each distance from the link.
 		p.size = 14 - 2*float32(try%2)
 		if p.area = b.pillArea(p.text, p.size); p.class == trace.ClassHeartbeat {
@@ -71,6 +71,11 @@ func (b *pen) placePill(p *pill) bool {
 	}
 	if p.rank > rankRoutine {
 		p.area.x, p.area.y = c.at(c.length / 2)
+		// Prefer an area with room for the arrow around it.
+		if roomy, ok := b.nearestVacant(p.area.grown(13*b.k), 90*b.k); ok && b.p.lay.style == cards {
+			p.area = roomy.grown(-13 * b.k)
+			return true
+		}
 		p.area, ok = b.nearestVacant(p.area, shift)
 	}
 	return ok
@@ -123,6 +128,11 @@ func (b *pen) drawPillPaths() {
 		via := Point{r.x, r.y}
 		if abs(c.dy) > 0.5 {
 			via.X = clamp(c.x+c.dx*(r.y-c.y)/c.dy, r.left()+r.hh, r.right()-r.hh)
+		}
+		if b.p.lay.style == cards && far(via.X, via.Y, c.x, c.y, x, y) > 24*k {
+			// The pill did not fit on its link, so its path leaves the link too.
+			c.x, c.y = b.p.Places[p.from].box.edgeTowards(via)
+			x, y = b.p.Places[p.to].box.edgeTowards(via)
 		}
 		dx, dy, distance := direction(via.X, via.Y, x, y)
 		tip := distance

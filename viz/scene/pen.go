@@ -33,7 +33,7 @@ type pen struct {
 
 	marks, focusedMarks markSet // those drawn so far; those on the server that has the focus
 	focused             bool    // the server that has the focus is being drawn
-	tip                 tooltip
+
 }
 
 func (b *pen) put(s Shape) {

@@ -174,6 +174,7 @@ type Picture struct {
 	picked     []int            // the receipts that the visitor's card shows
 	requests   []clientRequests // by place
 	dropped    []dropped
+	tip        tooltip
 	mismatches []mismatch
 	pinned     []raft.Index // the entries that must not be folded
 	classes    [64]classified
@@ -195,7 +196,7 @@ type Picture struct {
 // Reset empties the picture and keeps its memory, its layout and its strings.
 func (p *Picture) Reset() {
 	p.Shapes, p.Points, p.Spots = p.Shapes[:0], p.Points[:0], p.Spots[:0]
-	p.taken, p.dropped = p.taken[:0], p.dropped[:0]
+	p.taken, p.dropped, p.tip = p.taken[:0], p.dropped[:0], tooltip{}
 }
 
 // Place tells where a node stands and the radius of its fill; false if it is not in the picture.

@@ -35,6 +35,13 @@ func (r rect) toEdge(dx, dy float32) float32 {
 	return min(r.hw/(abs(dx)+1e-6), r.hh/(abs(dy)+1e-6))
 }
 
+// edgeTowards returns the point where the line from the centre of r to q crosses the edge of r.
+func (r rect) edgeTowards(q Point) (x, y float32) {
+	dx, dy, _ := direction(r.x, r.y, q.X, q.Y)
+	reach := r.toEdge(dx, dy)
+	return r.x + dx*reach, r.y + dy*reach
+}
+
 // inside returns r, moved as little as necessary to lie within bounds.
 func (r rect) inside(bounds rect) rect {
 	r.x = clamp(r.x, bounds.left()+r.hw, bounds.right()-r.hw)

@@ -93,7 +93,7 @@ func (b *pen) drawRequest(pl *Place, all clientRequests) {
 		text = w.join(text, w.around("", uint64(all.waiting), " more"))
 	}
 	if b.mark(markClient, r) {
-		b.tip.title = w.join(w.around("client ", uint64(q.Client), ""), text)
+		b.p.tip.title = w.join(w.around("client ", uint64(q.Client), ""), text)
 	}
 	if !b.hides(HideCaptions) && len(b.p.Places) <= maxDetailed {
 		half := (b.width(text, theme.TextSmall, false)/2 + 5) * k

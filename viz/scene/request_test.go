@@ -11,51 +11,20 @@ import (
 	"github.com/raftarium/raftarium/viz/scene/example"
 )
 
-// A request is seen on its way to the node, and its answer on the way back; only then does the
-// client know it.
+// A client knows the outcome of its request only when the response has reached it.
 func TestRequestsComeAndGo(t *testing.T) {
 	const ms = raft.Millisecond
 	s := example.Asked()
 	s.Requests = s.Requests[2:]
 	q := &s.Requests[0]
-	q.Taken, q.Due, q.EndAt, q.Back = false, q.At+8*ms, q.At+30*ms, q.At+38*ms
-	// look gives how far from its client something travels, and what the client knows.
-	look := func(after raft.Time) (away float32, knows string) {
+	q.Outcome, q.Due, q.EndAt, q.Back = raft.OutcomeOK, q.At+8*ms, q.At+30*ms, q.At+38*ms
+	for after, want := range map[raft.Time]string{2: "· waiting", 36: "· waiting", 39: "· ok"} {
 		v := view(830, 670, 1)
-		v.Hidden = scene.HideLogs
-		v.Now = q.At + after
+		v.Now = q.At + after*ms
 		var p scene.Picture
-		scene.Build(&p, s, v)
-		client := spot(t, &p, scene.TargetRequest)
-		for i := range p.Shapes {
-			sh := &p.Shapes[i]
-			if sh.Kind == scene.Line && sh.Fade {
-				away = client.X - sh.X2
-				away = max(away, -away)
-			}
-			if sh.Text == "waiting" || sh.Text == "ok" {
-				knows = sh.Text
-			}
+		if scene.Build(&p, s, v); !strings.Contains(scene.Dump(&p), want) {
+			t.Errorf("after %d ms the client does not say %q", after, want)
 		}
-		return away, knows
-	}
-	q.Outcome = 0
-	a, _ := look(2 * ms)
-	b, _ := look(6 * ms)
-	if a == 0 || b <= a {
-		t.Errorf("on its way the request is %v and then %v away from its client", a, b)
-	}
-	q.Taken, q.Outcome = true, raft.OutcomeOK
-	if at, knows := look(20 * ms); at != 0 || knows != "waiting" {
-		t.Errorf("while the node works something travels at %v, and the client %q", at, knows)
-	}
-	c, _ := look(32 * ms)
-	d, knows := look(36 * ms)
-	if d == 0 || c <= d || knows != "waiting" {
-		t.Errorf("on its way back the answer is %v and then %v away, and the client %q", c, d, knows)
-	}
-	if _, knows := look(39 * ms); knows != "ok" {
-		t.Errorf("with the answer the client says %q", knows)
 	}
 }
 
@@ -76,7 +45,7 @@ func TestOnlyWaitingRequestsAreCounted(t *testing.T) {
 		var got []string
 		for i := range p.Shapes {
 			if text := p.Shapes[i].Text; strings.HasSuffix(text, " more") {
-				got = append(got, text)
+				got = append(got, text[strings.LastIndex(text, "· ")+len("· "):])
 			}
 		}
 		if !slices.Equal(got, want) {
@@ -85,29 +54,20 @@ func TestOnlyWaitingRequestsAreCounted(t *testing.T) {
 	}
 }
 
-// Among rows there is room for one request at each node; that more wait is seen behind it.
-func TestRequestsAmongRows(t *testing.T) {
-	s := example.Large(49)
+// In a grid, a request is a diamond at its server, and its words are in a tooltip.
+func TestRequestsInAGrid(t *testing.T) {
+	s, v := example.Large(49), view(1280, 720, 1)
 	one := example.Asked().Requests[0]
 	one.Node = 7
-	edges := func() (paths int) {
-		var p scene.Picture
-		scene.Build(&p, s, view(1280, 720, 1))
-		client, node := spot(t, &p, scene.TargetRequest), p.Places[6]
-		if dx, dy := client.X-node.X, client.Y-node.Y; dx*dx+dy*dy > 2*node.R*node.R {
-			t.Errorf("the client at %v, %v is not at its node %+v", client.X, client.Y, node)
-		}
-		for i := range p.Shapes {
-			if p.Shapes[i].Kind == scene.Path && p.Shapes[i].Count == 3 {
-				paths++
-			}
-		}
-		return paths
+	s.Requests = []trace.Request{one, one, one}
+	var p scene.Picture
+	scene.Build(&p, s, v)
+	client, node := spot(t, &p, scene.TargetRequest), p.Places[6]
+	if near(client.X, node.X) > 1.2*float64(node.R) || near(client.Y, node.Y) > float64(node.R) {
+		t.Errorf("the client at %v, %v is not at its node %+v", client.X, client.Y, node)
 	}
-	s.Requests = append(s.Requests, one)
-	alone := edges()
-	s.Requests = append(s.Requests, one, one)
-	if more := edges(); more != alone+1 {
-		t.Errorf("of three requests %d edges are seen behind the first, want 1", more-alone)
+	v.Pointer = scene.Point{X: client.X, Y: client.Y}
+	if scene.Build(&p, s, v); !strings.Contains(scene.Dump(&p), "2 more") {
+		t.Error("the other two requests are not counted")
 	}
 }

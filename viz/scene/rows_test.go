@@ -20,9 +20,9 @@ func inRows(s *trace.State, w, h float32) *scene.Picture {
 	return &p
 }
 
-func TestTheAutomaticLayoutIsRowsOnAnUprightPhone(t *testing.T) {
+func TestTheAutomaticLayoutIsRowsOnAPhone(t *testing.T) {
 	for size, want := range map[[2]float32]scene.Layout{{360, 430}: scene.LayoutRows,
-		{390, 340}: scene.LayoutRows, {500, 345}: scene.LayoutRing, {600, 320}: scene.LayoutRing,
+		{390, 340}: scene.LayoutRows, {500, 345}: scene.LayoutRows, {600, 320}: scene.LayoutRows,
 		{940, 575}: scene.LayoutRing} {
 		var p scene.Picture
 		scene.Build(&p, example.Calm(5), view(size[0], size[1], 2))
@@ -72,6 +72,7 @@ func TestStrokesCutRows(t *testing.T) {
 	p := inRows(example.Calm(4), 940, 575)
 	x, r := p.Places[0].X, p.Places[0].R
 	below := func(i int) float32 { return (p.Places[i].Y + p.Places[i+1].Y) / 2 }
+	track := spot(t, p, scene.TargetLink).X
 	halves := []scene.Pair{{From: 1, To: 3}, {From: 1, To: 4}, {From: 2, To: 3}, {From: 2, To: 4}}
 	for _, c := range []struct {
 		name   string
@@ -83,8 +84,8 @@ func TestStrokesCutRows(t *testing.T) {
 		{"around S2", []scene.Point{{X: x - r, Y: below(0)}, {X: 600, Y: below(0)},
 			{X: 600, Y: below(1)}, {X: x - r, Y: below(1)}},
 			[]scene.Pair{{From: 1, To: 2}, {From: 3, To: 2}, {From: 4, To: 2}}},
-		{"over the outer arc", []scene.Point{{X: 0, Y: below(1)}, {X: x - r - 115, Y: below(1)}},
-			[]scene.Pair{{From: 1, To: 4}}},
+		{"over one track", []scene.Point{{X: track - 9, Y: below(0)}, {X: track + 9, Y: below(0)}},
+			[]scene.Pair{{From: 1, To: 2}}},
 		{"down the logs", []scene.Point{{X: 500, Y: 0}, {X: 505, Y: 575}}, nil},
 	} {
 		if got := scene.Crossed(p, c.stroke, nil); !slices.Equal(got, c.want) {

@@ -199,28 +199,26 @@ func TestHiddenClasses(t *testing.T) {
 }
 
 func TestLabels(t *testing.T) {
-	cases := []struct{ example, want string }{
-		{"partition", "leader of term 3 · no majority"}, {"partition", "leader of term 4"},
-		{"partition", "saved as entry 52"}, {"partition", "waiting 1.2 s"}, {"partition", "x = 9"},
-		{"partition", "dropped · link cut"}, {"election", "down: killed"}, {"election", "candidate"},
-		{"election", "asking for pre-votes"}, {"election", "already voted"}, {"election", "down"},
-		{"election", "dropped · server down"},
-		{"three", "7 entries"}, {"three", "differs at entry 17"}, {"three", "not the leader"},
-		{"install", "dropped"}, {"roles", "S4 ?"}, {"roles", "learner"}, {"roles", "not responding"},
-		{"roles", "broken promise"}, {"roles", "S2 · paused"}, {"nine", "term 12"},
-		{"learner", "learner"}, {"learner", "in doubt"}, {"learner", "S5 · not a member"},
-		{"learner", "get x"}, {"joint", "leader of term 2 · no majority · leaving"},
-		{"joint", "follower of S1 · joining"}, {"transfer", "handing over to S4"},
-		{"transfer", "hand over to S4"}, {"asked", "client 2"}, {"asked", "x = 7"},
-		{"asked", "waiting"},
-	}
-	for _, c := range cases {
+	for name, texts := range map[string][]string{
+		"partition": {"term 3 · no majority", "term 4", "saved as entry 52", "x = 9 · waiting 1.2 s", "network cut"},
+		"election":  {"killed", "Candidate", "Pre-candidate", "No: I already voted", "Down"},
+		"three":     {"No: my entry 17 differs", "not the leader"},
+		"install":   {"dropped"},
+		"roles":     {"State unknown", "Learner", "Not responding", "Broken promise", "Paused"},
+		"nine":      {"term 12"},
+		"learner":   {"Learner", "in doubt", "Not a member", "get x"},
+		"joint":     {"no majority · leaving", "joining"},
+		"transfer":  {"handing over to S4", "hand over to S4"},
+		"asked":     {"x = 7 · waiting"},
+	} {
 		var p scene.Picture
-		v := view(830, 670, 1)
-		v.Hidden = scene.HideLogs
-		scene.Build(&p, named(c.example), v)
-		if !slices.ContainsFunc(p.Shapes, func(s scene.Shape) bool { return s.Text == c.want }) {
-			t.Errorf("%s does not say %q", c.example, c.want)
+		v := view(1000, 670, 1)
+		v.Playing = false
+		scene.Build(&p, named(name), v)
+		for _, want := range texts {
+			if !strings.Contains(scene.Dump(&p), want) {
+				t.Errorf("%s does not say %q", name, want)
+			}
 		}
 	}
 }

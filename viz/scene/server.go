@@ -182,7 +182,7 @@ func (b *pen) drawCircle(i int, n *trace.NodeState, target Target) {
 	if b.pointsAt(r) || b.focused {
 		role, _ := b.roleText(i, n)
 		w := &b.p.words
-		b.tip.title = w.join(w.join(w.name(n.ID), role), w.join(b.termText(n), b.status(i, n)))
-		b.tip.at = r
+		b.p.tip.title = w.join(w.join(w.name(n.ID), role), w.join(b.termText(n), b.status(i, n)))
+		b.p.tip.at = r
 	}
 }

@@ -124,7 +124,7 @@ func (b *pen) drawCompacted(r rect, n *trace.NodeState) {
 	span := w.span(1, base)
 	if n.Snapshot.Index < base {
 		if b.mark(markUnknown, r) {
-			b.tip.title = w.entries(1, base)
+			b.p.tip.title = w.entries(1, base)
 		}
 		b.fillRect(r, b.corner(r), b.t.Fog)
 		b.writeIn(r, theme.TextPanel, b.t.Ink, w.entries(1, base), span, "…")
@@ -143,7 +143,7 @@ func (b *pen) drawCompacted(r rect, n *trace.NodeState) {
 // drawBlock draws a snapshot or a piece of one, with a title over a text if there is room.
 func (b *pen) drawBlock(r rect, title, text string) {
 	if b.mark(markSnapshot, r) {
-		b.tip.title = b.p.words.join(title, text)
+		b.p.tip.title = b.p.words.join(title, text)
 	}
 	b.fillRect(r, b.corner(r), b.t.Ink2)
 	width, size := 2*r.hw-6*b.k, min(0.6*r.hh/b.k, theme.TextBody)

@@ -16,7 +16,7 @@ func TestMalformedSpotlightsAreRefused(t *testing.T) {
 	for _, text := range []string{"S", "S0", "x", "e0", "e2@", "e2@0", "e-1", "t", "S1:", "S1:t2",
 		"S0:e1", "v:S1", "count:", "count:S1", "set:", "set:S1,", "set:S1,x", "tap:", "tap:e1",
 		"set:S1 set:S2 set:S3", "S99999999999", "lost:S1", "lost:e1", "lost:S1:e1@2",
-		"say:S1", "say:S1>S1", "say:S1<S2", "say:S1>S2:x", "say:S1<>S2:voteReply"} {
+		"off:", "off:x", "say:S1", "say:S1>S1", "say:S1<S2", "say:S1>S2:x", "say:S1<>S2:voteReply"} {
 		if _, err := scene.ParseSpotlight("S1 " + text); err == nil {
 			t.Errorf("%q was accepted", text)
 		}
@@ -35,6 +35,7 @@ func figure8c(t *testing.T, layout scene.Layout) *playback {
 
 func TestOnlyAMissingEntryIsMarkedAsDeleted(t *testing.T) {
 	p := figure8c(t, scene.LayoutRows)
+	p.view.Playing = false
 	for text, want := range map[string]bool{"": false, "lost:S4:e2": true, "lost:S1:e2": false} {
 		red := find(p.spotlight(text), func(s *scene.Shape) bool {
 			return s.Color == p.view.Theme.Broken
@@ -48,27 +49,26 @@ func TestOnlyAMissingEntryIsMarkedAsDeleted(t *testing.T) {
 func TestTheSpotlightLightsWhatItNamesAndDimsTheRest(t *testing.T) {
 	bothLayouts(t, func(t *testing.T, layout scene.Layout) {
 		p := figure8c(t, layout)
+		var plain scene.Picture
+		scene.Build(&plain, &p.state, p.view)
 		for _, c := range []struct {
 			spotlight string
-			halos     int
 			dimmed    string
 		}{
-			{"", 0, ""}, {"S2", 1, "S1 S3 S4 S5"}, {"e2", 4, "S4"}, {"e2@3", 1, "S1 S2 S3 S4"},
-			{"S3:e2 S4", 2, "S1 S2 S5"}, {"t3", 1, "S1 S2 S3 S4"}, {"S3:v", 1, "S1 S2 S4 S5"},
-			{"tap:S1", 1, ""}, {"tap:S1 S2", 2, "S3 S4 S5"}, {"e9", 0, ""},
-			{"set:S1,S2,S3", 0, "S4 S5"}, {"set:S1,S2,S3 set:S4,S5,S1", 1, ""},
+			{"", ""}, {"S2", "S1 S3 S4 S5"}, {"e2", "S4"}, {"e2@3", "S1 S2 S3 S4"},
+			{"S3:e2 S4", "S1 S2 S5"}, {"t3", "S1 S2 S3 S4"}, {"S3:v", "S1 S2 S4 S5"},
+			{"tap:S1", ""}, {"tap:S1 S2", "S3 S4 S5"}, {"e9", ""},
+			{"set:S1,S2,S3", "S4 S5"}, {"set:S1,S2,S3 set:S4,S5,S1", ""},
 		} {
 			pic := p.spotlight(c.spotlight)
-			halos := find(pic, func(s *scene.Shape) bool { return s.Color == p.view.Theme.Spotlight })
 			var dimmed []string
 			for _, pl := range pic.Places {
-				if saying(pic, pl.ID.String())[0].Color.A < 255 {
+				if saying(pic, pl.ID.String())[0].Color != saying(&plain, pl.ID.String())[0].Color {
 					dimmed = append(dimmed, pl.ID.String())
 				}
 			}
-			if got := strings.Join(dimmed, " "); len(halos) != c.halos || got != c.dimmed {
-				t.Errorf("%q draws %d halos and dims %q, want %d and %q", c.spotlight, len(halos),
-					got, c.halos, c.dimmed)
+			if got := strings.Join(dimmed, " "); got != c.dimmed {
+				t.Errorf("%q dims %q, want %q", c.spotlight, got, c.dimmed)
 			}
 		}
 	})
@@ -99,14 +99,14 @@ func TestACountIsThatOfTheDisks(t *testing.T) {
 
 func TestEachHiddenPartLeavesThePicture(t *testing.T) {
 	p := lesson(t, "entry", scene.LayoutRows).finish()
-	th := &p.view.Theme
+
 	election, partition := example.Election(), example.Partition()
-	for name, sign := range map[string]string{"terms": "term 1", "roles": "poly ", "timers": "arc ",
-		"logs": "no-op", "values": "values", "commit": th.Committed.CSS(), "captions": "leader of",
-		"votes": " 8 " + th.Vote.CSS() + " node", "sides": `13 "cannot commit"`} {
+	for name, sign := range map[string]string{"terms": "term 1", "roles": "Leader", "timers": "arc ",
+		"logs": "entry 2", "values": "values", "commit": "committed", "captions": "killed",
+		"votes": ", needs", "sides": ": cannot commit"} {
 		v, state := p.view, &p.state
 		switch name {
-		case "votes":
+		case "votes", "captions":
 			v, state = view(830, 670, 1), election
 		case "sides":
 			v, state = view(830, 670, 1), partition
@@ -130,7 +130,7 @@ func TestOnlyTheServerAtFaultIsMarked(t *testing.T) {
 		s.Broken[0].Check = check
 		var p scene.Picture
 		scene.Build(&p, s, view(830, 670, 1))
-		if got := strings.Count(scene.Dump(&p), "broken promise"); got != want {
+		if got := strings.Count(scene.Dump(&p), "Broken promise"); got != want {
 			t.Errorf("%s marks %d servers, want %d", check, got, want)
 		}
 		v := view(830, 670, 1)

@@ -133,7 +133,8 @@ func saying(p *scene.Picture, text string) []scene.Shape {
 func cellTexts(p *scene.Picture, id raft.NodeID) (texts []string) {
 	x, y, hw, hh := scene.LogArea(p, id)
 	found := find(p, func(s *scene.Shape) bool {
-		return s.Kind == scene.Text && s.Bold && s.Spot < 0 && near(s.X, x) < float64(hw) &&
+		return s.Kind == scene.Text && s.Bold && s.Spot < 0 && s.Align == scene.Centred &&
+			near(s.X, x) < float64(hw) &&
 			near(s.Y, y) < float64(hh)
 	})
 	slices.SortFunc(found, func(a, b scene.Shape) int { return int(a.X - b.X) })

@@ -102,7 +102,7 @@ func TestValuesStandInPlaceOfHiddenLogs(t *testing.T) {
 	p.view.Hidden = scene.ParseHidden("logs,client")
 	var seen []string
 	for p.step() {
-		for _, text := range []string{"empty", "x = 5", "down"} {
+		for _, text := range []string{"empty", "x = 5", "Down"} {
 			for _, s := range saying(p.draw(), text) {
 				if seen = append(seen, text); text == "x = 5" && s.Size < 20 {
 					t.Fatalf("the value has size %d", s.Size)
@@ -110,7 +110,7 @@ func TestValuesStandInPlaceOfHiddenLogs(t *testing.T) {
 			}
 		}
 	}
-	if seen = slices.Compact(seen); !slices.Equal(seen, []string{"empty", "x = 5", "down"}) {
+	if seen = slices.Compact(seen); !slices.Equal(seen, []string{"empty", "x = 5", "Down"}) {
 		t.Errorf("the server showed %q", seen)
 	}
 }
@@ -142,7 +142,7 @@ func TestRivalEntriesAreToldApart(t *testing.T) {
 	for id, want := range map[raft.NodeID]string{1: "x = 5", 2: "x = 6", 3: "x = 5"} {
 		cells := cellTexts(p.draw(), id)
 		values, _, _ := scene.ValuesOf(&p.picture, p.state.Node(id), &p.bodies)
-		if cells[1] != want || !slices.Equal(values, []string{want}) {
+		if cells[0] != want || !slices.Equal(values, []string{want}) {
 			t.Errorf("%v has the cells %q and the values %q, want %s", id, cells, values, want)
 		}
 	}

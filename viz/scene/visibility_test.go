@@ -10,8 +10,7 @@ import (
 	"github.com/raftarium/raftarium/viz/theme"
 )
 
-// A server that the observer cannot reach is drawn in the fault colour only if the leader reports a
-// problem with it.
+// A server that the observer cannot reach shows what the leader reports, and never looks down.
 func TestAServerThatIsNotVisibleIsNotDrawnAsFailed(t *testing.T) {
 	for report, caption := range map[string]string{"": "not visible from here",
 		trace.ReportedActive: "reported by the leader", trace.ReportedBehind: "behind the leader",
@@ -30,9 +29,9 @@ func TestAServerThatIsNotVisibleIsNotDrawnAsFailed(t *testing.T) {
 			t.Errorf("report %q: the caption %q is missing", report, caption)
 		}
 		alarming := slices.ContainsFunc(p.Shapes, func(s Shape) bool {
-			return s.Color == look.Fault || s.Color == look.Broken
+			return s.Color == look.Down || s.Color == look.Broken
 		})
-		if alarming != (report == trace.ReportedBehind || report == trace.ReportedInactive) {
+		if alarming {
 			t.Errorf("report %q: drawn as a fault: %v", report, alarming)
 		}
 	}

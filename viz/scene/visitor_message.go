@@ -41,9 +41,8 @@ func (b *pen) routeTo(pl *Place) (best route) {
 	}
 	for _, via := range [...]Point{{(from.X + pl.X) / 2, (from.Y + pl.Y) / 2},
 		{mix(from.X, l.cx, 0.5), l.cy}, {l.cx, l.cy}, {l.cx, mix(from.Y, l.cy, 0.6)}} {
-		dx, dy, _ := direction(pl.X, pl.Y, via.X, via.Y)
-		reach := pl.box.toEdge(dx, dy)
-		r, hidden := route{from, via, Point{pl.X + dx*reach, pl.Y + dy*reach}}, 0
+		x, y := pl.box.edgeTowards(via)
+		r, hidden := route{from, via, Point{x, y}}, 0
 		for s := 1; s < routeSteps && l.style == cards; s++ {
 			for i := range b.p.Places {
 				if b.p.Places[i].box.distance(r.at(float32(s)/routeSteps)) < 2*l.k {

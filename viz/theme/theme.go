@@ -51,7 +51,7 @@ func Light() Theme {
 		Ink: Hex(0x17202b), Ink2: Hex(0x4f5b6b), Ink3: Hex(0x5c6878),
 		Stage: Hex(0xf3f5f8), Down: Hex(0xe2e6ec), Link: Hex(0xc5cdd9),
 		Term: [Terms]Color{Hex(0xc9ddfb), Hex(0xfae6c4), Hex(0xe4cdfa), Hex(0xd6f2ff),
-			Hex(0xf2bfe4), Hex(0xf8f4d4), Hex(0xbdc0f5), Hex(0xe3cfc2)},
+			Hex(0xf2bfe4), Hex(0xfaf6d6), Hex(0xbdc0f5), Hex(0xe3cfc2)},
 		Solid: [Terms]Color{Hex(0x2563c9), Hex(0x9a6100), Hex(0x7a45c4), Hex(0x0b7090),
 			Hex(0xa3308f), Hex(0x716a00), Hex(0x4340a8), Hex(0x7d5540)},
 		OnSolid: Hex(0xffffff),

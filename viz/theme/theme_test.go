@@ -32,21 +32,23 @@ func TestInkIsReadable(t *testing.T) {
 			hatched := c.Mix(line, float32(th.Hatch.A)/255)
 			check("ink on the hatch of term "+n, hatched, th.Ink, 4.5)
 		}
-		for _, c := range []Color{th.Ink, th.Ink2, th.Ink3, th.Fault, th.Committed, th.Broken,
+		for _, c := range []Color{th.Ink, th.Ink2, th.Ink3, th.Committed, th.Broken,
 			th.Accent} {
-			for _, on := range []Color{th.Page, th.Card, th.Centre, th.Rim} {
+			for _, on := range []Color{th.Page, th.Card, th.Stage} {
 				check("text "+c.CSS()+" on "+on.CSS(), on, c, 4.5)
 			}
 		}
-		for _, c := range []Color{th.Append, th.Vote, th.Snap, th.Read} {
-			check("sign "+c.CSS()+" on the stage", th.Centre, c, 3)
+		for i, c := range th.Solid {
+			check("text on "+c.CSS(), c, th.OnSolid, 4.5)
+			check("committed beside saved, in greyscale", c, th.Term[i], 3)
 		}
+		check("the role of a server that is down", th.Down, th.Ink2, 4.5)
 		check("text on accent", th.Accent, th.OnAccent, 4.5)
 	}
 }
 
-// No term may look like a fault, a broken promise, a vote or the spotlight, whose hues go from red
-// to yellow. A colour that is nearly grey has no hue to speak of.
+// No term may look like an alarm, whose hues go from red to yellow.
+// A colour that is nearly grey has no hue to speak of.
 func TestTermsAvoidTheHuesOfAlarms(t *testing.T) {
 	for name, th := range looks() {
 		for i, c := range th.Term {
@@ -59,7 +61,7 @@ func TestTermsAvoidTheHuesOfAlarms(t *testing.T) {
 	}
 }
 
-// Green means committed, so no term may be green, teal or lime.
+// Green means confirmed, so no term may be green, teal or lime.
 func TestNoTermLooksCommitted(t *testing.T) {
 	hueOf := func(c Color) float64 {
 		_, a, b := c.oklab()
@@ -128,9 +130,7 @@ func TestNeighboursAreToldByTheColourBlind(t *testing.T) {
 // TestSignsAreToldByTheColourBlind holds for what has nearly one shape, or none, as lines have.
 func TestSignsAreToldByTheColourBlind(t *testing.T) {
 	for name, th := range looks() {
-		for _, pair := range [][2]Color{{th.Append, th.Vote}, {th.Append, th.Snap},
-			{th.Append, th.Read}, {th.Vote, th.Snap}, {th.Vote, th.Read}, {th.Snap, th.Read},
-			{th.Fault, th.Committed}, {th.Fault, th.Append}, {th.Committed, th.Broken}} {
+		for _, pair := range [][2]Color{{th.Ink, th.Broken}, {th.Committed, th.Broken}} {
 			for _, green := range []bool{false, true} {
 				if d := Distance(blind(pair[0], green), blind(pair[1], green)); d < 0.05 {
 					t.Errorf("%s: %s and %s are %.3f apart for the blind to green %v",
@@ -141,17 +141,12 @@ func TestSignsAreToldByTheColourBlind(t *testing.T) {
 	}
 }
 
-func TestFillLaps(t *testing.T) {
+func TestTermColoursRepeat(t *testing.T) {
 	th := Light()
-	cases := []struct {
-		term raft.Term
-		want Color
-		lap  int
-	}{{0, th.Fog, 0}, {1, th.Term[0], 0}, {8, th.Term[7], 0}, {9, th.Term[0], 1},
-		{20, th.Term[3], 2}, {1<<64 - 1, th.Term[6], 3}}
-	for _, c := range cases {
-		if got, lap := th.Fill(c.term); got != c.want || lap != c.lap {
-			t.Errorf("Fill(%d) = %v, %d; want %v, %d", c.term, got, lap, c.want, c.lap)
+	for term, want := range map[raft.Term]Color{0: th.Fog, 1: th.Term[0], 8: th.Term[7], 9: th.Term[0],
+		1<<64 - 1: th.Term[6]} {
+		if got, _ := th.Fills(term); got != want {
+			t.Errorf("term %d has the colour %v, want %v", term, got, want)
 		}
 	}
 }

@@ -54,7 +54,7 @@ func flaws(p *scene.Picture, v *scene.View, wantHints int) []string {
 			if s.Text == "tap here" || s.Text == "tap" {
 				hints++
 			}
-		case s.Kind == scene.Path && s.Dash > 4*v.Scale:
+		case s.Kind == scene.Path && s.Dash > 0:
 			in.checkCut(s)
 		}
 	}
@@ -145,7 +145,8 @@ func (in *inspection) checkCut(cut *scene.Shape) {
 		a, _ := in.bounds(s)
 		isEntry := isOpaqueBox(s) && (slices.Contains(in.v.Theme.Term[:], s.Color) ||
 			slices.Contains(in.v.Theme.Solid[:], s.Color))
-		isValue := s.Kind == scene.Text && strings.Contains(s.Text, " = ")
+		isValue := s.Kind == scene.Text && strings.Contains(s.Text, " = ") &&
+			len(strings.Fields(s.Text)) == 3 // a sentence about a value has a background that hides the line
 		if !isEntry && !isValue || in.moves(s) {
 			continue
 		}

@@ -55,10 +55,9 @@ func TestTheCardHasItsOwnPlaceAndMovesNoServer(t *testing.T) {
 				if shapeOf(&empty, "You") == nil || shapeOf(&full, "k = 11") == nil {
 					t.Errorf("%s: the card or its newest receipt is missing", name)
 				}
-				card := &full.lay.card
+				card := &full.lay.visitor
 				for _, pl := range full.Places {
-					if card.area.distance(pl.X, pl.Y) < pl.R ||
-						card.covers(pl.strip.bounds(full.lay.slots)) {
+					if card.area.touches(pl.box) {
 						t.Errorf("%s: the card covers %v or its log", name, pl.ID)
 					}
 				}
@@ -91,10 +90,8 @@ func TestTheSpotlightKeepsAReceiptInView(t *testing.T) {
 	v.Spotlight, _ = ParseSpotlight("you:k=3")
 	Build(&p, example.Calm(3), v)
 	text := shapeOf(&p, "k = 3")
-	if text == nil || !slices.ContainsFunc(p.Shapes, func(s Shape) bool {
-		return s.Color == v.Theme.Spotlight && s.X == text.X && s.Y == text.Y
-	}) {
-		t.Error("k = 3 is not shown with a halo")
+	if text == nil || text.Color != v.Theme.Ink {
+		t.Error("k = 3 is missing or dimmed")
 	}
 }
 
@@ -159,9 +156,8 @@ func TestTheRingKeepsItsSizeAsTheLogsGrow(t *testing.T) {
 				if was := first[i]; pl.X != was.X || pl.Y != was.Y || pl.R != was.R {
 					t.Errorf("on %v, %v moves when the log has %d entries", size, pl.ID, last)
 				}
-				log := pl.strip.bounds(p.lay.slots)
-				if log.x-log.hw < earlierWidth+4 || log.x+log.hw > size.X-4 {
-					t.Errorf("on %v, the log of %v touches the edge", size, pl.ID)
+				if p.servers[i].window.width() > 2*pl.log.hw+columnGap*p.lay.k+0.01 {
+					t.Errorf("on %v, the log of %v is wider than its card", size, pl.ID)
 				}
 			}
 		}

@@ -59,9 +59,9 @@ func TestMessagesSayWhatTheyContain(t *testing.T) {
 				seen[s.Text] = true
 			}
 		}
-		for _, want := range []string{"Vote for me in term 1?", "You have my vote", "Save entry 2",
-			"Saved up to entry 2", "knows of 1 saved copy, needs 2", "saved on 2 of 3: committed",
-			"Committed up to entry 2", "Vote for me in term 2?", "No: your log is behind"} {
+		for _, want := range []string{"Vote for me in term 1?", "You have my vote",
+			"Saved x = 5", "x = 5 waits for a majority", "Saved on 2 of 3: committed",
+			"x = 5 is committed", "Vote for me in term 2?", "No: your log is behind"} {
 			if !seen[want] {
 				t.Errorf("no frame says %q", want)
 			}
@@ -86,7 +86,7 @@ func TestLabelsNeedSlowOrPausedPlayback(t *testing.T) {
 }
 
 func TestALabelOutlastsItsMessageAndDoesNotReturn(t *testing.T) {
-	const answer = "Saved up to entry 2"
+	const answer = "Saved x = 5"
 	p := script(t, 3, behind, scene.LayoutRing).slowly()
 	p.until("entry 2 is committed", func() bool {
 		return p.state.Node(1) != nil && p.state.Node(1).Commit == 2
@@ -101,7 +101,7 @@ func TestALabelOutlastsItsMessageAndDoesNotReturn(t *testing.T) {
 func TestARefusalStaysAndGivesOnlyAKnownReason(t *testing.T) {
 	p := script(t, 3, behind, scene.LayoutRing).finish()
 	p.view.Playing = false
-	p.expect("No: your log is behind", "1 of 3 votes, needs 2", "missing")
+	p.expect("No: your log is behind", "It lacks x = 5", "missing")
 	for i := range p.state.Node(3).Tally {
 		p.state.Node(3).Tally[i].Why = raft.WhyNone // as other engines report it
 	}
@@ -171,4 +171,41 @@ func TestFramesWithLabelsAllocateNothing(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestARequestForAVoteDoesNotOutliveTheElection(t *testing.T) {
+	bothLayouts(t, func(t *testing.T, layout scene.Layout) {
+		p := script(t, 5, "campaign S1\nrun 100ms\n", layout).slowly()
+		for p.untilRole(1, raft.Leader); p.step(); {
+			p.expect("not Vote for me in term 1?")
+		}
+	})
+}
+
+func TestWordsTravelTowardsTheirReceiver(t *testing.T) {
+	bothLayouts(t, func(t *testing.T, layout scene.Layout) {
+		p := script(t, 2, "campaign S1\nrun 100ms\n", layout).slowly()
+		p.untilFlying(trace.ClassVote)
+		f := p.state.Flights[0]
+		start := saying(p.draw(), "Vote for me in term 1?")[0]
+		p.view.Now = f.Due
+		if end := saying(p.draw(), start.Text)[0]; end.X+end.Y < start.X+start.Y+50 {
+			t.Errorf("the request moves from %v, %v to %v, %v", start.X, start.Y, end.X, end.Y)
+		}
+	})
+}
+
+func TestACutLinkIsNamedOnce(t *testing.T) {
+	p, dropped := script(t, 3, behind, scene.LayoutRing).slowly(), false
+	p.view.Playing = false
+	p.until("the link is cut", func() bool { return p.state.Link(1, 3).Cut })
+	for p.step() && p.state.Node(1).Alive {
+		if n := strings.Count(scene.Dump(p.draw()), "link cut"); n != 1 {
+			t.Fatalf("at %v, the cut is named %d times", p.view.Now, n)
+		}
+		dropped = dropped || p.says("dropped message")
+	}
+	if !dropped {
+		t.Error("no message is shown as dropped")
+	}
 }

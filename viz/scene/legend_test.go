@@ -1,0 +1,57 @@
+//go:build !js
+
+package scene_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/viz/scene"
+	"github.com/raftarium/raftarium/viz/theme"
+)
+
+const emptyEntry = "a new leader’s empty entry"
+
+func TestAMarkIsNamedWhenItFirstAppearsAndWhilePaused(t *testing.T) {
+	p := lesson(t, "entry", scene.LayoutRing)
+	p.step()
+	p.expect("not " + emptyEntry)
+	p.finish().expect(emptyEntry, "committed")
+	for range theme.LegendTime/raft.Second + 3 {
+		p.view.Wall += raft.Second
+		p.draw()
+	}
+	p.expect("not " + emptyEntry)
+	p.view.Playing = false
+	p.expect(emptyEntry, "not snapshot")
+}
+
+func TestAMarkIsNamedUnderThePointerAndOnFocus(t *testing.T) {
+	bothLayouts(t, func(t *testing.T, layout scene.Layout) {
+		p := lesson(t, "entry", layout).finish()
+		p.view.Hidden = scene.HideLabels // no legend
+		p.view.Pointer.X, p.view.Pointer.Y = scene.SlotAt(p.draw(), 2, 2)
+		p.expect("entry 2 · term 1 · x = 5", "committed", "not "+emptyEntry)
+		p.view.Pointer, p.view.Focus = scene.Point{}, scene.Target{Kind: scene.TargetNode, Node: 2}
+		p.expect("committed", emptyEntry, "election timer", "not leader")
+	})
+}
+
+func TestALiveServerShowsItsProcess(t *testing.T) {
+	p := lesson(t, "entry", scene.LayoutRing).finish()
+	p.view.Hidden = scene.HideValues | scene.HideLabels
+	n := p.state.Node(1)
+	n.Store, n.Facts = "file", []trace.Fact{{Name: "Process", Value: "4821"}, {Name: "Address", Value: "[::1]:7001"}}
+	for _, size := range [][2]float32{{1000, 577}, {360, 360}, {504, 350}} {
+		for _, p.view.Layout = range []scene.Layout{scene.LayoutAuto, scene.LayoutRows} {
+			p.view.Width, p.view.Height = size[0], size[1]
+			if !strings.Contains(scene.Dump(p.draw()), "pid 4821 · port 7001") {
+				t.Errorf("%v on %v has no process and port", p.view.Layout, size)
+			}
+		}
+	}
+	n.Alive = false
+	p.expect("port 7001 · file store")
+}
