@@ -215,7 +215,7 @@ func TestBackReturnsToThePreviousStep(t *testing.T) {
 	a := served(t)
 	v := newVisitor(t, a.url+"/?course=heal", "mouse", 1024, 730) // the address of a removed step
 	v.atStep("conflict", "paused")
-	v.is("the main button has the focus", `document.activeElement.matches("course-card .next")`)
+	v.is("the first answer has the focus", `document.activeElement.matches("course-card .answers button")`)
 	const places = `["next", "back", "replay"].map(act => {
 		const { x, y } = document.querySelector("course-card [data-act=" + act + "]").getBoundingClientRect();
 		return Math.round(x) + "," + Math.round(y);
