@@ -16,7 +16,7 @@ import * as theme from "./page/theme.js";
 import { welcome } from "./page/welcome.js";
 import { offerReturn } from "./panels/layout/course-return.js";
 import { Panel } from "./panels/panel.js";
-import { adopt, drawable } from "./stage/canvas.js";
+import { adopt, clearCanvas, drawable } from "./stage/canvas.js";
 import { install, wake } from "./stage/frames.js";
 import { label, measure } from "./stage/labels.js";
 import { listen } from "./stage/pointer.js";
@@ -158,6 +158,7 @@ function offer() {
 		close: stream => carrier.close(stream),
 		view: (bytes, n) => board.take(bytes, n),
 		wake,
+		clearCanvas,
 		label,
 		measure,
 		cursor: name => { stageBox.style.cursor = name; },

@@ -13,6 +13,8 @@ export const pixels = { w: 1, h: 1, scale: 1 };
 
 let ratio = 0;
 let refused = false;
+/** @type {WebGL2RenderingContext} */
+let gl;
 
 /**
  * adopt prepares the document; call it before the stage's program starts.
@@ -59,8 +61,23 @@ function plainContext() {
 		const wanted = type === "webgl2" ? { alpha: false, antialias: false, depth: false } : attributes;
 		const context = getContext.call(this, type, wanted);
 		if (type === "webgl2" && !context) refused = true;
+		if (type === "webgl2" && this.closest("#stage")) gl = context;
 		return context;
 	};
+}
+
+/**
+ * clearCanvas fills the canvas with a colour, and restores the WebGL state that Ebitengine expects.
+ * @param {number} red @param {number} green @param {number} blue from 0 to 1
+ */
+export function clearCanvas(red, green, blue) {
+	const target = gl.getParameter(gl.FRAMEBUFFER_BINDING);
+	gl.bindFramebuffer(gl.FRAMEBUFFER, null);
+	gl.disable(gl.SCISSOR_TEST);
+	gl.clearColor(red, green, blue, 1);
+	gl.clear(gl.COLOR_BUFFER_BIT);
+	gl.enable(gl.SCISSOR_TEST);
+	gl.bindFramebuffer(gl.FRAMEBUFFER, target);
 }
 
 // The canvas takes no focus and says nothing: #stage and the panels do.

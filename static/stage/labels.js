@@ -49,9 +49,8 @@ export function label(text, size, bold) {
 	if (box.height < h) box.height = h;
 	pen.clearRect(0, 0, w, h);
 	pen.font = font;
-	pen.textBaseline = "middle";
 	pen.fillStyle = "#fff";
-	pen.fillText(words, 1, h / 2 + size * 0.04, w);
+	pen.fillText(words, 1, Math.floor((size * 21 + 10) / 20), w); // draw.Baseline
 	const { data } = pen.getImageData(0, 0, w, h);
 	const alpha = new Uint8Array(w * h);
 	for (let i = 0; i < alpha.length; i++) alpha[i] = data[4 * i + 3];

@@ -1,6 +1,7 @@
 package draw
 
 import (
+	"image/color"
 	"math"
 	"slices"
 
@@ -13,6 +14,8 @@ type Batch struct {
 	Vertices []Vertex
 	Indices  []uint32
 	Atlas    *Atlas
+	// Ground fills the whole image before the triangles are drawn. It is zero if there is no stage.
+	Ground color.RGBA
 	// Flats lists the large quads of one colour, in order, for which a painter can use a cheaper
 	// shader. Each has four vertices and six indices.
 	Flats []Offset
@@ -40,6 +43,7 @@ func (b *Batch) Set(p *scene.Picture) {
 
 func (b *Batch) fill(p *scene.Picture) {
 	b.Vertices, b.Indices, b.Flats, b.pic = b.Vertices[:0], b.Indices[:0], b.Flats[:0], p
+	b.Ground = color.RGBA{}
 	for i := range p.Shapes {
 		b.add(&p.Shapes[i])
 	}
@@ -50,7 +54,7 @@ func (b *Batch) add(s *scene.Shape) {
 	b.color(s.Color)
 	switch s.Kind {
 	case scene.Stage:
-		b.flat(0, 0, s.X2, s.Y2)
+		b.Ground = color.RGBA{R: s.Color.R, G: s.Color.G, B: s.Color.B, A: 255}
 	case scene.Disc:
 		b.disc(s.X, s.Y, s.R, s.W)
 	case scene.Arc:

@@ -193,3 +193,13 @@ func TestOddLabels(t *testing.T) {
 		t.Errorf("a label that is too wide has the place %v", e)
 	}
 }
+
+func TestOnlyMovingTextLiesBetweenPixels(t *testing.T) {
+	for moving, want := range map[bool][2]uint8{false: {255, 0}, true: {191, 64}} {
+		img := drawn(nil, scene.Shape{Kind: scene.Text, X: 50.25, Y: 50, Size: 20, Text: "ab",
+			Align: scene.FromLeft, Color: white, Moving: moving})
+		if got := [2]uint8{img.RGBAAt(50, 50).A, img.RGBAAt(70, 50).A}; got != want {
+			t.Errorf("with Moving %t the edges have the coverage %v, want %v", moving, got, want)
+		}
+	}
+}

@@ -2,12 +2,14 @@ package draw
 
 import (
 	"image"
+	"image/draw"
 	"math"
 )
 
 // Soft paints a batch over an image without a GPU, pixel for pixel as the shader would. It is for
 // tests and for pictures in files, not for speed.
 func Soft(dst *image.RGBA, b *Batch) {
+	draw.Draw(dst, dst.Rect, image.NewUniform(b.Ground), image.Point{}, draw.Over)
 	for i := 0; i+2 < len(b.Indices); i += 3 {
 		softTriangle(dst, b, &b.Vertices[b.Indices[i]], &b.Vertices[b.Indices[i+1]],
 			&b.Vertices[b.Indices[i+2]])

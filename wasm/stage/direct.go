@@ -3,6 +3,9 @@
 package main
 
 import (
+	"image/color"
+	"syscall/js"
+
 	"github.com/hajimehoshi/ebiten/v2"
 
 	"github.com/raftarium/raftarium/viz"
@@ -11,7 +14,10 @@ import (
 // direct paints a game straight onto the canvas. By default Ebitengine clears an offscreen image,
 // lets the game draw on it and then copies it, and without a GPU those passes take longer than the
 // picture itself.
-type direct struct{ game *viz.Game }
+type direct struct {
+	game  *viz.Game
+	clear js.Value // clearCanvas in static/stage/canvas.js
+}
 
 var _ ebiten.FinalScreenDrawer = direct{}
 
@@ -26,6 +32,19 @@ func (direct) Layout(int, int) (int, int) { return 1, 1 }
 func (direct) Draw(*ebiten.Image) {}
 
 // DrawFinalScreen implements ebiten.FinalScreenDrawer.
-func (d direct) DrawFinalScreen(canvas ebiten.FinalScreen, _ *ebiten.Image, _ ebiten.GeoM) {
-	d.game.Paint(canvas)
+func (d direct) DrawFinalScreen(screen ebiten.FinalScreen, _ *ebiten.Image, _ ebiten.GeoM) {
+	d.game.Paint(canvas{screen, d.clear})
+}
+
+// canvas is Ebitengine's screen with a faster Fill.
+type canvas struct {
+	ebiten.FinalScreen
+	clear js.Value
+}
+
+// Fill uses WebGL's clear, whereas Ebitengine would run a shader for every pixel. It takes effect
+// at once, and therefore before all of the frame's draw calls, which Ebitengine queues.
+func (c canvas) Fill(ground color.Color) {
+	r, g, b, _ := ground.RGBA()
+	c.clear.Invoke(float64(r)/0xffff, float64(g)/0xffff, float64(b)/0xffff)
 }

@@ -6,6 +6,7 @@
 package main
 
 import (
+	"syscall/js"
 	"time"
 
 	"github.com/hajimehoshi/ebiten/v2"
@@ -30,7 +31,8 @@ func main() {
 	})
 	b.announce()
 	ebiten.SetTPS(ebiten.SyncWithFPS)
-	err := ebiten.RunGameWithOptions(direct{b.game},
+	game := direct{game: b.game, clear: js.Global().Get("raftariumPage").Get("clearCanvas")}
+	err := ebiten.RunGameWithOptions(game,
 		&ebiten.RunGameOptions{InitUnfocused: true, DisableHiDPI: true})
 	if err != nil {
 		b.died("the stage cannot draw: " + err.Error())

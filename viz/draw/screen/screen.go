@@ -43,11 +43,11 @@ func NewPainter() (*Painter, error) {
 	return &Painter{shader: shader, flat: flat}, nil
 }
 
-// Paint draws a batch over dst, which need not be cleared if the batch has a ground. A software
-// renderer runs every branch of a shader for every pixel, so flat areas have a shader of their own,
-// and opaque ones are not blended.
+// Paint replaces the contents of dst with a batch. A software renderer runs every branch of a shader
+// for every pixel, so flat areas have a shader of their own, and opaque ones are not blended.
 func (p *Painter) Paint(dst ebiten.FinalScreen, b *draw.Batch) {
 	p.upload(b.Atlas)
+	dst.Fill(b.Ground)
 	vertices := unsafe.Slice((*ebiten.Vertex)(unsafe.Pointer(unsafe.SliceData(b.Vertices))), len(b.Vertices))
 	var from draw.Offset
 	paintUpTo := func(to draw.Offset, shader *ebiten.Shader, blend ebiten.Blend) {
