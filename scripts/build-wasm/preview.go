@@ -90,22 +90,18 @@ func (p *previewer) cluster(uri string, moments []raft.Time) (best scene.Picture
 			}
 		}
 		state.At = max(state.At, at)
-		if pic := p.draw(state, bodies); len(pic.Shapes) >= len(best.Shapes) {
+		if pic := p.draw(uri, state, bodies); len(pic.Shapes) >= len(best.Shapes) {
 			best = pic
 		}
 	}
 	return best, nil
 }
 
-// draw returns the picture of a state without background gradients and glows, which would dominate
-// the PNG's size.
-func (p *previewer) draw(state *trace.State, bodies *trace.Bodies) (pic scene.Picture) {
+// draw returns the picture of a state of the run with the given URI.
+func (p *previewer) draw(uri string, state *trace.State, bodies *trace.Bodies) (pic scene.Picture) {
 	scene.Build(&pic, state, scene.View{Width: previewWidth - previewLeft, Height: previewHeight,
 		Scale: previewScale, Theme: p.theme, Now: state.At, Speed: 1.0 / 60, Bodies: bodies,
-		Hidden: scene.HideValues})
-	pic.Shapes = slices.DeleteFunc(pic.Shapes, func(s scene.Shape) bool {
-		return s.Kind == scene.Stage
-	})
+		Hidden: scene.HideValues, DisabledRule: scene.DisabledRule(&trace.Header{URI: uri})})
 	return pic
 }
 

@@ -69,6 +69,7 @@ func printoutOf(s *scenario.Scenario, l *lesson) (printout, error) {
 	var state trace.State
 	view := still.View{Width: plateWidth, Height: plateHeight, Bodies: &trace.Bodies{},
 		Layout: scene.LayoutRing, Hidden: scene.HideValues | scene.HideLogs}
+	view.Header.URI = l.URI
 	if l.Layout == "rows" { // the other lessons have their logs in the table alone
 		view.Layout, view.Hidden = scene.LayoutRows, scene.HideValues
 	}

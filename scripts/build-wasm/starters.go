@@ -60,6 +60,7 @@ func drawStarter(x *exhibit) (starter, error) {
 	}
 	view := still.View{Width: 380, Height: 280, Bodies: p.Bodies(), Layout: scene.LayoutRing,
 		Hidden: scene.HideValues | scene.HideLogs}
+	view.Header.URI = l.URI
 	if l.Layout == "rows" {
 		view.Layout, view.Hidden = scene.LayoutRows, scene.HideValues
 	}

@@ -37,7 +37,7 @@ const watchShifts = `window.shifts = [];
 	}).observe({ type: "layout-shift", buffered: true });`
 
 // unreadable names the texts that are smaller than 12 px, or have less contrast with what lies behind
-// them than 4.5 : 1. What lies on the picture is judged against its colour at the rim.
+// them than 4.5 : 1. What lies on the picture is judged against the colour of the stage.
 const unreadable = `(() => {
 	document.getAnimations().filter(a => a instanceof CSSTransition).forEach(a => a.finish());
 	const parse = c => (c.match(/[\d.]+/g) ?? []).map(Number);
@@ -51,11 +51,11 @@ const unreadable = `(() => {
 		probe.style.color = "var(--" + name + ")";
 		return parse(getComputedStyle(probe).color);
 	};
-	const [page, rim] = [token("page"), token("stage-rim")];
+	const [page, stage] = [token("page"), token("stage")];
 	probe.remove();
 	const behind = e => {
 		if (!e) return page;
-		if (e.id === "theatre") return rim;
+		if (e.id === "theatre") return stage;
 		const own = parse(getComputedStyle(e).backgroundColor);
 		return own[3] === 0 ? behind(e.parentElement) : over(own, own[3] === undefined ? page
 			: behind(e.parentElement));

@@ -122,7 +122,7 @@ func (b *browser) exports() {
 		})`},
 		{"svg", ".svg", `f.text().then(t => new DOMParser().parseFromString(t, "image/svg+xml")
 			.querySelectorAll("circle").length >= 3 && / width="(1920|[2-9]\d{3})"/.test(t)
-				&& />WHY<.*leads term/s.test(t))`},
+				&& /<tspan[^>]*>[^<]*leads term/.test(t))`},
 		{"scenario", ".txt", `f.text().then(t => /^kill S\d$/m.test(t) && /have the hash/.test(t))`},
 		{"gotest", "_test.go", `f.text().then(t => /func TestRecordedRun/.test(t))`},
 		{"shiviz", ".shiviz.log", `f.text().then(t => {

@@ -18,13 +18,11 @@ const [WIDTH, HEIGHT] = [800, 500]; // of the cluster picture, in CSS pixels
 const GIF_WIDTH = 960;
 const VIDEO_WIDTH = 1920;
 const SAMPLES = 6; // frames sampled to build the GIF palette
-const SHADES = 24;
 const READING_MILLIS = 45; // pause on a new caption, per character
 
 /** Colour tokens (tokens.css) that are always included in the 256-colour GIF palette. */
-const COLOURS = ["card", "ink", "append", "vote", "snapshot", "read", "fault", "committed",
-	"broken", "accent", "term-1", "term-2", "term-3", "term-4", "term-5", "term-6", "term-7",
-	"term-8"];
+const COLOURS = ["stage", "card", "hairline", "ink", "ink-2", "committed", "broken", "accent",
+	...[1, 2, 3, 4, 5, 6, 7, 8].flatMap(term => [`term-${term}`, `term-solid-${term}`])];
 
 /**
  * FilmOptions selects either the range from..to in microseconds of the run, or the last seconds of
@@ -191,16 +189,10 @@ class Frames {
 			caption === all[i - 1]?.caption ? 0 : FRAME_MILLIS * Math.round(READING_MILLIS * caption.length / FRAME_MILLIS)));
 	}
 
-	/**
-	 * colours returns the required palette entries: the theme's colours and a smooth background
-	 * gradient.
-	 */
+	/** colours returns the theme's colours, which the palette must contain. */
 	colours() {
-		const [centre, rim, ...others] = ["stage-centre", "stage-rim", ...COLOURS].map(name =>
+		return COLOURS.map(name =>
 			[1, 3, 5].map(i => Number.parseInt(this.captioner.colour(name).slice(i, i + 2), 16)));
-		const shades = Array.from({ length: SHADES }, (_, i) =>
-			centre.map((c, k) => Math.round(c + (rim[k] - c) * i / (SHADES - 1))));
-		return [...shades, ...others];
 	}
 
 	/**

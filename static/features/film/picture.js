@@ -78,15 +78,13 @@ export class Captioner {
 		const below = 10 * Math.ceil((second + rows.why * WHY.high + first) * this.#scale / 10);
 		const strip = [
 			...caption.map((line, i) => this.#line(line, MARGIN, first + i * CAPTION.high, CAPTION)),
-			...why.length > 0 ? [this.#tag(second)] : [],
-			...why.map((line, i) =>
-				this.#line(line, MARGIN + this.#indent, second + i * WHY.high, WHY)),
+			...why.map((line, i) => this.#line(line, MARGIN, second + i * WHY.high, WHY)),
 			this.#logo(),
 		].join("");
 		const { width } = stage, height = stage.height + below;
 		const drawn = stage.svg.slice(stage.svg.indexOf(">") + 1, stage.svg.lastIndexOf("</svg>"))
 			.replace(/<text([^>]*)>([^<]*)<\/text>/g,
-				(_, style, text) => this.#translateLabel(style, unescaped(text)));
+				(_, style, text) => `<text${style}>${escaped(spoken.text(unescaped(text)))}</text>`);
 		return { width, height, svg: `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" `
 			+ `height="${height}" viewBox="0 0 ${width} ${height}" `
 			+ `font-family="${escaped(this.#family)}">`
@@ -108,26 +106,8 @@ export class Captioner {
 		return this.#colours.get(name);
 	}
 
-	// Translates an SVG text label. A translation much wider than the English text is condensed.
-	/** @param {string} style @param {string} english */
-	#translateLabel(style, english) {
-		const text = spoken.text(english);
-		if (text === english) return `<text${style}>${escaped(text)}</text>`;
-		const size = Number(/font-size="([\d.]+)"/.exec(style)?.[1] ?? 12);
-		this.#font(size, /font-weight/.test(style));
-		const maxWidth = 1.15 * context.measureText(english).width + size;
-		const narrow = context.measureText(text).width > maxWidth
-			? ` textLength="${maxWidth.toFixed(1)}" lengthAdjust="spacingAndGlyphs"` : "";
-		return `<text${style}${narrow}>${escaped(text)}</text>`;
-	}
-
 	/** @param {number} size @param {boolean} bold */
 	#font(size, bold) { context.font = `${bold ? 650 : 400} ${size}px ${this.#family}`; }
-
-	get #indent() {
-		this.#font(12, true);
-		return context.measureText(spoken.text("WHY")).width + 28;
-	}
 
 	/** @param {Texts} texts */
 	#lines({ caption, title, text }) {
@@ -135,7 +115,7 @@ export class Captioner {
 		const joint = title && text && !title.endsWith("?") && !/^[a-z]/.test(text) ? ":" : "";
 		const why = [...words(title && spoken.text(title) + joint + " ", true),
 			...words(spoken.text(text), false)];
-		return { why: this.#wrap(why, maxWidth - this.#indent, WHY.size),
+		return { why: this.#wrap(why, maxWidth, WHY.size),
 			caption: this.#wrap(words(spoken.text(caption), false), maxWidth, CAPTION.size) };
 	}
 
@@ -172,20 +152,10 @@ export class Captioner {
 			+ `<tspan font-weight="650">${escaped(bold)}</tspan>${escaped(rest)}</text>`;
 	}
 
-	/** @param {number} y */
-	#tag(y) {
-		return `<rect x="${MARGIN}" y="${y + 0.5}" width="${this.#indent - 10}" height="19" rx="6" `
-			+ `fill="${this.colour("accent-bg")}"/><text x="${MARGIN + 9}" y="${y + 14.2}" `
-			+ `font-size="12" font-weight="700" fill="${this.colour("accent")}">`
-			+ `${escaped(spoken.text("WHY"))}</text>`;
-	}
-
 	#logo() {
 		const x = this.#width / this.#scale - MARGIN, y = MARGIN * 0.7;
-		const logo = document.querySelector("#i-logo")?.innerHTML ?? "";
-		return `<g transform="translate(${x - 82} ${y + 1}) scale(0.7)" `
-			+ `color="${this.colour("accent")}">${logo}</g><text x="${x}" y="${y + 14}" `
-			+ `font-size="13" text-anchor="end" fill="${this.colour("ink-2")}">raftarium</text>`;
+		return `<text x="${x}" y="${y + 14}" font-size="13" font-weight="650" text-anchor="end" `
+			+ `fill="${this.colour("ink-2")}">Raftarium</text>`;
 	}
 }
 

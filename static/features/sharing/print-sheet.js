@@ -55,8 +55,8 @@ function sheet(main, { name, title, lesson, section: where, bug, steps }) {
 // signs tells those that the sheet has.
 const signs = (bug, rows) => ["Each picture shows the result of its step. The server with the "
 	+ "crown is the leader.",
-	bug && "A red ring marks a server that has broken a promise of Raft.",
-	rows.length > 0 && "In the logs, each box is an entry with its term. A solid border means "
+	bug && "Red shows where a promise of Raft is broken.",
+	rows.length > 0 && "In the logs, each box is an entry with its term. A dark box with a tick means "
 		+ "that the server knows the entry is committed.",
 	rows.some(r => r.terms.includes(0)) && "A dot is an entry that has been compacted into a snapshot.",
 ].filter(Boolean).join(" ");
