@@ -36,6 +36,7 @@ type earlierPage struct {
 func serveEarlier(t *testing.T) *earlierPage {
 	t.Helper()
 	testenv.History(t, firstRelease)
+	beside(t)
 	git, err := exec.Command("git", "rev-parse", "--absolute-git-dir").Output()
 	if err != nil {
 		t.Fatal(err)

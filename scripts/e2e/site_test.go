@@ -2,12 +2,14 @@ package e2e
 
 import (
 	"cmp"
+	"fmt"
 	"net"
 	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 
@@ -17,17 +19,35 @@ import (
 )
 
 // writeSite writes the page as it stands in a repository's static into a folder.
-func writeSite(t *testing.T, root string) string {
-	t.Helper()
-	testenv.Program(t, "npm")
-	to := filepath.Join(t.TempDir(), "site")
+func writeSite(root string) (string, error) {
+	dir, err := os.MkdirTemp("", "raftarium-site")
+	if err != nil {
+		return "", err
+	}
+	atEnd(func() { _ = os.RemoveAll(dir) })
+	to := filepath.Join(dir, "site")
 	cmd := exec.Command("go", "run", "./scripts/build-wasm", "-only", "nothing", "-root", root,
 		"-site", to)
 	cmd.Dir = "../.."
 	if out, err := cmd.CombinedOutput(); err != nil {
-		t.Fatalf("writing the site: %v\n%s", err, out)
+		return "", fmt.Errorf("writing the site: %w\n%s", err, out)
 	}
-	return to
+	return to, nil
+}
+
+var writeSharedSite = sync.OnceValues(func() (string, error) { return writeSite(".") })
+
+// sharedSite returns the folder of this checkout's site. Tests may add files, but not change any.
+// From here on the test runs beside others.
+func sharedSite(t *testing.T) string {
+	t.Helper()
+	testenv.Program(t, "npm")
+	dir, err := writeSharedSite() // it may update static/dist, so no other test runs yet
+	if err != nil {
+		t.Fatal(err)
+	}
+	beside(t)
+	return dir
 }
 
 // changed gives a repository's static with one more comment in it.
@@ -121,7 +141,7 @@ func (b *browser) awaitShrunkFailure(what string) {
 // it, takes the network away, and publishes another build.
 func TestTheSiteWorksBelowAnyFolderAndWithoutANetwork(t *testing.T) {
 	h := &host{t: t, addr: "127.0.0.1:0"}
-	h.start(writeSite(t, "."))
+	h.start(sharedSite(t))
 	b := open(t, h.url("?nodes=5&seed=7"), 1280, 800)
 	eval[any](b, `raftarium.ready.then(() => 1)`)
 	first := b.buildShown()
@@ -163,9 +183,8 @@ func TestTheSiteWorksBelowAnyFolderAndWithoutANetwork(t *testing.T) {
 // TestALiveClusterTakesThePlaceOfASite visits a site, ends its host, and starts a cluster at the same
 // address: the site that the browser keeps must not stand before it.
 func TestALiveClusterTakesThePlaceOfASite(t *testing.T) {
-	beside(t)
 	h := &host{t: t, addr: "127.0.0.1:0", below: "/"}
-	h.start(writeSite(t, "."))
+	h.start(sharedSite(t))
 	b := open(t, h.url("?nodes=3"), 1280, 800)
 	eval[any](b, `raftarium.ready.then(() => 1)`)
 	b.eventually("the site is kept", func() bool {
@@ -213,7 +232,11 @@ const lookedFor = `navigator.serviceWorker.getRegistration().then(async r => {
 // one the new one, whole, whichever service worker answers.
 func anotherBuild(t *testing.T, b *browser, h *host, first string) {
 	t.Helper()
-	h.start(writeSite(t, changed(t)))
+	dir, err := writeSite(changed(t))
+	if err != nil {
+		t.Fatal(err)
+	}
+	h.start(dir)
 	b.run(chromedp.Navigate(h.url("?nodes=3")))
 	eval[any](b, `raftarium.ready.then(() => 1)`)
 	if b.buildShown() != first {

@@ -87,7 +87,7 @@ func (b *browser) label(button string) string {
 // of a host, and turns the wheel over it.
 func TestThePageAroundAFrameKeepsItsFocusAndItsWheel(t *testing.T) {
 	h := &host{t: t, addr: "127.0.0.1:0"}
-	dir := writeSite(t, ".")
+	dir := sharedSite(t)
 	h.start(dir)
 	b := open(t, h.url("?nodes=3&seed=5&layout=ring"), 1280, 800)
 	eval[any](b, `raftarium.ready.then(() => 1)`)
