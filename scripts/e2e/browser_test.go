@@ -98,19 +98,22 @@ func launch(parent context.Context, width, height int, more ...chromedp.ExecAllo
 	return ctx, func() { cancel(); stop() }
 }
 
-// open goes to an address with an empty profile: in the common browser, or for a benchmark in one of
-// its own. If the test fails, what the page looked like and what its console said is kept.
-func open(t testing.TB, url string, width, height int) *browser {
+// open goes to an address with an empty profile: in the common browser, or in one of its own for a
+// benchmark or with options. If the test fails, what the page looked like and what its console
+// said is kept.
+func open(t testing.TB, url string, width, height int, options ...chromedp.ExecAllocatorOption) *browser {
 	t.Helper()
 	var ctx context.Context
 	var stop context.CancelFunc
 	_, bench := t.(*testing.B)
+	if strings.HasPrefix(url, "https://") { // no browser knows the authority of a test
+		options = append(options, chromedp.Flag("ignore-certificate-errors", true))
+	}
 	switch {
 	case bench:
 		ctx, stop = launch(t.Context(), width, height)
-	case strings.HasPrefix(url, "https://"): // no browser knows the authority of a test
-		ctx, stop = launch(t.Context(), width, height, append(slices.Clip(economical),
-			chromedp.Flag("ignore-certificate-errors", true))...)
+	case len(options) > 0:
+		ctx, stop = launch(t.Context(), width, height, slices.Concat(economical, options)...)
 	default:
 		ctx, stop = chromedp.NewContext(common(), chromedp.WithNewBrowserContext())
 	}
@@ -290,9 +293,9 @@ func evaluate[T any](b *browser, script string) (v T, err error) {
 			AwaitPromise: &yes, ReturnByValue: &yes})
 		switch {
 		case err != nil:
-			return fmt.Errorf("running %s: %w", script, err)
+			return fmt.Errorf("running %.2000s: %w", script, err)
 		case r.ExceptionDetails != nil:
-			return fmt.Errorf("running %s: %s", script, exception(r.ExceptionDetails))
+			return fmt.Errorf("running %.2000s: %s", script, exception(r.ExceptionDetails))
 		case len(r.Result.Value) == 0:
 			return nil // undefined
 		}

@@ -34,7 +34,8 @@ export function now() {
 	return [isDark, calm.matches, contrast.matches || forced.matches];
 }
 
-/** onChange calls f when the system's wishes change. */
+/** onChange calls f when the theme or the system's preferences change. */
 export function onChange(f) {
 	for (const query of [dark, calm, contrast, forced]) query.addEventListener("change", f);
+	new MutationObserver(() => f()).observe(document.documentElement, { attributeFilter: ["data-theme"] });
 }

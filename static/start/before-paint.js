@@ -17,6 +17,14 @@
 	};
 	const chosen = query.get("theme") ?? kept("theme");
 	if (chosen === "light" || chosen === "dark") dataset.theme = chosen;
+	// Dark Reader cannot recolour the canvas. When it starts, turn it off and use the page's dark theme.
+	const replaceDarkReader = () => {
+		if (!dataset.darkreaderScheme) return;
+		if (dataset.darkreaderScheme === "dark") dataset.theme ??= "dark";
+		document.head.append(Object.assign(document.createElement("meta"), { name: "darkreader-lock" }));
+	};
+	new MutationObserver(replaceDarkReader).observe(document.documentElement, { attributeFilter: ["data-darkreader-scheme"] });
+	replaceDarkReader();
 	const layout = query.get("layout") ?? kept("layout");
 	if (layout === "ring" || layout === "rows") dataset.layout = layout;
 	const tongue = query.get("lang") ?? kept("language") ?? navigator.language;
@@ -25,7 +33,7 @@
 	if (kept("utc")) dataset.utc = "";
 	// While this page is open its build is kept: it may still need a part (service-worker.js).
 	if (dataset.site) navigator.locks?.request("raftarium build " + dataset.site, { mode: "shared" },
-		() => new Promise(() => {}));
+		() => new Promise(() => {})).catch(() => {}); // with storage blocked, no build is kept
 	// The picture and little beside it: in a frame, before a class, on paper, two side by side.
 	// The first screen is for an address that asks for nothing but a look, or only says where a visitor
 	// came from, until the visitor has chosen Explore. ?welcome always shows it.
