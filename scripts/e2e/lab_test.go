@@ -115,7 +115,7 @@ func TestAVerdictIsShownAndItsRunBranches(t *testing.T) {
 	if eval[bool](v.browser, `!!document.querySelector("img, check-list [data-status=holds]")`) {
 		t.Error("the page has an image from the program's text, or a check with a tick")
 	}
-	eval[any](v.browser, `[...document.querySelectorAll("event-list .print button")].at(-1).click()`)
+	eval[any](v.browser, `document.querySelector("event-list .print button").click()`)
 	eval[any](v.browser, `document.querySelector("tab-set .source").click()`)
 	v.waitFor("the print's line is marked, as text", `!document.querySelector("img") &&
 		[...document.querySelectorAll("source-view [data-run] code")].some(c => c.textContent.includes(%q))`, markup)

@@ -11,7 +11,7 @@ import { addressTo, ask, board, page as untypedPage, stageBox, tellSize } from "
 const page = /** @type {any} */ (untypedPage);
 
 /** HIDDEN lists the parts of the cluster picture that are hidden on the welcome screen. */
-const HIDDEN = ["values", "captions", "client"];
+const HIDDEN = ["values", "client"];
 
 const OPENING_SPEED = 1 / 250; // the write is then confirmed after about six seconds
 

@@ -14,7 +14,8 @@
 //	rewind STEP          starts a cluster that repeats an earlier one up to that step; if the
 //	                     previous step is later than that, the page visibly winds time back
 //	off BUG: LABEL       runs this cluster with one rule switched off (see package mutant)
-//	off: LABEL           only shows the label, for a rule that a setting switches off
+//	off: LABEL           only shows that a setting has switched off a rule; the label's first
+//	                     word is the rule's name in an "off:" token (scene.ParseSpotlight)
 //	on                   after rewind: runs this cluster with all rules
 //	step ID: TITLE       starts a step; its address is /?course=ID
 //	was ID...            the addresses of removed steps that now open this step

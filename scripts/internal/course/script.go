@@ -71,6 +71,10 @@ func (s *script) compile() (Run, error) {
 		if err != nil {
 			return Run{}, fmt.Errorf("step %q: %w", step.ID, err)
 		}
+		// The stage reads a bug from the run's URI, but has to be told about a setting.
+		if rule, _, _ := strings.Cut(s.ruleOff, " "); rule != "" && s.settings["bug"] == "" {
+			step.Spotlight += " off:" + strings.ToLower(rule)
+		}
 	}
 	return Run{URI: uri, RuleOff: s.ruleOff}, nil
 }

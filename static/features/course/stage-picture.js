@@ -31,6 +31,13 @@ export async function sendOrThrow(intent) {
 }
 
 /**
+ * highlight sets the spotlight, and keeps the step's token for a rule that is switched off.
+ * @param {Step} step @param {string} spotlight
+ */
+const highlight = (step, spotlight) => sendOrThrow({ type: "spotlight",
+	spotlight: [spotlight, ...step.spotlight.match(/\boff:\S+/) ?? []].join(" ") });
+
+/**
  * StagePicture controls playback for the course. Each call of show or play cancels the previous
  * one.
  */
@@ -87,7 +94,7 @@ export class StagePicture {
 			sendOrThrow({ type: "select", node: 0 }),
 			sendOrThrow({ type: "layout", layout: step.layout }),
 			sendOrThrow({ type: "filter", hidden: [...step.hidden, ...this.#data.messages] }),
-			sendOrThrow({ type: "spotlight", spotlight }),
+			highlight(step, spotlight),
 		]);
 	}
 
@@ -135,7 +142,7 @@ export class StagePicture {
 
 	/** @param {Step} step */
 	#unpause(step) {
-		return Promise.all([sendOrThrow({ type: "spotlight", spotlight: "" }), sendOrThrow({ type: "filter", hidden: step.hidden })]);
+		return Promise.all([highlight(step, ""), sendOrThrow({ type: "filter", hidden: step.hidden })]);
 	}
 
 	/** stop cancels the last call of show or play. */

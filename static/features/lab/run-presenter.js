@@ -86,6 +86,7 @@ export class RunPresenter {
 		this.story?.stop();
 		this.story = run.verdict ? new StoryPlayer(run.verdict) : null;
 		this.staged = false;
+		stageBox.toggleAttribute("data-outdated", true);
 		this.source?.prepare(run.program ?? null, run.noSource);
 		this.#enterCalm();
 		if (!run.uri || !this.#stageRuns) return;
@@ -163,6 +164,7 @@ export class RunPresenter {
 	 * switches to the full view, because the verdict no longer applies.
 	 */
 	observe() {
+		if (this.staged && !board.view.time.seeking) stageBox.removeAttribute("data-outdated");
 		if (this.story && page.acts > this.#acts) this.fullView();
 		if (page.calm === this && this.staged && this.story) this.source?.observe(this.story);
 		const verdict = this.story?.verdict;

@@ -85,10 +85,10 @@ export class VerdictCard extends Panel {
 			this.intent("lab", { act: b.dataset.act, of: Number(b.dataset.of) }));
 		this.listen("click", "[data-line]", (/** @type {HTMLElement} */ { dataset: { step, line } }) =>
 			this.intent("lab", { act: "showLine", of: { step: Number(step), line: Number(line) } }));
-		// Let only the Left and Right keys reach the page's shortcuts. Other keys scroll the card.
+		// From the text, only the Left and Right keys reach the page's shortcuts. Other keys scroll it.
 		this.addEventListener("keydown", e => {
 			const steps = /^Arrow(Left|Right)$/.test(e.key) && !this.find("pre:focus");
-			if (!steps) e.stopPropagation();
+			if (!steps && !this.find(".buttons :focus")) e.stopPropagation();
 		});
 	}
 
