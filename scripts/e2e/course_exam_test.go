@@ -16,7 +16,8 @@ var narrowSizes = [][2]int{{360, 740}, {844, 390}, {1024, 730}}
 // speak changes the page's language.
 func (b *browser) speak(code string) {
 	b.t.Helper()
-	eval[any](b, `document.dispatchEvent(new CustomEvent("intent", {detail: {type: "language", code: %q}}))`, code)
+	eval[any](b, `Object.assign(document.querySelector("page-header [name=language]"), {value: %q})
+		.dispatchEvent(new Event("change"))`, code)
 	b.waitFor("the page speaks "+code, `document.documentElement.lang === %q`, code)
 	b.step()
 }

@@ -116,7 +116,7 @@ func TestAVerdictIsShownAndItsRunBranches(t *testing.T) {
 		t.Error("the page has an image from the program's text, or a check with a tick")
 	}
 	eval[any](v.browser, `document.querySelector("event-list .print button").click()`)
-	eval[any](v.browser, `document.querySelector("tab-set .source").click()`)
+	eval[any](v.browser, `document.querySelector("more-menu .source").click()`)
 	v.waitFor("the print's line is marked, as text", `!document.querySelector("img") &&
 		[...document.querySelectorAll("source-view [data-run] code")].some(c => c.textContent.includes(%q))`, markup)
 	v.standAt(eval[int64](v.browser, `verdict.atMicros`) - 1000)

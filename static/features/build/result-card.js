@@ -45,7 +45,6 @@ class ResultCard extends VerdictCard {
 		setAttr(this, "data-state", result.state);
 		setAttr(this, "data-stale", stale);
 		setAttr(this, "data-staged", staged);
-		setAttr(this, "data-has-run", Boolean(run.uri));
 		setAttr(this, "data-alone", !run.uri && view.nodes.length === 0);
 		const shrinking = result.state === "failed" && !result.shrunk;
 		setText(this.find(".note"), stale ? STALE : staged && view.source.error || (shrinking ? SHRINKING : ""));
