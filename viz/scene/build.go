@@ -1,6 +1,10 @@
 package scene
 
-import "github.com/raftarium/raftarium/raft/trace"
+import (
+	"slices"
+
+	"github.com/raftarium/raftarium/raft/trace"
+)
 
 // Build makes the picture of a state as a view looks at it. It reuses the memory of dst; in the
 // steady state a frame allocates nothing. dst.Places, dst.Sides and what it answers about targets
@@ -34,8 +38,17 @@ func Build(dst *Picture, s *trace.State, v View) {
 	b.fitLogs()
 	b.applySpotlight()
 	b.drawCluster()
+	annotations := len(dst.Shapes)
 	b.drawAnnotations()
+	messages := len(dst.Shapes)
 	b.drawMessages()
+	dst.bringToFront(annotations, messages) // messages pass behind texts
+	b.drawPills()
+	b.drawVisitorMessages()
+	for i := annotations; i < len(dst.Shapes) && v.Playing; i++ {
+		s := &dst.Shapes[i]
+		s.Moving = s.Spot >= 0 && dst.Spots[s.Spot].HW > 0
+	}
 	b.captionCircles()
 	b.drawLegend()
 	b.drawDrag()
@@ -69,4 +82,9 @@ func (b *pen) drawAnnotations() {
 	b.drawRequests()
 	b.drawDegradedLinks()
 	b.drawExits()
+}
+
+// bringToFront moves the shapes in the range [from, to) to the end of the drawing order.
+func (p *Picture) bringToFront(from, to int) {
+	p.Shapes = slices.Delete(append(p.Shapes, p.Shapes[from:to]...), from, to)
 }

@@ -91,14 +91,14 @@ func (b *pen) entryTerm(c cell) string {
 // writeEntry writes the command of an entry, its tick, and on a second line its term.
 func (b *pen) writeEntry(r rect, c cell, text string, ink theme.Color) {
 	k, w := b.k, &b.p.words
-	width, term, detail := 2*r.hw-6*k, b.entryTerm(c), ""
+	width, term, detail := 2*r.hw-clamp(0.9*r.hw-17*k, 4*k, 12*k), b.entryTerm(c), ""
 	switch {
 	case r.hh < 13*k:
 	case b.p.lay.style == lanes:
-		detail, _ = b.fit(width+2*k, theme.TextSmall, false, term)
+		detail, _ = b.fit(2*r.hw-4*k, theme.TextSmall, false, term)
 	case c.matters:
 		index := w.number(indexOf, uint64(c.index))
-		detail, _ = b.fit(width+2*k, theme.TextSmall, false, w.join(index, term), term)
+		detail, _ = b.fit(2*r.hw-4*k, theme.TextSmall, false, w.join(index, term), term)
 	}
 	size, y := clamp(0.9*r.hh/k, theme.TextSmall, max(15, 0.66*r.hh/k)), r.y
 	if detail != "" {
@@ -106,7 +106,7 @@ func (b *pen) writeEntry(r rect, c cell, text string, ink theme.Color) {
 		y -= clamp(0.3*r.hh, 6*k, 8*k)
 		b.text(r.x, y+(size+0.5)*k, theme.TextSmall, Centred, ink, detail)
 	}
-	bold, tick := text != emptyText, 13*k
+	bold, tick := text != emptyText, 12*k
 	if !bold {
 		size = min(size, theme.TextPanel)
 	}

@@ -17,7 +17,7 @@ import (
 
 func TestALostWriteIsShownWhereAndWhenItIsErased(t *testing.T) {
 	bothLayouts(t, func(t *testing.T, layout scene.Layout) {
-		p := script(t, 3, "bug log-not-compared\n"+behind+"expect broken leaderCompleteness\n", layout).slowly()
+		p := script(t, 3, "bug log-not-compared\n"+strings.Replace(behind, "commit = 2 on S2", "commit = 2 on S1\ndrop heartbeat", 1), layout).slowly()
 		p.untilRole(3, raft.Leader)
 		p.view.Hidden = scene.HideViolations | scene.HideValues
 		p.view.Receipts = []receipts.Receipt{{Op: "put", Key: "x", Value: "5", Status: receipts.Lost, Index: 2, Term: 1}}

@@ -20,9 +20,9 @@ func (p *Picture) asCircles() bool {
 	x, y, w, h := l.room()
 	for r := float32(32); r >= minCircleRadius; r-- {
 		rx, ry := w/2-r-10, h/2-1.3*r-9
-		rx, ry = min(rx, 1.75*ry), min(ry, 1.4*rx)
+		rx, ry = min(rx, 1.95*ry), min(ry, 1.4*rx)
 		points, spacing := evenlyOnEllipse(n, rx, ry)
-		if min(rx, ry) < 1.5*r || spacing < 2.75*r {
+		if min(rx, ry) < 1.5*r || spacing < 3*r {
 			continue
 		}
 		l.style, l.cx, l.cy = circles, (x+w/2)*l.k, (y+h/2)*l.k

@@ -131,6 +131,9 @@ func (p *Picture) survey(s *trace.State) (all columnPlan, differs raft.Index) {
 			}
 		}
 	}
+	if hub := p.lay.hub; hub >= 0 && p.node(s, hub).Log.Base.Index > 0 {
+		all.base = p.node(s, hub).Log.Base.Index // only the leader's snapshot is ever sent
+	}
 	return all, differs
 }
 

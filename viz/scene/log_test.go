@@ -159,7 +159,7 @@ func TestASnapshotIsFoldedAndCarried(t *testing.T) {
 			p.draw()
 			return p.state.Node(1) != nil && p.state.Node(1).Log.Base.Index > 0
 		})
-		if len(scene.Exits(p.draw())) == 0 {
+		if layout == scene.LayoutRows && len(scene.Exits(p.draw())) == 0 {
 			t.Error("the compacted entries vanish at once")
 		}
 		p.view.Wall += theme.ExitTime

@@ -6,11 +6,10 @@ import (
 	"github.com/raftarium/raftarium/viz/theme"
 )
 
-// drawMessages draws the messages between servers, and those of the visitor. The most important
+// drawMessages draws the messages between servers. The most important
 // ones are drawn as words (message_pill.go), entries as cells (message_entry.go), and the rest as
 // icons.
 func (b *pen) drawMessages() {
-	first := len(b.p.Shapes)
 	b.reserveMovingEntries()
 	b.placePills()
 	b.drawPillPaths()
@@ -39,11 +38,6 @@ func (b *pen) drawMessages() {
 		b.done()
 	}
 	b.labelDropped()
-	b.drawPills()
-	b.drawVisitorMessages()
-	for i := first; i < len(b.p.Shapes) && b.v.Playing; i++ {
-		b.p.Shapes[i].Moving = b.p.Shapes[i].Spot >= 0
-	}
 }
 
 // visibleFlight returns the progress of the i-th flight, and the places of its sender and receiver.

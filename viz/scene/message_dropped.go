@@ -52,7 +52,7 @@ func (b *pen) drawDropped(f *trace.Flight, c *course, from, to int, g stage) {
 func (b *pen) dropPoint(f *trace.Flight, c *course, from, to int, g stage) float32 {
 	margin := 12 * b.k / c.length
 	switch {
-	case f.Why == trace.DropDown:
+	case f.Why == trace.DropDown || f.Why != trace.DropCut && isDown(b.p.node(b.s, to)):
 		return max(1-margin, 0.5)
 	case f.Why == trace.DropCut && b.p.net.apart(from, to):
 		return clamp(b.p.torn(c)-margin, 0.05, 0.95)

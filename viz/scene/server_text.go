@@ -73,7 +73,7 @@ func (b *pen) condition(i int, n *trace.NodeState) string {
 	case !n.Known:
 		return ""
 	case !n.Alive && n.Down == "broken":
-		return "cannot start"
+		return "stopped by an error"
 	case !n.Alive && n.Down == "killed" && n.Fact(factProcess) != "":
 		return "killed with SIGKILL"
 	case !n.Alive && b.hides(HideCaptions):

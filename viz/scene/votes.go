@@ -100,6 +100,9 @@ func (b *pen) copiesOf(i int, n *trace.NodeState) tally {
 
 // tallyText returns a text such as "1 vote, needs 3".
 func (b *pen) tallyText(c tally) string {
+	if c.yes == 0 && c.no == 0 && !c.pre {
+		return "saving" // its own vote or copy counts only once it is on disk
+	}
 	one, many := " vote, needs ", " votes, needs "
 	if c.entry > 0 {
 		one, many = " copy, needs ", " copies, needs "
@@ -118,7 +121,7 @@ func (b *pen) tallyText(c tally) string {
 // If the dots do not fit, it draws a bar with a line at the majority.
 func (b *pen) drawTally(c tally, r rect) {
 	k := b.k
-	if c.of == 0 || r.hw < 7*k {
+	if c.of == 0 || r.hw < 7*k || r.hw < 12*k && !b.p.lay.round() {
 		return
 	}
 	pitch := min(2*r.hw/float32(c.of), 13*k)

@@ -11,7 +11,7 @@ import (
 	"github.com/raftarium/raftarium/viz/scene"
 )
 
-// Paper draws a state for a printed page, inside its HTML: on white, without shadows, and in few
+// Paper draws a state for a printed page, inside its HTML: on white, and in few
 // bytes. Nothing in it has an id, so that a page may hold many of them.
 func Paper(s *trace.State, v View) string {
 	p := build(s, v)
@@ -48,7 +48,7 @@ func Paper(s *trace.State, v View) string {
 
 // inherited are the attributes that most elements have. They are written once, on the root.
 var inherited = []string{` fill="none"`, ` text-anchor="middle"`, ` font-size="12"`,
-	` stroke-linejoin="round"`}
+	` stroke-linejoin="round"`, ` stroke-width="1"`, ` stroke-linecap="round"`}
 
 // unanchored matches a <text> without a text-anchor, which would inherit that of the <svg>.
 var unanchored = regexp.MustCompile(`( font-size="[^"]*")( font-weight| fill)`)

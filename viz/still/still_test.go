@@ -11,6 +11,7 @@ import (
 	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
+	"github.com/raftarium/raftarium/viz/scene"
 	"github.com/raftarium/raftarium/viz/still"
 )
 
@@ -55,7 +56,7 @@ func TestAPictureIsThatOfItsMoment(t *testing.T) {
 	}
 	v := still.View{Width: 800, Height: 600}
 	early, late := draw(0, 0, v), draw(still.End, 0, v)
-	if strings.Contains(early, "leader of term") || !strings.Contains(late, "leader of term") {
+	if strings.Contains(early, ">Leader<") || !strings.Contains(late, ">Leader<") {
 		t.Error("the moment does not decide whether somebody leads")
 	}
 	if one := draw(second, 1, v); one == late || one != draw(second, 1, v) {
@@ -78,7 +79,7 @@ func TestAnErrorOfTheReaderIsGiven(t *testing.T) {
 	}
 }
 
-// TestAPictureForPaperSaysTheSameInLess holds that nothing but ground and shadows is missing, and what
+// TestAPictureForPaperSaysTheSameInLess holds that nothing but the ground is missing, and what
 // the screen says below the picture.
 func TestAPictureForPaperSaysTheSameInLess(t *testing.T) {
 	v := still.View{Width: 400, Height: 300}
@@ -87,10 +88,11 @@ func TestAPictureForPaperSaysTheSameInLess(t *testing.T) {
 		t.Fatal(err)
 	}
 	var s trace.State
-	v.Bodies = &trace.Bodies{}
+	v.Bodies, v.Past = &trace.Bodies{}, &scene.Past{}
 	next := from(t, raft.Second)
 	for ev := (trace.Event{}); next(&ev) == nil; {
 		world.Apply(&s, v.Bodies, &ev)
+		v.Past.Add(&ev)
 	}
 	paper := still.Paper(&s, v)
 	if len(paper) > len(svg)*2/3 {
