@@ -34,7 +34,8 @@ func (b *pen) causeOf(i int, n *trace.NodeState) (c cause) {
 		return c
 	}
 	if !b.hides(HideLabels) && !b.harmed && view.focus != ignored && isActive(n) {
-		c = cmp.Or(b.snapshotCause(n), b.tallyCause(i, n), b.timerCause(i, n), b.restartCause(n))
+		c = cmp.Or(b.snapshotCause(n), b.tallyCause(i, n), b.timerCause(i, n),
+			b.compactionCause(i, n), b.restartCause(n), b.refillCause(n))
 	}
 	if b.v.Spotlight.setsWith(n.ID) > 1 {
 		c = cause{text: "In both groups"}
@@ -65,8 +66,9 @@ func (b *pen) tallyCause(i int, n *trace.NodeState) cause {
 		voter := b.p.node(b.s, b.aheadOf(n))
 		lacks := w.pair("It lacks", " ", b.entryName(voter, voter.Log.Last().Index))
 		return cause{text: "Refused: its log is behind", detail: lacks, brief: "Log is behind"}
-	case !c.pre && c.yes < c.needs && b.tied(n, c):
-		return cause{text: "A tie: nobody has a majority", brief: "A tie"}
+	case !c.pre && c.yes+c.no > 1 && c.yes < c.needs && b.tied(n, c):
+		return cause{text: "A tie: nobody has a majority", brief: "A tie",
+			detail: "The next timeout tries again"}
 	case c.pre:
 		return cause{text: "Asks whether it could win", brief: "Pre-vote"}
 	case c.yes > 1 || c.no > 0 || n.Vote != n.ID:
@@ -109,6 +111,16 @@ func (b *pen) snapshotCause(n *trace.NodeState) cause {
 	return cause{}
 }
 
+// compactionCause explains why a server has just discarded entries.
+func (b *pen) compactionCause(i int, n *trace.NodeState) cause {
+	at := b.past.server(n.ID).compactedAt
+	if !b.slow || b.hides(HideLogs) || at == 0 || !b.recent(at, &b.p.servers[i].oldCompaction) {
+		return cause{}
+	}
+	return cause{text: "A snapshot replaces old entries", detail: "That keeps the log short",
+		brief: "New snapshot", tone: quiet}
+}
+
 // restartCause explains why a server that has restarted shows no committed entries: Raft does not
 // save the commit index.
 func (b *pen) restartCause(n *trace.NodeState) cause {
@@ -116,8 +128,9 @@ func (b *pen) restartCause(n *trace.NodeState) cause {
 		len(n.Log.Runs) == 0 || n.CommitUntold() {
 		return cause{}
 	}
-	return cause{text: "Restarted: must relearn what is committed", brief: "Ticks lost in the restart",
-		tone: quiet}
+	return cause{text: "Restarted: must relearn what is committed",
+		brief: "Ticks lost in the restart",
+		tone:  quiet}
 }
 
 // entryName returns the name of an entry in a sentence: the write if it is known, or its index.

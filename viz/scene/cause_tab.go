@@ -66,12 +66,15 @@ func (b *pen) fitCause(c cause, width, height, maxSize float32) causeLines {
 }
 
 func (b *pen) writeCause(f *causeLines, x, y float32, align Align, ink theme.Color) {
+	if f.tone == quiet {
+		ink = b.t.Ink2
+	}
 	if f.detail != "" {
 		b.text(x, y+f.height/4, f.size, align, ink, f.detail)
 		y -= f.height / 4
 	}
 	if f.tone == quiet {
-		b.text(x, y, f.size, align, b.t.Ink2, f.text)
+		b.text(x, y, f.size, align, ink, f.text)
 		return
 	}
 	b.bold(x, y, f.size, align, ink, f.text)
@@ -104,7 +107,8 @@ func (b *pen) causeOnTab(i int, c cause) bool {
 	}
 	for _, c := range [...]cause{c, {text: c.text, tone: c.tone}, {text: c.brief, tone: c.tone}} {
 		f := b.fitCause(c, 2*box.hw-20*k, l.causeHeight, theme.TextPanel)
-		tab := rectAt(box.left()+16*k, box.bottom()+0.01, f.width+12*k, min(f.height+5*k, l.causeHeight))
+		tab := rectAt(box.left()+16*k, box.bottom()+0.01, f.width+12*k,
+			min(f.height+5*k, l.causeHeight))
 		if l.style == cards {
 			tab.x = box.x
 		}

@@ -34,7 +34,8 @@ func (b *pen) course(i, j int) (c course) {
 func (b *pen) keepRight(i, j int) float32 {
 	l := &b.p.lay
 	for _, e := range b.v.Spotlight.said {
-		if !e.reply || min(e.from, e.to) != l.ids[min(i, j)] || max(e.from, e.to) != l.ids[max(i, j)] {
+		if !e.reply || min(e.from, e.to) != l.ids[min(i, j)] ||
+			max(e.from, e.to) != l.ids[max(i, j)] {
 			continue
 		}
 		if l.style == lanes {

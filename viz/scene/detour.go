@@ -15,7 +15,10 @@ const (
 // onAnyCard reports whether a point is within a margin of a server's or the visitor's card.
 func (p *Picture) onAnyCard(q Point, margin float32) bool {
 	return p.lay.style == cards && (p.lay.visitor.area.distance(q.X, q.Y) <= margin ||
-		slices.ContainsFunc(p.Places, func(pl Place) bool { return pl.box.distance(q.X, q.Y) <= margin }))
+		slices.ContainsFunc(p.Places, func(pl Place) bool {
+			return pl.box.distance(q.X,
+				q.Y) <= margin
+		}))
 }
 
 // avoidCards moves the points of a line so that it runs between the cards. It finds the cheapest
@@ -72,7 +75,10 @@ func (p *Picture) obstruction(q Point) (cost float32) {
 	}
 	cost = within(min(q.X-l.inset.Left, l.w-l.inset.Right-q.X, q.Y-l.inset.Top,
 		l.h-l.inset.Bottom-q.Y), 14)
-	outside := func(r rect) float32 { return r.distance(q.X, q.Y) - r.overlap(rect{x: q.X, y: q.Y}) }
+	outside := func(r rect) float32 {
+		return r.distance(q.X,
+			q.Y) - r.overlap(rect{x: q.X, y: q.Y})
+	}
 	for i := range p.Places {
 		cost += within(outside(p.Places[i].box), 18)
 	}

@@ -11,7 +11,7 @@
 //	layout*.go      where the servers are: cards on a ring, lanes, or circles in a large cluster
 //	server*.go      a server's name, role and status; also timer.go and votes.go
 //	cause*.go       the sentence at a server that explains why something happened
-//	log*.go         which entries are visible, and their animations; also entry*.go and snapshot.go
+//	log*.go         the visible entries and their animations; also entry*.go and snapshot.go
 //	message*.go     messages as icons, entries or words
 //	link.go, cut.go the network; scar.go computes the line of a partition, side.go its labels
 //	visitor*.go     the visitor's receipts and requests; request.go draws those of other clients

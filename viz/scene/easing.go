@@ -23,8 +23,8 @@ type serverView struct {
 	dim, down, crown, causeOpen float32
 	cause                       cause  // the last one, which stays while it fades out
 	overflow                    string // a status that did not fit into the header in this frame
-	// The times of the last election and the last commit whose explanations have expired.
-	oldElection, oldCommit raft.Time
+	// The times of the last election, commit and compaction whose explanations have expired.
+	oldElection, oldCommit, oldCompaction raft.Time
 }
 
 // Animating reports whether the next frame will differ from this one even if the state and the

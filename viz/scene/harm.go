@@ -10,8 +10,9 @@ import (
 
 // harm is the damage that is shown at one server.
 type harm struct {
-	cause    cause
-	lost     cell       // a committed entry that the server deleted; its index is 0 if there is none
+	cause cause
+	// A committed entry that the server deleted; its index is 0 if there is none.
+	lost     cell
 	disputed raft.Index // an index at which another server has committed a different entry
 }
 
@@ -125,7 +126,8 @@ func (b *pen) leaderHarm(n *trace.NodeState, lost cell) cause {
 }
 
 // violationOf describes the checker's finding about a server. The first server of a violation is
-// the one at fault and the others are only involved, except that all leaders of one term are marked.
+// the one at fault and the others are only involved, except that all leaders of one term are
+// marked.
 func (b *pen) violationOf(id raft.NodeID) cause {
 	for i := range b.s.Broken {
 		v := &b.s.Broken[i]

@@ -16,6 +16,9 @@ func (b *pen) drawMark(m mark, x, y, r float32, ink theme.Color) {
 		b.tick(x, y, 0.6*r, 1.5*k, b.t.OnSolid)
 	case markEmpty:
 		b.fillEntry(rect{x, y, 2.2 * k, r}, cell{term: 1, saved: 1, committed: 1})
+	case markTerm:
+		b.disc(x-0.5*r, y, 0.7*r, b.t.Solid[0])
+		b.disc(x+0.5*r, y, 0.7*r, b.t.Solid[1])
 	case markFold:
 		b.line(x-r, y-0.6*r, x-r, y+0.6*r, 1.5*k, b.t.Solid[0])
 		b.fillRect(box.part(0.2, 1), 2*k, b.t.Solid[0])
@@ -44,7 +47,8 @@ func (b *pen) drawMark(m mark, x, y, r float32, ink theme.Color) {
 	case markClient:
 		b.polygon(x, y, r, ink, Point{0, -1}, Point{1, 0}, Point{0, 1}, Point{-1, 0})
 	case markTransfer:
-		b.polygon(x, y, r/8, ink, Point{1.8, -9}, Point{-5.6, 1.6}, Point{-0.7, 1.6}, Point{-1.8, 9},
+		b.polygon(x, y, r/8, ink, Point{1.8, -9}, Point{-5.6, 1.6}, Point{-0.7, 1.6},
+			Point{-1.8, 9},
 			Point{5.6, -1.6}, Point{0.7, -1.6})
 	case markRead:
 		b.polygon(x, y, r/7, ink, Point{-8.5, 0}, Point{-4.5, -3.8}, Point{0, -5}, Point{4.5, -3.8},
@@ -80,7 +84,8 @@ func (b *pen) heart(x, y, r float32, c theme.Color) { b.polygon(x, y, r, c, hear
 func (b *pen) crown(x, y, scale, tilt float32, c theme.Color) {
 	sin, cos := sincos(tilt)
 	first := b.begin()
-	b.turned(x, y, scale*cos, scale*sin, Point{-9, 6.5}, Point{-10.6, -4}, Point{-5, 0.6}, Point{0, -7},
+	b.turned(x, y, scale*cos, scale*sin, Point{-9, 6.5}, Point{-10.6, -4}, Point{-5, 0.6},
+		Point{0, -7},
 		Point{5, 0.6}, Point{10.6, -4}, Point{9, 6.5})
 	b.end(first, Shape{Kind: Poly, X: x - 3.5*scale*sin, Y: y + 3.5*scale*cos, Color: c})
 }
@@ -89,7 +94,8 @@ func (b *pen) crown(x, y, scale, tilt float32, c theme.Color) {
 func (b *pen) person(x, y float32) {
 	b.disc(x, y-4.5*b.k, 4.2*b.k, b.t.Ink)
 	b.polygon(x, y+5*b.k, 0.78*b.k, b.t.Ink, Point{-10, 4}, Point{-9.2, -0.4}, Point{-6.8, -3.6},
-		Point{-3.6, -5.4}, Point{0, -6}, Point{3.6, -5.4}, Point{6.8, -3.6}, Point{9.2, -0.4}, Point{10, 4})
+		Point{-3.6, -5.4}, Point{0, -6}, Point{3.6, -5.4}, Point{6.8, -3.6}, Point{9.2, -0.4},
+		Point{10, 4})
 }
 
 func (b *pen) scissors(x, y, r float32, c theme.Color) {

@@ -25,7 +25,8 @@ func (c *visitorCard) shown() bool { return c.area.hw > 0 }
 
 func (l *layout) reserveLegend() {
 	if x, y, w, h := l.room(); l.shows.legend && h >= 230+28*float32(min(len(l.ids), 5)) {
-		l.legend = rectAt(x+edgeMargin+4, y+h-legendHeight-2, w-2*edgeMargin-8, legendHeight).scaled(l.k)
+		l.legend = rectAt(x+edgeMargin+4, y+h-legendHeight-2, w-2*edgeMargin-8,
+			legendHeight).scaled(l.k)
 		l.inset.Bottom += legendHeight * l.k
 	}
 }

@@ -43,7 +43,7 @@ func (p *Picture) inLanes(minPitch float32) bool {
 // different tracks.
 func (l *layout) track(i, j int) float32 {
 	n := len(l.ids)
-	return mix(l.traffic, l.trafficEnd, mix(0.1, 0.68, (float32((i+j+n-1)%n)+0.5)/float32(n)))
+	return mix(l.traffic, l.trafficEnd, mix(0.04, 0.62, (float32((i+j+n-1)%n)+0.5)/float32(n)))
 }
 
 // divideLanes adds a partition's line between adjacent lanes that are cut off from each other.

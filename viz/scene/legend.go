@@ -18,6 +18,7 @@ const (
 	markSaved
 	markInMemory
 	markEmpty
+	markTerm
 	markTimer
 	markHeartbeat
 	markSnapshot
@@ -47,6 +48,7 @@ var markNames = [markCount]struct{ name, meaning string }{
 	markSaved:     {"saved on disk", "Not known here to be committed"},
 	markInMemory:  {"not saved yet", "In memory or in flight"},
 	markEmpty:     {"a new leader’s empty entry", "Each leader starts its term with one"},
+	markTerm:      {"one colour per term", "Each election starts a new term"},
 	markTimer:     {"election timer", "When it runs out, an election starts"},
 	markHeartbeat: {"heartbeat", "It refills the receiver’s timer"},
 	markSnapshot:  {"snapshot", "It replaces old entries"},

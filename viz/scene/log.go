@@ -20,7 +20,8 @@ func (b *pen) columnRect(place, c int) rect {
 		return area.part(0, min(36*b.k/max(area.hw, 1), 1))
 	}
 	left := w.before(c).right
-	return rectAt(area.left()+left, area.top(), max(w.cols[c].right-left-columnGap*b.k, 0.5), 2*area.hh)
+	return rectAt(area.left()+left, area.top(), max(w.cols[c].right-left-columnGap*b.k, 0.5),
+		2*area.hh)
 }
 
 // slot returns the area of the column that shows log index i, or of the nearest column.

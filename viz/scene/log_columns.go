@@ -76,13 +76,16 @@ func (w *window) edge(i raft.Index) float32 {
 
 // columnPlan describes a log and the space for it. Widths are in device pixels.
 type columnPlan struct {
-	last                        raft.Index
-	base                        raft.Index // the end of the snapshot, which gets a column of its own
-	shortest                    raft.Index // the end of the shortest log, where a column should end too
+	last raft.Index
+	// The end of the snapshot, which gets a column of its own.
+	base raft.Index
+	// The end of the shortest log, where a column should end too.
+	shortest                    raft.Index
 	width, cell, fold, snapshot float32
-	slivers                     raft.Index           // how many entries at the end of a folded run stay visible
-	cells                       [maxCells]raft.Index // the entries that get a cell, in order
-	n                           int                  // the length of cells
+	// How many entries at the end of a folded run stay visible.
+	slivers raft.Index
+	cells   [maxCells]raft.Index // the entries that get a cell, in order
+	n       int                  // the length of cells
 }
 
 // layOut fills w with the columns of a plan, and reports whether they fit.
@@ -131,7 +134,8 @@ func (c columnPlan) with(i raft.Index) columnPlan {
 func (b *pen) chooseColumns(w *window, plan columnPlan, area rect, differs raft.Index) {
 	k := b.k
 	plan.width = 2*area.hw + columnGap*k
-	plan.cell = clamp(max(2.8*area.hh, plan.width/3.9), 50*k, max(60*k, min(3*area.hh, plan.width/4)))
+	plan.cell = clamp(max(2.8*area.hh, plan.width/3.9), 50*k,
+		max(60*k, min(3*area.hh, plan.width/4)))
 	plan.fold = clamp(plan.width/5.5, 22*k, 58*k)
 	if plan.snapshot = plan.fold; plan.last-plan.base <= 3 || plan.shortest <= plan.base {
 		plan.snapshot = max(min(0.48*plan.width, 220*k), plan.fold)

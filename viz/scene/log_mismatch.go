@@ -29,13 +29,15 @@ func (b *pen) findMismatches() {
 			continue
 		}
 		follower, leader := p.lay.find(f.Message.From), p.lay.find(f.Message.To)
-		if g, shown := progress(f, b.v); !shown || g.fate != trace.Flying || follower < 0 || leader < 0 {
+		if g, shown := progress(f, b.v); !shown || g.fate != trace.Flying || follower < 0 ||
+			leader < 0 {
 			continue
 		}
 		// A later message may already have repaired the log.
 		if term, ok := p.node(b.s, leader).Log.TermAt(m.Rejected); ok &&
 			!holds(p.node(b.s, follower), m.Rejected, term) {
-			p.mismatches = append(p.mismatches, mismatch{leader, m.Rejected}, mismatch{follower, m.Rejected})
+			p.mismatches = append(p.mismatches, mismatch{leader, m.Rejected},
+				mismatch{follower, m.Rejected})
 			return
 		}
 	}

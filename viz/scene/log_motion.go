@@ -58,7 +58,8 @@ func (b *pen) fitLogs() {
 	p := b.p
 	clear(p.classes[:])
 	p.exits = slices.DeleteFunc(p.exits, func(e exit) bool {
-		return !b.continues || !b.showsLogs() || b.v.Wall < e.since || b.v.Wall-e.since >= theme.ExitTime
+		return !b.continues || !b.showsLogs() || b.v.Wall < e.since ||
+			b.v.Wall-e.since >= theme.ExitTime
 	})
 	all, differs := p.survey(b.s)
 	if p.last = all.last; !b.showsLogs() {
@@ -125,7 +126,8 @@ func (p *Picture) survey(s *trace.State) (all columnPlan, differs raft.Index) {
 	all.shortest = all.last
 	for i := 0; i < len(p.Places) && p.lay.style == lanes; i++ {
 		if n := p.node(s, i); n.Known && !p.lay.outer[i] {
-			all.base, all.shortest = max(all.base, n.Log.Base.Index), min(all.shortest, n.Log.Last().Index)
+			all.base, all.shortest = max(all.base, n.Log.Base.Index),
+				min(all.shortest, n.Log.Last().Index)
 			if at := firstDifference(longest, &n.Log); at > 0 && (differs == 0 || at < differs) {
 				differs = at
 			}
@@ -185,12 +187,14 @@ func (b *pen) findExits(place int, n *trace.NodeState) {
 		compacted := i <= n.Log.Base.Index
 		if from == i && had && i > old.log.Base.Index && i != old.harm.lost.index &&
 			(compacted || !holds(n, i, term)) {
-			b.p.exits = append(b.p.exits, exit{place, i, term, b.columnRect(place, c), compacted, b.v.Wall})
+			b.p.exits = append(b.p.exits,
+				exit{place, i, term, b.columnRect(place, c), compacted, b.v.Wall})
 		}
 	}
 }
 
-// drawExits lets truncated entries fall out of their log, and compacted ones fold into the snapshot.
+// drawExits lets truncated entries fall out of their log, and compacted ones fold into the
+// snapshot.
 func (b *pen) drawExits() {
 	for _, e := range b.p.exits {
 		t := float32(b.v.Wall-e.since) / float32(theme.ExitTime)

@@ -51,7 +51,9 @@ func (b *pen) visibleFlight(i int) (g stage, from, to int, ok bool) {
 	return g, from, to, from >= 0 && to >= 0 && from != to
 }
 
-func targetOf(f *trace.Flight) Target { return Target{Kind: TargetFlight, Event: f.Msg, Copy: f.Copy} }
+func targetOf(f *trace.Flight) Target {
+	return Target{Kind: TargetFlight, Event: f.Msg, Copy: f.Copy}
+}
 
 // picked reports whether the user points at a target, or has selected or focused it.
 func (b *pen) picked(t Target) bool { return b.v.Hover == t || b.v.Selected == t || b.v.Focus == t }

@@ -147,8 +147,9 @@ func (b *pen) proposeRefusals() {
 		n := b.p.node(b.s, i)
 		for _, ballot := range n.Tally {
 			if voter := b.refuser(n, ballot); voter >= 0 && campaigns(n) {
-				b.propose(pill{from: voter, to: i, text: b.no(ballot.Why), class: trace.ClassVoteReply,
-					rank: rankRefusal, sentAt: b.v.Now, fate: trace.Arrived, t: 0.8, alpha: 1})
+				b.propose(pill{from: voter, to: i, text: b.no(ballot.Why),
+					class: trace.ClassVoteReply,
+					rank:  rankRefusal, sentAt: b.v.Now, fate: trace.Arrived, t: 0.8, alpha: 1})
 			}
 		}
 	}

@@ -13,8 +13,8 @@ import (
 // maxMovingCells is the number of messages in flight above which entries are drawn as icons.
 const maxMovingCells = 48
 
-// payload returns the first and last log index that a message carries. ok is false if the message is
-// not drawn as cells.
+// payload returns the first and last log index that a message carries. ok is false if the message
+// is not drawn as cells.
 func (b *pen) payload(f *trace.Flight) (first, last raft.Index, ok bool) {
 	l := &b.p.lay
 	if l.round() || b.flights > maxMovingCells || len(l.ids) > maxDetailed {
@@ -58,7 +58,9 @@ func (b *pen) movingRect(f *trace.Flight, from, to int, i raft.Index, t float32)
 	const merge = 0.3 // the fraction of the path over which a cell joins or leaves the link
 	leaving, landing := max(1-t/merge, 0), max(1-(1-t)/merge, 0)
 	if !b.p.node(b.s, to).Alive {
-		landing = 0
+		if landing = 0; b.p.lay.style == lanes { // it stops at the edge of the lane
+			t *= 1 - (b.p.Places[to].box.hh+8*k)/max(abs(dst.y-src.y), b.p.lay.dy)
+		}
 	}
 	if b.p.lay.style == lanes {
 		// Swing out, so that the entry is not mistaken for a part of the logs that it passes.
@@ -110,7 +112,8 @@ func (b *pen) drawMovingEntries(f *trace.Flight, from, to int, t float32) bool {
 		top := len(m.Entries) - 1
 		for depth := min(top, 2); depth > 0; depth-- {
 			shift := 4 * k * float32(depth)
-			b.fillEntry(rect{r.x - shift, r.y - shift/2, r.hw, r.hh}, cell{term: m.Entries[top-depth].Term})
+			b.fillEntry(rect{r.x - shift, r.y - shift/2, r.hw, r.hh},
+				cell{term: m.Entries[top-depth].Term})
 		}
 		b.drawEntry(r, cell{index: last, term: m.Entries[top].Term, holder: b.p.node(b.s, from)})
 		if b.pointsAt(r) && first < last {

@@ -35,7 +35,8 @@ func (b *pen) placePills() {
 		}
 		b.reserve(next.area.grown(2 * b.k))
 		for _, old := range p.oldPills {
-			if old.from == next.from && old.to == next.to && old.text == next.text && old.t <= next.t+0.2 {
+			if old.from == next.from && old.to == next.to && old.text == next.text &&
+				old.t <= next.t+0.2 {
 				next.area.x = b.approach(old.area.x, next.area.x, 0.4*b.k)
 				next.area.y = b.approach(old.area.y, next.area.y, 0.4*b.k)
 				next.shown = old.shown
@@ -72,7 +73,8 @@ func (b *pen) placePill(p *pill) bool {
 	if p.rank > rankRoutine {
 		p.area.x, p.area.y = c.at(c.length / 2)
 		// Prefer an area with room for the arrow around it.
-		if roomy, ok := b.nearestVacant(p.area.grown(13*b.k), 90*b.k); ok && b.p.lay.style == cards {
+		if roomy, ok := b.nearestVacant(p.area.grown(13*b.k), 90*b.k); ok &&
+			b.p.lay.style == cards {
 			p.area = roomy.grown(-13 * b.k)
 			return true
 		}

@@ -83,7 +83,8 @@ func (b *pen) appendText(leader raft.NodeID, m *raft.AppendEntries, routine bool
 	return w.pair("Save", " ", w.entries(first, last)), rankRequest
 }
 
-func (b *pen) appendReplyText(leader raft.NodeID, m *raft.AppendEntriesReply, routine bool) (string, rank) {
+func (b *pen) appendReplyText(leader raft.NodeID, m *raft.AppendEntriesReply, routine bool) (string,
+	rank) {
 	w := &b.p.words
 	switch {
 	case m.Success && routine:

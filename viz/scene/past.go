@@ -179,7 +179,8 @@ func (b *pen) recall() {
 	b.unhurried = !v.Playing || v.Speed > 0 && v.Speed <= maxLabelSpeed
 	b.slow = b.unhurried && len(b.p.Places) <= maxDetailed && b.p.lay.style != grid
 	switch b.past = v.Past; {
-	case v.Past != nil && (len(v.Spotlight.said) > 0 || len(b.s.Broken) > 0 || b.lostWrite().index > 0):
+	case v.Past != nil && (len(v.Spotlight.said) > 0 || len(b.s.Broken) > 0 ||
+		b.lostWrite().index > 0):
 		v.Past.catchUp(pastEventsKept)
 	case v.Past != nil && b.unhurried && len(b.p.Places) <= maxOnRing:
 		v.Past.catchUp(pastEvents)

@@ -9,12 +9,13 @@ import (
 
 // pastServer holds the last decisions of one server that the picture explains.
 type pastServer struct {
-	id        raft.NodeID
-	reset     timerReset
-	timedOut  bool // its last campaign started because its election timer ran out
-	commit    pastCommit
-	lastTerm  raft.Term // of the last entry that it appended; 0 if unknown
-	truncated trace.Run // the entries of one term with which its last truncation started
+	id          raft.NodeID
+	reset       timerReset
+	timedOut    bool // its last campaign started because its election timer ran out
+	commit      pastCommit
+	compactedAt raft.Time
+	lastTerm    raft.Term // of the last entry that it appended; 0 if unknown
+	truncated   trace.Run // the entries of one term with which its last truncation started
 }
 
 // timerReset is a reset of a server's election timer.
@@ -59,11 +60,14 @@ func (p *Past) decided(id raft.NodeID, at raft.Time, note *raft.Note) {
 		}
 		r.at, r.deadline, r.byLeader = at, at+note.Left, note.Why == raft.WhyHeardLeader
 	case raft.NoteBecamePreCand, raft.NoteBecameCandidate:
-		s.timedOut = note.Why == raft.WhyElectionTimeout || s.timedOut && note.Why == raft.WhyPreVoteWon
+		s.timedOut = note.Why == raft.WhyElectionTimeout ||
+			s.timedOut && note.Why == raft.WhyPreVoteWon
 	case raft.NoteCommitAdvanced:
 		s.commit = pastCommit{at, note.Index, int(note.Count)}
 	case raft.NoteAppended, raft.NoteCreated:
 		s.lastTerm = note.LogTerm
+	case raft.NoteCompacted:
+		s.compactedAt = at
 	case raft.NoteTruncated:
 		// The note has only the term of the first entry. If the last has the same, so have all.
 		s.truncated = trace.Run{From: note.From, To: note.From, Term: note.LogTerm}

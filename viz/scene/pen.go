@@ -24,7 +24,8 @@ type pen struct {
 	continues bool // this frame follows the last one, so changes are animated
 
 	elapsed raft.Time // wall time since the last frame
-	step    float32   // the fraction of the remaining distance that a transition covers in this frame
+	// The fraction of the remaining distance that a transition covers in this frame.
+	step float32
 
 	unhurried bool  // playback is paused or slow enough for texts to be read
 	slow      bool  // and the cluster is small enough for messages in words
@@ -114,7 +115,8 @@ func (b *pen) outlineRect(r rect, corner, width float32, c theme.Color) {
 //go:noinline
 func (b *pen) text(x, y, size float32, align Align, c theme.Color, s string) {
 	if s != "" {
-		b.put(Shape{Kind: Text, X: x, Y: y, Size: int32(size*b.k + 0.01), Align: align, Color: c, Text: s})
+		b.put(Shape{Kind: Text, X: x, Y: y, Size: int32(size*b.k + 0.01), Align: align, Color: c,
+			Text: s})
 	}
 }
 

@@ -118,7 +118,8 @@ func (p *Picture) beyond(i int) Point {
 	}
 	reach, margin := 1.3*a.R+24*p.lay.k, (theme.HandleSize+2)*p.lay.k
 	x, y, w, h := p.lay.room()
-	end := rect{mid.X + dy*reach, mid.Y - dx*reach, margin, margin}.inside(rectAt(x, y, w, h).scaled(p.lay.k))
+	end := rect{mid.X + dy*reach, mid.Y - dx*reach, margin,
+		margin}.inside(rectAt(x, y, w, h).scaled(p.lay.k))
 	return Point{end.x, end.y}
 }
 

@@ -97,7 +97,9 @@ func (b *pen) drawBadge(i int, n *trace.NodeState) {
 		return
 	}
 	b.disc(r.x, r.y, mix(radius, r.hw-b.k, view.down), fill.Mix(b.t.Ink3, view.down))
-	b.drawTimer(n, r)
+	if b.drawTimer(n, r); fill != b.t.Fog && n.Term > 1 {
+		b.mark(markTerm, r.grown(-0.6*r.hw))
+	}
 	size := clamp(1.5*radius/b.k/b.width(name, 1, true), theme.TextSmall, 15)
 	name, size = b.fit(2*r.hw-2*b.k, size, true, name, b.p.words.number(plain, uint64(n.ID)))
 	if r.hw >= 9*b.k {
@@ -111,7 +113,7 @@ func (b *pen) drawHeader(i int, n *trace.NodeState) {
 	b.drawBadge(i, n)
 	left, right := pl.badge.x+max(1.4*pl.badge.hw, 16*k), pl.log.right()
 	if b.p.lay.style == lanes {
-		right = pl.log.left() - min(0.2*pl.badge.hw, 8*k)
+		right = pl.log.left() - clamp(pl.badge.hw-11*k, 2*k, 10*k)
 		b.reserve(rectAt(pl.badge.left(), pl.badge.top(), right-pl.badge.left(), 2*pl.badge.hh))
 	}
 	term, detail := b.termText(n), b.status(i, n)

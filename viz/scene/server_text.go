@@ -58,8 +58,7 @@ func (b *pen) status(i int, n *trace.NodeState) string {
 	case n.Role == raft.Follower && n.Leader == 0 && n.Vote != 0 && n.Vote != n.ID &&
 		!b.hides(HideVotes|HideRoles):
 		return b.p.words.pair("voted for", " ", b.p.words.name(n.Vote))
-	case len(b.p.Places) <= fewServers && b.showsRefill(n):
-		return "timer refilled"
+
 	}
 	return ""
 }

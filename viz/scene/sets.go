@@ -96,6 +96,7 @@ func (b *pen) labelSets() {
 		if p.lay.style == lanes {
 			at.X = p.lay.trafficEnd - 50*b.k
 		}
-		b.tag(at.X, at.Y, 200, b.setColor(which), b.t.Card, p.words.share(len(places), len(p.Places)))
+		b.tag(at.X, at.Y, 200, b.setColor(which), b.t.Card,
+			p.words.share(len(places), len(p.Places)))
 	}
 }

@@ -59,7 +59,8 @@ func (p *Picture) side(s *trace.State, g int) Side {
 		}
 		id := p.Places[i].ID
 		a.Nodes = append(a.Nodes, id)
-		if a.Up+a.OldUp == 0 || runs(p.node(s, i)) && (len(p.Config.Voters) == 0 || p.Config.Voter(id)) {
+		if a.Up+a.OldUp == 0 || runs(p.node(s, i)) &&
+			(len(p.Config.Voters) == 0 || p.Config.Voter(id)) {
 			if counted = append(counted, i); len(counted) <= maxNames {
 				a.Text += id.String() + " "
 			}
@@ -97,8 +98,10 @@ func (p *Picture) sideAnchor(a *Side, counted []int) (best Point) {
 	const nx, ny = 30, 30
 	bounds, middle, least := l.bounds(), p.centroid(counted), float32(math.MaxFloat32)
 	for i := range nx * ny {
-		r := rect{l.w * (float32(i%nx) + 0.5) / nx, l.h * (float32(i/nx) + 0.5) / ny, half, 14 * l.k}.inside(bounds)
-		cost := 0.3*hypot(middle.X-r.x, middle.Y-r.y) + 60*(r.overlap(l.visitor.area)+r.overlap(l.rule)+r.overlap(l.legend))
+		r := rect{l.w * (float32(i%nx) + 0.5) / nx, l.h * (float32(i/nx) + 0.5) / ny, half,
+			14 * l.k}.inside(bounds)
+		cost := 0.3*hypot(middle.X-r.x, middle.Y-r.y) +
+			60*(r.overlap(l.visitor.area)+r.overlap(l.rule)+r.overlap(l.legend))
 		own, other := float32(1e6), float32(1e6)
 		for j := range p.Places {
 			box := p.Places[j].box
@@ -147,7 +150,8 @@ func (b *pen) drawSides() {
 		// A label that cannot stay near its servers names them.
 		for try, text := range [...]string{long, long, a.Text} {
 			size, shift := float32(theme.TextPanel-min(try, 1)), [...]float32{8, 16, 200}[try]
-			r := rect{a.anchor.X, a.anchor.Y, (b.width(text, size, true)/2 + 5) * k, (3*size - 28) * k}
+			r := rect{a.anchor.X, a.anchor.Y, (b.width(text, size, true)/2 + 5) * k,
+				(3*size - 28) * k}
 			if r, ok := b.nearestVacant(r, shift*k); ok {
 				a.X, a.Y, a.W, a.H = r.x, r.y, r.hw, r.hh
 				b.reserve(r)

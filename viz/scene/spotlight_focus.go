@@ -121,5 +121,6 @@ func (b *pen) drawCount() {
 			b.line(r.x, r.bottom(), r.x, end, 2*b.k, b.t.Ink)
 		}
 	}
-	b.tag(at.X, at.Y, 400, b.t.Ink, b.t.Card, p.words.pair("saved on", " ", p.words.share(saved, voters)))
+	b.tag(at.X, at.Y, 400, b.t.Ink, b.t.Card,
+		p.words.pair("saved on", " ", p.words.share(saved, voters)))
 }

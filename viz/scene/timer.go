@@ -78,14 +78,20 @@ func (b *pen) refill(n *trace.NodeState) (from, age float32) {
 	return r.left, float32(float64(max(b.v.Now-r.at, 0)) / duration)
 }
 
-// showsRefill reports whether the leader has just reset a timer, and does so rarely enough for a
-// text about it to be read.
-func (b *pen) showsRefill(n *trace.NodeState) bool {
-	if _, age := b.refill(n); age >= 1 || !b.showsTimer(n) {
-		return false
+// refillCause explains a heartbeat that has just reset a timer in a small cluster, if heartbeats
+// are rare enough for the text to be read.
+func (b *pen) refillCause(n *trace.NodeState) cause {
+	if len(b.p.Places) > fewServers || !b.showsTimer(n) || b.v.Hidden.Has(trace.ClassHeartbeat) {
+		return cause{}
 	}
-	r := b.past.server(n.ID).reset
-	return !b.v.Playing || float64(r.at-r.before) >= b.v.span(raft.Second)
+	r, m := b.past.server(n.ID).reset, b.past.last(n.Leader, n.ID, Hide(trace.ClassHeartbeat))
+	if m == nil || !m.routine || m.FateAt != n.DeadlineFrom || r.at != m.FateAt ||
+		b.v.Now-r.at > (r.at-r.before)/2 ||
+		b.v.Playing && float64(r.at-r.before) < b.v.span(2*raft.Second) {
+		return cause{}
+	}
+	return cause{text: "A heartbeat refills the timer", detail: "So it starts no election",
+		tone: quiet}
 }
 
 // timerCause explains why a follower's timer is running out. In a cluster of more than fewServers,

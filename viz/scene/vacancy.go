@@ -47,7 +47,8 @@ func alternate(i int) float32 { return float32((i + 1) / 2 * (i%2*2 - 1)) }
 // caption writes small text near a point, on a background that hides the links. It returns false
 // if there is no space within maxShift CSS pixels.
 func (b *pen) caption(x, y, maxShift float32, c theme.Color, text string) bool {
-	r, ok := b.nearestVacant(rect{x, y, (b.width(text, theme.TextSmall, false)/2 + 4) * b.k, 8 * b.k},
+	r, ok := b.nearestVacant(rect{x, y, (b.width(text, theme.TextSmall, false)/2 + 4) * b.k,
+		8 * b.k},
 		maxShift*b.k)
 	if ok {
 		b.reserve(r)

@@ -77,11 +77,12 @@ type View struct {
 	// count. If it is 0, there are no transitions.
 	Wall raft.Time
 
-	// DisabledRule is the name of the bug with which the cluster runs; see the function DisabledRule.
+	// DisabledRule is the name of the bug with which the cluster runs; see the function
+	// DisabledRule.
 	DisabledRule string
 
-	// Pointer is the position of the mouse or of the last tap, where marks are named. It is the zero
-	// Point if there is none.
+	// Pointer is the position of the mouse or of the last tap, where marks are named. It is the
+	// zero Point if there is none.
 	Pointer Point
 
 	Selected, Hover, Focus Target

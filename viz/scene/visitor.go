@@ -24,7 +24,8 @@ func (b *pen) drawVisitor() {
 		return
 	}
 	k, shown := b.k, b.pickReceipts(c.rows)
-	area := rectAt(c.area.left(), c.area.top(), 2*c.area.hw, (visitorHeader+receiptPitch*float32(len(shown)))*k)
+	area := rectAt(c.area.left(), c.area.top(), 2*c.area.hw,
+		(visitorHeader+receiptPitch*float32(len(shown)))*k)
 	x, y := area.left()+(46+b.width("You", theme.TextBody, true))*k, area.top()+visitorHeader/2*k
 	if c.rows == 0 {
 		var width float32
@@ -46,7 +47,8 @@ func (b *pen) drawVisitor() {
 	}
 	for row, i := range shown {
 		r := b.receipt(i)
-		at := rectAt(area.left(), area.top()+(visitorHeader-2+receiptPitch*float32(row))*k, 2*area.hw, receiptPitch*k)
+		at := rectAt(area.left(), area.top()+(visitorHeader-2+receiptPitch*float32(row))*k,
+			2*area.hw, receiptPitch*k)
 		if c.rows > 0 {
 			b.line(at.left()+10*k, at.top(), at.right()-10*k, at.top(), k, b.t.Hairline)
 		} else {
@@ -74,7 +76,8 @@ func (b *pen) receiptsInBar(available float32) (shown []int, width float32) {
 }
 
 func (b *pen) receiptWidth(r *receipts.Receipt) float32 {
-	return (b.width(b.requestText(r), 14, true) + b.width(b.statusText(r), theme.TextPanel, true) + 31) * b.k
+	return (b.width(b.requestText(r), 14, true) + b.width(b.statusText(r), theme.TextPanel, true) +
+		31) * b.k
 }
 
 // drawReceipt writes a request at the left of an area, and its status at the right.
@@ -86,7 +89,8 @@ func (b *pen) drawReceipt(r *receipts.Receipt, at rect) {
 		statusInk = b.t.Committed
 	}
 	first, status := len(b.p.Shapes), b.statusText(r)
-	text, size := b.shrink(b.requestText(r), 14, 2*at.hw-(28+b.width(status, theme.TextPanel, true))*k)
+	text, size := b.shrink(b.requestText(r), 14,
+		2*at.hw-(28+b.width(status, theme.TextPanel, true))*k)
 	b.bold(at.left()+11*k, at.y, size, FromLeft, ink, text)
 	b.bold(at.right()-11*k, at.y, theme.TextPanel, ToRight, statusInk, status)
 	if sp := &b.v.Spotlight; len(sp.receipts) > 0 && !sp.hasReceipt(r) && !r.Status.Broken() {

@@ -33,7 +33,8 @@ func (b *pen) routeTo(pl *Place) (best route) {
 	l, card := &b.p.lay, b.p.visitor
 	if l.style == lanes {
 		edge := l.given.Left + 3*l.k
-		return route{Point{card.left(), card.y}, Point{2*edge - card.left(), pl.Y}, Point{pl.box.left(), pl.Y}}
+		return route{Point{card.left(), card.y}, Point{2*edge - card.left(), pl.Y},
+			Point{pl.box.left(), pl.Y}}
 	}
 	from, fewest := Point{card.right(), card.top() + 18*b.k}, math.MaxInt
 	if pl.X < from.X+pl.box.hw {
