@@ -38,7 +38,7 @@ func TestTheFirstScreenOpensWhileASecondWriteIsBeingCopied(t *testing.T) {
 	}
 	write(250*raft.Millisecond, "x", "5")
 	write(375*raft.Millisecond, "y", "7")
-	const opensAt = 388 * raft.Millisecond
+	const opensAt = 384 * raft.Millisecond
 	runTo(opensAt)
 
 	// Entry 1 is the leader's empty entry, 2 is x = 5, and 3 is y = 7.

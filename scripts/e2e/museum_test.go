@@ -22,9 +22,7 @@ func TestTheMuseum(t *testing.T) {
 	b.elected()
 	b.act(`{type: "hold"}`)
 	at := b.state().Time
-	b.is("the museum is in the list",
-		`document.querySelector("page-header option[value=museum]") !== null`)
-	b.pick("scenario", "museum")
+	b.click("page-header [data-part=museum]")
 	const all = `document.querySelectorAll(".museum-hall li a").length > 60`
 	b.shows("all bugs", all)
 	eval[any](b, "history.back()")

@@ -2,7 +2,7 @@
 
 /** OPENING_URI is a cluster that has committed x = 5, at the moment when its leader copies y = 7. */
 export const OPENING_URI =
-	"sim:?nodes=5&seed=7&store=file&machine=kv&scenario=first&clients=0&at=388000&run=AQTbAaDXFwIXAAJfkKEPCgAJAQAAAAF4ATVwyNAHCgAJAQAAAAF5ATcB2wHfyyVmvv3tuDLAqw8";
+	"sim:?nodes=5&seed=7&store=file&machine=kv&scenario=first&clients=0&at=384000&run=AQTaAYC4FwIXAAJfkKEPCgAJAQAAAAF4ATVwyNAHCgAJAQAAAAF5ATcB2gE45bOcbhP5Xuegi3w";
 
 /** OPENING_MICROS is the time at which that run opens. */
 export const OPENING_MICROS = Number(/&at=(\d+)/.exec(OPENING_URI)?.[1]);

@@ -13,7 +13,7 @@ const page = /** @type {any} */ (untypedPage);
 /** HIDDEN lists the parts of the cluster picture that are hidden on the welcome screen. */
 const HIDDEN = ["values", "client"];
 
-const OPENING_SPEED = 1 / 250; // the write is then confirmed after about six seconds
+const OPENING_SPEED = 1 / 350; // the write is then confirmed after about ten seconds
 
 /**
  * Keyboard shortcuts that work without leaving the welcome screen, in addition to cluster commands.

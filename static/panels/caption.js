@@ -3,8 +3,8 @@
 
 import { termColour } from "../text/format.js";
 
-// Matches everything that namePattern in scripts/internal/course matches, and also *definitions*.
-const MARKUP = /\[([^|\]]+)\|([^\]]+)\]|(S\d+|\b[a-z] = \d+)|(?:[Tt]erm|任期) (\d+)|\*([^*]+)\*/g;
+// Matches everything that namePattern in scripts/internal/course matches, durations and *definitions*.
+const MARKUP = /\[([^|\]]+)\|([^\]]+)\]|(S\d+|\b[a-z] = \d+|\d+(?:[.,]\d)? m?s\b)|(?:[Tt]erm|任期) (\d+)|\*([^*]+)\*/g;
 
 /**
  * captionNodes returns the DOM nodes of a caption that is already translated.

@@ -24,13 +24,13 @@ class ChapterMenu extends Panel {
 			<div class="bars" aria-hidden="true"></div>
 			<dialog aria-labelledby="course-contents">
 				<header><h3 id="course-contents">Contents</h3>
-					<button type="button" class="button only-icon close" aria-label="Close">${icon("close")}</button></header>
+					<button type="button" class="button only-icon dismiss" aria-label="Close">${icon("close")}</button></header>
 				<div class="parts"></div>
 			</dialog>`);
 		const dialog = this.find("dialog");
 		this.listen("click", ".contents", () => this.#openContents());
 		this.listen("click", ".explore", () => this.intent("courseStep", { act: "explore" }));
-		this.listen("click", ".close", () => dialog.close());
+		this.listen("click", ".dismiss", () => dialog.close());
 		this.listen("click", "[data-index]", (/** @type {HTMLElement} */ b) => {
 			dialog.close();
 			this.intent("courseStep", { act: "go", of: Number(b.dataset.index) });

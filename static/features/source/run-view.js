@@ -176,7 +176,8 @@ export class RunView extends Panel {
 	#key(e) {
 		const step = STEPS.find(([key]) => key === (e.shiftKey ? "Shift+" : "") + e.key);
 		const at = /** @type {Element} */ (e.target);
-		const ours = this.contains(at) ? !at.closest("select, details, .editable") : at.matches("body, #stage, .story button");
+		const ours = this.contains(at) ? !at.closest("select, details, .editable")
+			: at.matches("body, #stage, .story button, .verdict-card .buttons *, run-bar > *");
 		if (!step || !ours || !this.follower || e.ctrlKey || e.metaKey || e.altKey) return;
 		if (!this.find(".listing").offsetParent) return;
 		e.preventDefault();
