@@ -44,7 +44,7 @@ func TestAVisitorChoosesEtcd(t *testing.T) {
 	if fetched.Load() != 1 {
 		t.Errorf("etcd's engine was fetched %d times", fetched.Load())
 	}
-	b.is("the page says which one runs", `document.querySelector(".engine b").textContent === "etcd"`)
+	b.is("the page says which one runs", `document.querySelector("page-header .running:not([hidden])")?.textContent === "etcd"`)
 	if why := b.ask(`{type: "disk", node: 1, damage: "tail"}`); !strings.Contains(why, "etcd does not know") {
 		t.Errorf("a disk that loses what was saved: %q", why)
 	}

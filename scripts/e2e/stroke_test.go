@@ -165,7 +165,7 @@ func TestTheTimelineIsDragged(t *testing.T) {
 		const r = document.querySelector("time-line .track").getBoundingClientRect();
 		return [r.x, r.y + r.height / 2, r.width];
 	})()`)
-	b.drag(0, at[0]+at[2]*0.6, at[1], at[0]+at[2]*0.3, at[1], at[0]+at[2]*0.2, at[1])
+	b.drag(0, at[0]+at[2]*0.6, at[1], at[0]+at[2]*0.3, at[1], at[0]+at[2]*0.15, at[1])
 	// The first place that it was dragged over is later than that, and so no answer.
 	back := b.until("the past is shown", func(s state) bool { return s.Time < 650_000 })
 	// Keys move from the moment that the slider shows, which is drawn a frame after the state.

@@ -2,7 +2,7 @@
 
 import { fetched, summon } from "../start/on-demand.js";
 
-const BRANCH = "A branch begins here; the run stays as it was.";
+const BRANCH = "A branch begins here. Open the timeline to return to the original run.";
 
 // One stroke cuts many links: what comes of it is told as one, also when several views bring it.
 const STROKES = new Set(["cut", "heal", "link"]);

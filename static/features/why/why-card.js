@@ -59,6 +59,7 @@ class WhyCard extends Card {
 	}
 
 	render(view, page) {
+		if (view.source.uri !== this.#view?.source.uri) this.close(); // the question was about another cluster
 		this.#view = view;
 		this.#page = page;
 		if (this.hidden) return;

@@ -26,6 +26,7 @@ class WhyLine extends Panel {
 		setText(this.find(".ask"), ASKS[question] ?? "Ask why");
 		const { title, text, section: place, before = [] } = silent ? blank
 			: waitsFor(page.tour, view.time) ? waits : why(view);
+		setAttr(this, "data-sentence", /^[a-z]/.test(text)); // the title is only its subject
 		setText(this.find("b"), title);
 		setText(this.find("p span"), text);
 		this.#follow(before);

@@ -21,7 +21,7 @@ const LOGS = [
 	["unsaved", "x = 5", "Hollow: the server has the entry, but has not saved it to disk yet."],
 	["saved", "x = 5", "Pale: saved, but this server does not know it to be committed."],
 	["committed", "x = 5 ✓", "Solid, with a tick: committed. Only a committed entry cannot be lost."],
-	["lost", "x = 5", "Red: committed, and then lost. A promise of Raft is broken."],
+	["lost", "x = 5 ✗", "Red: committed, and then lost. A promise of Raft is broken."],
 	["committed noop", "", "A new leader starts its term with an entry that changes nothing."],
 ];
 

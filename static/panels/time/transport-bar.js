@@ -7,9 +7,9 @@ import { connectMenu, menuItem } from "../menu.js";
 import { define, Panel } from "../panel.js";
 
 const BUTTONS = [
-	{ act: "back", icon: "back", text: "One step back", key: "←" },
+	{ act: "back", icon: "stepBack", text: "One step back", key: "←" },
 	{ act: "toggle", icon: "play", text: "Play", key: "Space" },
-	{ act: "on", icon: "on", text: "One step forward", key: "→" },
+	{ act: "on", icon: "stepOn", text: "One step forward", key: "→" },
 	{ act: "now", icon: "toNow", text: "Jump to now", key: "End" },
 ];
 

@@ -43,8 +43,8 @@ class ActionBar extends Panel {
 			<button type="button" class="button" data-step="cut"><span></span></button>
 			<button type="button" class="button opens faults">More faults</button>
 			<div class="drop-down">
-				${menuItem("cut", "", "X")}${menuItem("lasso", "", "L")}${menuItem("message", "", "M")}
-				<h3></h3><div class="server"></div></div>
+				<h3></h3><div class="server"></div><h3>Network</h3>
+				${menuItem("cut", "", "X")}${menuItem("lasso", "", "L")}${menuItem("message", "", "M")}</div>
 			<button type="button" class="button filled point" hidden><span></span></button>
 			<button type="button" class="button undo"><span></span></button>
 			<button type="button" class="segments layout" title="Switch between the ring and the rows (Shift L)"
@@ -92,6 +92,7 @@ class ActionBar extends Panel {
 		setText(this.find("h3"), node ? `For ${node.name} (or click another server)` : "");
 		// Actions that need a confirmation are only in the server's own menu.
 		const offered = node ? actions(view, node).filter((/** @type {any} */ a) => !a.sure && !["write", "because"].includes(a.type)) : [];
+		offered.sort((/** @type {any} */ a, /** @type {any} */ b) => Number(b.key === "I") - Number(a.key === "I")); // Cut off first
 		const items = pool(this.find(".server"), offered.length, () => element(menuItem("", "")));
 		offered.forEach((/** @type {any} */ action, /** @type {number} */ i) => {
 			this.#offer(items[i], { intent: { type: action.type, node: node.id }, ...action });

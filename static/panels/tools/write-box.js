@@ -67,7 +67,7 @@ class WriteBox extends Panel {
 
 	// What came of the last read that was asked for here.
 	#told(view) {
-		if (!this.#asked) return "";
+		if (!this.#asked) return view.time.playing ? "" : "Playback is paused. Press Play to see the result.";
 		const { key, since } = this.#asked;
 		const read = view.reads.findLast(r => r.key === key && r.at >= since);
 		return read ? toldText(read) : `reading ${key}`;
