@@ -31,7 +31,7 @@ class IncidentView extends Panel {
 					<ul class="slow" aria-live="off"></ul>
 					<p class="summary" aria-live="off"></p></section>
 				<section class="past"><h3>What happened</h3><ol tabindex="0"></ol><p class="none"></p></section>
-				<section class="servers" tabindex="0"><h3>Servers</h3><p class="legend">A dashed line marks a fault.</p>
+				<section class="servers" tabindex="0"><h3>Servers</h3><p class="legend">A vertical line marks a fault.</p>
 					<div></div><p class="none"></p></section>
 			</div>`);
 		this.listen("click", ".close", () => this.toggle());

@@ -4,7 +4,7 @@ import { fill, html, setAttr, setText } from "../../text/html.js";
 import { define, Panel } from "../panel.js";
 
 /** outage rounds down to seconds or minutes, because fractions change too fast. @param {number} micros */
-const outage = micros => (micros < 1e6 ? "✗ no writes"
+const outage = micros => (micros < 1e6 ? "writes wait"
 	: `✗ no writes: ${micros < 1e8 ? `${Math.floor(micros / 1e6)} s` : `${Math.floor(micros / 6e7)} min`}`);
 
 class ClusterStatus extends Panel {

@@ -21,7 +21,7 @@ class SourceNote extends Panel {
 		const live = connected && uri.startsWith("ws") && !lab;
 		const failover = live ? failoverSentence(view) : "", command = terminalCommand(view);
 		const shown = { ".failover": failover, code: command,
-			".real": live && (looked || caps.includes("kill")), ".rec": uri.startsWith("rec:"),
+			".real": live && (looked || !failover && caps.includes("kill")), ".rec": uri.startsWith("rec:"),
 			".rules": rules && page.rules && rules !== page.rules, ".watching": live && !looked && caps.length === 0 };
 		this.showOnly(shown);
 		setAttr(this, "hidden", !Object.values(shown).some(Boolean));
