@@ -2,8 +2,8 @@
 
 import { raf } from "../stage/frames.js";
 
-/** The panels in these elements are visible only in Explore, so other parts do not update them. */
-const EXPLORE_ONLY = "#side, #foot, page-header > .end";
+/** Matches the containers of Explore's panels while another part hides them. They are not updated. */
+const OUTSIDE_EXPLORE = "[data-bare] :is(#side, #foot, page-header > .end)";
 
 const list = value => (Array.isArray(value) ? value : []);
 const decoder = new TextDecoder();
@@ -102,8 +102,7 @@ export class Board {
 		this.#due = true;
 		raf(() => {
 			this.#due = false;
-			const { bare } = document.documentElement.dataset;
-			this.#show(bare ? this.#panels.filter(panel => !panel.closest?.(EXPLORE_ONLY)) : this.#panels);
+			this.#show(this.#panels.filter(panel => !panel.closest?.(OUTSIDE_EXPLORE)));
 		});
 	}
 
