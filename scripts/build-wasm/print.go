@@ -2,9 +2,12 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"path/filepath"
+	"regexp"
+	"strings"
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/check"
@@ -53,6 +56,10 @@ const (
 	mostColumns = 13
 )
 
+// entryToken matches an entry in a spotlight. Handouts highlight nothing else, because dimmed
+// servers are too faint on paper.
+var entryToken = regexp.MustCompile(`\be\d+\b`)
+
 // printoutOf plays a scenario once more, with the checker that the page has, and draws where a
 // caption gives way to the next one.
 func printoutOf(s *scenario.Scenario, l *lesson) (printout, error) {
@@ -74,6 +81,14 @@ func printoutOf(s *scenario.Scenario, l *lesson) (printout, error) {
 		view.Layout, view.Hidden = scene.LayoutRows, scene.HideValues
 	}
 	checker, step := check.New(p.Header()), 0
+	views := make([]still.View, len(steps))
+	for i, c := range steps {
+		views[i] = view
+		entries := entryToken.FindAllString(cmp.Or(c.Spotlight, c.Named), -1)
+		if views[i].Spotlight, err = scene.ParseSpotlight(strings.Join(entries, " ")); err != nil {
+			return nil, err
+		}
+	}
 	var evs []trace.Event
 	for reached := raft.Time(-1); reached < end; {
 		if evs, reached, err = p.Next(end, evs[:0]); err != nil {
@@ -83,7 +98,7 @@ func printoutOf(s *scenario.Scenario, l *lesson) (printout, error) {
 			ev := &evs[i]
 			_, told := ev.Body.(trace.Caption)
 			if told && step+1 < len(steps) && int64(ev.At) == steps[step+1].At {
-				to.draw(step, &state, view, ev.At)
+				to.draw(step, &state, views[step], ev.At)
 				step++
 			}
 			world.Apply(&state, view.Bodies, ev)
@@ -92,7 +107,7 @@ func printoutOf(s *scenario.Scenario, l *lesson) (printout, error) {
 			}
 		}
 	}
-	to.draw(step, &state, view, end)
+	to.draw(step, &state, views[step], end)
 	return to, nil
 }
 

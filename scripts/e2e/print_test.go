@@ -59,6 +59,9 @@ func TestAScenarioIsPrinted(t *testing.T) {
 		"Term 1") {
 		t.Errorf("its pictures say %q", words)
 	}
+	if !eval[bool](b, `!!document.querySelector("figure text[textLength]")`) {
+		t.Error("no German label is condensed to the room of the English one")
+	}
 
 	b.run(chromedp.Navigate(a.url + "/?print"))
 	sheet("who names no scenario may choose one", "li a")

@@ -1,9 +1,10 @@
 // A scenario for paper: its lesson, and a picture of the cluster for each step. The pictures are
 // made when the page is built, so no program is fetched.
 
-import { fill, html, spoken } from "../../text/html.js";
+import { fill, html } from "../../text/html.js";
 import { section, termColour, termLap, time } from "../../text/format.js";
 import { printouts, tours } from "../scenarios/library.js";
+import { translateLabels } from "./picture-labels.js";
 
 /** lay replaces the page by the sheet of the scenario that its address names. */
 export async function lay() {
@@ -48,13 +49,14 @@ function sheet(main, { name, title, lesson, section: where, bug, steps }) {
 	const pictures = steps.filter(s => s.picture);
 	for (const [i, figure] of main.querySelectorAll("figure").entries()) {
 		figure.append(drawn(pictures[i].picture));
-		spoken.markup(figure);
+		translateLabels(figure);
 	}
 }
 
 // signs tells those that the sheet has.
 const signs = (bug, rows) => ["Each picture shows the result of its step. The server with the "
 	+ "crown is the leader.",
+	"A ring is an election timer, a heart is a heartbeat, and a thin bar is a new leader’s empty entry.",
 	bug && "Red shows where a promise of Raft is broken.",
 	rows.length > 0 && "In the logs, each box is an entry with its term. A dark box with a tick means "
 		+ "that the server knows the entry is committed.",
