@@ -36,7 +36,7 @@ type Election struct {
 	Winner raft.NodeID // 0 if there has been no election
 	At     raft.Time   // when it was won
 	Took   raft.Time   // the time from the start of the winner's campaign to the win
-	// Failover is the time from the fault that left the cluster without a working leader to the win.
+	// Failover is the time from the fault that stopped the previous leader to the win.
 	// It is 0 if no such fault was observed, as in the first election or a leadership transfer.
 	Failover raft.Time
 

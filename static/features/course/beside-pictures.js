@@ -1,7 +1,8 @@
 // Shows the still pictures of two steps side by side, over the canvas.
 
 import * as theme from "../../page/theme.js";
-import { element, html, spoken } from "../../text/html.js";
+import { element, html } from "../../text/html.js";
+import { translateLabels } from "../sharing/picture-labels.js";
 import { stillsFor } from "./still-picture.js";
 
 /** BesidePictures is hidden unless the current step has figures. */
@@ -30,7 +31,7 @@ export class BesidePictures {
 				<figure><figcaption>${label}</figcaption><div aria-hidden="true"></div></figure>`));
 			// The SVG comes from our own build, and contains no user-supplied text.
 			figure.children[1].innerHTML = pictures?.[id] ?? "";
-			spoken.markup(figure.children[1]);
+			translateLabels(figure.children[1]);
 			return figure;
 		}));
 	}

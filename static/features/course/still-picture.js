@@ -2,6 +2,7 @@
 // rendered at build time from the same simulations.
 
 import { spoken } from "../../text/html.js";
+import { translateLabels } from "../sharing/picture-labels.js";
 import * as theme from "../../page/theme.js";
 import { fetchJSON } from "./steps.js";
 
@@ -49,7 +50,7 @@ export class StillPicture {
 		// The SVG comes from our own build, and contains no user-supplied text.
 		this.#box.innerHTML = pictures?.[step.id] ?? "";
 		this.#box.ariaLabel = spoken.text(step.title);
-		spoken.markup(this.#box);
+		translateLabels(this.#box);
 		return true;
 	}
 

@@ -4,6 +4,7 @@
 import { mannered } from "../../addresses/uri.js";
 import { focusOnEntry } from "../../panels/main-button.js";
 import { fill, html, spoken } from "../../text/html.js";
+import { translateLabels } from "../sharing/picture-labels.js";
 import { section } from "../../text/format.js";
 import { museum, starters } from "./library.js";
 
@@ -65,7 +66,7 @@ function draw(figure, starter) {
 		svg.classList.add(theme);
 		figure.append(document.importNode(svg, true));
 	}
-	/** @type {(root: Element) => void} */ (spoken.markup)(figure);
+	translateLabels(figure);
 }
 
 /**

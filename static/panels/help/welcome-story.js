@@ -113,17 +113,17 @@ function written({ key, value, at }, view) {
 	}
 	if (!server || server.id !== leader || !receipt.index) return `${write} is on its way to the leader.`;
 	const majority = Math.floor(votersOf(view).length / 2) + 1;
-	return `The leader copies ${write} to the others. You get your answer when ${majority} servers have saved it.`;
+	return `The leader copies ${write} to the others, and answers when ${majority} have it.`;
 }
 
 /**
- * introduction describes the simulation before the user's first action: the write that is under way,
- * or else what Raft is for.
+ * introduction describes the simulation before the user's first action: what Raft is for, and the
+ * write that is under way.
  * @param {View} view
  */
 export function introduction(view) {
 	const write = view.receipts.at(-1);
-	return write?.status === "waiting" ? written(write, view)
+	return write?.status === "waiting" ? `Raft keeps data safe when servers crash. ${written(write, view)}`
 		: "Raft keeps copies of data identical through crashes and network splits. Kubernetes relies on it. Try to break it.";
 }
 
