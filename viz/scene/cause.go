@@ -34,8 +34,8 @@ func (b *pen) causeOf(i int, n *trace.NodeState) (c cause) {
 		return c
 	}
 	if !b.hides(HideLabels) && !b.harmed && view.focus != ignored && isActive(n) {
-		c = cmp.Or(b.snapshotCause(n), b.tallyCause(i, n), b.timerCause(i, n),
-			b.compactionCause(i, n), b.restartCause(n), b.refillCause(n))
+		c = cmp.Or(b.snapshotCause(n), b.compactionCause(i, n), b.tallyCause(i, n),
+			b.timerCause(i, n), b.restartCause(n), b.refillCause(n))
 	}
 	if b.v.Spotlight.setsWith(n.ID) > 1 {
 		c = cause{text: "In both groups"}
@@ -65,7 +65,7 @@ func (b *pen) tallyCause(i int, n *trace.NodeState) cause {
 	case b.aheadOf(n) >= 0:
 		voter := b.p.node(b.s, b.aheadOf(n))
 		lacks := w.pair("It lacks", " ", b.entryName(voter, voter.Log.Last().Index))
-		return cause{text: "Refused: its log is behind", detail: lacks, brief: "Log is behind"}
+		return cause{text: "Was refused: log is behind", detail: lacks, brief: "Log is behind"}
 	case !c.pre && c.yes+c.no > 1 && c.yes < c.needs && b.tied(n, c):
 		return cause{text: "A tie: nobody has a majority", brief: "A tie",
 			detail: "The next timeout tries again"}

@@ -51,12 +51,12 @@ func (b *pen) drawEntry(r rect, c cell) {
 		b.p.tip.title = w.join(w.join(w.entries(c.index, c.index), b.entryTerm(c)), text)
 	}
 	ink := b.t.Ink
-	if c.committed > 0.5 {
+	if c.committed > 0.6 {
 		ink = b.t.OnSolid
 	}
 	if 2*r.hh >= minTextCell*b.k && r.hw >= 17*b.k {
 		b.writeEntry(r, c, text, ink)
-	} else if c.committed > 0.5 && min(r.hw, r.hh) >= 5*b.k {
+	} else if c.committed > 0.6 && min(r.hw, r.hh) >= 5*b.k {
 		b.tick(r.x, r.y, 4.5*b.k, 1.5*b.k, ink)
 	}
 }
@@ -120,9 +120,9 @@ func (b *pen) writeEntry(r rect, c cell, text string, ink theme.Color) {
 		text, size = b.fit(width-tick, size, false, text)
 		b.text(r.x-tick/2*c.committed, y, size, Centred, ink, text)
 	}
-	if c.committed > 0.5 && tick > 0 {
+	if c.committed > 0.6 && tick > 0 {
 		b.tick(r.x+(b.width(text, size, bold)/2+2.5)*k, y, 5.5*k, 1.8*k, ink)
-	} else if c.committed > 0.5 {
+	} else if c.committed > 0.6 {
 		b.tick(r.right()-5*k, r.top()+4.5*k, 3.5*k, 1.3*k, ink)
 	}
 }

@@ -132,3 +132,9 @@ func Exits(p *Picture) (indexes []raft.Index) {
 	}
 	return indexes
 }
+
+// CutBetween reports whether the line of a partition runs between a server and a point.
+func CutBetween(p *Picture, id raft.NodeID, x, y float32) bool {
+	_, _, ok := crossing(&p.Places[p.lay.find(id)], &Place{X: x, Y: y}, p.rifts[0])
+	return ok
+}

@@ -197,3 +197,19 @@ func TestNoExampleHasOverlappingTexts(t *testing.T) {
 		}
 	}
 }
+
+func TestTheLabelOfASideIsOnItsSideOfTheCut(t *testing.T) {
+	for alone := raft.NodeID(1); alone <= 5; alone++ {
+		s, v := example.Calm(5), view(1000, 479, 1)
+		for id := raft.NodeID(1); id <= 5; id++ {
+			s.Links = append(s.Links, trace.LinkState{From: alone, To: id, Link: trace.Link{Cut: true}},
+				trace.LinkState{From: id, To: alone, Link: trace.Link{Cut: true}})
+		}
+		var p scene.Picture
+		scene.Build(&p, s, v)
+		label := p.Sides[min(alone-1, 1)]
+		if scene.CutBetween(&p, alone, label.X, label.Y) {
+			t.Errorf("%q is beyond the cut", label.Text)
+		}
+	}
+}

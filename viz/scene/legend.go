@@ -17,6 +17,7 @@ const (
 	markCommitted
 	markSaved
 	markInMemory
+	markTally
 	markEmpty
 	markTerm
 	markTimer
@@ -36,7 +37,6 @@ const (
 	markOther
 	// The remaining marks always have words beside them, so they appear only in tooltips.
 	markCrown
-	markTally
 	markCut
 	markCount
 )

@@ -134,8 +134,7 @@ func (c columnPlan) with(i raft.Index) columnPlan {
 func (b *pen) chooseColumns(w *window, plan columnPlan, area rect, differs raft.Index) {
 	k := b.k
 	plan.width = 2*area.hw + columnGap*k
-	plan.cell = clamp(max(2.8*area.hh, plan.width/3.9), 50*k,
-		max(60*k, min(3*area.hh, plan.width/4)))
+	plan.cell = clamp(plan.width/3.9, 50*k, 60*k)
 	plan.fold = clamp(plan.width/5.5, 22*k, 58*k)
 	if plan.snapshot = plan.fold; plan.last-plan.base <= 3 || plan.shortest <= plan.base {
 		plan.snapshot = max(min(0.48*plan.width, 220*k), plan.fold)

@@ -96,6 +96,11 @@ func (b *pen) pinEntries() (deleted raft.Index) {
 	for _, e := range b.v.Spotlight.entries {
 		p.pinned = append(p.pinned, e.index)
 	}
+	for _, write := range b.v.Spotlight.writes {
+		for i := range p.Places {
+			p.pinned = append(p.pinned, b.findWrite(p.node(b.s, i), write))
+		}
+	}
 	for _, e := range b.v.Spotlight.deleted {
 		p.pinned, deleted = append(p.pinned, e.index), max(deleted, e.index)
 	}
@@ -113,6 +118,18 @@ func (b *pen) pinEntries() (deleted raft.Index) {
 		p.pinned = append(p.pinned, m.index)
 	}
 	return deleted
+}
+
+// findWrite returns the index of the newest entry with a given text, such as "x = 5", among a
+// server's last maxColumns entries. It returns 0 if there is none.
+func (b *pen) findWrite(n *trace.NodeState, text string) raft.Index {
+	last := n.Log.Last().Index
+	for i := last; i > n.Log.Base.Index && last-i < maxColumns; i-- {
+		if b.entryName(n, i) == text {
+			return i
+		}
+	}
+	return 0
 }
 
 // survey returns the extent of all logs together, and the first index at which they differ.

@@ -226,6 +226,9 @@ func TestEntriesThatTheTextNamesAreNeverFolded(t *testing.T) {
 				t.Errorf("with entries %d and 30 named, S4 shows %s", i, got)
 			}
 		}
+		if got := cellTexts(p.spotlight("k=25"), 4); !slices.Contains(got, "k = 25") {
+			t.Errorf("a write that the text names is folded: %q", got)
+		}
 		p.view.Receipts = []receipts.Receipt{{Op: "put", Status: receipts.Lost, Index: 12}}
 		if got := cellTexts(p.spotlight(""), 4); !slices.Contains(got, "k = 10") {
 			t.Errorf("the position of a lost write is folded: %q", got)

@@ -45,7 +45,10 @@ func (b *pen) worthShowing(p *pill, placed []pill) bool {
 	if p.rank == rankPinned {
 		return true
 	}
-	once := len(b.p.Places) > fewServers || b.reach(p) == 0
+	if p.rank == rankRoutine && b.reach(p) == 0 {
+		return false
+	}
+	once := len(b.p.Places) > fewServers || b.reach(p) == 0 || b.p.lay.style == lanes
 	return len(placed) < maxPills && !slices.ContainsFunc(placed, func(o pill) bool {
 		return once && (o.text == p.text || p.rank == rankRoutine)
 	})

@@ -100,8 +100,7 @@ func (b *pen) drawMovingEntries(f *trace.Flight, from, to int, t float32) bool {
 	k, r, shapes := b.k, b.movingRect(f, from, to, last, t), len(b.p.Shapes)
 	b.showsArea(targetOf(f), r)
 	if c := b.course(from, to); b.p.lay.style == cards && t > 0.2 {
-		x, y := c.at(c.length * min(t, 0.8))
-		b.trail(c.x, c.y, x, y, 2*k, b.t.Ink2.Alpha(4*(1-t)))
+		b.trail(c.x, c.y, r.x, r.y, 2*k, b.t.Ink2.Alpha(4*(1-t)))
 	} else if b.p.lay.style == lanes && b.slow {
 		b.drawSwing(f, from, to, last)
 	}

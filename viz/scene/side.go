@@ -102,19 +102,21 @@ func (p *Picture) sideAnchor(a *Side, counted []int) (best Point) {
 			14 * l.k}.inside(bounds)
 		cost := 0.3*hypot(middle.X-r.x, middle.Y-r.y) +
 			60*(r.overlap(l.visitor.area)+r.overlap(l.rule)+r.overlap(l.legend))
-		own, other := float32(1e6), float32(1e6)
+		own, other, nearest := float32(1e6), float32(1e6), counted[0]
 		for j := range p.Places {
 			box := p.Places[j].box
-			if d := box.distance(r.x, r.y); slices.Contains(counted, j) {
-				own = min(own, d)
-			} else {
+			if d := box.distance(r.x, r.y); !slices.Contains(counted, j) {
 				other = min(other, d)
+			} else if d < own {
+				own, nearest = d, j
 			}
 			box.y, box.hh = box.y+l.causeHeight/2, box.hh+l.causeHeight/2
 			cost += 40 * r.overlap(box)
 		}
-		cost += own + 8*max(1.5*own-other, 0) + p.onLines(r, counted)
-		if cost < least {
+		if cost += own + 8*max(1.5*own-other, 0); cost >= least {
+			continue
+		}
+		if cost += p.onLines(r, &p.Places[nearest], counted); cost < least {
 			least, best = cost, Point{r.x, r.y}
 		}
 	}
@@ -122,9 +124,12 @@ func (p *Picture) sideAnchor(a *Side, counted []int) (best Point) {
 }
 
 // onLines returns a cost for the lines of a partition, and the links among some servers, that pass
-// through r.
-func (p *Picture) onLines(r rect, servers []int) (cost float32) {
+// through r. The cost is highest if a line separates r from the nearest of these servers.
+func (p *Picture) onLines(r rect, nearest *Place, servers []int) (cost float32) {
 	for _, rift := range p.rifts {
+		if _, _, apart := crossing(nearest, &Place{X: r.x, Y: r.y}, rift); apart {
+			cost += 3000 * p.lay.k
+		}
 		for _, q := range rift {
 			cost += 6 * r.grown(12*p.lay.k).overlap(rect{x: q.X, y: q.Y})
 		}

@@ -27,6 +27,7 @@ type Spotlight struct {
 	said     []exchange
 	you      bool     // the visitor's card is shown even if it is empty
 	receipts []string // "x=5" for a write, "x" for a read
+	writes   []string // as in a cell: "x = 5"
 	off      string   // a key of ruleNames
 }
 
@@ -46,6 +47,7 @@ func (e entryName) matches(id raft.NodeID, i raft.Index, t raft.Term) bool {
 //	S2            a server
 //	e2, e2@3      the entry at index 2 on every server; only where it has term 3
 //	S3:e2         the same on one server
+//	x=5           keeps the newest entry with this write unfolded; it dims nothing
 //	t2            the servers in term 2 and the entries of term 2
 //	v, S3:v       the applied values of every server, or of one
 //	count:e2@2    the entry, with the number of servers that have saved it
@@ -107,6 +109,10 @@ func (s *Spotlight) add(token string) bool {
 		e := parseEntry(raft.NodeID(numberAfter("S", name)), entry)
 		s.deleted = append(s.deleted, e)
 		return e.server > 0 && e.index > 0 && e.term == 0
+	case !qualified && strings.Contains(token, "="):
+		key, value, _ := strings.Cut(token, "=")
+		s.writes = append(s.writes, assignment(key, value))
+		return key != "" && value != ""
 	case qualified:
 		return server > 0 && s.addPart(server, rest)
 	case server > 0:

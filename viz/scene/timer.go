@@ -58,7 +58,7 @@ func (b *pen) drawTimer(n *trace.NodeState, r rect) {
 	if left > 0 {
 		b.arc(r.x, r.y, r.hw, width, 0, left*2*math.Pi, ink)
 	}
-	if age < 1 && !b.v.ReducedMotion && !b.v.Hidden.Has(trace.ClassHeartbeat) {
+	if age < 1 && b.slow && !b.v.ReducedMotion && !b.v.Hidden.Has(trace.ClassHeartbeat) {
 		// The heartbeat pulls the end of the ring back to the top.
 		sin, cos := sincos(left * 2 * math.Pi)
 		radius := r.hw - width/2

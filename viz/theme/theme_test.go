@@ -181,3 +181,26 @@ func TestTokens(t *testing.T) {
 		t.Error("the terms must be in :root, in data-theme=dark and in prefers-color-scheme")
 	}
 }
+
+// tritanopia shows a colour as seen without the receptors for blue (Machado, Oliveira and
+// Fernandes, 2009).
+func tritanopia(c Color) Color {
+	r, g, b := linear(c.R), linear(c.G), linear(c.B)
+	return Color{encode(1.256*r - 0.077*g - 0.179*b), encode(-0.078*r + 0.931*g + 0.148*b),
+		encode(0.005*r + 0.691*g + 0.304*b), 255}
+}
+
+func TestCommittedEntriesOfAdjacentTermsDifferWithEachColourBlindness(t *testing.T) {
+	kinds := map[string]func(Color) Color{"tritanopia": tritanopia,
+		"protanopia":   func(c Color) Color { return blind(c, false) },
+		"deuteranopia": func(c Color) Color { return blind(c, true) }}
+	for name, th := range looks() {
+		for kind, see := range kinds {
+			for i, c := range th.Solid {
+				if d := Distance(see(c), see(th.Solid[(i+1)%Terms])); d < 0.025 {
+					t.Errorf("%s, %s: term %d and the next are %.3f apart", name, kind, i+1, d)
+				}
+			}
+		}
+	}
+}

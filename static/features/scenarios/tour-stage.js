@@ -15,7 +15,10 @@ import { stepAt, strayed } from "../../panels/help/tour-progress.js";
  */
 export function spotlightAt(steps, { at, playing }) {
 	const step = steps[stepAt(steps, at)];
-	return step.spotlight ?? (!playing && at <= step.at ? step.named ?? "" : "");
+	const named = step.named ?? "";
+	// The writes that the text names stay unfolded while the step plays.
+	const writes = named.split(" ").filter(token => token.includes("=")).join(" ");
+	return step.spotlight ?? (!playing && at <= step.at ? named : writes);
 }
 
 /**
