@@ -12,6 +12,7 @@ func TestALeaseIsTold(t *testing.T) {
 	b := open(t, a.url+"/?scenario=lease", 1280, 800)
 	eval[any](b, `raftarium.ready.then(() => 1)`)
 	b.click("#tab-nodes, [role=tab][aria-controls*=nodes]")
+	b.click("node-table .turn") // one row per property
 	row := func() string {
 		return eval[string](b, `[...document.querySelectorAll("node-table tr")]
 			.map(r => r.innerText).find(r => r.startsWith("Lease")) ?? ""`)

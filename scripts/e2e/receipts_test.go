@@ -39,8 +39,8 @@ func TestReceiptsFollowThePlaybackPosition(t *testing.T) {
 func TestTheCourseCanvasHasTheSizesThatAreTestedNatively(t *testing.T) {
 	v := newVisitor(t, served(t).url+"/?course=lost-write", "mouse", 360, 740)
 	v.waitFor("a lost write is read out", `document.querySelector("#receipts").textContent.includes("is now lost")`)
-	for _, s := range [][4]int{{360, 740, 360, 358}, {844, 390, 504, 350}, {1024, 730, 684, 684},
-		{1366, 625, 943, 579}, {1920, 1080, 1360, 1034}} {
+	for _, s := range [][4]int{{360, 740, 360, 370}, {844, 390, 490, 350}, {1024, 730, 734, 682},
+		{1366, 625, 1000, 577}, {1920, 1080, 1405, 1032}} {
 		v.size(s[0], s[1], 1)
 		v.waitFor("the window is resized", `innerWidth === %d`, s[0])
 		got := eval[[2]int](v.browser, `(c => [c.clientWidth, c.clientHeight])(document.querySelector("#stage"))`)

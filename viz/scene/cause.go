@@ -53,7 +53,7 @@ func (b *pen) tallyCause(i int, n *trace.NodeState) cause {
 	switch {
 	case c.entry > 0 && c.yes < c.needs:
 		return cause{text: w.pair(b.entryName(n, c.entry), " ", "waits for a majority"),
-			brief: b.tallyText(c)}
+			brief: "No majority yet"}
 	case c.entry > 0:
 		return cause{text: w.pair("Saved on ", share, ": committed"), brief: "Committed",
 			detail: w.pair(share, " ", "is a majority")}

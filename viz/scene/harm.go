@@ -166,16 +166,15 @@ func (b *pen) drawLostEntries() {
 	}
 }
 
-// drawLostEntry draws the mark of an entry that was committed and is lost: red, with a cross in
-// place of its tick.
+// drawLostEntry draws the mark of an entry that was committed and is lost: red, with a cross.
 func (b *pen) drawLostEntry(r rect, text string) {
 	k, x := b.k, r.x
 	b.mark(markLost, r)
 	b.fillRect(r, b.corner(r), b.t.Broken)
 	if 2*r.hh >= minTextCell*k && text != "" {
 		text, size := b.shrink(text, min(r.hh/k, 21), 2*r.hw-16*k)
-		b.bold(x-6*k, r.y, size, Centred, b.t.Card, text)
-		x += b.width(text, size, true)/2*k + min(0.06*r.hw, 4*k)
+		b.bold(x+6*k, r.y, size, Centred, b.t.Card, text)
+		x -= b.width(text, size, true)/2*k + min(0.06*r.hw, 4*k)
 	}
 	b.cross(x, r.y, clamp(0.25*r.hh, 3.6*k, 6*k), 1.8*k, b.t.Card)
 }

@@ -74,7 +74,7 @@ func (b *pen) drawFlight(f *trace.Flight, c *course, t float32) {
 	if b.picked(targetOf(f)) {
 		b.ring(x, y, 16*k, 2*k, b.t.Accent)
 	}
-	if b.flights <= busyAt && !class.Reply() {
+	if b.flights <= busyAt && !class.Reply() && !b.p.lay.round() {
 		x0, y0 := c.at(max(c.length*t-44*k, 0))
 		b.trail(x0, y0, x, y, 2*k, b.t.Ink.Alpha(0.4))
 	}

@@ -91,19 +91,19 @@ func (b *pen) drawBadge(i int, n *trace.NodeState) {
 	if !isActive(n) || b.p.lay.outer[i] || b.hides(HideTerms) {
 		fill = b.t.Fog
 	}
-	ink := b.t.Ink.Mix(b.t.Card, view.down)
+
 	if r.hw < 11*b.k && !b.p.lay.round() { // a thin lane has room only for the name
 		b.bold(r.x, r.y, theme.TextSmall, Centred, b.t.Ink, name)
 		return
 	}
-	b.disc(r.x, r.y, mix(radius, r.hw-b.k, view.down), fill.Mix(b.t.Ink3, view.down))
+	b.disc(r.x, r.y, mix(radius, r.hw-b.k, view.down), fill.Mix(b.t.Link, view.down))
 	if b.drawTimer(n, r); fill != b.t.Fog && n.Term > 1 {
 		b.mark(markTerm, r.grown(-0.6*r.hw))
 	}
 	size := clamp(1.5*radius/b.k/b.width(name, 1, true), theme.TextSmall, 15)
 	name, size = b.fit(2*r.hw-2*b.k, size, true, name, b.p.words.number(plain, uint64(n.ID)))
 	if r.hw >= 9*b.k {
-		b.bold(r.x, r.y, size, Centred, ink, name)
+		b.bold(r.x, r.y, size, Centred, b.t.Ink, name)
 	}
 }
 

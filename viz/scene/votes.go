@@ -105,7 +105,7 @@ func (b *pen) tallyText(c tally) string {
 	}
 	one, many := " vote, needs ", " votes, needs "
 	if c.entry > 0 {
-		one, many = " copy, needs ", " copies, needs "
+		one, many = " copy known, needs ", " copies known, needs "
 	} else if c.pre {
 		one, many = " would vote, needs ", " would vote, needs "
 	}

@@ -53,7 +53,7 @@ func Light() Theme {
 		Term: [Terms]Color{Hex(0xc9ddfb), Hex(0xfae6c4), Hex(0xe4cdfa), Hex(0xd6f2ff),
 			Hex(0xf2bfe4), Hex(0xfaf6d6), Hex(0xbdc0f5), Hex(0xe3cfc2)},
 		Solid: [Terms]Color{Hex(0x2563c9), Hex(0x9a6100), Hex(0x7a45c4), Hex(0x0b7090),
-			Hex(0xa3308f), Hex(0x716a00), Hex(0x4340a8), Hex(0x7d5540)},
+			Hex(0x8f1f7c), Hex(0x716a00), Hex(0x4340a8), Hex(0x7d5540)},
 		OnSolid: Hex(0xffffff),
 		OnTerm:  Hex(0x3a4553), Hatch: Hex(0x1b2430).Alpha(0.13), Fog: Hex(0xe3e7ed),
 		Committed: Hex(0x087a55), Broken: Hex(0xc8102e),

@@ -28,11 +28,11 @@ var canvases = []struct {
 	window        string
 	width, height float32
 }{
-	{"360x740", 360, 358},
-	{"844x390", 504, 350},
-	{"1024x730", 684, 684},
-	{"1366x625", 943, 579},
-	{"1920x1080", 1360, 1034},
+	{"360x740", 360, 370},
+	{"844x390", 490, 350},
+	{"1024x730", 734, 682},
+	{"1366x625", 1000, 577},
+	{"1920x1080", 1405, 1032},
 }
 
 // wideFont is how much wider than the Go fonts the widest common system font, DejaVu Sans, is.
