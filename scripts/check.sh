@@ -35,7 +35,7 @@ prerequisites() {
 	step "the programs that the checks need"
 	bash scripts/prerequisites.sh ${ALLOW_SKIPS:+--optional} curl chromium python3 node git npm gcc \
 		nginx ip compose kubectl promtool systemd-analyze ruff mypy actionlint \
-		firefox geckodriver WebKitWebDriver Xvfb
+		firefox geckodriver WebKitWebDriver Xvfb cjk-font
 	step "an etcd, for the tests that attach to one"
 	go build -C scripts/bench-live -o "$PWD/bin/tools/bin/etcd" go.etcd.io/etcd/server/v3
 }

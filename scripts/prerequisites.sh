@@ -17,6 +17,7 @@ at_least() { sed 's/^v//' | { read -r is && printf '%s\n' "$1" "$is" | sort -VC;
 have() {
 	case $1 in
 	chromium) command -v chromium || command -v chromium-browser || command -v google-chrome ;;
+	cjk-font) [ "$(uname)" != Linux ] || fc-list :lang=zh | grep . ;;
 	compose) { docker compose version --short || docker-compose version --short; } | at_least 2.21 ;;
 	firefox) command -v firefox-esr || command -v firefox ;;
 	gcc) echo '#include <stdlib.h>' | "$(go env CC)" -E -x c - ;;
@@ -32,6 +33,7 @@ have() {
 packages() {
 	for program in "$@"; do
 		case $program in
+		cjk-font) echo fontconfig fonts-wqy-microhei ;;
 		compose) echo docker-compose ;;
 		firefox) echo firefox-esr libegl1 libgl1 libgl1-mesa-dri ;;
 		WebKitWebDriver) echo webkit2gtk-driver libegl1 libgles2 libgl1-mesa-dri ;;
