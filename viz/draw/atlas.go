@@ -65,8 +65,8 @@ func (a *Atlas) Clear() {
 	a.alpha, a.Dirty = a.alpha[:0], a.Dirty[:0]
 }
 
-// Texel returns the coverage of a pixel and of its left, upper and upper left neighbours. With these
-// in the four channels of a texture, the shader needs only one read to interpolate between pixels.
+// Texel returns the coverage of a pixel and its left, upper and upper left neighbours. With these
+// in the four channels of a texture, the shader needs one read to interpolate between pixels.
 func (a *Atlas) Texel(x, y int) [4]byte {
 	i := y*AtlasSize + x // the last column is empty, so it serves as the neighbour of the first
 	return [4]byte{a.at(i), a.at(i - 1), a.at(i - AtlasSize), a.at(i - AtlasSize - 1)}

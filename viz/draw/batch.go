@@ -16,16 +16,10 @@ type Batch struct {
 	Atlas    *Atlas
 	// Ground fills the whole image before the triangles are drawn. It is zero if there is no stage.
 	Ground color.RGBA
-	// Flats lists the large quads of one colour, in order, for which a painter can use a cheaper
-	// shader. Each has four vertices and six indices.
-	Flats []Offset
 
 	r, g, b, a float32 // the colour of what is being added, premultiplied
 	pic        *scene.Picture
 }
-
-// Offset is a position between two shapes in Batch.Vertices and Batch.Indices.
-type Offset struct{ Vertex, Index int }
 
 // NewBatch makes an empty batch whose texts are made by labels.
 func NewBatch(labels Labels) *Batch { return &Batch{Atlas: NewAtlas(labels)} }
@@ -42,7 +36,7 @@ func (b *Batch) Set(p *scene.Picture) {
 }
 
 func (b *Batch) fill(p *scene.Picture) {
-	b.Vertices, b.Indices, b.Flats, b.pic = b.Vertices[:0], b.Indices[:0], b.Flats[:0], p
+	b.Vertices, b.Indices, b.pic = b.Vertices[:0], b.Indices[:0], p
 	b.Ground = color.RGBA{}
 	for i := range p.Shapes {
 		b.add(&p.Shapes[i])

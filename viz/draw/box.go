@@ -6,13 +6,9 @@ import (
 	"github.com/raftarium/raftarium/viz/scene"
 )
 
-// Without a GPU each pixel of a triangle costs time, even if it stays transparent. A large box is
-// therefore split into a border and an interior. These are the smallest interiors, in square CSS
-// pixels, for which that is faster.
-const (
-	minHollowArea = 600  // an outline skips its interior, which costs four more vertices
-	minFlatArea   = 8000 // a fill makes its interior flat, which costs two more draw calls
-)
+// minHollowArea is the smallest interior, in square CSS pixels, that is cut out of an outline.
+// Without a GPU each pixel of a triangle costs time, even if it stays transparent.
+const minHollowArea = 600
 
 // box draws a rounded box or its outline. The corner radius is at least one pixel, and more than
 // the width of the outline.
@@ -22,10 +18,8 @@ func (b *Batch) box(s *scene.Shape) {
 		return
 	}
 	outer, inner := min(max(s.R, 1, s.W+0.5), s.X2, s.Y2), float32(0)
-	clearRadius, minArea := outer, float32(minFlatArea)
 	if s.W > 0 {
 		inner = max(outer-s.W, 0.01)
-		clearRadius, minArea = inner, minHollowArea
 	}
 	r := straight{s.X2 - outer, s.Y2 - outer, s.DX, s.DY}
 	if r.ux == 0 && r.uy == 0 {
@@ -34,14 +28,10 @@ func (b *Batch) box(s *scene.Shape) {
 	b.near(s.X, s.Y, r, outer, inner)
 
 	// The interior's corners stay clear of the antialiased edge.
-	reach := (clearRadius - 0.5) * math.Sqrt2 / 2
+	reach := (inner - 0.5) * math.Sqrt2 / 2
 	w, h := r.x+reach, r.y+reach
-	if r.ux != 1 || reach < 0 || 4*w*h < minArea*b.pic.Scale*b.pic.Scale {
-		return
-	}
-	b.cutOut(s.X, s.Y, w, h)
-	if s.W == 0 {
-		b.flat(s.X-w, s.Y-h, s.X+w, s.Y+h)
+	if r.ux == 1 && reach >= 0 && 4*w*h >= minHollowArea*b.pic.Scale*b.pic.Scale {
+		b.cutOut(s.X, s.Y, w, h)
 	}
 }
 
@@ -57,11 +47,4 @@ func (b *Batch) cutOut(x, y, w, h float32) {
 		from, to := first+uint32(i), first+uint32(i+1)%4
 		b.Indices = append(b.Indices, from, to, to+4, from, to+4, from+4)
 	}
-}
-
-// flat fills a rectangle without antialiasing, and lists it in b.Flats.
-func (b *Batch) flat(left, top, right, bottom float32) {
-	b.Flats = append(b.Flats, Offset{Vertex: len(b.Vertices), Index: len(b.Indices)})
-	b.quad(corner{x: left, y: top}, corner{x: right, y: top}, corner{x: right, y: bottom},
-		corner{x: left, y: bottom}, 0, modePlain)
 }

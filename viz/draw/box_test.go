@@ -7,8 +7,8 @@ import (
 	"github.com/raftarium/raftarium/viz/scene"
 )
 
-// A box that is turned upside down is never split, so it serves as the reference.
-func TestASplitBoxLooksLikeAWholeOne(t *testing.T) {
+// A box that is turned upside down is never made hollow, so it serves as the reference.
+func TestAHollowBoxLooksLikeAWholeOne(t *testing.T) {
 	paint := func(s scene.Shape) (*Batch, []byte) {
 		b, img := NewBatch(&blocks{}), image.NewRGBA(image.Rect(0, 0, 260, 130))
 		b.Set(&scene.Picture{Scale: 1, Shapes: []scene.Shape{s}})
@@ -20,8 +20,8 @@ func TestASplitBoxLooksLikeAWholeOne(t *testing.T) {
 			card := scene.Shape{Kind: scene.Box, X: 130.3, Y: 64.5, X2: 118, Y2: 55, R: radius,
 				W: width, Color: white.Alpha(0.5)}
 			split, got := paint(card)
-			if len(split.Vertices) == 4 || (len(split.Flats) == 1) != (width == 0) {
-				t.Errorf("radius %v, width %v: the box is not split", radius, width)
+			if (len(split.Vertices) == 4) != (width == 0) {
+				t.Errorf("radius %v, width %v: only outlines should be hollow", radius, width)
 			}
 			card.DX = -1
 			_, want := paint(card)

@@ -1,5 +1,5 @@
 // Package draw paints a scene.Picture. It makes one batch of triangles, and turns the batch into
-// pixels: on the screen with a few draw calls of Ebitengine (package screen), and in tests
+// pixels: on the screen with one shader and one call of Ebitengine (package screen), and in tests
 // and for files without a GPU (soft.go). Both evaluate the same small formula for every pixel:
 //
 //	a vertex carries an offset (x, y) from the middle of a rectangle, half its sides, an outer

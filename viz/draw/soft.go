@@ -64,7 +64,9 @@ func softPixel(dst *image.RGBA, b *Batch, x, y int, p, q, r *Vertex, u, v, w flo
 	sx, sy := mix(p.SrcX, q.SrcX, r.SrcX), mix(p.SrcY, q.SrcY, r.SrcY)
 	if p.Inner == modeGlyph && sx >= 0 && sy >= 0 && sx < AtlasSize && sy < AtlasSize {
 		t := b.Atlas.Texel(int(sx), int(sy))
-		row := func(own, left byte) float32 { return float32(own)*(1-p.OffX) + float32(left)*p.OffX }
+		row := func(own, left byte) float32 {
+			return float32(own)*(1-p.OffX) + float32(left)*p.OffX
+		}
 		atlas = (row(t[0], t[1])*(1-p.OffY) + row(t[2], t[3])*p.OffY) / 255
 	}
 	a := coverage(mix(p.OffX, q.OffX, r.OffX), mix(p.OffY, q.OffY, r.OffY), sx, sy,

@@ -16,61 +16,36 @@ import (
 //go:embed stage.kage
 var shaderSource []byte
 
-//go:embed flat.kage
-var flatSource []byte
-
 // The two types of vertex are of one size, field for field.
 var _ [unsafe.Sizeof(ebiten.Vertex{})]byte = [unsafe.Sizeof(draw.Vertex{})]byte{}
 
-// Painter paints batches with Ebitengine.
+// Painter paints batches with Ebitengine, each in one draw call.
 type Painter struct {
-	shader, flat *ebiten.Shader
-	atlas        *ebiten.Image
-	pixels       []byte
-	indices      []uint32
+	shader  *ebiten.Shader
+	atlas   *ebiten.Image
+	pixels  []byte
+	options ebiten.DrawTrianglesShaderOptions
 }
 
-// NewPainter compiles the shaders. It is to be called when Ebitengine runs.
+// NewPainter compiles the shader. It is to be called when Ebitengine runs.
 func NewPainter() (*Painter, error) {
 	shader, err := ebiten.NewShader(shaderSource)
 	if err != nil {
 		return nil, fmt.Errorf("compile the shader of the stage: %w", err)
 	}
-	flat, err := ebiten.NewShader(flatSource)
-	if err != nil {
-		return nil, fmt.Errorf("compile the shader for flat areas: %w", err)
-	}
-	return &Painter{shader: shader, flat: flat}, nil
+	return &Painter{shader: shader}, nil
 }
 
-// Paint replaces the contents of dst with a batch. A software renderer runs every branch of a shader
-// for every pixel, so flat areas have a shader of their own, and opaque ones are not blended.
+// Paint replaces the contents of dst with a batch.
 func (p *Painter) Paint(dst ebiten.FinalScreen, b *draw.Batch) {
 	p.upload(b.Atlas)
 	dst.Fill(b.Ground)
-	vertices := unsafe.Slice((*ebiten.Vertex)(unsafe.Pointer(unsafe.SliceData(b.Vertices))), len(b.Vertices))
-	var from draw.Offset
-	paintUpTo := func(to draw.Offset, shader *ebiten.Shader, blend ebiten.Blend) {
-		if to == from {
-			return
-		}
-		p.indices = append(p.indices[:0], b.Indices[from.Index:to.Index]...)
-		for i := range p.indices {
-			p.indices[i] -= uint32(from.Vertex)
-		}
-		dst.DrawTrianglesShader32(vertices[from.Vertex:to.Vertex], p.indices, shader,
-			&ebiten.DrawTrianglesShaderOptions{Images: [4]*ebiten.Image{p.atlas}, Blend: blend})
-		from = to
+	if len(b.Indices) == 0 {
+		return
 	}
-	for _, quad := range b.Flats {
-		paintUpTo(quad, p.shader, ebiten.BlendSourceOver)
-		blend := ebiten.BlendSourceOver
-		if vertices[quad.Vertex].ColorA == 1 {
-			blend = ebiten.BlendCopy
-		}
-		paintUpTo(draw.Offset{Vertex: quad.Vertex + 4, Index: quad.Index + 6}, p.flat, blend)
-	}
-	paintUpTo(draw.Offset{Vertex: len(vertices), Index: len(b.Indices)}, p.shader, ebiten.BlendSourceOver)
+	vs := unsafe.Slice((*ebiten.Vertex)(unsafe.Pointer(&b.Vertices[0])), len(b.Vertices))
+	p.options.Images[0] = p.atlas
+	dst.DrawTrianglesShader32(vs, b.Indices, p.shader, &p.options)
 }
 
 // upload copies the atlas's new labels to the texture.
