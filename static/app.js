@@ -107,7 +107,7 @@ async function begin() {
 	tellSize();
 	tellLook();
 	if ("layout" in document.documentElement.dataset) tellLayout();
-	if (!bare) tellFilters();
+	if (!bare || bare === "embed" || bare === "present") tellFilters();
 	watchZoom(stageBox, ask);
 	listen(stageBox, stage, tapped);
 	setText(find("#load-text"), isSim ? "Starting the cluster" : "Connecting");
