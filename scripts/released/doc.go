@@ -18,7 +18,7 @@
 //     write with a retry guard. all.backup.gz is a backup of all groups in format 2, and
 //     orders.backup is one in format 1. lab.raftrace and lab.ndjson are a recording of the lab,
 //     with printed lines and one violation.
-//   - 0.4: level.backup, whose snapshot records feature level 3 although no key has a TTL. The key k
+//   - 0.4: level.backup, whose snapshot records feature level 3 though no key has a TTL. The key k
 //     has a long value, which is omitted from the session of a failed conditional write. Samples
 //     of work in the levels are in static/testdata/work.
 package released
