@@ -224,7 +224,7 @@ func TestBackReturnsToThePreviousStep(t *testing.T) {
 	v.takeStep(courseStepNamed(t, "conflict"))
 	v.atStep("overwritten", "paused")
 
-	// The next step has another cluster. Until its card is shown, the old picture must stay, and
+	// The next step uses a different cluster. Until its text is shown, the old picture must stay, and
 	// clicks must do nothing.
 	eval[any](v.browser, `{
 		const card = document.querySelector("course-card"), { time } = raftarium.state();

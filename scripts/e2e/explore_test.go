@@ -26,7 +26,7 @@ const exploreControls = `[...document.querySelectorAll("a[href], button, input, 
 		&& !e.matches(".skip, node-layer *, event-list li + li *"))
 	.map(e => e.matches("transport-bar [data-act], .track") ? "playback" : e.innerText.trim())`
 
-// frameEdges is a script that returns the positions that all parts of the page share. On a landscape
+// frameEdges is a script that returns the panel edges that all parts of the page share. On a landscape
 // phone, the side column is narrower in Explore, so that its stage has half of the window.
 const frameEdges = `(() => {
 	const box = selector => document.querySelector(selector).getBoundingClientRect();

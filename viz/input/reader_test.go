@@ -282,3 +282,16 @@ func TestACaughtMessageIsKept(t *testing.T) {
 		}
 	}
 }
+
+func TestATapKeepsPointingAfterTheFingerLeaves(t *testing.T) {
+	for touch, want := range map[bool]scene.Point{true: {X: 30, Y: 40}, false: {}} {
+		r, p := New(), picture(3)
+		for _, rec := range []Record{{Kind: Down}, {Kind: Up}, {Kind: Cancel}} {
+			rec.X, rec.Y, rec.Touch = 30, 40, touch
+			r.Read(0, rec, p, nil)
+		}
+		if got := r.Pointer(); got != want {
+			t.Errorf("touch %v: the pointer is at %v, want %v", touch, got, want)
+		}
+	}
+}

@@ -80,7 +80,8 @@ func (b *pen) writeCause(f *causeLines, x, y float32, align Align, ink theme.Col
 	b.bold(x, y, f.size, align, ink, f.text)
 }
 
-// causeInLane writes a cause after the end of a lane's log, and reports whether it fits there.
+// causeInLane writes a server's explanation after the last entry in its lane, and reports whether
+// it fits there.
 func (b *pen) causeInLane(i int, c cause) bool {
 	pl, right, ink := &b.p.Places[i], b.p.lay.aside, b.t.Ink
 	if c.brief = ""; c.tone == alarming {

@@ -3,8 +3,9 @@
 // and viewed as SVG.
 //
 // Each mark has one meaning. A hue is a term. An entry is hollow in memory, pale on disk, and solid
-// with a tick when it is committed. Red is harm, green is a confirmed answer, grey is a server that
-// is down, and a dashed line is a cut. Messages are drawn in ink: requests filled, replies hollow.
+// with a tick when it is committed. Red is a safety violation, green is a confirmed answer, grey is
+// a server that is down, and a dashed line is a cut. Messages have the text colour: requests
+// filled, replies hollow.
 //
 // Build lists the steps of a frame. The files are named for what they draw:
 //

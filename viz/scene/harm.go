@@ -92,7 +92,9 @@ func (b *pen) findDispute() {
 		for j := range i {
 			x, y := b.p.node(b.s, i), b.p.node(b.s, j)
 			at := firstDifference(&x.Log, &y.Log)
-			if at == 0 || at > min(committedUpTo(x), committedUpTo(y)) {
+			// Term 0 means that the source does not know the term of an entry.
+			if at == 0 || at > min(committedUpTo(x), committedUpTo(y)) || holds(x, at, 0) ||
+				holds(y, at, 0) {
 				continue
 			}
 			for _, pair := range [...][2]int{{i, j}, {j, i}} {

@@ -70,3 +70,13 @@ func TestEveryDisabledRuleIsNamedOnEveryStage(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyKnownCommittedEntriesAreDisputed(t *testing.T) {
+	p := lesson(t, "entry", scene.LayoutRows).finish()
+	p.state.Broken = []trace.Violation{{Check: "termsGrow"}}
+	for term, want := range map[raft.Term]string{2: "Disagrees with S1", 0: "not Disagrees with S1"} {
+		n := p.state.Node(2)
+		n.Log.Runs, n.SavedLast.Term = []trace.Run{{From: 1, To: 1, Term: 1}, {From: 2, To: 2, Term: term}}, term
+		p.expect(want)
+	}
+}

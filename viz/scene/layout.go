@@ -69,9 +69,9 @@ type contents struct {
 	facts        bool // some server reports its process, port or name
 	legend       bool
 	visitor      bool
-	// The widths of the longest status of a receipt, and of the notice about a disabled rule. They
-	// depend on the language. ruleWidth is 0 if no rule is disabled.
-	statusWidth, ruleWidth float32
+	// These widths depend on the language.
+	statusWidth float32 // of the longest status on the visitor's card
+	ruleWidth   float32 // of the notice about a disabled rule; 0 if there is none
 }
 
 func (p *Picture) contentsOf(s *trace.State, v *View) contents {

@@ -31,8 +31,8 @@ func (l *layout) reserveLegend() {
 	}
 }
 
-// useCorners puts the visitor's card and the rule into the corners that a ring leaves free. It
-// returns false if one of them does not fit.
+// useCorners puts the visitor's card and the notice about a disabled rule into the corners that a
+// ring leaves free. It returns false if one of them does not fit.
 func (p *Picture) useCorners() bool {
 	l := &p.lay
 	x, y, w, _ := l.room()
@@ -57,7 +57,8 @@ func (p *Picture) useCorners() bool {
 	return !l.shows.visitor
 }
 
-// reserveTopBar puts the visitor's card and the rule above the servers, side by side if they fit.
+// reserveTopBar puts the visitor's card and the notice about a disabled rule above the servers,
+// side by side if they fit.
 func (l *layout) reserveTopBar() {
 	x, y, w, h := l.room()
 	margin, height := clamp(h/50, 4, edgeMargin), clamp(h/13, 26, visitorHeader)

@@ -63,8 +63,9 @@ func (b *pen) pillOf(f *trace.Flight, routine bool) (p pill, ok bool) {
 	return p, p.text != "" && p.from >= 0 && p.to >= 0 && p.from != p.to
 }
 
-// propose adds a candidate. A link keeps only its newest message, so that a reply replaces its
-// request. A pinned message is never replaced, and a routine one replaces no other.
+// propose offers a message to be drawn as words. A link keeps only its newest message, so that a
+// reply replaces its request. A pinned message is never replaced, and a routine one such as a
+// heartbeat replaces only another routine one.
 func (b *pen) propose(p pill) {
 	for i := range b.p.pills {
 		o := &b.p.pills[i]

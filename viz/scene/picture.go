@@ -180,7 +180,8 @@ type Picture struct {
 	classes    [64]classified
 	last       raft.Index // the end of the longest log
 
-	// bodies, events, now and wall identify the run and the moment of the last frame.
+	// The inputs of the last frame: View.Bodies, which identifies the run, State.Events, View.Now
+	// and View.Wall.
 	bodies          *trace.Bodies
 	events          uint64
 	now, wall       raft.Time

@@ -105,7 +105,8 @@ func (p *Picture) sideAnchor(a *Side, counted []int) (best Point) {
 		own, other, nearest := float32(1e6), float32(1e6), counted[0]
 		for j := range p.Places {
 			box := p.Places[j].box
-			if d := box.distance(r.x, r.y); !slices.Contains(counted, j) {
+			_, isCounted := slices.BinarySearch(counted, j)
+			if d := box.distance(r.x, r.y); !isCounted {
 				other = min(other, d)
 			} else if d < own {
 				own, nearest = d, j

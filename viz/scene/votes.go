@@ -18,7 +18,7 @@ func campaigns(n *trace.NodeState) bool {
 	return isActive(n) && (n.Role == raft.Candidate || n.Role == raft.PreCandidate)
 }
 
-// tallyOf returns what a server is counting, or has just finished counting.
+// tallyOf returns the votes or saved copies that a server is counting, or has just counted.
 func (b *pen) tallyOf(i int, n *trace.NodeState) tally {
 	switch {
 	case b.hides(HideRoles) || !isActive(n):

@@ -127,8 +127,8 @@ func (w *watch) follow(h *hub.Hub, done <-chan struct{}) {
 	}
 }
 
-// reportProcess sends viewers the address of a server if it has changed. For this server it also
-// sends the process ID; those of the others are not known here.
+// reportProcess sends viewers a member's address if it has changed. It includes the process ID only
+// for the local server, because the other IDs are not known here.
 func (w *watch) reportProcess(h *hub.Hub, m trace.Member) {
 	facts := []trace.Fact{{Name: "Address", Value: m.Address}}
 	if m.ID == w.cfg.ID {
