@@ -89,7 +89,7 @@ func (b *pen) drawColumns(place int, n *trace.NodeState) {
 		b.reserve(b.columns(place, 1, used))
 	}
 	// A live server may have a log that it does not report.
-	if area := b.p.Places[place].log; b.p.last == 0 && b.p.lay.style == cards &&
+	if area := b.p.Places[place].log; b.p.last == 0 && w.n == 0 && b.p.lay.style == cards &&
 		!b.p.lay.shows.facts {
 		b.fillRect(area, b.corner(area), b.t.Stage)
 		b.writeIn(area, theme.TextSmall, b.t.Ink2, "no entries yet")

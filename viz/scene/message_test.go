@@ -175,7 +175,7 @@ func TestFramesWithLabelsAllocateNothing(t *testing.T) {
 
 func TestARequestForAVoteDoesNotOutliveTheElection(t *testing.T) {
 	bothLayouts(t, func(t *testing.T, layout scene.Layout) {
-		p := script(t, 5, "campaign S1\nrun 100ms\n", layout).slowly()
+		p := script(t, 3, "link S1 > S3 delay=40ms\ncampaign S1\nrun 100ms\n", layout).slowly()
 		for p.untilRole(1, raft.Leader); p.step(); {
 			p.expect("not Vote for me in term 1?")
 		}
