@@ -43,10 +43,10 @@ func TestAClassFollowsItsPresenter(t *testing.T) {
 		})
 	}
 	same("both are at the beginning")
-	if !eval[bool](teacher, `(([bar, stage]) => bar.width === innerWidth && bar.bottom <= stage.top &&
+	if !eval[bool](teacher, `(([bar, stage]) => bar.left >= stage.right && bar.right === innerWidth && bar.top === stage.top &&
 		stage.width > innerWidth / 2)(["class-bar", "#stage"]
 		.map(part => document.querySelector(part).getBoundingClientRect()))`) {
-		t.Error("the class's bar is not across the page, above the stage")
+		t.Error("the class's bar is not at the top of the side column, beside the stage")
 	}
 	teacher.act(`{type: "speed", factor: 1}`)
 	eval[any](teacher, `document.querySelector("course-card .next").click()`)

@@ -23,7 +23,7 @@ func TestTwoRunsSideBySide(t *testing.T) {
 		return eval[string](b, `document.querySelector(".caption")?.textContent ?? ""`) != ""
 	})
 	eval[any](b, `(s => { s.value = s.options[s.options.length - 1].value;
-		s.dispatchEvent(new Event("change")); })(document.querySelector("select"))`)
+		s.dispatchEvent(new Event("change")); })(document.querySelector(".compare-desk select"))`)
 	b.eventually("it says where they differ", func() bool {
 		return strings.Contains(eval[string](b, `document.querySelector(".verdict").textContent`),
 			"Servers that differ now") &&
@@ -45,6 +45,10 @@ func TestTwoRunsSideBySide(t *testing.T) {
 			"the same up to here")
 	})
 	shotsOf(b, "compare", [2]int{1280, 800}, [2]int{360, 780})
+	eval[any](b, `(s => { s.value = "de"; s.dispatchEvent(new Event("change")); })(
+		document.querySelector("[name=language]"))`)
+	b.waitFor("both frames follow the language", `[...document.querySelectorAll("iframe")]
+		.every(frame => frame.contentDocument.documentElement.lang === "de")`)
 	b.quiet()
 }
 

@@ -12,10 +12,11 @@ func TestALeaseIsTold(t *testing.T) {
 	b := open(t, a.url+"/?scenario=lease", 1280, 800)
 	eval[any](b, `raftarium.ready.then(() => 1)`)
 	b.click("#tab-nodes, [role=tab][aria-controls*=nodes]")
-	b.click("node-table .turn") // one row per property
-	row := func() string {
-		return eval[string](b, `[...document.querySelectorAll("node-table tr")]
-			.map(r => r.innerText).find(r => r.startsWith("Lease")) ?? ""`)
+	column := func() string {
+		return eval[string](b, `(([head, ...rows]) => {
+			const lease = [...head?.cells ?? []].findIndex(cell => cell.innerText === "Lease");
+			return rows.map(r => r.cells[lease]?.innerText).join();
+		})(document.querySelectorAll("node-table .values tr"))`)
 	}
 	at := func(time string) {
 		b.act(`{type: "seek", time: ` + time + `}`)
@@ -23,12 +24,12 @@ func TestALeaseIsTold(t *testing.T) {
 	}
 	at("360000")
 	b.eventually("the table says how long the lease holds", func() bool {
-		return strings.Contains(row(), "ms")
+		return strings.Contains(column(), "ms")
 	})
 	b.shot("lease")
 	at("470000")
 	b.eventually("the table says that the lease is over", func() bool {
-		return strings.Contains(row(), "expired")
+		return strings.Contains(column(), "expired")
 	})
 	b.shot("lease-over")
 	b.quiet()

@@ -133,7 +133,7 @@ func (b *pen) captionCircles() {
 	if !b.p.lay.round() || b.hides(HideLabels|HideRoles) {
 		return
 	}
-	w, left := &b.p.words, maxCircleCaptions
+	w, left, lineEnd := &b.p.words, maxCircleCaptions, b.p.lay.inset.Left+6*b.k
 	for _, leaders := range [...]bool{true, false} {
 		for i := 0; i < len(b.p.Places) && left > 0; i++ {
 			n, view := b.p.node(b.s, i), &b.p.servers[i]
@@ -150,20 +150,22 @@ func (b *pen) captionCircles() {
 			} else if !campaigns(n) && harm.text == "" {
 				c = cause{text: w.join(c.text, view.overflow), tone: quiet}
 			}
-			b.captionCircle(&b.p.Places[i], c)
+			lineEnd = b.captionCircle(&b.p.Places[i], c, lineEnd)
 		}
 	}
 }
 
-// captionCircle writes a cause beside a circle on the inside of the ring, or under the grid.
-func (b *pen) captionCircle(pl *Place, c cause) {
+// captionCircle writes a cause beside a circle on the inside of the ring. Under a grid, the
+// captions form a line that so far ends at lineEnd, and it returns the new end.
+func (b *pen) captionCircle(pl *Place, c cause, lineEnd float32) float32 {
 	l, k, ink := &b.p.lay, b.k, b.t.Ink
 	height, shift := 40*k, 40*k
 	if l.style == grid {
-		c.text, height, shift = b.p.words.join(c.text, c.detail), 18*k, l.w/2
+		c.text, height, shift = b.p.words.join(c.text, c.detail), 18*k, 0
 	}
 	f := b.fitCause(c, 0.55*l.w, height, 14)
-	r := rect{l.cx, l.h - l.inset.Bottom - 16*k, f.width/2 + 8*k, f.height/2 + 4*k}
+	r := rect{lineEnd + f.width/2 + 14*k, l.h - l.inset.Bottom - 16*k, f.width/2 + 8*k,
+		f.height/2 + 4*k}
 	if l.style == circles {
 		dx, dy, _ := direction(pl.X, pl.Y, l.cx, l.cy)
 		reach := r.grown(1.5*pl.R).toEdge(dx, dy)
@@ -171,7 +173,7 @@ func (b *pen) captionCircle(pl *Place, c cause) {
 	}
 	r, ok := b.nearestVacant(r, shift)
 	if !ok || f.text == "" {
-		return
+		return lineEnd
 	}
 	if c.tone == alarming {
 		ink = b.t.Broken
@@ -180,4 +182,5 @@ func (b *pen) captionCircle(pl *Place, c cause) {
 	b.fillRect(r, 7*k, b.t.Card)
 	b.outlineRect(r, 7*k, k, b.t.Link)
 	b.writeCause(&f, r.x, r.y, Centred, ink)
+	return r.right()
 }

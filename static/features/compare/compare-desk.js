@@ -32,8 +32,8 @@ const WATCH = {
 /** Lessons that show the difference, each with the setting that it does not have. */
 const SHOWN_IN = { preVote: ["returning", "preVote=off"], checkQuorum: ["check-quorum", "checkQuorum=off"],
 	leaseReads: ["read", "leaseReads=on"] };
-const SAME = "The same faults at the same moments. A ring marks servers that differ.";
-const PARTED_WAYS = "Two branches of one run. A ring marks servers that differ.";
+const SAME = "The same faults at the same moments. An outline marks servers that differ.";
+const PARTED_WAYS = "Two branches of one run. An outline marks servers that differ.";
 
 /** both reads the addresses of the two runs, and what there is to see. */
 export function both(search) {
@@ -126,6 +126,12 @@ async function shown(box, query) {
 	await new Promise(done => { frame.onload = done; });
 	const api = frame.contentWindow.raftarium;
 	await api.ready;
+	// The frame's own header is hidden, so it follows this page's choice of language.
+	const [outer, inner] = [document, frame.contentDocument].map(d => d.querySelector("[name=language]"));
+	outer.addEventListener("change", () => {
+		inner.value = outer.value;
+		inner.dispatchEvent(new Event("change"));
+	});
 	return api;
 }
 
