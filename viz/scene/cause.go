@@ -125,7 +125,7 @@ func (b *pen) compactionCause(i int, n *trace.NodeState) cause {
 // save the commit index.
 func (b *pen) restartCause(n *trace.NodeState) cause {
 	if !b.slow || b.hides(HideCommit|HideLogs) || n.Boot < 2 || n.Commit > n.Log.Base.Index ||
-		len(n.Log.Runs) == 0 || n.CommitUntold() {
+		len(n.Log.Runs) == 0 || n.CommitUntold() || campaigns(n) {
 		return cause{}
 	}
 	return cause{text: "Restarted: must relearn what is committed",

@@ -168,15 +168,18 @@ func (b *pen) drawLostEntries() {
 	}
 }
 
-// drawLostEntry draws the mark of an entry that was committed and is lost: red, with a cross.
+// drawLostEntry draws the mark of an entry that was committed and is lost. It is red, and has a
+// cross at its corner.
 func (b *pen) drawLostEntry(r rect, text string) {
-	k, x := b.k, r.x
+	k, x, y, radius := b.k, r.x, r.y, clamp(0.36*r.hh, 6*b.k, 9*b.k)
 	b.mark(markLost, r)
 	b.fillRect(r, b.corner(r), b.t.Broken)
 	if 2*r.hh >= minTextCell*k && text != "" {
-		text, size := b.shrink(text, min(r.hh/k, 21), 2*r.hw-16*k)
-		b.bold(x+6*k, r.y, size, Centred, b.t.Card, text)
-		x -= b.width(text, size, true)/2*k + min(0.06*r.hw, 4*k)
+		text, size := b.shrink(text, min(r.hh/k, 21), 2*r.hw-12*k)
+		b.bold(x, y, size, Centred, b.t.Card, text)
+		x, y = r.right()-k, r.top()+k
+		b.disc(x, y, radius+1.5*k, b.t.Card)
+		b.disc(x, y, radius, b.t.Broken)
 	}
-	b.cross(x, r.y, clamp(0.25*r.hh, 3.6*k, 6*k), 1.8*k, b.t.Card)
+	b.cross(x, y, 0.55*radius, 0.26*radius, b.t.Card)
 }

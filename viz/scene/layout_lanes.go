@@ -21,7 +21,7 @@ func (p *Picture) inLanes(minPitch float32) bool {
 	margin, radius := clamp(w/40, 9, 24), min(0.4*height, clamp(w/26, 14, 21))
 	pad := clamp(0.2*height-4, 2, 14)
 	x, w = x+margin, w-2*margin
-	header, traffic, aside := clamp(0.25*w, 116, 230), clamp(0.4*w-130, 24, 220), float32(0)
+	header, traffic, aside := clamp(0.25*w, 120, 230), clamp(0.4*w-130, 24, 220), float32(0)
 	if w >= 600 && (l.shows.values && l.shows.logs || l.shows.facts) {
 		aside, traffic = 0.18*w, 0.8*traffic
 	}

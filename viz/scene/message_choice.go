@@ -94,6 +94,9 @@ func (b *pen) wordless(f *trace.Flight, routine bool) bool {
 		return n != nil && n.Role == role
 	}
 	switch class {
+	// It must not be louder than the servers or entries that a text names.
+	case trace.ClassHeartbeat:
+		return len(b.v.Spotlight.servers)+len(b.v.Spotlight.entries) > 0
 	case trace.ClassAppend, trace.ClassAppendReply:
 		return b.hides(HideLogs)
 	case trace.ClassVote:

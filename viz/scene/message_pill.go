@@ -36,7 +36,7 @@ func (b *pen) placePills() {
 		b.reserve(next.area.grown(2 * b.k))
 		for _, old := range p.oldPills {
 			if old.from == next.from && old.to == next.to && old.text == next.text &&
-				old.t <= next.t+0.2 {
+				old.t <= next.t+0.2 && (b.v.Playing || old.area.touches(next.area)) {
 				next.area.x = b.approach(old.area.x, next.area.x, 0.4*b.k)
 				next.area.y = b.approach(old.area.y, next.area.y, 0.4*b.k)
 				next.shown = old.shown
@@ -56,7 +56,11 @@ func (b *pen) pillArea(text string, size float32) rect {
 // placePill finds an area on a pill's link or beside it, and reports whether there is one.
 func (b *pen) placePill(p *pill) bool {
 	c := b.course(p.from, p.to)
-	for try := range 10 {
+	tries := 10
+	if b.p.lay.style == cards { // a pill that is farther from its link needs room for its own arrow
+		tries = 6
+	}
+	for try := range tries {
 		// Try both font sizes at each distance from the link.
 		p.size = 14 - 2*float32(try%2)
 		if p.area = b.pillArea(p.text, p.size); p.class == trace.ClassHeartbeat {
@@ -73,7 +77,7 @@ func (b *pen) placePill(p *pill) bool {
 	if p.rank > rankRoutine {
 		p.area.x, p.area.y = c.at(c.length / 2)
 		// Prefer an area with room for the arrow around it.
-		if roomy, ok := b.nearestVacant(p.area.grown(13*b.k), 90*b.k); ok &&
+		if roomy, ok := b.nearestVacant(p.area.grown(13*b.k), 130*b.k); ok &&
 			b.p.lay.style == cards {
 			p.area = roomy.grown(-13 * b.k)
 			return true
@@ -131,10 +135,14 @@ func (b *pen) drawPillPaths() {
 		if abs(c.dy) > 0.5 {
 			via.X = clamp(c.x+c.dx*(r.y-c.y)/c.dy, r.left()+r.hh, r.right()-r.hh)
 		}
+		entry := via
 		if b.p.lay.style == cards && far(via.X, via.Y, c.x, c.y, x, y) > 24*k {
 			// The pill did not fit on its link, so its path leaves the link too.
-			c.x, c.y = b.p.Places[p.from].box.edgeTowards(via)
-			x, y = b.p.Places[p.to].box.edgeTowards(via)
+			from, to := b.p.Places[p.from].box, b.p.Places[p.to].box
+			entry.X = clamp(from.x, r.left()+4*k, r.right()-4*k)
+			via.X = clamp(to.x, r.left()+4*k, r.right()-4*k)
+			c.x, c.y = from.edgeTowards(entry)
+			x, y = to.edgeTowards(via)
 		}
 		dx, dy, distance := direction(via.X, via.Y, x, y)
 		tip := distance
@@ -146,7 +154,7 @@ func (b *pen) drawPillPaths() {
 		}
 		x, y = via.X+dx*tip, via.Y+dy*tip
 		b.disc(c.x, c.y, 3*k, b.t.Ink2)
-		b.line(c.x, c.y, via.X, via.Y, 1.8*k, b.t.Ink2)
+		b.line(c.x, c.y, entry.X, entry.Y, 1.8*k, b.t.Ink2)
 		if p.fate == trace.Died {
 			b.drawMark(markDropped, x, y, 8*k, b.t.Ink2)
 		} else {

@@ -46,7 +46,8 @@ func (b *pen) routeTo(pl *Place) (best route) {
 		r, hidden := route{from, via, Point{x, y}}, 0
 		for s := 1; s < routeSteps && l.style == cards; s++ {
 			for i := range b.p.Places {
-				if b.p.Places[i].box.distance(r.at(float32(s)/routeSteps)) < 2*l.k {
+				if o := &b.p.Places[i]; o != pl &&
+					o.box.distance(r.at(float32(s)/routeSteps)) < 2*l.k {
 					hidden++
 				}
 			}
