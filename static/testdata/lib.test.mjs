@@ -156,7 +156,8 @@ test("a time of day is that of the reader, or UTC", () => {
 	assert.equal(format.time(micros), "12:03:07.250");
 	assert.equal(format.time(micros, 0), "12:03:07");
 	assert.equal(format.clock(Date.UTC(2020, 6, 1, 12, 3, 7) * 1000), "07-01 12:03:07");
-	assert.equal(format.clock(Date.now() * 1000), format.time(Date.now() * 1000));
+	const nowMicros = Date.now() * 1000;
+	assert.equal(format.clock(nowMicros), format.time(nowMicros));
 	format.zone.utc = false;
 	const d = new Date(micros / 1000);
 	assert.equal(own, [d.getHours(), d.getMinutes()].map(n => String(n).padStart(2, "0")).join(":") + ":07.250");
