@@ -199,7 +199,7 @@ func TestSpotlightOfACaption(t *testing.T) {
 		"S2 has entry 3 from term 2. Then S2 asks S10.":      "S2 S10 e3 t2",
 		"S1 leads term 4.":                                   "S1",
 		"Entries 3 to 5 are lost in terms 2 and 4.":          "e3 e4 e5 t2 t4",
-		"S4 to S6 restart with entries 1 and 3, and x = 12.": "S4 S5 S6 e1 e3",
+		"S4 to S6 restart with entries 1 and 3, and x = 12.": "S4 S5 S6 e1 e3 x=12",
 	} {
 		if got := spotlightOf(caption); got != want {
 			t.Errorf("spotlightOf(%q) = %q, want %q", caption, got, want)
