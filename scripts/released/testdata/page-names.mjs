@@ -22,6 +22,7 @@ linkedTour("?run=1&tour=first&left=0");
 tourIn("");
 runInNewContext(read("start/before-paint.js"), {
 	URLSearchParams: Query, location: { search: "" }, navigator: { language: "en" }, history: {},
+	MutationObserver: class { observe() {} },
 	localStorage: { getItem: () => null }, addEventListener() {}, document: {
 		documentElement: { dataset: {} }, currentScript: { dataset: { languages: "en" } } },
 });
