@@ -1,4 +1,4 @@
-// Gives the focus to the main button of a part of the page when the visitor enters it.
+// Focuses the main button of a part of the page when the visitor enters it.
 
 /**
  * focusOnEntry focuses a button, unless the visitor has already focused something. In a frame it does

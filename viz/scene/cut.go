@@ -23,7 +23,7 @@ func (w *network) singleCut(i, j int) bool {
 // severed reports whether a partition blocks both directions of a link.
 func (w *network) severed(i, j int) bool { return w.apart(i, j) && w.oneWay == 0 }
 
-// scarAt tells where on the way from one node to another the scar of a single cut link is.
+// scarAt returns the position of a single link's cut, as a fraction of the path from the sender.
 func (w *network) scarAt(from, to int) float32 {
 	switch {
 	case !w.cut[to*w.n+from]:

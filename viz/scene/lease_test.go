@@ -9,8 +9,8 @@ import (
 	"github.com/raftarium/raftarium/viz/scene/example"
 )
 
-// A leader's lease is a gauge , which runs out when nobody answers; where
-// leases are not in use there is none.
+// A leader's lease is drawn as a ring that runs out when no follower responds. If leases are
+// disabled, there is no ring.
 func TestTheLeaseRunsOut(t *testing.T) {
 	s := example.Leased()
 	lead := s.Node(1)

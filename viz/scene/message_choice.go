@@ -162,7 +162,7 @@ func (b *pen) proposeRefusals() {
 	}
 }
 
-// pinExchanges proposes the messages that the "say:" tokens of the spotlight name.
+// pinExchanges keeps on the stage the messages that the "say:" tokens of the spotlight name.
 func (b *pen) pinExchanges() {
 	pin := func(m *pastMessage, routine bool, t float32) {
 		if p, ok := b.pillOf(&m.Flight, routine); ok {

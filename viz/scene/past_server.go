@@ -33,7 +33,7 @@ type pastCommit struct {
 	copies int // the saved copies that a leader counted
 }
 
-// server returns what is known about a server's last decisions.
+// server returns a server's last recorded decisions, or the zero value if there are none.
 func (p *Past) server(id raft.NodeID) pastServer {
 	for i := range p.servers {
 		if p.servers[i].id == id {

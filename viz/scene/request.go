@@ -8,7 +8,7 @@ import (
 
 // The requests of clients other than the visitor are drawn as a diamond at their server.
 
-// clientRequests is what is shown of the requests at one server.
+// clientRequests summarizes the other clients' requests at one server.
 type clientRequests struct {
 	newest  *trace.Request
 	waiting int // the number of other requests that have no response yet

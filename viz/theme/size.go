@@ -19,7 +19,7 @@ const (
 // Times of the picture, as a person sees them at the speed of play.
 const (
 	BurstTime  = raft.Second             // a message that died fades within
-	PulseTime  = 350 * raft.Millisecond  // a message that arrived glows within
+	PulseTime  = 350 * raft.Millisecond  // a message counts as recent this long after it arrived
 	AnswerTime = raft.Second             // a client's answer stays for
 	ExitTime   = 900 * raft.Millisecond  // an entry falls out of its log, or folds into a snapshot
 	EaseTime   = 110 * raft.Millisecond  // the time constant of all other transitions

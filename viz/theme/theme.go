@@ -8,7 +8,7 @@ package theme
 
 import "github.com/raftarium/raftarium/raft"
 
-// Terms is the number of term colours. Term 9 has the colour of term 1 again, hatched.
+// Terms is the number of term colours. Term 9 has the colour of term 1 again; panels hatch it.
 const Terms = 8
 
 // Theme is the colours of one look.
