@@ -29,6 +29,7 @@ type Spotlight struct {
 	receipts []string // "x=5" for a write, "x" for a read
 	writes   []string // as in a cell: "x = 5"
 	off      string   // a key of ruleNames
+	subjects subject
 }
 
 // entryName selects the entries at an index. A zero server or term matches any.
@@ -57,6 +58,7 @@ func (e entryName) matches(id raft.NodeID, i raft.Index, t raft.Term) bool {
 //	you:x=5       the visitor's receipt for a write, or with you:x for a read; it dims nothing
 //	you           shows the visitor's card even before the first request
 //	off:pre-vote  says that a setting is switched off: pre-vote or snapshots
+//	show:disk     adds the details of a subject: disk, serials or members; it dims nothing
 //	say:S3>S2     keeps the last message from S3 to S2 on the stage, with its label
 //	say:S3<>S2    the same for the last request and its reply
 //	say:S3<>S2:vote  the same, but only for one class of message (see trace.Class)
@@ -66,7 +68,7 @@ func ParseSpotlight(text string) (Spotlight, error) {
 		if !s.add(token) {
 			return Spotlight{}, fmt.Errorf("cannot parse spotlight %q: use S2, e2, e2@3, S3:e2, "+
 				"t2, v, S3:v, count:e2@2, tap:S1, lost:S2:e3, you, you:x=5, say:S3>S2, "+
-				"say:S3<>S2:vote or at most two of set:S1,S2", token)
+				"say:S3<>S2:vote, show:disk or at most two of set:S1,S2", token)
 		}
 	}
 	return s, nil
@@ -96,6 +98,9 @@ func (s *Spotlight) add(token string) bool {
 	case head == "off":
 		s.off = rest
 		return ruleNames[rest] != ""
+	case head == "show":
+		s.subjects |= subjectNames[rest]
+		return subjectNames[rest] != 0
 	case head == "tap":
 		id := raft.NodeID(numberAfter("S", rest))
 		s.taps = append(s.taps, id)
