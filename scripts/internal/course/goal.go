@@ -19,6 +19,13 @@ type Goal struct {
 	Impossible bool   `json:"impossible,omitempty"`
 	Hint       string `json:"hint"`
 	Moves      []Move `json:"moves"`
+	// Routes are known sequences of moves that reach the goal, or that attempt an impossible one.
+	Routes []string `json:"routes,omitempty"`
+	// Reasons are the answers to the question why the goal is impossible. Right is the index of the
+	// correct one, and Because is shown with the verdict.
+	Reasons []string `json:"reasons,omitempty"`
+	Right   int      `json:"right"`
+	Because string   `json:"because,omitempty"`
 }
 
 // Move is one button of a goal. It has either a Name from moveNames, or a Label and an Intent.
@@ -43,6 +50,18 @@ func (s *Step) goalLine(word, rest string) error {
 	switch word {
 	case "hint":
 		s.Goal.Hint = rest
+	case "route":
+		s.Goal.Routes = append(s.Goal.Routes, rest)
+	case "because":
+		s.Goal.Because = rest
+	case "why":
+		sign, reason, _ := strings.Cut(rest, " ")
+		if sign == "+" {
+			s.Goal.Right = len(s.Goal.Reasons)
+		} else if sign != "-" {
+			return errors.New(`a reason starts with "why +" or "why -"`)
+		}
+		s.Goal.Reasons = append(s.Goal.Reasons, reason)
 	case "moves":
 		for name := range strings.FieldsSeq(rest) {
 			if !slices.Contains(moveNames, name) {
@@ -67,8 +86,8 @@ func (s *Step) checkGoal(uri string, later []*Step) error {
 	switch {
 	case len(later) == 0:
 		return errors.New("a goal needs a step after it, in the same cluster, for its outcome")
-	case s.Goal.Hint == "":
-		return errors.New("a goal needs a hint")
+	case s.Goal.Hint == "" && len(s.Goal.Routes) == 0:
+		return errors.New("a goal needs a hint or a route")
 	case s.Goal.Condition == "":
 		return nil
 	case len(s.Goal.Moves) == 0:

@@ -79,7 +79,8 @@ func (p *parser) line(word, rest string) error {
 	case "layout", "hide", "show":
 		p.setDisplay(word, rest)
 	case ">", "-", "+", "verdict", "button", "tap", "you", "light", "entry", "value", "=", "*",
-		"receipt", "was", "beside", "goal", "impossible", "pick", "hint", "moves", "move":
+		"receipt", "was", "beside", "goal", "impossible", "pick", "hint", "moves", "move",
+		"route", "why", "because":
 		if p.step == nil {
 			return fmt.Errorf("%q needs a step line before it", word)
 		}
@@ -194,7 +195,7 @@ func (p *parser) stepLine(s *script, word, rest string) error {
 			return fmt.Errorf("cannot show the picture of %q: no earlier step has that ID", id)
 		}
 		step.Beside = append(step.Beside, Figure{id, label})
-	case "goal", "impossible", "pick", "hint", "moves", "move":
+	case "goal", "impossible", "pick", "hint", "moves", "move", "route", "why", "because":
 		return step.goalLine(word, rest)
 	case "button":
 		step.Button = rest
