@@ -59,6 +59,7 @@ func TestWhatTheSourceSaysHasRows(t *testing.T) {
 		"../raft/world/tolerance.go", "../raft/world/electorate.go",
 		"../raft/world/ask*.go", "../raft/world/absence.go", "../viz/player/hunt.go",
 		"../raft/sim/command.go", "../viz/scene/words.go", "../viz/scene/[cmtv]*.go",
+		"../viz/scene/disk.go", "../viz/scene/read.go", "../viz/scene/serial.go",
 		"../viz/scene/server*.go", "../viz/scene/harm.go", "../viz/scene/legend.go", "../viz/scene/rule.go",
 		"../viz/panel/[bcglmnr]*[a-z].go", "../viz/internal/outlook/*.go") {
 		if words.MatchString(piece) && !strings.Contains(all.String(), strings.TrimSpace(piece)) {

@@ -8,10 +8,11 @@ import (
 )
 
 // findLosses compares the confirmed writes with the servers' logs. It does so only after the
-// property checker has reported a violation. That keeps the cost low, and avoids false positives
-// when the state is incomplete because events were missed.
+// property checker has reported a violation, or all logs are gone. That keeps the cost low, and
+// avoids false positives when the state is incomplete because events were missed.
 func (l *Log) findLosses(k uint64, s *trace.State) {
-	if len(s.Broken) == 0 {
+	erased := allErased(s)
+	if len(s.Broken) == 0 && !erased {
 		return
 	}
 	for i, h := range l.requests {
@@ -20,12 +21,26 @@ func (l *Log) findLosses(k uint64, s *trace.State) {
 			continue
 		}
 		status, overwritten := fate(last, s)
+		if erased {
+			status, overwritten = Lost, true
+		}
 		if status != last.Status || overwritten {
 			r := *last
 			r.Status, r.overwritten = status, overwritten
 			l.requests[i] = append(h, version{k, r})
 		}
 	}
+}
+
+// allErased reports whether every server is known to have an empty log, as after all servers with
+// the memory store were killed.
+func allErased(s *trace.State) bool {
+	for i := range s.Nodes {
+		if n := &s.Nodes[i]; !n.Known || n.Store != "memory" || n.Log.Last().Index > 0 {
+			return false
+		}
+	}
+	return len(s.Nodes) > 0
 }
 
 // fate returns the status of a confirmed write. The write is lost for good, and overwritten is
@@ -88,15 +103,7 @@ func lookUp(n *trace.NodeState, r *Receipt) (has, lacks bool) {
 // the case if the write was confirmed before the read began, and the result is neither the write's
 // value nor that of a write which may have followed it.
 func (l *Log) isStale(read *Receipt) bool {
-	var newest *Receipt
-	for _, h := range l.requests {
-		w := h.latest()
-		if !w.IsRead() && w.Key == read.Key && (w.Status == Confirmed || w.Status == Lost) &&
-			w.endedAt <= read.At && (newest == nil || w.At >= newest.endedAt ||
-			newest.At < w.endedAt && w.Index > newest.Index) {
-			newest = w
-		}
-	}
+	newest := l.newestBefore(read)
 	switch {
 	case newest == nil || newest.Value == read.Value:
 		return false
@@ -113,4 +120,19 @@ func (l *Log) isStale(read *Receipt) bool {
 		}
 	}
 	return true
+}
+
+// newestBefore returns the last write to the key of a read that was confirmed before the read
+// began, or nil.
+func (l *Log) newestBefore(read *Receipt) *Receipt {
+	var newest *Receipt
+	for _, h := range l.requests {
+		w := h.latest()
+		if !w.IsRead() && w.Key == read.Key && (w.Status == Confirmed || w.Status == Lost) &&
+			w.endedAt <= read.At && (newest == nil || w.At >= newest.endedAt ||
+			newest.At < w.endedAt && w.Index > newest.Index) {
+			newest = w
+		}
+	}
+	return newest
 }

@@ -26,7 +26,7 @@ func (l *Log) Observe(k uint64, ev *trace.Event, s *trace.State) {
 			switch {
 			case r.Status != Confirmed:
 			case r.IsRead() && l.isStale(r):
-				r.Status = Stale
+				r.Status, r.Missed = Stale, l.newestBefore(r).Value
 			case !r.IsRead() && r.Term == 0: // the supervisor does not report the term
 				r.Term = committedTerm(s, r.Index)
 			}

@@ -39,6 +39,8 @@ type Receipt struct {
 	// Value is the value to write, or the result of a read. It is empty if the key does not exist.
 	Value  string
 	Status Status
+	// Missed is the confirmed value that a stale read should have returned.
+	Missed string
 	// Index and Term identify the log entry of a write, once a leader has appended it. A read has
 	// the index at which it was served, and no term.
 	Index raft.Index
@@ -76,6 +78,10 @@ func (r *Receipt) IsRead() bool { return r.Op == "get" }
 
 // Open reports whether the client is waiting for the response to its last attempt.
 func (r *Receipt) Open() bool { return r.Status == Waiting && !r.ended }
+
+// MayRepeat reports whether the request was sent again after an attempt with an unknown outcome, so
+// that a log may have it twice.
+func (r *Receipt) MayRepeat() bool { return r.uncertain && r.Attempts > 1 }
 
 // failure returns the final status of a request of which no attempt has succeeded.
 func (r *Receipt) failure() Status {

@@ -177,10 +177,13 @@ func (c *Cluster) diskDone(s *server, it *item) {
 	case it.kind == dueSnapshot && c.cfg.Flaw == CompactsEarly && !it.told:
 		late := *it
 		late.told = true
+		c.reportUnsavedSnapshot(s, it.ref.Index)
 		c.plan(c.now+slowSnapshot*c.cfg.Fsync, late)
 		s.host.Snapshotted(s.clock.reads(c.now), it.ref)
 	case it.kind == dueSnapshot && it.told:
-		d.image.Snapshot = newer(d.image.Snapshot, it.ref)
+		if d.image.Snapshot = newer(d.image.Snapshot, it.ref); it.ref.Index >= s.unsavedSnapshot {
+			c.reportUnsavedSnapshot(s, 0)
+		}
 		return
 	case it.kind == dueSnapshot:
 		d.image.Snapshot = newer(d.image.Snapshot, it.ref)

@@ -2,9 +2,11 @@ package sim
 
 import (
 	"encoding/binary"
+	"strconv"
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
+	"github.com/raftarium/raftarium/raft/trace"
 )
 
 // Flaw is a bug of what stands around a core, its store or its machine, as real systems had it. The
@@ -44,6 +46,19 @@ func (f Flaw) String() string {
 // slowSnapshot is how many times as long as a write the file of a snapshot takes, where a flaw does
 // not wait for it.
 const slowSnapshot = 10
+
+// reportUnsavedSnapshot tells viewers which snapshot a server wrongly believes to be durable, or
+// with index 0 that there is none. The event is not part of the run, and so changes no hash.
+func (c *Cluster) reportUnsavedSnapshot(s *server, index raft.Index) {
+	if index == s.unsavedSnapshot {
+		return
+	}
+	fact := trace.Fact{Name: trace.FactUnsavedSnapshot}
+	if s.unsavedSnapshot = index; index > 0 {
+		fact.Value = strconv.FormatUint(uint64(index), 10)
+	}
+	c.tell(trace.Checker, trace.EventID{}, trace.Measured{Node: s.id, Facts: []trace.Fact{fact}})
+}
 
 // machine gives the machine as a flaw has it.
 func (f Flaw) machine(m machine.StateMachine) machine.StateMachine {

@@ -30,6 +30,8 @@ type server struct {
 
 	conf      raft.Packed // the configuration that was last in force here; empty for the first
 	confIndex raft.Index
+
+	unsavedSnapshot raft.Index // see reportUnsavedSnapshot
 }
 
 // env is a node's outside: the cluster.
@@ -109,6 +111,7 @@ func (c *Cluster) start(s *server) error {
 	s.boot, s.host, s.paused, s.inbox, s.look = cfg.Boot, h, false, nil, 0
 	s.leaving, s.audit = notStopping, audit{}
 	s.disk.toldFull = false
+	c.reportUnsavedSnapshot(s, 0)
 	h.Start(s.clock.reads(c.now), &im)
 	c.planWake(s)
 	c.scheduleSpaceReport(s)

@@ -33,6 +33,9 @@ const (
 	FactReported = "Reported by the leader"
 	// FactSuffrage is set only if the cluster does not report whether the server is a voter.
 	FactSuffrage = "Suffrage"
+	// FactUnsavedSnapshot is the index of a snapshot that a simulated server with a faulty store
+	// believes to be durable, although it is not.
+	FactUnsavedSnapshot = "Unsaved snapshot"
 )
 
 // The values of FactReported.

@@ -55,8 +55,14 @@ func started(n *trace.NodeState, ev *trace.Event, st *trace.Started) {
 
 // crashed leaves what was saved, as far as that is known: the rest was in memory.
 func crashed(n *trace.NodeState, c *trace.Crashed) {
+	// A memory store keeps its data only across a graceful shutdown.
+	erased := n.Store == "memory" && n.Down != "stopped" || c.Why == "wiped"
 	forget(n)
 	n.Alive, n.Paused, n.Silent, n.Stays, n.Down = false, false, false, c.Stays, c.Why
+	if erased {
+		n.SavedTerm, n.SavedVote, n.SavedLast, n.Commit, n.Applied = 0, 0, raft.Mark{}, 0, 0
+		n.Log, n.Snapshot = trace.Log{Runs: n.Log.Runs[:0]}, raft.SnapshotRef{}
+	}
 	n.Term, n.Vote = n.SavedTerm, n.SavedVote
 	cutLog(&n.Log, n.SavedLast.Index+1, n.SavedLast)
 }

@@ -66,6 +66,10 @@ func (b *pen) drawCluster() {
 	b.drawServers()
 	b.drawTracks()
 	b.drawRule()
+	b.drawElectorates()
+	if b.p.lay.disk.shown() {
+		b.labelDisks()
+	}
 }
 
 // drawAnnotations draws the texts that need a vacant area, in the order of their importance.

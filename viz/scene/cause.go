@@ -33,9 +33,12 @@ func (b *pen) causeOf(i int, n *trace.NodeState) (c cause) {
 	if c = view.harm.cause; c.text != "" {
 		return c
 	}
-	if !b.hides(HideLabels) && !b.harmed && view.focus != ignored && isActive(n) {
-		c = cmp.Or(b.snapshotCause(n), b.compactionCause(i, n), b.tallyCause(i, n),
-			b.timerCause(i, n), b.restartCause(n), b.refillCause(n))
+	if !b.hides(HideLabels) && !b.harmed && view.focus != ignored {
+		if c = b.crashCause(n); c.text == "" && isActive(n) {
+			c = cmp.Or(b.saveCause(n), b.readCause(i, n), b.duplicateCause(n), b.membersCause(n),
+				b.snapshotCause(n), b.compactionCause(i, n), b.tallyCause(i, n), b.termCause(i, n),
+				b.timerCause(i, n), b.restartCause(n), b.votersCause(n), b.refillCause(n))
+		}
 	}
 	if b.v.Spotlight.setsWith(n.ID) > 1 {
 		c = cause{text: "In both groups"}
@@ -46,7 +49,7 @@ func (b *pen) causeOf(i int, n *trace.NodeState) (c cause) {
 // tallyCause explains an election or a commit.
 func (b *pen) tallyCause(i int, n *trace.NodeState) cause {
 	w, c := &b.p.words, b.tallyOf(i, n)
-	if c.of == 0 {
+	if c.of == 0 || c.read {
 		return cause{}
 	}
 	share := w.share(c.yes, c.of)
@@ -70,9 +73,13 @@ func (b *pen) tallyCause(i int, n *trace.NodeState) cause {
 		return cause{text: "A tie: nobody has a majority", brief: "A tie",
 			detail: "The next timeout tries again"}
 	case c.pre:
-		return cause{text: "Asks whether it could win", brief: "Pre-vote"}
+		return b.preVoteCause(n, c)
 	case c.yes > 1 || c.no > 0 || n.Vote != n.ID:
 		return cause{}
+	case b.past.server(n.ID).timedOut && !b.hides(HideTerms) && b.p.net.groups > 1 &&
+		!b.p.Sides[b.p.net.group[i]].Can && b.v.DisabledRule == "" && !b.votersDisputed():
+		return cause{text: "Cut off: it cannot win", detail: "Each timeout raises its term",
+			brief: "Its term rises"}
 	case b.past.server(n.ID).timedOut:
 		return cause{text: "Timed out, and votes for itself", brief: "Votes for itself"}
 	}

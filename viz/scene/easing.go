@@ -20,11 +20,11 @@ type serverView struct {
 	harm  harm
 
 	// Eased values, from 0 to 1.
-	dim, down, crown, causeOpen float32
-	cause                       cause  // the last one, which stays while it fades out
-	overflow                    string // a status that did not fit into the header in this frame
-	// The times of the last election, commit and compaction whose explanations have expired.
-	oldElection, oldCommit, oldCompaction raft.Time
+	dim, down, crown, causeOpen, unsavedVote float32
+	cause                                    cause  // the last one, which stays while it fades out
+	overflow                                 string // a status that did not fit into the header in this frame
+	// The times of the last election, commit, compaction and read whose explanations have expired.
+	oldElection, oldCommit, oldCompaction, oldRead raft.Time
 }
 
 // Animating reports whether the next frame will differ from this one even if the state and the
@@ -41,6 +41,7 @@ func (b *pen) startFrame() {
 		func(s serverView, pl Place) bool { return s.id == pl.ID })
 	if p.bodies != v.Bodies {
 		p.bodies, p.cellTexts, p.replay, same = v.Bodies, nil, replay{}, false
+		p.sessions = nil
 	}
 	follows := same && b.s.Events >= p.events && v.Now >= p.now && v.Now-p.now <= raft.Second
 	if !follows {

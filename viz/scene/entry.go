@@ -18,6 +18,7 @@ type cell struct {
 	term             raft.Term
 	saved, committed float32          // 0 or 1, and in between while the entry fills up
 	matters          bool             // its index and term are written on it even on a card
+	skipped          bool             // it is a retry, which the state machine has ignored
 	holder           *trace.NodeState // the server that stores or sends the entry
 }
 
@@ -33,7 +34,7 @@ func (b *pen) corner(r rect) float32 { return min(0.4*r.hh, 0.5*r.hw, 6*b.k) }
 
 // drawEntry draws an entry, with as much text as fits.
 func (b *pen) drawEntry(r rect, c cell) {
-	if b.hides(HideCommit) {
+	if b.hides(HideCommit) || c.skipped {
 		c.committed = 0
 	}
 	b.fillEntry(r, c)
@@ -42,8 +43,12 @@ func (b *pen) drawEntry(r rect, c cell) {
 	switch {
 	case text == emptyText && 2*r.hw < barWidth*b.k:
 		kind = markEmpty
+	case c.skipped:
+		kind = markSkipped
 	case c.committed > 0:
 		kind = markCommitted
+	case c.saved > 0 && !hasDisk(c.holder):
+		kind = markStored
 	case c.saved > 0:
 		kind = markSaved
 	}
@@ -65,6 +70,10 @@ func (b *pen) drawEntry(r rect, c cell) {
 func (b *pen) fillEntry(r rect, c cell) {
 	pale, solid := b.termColors(c.term)
 	corner := b.corner(r)
+	if c.skipped {
+		b.fillRect(r, corner, b.t.Fog)
+		return
+	}
 	if c.committed == 1 {
 		b.fillRect(r, corner, solid)
 		return
@@ -92,8 +101,19 @@ func (b *pen) entryTerm(c cell) string {
 func (b *pen) writeEntry(r rect, c cell, text string, ink theme.Color) {
 	k, w := b.k, &b.p.words
 	width, term, detail := 2*r.hw-clamp(0.9*r.hw-17*k, 4*k, 12*k), b.entryTerm(c), ""
+	label, serial := b.label(c), b.serial(c)
+	if label.kind != "" {
+		text, _ = b.fit(width-12*k, theme.TextSmall, true, label.members[:]...)
+		if text == "" {
+			text, _ = b.fit(width, theme.TextSmall, true, label.members[asNumbers], "members", "…")
+		}
+	}
 	switch {
 	case r.hh < 13*k:
+	case label.kind != "":
+		detail, _ = b.fit(2*r.hw-4*k, theme.TextSmall, false, label.kind, "members")
+	case serial != "":
+		detail, _ = b.fit(2*r.hw-4*k, theme.TextSmall, false, w.pair("serial", " ", serial), serial)
 	case b.p.lay.style == lanes:
 		detail, _ = b.fit(2*r.hw-4*k, theme.TextSmall, false, term)
 	case c.matters:
@@ -120,7 +140,9 @@ func (b *pen) writeEntry(r rect, c cell, text string, ink theme.Color) {
 		text, size = b.fit(width-tick, size, false, text)
 		b.text(r.x-tick/2*c.committed, y, size, Centred, ink, text)
 	}
-	if c.committed > 0.6 && tick > 0 {
+	if half := (b.width(text, size, bold)/2 + 2) * k; c.skipped {
+		b.line(r.x-half, y+3*k, r.x+half, y-3*k, 1.5*k, ink)
+	} else if c.committed > 0.6 && tick > 0 {
 		b.tick(r.x+(b.width(text, size, bold)/2+2.5)*k, y, 5.5*k, 1.8*k, ink)
 	} else if c.committed > 0.6 {
 		b.tick(r.right()-5*k, r.top()+4.5*k, 3.5*k, 1.3*k, ink)

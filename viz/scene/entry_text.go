@@ -19,26 +19,48 @@ type cellKey struct {
 	data  *byte
 }
 
+// entryLabel holds the texts that can be written on an entry.
+type entryLabel struct {
+	text   string // such as "x = 5"; empty if the entry's body is not known
+	serial string
+	// Only a configuration has these: a description, and its servers in each form.
+	kind    string
+	members [listForms]string
+}
+
+// unknownLabel is the label of all entries whose bodies are not known. It is never written.
+var unknownLabel entryLabel
+
 // cellText returns a short description of an entry's command, or the entry's index if its body is
 // not known.
 func (b *pen) cellText(c cell) string {
+	if text := b.label(c).text; text != "" {
+		return text
+	}
+	return b.p.words.number(indexOf, uint64(c.index))
+}
+
+func (b *pen) label(c cell) *entryLabel {
 	e, ok := b.p.replay.rivals.body(b.v.Bodies, c.holder, c.index, c.term)
 	if !ok {
-		return b.p.words.number(indexOf, uint64(c.index))
+		return &unknownLabel
 	}
 	key := cellKey{index: c.index, term: c.term}
 	if len(e.Data) > 0 {
 		key.data = &e.Data[0]
 	}
-	text, ok := b.p.cellTexts[key]
-	if !ok {
-		if b.p.cellTexts == nil || len(b.p.cellTexts) >= maxCellTexts {
-			b.p.cellTexts = map[cellKey]string{}
-		}
-		text = describe(&e, c.holder.Machine)
-		b.p.cellTexts[key] = text
+	if l, ok := b.p.cellTexts[key]; ok {
+		return l
 	}
-	return text
+	if b.p.cellTexts == nil || len(b.p.cellTexts) >= maxCellTexts {
+		b.p.cellTexts = map[cellKey]*entryLabel{}
+	}
+	l := &entryLabel{text: describe(&e, c.holder.Machine), serial: b.p.serialOf(&e)}
+	if e.Kind == raft.EntryConfig {
+		*l = b.p.words.configLabel(&e)
+	}
+	b.p.cellTexts[key] = l
+	return l
 }
 
 // maxCellTexts limits the size of the cell text cache, whose keys prevent entry bodies from being
@@ -70,11 +92,8 @@ func (b *pen) isEmpty(n *trace.NodeState, i raft.Index) bool {
 
 // describe returns the text of a cell, such as "x = 5".
 func describe(e *raft.Entry, stateMachine string) string {
-	switch {
-	case e.Kind == raft.EntryNoop:
+	if e.Kind == raft.EntryNoop {
 		return emptyText
-	case e.Kind == raft.EntryConfig:
-		return "config"
 	}
 	if c, err := machine.DecodeCommand(e.Data); err == nil && isKV(stateMachine) {
 		switch c.Op {

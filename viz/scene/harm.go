@@ -1,6 +1,7 @@
 package scene
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/raftarium/raftarium/internal/receipts"
@@ -12,8 +13,9 @@ import (
 type harm struct {
 	cause cause
 	// A committed entry that the server deleted; its index is 0 if there is none.
-	lost     cell
-	disputed raft.Index // an index at which another server has committed a different entry
+	lost cell
+	// An entry that differs from one that another server has committed, or that was applied twice.
+	disputed raft.Index
 }
 
 // findHarm determines the harm at each server. Lost entries, disputed entries and two leaders of
@@ -23,6 +25,7 @@ func (b *pen) findHarm() {
 	for i := range p.servers {
 		p.servers[i].harm = harm{}
 	}
+	b.findRepeats()
 	lost := b.lostWrite()
 	if len(b.s.Broken) == 0 && lost.index == 0 {
 		return
@@ -42,9 +45,11 @@ func (b *pen) findHarm() {
 	for i := range p.servers {
 		h := &p.servers[i].harm
 		if h.cause.text == "" {
-			h.cause = b.leaderHarm(p.node(b.s, i), lost)
+			n := p.node(b.s, i)
+			h.cause = cmp.Or(b.startHarm(n), b.staleHarm(i, n), b.leaderHarm(n, lost),
+				b.secondVoteHarm(n))
 		}
-		if h.cause.text == "" && !b.hides(HideViolations) {
+		if h.cause.text == "" && !b.hides(HideViolations) && !b.harmed {
 			h.cause = b.violationOf(p.Places[i].ID)
 		}
 	}
@@ -127,6 +132,14 @@ func (b *pen) leaderHarm(n *trace.NodeState, lost cell) cause {
 	return cause{}
 }
 
+// violationTexts says what the server at fault has done, by the name of the violated property.
+var violationTexts = map[string]string{
+	"leaderCompleteness": "Won without a committed entry",
+	"electionQuorum":     "Won without a real majority",
+	"acksTrue":           "Acknowledged more than it had saved",
+	"commitRule":         "Committed too early",
+}
+
 // violationOf describes the checker's finding about a server. The first server of a violation is
 // the one at fault and the others are only involved, except that all leaders of one term are
 // marked.
@@ -136,9 +149,10 @@ func (b *pen) violationOf(id raft.NodeID) cause {
 		if k := slices.Index(v.Nodes, id); k < 0 || k > 0 && v.Check != "electionSafety" {
 			continue
 		}
-		c := cause{text: "Broken promise", brief: "Violation", tone: alarming}
-		if v.Check == "leaderCompleteness" {
-			c.text = "Won without a committed entry"
+		c := cause{text: cmp.Or(violationTexts[v.Check], "Broken promise"), brief: "Violation",
+			tone: alarming}
+		if early := b.saveCause(b.s.Node(id)); early.text != "" && b.v.DisabledRule != "" {
+			c.text = early.text
 		} else if v.Check == "votesLawful" && len(v.Nodes) > 1 { // the second is the candidate
 			c.text = "Voted for an outdated log"
 		}

@@ -9,7 +9,12 @@ func (b *pen) drawMark(m mark, x, y, r float32, ink theme.Color) {
 	switch m {
 	case markInMemory:
 		b.fillEntry(box, cell{term: 1})
-	case markSaved:
+	case markLearner:
+		b.drawLearnerBadge(rect{x, y, 0.9 * r, 0.9 * r})
+	case markSkipped:
+		b.fillEntry(box, cell{term: 1, skipped: true})
+		b.line(x-0.7*r, y, x+0.7*r, y, 1.5*k, ink)
+	case markSaved, markStored:
 		b.fillEntry(box, cell{term: 1, saved: 1})
 	case markCommitted:
 		b.fillEntry(box, cell{term: 1, saved: 1, committed: 1})

@@ -65,6 +65,7 @@ const maxDetailed = 9
 // contents holds the inputs of the layout other than the canvas size and the list of servers.
 type contents struct {
 	layout       Layout
+	subjects     subject
 	logs, values bool
 	facts        bool // some server reports its process, port or name
 	legend       bool
@@ -75,10 +76,13 @@ type contents struct {
 }
 
 func (p *Picture) contentsOf(s *trace.State, v *View) contents {
-	c := contents{layout: v.Layout, logs: v.Hidden&HideLogs == 0,
+	c := contents{layout: v.Layout, subjects: p.subjectsOf(s, v), logs: v.Hidden&HideLogs == 0,
 		values: v.Hidden&HideValues == 0 && v.Bodies != nil,
 		legend: v.Hidden&HideLabels == 0, visitor: v.showsVisitor(),
 		statusWidth: p.words.width(lostText, theme.TextPanel, true), ruleWidth: p.ruleWidth(v)}
+	if c.subjects&subjectSerials != 0 {
+		c.statusWidth += 30 // the receipts have serial numbers
+	}
 	for i := 0; i < len(s.Nodes) && !c.facts; i++ {
 		c.facts = hasFacts(&s.Nodes[i])
 	}
@@ -110,6 +114,8 @@ type layout struct {
 	// A lane has an area for values and facts that starts at aside, and ends with the area in which
 	// messages travel, from traffic to trafficEnd.
 	aside, traffic, trafficEnd float32
+	disk                       diskColumns
+	gutter                     float32 // the space for brackets to the left of the lanes
 }
 
 // round reports whether the servers are drawn as circles.
@@ -214,8 +220,10 @@ func (p *Picture) placeServers() {
 	_, _, w, _ := p.lay.room()
 	n, wanted := len(p.Places), p.lay.shows.layout
 	auto := wanted == LayoutAuto && n <= maxDetailed
+	p.lay.disk, p.lay.gutter = diskColumns{}, 0
 	switch {
 	case n == 0:
+	case auto && p.lay.shows.subjects&subjectDisk != 0 && p.inLanes(minDiskPitch):
 	case wanted == LayoutRows && p.inLanes(minLanePitch):
 	case auto && w >= max(narrowCanvas, 130*float32(n)) && p.asCards(comfortableCard):
 	case auto && (n <= 5 || w < 700) && p.inLanes(legibleLanePitch):

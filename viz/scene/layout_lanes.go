@@ -13,6 +13,12 @@ const (
 func (p *Picture) inLanes(minPitch float32) bool {
 	l, n := &p.lay, float32(len(p.Places))
 	x, y, w, h := l.room()
+	gutter := float32(0)
+	if l.shows.subjects&subjectMembers != 0 && len(p.Places) <= maxDetailed {
+		if gutter = wideGutter; w < wideLane+100 {
+			gutter, y, h = narrowGutter, y+gutterLabels, h-gutterLabels
+		}
+	}
 	pitch := float32(int(min((h-rulerHeight-3)/n, 150)))
 	if pitch < minPitch || w < 200 {
 		return false
@@ -20,9 +26,15 @@ func (p *Picture) inLanes(minPitch float32) bool {
 	height := float32(int(min(max(0.64*pitch, min(pitch-18, 44), min(pitch-3, 28)), 84, w/6.4)))
 	margin, radius := clamp(w/40, 9, 24), min(0.4*height, clamp(w/26, 14, 21))
 	pad := clamp(0.2*height-4, 2, 14)
-	x, w = x+margin, w-2*margin
+	x, w = x+margin+gutter, w-2*margin-gutter
+	disks := l.shows.subjects&subjectDisk != 0 && l.shows.logs && pitch >= minDiskPitch && w >= 320
+	if disks {
+		height = max(height, clamp(pitch-18, minDiskPitch-3, 62))
+	}
 	header, traffic, aside := clamp(0.25*w, 120, 230), clamp(0.4*w-130, 24, 220), float32(0)
-	if w >= 600 && (l.shows.values && l.shows.logs || l.shows.facts) {
+	if gutter > 0 { // configuration entries are wide
+		traffic = max(0.5*traffic, 14)
+	} else if w >= 600 && (l.shows.values && l.shows.logs || l.shows.facts) {
 		aside, traffic = 0.18*w, 0.8*traffic
 	}
 	y += rulerHeight + float32(int((h-rulerHeight-3-n*pitch)/2+max(pitch-height-40, 0)/2))
@@ -36,6 +48,9 @@ func (p *Picture) inLanes(minPitch float32) bool {
 	l.style, l.dy, l.causeHeight = lanes, pitch*l.k, (pitch-height-1)*l.k
 	l.aside, l.traffic, l.trafficEnd = (x+w-traffic-aside)*l.k, (x+w-traffic)*l.k, (x+w)*l.k
 	l.cx, l.cy = (x+w/2)*l.k, (y+n*pitch/2)*l.k
+	if l.gutter = gutter * l.k; disks {
+		p.divideDiskLanes()
+	}
 	return true
 }
 

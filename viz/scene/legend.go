@@ -17,6 +17,9 @@ const (
 	markCommitted
 	markSaved
 	markInMemory
+	markStored
+	markSkipped
+	markLearner
 	markTally
 	markEmpty
 	markTerm
@@ -47,6 +50,9 @@ var markNames = [markCount]struct{ name, meaning string }{
 	markCommitted: {"committed", "A majority has saved it"},
 	markSaved:     {"saved on disk", "Not known here to be committed"},
 	markInMemory:  {"not saved yet", "In memory or in flight"},
+	markStored:    {"in the memory store", "Not known here to be committed"},
+	markSkipped:   {"skipped retry", "Its serial number was already applied"},
+	markLearner:   {"learner", "It gets the log, but has no vote"},
 	markEmpty:     {"a new leader’s empty entry", "Each leader starts its term with one"},
 	markTerm:      {"one colour per term", "Each election starts a new term"},
 	markTimer:     {"election timer", "When it runs out, an election starts"},

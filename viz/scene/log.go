@@ -116,7 +116,12 @@ func (b *pen) drawColumns(place int, n *trace.NodeState) {
 		case from > last:
 			b.drawMismatch(r, place, from, true)
 		case from < to:
-			b.drawFold(r, n, from, min(to, last))
+			if b.p.lay.disk.shown() {
+				to = min(to, savedUpTo(n))
+			}
+			if from <= to {
+				b.drawFold(r, n, from, min(to, last))
+			}
 		default:
 			b.drawOwnEntry(r, place, n, from)
 			b.drawMismatch(r, place, from, false)
@@ -129,7 +134,13 @@ func (b *pen) drawOwnEntry(r rect, place int, n *trace.NodeState, i raft.Index) 
 	view, first := &b.p.servers[place], len(b.p.Shapes)
 	term, _ := n.Log.TermAt(i)
 	c := cell{index: i, term: term, saved: view.saved.at(i), committed: view.committed.at(i),
-		holder: n}
+		holder: n, skipped: b.skipped(n, i)}
+	if l := &b.p.lay; l.disk.shown() && hasDisk(n) && c.saved < 1 {
+		if c.saved == 0 {
+			return // drawMemory shows it
+		}
+		r = l.unsavedSlot(&b.p.Places[place]).mix(r, c.saved)
+	}
 	c.matters = slices.Contains(b.p.pinned, i) || b.classify(i) == contestedIndex
 	b.drawEntry(r, c)
 	if view.harm.disputed == i {
@@ -190,7 +201,7 @@ func (b *pen) drawSmallLog(area rect, n *trace.NodeState) {
 
 // drawRuler writes the log indexes above the first lane, starting with the wide columns.
 func (b *pen) drawRuler() {
-	if b.p.lay.style != lanes || !b.showsLogs() {
+	if b.p.lay.style != lanes || !b.showsLogs() || b.p.lay.disk.shown() {
 		return
 	}
 	w, y := &b.p.servers[0].window, b.p.Places[0].box.top()-9*b.k

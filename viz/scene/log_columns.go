@@ -93,7 +93,7 @@ func (b *pen) layOut(w *window, plan *columnPlan) bool {
 	w.n = 0
 	for _, i := range plan.cells[:plan.n] {
 		b.addRun(w, plan, i-1)
-		w.add(i, plan.cell)
+		w.add(i, plan.cell*b.cellWeight(i))
 	}
 	b.addRun(w, plan, plan.last)
 	return w.width() <= plan.width && w.n < maxColumns
@@ -139,6 +139,9 @@ func (b *pen) chooseColumns(w *window, plan columnPlan, area rect, differs raft.
 	if plan.snapshot = plan.fold; plan.last-plan.base <= 3 || plan.shortest <= plan.base {
 		plan.snapshot = max(min(0.48*plan.width, 220*k), plan.fold)
 	}
+	if plan.last == plan.base && b.p.lay.style == lanes {
+		plan.snapshot = min(0.8*plan.width, 240*k)
+	}
 	for _, i := range b.p.pinned {
 		plan = plan.with(i)
 	}
@@ -161,7 +164,11 @@ func (b *pen) chooseColumns(w *window, plan columnPlan, area rect, differs raft.
 		plan.slivers--
 	}
 	if spare := plan.width - w.width(); plan.n > 0 {
-		plan.cell = clamp(plan.cell+spare/float32(plan.n), 40*k, max(4.4*area.hh, 72*k))
+		var weights float32
+		for _, i := range plan.cells[:plan.n] {
+			weights += b.cellWeight(i)
+		}
+		plan.cell = clamp(plan.cell+spare/weights, 40*k, max(4.4*area.hh, 72*k))
 		b.layOut(w, &plan)
 	}
 	for c, squeeze := 0, plan.width/w.width(); c < w.n && squeeze < 1; c++ {
@@ -181,8 +188,9 @@ const (
 
 // classified is an element of the cache of classify, which is cleared for each frame.
 type classified struct {
-	index raft.Index
-	class indexClass
+	index  raft.Index
+	class  indexClass
+	config bool // some log has a configuration there
 }
 
 func (b *pen) classify(i raft.Index) indexClass {
@@ -194,7 +202,12 @@ func (b *pen) classify(i raft.Index) indexClass {
 	var first raft.Term
 	for place := range b.p.Places {
 		n := b.p.node(b.s, place)
-		switch term, ok := n.Log.TermAt(i); {
+		term, ok := n.Log.TermAt(i)
+		if ok && term != first {
+			e, _ := body(b.v.Bodies, i, term)
+			cached.config = cached.config || e.Kind == raft.EntryConfig
+		}
+		switch {
 		case !ok || !n.Known || i <= n.Log.Base.Index:
 		case cached.class == unheldIndex && b.isEmpty(n, i):
 			first, cached.class = term, emptyIndex

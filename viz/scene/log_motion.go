@@ -190,7 +190,11 @@ func (b *pen) followLog(place int, n *trace.NodeState, goal window) {
 	}
 	view.window, view.area = goal, area
 	b.raise(&view.saved, savedUpTo(n))
-	b.raise(&view.committed, committedUpTo(n))
+	committed := committedUpTo(n)
+	if b.p.lay.disk.shown() && isDown(n) { // the commit index was only in memory
+		committed = n.Log.Base.Index
+	}
+	b.raise(&view.committed, committed)
 	runs := n.Log.Runs[max(len(n.Log.Runs)-searchDepth, 0):]
 	view.log = trace.Log{Base: n.Log.Base, Runs: append(view.log.Runs[:0], runs...)}
 }

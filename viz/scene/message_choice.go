@@ -24,6 +24,7 @@ func (b *pen) proposePills() {
 		b.proposeFlights()
 		b.proposeArrivals()
 		b.proposeRefusals()
+		b.proposeReadRounds()
 	}
 	slices.SortStableFunc(b.p.pills, func(x, y pill) int {
 		// Of a broadcast, prefer the longest link, which has the most room.
@@ -60,6 +61,11 @@ func (b *pen) pillOf(f *trace.Flight, routine bool) (p pill, ok bool) {
 	p = pill{from: b.p.lay.find(m.From), to: b.p.lay.find(m.To), class: classOf(m),
 		target: targetOf(f), sentAt: f.SentAt, fate: trace.Arrived, t: 1, alpha: 1}
 	p.text, p.rank = b.messageText(m, routine)
+	if past := b.past.find(f.Msg); past != nil && past.checks != 0 && b.lastRead() != nil {
+		if p.text, p.rank = "Am I still the leader?", rankRequest; past.checks == m.To {
+			p.text, p.rank = "Yes, you are", rankAnswer
+		}
+	}
 	return p, p.text != "" && p.from >= 0 && p.to >= 0 && p.from != p.to
 }
 

@@ -48,6 +48,9 @@ func (b *pen) expectsEntries(n *trace.NodeState) bool {
 // movingRect returns the area of entry i of a message, at the fraction t of its path.
 func (b *pen) movingRect(f *trace.Flight, from, to int, i raft.Index, t float32) rect {
 	k, src, dst := b.k, b.slot(from, i), b.slot(to, i)
+	if l := &b.p.lay; l.disk.shown() && hasDisk(b.p.node(b.s, to)) { // from memory to memory
+		src, dst = l.unsavedSlot(&b.p.Places[from]), l.unsavedSlot(&b.p.Places[to])
+	}
 	size := rect{hw: clamp(src.hw, 28*k, 44*k), hh: min(src.hh, 18*k)}
 	if m, ok := f.Message.Body.(*raft.InstallSnapshot); ok {
 		src, dst = b.pieceEnds(f, m, from, to)
@@ -66,7 +69,7 @@ func (b *pen) movingRect(f *trace.Flight, from, to int, i raft.Index, t float32)
 		// Swing out, so that the entry is not mistaken for a part of the logs that it passes.
 		swing := 0.5 * size.hw
 		if from-to > 1 || to-from > 1 {
-			swing = b.slot(to, b.p.last).right() - dst.x + size.hw + 12*k
+			swing = max(b.slot(to, b.p.last).right(), dst.right()) - dst.x + size.hw + 12*k
 		}
 		out, _ := sincos(t * math.Pi)
 		size.x, size.y = mix(src.x, dst.x, t)+swing*out*(2-out), mix(src.y, dst.y, t)

@@ -33,9 +33,10 @@ type Past struct {
 type pastMessage struct {
 	trace.Flight
 	class   trace.Class
-	routine bool   // a heartbeat or an acknowledgement with no new information
-	piece   uint32 // the chunk size of a snapshot transfer, or 0 if unknown
-	faded   bool   // its label has faded, and must not return when playback speeds up
+	routine bool        // a heartbeat or an acknowledgement with no new information
+	piece   uint32      // the chunk size of a snapshot transfer, or 0 if unknown
+	checks  raft.NodeID // the leader whose read it helps to confirm, or 0
+	faded   bool        // its label has faded, and must not return when playback speeds up
 }
 
 // Follow sets the timeline that p reads, which may be nil, and the position in it: ordinal is the
@@ -78,19 +79,32 @@ func (p *Past) Add(ev *trace.Event) {
 	case trace.Delivered:
 		if m := p.find(body.Msg); m != nil && m.Fate != trace.Arrived {
 			m.Fate, m.FateAt = trace.Arrived, ev.At
+			p.countReply(&m.Message)
 		}
 	case trace.Dropped:
 		if m := p.find(body.Msg); m != nil && m.Fate == trace.Flying {
 			m.Fate, m.FateAt, m.Why = trace.Died, ev.At, body.Why
 		}
 	case trace.Decided:
-		p.decided(ev.ID.Node, ev.At, &body.Note)
+		p.record(ev.ID.Node).decided(ev.At, &body.Note)
+	case trace.Saved:
+		p.record(ev.ID.Node).saved = body.Last.Index
+	case trace.Crashed:
+		p.record(body.Node).crashed()
+	case trace.Started:
+		p.record(ev.ID.Node).startFailed = false
+	case trace.Violation:
+		// If the server was running, a crash follows and clears this.
+		if body.Check == "broken" && len(body.Nodes) == 1 {
+			p.record(body.Nodes[0]).startFailed = true
+		}
 	}
 }
 
 func (p *Past) sent(f trace.Flight) {
 	from, to := f.Message.From, f.Message.To
-	m := pastMessage{Flight: f, class: classOf(&f.Message)}
+	m := pastMessage{Flight: f, class: classOf(&f.Message), checks: p.checkedLeader(&f.Message)}
+	p.record(from).sent(&f.Message)
 	switch body := f.Message.Body.(type) {
 	case *raft.AppendEntries:
 		before, ok := lastBody[*raft.AppendEntries](p, from, to)
@@ -110,7 +124,7 @@ func (p *Past) sent(f trace.Flight) {
 	}
 	p.messages = slices.DeleteFunc(p.messages, func(o pastMessage) bool {
 		return o.Message.From == from && o.Message.To == to && o.class == m.class &&
-			o.routine == m.routine
+			o.routine == m.routine && o.checks == m.checks
 	})
 	if len(p.messages) >= maxPastRecords {
 		p.messages = slices.Delete(p.messages, 0, 1)

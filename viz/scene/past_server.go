@@ -1,7 +1,7 @@
 package scene
 
 import (
-	"slices"
+	"cmp"
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -12,10 +12,27 @@ type pastServer struct {
 	id          raft.NodeID
 	reset       timerReset
 	timedOut    bool // its last campaign started because its election timer ran out
+	preVoted    bool // it has held a pre-vote in its current term
+	leads       bool
+	deposedBy   raft.NodeID // the server from which it learned its current term while it led
 	commit      pastCommit
+	read        pastRead
 	compactedAt raft.Time
-	lastTerm    raft.Term // of the last entry that it appended; 0 if unknown
 	truncated   trace.Run // the entries of one term with which its last truncation started
+
+	pastData
+	beforeCrash  pastData    // cleared when it next appends an entry
+	firstVote    raft.NodeID // of voteTerm; it differs from vote only if Raft is broken
+	voteSent     bool
+	acknowledged raft.Index // the last entry that it has reported as saved
+	startFailed  bool
+}
+
+// pastData is the last vote and the last entry of a server. Zero values are unknown.
+type pastData struct {
+	vote               raft.NodeID
+	voteTerm, lastTerm raft.Term
+	last, saved        raft.Index
 }
 
 // timerReset is a reset of a server's election timer.
@@ -33,46 +50,94 @@ type pastCommit struct {
 	copies int // the saved copies that a leader counted
 }
 
-// server returns a server's last recorded decisions, or the zero value if there are none.
-func (p *Past) server(id raft.NodeID) pastServer {
+// unknownServer stands in for a server without a record. It is never written.
+var unknownServer pastServer
+
+// server returns a server's last recorded decisions, which are all zero if there are none.
+func (p *Past) server(id raft.NodeID) *pastServer {
 	for i := range p.servers {
 		if p.servers[i].id == id {
-			return p.servers[i]
+			return &p.servers[i]
 		}
 	}
-	return pastServer{}
+	return &unknownServer
+}
+
+// record returns a server's record for writing. Past the limit, it returns one that is not kept.
+func (p *Past) record(id raft.NodeID) *pastServer {
+	if s := p.server(id); s != &unknownServer {
+		return s
+	}
+	if len(p.servers) >= maxPastRecords {
+		return new(pastServer)
+	}
+	p.servers = append(p.servers, pastServer{id: id})
+	return &p.servers[len(p.servers)-1]
 }
 
 // decided records a decision of a server.
-func (p *Past) decided(id raft.NodeID, at raft.Time, note *raft.Note) {
-	i := slices.IndexFunc(p.servers, func(s pastServer) bool { return s.id == id })
-	if i < 0 {
-		if i = len(p.servers); i >= maxPastRecords {
-			return
-		}
-		p.servers = append(p.servers, pastServer{id: id})
-	}
-	switch s := &p.servers[i]; note.Kind {
+func (s *pastServer) decided(at raft.Time, note *raft.Note) {
+	switch note.Kind {
 	case raft.NoteDeadlineSet:
 		r := &s.reset
 		if r.at != at {
 			r.before, r.left = r.at, fractionLeft(r.at, r.deadline, at)
 		}
 		r.at, r.deadline, r.byLeader = at, at+note.Left, note.Why == raft.WhyHeardLeader
+	case raft.NoteTermAdvanced:
+		if s.deposedBy, s.preVoted = 0, false; s.leads {
+			s.deposedBy = note.Peer
+		}
+	case raft.NoteBecameFollower, raft.NoteBecameLearner:
+		s.leads, s.read = false, pastRead{}
 	case raft.NoteBecamePreCand, raft.NoteBecameCandidate:
 		s.timedOut = note.Why == raft.WhyElectionTimeout ||
 			s.timedOut && note.Why == raft.WhyPreVoteWon
+		if s.preVoted = note.Kind == raft.NoteBecamePreCand; !s.preVoted {
+			s.voted(note.Term, s.id)
+		}
+	case raft.NoteVoteGranted:
+		if !note.Pre {
+			s.voted(note.Term, note.Peer)
+		}
 	case raft.NoteCommitAdvanced:
 		s.commit = pastCommit{at, note.Index, int(note.Count)}
+	case raft.NoteReadBegun, raft.NoteReadConfirmed:
+		s.read.decided(at, note)
 	case raft.NoteAppended, raft.NoteCreated:
-		s.lastTerm = note.LogTerm
+		s.last, s.lastTerm, s.beforeCrash = note.To, cmp.Or(note.LogTerm, note.Term), pastData{}
+		s.acknowledged, s.saved = min(s.acknowledged, note.From-1), min(s.saved, note.From-1)
 	case raft.NoteCompacted:
 		s.compactedAt = at
 	case raft.NoteTruncated:
 		// The note has only the term of the first entry. If the last has the same, so have all.
 		s.truncated = trace.Run{From: note.From, To: note.From, Term: note.LogTerm}
-		if s.lastTerm == note.LogTerm {
+		if s.last, s.beforeCrash = 0, (pastData{}); s.lastTerm == note.LogTerm {
 			s.truncated.To = note.To
 		}
 	}
+}
+
+func (s *pastServer) voted(term raft.Term, candidate raft.NodeID) {
+	if term != s.voteTerm {
+		s.firstVote = candidate
+	}
+	s.voteTerm, s.vote, s.voteSent = term, candidate, false
+}
+
+// sent records what a message says about its sender.
+func (s *pastServer) sent(m *raft.Message) {
+	switch body := m.Body.(type) {
+	case *raft.AppendEntries:
+		s.leads = true
+	case *raft.AppendEntriesReply:
+		s.acknowledged = max(s.acknowledged, body.Match)
+	case *raft.RequestVoteReply:
+		s.voteSent = s.voteSent || body.Granted && !body.Pre && body.ForTerm == s.voteTerm
+	}
+}
+
+func (s *pastServer) crashed() {
+	s.beforeCrash, s.read = s.pastData, pastRead{}
+	s.leads, s.preVoted, s.deposedBy, s.startFailed = false, false, 0, false
 }

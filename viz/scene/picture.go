@@ -190,7 +190,8 @@ type Picture struct {
 	exits           []exit
 	pills, oldPills []pill // of this frame and of the last one
 	legend          legend
-	cellTexts       map[cellKey]string
+	cellTexts       map[cellKey]*entryLabel
+	sessions        [][16]byte // in the order of their letters; see serial.go
 	replay          replay
 }
 

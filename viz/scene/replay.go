@@ -24,8 +24,9 @@ const (
 
 // values summarizes a state machine for display by its most recently written keys, in sorted order.
 type values struct {
-	texts []string // "x = 5"
-	keys  int      // the total number of keys in the machine
+	texts   []string     // "x = 5"
+	keys    int          // the total number of keys in the machine
+	skipped []raft.Index // the most recent entries that were retries, and had no effect
 }
 
 // history is the result of replaying a log from its first entry. Servers with the same log share
@@ -164,7 +165,12 @@ func (h *history) apply(e raft.Entry) {
 				h.touch(w.Key)
 			}
 		}
+		skipped := s.values.skipped
+		if h.kv.FirstApplied() > 0 {
+			skipped = append(slices.Clip(skipped[max(len(skipped)-maxCells, 0):]), e.Index)
+		}
 		s.values = h.values()
+		s.values.skipped = skipped
 	}
 	h.steps = append(h.steps, s)
 }

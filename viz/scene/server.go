@@ -26,6 +26,7 @@ func (b *pen) drawServers() {
 			b.drawHeader(i, n)
 		}
 		b.done()
+		b.drawDisk(i, n)
 		b.drawLog(i, n)
 		b.drawFooter(i, n)
 		b.dim(first, b.toggle(&view.dim, view.focus == ignored), b.t.Stage)
@@ -96,8 +97,14 @@ func (b *pen) drawBadge(i int, n *trace.NodeState) {
 		b.bold(r.x, r.y, theme.TextSmall, Centred, b.t.Ink, name)
 		return
 	}
-	b.disc(r.x, r.y, mix(radius, r.hw-b.k, view.down), fill.Mix(b.t.Link, view.down))
-	if b.drawTimer(n, r); fill != b.t.Fog && n.Term > 1 {
+	if n.Role == raft.Learner && !b.hides(HideRoles) {
+		b.drawLearnerBadge(r.grown(-0.14 * r.hw))
+		b.mark(markLearner, r)
+	} else {
+		b.disc(r.x, r.y, mix(radius, r.hw-b.k, view.down), fill.Mix(b.t.Link, view.down))
+		b.drawTimer(n, r)
+	}
+	if fill != b.t.Fog && n.Term > 1 {
 		b.mark(markTerm, r.grown(-0.6*r.hw))
 	}
 	size := clamp(1.5*radius/b.k/b.width(name, 1, true), theme.TextSmall, 15)
@@ -107,6 +114,13 @@ func (b *pen) drawBadge(i int, n *trace.NodeState) {
 	}
 }
 
+// drawLearnerBadge draws the badge of a learner. It is square, because a learner has no election
+// timer around it.
+func (b *pen) drawLearnerBadge(r rect) {
+	b.fillRect(r, 3*b.k, b.t.Card)
+	b.outlineRect(r, 3*b.k, 1.4*b.k, b.t.Ink2)
+}
+
 // drawHeader draws the badge, the role, and below the role the server's term and status.
 func (b *pen) drawHeader(i int, n *trace.NodeState) {
 	pl, view, k := &b.p.Places[i], &b.p.servers[i], b.k
@@ -114,6 +128,9 @@ func (b *pen) drawHeader(i int, n *trace.NodeState) {
 	left, right := pl.badge.x+max(1.4*pl.badge.hw, 16*k), pl.log.right()
 	if b.p.lay.style == lanes {
 		right = pl.log.left() - clamp(pl.badge.hw-11*k, 2*k, 10*k)
+		if d := &b.p.lay.disk; d.shown() {
+			right += d.left - pl.log.left()
+		}
 		b.reserve(rectAt(pl.badge.left(), pl.badge.top(), right-pl.badge.left(), 2*pl.badge.hh))
 	}
 	term, detail := b.termText(n), b.status(i, n)

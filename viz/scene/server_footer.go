@@ -49,13 +49,25 @@ func (b *pen) valuesOf(n *trace.NodeState) *values {
 	if !b.p.lay.shows.values {
 		return nil
 	}
+	return b.appliedValues(n)
+}
+
+// appliedValues returns the values that a server has applied, or nil if they are unknown. Replaying
+// the log cannot tell them if a faulty state machine may have been restored from a snapshot.
+func (b *pen) appliedValues(n *trace.NodeState) *values {
+	rule := b.v.DisabledRule
+	if b.v.Bodies == nil || n.Snapshot.Index > 0 &&
+		(rule == "sessions-not-in-snapshot" || rule == "entry-not-applied") {
+		return nil
+	}
 	return b.p.replay.valuesOf(n, b.v.Bodies)
 }
 
 // valuesText returns a text such as "values: x = 5" that fits into a width, or "".
 func (b *pen) valuesText(n *trace.NodeState, width float32) string {
 	v := b.valuesOf(n)
-	if v == nil || !b.p.lay.shows.logs {
+	if v == nil || !b.p.lay.shows.logs || b.p.lay.disk.shown() ||
+		v.keys == 0 && b.p.lay.gutter > 0 {
 		return ""
 	}
 	w := &b.p.words
@@ -88,6 +100,10 @@ func (b *pen) listValues(v *values, size float32, bold bool, maxWidth float32) s
 func (b *pen) drawFooter(i int, n *trace.NodeState) {
 	l, pl, k := &b.p.lay, &b.p.Places[i], b.k
 	if l.round() {
+		return
+	}
+	if l.disk.shown() {
+		b.drawMemory(i, n)
 		return
 	}
 	if !l.shows.logs {

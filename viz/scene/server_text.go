@@ -16,11 +16,13 @@ func (b *pen) roleText(i int, n *trace.NodeState) (long, brief string) {
 		return "Not visible", "Unseen"
 	case !n.Known:
 		return "State unknown", "?"
+	case b.cannotStart(n):
+		return "Cannot start", "Broken"
 	case !n.Alive:
 		return "Down", "Off"
 	case n.Paused:
 		return "Paused", ""
-	case b.p.lay.outer[i]:
+	case b.p.lay.outer[i] && n.Role != raft.Leader && !campaigns(n):
 		return "Not a member", "Outside"
 	case n.Silent:
 		return "Not responding", "Silent"
@@ -55,8 +57,10 @@ func (b *pen) status(i int, n *trace.NodeState) string {
 		return b.tallyText(count)
 	case b.hasLease(n):
 		return "lease"
+	case n.Role == raft.Learner:
+		return "cannot vote"
 	case n.Role == raft.Follower && n.Leader == 0 && n.Vote != 0 && n.Vote != n.ID &&
-		!b.hides(HideVotes|HideRoles):
+		!b.hides(HideVotes|HideRoles) && !b.p.lay.disk.shown():
 		return b.p.words.pair("voted for", " ", b.p.words.name(n.Vote))
 
 	}
@@ -69,7 +73,7 @@ func (b *pen) condition(i int, n *trace.NodeState) string {
 	switch {
 	case world.NotVisible(n) && !b.p.lay.outer[i]:
 		return reportedState(b.s, n)
-	case !n.Known:
+	case !n.Known || b.past.server(n.ID).startFailed:
 		return ""
 	case !n.Alive && n.Down == "broken":
 		return "stopped by an error"
@@ -90,7 +94,8 @@ func (b *pen) leaderCondition(i int, n *trace.NodeState) string {
 	if !b.leads(n) {
 		return ""
 	}
-	alone := b.p.net.groups > 1 && !b.p.Sides[b.p.net.group[i]].Can
+	alone := b.p.net.groups > 1 && !b.p.Sides[b.p.net.group[i]].Can && !b.votersDisputed() &&
+		!b.p.lay.outer[i]
 	switch {
 	case n.HandsTo != 0:
 		return b.p.words.pair("handing over to", " ", b.p.words.name(n.HandsTo))

@@ -146,7 +146,7 @@ func (p *Picture) onLines(r rect, nearest *Place, servers []int) (cost float32) 
 
 // drawSides labels the sides of a partition, such as "2 of 5: cannot commit".
 func (b *pen) drawSides() {
-	if b.hides(HideSides) || len(b.p.Sides) > maxSideLabels {
+	if b.hides(HideSides) || len(b.p.Sides) > maxSideLabels || b.p.lay.gutter > 0 {
 		return
 	}
 	for g := range b.p.Sides {

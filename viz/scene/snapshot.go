@@ -130,11 +130,29 @@ func (b *pen) drawCompacted(r rect, n *trace.NodeState) {
 		b.writeIn(r, theme.TextPanel, b.t.Ink, w.entries(1, base), span, "…")
 		return
 	}
+	if snapshotUnsaved(n) && !n.Alive {
+		b.drawLostEntry(rect{r.x, r.y + 2*b.k, r.hw, r.hh - 2*b.k}, "gone") // leave room for its cross
+		return
+	} else if snapshotUnsaved(n) && b.p.lay.disk.shown() {
+		b.writeIn(r, theme.TextPanel, b.t.Ink2, "entries discarded", "discarded")
+		return
+	}
 	title, text := "snapshot", span
 	if long := w.pair("snapshot of", " ", span); b.v.Bodies != nil && r.hh >= 14*b.k &&
 		b.width(long, theme.TextSmall, false)*b.k < 2*r.hw-6*b.k {
 		if v := b.p.replay.compactedValuesOf(n, b.v.Bodies); v != nil && v.keys > 0 {
 			title, text = long, b.listValues(v, theme.TextSmall, true, 2*r.hw-8*b.k)
+		}
+	}
+	// A snapshot also records the term of its last entry, and the configuration at that entry.
+	if conf := b.p.configs.of(n); text != span && n.ConfigIndex <= base && len(conf.Voters) > 0 &&
+		!conf.Joint() && !b.hides(HideTerms) {
+		width, members := 2*r.hw-10*b.k, w.pair("members", ": ", w.servers(conf.Voters, asRanges))
+		if long := w.join(text, members); b.width(long, theme.TextSmall, true)*b.k < width {
+			text = long
+		}
+		if long := w.join(title, b.entryTerm(cell{term: n.Log.Base.Term})); b.width(long, theme.TextSmall, false)*b.k < width {
+			title = long
 		}
 	}
 	b.drawBlock(r, title, text)

@@ -67,17 +67,21 @@ func (b *pen) dim(first int, amount float32, background theme.Color) {
 	}
 }
 
-// drawTaps labels each server that the user should tap. On a device with a mouse, the page shows
-// "click" instead.
+// drawTaps labels the first of the servers that the user may tap; all of them are outlined. On a
+// device with a mouse, the page shows "click" instead.
 func (b *pen) drawTaps() {
-	for _, id := range b.v.Spotlight.taps {
+	taps, text := b.v.Spotlight.taps, "tap here"
+	if len(taps) > 1 {
+		taps, text = taps[:1], "tap one"
+	}
+	for _, id := range taps {
 		if i := b.p.lay.find(id); i >= 0 {
 			pl := &b.p.Places[i]
 			x, y := pl.X, pl.box.bottom()+13*b.k
 			if b.p.lay.style == lanes {
 				x, y = pl.log.left()+b.p.servers[i].window.width()+56*b.k, pl.Y
 			}
-			if !b.tag(x, y, 20, b.t.Accent, b.t.OnAccent, "tap here") {
+			if !b.tag(x, y, 20, b.t.Accent, b.t.OnAccent, text) {
 				b.tag(x, y, 120, b.t.Accent, b.t.OnAccent, "tap")
 			}
 		}

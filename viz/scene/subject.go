@@ -1,5 +1,7 @@
 package scene
 
+import "github.com/raftarium/raftarium/raft/trace"
+
 // subject is a set of topics whose details are drawn only when they matter.
 type subject uint8
 
@@ -12,4 +14,46 @@ const (
 // subjectNames has the names that a "show:" token of a spotlight accepts.
 var subjectNames = map[string]subject{
 	"disk": subjectDisk, "serials": subjectSerials, "members": subjectMembers,
+}
+
+// ruleSubjects has the subjects of the rules that can be switched off, by their names in ruleNames.
+var ruleSubjects = map[string]subject{
+	"save a vote first":              subjectDisk,
+	"save before replying":           subjectDisk,
+	"save a snapshot first":          subjectDisk,
+	"count only what is on disk":     subjectDisk,
+	"a stuck leader steps down":      subjectDisk,
+	"distrust a disk that lost data": subjectDisk,
+	"remember serial numbers":        subjectSerials,
+	"old and new majority decide":    subjectMembers,
+	"only voters count":              subjectMembers,
+	"one change at a time":           subjectMembers,
+	"members follow the log":         subjectMembers,
+	"finish a membership change":     subjectMembers,
+}
+
+// subjectsOf returns the subjects that the spotlight asks for or that the disabled rule is about.
+// If there are none, and captions are not hidden, it returns those that have come up in the cluster.
+func (p *Picture) subjectsOf(s *trace.State, v *View) subject {
+	all := v.Spotlight.subjects | ruleSubjects[ruleNames[v.DisabledRule]]
+	if all != 0 || v.Hidden&HideCaptions != 0 || v.Bodies == nil {
+		return all
+	}
+	if v.Playing && p.bodies == v.Bodies { // the layout must not flip back and forth
+		all = p.lay.shows.subjects
+	}
+	for i := range s.Nodes {
+		if n := &s.Nodes[i]; n.Disk != (trace.Disk{}) || !hasDisk(n) && v.Layout == LayoutRows {
+			all |= subjectDisk
+		}
+	}
+	if p.Config.Joint() {
+		all |= subjectMembers
+	}
+	for i := range v.Receipts {
+		if r := &v.Receipts[i]; !r.IsRead() && r.MayRepeat() {
+			all |= subjectSerials
+		}
+	}
+	return all
 }

@@ -35,7 +35,7 @@ func (b *pen) drawVisitor() {
 	b.p.visitor = area
 	b.reserve(area)
 	edge, width := b.t.Link, k
-	if slices.ContainsFunc(shown, func(i int) bool { return b.v.Receipts[i].Status.Broken() }) {
+	if slices.ContainsFunc(shown, func(i int) bool { return b.isHarmed(&b.v.Receipts[i]) }) {
 		edge, width = b.t.Broken, 2*k
 	}
 	b.fillRect(area, theme.RadiusLarge*k, b.t.Card)
@@ -76,24 +76,24 @@ func (b *pen) receiptsInBar(available float32) (shown []int, width float32) {
 }
 
 func (b *pen) receiptWidth(r *receipts.Receipt) float32 {
-	return (b.width(b.requestText(r), 14, true) + b.width(b.statusText(r), theme.TextPanel, true) +
+	return (b.width(b.receiptText(r), 14, true) + b.width(b.statusText(r), theme.TextPanel, true) +
 		31) * b.k
 }
 
 // drawReceipt writes a request at the left of an area, and its status at the right.
 func (b *pen) drawReceipt(r *receipts.Receipt, at rect) {
 	k, ink, statusInk := b.k, b.t.Ink, b.t.Ink2
-	if r.Status.Broken() {
+	if b.isHarmed(r) {
 		ink, statusInk = b.t.Broken, b.t.Broken
 	} else if r.Status == receipts.Confirmed {
 		statusInk = b.t.Committed
 	}
 	first, status := len(b.p.Shapes), b.statusText(r)
-	text, size := b.shrink(b.requestText(r), 14,
+	text, size := b.shrink(b.receiptText(r), 14,
 		2*at.hw-(28+b.width(status, theme.TextPanel, true))*k)
 	b.bold(at.left()+11*k, at.y, size, FromLeft, ink, text)
 	b.bold(at.right()-11*k, at.y, theme.TextPanel, ToRight, statusInk, status)
-	if sp := &b.v.Spotlight; len(sp.receipts) > 0 && !sp.hasReceipt(r) && !r.Status.Broken() {
+	if sp := &b.v.Spotlight; len(sp.receipts) > 0 && !sp.hasReceipt(r) && !b.isHarmed(r) {
 		b.dim(first, 1, b.t.Card)
 	}
 }
@@ -107,8 +107,13 @@ func (b *pen) statusText(r *receipts.Receipt) string {
 		return "in danger" // a leader lacks the write, but has not yet overwritten it
 	case r.Status == receipts.Lost:
 		return lostText
+	case b.repeatedAt(r) >= 0:
+		return "applied twice"
 	case r.Status == receipts.Stale:
-		brief, detailed = "outdated", w.pair("outdated", ": ", b.result(r))
+		brief = "outdated"
+		detailed = w.pair(w.pair("got", " ", b.result(r)), ", not ", w.excerpt(r.Missed))
+	case r.Status != receipts.Confirmed && (r.Attempts == 1 || !r.Open()) && b.overwritten(r):
+		return "overwritten"
 	case r.Status == receipts.Confirmed && r.IsRead():
 		brief, detailed = "answered", w.pair("got", " ", b.result(r))
 	case r.Status != receipts.Waiting:
@@ -121,6 +126,24 @@ func (b *pen) statusText(r *receipts.Receipt) string {
 		return detailed
 	}
 	return brief
+}
+
+// isHarmed reports whether a request was lost, answered with an old value, or applied twice.
+func (b *pen) isHarmed(r *receipts.Receipt) bool { return r.Status.Broken() || b.repeatedAt(r) >= 0 }
+
+// overwritten reports whether the server that appended a write now has another entry in its place,
+// and no server has the write any more.
+func (b *pen) overwritten(r *receipts.Receipt) (replaced bool) {
+	for i := 0; i < len(b.p.Places) && r.Term > 0; i++ {
+		n := b.p.node(b.s, i)
+		term, occupied := n.Log.TermAt(r.Index)
+		if !n.Known || r.Index < n.Log.Base.Index || term == r.Term ||
+			r.MayRepeat() && b.findWrite(n, b.requestText(r)) > 0 {
+			return false
+		}
+		replaced = replaced || occupied && n.ID == r.Last.Node
+	}
+	return replaced
 }
 
 // savedByMajority reports whether the logs of more than half of the servers have a write.
@@ -152,12 +175,12 @@ func (b *pen) omitted(n int) string {
 }
 
 // pickReceipts returns the indexes of at most n receipts, in order. It prefers those that the
-// spotlight selects, then lost writes and stale reads, and then the newest.
+// spotlight selects, then lost, stale and retried requests, and then the newest.
 func (b *pen) pickReceipts(n int) []int {
 	picked, all := b.p.picked[:0], b.v.Receipts
 	for pass := range 3 {
 		for i := len(all) - 1; i >= 0 && len(picked) < n; i-- {
-			wanted := pass == 2 || pass == 1 && all[i].Status.Broken() ||
+			wanted := pass == 2 || pass == 1 && (all[i].Status.Broken() || all[i].MayRepeat()) ||
 				b.v.Spotlight.hasReceipt(&all[i])
 			// The newest receipt is always shown, because the visitor has just asked for it.
 			if (wanted || i == len(all)-1 && n > 1) && !slices.Contains(picked, i) {

@@ -11,6 +11,7 @@ type tally struct {
 	yes, no, of int
 	needs       int        // 0 in a joint configuration, where no single number is enough
 	pre         bool       // it counts pre-votes
+	read        bool       // it counts the servers that confirm a leader for a read
 	entry       raft.Index // the entry whose copies are counted; 0 for votes
 }
 
@@ -25,6 +26,9 @@ func (b *pen) tallyOf(i int, n *trace.NodeState) tally {
 	case campaigns(n) && !b.hides(HideVotes):
 		return b.votesOf(n)
 	case n.Role == raft.Leader:
+		if replies := b.readTally(i, n); replies.of > 1 {
+			return replies
+		}
 		if copies := b.copiesOf(i, n); copies.of > 1 {
 			return copies
 		}
@@ -106,6 +110,8 @@ func (b *pen) tallyText(c tally) string {
 	one, many := " vote, needs ", " votes, needs "
 	if c.entry > 0 {
 		one, many = " copy known, needs ", " copies known, needs "
+	} else if c.read {
+		one, many = " agrees, needs ", " agree, needs "
 	} else if c.pre {
 		one, many = " would vote, needs ", " would vote, needs "
 	}

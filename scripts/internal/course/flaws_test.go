@@ -51,15 +51,15 @@ func flaws(p *scene.Picture, v *scene.View, wantHints int) []string {
 		switch {
 		case s.Kind == scene.Text && s.Text != "":
 			in.checkText(i)
-			if s.Text == "tap here" || s.Text == "tap" {
+			if s.Text == "tap here" || s.Text == "tap one" || s.Text == "tap" {
 				hints++
 			}
 		case s.Kind == scene.Path && s.Dash > 0:
 			in.checkCut(s)
 		}
 	}
-	if hints < wantHints {
-		in.report("%d of %d hints to tap a server are missing", wantHints-hints, wantHints)
+	if hints != min(wantHints, 1) {
+		in.report("%d labels invite a tap on one of %d servers", hints, wantHints)
 	}
 	return in.found
 }
