@@ -95,6 +95,7 @@ func lessonOf(s *scenario.Scenario) (lesson, error) {
 	}
 	l.add(int64(r.At), s.Lesson) // what the last caption tells happens before
 	nameSubjects(l.Steps)
+	l.showSubject()
 	l.Seconds, err = playbackSeconds(uri, l.Steps, lessonExcerpt)
 	return l, err
 }

@@ -12,7 +12,7 @@ const touch = matchMedia("(pointer: coarse)");
 
 // Returns a text of the stage in the page's language, and worded for the visitor's pointer.
 function wordsOf(text) {
-	const english = touch.matches ? text : text.replace(/^tap(?=$| here$)/, "click");
+	const english = touch.matches ? text : text.replace(/^tap(?=$| here$| one$)/, "click");
 	return spoken.text(english).slice(0, LONGEST);
 }
 

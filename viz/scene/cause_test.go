@@ -136,6 +136,7 @@ func TestOnlyASavedEntryLooksCommitted(t *testing.T) {
 	bothLayouts(t, func(t *testing.T, layout scene.Layout) {
 		p := script(t, 3, "campaign S1\nrun until commit = 1 on all\ndisk S3 slow=300ms\n"+
 			"propose x=5\nrun 600ms\n", layout)
+		p.view.Hidden |= scene.HideCaptions // a slow disk would otherwise be drawn apart from the memory
 		p.until("S3 learns of the commit", func() bool {
 			return p.state.Node(3) != nil && p.state.Node(3).Commit == 2
 		})

@@ -126,7 +126,7 @@ func TestOnlyTheServerAtFaultIsMarked(t *testing.T) {
 	s := example.Calm(5)
 	s.Broken = slices.Clone(example.Roles().Broken)
 	s.Broken[0].Nodes = []raft.NodeID{4, 1, 3}
-	for check, want := range map[string]int{"commitRule": 1, "electionSafety": 3} {
+	for check, want := range map[string]int{"quorumKeeps": 1, "electionSafety": 3} {
 		s.Broken[0].Check = check
 		var p scene.Picture
 		scene.Build(&p, s, view(830, 670, 1))
