@@ -21,7 +21,8 @@ func (b *pen) drawCauses() {
 		c := b.causeOf(i, n)
 		if width := 1.7 * b.p.Places[i].box.hw; l.style == lanes && l.aside == l.traffic {
 			if values := b.valuesText(n, width); values != "" && b.v.Spotlight.hasValues(n.ID) {
-				c = cause{text: b.p.words.join(values, c.brief), brief: values, tone: c.tone & alarming}
+				c = cause{text: b.p.words.join(values, c.brief), brief: values,
+					tone: c.tone & alarming}
 			} else if c.text == "" {
 				c.text = cmp.Or(b.factsText(n, width), values)
 			}

@@ -16,6 +16,8 @@
 //	message*.go     messages as icons, entries or words
 //	link.go, cut.go the network; scar.go computes the line of a partition, side.go its labels
 //	visitor*.go     the visitor's receipts and requests; request.go draws those of other clients
+//	subject.go      when disks (disk.go), serial numbers (serial.go) and members*.go are shown
+//	read.go         the round that confirms a read, and stale reads
 //	harm.go         lost writes and other safety violations
 //	legend.go       the names of the marks; rule.go names a rule that is switched off
 //

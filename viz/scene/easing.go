@@ -21,8 +21,9 @@ type serverView struct {
 
 	// Eased values, from 0 to 1.
 	dim, down, crown, causeOpen, unsavedVote float32
-	cause                                    cause  // the last one, which stays while it fades out
-	overflow                                 string // a status that did not fit into the header in this frame
+
+	cause    cause  // the last one, which stays while it fades out
+	overflow string // a status that did not fit into the header in this frame
 	// The times of the last election, commit, compaction and read whose explanations have expired.
 	oldElection, oldCommit, oldCompaction, oldRead raft.Time
 }

@@ -159,7 +159,8 @@ func (b *pen) membersCause(n *trace.NodeState) cause {
 	}
 	c := cause{text: "Needs both majorities", brief: "Two majorities"}
 	if both := jointElectorates(&conf, n); b.p.lay.gutter == 0 {
-		c.text, c.detail = w.join("old", b.countText(&both[0])), w.join("new", b.countText(&both[1]))
+		c.text, c.detail = w.join("old", b.countText(&both[0])),
+			w.join("new", b.countText(&both[1]))
 	} else if b.v.DisabledRule != "" {
 		return cause{}
 	}

@@ -47,7 +47,8 @@ func (w *words) configLabel(e *raft.Entry) entryLabel {
 			space = ""
 		}
 		if conf.Joint() {
-			l.kind, text = "old and new members", w.servers(conf.Outgoing, form)+space+"→"+space+text
+			l.kind = "old and new members"
+			text = w.servers(conf.Outgoing, form) + space + "→" + space + text
 		} else if len(conf.Learners) > 0 {
 			l.kind, text = "voters + learners", text+space+"+"+space+w.servers(conf.Learners, form)
 		}

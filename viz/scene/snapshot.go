@@ -1,6 +1,8 @@
 package scene
 
 import (
+	"cmp"
+
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/viz/theme"
@@ -131,7 +133,8 @@ func (b *pen) drawCompacted(r rect, n *trace.NodeState) {
 		return
 	}
 	if snapshotUnsaved(n) && !n.Alive {
-		b.drawLostEntry(rect{r.x, r.y + 2*b.k, r.hw, r.hh - 2*b.k}, "gone") // leave room for its cross
+		// Leave room for its cross.
+		b.drawLostEntry(rect{r.x, r.y + 2*b.k, r.hw, r.hh - 2*b.k}, "gone")
 		return
 	} else if snapshotUnsaved(n) && b.p.lay.disk.shown() {
 		b.writeIn(r, theme.TextPanel, b.t.Ink2, "entries discarded", "discarded")
@@ -144,18 +147,24 @@ func (b *pen) drawCompacted(r rect, n *trace.NodeState) {
 			title, text = long, b.listValues(v, theme.TextSmall, true, 2*r.hw-8*b.k)
 		}
 	}
-	// A snapshot also records the term of its last entry, and the configuration at that entry.
-	if conf := b.p.configs.of(n); text != span && n.ConfigIndex <= base && len(conf.Voters) > 0 &&
-		!conf.Joint() && !b.hides(HideTerms) {
-		width, members := 2*r.hw-10*b.k, w.pair("members", ": ", w.servers(conf.Voters, asRanges))
-		if long := w.join(text, members); b.width(long, theme.TextSmall, true)*b.k < width {
-			text = long
-		}
-		if long := w.join(title, b.entryTerm(cell{term: n.Log.Base.Term})); b.width(long, theme.TextSmall, false)*b.k < width {
-			title = long
-		}
+	if text != span && !b.hides(HideTerms) {
+		title, text = b.withMetadata(n, title, text, 2*r.hw-10*b.k)
 	}
 	b.drawBlock(r, title, text)
+}
+
+// withMetadata adds to the two lines of a snapshot, as far as they fit into a width, the term of
+// its last entry and the members at that entry.
+func (b *pen) withMetadata(n *trace.NodeState, title, text string, width float32) (_, _ string) {
+	w, conf := &b.p.words, b.p.configs.of(n)
+	term := b.entryTerm(cell{term: n.Log.Base.Term})
+	title, _ = b.fit(width+4*b.k, theme.TextSmall, false, w.join(title, term), title)
+	if n.ConfigIndex > n.Log.Base.Index || len(conf.Voters) == 0 || conf.Joint() {
+		return title, text
+	}
+	members := w.pair("members", ": ", w.servers(conf.Voters, asRanges))
+	long, _ := b.fit(width, theme.TextSmall, true, w.join(text, members))
+	return title, cmp.Or(long, text)
 }
 
 // drawBlock draws a snapshot or a piece of one, with a title over a text if there is room.

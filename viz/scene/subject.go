@@ -33,7 +33,8 @@ var ruleSubjects = map[string]subject{
 }
 
 // subjectsOf returns the subjects that the spotlight asks for or that the disabled rule is about.
-// If there are none, and captions are not hidden, it returns those that have come up in the cluster.
+// If there are none, and captions are not hidden, it returns those that have come up in the
+// cluster.
 func (p *Picture) subjectsOf(s *trace.State, v *View) subject {
 	all := v.Spotlight.subjects | ruleSubjects[ruleNames[v.DisabledRule]]
 	if all != 0 || v.Hidden&HideCaptions != 0 || v.Bodies == nil {

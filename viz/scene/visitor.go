@@ -129,7 +129,9 @@ func (b *pen) statusText(r *receipts.Receipt) string {
 }
 
 // isHarmed reports whether a request was lost, answered with an old value, or applied twice.
-func (b *pen) isHarmed(r *receipts.Receipt) bool { return r.Status.Broken() || b.repeatedAt(r) >= 0 }
+func (b *pen) isHarmed(r *receipts.Receipt) bool {
+	return r.Status.Broken() || b.repeatedAt(r) >= 0
+}
 
 // overwritten reports whether the server that appended a write now has another entry in its place,
 // and no server has the write any more.
