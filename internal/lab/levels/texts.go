@@ -57,7 +57,7 @@ var all = append(withRuns([]Level{{
 	},
 }, {
 	ID: "append", Number: 5, Title: "Append entries",
-	CourseStep: "leader", PaperSection: "5.3",
+	CourseStep: "conflict", PaperSection: "5.3",
 	Task: "The leader adds commands to its log, but sends only empty heartbeats. Make replicate " +
 		"send a peer all entries from index this.nextIndex[peer] on. prevLogIndex and " +
 		"prevLogTerm describe the entry just before them. leaderCommit is the leader's " +
@@ -70,7 +70,7 @@ var all = append(withRuns([]Level{{
 	},
 }, {
 	ID: "repair", Number: 6, Title: "Repair a log",
-	CourseStep: "conflict", PaperSection: "5.3",
+	CourseStep: "previous-entry", PaperSection: "5.3",
 	Task: "A follower may hold entries that the new leader lacks. In storeEntries, refuse the " +
 		"request unless the entry at prevLogIndex has prevLogTerm. Then store the entries. If " +
 		"one conflicts with yours (same index, different term), first delete yours and all " +
@@ -98,7 +98,7 @@ var all = append(withRuns([]Level{{
 	},
 }, {
 	ID: "who-may-lead", Number: 8, Title: "Who may lead",
-	CourseStep: "blind-vote", PaperSection: "5.4.1",
+	CourseStep: "later-beats-longer", PaperSection: "5.4.1",
 	Task: "A server that missed committed entries can win an election, and then overwrites " +
 		"them. Make isUpToDate return true only if the candidate's log is at least as up to " +
 		"date as this server's. The log whose last entry has the later term is more up to " +
@@ -112,7 +112,7 @@ var all = append(withRuns([]Level{{
 	},
 }, {
 	ID: "save", Number: 9, Title: "Save to disk",
-	CourseStep: "power-back", PaperSection: "5.2",
+	CourseStep: "term", PaperSection: "5.2",
 	Task: "From now on, servers crash and restart with an empty memory. A server must not " +
 		"forget its term, its vote or its log. Save these with this.save in persist, which " +
 		"the other methods already call, and read them back in restore. Everything else " +

@@ -59,8 +59,6 @@ type Step struct {
 	Action  *Action  `json:"action,omitempty"`
 	Answers []string `json:"answers,omitempty"`
 	Right   int      `json:"right"` // index into Answers
-	// Verdict is the ID of the earlier step whose quiz question this step answers.
-	Verdict string `json:"verdict,omitempty"`
 	// Explanation is shown below the caption once the step's question is answered.
 	Explanation string `json:"explanation,omitempty"`
 

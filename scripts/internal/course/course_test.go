@@ -61,8 +61,8 @@ func TestStepsAreShort(t *testing.T) {
 	}
 }
 
-// budgets has the limits of each part. The first must take about ten minutes.
-var budgets = []struct{ steps, words int }{{40, 1000}, {48, 1500}}
+// budgets has the limits of each part, without the exam. The first must take about ten minutes.
+var budgets = []struct{ steps, words int }{{43, 1000}, {41, 1150}}
 
 func TestEachPartKeepsItsBudget(t *testing.T) {
 	c := load(t)
@@ -100,11 +100,10 @@ func TestEveryChapterHasSomethingToDoAndToThinkAbout(t *testing.T) {
 	}
 }
 
-func TestEveryAnswerIsExplainedAtOnce(t *testing.T) {
-	steps := load(t).Steps
-	for i, s := range steps {
-		if len(s.Answers) > 0 && s.Explanation == "" && steps[i+1].Verdict != s.ID {
-			t.Errorf("step %s needs an explanation (=), or a verdict in the next step", s.ID)
+func TestEveryAnswerIsExplainedOrPlayed(t *testing.T) {
+	for _, s := range load(t).Steps {
+		if len(s.Answers) > 0 && s.Explanation == "" && s.Until == s.At {
+			t.Errorf("step %s needs an explanation (=), or must play the answer", s.ID)
 		}
 	}
 }
@@ -123,6 +122,7 @@ func TestOnlyReturnsToAnEarlierMomentAreRewinds(t *testing.T) {
 
 // jargon lists patterns for Raft's technical terms, including some that the course never defines.
 var jargon = []string{"consensus", "leader|leads?", "followers?", "logs?", "entry|entries", "no-op",
+	"empty entry", "previous entry",
 	`append\w*`, "saves?|saved", "majority|majorities", `(un)?commit\w*`, "appl(y|ies|ied)",
 	"heartbeats?", "timeouts?|timed? out", "candidates?", `elect\w*`, "vot(e|es|ed|ing|ers?)",
 	"terms?", "behind", "quorum", "nodes?", "index", `replica\w*`, "RPCs?", `partition\w*`,
@@ -166,7 +166,7 @@ func TestFalseClaimsFailTheBuild(t *testing.T) {
 		{log, "value x = 5 on S1 S2 S3\n", "value x = 5 on none\n", "it is true of [S1 S2 S3]"},
 		{log, "expect commit = 2 on S1", "expect commit = 2 on S3", "commit = 2 on S3: it is not so"},
 		{log, "expect leader S1 and role", "# role", "nothing checks the caption"},
-		{log, "|e1@1]", "|e1@2]", "e1@2, which is in no log"},
+		{log, "values|v]", "values|e1@2]", "e1@2, which is in no log"},
 		{log, "*leader*, S1", "*leader*, S4", "S4, which is not in the cluster"},
 		{reads, "receipt x stale 5", "receipt x confirmed 5", `the receipt is "x stale 5"`},
 		{reads, "receipt x=7 confirmed", "receipt x=8 confirmed", "no receipt for x=8"},
@@ -176,7 +176,6 @@ func TestFalseClaimsFailTheBuild(t *testing.T) {
 		{election, "goal broken electionSafety", "goal up S2", "before the visitor moves"},
 		{election, "goal broken electionSafety", "goal two crowns", "cannot parse the goal"},
 		{election, "impossible broken electionSafety", "impossible leader S1", "reaches the impossible"},
-		{election, "hint S1", "# S1", "needs a hint"},
 		{election, "moves timeout", "moves bribe", "there is no move"},
 	} {
 		text, err := fs.ReadFile(chapterFiles, c.name)

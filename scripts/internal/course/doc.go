@@ -1,7 +1,7 @@
 // Package course compiles the page's course (/?course) from the text files in chapters/.
 //
 // A chapter is a sequence of steps. Each step pauses a simulated cluster at one moment, shows a
-// caption, and plays to the next step when the visitor presses its button or answers its question.
+// caption, and plays to the next step when the visitor presses its button.
 // Build runs every cluster on the real core, and fails if a caption's claims do not hold at the
 // moment at which the page shows it.
 //
@@ -17,12 +17,12 @@
 //	off: LABEL           only shows that a setting has switched off a rule; the label's first
 //	                     word is the rule's name in an "off:" token (scene.ParseSpotlight)
 //	on                   after rewind: runs this cluster with all rules
+//	draw SUBJECT         adds details to this cluster's pictures: disk, serials or members
 //	step ID: TITLE       starts a step; its address is /?course=ID
 //	was ID...            the addresses of removed steps that now open this step
 //	> TEXT               the caption
 //	- ANSWER, + ANSWER   a wrong and the right answer to the caption's question
-//	= TEXT               explains the answer; the step then waits for its button
-//	verdict              directly after a question: this step's caption explains the answer
+//	= TEXT               explains the answer; optional if the step goes on to play the answer
 //	button LABEL         the step's button; "Next" by default
 //	you COMMAND          a command that the visitor issues, with the button or on the canvas
 //	tap S1 S2            servers that can be tapped to give that command; by default its target

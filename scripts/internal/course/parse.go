@@ -2,7 +2,6 @@ package course
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -26,11 +25,10 @@ type parser struct {
 	course  Course
 	scripts []*script
 
-	step     *Step  // the step being read; nil in a cluster's setup
-	paused   bool   // no time has passed and no command was given since the step's caption
-	question string // ID of the last step that asked a question
-	layout   string
-	hidden   []string
+	step   *Step // the step being read; nil in a cluster's setup
+	paused bool  // no time has passed and no command was given since the step's caption
+	layout string
+	hidden []string
 }
 
 func (p *parser) parse(name, text string) error {
@@ -71,6 +69,8 @@ func (p *parser) line(word, rest string) error {
 		s.settings["bug"], s.ruleOff, _ = strings.Cut(rest, ": ")
 	case "off:":
 		s.ruleOff = rest
+	case "draw":
+		s.subject = rest
 	case "on":
 		delete(s.settings, "bug")
 		s.ruleOff = ""
@@ -78,7 +78,7 @@ func (p *parser) line(word, rest string) error {
 		return p.startStep(s, rest, word == "ending")
 	case "layout", "hide", "show":
 		p.setDisplay(word, rest)
-	case ">", "-", "+", "verdict", "button", "tap", "you", "light", "entry", "value", "=", "*",
+	case ">", "-", "+", "button", "tap", "you", "light", "entry", "value", "=", "*",
 		"receipt", "was", "beside", "goal", "impossible", "pick", "hint", "moves", "move",
 		"route", "why", "because":
 		if p.step == nil {
@@ -114,7 +114,8 @@ func (p *parser) rewind(id string) error {
 			return strings.HasPrefix(line, "expect ")
 		})
 		p.startScript(&script{settings: maps.Clone(from.settings), lines: lines,
-			ruleOff: from.ruleOff, rewound: p.course.Step(id), origin: cmp.Or(from.origin, from)})
+			ruleOff: from.ruleOff, subject: from.subject, rewound: p.course.Step(id),
+			origin: cmp.Or(from.origin, from)})
 		return nil
 	}
 	return fmt.Errorf("cannot rewind to %q: no earlier step has that ID", id)
@@ -177,12 +178,7 @@ func (p *parser) stepLine(s *script, word, rest string) error {
 		if word == "+" {
 			step.Right = len(step.Answers)
 		}
-		step.Answers, p.question = append(step.Answers, rest), step.ID
-	case "verdict":
-		if steps := p.course.Steps; len(steps) < 2 || steps[len(steps)-2].ID != p.question {
-			return errors.New("a verdict needs a question in the step directly before it")
-		}
-		step.Verdict, p.question = p.question, ""
+		step.Answers = append(step.Answers, rest)
 	case "=":
 		step.Explanation = rest
 	case "*":

@@ -7,6 +7,7 @@ import (
 	"image/png"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -74,6 +75,9 @@ type frame struct {
 // playingFrames is the number of pictures that are inspected while a step plays.
 const playingFrames = 3
 
+// layoutTokens matches the spotlight tokens that the page keeps while a step plays.
+var layoutTokens = regexp.MustCompile(`\b(off|show):\S+`)
+
 // framesOf returns each step as the page shows it with its caption, and some moments of what it
 // plays.
 func framesOf(t *testing.T, c *Course) (frames []frame) {
@@ -98,6 +102,10 @@ func framesOf(t *testing.T, c *Course) (frames []frame) {
 		frames = append(frames, paused)
 		if step.Until == step.At || i+1 == len(c.Steps) || c.Steps[i+1].Run != step.Run {
 			continue
+		}
+		kept := strings.Join(layoutTokens.FindAllString(step.Spotlight, -1), " ")
+		if v.Spotlight, err = scene.ParseSpotlight(kept); err != nil {
+			t.Fatal(err)
 		}
 		v.Playing, v.Speed = true, float64(step.Until-step.At)/float64(raft.Second)/step.Seconds
 		for n := raft.Time(1); n <= playingFrames; n++ {

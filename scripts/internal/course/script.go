@@ -28,6 +28,7 @@ type script struct {
 	settings map[string]string
 	lines    []string
 	ruleOff  string
+	subject  string // what a draw line names, or ""
 	steps    []*Step
 	rewound  *Step   // the step that a rewind line names, or nil
 	origin   *script // the script whose cluster line began the rewound history, or nil
@@ -70,6 +71,9 @@ func (s *script) compile() (Run, error) {
 		}
 		if err != nil {
 			return Run{}, fmt.Errorf("step %q: %w", step.ID, err)
+		}
+		if s.subject != "" {
+			step.Spotlight += " show:" + s.subject
 		}
 		// The stage reads a bug from the run's URI, but has to be told about a setting.
 		if rule, _, _ := strings.Cut(s.ruleOff, " "); rule != "" && s.settings["bug"] == "" {

@@ -46,7 +46,7 @@ class ChapterMenu extends Panel {
 		const first = data.steps.findIndex(s => s.chapter === step.chapter);
 		const count = data.steps.filter(s => s.chapter === step.chapter).length;
 		const chapters = chaptersOf(data, step.part);
-		setText(this.find(".contents"), step.exam ? "The final exam" : `Chapter ${step.chapter + 1} of ${(chapters.at(-1) ?? 0) + 1}`);
+		setText(this.find(".contents"), step.exam ? "The final exam" : `Part ${step.part + 1} · Chapter ${step.chapter + 1}`);
 		const bars = pool(this.find(".bars"), chapters.length, () => element(html`<i></i>`));
 		chapters.forEach((chapter, i) => {
 			const bar = bars[i], current = chapter === step.chapter;

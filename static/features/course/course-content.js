@@ -44,10 +44,8 @@ export function contentOf(course) {
 const judge = ({ right }, answer) => ({ right: answer === right, text: answer === right ? "Right." : "Not quite." });
 
 /** @param {Course} course */
-function verdictOf({ data, step, index, answers, calledImpossible }) {
+function verdictOf({ data, step, index, calledImpossible }) {
 	if (calledImpossible === step || calledImpossible === data.steps[index - 1]) return { right: true, text: "Right." };
-	const question = data.steps.find(s => s.id === step.verdict), answer = answers.get(step.verdict ?? "");
-	if (question && answer !== undefined) return judge(question, answer);
 	return step.rewindTo ? { text: "Back in time." } : undefined;
 }
 

@@ -7,7 +7,7 @@ import { fetched, summon } from "../../start/on-demand.js";
 import { api } from "../../start/ready.js";
 import { Course } from "./course.js";
 import { addressedStep } from "./step-address.js";
-import { findStep, loadCourse } from "./steps.js";
+import { findStep, loadCourse, resumeStep } from "./steps.js";
 
 const page = /** @type {any} */ (untypedPage);
 
@@ -15,7 +15,7 @@ const page = /** @type {any} */ (untypedPage);
 export async function start() {
 	const data = await loadCourse();
 	const asked = addressedStep();
-	const index = findStep(data.steps, asked || rememberedStep());
+	const index = asked ? findStep(data.steps, asked) : resumeStep(data.steps, rememberedStep());
 	if (asked && index < 0) toast.say("This address names no step of the course, so it starts at the beginning.", 12000);
 	const course = page.calm = new Course(data, Math.max(0, index));
 	await Promise.all([fetched("course/chapter-menu"), fetched("course/course-card"), fetched("course/goal-tools")]);

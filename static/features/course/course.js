@@ -166,15 +166,14 @@ export class Course {
 	}
 
 	/**
-	 * answer records the user's answer, which the card marks at once. The step then plays to show
-	 * the result, unless it has an explanation to read first.
+	 * answer records the user's answer, which the card marks at once. The question and its verdict
+	 * stay until the user presses the main button.
 	 * @param {number} choice
 	 */
 	async answer(choice) {
 		if (this.phase !== "paused" || this.answers.has(this.step.id)) return;
 		this.answers.set(this.step.id, choice);
 		board.refresh();
-		if (!this.step.explanation) await this.next();
 	}
 
 	/** back returns to the start of a step that is playing, or else to the previous step. */
@@ -260,7 +259,7 @@ export class Course {
 		const index = nextIndex(this), { rewindTo } = this.data.steps[index];
 		if (rewindTo) {
 			this.#setPhase("loading");
-			if (!await this.#picture.rewind(rewindTo)) return;
+			if (!await this.#picture.rewind(this.step, rewindTo)) return;
 		}
 		await this.go(index);
 	}

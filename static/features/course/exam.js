@@ -62,10 +62,10 @@ export function examContent(course) {
 	const { data, step, index, ownOutcome, animated } = course;
 	const passed = passedCount(), total = Object.keys(RULES).length;
 	const score = passed > 0 ? `Exam passed: ${passed} of ${total} rules` : "Exam not passed yet";
-	if (step.id === END) return { count: score, canReplay: false };
+	if (step.id === END) return { title: passed > 0 ? "You know how Raft works" : step.title, count: score, canReplay: false };
 	if (!step.exam) return {};
 	if (step.goal) return { place: "", canReplay: Boolean(course.play) };
-	const leave = passed > 0 || !animated ? "Finish the course" : "Skip the exam";
+	const leave = passed > 0 || !animated ? "Finish part one" : "Skip the exam";
 	if (index === choiceIndex(data)) {
 		return { place: score, notes: taskButtons(data, animated), next: leave, quiet: passed === 0 && animated,
 			canReplay: false };

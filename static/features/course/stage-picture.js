@@ -31,11 +31,11 @@ export async function sendOrThrow(intent) {
 }
 
 /**
- * highlight sets the spotlight, and keeps the step's token for a rule that is switched off.
+ * highlight sets the spotlight, and keeps the step's tokens that affect the layout.
  * @param {Step} step @param {string} spotlight
  */
 const highlight = (step, spotlight) => sendOrThrow({ type: "spotlight",
-	spotlight: [spotlight, ...step.spotlight.match(/\boff:\S+/) ?? []].join(" ") });
+	spotlight: [spotlight, ...step.spotlight.match(/\b(off|show):\S+/g) ?? []].join(" ") });
 
 /**
  * StagePicture controls playback for the course. Each call of show or play cancels the previous
@@ -111,15 +111,16 @@ export class StagePicture {
 	/**
 	 * rewind plays the current run backwards to the given time. It resolves to false if the
 	 * animation was cancelled.
+	 * @param {Step} step the step that is shown
 	 * @param {number} to
 	 */
-	async rewind(to) {
+	async rewind(step, to) {
 		const call = ++this.#call, from = board.view.time.at, start = performance.now();
 		if (reducedMotion() || from <= to) return true;
 		const sign = /** @type {Element} */ (element(html`<div id="rewinding"><b>${icon("toStart")}Back in time</b></div>`));
 		find("#theatre").append(sign);
 		try {
-			await sendOrThrow({ type: "spotlight", spotlight: "" });
+			await highlight(step, "");
 			for (let part = 0; part < 1 && call === this.#call;) {
 				part = Math.min(1, (performance.now() - start) / REWIND_MILLIS);
 				await Promise.all([sendOrThrow({ type: "seek", time: Math.round(from + (to - from) * part) }), new Promise(raf)]);

@@ -16,7 +16,6 @@
  * @property {{type: string, taps: number[], groups?: number[][]}} [action]
  * @property {string[]} [answers]
  * @property {number} right
- * @property {string} [verdict]
  * @property {string} [explanation]
  * @property {number} [rewindTo]
  * @property {Goal} [goal]
@@ -84,3 +83,18 @@ export function findStep(steps, name) {
 	const wanted = name.trim().toLowerCase();
 	return steps.findIndex(s => s.id === wanted || s.was?.includes(wanted) || String(s.chapter + 1) === wanted);
 }
+
+/**
+ * MOVED has the former IDs of the steps that moved from part two to part one, each with the step
+ * that now stands in its place.
+ */
+const MOVED = new Map([["four-servers", "unsaved-lost"], ["four-stuck", "unsaved-lost"], ["five-servers", "unsaved-lost"],
+	["step-back", "endless-log"], ["tie", "disrupt"], ["tie-broken", "disrupt"], ["longer-log", "disrupt"]]);
+
+/**
+ * resumeStep returns the index of the step at which a returning visitor continues, or -1. A link
+ * follows a step that has moved, but a visitor who stopped there stays in the same chapter.
+ * @param {Step[]} steps
+ * @param {string} remembered the ID of the step that the visitor saw last
+ */
+export const resumeStep = (steps, remembered) => findStep(steps, MOVED.get(remembered) ?? remembered);
