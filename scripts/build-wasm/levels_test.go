@@ -20,6 +20,8 @@ func TestEveryLevelLinksToAStepOfTheCourse(t *testing.T) {
 		if !steps[l.CourseStep] || l.PaperSection == "" {
 			t.Errorf("level %s links to the step %q and to the section %q of the paper", l.ID,
 				l.CourseStep, l.PaperSection)
+		} else if !l.Optional && c.Step(l.CourseStep).Part > 0 {
+			t.Errorf("level %s needs the step %q, which is not in part one", l.ID, l.CourseStep)
 		}
 	}
 }

@@ -20,8 +20,6 @@ type courseStep struct {
 	Seconds       float64
 	Answers       []string
 	Right         int
-	Verdict       string
-	Explanation   string
 	Ending, Exam  bool
 	Goal          *struct{ Impossible bool }
 }
@@ -87,11 +85,16 @@ func TestTheCourseIsFinishedWithOneDevice(t *testing.T) {
 					v.skipExam()
 				}
 				if !s.Ending {
+					v.atStep(s.ID, "paused")
+					v.is("watching earns no praise", `!document.querySelector("#course-title").innerText.includes("You broke")`)
 					v.takeStep(s)
 					continue
 				}
 				v.atStep(s.ID, "paused")
 				v.fits(s.ID, s.maxControls())
+				if got := v.textOf("#course-title"); !strings.HasPrefix(got, "End of part") {
+					t.Errorf("without the exam, the ending has the title %q", got)
+				}
 				v.is("every chapter of the part is marked as completed",
 					`!document.querySelector(".bars i:not([data-done])")`)
 				v.is("the ending does not offer to share a loopback address",
@@ -122,8 +125,8 @@ func (v visitor) takeStep(s courseStep) {
 	if got := eval[string](v.browser, `location.search`); got != "?course="+s.ID {
 		v.t.Errorf("step %s has the address %s", s.ID, got)
 	}
-	if s.Verdict != "" && v.textOf("course-card .verdict") != "Right." {
-		v.t.Errorf("step %s does not confirm the right answer", s.ID)
+	if got := v.textOf("course-card .verdict"); got == "Right." || got == "Not quite." {
+		v.t.Errorf("step %s starts with the verdict %q, before any answer", s.ID, got)
 	}
 	v.pressThrough(s)
 	if s.Seconds > 0 {
@@ -134,11 +137,11 @@ func (v visitor) takeStep(s courseStep) {
 	}
 }
 
-// pressThrough presses the step's right answer or main button, and goes on after an explanation.
+// pressThrough presses the step's right answer, if it has a question, and then its main button.
 func (v visitor) pressThrough(s courseStep) {
 	v.t.Helper()
 	v.use(s.button())
-	if s.Explanation != "" {
+	if len(s.Answers) > 0 {
 		v.waitFor("the answer is marked", `document.querySelector("course-card .answers [data-right]")`)
 		v.fits(s.ID+", answered", s.maxControls())
 		v.use(nextButton)
@@ -179,14 +182,17 @@ func TestTheCourseCopesWithTheUnexpected(t *testing.T) {
 	v.takeStep(courseStepNamed(t, "candidate"))
 	v.atStep("term", "paused")
 
-	// A wrong answer is marked at once, beside its question.
+	// A wrong answer is marked at once, beside its question, and the card waits.
 	v.use("course-card .answers [data-of='0']")
-	v.atStep("term", "playing")
+	v.waitFor("the answer is marked", `document.querySelector("course-card .answers [data-right]")`)
+	v.atStep("term", "paused")
 	if got := v.textOf("course-card .feedback b"); got != "Not quite." {
 		t.Errorf("a wrong answer gets %q", got)
 	}
 	v.is("both answers are marked", `[...document.querySelectorAll("course-card .answers button")]
 		.map(b => b.dataset.right).join() === "false,true"`)
+	v.use(nextButton)
+	v.atStep("term", "playing")
 	v.act(`{type: "speed", factor: 10}`)
 	v.atStep("higher-term", "paused")
 
@@ -202,10 +208,16 @@ func TestTheCourseCopesWithTheUnexpected(t *testing.T) {
 	v.run(chromedp.Navigate(a.url + "/?course"))
 	v.atStep("higher-term", "paused")
 
+	// A visitor who stopped at a step that has since moved to part one stays in part two.
+	eval[any](v.browser, `localStorage.setItem("raftarium.course", "tie");
+		localStorage.setItem("raftarium.completed", "course course-7 course-11")`)
+	v.run(chromedp.Navigate(a.url + "/?course"))
+	v.atStep("disrupt", "paused")
+	v.is("completed chapters stay completed", `document.querySelectorAll(".bars [data-done]").length === 2`)
+
 	// The step also accepts the partition that it asks for when the user creates it without the
 	// step's button.
-	v.run(chromedp.Navigate(a.url + "/?course=cut-one"))
-	v.atStep("cut-one", "paused")
+	v.openStep("cut-one")
 	v.act(`{type: "partition", groups: [[3], [1, 2]]}`)
 	v.atStep("cut-one", "playing")
 	v.quiet()
@@ -213,15 +225,15 @@ func TestTheCourseCopesWithTheUnexpected(t *testing.T) {
 
 func TestBackReturnsToThePreviousStep(t *testing.T) {
 	a := served(t)
-	v := newVisitor(t, a.url+"/?course=heal", "mouse", 1024, 730) // the address of a removed step
-	v.atStep("conflict", "paused")
+	v := newVisitor(t, a.url+"/?course=step-back", "mouse", 1024, 730) // the address of a moved step
+	v.atStep("previous-entry", "paused")
 	v.is("the first answer has the focus", `document.activeElement.matches("course-card .answers button")`)
 	const places = `["next", "back", "replay"].map(act => {
 		const { x, y } = document.querySelector("course-card [data-act=" + act + "]").getBoundingClientRect();
 		return Math.round(x) + "," + Math.round(y);
 	}).join(" ")`
 	before := eval[string](v.browser, places)
-	v.takeStep(courseStepNamed(t, "conflict"))
+	v.takeStep(courseStepNamed(t, "previous-entry"))
 	v.atStep("overwritten", "paused")
 
 	// The next step uses a different cluster. Until its text is shown, the old picture must stay, and
@@ -247,7 +259,7 @@ func TestBackReturnsToThePreviousStep(t *testing.T) {
 	v.use("course-card [data-act=back]")
 	v.atStep("overwritten", "paused")
 	eval[any](v.browser, `history.back()`)
-	v.atStep("conflict", "paused")
+	v.atStep("previous-entry", "paused")
 	eval[any](v.browser, `history.forward()`)
 	v.atStep("overwritten", "paused")
 

@@ -108,6 +108,28 @@ func TestEveryAnswerIsExplainedOrPlayed(t *testing.T) {
 	}
 }
 
+// The card shows the reasons after an attempt, so they have a limit of their own.
+func TestEveryImpossibleGoalHasShortReasons(t *testing.T) {
+	for _, s := range load(t).Steps {
+		if g := s.Goal; g != nil && g.Impossible {
+			words := countWords(strings.Join(g.Reasons, " ") + " " + g.Because)
+			t.Logf("step %s: %d words", s.ID, words)
+			if len(g.Reasons) != 3 || g.Because == "" || words > 35 {
+				t.Errorf("step %s needs three reasons and an explanation in at most 35 words", s.ID)
+			}
+		}
+	}
+}
+
+func TestButtonsNameTheRuleThatTheySwitch(t *testing.T) {
+	vague := regexp.MustCompile(`\b(it|that|this|the rule)\b`)
+	for _, s := range load(t).Steps {
+		if vague.MatchString(s.Button) {
+			t.Errorf("the button %q of step %s does not say what it changes", s.Button, s.ID)
+		}
+	}
+}
+
 func TestOnlyReturnsToAnEarlierMomentAreRewinds(t *testing.T) {
 	var got []string
 	for _, s := range load(t).Steps {

@@ -22,7 +22,7 @@ export function contentOf(course) {
 	const chosen = answers.get(step.id), answered = chosen !== undefined;
 	return { ...common,
 		count: step.goal ? "Your turn" : "",
-		title: step.title,
+		title: titleOf(course),
 		text: course.calledImpossible === step ? "It is impossible. Watch this attempt fail." : step.text,
 		// The colours of the recorded run may be wrong for the visitor's own cluster.
 		terms: course.ownOutcome ? {} : step.terms,
@@ -55,6 +55,14 @@ function nextLabel({ data, step, phase, index, play }) {
 	if (step.ending) return data.steps[index + 1] ? "Go on to part two" : "Build your own Raft";
 	if (step.goal) return play && step.goal.impossible ? "I think it is impossible" : "Show me";
 	return step.button ?? (step.seconds > 0 ? "Watch" : "Next");
+}
+
+/**
+ * titleOf returns the step's title, which credits the visitor only with their own moves.
+ * @param {Course} course
+ */
+function titleOf({ step, ownOutcome }) {
+	return step.title === "You broke Raft" && (!ownOutcome || ownOutcome.shown) ? "This breaks Raft" : step.title;
 }
 
 /** @param {Course} course */
