@@ -37,7 +37,8 @@ func (b *pen) causeOf(i int, n *trace.NodeState) (c cause) {
 		if c = b.crashCause(n); c.text == "" && isActive(n) {
 			c = cmp.Or(b.saveCause(n), b.readCause(i, n), b.duplicateCause(n), b.membersCause(n),
 				b.snapshotCause(n), b.compactionCause(i, n), b.tallyCause(i, n), b.termCause(i, n),
-				b.timerCause(i, n), b.restartCause(n), b.votersCause(n), b.refillCause(n))
+				b.overwriteCause(i, n), b.timerCause(i, n), b.restartCause(n),
+				b.votersCause(n), b.refillCause(n))
 		}
 	}
 	if b.v.Spotlight.setsWith(n.ID) > 1 {
@@ -68,13 +69,18 @@ func (b *pen) tallyCause(i int, n *trace.NodeState) cause {
 	case b.aheadOf(n) >= 0:
 		voter := b.p.node(b.s, b.aheadOf(n))
 		lacks := w.pair("It lacks", " ", b.entryName(voter, voter.Log.Last().Index))
+		if own, theirs := n.Log.Last(), voter.Log.Last(); own.Term < theirs.Term &&
+			own.Index >= theirs.Index {
+			lacks = w.around(w.around("It ends in term ", uint64(own.Term), ", not "),
+				uint64(theirs.Term), "")
+		}
 		return cause{text: "Was refused: log is behind", detail: lacks, brief: "Log is behind"}
 	case !c.pre && c.yes+c.no > 1 && c.yes < c.needs && b.tied(n, c):
 		return cause{text: "A tie: nobody has a majority", brief: "A tie",
 			detail: "The next timeout tries again"}
 	case c.pre:
 		return b.preVoteCause(n, c)
-	case c.yes > 1 || c.no > 0 || n.Vote != n.ID:
+	case c.yes > 1 || c.no > 0 || n.Vote != n.ID || b.p.lay.disk.shown():
 		return cause{}
 	case b.past.server(n.ID).timedOut && !b.hides(HideTerms) && b.p.net.groups > 1 &&
 		!b.p.Sides[b.p.net.group[i]].Can && b.v.DisabledRule == "" && !b.votersDisputed():
@@ -128,11 +134,30 @@ func (b *pen) compactionCause(i int, n *trace.NodeState) cause {
 		brief: "New snapshot", tone: quiet}
 }
 
+// overwriteCause names the uncommitted entry that a follower has just replaced with its leader's.
+func (b *pen) overwriteCause(i int, n *trace.NodeState) cause {
+	past := b.past.server(n.ID)
+	c := cell{index: past.truncated.From, term: past.truncated.Term, holder: n}
+	if b.cellText(c) == emptyText {
+		c.index = past.truncated.To
+	}
+	if !b.slow || c.index <= n.Log.Base.Index || b.hides(HideLogs) || holds(n, c.index, c.term) ||
+		!b.recent(past.truncatedAt, &b.p.servers[i].oldTruncation) {
+		return cause{}
+	}
+	if _, replaced := n.Log.TermAt(past.truncated.From); !replaced || len(b.s.Broken) > 0 {
+		return cause{}
+	}
+	return cause{text: b.p.words.pair("The leader overwrote ", b.nameOf(c), " here"),
+		detail: "It was never committed", brief: "Overwritten"}
+}
+
 // restartCause explains why a server that has restarted shows no committed entries: Raft does not
 // save the commit index.
 func (b *pen) restartCause(n *trace.NodeState) cause {
 	if !b.slow || b.hides(HideCommit|HideLogs) || n.Boot < 2 || n.Commit > n.Log.Base.Index ||
-		len(n.Log.Runs) == 0 || n.CommitUntold() || campaigns(n) {
+		len(n.Log.Runs) == 0 || n.CommitUntold() || campaigns(n) ||
+		len(b.v.Spotlight.said) > 0 {
 		return cause{}
 	}
 	return cause{text: "Restarted: must relearn what is committed",

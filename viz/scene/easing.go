@@ -24,8 +24,8 @@ type serverView struct {
 
 	cause    cause  // the last one, which stays while it fades out
 	overflow string // a status that did not fit into the header in this frame
-	// The times of the last election, commit, compaction and read whose explanations have expired.
-	oldElection, oldCommit, oldCompaction, oldRead raft.Time
+	// The times of the last events of each kind whose explanations have expired.
+	oldElection, oldCommit, oldCompaction, oldTruncation, oldRead raft.Time
 }
 
 // Animating reports whether the next frame will differ from this one even if the state and the

@@ -90,9 +90,12 @@ func (b *pen) deletedBy(n *trace.NodeState, write cell) cell {
 	return c
 }
 
-// findDispute marks the first two servers that have committed different entries at one index.
+// findDispute marks two servers that have committed different entries at one index. It prefers
+// leaders, because followers only copy them.
 func (b *pen) findDispute() {
 	w := &b.p.words
+	var best [2]int
+	index, most := raft.Index(0), -1
 	for i := range min(len(b.p.Places), maxDetailed) {
 		for j := range i {
 			x, y := b.p.node(b.s, i), b.p.node(b.s, j)
@@ -102,14 +105,28 @@ func (b *pen) findDispute() {
 				holds(y, at, 0) {
 				continue
 			}
-			for _, pair := range [...][2]int{{i, j}, {j, i}} {
-				b.p.servers[pair[0]].harm = harm{disputed: at, cause: cause{tone: alarming,
-					text:   w.pair("Disagrees with", " ", w.name(b.p.Places[pair[1]].ID)),
-					detail: w.around("on committed entry ", uint64(at), ""), brief: "Disagrees"}}
+			leaders := 0
+			for _, n := range [...]*trace.NodeState{x, y} {
+				if b.leads(n) {
+					leaders++
+				}
 			}
-			b.harmed = true
-			return
+			if leaders > most {
+				best, index, most = [2]int{i, j}, at, leaders
+			}
 		}
+	}
+	for side := 0; side < len(best) && index > 0; side++ {
+		n := b.p.node(b.s, best[side])
+		c := cause{text: w.pair("Disagrees with", " ", w.name(b.p.Places[best[1-side]].ID)),
+			detail: w.around("on committed entry ", uint64(index), ""), brief: "Disagrees",
+			tone: alarming}
+		if lost := b.lostWrite(); lost.index == index && isDown(b.p.node(b.s, best[1-side])) &&
+			b.leads(n) && !holds(n, index, lost.term) {
+			c.text, c.detail = w.pair("Leads without", " ", b.nameOf(lost)),
+				"although it was committed"
+		}
+		b.p.servers[best[side]].harm, b.harmed = harm{disputed: index, cause: c}, true
 	}
 }
 

@@ -20,8 +20,9 @@ func (d *diskColumns) shown() bool { return d.end > 0 }
 func (p *Picture) divideDiskLanes() {
 	l, lane := &p.lay, p.Places[0].box
 	k, w := l.k, 2*lane.hw/l.k
-	d := diskColumns{left: lane.left() + clamp(0.2*w, 102, 190)*k, stacked: w < wideLane,
-		end: lane.right() - clamp(0.12*w-34, 9, 120)*k}
+	d := diskColumns{left: lane.left() + clamp(min(0.31*w, 80+0.11*w), 104, 190)*k,
+		stacked: w < wideLane,
+		end:     lane.right() - clamp(0.12*w-30, 9, 120)*k}
 	d.memory = d.end - clamp(0.25*w, 88, 230)*k
 	d.right = d.memory - clamp(w/55, 5, 16)*k
 	l.disk, l.aside, l.traffic = d, d.end, d.end

@@ -15,7 +15,7 @@ type mismatch struct {
 }
 
 // findMismatches lists the entries that were compared for one refusal: a rejected append that is in
-// flight, or else a vote that was refused because the candidate's log is behind.
+// flight or pinned, or else a vote that was refused because the candidate's log is behind.
 func (b *pen) findMismatches() {
 	p := b.p
 	p.mismatches = p.mismatches[:0]
@@ -24,21 +24,17 @@ func (b *pen) findMismatches() {
 	}
 	for i := 0; i < len(b.s.Flights) && !b.v.Hidden.Has(trace.ClassAppendReply); i++ {
 		f := &b.s.Flights[i]
-		m, ok := f.Message.Body.(*raft.AppendEntriesReply)
-		if !ok || m.Success || m.Why != raft.WhyLogConflict && m.Why != raft.WhyLogTooShort {
-			continue
-		}
-		follower, leader := p.lay.find(f.Message.From), p.lay.find(f.Message.To)
-		if g, shown := progress(f, b.v); !shown || g.fate != trace.Flying || follower < 0 ||
-			leader < 0 {
-			continue
-		}
-		// A later message may already have repaired the log.
-		if term, ok := p.node(b.s, leader).Log.TermAt(m.Rejected); ok &&
-			!holds(p.node(b.s, follower), m.Rejected, term) {
-			p.mismatches = append(p.mismatches, mismatch{leader, m.Rejected},
-				mismatch{follower, m.Rejected})
+		if g, shown := progress(f, b.v); shown && g.fate == trace.Flying &&
+			b.addRejection(&f.Message) {
 			return
+		}
+	}
+	for _, e := range b.v.Spotlight.said {
+		for _, link := range [...][2]raft.NodeID{{e.from, e.to}, {e.to, e.from}} {
+			m := b.past.last(link[0], link[1], Hide(trace.ClassAppendReply))
+			if m != nil && b.addRejection(&m.Message) {
+				return
+			}
 		}
 	}
 	for i := 0; i < len(p.Places) && !b.hides(HideVotes|HideLabels); i++ {
@@ -52,6 +48,31 @@ func (b *pen) findMismatches() {
 			return
 		}
 	}
+}
+
+// reportsMismatch reports whether a reply, which may be nil, says that the follower lacks the
+// previous entry.
+func reportsMismatch(m *raft.AppendEntriesReply) bool {
+	return m != nil && !m.Success && (m.Why == raft.WhyLogConflict || m.Why == raft.WhyLogTooShort)
+}
+
+// addRejection lists the entries that were compared if a message rejects an append, and reports
+// whether it did so.
+func (b *pen) addRejection(message *raft.Message) bool {
+	p := b.p
+	m, _ := message.Body.(*raft.AppendEntriesReply)
+	follower, leader := p.lay.find(message.From), p.lay.find(message.To)
+	if !reportsMismatch(m) || follower < 0 || leader < 0 {
+		return false
+	}
+	// A later message may already have repaired the log.
+	term, ok := p.node(b.s, leader).Log.TermAt(m.Rejected)
+	if !ok || holds(p.node(b.s, follower), m.Rejected, term) {
+		return false
+	}
+	p.mismatches = append(p.mismatches, mismatch{leader, m.Rejected},
+		mismatch{follower, m.Rejected})
+	return true
 }
 
 // drawMismatch underlines the column r if it is the reason for a refusal. missing is true if the

@@ -61,10 +61,8 @@ func (b *pen) pillOf(f *trace.Flight, routine bool) (p pill, ok bool) {
 	p = pill{from: b.p.lay.find(m.From), to: b.p.lay.find(m.To), class: classOf(m),
 		target: targetOf(f), sentAt: f.SentAt, fate: trace.Arrived, t: 1, alpha: 1}
 	p.text, p.rank = b.messageText(m, routine)
-	if past := b.past.find(f.Msg); past != nil && past.checks != 0 && b.lastRead() != nil {
-		if p.text, p.rank = "Am I still the leader?", rankRequest; past.checks == m.To {
-			p.text, p.rank = "Yes, you are", rankAnswer
-		}
+	if text, rank := b.purposeText(f); text != "" {
+		p.text, p.rank = text, rank
 	}
 	return p, p.text != "" && p.from >= 0 && p.to >= 0 && p.from != p.to
 }
@@ -92,6 +90,14 @@ func (b *pen) propose(p pill) {
 // includes the messages of an election that is over.
 func (b *pen) wordless(f *trace.Flight, routine bool) bool {
 	class := classOf(&f.Message)
+	if m, ok := f.Message.Body.(*raft.AppendEntries); ok && !b.v.Hidden.Has(class) {
+		// Entries that will be rejected do not land in the log, so the question replaces them.
+		text, _ := b.purposeText(f)
+		if n := b.s.Node(f.Message.To); text != "" && n != nil &&
+			!holds(n, m.PrevIndex, m.PrevTerm) {
+			return false
+		}
+	}
 	if _, _, cells := b.payload(f); cells || b.v.Hidden.Has(class) || routine && class.Reply() {
 		return true
 	}

@@ -68,6 +68,27 @@ func (b *pen) messageText(m *raft.Message, routine bool) (string, rank) {
 	return "", rankRoutine
 }
 
+// purposeText words an AppendEntries or its reply by its purpose, if that is to confirm a read or
+// to find the last matching entry. Otherwise the text is "".
+func (b *pen) purposeText(f *trace.Flight) (string, rank) {
+	w, past := &b.p.words, b.past.find(f.Msg)
+	request, isRequest := f.Message.Body.(*raft.AppendEntries)
+	switch {
+	case past == nil:
+	case past.checks != 0 && b.lastRead() != nil && isRequest:
+		return "Am I still the leader?", rankRequest
+	case past.checks != 0 && b.lastRead() != nil:
+		return "Yes, you are", rankAnswer
+	case !past.probe || b.hides(HideLogs|HideTerms):
+	case isRequest:
+		question := w.around("Is your entry ", uint64(request.PrevIndex), " from term ")
+		return w.around(question, uint64(request.PrevTerm), "?"), rankRequest
+	default:
+		return "Yes, it matches", rankAnswer
+	}
+	return "", rankRoutine
+}
+
 func (b *pen) appendText(leader raft.NodeID, m *raft.AppendEntries, routine bool) (string, rank) {
 	w, first, last := &b.p.words, m.PrevIndex+1, m.PrevIndex+raft.Index(len(m.Entries))
 	switch {

@@ -36,7 +36,9 @@ type pastMessage struct {
 	routine bool        // a heartbeat or an acknowledgement with no new information
 	piece   uint32      // the chunk size of a snapshot transfer, or 0 if unknown
 	checks  raft.NodeID // the leader whose read it helps to confirm, or 0
-	faded   bool        // its label has faded, and must not return when playback speeds up
+	// The message is part of a search for the last entry that two logs share.
+	probe bool
+	faded bool // its label has faded, and must not return when playback speeds up
 }
 
 // Follow sets the timeline that p reads, which may be nil, and the position in it: ordinal is the
@@ -77,6 +79,7 @@ func (p *Past) Add(ev *trace.Event) {
 		p.sent(trace.Flight{Msg: ev.ID, Message: body.Message, Bytes: body.Bytes, SentAt: ev.At,
 			Due: body.Due})
 	case trace.Delivered:
+		p.record(ev.ID.Node).heardFrom = body.Msg.Node
 		if m := p.find(body.Msg); m != nil && m.Fate != trace.Arrived {
 			m.Fate, m.FateAt = trace.Arrived, ev.At
 			p.countReply(&m.Message)
@@ -108,12 +111,16 @@ func (p *Past) sent(f trace.Flight) {
 	switch body := f.Message.Body.(type) {
 	case *raft.AppendEntries:
 		before, ok := lastBody[*raft.AppendEntries](p, from, to)
-		m.routine = body.Heartbeat() && (!ok || body.Commit <= before.Commit)
+		reply, _ := lastBody[*raft.AppendEntriesReply](p, to, from)
+		m.probe = body.PrevIndex > 0 && reportsMismatch(reply)
+		m.routine = body.Heartbeat() && !m.probe && (!ok || body.Commit <= before.Commit)
 	case *raft.AppendEntriesReply:
 		before, ok := lastBody[*raft.AppendEntriesReply](p, from, to)
 		entries := p.last(to, from, Hide(trace.ClassAppend))
 		m.routine = body.Success && (body.Match == 0 || entries == nil ||
 			ok && before.Success && body.Match <= before.Match)
+		m.probe = body.Success && body.Match > 0 && reportsMismatch(before)
+		p.markProbes(to, from, body)
 	case *raft.InstallSnapshot:
 		m.piece = f.Bytes
 		if body.Done && body.Offset > 0 { // the last piece may be shorter than the others
@@ -124,12 +131,24 @@ func (p *Past) sent(f trace.Flight) {
 	}
 	p.messages = slices.DeleteFunc(p.messages, func(o pastMessage) bool {
 		return o.Message.From == from && o.Message.To == to && o.class == m.class &&
-			o.routine == m.routine && o.checks == m.checks
+			o.routine == m.routine && o.checks == m.checks &&
+			(o.checks == 0 || o.Fate != trace.Flying) // countReply must see it arrive
 	})
 	if len(p.messages) >= maxPastRecords {
 		p.messages = slices.Delete(p.messages, 0, 1)
 	}
 	p.messages = append(p.messages, m)
+}
+
+// markProbes marks the requests on a link that a reply rejects because of their previous entry.
+func (p *Past) markProbes(from, to raft.NodeID, reply *raft.AppendEntriesReply) {
+	for i := 0; i < len(p.messages) && reportsMismatch(reply); i++ {
+		m := &p.messages[i]
+		if body, ok := m.Message.Body.(*raft.AppendEntries); ok && m.Message.From == from &&
+			m.Message.To == to && body.PrevIndex == reply.Rejected {
+			m.probe = true
+		}
+	}
 }
 
 // find returns the record of a message, or nil.

@@ -15,9 +15,11 @@ type pastServer struct {
 	preVoted    bool // it has held a pre-vote in its current term
 	leads       bool
 	deposedBy   raft.NodeID // the server from which it learned its current term while it led
+	heardFrom   raft.NodeID // the sender of the last message that it received
 	commit      pastCommit
 	read        pastRead
 	compactedAt raft.Time
+	truncatedAt raft.Time
 	truncated   trace.Run // the entries of one term with which its last truncation started
 
 	pastData
@@ -86,7 +88,7 @@ func (s *pastServer) decided(at raft.Time, note *raft.Note) {
 		r.at, r.deadline, r.byLeader = at, at+note.Left, note.Why == raft.WhyHeardLeader
 	case raft.NoteTermAdvanced:
 		if s.deposedBy, s.preVoted = 0, false; s.leads {
-			s.deposedBy = note.Peer
+			s.deposedBy = s.heardFrom
 		}
 	case raft.NoteBecameFollower, raft.NoteBecameLearner:
 		s.leads, s.read = false, pastRead{}
@@ -110,6 +112,7 @@ func (s *pastServer) decided(at raft.Time, note *raft.Note) {
 	case raft.NoteCompacted:
 		s.compactedAt = at
 	case raft.NoteTruncated:
+		s.truncatedAt = at
 		// The note has only the term of the first entry. If the last has the same, so have all.
 		s.truncated = trace.Run{From: note.From, To: note.From, Term: note.LogTerm}
 		if s.last, s.beforeCrash = 0, (pastData{}); s.lastTerm == note.LogTerm {

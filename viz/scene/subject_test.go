@@ -105,9 +105,13 @@ var subjectCases = []struct {
 		map[string]int{"2 of 3: enough": 1, "3 of 5: enough": 1, "Leader": 2}},
 	{"pre-vote", "preVote on\n" + firstWrite + "cut S1 S3\nrun until event voteDenied on S3", "",
 		map[string]int{"No: I have a leader": 1, "Its term stays 1": 1}},
+	{"follower read", firstWrite + "read x at S3\nrun 65ms", "you:x", map[string]int{"A majority says that it still leads": 1, "term 1 · 1 agrees, needs 2": 0}},
+	{"deposed", "preVote off\n" + firstWrite + "partition S1 S2 | S3\ncampaign S3\nrun 50ms\nhealAll\nrun until role S1 follower", "", map[string]int{"Saw a higher term: steps down": 1, "S3 was in term 2": 1}},
+	{"probe", "preVote off\ncampaign S1\nrun 100ms\nkill S3\npropose x=5\nrun 100ms\ncampaign S2\nrun 100ms\n" +
+		"restart S3\nrun until event appendRefused on S3\nrun 2ms", "say:S2<>S3", map[string]int{"Is your entry 2 from term 1?": 1, "missing": 1}},
 	{"overwritten", "preVote off\npatient 60s\n" + firstWrite + "partition S1 | S2 S3\npropose x=6 at S1\n" +
 		"run 30ms\ncampaign S2\nrun 100ms\nhealAll\nrun until equal on all", "",
-		map[string]int{"overwritten": 1, "waiting": 0}},
+		map[string]int{"overwritten": 1, "waiting": 0, "The leader overwrote x = 6 here": 1}},
 }
 
 func TestSubjectsAreDrawnFromEvents(t *testing.T) {

@@ -117,6 +117,7 @@ func (b *pen) statusText(r *receipts.Receipt) string {
 	case r.Status == receipts.Confirmed && r.IsRead():
 		brief, detailed = "answered", w.pair("got", " ", b.result(r))
 	case r.Status != receipts.Waiting:
+	case r.RedirectedTo == r.Last.Node && r.Index > 0 && !r.MayRepeat(): // the leader has it
 	case r.RedirectedTo != 0 && (r.RedirectedTo == r.Last.Node || !r.Open()):
 		detailed = w.pair("asking", " ", w.name(r.RedirectedTo))
 	case r.Attempts > 1:
