@@ -25,7 +25,8 @@ func TestLibrary(t *testing.T) {
 		t.Fatal(err)
 	}
 	cmd := exec.Command(node, "--test", "--test-reporter=tap", "lib.test.mjs", "lessons.test.mjs",
-		"editor.test.mjs", "saved-work.test.mjs", "work-files.test.mjs", "carry-over.test.mjs")
+		"editor.test.mjs", "saved-work.test.mjs", "work-files.test.mjs", "carry-over.test.mjs",
+		"course.test.mjs")
 	cmd.Dir = dir
 	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Errorf("%v\n%s", err, out)
