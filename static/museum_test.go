@@ -3,6 +3,7 @@ package static
 import (
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/frontroom"
 	"github.com/raftarium/raftarium/raft/museum"
 	"github.com/raftarium/raftarium/raft/mutant"
 )
@@ -28,6 +29,17 @@ func TestTheMuseumIsTranslated(t *testing.T) {
 			t.Fatal(err)
 		}
 		texts = append(texts, x.Tale.Watch, x.Tale.Broken, end.Text, banner(end.Text, end.Section))
+	}
+	staged, err := frontroom.All()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, x := range staged {
+		texts = append(texts, x.Topic, x.Topic+" · Bug 1 of 12", x.Run.Title, x.Run.Lesson,
+			x.Right.Text)
+		for _, caption := range x.Captions {
+			texts = append(texts, caption.Text)
+		}
 	}
 	for _, code := range languages(t) {
 		for _, english := range translate(t, catalog(t), code, texts).Missing {

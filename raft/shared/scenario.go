@@ -3,6 +3,7 @@ package shared
 import (
 	"strings"
 
+	"github.com/raftarium/raftarium/internal/frontroom"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/branch"
 	"github.com/raftarium/raftarium/raft/museum"
@@ -74,6 +75,15 @@ func scenarioNamed(name string) (*scenario.Scenario, error) {
 	}
 	for _, x := range all {
 		if x.Bug.Name == name {
+			return x.Run, nil
+		}
+	}
+	staged, err := frontroom.All()
+	if err != nil {
+		return nil, err
+	}
+	for _, x := range staged {
+		if x.Run.Name == name {
 			return x.Run, nil
 		}
 	}

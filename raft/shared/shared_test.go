@@ -106,6 +106,19 @@ func TestRunsOfTheMuseumAreFound(t *testing.T) {
 	}
 }
 
+func TestAStagedRunDoesNotReplaceTheRunOfItsBug(t *testing.T) {
+	_, staged, l := run(t, "http://x/?museum=blind-voter")
+	if !strings.Contains(l.Address, "&bug=log-not-compared") {
+		t.Errorf("the staged run lacks its bug: %s", l.Address)
+	}
+	if _, old, _ := run(t, "http://x/?museum=log-not-compared"); old == staged {
+		t.Error("the name of the bug opens the staged run")
+	}
+	if _, _, l = run(t, "http://x/?museum=blind-voter-right"); strings.Contains(l.Address, "bug=") {
+		t.Errorf("the run with the rule on has a bug: %s", l.Address)
+	}
+}
+
 func TestWhatCannotBeRunIsRefusedByName(t *testing.T) {
 	for text, want := range map[string]string{
 		"":                                   "is no link",

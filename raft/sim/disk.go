@@ -173,6 +173,9 @@ func (c *Cluster) diskDone(s *server, it *item) {
 		return
 	case it.kind == dueSaved:
 		d.sync(it.write)
+		if c.cfg.Flaw == ResetsLogEarly && d.image.Snapshot.Index >= s.unsavedSnapshot {
+			c.reportUnsavedSnapshot(s, 0)
+		}
 		s.host.Saved(s.clock.reads(c.now), it.write)
 	case it.kind == dueSnapshot && c.cfg.Flaw == CompactsEarly && !it.told:
 		late := *it

@@ -266,6 +266,9 @@ func (e env) Save(w raft.Write) {
 	e.c.auditSaved(s, &w)
 	if e.c.cfg.Flaw == ResetsLogEarly {
 		s.disk.resetEarly(&w)
+		if f := w.Finish; f != nil && !f.KeepLog {
+			e.c.reportUnsavedSnapshot(s, f.Snapshot.Index)
+		}
 	}
 	at := s.disk.write(e.c.now, e.c.cfg.Fsync, w)
 	e.c.plan(at, item{kind: dueSaved, node: e.id, boot: s.boot, write: w.ID})

@@ -38,6 +38,13 @@ type exhibit struct {
 	At    int64     `json:"at,omitempty"` // when that is broken, in microseconds
 	Check string    `json:"check,omitempty"`
 	Text  string    `json:"text,omitempty"` // what the check says
+	// Hidden lists the elements that the stage leaves out (scene.ParseHidden).
+	Hidden []string `json:"hidden,omitempty"`
+
+	// Stages is the name of the bug that an exhibit of the front room shows, and Right is the last
+	// step of its run with the rule on. Both are empty for the other exhibits.
+	Stages string   `json:"stages,omitempty"`
+	Right  *caption `json:"right,omitempty"`
 }
 
 // report is a public report of a bug.
@@ -85,7 +92,8 @@ func exhibits() ([]exhibit, error) {
 		}
 		all = append(all, x)
 	}
-	return all, nil
+	staged, err := stagedExhibits(all)
+	return append(all, staged...), err
 }
 
 // report sets where the bug was seen.
@@ -124,7 +132,9 @@ func (x *exhibit) play(e *museum.Exhibit) error {
 	x.At, x.Check, x.Text = int64(end.At), end.Check, end.Text
 	x.Steps = []caption{{At: int64(e.Tale.Start), Text: e.Tale.Watch},
 		{At: x.At, Text: e.Tale.Broken}}
-	nameSubjects(x.Steps)
+	if err := x.focus(); err != nil {
+		return err
+	}
 	if aboutLogs.MatchString(e.Tale.Watch + " " + e.Tale.Broken) {
 		x.Layout = "rows"
 	}

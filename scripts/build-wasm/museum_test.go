@@ -1,6 +1,8 @@
 package main
 
 import (
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/raftarium/raftarium/raft/museum"
@@ -27,5 +29,34 @@ func TestAnExhibitHasOneName(t *testing.T) {
 			t.Errorf("%s is %q in the hall, but its lesson %s is %q",
 				m.Name, tale.Heading, m.Scenario, titles[m.Scenario])
 		}
+	}
+}
+
+func TestExhibitsLeaveOutWhatTheirTextDoesNotMention(t *testing.T) {
+	all, err := exhibits()
+	if err != nil {
+		t.Fatal(err)
+	}
+	library, err := lessons()
+	if err != nil {
+		t.Fatal(err)
+	}
+	named := map[string]exhibit{}
+	for _, x := range all {
+		isLesson := slices.ContainsFunc(library, func(l lesson) bool { return l.Name == x.Name })
+		if _, taken := named[x.Name]; taken || isLesson && x.Stages != "" {
+			t.Errorf("two runs have the name %s", x.Name)
+		}
+		named[x.Name] = x
+	}
+	votes := named["vote-forgotten"]
+	for element, want := range map[string]bool{"logs": true, "client": true, "vote": false} {
+		if slices.Contains(votes.Hidden, element) != want {
+			t.Errorf("vote-forgotten hides %q; want %s hidden: %v", votes.Hidden, element, want)
+		}
+	}
+	steps := named["ack-own-last-index"].Steps
+	if steps[0].Playing != "S2 S3" || !strings.HasPrefix(steps[1].Named, "S3:e18 S2:e18") {
+		t.Errorf("ack-own-last-index highlights %q and then %q", steps[0].Playing, steps[1].Named)
 	}
 }

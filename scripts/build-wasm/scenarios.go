@@ -41,6 +41,10 @@ type caption struct {
 	Named string `json:"named,omitempty"`
 	// Spotlight replaces Named, and stays highlighted during the whole step.
 	Spotlight string `json:"spotlight,omitempty"`
+	// Playing lists the items that are highlighted after Play is pressed.
+	Playing string `json:"playing,omitempty"`
+	// Hidden lists the elements that are hidden until Play is pressed.
+	Hidden []string `json:"hidden,omitempty"`
 }
 
 // question is what people are asked at a caption.

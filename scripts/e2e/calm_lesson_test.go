@@ -30,11 +30,11 @@ func TestTheMuseumIsVisitedInTheCalmLayout(t *testing.T) {
 		width, height int
 	}{{"touch", 360, 740}, {"keyboard", 1366, 625}} {
 		t.Run(c.device, func(t *testing.T) {
-			const name = "empty-disk-trusted"
+			const name = "blind-voter"
 			v := newVisitor(t, served(t).url+"/", c.device, c.width, c.height)
 			v.waitFor("the stage is drawn", `document.querySelector("#stage[data-drawn]")`)
 			v.use("page-header [data-part=museum]")
-			const card = ".museum-hall a[href='?museum=" + name + "&calm']"
+			const card = ".front-room a[href='?museum=" + name + "&calm']"
 			v.waitForLoaded("the hall is shown", fmt.Sprintf(`!!document.querySelector(%q)`, card))
 			heading := v.textOf(card + " > b")
 			v.click(card)
@@ -45,21 +45,23 @@ func TestTheMuseumIsVisitedInTheCalmLayout(t *testing.T) {
 			v.fits("the first step", 10)
 			v.playLessonStep()
 			v.atLessonStep("lesson", name, 2)
+			v.playLessonStep()
+			v.atLessonStep("lesson", name, 3)
 			v.is("the receipt is red", redReceipt)
 			v.isWhole("course-card", "the last step")
 			v.shot("calm-exhibit-" + c.device)
 			if c.device == "keyboard" { // loading the page is slow, so only one device does it
 				v.run(chromedp.Reload())
-				v.atLessonStep("lesson", name, 2)
+				v.atLessonStep("lesson", name, 3)
 				v.use("course-card .explore")
-				v.atLessonStep("", name, 2)
+				v.atLessonStep("", name, 3)
 				eval[any](v.browser, `history.back()`)
-				v.atLessonStep("lesson", name, 2)
+				v.atLessonStep("lesson", name, 3)
 			}
 			v.use("course-card .twin")
 			v.atLessonStep("lesson", name+"-right", 1)
 			eval[any](v.browser, `history.back()`)
-			v.atLessonStep("lesson", name, 2)
+			v.atLessonStep("lesson", name, 3)
 			v.use(nextButton)
 			v.waitFor("the next exhibit is open", `/^\?museum=[\w-]+&calm$/.test(location.search) &&
 				!location.search.includes(%q)`, name)

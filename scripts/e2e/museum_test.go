@@ -3,6 +3,8 @@ package e2e
 import (
 	"fmt"
 	"testing"
+
+	"github.com/chromedp/chromedp"
 )
 
 // shows waits until a script says that the page shows something, also while a page is being loaded.
@@ -30,9 +32,13 @@ func TestTheMuseum(t *testing.T) {
 		&& raftarium.state().nodes.length === 3`, at))
 	eval[any](b, "history.forward()")
 	b.shows("all bugs again", all)
-	b.shows("a few to start with, each with a picture", `[...document.querySelectorAll(".start li svg")]
-		.filter(svg => svg.checkVisibility()).length === 4`)
+	b.shows("the front room has its pictures", `[...document.querySelectorAll(".front-room svg")]
+		.filter(svg => svg.checkVisibility()).length === 12`)
 	b.shot("museum-hall")
+	b.click(".museum-hall .search")
+	b.run(chromedp.KeyEvent("8501"))
+	b.shows("the search finds one bug", `[...document.querySelectorAll(".rooms li, .nothing")]
+		.filter(item => item.checkVisibility()).length === 1`)
 	b.click(".museum-hall a[href='?museum=old-term-unanswered&calm']")
 	b.shows("the systems that had the bug", `document.querySelector("course-card:not([hidden]) small a")
 		?.href.startsWith("https://github.com/") ?? false`)

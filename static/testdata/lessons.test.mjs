@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import test from "node:test";
-import { exhibitNamed } from "./features/scenarios/exhibits.js";
+import { exhibitNamed, otherExhibits } from "./features/scenarios/exhibits.js";
 import { notesOf } from "./features/scenarios/lesson-notes.js";
 import { whyIsSilent } from "./panels/help/tour-progress.js";
 import { TourStage } from "./features/scenarios/tour-stage.js";
@@ -66,4 +66,29 @@ test("an exhibit that is a lesson and its twin stay in the museum", () => {
 	const library = [{ name: "read", twin: "read-bug" }, { name: "read-bug", bug: "b", twin: "read" }];
 	const bug = exhibitNamed(all, "b", library), right = exhibitNamed(all, bug.twin, library);
 	assert.deepEqual([right.name, right.museum, right.bug, right.twin], ["b-right", true, undefined, "b"]);
+});
+
+test("a staged exhibit takes its bug's place in the list, and the bug's name still opens the old run", () => {
+	const steps = [{ at: 1, text: "One." }, { at: 2, text: "Two." }, { at: 3, text: "Three." }];
+	const all = [{ name: "a", uri: "" }, { name: "b", uri: "sim:?old&bug=b" }, { name: "c", uri: "" },
+		{ name: "staged", stages: "b", uri: "sim:?new&bug=b", steps, right: { at: 4, text: "Safe." } }];
+	assert.deepEqual(otherExhibits(all).map(x => x.name), ["a", "c"]);
+	assert.equal(exhibitNamed(all, "a").next, "c");
+	assert.equal(exhibitNamed(all, "b").uri, "sim:?old&bug=b");
+	assert.deepEqual(exhibitNamed(all, "staged").steps, steps);
+	const twin = exhibitNamed(all, "staged-right");
+	assert.deepEqual([twin.uri, twin.twin, twin.steps.at(-1).text], ["sim:?new&varied=1", "staged", "Safe."]);
+});
+
+test("an exhibit keeps its picture while it plays, and hides nothing from a visitor who changes the run", () => {
+	const shown = {};
+	const stage = new TourStage((_, detail) => Object.assign(shown, detail), hidden => { shown.hidden = hidden; });
+	const tour = { hidden: ["logs"], steps: [{ at: 0, named: "show:disk S1", playing: "S2", hidden: ["vote"] }, { at: 9 }] };
+	const after = now => {
+		stage.update(tour, now);
+		return [shown.spotlight, shown.hidden];
+	};
+	assert.deepEqual(after(view(0)), ["show:disk S1", ["logs", "vote"]]);
+	assert.deepEqual(after(view(5, true)), ["show:disk S2", ["logs"]]);
+	assert.deepEqual(after(view(5, true, ownBranch)), ["", []]);
 });

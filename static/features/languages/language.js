@@ -52,7 +52,7 @@ const any = (next, word) => [word, ...next.sought(word)].join("|").replaceAll(" 
 
 const FILES = ["shell", "welcome", "page", "features", "stage", "events", "checks", "lessons",
 	"scenarios", "museum", "course", "course-two", "exam", "lab", "source", "editor", "saved-work", "testing",
-	"levels", "level-page", "mistakes"];
+	"levels", "level-page", "mistakes", "front-room"];
 
 const LAB_FILES = ["lab/stories", "lab/rules"];
 

@@ -21,10 +21,16 @@ const SHORTCUTS = ["select", "menu", "dismiss", "isolate", "tourNext", "theme"];
 const calmLesson = {
 	/** open returns false, so that the page opens the lesson that its URL names. */
 	open() {
-		// The parts of the picture that only the full view's legend explains are left out.
-		ask({ type: "filter", hidden: ["sides"] });
+		calmLesson.hide([]);
 		return false;
 	},
+
+	/**
+	 * hide leaves elements out of the picture, along with those that only the full view's legend
+	 * explains.
+	 * @param {string[]} hidden
+	 */
+	hide(hidden) { ask({ type: "filter", hidden: ["sides", ...hidden] }); },
 
 	/** addressTo sets the page's URL to a lesson in this layout. @param {string} query */
 	addressTo(query) { setAddress(mannered(query + "&calm", location.search)); },

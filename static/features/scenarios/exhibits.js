@@ -3,6 +3,16 @@
 
 const FIXED_SUFFIX = "-right";
 
+/** frontRoom returns the staged exhibits. @param {any[]} all the contents of museum.json */
+export const frontRoom = all => all.filter(x => x.stages);
+
+/**
+ * otherExhibits returns the exhibits of the bugs that are not staged. The earlier run of a staged
+ * bug is not listed, but links still find it by name.
+ * @param {any[]} all the contents of museum.json
+ */
+export const otherExhibits = all => all.filter(x => !x.stages && !all.some(({ stages }) => stages === x.name));
+
 /**
  * exhibitNamed returns the lesson for a bug, or for its twin if the name ends in "-right". It
  * returns undefined for an unknown name. Some exhibits reuse a lesson from the library.
@@ -16,9 +26,11 @@ export function exhibitNamed(all, name, library = []) {
 	const place = all.findIndex(x => x.name === bug);
 	if (place < 0) return undefined;
 	const { room, title, risk, rule, section, origin, source, seen, scenario, layout, uri, at, text } = all[place];
-	const neighbours = all.filter(x => x.room === room);
+	const { stages, hidden } = all[place];
+	const route = stages ? frontRoom(all) : otherExhibits(all);
+	const neighbours = route.filter(x => stages || x.room === room);
 	const shared = { name, museum: true, group: room, number: neighbours.indexOf(all[place]) + 1, of: neighbours.length,
-		next: all[place + 1]?.name ?? "" };
+		next: route.find(x => all.indexOf(x) > place)?.name ?? "" };
 	const about = { risk, rule, origin, source, seen };
 	if (scenario) {
 		// The library has a lesson for the bug, and another one for the right rule.
@@ -30,15 +42,16 @@ export function exhibitNamed(all, name, library = []) {
 	// Exhibits from release 0.1 have no heading, steps or rule.
 	const { heading = title, wrong = title, steps = [{ at: 0, text: "" }, { at, text }] } = all[place];
 	const [first, last] = steps;
-	const base = { ...shared, title: heading, lesson: wrong, section, layout };
+	const base = { ...shared, title: heading, lesson: wrong, section, layout, hidden };
 	if (!right) {
-		return { ...base, ...about, bug, uri, twin: name + FIXED_SUFFIX,
-			steps: [{ ...first, text: `${title} ${first.text}`.trim() }, last] };
+		return { ...base, ...about, bug: stages ?? bug, uri, twin: name + FIXED_SUFFIX,
+			steps: stages ? steps : [{ ...first, text: `${title} ${first.text}`.trim() }, last] };
 	}
 	// Embeds and films show only the captions, so append the rule to each caption.
 	const withRule = (/** @type {string} */ caption) => `${caption} ${rule ?? ""}`.trim();
-	return { ...base, uri: uri.replace(`&bug=${bug}`, "") + "&varied=1", twin: bug, steps: [
-		{ at: first.at, skip: first.skip,
+	return { ...base, uri: uri.replace(`&bug=${stages ?? bug}`, "") + "&varied=1", twin: bug, steps: [
+		{ ...first, named: stages && all[place].right.named,
 			text: withRule("This is the same run, with the same faults, but with the right rule.") },
-		{ at: last.at, text: withRule("At this moment the bug broke a promise. The right rule prevents that.") }] };
+		all[place].right
+			?? { at: last.at, hidden: last.hidden, text: withRule("At this moment the bug broke a promise. The right rule prevents that.") }] };
 }

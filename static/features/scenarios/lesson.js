@@ -18,7 +18,8 @@ const intend = (type, detail) => carryOut({ type, ...detail });
 
 /** Lesson is stored in page.lesson. The board calls render with every view. */
 export class Lesson {
-	#stage = new TourStage(intend);
+	// In Explore, the visitor's own filters decide what is hidden.
+	#stage = new TourStage(intend, hidden => page.calm?.hide?.(hidden));
 	/** @type {{tour: Tour, step: number, choice: number, judged?: boolean} | null} */
 	#answer = null;
 	/** @type {{pause: number, on: number, time: number} | null} the idle part of the playing step */

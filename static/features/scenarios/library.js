@@ -35,7 +35,7 @@ export const tours = () => read("scenarios", all => all.map((tour, i) => {
  * a lesson in the library reuses that lesson's run. */
 export const museum = () => read("museum", all => all);
 
-/** starters reads the exhibits that the hall recommends, with their pictures: [{name, light, dark}]. */
+/** starters reads the pictures of the exhibits in the front room: [{name, light, dark}]. */
 export const starters = () => read("starters", all => all);
 
 /** printouts reads what the scenarios have on paper: {NAME: [{at, picture, logs}]}. */

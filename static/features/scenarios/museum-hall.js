@@ -1,11 +1,12 @@
-// The index page of the museum of bugs (?museum). Each card links to a run that demonstrates one
-// bug.
+// The index page of the museum of bugs (?museum): a front room of staged exhibits, and a
+// searchable list of all bugs.
 
 import { mannered } from "../../addresses/uri.js";
 import { focusOnEntry } from "../../panels/main-button.js";
 import { fill, html, spoken } from "../../text/html.js";
 import { translateLabels } from "../sharing/picture-labels.js";
 import { section } from "../../text/format.js";
+import { frontRoom, otherExhibits } from "./exhibits.js";
 import { museum, starters } from "./library.js";
 
 /** @typedef {Record<string, string>} Bug an exhibit of museum.json */
@@ -17,27 +18,37 @@ export const linkTo = query => mannered(query, location.search);
 /** lay replaces the page's content with the museum's index. */
 export async function lay() {
 	/** @type {[Bug[], Starter[]]} */
-	const [all, first] = await Promise.all([museum(), starters()]);
+	const [all, pictures] = await Promise.all([museum(), starters()]);
+	const staged = frontRoom(all), others = otherExhibits(all), listed = [...staged, ...others];
 	/** @param {string} origin */
-	const count = origin => all.filter(bug => bug.origin === origin).length;
+	const count = origin => listed.filter(bug => bug.origin === origin).length;
+	/** @param {Bug} bug */
+	const roomOf = bug => (all.find(({ name }) => name === bug.stages) ?? bug).room;
 	const main = document.createElement("main");
-	main.className = "museum-hall";
+	main.className = "museum-hall bugs";
 	fill(main, html`<header><h1>The museum of bugs</h1>
-		<p><span>Here are ${all.length} ways to get Raft wrong.</span>
-			<span>${count("reported")} come from public reports about real systems, ${count("common")} are
-				mistakes for which no report is cited, and ${count("own")} were found in Raftarium itself.</span>
-			<span>Each exhibit rebuilds one bug in Raftarium, shows a short run in which it breaks a promise
-				of Raft, and states the right rule.</span></p>
-		<p class="more"><a class="button filled" href="${linkTo("?dare")}">Make a cluster lose a write</a>
-			<a class="button" href="${linkTo("?course")}">Learn Raft in 10 minutes</a>
-			<a class="button" href="${linkTo("?lessons")}">All lessons</a></p>
-		<input class="field" type="search" placeholder="Search, for example etcd" aria-label="Search the bugs">
+		<p>Twelve mistakes that real systems made, rebuilt in Raftarium. Watch what each does to your data.</p>
+		<p class="more"><a class="button filled" href="${exhibitLink(staged[0])}">Start the tour</a>
+			<button type="button" class="button search">Search the bugs</button></p>
 		</header>
-		<section class="start"><h2>Start here</h2>
-			<ul>${first.flatMap(s => all.filter(b => b.name === s.name)).map(b => card(b, true))}</ul></section>
-		${[...new Set(all.map(({ room }) => room))].map(room => html`<section><h2>${room}</h2>
-			<ul>${all.filter(b => b.room === room).map(b => card(b, false))}</ul></section>`)}`);
-	main.querySelectorAll("figure").forEach((figure, i) => draw(figure, first[i]));
+		<ol class="front-room">${staged.map(card)}</ol>
+		<header class="catalogue"><h2>The whole collection</h2>
+			<p><span>Here are ${listed.length} ways to get Raft wrong.</span>
+				<span>${count("reported")} come from public reports about real systems, ${count("common")} are
+					mistakes for which no report is cited, and ${count("own")} were found in Raftarium itself.</span></p>
+			<input class="field" type="search" placeholder="Search, for example etcd" aria-label="Search the bugs">
+		</header>
+		<div class="rooms">${[...new Set(others.map(roomOf))].map(room => html`<section><h3>${room}</h3>
+			<ul>${listed.filter(bug => roomOf(bug) === room).map(row)}</ul></section>`)}
+			<p class="nothing" role="status">No bug matches your search.</p></div>
+		<p class="more"><a class="button" href="${linkTo("?dare")}">Make a cluster lose a write</a>
+			<a class="button" href="${linkTo("?course")}">Learn Raft in 10 minutes</a>
+			<a class="button" href="${linkTo("?lessons")}">All lessons</a></p>`);
+	main.querySelectorAll("figure").forEach((figure, i) => draw(figure, pictures[i]));
+	main.querySelector(".search")?.addEventListener("click", () => {
+		main.querySelector(".catalogue")?.scrollIntoView();
+		main.querySelector("input")?.focus();
+	});
 	showHall(main, "The museum of bugs");
 }
 
@@ -81,16 +92,20 @@ function filterCards(main, words) {
 			const text = li.textContent?.toLowerCase() ?? "";
 			li.hidden = !all.every(word => text.includes(word));
 		}
-		// Hide the starter section during a search, because its cards also appear in the other
-		// sections.
-		const repeats = section.matches(".start") && words.trim() !== "";
-		section.hidden = repeats || cards.every(li => li.hidden);
+		section.hidden = cards.every(li => li.hidden);
 	}
 }
 
-/** @param {Bug} bug @param {boolean} pictured */
-const card = ({ name, heading, title, rule, section: where, source, origin }, pictured) => html`<li>
-	<a href="${linkTo(`?museum=${name}&calm`)}">${pictured && html`<figure aria-hidden="true"></figure>`}
-		<b>${heading}</b><span>${title}</span>
-		<span class="rule"><b>The rule:</b> <span>${rule}</span></span>
-		<small>${section(where)} · <i translate="${origin === "reported" ? "no" : "yes"}">${source}</i></small></a></li>`;
+/** @param {Bug} bug */
+const exhibitLink = ({ name }) => linkTo(`?museum=${name}&calm`);
+
+/** card returns an exhibit of the front room. @param {Bug} bug @param {number} index */
+const card = (bug, index) => html`<li><a href="${exhibitLink(bug)}"><figure aria-hidden="true"></figure>
+	<small class="topic"><i>${index + 1}</i> <span>${bug.room}</span></small>
+	<b>${bug.heading}</b><span>${bug.title}</span>
+	<small><span>Reported in:</span> <i translate="no">${bug.source}</i></small></a></li>`;
+
+/** row returns a line of the list. The search also finds the rule. @param {Bug} bug */
+const row = bug => html`<li><a href="${exhibitLink(bug)}"><b>${bug.heading}</b> <span>${bug.title}</span>
+	<span hidden>${bug.rule}</span>
+	<small>${section(bug.section)} · <i translate="${bug.origin === "reported" ? "no" : "yes"}">${bug.source}</i></small></a></li>`;

@@ -2,8 +2,8 @@
 
 import { stepAt, strayed } from "../../panels/help/tour-progress.js";
 
-/** @typedef {{at: number, named?: string, spotlight?: string}} Step */
-/** @typedef {{steps: Step[], layout?: string, left?: number}} Tour */
+/** @typedef {{at: number, named?: string, spotlight?: string, playing?: string, hidden?: string[]}} Step */
+/** @typedef {{steps: Step[], layout?: string, left?: number, hidden?: string[]}} Tour */
 /** @typedef {{time: {at: number, playing: boolean}, branches: {on: boolean}[]}} View */
 
 /**
@@ -15,10 +15,25 @@ import { stepAt, strayed } from "../../panels/help/tour-progress.js";
  */
 export function spotlightAt(steps, { at, playing }) {
 	const step = steps[stepAt(steps, at)];
-	const named = step.named ?? "";
+	const named = step.named?.split(" ") ?? [];
+	// These tokens change the layout, so they apply at all times.
+	const layout = named.filter(token => /^(show:|off:|you$)/.test(token));
+	if (step.spotlight) return [step.spotlight, ...layout].join(" ");
+	if (!playing && at <= step.at) return named.join(" ");
 	// The writes that the text names stay unfolded while the step plays.
-	const writes = named.split(" ").filter(token => token.includes("=")).join(" ");
-	return step.spotlight ?? (!playing && at <= step.at ? named : writes);
+	return [...layout, ...named.filter(token => token.includes("=")), step.playing ?? ""].join(" ").trim();
+}
+
+/**
+ * hiddenAt returns the elements (see scene.ParseHidden) that an exhibit leaves out of the picture.
+ * It hides nothing once the visitor has changed the run.
+ * @param {Tour | null} tour
+ * @param {View} view
+ */
+function hiddenAt(tour, view) {
+	if (!tour?.hidden || strayed(view, tour)) return [];
+	const { at, playing } = view.time, step = tour.steps[stepAt(tour.steps, at)];
+	return !playing && at <= step.at ? [...tour.hidden, ...step.hidden ?? []] : tour.hidden;
 }
 
 /**
@@ -26,14 +41,22 @@ export function spotlightAt(steps, { at, playing }) {
  */
 export class TourStage {
 	#send;
+	#hide;
 	/** @type {Tour | null} the lesson whose caption times were last sent to the player */
 	#paced = null;
 	/** @type {Tour | null} */
 	#laidOut = null;
 	#spotlight = "";
+	#hidden = "";
 
-	/** @param {(type: string, detail: object) => void} send */
-	constructor(send) { this.#send = send; }
+	/**
+	 * @param {(type: string, detail: object) => void} send
+	 * @param {(hidden: string[]) => void} hide receives the elements that the lesson leaves out
+	 */
+	constructor(send, hide) {
+		this.#send = send;
+		this.#hide = hide;
+	}
 
 	/**
 	 * update applies the settings of a lesson, or resets them if there is none.
@@ -54,6 +77,11 @@ export class TourStage {
 		if (spotlight !== this.#spotlight) {
 			this.#spotlight = spotlight;
 			this.#send("spotlight", { spotlight });
+		}
+		const hidden = hiddenAt(tour, view);
+		if (hidden.join() !== this.#hidden) {
+			this.#hidden = hidden.join();
+			this.#hide(hidden);
 		}
 	}
 }

@@ -1,0 +1,111 @@
+// Package frontroom holds the staged exhibits of the museum of bugs. Each is a short script in
+// which a bug of a real system harms the visitor's own write or read.
+//
+// A file in exhibits/ is named NUMBER-NAME.txt. Links find a run by NAME, so a released script must
+// keep its name and its commands. The files use the scenario language (raftarium scenario
+// --grammar), in which "lesson" is the summary on the exhibit's card, and these additional lines:
+//
+//	topic TEXT            the subject, such as "Elections"
+//	seen SYSTEM URL       a public report that describes the same mistake
+//	show PICTURE          adds a picture to the stage: disk or members
+//	hide NAME...          elements that the stage leaves out (scene.ParseHidden)
+//	entry x=5 on S1 S2    claims that exactly these servers ("none": no server) have the entry
+//	receipt x=5 lost      claims the status of a write; for a read: receipt x stale 5
+//	right TEXT            the last caption of the run with the rule on; only claims may follow
+//
+// A caption describes the moment at which playback pauses, and what has happened since the previous
+// caption. The expect, entry and receipt lines after it are its claims. The tests of
+// scripts/build-wasm check them against the run that the page plays.
+package frontroom
+
+import (
+	"embed"
+	"strings"
+
+	"github.com/raftarium/raftarium/raft/museum"
+	"github.com/raftarium/raftarium/raft/say"
+	"github.com/raftarium/raftarium/raft/scenario"
+)
+
+//go:embed exhibits/*.txt
+var files embed.FS
+
+// defaults are the settings that a script need not state. As in the course, elections start only on
+// request, clients do not time out, and links are slow enough to follow a message by eye.
+var defaults = [...]string{"nodes 3", "layout rows", "preVote off", "checkQuorum off", "delay 20ms",
+	"jitter 0ms", "fsync 4ms", "heartbeat 100ms", "election 30s 60s", "patient 60s"}
+
+// Exhibit is a staged run of a bug.
+type Exhibit struct {
+	Run      *scenario.Scenario
+	Topic    string
+	Seen     []museum.Report
+	Picture  string // a spotlight token, such as "show:disk"
+	Hidden   []string
+	Captions []Caption
+	Right    Caption // describes the end of the run with the rule on
+}
+
+// Caption is a text with the claims that formalize it.
+type Caption struct {
+	Text   string
+	Claims []string // complete expect, entry and receipt lines
+}
+
+// All returns the exhibits in the order of a visit.
+func All() ([]Exhibit, error) {
+	list, err := files.ReadDir("exhibits")
+	if err != nil {
+		return nil, err
+	}
+	all := make([]Exhibit, len(list))
+	for i, file := range list {
+		text, err := files.ReadFile("exhibits/" + file.Name())
+		if err != nil {
+			return nil, err
+		}
+		_, name, _ := strings.Cut(strings.TrimSuffix(file.Name(), ".txt"), "-")
+		if all[i], err = parse(name, string(text)); err != nil {
+			return nil, say.Errorf("parsing the exhibit %s: %w", name, err)
+		}
+	}
+	return all, nil
+}
+
+func parse(name, text string) (x Exhibit, err error) {
+	var script []string
+	for _, setting := range defaults {
+		if word, _, _ := strings.Cut(setting, " "); !strings.Contains(text, "\n"+word+" ") {
+			script = append(script, setting)
+		}
+	}
+	var caption *Caption
+	for line := range strings.SplitSeq(text, "\n") {
+		switch word, rest, _ := strings.Cut(line, " "); word {
+		case "topic":
+			x.Topic = rest
+		case "seen":
+			system, url, _ := strings.Cut(rest, " ")
+			x.Seen = append(x.Seen, museum.Report{System: system, URL: url})
+		case "show":
+			x.Picture = "show:" + rest
+		case "hide":
+			x.Hidden = strings.Fields(rest)
+		case "right":
+			x.Right.Text, caption = rest, &x.Right
+		case "expect", "entry", "receipt":
+			if caption == nil {
+				return x, say.Errorf("%q needs a caption before it", line)
+			}
+			caption.Claims = append(caption.Claims, line)
+		case ">":
+			x.Captions = append(x.Captions, Caption{Text: rest})
+			caption = &x.Captions[len(x.Captions)-1]
+			script = append(script, line)
+		default:
+			script = append(script, line)
+		}
+	}
+	x.Run, err = scenario.Parse(name, strings.Join(script, "\n"))
+	return x, err
+}

@@ -1,0 +1,214 @@
+package main
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/raftarium/raftarium/internal/frontroom"
+	"github.com/raftarium/raftarium/internal/receipts"
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/machine"
+	"github.com/raftarium/raftarium/raft/scenario"
+	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/viz/player"
+	"github.com/raftarium/raftarium/viz/scene"
+)
+
+// forEachStaged runs a subtest for each exhibit of the front room.
+func forEachStaged(t *testing.T, test func(*testing.T, *frontroom.Exhibit, *exhibit)) {
+	all, err := frontroom.All()
+	if err != nil || len(all) != 12 {
+		t.Fatalf("the front room has %d exhibits: %v", len(all), err)
+	}
+	for _, s := range all {
+		t.Run(s.Run.Name, func(t *testing.T) {
+			x, err := stageExhibit(&s, &exhibit{Name: s.Run.Bug})
+			if err != nil {
+				t.Fatal(err)
+			}
+			test(t, &s, &x)
+		})
+	}
+}
+
+func pausedAt(t *testing.T, uri string, step caption) *player.Player {
+	t.Helper()
+	p, err := openAtFirstStep(uri, []caption{step})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return p
+}
+
+// withRuleOn returns the link of an exhibit's twin, as static/features/scenarios/exhibits.js does.
+func withRuleOn(x *exhibit) string {
+	return strings.Replace(x.URI, "&bug="+x.Stages, "", 1) + "&varied=1"
+}
+
+// receiptTexts returns the visitor's receipts in the form of a claim: "x=5 lost" or "x stale 5".
+func receiptTexts(p *player.Player) (texts []string) {
+	for _, r := range p.Receipts(nil) {
+		text := fmt.Sprintf("%s=%s %v", r.Key, r.Value, r.Status)
+		if r.IsRead() {
+			text = strings.TrimSpace(fmt.Sprintf("%s %v %s", r.Key, r.Status, r.Value))
+		}
+		texts = append(texts, text)
+	}
+	return texts
+}
+
+// holdersOf returns the servers whose logs contain a write such as "x=5", or "none".
+func holdersOf(p *player.Player, write string) string {
+	var names []string
+	for _, n := range p.State().Nodes {
+		for i := n.Log.Base.Index + 1; i <= n.Log.Last().Index; i++ {
+			term, _ := n.Log.TermAt(i)
+			entry, _ := p.Bodies().Get(i, term)
+			if c, err := machine.DecodeCommand(entry.Data); err == nil && c.Key+"="+c.Value == write {
+				names = append(names, n.ID.String())
+			}
+		}
+	}
+	return cmp.Or(strings.Join(names, " "), "none")
+}
+
+// checkClaims checks a caption against a run. Only events after the time since count.
+func checkClaims(t *testing.T, uri string, step caption, since int64, claims []string) {
+	t.Helper()
+	if len(claims) == 0 {
+		t.Errorf("nothing asserts %q", step.Text)
+	}
+	if _, err := scene.ParseSpotlight(step.Named); err != nil {
+		t.Error(err)
+	}
+	p := pausedAt(t, uri, step)
+	for _, claim := range claims {
+		switch kind, rest, _ := strings.Cut(claim, " "); kind {
+		case "receipt":
+			if got := receiptTexts(p); !slices.Contains(got, rest) {
+				t.Errorf("%.40s...: the receipts are %q, without %q", step.Text, got, rest)
+			}
+		case "entry":
+			write, want, _ := strings.Cut(rest, " on ")
+			if got := holdersOf(p, write); got != want {
+				t.Errorf("%.40s...: %s is on %s, want %s", step.Text, write, got, want)
+			}
+		default:
+			events := shownEvents(t, p, step.At)
+			if err := scenario.Verify(rest, p.Header(), events, raft.Time(since)); err != nil {
+				t.Errorf("%.40s...: %v", step.Text, err)
+			}
+		}
+	}
+}
+
+func TestStagedCaptionsDescribeWhatIsShown(t *testing.T) {
+	forEachStaged(t, func(t *testing.T, s *frontroom.Exhibit, x *exhibit) {
+		since, decisions := int64(-1), 0
+		for i, step := range x.Steps {
+			checkClaims(t, x.URI, step, since, s.Captions[i].Claims)
+			since = step.At
+			if i+1 < len(x.Steps) && strings.Contains(step.Text, "The bug:") {
+				decisions++
+			}
+		}
+		if decisions != 1 {
+			t.Errorf("%d steps before the last one pause at the wrong decision, want 1", decisions)
+		}
+		checkClaims(t, withRuleOn(x), *x.Right, -1, s.Right.Claims)
+	})
+}
+
+// The harm is a lost write, a stale read, or a request that only the correct rule gets confirmed.
+func TestStagedBugsHarmTheVisitorOnlyWithTheRuleOff(t *testing.T) {
+	forEachStaged(t, func(t *testing.T, _ *frontroom.Exhibit, x *exhibit) {
+		broken := func(r receipts.Receipt) bool { return r.Status.Broken() }
+		later := caption{At: x.Right.At + int64(2*raft.Second)}
+		for _, step := range append(slices.Clone(x.Steps), *x.Right, later) {
+			p := pausedAt(t, withRuleOn(x), step)
+			if slices.ContainsFunc(p.Receipts(nil), broken) || len(p.State().Broken) > 0 {
+				t.Errorf("with the rule on: %q, %v", receiptTexts(p), p.State().Broken)
+			}
+		}
+		if slices.ContainsFunc(pausedAt(t, x.URI, x.Steps[len(x.Steps)-1]).Receipts(nil), broken) {
+			return
+		}
+		off := pausedAt(t, x.URI, later).Receipts(nil)
+		on := pausedAt(t, withRuleOn(x), *x.Right).Receipts(nil)
+		if k := len(off) - 1; off[k].Status == receipts.Confirmed || on[k].Status != receipts.Confirmed {
+			t.Errorf("the last request is %v with the bug, and %v without", off[k].Status, on[k].Status)
+		}
+	})
+}
+
+// mentionOf returns a pattern for the words with which a caption must mention a command. It is
+// empty for commands that only end a fault.
+func mentionOf(t *testing.T, c *trace.Command) string {
+	subject := c.Node.String() + `(, S\d| and S\d)* (has |cannot )?`
+	switch c.Kind {
+	case trace.CommandPropose:
+		return c.Key + " = " + c.Value
+	case trace.CommandRead:
+		return "read " + c.Key + " from " + c.Node.String()
+	case trace.CommandKill:
+		return subject + "crash"
+	case trace.CommandRestart:
+		return c.Node.String() + `[^.]* restart`
+	case trace.CommandCampaign:
+		return c.Node.String() + `[^.]* times out`
+	case trace.CommandCut, trace.CommandPartition:
+		return "cut off"
+	case trace.CommandChange:
+		return "membership change"
+	case trace.CommandMessage:
+		return "delayed"
+	case trace.CommandDisk:
+		if c.Disk != (trace.Disk{}) {
+			return "slow|stuck"
+		}
+	case trace.CommandHealAll:
+	default:
+		t.Errorf("the test has no words for the command %v", c.Kind)
+	}
+	return ""
+}
+
+func TestStagedExhibitsHaveOnlyWhatTheirCaptionsMention(t *testing.T) {
+	forEachStaged(t, func(t *testing.T, s *frontroom.Exhibit, x *exhibit) {
+		if cfg := s.Run.Config; cfg.Clients+cfg.Readers > 0 || cfg.Nemesis.Every > 0 ||
+			cfg.Link != (trace.Link{Delay: cfg.Link.Delay}) {
+			t.Error("the cluster has background load or random faults")
+		}
+		next, all, elected := 0, "", false
+		for _, step := range s.Run.Steps {
+			if step.Kind == scenario.Caption {
+				next, all = next+1, all+" "+step.Text
+			}
+			for _, c := range step.Commands {
+				if c.Kind == trace.CommandCampaign && !elected {
+					elected = true // the first election is not a fault
+				} else if next == len(x.Steps) ||
+					!regexp.MustCompile(mentionOf(t, &c)).MatchString(x.Steps[next].Text) {
+					t.Errorf("caption %d does not mention %q", next+1, step.Text)
+				}
+			}
+		}
+		for _, step := range x.Steps {
+			for _, n := range pausedAt(t, x.URI, step).State().Nodes {
+				if !strings.Contains(all, n.ID.String()) {
+					t.Errorf("no caption mentions %v", n.ID)
+				}
+				if last := n.Log.Last().Index; last > 5 {
+					t.Errorf("%v has %d entries", n.ID, last)
+				}
+			}
+		}
+		if x.Origin != originReported {
+			t.Error("no public report is cited")
+		}
+	})
+}
