@@ -91,7 +91,8 @@ func (r *Receipt) CommittedByMost(s *trace.State) bool {
 // lookUp reports whether a server's log has or lacks a write's entry. Both results are false if the
 // log is not known, or if the index was compacted.
 func lookUp(n *trace.NodeState, r *Receipt) (has, lacks bool) {
-	if !n.Known || r.Index < n.Log.Base.Index {
+	if base := n.Log.Base; !n.Known || r.Index < base.Index ||
+		r.Index == base.Index && base.Term == 0 {
 		return false, false
 	}
 	term, ok := n.Log.TermAt(r.Index)

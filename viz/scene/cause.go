@@ -58,6 +58,8 @@ func (b *pen) tallyCause(i int, n *trace.NodeState) cause {
 	case c.entry > 0 && c.yes < c.needs:
 		return cause{text: w.pair(b.entryName(n, c.entry), " ", "waits for a majority"),
 			brief: "No majority yet"}
+	case c.entry > 0 && len(b.s.Broken) > 0 && b.savedCopies(n, c.entry) < c.yes:
+		return cause{text: w.pair("Believes that ", share, " have saved it"), brief: "Committed"}
 	case c.entry > 0:
 		return cause{text: w.pair("Saved on ", share, ": committed"), brief: "Committed",
 			detail: w.pair(share, " ", "is a majority")}
@@ -80,7 +82,7 @@ func (b *pen) tallyCause(i int, n *trace.NodeState) cause {
 			detail: "The next timeout tries again"}
 	case c.pre:
 		return b.preVoteCause(n, c)
-	case c.yes > 1 || c.no > 0 || n.Vote != n.ID || b.p.lay.disk.shown():
+	case c.yes > 1 || c.no > 0 || n.Vote != n.ID || b.p.lay.disk.shown() || len(b.s.Broken) > 0:
 		return cause{}
 	case b.past.server(n.ID).timedOut && !b.hides(HideTerms) && b.p.net.groups > 1 &&
 		!b.p.Sides[b.p.net.group[i]].Can && b.v.DisabledRule == "" && !b.votersDisputed():

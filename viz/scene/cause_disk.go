@@ -64,6 +64,9 @@ func (b *pen) saveCause(n *trace.NodeState) cause {
 	case snapshotUnsaved(n):
 		return cause{text: "Discarded entries before saving the snapshot",
 			brief: "Discarded too early"}
+	case n.Disk.Stuck && n.Role == raft.Leader && n.Commit > savedUpTo(n):
+		return cause{text: "Its disk is stuck, but it keeps leading",
+			detail: "Its heartbeats prevent an election", brief: "Stuck, but leads"}
 	case voting && past.voteSent:
 		return cause{text: "Sent its vote before saving it", brief: "Replied too early"}
 	case entry > 0 && n.Role != raft.Leader && past.acknowledged >= entry:

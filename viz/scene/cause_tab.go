@@ -86,7 +86,9 @@ func (b *pen) writeCause(f *causeLines, x, y float32, align Align, ink theme.Col
 func (b *pen) causeInLane(i int, c cause) bool {
 	pl, right, ink := &b.p.Places[i], b.p.lay.aside, b.t.Ink
 	if c.brief = ""; c.tone == alarming {
-		right, ink = pl.box.right()-6*b.k, b.t.Broken
+		if ink = b.t.Broken; len(b.v.Spotlight.said) == 0 { // no pinned message crosses the text
+			right = pl.box.right() - 6*b.k
+		}
 	}
 	left := pl.log.left() + b.p.servers[i].window.width() + 14*b.k
 	f := b.fitCause(c, right-left, 2*pl.box.hh-4*b.k, theme.TextBody)

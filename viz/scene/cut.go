@@ -143,7 +143,12 @@ func (b *pen) labelCuts() {
 	for i := 0; i < len(b.p.Spots) && b.p.net.cuts > 0; i++ {
 		s, text := b.p.Spots[i], "network cut"
 		if s.Target.Kind == TargetCut && b.p.net.lone <= maxNamedCuts {
-			text = "link cut"
+			// A link between distant lanes passes other servers, so its label names its ends.
+			if text = "link cut"; b.p.lay.style == lanes && s.Target.To > s.Target.Node+1 {
+				w := &b.p.words
+				text = w.pair(w.pair(w.name(s.Target.Node), " to ", w.name(s.Target.To)), " ",
+					"cut")
+			}
 		} else if s.Target.Kind != TargetScar {
 			continue
 		}

@@ -138,7 +138,11 @@ func (b *pen) drawUnsaved(i int, n *trace.NodeState, slot rect) bool {
 		b.drawUnsavedBox(slot, b.t.Ink2, "snapshot", "")
 	case entry > 0 && (!hardStateUnsaved(n) || !b.isEmpty(n, entry)):
 		_, solid := b.termColors(term)
-		b.drawUnsavedBox(slot, solid, b.entryName(n, entry), b.p.words.entries(entry, entry))
+		from := max(savedUpTo(n), n.Log.Base.Index) + 1
+		if text = b.entryName(n, entry); from+1 < entry || from < entry && !b.isEmpty(n, from) {
+			text = b.p.words.entries(from, entry)
+		}
+		b.drawUnsavedBox(slot, solid, text, b.p.words.span(from, entry))
 	case waiting > 0:
 		slot.x = mix(b.p.lay.disk.left+slot.hw, slot.x, waiting)
 		b.drawUnsavedBox(slot, b.t.Ink, text, brief)

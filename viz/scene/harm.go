@@ -35,7 +35,7 @@ func (b *pen) findHarm() {
 			if h.lost = b.deletedBy(p.node(b.s, i), lost); h.lost.index > 0 {
 				lost, b.harmed = h.lost, true
 				h.cause = cause{text: p.words.pair(b.nameOf(lost), " ", "was erased here"),
-					detail: "although it was committed", brief: "Erased", tone: alarming}
+					detail: b.whyErased(p.Places[i].ID), brief: "Erased", tone: alarming}
 			}
 		}
 	}
@@ -53,6 +53,17 @@ func (b *pen) findHarm() {
 			h.cause = b.violationOf(p.Places[i].ID)
 		}
 	}
+}
+
+// whyErased completes the sentence that a server has erased a committed entry.
+func (b *pen) whyErased(id raft.NodeID) string {
+	switch past := b.past.server(id); {
+	case past.truncatedBy.term > 0 && past.truncatedBy.term < past.truncated.Term:
+		return b.p.words.around("by a message from old term ", uint64(past.truncatedBy.term), "")
+	case past.truncatedBy.delayed:
+		return "by a delayed, older message"
+	}
+	return "although it was committed"
 }
 
 // lostWrite returns the entry of the visitor's first lost write. Its index is 0 if there is none.
@@ -82,6 +93,9 @@ func (b *pen) deletedBy(n *trace.NodeState, write cell) cell {
 	}
 	for i := 0; i < len(b.p.Places) && run.From > 0; i++ {
 		o := b.p.node(b.s, i)
+		if c.index < min(run.To, o.Commit) && holds(o, c.index+1, c.term) && b.isEmpty(o, c.index) {
+			c.index++ // name the write instead of the empty entry before it
+		}
 		committed = committed || o.Commit >= c.index && holds(o, c.index, c.term)
 	}
 	if !committed || c.index <= n.Log.Base.Index || holds(n, c.index, c.term) {
@@ -105,6 +119,10 @@ func (b *pen) findDispute() {
 				holds(y, at, 0) {
 				continue
 			}
+			if lost := b.lostWrite(); lost.index > at && lost.index <= min(x.Commit, y.Commit) &&
+				holds(x, lost.index, lost.term) != holds(y, lost.index, lost.term) {
+				at = lost.index
+			}
 			leaders := 0
 			for _, n := range [...]*trace.NodeState{x, y} {
 				if b.leads(n) {
@@ -121,7 +139,7 @@ func (b *pen) findDispute() {
 		c := cause{text: w.pair("Disagrees with", " ", w.name(b.p.Places[best[1-side]].ID)),
 			detail: w.around("on committed entry ", uint64(index), ""), brief: "Disagrees",
 			tone: alarming}
-		if lost := b.lostWrite(); lost.index == index && isDown(b.p.node(b.s, best[1-side])) &&
+		if lost := b.lostWrite(); lost.index == index && !b.leads(b.p.node(b.s, best[1-side])) &&
 			b.leads(n) && !holds(n, index, lost.term) {
 			c.text, c.detail = w.pair("Leads without", " ", b.nameOf(lost)),
 				"although it was committed"

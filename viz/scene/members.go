@@ -58,13 +58,14 @@ func jointElectorates(conf *raft.Configuration, counter *trace.NodeState) [2]ele
 		{"New members", conf.Voters, counter}}
 }
 
-// agrees reports whether the counting server knows that a voter has voted for it or, if it leads,
-// has saved the entry that it commits next. If all entries are committed, the last one counts.
+// agrees reports whether the counting server knows that a voter has voted for it or, once
+// followers reply to it as the leader, has saved the entry that it commits next. If all entries are
+// committed, the last one counts.
 func (e *electorate) agrees(id raft.NodeID) bool {
 	n := e.counter
 	if n == nil {
 		return false
-	} else if n.Role != raft.Leader {
+	} else if !slices.ContainsFunc(n.Progress, func(p trace.Progress) bool { return p.Match > 0 }) {
 		return slices.Contains(n.Tally, trace.Ballot{Peer: id, Granted: true})
 	}
 	entry := min(max(n.Commit+1, n.ConfigIndex), n.Log.Last().Index)
@@ -179,6 +180,11 @@ func (b *pen) votersCause(n *trace.NodeState) cause {
 	w, conf := &b.p.words, b.p.configs.of(n)
 	if b.p.lay.shows.subjects&subjectMembers == 0 || conf.Joint() || !b.hasOtherVoters(n) {
 		return cause{}
+	}
+	if hub := b.p.lay.hub; hub >= 0 && b.p.Config.Voter(n.ID) &&
+		slices.Contains(b.p.node(b.s, hub).Tally, trace.Ballot{Peer: n.ID, Why: raft.WhyNotVoter}) {
+		return cause{text: "Does not know that it is a voter", detail: "So it refuses to vote",
+			brief: "Refuses to vote"}
 	}
 	return cause{text: w.pair("Its voters", ": ", w.servers(conf.Voters, asNames)), tone: quiet}
 }

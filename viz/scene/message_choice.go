@@ -183,7 +183,7 @@ func (b *pen) pinExchanges() {
 		}
 	}
 	for _, e := range b.v.Spotlight.said {
-		request, t := b.past.last(e.from, e.to, e.classes), float32(0.5)
+		request, t := b.past.lastOrDelayed(e.from, e.to, e.classes), float32(0.5)
 		if request == nil {
 			continue
 		}

@@ -69,12 +69,18 @@ func (b *pen) messageText(m *raft.Message, routine bool) (string, rank) {
 }
 
 // purposeText words an AppendEntries or its reply by its purpose, if that is to confirm a read or
-// to find the last matching entry. Otherwise the text is "".
+// to find the last matching entry. It also marks a delayed message. Otherwise the text is "".
 func (b *pen) purposeText(f *trace.Flight) (string, rank) {
 	w, past := &b.p.words, b.past.find(f.Msg)
 	request, isRequest := f.Message.Body.(*raft.AppendEntries)
 	switch {
 	case past == nil:
+	case past.delayed:
+		text, _ := b.messageText(&f.Message, past.routine)
+		if isRequest && request.Heartbeat() && request.Last > 0 && !b.hides(HideLogs) {
+			text = w.around("My log ends at entry ", uint64(request.Last), "")
+		}
+		return w.join("Delayed", text), rankRequest
 	case past.checks != 0 && b.lastRead() != nil && isRequest:
 		return "Am I still the leader?", rankRequest
 	case past.checks != 0 && b.lastRead() != nil:

@@ -37,8 +37,9 @@ type pastMessage struct {
 	piece   uint32      // the chunk size of a snapshot transfer, or 0 if unknown
 	checks  raft.NodeID // the leader whose read it helps to confirm, or 0
 	// The message is part of a search for the last entry that two logs share.
-	probe bool
-	faded bool // its label has faded, and must not return when playback speeds up
+	probe   bool
+	delayed bool // it is or was held on its way
+	faded   bool // its label has faded, and must not return when playback speeds up
 }
 
 // Follow sets the timeline that p reads, which may be nil, and the position in it: ordinal is the
@@ -79,10 +80,16 @@ func (p *Past) Add(ev *trace.Event) {
 		p.sent(trace.Flight{Msg: ev.ID, Message: body.Message, Bytes: body.Bytes, SentAt: ev.At,
 			Due: body.Due})
 	case trace.Delivered:
-		p.record(ev.ID.Node).heardFrom = body.Msg.Node
+		receiver := p.record(ev.ID.Node)
+		receiver.heard = pastDelivery{from: body.Msg.Node}
 		if m := p.find(body.Msg); m != nil && m.Fate != trace.Arrived {
 			m.Fate, m.FateAt = trace.Arrived, ev.At
+			receiver.heard.term, receiver.heard.delayed = m.Message.Term, m.delayed
 			p.countReply(&m.Message)
+		}
+	case trace.Rescheduled:
+		if m := p.find(body.Msg); m != nil && body.Due == 0 {
+			m.delayed = true
 		}
 	case trace.Dropped:
 		if m := p.find(body.Msg); m != nil && m.Fate == trace.Flying {
@@ -132,7 +139,7 @@ func (p *Past) sent(f trace.Flight) {
 	p.messages = slices.DeleteFunc(p.messages, func(o pastMessage) bool {
 		return o.Message.From == from && o.Message.To == to && o.class == m.class &&
 			o.routine == m.routine && o.checks == m.checks &&
-			(o.checks == 0 || o.Fate != trace.Flying) // countReply must see it arrive
+			(o.checks == 0 && !o.delayed || o.Fate != trace.Flying) // their arrival matters
 	})
 	if len(p.messages) >= maxPastRecords {
 		p.messages = slices.Delete(p.messages, 0, 1)
@@ -170,6 +177,18 @@ func (p *Past) last(from, to raft.NodeID, classes Hidden) *pastMessage {
 		}
 	}
 	return nil
+}
+
+// lastOrDelayed is like last, but prefers a delayed message that later ones have overtaken.
+func (p *Past) lastOrDelayed(from, to raft.NodeID, classes Hidden) *pastMessage {
+	last := p.last(from, to, classes)
+	for i := range p.messages {
+		if m := &p.messages[i]; m.delayed && m.Message.From == from && m.Message.To == to &&
+			classes.Has(m.class) && (m.Fate == trace.Flying || m.FateAt > last.SentAt) {
+			return m
+		}
+	}
+	return last
 }
 
 // superseded reports whether a message other than a routine one has since been sent on the link of

@@ -10,6 +10,7 @@ import (
 type pastRead struct {
 	at, confirmedAt raft.Time // confirmedAt is 0 while the read waits
 	round           uint64
+	index           raft.Index // the commit index when the read began
 	byLease         bool
 	// replied has the servers whose replies arrived while the read waited, and then zeros.
 	replied [maxDetailed]raft.NodeID
@@ -19,7 +20,7 @@ type pastRead struct {
 func (r *pastRead) decided(at raft.Time, note *raft.Note) {
 	switch {
 	case note.Kind == raft.NoteReadBegun:
-		*r = pastRead{at: at, round: note.Round}
+		*r = pastRead{at: at, round: note.Round, index: note.Index}
 	case note.Why == raft.WhyLease:
 		*r = pastRead{at: at, confirmedAt: at, byLease: true}
 	case note.Round >= r.round:

@@ -14,12 +14,13 @@ type pastServer struct {
 	timedOut    bool // its last campaign started because its election timer ran out
 	preVoted    bool // it has held a pre-vote in its current term
 	leads       bool
-	deposedBy   raft.NodeID // the server from which it learned its current term while it led
-	heardFrom   raft.NodeID // the sender of the last message that it received
+	deposedBy   raft.NodeID  // the server from which it learned its current term while it led
+	heard       pastDelivery // the last message that it received
 	commit      pastCommit
 	read        pastRead
 	compactedAt raft.Time
 	truncatedAt raft.Time
+	truncatedBy pastDelivery
 	truncated   trace.Run // the entries of one term with which its last truncation started
 
 	pastData
@@ -35,6 +36,13 @@ type pastData struct {
 	vote               raft.NodeID
 	voteTerm, lastTerm raft.Term
 	last, saved        raft.Index
+}
+
+// pastDelivery describes a message that a server has received.
+type pastDelivery struct {
+	from    raft.NodeID
+	term    raft.Term // 0 if unknown
+	delayed bool
 }
 
 // timerReset is a reset of a server's election timer.
@@ -88,7 +96,7 @@ func (s *pastServer) decided(at raft.Time, note *raft.Note) {
 		r.at, r.deadline, r.byLeader = at, at+note.Left, note.Why == raft.WhyHeardLeader
 	case raft.NoteTermAdvanced:
 		if s.deposedBy, s.preVoted = 0, false; s.leads {
-			s.deposedBy = s.heardFrom
+			s.deposedBy = s.heard.from
 		}
 	case raft.NoteBecameFollower, raft.NoteBecameLearner:
 		s.leads, s.read = false, pastRead{}
@@ -112,7 +120,7 @@ func (s *pastServer) decided(at raft.Time, note *raft.Note) {
 	case raft.NoteCompacted:
 		s.compactedAt = at
 	case raft.NoteTruncated:
-		s.truncatedAt = at
+		s.truncatedAt, s.truncatedBy = at, s.heard
 		// The note has only the term of the first entry. If the last has the same, so have all.
 		s.truncated = trace.Run{From: note.From, To: note.From, Term: note.LogTerm}
 		if s.last, s.beforeCrash = 0, (pastData{}); s.lastTerm == note.LogTerm {

@@ -57,6 +57,7 @@ func (b *pen) readTally(i int, n *trace.NodeState) tally {
 // readCause explains why a leader answers a read, or does not answer it yet.
 func (b *pen) readCause(i int, n *trace.NodeState) cause {
 	round, ok := b.readRound(i, n)
+	term, known := n.Log.TermAt(round.index)
 	switch c := b.readTally(i, n); {
 	case !ok:
 		return cause{}
@@ -65,6 +66,8 @@ func (b *pen) readCause(i int, n *trace.NodeState) cause {
 	case round.confirmedAt == 0:
 		return cause{text: "Checks that it still leads", detail: "The read waits for a majority",
 			brief: "The read waits"}
+	case known && term < n.Term && b.v.DisabledRule != "":
+		return cause{text: "Did not wait to learn what is committed", brief: "Too early"}
 	case c.yes < c.needs && b.v.DisabledRule != "":
 		return cause{text: "Did not check that it still leads", brief: "No check"}
 	}
@@ -86,7 +89,9 @@ func (b *pen) proposeReadRounds() {
 		if !ok || !shown || m.SentAt < round.at || round.confirmedAt == round.at {
 			continue
 		}
-		if p.fate = m.Fate; m.Fate == trace.Died {
+		if p.fate = m.Fate; m.Fate == trace.Died && round.confirmedAt > 0 {
+			continue
+		} else if m.Fate == trace.Died {
 			p.t = 0.2
 		} else if g, visible := progress(&m.Flight, b.v); visible && g.fate == trace.Flying {
 			p.t = ease(g.t)

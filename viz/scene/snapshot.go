@@ -134,6 +134,9 @@ func (b *pen) drawCompacted(r rect, n *trace.NodeState) {
 	}
 	if snapshotUnsaved(n) && !n.Alive {
 		// Leave room for its cross.
+		if len(n.Log.Runs) == 0 {
+			r = r.part(0, max(1, 40*b.k/r.hw))
+		}
 		b.drawLostEntry(rect{r.x, r.y + 2*b.k, r.hw, r.hh - 2*b.k}, "gone")
 		return
 	} else if snapshotUnsaved(n) && b.p.lay.disk.shown() {

@@ -107,6 +107,12 @@ var subjectCases = []struct {
 		map[string]int{"No: I have a leader": 1, "Its term stays 1": 1}},
 	{"follower read", firstWrite + "read x at S3\nrun 65ms", "you:x", map[string]int{"A majority says that it still leads": 1, "term 1 · 1 agrees, needs 2": 0}},
 	{"deposed", "preVote off\n" + firstWrite + "partition S1 S2 | S3\ncampaign S3\nrun 50ms\nhealAll\nrun until role S1 follower", "", map[string]int{"Saw a higher term: steps down": 1, "S3 was in term 2": 1}},
+	{"snapshots keep a write", "bug log-reset-early\nsnapshotEvery 3\ntrailing 0\nchunkSize 1024\n" + firstWrite +
+		"kill S3\npropose x=7\nrun 200ms\nrestart S3\nrun until event snapshotInstalled on S3\nrun 1ms\n" +
+		"kill S3\nrun 5ms\nrestart S3\nrun 5ms", "", map[string]int{"Cannot start": 1, "gone": 1, "confirmed": 2}},
+	{"delayed message", "bug truncate-always\ncampaign S1\nrun until commit = 1 on all\nrun 90ms\nhold heartbeat to S2\n" +
+		"propose x=5\nrun 50ms\nkill S1\nrun 30ms\nrelease heartbeat to S2\nrun 20ms", "say:S1>S2:heartbeat",
+		map[string]int{"Delayed · My log ends at entry 1": 1, "by a delayed, older message": 1}},
 	{"probe", "preVote off\ncampaign S1\nrun 100ms\nkill S3\npropose x=5\nrun 100ms\ncampaign S2\nrun 100ms\n" +
 		"restart S3\nrun until event appendRefused on S3\nrun 2ms", "say:S2<>S3", map[string]int{"Is your entry 2 from term 1?": 1, "missing": 1}},
 	{"overwritten", "preVote off\npatient 60s\n" + firstWrite + "partition S1 | S2 S3\npropose x=6 at S1\n" +

@@ -31,7 +31,12 @@ const routeSteps = 20
 // of lanes, and on a ring it bends around the other servers.
 func (b *pen) routeTo(pl *Place) (best route) {
 	l, card := &b.p.lay, b.p.visitor
-	if l.style == lanes {
+	if l.gutter > narrowGutter*l.k { // pass between the brackets and the lanes
+		x := pl.box.left()
+		return route{Point{min(x-6*l.k, card.right()), card.bottom()},
+			Point{x - 12*l.k, card.bottom()},
+			Point{x - 2*l.k, pl.Y}}
+	} else if l.style == lanes {
 		edge := l.given.Left + 3*l.k
 		return route{Point{card.left(), card.y}, Point{2*edge - card.left(), pl.Y},
 			Point{pl.box.left(), pl.Y}}

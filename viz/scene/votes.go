@@ -102,6 +102,17 @@ func (b *pen) copiesOf(i int, n *trace.NodeState) tally {
 	return c
 }
 
+// savedCopies counts the disks that really have entry i of a leader's log.
+func (b *pen) savedCopies(leader *trace.NodeState, i raft.Index) (copies int) {
+	term, _ := leader.Log.TermAt(i)
+	for place := range b.p.Places {
+		if b.hasSaved(b.p.node(b.s, place), entryName{index: i, term: term}) {
+			copies++
+		}
+	}
+	return copies
+}
+
 // tallyText returns a text such as "1 vote, needs 3".
 func (b *pen) tallyText(c tally) string {
 	if c.yes == 0 && c.no == 0 && !c.pre {
