@@ -191,6 +191,7 @@ func TestTheCourseCopesWithTheUnexpected(t *testing.T) {
 	}
 	v.is("both answers are marked", `[...document.querySelectorAll("course-card .answers button")]
 		.map(b => b.dataset.right).join() === "false,true"`)
+	v.is("the main button has the focus", `document.activeElement.matches("course-card .next")`)
 	v.use(nextButton)
 	v.atStep("term", "playing")
 	v.act(`{type: "speed", factor: 10}`)

@@ -16,7 +16,8 @@ import { element, fill, html, icon, pool, setAttr, setText, spoken } from "../..
  * @property {string} title
  * @property {string} text the caption, with the markup of caption.js
  * @property {Record<string, number>} terms see captionNodes
- * @property {{right?: boolean, text: string}} [verdict] shown before the caption
+ * @property {{right?: boolean, text: string, question?: string}} [verdict] shown before the caption,
+ * with its question if an earlier step asked that
  * @property {string} [question] shown after the caption
  * @property {{right: boolean, text: string, explanation?: string}} [feedback] on the answer to this
  * step's own question
@@ -43,6 +44,7 @@ class CourseCard extends Panel {
 			<p class="chapter"><span class="place"></span><span class="count"></span><b class="rule-off unseen"></b></p>
 			<div class="words" aria-live="polite" aria-atomic="true">
 				<h2 id="course-title"></h2>
+				<p class="asked"></p>
 				<p class="caption"><b class="verdict"></b> <span></span></p>
 				<p class="question"></p>
 				<p class="feedback"><b class="verdict"></b> <span></span></p>
@@ -85,11 +87,13 @@ class CourseCard extends Panel {
 		setAttr(this, "data-lesson", lesson);
 		setAttr(this.find(".notes"), "aria-live", lesson && "polite"); // the rule and the broken promise
 		this.#showText(content);
+		const asked = !this.find(".answers [data-right]");
 		this.#showAnswers(content);
 		this.#showButtons(content);
 		const main = this.find("[data-task]") ?? this.find(content.next ? ".next" : ".answers button");
 		if (page.calm && !this.#entered) focusOnEntry(main);
 		this.#entered ||= content.phase !== "loading";
+		if (focused && asked && content.right !== undefined) main?.focus({ preventScroll: true });
 		// If the focused button has disappeared, move the focus to another button in the card.
 		const focus = document.activeElement;
 		if (focused && !this.hidden && !(this.contains(focus) && focus?.checkVisibility({ visibilityProperty: true }))) {
@@ -108,6 +112,7 @@ class CourseCard extends Panel {
 		if (shown === this.#shown) return;
 		this.#shown = shown;
 		setText(this.find("h2"), title);
+		setText(this.find(".asked"), verdict?.question ?? "");
 		setText(this.find(".verdict"), verdict?.text ?? "");
 		setAttr(this.find(".verdict"), "data-right", verdict?.right?.toString());
 		this.find(".caption > span").replaceChildren(...captionNodes(spoken.text(text), terms));
