@@ -111,7 +111,7 @@ var subjectCases = []struct {
 		"kill S3\npropose x=7\nrun 200ms\nrestart S3\nrun until event snapshotInstalled on S3\nrun 1ms\n" +
 		"kill S3\nrun 5ms\nrestart S3\nrun 5ms", "", map[string]int{"Cannot start": 1, "gone": 1, "confirmed": 2}},
 	{"delayed message", "bug truncate-always\ncampaign S1\nrun 100ms\nexpect leader S1\nrun until event sent heartbeat from S1\nrun 2ms\nhold heartbeat to S2\n" +
-		"propose x=5\nrun 50ms\nkill S1\nrun 30ms\nrelease heartbeat to S2\nrun 20ms", "say:S1>S2:heartbeat",
+		"propose x=5\nrun until commit = 2 on S1\nkill S1\nrun 30ms\nrelease heartbeat to S2\nrun 20ms", "say:S1>S2:heartbeat",
 		map[string]int{"Delayed · My log ends at entry 1": 1, "by a delayed, older message": 1}},
 	{"probe", "preVote off\ncampaign S1\nrun 100ms\nkill S3\npropose x=5\nrun 100ms\ncampaign S2\nrun 100ms\n" +
 		"restart S3\nrun until event appendRefused on S3\nrun 2ms", "say:S2<>S3", map[string]int{"Is your entry 2 from term 1?": 1, "missing": 1}},
