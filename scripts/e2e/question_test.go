@@ -46,6 +46,9 @@ func TestAScenarioAsksWhatWillCome(t *testing.T) {
 	if !eval[bool](b, `document.activeElement.matches("course-card .next")`) {
 		t.Error("the focus is lost with the answers")
 	}
+	if got := b.asked(".asked"); got != "Who leads term 1?" {
+		t.Errorf("the verdict is shown with the question %q", got)
+	}
 	b.shot("question-told")
 	b.phoneShot("question-told-360")
 	b.click("course-card [data-act=back]")

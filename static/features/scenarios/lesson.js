@@ -109,10 +109,10 @@ export class Lesson {
 	/** @param {Tour} tour */
 	#verdict(tour) {
 		if (!this.#answer?.judged) return undefined;
-		const { answers, right, why } = tour.steps[this.#answer.step].question;
+		const { text: question, answers, right, why } = tour.steps[this.#answer.step].question;
 		const correct = this.#answer.choice === right;
 		const text = correct ? "✓ You were right." : `✗ Not quite: the answer is “${answers[right]}”.`;
-		return { right: correct, text: `${text} ${why}` };
+		return { right: correct, question, text: `${text} ${why}` };
 	}
 
 	/** answer records the answer to the step's question, and plays the step. @param {number} choice */
