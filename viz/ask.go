@@ -45,10 +45,6 @@ const (
 	// AskClients asks for what clients asked and were told from the event of ordinal A on, as a
 	// batch of package told and not as JSON.
 	AskClients = "clients"
-	// AskGoal requests a goal.Report for the condition in the text argument. The goal is reached if
-	// the condition held at any point since time A. The report describes the elections and requests
-	// since time B.
-	AskGoal = "goal"
 )
 
 // askEvent requests the ID and the time of the event with ordinal A, and the server that it is
@@ -97,8 +93,6 @@ func (g *Game) Ask(what string, a, b, c float64, text string) []byte {
 			text != "")
 	case AskFrame:
 		return panel.AppendText(nil, g.drawFilm(whole(a), float32(b), float32(c), text != ""))
-	case AskGoal:
-		return g.judgeGoal(text, raft.Time(whole(a)), raft.Time(whole(b)))
 	case askEvent:
 		return g.identify(uint64(whole(a)))
 	case AskClients:

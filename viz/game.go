@@ -52,7 +52,6 @@ type Game struct {
 	exhibited *exhibit       // what is watched; nil for nothing
 	judged    *exhibit       // whose clients were asked for last
 	judgedRun uint64         // how often that has changed
-	goal      watchedGoal    // the course goal of the most recent AskGoal
 	family    []*exhibit     // the run that is watched, or was branched from, and its branches
 	player    *player.Player // its player, or nil
 	next      *exhibit       // what was asked for and has not said yet what it is

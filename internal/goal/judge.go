@@ -4,6 +4,7 @@
 package goal
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -19,7 +20,7 @@ import (
 type Judge struct {
 	condition condition
 	from      raft.Time // the condition is checked from this time on
-	line      *world.Timeline
+	bodies    trace.Bodies
 	next      uint64 // ordinal of the first event that has not been observed
 	state     trace.State
 
@@ -53,33 +54,60 @@ type commit struct {
 	term raft.Term
 }
 
-// New parses a goal's condition (see parseCondition for the syntax), and returns a judge that reads
-// events from the given timeline. The goal is reached once the condition holds after an event.
-// Events before the given start time update the state, but cannot reach the goal.
-func New(text string, line *world.Timeline, from raft.Time) (*Judge, error) {
+// New parses a goal's condition (see parseCondition for the syntax), and returns its judge. The
+// goal is reached once the condition holds after an event. Events before the given start time
+// update the state, but cannot reach the goal.
+func New(text string, from raft.Time) (*Judge, error) {
 	c, err := parseCondition(text)
 	if err != nil {
 		return nil, err
 	}
-	return &Judge{condition: c, from: from, line: line}, nil
+	return &Judge{condition: c, from: from}, nil
 }
 
-// Advance processes the remaining events whose ordinal is less than end. It returns false if the
-// judge has already processed later events, in which case the caller needs a new judge.
-func (j *Judge) Advance(end uint64) bool {
-	for j.next < end {
-		ev, ok := j.line.Event(j.next)
-		j.next++
-		if !ok {
-			continue
-		}
-		j.observe(&ev)
-		world.Apply(&j.state, nil, &ev)
-		j.receipts.Observe(j.next-1, &ev, &j.state)
-		j.reached = j.reached || ev.At >= j.from && j.condition.holds(j)
-	}
-	return j.next == end
+// Observe processes the run's next event.
+func (j *Judge) Observe(ev *trace.Event) {
+	j.observe(ev)
+	world.Apply(&j.state, &j.bodies, ev)
+	j.receipts.Observe(j.next, ev, &j.state)
+	j.next++
+	j.reached = j.reached || ev.At >= j.from && j.condition.holds(j)
 }
+
+// Advance processes the remaining events of a timeline whose ordinal is less than end.
+func (j *Judge) Advance(line *world.Timeline, end uint64) {
+	for k := j.next; k < end; k++ {
+		if ev, ok := line.Event(k); ok {
+			j.Observe(&ev)
+		}
+	}
+}
+
+// SetTime records that no further event has occurred up to the given time.
+func (j *Judge) SetTime(now raft.Time) { j.state.At = now }
+
+// Clone returns an independent judge for a branch of the run.
+func (j *Judge) Clone() *Judge {
+	c := *j
+	c.state, c.bodies = *j.state.Clone(), j.bodies.Without(nil)
+	c.receipts = j.receipts.Branch(j.next)
+	c.broken, c.notes = slices.Clone(j.broken), slices.Clone(j.notes)
+	c.commits, c.winners = slices.Clone(j.commits), slices.Clone(j.winners)
+	c.elections = slices.Clone(j.elections)
+	for i := range c.elections {
+		c.elections[i].refusals = slices.Clone(c.elections[i].refusals)
+	}
+	return &c
+}
+
+// State returns the cluster's state after the last observed event. The caller must not change it.
+func (j *Judge) State() *trace.State { return &j.state }
+
+// Reached reports whether the condition has held at any time since the goal's start.
+func (j *Judge) Reached() bool { return j.reached }
+
+// Mentions reports whether the condition contains the given test, such as "deposed".
+func (j *Judge) Mentions(test string) bool { return j.condition.mentions(test) }
 
 // Holds reports whether the condition holds after the last observed event.
 func (j *Judge) Holds() bool { return j.condition.holds(j) }
@@ -130,8 +158,8 @@ func (j *Judge) observeSafety(n *trace.NodeState, note *raft.Note) {
 			if write := j.writeAt(index, term); write != "" && j.commits[index-1].term == term {
 				j.erased = true
 				j.damage = finding{
-					text: []string{say.Textf("%v overwrote %s, which was committed.", n.ID,
-						write)},
+					text: []string{say.Textf("Leader %v overwrote %s, which was committed.",
+						cmp.Or(note.Peer, n.Leader), write)},
 					light: []string{say.Textf("e%d", index),
 						"you:" + strings.ReplaceAll(write, " ", "")}}
 			}
@@ -177,7 +205,7 @@ func (j *Judge) observeCommit(n *trace.NodeState, index raft.Index) {
 // observeRetry detects that a newly committed write repeats an earlier one and replaces a different
 // value, which was written in between. Only a write without a serial number takes effect again.
 func (j *Judge) observeRetry(index raft.Index, term raft.Term) {
-	entry, _ := j.line.Bodies().Get(index, term)
+	entry, _ := j.bodies.Get(index, term)
 	c, err := machine.DecodeCommand(entry.Data)
 	if err != nil || c.Seq != 0 {
 		return
@@ -202,34 +230,12 @@ func (j *Judge) observeRetry(index raft.Index, term raft.Term) {
 
 // writeAt returns the write in an entry, such as "x = 5", or "" if the entry is not a write.
 func (j *Judge) writeAt(index raft.Index, term raft.Term) string {
-	entry, _ := j.line.Bodies().Get(index, term)
+	entry, _ := j.bodies.Get(index, term)
 	c, err := machine.DecodeCommand(entry.Data)
 	if err != nil || entry.Kind == raft.EntryConfig || c.Key == "" {
 		return ""
 	}
 	return c.Key + " = " + c.Value
-}
-
-// busy reports whether a message is in flight or a disk is writing.
-func (j *Judge) busy() bool {
-	for i := range j.state.Flights {
-		if j.state.Flights[i].Fate == trace.Flying {
-			return true
-		}
-	}
-	for i := range j.state.Nodes {
-		n := &j.state.Nodes[i]
-		if n.Alive && (n.SavedTerm != n.Term || n.SavedVote != n.Vote ||
-			n.SavedLast != n.Log.Last()) {
-			return true
-		}
-	}
-	for _, r := range j.state.Requests {
-		if r.Outcome == 0 && r.Due > j.state.At || r.Back > j.state.At {
-			return true
-		}
-	}
-	return false
 }
 
 func appendOnce[T comparable](list []T, item T) []T {

@@ -96,7 +96,7 @@ func TestReports(t *testing.T) {
 			campaign S1; run 200ms; > go; partition S1 S2 | S3; campaign S3; run 50ms; propose x=1 at S1; run 300ms`,
 			true, false, "S3 and S1 each committed a different entry 2.", "e2"},
 		{"an erased write", "erased", "bug log-not-compared;" + missedWrite + "> go; campaign S3; run 200ms",
-			true, false, "S2 overwrote x = 5, which was committed.", "e2 you:x=5"},
+			true, false, "Leader S3 overwrote x = 5, which was committed.", "e2 you:x=5"},
 		{"an uncommitted write is overwritten", "erased", `campaign S1; run 200ms; partition S1 | S2 S3;
 			propose x=1 at S1; campaign S2; run 200ms; > go; healAll; run 300ms`, false, false, "", ""},
 		{"a stale read", "receipt stale", `bug read-without-round; campaign S1; run 200ms; propose x=5; run 200ms;
@@ -121,11 +121,11 @@ func TestReports(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			line, from := play(t, c.script)
-			j, err := goal.New(c.condition, line, from)
+			j, err := goal.New(c.condition, from)
 			if err != nil {
 				t.Fatal(err)
 			}
-			j.Advance(line.Len())
+			j.Advance(line, line.Len())
 			r := j.Report(from)
 			if text := strings.Join(r.Text, " "); r.Reached != c.reached || r.Stopped != c.stopped ||
 				text != c.text || r.Spotlight != c.spotlight {
@@ -152,8 +152,8 @@ func TestRandomMovesBreakOnlyAClusterWithARuleOff(t *testing.T) {
 				script += fmt.Sprintf(move, servers...) + fmt.Sprintf("; run %dms;", 1+random.IntN(150))
 			}
 			line, from := play(t, script)
-			j, _ := goal.New(condition, line, from)
-			if j.Advance(line.Len()); j.Report(from).Reached {
+			j, _ := goal.New(condition, from)
+			if j.Advance(line, line.Len()); j.Report(from).Reached {
 				reached = append(reached, seed)
 			}
 		}
@@ -163,27 +163,10 @@ func TestRandomMovesBreakOnlyAClusterWithARuleOff(t *testing.T) {
 	}
 }
 
-func TestAJudgeIsBusyUntilTheMessagesHaveArrived(t *testing.T) {
-	line, from := play(t, missedWrite+"> go; campaign S3; run 200ms")
-	j, _ := goal.New("erased", line, from)
-	for _, c := range []struct {
-		after raft.Time
-		busy  bool
-	}{{1, true}, {15, true}, {35, true}, {100, false}} {
-		j.Advance(line.OrdinalAt(from + c.after*raft.Millisecond))
-		if got := j.Report(from).Busy; got != c.busy {
-			t.Errorf("busy after %d ms: %v, want %v", c.after, got, c.busy)
-		}
-	}
-	if j.Advance(1) {
-		t.Error("the judge claims that it can go back")
-	}
-}
-
 func TestMalformedConditionsAreRejected(t *testing.T) {
 	for _, text := range []string{"", "no", "leader Sx", "erased and", "term > 2", "event nothing",
 		"receipt happy", "commit >= many"} {
-		if _, err := goal.New(text, nil, 0); err == nil {
+		if _, err := goal.New(text, 0); err == nil {
 			t.Errorf("%q was accepted", text)
 		}
 	}

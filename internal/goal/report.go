@@ -13,8 +13,6 @@ import (
 // Report is the state of a goal.
 type Report struct {
 	Reached bool
-	// Busy is true while messages or disk writes are under way, so that the outcome may change.
-	Busy bool
 	// Stopped is true if Text describes an attempt that failed.
 	Stopped bool
 	// Text holds whole sentences, each of which is translated separately. It may be empty.
@@ -69,7 +67,12 @@ func (j *Judge) Report(since raft.Time) Report {
 	if j.reached && j.damage.text != nil {
 		best = j.damage
 	}
-	return Report{Reached: j.reached, Busy: j.busy(), Stopped: best.stopped && !j.reached,
+	for _, r := range j.requests() {
+		if j.reached && j.damage.text == nil && r.Status.Broken() {
+			best = j.describeRequest(&r)
+		}
+	}
+	return Report{Reached: j.reached, Stopped: best.stopped && !j.reached,
 		Text: best.text, Spotlight: strings.Join(best.light, " ")}
 }
 
@@ -82,6 +85,9 @@ func (j *Judge) observeElection(at raft.Time, n *trace.NodeState, note *raft.Not
 	for i := range j.elections {
 		e := &j.elections[i]
 		switch own := e.candidate == n.ID && e.pre == note.Pre; {
+		case note.Kind == raft.NoteVoteRefused && note.Peer == e.candidate && e.pre == note.Pre &&
+			(e.term == note.Term || note.Why == raft.WhyStaleTerm):
+			e.refusals = append(e.refusals, trace.Ballot{Peer: n.ID, Why: note.Why})
 		case e.term != note.Term:
 		case note.Kind == raft.NoteTermAdvanced && n.Role == raft.Leader:
 			if e.deposed = n.ID; j.condition.mentions("deposed") {
@@ -90,14 +96,25 @@ func (j *Judge) observeElection(at raft.Time, n *trace.NodeState, note *raft.Not
 						n.ID)},
 					light: []string{e.candidate.String(), n.ID.String()}}
 			}
-		case note.Kind == raft.NoteVoteRefused && note.Peer == e.candidate && e.pre == note.Pre:
-			e.refusals = append(e.refusals, trace.Ballot{Peer: n.ID, Why: note.Why})
 		case note.Kind == raft.NoteVoteCounted && own:
 			e.votes = int(note.Count)
 		case note.Kind == raft.NoteBecameLeader && own:
 			e.won = true
 		}
 	}
+}
+
+// TermWasUsed reports whether a server lost its last election, and was refused by a voter that had
+// already voted in that term or had moved on to a later one.
+func (j *Judge) TermWasUsed(id raft.NodeID) bool {
+	for _, e := range slices.Backward(j.elections) {
+		if e.candidate == id {
+			return !e.won && slices.ContainsFunc(e.refusals, func(b trace.Ballot) bool {
+				return b.Why == raft.WhyAlreadyVoted || b.Why == raft.WhyStaleTerm
+			})
+		}
+	}
+	return false
 }
 
 func (j *Judge) describeElection(e election) finding {
@@ -126,7 +143,9 @@ func (j *Judge) describeElection(e election) finding {
 		f.light = []string{say.Textf("say:%v<>%v:%s", e.candidate, e.refusals[0].Peer, class)}
 	}
 	needed := j.majority(e.candidate)
-	if e.pre {
+	if config := j.state.Node(e.candidate).Configuration(); config.Joint() || e.votes >= needed {
+		f.text = append(f.text, say.Textf("%v has not won term %d.", e.candidate, e.term))
+	} else if e.pre {
 		f.text = append(f.text, say.Textf("%v got %d of the %d pre-votes that it needs.",
 			e.candidate, e.votes, needed))
 	} else {

@@ -1,6 +1,8 @@
 package goal
 
 import (
+	"slices"
+
 	"github.com/raftarium/raftarium/internal/receipts"
 	"github.com/raftarium/raftarium/raft/say"
 )
@@ -17,9 +19,13 @@ func (j *Judge) describeRequest(r *receipts.Receipt) finding {
 		text = say.Textf("%v gave you no value.", node)
 	case r.IsRead():
 		text = say.Textf("%v answered %s.", node, pair)
+	case r.Status == receipts.Lost:
+		text = say.Textf("The confirmed write %s is lost.", pair)
 	case answered:
 		text = say.Textf("%v confirmed %s.", node, pair)
-	case copies > 0 && copies < j.majority(node):
+	case len(j.Leaders()) == 0:
+		text = say.Textf("There is no leader to confirm %s.", pair)
+	case slices.Contains(j.Leaders(), node) && copies > 0 && copies < j.majority(node):
 		text = say.Textf("%v cannot confirm %s: it reached %d of the %d servers that it needs.",
 			node, pair, copies, j.majority(node))
 	default:
@@ -30,6 +36,13 @@ func (j *Judge) describeRequest(r *receipts.Receipt) finding {
 		token += "=" + r.Value
 	}
 	return finding{at: r.At, stopped: !answered, text: []string{text}, light: []string{token}}
+}
+
+// Retrying reports whether a client is about to repeat a request that was refused.
+func (j *Judge) Retrying() bool {
+	return slices.ContainsFunc(j.requests(), func(r receipts.Receipt) bool {
+		return r.Status == receipts.Waiting && !r.Open()
+	})
 }
 
 // copies returns how many servers have the entry of a write.

@@ -25,6 +25,7 @@ raft/trace/tracetest : raft raft/trace
 raft/trace/ndjson    : raft raft/say raft/textfile raft/trace
 raft/world           : raft raft/say raft/trace raft/machine internal/wordlist
 internal/goal        : raft raft/say raft/trace raft/machine raft/world internal/wordlist internal/receipts
+internal/coach       : raft raft/say raft/trace raft/sim raft/check raft/branch raft/mutant internal/goal
 raft/host            : raft raft/say raft/trace raft/machine
 raft/check           : raft raft/quorum raft/say raft/trace raft/world internal/wordlist
 raft/check/told      : raft raft/say raft/trace
@@ -59,7 +60,7 @@ viz/input            : raft raft/trace viz/scene
 viz/draw             : viz/scene viz/theme
 viz/draw/face        : viz/draw
 viz/draw/screen      : viz/draw
-viz                  : internal/naming internal/goal raft raft/trace raft/world raft/check/told viz/player viz/scene viz/panel viz/input viz/draw viz/draw/screen viz/theme internal/receipts
+viz                  : internal/naming raft raft/trace raft/world raft/check/told viz/player viz/scene viz/panel viz/input viz/draw viz/draw/screen viz/theme internal/receipts
 
 internal/humanize :
 server/internal/timeutil :
@@ -171,7 +172,7 @@ wasm/stage           : raft raft/trace server/wire wasm/line viz viz/player viz/
 wasm/internal/yield  :
 wasm/worker          : wasm/internal/yield raft raft/trace raft/check/told server/wire
 wasm/engine          : raft raft/say raft/trace raft/branch server/wire wasm/worker
-wasm/kit             : internal/naming raft raft/say raft/trace raft/world raft/branch raft/kept raft/moment raft/mutant raft/export server/wire wasm/worker
+wasm/kit             : internal/coach internal/naming raft raft/say raft/trace raft/world raft/branch raft/kept raft/moment raft/mutant raft/export server/wire wasm/worker
 wasm/lab             : raft raft/trace internal/quickjs internal/quickjs/browserhost internal/lab internal/lab/jsraft internal/lab/levels internal/lab/leveltest internal/lab/linelog internal/lab/step internal/lab/verdict wasm/internal/yield wasm/worker
 wasm/film/internal/gifstream :
 wasm/film/internal/mp4header :
@@ -191,7 +192,7 @@ scripts/internal/relay : raft
 scripts/internal/slowdisk :
 scripts/internal/harness : raft scripts/internal/slowdisk
 scripts/internal/stable :
-scripts/internal/course : internal/goal raft raft/trace raft/world raft/machine raft/sim raft/branch raft/mutant raft/scenario raft/shared viz/player internal/receipts
+scripts/internal/course : internal/coach internal/goal raft raft/trace raft/world raft/machine raft/sim raft/branch raft/mutant raft/scenario raft/shared viz/player internal/receipts
 scripts/build-wasm   : internal/frontroom scripts/internal/codemirror internal/lab/levels internal/quickjs/confined scripts/internal/course static raft raft/trace raft/world raft/check raft/sim raft/branch raft/mutant raft/scenario raft/museum raft/shared viz/player viz/scene viz/draw viz/draw/face viz/still viz/theme
 scripts/bench        : raft raft/trace raft/sim raft/check raft/world viz/scene viz/draw viz/theme
 scripts/soak         : scripts/internal/harness scripts/internal/relay scripts/internal/slowdisk scripts/internal/stable raft raft/machine raft/trace raft/check/linear raft/check/told server/wire server/client server/hub

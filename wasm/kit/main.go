@@ -73,9 +73,13 @@ func (k *kit) begin(uri string) (trace.Source, error) {
 	return r, nil
 }
 
-// ask takes a wish of the page: {file}, {moment}, {export}, or {question, about, state}, which
-// needs no file. Each is answered by a message.
+// ask takes a wish of the page: {file}, {moment}, {export}, {coach}, or {question, about, state}.
+// The last two need no file. Each is answered by a message.
 func (k *kit) ask(wish js.Value) {
+	if wish.Get("coach").Truthy() {
+		askCoach(wish)
+		return
+	}
 	if wish.Get("question").Truthy() {
 		explain(wish)
 		return

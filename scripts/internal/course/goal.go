@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/raftarium/raftarium/internal/coach"
 	"github.com/raftarium/raftarium/internal/goal"
 )
 
@@ -16,9 +17,10 @@ type Goal struct {
 	// visitor picks two majorities instead of acting on the cluster.
 	Condition string `json:"condition,omitempty"`
 	// Impossible is true if Raft's rules prevent the goal.
-	Impossible bool   `json:"impossible,omitempty"`
-	Hint       string `json:"hint"`
-	Moves      []Move `json:"moves"`
+	Impossible bool `json:"impossible,omitempty"`
+	// Hint is only for picking majorities. The coach derives other hints from the position.
+	Hint  string `json:"hint,omitempty"`
+	Moves []Move `json:"moves"`
 	// Routes are known sequences of moves that reach the goal, or that attempt an impossible one.
 	Routes []string `json:"routes,omitempty"`
 	// Reasons are the answers to the question why the goal is impossible. Right is the index of the
@@ -28,11 +30,10 @@ type Goal struct {
 	Because string   `json:"because,omitempty"`
 }
 
-// Move is one button of a goal. It has either a Name from moveNames, or a Label and an Intent.
+// Move is one button of a goal. Name is from moveNames, or else a coach.Move that has a Label.
 type Move struct {
-	Name   string          `json:"name,omitempty"`
-	Label  string          `json:"label,omitempty"`
-	Intent json.RawMessage `json:"intent,omitempty"` // as in the page's API
+	Name  string `json:"name"`
+	Label string `json:"label,omitempty"`
 }
 
 // moveNames lists the moves that static/features/course/moves.js defines.
@@ -71,15 +72,48 @@ func (s *Step) goalLine(word, rest string) error {
 		}
 	case "move":
 		label, intent, _ := strings.Cut(rest, ": ")
-		if !json.Valid([]byte(intent)) {
-			return fmt.Errorf("the intent of the move %q is not JSON", label)
+		name, err := commandMove(intent)
+		if err != nil {
+			return fmt.Errorf("parsing the move %q: %w", label, err)
 		}
-		s.Goal.Moves = append(s.Goal.Moves, Move{Label: label, Intent: []byte(intent)})
+		s.Goal.Moves = append(s.Goal.Moves, Move{Name: name, Label: label})
 	}
 	return nil
 }
 
-// checkGoal runs the step's "Show me" commands through the same judge that the page uses. They must
+// commandMove converts a command of the page's API to a coach.Move.
+func commandMove(intent string) (string, error) {
+	var c struct {
+		Type   string
+		Vote   []int
+		Groups [][]int
+	}
+	decoder := json.NewDecoder(strings.NewReader(intent))
+	decoder.DisallowUnknownFields()
+	if err := decoder.Decode(&c); err != nil {
+		return "", err
+	}
+	name := "do " + c.Type
+	for _, group := range append(c.Groups, c.Vote) {
+		for _, id := range group {
+			name += fmt.Sprintf(" S%d", id)
+		}
+		name += " |"
+	}
+	return strings.TrimRight(name, " |"), nil
+}
+
+// task returns the step's goal in the form in which the page passes it to the coach.
+func (s *Step) task(uri string) *coach.Task {
+	t := &coach.Task{URI: uri, At: s.At, Condition: s.Goal.Condition,
+		Impossible: s.Goal.Impossible, Routes: s.Goal.Routes}
+	for _, m := range s.Goal.Moves {
+		t.Offers = append(t.Offers, coach.Offer(m))
+	}
+	return t
+}
+
+// checkGoal runs the step's recorded commands through the same judge that the page uses. They must
 // reach a possible goal, and must not reach an impossible one. The judge's description is stored in
 // the outcome step, which is the next step on the same cluster.
 func (s *Step) checkGoal(uri string, later []*Step) error {
@@ -98,15 +132,15 @@ func (s *Step) checkGoal(uri string, later []*Step) error {
 	if err != nil {
 		return err
 	}
-	judge, err := goal.New(s.Goal.Condition, p.Line(), s.At)
+	judge, err := goal.New(s.Goal.Condition, s.At)
 	if err != nil {
 		return err
 	}
-	judge.Advance(p.Line().OrdinalAt(s.At))
+	judge.Advance(p.Line(), p.Line().OrdinalAt(s.At))
 	if judge.Holds() {
 		return fmt.Errorf("the goal %q is reached before the visitor moves", s.Goal.Condition)
 	}
-	judge.Advance(p.Ordinal())
+	judge.Advance(p.Line(), p.Ordinal())
 	report := judge.Report(s.At)
 	switch {
 	case s.Goal.Impossible && report.Reached:
@@ -117,5 +151,5 @@ func (s *Step) checkGoal(uri string, later []*Step) error {
 		return fmt.Errorf("\"Show me\" does not reach the goal %q", s.Goal.Condition)
 	}
 	outcome.Evidence = report.Text
-	return nil
+	return s.task(uri).CheckRoutes()
 }

@@ -1,0 +1,135 @@
+package coach
+
+// This file words the answers and the hints. Every sentence needs a row in the page's translations.
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/raftarium/raftarium/internal/goal"
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/say"
+)
+
+// answer describes what came of the move that led from before to p.
+func (p *position) answer(before *position, m Move, report goal.Report) []string {
+	if report.Reached && len(report.Text) > 0 {
+		return report.Text
+	}
+	text := report.Text
+	if effect := p.effect(before, m); effect != "" {
+		text = append([]string{effect}, text...)
+	}
+	changes := p.judge.Changes(before.judge)
+	if verb, _ := m.parts(); len(report.Text) == 0 || verb == "wait" {
+		changes = append(changes, p.judge.TermChanges(before.judge)...)
+	}
+	if len(changes) > 0 && len(text) < 3 && !slices.Contains(text, changes[0]) {
+		text = append(text, changes[0])
+	}
+	switch {
+	case len(text) > 0:
+		return text
+	case strings.HasPrefix(string(m), "do change"):
+		return []string{"The voters have not changed."}
+	}
+	return []string{"Time passed, and no term or leader changed."}
+}
+
+// effect describes the direct effect of a move on servers and links. It may be empty.
+func (p *position) effect(before *position, m Move) string {
+	verb, id := m.parts()
+	for _, old := range before.judge.State().Nodes {
+		switch n := p.judge.State().Node(old.ID); {
+		case !n.Alive && (old.Alive || n.ID == id && (verb == "restart" || verb == "timeout")):
+			return say.Textf("%v is down now.", n.ID)
+		case n.Alive && !old.Alive:
+			return say.Textf("%v restarted.", n.ID)
+		case n.Paused && !old.Paused:
+			return say.Textf("%v is paused now.", n.ID)
+		case !n.Paused && old.Paused:
+			return say.Textf("%v runs again.", n.ID)
+		}
+	}
+	switch cuts := p.cuts(0); {
+	case p.usedTerm != 0:
+		return say.Textf("Term %d was taken, so %v tried again.", p.usedTerm, id)
+	case verb == "cut":
+		return say.Textf("%v is cut off now.", id)
+	case verb == "reconnect":
+		return say.Textf("%v is connected again.", id)
+	case cuts == before.cuts(0) && !strings.HasPrefix(string(m), "do partition"):
+		return ""
+	case cuts == 0:
+		return "All links work again."
+	}
+	return p.describeCuts(m)
+}
+
+func (p *position) describeCuts(m Move) string {
+	for _, n := range p.judge.State().Nodes {
+		if p.isolated(n.ID) && p.cuts(n.ID) == p.cuts(0) {
+			return say.Textf("%v is cut off now.", n.ID)
+		}
+	}
+	if strings.HasPrefix(string(m), "do partition") {
+		return "The network is split now."
+	}
+	return "A part of the network is cut now."
+}
+
+var instructions = map[string]string{
+	"timeout":   "Let %v time out.",
+	"kill":      "Kill %v.",
+	"restart":   "Restart %v.",
+	"cut":       "Cut off %v.",
+	"reconnect": "Reconnect %v.",
+	"write":     "Write to %v.",
+	"read":      "Read from %v.",
+}
+
+// hint recommends a move, after a fact about the position that makes the move interesting.
+func (t *Task) hint(p *position, m Move) []string {
+	verb, id := m.parts()
+	switch verb {
+	case "heal":
+		return []string{"Heal the network."}
+	case "wait":
+		return []string{"Wait for a timer to run out."}
+	case "do":
+		i := slices.IndexFunc(t.Offers, func(o Offer) bool { return o.Name == string(m) })
+		return []string{say.Textf("Press “%s”.", t.Offers[i].Label)}
+	}
+	instruction := say.Textf(instructions[verb], id)
+	if fact := p.fact(verb, id); fact != "" {
+		return []string{fact, instruction}
+	}
+	return []string{instruction}
+}
+
+// fact returns a sentence about the server to which a move applies. It may be empty.
+func (p *position) fact(verb string, id raft.NodeID) string {
+	state := p.judge.State()
+	n, leads := state.Node(id), slices.Contains(p.judge.Leaders(), id)
+	var newest raft.Term
+	for i := range state.Nodes {
+		newest = max(newest, state.Nodes[i].Term)
+	}
+	switch missing, unsaved := p.judge.MissingWrite(n), p.judge.UnsavedWrite(n); {
+	case verb == "kill" && unsaved != "":
+		return say.Textf("%v has %s only in memory.", id, unsaved)
+	case leads && p.isolated(id):
+		return say.Textf("%v is cut off, but still acts as leader.", id)
+	case missing != "" && !p.aboutOneTerm():
+		return say.Textf("%v lacks %s.", id, missing)
+	case verb == "timeout" && n.Term < newest:
+		return say.Textf("%v has not heard of term %d.", id, newest)
+	case leads:
+		return say.Textf("%v is the leader of term %d.", id, n.Term)
+	case verb == "timeout" && len(p.judge.Leaders()) == 0:
+		return "No server leads."
+	case verb == "cut" || verb == "kill" && n.Snapshot.Index == 0:
+		return "Let a server miss what happens next."
+	}
+	return ""
+}

@@ -1,0 +1,147 @@
+package goal
+
+// This file describes a position, and how it differs from an earlier one.
+
+import (
+	"slices"
+
+	"github.com/raftarium/raftarium/internal/receipts"
+	"github.com/raftarium/raftarium/internal/wordlist"
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/say"
+	"github.com/raftarium/raftarium/raft/trace"
+)
+
+// Leaders returns the running servers that consider themselves leaders.
+func (j *Judge) Leaders() (ids []raft.NodeID) {
+	for i := range j.state.Nodes {
+		if n := &j.state.Nodes[i]; n.Alive && n.Role == raft.Leader {
+			ids = append(ids, n.ID)
+		}
+	}
+	return ids
+}
+
+// MissingWrite returns a committed write that is not in a server's log, such as "x = 5", or "".
+func (j *Judge) MissingWrite(n *trace.NodeState) string {
+	has := j.writesIn(n, 0)
+	for i, c := range j.commits {
+		index := raft.Index(i + 1)
+		write := j.writeAt(index, c.term)
+		if write != "" && index > n.Log.Base.Index && !slices.Contains(has, write) {
+			return write
+		}
+	}
+	return ""
+}
+
+// UnsavedWrite returns a write that a server has in memory but not on disk, or "".
+func (j *Judge) UnsavedWrite(n *trace.NodeState) string {
+	if writes := j.writesIn(n, n.SavedLast.Index); len(writes) > 0 {
+		return writes[0]
+	}
+	return ""
+}
+
+// writesIn returns the writes in a server's log after the given index.
+func (j *Judge) writesIn(n *trace.NodeState, after raft.Index) (writes []string) {
+	for index := max(after, n.Log.Base.Index) + 1; index <= n.Log.Last().Index; index++ {
+		term, _ := n.Log.TermAt(index)
+		if write := j.writeAt(index, term); write != "" {
+			writes = append(writes, write)
+		}
+	}
+	return writes
+}
+
+// comparison collects sentences about the differences between two positions of a run.
+type comparison struct {
+	before, now *Judge
+	text        []string
+}
+
+// Changes describes what has happened to requests, writes and members since an earlier position.
+// The most important sentence is first.
+func (j *Judge) Changes(before *Judge) []string {
+	c := comparison{before: before, now: j}
+	for _, old := range before.requests() {
+		for _, r := range j.requests() {
+			if r.At == old.At && r.Client == old.Client && r.Status != old.Status &&
+				(r.Status == receipts.Confirmed || r.Status.Broken()) {
+				c.text = append(c.text, j.describeRequest(&r).text...)
+			}
+		}
+	}
+	var known []string
+	for i := range before.state.Nodes {
+		known = append(known, before.writesIn(&before.state.Nodes[i], 0)...)
+	}
+	c.add("%s has %s now.", "%s have %s now.", func(old, n *trace.NodeState) string {
+		write := firstMissing(j.writesIn(n, old.Log.Base.Index), before.writesIn(old, 0))
+		return when(slices.Contains(known, write), write)
+	})
+	c.add("%s no longer has %s.", "%s no longer have %s.", func(old, n *trace.NodeState) string {
+		return firstMissing(before.writesIn(old, n.Log.Base.Index), j.writesIn(n, 0))
+	})
+	c.add("%s counts %s voters now.", "%s count %s voters now.",
+		func(old, n *trace.NodeState) string {
+			voters := len(n.Configuration().Voters)
+			return when(voters != len(old.Configuration().Voters), say.Textf("%d", voters))
+		})
+	return c.text
+}
+
+// TermChanges is like Changes, but describes leaders and terms.
+func (j *Judge) TermChanges(before *Judge) []string {
+	c := comparison{before: before, now: j}
+	for _, id := range before.Leaders() {
+		if n := j.state.Node(id); n.Alive && n.Role != raft.Leader {
+			c.text = append(c.text, say.Textf("%v no longer leads.", id))
+		}
+	}
+	c.add("%s has an entry of term %s now.", "%s have an entry of term %s now.",
+		func(old, n *trace.NodeState) string {
+			term := n.Log.Last().Term
+			return when(term > old.Log.Last().Term, say.Textf("%d", term))
+		})
+	c.add("%s is in term %s now.", "%s are in term %s now.", func(old, n *trace.NodeState) string {
+		return when(n.Term != old.Term, say.Textf("%d", n.Term))
+	})
+	return c.text
+}
+
+// add appends a sentence about the first nonempty result of change. The sentence names all servers
+// that have this result.
+func (c *comparison) add(singular, plural string, change func(old, n *trace.NodeState) string) {
+	var ids []raft.NodeID
+	first := ""
+	for i := range c.before.state.Nodes {
+		old := &c.before.state.Nodes[i]
+		result := change(old, c.now.state.Node(old.ID))
+		if result != "" && (first == "" || result == first) {
+			first, ids = result, append(ids, old.ID)
+		}
+	}
+	if len(ids) == 1 {
+		c.text = append(c.text, say.Textf(singular, ids[0].String(), first))
+	} else if len(ids) > 1 {
+		c.text = append(c.text, say.Textf(plural, wordlist.Servers(ids), first))
+	}
+}
+
+// firstMissing returns the first of the items that is not in the list, or "".
+func firstMissing(items, list []string) string {
+	for _, item := range items {
+		if !slices.Contains(list, item) {
+			return item
+		}
+	}
+	return ""
+}
+
+func when(condition bool, text string) string {
+	if condition {
+		return text
+	}
+	return ""
+}
