@@ -67,8 +67,11 @@ func (j *Judge) Report(since raft.Time) Report {
 	if j.reached && j.damage.text != nil {
 		best = j.damage
 	}
+	// Harm to the visitor's own request is easier to grasp than two different entries.
+	ownHarm := j.damage.text == nil ||
+		!j.erased && (j.Mentions("receipt lost") || j.Mentions("broken leaderCompleteness"))
 	for _, r := range j.requests() {
-		if j.reached && j.damage.text == nil && r.Status.Broken() {
+		if j.reached && ownHarm && r.Status.Broken() {
 			best = j.describeRequest(&r)
 		}
 	}
@@ -141,6 +144,9 @@ func (j *Judge) describeElection(e election) finding {
 			class = "preVote"
 		}
 		f.light = []string{say.Textf("say:%v<>%v:%s", e.candidate, e.refusals[0].Peer, class)}
+	}
+	if n := j.state.Node(e.candidate); n.Alive && n.SavedTerm < n.Term && f.text == nil {
+		f.text = []string{say.Textf("%v is still waiting for its disk.", n.ID)}
 	}
 	needed := j.majority(e.candidate)
 	if config := j.state.Node(e.candidate).Configuration(); config.Joint() || e.votes >= needed {

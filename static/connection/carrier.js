@@ -17,7 +17,7 @@ export function address(uri) {
 	return url.href;
 }
 
-/** @type {Record<string, (uri: string) => object>} transports that features add, by scheme */
+/** @type {Record<string, (uri: string) => object | null>} transports that features add, by scheme */
 export const transports = {};
 
 /** Carrier holds the transports, each under the number of its stream. */
@@ -102,6 +102,8 @@ export class Carrier {
 
 	#make(uri) {
 		if (isBuildRun(uri)) return transports.build(uri);
+		const running = transports.sim?.(uri); // null unless a feature's worker serves this run
+		if (running) return running;
 		if (uri.startsWith("rec:")) {
 			return new Engine(() => this.#program("kit", uri), this.#to.file(uri).then(file => ({ file })),
 				about => this.#to.told(uri, about));

@@ -23,9 +23,9 @@ export function contentOf(course) {
 	return { ...common,
 		count: step.goal ? "Your turn" : "",
 		title: titleOf(course),
-		text: course.calledImpossible === step ? "It is impossible. Watch this attempt fail." : step.text,
+		text: step.text,
 		// The colours of the recorded run may be wrong for the visitor's own cluster.
-		terms: course.ownOutcome ? {} : step.terms,
+		terms: course.ownOutcome || course.play?.moved ? {} : step.terms,
 		verdict: verdictOf(course),
 		feedback: answered ? { ...judge(step, chosen), explanation: step.explanation } : undefined,
 		answers: step.answers,
@@ -33,10 +33,11 @@ export function contentOf(course) {
 		right: answered ? step.right : undefined,
 		notes: step.ending ? endingNotes(course) : undefined,
 		next: step.answers && !answered ? "" : nextLabel(course),
-		quiet: phase === "playing" || Boolean(course.play && !step.goal?.impossible),
+		quiet: phase === "playing",
 		canBack: index > 0 || phase === "playing",
 		canReplay: phase !== "playing" && course.canReplay,
 		replayLabel: course.play ? "Start over" : "Replay",
+		...phase !== "playing" && course.play?.question.content,
 		...examContent(course) };
 }
 
@@ -44,16 +45,15 @@ export function contentOf(course) {
 const judge = ({ right }, answer) => ({ right: answer === right, text: answer === right ? "Right." : "Not quite." });
 
 /** @param {Course} course */
-function verdictOf({ data, step, index, calledImpossible }) {
-	if (calledImpossible === step || calledImpossible === data.steps[index - 1]) return { right: true, text: "Right." };
+function verdictOf({ step }) {
 	return step.rewindTo ? { text: "Back in time." } : undefined;
 }
 
 /** @param {Course} course */
-function nextLabel({ data, step, phase, index, play }) {
+function nextLabel({ data, step, phase, index }) {
 	if (phase === "playing") return "Skip";
 	if (step.ending) return data.steps[index + 1] ? "Go on to part two" : "Build your own Raft";
-	if (step.goal) return play && step.goal.impossible ? "I think it is impossible" : "Show me";
+	if (step.goal) return "Show me";
 	return step.button ?? (step.seconds > 0 ? "Watch" : "Next");
 }
 

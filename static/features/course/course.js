@@ -50,9 +50,8 @@ export class Course {
 	/** @type {GoalPlay | MajorityPick | null} the user's try at the step's goal */ play = null;
 	/** @type {import("./goal-play.js").Result | null} set if a goal's outcome is the user's own */
 	ownOutcome = null;
-	/** @type {Step | null} the goal that the user has rightly called impossible */ calledImpossible = null;
 	/** @type {StagePicture | StillPicture} */ #picture;
-	#calls = 0; // counts calls of go and showMe, to detect superseded ones
+	#calls = 0; // counts calls of go, to detect superseded ones
 	#beside = new BesidePictures(find("#theatre"));
 
 	/** @param {import("./steps.js").Data} data @param {number} index the first step to show */
@@ -132,38 +131,43 @@ export class Course {
 		if (this.phase === "loading") return;
 		if (this.phase === "detour") return void await this.go(this.index);
 		if (this.index + 1 === this.data.steps.length) return location.assign(buildAddress());
-		if (play && step.goal?.impossible) this.calledImpossible = step;
-		if (play) return step.goal?.impossible && play.tried ? this.#finishGoal() : this.showMe();
-		await this.#advance();
-	}
-
-	/** showMe abandons the user's moves, and plays the recorded route to the step's goal. */
-	async showMe() {
-		if (this.phase !== "paused") return;
-		this.#setPhase("loading");
-		try {
-			const call = ++this.#calls;
-			if (!await behindFreezeFrame(async () => call === this.#calls && this.#picture.show(this.step))) return;
-		} catch (error) {
-			this.#setPhase("paused");
-			throw error;
-		}
-		this.play = null;
-		this.#setPhase("paused");
-		await this.#advance();
-	}
-
-	/** hint shows the goal's hint, or hides it again. */
-	async hint() {
-		if (this.play) this.play.hinted = !this.play.hinted;
+		if (!play || this.phase === "playing") return this.#advance();
+		if (!step.goal?.impossible) return this.showMe();
+		if (!play.question.available) return this.skipGoal();
+		if (play instanceof GoalPlay) await play.settle();
+		if (play === this.play && play.question.answered) return this.#finishGoal();
+		play.question.open = true;
 		board.refresh();
 	}
+
+	/** showMe plays a route to the step's goal, from the user's position if possible. */
+	async showMe() {
+		const { play } = this;
+		if (this.phase !== "paused" || !play) return;
+		this.#setPhase("playing");
+		await play.showMe().catch(error => {
+			this.#setPhase("paused"); // lets the user retry
+			throw error;
+		});
+	}
+
+	/** skipGoal shows the recorded outcome of the goal. */
+	async skipGoal() { await this.go(this.index + 1); }
+
+	/** keepTrying closes the question why the goal is impossible. */
+	async keepTrying() {
+		if (this.play) this.play.question.open = false;
+		board.refresh();
+	}
+
+	/** hint recommends the next move. */
+	async hint() { await this.play?.hint(); }
+
+	/** undo takes back the last move. */
+	async undo() { if (this.play instanceof GoalPlay) await this.play.undo(); }
 
 	/** move chooses one of the goal's moves. @param {number} index */
-	async move(index) {
-		if (this.phase === "paused") this.play?.choose(index);
-		board.refresh();
-	}
+	async move(index) { if (this.play instanceof GoalPlay) await this.play.choose(index); }
 
 	/**
 	 * answer records the user's answer, which the card marks at once. The question and its verdict
@@ -171,6 +175,10 @@ export class Course {
 	 * @param {number} choice
 	 */
 	async answer(choice) {
+		if (this.play) {
+			this.play.question.chosen ??= choice;
+			return board.refresh();
+		}
 		if (this.phase !== "paused" || this.answers.has(this.step.id)) return;
 		this.answers.set(this.step.id, choice);
 		board.refresh();
@@ -214,7 +222,7 @@ export class Course {
 		if (type === "courseStep") {
 			this.#toastOnError(this[/** @type {"go" | "next" | "answer" | "back"} */ (act)](of));
 		} else if (this.play && type === "menu") {
-			if (this.phase === "paused") this.#toastOnError(Promise.resolve(this.play.tap(node)));
+			if (this.phase === "paused") this.#toastOnError(this.play.tap(node));
 		} else if (this.phase === "paused" && action?.taps.includes(node) && ["menu", action.type].includes(type)) {
 			this.#toastOnError(this.next());
 		} else if (type === "menu") {
@@ -270,11 +278,12 @@ export class Course {
 		if (!(picture instanceof StagePicture)) return;
 		if (step.ending && !reducedMotion()) await picture.runFreely(step);
 		if (!step.goal) return;
-		this.calledImpossible = null;
-		const finish = () => this.#toastOnError(this.#finishGoal());
-		this.play = new (step.goal.condition ? GoalPlay : MajorityPick)(step, picture, finish);
+		/** @type {GoalPlay | MajorityPick} */
+		const play = new (step.goal.condition ? GoalPlay : MajorityPick)(step, { picture, uri: this.data.runs[step.run].uri,
+			active: () => this.play === play && this.phase !== "loading", finish: () => this.#finishGoal() });
+		this.play = play;
 		page.keys = { ...STEP_KEYS, ...SERVER_KEYS };
-		await this.play.start();
+		await play.start();
 	}
 
 	// Shows the goal's outcome over the user's own cluster. An outcome that has something to play
@@ -284,7 +293,7 @@ export class Course {
 		if (!result || outcome.seconds > 0 || outcome.goal || !(this.#picture instanceof StagePicture)) {
 			return void await this.go(index);
 		}
-		pass(this.step);
+		if (!result.shown) pass(this.step);
 		this.#arrive(index, "push", result);
 		await Promise.all([this.#picture.pause(outcome, result.spotlight), this.#beside.show(outcome)]);
 	}

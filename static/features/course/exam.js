@@ -71,7 +71,7 @@ export function examContent(course) {
 			canReplay: false };
 	}
 	return { place: "",
-		verdict: ownOutcome ? { right: true, text: "Passed." } : { text: "This was our solution, so it does not count." },
+		verdict: ownOutcome && !ownOutcome.shown ? { right: true, text: "Passed." } : { text: "This was our solution, so it does not count." },
 		notes: html`<div class="tasks"><button type="button" class="button another" data-act="go"
 			data-of="${choiceIndex(data)}">Another rule</button></div>`,
 		next: mustRetry(course) ? "Try it yourself" : leave };

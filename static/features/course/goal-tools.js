@@ -1,10 +1,12 @@
-// The part of the course's card that belongs to a goal: the result of the last attempt, the moves,
-// and the two kinds of help.
+// The part of the course's card that belongs to a goal: the answer to the last move, the moves, and
+// the offers of help. Moves that need a server are modes, and form one segmented control.
 
+import { anyCut } from "../../commands/actions.js";
 import { define, Panel } from "../../panels/panel.js";
-import { element, fill, html, icon, setAttr, setText, spoken } from "../../text/html.js";
+import { fill, html, icon, setAttr, setText, spoken } from "../../text/html.js";
 
 /** @typedef {import("./course.js").Course} Course */
+/** @typedef {NonNullable<Course["play"]>} Play */
 
 class GoalTools extends Panel {
 	/** @type {unknown} the try whose moves are shown */ #play = null;
@@ -13,10 +15,14 @@ class GoalTools extends Panel {
 	build() {
 		this.hidden = true; // until the first step has loaded
 		fill(this, html`<p class="status" role="status"></p>
+			<p class="prompt" id="goal-prompt" aria-live="polite"></p>
 			<div class="moves" role="group" aria-label="Your moves"></div>
 			<div class="help">
 				<button type="button" data-act="hint">Hint</button>
+				<button type="button" data-act="undo">Undo</button>
 				<button type="button" data-act="showMe">Show me</button>
+				<button type="button" data-act="keepTrying">Keep trying</button>
+				<button type="button" data-act="skipGoal">Skip</button>
 				<span class="keys"></span>
 			</div>`);
 	}
@@ -24,20 +30,21 @@ class GoalTools extends Panel {
 	/** @param {any} view @param {any} page */
 	render(view, page) {
 		/** @type {Course} */
-		const { step, phase, play, evidence } = page.calm;
+		const { phase, play, evidence } = page.calm;
 		if (phase === "loading") return;
-		const demonstrates = Boolean(step.goal) && !play && phase !== "detour";
-		const sentences = play ? statusOf(play) : demonstrates ? [step.goal?.hint ?? ""] : evidence;
-		this.hidden = !play && sentences.length === 0;
-		this.#showStatus(sentences);
+		this.hidden = play ? play.question.answered : evidence.length === 0;
+		this.#showStatus(play?.status ?? evidence);
 		setAttr(this, "data-running", Boolean(play?.running));
-		setAttr(this, "data-attempts", play?.attempts);
-		setAttr(this.find(".status"), "data-stopped", Boolean(play?.stopped && play.result.text.length > 0));
-		this.find(".help").hidden = !play;
-		setText(this.find(".keys"), `Keys: 1 to ${view.nodes.length}`);
-		// The card's main button is "Show me" unless the goal is impossible.
-		this.find("[data-act=showMe]").hidden = !step.goal?.impossible;
+		setAttr(this, "data-attempts", play?.question.attempts);
+		setAttr(this, "data-asking", Boolean(play?.question.open));
+		setAttr(this, "data-tone", play?.tone || false);
+		const playable = play && phase === "paused" && !play.question.open;
+		setText(this.find(".prompt"), playable ? play.prompt : "");
+		this.find(".moves").hidden = !playable || play.moves.length === 0;
+		this.find(".help").hidden = !play || phase !== "paused";
+		if (!play) return;
 		this.#showMoves(play, view);
+		this.#showHelp(play, view);
 	}
 
 	/** @param {string[]} sentences */
@@ -46,29 +53,32 @@ class GoalTools extends Panel {
 		if (text !== this.#status) this.find(".status").textContent = this.#status = text;
 	}
 
-	/** @param {Course["play"]} play @param {any} view */
+	/** @param {Play} play @param {any} view */
 	#showMoves(play, view) {
-		const box = this.find(".moves"), moves = play?.moves ?? [];
-		box.hidden = moves.length === 0;
 		if (play !== this.#play) {
 			this.#play = play;
-			box.replaceChildren(...moves.map((move, i) => element(html`<button type="button" class="button"
-				data-act="move" data-of="${i}">${icon(move.icon)}<span></span></button>`)));
+			const buttons = play.moves.map((move, i) => html`<button type="button" class="${move.prompt ? "mode" : "button"}"
+				data-act="move" data-of="${i}" data-move="${move.name}">${icon(move.icon)}<span></span></button>`);
+			const modes = buttons.splice(0, play.moves.filter(move => move.prompt).length);
+			fill(this.find(".moves"), html`<div class="modes" role="group" aria-labelledby="goal-prompt">${modes}</div>${buttons}`);
 		}
-		moves.forEach((move, i) => {
-			const button = box.children[i];
+		play.moves.forEach((move, i) => {
+			const button = this.find(`[data-of="${i}"]`);
 			setText(button.lastElementChild, move.label);
-			setAttr(button, "aria-pressed", move.prompt && String(i === play?.selected));
-			setAttr(button, "aria-disabled", move.useless?.(view) && "true");
+			setAttr(button, "aria-pressed", move.prompt && String(i === play.selected));
+			setAttr(button, "aria-disabled", move.name === "heal" && !anyCut(view) && "true");
 		});
 	}
-}
 
-/** @param {NonNullable<Course["play"]>} play @returns {string[]} */
-function statusOf({ hinted, goal, result, stopped, attempts, prompt }) {
-	if (hinted) return [goal.hint];
-	if (result.text.length === 0) return prompt;
-	return stopped ? [`Attempt ${attempts}:`, ...result.text] : result.text;
+	// The card's main button is "Show me" in a possible goal, and at first "Skip" in an impossible one.
+	/** @param {Play} play @param {any} view */
+	#showHelp({ goal, moves, moved, prompt, question: { open, available } }, view) {
+		const offered = { hint: !open, undo: !open && moves.length > 0, showMe: goal.impossible && !available,
+			keepTrying: open, skipGoal: available };
+		for (const [act, shown] of Object.entries(offered)) this.find(`[data-act=${act}]`).hidden = !shown;
+		setAttr(this.find("[data-act=undo]"), "aria-disabled", !moved && "true");
+		setText(this.find(".keys"), prompt && !open ? `Keys: 1 to ${view.nodes.length}` : "");
+	}
 }
 
 define("goal-tools", GoalTools);

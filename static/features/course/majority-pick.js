@@ -1,54 +1,51 @@
-// Lets the visitor try to pick two majorities that share no server. It has the same interface as
-// GoalPlay.
+// Lets the visitor try to pick two majorities that share no server. The card shows it like a
+// GoalPlay without moves.
 
 import { most } from "../../commands/actions.js";
 import { board } from "../../page/page.js";
-import { MAX_ATTEMPTS } from "./goal-play.js";
+import { GoalQuestion } from "./goal-question.js";
 
 /** @param {number[]} ids */
 const names = ids => ids.toSorted((a, b) => a - b).map(id => `S${id}`);
 
 /** MajorityPick keeps the first majority, and lets the visitor try several second ones. */
 export class MajorityPick {
-	attempts = 0;
-	hinted = false;
-	stopped = false;
+	/** @type {string[]} */ status = [];
+	tone = "";
+	moved = false;
 	running = false;
 	selected = -1;
 	/** @type {import("./moves.js").Move[]} */ moves = [];
-	/** @type {import("./goal-play.js").Result} */ result = { text: [], spotlight: "" };
+	/** @type {import("./goal-play.js").Result | null} the last attempt */ result = null;
 	/** @type {number[]} */ #first = [];
 	/** @type {number[]} */ #second = [];
 	#size = most(board.view.nodes.length);
 	#step;
-	#picture;
-	#finish;
+	#host;
 
-	/**
-	 * @param {import("./steps.js").Step} step
-	 * @param {import("./stage-picture.js").StagePicture} picture
-	 * @param {() => void} finish is called after the last attempt
-	 */
-	constructor(step, picture, finish) {
+	/** @param {import("./steps.js").Step} step @param {import("./goal-play.js").Host} host */
+	constructor(step, host) {
 		this.#step = step;
-		this.#picture = picture;
-		this.#finish = finish;
+		this.#host = host;
 		this.goal = /** @type {import("./steps.js").Goal} */ (step.goal);
+		this.question = new GoalQuestion(this.goal);
 	}
-
-	get tried() { return this.stopped; }
 
 	get prompt() {
-		return [this.#first.length < this.#size
+		return this.#first.length < this.#size
 			? `First majority: ${this.#first.length} of ${this.#size} servers chosen.`
-			: `Second majority: ${this.#second.length} of ${this.#size} servers chosen.`];
+			: `Second majority: ${this.#second.length} of ${this.#size} servers chosen.`;
 	}
 
-	start() { return this.#show(); }
+	start() { return this.#show(""); }
 
-	choose() {}
+	async hint() {
+		Object.assign(this, { status: [this.goal.hint], tone: "hint" });
+		board.refresh();
+	}
 
-	async observe() {}
+	/** showMe goes to the outcome, which has an example of two majorities. */
+	showMe() { return this.#host.finish(); }
 
 	/** tap adds a server to the majority that is being picked, or removes it. @param {number} node */
 	async tap(node) {
@@ -59,17 +56,20 @@ export class MajorityPick {
 		else set.push(node);
 		const spotlight = [this.#first, this.#second].filter(ids => ids.length > 0)
 			.map(ids => "set:" + names(ids).join(",")).join(" ");
-		this.stopped = this.#second.length === this.#size;
-		this.hinted = false;
 		const shared = names(this.#second.filter(id => this.#first.includes(id)));
-		this.result = { text: this.stopped ? [`In both majorities: ${shared.join(", ")}.`] : [], spotlight };
-		if (this.stopped && ++this.attempts === MAX_ATTEMPTS) return this.#finish();
+		Object.assign(this, { status: [], tone: "" });
+		if (this.#second.length === this.#size) {
+			this.result = { text: [`In both majorities: ${shared.join(", ")}.`], spotlight };
+			Object.assign(this, { status: this.result.text, tone: "failed" });
+			this.question.countAttempt();
+		}
 		board.refresh();
-		await this.#show();
+		await this.#show(spotlight);
 	}
 
-	#show() {
+	/** @param {string} spotlight */
+	#show(spotlight) {
 		const taps = this.#first.length > 0 ? [] : board.view.nodes.map((/** @type {any} */ n) => `tap:${n.name}`);
-		return this.#picture.pause(this.#step, [this.result.spotlight, ...taps].join(" "));
+		return this.#host.picture.pause(this.#step, [spotlight, ...taps].join(" "));
 	}
 }

@@ -1,54 +1,50 @@
-// The moves that a goal can offer. moveNames in scripts/internal/course lists the same names.
-
-import { actions, anyCut } from "../../commands/actions.js";
+// The buttons of a goal's moves. internal/coach defines what the moves do.
 
 /**
  * @typedef {object} Move
+ * @property {string} name a coach.Move, or its verb if the move needs a server
  * @property {string} label
  * @property {string} icon
  * @property {string} [prompt] asks for a server; a move without a prompt acts at once
- * @property {(node: number, value: string) => {type: string} & Record<string, any>} intent
- * @property {(view: any) => boolean} [useless] reports whether the move would change nothing
+ * @property {string} [opposite] the verb that reverts the move, and shares its button
  */
 
-/** @type {Record<string, Move>} */
-const MOVES = {
-	timeout: { label: "Time out", icon: "late", prompt: "Choose a server whose timer runs out.",
-		intent: node => ({ type: "campaign", node }) },
-	kill: { label: "Kill", icon: "kill", prompt: "Choose a server to kill or restart.",
-		intent: node => ({ type: "kill", node }) },
-	cut: { label: "Cut off", icon: "cut", prompt: "Choose a server to cut off or reconnect.",
-		intent: node => ({ type: "isolate", node }) },
-	write: { label: "Write", icon: "write", prompt: "Choose a server to write to.",
-		intent: (node, value) => ({ type: "propose", node, key: "x", value }) },
-	read: { label: "Read", icon: "eye", prompt: "Choose a server to read from.",
-		intent: node => ({ type: "read", node, key: "x" }) },
-	heal: { label: "Heal", icon: "heal", intent: () => ({ type: "healAll" }), useless: view => !anyCut(view) },
-	// Without a command, the recorded run would continue with the moves of "Show me". "Wait"
-	// therefore sends a no-op to start a branch: it sets a server's clock to its current rate.
-	wait: { label: "Wait", icon: "play", intent: () => ({ type: "clock", node: 1 }) },
-};
+/** The moves in the order in which every goal shows them. @type {Move[]} */
+const MOVES = [
+	{ name: "timeout", label: "Time out", icon: "late", prompt: "Choose a server whose timer runs out." },
+	{ name: "kill", opposite: "restart", label: "Kill / restart", icon: "kill", prompt: "Choose a server to kill or restart." },
+	{ name: "cut", opposite: "reconnect", label: "Cut / connect", icon: "cut", prompt: "Choose a server to cut off or reconnect." },
+	{ name: "write", label: "Write", icon: "write", prompt: "Choose a server to write to." },
+	{ name: "read", label: "Read", icon: "eye", prompt: "Choose a server to read from." },
+	{ name: "wait", label: "Wait", icon: "play" },
+	{ name: "heal", label: "Heal", icon: "heal" },
+];
 
 /**
- * movesOf returns the moves of a goal.
+ * movesOf returns the moves of a goal, starting with those that need a server.
  * @param {import("./steps.js").Goal} goal
  * @returns {Move[]}
  */
-export const movesOf = goal => goal.moves.map(({ name, label = "", intent }) =>
-	(name ? MOVES[name] : { label, icon: intent.type === "partition" ? "cut" : "config", intent: () => intent }));
+export function movesOf(goal) {
+	const common = MOVES.filter(move => goal.moves.some(({ name }) => name === move.name));
+	const own = goal.moves.flatMap(({ name, label }) =>
+		(label ? { name, label, icon: name.startsWith("do partition") ? "cut" : "config" } : []));
+	return [...common.filter(move => move.prompt), ...own, ...common.filter(move => !move.prompt)];
+}
+
+/** The verbs of the commands that have a move of their own. @type {Record<string, string>} */
+const VERBS = { campaign: "timeout", kill: "kill", restart: "restart", propose: "write", read: "read" };
 
 /**
- * intentFor returns the intent that applies a move to a server. If the server is down, any move
- * restarts it instead. If the move is not possible, the intent displays the reason.
- * @param {Move} move
- * @param {any} view
- * @param {number} id
- * @param {string} value the value that a write stores
+ * moveOfActs returns the coach.Move for the commands of a shortcut key or of a line across links.
+ * @param {{acts: {type: string, node: number, from: number, to: number, both: boolean}[], nodes: any[]}} view
  */
-export function intentFor(move, view, id, value) {
-	const node = view.nodes.find((/** @type {any} */ n) => n.id === id);
-	if (!node) return { type: "refresh" };
-	const intent = node.alive ? move.intent(id, value) : { type: "restart", node: id };
-	const why = actions(view, node).find((/** @type {any} */ a) => a.type === intent.type)?.why;
-	return why ? { type: "say", text: why } : intent;
+export function moveOfActs({ acts, nodes }) {
+	const [first] = acts, leader = nodes.find(n => n.alive && n.role === "leader") ?? nodes[0];
+	if (first.type === "healAll") return "heal";
+	if (VERBS[first.type]) return `${VERBS[first.type]} S${first.node || leader.id}`;
+	return "do " + acts.flatMap(({ type, node, from, to, both }) => {
+		if (!from) return `${type} S${node}`;
+		return [`${type} S${from} S${to}`, ...both ? [`${type} S${to} S${from}`] : []];
+	}).join("; ");
 }

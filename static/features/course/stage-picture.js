@@ -74,6 +74,19 @@ export class StagePicture {
 	}
 
 	/**
+	 * showRun opens a run that is not prerecorded, paused at the time that its URI names. It
+	 * resolves to false if it was cancelled.
+	 * @param {string} uri @param {number} at
+	 */
+	async showRun(uri, at) {
+		const call = ++this.#call;
+		this.#run = -1;
+		await sendOrThrow({ type: "open", uri });
+		await untilView(({ source }) => call !== this.#call || source.uri === uri);
+		return this.#waitUntil(call, time => time === at);
+	}
+
+	/**
 	 * play plays the current step to its end. It resolves to false if it was cancelled.
 	 * @param {Step} step
 	 */

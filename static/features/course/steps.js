@@ -34,8 +34,12 @@
  * @typedef {object} Goal
  * @property {string} [condition] missing if the visitor picks two majorities
  * @property {boolean} [impossible]
- * @property {string} hint
- * @property {{name?: string, label?: string, intent?: any}[]} moves
+ * @property {string} [hint] only for picking majorities
+ * @property {{name: string, label?: string}[]} moves
+ * @property {string[]} [routes]
+ * @property {string[]} [reasons]
+ * @property {number} right
+ * @property {string} [because]
  */
 
 /** @typedef {{uri: string, ruleOff?: string}} Run */

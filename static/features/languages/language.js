@@ -51,7 +51,7 @@ async function translateLabTexts() {
 const any = (next, word) => [word, ...next.sought(word)].join("|").replaceAll(" ", "\x1f");
 
 const FILES = ["shell", "welcome", "page", "features", "stage", "events", "checks", "lessons",
-	"scenarios", "museum", "course", "course-two", "exam", "lab", "source", "editor", "saved-work", "testing",
+	"scenarios", "museum", "course", "course-two", "exam", "coach", "lab", "source", "editor", "saved-work", "testing",
 	"levels", "level-page", "mistakes", "front-room"];
 
 const LAB_FILES = ["lab/stories", "lab/rules"];
