@@ -39,24 +39,15 @@ func (b *browser) isWhole(card, where string) {
 	}
 }
 
-// examRoutes has the moves that each task's hint describes.
+// examRoutes has a solution of each task.
 var examRoutes = []struct {
 	task, moves string
 	losesWrite  bool
 }{
-	{"exam-vote", "Kill 3, Time out 2, Cut off 2, Kill 3, Time out 3", false},
-	{"exam-majority", "Cut off 1, Write 1, Time out 2", true},
-	{"exam-log", "Cut off 3, Write 1, Kill 1, Cut off 3, Time out 3", true},
-	{"exam-term", "Kill 1, Kill 3, Time out 3, Time out 3", false},
-}
-
-func (v visitor) makeMoves(moves string) {
-	v.t.Helper()
-	for move := range strings.SplitSeq(moves, ", ") {
-		label, server := move[:len(move)-2], int(move[len(move)-1]-'0')
-		v.makeMove(eval[int](v.browser, `[...document.querySelectorAll("goal-tools .moves button")]
-			.findIndex(b => b.innerText.trim() === %q)`, label), server)
-	}
+	{"exam-vote", "kill S3, timeout S2, timeout S3", false},
+	{"exam-majority", "cut S1, write S1, timeout S2", true},
+	{"exam-log", "cut S3, write S1, kill S1, cut S3, timeout S3", true},
+	{"exam-term", "kill S1, timeout S3", false},
 }
 
 func TestEachRuleOfTheExamCanBeBrokenByHand(t *testing.T) {
@@ -68,7 +59,7 @@ func TestEachRuleOfTheExamCanBeBrokenByHand(t *testing.T) {
 		v.atStep(route.task, "paused")
 		v.fits(route.task, 13)
 		v.shot(route.task)
-		v.makeMoves(route.moves)
+		v.play(route.moves)
 		v.atStep(route.task+"-result", "paused")
 		v.fits(route.task+"-result", 9)
 		v.shot(route.task + "-result")
@@ -99,8 +90,8 @@ func TestWatchingOrSkippingDoesNotPassTheExam(t *testing.T) {
 	v.shot("exam-360")
 	v.use("course-card [data-task=exam-term]")
 	v.atStep("exam-term", "paused")
-	v.makeMoves("Kill 3") // restarting the rival first gives the no-op time to spread
-	v.makeMoves("Kill 1, Time out 3")
+	v.play("kill S3") // restarting the rival first gives the no-op time to spread
+	v.play("kill S1, timeout S3")
 	v.atStep("exam-term", "paused")
 	v.use(nextButton) // "Show me"
 	v.atStep("exam-term", "playing")
@@ -134,7 +125,7 @@ func TestTheExamFitsInEveryLanguage(t *testing.T) {
 			{detail: {type: "courseStep", act: "go", of: %d}}))`, i)
 		v.atStep(s.ID, "paused")
 		if s.Goal != nil {
-			v.use("goal-tools [data-act=hint]")
+			v.askCoach("hint")
 		}
 		for _, size := range narrowSizes {
 			v.size(size[0], size[1], 1)

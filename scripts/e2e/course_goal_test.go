@@ -5,24 +5,56 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/raftarium/raftarium/internal/coach"
+	"github.com/raftarium/raftarium/scripts/internal/course"
 )
 
-// makeMove selects a move of the goal by its position on the card, applies it to a server, and waits
-// until the cluster has reacted.
-func (v visitor) makeMove(move, server int) {
+// play makes moves that are separated by commas, such as "cut S1, wait", and waits for each answer.
+func (v visitor) play(moves string) {
 	v.t.Helper()
-	before := v.state().Time
-	v.use(fmt.Sprintf("goal-tools [data-act=move][data-of='%d']", move))
-	v.chooseServer(server)
-	v.awaitReaction(before)
+	for move := range strings.SplitSeq(moves, ", ") {
+		v.startMove(move)
+		v.awaitAnswer()
+	}
 }
 
-// awaitReaction waits until the cluster has reacted to a move that was made at the given time.
-func (v visitor) awaitReaction(before int64) {
+// startMove presses the button of a coach.Move, and then its server if it has one.
+func (v visitor) startMove(move string) {
 	v.t.Helper()
-	v.until("the move starts the clock", func(s state) bool { return s.Time > before })
-	v.waitFor("the cluster has reacted", `!document.querySelector("goal-tools[data-running]")`)
+	var verb string
+	var server int
+	if _, err := fmt.Sscanf(move, "%s S%d", &verb, &server); err != nil {
+		verb = move
+	}
+	if v.use(fmt.Sprintf("goal-tools [data-move='%s']", verb)); server != 0 {
+		v.chooseServer(server)
+	}
+}
+
+func (v visitor) awaitAnswer() {
+	v.t.Helper()
 	v.step()
+	v.waitFor("the coach has answered", `!document.querySelector("goal-tools[data-running]")`)
+	v.step()
+}
+
+// askCoach presses one of the goal's offers of help, such as "hint" or "undo".
+func (v visitor) askCoach(act string) {
+	v.t.Helper()
+	v.use("goal-tools [data-act=" + act + "]")
+	v.awaitAnswer()
+}
+
+// giveReason answers the question why a goal is impossible, checks the verdict, and goes on.
+func (v visitor) giveReason(reason int, verdict string) {
+	v.t.Helper()
+	v.step()
+	v.fits("the question", 9)
+	v.use(fmt.Sprintf("course-card .answers [data-of='%d']", reason))
+	v.waitFor("the verdict is "+verdict, `document.querySelector("course-card .feedback b").innerText === %q`, verdict)
+	v.fits("the verdict", 9)
+	v.use(nextButton)
 }
 
 func (v visitor) chooseServer(id int) {
@@ -43,15 +75,14 @@ func (v visitor) statusIs(want string) {
 }
 
 func TestAGoalIsReachedByTheVisitorsOwnRoute(t *testing.T) {
-	const cut, timeout, write = 0, 1, 2
 	v := newVisitor(t, served(t).url+"/?course=split", "mouse", 1024, 730)
 	v.atStep("split", "paused")
 	// "Show me" cuts off S1, and elects S4.
-	v.makeMove(cut, 5)
-	v.makeMove(write, 1)
-	v.statusIs("S1 confirmed x = 1.")
+	v.play("cut S5")
+	v.play("write S1")
+	v.statusIs("S1 confirmed x = 1. That brings you closer.")
 	v.fits("a goal", 13)
-	v.makeMove(timeout, 5)
+	v.play("timeout S5")
 	v.atStep("split-brain", "paused")
 	v.statusIs("S1 and S5 each committed a different entry 2.")
 	if s := v.state(); s.Nodes[4].Role != "leader" || s.Nodes[3].Role != "follower" {
@@ -62,30 +93,101 @@ func TestAGoalIsReachedByTheVisitorsOwnRoute(t *testing.T) {
 	v.use(nextButton)
 	v.waitFor("time runs backwards", `document.querySelector("#rewinding")`)
 	v.atStep("split-again", "paused")
-	v.makeMove(cut, 5)
-	v.makeMove(timeout, 5)
-	v.statusIs("Attempt 1: S5 got 1 of the 3 votes that it needs.")
-	v.makeMove(cut, 1)
-	v.makeMove(write, 1)
-	v.statusIs("Attempt 2: S1 cannot confirm x = 1: it reached 1 of the 3 servers that it needs.")
+	v.play("cut S5")
+	v.play("timeout S5")
+	v.statusIs("S5 got 1 of the 3 votes that it needs.")
+	v.play("cut S1")
+	v.play("write S1")
+	v.statusIs("S1 cannot confirm x = 1: it reached 1 of the 3 servers that it needs.")
 	v.use("course-card [data-act=replay]")
 	v.until("Start over undoes the moves", func(s state) bool { return s.Nodes[4].Term == 1 })
 	v.quiet()
 }
 
-func TestAnImpossibleGoalIsExplainedAfterThreeAttempts(t *testing.T) {
+// coachTask returns a goal as the page passes it to its worker.
+func coachTask(t *testing.T, id string) *coach.Task {
+	t.Helper()
+	c, err := course.Build()
+	if err != nil {
+		t.Fatal(err)
+	}
+	s := c.Step(id)
+	return s.Task(c.Runs[s.Run].URI)
+}
+
+// The page must end up where the native coach does, although the visitor interrupts every move.
+func TestThePageAndTheSearchAgree(t *testing.T) {
+	v := newVisitor(t, served(t).url+"/?course=exam-log", "keyboard", 1024, 730)
+	v.atStep("exam-log", "paused")
+	task := coachTask(t, "exam-log")
+	var history []coach.Move
+	var turn coach.Turn
+	advice, err := task.Advise(nil, nil)
+	follow := func(m coach.Move) {
+		if turn, err = task.Play(history, m); err == nil {
+			history = append(history, turn.Move)
+			advice, err = task.Advise(history, advice.Route)
+		}
+		if err != nil || turn.Move == "" {
+			t.Fatalf("%q after %q: %v", m, history, err)
+		}
+	}
+	for _, m := range []coach.Move{"timeout S2", "write S3"} {
+		v.startMove(string(m))
+		follow(m)
+	}
+	for !turn.Reached {
+		v.askCoach("hint")
+		v.statusIs(strings.Join(advice.Text, " "))
+		if now := v.state().Time; now != int64(turn.Until) {
+			t.Fatalf("after %q the page is at %d us, and the search at %d", history, now, turn.Until)
+		}
+		v.startMove(string(advice.Route[0]))
+		follow(advice.Route[0])
+	}
+	v.atStep("exam-log-result", "paused")
+	v.statusIs(strings.Join(turn.Text, " "))
+	v.quiet()
+}
+
+func TestAWrongMoveIsAnsweredAndCanBeUndone(t *testing.T) {
+	v := newVisitor(t, served(t).url+"/?course=blind-vote", "touch", 360, 740)
+	v.atStep("blind-vote", "paused")
+	v.play("timeout S2")
+	v.statusIs("S2 won term 2. S3 has x = 5 now. We found no way from here. Try Undo.")
+	v.fits("the offer to undo", 13)
+	v.askCoach("undo")
+	v.askCoach("hint")
+	v.statusIs("S3 lacks x = 5. Let S3 time out.")
+
+	// A command that bypasses the card is a move too, and "Show me" continues after it.
+	v.act(`{type: "restart", node: 1}`)
+	v.awaitAnswer()
+	v.statusIs("S1 restarted.")
+	v.use(nextButton)
+	v.atStep("lost-write", "paused")
+	if !v.state().Nodes[0].Alive {
+		t.Error(`"Show me" has dropped the visitor's move`)
+	}
+	v.quiet()
+}
+
+func TestAnImpossibleGoalAsksWhyAfterAnAttempt(t *testing.T) {
 	v := newVisitor(t, served(t).url+"/?course=careful-vote&lang=de", "touch", 360, 740)
 	v.atStep("careful-vote", "paused")
-	v.use("goal-tools [data-act=hint]")
-	v.statusIs("Löse den Timeout von S3 aus. Würden andere Wähler helfen?")
-	v.makeMove(0, 3)
-	v.statusIs("Versuch 1: Nein von S2: Das Log von S3 ist im Rückstand. S3 bekam 1 von 2 nötigen Stimmen.")
+	v.use(nextButton) // "Skip"
+	v.atStep("refused", "paused")
+	v.is("skipping is not praised", `!document.querySelector("course-card .verdict[data-right]")`)
+
+	v.openStep("careful-vote")
+	v.play("timeout S3")
+	v.statusIs("Nein von S2: Das Log von S3 ist im Rückstand. S3 bekam 1 von 2 nötigen Stimmen.")
 	v.fits("a failed attempt", 13)
 	v.shot("course-attempt")
-	v.makeMove(0, 1) // restarts S1
-	v.makeMove(0, 3)
-	v.atStep("careful-vote", "paused")
-	v.makeMove(0, 3)
+	v.use(nextButton)
+	v.askCoach("keepTrying")
+	v.play("kill S1, timeout S3, timeout S3") // the third attempt opens the question
+	v.giveReason(0, "Richtig.")
 	v.atStep("refused", "paused")
 	if got := v.textOf("goal-tools .status"); !strings.HasPrefix(got, "Nein von S1 und S2:") {
 		t.Errorf("the explanation is about %q, want the visitor's last attempt", got)
@@ -95,43 +197,14 @@ func TestAnImpossibleGoalIsExplainedAfterThreeAttempts(t *testing.T) {
 	v.quiet()
 }
 
-func TestCallingAGoalImpossibleIsConfirmedAtOnce(t *testing.T) {
-	v := newVisitor(t, served(t).url+"/?course=careful-vote&lang=de", "touch", 360, 740)
-	confirmed := func(step, phase string) {
-		t.Helper()
-		v.use(nextButton)
-		v.atStep(step, phase)
-		if got := v.textOf("course-card .verdict"); got != "Richtig." {
-			t.Errorf("the verdict at %s is %q, want Richtig.", step, got)
-		}
-		v.fits(step, 9)
-	}
-	v.atStep("careful-vote", "paused")
-	v.makeMove(0, 3)
-	confirmed("refused", "paused")
-
-	// A move that did not fail also stays in the picture.
-	v.openStep("split-again")
-	v.makeMove(0, 5)
-	confirmed("minority", "paused")
-	if s := v.state(); s.Nodes[3].Role != "follower" {
-		t.Errorf("the outcome does not show the visitor's own cluster: %+v", s.Nodes)
-	}
-
-	v.openStep("split-again")
-	confirmed("split-again", "playing")
-	v.translated()
-	v.quiet()
-}
-
 func TestGoalsWorkWithTheKeyboardAndWithoutMotion(t *testing.T) {
 	v := newVisitor(t, served(t).url+"/?course=rivals", "keyboard", 1920, 1080)
 	v.media("prefers-reduced-motion", "reduce")
 	v.atStep("rivals", "paused")
 	// The two elections need not overlap in time.
-	v.makeMove(0, 3)
-	v.statusIs("S3 won term 1.")
-	v.makeMove(0, 1)
+	v.play("timeout S3")
+	v.statusIs("S3 won term 1. That brings you closer.")
+	v.play("timeout S1")
 	v.atStep("two-leaders", "paused")
 	v.statusIs("S3 and S1 both won term 1.")
 	v.use(nextButton)
@@ -142,16 +215,14 @@ func TestGoalsWorkWithTheKeyboardAndWithoutMotion(t *testing.T) {
 
 	v.use("chapter-menu .contents")
 	v.use("chapter-menu dialog li:nth-child(4) button")
-	v.atStep("split", "paused")
-	for _, id := range []string{"split", "split-brain", "split-again", "minority"} {
-		v.takeStep(courseStepNamed(t, id))
-	}
-	v.atStep("overlap", "paused")
+	v.waitFor("chapter 4 is open", `document.querySelector("course-card[data-phase=paused]:not([data-step=rivals-again])")`)
+	v.openStep("overlap")
 	for _, id := range []int{1, 2, 3, 4, 5, 2} {
 		v.chooseServer(id)
 	}
-	v.statusIs("Attempt 1: In both majorities: S2.")
+	v.statusIs("In both majorities: S2.")
 	v.use(nextButton)
+	v.giveReason(0, "Not quite.")
 	v.atStep("overlap-again", "paused")
 	v.quiet()
 }
@@ -176,7 +247,7 @@ func TestEveryGoalFitsTheSmallestWindows(t *testing.T) {
 			continue
 		}
 		v.openStep(s.ID)
-		v.use("goal-tools [data-act=hint]")
+		v.askCoach("hint")
 		for _, size := range [][2]int{{844, 390}, {360, 740}} {
 			v.size(size[0], size[1], 1)
 			v.pass(300)

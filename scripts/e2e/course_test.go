@@ -27,7 +27,7 @@ type courseStep struct {
 // maxControls is 4 fixed controls (contents, Explore, Back and Replay) and those of the step.
 func (s courseStep) maxControls() int {
 	if s.Goal != nil {
-		return 12
+		return 13
 	}
 	return 8
 }
@@ -66,7 +66,7 @@ func (s courseStep) button() string {
 }
 
 // TestTheCourseIsFinishedWithOneDevice goes from the welcome screen to the end of part one in the
-// smallest supported windows, and with the keyboard through part two as well. It uses "Show me" for
+// smallest supported windows, and with the keyboard through part two as well. It skips
 // every goal; course_goal_test.go covers the visitor's own moves.
 func TestTheCourseIsFinishedWithOneDevice(t *testing.T) {
 	for _, c := range []struct {
@@ -129,7 +129,11 @@ func (v visitor) takeStep(s courseStep) {
 		v.t.Errorf("step %s starts with the verdict %q, before any answer", s.ID, got)
 	}
 	v.pressThrough(s)
-	if s.Seconds > 0 {
+	if s.Goal != nil && !s.Goal.Impossible {
+		v.atStep(s.ID, "playing")
+		v.fits(s.ID+", playing", s.maxControls())
+		v.use(nextButton) // skips the rest of "Show me"
+	} else if s.Goal == nil && s.Seconds > 0 {
 		v.waitFor("step "+s.ID+" plays",
 			`!document.querySelector("course-card[data-step=%s]:not([data-phase=playing])")`, s.ID)
 		v.fits(s.ID+", playing", s.maxControls())

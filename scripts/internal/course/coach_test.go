@@ -25,7 +25,7 @@ type try struct {
 }
 
 func newTry(t *testing.T, c *Course, s *Step) *try {
-	r := &try{T: t, task: s.task(c.Runs[s.Run].URI)}
+	r := &try{T: t, task: s.Task(c.Runs[s.Run].URI)}
 	r.shown = append(r.shown, show(t, r.task.URI, s.At))
 	r.advise(nil)
 	return r
@@ -150,7 +150,7 @@ func TestTheCoachAnswersMoves(t *testing.T) {
 func TestTheSearchFindsARouteThatIsNotKnown(t *testing.T) {
 	c := load(t)
 	s := c.Step("exam-majority")
-	task := s.task(c.Runs[s.Run].URI)
+	task := s.Task(c.Runs[s.Run].URI)
 	task.Routes = nil
 	a, err := task.Advise([]coach.Move{"cut S1"}, nil)
 	if err != nil || len(a.Route) != 2 || !slices.Contains(a.Route, "write S1") {

@@ -198,6 +198,8 @@ func TestFalseClaimsFailTheBuild(t *testing.T) {
 		{election, "goal broken electionSafety", "goal up S2", "before the visitor moves"},
 		{election, "goal broken electionSafety", "goal two crowns", "cannot parse the goal"},
 		{election, "impossible broken electionSafety", "impossible leader S1", "reaches the impossible"},
+		{election, "route timeout S1,", "route kill S2,", "does not work"},
+		{election, "why +", "why -", "needs a right and a wrong reason"},
 		{election, "moves timeout", "moves bribe", "there is no move"},
 	} {
 		text, err := fs.ReadFile(chapterFiles, c.name)

@@ -51,11 +51,16 @@
 //	impossible CONDITION  the same, but Raft prevents it; the page describes each failed attempt
 //	pick                  the visitor tries to pick two majorities that share no server
 //	moves NAME...         the moves on the card: timeout, kill, cut, write, read, heal, wait
-//	move LABEL: JSON      one more button, with a command of the page's API: {"type": "healAll"}
-//	hint TEXT             shown on request, and while "Show me" plays
+//	move LABEL: JSON      one more button, with a "partition" or "change" command of the page's API
+//	route MOVE, MOVE      a known solution, or a failed attempt; a move is a coach.Move or a LABEL
+//	why - TEXT, why + TEXT  a wrong and the right reason why the goal is impossible
+//	because TEXT          shown with the verdict on the chosen reason
+//	hint TEXT             only for pick; internal/coach derives other hints from the position
 //
-// The commands between the goal's caption and the next step are what "Show me" plays. Build fails
-// unless they reach the goal, or show a failed attempt at an impossible one.
+// The commands between the goal's caption and the next step record the outcome for visitors who
+// skip the goal or have no WebGL. Build fails unless they and every route reach the goal, or show a
+// failed attempt at an impossible one. The caption stays during all moves, so it must not describe
+// the position in the present tense.
 //
 // The next step is the goal's outcome. If it has nothing to play, the page shows it over the
 // visitor's own cluster. Its caption must therefore be true for every route to the goal. The page

@@ -42,7 +42,7 @@ var moveNames = []string{"timeout", "kill", "cut", "write", "read", "heal", "wai
 // goalLine parses a line that starts or describes the step's goal.
 func (s *Step) goalLine(word, rest string) error {
 	if word == "goal" || word == "impossible" || word == "pick" {
-		s.Goal = &Goal{Condition: rest, Impossible: word != "goal", Moves: []Move{}}
+		s.Goal = &Goal{Condition: rest, Impossible: word != "goal", Moves: []Move{}, Right: -1}
 		return nil
 	}
 	if s.Goal == nil {
@@ -103,8 +103,8 @@ func commandMove(intent string) (string, error) {
 	return strings.TrimRight(name, " |"), nil
 }
 
-// task returns the step's goal in the form in which the page passes it to the coach.
-func (s *Step) task(uri string) *coach.Task {
+// Task returns the step's goal in the form in which the page passes it to the coach.
+func (s *Step) Task(uri string) *coach.Task {
 	t := &coach.Task{URI: uri, At: s.At, Condition: s.Goal.Condition,
 		Impossible: s.Goal.Impossible, Routes: s.Goal.Routes}
 	for _, m := range s.Goal.Moves {
@@ -120,10 +120,14 @@ func (s *Step) checkGoal(uri string, later []*Step) error {
 	switch {
 	case len(later) == 0:
 		return errors.New("a goal needs a step after it, in the same cluster, for its outcome")
-	case s.Goal.Hint == "" && len(s.Goal.Routes) == 0:
-		return errors.New("a goal needs a hint or a route")
+	case s.Goal.Impossible && (len(s.Goal.Reasons) < 2 || s.Goal.Right < 0):
+		return errors.New("an impossible goal needs a right and a wrong reason")
+	case (s.Goal.Condition == "") != (s.Goal.Hint != ""):
+		return errors.New("a pick needs a hint, and other goals cannot have one")
 	case s.Goal.Condition == "":
 		return nil
+	case len(s.Goal.Routes) == 0:
+		return errors.New("a goal needs a route")
 	case len(s.Goal.Moves) == 0:
 		return errors.New("a goal needs moves")
 	}
@@ -144,12 +148,12 @@ func (s *Step) checkGoal(uri string, later []*Step) error {
 	report := judge.Report(s.At)
 	switch {
 	case s.Goal.Impossible && report.Reached:
-		return fmt.Errorf("\"Show me\" reaches the impossible goal %q", s.Goal.Condition)
+		return fmt.Errorf("the recording reaches the impossible goal %q", s.Goal.Condition)
 	case s.Goal.Impossible && !report.Stopped:
-		return errors.New("\"Show me\" shows no failed election or request")
+		return errors.New("the recording shows no failed election or request")
 	case !s.Goal.Impossible && !report.Reached:
-		return fmt.Errorf("\"Show me\" does not reach the goal %q", s.Goal.Condition)
+		return fmt.Errorf("the recording does not reach the goal %q", s.Goal.Condition)
 	}
 	outcome.Evidence = report.Text
-	return s.task(uri).CheckRoutes()
+	return s.Task(uri).CheckRoutes()
 }
