@@ -173,6 +173,7 @@ export class GoalPlay {
 	async #move(move, hint = []) {
 		const before = this.#position;
 		if (before.turn?.reached) return this.#fastForward();
+		this.question.open = false;
 		const turn = await simulate(this.#task, before.history, move);
 		if (!turn.move) {
 			await this.#fastForward();

@@ -15,7 +15,8 @@ export class GoalQuestion {
 	/** @param {import("./steps.js").Goal} goal */
 	constructor(goal) { this.#goal = goal; }
 
-	get answered() { return this.chosen !== undefined; }
+	/** answered is true while the card shows the verdict. */
+	get answered() { return this.open && this.chosen !== undefined; }
 
 	/** countAttempt records a failed attempt. */
 	countAttempt() {
@@ -31,7 +32,7 @@ export class GoalQuestion {
 		const { impossible, reasons, right, because } = this.#goal, { chosen, answered } = this;
 		if (!impossible) return { next: "Show me", quiet: true };
 		if (!this.open) return { next: this.available ? "Say why it fails" : "Skip", quiet: !this.available };
-		const question = { title: "Why can it not work?", text: "", answers: reasons, next: "" };
+		const question = { title: "Why can it not work?", text: "", verdict: undefined, answers: reasons, next: "" };
 		if (!answered) return question;
 		return { ...question, chosen, right, next: "Next", quiet: false,
 			feedback: { right: chosen === right, text: chosen === right ? "Right." : "Not quite.", explanation: because } };

@@ -77,7 +77,7 @@ class GoalTools extends Panel {
 			keepTrying: open, skipGoal: available };
 		for (const [act, shown] of Object.entries(offered)) this.find(`[data-act=${act}]`).hidden = !shown;
 		setAttr(this.find("[data-act=undo]"), "aria-disabled", !moved && "true");
-		setText(this.find(".keys"), prompt && !open ? `Keys: 1 to ${view.nodes.length}` : "");
+		setText(this.find(".keys"), prompt && !goal.impossible ? `Keys: 1 to ${view.nodes.length}` : "");
 	}
 }
 

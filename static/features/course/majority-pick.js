@@ -51,6 +51,7 @@ export class MajorityPick {
 	async tap(node) {
 		if (!board.view.nodes.some((/** @type {any} */ n) => n.id === node)) return;
 		if (this.#second.length === this.#size) this.#second = [];
+		this.question.open = false;
 		const set = this.#first.length < this.#size ? this.#first : this.#second;
 		if (set.includes(node)) set.splice(set.indexOf(node), 1);
 		else set.push(node);
