@@ -100,7 +100,7 @@ func (t *Task) hint(p *position, m Move) []string {
 		i := slices.IndexFunc(t.Offers, func(o Offer) bool { return o.Name == string(m) })
 		return []string{say.Textf("Press “%s”.", t.Offers[i].Label)}
 	}
-	instruction := say.Textf(instructions[verb], id)
+	instruction := strings.Replace(instructions[verb], "%v", id.String(), 1)
 	if fact := p.fact(verb, id); fact != "" {
 		return []string{fact, instruction}
 	}

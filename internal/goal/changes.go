@@ -4,6 +4,7 @@ package goal
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/raftarium/raftarium/internal/receipts"
 	"github.com/raftarium/raftarium/internal/wordlist"
@@ -76,14 +77,14 @@ func (j *Judge) Changes(before *Judge) []string {
 	for i := range before.state.Nodes {
 		known = append(known, before.writesIn(&before.state.Nodes[i], 0)...)
 	}
-	c.add("%s has %s now.", "%s have %s now.", func(old, n *trace.NodeState) string {
+	c.add("has %s now.", "have %s now.", func(old, n *trace.NodeState) string {
 		write := firstMissing(j.writesIn(n, old.Log.Base.Index), before.writesIn(old, 0))
 		return when(slices.Contains(known, write), write)
 	})
-	c.add("%s no longer has %s.", "%s no longer have %s.", func(old, n *trace.NodeState) string {
+	c.add("no longer has %s.", "no longer have %s.", func(old, n *trace.NodeState) string {
 		return firstMissing(before.writesIn(old, n.Log.Base.Index), j.writesIn(n, 0))
 	})
-	c.add("%s counts %s voters now.", "%s count %s voters now.",
+	c.add("counts %s voters now.", "count %s voters now.",
 		func(old, n *trace.NodeState) string {
 			voters := len(n.Configuration().Voters)
 			return when(voters != len(old.Configuration().Voters), say.Textf("%d", voters))
@@ -99,12 +100,12 @@ func (j *Judge) TermChanges(before *Judge) []string {
 			c.text = append(c.text, say.Textf("%v no longer leads.", id))
 		}
 	}
-	c.add("%s has an entry of term %s now.", "%s have an entry of term %s now.",
+	c.add("has an entry of term %s now.", "have an entry of term %s now.",
 		func(old, n *trace.NodeState) string {
 			term := n.Log.Last().Term
 			return when(term > old.Log.Last().Term, say.Textf("%d", term))
 		})
-	c.add("%s is in term %s now.", "%s are in term %s now.", func(old, n *trace.NodeState) string {
+	c.add("is in term %s now.", "are in term %s now.", func(old, n *trace.NodeState) string {
 		return when(n.Term != old.Term, say.Textf("%d", n.Term))
 	})
 	return c.text
@@ -122,10 +123,13 @@ func (c *comparison) add(singular, plural string, change func(old, n *trace.Node
 			first, ids = result, append(ids, old.ID)
 		}
 	}
+	predicate := plural
 	if len(ids) == 1 {
-		c.text = append(c.text, say.Textf(singular, ids[0].String(), first))
-	} else if len(ids) > 1 {
-		c.text = append(c.text, say.Textf(plural, wordlist.Servers(ids), first))
+		predicate = singular
+	}
+	if len(ids) > 0 {
+		predicate = strings.Replace(predicate, "%s", first, 1)
+		c.text = append(c.text, wordlist.Servers(ids)+" "+predicate)
 	}
 }
 

@@ -25,7 +25,6 @@ raft/trace/tracetest : raft raft/trace
 raft/trace/ndjson    : raft raft/say raft/textfile raft/trace
 raft/world           : raft raft/say raft/trace raft/machine internal/wordlist
 internal/goal        : raft raft/say raft/trace raft/machine raft/world internal/wordlist internal/receipts
-internal/coach       : raft raft/say raft/trace raft/sim raft/check raft/branch raft/mutant internal/goal
 raft/host            : raft raft/say raft/trace raft/machine
 raft/check           : raft raft/quorum raft/say raft/trace raft/world internal/wordlist
 raft/check/told      : raft raft/say raft/trace
@@ -172,6 +171,7 @@ wasm/stage           : raft raft/trace server/wire wasm/line viz viz/player viz/
 wasm/internal/yield  :
 wasm/worker          : wasm/internal/yield raft raft/trace raft/check/told server/wire
 wasm/engine          : raft raft/say raft/trace raft/branch server/wire wasm/worker
+internal/coach       : raft raft/say raft/trace raft/sim raft/check raft/branch raft/mutant internal/goal
 wasm/kit             : internal/coach internal/naming raft raft/say raft/trace raft/world raft/branch raft/kept raft/moment raft/mutant raft/export server/wire wasm/worker
 wasm/lab             : raft raft/trace internal/quickjs internal/quickjs/browserhost internal/lab internal/lab/jsraft internal/lab/levels internal/lab/leveltest internal/lab/linelog internal/lab/step internal/lab/verdict wasm/internal/yield wasm/worker
 wasm/film/internal/gifstream :
