@@ -9,6 +9,7 @@
 //	seen SYSTEM URL       a public report that describes the same mistake
 //	show PICTURE          adds a picture to the stage: disk or members
 //	hide NAME...          elements that the stage leaves out (scene.ParseHidden)
+//	cover                 after a caption: the exhibit's card shows this step
 //	entry x=5 on S1 S2    claims that exactly these servers ("none": no server) have the entry
 //	receipt x=5 lost      claims the status of a write; for a read: receipt x stale 5
 //	right TEXT            the last caption of the run with the rule on; only claims may follow
@@ -43,6 +44,7 @@ type Exhibit struct {
 	Picture  string // a spotlight token, such as "show:disk"
 	Hidden   []string
 	Captions []Caption
+	Cover    int     // index into Captions
 	Right    Caption // describes the end of the run with the rule on
 }
 
@@ -91,6 +93,8 @@ func parse(name, text string) (x Exhibit, err error) {
 			x.Picture = "show:" + rest
 		case "hide":
 			x.Hidden = strings.Fields(rest)
+		case "cover":
+			x.Cover = len(x.Captions) - 1
 		case "right":
 			x.Right.Text, caption = rest, &x.Right
 		case "expect", "entry", "receipt":

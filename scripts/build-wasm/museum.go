@@ -45,6 +45,7 @@ type exhibit struct {
 	// step of its run with the rule on. Both are empty for the other exhibits.
 	Stages string   `json:"stages,omitempty"`
 	Right  *caption `json:"right,omitempty"`
+	cover  int      // index of the step that the front room shows
 }
 
 // report is a public report of a bug.

@@ -16,15 +16,15 @@ import (
 // allMessages lists the messages that are hidden while an exhibit is paused at a caption. They
 // would stand still in flight, and cover what the caption describes.
 var allMessages = []string{"client", "heartbeat", "append", "appendReply", "vote", "voteReply",
-	"preVote", "preVoteReply"}
+	"preVote", "preVoteReply", "read", "readReply"}
 
 // subjects lists elements of the stage, with the words by which a text mentions them.
 var subjects = []struct {
 	elements string
 	words    *regexp.Regexp
 }{
-	{"client", regexp.MustCompile(`(?i)\b(client|reads?\b|a write|retried)`)},
-	{"values", regexp.MustCompile(`(?i)\b(value|appl[iy]|x = )`)},
+	{"client you", regexp.MustCompile(`(?i)\b(client|reads?\b|a write|retried)`)},
+	{"values", regexp.MustCompile(`(?i)\b(appl[iy]|x = )`)},
 	{"logs append",
 		regexp.MustCompile(`(?i)\b(entr[yi]|logs?\b|snapshot|commit|append|change|x = )`)},
 	{"appendReply", regexp.MustCompile(`(?i)\b(acknowledg|reject|commit|answers)`)},
@@ -60,6 +60,8 @@ func (x *exhibit) focus() error {
 		x.Steps[i].Named = narrowToEntries(x.Steps[i].Named, p.State())
 		x.Steps[i].Hidden = allMessages
 	}
+	// The votes and refusals of earlier elections are not part of the story.
+	x.Steps[0].Hidden = slices.Concat(allMessages, []string{"votes"})
 	return nil
 }
 

@@ -23,8 +23,8 @@ type excerpt struct{ head, tail raft.Time }
 
 var (
 	lessonExcerpt = excerpt{10 * raft.Second, 6 * raft.Second}
-	// A museum exhibit must finish within 20 seconds, including the time that a slow machine needs
-	// to simulate the skipped part.
+	// A step of an exhibit must finish within 20 seconds, including the time that a slow machine
+	// needs to simulate the skipped part.
 	exhibitExcerpt = excerpt{6 * raft.Second, 4 * raft.Second}
 )
 

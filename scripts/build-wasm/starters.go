@@ -13,7 +13,7 @@ import (
 // startersName is the file with the pictures of the museum's front room.
 const startersName = "starters.json"
 
-// starter is a staged exhibit, with an SVG of its last step in each theme.
+// starter is a staged exhibit, with an SVG of one of its steps in each theme.
 type starter struct {
 	Name  string `json:"name"`
 	Light string `json:"light"`
@@ -21,14 +21,20 @@ type starter struct {
 }
 
 func drawStarter(x *exhibit) (starter, error) {
-	p, err := openAtFirstStep(x.URI, x.Steps[len(x.Steps)-1:])
+	p, err := openAtFirstStep(x.URI, x.Steps[x.cover:])
 	if err != nil {
 		return starter{}, err
 	}
 	hidden := scene.ParseHidden(strings.Join(slices.Concat(x.Hidden, allMessages), ","))
-	view := still.View{Width: 480, Height: 300, Layout: scene.LayoutRows, Bodies: p.Bodies(),
+	view := still.View{Width: 520, Height: 320, Layout: scene.LayoutRows, Bodies: p.Bodies(),
 		Receipts: p.Receipts(nil), Past: &scene.Past{},
-		Hidden: hidden | scene.HideValues | scene.HideLabels | scene.HideVotes}
+		Hidden: hidden | scene.HideValues | scene.HideVotes}
+	if view.Spotlight, err = scene.ParseSpotlight(x.Steps[x.cover].Named); err != nil {
+		return starter{}, err
+	}
+	if !strings.Contains(x.Steps[x.cover].Named, "say:") {
+		view.Hidden |= scene.HideLabels // only a pinned message needs its words in a small picture
+	}
 	view.Past.Follow(p.Line(), p.Ordinal())
 	light := still.Paper(p.State(), view)
 	view.Dark = true
