@@ -93,7 +93,8 @@ func (b *pen) causeInLane(i int, c cause) bool {
 	left := pl.log.left() + b.p.servers[i].window.width() + 14*b.k
 	f := b.fitCause(c, right-left, 2*pl.box.hh-4*b.k, theme.TextBody)
 	area := rect{left + f.width/2, pl.Y, f.width / 2, f.height / 2}
-	if f.text == "" || !b.vacant(area) {
+	tabShowsMore := f.detail != c.detail && b.p.lay.causeHeight >= 2*causeLine*b.k
+	if f.text == "" || tabShowsMore || !b.vacant(area) {
 		return false
 	}
 	b.reserve(area.grown(2 * b.k))
