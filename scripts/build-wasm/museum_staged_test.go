@@ -212,3 +212,17 @@ func TestStagedExhibitsHaveOnlyWhatTheirCaptionsMention(t *testing.T) {
 		}
 	})
 }
+
+// The stage can draw a received snapshot in memory only if the simulator reports it as unsaved.
+func TestAnEarlyLogResetReportsTheUnsavedSnapshot(t *testing.T) {
+	forEachStaged(t, func(t *testing.T, _ *frontroom.Exhibit, x *exhibit) {
+		events := shownEvents(t, pausedAt(t, x.URI, x.Steps[1]), x.Steps[1].At)
+		reported := slices.ContainsFunc(events, func(ev trace.Event) bool {
+			m, _ := ev.Body.(trace.Measured)
+			return slices.Contains(m.Facts, trace.Fact{Name: trace.FactUnsavedSnapshot, Value: "2"})
+		})
+		if want := x.Stages == "log-reset-early"; reported != want {
+			t.Errorf("an unsaved snapshot is reported: %v, want %v", reported, want)
+		}
+	})
+}
