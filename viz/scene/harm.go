@@ -188,6 +188,9 @@ func (b *pen) violationOf(id raft.NodeID) cause {
 			tone: alarming}
 		if early := b.saveCause(b.s.Node(id)); early.text != "" && b.v.DisabledRule != "" {
 			c.text = early.text
+		} else if conf := b.p.configs.of(b.s.Node(id)); v.Check == "electionQuorum" &&
+			conf.Joint() {
+			c.text = "Won without both majorities"
 		} else if v.Check == "votesLawful" && len(v.Nodes) > 1 { // the second is the candidate
 			c.text = "Voted for an outdated log"
 		}

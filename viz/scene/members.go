@@ -43,9 +43,7 @@ func (b *pen) electorates() (all [2]electorate, count int) {
 		return all, 1
 	}
 	other := b.p.configs.of(rival)
-	if other.Joint() {
-		return jointElectorates(&other, rival), 2
-	} else if slices.Equal(other.Voters, conf.Voters) {
+	if other.Joint() || slices.Equal(other.Voters, conf.Voters) {
 		return all, 1
 	}
 	all[0].name = w.pair("Voters for", " ", w.name(newest.ID))

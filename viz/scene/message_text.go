@@ -84,7 +84,7 @@ func (b *pen) purposeText(f *trace.Flight) (string, rank) {
 	case past.checks != 0 && b.lastRead() != nil && isRequest:
 		return "Am I still the leader?", rankRequest
 	case past.checks != 0 && b.lastRead() != nil:
-		return "Yes, you are", rankAnswer
+		return "You still lead", rankAnswer
 	case !past.probe || b.hides(HideLogs|HideTerms):
 	case isRequest:
 		question := w.around("Is your entry ", uint64(request.PrevIndex), " from term ")

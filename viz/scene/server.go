@@ -157,7 +157,9 @@ func (b *pen) drawHeader(i int, n *trace.NodeState) {
 	} else {
 		b.drawCrown(i, n, pl.badge.x, pl.badge.top(), 0.6*k)
 	}
-	b.drawTally(b.tallyOf(i, n), rectAt(left, y-6*k, right-left, 12*k))
+	if b.p.lay.gutter == 0 { // otherwise the brackets count
+		b.drawTally(b.tallyOf(i, n), rectAt(left, y-6*k, right-left, 12*k))
+	}
 }
 
 // drawCrown draws a leader's crown. It descends on a new leader, and falls from a deposed one.

@@ -88,9 +88,9 @@ var subjectCases = []struct {
 	{"applied retry", "bug no-serial-numbers\n" + retried, "", map[string]int{"serial A1": 0,
 		"Skips the retry": 0, "applied twice": 1, "x = 5 was applied twice": 1}},
 	{"confirmed read", firstWrite + "read x\nrun 45ms", "you:x", map[string]int{
-		"A majority says that it still leads": 1, "Yes, you are": 1, "got 5": 1}},
+		"A majority says that it still leads": 1, "You still lead": 1, "got 5": 1}},
 	{"waiting read", deposedRead, "", map[string]int{"Checks that it still leads": 1,
-		"Am I still the leader?": 1, "Yes, you are": 0}},
+		"Am I still the leader?": 1, "You still lead": 0}},
 	{"stale read", "bug read-without-round\n" + deposedRead, "", map[string]int{"got 5, not 7": 1,
 		"Answered with the old x = 5": 1, "Has the newer x = 7": 1, "Did not check that it still leads": 1}},
 	{"lost snapshot", earlySnapshot + "kill S3\nrun 5ms\nrestart S3\nrun 5ms", "", map[string]int{

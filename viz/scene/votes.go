@@ -26,7 +26,8 @@ func (b *pen) tallyOf(i int, n *trace.NodeState) tally {
 	case campaigns(n) && !b.hides(HideVotes):
 		return b.votesOf(n)
 	case n.Role == raft.Leader:
-		if replies := b.readTally(i, n); replies.of > 1 {
+		if replies := b.readTally(i, n); replies.of > 1 &&
+			(replies.yes >= replies.needs || b.past.server(n.ID).read.confirmedAt == 0) {
 			return replies
 		}
 		if copies := b.copiesOf(i, n); copies.of > 1 {
