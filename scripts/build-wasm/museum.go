@@ -41,8 +41,8 @@ type exhibit struct {
 	// Hidden lists the elements that the stage leaves out (scene.ParseHidden).
 	Hidden []string `json:"hidden,omitempty"`
 
-	// Stages is the name of the bug that an exhibit of the front room shows, and Right is the last
-	// step of its run with the rule on. Both are empty for the other exhibits.
+	// These fields are set only for a staged exhibit (package frontroom). Stages names its bug, and
+	// Right is the last step of the same script with the rule on.
 	Stages string   `json:"stages,omitempty"`
 	Right  *caption `json:"right,omitempty"`
 	cover  int      // index of the step that the front room shows

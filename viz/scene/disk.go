@@ -21,8 +21,8 @@ func hardStateUnsaved(n *trace.NodeState) bool {
 // disk.
 func snapshotUnsaved(n *trace.NodeState) bool { return n.Fact(trace.FactUnsavedSnapshot) != "" }
 
-// unsavedEntry returns the entry that represents a server's unsaved entries: the last one that is
-// not empty, or else the first. It returns 0 if all entries are saved.
+// unsavedEntry returns the one entry that is drawn for all unsaved ones: the last that is not a
+// no-op, or else the first. It returns 0 if all entries are saved.
 func (b *pen) unsavedEntry(n *trace.NodeState) raft.Index {
 	first, i := max(savedUpTo(n), n.Log.Base.Index)+1, n.Log.Last().Index
 	if i < first {

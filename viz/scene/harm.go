@@ -49,9 +49,11 @@ func (b *pen) findHarm() {
 			h.cause = cmp.Or(b.startHarm(n), b.staleHarm(i, n), b.leaderHarm(n, lost),
 				b.secondVoteHarm(n))
 		}
-		if h.cause.text == "" && !b.hides(HideViolations) && !b.harmed {
-			h.cause = b.violationOf(p.Places[i].ID)
-		}
+		// The checker's finding about a leader explains more than the plain text of leaderHarm.
+unexplained := h.cause.text == "" || h.cause.tone != alarming && lost.index > 0
+if unexplained && !b.hides(HideViolations) && !b.harmed {
+h.cause = cmp.Or(b.violationOf(p.Places[i].ID), h.cause)
+}
 	}
 }
 

@@ -12,7 +12,7 @@ type pastRead struct {
 	round           uint64
 	index           raft.Index // the commit index when the read began
 	byLease         bool
-	// replied has the servers whose replies arrived while the read waited, and then zeros.
+	// replied has the servers whose replies arrived while the read waited. Unused slots are 0.
 	replied [maxDetailed]raft.NodeID
 }
 

@@ -38,7 +38,8 @@ func (p *Picture) serialOf(e *raft.Entry) string {
 	return string(rune('A'+letter)) + strconv.FormatUint(c.Seq, 10)
 }
 
-// serial returns the serial number of an entry if serial numbers are shown, and otherwise "".
+// serial returns the client's serial number in an entry if serial numbers are shown, and otherwise
+// "".
 func (b *pen) serial(c cell) string {
 	if b.p.lay.shows.subjects&subjectSerials == 0 {
 		return ""

@@ -2,7 +2,7 @@ package scene
 
 import "github.com/raftarium/raftarium/raft/trace"
 
-// subject is a set of topics whose details are drawn only when they matter.
+// subject is a bit set of the topics that are drawn in detail. subjectsOf chooses them.
 type subject uint8
 
 const (
