@@ -156,7 +156,18 @@ func (p *position) timeOut(id raft.NodeID) {
 	if !state.Node(id).Alive {
 		p.do(trace.Command{Kind: trace.CommandRestart, Node: id})
 	}
+	// The terms up to that of a reachable leader are skipped at once. Waiting for their refusals
+	// would give that leader time to repair the candidate's log.
 	var term raft.Term
+	for _, leader := range p.judge.Leaders() {
+		if p.aboutOneTerm() || state.Link(leader, id).Cut {
+			continue
+		}
+		for next := state.Node(id).Term + 1; next <= state.Node(leader).Term; next++ {
+			p.do(trace.Command{Kind: trace.CommandCampaign, Node: id})
+			term = next
+		}
+	}
 	for i := 0; i < maxCampaigns && state.Node(id).Alive; i++ {
 		p.usedTerm, term = term, state.Node(id).Term+1
 		p.issue(trace.Command{Kind: trace.CommandCampaign, Node: id})

@@ -10,6 +10,9 @@ import (
 // that every machine finds the same hint.
 const maxSimulated = 300
 
+// maxImproving bounds the moves that are spent on unknown routes once a known one has worked.
+const maxImproving = 60
+
 // search looks for a short route from one position.
 type search struct {
 	root   *node
@@ -41,8 +44,8 @@ func (t *Task) newSearch(p *position) *search {
 func (t *Task) search(p *position, previous []Move) []Move {
 	s, known := t.newSearch(p), t.routes()
 	s.trySuffixes(nil, append([][]Move{previous}, known...))
-	if t.Impossible && s.best != nil {
-		return s.best // a shorter way to fail would teach less
+	if s.best != nil && (t.Impossible || p.cluster.Now() == t.At) {
+		return s.best // a known route teaches more than a shortcut
 	}
 	for _, m := range s.moves {
 		s.try([]Move{m})
@@ -56,10 +59,17 @@ func (t *Task) search(p *position, previous []Move) []Move {
 	for id := raft.NodeID(1); int(id) <= p.cluster.Servers(); id++ {
 		repairs = append(repairs, on("restart", id))
 	}
+	if s.best == nil && len(p.judge.Leaders()) == 0 {
+		for id := raft.NodeID(1); int(id) <= p.cluster.Servers(); id++ {
+			s.trySuffixes(append(slices.Clip(repairs), on("timeout", id)), known)
+		}
+	}
 	if s.best == nil {
 		s.trySuffixes(repairs, variants)
 	}
-	s.shorten()
+	if s.shorten(); s.best != nil {
+		s.budget = min(s.budget, maxImproving)
+	}
 	for _, m := range s.moves {
 		s.trySuffixes([]Move{m}, known)
 	}

@@ -85,6 +85,9 @@ func (t *Task) Advise(history, previous []Move) (Advice, error) {
 		return Advice{route, t.hint(p, route[0])}, nil
 	}
 	changes := append(p.judge.Changes(start.judge), p.judge.TermChanges(start.judge)...)
+	if effect := p.effect(start, ""); effect != "" {
+		changes = append(changes, effect)
+	}
 	return Advice{Text: changes}, nil
 }
 

@@ -52,7 +52,7 @@ func (p *position) effect(before *position, m Move) string {
 		}
 	}
 	switch cuts := p.cuts(0); {
-	case p.usedTerm != 0:
+	case verb == "timeout" && p.usedTerm != 0:
 		return say.Textf("Term %d was taken, so %v tried again.", p.usedTerm, id)
 	case verb == "cut":
 		return say.Textf("%v is cut off now.", id)

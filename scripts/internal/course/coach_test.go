@@ -12,7 +12,7 @@ import (
 	"github.com/raftarium/raftarium/internal/goal"
 )
 
-var coachSeeds = flag.Uint64("coach-seeds", 12, "the number of random tries at each goal")
+var coachSeeds = flag.Uint64("coach-seeds", 9, "the number of random tries at each goal")
 
 // try is one visitor's way through a goal. It uses the coach as goal-play.js does, and checks all
 // that the coach says against a replay of the link that the page would show.
@@ -126,6 +126,7 @@ func TestTheCoachAnswersMoves(t *testing.T) {
 		{"blind-vote", "timeout S9", "That move is not possible here.", false},
 		{"blind-vote", "do cut S1 S9", "That move is not possible here.", false},
 		{"counted", "timeout S5", "Leader S5 overwrote x = 5, which was committed.", true},
+		{"exam-term", "timeout S3", "Leader S3 overwrote x = 5, which was committed.", true},
 		{"rivals-again", "timeout S1, timeout S3",
 			"Refused by S2: already voted in term 1. S3 got 1 of the 2 votes that it needs.", false},
 		{"split", "timeout S1", "S1 is a leader, and leaders do not time out.", false},

@@ -42,7 +42,7 @@ const MOVES_OF_A_TRY = 3;
 /** GoalPlay is the state of one try at a goal. */
 export class GoalPlay {
 	/** @type {string[]} the answer to the last move, or a hint */ status = [];
-	/** @type {"" | "hint" | "failed" | "stuck"} what kind of status it is */ tone = "";
+	/** @type {"" | "hint" | "failed" | "stuck"} the kind of status; "stuck" highlights Undo */ tone = "";
 	/** @type {Position} */ #position = { history: [] };
 	/** @type {Promise<unknown>} changes of the position run one after the other */ #queue = Promise.resolve();
 	/** @type {Promise<unknown>} resolves when the last move has been played and answered */ #playback = Promise.resolve();
@@ -191,7 +191,7 @@ export class GoalPlay {
 		const seconds = Math.min(Math.max(simulated * SLOW_MOTION, this.#showing ? HINT_SECONDS : 0), MAX_SECONDS);
 		// A gesture during "Show me" forks the run. Its branch is dropped by the next move.
 		const ended = (/** @type {any} */ view) => view.time.at >= turn.until || this.#showing && branched(view);
-		const [earlier, advice] = await Promise.all([this.#advice(position.before ?? position), this.#advice(position),
+		const [earlier, advice] = await Promise.all([position.before?.advice, this.#advice(position),
 			this.#host.picture.playTo(this.#step, turn.until, simulated / seconds),
 			untilView(view => superseded() || ended(view))]);
 		if (superseded()) return;
@@ -204,8 +204,10 @@ export class GoalPlay {
 			this.#say(turn.text, turn.failed ? "failed" : "");
 		} else if (advice.route.length === 0) {
 			this.#offerUndo(turn.text, advice.text);
+		} else if (earlier?.route.length && advice.route.length > earlier.route.length + 1) {
+			this.#say([...turn.text, "You can go on, but Undo is quicker."], "stuck");
 		} else {
-			const closer = advice.route.length < (earlier.route.length || Infinity);
+			const closer = earlier && advice.route.length < (earlier.route.length || Infinity);
 			this.#say(closer ? [...turn.text, "That brings you closer."] : turn.text);
 		}
 		await this.#pause();
@@ -241,8 +243,13 @@ export class GoalPlay {
 	#advice(position) {
 		const { before, history, turn } = position;
 		if (turn?.reached) return Promise.resolve({ route: [], text: [] });
-		return position.advice ??= Promise.resolve(before && this.#advice(before))
-			.then(earlier => advise(this.#task, history, earlier?.route ?? []))
+		return position.advice ??= Promise.resolve(before?.advice)
+			.then(earlier => {
+				const route = earlier?.route ?? [];
+				if (position === this.#position) return advise(this.#task, history, route);
+				delete position.advice; // the visitor has moved on, so this search would only delay the next
+				return { route, text: [] };
+			})
 			.catch(error => {
 				delete position.advice; // lets the visitor retry
 				throw error;
