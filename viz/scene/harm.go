@@ -50,10 +50,10 @@ func (b *pen) findHarm() {
 				b.secondVoteHarm(n))
 		}
 		// The checker's finding about a leader explains more than the plain text of leaderHarm.
-unexplained := h.cause.text == "" || h.cause.tone != alarming && lost.index > 0
-if unexplained && !b.hides(HideViolations) && !b.harmed {
-h.cause = cmp.Or(b.violationOf(p.Places[i].ID), h.cause)
-}
+		unexplained := h.cause.text == "" || h.cause.tone != alarming && lost.index > 0
+		if unexplained && !b.hides(HideViolations) && !b.harmed {
+			h.cause = cmp.Or(b.violationOf(p.Places[i].ID), h.cause)
+		}
 	}
 }
 
