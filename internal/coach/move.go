@@ -127,7 +127,11 @@ func (p *position) apply(m Move) {
 	case "do":
 		var commands []trace.Command
 		for text := range strings.SplitSeq(strings.TrimPrefix(string(m), "do "), "; ") {
-			commands = append(commands, parseCommand(text))
+			c := parseCommand(text)
+			if c.Kind == trace.CommandChange {
+				c.Node = p.leaderReaching(c.Change.Vote[0])
+			}
+			commands = append(commands, c)
 		}
 		p.issue(commands...)
 	}

@@ -57,7 +57,7 @@ func (p *position) clone() *position {
 }
 
 // link returns a share link of the run so far, which opens at the given time. It includes the hash
-// of the events, so the page reports an error if it plays anything else.
+// of the events, so the page reports an error if its replay differs from this run.
 func (p *position) link(origin string, at raft.Time) (string, error) {
 	_, bug, _ := strings.Cut(origin, "&bug=")
 	bug, _, _ = strings.Cut(bug, "&")
@@ -176,6 +176,22 @@ func (p *position) cuts(id raft.NodeID) (count int) {
 		}
 	}
 	return count
+}
+
+// leaderReaching returns a leader whose link to a server works, or 0.
+func (p *position) leaderReaching(id raft.NodeID) raft.NodeID {
+	for _, leader := range p.judge.Leaders() {
+		if !p.judge.State().Link(leader, id).Cut {
+			return leader
+		}
+	}
+	return 0
+}
+
+// misdirected reports whether a move writes to a server that is not a leader.
+func (p *position) misdirected(m Move) bool {
+	verb, id := m.parts()
+	return verb == "write" && !slices.Contains(p.judge.Leaders(), id)
 }
 
 func (p *position) isolated(id raft.NodeID) bool { return p.cuts(id) == 2*(p.cluster.Servers()-1) }

@@ -6,8 +6,8 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// maxSimulated bounds the moves that one search simulates. It is a count and not a duration, so
-// that every machine finds the same hint.
+// maxSimulated bounds the moves that are simulated to find a route. It is a count and not a
+// duration, so that every machine finds the same hint.
 const maxSimulated = 300
 
 // maxImproving bounds the moves that are spent on unknown routes once a known one has worked.
@@ -74,6 +74,7 @@ func (t *Task) search(p *position, previous []Move) []Move {
 		s.trySuffixes([]Move{m}, known)
 	}
 	s.breadthFirst()
+	s.preferRunning()
 	return s.best
 }
 
@@ -90,6 +91,9 @@ func (s *search) trySuffixes(prefix []Move, routes [][]Move) {
 func (s *search) try(route []Move) {
 	n := s.root
 	for _, m := range route {
+		if _, id := m.parts(); n.misdirected(m) {
+			m = on("write", n.leaderReaching(id))
+		}
 		if next := s.child(n, m); next != nil {
 			n = next
 		}
@@ -100,6 +104,28 @@ func (s *search) try(route []Move) {
 func (s *search) shorten() {
 	for i := len(s.best) - 1; i >= 0; i = min(i, len(s.best)) - 1 {
 		s.try(slices.Concat(s.best[:i], s.best[i+1:]))
+	}
+}
+
+// preferRunning replaces a route that starts with the timeout of a server that is down, if the same
+// route works with a running server in that role.
+func (s *search) preferRunning() {
+	route, state := s.best, s.root.judge.State()
+	startsDown := func(route []Move) bool {
+		verb, id := route[0].parts()
+		return verb == "timeout" && !state.Node(id).Alive
+	}
+	if route == nil || !startsDown(route) {
+		return
+	}
+	s.best, s.budget = nil, maxImproving
+	for _, other := range renamings(route, nil, len(state.Nodes)) {
+		if s.best == nil && !startsDown(other) {
+			s.try(other)
+		}
+	}
+	if s.best == nil {
+		s.best = route
 	}
 }
 
@@ -114,9 +140,10 @@ func (s *search) breadthFirst() {
 }
 
 // child returns the node after a move, and records its route if it solves the task. It returns nil
-// if the move is not possible, cannot improve on the best route, or exceeds the budget.
+// if the move is not possible, cannot improve on the best route, or exceeds the budget. Hints
+// never write to a follower, because the course explains redirects only after most goals.
 func (s *search) child(n *node, m Move) *node {
-	if s.best != nil && len(n.route)+1 >= len(s.best) {
+	if n.misdirected(m) || s.best != nil && len(n.route)+1 >= len(s.best) {
 		return nil
 	}
 	if next, ok := n.children[m]; ok || s.budget == 0 || !slices.Contains(s.moves, m) {
@@ -137,7 +164,7 @@ func (s *search) child(n *node, m Move) *node {
 	return next
 }
 
-// renamings returns the route with its servers replaced by distinct servers in every possible way.
+// renamings returns one copy of the route for each one-to-one mapping of its servers.
 // chosen has the replacements for the first servers that the route names.
 func renamings(route []Move, chosen []raft.NodeID, servers int) (routes [][]Move) {
 	var named []raft.NodeID

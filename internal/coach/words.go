@@ -1,6 +1,6 @@
 package coach
 
-// This file words the answers and the hints. Every sentence needs a row in the page's translations.
+// This file builds the sentences of answers and hints. Each of them needs a translation.
 
 import (
 	"slices"
@@ -30,6 +30,8 @@ func (p *position) answer(before *position, m Move, report goal.Report) []string
 	switch {
 	case len(text) > 0:
 		return text
+	case m == "wait" && p.starts > 0 && len(p.judge.Leaders()) == 0:
+		return []string{"Your retry found no leader."}
 	case strings.HasPrefix(string(m), "do change"):
 		return []string{"The voters have not changed."}
 	}
@@ -54,6 +56,10 @@ func (p *position) effect(before *position, m Move) string {
 	switch cuts := p.cuts(0); {
 	case verb == "timeout" && p.usedTerm != 0:
 		return say.Textf("Term %d was taken, so %v tried again.", p.usedTerm, id)
+	case before.misdirected(m) && len(p.judge.Leaders()) > 0:
+		return say.Textf("%v is not the leader.", id)
+	case verb == "read" && p.isolated(id):
+		return say.Textf("%v cannot reach the others.", id)
 	case verb == "cut":
 		return say.Textf("%v is cut off now.", id)
 	case verb == "reconnect":
@@ -95,12 +101,18 @@ func (t *Task) hint(p *position, m Move) []string {
 	case "heal":
 		return []string{"Heal the network."}
 	case "wait":
+		if p.judge.Mentions("undone") {
+			return []string{"Wait for your retry."}
+		}
 		return []string{"Wait for a timer to run out."}
 	case "do":
 		i := slices.IndexFunc(t.Offers, func(o Offer) bool { return o.Name == string(m) })
 		return []string{say.Textf("Press “%s”.", t.Offers[i].Label)}
 	}
 	instruction := strings.Replace(instructions[verb], "%v", id.String(), 1)
+	if verb == "timeout" && !p.judge.State().Node(id).Alive {
+		instruction = say.Textf("Let %v time out, which also restarts it.", id)
+	}
 	if fact := p.fact(verb, id); fact != "" {
 		return []string{fact, instruction}
 	}

@@ -1,6 +1,6 @@
 package goal
 
-// This file describes a position, and how it differs from an earlier one.
+// This file reports facts about the cluster's state, and how it differs from an earlier state.
 
 import (
 	"slices"
@@ -69,7 +69,7 @@ func (j *Judge) Changes(before *Judge) []string {
 		for _, r := range j.requests() {
 			if r.At == old.At && r.Client == old.Client && r.Status != old.Status &&
 				(r.Status == receipts.Confirmed || r.Status.Broken()) {
-				c.text = append(c.text, j.describeRequest(&r).text...)
+				c.text = append(c.text, j.describeLateAnswer(&r))
 			}
 		}
 	}

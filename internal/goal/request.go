@@ -38,6 +38,14 @@ func (j *Judge) describeRequest(r *receipts.Receipt) finding {
 	return finding{at: r.At, stopped: !answered, text: []string{text}, light: []string{token}}
 }
 
+// describeLateAnswer describes the response to a request of an earlier move.
+func (j *Judge) describeLateAnswer(r *receipts.Receipt) string {
+	if r.IsRead() && r.Value != "" {
+		return say.Textf("Your earlier read returned %s = %s.", r.Key, r.Value)
+	}
+	return j.describeRequest(r).text[0]
+}
+
 // Retrying reports whether a client is about to repeat a request that was refused.
 func (j *Judge) Retrying() bool {
 	return slices.ContainsFunc(j.requests(), func(r receipts.Receipt) bool {

@@ -151,10 +151,10 @@ func (c *Cluster) refusalOfGroups(groups [][]raft.NodeID) string {
 
 func (c *Cluster) refusalOfRequest(cmd *trace.Command) string {
 	switch {
-	case cmd.Kind == trace.CommandChange:
-		return c.refusalOfChange(&cmd.Change)
 	case cmd.Node != 0 && !c.known(cmd.Node):
 		return say.Textf("there is no server %d", cmd.Node)
+	case cmd.Kind == trace.CommandChange:
+		return c.refusalOfChange(&cmd.Change)
 	case cmd.Kind == trace.CommandPropose && cmd.Key == "":
 		return "a write needs a key"
 	case cmd.Kind == trace.CommandRead && cmd.Key == "":
@@ -210,7 +210,7 @@ func (c *Cluster) carryOut(cmd *trace.Command, accident bool) {
 	case trace.CommandTransfer:
 		c.transfer(cmd.Node)
 	case trace.CommandChange:
-		c.change(cmd.Change)
+		c.change(cmd.Node, cmd.Change)
 	case trace.CommandMessage:
 		c.handle(cmd)
 	default:

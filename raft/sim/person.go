@@ -63,13 +63,13 @@ func (c *Cluster) transfer(to raft.NodeID) {
 }
 
 // change asks for another configuration. Servers that it names and that are not there yet are made.
-func (c *Cluster) change(ch raft.Change) {
+func (c *Cluster) change(node raft.NodeID, ch raft.Change) {
 	for range c.newcomers(&ch) {
 		c.maybeNeverStart(c.server(c.newServer()))
 	}
 	cl := c.person(wantChange)
 	cl.changes = []raft.Change{ch}
-	c.askAt(cl, 0)
+	c.askAt(cl, node)
 }
 
 // supervise asks for changes, one after the other, until they are made.

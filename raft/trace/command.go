@@ -9,7 +9,7 @@ type Command struct {
 	Kind CommandKind
 
 	// Node is whom kill, stop, restart, pause, resume, campaign, transfer, wipe, disk and clock are
-	// about, and who is asked by propose and read (0 for the leader).
+	// about, and who is asked by propose, read and a simulated change (0 for the leader).
 	Node     raft.NodeID
 	From, To raft.NodeID     // cut, heal, link; message: of which messages, 0 for any
 	Both     bool            // cut, heal: the other direction as well

@@ -157,7 +157,7 @@ func TestAWrongMoveIsAnsweredAndCanBeUndone(t *testing.T) {
 	v.statusIs("S2 won term 2. S3 has x = 5 now. You can go on, but Undo is quicker.")
 	v.askCoach("undo")
 	v.play("timeout S1")
-	v.statusIs("S1 restarted. S1 won term 2. S3 has x = 5 now. We found no way from here. Try Undo.")
+	v.statusIs("S1 restarted. S1 won term 2. S3 has x = 5 now. We found no way to the goal. Try Undo.")
 	v.fits("the offer to undo", 13)
 	v.askCoach("undo")
 	v.askCoach("hint")

@@ -28,7 +28,7 @@ func TestTheChapterOnReadsIsTakenWithTheVisitorsOwnMoves(t *testing.T) {
 	v.use(nextButton)
 	v.atStep("read-again", "paused")
 	v.play("read S1")
-	v.statusIs("S1 gave you no value.")
+	v.statusIs("S1 cannot reach the others. S1 gave you no value.")
 	v.use(nextButton)
 	v.giveReason(2, "Right.")
 	v.takeStep(courseStepNamed(t, "read-waits"))

@@ -42,7 +42,7 @@ type claim struct {
 var sentences = map[string]func(c claim) bool{
 	"Let {1} time out.": func(c claim) bool { return !c.leads() },
 	"Kill {1}.":         claim.up,
-	"Write to {1}.":     claim.up,
+	"Write to {1}.":     claim.leads,
 	"Read from {1}.":    claim.up,
 	"Restart {1}.":      not(claim.up),
 	"Cut off {1}.":      not(claim.cutOff),
@@ -113,8 +113,15 @@ var sentences = map[string]func(c claim) bool{
 		return c.leads() && c.has() && c.count(claim.has) == c.number
 	},
 
+	"Let {1} time out, which also restarts it.": not(claim.up),
+	"Your retry found no leader.":               claim.noLeader,
+	"{1} is not the leader.":                    not(claim.leads),
+	"{1} cannot reach the others.":              claim.cutOff,
+	"Your earlier read returned {1}.":           receipt(receipts.Confirmed, receipts.Stale),
+
 	// These say nothing about a single position.
 	"Press “{1}”.":                                nil,
+	"Wait for your retry.":                        nil,
 	"Wait for a timer to run out.":                nil,
 	"Let a server miss what happens next.":        nil,
 	"That move is not possible here.":             nil,

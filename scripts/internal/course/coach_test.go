@@ -135,6 +135,9 @@ func TestTheCoachAnswersMoves(t *testing.T) {
 		// A leader promotes learners only after its next heartbeat.
 		{"two-configs", "do partition S1 S2 | S3 S4 S5, do change S4 S5",
 			"S3, S4 and S5 count 5 voters now.", false},
+		{"two-configs", "do partition S1 S2 | S3 S4 S5, timeout S1, do change S4 S5",
+			"S1 and S3 each committed a different entry 3.", true},
+		{"retry-twice", "wait", "Your retry found no leader.", false},
 		{"disrupt", "cut S3, wait, heal", "The higher term of S3 deposed S1.", true},
 	} {
 		r := newTry(t, c, c.Step(want.step))

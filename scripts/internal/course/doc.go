@@ -51,7 +51,7 @@
 //	impossible CONDITION  the same, but Raft prevents it; the page describes each failed attempt
 //	pick                  the visitor tries to pick two majorities that share no server
 //	moves NAME...         the moves on the card: timeout, kill, cut, write, read, heal, wait
-//	move LABEL: JSON      one more button, with a "partition" or "change" command of the page's API
+//	move LABEL: JSON      another button, with a "partition" or "change" command of the page's API
 //	route MOVE, MOVE      a known solution, or a failed attempt; a move is a coach.Move or a LABEL
 //	why - TEXT, why + TEXT  a wrong and the right reason why the goal is impossible
 //	because TEXT          shown with the verdict on the chosen reason

@@ -23,8 +23,8 @@ type Goal struct {
 	Moves []Move `json:"moves"`
 	// Routes are known sequences of moves that reach the goal, or that attempt an impossible one.
 	Routes []string `json:"routes,omitempty"`
-	// Reasons are the answers to the question why the goal is impossible. Right is the index of the
-	// correct one, and Because is shown with the verdict.
+	// Reasons are the choices for the question "Why can it not work?". Right is the index of the
+	// correct choice. Because is the explanation that is shown after the visitor has chosen.
 	Reasons []string `json:"reasons,omitempty"`
 	Right   int      `json:"right"`
 	Because string   `json:"because,omitempty"`

@@ -13,8 +13,8 @@ const SLOW_MOTION = 30; // a message then takes 0.6 s
 const MAX_SECONDS = 5;  // a longer move plays faster
 const HINT_SECONDS = 2; // "Show me" plays each move long enough to read its hint
 
-// After this many moves the visitor has tried an impossible goal, even if none of them has failed.
-const MOVES_OF_A_TRY = 3;
+// An impossible goal offers its question after the first failed attempt, or after this many moves.
+const MOVES_BEFORE_QUESTION = 3;
 
 /**
  * @typedef {object} Result what the visitor's last move came to
@@ -199,7 +199,7 @@ export class GoalPlay {
 		if (turn.reached) return this.#host.finish();
 		if (this.#showing) return;
 		if (this.goal.impossible) {
-			this.question.available ||= position.history.length >= MOVES_OF_A_TRY;
+			this.question.available ||= position.history.length >= MOVES_BEFORE_QUESTION;
 			if (turn.failed) this.question.countAttempt();
 			this.#say(turn.text, turn.failed ? "failed" : "");
 		} else if (advice.route.length === 0) {
@@ -268,7 +268,7 @@ export class GoalPlay {
 	/** @param {string[]} answer @param {string[]} changes since the start, the most important first */
 	#offerUndo(answer, changes) {
 		const facts = new Set([...answer.slice(0, 2), ...changes.slice(0, 1)]);
-		this.#say([...facts, "We found no way from here. Try Undo."], "stuck");
+		this.#say([...facts, "We found no way to the goal. Try Undo."], "stuck");
 	}
 
 	/** @param {string[]} status @param {GoalPlay["tone"]} tone */

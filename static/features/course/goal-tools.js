@@ -1,5 +1,6 @@
 // The part of the course's card that belongs to a goal: the answer to the last move, the moves, and
-// the offers of help. Moves that need a server are modes, and form one segmented control.
+// the offers of help. A segmented control selects what a click on a server does. The other moves are
+// ordinary buttons, which act at once.
 
 import { anyCut } from "../../commands/actions.js";
 import { define, Panel } from "../../panels/panel.js";

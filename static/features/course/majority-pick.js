@@ -1,5 +1,5 @@
-// Lets the visitor try to pick two majorities that share no server. The card shows it like a
-// GoalPlay without moves.
+// Lets the visitor try to pick two majorities that share no server. It provides the fields of
+// GoalPlay that the card reads.
 
 import { most } from "../../commands/actions.js";
 import { board } from "../../page/page.js";
