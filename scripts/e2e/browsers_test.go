@@ -47,6 +47,10 @@ func (w *webDriver) takeFirstChapter() {
 			return
 		}
 		w.click(s.button())
+		if len(s.Answers) > 0 {
+			w.waitFor("the answer is marked", `document.querySelector("course-card .answers [data-right]")`)
+			w.click(nextButton)
+		}
 	}
 	w.t.Fatal("the course has no second chapter")
 }
