@@ -22,6 +22,10 @@ type Verdict struct {
 	At     int64  `json:"atMicros"`         // time of the wrong decision
 	End    int64  `json:"endMicros"`        // end of the run, after the last step of Story
 
+	// Example is set if one server failed a small example of a level. There is then no run, so
+	// Seed is 0, and Story only repeats the example.
+	Example *Example `json:"example,omitempty"`
+
 	Story []Step `json:"story"`
 	// the violated rule; empty for an error in JavaScript
 	Rule    string  `json:"rule"`
