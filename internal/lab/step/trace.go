@@ -13,6 +13,17 @@ type Trace struct {
 	// statement that the sending thread executed before the message was sent, or -1 if that is
 	// unknown.
 	SentBy []int `json:"sentBy,omitempty"`
+	// FieldLines is empty, or has one element for each of Result.Messages. See FieldLine.
+	FieldLines []map[string]int `json:"-"`
+}
+
+// FieldLine returns the number of the source line that set a field of Result.Messages[message], or
+// 0 if that was not recorded. The line may be in the middle of a statement. The trace may be nil.
+func (t *Trace) FieldLine(message int, field string) int {
+	if t == nil || message < 0 || message >= len(t.FieldLines) {
+		return 0
+	}
+	return t.FieldLines[message][field]
 }
 
 // Line is one execution of a statement.
@@ -32,6 +43,19 @@ type Line struct {
 	// Changes are the changes that the statement made to the server's variables. Applying all
 	// changes of a process in order yields its variables at any moment.
 	Changes []Change `json:"changes,omitempty"`
+	// Values are what the statement computed, in that order. Only a program with Info.Handlers
+	// records them.
+	Values []Value `json:"values,omitempty"`
+}
+
+// Value is a value to show beside a line: the arguments of a function, a local variable, a
+// condition with its operands, a field of an object, or a result.
+type Value struct {
+	// Line is the number of the source line. It differs from the statement's for the later lines
+	// of a statement, and for arguments, which belong to the first statement of their function.
+	Line int `json:"line"`
+	// Text is in the notation of the program's language, such as "known = 2" or "1 !== 1: false".
+	Text string `json:"text"`
 }
 
 // Change is a new value of one of the server's variables. A nested value is flattened into one
