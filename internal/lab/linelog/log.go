@@ -200,12 +200,15 @@ func (r *record) outcome() (Position, bool) {
 
 // approximateSize returns the memory that a record needs, including its entries in Log.causes.
 func (r *record) approximateSize() int {
-	const recordBytes, messageBytes, lineBytes, changeBytes = 256, 320, 56, 56
+	const recordBytes, messageBytes, lineBytes, changeBytes, valueBytes = 256, 320, 56, 56, 24
 	size := recordBytes + messageBytes*(len(r.Received)+len(r.Sent))
 	for _, line := range r.Lines {
 		size += lineBytes + len(line.File)
 		for _, c := range line.Changes {
 			size += changeBytes + len(c.Name) + len(c.Old) + len(c.New)
+		}
+		for _, v := range line.Values {
+			size += valueBytes + len(v.Text)
 		}
 	}
 	return size

@@ -122,18 +122,33 @@ func (l *Log) findLine(q *Query) (best Position) {
 				break
 			}
 			for i, line := range slices.Backward(r.Lines) {
-				score := 1 + min(len(line.Changes), 1)
-				if r.Server == q.Server {
-					score += 2
+				score := matchLine(&line, q.Number)
+				if score > 0 && r.Server == q.Server {
+					score += bestMatch
 				}
-				if q.File != "" && line.File == q.File && line.Number == q.Number &&
-					score > bestScore {
+				if q.File != "" && line.File == q.File && score > bestScore {
 					best, bestScore = r.position(i), score
 				}
 			}
 		}
 	}
 	return best
+}
+
+const bestMatch = 3
+
+// matchLine rates a statement as an execution of a source line, from 0 to bestMatch. A line at
+// which no statement starts, such as a field of a message, is found by its value.
+func matchLine(line *step.Line, number int) int {
+	switch {
+	case line.Number == number && len(line.Changes) > 0:
+		return bestMatch
+	case line.Number == number:
+		return 2
+	case slices.ContainsFunc(line.Values, func(v step.Value) bool { return v.Line == number }):
+		return 1
+	}
+	return 0
 }
 
 // next returns the first stop from s.records[i].Lines[from] on.

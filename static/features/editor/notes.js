@@ -1,14 +1,15 @@
-// Turns the run's current moment and a problem into notes at the lines of the editor's text. A note
-// moves with its line when the visitor edits other lines, and disappears when its own line changes.
+// Turns the run's current moment, a failing example and a problem into notes at the lines of the editor's text.
+// A note moves with its line when the visitor edits other lines, and disappears when its own line changes.
 
 import { element, html } from "../../text/html.js";
 import { labText } from "../lab/lab-text.js";
-import { inputsOf } from "../source/effects.js";
+import { inputsOf, valuesMarkup } from "../source/effects.js";
 import { marksOf } from "../source/marks.js";
 import { lineMap } from "./lines.js";
 
 /** @typedef {import("./text-box.js").Note} Note */
 /** @typedef {{line?: number, column?: number, text: string}} Problem lines and columns count from 1 */
+/** @typedef {{line: number, values?: string, wrong?: boolean}} ValueLine see verdict.ValueLine */
 
 /** @param {ReturnType<typeof html>} markup */
 const content = markup => ({
@@ -21,12 +22,36 @@ const content = markup => ({
  * started the execution.
  * @param {import("../source/run-view.js").Moment} moment @param {string} text @returns {Note[]}
  */
-export function markNotes({ execution, index, wrong, nameOf, text: runText }, text) {
-	const moved = lineMap(runText, text);
-	return marksOf(execution, index, wrong, nameOf).map(({ line, attributes, effects }, i) => {
+export function markNotes(moment, text) {
+	const { execution, nameOf } = moment, moved = lineMap(moment.text, text);
+	return marksOf(moment).map(({ line, attributes, effects }, i) => {
 		const chips = html`${i === 0 && execution.received?.length ? inputsOf(execution, nameOf) : ""}${effects}`;
 		const note = { line: moved(line), attributes, ...content(html`<span class="effects">${chips}</span>`) };
 		return String(chips) ? note : { ...note, key: "" };
+	}).filter(note => note.line > 0);
+}
+
+/**
+ * exampleNotes returns a note for each line that ran in a failing example. A line that ran in
+ * several calls shows the values of the last one.
+ * @param {{calls?: {lines: ValueLine[] | null}[] | null, text: string}} example with the text that ran
+ * @param {string} text @returns {Note[]}
+ */
+export function exampleNotes({ calls, text: runText }, text) {
+	const moved = lineMap(runText, text);
+	/** @type {Map<number, ValueLine>} */
+	const shown = new Map();
+	for (const ran of (calls ?? []).flatMap(call => call.lines ?? [])) {
+		if (!shown.get(ran.line)?.wrong) shown.set(ran.line, ran);
+	}
+	return [...shown.values()].map(({ line, values, wrong }) => {
+		/** @type {Record<string, string>} */
+		const attributes = { "data-run": "example" };
+		if (wrong) attributes["data-wrong"] = "";
+		const sign = wrong && html`<b>✗ <span>at the wrong decision</span></b> `;
+		const markup = html`<span class="effects">${sign}${valuesMarkup(values ? [values] : [])}</span>`;
+		const note = { line: moved(line), attributes, ...content(markup) };
+		return values || wrong ? note : { ...note, key: "" };
 	}).filter(note => note.line > 0);
 }
 

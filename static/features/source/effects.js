@@ -8,12 +8,19 @@ import { html } from "../../text/html.js";
 /** @typedef {(server: number) => string} NameOf */
 
 const MAX_INPUTS = 4;
+const KEPT_VALUES = 3; // at each end of a long list
 
 /** verbatim marks text from the user's program, which is never translated. @param {unknown} text */
 export const verbatim = text => html`<bdi translate="no">${text}</bdi>`;
 
 /** entries formats the length of a list or map. @param {string} count */
 export const entries = count => html`<span>${count === "1" ? "1 entry" : `${count} entries`}</span>`;
+
+/** valuesMarkup shows the values that a line computed. @param {string[]} texts */
+export function valuesMarkup(texts) {
+	const kept = texts.length > 2 * KEPT_VALUES + 1 ? [...texts.slice(0, KEPT_VALUES), "…", ...texts.slice(-KEPT_VALUES)] : texts;
+	return kept.length === 0 ? html`` : html`<samp translate="no">${kept.join(" · ")}</samp> `;
+}
 
 /** @param {Change} change */
 function changeMarkup({ name, length, old, new: now }) {
@@ -67,5 +74,14 @@ export const limited = (items, max) =>
  * @param {Execution} execution @param {NameOf} nameOf
  */
 export const inputsOf = ({ received = [] }, nameOf) => (received.length === 0 ? html`<span>woke up after a wait</span>`
-	: limited(received.map(m => messageMarkup(m, m.peer ? `received from ${nameOf(m.peer)}` : "received",
-		"Go to the line that sent it")), MAX_INPUTS));
+	: limited(received.map(m => inputMarkup(m, nameOf)), MAX_INPUTS));
+
+/** The words for the lab's own messages, whose types do not appear in the user's code. */
+const LAB_INPUTS = new Map([["init", "the server starts"], ["start", "a client sends a command"]]);
+
+/** @param {Message} message @param {NameOf} nameOf */
+function inputMarkup(message, nameOf) {
+	const { peer, type } = message;
+	if (!peer && LAB_INPUTS.has(type)) return html`<span class="message">${LAB_INPUTS.get(type)}</span>`;
+	return messageMarkup(message, peer ? `received from ${nameOf(peer)}` : "received", "Go to the line that sent it");
+}

@@ -20,7 +20,10 @@ import { api } from "../../start/ready.js";
  */
 /** @typedef {{position?: Position, execution?: Execution}} Answer */
 /** @typedef {{name: string, length?: boolean, old?: string, new?: string}} Change */
-/** @typedef {{file?: string, line?: number, changes?: Change[], saved?: boolean, firesInMillis?: number}} Line */
+/**
+ * @typedef {{file?: string, line?: number, changes?: Change[], values?: {line: number, text: string}[],
+ *   saved?: boolean, firesInMillis?: number}} Line
+ */
 /** @typedef {{peer?: number, type: string, index: number, other?: Position}} Message */
 /** @typedef {{name: string, length?: boolean, value: string}} Variable */
 /**
@@ -48,6 +51,7 @@ export class Follower {
 	/** why the last request found no line */ note = "";
 	/** whether the stage plays too fast to be followed */ tooFast = false;
 	/** @type {Position | null} the line of a verdict's wrong decision, in branch 0 */ wrong = null;
+	/** the source line to mark for it, which may be a later line of that statement */ wrongLine = 0;
 	/** counts the moves that the user asked for, which screen readers announce */ moves = 0;
 	/** the number of requests that are queued or running */ pending = 0;
 
@@ -104,7 +108,7 @@ export class Follower {
 		this.#enqueue(async () => {
 			const { atMicros = 0 } = query;
 			if (movesStage && atMicros > board.view.time.edge) await seek(atMicros); // the line has yet to run
-			if (await this.#load(query) && wrong) this.wrong = this.position;
+			if (await this.#load(query) && wrong) [this.wrong, this.wrongLine] = [this.position, query.line ?? 0];
 			await this.#settle(movesStage);
 		});
 	}

@@ -29,17 +29,16 @@ export class Listing {
 
 	/**
 	 * show marks the lines of an execution that are in the same file as the current line.
-	 * @param {import("./follower.js").Execution} execution @param {number} index the current line
-	 * @param {string} text that line's file @param {number} wrong the index of a wrong decision, or -1
-	 * @param {import("./effects.js").NameOf} nameOf
+	 * @param {import("./run-view.js").Moment} moment
 	 */
-	show(execution, index, text, wrong, nameOf) {
+	show(moment) {
+		const { execution, index, text } = moment;
 		const { file = "", line: current = 1 } = execution.lines[index];
 		if (file !== this.#file || text !== this.#text || current <= this.#count && !this.#row(current)) {
 			this.#list(file, text, current);
 		}
 		this.clear();
-		for (const mark of marksOf(execution, index, wrong, nameOf)) {
+		for (const mark of marksOf(moment)) {
 			const row = this.#row(mark.line);
 			if (!row) continue;
 			for (const [name, value] of Object.entries(mark.attributes)) setAttr(row, name, value);

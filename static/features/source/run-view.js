@@ -6,7 +6,7 @@
 
 import { Panel } from "../../panels/panel.js";
 import { element, fill, html, icon, pool, setAttr, setText } from "../../text/html.js";
-import { effectsOf, limited, verbatim } from "./effects.js";
+import { effectsOf, limited, valuesMarkup, verbatim } from "./effects.js";
 import { Follower } from "./follower.js";
 import { lineText } from "./syntax.js";
 import { variablesMarkup } from "./variables.js";
@@ -19,6 +19,7 @@ import { variablesMarkup } from "./variables.js";
  * @property {number} index the current line, in execution.lines
  * @property {string} text that line's file
  * @property {number} wrong the index of a wrong decision, or -1
+ * @property {number} [wrongLine] the source line to mark for it, if not the statement's first
  * @property {NameOf} nameOf
  */
 
@@ -145,9 +146,9 @@ export class RunView extends Panel {
 			this.find("dl").replaceChildren();
 			return;
 		}
-		const { execution, index, text, wrong, branch } = follower;
+		const { execution, index, text, wrong, wrongLine, branch } = follower;
 		const isWrong = branch === 0 && wrong?.server === execution.server && wrong.execution === execution.number;
-		this.showMoment({ execution, index, text, wrong: isWrong ? wrong.index : -1, nameOf });
+		this.showMoment({ execution, index, text, wrong: isWrong ? wrong.index : -1, wrongLine, nameOf });
 		fill(this.find("dl"), variablesMarkup(execution, index, this.#expanded));
 		this.#reveal = true;
 	}
@@ -160,10 +161,11 @@ export class RunView extends Panel {
 		this.#announced = moves;
 		this.#reveal = true;
 		if (!execution || note) return;
-		const { file = "", line = 0 } = execution.lines[index];
+		const { file = "", line = 0, values = [] } = execution.lines[index];
+		const computed = valuesMarkup(values.map(value => value.text));
 		const effects = limited(effectsOf(execution, index, nameOf), MAX_SPOKEN_EFFECTS);
 		const place = `${nameOf(execution.server)}, ${file}:${line}: ${lineText(file, text, line)}`;
-		this.find(".current").textContent = element(html`<p>${verbatim(place)}. ${effects}</p>`)?.textContent;
+		this.find(".current").textContent = element(html`<p>${verbatim(place)}. ${computed}${effects}</p>`)?.textContent;
 	}
 
 	/** @param {typeof STEPS[number]} step */

@@ -76,7 +76,7 @@ export class SourceView extends RunView {
 			this.find(".context").replaceChildren();
 			return;
 		}
-		const { execution, index, text, wrong, nameOf } = moment;
+		const { execution, index, nameOf } = moment;
 		const { file, line } = execution.lines[index];
 		const otherFiles = [...new Set(execution.lines.map(l => l.file))].filter(name => name && name !== file)
 			.map(name => html`<button type="button" title="Go to the first line that ran in this file"
@@ -84,7 +84,7 @@ export class SourceView extends RunView {
 		fill(this.find(".context"), html`<b>${verbatim(`${file}:${line}`)}</b> <time>${time(execution.atMicros)}</time>
 			${inputsOf(execution, nameOf)} ${limited(otherFiles, 3)}
 			${execution.omitted ? html`<span>${execution.omitted} further lines were not recorded</span>` : ""}`);
-		this.#listing?.show(execution, index, text, wrong, nameOf);
+		this.#listing?.show(moment);
 	}
 }
 
