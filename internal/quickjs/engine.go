@@ -21,7 +21,7 @@ type engine struct {
 	mu     sync.Mutex
 	idle   []Instance
 	closed bool
-	memo   *memo // of the image that has most recently started a memoized VM
+	memos  []*memo // of the images that have most recently started a memoized VM, oldest first
 }
 
 // NewEngine returns an Engine that runs on host, and closes host when it is closed.
@@ -59,7 +59,7 @@ func (e *engine) Close() error {
 	for _, instance := range e.idle {
 		instance.Close()
 	}
-	e.idle, e.memo, e.closed = nil, nil, true
+	e.idle, e.memos, e.closed = nil, nil, true
 	return e.host.Close()
 }
 

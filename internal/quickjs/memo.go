@@ -10,8 +10,10 @@ import (
 )
 
 const (
+	// maxMemos allows for a program and for the copy of it that records values.
+	maxMemos = 2
 	// maxMemoBytes limits the size of a memo. Calls that do not fit are run every time.
-	maxMemoBytes = 64 << 20
+	maxMemoBytes = 48 << 20
 	// checkpointSteps is the work between two checkpoints. It bounds the time that a VM needs to
 	// catch up at its first new call.
 	checkpointSteps = MaxSteps / 4
@@ -53,11 +55,18 @@ func (i *image) StartMemoized() (VM, error) {
 	if e.closed {
 		return nil, ErrClosed
 	}
-	if e.memo == nil || e.memo.image != i {
-		e.memo = &memo{image: i,
+	var m *memo
+	if k := slices.IndexFunc(e.memos, func(m *memo) bool { return m.image == i }); k >= 0 {
+		m = e.memos[k]
+		e.memos = slices.Delete(e.memos, k, k+1)
+	} else {
+		m = &memo{image: i,
 			root: memoCall{checkpoint: slices.Collect(slices.Chunk(*memory, blockSize))}}
 	}
-	return &memoVM{memo: e.memo, last: &e.memo.root}, nil
+	if e.memos = append(e.memos, m); len(e.memos) > maxMemos {
+		e.memos = slices.Delete(e.memos, 0, 1)
+	}
+	return &memoVM{memo: m, last: &m.root}, nil
 }
 
 // find returns the call that has followed last, or nil.

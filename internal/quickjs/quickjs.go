@@ -38,7 +38,7 @@ type Image interface {
 	// Start returns a VM that starts from a copy of the image.
 	Start() (VM, error)
 	// StartMemoized is like Start, but as long as the VM repeats the calls of an earlier memoized
-	// VM, it returns their results without running them. An engine retains the calls of one image.
+	// VM, it returns their results without running them. An engine retains the calls of two images.
 	StartMemoized() (VM, error)
 	// Close releases the image. VMs that were started from it keep working.
 	Close()

@@ -70,7 +70,7 @@ func MarkDetailed(source string, insertions []Insertion) (*Detailed, error) {
 		return nil, err
 	}
 	for _, in := range insertions {
-		m.insertions = append(m.insertions, insertion{in.Offset, in.Text})
+		m.insertions = append(m.insertions, insertion{in.Offset, 0, in.Text})
 	}
 	slices.Sort(d.Statements)
 	d.Code, d.Statements = m.apply(source), slices.Compact(d.Statements)
@@ -84,12 +84,15 @@ func (m *marker) loopBody(keyword, body int) int {
 	}
 	line := m.token(keyword).line
 	m.before(body, fmt.Sprintf("{%s.loop(%d);", frameName, line))
-	end := m.body(body)
-	m.after(end-1, "}")
 	hasElements := m.token(keyword).is(js.ForToken) &&
 		!slices.ContainsFunc(m.tokens[keyword:body], func(t token) bool {
 			return t.is(js.SemicolonToken)
 		})
+	if hasElements {
+		m.before(body, m.loopVariables(keyword))
+	}
+	end := m.body(body)
+	m.after(end-1, "}")
 	m.details.Loops = append(m.details.Loops, Loop{line, m.token(end - 1).line, hasElements})
 	return end
 }

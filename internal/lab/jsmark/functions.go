@@ -45,7 +45,7 @@ func (m *marker) function(i, end int, hasThis bool) {
 	if i >= end {
 		return
 	}
-	m.before(i, ";"+m.enter(hasThis))
+	m.before(i, ";"+m.enter(hasThis)+m.parameters(first-1))
 	m.scope = &scope{parent: m.scope, captured: map[string]bool{}}
 	m.statements(i, end)
 	m.after(end-1, ";"+frameName+".leave();")
@@ -78,7 +78,7 @@ func (m *marker) closeScope(i, end int) {
 func (m *marker) functionBody(open int, hasThis bool) int {
 	if m.details != nil && m.token(open).last == open+1 {
 		// An empty function runs its first line, so that a trace shows that it was called.
-		m.after(open, m.enter(hasThis)+m.at(open)+";"+frameName+".leave();")
+		m.after(open, m.enter(hasThis)+m.parameters(open)+m.at(open)+";"+frameName+".leave();")
 	}
 	m.function(open+1, m.token(open).last, hasThis)
 	return m.token(open).last + 1
@@ -100,6 +100,10 @@ func (m *marker) arrow(i int) int {
 	m.before(i+1, "{"+m.enter(false)+m.at(i+1)+";return "+frameName+".leave(")
 	m.scope = &scope{parent: m.scope, captured: map[string]bool{}}
 	end := m.expression(i+1, true)
+	if m.withValues {
+		m.statementLine = m.token(i + 1).line
+		m.showParts(span{i + 1, end})
+	}
 	m.after(end-1, ")}")
 	m.closeScope(i+1, end)
 	return end

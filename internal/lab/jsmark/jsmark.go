@@ -83,13 +83,21 @@ type marker struct {
 	file       int
 	insertions []insertion
 	scope      *scope
-	details    *Detailed // nil unless MarkDetailed was called
+	details    *Detailed // nil unless MarkDetailed or MarkValues was called
+
+	withValues    bool // MarkValues was called
+	sites         []Site
+	statementLine int // the first line of the statement whose values are being marked
 }
 
 type insertion struct {
 	offset int
+	order  int // among the insertions at the same offset
 	text   string
 }
+
+// The hooks for values are closer to their expression than any other insertion.
+const closesHook, opensHook = -1, 1
 
 // token returns a token, or the end of the file for an index that is out of range.
 func (m *marker) token(i int) *token {
@@ -100,12 +108,12 @@ func (m *marker) token(i int) *token {
 }
 
 func (m *marker) before(i int, text string) {
-	m.insertions = append(m.insertions, insertion{m.token(i).offset, text})
+	m.insertions = append(m.insertions, insertion{m.token(i).offset, 0, text})
 }
 
 func (m *marker) after(i int, text string) {
 	t := m.token(i)
-	m.insertions = append(m.insertions, insertion{t.offset + len(t.text), text})
+	m.insertions = append(m.insertions, insertion{t.offset + len(t.text), 0, text})
 }
 
 // at returns the call that marks the line of a token.
@@ -116,10 +124,10 @@ func (m *marker) at(i int) string {
 	return fmt.Sprintf("%s.at(%d)", frameName, m.token(i).line)
 }
 
-// apply makes the insertions. Those at the same offset keep the order in which they were added.
+// apply makes the insertions. Those with the same offset and order are made as they were added.
 func (m *marker) apply(source string) string {
 	slices.SortStableFunc(m.insertions, func(a, b insertion) int {
-		return cmp.Compare(a.offset, b.offset)
+		return cmp.Or(cmp.Compare(a.offset, b.offset), cmp.Compare(a.order, b.order))
 	})
 	var b strings.Builder
 	done := 0

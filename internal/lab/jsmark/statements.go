@@ -70,6 +70,7 @@ func (m *marker) markedStatement(i int) int {
 	case t.is(js.DoToken):
 		return m.semicolon(m.condition(m.loopBody(i, i+1)))
 	case t.is(js.SwitchToken, js.WithToken):
+		m.showValue(m.inside(i+1), Result)
 		return m.body(m.group(i + 1))
 	case t.is(js.ReturnToken) && endsHere:
 		m.before(i, frameName+".leave();")
@@ -77,6 +78,7 @@ func (m *marker) markedStatement(i int) int {
 	case t.is(js.ReturnToken):
 		m.after(i, " "+frameName+".leave((")
 		end := m.expression(i+1, false)
+		m.showValue(span{i + 1, end}, Returned)
 		m.after(end-1, "))")
 		return m.semicolon(end)
 	case t.is(js.BreakToken, js.ContinueToken, js.DebuggerToken) && endsHere:
@@ -84,9 +86,12 @@ func (m *marker) markedStatement(i int) int {
 	case t.is(js.BreakToken, js.ContinueToken):
 		return m.semicolon(i + 2)
 	case t.is(js.VarToken, js.ConstToken), t.is(js.LetToken) && !next.is(js.DotToken, js.EqToken):
-		return m.declaration(i)
+		end := m.declaration(i)
+		m.showDeclaration(span{i, end})
+		return end
 	}
 	end := m.semicolon(m.expression(i, false))
+	m.showStatement(span{i, end})
 	if t.is(js.SuperToken) && next.is(js.OpenParenToken) {
 		m.after(end-1, ";"+frameName+".self(this);")
 	}
@@ -129,6 +134,7 @@ func (m *marker) condition(i int) int {
 	}
 	m.after(i+1, frameName+".test((")
 	end := m.group(i + 1)
+	m.showValue(m.inside(i+1), Condition)
 	m.before(end-1, "))")
 	return end
 }
@@ -157,6 +163,9 @@ func (m *marker) forHeader(keyword int) int {
 		open++
 	}
 	end := m.group(open)
+	if clauses := m.split(m.inside(open), js.SemicolonToken); len(clauses) == 3 {
+		m.showValue(clauses[1], Condition)
+	}
 	for i := open + 1; i < end; i = m.token(i).last + 1 {
 		if m.token(i).is(js.SemicolonToken) &&
 			!m.token(i+1).is(js.SemicolonToken, js.CloseParenToken) {

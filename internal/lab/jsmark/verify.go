@@ -38,6 +38,8 @@ func (o *outliner) Enter(node js.INode) js.IVisitor {
 		if method, ok := markerMethod(n.X); ok {
 			if method == "leave" || method == "resume" || method == "test" {
 				js.Walk(o, &n.Args)
+			} else if method == "value" || method == "object" {
+				js.Walk(o, &js.Args{List: n.Args.List[1:]})
 			}
 			return nil
 		}

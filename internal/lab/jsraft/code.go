@@ -42,7 +42,11 @@ func analyze(engine quickjs.Engine, source string) (*code, error) {
 		return nil, c.errorAtOffset(i, reservedName.format(codeOf(jsmark.RuntimeName)))
 	}
 	var err error
-	if c.tokens, err = jsmark.Tokens(c.text); err != nil {
+	c.tokens, err = jsmark.Tokens(c.text)
+	if mistake := c.checkPasted(); mistake != nil {
+		return nil, mistake
+	}
+	if err != nil {
 		return nil, c.syntaxError(engine, err)
 	}
 	c.findParents()

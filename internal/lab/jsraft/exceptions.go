@@ -55,7 +55,7 @@ func (c *code) explainException(r *record) *problem {
 		return readOnly.problem(codeOf(named(constantName)))
 	case strings.HasSuffix(message, "Symbol.iterator' of undefined"),
 		strings.HasSuffix(message, "is not iterable"):
-		return notIterable.problem()
+		return c.explainNotIterable(r.line)
 	case strings.EqualFold(message, "TypeError: cannot convert undefined or null to object"):
 		return nothingToUnpack.problem()
 	case message == "RangeError: invalid array length":
@@ -66,6 +66,29 @@ func (c *code) explainException(r *record) *problem {
 		return outOfMemory.limit(step.Memory, quickjs.MaxMemory>>20)
 	}
 	return thrown.problem(quoted(message, 200))
+}
+
+// explainNotIterable explains that the statement at a line needed a list. It names new Set(x) if
+// nothing else in the statement goes through a value.
+func (c *code) explainNotIterable(line int) *problem {
+	var sets []int // the parenthesis after each "new Set" whose argument may not be a list
+	for i, t := range c.tokens {
+		switch {
+		case !c.inStatement(i, line):
+		case t.Is(js.OfToken, js.EllipsisToken), t.Text == "Map",
+			t.Is(js.OpenBracketToken) && c.isPattern(i):
+			return notIterable.problem()
+		case t.Text == "Set" && c.token(i+1).Is(js.OpenParenToken) &&
+			!c.token(i+2).Is(js.OpenBracketToken, js.CloseParenToken):
+			sets = append(sets, i+1)
+		}
+	}
+	if len(sets) != 1 {
+		return notIterable.problem()
+	}
+	open := c.token(sets[0])
+	argument := c.text[open.Offset+1 : c.token(open.Last).Offset]
+	return setOfValue.problem(codeOf(argument), codeOf("new Set(["+argument+"])"))
 }
 
 // usesThis reports whether the statement at a line uses a field of this.
@@ -121,7 +144,7 @@ func (c *code) explainUndeclared(name string) *problem {
 		return misspelledVariable.problem(codeOf(name), codeOf("this."+name))
 	}
 	variables := []string{"true", "false", "null", "this", "Math", "Date", "Set", "Map", "Server",
-		"console"}
+		"console", "structuredClone"}
 	for i, t := range c.tokens {
 		if js.IsIdentifier(t.Kind) && !c.token(i-1).Is(js.DotToken) &&
 			!c.token(i+1).Is(js.ColonToken) {

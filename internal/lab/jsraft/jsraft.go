@@ -4,7 +4,8 @@
 // The file gets line markers (package jsmark) and guards (guards.go), and runs in QuickJS after a
 // prelude that provides the API. The prelude only reports what the program did, as records. The Go
 // code distrusts and checks them (records.go, messages.go), keeps the timers and the requests, and
-// writes the messages for the lab (process.go). Traces come from a second VM (shadow.go).
+// writes the messages for the lab (process.go). Traces come from a second VM (shadow.go),
+// which also records values (values.go).
 //
 // Mistakes are explained in plain words, at their line. All such texts are in texts.go.
 package jsraft
@@ -13,6 +14,7 @@ import (
 	"fmt"
 	"regexp"
 	"strconv"
+	"sync"
 
 	"github.com/raftarium/raftarium/internal/lab/step"
 	"github.com/raftarium/raftarium/internal/quickjs"
@@ -62,6 +64,10 @@ type program struct {
 	name  string
 	code  *code
 	image quickjs.Image
+
+	engine     quickjs.Engine
+	loadValues sync.Once // the first traced process sets values
+	values     *valueImage
 }
 
 // New prepares the source of a file for the lab. The name appears in verdicts and traces. If the
@@ -71,11 +77,11 @@ func New(engine quickjs.Engine, name, source string) (step.Program, error) {
 	if err != nil {
 		return nil, err
 	}
-	image, err := engine.Load(c.scripts()...)
+	image, err := engine.Load(c.scripts(c.marked.Code, nil)...)
 	if err != nil {
 		return nil, c.loadError(err)
 	}
-	p := &program{name: name, code: c, image: image}
+	p := &program{name: name, code: c, image: image, engine: engine}
 	if err := p.probe(); err != nil {
 		image.Close()
 		return nil, err
@@ -121,5 +127,9 @@ func (p *program) Start(boot step.Boot) (step.Process, error) {
 // Close implements step.Program. It does not close the engine.
 func (p *program) Close() error {
 	p.image.Close()
+	p.loadValues.Do(func() {}) // waits for a load that is in progress
+	if p.values != nil {
+		p.values.Close()
+	}
 	return nil
 }

@@ -6,9 +6,10 @@ import "github.com/raftarium/raftarium/raft"
 const (
 	// maxFuel limits the loop iterations and function calls. It is low enough that an ordinary
 	// endless loop reaches it before QuickJS's step limit, which cannot tell which loop is endless.
-	maxFuel   = 50_000
-	maxSends  = 500
-	maxPrints = 1000
+	maxFuel    = 50_000
+	maxSends   = 500
+	maxPrints  = 1000
+	maxPrinted = 250_000 // the characters in the strings that are printed
 	// maxTraceLines is a part of step.MaxLines, because a step may call several handlers.
 	maxTraceLines = 1000
 )

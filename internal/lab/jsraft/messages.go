@@ -125,7 +125,7 @@ func (p *process) transmit(m *envelope, fields []field, lostKey, lostValue strin
 			return mistake
 		}
 	}
-	p.emit(line, r.index)
+	p.emit(line, r.origin)
 	return nil
 }
 

@@ -15,8 +15,8 @@ import (
 var preludeFiles embed.FS
 
 // preludeOrder lists the files of the prelude in the order in which they run.
-var preludeOrder = []string{"realm", "inspect", "frames", "watch", "recorder", "mistakes", "server",
-	"optional"}
+var preludeOrder = []string{"realm", "inspect", "frames", "watch", "recorder", "values",
+	"mistakes", "server", "optional", "clone"}
 
 const (
 	// stepFunction is the only function of the prelude that a process calls.
@@ -27,15 +27,22 @@ const (
 
 // scripts returns the prelude and the program. The program becomes the body of a function, which
 // each server calls when it starts, so that its top-level code has that server's random numbers.
-func (c *code) scripts() []quickjs.Script {
+func (c *code) scripts(marked string, sites []jsmark.Site) []quickjs.Script {
+	fields := map[int][]jsmark.Field{}
+	for i, site := range sites {
+		if site.Fields != nil {
+			fields[i] = site.Fields
+		}
+	}
 	var names []string
 	for _, r := range rpcs {
 		names = append(names, r.name)
 	}
 	settings, _ := json.Marshal([]map[string]any{
 		{"fuel": maxFuel, "lateFuel": maxFuel / 2, "sends": maxSends, "prints": maxPrints,
-			"printLength": step.MaxPrint, "lines": maxTraceLines},
-		{"rpcs": names, "reads": c.watchedNames(), "writes": c.writes(), "run": nil},
+			"printed": maxPrinted, "printLength": step.MaxPrint, "lines": maxTraceLines},
+		{"rpcs": names, "reads": c.watchedNames(), "writes": c.writes(), "fields": fields,
+			"hasGetters": mayHaveGetters.MatchString(c.text), "run": nil},
 	})
 	var prelude strings.Builder
 	prelude.WriteString(`(function (limits, program) {"use strict";`)
@@ -46,7 +53,7 @@ func (c *code) scripts() []quickjs.Script {
 	fmt.Fprintf(&prelude, "})(...%s);", settings)
 	program := fmt.Sprintf("%[1]sLoad(function (%[1]s) {var %s; return (() => {%s\n"+
 		`;return typeof Raft === "function" ? Raft : null;})();});`,
-		jsmark.RuntimeName, strings.Join(c.guardVariables, ","), c.marked.Code)
+		jsmark.RuntimeName, strings.Join(c.guardVariables, ","), marked)
 	return []quickjs.Script{{Name: "prelude.js", Source: prelude.String()},
 		{Name: scriptName, Source: program}}
 }

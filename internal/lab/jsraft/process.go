@@ -198,11 +198,11 @@ func (p *process) call(c *call) {
 		p.fail(c, p.code.explainLimit(err))
 		return
 	}
-	var indexes []int
+	var origins []origin
 	if p.shadow != nil {
-		indexes = p.shadow.repeat(input, output, &p.result)
+		origins = p.shadow.repeat(input, output, &p.result)
 	}
-	p.processRecords(c, output, indexes)
+	p.processRecords(c, output, origins)
 	p.offerSnapshot()
 }
 
@@ -229,17 +229,17 @@ func (p *process) fail(c *call, mistake *problem) {
 	}
 }
 
-// emit adds a message to the result. sentBy is the index of its line in the trace, or -1.
-func (p *process) emit(message []byte, sentBy int) {
+// emit adds a message to the result.
+func (p *process) emit(message []byte, from origin) {
 	p.result.Messages = append(p.result.Messages, message)
 	if t := p.result.Trace; t != nil {
-		t.SentBy = append(t.SentBy, sentBy)
+		t.SentBy, t.FieldLines = append(t.SentBy, from.index), append(t.FieldLines, from.fieldLines)
 	}
 }
 
-// tellLab sends a report of the Course interface.
+// tellLab sends a report of the Course interface. sentBy is an index in the trace, or -1.
 func (p *process) tellLab(body step.CourseBody, sentBy int) {
 	text, _ := json.Marshal(body)
 	p.emit(fmt.Appendf(nil, `{"src":"n%d","dest":"%s","body":%s}`, p.id-1, step.Service, text),
-		sentBy)
+		origin{index: sentBy})
 }

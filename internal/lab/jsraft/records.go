@@ -19,7 +19,7 @@ type record struct {
 	kind   string
 	line   int
 	fields [7]string
-	index  int // of its line in the trace, or -1
+	origin
 }
 
 func parseRecord(text string) (r record) {
@@ -32,9 +32,9 @@ func parseRecord(text string) (r record) {
 	return r
 }
 
-// processRecords acts on the output of a call, up to the first mistake. indexes has the line of
-// each record in the trace, if there is one.
-func (p *process) processRecords(c *call, output string, indexes []int) {
+// processRecords acts on the output of a call, up to the first mistake. origins has an element for
+// each record, if there is a trace.
+func (p *process) processRecords(c *call, output string, origins []origin) {
 	for i := 0; ; i++ {
 		text, rest, found := strings.Cut(output, "\n")
 		if output = rest; !found {
@@ -42,8 +42,8 @@ func (p *process) processRecords(c *call, output string, indexes []int) {
 			return
 		}
 		r := parseRecord(text)
-		if r.index = -1; i < len(indexes) {
-			r.index = indexes[i]
+		if r.index = -1; i < len(origins) {
+			r.origin = origins[i]
 		}
 		mistake := p.processRecord(c, &r)
 		if mistake == nil {
@@ -93,6 +93,8 @@ func (p *process) processRecord(c *call, r *record) *problem {
 		return tooManySends.limit(step.Output, maxSends)
 	case "prints":
 		return tooManyPrints.limit(step.Output)
+	case "printed":
+		return printTooLong.limit(step.Output, maxPrinted)
 	case "noClass":
 		return noClass.problem(codeOf("class Raft extends Server {"))
 	case "notServer":
@@ -196,6 +198,7 @@ func (p *process) accept(c *call, r *record) *problem {
 		moveLastTo(p.result.Messages, first)
 		if p.result.Trace != nil {
 			moveLastTo(p.result.Trace.SentBy, first)
+			moveLastTo(p.result.Trace.FieldLines, first)
 		}
 	}
 	return nil

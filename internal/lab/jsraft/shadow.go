@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/raftarium/raftarium/internal/lab/jsmark"
 	"github.com/raftarium/raftarium/internal/lab/step"
 	"github.com/raftarium/raftarium/internal/quickjs"
 )
@@ -15,11 +16,19 @@ import (
 // although it needs steps, memory and stack, and calls the program's getters.
 type shadow struct {
 	*program
-	vm      quickjs.VM // nil once the shadow has failed, or has differed from the process
+	vm      quickjs.VM    // nil once the shadow has failed, or has differed from the process
+	sites   []jsmark.Site // nil if it records no values
 	started bool
 }
 
 func newShadow(p *program, boot step.Boot) (*shadow, error) {
+	if boot.Trace {
+		p.loadValues.Do(func() { p.values = loadValueImage(p.engine, p.code) })
+		if p.values != nil {
+			vm, err := p.values.StartMemoized()
+			return &shadow{program: p, vm: vm, sites: p.values.sites}, err
+		}
+	}
 	vm, err := p.startVM(boot)
 	return &shadow{program: p, vm: vm}, err
 }
@@ -44,6 +53,15 @@ type recording struct {
 	Omitted int
 	Indexes []int // for each record, the index of its line in Lines, or -1
 	Prints  []string
+	// FieldLines has, at the position of each record that is a message, the lines of its fields.
+	FieldLines []map[string]int
+	values     string // the log for addValues, which follows the JSON
+}
+
+// origin says which lines produced a record.
+type origin struct {
+	index      int            // of the statement in the trace, or -1
+	fieldLines map[string]int // see step.Trace.FieldLine
 }
 
 // lines returns the lines with their conditions and effects.
@@ -68,8 +86,8 @@ func (r *recording) lines() []step.Line {
 }
 
 // repeat makes the call that gave output in the process, and adds its prints and lines to result.
-// It returns the index in the trace of each record's line, or -1.
-func (s *shadow) repeat(input, output string, result *step.Result) []int {
+// It returns the origin of each record, or nil.
+func (s *shadow) repeat(input, output string, result *step.Result) []origin {
 	if s.vm == nil {
 		return nil
 	}
@@ -78,6 +96,7 @@ func (s *shadow) repeat(input, output string, result *step.Result) []int {
 	}
 	var r recording
 	text, err := s.vm.Call(stepFunction, input)
+	text, r.values, _ = strings.Cut(text, "\n")
 	if err != nil || json.Unmarshal([]byte(text), &r) != nil ||
 		len(r.Indexes) != strings.Count(output, "\n") {
 		s.close()
@@ -96,11 +115,13 @@ func (s *shadow) repeat(input, output string, result *step.Result) []int {
 	return s.addLines(result.Trace, &r)
 }
 
-// addLines adds the lines of a recording to a trace, and returns the adjusted r.Indexes.
-func (s *shadow) addLines(t *step.Trace, r *recording) []int {
+// addLines adds the lines of a recording to a trace, and returns the origin of each record.
+func (s *shadow) addLines(t *step.Trace, r *recording) []origin {
 	first := len(t.Lines)
 	t.Omitted += max(r.Omitted, 0)
-	for _, line := range r.lines() {
+	lines := r.lines()
+	addValues(lines, r.values, s.sites)
+	for _, line := range lines {
 		if line.File = s.name; line.Number < 1 || line.Number > s.code.lineCount {
 			line = step.Line{Changes: line.Changes}
 		}
@@ -116,10 +137,13 @@ func (s *shadow) addLines(t *step.Trace, r *recording) []int {
 			t.Lines = append(t.Lines, line)
 		}
 	}
+	origins := make([]origin, len(r.Indexes))
 	for i, index := range r.Indexes {
-		if r.Indexes[i] += first; index < 0 || index >= len(t.Lines)-first {
-			r.Indexes[i] = -1
+		if origins[i].index = first + index; index < 0 || index >= len(t.Lines)-first {
+			origins[i].index = -1
+		} else if i < len(r.FieldLines) {
+			origins[i].fieldLines = r.FieldLines[i]
 		}
 	}
-	return r.Indexes
+	return origins
 }

@@ -1,6 +1,7 @@
 package jsraft
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"regexp"
@@ -26,7 +27,7 @@ func (c *code) syntaxError(engine quickjs.Engine, cause error) error {
 		_, _ = fmt.Sscanf(cause.Error(), "line %d", &mistake.Line) // not every cause has a line
 		return mistake
 	}
-	if mistake := c.checkBrackets(e.Line); mistake != nil {
+	if mistake := cmp.Or(c.checkUnreadable(), c.checkBrackets(e.Line)); mistake != nil {
 		return mistake
 	}
 	mistake := c.explainSyntax(e)
@@ -50,7 +51,6 @@ func (c *code) loadError(err error) error {
 }
 
 var (
-	typographic  = regexp.MustCompile(`[“”„‘’（）；，：｛｝【】≤≥≠]`)
 	functionWord = regexp.MustCompile(`^\s*(function|const|let|var) `)
 	unexpected   = regexp.MustCompile(`(?i)^unexpected [a-z ]+:? '(.+)'$`)
 	expecting    = regexp.MustCompile(`^expecting '(.+)'$`)
@@ -61,8 +61,6 @@ func (c *code) explainSyntax(e *quickjs.Error) *SourceError {
 	line := strings.Split(c.text, "\n")[mistake.Line-1]
 	line, _, _ = strings.Cut(line, "//")
 	switch word := functionWord.FindStringSubmatch(line); {
-	case typographic.MatchString(line):
-		mistake.Text = wrongCharacter.format(codeOf(typographic.FindString(line)))
 	case word != nil && c.isDirectlyInClass(mistake.Line):
 		mistake.Text = keywordInClass.format(codeOf(word[1]))
 	case strings.Contains(e.Message, "end of string"):
@@ -149,7 +147,7 @@ func (c *code) unclosedError(i int) *SourceError {
 	return c.errorAt(i, unclosedBracket.format(codeOf(opener), codeOf(closers[opener])))
 }
 
-var blank = regexp.MustCompile(`^(?:\s|//.*|(?s:/\*.*?\*/))*`)
+var blank = regexp.MustCompile(`^(?:[\s\x{a0}]|//.*|(?s:/\*.*?\*/))*`)
 
 // afterTokens returns the offset at which the source could not be split into tokens, or its length.
 func (c *code) afterTokens() int {

@@ -21,6 +21,10 @@ const (
 		"early. Remove it, or add the opening brace that is missing above it."
 	wrongCharacter template = "JavaScript does not know the character {1} in this line. " +
 		"Type the plain quote, bracket or sign instead."
+	invisibleCharacter template = "This line has the invisible character {1} in column {2}. " +
+		"Delete it, or type the line again."
+	markdownFence template = "This line marks a block of code in Markdown, and is not " +
+		"JavaScript. Delete the marks before and after the code that you pasted."
 	keywordInClass template = "A method or field of a class does not start with {1}. " +
 		"Remove that word, or move this line into a method."
 	openString template = "A string starts in this line and does not end. Add the " +
@@ -135,6 +139,8 @@ const (
 		"the name before each pair of parentheses."
 	notIterable template = "This line goes through a value that is not an array, a " +
 		"Set or a Map. Check that value, and use Object.values for an object."
+	setOfValue template = "new Set takes an array of elements, and {1} is not an " +
+		"array. For a Set that contains this value, write {2}."
 	usedTooEarly template = "{1} is used before the line that declares it. Move the " +
 		"declaration up."
 	readOnly template = "{1} is a constant, so this line cannot change it. If it " +
@@ -227,6 +233,8 @@ const (
 		"answer every reply with new requests, and leave the repetition to the heartbeat timer."
 	tooManyPrints template = "The server prints too many lines. Check the loop around " +
 		"console.log, or print less."
+	printTooLong template = "One call of a handler printed more than {1} characters. " +
+		"Print only the values that you need."
 	messageTooLarge template = "This message is larger than {1} KiB. Send only what the " +
 		"receiver needs."
 	saveTooLarge template = "The saved state is larger than {1} KiB. Look for " +

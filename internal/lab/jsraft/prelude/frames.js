@@ -52,6 +52,18 @@ class Frame {
 	/** @param {any} value */
 	test(value) { return value; }
 
+	// The hooks of jsmark.MarkValues do nothing while the recorder is paused.
+	/** @param {any[]} parts */
+	value(...parts) { return parts[1]; }
+	/** @param {any[]} parts */
+	object(...parts) { return parts[1]; }
+	/** @type {(site: number, ...values: any[]) => void} */
+	variables() {}
+	/** @type {(site: number, ...values: any[]) => void} */
+	parameters() {}
+	/** @type {(site: number, object: any) => void} */
+	assigned() {}
+
 	/** @param {number} line */
 	at(line) {
 		this.line = line;

@@ -15,6 +15,7 @@ class Recorder {
 	omitted = 0;
 	/** @type {number[]} */ indexes = [];
 	/** @type {string[]} */ prints = [];
+	/** @type {object[]} */ fieldLines = []; // by record, for those that are messages
 	/** @type {Watched | null} */ root = null; // the Watched of the server
 	lastLine = -1; // the last element of lines
 	calls = 0;
@@ -73,12 +74,13 @@ class Recorder {
 	take() {
 		this.flush();
 		this.attribute(0, this.isFull || ++this.calls % FULL_COMPARISON_INTERVAL === 0 ? MAX_WATCH_DEPTH : 1);
-		const { lines, conditions, effects, omitted, indexes, prints } = this;
-		const result = stringify({ lines, conditions, effects, omitted, indexes, prints });
+		const { lines, conditions, effects, omitted, indexes, prints, fieldLines } = this;
+		const result = stringify({ lines, conditions, effects, omitted, indexes, prints, fieldLines });
+		fieldLines.length = 0;
 		lines.length = conditions.length = effects.length = indexes.length = prints.length = this.omitted = watchWork = 0;
 		this.lastLine = -1;
 		this.isFull = false;
-		return result;
+		return `${result}\n${takeValues()}`;
 	}
 }
 
@@ -86,6 +88,7 @@ class RecordedFrame extends Frame {
 	constructor() {
 		super();
 		this.index = -1; // in recorder.lines, of the running statement
+		this.waiting = -1; // the place in valueLog of parameters, which belong to the next statement
 	}
 
 	/** @param {number} line */
@@ -95,6 +98,37 @@ class RecordedFrame extends Frame {
 		current = this;
 		recorder.isDirty = program.writes[line] !== null;
 		if ((this.index = recorder.isFull ? -1 : recorder.add(line)) < 0) recorder.omitted++;
+		if (this.waiting < 0) return;
+		if (valueLog[this.waiting] === -1) valueLog[this.waiting] = this.index;
+		this.waiting = -1;
+	}
+
+	/** @param {number} site @param {any} value */
+	value(site, value) {
+		// The fuel with which a frame started identifies it within a call.
+		if (++valueWork < MAX_VALUE_WORK) valueLog.push(this.index, this.fuel, site, typeof value === "number" ? value : valueText(value));
+		return value;
+	}
+
+	/** @param {number} site @param {any[]} values */
+	variables(site, ...values) {
+		if (++valueWork < MAX_VALUE_WORK) valueLog.push(this.index, 0, site, valueTexts(values));
+	}
+
+	/** @param {number} site @param {any[]} values */
+	parameters(site, ...values) {
+		if (++valueWork < MAX_VALUE_WORK) this.waiting = valueLog.push(-1, 0, site, valueTexts(values)) - 4;
+	}
+
+	/** @param {number} site @param {any} object */
+	object(site, object) {
+		if (++valueWork < MAX_VALUE_WORK) recordFields(this, site, object);
+		return object;
+	}
+
+	/** @param {number} site @param {any} object */
+	assigned(site, object) {
+		safely(() => this.object(site, object));
 	}
 
 	/** @param {any} value */

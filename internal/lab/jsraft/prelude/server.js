@@ -10,7 +10,7 @@ let server = null;
 let savedText = "";
 /** The term and role of the last "state" record. */
 let reportedState = [-1, ""];
-const counts = { sends: 0, prints: 0 };
+const counts = { sends: 0, prints: 0, printed: 0 };
 let isRunning = false;
 
 const CALL_COST = 10; // the fuel for copying a value, which also costs 1 for each 16 bytes
@@ -23,6 +23,7 @@ function encode(message) {
 	if (typeof message !== "object" || message === null || isArray(message)) return `\t\t${describe(message)}`;
 	const text = `${stringify(message)}`;
 	spend(CALL_COST + (text.length >> 4));
+	if (recorder !== null) recorder.fieldLines[recorder.indexes.length] = fieldLinesOf(message);
 	return `${text}\t${text.includes("null") || text.includes("{}") ? findLoss(message) : "\t"}`;
 }
 
@@ -78,7 +79,11 @@ for (const type of program.rpcs) {
 function print(...values) {
 	if (recorder?.isPaused) return;
 	if (++counts.prints > limits.prints) stop("prints", "");
-	spend(CALL_COST);
+	// Objects are not measured, because reading them could run the program's getters.
+	let length = 0;
+	for (const value of values) if (typeof value === "string") length += value.length;
+	if ((counts.printed += length) > limits.printed) stop("printed", "");
+	spend(CALL_COST + (length >> 4));
 	if (recorder !== null) recorder.prints.push(recorder.unrecorded(() => formatPrint(values)));
 }
 
@@ -140,7 +145,7 @@ function step(input) {
 	now = call[0];
 	records = "";
 	current = suspect = null;
-	returnedAt = counts.sends = counts.prints = 0;
+	returnedAt = counts.sends = counts.prints = counts.printed = 0;
 	fuel = limits.fuel;
 	stopped = false;
 	try {
