@@ -7,16 +7,20 @@ import "encoding/binary"
 // Opcodes and types of the WebAssembly binary format.
 const (
 	OpUnreachable  = 0x00
+	OpNop          = 0x01
 	OpBlock        = 0x02
 	OpLoop         = 0x03
 	OpIf           = 0x04
+	OpElse         = 0x05
 	OpEnd          = 0x0b
 	OpBr           = 0x0c
 	OpBrIf         = 0x0d
 	OpBrTable      = 0x0e
+	OpReturn       = 0x0f
 	OpCall         = 0x10
 	OpCallIndirect = 0x11
 	OpDrop         = 0x1a
+	OpSelect       = 0x1b
 	OpLocalGet     = 0x20
 	OpLocalSet     = 0x21
 	OpLocalTee     = 0x22
@@ -32,6 +36,7 @@ const (
 	OpI64Const     = 0x42
 	OpF32Const     = 0x43
 	OpF64Const     = 0x44
+	OpFirstNumeric = 0x45
 	OpI32LtS       = 0x48
 	OpI32GtU       = 0x4b
 	OpI64LtS       = 0x53
@@ -126,7 +131,8 @@ func (r *Reader) Locals() []byte {
 	return start[:len(start)-len(r.Data)]
 }
 
-// Instructions appends the remaining instructions to list.
+// Instructions appends the remaining instructions to list. An unknown opcode sets Failed, because
+// the length of its immediates is unknown, and so is the start of the next instruction.
 func (r *Reader) Instructions(list []Instruction) []Instruction {
 	for r.More() {
 		start := r.Data
@@ -156,7 +162,10 @@ func (r *Reader) Instructions(list []Instruction) []Instruction {
 			case in.Value > 7: // 0 to 7 are conversions without immediates
 				r.Failed = true
 			}
-		case op > OpLastNumeric:
+		case op == OpUnreachable, op == OpNop, op == OpElse, op == OpEnd, op == OpReturn,
+			op == OpDrop, op == OpSelect, op >= OpFirstNumeric && op <= OpLastNumeric:
+			// These have no immediates.
+		default:
 			r.Failed = true
 		}
 		in.Code = start[:len(start)-len(r.Data)]
