@@ -24,12 +24,21 @@ type checkout struct {
 	wasi.Source
 	root, module string      // the directory and the path of the module
 	parsed       []*ast.File // the student's files, including those of imported packages
+	// modules maps the path of this module, and of the others in its workspace, to their roots.
+	modules map[string]string
 }
 
-// findModule determines the module's root and path from the nearest go.mod. If there is no go.mod,
-// or it does not match the package's imports, findModule treats the package's parent directory as
-// the root and derives the module path from the imports.
-func (c *checkout) findModule(p *raftPackage) {
+// findModule determines the module's root and path from the workspace or the nearest go.mod. If
+// neither matches the package's imports, findModule treats the package's parent directory as the
+// root of a synthetic module, and derives the module path from the imports.
+func (c *checkout) findModule(p *raftPackage, workspace map[string]string) {
+	if workspace != nil && (!p.imports("labrpc") ||
+		packageDir(workspace, p.importOf("labrpc")) != "") {
+		c.modules = workspace
+		c.module = c.moduleOf(c.Dir)
+		c.root = workspace[c.module]
+		return
+	}
 	prefix := path.Dir(p.importOf("labrpc"))
 	isLocal := prefix == "." || prefix == ".." || strings.HasPrefix(prefix, "../")
 	for dir := c.Dir; !isLocal && dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
@@ -39,6 +48,7 @@ func (c *checkout) findModule(p *raftPackage) {
 		}
 		c.root, c.module = dir, wasi.ModulePath(goMod)
 		if strings.HasPrefix(prefix+"/", c.module+"/") {
+			c.modules = map[string]string{c.module: c.root}
 			return
 		}
 		break
@@ -48,25 +58,48 @@ func (c *checkout) findModule(p *raftPackage) {
 		c.module = "course"
 	}
 	c.Root, c.Module = c.root, c.module
-	if _, err := os.Stat(filepath.Join(c.Dir, "go.mod")); err == nil {
-		c.Overlay[filepath.Join(c.Dir, "go.mod")] = nil
+	c.modules = map[string]string{c.module: c.root}
+}
+
+// moduleOf returns the path of the innermost module that contains dir. If there is none, it returns
+// the student's module.
+func (c *checkout) moduleOf(dir string) string {
+	for ; dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
+		for module, root := range c.modules {
+			if root == dir {
+				return module
+			}
+		}
 	}
+	return c.module
 }
 
 func (c *checkout) importPath(dir string) string {
-	relative, _ := filepath.Rel(c.root, dir) // both are absolute
-	return path.Join(c.module, filepath.ToSlash(relative))
+	module := c.moduleOf(dir)
+	relative, _ := filepath.Rel(c.modules[module], dir) // both are absolute
+	return path.Join(module, filepath.ToSlash(relative))
+}
+
+// packageDir returns the directory of an imported package in the module with the longest matching
+// path, or "" if no module matches.
+func packageDir(modules map[string]string, imported string) string {
+	for module := imported; module != path.Dir(module); module = path.Dir(module) {
+		if root, ok := modules[module]; ok {
+			return filepath.Join(root, strings.TrimPrefix(imported, module))
+		}
+	}
+	return ""
 }
 
 // locate returns the directory of a package that a file in dir imports, or "" if the package is
 // outside the checkout. It also resolves the relative imports that the course used until 2020, and
 // the GOPATH imports of earlier years.
 func (c *checkout) locate(dir, imported string) string {
-	if rest, ok := strings.CutPrefix(imported+"/", c.module+"/"); ok {
-		return filepath.Join(c.root, rest)
-	}
 	if strings.HasPrefix(imported, ".") {
 		return filepath.Join(dir, imported)
+	}
+	if found := packageDir(c.modules, imported); found != "" {
+		return found
 	}
 	if standIns[imported] != "" {
 		return filepath.Join(c.root, imported)
@@ -82,6 +115,10 @@ func (c *checkout) resolveImports(dir string, visited map[string]bool) error {
 		return nil
 	}
 	visited[dir] = true
+	goMod := filepath.Join(dir, "go.mod")
+	if _, err := os.Stat(goMod); err == nil && c.Root != "" && dir != c.Root {
+		c.Overlay[goMod] = nil // it would exclude the package from the synthetic module
+	}
 	// An existing raftapi package is not replaced: it only declares types, which the student may
 	// extend.
 	if name := standIns[filepath.Base(dir)]; name != "" &&

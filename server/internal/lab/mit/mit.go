@@ -47,7 +47,11 @@ func Open(ctx context.Context, dir, cacheDir string) (step.Program, error) {
 	if err != nil {
 		return nil, err
 	}
-	c, err := prepare(found)
+	workspace, err := wasi.WorkspaceModules(ctx, found)
+	if err != nil {
+		return nil, err
+	}
+	c, err := prepare(found, workspace)
 	if err != nil {
 		return nil, fmt.Errorf("reading the package in %s: %w", found, err)
 	}
@@ -65,7 +69,8 @@ func Open(ctx context.Context, dir, cacheDir string) (step.Program, error) {
 }
 
 // prepare creates the overlay and the build description for the student's package in dir.
-func prepare(dir string) (*checkout, error) {
+// The workspace is the result of wasi.WorkspaceModules.
+func prepare(dir string, workspace map[string]string) (*checkout, error) {
 	p, err := readPackage(dir)
 	if err != nil {
 		return nil, err
@@ -78,7 +83,7 @@ func prepare(dir string) (*checkout, error) {
 		Name:      path.Join(filepath.Base(filepath.Dir(dir)), filepath.Base(dir)),
 		Interface: step.Course,
 	}}
-	c.findModule(p)
+	c.findModule(p, workspace)
 	if err := c.resolveImports(dir, map[string]bool{}); err != nil {
 		return nil, err
 	}

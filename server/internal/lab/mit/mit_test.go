@@ -132,3 +132,32 @@ func TestCompileErrorNamesTheStudentsFile(t *testing.T) {
 		}
 	}
 }
+
+// The student's package ends with an error that the compiler reports only after it has found and
+// compiled all imports. This avoids the cost of linking and loading each layout.
+func TestImportsFromOtherModulesAreResolved(t *testing.T) {
+	if testing.Short() {
+		t.Skip("builds a Go program")
+	}
+	const body = "\nfunc Make(_ []*labrpc.ClientEnd) { missing() }\n"
+	for name, files := range map[string]tree{
+		"go.work": {
+			"go.work":       "go 1.21\nuse (\n./raft\n./labrpc\n./lib/v1\n)\n",
+			"raft/go.mod":   "module example.com/raft\ngo 1.21\n",
+			"raft/raft.go":  `package raft; import ("labrpc"; _ "example.com/raft/util/x")` + body,
+			"lib/v1/go.mod": "module example.com/raft/util\ngo 1.21\n",
+			"lib/v1/x/x.go": `package x; import _ "labrpc"`,
+		},
+		"replace": {
+			"raft/go.mod":  "module raft\nrequire labrpc v0.0.0\nreplace labrpc => ../labrpc\n",
+			"raft/raft.go": `package raft; import "labrpc"` + body,
+		},
+	} {
+		files["labrpc/go.mod"] = "module labrpc\ngo 1.21\n"
+		files["labrpc/labrpc.go"] = "package labrpc\nvar _ = broken\n"
+		_, err := Open(t.Context(), files.write(t.TempDir()), "")
+		if err == nil || !strings.HasSuffix(err.Error(), "raft.go:2:36: undefined: missing\n") {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+}

@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"go/parser"
+	"go/scanner"
 	"go/token"
 	"go/version"
 	"maps"
@@ -34,6 +35,8 @@ type buildResult struct {
 	marked  *markedCode  // nil if the program has no line markers
 	points  []step.Point // by the number that is passed to the hook Point
 	sources []string     // the directories of the user's packages
+	// whyUnmarked is the compiler's error for the line markers, if marked is nil.
+	whyUnmarked string
 }
 
 // builder holds the state of one build.
@@ -91,7 +94,7 @@ func (b *builder) chooseModule(ctx context.Context, env goEnv) (err error) {
 			return err
 		}
 		b.Root, b.Module = filepath.Dir(env.GOMOD), ModulePath(goMod)
-		if env.GOWORK != "" && env.GOWORK != "off" {
+		if env.hasWorkspace() {
 			if inWorkspace, err = b.tool.useWorkspace(ctx, env.GOWORK, b.Root, b.temp); err != nil {
 				return err
 			}
@@ -160,24 +163,33 @@ func (b *builder) build(ctx context.Context) (*buildResult, error) {
 	b.files[filepath.Join(b.Main, hooksPackage+".go")] =
 		fmt.Appendf(nil, "package main\n\nimport _ %q\n", b.hooksPath)
 	result, hooked, err := b.instrument(packages)
+	if syntax := (scanner.ErrorList)(nil); errors.As(err, &syntax) {
+		return nil, b.explainSyntaxError(ctx, syntax[0], packages)
+	}
 	if err != nil {
 		return nil, err
 	}
 	result.points = b.addPoints(packages, hooked)
 	var marked map[string][]byte
 	result.marked, marked = b.mark(packages, hooked)
-	result.binary, err = b.compile(ctx, marked)
-	var failed *CompileError
-	if errors.As(err, &failed) && failedInDependency(failed, packages) {
-		// Libraries that predate wasip1, such as logrus, select portable code with this build tag.
-		b.tool.flags = append(b.tool.flags, "-tags=appengine")
-		result.binary, err = b.compile(ctx, marked)
-	}
-	if errors.As(err, &failed) {
-		result.marked = nil
+	result.binary, err = b.compilePortable(ctx, marked, packages)
+	if failed := (*CompileError)(nil); errors.As(err, &failed) {
+		result.marked, result.whyUnmarked = nil, b.firstDiagnostic(failed)
 		result.binary, err = b.compileUnmarked(ctx, hooked)
 	}
 	return result, err
+}
+
+// compilePortable is like compile, but tries again with portable code if a dependency fails.
+func (b *builder) compilePortable(ctx context.Context, files map[string][]byte,
+	own []listedPackage) ([]byte, error) {
+	binary, err := b.compile(ctx, files)
+	if failed := (*CompileError)(nil); errors.As(err, &failed) && failedInDependency(failed, own) {
+		// Libraries that predate wasip1, such as logrus, select portable code with this build tag.
+		b.tool.flags = append(b.tool.flags, "-tags=appengine")
+		return b.compile(ctx, files)
+	}
+	return binary, err
 }
 
 // failedInDependency reports whether the compile error is in a package that is not the user's own.
@@ -213,6 +225,7 @@ func (b *builder) list(ctx context.Context) ([]listedPackage, error) {
 }
 
 // instrument analyses the user's files, and returns an overlay in which their loops call the hooks.
+// If it cannot parse a file, the error is a scanner.ErrorList.
 func (b *builder) instrument(packages []listedPackage) (*buildResult, map[string][]byte, error) {
 	result, hooked := &buildResult{code: userCode{}}, maps.Clone(b.files)
 	loops := loopHooks{importPath: b.hooksPath}
@@ -229,7 +242,7 @@ func (b *builder) instrument(packages []listedPackage) (*buildResult, map[string
 			fset := token.NewFileSet()
 			file, err := parser.ParseFile(fset, path, text, parser.SkipObjectResolution)
 			if err != nil {
-				continue // the compiler will report the syntax error
+				return nil, nil, err
 			}
 			if changed := loops.insert(fset, file, text); changed != nil {
 				hooked[path] = changed

@@ -2,7 +2,6 @@ package wasi
 
 import (
 	"bytes"
-	"context"
 	_ "embed"
 	"maps"
 	"os"
@@ -64,20 +63,6 @@ func (b *builder) mark(packages []listedPackage,
 		overlay[paths[i]] = f.Text
 	}
 	return code, overlay
-}
-
-// compileUnmarked compiles a program whose marked files did not compile. Instrumentation shifts
-// columns, so it first compiles the original files, which yields accurate error messages. If they
-// are valid, it keeps the other hooks if possible.
-func (b *builder) compileUnmarked(ctx context.Context, hooked map[string][]byte) ([]byte, error) {
-	original, err := b.compile(ctx, b.files)
-	if err != nil {
-		return nil, err
-	}
-	if binary, err := b.compile(ctx, hooked); err == nil {
-		return binary, nil
-	}
-	return original, ctx.Err()
 }
 
 // isMarker reports whether a function of the module belongs to the line markers. These consume no

@@ -42,7 +42,7 @@ func (b *builder) addPoints(packages []listedPackage, overlay map[string][]byte)
 			path := filepath.Join(p.Dir, name)
 			text := overlay[path]
 			if text == nil {
-				text, _ = b.read(path) // the compiler reports a file that it cannot read or parse
+				text, _ = b.read(path) // instrument has already read and parsed each file
 			}
 			file, err := parser.ParseFile(h.fset, path, text, parser.SkipObjectResolution)
 			if err == nil && b.Support[path] == nil {

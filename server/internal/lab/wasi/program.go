@@ -117,6 +117,8 @@ func Load(ctx context.Context, source Source, cacheDir string) (step.Program, er
 	}
 	if built.marked != nil {
 		loaded.info.Source = built.marked.source
+	} else {
+		loaded.info.Mode += ", without line markers (" + built.whyUnmarked + ")"
 	}
 	return loaded, nil
 }

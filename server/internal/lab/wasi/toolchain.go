@@ -19,10 +19,11 @@ const minGo = "go1.21"
 
 // toolchain runs the user's go command so that it does not write to the user's directory.
 type toolchain struct {
-	path  string
-	dir   string
-	env   []string
-	flags []string // for go list and go build
+	path    string
+	release string // such as "go1.26.1"
+	dir     string
+	env     []string
+	flags   []string // for go list and go build
 }
 
 // goEnv is the part of `go env` that the build needs.
@@ -49,7 +50,7 @@ func findToolchain(ctx context.Context, dir string) (*toolchain, goEnv, error) {
 		return nil, env, fmt.Errorf("%s is too old to build WASI modules: install Go 1.21 or "+
 			"later from https://go.dev/dl", strings.TrimSpace(path+" "+release))
 	}
-	env.GOVERSION = release
+	env.GOVERSION, t.release = release, release
 	// The user's GOFLAGS are replaced, because -race or -mod would conflict with this build.
 	t.env = append(t.env, "GOOS=wasip1", "GOARCH=wasm", "GOFLAGS=-buildvcs=false")
 	t.flags = []string{"-trimpath"}
@@ -89,54 +90,6 @@ func (t *toolchain) useModule(root string, goMod []byte, temp string) error {
 		return err
 	}
 	return os.WriteFile(modFile, bytes.TrimPrefix(goMod, byteOrderMark), 0o600)
-}
-
-// useWorkspace makes the go command use a copy of go.work in temp, because it may add checksums to
-// go.work.sum. It reports false if the module in root is not a part of the workspace.
-func (t *toolchain) useWorkspace(ctx context.Context, goWork, root, temp string) (bool, error) {
-	out, err := t.run(ctx, "work", "edit", "-json", goWork)
-	if err != nil {
-		return false, err
-	}
-	type module struct{ Path, Version string }
-	var work struct {
-		Go      string
-		Use     []struct{ DiskPath string }
-		Replace []struct{ Old, New module }
-	}
-	if err := json.Unmarshal(out, &work); err != nil {
-		return false, fmt.Errorf("reading %s: %w", goWork, err)
-	}
-	absolute := func(path string) string {
-		if filepath.IsAbs(path) {
-			return filepath.Clean(path)
-		}
-		return filepath.Join(filepath.Dir(goWork), path)
-	}
-	var text []byte
-	if work.Go != "" {
-		text = fmt.Appendf(text, "go %s\n", work.Go)
-	}
-	used := false
-	for _, use := range work.Use {
-		used = used || absolute(use.DiskPath) == root
-		text = fmt.Appendf(text, "use %q\n", absolute(use.DiskPath))
-	}
-	for _, r := range work.Replace {
-		if r.New.Version == "" {
-			r.New.Path = absolute(r.New.Path)
-		}
-		text = fmt.Appendf(text, "replace %q %s => %q %s\n",
-			r.Old.Path, r.Old.Version, r.New.Path, r.New.Version)
-	}
-	if !used || isVendored(filepath.Dir(goWork)) {
-		return used, nil
-	}
-	t.env = append(t.env, "GOWORK="+filepath.Join(temp, "go.work"))
-	if err := copyIfExists(filepath.Join(filepath.Dir(goWork), "go.work.sum"), temp); err != nil {
-		return false, err
-	}
-	return true, os.WriteFile(filepath.Join(temp, "go.work"), text, 0o600)
 }
 
 var byteOrderMark = []byte("\uFEFF")
