@@ -93,10 +93,13 @@ func TestAVerdictIsShownAndItsRunBranches(t *testing.T) {
 	url := startLab(t, testenv.Node(t), "testdata/generous.cjs")
 	v := newVisitor(t, "about:blank", "keyboard", 1000, 600)
 	v.beforePage(hostileVerdict)
-	v.run(chromedp.Navigate(url + "/?lab&lang=de"))
+	v.run(chromedp.Navigate(strings.Replace(url, "?lab", "?lab&lang=de", 1)))
 	v.waitFor("the stage is at the wrong decision", `window.verdict &&
 		raftarium.state().time === verdict.atMicros && document.querySelector(
 		"lab-card [aria-current] strong") && !document.querySelector("lab-card [aria-disabled]")`)
+	if eval[string](v.browser, `location.hash`) != "" {
+		t.Error("the token is still in the address")
+	}
 	const printed = markup + " votes for S1 in term"
 	for selector, want := range map[string]string{"lab-card .part-nav p": markup, "lab-card h2": markup,
 		"lab-card .story": markup, "lab-card details": markup, "lab-card .prints": printed,

@@ -79,7 +79,7 @@ func TestAllTextIsLegible(t *testing.T) {
 		b.checkLegibility(exploreDialogs)
 	})
 	t.Run("lab", func(t *testing.T) {
-		b := open(t, startLab(t, testenv.Node(t), "testdata/generous.cjs")+"/?lab", 1920, 1080)
+		b := open(t, startLab(t, testenv.Node(t), "testdata/generous.cjs"), 1920, 1080)
 		b.waitFor("the verdict is shown", `document.querySelector("lab-card .lines code")`)
 		b.checkLegibility(nil)
 	})

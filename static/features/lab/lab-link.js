@@ -1,6 +1,8 @@
 // The websocket connection to the `raftarium lab` process that serves this page
 // (server/internal/lab/pageserver).
 
+import { labToken } from "./lab-token.js";
+
 /**
  * @typedef {object} Step one step in the explanation of a violation (internal/lab/verdict)
  * @property {number} atMicros
@@ -36,7 +38,7 @@
 
 /**
  * @typedef {{title: string, status: string, run?: string, verdict?: Verdict,
- *   noSource?: "noMarkers" | "notLocal"}} Show
+ *   noSource?: "noMarkers" | "notLocal" | "noToken"}} Show
  */
 
 const RETRY_MILLIS = 2000;
@@ -60,17 +62,25 @@ export class LabLink {
 	/** @type {"connecting" | "open" | "lost" | "absent"} absent: no lab has ever answered */
 	state = "connecting";
 	/** @type {WebSocket | null} */ #socket = null;
+	#retry = 0;
 
-	/** @param {(show: Show) => void} receive @param {() => void} closed */
+	/**
+	 * connect opens a connection, which replaces the previous one.
+	 * @param {(show: Show) => void} receive @param {() => void} closed
+	 */
 	connect(receive, closed) {
-		const socket = this.#socket = new WebSocket(socketUrl("v1/lab"));
+		clearTimeout(this.#retry);
+		if (this.#socket) this.#socket.onclose = null;
+		this.#socket?.close();
+		// A websocket cannot have an Authorization header, so the token is sent as a subprotocol.
+		const socket = this.#socket = new WebSocket(socketUrl("v1/lab"), ["raftarium-lab", labToken()].filter(Boolean));
 		socket.onmessage = ({ data }) => {
 			this.state = "open";
 			receive(JSON.parse(data));
 		};
 		socket.onclose = () => {
 			this.state = this.state === "connecting" ? "absent" : "lost";
-			if (this.state === "lost") setTimeout(() => this.connect(receive, closed), RETRY_MILLIS);
+			if (this.state === "lost") this.#retry = setTimeout(() => this.connect(receive, closed), RETRY_MILLIS);
 			closed();
 		};
 	}

@@ -8,6 +8,7 @@ import { api } from "../../start/ready.js";
 import { LabLink, runUri } from "./lab-link.js";
 import { LabProgram } from "./lab-program.js";
 import { LabSource } from "./lab-source.js";
+import { takeToken } from "./lab-token.js";
 import { RunPresenter } from "./run-presenter.js";
 
 /** @typedef {import("./lab-link.js").Show} Show */
@@ -19,6 +20,8 @@ const NO_SOURCE = {
 		+ "Python and JavaScript programs that run in virtual time.",
 	notLocal: "The lab shows source code only on its own machine. Start it with “--listen 127.0.0.1:0”, and open the "
 		+ "address that it prints.",
+	noToken: "To see the source code, the variables and the debug output, open the whole address that the lab has "
+		+ "printed, including its token.",
 };
 
 /** Lab presents the results that arrive from the command. */
@@ -53,6 +56,7 @@ export class Lab extends RunPresenter {
 
 /** start shows the card, and connects to the lab. */
 export async function start() {
+	takeToken();
 	const lab = page.lab = page.calm = new Lab("lab");
 	await Promise.all(["lab/verdict-card", "lab/lab-card", "lab/story-diagram", "source/source-view"]
 		.map(name => fetched(name)));
@@ -63,5 +67,8 @@ export async function start() {
 	find("#theatre").after(diagram, await summon("lab/lab-card", document.body, board), sourceView);
 	find("#context").prepend(await summon("lab/lab-bar", document.body, board));
 	api.on("view", () => lab.observe());
-	lab.link.connect(show => lab.receive(show), () => board.refresh());
+	const connect = () => lab.link.connect(show => lab.receive(show), () => board.refresh());
+	// Pasting the address of a restarted lab into this tab changes only the fragment.
+	addEventListener("hashchange", () => takeToken() && connect());
+	connect();
 }

@@ -26,6 +26,7 @@ type connection struct {
 func accept(ctx context.Context, w http.ResponseWriter, r *http.Request) (*connection, error) {
 	heart := wsconn.ForBrowser(r)
 	conn, err := websocket.Accept(w, r, &websocket.AcceptOptions{
+		Subprotocols:   []string{subprotocol},
 		OnPingReceived: heart.OnPing, OnPongReceived: heart.OnPong})
 	if err != nil {
 		return nil, err

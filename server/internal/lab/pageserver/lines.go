@@ -9,7 +9,6 @@ import (
 	"net/http"
 
 	"github.com/raftarium/raftarium/internal/lab/linelog"
-	"github.com/raftarium/raftarium/server/internal/transport/address"
 	"github.com/raftarium/raftarium/server/internal/transport/respond"
 )
 
@@ -37,14 +36,6 @@ func (s *Server) register(id string, v *viewer) (unregister func()) {
 	}
 }
 
-// isLocal reports whether a request may receive source code and variables. The listener, the client
-// and the Host header must be loopback addresses, and the request must not name a proxy. The Origin
-// header must be that of the lab's own page; browsers send it with every POST and websocket.
-func (s *Server) isLocal(r *http.Request) bool {
-	return s.guard.Near(r) && s.guard.Own(r) && address.Loopback(r.RemoteAddr) &&
-		address.Loopback(r.Host)
-}
-
 // maxQueryBytes limits the body of a request for a file or a line.
 const maxQueryBytes = 16 << 10
 
@@ -55,6 +46,12 @@ func (s *Server) readQuery(w http.ResponseWriter, r *http.Request, query any) bo
 		respond.WriteProblem(w, &respond.Problem{Status: http.StatusForbidden,
 			Text: "source code is served only to the lab's own page on this machine, and only if " +
 				"--listen is a loopback address such as 127.0.0.1:0"})
+		return false
+	}
+	if !s.hasToken(r) {
+		respond.WriteProblem(w, &respond.Problem{Status: http.StatusForbidden,
+			Text: "source code is served only with the lab's token: open the whole address that " +
+				"'raftarium lab' has printed"})
 		return false
 	}
 	body := http.MaxBytesReader(w, r.Body, maxQueryBytes)

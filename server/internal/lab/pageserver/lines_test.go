@@ -38,8 +38,10 @@ func (f *fixture) showMarked() *websocket.Conn {
 			return &marked{printer: printer{caps: trace.CanFork, closed: f.closed}}, nil
 		},
 		Source: func(file string) (string, bool) { return "secret code", file == "raft.go" },
-		Verdict: &verdict.Verdict{Story: []verdict.Step{{Lines: []verdict.Line{
-			{File: "raft.go", Number: 7, Effect: "secret: 1 -> 2"}}}}}})
+		Verdict: &verdict.Verdict{Title: "wrong", Detail: "secret stack",
+			Prints: []verdict.Print{{Text: "secret print"}},
+			Story: []verdict.Step{{Lines: []verdict.Line{
+				{File: "raft.go", Number: 7, Effect: "secret: 1 -> 2"}}}}}})
 	id := f.nextShow().Run
 	f.run = id + "?viewer=page"
 	conn, _ := f.openRun()
@@ -52,6 +54,7 @@ func (f *fixture) post(path, body string, change func(*http.Request)) (int, stri
 	r := httptest.NewRequest(http.MethodPost, f.URL()+"/v1/lab/runs/"+f.run+path, strings.NewReader(body))
 	r.RemoteAddr = "127.0.0.1:50000"
 	r.Header.Set("Origin", f.URL())
+	r.Header.Set("Authorization", "Bearer "+f.token)
 	if change != nil {
 		change(r)
 	}
@@ -61,7 +64,7 @@ func (f *fixture) post(path, body string, change func(*http.Request)) (int, stri
 	return w.Code, string(text)
 }
 
-func TestSourceAndLinesAreServedOnlyOnLoopback(t *testing.T) {
+func TestSourceAndLinesAreServedOnlyOnLoopbackWithTheToken(t *testing.T) {
 	f := newFixture(t)
 	f.showMarked()
 	host := func(name string) func(*http.Request) {
@@ -75,6 +78,8 @@ func TestSourceAndLinesAreServedOnlyOnLoopback(t *testing.T) {
 		}
 		for name, change := range map[string]func(*http.Request){
 			"a remote client":     func(r *http.Request) { r.RemoteAddr = "192.0.2.1:50000" },
+			"no token":            func(r *http.Request) { r.Header.Del("Authorization") },
+			"a wrong token":       func(r *http.Request) { r.Header.Set("Authorization", "Bearer "+f.run) },
 			"a proxy":             func(r *http.Request) { r.Header.Set("X-Forwarded-For", "192.0.2.1") },
 			"another local page":  func(r *http.Request) { r.Header.Set("Origin", "http://127.0.0.1:9") },
 			"an opaque origin":    func(r *http.Request) { r.Header.Set("Origin", "null") },
@@ -82,7 +87,8 @@ func TestSourceAndLinesAreServedOnlyOnLoopback(t *testing.T) {
 			"another host name":   host("other.invalid"),
 			"a remote IP in Host": host("192.0.2.1:9"),
 		} {
-			if status, text := f.post(path, body, change); status != http.StatusForbidden {
+			if status, text := f.post(path, body, change); status != http.StatusForbidden ||
+				strings.Contains(text, f.token) {
 				t.Errorf("%s for %s: %d %s", path, name, status, text)
 			}
 		}
@@ -106,7 +112,8 @@ func TestARemotePageLearnsWhyItHasNoSource(t *testing.T) {
 	f.showMarked()
 	for want, header := range map[string]http.Header{"": {"Origin": {f.URL()}},
 		"notLocal": {"Origin": {f.URL()}, "X-Forwarded-For": {"192.0.2.1"}}} {
-		conn, _, err := websocket.Dial(f.ctx, f.URL()+"/v1/lab", &websocket.DialOptions{HTTPHeader: header})
+		conn, _, err := websocket.Dial(f.ctx, f.URL()+"/v1/lab", &websocket.DialOptions{HTTPHeader: header,
+			Subprotocols: []string{subprotocol, f.token}})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -5,10 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"time"
 
 	"github.com/coder/websocket"
 
+	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/wire"
 )
@@ -31,7 +33,9 @@ var errReplaced = errors.New("the lab has replaced this run with a newer one")
 func (s *Server) serveRun(w http.ResponseWriter, r *http.Request) {
 	ctx, open := s.ctx, func() (trace.Source, error) { return nil, errReplaced }
 	s.mu.Lock()
-	if current := s.current; current.id == r.PathValue("id") && current.open != nil {
+	current, id := s.current, r.PathValue("id")
+	public := id == current.publicID
+	if (public || id == current.id) && current.open != nil {
 		ctx, open = current.ctx, current.open
 		current.viewers.Add(1)
 		defer current.viewers.Done()
@@ -52,7 +56,7 @@ func (s *Server) serveRun(w http.ResponseWriter, r *http.Request) {
 		return v.branches.Add(src), nil
 	}
 	session := wire.NewSession(
-		func(string) (trace.Source, error) { return s.openLimited(openBranch) },
+		func(string) (trace.Source, error) { return s.openLimited(openBranch, public) },
 		func(frame []byte) { c.write(websocket.MessageBinary, frame) })
 	defer session.Close()
 	pump(c.ctx, session, c.received, v.tasks)
@@ -83,8 +87,8 @@ func pump(ctx context.Context, session *wire.Session, frames <-chan []byte, task
 	}
 }
 
-// openLimited opens a source, unless maxSources are open.
-func (s *Server) openLimited(open func() (trace.Source, error)) (trace.Source, error) {
+// openLimited opens a source, unless maxSources are open. A public source omits the prints.
+func (s *Server) openLimited(open func() (trace.Source, error), public bool) (trace.Source, error) {
 	select {
 	case s.sources <- struct{}{}:
 	default:
@@ -96,13 +100,14 @@ func (s *Server) openLimited(open func() (trace.Source, error)) (trace.Source, e
 		<-s.sources
 		return nil, err
 	}
-	return &limitedSource{paced(src), s}, nil
+	return &limitedSource{paced(src), s, public}, nil
 }
 
 // limitedSource occupies a slot in Server.sources until it is closed. Each fork takes its own slot.
 type limitedSource struct {
 	trace.Source
 	server *Server
+	public bool // the page has no token
 }
 
 var _ trace.Forker = (*limitedSource)(nil)
@@ -110,13 +115,29 @@ var _ trace.Forker = (*limitedSource)(nil)
 // Unwrap lets a wire.Session find the source's other interfaces.
 func (l *limitedSource) Unwrap() trace.Source { return l.Source }
 
+// Next implements trace.Source.
+func (l *limitedSource) Next(until raft.Time, dst []trace.Event) ([]trace.Event, raft.Time, error) {
+	for {
+		events, reached, err := l.Source.Next(until, dst)
+		if !l.public {
+			return events, reached, err
+		}
+		// If prints have filled the buffer, there may be more events before until.
+		wasFull := len(events) == cap(events)
+		kept := slices.DeleteFunc(events[len(dst):], isPrint)
+		if dst = events[:len(dst)+len(kept)]; err != nil || !wasFull || len(dst) == len(events) {
+			return dst, reached, err
+		}
+	}
+}
+
 // Fork implements trace.Forker.
 func (l *limitedSource) Fork(at trace.Position) (trace.Source, error) {
 	forker, ok := l.Source.(trace.Forker)
 	if !ok {
 		return nil, errors.New("this program cannot be replayed, so its run has no branches")
 	}
-	return l.server.openLimited(func() (trace.Source, error) { return forker.Fork(at) })
+	return l.server.openLimited(func() (trace.Source, error) { return forker.Fork(at) }, l.public)
 }
 
 // Close implements trace.Source. A session calls it exactly once.

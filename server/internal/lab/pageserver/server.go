@@ -3,14 +3,16 @@
 //
 //	GET  /v1/lab                sends each new Show as JSON; receives "again" to rerun
 //	GET  /v1/lab/runs/ID        streams the events of that Show's run, as frames of package wire
-//	POST /v1/lab/runs/ID/file   returns a source file; only on loopback
-//	POST /v1/lab/runs/ID/lines  answers a query of package linelog; only on loopback
+//	POST /v1/lab/runs/ID/file   returns a source file
+//	POST /v1/lab/runs/ID/lines  answers a query of package linelog
 //
+// The last two need the token and a loopback connection; see access.go.
 // The client code is in static/features/lab.
 package pageserver
 
 import (
 	"context"
+	"crypto/rand"
 	"fmt"
 	"net"
 	"net/http"
@@ -31,6 +33,7 @@ const writeTimeout = 10 * time.Second
 type Server struct {
 	listener net.Listener
 	guard    *authz.Guard
+	token    string          // random; see hasToken
 	ctx      context.Context // cancelled when the server closes
 	cancel   context.CancelFunc
 	again    chan struct{}
@@ -55,7 +58,7 @@ func Listen(ctx context.Context, address string, logLine func(line string)) (*Se
 		}
 		return nil, fmt.Errorf("--listen %s: %w", address, err)
 	}
-	s := &Server{listener: l, again: make(chan struct{}, 1),
+	s := &Server{listener: l, token: rand.Text(), again: make(chan struct{}, 1),
 		sources: make(chan struct{}, maxSources), viewers: map[string]*viewer{},
 		guard: &authz.Guard{Bind: l.Addr().String(), Public: static.Serves}}
 	s.ctx, s.cancel = context.WithCancel(ctx)
@@ -75,7 +78,11 @@ func Listen(ctx context.Context, address string, logLine func(line string)) (*Se
 	return s, nil
 }
 
-// URL returns the address at which a browser on this machine finds the page.
+// PrivateURL returns the address of the page with the token, which gives access to the source code.
+// The token is in the fragment, so browsers send it in neither the request nor the Referer header.
+func (s *Server) PrivateURL() string { return s.URL() + "/?lab#token=" + s.token }
+
+// URL returns the server's address for a browser on this machine, without the token.
 func (s *Server) URL() string {
 	at := *s.listener.Addr().(*net.TCPAddr)
 	if at.IP.IsUnspecified() {

@@ -68,14 +68,14 @@ func newFixture(t *testing.T) *fixture {
 	s.Show(Show{Open: func() (trace.Source, error) {
 		return &printer{caps: trace.CanFork, closed: f.closed}, nil
 	}})
-	f.shows = f.dial("/v1/lab")
+	f.shows = f.dial("/v1/lab", subprotocol, s.token)
 	f.run = f.nextShow().Run
 	return f
 }
 
-func (f *fixture) dial(path string) *websocket.Conn {
+func (f *fixture) dial(path string, subprotocols ...string) *websocket.Conn {
 	f.t.Helper()
-	conn, _, err := websocket.Dial(f.ctx, f.URL()+path, nil)
+	conn, _, err := websocket.Dial(f.ctx, f.URL()+path, &websocket.DialOptions{Subprotocols: subprotocols})
 	if err != nil {
 		f.t.Fatal(err)
 	}

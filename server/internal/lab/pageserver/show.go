@@ -6,7 +6,6 @@ import (
 	"crypto/rand"
 	"encoding/json"
 	"net/http"
-	"slices"
 	"sync"
 
 	"github.com/coder/websocket"
@@ -27,6 +26,8 @@ type Show struct {
 	Verdict *verdict.Verdict
 	// Status is a sentence such as "Running seed 12", or the lines of a compiler's output.
 	Status string
+	// Failed is true if Status is an error, which may quote the source code.
+	Failed bool
 	// Source returns a source file of the program; see step.Info.Source. It is nil if the program
 	// has no line markers.
 	Source func(file string) (text string, ok bool)
@@ -37,8 +38,11 @@ type activeShow struct {
 	id     string // random, so that a page left open across a restart of the lab sees a new ID
 	open   func() (trace.Source, error)
 	source func(file string) (text string, ok bool)
-	// The Show as JSON, for pages on this machine and for all others; see Server.isLocal.
-	localJSON, remoteJSON []byte
+	// publicID replaces id for pages without the token. It names the same run without its prints.
+	publicID string
+	// The Show as JSON: for pages with the token on this machine, for those on other machines, and
+	// for pages without the token.
+	localJSON, remoteJSON, publicJSON []byte
 
 	ctx     context.Context // cancelled when another Show replaces this Show
 	cancel  context.CancelFunc
@@ -51,12 +55,12 @@ type message struct {
 	Status  string           `json:"status"`
 	Run     string           `json:"run,omitempty"` // the ID in /v1/lab/runs/ID
 	Verdict *verdict.Verdict `json:"verdict,omitempty"`
-	// NoSource is the reason why the page cannot show the source: "noMarkers" or "notLocal".
+	// NoSource says why the page cannot show the source: "noMarkers", "notLocal" or "noToken".
 	NoSource string `json:"noSource,omitempty"`
 }
 
 func newActiveShow(ctx context.Context, show Show) *activeShow {
-	n := &activeShow{id: rand.Text(), open: show.Open, source: show.Source}
+	n := &activeShow{id: rand.Text(), publicID: rand.Text(), open: show.Open, source: show.Source}
 	n.ctx, n.cancel = context.WithCancel(ctx)
 	m := message{Title: trace.PlainText(show.Title), Status: show.Status}
 	if show.Open != nil {
@@ -71,25 +75,18 @@ func newActiveShow(ctx context.Context, show Show) *activeShow {
 	n.localJSON, _ = json.Marshal(m) // strings and integers cannot fail
 	m.NoSource, m.Verdict = cmp.Or(m.NoSource, "notLocal"), withoutEffects(m.Verdict)
 	n.remoteJSON, _ = json.Marshal(m)
+	m.Verdict = withoutOutput(m.Verdict)
+	if show.Source != nil {
+		m.NoSource = "noToken"
+	}
+	if show.Open != nil {
+		m.Run = n.publicID
+	}
+	if show.Failed {
+		m.Status = hiddenError
+	}
+	n.publicJSON, _ = json.Marshal(m)
 	return n
-}
-
-// withoutEffects returns a copy of a verdict without the effects of its lines, which quote the
-// program's variables. The verdict may be nil.
-func withoutEffects(original *verdict.Verdict) *verdict.Verdict {
-	if original == nil {
-		return nil
-	}
-	v := *original
-	v.Story = slices.Clone(v.Story)
-	for i := range v.Story {
-		lines := slices.Clone(v.Story[i].Lines)
-		for k := range lines {
-			lines[k].Effect = ""
-		}
-		v.Story[i].Lines = lines
-	}
-	return &v
 }
 
 // Show replaces what all open pages display. It closes the sources of the previous Show and waits
@@ -118,7 +115,9 @@ func (s *Server) serveShows(w http.ResponseWriter, r *http.Request) {
 		s.mu.Unlock()
 		if current != sent {
 			text := current.remoteJSON
-			if s.isLocal(r) {
+			if !s.hasToken(r) {
+				text = current.publicJSON
+			} else if s.isLocal(r) {
 				text = current.localJSON
 			}
 			c.write(websocket.MessageText, text)

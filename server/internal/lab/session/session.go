@@ -107,12 +107,14 @@ func Run(ctx context.Context, o *Options, out, log io.Writer) error {
 func (s *session) idle(round context.Context, err error) {
 	if exit.Status(err) == exit.Failed {
 		fmt.Fprintln(s.log, "raftarium:", err)
-		s.status(err.Error())
+		if s.page != nil {
+			s.page.Show(pageserver.Show{Title: s.name(), Status: err.Error(), Failed: true})
+		}
 	}
 	var again <-chan struct{}
 	if s.page != nil {
 		again = s.page.Again()
-		fmt.Fprintln(s.log, "On the page:", s.page.URL())
+		fmt.Fprintln(s.log, "On the page:", s.page.PrivateURL())
 	}
 	if s.Watch {
 		fmt.Fprintln(s.log, "Waiting for the next save. Ctrl-C ends the lab.")
