@@ -36,9 +36,7 @@ func (s *swappableHandler) Serves(r *http.Request) bool { return s.current.Load(
 func (s *swappableHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	h, notice := s.current.Load(), s.notice.Load()
 	if notice != nil && fileOf(r) == "index.html" && !h.built() {
-		w.Header().Set("Cache-Control", "no-store")
-		w.Header().Set("Refresh", "2")
-		http.Error(w, (*notice)(), http.StatusServiceUnavailable)
+		writeNotice(w, r, (*notice)())
 		return
 	}
 	h.ServeHTTP(w, r)
