@@ -38,14 +38,14 @@ func (s *Server) isLocal(r *http.Request) bool {
 		address.Loopback(r.Host)
 }
 
-// withoutEffects returns a copy of a verdict without the effects of its lines, which quote the
-// program's variables. The verdict may be nil.
+// withoutEffects returns a copy of a verdict without the effects of its lines and without its
+// example, which quote the program's variables. The verdict may be nil.
 func withoutEffects(original *verdict.Verdict) *verdict.Verdict {
 	if original == nil {
 		return nil
 	}
 	v := *original
-	v.Story = slices.Clone(v.Story)
+	v.Story, v.Example = slices.Clone(v.Story), nil
 	for i := range v.Story {
 		lines := slices.Clone(v.Story[i].Lines)
 		for k := range lines {

@@ -16,6 +16,7 @@ func TestAPageWithoutTheTokenGetsOnlyTheVerdict(t *testing.T) {
 		f.shows = f.dial("/v1/lab", offered...)
 		m := f.nextShow()
 		if m.NoSource != "noToken" || m.Run == f.run || m.Verdict.Title != "wrong" ||
+			m.Verdict.Example != nil ||
 			m.Verdict.Story[0].Lines[0].Number != 7 || strings.Contains(fmt.Sprint(m.Verdict), "secret") {
 			t.Errorf("with %q the page received %+v and %+v", offered, m, m.Verdict)
 		}

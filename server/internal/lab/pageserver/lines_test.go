@@ -38,7 +38,7 @@ func (f *fixture) showMarked() *websocket.Conn {
 			return &marked{printer: printer{caps: trace.CanFork, closed: f.closed}}, nil
 		},
 		Source: func(file string) (string, bool) { return "secret code", file == "raft.go" },
-		Verdict: &verdict.Verdict{Title: "wrong", Detail: "secret stack",
+		Verdict: &verdict.Verdict{Title: "wrong", Detail: "secret stack", Example: &verdict.Example{},
 			Prints: []verdict.Print{{Text: "secret print"}},
 			Story: []verdict.Step{{Lines: []verdict.Line{
 				{File: "raft.go", Number: 7, Effect: "secret: 1 -> 2"}}}}}})
