@@ -41,7 +41,8 @@ func (l *Lab) Describe(ctx context.Context, failed *Outcome) (*Failure, error) {
 func (l *Lab) explain(ctx context.Context, failed *Outcome,
 	shrink func(context.Context, *Outcome)) (*Failure, error) {
 	o := *failed
-	executed := decision.History{Stalled: o.Finding.Rule.Kind == verdict.Liveness}
+	executed := decision.History{Stalled: o.Finding.Rule.Kind == verdict.Liveness,
+		Deadlocked: o.Finding.Rule.Check == string(step.Deadlock)}
 	// Runs that exceed a resource limit are not shrunk, because each replay would take seconds.
 	slow := slices.Contains([]step.FailureKind{step.BusyLoop, step.Memory, step.Output},
 		step.FailureKind(o.Finding.Rule.Check))
@@ -59,7 +60,7 @@ func (l *Lab) explain(ctx context.Context, failed *Outcome,
 		if f := c.finding(); f != nil {
 			// The shrinker may have left commands that no longer have any effect.
 			o.Finding, o.Messages, o.Run.Actions = f, c.session.Messages, c.Actions()
-			o.pauses = c.session.Pauses
+			o.pauses, executed.Messages = c.session.Pauses, c.session.Judge
 		}
 	}
 	f := o.Finding
@@ -74,6 +75,7 @@ func (l *Lab) explain(ctx context.Context, failed *Outcome,
 		Faults: len(faultsOf(&o.Run)), Messages: o.Messages, OriginalMessages: failed.Messages,
 		Warnings: failed.warnings,
 	}}
+	keepProvenMark(&failure.Verdict)
 	l.relabel(&failure.Verdict, f)
 	return failure, ctx.Err()
 }

@@ -124,7 +124,7 @@ func TestTheVerdictNamesTheFirstWrongDecision(t *testing.T) {
 
 func TestADeletionIsReportedAtItsTimeWithTheOutputOfThatTime(t *testing.T) {
 	v := failureOf(t, "truncate-always").Verdict
-	k := slices.IndexFunc(v.Story, func(s verdict.Step) bool { return s.Wrong })
+	k := slices.IndexFunc(v.Story, verdict.Step.Marked)
 	wrong, print := v.Story[k], v.Prints[len(v.Prints)-1]
 	if !wrong.Inferred || !strings.HasPrefix(wrong.Text, "The delayed message arrives") ||
 		k == len(v.Story)-1 || v.Servers != 3 {
@@ -156,7 +156,7 @@ func TestTheVerdictAndTheRecordingUseTheProgramsServerNames(t *testing.T) {
 
 func TestALivenessFailureIsExplained(t *testing.T) {
 	v := explained(t, "term-hidden-by-log", 0).Verdict
-	explains := func(s verdict.Step) bool { return s.Wrong && strings.HasSuffix(s.Text, "refuses each.") }
+	explains := func(s verdict.Step) bool { return s.Neutral && strings.HasSuffix(s.Text, "refuses each.") }
 	if v.Kind != verdict.Liveness || v.Check != "leaderElected" ||
 		!slices.ContainsFunc(v.Story, explains) {
 		t.Errorf("%+v", v)

@@ -9,12 +9,12 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// addLines adds the lines of the wrong decision to the story of f. If they show that the decision
+// addLines adds the relevant lines to the story of f. If they show that the decision
 // was made at another step, it also moves f.At, and f.Server if that step is another server's.
 func (l *Lab) addLines(f *judge.Finding, h *decision.History, o *Outcome) {
 	term, vote, log, commit := l.Fields.Names()
 	v := &decision.Violation{Check: f.Rule.Check, Story: f.Story, Source: l.Program.Info().Source,
-		Handlers: l.hasHandlers(), Subject: judge.SubjectOf(f.Rule.Text),
+		Handlers: l.hasHandlers(),
 		Variables: map[decision.Role]string{decision.Term: term, decision.Vote: vote,
 			decision.Log: log, decision.Commit: commit}}
 	for id := raft.NodeID(1); f.Holders != nil && int(id) <= o.Run.Config.Nodes; id++ {
@@ -41,5 +41,15 @@ func (l *Lab) addLines(f *judge.Finding, h *decision.History, o *Outcome) {
 		if len(f.Story[k].Lines) > 0 {
 			f.Server = raft.NodeID(f.Story[k].Server)
 		}
+	}
+}
+
+// keepProvenMark makes the marked step neutral unless it was observed to violate a rule. No single
+// step violates a rule of progress, because a server may always take the missing action later.
+func keepProvenMark(v *verdict.Verdict) {
+	for i := range v.Story {
+		s := &v.Story[i]
+		s.Neutral = s.Wrong && (s.Neutral || s.Inferred || v.Kind == verdict.Liveness)
+		s.Wrong = s.Wrong && !s.Neutral
 	}
 }

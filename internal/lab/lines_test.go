@@ -51,7 +51,7 @@ func TestAVerdictNamesLinesButSavesNoSourceText(t *testing.T) {
 	v := &f.Verdict
 	wrong := v.Story[slices.IndexFunc(v.Story, func(s verdict.Step) bool { return s.Wrong })]
 	if want := []verdict.Line{{File: "raft.go", Number: 1, At: v.At,
-		Effect: "log: 3 entries -> 1", Main: true}}; !slices.Equal(wrong.Lines, want) || wrong.Inferred {
+		Effect: "log: 3 entries -> 1", Main: true, Wrong: true}}; !slices.Equal(wrong.Lines, want) || wrong.Inferred {
 		t.Errorf("the wrong step is %+v", wrong)
 	}
 

@@ -50,7 +50,7 @@ func TestEachScriptFindsItsBugInItsFirstRun(t *testing.T) {
 			}
 			has := func(wrong bool, text string) bool {
 				return slices.ContainsFunc(f.Verdict.Story, func(s verdict.Step) bool {
-					return s.Wrong == wrong && strings.Contains(s.Text, text)
+					return s.Neutral == wrong && strings.Contains(s.Text, text)
 				})
 			}
 			if !strings.Contains(f.Verdict.Title, c.title) || !has(true, c.wrong) ||

@@ -54,7 +54,7 @@ func (s *source) replayLines(into *linelog.Log, done func(now raft.Time) bool) e
 	return nil
 }
 
-// locations returns the file names and line numbers of a verdict's wrong decision, as a suffix for
+// locations returns the file names and line numbers of a verdict's marked step, as a suffix for
 // the text of its violation event. It returns "" if f is another finding, as it may be in a branch.
 // The event is saved in recordings, so it must have neither source text nor variables.
 func locations(v *verdict.Verdict, f *judge.Finding) string {
@@ -65,7 +65,7 @@ func locations(v *verdict.Verdict, f *judge.Finding) string {
 	for _, step := range v.Story {
 		for _, line := range step.Lines {
 			at := fmt.Sprintf("%s:%d", line.File, line.Number)
-			if step.Wrong && !slices.Contains(all, at) {
+			if step.Marked() && !slices.Contains(all, at) {
 				all = append(all, at)
 			}
 		}

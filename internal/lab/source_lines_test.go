@@ -175,7 +175,7 @@ func TestEvictedLinesAreFoundByReplayingTheBranch(t *testing.T) {
 func TestARecordingHasLineNumbersButNoVariables(t *testing.T) {
 	f := failureOf(t, "truncate-always")
 	f.lab.Program = echoing{f.lab.Program}
-	wrong := slices.IndexFunc(f.Verdict.Story, func(s verdict.Step) bool { return s.Wrong })
+	wrong := slices.IndexFunc(f.Verdict.Story, verdict.Step.Marked)
 	f.Verdict.Story[wrong].Lines = []verdict.Line{{File: "raft.go", Number: 250, Effect: "secret: 3 -> 1"}}
 	var file bytes.Buffer
 	if err := f.Record(&file); err != nil {

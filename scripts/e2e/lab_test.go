@@ -69,14 +69,14 @@ func (v visitor) stepThroughTheVerdictsLines() {
 		v.waitFor(what, `((view, row) => row && !view.hasAttribute("data-busy") && (%s))(
 			document.querySelector("source-view"), document.querySelector("source-view [aria-current]"))`, condition)
 	}
-	atLine("the source is at the wrong decision", `row.matches("[data-wrong]") &&
-		row.textContent.includes("falschen Entscheidung") && view.querySelector("[data-variable=term]")`)
+	atLine("the source is at the reply, which is not red", `!view.querySelector("[data-wrong]") &&
+		row.textContent.includes("vote_granted") && view.querySelector("[data-variable=term]")`)
 	v.waitFor("the story shows its code", `document.querySelector("lab-card .lines code").textContent`)
 	index := eval[int](v.browser, `document.querySelector("source-view").follower.index`)
 	v.key("ArrowUp", 38, "")
 	atLine("the previous line is shown", fmt.Sprint(`view.follower.index === `, index-1))
 	v.key("ArrowDown", 40, "")
-	atLine("the wrong decision is shown again", `row.matches("[data-wrong]")`)
+	atLine("the reply is shown again", fmt.Sprint(`view.follower.index === `, index))
 	eval[any](v.browser, `document.querySelector("source-view .context [data-position]").click()`)
 	atLine("the stage is at the line that sent the request", `row.textContent.includes("console.log") &&
 		view.follower.server !== verdict.server && raftarium.state().time < verdict.atMicros &&

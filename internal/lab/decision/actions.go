@@ -15,8 +15,8 @@ type action struct {
 	// function matches the name of a function that is responsible for the action, and decider that
 	// of a function whose result decides about it.
 	function, decider *regexp.Regexp
-	// local is set if other functions take the action for reasons of their own. That they skipped
-	// it then explains nothing.
+	// local is set if the handler's helpers take the action for reasons of their own. That they
+	// skipped it then explains nothing.
 	local bool
 }
 
@@ -43,16 +43,8 @@ var (
 
 // The actions of timers.
 var (
-	timerCall = pattern(`(?:set|start)\w*election\w*\(|(?:reset|restart)_?time`)
-
-	startingTimer = &action{missing: "ends without setting the election timer",
-		statement: timerCall, function: pattern(`^onstart$|timer`), local: true}
-	restartingTimer = &action{missing: startingTimer.missing,
-		statement: timerCall, function: pattern(`^onelectiontimeout$|timer`), local: true}
-	resettingTimer = &action{missing: startingTimer.missing, statement: timerCall,
-		function: pattern(`^onappendentries$|timer`), decider: pattern(`check`), local: true}
-	yieldingToCandidate = &action{missing: startingTimer.missing, statement: timerCall,
-		function: pattern(`^onrequestvote$|timer`), local: true}
+	settingTimer = &action{missing: "ends without setting the election timer", local: true,
+		statement: pattern(`(?:set|start)\w*election\w*\(|(?:reset|restart)_?time`)}
 	settingHeartbeatTimer = &action{missing: "ends without setting the heartbeat timer",
 		statement: pattern(`setheartbeattimer\( *[^n]`), function: pattern(`heartbeat|leader`)}
 )
@@ -90,11 +82,9 @@ var (
 // The actions of snapshots and reads.
 var (
 	installingSnapshot = &action{missing: "ends without applying the snapshot",
-		statement: pattern(`applysnapshot\(|snapshotvalid|apply\w* *<-`),
-		function:  pattern(`install`)}
-	resettingLog = &action{missing: storingEntries.missing,
-		statement: pattern(`\.log` + assigns + `|compact\w*\(`), function: pattern(`install`)}
+		statement: pattern(`applysnapshot\(|snapshotvalid|apply\w* *<-`)}
 	answeringRead = &action{missing: "ends without answering the read",
-		statement: pattern(`answerread\(`), function: pattern(`reads?$`)}
-	refusesRead = call{pattern(`this\.refuseread\(`)}
+		statement: pattern(`answerread\(`)}
+	appliesEntry = call{pattern(`this\.apply\(`)}
+	refusesRead  = call{pattern(`this\.refuseread\(`)}
 )

@@ -5,18 +5,18 @@
 // that sent the wrong message (causes.go, elections.go, logs.go). From each of them it follows the
 // conditions, calls and local variables on which the statement depended (slice.go). The lines with
 // the highest scores are added to the story. A lack of progress is explained by the lines that ran
-// where a necessary action did not happen (stalls.go, omitted.go), and a crash by its location.
+// where a necessary action did not happen (stalls.go, omitted.go, timers.go). Lost state is
+// followed back to its save (restarts.go), a crash to its values, and a deadlock to its lock.
 //
-// The choice uses the names of variables and the indentation of the source, so it is a heuristic.
-// What it says about a line was recorded, however, and it never decides whether there is a verdict.
+// Which lines are shown depends on names and on indentation, so it is a heuristic. A line is called
+// wrong only if its recorded change violates the rule (see convict). The lines never decide whether
+// there is a verdict.
 package decision
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
-	"github.com/raftarium/raftarium/internal/lab/judge"
 	"github.com/raftarium/raftarium/internal/lab/verdict"
 	"github.com/raftarium/raftarium/raft"
 )
@@ -27,11 +27,12 @@ const MaxLines = 5
 // minScore is the score below which a line is left out even if the story has fewer than MaxLines.
 const minScore = 0.33
 
+// mainScore is higher than any other score.
+const mainScore = 2
+
 // Violation describes what a server did wrong.
 type Violation struct {
 	Check string // the name of the violated property
-	// Subject is the subject of the violated rule.
-	Subject judge.Subject
 	// Story has one step with Wrong set. Its texts name the servers as raft.NodeID prints them.
 	Story []verdict.Step
 	// Lacking lists the servers that do not have an entry that a leader has committed.
@@ -51,7 +52,8 @@ type Violation struct {
 // explainer holds the state of one call of Explain.
 type explainer struct {
 	*Violation
-	*timeline // of the server that made the wrong decision
+	*timeline // of the server of the marked step
+	history   *History
 	// marked is the step that the judge takes for the decision, and shown is the server's last
 	// step, which revealed the violation. focus is the one of them whose lines are being examined.
 	marked, shown, focus verdict.Step
@@ -63,11 +65,11 @@ type explainer struct {
 	// it.
 	decided      *event
 	decidedStory string
-	// corrected replaces the text of the marked step, if the recording refutes the judge's
-	// inference.
-	corrected string
-	// main is set if one event is known to explain the violation best. It is shown at the wrong
-	// step.
+	// culprit is set if a statement is known to be wrong.
+	culprit *event
+	// refuted is set if the record contradicts what the judge has inferred about the marked step.
+	refuted bool
+	// main is set if one event explains the violation best. It is shown at the marked step.
 	main *event
 	// complete is true if the timeline lasts until the end of a run without progress.
 	complete bool
@@ -79,6 +81,7 @@ type candidate struct {
 	score   float64
 	isCause bool   // the event was passed to follow, and no other execution replaces it
 	remark  string // appended to the line's effect
+	line    int    // if not 0, the line of a message's field, which is shown instead
 }
 
 // Explain returns a copy of the violation's story with at most MaxLines lines. If a recorded change
@@ -98,27 +101,44 @@ func (h *History) Explain(v *Violation) []verdict.Step {
 	}
 	x.findCauses()
 	x.followResumptions()
-	if v.Handlers {
+	if v.Handlers && x.main == nil {
 		x.findMain()
 	}
-	if x.corrected != "" {
-		story[k].Text, story[k].Inferred = x.corrected, false
+	if x.refuted && x.marked.Inferred && x.marked.From != 0 {
+		if plain := x.stepAt(raft.Time(x.marked.At), ""); plain.From != 0 {
+			story[k].Text, story[k].Inferred, story[k].Neutral = plain.Text, false, true
+		}
 	}
 	if x.decided != nil {
 		story = x.moveMark(story, k)
+	} else {
+		x.markMain(story)
 	}
-	x.markMain(story)
 	return x.addLines(story)
 }
 
 func (h *History) newExplainer(v *Violation, marked verdict.Step) *explainer {
-	return &explainer{Violation: v, marked: marked, focus: marked, roles: map[string]Role{},
-		timeline: newTimeline(h.steps[raft.NodeID(marked.Server)], v.Source),
+	x := &explainer{Violation: v, marked: marked, focus: marked, roles: map[string]Role{},
+		timeline: newTimeline(h.steps[raft.NodeID(marked.Server)], newSourceCode(v.Source)),
+		history:  h,
 		scores:   map[*statement]candidate{}, followed: map[*event]float64{}}
+	for _, e := range x.events {
+		for _, c := range e.Changes {
+			if _, known := x.roles[c.Name]; !known {
+				x.roles[c.Name] = x.identify(c.Name)
+			}
+		}
+	}
+	return x
 }
 
 // addLines adds the best candidates to the steps of a story, and returns the story.
 func (x *explainer) addLines(story []verdict.Step) []verdict.Step {
+	if x.main != nil && x.main.statement != nil {
+		c := x.scores[x.main.statement]
+		c.event, c.score = x.main, mainScore
+		x.scores[x.main.statement] = c
+	}
 	best := x.best()
 	var main candidate
 	for _, c := range best {
@@ -128,15 +148,16 @@ func (x *explainer) addLines(story []verdict.Step) []verdict.Step {
 	}
 	for _, c := range best {
 		s := &story[x.stepFor(story, c.event)]
-		s.Lines = append(s.Lines, verdict.Line{File: c.File, Number: c.Number, At: int64(c.at),
-			Effect: x.effect(c), Main: c.event == main.event})
+		s.Lines = append(s.Lines, verdict.Line{File: c.File, Number: cmp.Or(c.line, c.Number),
+			At: int64(c.at), Effect: x.effect(c), Main: c.event == main.event,
+			Wrong: c.event == x.culprit && s.Wrong && !s.Neutral && !s.Inferred})
 	}
 	return story
 }
 
 // add proposes an event for the story. Each statement appears once, with its highest score.
 func (x *explainer) add(e *event, score float64) {
-	if e == nil || e.statement == nil {
+	if e == nil || e.statement == nil || e.onlyPrints() {
 		return
 	}
 	if c := x.scores[e.statement]; score > c.score {
@@ -153,6 +174,14 @@ func (x *explainer) remark(e *event, text string) {
 		c.remark = text
 		x.scores[e.statement] = c
 	}
+}
+
+// remarked proposes an event with a remark, and returns it. The event may be nil.
+func (x *explainer) remarked(e *event, remark string) *event {
+	if e != nil && e.statement != nil {
+		x.scores[e.statement] = candidate{event: e, score: 1, isCause: true, remark: remark}
+	}
+	return e
 }
 
 // best returns the candidates with the highest scores, in the order of their execution.
@@ -182,37 +211,4 @@ func (x *explainer) stepFor(story []verdict.Step, e *event) int {
 		return wrong
 	}
 	return same
-}
-
-// moveMark marks x.decided as the wrong step instead of story[k]. It reuses the arrival of a
-// message at that time, and otherwise inserts a step.
-func (x *explainer) moveMark(story []verdict.Step, k int) []verdict.Step {
-	at := int64(x.decided.at)
-	if story[k].At == at && story[k].From != 0 {
-		story[k].Inferred = false // the recording confirms it
-		return story
-	}
-	if x.focus = x.marked; x.start() <= x.decided.index && x.decided.index < x.end() &&
-		story[k].From != 0 {
-		return story // the server handled the message after a delay
-	}
-	story[k].Wrong = false
-	if i := slices.IndexFunc(story, func(s verdict.Step) bool {
-		return s.Server == x.marked.Server && s.At == at && s.From != 0
-	}); i >= 0 {
-		story[i].Wrong, story[i].Text = true, story[i].Text+" "+x.decidedStory
-		return story
-	}
-	i := 0
-	for i < len(story) && story[i].At < at {
-		i++
-	}
-	return slices.Insert(story, i,
-		verdict.Step{At: at, Server: x.marked.Server, Text: x.decidedStory, Wrong: true})
-}
-
-// decide records that an event is the decision. The format describes it after the server's name.
-func (x *explainer) decide(e *event, format string, args ...any) {
-	x.decided = e
-	x.decidedStory = raft.NodeID(x.marked.Server).String() + " " + fmt.Sprintf(format, args...)
 }

@@ -63,6 +63,9 @@ func (r *run) expect(t *testing.T, v Violation, want string) {
 		have = append(have, fmt.Sprintf("%d %v %s", s.At, s.Wrong, strings.TrimPrefix(s.Text, ">")))
 		for _, line := range s.Lines {
 			code := strings.TrimSpace(strings.Split(r.source, "\n")[line.Number-1])
+			if line.Wrong {
+				code = "! " + code
+			}
 			have = append(have, strings.TrimSuffix(code+" | "+line.Effect, " | "))
 		}
 	}
@@ -152,7 +155,6 @@ func TestLostStateShowsTheChangeAndTheSaveBeforeIt(t *testing.T) {
 		2 true votes
 		s.disk.Save(s.state()) | last change of the saved state
 		s.votedFor = a.From | votedFor: -1 -> 1, not saved before the crash
-		s.votedFor = -1 | votedFor: -1
 		5 false again`)
 }
 
@@ -202,10 +204,11 @@ func TestRemovedEntriesAreCounted(t *testing.T) {
 	(&run{source: leader}).step(4, `
 		if body["prev"]
 		del self.log | #log 3 1 | log[1].term 1 _ | log[2].term 1 _`).expect(t,
-		Violation{Check: "committedStays", Story: []verdict.Step{arrival(4, ">cuts")}}, `
+		Violation{Check: "committedStays", Story: []verdict.Step{{At: 4, Server: 1, From: 2,
+			Text: "cuts", Wrong: true, Inferred: true}}}, `
 		4 true cuts
 		if body["prev"] > len(self.log): | was false
-		del self.log[body["prev"]:] | log: 3 entries -> 1`)
+		! del self.log[body["prev"]:] | log: 3 entries -> 1`)
 }
 
 func TestAGoroutineDependsOnTheConditionsUnderWhichItStarted(t *testing.T) {

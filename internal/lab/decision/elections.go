@@ -2,9 +2,11 @@ package decision
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/raftarium/raftarium/internal/lab/step"
+	"github.com/raftarium/raftarium/internal/lab/verdict"
 )
 
 var (
@@ -30,33 +32,48 @@ func isVote(c step.Change) bool {
 	return strings.ContainsAny(c.New, "0123456789") && number(c.New) >= 0
 }
 
-// secondVote explains two votes in one term. Either the first vote was lost, in a restart or by an
-// assignment, or the conditions of the second vote ignored it.
+// secondVote explains two votes in one term. The first vote was lost in a restart or by an
+// assignment, or it was never recorded, or the conditions of the second vote ignored it.
 func (x *explainer) secondVote() {
 	if x.restartedInStory() {
-		x.lostInRestart(Vote)
+		if x.termWasLost() && x.latest(x.start(), saves) != nil { // a "new" term clears the vote
+			x.lostInRestart(Term)
+		} else {
+			x.lostInRestart(Vote)
+		}
 		return
 	}
 	grant, end := x.granted(), x.start()
 	if grant != nil {
 		end = grant.index
 	}
-	first := x.latest(end, x.changesIf(Vote, isVote))
-	reset := x.latest(end, x.changes(Vote))
+	overwrites := x.during(x.changes(Vote)) != nil
+	x.focus = x.Story[slices.IndexFunc(x.Story,
+		func(s verdict.Step) bool { return s.Server == x.marked.Server })]
+	first, last := x.latest(x.end(), x.changes(Vote)), x.latest(end, x.changes(Vote))
 	score := 0.7
-	if reset != first {
-		x.follow(reset, 1, aboutTerms)
-		if first != nil && x.earliest(first.index+1, end, x.changes(Term)) == nil {
-			x.decide(reset, "clears its vote, and stays in the same term.")
-		} else {
-			score = 1 // the first vote was not recorded
-		}
-	} else {
-		x.add(first, 0.6)
+	x.refuted = x.tracks(Vote)
+	switch holdsVote := x.changesIf(Vote, isVote); {
+	case x.tracks(Vote) && x.focus.At < x.shown.At && (first == nil || !holdsVote(first)):
+		x.main = x.endOfStep("ends without recording the vote")
+		x.follow(x.during(x.changes(Vote)), 0.9, aboutTerms)
+	case first == nil || last == nil || last.index <= first.index || holdsVote(last) && overwrites:
+		x.add(last, 0.6)
 		score = 1
+	case x.earliest(x.end(), end, x.changes(Term)) != nil:
+		x.follow(x.earliest(x.end(), end, x.changes(Term)), 1, aboutTerms)
+		x.add(last, 0.9)
+	default:
+		x.follow(last, 1, aboutTerms)
+		if x.decide(last, "clears its vote, and stays in the same term."); holdsVote(last) {
+			x.decide(last, "overwrites its vote, and stays in the same term.")
+		}
+		x.convict(last)
+		x.focus = x.marked
+		x.refuted = !x.inFocus(last)
 	}
-	x.follow(grant, score, aboutVotes)
-	if grant == nil {
+	x.focus = x.shown
+	if x.follow(grant, score, aboutVotes); grant == nil {
 		x.followReply(score, aboutVotes)
 	}
 }
@@ -103,6 +120,9 @@ func (x *explainer) wrongLeader() {
 	if elected != nil && (term == nil || elected.index > term.index) {
 		x.follow(elected, 1, aboutLeading)
 		x.add(term, 0.6)
+		if x.focus = x.marked; x.marked.Neutral && x.marked.From != 0 && x.inFocus(elected) {
+			x.decided = elected
+		}
 		return
 	}
 	x.follow(term, 0.9, aboutTerms)

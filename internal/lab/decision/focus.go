@@ -25,6 +25,9 @@ func (x *explainer) end() int {
 	return x.since(at + 1)
 }
 
+// inFocus reports whether e is one of the events of x.focus.
+func (x *explainer) inFocus(e *event) bool { return x.start() <= e.index && e.index < x.end() }
+
 // during returns the last event of x.focus that satisfies a condition, or nil.
 func (x *explainer) during(matches func(*event) bool) *event {
 	if e := x.latest(x.end(), matches); e != nil && e.index >= x.start() {
@@ -33,10 +36,10 @@ func (x *explainer) during(matches func(*event) bool) *event {
 	return nil
 }
 
-// ran returns the events of x.focus that have source code.
+// ran returns the events of x.focus that have source code, except for debug output.
 func (x *explainer) ran() []*event {
 	return slices.DeleteFunc(slices.Clone(x.events[x.start():x.end()]),
-		func(e *event) bool { return e.statement == nil })
+		func(e *event) bool { return e.statement == nil || e.onlyPrints() })
 }
 
 // reply returns the reply to the request that arrives in x.focus, or nil.
@@ -44,6 +47,9 @@ func (x *explainer) reply() *message {
 	at, requester, id := raft.Time(x.focus.At), "n"+strconv.Itoa(int(x.focus.From)-1), ""
 	if x.focus.From == 0 {
 		return nil
+	}
+	if i := x.start(); i < len(x.events) && (i == 0 || x.events[i-1].boot != x.events[i].boot) {
+		at = x.events[i].at // the request waited for the process to start
 	}
 	for _, m := range x.received {
 		if m.at != at {
@@ -75,6 +81,9 @@ func (x *explainer) sender(words ...string) (found *event) {
 	if reply := x.reply(); reply != nil {
 		return reply.sender
 	}
+	if m := x.request(); m != nil && x.focus.To != 0 {
+		return m.sender
+	}
 	preferred := false
 	for _, m := range x.sent {
 		if m.at != raft.Time(x.focus.At) || m.sender == nil {
@@ -94,18 +103,28 @@ func (x *explainer) sender(words ...string) (found *event) {
 	return found
 }
 
-// requestSender returns the statement that sent a request to another server in x.focus, or nil.
-func (x *explainer) requestSender() *event {
-	for _, m := range x.sent {
-		if m.at != raft.Time(x.focus.At) || m.sender == nil {
+// request returns the request that x.focus sends to another server, or nil.
+func (x *explainer) request() *message {
+	for i, m := range x.sent {
+		if m.at != raft.Time(x.focus.At) || m.sender == nil || m.sender.statement == nil {
 			continue
 		}
-		if raw := dialect.Parse(m.text); raw != nil && strings.HasPrefix(raw.Dest, "n") &&
-			raw.InReplyTo() == "" {
-			return m.sender
+		if raw := dialect.Parse(m.text); raw != nil && raw.InReplyTo() == "" &&
+			(x.focus.To == 0 && strings.HasPrefix(raw.Dest, "n") ||
+				raw.Dest == "n"+strconv.Itoa(int(x.focus.To)-1)) {
+			return &x.sent[i]
 		}
 	}
 	return nil
+}
+
+// followField proposes the statement that sent a message, and returns it. If the record has the
+// line that set one of the message's fields, that line stands for the statement.
+func (x *explainer) followField(m *message, field string) *event {
+	x.follow(m.sender, 1, aboutCommitOrLog)
+	x.scores[m.sender.statement] = candidate{event: m.sender, score: 1, isCause: true,
+		line: m.fieldLines[field]}
+	return m.sender
 }
 
 // followReply proposes the conditions that led to the reply of x.focus. The reply's own

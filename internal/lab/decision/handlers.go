@@ -2,120 +2,107 @@ package decision
 
 // This file chooses the main line in a program of package jsraft. Such a program consists of small
 // methods, so the statement that changes a variable often only carries out what its caller or a
-// predicate has decided. Its messages and its saved state are JSON with known fields.
+// predicate has decided. Its messages are JSON with known fields.
 
 import (
 	"cmp"
 	"encoding/json"
-	"maps"
-	"regexp"
 	"slices"
-	"strings"
-
-	"github.com/raftarium/raftarium/internal/lab/judge"
-	"github.com/raftarium/raftarium/internal/lab/step"
-	"github.com/raftarium/raftarium/internal/lab/verdict"
-	"github.com/raftarium/raftarium/raft"
 )
 
-// The names of the methods that usually make a decision.
-var (
-	comparesLogs = regexp.MustCompile(`date|newer|fresh|compare|behind`)
-	checksTerm   = regexp.MustCompile(`^(?:check|update|observe|is)\w*term$`)
-	storesLog    = regexp.MustCompile(`^(?:store|merge|accept|append)\w*(?:entries|log)$`)
-	savesState   = regexp.MustCompile(`^(?:persist|save)`)
-	loadsState   = regexp.MustCompile(`restore|load|^onstart$`)
-)
-
-// The statements that apply an entry, that use a candidate's votes, and that empty them.
-var (
-	appliesEntry = call{pattern(`this\.apply\(`)}
-	usesVotes    = call{pattern(`\.votes`)}
-	clearsVotes  = call{pattern(`votes\w* *=[^=]|votes\w*\??\.clear\(`)}
-)
-
-// mainScore is higher than any other score.
-const mainScore = 2
-
-// findMain sets x.main to the statement that made the wrong decision, if it finds one.
+// findMain sets x.main to the statement on which the story opens, if it finds one.
 func (x *explainer) findMain() {
 	x.focus = x.marked
-	if x.Check == "acksTrue" || x.Check == "stateMachineSafety" {
-		x.main = x.blameShortCut()
-	}
-	if x.main == nil && x.Subject == judge.Appending {
-		x.main = x.blameLeaderRemoval()
-	}
-	if x.main == nil {
-		x.findMainByCheck()
-	}
-	if x.main != nil && x.main.statement != nil {
-		x.follow(x.main, 0.8, aboutAnything)
-		maps.DeleteFunc(x.scores, func(_ *statement, c candidate) bool {
-			return c.event != nil && c.boot == 1 && inFunction("onstart")(c.event) // initial values
-		})
-		c := x.scores[x.main.statement]
-		c.event, c.score = x.main, mainScore
-		x.scores[x.main.statement] = c
-	}
-}
-
-func (x *explainer) findMainByCheck() {
+	_, lastCheck := x.checks()
 	switch x.Check {
-	case "votesKept":
-		x.main = x.lostVote()
 	case "votesLawful", "leaderCompleteness":
-		x.main = x.wrongLogClaim()
+		x.main = lastCheck
 	case "electionQuorum", "electionSafety":
 		x.main = x.wrongElection()
 	case "termsGrow":
-		if x.termWasLost() && x.restartedInStory() {
-			x.main = x.lostState(Term)
-		} else if x.Subject == judge.Campaigning {
-			x.main = x.endOfStep(raisingTerm.missing)
-		} else if x.during(x.changesIf(Term, falls)) == nil {
-			x.main = x.resultOf(checksTerm)
-		}
+		x.main = x.wrongTerm()
 	case "logMatching":
-		if x.Subject == judge.Appending {
-			x.main = x.requestSender()
+		if m := x.request(); m != nil && x.marked.From == 0 {
+			x.main = m.sender
 		}
-	case "restartsTrue":
-		x.main = x.lostState(Log)
-	case "acksTrue":
-		x.main = cmp.Or(x.during(x.changes(Log)), x.resultOf(storesLog))
+	case "acksTrue", "stateMachineSafety":
+		x.main = cmp.Or(x.during(x.changes(Log)), lastCheck)
 	case "commitRule":
 		x.main = x.wrongCommit()
-	case "stateMachineSafety":
-		if r := x.arrived(); r.LeaderCommit > 0 && x.valueOf(Commit) <= r.end() {
-			// The commit index is right, so the log is not.
-			x.main = cmp.Or(x.during(x.changes(Log)), x.resultOf(storesLog))
-		}
-	case "marksInOrder":
-		x.focus = x.shown
-		x.main = x.latest(x.end(), x.changesIf(Commit, func(c step.Change) bool {
-			return !x.tracks(applied) && c.Old != "" && number(c.New) != number(c.Old)+1
-		}))
-		x.main = cmp.Or(x.main, x.latest(x.end(), func(e *event) bool {
-			return x.changesIf(Commit, rises)(e) && loadsState.MatchString(e.function.name)
-		}))
 	case "snapshotsTrue":
 		x.main = origin(x.during(x.changesIf(Log, removesEntries)))
 	}
+	x.follow(x.main, 0.8, aboutAnything)
 }
 
-// markMain makes the step at which x.main ran the wrong one, if the story has that step.
-func (x *explainer) markMain(story []verdict.Step) {
-	if x.main == nil {
-		return
+// checks returns the first and the last statement that returned a truth value to the handler that
+// ran in x.focus. They are nil if there is none.
+func (x *explainer) checks() (first, last *event) {
+	for _, e := range x.ran() {
+		if e.caller != nil && e.caller.caller == nil && e.next == nil &&
+			decides.MatchString(e.text) {
+			first, last = cmp.Or(first, e), e
+		}
 	}
-	ranIn := func(s verdict.Step) bool {
-		return s.Server == x.marked.Server && s.At == int64(x.main.at)
+	return first, last
+}
+
+// wrongTerm returns the check that accepted an old term, or where a candidate kept its term.
+func (x *explainer) wrongTerm() *event {
+	if fall := x.during(x.changesIf(Term, falls)); fall != nil {
+		return fall
 	}
-	wrong := slices.IndexFunc(story, func(s verdict.Step) bool { return s.Wrong })
-	if k := slices.IndexFunc(story, ranIn); k >= 0 && !ranIn(story[wrong]) {
-		story[wrong].Wrong, story[k].Wrong = false, true
+	m, rise := x.request(), x.during(x.changesIf(Term, rises))
+	switch check, _ := x.checks(); {
+	case m == nil || x.marked.From != 0:
+		return check
+	case rise == nil:
+		return x.endOfStep(raisingTerm.missing)
+	case rise.index > m.sender.index:
+		return x.remarked(rise, "runs only after the request was sent")
 	}
+	return x.followField(m, "term")
+}
+
+// wrongElection returns the statement that let a server lead a term that it has not won.
+func (x *explainer) wrongElection() *event {
+	if check, _ := x.checks(); check != nil && x.marked.From != 0 &&
+		slices.ContainsFunc(x.received, func(m message) bool {
+			return m.at == check.at && m.payload().Term < x.valueOf(Term)
+		}) {
+		return check
+	}
+	x.focus = x.shown
+	term, elected := x.latest(x.end(), x.changes(Term)), x.latest(x.end(), x.changes(status))
+	if elected == nil || term != nil && term.index > elected.index {
+		return term
+	}
+	e := origin(elected)
+	if term == nil || !e.isCondition || term.at == e.at {
+		return e
+	}
+	// Prefer where the election initialized what this condition counts.
+	x.add(e, 1)
+	e = cmp.Or(x.earliest(x.since(term.at), x.since(term.at+1), func(o *event) bool {
+		return o.statement != nil && slices.ContainsFunc(o.words, func(field string) bool {
+			return e.mentions(field) && !slices.Contains(e.uses, field) && !o.assigns(field)
+		})
+	}), e)
+	return e
+}
+
+// wrongCommit returns the statement that chose a commit index which is too high.
+func (x *explainer) wrongCommit() *event {
+	x.focus = x.shown
+	commit := x.latest(x.end(), x.changesIf(Commit, rises))
+	if len(x.Lacking) > 0 && commit != nil {
+		return cmp.Or(decider(commit, committing.decider), origin(commit))
+	}
+	e := origin(commit)
+	if e != nil && e.previous != nil && e.previous.isCondition {
+		return e.previous // the last check before the commit
+	}
+	return e
 }
 
 // origin returns the statement that caused e to run: e itself, or its caller if no if statement in
@@ -123,58 +110,31 @@ func (x *explainer) markMain(story []verdict.Step) {
 func origin(e *event) *event {
 	for depth := 0; e != nil && e.caller != nil && depth < maxCalls; depth++ {
 		for c := e; c != nil; c = c.previous {
-			if c.isCondition && strings.Contains(c.text, "if ") {
+			if c.isCondition && slices.Contains(c.words, "if") {
 				return e
 			}
 		}
-		e = e.caller
+		if e = e.caller; len(definitions(e)) > 0 {
+			break // it passes a value that its method has computed
+		}
 	}
 	return e
 }
 
 // endOfStep proposes the last statement of the handler that ran in x.focus, and returns it or nil.
 func (x *explainer) endOfStep(remark string) *event {
+	if m := x.reply(); m != nil && m.sender != nil {
+		return x.remarked(m.sender, remark)
+	}
 	return x.remarked(responsible(x.ran(), nil), remark)
 }
 
-// remarked proposes an event with a remark, and returns it. The event may be nil.
-func (x *explainer) remarked(e *event, remark string) *event {
-	if e != nil && e.statement != nil {
-		x.scores[e.statement] = candidate{event: e, score: 1, isCause: true, remark: remark}
-	}
-	return e
-}
-
-// resultOf returns the last statement of x.focus that ran in a method whose name matches, or nil.
-func (x *explainer) resultOf(name *regexp.Regexp) *event {
-	return x.during(func(e *event) bool {
-		return e.statement != nil && name.MatchString(e.function.name)
-	})
-}
-
-// payload holds the fields of a message that the choice of a line depends on.
-type payload struct {
-	Term, PrevLogIndex, PrevLogTerm, LeaderCommit int64
-	Entries                                       []json.RawMessage
-}
-
-func (p *payload) end() int64 { return p.PrevLogIndex + int64(len(p.Entries)) }
-
-// arrived returns the last message that was delivered in the step that is being explained, or an
-// empty payload if there is none.
-func (x *explainer) arrived() *payload {
-	for _, r := range slices.Backward(x.received) {
-		if r.at == raft.Time(x.focus.At) {
-			return decodePayload(r.text)
-		}
-	}
-	return &payload{}
-}
-
-func decodePayload(text []byte) *payload {
-	var m struct{ Body struct{ RPC payload } }
-	_ = json.Unmarshal(text, &m) // a field of another type stays 0
-	return &m.Body.RPC
+// payload returns the fields of a message that the choice of a line depends on.
+func (m *message) payload() (p struct{ Term, LeaderCommit int64 }) {
+	var envelope struct{ Body struct{ RPC any } }
+	envelope.Body.RPC = &p
+	_ = json.Unmarshal(m.text, &envelope) // a field of another type stays 0
+	return p
 }
 
 // valueOf returns the number in the variable with a role at the end of x.focus.
@@ -184,11 +144,4 @@ func (x *explainer) valueOf(role Role) int64 {
 		return 0
 	}
 	return number(x.changeOf(e, role).New)
-}
-
-// changeOf returns the first change that e made to a variable with a role. There must be one.
-func (x *explainer) changeOf(e *event, role Role) step.Change {
-	return e.Changes[slices.IndexFunc(e.Changes, func(c step.Change) bool {
-		return x.roleOf(c) == role
-	})]
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/raftarium/raftarium/internal/lab/engine"
 	"github.com/raftarium/raftarium/internal/lab/step"
+	"github.com/raftarium/raftarium/internal/lab/verdict"
 	"github.com/raftarium/raftarium/raft"
 )
 
@@ -16,17 +17,27 @@ type History struct {
 	// Stalled prepares the history for explaining a lack of progress. It then retains the first
 	// steps rather than the last ones, including those in which nothing happened.
 	Stalled bool
+	// Deadlocked retains the steps in which nothing happened too, because they may take a lock.
+	Deadlocked bool
+	// Messages is the judge of the run. It may be nil.
+	Messages Messages
 
 	full  map[raft.NodeID]bool // later steps were dropped
 	steps map[raft.NodeID][]*engine.Execution
 	lines map[raft.NodeID]int
 }
 
+// Messages provides what is known from the messages of a run. It is implemented by judge.Judge.
+type Messages interface {
+	ArrivalAt(raft.NodeID, raft.Time) (verdict.Step, bool)
+	DiscardedSnapshot(raft.NodeID, raft.Time) bool
+}
+
 // Add records a step. It is meant to be the value of engine.Config.Executed. Steps without input,
 // output or changes are dropped, because a program that polls has very many of them.
 func (h *History) Add(e *engine.Execution) {
 	lines := e.Result.Trace.Lines
-	if isIdle(e) && (!h.Stalled || h.lines[e.Server] > maxRetained/2) {
+	if isIdle(e) && !h.Deadlocked && (!h.Stalled || h.lines[e.Server] > maxRetained/2) {
 		return
 	}
 	if h.steps == nil {

@@ -1,14 +1,9 @@
 package decision
 
 import (
-	"regexp"
-
 	"github.com/raftarium/raftarium/internal/lab/step"
 	"github.com/raftarium/raftarium/raft"
 )
-
-// installs matches the name of a function that installs a snapshot.
-var installs = regexp.MustCompile(`install|(?:handle|on)_?snap`)
 
 // followRemoval proposes the last statement before the index end that removed or replaced entries,
 // and returns it. It returns nil if there was none since the last restart.
@@ -31,7 +26,12 @@ func (x *explainer) removedEntries() {
 		if x.marked.Inferred {
 			x.decide(removal, "removes entries from its log.")
 		}
-	} else if x.followRemoval(end, 1) == nil {
+		if x.Check == "committedStays" && x.marked.Inferred {
+			x.convict(removal)
+		}
+	} else if x.followRemoval(end, 1) != nil {
+		x.refuted = x.Check == "committedStays"
+	} else {
 		x.follow(x.latest(x.end(), x.changes(Log)), 0.9, aboutEntries)
 		x.followReply(0.8, aboutEntries)
 	}
@@ -52,11 +52,9 @@ func (x *explainer) acceptedEntries() {
 // snapshot can make a log appear to match.
 func (x *explainer) followInstall(score float64) {
 	last := x.latest(x.start(), x.changes(Log))
-	for e := last; e != nil; e = e.caller {
-		if installs.MatchString(e.function.name) {
-			x.follow(last, score, aboutEntries)
-			return
-		}
+	if last != nil && x.stepAt(last.at, "").From != 0 &&
+		x.earliest(x.since(last.at), x.since(last.at+1), x.changes(snapshot)) != nil {
+		x.follow(last, score, aboutEntries)
 	}
 }
 
@@ -64,6 +62,15 @@ func (x *explainer) followInstall(score float64) {
 // has the entry which does not, the decision was the statement that raised that match index.
 func (x *explainer) leaderCommit() {
 	commit := x.latest(x.end(), x.changesIf(Commit, rises))
+	if m := x.request(); m != nil && x.Handlers && x.focus.To != 0 && x.Variables[Commit] != "" &&
+		m.payload().LeaderCommit > x.valueOf(Commit) {
+		// The request claims more than the leader's own commit index.
+		x.main, x.refuted = x.followField(m, "leaderCommit"), true
+		if m.fieldLines["leaderCommit"] != 0 {
+			x.culprit = x.main
+		}
+		return
+	}
 	if commit == nil {
 		x.followReply(1, aboutCommits)
 		return
@@ -71,12 +78,14 @@ func (x *explainer) leaderCommit() {
 	raise, server, value := x.wrongMatch(commit)
 	if raise == nil {
 		x.follow(commit, 1, aboutCommits)
-		if int64(commit.at) != x.marked.At {
+		x.refuted = x.tracks(match)
+		if int64(commit.at) != x.marked.At || x.marked.From != 0 {
 			x.decide(commit, "raises its commit index.")
 		}
 		return
 	}
 	x.follow(raise, 1, aboutReplies)
+	x.main, x.refuted = raise, int64(raise.at) != x.marked.At
 	x.add(commit, 0.85)
 	slicer{x, aboutCommits}.conditions(commit, 0.66)
 	x.decide(raise, "raises its match index for %v to %d.", server, value)
@@ -132,24 +141,24 @@ func (x *explainer) followerCommit() {
 // appliedOutOfOrder explains an entry that was skipped, or applied twice or too late.
 func (x *explainer) appliedOutOfOrder() {
 	sender, end := x.sender("appl"), x.end()
-	if x.marked.At < x.shown.At && !x.marked.Inferred { // a snapshot was not saved, or overwritten
+	if x.marked.At < x.shown.At && !x.marked.Inferred { // a snapshot was not saved
 		x.follow(x.latest(x.since(raft.Time(x.marked.At)+1), func(e *event) bool {
 			return e.at == raft.Time(x.marked.At) && (e.saves || x.changes(snapshot)(e))
-		}), 1, aboutSnapshots)
+		}), 1, aboutApplying)
 	}
 	x.follow(sender, 0.9, aboutApplying)
 	// An assignment that moves the applied index by more than one, or backwards, is more telling
 	// than the increment in the loop that applies.
-	x.follow(x.latest(end, x.changesIf(applied, func(c step.Change) bool {
-		return c.Old != "" && number(c.New) != number(c.Old)+1
-	})), 0.95, aboutApplying)
-	if commit := x.latest(end, x.changes(Commit)); !x.tracks(applied) && commit != nil {
-		// The commit index then is the applied index too, and installing a snapshot moves it.
-		x.follow(x.latest(end, func(e *event) bool {
-			return x.changes(Commit)(e) && e.boot == commit.boot &&
-				installs.MatchString(e.function.name)
-		}), 1, aboutApplying)
+	index := applied
+	if !x.tracks(applied) {
+		index = Commit // it then is the applied index too
 	}
+	x.follow(x.latest(end, func(e *event) bool {
+		return x.changesIf(index, func(c step.Change) bool {
+			return c.Old != "" &&
+				(number(c.New) != number(c.Old)+1 || index == Commit && e.assigns(c.Name))
+		})(e)
+	}), 0.95, aboutApplying)
 	last := x.latest(end, x.changes(applied))
 	if x.follow(last, 0.85, aboutApplying); last != nil {
 		x.follow(x.latest(last.index, func(e *event) bool {
@@ -163,13 +172,13 @@ func (x *explainer) appliedOutOfOrder() {
 func (x *explainer) wrongSnapshot() {
 	if x.marked.From != 0 {
 		x.removedEntries()
-		// A helper that compacts the log is also used for the server's own snapshots.
-		if e := x.during(x.changesIf(Log, removesEntries)); x.Handlers && e != nil &&
-			e.caller != nil && installs.MatchString(e.caller.function.name) {
-			x.add(e.caller, 1.05)
-		}
 		return
 	}
-	x.follow(x.sender("install"), 0.9, aboutApplying)
-	x.follow(x.latest(x.end(), x.changes(snapshot)), 0.9, aboutApplying)
+	x.follow(x.sender("install"), 0.8, aboutApplying)
+	set := x.latest(x.end(), func(e *event) bool {
+		return x.changesIf(snapshot, rises)(e) && !e.startup
+	})
+	if x.follow(set, 0.9, aboutApplying); set != nil && set.boot != x.lastRestart().boot {
+		x.followSave(x.earliest(set.index, x.lastRestart().index, saves), 1)
+	}
 }

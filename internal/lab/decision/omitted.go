@@ -19,48 +19,31 @@ func (x *explainer) omitted(a *action) {
 	}
 	for _, e := range slices.Backward(ran) {
 		if matches(a.attempt, e.text) && e.Condition != "false" {
-			x.blame(e, a, "")
+			x.show(e, a, "")
 			return
 		}
 	}
 	for _, e := range ran {
-		if a.local && !a.function.MatchString(e.function.name) {
-			continue
-		}
-		if line := x.skippedBy(e, ran, a.statement); line != 0 {
-			x.blameSkip(e, line, a)
+		if line := x.skippedBy(e, ran, a.statement); line != 0 && (!a.local || e.caller == nil) {
+			if x.show(e, a, ""); line != e.Number {
+				x.remark(e, fmt.Sprintf("so line %d did not run", line))
+			}
 			return
 		}
 	}
 	last := responsible(ran, a.function)
-	x.blame(last, a, a.missing)
-	for e := last.previous; e != nil; e = e.previous {
-		if e.previous == nil && !routine.MatchString(e.text) {
-			x.add(e, 0.6) // the function's first line
-		}
-	}
+	x.show(last, a, a.missing)
 }
 
-func matches(pattern *regexp.Regexp, text string) bool {
-	return pattern != nil && pattern.MatchString(text)
-}
+func matches(p *regexp.Regexp, text string) bool { return p != nil && p.MatchString(text) }
 
-// blame proposes e and what it depended on. If it only passes on what another statement has
+// show proposes e and what it depended on. If it only passes on what another statement has
 // decided, that statement gets the highest score.
-func (x *explainer) blame(e *event, a *action, remark string) {
+func (x *explainer) show(e *event, a *action, remark string) {
 	x.follow(e, 0.98, aboutAnything)
 	x.remark(e, remark)
 	if d := decider(e, a.decider); d != nil {
 		x.follow(d, 1, aboutAnything)
-	}
-}
-
-// blameSkip proposes the condition e, which skipped the given line.
-func (x *explainer) blameSkip(e *event, line int, a *action) {
-	if line == e.Number {
-		x.blame(e, a, "")
-	} else {
-		x.blame(e, a, fmt.Sprintf("so line %d did not run", line))
 	}
 }
 
@@ -94,10 +77,8 @@ func decider(e *event, name *regexp.Regexp) *event {
 	for user, depth := e, 0; user != nil && depth < 2; user, depth = user.caller, depth+1 {
 		for _, source := range append([]*event{user}, definitions(user)...) {
 			for _, result := range slices.Backward(source.results) {
-				if result.index < e.index || user == e {
-					if matches(name, result.function.name) {
-						return result
-					}
+				if (result.index < e.index || user == e) && matches(name, result.function.name) {
+					return result
 				}
 			}
 		}

@@ -1,6 +1,7 @@
 package decision
 
 import (
+	"maps"
 	"regexp"
 	"slices"
 	"strconv"
@@ -19,10 +20,11 @@ const (
 	Vote
 	Log
 	Commit
-	match    // the match index of one follower, or all of them
-	applied  // the index of the last applied entry
-	status   // follower, candidate or leader
-	snapshot // the snapshot, its index or its term
+	match     // the match index of one follower, or all of them
+	nextIndex // the next index of one follower, or all of them
+	applied   // the index of the last applied entry
+	status    // follower, candidate or leader
+	snapshot  // the snapshot, its index or its term
 )
 
 // roleNames recognises a variable by the last part of its name, in lower case and without
@@ -31,7 +33,8 @@ var roleNames = []struct {
 	role Role
 	name *regexp.Regexp
 }{
-	{other, regexp.MustCompile(`time|next|count|granted|received|^votes|num|lastlog|^pre`)},
+	{other, regexp.MustCompile(`time|count|granted|received|^votes|num|lastlog|^pre`)},
+	{nextIndex, regexp.MustCompile(`next`)},
 	{snapshot, regexp.MustCompile(`snap|includ|^base|offset|^(?:first|start)`)},
 	{match, regexp.MustCompile(`match|acked`)},
 	{Commit, regexp.MustCompile(`commit`)},
@@ -50,14 +53,7 @@ var (
 
 // roleOf returns the role of the variable that a change concerns. The elements of a list have the
 // role of the list.
-func (x *explainer) roleOf(c step.Change) Role {
-	role, known := x.roles[c.Name]
-	if !known {
-		role = x.identify(c.Name)
-		x.roles[c.Name] = role
-	}
-	return role
-}
+func (x *explainer) roleOf(c step.Change) Role { return x.roles[c.Name] }
 
 func (x *explainer) identify(name string) Role {
 	for _, role := range []Role{Term, Vote, Log, Commit} {
@@ -81,7 +77,7 @@ func guess(name string) Role {
 	last := strings.ToLower(strings.ReplaceAll(plain[strings.LastIndexByte(plain, '.')+1:], "_",
 		""))
 	for _, r := range roleNames {
-		if r.name.MatchString(last) && (plain == name || r.role == match) {
+		if r.name.MatchString(last) && (plain == name || r.role == match || r.role == nextIndex) {
 			return r.role
 		}
 	}
@@ -123,4 +119,10 @@ func falls(c step.Change) bool { return c.New != "" && number(c.New) < number(c.
 func removesEntries(c step.Change) bool {
 	return c.Length && falls(c) ||
 		!c.Length && c.Old != "" && c.New != "" && strings.Contains(c.Name, "[")
+}
+
+// tracks reports whether the record has a variable with a role. If not, the absence of a change
+// shows nothing.
+func (x *explainer) tracks(role Role) bool {
+	return slices.Contains(slices.Collect(maps.Values(x.roles)), role)
 }

@@ -21,14 +21,15 @@ const (
 )
 
 var (
-	// routine matches statements that are never the decision: locks, logging and error checks.
-	routine = regexp.MustCompile(`^(?:defer |await |with )?[\w.]*(?:lock|mutex|print|debug|` +
-		`logger|console\.|log\.(?:info|warn|trace))[\w.]*(?:\(|:$)|` +
+	// routine matches statements that are never the decision: locks and error checks.
+	routine = regexp.MustCompile(`^(?:defer |await |with )?[\w.]*(?:lock|mutex)[\w.]*(?:\(|:$)|` +
 		`^(?:for|while true|select)\W*$|` +
 		`^(?:if|for|while)\W*(?:[\w.]*(?:killed|dead|stopped)[\w.]*(?:\(\))?(?: *== *\w+)?|ok|` +
 		`debug\w*|err != nil)\W*$|^(?:return|break|continue)\W*$`)
 	comparison = regexp.MustCompile(`[^-=]>|<[^-]|[=!]=|\b(?:min|max)\w*\(`)
 	arithmetic = regexp.MustCompile(`\w\)? ?[+/] ?\w`)
+	// decides matches a statement that returns a truth value.
+	decides = regexp.MustCompile(`\breturn\b[^?]*(?:true|false|[<>]|[=!]=)[^?]*$`)
 	// iteration matches a loop over all elements of something.
 	iteration = regexp.MustCompile(`^for\b.*\b(?:range|in|of)\b|^for .*< *len\(`)
 )
@@ -122,7 +123,7 @@ func (s slicer) inputs(e *event, end int, score float64) {
 		return
 	}
 	for _, result := range e.results {
-		if result.index < end {
+		if result.index < end && !s.isAccessor(result) {
 			s.input(result, score*resultFactor)
 		}
 	}
@@ -152,4 +153,12 @@ func (s slicer) input(e *event, score float64) {
 		s.inputs(e, len(s.events), score)
 		s.conditions(e, score/definitionFactor)
 	}
+}
+
+// isAccessor reports whether e is the result of a short function that several statements use for a
+// value, such as the last index or a minimum. Its body would take the place of a relevant line.
+func (x *explainer) isAccessor(e *event) bool {
+	const maxLines = 6
+	return len(e.Changes) == 0 && !decides.MatchString(e.text) &&
+		x.code.length(e.function) <= maxLines && x.code.callSites(e.function) > 1
 }

@@ -21,9 +21,14 @@ var (
 	// assignment captures the local variables on the left side of an assignment.
 	assignment = regexp.MustCompile(`^(?:\} *)?(?:else )?(?:if |for |var |let |const )?` +
 		`(\w+(?:, *\w+)*)(?:\.\w+| +[\w.\[\]*]+)? *(?:[:+-]?=[^=]|\+\+|--)`)
+	leftSide  = regexp.MustCompile(`^[\w.\[\], ]+(?:= |=\b|\.(?:reset|stop|cancel)\()`)
+	anyName   = regexp.MustCompile(`[a-z_]\w*`)
 	localName = regexp.MustCompile(`(?:^|[^.\w])([A-Za-z_]\w*)`)
 	literal   = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|//.*|(?:^|\s)#(?:\s.*|$)`)
-	ignored   = regexp.MustCompile(`^(?:$|[)}]|/?\*|\w+:$)`)
+	// printCall matches a call that prints: a known one, or one with a sentence as an argument.
+	printCall = regexp.MustCompile(`(?i)^\s*(?:defer )?(?:[\w.]*(?:print|debug|logger|logging|` +
+		`console\.|stderr)[\w.]*\(|[\w.]+\((?:[\w.]+, *)*f?["'\x60][^"']* )`)
+	ignored = regexp.MustCompile(`^(?:$|[)}]|/?\*|\w+:$)`)
 )
 
 const (
@@ -38,9 +43,11 @@ type statement struct {
 	nextLine int // the number of the first line after it that is not blank
 	function *function
 	// isCondition is true for the head of an if statement, a loop, a switch or a case.
-	isCondition bool
-	defines     []string // the local variables that it assigns
-	uses        []string // the names in it, except for fields and methods
+	isCondition    bool
+	isPrint        bool
+	defines        []string // the local variables that it assigns
+	words, targets []string // all names in it, and those on the left side of its assignment
+	uses           []string // the names in it, except for fields and methods
 }
 
 // function is a function of the program, or the top level of a file.
@@ -61,12 +68,13 @@ type position struct {
 type sourceCode struct {
 	source     func(string) (string, bool)
 	files      map[string][]string
+	prints     map[position]bool
 	statements map[position]*statement
 	functions  map[position]*function // by their first lines
 }
 
 func newSourceCode(source func(string) (string, bool)) *sourceCode {
-	return &sourceCode{source: source, files: map[string][]string{},
+	return &sourceCode{source: source, files: map[string][]string{}, prints: map[position]bool{},
 		statements: map[position]*statement{}, functions: map[position]*function{}}
 }
 
@@ -75,7 +83,9 @@ func (c *sourceCode) lines(file string) []string {
 	if !known {
 		text, _ := c.source(file)
 		for line := range strings.Lines(text) {
-			line = literal.ReplaceAllStringFunc(line[:min(len(line), maxLineBytes)], blankLiteral)
+			line = line[:min(len(line), maxLineBytes)]
+			c.prints[position{file, len(lines) + 1}] = printCall.MatchString(line)
+			line = literal.ReplaceAllStringFunc(line, blankLiteral)
 			lines = append(lines, strings.TrimRight(line, " \t\r\n"))
 		}
 		c.files[file] = lines
@@ -109,13 +119,15 @@ func (c *sourceCode) statement(file string, number int) *statement {
 	for s.nextLine <= len(lines) && lines[s.nextLine-1] == "" {
 		s.nextLine++
 	}
-	s.isCondition = condition.MatchString(s.text)
+	s.isCondition, s.isPrint = condition.MatchString(s.text), c.prints[position{file, number}]
 	if m := assignment.FindStringSubmatch(s.text); m != nil {
 		s.defines = strings.Fields(strings.ReplaceAll(m[1], ",", " "))
 	}
 	for _, m := range localName.FindAllStringSubmatch(s.text, -1) {
 		s.uses = append(s.uses, m[1])
 	}
+	s.words = anyName.FindAllString(s.text, -1)
+	s.targets = anyName.FindAllString(leftSide.FindString(s.text), -1)
 	c.statements[position{file, number}] = s
 	return s
 }
@@ -168,6 +180,31 @@ func (c *sourceCode) enclosing(file string, number int) *function {
 		c.functions[key] = &function{strings.ToLower(name), key}
 	}
 	return c.functions[key]
+}
+
+// length returns the number of lines in the body of a function.
+func (c *sourceCode) length(f *function) (n int) {
+	lines := c.lines(f.start.file)
+	for _, line := range lines[f.start.line:] {
+		if line == "" {
+			continue
+		}
+		if f.start.line > 0 && indentOf(line) <= indentOf(lines[f.start.line-1]) {
+			break
+		}
+		n++
+	}
+	return n
+}
+
+// callSites returns the number of statements that have run and that call a function.
+func (c *sourceCode) callSites(f *function) (n int) {
+	for _, s := range c.statements {
+		if f.name != "" && s.function != f && s.calls(f) {
+			n++
+		}
+	}
+	return n
 }
 
 // functionName reports whether a line starts a function, and returns the function's name if it has

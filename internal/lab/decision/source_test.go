@@ -29,14 +29,15 @@ func TestStatementsKnowTheirFunctions(t *testing.T) {
 
 func TestVariablesAreRecognisedByName(t *testing.T) {
 	for want, names := range map[Role]string{
-		Term:     "currentTerm raft.current_term state.Term",
-		Vote:     "votedFor voteFor node._voted_for",
-		Log:      "log logs[3].Term log.entries raftLog.Entries[0].Index logEntries",
-		Commit:   "commitIndex log.committed",
-		match:    `matchIndex[2] match_index["n1"] peers[1].match matchIndex.n2`,
-		applied:  "lastApplied",
-		snapshot: "lastIncludedTerm log.base",
-		other:    `votes voteCount votesReceived["n1"] nextIndex[1] lastLogTerm logger.level`,
+		Term:      "currentTerm raft.current_term state.Term",
+		Vote:      "votedFor voteFor node._voted_for",
+		Log:       "log logs[3].Term log.entries raftLog.Entries[0].Index logEntries",
+		Commit:    "commitIndex log.committed",
+		match:     `matchIndex[2] match_index["n1"] peers[1].match matchIndex.n2`,
+		nextIndex: "nextIndex[1]",
+		applied:   "lastApplied",
+		snapshot:  "lastIncludedTerm log.base",
+		other:     `votes voteCount votesReceived["n1"] lastLogTerm logger.level`,
 	} {
 		for _, name := range strings.Fields(names) {
 			if have := guess(name); have != want {

@@ -6,7 +6,6 @@ package decision
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/raftarium/raftarium/internal/lab/judge"
 	"github.com/raftarium/raftarium/internal/lab/step"
@@ -15,7 +14,7 @@ import (
 )
 
 // ExplainStall returns a copy of the story of a lack of progress. If the recorded lines show where
-// one of the omissions happened, that step is marked as wrong and has the lines. The history must
+// one of the omissions happened, that step is marked and has the lines. The history must
 // have Stalled set.
 func (h *History) ExplainStall(v *Violation, omissions []judge.Omission) []verdict.Step {
 	story := slices.Clone(v.Story)
@@ -32,7 +31,7 @@ func (h *History) ExplainStall(v *Violation, omissions []judge.Omission) []verdi
 	return story
 }
 
-// markStep marks s as the only wrong step of a story. It adds s unless the story already has it.
+// markStep marks s as the only marked step of a story. It adds s unless the story already has it.
 func markStep(story []verdict.Step, s verdict.Step) []verdict.Step {
 	for i := range story {
 		story[i].Wrong = false
@@ -40,11 +39,8 @@ func markStep(story []verdict.Step, s verdict.Step) []verdict.Step {
 	k := slices.IndexFunc(story, func(o verdict.Step) bool {
 		return o.At == s.At && o.Server == s.Server && o.From == s.From
 	})
-	if k < 0 {
-		for k = 0; k < len(story) && story[k].At <= s.At; {
-			k++
-		}
-		story = slices.Insert(story, k, s)
+	if s.Wrong = true; k < 0 {
+		return insertStep(story, s, s.At+1)
 	}
 	story[k].Wrong = true
 	return story
@@ -52,103 +48,67 @@ func markStep(story []verdict.Step, s verdict.Step) []verdict.Step {
 
 // examine proposes the lines for an omission. It proposes none if the server did take the action.
 func (x *explainer) examine(o judge.Omission) {
-	switch o.Action {
-	case judge.StartElection:
+	timer, request := x.during(setsElectionTimer.ran), x.request()
+	kept := func(role Role) bool { return x.during(x.changes(role)) == nil }
+	is := func(actions ...judge.Action) bool { return slices.Contains(actions, o.Action) }
+	switch {
+	case is(judge.StartElection):
 		x.noElection()
-	case judge.RaiseTerm:
-		if x.during(x.changesIf(Term, rises)) == nil {
-			x.omitted(raisingTerm)
-		} else {
-			x.followRequest(1, aboutTerms, "vote")
-		}
-	case judge.AskMajority:
+	case is(judge.RaiseTerm) && kept(Term), is(judge.AdoptTerm) && x.tracks(Term) && kept(Term):
+		x.omitted(raisingTerm)
+	case is(judge.RaiseTerm):
+		x.followRequest(1, aboutTerms, "vote")
+	case is(judge.AskMajority):
 		x.omitted(askingForVotes)
-	case judge.AskEveryone:
-		x.unaskedPeer()
-	case judge.AwaitCandidate:
-		if x.during(setsElectionTimer.ran) == nil {
-			x.omitted(yieldingToCandidate)
-		}
-	case judge.VaryTimeout, judge.AwaitHeartbeat:
-		x.follow(x.during(setsElectionTimer.ran), 1, aboutAnything)
-	case judge.KeepTimer:
-		x.follow(origin(x.during(setsElectionTimer.ran)), 1, aboutAnything)
-	case judge.AdoptTerm:
-		if x.tracks(Term) && x.during(x.changesIf(Term, rises)) == nil {
-			x.omitted(raisingTerm)
-		}
-	case judge.GrantVote:
+	case is(judge.AskEveryone) && request != nil:
+		call := cmp.Or(request.sender.caller, request.sender)
+		x.follow(request.sender, 0.9, aboutAnything)
+		x.main = cmp.Or(guard(request.sender), guard(call), call)
+	case is(judge.AwaitCandidate, judge.ResetTimer) && x.Handlers && timer == nil:
+		x.omitted(settingTimer)
+	case is(judge.VaryTimeout, judge.AwaitHeartbeat):
+		x.follow(timer, 1, aboutAnything)
+	case is(judge.KeepTimer):
+		x.follow(origin(timer), 1, aboutAnything)
+	case is(judge.GrantVote):
 		x.noVote()
-	case judge.Lead:
+	case is(judge.Lead) && kept(status):
 		x.omitted(becomingLeader)
-	case judge.KeepLeading:
+	case is(judge.KeepLeading):
 		x.follow(x.during(x.changesIf(Term, rises)), 1, aboutLeading)
-	case judge.ResetTimer:
-		if x.Handlers && x.during(setsElectionTimer.ran) == nil {
-			x.omitted(resettingTimer)
-		}
-	case judge.SendHeartbeat:
+	case is(judge.SendHeartbeat):
 		x.noHeartbeat(o.Until)
-	default:
-		x.examineReplication(o)
-	}
-}
-
-// examineReplication is the part of examine for logs, snapshots and reads.
-func (x *explainer) examineReplication(o judge.Omission) {
-	switch o.Action {
-	case judge.AppendCommand, judge.StoreEntries:
-		if x.tracks(Log) && x.during(x.changes(Log)) == nil {
-			x.omitted(storingEntries)
-		}
-	case judge.SendEntry, judge.AnnounceCommit:
-		if sender := x.requestSender(); sender != nil {
-			x.follow(sender, 1, aboutCommitOrLog)
-		} else {
-			x.omitted(sendingAppend)
-		}
-	case judge.AcceptEntries:
+	case is(judge.AppendCommand, judge.StoreEntries, judge.ResetLog) && x.tracks(Log) && kept(Log):
+		x.omitted(storingEntries)
+	case is(judge.Lead, judge.SendEntry, judge.AnnounceCommit) && request == nil:
+		x.omitted(sendingAppend)
+	case is(judge.SendEntry):
+		x.followField(request, "entries")
+	case is(judge.AnnounceCommit):
+		x.followField(request, "leaderCommit")
+	case is(judge.AcceptEntries):
 		x.omitted(acceptingEntries)
-	case judge.Backtrack:
-		if x.canBacktrack() {
-			x.omitted(backtracking)
-		}
-	case judge.Advance:
-		if x.during(changesNextIndex) == nil {
-			x.omitted(advancing)
-		}
-	case judge.CountCopies:
-		x.uncountedCopy()
-	case judge.CommitEntry:
+	case is(judge.Backtrack) && x.canBacktrack():
+		x.omitted(backtracking)
+	case is(judge.Advance) && kept(nextIndex):
+		x.omitted(advancing)
+	case is(judge.CommitEntry):
 		x.noCommit()
-	case judge.FollowCommit:
+	case is(judge.FollowCommit):
 		x.notApplied(followingCommit)
-	case judge.InstallSnapshot:
+	case is(judge.InstallSnapshot):
 		x.omitted(installingSnapshot)
-	case judge.ResetLog:
-		if x.tracks(Log) && x.during(x.changes(Log)) == nil {
-			x.omitted(resettingLog)
+	case is(judge.AnswerRead):
+		if x.follow(x.during(refusesRead.ran), 1, aboutAnything); len(x.scores) == 0 {
+			x.omitted(answeringRead)
 		}
-	case judge.AnswerRead:
-		x.noAnswer()
 	}
 }
 
 // moveTo makes the step in which an event ran the marked step. The text follows the server's name.
 func (x *explainer) moveTo(e *event, text string) {
-	x.marked = verdict.Step{At: int64(e.at), Server: x.marked.Server,
-		Text: raft.NodeID(x.marked.Server).String() + " " + text}
+	x.marked = x.stepAt(e.at, text)
 	x.focus = x.marked
-}
-
-// tracks reports whether the recording has a variable with a role. If not, the absence of a change
-// shows nothing.
-func (x *explainer) tracks(role Role) bool {
-	return slices.ContainsFunc(x.events, func(e *event) bool {
-		return slices.ContainsFunc(e.Changes, func(c step.Change) bool {
-			return x.roleOf(c) == role
-		})
-	})
 }
 
 // noVote explains a refused vote. The vote of an earlier term may have outlived that term.
@@ -168,31 +128,12 @@ func (x *explainer) noVote() {
 	x.add(vote, 0.6)
 }
 
-func isNextIndex(c step.Change) bool {
-	return !c.Length && c.New != "" && strings.Contains(strings.ToLower(c.Name), "next")
-}
-
-func changesNextIndex(e *event) bool { return slices.ContainsFunc(e.Changes, isNextIndex) }
-
 // canBacktrack reports whether a leader's next index can be the reason why it repeats a rejected
-// append. It cannot if it is lowered, or has already reached the start of the log.
+// append. It cannot if it is lowered, or has never been beyond the start of the log.
 func (x *explainer) canBacktrack() bool {
-	values := map[string]int64{}
-	for _, e := range x.events[:x.end()] {
-		for _, c := range e.Changes {
-			if isNextIndex(c) && e.index >= x.start() && falls(c) {
-				return false
-			} else if isNextIndex(c) {
-				values[c.Name] = number(c.New)
-			}
-		}
-	}
-	for _, value := range values {
-		if value > 1 {
-			return true
-		}
-	}
-	return len(values) == 0
+	beyond := func(c step.Change) bool { return number(c.New) > 1 && !c.Length }
+	return !x.tracks(nextIndex) || x.during(x.changesIf(nextIndex, falls)) == nil &&
+		x.latest(x.end(), x.changesIf(nextIndex, beyond)) != nil
 }
 
 // noCommit explains a leader that knows that a majority has an entry, but does not apply it.
@@ -203,32 +144,6 @@ func (x *explainer) noCommit() {
 		return
 	}
 	x.notApplied(committing)
-	if best := x.best(); x.Handlers && len(best) > 0 {
-		x.showProgress(slices.MaxFunc(best,
-			func(a, b candidate) int { return cmp.Compare(a.score, b.score) }).event)
-	}
-}
-
-// noAnswer explains a read that is refused or never answered. A leader usually answers in a later
-// step, so the first step in which it looks at its reads again is preferred.
-func (x *explainer) noAnswer() {
-	refusal := x.earliest(x.start(), len(x.events), refusesRead.ran)
-	later := x.earliest(x.end(), len(x.events), func(e *event) bool {
-		return e.statement != nil && answeringRead.function.MatchString(e.function.name) &&
-			e.function.name != "onread"
-	})
-	switch {
-	case refusal != nil:
-		if refusal.index >= x.end() {
-			x.moveTo(refusal, "refuses the read.")
-		}
-		x.follow(refusal, 1, aboutAnything)
-	case later != nil && x.during(func(e *event) bool { return len(e.Changes) > 0 }) != nil:
-		x.moveTo(later, "still does not answer the read.")
-		fallthrough
-	default:
-		x.omitted(answeringRead)
-	}
 }
 
 // notApplied explains a server that does not apply a committed entry: either its commit index does

@@ -63,7 +63,7 @@ func TestACrashHasItsLineEvenIfThatWasNotRecorded(t *testing.T) {
 	r.step(1, "s.log = append | #log 0 1")
 	v := r.violation(verdict.Step{At: 2, Server: 1, Text: "panic", Wrong: true})
 	for where, want := range map[string]string{"f:14": "panic; 14 true stopped here",
-		"f:13": "panic; 13 true stopped here", "f:99": "panic", "": "panic"} {
+		"f:13": "panic; 13 true log: 0 entries -> 1, stopped here", "f:99": "panic", "": "panic"} {
 		if got := linesOf(r.ExplainCrash(v, where)); got != want {
 			t.Errorf("a crash at %q gives %q, want %q", where, got, want)
 		}

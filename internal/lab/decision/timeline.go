@@ -18,7 +18,10 @@ type event struct {
 	index      int // in timeline.events
 	at         raft.Time
 	boot       int
-	saves      bool // it changed the saved state
+	saves      bool   // it changed the saved state
+	disk       []byte // what its step saved
+	startup    bool   // it ran while its process started
+	sends      bool   // it sent a message
 	// previous is the preceding statement in the same call of the function. The chain of these
 	// links leaves out earlier iterations of loops, so its line numbers decrease.
 	previous *event
@@ -30,9 +33,10 @@ type event struct {
 
 // message is a message that the server sent or received.
 type message struct {
-	at     raft.Time
-	text   []byte
-	sender *event // nil if it is unknown
+	at         raft.Time
+	text       []byte
+	sender     *event         // nil if it is unknown
+	fieldLines map[string]int // see step.Trace.FieldLines
 }
 
 // timeline holds the events of one server in the order of their execution.
@@ -40,25 +44,30 @@ type timeline struct {
 	events         []*event
 	sent, received []message
 	code           *sourceCode
-	disks          map[int][]byte // the last state that each process saved
 }
 
-func newTimeline(steps []*engine.Execution, source func(string) (string, bool)) *timeline {
+func newTimeline(steps []*engine.Execution, code *sourceCode) *timeline {
 	type thread struct{ boot, id int }
-	t := &timeline{code: newSourceCode(source), disks: map[int][]byte{}}
+	t := &timeline{code: code}
 	latest := map[thread]*event{}
+	var start *event // the first statement of the current process
 	for _, s := range steps {
 		trace, first := s.Result.Trace, len(t.events)
 		for i := range trace.Lines {
 			line := &trace.Lines[i]
 			e := &event{Line: line, statement: t.code.statement(line.File, line.Number),
-				index: len(t.events), at: s.At, boot: s.Boot, saves: line.Saved}
+				index: len(t.events), at: s.At, boot: s.Boot, saves: line.Saved,
+				disk: s.Result.Disk}
 			if t.events = append(t.events, e); e.statement != nil {
 				key := thread{s.Boot, line.Thread}
 				if e.link(latest[key]); latest[key] == nil {
 					e.starter = t.starterOf(e)
 				}
-				latest[key] = e
+				if latest[key] = e; start == nil || start.boot != e.boot {
+					start = e
+				}
+				e.startup = e.at == start.at && (e.Thread == start.Thread && e.Thread != 0 ||
+					!slices.ContainsFunc(s.Inbox, fromServer.Match))
 			}
 		}
 		t.addMessages(s, t.events[first:])
@@ -72,16 +81,17 @@ func (t *timeline) addMessages(s *engine.Execution, events []*event) {
 	for _, text := range s.Inbox {
 		t.received = append(t.received, message{at: s.At, text: text})
 	}
-	if s.Result.Disk != nil {
-		t.disks[s.Boot] = s.Result.Disk
-	}
 	sentBy := s.Result.Trace.SentBy
 	unattributed := s.Result.Disk != nil &&
 		!slices.ContainsFunc(events, func(e *event) bool { return e.saves })
 	for i, text := range s.Result.Messages {
 		m := message{at: s.At, text: text}
 		if i < len(sentBy) && sentBy[i] >= 0 && sentBy[i] < len(events) {
-			m.sender = events[sentBy[i]]
+			m.sender = t.outsideHelpers(events[sentBy[i]])
+			m.sender.sends = true
+		}
+		if lines := s.Result.Trace.FieldLines; i < len(lines) {
+			m.fieldLines = lines[i]
 		}
 		if t.sent = append(t.sent, m); !isSave(text) {
 			continue
@@ -95,6 +105,29 @@ func (t *timeline) addMessages(s *engine.Execution, events []*event) {
 			boot: s.Boot, saves: true})
 	}
 }
+
+// outsideHelpers returns the statement that had e send a message. It skips the functions that are
+// so short that they can only forward what their caller has built.
+func (t *timeline) outsideHelpers(e *event) *event {
+	const maxHelperLines = 5
+	for e.statement != nil && e.caller != nil && t.code.length(e.function) <= maxHelperLines &&
+		guard(e) == nil && !e.isCondition && e.nextLine-e.Number <= 2 {
+		e = e.caller
+	}
+	return e
+}
+
+// onlyPrints reports whether e is debug output, or runs on behalf of it.
+func (e *event) onlyPrints() bool {
+	for c := e; c != nil && !e.sends && !e.saves && len(e.Changes) == 0; c = c.caller {
+		if c.isPrint && !c.sends {
+			return true
+		}
+	}
+	return false
+}
+
+var fromServer = pattern(`"src": *"n\d`)
 
 // isSave reports whether a message is the one with which a Maelstrom program saves its state.
 func isSave(text []byte) bool {

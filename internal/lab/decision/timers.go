@@ -1,10 +1,14 @@
 package decision
 
-// This file explains elections and heartbeats that do not happen. Timers can be followed only in
-// the programs of package jsraft, which set them through known calls.
+// This file explains elections and heartbeats that do not happen. The programs of package jsraft
+// set their timers through known calls. In others, an election that did start shows the timer.
 
 import (
+	"cmp"
+	"maps"
 	"regexp"
+	"slices"
+	"strings"
 
 	"github.com/raftarium/raftarium/raft"
 )
@@ -13,10 +17,9 @@ import (
 type call struct{ *regexp.Regexp }
 
 var (
-	setsElectionTimer   = call{regexp.MustCompile(`this\.setelectiontimer\(`)}
-	stopsElectionTimer  = call{regexp.MustCompile(`this\.setelectiontimer\( *null`)}
-	setsHeartbeatTimer  = call{regexp.MustCompile(`this\.setheartbeattimer\(`)}
-	stopsHeartbeatTimer = call{regexp.MustCompile(`this\.setheartbeattimer\( *null`)}
+	setsElectionTimer  = call{regexp.MustCompile(`this\.setelectiontimer\(`)}
+	stopsElectionTimer = call{regexp.MustCompile(`this\.setelectiontimer\( *null`)}
+	setsHeartbeatTimer = call{regexp.MustCompile(`this\.setheartbeattimer\(`)}
 )
 
 // ran reports whether e made the call. An if statement of one line may have skipped it.
@@ -24,7 +27,7 @@ func (c call) ran(e *event) bool {
 	return e.statement != nil && c.MatchString(e.text) && e.Condition != "false"
 }
 
-// inFunction returns a condition that holds for the events of a function, named in lower case.
+// inFunction returns a condition that holds for the events of a handler, named in lower case.
 func inFunction(name string) func(*event) bool {
 	return func(e *event) bool { return e.statement != nil && e.function.name == name }
 }
@@ -37,6 +40,8 @@ func (x *explainer) noElection() {
 			len(x.received) == 0 {
 			x.moveTo(e, "enters a new term.")
 			x.omitted(askingForVotes)
+		} else {
+			x.silentTimer()
 		}
 		return
 	}
@@ -53,10 +58,10 @@ func (x *explainer) noElection() {
 	switch set := x.latest(len(x.events), setsElectionTimer.ran); {
 	case set == nil || set.boot != start.boot:
 		x.moveTo(start, "starts, and does not set its election timer.")
-		x.omitted(startingTimer)
+		x.omitted(settingTimer)
 	case timeout != nil && timeout.at > set.at:
 		x.moveTo(timeout, "times out, and does not set its election timer again.")
-		x.omitted(restartingTimer)
+		x.omitted(settingTimer)
 	case stopsElectionTimer.ran(set):
 		x.stoppedTimer(set)
 	default:
@@ -64,6 +69,69 @@ func (x *explainer) noElection() {
 		x.follow(set, 1, aboutAnything)
 	}
 }
+
+// electionPath returns the calls and conditions that led to an election of any server, from the
+// inside out. An election is a rise of the term that no message caused.
+func (x *explainer) electionPath() (path []*event) {
+	for _, id := range slices.Sorted(maps.Keys(x.history.steps)) {
+		o := *x
+		o.timeline, o.marked.Server = newTimeline(x.history.steps[id], x.code), uint32(id)
+		for e := o.earliest(0, len(o.events), func(e *event) bool {
+			return o.changesIf(Term, rises)(e) && !e.startup && o.stepAt(e.at, "").From == 0
+		}); e != nil; e = cmp.Or(e.caller, e.starter) {
+			if path != nil && e.at != path[0].at {
+				break // this statement only started the loop
+			}
+			for c := e; c != nil; c = c.previous {
+				if c.isCondition && c.at == e.at || c == e || strings.Contains(c.text, "<-") {
+					path = append(path, c)
+				}
+			}
+		}
+		if path != nil {
+			break
+		}
+	}
+	return path
+}
+
+// silentTimer proposes where the server last was in the code that starts elections, and the last
+// assignments of the fields that this code tests.
+func (x *explainer) silentTimer() {
+	path := x.electionPath()
+	var latest *event
+	for _, p := range path {
+		if !p.isCondition && !strings.Contains(p.text, "<-") || routine.MatchString(p.text) {
+			continue
+		}
+		x.add(x.latest(len(x.events), func(e *event) bool { return e.statement == p.statement }),
+			0.9)
+		for _, input := range slices.Concat([]*event{p}, definitions(p), p.results) {
+			for _, field := range input.words {
+				if set := x.lastWrite(field); set != nil && !slices.Contains(input.uses, field) {
+					if x.follow(set, 0.95, aboutAnything); latest == nil || set.at > latest.at {
+						latest = set
+					}
+				}
+			}
+		}
+	}
+	last := x.latest(len(x.events), func(e *event) bool {
+		return e.statement != nil && !e.onlyPrints() &&
+			slices.ContainsFunc(path, func(p *event) bool { return p.function == e.function })
+	})
+	if last != nil && x.complete && x.events[len(x.events)-1].at-last.at > maxPollInterval {
+		x.remarked(last, "last line that ran in the code that starts elections")
+		x.follow(last, 0.9, aboutAnything)
+	}
+	if latest = cmp.Or(latest, last); latest != nil {
+		x.moveTo(latest, "starts no further election.")
+		x.main = latest
+	}
+}
+
+// maxPollInterval is the time after which a loop that has not run is taken to have stopped.
+const maxPollInterval = 5 * raft.Second
 
 // stoppedTimer explains an election timer that was stopped for good. A leader may do that, but must
 // restart the timer when it steps down.
@@ -76,18 +144,10 @@ func (x *explainer) stoppedTimer(stop *event) {
 	}
 	x.moveTo(change, "steps down. Its election timer is stopped, and it never sets it again.")
 	x.add(stop, 0.8)
-	ran := x.ran()
-	for _, e := range ran {
-		if e.function != change.function || e.Condition != "false" ||
-			!aboutRole.MatchString(e.text) {
-			continue
-		}
-		if line := x.skippedBy(e, ran, timerCall); line != 0 {
-			x.follow(change, 0.9, aboutTerms)
-			x.blameSkip(e, line, restartingTimer)
-			return
-		}
-	}
+	x.main = x.during(func(e *event) bool {
+		return e.statement != nil && e.function == change.function && e.Condition == "false" &&
+			x.skippedBy(e, x.ran(), settingTimer.statement) != 0
+	})
 	x.follow(change, 1, aboutTerms)
 }
 
@@ -112,8 +172,6 @@ func (x *explainer) noHeartbeat(until raft.Time) {
 	switch {
 	case set == nil || fired != nil && fired.at > set.at || set.boot != x.events[from-1].boot:
 		x.omitted(settingHeartbeatTimer)
-	case stopsHeartbeatTimer.ran(set):
-		x.follow(set, 1, aboutAnything)
 	default:
 		x.follow(set, 1, aboutAnything)
 		x.remark(set, "does not fire before the next election")

@@ -43,7 +43,7 @@ func TestALackOfProgressHasItsLineAndAShortStory(t *testing.T) {
 				!strings.Contains(main.Effect, c.effect) {
 				t.Errorf("the main line is %+v in %+v", main, v)
 			}
-			k := slices.IndexFunc(v.Story, func(s verdict.Step) bool { return s.Wrong })
+			k := slices.IndexFunc(v.Story, verdict.Step.Marked)
 			if v.Faults > c.faults || v.At > 2e6 || v.Story[k].At != v.At || v.Story[k].Server != v.Server {
 				t.Errorf("the story is %+v", v)
 			}

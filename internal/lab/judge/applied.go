@@ -42,7 +42,7 @@ func (j *Judge) Applied(id raft.NodeID, index, value int64) {
 	case seen && first.value != value:
 		j.violation(&sameEntries, id, textf("%v and %v applied different entries at index %d",
 			first.server, id, index), stepAt(first.at, first.server, "%v applies entry %d (%s).",
-			first.server, index, valueText(first.value)), wrongStep)
+			first.server, index, valueText(first.value)), neutral(applies)) // either may be right
 	case s.service.applies && index <= s.service.index:
 		j.violation(&inOrder, id, textf("%v applied entry %d again, or out of order", id, index),
 			j.serviceStep(s), wrongStep)
@@ -118,9 +118,7 @@ func (j *Judge) Installed(id raft.NodeID, index, holds int64) {
 		if holds >= 0 {
 			has = textf("Its bytes end at entry %d.", holds)
 		}
-		j.violation(&snapshotMatches, id,
-			textf("%v loaded a snapshot that does not match its index", id),
-			j.serviceStep(s), wrong(j.at(id, "%v %s. %s", id, how, has)))
+		j.reportMismatch(s, index, j.at(id, "%v %s. %s", id, how, has))
 	}
 	s.service = service{index: holds, at: j.now, how: how, applies: s.service.applies}
 	s.storage.snapshot = s.service

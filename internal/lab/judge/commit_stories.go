@@ -16,8 +16,8 @@ func (j *Judge) reportOldTermCommit(s *server, term raft.Term, e dialect.Mark,
 	counts := j.at(s.id, "%s have %s, but no entry of term %d is on a majority.", Names(holders),
 		j.entry(e), term)
 	if d := j.completingReply(s, term, e); d != nil {
-		counts = wrong(j.arrival(d, "%v's reply tells %v that a majority has %s. But no entry of "+
-			"term %d is on a majority.", d.From, s.id, j.entry(e), term))
+		counts = j.trigger(j.arrival(d, "%v's reply tells %v that a majority has %s. But no "+
+			"entry of term %d is on a majority.", d.From, s.id, j.entry(e), term))
 	} else {
 		shows = wrong(shows)
 	}
@@ -135,7 +135,7 @@ func (j *Judge) reportFollowerCommit(s *server, e dialect.Mark, shows step) {
 		takes.Text += textf(" The message does not show that %v's entry %d is the leader's.", s.id,
 			e.Index)
 	}
-	if takes = wrong(takes); d.Term != e.Term {
+	if takes = j.trigger(takes); d.Term != e.Term {
 		story = append(story, j.leaderSteps(d.Term)...)
 	}
 	j.violation(rule, s.id, title, append(story, takes, shows)...)

@@ -128,7 +128,7 @@ func (j *Judge) reportNoMajority(s *server, term raft.Term, voters []raft.NodeID
 		if isVote(counted, term) {
 			rule.Exhibit = "no-majority"
 		}
-		story = append(story, wrong(j.voteReplyStep(counted, term)))
+		story = append(story, j.trigger(j.voteReplyStep(counted, term)))
 	}
 	j.violation(&rule, s.id, textf("%v led term %d without a majority", s.id, term),
 		append(story, leads)...)

@@ -228,6 +228,7 @@ func (j *Judge) Forced(id raft.NodeID) { j.servers[id].forcedAt = j.now }
 
 // Sent checks a message that a server sends.
 func (j *Judge) Sent(m *Message) {
+	defer j.addReceiver(m, j.finding)
 	s := j.servers[m.From]
 	switch {
 	case m.Reply && m.Request != nil:

@@ -56,7 +56,8 @@ func (j *Judge) reportLoss(s *server, p requiredPrefix, last dialect.Mark, revea
 			reveals)...)
 	default:
 		j.violation(&reportsLog, s.id,
-			textf("%v reported a log that is behind what it must have", s.id), had, wrong(reveals))
+			textf("%v reported a log that is behind what it must have", s.id), had,
+			neutral(reveals))
 		return
 	}
 	if last.Index < p.last.Index {

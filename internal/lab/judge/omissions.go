@@ -47,7 +47,6 @@ const (
 	StoreEntries                      // add accepted entries to the log
 	Backtrack                         // send earlier entries after a rejection
 	Advance                           // send later entries after an acceptance
-	CountCopies                       // count every follower that has an entry
 	CommitEntry                       // commit and apply an entry that a majority has
 	AnnounceCommit                    // send the commit index to a follower
 	FollowCommit                      // commit and apply what the leader has committed
@@ -75,7 +74,7 @@ func (j *Judge) omissions(f *Finding) []Omission {
 		return []Omission{{Action: AwaitCandidate, Step: marked},
 			{Action: AwaitHeartbeat, Step: marked}}
 	case &confirmedCommits:
-		return []Omission{{Action: CountCopies, Step: marked}, {Action: CommitEntry, Step: marked}}
+		return []Omission{{Action: CommitEntry, Step: marked}}
 	case &timerFires, &timerRepeats, &timerResumes:
 		return []Omission{{Action: StartElection,
 			Step: step{At: marked.At + 1, Server: marked.Server}}}
@@ -141,14 +140,14 @@ func (j *Judge) repeatedTerms(since raft.Time) []Omission {
 }
 
 // refusals finds the first vote request that was not granted, although neither the voter's term,
-// nor an earlier vote, nor its log is known to forbid that.
+// nor an earlier vote, nor its log, nor a recent leader can be the reason.
 func (j *Judge) refusals(since raft.Time) []Omission {
 	for _, d := range j.voteRequests(since) {
 		s, reply := j.servers[d.To], j.replyTo(d)
 		_, voted := s.votes[d.Term]
 		if voted && s.votes[d.Term].at <= d.At || d.floor.term > d.Term || d.At == j.now ||
 			d.answered && d.answer != dialect.No || reply != nil && reply.Term > d.Term ||
-			s.mayBeAhead(d.Last) {
+			j.mayBeAhead(s, d.Last) || j.mayFollowLeader(s, d.At) {
 			continue
 		}
 		o := Omission{Action: GrantVote, Step: j.arrival(d, "%v gets %v's vote request for term "+
@@ -163,9 +162,13 @@ func (j *Judge) refusals(since raft.Time) []Omission {
 }
 
 // mayBeAhead reports whether the log of s may be more up to date than one that ends with last.
-func (s *server) mayBeAhead(last dialect.Mark) bool {
-	if v := s.votes[s.latestCampaign()]; v.hasLast && s.latestCampaign() > s.leaderTerm {
+func (j *Judge) mayBeAhead(s *server, last dialect.Mark) bool {
+	led := j.latestLeadership(s)
+	if v := s.votes[s.latestCampaign()]; v.hasLast && s.latestCampaign() > max(s.leaderTerm, led) {
 		return lessUpToDate(last, v.last)
+	}
+	if led > 0 && led >= last.Term {
+		return true // a leader may have entries that it has never sent
 	}
 	for term, index := range s.upperBound {
 		if lessUpToDate(last, dialect.Mark{Index: index, Term: term}) {
@@ -173,6 +176,14 @@ func (s *server) mayBeAhead(last dialect.Mark) bool {
 		}
 	}
 	return s.mayAnything
+}
+
+// mayFollowLeader reports whether s had heard from a leader shortly before the given time. It may
+// then ignore candidates (section 6).
+func (j *Judge) mayFollowLeader(s *server, at raft.Time) bool {
+	return slices.ContainsFunc(s.requests, func(d *Delivery) bool {
+		return d.Kind == dialect.Append && d.At <= at && at-d.At < 2*j.Timeout
+	})
 }
 
 // silences lists the servers that have sent no request for a long time.
@@ -184,6 +195,20 @@ func (j *Judge) silences(since raft.Time) (all []Omission) {
 		}
 	}
 	return all
+}
+
+// silenceText returns a sentence that names the servers whose elections do not start, or "".
+func (j *Judge) silenceText(since raft.Time) string {
+	var ids []raft.NodeID
+	var from int64
+	for _, o := range j.silences(since) {
+		ids, from = append(ids, raft.NodeID(o.Step.Server)), max(from, o.Step.At)
+	}
+	if ids == nil {
+		return ""
+	}
+	return textf(" For the last %s, no election timeout has made %s ask for votes.",
+		seconds(j.now-raft.Time(from)), Names(ids))
 }
 
 // unaskedPeers finds a candidate that starts several elections, and in none of them asks a certain
@@ -254,7 +279,7 @@ func (j *Judge) deposals() []Omission {
 	if at-d.At < minElectionTimeout {
 		all = append(all, Omission{Action: AwaitHeartbeat, Step: j.Arrival(d)})
 	}
-	return append(all, Omission{Action: SendHeartbeat, Until: at, Step: stepAt(d.SentAt, l.id,
+	return append(all, Omission{Action: SendHeartbeat, Until: at, Step: sending(d,
 		"%v sends %s to %v. No further one arrives before the next election.", l.id,
 		j.describe(d.Message), s.id)})
 }

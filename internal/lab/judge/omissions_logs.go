@@ -84,7 +84,7 @@ func (j *Judge) followerOmissions(s *server, w offer, since raft.Time) (all []Om
 
 // sendOmission returns the sending of a request that does not bring the follower any closer.
 func (j *Judge) sendOmission(d *Delivery, w offer) Omission {
-	sends := stepAt(d.SentAt, d.From, "%v sends %s to %v.", d.From, j.describe(d.Message), d.To)
+	sends := sending(d, "%v sends %s to %v.", d.From, j.describe(d.Message), d.To)
 	if j.Strict && d.Kind == dialect.Append && len(d.Entries) == 0 && d.SentAt >= w.at {
 		sends.Text += textf(" The write %d is not in it.", w.value)
 	}
@@ -149,7 +149,7 @@ func (j *Judge) commitOmissions(s *server, w offer) []Omission {
 		return append(all, Omission{Action: AcceptEntries, Step: j.repetitionSteps(same)[0]})
 	}
 	if d := later[0]; !announced {
-		return append(all, Omission{Action: AnnounceCommit, Step: stepAt(d.SentAt, d.From,
+		return append(all, Omission{Action: AnnounceCommit, Step: sending(d,
 			"%v sends %s to %v, which does not say that entry %d is committed.", d.From,
 			j.describe(d.Message), d.To, place.Index)})
 	}

@@ -103,11 +103,9 @@ func (j *Judge) reportNoLeaderInOutage() {
 		if len(all) == 0 {
 			text = textf("%v gets no vote request.", s.id)
 		}
-		if s.requestedAt < o.since {
-			text += " It never asks for votes."
-		}
 		story = append(story, j.at(s.id, "%s", text))
 	}
+	end.Text += j.silenceText(o.since)
 	story = j.withRepetition(story, dialect.Vote, dialect.PreVote)
 	j.stall(&majorityElects, 0, title, append(story, end)...)
 }

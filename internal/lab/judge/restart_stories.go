@@ -46,9 +46,9 @@ func (j *Judge) forgotten(s *server, promise step, at raft.Time, what string) []
 		restart.Wrong = true
 	case int64(savedAt) < promise.At:
 		promise.Text += " It saves nothing from here until it crashes."
-		fallthrough
+		promise = wrong(promise)
 	default:
-		promise.Wrong = true
+		promise = neutral(promise)
 	}
 	return []step{promise, restart}
 }
@@ -78,8 +78,8 @@ func (j *Judge) reportSkipAfterRestart(s *server, missing, index int64, shows st
 		rule, shows = inOrder, wrong(shows)
 	case old.discardedAt != 0:
 		rule.Exhibit = ""
-		story = append(story, wrong(stepAt(old.discardedAt, s.id,
-			"%v saves its state without that snapshot, and so overwrites it.", s.id)))
+		story = append(story, j.discardStep(s, old.discardedAt,
+			textf("%v saves its state without that snapshot, and so overwrites it.", s.id)))
 	default:
 		story[0].Text += " It has not saved that snapshot when it crashes."
 		story[0] = wrong(story[0])
@@ -99,4 +99,42 @@ func (s *server) lastSnapshot() service {
 		}
 	}
 	return last
+}
+
+// DiscardedSnapshot reports whether a server replaced its saved snapshot by an older or empty one
+// at the given time.
+func (j *Judge) DiscardedSnapshot(id raft.NodeID, at raft.Time) bool {
+	s := j.servers[id]
+	return at != 0 && (at == s.storage.discardedAt || at == s.crashed.discardedAt)
+}
+
+// discardStep returns the wrong step in which s overwrote its saved snapshot. The step starts with
+// the message that caused the save, if there is one.
+func (j *Judge) discardStep(s *server, at raft.Time, text string) step {
+	if cause, ok := j.ArrivalAt(s.id, at); ok {
+		cause.Text += " " + text
+		return wrong(cause)
+	}
+	return wrong(stepAt(at, s.id, "%s", text))
+}
+
+// reportMismatch reports that s, in the step loads, uses a snapshot whose bytes do not end at the
+// given index. The bytes came from its own disk or from a leader, so loading them may be correct.
+func (j *Judge) reportMismatch(s *server, index int64, loads step) {
+	story, owner := []step{j.serviceStep(s)}, s
+	if d := s.latest(requiredPrefix{at: s.bootedAt}, func(d *Delivery) bool {
+		return d.Kind == dialect.Snapshot && int64(d.Last.Index) == index
+	}); d != nil {
+		owner = j.servers[d.From]
+		story = append(story, sending(d, "%v sends %s to %v.", d.From, j.describe(d.Message), d.To))
+	}
+	if st := &owner.storage; st.discardedAt != 0 {
+		story = append(story, j.discardStep(owner, st.discardedAt, textf("%v overwrites its saved "+
+			"snapshot, which ends at entry %d, with an older or empty one.", owner.id,
+			st.savedSnapshot)))
+	} else {
+		owner, loads = s, neutral(loads)
+	}
+	j.violation(&snapshotMatches, owner.id,
+		textf("%v loaded a snapshot that does not match its index", s.id), append(story, loads)...)
 }

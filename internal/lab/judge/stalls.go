@@ -84,22 +84,15 @@ func (j *Judge) reportNoLeader() {
 		return
 	case len(p.candidates) == 0:
 		j.stall(&leaderElected, 0, "No server starts an election", append(story,
-			j.at(0, "After %s there is no leader, and no server has asked for votes.", waited))...)
+			j.at(0, "After %s there is no leader, and no server has asked for votes.%s", waited,
+				j.silenceText(p.since)))...)
 		return
 	}
 	yes, no, silent, unread := tally(requests)
 	end := j.at(0, "After %s there is still no leader. Of %s, %d were granted, %d refused and %d "+
 		"not answered.%s", waited, humanize.Count(len(requests), "vote request"), yes, no, silent,
 		unread)
-	var passive []raft.NodeID
-	for _, s := range j.servers[1:] {
-		if !slices.Contains(p.candidates, s.id) {
-			passive = append(passive, s.id)
-		}
-	}
-	if len(passive) > 0 {
-		end.Text += textf(" %s never asked for votes.", Names(passive))
-	}
+	end.Text += j.silenceText(p.since)
 	if same := repetition(requests); same != nil {
 		story = append(story, j.repetitionSteps(same)...)
 	}

@@ -38,6 +38,39 @@ func wrong(s step) step {
 	return s
 }
 
+// neutral marks a step as the one to look at, although it may obey Raft.
+func neutral(s step) step {
+	s.Wrong, s.Neutral = true, true
+	return s
+}
+
+// trigger marks the arrival of a message that preceded a violation. It is the wrong decision only
+// if the server showed the violation while it handled that message.
+func (j *Judge) trigger(s step) step {
+	s.Wrong, s.Neutral = true, s.At != int64(j.now)
+	return s
+}
+
+// sending returns an explanation step at the time and place at which a request was sent.
+func sending(d *Delivery, format string, args ...any) step {
+	s := stepAt(d.SentAt, d.From, format, args...)
+	s.To = uint32(d.To)
+	return s
+}
+
+// addReceiver sets the receiver of the step that sends the request m, if m has caused a finding.
+// The argument before is the finding from before m was checked.
+func (j *Judge) addReceiver(m *Message, before *Finding) {
+	if j.finding == before || m.Reply {
+		return
+	}
+	for i, s := range j.finding.Story {
+		if s.At == int64(j.now) && s.Server == uint32(m.From) && s.From == 0 {
+			j.finding.Story[i].To = uint32(m.To)
+		}
+	}
+}
+
 // inferred marks a step as the wrong decision, which only the server's later behaviour reveals.
 func inferred(s step) step {
 	s.Wrong, s.Inferred = true, true
@@ -144,4 +177,15 @@ func (j *Judge) Arrival(d *Delivery) verdict.Step {
 	}
 	return j.arrival(d, "%v gets %s of term %d from %v.", d.To, j.describe(d.Message), d.Term,
 		d.From)
+}
+
+// ArrivalAt returns the step for the message that a server handled at a time, if there was one.
+func (j *Judge) ArrivalAt(id raft.NodeID, at raft.Time) (verdict.Step, bool) {
+	for _, all := range [][]*Delivery{j.servers[id].requests, j.servers[id].replies} {
+		k := slices.IndexFunc(all, func(d *Delivery) bool { return d.decidedAt() == at })
+		if k >= 0 {
+			return j.Arrival(all[k]), true
+		}
+	}
+	return step{}, false
 }

@@ -97,7 +97,7 @@ func describe(source string, f *leveltest.Failure) string {
 	text := fmt.Sprintf("%s (seed %d, %s)", v.Title, v.Seed, strings.Join(f.Traps, ", "))
 	mark := map[bool]string{false: " ", true: ">"}
 	for _, s := range v.Story {
-		text += fmt.Sprintf("\n%s %.3f %s", mark[s.Wrong], float64(s.At)/1e6, s.Text)
+		text += fmt.Sprintf("\n%s %.3f %s", mark[s.Marked()], float64(s.At)/1e6, s.Text)
 		for _, line := range s.Lines {
 			text += fmt.Sprintf("\n    %s %d: %s  %s", mark[line.Main], line.Number,
 				textAt(source, line.Number), line.Effect)

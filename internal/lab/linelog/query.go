@@ -18,6 +18,8 @@ type Query struct {
 	File   string        `json:"file"`  // for Line
 	Number int           `json:"line"`  // for Line
 	Name   string        `json:"name"`  // for Assignment
+	// To makes Line prefer the execution that led to a message to this server.
+	To raft.NodeID `json:"to"`
 	// EffectOnly makes Next and Previous skip the lines that neither changed a variable nor sent a
 	// message. Latest skips them too, unless there are no others.
 	EffectOnly bool `json:"effectOnly"`
@@ -125,6 +127,9 @@ func (l *Log) findLine(q *Query) (best Position) {
 				score := matchLine(&line, q.Number)
 				if score > 0 && r.Server == q.Server {
 					score += bestMatch
+					if q.To != 0 && r.nextReceiver(i) == q.To {
+						score += bestMatch
+					}
 				}
 				if q.File != "" && line.File == q.File && score > bestScore {
 					best, bestScore = r.position(i), score
@@ -147,6 +152,14 @@ func matchLine(line *step.Line, number int) int {
 		return 2
 	case slices.ContainsFunc(line.Values, func(v step.Value) bool { return v.Line == number }):
 		return 1
+	}
+	return 0
+}
+
+// nextReceiver returns the receiver of the first message sent from r.Lines[i] on, or 0.
+func (r *record) nextReceiver(i int) raft.NodeID {
+	if k := slices.IndexFunc(r.Sent, func(m Message) bool { return m.Index >= i }); k >= 0 {
+		return r.Sent[k].Peer
 	}
 	return 0
 }

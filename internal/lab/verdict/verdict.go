@@ -19,7 +19,7 @@ type Verdict struct {
 	// Title names the first wrong decision: "S2 deleted an entry that it had acknowledged".
 	Title  string `json:"title"`
 	Server uint32 `json:"server,omitempty"` // ID of the server that decided wrongly, from 1
-	At     int64  `json:"atMicros"`         // time of the wrong decision
+	At     int64  `json:"atMicros"`         // time of the marked step
 	End    int64  `json:"endMicros"`        // end of the run, after the last step of Story
 
 	// Example is set if one server failed a small example of a level. There is then no run, so
@@ -86,13 +86,22 @@ type Step struct {
 	// From and SentAt are set if the step is the arrival of a message at Server.
 	From   uint32 `json:"from,omitempty"`
 	SentAt int64  `json:"sentAtMicros,omitempty"`
+	// To is set if the step is the sending of a request to that server.
+	To uint32 `json:"to,omitempty"`
 	// The Wrong field is set on the step at which the program violated the rule.
 	Wrong bool `json:"wrong,omitempty"`
+	// Neutral marks the step to look at first, if the record does not show which step violated the
+	// rule. That step may obey Raft. A verdict has one step with either Wrong or Neutral; while the
+	// lab builds the story, a neutral step has both.
+	Neutral bool `json:"neutral,omitempty"`
 	// Inferred marks a step that was not observed, but follows from what the server did later.
 	Inferred bool `json:"inferred,omitempty"`
 	// Lines are the most relevant lines of the program that ran at this step.
 	Lines []Line `json:"lines,omitempty"`
 }
+
+// Marked reports whether s is the step on which the story opens.
+func (s Step) Marked() bool { return s.Wrong || s.Neutral }
 
 // Line is an executed line of the user's program. It has no source text, because verdicts are
 // saved in recordings and reports.
@@ -102,8 +111,10 @@ type Line struct {
 	At     int64  `json:"atMicros"`
 	// Effect says what the line did, such as "log: 3 entries -> 1". It may be empty.
 	Effect string `json:"effect,omitempty"`
-	// Main marks the line of the wrong step that explains the violation best.
+	// Main marks the line on which the marked step opens. It may be correct.
 	Main bool `json:"main,omitempty"`
+	// Wrong is set if the record shows that this line produced the offending value.
+	Wrong bool `json:"wrong,omitempty"`
 }
 
 // Print is a line that a server printed.

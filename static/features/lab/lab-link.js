@@ -11,8 +11,10 @@ import { labToken } from "./lab-token.js";
  * @property {number} [from] the sender, if the step is the arrival of a message
  * @property {number} [sentAtMicros]
  * @property {boolean} [wrong]
+ * @property {boolean} [neutral] the story opens on this step, but it may obey Raft
+ * @property {number} [to] the receiver of the request that the step sends
  * @property {boolean} [inferred]
- * @property {{file: string, line: number, atMicros: number, effect?: string, main?: boolean}[]} [lines]
+ * @property {{file: string, line: number, atMicros: number, effect?: string, main?: boolean, wrong?: boolean}[]} [lines]
  */
 
 /**

@@ -3,6 +3,7 @@
 
 import { board } from "../../page/page.js";
 import { lineText } from "../source/syntax.js";
+import { isMarked } from "./story-player.js";
 
 /** @typedef {import("./lab-link.js").Step} Step */
 /** @typedef {import("../source/follower.js").Program} Program */
@@ -61,7 +62,7 @@ export class LabSource {
 	observe({ steps, index, verdict }) {
 		const step = steps[index], { at, seeking } = board.view.time;
 		if (!step || step === this.#shownStep || seeking) return;
-		if (at === step.atMicros || step.wrong && at === verdict.atMicros) this.#show(step, mainLine(step), false);
+		if (at === step.atMicros || isMarked(step) && at === verdict.atMicros) this.#show(step, mainLine(step), false);
 	}
 
 	/**
@@ -80,10 +81,10 @@ export class LabSource {
 		if (!follower) return;
 		this.#shownStep = step;
 		if (line) {
-			follower.show({ find: "line", server, ...line }, { movesStage, wrong: line.main });
+			follower.show({ find: "line", server, to: step.to, ...line }, { movesStage, wrong: line.wrong });
 		} else if (server) {
 			// The last line before a crash is of interest even if it had no effect.
-			follower.show({ find: "latest", server, atMicros, effectOnly: !step.wrong });
+			follower.show({ find: "latest", server, atMicros, effectOnly: !isMarked(step) });
 		}
 	}
 

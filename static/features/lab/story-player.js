@@ -11,6 +11,9 @@ const STEP_SECONDS = 1.4;
 const READING_MILLIS = 900;   // pause after each step
 const [SLOWEST, FASTEST] = [1 / 1000, 10]; // the supported range of playback speeds
 
+/** isMarked reports whether a story opens on a step. @param {import("./lab-link.js").Step} step */
+export const isMarked = step => Boolean(step.wrong || step.neutral);
+
 /**
  * StoryPlayer tracks the current step and controls playback. Each call cancels the previous one.
  */
@@ -23,9 +26,9 @@ export class StoryPlayer {
 	constructor(verdict) {
 		this.verdict = verdict;
 		this.steps = verdict.story ?? [];
-		const wrong = this.steps.findIndex(step => step.wrong);
+		const marked = this.steps.findIndex(isMarked);
 		/** the step that is shown; -1 before the first */
-		this.index = wrong >= 0 ? wrong : this.steps.length - 1;
+		this.index = marked >= 0 ? marked : this.steps.length - 1;
 	}
 
 	get #start() {

@@ -25,13 +25,14 @@ export const verbatim = text => html`<span translate="no" lang="en">${text}</spa
  * linesMarkup lists the lines of a step. The card adds their code when it has been fetched.
  * @param {import("./lab-link.js").Step["lines"]} lines @param {number} step
  */
-const linesMarkup = (lines, step) => lines && html`<ul class="lines">${lines.map(({ file, line, effect, main }, i) =>
-	html`<li ${main && "data-main"}><button type="button" data-step="${step}" data-line="${i}" title="Show this line in the source"
+const linesMarkup = (lines, step) => lines && html`<ul class="lines">${lines.map(({ file, line, effect, main, wrong }, i) =>
+	html`<li ${main && "data-main"} ${wrong && "data-culprit"}><button type="button" data-step="${step}" data-line="${i}" title="Show this line in the source"
 		>${verbatim(`${file}:${line}`)} <code translate="no"></code> <b>${labText(effect?.replaceAll(" -> ", " → ") ?? "")}</b></button></li>`)}</ul>`;
 
 /** @param {import("./lab-link.js").Step} step @param {number} index */
-const stepMarkup = ({ text, wrong, inferred, lines }, index) => html`<li><button type="button" data-act="goTo"
-	data-of="${index}">${wrong ? html`<strong>${labText(text)}</strong>` : labText(text)}${inferred
+const stepMarkup = ({ text, wrong, neutral, inferred, lines }, index) => html`<li><button type="button" data-act="goTo"
+	data-of="${index}">${wrong ? html`<strong>${labText(text)}</strong>` : labText(text)}${neutral
+		&& html` <i title="This step may be correct in itself.">look here first</i>`}${inferred
 		&& html` <i title="This was not observed. It follows from the messages that the server sent.">inferred</i>`
 	}</button>${linesMarkup(lines, index)}</li>`;
 
@@ -43,8 +44,8 @@ function ruleMarkup({ rule, section: place, exhibit }) {
 		links.push([mannered(`?museum=${encodeURIComponent(exhibit)}`, location.search, LOOKS),
 			"A similar bug in the museum"]);
 	}
-	return html`${labText(rule)} ${links.map(([href, text], i) => html`${i > 0 && " · "}<a href="${href}"
-		target="_blank" rel="noopener noreferrer">${text}</a>`)}`;
+	return html`${labText(rule)} <span class="rule-links">${links.map(([href, text], i) => html`${i > 0 && " · "}<a href="${href}"
+		target="_blank" rel="noopener noreferrer">${text}</a>`)}</span>`;
 }
 
 /** verdictMarkup returns the title, the story and the details of a verdict. @param {Verdict} verdict */
@@ -134,7 +135,7 @@ export class VerdictCard extends Panel {
 	#showCode(steps, labSource) {
 		const lines = steps.flatMap(step => step.lines ?? []);
 		const program = this.#program = labSource?.program;
-		this.querySelectorAll(".lines code").forEach(async (code, i) => {
+		this.querySelectorAll(".lines button > code").forEach(async (code, i) => {
 			const text = await labSource?.lineText(lines[i].file, lines[i].line);
 			if (program === this.#program) code.textContent = text ?? "";
 		});

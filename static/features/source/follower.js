@@ -16,7 +16,7 @@ import { api } from "../../start/ready.js";
 /** @typedef {{server: number, execution: number, index: number, atMicros: number}} Position */
 /**
  * @typedef {Partial<Position> & {find: string, event?: {node: number, boot: number, n: number},
- *   file?: string, line?: number, name?: string, effectOnly?: boolean, known?: number}} Query
+ *   file?: string, line?: number, to?: number, name?: string, effectOnly?: boolean, known?: number}} Query
  */
 /** @typedef {{position?: Position, execution?: Execution}} Answer */
 /** @typedef {{name: string, length?: boolean, old?: string, new?: string}} Change */

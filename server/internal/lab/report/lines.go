@@ -3,12 +3,14 @@ package report
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode"
 	"unicode/utf8"
 
 	"github.com/raftarium/raftarium/internal/lab/verdict"
+	"github.com/raftarium/raftarium/server/internal/console"
 )
 
 const (
@@ -64,10 +66,37 @@ func (r *Report) writeLines(w io.Writer, s *verdict.Step) {
 			}
 		}
 		lead := fmt.Sprintf("%*s  %-*s  ", storyIndent-2, time, locationWidth, locations[i])
+		if line.Wrong {
+			lead = "!" + lead[1:]
+		}
 		for _, row := range rows {
-			fmt.Fprintln(w, strings.TrimRight(lead+row, " "))
+			if row = strings.TrimRight(lead+row, " "); line.Wrong {
+				console.PrintColoured(w, console.Red, row)
+				row = ""
+			}
+			fmt.Fprintln(w, row)
 			lead = strings.Repeat(" ", indent)
 		}
+	}
+}
+
+// writeLegend says what the marks of a story claim, and what they do not.
+func writeLegend(w io.Writer, story []verdict.Step) {
+	var text string
+	var lines []verdict.Line
+	for _, s := range story {
+		if lines = append(lines, s.Lines...); s.Neutral {
+			text = "Start at the step with *. It may be correct in itself. "
+		}
+	}
+	if slices.ContainsFunc(lines, func(l verdict.Line) bool { return l.Wrong }) {
+		text += "The line with ! produced the wrong value."
+	} else if len(lines) > 0 {
+		text += "These lines ran. The mistake may be in one of them, or in code that is missing."
+	}
+	if text != "" {
+		fmt.Fprintln(w)
+		paragraph(w, "", text, plain)
 	}
 }
 

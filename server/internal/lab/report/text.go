@@ -106,6 +106,8 @@ func (r *Report) writeVerdict(w io.Writer) {
 		mark, text := " ", s.Text
 		if s.Wrong {
 			mark = ">"
+		} else if s.Neutral {
+			mark = "*"
 		}
 		if s.Inferred {
 			text += " (Inferred from what it did later.)"
@@ -113,6 +115,7 @@ func (r *Report) writeVerdict(w io.Writer) {
 		paragraph(w, fmt.Sprintf("%s%2d. %-8s ", mark, i+1, clock(s.At)), text, s.Wrong)
 		r.writeLines(w, &s)
 	}
+	writeLegend(w, v.Story)
 	rule := "The rule: " + v.Rule
 	if v.Section != "" {
 		rule = fmt.Sprintf("The rule (section %s of the paper): %s", v.Section, v.Rule)

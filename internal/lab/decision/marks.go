@@ -1,0 +1,100 @@
+package decision
+
+// This file decides which step is marked, and whether a step or a line may be called wrong.
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/raftarium/raftarium/internal/lab/verdict"
+	"github.com/raftarium/raftarium/raft"
+)
+
+// decide records that the change made by an event violates the rule, so that its step is wrong. The
+// format describes the change after the server's name.
+func (x *explainer) decide(e *event, format string, args ...any) {
+	x.decided, x.decidedStory = e, fmt.Sprintf(format, args...)
+}
+
+// convict calls a statement wrong, whose recorded change violates the rule. It does not if the
+// mistake may as well be in a condition around the statement or its inputs, or in one of several
+// callers. The statement becomes the main line in either case.
+func (x *explainer) convict(e *event) {
+	x.main = e
+	for c := e; c != nil; c = c.caller {
+		if guard(c) != nil || c.caller != nil && x.code.callSites(c.function) > 1 {
+			return
+		}
+	}
+	if !slices.ContainsFunc(definitions(e), func(d *event) bool {
+		return guard(d) != nil || arithmetic.MatchString(d.text) || d.results != nil
+	}) {
+		x.culprit = e
+	}
+}
+
+// guard returns the innermost condition or loop that encloses e in its function, or nil.
+func guard(e *event) *event {
+	for c, indent := e.previous, e.indent; c != nil; c = c.previous {
+		if c.isCondition && c.indent < indent {
+			return c
+		}
+		indent = min(indent, c.indent)
+	}
+	return nil
+}
+
+// stepAt returns a step of the server that starts with the message which it handled at that time,
+// if there is one. The text, which may be empty, follows the server's name.
+func (x *explainer) stepAt(at raft.Time, text string) (s verdict.Step) {
+	id := raft.NodeID(x.marked.Server)
+	if x.history.Messages != nil {
+		s, _ = x.history.Messages.ArrivalAt(id, at)
+	}
+	if s.At, s.Server = int64(at), x.marked.Server; text != "" {
+		s.Text = strings.TrimSpace(s.Text + " " + id.String() + " " + text)
+	}
+	return s
+}
+
+// insertStep adds a step to a story before its first step at or after the given time.
+func insertStep(story []verdict.Step, s verdict.Step, before int64) []verdict.Step {
+	i := 0
+	for i < len(story) && story[i].At < before {
+		i++
+	}
+	return slices.Insert(story, i, s)
+}
+
+// moveMark marks x.decided as the wrong step instead of story[k]. It reuses the arrival of a
+// message at that time, and otherwise inserts a step.
+func (x *explainer) moveMark(story []verdict.Step, k int) []verdict.Step {
+	if x.focus = x.marked; x.marked.From != 0 && x.inFocus(x.decided) {
+		story[k].Inferred, story[k].Neutral = false, false // the record confirms it
+		return story
+	}
+	story[k].Wrong = false
+	s := x.stepAt(x.decided.at, x.decidedStory)
+	s.Wrong = true
+	if i := slices.IndexFunc(story, func(o verdict.Step) bool {
+		return o.Server == s.Server && o.At == s.At && o.From != 0
+	}); i >= 0 {
+		s.Text = story[i].Text + " " + raft.NodeID(s.Server).String() + " " + x.decidedStory
+		story[i].Text, story[i].Wrong = s.Text, true
+		return story
+	}
+	return insertStep(story, s, s.At)
+}
+
+// markMain moves the mark to the step at which x.main ran, if the story has that step. Nothing
+// shows that this step is wrong, so the mark becomes neutral.
+func (x *explainer) markMain(story []verdict.Step) {
+	ranIn := func(s verdict.Step) bool {
+		return x.main != nil && s.Server == x.marked.Server && s.At == int64(x.main.at)
+	}
+	wrong := slices.IndexFunc(story, func(s verdict.Step) bool { return s.Wrong })
+	if k := slices.IndexFunc(story, ranIn); k >= 0 && !ranIn(story[wrong]) {
+		story[wrong].Wrong, story[k].Wrong, story[k].Neutral = false, true, true
+	}
+}
