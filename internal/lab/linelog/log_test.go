@@ -124,3 +124,16 @@ func TestALineInsideAStatementIsFoundByItsValue(t *testing.T) {
 		}
 	}
 }
+
+func TestALineIsFoundByTheReceiverOfItsMessage(t *testing.T) {
+	l := New(3, 1<<20)
+	l.Executed(&engine.Execution{At: 1, Server: 3, Boot: 1, Result: &step.Result{
+		Messages: [][]byte{[]byte(`{"dest":"n0","body":{}}`), []byte(`{"dest":"n1","body":{}}`)},
+		Trace:    &step.Trace{Lines: []step.Line{line(7), line(7)}, SentBy: []int{0, 1}}}})
+	for want, to := range []raft.NodeID{1, 2} {
+		q := Query{Position: Position{Server: 3, At: 1}, File: "raft.go", Number: 7, To: to}
+		if got := l.findLine(&q).Index; got != want {
+			t.Errorf("the line that sent to %v has index %d, want %d", to, got, want)
+		}
+	}
+}

@@ -78,3 +78,17 @@ func TestFilesNameLinesWithoutTheirText(t *testing.T) {
 		t.Error("the terminal has no source text")
 	}
 }
+
+func TestANeutralStepAndItsMainLineAreNotMarkedAsWrong(t *testing.T) {
+	for _, wrong := range []bool{false, true} {
+		var out strings.Builder
+		r := &Report{Verdict: &verdict.Verdict{Story: []verdict.Step{{Wrong: wrong, Neutral: !wrong,
+			Lines: []verdict.Line{{File: "f", Number: 1, Main: true, Wrong: wrong}}}}}}
+		r.WriteResult(&out)
+		for mark, want := range map[string]bool{"\n>": wrong, "\n!": wrong, "\n*": !wrong} {
+			if strings.Contains(out.String(), mark) != want {
+				t.Errorf("the mark %q is unexpected or missing in %s", mark, &out)
+			}
+		}
+	}
+}
