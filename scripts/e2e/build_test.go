@@ -126,7 +126,7 @@ func TestTheLastLevelLeadsToTheLastTestAndTheFullView(t *testing.T) {
 	v := newVisitor(t, served(t).url+"/?build=10", "mouse", 1366, 625)
 	v.awaitResult("failed")
 	v.click("result-card .lines [data-main] button")
-	v.waitFor("the wrong line is marked", editorRoot+`.querySelector("[data-wrong]")`)
+	v.waitFor("the step's line is marked", editorRoot+`.querySelector("[aria-current]")`)
 	v.shot("build-figure-8")
 	eval[any](v.browser, toBlankLine, 10)
 	v.write(lastFix)

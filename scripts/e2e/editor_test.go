@@ -87,7 +87,7 @@ func TestCodeMirrorCompletesFoldsAndUndoes(t *testing.T) {
 	testenv.Program(t, "npm")
 	v := newVisitor(t, served(t).url+"/?build=1", "keyboard", 1366, 625)
 	v.awaitResult("failed")
-	v.waitFor("CodeMirror shows the wrong line", editorRoot+`.querySelector(".cm-line[data-wrong]")`)
+	v.waitFor("CodeMirror shows the step's line", editorRoot+`.querySelector(".cm-line[aria-current]")`)
 	const lastSection = `[...` + editorRoot + `.querySelectorAll(".fold")].at(-1)`
 	eval[any](v.browser, `(editor => editor.reveal(editor.value.trimEnd().split("\n").length))(
 		document.querySelector("code-editor"))`)
@@ -119,7 +119,7 @@ func TestALevelIsSolvedInThePlainTextBox(t *testing.T) {
 	const inView = `(row => row && (({ top, bottom }, box) => top >= box.top && bottom <= box.bottom)(
 		row.getBoundingClientRect(), row.closest(".plain-box").getBoundingClientRect()))(
 		document.querySelector(%q))`
-	v.waitFor("the wrong line is in view", inView, ".plain-box [data-wrong] .effects")
+	v.waitFor("the step's line is in view", inView, ".plain-box [aria-current] .effects")
 	v.shot("editor-plain")
 
 	eval[any](v.browser, toBlankLine, 1)

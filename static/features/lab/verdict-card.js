@@ -31,7 +31,7 @@ const linesMarkup = (lines, step) => lines && html`<ul class="lines">${lines.map
 
 /** @param {import("./lab-link.js").Step} step @param {number} index */
 const stepMarkup = ({ text, wrong, neutral, inferred, lines }, index) => html`<li><button type="button" data-act="goTo"
-	data-of="${index}">${wrong ? html`<strong>${labText(text)}</strong>` : labText(text)}${neutral
+	data-of="${index}">${wrong || neutral ? html`<strong>${labText(text)}</strong>` : labText(text)}${neutral
 		&& html` <i title="This step may be correct in itself.">look here first</i>`}${inferred
 		&& html` <i title="This was not observed. It follows from the messages that the server sent.">inferred</i>`
 	}</button>${linesMarkup(lines, index)}</li>`;
