@@ -75,6 +75,7 @@ func TestTheFirstLevelIsSolvedInTheEditor(t *testing.T) {
 	v.awaitResult("failed")
 	v.waitFor("the wrong step is current", `document.querySelector("result-card [aria-current] strong")`)
 	v.shot("build-failure")
+	v.levelFits("the starter", 18)
 
 	eval[any](v.browser, toBlankLine, 1)
 	v.write(firstFix + ` console.log("` + markup + `")(`)
@@ -87,7 +88,10 @@ func TestTheFirstLevelIsSolvedInTheEditor(t *testing.T) {
 	v.awaitResult("passed")
 	v.waitFor("the output is shown as text", `!document.querySelector("img") &&
 		document.querySelector("run-output").innerText.includes(%q)`, markup)
+	v.use("run-bar .hint")
+	v.waitFor("the hint is shown", `document.querySelector("level-help .text p")`)
 	v.shot("build-pass")
+	v.levelFits("a pass with output and a hint", 12)
 
 	solved := eval[string](v.browser, editorCode)
 	v.use("result-card .next")
@@ -101,6 +105,13 @@ func TestTheFirstLevelIsSolvedInTheEditor(t *testing.T) {
 	v.awaitLevel(first.Title)
 	v.waitFor("the level has its code and its tick", editorCode+` === %q &&
 		document.querySelector("level-menu [data-current][data-done]")`, solved)
+
+	eval[any](v.browser, `(editor => { editor.reveal(2); editor.focus(); })(
+		document.querySelector("code-editor"))`)
+	v.write("]]]")
+	v.pressCtrlEnter()
+	v.waitFor("the level says that it fails now", `["[data-failing]:not([data-done])", ".failing"]
+		.every(part => document.querySelector("level-menu " + part)?.checkVisibility())`)
 	v.quiet()
 }
 
@@ -128,6 +139,7 @@ func TestTheLastLevelLeadsToTheLastTestAndTheFullView(t *testing.T) {
 	v.click("result-card .lines [data-main] button")
 	v.waitFor("the step's line is marked", editorRoot+`.querySelector("[aria-current]")`)
 	v.shot("build-figure-8")
+	v.levelFits("the story of Figure 8", 16)
 	eval[any](v.browser, toBlankLine, 10)
 	v.write(lastFix)
 	v.pressCtrlEnter()
@@ -171,8 +183,14 @@ func TestAPhoneFirstShowsAFinishedRaft(t *testing.T) {
 		t.Errorf("watching has stored %q", keys)
 	}
 
-	eval[any](v.browser, `import("./features/build/saved-work.js").then(m => new m.SavedWork().beginRun())`)
+	const savedWork = `import("./features/build/saved-work.js").then(m => new m.SavedWork())`
+	eval[any](v.browser, savedWork+`.then(work => work.beginRun())`)
 	v.run(chromedp.Navigate(url + "/?build=1&lang=de"))
+	v.awaitResult("failed") // our own starter does not hang
+	first := levels.All()[0]
+	eval[any](v.browser, savedWork+`.then(work => { work.save(%q, %q); work.beginRun(); })`,
+		first.ID, first.Starter()+"// edited")
+	v.run(chromedp.Reload())
 	v.waitFor("the tests wait for the visitor", `document.querySelector("result-card[data-state=held]")`)
 	eval[any](v.browser, `document.querySelector("run-bar .run").click(), 1`)
 	v.run(chromedp.Reload()) // a test that the visitor interrupts does not count as hung
@@ -182,6 +200,13 @@ func TestAPhoneFirstShowsAFinishedRaft(t *testing.T) {
 		document.querySelector("code-editor").checkVisibility()`)
 	v.shot("build-phone-level")
 	v.translated()
+	v.is("the browser may translate the task and the hint, but not their code",
+		`[...document.querySelectorAll(":is(level-task .task, level-help) p *")]
+			.every(e => e.translate === (e.localName !== "code"))`)
+
+	eval[any](v.browser, toBlankLine, 1)
+	v.size(360, 400, 1)
+	v.waitFor("the editor has the space above the keyboard", editorLines+` >= 16`)
 	v.quiet()
 }
 

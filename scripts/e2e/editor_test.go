@@ -81,6 +81,36 @@ func (v visitor) checkEditing() {
 	unchanged("leaving")
 }
 
+// checkTypingAcrossLines inserts several lines in one input event, as dictation does, and types over
+// a selection of several lines. No other text may change.
+func (v visitor) checkTypingAcrossLines() {
+	v.t.Helper()
+	const typed, scripted = "a;\nb;\nc;", "d;\ne;\nf;"
+	before := eval[string](v.browser, editorCode)
+	addsOnly := func(text string) {
+		v.t.Helper()
+		v.waitFor("the editor has the text", editorCode+`.includes(%q)`, text)
+		if got := eval[string](v.browser, editorCode); strings.Replace(got, text, "", 1) != before {
+			v.t.Fatalf("inserting %q has changed other text:\n%s", text, got)
+		}
+	}
+	v.waitFor("the first lines are not rendered", editorRoot+`.querySelector(".cm-gap:first-child")`)
+	v.write(typed)
+	addsOnly(typed)
+	// execCommand sends no beforeinput event, so CodeMirror must read this edit from the DOM.
+	eval[any](v.browser, `document.execCommand("insertText", false, %q)`, scripted)
+	addsOnly(typed + scripted)
+	for range len(typed + scripted) {
+		v.do(func(ctx context.Context, tab *chromedp.Target) error {
+			_, err := cdp.Call(ctx, tab, input.DispatchKeyEvent, input.DispatchKeyEventParams{
+				Type: "keyDown", Key: "ArrowLeft", WindowsVirtualKeyCode: 37, Modifiers: 8}) // Shift
+			return err
+		})
+	}
+	v.typeText("§")
+	addsOnly("§")
+}
+
 // TestCodeMirrorCompletesFoldsAndUndoes also fails if the content security policy is violated,
 // because the console reports that.
 func TestCodeMirrorCompletesFoldsAndUndoes(t *testing.T) {
@@ -88,12 +118,14 @@ func TestCodeMirrorCompletesFoldsAndUndoes(t *testing.T) {
 	v := newVisitor(t, served(t).url+"/?build=1", "keyboard", 1366, 625)
 	v.awaitResult("failed")
 	v.waitFor("CodeMirror shows the step's line", editorRoot+`.querySelector(".cm-line[aria-current]")`)
-	const lastSection = `[...` + editorRoot + `.querySelectorAll(".fold")].at(-1)`
+	const lastSection = `[...` + editorRoot + `.querySelectorAll(".cm-line")]
+		.find(line => line.textContent.includes("Level 10:"))`
 	eval[any](v.browser, `(editor => editor.reveal(editor.value.trimEnd().split("\n").length))(
 		document.querySelector("code-editor"))`)
-	v.waitFor("the last section is folded", lastSection+`?.ariaExpanded === "false"`)
+	v.waitFor("the last section is folded", lastSection+`?.querySelector(".fold")`)
 	eval[any](v.browser, toBlankLine, 10)
-	v.waitFor("the cursor opens the last section", lastSection+`?.ariaExpanded === "true"`)
+	v.waitFor("the cursor opens the last section", lastSection+`?.querySelector(".fold") === null`)
+	v.checkTypingAcrossLines()
 
 	eval[any](v.browser, toBlankLine, 1)
 	v.typeText("request.prevLogT")

@@ -55,7 +55,7 @@ func TestAllTextIsLegible(t *testing.T) {
 		{"museum", "?museum", "a[href*='museum=']", nil},
 		{"dare", "?dare", "dare-card button", nil},
 		{"build", "?build=1", "result-card[data-staged]:has(.note:empty) [aria-current] strong", []dialog{
-			{Click: "level-task .api", Shows: "#api-reference"},
+			{Click: "level-actions .api", Shows: "#api-reference"},
 			{Click: "level-menu .lab", Shows: "lab-intro dialog"}}},
 		{"embed", "?embed&scenario=figure8", "embed-bar .caption", nil},
 	} {

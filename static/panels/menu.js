@@ -3,6 +3,7 @@
 import { html, setAttr } from "../text/html.js";
 
 const MARGIN = 8; // CSS pixels between a menu and its button, or the edge of the window
+const ITEMS = "button, a.item";
 
 /**
  * menuItem returns the markup of a button in a menu.
@@ -62,8 +63,8 @@ function position(menu, { left, top, bottom }) {
 /** @param {HTMLElement} menu @param {KeyboardEvent} e */
 function moveFocus(menu, e) {
 	const step = { ArrowDown: 1, ArrowUp: -1 }[e.key];
-	if (!step || !(e.target instanceof HTMLButtonElement) || !menu.matches(":popover-open")) return;
+	if (!step || !(e.target instanceof HTMLElement && e.target.matches(ITEMS)) || !menu.matches(":popover-open")) return;
 	e.preventDefault();
-	const items = [...menu.querySelectorAll("button")].filter(item => item.offsetParent);
+	const items = /** @type {HTMLElement[]} */ ([...menu.querySelectorAll(ITEMS)]).filter(item => item.offsetParent);
 	items.at(Math.max(-1, items.indexOf(e.target) + step) % items.length)?.focus();
 }

@@ -2,8 +2,10 @@
 
 import assert from "node:assert/strict";
 import test from "node:test";
+import { topLine } from "./features/build/example-lines.js";
 import { LevelCode } from "./features/build/level-code.js";
 import { SavedWork } from "./features/build/saved-work.js";
+import { withoutInstructions } from "./features/build/sections.js";
 
 const section = (number, body) => `  // Level ${number}: Title\n  ${body}\n`;
 const file = (...bodies) => `class Raft {\n${bodies.map((body, i) => section(i + 1, body)).join("\n")}}\n`;
@@ -108,4 +110,31 @@ test("our own Raft does not pass the last test for the visitor", () => {
 	const { work, open } = newVisitor();
 	open("final").pass(levels[3].starter);
 	assert.equal(work.passed.size, 0);
+});
+
+test("a passed level whose code fails keeps its pass, and is failing until it passes again", () => {
+	const { work, open, solve } = newVisitor();
+	solve("one", "a");
+	open("one").fail();
+	open("two").fail();
+	assert.deepEqual([[...work.passed], [...new SavedWork().failing]], [["one"], ["one"]]);
+	open("one").pass(open("one").text);
+	assert.equal(work.failing.size, 0);
+});
+
+test("a download loses our instructions in edited sections, and nothing else", () => {
+	const ours = "// Write here: a\n  // second line\n  ", stub = `${ours}todo`;
+	const stubs = levels.map(level => ({ ...level, starter: file(stub, stub, stub) }));
+	const own = "// Write here: my note\n\n  b";
+	assert.equal(withoutInstructions(file(`${ours}a`, ours + own, stub), stubs), file("a", own, stub));
+	for (const text of ["", stub, `class Raft {\n${stub}\n}`]) assert.equal(withoutInstructions(text, stubs), text);
+});
+
+test("the editor scrolls to an example's wrong line, or else to the open section if that ran", () => {
+	const code = file("a", "b", "c"); // the bodies are lines 3, 6 and 9
+	const example = (...lines) => ({ level: 2, calls: [{ lines }] });
+	assert.equal(topLine(example({ line: 3 }, { line: 6 }, { line: 9 }), code, 3), 8);
+	assert.equal(topLine(example({ line: 3 }, { line: 6 }), code, 3), 5);
+	assert.equal(topLine(example({ line: 3, wrong: true }, { line: 9 }), code, 3), 2);
+	assert.equal(topLine({ level: 2 }, code, 3), 0);
 });

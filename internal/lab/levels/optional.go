@@ -11,11 +11,10 @@ import (
 var optional = []Level{{
 	ID: "snapshots", Number: 11, Optional: true, Title: "Snapshots",
 	CourseStep: "snapshot", PaperSection: "7", Runs: len(snapshotScripts),
-	Task: "Servers now replace old entries with a snapshot, so a follower that is far " +
-		"behind gets the leader's snapshot. In onInstallSnapshot, ignore one that ends at " +
-		"or before commitIndex. If your entry at lastIncludedIndex is missing or has " +
-		"another term, empty this.log. Then save the snapshot with compact, apply it, and " +
-		"raise commitIndex.",
+	Task: "A follower that is far behind now gets the leader's snapshot. The snapshot is " +
+		"committed, and must reach the follower's disk and state machine, but never move " +
+		"them backwards. The entries after it stay exactly if the log agrees with the " +
+		"snapshot's last entry.",
 	Hints: []string{
 		"A snapshot can arrive late or twice. Do nothing unless lastIncludedIndex is greater " +
 			"than this.commitIndex.",
@@ -28,9 +27,9 @@ var optional = []Level{{
 	ID: "reads", Number: 12, Optional: true, Title: "Reads",
 	CourseStep: "stale-read", PaperSection: "8", Runs: len(readScripts),
 	Task: "A leader can answer reads with old values: it may be cut off, or newly elected. " +
-		"In onRead, refuse if this server does not lead. Otherwise append a no-op, and " +
-		"put the read into this.waitingReads. In finishReads, answer once that very entry " +
-		"is applied, and refuse if another leader has replaced it.",
+		"Its state is recent enough once it has applied an entry that it appended itself " +
+		"after the read arrived. Answer a read only then, and refuse it if that can no " +
+		"longer happen.",
 	Hints: []string{
 		"If this.onCommand(null) returns an index, add the read, that index and " +
 			"this.currentTerm to this.waitingReads. Otherwise refuse the read.",

@@ -1,14 +1,14 @@
 package levels
 
-// This file lists the levels. The page's translations of these texts are in
-// static/features/languages/texts/levels.txt.
+// This file lists the levels. A task states the rule, and its hints give the method. The page's
+// translations of these texts are in static/features/languages/texts/levels.txt.
 
 var all = append(withRuns([]Level{{
 	ID: "heartbeats", Number: 1, Title: "Heartbeats",
 	CourseStep: "heartbeats", PaperSection: "5.2",
 	Task: "The leader sends a heartbeat every 100 ms, but its followers time out anyway and " +
-		"take over. Add one line to onAppendEntries, so that each heartbeat restarts the " +
-		"follower's election timer.",
+		"take over. A follower that hears from its leader must wait a new, random election " +
+		"timeout, which resetElectionTimer starts. One line is missing in onAppendEntries.",
 	Hints: []string{
 		"The method that restarts the timer is just below onAppendEntries.",
 		"Call a method of this server like this: this.methodName();",
@@ -16,26 +16,24 @@ var all = append(withRuns([]Level{{
 }, {
 	ID: "ask-for-votes", Number: 2, Title: "Ask for votes",
 	CourseStep: "candidate", PaperSection: "5.2",
-	Task: "So far, a server that times out simply declares itself leader. Make " +
-		"onElectionTimeout start an election instead: begin a new term, become a candidate, " +
-		"vote for yourself (in this.votedFor, and in a new this.votes), and ask every peer " +
-		"with askForVote. A timer fires only once, so restart it in case nobody wins. " +
-		"onRequestVoteReply already counts the votes.",
+	Task: "A server that times out simply declares itself leader. It must win an election " +
+		"instead: as a candidate in a new term, with its own vote and those that it asks " +
+		"its peers for. If nobody wins, it must try again. onRequestVoteReply already " +
+		"counts the voters' IDs in this.votes, which is a Set.",
 	Hints: []string{
 		"Do not call becomeLeader here. onRequestVoteReply calls it once this.role is " +
 			"\"candidate\" and this.votes holds a majority.",
-		"Your own vote goes in two places: this.votedFor is this.id, and this.votes is a new " +
-			"Set that holds only this.id.",
-		"Loop with for (const peer of this.peers), after you have raised the term. A timer " +
-			"fires only once, so call this.resetElectionTimer() too.",
+		"Your own vote goes in two places: this.votedFor is this.id, and this.votes is new " +
+			"Set([this.id]).",
+		"Raise the term, and then call this.askForVote(peer) for each of this.peers. A " +
+			"timer fires only once, so call this.resetElectionTimer() too.",
 	},
 }, {
 	ID: "grant-votes", Number: 3, Title: "Grant votes",
 	CourseStep: "rivals", PaperSection: "5.2",
-	Task: "A follower votes for everyone who asks, so two candidates can win the same term. In " +
-		"onRequestVote, grant the vote only if this server has not voted for another in this " +
-		"term, and remember whom it chose. After granting a vote, restart the election timer, " +
-		"so that the candidate has time to win.",
+	Task: "A follower votes for everyone who asks, so two candidates can win the same term. A " +
+		"server has one vote in each term, and the first candidate to ask gets it. After " +
+		"voting, it must give that candidate a whole election timeout to win.",
 	Hints: []string{
 		"this.votedFor is null until the server votes in the current term.",
 		"A request can arrive twice. The candidate that already has the vote may get it again.",
@@ -45,10 +43,9 @@ var all = append(withRuns([]Level{{
 }, {
 	ID: "terms", Number: 4, Title: "Terms",
 	CourseStep: "higher-term", PaperSection: "5.1",
-	Task: "Messages can arrive late, from a term that is over. checkTerm sees the term of every " +
-		"message, and already steps down for a later one. Make it return false for an earlier " +
-		"term, and true otherwise. A leader has stopped its election timer, so restart the " +
-		"timer when a leader steps down.",
+	Task: "Messages can arrive late. One from a term that is over must not count, and all " +
+		"others must. A later term already makes a leader step down. But a leader has no " +
+		"election timer running, and every follower needs one.",
 	Hints: []string{
 		"A vote from an earlier election says nothing about the current one.",
 		"After the if block, a message counts exactly if its term equals this.currentTerm.",
@@ -58,41 +55,43 @@ var all = append(withRuns([]Level{{
 }, {
 	ID: "append", Number: 5, Title: "Append entries",
 	CourseStep: "conflict", PaperSection: "5.3",
-	Task: "The leader adds commands to its log, but sends only empty heartbeats. Make replicate " +
-		"send a peer all entries from index this.nextIndex[peer] on. prevLogIndex and " +
-		"prevLogTerm describe the entry just before them. leaderCommit is the leader's " +
-		"commitIndex, which tells the peer what it may apply.",
+	Task: "The leader adds commands to its log, but sends only empty heartbeats. A request " +
+		"must carry the entries that the peer may lack, which start at " +
+		"this.nextIndex[peer]. It must also identify the entry just before them, and say " +
+		"how much of the log is committed.",
 	Hints: []string{
 		"prevLogIndex is one less than this.nextIndex[peer], and prevLogTerm is the term of the " +
 			"entry at that index.",
 		"Indexes count from 1, but arrays from 0. So this.log.slice(n) returns the entries " +
 			"after index n.",
+		"leaderCommit is this.commitIndex. It tells the peer which entries it may apply.",
 	},
 }, {
 	ID: "repair", Number: 6, Title: "Repair a log",
 	CourseStep: "previous-entry", PaperSection: "5.3",
-	Task: "A follower may hold entries that the new leader lacks. In storeEntries, refuse the " +
-		"request unless the entry at prevLogIndex has prevLogTerm. Then store the entries. If " +
-		"one conflicts with yours (same index, different term), first delete yours and all " +
-		"after it. Delete nothing else, because an old request can arrive late.",
+	Task: "A follower may hold entries that the new leader lacks. A request fits only if both " +
+		"logs agree on the entry before the new ones. Where terms differ at the same index, " +
+		"the follower's log is wrong from there on. Make it agree with the request, and " +
+		"delete no more than you must.",
 	Hints: []string{
 		"Return false if this.termAt(prevLogIndex) differs from prevLogTerm. The leader then " +
 			"tries again from one entry earlier.",
-		"Go through the entries and count their index, starting at prevLogIndex + 1. Skip an " +
-			"entry if your log has the same term at its index.",
+		"Go through the entries and count their index, starting at prevLogIndex + 1. Skip " +
+			"an entry if your log has the same term at its index, because an old request can " +
+			"arrive late.",
 		"For any other entry, this.log.length = index - 1 deletes from that index on. Then " +
 			"push the entry.",
 	},
 }, {
 	ID: "commit", Number: 7, Title: "Commit",
 	CourseStep: "commit", PaperSection: "5.3",
-	Task: "The leader commits an entry only when every server has it, so one unreachable " +
-		"follower stops all writes. Make majorityIndex return the highest index that a majority " +
-		"has stored, or 0. A peer has all entries up to this.matchIndex[peer], and the leader " +
-		"has its whole log. Clusters have three or five servers.",
+	Task: "The leader waits until every server has an entry, so one unreachable follower " +
+		"stops all writes. It must commit as soon as a majority has the entry, and no " +
+		"sooner. A peer has all entries up to this.matchIndex[peer]. Clusters have three or " +
+		"five servers.",
 	Hints: []string{
 		"Try each index from this.log.length down to 1, and return the first that enough " +
-			"servers have.",
+			"servers have, or else 0.",
 		"Count 1 for the leader, and 1 for each peer whose matchIndex is at least that index. " +
 			"Give the count to this.isMajority.",
 	},
@@ -100,9 +99,8 @@ var all = append(withRuns([]Level{{
 	ID: "who-may-lead", Number: 8, Title: "Who may lead",
 	CourseStep: "later-beats-longer", PaperSection: "5.4.1",
 	Task: "A server that missed committed entries can win an election, and then overwrites " +
-		"them. Make isUpToDate return true only if the candidate's log is at least as up to " +
-		"date as this server's. The log whose last entry has the later term is more up to " +
-		"date. If those terms are equal, the longer log is.",
+		"them. A voter must refuse a candidate whose log is behind its own. A log is behind " +
+		"if it ends in an earlier term, or ends in the same term and is shorter.",
 	Hints: []string{
 		"The term of your own last entry is this.termAt(this.log.length). It can be earlier " +
 			"than this.currentTerm.",
@@ -113,12 +111,13 @@ var all = append(withRuns([]Level{{
 }, {
 	ID: "save", Number: 9, Title: "Save to disk",
 	CourseStep: "term", PaperSection: "5.2",
-	Task: "From now on, servers crash and restart with an empty memory. A server must not " +
-		"forget its term, its vote or its log. Save these with this.save in persist, which " +
-		"the other methods already call, and read them back in restore. Everything else " +
-		"starts afresh, including the state machine.",
+	Task: "From now on, servers crash and restart with an empty memory and an empty state " +
+		"machine. A restarted server must not return to an earlier term, vote a second time " +
+		"in a term, or lose an entry that it has stored. Save what that takes, and read it " +
+		"back.",
 	Hints: []string{
-		"Each call of this.save replaces the last, so save one object with all three fields.",
+		"Each call of this.save replaces the last, so save one object with " +
+			"this.currentTerm, this.votedFor and this.log.",
 		"restore gets that object. Copy each field back, as in this.log = saved.log.",
 		"Do not restore commitIndex or role. A restarted server is a follower, and must apply " +
 			"its entries again from the first.",
@@ -127,9 +126,9 @@ var all = append(withRuns([]Level{{
 	ID: "figure-8", Number: 10, Title: "Figure 8",
 	CourseStep: "majority-has-it", PaperSection: "5.4.2",
 	Task: "One bug is left. An entry from an earlier term can be on a majority and still be " +
-		"overwritten by a later leader. Change advanceCommitIndex so that a leader commits the " +
-		"index from majorityIndex only if that entry is from its own term. Earlier entries are " +
-		"then committed together with that one.",
+		"overwritten by a later leader. A majority makes only an entry of the leader's own " +
+		"term safe, and with it all entries before it. Commit what is safe, and nothing " +
+		"else.",
 	Hints: []string{
 		"Look at the term of the entry at index, not at the last entry of the log.",
 		"Return without committing unless this.termAt(index) equals this.currentTerm.",

@@ -36,6 +36,21 @@ const indentEmptyLines = host => EditorView.inputHandler.of((view, from, to, typ
 	return true;
 });
 
+/**
+ * typeAcrossLines applies typed text itself if it contains or replaces a line break. The browser would
+ * split or join the lines' elements, and add inline styles that the content security policy forbids.
+ */
+const typeAcrossLines = EditorView.domEventHandlers({
+	beforeinput({ inputType, data, cancelable }, view) {
+		const { state } = view, { from, to } = state.selection.main;
+		if (inputType !== "insertText" || !data || !cancelable || view.compositionStarted || state.readOnly) return false;
+		if (!/[\r\n]/.test(data) && to <= state.doc.lineAt(from).to) return false;
+		const typed = () => state.update(state.replaceSelection(data), { userEvent: "input.type", scrollIntoView: true });
+		if (!state.facet(EditorView.inputHandler).some(handle => handle(view, from, to, data, typed))) view.dispatch(typed());
+		return true;
+	},
+});
+
 /** @implements {TextBox} */
 export class CodeMirrorBox {
 	#view;
@@ -120,7 +135,8 @@ export class CodeMirrorBox {
 		const block = this.#view.lineBlockAt(at), top = block.top + documentPadding.top, margin = clientHeight / 6;
 		if (this.#align === "start") scrollDOM.scrollTop = top;
 		else if (top - scrollTop < margin || top + block.height - scrollTop > clientHeight - margin) {
-			scrollDOM.scrollTop = top - Math.max(0, clientHeight - block.height) / 2;
+			// The lines above have led to this one, so they get more of the space.
+			scrollDOM.scrollTop = top - Math.max(0, clientHeight - block.height) * 0.75;
 		}
 		return true;
 	}
@@ -150,7 +166,7 @@ export class CodeMirrorBox {
 			javascriptLanguage, syntaxHighlighting(highlighting), highlightSpecialChars(),
 			lineNumbers(), EditorView.lineWrapping, EditorState.tabSize.of(2),
 			history(), bracketMatching(), closeBrackets(), indentOnInput(),
-			indentEmptyLines(host),
+			indentEmptyLines(host), typeAcrossLines,
 			completion(host), notes, folds(host),
 			EditorView.scrollHandler.of((_, { head }, { y }) => y === "center" && this.#scroll(head)),
 			tooltips({ tooltipSpace: view => view.dom.getBoundingClientRect() }),

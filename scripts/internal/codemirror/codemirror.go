@@ -4,6 +4,10 @@
 //
 // To update a package, edit package.json, run 'npm install --package-lock-only --ignore-scripts
 // --omit-lockfile-registry-resolved' here, and then run 'go run ./scripts/licenses'.
+//
+// Do not use @codemirror/view 6.44.3. When it reads an edit back from the DOM, it drops the line
+// break after the placeholder for the lines above the viewport. The browser test
+// TestCodeMirrorCompletesFoldsAndUndoes fails with a version that has this bug.
 package codemirror
 
 import (

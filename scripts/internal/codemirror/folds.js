@@ -19,31 +19,21 @@ import { setNotes } from "./notes.js";
 /** @type {StateEffectType<number | null>} folds all sections but one */
 export const setFolds = StateEffect.define();
 
-/** @type {StateEffectType<{level: number, open: boolean}>} */
-const toggleFold = StateEffect.define();
-
-/** FoldButton ends the heading of a section that can be folded. */
-class FoldButton extends WidgetType {
-	/** @param {number} level @param {boolean} open @param {string} label */
-	constructor(level, open, label) {
+/** FoldLabel ends the heading of a folded section. */
+class FoldLabel extends WidgetType {
+	/** @param {string} label */
+	constructor(label) {
 		super();
-		this.level = level;
-		this.open = open;
 		this.label = label;
 	}
 
-	/** @param {FoldButton} other */
-	eq({ level, open, label }) { return level === this.level && open === this.open && label === this.label; }
+	/** @param {FoldLabel} other */
+	eq({ label }) { return label === this.label; }
 
-	/** @param {EditorView} view */
-	toDOM(view) {
-		// The keyboard opens a section with the cursor, so the button is not a tab stop.
-		const button = Object.assign(document.createElement("button"),
-			{ type: "button", className: "fold", tabIndex: -1, textContent: this.label, ariaExpanded: String(this.open) });
-		button.addEventListener("mousedown", e => e.preventDefault()); // the focus stays where it is
-		button.addEventListener("click", () => view.dispatch({ effects: toggleFold.of({ level: this.level, open: !this.open }) }));
-		return button;
-	}
+	toDOM() { return Object.assign(document.createElement("span"), { className: "fold", textContent: this.label }); }
+
+	/** A click places the cursor, which opens the section. */
+	ignoreEvent() { return false; }
 }
 
 /** @param {Section[]} sections @param {number[]} lines */
@@ -60,10 +50,6 @@ function updated(old, tr, host) {
 	for (const effect of tr.effects) {
 		if (effect.is(setFolds)) {
 			[level, opened] = [effect.value, []];
-		} else if (effect.is(toggleFold)) {
-			const isOther = (/** @type {number} */ other) => other !== effect.value.level;
-			opened = effect.value.open ? [...opened, effect.value.level] : opened.filter(isOther);
-			noted = noted.filter(isOther);
 		} else if (effect.is(setNotes)) {
 			const { marks, problem, steady } = effect.value;
 			const forProblem = levelsAt(sections, problem ? [problem.line] : []);
@@ -77,10 +63,9 @@ function updated(old, tr, host) {
 function decorate({ level: shown, sections, opened, noted }, doc, host) {
 	const foldable = sections.filter(({ level, first, last }) => shown !== null && level !== shown && last > first);
 	return Decoration.set(foldable.flatMap(({ level, first, last }) => {
-		const heading = doc.line(first), open = opened.includes(level) || noted.includes(level);
-		const widget = new FoldButton(level, open, host.translate(last - first === 1 ? "1 line" : `${last - first} lines`));
-		return open ? Decoration.widget({ widget, side: 1 }).range(heading.to)
-			: Decoration.replace({ widget }).range(heading.to, doc.line(last).to);
+		if (opened.includes(level) || noted.includes(level)) return [];
+		const widget = new FoldLabel(host.translate(last - first === 1 ? "1 line" : `${last - first} lines`));
+		return Decoration.replace({ widget }).range(doc.line(first).to, doc.line(last).to);
 	}));
 }
 

@@ -9,18 +9,19 @@ import { fill, html } from "../../text/html.js";
 import { LabSource } from "../lab/lab-source.js";
 import { Build } from "./build.js";
 import { findLevel, levelName, loadLevels } from "./levels.js";
+import { followScreenKeyboard } from "./screen-keyboard.js";
 
 const page = /** @type {any} */ (untypedPage);
 
 const PANELS = ["level-menu", "level-task", "code-editor", "run-output", "level-help", "run-bar", "work-menu",
-	"result-card", "api-reference", "explore-bar"];
+	"result-card", "api-reference", "explore-bar", "level-actions"];
 
 /** start shows the level's task and code, and starts its tests. The stage and the lab load meanwhile. */
 export async function start() {
 	const [levels] = await Promise.all([loadLevels(), fetched("lab/verdict-card"), fetched("lab/story-diagram"),
 		fetched("build/level-menu"), fetched("build/level-task"), fetched("build/code-editor"), fetched("build/run-output"),
 		fetched("build/level-help"), fetched("build/run-bar"), fetched("build/work-menu"), fetched("build/result-card"),
-		fetched("build/api-reference"), fetched("build/explore-bar")]);
+		fetched("build/api-reference"), fetched("build/explore-bar"), fetched("build/level-actions")]);
 	const template = document.createElement("template");
 	fill(template, html`<div class="workbench"><level-menu></level-menu><level-task></level-task>
 			<div class="code"><code-editor></code-editor><run-output></run-output><level-help></level-help></div>
@@ -34,6 +35,7 @@ export async function start() {
 	build.source = new LabSource(editor);
 	attachWorkMenu(build, workMenu);
 	listen(build);
+	followScreenKeyboard(editor.find(".listing"));
 	await build.openAddress();
 	for (const tag of PANELS) board.add(find(tag));
 	focusOnEntry(find(build.watching ? "result-card .filled:not([hidden])" : "run-bar .run"));
@@ -45,6 +47,7 @@ function attachWorkMenu(build, workMenu) {
 		work: build.work,
 		current: () => ({ level: build.level.id, code: build.editor.value,
 			seed: build.result.state === "failed" && !build.stale ? build.result.seed : undefined }),
+		download: () => build.download(),
 		show: (/** @type {string} */ id) => build.go(id),
 		title(/** @type {string} */ id) {
 			const level = findLevel(build.levels, id);
@@ -63,7 +66,7 @@ function listen(build) {
 	// Once the visitor operates the stage or the story, the editor shows the lines that belong to it.
 	for (const kind of ["pointerdown", "keydown", "click"]) {
 		document.addEventListener(kind, e => {
-			if (!/** @type {Element} */ (e.target).closest(".listing, level-task, level-help, run-bar")) build.editor.pinned = false;
+			if (!/** @type {Element} */ (e.target).closest(".listing, level-menu, level-task, level-help, run-bar")) build.editor.pinned = false;
 		}, true);
 	}
 	// The panels keep their keys from the page's shortcuts, so listen in the capture phase.

@@ -5,11 +5,13 @@ import { ask, board, page as untypedPage } from "../../page/page.js";
 import { reducedMotion } from "../course/stage-picture.js";
 import { sectionsOf } from "../editor/lines.js";
 import { RunPresenter } from "../lab/run-presenter.js";
+import { topLine } from "./example-lines.js";
 import { LabWorker } from "./lab-worker.js";
 import { LevelEditing } from "./level-editing.js";
 import { addressedLevel, addressOf, FINAL, findLevel, WATCH } from "./levels.js";
 import { readLink } from "./links.js";
 import { SavedWork } from "./saved-work.js";
+import { isUntouched, withoutInstructions } from "./sections.js";
 import { download } from "./transfer.js";
 
 /** @typedef {import("./levels.js").Level} Level */
@@ -67,10 +69,17 @@ export class Build extends RunPresenter {
 		return this.result.state === "failed" ? findLevel(this.levels, this.result.earlierLevel ?? "") : undefined;
 	}
 
+	/** example is the failing example, if the result is one. */
+	get example() { return this.result.state === "failed" ? this.result.verdict.example : undefined; }
+
 	/** Whether the line of the wrong decision is in the section that is unfolded. */
 	get #blamesOpenSection() {
 		const steps = this.result.state === "failed" && this.result.verdict.story || [];
-		const line = steps.flatMap(step => step.lines ?? []).find(({ main }) => main)?.line ?? 0;
+		return this.#isInOpenSection(steps.flatMap(step => step.lines ?? []).find(({ main }) => main)?.line ?? 0);
+	}
+
+	/** @param {number} line */
+	#isInOpenSection(line) {
 		const section = sectionsOf(this.testedCode).find(s => s.level === (this.earlierLevel ?? this.level).number);
 		return !section || section.first <= line && line <= section.last;
 	}
@@ -110,14 +119,19 @@ export class Build extends RunPresenter {
 		history[replaces ? "replaceState" : "pushState"](history.state, "", addressOf(id));
 	}
 
-	/** runTests tests the code in the editor. @param {string} [seed] the run to try first */
-	runTests(seed) {
+	/**
+	 * runTests tests the code in the editor: first on the examples, and then in a cluster.
+	 * @param {{seed?: string, skipExamples?: boolean}} [options] seed is the run to try first
+	 */
+	runTests({ seed, skipExamples } = {}) {
 		if (this.watching) return;
-		const code = this.#begin({ state: "running", done: 0, total: this.level.runs });
+		const code = this.#begin({ state: "running", done: 0, total: 0 });
 		this.work.beginRun();
-		this.#worker.test({ code, level: this.level.id, seed }, update => {
+		this.#worker.test({ code, level: this.level.id, seed, skipExamples }, update => {
+			if (update.state === "passed" && skipExamples) return this.runTests(); // a pass needs the examples too
 			if (!isUnfinished(update) && update.state !== "stopped") this.work.endRun();
 			if (update.state === "passed") this.editing.own?.pass(code);
+			if (["failed", "invalid", "inconclusive"].includes(update.state)) this.editing.own?.fail();
 			this.#show(update);
 		});
 	}
@@ -179,7 +193,7 @@ export class Build extends RunPresenter {
 		board.refresh();
 	}
 
-	download() { download(this.editor.value); }
+	download() { download(withoutInstructions(this.editor.value, this.levels)); }
 
 	/** edit calls a method of LevelEditing. @param {"useSolution" | "askToRestart" | "dismiss"} method */
 	edit(method) { this.editing[method](); }
@@ -194,8 +208,10 @@ export class Build extends RunPresenter {
 	/** enter starts what a level shows first. @param {string} [seed] */
 	#enter(seed) {
 		if (this.watching) return this.#watch();
-		if (this.visits === 1 && this.work.hungLastTime) return this.#show({ state: "held" });
-		this.runTests(seed);
+		const { level, editor: { value } } = this;
+		if (this.visits === 1 && this.work.hungLastTime && value !== level.starter) return this.#show({ state: "held" });
+		// A new level first shows on the stage what goes wrong without its rule. A link shows its own run.
+		this.runTests({ seed, skipExamples: Boolean(seed) || isUntouched(value, level) });
 		this.#entering = this.editing.own !== null;
 	}
 
@@ -215,6 +231,7 @@ export class Build extends RunPresenter {
 		this.#entering = false;
 		this.result = result;
 		this.editor.showProblem(null);
+		this.editor.showExample(null);
 		this.showPane("result");
 		this.present();
 		return this.testedCode = this.editor.value;
@@ -222,13 +239,21 @@ export class Build extends RunPresenter {
 
 	/** @param {Result} result */
 	#show(result) {
-		const hadRun = "uri" in this.result;
+		const hadRun = "uri" in this.result, hadExample = Boolean(this.example);
 		this.result = result;
 		if ("text" in result && "line" in result && !this.stale) this.editor.showProblem(result);
 		if (result.state === "failed") this.#unfoldBlamedSection();
 		// A shrunk run waits while the visitor explores the first one in the full view.
 		if ("uri" in result ? page.calm === this : hadRun) this.present();
+		if (this.example && (!hadExample || this.earlierLevel)) this.#showExampleLines(this.example);
 		board.refresh();
+	}
+
+	/** @param {import("./example-picture.js").Example} example */
+	#showExampleLines(example) {
+		const { number } = this.earlierLevel ?? this.level, top = topLine(example, this.testedCode, number);
+		this.editor.pinned = this.#isInOpenSection(top);
+		this.editor.showExample({ calls: example.calls ?? [], text: this.testedCode }, this.stale ? 0 : top);
 	}
 
 	#unfoldBlamedSection() {

@@ -8,7 +8,7 @@ import { define } from "../../panels/panel.js";
 import { fill, html, icon, setAttr, setText, spoken } from "../../text/html.js";
 import { Attention } from "../editor/attention.js";
 import { missingIndent, normalized, sectionsOf } from "../editor/lines.js";
-import { markNotes, problemNote } from "../editor/notes.js";
+import { exampleNotes, markNotes, problemNote } from "../editor/notes.js";
 import { suggestionsAt } from "../editor/suggestions.js";
 import { createTextBox } from "../editor/text-box.js";
 import { labText } from "../lab/lab-text.js";
@@ -20,7 +20,7 @@ import { CONTROLS, FOOTER, RunView } from "../source/run-view.js";
 const MAX_BYTES = 64 << 10; // jsraft.MaxSource
 const TOO_LONG = "The code would be larger than 64 KiB, so this change was not made.";
 const EDITED = "The code has changed since this run.";
-const KEYS = "Ctrl+Enter runs the tests. Esc, then Tab leaves the editor.";
+export const KEYS = "Ctrl+Enter runs the tests. Esc, then Tab leaves the editor.";
 
 /** @param {string} text */
 const fits = text => new TextEncoder().encode(text).length <= MAX_BYTES;
@@ -36,6 +36,7 @@ export class CodeEditor extends RunView {
 	#readOnly = false;
 	/** @type {import("../source/run-view.js").Moment | null} */ #moment = null;
 	/** @type {{problem: Problem, text: string} | null} with the text in which it was found */ #problem = null;
+	/** @type {{calls: import("./example-picture.js").Call[], text: string} | null} */ #example = null;
 	#currentLine = 0;
 	/** @type {(() => void) | null} a scroll that waits until the editor is visible */ #scroll = null;
 
@@ -56,7 +57,7 @@ export class CodeEditor extends RunView {
 		this.#attention = new Attention(listing, () => this.dispatchEvent(new Event("run")));
 		// The change events of the controls inside must not be taken for the editor's own.
 		this.addEventListener("change", e => e.target !== this && e.stopImmediatePropagation());
-		this.listen("click", "[data-history]", (/** @type {any} */ button) => this.#box?.step(button.dataset.history));
+		this.listen("click", "[data-history]", (/** @type {any} */ button) => this.stepHistory(button.dataset.history));
 		new ResizeObserver(() => this.#scroll?.()).observe(listing);
 		this.ready = this.#load(listing);
 		/** @type {any} */ (globalThis).raftariumLoading?.(this.ready); // set only by the browser tests
@@ -78,7 +79,7 @@ export class CodeEditor extends RunView {
 	 */
 	reset(text) {
 		if (!this.#set(normalized(text), "reset")) return false;
-		this.#moment = null;
+		this.#moment = this.#example = null;
 		this.#attention?.release();
 		this.showProblem(null);
 		return true;
@@ -118,6 +119,20 @@ export class CodeEditor extends RunView {
 		const line = this.#annotate()?.line;
 		if (line && !this.#attention?.editing) this.#scrollTo(line, "center");
 	}
+
+	/**
+	 * showExample shows the lines that ran in an example with their values, or removes them.
+	 * @param {{calls: import("./example-picture.js").Call[], text: string} | null} example with the text that ran
+	 * @param {number} [top] the line to scroll to
+	 */
+	showExample(example, top) {
+		this.#example = example;
+		this.#annotate();
+		if (top && !this.#attention?.editing) this.#scrollTo(top, "start");
+	}
+
+	/** @param {"undo" | "redo"} direction */
+	stepHistory(direction) { this.#box?.step(direction); }
 
 	/** reveal scrolls to a line and puts the cursor there, which unfolds its section. @param {number} line */
 	reveal(line) {
@@ -191,7 +206,7 @@ export class CodeEditor extends RunView {
 	/** Shows the marks and the problem, and returns the problem's note. */
 	#annotate() {
 		const moment = this.#moment;
-		const marks = moment ? markNotes(moment, this.#text) : [];
+		const marks = this.#example ? exampleNotes(this.#example, this.#text) : moment ? markNotes(moment, this.#text) : [];
 		const problem = this.#problem && problemNote(this.#problem.problem, this.#problem.text, this.#text);
 		this.#currentLine = marks.find(mark => "aria-current" in mark.attributes)?.line ?? 0;
 		setAttr(this, "data-edited", moment !== null && normalized(moment.text) !== this.#text);

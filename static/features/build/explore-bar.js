@@ -9,7 +9,7 @@ class ExploreBar extends Panel {
 			<button type="button" class="button" value="toggleCode">Code</button>`);
 		this.listen("click", "button", (/** @type {HTMLButtonElement} */ b) => {
 			this.intent("lab", { act: b.value });
-			if (b.value === "present") /** @type {HTMLElement} */ (document.querySelector("level-menu .explore")).focus();
+			if (b.value === "present") /** @type {HTMLElement} */ (document.querySelector("level-actions .opens")).focus();
 		});
 	}
 

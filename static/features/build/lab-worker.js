@@ -4,7 +4,7 @@
 import { transports } from "../../connection/carrier.js";
 import { LabThread } from "./lab-thread.js";
 
-/** @typedef {import("../lab/lab-link.js").Verdict} Verdict */
+/** @typedef {import("../lab/lab-link.js").Verdict & {example?: import("./example-picture.js").Example}} Verdict */
 /** @typedef {import("../source/follower.js").Program} Program */
 
 /**
@@ -15,20 +15,21 @@ import { LabThread } from "./lab-thread.js";
  */
 
 /** @typedef {{state: "loading"}} Loading the lab is being downloaded or started */
-/** @typedef {{state: "running", done: number, total: number}} Running */
+/** @typedef {{state: "running", phase?: "examples" | "cluster", done: number, total: number}} Running */
 /** @typedef {{state: "invalid", line: number, column: number, text: string}} Invalid line may be 0 */
 /**
  * Failed is reported at once, and again when the run is shrunk. `seed` is absent if the code fails
  * only in the shrunk run of its previous failure, which no seed reproduces. `trap` names the run's
  * fault scripts. `earlierLevel` is the ID of the earlier level to which the bug belongs.
- * @typedef {Shown & {state: "failed", shrunk: boolean, verdict: Verdict, seed?: string, done: number,
+ * A failing example has no run, and is reported again once `earlierLevel` is known.
+ * @typedef {Partial<Shown> & {state: "failed", shrunk: boolean, verdict: Verdict, seed?: string, done: number,
  *   total: number, trap: string, earlierLevel?: string}} Failed
  */
 /**
  * Passed means that no run broke a rule. `traps` has the number of runs of each fault script, and
  * `hash` is the hash of all runs, as `raftarium lab --json` prints it.
  * @typedef {Shown & {state: "passed", runs: number, traps: Record<string, number>, messages: number,
- *   simulatedSeconds: number, notChecked: string[], hash: string}} Passed
+ *   simulatedSeconds: number, notChecked: string[], hash: string, examples?: number}} Passed
  */
 /** @typedef {{state: "inconclusive", text: string}} Inconclusive the lab could not judge the code */
 /**
@@ -41,7 +42,8 @@ import { LabThread } from "./lab-thread.js";
 /**
  * Job is one call of test or play.
  * @typedef {object} Job
- * @property {{type: "test" | "play", id: number, code: string, level: string, seed?: string}} request
+ * @property {{type: "test" | "play", id: number, code: string, level: string, seed?: string,
+ *   skipExamples?: boolean}} request
  * @property {(update: Update) => void} onUpdate
  * @property {"sent" | "started" | "finished"} phase
  */
@@ -76,13 +78,14 @@ export class LabWorker {
 	/**
 	 * test tests code at a level, and cancels the previous test, whose onUpdate is not called again.
 	 * The level's last failing run is rerun first, or else the run of `seed`.
-	 * @param {{code: string, level: string, seed?: string | number | null}} what level is an ID
+	 * @param {{code: string, level: string, seed?: string | number | null, skipExamples?: boolean}} what
+	 *   level is an ID
 	 * @param {(update: Update) => void} onUpdate
 	 */
-	test({ code, level, seed }, onUpdate) {
+	test({ code, level, seed, skipExamples }, onUpdate) {
 		this.cancel();
 		const first = seed ? String(seed) : this.#seeds.get(level);
-		this.#begin({ type: "test", id: ++lastId, code, level, seed: first }, onUpdate);
+		this.#begin({ type: "test", id: ++lastId, code, level, seed: first, skipExamples }, onUpdate);
 	}
 
 	/**
@@ -97,7 +100,7 @@ export class LabWorker {
 		return new Promise((resolve, reject) => {
 			let playing = false;
 			this.#begin({ type: "play", id: ++lastId, code, level }, update => {
-				if ("uri" in update) {
+				if ("uri" in update && update.uri && update.program) {
 					playing = true;
 					resolve({ uri: update.uri, program: update.program });
 				} else if (update.state === "stopped" && playing) {

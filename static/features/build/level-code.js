@@ -96,10 +96,14 @@ export class LevelCode {
 	 */
 	pass(text) {
 		const { id, number, section } = this.#level, own = sectionOf(text, number);
+		this.#work.setFailing(id, false);
 		if (this.borrowed && !section || this.#work.passed.has(id)) return; // our Raft does not count as theirs
 		this.#work.markPassed(id);
 		if (own) this.#updateLater(file => (hasSection(file, number, section) ? withSection(file, number, own) : null));
 	}
+
+	/** fail records that the code has failed its test. An earlier pass is kept. */
+	fail() { if (this.#work.passed.has(this.#level.id)) this.#work.setFailing(this.#level.id, true); }
 
 	get #later() { return this.#levels.slice(this.#levels.indexOf(this.#level) + 1); }
 

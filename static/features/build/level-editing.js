@@ -45,7 +45,7 @@ export class LevelEditing {
 		this.#editor.reset(own?.text ?? foreign ?? "");
 		this.#editor.focusLevel(level.number || null);
 		this.#notReached = null;
-		this.say(own?.borrowed ? { text: BORROWED, minor: true } : own || watching ? null : SHARED);
+		this.say(own?.borrowed ? { text: BORROWED, minor: true, permanent: true } : own || watching ? null : SHARED);
 	}
 
 	/** @param {Notice | null} notice */

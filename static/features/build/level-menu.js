@@ -1,4 +1,4 @@
-// The top of a level's side column: the menu of levels, the progress bar, and links to the lab and to Explore.
+// The top of a level's side column: the menu of levels, the progress bar, and the menu "More".
 
 import { define, Panel } from "../../panels/panel.js";
 import { element, fill, html, icon, pool, setAttr, setText } from "../../text/html.js";
@@ -6,6 +6,8 @@ import { addressOf, FINAL, levelName, WATCH } from "./levels.js";
 
 /** @typedef {import("./build.js").Build} Build */
 /** @typedef {import("./levels.js").Level} Level */
+
+const FAILING = "passed before, fails now";
 
 /** @param {Build} build */
 function position({ levels, level, watching }) {
@@ -16,12 +18,13 @@ function position({ levels, level, watching }) {
 }
 
 /** @param {Build} build */
-function contentsMarkup({ levels, level: current, watching, work: { passed } }) {
+function contentsMarkup({ levels, level: current, watching, work: { passed, failing } }) {
 	/** @param {Level} level */
 	const item = level => html`<li><a class="button" href="${addressOf(level.id)}" data-level="${level.id}"
 		aria-current="${String(level === current && !watching)}"><b>${level.number || icon("leader")}</b><span
-		>${level.title}</span>${level.optional && html`<small>optional</small>`}${passed.has(level.id)
-			&& html`${icon("commit")}<span class="unseen">passed</span>`}</a></li>`;
+		>${level.title}</span>${level.optional && html`<small>optional</small>`}${failing.has(level.id)
+			? html`<small class="failing">${FAILING}</small>`
+			: passed.has(level.id) && html`${icon("commit")}<span class="unseen">passed</span>`}</a></li>`;
 	return html`<a class="button watch" href="${addressOf(WATCH)}" data-level="${WATCH}"
 		aria-current="${String(watching)}">${icon("play")}<span>Watch a finished Raft run</span></a>
 		<ol>${levels.map(item)}</ol>`;
@@ -33,10 +36,8 @@ class LevelMenu extends Panel {
 	build() {
 		fill(this, html`<div class="part-nav">
 				<button type="button" class="contents position" aria-haspopup="dialog" title="All levels"></button>
-				<a class="link watch" data-level="${WATCH}" href="${addressOf(WATCH)}">Watch a finished Raft run</a>
-				<button type="button" class="lab">Test yours</button>
-				<button type="button" class="explore">Explore this moment</button></div>
-			<div class="bars" aria-hidden="true"></div>
+				<div class="bars" aria-hidden="true"></div><small class="failing" hidden>${FAILING}</small>
+				<level-actions></level-actions></div>
 			<dialog aria-labelledby="build-contents">
 				<header><h2 id="build-contents">Build your own Raft</h2>
 					<button type="button" class="button only-icon close" aria-label="Close">${icon("close")}</button></header>
@@ -48,22 +49,20 @@ class LevelMenu extends Panel {
 			dialog.showModal();
 			this.find("[aria-current=true]")?.focus();
 		});
-		this.listen("click", ".explore", () => this.intent("lab", { act: "fullView" }));
 		this.listen("click", ".close, dialog a", () => dialog.close());
-		this.listen("click", ".lab", () => this.intent("labIntro"));
 		dialog.addEventListener("keydown", (/** @type {Event} */ e) => e.stopPropagation());
 	}
 
 	/** @param {any} _ @param {{lab: Build}} page */
 	render(_, { lab: build }) {
-		const { levels, level, watching, staged, work: { passed } } = this.#build = build;
+		const { levels, level, watching, work: { passed, failing } } = this.#build = build;
 		setText(this.find(".position"), position(build));
 		setText(document.querySelector("title"), `${watching ? "A finished Raft" : levelName(level)} · Raftarium`);
-		this.find(".link.watch").hidden = watching;
-		setAttr(this.find(".explore"), "aria-disabled", !staged && "true");
+		this.find(".part-nav .failing").hidden = watching || !failing.has(level.id);
 		[...pool(this.find(".bars"), levels.length, () => element(html`<i></i>`))].forEach((bar, i) => {
 			setAttr(bar, "data-kind", levels[i].id === FINAL ? FINAL : levels[i].optional && "optional");
-			setAttr(bar, "data-done", passed.has(levels[i].id));
+			setAttr(bar, "data-done", passed.has(levels[i].id) && !failing.has(levels[i].id));
+			setAttr(bar, "data-failing", failing.has(levels[i].id));
 			setAttr(bar, "data-current", levels[i] === level && !watching);
 		});
 	}

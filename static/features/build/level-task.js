@@ -1,10 +1,7 @@
-// The level's task with its links, the notices about its code, and the switch between the code and
+// The level's task, the notices about its code, and the switch between the code and
 // the result on narrow screens.
 
-import { LOOKS, mannered } from "../../addresses/uri.js";
-import { find } from "../../page/page.js";
 import { define, Panel } from "../../panels/panel.js";
-import { section, source } from "../../text/format.js";
 import { fill, html, icon, setAttr } from "../../text/html.js";
 import { prose } from "./prose.js";
 
@@ -13,18 +10,12 @@ import { prose } from "./prose.js";
 const root = document.documentElement;
 
 /** @param {Build} build */
-function taskMarkup({ level, watching, editing }) {
+function taskMarkup({ level, watching }) {
 	if (watching) {
 		return html`<h2 id="task-title" tabindex="-1">A finished Raft</h2>
 			<p>Every server runs this file. The lines light up as one of them executes them.</p>`;
 	}
-	const course = mannered(`?course=${level.courseStep}`, location.search, LOOKS);
-	return html`<h2 id="task-title" tabindex="-1">${level.title}</h2><p>${prose(level.task)}</p>
-		<p class="links"><a href="${course}" target="_blank" rel="noopener">In the course</a>
-			<a href="${source(level.paperSection)}" target="_blank" rel="noopener noreferrer">Paper ${section(level.paperSection)}</a>
-			<button type="button" class="api">API reference</button>
-			${editing.own && level.section && html`<button type="button" class="section" data-number="${level.number}">Where to write</button>`}
-			${editing.own && html`<button type="button" data-edit="askToRestart">Start over</button>`}</p>`;
+	return html`<h2 id="task-title" tabindex="-1">${level.title}</h2><p>${prose(level.task)}</p>`;
 }
 
 /** @param {import("./level-editing.js").Notice} notice */
@@ -44,16 +35,13 @@ class LevelTask extends Panel {
 				<button type="button" value="result">Result</button><button type="button" value="code">Code</button></div>`);
 		this.listen("click", "[data-edit]", (/** @type {HTMLElement} */ b) => this.intent("lab", { act: "edit", of: b.dataset.edit }));
 		this.listen("click", "[value]", (/** @type {HTMLButtonElement} */ b) => this.intent("lab", { act: "showPane", of: b.value }));
-		this.listen("click", ".section", (/** @type {HTMLElement} */ b) =>
-			this.intent("lab", { act: "showSection", of: Number(b.dataset.number) }));
-		this.listen("click", ".api", (/** @type {HTMLElement} */ button) => find("api-reference").toggle(button));
 		this.addEventListener("keydown", e => e.stopPropagation());
 	}
 
 	/** @param {any} _ @param {{lab: Build}} page */
 	render(_, { lab: build }) {
-		const { level, watching, editing: { own, notice } } = build;
-		const state = [level, watching, own === null, root.lang];
+		const { level, watching, editing: { notice } } = build;
+		const state = [level, watching, root.lang];
 		if (state.some((part, i) => part !== this.#shown[i])) {
 			const moved = this.#shown.length > 0 && root.lang === this.#shown.at(-1);
 			fill(this.find(".task"), taskMarkup(build));

@@ -1,6 +1,7 @@
 // Formats the levels' tasks and hints, in which names from the code are set in the code's font.
 
-import { html, spoken } from "../../text/html.js";
+import { spoken } from "../../text/html.js";
+import { withInlineCode } from "../languages/inline-code.js";
 
 const CODE = /(\bthis(?:\.[a-zA-Z]\w*|\[\w+\])+(?:\(\w*\);?)?|\b[a-z]+(?:[A-Z][a-z]*)+\b)/;
 
@@ -9,5 +10,4 @@ const CODE = /(\bthis(?:\.[a-zA-Z]\w*|\[\w+\])+(?:\(\w*\);?)?|\b[a-z]+(?:[A-Z][a
  * caller must render it again when the language changes.
  * @param {string} english
  */
-export const prose = english => html`<span translate="no">${String(spoken.text(english)).split(CODE)
-	.map((part, i) => (i % 2 ? html`<code>${part}</code>` : part))}</span>`;
+export const prose = english => withInlineCode(String(spoken.text(english)), CODE);

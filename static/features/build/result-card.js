@@ -1,11 +1,11 @@
 // The card below the stage. It shows the progress of the tests and their result: a verdict with its
-// story, a problem in the code, or a pass.
+// story, a problem in the code, or a pass. A failing example has no run, so its card covers the stage.
 
 import { define } from "../../panels/panel.js";
-import { element, fill, html, icon, setAttr, setText } from "../../text/html.js";
+import { element, fill, html, setAttr, setText } from "../../text/html.js";
 import { VerdictCard } from "../lab/verdict-card.js";
 import { addressOf, FINAL } from "./levels.js";
-import { blameMarkup, resultText } from "./result-text.js";
+import { blameMarkup, progressText, resultText } from "./result-text.js";
 
 /** @typedef {import("./build.js").Build} Build */
 
@@ -19,8 +19,6 @@ class ResultCard extends VerdictCard {
 		this.buildCard(html`<a class="button filled next" data-level=""></a>
 			<button type="button" class="button filled" data-act="fullView">Kill, cut and rewind it</button>
 			<button type="button" class="button" data-act="download">Download it</button>
-			<button type="button" class="button" data-act="back" aria-label="Step back">${icon("back")}<span>Step</span></button>
-			<button type="button" class="button" data-act="forward" aria-label="Step forward"><span>Step</span>${icon("on")}</button>
 			<button type="button" class="button" data-act="play"></button>
 			<button type="button" class="button again">Try again</button>`);
 		this.find(".words").after(element(html`<p class="blame" role="status"></p>`));
@@ -30,7 +28,7 @@ class ResultCard extends VerdictCard {
 
 	/** @param {any} view @param {{lab: Build}} page */
 	render(view, page) {
-		const build = page.lab, { result, run, staged, stale } = build;
+		const build = page.lab, { result, run, staged, stale, example } = build;
 		const shown = result.state === "running" ? result.state : result;
 		if (shown !== this.#shown) {
 			const { title, markup } = resultText(build);
@@ -40,12 +38,14 @@ class ResultCard extends VerdictCard {
 		this.#shown = shown;
 		if (result.state === "running") {
 			Object.assign(this.find("progress"), { max: result.total || 1, value: result.done });
-			setText(this.find(".count"), `${result.done} of ${result.total} runs`);
+			setText(this.find(".count"), progressText(result));
 		}
 		setAttr(this, "data-state", result.state);
 		setAttr(this, "data-stale", stale);
 		setAttr(this, "data-staged", staged);
-		setAttr(this, "data-alone", !run.uri && view.nodes.length === 0);
+		setAttr(this, "data-example", Boolean(example));
+		// The stage stays covered until there is a new run, so that it does not flash between two examples.
+		setAttr(this, "data-alone", !run.uri && (Boolean(example) || view.nodes.length === 0 || this.hasAttribute("data-alone")));
 		const shrinking = result.state === "failed" && !result.shrunk;
 		setText(this.find(".note"), stale ? STALE : staged && view.source.error || (shrinking ? SHRINKING : ""));
 		this.#renderButtons(build, view);
@@ -65,7 +65,7 @@ class ResultCard extends VerdictCard {
 			setAttr(link, "href", addressOf(next.id));
 			setAttr(link, "data-level", next.id);
 		}
-		const shown = { fullView: finished, download: finished, back: story, forward: story, play: "uri" in result && !finished };
+		const shown = { fullView: finished, download: finished, play: "uri" in result && !finished };
 		for (const [act, visible] of Object.entries(shown)) {
 			const button = this.find(`.buttons [data-act=${act}]`);
 			button.hidden = !visible;

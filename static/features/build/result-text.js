@@ -4,6 +4,7 @@ import { grouped } from "../../text/format.js";
 import { html } from "../../text/html.js";
 import { labText } from "../lab/lab-text.js";
 import { verdictMarkup } from "../lab/verdict-card.js";
+import { exampleMarkup } from "./example-picture.js";
 import { addressOf, FINAL, levelName } from "./levels.js";
 
 /** @typedef {import("./build.js").Build} Build */
@@ -31,14 +32,15 @@ function triedMarkup({ traps, notChecked }) {
 
 /** @param {Build} build @param {import("./lab-worker.js").Passed} result @returns {Text} */
 function passText({ level, nextLevel, editing: { own } }, result) {
-	const { runs, messages, simulatedSeconds } = result;
+	const { runs, messages, simulatedSeconds, examples = 0 } = result;
+	const first = examples > 0 && html`<span>All ${grouped(examples)} examples pass.</span> `;
 	const totals = `The lab tried ${runs} runs with ${grouped(messages)} messages in `
 		+ `${grouped(Math.round(simulatedSeconds))} simulated seconds, and found no broken rule.`;
 	if (level.id !== FINAL) {
-		return titled(`Level ${level.number} passed`, html`<p>${totals}</p>${triedMarkup(result)}`);
+		return titled(`Level ${level.number} passed`, html`<p>${first}<span>${totals}</span></p>${triedMarkup(result)}`);
 	}
 	return titled(own && !own.borrowed ? "Your Raft passed the last test" : "This Raft passed the last test",
-		html`<p><span>${totals}</span> <span>Other runs could still find a bug.</span></p>
+		html`<p>${first}<span>${totals}</span> <span>Other runs could still find a bug.</span></p>
 		<p><span>Are you writing a real Raft, in any language?</span>
 			<button type="button" class="lab">Test it with “raftarium lab”</button></p>
 		${nextLevel && html`<p><span>Optional:</span> ${levelLink(nextLevel)}</p>`}${triedMarkup(result)}`);
@@ -47,6 +49,19 @@ function passText({ level, nextLevel, editing: { own } }, result) {
 /** @param {string} title @param {{text: string, line?: number}} problem @returns {Text} */
 const problemText = (title, { text, line }) => titled(title, html`<p>${labText(text)}</p>
 	${Boolean(line) && html`<p><button type="button" data-act="showProblem">Go to line ${line}</button></p>`}`);
+
+/** @param {import("./lab-worker.js").Verdict} verdict @returns {Text} */
+function failureText(verdict) {
+	const { title, rule, example } = verdict;
+	if (!example) return { title, markup: verdictMarkup(verdict) };
+	return { title, markup: html`<h2 id="lab-title">${labText(title)}</h2>
+		<p class="rule">This is the smallest example that fails. Your code runs on S1.</p>
+		${exampleMarkup(example)}${rule && html`<p>${labText(rule)}</p>`}` };
+}
+
+/** progressText says how far the tests are. @param {import("./lab-worker.js").Running} result */
+export const progressText = ({ phase, done, total }) =>
+	(total === 0 ? "" : phase === "examples" ? `${done} of ${total} examples` : `${done} of ${total} runs`);
 
 /** resultText describes the build's result. @param {Build} build @returns {Text} */
 export function resultText(build) {
@@ -57,11 +72,11 @@ export function resultText(build) {
 	case "running":
 		return titled("Running the tests", html`<progress aria-labelledby="lab-title"></progress><p class="count"></p>`);
 	case "held":
-		return titled("The tests were not started", html`<p>The last run did not finish, so the code may hang.
-			Look at it, and run the tests when you are ready.</p>`);
+		return titled("The tests were not started", html`<p>The last test did not finish, either because the browser
+			was closed or because the code hangs. Run the tests when you are ready.</p>`);
 	case "watching":
 		return titled("Watch it run", html`<p>Time is slowed down. Select a server to follow its lines, or to kill it.</p>`);
-	case "failed": return { title: result.verdict.title, markup: verdictMarkup(result.verdict) };
+	case "failed": return failureText(result.verdict);
 	case "passed": return passText(build, result);
 	case "invalid": return problemText("The code cannot run", result);
 	case "inconclusive": return problemText("The lab could not judge this code", result);

@@ -2,14 +2,20 @@
 
 import { define, Panel } from "../../panels/panel.js";
 import { fill, html, setAttr, setText } from "../../text/html.js";
+import { KEYS } from "./code-editor.js";
+import { progressText } from "./result-text.js";
 
 /** @typedef {import("./build.js").Build} Build */
 
 /** @param {Build["result"]} result @returns {[passed: string, other: string]} */
 function statusOf(result) {
 	switch (result.state) {
-	case "running": return ["", `${result.done} of ${result.total} runs`];
-	case "failed": return [result.done > 0 ? `Runs passed: ${result.done}` : "", "1 failed"];
+	case "running": return ["", progressText(result)];
+	case "failed": {
+		const { example } = result.verdict;
+		if (example) return ["", `Example ${example.passed + 1} of ${example.total} fails`];
+		return [result.done > 0 ? `Runs passed: ${result.done}` : "", "1 failed"];
+	}
 	case "passed": return [`Runs passed: ${result.runs}`, ""];
 	default: return ["", ""];
 	}
@@ -21,7 +27,7 @@ class RunBar extends Panel {
 				aria-keyshortcuts="Control+Enter Meta+Enter">Run the tests</button>
 			<button type="button" class="button hint" aria-controls="level-help">Hint</button>
 			<work-menu></work-menu>
-			<p class="status"><b class="passed"></b> <b class="other"></b></p>`);
+			<p class="status"><b class="passed"></b> <b class="other"></b></p><p class="keys">${KEYS}</p>`);
 		this.listen("click", ".run", () => this.intent("lab", { act: "runTests" }));
 		this.listen("click", ".hint", () => this.#help.toggle());
 	}

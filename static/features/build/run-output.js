@@ -1,10 +1,13 @@
-// What the visitor's code has printed with console.log, around the moment on the stage.
+// What the visitor's code has printed with console.log, in the failing example or around the moment on the stage.
 
 import { define, Panel } from "../../panels/panel.js";
 import { time } from "../../text/format.js";
 import { fill, html } from "../../text/html.js";
 
 /** @typedef {{at: number, node: string, text: string, icon: string, times: number}} Row an event of the stage */
+
+/** rowsOf returns the output of an example, in which no time passes. @param {import("./lab-worker.js").Verdict} verdict */
+const rowsOf = ({ prints = [] }) => prints.map(({ server, text }) => ({ at: 0, node: `S${server}`, text, times: 1 }));
 
 class RunOutput extends Panel {
 	#searched = "";
@@ -19,14 +22,15 @@ class RunOutput extends Panel {
 
 	/** @param {any} view @param {any} page */
 	render({ source, time: { at, events, edge } }, page) {
-		const { staged } = page.lab, moment = [staged, source.uri, events, Math.floor(edge / 1e5)].join();
+		const { staged, example, result, requests } = page.lab;
+		const moment = example ? `${requests}` : [staged, source.uri, events, Math.floor(edge / 1e5)].join();
 		if (moment === this.#searched) return;
 		this.#searched = moment;
 		/** @type {Row[]} */
 		const found = staged && page.ask("search", 0, 0, 0, "print")?.rows || [];
-		const rows = found.filter(row => row.icon === "print");
+		const rows = example ? rowsOf(result.verdict) : found.filter(row => row.icon === "print");
 		this.hidden = rows.length === 0;
-		const markup = html`${rows.map(row => html`<li class="${row.at > at && "later"}"><time>${time(row.at)}</time>
+		const markup = html`${rows.map(row => html`<li class="${row.at > at && "later"}">${!example && html`<time>${time(row.at)}</time>`}
 			<b>${row.node}</b> <span>${row.text.replace(/^prints: /, "")}${row.times > 1 && ` (×${row.times})`}</span></li>`)}`;
 		if (String(markup) === this.#listed) return;
 		this.#listed = String(markup);

@@ -117,6 +117,16 @@ export class SavedWork {
 		this.#report();
 	}
 
+	/** failing holds the IDs of the passed levels whose code failed its latest test. */
+	get failing() { return new Set(this.#storage.names("failing.")); }
+
+	/** @param {string} level @param {boolean} failing */
+	setFailing(level, failing) {
+		if (failing) this.#storage.set(`failing.${level}`, "yes");
+		else this.#storage.remove(`failing.${level}`);
+		this.#report();
+	}
+
 	/** lastLevel is the ID of the level last worked on, or "". Saving a level sets it. */
 	get lastLevel() {
 		const level = this.#storage.get("lastLevel");

@@ -2,6 +2,7 @@
 
 import { sectionsOf } from "../editor/lines.js";
 
+/** @typedef {import("./levels.js").Level} Level */
 /** @typedef {{key: number | string, text: string}} Part the key of a section is its level's number */
 
 /**
@@ -33,6 +34,23 @@ export const sectionOf = (file, level) => partsOf(file).find(part => part.key ==
 
 /** hasSection reports whether a level's section has a text. @param {string} file @param {number} level @param {string} text */
 export const hasSection = (file, level, text) => same(sectionOf(file, level) ?? "", text);
+
+/** isUntouched reports whether a level's section is still that of its starter. @param {string} file @param {Level} level */
+export const isUntouched = (file, { number, starter }) => number > 0 && hasSection(file, number, sectionOf(starter, number) ?? "");
+
+/**
+ * withoutInstructions removes our "Write here" comments from the sections that the visitor has edited.
+ * A comment line that the visitor has added or changed stays.
+ * @param {string} file @param {Level[]} levels
+ */
+export function withoutInstructions(file, levels) {
+	return fileOf(partsOf(file).map(({ key, text }) => {
+		const level = levels.find(({ number }) => number === key), stub = level && sectionOf(level.starter, level.number);
+		if (!stub || same(stub, text)) return { key, text };
+		const ours = (stub.match(/\/\/ Write .*(\n *\/\/.*)*/g) ?? []).flatMap(comment => comment.split(/\n */));
+		return { key, text: text.split("\n").filter(line => !ours.includes(line.trim())).join("\n") };
+	}));
+}
 
 /**
  * withSection returns a file in which a level's section is replaced, or null if it has no such section.

@@ -5,13 +5,14 @@ import { define, Panel } from "../../panels/panel.js";
 import { copyToClipboard } from "../../text/clipboard.js";
 import { fill, html, icon, setText } from "../../text/html.js";
 import { linkFor } from "./links.js";
-import { download, exportWork, importFile } from "./transfer.js";
+import { exportWork, importFile } from "./transfer.js";
 
 /**
  * @typedef {object} Host what the menu needs from the page
  * @property {import("./saved-work.js").SavedWork} work
  * @property {() => {level: string, code: string, seed?: string}} current the text in the editor,
  *   with the seed of its failing run if it has one
+ * @property {() => void} download saves the text in the editor as a file
  * @property {(level: string) => void} show opens a level with its saved code, which has changed
  * @property {(level: string) => string} [title] returns the English name of a level
  */
@@ -144,7 +145,7 @@ class WorkMenu extends Panel {
 		case "open": return this.open();
 		case "close": return this.find("dialog").close();
 		case "dismiss": return this.#dismiss();
-		case "download": return download(current().code);
+		case "download": return this.#host.download();
 		case "link": return this.#copy(await linkFor({ ...current(), seed: undefined }));
 		case "runLink": return this.#copy(await linkFor(current()));
 		case "export": return exportWork(work);

@@ -1,6 +1,7 @@
 // The page in another language than English, by the rows of the files in texts.
 
-import { READ, shown, spoken } from "../../text/html.js";
+import { fill, READ, shown, spoken } from "../../text/html.js";
+import { withInlineCode } from "./inline-code.js";
 import { Phrases, rowsOf } from "./phrases.js";
 
 const WORD = /\p{L}{2,}(?![\p{L}:])/gu; // term:4 is none
@@ -40,7 +41,7 @@ async function translateLabTexts() {
 		const [{ LabPhrases }, file] = await Promise.all([import("./lab-phrases.js"), texts(LAB_FILES)]);
 		if (own !== phrases) return; // the language has changed meanwhile
 		labPhrases = new LabPhrases(rowsOf(file, code), text => own.say(text));
-		for (const element of document.querySelectorAll("[data-lab-text]")) translate(element, text => text);
+		fillLabTexts(document);
 	} catch (error) {
 		console.info("raftarium: reading the translations of the lab:", error);
 	}
@@ -83,16 +84,25 @@ export async function choose(code) {
 	history.replaceState(history.state, "", "?" + query);
 }
 
+// fillLabTexts translates the elements that have their English text in data-lab-text.
+function fillLabTexts(root) {
+	for (const element of root.querySelectorAll("[data-lab-text]")) {
+		const english = element.dataset.labText;
+		if (element.translate) fill(element, withInlineCode(labPhrases?.say(english) ?? english));
+	}
+}
+
 function translate(root, englishOf) {
+	fillLabTexts(root);
 	const nodes = document.createTreeWalker(root, NodeFilter.SHOW_ELEMENT | NodeFilter.SHOW_TEXT,
-		node => (node.translate === false || /^(noscript|style|script)$/.test(node.localName)
+		node => (node.translate === false || node.hasAttribute?.("data-translated")
+			|| /^(noscript|style|script)$/.test(node.localName)
 			? NodeFilter.FILTER_REJECT : NodeFilter.FILTER_ACCEPT));
 	// renewed gives the text in the language of now, and remembers its English with its owner.
 	const renewed = (owner, key, text, own) => {
 		const known = origins.get(owner)?.[key];
 		const english = own ?? (known?.text === text ? known.english : englishOf(text));
-		const fromLab = owner.parentElement?.hasAttribute("data-lab-text");
-		const now = fromLab ? labPhrases?.say(english) ?? english : spoken.text(english);
+		const now = spoken.text(english);
 		if (now !== english) origins.set(owner, { ...origins.get(owner), [key]: { text: now, english } });
 		return now;
 	};
