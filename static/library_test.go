@@ -26,7 +26,7 @@ func TestLibrary(t *testing.T) {
 	}
 	cmd := exec.Command(node, "--test", "--test-reporter=tap", "lib.test.mjs", "lessons.test.mjs",
 		"editor.test.mjs", "saved-work.test.mjs", "work-files.test.mjs", "carry-over.test.mjs",
-		"course.test.mjs")
+		"course.test.mjs", "marks.test.mjs")
 	cmd.Dir = dir
 	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Errorf("%v\n%s", err, out)

@@ -45,6 +45,7 @@ const NOT_FOUND = { event: "No line of your program caused this event.",
 export class Follower {
 	/** @type {Execution | null} */ execution = null;
 	/** the current line, as an index in execution.lines */ index = 0;
+	/** the source line that was asked for, which may be a later line of that statement, or 0 */ line = 0;
 	/** the text of the current line's file */ text = "";
 	/** the server that is followed */ server = 1;
 	branch = 0;
@@ -108,7 +109,7 @@ export class Follower {
 		this.#enqueue(async () => {
 			const { atMicros = 0 } = query;
 			if (movesStage && atMicros > board.view.time.edge) await seek(atMicros); // the line has yet to run
-			if (await this.#load(query) && wrong) [this.wrong, this.wrongLine] = [this.position, query.line ?? 0];
+			if (await this.#load(query) && wrong) [this.wrong, this.wrongLine] = [this.position, this.line];
 			await this.#settle(movesStage);
 		});
 	}
@@ -147,6 +148,7 @@ export class Follower {
 		if (branch !== this.branch) return false;
 		if (position) {
 			[this.execution, this.index, this.server, this.text] = [execution, position.index, position.server, text];
+			this.line = query.line ?? 0;
 		} else if (query.find === "latest" || query.find === "event") {
 			this.execution = null;
 		}

@@ -19,8 +19,8 @@ const MAX_CURRENT_EFFECTS = 12; // beside the current line
  * The head of a function and the later lines of a statement get a mark if they have values.
  * @param {import("./run-view.js").Moment} moment @returns {Mark[]}
  */
-export function marksOf({ execution, index, wrong, wrongLine, nameOf }) {
-	const { lines } = execution, { file = "", line: current = 1 } = lines[index];
+export function marksOf({ execution, index, line: asked, wrong, wrongLine, nameOf }) {
+	const { lines } = execution, { file = "", line: statement = 1 } = lines[index], current = asked || statement;
 	/** @type {Map<number, number[]>} the indexes at which each line ran */
 	const runs = new Map();
 	lines.forEach(({ file: name, line: first = 0, values = [] }, i) => {

@@ -17,6 +17,7 @@ import { variablesMarkup } from "./variables.js";
  * @typedef {object} Moment
  * @property {import("./follower.js").Execution} execution
  * @property {number} index the current line, in execution.lines
+ * @property {number} [line] the current source line, if not the statement's first
  * @property {string} text that line's file
  * @property {number} wrong the index of a wrong decision, or -1
  * @property {number} [wrongLine] the source line to mark for it, if not the statement's first
@@ -118,7 +119,7 @@ export class RunView extends Panel {
 		[...pool(select, view.nodes.length, () => element(html`<option></option>`))]
 			.forEach((option, i) => setAttr(option, "label", view.nodes[i].name));
 		if (follower && !follower.pending) select.selectedIndex = follower.server - 1;
-		const state = [follower?.execution, follower?.index, follower?.wrong, this.#expanded.size,
+		const state = [follower?.execution, follower?.index, follower?.line, follower?.wrong, this.#expanded.size,
 			document.documentElement.lang];
 		/** @type {NameOf} */
 		const nameOf = id => view.nodes[id - 1]?.name ?? "?";
@@ -146,9 +147,9 @@ export class RunView extends Panel {
 			this.find("dl").replaceChildren();
 			return;
 		}
-		const { execution, index, text, wrong, wrongLine, branch } = follower;
+		const { execution, index, line, text, wrong, wrongLine, branch } = follower;
 		const isWrong = branch === 0 && wrong?.server === execution.server && wrong.execution === execution.number;
-		this.showMoment({ execution, index, text, wrong: isWrong ? wrong.index : -1, wrongLine, nameOf });
+		this.showMoment({ execution, index, line, text, wrong: isWrong ? wrong.index : -1, wrongLine, nameOf });
 		fill(this.find("dl"), variablesMarkup(execution, index, this.#expanded));
 		this.#reveal = true;
 	}

@@ -77,7 +77,7 @@ export class SourceView extends RunView {
 			return;
 		}
 		const { execution, index, nameOf } = moment;
-		const { file, line } = execution.lines[index];
+		const { file } = execution.lines[index], line = moment.line || execution.lines[index].line;
 		const otherFiles = [...new Set(execution.lines.map(l => l.file))].filter(name => name && name !== file)
 			.map(name => html`<button type="button" title="Go to the first line that ran in this file"
 				data-index="${execution.lines.findIndex(l => l.file === name)}">${verbatim(name)}</button>`);
