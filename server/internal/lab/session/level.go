@@ -19,7 +19,7 @@ func (s *session) build(ctx context.Context) (step.Program, error) {
 	if s.Level == nil {
 		return s.Target.Build(ctx)
 	}
-	return s.Target.BuildScript(ctx)
+	return s.Target.BuildScript(ctx, *s.Level)
 }
 
 // level returns the level whose faults and rules apply to the current build. A file from the page

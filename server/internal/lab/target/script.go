@@ -1,6 +1,7 @@
 package target
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -8,22 +9,26 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"strings"
 
 	"github.com/raftarium/raftarium/internal/lab/jsraft"
+	"github.com/raftarium/raftarium/internal/lab/levels"
 	"github.com/raftarium/raftarium/internal/lab/step"
 	"github.com/raftarium/raftarium/internal/quickjs"
 	"github.com/raftarium/raftarium/internal/quickjs/wazerohost"
 	"github.com/raftarium/raftarium/raft/textfile"
 )
 
-// maxScriptBytes is how much of a file is read. It is more than jsraft.MaxSource in any encoding.
-const maxScriptBytes = 8 * jsraft.MaxSource
+const (
+	// maxScriptBytes is how much of a file is read to recognise it. It is more than
+	// jsraft.MaxSource in any encoding.
+	maxScriptBytes = 8 * jsraft.MaxSource
+	// maxFileBytes is the limit of the page's import. Exported work holds many files.
+	maxFileBytes = 32 << 20
+)
 
 const marker = "// raftarium api 1"
 
-// Script is a Raft that is written against the API of the page's levels (package jsraft). It is
-// recognised by the marker in the first line of its file.
+// Script is a Raft that is written against the API of the page's levels (package jsraft).
 type Script struct {
 	step.Program
 	Text   string // the source, as UTF-8
@@ -42,61 +47,80 @@ func (s *Script) Info() step.Info {
 func (s *Script) Close() error { return errors.Join(s.Program.Close(), s.engine.Close()) }
 
 // BuildScript is like Build, but fails unless the target is a Script. It never starts a program
-// outside the sandbox.
-func (t *Target) BuildScript(ctx context.Context) (step.Program, error) {
-	content, err := readStart(t.Path)
+// outside the sandbox. It accepts the same files as the page's import (transfer.js). The level
+// selects the code if the file is exported work.
+func (t *Target) BuildScript(ctx context.Context, level levels.Level) (step.Program, error) {
+	text, err := readText(t.Path)
 	if err != nil {
 		return nil, err
 	}
-	text, err := textfile.Decode(content)
-	switch {
-	case len(content) == maxScriptBytes:
-		return nil, fmt.Errorf("%s is larger than the limit of %d KiB: shorten it", t.Path,
-			jsraft.MaxSource>>10)
-	case err != nil:
-		return nil, fmt.Errorf("reading %s: %w", t.Path, err)
-	case !jsraft.HasMarker(content):
-		if line := markerLine(text); line > 0 {
-			return nil, fmt.Errorf("%s has the marker %q in line %d: move it to the first line",
-				t.Path, marker, line)
+	code, name, location := string(text), filepath.Base(t.Path), t.Path
+	if isExport(text) {
+		if code, name, err = exportedCode(t.Path, text, level); err != nil {
+			return nil, err
 		}
-		return nil, fmt.Errorf("%s lacks the marker of a Raft from the page's levels: add %q as "+
-			"its first line", t.Path, marker)
+		name += ".js" // line numbers refer to the level's code, and not to the JSON
+		location += ": " + name
+	} else if !hasMarkerLine(text) && !mentionsServer.Match(text) {
+		return nil, fmt.Errorf("%s is neither a Raft from the page's levels nor exported work: "+
+			"name a file that has the line %q", t.Path, marker)
 	}
 	engine, err := wazerohost.New(ctx)
 	if err != nil {
 		return nil, err
 	}
-	program, err := jsraft.New(engine, filepath.Base(t.Path), string(text))
+	program, err := jsraft.New(engine, name, code)
 	if err != nil {
-		return nil, errors.Join(t.describe(err), engine.Close())
+		return nil, errors.Join(describe(location, err), engine.Close())
 	}
-	return &Script{Program: program, Text: string(text), path: t.Path, engine: engine}, nil
+	return &Script{Program: program, Text: code, path: t.Path, engine: engine}, nil
+}
+
+// markdownFence matches a text that was copied from a chat together with its fence.
+var markdownFence = regexp.MustCompile("(?s)^(\\s*)```\\w*(\n.*\n)```\\s*$")
+
+// readText returns the text of a file, without a Markdown fence around it. The lines keep their
+// numbers.
+func readText(path string) ([]byte, error) {
+	content, err := readStart(path, maxFileBytes+1)
+	if err != nil {
+		return nil, err
+	}
+	if len(content) > maxFileBytes {
+		return nil, fmt.Errorf("%s is too large: the code of a Raft is limited to %d KiB", path,
+			jsraft.MaxSource>>10)
+	}
+	text, err := textfile.Decode(content)
+	if err != nil {
+		return nil, fmt.Errorf("reading %s: %w", path, err)
+	}
+	return markdownFence.ReplaceAll(text, []byte("$1$2")), nil
 }
 
 // describe adds the path and the line to an error in the source.
-func (t *Target) describe(err error) error {
+func describe(path string, err error) error {
 	failure, ok := errors.AsType[*jsraft.SourceError](err)
 	switch {
 	case !ok:
-		return fmt.Errorf("loading %s: %w", t.Path, err)
+		return fmt.Errorf("loading %s: %w", path, err)
 	case failure.Line == 0:
-		return fmt.Errorf("%s: %s", t.Path, failure.Text)
+		return fmt.Errorf("%s: %s", path, failure.Text)
 	}
-	return fmt.Errorf("%s:%d: %s", t.Path, failure.Line, failure.Text)
+	return fmt.Errorf("%s:%d: %s", path, failure.Line, failure.Text)
 }
 
 var (
-	extendsServer = regexp.MustCompile(`(?m)^\s*class\s+\w+\s+extends\s+Server\s*\{`)
+	mentionsServer = regexp.MustCompile(`\bextends\s+Server\b`)
+	extendsServer  = regexp.MustCompile(`(?m)^\s*class\s+\w+\s+extends\s+Server\s*\{`)
 	// providesServer matches what a program for Node.js needs if it has its own class Server.
 	providesServer = regexp.MustCompile(
 		`(?m)\b(class|function|const|let|var)\s+Server\b|\brequire\s*\(|^\s*import\b`)
 )
 
 // isScript reports whether the file at path is meant to be a Script: it has the marker in any
-// line, or it extends a class Server that Node.js would not find.
+// line, it is exported work, or it extends a class Server that Node.js would not find.
 func isScript(path string) bool {
-	content, err := readStart(path)
+	content, err := readStart(path, maxScriptBytes)
 	if err != nil {
 		return false
 	}
@@ -104,21 +128,21 @@ func isScript(path string) bool {
 	if err != nil {
 		text = content // BuildScript will report the encoding
 	}
-	return markerLine(text) > 0 || extendsServer.Match(text) && !providesServer.Match(text)
+	return hasMarkerLine(text) || isExport(text) ||
+		extendsServer.Match(text) && !providesServer.Match(text)
 }
 
-// markerLine returns the number of the first line that is a marker, or 0 if there is none.
-func markerLine(text []byte) int {
-	for i, line := range strings.Split(string(text), "\n") {
-		if jsraft.HasMarker([]byte(line)) {
-			return i + 1
+func hasMarkerLine(text []byte) bool {
+	for line := range bytes.Lines(text) {
+		if jsraft.HasMarker(line) {
+			return true
 		}
 	}
-	return 0
+	return false
 }
 
-// readStart returns at most maxScriptBytes of a regular file.
-func readStart(path string) ([]byte, error) {
+// readStart returns at most limit bytes of a regular file.
+func readStart(path string, limit int64) ([]byte, error) {
 	if info, err := os.Stat(path); err != nil {
 		return nil, fmt.Errorf("%s was not found: name the JavaScript file with the Raft", path)
 	} else if !info.Mode().IsRegular() {
@@ -129,5 +153,5 @@ func readStart(path string) ([]byte, error) {
 		return nil, err
 	}
 	defer f.Close()
-	return io.ReadAll(io.LimitReader(f, maxScriptBytes))
+	return io.ReadAll(io.LimitReader(f, limit))
 }

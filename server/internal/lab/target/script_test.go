@@ -52,8 +52,6 @@ func TestScriptIsReadAsPeopleSaveIt(t *testing.T) {
 func TestBadScriptIsRefusedWithItsCause(t *testing.T) {
 	const class = "class Raft extends Server {\n}\n"
 	for content, want := range map[string]string{
-		class:                                   `add "// raftarium api 1" as its first line`,
-		"// Ada\n" + marker + "\n" + class:      "in line 2: move it to the first line",
 		"// raftarium api 99\n" + class:         "version 99",
 		marker + "\n" + class + "let a = ;\n":   "my raft.js:4: ",
 		marker + "\n// Gr\xfc\xdfe\n" + class:   "line 2 has the byte 0xFC",
@@ -80,7 +78,7 @@ func TestProgramsForNodeAreNotScripts(t *testing.T) {
 		if isScript(path) {
 			t.Errorf("%q is taken for a file from the page", content)
 		}
-		if _, err := (&Target{Path: path}).BuildScript(t.Context()); err == nil {
+		if _, err := (&Target{Path: path}).BuildScript(t.Context(), levels.Final()); err == nil {
 			t.Errorf("BuildScript accepts %q", content)
 		}
 	}

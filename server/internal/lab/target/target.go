@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/raftarium/raftarium/internal/lab/levels"
 	"github.com/raftarium/raftarium/internal/lab/step"
 	"github.com/raftarium/raftarium/server/internal/lab/mit"
 	"github.com/raftarium/raftarium/server/internal/lab/native"
@@ -38,7 +39,7 @@ func (t *Target) Build(ctx context.Context) (step.Program, error) {
 	if !info.IsDir() {
 		if filepath.Ext(t.Path) != ".go" {
 			if isScript(t.Path) {
-				return t.BuildScript(ctx)
+				return t.BuildScript(ctx, levels.Final())
 			}
 			path, _ := filepath.Abs(t.Path) // a bare name would be looked up in PATH
 			return native.Open(ctx, []string{path}, t.Options)
