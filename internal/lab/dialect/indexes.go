@@ -24,6 +24,9 @@ func (c *calibration) calibrateLog() {
 		if c.findValue(name); isVague {
 			s.PrevIndex = c.findPrevIndex(name)
 		}
+		if s.EntryTerm == "" {
+			s.EntryTerm = c.findEntryTerm(name)
+		}
 		if s.PrevIndex == "" || s.PrevTerm == "" || s.EntryTerm == "" {
 			c.warn("The entries in %s, or the entry before them, were not found.", name)
 			return
@@ -68,6 +71,32 @@ func (c *calibration) findValue(name string) {
 		}
 	})
 	c.Values = s.entryValue != ""
+}
+
+// findEntryTerm returns the only part of an entry that behaves like its term, or "". It is for
+// entries whose parts have no names, such as the pair [message, term].
+func (c *calibration) findEntryTerm(name string) string {
+	f := fields{}
+	c.eachEntry(name, func(_ *Sample, _ int64, entry any) { f.add("", entry) })
+	paths := slices.DeleteFunc(f.paths(), func(p string) bool { return !c.holdsTerm(name, p) })
+	if len(paths) != 1 {
+		return ""
+	}
+	return paths[0]
+}
+
+// holdsTerm reports whether the number at a path of each entry is the term of the first append that
+// carried the entry. Dummy entries, whose term precedes the first election, are ignored.
+func (c *calibration) holdsTerm(name, path string) bool {
+	seen, holds := map[string]bool{}, true
+	c.eachEntry(name, func(m *Sample, _ int64, entry any) {
+		s, text := c.Mapping[name], fmt.Sprint(entry)
+		term := number(entry, path)
+		if isDummy := c.Term(term) == 0 && s.valueOf(entry) == 0; !isDummy && !seen[text] {
+			seen[text], holds = true, holds && term == number(m.Body, s.Term)
+		}
+	})
+	return holds && len(seen) > 1
 }
 
 func (c *calibration) hasClientValue(s *Shape, entries []any) bool {
